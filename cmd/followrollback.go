@@ -83,21 +83,6 @@ func runFollowRollback(ctx context.Context, o *planned, dir, to string) error {
 	if err != nil {
 		return err
 	}
-	w := o.writing(s, outs)
-	t, err := w.permitted(ctx, p, "rollback", fmt.Sprintf("This takes %s back", finding.Count(len(l.Header.Plan.Groups), "group")))
-	if err != nil {
-		return err
-	}
-	j, err := w.journal(p, "rollback-", o.now())
-	if err != nil {
-		return w.unwritten(p, "rollback", err)
-	}
-	defer j.Close()
-	opts, cancel := w.bounded(ctx)
-	defer cancel()
-	out, err := apply.Rollback(ctx, l, t, j, opts)
-	if out != nil && out.Wrote {
-		out.Remarks = append(out.Remarks, "where MirrorMaker 2's group sync is on, it raises these offsets to its checkpoints again")
-	}
-	return w.finish(ctx, p, "rollback", out, j.Path(), err)
+	return o.writing(s, outs).rollBack(ctx, l, fmt.Sprintf("This takes %s back", finding.Count(len(l.Header.Plan.Groups), "group")),
+		"where MirrorMaker 2's group sync is on, it raises these offsets to its checkpoints again")
 }

@@ -14,6 +14,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/follow"
 	"github.com/mm2doctor/mm2doctor/translate/follow/journal"
@@ -71,7 +72,7 @@ func (o *followOptions) config() (c follow.Config, err error) {
 	if c.Reading.Budget, err = budget(o.ReadBudget); err != nil || o.State == "" {
 		return c, err
 	}
-	c.Keep = func(s *plan.State) error { return wholeFile(o.State, s.Write) }
+	c.Keep = func(s *plan.State) error { return disk.WriteWhole(o.State, s.Write) }
 	if info, err := os.Stat(o.State); err != nil || info.Size() == 0 {
 		return c, nil
 	}

@@ -300,12 +300,17 @@ func runTranslateRollback(ctx context.Context, o *planned, file string) error {
 		return err
 	}
 	defer s.close()
-	w := o.writing(s, outs)
-	t, err := w.permitted(ctx, p, "rollback", "This puts back what stood there before")
+	return o.writing(s, outs).rollBack(ctx, l, "This puts back what stood there before")
+}
+
+// rollBack asks, and takes the writes of a journal back. The remarks are told if anything was written.
+func (w *writing) rollBack(ctx context.Context, l *apply.Log, question string, remarks ...string) error {
+	p := l.Header.Plan
+	t, err := w.permitted(ctx, p, "rollback", question)
 	if err != nil {
 		return err
 	}
-	j, err := w.journal(p, "rollback-", o.now())
+	j, err := w.journal(p, "rollback-", w.now())
 	if err != nil {
 		return w.unwritten(p, "rollback", err)
 	}
@@ -313,5 +318,8 @@ func runTranslateRollback(ctx context.Context, o *planned, file string) error {
 	opts, cancel := w.bounded(ctx)
 	defer cancel()
 	out, err := apply.Rollback(ctx, l, t, j, opts)
+	if out != nil && out.Wrote {
+		out.Remarks = append(out.Remarks, remarks...)
+	}
 	return w.finish(ctx, p, "rollback", out, j.Path(), err)
 }

@@ -1,10 +1,8 @@
 package apply
 
 import (
-	"cmp"
 	"context"
 	"slices"
-	"sync"
 
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -22,57 +20,31 @@ type Change struct {
 func Advance(ctx context.Context, p *plan.Plan, t Target, note func([]Change) error) ([]Change, map[string]*Refusal, error) {
 	// Asked only of values without an epoch that lie at or below what is to be written.
 	overtaken := func(string, plan.Row, plan.Committed) string { return "moved meanwhile, and not as far" }
-	e := &engine{p: p, t: t, o: Options{Moved: overtaken}}
-	all := jobs(p, nil)
-	now := t.Groups(ctx, idsOf(all))
+	e := &engine{p: p, t: t, o: Options{Moved: overtaken}, jobs: jobs(p, nil)}
 	var changes []Change
-	var writing []*job
-	for _, j := range all {
-		e.still(j, now[j.group])
-		c := Change{Group: j.group, Existed: j.existed, Rows: make([]EntryRow, 0, len(j.rows))}
-		for _, r := range j.writes() {
-			c.Rows = append(c.Rows, EntryRow{Topic: r.tp.Topic, Partition: r.tp.Partition, Before: r.before, To: r.want})
+	_, err := e.send(ctx, e.jobs, func(js []*job) error {
+		if len(js) == 0 {
+			return nil
 		}
-		if len(c.Rows) > 0 {
-			changes, writing = append(changes, c), append(writing, j)
+		for _, j := range js {
+			changes = append(changes, Change{Group: j.group, Existed: j.existed, Rows: j.intent()})
 		}
-	}
-	if len(changes) > 0 {
-		if err := note(changes); err != nil {
-			return nil, nil, err
-		}
-		var wg sync.WaitGroup
-		for share := range slices.Chunk(writing, 1+len(writing)/e.o.sideBySide(len(writing))) {
-			wg.Go(func() {
-				for _, j := range share {
-					j.commit(context.WithoutCancel(ctx), t) // what is noted is finished, also at a stop
-				}
-			})
-		}
-		wg.Wait()
+		return note(changes)
+	})
+	if err != nil {
+		return nil, nil, err
 	}
 	refused := map[string]*Refusal{}
-	for _, j := range all {
+	for _, j := range e.jobs {
+		if i := slices.IndexFunc(j.rows, func(r *row) bool { return r.fault != nil }); i >= 0 {
+			fault := j.rows[i].fault
+			j.refuse(about(fault), "the commit failed: "+fault.Error(), nextAfter(about(fault)))
+		}
 		if j.refusal != nil {
 			refused[j.group] = j.refusal
 		}
 	}
 	return slices.DeleteFunc(changes, func(c Change) bool { return refused[c.Group] != nil }), refused, nil
-}
-
-func (j *job) commit(ctx context.Context, t Target) {
-	values := make([]Value, 0, len(j.rows))
-	for _, r := range j.writes() {
-		values = append(values, Value{r.tp, *r.want})
-	}
-	answer := t.Commit(ctx, j.group, values, 0)
-	var err error
-	for _, v := range values {
-		err = cmp.Or(err, answer.at(v.TopicPartition))
-	}
-	if err != nil {
-		j.refuse(about(err), "the commit failed: "+err.Error(), nextAfter(about(err)))
-	}
 }
 
 // LogOf makes of writes that were noted elsewhere what Rollback takes back. p names the clusters, and the groups and rows that were

@@ -78,6 +78,27 @@ func (j *job) writes() []*row {
 	return slices.DeleteFunc(slices.Clone(j.rows), func(r *row) bool { return !r.write })
 }
 
+// withWork are the groups that need a request.
+func withWork(js []*job) (out []*job) {
+	for _, j := range js {
+		isToVanish := j.vanish && j.existed && j.refusal == nil
+		if isToVanish || len(j.writes()) > 0 {
+			out = append(out, j)
+		}
+	}
+	return out
+}
+
+// intent is what a journal must hold before the group is written.
+func (j *job) intent() []EntryRow {
+	rows := j.writes()
+	out := make([]EntryRow, len(rows))
+	for i, r := range rows {
+		out[i] = EntryRow{Topic: r.tp.Topic, Partition: r.tp.Partition, Before: r.before, To: r.want}
+	}
+	return out
+}
+
 func (j *job) refuse(code finding.Code, because, next string) {
 	if j.refusal == nil {
 		j.refusal = &Refusal{Code: code, Because: because, Next: next}
@@ -120,9 +141,11 @@ func jobs(p *plan.Plan, l *Log) []*job {
 			j.vanish = slices.Contains(l.Header.DeleteGroups, j.group)
 			tr = l.traces[j.group]
 		}
+		rows := make([]row, len(g.Rows))
+		j.rows = make([]*row, 0, len(rows))
 		for k := range g.Rows {
-			pr := &g.Rows[k]
-			r := &row{plan: pr, tp: kafka.TopicPartition{Topic: pr.TargetTopic, Partition: pr.Partition}, before: pr.Before, state: Left}
+			pr, r := &g.Rows[k], &rows[k]
+			*r = row{plan: pr, tp: kafka.TopicPartition{Topic: pr.TargetTopic, Partition: pr.Partition}, before: pr.Before, state: Left}
 			switch pr.Action {
 			case plan.Set, Remove, plan.Right:
 				r.want = wanted(p, g, pr)

@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 
+	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -96,11 +97,11 @@ func CreateJournal(path string) (*FileJournal, error) {
 		return nil, fmt.Errorf("creating the journal: %w; give a place that can be written, since nothing is written to Kafka without one", err)
 	}
 	j := &FileJournal{path: path, f: f, created: true}
-	if err := Lock(f); err != nil {
+	if err := disk.Lock(f); err != nil {
 		j.Close()
 		return nil, fmt.Errorf("locking the journal %s: %w", path, err)
 	}
-	if err := SyncDir(filepath.Dir(path)); err != nil {
+	if err := disk.SyncDir(filepath.Dir(path)); err != nil {
 		j.Close()
 		return nil, fmt.Errorf("flushing the directory of the journal %s: %w", path, err)
 	}
@@ -113,7 +114,7 @@ func OpenJournal(path string) (*FileJournal, *Log, error) {
 	if err != nil {
 		return nil, nil, fmt.Errorf("opening the journal: %w; name the journal that the run that wrote has printed", err)
 	}
-	if err := Lock(f); err != nil {
+	if err := disk.Lock(f); err != nil {
 		f.Close()
 		return nil, nil, fmt.Errorf("locking the journal %s: %w; another mm2doctor is at work with it", path, err)
 	}
@@ -180,18 +181,4 @@ func encodeEntry(e Entry) ([]byte, error) {
 	enc.SetEscapeHTML(false)
 	err := enc.Encode(e)
 	return b.Bytes(), err
-}
-
-// SyncDir makes the names in a directory survive the death of the machine.
-func SyncDir(dir string) error {
-	d, err := os.Open(dir)
-	if err != nil {
-		return err
-	}
-	defer d.Close()
-	// Some file systems cannot flush a directory; the file itself is flushed all the same.
-	if err := d.Sync(); err != nil && !errors.Is(err, os.ErrInvalid) && !notSupported(err) {
-		return err
-	}
-	return nil
 }

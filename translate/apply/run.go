@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -143,12 +142,7 @@ func (e *engine) allOrNothing() {
 
 // write writes all groups that may be, chunk by chunk.
 func (e *engine) write(ctx context.Context) {
-	var todo []*job
-	for _, j := range e.jobs {
-		if len(j.writes()) > 0 || j.vanish && j.refusal == nil && j.existed {
-			todo = append(todo, j)
-		}
-	}
+	todo := withWork(e.jobs)
 	settled := e.settled()
 	if len(todo) == 0 && len(settled) == 0 {
 		return
@@ -239,37 +233,25 @@ func (e *engine) refusals() (out []Entry) {
 	return out
 }
 
-// chunk writes some groups: read again, intents on disk, one request each, results on disk, read back, findings on disk.
-func (e *engine) chunk(ctx context.Context, js []*job) {
-	now := e.t.Groups(ctx, idsOf(js))
-	if ctx.Err() != nil {
-		e.stop(js)
-		return
-	}
-	for _, j := range js {
-		e.still(j, now[j.group])
-	}
-	e.allOrNothing()
-	var todo []*job
+// noteIntents puts on disk what is about to be written, and what was refused since the last time.
+func (e *engine) noteIntents(js []*job) error {
 	es := e.refusals()
 	for _, j := range js {
-		ws := j.writes()
-		if j.refusal != nil || len(ws) == 0 && !(j.vanish && j.existed) {
-			continue
-		}
-		in := Entry{Kind: KindIntent, Group: j.group, Existed: j.existed, DeleteGroup: j.vanish}
-		for _, r := range ws {
-			in.Partitions = append(in.Partitions, EntryRow{Topic: r.tp.Topic, Partition: r.tp.Partition, Before: r.before, To: r.want})
-		}
-		es, todo = append(es, in), append(todo, j)
+		es = append(es, Entry{Kind: KindIntent, Group: j.group, Existed: j.existed, DeleteGroup: j.vanish, Partitions: j.intent()})
 	}
 	if e.note(es...); e.dead != nil {
-		e.stop(todo)
+		return errors.New(e.dead.Because)
+	}
+	return nil
+}
+
+// chunk sends some groups, and proves what came of it: results on disk, read back, findings on disk.
+func (e *engine) chunk(ctx context.Context, js []*job) {
+	sent, err := e.send(ctx, js, e.noteIntents)
+	if err != nil || len(sent) == 0 { // the groups' refusals tell why
 		return
 	}
-	// An interrupt ends the run after the groups in hand: a request that was sent is waited for.
 	sure := context.WithoutCancel(ctx)
-	sent := e.requests(ctx, sure, todo)
 	back := e.t.Groups(sure, idsOf(sent))
 	e.results(sent)
 	for _, j := range sent {
@@ -290,105 +272,6 @@ func (e *engine) chunk(ctx context.Context, js []*job) {
 		}
 	}
 	e.note(seen...)
-}
-
-// requests sends one request per group, a few side by side, and gives the groups that were sent.
-func (e *engine) requests(ctx, sure context.Context, js []*job) []*job {
-	atOnce := e.o.sideBySide(len(e.jobs))
-	if atOnce == 1 {
-		for i, j := range js {
-			if ctx.Err() != nil {
-				e.stop(js[i:])
-				return js[:i]
-			}
-			e.request(sure, j)
-		}
-		return js
-	}
-	var wg sync.WaitGroup
-	defer wg.Wait()
-	slots := make(chan struct{}, atOnce)
-	for i, j := range js {
-		slots <- struct{}{}
-		if ctx.Err() != nil { // asked after the wait for a slot, during which an interrupt may have come
-			e.stop(js[i:])
-			return js[:i]
-		}
-		wg.Go(func() {
-			e.request(sure, j)
-			<-slots
-		})
-	}
-	return js
-}
-
-// request makes the writing request of a group; a rollback may need one more, to remove what was not there.
-func (e *engine) request(ctx context.Context, j *job) {
-	var values []Value
-	var none []kafka.TopicPartition
-	for _, r := range j.writes() {
-		if r.want == nil {
-			none = append(none, r.tp)
-		} else {
-			values = append(values, Value{r.tp, *r.want})
-		}
-	}
-	if j.share() {
-		e.requestShare(ctx, j, values, none)
-		return
-	}
-	if len(values) > 0 {
-		j.fault(values, e.t.Commit(ctx, j.group, values, e.p.Options.KeepMs))
-	}
-	if len(none) > 0 {
-		a := e.t.Delete(ctx, j.group, none)
-		for _, r := range j.writes() {
-			if r.want == nil {
-				r.fault = a.at(r.tp)
-			}
-		}
-	}
-}
-
-// requestShare sets start offsets. Removing goes by whole topics; within a topic -1 stands for "not initialised".
-func (e *engine) requestShare(ctx context.Context, j *job, values []Value, none []kafka.TopicPartition) {
-	kept := map[string]bool{}
-	for _, r := range j.rows {
-		if r.want != nil && r.planned() {
-			kept[r.tp.Topic] = true
-		}
-	}
-	var topics []string
-	for _, tp := range none {
-		if kept[tp.Topic] {
-			values = append(values, Value{tp, plan.Committed{Offset: kafka.NoOffset, Epoch: kafka.NoEpoch}})
-		} else if !slices.Contains(topics, tp.Topic) {
-			topics = append(topics, tp.Topic)
-		}
-	}
-	if len(values) > 0 {
-		j.fault(values, e.t.AlterShare(ctx, j.group, values))
-	}
-	if len(topics) > 0 {
-		a := e.t.DeleteShare(ctx, j.group, topics)
-		for _, r := range j.writes() {
-			if slices.Contains(topics, r.tp.Topic) {
-				r.fault = a.at(kafka.TopicPartition{Topic: r.tp.Topic, Partition: -1})
-			}
-		}
-	}
-}
-
-func (j *job) fault(values []Value, a Answer) {
-	at := map[kafka.TopicPartition]bool{}
-	for _, v := range values {
-		at[v.TopicPartition] = true
-	}
-	for _, r := range j.writes() {
-		if at[r.tp] {
-			r.fault = a.at(r.tp)
-		}
-	}
 }
 
 // results notes what the brokers answered.

@@ -200,6 +200,8 @@ func (g *group) written(rows []plan.Row, now time.Time) {
 func (g *group) notWritten(no *apply.Refusal, now time.Time) {
 	g.planned, g.retryAt = 0, now.Add(idleProof)
 	switch no.Code {
+	case plan.PartialOutcome: // the round was stopped
+		g.standing.worsen(Standing{State: Pending})
 	case plan.PlanStale: // somebody was quicker; the next look tells who
 		g.standing.worsen(Standing{State: Waiting})
 		g.isDue = true

@@ -15,6 +15,7 @@ import (
 
 	"github.com/klauspost/compress/gzip"
 
+	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -93,7 +94,7 @@ func (j *Journal) take(ifTaken string) (err error) {
 	if j.lock, err = os.OpenFile(filepath.Join(j.dir, "lock"), os.O_RDWR|os.O_CREATE, 0o600); err != nil {
 		return err
 	}
-	if apply.Lock(j.lock) != nil {
+	if disk.Lock(j.lock) != nil {
 		err = fmt.Errorf("another mm2doctor is at work with %s; %s", j.dir, ifTaken)
 	} else {
 		err = j.list()
@@ -178,20 +179,16 @@ func (j *Journal) begin(at time.Time, line []byte) error {
 	if n := len(j.files); n > 0 {
 		next.number = j.files[n-1].number + 1
 	}
-	f, err := os.OpenFile(filepath.Join(j.dir, "next.tmp"), os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
+	err = disk.Replace(j.path(next), func(f *os.File) error {
+		_, err := f.Write(append(head, line...))
+		return err
+	})
 	if err != nil {
-		return err
-	}
-	_, err = f.Write(append(head, line...))
-	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	if err := os.Rename(f.Name(), j.path(next)); err != nil {
 		return err
 	}
 	j.files = append(j.files, next)
 	j.current, err = os.OpenFile(j.path(next), os.O_WRONLY|os.O_APPEND, 0)
-	return errors.Join(err, apply.SyncDir(j.dir))
+	return errors.Join(err, disk.SyncDir(j.dir))
 }
 
 func (j *Journal) trim() error {

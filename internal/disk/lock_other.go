@@ -1,6 +1,6 @@
 //go:build !unix && !windows
 
-package apply
+package disk
 
 import "os"
 

@@ -1,0 +1,123 @@
+package apply
+
+import (
+	"context"
+	"slices"
+	"sync"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// send is the one way to a write, for apply, resume, rollback and follow: the groups are read again, note puts those on disk that
+// may still be written, and each gets its request. It gives the groups that were sent; the error is that of note.
+func (e *engine) send(ctx context.Context, js []*job, note func([]*job) error) ([]*job, error) {
+	now := e.t.Groups(ctx, idsOf(js))
+	if ctx.Err() != nil {
+		e.stop(js)
+		return nil, nil
+	}
+	for _, j := range js {
+		e.still(j, now[j.group])
+	}
+	e.allOrNothing()
+	todo := withWork(js)
+	if err := note(todo); err != nil {
+		e.stop(todo)
+		return nil, err
+	}
+	return e.requests(ctx, todo), nil
+}
+
+// requests sends one request per group, a few side by side, and gives the groups that were sent. An interrupt ends it after the
+// groups in hand: a request that was sent is waited for.
+func (e *engine) requests(ctx context.Context, js []*job) []*job {
+	var mu sync.Mutex
+	sent := 0
+	next := func() *job {
+		mu.Lock()
+		defer mu.Unlock()
+		if sent == len(js) || ctx.Err() != nil {
+			return nil
+		}
+		sent++
+		return js[sent-1]
+	}
+	work := func() {
+		for j := next(); j != nil; j = next() {
+			e.request(context.WithoutCancel(ctx), j)
+		}
+	}
+	var helpers sync.WaitGroup
+	for range e.o.sideBySide(len(e.jobs)) - 1 {
+		helpers.Go(work)
+	}
+	work()
+	helpers.Wait()
+	e.stop(js[sent:])
+	return js[:sent]
+}
+
+// request makes the writing request of a group; a rollback may need one more, to remove what was not there.
+func (e *engine) request(ctx context.Context, j *job) {
+	rows := j.writes()
+	values := make([]Value, 0, len(rows))
+	var none []kafka.TopicPartition
+	for _, r := range rows {
+		if r.want == nil {
+			none = append(none, r.tp)
+		} else {
+			values = append(values, Value{r.tp, *r.want})
+		}
+	}
+	if j.share() {
+		e.requestShare(ctx, j, values, none)
+		return
+	}
+	var committed, removed Answer
+	if len(values) > 0 {
+		committed = e.t.Commit(ctx, j.group, values, e.p.Options.KeepMs)
+	}
+	if len(none) > 0 {
+		removed = e.t.Delete(ctx, j.group, none)
+	}
+	for _, r := range rows {
+		if r.want == nil {
+			r.fault = removed.at(r.tp)
+		} else {
+			r.fault = committed.at(r.tp)
+		}
+	}
+}
+
+// requestShare sets start offsets. Removing goes by whole topics; within a topic -1 stands for "not initialised".
+func (e *engine) requestShare(ctx context.Context, j *job, values []Value, none []kafka.TopicPartition) {
+	kept := map[string]bool{}
+	for _, r := range j.rows {
+		if r.want != nil && r.planned() {
+			kept[r.tp.Topic] = true
+		}
+	}
+	var topics []string
+	for _, tp := range none {
+		if kept[tp.Topic] {
+			values = append(values, Value{tp, plan.Committed{Offset: kafka.NoOffset, Epoch: kafka.NoEpoch}})
+		} else if !slices.Contains(topics, tp.Topic) {
+			topics = append(topics, tp.Topic)
+		}
+	}
+	var altered, removed Answer
+	if len(values) > 0 {
+		altered = e.t.AlterShare(ctx, j.group, values)
+	}
+	if len(topics) > 0 {
+		removed = e.t.DeleteShare(ctx, j.group, topics)
+	}
+	for _, r := range j.writes() {
+		if slices.Contains(topics, r.tp.Topic) {
+			r.fault = removed.at(kafka.TopicPartition{Topic: r.tp.Topic, Partition: -1})
+		} else {
+			r.fault = altered.at(r.tp)
+		}
+	}
+}
