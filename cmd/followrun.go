@@ -8,8 +8,6 @@ import (
 	"net"
 	"net/http"
 	"os"
-	"runtime/debug"
-	"runtime/metrics"
 	"slices"
 	"strings"
 	"time"
@@ -161,21 +159,11 @@ func (o *followOptions) rounds(ctx context.Context, f *follow.Follower, monitor 
 		if o.Once {
 			return roundExit(r)
 		}
-		collectSeldom()
 		if o.sleep(ctx, max(o.Interval-r.Took, o.Interval/10)) != nil {
+			log.Remind(r)
 			o.say("stopped; the target keeps its positions")
 			return nil
 		}
-	}
-}
-
-// collectSeldom lets the garbage of a few rounds gather: collecting it several times in each takes a fifth of the CPU time.
-func collectSeldom() {
-	const garbage, leastPercent, mostPercent = 80 << 20, 50, 400
-	if os.Getenv("GOGC") == "" {
-		live := []metrics.Sample{{Name: "/gc/heap/live:bytes"}}
-		metrics.Read(live)
-		debug.SetGCPercent(int(min(max(100*garbage/(1+live[0].Value.Uint64()), leastPercent), mostPercent)))
 	}
 }
 

@@ -1,8 +1,8 @@
 package apply
 
 import (
+	"cmp"
 	"context"
-	"slices"
 
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -21,30 +21,58 @@ func Advance(ctx context.Context, p *plan.Plan, t Target, note func([]Change) er
 	// Asked only of values without an epoch that lie at or below what is to be written.
 	overtaken := func(string, plan.Row, plan.Committed) string { return "moved meanwhile, and not as far" }
 	e := &engine{p: p, t: t, o: Options{Moved: overtaken}, jobs: jobs(p, nil)}
-	var changes []Change
-	_, err := e.send(ctx, e.jobs, func(js []*job) error {
+	sent, err := e.send(ctx, e.jobs, func(js []*job) error {
 		if len(js) == 0 {
 			return nil
 		}
-		for _, j := range js {
-			changes = append(changes, Change{Group: j.group, Existed: j.existed, Rows: j.intent()})
+		intended := make([]Change, len(js))
+		for i, j := range js {
+			intended[i] = j.change()
 		}
-		return note(changes)
+		return note(intended)
 	})
 	if err != nil {
 		return nil, nil, err
 	}
+	var written []Change
+	for _, j := range sent {
+		if c := j.confirmed(); len(c.Rows) > 0 {
+			written = append(written, c)
+		}
+	}
 	refused := map[string]*Refusal{}
 	for _, j := range e.jobs {
-		if i := slices.IndexFunc(j.rows, func(r *row) bool { return r.fault != nil }); i >= 0 {
-			fault := j.rows[i].fault
-			j.refuse(about(fault), "the commit failed: "+fault.Error(), nextAfter(about(fault)))
-		}
 		if j.refusal != nil {
 			refused[j.group] = j.refusal
 		}
 	}
-	return slices.DeleteFunc(changes, func(c Change) bool { return refused[c.Group] != nil }), refused, nil
+	return written, refused, nil
+}
+
+// Changes are what Advance writes of a plan if the target stays as the plan saw it.
+func Changes(p *plan.Plan) (out []Change) {
+	for _, j := range jobs(p, nil) {
+		for _, r := range j.rows {
+			r.write = r.planned()
+		}
+		out = append(out, j.change())
+	}
+	return out
+}
+
+func (j *job) change() Change { return Change{Group: j.group, Existed: j.existed, Rows: j.intent()} }
+
+// confirmed is the part of a group that was sent and that the broker took. A fault in the rest refuses the group.
+func (j *job) confirmed() Change {
+	var fault error
+	for _, r := range j.rows {
+		fault, r.write = cmp.Or(fault, r.fault), r.write && r.fault == nil
+	}
+	c := j.change()
+	if fault != nil {
+		j.refuse(about(fault), "the commit failed: "+fault.Error(), nextAfter(about(fault)))
+	}
+	return c
 }
 
 // LogOf makes of writes that were noted elsewhere what Rollback takes back. p names the clusters, and the groups and rows that were

@@ -25,10 +25,12 @@ type cluster struct {
 	inUse   map[string]bool
 	listed  time.Time
 	changed map[string]bool // topics, since the last whole look
+	leaders map[kafka.TopicPartition]leader
+	elected map[kafka.TopicPartition]bool // since the ends were last read
 }
 
 func newCluster(client *wire.Client, survey *snapshot.Snapshot, alias string) *cluster {
-	c := &cluster{client: client, topics: map[string]snapshot.Topic{}, inUse: map[string]bool{}, changed: map[string]bool{}}
+	c := &cluster{client: client, topics: map[string]snapshot.Topic{}, inUse: map[string]bool{}, changed: map[string]bool{}, elected: map[kafka.TopicPartition]bool{}}
 	for _, x := range survey.Clusters {
 		if x.Alias != alias {
 			continue
@@ -77,6 +79,7 @@ func (c *cluster) readTopics(ctx context.Context, now time.Time) (changed bool, 
 			changed, c.changed[t.Name] = true, true
 		}
 	}
+	c.seeLeaders(md.Topics)
 	return changed, nil
 }
 

@@ -6,15 +6,14 @@ import (
 	"slices"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/read"
 )
 
-// sampleEvery is how often a topic without a proved copy is sampled again.
-const sampleEvery = time.Minute
+// A topic without a well proved copy is sampled again after a pause, which doubles until a topic changes.
+const leastSamplePause, mostSamplePause = 4 * time.Second, time.Minute
 
 // recognise keeps Selection.Copies true, where records and not MirrorMaker 2 tell which topics belong together.
 func (f *Follower) recognise(ctx context.Context, now time.Time) error {
@@ -22,19 +21,18 @@ func (f *Follower) recognise(ctx context.Context, now time.Time) error {
 	if sel.Copies == nil {
 		return nil
 	}
-	isTime := now.Sub(f.sampled) >= sampleEvery
+	if len(f.source.changed)+len(f.target.changed) > 0 {
+		f.samplePause = leastSamplePause
+	}
+	isTime := now.Sub(f.sampled) >= f.samplePause
 	maps.DeleteFunc(sel.Copies, func(topic string, copies []plan.Sampled) bool {
 		hasChanged := f.source.changed[topic] || slices.ContainsFunc(copies, func(c plan.Sampled) bool { return f.target.changed[c.Topic] })
 		hasFailed := slices.ContainsFunc(copies, func(c plan.Sampled) bool { return c.Failure != nil })
-		return hasChanged || isTime && (hasFailed || !slices.ContainsFunc(copies, plan.Sampled.IsCopy))
+		return hasChanged || isTime && (hasFailed || !slices.ContainsFunc(copies, plan.Sampled.IsBeyondChance))
 	})
-	isNamed, err := flow.Matcher(sel.Topics)
-	if err != nil {
-		return err
-	}
 	var topics []string
 	for topic := range f.source.inUse {
-		if _, isSampled := sel.Copies[topic]; !isSampled && (len(sel.Topics) == 0 || isNamed(topic)) {
+		if _, isSampled := sel.Copies[topic]; !isSampled && f.isTopicNamed(topic) {
 			topics = append(topics, topic)
 		}
 	}
@@ -49,9 +47,11 @@ func (f *Follower) recognise(ctx context.Context, now time.Time) error {
 	for _, topic := range topics {
 		sel.Copies[topic] = found[topic]
 	}
-	f.sampled = now
+	f.sampled, f.samplePause = now, min(2*f.samplePause, mostSamplePause)
 	for _, g := range f.groups {
-		g.isDue = g.isDue || slices.ContainsFunc(g.source, func(o wire.Committed) bool { return len(found[o.Topic]) > 0 })
+		hasCandidate := slices.ContainsFunc(g.source, func(o wire.Committed) bool { return len(found[o.Topic]) > 0 })
+		hadCopy := slices.ContainsFunc(g.places, func(p place) bool { _, isSampled := found[p.Topic]; return isSampled })
+		g.isDue = g.isDue || hasCandidate || hadCopy
 	}
 	return nil
 }

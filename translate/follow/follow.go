@@ -10,8 +10,8 @@
 package follow
 
 import (
-	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -56,15 +56,21 @@ type Journal interface {
 
 // Follower is not safe for concurrent use.
 type Follower struct {
-	config          Config // without Survey and Kept, which are large
-	frame           snapshot.Snapshot
-	source, target  *cluster
-	mirror          mirror
-	syncs           read.SyncIndex
-	wanted          func(group string) bool
-	groups          map[string]*group
-	rounds          int
-	stored, sampled time.Time
+	config         Config // without Survey and Kept, which are large
+	frame          snapshot.Snapshot
+	source, target *cluster
+	mirror         mirror
+	syncs          read.SyncIndex
+	groups         map[string]*group
+	originals      map[string]string // topics of the source, by their copies
+	others         plan.State        // what an earlier run kept of groups and topics that this one leaves out
+	warned         map[string]time.Time
+
+	isGroupNamed, isTopicNamed func(string) bool
+
+	rounds                    int
+	stored, sampled, endsRead time.Time
+	samplePause               time.Duration
 
 	writer  apply.Target // nil: nothing is written
 	journal Journal
@@ -79,15 +85,18 @@ func New(c Config) (*Follower, error) {
 	}
 	view := views[at]
 	f := &Follower{config: c, frame: frameOf(c.Survey), mirror: mirrorOf(view), groups: map[string]*group{},
+		originals: map[string]string{}, warned: map[string]time.Time{}, sampled: c.Now(), samplePause: leastSamplePause,
 		source: newCluster(c.Source, c.Survey, view.Source), target: newCluster(c.Target, c.Survey, view.Target)}
 	f.config.Survey, f.config.Kept = nil, nil
-	f.sampled = c.Now()
 	if c.Selection.NoMirrorMaker {
 		f.mirror = mirror{note: "no MirrorMaker 2 was found: the records alone tell copies and offsets"}
 	}
 	var err error
-	if f.wanted, err = flow.Matcher(c.Selection.Groups); err != nil {
+	if f.isGroupNamed, err = matcherOf(c.Selection.Groups); err != nil {
 		return nil, fmt.Errorf("--group: %w", err)
+	}
+	if f.isTopicNamed, err = matcherOf(c.Selection.Topics); err != nil {
+		return nil, fmt.Errorf("--topic: %w", err)
 	}
 	if err := f.refusedAsWhole(); err != nil {
 		return nil, err
@@ -96,6 +105,14 @@ func New(c Config) (*Follower, error) {
 		return f, f.restore(c.Kept)
 	}
 	return f, nil
+}
+
+// matcherOf takes every name where there is no pattern.
+func matcherOf(patterns []string) (func(string) bool, error) {
+	if len(patterns) == 0 {
+		return func(string) bool { return true }, nil
+	}
+	return flow.Matcher(patterns)
 }
 
 // Clusters names source and target.
@@ -119,30 +136,31 @@ func (f *Follower) round(ctx context.Context, r *Report) error {
 		return err
 	}
 	due := f.due(r.Began)
-	var p *plan.Plan
+	p := &plan.Plan{}
 	if len(due) > 0 || f.rounds == 0 {
 		if p, err = f.plan(ctx, due, r.Began); err != nil {
 			return err
 		}
 	}
 	if f.rounds++; f.rounds == 1 {
-		r.Notes = f.notes(p)
+		r.Notes = f.opening(p)
 	}
+	r.Notes = append(r.Notes, f.warnings(p, r.Began)...)
 	for _, g := range f.groups {
-		g.confirm(r.Began)
+		g.stampPlaces(r.Began)
 	}
 	r.hasJudged = true
 	unstored := f.store(r.Began, len(due) > 0)
-	return cmp.Or(f.write(ctx, p, r), unstored, unlisted)
+	return errors.Join(f.write(ctx, p, r), unstored, unlisted)
 }
 
 // write commits what is left of a plan after each group was judged.
 func (f *Follower) write(ctx context.Context, p *plan.Plan, r *Report) (err error) {
-	if p == nil || len(p.Groups) == 0 {
+	if len(p.Groups) == 0 {
 		return nil
 	}
 	if f.writer == nil {
-		r.Changes = changesOf(p)
+		r.Changes = apply.Changes(p)
 		return nil
 	}
 	var refused map[string]*apply.Refusal
@@ -161,16 +179,4 @@ func (f *Follower) write(ctx context.Context, p *plan.Plan, r *Report) (err erro
 		}
 	}
 	return nil
-}
-
-func changesOf(p *plan.Plan) (out []apply.Change) {
-	for _, g := range p.Groups {
-		c := apply.Change{Group: g.TargetGroup}
-		for _, r := range g.Rows {
-			c.Rows = append(c.Rows, apply.EntryRow{Topic: r.TargetTopic, Partition: r.Partition, Before: r.Before,
-				To: &plan.Committed{Offset: *r.To, Epoch: r.Epoch, Metadata: r.From.Metadata}})
-		}
-		out = append(out, c)
-	}
-	return out
 }

@@ -38,7 +38,7 @@ func TestCommitsNewGroupsAndNewPartitionsAreFollowed(t *testing.T) {
 	}
 	w.a.commit("billing", 151, 300)
 	f.expect(2, "billing", Exact, 141, 290)
-	w.a.commit("late", 17, 3)
+	w.a.commit("late", 17, 10)
 	w.a.commit("console-consumer-1", 17)
 	if r := f.expect(2, "late", Exact, 7, 0); len(r.Groups) != 2 {
 		t.Errorf("followed: %v", r.Groups)
@@ -156,10 +156,10 @@ func TestAGroupThatFailedOverIsNeverSetBack(t *testing.T) {
 	w, f := begin(t, rewinding)
 	w.b.commitWith(0, "", "billing", 250)
 	f.expect(20, "billing", InUse, 250, 190)
-	f.expect(7200, "billing", Ahead, 250, 190)
+	f.expect(7200, "billing", FailedOver, 250, 190)
 	f = w.follow(rewinding)
-	f.expect(2, "billing", Ahead, 250, 190)
-	f.expect(60, "billing", Ahead, 250, 190)
+	f.expect(2, "billing", FailedOver, 250, 190)
+	f.expect(60, "billing", FailedOver, 250, 190)
 	w.a.commit("billing", 151, 210) // it was a drill
 	w.b.commit("billing", 250, 200) // a second follower, which may not rewind
 	f.expect(2, "billing", Exact, 141, 200)

@@ -27,16 +27,19 @@ type group struct {
 	checkpoints    map[kafka.TopicPartition]int64
 	places         []place // sorted
 
-	admitted  time.Time
-	firstSeen time.Time // on both sides
-	vanished  time.Time // since when the source shows no offset of it
-	lastSeen  time.Time
-	changed   time.Time              // on either side
-	raised    []kafka.TopicPartition // by others, since it was last judged: a second follower, unless above the place
-	overshot  time.Time              // when others last raised it above its place
-	consumed  time.Time              // when a consumer last committed on the target without being a member
+	admitted   time.Time
+	firstSeen  time.Time // on both sides
+	vanishedAt time.Time // since when the source shows no offset of it
+	lastSeen   time.Time
+	changedAt  time.Time              // on either side
+	raised     []kafka.TopicPartition // by others, since it was last judged: a second follower, unless above the place
+	overshotAt time.Time              // when others last raised it above its place
+	consumedAt time.Time              // when a consumer last committed on the target without being a member
 	// usedOnTarget says that the target is where the group was at work last. It is then never set back: it may have failed over.
 	usedOnTarget bool
+	// hasFailedOver says that consumers were seen to commit on the target, and the source has not moved since. It is then not raised
+	// either: they may have unread records of the target's own before them, or have been set back on purpose.
+	hasFailedOver bool
 
 	isDue            bool
 	retryAt, proveAt time.Time
@@ -59,6 +62,14 @@ type place struct {
 	// awaited is a position that was not mirrored yet at the time awaitedAt. A busy group is always a few records ahead of the copy.
 	awaited   int64
 	awaitedAt time.Time
+}
+
+func (p *place) from() kafka.TopicPartition {
+	return kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}
+}
+
+func (p *place) to() kafka.TopicPartition {
+	return kafka.TopicPartition{Topic: p.TargetTopic, Partition: p.Partition}
 }
 
 func (p *place) isExact() bool {
@@ -85,8 +96,8 @@ func sortFind(n int, at func(int) (string, int32), topic string, partition int32
 }
 
 func (g *group) unread(err error) {
-	g.isRead, g.isDue, g.vanished = false, true, time.Time{}
-	if isOutside := len(g.places) == 0 && g.standing.State == "" && !g.firstSeen.IsZero(); !isOutside {
+	g.isRead, g.isDue, g.vanishedAt = false, true, time.Time{}
+	if isOutside := len(g.places) == 0 && g.standing.State == "" && !g.firstSeen.IsZero(); !isOutside && !g.standing.State.skips() {
 		g.standing = failed(err.Error(), wire.CodeOf(err).Denied())
 	}
 }
@@ -94,44 +105,60 @@ func (g *group) unread(err error) {
 // mayComeBack says that the places of a group without offsets on the source stay in the state. A broker that has just come back
 // from a crash can show groups as absent, without an error, and may well crash again.
 func (g *group) mayComeBack(now time.Time) bool {
-	const grace, oldest = 10 * time.Minute, 7 * 24 * time.Hour
-	return len(g.places) > 0 && now.Sub(cmp.Or(g.vanished, now)) < grace && now.Sub(time.UnixMilli(g.places[0].Time)) < oldest
+	const grace = 10 * time.Minute
+	return len(g.places) > 0 && now.Sub(cmp.Or(g.vanishedAt, now)) < grace && now.Sub(time.UnixMilli(g.places[0].Time)) < oldestKept
 }
 
 func (g *group) vanish(now time.Time) {
-	g.vanished, g.isRead, g.isDue, g.standing = cmp.Or(g.vanished, now), false, true, Standing{}
+	g.vanishedAt, g.isRead, g.isDue, g.standing = cmp.Or(g.vanishedAt, now), false, true, Standing{}
 }
 
+// seeCheckpoint is told of a checkpoint before it is kept.
 func (g *group) seeCheckpoint(tp kafka.TopicPartition, down int64) {
-	if g.checkpoints == nil {
-		g.checkpoints = map[kafka.TopicPartition]int64{}
-	}
 	i, has := find(g.target, tp.Topic, tp.Partition)
 	matters := g.standing.State == Overruled || has && down > g.target[i].Offset
 	g.isDue = g.isDue || matters && g.checkpoints[tp] != down
-	g.checkpoints[tp] = down
 }
 
 // see takes in a look at both sides, and tells from the one before who has moved the group.
 func (g *group) see(source, target []wire.Committed, there wire.DescribeResult, now time.Time) {
 	if g.firstSeen.IsZero() {
-		// Consumers leave a protocol type, or leader epochs (KIP-320); MirrorMaker 2 and mm2doctor leave neither.
-		hasEpochs := slices.ContainsFunc(target, func(o wire.Committed) bool { return o.Epoch != kafka.NoEpoch })
-		g.firstSeen, g.source, g.target = now, source, target
-		g.usedOnTarget = g.usedOnTarget || hasEpochs || there.ProtocolType != ""
+		g.seeFirst(source, target, there, now)
 	}
 	if !slices.Equal(g.source, source) {
-		g.usedOnTarget = g.usedOnTarget && !slices.ContainsFunc(source, g.isNewPosition)
-		g.source, g.changed, g.isDue = source, now, true
+		if slices.ContainsFunc(source, g.isNewPosition) {
+			g.usedOnTarget, g.hasFailedOver = false, false
+		}
+		g.source, g.changedAt, g.isDue = source, now, true
 	}
-	hadMembers := g.there.State.Active() || there.State.Active()
+	cameAndWent := g.there.ProtocolType == "" && there.ProtocolType != ""
+	hadMembers := g.there.State.Active() || there.State.Active() || cameAndWent
 	if !slices.Equal(g.target, target) {
 		g.seeMoves(target, hadMembers, now)
-		g.target, g.changed, g.isDue = target, now, true
+		g.target, g.changedAt, g.isDue = target, now, true
 	}
 	g.usedOnTarget = g.usedOnTarget || hadMembers
+	g.hasFailedOver = g.hasFailedOver && len(target) > 0
 	g.isDue = g.isDue || there.State.Active() != g.there.State.Active() || g.there.Exists && there.Type != g.there.Type
-	g.there, g.lastSeen, g.vanished, g.isRead = there, now, time.Time{}, true
+	g.there, g.lastSeen, g.vanishedAt, g.isRead = there, now, time.Time{}, true
+}
+
+// seeFirst holds the first look against the places of an earlier run, if there are any.
+func (g *group) seeFirst(source, target []wire.Committed, there wire.DescribeResult, now time.Time) {
+	// Consumers leave a protocol type, or leader epochs (KIP-320); MirrorMaker 2 and mm2doctor leave neither.
+	hasEpoch := func(o wire.Committed) bool { return o.Epoch != kafka.NoEpoch }
+	var hasMoved, wasConsumed bool
+	for _, p := range g.places {
+		if i, found := find(source, p.Topic, p.Partition); found && source[i].Offset != p.Offset {
+			hasMoved = true
+		}
+		if i, found := find(target, p.TargetTopic, p.Partition); found && target[i].Offset != p.Target && hasEpoch(target[i]) {
+			wasConsumed = true
+		}
+	}
+	g.hasFailedOver = g.hasFailedOver && !hasMoved || wasConsumed && !g.usedOnTarget
+	g.usedOnTarget = g.usedOnTarget || slices.ContainsFunc(target, hasEpoch) || there.ProtocolType != ""
+	g.firstSeen, g.source, g.target, g.there = now, source, target, there
 }
 
 func (g *group) isNewPosition(o wire.Committed) bool {
@@ -146,9 +173,11 @@ func (g *group) seeMoves(target []wire.Committed, hadMembers bool, now time.Time
 		tp := kafka.TopicPartition{Topic: o.Topic, Partition: o.Partition}
 		checkpoint, isCheckpointed := g.checkpoints[tp]
 		switch {
-		case hadMembers, had && g.target[i] == o:
+		case had && g.target[i] == o:
+		case hadMembers:
+			g.hasFailedOver = true
 		case o.Epoch != kafka.NoEpoch:
-			g.consumed, g.usedOnTarget = now, true
+			g.consumedAt, g.usedOnTarget, g.hasFailedOver = now, true, true
 		case isCheckpointed && checkpoint == o.Offset, had && o.Offset <= g.target[i].Offset:
 		case !slices.Contains(g.raised, tp):
 			g.raised = append(g.raised, tp)
@@ -156,8 +185,8 @@ func (g *group) seeMoves(target []wire.Committed, hadMembers bool, now time.Time
 	}
 }
 
-// confirm notes that the places are those of this round's look.
-func (g *group) confirm(now time.Time) {
+// stampPlaces notes that the places are those of this round's look.
+func (g *group) stampPlaces(now time.Time) {
 	if !g.isRead {
 		return
 	}
@@ -194,7 +223,7 @@ func (g *group) written(rows []plan.Row, now time.Time) {
 		p.holds, p.wentBack, p.distance = true, false, r.NotMirrored+r.ReReadUpTo
 	}
 	g.planned = 0
-	g.confirm(now)
+	g.stampPlaces(now)
 }
 
 func (g *group) notWritten(no *apply.Refusal, now time.Time) {

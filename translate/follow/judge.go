@@ -16,11 +16,24 @@ import (
 // retryInexact is the pause before records are read again that could not decide.
 const retryInexact = time.Minute
 
-// beginAnew forgets the last judgement. The groups' hourly proofs are spread over the hour by their ids.
+const byHand = "mm2doctor translate --allow-rewind --apply sets it back"
+
+// beginAnew forgets the last judgement.
 func (g *group) beginAnew(now time.Time) {
 	g.isDue, g.retryAt, g.standing, g.planned = false, time.Time{}, Standing{}, 0
 	if g.proveAt.IsZero() || hasCome(g.proveAt, now) {
-		g.proveAt = now.Add(proveEvery/2 + time.Duration(crc32.ChecksumIEEE([]byte(g.id)))*time.Second%proveEvery)
+		g.proveAt = now.Add(proveEvery/2 + g.turnWithin(proveEvery))
+	}
+}
+
+// turnWithin spreads the groups over a time by their ids.
+func (g *group) turnWithin(d time.Duration) time.Duration {
+	return time.Duration(crc32.ChecksumIEEE([]byte(g.id))) * time.Second % d
+}
+
+func (g *group) proveBy(at time.Time) {
+	if g.proveAt.IsZero() || at.Before(g.proveAt) {
+		g.proveAt = at
 	}
 }
 
@@ -36,8 +49,8 @@ func (f *Follower) judge(g *group, planned *plan.Group, answerOf func(string, *p
 	for i := range rows {
 		r, p := &rows[i], &places[i]
 		a := answerOf(g.id, r)
-		if r.TargetTopic != "" && !f.target.inUse[r.TargetTopic] {
-			f.target.inUse[r.TargetTopic] = true
+		if isNextTopic := i == 0 || r.Topic != rows[i-1].Topic; isNextTopic && r.TargetTopic != "" {
+			f.target.inUse[r.TargetTopic], f.originals[r.TargetTopic] = true, r.Topic
 		}
 		if f.isRepartitioned(r.Topic) {
 			*p = place{}
@@ -63,9 +76,13 @@ func (f *Follower) judge(g *group, planned *plan.Group, answerOf func(string, *p
 	if g.standing.State != Failed {
 		g.raised = nil
 	}
-	if g.standing.State == Inexact {
+}
+
+func (g *group) planRetry(now time.Time) {
+	switch s := g.standing.State; {
+	case s == Inexact:
 		g.retryAt = now.Add(retryInexact)
-	} else if !g.standing.State.IsWell() {
+	case s != "" && !s.IsWell():
 		g.retryAt = now.Add(idleProof)
 	}
 }
@@ -81,10 +98,17 @@ func (g *group) leftAlone(planned *plan.Group, now time.Time) Standing {
 		return inUse(plan.ActiveGroup, planned.Because)
 	case planned.Action == plan.Refused && !isOfRows:
 		return Standing{Refused, planned.Refusal, planned.Because, planned.Next}
-	case now.Sub(g.consumed) < idleProof:
+	case now.Sub(g.consumedAt) < idleProof:
 		return inUse(plan.SeemsConsumed, "it has no members on the target, yet a consumer commits to it there, as those do that use assign()")
+	case g.hasFailedOver && slices.ContainsFunc(planned.Rows, standsElsewhere):
+		return Standing{FailedOver, plan.SeemsConsumed, "its consumers committed on the target after it last moved on the source, so it is left as they left it",
+			"after a failover that is right; after a drill a failover would skip what they read, and " + byHand}
 	}
 	return Standing{}
+}
+
+func standsElsewhere(r plan.Row) bool {
+	return r.To != nil && (r.Before == nil || r.Before.Offset != *r.To)
 }
 
 // placeOf takes only what rests on this round's reading: MirrorMaker 2's own numbers in the plan are as old as the survey.
@@ -116,7 +140,11 @@ func (f *Follower) placeOf(g *group, r *plan.Row, a *plan.Answer, now time.Time)
 func (f *Follower) judgeRow(g *group, r *plan.Row, a *plan.Answer, p *place, now time.Time) (s Standing, write bool) {
 	tp := kafka.TopicPartition{Topic: r.TargetTopic, Partition: r.Partition}
 	if !p.isCurrent {
-		return unplaced(r, a), false
+		s = unplaced(r, a)
+		if p.wentBack && r.Before != nil {
+			s.State, s.Because = Ahead, "it was set back on the source, so a failover would skip records, and its new place is not known: "+s.Because
+		}
+		return s, false
 	}
 	held := int64(kafka.NoOffset)
 	if r.Before != nil {
@@ -130,7 +158,7 @@ func (f *Follower) judgeRow(g *group, r *plan.Row, a *plan.Answer, p *place, now
 	checkpoint, isCheckpointed := g.checkpoints[tp]
 	if skips(held) {
 		if slices.Contains(g.raised, tp) && !p.wentBack {
-			g.overshot, g.usedOnTarget = now, true
+			g.overshotAt, g.usedOnTarget = now, true
 		}
 		if next := f.againstRewind(g, now); next != "" {
 			because := fmt.Sprintf("%v stands at %d, above the group's place %d: a failover would skip the records between", tp, held, p.Target)
@@ -158,7 +186,6 @@ func (f *Follower) judgeRow(g *group, r *plan.Row, a *plan.Answer, p *place, now
 
 // againstRewind is what it takes for a group to be set back; empty where it may be now.
 func (f *Follower) againstRewind(g *group, now time.Time) string {
-	const byHand = "mm2doctor translate --allow-rewind --apply sets it back"
 	switch allowed := f.config.Selection.Options.AllowRewind; {
 	case g.usedOnTarget && allowed:
 		return "it was last used on the target: after a failover leave it; after a drill it is set back when it next moves on the source, or " + byHand
@@ -166,7 +193,7 @@ func (f *Follower) againstRewind(g *group, now time.Time) string {
 		return "it was last used on the target: after a failover leave it; after a drill " + byHand
 	case !allowed:
 		return "if it was set back on the source, or read on the target in a drill, run follow with --allow-rewind"
-	case now.Sub(g.overshot) < idleProof || now.Sub(g.firstSeen) < idleProof:
+	case now.Sub(g.overshotAt) < idleProof || now.Sub(g.firstSeen) < idleProof:
 		return fmt.Sprintf("it is set back when it has stood still on the target for %s", idleProof)
 	}
 	return ""

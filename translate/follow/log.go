@@ -123,15 +123,28 @@ func (l *Log) hasRoom(r *Report, kind string) bool {
 	return l.alike[kind] <= mostAlike
 }
 
+// Remind names the groups once more that would skip records: for when a failover may be near.
+func (l *Log) Remind(r *Report) {
+	if ids := r.Skipping(); len(ids) > 0 {
+		names := strings.Join(ids[:min(len(ids), mostAlike)], ", ")
+		if len(ids) > mostAlike {
+			names += fmt.Sprintf(" and %d more", len(ids)-mostAlike)
+		}
+		s := Standing{Because: "A FAILOVER WOULD SKIP RECORDS in " + names, Next: "set them back first: mm2doctor translate --allow-rewind, with --source-lost --state if the source is gone"}
+		l.line(r, event{Event: "note", Standing: s}, s.words())
+	}
+}
+
 func (l *Log) sum(r *Report) {
 	l.summed = r.Began
 	if r.Err != nil {
-		because := withoutRerun(finding.WithoutPasswords(r.Err.Error()))
+		because := withoutRerun(finding.WithoutPasswords(strings.ReplaceAll(r.Err.Error(), "\n", "; ")))
 		text := "FAILING: " + because
 		if !r.hasJudged {
 			text = "NOT FOLLOWING, the target keeps its last positions: " + because + "; it goes on trying"
 		}
 		l.line(r, event{Event: "failing", Standing: Standing{Because: because}}, text)
+		l.Remind(r)
 	}
 	if l.Quiet || !r.hasJudged {
 		return

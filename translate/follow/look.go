@@ -18,6 +18,7 @@ func (f *Follower) look(ctx context.Context, now time.Time) (unlisted, err error
 		return nil, fmt.Errorf("the source does not answer: %w", err)
 	}
 	f.admit(list.Groups)
+	f.readEnds(ctx, now)
 	watched := f.watched(ctx, now)
 	var ids, targetIDs []string
 	var refs []wire.GroupRef
@@ -31,7 +32,7 @@ func (f *Follower) look(ctx context.Context, now time.Time) (unlisted, err error
 	// Offsets first: a member that joins in between is seen.
 	held := f.target.client.FetchOffsets(ctx, targetIDs)
 	states := f.target.client.DescribeGroups(ctx, refs)
-	if err := f.mirror.readCheckpoints(ctx, f.target.client, byTargetID); err != nil {
+	if err := f.mirror.readCheckpoints(ctx, f.target.client, byTargetID, f.mayBeWritten); err != nil {
 		return nil, err
 	}
 	f.readSyncs(ctx, now)
@@ -77,7 +78,7 @@ func (f *Follower) watched(ctx context.Context, now time.Time) (out []*group) {
 			out = append(out, g)
 		case g.standing.State == "":
 			outside = append(outside, g)
-		case active[g.targetID] != g.there.State.Active(), now.Sub(g.changed) < idleProof:
+		case active[g.targetID] != g.there.State.Active(), now.Sub(g.changedAt) < idleProof:
 			out = append(out, g)
 		default:
 			quiet = append(quiet, g)
@@ -124,10 +125,14 @@ func (f *Follower) admit(listed []wire.ListedGroup) {
 
 // group is nil for an id that --group leaves out.
 func (f *Follower) group(id string) *group {
-	if sel := &f.config.Selection; f.groups[id] == nil && (len(sel.Groups) == 0 || f.wanted(id)) {
+	if sel := &f.config.Selection; f.groups[id] == nil && f.isGroupNamed(id) {
 		f.groups[id] = &group{id: id, targetID: cmp.Or(sel.GroupMap[id], id), admitted: f.config.Now(), isDue: true}
 	}
 	return f.groups[id]
+}
+
+func (f *Follower) mayBeWritten(targetID string) bool {
+	return f.isGroupNamed(targetID) || len(f.config.Selection.GroupMap) > 0
 }
 
 func faultIn(r wire.OffsetsResult) error {

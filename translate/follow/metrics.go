@@ -74,7 +74,7 @@ func (m *Monitor) trouble(t tally) string {
 		return "the first round has not ended"
 	case age > 2*m.Interval+slowRound:
 		return fmt.Sprintf("the last whole round began %s ago", age.Round(time.Second))
-	case len(t.last.Groups) > 0 && t.last.Count(Failed) == len(t.last.Groups):
+	case t.last.Count(Failed) > 0 && t.last.Count(Failed)+len(t.last.Skipping()) == len(t.last.Groups):
 		return "no group can be read and written; the log says why"
 	}
 	return ""
@@ -105,7 +105,7 @@ func (m *Monitor) metrics(w io.Writer, t tally) {
 	for _, s := range states {
 		groups(t.last.Count(s), label("state", string(s)))
 	}
-	standby := slices.DeleteFunc(slices.Clone(t.last.Groups), func(g Group) bool { return g.State == InUse })
+	standby := slices.DeleteFunc(slices.Clone(t.last.Groups), func(g Group) bool { return g.State == InUse || g.State == FailedOver })
 	if len(standby) > 0 {
 		oldest := slices.MinFunc(standby, func(a, b Group) int { return a.AsOf.Compare(b.AsOf) })
 		family("oldest_position_age_seconds", "gauge", "Age of the oldest position of a group that is not in use on the target.")(seconds(now.Sub(oldest.AsOf)))

@@ -24,11 +24,14 @@ type mirror struct {
 	note                string
 
 	tail read.Tail
+	// checkpoints are by id on the target, also of groups that the source does not have: MirrorMaker 2 keeps those, too.
+	checkpoints map[string]map[kafka.TopicPartition]int64
 }
 
 func mirrorOf(v *flow.View) mirror {
 	on, known, why := v.SyncsGroups()
-	m := mirror{syncsOn: v.SyncsOn, syncsTopic: v.SyncsTopic, checkpointsTopic: v.Checkpoints, mayCommit: on || !known, blindTo: map[kafka.GroupType]bool{}}
+	m := mirror{syncsOn: v.SyncsOn, syncsTopic: v.SyncsTopic, checkpointsTopic: v.Checkpoints, mayCommit: on || !known, blindTo: map[kafka.GroupType]bool{},
+		checkpoints: map[string]map[kafka.TopicPartition]int64{}}
 	if s, st := v.Syncs().Get(); st == snapshot.Known {
 		m.syncsOn, m.syncsTopic = s.Cluster, s.Topic
 	}
@@ -47,21 +50,29 @@ func mirrorOf(v *flow.View) mirror {
 }
 
 // readCheckpoints hands the groups, by their ids on the target, what MirrorMaker 2 is going to commit to them.
-func (m *mirror) readCheckpoints(ctx context.Context, c *wire.Client, groups map[string]*group) error {
+func (m *mirror) readCheckpoints(ctx context.Context, c *wire.Client, groups map[string]*group, isWanted func(id string) bool) error {
 	if !m.mayCommit || m.checkpointsTopic == "" {
 		return nil
 	}
-	forget := func() {
-		for _, g := range groups {
-			g.checkpoints = nil
-		}
-	}
-	err := m.tail.Read(ctx, c, m.checkpointsTopic, forget, func(r *kafka.Record) {
+	err := m.tail.Read(ctx, c, m.checkpointsTopic, func() { clear(m.checkpoints) }, func(r *kafka.Record) {
 		x, _, err := formatters.DecodeCheckpoint(r.Key, r.Value)
-		if g := groups[x.Group]; err == nil && g != nil {
-			g.seeCheckpoint(kafka.TopicPartition{Topic: unique.Make(x.Topic).Value(), Partition: x.Partition}, x.Downstream)
+		if err != nil {
+			return
 		}
+		tp := kafka.TopicPartition{Topic: unique.Make(x.Topic).Value(), Partition: x.Partition}
+		if g := groups[x.Group]; g != nil {
+			g.seeCheckpoint(tp, x.Downstream)
+		} else if !isWanted(x.Group) {
+			return
+		}
+		if m.checkpoints[x.Group] == nil {
+			m.checkpoints[x.Group] = map[kafka.TopicPartition]int64{}
+		}
+		m.checkpoints[x.Group][tp] = x.Downstream
 	})
+	for id, g := range groups {
+		g.checkpoints = m.checkpoints[id]
+	}
 	if err != nil {
 		return fmt.Errorf("reading MirrorMaker 2's checkpoints: %w", err)
 	}

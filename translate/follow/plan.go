@@ -3,22 +3,17 @@ package follow
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"slices"
+	"sort"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
-	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/mm2doctor/mm2doctor/translate/read"
 )
-
-// NoSuchName is the code of a name on the command line that nothing matches.
-const NoSuchName finding.Code = 217
 
 // frameOf is the part of a survey that stays true.
 func frameOf(survey *snapshot.Snapshot) snapshot.Snapshot {
@@ -95,20 +90,6 @@ func nextOf(x finding.Finding) string {
 	return x.Fixes[0].Text
 }
 
-// notes are said once, of the plan about all groups.
-func (f *Follower) notes(p *plan.Plan) []Standing {
-	out := []Standing{{Because: f.mirror.note}, {Because: "groups: " + p.Scope.Rule}}
-	for _, l := range p.Scope.Left {
-		out = append(out, Standing{Because: fmt.Sprintf("not followed: %s (%d, such as %s)", l.Reason, l.Count, l.Some[0])})
-	}
-	for _, x := range p.Findings {
-		if x.Code == NoSuchName || slices.Contains([]string{"target-goes-on", "no-copy", "foreign-records"}, x.Slug) {
-			out = append(out, Standing{Code: x.Code, Because: x.Because, Next: nextOf(x)})
-		}
-	}
-	return out
-}
-
 // plan finds the places of groups and judges them. What it gives holds only the rows that are to be written.
 func (f *Follower) plan(ctx context.Context, due []*group, now time.Time) (*plan.Plan, error) {
 	w, err := f.wants(due, now)
@@ -121,98 +102,26 @@ func (f *Follower) plan(ctx context.Context, due []*group, now time.Time) (*plan
 		return nil, err
 	}
 	p := plan.Build(w, answers, f.config.Tool)
-	next := 0 // positions stand in the order of the rows that have one
 	answerOf := func(group string, r *plan.Row) *plan.Answer {
-		if next == len(positions) || positions[next].Group != group || positions[next].From.TopicPartition != (kafka.TopicPartition{Topic: r.Topic, Partition: r.Partition}) {
+		i, found := sort.Find(len(positions), func(i int) int {
+			return cmp.Or(cmp.Compare(group, positions[i].Group), kafka.TopicPartition{Topic: r.Topic, Partition: r.Partition}.Compare(positions[i].From.TopicPartition))
+		})
+		if !found {
 			return &plan.Answer{}
 		}
-		next++
-		return &answers[next-1]
+		return &answers[i]
 	}
 	for _, g := range due {
 		g.beginAnew(now)
+		before := g.places
 		if i, found := slices.BinarySearchFunc(p.Groups, g.id, func(x plan.Group, id string) int { return cmp.Compare(x.Group, id) }); found {
 			f.judge(g, &p.Groups[i], answerOf, now)
 		} else {
 			g.places = nil
 		}
+		f.judgeUnplanned(g, before)
+		g.planRetry(now)
 	}
 	p.Groups = slices.DeleteFunc(p.Groups, func(g plan.Group) bool { return len(g.Rows) == 0 })
 	return p, nil
-}
-
-// locate reads records only for positions that moved, and counts records only up to offsets that lie above the place.
-func (f *Follower) locate(ctx context.Context, positions []plan.Position, now time.Time) ([]plan.Answer, error) {
-	clusters := []read.Cluster{f.source.reader(), f.target.reader()}
-	offsets, known := make([]int64, len(positions)), make([]*match.Answer, len(positions))
-	for i := range positions {
-		p := &positions[i]
-		p.Among, p.Syncs.Copy.Spread = nil, false // see isRepartitioned
-		if offsets[i], known[i], p.Also = p.Offset, f.remembered(p, now), nil; known[i] != nil {
-			p.Offset = kafka.NoOffset // asks for the log's ends alone
-		}
-	}
-	answers, err := f.syncs.Locate(ctx, clusters, positions, f.config.Reading)
-	if err != nil {
-		return nil, err
-	}
-	var again []int
-	var asked []plan.Position
-	for i := range positions {
-		p, a := &positions[i], &answers[i]
-		p.Offset = offsets[i]
-		if known[i] != nil {
-			a.Records, a.Why = known[i], ""
-		}
-		if a.Records == nil || a.Target == nil {
-			continue
-		}
-		p.Also = f.groups[p.Group].above(p.To.TopicPartition, a.Records.T)
-		if leftTheLog := a.Target.Within(a.Records.T) != a.Records.T; leftTheLog || len(p.Also) > 0 {
-			asked, again = append(asked, *p), append(again, i)
-		}
-	}
-	if len(asked) == 0 {
-		return answers, nil
-	}
-	counted, err := f.syncs.Locate(ctx, clusters, asked, f.config.Reading)
-	for i, a := range counted {
-		answers[again[i]] = a
-	}
-	return answers, err
-}
-
-// remembered is the exact place of a position that has not moved, in topics that are still the same; nil without.
-func (f *Follower) remembered(x *plan.Position, now time.Time) *match.Answer {
-	g := f.groups[x.Group]
-	p := g.place(x.From.Topic, x.From.Partition)
-	if p == nil || p.Offset != x.Offset || !p.isExact() || hasCome(g.proveAt, now) || !f.isOfTheseTopics(p, x.To.Topic) || p.TopicID == "" || p.TargetTopicID == "" {
-		return nil
-	}
-	a := &match.Answer{T: p.Target, Low: p.Target, High: p.Target, Verdict: match.Exact}
-	if p.Verdict != match.Exact.String() {
-		a.Verdict = match.ExactRepeat
-	}
-	return a
-}
-
-func (f *Follower) isOfTheseTopics(p *place, targetTopic string) bool {
-	return p.TargetTopic == targetTopic && p.TopicID == f.source.topicID(p.Topic) && p.TargetTopicID == f.target.topicID(targetTopic)
-}
-
-// mostMarkers is how far above a place an offset may lie and still be looked at for being the same place.
-const mostMarkers = 4096
-
-// above are the group's offset and checkpoint where they lie a little above a place: maybe only transaction markers stand between.
-func (g *group) above(tp kafka.TopicPartition, place int64) (out []int64) {
-	var held int64
-	if i, found := find(g.target, tp.Topic, tp.Partition); found {
-		held = g.target[i].Offset
-	}
-	for _, at := range [...]int64{held, g.checkpoints[tp]} {
-		if at > place && at-place <= mostMarkers && !g.there.State.Active() {
-			out = append(out, at)
-		}
-	}
-	return out
 }

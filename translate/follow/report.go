@@ -24,6 +24,7 @@ const (
 	Behind      State = "behind"      // waiting for too long
 	Inexact     State = "inexact"     // within a bound
 	InUse       State = "in-use"      // consumers work with it on the target
+	FailedOver  State = "failed-over" // they have worked there, and the source has not moved since
 	Refused     State = "refused"     // by the rules of a plan, wholly or in part
 	Failed      State = "failed"      // it could not be read or written
 	Overruled   State = "overruled"   // MirrorMaker 2 commits another offset
@@ -31,10 +32,13 @@ const (
 	Unknown     State = "unknown"     // the round did not get as far
 )
 
-var states = [...]State{Exact, Transformed, Waiting, Pending, Behind, Inexact, InUse, Refused, Failed, Overruled, Ahead, Unknown}
+var states = [...]State{Exact, Transformed, Waiting, Pending, Behind, Inexact, InUse, FailedOver, Refused, Failed, Overruled, Ahead, Unknown}
 
 // IsWell says that the group is as near its place as it can be.
 func (s State) IsWell() bool { return s == Exact || s == Transformed || s == Waiting }
+
+// skips says that a failover would skip records. That stays true when the source is gone, and matters most then.
+func (s State) skips() bool { return s == Ahead || s == Overruled }
 
 func (s State) rank() int { return slices.Index(states[:], s) }
 
@@ -91,7 +95,7 @@ type Report struct {
 	Took    time.Duration
 	DryRun  bool
 	Err     error          // why the round is not whole
-	Notes   []Standing     // of the first round that has looked
+	Notes   []Standing     // about the flow and its copies
 	Changes []apply.Change // what was written, or would be
 	Groups  []Group        // by id
 
@@ -111,6 +115,16 @@ func (r *Report) Count(s State) (n int) {
 // Well is how many groups are well.
 func (r *Report) Well() int { return r.Count(Exact) + r.Count(Transformed) + r.Count(Waiting) }
 
+// Skipping are the groups that would skip records at a failover.
+func (r *Report) Skipping() (ids []string) {
+	for _, g := range r.Groups {
+		if g.State.skips() {
+			ids = append(ids, g.ID)
+		}
+	}
+	return ids
+}
+
 func (r *Report) partitions() (n int) {
 	for _, c := range r.Changes {
 		n += len(c.Rows)
@@ -129,7 +143,7 @@ func (f *Follower) sumUp(r *Report) {
 			wasWell := g.told.State == "" || g.told.State.IsWell()
 			isSame := out.State == g.told.State && out.Code == g.told.Code && out.Next == g.told.Next
 			out.IsNews, g.told = !isSame && !(wasWell && out.State.IsWell()), out.Standing
-		} else {
+		} else if !out.State.skips() {
 			out.Standing, out.Distance = Standing{State: Unknown}, unknown
 		}
 		r.Groups = append(r.Groups, out)

@@ -12,6 +12,9 @@ import (
 // storeIdleEvery is how often the state is stored while nothing moves, so that its times stay true.
 const storeIdleEvery = 10 * time.Second
 
+// oldestKept is how long a position stays in the state without being read again: as long as Kafka keeps offsets by default.
+const oldestKept = 7 * 24 * time.Hour
+
 // restore goes on from the state of an earlier run. That of other clusters is refused: it may be all that is left of them.
 func (f *Follower) restore(s *plan.State) error {
 	from, to := f.Clusters()
@@ -20,13 +23,24 @@ func (f *Follower) restore(s *plan.State) error {
 			Because: fmt.Sprintf("the state file is of flow %s from cluster %s to %s, and this is %s from %s to %s", s.Flow, s.SourceID, s.TargetID, f.config.Selection.Flow, from.ID, to.ID)}
 	}
 	for _, p := range s.Positions {
-		if g := f.group(p.Group); g != nil {
+		if g := f.group(p.Group); g != nil && f.isTopicNamed(p.Topic) {
 			g.places = append(g.places, place{StatePartition: p, distance: unknown})
+		} else if f.config.Now().Sub(time.UnixMilli(p.Time)) < oldestKept {
+			f.others.Pack(&p)
 		}
 	}
 	for _, id := range s.UsedOnTarget {
-		if g := f.groups[id]; g != nil {
+		if g := f.group(id); g != nil {
 			g.usedOnTarget = true
+		} else {
+			f.others.UsedOnTarget = append(f.others.UsedOnTarget, id)
+		}
+	}
+	for _, id := range s.FailedOver {
+		if g := f.group(id); g != nil {
+			g.hasFailedOver = true
+		} else {
+			f.others.FailedOver = append(f.others.FailedOver, id)
 		}
 	}
 	if s.Syncs == nil {
@@ -49,11 +63,16 @@ func (f *Follower) store(now time.Time, changed bool) error {
 		if f.groups[id].usedOnTarget {
 			s.UsedOnTarget = append(s.UsedOnTarget, id)
 		}
+		if f.groups[id].hasFailedOver {
+			s.FailedOver = append(s.FailedOver, id)
+		}
 		places := f.groups[id].places
 		for i := range places {
 			s.Pack(&places[i].StatePartition)
 		}
 	}
+	s.Groups = append(s.Groups, f.others.Groups...)
+	s.UsedOnTarget, s.FailedOver = append(s.UsedOnTarget, f.others.UsedOnTarget...), append(s.FailedOver, f.others.FailedOver...)
 	if err := f.config.Keep(s); err != nil {
 		f.stored = time.Time{}
 		return fmt.Errorf("the state file cannot be written, and grows old: %w; the groups are still followed", err)

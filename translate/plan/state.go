@@ -6,10 +6,12 @@ import (
 	"slices"
 )
 
-// The formats of state files. The second may hold positions as columns, which a reader of the first would overlook.
+// The formats of state files. The second may hold positions as columns, which a reader of the first would overlook. The third
+// names groups that have failed over, which a follower that reads the second would raise.
 const (
-	StateVersion       = 1
-	packedStateVersion = 2
+	StateVersion           = 1
+	packedStateVersion     = 2
+	failedOverStateVersion = 3
 )
 
 // State is what is remembered of a flow while both clusters answer: the newest position of each group and where it was found. When
@@ -27,6 +29,8 @@ type State struct {
 	Syncs  *StateSyncs  `json:"syncs,omitempty"`
 	// UsedOnTarget are the groups that were last at work on the target.
 	UsedOnTarget []string `json:"usedOnTarget,omitempty"`
+	// FailedOver are those of them whose consumers were seen to commit there.
+	FailedOver []string `json:"failedOver,omitempty"`
 
 	lookup *stateLookup // made when a plan first needs it
 }
@@ -65,6 +69,9 @@ func (s *State) Write(w io.Writer) error {
 	if len(c.Groups) > 0 {
 		c.SchemaVersion, indent = packedStateVersion, ""
 	}
+	if len(c.FailedOver) > 0 {
+		c.SchemaVersion = failedOverStateVersion
+	}
 	b, err := encode(&c, indent)
 	if err != nil {
 		return err
@@ -76,7 +83,7 @@ func (s *State) Write(w io.Writer) error {
 // ReadState reads a state file.
 func ReadState(r io.Reader) (*State, error) {
 	var s State
-	if err := decode(r, kindState, MaxFile, packedStateVersion, &s); err != nil {
+	if err := decode(r, kindState, MaxFile, failedOverStateVersion, &s); err != nil {
 		return nil, err
 	}
 	if err := s.unpack(); err != nil {

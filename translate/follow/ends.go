@@ -1,0 +1,81 @@
+package follow
+
+import (
+	"context"
+	"slices"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/wire"
+	"github.com/mm2doctor/mm2doctor/translate/match"
+)
+
+const (
+	readEndsEvery = 30 * time.Second
+	// afterElection is the time over which the proofs are spread that a new leader calls for.
+	afterElection = time.Minute
+)
+
+// readEnds has places proved anew although their groups stand still: where retention has passed them, and where the copy was cut
+// short, or may have been by an unclean election.
+func (f *Follower) readEnds(ctx context.Context, now time.Time) {
+	if now.Sub(f.endsRead) < readEndsEvery {
+		return
+	}
+	f.endsRead = now
+	logs := f.target.logsInUse(ctx)
+	for _, g := range f.groups {
+		for i := range g.places {
+			p := &g.places[i]
+			if log, isRead := logs[p.to()]; isRead && p.isCurrent && log.Within(p.Target) != p.Target {
+				g.proveBy(now)
+			} else if f.target.elected[p.to()] {
+				g.proveBy(now.Add(g.turnWithin(afterElection)))
+			}
+		}
+	}
+	clear(f.target.elected)
+	clear(f.source.elected)
+}
+
+// logsInUse leaves out the partitions that do not answer.
+func (c *cluster) logsInUse(ctx context.Context) map[kafka.TopicPartition]match.Bounds {
+	var queries []wire.OffsetQuery
+	for topic := range c.inUse {
+		for _, p := range c.topics[topic].Partitions {
+			if !c.leaders[kafka.TopicPartition{Topic: topic, Partition: p.ID}].isMissing { // asking would hold up the round
+				queries = append(queries, wire.OffsetQuery{Topic: topic, Partition: p.ID, Timestamp: wire.AtStart}, wire.OffsetQuery{Topic: topic, Partition: p.ID, Timestamp: wire.AtEnd})
+			}
+		}
+	}
+	logs := map[kafka.TopicPartition]match.Bounds{}
+	for both := range slices.Chunk(c.client.ListOffsets(ctx, queries), 2) {
+		if start, end := both[0], both[1]; start.Err == nil && end.Err == nil {
+			logs[kafka.TopicPartition{Topic: start.Topic, Partition: start.Partition}] = match.Bounds{Start: start.Offset, End: end.Offset}
+		}
+	}
+	return logs
+}
+
+type leader struct {
+	epoch     int32
+	isMissing bool
+}
+
+// seeLeaders notes the elections in the topics that are in use.
+func (c *cluster) seeLeaders(topics []wire.Topic) {
+	now := make(map[kafka.TopicPartition]leader, len(c.leaders))
+	for _, t := range topics {
+		if !c.inUse[t.Name] {
+			continue
+		}
+		for _, p := range t.Partitions {
+			tp := kafka.TopicPartition{Topic: t.Name, Partition: p.ID}
+			now[tp] = leader{p.Epoch, p.Leader < 0}
+			if was, isKnown := c.leaders[tp]; isKnown && was != now[tp] {
+				c.elected[tp] = true
+			}
+		}
+	}
+	c.leaders = now
+}

@@ -1,0 +1,112 @@
+package follow
+
+import (
+	"bytes"
+	"context"
+	"testing"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+func TestLateCopiesDoNotRaiseAGroupThatFailedOver(t *testing.T) {
+	w, f := begin(t, careful)
+	w.write(0, 50)
+	w.a.commit("billing", 340)
+	f.expect(2, "billing", Waiting, 290, 190)
+	beforeTheFailover := w.state
+	w.a.commit("billing", 345) // the last word of the source, seen only when it is back
+	w.b.produce(records("a.orders", 0, 5000, 5100)...)
+	w.b.commitWith(0, "", "billing", 320)
+	w.mirror(0, 300, 350)
+	f.expect(600, "billing", InUse, 320, 190)
+	f.expect(20, "billing", FailedOver, 320, 190)
+	w.state = beforeTheFailover
+	w.follow(careful).expect(20, "billing", FailedOver, 320, 190)
+}
+
+func TestAReplayAfterAFailoverStaysUntilTheSourceMoves(t *testing.T) {
+	w, f := begin(t, careful)
+	w.b.commitWith(0, "", "billing", 250)
+	f.expect(2, "billing", InUse, 250, 190)
+	w.b.commit("billing", 20)
+	f.expect(20, "billing", FailedOver, 20, 190)
+	w.follow(careful).expect(2, "billing", FailedOver, 20, 190)
+	w.a.commit("billing", 160)
+	w.follow(careful).expect(2, "billing", Exact, 150, 190)
+}
+
+func TestAnOffsetThatOnlyTheTargetHasIsAhead(t *testing.T) {
+	w, f := begin(t, rewinding)
+	_, err := w.a.admin.DeleteGroup(t.Context(), "billing")
+	must(t, err)
+	w.a.commit("billing", 20)
+	f.expect(20, "billing", Ahead, 10, 190)
+	f.hasSaid("--delete-offsets --group billing --topic a.orders:1")
+	w.a.commit("billing", 20, 30)
+	f.expect(2, "billing", Exact, 10, 20)
+}
+
+func TestAGroupWhoseCopyIsDeletedIsRefusedUntilItIsBack(t *testing.T) {
+	w, f := begin(t, careful)
+	f.config.Selection.Copies = plan.Copies{}
+	_, err := w.b.admin.DeleteGroup(t.Context(), "billing")
+	must(t, err)
+	_, err = w.b.admin.DeleteTopic(t.Context(), "a.orders")
+	must(t, err)
+	f.expect(2, "billing", Refused)
+	f.hasSaid("no copy of orders was found")
+	if r := f.expect(70, "billing", Refused); r.Began.Sub(r.Groups[0].AsOf) != 72*time.Second || len(r.Notes) > 0 {
+		t.Errorf("%+v", r)
+	}
+	f.config.Selection.Groups = []string{"billing", "named"}
+	w.a.commit("named", 100)
+	f.expect(10, "named", Refused)
+	must(t, w.b.CreateTopic("a.orders", 2, nil))
+	w.b.dial()
+	w.mirror(0, 50, 300)
+	w.mirror(1, 60, 300)
+	f.expect(5, "billing", Exact, 100, 140)
+}
+
+func TestANarrowRunKeepsTheStateOfOthers(t *testing.T) {
+	w, _ := begin(t, careful)
+	w.a.commit("other", 20)
+	c := w.config(careful)
+	c.Selection.Groups = []string{"other"}
+	f, err := New(c)
+	must(t, err)
+	must(t, f.Round(t.Context()).Err)
+	if s, err := plan.ReadState(bytes.NewReader(w.state)); err != nil || len(s.Positions) != 3 || s.Positions[0].Target != 140 {
+		t.Errorf("%v\n%s", err, w.state)
+	}
+}
+
+func TestACheckpointCountsThatIsOlderThanItsGroup(t *testing.T) {
+	w, f := begin(t, careful)
+	w.checkpoint("late", 260, 250)
+	f.after(time.Second)
+	w.a.commit("late", 50)
+	f.expect(2, "late", Overruled)
+}
+
+func TestRetentionThatPassesAQuietGroupIsSeen(t *testing.T) {
+	w, f := begin(t, careful)
+	ends, err := w.b.admin.ListEndOffsets(t.Context(), "a.orders")
+	must(t, err)
+	_, err = w.b.admin.DeleteRecords(t.Context(), ends.Offsets())
+	must(t, err)
+	f.expect(30, "billing", Inexact, 290, 290)
+	f.hasSaid("gone from the target")
+}
+
+func TestAGroupStaysAheadWhenTheSourceDies(t *testing.T) {
+	w, f := begin(t, careful)
+	w.a.commit("billing", 50)
+	f.expect(2, "billing", Ahead, 140, 190)
+	w.a.Close()
+	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+	defer cancel()
+	f.log.Tell(f.Round(ctx))
+	f.hasSaid("A FAILOVER WOULD SKIP RECORDS in billing")
+}
