@@ -77,6 +77,9 @@ func runAcls(ctx context.Context, o *aclsOptions) error {
 		return err
 	}
 	sheet := o.sheet(l.setup, acl.For(l.setup, flows, uses))
+	if on := clustersWritten(sheet); len(on) > 1 && len(o.Flows) == 0 {
+		sheet.Remarks = append(sheet.Remarks, "These rights are for all flows, and allow setting offsets on "+strings.Join(on, " and ")+": for one direction add --flow SOURCE:TARGET")
+	}
 	if slices.ContainsFunc(lint.Run(l.texts, lintOptions(l)), func(f finding.Finding) bool { return f.Severity == finding.Error }) {
 		sheet.Remarks = append(sheet.Remarks, "These settings have errors, and other rights may be needed once they are mended: run mm2doctor check")
 	}
@@ -94,6 +97,15 @@ func runAcls(ctx context.Context, o *aclsOptions) error {
 		_, err := io.WriteString(w, text)
 		return err
 	})
+}
+
+func clustersWritten(sheet acl.Sheet) (aliases []string) {
+	for _, need := range sheet.Needs {
+		if need.Use == acl.Apply {
+			aliases = append(aliases, need.Cluster)
+		}
+	}
+	return slices.Compact(aliases)
 }
 
 func (o *aclsOptions) uses() (uses []acl.Use, err error) {

@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"time"
 
@@ -61,7 +62,9 @@ func runFollowRollback(ctx context.Context, o *planned, dir, to string) error {
 		return err
 	}
 	old, err := journal.Open(dir)
-	if err != nil {
+	if errors.Is(err, journal.ErrTaken) {
+		return &exitError{exitRefused, err}
+	} else if err != nil {
 		return err
 	}
 	defer old.Close()

@@ -23,6 +23,11 @@ func runFollow(ctx context.Context, o *followOptions) error {
 	if err := o.check(); err != nil {
 		return err
 	}
+	unlock, err := o.lockState()
+	if err != nil {
+		return err
+	}
+	defer unlock()
 	config, err := o.config()
 	if err != nil {
 		return err
@@ -62,6 +67,22 @@ func (o *followOptions) say(format string, args ...any) {
 	if !o.Quiet {
 		fmt.Fprintf(o.streams.Err, format+"\n", args...)
 	}
+}
+
+// lockState keeps a second follow off the state file. The lock is a file beside it, since the state itself is replaced in each round.
+func (o *followOptions) lockState() (unlock func(), err error) {
+	if info, err := os.Stat(o.State); o.State == "" || err == nil && !info.Mode().IsRegular() {
+		return func() {}, nil
+	}
+	f, err := os.OpenFile(o.State+".lock", os.O_RDWR|os.O_CREATE, 0o600)
+	if err != nil {
+		return nil, usage("--state: %v; name a file in a directory that can be written", err)
+	}
+	if disk.Lock(f) != nil {
+		f.Close()
+		return nil, &exitError{exitRefused, fmt.Errorf("another mm2doctor is at work with %s; give each follow a --state of its own", o.State)}
+	}
+	return func() { f.Close() }, nil
 }
 
 // config is what flags and files tell. A file that is no state file is never replaced.
@@ -142,8 +163,12 @@ func (o *followOptions) letWrite(ctx context.Context, s *session, f *follow.Foll
 		return nil, &exitError{exitRefused, fmt.Errorf("%s: nothing is written without a journal: %w", plan.JournalUnwritable, err)}
 	}
 	f.WriteTo(target, j)
+	given := o.evidence
+	if given.Timeout == followTimeout {
+		given.Timeout = defaultTimeout
+	}
 	since := o.now().UTC().Truncate(time.Millisecond).Format(time.RFC3339Nano)
-	o.say("to take this run back: %s", shellLine(slices.Concat([]string{"mm2doctor", "follow", "rollback", dir}, o.evidenceArgs(), []string{"--to", since})))
+	o.say("to take this run back: %s", shellLine(slices.Concat([]string{"mm2doctor", "follow", "rollback", dir}, given.evidenceArgs(), []string{"--to", since})))
 	return j, nil
 }
 
@@ -155,6 +180,9 @@ func (o *followOptions) rounds(ctx context.Context, f *follow.Follower, monitor 
 		if wasCutShort := ctx.Err() != nil && len(r.Changes) == 0; !wasCutShort {
 			monitor.See(r)
 			log.Tell(r)
+		}
+		if o.Once && o.DryRun && log.Err != nil { // the log is all that comes of it
+			return usage("writing the log: %v", log.Err)
 		}
 		if o.Once {
 			return roundExit(r)

@@ -36,7 +36,7 @@ type Sheet struct {
 }
 
 var titles = map[Use]string{
-	Diagnose:    "diagnose, capture, records and translate verify need",
+	Diagnose:    "diagnose, capture, records, translate and follow need",
 	Translate:   "translate, follow --dry-run and diagnose --records also need",
 	Apply:       "translate apply, rollback and follow also need",
 	Compare:     "compare needs",

@@ -1,6 +1,7 @@
 package follow
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"io"
@@ -24,6 +25,9 @@ type Log struct {
 	JSON    bool
 	Verbose bool // each write, and no line left out
 	Quiet   bool // no sums and no notes
+
+	// Err is why the first line was lost; nil while none was.
+	Err error
 
 	summed  time.Time
 	failing bool
@@ -172,10 +176,11 @@ func (l *Log) sum(r *Report) {
 func (l *Log) line(r *Report, e event, text string) {
 	e.Time, e.Flow, e.DryRun = r.Began.UTC().Format(time.RFC3339), r.Flow, r.DryRun
 	if !l.JSON {
-		fmt.Fprintln(l.To, e.Time, strings.ReplaceAll(text, "\n", `\n`))
+		_, err := fmt.Fprintln(l.To, e.Time, strings.ReplaceAll(text, "\n", `\n`))
+		l.Err = cmp.Or(l.Err, err)
 		return
 	}
 	enc := json.NewEncoder(l.To)
 	enc.SetEscapeHTML(false)
-	_ = enc.Encode(e)
+	l.Err = cmp.Or(l.Err, enc.Encode(e))
 }

@@ -53,10 +53,19 @@ func (j *Journal) filesSince(moment time.Time) ([]file, error) {
 		if err != nil || h.Since <= moment.UnixMilli() || j.files[i].number == 1 {
 			return j.files[i:], err
 		}
-		if i == 0 || j.files[i-1].number != j.files[i].number-1 {
-			earliest := time.UnixMilli(h.Since).UTC().Format(time.RFC3339Nano)
-			return nil, fmt.Errorf("the journal %s does not go back that far: its older files are gone (--journal-size); the earliest moment is --to %s", j.dir, earliest)
+		var why string
+		switch before := (file{number: j.files[i].number - 1}); {
+		case i == 0:
+			why = "its older files are gone (--journal-size)"
+		case j.files[i-1].number != before.number:
+			why = j.path(before) + " is missing"
+		case j.files[i-1].size < h.SizeBefore:
+			why = fmt.Sprintf("%s was cut to %d of its %d bytes", j.path(before), j.files[i-1].size, h.SizeBefore)
+		default:
+			continue
 		}
+		earliest := time.UnixMilli(h.Since).UTC().Format(time.RFC3339Nano)
+		return nil, fmt.Errorf("the journal %s does not go back that far: %s; the earliest moment is --to %s", j.dir, why, earliest)
 	}
 }
 

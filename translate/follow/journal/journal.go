@@ -28,6 +28,9 @@ const (
 	parts = 16
 )
 
+// ErrTaken is a journal that another process holds.
+var ErrTaken = errors.New("another mm2doctor is at work")
+
 // Header is the first line of each file.
 type Header struct {
 	SchemaVersion int          `json:"schemaVersion"`
@@ -36,6 +39,8 @@ type Header struct {
 	From          plan.Cluster `json:"from"`
 	To            plan.Cluster `json:"to"`
 	Since         int64        `json:"since"` // ms, of the file's first round
+	// SizeBefore is that of the file before, in bytes: it tells a file that was cut later from one that a crash has torn.
+	SizeBefore int64 `json:"sizeBefore,omitempty"`
 }
 
 // Journal is a directory that no other process works with.
@@ -95,7 +100,7 @@ func (j *Journal) take(ifTaken string) (err error) {
 		return err
 	}
 	if disk.Lock(j.lock) != nil {
-		err = fmt.Errorf("another mm2doctor is at work with %s; %s", j.dir, ifTaken)
+		err = fmt.Errorf("%w with %s; %s", ErrTaken, j.dir, ifTaken)
 	} else {
 		err = j.list()
 	}
@@ -170,15 +175,16 @@ func (j *Journal) add(line []byte) error {
 // begin makes the next file. It gets its name when its header and first round are whole.
 func (j *Journal) begin(at time.Time, line []byte) error {
 	j.endFile()
-	j.head.Since = at.UnixMilli()
+	var last file
+	if n := len(j.files); n > 0 {
+		last = j.files[n-1]
+	}
+	j.head.Since, j.head.SizeBefore = at.UnixMilli(), last.size
 	head, err := j.member(j.head)
 	if err != nil {
 		return err
 	}
-	next := file{1, int64(len(head) + len(line))}
-	if n := len(j.files); n > 0 {
-		next.number = j.files[n-1].number + 1
-	}
+	next := file{last.number + 1, int64(len(head) + len(line))}
 	err = disk.Replace(j.path(next), func(f *os.File) error {
 		_, err := f.Write(append(head, line...))
 		return err

@@ -90,6 +90,22 @@ func TestATornLastLineIsLeftOutAndDamageIsTold(t *testing.T) {
 	}
 }
 
+func TestAnOlderFileThatIsCutOrMissingIsNamed(t *testing.T) {
+	j := noted(t, 16<<10, 30)
+	second := j.files[1]
+	refusedAs := func(text string) {
+		t.Helper()
+		must(t, j.list())
+		if _, _, err := since(j, time.Time{}); err == nil || !strings.Contains(err.Error(), j.path(second)+text) {
+			t.Error(err)
+		}
+	}
+	must(t, os.Truncate(j.path(second), second.size-20))
+	refusedAs(" was cut")
+	must(t, os.Remove(j.path(second)))
+	refusedAs(" is missing")
+}
+
 func TestItBelongsToOneProcessAndOneFlow(t *testing.T) {
 	j := noted(t, 1<<20, 1)
 	if _, err := Open(j.dir); err == nil || !strings.Contains(err.Error(), "another mm2doctor is at work") {
