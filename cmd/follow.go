@@ -10,7 +10,9 @@ import (
 
 const (
 	// followTimeout is short, since every group waits while one broker says nothing.
-	followTimeout   = 10 * time.Second
+	followTimeout = 10 * time.Second
+	// followInterval leaves a round a second and a half, if no position is to be older than five.
+	followInterval  = 3500 * time.Millisecond
 	leastInterval   = 100 * time.Millisecond
 	leastJournalCap = 64 << 10
 )
@@ -36,7 +38,7 @@ func newFollow(s *term.Streams) *cobra.Command {
 	c := &cobra.Command{
 		Use:   "follow [EVIDENCE...]",
 		Short: "Keep the groups of the target at the exact record, all the time",
-		Long: `Follows the commits of the source and sets each group on the target to the same record, every three seconds, until it is
+		Long: `Follows the commits of the source and sets each group on the target to the same record, every few seconds, until it is
 stopped. It works beside MirrorMaker 2's own group sync, or in its place.
 
 Groups with consumers on the target are left alone. No group goes back without --allow-rewind. Every write is in the
@@ -60,7 +62,7 @@ EVIDENCE is what translate takes.`,
 	f.BoolVar(&o.DryRun, "dry-run", false, "show what would be written, and write nothing to Kafka")
 	f.BoolVar(&o.Once, "once", false, "one round, then end; the exit code tells whether every group is well")
 	f.BoolVarP(&o.Yes, "yes", "y", false, "do not ask")
-	f.DurationVar(&o.Interval, "interval", 3*time.Second, "time from one round to the next")
+	f.DurationVar(&o.Interval, "interval", followInterval, "time from one round to the next")
 	f.StringVar(&o.State, "state", "", "keep the positions in this file: for a quick restart, and for translate --source-lost --state")
 	f.StringVar(&o.Journal, "journal", "", "directory for what was there before each write (default mm2doctor-FLOW-follow here)")
 	f.StringVar(&o.JournalSize, "journal-size", "256MB", "the journal's oldest writes are forgotten beyond this size")

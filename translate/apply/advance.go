@@ -1,7 +1,6 @@
 package apply
 
 import (
-	"cmp"
 	"context"
 
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -20,12 +19,16 @@ type Change struct {
 func Advance(ctx context.Context, p *plan.Plan, t Target, note func([]Change) error) ([]Change, map[string]*Refusal, error) {
 	// Asked only of values without an epoch that lie at or below what is to be written.
 	overtaken := func(string, plan.Row, plan.Committed) string { return "moved meanwhile, and not as far" }
-	e := &engine{p: p, t: t, o: Options{Moved: overtaken}, jobs: jobs(p, nil)}
+	// A coordinator lets commits gather for some milliseconds, and takes one at a time of a connection. Here connections last, so
+	// that more of them pay than for one plan.
+	const groupsEach, most = 4, 50
+	e := &engine{p: p, t: t, o: Options{Moved: overtaken, Parallel: min(1+len(p.Groups)/groupsEach, most)}, jobs: jobs(p, nil)}
+	var intended []Change
 	sent, err := e.send(ctx, e.jobs, func(js []*job) error {
 		if len(js) == 0 {
 			return nil
 		}
-		intended := make([]Change, len(js))
+		intended = make([]Change, len(js))
 		for i, j := range js {
 			intended[i] = j.change()
 		}
@@ -35,8 +38,8 @@ func Advance(ctx context.Context, p *plan.Plan, t Target, note func([]Change) er
 		return nil, nil, err
 	}
 	var written []Change
-	for _, j := range sent {
-		if c := j.confirmed(); len(c.Rows) > 0 {
+	for i, j := range sent {
+		if c := j.confirmed(intended[i]); len(c.Rows) > 0 {
 			written = append(written, c)
 		}
 	}
@@ -62,16 +65,17 @@ func Changes(p *plan.Plan) (out []Change) {
 
 func (j *job) change() Change { return Change{Group: j.group, Existed: j.existed, Rows: j.intent()} }
 
-// confirmed is the part of a group that was sent and that the broker took. A fault in the rest refuses the group.
-func (j *job) confirmed() Change {
-	var fault error
-	for _, r := range j.rows {
-		fault, r.write = cmp.Or(fault, r.fault), r.write && r.fault == nil
+// confirmed is the part of a change that the broker took. A fault in the rest refuses the group.
+func (j *job) confirmed(c Change) Change {
+	taken := c.Rows[:0]
+	for i, r := range j.writes() {
+		if r.fault == nil {
+			taken = append(taken, c.Rows[i])
+		} else {
+			j.refuse(about(r.fault), "the commit failed: "+r.fault.Error(), nextAfter(about(r.fault)))
+		}
 	}
-	c := j.change()
-	if fault != nil {
-		j.refuse(about(fault), "the commit failed: "+fault.Error(), nextAfter(about(fault)))
-	}
+	c.Rows = taken
 	return c
 }
 

@@ -226,7 +226,7 @@ func (e *engine) compareRow(j *job, r *row, g GroupNow) {
 	}
 	var now *plan.Committed
 	if ok && !(j.share() && o.Offset < 0) {
-		now = &o.Committed
+		now = new(o.Committed)
 	}
 	seen := r.state != Left || r.write // not the first reading
 	before := r.before

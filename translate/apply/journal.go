@@ -91,7 +91,7 @@ type FileJournal struct {
 func CreateJournal(path string) (*FileJournal, error) {
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE|os.O_EXCL, 0o600)
 	if errors.Is(err, os.ErrExist) {
-		return nil, fmt.Errorf("creating the journal %s: it exists, and a journal is never overwritten; give another name, or, if its run was cut short, go on with it by --resume", path)
+		return nil, fmt.Errorf("creating the journal %s: it exists, and a journal is never overwritten; give another name, or go on with it by --resume if its run was cut short", path)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("creating the journal: %w; give a place that can be written, since nothing is written to Kafka without one", err)

@@ -163,7 +163,9 @@ func (e *engine) write(ctx context.Context) {
 		}
 		e.chunk(ctx, part)
 		done += len(part)
-		e.o.Progress(fmt.Sprintf("written: %d of %s", done, finding.Count(len(todo), "group")))
+		if slices.ContainsFunc(part, func(j *job) bool { return len(j.writes()) > 0 }) {
+			e.o.Progress(fmt.Sprintf("written: %d of %s", done, finding.Count(len(todo), "group")))
+		}
 	}
 	if e.dead == nil {
 		e.note(append(e.refusals(), Entry{Kind: KindEnd, Summary: e.count()})...)

@@ -10,7 +10,7 @@ import (
 )
 
 // send is the one way to a write, for apply, resume, rollback and follow: the groups are read again, note puts those on disk that
-// may still be written, and each gets its request. It gives the groups that were sent; the error is that of note.
+// may still be written, and each gets its request. It gives the first of these, as far as they were sent; the error is that of note.
 func (e *engine) send(ctx context.Context, js []*job, note func([]*job) error) ([]*job, error) {
 	now := e.t.Groups(ctx, idsOf(js))
 	if ctx.Err() != nil {

@@ -48,13 +48,13 @@ func (l link) Groups(ctx context.Context, ids []string) map[string]GroupNow {
 	out := make(map[string]GroupNow, len(ids))
 	for _, id := range ids {
 		s := states[id]
-		g := GroupNow{Exists: s.Exists, State: s.State, Type: s.Type, ProtocolType: s.ProtocolType, Err: s.Err,
-			Offsets: make(map[kafka.TopicPartition]OffsetNow, len(offsets[id].Offsets))}
+		g := GroupNow{Exists: s.Exists, State: s.State, Type: s.Type, ProtocolType: s.ProtocolType, Err: s.Err}
 		for _, m := range s.Members {
 			g.Holders = append(g.Holders, holder(m))
 		}
 		if s.Type == kafka.TypeShare {
 			g.Err = errors.Join(g.Err, starts[id].Err)
+			g.Offsets = map[kafka.TopicPartition]OffsetNow{}
 			for _, o := range starts[id].Offsets {
 				g.Offsets[kafka.TopicPartition{Topic: o.Topic, Partition: o.Partition}] = OffsetNow{Committed: plan.Committed{Offset: o.Start, Epoch: kafka.NoEpoch}, Err: o.Err, Lag: lagOf(o)}
 			}

@@ -62,15 +62,18 @@ type Follower struct {
 	mirror         mirror
 	syncs          read.SyncIndex
 	groups         map[string]*group
+	sorted         []*group          // nil after a group came or went
 	originals      map[string]string // topics of the source, by their copies
 	others         plan.State        // what an earlier run kept of groups and topics that this one leaves out
+	active         map[string]bool   // on the target, by id there
 	warned         map[string]time.Time
 
 	isGroupNamed, isTopicNamed func(string) bool
 
-	rounds                    int
-	stored, sampled, endsRead time.Time
-	samplePause               time.Duration
+	rounds                 int
+	stored, sampled        time.Time
+	endsRead, activeListed time.Time
+	samplePause            time.Duration
 
 	writer  apply.Target // nil: nothing is written
 	journal Journal

@@ -89,6 +89,11 @@ func find(os []wire.Committed, topic string, partition int32) (int, bool) {
 }
 
 func sortFind(n int, at func(int) (string, int32), topic string, partition int32) (int, bool) {
+	if i := int(partition); i >= 0 && i < n { // where it stands in a group's first topic, if that is read whole
+		if t, p := at(i); p == partition && t == topic {
+			return i, true
+		}
+	}
 	return sort.Find(n, func(i int) int {
 		t, p := at(i)
 		return cmp.Or(strings.Compare(topic, t), cmp.Compare(partition, p))

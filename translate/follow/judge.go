@@ -38,7 +38,7 @@ func (g *group) proveBy(at time.Time) {
 }
 
 // judge remembers the places of a planned group, tells how it stands, and leaves it the rows that are to be written.
-func (f *Follower) judge(g *group, planned *plan.Group, answerOf func(string, *plan.Row) *plan.Answer, now time.Time) {
+func (f *Follower) judge(g *group, planned *plan.Group, found located, now time.Time) {
 	whole := g.leftAlone(planned, now)
 	g.standing = Standing{State: Exact}
 	places, rows := g.places, planned.Rows
@@ -48,7 +48,7 @@ func (f *Follower) judge(g *group, planned *plan.Group, answerOf func(string, *p
 	planned.Rows = rows[:0]
 	for i := range rows {
 		r, p := &rows[i], &places[i]
-		a := answerOf(g.id, r)
+		a := found.answer(r)
 		if isNextTopic := i == 0 || r.Topic != rows[i-1].Topic; isNextTopic && r.TargetTopic != "" {
 			f.target.inUse[r.TargetTopic], f.originals[r.TargetTopic] = true, r.Topic
 		}
@@ -192,7 +192,7 @@ func (f *Follower) againstRewind(g *group, now time.Time) string {
 	case g.usedOnTarget:
 		return "it was last used on the target: after a failover leave it; after a drill " + byHand
 	case !allowed:
-		return "if it was set back on the source, or read on the target in a drill, run follow with --allow-rewind"
+		return "if it was set back on the source, or read on the target in a drill, " + byHand + ", and so does a running follow with --allow-rewind"
 	case now.Sub(g.overshotAt) < idleProof || now.Sub(g.firstSeen) < idleProof:
 		return fmt.Sprintf("it is set back when it has stood still on the target for %s", idleProof)
 	}
@@ -224,6 +224,8 @@ func unplaced(r *plan.Row, a *plan.Answer) Standing {
 	because := fmt.Sprintf("neither records nor offset syncs tell where offset %d of %s-%d lies on the target", r.From.Offset, r.Topic, r.Partition)
 	if r.Action == plan.Refused {
 		because = r.Because
+	} else if r.End == r.LogStart {
+		because += ": its copy holds no records"
 	}
 	return Standing{Refused, plan.Unmapped, because, "its other partitions are followed; mm2doctor translate tells what to do for this one"}
 }

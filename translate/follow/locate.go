@@ -2,6 +2,7 @@ package follow
 
 import (
 	"context"
+	"sort"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -9,6 +10,27 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/read"
 )
+
+// located are positions with their answers, by group, topic and partition.
+type located struct {
+	positions []plan.Position
+	answers   []plan.Answer
+}
+
+func (l located) of(group string) located {
+	from := sort.Search(len(l.positions), func(i int) bool { return l.positions[i].Group >= group })
+	to := sort.Search(len(l.positions), func(i int) bool { return l.positions[i].Group > group })
+	return located{l.positions[from:to], l.answers[from:to]}
+}
+
+// answer is empty for a row that nothing could be looked for. The positions must be of one group.
+func (l located) answer(r *plan.Row) *plan.Answer {
+	i, found := sortFind(len(l.positions), func(i int) (string, int32) { return l.positions[i].From.Topic, l.positions[i].From.Partition }, r.Topic, r.Partition)
+	if !found {
+		return &plan.Answer{}
+	}
+	return &l.answers[i]
+}
 
 // locate reads records only for positions that moved, and counts records only up to offsets that lie above the place.
 func (f *Follower) locate(ctx context.Context, positions []plan.Position, now time.Time) ([]plan.Answer, error) {

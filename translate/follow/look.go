@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"maps"
 	"slices"
 	"time"
 
@@ -52,6 +53,7 @@ func (f *Follower) look(ctx context.Context, now time.Time) (unlisted, err error
 			g.vanish(now)
 		case isGone:
 			delete(f.groups, g.id)
+			f.sorted = nil
 		default:
 			g.see(source.Offsets, target.Offsets, states[g.targetID], now)
 		}
@@ -64,13 +66,7 @@ const quietPerRound, quietRounds = 50, 15
 
 // watched are the groups to be read on both sides. The others were just seen to stand still on the source.
 func (f *Follower) watched(ctx context.Context, now time.Time) (out []*group) {
-	active := map[string]bool{}
-	onTarget, _ := f.target.client.ListGroups(ctx) // a hint only: the reading that follows tells a failure
-	for _, l := range onTarget.Groups {
-		if l.State.Active() {
-			active[l.ID] = true
-		}
-	}
+	f.listActive(ctx, now)
 	var quiet, outside []*group
 	for _, g := range f.groups {
 		switch {
@@ -78,7 +74,7 @@ func (f *Follower) watched(ctx context.Context, now time.Time) (out []*group) {
 			out = append(out, g)
 		case g.standing.State == "":
 			outside = append(outside, g)
-		case active[g.targetID] != g.there.State.Active(), now.Sub(g.changedAt) < idleProof:
+		case f.active[g.targetID] != g.there.State.Active(), now.Sub(g.changedAt) < idleProof:
 			out = append(out, g)
 		default:
 			quiet = append(quiet, g)
@@ -98,6 +94,21 @@ func (f *Follower) watched(ctx context.Context, now time.Time) (out []*group) {
 		}
 	}
 	return out
+}
+
+// listActive finds consumers on the target sooner than the turns of quiet groups would. It is a hint only: no group is written
+// without being read.
+func (f *Follower) listActive(ctx context.Context, now time.Time) {
+	if now.Sub(f.activeListed) < idleProof {
+		return
+	}
+	f.active, f.activeListed = map[string]bool{}, now
+	onTarget, _ := f.target.client.ListGroups(ctx)
+	for _, l := range onTarget.Groups {
+		if l.State.Active() {
+			f.active[l.ID] = true
+		}
+	}
 }
 
 // admit takes in new groups.
@@ -127,6 +138,7 @@ func (f *Follower) admit(listed []wire.ListedGroup) {
 func (f *Follower) group(id string) *group {
 	if sel := &f.config.Selection; f.groups[id] == nil && f.isGroupNamed(id) {
 		f.groups[id] = &group{id: id, targetID: cmp.Or(sel.GroupMap[id], id), admitted: f.config.Now(), isDue: true}
+		f.sorted = nil
 	}
 	return f.groups[id]
 }
@@ -190,14 +202,21 @@ func (f *Follower) readTopics(ctx context.Context, now time.Time) error {
 	return f.recognise(ctx, now)
 }
 
+// inOrder are all groups, by id.
+func (f *Follower) inOrder() []*group {
+	if f.sorted == nil {
+		f.sorted = slices.SortedFunc(maps.Values(f.groups), func(a, b *group) int { return cmp.Compare(a.id, b.id) })
+	}
+	return f.sorted
+}
+
 // due are the groups to be planned, by id.
 func (f *Follower) due(now time.Time) (out []*group) {
-	for _, g := range f.groups {
+	for _, g := range f.inOrder() {
 		if g.isRead && g.lastSeen.Equal(now) && f.isDue(g, now) {
 			out = append(out, g)
 		}
 	}
-	slices.SortFunc(out, func(a, b *group) int { return cmp.Compare(a.id, b.id) })
 	return out
 }
 

@@ -5,7 +5,6 @@ import (
 	"context"
 	"maps"
 	"slices"
-	"sort"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -31,7 +30,7 @@ func frameOf(survey *snapshot.Snapshot) snapshot.Snapshot {
 
 // wants asks translate/plan about some groups.
 func (f *Follower) wants(groups []*group, now time.Time) (*plan.Wants, error) {
-	var sources, targets []snapshot.Group
+	sources, targets := make([]snapshot.Group, 0, len(groups)), make([]snapshot.Group, 0, len(groups))
 	for _, g := range groups {
 		// Whether its consumers run on the source decides nothing here.
 		onSource := wire.DescribeResult{Exists: true, State: kafka.StateEmpty, Type: g.kind, ProtocolType: g.protocol}
@@ -102,20 +101,11 @@ func (f *Follower) plan(ctx context.Context, due []*group, now time.Time) (*plan
 		return nil, err
 	}
 	p := plan.Build(w, answers, f.config.Tool)
-	answerOf := func(group string, r *plan.Row) *plan.Answer {
-		i, found := sort.Find(len(positions), func(i int) int {
-			return cmp.Or(cmp.Compare(group, positions[i].Group), kafka.TopicPartition{Topic: r.Topic, Partition: r.Partition}.Compare(positions[i].From.TopicPartition))
-		})
-		if !found {
-			return &plan.Answer{}
-		}
-		return &answers[i]
-	}
 	for _, g := range due {
 		g.beginAnew(now)
 		before := g.places
 		if i, found := slices.BinarySearchFunc(p.Groups, g.id, func(x plan.Group, id string) int { return cmp.Compare(x.Group, id) }); found {
-			f.judge(g, &p.Groups[i], answerOf, now)
+			f.judge(g, &p.Groups[i], located{positions, answers}.of(g.id), now)
 		} else {
 			g.places = nil
 		}

@@ -134,7 +134,7 @@ func (r *Report) partitions() (n int) {
 
 func (f *Follower) sumUp(r *Report) {
 	r.Groups = make([]Group, 0, len(f.groups))
-	for _, g := range f.groups {
+	for _, g := range f.inOrder() {
 		if g.standing.State == "" {
 			continue
 		}
@@ -148,7 +148,6 @@ func (f *Follower) sumUp(r *Report) {
 		}
 		r.Groups = append(r.Groups, out)
 	}
-	slices.SortFunc(r.Groups, func(a, b Group) int { return cmp.Compare(a.ID, b.ID) })
 }
 
 func (g *group) report(now time.Time) Group {

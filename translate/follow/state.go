@@ -2,8 +2,6 @@ package follow
 
 import (
 	"fmt"
-	"maps"
-	"slices"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -59,16 +57,15 @@ func (f *Follower) store(now time.Time, changed bool) error {
 	from, to := f.Clusters()
 	s := &plan.State{Tool: f.config.Tool.Name + " " + f.config.Tool.Version, Flow: f.config.Selection.Flow, SourceID: from.ID, TargetID: to.ID,
 		Written: now.UnixMilli(), Syncs: f.syncs.Kept(), Groups: make([]plan.StateGroup, 0, len(f.groups))}
-	for _, id := range slices.Sorted(maps.Keys(f.groups)) {
-		if f.groups[id].usedOnTarget {
-			s.UsedOnTarget = append(s.UsedOnTarget, id)
+	for _, g := range f.inOrder() {
+		if g.usedOnTarget {
+			s.UsedOnTarget = append(s.UsedOnTarget, g.id)
 		}
-		if f.groups[id].hasFailedOver {
-			s.FailedOver = append(s.FailedOver, id)
+		if g.hasFailedOver {
+			s.FailedOver = append(s.FailedOver, g.id)
 		}
-		places := f.groups[id].places
-		for i := range places {
-			s.Pack(&places[i].StatePartition)
+		for i := range g.places {
+			s.Pack(&g.places[i].StatePartition)
 		}
 	}
 	s.Groups = append(s.Groups, f.others.Groups...)

@@ -26,11 +26,12 @@ type write struct {
 }
 
 func roundOf(at time.Time, changes []apply.Change, topicID func(string) string) round {
+	const usualWidth = 32 // partitions of a topic
 	out := round{Time: at.UnixMilli(), TopicIDs: map[string]string{}}
 	for _, c := range changes {
 		for i, r := range c.Rows {
 			if i == 0 || r.Topic != c.Rows[i-1].Topic {
-				out.Writes = append(out.Writes, write{Group: c.Group, Created: !c.Existed, Topic: r.Topic})
+				out.Writes = append(out.Writes, write{Group: c.Group, Created: !c.Existed, Topic: r.Topic, Moves: make([][3]int64, 0, min(len(c.Rows)-i, usualWidth))})
 				out.TopicIDs[r.Topic] = topicID(r.Topic)
 			}
 			if w := &out.Writes[len(out.Writes)-1]; isBare(r.Before) && isBare(r.To) {
