@@ -13,7 +13,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/formatters"
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/bundle"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/collect"
@@ -146,6 +145,7 @@ func firstLine(b []byte) string {
 type recordPrinter struct {
 	group, topic func(string) bool // nil: all
 	w            *bufio.Writer
+	text         []byte // room for write
 	errs         io.Writer
 	json         bool
 	version      mm2.Version
@@ -251,29 +251,12 @@ func (p *recordPrinter) live(ctx context.Context, o *recordsOptions) error {
 		if err := c.Client.Contact(ctx); err != nil {
 			return &exitError{exitIncomplete, err}
 		}
-		if err := collect.Records(ctx, c, topic, p.printerOf(o.Kind, topic)); err != nil {
+		t := &topicPrinter{recordPrinter: p, kind: o.Kind, name: topic, lines: formatters.NewLines(o.Kind, p.json, p.version)}
+		defer t.catchUp()
+		if err := collect.Records(ctx, c, topic, t.add); err != nil {
 			return &exitError{exitIncomplete, err}
 		}
 		return nil
 	}
 	return usage("no cluster %s", alias)
-}
-
-// printerOf prints the records of a topic. Most repeat the key of an earlier one, and need no more than their numbers filled in.
-func (p *recordPrinter) printerOf(kind formatters.Kind, topic string) func(*kafka.Record) {
-	lines := formatters.NewLines(kind, p.json, p.version)
-	return func(r *kafka.Record) {
-		place := formatters.Place{Partition: r.Partition, Offset: r.Offset, Timestamp: r.Timestamp}
-		if line, ok := lines.Append(p.w.AvailableBuffer(), r.Key, r.Value, place); ok {
-			if len(line) > 0 {
-				p.good++
-				p.w.Write(line)
-			}
-			return
-		}
-		e := formatters.Entry{Kind: kind, Place: new(place)}
-		e.Decode(r.Key, r.Value)
-		lines.Learn(r.Key, &e, p.wants(&e))
-		p.print(&e, func() string { return fmt.Sprintf("%s-%d offset %d", topic, r.Partition, r.Offset) })
-	}
 }

@@ -48,8 +48,15 @@ func (l *Lines) Learn(key []byte, e *Entry, wanted bool) {
 	l.size += len(key) + len(line)
 }
 
-// Append adds a record's line with its end. ok is false where the key was not learnt or the value is not plain.
-func (l *Lines) Append(b, key, value []byte, at Place) (_ []byte, ok bool) {
+// Line is a record whose line is still to be made. It holds nothing of the record's bytes, and may be passed to another goroutine.
+type Line struct {
+	form     *form
+	up, down int64
+	at       Place
+}
+
+// Add adds a record's line to a list, if it is wanted. ok is false where the key was not learnt or the value is not plain.
+func (l *Lines) Add(list []Line, key, value []byte, at Place) (_ []Line, ok bool) {
 	var up, down int64
 	if l.kind == OffsetSync {
 		up, down, ok = PlainSyncValue(value)
@@ -58,16 +65,25 @@ func (l *Lines) Append(b, key, value []byte, at Place) (_ []byte, ok bool) {
 	}
 	f, learnt := l.forms[string(key)]
 	if !ok || f == nil {
-		return b, ok && learnt
+		return list, ok && learnt
 	}
-	if l.json {
+	list = append(list, Line{})
+	line := &list[len(list)-1]
+	line.form, line.up, line.down, line.at = f, up, down, at
+	return list, true
+}
+
+// Append adds the line with its end.
+func (l *Line) Append(b []byte) []byte {
+	f, at := l.form, &l.at
+	if f.beforePlace != "" {
 		b = append(b, f.beforePlace...)
 		b = appendNumber(append(b, `,"recordPartition":`...), int64(at.Partition))
 		b = appendNumber(append(b, `,"recordOffset":`...), at.Offset)
 		b = appendNumber(append(b, `,"recordTimestamp":`...), at.Timestamp)
 		b = append(b, ',')
 	}
-	b = appendNumber(append(b, f.beforeUp...), up)
-	b = appendNumber(append(b, f.beforeDown...), down)
-	return append(b, f.end...), true
+	b = appendNumber(append(b, f.beforeUp...), l.up)
+	b = appendNumber(append(b, f.beforeDown...), l.down)
+	return append(b, f.end...)
 }

@@ -28,12 +28,20 @@ func FuzzLines(f *testing.F) {
 			json.Learn(key, &e, true)
 			e.Decode(key, second)
 			for lines, want := range map[*Lines]string{text: e.Text(release), json: string(e.JSON())} {
-				if got, ok := lines.Append(nil, key, second, *e.Place); ok && (string(got) != want+"\n" || e.Notes != nil) {
+				if got, ok := appendLine(lines, nil, key, second, *e.Place); ok && (string(got) != want+"\n" || e.Notes != nil) {
 					t.Errorf("%s: got %q, want %q with %v", kind, got, want, e.Notes)
 				}
 			}
 		}
 	})
+}
+
+func appendLine(lines *Lines, b, key, value []byte, at Place) ([]byte, bool) {
+	list, ok := lines.Add(make([]Line, 0, 1), key, value, at)
+	for _, line := range list {
+		b = line.Append(b)
+	}
+	return b, ok
 }
 
 func learnt(wanted bool) (lines *Lines, key, value []byte) {
@@ -48,7 +56,7 @@ func TestLinesTakeNoMemory(t *testing.T) {
 	for wanted, want := range map[bool]string{true: "OffsetSync{topicPartition=orders-0, upstreamOffset=1234567, downstreamOffset=1234000}\n", false: ""} {
 		lines, key, value := learnt(wanted)
 		line, ok := make([]byte, 0, 200), false
-		allocations := testing.AllocsPerRun(10, func() { line, ok = lines.Append(line[:0], key, value, Place{}) })
+		allocations := testing.AllocsPerRun(10, func() { line, ok = appendLine(lines, line[:0], key, value, Place{}) })
 		if !ok || string(line) != want || allocations != 0 {
 			t.Errorf("%q, %v, with %v allocations", line, ok, allocations)
 		}
@@ -60,6 +68,6 @@ func BenchmarkLines(b *testing.B) {
 	var line []byte
 	b.ReportAllocs()
 	for b.Loop() {
-		line, _ = lines.Append(line[:0], key, value, Place{})
+		line, _ = appendLine(lines, line[:0], key, value, Place{})
 	}
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/store"
+	"github.com/mm2doctor/mm2doctor/internal/relay"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -96,7 +97,7 @@ func BenchmarkSyncFold(b *testing.B) {
 
 func TestQueuedSyncsKeepTheirOrder(t *testing.T) {
 	fold, next, want := NewSyncFold("a", flowWith(nil)), endlessSyncs(1), store.NewSlots(store.TwoPointer)
-	for range (mostUnderWay+3)*syncsAtATime + 7 {
+	for range (relay.MostUnderWay+3)*syncsAtATime + 7 {
 		r := next()
 		fold.Add(r)
 		up, down, _ := formatters.PlainSyncValue(r.Value)

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/store"
+	"github.com/mm2doctor/mm2doctor/internal/relay"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -53,7 +54,7 @@ func (p *partitionStores) tell(out *snapshot.PartitionSyncs, taskStart int64) {
 type storeQueue struct {
 	taskStart int64
 	filling   []waitingSyncs
-	applying  relay[[]waitingSyncs]
+	applying  relay.Relay[[]waitingSyncs]
 	spare     [][]store.Sync
 }
 
@@ -87,7 +88,7 @@ func (q *storeQueue) take(w *waitingSyncs) {
 
 func (q *storeQueue) handOver() {
 	taskStart := q.taskStart
-	done := q.applying.pass(q.filling, func(batch []waitingSyncs) {
+	done := q.applying.Pass(q.filling, func(batch []waitingSyncs) {
 		for _, w := range batch {
 			w.to.apply(w.syncs, taskStart)
 		}
@@ -101,5 +102,5 @@ func (q *storeQueue) handOver() {
 // finish comes before any of the stores is read.
 func (q *storeQueue) finish() {
 	q.handOver()
-	q.applying.wait()
+	q.applying.Wait()
 }
