@@ -3,10 +3,10 @@ package cmd
 import (
 	"bufio"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -105,10 +105,11 @@ func runRecords(ctx context.Context, o *recordsOptions) error {
 	return err
 }
 
-// splitFiles tells record files from configuration files by their content; standard input always holds records.
+// splitFiles tells record files from configuration files by their content. Standard input and pipes can be read only once, and always
+// hold records.
 func splitFiles(names []string) (records, configs []string, err error) {
 	for _, n := range names {
-		if n == "-" {
+		if info, err := os.Stat(n); n == "-" || err == nil && info.Mode()&os.ModeNamedPipe != 0 {
 			records = append(records, n)
 			continue
 		}
@@ -116,14 +117,12 @@ func splitFiles(names []string) (records, configs []string, err error) {
 		if err != nil {
 			return nil, nil, usage("%v; name a file of records or an mm2.properties", err)
 		}
-		head := make([]byte, 64<<10)
-		k, rerr := io.ReadFull(f, head)
+		head, err := io.ReadAll(io.LimitReader(f, 64<<10))
 		f.Close()
-		if rerr != nil && !errors.Is(rerr, io.EOF) && !errors.Is(rerr, io.ErrUnexpectedEOF) {
-			return nil, nil, usage("%s: %v", n, rerr)
+		if err != nil {
+			return nil, nil, usage("%s: %v", n, err)
 		}
-		head = head[:k]
-		if bundle.Is(head) || confdoc.Sniff(head) == confdoc.KindProperties && !formatters.IsText(firstLine(head)) {
+		if bundle.Is(head) || confdoc.Sniff(head) == confdoc.KindProperties && !holdsRecords(head) {
 			configs = append(configs, n)
 		} else {
 			records = append(records, n)
@@ -132,13 +131,25 @@ func splitFiles(names []string) (records, configs []string, err error) {
 	return records, configs, nil
 }
 
-func firstLine(b []byte) string {
-	for i, c := range b {
-		if c == '\n' {
-			return string(b[:i])
+func holdsRecords(head []byte) bool {
+	text, _ := confdoc.Decode(head)
+	for line := range strings.Lines(string(confdoc.WithoutMark(text))) {
+		if formatters.IsText(line) || strings.Contains(line, `"key_b64"`) {
+			return true
 		}
 	}
-	return string(b)
+	return false
+}
+
+// flushFirst shows what was printed before it waits for more input, which may never end.
+type flushFirst struct {
+	out *bufio.Writer
+	in  io.Reader
+}
+
+func (f flushFirst) Read(b []byte) (int, error) {
+	f.out.Flush() // a failure is kept, and told at the end
+	return f.in.Read(b)
 }
 
 // recordPrinter writes decoded records and counts those that did not decode.
@@ -201,7 +212,7 @@ func (p *recordPrinter) files(names []string, stdin io.Reader, kind formatters.K
 		} else {
 			n = "standard input"
 		}
-		for e, err := range formatters.Read(r, kind) {
+		for e, err := range formatters.Read(flushFirst{p.w, r}, kind) {
 			if err != nil {
 				return usage("%s: %v", n, err)
 			}
@@ -254,7 +265,7 @@ func (p *recordPrinter) live(ctx context.Context, o *recordsOptions) error {
 		t := &topicPrinter{recordPrinter: p, kind: o.Kind, name: topic, lines: formatters.NewLines(o.Kind, p.json, p.version)}
 		defer t.catchUp()
 		if err := collect.Records(ctx, c, topic, t.add); err != nil {
-			return &exitError{exitIncomplete, err}
+			return &exitError{exitIncomplete, t.cutShort(err)}
 		}
 		return nil
 	}

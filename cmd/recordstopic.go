@@ -15,6 +15,7 @@ type topicPrinter struct {
 	*recordPrinter
 	kind    formatters.Kind
 	name    string
+	next    int64 // the offset behind the last record
 	lines   *formatters.Lines
 	waiting []formatters.Line
 	writing relay.Relay[[]formatters.Line]
@@ -24,6 +25,7 @@ const linesAtATime = 1 << 14
 
 func (t *topicPrinter) add(r *kafka.Record) {
 	place := formatters.Place{Partition: r.Partition, Offset: r.Offset, Timestamp: r.Timestamp}
+	t.next = r.Offset + 1
 	var isPlain bool
 	if t.waiting, isPlain = t.lines.Add(t.waiting, r.Key, r.Value, place); !isPlain {
 		t.printInFull(r, place)
@@ -38,6 +40,14 @@ func (t *topicPrinter) printInFull(r *kafka.Record, place formatters.Place) {
 	e.Decode(r.Key, r.Value)
 	t.lines.Learn(r.Key, &e, t.wants(&e))
 	t.print(&e, func() string { return fmt.Sprintf("%s-%d offset %d", t.name, r.Partition, r.Offset) })
+}
+
+// cutShort adds to the failure of a read where the output ends.
+func (t *topicPrinter) cutShort(err error) error {
+	if t.next == 0 {
+		return err
+	}
+	return fmt.Errorf("the output is not complete, it ends before offset %d of %s: %w", t.next, t.name, err)
 }
 
 // catchUp writes all lines that wait. It comes before any other use of the output or the counts.

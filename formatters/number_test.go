@@ -16,3 +16,15 @@ func TestAppendNumber(t *testing.T) {
 		}
 	}
 }
+
+func BenchmarkNumber(b *testing.B) {
+	standard := func(b []byte, n int64) []byte { return strconv.AppendInt(b, n, 10) }
+	for name, appendTo := range map[string]func([]byte, int64) []byte{"own": appendNumber, "strconv": standard} {
+		b.Run(name, func(b *testing.B) {
+			text := make([]byte, 0, 32)
+			for i := range int64(b.N) {
+				appendTo(text, i*101)
+			}
+		})
+	}
+}

@@ -34,7 +34,7 @@ func (e *LineError) Error() string { return "not a record: " + e.Reason }
 
 // Read gives the records of one kind in r: lines of JSON objects {partition, offset, timestamp, key_b64, value_b64}, or
 // lines of Kafka's text form, mixed as they come. Blank lines are passed over; every other line gives an Entry, with Err
-// set when it is not of the kind. The second value is set once, at the end, when r itself fails.
+// set when it is not of the kind. The second value is set once, at the end, when r itself fails or holds UTF-16.
 func Read(r io.Reader, kind Kind) iter.Seq2[Entry, error] {
 	return func(yield func(Entry, error) bool) {
 		lines := bufio.NewReaderSize(r, 64<<10)
@@ -43,6 +43,13 @@ func Read(r io.Reader, kind Kind) iter.Seq2[Entry, error] {
 			if err != nil && !errors.Is(err, io.EOF) {
 				yield(Entry{Line: n, Kind: kind}, fmt.Errorf("reading line %d failed: %w", n, err))
 				return
+			}
+			if n == 1 {
+				if strings.HasPrefix(line, "\xff\xfe") || strings.HasPrefix(line, "\xfe\xff") {
+					yield(Entry{Line: n, Kind: kind}, errors.New("the text is UTF-16, as PowerShell's > writes it; save it as UTF-8"))
+					return
+				}
+				line = strings.TrimPrefix(line, "\uFEFF")
 			}
 			if long {
 				if !yield(Entry{Line: n, Kind: kind, Err: &LineError{fmt.Sprintf("the line is longer than %d bytes", MaxLine)}}, nil) {

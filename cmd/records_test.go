@@ -1,0 +1,76 @@
+package cmd
+
+import (
+	"bufio"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/formatters"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/relay"
+)
+
+const syncLine = "OffsetSync{topicPartition=orders-0, upstreamOffset=7, downstreamOffset=5}\n"
+
+func TestRecordsKeepTheirOrder(t *testing.T) {
+	var got, want, said strings.Builder
+	p := &topicPrinter{recordPrinter: &recordPrinter{w: bufio.NewWriter(&got), errs: &said}, kind: formatters.OffsetSync, name: "syncs",
+		lines: formatters.NewLines(formatters.OffsetSync, false, formatters.Release{})}
+	const newKey = (relay.MostUnderWay+2)*linesAtATime + 7
+	const tombstone, end = newKey + linesAtATime + 3, newKey + linesAtATime + 9
+	for i := range int64(end) {
+		sync := formatters.OffsetSyncRecord{Topic: "orders", Partition: int32(i / newKey), Upstream: i}
+		key, value, _ := formatters.EncodeOffsetSync(sync)
+		if i == tombstone {
+			value = nil
+		} else {
+			want.WriteString(formatters.OffsetSyncText(sync) + "\n")
+		}
+		p.add(&kafka.Record{Offset: i, Key: key, Value: value})
+	}
+	p.catchUp()
+	p.w.Flush()
+	if got.String() != want.String() || p.good != end-1 || p.bad != 1 || !strings.Contains(said.String(), fmt.Sprint("offset ", tombstone)) {
+		t.Errorf("%d bytes for %d, %d good, %d bad: %s", got.Len(), want.Len(), p.good, p.bad, &said)
+	}
+	if err := p.cutShort(errors.New("gone")); err.Error() != fmt.Sprintf("the output is not complete, it ends before offset %d of syncs: gone", end) {
+		t.Error(err)
+	}
+}
+
+type whenRead func()
+
+func (f whenRead) Read([]byte) (int, error) {
+	f()
+	return 0, io.EOF
+}
+
+func TestRecordsAreShownWhileInputIsAwaited(t *testing.T) {
+	var out strings.Builder
+	var shown string
+	p := &recordPrinter{w: bufio.NewWriter(&out)}
+	in := io.MultiReader(strings.NewReader(syncLine), whenRead(func() { shown = out.String() }))
+	if err := p.files([]string{"-"}, in, formatters.OffsetSync); err != nil || shown != syncLine {
+		t.Errorf("%q, %v", shown, err)
+	}
+}
+
+func TestRecordsAsPeopleSaveThem(t *testing.T) {
+	for _, c := range []struct {
+		text, out, says string
+		exit            int
+	}{
+		{"\uFEFF" + syncLine, syncLine, "", 0},
+		{"# of Monday\n" + syncLine, syncLine, "saved:1: not a record", exitFinding},
+		{"```\n" + syncLine + "```\n", syncLine, "saved:3: not a record", exitFinding},
+		{"\xff\xfe" + strings.Join(strings.Split(syncLine, ""), "\x00") + "\x00", "", "UTF-16", exitUsage},
+	} {
+		folder(t, map[string]string{"saved": c.text})
+		if exit, out, errs := run("records", "offset-syncs", "saved"); exit != c.exit || out != c.out || !strings.Contains(errs, c.says) {
+			t.Errorf("%q: exit %d, %q, %s", c.text, exit, out, errs)
+		}
+	}
+}
