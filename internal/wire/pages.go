@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 	"sync"
 	"time"
@@ -311,9 +312,12 @@ func walkBatches(f fetched, from int64, committed bool, d *decoder, visit func(b
 	open := map[int64]bool{} // producers whose transaction is known to be aborted
 	ab := f.aborted
 	slices.SortFunc(ab, func(a, b aborted) int { return cmp.Compare(a.first, b.first) })
-	last := int64(-1)
+	last, checkFrom := int64(-1), from
+	if f.checksummed {
+		checkFrom = math.MaxInt64
+	}
 	for b := f.records; ; {
-		bt, rest, ok, err := nextBatch(b, from)
+		bt, rest, ok, err := nextBatch(b, checkFrom)
 		if err != nil || !ok {
 			return err
 		}
