@@ -131,7 +131,7 @@ func (w *writer) fieldsOf(t reflect.Type) []field {
 		return out
 	}
 	for f := range t.Fields() {
-		if f.Tag.Get("json") == "-" {
+		if f.Tag.Get("json") == "-" || !f.IsExported() && !f.Anonymous {
 			continue
 		}
 		name, option, _ := strings.Cut(f.Tag.Get("json"), ",")
@@ -145,13 +145,18 @@ func (w *writer) fieldsOf(t reflect.Type) []field {
 	return out
 }
 
-// isLeftOut asks no method IsZero: that of a fact says the same.
 func (f field) isLeftOut(v reflect.Value) bool {
 	switch kind := v.Kind(); {
 	case f.option == "", f.option == "omitempty" && kind == reflect.Struct:
 		return false
 	case f.option == "omitempty" && (kind == reflect.Slice || kind == reflect.Map || kind == reflect.Array):
 		return v.Len() == 0
+	case kind == reflect.Pointer && v.IsNil():
+		return true
+	case f.option == "omitzero":
+		if own, ok := reflect.Indirect(v).Addr().Interface().(interface{ IsZero() bool }); ok {
+			return own.IsZero()
+		}
 	}
 	return v.IsZero()
 }
