@@ -14,12 +14,17 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
+// ofRow is a condition on the effect's row. A finding without one, from a log or on a name that was asked for, does not meet it.
+func ofRow(holds func(flow.Row) bool) func(cause, effect *raw) bool {
+	return func(_, effect *raw) bool { return effect.s.Row.Exists() && holds(effect.s.Row) }
+}
+
 // refusedWithoutSyncs: from 3.9.0 on a checkpoint connector that is told of no offset syncs is not created (KAFKA-16254).
 func refusedWithoutSyncs(_, effect *raw) bool { return effect.f.Slug == "checkpoint-connector-missing" }
 
 // oftenBackThere: the effect's own partition holds the syncs of two writers.
-func oftenBackThere(_, effect *raw) bool {
-	ps, st := effect.s.Row.SyncsOf().Get()
+func oftenBackThere(gp flow.Row) bool {
+	ps, st := gp.SyncsOf().Get()
 	return st == snapshot.Known && ps.DownBack >= syncs.OftenBack
 }
 
@@ -27,43 +32,43 @@ func oftenBackThere(_, effect *raw) bool {
 func syncsDeleted(cause, _ *raw) bool { return cause.s.Flow.Syncs().Or(snapshot.Syncs{}).Start > 0 }
 
 // beforeFirstSync: the position lies before the partition's oldest sync that is left, and that one is not the copy's first record.
-func beforeFirstSync(_, effect *raw) bool {
-	ps, st := effect.s.Row.SyncsOf().Get()
-	return st == snapshot.Known && ps.Oldest.Down > 0 && effect.s.Row.SourceOffset().Or(flow.NoLimit) < ps.Oldest.Up
+func beforeFirstSync(gp flow.Row) bool {
+	ps, st := gp.SyncsOf().Get()
+	return st == snapshot.Known && ps.Oldest.Down > 0 && gp.SourceOffset().Or(flow.NoLimit) < ps.Oldest.Up
 }
 
 func deletedBefore(cause, effect *raw) bool {
-	return syncsDeleted(cause, effect) && beforeFirstSync(cause, effect)
+	return syncsDeleted(cause, effect) && ofRow(beforeFirstSync)(cause, effect)
 }
 
 // pastNewest: the position has passed the newest sync, which is the one that is overdue.
-func pastNewest(_, effect *raw) bool {
-	ps, st := effect.s.Row.SyncsOf().Get()
-	return st == snapshot.Known && effect.s.Row.SourceOffset().Or(-1) > ps.Newest.Up
+func pastNewest(gp flow.Row) bool {
+	ps, st := gp.SyncsOf().Get()
+	return st == snapshot.Known && gp.SourceOffset().Or(-1) > ps.Newest.Up
 }
 
 // steppedBack: the offset syncs themselves show the step that the row's numbers suffer from.
-func steppedBack(_, effect *raw) bool {
-	_, ok := syncs.SteppedBack(effect.s.Row)
+func steppedBack(gp flow.Row) bool {
+	_, ok := syncs.SteppedBack(gp)
 	return ok
 }
 
 // droppedBefore: the mappings that the position needs were dropped when the source was read again.
-func droppedBefore(_, effect *raw) bool {
-	b, ok := syncs.SteppedBack(effect.s.Row)
-	return ok && b.Up && effect.s.Row.SourceOffset().Or(flow.NoLimit) < b.After.Up
+func droppedBefore(gp flow.Row) bool {
+	b, ok := syncs.SteppedBack(gp)
+	return ok && b.Up && gp.SourceOffset().Or(flow.NoLimit) < b.After.Up
 }
 
 // copyOfBefore: the number on the target speaks of a copy that is gone.
-func copyOfBefore(_, effect *raw) bool {
-	b, ok := syncs.SteppedBack(effect.s.Row)
-	return ok && b.Down && syncs.Suffers(effect.s.Row, b)
+func copyOfBefore(gp flow.Row) bool {
+	b, ok := syncs.SteppedBack(gp)
+	return ok && b.Down && syncs.Suffers(gp, b)
 }
 
 // beforeFirstRecord: the position lies before the first record that was mirrored at all.
-func beforeFirstRecord(_, effect *raw) bool {
-	first, _, ok := replication.FirstMirrored(effect.s.Row)
-	return ok && effect.s.Row.SourceOffset().Or(flow.NoLimit) < first
+func beforeFirstRecord(gp flow.Row) bool {
+	first, _, ok := replication.FirstMirrored(gp)
+	return ok && gp.SourceOffset().Or(flow.NoLimit) < first
 }
 
 // coordinatorGone: the group's offsets lie in a partition without a leader.
@@ -121,8 +126,7 @@ func disabledByDifference(cause, effect *raw) bool {
 }
 
 // overruled says that T is what the other flow wrote.
-func overruled(_, effect *raw) bool {
-	gp := effect.s.Row
+func overruled(gp flow.Row) bool {
 	_, c := commit.Rival(gp)
 	t, st := gp.TargetOffset().Get()
 	return c != nil && st == snapshot.Known && t == c.Down
@@ -143,6 +147,6 @@ func bySyncs(cause, effect *raw) bool {
 }
 
 // lacksOnlyCommit: the group would have an offset on the target, if checkpoints were committed.
-func lacksOnlyCommit(_, effect *raw) bool {
-	return effect.s.Row.Checkpoint().Known() && effect.s.Row.TargetOffset().Absent()
+func lacksOnlyCommit(gp flow.Row) bool {
+	return gp.Checkpoint().Known() && gp.TargetOffset().Absent()
 }

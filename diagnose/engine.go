@@ -6,7 +6,6 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
-	"github.com/mm2doctor/mm2doctor/diagnose/checks/replication"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -16,7 +15,7 @@ type engine struct {
 	v            *flow.Window
 	raws         []*raw
 	skips        []skippedCheck
-	skippedAt    map[skipSpot]*snapshot.Gap
+	skippedAt    map[finding.Code]map[spot]*snapshot.Gap // of the checks that skipped was asked about
 	notChecked   []finding.NotChecked
 	notCheckedAt map[[3]string]int // by check, flow and reason
 }
@@ -27,35 +26,32 @@ func (e *engine) run(checks []check.Check) {
 	for i := range checks {
 		byGrain[checks[i].Grain] = append(byGrain[checks[i].Grain], i)
 	}
-	answers := make([][]answer, len(checks))
+	found, skips := make([][]*raw, len(checks)), make([][]skip, len(checks))
 	for _, grain := range slices.Sorted(maps.Keys(byGrain)) {
 		for _, s := range e.v.Subjects(grain) {
 			var known finding.Kinds // what an earlier check has found to be known
+			var open *openSubject
 			for _, i := range byGrain[grain] {
-				if f, gap, skipped := e.one(&checks[i], &s, &known); f != nil || skipped {
-					answers[i] = append(answers[i], answer{s, f, gap})
+				switch f, gap, skipped := e.one(&checks[i], &s, &known); {
+				case f != nil:
+					found[i] = append(found[i], &raw{f: f, s: s, check: &checks[i]})
+				case skipped:
+					if open == nil {
+						open = &openSubject{Subject: s}
+					}
+					skips[i] = append(skips[i], skip{open, gap})
 				}
 			}
 		}
 	}
 	for i := range checks {
-		for _, a := range answers[i] {
-			if a.found != nil {
-				e.add(&checks[i], a.subject, a.found)
-			} else {
-				e.skip(&checks[i], a.subject, a.gap)
-			}
+		for _, r := range found[i] {
+			complete(r.f, r.check, r.s)
 		}
-		answers[i] = nil
+		e.raws = append(e.raws, found[i]...)
+		e.skipAll(&checks[i], skips[i])
 	}
 	e.hearLogs()
-}
-
-// answer is what a check found on a subject, or else why it was not made.
-type answer struct {
-	subject flow.Subject
-	found   *finding.Finding
-	gap     *snapshot.Gap
 }
 
 func (e *engine) one(c *check.Check, s *flow.Subject, known *finding.Kinds) (found *finding.Finding, why *snapshot.Gap, skipped bool) {
@@ -83,7 +79,7 @@ func gap(c *check.Check, v *flow.Window, s *flow.Subject) *snapshot.Gap {
 	if c.Earlier != 0 && s.Flow.Earlier() != nil {
 		before := *s
 		before.Flow = s.Flow.Earlier()
-		if s.Row != (flow.Row{}) {
+		if s.Row.Exists() {
 			before.Row, _ = s.Row.Earlier()
 		}
 		if gap, unknown := missing(&before, c.Earlier); unknown {
@@ -94,16 +90,6 @@ func gap(c *check.Check, v *flow.Window, s *flow.Subject) *snapshot.Gap {
 		return nil
 	}
 	return c.Gap(v, *s)
-}
-
-// skipped finds why a check could not be made for a row, or for its topic.
-func (e *engine) skipped(code finding.Code, gp flow.Row) *snapshot.Gap {
-	for _, at := range []spot{{gp.Flow.Name(), gp.Group, gp.Topic, gp.Part}, {gp.Flow.Name(), "", gp.Topic, -1}} {
-		if gap, ok := e.skippedAt[skipSpot{code, at}]; ok {
-			return cmp.Or(gap, &snapshot.Gap{Code: "not-asked", Why: "not asked"})
-		}
-	}
-	return nil
 }
 
 // complete fills in what follows from the code and the subject.
@@ -127,96 +113,6 @@ func complete(f *finding.Finding, c *check.Check, s flow.Subject) {
 		}
 	}
 	f.SubjectCount = max(1, len(f.Subjects))
-}
-
-// skippedCheck is a check that could not be decided for one subject.
-type skippedCheck struct {
-	code  finding.Code
-	grain finding.Grain
-	s     flow.Subject
-	gap   *snapshot.Gap
-}
-
-// skipSpot is where a check was skipped, for looking it up row by row.
-type skipSpot struct {
-	code finding.Code
-	at   spot
-}
-
-func (e *engine) skip(c *check.Check, s flow.Subject, gap *snapshot.Gap) {
-	e.skips = append(e.skips, skippedCheck{c.Code, c.Grain, s, gap})
-	failed := gap.Failed() && gap.Code != "unreachable" // a whole cluster is told once (001)
-	if c.Decides && s.Flow != nil && (failed || gap != nil && gap.Code == replication.CodePaused) {
-		s.Flow.Unread[finding.Lookup(c.Code).Link] = true
-	}
-	var at spot
-	switch c.Grain {
-	case finding.OnTopic:
-		at = spot{s.Flow.Name(), "", s.Topic, -1}
-	case finding.OnGroupPartition:
-		at = spot{s.Flow.Name(), s.Row.Group, s.Row.Topic, s.Row.Part}
-	default:
-		return
-	}
-	if e.skippedAt == nil {
-		e.skippedAt = map[skipSpot]*snapshot.Gap{}
-	}
-	if _, ok := e.skippedAt[skipSpot{c.Code, at}]; !ok {
-		e.skippedAt[skipSpot{c.Code, at}] = gap
-	}
-}
-
-// settleSkips counts what was not checked, check by check and reason by reason. A question about a group or partition that a
-// proved error already answers is no longer open.
-func (e *engine) settleSkips() {
-	index := e.index()
-	for _, k := range e.skips {
-		if k.grain >= finding.OnTopic && index.answered(k) {
-			continue
-		}
-		n := finding.NotChecked{Check: k.code.String(), Why: k.gap.String(), Count: 1}
-		if k.s.Flow != nil {
-			n.Flow = k.s.Flow.Name()
-		}
-		if k.gap != nil && k.gap.Code == "denied" {
-			n.DecidedBy = "the ACL named in MM2D-003"
-		}
-		e.countNotChecked(n)
-	}
-}
-
-// countNotChecked counts one more of a kind, and gives the entry that stands for all of them.
-func (e *engine) countNotChecked(n finding.NotChecked) *finding.NotChecked {
-	key := [3]string{n.Check, n.Flow, n.Why}
-	if i, ok := e.notCheckedAt[key]; ok {
-		e.notChecked[i].Count++
-		return &e.notChecked[i]
-	}
-	if e.notCheckedAt == nil {
-		e.notCheckedAt = map[[3]string]int{}
-	}
-	e.notCheckedAt[key] = len(e.notChecked)
-	e.notChecked = append(e.notChecked, n)
-	return &e.notChecked[len(e.notChecked)-1]
-}
-
-func (x rawIndex) answered(k skippedCheck) bool {
-	sub := finding.Subject{Group: k.s.Group, Topic: k.s.Topic}
-	if k.grain == finding.OnGroup {
-		sub.Topic = ""
-	}
-	if k.grain == finding.OnGroupPartition || k.grain == finding.OnPartition {
-		sub = k.s.Row.Subject()
-	}
-	at := &finding.Finding{Flow: k.s.Flow.Name(), Subject: sub}
-	for c := range x.byCode {
-		for _, r := range x.covering(c, at) {
-			if r.root == nil && r.f.Severity == finding.Error && r.f.Link >= 0 {
-				return true
-			}
-		}
-	}
-	return false
 }
 
 // missing gives the first needed kind of fact that is not known for the subject.

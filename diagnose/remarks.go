@@ -259,8 +259,9 @@ func (e *engine) judged(m *remark) bool {
 	for _, f := range e.v.Flows {
 		rows = rows || (m.r.Flow == "" || f.Name() == m.r.Flow) && len(f.Rows) > 0
 	}
-	return rows && !slices.ContainsFunc(e.skips, func(k skippedCheck) bool {
-		return int(k.code) == m.r.Code && (m.r.Flow == "" || k.s.Flow == nil || k.s.Flow.Name() == m.r.Flow)
+	isOfFlow := func(k skip) bool { return m.r.Flow == "" || k.Flow == nil || k.Flow.Name() == m.r.Flow }
+	return rows && !slices.ContainsFunc(e.skips, func(c skippedCheck) bool {
+		return int(c.Code) == m.r.Code && slices.ContainsFunc(c.skips, isOfFlow)
 	})
 }
 

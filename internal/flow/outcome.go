@@ -25,7 +25,7 @@ type Failover struct {
 // on the target point at the right record? What is said rests on the offset syncs, the checkpoint and the ends of both logs, and on the
 // records where they were compared. The row keeps the answer: it is read only.
 func (gp Row) Failover() *Failover {
-	return *gp.outcome.get(gp.Flow, func() *Failover { return new(gp.failover()) })
+	return *gp.kept.failover.get(gp.Flow, func() *Failover { return new(gp.failover()) })
 }
 
 func (gp Row) failover() Failover {

@@ -26,8 +26,10 @@ type resolved struct {
 	source, target commit
 	checkpoint     *snapshot.Checkpoint // nil without one
 	earlier        *resolved
-	admitted       kept[snapshot.Fact[bool]]
-	outcome        kept[*Failover]
+	kept           struct {
+		eligible kept[snapshot.Fact[bool]]
+		failover kept[*Failover]
+	}
 }
 
 // resolvedPartition is a source partition and its copy.

@@ -9,6 +9,9 @@ import (
 // read only. The zero value is no row, and has none.
 type Row struct{ *resolved }
 
+// Exists is false for the zero value, which answers nothing else.
+func (gp Row) Exists() bool { return gp.resolved != nil }
+
 func (gp Row) Subject() finding.Subject {
 	p := gp.Part
 	return finding.Subject{Group: gp.Group, Topic: gp.Topic, Partition: &p}

@@ -94,7 +94,7 @@ func (f *View) SelectRows(groups, topics []Pattern) {
 // Eligible says that MirrorMaker 2 should translate the row: its group and its topic pass the checkpoint connector's
 // filters. Where the filters are not known, a checkpoint or an assignment proves it, and a copy speaks for the topic.
 func (gp Row) Eligible() snapshot.Fact[bool] {
-	return *gp.admitted.get(gp.Flow, gp.eligible)
+	return *gp.kept.eligible.get(gp.Flow, gp.eligible)
 }
 
 func (gp Row) eligible() snapshot.Fact[bool] {
