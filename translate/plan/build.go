@@ -12,6 +12,7 @@ import (
 func Build(w *Wants, answers []Answer, tool finding.Tool) *Plan {
 	p := &Plan{SchemaVersion: SchemaVersion, Tool: tool, Command: "translate", Made: stamp(w.snap.Taken), Flow: w.flow.Name(), Direction: "forward",
 		From: info(w.from, w.sel.SourceLost), To: info(w.to, false), Options: w.sel.Options, Scope: w.scope, Copies: w.copies, Groups: make([]Group, 0, len(w.groups))}
+	w.positions = nil // answered: the rows need their memory
 	if w.sel.Reverse {
 		p.Direction = "reverse"
 	}
