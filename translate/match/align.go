@@ -23,6 +23,7 @@ type alignment struct {
 	src, dst  *stretch
 	mask      Mask
 	ordered   bool
+	isCyclic  bool     // the last originals stand earlier too, word for word
 	origins   []origin // by record of the target
 	isCounted []bool   // by record of the target: told by its number between two pairs
 	lastCopy  []int    // by record of the source; -1 without a paired copy
@@ -51,13 +52,27 @@ func align(src, dst *stretch, mask Mask, endTogether bool) *alignment {
 			a.origins[j] = origin{int(t.last), twin}
 		}
 	}
-	a.ordered = a.keepsOrder()
+	a.ordered, a.isCyclic = a.keepsOrder(), endsInRepeat(src.rs, mask&^Times)
 	if hasTwins := len(originals) < len(src.rs); hasTwins && a.ordered {
 		a.pairAtTicks()
 		a.tellTwins(endTogether)
 	}
 	a.summarise()
 	return a
+}
+
+// endsInRepeat says that the last records of a list, which are not all alike, stand earlier in it too.
+func endsInRepeat(rs []Record, mask Mask) bool {
+	last := rs[max(0, len(rs)-fewest):]
+	if len(mask.twins(last)) <= fewest/2 {
+		return false
+	}
+	for i := range len(rs) - fewest {
+		if slices.EqualFunc(rs[i:i+fewest], last, func(a, b Record) bool { return mask.of(a) == mask.of(b) }) {
+			return true
+		}
+	}
+	return false
 }
 
 // keepsOrder says that no original has its first copy behind that of a later one.
@@ -177,6 +192,12 @@ func (a *alignment) summarise() {
 // mayHaveLostTwins says that originals are gone or out of view, whose copies may pass for those of others.
 func (a *alignment) mayHaveLostTwins() bool {
 	return a.src.from > 0 || !a.src.isDense(-1, len(a.src.rs))
+}
+
+// mayBeOfEarlierCycle says that what looks like the copy of an original may be that of an equal one before all that are in view.
+func (a *alignment) mayBeOfEarlierCycle(i int) bool {
+	isYounger := a.mask&Times != 0 && a.src.rs[i].Time > a.src.rs[0].Time
+	return a.isCyclic && a.mayHaveLostTwins() && !isYounger
 }
 
 // lastRead is the last record of the target that is surely a copy of an original before k; -1 without one.

@@ -1,7 +1,5 @@
 package match
 
-import "slices"
-
 // Copy is what a copier does to a topic. The zero value is a copy that was not recognised by its records.
 type Copy struct {
 	Keeps        Mask
@@ -25,6 +23,7 @@ type Finder struct {
 
 	last       *view          // the next position may lie in it too
 	tail       *pair          // the last copy on the target, with its original
+	isCaughtUp bool           // that original is the last of the source
 	tailWidth  int64          // how far that was looked for
 	single     *Record        // of the target: the source holds nothing like it behind the view
 	mirrored   map[int64]bool // blocks of offsets that are equal on both sides
@@ -96,7 +95,12 @@ func (f *Finder) locateWithin(u, width int64) (a Answer, settled bool, err error
 		return f.judge(f.last, u)
 	}
 	a = unverified(f.d, noneAgrees)
-	for _, look := range []func(u, width int64) (*view, error){f.viewOfAll, f.viewByTime, f.viewByTail, f.viewByBisection} {
+	type look func(u, width int64) (*view, error)
+	looks := []look{f.viewOfAll, f.viewByTime, f.viewByTail, f.viewByBisection}
+	if f.copy.Keeps&Times == 0 {
+		looks = []look{f.viewOfAll, f.viewByFarTail}
+	}
+	for _, look := range looks {
 		v, err := look(u, width)
 		if err != nil {
 			return a, false, err
@@ -144,7 +148,7 @@ func (f *Finder) viewOfAll(_, width int64) (*view, error) {
 
 func (f *Finder) viewByTime(u, width int64) (*view, error) {
 	src, err := f.originalsAround(u, width)
-	if err != nil || len(src.rs) == 0 || f.copy.Keeps&Times == 0 {
+	if err != nil || len(src.rs) == 0 {
 		return nil, err
 	}
 	floor, err := offsetAt(f.dst, earliest(src.rs))
@@ -172,12 +176,22 @@ func (f *Finder) viewByTail(u, width int64) (*view, error) {
 	return f.viewOf(src, guess-2*width, guess+2*width)
 }
 
+// viewByFarTail is for a copy that has no other mark: however far it lags, the view stays narrow.
+func (f *Finder) viewByFarTail(u, width int64) (*view, error) {
+	for _, far := range f.widths {
+		if err := f.findTail(far); err != nil {
+			return nil, err
+		}
+	}
+	return f.viewByTail(u, width)
+}
+
 func (f *Finder) countedBack(u int64) int64 { return f.tail.d.Offset - (f.tail.s.Offset - u) }
 
 // viewByBisection reads the times of the records themselves: one record that is dated ahead makes the broker's index useless.
 func (f *Finder) viewByBisection(u, width int64) (*view, error) {
 	src, err := f.originalsAround(u, width)
-	if err != nil || len(src.rs) == 0 || f.copy.Keeps&Times == 0 {
+	if err != nil || len(src.rs) == 0 {
 		return nil, err
 	}
 	ms := src.rs[len(src.rs)/2].Time
@@ -215,6 +229,7 @@ func (f *Finder) findTail(width int64) error {
 		a := align(src, dst, f.copy.Keeps, false)
 		if j := a.lastRead(len(src.rs)); j >= 0 && a.runsAlong(j) {
 			f.tail = &pair{src.rs[a.origins[j].at], dst.rs[j]}
+			f.isCaughtUp = src.to == f.s.End && countCommitted(src.rs[a.origins[j].at+1:]) == 0
 		}
 		timesTell := f.copy.Keeps&Times != 0 && dst.rs[0].Time < dst.rs[len(dst.rs)-1].Time
 		if f.tail != nil || !timesTell || near != f.s.End {
@@ -226,118 +241,4 @@ func (f *Finder) findTail(width int64) error {
 	}
 	f.tailWidth = width
 	return nil
-}
-
-// judge takes back of a view's answer what the records out of view could refute.
-func (f *Finder) judge(v *view, u int64) (a Answer, settled bool, err error) {
-	a = v.place(u)
-	switch {
-	case a.Verdict == Unverified:
-		return f.beforeFirstCopy(v, u, a)
-	case v.isWhole():
-		return a, true, nil
-	case u < f.s.Start:
-		a.Between += a.T - f.d.Start
-		a.T, a.Low = f.d.Start, f.d.Start
-		return a, true, nil
-	}
-	dated := v.isDated(u)
-	if !dated && a.T > f.d.Start && !v.runsAlong(v.dst.indexOf(a.T)) {
-		return unverified(f.d, "the records near the position are too much alike, and no timestamps tell them apart"), false, nil
-	}
-	if !v.seesSourceEnd() || !v.seesTargetEnd() {
-		if err := f.findTail(v.width); err != nil {
-			return a, false, err
-		}
-		if a, err = f.checkByCount(v, u, a, dated); err != nil {
-			return a, false, err
-		}
-	}
-	if a.Verdict == Exact && dated && v.hasOlderBehind(a.T) {
-		a.Verdict = ExactRepeat
-	}
-	isFirstCopy := dated && v.atFloor && !v.hasYoungerBefore(a.T)
-	isProved := a.Verdict > Ambiguous && a.Verdict != ExactRepeat
-	wholeWouldTell := !dated && !v.seesSourceEnd() && f.fitsIn(f.widths[len(f.widths)-1])
-	return a, isFirstCopy && isProved || v.width >= f.repeatWidth && a.Verdict > Ambiguous && !wholeWouldTell, nil
-}
-
-// checkByCount compares how many offsets both logs hold from the view up to the last copy. More on the target may be a repeat. Where
-// no times tell, any difference may mean that a later stretch of equal records was taken for this one: the source must hold none.
-func (f *Finder) checkByCount(v *view, u int64, a Answer, dated bool) (Answer, error) {
-	if dated {
-		if a.Verdict == Exact && !v.seesTargetEnd() && !f.goesOnEvenly(v) {
-			a.Verdict = ExactRepeat
-		}
-		return a, nil
-	}
-	counted := f.d.Stable
-	if f.tail != nil {
-		if counted = f.countedBack(min(u, f.tail.s.Offset+1)); counted == a.T {
-			return a, nil
-		}
-	}
-	if a.T > f.d.Start {
-		if again, err := f.standsBehindView(v, v.dst.rs[max(0, v.dst.indexOf(a.T)-1)]); again || err != nil {
-			return unverified(f.d, "the source holds the records at the position again later, and no timestamps tell them apart"), err
-		}
-	}
-	switch {
-	case counted > a.High:
-		a = ambiguous(a.T, min(counted, f.d.Stable), "the target holds more records from here on than the source: some may come again")
-		a.Between = a.High - a.Low
-	case a.Verdict == Exact:
-		a.Verdict = ExactRepeat
-	}
-	return a, nil
-}
-
-// standsBehindView reads the rest of the source, once for each record.
-func (f *Finder) standsBehindView(v *view, r Record) (found bool, err error) {
-	if f.single != nil && *f.single == r {
-		return false, nil
-	}
-	err = scan(f.src, v.src.to, f.s.End, func(s Record) { found = found || data(s) && v.same(s, r) })
-	if !found && err == nil {
-		f.single = &r
-	}
-	return found, err
-}
-
-// goesOnEvenly says that the target has no room for a repeat behind the view.
-func (f *Finder) goesOnEvenly(v *view) bool {
-	j := v.lastRead(len(v.src.rs))
-	if f.tail == nil || j < 0 {
-		return false
-	}
-	// Offsets that are not copied could make up for a repeat.
-	isPlain := countCommitted(v.src.rs) == v.src.to-v.src.from && len(v.src.rs) <= v.pairs+edge
-	return isPlain && f.countedBack(v.src.rs[v.origins[j].at].Offset) == v.dst.rs[j].Offset
-}
-
-// beforeFirstCopy is for a position of which nothing was found: the target may begin behind it. Its log start skips nothing.
-func (f *Finder) beforeFirstCopy(v *view, u int64, unknown Answer) (Answer, bool, error) {
-	if v.isWhole() || v.dst.from != f.d.Start || len(v.dst.rs) == 0 || !v.dst.isDense(-1, 0) {
-		return unknown, v.isWhole(), nil
-	}
-	first := v.dst.rs[0]
-	var near int64
-	var err error
-	switch {
-	case f.copy.Keeps&Times != 0:
-		near, err = offsetAt(f.src, first.Time)
-	case f.tail != nil:
-		near = f.tail.s.Offset - (f.tail.d.Offset - first.Offset)
-	}
-	if err != nil || near <= u {
-		return unknown, false, err
-	}
-	src, err := f.originalsAround(near, v.width)
-	i := slices.IndexFunc(src.rs, func(r Record) bool { return v.same(r, first) })
-	if err != nil || i < 0 || src.rs[i].Offset <= u {
-		return unknown, false, err
-	}
-	a := exact(f.d.Start, "the target begins with a later record")
-	a.Verdict, a.Gone = Gone, src.rs[i].Offset-u
-	return a, v.width >= f.repeatWidth, nil
 }

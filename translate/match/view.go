@@ -141,6 +141,10 @@ func (v *view) placeAtCopy(u int64, k, j, unread int) Answer {
 		return v.doubt(j, k, "several records look like those at the position; this is the first that may be unread")
 	case v.lastRead(k) > unread || v.lastCopy[v.origins[mark].at] > mark:
 		return v.doubt(j, k, "the copier went back or changed the order: records that were read follow unread ones")
+	case v.lowestFrom[unread] < o.at && v.mayHaveLostTwins():
+		return v.doubt(j, o.at, "the copier went back, perhaps to records that are gone on the source")
+	case v.mayBeOfEarlierCycle(o.at):
+		return v.doubt(j, len(v.src.rs), "the source repeats its records, and these may be copies of earlier ones")
 	case v.mayHaveLostTwins() && !v.runsAlong(unread) && !v.hasOwnTime(o.at, unread):
 		return v.doubt(j, k, "too few records around the position agree")
 	}
