@@ -62,11 +62,10 @@ func (o *compareOptions) compareSides(ctx context.Context, sides *compared, opti
 	if err := mistypedTopic(ctx, source, choice); err != nil {
 		return nil, err
 	}
-	choice.ByRecords = func(topics []string) plan.Copies {
+	choice.ByRecords = func(topics []string) (plan.Copies, error) {
 		limit, _ := budget(defaultBudget)
-		// After a failure no copy is found, which the report tells for each topic.
-		copies, _, _ := read.Recognise(ctx, read.Pairs{From: sides.source, To: sides.target, Topics: topics, Mapped: mapped, Match: options.Match, Budget: limit})
-		return copies
+		copies, _, err := read.Recognise(ctx, read.Pairs{From: sides.source, To: sides.target, Topics: topics, Mapped: mapped, Match: options.Match, Budget: limit})
+		return copies, err
 	}
 	options.Progress = s.progress
 	report := compare.Run(ctx, source, target, choice.Pairs(ctx, source, target), options)

@@ -129,14 +129,9 @@ func (o *selection) flags(c *cobra.Command) {
 	f.BoolVar(&o.SourceLost, "source-lost", false, "the source is gone: nothing dials it, and its facts are given up")
 	f.StringVar(&o.Fallback, "fallback", "", "for partitions that nothing maps: leave, earliest, latest, timestamp:TIME (RFC 3339, or ms); without it they are refused")
 	f.StringVar(&o.FromFile, "from-file", "", "check, explain and apply the offsets of this CSV (group,topic,partition,offset) instead of the ones found; rows without any group are positions, as for --position")
-	f.StringArrayVar(&o.GroupMap, "group-map", nil, "OLD=NEW: the group has another id on the cluster that is written; repeatable")
-	f.StringArrayVar(&o.TopicMap, "topic-map", nil, "TOPIC=COPY: the copy has another name than the policy gives; repeatable")
-	f.BoolVar(&o.AnyCopier, "any-copier", false, "find copies and offsets by the records alone; the default where no MirrorMaker 2 is found")
-	f.StringArrayVar(&o.Match, "match", nil, "the copier changes records and keeps these parts: one or more of key,value,headers,timestamp; implies --any-copier")
+	o.pairingFlags(c)
 	f.BoolVar(&o.AllowRewind, "allow-rewind", false, "write offsets below those that are there")
 	f.BoolVar(&o.AllowSkip, "allow-skip", false, "write offsets that skip records")
-	f.BoolVar(&o.AllGroups, "all-groups", false, "also groups that MirrorMaker 2's filters leave out")
-	f.BoolVar(&o.IncludeStreams, "include-streams", false, "also groups of type streams")
 	f.BoolVar(&o.AllOrNothing, "all-or-nothing", false, "write nothing when anything is refused")
 	f.BoolVar(&o.StampEpoch, "stamp-epoch", false, "commit the leader epoch with the offset where it is proved")
 	f.BoolVar(&o.TagMetadata, "tag-metadata", false, "say in the commit's metadata who wrote it, where the source's is empty")
@@ -297,7 +292,7 @@ func (o *translateOptions) checkFlags() error {
 	}
 	switch {
 	case o.asksForAnyCopier() && (o.NoRecords || o.SourceLost):
-		return usage("--any-copier and --match compare the records of both clusters; leave them out with --no-records and --source-lost")
+		return usage("--any-copier and --match compare the records of both clusters; leave them out with --no-records and --source-lost (a --state file names its copies itself)")
 	case o.asksForAnyCopier() && o.Reverse:
 		return usage("--reverse goes back along a flow of MirrorMaker 2; with --any-copier or --match, exchange --source and --target instead")
 	case o.SourceLost && o.NoRecords:

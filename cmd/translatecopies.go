@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/collect"
 	"github.com/mm2doctor/mm2doctor/translate/match"
@@ -29,9 +28,7 @@ func (o *translateOptions) withoutMirrorMaker(s *session) bool {
 	if !hasAddressesOnly || len(r.Flows) > 0 || problem == nil || !o.canSample(s) || problem.Slug != "flow-not-found" && !o.asksForAnyCopier() {
 		return false
 	}
-	f := collect.NewFlow(collect.FlowSettings{Source: r.Clusters[0].Alias, Target: r.Clusters[1].Alias, PolicyClass: mm2.IdentityPolicyClass})
-	f.Mode = "discovered"
-	r.Flows, r.Unresolved = []snapshot.Flow{f}, nil
+	r.Flows, r.Unresolved = []snapshot.Flow{collect.Direction(r.Clusters[0].Alias, r.Clusters[1].Alias)}, nil
 	return true
 }
 
@@ -58,16 +55,14 @@ func (o *translateOptions) wanted(ctx context.Context, m *made, sel *plan.Select
 	m.session.progress("samples of the topics and their copies")
 	reading, cancel := m.session.reading(ctx)
 	defer cancel()
-	copies, spent, err := read.Recognise(reading, read.Pairs{From: reader(from), To: reader(to), Topics: plan.TopicsToPair(m.snap, from, *sel),
+	copies, rest, err := read.Recognise(reading, read.Pairs{From: reader(from), To: reader(to), Topics: plan.TopicsToPair(m.snap, from, *sel),
 		Mapped: sel.TopicMap, Match: mask, Budget: *limit})
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
 		return nil, noPlanInTime(err)
 	case err != nil:
 		return nil, &exitError{exitIncomplete, err}
-	case limit.Bytes > 0:
-		limit.Bytes = max(1, limit.Bytes-spent)
 	}
-	sel.Copies, sel.Options.AnyCopier = copies, true
+	sel.Copies, sel.Options.AnyCopier, *limit = copies, true, rest
 	return plan.Wanted(m.snap, m.report, *sel)
 }

@@ -89,7 +89,7 @@ func (o *translateOptions) checkGiven(outs []output) error {
 	switch {
 	case len(o.loose) == 0:
 	case o.Apply || o.PlanOut != "" || o.StateOut != "":
-		return usage("positions without a group are only printed: leave out --apply, --plan-out and --state-out; to write a file of offsets of the target, name its one group with --group")
+		return usage("positions without a group are only printed: leave out --apply, --plan-out and --state-out; to write them for a group, save their translation with -o csv=FILE, and give that file with --group, which writes numbers as they are")
 	case len(o.Groups)+len(o.GroupMap)+len(o.Topics)+len(o.wished) > 0:
 		return usage("positions name their topics and belong to no group: leave out --topic, --group, --group-map and files with groups")
 	case slices.ContainsFunc(outs, func(out output) bool { return !slices.Contains([]string{"text", "json", "csv"}, out.format) }):

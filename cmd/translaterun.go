@@ -8,11 +8,11 @@ import (
 	"io"
 	"maps"
 	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose"
+	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/ranges"
@@ -377,7 +377,7 @@ func (o *translateOptions) rpk(w io.Writer, p *plan.Plan) error {
 // keepFiles writes the plan file and the state file.
 func (o *translateOptions) keepFiles(m *made) error {
 	if o.PlanOut != "" {
-		if err := wholeFile(o.PlanOut, m.plan.Write); err != nil {
+		if err := disk.WriteWhole(o.PlanOut, m.plan.Write); err != nil {
 			return usage("--plan-out: %v", err)
 		}
 		if !o.Quiet {
@@ -388,7 +388,7 @@ func (o *translateOptions) keepFiles(m *made) error {
 		// A source that is dying is when the last whole state is needed.
 		fmt.Fprintf(o.streams.Err, "%s is left as it was: not everything could be read; name a new file to keep this part\n", o.StateOut)
 	} else if o.StateOut != "" {
-		if err := wholeFile(o.StateOut, plan.StateOf(m.plan).Write); err != nil {
+		if err := disk.WriteWhole(o.StateOut, plan.StateOf(m.plan).Write); err != nil {
 			return usage("--state-out: %v", err)
 		}
 		if !o.Quiet {
@@ -396,32 +396,4 @@ func (o *translateOptions) keepFiles(m *made) error {
 		}
 	}
 	return nil
-}
-
-// wholeFile writes a file as a whole or not at all: readable by its owner, as it names groups and topics.
-func wholeFile(name string, write func(io.Writer) error) error {
-	if fi, err := os.Stat(name); err == nil && !fi.Mode().IsRegular() {
-		f, err := os.OpenFile(name, os.O_WRONLY, 0)
-		if err != nil {
-			return err
-		}
-		return errors.Join(write(f), f.Close())
-	}
-	f, err := os.CreateTemp(filepath.Dir(name), "."+filepath.Base(name)+"-*")
-	var at *os.PathError
-	if errors.As(err, &at) {
-		return &os.PathError{Op: "creating", Path: name, Err: at.Err}
-	}
-	if err != nil {
-		return err
-	}
-	defer os.Remove(f.Name()) // gone already when all went well
-	if err := write(f); err != nil {
-		f.Close()
-		return err
-	}
-	if err := errors.Join(f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	return os.Rename(f.Name(), name)
 }

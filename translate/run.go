@@ -8,7 +8,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/collect"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
@@ -41,7 +40,7 @@ func (m Mirror) plan(ctx context.Context, positions []Position) (*plan.Plan, err
 	defer target.Client.Close()
 
 	seen, budget := look(ctx, source, target), cmp.Or(max(m.MaxBytes, 0), defaultMaxBytes)
-	copies, spent, err := read.Recognise(ctx, read.Pairs{From: source, To: target, Topics: plan.TopicsToPair(seen, source.Alias, sel),
+	copies, rest, err := read.Recognise(ctx, read.Pairs{From: source, To: target, Topics: plan.TopicsToPair(seen, source.Alias, sel),
 		Mapped: m.Topics, Match: kept, Budget: read.Budget{Bytes: budget}})
 	if err != nil {
 		return nil, err
@@ -51,7 +50,7 @@ func (m Mirror) plan(ctx context.Context, positions []Position) (*plan.Plan, err
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrNotTranslated, err)
 	}
-	answers, _, err := read.Locate(ctx, []read.Cluster{source, target}, wants.Positions(), read.Options{Records: true, Budget: read.Budget{Bytes: max(budget-spent, 1)}})
+	answers, _, err := read.Locate(ctx, []read.Cluster{source, target}, wants.Positions(), read.Options{Records: true, Budget: rest})
 	if err != nil {
 		return nil, err
 	}
@@ -84,8 +83,6 @@ func (m Mirror) connect(ctx context.Context, alias string, c Cluster) (read.Clus
 
 // look reads the topics of both clusters, under a flow that only names the direction.
 func look(ctx context.Context, source, target read.Cluster) *snapshot.Snapshot {
-	flow := collect.NewFlow(collect.FlowSettings{Source: source.Alias, Target: target.Alias, PolicyClass: mm2.IdentityPolicyClass})
-	flow.Mode = "discovered"
-	return collect.Run(ctx, collect.Request{Flows: []snapshot.Flow{flow}, Now: time.Now, Want: func(string) bool { return false },
+	return collect.Run(ctx, collect.Request{Flows: []snapshot.Flow{collect.Direction(source.Alias, target.Alias)}, Now: time.Now, Want: func(string) bool { return false },
 		Clusters: []collect.Cluster{{Alias: source.Alias, Client: source.Client}, {Alias: target.Alias, Client: target.Client}}})
 }

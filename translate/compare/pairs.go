@@ -28,7 +28,7 @@ type Choice struct {
 	Named            []string          // those that are wanted by their very name, whatever the flow's filter says
 	Map              map[string]string // --topic-map
 	// ByRecords finds the copies of topics whose names do not tell.
-	ByRecords func(topics []string) plan.Copies
+	ByRecords func(topics []string) (plan.Copies, error)
 }
 
 // Pairs finds the copy of each chosen topic.
@@ -50,14 +50,15 @@ func (c Choice) Pairs(ctx context.Context, source, target Cluster) []Pair {
 		}
 	}
 	var found plan.Copies
+	var searchErr error
 	if len(unclear) > 0 {
-		found = c.ByRecords(unclear)
+		found, searchErr = c.ByRecords(unclear)
 	}
 	var named []*Pair
 	for i := range pairs {
 		p := &pairs[i]
 		if p.Copy = cmp.Or(p.Copy, onlyCopy(found[p.Topic])); p.Copy == "" {
-			p.Doubt = noSingleCopy(p.Topic, found[p.Topic])
+			p.Doubt = noSingleCopy(p.Topic, found[p.Topic], searchErr)
 		} else {
 			named = append(named, p)
 		}
@@ -105,18 +106,26 @@ func onlyCopy(candidates []plan.Sampled) string {
 	return possible[0].Topic
 }
 
-func noSingleCopy(topic string, candidates []plan.Sampled) string {
-	if len(candidates) == 0 {
-		return fmt.Sprintf("no copy was found; name it with --topic-map %s=COPY, or choose the topics that are copied with --topic", topic)
+func noSingleCopy(topic string, candidates []plan.Sampled, searchErr error) string {
+	const failed = "the search for its copy failed: "
+	nameIt := "; name it with --topic-map " + topic + "=COPY"
+	switch {
+	case searchErr != nil:
+		return failed + searchErr.Error() + nameIt
+	case len(candidates) == 0:
+		return "no copy was found" + nameIt + ", or choose the topics that are copied with --topic"
 	}
 	var names []string
 	for _, c := range candidates {
-		if c.Failure != nil {
-			return fmt.Sprintf("the search for its copy failed: %s; name it with --topic-map %s=COPY", c.Failure.Why, topic)
+		switch {
+		case c.Failure != nil:
+			return failed + c.Failure.Why + nameIt
+		case len(c.Unsearched) > 0:
+			return failed + "it could not read all topics, such as " + c.Unsearched[0] + nameIt
 		}
 		names = append(names, c.Topic)
 	}
-	return fmt.Sprintf("its copy may be %s; name it with --topic-map %s=COPY", strings.Join(names, " or "), topic)
+	return "its copy may be " + strings.Join(names, " or ") + nameIt
 }
 
 func (p *Pair) describe(ctx context.Context, source, target Cluster) {

@@ -15,7 +15,8 @@ type Sample struct {
 	Places  int   `json:"places"`
 	Block   int   `json:"block"`   // offsets of the source at each place
 	Offsets int64 `json:"offsets"` // of the source, from which the places were drawn
-	// FaultyBelow is the share of blocks that may lack a record or hold a changed one, with 95 % confidence; 0 where one was found.
+	// FaultyBelow is the share of blocks that may lack a record or hold a changed one, with 95 % confidence; 0 where one was found, or
+	// where compaction was assumed.
 	FaultyBelow float64 `json:"faultyBelow,omitempty"`
 }
 
@@ -74,6 +75,9 @@ func (t *topic) samplePartition(ctx context.Context, p *partition, places []int6
 		}
 		t.mu.Lock()
 		t.out.Sample.Places++
+		if l.counts[ExpiredOnTarget] > 0 {
+			t.unproved++
+		}
 		t.mu.Unlock()
 		if l.last.source != none {
 			seen = append(seen, sighting{pair{l.paired.source.first, l.paired.target.first}, l.last})

@@ -19,9 +19,10 @@ type topic struct {
 	parts      match.Mask
 	partitions []*partition
 
-	mu     sync.Mutex // guards what follows, and the results of the partitions
-	out    Topic
-	listed list
+	mu       sync.Mutex // guards what follows, and the results of the partitions
+	out      Topic
+	listed   list
+	unproved int // places of a sample whose copies retention has taken
 }
 
 // partition is the partitions of one number on both sides.
@@ -212,7 +213,7 @@ func (l *lane) remark() {
 		l.note("a transaction is open on the target: records that wait may stand in it")
 	}
 	if hasFewerBefore := l.paired.target.first < l.source.Start; hasFewerBefore && l.source.followsRetention() && !l.isRepartitioned {
-		l.note("the source has deleted more offsets than the copy has before the first common record: records that are gone from the source may never have been copied")
+		l.note("the source has deleted its oldest records, and the copy may never have got them; that cannot be checked")
 	}
 }
 
@@ -231,8 +232,9 @@ func (t *topic) result() Topic {
 	}
 	slices.Sort(out.Doubts)
 	slices.Sort(out.Notes)
-	if out.Verdict = out.judge(t.Allow); out.Verdict == Sampled && out.Counts.Sum(Missing, Absent, Changed) == 0 {
-		out.Sample.FaultyBelow = faultyBelow(t.run.Sample)
+	proved := t.run.Sample - t.unproved
+	if out.Verdict = out.judge(t.Allow); out.Verdict == Sampled && proved > 0 && out.Counts.Sum(Missing, Absent, Changed, CompactedOnTarget) == 0 {
+		out.Sample.FaultyBelow = faultyBelow(proved)
 	}
 	return out
 }

@@ -23,7 +23,7 @@ type alignment struct {
 	src, dst  *stretch
 	mask      Mask
 	ordered   bool
-	isCyclic  bool     // the last originals stand earlier too, word for word
+	isCyclic  bool     // the source seems to repeat its records word for word
 	origins   []origin // by record of the target
 	isCounted []bool   // by record of the target: told by its number between two pairs
 	lastCopy  []int    // by record of the source; -1 without a paired copy
@@ -32,13 +32,15 @@ type alignment struct {
 	highestBefore []int // of all origins before it
 	lowestFrom    []int // of the paired origins from it on
 	highestFrom   []int
+	lowestAnyFrom []int // twins too
 	foreignBefore []int // strangers between two copies, where the source has lost nothing
 
 	pairs, leftOut int // leftOut are originals without a copy, between two that have one
 }
 
 // align takes endTogether to say that both stretches reach the ends of their logs.
-func align(src, dst *stretch, mask Mask, endTogether bool) *alignment {
+func align(src, dst *stretch, c Copy, endTogether bool) *alignment {
+	mask := c.Keeps
 	a := &alignment{src: src, dst: dst, mask: mask, isCounted: make([]bool, len(dst.rs)),
 		origins: make([]origin, len(dst.rs)), lastCopy: slices.Repeat([]int{-1}, len(src.rs))}
 	originals := mask.twins(src.rs)
@@ -52,7 +54,7 @@ func align(src, dst *stretch, mask Mask, endTogether bool) *alignment {
 			a.origins[j] = origin{int(t.last), twin}
 		}
 	}
-	a.ordered, a.isCyclic = a.keepsOrder(), endsInRepeat(src.rs, mask&^Times)
+	a.ordered, a.isCyclic = a.keepsOrder(), c.Backdated || endsInRepeat(src.rs, mask&^Times)
 	if hasTwins := len(originals) < len(src.rs); hasTwins && a.ordered {
 		a.pairAtTicks()
 		a.tellTwins(endTogether)
@@ -181,7 +183,11 @@ func (a *alignment) summarise() {
 		}
 	}
 	a.lowestFrom, a.highestFrom = slices.Repeat([]int{len(a.src.rs)}, n+1), slices.Repeat([]int{-1}, n+1)
+	a.lowestAnyFrom = slices.Clone(a.lowestFrom)
 	for j, o := range slices.Backward(a.origins) {
+		if a.lowestAnyFrom[j] = a.lowestAnyFrom[j+1]; o.kin != stranger {
+			a.lowestAnyFrom[j] = min(a.lowestAnyFrom[j], o.at)
+		}
 		a.lowestFrom[j], a.highestFrom[j] = a.lowestFrom[j+1], a.highestFrom[j+1]
 		if o.kin == paired {
 			a.lowestFrom[j], a.highestFrom[j] = min(a.lowestFrom[j], o.at), max(a.highestFrom[j], o.at)

@@ -43,6 +43,8 @@ func (v Verdict) String() string { return verdictWords[v] }
 type Answer struct {
 	T       int64
 	Verdict Verdict
+	// Refuted says that records of the partition contradict its offset syncs: nothing may be concluded from them alone.
+	Refuted bool
 	// Low and High are what is possible; equal where the answer is proved.
 	Low, High int64
 	// Anchor is the offset sync that the comparison started from; nil without one.
@@ -57,8 +59,9 @@ type Answer struct {
 	Between int64
 	// Foreign is how many records were seen below T that are no copies: others write to the target too. Only a Finder counts them.
 	Foreign int64
-	// Refuted says that records of the partition contradict its offset syncs: nothing may be concluded from them alone.
-	Refuted bool
+	// Missing is how many records at or after the position were seen to have no copy, though later ones have; offsets where the source
+	// has lost them too.
+	Missing int64
 	// Read is how many records were read.
 	Read int
 	Why  string
@@ -168,7 +171,7 @@ func (m *Matcher) withoutLower(t trail, floor int64) (Answer, error) {
 // target begins at its first offset: then they were never mirrored.
 func (m *Matcher) answerAtFirstCopy(r pair) (Answer, error) {
 	a := exact(r.d.Offset, "the first copy")
-	if r.s.Offset == m.u || m.d.Start == 0 || m.o.Reverse {
+	if r.s.Offset == m.u || m.d.Start == 0 && r.d.Offset > 0 || m.o.Reverse {
 		return a, nil
 	}
 	before, err := m.records(m.dst, m.d.Start, min(r.d.Offset, m.d.Start+64), committed)
@@ -181,6 +184,9 @@ func (m *Matcher) answerAtFirstCopy(r pair) (Answer, error) {
 		a.Gone = int64(len(rs)) + max(0, min(m.s.Start, r.s.Offset)-m.u)
 	} else if err != errBudget {
 		return a, err
+	}
+	if m.d.Start == 0 {
+		a.Missing, a.Gone = a.Gone, 0
 	}
 	if a.Gone > 0 {
 		a.T, a.Low, a.High, a.Verdict, a.Why = m.d.Start, m.d.Start, m.d.Start, Gone, "the target holds nothing before its log start any more"

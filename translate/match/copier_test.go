@@ -224,7 +224,7 @@ func (l *truthLog) consume(t int64, positions []int64, src []*truthLog) (skipped
 func TestAnyCopier(t *testing.T) {
 	verdicts := map[Verdict]int{}
 	seeds := []int{718, 1874, 2246, 2430, 3011, 3093, 3222, 4061, 4235, 4783, 4917, 5216, 5292, 5348, 6421, 6939, 7645, 7736,
-		9691, 9954, 12868, 19861, 22077, 22314, 22908, 30976} // rare worlds
+		9691, 9954, 12868, 19861, 22077, 22314, 22908, 30976, 42116, 50360, 50504, 53821, 54025, 58247} // rare worlds
 	for n := range *copierWorlds {
 		seeds = append(seeds, *copierSeed+n)
 	}
@@ -267,14 +267,13 @@ func TestAnyCopier(t *testing.T) {
 					fault = "skips"
 				case (a.Verdict == Exact || a.Verdict == ExactRepeat && !h.long) && again > 0:
 					fault = "is not exact"
+				case a.Verdict != Unverified && !h.long && !h.spreads && int64(again) > a.Between:
+					fault = "reads more again than it says"
 				case isEasy && !h.spreads && !(h.long && (h.restarts || h.losesTimes || h.clock != "rising")) && (again > 0 || a.Verdict <= Ambiguous):
 					fault = "is not found"
 				case isEasy && h.spreads && int64(again) != a.Between:
 					fault = "is counted wrongly"
 				}
-				if a.Verdict != Unverified && int64(again) > a.Between { //DBG
-					t.Logf("BOUND %v|%s|long=%v %s spreads=%v restarts=%v|seed %d %v T%d again %d told %d", a.Verdict, a.Why, h.long, h.payload, h.spreads,h.restarts, seed, positions,a.T, again, a.Between) //DBG
-				} //DBG
 				if fault != "" {
 					t.Errorf("seed %d: %v %s (skipped %d, again %d): %+v; %+v", seed, positions, fault, skipped, again, a, h)
 				}

@@ -23,5 +23,5 @@
 //
 // Of a copy that something else made, nothing is known but its records. A sample tells whether it is a copy and what the copier keeps
 // (names.go, recognise.go). A Finder lays stretches of both logs beside each other, wider until the place is proved (finder.go, align.go,
-// view.go), or takes the same number where offsets are kept (mirror.go). Records that changed their partition have no one place (spread.go).
+// view.go, unseen.go), or takes the same number where offsets are kept (mirror.go). Records that changed their partition have no one place (spread.go).
 package match

@@ -1,10 +1,14 @@
 package match
 
+import "errors"
+
 // Copy is what a copier does to a topic. The zero value is a copy that was not recognised by its records.
 type Copy struct {
 	Keeps        Mask
 	KeepsOffsets bool
 	Spread       bool // records change their partition
+	// Backdated says that the copies seem to be stamped before their originals: they may be those of earlier, equal records.
+	Backdated bool
 }
 
 // viewWidths are how many offsets on either side of a position are read, one after the other until the place is proved.
@@ -21,21 +25,23 @@ type Finder struct {
 	widths      []int64
 	repeatWidth int64
 
-	last       *view          // the next position may lie in it too
-	tail       *pair          // the last copy on the target, with its original
-	isCaughtUp bool           // that original is the last of the source
-	tailWidth  int64          // how far that was looked for
-	single     *Record        // of the target: the source holds nothing like it behind the view
-	mirrored   map[int64]bool // blocks of offsets that are equal on both sides
-	cannotGrow bool
+	last       *view            // the next position may lie in it too
+	tail       *pair            // the last copy on the target, with its original
+	isCaughtUp bool             // that original is the last of the source
+	tailWidth  int64            // how far that was looked for
+	absentFrom map[uint64]int64 // by fingerprint: the source holds no such record from this offset on
+	mirrored   map[int64]bool   // blocks of offsets that are equal on both sides
+	cannotGrow bool             // the budget has refused a wider view: what is left is for the other positions
 }
 
 // NewFinder reads nothing.
 func NewFinder(src, dst Side, c Copy) *Finder {
-	return &Finder{src: src, dst: dst, s: src.Bounds(), d: dst.Bounds(), copy: c, mirrored: map[int64]bool{}, widths: viewWidths[:], repeatWidth: repeatWidth}
+	return &Finder{src: src, dst: dst, s: src.Bounds(), d: dst.Bounds(), copy: c, widths: viewWidths[:], repeatWidth: repeatWidth,
+		mirrored: map[int64]bool{}, absentFrom: map[uint64]int64{}}
 }
 
-// Locate finds the position u, as Matcher.Locate does. Where a read fails after a safe place was found, that place is the answer.
+// Locate finds the position u, as Matcher.Locate does. Where the budget ends after a safe place was found, that place is the answer,
+// and is not Exact.
 func (f *Finder) Locate(u int64) (Answer, error) {
 	if u > f.s.End {
 		return unverified(f.d, "the position lies beyond the end of the source's log"), nil
@@ -48,37 +54,56 @@ func (f *Finder) Locate(u int64) (Answer, error) {
 			return a, err
 		}
 	}
-	f.single = nil
 	best := unverified(f.d, noneAgrees)
 	for _, width := range f.widths {
 		if f.lastServes(u) && width < f.last.width {
 			continue
 		}
 		a, settled, err := f.locateWithin(u, width)
-		if err != nil && best.Verdict == Unverified {
+		switch {
+		case err == nil:
+			best = a
+		case errors.Is(err, ErrSpent) && best.Verdict != Unverified:
+			f.cannotGrow = true
+		default:
 			return best, err
 		}
-		if err != nil {
-			f.cannotGrow = true
+		if settled && err == nil {
 			break
 		}
-		if best = a; settled || f.cannotGrow && a.Verdict != Unverified {
+		if f.cannotGrow && best.Verdict != Unverified {
+			if best.Why += "; a greater read budget may prove more"; best.Verdict == Exact {
+				best.Verdict = ExactRepeat
+			}
 			break
 		}
 	}
 	if best.Verdict == Unverified && u <= f.s.Start {
-		best = ambiguous(f.d.Start, f.d.Stable, "nothing that the source holds was read, and its first record was not found on the target")
-		best.Between = best.High - best.Low
+		best = f.anywhereFrom(f.d.Start, "nothing that the source holds was read, and its first record was not found on the target")
 	}
 	return best, nil
+}
+
+// anywhereFrom is the answer where all of the target from an offset on may be read again.
+func (f *Finder) anywhereFrom(offset int64, why string) Answer {
+	a := ambiguous(offset, f.d.Stable, why)
+	a.Between = a.High - a.Low
+	return a
 }
 
 func (f *Finder) inEmptyTarget(u int64) Answer {
 	a := exact(f.d.Start, "the target holds no records")
 	switch {
-	case f.d.Start > 0 && u < f.s.End:
-		a.Verdict, a.Gone = Gone, min(f.s.End-u, f.d.Start)
-	case f.d.Start == 0 && u > f.s.Start:
+	case f.copy.KeepsOffsets && u > a.T:
+		a.Verdict, a.Uncopied = NotMirrored, u-a.T
+	case f.copy.KeepsOffsets && u < a.T:
+		a.Verdict, a.Gone = Gone, a.T-u
+	case f.copy.KeepsOffsets:
+	case a.T > 0 && u < f.s.End:
+		a.Verdict, a.Gone, a.Why = Gone, min(f.s.End-u, a.T), "the target has deleted all its records, and unread ones may have been among them"
+	case a.T > 0 && u > f.s.Start:
+		a.Verdict, a.Between, a.Why = Ambiguous, u-f.s.Start, "the target has deleted all its records, so nothing shows how far the copier has come"
+	case u > f.s.Start:
 		a.Verdict, a.Uncopied = NotMirrored, u-f.s.Start
 	}
 	return a
@@ -123,7 +148,7 @@ func (f *Finder) viewOf(src *stretch, from, to int64) (*view, error) {
 		return nil, err
 	}
 	endTogether := src.to == f.s.End && dst.to == f.d.End
-	return &view{alignment: align(src, dst, f.copy.Keeps, endTogether), s: f.s, d: f.d, atFloor: dst.from == f.d.Start}, nil
+	return &view{alignment: align(src, dst, f.copy, endTogether), s: f.s, d: f.d, atFloor: dst.from == f.d.Start}, nil
 }
 
 func (f *Finder) originalsAround(u, width int64) (*stretch, error) {
@@ -172,8 +197,8 @@ func (f *Finder) viewByTail(u, width int64) (*view, error) {
 	if err != nil {
 		return nil, err
 	}
-	guess := f.d.Within(f.countedBack(u))
-	return f.viewOf(src, guess-2*width, guess+2*width)
+	near := f.d.Within(f.countedBack(u))
+	return f.viewOf(src, near-2*width, near+2*width)
 }
 
 // viewByFarTail is for a copy that has no other mark: however far it lags, the view stays narrow.
@@ -226,7 +251,7 @@ func (f *Finder) findTail(width int64) error {
 		if err != nil {
 			return err
 		}
-		a := align(src, dst, f.copy.Keeps, false)
+		a := align(src, dst, f.copy, false)
 		if j := a.lastRead(len(src.rs)); j >= 0 && a.runsAlong(j) {
 			f.tail = &pair{src.rs[a.origins[j].at], dst.rs[j]}
 			f.isCaughtUp = src.to == f.s.End && countCommitted(src.rs[a.origins[j].at+1:]) == 0

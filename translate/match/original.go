@@ -39,7 +39,7 @@ func (m *Matcher) placeGoneRecord(i, cut int, end, floor int64, trust bool) (Ans
 	if floor <= m.d.Start && high <= m.d.Start {
 		a.T, a.Low, a.High = m.d.Start, m.d.Start, m.d.Start
 		if m.d.Start == 0 {
-			a.Verdict, a.Why = Exact, "the first record of the target is the copy of a later one"
+			a.Verdict, a.Why, a.Missing = Exact, "the first record of the target is the copy of a later one", m.s.Start-m.u
 		} else {
 			a.Verdict, a.Why, a.Gone = Gone, "the target holds nothing of the position any more", max(0, m.s.Start-m.u)
 		}

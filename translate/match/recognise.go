@@ -13,6 +13,8 @@ type Likeness struct {
 	// Older says that the copies were stamped before their originals, Ahead that the target goes on behind the copy of the source's
 	// last record. Both speak against the direction.
 	Older, Ahead bool
+	// Sparse says that most originals are passed over, as in a topic of dead letters.
+	Sparse bool
 }
 
 // IsCopy says that the records agree.
@@ -65,12 +67,49 @@ func Recognise(src, dst []Side, said Mask) (l Likeness, err error) {
 		}
 		l = liken(originals, copies, said)
 		isWhole := !slices.ContainsFunc(slices.Concat(src, dst), func(s Side) bool { return s.Bounds().End-s.Bounds().Start > width })
-		isClear := l.IsBeyondChance() && 2*l.Agree > l.Copies
+		isClear := l.IsBeyondChance() && 2*l.Agree > l.Copies && !l.Backdated
 		if isWhole || isClear || n > 0 && (l.IsCopy() || l.Stayed != 0) {
 			break
 		}
 	}
-	return l, nil
+	if l.IsCopy() && !l.Spread && !l.KeepsOffsets && len(src)+len(dst) > 2 {
+		l.Spread, err = movedAtFirst(src, dst, l.Keeps)
+	}
+	return l, err
+}
+
+// movedAtFirst says that the oldest records of both topics stand in other partitions. A copier that partitions by key moves those that
+// were written before a topic got more partitions, and none of the newest.
+func movedAtFirst(src, dst []Side, mask Mask) (bool, error) {
+	sampleFrom := func(ms int64) (both [2]sample, _ error) {
+		for n, topic := range [][]Side{src, dst} {
+			for p, side := range topic {
+				from, err := offsetAt(side, ms)
+				if err == nil {
+					err = both[n].add(p, side, loadCopies, sampleWidths[0], []int64{from + sampleWidths[0]})
+				}
+				if err != nil {
+					return both, err
+				}
+			}
+		}
+		return both, nil
+	}
+	both, err := sampleFrom(-1)
+	originals, copies := &both[0], &both[1]
+	if err != nil || len(originals.rs) == 0 || len(copies.rs) == 0 {
+		return false, err
+	}
+	if here, there := earliest(originals.rs), earliest(copies.rs); mask&Times != 0 && here != there {
+		both, err = sampleFrom(max(here, there)) // one side keeps its records longer
+	}
+	known, moved := mask.twins(originals.rs), 0
+	for id, c := range mask.twins(copies.rs) {
+		if o := known[id]; o.n == 1 && c.n == 1 && originals.parts[o.last] != copies.parts[c.last] {
+			moved++
+		}
+	}
+	return moved >= fewest, err
 }
 
 // takeSamples reads the ends of all partitions; thoroughly also their beginnings, and where time and offset of the last copy lead.
@@ -114,6 +153,7 @@ func liken(originals, copies *sample, said Mask) Likeness {
 	}
 	l := likenBy(originals, copies, mask)
 	if l.IsCopy() {
+		l.Backdated, l.Sparse = l.Backdated && said == 0, isSparse(originals, copies, mask)
 		return l
 	}
 	for _, part := range []Mask{Values, Keys | Times, HeaderSets, Keys, Times} {
@@ -123,6 +163,24 @@ func liken(originals, copies *sample, said Mask) Likeness {
 		}
 	}
 	return l
+}
+
+// isSparse says that for more than three of four copies, the record after the original has none.
+func isSparse(originals, copies *sample, mask Mask) bool {
+	known, copied := mask.twins(originals.rs), mask.twins(copies.rs)
+	var steps, passed int
+	for j, r := range copies.rs {
+		t := known[mask.id(r)]
+		mayBeCompacted := copies.endsPartition(j) || copies.rs[j+1].Offset > r.Offset+1
+		if t.n != 1 || mayBeCompacted || originals.endsPartition(int(t.last)) {
+			continue
+		}
+		next := originals.rs[t.last+1]
+		if steps++; committed(next) && copied[mask.id(next)].n == 0 {
+			passed++
+		}
+	}
+	return passed > 1 && 4*passed > 3*steps
 }
 
 // widen adds to a mask each part that the copier keeps too: no copy with one original lacks it, and not the last of a partition.
@@ -160,7 +218,7 @@ func likenBy(originals, copies *sample, mask Mask) Likeness {
 		stands[placed{mask.id(r), originals.parts[i], r.Offset}], stands[placed{mask.id(r), originals.parts[i], -1}] = true, true
 	}
 	known, distinct := mask.twins(originals.rs), map[uint64]bool{}
-	var moved, shifted, pairs, older int
+	var moved, shifted, pairs, older, backdated int
 	for j, r := range copies.rs {
 		id := mask.id(r)
 		t := known[id]
@@ -181,6 +239,9 @@ func likenBy(originals, copies *sample, mask Mask) Likeness {
 		if pairs++; r.Time >= 0 && r.Time < originals.rs[t.last].Time-clockSlack {
 			older++
 		}
+		if r.Time >= 0 && r.Time < originals.rs[t.last].Time && !r.Has(AppendTime) {
+			backdated++
+		}
 		if originals.endsPartition(int(t.last)) && !copies.endsPartition(j) {
 			next := copies.rs[j+1]
 			l.Ahead = l.Ahead || known[mask.id(next)].n == 0 && next.Time >= r.Time
@@ -189,7 +250,7 @@ func likenBy(originals, copies *sample, mask Mask) Likeness {
 	l.Distinct, l.Older = len(distinct), 2*older > pairs
 	possible := min(len(known), len(mask.twins(copies.rs)))
 	if l.Distinct > 0 && l.Distinct >= min(fewest, (possible+1)/2) && 10*l.Agree >= min(l.Originals, l.Copies) {
-		l.Copy = Copy{Keeps: mask, Spread: moved > 0, KeepsOffsets: shifted == 0 && mask&guess == guess}
+		l.Copy = Copy{Keeps: mask, Spread: moved > 0, KeepsOffsets: shifted == 0 && mask&guess == guess, Backdated: pairs > 0 && backdated == pairs}
 	}
 	l.Ahead = l.Ahead && !l.Spread
 	return l

@@ -1,5 +1,7 @@
 package match
 
+import "errors"
+
 // Record is one record of a partition as far as the comparison needs it. Key, Value and Headers are fingerprints.
 type Record struct {
 	Offset  int64
@@ -101,6 +103,9 @@ type Side interface {
 	// where to go on, everything in [from, next) was given.
 	Read(from, to int64) (rs []Record, next int64, err error)
 }
+
+// ErrSpent is what a Side answers that may read no more.
+var ErrSpent = errors.New("the read budget is used up")
 
 // TimeIndex is what a Side may offer besides: the first offset whose time is at or above ts (ms), as ListOffsets by timestamp
 // gives it; ok is false where there is none.

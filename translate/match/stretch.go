@@ -73,6 +73,9 @@ func (s *stretch) isDense(i, j int) bool {
 	return s.holes[i] == s.holes[j]
 }
 
+// isPlain says that each offset holds a record that every copier takes.
+func (s *stretch) isPlain() bool { return countCommitted(s.rs) == s.to-s.from }
+
 func countCommitted(rs []Record) (n int64) {
 	for _, r := range rs {
 		if committed(r) {

@@ -58,7 +58,11 @@ func (v *view) place(u int64) Answer {
 	case v.leftOut >= fewest && 4*v.leftOut > v.pairs:
 		return unverified(v.d, "many records near the position were changed, or went to other partitions")
 	case u < v.s.Start:
-		return v.doubt(0, k, "the record at the position is gone on the source")
+		a := v.doubt(0, k, "the record at the position is gone on the source")
+		if beginsBehind := a.High == v.d.Start; beginsBehind {
+			a.Verdict, a.Gone, a.Why = Gone, v.src.offsetOf(v.origins[0].at)-u, "the record at the position is gone on both clusters"
+		}
+		return a
 	}
 	var a Answer
 	if unread == len(v.origins) {
@@ -67,7 +71,10 @@ func (v *view) place(u int64) Answer {
 		a = v.placeAtCopy(u, k, j, unread)
 	}
 	if a.Verdict == Exact && a.T < v.d.Stable && v.mayEndInRepeat() {
-		a = v.doubt(v.dst.indexOf(a.T), len(v.src.rs), "the last records of the target may be old ones, copied again")
+		a = v.doubt(v.dst.indexOf(a.T), k, "the last records of the target may be old ones, copied again")
+	}
+	if a.Verdict == Exact {
+		a.Missing, _ = v.missingAfter(unread, k)
 	}
 	a.Foreign = int64(v.foreignBefore[j])
 	return a
@@ -85,11 +92,10 @@ func (v *view) mayEndInRepeat() bool {
 		for i < len(v.src.rs) && !committed(v.src.rs[i]) && !v.same(v.src.rs[i], r) {
 			i++
 		}
-		isYounger := v.mask&Times != 0 && r.Time > v.dst.rs[last].Time
 		switch {
 		case i < len(v.src.rs) && v.same(v.src.rs[i], r):
 			i++
-		case v.origins[j].kin != stranger, v.mayHaveLostTwins() && !isYounger && (v.seesSourceEnd() || v.mask&Times != 0):
+		case v.origins[j].kin != stranger, v.mayHaveLostTwins() && !v.isYounger(j, last) && (v.seesSourceEnd() || v.mask&Times != 0):
 			return true
 		}
 	}
@@ -98,9 +104,9 @@ func (v *view) mayEndInRepeat() bool {
 
 // doubt is the place before the record j of the target, where a later one may be right.
 func (v *view) doubt(j, k int, why string) Answer {
-	high := max(j, v.lastRead(k)+1)
-	for high < len(v.origins) && v.origins[high].kin != paired {
-		high++
+	high := v.surelyUnreadFrom(max(j, v.lastSeen(k)+1))
+	if high < len(v.origins) && v.origins[j].kin == twin && v.mayHaveLostTwins() && !v.isYounger(high, j) {
+		high = len(v.origins) // what looks like a pair may be a twin too
 	}
 	if high == len(v.origins) {
 		a := ambiguous(v.dst.offsetOf(j), v.d.Stable, why)
@@ -110,6 +116,52 @@ func (v *view) doubt(j, k int, why string) Answer {
 	a := ambiguous(v.dst.offsetOf(j), v.dst.offsetOf(high), why)
 	a.Between = int64(high - j)
 	return a
+}
+
+// isYounger compares two records of the target by the times of their originals.
+func (v *view) isYounger(j, than int) bool {
+	return v.mask&Times != 0 && v.dst.rs[j].Time > v.dst.rs[than].Time
+}
+
+// lastSeen is lastRead with the twins whose originals all lie before k, unless further ones may be out of view.
+func (v *view) lastSeen(k int) int {
+	if v.mask&Times == 0 && !v.seesSourceEnd() {
+		return v.lastRead(k)
+	}
+	j, _ := slices.BinarySearch(v.lowestAnyFrom, k)
+	return j - 1
+}
+
+// surelyUnreadFrom is the last copy of the lowest original that is known by itself from the record j on: a copier that went back
+// further would have brought that once more.
+func (v *view) surelyUnreadFrom(j int) int {
+	from, lowest := len(v.origins), len(v.src.rs)
+	for ; j < len(v.origins); j++ {
+		if o := v.origins[j]; o.kin == paired && !v.isCounted[j] && o.at <= lowest {
+			from, lowest = j, o.at
+		}
+	}
+	if from == len(v.origins) || v.mayEndInRepeat() || v.mayBeOfEarlierCycle(lowest) {
+		return len(v.origins)
+	}
+	return from
+}
+
+// missingAfter counts the originals from k on that the copier has passed over, from the record j of the target on; widest is the
+// largest gap that holds one.
+func (v *view) missingAfter(j, k int) (n, widest int64) {
+	for x := max(j, 1); x < min(j+repeatWidth, len(v.origins)); x++ {
+		before, o := v.origins[x-1], v.origins[x]
+		if before.kin != paired || o.kin != paired || !v.dst.isDense(x-1, x) {
+			continue
+		}
+		for k = max(k, before.at+1); k < o.at; k++ {
+			if committed(v.src.rs[k]) && v.lastCopy[k] < 0 {
+				n, widest = n+1, max(widest, int64(o.at-before.at-1))
+			}
+		}
+	}
+	return n, widest
 }
 
 // placeBehindAll is for a position from which on nothing in view is copied; strangers stand from j on.
@@ -139,12 +191,12 @@ func (v *view) placeAtCopy(u int64, k, j, unread int) Answer {
 		return v.doubt(j, k, "the records are alike; the place is counted, since both logs hold as many")
 	case o.kin == twin:
 		return v.doubt(j, k, "several records look like those at the position; this is the first that may be unread")
-	case v.lastRead(k) > unread || v.lastCopy[v.origins[mark].at] > mark:
+	case v.lastSeen(k) > unread || v.lastCopy[v.origins[mark].at] > mark:
 		return v.doubt(j, k, "the copier went back or changed the order: records that were read follow unread ones")
 	case v.lowestFrom[unread] < o.at && v.mayHaveLostTwins():
-		return v.doubt(j, o.at, "the copier went back, perhaps to records that are gone on the source")
+		return v.doubt(j, k, "the copier went back, perhaps to records that are gone on the source")
 	case v.mayBeOfEarlierCycle(o.at):
-		return v.doubt(j, len(v.src.rs), "the source repeats its records, and these may be copies of earlier ones")
+		return v.doubt(j, k, "the source repeats its records, and these may be copies of earlier ones")
 	case v.mayHaveLostTwins() && !v.runsAlong(unread) && !v.hasOwnTime(o.at, unread):
 		return v.doubt(j, k, "too few records around the position agree")
 	}

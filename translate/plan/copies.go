@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/match"
@@ -18,6 +17,8 @@ type Sampled struct {
 	match.Candidate
 	match.Likeness
 	Failure *Failure // why they could not be
+	// Unsearched, in an entry without a topic, are those of the target that could not be read when no copy was found.
+	Unsearched []string
 }
 
 // Copies are the topics of the target that may be copies, by topic of the source.
@@ -73,6 +74,9 @@ func (w *Wants) LacksProof() bool { return w.lacksProof }
 // wayByRecords leads a topic to the one copy that its records prove.
 func (p *planner) wayByRecords(topic string) route {
 	all := p.sel.Copies[topic]
+	if len(all) == 1 && all[0].Unsearched != nil {
+		p.unsearched, all = slices.Clone(all[0].Unsearched), nil
+	}
 	if len(all) == 0 {
 		p.uncopied = append(p.uncopied, topic)
 		return route{left: "commits on topics without a copy on " + p.to.Alias}
@@ -139,99 +143,4 @@ func (p *planner) wayUnproved(topic string, all []Sampled) route {
 		return route{target: c.Topic}
 	}
 	return route{refusal: r}
-}
-
-// tellCopies says what the samples hold against the direction, and which topics have no copy.
-func (p *planner) tellCopies() {
-	slices.SortFunc(p.copies, func(a, b TopicCopy) int { return cmp.Compare(a.Topic, b.Topic) })
-	if len(p.ahead) > 0 {
-		p.warn(&Refusal{Code: Direction, Slug: "target-goes-on",
-			Because: fmt.Sprintf("%s holds newer records than %s in %s: producers write there already, or source and target are exchanged", p.to.Alias, p.from.Alias, someOf(p.ahead)),
-			Next:    "if the consumers are to move to " + p.to.Alias + ", go on: they will read these records; else exchange --source and --target"})
-	}
-	if len(p.uncopied) == 0 {
-		return
-	}
-	r := &Refusal{Code: Unmapped, Slug: "no-copy", Because: fmt.Sprintf("no copy of %s was found on %s, by name or by records: positions there are not carried over", someOf(p.uncopied), p.to.Alias),
-		Next: fmt.Sprintf("if there is one, name it: --topic-map %s=NAME", p.uncopied[0])}
-	wasAskedFor := slices.ContainsFunc(p.uncopied, func(t string) bool { return slices.Contains(p.sel.Topics, t) })
-	if len(p.Wants.groups) == 0 || wasAskedFor {
-		p.findings = append(p.findings, p.finding(r))
-	} else {
-		p.warn(r)
-	}
-}
-
-func (w *Wants) warn(r *Refusal) {
-	f := w.finding(r)
-	f.Severity = finding.Warning
-	w.findings = append(w.findings, f)
-}
-
-func someOf(names []string) string {
-	const shown = 5
-	slices.Sort(names)
-	if names = slices.Compact(names); len(names) > shown {
-		return fmt.Sprintf("%s and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
-	}
-	return strings.Join(names, ", ")
-}
-
-// tellLosses says what exact offsets do not mend: a mirror that ends below a position, and records of others before one.
-func (w *Wants) tellLosses(answers []Answer) {
-	var behind, mixed []string
-	var uncopied, all int64
-	for _, g := range w.groups {
-		for _, x := range g.rows {
-			r := x.row
-			if !r.Wanting() {
-				continue
-			}
-			if x.syncs.Copy.KeepsOffsets && r.NotMirrored > 0 {
-				behind = append(behind, fmt.Sprintf("%s-%d", r.TargetTopic, r.Partition))
-				uncopied, all = uncopied+r.NotMirrored, all+r.End-r.LogStart
-			}
-			if x.pos >= 0 && x.pos < len(answers) && answers[x.pos].Records != nil && answers[x.pos].Records.Foreign > 0 {
-				mixed = append(mixed, r.TargetTopic)
-			}
-		}
-	}
-	if len(behind) > 0 {
-		w.warn(&Refusal{Code: Unmapped, Slug: "mirror-behind",
-			Because: fmt.Sprintf("the mirror of %s ends below the position, which is lowered to that end: %s read on %s would be read again if the mirror catches up. "+
-				"The unchanged number is out of range: auto.offset.reset=earliest would repeat up to %s, and latest would lose what is written before the consumer starts",
-				someOf(behind), finding.Count(int(uncopied), "record"), w.from.Alias, finding.Count(int(all), "record")),
-			Next: "let the mirror catch up and plan again; if it is stopped for good, use these offsets"})
-	}
-	if len(mixed) > 0 {
-		w.warn(&Refusal{Code: WouldSkip, Slug: "foreign-records",
-			Because: fmt.Sprintf("records that are no copies stand below the offsets in %s: others write there too, and consumers will not read those", someOf(mixed)),
-			Next:    "if they must be read, choose lower offsets with --from-file"})
-	}
-}
-
-// spreadRows gives a group one row for each partition of a copy that was partitioned anew; each depends on all positions in the topic.
-func (p *planner) spreadRows(g *wanted) {
-	for _, topic := range slices.Sorted(maps.Keys(g.spread)) {
-		from, way := g.spread[topic], p.ways[topic]
-		among := slices.Repeat([]int64{-1}, partitionsOf(p.from, topic))
-		for part, c := range from {
-			if c != nil && int(part) < len(among) {
-				among[part] = c.Offset
-			}
-		}
-		for part := range int32(max(1, partitionsOf(p.to, way.target))) {
-			p.rowBy(way, g, topic, part, from[part], "committed", 0).among = among
-		}
-		if slices.Contains(among, -1) {
-			g.g.Remarks = append(g.g.Remarks, "partitions of "+topic+" without a position count as unread: their records may be in any partition of the copy")
-		}
-	}
-}
-
-func partitionsOf(c *flow.Cluster, topic string) int {
-	if t := c.Topic(topic); t != nil {
-		return len(t.Partitions)
-	}
-	return 0
 }

@@ -139,7 +139,7 @@ type planner struct {
 	left    map[string][]string
 	others  []*flow.View // flows into the cluster that positions come from
 
-	uncopied, ahead []string // topics, for tellCopies
+	uncopied, unsearched, ahead []string // topics, for tellCopies
 
 	first, earlier *flow.Cluster  // other looks at the cluster that is written; nil without
 	oldWriter      *snapshot.Flow // the writer in the look before

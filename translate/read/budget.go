@@ -14,6 +14,8 @@ import (
 type Budget struct {
 	Bytes int64 // as they come from the brokers, compressed
 	Time  time.Duration
+
+	spent int64 // of Bytes, by earlier steps
 }
 
 // budget is a Budget being spent.
@@ -26,6 +28,7 @@ type budget struct {
 // begin starts the time; the context ends with it, so that a request that hangs does not outlive it.
 func (b Budget) begin(ctx context.Context) (*budget, context.Context, context.CancelFunc) {
 	x := &budget{of: b}
+	x.spent.Store(b.spent)
 	ctx, cancel := context.WithCancelCause(ctx)
 	if b.Time > 0 {
 		t := time.AfterFunc(b.Time, func() {
@@ -56,6 +59,13 @@ func (b *budget) left() int64 {
 		return 1 << 62
 	}
 	return max(0, b.of.Bytes-b.spent.Load())
+}
+
+// rest is the Budget for a next step.
+func (b *budget) rest() Budget {
+	rest := b.of
+	rest.spent = b.spent.Load()
+	return rest
 }
 
 // Bytes writes a number of bytes with a binary unit.

@@ -217,7 +217,7 @@ func TestMeter(t *testing.T) {
 	at := int64(0)
 	for {
 		_, next, err := s.Read(at, d.end)
-		if errors.Is(err, errSpent) {
+		if errors.Is(err, match.ErrSpent) {
 			break
 		}
 		if err != nil {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
+	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -22,7 +23,7 @@ func noteFailure(a *plan.Answer, err error) {
 	}
 	code := wire.CodeOf(err)
 	isNotThere := code == kafka.UnknownTopicOrPartition || code == kafka.OffsetOutOfRange
-	wasNotAsked := errors.As(err, new(*lost)) || errors.Is(err, errSpent)
+	wasNotAsked := errors.As(err, new(*lost)) || errors.Is(err, match.ErrSpent)
 	if isNotThere || wasNotAsked {
 		return
 	}

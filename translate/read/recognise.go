@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -35,8 +34,8 @@ type sampler struct {
 }
 
 // Recognise finds the copies of topics, whoever made them: by their names, else by their records, and always with a sample of both.
-// It tells how many bytes it has read, and fails only where the topics of a cluster cannot be listed.
-func Recognise(ctx context.Context, q Pairs) (plan.Copies, int64, error) {
+// It tells what is left of the budget, and fails only where the topics of a cluster cannot be listed.
+func Recognise(ctx context.Context, q Pairs) (plan.Copies, Budget, error) {
 	b, reading, cancel := q.Budget.begin(ctx)
 	defer cancel()
 	s := &sampler{Pairs: q, partitions: map[string]map[string]int{},
@@ -44,7 +43,7 @@ func Recognise(ctx context.Context, q Pairs) (plan.Copies, int64, error) {
 	for _, c := range []Cluster{q.From, q.To} {
 		md, err := c.Client.Metadata(ctx, nil)
 		if err != nil {
-			return nil, 0, err
+			return nil, q.Budget, err
 		}
 		s.clusters[c.Alias], s.fetchers[c.Alias], s.partitions[c.Alias] = c, &fetcher{client: c.Client, used: &usage{}, budget: b}, map[string]int{}
 		for _, t := range md.Topics {
@@ -58,20 +57,24 @@ func Recognise(ctx context.Context, q Pairs) (plan.Copies, int64, error) {
 			found[i] = append(found[i], s.sample(reading, q.Topics[i], c))
 		}
 	})
-	others := sync.OnceValues(func() (map[uint64][]string, error) { return s.glimpseUnclaimed(reading, names) })
+	others := sync.OnceValue(func() unclaimed { return s.glimpseUnclaimed(reading, names) })
 	inParallel(len(found), func(i int) {
 		isDecided := slices.ContainsFunc(found[i], func(c plan.Sampled) bool {
 			return c.IsCopy() || c.Stayed != 0 || c.By == match.ByMap || c.Failure != nil
 		})
-		if !isDecided {
-			found[i] = append(found[i], s.search(reading, q.Topics[i], others)...)
+		if isDecided {
+			return
+		}
+		found[i] = append(found[i], s.search(reading, q.Topics[i], others().seenIn)...)
+		if len(found[i]) == 0 && len(others().unread) > 0 {
+			found[i] = []plan.Sampled{{Unsearched: others().unread}}
 		}
 	})
 	out := plan.Copies{}
 	for i, topic := range q.Topics {
 		out[topic] = found[i]
 	}
-	return out, b.spent.Load(), context.Cause(ctx)
+	return out, b.rest(), context.Cause(ctx)
 }
 
 func inParallel(n int, do func(i int)) {
@@ -130,7 +133,7 @@ func (l *locator) failureOf(err error) *plan.Failure {
 	switch {
 	case err == nil:
 		return nil
-	case errors.Is(err, errSpent) || l.budget.late.Load():
+	case errors.Is(err, match.ErrSpent) || l.budget.late.Load():
 		return &plan.Failure{Why: cmp.Or(l.budget.over(), err.Error()), OverBudget: true}
 	}
 	return &plan.Failure{Why: err.Error(), Denied: wire.CodeOf(err).Denied()}
@@ -144,41 +147,46 @@ func (s *sampler) glimpse(ctx context.Context, c Cluster, topic string) (map[uin
 	return match.Glimpse(sides, cmp.Or(s.Match, match.Values))
 }
 
-// glimpseUnclaimed tells in which topics of the target a record was seen, of those whose names point to no topic of the source.
-func (s *sampler) glimpseUnclaimed(ctx context.Context, names *match.Names) (map[uint64][]string, error) {
+// unclaimed are the topics of the target whose names point to no topic of the source.
+type unclaimed struct {
+	seenIn map[uint64][]string // by fingerprint of a record
+	unread []string
+}
+
+func (s *sampler) glimpseUnclaimed(ctx context.Context, names *match.Names) unclaimed {
 	claimed := map[string]bool{}
 	for _, topic := range s.topicsOn(s.From) {
 		for _, c := range names.Of(topic) {
 			claimed[c.Topic] = true
 		}
 	}
-	seenIn := map[uint64][]string{}
+	out := unclaimed{seenIn: map[uint64][]string{}}
 	leftForPositions := s.budget.left() / 2
 	for _, topic := range s.topicsOn(s.To) {
 		if claimed[topic] || strings.HasPrefix(topic, "__") {
 			continue
 		}
 		if s.budget.left() < leftForPositions {
-			return nil, fmt.Errorf("%w as far as the search for topics may take it", errSpent)
+			out.unread = append(out.unread, topic+" (over the read budget)")
+			continue
 		}
 		ids, err := s.glimpse(ctx, s.To, topic)
-		if err != nil && !wire.CodeOf(err).Denied() { // a topic that may not be read is somebody else's
-			return nil, err
+		if err != nil {
+			out.unread = append(out.unread, topic)
 		}
 		for id := range ids {
-			seenIn[id] = append(seenIn[id], topic)
+			out.seenIn[id] = append(out.seenIn[id], topic)
 		}
 	}
-	return seenIn, nil
+	return out
 }
 
 // search finds the copies of a topic whatever they are called.
-func (s *sampler) search(ctx context.Context, topic string, others func() (map[uint64][]string, error)) (out []plan.Sampled) {
-	seenIn, err := others()
-	var ids map[uint64]bool
-	if len(seenIn) > 0 {
-		ids, err = s.glimpse(ctx, s.From, topic)
+func (s *sampler) search(ctx context.Context, topic string, seenIn map[uint64][]string) (out []plan.Sampled) {
+	if len(seenIn) == 0 {
+		return nil
 	}
+	ids, err := s.glimpse(ctx, s.From, topic)
 	if err != nil {
 		return []plan.Sampled{{Failure: s.failureOf(err)}}
 	}

@@ -7,9 +7,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/match"
 )
 
-// errSpent ends a comparison that would read more than it may.
-var errSpent = errors.New("the read budget is used up")
-
 // mostAtOnce is how many records are given at once: a comparison near a sync needs a hundred or two, and would keep the rest of a
 // page for nothing.
 const mostAtOnce = 128
@@ -25,7 +22,7 @@ type meter struct {
 func (m *meter) may() error {
 	if m.left <= 0 || m.budget.over() != "" {
 		m.refused = true
-		return errSpent
+		return match.ErrSpent
 	}
 	return nil
 }
@@ -55,7 +52,7 @@ func (s *side) Read(from, to int64) ([]match.Record, int64, error) {
 	if err != nil {
 		if s.meter.budget.late.Load() && (errors.Is(err, context.Canceled) || errors.Is(err, errLate)) {
 			s.meter.refused = true
-			return nil, from, errSpent
+			return nil, from, match.ErrSpent
 		}
 		s.meter.failure = err
 		return nil, from, err
@@ -73,12 +70,12 @@ func (s *side) Read(from, to int64) ([]match.Record, int64, error) {
 func (s *side) OffsetAt(ms int64) (int64, bool, error) {
 	if s.meter.budget.over() != "" {
 		s.meter.refused = true
-		return 0, false, errSpent
+		return 0, false, match.ErrSpent
 	}
 	o, ok, err := s.times(s.ctx, ms)
 	if err != nil && s.meter.budget.late.Load() {
 		s.meter.refused = true
-		return 0, false, errSpent
+		return 0, false, match.ErrSpent
 	}
 	if err != nil {
 		s.meter.failure = err

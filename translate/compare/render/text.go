@@ -255,7 +255,7 @@ func place(s compare.Stretch) string {
 func (p *page) advice() {
 	title := "\n" + p.Screen.Paint(term.Strong, "What to do") + "\n"
 	for _, kind := range slices.Concat(compare.Differences, compare.Open) {
-		if text := adviceFor(kind); text != "" && p.Counts[kind] > 0 && !slices.Contains(p.Allowed, kind) {
+		if text := adviceFor(kind, p.Source); text != "" && p.Counts[kind] > 0 && !slices.Contains(p.Allowed, kind) {
 			p.WriteString(title)
 			title = ""
 			p.line(strings.ReplaceAll(string(kind), "-", " "), term.Plain, text)

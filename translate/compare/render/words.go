@@ -42,7 +42,7 @@ func kindWord(k compare.Kind) string {
 	return string(k)
 }
 
-func adviceFor(k compare.Kind) string {
+func adviceFor(k compare.Kind, sourceAlias string) string {
 	switch k {
 	case compare.Missing:
 		return "Consumers on the target never get these records. Copy them again before the source deletes them, and look in the copier's log for records that it dropped."
@@ -57,7 +57,9 @@ func adviceFor(k compare.Kind) string {
 	case compare.Extra:
 		return "These records are doubled or foreign: their originals would lie in a part of the source that is deleted or was not read."
 	case compare.Aborted:
-		return "On the target they look committed. Let the copier read with isolation.level=read_committed."
+		return "Their producer took these records back, but on the target every consumer gets them. MirrorMaker 2 copies them by default. To stop that, set " +
+			sourceAlias + ".consumer.isolation.level=read_committed in mm2.properties (on Connect: source.consumer.isolation.level of the source connector; " +
+			"another copier: isolation.level) and restart it. Those that are copied stay; to accept them: --allow aborted."
 	case compare.OutOfOrder:
 		return "An older value of a key may win on the target. Give the copier's producer enable.idempotence=true or max.in.flight.requests.per.connection=1."
 	case compare.Moved:

@@ -1,0 +1,96 @@
+package plan
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+)
+
+// tellCopies says what the samples hold against the direction, and which topics have no copy.
+func (p *planner) tellCopies() {
+	slices.SortFunc(p.copies, func(a, b TopicCopy) int { return cmp.Compare(a.Topic, b.Topic) })
+	if len(p.ahead) > 0 {
+		p.warn(&Refusal{Code: Direction, Slug: "target-goes-on",
+			Because: fmt.Sprintf("%s holds newer records than %s in %s: producers write there already, or source and target are exchanged", p.to.Alias, p.from.Alias, someOf(p.ahead)),
+			Next:    "if the consumers are to move to " + p.to.Alias + ", go on: they will read these records; else exchange --source and --target"})
+	}
+	if len(p.uncopied) == 0 {
+		return
+	}
+	r := &Refusal{Code: Unmapped, Slug: "no-copy", Because: fmt.Sprintf("no copy of %s was found on %s, by name or by records: positions there are not carried over", someOf(p.uncopied), p.to.Alias),
+		Next: fmt.Sprintf("if there is one, name it: --topic-map %s=NAME", p.uncopied[0])}
+	if len(p.unsearched) > 0 {
+		r.Because += "; the search could not read " + someOf(p.unsearched)
+	}
+	wasAskedFor := slices.ContainsFunc(p.uncopied, func(t string) bool { return slices.Contains(p.sel.Topics, t) })
+	if len(p.Wants.groups) == 0 || wasAskedFor {
+		p.findings = append(p.findings, p.finding(r))
+	} else {
+		p.warn(r)
+	}
+}
+
+func (w *Wants) warn(r *Refusal) {
+	f := w.finding(r)
+	f.Severity = finding.Warning
+	w.findings = append(w.findings, f)
+}
+
+func someOf(names []string) string {
+	const shown = 5
+	slices.Sort(names)
+	if names = slices.Compact(names); len(names) > shown {
+		return fmt.Sprintf("%s and %d more", strings.Join(names[:shown], ", "), len(names)-shown)
+	}
+	return strings.Join(names, ", ")
+}
+
+// tellLosses says what exact offsets do not mend: a mirror that ends below a position, records of others before one, and
+// unread records without a copy.
+func (w *Wants) tellLosses(answers []Answer) {
+	var behind, mixed, lacking []string
+	var uncopied, all, missing int64
+	for _, g := range w.groups {
+		for _, x := range g.rows {
+			r := x.row
+			if !r.Wanting() {
+				continue
+			}
+			if x.syncs.Copy.KeepsOffsets && r.NotMirrored > 0 {
+				behind = append(behind, fmt.Sprintf("%s-%d", r.TargetTopic, r.Partition))
+				uncopied, all = uncopied+r.NotMirrored, all+r.End-r.LogStart
+			}
+			if x.pos < 0 || x.pos >= len(answers) || answers[x.pos].Records == nil {
+				continue
+			}
+			found := answers[x.pos].Records
+			if found.Foreign > 0 {
+				mixed = append(mixed, r.TargetTopic)
+			}
+			if found.Missing > 0 {
+				lacking, missing = append(lacking, fmt.Sprintf("%s-%d", r.Topic, r.Partition)), max(missing, found.Missing)
+			}
+		}
+	}
+	if len(behind) > 0 {
+		w.warn(&Refusal{Code: Unmapped, Slug: "mirror-behind",
+			Because: fmt.Sprintf("the mirror of %s ends below the position, which is lowered to that end: %s read on %s would be read again if the mirror catches up. "+
+				"The unchanged number is out of range: auto.offset.reset=earliest would repeat up to %s, and latest would lose what is written before the consumer starts",
+				someOf(behind), finding.Count(int(uncopied), "record"), w.from.Alias, finding.Count(int(all), "record")),
+			Next: "let the mirror catch up and plan again; if it is stopped for good, use these offsets"})
+	}
+	if len(lacking) > 0 {
+		w.warn(&Refusal{Code: Unmapped, Slug: "records-missing",
+			Because: fmt.Sprintf("unread records of %s have no copy at their place on %s (%d seen at one position): they were filtered out, lost, moved, or deleted before they were copied",
+				someOf(lacking), w.to.Alias, missing),
+			Next: "if consumers need them, see which they are: mm2doctor compare"})
+	}
+	if len(mixed) > 0 {
+		w.warn(&Refusal{Code: WouldSkip, Slug: "foreign-records",
+			Because: fmt.Sprintf("records that are no copies stand below the offsets in %s: others write there too, and consumers will not read those", someOf(mixed)),
+			Next:    "if they must be read, choose lower offsets with --from-file"})
+	}
+}
