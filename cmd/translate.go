@@ -17,6 +17,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/read"
+	"github.com/mm2doctor/mm2doctor/translate/render"
 )
 
 // defaultBudget is how much of user records is read where nothing is said.
@@ -272,17 +273,24 @@ func (o *translateOptions) selectionOf(flow string) (plan.Selection, error) {
 		return sel, err
 	}
 	sel.Wished, sel.Loose = o.wished, o.loose
-	if o.StateIn != "" {
-		f, err := os.Open(o.StateIn)
-		if err != nil {
-			return sel, usage("--state: %v", err)
-		}
-		defer f.Close()
-		if sel.State, err = plan.ReadState(f); err != nil {
-			return sel, usage("--state %s: %v", o.StateIn, err)
-		}
-	}
 	return sel, nil
+}
+
+// readState reads --state; nil without.
+func (o *translateOptions) readState() (*plan.State, error) {
+	if o.StateIn == "" {
+		return nil, nil
+	}
+	f, err := os.Open(o.StateIn)
+	if err != nil {
+		return nil, usage("--state: %v", err)
+	}
+	defer f.Close()
+	state, err := plan.ReadState(f)
+	if err != nil {
+		return nil, usage("--state %s: %v", o.StateIn, err)
+	}
+	return state, nil
 }
 
 // checkFlags refuses combinations that contradict each other, before anything is dialled.
@@ -290,9 +298,12 @@ func (o *translateOptions) checkFlags() error {
 	if _, err := o.options(); err != nil {
 		return err
 	}
+	if o.SourceLost && o.StateIn != "" { // the state names the copies, and holds what their records proved
+		o.AnyCopier, o.Match = false, nil
+	}
 	switch {
 	case o.asksForAnyCopier() && (o.NoRecords || o.SourceLost):
-		return usage("--any-copier and --match compare the records of both clusters; leave them out with --no-records and --source-lost (a --state file names its copies itself)")
+		return usage("--any-copier and --match compare the records of both clusters; leave them out with --no-records and --source-lost")
 	case o.asksForAnyCopier() && o.Reverse:
 		return usage("--reverse goes back along a flow of MirrorMaker 2; with --any-copier or --match, exchange --source and --target instead")
 	case o.SourceLost && o.NoRecords:
@@ -353,15 +364,18 @@ func runTranslate(ctx context.Context, o *translateOptions) error {
 	if err != nil {
 		return o.unmade(ctx, m, outs, err)
 	}
+	o.tellReading(m)
+	hasWords := func(out output) bool { return out.format != "csv" && out.format != "rpk" }
+	if !o.Apply && !slices.ContainsFunc(outs, hasWords) {
+		render.Caveats(o.streams.Err, m.plan, render.Options{Screen: o.streams.OutScreen()})
+	}
 	if len(o.loose) > 0 {
-		o.tellReading(m)
 		return o.showPositions(m.plan, outs)
 	}
 	asJSON := slices.ContainsFunc(outs, func(out output) bool { return out.format == "json" })
 	if mayBeCarriedOut := o.Apply || o.PlanOut != "" || asJSON; mayBeCarriedOut { // the digest of a large plan takes its time
 		m.plan.Seal()
 	}
-	o.tellReading(m)
 	if err := o.keepFiles(m); err != nil {
 		return err
 	}

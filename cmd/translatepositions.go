@@ -99,11 +99,6 @@ func (o *translateOptions) checkGiven(outs []output) error {
 }
 
 func (o *translateOptions) showPositions(p *plan.Plan, outs []output) error {
-	if !slices.ContainsFunc(outs, func(out output) bool { return out.format != "csv" }) { // which has no room for them
-		for _, f := range p.Findings {
-			fmt.Fprintf(o.streams.Err, "%s: %s\n", f.CodeText, f.Because)
-		}
-	}
 	err := writeOutputs(outs, o.streams, func(w io.Writer, screen term.Screen, format string) error {
 		switch format {
 		case "json":

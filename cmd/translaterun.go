@@ -49,7 +49,14 @@ func (o *translateOptions) make(ctx context.Context) (*made, error) {
 	if err != nil {
 		return nil, err
 	}
-	s, err := o.lookFor(ctx, older)
+	var state *plan.State
+	if stopped := await(ctx, func() { state, err = o.readState() }); stopped != nil { // it may be a pipe
+		return nil, stopped
+	}
+	if err != nil {
+		return nil, err
+	}
+	s, err := o.lookFor(ctx, older, state)
 	if err != nil {
 		return nil, err
 	}
@@ -58,14 +65,11 @@ func (o *translateOptions) make(ctx context.Context) (*made, error) {
 	if m.flow, err = o.oneFlow(ctx, s); err != nil {
 		return m, err
 	}
-	var sel plan.Selection
-	if stopped := await(ctx, func() { sel, err = o.selectionOf(m.flow) }); stopped != nil { // it may read a pipe
-		return m, stopped
-	}
+	sel, err := o.selectionOf(m.flow)
 	if err != nil {
 		return m, err
 	}
-	sel.NoMirrorMaker = noMirrorMaker
+	sel.NoMirrorMaker, sel.State = noMirrorMaker, state
 	if len(sel.Loose) > 0 {
 		s.request.Want = func(string) bool { return false }
 	}
@@ -141,18 +145,26 @@ func (o *translateOptions) olderLook() (*snapshot.Snapshot, error) {
 
 // lookFor turns the evidence into a session. A snapshot alone stands for both clusters when the source is lost and the target is
 // not named.
-func (o *translateOptions) lookFor(ctx context.Context, older *snapshot.Snapshot) (*session, error) {
+func (o *translateOptions) lookFor(ctx context.Context, older *snapshot.Snapshot, state *plan.State) (*session, error) {
 	switch {
 	case older != nil && len(o.Files)+len(o.Target)+len(o.ConnectURL) == 0:
 		return &session{bundle: older, progress: progressTo(o.streams, o.Quiet)}, nil
 	case o.SourceLost && len(o.Files)+len(o.ConnectURL)+len(o.Source) == 0:
-		return o.lookWithoutSource(ctx)
+		return o.lookWithoutSource(ctx, state)
 	}
-	return o.look(ctx)
+	s, err := o.look(ctx)
+	if onlyStateKnowsFlow := err == nil && state != nil && len(o.Files)+len(o.ConnectURL)+len(s.flows()) == 0; onlyStateKnowsFlow {
+		s.close()
+		return o.lookWithoutSource(ctx, state)
+	}
+	return s, err
 }
 
 // lookWithoutSource knows the target's address and the flow's name only; topics have the names that the default policy gives.
-func (o *translateOptions) lookWithoutSource(ctx context.Context) (*session, error) {
+func (o *translateOptions) lookWithoutSource(ctx context.Context, state *plan.State) (*session, error) {
+	if o.Source = nil; state != nil && len(o.Flows) == 0 {
+		o.Flows = []string{flowFlag(state.Flow)}
+	}
 	if len(o.Target) == 0 || len(o.Flows) != 1 {
 		return nil, usage("--source-lost without a configuration: give --target HOST:PORT and --flow SOURCE:TARGET")
 	}
@@ -191,6 +203,8 @@ func (o *translateOptions) oneFlow(ctx context.Context, s *session) (string, err
 	slices.Sort(names)
 	if p := s.problem(); len(names) == 0 {
 		switch {
+		case p != nil && p.Slug == "flow-not-found" && o.SourceLost:
+			return "", usage("%s; without the source, only a state file of follow or --state-out tells the positions: give it with --state", p.Because)
 		case p != nil && p.Slug == "flow-not-found" && s.live() && !o.canSample(s):
 			return "", usage("%s; for another copier the records of both clusters decide: leave out --no-records, and exchange --source and --target instead of --reverse", p.Because)
 		case p != nil && strings.Contains(p.Because, p.Fix):

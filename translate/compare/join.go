@@ -79,10 +79,7 @@ func (c *comparison) joinAcrossPartitions() {
 			}
 		}, c.byIdentity)
 	}
-	all := Counts{}
-	for _, l := range c.lanes {
-		all.add(l.counts)
-	}
+	all := c.total()
 	if c.isRepartitioned = all[Moved] > all[Same]/10; c.isRepartitioned {
 		c.note("the copy is partitioned in another way: the order of records that moved is not checked")
 	}

@@ -13,6 +13,7 @@ const (
 	whyNoOverlap     = "the target has deleted its older records and nothing shows whether these were among them or were never copied"
 	whyNotAtPlace    = "some copies were not found in the part of the target that was read; run without --sample and --since"
 	whyAtTheEdge     = "the originals of the first records on the target may have been removed from the source; run with an earlier --since, or without"
+	whyAllDiffer     = "hardly any record is equal on both sides, so a loss cannot be told from a change; name what the copier keeps (new timestamps: --match key,value; new keys: --match value), or the right copy with --topic-map"
 	whyRepartitioned = "in a copy that is partitioned in another way, retention, compaction and records on their way cannot be told from loss"
 )
 
@@ -28,6 +29,7 @@ func (c *comparison) nameRest() {
 	isPartial := anyLane(func(l *lane) bool { return l.failure() != nil })
 	lacksCopies := isPartial || anyLane(func(l *lane) bool { return !l.target.isWhole() || l.source.End > l.goal })
 	lacksOriginals := isPartial || anyLane(func(l *lane) bool { return !l.source.isWhole() })
+	allDiffer := c.doAllDiffer()
 	name := func(rest *pile, kindOf func(*lane, *row) Kind, mayBeElsewhere bool) {
 		var r row // one for all: kindOf makes it escape
 		for r = range rest.Drain() {
@@ -35,11 +37,30 @@ func (c *comparison) nameRest() {
 			if c.isRepartitioned && mayBeElsewhere && kind != "" && kind != Waiting {
 				kind = c.undecided(whyRepartitioned)
 			}
+			if allDiffer && slices.Contains([]Kind{Missing, Foreign, Extra, Waiting}, kind) {
+				kind = c.undecided(whyAllDiffer)
+			}
 			c.tell(kind, r)
 		}
 	}
 	name(c.rest.source, (*lane).kindOfOriginal, lacksCopies)
 	name(c.rest.target, (*lane).kindOfCopy, lacksOriginals)
+}
+
+// doAllDiffer says that the copier seems to change every record, so that those left on the target may be the copies of any.
+func (c *comparison) doAllDiffer() bool {
+	all := c.total()
+	equal := all.Sum(Same, Moved, OutOfOrder)
+	hasOriginals := c.rest.source.Len()+all[Changed] > 0
+	return !c.isExcerpt && hasOriginals && c.rest.target.Len() > 0 && (10*equal < all[Changed] || equal == 0 && c.Since == 0)
+}
+
+func (c *comparison) total() Counts {
+	all := Counts{}
+	for _, l := range c.lanes {
+		all.add(l.counts)
+	}
+	return all
 }
 
 // isWhole says that retention and compaction have taken nothing from what is wanted of the log.

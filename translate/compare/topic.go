@@ -207,7 +207,7 @@ func (l *lane) remark() {
 		l.note("the copy holds aborted transactions, which are not compared: consumers see them unless they set isolation.level=read_committed")
 	}
 	if l.counts[Waiting] > 0 && l.target.cluster == nil && !l.isRepartitioned {
-		l.note(fmt.Sprintf("the topic has %d partitions and its copy has %d", l.Partitions, l.CopyPartitions))
+		l.note(fmt.Sprintf("the topic has %d partitions and its copy has %d: add the others to the copy, unless the copier does that", l.Partitions, l.CopyPartitions))
 	}
 	if l.counts[Waiting] > 0 && l.target.Stable < l.target.End {
 		l.note("a transaction is open on the target: records that wait may stand in it")

@@ -224,7 +224,7 @@ func (l *truthLog) consume(t int64, positions []int64, src []*truthLog) (skipped
 func TestAnyCopier(t *testing.T) {
 	verdicts := map[Verdict]int{}
 	seeds := []int{718, 1874, 2246, 2430, 3011, 3093, 3222, 4061, 4235, 4783, 4917, 5216, 5292, 5348, 6421, 6939, 7645, 7736,
-		9691, 9954, 12868, 19861, 22077, 22314, 22908, 30976, 42116, 50360, 50504, 53821, 54025, 58247} // rare worlds
+		9691, 9954, 12868, 19861, 22077, 22314, 22908, 30976, 42116, 50360, 50504, 53821, 54025, 58247, 77959} // rare worlds
 	for n := range *copierWorlds {
 		seeds = append(seeds, *copierSeed+n)
 	}

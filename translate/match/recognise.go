@@ -218,7 +218,7 @@ func likenBy(originals, copies *sample, mask Mask) Likeness {
 		stands[placed{mask.id(r), originals.parts[i], r.Offset}], stands[placed{mask.id(r), originals.parts[i], -1}] = true, true
 	}
 	known, distinct := mask.twins(originals.rs), map[uint64]bool{}
-	var moved, shifted, pairs, older, backdated int
+	var moved, shifted, pairs, older, backdated, younger int
 	for j, r := range copies.rs {
 		id := mask.id(r)
 		t := known[id]
@@ -241,6 +241,8 @@ func likenBy(originals, copies *sample, mask Mask) Likeness {
 		}
 		if r.Time >= 0 && r.Time < originals.rs[t.last].Time && !r.Has(AppendTime) {
 			backdated++
+		} else if r.Time > originals.rs[t.last].Time {
+			younger++
 		}
 		if originals.endsPartition(int(t.last)) && !copies.endsPartition(j) {
 			next := copies.rs[j+1]
@@ -250,7 +252,7 @@ func likenBy(originals, copies *sample, mask Mask) Likeness {
 	l.Distinct, l.Older = len(distinct), 2*older > pairs
 	possible := min(len(known), len(mask.twins(copies.rs)))
 	if l.Distinct > 0 && l.Distinct >= min(fewest, (possible+1)/2) && 10*l.Agree >= min(l.Originals, l.Copies) {
-		l.Copy = Copy{Keeps: mask, Spread: moved > 0, KeepsOffsets: shifted == 0 && mask&guess == guess, Backdated: pairs > 0 && backdated == pairs}
+		l.Copy = Copy{Keeps: mask, Spread: moved > 0, KeepsOffsets: shifted == 0 && mask&guess == guess, Backdated: backdated > 0 && younger == 0}
 	}
 	l.Ahead = l.Ahead && !l.Spread
 	return l

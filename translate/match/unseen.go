@@ -31,16 +31,16 @@ func (f *Finder) judgeDated(v *view, u int64, a Answer) (_ Answer, settled bool,
 			return f.anywhereFrom(floor, newerFirst), v.width >= f.repeatWidth, err
 		}
 	}
-	if a.Verdict == Exact && !v.seesTargetEnd() {
+	if a.Verdict > Ambiguous && !v.seesTargetEnd() {
 		if err := f.findTail(v.width); err != nil {
 			return a, false, err
 		}
 	}
-	if a.Verdict == Exact && (!v.seesTargetEnd() && !f.goesOnEvenly(v) || v.hasOlderBehind(a.T)) {
+	mayRepeat := !v.seesTargetEnd() && !f.goesOnEvenly(v) || v.hasOlderBehind(a.T)
+	if a.Verdict == Exact && mayRepeat {
 		a.Verdict = ExactRepeat
 	}
-	isOnlyCopy := a.Verdict != ExactRepeat && isFirstCopy
-	return a, a.Verdict > Ambiguous && (isOnlyCopy || v.width >= f.repeatWidth), nil
+	return a, a.Verdict > Ambiguous && (isFirstCopy && !mayRepeat || v.width >= f.repeatWidth), nil
 }
 
 const newerFirst = "the target holds newer records before older ones, as when history is copied afterwards"

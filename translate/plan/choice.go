@@ -113,6 +113,9 @@ func (w *Wants) choose(x *want, a *Answer) (int64, bool) {
 			if keeps := x.syncs.Copy.Keeps; keeps != 0 && keeps&(match.Keys|match.Values) != match.Keys|match.Values {
 				r.Verdict, r.Evidence = transformed, m.Why+"; only "+keeps.String()+" compared"
 			}
+			if isGoneOnBoth := m.Missing > 0 && a.Source != nil && r.From.Offset < a.Source.Start; isGoneOnBoth {
+				r.Basis, r.Verdict, r.Gone = byStart, match.Gone.String(), m.Missing
+			}
 		case match.Gone:
 			r.Basis = byStart
 			r.Gone = cmp.Or(m.Gone, r.LogStart-lowOf(a, r.LogStart))
@@ -342,8 +345,13 @@ func (w *Wants) guard(g *wanted, x *want) {
 		if b.Offset > r.End {
 			beyond = fmt.Sprintf("; %d lies beyond the end of the log, %d, where nobody has read yet", b.Offset, r.End)
 		}
-		next := fmt.Sprintf("if the group on %s has not really read them (a drill, a wrong commit of MirrorMaker 2), say --allow-rewind; else leave it: the other groups are written", w.to.Alias)
-		if c, st := x.checkpoint.Get(); st == snapshot.Known && c.Down == b.Offset && r.Verdict != match.Exact.String() {
+		next := fmt.Sprintf("left as it is, the group skips them unless it has read them on %s. If it has not (it was set back on %s, a drill, a wrong commit of MirrorMaker 2), say --allow-rewind; the other groups are written either way", w.to.Alias, w.from.Alias)
+		c, st := x.checkpoint.Get()
+		isCheckpoint := st == snapshot.Known && c.Down == b.Offset
+		if mayBeRight := !isCheckpoint && r.Bound != nil && r.Basis != byFile && b.Offset <= r.Bound[1]; mayBeRight {
+			next = fmt.Sprintf("%d may be right: the place lies between %d and %d. Leave it if translate, follow or a consumer on %s wrote it; to be sure that nothing is skipped, say --allow-rewind", b.Offset, to, r.Bound[1], w.to.Alias)
+		}
+		if isCheckpoint && r.Verdict != match.Exact.String() {
 			if may, must := w.countsOn(); may && !must {
 				next = fmt.Sprintf("%d is MirrorMaker 2's own checkpoint, and which release wrote it is not known: say it (--mm2-version 3.9.1), since from 3.4.1 on it skips nothing and is taken as a bound; ", b.Offset) + next
 			}

@@ -21,6 +21,9 @@ type Sampled struct {
 	Unsearched []string
 }
 
+// isExcerpt says that a topic lacks most records, and that neither the operator nor an equal name makes it the copy.
+func (c Sampled) isExcerpt() bool { return c.Sparse && c.By != match.ByMap && c.By != match.ByName }
+
 // Copies are the topics of the target that may be copies, by topic of the source.
 type Copies map[string][]Sampled
 
@@ -88,8 +91,15 @@ func (p *planner) wayByRecords(topic string) route {
 	if len(proved) == 0 {
 		return p.wayUnproved(topic, all)
 	}
+	if whole := slices.DeleteFunc(slices.Clone(proved), Sampled.isExcerpt); len(whole) > 0 {
+		proved = whole
+	}
 	c := proved[0]
 	switch {
+	case c.isExcerpt():
+		return route{refusal: &Refusal{Code: Unmapped, Slug: "sparse-copy",
+			Because: fmt.Sprintf("%s on %s holds only a few of the records of %s, as a topic of retries or dead letters does", c.Topic, p.to.Alias, topic),
+			Next:    fmt.Sprintf("if consumers are to read it all the same, say --topic-map %s=%s; else leave the topic out with --topic", topic, c.Topic)}}
 	case len(proved) > 1:
 		return route{refusal: &Refusal{Code: Unmapped, Slug: "several-copies",
 			Because: fmt.Sprintf("both %s and %s on %s hold the records of %s", c.Topic, proved[1].Topic, p.to.Alias, topic),
@@ -124,11 +134,11 @@ func (p *planner) wayUnproved(topic string, all []Sampled) route {
 	if isOnlyPlace := c.Originals+c.Copies == 0 && len(all) == 1; isOnlyPlace {
 		return route{target: c.Topic, syncs: &SyncsRef{Copy: match.Copy{Keeps: match.Keys | match.Values}}}
 	}
-	r := &Refusal{Code: Direction, Slug: "not-a-copy", Because: fmt.Sprintf("nothing proves that %s on %s is a copy of %s: ", c.Topic, p.to.Alias, topic),
+	r := &Refusal{Code: Direction, Slug: "not-a-copy", Because: fmt.Sprintf("nothing proves that %s on %s is a copy of %s on %s: ", c.Topic, p.to.Alias, topic, p.from.Alias),
 		Next: fmt.Sprintf("name the copy with --topic-map %s=NAME, leave the topic out with --topic, or read it all with --fallback earliest", topic)}
 	switch {
 	case c.Stayed != 0:
-		r.Slug, r.Because = "records-changed", r.Because+"the records agree only in "+c.Stayed.String()
+		r.Code, r.Slug, r.Because = Unmapped, "records-changed", r.Because+"the records agree only in "+c.Stayed.String()
 		r.Next = fmt.Sprintf("if the copier changes the rest, say --match %s", c.Stayed)
 	case c.Copies == 0:
 		r.Because += "it holds no records"

@@ -13,9 +13,9 @@ import (
 // maxLine is the longest line of a file of wanted offsets: a group id and a topic name have at most some 32 KiB together.
 const maxLine = 1 << 16
 
-// ReadWishes reads wanted offsets as kafka-consumer-groups.sh --reset-offsets --from-file does: one record a line, without a head,
+// ReadWishes reads wanted offsets as kafka-consumer-groups.sh --reset-offsets --from-file does: one record a line,
 // "group,topic,partition,offset"; or "topic,partition,offset" for the one group that is given. The first line tells which. Fields in
-// double quotes may hold commas. Empty lines are left out. Errors tell the line.
+// double quotes may hold commas. Empty lines and such a head are left out. Errors tell the line.
 func ReadWishes(r io.Reader, group string) ([]Wish, error) {
 	sc := bufio.NewScanner(r)
 	sc.Buffer(nil, maxLine)
@@ -27,7 +27,8 @@ func ReadWishes(r io.Reader, group string) ([]Wish, error) {
 		if n == 1 {
 			line = strings.TrimPrefix(line, "\ufeff")
 		}
-		if strings.TrimSpace(line) == "" {
+		isHead := columns == 0 && strings.TrimPrefix(strings.ToLower(strings.NewReplacer(" ", "", `"`, "").Replace(line)), "group,") == "topic,partition,offset"
+		if isHead || strings.TrimSpace(line) == "" {
 			continue
 		}
 		f, err := fields(line)

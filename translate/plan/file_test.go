@@ -125,7 +125,7 @@ func TestReadWishes(t *testing.T) {
 	for _, c := range []struct{ text, want string }{
 		{"", "no row"}, {"\n\n", "no row"}, {"t,0,5", "line 1: topic,partition,offset without a group"}, {"g,t,0,5\nt,0,5", "line 2: 3 fields"}, {"a,b", "line 1: 2 fields"},
 		{"g,t,0,5\ng,t,x,5", `line 2: "x" is no partition`}, {"g,t,0,-1", `line 1: "-1" is no offset`}, {"g,t,-1,1", "no partition"}, {"g,,0,1", "topic is empty"}, {",t,0,1", "group is empty"},
-		{"group,topic,partition,offset", "no partition"}, {"\"g,t,0,1", "line 1: column"}, {strings.Repeat("x", 1<<17), "line 1 is longer"}, {"g,t,99999999999,1", "no partition"},
+		{"group,topic,partition,offset", "no row"}, {"\"g,t,0,1", "line 1: column"}, {strings.Repeat("x", 1<<17), "line 1 is longer"}, {"g,t,99999999999,1", "no partition"},
 	} {
 		if _, err := plan.ReadWishes(strings.NewReader(c.text), ""); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%.20q: %v, want %s", c.text, err, c.want)

@@ -127,6 +127,13 @@ func readSpark(text string) (out []Loose, err error) {
 		if err != nil {
 			return nil, errors.New(`this JSON is cut, or is not of the form {"orders":{"0":1200}}`)
 		}
+		keys := len(topics)
+		for _, partitions := range topics {
+			keys += len(partitions)
+		}
+		if topics != nil && bytes.Count(raw, []byte(":")) > keys { // of two equal keys, Unmarshal keeps the last
+			return nil, errors.New("this JSON names a topic or a partition twice: keep one of them")
+		}
 		for _, topic := range slices.Sorted(maps.Keys(topics)) {
 			for _, part := range slices.Sorted(maps.Keys(topics[topic])) {
 				x, err := ParseLoose(fmt.Sprintf("%s:%d=%s", topic, part, topics[topic][part]))

@@ -48,6 +48,9 @@ func someOf(names []string) string {
 	return strings.Join(names, ", ")
 }
 
+// RecordsMissing is the slug of the warning that unread records have no copy.
+const RecordsMissing = "records-missing"
+
 // tellLosses says what exact offsets do not mend: a mirror that ends below a position, records of others before one, and
 // unread records without a copy.
 func (w *Wants) tellLosses(answers []Answer) {
@@ -83,7 +86,7 @@ func (w *Wants) tellLosses(answers []Answer) {
 			Next: "let the mirror catch up and plan again; if it is stopped for good, use these offsets"})
 	}
 	if len(lacking) > 0 {
-		w.warn(&Refusal{Code: Unmapped, Slug: "records-missing",
+		w.warn(&Refusal{Code: Unmapped, Slug: RecordsMissing,
 			Because: fmt.Sprintf("unread records of %s have no copy at their place on %s (%d seen at one position): they were filtered out, lost, moved, or deleted before they were copied",
 				someOf(lacking), w.to.Alias, missing),
 			Next: "if consumers need them, see which they are: mm2doctor compare"})

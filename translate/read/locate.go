@@ -132,6 +132,7 @@ func (l *locator) unreachable() error {
 // byRanges gives each answer the log ends and the bound of the offset syncs.
 func (l *locator) byRanges() {
 	for _, p := range l.pairs {
+		source, target := p.src.Bounds, p.dst.Bounds // shared by the answers
 		ends := ranges.Ends{Source: -1, Target: -1}
 		if p.src.err == nil {
 			ends.Source = p.src.End
@@ -145,8 +146,7 @@ func (l *locator) byRanges() {
 				noteFailure(a, err)
 			}
 			if p.src.err == nil {
-				b := p.src.Bounds
-				a.Source = &b
+				a.Source = &source
 			} else if g := (*lost)(nil); !errors.As(p.src.err, &g) {
 				a.Unread = reason("the source's log could not be looked at", p.from, p.src.err)
 			}
@@ -154,8 +154,7 @@ func (l *locator) byRanges() {
 				because(a, reason("the target's log could not be looked at", p.to, p.dst.err))
 				continue
 			}
-			b := p.dst.Bounds
-			a.Target = &b
+			a.Target = &target
 			if l.ps[i].Offset < 0 {
 				because(a, "there is no position to be found")
 				continue
@@ -174,7 +173,7 @@ func (l *locator) byRanges() {
 			}
 			end := x.High
 			if p.look > 0 {
-				end = b.End
+				end = target.End
 			}
 			a.Range = plan.RangeAt(x, p.synced, p.look, end)
 		}

@@ -75,6 +75,9 @@ func digestOf(p *plan.Plan, next *Next) digest {
 	case len(running) > 0:
 		d.word, d.style = "NOT READY", term.Caution
 		d.text = fmt.Sprintf("%d of %s still %s on %s: %s. Not written yet", len(running), finding.Count(s.Groups, "group"), map[bool]string{true: "runs", false: "run"}[len(running) == 1], p.From.Alias, listed(running))
+	case s.Refused > 0:
+		d.word, d.style = "PARTLY", term.Caution
+		d.text = fmt.Sprintf("%s to set on %s, %d refused. Not written yet", finding.Count(s.Set, "offset"), p.To.Alias, s.Refused)
 	default:
 		d.word, d.style, d.text = "PLAN", term.Good, fmt.Sprintf("%s to set on %s. Not written yet", finding.Count(s.Set, "offset"), p.To.Alias)
 	}

@@ -42,6 +42,22 @@ func CSV(w io.Writer, p *plan.Plan) error {
 	return csv.NewWriter(w).WriteAll(rows)
 }
 
+// Caveats writes what a list of bare offsets has no room for: findings, and how many offsets are not exact.
+func Caveats(w io.Writer, p *plan.Plan, o Options) {
+	for _, f := range p.Findings[:min(len(p.Findings), someGroups)] {
+		fmt.Fprintf(w, "%s: %s\n", f.CodeText, o.Screen.Clean(f.Because))
+	}
+	var inexact, gone int
+	for _, r := range p.Rows() {
+		if r.Wanting() && r.Verdict != "exact" && r.Basis != "file" {
+			inexact, gone = inexact+1, gone+int(r.Gone)
+		}
+	}
+	if counts := (tally{{p.Summary.Refused, "refused"}, {inexact, "not exact"}, {gone, "unread records gone"}}).String(); counts != "" {
+		fmt.Fprintf(w, "%s listed%s; -o text says why\n", finding.Count(p.Summary.Set+p.Summary.Right, "offset"), counts)
+	}
+}
+
 // Rpk writes the rows of one group as rpk group seek GROUP --to-file reads them: topic, partition and offset with one blank
 // between. group is its id on the cluster that is written.
 func Rpk(w io.Writer, p *plan.Plan, group string) error {

@@ -18,6 +18,9 @@ import (
 func OutcomeText(w io.Writer, out *apply.Outcome, o Options) error {
 	t := &text{s: o.Screen, o: o}
 	mark := map[string]term.Symbol{apply.Done: term.OK, apply.Partial: term.Warn, apply.Nothing: term.Err}[out.Result]
+	if out.Finished && mark == term.OK && movedSince(out) > 0 {
+		mark = term.Warn
+	}
 	t.hang(t.s.Mark(mark)+" ", t.s.MarkWidth()+1, OutcomeSum(out))
 	if r := out.Refusal; r != nil {
 		t.blank()
@@ -54,15 +57,7 @@ func OutcomeSum(out *apply.Outcome) string {
 	counts := tally{{p.Written, "written"}, {p.Removed, "removed"}, {p.Already, "right already"},
 		{p.Refused, "refused"}, {p.Failed, "failed"}, {p.Unknown, "not known"}, {p.Differs, "different"}, {p.Left, "left as they are"}}.String()
 	sum := "partitions: " + cmp.Or(strings.TrimPrefix(counts, ", "), "none to write")
-	moved := 0
-	for _, g := range out.Groups {
-		for _, p := range g.Partitions {
-			if p.Moved {
-				moved++
-			}
-		}
-	}
-	if moved > 0 {
+	if moved := movedSince(out); moved > 0 {
 		sum += fmt.Sprintf("; %d of them moved since", moved)
 	}
 	switch {
@@ -72,6 +67,9 @@ func OutcomeSum(out *apply.Outcome) string {
 		return fmt.Sprintf("nothing was written %s; %s", where, sum)
 	case out.Result == apply.Partial:
 		bad := g.Refused + g.Failed + g.Unknown + g.Differs + g.Partly
+		if out.Command == "rollback" {
+			bad += g.Left
+		}
 		if len(out.Groups) == 1 && bad == 1 {
 			return fmt.Sprintf("%s: the group is not wholly as planned %s; %s", plan.PartialOutcome, where, sum)
 		}
@@ -83,6 +81,17 @@ func OutcomeSum(out *apply.Outcome) string {
 		return fmt.Sprintf("%s as they were %s; %s", are(len(out.Groups)), where, sum)
 	}
 	return fmt.Sprintf("%s as planned %s; %s", are(len(out.Groups)), where, sum)
+}
+
+func movedSince(out *apply.Outcome) (partitions int) {
+	for _, g := range out.Groups {
+		for _, p := range g.Partitions {
+			if p.Moved {
+				partitions++
+			}
+		}
+	}
+	return partitions
 }
 
 func are(groups int) string {

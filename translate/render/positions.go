@@ -43,6 +43,9 @@ func positionsOf(p *plan.Plan) []position {
 		if r.Wanting() {
 			x.TargetOffset, x.Verdict, x.Because = r.To, r.Verdict, r.Evidence
 			x.positionCost = &positionCost{r.ReReadUpTo, r.Skipped, r.Gone, r.NotMirrored}
+			if r.Gone > 0 {
+				x.Because += "; " + problem(r)
+			}
 		}
 		out = append(out, x)
 	}
@@ -89,7 +92,7 @@ func PositionsText(w io.Writer, p *plan.Plan, o Options) error {
 	case p.Summary.Set < len(all):
 		word, style = "PARTLY", term.Caution
 	}
-	t.label(word, style, fmt.Sprintf("%d of %s of %s found on %s. Nothing is written.", p.Summary.Set, finding.Count(len(all), "position"), p.From.Alias, p.To.Alias))
+	t.label(word, style, fmt.Sprintf("%s->%s: %d of %s translated. Nothing is written.", p.From.Alias, p.To.Alias, p.Summary.Set, finding.Count(len(all), "position")))
 	for _, f := range p.Findings[:min(len(p.Findings), someGroups)] {
 		t.finding(&f)
 	}

@@ -238,7 +238,20 @@ func total(p *plan.Plan) string {
 	if proved(p) {
 		out += ", proved by comparing the records of both clusters"
 	}
+	if s.Refused > 0 {
+		out += ". What is refused is not counted"
+	}
+	if age := oldestPosition(p); p.From.Lost && age > 0 {
+		out += fmt.Sprintf(". %s was not read: the positions are up to %s old, and what was consumed since is read again too", p.From.Alias, plan.Span(age))
+	}
 	return out + "."
+}
+
+func oldestPosition(p *plan.Plan) (ageMs int64) {
+	for _, r := range p.Rows() {
+		ageMs = max(ageMs, r.FromAgeMs)
+	}
+	return ageMs
 }
 
 // proved says that records tell each place.
@@ -248,7 +261,7 @@ func proved(p *plan.Plan) bool {
 			return false
 		}
 	}
-	return true
+	return !slices.ContainsFunc(p.Findings, func(f finding.Finding) bool { return f.Slug == plan.RecordsMissing })
 }
 
 // steps are what to do next; a single command stands in one line, to be copied.

@@ -91,11 +91,11 @@ func (p *page) sum() string {
 	case p.Verdict == compare.Complete:
 		sentences = []string{fmt.Sprintf("every record is there, once and in order: %s in %s", same, plural(int64(len(p.Topics)), "topic"))}
 	case p.Verdict == compare.Sampled:
-		sentences = append(sentences, "a sample of "+same+" is the same on both sides; the others were not read")
-	case slices.ContainsFunc(p.Topics, func(t compare.Topic) bool { return t.Sample != nil }):
-		sentences = append(sentences, same+" the same on both sides; the counts are those of a sample")
+		sentences = append(sentences, "a sample of "+same+" is the same on both sides; the others were not compared")
+	case slices.ContainsFunc(p.Topics, isSampled):
+		sentences = append(sentences, same+" found on both sides; the counts are those of a sample")
 	case p.Counts[compare.Same] > 0:
-		sentences = append(sentences, same+" the same on both sides")
+		sentences = append(sentences, same+" found on both sides")
 	}
 	if i := slices.IndexFunc(p.Topics, isPartlyMatched); i >= 0 {
 		only := "compared by " + p.Topics[i].Matched + " only"
@@ -106,6 +106,8 @@ func (p *page) sum() string {
 	}
 	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), "; ")
 }
+
+func isSampled(t compare.Topic) bool { return t.Sample != nil }
 
 func isPartlyMatched(t compare.Topic) bool {
 	return t.Matched != "" && t.Matched != compare.AllParts.String()
@@ -135,7 +137,11 @@ func (p *page) table(topics []compare.Topic) error {
 	if table.Len() > 0 {
 		fmt.Fprintln(p)
 	}
-	return table.Render(p, p.Screen)
+	err := table.Render(p, p.Screen)
+	if hasMargins := !p.Since.IsZero() || slices.ContainsFunc(topics, isSampled); hasMargins && table.Len() > 0 {
+		p.hang("  ", term.Plain, "The target is read with a margin around the copies: a higher number there does not mean doubles.")
+	}
+	return err
 }
 
 func read(t compare.Topic, side func(compare.Partition) *compare.Extent) string {
@@ -255,7 +261,7 @@ func place(s compare.Stretch) string {
 func (p *page) advice() {
 	title := "\n" + p.Screen.Paint(term.Strong, "What to do") + "\n"
 	for _, kind := range slices.Concat(compare.Differences, compare.Open) {
-		if text := adviceFor(kind, p.Source); text != "" && p.Counts[kind] > 0 && !slices.Contains(p.Allowed, kind) {
+		if text := p.adviceFor(kind); text != "" && p.Counts[kind] > 0 && !slices.Contains(p.Allowed, kind) {
 			p.WriteString(title)
 			title = ""
 			p.line(strings.ReplaceAll(string(kind), "-", " "), term.Plain, text)

@@ -1,10 +1,12 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
+	"github.com/mm2doctor/mm2doctor/translate/match"
 )
 
 func styleOf(v compare.Verdict) term.Style {
@@ -42,14 +44,28 @@ func kindWord(k compare.Kind) string {
 	return string(k)
 }
 
-func adviceFor(k compare.Kind, sourceAlias string) string {
+// unchangedParts are those in which no listed record differs from its copy.
+func (p *page) unchangedParts() match.Mask {
+	kept := compare.AllParts
+	for _, t := range p.Topics {
+		for _, s := range t.Stretches {
+			if changed, err := match.ParseMask(s.Parts); err == nil {
+				matched, _ := match.ParseMask(t.Matched)
+				kept &= matched &^ changed
+			}
+		}
+	}
+	return kept
+}
+
+func (p *page) adviceFor(k compare.Kind) string {
 	switch k {
 	case compare.Missing:
 		return "Consumers on the target never get these records. Copy them again before the source deletes them, and look in the copier's log for records that it dropped."
 	case compare.Absent:
 		return "These records are not at their place on the target. Run without --sample to see whether they are missing or stand elsewhere."
 	case compare.Changed:
-		return "If the copier is meant to change records, name the parts that it keeps, such as --match key,value."
+		return "If the copier is meant to change records, name the parts that it keeps: --match " + cmp.Or(p.unchangedParts().String(), "PARTS") + "."
 	case compare.Doubled:
 		return "Consumers on the target get these records again. A copier repeats its last records after a crash, and whole topics when it starts without its stored offsets. If consumers can bear that: --allow doubled."
 	case compare.Foreign:
@@ -58,7 +74,7 @@ func adviceFor(k compare.Kind, sourceAlias string) string {
 		return "These records are doubled or foreign: their originals would lie in a part of the source that is deleted or was not read."
 	case compare.Aborted:
 		return "Their producer took these records back, but on the target every consumer gets them. MirrorMaker 2 copies them by default. To stop that, set " +
-			sourceAlias + ".consumer.isolation.level=read_committed in mm2.properties (on Connect: source.consumer.isolation.level of the source connector; " +
+			p.Source + ".consumer.isolation.level=read_committed in mm2.properties (on Connect: source.consumer.isolation.level of the source connector; " +
 			"another copier: isolation.level) and restart it. Those that are copied stay; to accept them: --allow aborted."
 	case compare.OutOfOrder:
 		return "An older value of a key may win on the target. Give the copier's producer enable.idempotence=true or max.in.flight.requests.per.connection=1."
