@@ -114,6 +114,13 @@ func (m *Matcher) between(t trail, mask Mask) (Answer, error) {
 	if dense, err := m.nothingBetween(p.s.Offset, m.u); err != nil {
 		return Answer{}, err
 	} else if dense {
+		passed, err := m.records(m.src, p.s.Offset+1, m.u, data)
+		if quiet(err) != nil {
+			return Answer{}, err
+		}
+		if len(passed) > 0 && mask.of(passed[0]) == mask.of(e[0]) {
+			return ambiguous(e[0].Offset, r.d.Offset, "aborted records were mirrored here, as before isolation.level=read_committed was set"), nil
+		}
 		return exact(e[0].Offset, "after the copy of the record before the position"), nil
 	}
 	if m.o.Foreign {

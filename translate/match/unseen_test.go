@@ -118,3 +118,14 @@ func TestDeadLettersAreSparse(t *testing.T) {
 		}
 	}
 }
+
+func TestReadCommittedWasSetLater(t *testing.T) {
+	src, dst := copyInOrder(300, [2]int{0, 300})
+	for i := 100; i < 150; i++ {
+		src.rs[i].Flags = Aborted
+	}
+	a, err := New(src, dst, nil, Options{Isolation: Committed}).Locate(120)
+	if a.T != 100 || a.High != 150 || a.Verdict != Ambiguous || err != nil {
+		t.Errorf("%+v, %v", a, err)
+	}
+}

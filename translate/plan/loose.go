@@ -20,7 +20,7 @@ func (p *planner) loose() error {
 	given := map[kafka.TopicPartition]int64{}
 	for _, x := range p.sel.Loose {
 		if p.from.Partition(x.Topic, x.Partition).Absent() {
-			return fmt.Errorf("there is no %s on %s; name topic and partition as they are there", x.TopicPartition, p.from.Alias)
+			return fmt.Errorf("there is no %s on %s that this user may see; name topic and partition as they are there, and check the right to Describe the topic", x.TopicPartition, p.from.Alias)
 		}
 		if !slices.Contains(p.sel.Topics, x.Topic) {
 			p.sel.Topics = append(slices.Clip(p.sel.Topics), x.Topic) // named, so that no filter leaves it out
