@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/translate/match"
 )
 
 // Kind is what became of a record.
@@ -182,6 +183,20 @@ func (t *Topic) judge(allowed []Kind) Verdict {
 		return Explained
 	}
 	return Complete
+}
+
+// UnchangedParts are those in which no listed record differs from its copy.
+func (r *Report) UnchangedParts() match.Mask {
+	kept := AllParts
+	for _, t := range r.Topics {
+		for _, s := range t.Stretches {
+			if changed, err := match.ParseMask(s.Parts); err == nil {
+				matched, _ := match.ParseMask(t.Matched)
+				kept &= matched &^ changed
+			}
+		}
+	}
+	return kept
 }
 
 // Doubt adds a reason why the report may be only a part of the answer.

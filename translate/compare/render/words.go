@@ -6,7 +6,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
-	"github.com/mm2doctor/mm2doctor/translate/match"
 )
 
 func styleOf(v compare.Verdict) term.Style {
@@ -44,20 +43,6 @@ func kindWord(k compare.Kind) string {
 	return string(k)
 }
 
-// unchangedParts are those in which no listed record differs from its copy.
-func (p *page) unchangedParts() match.Mask {
-	kept := compare.AllParts
-	for _, t := range p.Topics {
-		for _, s := range t.Stretches {
-			if changed, err := match.ParseMask(s.Parts); err == nil {
-				matched, _ := match.ParseMask(t.Matched)
-				kept &= matched &^ changed
-			}
-		}
-	}
-	return kept
-}
-
 func (p *page) adviceFor(k compare.Kind) string {
 	switch k {
 	case compare.Missing:
@@ -65,7 +50,7 @@ func (p *page) adviceFor(k compare.Kind) string {
 	case compare.Absent:
 		return "These records are not at their place on the target. Run without --sample to see whether they are missing or stand elsewhere."
 	case compare.Changed:
-		return "If the copier is meant to change records, name the parts that it keeps: --match " + cmp.Or(p.unchangedParts().String(), "PARTS") + "."
+		return "If the copier is meant to change records, name the parts that it keeps: --match " + cmp.Or(p.UnchangedParts().String(), "PARTS") + "."
 	case compare.Doubled:
 		return "Consumers on the target get these records again. A copier repeats its last records after a crash, and whole topics when it starts without its stored offsets. If consumers can bear that: --allow doubled."
 	case compare.Foreign:
