@@ -60,7 +60,7 @@ func runFollow(ctx context.Context, o *followOptions) error {
 		}
 		defer j.Close()
 	}
-	return o.rounds(ctx, f, monitor)
+	return o.rounds(ctx, s, f, monitor)
 }
 
 func (o *followOptions) say(format string, args ...any) {
@@ -173,7 +173,7 @@ func (o *followOptions) letWrite(ctx context.Context, s *session, f *follow.Foll
 }
 
 // rounds ends without an error at a signal: that is how a service is stopped.
-func (o *followOptions) rounds(ctx context.Context, f *follow.Follower, monitor *follow.Monitor) error {
+func (o *followOptions) rounds(ctx context.Context, s *session, f *follow.Follower, monitor *follow.Monitor) error {
 	log := &follow.Log{To: term.Inert(o.streams.Out), JSON: o.Format == "json", Verbose: o.Verbose, Quiet: o.Quiet}
 	for {
 		r := f.Round(ctx)
@@ -186,6 +186,9 @@ func (o *followOptions) rounds(ctx context.Context, f *follow.Follower, monitor 
 		}
 		if o.Once {
 			return roundExit(r)
+		}
+		for _, c := range s.clients {
+			c.Recover(r.Began)
 		}
 		if o.sleep(ctx, max(o.Interval-r.Took, o.Interval/10)) != nil {
 			log.Remind(r)

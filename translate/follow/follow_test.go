@@ -38,11 +38,12 @@ func TestCommitsNewGroupsAndNewPartitionsAreFollowed(t *testing.T) {
 	}
 	w.a.commit("billing", 151, 300)
 	f.expect(2, "billing", Exact, 141, 290)
-	w.a.commit("late", 17, 10)
+	w.a.commit("late", 17, 3)
 	w.a.commit("console-consumer-1", 17)
 	if r := f.expect(2, "late", Exact, 7, 0); len(r.Groups) != 2 {
 		t.Errorf("followed: %v", r.Groups)
 	}
+	f.hasSaid("no copy")
 	grow := func(s *side) {
 		_, err := s.admin.CreatePartitions(t.Context(), 1, s.topic)
 		must(t, err)
@@ -148,6 +149,13 @@ func TestAGroupWithMembersIsLeftAloneAndTakenUpAgain(t *testing.T) {
 	member.PollRecords(t.Context(), 1)
 	w.a.commit("billing", 160)
 	f.expect(2, "billing", InUse, 140, 190)
+	c := w.config(careful)
+	c.Selection.Topics = []string{"clicks"}
+	narrow, err := New(c)
+	must(t, err)
+	if r := narrow.Round(t.Context()); r.Err != nil || len(r.Groups) > 0 {
+		t.Errorf("a group of other topics is told: %+v", r)
+	}
 	member.Close()
 	f.expect(2, "billing", Exact, 150, 190)
 }

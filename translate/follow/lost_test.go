@@ -32,6 +32,8 @@ func TestAReplayAfterAFailoverStaysUntilTheSourceMoves(t *testing.T) {
 	w.b.commit("billing", 20)
 	f.expect(20, "billing", FailedOver, 20, 190)
 	w.follow(careful).expect(2, "billing", FailedOver, 20, 190)
+	// DUMP
+	t.Log(string(w.state))
 	w.a.commit("billing", 160)
 	w.follow(careful).expect(2, "billing", Exact, 150, 190)
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -36,9 +37,10 @@ func (f *Follower) warnings(p *plan.Plan, now time.Time) (out []Standing) {
 	const repeatAfter, most = 24 * time.Hour, 1000
 	maps.DeleteFunc(f.warned, func(_ string, at time.Time) bool { return now.Sub(at) > repeatAfter })
 	for _, x := range p.Findings {
-		isOfCopies := slices.Contains([]string{"target-goes-on", "no-copy", "foreign-records"}, x.Slug)
-		if isOfCopies && f.warned[x.Because].IsZero() && len(f.warned) < most {
-			f.warned[x.Because] = now
+		isOfCopies := slices.Contains([]string{"target-goes-on", "no-copy", "foreign-records", plan.RecordsMissing}, x.Slug)
+		about, _, _ := strings.Cut(x.Because, " (") // counts change from round to round
+		if isOfCopies && f.warned[about].IsZero() && len(f.warned) < most {
+			f.warned[about] = now
 			out = append(out, noteOf(x))
 		}
 	}

@@ -89,6 +89,11 @@ func nextOf(x finding.Finding) string {
 	return x.Fixes[0].Text
 }
 
+// hasPositionsIn is false for a group that a plan names only for what it is on the target. Those of a share group are never read.
+func (g *group) hasPositionsIn(planned *plan.Group) bool {
+	return len(planned.Rows) > 0 || g.kind == kafka.TypeShare
+}
+
 // plan finds the places of groups and judges them. What it gives holds only the rows that are to be written.
 func (f *Follower) plan(ctx context.Context, due []*group, now time.Time) (*plan.Plan, error) {
 	w, err := f.wants(due, now)
@@ -104,7 +109,7 @@ func (f *Follower) plan(ctx context.Context, due []*group, now time.Time) (*plan
 	for _, g := range due {
 		g.beginAnew(now)
 		before := g.places
-		if i, found := slices.BinarySearchFunc(p.Groups, g.id, func(x plan.Group, id string) int { return cmp.Compare(x.Group, id) }); found {
+		if i, found := slices.BinarySearchFunc(p.Groups, g.id, func(x plan.Group, id string) int { return cmp.Compare(x.Group, id) }); found && g.hasPositionsIn(&p.Groups[i]) {
 			f.judge(g, &p.Groups[i], located{positions, answers}.of(g.id), now)
 		} else {
 			g.places = nil

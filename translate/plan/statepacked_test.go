@@ -29,6 +29,16 @@ func TestAStateOfFormat2IsRead(t *testing.T) {
 	}
 }
 
+func TestAStateOfFormat3IsRead(t *testing.T) {
+	text, err := os.ReadFile("../../fixtures/formats/3/state.json")
+	if err != nil {
+		t.Fatal(err)
+	}
+	if s, err := ReadState(bytes.NewReader(text)); err != nil || !slices.Equal(s.FailedOver, []string{"billing"}) || s.Positions[1].Target != 190 {
+		t.Errorf("%+v, %v", s, err)
+	}
+}
+
 func TestPackedPositionsComeBackAsTheyWere(t *testing.T) {
 	want := []StatePartition{
 		{Group: "g", Topic: "t", Offset: 5, Target: 3, Verdict: "exact", Metadata: "\"\n", Time: 1},
