@@ -94,13 +94,16 @@ type Client struct {
 	health   map[string]health        // by address
 	faults   map[string]*ContactError // what the first contact with an address met
 	openings map[string]*opening      // by address
+
+	coordinators   int // partitions of __consumer_offsets
+	rollCallDenied bool
 }
 
 // Open checks the configuration; nothing is dialled yet.
 func Open(cfg Config) (*Client, error) {
 	cfg.Resolve = maps.Clone(cfg.Resolve) // dials go on in the background, after the call that began them
 	c := &Client{
-		cfg: cfg, alias: cfg.Alias, timeout: cfg.Timeout, unknownFor: defaultUnknownFor,
+		cfg: cfg, alias: cfg.Alias, timeout: cfg.Timeout, unknownFor: defaultUnknownFor, coordinators: usualCoordinators,
 		versions: map[string]map[int16][2]int16{}, asking: map[string]*sync.Mutex{}, brokers: map[int32]string{},
 		leaders: map[kafka.TopicPartition]int32{}, coords: map[string]int32{}, internal: map[string]bool{}, epochs: map[sharePart]int32{},
 		openings: map[string]*opening{}, health: map[string]health{}, faults: map[string]*ContactError{},

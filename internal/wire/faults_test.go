@@ -352,7 +352,7 @@ func TestManyGroupsInFewRequests(t *testing.T) {
 	}
 	c.FetchOffsets(ctx(t), ids)
 	c.DescribeGroups(ctx(t), refs(ids))
-	if rec.count(9) != 3 || rec.count(15) != 3 || rec.count(10) != 0 {
+	if rec.count(9) != 3 || rec.count(15) != 3+3 || rec.count(10) != 0 { // each broker gets the roll call too
 		t.Errorf("%v", rec)
 	}
 }

@@ -52,7 +52,8 @@ func (c *Client) ListGroups(ctx context.Context) (ListedGroups, error) {
 	for try := 0; ; try, ahead = try+1, nil {
 		var errs map[int32]error
 		var asked sync.WaitGroup
-		asked.Go(func() { errs = c.listOnce(ctx, ahead, found) })
+		call := c.newRollCall()
+		asked.Go(func() { errs = c.listOnce(ctx, ahead, found, call) })
 		md, err := c.Metadata(ctx, []string{offsetsTopic})
 		asked.Wait()
 		if err != nil {
@@ -64,22 +65,25 @@ func (c *Client) ListGroups(ctx context.Context) (ListedGroups, error) {
 				rest = append(rest, n)
 			}
 		}
-		maps.Copy(errs, c.listOnce(ctx, rest, found))
-		leaderless := c.leaderlessGroups(md)
-		again := false
+		maps.Copy(errs, c.listOnce(ctx, rest, found, call))
+		unlisted, again := c.leaderlessGroups(md), false
+		if unlisted == nil && len(errs) == 0 {
+			unlisted = c.unansweredGroups(call)
+			again = unlisted != nil && c.worthIt(ctx, unlisted, try, since)
+		}
 		for _, err := range errs {
 			again = again || c.worthIt(ctx, err, try, since)
 		}
 		if !again || c.pause(ctx, wait) != nil {
 			if out := c.listed(found, errs); len(errs) < len(md.Brokers) || len(found) > 0 {
-				if leaderless != nil {
-					errs[NoBroker] = leaderless
+				if unlisted != nil {
+					errs[NoBroker] = unlisted
 				}
 				return out, nil
 			}
 			return ListedGroups{}, ListedGroups{Errs: errs}.Missing()
 		}
-		c.logf("ListGroups: %d of %d brokers failed; all are asked again", len(errs), len(md.Brokers))
+		c.logf("ListGroups: the list is not whole (%d of %d brokers failed); all are asked again", len(errs), len(md.Brokers))
 		wait = min(2*wait, lastWait)
 	}
 }
@@ -129,15 +133,14 @@ func (c *Client) listed(found map[string]ListedGroup, errs map[int32]error) List
 	return out
 }
 
-func (c *Client) listOnce(ctx context.Context, brokers []node, found map[string]ListedGroup) map[int32]error {
+func (c *Client) listOnce(ctx context.Context, brokers []node, found map[string]ListedGroup, call *rollCall) map[int32]error {
 	errs := map[int32]error{}
 	seen := map[string]bool{}
 	var mu sync.Mutex
 	var wg sync.WaitGroup
 	for _, n := range brokers {
-		wg.Add(1)
-		go func() {
-			defer wg.Done()
+		wg.Go(func() { c.callRoll(ctx, n, call) })
+		wg.Go(func() {
 			r, err := c.ask(ctx, n, kmsg.NewPtrListGroupsRequest())
 			mu.Lock()
 			defer mu.Unlock()
@@ -156,7 +159,7 @@ func (c *Client) listOnce(ctx context.Context, brokers []node, found map[string]
 					found[g.Group] = ListedGroup{ID: g.Group, State: kafka.GroupState(g.GroupState), Type: kafka.GroupType(g.GroupType), ProtocolType: g.ProtocolType, Broker: n.id}
 				}
 			}
-		}()
+		})
 	}
 	wg.Wait()
 	return errs

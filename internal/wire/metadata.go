@@ -151,6 +151,9 @@ func (c *Client) learn(md *Metadata) {
 		if t.Name == offsetsTopic || t.Name == shareTopic {
 			c.internal[t.Name] = true
 		}
+		if t.Name == offsetsTopic {
+			c.coordinators = len(t.Partitions)
+		}
 		for _, p := range t.Partitions {
 			if p.Leader >= 0 {
 				c.leaders[kafka.TopicPartition{Topic: t.Name, Partition: p.ID}] = p.Leader

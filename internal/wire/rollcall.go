@@ -1,0 +1,85 @@
+package wire
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// usualCoordinators is the default of offsets.topic.num.partitions.
+const usualCoordinators = 50
+
+// rollCall finds groups that are in no list. A broker leads a partition of __consumer_offsets before its coordinator hears of that, and
+// meanwhile ListGroups leaves the partition's groups out without an error (seen on 4.1.1 after a restart). Asked for a group by
+// name, the broker does say that it is not ready. So every broker is asked for one made-up name of each partition.
+type rollCall struct {
+	names []string
+
+	mu      sync.Mutex
+	asked   int
+	unready map[string]int // how many brokers do not answer for the name
+}
+
+func (c *Client) newRollCall() *rollCall {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.rollCallDenied {
+		return &rollCall{}
+	}
+	return &rollCall{names: nameOfEachPartition(c.coordinators), unready: map[string]int{}}
+}
+
+func nameOfEachPartition(partitions int) []string {
+	names := make([]string, partitions)
+	for i, open := 0, partitions; open > 0; i++ {
+		name := fmt.Sprint("mm2doctor-probe-", i)
+		if p := kafka.GroupPartition(name, int32(partitions)); names[p] == "" {
+			names[p] = name
+			open--
+		}
+	}
+	return names
+}
+
+func (c *Client) callRoll(ctx context.Context, n node, call *rollCall) {
+	if len(call.names) == 0 {
+		return
+	}
+	r, err := c.ask(ctx, n, &kmsg.DescribeGroupsRequest{Groups: call.names})
+	call.mu.Lock()
+	defer call.mu.Unlock()
+	call.asked++
+	if err != nil {
+		return // says nothing against the list; a broker that is gone fails that too
+	}
+	isUnready := map[string]bool{} // Kafka 3.9 may answer a name several times
+	for _, g := range r.(*kmsg.DescribeGroupsResponse).Groups {
+		switch kafka.ErrorCode(g.ErrorCode) {
+		case kafka.NotCoordinator, kafka.CoordinatorLoadInProgress, kafka.CoordinatorNotAvailable:
+			isUnready[g.Group] = true
+		case kafka.GroupAuthorizationFailed: // each refusal is a line in the broker's log
+			c.mu.Lock()
+			c.rollCallDenied = true
+			c.mu.Unlock()
+		}
+	}
+	for name := range isUnready {
+		call.unready[name]++
+	}
+}
+
+// unansweredGroups is why groups are in no broker's list although their partition has a leader.
+func (c *Client) unansweredGroups(call *rollCall) error {
+	hasNoCoordinator := func(name string) bool { return call.asked > 0 && call.unready[name] == call.asked }
+	if !c.known(offsetsTopic) || !slices.ContainsFunc(call.names, hasNoCoordinator) {
+		return nil
+	}
+	return &Error{Alias: c.alias, API: "ListGroups", Broker: -1, Code: kafka.CoordinatorNotAvailable,
+		Err:  errors.New("no broker answers yet for a part of the groups, so they are in no list"),
+		Hint: "run again when the brokers have started and loaded " + offsetsTopic}
+}
