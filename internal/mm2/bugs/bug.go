@@ -109,10 +109,10 @@ type Bug struct {
 	Workaround string
 }
 
-var catalogue = build()
+var catalogue = sync.OnceValue(build)
 
 func build() []Bug {
-	out := slices.Concat(translation, emission, checkpoints, commits, discovery, internalTopics, configuration, connectRuntime, brokers)
+	out := slices.Concat(translation(), emission(), checkpoints(), commits(), discovery(), internalTopics(), configuration(), connectRuntime(), brokers())
 	for i := range out {
 		b := &out[i]
 		if b.RunsOn == nil {
@@ -123,11 +123,11 @@ func build() []Bug {
 }
 
 // All gives every entry, in the order of the chain. The slices inside are shared: read only.
-func All() []Bug { return slices.Clone(catalogue) }
+func All() []Bug { return slices.Clone(catalogue()) }
 
 // Lookup finds an entry by its id, written exactly or in another case.
 func Lookup(id string) (Bug, bool) {
-	for _, b := range catalogue {
+	for _, b := range catalogue() {
 		if strings.EqualFold(b.ID, id) {
 			return b, true
 		}

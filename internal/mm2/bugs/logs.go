@@ -27,8 +27,9 @@ func MatchLog(text string) []Hit {
 	level, message := parseLine(strings.TrimRight(first, "\r"))
 	hasTrace = hasTrace && strings.TrimSpace(trace) != ""
 	var out []Hit
-	for i := range catalogue {
-		b := &catalogue[i]
+	all := catalogue()
+	for i := range all {
+		b := &all[i]
 		for _, p := range b.Logs {
 			if level != "" && p.Level != "REST" && p.Level != level {
 				continue

@@ -142,7 +142,7 @@ func TestLiterals(t *testing.T) {
 }
 
 func FuzzMatchLog(f *testing.F) {
-	for _, b := range catalogue {
+	for _, b := range catalogue() {
 		for _, p := range b.Logs {
 			f.Add(p.Level + " " + p.literal() + "\n" + p.Cause + "\n\tat " + p.Frame)
 		}

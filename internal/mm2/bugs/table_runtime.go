@@ -1,96 +1,98 @@
 package bugs
 
-var connectRuntime = []Bug{
-	{
-		ID: "KAFKA-9841", Component: Runtime, Status: Fixed, Impact: Stale, Affects: spans("2.4.0..2.5.1"), Branches: []string{"2.3", "2.4"},
-		Title:      "Two workers run the same task",
-		Effect:     "A worker that returns with an old assignment runs tasks a second time: doubled records, competing syncs and commits.",
-		Workaround: "Restart the workers; upgrade.",
-	},
-	{
-		ID: "KAFKA-9849", Component: Runtime, Status: Fixed, Impact: Stale, Affects: spans("2.4.0..2.5.1"), Branches: []string{"2.3", "2.4"},
-		Title:      "The back-off after a lost sync makes such workers",
-		Effect:     "Leads to the state of KAFKA-9841.",
-		Workaround: "As for KAFKA-9841.",
-	},
-	{
-		ID: "KAFKA-9851", Component: Runtime, Status: Fixed, Impact: Stale, Affects: spans("2.4.0..2.5.1"), Branches: []string{"2.3", "2.4"},
-		Title:      "Stopped tasks count as running after a coordinator outage",
-		Effect:     "The worker stopped its tasks and believes they run: the flow is dead and its status says RUNNING.",
-		Workaround: "Restart the worker.",
-	},
-	{
-		ID: "KAFKA-10413", Component: Runtime, Status: Fixed, Impact: Stale, Affects: spans("2.4.0..2.6.2", "2.7.0..2.7.1"), Branches: []string{"2.4", "2.5"},
-		Title:      "Tasks pile up on one worker",
-		Effect:     "After a rolling restart one worker may carry all tasks: slow mirroring, late syncs.",
-		Workaround: "Restart that worker.",
-	},
-	{
-		ID: "KAFKA-12495", Component: Runtime, Status: Fixed, Impact: Stale, Affects: spans("2.4.0..3.4.0"),
-		Title:      "Tasks stay unassigned after workers join",
-		Effect:     "Tasks are spread unevenly, or wait for scheduled.rebalance.max.delay.ms (five minutes).",
-		Workaround: "Wait, or lower scheduled.rebalance.max.delay.ms.",
-	},
-	{
-		ID: "KAFKA-15693", Component: Runtime, Status: Fixed, Impact: Stale, Affects: spans("3.4.0..3.5.2", "3.6.0..3.6.1"),
-		Title:      "Lost tasks stay unassigned without a rebalance delay",
-		Effect:     "With scheduled.rebalance.max.delay.ms=0 lost tasks may not be given to anybody.",
-		Conditions: []Condition{when("scheduled.rebalance.max.delay.ms=0", func(f *Facts) Answer { return f.NoRebalanceDelay })},
-		Signs:      []Sign{signUnassign},
-		Workaround: "A delay above zero; upgrade.",
-	},
-	{
-		ID: "KAFKA-14455", Component: Runtime, Status: Fixed, Impact: Stale, Affects: spans("2.4.0..3.4.1"), Branches: []string{"3.3"},
-		Title:      "A configuration that could not be stored is answered with success",
-		Effect:     "The REST call says 200 though the config topic was not written: the connector keeps its old settings.",
-		Workaround: "Read the configuration back after writing it.",
-	},
-	{
-		ID: "KAFKA-15059", Component: Runtime, Status: Fixed, Impact: Missing, Affects: spans("3.5.0..3.6.0"),
-		Title:      "Exactly-once tasks fail at start while a rebalance is pending",
-		Effect:     "Fencing older tasks fails, the source task is FAILED. Likely in dedicated mode, which starts three connectors at once and cannot restart a task.",
-		Workaround: "Restart the node; upgrade to 3.6.0 or later.",
-	},
-	{
-		ID: "KAFKA-15575", Component: Runtime, Status: Change, Impact: Missing, Affects: spans("3.8.0.."),
-		Title:      "tasks.max is enforced",
-		Effect:     "A connector that makes more tasks than tasks.max fails. MirrorMaker 2's own connectors keep to it; forks may not.",
-		Conditions: []Condition{unseen("a connector makes more tasks than tasks.max")},
-		Signs:      []Sign{proof("a task FAILED with TooManyTasksException", func(f *Facts) Answer { return f.failedWith("TooManyTasksException") })},
-		Logs:       []LogPattern{line("ERROR", `TooManyTasksException`, "").proves()},
-		Workaround: "tasks.max.enforce=false.",
-	},
-	{
-		ID: "KAFKA-9228", Component: Runtime, Status: Fixed, Impact: Stale, Affects: spans("2.4.0..3.7.1"),
-		Title:      "Running tasks keep old converters and client overrides",
-		Effect:     "A change outside the connector's own keys is stored, but tasks are not restarted and do not see it.",
-		Workaround: "Restart the connector with its tasks (POST /connectors/NAME/restart?includeTasks=true), or the node.",
-	},
-	{
-		ID: "KAFKA-16838", Component: Runtime, Status: Fixed, Impact: Stale, Affects: spans("2.4.0..3.7.1"),
-		Title:      "Resolved settings are compared, so tasks restart without end or keep old ones",
-		Effect:     "With config providers, tasks may be reconfigured all the time; a connector that is created again may start with the settings of the deleted one.",
-		Workaround: "A new name for the connector; upgrade to 3.7.1 or later.",
-	},
-	{
-		ID: "KAFKA-17105", Component: Runtime, Status: Fixed, Impact: Cosmetic, Affects: spans("3.7.1..3.9.0"),
-		Title:      "Tasks of a new connector start twice",
-		Effect:     "One more restart right after the creation (after KAFKA-9228). Translation from 3.7.1 on bears it.",
-		Workaround: "Ignore it.",
-	},
-	{
-		ID: "KAFKA-16093", Component: Runtime, Status: Fixed, Impact: Cosmetic, Affects: spans("2.4.0..3.6.2", "3.7.0..3.7.1"),
-		Title:  "Warnings about REST providers at start",
-		Effect: "Nothing to do with offsets.",
-		Logs: []LogPattern{
-			line("WARN", `A provider org\.apache\.kafka\.connect\.runtime\.rest\.resources\..* registered in SERVER runtime does not implement any provider interfaces`, "").proves(),
+func connectRuntime() []Bug {
+	return []Bug{
+		{
+			ID: "KAFKA-9841", Component: Runtime, Status: Fixed, Impact: Stale, Affects: spans("2.4.0..2.5.1"), Branches: []string{"2.3", "2.4"},
+			Title:      "Two workers run the same task",
+			Effect:     "A worker that returns with an old assignment runs tasks a second time: doubled records, competing syncs and commits.",
+			Workaround: "Restart the workers; upgrade.",
 		},
-		Workaround: "Ignore it.",
-	},
-	{
-		ID: "KAFKA-14021", Component: Runtime, Status: Change, Impact: Cosmetic, Affects: spans("3.5.0.."),
-		Title:      "Exactly-once mirroring (KIP-618)",
-		Effect:     "From 3.5.0 on, with isolation.level=read_committed for the source consumer. Each transaction adds a marker on the target, so offsets of both sides drift apart, and a caught-up group stands one before the end.",
-		Workaround: "None needed.",
-	},
+		{
+			ID: "KAFKA-9849", Component: Runtime, Status: Fixed, Impact: Stale, Affects: spans("2.4.0..2.5.1"), Branches: []string{"2.3", "2.4"},
+			Title:      "The back-off after a lost sync makes such workers",
+			Effect:     "Leads to the state of KAFKA-9841.",
+			Workaround: "As for KAFKA-9841.",
+		},
+		{
+			ID: "KAFKA-9851", Component: Runtime, Status: Fixed, Impact: Stale, Affects: spans("2.4.0..2.5.1"), Branches: []string{"2.3", "2.4"},
+			Title:      "Stopped tasks count as running after a coordinator outage",
+			Effect:     "The worker stopped its tasks and believes they run: the flow is dead and its status says RUNNING.",
+			Workaround: "Restart the worker.",
+		},
+		{
+			ID: "KAFKA-10413", Component: Runtime, Status: Fixed, Impact: Stale, Affects: spans("2.4.0..2.6.2", "2.7.0..2.7.1"), Branches: []string{"2.4", "2.5"},
+			Title:      "Tasks pile up on one worker",
+			Effect:     "After a rolling restart one worker may carry all tasks: slow mirroring, late syncs.",
+			Workaround: "Restart that worker.",
+		},
+		{
+			ID: "KAFKA-12495", Component: Runtime, Status: Fixed, Impact: Stale, Affects: spans("2.4.0..3.4.0"),
+			Title:      "Tasks stay unassigned after workers join",
+			Effect:     "Tasks are spread unevenly, or wait for scheduled.rebalance.max.delay.ms (five minutes).",
+			Workaround: "Wait, or lower scheduled.rebalance.max.delay.ms.",
+		},
+		{
+			ID: "KAFKA-15693", Component: Runtime, Status: Fixed, Impact: Stale, Affects: spans("3.4.0..3.5.2", "3.6.0..3.6.1"),
+			Title:      "Lost tasks stay unassigned without a rebalance delay",
+			Effect:     "With scheduled.rebalance.max.delay.ms=0 lost tasks may not be given to anybody.",
+			Conditions: []Condition{when("scheduled.rebalance.max.delay.ms=0", func(f *Facts) Answer { return f.NoRebalanceDelay })},
+			Signs:      []Sign{signUnassign},
+			Workaround: "A delay above zero; upgrade.",
+		},
+		{
+			ID: "KAFKA-14455", Component: Runtime, Status: Fixed, Impact: Stale, Affects: spans("2.4.0..3.4.1"), Branches: []string{"3.3"},
+			Title:      "A configuration that could not be stored is answered with success",
+			Effect:     "The REST call says 200 though the config topic was not written: the connector keeps its old settings.",
+			Workaround: "Read the configuration back after writing it.",
+		},
+		{
+			ID: "KAFKA-15059", Component: Runtime, Status: Fixed, Impact: Missing, Affects: spans("3.5.0..3.6.0"),
+			Title:      "Exactly-once tasks fail at start while a rebalance is pending",
+			Effect:     "Fencing older tasks fails, the source task is FAILED. Likely in dedicated mode, which starts three connectors at once and cannot restart a task.",
+			Workaround: "Restart the node; upgrade to 3.6.0 or later.",
+		},
+		{
+			ID: "KAFKA-15575", Component: Runtime, Status: Change, Impact: Missing, Affects: spans("3.8.0.."),
+			Title:      "tasks.max is enforced",
+			Effect:     "A connector that makes more tasks than tasks.max fails. MirrorMaker 2's own connectors keep to it; forks may not.",
+			Conditions: []Condition{unseen("a connector makes more tasks than tasks.max")},
+			Signs:      []Sign{proof("a task FAILED with TooManyTasksException", func(f *Facts) Answer { return f.failedWith("TooManyTasksException") })},
+			Logs:       []LogPattern{line("ERROR", `TooManyTasksException`, "").proves()},
+			Workaround: "tasks.max.enforce=false.",
+		},
+		{
+			ID: "KAFKA-9228", Component: Runtime, Status: Fixed, Impact: Stale, Affects: spans("2.4.0..3.7.1"),
+			Title:      "Running tasks keep old converters and client overrides",
+			Effect:     "A change outside the connector's own keys is stored, but tasks are not restarted and do not see it.",
+			Workaround: "Restart the connector with its tasks (POST /connectors/NAME/restart?includeTasks=true), or the node.",
+		},
+		{
+			ID: "KAFKA-16838", Component: Runtime, Status: Fixed, Impact: Stale, Affects: spans("2.4.0..3.7.1"),
+			Title:      "Resolved settings are compared, so tasks restart without end or keep old ones",
+			Effect:     "With config providers, tasks may be reconfigured all the time; a connector that is created again may start with the settings of the deleted one.",
+			Workaround: "A new name for the connector; upgrade to 3.7.1 or later.",
+		},
+		{
+			ID: "KAFKA-17105", Component: Runtime, Status: Fixed, Impact: Cosmetic, Affects: spans("3.7.1..3.9.0"),
+			Title:      "Tasks of a new connector start twice",
+			Effect:     "One more restart right after the creation (after KAFKA-9228). Translation from 3.7.1 on bears it.",
+			Workaround: "Ignore it.",
+		},
+		{
+			ID: "KAFKA-16093", Component: Runtime, Status: Fixed, Impact: Cosmetic, Affects: spans("2.4.0..3.6.2", "3.7.0..3.7.1"),
+			Title:  "Warnings about REST providers at start",
+			Effect: "Nothing to do with offsets.",
+			Logs: []LogPattern{
+				line("WARN", `A provider org\.apache\.kafka\.connect\.runtime\.rest\.resources\..* registered in SERVER runtime does not implement any provider interfaces`, "").proves(),
+			},
+			Workaround: "Ignore it.",
+		},
+		{
+			ID: "KAFKA-14021", Component: Runtime, Status: Change, Impact: Cosmetic, Affects: spans("3.5.0.."),
+			Title:      "Exactly-once mirroring (KIP-618)",
+			Effect:     "From 3.5.0 on, with isolation.level=read_committed for the source consumer. Each transaction adds a marker on the target, so offsets of both sides drift apart, and a caught-up group stands one before the end.",
+			Workaround: "None needed.",
+		},
+	}
 }

@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
@@ -30,12 +31,12 @@ type KafkaKey struct {
 // table is the union of the ConfigDefs of 2.8.2, 3.3.1, 3.9.1 and 4.3.1, read by reflection: it tells names that exist
 // somewhere from names that exist nowhere.
 func LookupKafkaKey(name string) (KafkaKey, bool) {
-	k, ok := kafkaKeys[name]
+	k, ok := kafkaKeys()[name]
 	return k, ok
 }
 
 // KafkaKeyNames gives all of them.
-func KafkaKeyNames() []string { return slices.Collect(maps.Keys(kafkaKeys)) }
+func KafkaKeyNames() []string { return slices.Collect(maps.Keys(kafkaKeys())) }
 
 // ReadIn says that a release reads a setting of Kafka's clients, of Connect or of MirrorMaker 2; without a version,
 // that some release does.
@@ -46,12 +47,12 @@ func ReadIn(name string, v mm2.Version) bool {
 	if k, ok := LookupKey(name); ok && k.ReadBy&(Source|Checkpoint|Heartbeat) != 0 {
 		return k.In(v)
 	}
-	last, ok := without[name]
+	last, ok := without()[name]
 	return !(ok && v.Compare(last) <= 0) && !(name == "auto.include.jmx.reporter" && v.AtLeast(4, 0, 0))
 }
 
 // without is the last of the releases 2.8.2, 3.4.0, 3.6.2, 3.9.1 and 4.1.1 whose ConfigDefs lack a setting.
-var without = func() map[string]mm2.Version {
+var without = sync.OnceValue(func() map[string]mm2.Version {
 	out := map[string]mm2.Version{}
 	for _, row := range []struct {
 		last  mm2.Version
@@ -83,9 +84,9 @@ var without = func() map[string]mm2.Version {
 		}
 	}
 	return out
-}()
+})
 
-var kafkaKeys = func() map[string]KafkaKey {
+var kafkaKeys = sync.OnceValue(func() map[string]KafkaKey {
 	m := map[string]KafkaKey{}
 	for _, row := range kafkaKeyRows {
 		for _, n := range strings.Fields(row.names) {
@@ -93,7 +94,7 @@ var kafkaKeys = func() map[string]KafkaKey {
 		}
 	}
 	return m
-}()
+})
 
 var kafkaKeyRows = []struct {
 	typ   Type
