@@ -1,0 +1,71 @@
+package lint
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
+)
+
+// secretKey says that the value of a key is a secret. It is never shown.
+func secretKey(name string) bool {
+	return strings.HasSuffix(name, "sasl.jaas.config") || strings.HasSuffix(name, ".password") ||
+		strings.HasSuffix(name, "client.secret") || strings.HasSuffix(name, "passphrase") ||
+		strings.HasSuffix(name, "ssl.keystore.key") || strings.HasSuffix(name, "basic.auth.user.info")
+}
+
+// secretWord is in the name of a setting whose value is nobody's business: those of secretKey, misspelt ones, and
+// somebody else's.
+var secretWord = lazy.MustCompile(`(?i)pass?w(?:or)?d|passphrase|secret|token$|credential|jaa?ss?\.|api[._-]?key|(?:access|private|account)[._-]?key|licen[sc]e|user\.info|keystore\.key|key\.pass$`)
+
+// hidden says that a value is not to be shown. A reference to a config provider alone is no secret, nor is a text to be
+// filled in.
+func hidden(key, value string) bool {
+	if strings.TrimSpace(value) == "" || finding.Reference(value) || fillIn.MatchString(value) {
+		return false
+	}
+	if strings.HasSuffix(key, "sasl.jaas.config") && !literalSecret(key, value) && !finding.Secret(value) {
+		return false
+	}
+	return secretWord.MatchString(key) || finding.Secret(value)
+}
+
+var jaasSecret = lazy.MustCompile(`(?i)(?:password|secret|clientSecret|oauth\.client\.secret)\s*=\s*(?:"([^"]*)"|'([^']*)'|([^\s;"']+))`)
+
+// fillIn are texts that stand for a secret in an example.
+var fillIn = lazy.MustCompile(`(?i)^\s*(?:\W*change[-_ ]?me\W*|[<\[].*|x{3,}|\*+|\.{3,}|…|your[-_ ].*|(?-i:[A-Z][A-Z0-9]*(?:_[A-Z0-9]+)*_(?:PASSWORD|SECRET|KEY)))\s*$`)
+
+// literalSecret says that a secret stands there in clear text.
+func literalSecret(name, value string) bool {
+	if opaque(value) || strings.TrimSpace(value) == "" {
+		return false
+	}
+	if !strings.HasSuffix(name, "sasl.jaas.config") {
+		return !fillIn.MatchString(value)
+	}
+	for _, m := range jaasSecret.FindAllStringSubmatch(value, -1) {
+		if secret := m[1] + m[2] + m[3]; secret != "" && !fillIn.MatchString(secret) {
+			return true
+		}
+	}
+	return false
+}
+
+// reportInlineSecrets says once for each file that it holds secrets.
+func (l *linter) reportInlineSecrets() {
+	for file, at := range l.secrets {
+		slices.SortFunc(at, func(a, b place) int { return a.line - b.line })
+		text := "A secret stands here in clear text."
+		if len(at) > 1 {
+			text = fmt.Sprintf("Secrets stand in clear text here and in %s.", finding.Count(len(at)-1, "more place"))
+		}
+		l.add(say{slug: "secrets-inline", severity: finding.Info, at: at[0], also: at[1:],
+			because: text + " Up to 3.4 connect-mirror-maker also stores what providers give in clear text in the " +
+				"mm2-configs topic.",
+			fixes: []finding.Fix{{Mode: dedicated,
+				Text: fmt.Sprintf("Take the secrets of %s from a config provider: "+
+					"${file:/path/secrets.properties:key}.", file)}}})
+	}
+}
