@@ -143,3 +143,9 @@ func ByMM2(text string, wait int64, steps ...Step) []Fix {
 func ByKafka(text string, wait int64, steps ...Step) []Fix {
 	return []Fix{{Mode: Kafka, Text: text, Wait: wait, Steps: steps}}
 }
+
+// StartAgain is the repair of what stands still only because MirrorMaker 2 is down.
+func StartAgain(f *flow.View) []Fix {
+	_, why := f.Pulse()
+	return ByMM2("Start "+In(f).It+" again, unless it is starting already: "+why+".", AfterStart(f), Restart{flow.ConnCheckpoint})
+}

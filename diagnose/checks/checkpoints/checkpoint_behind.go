@@ -52,6 +52,9 @@ func findCheckpointBehind(v *flow.Window, s flow.Subject) *finding.Finding {
 }
 
 func readLogOfCheckpoints(x check.Found) []repair.Fix {
+	if x.Flow.Down() != nil {
+		return repair.StartAgain(x.Flow)
+	}
 	words := repair.In(x.Flow)
 	text := fmt.Sprintf("Look into %s: `Error querying offsets for consumer group` (one group: a missing Describe right, or its coordinator does not answer), `Failure polling consumer state for checkpoints` or `Unexpected exception in Thread[KafkaBasedLog` (all groups of the task). Repair what it names, then restart %s.", words.Log, words.Again)
 	switch version := x.Flow.Generations().Version; {

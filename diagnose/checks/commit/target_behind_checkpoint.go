@@ -46,6 +46,9 @@ func waitedIdle(gp flow.Row) bool {
 }
 
 func readLogOfSync(x check.Found) []repair.Fix {
+	if x.Flow.Down() != nil {
+		return repair.StartAgain(x.Flow)
+	}
 	words := repair.In(x.Flow)
 	return repair.ByMM2(fmt.Sprintf("Look for `Unable to sync offsets for consumer group` in %s (missing Read right on group or topic), repair what it names, then restart %s.", words.Log, words.Again),
 		repair.NextPass(x.Flow), repair.Restart{flow.ConnCheckpoint})
