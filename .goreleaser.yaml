@@ -115,6 +115,7 @@ docker_signs:
 release:
   github: { owner: mm2doctor, name: mm2doctor }
   prerelease: auto
+  replace_existing_artifacts: true # a job that failed half way can be run again
   extra_files: *installer
 
 snapshot:

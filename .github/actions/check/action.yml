@@ -58,7 +58,6 @@ runs:
       id: download
       shell: bash
       env:
-        MM2DOCTOR_REF: ${{ github.action_ref }}
         MM2DOCTOR_SHA256: ${{ inputs.sha256 }}
       run: bash "$GITHUB_ACTION_PATH/download.sh"
     - name: Set up Go

@@ -1,10 +1,18 @@
 #!/usr/bin/env bash
 # Downloads the release that belongs to this action. Where there is none it names no program, and the next steps compile one.
 set -euo pipefail
-[ -n "${MM2DOCTOR_REF:-}" ] || exit 0 # the action is used from a checkout
+# The runner unpacks an action into _actions/OWNER/REPOSITORY/REF. Within another action, github.action_ref is that other one's.
+if [[ ${GITHUB_ACTION_PATH//\\//} =~ /_actions/[^/]+/[^/]+/(.+)/\.github/actions/check/?$ ]]; then
+  ref=${BASH_REMATCH[1]}
+elif [ -n "${MM2DOCTOR_SHA256:-}" ]; then
+  echo "sha256 cannot be checked: the action is used from a checkout, which is compiled. Leave sha256 out, or use a release." >&2
+  exit 2
+else
+  exit 0
+fi
 folder=$(mktemp -d "${RUNNER_TEMP:-/tmp}/mm2doctor.XXXXXX")
 code=0
-program=$(sh "$(dirname "$0")/../../../fixtures/release/install.sh" "$MM2DOCTOR_REF" "$folder") || code=$?
+program=$(sh "$(dirname "$0")/../../../fixtures/release/install.sh" "$ref" "$folder") || code=$?
 if [ "$code" -eq 0 ]; then
   echo "mm2doctor=$program" >>"$GITHUB_OUTPUT"
 elif [ "$code" -eq 3 ] && [ -z "${MM2DOCTOR_SHA256:-}" ]; then
