@@ -197,6 +197,11 @@ func (c *Client) anyNode(try int) node {
 			all = append(all, node{id, c.brokers[id]})
 		}
 	}
+	// A broker that has failed for long gets one try only: asked first, it would keep the others from being asked at all.
+	isFailing := func(n node) bool { return !c.health[n.addr].failing.IsZero() }
+	if answering := slices.DeleteFunc(slices.Clone(all), isFailing); len(answering) > 0 {
+		all = answering
+	}
 	return all[try%len(all)]
 }
 
