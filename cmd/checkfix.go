@@ -6,13 +6,13 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/lint/fix"
+	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
 
@@ -89,36 +89,23 @@ func named(texts []fix.Text) []fix.Text {
 // replaceFile puts a text in the place of another at once: whoever reads the file sees the old text or the new one. A
 // link stays a link; the mode and the owner stay. A file that changed since it was read is left alone.
 func replaceFile(name string, before, after []byte) error {
-	real, err := filepath.EvalSymlinks(name)
+	info, err := os.Stat(name)
 	if err != nil {
 		return err
 	}
-	info, err := os.Stat(real)
-	if err != nil {
-		return err
-	}
-	now, err := os.ReadFile(real)
+	now, err := os.ReadFile(name)
 	if err != nil {
 		return err
 	}
 	if string(now) != string(before) {
 		return errors.New("it changed while it was checked (run again)")
 	}
-	tmp, err := os.CreateTemp(filepath.Dir(real), ".mm2doctor-*")
-	if err != nil {
-		var at *fs.PathError
-		if errors.As(err, &at) { // the name of a file that nobody knows
-			err = at.Err
+	return disk.Replace(name, func(f *os.File) error {
+		// Owner and mode before the text, which may hold secrets.
+		if err := cmp.Or(sameOwner(f, info), f.Chmod(info.Mode().Perm())); err != nil {
+			return err
 		}
+		_, err := f.Write(after)
 		return err
-	}
-	defer os.Remove(tmp.Name()) // gone already when all went well
-	// Owner and mode before the text, which may hold secrets.
-	if err = cmp.Or(sameOwner(tmp, info), tmp.Chmod(info.Mode().Perm())); err == nil {
-		_, err = tmp.Write(after)
-	}
-	if err := cmp.Or(err, tmp.Sync(), tmp.Close()); err != nil {
-		return err
-	}
-	return os.Rename(tmp.Name(), real)
+	})
 }

@@ -224,7 +224,7 @@ func linkFacts(f *flow.View, out []finding.LinkStatus, rows []judged) {
 	switch s, st := f.Syncs().Get(); st {
 	case snapshot.Known:
 		out[1].Facts = finding.Observed{{Name: "topic", Value: s.Topic}, {Name: "cluster", Value: s.Cluster}, {Name: "records", Value: s.Records}, {Name: "partitions", Value: len(s.Partitions)}, {Name: "newest", Value: s.Last}}
-		out[1].Text = fmt.Sprintf("%s on %s: %d syncs of %s%s", s.Topic, s.Cluster, s.Records, finding.Count(len(s.Partitions), "partition"), newest(s.Last, now))
+		out[1].Text = fmt.Sprintf("%s on %s: %s of %s%s", s.Topic, s.Cluster, finding.Count(int(s.Records), "sync"), finding.Count(len(s.Partitions), "partition"), newest(s.Last, now))
 	case snapshot.Absent:
 		out[1].Text = fmt.Sprintf("%s does not exist on %s", f.SyncsTopic, f.SyncsOn)
 	default:
@@ -238,6 +238,9 @@ func linkFacts(f *flow.View, out []finding.LinkStatus, rows []judged) {
 		}
 		out[2].Facts = finding.Observed{{Name: "topic", Value: c.Topic}, {Name: "groups", Value: len(gs)}, {Name: "rows", Value: judgedRows}, {Name: "checkpointed", Value: withC}, {Name: "newest", Value: c.Last}}
 		out[2].Text = fmt.Sprintf("%s: %d of %d partitions have one%s", c.Topic, withC, judgedRows, newest(c.Last, now))
+		if judgedRows == 0 {
+			out[2].Text = fmt.Sprintf("%s: checkpoints of %s%s", c.Topic, finding.Count(len(gs), "group"), newest(c.Last, now))
+		}
 	case snapshot.Absent:
 		out[2].Text = fmt.Sprintf("%s does not exist on %s", f.Checkpoints, f.Target)
 	default:
@@ -288,6 +291,9 @@ func linkFacts(f *flow.View, out []finding.LinkStatus, rows []judged) {
 	}
 	if withT > 0 && beyond == 0 && f.Syncs().Unknown() {
 		out[4].Text = "no offset lies beyond the end of its copy; without the offset syncs more cannot be told"
+	}
+	if withT > 0 && out[4].Status == "degraded" {
+		out[4].Text = "some offsets may not point at the right record"
 	}
 	if beyond == 0 && out[4].Status == "broken" {
 		out[4].Text = "offsets point at the wrong record"

@@ -211,11 +211,15 @@ func conclude(r *finding.Report, budget int64) {
 		return
 	}
 	s.ReadAgain, s.Waiting = finding.Between(0, 0), finding.Between(0, 0)
+	waiting := 0
 	for i := range r.Groups {
 		g := &r.Groups[i]
 		s.ReadAgain, s.Waiting = s.ReadAgain.Plus(g.ReadAgain), s.Waiting.Plus(g.Waiting)
-		if g.Outcome == finding.GoesOn {
+		switch g.Outcome {
+		case finding.GoesOn:
 			s.GoOn++
+		case finding.OnItsWay:
+			waiting++
 		}
 	}
 	worst := r.Groups[0]
@@ -225,6 +229,8 @@ func conclude(r *finding.Report, budget int64) {
 		s.Text = fmt.Sprintf("group %s %s", worst.Group, worst.Text)
 	case s.Followed == 1:
 		s.Text = fmt.Sprintf("group %s would go on where it is: nothing skipped, %s", worst.Group, again(s.ReadAgain))
+	case waiting > 0 && worst.Outcome != finding.OnItsWay:
+		s.Text = fmt.Sprintf("%d of %d groups would go on where they are (%d more waiting for MirrorMaker 2); %s %s", s.GoOn, s.Followed, waiting, worst.Group, worst.Text)
 	case s.GoOn < s.Followed:
 		s.Text = fmt.Sprintf("%d of %d groups would go on where they are; %s %s", s.GoOn, s.Followed, worst.Group, worst.Text)
 	default:

@@ -55,14 +55,14 @@ func EvidenceOf(flag, alias string, c *flow.Cluster) string {
 
 // TranslateCommand is mm2doctor translate for this flow.
 func TranslateCommand(f *flow.View, args ...string) string {
-	out := "mm2doctor translate " + Evidence(f) + " --flow " + finding.Quote(f.Source+":"+f.Target)
+	words := []string{"mm2doctor translate", Evidence(f), "--flow", finding.Quote(f.Source + ":" + f.Target)}
 	for i := 0; i+1 < len(args); i += 2 {
-		out += " " + args[i]
+		words = append(words, args[i])
 		if args[i+1] != "" {
-			out += " " + finding.Quote(args[i+1])
+			words = append(words, finding.Quote(args[i+1]))
 		}
 	}
-	return out
+	return strings.Join(words, " ")
 }
 
 func GroupsCommand(c *flow.Cluster, args string) string {

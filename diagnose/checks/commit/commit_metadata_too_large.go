@@ -32,7 +32,12 @@ func WaitsWithMetadata(v *flow.Window, s flow.Subject) bool {
 }
 
 // MetadataSize is what the broker compares: UTF-16 units, although the setting speaks of bytes.
-func MetadataSize(c snapshot.Checkpoint) int64 { return int64(len(utf16.Encode([]rune(c.Metadata)))) }
+func MetadataSize(c snapshot.Checkpoint) (n int64) {
+	for _, r := range c.Metadata {
+		n += int64(utf16.RuneLen(r))
+	}
+	return n
+}
 
 func metadataLimit(c *flow.Cluster, s flow.Subject) snapshot.Fact[int64] {
 	return s.Flow.Window.BrokerNumber(c, keyMetadataMax)

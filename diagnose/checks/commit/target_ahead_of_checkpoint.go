@@ -22,7 +22,7 @@ type height struct {
 	t, u    int64 // committed on the target, and on the source
 	uKnown  bool
 	c       snapshot.Checkpoint
-	most    int64 // the highest place in the copy that the offset syncs leave for u
+	most    int64 // the highest place in the copy that the offset syncs and compared records leave for u
 	end     int64 // of the copy
 	follows bool  // T is what a checkpoint said of before the group went back
 }
@@ -38,6 +38,9 @@ func heightOf(gp flow.Row) (h height, known bool) {
 	rightByNow := false
 	if tr, st, _ := gp.Translate(u); h.uKnown && st == snapshot.Known {
 		h.most, rightByNow = tr.Most, tr.Known && !tr.None && t <= tr.Value
+	}
+	if gp.Compared() != nil && gp.Failover().Outcome == finding.Skips {
+		h.most = min(h.most, t-gp.Failover().Skipped.Least)
 	}
 	// U was read after C, so a U below C.up went back; up to 3.7.0 no new checkpoint may ever follow it (206).
 	h.follows = t <= c.Down && h.uKnown && u >= 0 && u < c.Up && !rightByNow
