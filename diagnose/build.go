@@ -110,6 +110,9 @@ func buildRows(f *flow.View, e *engine, into []finding.Row) []judged {
 		if row.Status == statusUnknown {
 			e.unknownRow(f, gp, a)
 		}
+		if lacksTheSame := i > 0 && len(row.Unknown) > len(usual) && maps.Equal(row.Unknown, into[i-1].Unknown); lacksTheSame {
+			row.Unknown = into[i-1].Unknown
+		}
 		out = append(out, judged{row: row, gp: gp, link: a.link})
 	}
 	return out

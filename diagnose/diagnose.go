@@ -31,7 +31,7 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.Ask) {
 		f.Scope = groups
 		f.SelectRows(groups, topics)
 	}
-	e := &engine{v: v, skippedAt: map[finding.Code]map[spot]*snapshot.Gap{}}
+	e := &engine{v: v}
 	e.notChecked = append(append(e.notChecked, gerr...), terr...)
 	e.run(slices.DeleteFunc(allChecks(), func(c check.Check) bool { return o.Only != nil && !slices.Contains(o.Only, c.Code) }))
 	e.named(groups, topics)

@@ -15,7 +15,7 @@ type engine struct {
 	v            *flow.Window
 	raws         []*raw
 	skips        []skippedCheck
-	skippedAt    map[finding.Code]map[spot]*snapshot.Gap // of the checks that skipped was asked about
+	skippedAt    map[finding.Code]map[spot]*snapshot.Gap // what settleSkips keeps of them
 	notChecked   []finding.NotChecked
 	notCheckedAt map[[3]string]int // by check, flow and reason
 }

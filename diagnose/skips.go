@@ -42,11 +42,11 @@ func (e *engine) skipAll(c *check.Check, skips []skip) {
 	}
 }
 
-// skipped finds why a check could not be made for a row, or for its topic. It is asked when all checks have run.
+// youngOrBroken are the checks that tell a young flow from a broken one.
+var youngOrBroken = []finding.Code{103, 109, 604}
+
+// skipped finds why one of youngOrBroken could not be made for a row, or for its topic.
 func (e *engine) skipped(code finding.Code, gp flow.Row) *snapshot.Gap {
-	if e.skippedAt[code] == nil {
-		e.skippedAt[code] = e.spotsSkippedBy(code)
-	}
 	at := e.skippedAt[code]
 	return cmp.Or(at[spot{gp.Flow.Name(), gp.Group, gp.Topic, gp.Part}], at[spot{gp.Flow.Name(), "", gp.Topic, -1}])
 }
@@ -91,6 +91,11 @@ func (e *engine) settleSkips() {
 			}
 		}
 	}
+	e.skippedAt = map[finding.Code]map[spot]*snapshot.Gap{}
+	for _, code := range youngOrBroken {
+		e.skippedAt[code] = e.spotsSkippedBy(code)
+	}
+	e.skips = nil
 }
 
 func (k skip) notChecked(code finding.Code) finding.NotChecked {

@@ -179,18 +179,17 @@ func (w *Wants) recreated(g *wanted) bool {
 
 // madeAnew says that of a topic, by its name on the flow's source.
 func (w *Wants) madeAnew(topic string) bool {
-	if w.report == nil {
-		return false
-	}
+	return w.report != nil && flow.Once(w.flow, "topics made anew", w.topicsMadeAnew)[topic]
+}
+
+func (w *Wants) topicsMadeAnew(*flow.View) map[string]bool {
+	topics := map[string]bool{}
 	for _, f := range w.report.Findings {
-		if f.Code != 406 && !(f.Code == 106 && f.Slug == "target-recreated") {
-			continue
-		}
-		for _, s := range append(f.Subjects, f.Subject) {
-			if s.Topic == topic {
-				return true
+		if f.Code == 406 || f.Code == 106 && f.Slug == "target-recreated" {
+			for _, s := range append(f.Subjects, f.Subject) {
+				topics[s.Topic] = true
 			}
 		}
 	}
-	return false
+	return topics
 }

@@ -72,6 +72,10 @@ func (f *CheckpointFold) Add(r *kafka.Record) {
 	}
 	if n == nil {
 		n = &snapshot.Checkpoint{Group: c.Group, Topic: c.Topic, Partition: c.Partition}
+		if len(f.newest) > 0 {
+			before := f.newest[len(f.newest)-1]
+			n.Group, n.Topic = sharedWith(before.Group, n.Group), sharedWith(before.Topic, n.Topic)
+		}
 		f.byKey[string(r.Key)], f.newest = n, append(f.newest, n)
 	} else {
 		f.gaps.add(r.Timestamp - n.Time)
@@ -82,6 +86,14 @@ func (f *CheckpointFold) Add(r *kafka.Record) {
 		}
 	}
 	n.Up, n.Down, n.Metadata, n.Offset, n.Time = c.Upstream, c.Downstream, c.Metadata, r.Offset, r.Timestamp
+}
+
+// sharedWith lets equal names have one place in memory.
+func sharedWith(before, name string) string {
+	if name == before {
+		return before
+	}
+	return name
 }
 
 // Result gives what was kept; start and end are the topic's.

@@ -37,11 +37,12 @@ func (e *example) set(of *snapshot.PartitionSyncs, from, to snapshot.Sync) {
 	e.of, e.syncs[0], e.syncs[1], e.count = of, from, to, 2
 }
 
+// shown is a copy, so that the snapshot does not keep the fold in memory.
 func (e example) shown() *snapshot.SyncsShown {
 	if e.of == nil {
 		return nil
 	}
-	return &snapshot.SyncsShown{Topic: e.of.Topic, Partition: e.of.Partition, Syncs: e.syncs[:e.count]}
+	return &snapshot.SyncsShown{Topic: e.of.Topic, Partition: e.of.Partition, Syncs: slices.Clone(e.syncs[:e.count])}
 }
 
 // recent are the last syncs of a partition that are equally far apart on both sides.
