@@ -50,19 +50,7 @@ func (r *read) askAhead(ctx context.Context, before *answer, buf []byte) {
 	go func() {
 		defer close(a.done)
 		r.ask(ctx, a)
-		a.checksummed = areSound(a.records)
 	}()
-}
-
-// areSound checks batches on the core that has just received them. Damage is told later, when the batches before it have been read.
-func areSound(batches []byte) bool {
-	for {
-		_, rest, ok, err := nextBatch(batches, 0)
-		if !ok {
-			return err == nil
-		}
-		batches = rest
-	}
 }
 
 // takeAhead gives the next answer where it was asked for already; else nil.

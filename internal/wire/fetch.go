@@ -13,7 +13,6 @@ type fetched struct {
 	highWatermark, stable, start int64
 	aborted                      []aborted
 	records                      []byte
-	checksummed                  bool // every batch was found to have the right checksum
 }
 
 // endsBefore says that an offset lies at or behind the log's end as the answer tells it.

@@ -5,7 +5,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 	"sync"
 	"time"
@@ -312,12 +311,9 @@ func walkBatches(f fetched, from int64, committed bool, d *decoder, visit func(b
 	open := map[int64]bool{} // producers whose transaction is known to be aborted
 	ab := f.aborted
 	slices.SortFunc(ab, func(a, b aborted) int { return cmp.Compare(a.first, b.first) })
-	last, checkFrom := int64(-1), from
-	if f.checksummed {
-		checkFrom = math.MaxInt64
-	}
+	last := int64(-1)
 	for b := f.records; ; {
-		bt, rest, ok, err := nextBatch(b, checkFrom)
+		bt, rest, ok, err := nextBatch(b, from)
 		if err != nil || !ok {
 			return err
 		}
