@@ -1,7 +1,7 @@
 package store
 
 import (
-	"math/bits"
+	"slices"
 )
 
 // Slot count of MirrorMaker 2's store since 3.4.1 (KAFKA-14666). Slot 0 holds the newest sync, slot 63 the oldest kept.
@@ -43,7 +43,7 @@ type Slots struct {
 	// at names the sync in each slot by its index. Two indexes are equal exactly when MirrorMaker 2 would see the same object: a later
 	// record with equal offsets is another sync.
 	at    [slotCount]uint8
-	syncs []Sync // oldest first; those that were displaced stay until room is needed
+	syncs []Sync // oldest first
 }
 
 // NewSlots gives empty slots.
@@ -113,109 +113,37 @@ func (s *Slots) lookup(up int64) (sync Sync, slot int, ahead bool) {
 
 // Apply takes new syncs in, in their order. A first sync fills all slots, and so does one whose upstream offset went back; equal is not
 // back. reset says that older syncs were thrown away.
-//
-// As in MirrorMaker 2, the slots are filled anew from the front, each with the sync of the slot before or with an older one that
-// fits, up to the first slot whose sync is near enough to stay.
 func (s *Slots) Apply(syncs ...Sync) (reset bool) {
-	for _, n := range syncs {
-		if s.Empty() || n.Upstream < s.syncs[len(s.syncs)-1].Upstream {
-			reset = reset || !s.Empty()
-			s.Reset(n)
-			continue
+	if s.Empty() && len(syncs) > 0 {
+		s.Reset(syncs[0])
+		syncs = syncs[1:]
+	}
+	for some := range slices.Chunk(syncs, mostAtOnce) {
+		r := refill{keeping: s.keeping, front: s.front, at: s.at}
+		for i := range s.syncs {
+			r.up[i] = s.syncs[i].Upstream
 		}
-		if len(s.syncs) == cap(s.syncs) {
-			s.makeRoom()
+		for i := range some {
+			r.up[len(s.syncs)+i] = some[i].Upstream
 		}
-		front, fresh := s.lastOutOfReach(n.Upstream), uint8(len(s.syncs))
-		for ; s.front > front; s.front-- {
-			s.at[s.front-1] = fresh - 1
-		}
-		s.syncs = append(s.syncs, n)
-		if s.keeping == TwoPointer {
-			s.refillFromAll(front, fresh)
-		} else {
-			s.refillFromDisplaced(front, fresh)
-		}
-		s.front, s.at[front] = front, fresh
+		reset = r.take(uint8(len(s.syncs)), len(some)) || reset
+		s.keep(&r, some)
 	}
 	return reset
 }
 
-// lastOutOfReach is the last slot in which no old sync can be near enough to a new one.
-func (s *Slots) lastOutOfReach(up int64) int {
-	distance := up - s.syncs[len(s.syncs)-1].Upstream
-	if boundsMayBeNegative := s.syncs[0].Upstream < 0 || up >= 1<<61; boundsMayBeNegative || distance == 0 {
-		return 0
-	}
-	return bits.Len64(uint64(distance - 1))
-}
-
-// refillFromDisplaced fills the slots behind one that gets a new sync. Each is offered what the slot before it held.
-func (s *Slots) refillFromDisplaced(slot int, fill uint8) {
-	displaced, up := s.at[slot], s.up(fill)
-	for ; slot < lastSlot && !near(up, s.up(s.at[slot+1]), slot); slot++ {
-		if offer := s.up(displaced); near(up, offer, slot) && apart(up, offer, slot) && s.leavesRoom(displaced, slot+1) {
-			fill, up = displaced, offer
+// keep takes over the slots of a refill, with those of the old and the new syncs that they hold.
+func (s *Slots) keep(r *refill, fresh []Sync) {
+	old := s.syncs
+	s.front, s.syncs = r.front, s.syncs[:0]
+	for slot, last := lastSlot, -1; slot >= r.front; slot-- {
+		switch i := int(r.at[slot]); {
+		case i == last:
+		case i < len(old):
+			s.syncs, last = append(s.syncs, old[i]), i
+		default:
+			s.syncs, last = append(s.syncs, fresh[i-len(old)]), i
 		}
-		displaced, s.at[slot+1] = s.at[slot+1], fill
-	}
-}
-
-// refillFromAll offers each slot what any slot before it held, past those that were taken, repeat, or lie too close.
-func (s *Slots) refillFromAll(slot int, fill uint8) {
-	old, from := s.at, s.front
-	for ; slot < lastSlot && !near(s.up(fill), s.up(old[slot+1]), slot); slot++ {
-		for before, up := fill, s.up(fill); from <= slot; from++ {
-			offer := old[from]
-			if repeats := from < slot && offer == old[from+1]; repeats || offer != before && !apart(up, s.up(offer), slot) {
-				continue
-			}
-			if near(up, s.up(offer), slot) && s.leavesRoom(offer, slot+1) {
-				fill = offer
-				from++
-			}
-			break
-		}
-		s.at[slot+1] = fill
-	}
-}
-
-func (s *Slots) up(index uint8) int64 { return s.syncs[index].Upstream }
-
-// leavesRoom says that a sync in a slot is far enough from that of the slot after, as it was.
-func (s *Slots) leavesRoom(sync uint8, slot int) bool {
-	return slot == lastSlot || sync == s.at[slot+1] || apart(s.syncs[sync].Upstream, s.syncs[s.at[slot+1]].Upstream, slot)
-}
-
-// near is the upper bound between a slot and the next: its sync may lie at most 2^slot after the older one. A bound that
-// overflows 64 bits is no bound.
-func near(newer, older int64, slot int) bool {
-	bound := older + 1<<(slot&lastSlot)
-	return newer <= bound || bound < 0
-}
-
-// apart is the lower bound between a slot and any later one: different syncs lie at least 2^(slot-2) apart.
-func apart(newer, older int64, slot int) bool {
-	bound := older + 1<<(max(slot-2, 0)&lastSlot)
-	return bound >= 0 && newer >= bound
-}
-
-// makeRoom drops the syncs that no slot holds. At least half of the room is free then, and an index still fits a byte.
-func (s *Slots) makeRoom() {
-	end := s.front
-	for end < slotCount && s.at[end] != 0 {
-		end++
-	}
-	var last, kept uint8
-	for slot := end - 1; slot >= s.front; slot-- {
-		if s.at[slot] != last {
-			last = s.at[slot]
-			kept++
-			s.syncs[kept] = s.syncs[last]
-		}
-		s.at[slot] = kept
-	}
-	if s.syncs = s.syncs[:kept+1]; 2*len(s.syncs) > cap(s.syncs) {
-		s.syncs = append(make([]Sync, 0, 3*len(s.syncs)), s.syncs...)
+		s.at[slot] = uint8(len(s.syncs) - 1)
 	}
 }

@@ -104,6 +104,22 @@ func history(t *rapid.T) []Sync {
 	return out
 }
 
+func TestSyncsMayComeTogether(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		k := rapid.SampledFrom([]Keeping{Greedy, TwoPointer}).Draw(t, "keeping")
+		s, p := NewSlots(k), plain{keeping: k}
+		for some := range slices.Chunk(history(t), rapid.SampledFrom([]int{2, 32, 400}).Draw(t, "together")) {
+			s.Apply(some...)
+			for _, x := range some {
+				p.apply(x)
+			}
+			if got, want := s.Runs(), p.runs(); !slices.Equal(got, want) {
+				t.Fatalf("%v, want %v", got, want)
+			}
+		}
+	})
+}
+
 func TestSlotsAreMirrorMakers(t *testing.T) {
 	for _, k := range []Keeping{Greedy, TwoPointer} {
 		t.Run(fmt.Sprint(k), rapid.MakeCheck(func(t *rapid.T) {

@@ -66,8 +66,12 @@ func BenchmarkApply(b *testing.B) {
 		b.Run(name, func(b *testing.B) {
 			s := NewSlots(k)
 			b.ReportAllocs()
-			for i := range b.N {
-				s.Apply(Sync{Upstream: int64(i) * 101, Downstream: int64(i) * 101})
+			some := make([]Sync, 0, 32) // as a fold hands them over
+			for i := range int64(b.N) {
+				if some = append(some, Sync{Upstream: i * 101, Downstream: i * 101}); len(some) == cap(some) {
+					s.Apply(some...)
+					some = some[:0]
+				}
 			}
 		})
 	}

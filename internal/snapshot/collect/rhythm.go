@@ -47,11 +47,10 @@ func (e example) shown() *snapshot.SyncsShown {
 
 // recent are the last syncs of a partition that are equally far apart on both sides.
 type recent struct {
-	syncs  []snapshot.Sync
-	shorts []int64 // ms, times of the last short distances
-	gaps   bool    // the source was seen to have gaps: each asks for a sync, and one on the target can hide it
-	marks  int     // how often the target alone was seen to have gaps: markers of transactions, foreign records
-	newest snapshot.Sync
+	syncs  []snapshot.Sync // without the newest
+	shorts []int64         // ms, times of the last short distances
+	gaps   bool            // the source was seen to have gaps: each asks for a sync, and one on the target can hide it
+	marks  int             // how often the target alone was seen to have gaps: markers of transactions, foreign records
 }
 
 func newRhythm(f *snapshot.Flow) *rhythm {
@@ -93,36 +92,35 @@ func settingOf(f *snapshot.Flow, key string, def, unknown int64, of func(snapsho
 	return unknown
 }
 
+// see takes a sync before its partition does.
 func (r *rhythm) see(of *snapshot.PartitionSyncs, n snapshot.Sync, near *recent) {
-	before, first := near.newest, near.newest.Time == 0 && near.newest.Offset == 0 && len(near.syncs) == 0
-	near.newest = n
-	if !first {
-		up, down := n.Up-before.Up, n.Down-before.Down
-		if up <= 0 || down <= 0 {
-			near.syncs, near.shorts, near.gaps, near.marks = near.syncs[:0], near.shorts[:0], false, 0
-		} else if up != down {
-			near.syncs = near.syncs[:0]
+	if of.Count == 0 {
+		return
+	}
+	switch up, down := n.Up-of.Newest.Up, n.Down-of.Newest.Down; {
+	case up <= 0 || down <= 0:
+		near.shorts, near.gaps, near.marks = near.shorts[:0], false, 0
+	case down > up:
+		near.marks++
+	case up > down:
+		near.gaps = true
+	default:
+		if !near.gaps {
+			r.count(of, n, near)
 		}
-		if down > up && up > 0 {
-			near.marks++
+		if down < r.out.Step { // else no later sync can lie exactly one step after any of them
+			if near.syncs = append(near.syncs, of.Newest); len(near.syncs) == mostRecent {
+				near.syncs = slices.Delete(near.syncs, 0, 1)
+			}
+			return
 		}
-		near.gaps = near.gaps || up > down && down > 0
 	}
-	if len(near.syncs) > 0 && !near.gaps {
-		r.count(of, n, near)
-	}
-	switch {
-	case n.Down-before.Down >= r.out.Step: // no later sync can lie exactly one step after any of them
-		near.syncs = near.syncs[:0]
-	case len(near.syncs) == mostRecent:
-		near.syncs = slices.Delete(near.syncs, 0, 1)
-	}
-	near.syncs = append(near.syncs, n)
+	near.syncs = near.syncs[:0]
 }
 
 // count notes how far a sync lies from those before it.
 func (r *rhythm) count(of *snapshot.PartitionSyncs, n snapshot.Sync, near *recent) {
-	o, p := &r.out, near.syncs[len(near.syncs)-1]
+	o, p := &r.out, of.Newest
 	if n.Down-p.Down == 1 {
 		o.Ones++
 	}
