@@ -2,6 +2,8 @@ package formatters
 
 import (
 	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/keyed"
 )
 
 // Lines makes the lines of a long topic quickly. Its keys come again and again, and two plain records of one key differ in nothing but
@@ -10,7 +12,7 @@ type Lines struct {
 	kind    Kind
 	json    bool
 	version Release
-	forms   map[string]*form // by key; nil for one that is not wanted
+	forms   keyed.Table[*form] // by key; nil for one that is not wanted
 	size    int
 }
 
@@ -22,13 +24,13 @@ const mostForms = 16 << 20
 
 // NewLines gives Kafka's text of a release, or JSON.
 func NewLines(kind Kind, json bool, v Release) *Lines {
-	return &Lines{kind: kind, json: json, version: v, forms: map[string]*form{}}
+	return &Lines{kind: kind, json: json, version: v}
 }
 
 // Learn takes the form of a record that was decoded. Records of a key that is not wanted get no line.
 func (l *Lines) Learn(key []byte, e *Entry, wanted bool) {
 	isPlain := e.Err == nil && e.Notes == nil && e.Kind != Heartbeat && e.Checkpoint.Metadata == ""
-	if _, learnt := l.forms[string(key)]; learnt || !isPlain || l.size > mostForms {
+	if l.forms.Get(key) != nil || !isPlain || l.size > mostForms {
 		return
 	}
 	blank := Entry{Kind: e.Kind, OffsetSync: e.OffsetSync, Checkpoint: e.Checkpoint}
@@ -44,7 +46,7 @@ func (l *Lines) Learn(key []byte, e *Entry, wanted bool) {
 	if !wanted {
 		f = nil
 	}
-	l.forms[string(key)] = f
+	l.forms.Add(key, f)
 	l.size += len(key) + len(line)
 }
 
@@ -63,13 +65,13 @@ func (l *Lines) Add(list []Line, key, value []byte, at Place) (_ []Line, ok bool
 	} else {
 		up, down, ok = PlainCheckpointValue(value)
 	}
-	f, learnt := l.forms[string(key)]
-	if !ok || f == nil {
-		return list, ok && learnt
+	learnt := l.forms.Get(key)
+	if !ok || learnt == nil || *learnt == nil {
+		return list, ok && learnt != nil
 	}
 	list = append(list, Line{})
 	line := &list[len(list)-1]
-	line.form, line.up, line.down, line.at = f, up, down, at
+	line.form, line.up, line.down, line.at = *learnt, up, down, at
 	return list, true
 }
 

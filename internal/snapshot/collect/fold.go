@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/formatters"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/keyed"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/store"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -112,7 +113,7 @@ func (f *CheckpointFold) Result(start, end int64) snapshot.Checkpoints {
 // SyncFold keeps, for each source partition, MirrorMaker 2's slots and the newest and oldest sync while the topic streams by.
 type SyncFold struct {
 	out   snapshot.Syncs
-	folds map[string]*partitionFold
+	folds keyed.Table[partitionFold]
 	rules rules
 	beat  *rhythm
 	queue storeQueue
@@ -131,7 +132,7 @@ type partitionFold struct {
 // from the syncs.
 func NewSyncFold(cluster string, f *snapshot.Flow) *SyncFold {
 	return &SyncFold{out: snapshot.Syncs{Cluster: cluster, Topic: f.SyncsTopic, History: "fold", TaskStart: taskStart(f), Partitions: []snapshot.PartitionSyncs{}},
-		folds: map[string]*partitionFold{}, rules: newRules(f), beat: newRhythm(f), queue: storeQueue{taskStart: taskStart(f)}}
+		rules: newRules(f), beat: newRhythm(f), queue: storeQueue{taskStart: taskStart(f)}}
 }
 
 // KeepRanges is called before the first record: all syncs are kept, as merged ranges.
@@ -144,7 +145,7 @@ func (f *SyncFold) KeepRanges() {
 func (f *SyncFold) Add(r *kafka.Record) {
 	f.out.Records++
 	f.out.First, f.out.Last = firstLast(f.out.First, f.out.Last, r.Timestamp)
-	p := f.folds[string(r.Key)]
+	p := f.folds.Get(r.Key)
 	up, down, isPlain := formatters.PlainSyncValue(r.Value)
 	if p == nil || !isPlain {
 		s, _, err := formatters.DecodeOffsetSync(r.Key, r.Value)
@@ -153,9 +154,8 @@ func (f *SyncFold) Add(r *kafka.Record) {
 			return
 		}
 		if up, down = s.Upstream, s.Downstream; p == nil {
-			p = &partitionFold{out: snapshot.PartitionSyncs{Topic: s.Topic, Partition: s.Partition}, checkpoints: f.rules[s.TopicPartition()],
-				waiting: waitingSyncs{to: newPartitionStores()}}
-			f.folds[string(r.Key)] = p
+			p = f.folds.Add(r.Key, partitionFold{out: snapshot.PartitionSyncs{Topic: s.Topic, Partition: s.Partition}, checkpoints: f.rules[s.TopicPartition()],
+				waiting: waitingSyncs{to: newPartitionStores()}})
 		}
 	}
 	sync := snapshot.Sync{Up: up, Down: down, Offset: r.Offset, Time: r.Timestamp}
@@ -175,13 +175,13 @@ func (f *SyncFold) Add(r *kafka.Record) {
 func (f *SyncFold) Result(start, end int64) snapshot.Syncs {
 	out := f.out
 	out.Start, out.End = start, end
-	for _, p := range f.folds {
+	for p := range f.folds.Values {
 		f.queue.take(&p.waiting)
 	}
 	f.queue.finish()
 	f.rules.tell(&out)
 	out.Rhythm = f.beat.result()
-	for _, p := range f.folds {
+	for p := range f.folds.Values {
 		p.waiting.to.tell(&p.out, out.TaskStart)
 		if p.out.Repeats > 0 {
 			p.out.LastRepeat = new(p.lastRepeat)
