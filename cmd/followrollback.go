@@ -86,6 +86,9 @@ func runFollowRollback(ctx context.Context, o *planned, dir, to string) error {
 	if err != nil {
 		return err
 	}
+	if old.EndsTorn {
+		fmt.Fprintln(o.streams.Err, "WARNING: the journal's last entry is incomplete. After a crash of follow that does no harm; if the file was cut later, the writes that it lost are not taken back")
+	}
 	return o.writing(s, outs).rollBack(ctx, l, fmt.Sprintf("This takes %s back", finding.Count(len(l.Header.Plan.Groups), "group")),
 		"where MirrorMaker 2's group sync is on, it raises these offsets to its checkpoints again")
 }

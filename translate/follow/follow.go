@@ -66,7 +66,7 @@ type Follower struct {
 	originals      map[string]string // topics of the source, by their copies
 	others         plan.State        // what an earlier run kept of groups and topics that this one leaves out
 	active         map[string]bool   // on the target, by id there
-	warned         map[string]time.Time
+	said           map[string]time.Time
 
 	isGroupNamed, isTopicNamed func(string) bool
 
@@ -88,7 +88,7 @@ func New(c Config) (*Follower, error) {
 	}
 	view := views[at]
 	f := &Follower{config: c, frame: frameOf(c.Survey), mirror: mirrorOf(view), groups: map[string]*group{},
-		originals: map[string]string{}, warned: map[string]time.Time{}, sampled: c.Now(), samplePause: leastSamplePause,
+		originals: map[string]string{}, said: map[string]time.Time{}, sampled: c.Now(), samplePause: leastSamplePause,
 		source: newCluster(c.Source, c.Survey, view.Source), target: newCluster(c.Target, c.Survey, view.Target)}
 	f.config.Survey, f.config.Kept = nil, nil
 	if c.Selection.NoMirrorMaker {
@@ -148,7 +148,7 @@ func (f *Follower) round(ctx context.Context, r *Report) error {
 	if f.rounds++; f.rounds == 1 {
 		r.Notes = f.opening(p)
 	}
-	r.Notes = append(r.Notes, f.warnings(p, r.Began)...)
+	r.Notes = append(r.Notes, f.aboutCopies(p, r.Began)...)
 	for _, g := range f.groups {
 		g.stampPlaces(r.Began)
 	}

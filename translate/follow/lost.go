@@ -31,9 +31,10 @@ func (f *Follower) judgeUnplanned(g *group, before []place) {
 	case InUse, FailedOver:
 	case "":
 		if len(g.source) > 0 && slices.Contains(f.config.Selection.Groups, g.id) {
-			g.standing = Standing{Refused, plan.Unmapped, "it has no position that can be carried over", "mm2doctor translate --group " + finding.Quote(g.id) + " tells why"}
+			g.standing = Standing{Refused, plan.Unmapped, "it has no position that can be carried over", "the first lines of the log say what is not followed; for topics that MirrorMaker 2 does not copy, use --any-copier"}
 		}
 	default:
+		g.standing.worsen(f.uncopied(g))
 		g.standing.worsen(f.leftOver(g))
 	}
 }
@@ -45,6 +46,16 @@ func (f *Follower) hasLostItsCopy(g *group, p *place) bool {
 	_, isCommitted := find(g.source, p.Topic, p.Partition)
 	copies, isSampled := f.config.Selection.Copies[p.Topic]
 	return isCommitted && (isSampled && len(copies) == 0 || !f.target.has(p.TargetTopic))
+}
+
+// uncopied finds a topic of the group for which the records tell no copy. No filter says whether that is meant.
+func (f *Follower) uncopied(g *group) Standing {
+	for _, o := range g.source {
+		if copies, isSampled := f.config.Selection.Copies[o.Topic]; isSampled && len(copies) == 0 {
+			return Standing{Refused, plan.Unmapped, o.Topic + " has no copy on the target", "its other topics are followed; if this one is not to be copied, name the others with --topic"}
+		}
+	}
+	return Standing{}
 }
 
 // leftOver finds an offset on the target in a partition for which the source has none: it was deleted there, or has expired.

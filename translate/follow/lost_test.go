@@ -71,6 +71,17 @@ func TestAGroupWhoseCopyIsDeletedIsRefusedUntilItIsBack(t *testing.T) {
 	f.expect(5, "billing", Exact, 100, 140)
 }
 
+func TestAGroupIsNotExactWhileOneOfItsTopicsHasNoCopy(t *testing.T) {
+	w, f := begin(t, careful)
+	f.config.Selection.Copies = plan.Copies{}
+	w.a.topic = "clicks"
+	must(t, w.a.CreateTopic("clicks", 1, nil))
+	w.a.produce(records("clicks", 0, 1000, 1200)...)
+	w.a.commit("billing", 100)
+	f.expect(2, "billing", Refused, 140, 190)
+	f.hasSaid("a.orders is taken for the copy of orders")
+}
+
 func TestANarrowRunKeepsTheStateOfOthers(t *testing.T) {
 	w, _ := begin(t, careful)
 	w.a.commit("other", 20)

@@ -19,7 +19,7 @@ func (f *Follower) opening(p *plan.Plan) []Standing {
 	out := []Standing{{Because: f.mirror.note}, {Because: "groups: " + p.Scope.Rule}}
 	for _, l := range p.Scope.Left {
 		example := l.Some[0]
-		if g := f.groups[example]; g != nil && g.standing.State != "" {
+		if g := f.groups[example]; g != nil && slices.ContainsFunc(g.places, func(p place) bool { return p.isCurrent }) {
 			example += ", whose other topics are followed"
 		}
 		out = append(out, Standing{Because: fmt.Sprintf("not followed: %s (%d, such as %s)", l.Reason, l.Count, example)})
@@ -32,16 +32,24 @@ func (f *Follower) opening(p *plan.Plan) []Standing {
 	return out
 }
 
-// warnings are those of a plan about copies that were not said within the last day.
-func (f *Follower) warnings(p *plan.Plan, now time.Time) (out []Standing) {
-	const repeatAfter, most = 24 * time.Hour, 1000
-	maps.DeleteFunc(f.warned, func(_ string, at time.Time) bool { return now.Sub(at) > repeatAfter })
+// aboutCopies are the pairs of topics and the warnings of a plan that were not said within the last day.
+func (f *Follower) aboutCopies(p *plan.Plan, now time.Time) (out []Standing) {
+	const repeatAfter, most = 24 * time.Hour, 10_000
+	maps.DeleteFunc(f.said, func(_ string, at time.Time) bool { return now.Sub(at) > repeatAfter })
+	say := func(s Standing) {
+		about, _, _ := strings.Cut(s.Because, " (") // counts change from round to round
+		if f.said[about].IsZero() && len(f.said) < most {
+			f.said[about], out = now, append(out, s)
+		}
+	}
 	for _, x := range p.Findings {
-		isOfCopies := slices.Contains([]string{"target-goes-on", "no-copy", "foreign-records", plan.RecordsMissing}, x.Slug)
-		about, _, _ := strings.Cut(x.Because, " (") // counts change from round to round
-		if isOfCopies && f.warned[about].IsZero() && len(f.warned) < most {
-			f.warned[about] = now
-			out = append(out, noteOf(x))
+		if slices.Contains([]string{"target-goes-on", "no-copy", "foreign-records", plan.RecordsMissing}, x.Slug) {
+			say(noteOf(x))
+		}
+	}
+	for _, c := range p.Copies {
+		if c.TargetTopic != c.Topic {
+			say(Standing{Because: fmt.Sprintf("%s is taken for the copy of %s (paired by %s)", c.TargetTopic, c.Topic, c.PairedBy)})
 		}
 	}
 	return out

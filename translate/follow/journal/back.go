@@ -56,7 +56,7 @@ func (j *Journal) filesSince(moment time.Time) ([]file, error) {
 		var why string
 		switch before := (file{number: j.files[i].number - 1}); {
 		case i == 0:
-			why = "its older files are gone (--journal-size)"
+			why = j.path(before) + " and older files are gone, as happens beyond --journal-size"
 		case j.files[i-1].number != before.number:
 			why = j.path(before) + " is missing"
 		case j.files[i-1].size < h.SizeBefore:

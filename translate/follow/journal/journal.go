@@ -45,6 +45,9 @@ type Header struct {
 
 // Journal is a directory that no other process works with.
 type Journal struct {
+	// EndsTorn says, after Since, that the last entry is incomplete.
+	EndsTorn bool
+
 	dir   string
 	lock  *os.File
 	files []file // oldest first

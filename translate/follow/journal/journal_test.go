@@ -75,7 +75,7 @@ func TestATornLastLineIsLeftOutAndDamageIsTold(t *testing.T) {
 	for cut := two; cut < len(whole)-4; cut++ {
 		for _, zeros := range []int{0, 512} {
 			must(t, os.WriteFile(name, append(slices.Clone(whole[:cut]), make([]byte, zeros)...), 0o600))
-			if before, to, err := since(j, time.Time{}); before != 0 || to != 2 {
+			if before, to, err := since(j, time.Time{}); before != 0 || to != 2 || j.EndsTorn != (cut+zeros > two) {
 				t.Fatalf("cut at %d of %d, %d zeros: %d -> %d, %v", cut, len(whole), zeros, before, to, err)
 			}
 		}

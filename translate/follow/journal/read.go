@@ -86,6 +86,7 @@ func (j *Journal) rounds(f file, each func(round) error) error {
 			return j.damaged(f, unread)
 		}
 		if !ok {
+			j.EndsTorn = len(l) > 0
 			break
 		}
 		err = each(r)
