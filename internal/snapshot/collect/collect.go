@@ -69,6 +69,7 @@ type cluster struct {
 	stables       map[string]bool // topics whose last stable offset is needed
 	copies        map[string]bool // as a target: the copies of topics that groups committed on at the source
 	stray         snapshot.Fact[[]snapshot.TopicRef]
+	gone          []snapshot.Group // as a target: groups of which only removed offsets are left
 	contactFailed bool
 	absent        map[string]bool // topics that were asked for by name at the first contact, and are not there
 	listed        *listing        // of a target, from the first contact; for the first who needs it
@@ -104,9 +105,14 @@ func Run(ctx context.Context, r Request) *snapshot.Snapshot {
 			cl.out.Groups = gs
 		}
 	})
-	c.logs(ctx, flows)
+	c.chooseTopics(flows)
+	var commits sync.WaitGroup // three round trips, with no place in the order
+	commits.Go(func() { c.each(func(cl *cluster) { cl.commitTimes(ctx, c.followed(cl, flows)) }) })
+	c.logs(ctx)
 	c.details(ctx, flows)
+	commits.Wait()
 	for _, cl := range c.order {
+		cl.add(cl.gone)
 		cl.finish()
 		s.Clusters = append(s.Clusters, cl.out)
 	}

@@ -16,7 +16,8 @@ import (
 const mostCommits = 64 << 20
 
 // commitTimes tells when the offsets of the followed groups were committed on the target, and which were removed:
-// no request of Kafka tells it, only __consumer_offsets does.
+// no request of Kafka tells it, only __consumer_offsets does. It writes into the groups while logs and details are read, which therefore
+// copy no group and no offset as a whole.
 func (cl *cluster) commitTimes(ctx context.Context, groups map[string]*snapshot.Group) {
 	if len(groups) == 0 {
 		return
@@ -34,7 +35,6 @@ func (cl *cluster) commitTimes(ctx context.Context, groups map[string]*snapshot.
 		Entered: func(e wire.Entered) { entered[e.Group] = e },
 	})
 	gaps := map[string]*snapshot.Gap{} // one gap for all groups that the same fault hides
-	var gone []snapshot.Group
 	for id, g := range groups {
 		log := logs[id]
 		if err := bad[id]; err != nil {
@@ -55,7 +55,7 @@ func (cl *cluster) commitTimes(ctx context.Context, groups map[string]*snapshot.
 		}
 		if g == nil {
 			if len(log.removed) > 0 {
-				gone = append(gone, snapshot.Group{ID: id, State: snapshot.None[kafka.GroupState](), Members: snapshot.None[[]snapshot.Member](), Offsets: snapshot.Is([]snapshot.Committed{}), Removed: snapshot.Is(log.sortedRemoved())})
+				cl.gone = append(cl.gone, snapshot.Group{ID: id, State: snapshot.None[kafka.GroupState](), Members: snapshot.None[[]snapshot.Member](), Offsets: snapshot.Is([]snapshot.Committed{}), Removed: snapshot.Is(log.sortedRemoved())})
 			}
 			continue
 		}
@@ -68,7 +68,6 @@ func (cl *cluster) commitTimes(ctx context.Context, groups map[string]*snapshot.
 		}
 		g.Removed = snapshot.Is(log.sortedRemoved())
 	}
-	cl.add(gone)
 }
 
 // commitLog follows the records of one group, and writes their times into its offsets.

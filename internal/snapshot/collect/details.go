@@ -12,7 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
-// details reads what hangs on names that are known by now: settings of brokers and topics, rules, epochs, times of commits,
+// details reads what hangs on names that are known by now: settings of brokers and topics, rules, epochs,
 // further topics. Nothing here is compared with an offset that moves, so the order does not matter and all is asked at once.
 func (c *collector) details(ctx context.Context, flows []snapshot.Flow) {
 	groups := c.groupNames(flows)
@@ -25,13 +25,12 @@ func (c *collector) details(ctx context.Context, flows []snapshot.Flow) {
 		c.progress("settings of " + cl.Alias)
 		topics := c.topicsOf(cl, flows)
 		at := strayTopics(cl, slices.Concat(flows, c.Others))
-		epochs, followed := cl.epochQueries(), c.followed(cl, flows)
+		epochs := cl.epochQueries()
 		var wg sync.WaitGroup
 		wg.Go(func() { cl.brokerSettings(ctx) })
 		wg.Go(func() { cl.acls(ctx, ruleNames{topics, groups}) })
 		wg.Go(func() { cl.topicConfigs(ctx, topics, at) })
 		wg.Go(func() { cl.epochs(ctx, epochs) })
-		wg.Go(func() { cl.commitTimes(ctx, followed) })
 		wg.Go(func() { cl.strays(ctx, at) })
 		wg.Wait()
 	})
@@ -82,8 +81,9 @@ func (c *collector) topicsOf(cl *cluster, flows []snapshot.Flow) []string {
 func (c *collector) groupNames(flows []snapshot.Flow) []string {
 	names := map[string]bool{}
 	for _, cl := range c.order {
-		for _, g := range cl.out.Groups.Or(nil) {
-			names[g.ID] = true
+		groups := cl.out.Groups.Or(nil)
+		for i := range groups {
+			names[groups[i].ID] = true
 		}
 	}
 	for i := range flows {
@@ -130,8 +130,11 @@ func (cl *cluster) targetGroups() []snapshot.Group {
 func (cl *cluster) epochQueries() []wire.EpochQuery {
 	seen := map[wire.EpochQuery]bool{}
 	var qs []wire.EpochQuery
-	for _, g := range cl.targetGroups() {
-		for _, o := range g.Offsets.Or(nil) {
+	groups := cl.targetGroups()
+	for i := range groups {
+		offsets := groups[i].Offsets.Or(nil)
+		for n := range offsets {
+			o := &offsets[n]
 			q := wire.EpochQuery{Topic: o.Topic, Partition: o.Partition, Epoch: o.Epoch}
 			if o.Epoch >= 0 && cl.copies[o.Topic] && !seen[q] && cl.partition(o.Topic, o.Partition) != nil {
 				seen[q] = true

@@ -96,7 +96,7 @@ func (c *collector) groups(ctx context.Context, cl *cluster, also []string) snap
 	}
 	var described map[string]wire.DescribeResult
 	var wg sync.WaitGroup
-	wg.Go(func() { described = cl.Client.DescribeGroups(ctx, refs) })
+	wg.Go(func() { described = cl.describe(ctx, refs) })
 	offsets := cl.Client.FetchOffsets(ctx, names)
 	wg.Wait()
 	positions := c.shares(ctx, cl, shares)
@@ -114,6 +114,24 @@ func (c *collector) groups(ctx context.Context, cl *cluster, also []string) snap
 	}
 	slices.SortFunc(out, func(a, b snapshot.Group) int { return cmp.Compare(a.ID, b.ID) })
 	return snapshot.Is(out)
+}
+
+// describe asks about many groups side by side, so that their states take no more round trips than their offsets.
+func (cl *cluster) describe(ctx context.Context, refs []wire.GroupRef) map[string]wire.DescribeResult {
+	const leastPart, mostParts = 500, 3
+	out := make(map[string]wire.DescribeResult, len(refs))
+	var mu sync.Mutex
+	var wg sync.WaitGroup
+	for part := range slices.Chunk(refs, max(leastPart, (len(refs)+mostParts-1)/mostParts)) {
+		wg.Go(func() {
+			described := cl.Client.DescribeGroups(ctx, part)
+			mu.Lock()
+			defer mu.Unlock()
+			maps.Copy(out, described)
+		})
+	}
+	wg.Wait()
+	return out
 }
 
 // ifTold is unknown where the broker is too old to tell.

@@ -12,9 +12,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
-// logs brings the topic lists up to date and takes start and end of every partition that a group's position lies in: the
-// targets' first, the sources' last, so that no end is older than an offset it is compared with.
-func (c *collector) logs(ctx context.Context, flows []snapshot.Flow) {
+// chooseTopics notes the topics that a group's position lies in, and what is needed of each.
+func (c *collector) chooseTopics(flows []snapshot.Flow) {
 	for i := range flows {
 		f := &flows[i]
 		src, dst := c.by[f.Source], c.by[f.Target]
@@ -41,6 +40,11 @@ func (c *collector) logs(ctx context.Context, flows []snapshot.Flow) {
 			maps.Copy(dst.needed, shared(&on[i]))
 		}
 	}
+}
+
+// logs brings the topic lists up to date and takes start and end of every partition that a group's position lies in: the
+// targets' first, the sources' last, so that no end is older than an offset it is compared with.
+func (c *collector) logs(ctx context.Context) {
 	for _, first := range []bool{true, false} {
 		c.each(func(cl *cluster) {
 			if cl.contactFailed || first != cl.dest {
