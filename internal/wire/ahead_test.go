@@ -40,3 +40,20 @@ func TestReadingAheadGivesEachRecordOnce(t *testing.T) {
 		})
 	}
 }
+
+func TestAWholeLogHasNoHole(t *testing.T) {
+	s := &served{end: 8}
+	for base := int64(0); base < s.end; base += 2 {
+		s.batches = append(s.batches, crafted{base: base, lastDelta: 1, deltas: []int32{0, 1}})
+	}
+	s.tamper = func(int, *kmsg.FetchResponseTopicPartition) { s.start = 6 }
+	var got []int64
+	err := serve(t, s).ReadLogs(ctx(t), "log", []int32{0}, ReadOptions{MaxBytes: 1}, func(r *kafka.Record) error {
+		got = append(got, r.Offset)
+		return nil
+	})[0].Err
+	const want = "offsets 2 to 5 of log-0 were deleted while it was read, by retention or by hand; run again"
+	if err == nil || err.Error() != want || !slices.Equal(got, []int64{0, 1}) {
+		t.Errorf("%v, %v", got, err)
+	}
+}

@@ -32,7 +32,7 @@ const (
 	minFetch     = 1
 )
 
-// stop carries an error of the callback through the retries.
+// stop carries an error that ends the read, such as the callback's, through the retries.
 type stop struct{ error }
 
 func (s stop) Unwrap() error { return s.error }
@@ -116,6 +116,7 @@ type read struct {
 	leader     int32
 	at         node
 	first      *fetched // the first answer, where it came already
+	isWhole    bool     // the records stand for the log as it was: a hole among them is an error
 	readsAhead bool     // the next answer is asked for while this one is decoded
 	coming     *answer  // that one
 	given      int64    // the last offset given to fn: a batch that is read again after a fault gives none twice
@@ -195,6 +196,9 @@ func (r *read) outOfRange(ctx context.Context) error {
 		return about(r.c.code("Fetch", r.at, int16(kafka.OffsetOutOfRange), nil), r.tp.String())
 	}
 	next := min(a.Offset, r.to)
+	if r.isWhole && r.st.Records > 0 {
+		return stop{fmt.Errorf("offsets %d to %d of %s were deleted while it was read, by retention or by hand; run again", r.st.Next, next-1, r.tp)}
+	}
 	r.st.Gone += next - r.st.Next
 	r.st.Next = next
 	return nil

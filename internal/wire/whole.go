@@ -23,7 +23,7 @@ const (
 
 // ReadLogs gives fn each record of a topic's partitions, each from its log start to its end as it is now (with Committed: the last
 // stable offset), like ReadPartition. Partitions are read side by side; fn is never called twice at once. Results have the order of the
-// partitions.
+// partitions. Where retention overtakes a read that has given records, it ends with an error.
 //
 // A log that nothing was ever removed from, as compacted ones are, costs one round trip: the answer to a fetch at offset 0 tells its
 // extent beside the records.
@@ -70,7 +70,11 @@ func (c *Client) ReadLogs(ctx context.Context, topic string, partitions []int32,
 			if f, ok := ahead[l.Partition]; ok {
 				r.first = &f
 			}
-			_, l.Err = r.run(ctx)
+			r.isWhole = true
+			read, err := r.run(ctx)
+			if l.Err = err; read.Gone > 0 { // before the first record
+				l.Start = min(read.Start, l.End)
+			}
 		})
 	}
 	wg.Wait()
