@@ -201,9 +201,8 @@ func (o *followOptions) rounds(ctx context.Context, s *session, f *follow.Follow
 // roundExit is the exit code of --once, as that of translate with and without --apply.
 func roundExit(r *follow.Report) error {
 	well := r.Well() + r.Count(follow.Pending)
-	isNameMissed := slices.ContainsFunc(r.Notes, func(n follow.Standing) bool { return n.Code == follow.NoSuchName })
 	switch {
-	case r.Err == nil && well == len(r.Groups) && well > 0 && !isNameMissed:
+	case r.Err == nil && well == len(r.Groups) && well > 0 && !r.MissesAName:
 		return nil
 	case !r.DryRun && len(r.Changes) > 0:
 		return &exitError{code: exitPartial}

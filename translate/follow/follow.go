@@ -146,7 +146,7 @@ func (f *Follower) round(ctx context.Context, r *Report) error {
 		}
 	}
 	if f.rounds++; f.rounds == 1 {
-		r.Notes = f.opening(p)
+		r.Notes, r.MissesAName = f.opening(p), slices.ContainsFunc(p.Findings, missesAName)
 	}
 	r.Notes = append(r.Notes, f.aboutCopies(p, r.Began)...)
 	for _, g := range f.groups {

@@ -11,8 +11,15 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// NoSuchName is the code of a name on the command line that nothing matches.
-const NoSuchName finding.Code = 217
+// Findings about a name on the command line: nothing matches it, or the flow does not mirror it.
+const (
+	noSuchName finding.Code = 217
+	notCovered              = "not-covered"
+)
+
+func missesAName(x finding.Finding) bool {
+	return x.Code == noSuchName || x.Slug == notCovered && x.Severity == finding.Error
+}
 
 // opening is said once, of the plan about all groups.
 func (f *Follower) opening(p *plan.Plan) []Standing {
@@ -25,7 +32,7 @@ func (f *Follower) opening(p *plan.Plan) []Standing {
 		out = append(out, Standing{Because: fmt.Sprintf("not followed: %s (%d, such as %s)", l.Reason, l.Count, example)})
 	}
 	for _, x := range p.Findings {
-		if x.Code == NoSuchName {
+		if x.Code == noSuchName || x.Slug == notCovered {
 			out = append(out, noteOf(x))
 		}
 	}
@@ -43,7 +50,7 @@ func (f *Follower) aboutCopies(p *plan.Plan, now time.Time) (out []Standing) {
 		}
 	}
 	for _, x := range p.Findings {
-		if slices.Contains([]string{"target-goes-on", "no-copy", "foreign-records", plan.RecordsMissing}, x.Slug) {
+		if slices.Contains([]string{"target-goes-on", "no-copy", "foreign-records", "records-moved", plan.RecordsMissing}, x.Slug) {
 			say(noteOf(x))
 		}
 	}

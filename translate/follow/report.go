@@ -98,6 +98,8 @@ type Report struct {
 	Notes   []Standing     // about the flow and its copies
 	Changes []apply.Change // what was written, or would be
 	Groups  []Group        // by id
+	// MissesAName says, of the first round, that a group or topic that was asked for is not followed.
+	MissesAName bool
 
 	hasJudged bool
 }
