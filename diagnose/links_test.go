@@ -510,3 +510,28 @@ func TestIncompleteList(t *testing.T) {
 		}
 	}
 }
+
+func TestRecordsDecideWhetherAnOffsetIsTooHigh(t *testing.T) {
+	betweenSyncs := func(s *snapshot.Snapshot) {
+		setPosition(s, "a", "orders", 700)
+		checkpointAt(s, 700, 501, s.Taken-5*flows.Minute)
+		s.Clusters[1].Groups.Or(nil)[0].Offsets.Or(nil)[0].Offset = 600
+	}
+	linkCasesOf(t, 303, []linkCase{
+		{name: "by the syncs", change: betweenSyncs, want: finding.Info, says: "do not tell"},
+		{name: "by the records", want: finding.Warning, says: "is at most 580 on b", change: func(s *snapshot.Snapshot) {
+			betweenSyncs(s)
+			s.Flows[0].Compared = []snapshot.Compared{{Group: "billing", Topic: "orders", Position: 700, Place: new(int64(580)), Exact: true,
+				Counts: []snapshot.Counted{{At: 600, Skipped: 20}}}}
+		}},
+	})
+}
+
+func TestSummaryCountsGroupsThatWait(t *testing.T) {
+	r := &finding.Report{Groups: []finding.GroupOutcome{{Group: "ledger", Outcome: finding.Skips, Text: "skips 127 records on b"},
+		{Outcome: finding.OnItsWay}, {Outcome: finding.OnItsWay}, {Outcome: finding.GoesOn}}}
+	conclude(r, flow.MaxReread)
+	if want := "1 of 4 groups would go on where they are (2 more waiting for MirrorMaker 2); ledger skips 127 records on b"; r.Summary.Text != want {
+		t.Error(r.Summary.Text)
+	}
+}
