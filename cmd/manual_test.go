@@ -9,6 +9,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -69,6 +70,33 @@ func TestManual(t *testing.T) {
 	}
 	if calls < 50 {
 		t.Errorf("only %d commands were found in the manual", calls)
+	}
+}
+
+// TestCodePages types their commands beside one healthy pair. Their filters are left out: what they look for is a fault.
+func TestCodePages(t *testing.T) {
+	if testing.Short() {
+		t.Skip("the scripts run the same commands")
+	}
+	t.Parallel()
+	pages, _ := filepath.Glob("../docs/codes/*.md")
+	names := strings.NewReplacer("GROUP", "billing", "TOPIC", "orders", "NAME", "orders", "PLAN", "plan.json")
+	lines := []string{"mm2doctor translate mm2.properties --plan-out plan.json", "mm2doctor translate apply plan.json mm2.properties"}
+	for _, page := range pages {
+		for _, line := range commandLines(t, page) {
+			if line, _, _ = strings.Cut(names.Replace(line), " | grep"); !slices.Contains(lines, line) {
+				lines = append(lines, line)
+			}
+		}
+	}
+	if len(lines) < 10 {
+		t.Fatalf("only these commands were found: %q", lines)
+	}
+	d := newDesk(t)
+	for _, line := range lines {
+		if got, screen := d.run(t, line); got != exitOK {
+			t.Errorf("%s\nexit %d\n%s", line, got, screen)
+		}
 	}
 }
 
