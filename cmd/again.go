@@ -36,6 +36,7 @@ func (o *translateOptions) again(p *plan.Plan) []string {
 	}
 	add("--fallback", o.Fallback)
 	add("--keep", o.Keep)
+	add("--position", o.Positions...)
 	add("--from-file", o.FromFile)
 	add("--group-map", o.GroupMap...)
 	add("--topic-map", o.TopicMap...)

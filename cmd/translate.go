@@ -87,7 +87,8 @@ prefix, by --topic-map or by their records, and a sample proves each pair. --pos
   mm2doctor translate mm2.properties --source-lost --fallback earliest
   mm2doctor translate mm2.properties -o csv=offsets.csv
   mm2doctor translate --source kafka-a:9092 --target kafka-b:9092 --any-copier
-  mm2doctor translate mm2.properties --position orders:0=1200`,
+  mm2doctor translate mm2.properties --position orders:0=1200
+  mm2doctor translate mm2.properties --position orders:0=1200 --group billing --apply`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(c *cobra.Command, args []string) error {
 			o.Files = args
@@ -100,11 +101,11 @@ prefix, by --topic-map or by their records, and a sample proves each pair. --pos
 	f.StringArrayVarP(&o.Output, "output", "o", nil, "FORMAT or FORMAT=FILE: "+strings.Join(planFormats, ", ")+"; repeatable")
 	f.BoolVarP(&o.Verbose, "verbose", "v", false, "what each row rests on, every reason, and what reading cost")
 	f.BoolVarP(&o.Quiet, "quiet", "q", false, "the sum only, no progress")
-	f.StringArrayVar(&o.Positions, "position", nil, "TOPIC:PARTITION=OFFSET: print where this position of the source lies on the target, instead of a plan for groups; repeatable")
+	f.StringArrayVar(&o.Positions, "position", nil, "TOPIC:PARTITION=OFFSET: print where this position of the source lies on the target, instead of a plan for groups; with --group, plan that place for the group; repeatable")
 	f.BoolVar(&o.NoRecords, "no-records", false, "read no records of users: bounds from offset syncs alone")
 	f.StringVar(&o.ReadBudget, "read-budget", defaultBudget, "read at most this many bytes of records from both clusters together, for at most this long; what is left over is bounded by offset syncs")
 	f.StringVar(&o.PlanOut, "plan-out", "", "write the plan to this file, for translate apply")
-	f.StringVar(&o.StateIn, "state", "", "with --source-lost: positions that an earlier run kept with --state-out")
+	f.StringVar(&o.StateIn, "state", "", "with --source-lost: positions that were kept by --state-out or by follow --state")
 	f.StringVar(&o.StateOut, "state-out", "", "keep the positions found in this file, for a source that dies")
 	f.BoolVar(&o.Apply, "apply", false, "carry the plan out")
 	o.selection.flags(c)
@@ -369,7 +370,7 @@ func runTranslate(ctx context.Context, o *translateOptions) error {
 	if !o.Apply && !slices.ContainsFunc(outs, hasWords) {
 		render.Caveats(o.streams.Err, m.plan, render.Options{Screen: o.streams.OutScreen()})
 	}
-	if len(o.loose) > 0 {
+	if len(o.loose) > 0 && len(o.Groups) == 0 {
 		return o.showPositions(m.plan, outs)
 	}
 	asJSON := slices.ContainsFunc(outs, func(out output) bool { return out.format == "json" })

@@ -3,6 +3,7 @@ package cmd
 import (
 	"context"
 	"fmt"
+	"os"
 	"slices"
 	"strconv"
 	"testing"
@@ -18,8 +19,9 @@ import (
 
 // TestCopiers runs testdata/copiers/*.txtar on two empty clusters, $A and $B, with commands of TestScripts and:
 //
-//	fill A|B TOPIC PARTITIONS SERIES FROM TO [later] [rekeyed]   append the records FROM to TO-1 of a series, each to the partition
-//	                                                            of its number
+//	fill A|B TOPIC PARTITIONS SERIES FROM TO [later] [rekeyed] [last]   append the records FROM to TO-1 of a series, each to the
+//	                                                                   partition of its number, or to the last
+//	expand FILE                                                        put the values of variables into a file
 func TestCopiers(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/copiers",
@@ -39,9 +41,14 @@ func TestCopiers(t *testing.T) {
 		},
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": exits, "object": object, "commit": commit, "committed": committed, "printed": printed, "fits": fits, "fill": fillSeries,
+			"expand": expandFile,
 		},
 		RequireExplicitExec: true,
 	})
+}
+
+func expandFile(ts *testscript.TestScript, _ bool, args []string) {
+	ts.Check(os.WriteFile(ts.MkAbs(args[0]), []byte(os.Expand(ts.ReadFile(args[0]), ts.Getenv)), 0o600))
 }
 
 var seriesBegin = time.Now().Add(-time.Hour)
@@ -66,6 +73,9 @@ func fillSeries(ts *testscript.TestScript, _ bool, args []string) {
 		}
 		if slices.Contains(args, "rekeyed") {
 			r.Key = nil
+		}
+		if slices.Contains(args, "last") {
+			r.Partition = int32(number(2) - 1)
 		}
 		rs = append(rs, r)
 	}

@@ -88,10 +88,15 @@ func (o *translateOptions) takeFile(text []byte) (err error) {
 func (o *translateOptions) checkGiven(outs []output) error {
 	switch {
 	case len(o.loose) == 0:
-	case o.Apply || o.PlanOut != "" || o.StateOut != "":
-		return usage("positions without a group are only printed: leave out --apply, --plan-out and --state-out; to write them for a group, save their translation with -o csv=FILE, and give that file with --group, which writes numbers as they are")
-	case len(o.Groups)+len(o.GroupMap)+len(o.Topics)+len(o.wished) > 0:
-		return usage("positions name their topics and belong to no group: leave out --topic, --group, --group-map and files with groups")
+	case len(o.GroupMap)+len(o.Topics)+len(o.wished) > 0:
+		return usage("positions name their topics and come from no group: leave out --topic, --group-map and files with offsets of groups")
+	case o.StateOut != "" || o.Refresh:
+		return usage("--state-out and --refresh are for what groups have committed: leave them out with positions")
+	case len(o.Groups) > 1 || len(literals(o.Groups)) < len(o.Groups):
+		return usage("--position gives positions to one group: name it with one --group, without a pattern")
+	case len(o.Groups) == 1:
+	case o.Apply || o.PlanOut != "":
+		return usage("positions without a group are only printed: leave out --apply and --plan-out, or give them to a group with --position TOPIC:PARTITION=OFFSET --group NAME")
 	case slices.ContainsFunc(outs, func(out output) bool { return !slices.Contains([]string{"text", "json", "csv"}, out.format) }):
 		return usage("-o: positions without a group are printed as text, json or csv")
 	}

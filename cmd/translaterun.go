@@ -70,7 +70,7 @@ func (o *translateOptions) make(ctx context.Context) (*made, error) {
 		return m, err
 	}
 	sel.NoMirrorMaker, sel.State = noMirrorMaker, state
-	if len(sel.Loose) > 0 {
+	if sel.IsOnlyShown() {
 		s.request.Want = func(string) bool { return false }
 	}
 	s.alsoGroups(sel.GroupMap)

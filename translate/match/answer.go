@@ -45,6 +45,7 @@ type Answer struct {
 	Verdict Verdict
 	// Refuted says that records of the partition contradict its offset syncs: nothing may be concluded from them alone.
 	Refuted bool
+	Strays  Strays
 	// Low and High are what is possible; equal where the answer is proved.
 	Low, High int64
 	// Anchor is the offset sync that the comparison started from; nil without one.

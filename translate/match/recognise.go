@@ -57,11 +57,12 @@ func (s *sample) endsPartition(i int) bool { return i+1 == len(s.rs) || s.parts[
 // Recognise tells whether a topic is the copy of another; both are given by partition. said are the parts that the operator knows to be
 // kept. Without any, key and value must agree, and timestamp and headers count where they do.
 func Recognise(src, dst []Side, said Mask) (l Likeness, err error) {
+	var originals, copies *sample
 	for n, width := range sampleWidths {
 		if n > 0 && width*int64(max(len(src), len(dst))) > 4*mostSampled {
 			break
 		}
-		originals, copies, err := takeSamples(src, dst, width, n > 0)
+		originals, copies, err = takeSamples(src, dst, width, n > 0)
 		if err != nil {
 			return l, err
 		}
@@ -70,6 +71,11 @@ func Recognise(src, dst []Side, said Mask) (l Likeness, err error) {
 		isClear := l.IsBeyondChance() && 2*l.Agree > l.Copies && !l.Backdated
 		if isWhole || isClear || n > 0 && (l.IsCopy() || l.Stayed != 0) {
 			break
+		}
+	}
+	if l.IsCopy() && !l.Sparse {
+		if l.Sparse, err = isBurst(src, dst, reached(originals, copies, l.Keeps)); err != nil {
+			return l, err
 		}
 	}
 	if l.IsCopy() && !l.Spread && !l.KeepsOffsets && len(src)+len(dst) > 2 {
@@ -181,6 +187,46 @@ func isSparse(originals, copies *sample, mask Mask) bool {
 		}
 	}
 	return passed > 1 && 4*passed > 3*steps
+}
+
+// reached is how far the copier has come at least, by partition of the source.
+func reached(originals, copies *sample, mask Mask) map[int]int64 {
+	known, out := mask.twins(originals.rs), map[int]int64{}
+	for _, r := range copies.rs {
+		if t := known[mask.id(r)]; t.n == 1 {
+			part := originals.parts[t.last]
+			out[part] = max(out[part], originals.rs[t.last].Offset+1)
+		}
+	}
+	return out
+}
+
+// isBurst says that the target is small beside the source, and was never given most of the records up to its last copy. Its end offsets
+// count what retention has deleted too, and what a lagging copier has yet to bring does not count.
+func isBurst(src, dst []Side, reached map[int]int64) (bool, error) {
+	var written, all, offsets, records int64
+	for _, side := range src {
+		all += side.Bounds().End - side.Bounds().Start
+	}
+	for _, side := range dst {
+		written += side.Bounds().End
+	}
+	for p, to := range reached {
+		offsets += to - src[p].Bounds().Start
+	}
+	if isSmall := 4*written < all; !isSmall || offsets <= 2*written {
+		return false, nil
+	}
+	for p, to := range reached {
+		// Not every offset holds a record, and the oldest, which compaction has thinned most, hold fewest.
+		from := src[p].Bounds().Start
+		head, err := loadOriginals(src[p], from, min(to, from+sampleWidths[1]))
+		if err != nil {
+			return false, err
+		}
+		records += (to - from) * countCommitted(head.rs) / max(1, head.to-head.from)
+	}
+	return records > 2*written, nil
 }
 
 // widen adds to a mask each part that the copier keeps too: no copy with one original lacks it, and not the last of a partition.

@@ -12,6 +12,7 @@ type view struct {
 	centre, width int64
 	// atFloor says that no copy of the originals in view stands before the copies in view.
 	atFloor bool
+	lacking []Record // passedOver, once it was asked for
 }
 
 func (v *view) seesSourceEnd() bool { return v.src.to == v.s.End }

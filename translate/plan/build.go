@@ -29,6 +29,7 @@ func Build(w *Wants, answers []Answer, tool finding.Tool) *Plan {
 		}
 	}
 	for _, g := range w.groups {
+		g.refuseBesideStrays(answers)
 		for _, x := range g.rows {
 			a := answer(x)
 			w.settle(g, x, &a)

@@ -43,7 +43,7 @@ func (w *Wants) settle(g *wanted, x *want, a *Answer) {
 	switch {
 	case x.refusal != nil:
 		return
-	case g.loose && x.among == nil && r.SourceEnd >= 0 && r.From.Offset > r.SourceEnd:
+	case len(w.sel.Loose) > 0 && x.among == nil && r.SourceEnd >= 0 && r.From.Offset > r.SourceEnd:
 		x.refusal = &Refusal{Code: Unmapped, Because: fmt.Sprintf("%s-%d ends at %d on %s, below the position %d", r.Topic, r.Partition, r.SourceEnd, w.from.Alias, r.From.Offset),
 			Next: "give the offset of the next record to read, as it is on " + w.from.Alias}
 		return
@@ -125,6 +125,9 @@ func (w *Wants) choose(x *want, a *Answer) (int64, bool) {
 	if w.sel.Copies != nil {
 		if a.Why = cmp.Or(w.notCopies[r.Topic], a.Why); a.Records != nil {
 			a.Why = a.Records.Why
+		}
+		if a.Records != nil && a.Records.Strays == match.StraysPossible {
+			return w.takeDespiteStrays(x, a)
 		}
 		return 0, false
 	}

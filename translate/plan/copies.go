@@ -82,7 +82,7 @@ func (p *planner) wayByRecords(topic string) route {
 	}
 	if len(all) == 0 {
 		p.uncopied = append(p.uncopied, topic)
-		return route{left: "commits on topics without a copy on " + p.to.Alias}
+		return route{left: leftWithoutCopy + p.to.Alias}
 	}
 	if i := slices.IndexFunc(all, func(c Sampled) bool { return c.Failure != nil }); i >= 0 {
 		return route{refusal: p.notSampled(topic, all[i])}

@@ -3,7 +3,6 @@ package plan
 import (
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
@@ -14,9 +13,14 @@ type Loose struct {
 	Offset int64 // of the next record to read
 }
 
-// loose takes the positions as the rows of one group without a name, which is on no cluster.
+// loose takes the positions as the rows of the group that is named, else of one without a name, which is on no cluster.
 func (p *planner) loose() error {
 	g := &wanted{g: Group{Rows: []Row{}}, loose: true}
+	if !p.sel.IsOnlyShown() {
+		id := p.sel.Groups[0]
+		g = p.newGroup(id, p.typeFor(id, id))
+		p.scope.Of, p.scope.Rule = 1, "the positions of --position, and nothing else"
+	}
 	given := map[kafka.TopicPartition]int64{}
 	for _, x := range p.sel.Loose {
 		if p.from.Partition(x.Topic, x.Partition).Absent() {
@@ -32,14 +36,14 @@ func (p *planner) loose() error {
 		}
 		given[x.TopicPartition] = x.Offset
 		from := &Committed{Offset: x.Offset, Epoch: kafka.NoEpoch}
-		if left := p.route(x.Topic).left; left != "" {
-			no := &Refusal{Code: Unmapped, Because: x.Topic + " is one of the " + strings.TrimPrefix(left, "commits on "), Next: "if it has a copy, name it: --topic-map " + x.Topic + "=NAME"}
+		if p.route(x.Topic).left != "" {
+			no := &Refusal{Code: Unmapped, Because: p.whyNotMirrored(x.Topic), Next: "if it has a copy, name it: --topic-map " + x.Topic + "=NAME" + p.orAnyCopier()}
 			p.rowBy(route{refusal: no}, g, x.Topic, x.Partition, from, byFile, 0)
 		} else {
 			p.row(g, x.Topic, x.Partition, from, byFile, 0)
 		}
 	}
-	p.spreadRows(g)
+	p.spreadRows(g, byFile)
 	p.Wants.groups, p.uncopied = []*wanted{g}, nil
 	return nil
 }

@@ -63,7 +63,7 @@ func (p *planner) wayTo(topic string) route {
 	if d := f.PassesTopic(topic); d.Known && !d.Passes && !mapped && !slices.Contains(p.sel.Topics, topic) && !(p.sel.Options.AllGroups && p.to.TopicNamed(name).Known()) {
 		return route{left: "commits on topics that the filters leave out, so that they are not mirrored"}
 	} else if !d.Known && !mapped && p.to.TopicNamed(name).Absent() {
-		return route{left: "commits on topics without a copy on " + p.to.Alias}
+		return route{left: leftWithoutCopy + p.to.Alias}
 	}
 	return route{target: name, rules: f, syncs: p.syncsOf(f, topic, false, name == topic)}
 }
@@ -137,6 +137,7 @@ func (p *planner) row(g *wanted, topic string, part int32, from *Committed, basi
 	r := p.route(topic)
 	if r.left != "" {
 		p.leave(r.left, g.g.Group)
+		p.dropped[topic] = append(p.dropped[topic], g.g.Group)
 		return nil
 	}
 	if !r.syncs.Copy.Spread {
@@ -170,7 +171,7 @@ func (p *planner) rowBy(r route, g *wanted, topic string, part int32, from *Comm
 		w.refusal = notKnown(Unmapped, fmt.Sprintf("whether %s-%d is on %s", r.target, part, p.to.Alias), w.target.Why())
 		return w
 	case snapshot.Absent:
-		w.refusal = &Refusal{Code: Unmapped, Because: fmt.Sprintf("%s-%d, which has no copy on %s: %s", topic, part, p.to.Alias, p.whyNoCopy(topic, r.target)), Next: "mm2doctor diagnose --topic " + topic + " tells why it is not mirrored; or leave the topic out with --topic"}
+		w.refusal = &Refusal{Code: Unmapped, Because: fmt.Sprintf("%s-%d, which has no copy on %s: %s", topic, part, p.to.Alias, p.whyNoCopy(topic, r.target)), Next: p.nextForUnmirrored(topic) + "; or leave the topic out with --topic"}
 		if p.sel.Copies != nil {
 			w.refusal.Next = "add the partition to the copy and let the copier fill it; or leave the topic out with --topic"
 		}

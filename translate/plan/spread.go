@@ -8,7 +8,7 @@ import (
 )
 
 // spreadRows gives a group one row for each partition of a copy that was partitioned anew; each depends on all positions in the topic.
-func (p *planner) spreadRows(g *wanted) {
+func (p *planner) spreadRows(g *wanted, basis string) {
 	for _, topic := range slices.Sorted(maps.Keys(g.spread)) {
 		from, way := g.spread[topic], p.ways[topic]
 		among := slices.Repeat([]int64{-1}, partitionsOf(p.from, topic))
@@ -18,7 +18,7 @@ func (p *planner) spreadRows(g *wanted) {
 			}
 		}
 		for part := range int32(max(1, partitionsOf(p.to, way.target))) {
-			p.rowBy(way, g, topic, part, from[part], "committed", 0).among = among
+			p.rowBy(way, g, topic, part, from[part], basis, 0).among = among
 		}
 		if slices.Contains(among, -1) {
 			g.g.Remarks = append(g.g.Remarks, "partitions of "+topic+" without a position count as unread: their records may be in any partition of the copy")

@@ -26,7 +26,8 @@ type Selection struct {
 	GroupMap, TopicMap map[string]string
 	// Wished are offsets that the operator brings (--from-file) instead of those that would be found. Such a plan touches nothing else.
 	Wished []Wish
-	// Loose are positions in no group, to be found instead of those of groups. Such a plan is shown, and never written.
+	// Loose are positions in no group, to be found instead of those of groups. With one name in Groups they are planned
+	// for that group.
 	Loose []Loose
 	// Copies, where not nil, tell the copies of topics instead of the flow's names and offset syncs. NoMirrorMaker says that the flow
 	// is no more than the name of a direction.
@@ -39,6 +40,9 @@ type Selection struct {
 	Bundle     *snapshot.Snapshot
 	Now        string // RFC 3339: what ages are counted to; empty: when the snapshot was taken
 }
+
+// IsOnlyShown says that the plan is about positions without a group, so that nothing can be written.
+func (s Selection) IsOnlyShown() bool { return len(s.Loose) > 0 && len(s.Groups) == 0 }
 
 // Wish is one row of a file of wanted offsets. Group and Topic are names on the cluster that is written.
 type Wish struct {
@@ -137,7 +141,8 @@ type planner struct {
 	ways    map[string]route // by topic
 	targets map[kafka.TopicPartition]*snapshot.Fact[snapshot.Partition]
 	left    map[string][]string
-	others  []*flow.View // flows into the cluster that positions come from
+	dropped map[string][]string // groups, by a topic of theirs that leads to no copy
+	others  []*flow.View        // flows into the cluster that positions come from
 
 	uncopied, unsearched, ahead []string // topics, for tellCopies
 
@@ -155,11 +160,11 @@ type rowKey struct {
 // refusal of the plan.
 func Wanted(s *snapshot.Snapshot, r *finding.Report, sel Selection) (*Wants, error) {
 	p := &planner{Wants: &Wants{sel: sel, snap: s, report: r, now: s.Taken, notCopies: map[string]string{}}, left: map[string][]string{},
-		ways: map[string]route{}, targets: map[kafka.TopicPartition]*snapshot.Fact[snapshot.Partition]{}}
+		dropped: map[string][]string{}, ways: map[string]route{}, targets: map[kafka.TopicPartition]*snapshot.Fact[snapshot.Partition]{}}
 	if err := p.choose(s); err != nil {
 		return nil, err
 	}
-	if p.to.Groups().Unknown() && len(sel.Loose) == 0 {
+	if p.to.Groups().Unknown() && !sel.IsOnlyShown() {
 		return nil, Unread{fmt.Errorf("the groups of %s could not be listed (%s), so nothing can be planned there; connect to it, or give the user the right to Describe the groups", p.to.Alias, p.to.Groups().Why())}
 	}
 	if err := p.mapped(); err != nil {
@@ -181,6 +186,7 @@ func Wanted(s *snapshot.Snapshot, r *finding.Report, sel Selection) (*Wants, err
 	}
 	p.collisions()
 	p.unnamed()
+	p.tellDropped()
 	p.unusedMaps()
 	p.whole()
 	slices.SortFunc(p.Wants.groups, func(a, b *wanted) int { return cmp.Compare(a.g.Group, b.g.Group) })
@@ -420,9 +426,9 @@ func (p *planner) outside(g *snapshot.Group) (reason, unsure string) {
 	case !d.Known:
 		return "", d.Why
 	case !d.Passes && d.ByDefault:
-		return "left out by the default of groups.exclude", ""
+		return leftByDefault, ""
 	case !d.Passes:
-		return "left out by groups or groups.exclude", ""
+		return leftByFilter, ""
 	}
 	return "", ""
 }
@@ -431,6 +437,7 @@ func (p *planner) outside(g *snapshot.Group) (reason, unsure string) {
 func (p *planner) group(g *snapshot.Group) {
 	kind, known := typeOf(g)
 	w := p.newGroup(g.ID, string(kind))
+	ofTarget := len(w.refusals) // these matter only if there is something to write
 	if !known {
 		w.refusals = append(w.refusals, notKnown(TypeConflict, fmt.Sprintf("the type of group %s on %s", g.ID, p.from.Alias), g.Type.Why()))
 	}
@@ -439,14 +446,14 @@ func (p *planner) group(g *snapshot.Group) {
 	} else {
 		p.offsets(w, g)
 	}
-	p.spreadRows(w)
+	p.spreadRows(w, "committed")
 	switch {
 	case len(w.rows) > 0:
 		if w.g.Running = g.State.Or("").Active(); w.g.Running {
 			w.g.Remarks = append(w.g.Remarks, fmt.Sprintf("its consumers run on %s and go on committing: read the positions again after they stopped, and before, since some groups lose their offsets with their last member", p.from.Alias))
 		}
 		p.Wants.groups = append(p.Wants.groups, w)
-	case len(w.refusals) > 0:
+	case len(w.refusals) > ofTarget:
 		p.Wants.groups = append(p.Wants.groups, w)
 	}
 }

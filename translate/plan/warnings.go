@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/translate/match"
 )
 
 // tellCopies says what the samples hold against the direction, and which topics have no copy.
@@ -54,7 +55,7 @@ const RecordsMissing = "records-missing"
 // tellLosses says what exact offsets do not mend: a mirror that ends below a position, records of others before one, and
 // unread records without a copy.
 func (w *Wants) tellLosses(answers []Answer) {
-	var behind, mixed, lacking []string
+	var behind, mixed, lacking, moved []string
 	var uncopied, all, missing int64
 	for _, g := range w.groups {
 		for _, x := range g.rows {
@@ -73,6 +74,9 @@ func (w *Wants) tellLosses(answers []Answer) {
 			if found.Foreign > 0 {
 				mixed = append(mixed, r.TargetTopic)
 			}
+			if found.Strays == match.StraysFound {
+				moved = append(moved, r.Topic)
+			}
 			if found.Missing > 0 {
 				lacking, missing = append(lacking, fmt.Sprintf("%s-%d", r.Topic, r.Partition)), max(missing, found.Missing)
 			}
@@ -90,6 +94,11 @@ func (w *Wants) tellLosses(answers []Answer) {
 			Because: fmt.Sprintf("unread records of %s have no copy at their place on %s (%d seen at one position): they were filtered out, lost, moved, or deleted before they were copied",
 				someOf(lacking), w.to.Alias, missing),
 			Next: "if consumers need them, see which they are: mm2doctor compare"})
+	}
+	if len(moved) > 0 {
+		w.warn(&Refusal{Code: Unmapped, Slug: recordsMoved,
+			Because: fmt.Sprintf("unread records of %s stand in other partitions on %s: each offset lies before the first unread record from any partition", someOf(moved), w.to.Alias),
+			Next:    "read partitions of the copy that get no offset here from their beginning; to read less again, let the consumers catch up first"})
 	}
 	if len(mixed) > 0 {
 		w.warn(&Refusal{Code: WouldSkip, Slug: "foreign-records",

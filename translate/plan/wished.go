@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -41,14 +42,7 @@ func (p *planner) wished() error {
 		id, _ := home(p.sel.GroupMap, x.Group)
 		w := groups[x.Group]
 		if w == nil {
-			kind := string(kafka.TypeClassic)
-			if g := p.from.Group(id); g != nil {
-				t, _ := typeOf(g)
-				kind = string(t)
-			} else if g := p.to.Group(x.Group); g != nil {
-				t, _ := typeOf(g)
-				kind = string(t)
-			}
+			kind := p.typeFor(id, x.Group)
 			w = p.newGroup(id, kind)
 			if w.g.TargetGroup != x.Group {
 				w = p.newGroup(x.Group, kind)
@@ -70,6 +64,15 @@ func (p *planner) wished() error {
 	p.scope.Of = len(groups)
 	p.scope.Rule = "the rows of the file of wanted offsets, and nothing else"
 	return nil
+}
+
+// typeFor is the type of a group that the operator brings numbers for, and that may be on neither cluster.
+func (p *planner) typeFor(id, targetID string) string {
+	kind := kafka.TypeClassic
+	if g := cmp.Or(p.from.Group(id), p.to.Group(targetID)); g != nil {
+		kind, _ = typeOf(g)
+	}
+	return string(kind)
 }
 
 // originOf is where the positions of a topic of the written cluster come from; the topic itself where nothing leads to it.

@@ -74,6 +74,7 @@ func (l *locator) byRecords(ctx context.Context) {
 			}
 		}
 	}
+	l.byStrays(bctx)
 	l.bySpread(bctx)
 	l.countBlind(bctx, blind)
 	cutShort := l.cutShort(ctx)
@@ -257,10 +258,12 @@ func (l *locator) compare(ctx context.Context, p *pair, sc, dc *cache, share int
 	dst := l.side(ctx, p.to, dc, p.dst.Bounds, m)
 	o := match.Options{Isolation: p.syncs.Isolation, Foreign: p.syncs.OneTopic, Reverse: p.syncs.Swapped}
 	syncs := p.anchors()
+	var finder *match.Finder
 	fresh := func() (*match.Matcher, func(int64) (match.Answer, error)) {
 		mt := match.New(src, dst, syncs, o)
 		if c := p.syncs.Copy; c.Keeps != 0 {
-			return mt, match.NewFinder(src, dst, c).Locate
+			finder = match.NewFinder(src, dst, c)
+			return mt, finder.Locate
 		}
 		return mt, mt.Locate
 	}
@@ -273,6 +276,7 @@ func (l *locator) compare(ctx context.Context, p *pair, sc, dc *cache, share int
 		if last >= 0 && l.ps[last].Offset == pos.Offset {
 			r := *l.out[last].Records
 			a.Records, a.Range = &r, l.out[last].Range
+			p.noteLacking(i, p.lacking[last])
 			l.count(mt, a, pos.Also)
 			noteFailure(a, m.failure)
 			continue
@@ -299,6 +303,9 @@ func (l *locator) compare(ctx context.Context, p *pair, sc, dc *cache, share int
 			}
 			if r.Verdict == match.Unverified || r.Verdict == match.Ambiguous {
 				l.narrow(p, a, pos.Offset, dst)
+			}
+			if finder != nil {
+				p.noteLacking(i, finder.Lacking(pos.Offset))
 			}
 			a.Records, last = &r, i
 			l.count(mt, a, pos.Also)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/ranges"
+	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -22,6 +23,8 @@ type pair struct {
 	syncsWhy string           // why there are none to go by
 	syncsErr error
 	src, dst extent
+
+	lacking map[int][]match.Record // by position: unread records that are not at their place
 
 	todo     []int // positions not yet answered by records
 	moved    bool  // the log moved on under the comparison: its ends are taken anew

@@ -77,6 +77,8 @@ func OutcomeSum(out *apply.Outcome) string {
 		return fmt.Sprintf("%s: %d of %d groups are as planned %s, %d %s; %s", plan.PartialOutcome, len(out.Groups)-bad, len(out.Groups), where, bad, not, sum)
 	case !out.Wrote:
 		return fmt.Sprintf("nothing to write %s; %s", where, sum)
+	case out.Command == "rollback" && len(out.Groups) == 1:
+		return fmt.Sprintf("1 group is as it was %s; %s", where, sum)
 	case out.Command == "rollback":
 		return fmt.Sprintf("%s as they were %s; %s", are(len(out.Groups)), where, sum)
 	}

@@ -1,0 +1,126 @@
+package match
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"sort"
+)
+
+// Strays tells of unread records that stand in another partition of a copy which seemed to keep partitions.
+type Strays uint8
+
+// What a search for them has shown.
+const (
+	NoStrays       Strays = iota
+	StraysFound           // the answer is that of LocateSpread
+	StraysPossible        // the search did not end: the answer is Unverified, and T is right if there are none
+)
+
+// mostUndated is how many offsets of a partition are searched for records that no timestamp leads to.
+const mostUndated = 1 << 18
+
+// ErrTooFar says that records would have to be looked for in all of a long log.
+var ErrTooFar = errors.New("those partitions are too long to search without the original timestamps")
+
+// Lacking are the unread records that the last Locate, of u, saw to have no copy at their place. Positions near each other share the list.
+func (f *Finder) Lacking(u int64) []Record {
+	if !f.lastServes(u) {
+		return nil
+	}
+	v := f.last
+	if v.lacking == nil {
+		v.lacking = v.passedOver()
+	}
+	return v.lacking[sort.Search(len(v.lacking), func(i int) bool { return v.lacking[i].Offset >= u }):]
+}
+
+// passedOver are the originals without a copy between two that have one, unless compaction explains it. The result is not nil.
+func (a *alignment) passedOver() []Record {
+	out, before, next := []Record{}, -1, 0
+	for j, o := range a.origins {
+		if o.kin != paired {
+			continue
+		}
+		for i := next; i < o.at && before >= 0 && a.dst.isDense(before, j); i++ {
+			if committed(a.src.rs[i]) && a.lastCopy[i] < 0 {
+				out = append(out, a.src.rs[i])
+			}
+		}
+		before, next = j, max(next, o.at+1)
+	}
+	if len(out) == 0 {
+		return out
+	}
+	copied := a.mask.twins(a.dst.rs)
+	return slices.DeleteFunc(out, func(r Record) bool { return copied[a.mask.id(r)].n > 0 })
+}
+
+// Reader is where one group would start in a copy, and the unread records that are not at their place; both by partition.
+type Reader struct {
+	Starts  map[int]int64
+	Lacking map[int][]Record
+}
+
+// HasStrays says that a record which a reader lacks stands in another partition of the copy. Each is searched from the time of those
+// records to well behind the reader's start: what stands later is not skipped.
+func HasStrays(dst []Side, mask Mask, readers []Reader) (bool, error) {
+	home := map[uint64]int{}
+	oldest := make([]map[int]int64, len(readers))
+	for n, r := range readers {
+		oldest[n] = map[int]int64{}
+		for p, rs := range r.Lacking {
+			oldest[n][p] = earliest(rs)
+			for _, record := range rs {
+				home[mask.id(record)] = p
+			}
+		}
+	}
+	for p, side := range dst {
+		var spans [][2]int64
+		for n, r := range readers {
+			span, err := straySpan(side, mask, allBut(oldest[n], p), r.Starts[p])
+			if err != nil {
+				return false, err
+			}
+			spans = append(spans, span)
+		}
+		slices.SortFunc(spans, func(a, b [2]int64) int { return cmp.Compare(a[0], b[0]) })
+		found, done := false, int64(0)
+		for _, span := range spans {
+			err := scan(side, max(done, span[0]), span[1], func(r Record) {
+				from, isLacking := home[mask.id(r)]
+				found = found || isLacking && from != p && committed(r)
+			})
+			if found || err != nil {
+				return found, err
+			}
+			done = max(done, span[1])
+		}
+	}
+	return false, nil
+}
+
+func allBut(byPartition map[int]int64, partition int) (out []int64) {
+	for p, value := range byPartition {
+		if p != partition {
+			out = append(out, value)
+		}
+	}
+	return out
+}
+
+// straySpan is where records of these times or later ones are looked for.
+func straySpan(side Side, mask Mask, times []int64, start int64) (span [2]int64, err error) {
+	b := side.Bounds()
+	from := b.Start
+	switch {
+	case len(times) == 0:
+		return span, nil
+	case mask&Times != 0:
+		from, err = offsetAt(side, slices.Min(times))
+	case start-from > mostUndated:
+		err = ErrTooFar
+	}
+	return [2]int64{from, min(max(from, start)+repeatWidth, b.Stable)}, err
+}

@@ -1,0 +1,62 @@
+package match
+
+import (
+	"errors"
+	"slices"
+	"testing"
+)
+
+func TestBurstIsSparse(t *testing.T) {
+	for name, c := range map[string]struct {
+		from, to    int
+		targetStart int64
+		want        bool
+	}{
+		"burst":                   {500, 530, 0, true},
+		"burst at the end":        {970, 1000, 0, true},
+		"burst, partly deleted":   {500, 560, 30, true},
+		"lagging":                 {0, 30, 0, false},
+		"shorter retention":       {0, 1000, 970, false},
+		"lagging, partly deleted": {0, 530, 500, false},
+		"begun late":              {600, 1000, 0, false},
+	} {
+		src, dst := copyInOrder(1000, [2]int{c.from, c.to})
+		dst.expire(c.targetStart)
+		if l, err := Recognise([]Side{src}, []Side{dst}, 0); !l.IsCopy() || l.Sparse != c.want || err != nil {
+			t.Errorf("%s: %+v, %v", name, l, err)
+		}
+	}
+}
+
+func TestCopyOfCompactedTopicIsNoBurst(t *testing.T) {
+	src, dst := copyInOrder(1000)
+	src.rs = slices.DeleteFunc(src.rs, func(r Record) bool { return r.Offset%20 != 19 })
+	for _, r := range src.rs {
+		dst.put(r)
+	}
+	if l, err := Recognise([]Side{src}, []Side{dst}, 0); !l.IsCopy() || l.Sparse || err != nil {
+		t.Errorf("%+v, %v", l, err)
+	}
+}
+
+func TestRecordThatWasExchangedIsFoundElsewhere(t *testing.T) {
+	for _, keeps := range []Mask{guess, Keys | Values} {
+		src, dst := copyInOrder(1000, [2]int{0, 1000})
+		dst.rs[510].Value = 1 << 40
+		f := NewFinder(src, dst, Copy{Keeps: keeps})
+		if _, err := f.Locate(500); err != nil || !slices.Equal(f.Lacking(500), src.rs[510:511]) {
+			t.Fatalf("by %v: %v, %v", keeps, f.Lacking(500), err)
+		}
+		readers := []Reader{{Starts: map[int]int64{0: 500, 1: 1}, Lacking: map[int][]Record{0: f.Lacking(500)}}}
+		for held, want := range map[int]bool{510: true, 511: false} {
+			_, other := copyInOrder(1000, [2]int{held, held + 1})
+			if found, err := HasStrays([]Side{dst, other}, keeps, readers); found != want || err != nil {
+				t.Errorf("by %v, with %d: %v, %v", keeps, held, found, err)
+			}
+		}
+		readers[0].Starts[1] = mostUndated + 1
+		if _, err := HasStrays([]Side{dst, &truthLog{}}, keeps, readers); errors.Is(err, ErrTooFar) != (keeps&Times == 0) {
+			t.Errorf("by %v, in a long log: %v", keeps, err)
+		}
+	}
+}
