@@ -31,6 +31,8 @@ const (
 	idleProof = 10 * time.Second
 	// proveEvery is how often a place is found anew although nothing seems to have changed: retention and compaction go on.
 	proveEvery = time.Hour
+	// proveTogether gathers these proofs: groups of one topic share the records that are read.
+	proveTogether = 5 * time.Minute
 	// mostWait is how long the copy may lack what a group has read before the group counts as behind.
 	mostWait = 30 * time.Second
 )

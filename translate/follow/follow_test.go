@@ -157,6 +157,8 @@ func TestAGroupWithMembersIsLeftAloneAndTakenUpAgain(t *testing.T) {
 		t.Errorf("a group of other topics is told: %+v", r)
 	}
 	member.Close()
+	w.checkpoint("billing", 155, 145)
+	w.b.commit("billing", 145) // MirrorMaker 2, not the member
 	f.expect(2, "billing", Exact, 150, 190)
 }
 

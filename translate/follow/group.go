@@ -180,7 +180,8 @@ func (g *group) seeMoves(target []wire.Committed, hadMembers bool, now time.Time
 		switch {
 		case had && g.target[i] == o:
 		case hadMembers:
-			g.hasFailedOver = true
+			mayBeMirrorMakers := o.Epoch == kafka.NoEpoch && isCheckpointed && o.Offset <= checkpoint // before they came, or after they left
+			g.hasFailedOver = g.hasFailedOver || !mayBeMirrorMakers
 		case o.Epoch != kafka.NoEpoch:
 			g.consumedAt, g.usedOnTarget, g.hasFailedOver = now, true, true
 		case isCheckpointed && checkpoint == o.Offset, had && o.Offset <= g.target[i].Offset:

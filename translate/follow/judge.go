@@ -22,7 +22,7 @@ const byHand = "mm2doctor translate --allow-rewind --apply sets it back"
 func (g *group) beginAnew(now time.Time) {
 	g.isDue, g.retryAt, g.standing, g.planned = false, time.Time{}, Standing{}, 0
 	if g.proveAt.IsZero() || hasCome(g.proveAt, now) {
-		g.proveAt = now.Add(proveEvery/2 + g.turnWithin(proveEvery))
+		g.proveAt = now.Add(proveEvery/2 + g.turnWithin(proveEvery)).Truncate(proveTogether)
 	}
 }
 
