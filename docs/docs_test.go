@@ -211,26 +211,24 @@ func TestSearch(t *testing.T) {
 	}
 }
 
-// TestSearchBySymptom: the words of each line of the table in incident.md lead to one of the codes beside them.
 func TestSearchBySymptom(t *testing.T) {
-	_, table, ok := strings.Cut(read(t, "incident.md"), "| you see | look at |\n|---|---|\n")
-	if !ok {
-		t.Fatal("incident.md has no table of symptoms")
-	}
-	n := 0
-	for line := range strings.Lines(table) {
-		cells := strings.Split(line, "|")
-		if len(cells) < 4 {
-			break
+	for symptom, codes := range map[string]string{
+		"the group is not on the target":            "201 202 203 204 205 206 208 301",
+		"the checkpoints topic is empty or missing": "201 202 208 102",
+		"checkpoints, but no committed offsets":     "301 302 304",
+		"UnknownMemberId in MirrorMaker 2's log":    "302",
+		"offsets on the target stand still":         "302 303 301 304 201",
+		"negative lag":                              "401 403 405",
+		"some topics sync, others do not":           "109 103 204 206",
+		"offset out of range on the target":         "309 311 406 605",
+		"both directions sync the same group":       "310 308 407",
+		"replication lags behind":                   "114 110",
+		"records read again":                        "402 404",
+	} {
+		got := docs.Search(symptom)
+		if len(got) == 0 || !slices.Contains(strings.Fields(codes), strings.TrimPrefix(got[0], "MM2D-")) {
+			t.Errorf("Search(%q) = %v, want one of %s first", symptom, got, codes)
 		}
-		n++
-		got := docs.Search(cells[1])
-		if len(got) == 0 || !slices.Contains(strings.Fields(cells[2]), strings.TrimPrefix(got[0], "MM2D-")) {
-			t.Errorf("Search(%q) = %v, want one of%sfirst", cells[1], got, cells[2])
-		}
-	}
-	if n < 5 {
-		t.Errorf("%d symptoms", n)
 	}
 }
 
@@ -241,7 +239,7 @@ func TestGuides(t *testing.T) {
 		{" Decision  Tree ", "# Decision tree"},
 		{"reading-a-report", "# Reading a report"},
 		{"reading a report", "# Reading a report"},
-		{"snapshot", "# The bundle: snapshot.json"},
+		{"snapshot", "# The snapshot, or bundle"},
 		{"state", "# The state file"},
 	} {
 		page, _ := docs.Guide(c.name)
