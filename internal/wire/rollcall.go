@@ -37,7 +37,8 @@ func (c *Client) newRollCall() *rollCall {
 func nameOfEachPartition(partitions int) []string {
 	names := make([]string, partitions)
 	for i, open := 0, partitions; open > 0; i++ {
-		name := fmt.Sprint("mm2doctor-probe-", i)
+		// The word after the number scatters the hash: a last digit alone reaches only 10 of 31 partitions.
+		name := fmt.Sprint("mm2doctor-probe-", i, "-unused")
 		if p := kafka.GroupPartition(name, int32(partitions)); names[p] == "" {
 			names[p] = name
 			open--

@@ -59,3 +59,13 @@ func TestDeniedRollCallIsNotRepeated(t *testing.T) {
 		t.Errorf("asked %d times", n)
 	}
 }
+
+func TestEachPartitionSoonHasAName(t *testing.T) {
+	for _, partitions := range []int{1, 31, 50, 62, 64, 100, 310} {
+		for p, name := range nameOfEachPartition(partitions) {
+			if int(kafka.GroupPartition(name, int32(partitions))) != p || len(name) > len("mm2doctor-probe-99999-unused") {
+				t.Errorf("partition %d of %d: %s", p, partitions, name)
+			}
+		}
+	}
+}
