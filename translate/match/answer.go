@@ -219,9 +219,16 @@ func (m *Matcher) withoutUpper(t trail) (Answer, error) {
 		return Answer{T: low, Low: low, High: end, Verdict: Ambiguous, Uncopied: t.uncopied, Why: "records after the last agreement have no original"}, nil
 	}
 	if t.uncopied > 0 {
-		return Answer{T: end, Low: end, High: end, Verdict: NotMirrored, Uncopied: t.uncopied, Why: fmt.Sprintf("%d records below the position have no copy yet", t.uncopied)}, nil
+		return Answer{T: end, Low: end, High: end, Verdict: NotMirrored, Uncopied: t.uncopied, Why: withoutCopyYet(t.uncopied)}, nil
 	}
 	return exact(end, "everything below the position is copied, nothing at or above it"), nil
+}
+
+func withoutCopyYet(records int64) string {
+	if records == 1 {
+		return "1 record below the position has no copy yet"
+	}
+	return fmt.Sprintf("%d records below the position have no copy yet", records)
 }
 
 // at is the offset of the i-th record, the first for what lies before, or end beyond the last.

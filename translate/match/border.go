@@ -37,7 +37,7 @@ func (m *Matcher) border(i int) (border, error) {
 		if err != nil {
 			return b, err
 		}
-		rs, err := m.records(m.dst, max(x.Downstream, m.d.Start), end, committed)
+		rs, err := m.glance(max(x.Downstream, m.d.Start), end)
 		if err == errBudget {
 			return b, nil
 		}
@@ -58,11 +58,22 @@ func (m *Matcher) border(i int) (border, error) {
 
 // unlike says that no two records are alike.
 func unlike(rs []Record, mask Mask) bool {
-	rising := mask&Times != 0
-	for i := 1; i < len(rs) && rising; i++ {
-		rising = rs[i].Time > rs[i-1].Time
+	const mostOfOneTime = 32 // beyond, an index is quicker than comparing each with each
+	first := 0               // of those with the time in hand: while times rise, only they can be alike
+	for i := 1; i < len(rs); i++ {
+		if mask&Times == 0 || rs[i].Time < rs[i-1].Time || i-first > mostOfOneTime {
+			return len(mask.index(rs)) == len(rs)
+		}
+		if rs[i].Time > rs[i-1].Time {
+			first = i
+		}
+		for j := first; j < i; j++ {
+			if mask.of(rs[j]) == mask.of(rs[i]) {
+				return false
+			}
+		}
 	}
-	return rising || len(mask.index(rs)) == len(rs)
+	return true
 }
 
 // walksToNextLink says that a walk comes from a link to the next without one step aside: as many records on both sides.
@@ -158,7 +169,7 @@ func (m *Matcher) mayRepeatIn(from, to int64) (bool, error) {
 	if to-from > mostRoom {
 		return m.d.End-from > m.s.End-m.u, nil
 	}
-	rs, err := m.records(m.dst, from, to, committed)
+	rs, err := m.glance(from, to)
 	if err != nil {
 		return true, quiet(err)
 	}

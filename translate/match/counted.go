@@ -23,14 +23,14 @@ func (m *Matcher) tally(from, to int64) (int64, error) {
 		*t = counted{from: from, to: from}
 	}
 	if to > t.to {
-		rs, err := m.records(m.dst, t.to, to, committed)
+		rs, err := m.glance(t.to, to)
 		if err != nil {
 			return 0, err
 		}
 		t.held, t.to = appendOffsets(t.held, rs), to
 	}
 	if from < t.from {
-		rs, err := m.records(m.dst, from, t.from, committed)
+		rs, err := m.glance(from, t.from)
 		if err != nil {
 			return 0, err
 		}

@@ -10,8 +10,10 @@ type cursor struct {
 	side  Side
 	next  int64 // not read yet
 	end   int64
-	keep  func(Record) bool
+	skips Flags // records with any of these are left out
+	saw   Flags // of all records that were read
 	buf   []Record
+	own   []Record // room for buf, once the side's own list does not do
 	head  int
 	spent *int // records read by both cursors
 	most  int
@@ -30,10 +32,6 @@ func (c *cursor) peek(i int) (r Record, ok bool, err error) {
 		if *c.spent >= c.most {
 			return Record{}, false, errBudget
 		}
-		if c.head > 4096 && c.head > len(c.buf)/2 {
-			c.buf = append(c.buf[:0], c.buf[c.head:]...)
-			c.head = 0
-		}
 		c.chunk = max(firstChunk, min(2*c.chunk, 4096))
 		rs, next, err := c.side.Read(c.next, min(c.end, c.next+c.chunk))
 		if err != nil {
@@ -44,13 +42,31 @@ func (c *cursor) peek(i int) (r Record, ok bool, err error) {
 		}
 		c.next = next
 		*c.spent += len(rs)
-		for _, r := range rs {
-			if c.keep(r) {
-				c.buf = append(c.buf, r)
-			}
-		}
+		c.take(rs)
 	}
 	return c.buf[c.head+i], true, nil
+}
+
+// take copies nothing for a walk that ends within its first read, as most do.
+func (c *cursor) take(rs []Record) {
+	var flags Flags
+	for i := range rs {
+		flags |= rs[i].Flags
+	}
+	c.saw |= flags
+	if len(c.buf) == 0 && flags&c.skips == 0 {
+		c.buf = rs
+		return
+	}
+	if isBorrowed := len(c.own) == 0; isBorrowed || c.head > 4096 && c.head > len(c.buf)/2 {
+		c.own, c.head = append(c.own[:0], c.buf[c.head:]...), 0
+	}
+	for i := range rs {
+		if rs[i].Flags&c.skips == 0 {
+			c.own = append(c.own, rs[i])
+		}
+	}
+	c.buf = c.own
 }
 
 func (c *cursor) skip(n int) { c.head += n }

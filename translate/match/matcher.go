@@ -61,8 +61,9 @@ type Matcher struct {
 	mode    Isolation // as given, or as decided by comparing
 	skipped Flags     // what the walk in hand leaves out of the source
 
-	bufs [2][]Record // of walks
-	seen counted     // what was counted on the target
+	walkers [2]cursor
+	glanced []Record
+	seen    counted // what was counted on the target
 
 	u         int64 // the position in hand
 	prev, hit *pair // the pairs around it that the answer rests on

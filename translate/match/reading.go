@@ -12,10 +12,19 @@ func quiet(err error) error {
 
 // records reads a stretch.
 func (m *Matcher) records(side Side, from, to int64, keep func(Record) bool) ([]Record, error) {
-	var out []Record
-	if from < to {
-		out = make([]Record, 0, min(to-from, 512))
+	if from >= to {
+		return nil, nil
 	}
+	return m.appendRecords(make([]Record, 0, min(to-from, 512)), side, from, to, keep)
+}
+
+// glance reads what consumers find in a stretch of the target. The list is valid until the next call.
+func (m *Matcher) glance(from, to int64) (rs []Record, err error) {
+	m.glanced, err = m.appendRecords(m.glanced[:0], m.dst, from, to, committed)
+	return m.glanced, err
+}
+
+func (m *Matcher) appendRecords(out []Record, side Side, from, to int64, keep func(Record) bool) ([]Record, error) {
 	for from < to {
 		if m.spent >= m.most {
 			return nil, errBudget
@@ -55,13 +64,16 @@ func (m *Matcher) eachOffsetHolds(side Side, from, to int64, kind func(Record) b
 
 // targetHoldsNone says that a stretch was read, within the budget, and that consumers find no record there.
 func (m *Matcher) targetHoldsNone(from, to int64) (bool, error) {
-	rs, err := m.records(m.dst, from, to, committed)
+	rs, err := m.glance(from, to)
 	return err == nil && len(rs) == 0, quiet(err)
 }
 
-func (m *Matcher) cursors(up, down, end int64, keep func(Record) bool) (s, d *cursor) {
-	return &cursor{side: m.src, next: max(up, m.s.Start), end: m.s.End, keep: keep, buf: m.bufs[0][:0], spent: &m.spent, most: m.most},
-		&cursor{side: m.dst, next: max(down, m.d.Start), end: end, keep: committed, buf: m.bufs[1][:0], spent: &m.spent, most: m.most}
+// cursors are valid until the next call.
+func (m *Matcher) cursors(up, down, end int64, skips Flags) (s, d *cursor) {
+	s, d = &m.walkers[0], &m.walkers[1]
+	*s = cursor{side: m.src, next: max(up, m.s.Start), end: m.s.End, skips: skips, own: s.own[:0], spent: &m.spent, most: m.most}
+	*d = cursor{side: m.dst, next: max(down, m.d.Start), end: end, skips: Control | Aborted, own: d.own[:0], spent: &m.spent, most: m.most}
+	return s, d
 }
 
 // keeps is what a copy takes of the source as far as it is decided, and committed records alone where it is not.
@@ -76,28 +88,25 @@ func (m *Matcher) keeps() func(Record) bool {
 // records. torn says that the two ways differ and nothing decides between them: other is then the second.
 func (m *Matcher) compare(up, down, end, u int64, mask Mask, strict bool, x *pair) (t, other trail, torn bool, err error) {
 	aborted := false
-	one := func(keep func(Record) bool, skipped Flags) (trail, error) {
+	one := func(skipped Flags) (trail, error) {
 		m.skipped = skipped
-		s, d := m.cursors(up, down, end, func(r Record) bool {
-			aborted = aborted || r.Has(Aborted)
-			return keep(r)
-		})
+		s, d := m.cursors(up, down, end, skipped)
 		if x != nil {
 			s.end, d.end = min(s.end, x.s.Offset), min(d.end, x.d.Offset)
 		}
 		t, err := bounded(s, d, u, mask, strict, x)
-		m.bufs = [2][]Record{s.buf, d.buf} // what a walk found are copies
+		aborted = s.saw&Aborted != 0
 		return t, err
 	}
 	if m.mode == Committed {
-		t, err = one(committed, Control|Aborted)
+		t, err = one(Control | Aborted)
 		return t, t, false, err
 	}
-	t, err = one(data, Control)
+	t, err = one(Control)
 	if err != nil || !aborted || m.mode == Uncommitted {
 		return t, t, false, err
 	}
-	other, err = one(committed, Control|Aborted)
+	other, err = one(Control | Aborted)
 	m.skipped = Control
 	if err != nil {
 		return t, other, false, err

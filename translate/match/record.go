@@ -100,7 +100,7 @@ func (b Bounds) Within(o int64) int64 { return max(b.Start, min(o, b.End)) }
 type Side interface {
 	Bounds() Bounds
 	// Read gives the records in [from, to), ascending, with markers and aborted records flagged. It may stop early: next is
-	// where to go on, everything in [from, next) was given.
+	// where to go on, everything in [from, next) was given. Neither side nor caller changes the list.
 	Read(from, to int64) (rs []Record, next int64, err error)
 }
 

@@ -94,12 +94,12 @@ func (m *Matcher) placeLocalRecords(last Record, rs []Record, err error) (Answer
 
 // back walks from the copy: everything that it holds may have an original, also one that was aborted there.
 func (m *Matcher) back(x start) (s, d *cursor) {
-	s = &cursor{side: m.src, next: max(x.up, m.s.Start), end: m.s.End, keep: committed, spent: &m.spent, most: m.most}
-	keep := data
+	s = &cursor{side: m.src, next: max(x.up, m.s.Start), end: m.s.End, skips: Control | Aborted, spent: &m.spent, most: m.most}
+	skips := Control
 	if m.mode == Committed {
-		keep = committed
+		skips |= Aborted
 	}
-	d = &cursor{side: m.dst, next: max(x.down, m.d.Start), end: m.d.End, keep: keep, spent: &m.spent, most: m.most}
+	d = &cursor{side: m.dst, next: max(x.down, m.d.Start), end: m.d.End, skips: skips, spent: &m.spent, most: m.most}
 	return s, d
 }
 

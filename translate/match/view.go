@@ -1,7 +1,6 @@
 package match
 
 import (
-	"fmt"
 	"slices"
 )
 
@@ -173,7 +172,7 @@ func (v *view) placeBehindAll(u int64, k, j int) Answer {
 	a := exact(v.dst.offsetOf(j), "after the copy of the last record that was read")
 	switch {
 	case isAtEnd && uncopied > 0:
-		a.Verdict, a.Uncopied, a.Why = NotMirrored, uncopied, fmt.Sprintf("%d records below the position have no copy yet", uncopied)
+		a.Verdict, a.Uncopied, a.Why = NotMirrored, uncopied, withoutCopyYet(uncopied)
 	case !isAtEnd && (uncopied > 0 || !v.seesTargetEnd() || !v.src.isDense(last, k) || v.origins[j-1] != origin{last, paired}):
 		return v.doubt(j, k, "the records after the last copy that was read have no original")
 	}

@@ -38,6 +38,11 @@ func (p *page) trim(from, next int64) {
 }
 
 func at(rs []match.Record, offset int64) int {
+	if len(rs) > 0 { // most pages have a record at each offset
+		if i := offset - rs[0].Offset; i >= 0 && i < int64(len(rs)) && rs[i].Offset == offset {
+			return int(i)
+		}
+	}
 	i, _ := slices.BinarySearchFunc(rs, offset, func(r match.Record, o int64) int {
 		switch {
 		case r.Offset < o:
