@@ -37,17 +37,17 @@ func (c *Client) FetchOffsets(ctx context.Context, groups []string) map[string]O
 	groups = slices.Clone(groups)
 	slices.Sort(groups)
 	groups = slices.Compact(groups)
-	keep := func(n node, g kmsg.OffsetFetchResponseGroup) error {
-		if kafka.ErrorCode(g.ErrorCode) == kafka.GroupIDNotFound { // brokers also answer ok with no offsets here
-			g.ErrorCode, g.Topics = 0, nil
+	keep := func(n node, g groupOffsets) error {
+		if kafka.ErrorCode(g.code) == kafka.GroupIDNotFound { // brokers also answer ok with no offsets here
+			g.code, g.offsets = 0, nil
 		}
-		if err := c.code("OffsetFetch", n, g.ErrorCode, nil); err != nil {
+		if err := c.code("OffsetFetch", n, g.code, nil); err != nil {
 			return err
 		}
 		offsets := c.committed(n, g)
 		mu.Lock()
 		defer mu.Unlock()
-		out[g.Group] = OffsetsResult{Offsets: offsets}
+		out[g.id] = OffsetsResult{Offsets: offsets}
 		return nil
 	}
 	failed := spread(ctx, c, groups, batchesAtOnce*groupsPerRequest, c.placeGroups, func(ctx context.Context, n node, part []string) map[string]error {
@@ -74,7 +74,7 @@ func (c *Client) FetchOffsets(ctx context.Context, groups []string) map[string]O
 const batchesAtOnce = sideBySide - 1
 
 // offsetsSideBySide lets the broker make one answer while another is read.
-func (c *Client) offsetsSideBySide(ctx context.Context, n node, part []string, keep func(node, kmsg.OffsetFetchResponseGroup) error) map[string]error {
+func (c *Client) offsetsSideBySide(ctx context.Context, n node, part []string, keep func(node, groupOffsets) error) map[string]error {
 	bad := map[string]error{}
 	var mu sync.Mutex
 	var wg sync.WaitGroup
@@ -90,25 +90,24 @@ func (c *Client) offsetsSideBySide(ctx context.Context, n node, part []string, k
 	return bad
 }
 
-func (c *Client) offsetsBatched(ctx context.Context, n node, part []string, keep func(node, kmsg.OffsetFetchResponseGroup) error) map[string]error {
+func (c *Client) offsetsBatched(ctx context.Context, n node, part []string, keep func(node, groupOffsets) error) map[string]error {
 	req := kmsg.NewPtrOffsetFetchRequest()
 	for _, g := range part {
 		rg := kmsg.NewOffsetFetchRequestGroup()
 		rg.Group = g
 		req.Groups = append(req.Groups, rg)
 	}
-	r, err := c.askWithin(ctx, n, req, 8, spanOf(9).hi)
+	groups, err := c.askOffsets(ctx, n, req)
 	if err != nil {
 		return all(part, c.fail("OffsetFetch", n, err))
 	}
-	resp := r.(*kmsg.OffsetFetchResponse)
 	bad := all(part, nil)
-	for _, g := range resp.Groups {
-		if _, isOpen := bad[g.Group]; !isOpen {
+	for _, g := range groups {
+		if _, isOpen := bad[g.id]; !isOpen {
 			continue
 		}
-		if bad[g.Group] = keep(n, g); bad[g.Group] == nil {
-			delete(bad, g.Group)
+		if bad[g.id] = keep(n, g); bad[g.id] == nil {
+			delete(bad, g.id)
 		}
 	}
 	for g, err := range bad {
@@ -119,7 +118,18 @@ func (c *Client) offsetsBatched(ctx context.Context, n node, part []string, keep
 	return bad
 }
 
-func (c *Client) offsetsSingly(ctx context.Context, n node, part []string, keep func(node, kmsg.OffsetFetchResponseGroup) error) map[string]error {
+func (c *Client) askOffsets(ctx context.Context, n node, req *kmsg.OffsetFetchRequest) ([]groupOffsets, error) {
+	if err := c.negotiate(ctx, n, req, 8, spanOf(9).hi); err != nil {
+		return nil, err
+	}
+	body, err := c.send(ctx, n, req, nil, nil)
+	if err != nil {
+		return nil, err
+	}
+	return parseOffsets(body)
+}
+
+func (c *Client) offsetsSingly(ctx context.Context, n node, part []string, keep func(node, groupOffsets) error) map[string]error {
 	bad := map[string]error{}
 	var mu sync.Mutex
 	singles(part, func(g string) error {
@@ -131,17 +141,11 @@ func (c *Client) offsetsSingly(ctx context.Context, n node, part []string, keep 
 				return c.fail("OffsetFetch", n, err)
 			}
 			resp := r.(*kmsg.OffsetFetchResponse)
-			rg := kmsg.NewOffsetFetchResponseGroup()
-			rg.Group, rg.ErrorCode = g, resp.ErrorCode
+			rg := groupOffsets{id: g, code: resp.ErrorCode}
 			for _, t := range resp.Topics {
-				gt := kmsg.NewOffsetFetchResponseGroupTopic()
-				gt.Topic = t.Topic
 				for _, p := range t.Partitions {
-					gp := kmsg.NewOffsetFetchResponseGroupTopicPartition()
-					gp.Partition, gp.Offset, gp.LeaderEpoch, gp.Metadata, gp.ErrorCode = p.Partition, p.Offset, p.LeaderEpoch, p.Metadata, p.ErrorCode
-					gt.Partitions = append(gt.Partitions, gp)
+					rg.offsets = append(rg.offsets, Committed{t.Topic, p.Partition, p.Offset, p.LeaderEpoch, str(p.Metadata), bareError(p.ErrorCode)})
 				}
-				rg.Topics = append(rg.Topics, gt)
 			}
 			return keep(n, rg)
 		}()
@@ -155,35 +159,18 @@ func (c *Client) offsetsSingly(ctx context.Context, n node, part []string, keep 
 	return bad
 }
 
-func (c *Client) committed(n node, g kmsg.OffsetFetchResponseGroup) []Committed {
-	var out []Committed
-	slices.SortFunc(g.Topics, func(a, b kmsg.OffsetFetchResponseGroupTopic) int { return strings.Compare(a.Topic, b.Topic) })
-	for _, t := range g.Topics {
-		toTheirPlaces(t.Partitions)
-		out = slices.Grow(out, len(t.Partitions))
-		for _, p := range t.Partitions {
-			var err error
-			if p.ErrorCode != 0 {
-				err = about(c.code("OffsetFetch", n, p.ErrorCode, nil), fmt.Sprintf("group %s, %s-%d", g.Group, t.Topic, p.Partition))
-			}
-			out = append(out, Committed{Topic: t.Topic, Partition: p.Partition, Offset: p.Offset, Epoch: p.LeaderEpoch, Metadata: str(p.Metadata), Err: err})
+// committed sorts a group's offsets, and puts their errors into words.
+func (c *Client) committed(n node, g groupOffsets) []Committed {
+	for i := range g.offsets {
+		if o := &g.offsets[i]; o.Err != nil {
+			o.Err = about(c.code("OffsetFetch", n, int16(CodeOf(o.Err)), nil), fmt.Sprintf("group %s, %s-%d", g.id, o.Topic, o.Partition))
 		}
 	}
-	slices.SortFunc(out, func(a, b Committed) int {
-		if d := strings.Compare(a.Topic, b.Topic); d != 0 {
-			return d
+	slices.SortFunc(g.offsets, func(a, b Committed) int {
+		if a.Topic != b.Topic {
+			return strings.Compare(a.Topic, b.Topic)
 		}
 		return int(a.Partition) - int(b.Partition)
 	})
-	return out
-}
-
-// toTheirPlaces puts each partition at the index of its number, where there is one. Brokers answer in the order of a hash table; of a
-// group that reads a whole topic this leaves nothing to sort.
-func toTheirPlaces(ps []kmsg.OffsetFetchResponseGroupTopicPartition) {
-	for i := range ps {
-		for to := ps[i].Partition; to >= 0 && int(to) < len(ps) && ps[to].Partition != to; to = ps[i].Partition {
-			ps[i], ps[to] = ps[to], ps[i]
-		}
-	}
+	return g.offsets
 }

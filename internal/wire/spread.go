@@ -146,36 +146,40 @@ func askRound[K comparable](ctx context.Context, c *Client, keys []K, chunk, try
 			}
 		}
 	}
-	good := map[K]bool{}
+	var good []K
 	var mu sync.Mutex
-	var wg sync.WaitGroup
-	for id, part := range parts {
-		wg.Add(1)
-		go func() {
-			defer wg.Done()
-			n, ok := c.nodeOf(id)
-			for ks := range slices.Chunk(part, chunk) {
-				var bad map[K]error
-				if ok {
-					bad = ask(ctx, n, ks)
-				} else {
-					bad = all(ks, c.fail("routing", node{id: id}, errGone))
-				}
-				mu.Lock()
-				for _, k := range ks {
-					err, failed := bad[k]
-					if !failed {
-						good[k] = true
-					} else if old := round[k]; old == nil || passing(old) {
-						round[k] = err
-					}
-				}
-				mu.Unlock()
+	askBroker := func(id int32) {
+		n, ok := c.nodeOf(id)
+		for ks := range slices.Chunk(parts[id], chunk) {
+			var bad map[K]error
+			if ok {
+				bad = ask(ctx, n, ks)
+			} else {
+				bad = all(ks, c.fail("routing", node{id: id}, errGone))
 			}
-		}()
+			mu.Lock()
+			good = slices.Grow(good, len(ks))
+			for _, k := range ks {
+				err, failed := bad[k]
+				if !failed {
+					good = append(good, k)
+				} else if old := round[k]; old == nil || passing(old) {
+					round[k] = err
+				}
+			}
+			mu.Unlock()
+		}
+	}
+	var wg sync.WaitGroup
+	for id := range parts {
+		if len(parts) == 1 { // as for each commit: a goroutine would have to grow its stack first
+			askBroker(id)
+		} else {
+			wg.Go(func() { askBroker(id) })
+		}
 	}
 	wg.Wait()
-	for k := range good {
+	for _, k := range good {
 		delete(round, k)
 	}
 	return round

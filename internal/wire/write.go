@@ -45,7 +45,7 @@ func (c *Client) CommitOffsets(ctx context.Context, group string, commits []Comm
 	const api = "OffsetCommit"
 	tps := make([]kafka.TopicPartition, len(commits))
 	out := make([]CommitResult, len(commits))
-	index := map[kafka.TopicPartition]int{}
+	index := make(map[kafka.TopicPartition]int, len(commits))
 	for i, cm := range commits {
 		tps[i], out[i] = kafka.TopicPartition{Topic: cm.Topic, Partition: cm.Partition}, CommitResult{Commit: cm}
 		index[tps[i]] = i
@@ -64,9 +64,9 @@ func (c *Client) CommitOffsets(ctx context.Context, group string, commits []Comm
 			req.RetentionTimeMillis = o.RetentionMs
 		}
 		for _, t := range byTopic(part) {
-			rt := kmsg.OffsetCommitRequestTopic{Topic: t.topic}
+			rt := kmsg.OffsetCommitRequestTopic{Topic: t.topic, Partitions: make([]kmsg.OffsetCommitRequestTopicPartition, 0, len(t.partitions))}
 			for _, p := range t.partitions {
-				cm := commits[index[kafka.TopicPartition{Topic: t.topic, Partition: p}]]
+				cm := &commits[index[kafka.TopicPartition{Topic: t.topic, Partition: p}]]
 				rp := kmsg.NewOffsetCommitRequestTopicPartition()
 				rp.Partition, rp.Offset, rp.LeaderEpoch, rp.Metadata = p, cm.Offset, cm.Epoch, &cm.Metadata
 				rt.Partitions = append(rt.Partitions, rp)
@@ -165,7 +165,7 @@ func (c *Client) mayWrite(req kmsg.Request, group string, tps []kafka.TopicParti
 	if err := c.cfg.Guard.check(req, c); err != nil {
 		return err
 	}
-	named := map[kafka.TopicPartition]bool{}
+	named := make(map[kafka.TopicPartition]bool, len(tps))
 	for _, tp := range tps {
 		if named[tp] {
 			return &Error{Alias: c.alias, API: kmsg.NameForKey(req.Key()), Broker: -1, Entry: "group " + group, Err: fmt.Errorf("%s is named twice; nothing was sent", tp), Hint: "name each partition once"}
