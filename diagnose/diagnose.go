@@ -51,7 +51,7 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.Ask) {
 // allChecks is the table of checks, in the order of the chain.
 func allChecks() []check.Check {
 	return slices.Concat(contact.Checks, contact.Origin, worker.Health, checkpoints.Connect, replication.Checks, syncs.Checks,
-		checkpoints.Checks, commit.Checks, accuracy.Checks, worker.Rights, bugs.Checks, worker.Checks)
+		checkpoints.Checks, commit.Checks, accuracy.Checks, worker.Rights, bugs.Checks(), worker.Checks)
 }
 
 // asks wants a second look at everything that an error speaks of.

@@ -5,6 +5,6 @@ import (
 )
 
 // Checks are about known faults of MirrorMaker 2, and which release writes what is seen.
-var Checks = append([]check.Check{
-	generations, outdatedSync,
-}, knownBugChecks()...)
+func Checks() []check.Check {
+	return append([]check.Check{generations, outdatedSync}, knownBugChecks()...)
+}

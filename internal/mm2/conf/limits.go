@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
@@ -38,7 +39,7 @@ func (l Limit) InRange(n float64) bool { return !(n < l.Min) && !(l.Max != 0 && 
 // version in all releases from 2.7.0 on; none for one that takes everything its type does.
 func LimitsOf(key string, v mm2.Version) []Limit {
 	var out []Limit
-	for _, l := range limits[key] {
+	for _, l := range limits()[key] {
 		if v.IsZero() || within(v, l.Since, l.Before) {
 			out = append(out, l)
 		}
@@ -48,7 +49,7 @@ func LimitsOf(key string, v mm2.Version) []Limit {
 
 // limits are the validators of the ConfigDefs of 2.8.2, 3.4.0, 3.6.2, 3.9.1, 4.1.1 and 4.3.1, read by reflection. What
 // 2.8.2 leaves to the client's constructor (compression.type) is refused there.
-var limits = func() map[string][]Limit {
+var limits = sync.OnceValue(func() map[string][]Limit {
 	out := map[string][]Limit{
 		"acks":                                         {{Values: []string{"all", "-1", "0", "1"}}},
 		"compression.type":                             {{Values: []string{"none", "gzip", "snappy", "lz4", "zstd"}}},
@@ -68,7 +69,7 @@ var limits = func() map[string][]Limit {
 		"metric.names.formats":                         {{Values: []string{"legacy", "new"}}},
 		"auto.offset.reset": { // KIP-1106
 			{Before: mm2.V(4, 0, 0), Values: []string{"latest", "earliest", "none"}},
-			{Since: mm2.V(4, 0, 0), Values: []string{"latest", "earliest", "none"}, Also: byDuration},
+			{Since: mm2.V(4, 0, 0), Values: []string{"latest", "earliest", "none"}, Also: byDuration()},
 		},
 		"client.dns.lookup": {
 			{Before: mm2.V(3, 0, 0),
@@ -103,13 +104,13 @@ var limits = func() map[string][]Limit {
 		}
 	}
 	return out
-}()
+})
 
 var protocols = []string{"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}
 
 // byDuration takes what java.time.Duration does: days, hours, minutes and seconds, at least one of them.
-var byDuration = func() *regexp.Regexp {
+func byDuration() *regexp.Regexp {
 	const seconds = `\d+(?:[.,]\d{0,9})?S`
 	const clock = `T(?:\d+H(?:\d+M)?(?:` + seconds + `)?|\d+M(?:` + seconds + `)?|` + seconds + `)`
 	return regexp.MustCompile(`^by_duration:(?i:P(?:\d+D(?:` + clock + `)?|` + clock + `))$`)
-}()
+}
