@@ -1,12 +1,9 @@
 package plan
 
 import (
-	"bufio"
-	"encoding/csv"
 	"errors"
 	"fmt"
 	"io"
-	"strconv"
 	"strings"
 )
 
@@ -14,52 +11,44 @@ import (
 const maxLine = 1 << 16
 
 // ReadWishes reads wanted offsets as kafka-consumer-groups.sh --reset-offsets --from-file does: one record a line,
-// "group,topic,partition,offset"; or "topic,partition,offset" for the one group that is given. The first line tells which. Fields in
-// double quotes may hold commas. Empty lines and such a head are left out. Errors tell the line.
-func ReadWishes(r io.Reader, group string) ([]Wish, error) {
-	sc := bufio.NewScanner(r)
-	sc.Buffer(nil, maxLine)
-	var out []Wish
-	columns, n := 0, 0
-	for sc.Scan() {
-		n++
-		line := strings.TrimSuffix(sc.Text(), "\r")
-		if n == 1 {
-			line = strings.TrimPrefix(line, "\ufeff")
+// "group,topic,partition,offset"; or "topic,partition,offset" for the one group that is given. A head, else the first row, tells the
+// columns and their separator. Titles above it and comments are left out. Errors tell the line.
+func ReadWishes(r io.Reader, group string) (out []Wish, err error) {
+	text, err := io.ReadAll(r)
+	if err != nil {
+		return nil, err
+	}
+	var table *offsetTable
+	for n, line := range linesOf(string(text)) {
+		if len(line) > maxLine {
+			return nil, fmt.Errorf("line %d is longer than %d bytes: this is no file of offsets", n+1, maxLine)
 		}
-		isHead := columns == 0 && strings.TrimPrefix(strings.ToLower(strings.NewReplacer(" ", "", `"`, "").Replace(line)), "group,") == "topic,partition,offset"
-		if isHead || strings.TrimSpace(line) == "" {
+		if isComment := strings.HasPrefix(line, "# "); isComment || holdsNothing(line) { // an id may begin with #
 			continue
 		}
-		f, err := fields(line)
-		if err != nil {
-			return nil, fmt.Errorf("line %d: %w", n, err)
-		}
-		if columns == 0 {
-			columns = len(f)
-			switch {
-			case columns != 3 && columns != 4:
-				return nil, fmt.Errorf("line %d: %d fields; a row is group,topic,partition,offset, or topic,partition,offset for one group", n, columns)
-			case columns == 3 && group == "":
-				return nil, fmt.Errorf("line %d: topic,partition,offset without a group: name the one group with --group", n)
+		if table == nil {
+			if table = tableWithHead(bare(line)); table != nil {
+				continue
+			}
+			if table, err = tableOfFirstRow(line); err != nil {
+				return nil, fmt.Errorf("line %d: %w", n+1, err)
+			} else if table == nil {
+				continue
 			}
 		}
-		if len(f) != columns {
-			return nil, fmt.Errorf("line %d: %d fields, where the first row has %d", n, len(f), columns)
+		w, err := table.read(line)
+		switch {
+		case err != nil && holdsNothing(bare(line)) && !looksLikeRow(line):
+			continue
+		case err != nil:
+			return nil, fmt.Errorf("line %d: %w", n+1, err)
+		case !table.hasGroups() && group == "":
+			return nil, fmt.Errorf("line %d: topic,partition,offset without a group: name the one group with --group", n+1)
+		case !table.hasGroups():
+			w.Group = group
 		}
-		w := Wish{Group: group, Line: n}
-		if columns == 4 {
-			w.Group, f = f[0], f[1:]
-		}
-		if err := w.read(f); err != nil {
-			return nil, fmt.Errorf("line %d: %w", n, err)
-		}
+		w.Line = n + 1
 		out = append(out, w)
-	}
-	if err := sc.Err(); errors.Is(err, bufio.ErrTooLong) {
-		return nil, fmt.Errorf("line %d is longer than %d bytes: this is no file of offsets", n+1, maxLine)
-	} else if err != nil {
-		return nil, fmt.Errorf("reading line %d: %w", n+1, err)
 	}
 	if len(out) == 0 {
 		return nil, errors.New("the file holds no row: group,topic,partition,offset, one a line")
@@ -67,34 +56,31 @@ func ReadWishes(r io.Reader, group string) ([]Wish, error) {
 	return out, nil
 }
 
-func fields(line string) ([]string, error) {
-	c := csv.NewReader(strings.NewReader(line))
-	c.FieldsPerRecord = -1
-	f, err := c.Read()
-	var p *csv.ParseError
-	if errors.As(err, &p) {
-		return nil, fmt.Errorf("column %d: %w", p.Column, p.Err)
+// tableOfFirstRow gives neither table nor error for a title.
+func tableOfFirstRow(line string) (*offsetTable, error) {
+	if table, err := tableWithoutHead(line); err == nil {
+		return table, nil
 	}
-	return f, err
+	table, err := tableWithoutHead(bare(line))
+	_, asPosition := ParseLoose(bare(line))
+	switch {
+	case err == nil:
+		return table, nil
+	case asPosition == nil, strings.HasPrefix(bare(line), "{"):
+		return nil, errors.New("these are positions of the source: leave out --group to see their offsets, or give them to the group with --position")
+	case looksLikeRow(bare(line)):
+		return nil, err
+	}
+	return nil, misorderedHead(line)
 }
 
-func (w *Wish) read(f []string) error {
-	w.Topic = f[0]
-	if w.Topic == "" {
-		return errors.New("the topic is empty")
+// misorderedHead is the error of a head that is not understood, and whose columns would be mistaken for each other.
+func misorderedHead(line string) error {
+	line = strings.ToLower(strings.Trim(line, `" `))
+	_, behindOffset, _ := strings.Cut(line, "offset")
+	if isHead := strings.HasPrefix(line, "topic") || strings.HasPrefix(line, "group"); isHead && strings.Contains(behindOffset, "partition") {
+		return errors.New("the columns must be named topic, partition and offset, or stand in the order topic, partition, offset")
 	}
-	if w.Group == "" {
-		return errors.New("the group is empty")
-	}
-	part, err := strconv.ParseInt(strings.TrimSpace(f[1]), 10, 32)
-	if err != nil || part < 0 {
-		return fmt.Errorf("%q is no partition", f[1])
-	}
-	offset, err := strconv.ParseInt(strings.TrimSpace(f[2]), 10, 64)
-	if err != nil || offset < 0 {
-		return fmt.Errorf("%q is no offset", f[2])
-	}
-	w.Partition, w.Offset = int32(part), offset
 	return nil
 }
 

@@ -123,12 +123,31 @@ func TestReadWishes(t *testing.T) {
 		t.Errorf("%+v %v", got, err)
 	}
 	for _, c := range []struct{ text, want string }{
-		{"", "no row"}, {"\n\n", "no row"}, {"t,0,5", "line 1: topic,partition,offset without a group"}, {"g,t,0,5\nt,0,5", "line 2: 3 fields"}, {"a,b", "line 1: 2 fields"},
+		{"", "no row"}, {"\n\n", "no row"}, {"t,0,5", "line 1: topic,partition,offset without a group"}, {"g,t,0,5\nt,0,5", "line 2: 3 fields"}, {"a,1", "line 1: 2 fields"},
 		{"g,t,0,5\ng,t,x,5", `line 2: "x" is no partition`}, {"g,t,0,-1", `line 1: "-1" is no offset`}, {"g,t,-1,1", "no partition"}, {"g,,0,1", "topic is empty"}, {",t,0,1", "group is empty"},
 		{"group,topic,partition,offset", "no row"}, {"\"g,t,0,1", "line 1: column"}, {strings.Repeat("x", 1<<17), "line 1 is longer"}, {"g,t,99999999999,1", "no partition"},
 	} {
 		if _, err := plan.ReadWishes(strings.NewReader(c.text), ""); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%.20q: %v, want %s", c.text, err, c.want)
+		}
+	}
+}
+
+func TestWishesAreReadAsPeopleSaveThem(t *testing.T) {
+	for text, want := range map[string]string{
+		"g;t;0;5\rh;t;1;6\r": "g t 0 5,h t 1 6,", "g\tt\t0\t5\t\n": "g t 0 5,", "g t 0 5": "g t 0 5,", `"g", "t", "0", "5"`: "g t 0 5,",
+		"Offsets of 2026-01-31,,,\n\n# g,t,9,9\ng,t,0,5 # checked\n#done\n": "g t 0 5,", "Offset;Topic;Note;Partition;Group ID\n5;t;x, y;0;g": "g t 0 5,",
+		"| group | topic | partition | offset |\n|---|---|---|---|\n| g | t | 0 | 5 |": "g t 0 5,", "#g,t,0,5\na #1; b,t,1,6": "#g t 0 5,a #1; b t 1 6,",
+		"g;t;0;1,200": `line 1: "1,200" is no offset`, "g,t,0,5\ng;t;1;6": "line 2: 1 fields", "g,t,0,n/a\ng,t,1,6": `line 1: "n/a" is no offset`,
+		"g,t,0,5\n#h,t,1,x": "line 2", "group,topic,new offset,partition\ng,t,5,0": "the order", `{"t":{"0":5}}`: "--position", "t:0=5": "--position",
+	} {
+		all, err := plan.ReadWishes(strings.NewReader(text), "")
+		got := ""
+		for _, w := range all {
+			got += fmt.Sprintf("%s %s %d %d,", w.Group, w.Topic, w.Partition, w.Offset)
+		}
+		if got != want && (err == nil || !strings.Contains(err.Error(), want)) {
+			t.Errorf("%q: %q, %v; want %q", text, got, err, want)
 		}
 	}
 }

@@ -17,10 +17,6 @@ import (
 var (
 	looseFields = lazy.MustCompile(`^([\w.-]+)\s*[\s,;:|]\s*(\d+)\s*[\s,;:|=@]\s*(\d+)[\s,;]*$`)
 	looseInLog  = lazy.MustCompile(`^([\w.-]+)-(\d+)\s*[=@]\s*(\d+)$`)
-	separator   = lazy.MustCompile(` *[,;|\t] *`)
-	comment     = lazy.MustCompile(`^\s*#.*| #( .*|[^,;\t]*)$`)
-	// looksLikeRow tells a row, however wrong, from a title.
-	looksLikeRow = lazy.MustCompile(`[,;:|=@\t]\s*-?\d|^\S+\s+-?\d+(\s+\S+)?$|\s\d+\s+-?\d+$`)
 )
 
 // ParseLoose reads orders:0=1200; also orders,0,1200 and, as Kafka's logs have it, orders-0@1200.
@@ -45,28 +41,28 @@ var ErrNoLoose = errors.New("the file holds no positions")
 
 // ReadLoose reads one position a line, below any titles and with # before comments; or offsets as Spark writes them.
 func ReadLoose(text []byte) ([]Loose, error) {
+	lines := linesOf(string(text))
 	var out []Loose
-	var head looseHead
-	lines := strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n", "\ufeff", "").Replace(string(text)), "\n")
-	for n, line := range lines {
-		line = strings.TrimSpace(comment.ReplaceAllString(line, ""))
-		x, err := head.read(line)
+	var table *offsetTable
+	for n, whole := range lines {
+		line := bare(whole)
+		x, err := readLooseRow(table, whole)
 		switch {
-		case strings.Trim(line, ",;|-` ") == "":
+		case holdsNothing(line):
 		case err == nil:
 			out = append(out, x)
-		case len(out) > 0 || head.columns > 0:
+		case len(out) > 0 || table != nil:
 			return nil, fmt.Errorf("line %d: %w", n+1, err)
 		case line[0] == '{':
 			return readSpark(strings.Join(lines[n:], "\n"))
-		case headIn(line).columns > 0:
-			head = headIn(line)
-		case strings.Count(line, ",") >= 3:
+		case isOfGroups(line):
 			return nil, ErrNoLoose
-		case looksLikeRow.MatchString(line):
+		case tableWithHead(line) != nil:
+			table = tableWithHead(line)
+		case looksLikeRow(line):
 			return nil, fmt.Errorf("line %d: %w; or group,topic,partition,offset for a group", n+1, err)
-		case namesOffsetFirst(strings.ToLower(line)):
-			return nil, fmt.Errorf("line %d: the columns must stand in the order topic, partition, offset", n+1)
+		case misorderedHead(line) != nil:
+			return nil, fmt.Errorf("line %d: %w", n+1, misorderedHead(line))
 		}
 	}
 	if len(out) == 0 {
@@ -75,50 +71,29 @@ func ReadLoose(text []byte) ([]Loose, error) {
 	return out, nil
 }
 
-// looseHead tells in which columns topic, partition and offset stand, and how many there are; the zero value is no head.
-type looseHead struct {
-	at      [3]int
-	columns int
+func readLooseRow(table *offsetTable, line string) (Loose, error) {
+	if table == nil {
+		return ParseLoose(bare(line))
+	}
+	w, err := table.read(line)
+	if err != nil {
+		return Loose{}, err
+	}
+	return ParseLoose(fmt.Sprintf("%s:%d=%d", w.Topic, w.Partition, w.Offset))
 }
 
-func cellsOf(line string) []string {
-	if line = strings.ReplaceAll(line, `"`, ""); !separator.MatchString(line) {
-		return strings.Fields(line)
+// isOfGroups says that a line begins a table of offsets that are to be written.
+func isOfGroups(line string) bool {
+	if table := tableWithHead(line); table != nil {
+		return table.hasGroups()
 	}
-	return separator.Split(line, -1)
-}
-
-// headIn finds no head in a table with groups, which holds offsets to be written.
-func headIn(line string) (h looseHead) {
-	cells := cellsOf(strings.ToLower(line))
-	for i, name := range []string{"topic", "partition", "offset"} {
-		h.at[i] = slices.Index(cells, name)
-	}
-	if !slices.Contains(h.at[:], -1) && !strings.Contains(strings.ToLower(line), "group") {
-		h.columns = len(cells)
-	}
-	return h
-}
-
-func (h looseHead) read(line string) (Loose, error) {
-	cells := cellsOf(line)
-	switch {
-	case h.columns == 0:
-		return ParseLoose(line)
-	case len(cells) > h.columns || len(cells) <= slices.Max(h.at[:]):
-		return Loose{}, fmt.Errorf("%d fields, where the head has %d", len(cells), h.columns)
-	}
-	return ParseLoose(cells[h.at[0]] + ":" + cells[h.at[1]] + "=" + cells[h.at[2]])
-}
-
-func namesOffsetFirst(head string) bool {
-	_, rest, _ := strings.Cut(head, "offset")
-	return strings.HasPrefix(strings.Trim(head, `"`), "topic") && strings.Contains(rest, "partition")
+	table, err := tableWithoutHead(line)
+	return table != nil && table.hasGroups() && (err == nil || table.separator != ' ' && looksLikeRow(line))
 }
 
 // readSpark reads {"orders":{"0":1200}}. A file of a checkpoint has the batch's settings first, then one such object for each source.
 func readSpark(text string) (out []Loose, err error) {
-	for values := json.NewDecoder(strings.NewReader(text)); values.More(); {
+	for values := json.NewDecoder(strings.NewReader(text)); strings.TrimSpace(text[values.InputOffset():]) != ""; {
 		var raw json.RawMessage
 		var topics map[string]map[int32]json.Number
 		if err = values.Decode(&raw); err == nil && !bytes.Contains(raw, []byte(`"batchWatermarkMs"`)) {

@@ -1,0 +1,156 @@
+package plan
+
+import (
+	"encoding/csv"
+	"errors"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
+)
+
+// separators part the cells of a table. The comma is first, since Kafka's own tool writes it; a blank stands for any white space.
+const separators = ",;\t| "
+
+var (
+	comment     = lazy.MustCompile(`^\s*(#|//).*|\s(#|//)(\s.*|[^,;\t]*)$`)
+	dateOrTime  = lazy.MustCompile(`\b\d{4}-\d\d-\d\d(T\S*)?|\b\d\d?\.\d\d?\.\d{4}\b|\s\d\d?:\d\d(:\d\d)?\b`)
+	numberInRow = lazy.MustCompile(`[,;:|=@\t]\s*-?\d|-\d+\s*[=@]|^\S+\s+-?\d+(\s+\S+)?$|\s\d+\s+-?\d+\b`)
+	groupColumn = lazy.MustCompile(`^(consumer.?)?group(.?id|.?name)?$`)
+	plainBlanks = strings.NewReplacer("\u00a0", " ", "\u202f", " ")
+)
+
+// linesOf takes the line ends of every system.
+func linesOf(text string) []string {
+	return strings.Split(strings.NewReplacer("\r\n", "\n", "\r", "\n", "\ufeff", "").Replace(text), "\n")
+}
+
+// bare is a line without its comment, and with plain blanks.
+func bare(line string) string {
+	return strings.TrimSpace(comment.ReplaceAllString(plainBlanks.Replace(line), ""))
+}
+
+func holdsNothing(line string) bool { return strings.Trim(line, separators+"-`\"") == "" }
+
+// looksLikeRow tells a row, however wrong, from a title.
+func looksLikeRow(line string) bool {
+	return numberInRow.MatchString(dateOrTime.ReplaceAllString(strings.ReplaceAll(line, `"`, ""), " "))
+}
+
+func cellsOf(line string, separator rune) ([]string, error) {
+	switch {
+	case separator == ' ':
+		return strings.Fields(line), nil
+	case !strings.Contains(line, `"`):
+		return strings.Split(line, string(separator)), nil
+	}
+	read := func(hasBlanksBeforeQuotes bool) ([]string, error) {
+		r := csv.NewReader(strings.NewReader(line))
+		r.Comma, r.TrimLeadingSpace = separator, hasBlanksBeforeQuotes
+		return r.Read()
+	}
+	cells, err := read(false)
+	if errors.Is(err, csv.ErrBareQuote) {
+		cells, err = read(true)
+	}
+	if p, ok := errors.AsType[*csv.ParseError](err); ok {
+		return nil, fmt.Errorf("column %d: %w", p.Column, p.Err)
+	}
+	return cells, err
+}
+
+// offsetTable tells in which of its columns each part of a row stands.
+type offsetTable struct {
+	separator                rune
+	columns                  int
+	group                    int // -1 without
+	topic, partition, offset int
+}
+
+// tableWithHead is nil where a line does not name the columns.
+func tableWithHead(line string) *offsetTable {
+	for _, separator := range separators {
+		names, _ := cellsOf(strings.ToLower(line), separator)
+		for i := range names {
+			names[i] = trimmed(names[i])
+		}
+		t := &offsetTable{separator, len(names), slices.IndexFunc(names, groupColumn.MatchString),
+			slices.Index(names, "topic"), slices.Index(names, "partition"), slices.Index(names, "offset")}
+		if min(t.topic, t.partition, t.offset) >= 0 {
+			return t
+		}
+	}
+	return nil
+}
+
+func trimmed(cell string) string { return strings.Trim(strings.TrimSpace(cell), `"`) }
+
+// tableWithoutHead goes by a first row: group,topic,partition,offset, or the last three of them.
+func tableWithoutHead(line string) (*offsetTable, error) {
+	var fitting []*offsetTable
+	for _, separator := range separators {
+		cells, _ := cellsOf(line, separator)
+		for len(cells) > 0 && strings.TrimSpace(cells[len(cells)-1]) == "" {
+			cells = cells[:len(cells)-1]
+		}
+		if n := len(cells); n == 3 || n == 4 {
+			t := &offsetTable{separator, n, n - 4, n - 3, n - 2, n - 1}
+			if _, err := t.row(line); err == nil {
+				return t, nil
+			}
+			fitting = append(fitting, t)
+		}
+	}
+	if len(fitting) > 0 {
+		_, err := fitting[0].row(line)
+		return fitting[0], err
+	}
+	cells, err := cellsOf(line, ',')
+	if err != nil {
+		return nil, err
+	}
+	return nil, fmt.Errorf("%d fields; a row is group,topic,partition,offset, or topic,partition,offset for one group", len(cells))
+}
+
+func (t *offsetTable) hasGroups() bool { return t.group >= 0 }
+
+func (t *offsetTable) row(line string) (w Wish, err error) {
+	cells, err := cellsOf(line, t.separator)
+	if err != nil {
+		return w, err
+	}
+	hasMore := len(cells) > t.columns && strings.TrimSpace(strings.Join(cells[t.columns:], "")) != ""
+	if hasMore || len(cells) <= max(t.group, t.topic, t.partition, t.offset) {
+		return w, fmt.Errorf("%d fields, where the table has %d", len(cells), t.columns)
+	}
+	if w.Topic = trimmed(cells[t.topic]); w.Topic == "" {
+		return w, errors.New("the topic is empty")
+	}
+	if t.hasGroups() {
+		if w.Group = cells[t.group]; t.separator == '|' { // such tables pad their cells
+			w.Group = strings.TrimSpace(w.Group)
+		}
+		if w.Group == "" {
+			return w, errors.New("the group is empty")
+		}
+	}
+	part, err := strconv.ParseInt(trimmed(cells[t.partition]), 10, 32)
+	if err != nil || part < 0 {
+		return w, fmt.Errorf("%.80q is no partition", cells[t.partition])
+	}
+	w.Partition = int32(part)
+	if w.Offset, err = strconv.ParseInt(trimmed(cells[t.offset]), 10, 64); err != nil || w.Offset < 0 {
+		return w, fmt.Errorf("%.80q is no offset: write digits only", cells[t.offset])
+	}
+	return w, nil
+}
+
+// read takes # for a comment only where the row needs that: a group id or a note may hold it.
+func (t *offsetTable) read(line string) (Wish, error) {
+	if w, err := t.row(line); err == nil || holdsNothing(bare(line)) {
+		return w, err
+	}
+	return t.row(bare(line))
+}
