@@ -175,6 +175,8 @@ func (o *followOptions) letWrite(ctx context.Context, s *session, f *follow.Foll
 // rounds ends without an error at a signal: that is how a service is stopped.
 func (o *followOptions) rounds(ctx context.Context, s *session, f *follow.Follower, monitor *follow.Monitor) error {
 	log := &follow.Log{To: term.Inert(o.streams.Out), JSON: o.Format == "json", Verbose: o.Verbose, Quiet: o.Quiet}
+	var cores corePace
+	defer cores.end()
 	for {
 		r := f.Round(ctx)
 		if wasCutShort := ctx.Err() != nil && len(r.Changes) == 0; !wasCutShort {
@@ -190,6 +192,7 @@ func (o *followOptions) rounds(ctx context.Context, s *session, f *follow.Follow
 		for _, c := range s.clients {
 			c.Recover(r.Began)
 		}
+		cores.after(r.Took, o.Interval)
 		if o.sleep(ctx, max(o.Interval-r.Took, o.Interval/10)) != nil {
 			log.Remind(r)
 			o.say("stopped; the target keeps its positions")

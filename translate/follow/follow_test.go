@@ -6,12 +6,10 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"sync/atomic"
 	"testing"
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kgo"
-	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
@@ -238,15 +236,19 @@ func TestPlacesOfATopicThatWasMadeAnewAreForgotten(t *testing.T) {
 	f.expect(2, "billing", Exact, 100, 140)
 }
 
-func TestARestartReadsNoRecordsForGroupsThatStoodStill(t *testing.T) {
+func TestARestartProvesThePlacesOfItsStateAnew(t *testing.T) {
 	w, _ := begin(t, careful)
-	f := w.follow(careful)
-	var fetches atomic.Int32
-	w.a.ControlKey(int16(kmsg.Fetch), func(kmsg.Request) (kmsg.Response, error, bool) { fetches.Add(1); return nil, nil, false })
-	f.expect(2, "billing", Exact, 140, 190)
-	if n := fetches.Load(); n != 0 {
-		t.Errorf("%d fetches", n)
+	storeTooHigh := func() {
+		if !bytes.Contains(w.state, []byte("[140,190]")) {
+			t.Fatalf("%s", w.state)
+		}
+		w.state = bytes.Replace(w.state, []byte("[140,190]"), []byte("[240,190]"), 1)
 	}
+	storeTooHigh()
+	w.follow(careful).expect(2, "billing", Exact, 140, 190)
+	storeTooHigh()
+	w.b.commit("billing", 240) // as after the copy has lost its tail, and grown again
+	w.follow(careful).expect(2, "billing", Ahead, 240, 190)
 	c := w.config(careful)
 	c.Kept.SourceID = "another"
 	if _, err := New(c); !errors.As(err, new(*plan.Refusal)) {
@@ -264,6 +266,21 @@ func TestARoundWithoutTheSourceLeavesTheStateAndCallsNoGroupWell(t *testing.T) {
 	if r := f.Round(ctx); r.Err == nil || r.Count(Unknown) != 1 || !bytes.Equal(w.state, before) {
 		t.Errorf("%+v", r)
 	}
+}
+
+func TestADrilledGroupIsNamedWhenTheSourceIsLost(t *testing.T) {
+	w, f := begin(t, careful)
+	w.b.commitWith(0, "", "billing", 250)
+	f.expect(2, "billing", InUse, 250, 190)
+	f.expect(20, "billing", FailedOver, 250, 190)
+	w.a.Close()
+	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+	defer cancel()
+	r := f.Round(ctx)
+	if f.log.Tell(r); r.Err == nil || r.Count(FailedOver) != 1 {
+		t.Errorf("%+v", r)
+	}
+	f.hasSaid("consumers have read on the target in billing")
 }
 
 func TestThePlanWithoutTheSourceAgreesWithTheTarget(t *testing.T) {

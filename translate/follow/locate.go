@@ -73,11 +73,13 @@ func (f *Follower) locate(ctx context.Context, positions []plan.Position, now ti
 	return answers, err
 }
 
-// remembered is the exact place of a position that has not moved, in topics that are still the same; nil without.
+// remembered is the exact place of a position that has not moved, in topics that are still the same; nil without. That of an earlier
+// run does not count: the copy may have lost its tail and grown again meanwhile.
 func (f *Follower) remembered(x *plan.Position, now time.Time) *match.Answer {
 	g := f.groups[x.Group]
 	p := g.place(x.From.Topic, x.From.Partition)
-	if p == nil || p.Offset != x.Offset || !p.isExact() || hasCome(g.proveAt, now) || !f.isOfTheseTopics(p, x.To.Topic) || p.TopicID == "" || p.TargetTopicID == "" {
+	isProved := p != nil && p.isCurrent && p.Offset == x.Offset && p.isExact() && !hasCome(g.proveAt, now)
+	if !isProved || !f.isOfTheseTopics(p, x.To.Topic) || p.TopicID == "" || p.TargetTopicID == "" {
 		return nil
 	}
 	a := &match.Answer{T: p.Target, Low: p.Target, High: p.Target, Verdict: match.Exact}

@@ -129,14 +129,21 @@ func (l *Log) hasRoom(r *Report, kind string) bool {
 
 // Remind names the groups once more that would skip records: for when a failover may be near.
 func (l *Log) Remind(r *Report) {
-	if ids := r.Skipping(); len(ids) > 0 {
+	const setBack = "set them back first: mm2doctor translate --allow-rewind, with --source-lost --state if the source is gone"
+	remind := func(ids []string, because, next string) {
+		if len(ids) == 0 {
+			return
+		}
 		names := strings.Join(ids[:min(len(ids), mostAlike)], ", ")
 		if len(ids) > mostAlike {
 			names += fmt.Sprintf(" and %d more", len(ids)-mostAlike)
 		}
-		s := Standing{Because: "A FAILOVER WOULD SKIP RECORDS in " + names, Next: "set them back first: mm2doctor translate --allow-rewind, with --source-lost --state if the source is gone"}
+		s := Standing{Because: because + " in " + names, Next: next}
 		l.line(r, event{Event: "note", Standing: s}, s.words())
 	}
+	remind(r.Skipping(), "A FAILOVER WOULD SKIP RECORDS", setBack)
+	remind(r.idsOf(func(s State) bool { return s == FailedOver }), "consumers have read on the target",
+		"if that was a drill, a failover would skip what they read; "+setBack)
 }
 
 func (l *Log) sum(r *Report) {

@@ -118,9 +118,11 @@ func (r *Report) Count(s State) (n int) {
 func (r *Report) Well() int { return r.Count(Exact) + r.Count(Transformed) + r.Count(Waiting) }
 
 // Skipping are the groups that would skip records at a failover.
-func (r *Report) Skipping() (ids []string) {
+func (r *Report) Skipping() []string { return r.idsOf(State.skips) }
+
+func (r *Report) idsOf(isMeant func(State) bool) (ids []string) {
 	for _, g := range r.Groups {
-		if g.State.skips() {
+		if isMeant(g.State) {
 			ids = append(ids, g.ID)
 		}
 	}
@@ -145,7 +147,7 @@ func (f *Follower) sumUp(r *Report) {
 			wasWell := g.told.State == "" || g.told.State.IsWell()
 			isSame := out.State == g.told.State && out.Code == g.told.Code && out.Next == g.told.Next
 			out.IsNews, g.told = !isSame && !(wasWell && out.State.IsWell()), out.Standing
-		} else if !out.State.skips() {
+		} else if staysTrue := out.State.skips() || out.State == FailedOver; !staysTrue {
 			out.Standing, out.Distance = Standing{State: Unknown}, unknown
 		}
 		r.Groups = append(r.Groups, out)

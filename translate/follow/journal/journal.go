@@ -178,6 +178,9 @@ func (j *Journal) add(line []byte) error {
 // begin makes the next file. It gets its name when its header and first round are whole.
 func (j *Journal) begin(at time.Time, line []byte) error {
 	j.endFile()
+	if _, err := os.Stat(j.dir); errors.Is(err, os.ErrNotExist) {
+		return fmt.Errorf("its directory %s was removed; start follow again, which begins a new journal", j.dir)
+	}
 	var last file
 	if n := len(j.files); n > 0 {
 		last = j.files[n-1]
