@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -69,6 +70,11 @@ func (o *compareOptions) compareSides(ctx context.Context, sides *compared, opti
 	}
 	options.Progress = s.progress
 	report := compare.Run(ctx, source, target, choice.Pairs(ctx, source, target), options)
+	for _, pattern := range o.Topics {
+		if fits, _ := wanted("--topic", []string{pattern}); !flow.Literal(pattern) && !slices.ContainsFunc(choice.Sources, fits) {
+			report.Doubt("--topic " + pattern + " matches no topic of the source; correct it, or leave it out")
+		}
+	}
 	if namesAll := len(o.Topics) > 0 && len(choice.Named) == len(o.Topics); !namesAll && source.MayHideTopics(ctx) {
 		report.Doubt("ACLs may hide topics of the source from this user; name each with --topic, or grant what mm2doctor acls --for compare prints")
 	}

@@ -28,7 +28,7 @@ func (o *diagnoseOptions) compareRecords(ctx context.Context, s *session, snap *
 	for i := range snap.Flows {
 		f := &snap.Flows[i]
 		all := plan.Selection{Flow: f.Name(), Groups: o.Groups, Topics: o.Topics, Options: plan.Options{IncludeStreams: true}}
-		wants, err := plan.Wanted(snap, r, all)
+		wants, err := plan.Wanted(snap, func() *finding.Report { return r }, all)
 		if errors.As(err, &plan.Unread{}) {
 			continue // the report tells which cluster did not answer
 		}

@@ -203,6 +203,9 @@ func renames(flag string, values []string) (map[string]string, error) {
 		if !ok || old == "" || now == "" {
 			return nil, usage("%s %s: must be OLD=NEW", flag, v)
 		}
+		if isList := flag == "--topic-map" && strings.ContainsAny(now, ",="); isList { // no topic has these in its name
+			return nil, usage("%s %s: give one pair, and repeat the flag for each further one", flag, v)
+		}
 		if before, twice := out[old]; twice && before != now {
 			return nil, usage("%s: %s is given two names, %s and %s", flag, old, before, now)
 		}

@@ -15,7 +15,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
-	"github.com/mm2doctor/mm2doctor/internal/mm2/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/bundle"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -33,7 +32,6 @@ type made struct {
 	session *session
 	flow    string
 	snap    *snapshot.Snapshot
-	report  *finding.Report
 	plan    *plan.Plan
 	stats   read.Stats
 	older   *snapshot.Snapshot // a captured snapshot that stands for a lost source
@@ -92,7 +90,6 @@ func (o *translateOptions) make(ctx context.Context) (*made, error) {
 	if err := s.over(); err != nil {
 		return m, noPlanInTime(err)
 	}
-	m.report, _ = diagnose.Run(m.snap, diagnose.Options{Command: "translate", Tool: tool(), Only: plan.Checks, FindingsOnly: true})
 	wants, err := o.wanted(ctx, m, &sel, &limit)
 	var unread plan.Unread
 	switch {
@@ -116,6 +113,12 @@ func (o *translateOptions) make(ctx context.Context) (*made, error) {
 		m.plan.Instruct(stepsFor(w))
 	}
 	return m, nil
+}
+
+// report has the findings that a plan heeds.
+func (m *made) report() *finding.Report {
+	r, _ := diagnose.Run(m.snap, diagnose.Options{Command: "translate", Tool: tool(), Only: plan.Checks, FindingsOnly: true})
+	return r
 }
 
 func tool() finding.Tool { return finding.Tool{Name: "mm2doctor", Version: version} }
@@ -318,11 +321,9 @@ func (o *translateOptions) answers(ctx context.Context, m *made, ps []plan.Posit
 		return plan.AnswersFrom(m.snap, ps), nil
 	}
 	opts := read.Options{Records: !o.NoRecords, Budget: limit, Progress: m.session.progress}
+	older := plan.NewOlderSyncs(m.older, m.snap)
 	if m.older != nil {
-		opts.Older = func(p plan.Position) (ranges.Locator, int, int64) {
-			l, n, _ := plan.OlderSyncs(m.older, m.snap, p)
-			return l, n, m.older.Taken
-		}
+		opts.Older = older.Of
 	}
 	reading, cancel := m.session.reading(ctx)
 	defer cancel()
@@ -346,7 +347,7 @@ func (o *translateOptions) answers(ctx context.Context, m *made, ps []plan.Posit
 		return nil, &exitError{exitIncomplete, fmt.Errorf("cluster %s stopped answering while it was read: %s; %s", ps[0].From.Cluster, answers[0].Unread, next)}
 	}
 	if m.older != nil {
-		plan.RangesFrom(m.older, m.snap, ps, answers)
+		older.Bound(ps, answers)
 	}
 	return answers, nil
 }

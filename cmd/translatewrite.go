@@ -74,14 +74,15 @@ func (a *applying) confirm(ctx context.Context, s *term.Streams, what string, to
 
 // journal creates the journal's file.
 func (a *applying) journal(p *plan.Plan, what string, now time.Time) (*apply.FileJournal, error) {
-	name := a.Journal
 	if p.Direction == "reverse" {
 		what = "reverse-" + what
 	}
-	if name == "" {
-		name = fmt.Sprintf("mm2doctor-%s-%s%s.journal", strings.ReplaceAll(strings.ReplaceAll(p.Flow, "->", "-"), string(os.PathSeparator), "_"), what, now.UTC().Format("20060102T150405Z"))
+	flow := strings.NewReplacer("->", "-", string(os.PathSeparator), "_").Replace(p.Flow)
+	stem := fmt.Sprintf("mm2doctor-%s-%s%s", flow, what, now.UTC().Format("20060102T150405Z"))
+	j, err := apply.CreateJournal(cmp.Or(a.Journal, stem+".journal"))
+	for n := 2; a.Journal == "" && errors.Is(err, apply.ErrJournalExists); n++ { // runs of the same second
+		j, err = apply.CreateJournal(fmt.Sprintf("%s-%d.journal", stem, n))
 	}
-	j, err := apply.CreateJournal(name)
 	if err != nil {
 		because, next, _ := strings.Cut(err.Error(), "; ")
 		return nil, &exitError{exitRefused, &told{plan.JournalUnwritable, because + "; nothing was changed", next}}

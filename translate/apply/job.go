@@ -2,6 +2,7 @@ package apply
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -163,11 +164,14 @@ func jobs(p *plan.Plan, l *Log) []*job {
 		}
 		switch g.Action {
 		case plan.Refused:
-			because := g.Because
+			because, next := g.Because, g.Next
 			if p.Command != rollbackCommand {
 				because = "when the plan was made: " + because
 			}
-			j.refuse(g.Refusal, because, g.Next)
+			if strings.Contains(next, "--allow-") {
+				next += ". The flag belongs to translate: make a new plan with it"
+			}
+			j.refuse(g.Refusal, because, next)
 		case plan.Leave:
 			for _, r := range j.rows {
 				if r.state != Refused {

@@ -86,12 +86,15 @@ type FileJournal struct {
 	broken  error
 }
 
+// ErrJournalExists is in the error of CreateJournal for a name that is taken.
+var ErrJournalExists = errors.New("it exists, and a journal is never overwritten")
+
 // CreateJournal creates the file; one that exists is an error, never overwritten. Until the first entry the file is empty, and
 // Close removes it again.
 func CreateJournal(path string) (*FileJournal, error) {
 	f, err := os.OpenFile(path, os.O_WRONLY|os.O_APPEND|os.O_CREATE|os.O_EXCL, 0o600)
 	if errors.Is(err, os.ErrExist) {
-		return nil, fmt.Errorf("creating the journal %s: it exists, and a journal is never overwritten; give another name, or go on with it by --resume if its run was cut short", path)
+		return nil, fmt.Errorf("creating the journal %s: %w; give another name, or go on with it by translate apply --resume if its run was cut short", path, ErrJournalExists)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("creating the journal: %w; give a place that can be written, since nothing is written to Kafka without one", err)

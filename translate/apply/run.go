@@ -373,7 +373,7 @@ func (e *engine) vanish(ctx context.Context, js []*job, back map[string]GroupNow
 			}
 		}
 		if left > 0 {
-			j.remarks = append(j.remarks, fmt.Sprintf("the group did not exist before and stays: it holds %d offsets of others", left))
+			j.remarks = append(j.remarks, fmt.Sprintf("the group did not exist before and stays: it holds %s of others", finding.Count(left, "offset")))
 			continue
 		}
 		if j.vanishFail = e.t.DeleteGroup(ctx, j.group); j.vanishFail == nil {

@@ -11,8 +11,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// BenchmarkPlan is 1,000 groups with 20 partitions each, without the reading.
-func BenchmarkPlan(b *testing.B) {
+// manyGroups each read 20 partitions.
+func manyGroups(n int) *snapshot.Snapshot {
 	s := plans.Base()
 	var os, ts []snapshot.Committed
 	var from, to snapshot.Topic
@@ -24,13 +24,19 @@ func BenchmarkPlan(b *testing.B) {
 	}
 	s.Clusters[0].Topics, s.Clusters[1].Topics = snapshot.Is([]snapshot.Topic{from}), snapshot.Is([]snapshot.Topic{to})
 	var gs, gt []snapshot.Group
-	for i := range 1000 {
+	for i := range n {
 		g := snapshot.Group{ID: fmt.Sprintf("g%04d", i), State: snapshot.Is(kafka.StateEmpty), Type: snapshot.Is(kafka.TypeClassic), Offsets: snapshot.Is(os)}
 		gs = append(gs, g)
 		g.Offsets = snapshot.Is(ts)
 		gt = append(gt, g)
 	}
 	s.Clusters[0].Groups, s.Clusters[1].Groups = snapshot.Is(gs), snapshot.Is(gt)
+	return s
+}
+
+// BenchmarkPlan is 1,000 groups with 20 partitions each, without the reading.
+func BenchmarkPlan(b *testing.B) {
+	s := manyGroups(1000)
 	b.ReportAllocs()
 	for b.Loop() {
 		w, err := plan.Wanted(s, nil, plan.Selection{})
@@ -39,6 +45,7 @@ func BenchmarkPlan(b *testing.B) {
 		}
 		as := make([]plan.Answer, len(w.Positions()))
 		for i, p := range w.Positions() {
+			p.Pair = new(*p.Pair)
 			p.From.Partition = 1
 			as[i] = plans.Truth(p)
 		}
@@ -47,5 +54,29 @@ func BenchmarkPlan(b *testing.B) {
 		if p.Summary.Set != 20000 {
 			b.Fatalf("%+v", p.Summary)
 		}
+	}
+}
+
+// BenchmarkPlanWithoutSource tells what a row costs among few groups and among many: each is bounded by the places of all others.
+func BenchmarkPlanWithoutSource(b *testing.B) {
+	for _, groups := range []int{250, 2000} {
+		b.Run(fmt.Sprint(groups), func(b *testing.B) {
+			s := manyGroups(groups)
+			state := &plan.State{Flow: "a->b"}
+			for i := range groups * 20 {
+				state.Positions = append(state.Positions, plan.StatePartition{Group: fmt.Sprintf("g%04d", i/20), Topic: "orders", TargetTopic: "a.orders",
+					Partition: int32(i % 20), Offset: 400 + int64(i%97), Target: 400 + int64(i%97), Verdict: []string{"exact", "ambiguous"}[i/20%2], Time: s.Taken})
+			}
+			for b.Loop() {
+				w, err := plan.Wanted(s, nil, plan.Selection{SourceLost: true, State: state, Groups: []string{"g*"}})
+				if err != nil {
+					b.Fatal(err)
+				}
+				if p := plan.Build(w, nil, finding.Tool{}); p.Summary.Set != groups*20 {
+					b.Fatalf("%+v", p.Summary)
+				}
+			}
+			b.ReportMetric(float64(b.Elapsed().Nanoseconds())/float64(b.N*groups*20), "ns/row")
+		})
 	}
 }

@@ -40,6 +40,7 @@ func Build(w *Wants, answers []Answer, tool finding.Tool) *Plan {
 		w.allOrNothing()
 	}
 	w.tellLosses(answers)
+	w.tellUnprovedMaps()
 	told := &teller{w: w, at: map[string]int{}}
 	for _, r := range w.all {
 		told.add(r, finding.Subject{})

@@ -101,16 +101,16 @@ func (w *Wants) choose(x *want, a *Answer) (int64, bool) {
 		case match.NotMirrored:
 			r.Basis, r.NotMirrored = byEnd, m.Uncopied
 			if w.sel.Reverse {
-				lack := fmt.Sprintf("group %s has read %s of %s-%d on %s that are not on %s: %s", x.group, finding.Count(int(m.Uncopied), "record"), r.Topic, r.Partition, w.from.Alias, w.to.Alias, m.Why)
-				if x.syncs.Swapped {
-					lack = fmt.Sprintf("%s of %s-%d on %s, read by group %s or yet to be read, are not on %s: %s", finding.Count(int(m.Uncopied), "record"), r.Topic, r.Partition, w.from.Alias, x.group, w.to.Alias, m.Why)
+				lack := fmt.Sprintf("group %s has read %s of %s-%d on %s that are not on %s: %s", x.of.g.Group, finding.Count(int(m.Uncopied), "record"), r.Topic, r.Partition, w.from.Alias, w.to.Alias, m.Why)
+				if x.Syncs.Swapped {
+					lack = fmt.Sprintf("%s of %s-%d on %s, read by group %s or yet to be read, are not on %s: %s", finding.Count(int(m.Uncopied), "record"), r.Topic, r.Partition, w.from.Alias, x.of.g.Group, w.to.Alias, m.Why)
 				}
 				x.refusal = &Refusal{Code: Unmapped, Slug: "not-mirrored-back", Because: lack,
 					Next: fmt.Sprintf("wait until they are mirrored back, then plan again; records that were written on %s into a topic that no flow mirrors back never come", w.from.Alias)}
 				return 0, false
 			}
 		case match.Exact, match.ExactRepeat:
-			if keeps := x.syncs.Copy.Keeps; keeps != 0 && keeps&(match.Keys|match.Values) != match.Keys|match.Values {
+			if keeps := x.Syncs.Copy.Keeps; keeps != 0 && keeps&(match.Keys|match.Values) != match.Keys|match.Values {
 				r.Verdict, r.Evidence = transformed, m.Why+"; only "+keeps.String()+" compared"
 			}
 			if isGoneOnBoth := m.Missing > 0 && a.Source != nil && r.From.Offset < a.Source.Start; isGoneOnBoth {
@@ -196,7 +196,7 @@ func lowOf(a *Answer, end int64) int64 {
 // before, it counts on linearly and may.
 func (w *Wants) byMirrorMaker(x *want, a *Answer) (int64, bool) {
 	r := x.row
-	if x.syncs.Swapped || w.writer == nil || x.syncs.Flow != w.writer.Name() {
+	if x.Syncs.Swapped || w.writer == nil || x.Syncs.Flow != w.writer.Name() {
 		return 0, false
 	}
 	take := func(basis string, at, written int64, evidence string) (int64, bool) {
@@ -336,7 +336,11 @@ func (w *Wants) guard(g *wanted, x *want) {
 		if r.Evidence != "" && (r.Basis == byFallback || strings.Contains(r.Evidence, "offsets")) {
 			what = "up to " + what
 		}
-		x.refusal = &Refusal{Code: WouldSkip, Because: fmt.Sprintf("group %s would never read %s of %s-%d that lie before %d (%s)", g.g.TargetGroup, what, r.TargetTopic, r.Partition, to, r.Basis), Next: "give a lower offset, or say --allow-skip"}
+		next := "give a lower offset, or say --allow-skip"
+		if x.wish != nil {
+			next = fmt.Sprintf("the file's numbers are not translated: if they are offsets of %s, give them with --position; else %s", w.from.Alias, next)
+		}
+		x.refusal = &Refusal{Code: WouldSkip, Because: fmt.Sprintf("group %s would never read %s of %s-%d that lie before %d (%s)", g.g.TargetGroup, what, r.TargetTopic, r.Partition, to, r.Basis), Next: next}
 		return
 	}
 	if b := r.Before; b != nil && to < b.Offset && to < r.End && !o.AllowRewind && !w.readsAllAgain(x) {

@@ -99,7 +99,7 @@ func (p *planner) wayByRecords(topic string) route {
 	case c.isExcerpt():
 		return route{refusal: &Refusal{Code: Unmapped, Slug: "sparse-copy",
 			Because: fmt.Sprintf("%s on %s holds only a few of the records of %s, as a topic of retries or dead letters does", c.Topic, p.to.Alias, topic),
-			Next:    fmt.Sprintf("if consumers are to read it all the same, say --topic-map %s=%s; else leave the topic out with --topic", topic, c.Topic)}}
+			Next:    fmt.Sprintf("if consumers are to read it all the same, say --topic-map %s=%s; else %s", topic, c.Topic, p.leaveOut())}}
 	case len(proved) > 1:
 		return route{refusal: &Refusal{Code: Unmapped, Slug: "several-copies",
 			Because: fmt.Sprintf("both %s and %s on %s hold the records of %s", c.Topic, proved[1].Topic, p.to.Alias, topic),
@@ -135,7 +135,7 @@ func (p *planner) wayUnproved(topic string, all []Sampled) route {
 		return route{target: c.Topic, syncs: &SyncsRef{Copy: match.Copy{Keeps: match.Keys | match.Values}}}
 	}
 	r := &Refusal{Code: Direction, Slug: "not-a-copy", Because: fmt.Sprintf("nothing proves that %s on %s is a copy of %s on %s: ", c.Topic, p.to.Alias, topic, p.from.Alias),
-		Next: fmt.Sprintf("name the copy with --topic-map %s=NAME, leave the topic out with --topic, or read it all with --fallback earliest", topic)}
+		Next: fmt.Sprintf("name the copy with --topic-map %s=NAME, %s, or read it all with --fallback earliest", topic, p.leaveOut())}
 	switch {
 	case c.Stayed != 0:
 		r.Code, r.Slug, r.Because = Unmapped, "records-changed", r.Because+"the records agree only in "+c.Stayed.String()

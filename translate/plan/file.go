@@ -158,8 +158,11 @@ func decode(r io.Reader, kind string, limit int64, version int, into any) error 
 	if int64(len(b)) > limit {
 		return fmt.Errorf("the %s is larger than %d MiB: not read", kind, limit>>20)
 	}
-	// Each pass over a large plan takes its time. Those below only say what is wrong with a file.
+	// Each pass over a large file takes its time. Those below only say what is wrong with a file.
 	if p, ok := into.(*Plan); ok && p.UnmarshalJSON(b) == nil && p.Command == "translate" && p.Groups != nil && p.Check() == nil {
+		return nil
+	}
+	if s, ok := into.(*State); ok && json.Unmarshal(b, s) == nil && s.Positions != nil && s.SchemaVersion >= 1 && s.SchemaVersion <= version {
 		return nil
 	}
 	var head header

@@ -11,13 +11,21 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// RangeOf bounds a position by what a snapshot still tells of its partition's offset syncs. nil: nothing is known, and why, in plain
-// words.
-func RangeOf(ps *snapshot.PartitionSyncs, u int64, ends ranges.Ends) (*Range, string) {
+// Ranger bounds a position. nil: nothing is known, and why, in plain words.
+type Ranger func(u int64, ends ranges.Ends) (*Range, string)
+
+// RangerOf goes by what a snapshot still tells of a partition's offset syncs.
+func RangerOf(ps *snapshot.PartitionSyncs) Ranger {
 	l, why := Kept(ps)
-	if l == nil {
-		return nil, why
+	return func(u int64, ends ranges.Ends) (*Range, string) {
+		if l == nil {
+			return nil, why
+		}
+		return rangeBy(l, ps, u, ends)
 	}
+}
+
+func rangeBy(l ranges.Locator, ps *snapshot.PartitionSyncs, u int64, ends ranges.Ends) (*Range, string) {
 	b, ok := l.Locate(u, ends)
 	switch {
 	case ok:

@@ -75,7 +75,7 @@ func TestRangeOf(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			for _, keep := range []bool{false, true} {
 				want := map[bool]string{false: tc.fold, true: tc.full}[keep]
-				r, why := RangeOf(fold(t, tc.syncs, keep), tc.u, tc.ends)
+				r, why := RangerOf(fold(t, tc.syncs, keep))(tc.u, tc.ends)
 				got := why
 				if r != nil {
 					got = fmt.Sprintf("%d-%d", r.Low, r.High)
@@ -147,7 +147,7 @@ func FuzzKept(f *testing.F) {
 		if e.UnmarshalText([]byte(text)) == nil && text != "" {
 			ps.Epochs = []snapshot.Epoch{e}
 		}
-		if r, why := RangeOf(ps, u, ranges.Ends{Source: end, Target: end}); (r == nil) == (why == "") || r != nil && r.Low > r.High {
+		if r, why := RangerOf(ps)(u, ranges.Ends{Source: end, Target: end}); (r == nil) == (why == "") || r != nil && r.Low > r.High {
 			t.Errorf("%+v %q", r, why)
 		}
 	})

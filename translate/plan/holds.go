@@ -179,12 +179,12 @@ func (w *Wants) recreated(g *wanted) bool {
 
 // madeAnew says that of a topic, by its name on the flow's source.
 func (w *Wants) madeAnew(topic string) bool {
-	return w.report != nil && flow.Once(w.flow, "topics made anew", w.topicsMadeAnew)[topic]
+	return w.diagnose != nil && flow.Once(w.flow, "topics made anew", w.topicsMadeAnew)[topic]
 }
 
 func (w *Wants) topicsMadeAnew(*flow.View) map[string]bool {
 	topics := map[string]bool{}
-	for _, f := range w.report.Findings {
+	for _, f := range w.diagnose().Findings {
 		if f.Code == 406 || f.Code == 106 && f.Slug == "target-recreated" {
 			for _, s := range append(f.Subjects, f.Subject) {
 				topics[s.Topic] = true

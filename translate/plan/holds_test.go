@@ -91,7 +91,7 @@ func TestHoldsTopicMadeAnew(t *testing.T) {
 				r.Partitions[i].MM2Expected = snapshot.Is(int64(440))
 			}
 		}
-		w, err := plan.Wanted(s, r, plan.Selection{})
+		w, err := plan.Wanted(s, func() *finding.Report { return r }, plan.Selection{})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"sort"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -22,7 +23,7 @@ type last struct {
 
 // remembered takes the newest position of each partition that the state file, a bundle or a checkpoint still tells.
 func (p *planner) remembered() {
-	best := map[rowKey]last{}
+	best := make(map[rowKey]last, len(p.flow.Checkpointed().Or(snapshot.Checkpoints{}).Newest))
 	kinds := map[string]string{}
 	take := func(k rowKey, l last) {
 		if o, ok := best[k]; !ok || l.at > o.at {
@@ -78,7 +79,7 @@ func (p *planner) remembered() {
 	groups := map[string]*wanted{}
 	seen := map[string]bool{}
 	unknownFilter := ""
-	for _, k := range keys {
+	for i, k := range keys {
 		if !seen[k.group] {
 			seen[k.group] = true
 			p.scope.Of++
@@ -93,6 +94,7 @@ func (p *planner) remembered() {
 				p.leave(reason, k.group)
 			default:
 				groups[k.group] = p.newGroup(k.group, string(g.Type.Or("")))
+				groups[k.group].expect(sort.Search(len(keys)-i, func(n int) bool { return keys[i+n].group != k.group }))
 			}
 		}
 		w := groups[k.group]
@@ -104,7 +106,7 @@ func (p *planner) remembered() {
 			p.leave("partitions with a negative committed offset, which is none", fmt.Sprintf("%s %s-%d", k.group, k.topic, k.part))
 			continue
 		}
-		p.row(w, k.topic, k.part, &l.from, l.basis, max(0, p.now-l.at))
+		p.row(w, k.topic, k.part, new(l.from), l.basis, max(0, p.now-l.at))
 	}
 	for id, w := range groups {
 		if len(w.rows) > 0 || len(w.refusals) > 0 {

@@ -138,7 +138,7 @@ func TestLostSyncsOfASnapshot(t *testing.T) {
 	for _, p := range w.Positions() {
 		as = append(as, givenUp(p))
 	}
-	plan.RangesFrom(old, now, w.Positions(), as)
+	plan.NewOlderSyncs(old, now).Bound(w.Positions(), as)
 	for i, p := range w.Positions() {
 		truth := p.Offset
 		if p.From.Partition == 0 {
@@ -158,7 +158,7 @@ func TestLostSyncsOfASnapshot(t *testing.T) {
 	for i := range as {
 		as[i].Range = nil
 	}
-	plan.RangesFrom(old, anew, w.Positions(), as)
+	plan.NewOlderSyncs(old, anew).Bound(w.Positions(), as)
 	for _, a := range as {
 		if a.Range != nil || !strings.Contains(a.Why, "made anew") {
 			t.Errorf("%+v", a)

@@ -23,13 +23,14 @@ func AnswersFrom(s *snapshot.Snapshot, ps []Position) []Answer {
 		return sides[alias]
 	}
 	out := make([]Answer, len(ps))
+	rangers := map[*snapshot.PartitionSyncs]Ranger{}
 	for i, p := range ps {
-		out[i] = answerFrom(s, of(p.From.Cluster), of(p.To.Cluster), p)
+		out[i] = answerFrom(s, of(p.From.Cluster), of(p.To.Cluster), p, rangers)
 	}
 	return out
 }
 
-func answerFrom(s *snapshot.Snapshot, from, to *flow.Cluster, p Position) Answer {
+func answerFrom(s *snapshot.Snapshot, from, to *flow.Cluster, p Position, rangers map[*snapshot.PartitionSyncs]Ranger) Answer {
 	a := Answer{Source: boundsOf(from, p.From.TopicPartition), Target: boundsOf(to, p.To.TopicPartition)}
 	switch {
 	case a.Target == nil:
@@ -53,7 +54,11 @@ func answerFrom(s *snapshot.Snapshot, from, to *flow.Cluster, p Position) Answer
 	if a.Source != nil {
 		ends.Source = a.Source.End
 	}
-	a.Range, a.Why = RangeOf(partitionSyncs(&syncs, p.Syncs.Of), p.Offset, ends)
+	of := partitionSyncs(&syncs, p.Syncs.Of)
+	if rangers[of] == nil {
+		rangers[of] = RangerOf(of)
+	}
+	a.Range, a.Why = rangers[of](p.Offset, ends)
 	if a.Range == nil {
 		return a
 	}

@@ -26,13 +26,18 @@ type SyncsRef struct {
 	Copy match.Copy
 }
 
+// Pair is a partition with its copy. The positions of all groups on it share one.
+type Pair struct {
+	From  Place // where positions count
+	To    Place // where their copies are looked for
+	Syncs SyncsRef
+}
+
 // Position is one offset that is to be found on the other cluster: the next record that a group reads. An Offset below 0 asks for
 // nothing but the log ends of To, the counts of Also where that can be done, and Time.
 type Position struct {
+	*Pair
 	Group  string
-	From   Place // where Offset counts
-	To     Place // where its copy is looked for
-	Syncs  SyncsRef
 	Offset int64
 	// Among stands for Offset where records change their partition: the positions in all partitions of the topic, -1 without one.
 	Among []int64

@@ -3,6 +3,7 @@ package plan
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -20,9 +21,6 @@ type route struct {
 	left    string     // why the topic is none of the translation's business
 	refusal *Refusal   // why it leads nowhere
 }
-
-// noSyncs are those of a row that leads nowhere.
-var noSyncs SyncsRef
 
 // route finds the copy of a topic. Only what is mirrored is touched, and what another flow brought is not carried on.
 func (p *planner) route(topic string) route {
@@ -71,7 +69,7 @@ func (p *planner) wayTo(topic string) route {
 // keptName is what a state file calls the copy of a topic: no policy tells the names that another copier gave.
 func (p *planner) keptName(topic string) string {
 	if s := p.sel.State; s != nil {
-		if i := slices.IndexFunc(s.Positions, func(x StatePartition) bool { return x.Topic == topic }); i >= 0 {
+		if i := slices.IndexFunc(s.Positions, func(x StatePartition) bool { return x.Topic == topic && x.TargetTopic != "" }); i >= 0 {
 			return s.Positions[i].TargetTopic
 		}
 	}
@@ -98,7 +96,7 @@ func (p *planner) wayBack(topic string) route {
 	if to := p.sel.TopicMap[topic]; to != "" {
 		return route{target: to, syncs: p.syncsOf(f, topic, true, to == topic)}
 	}
-	return route{refusal: &Refusal{Code: Unmapped, Because: fmt.Sprintf("%s is %s's own topic, and no flow mirrors it back to %s", topic, p.from.Alias, p.to.Alias), Next: fmt.Sprintf("mirror it (a flow %s->%s) before the application goes back, or leave the topic out with --topic", p.from.Alias, p.to.Alias)}}
+	return route{refusal: &Refusal{Code: Unmapped, Because: fmt.Sprintf("%s is %s's own topic, and no flow mirrors it back to %s", topic, p.from.Alias, p.to.Alias), Next: fmt.Sprintf("mirror it (a flow %s->%s) before the application goes back, or %s", p.from.Alias, p.to.Alias, p.leaveOut())}}
 }
 
 // brought names the flow that wrote a topic of the cluster that positions come from.
@@ -154,31 +152,26 @@ func (p *planner) row(g *wanted, topic string, part int32, from *Committed, basi
 }
 
 func (p *planner) rowBy(r route, g *wanted, topic string, part int32, from *Committed, basis string, age int64) *want {
-	w := &want{pos: -1, syncs: &noSyncs, group: g.g.Group, row: g.hold(Row{Topic: topic, TargetTopic: r.target, Partition: part, TopicID: p.from.TopicID(topic), TargetTopicID: p.to.TopicID(r.target), From: from, FromBasis: basis, FromAgeMs: age, Epoch: kafka.NoEpoch, SourceEnd: -1, LogStart: -1, Stable: -1, End: -1})}
+	c := p.cross(r, topic, part)
+	w := &want{pos: -1, crossing: c, of: g, row: g.hold(Row{Topic: topic, TargetTopic: r.target, Partition: part, TopicID: c.topicID, TargetTopicID: c.targetTopicID, From: from, FromBasis: basis, FromAgeMs: age, Epoch: kafka.NoEpoch, SourceEnd: -1, LogStart: -1, Stable: -1, End: -1})}
 	w.checkpoint = snapshot.NotKnown[*snapshot.Checkpoint](notAsked)
-	if to := p.sel.TopicMap[topic]; to != "" && r.rules != nil {
-		name, sure := r.rules.RemoteName(topic)
-		w.elsewhere = sure && name != to && p.to.TopicNamed(name).Known()
-	}
 	g.rows = append(g.rows, w)
 	if r.refusal != nil {
-		w.refusal, w.target = new(*r.refusal), &snapshot.Fact[snapshot.Partition]{}
+		w.refusal = new(*r.refusal)
 		return w
 	}
-	w.target = p.targetOf(r.target, part)
 	switch w.target.State() {
 	case snapshot.Unknown:
 		w.refusal = notKnown(Unmapped, fmt.Sprintf("whether %s-%d is on %s", r.target, part, p.to.Alias), w.target.Why())
 		return w
 	case snapshot.Absent:
-		w.refusal = &Refusal{Code: Unmapped, Because: fmt.Sprintf("%s-%d, which has no copy on %s: %s", topic, part, p.to.Alias, p.whyNoCopy(topic, r.target)), Next: p.nextForUnmirrored(topic) + "; or leave the topic out with --topic"}
+		w.refusal = &Refusal{Code: Unmapped, Because: fmt.Sprintf("%s-%d, which has no copy on %s: %s", topic, part, p.to.Alias, p.whyNoCopy(topic, r.target)), Next: p.nextForUnmirrored(topic) + "; or " + p.leaveOut()}
 		if p.sel.Copies != nil {
-			w.refusal.Next = "add the partition to the copy and let the copier fill it; or leave the topic out with --topic"
+			w.refusal.Next = "add the partition to the copy and let the copier fill it; or " + p.leaveOut()
 		}
 		return w
 	}
-	w.pos = 0
-	w.syncs = r.syncs
+	w.pos, w.row.SourceEnd = 0, c.sourceEnd
 	if !g.loose {
 		p.before(g, w)
 	}
@@ -187,10 +180,15 @@ func (p *planner) rowBy(r route, g *wanted, topic string, part int32, from *Comm
 		w.row.LogStart, w.row.End = at.Start.Or(-1), at.End.Or(-1)
 		w.row.Stable = at.Stable.Or(w.row.End)
 	}
-	if at, st := p.from.Partition(topic, part).Get(); st == snapshot.Known {
-		w.row.SourceEnd = at.End.Or(-1)
-	}
 	return w
+}
+
+// leaveOut is how a plan does without a topic.
+func (p *planner) leaveOut() string {
+	if len(p.sel.Loose) > 0 {
+		return "leave its positions out"
+	}
+	return "leave the topic out with --topic"
 }
 
 func (p *planner) whyNoCopy(topic, target string) string {
@@ -239,8 +237,11 @@ func (p *planner) mm2(g *wanted, w *want, rules *flow.View) {
 		t := rules.TranslationOf(r.Topic, r.Partition, r.From.Offset)
 		switch {
 		case !t.Known:
-			r.MM2Why = cmp.Or(t.Why, "it cannot be told")
-			r.unknown("mm2Expected", r.MM2Why)
+			r.unknown("mm2Expected", cmp.Or(t.Why, "it cannot be told"))
+			if !maps.Equal(r.Unknown, w.lastUnknown) {
+				w.lastUnknown = r.Unknown
+			}
+			r.Unknown, r.MM2Why = w.lastUnknown, w.lastUnknown["mm2Expected"]
 		case t.None:
 			r.MM2Why = cmp.Or(t.Why, "it has no translation for the position")
 		default:
@@ -250,20 +251,11 @@ func (p *planner) mm2(g *wanted, w *want, rules *flow.View) {
 	}
 }
 
+// unknown leaves the map that the row had as it is: other rows may share it.
 func (r *Row) unknown(key, why string) {
-	if r.Unknown == nil {
-		r.Unknown = map[string]string{}
-	}
-	r.Unknown[key] = why
-}
-
-// targetOf is a partition of the cluster that is written.
-func (p *planner) targetOf(topic string, part int32) *snapshot.Fact[snapshot.Partition] {
-	at := kafka.TopicPartition{Topic: topic, Partition: part}
-	if p.targets[at] == nil {
-		p.targets[at] = new(p.to.Partition(topic, part))
-	}
-	return p.targets[at]
+	all := map[string]string{}
+	maps.Copy(all, r.Unknown)
+	all[key], r.Unknown = why, all
 }
 
 // checkpointOf is the newest checkpoint of the flow that commits to the cluster that is written.

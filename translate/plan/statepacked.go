@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/ranges"
@@ -59,6 +60,11 @@ func putUnusual[V comparable](m *map[int32]V, partition int32, v, usual V) {
 
 // unpack turns the columns into positions.
 func (s *State) unpack() error {
+	packed := 0
+	for i := range s.Groups {
+		packed += len(s.Groups[i].Partitions)
+	}
+	s.Positions = slices.Grow(s.Positions, packed)
 	for _, g := range s.Groups {
 		if len(g.Offsets) != len(g.Partitions) || len(g.Targets) != len(g.Partitions) {
 			return fmt.Errorf("the state file is damaged: group %s has %d partitions of %s, %d offsets and %d targets",

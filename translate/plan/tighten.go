@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"sort"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -27,7 +28,7 @@ func (w *Wants) tighten(x *want, a *Answer, at int64) int64 {
 			if r.Evidence = before + more; compared {
 				r.Evidence += recordsSay + why
 			}
-			if c.Group == x.group {
+			if c.Group == x.of.g.Group {
 				r.Basis, r.Sync = byCheckpoint, nil
 			}
 		}
@@ -47,19 +48,17 @@ func (w *Wants) tighten(x *want, a *Answer, at int64) int64 {
 // records were compared and did not decide, a checkpoint may speak of a copy that has not come as far, and proves nothing.
 func (w *Wants) floor(x *want, a *Answer) *snapshot.Checkpoint {
 	r := x.row
-	if w.writer == nil || x.syncs.Swapped || x.elsewhere || x.syncs.Flow != w.writer.Name() || r.From == nil || a.Records != nil || a.Range != nil && a.Range.Again {
+	if w.writer == nil || x.Syncs.Swapped || x.elsewhere || x.Syncs.Flow != w.writer.Name() || r.From == nil || a.Records != nil || a.Range != nil && a.Range.Again {
 		return nil
 	}
 	if may, _ := w.countsOn(); may || w.madeAnew(r.Topic) {
 		return nil
 	}
-	var best *snapshot.Checkpoint
-	for _, c := range w.checkpoints(kafka.TopicPartition{Topic: r.TargetTopic, Partition: r.Partition}) {
-		if c.Up <= r.From.Offset && c.Down >= 0 && (best == nil || c.Down > best.Down) && !w.anewSince(r, c.Time) {
-			best = c
-		}
+	stairs := w.stairsOf(x)
+	if above := sort.Search(len(stairs), func(i int) bool { return stairs[i].from > r.From.Offset }); above > 0 {
+		return stairs[above-1].best
 	}
-	return best
+	return nil
 }
 
 // checkpoints are those of all groups for a partition of the target, as they are and as a captured snapshot still tells them.
@@ -88,12 +87,20 @@ func (w *Wants) checkpoints(tp kafka.TopicPartition) []*snapshot.Checkpoint {
 // ceiling is the lowest place that a state file proves for a position at or above this one: the place of a later position lies no lower.
 func (w *Wants) ceiling(x *want) (int64, bool) {
 	r := x.row
-	if x.syncs.Swapped || r.From == nil {
+	if x.Syncs.Swapped || r.From == nil {
 		return 0, false
 	}
+	l := w.landmarksOf(x)
+	first := l.firstAbove(r.From.Offset - 1)
+	switch lowest := l.lowest[first]; {
+	case lowest == nil || lowest.Target > r.End:
+		return 0, false
+	case w.current(r, lowest):
+		return lowest.Target, true
+	}
 	high, ok := int64(0), false
-	for _, s := range w.pairs[kafka.TopicPartition{Topic: r.Topic, Partition: r.Partition}] {
-		if s.Offset >= r.From.Offset && s.Verdict == match.Exact.String() && w.current(r, s) && (!ok || s.Target < high) {
+	for _, s := range l.proved[first:] { // some are younger than the position
+		if s.isExact() && w.current(r, s) && (!ok || s.Target < high) {
 			high, ok = s.Target, true
 		}
 	}

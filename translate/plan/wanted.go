@@ -55,19 +55,20 @@ type Wish struct {
 
 // Wants are the groups and positions that a plan is about, before anybody has looked for the answers.
 type Wants struct {
-	sel       Selection
-	flow      *flow.View // the flow, as it mirrors
-	writer    *flow.View // the flow whose MirrorMaker 2 commits to groups of the cluster that is written; nil without
-	snap      *snapshot.Snapshot
-	report    *finding.Report
-	from, to  *flow.Cluster
-	groups    []*wanted
-	positions []Position
-	scope     Scope
-	findings  []finding.Finding
-	all       []*Refusal                                 // of the whole plan
-	now       int64                                      // ms
-	pairs     map[kafka.TopicPartition][]*StatePartition // positions of a state file whose place is proved, by offset
+	sel        Selection
+	flow       *flow.View // the flow, as it mirrors
+	writer     *flow.View // the flow whose MirrorMaker 2 commits to groups of the cluster that is written; nil without
+	snap       *snapshot.Snapshot
+	diagnose   func() *finding.Report // may be nil
+	from, to   *flow.Cluster
+	capturedTo *flow.Cluster // in the captured snapshot that stands for a lost source; made when it is first asked for
+	groups     []*wanted
+	positions  []Position
+	scope      Scope
+	findings   []finding.Finding
+	all        []*Refusal                                 // of the whole plan
+	now        int64                                      // ms
+	pairs      map[kafka.TopicPartition][]*StatePartition // positions of a state file whose place is proved, by offset
 	// byPartition are the checkpoints of the flow that commits, by partition of the target.
 	byPartition map[kafka.TopicPartition][]*snapshot.Checkpoint
 	unproved    []*want // taken although they may skip records
@@ -89,6 +90,9 @@ type wanted struct {
 	loose    bool
 	spread   map[string]map[int32]*Committed // positions in topics that were partitioned anew, until spreadRows
 }
+
+// expect makes room for so many rows.
+func (g *wanted) expect(rows int) { g.rows, g.room = make([]*want, 0, rows), make([]Row, 0, rows) }
 
 // hold gives a row its place.
 func (g *wanted) hold(r Row) *Row {
@@ -117,32 +121,30 @@ func (g *wanted) finalRows() []Row {
 
 // want is one row before its answer.
 type want struct {
+	*crossing
 	row        *Row
-	group      string // on the cluster that positions come from
-	pos        int    // index in Positions; -1: nothing can be looked for
+	of         *wanted
+	pos        int // index in Positions; -1: nothing can be looked for
 	refusal    *Refusal
 	wish       *int64
 	bound      *[2]int64                           // of the position itself, for a share group
 	come       *int64                              // how far a share group has come on the cluster that is written, at most; nil where it has not begun
 	also       []Count                             // what offsets of the target would cost
 	among      []int64                             // as Position.Among
-	syncs      *SyncsRef                           // shared by the rows of a topic: without the partition
-	target     *snapshot.Fact[snapshot.Partition]  // shared by the rows of a partition
 	checkpoint snapshot.Fact[*snapshot.Checkpoint] // of the flow that writes the target
-	elsewhere  bool                                // --topic-map names another topic than MirrorMaker 2's own
 }
 
 // planner chooses.
 type planner struct {
 	*Wants
-	back    *flow.View // the flow in the other direction
-	groups  func(string) bool
-	topics  func(string) bool
-	ways    map[string]route // by topic
-	targets map[kafka.TopicPartition]*snapshot.Fact[snapshot.Partition]
-	left    map[string][]string
-	dropped map[string][]string // groups, by a topic of theirs that leads to no copy
-	others  []*flow.View        // flows into the cluster that positions come from
+	back      *flow.View // the flow in the other direction
+	groups    func(string) bool
+	topics    func(string) bool
+	ways      map[string]route // by topic
+	crossings map[crossingKey]*crossing
+	left      map[string][]string
+	dropped   map[string][]string // groups, by a topic of theirs that leads to no copy
+	others    []*flow.View        // flows into the cluster that positions come from
 
 	uncopied, unsearched, ahead []string // topics, for tellCopies
 
@@ -155,12 +157,12 @@ type rowKey struct {
 	part         int32
 }
 
-// Wanted chooses groups and positions from a snapshot and the report over it. It fails where the selection itself cannot be
-// followed (no such flow, a pattern that does not compile, groups that could not be listed); what cannot be translated becomes a
-// refusal of the plan.
-func Wanted(s *snapshot.Snapshot, r *finding.Report, sel Selection) (*Wants, error) {
-	p := &planner{Wants: &Wants{sel: sel, snap: s, report: r, now: s.Taken, notCopies: map[string]string{}}, left: map[string][]string{},
-		dropped: map[string][]string{}, ways: map[string]route{}, targets: map[kafka.TopicPartition]*snapshot.Fact[snapshot.Partition]{}}
+// Wanted chooses groups and positions from a snapshot. It fails where the selection itself cannot be followed (no such flow, a pattern
+// that does not compile, groups that could not be listed); what cannot be translated becomes a refusal of the plan. diagnose gives the
+// report over the snapshot; it is called once at most, and only where a row depends on a checkpoint.
+func Wanted(s *snapshot.Snapshot, diagnose func() *finding.Report, sel Selection) (*Wants, error) {
+	p := &planner{Wants: &Wants{sel: sel, snap: s, diagnose: diagnose, now: s.Taken, notCopies: map[string]string{}}, left: map[string][]string{},
+		dropped: map[string][]string{}, ways: map[string]route{}, crossings: map[crossingKey]*crossing{}}
 	if err := p.choose(s); err != nil {
 		return nil, err
 	}
@@ -476,7 +478,7 @@ func (p *planner) offsets(w *wanted, g *snapshot.Group) {
 	if len(os) == 0 {
 		p.leave("without any committed offset", g.ID)
 	}
-	w.rows, w.room = make([]*want, 0, len(os)), make([]Row, 0, len(os))
+	w.expect(len(os))
 	for _, o := range os {
 		if p.skips(g.ID, o.Topic) {
 			continue

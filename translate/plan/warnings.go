@@ -3,6 +3,7 @@ package plan
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -49,6 +50,26 @@ func someOf(names []string) string {
 	return strings.Join(names, ", ")
 }
 
+// tellUnprovedMaps warns of a topic that --topic-map puts in the place of MirrorMaker 2's own copy, where no position is proved in it.
+func (w *Wants) tellUnprovedMaps() {
+	isProved := map[string]bool{} // by TOPIC=COPY
+	for _, g := range w.groups {
+		for _, x := range g.rows {
+			if r := x.row; x.elsewhere && r.Wanting() {
+				pair := r.Topic + "=" + r.TargetTopic
+				isProved[pair] = isProved[pair] || r.Basis == byRecords && strings.HasPrefix(r.Verdict, match.Exact.String())
+			}
+		}
+	}
+	for _, pair := range slices.Sorted(maps.Keys(isProved)) {
+		if topic, copied, _ := strings.Cut(pair, "="); !isProved[pair] {
+			w.warn(&Refusal{Code: Unmapped, Slug: "map-unproved",
+				Because: fmt.Sprintf("nothing proves that %s is a copy of %s: no position was found there exactly, and MirrorMaker 2's own copy has another name", copied, topic),
+				Next:    "check --topic-map " + pair + "; with --any-copier a sample of the records proves the pair, or refuses it"})
+		}
+	}
+}
+
 // RecordsMissing is the slug of the warning that unread records have no copy.
 const RecordsMissing = "records-missing"
 
@@ -63,7 +84,7 @@ func (w *Wants) tellLosses(answers []Answer) {
 			if !r.Wanting() {
 				continue
 			}
-			if x.syncs.Copy.KeepsOffsets && r.NotMirrored > 0 {
+			if x.Syncs.Copy.KeepsOffsets && r.NotMirrored > 0 {
 				behind = append(behind, fmt.Sprintf("%s-%d", r.TargetTopic, r.Partition))
 				uncopied, all = uncopied+r.NotMirrored, all+r.End-r.LogStart
 			}

@@ -53,7 +53,7 @@ func (p *planner) whole() {
 // remarkLocal says what a failback of topics that keep their name does not look for: records that others wrote on this side.
 func (p *planner) remarkLocal(g *wanted) {
 	for _, x := range g.rows {
-		if x.syncs.Swapped && x.syncs.OneTopic && x.refusal == nil {
+		if x.Syncs.Swapped && x.Syncs.OneTopic && x.refusal == nil {
 			g.g.Remarks = append(g.g.Remarks, fmt.Sprintf("%s has the same name on both clusters: records that producers wrote to it on %s are on %s only where they were mirrored back, and are looked for around the positions and at the end, not in between", x.row.Topic, p.from.Alias, p.to.Alias))
 			return
 		}
@@ -154,7 +154,8 @@ func (p *planner) direction() *Refusal {
 	if len(against) > 0 && !p.sel.Reverse {
 		return &Refusal{Code: Direction, Because: fmt.Sprintf("nothing of %s was found, but %s: you have probably exchanged source and target", f.Name(), strings.Join(against, " and ")), Next: "exchange them, or name the other flow (--flow), or say --reverse for a failback"}
 	}
-	if len(p.pairs) > 0 {
+	hasPlace := func(x StatePartition) bool { return x.Target >= 0 }
+	if kept := p.sel.State; len(p.pairs) > 0 || p.sel.SourceLost && kept != nil && slices.ContainsFunc(kept.Positions, hasPlace) {
 		return nil // the state file was kept while both clusters answered
 	}
 	if old := p.olderFlow(); old != nil {
@@ -210,10 +211,7 @@ func findCheckpoint(cs []snapshot.Checkpoint, group, topic string, part int32) (
 // position is what the reader is asked for a row.
 func (p *planner) position(g *wanted, w *want) Position {
 	r := w.row
-	x := Position{Group: g.g.Group, Offset: kafka.NoOffset, Syncs: *w.syncs, Among: w.among,
-		From: Place{p.from.Alias, kafka.TopicPartition{Topic: r.Topic, Partition: r.Partition}},
-		To:   Place{p.to.Alias, kafka.TopicPartition{Topic: r.TargetTopic, Partition: r.Partition}}}
-	x.Syncs.Of.Partition = r.Partition
+	x := Position{Pair: &w.Pair, Group: g.g.Group, Offset: kafka.NoOffset, Among: w.among}
 	if r.From != nil && w.among == nil && p.notCopies[r.Topic] == "" {
 		x.Offset = r.From.Offset
 	}

@@ -120,7 +120,7 @@ type look func(plan.Position) plan.Answer
 func wanted(t testing.TB, s *snapshot.Snapshot, sel plan.Selection) *plan.Wants {
 	t.Helper()
 	r, _ := diagnose.Run(s, diagnose.Options{Command: "translate"})
-	w, err := plan.Wanted(s, r, sel)
+	w, err := plan.Wanted(s, func() *finding.Report { return r }, sel)
 	if err != nil {
 		t.Fatal(err)
 	}

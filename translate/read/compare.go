@@ -117,9 +117,14 @@ func (l *locator) refused(p *pair) bool {
 		if x.of.err == nil {
 			continue
 		}
+		why, failure := reason(x.what, x.at, x.of.err), failureOf(x.of.err)
+		words := "" // nearly all groups have the same, and share them
 		for _, i := range p.at {
-			because(&l.out[i], reason(x.what, x.at, x.of.err))
-			noteFailure(&l.out[i], x.of.err)
+			a := &l.out[i]
+			if because(a, why); a.Why != words {
+				words = a.Why
+			}
+			a.Why, a.Failure = words, worse(a.Failure, failure)
 		}
 		return true
 	}

@@ -15,21 +15,29 @@ import (
 // stalledAfter is the silence of a broker that, and no longer the size of the read budget, is why time ran out.
 const stalledAfter = 5 * time.Second
 
-// noteFailure marks an answer as less exact than it would be had a read not failed. err may be nil. What is not there,
-// or was not to be asked, is no failure: another run would find the same.
-func noteFailure(a *plan.Answer, err error) {
+// noteFailure marks an answer as less exact than it would be had a read not failed. err may be nil.
+func noteFailure(a *plan.Answer, err error) { a.Failure = worse(a.Failure, failureOf(err)) }
+
+// failureOf is nil for what is not there, or was not to be asked: another run would find the same.
+func failureOf(err error) *plan.Failure {
 	if err == nil {
-		return
+		return nil
 	}
 	code := wire.CodeOf(err)
 	isNotThere := code == kafka.UnknownTopicOrPartition || code == kafka.OffsetOutOfRange
 	wasNotAsked := errors.As(err, new(*lost)) || errors.Is(err, match.ErrSpent)
 	if isNotThere || wasNotAsked {
-		return
+		return nil
 	}
-	if a.Failure == nil || a.Failure.Denied && !code.Denied() {
-		a.Failure = &plan.Failure{Why: err.Error(), Denied: code.Denied()}
+	return &plan.Failure{Why: err.Error(), Denied: code.Denied()}
+}
+
+// worse is the first failure, unless that is only a missing right. Either may be nil.
+func worse(first, later *plan.Failure) *plan.Failure {
+	if first == nil || later != nil && first.Denied && !later.Denied {
+		return later
 	}
+	return first
 }
 
 // cutShort is what ended the comparing of records early, if that was not the read budget alone.

@@ -51,7 +51,8 @@ func TestLab(t *testing.T) {
 
 	position := func(topic string, p int32, at int64, syncs string) plan.Position {
 		tp := kafka.TopicPartition{Topic: topic, Partition: p}
-		pos := plan.Position{Group: "g", From: plan.Place{Cluster: "a", TopicPartition: tp}, To: plan.Place{Cluster: "b", TopicPartition: kafka.TopicPartition{Topic: "a." + topic, Partition: p}}, Offset: at}
+		pos := plan.Position{Group: "g", Offset: at, Pair: &plan.Pair{From: plan.Place{Cluster: "a", TopicPartition: tp},
+			To: plan.Place{Cluster: "b", TopicPartition: kafka.TopicPartition{Topic: "a." + topic, Partition: p}}}}
 		if syncs != "" {
 			pos.Syncs = plan.SyncsRef{Flow: "a->b", Cluster: "a", Topic: syncs, Of: tp}
 		}

@@ -140,14 +140,14 @@ func (l *locator) byRanges() {
 		if p.dst.err == nil {
 			ends.Target = p.dst.End
 		}
+		failure := worse(worse(failureOf(p.syncsErr), failureOf(p.dst.err)), failureOf(p.src.err))
+		isSourceLost := errors.As(p.src.err, new(*lost))
 		for _, i := range p.at {
 			a := &l.out[i]
-			for _, err := range []error{p.syncsErr, p.dst.err, p.src.err} {
-				noteFailure(a, err)
-			}
+			a.Failure = worse(a.Failure, failure)
 			if p.src.err == nil {
 				a.Source = &source
-			} else if g := (*lost)(nil); !errors.As(p.src.err, &g) {
+			} else if !isSourceLost {
 				a.Unread = reason("the source's log could not be looked at", p.from, p.src.err)
 			}
 			if p.dst.err != nil {
@@ -159,7 +159,7 @@ func (l *locator) byRanges() {
 				because(a, "there is no position to be found")
 				continue
 			}
-			if p.brackets == nil && l.o.Older != nil && errors.As(p.src.err, new(*lost)) && p.older == nil {
+			if p.brackets == nil && l.o.Older != nil && isSourceLost && p.older == nil {
 				p.older, p.synced, p.look = l.o.Older(l.ps[i])
 			}
 			if p.locator() == nil {

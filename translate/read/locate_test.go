@@ -158,7 +158,7 @@ func TestSourceLost(t *testing.T) {
 	if r := as[1].Range; r == nil || !r.Open || r.Low != 204 || r.High > 303 || r.Look != 77 {
 		t.Errorf("after its newest sync: %+v", r)
 	}
-	if as, _, err = Locate(t.Context(), []Cluster{{"a", w.a.read}, {"b", w.b.read}}, []plan.Position{{Group: "g", From: p.From, To: p.To, Offset: 150}}, older); err != nil || as[0].Range != nil {
+	if as, _, err = Locate(t.Context(), []Cluster{{"a", w.a.read}, {"b", w.b.read}}, []plan.Position{{Group: "g", Pair: &plan.Pair{From: p.From, To: p.To}, Offset: 150}}, older); err != nil || as[0].Range != nil {
 		t.Errorf("a source that answers is not given up: %+v %v", as[0].Range, err)
 	}
 	p.Syncs.Cluster = "b"

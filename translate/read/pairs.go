@@ -43,24 +43,23 @@ func (p *pair) locator() ranges.Locator {
 }
 
 func pairs(ps []plan.Position) []*pair {
-	type key struct {
-		from, to plan.Place
-		syncs    plan.SyncsRef
-	}
-	by := map[key]*pair{}
+	byValue, byAddress := map[plan.Pair]*pair{}, map[*plan.Pair]*pair{}
 	var out []*pair
 	for i := range ps {
-		k := key{ps[i].From, ps[i].To, ps[i].Syncs}
-		p := by[k]
+		of := ps[i].Pair
+		p := byAddress[of]
 		if p == nil {
-			p = &pair{from: k.from, to: k.to, syncs: k.syncs}
-			by[k] = p
-			out = append(out, p)
+			if byValue[*of] == nil {
+				byValue[*of] = &pair{from: of.From, to: of.To, syncs: of.Syncs}
+				out = append(out, byValue[*of])
+			}
+			p = byValue[*of]
+			byAddress[of] = p
 		}
 		p.at = append(p.at, i)
 	}
 	for _, p := range out {
-		slices.SortStableFunc(p.at, func(a, b int) int { return cmp.Compare(ps[a].Offset, ps[b].Offset) })
+		slices.SortFunc(p.at, func(a, b int) int { return cmp.Or(cmp.Compare(ps[a].Offset, ps[b].Offset), a-b) })
 	}
 	// Partitions that read the same stand together: a page is then still there for the next.
 	slices.SortStableFunc(out, func(a, b *pair) int { return comparePlaces(a.from, b.from) })

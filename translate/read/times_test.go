@@ -17,7 +17,7 @@ func TestWithoutPosition(t *testing.T) {
 	late := bare
 	late.Time = 1_700_003_600_000
 	unmapped := bare
-	unmapped.From, unmapped.Syncs = plan.Place{}, plan.SyncsRef{}
+	unmapped.Pair = &plan.Pair{To: bare.To}
 	as, st := locate(t, w, []plan.Position{bare, timed, late, unmapped, w.position("g", 0, 7)}, Options{Records: true})
 	for i, a := range as[:4] {
 		if a.Target == nil || a.Target.End != end {

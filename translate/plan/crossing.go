@@ -1,0 +1,50 @@
+package plan
+
+import (
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// crossing is how one partition leads to the other cluster. The rows of all groups share it.
+type crossing struct {
+	Pair
+	topicID, targetTopicID string
+	target                 snapshot.Fact[snapshot.Partition]
+	sourceEnd              int64 // -1 where not known
+	elsewhere              bool  // --topic-map names another topic than MirrorMaker 2's own
+
+	lastUnknown map[string]string // Row.Unknown of a row before, for those that lack the same
+	landmarks   *landmarks        // made when they are first asked for
+	stairs      []stair
+}
+
+type crossingKey struct {
+	from   kafka.TopicPartition
+	target string
+	syncs  *SyncsRef
+}
+
+func (p *planner) cross(r route, topic string, part int32) *crossing {
+	key := crossingKey{kafka.TopicPartition{Topic: topic, Partition: part}, r.target, r.syncs}
+	if c := p.crossings[key]; c != nil {
+		return c
+	}
+	c := &crossing{topicID: p.from.TopicID(topic), targetTopicID: p.to.TopicID(r.target), sourceEnd: -1}
+	c.From, c.To = Place{p.from.Alias, key.from}, Place{p.to.Alias, kafka.TopicPartition{Topic: r.target, Partition: part}}
+	if r.syncs != nil {
+		c.Syncs = *r.syncs
+	}
+	c.Syncs.Of.Partition = part
+	if r.refusal == nil {
+		c.target = p.to.Partition(r.target, part)
+	}
+	if at, st := p.from.Partition(topic, part).Get(); st == snapshot.Known {
+		c.sourceEnd = at.End.Or(-1)
+	}
+	if to := p.sel.TopicMap[topic]; to != "" && r.rules != nil {
+		name, sure := r.rules.RemoteName(topic)
+		c.elsewhere = sure && name != to && p.to.TopicNamed(name).Known()
+	}
+	p.crossings[key] = c
+	return c
+}

@@ -1,0 +1,86 @@
+package plan
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/match"
+)
+
+// landmarks are the places that a state file or checkpoints tell for one partition, of whatever group, and of the topics as they are.
+// Each row asks for the nearest, so they are sorted once.
+type landmarks struct {
+	proved []*StatePartition // by offset; of equals the best is last
+	lowest []*StatePartition // by index in proved: the exact one with the lowest place from there on; nil without
+	// reached tell how far the copy had come when a position was not mirrored yet: lower bounds of every later position.
+	reached []*StatePartition
+}
+
+func (w *Wants) landmarksOf(x *want) *landmarks {
+	if x.landmarks != nil {
+		return x.landmarks
+	}
+	l := &landmarks{}
+	for _, s := range slices.Backward(w.pairs[x.From.TopicPartition]) {
+		if x.row.isOfTheTopicsOf(s) {
+			l.proved = append(l.proved, s)
+		}
+	}
+	slices.SortStableFunc(l.proved, func(a, b *StatePartition) int {
+		return cmp.Or(cmp.Compare(a.Offset, b.Offset), cmp.Compare(a.Time, b.Time))
+	})
+	l.lowest = make([]*StatePartition, len(l.proved)+1)
+	for i, s := range slices.Backward(l.proved) {
+		if l.lowest[i] = l.lowest[i+1]; s.isExact() && (l.lowest[i] == nil || s.Target < l.lowest[i].Target) {
+			l.lowest[i] = s
+		}
+	}
+	if w.sel.State != nil {
+		isListed := map[[3]int64]bool{} // all groups that waited were at the same end
+		for _, s := range w.sel.State.lookUp().reached[x.From.TopicPartition] {
+			if key := [3]int64{s.Offset, s.Target, s.Time}; !isListed[key] && x.row.isOfTheTopicsOf(s) {
+				l.reached, isListed[key] = append(l.reached, s), true
+			}
+		}
+	}
+	x.landmarks = l
+	return l
+}
+
+// firstAbove is the index in proved of the first position above an offset.
+func (l *landmarks) firstAbove(offset int64) int {
+	return sort.Search(len(l.proved), func(i int) bool { return l.proved[i].Offset > offset })
+}
+
+func (p *StatePartition) isExact() bool { return p.Verdict == match.Exact.String() }
+
+// stair says, of the positions from one on, which checkpoint at or below them lies highest on the target.
+type stair struct {
+	from int64
+	best *snapshot.Checkpoint
+}
+
+// stairsOf are by position. Of checkpoints that lie equally high, the one that is listed first counts.
+func (w *Wants) stairsOf(x *want) []stair {
+	if x.stairs != nil {
+		return x.stairs
+	}
+	all := w.checkpoints(x.To.TopicPartition)
+	var order []int
+	for i, c := range all {
+		if c.Down >= 0 && !w.anewSince(x.row, c.Time) {
+			order = append(order, i)
+		}
+	}
+	slices.SortFunc(order, func(a, b int) int { return cmp.Compare(all[a].Up, all[b].Up) })
+	x.stairs = []stair{}
+	best := -1
+	for _, i := range order {
+		if best < 0 || cmp.Or(cmp.Compare(all[i].Down, all[best].Down), best-i) > 0 {
+			best, x.stairs = i, append(x.stairs, stair{all[i].Up, all[i]})
+		}
+	}
+	return x.stairs
+}
