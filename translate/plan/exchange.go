@@ -27,7 +27,10 @@ func ReadWishes(r io.Reader, group string) (out []Wish, err error) {
 			continue
 		}
 		if table == nil {
-			if table = tableWithHead(bare(line)); table != nil {
+			table = tableWithHead(bare(line))
+			if mayMixGroups := table != nil && !table.hasGroups() && len(table.others) > 0; mayMixGroups {
+				return nil, fmt.Errorf("line %d: the column %.80q is not known; name it group if it holds groups, else remove it", n+1, table.others[0])
+			} else if table != nil {
 				continue
 			}
 			if table, err = tableOfFirstRow(line); err != nil {
@@ -71,17 +74,7 @@ func tableOfFirstRow(line string) (*offsetTable, error) {
 	case looksLikeRow(bare(line)):
 		return nil, err
 	}
-	return nil, misorderedHead(line)
-}
-
-// misorderedHead is the error of a head that is not understood, and whose columns would be mistaken for each other.
-func misorderedHead(line string) error {
-	line = strings.ToLower(strings.Trim(line, `" `))
-	_, behindOffset, _ := strings.Cut(line, "offset")
-	if isHead := strings.HasPrefix(line, "topic") || strings.HasPrefix(line, "group"); isHead && strings.Contains(behindOffset, "partition") {
-		return errors.New("the columns must be named topic, partition and offset, or stand in the order topic, partition, offset")
-	}
-	return nil
+	return nil, faultOfTitle(bare(line))
 }
 
 // Wanting reports rows that hold, or will hold, their value: what a file for another tool has.

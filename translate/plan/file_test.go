@@ -139,6 +139,8 @@ func TestWishesAreReadAsPeopleSaveThem(t *testing.T) {
 		"Offsets of 2026-01-31,,,\n\n# g,t,9,9\ng,t,0,5 # checked\n#done\n": "g t 0 5,", "Offset;Topic;Note;Partition;Group ID\n5;t;x, y;0;g": "g t 0 5,",
 		"| group | topic | partition | offset |\n|---|---|---|---|\n| g | t | 0 | 5 |": "g t 0 5,", "#g,t,0,5\na #1; b,t,1,6": "#g t 0 5,a #1; b t 1 6,",
 		"g;t;0;1,200": `line 1: "1,200" is no offset`, "g,t,0,5\ng;t;1;6": "line 2: 1 fields", "g,t,0,n/a\ng,t,1,6": `line 1: "n/a" is no offset`,
+		"target group,topic,partition,offset\ng,t,0,5": `"target group" is not known`, "group,topic,offset,part\ng,t,5,0": "line 1", "group,topic,partition,lag\ng,t,0,5": "line 1",
+		"g,t,#N/A,#N/A\ng,t,1,6": "line 1", "g,t,,\ng,t,1,6": "line 1", "g,t,one,latest\ng,t,1,6": "line 1", "{6F96},t,0,5": "{6F96} t 0 5,",
 		"g,t,0,5\n#h,t,1,x": "line 2", "group,topic,new offset,partition\ng,t,5,0": "the order", `{"t":{"0":5}}`: "--position", "t:0=5": "--position",
 	} {
 		all, err := plan.ReadWishes(strings.NewReader(text), "")

@@ -21,10 +21,10 @@ var (
 
 // ParseLoose reads orders:0=1200; also orders,0,1200 and, as Kafka's logs have it, orders-0@1200.
 func ParseLoose(text string) (Loose, error) {
-	bare := strings.TrimSpace(strings.ReplaceAll(text, `"`, ""))
-	f := looseFields.FindStringSubmatch(bare)
+	unquoted := strings.TrimSpace(strings.ReplaceAll(text, `"`, ""))
+	f := looseFields.FindStringSubmatch(unquoted)
 	if f == nil {
-		f = looseInLog.FindStringSubmatch(bare)
+		f = looseInLog.FindStringSubmatch(unquoted)
 	}
 	if f != nil {
 		part, partErr := strconv.ParseInt(f[2], 10, 32)
@@ -53,16 +53,16 @@ func ReadLoose(text []byte) ([]Loose, error) {
 			out = append(out, x)
 		case len(out) > 0 || table != nil:
 			return nil, fmt.Errorf("line %d: %w", n+1, err)
-		case line[0] == '{':
-			return readSpark(strings.Join(lines[n:], "\n"))
 		case isOfGroups(line):
 			return nil, ErrNoLoose
+		case line[0] == '{':
+			return readSpark(strings.Join(lines[n:], "\n"))
 		case tableWithHead(line) != nil:
 			table = tableWithHead(line)
 		case looksLikeRow(line):
 			return nil, fmt.Errorf("line %d: %w; or group,topic,partition,offset for a group", n+1, err)
-		case misorderedHead(line) != nil:
-			return nil, fmt.Errorf("line %d: %w", n+1, misorderedHead(line))
+		case faultOfTitle(line) != nil:
+			return nil, fmt.Errorf("line %d: %w", n+1, faultOfTitle(line))
 		}
 	}
 	if len(out) == 0 {
@@ -76,6 +76,11 @@ func readLooseRow(table *offsetTable, line string) (Loose, error) {
 		return ParseLoose(bare(line))
 	}
 	w, err := table.read(line)
+	if isInUsualOrder := table.topic == 0 && table.partition == 1 && table.offset == 2; err != nil && isInUsualOrder {
+		if x, err := ParseLoose(bare(line)); err == nil { // with another separator than the head
+			return x, nil
+		}
+	}
 	if err != nil {
 		return Loose{}, err
 	}
@@ -84,11 +89,11 @@ func readLooseRow(table *offsetTable, line string) (Loose, error) {
 
 // isOfGroups says that a line begins a table of offsets that are to be written.
 func isOfGroups(line string) bool {
-	if table := tableWithHead(line); table != nil {
-		return table.hasGroups()
+	if line = strings.ToLower(line); tableWithHead(line) != nil || usualHead.MatchString(line) && strings.ContainsAny(line, ",;|\t") {
+		return strings.Contains(line, "group")
 	}
 	table, err := tableWithoutHead(line)
-	return table != nil && table.hasGroups() && (err == nil || table.separator != ' ' && looksLikeRow(line))
+	return table != nil && table.hasGroups() && (err == nil || table.separator != ' ' && line[0] != '{' && looksLikeRow(line))
 }
 
 // readSpark reads {"orders":{"0":1200}}. A file of a checkpoint has the batch's settings first, then one such object for each source.

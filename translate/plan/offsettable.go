@@ -15,11 +15,13 @@ import (
 const separators = ",;\t| "
 
 var (
-	comment     = lazy.MustCompile(`^\s*(#|//).*|\s(#|//)(\s.*|[^,;\t]*)$`)
-	dateOrTime  = lazy.MustCompile(`\b\d{4}-\d\d-\d\d(T\S*)?|\b\d\d?\.\d\d?\.\d{4}\b|\s\d\d?:\d\d(:\d\d)?\b`)
-	numberInRow = lazy.MustCompile(`[,;:|=@\t]\s*-?\d|-\d+\s*[=@]|^\S+\s+-?\d+(\s+\S+)?$|\s\d+\s+-?\d+\b`)
-	groupColumn = lazy.MustCompile(`^(consumer.?)?group(.?id|.?name)?$`)
-	plainBlanks = strings.NewReplacer("\u00a0", " ", "\u202f", " ")
+	comment               = lazy.MustCompile(`^\s*(#|//).*|\s(#|//)(\s.*|[^,;\t]*)$`)
+	dateOrTime            = lazy.MustCompile(`\b\d{4}-\d\d-\d\d(T\S*)?|\b\d\d?\.\d\d?\.\d{4}\b|\s\d\d?:\d\d(:\d\d)?\b`)
+	numberInRow           = lazy.MustCompile(`[,;:|=@\t]\s*-?\d|-\d+\s*[=@]|^\S+\s+-?\d+(\s+\S+)?$|\s\d+\s+-?\d+\b`)
+	groupColumn           = lazy.MustCompile(`^(consumer.?)?group(.?id|.?name)?$`)
+	usualHead             = lazy.MustCompile(`topic[^,;|\t]*[,;|\t ]+[^,;|\t]*partition[^,;|\t]*[,;|\t ]+[^,;|\t]*offset[^,;|\t]*[,;|\t ]*$`)
+	offsetBeforePartition = lazy.MustCompile(`^"?(group|topic).*offset.*part`)
+	plainBlanks           = strings.NewReplacer("\u00a0", " ", "\u202f", " ")
 )
 
 // linesOf takes the line ends of every system.
@@ -39,6 +41,21 @@ func looksLikeRow(line string) bool {
 	return numberInRow.MatchString(dateOrTime.ReplaceAllString(strings.ReplaceAll(line, `"`, ""), " "))
 }
 
+// faultOfTitle refuses what is neither title nor a head in the usual order: a row without numbers would be lost, and the columns under
+// another head would be mistaken for each other.
+func faultOfTitle(line string) error {
+	line = strings.ToLower(line)
+	isTableLine := offsetBeforePartition.MatchString(line)
+	for _, separator := range strings.TrimSuffix(separators, " ") {
+		cells, _ := cellsOf(line, separator)
+		isTableLine = isTableLine || len(cells) >= 3 && len(slices.DeleteFunc(cells, holdsNothing)) >= 2
+	}
+	if !isTableLine || usualHead.MatchString(line) {
+		return nil
+	}
+	return errors.New("this is neither a row nor a title; a head names the columns topic, partition and offset, or has them in the order topic, partition, offset")
+}
+
 func cellsOf(line string, separator rune) ([]string, error) {
 	switch {
 	case separator == ' ':
@@ -46,9 +63,9 @@ func cellsOf(line string, separator rune) ([]string, error) {
 	case !strings.Contains(line, `"`):
 		return strings.Split(line, string(separator)), nil
 	}
-	read := func(hasBlanksBeforeQuotes bool) ([]string, error) {
+	read := func(isHandWritten bool) ([]string, error) {
 		r := csv.NewReader(strings.NewReader(line))
-		r.Comma, r.TrimLeadingSpace = separator, hasBlanksBeforeQuotes
+		r.Comma, r.TrimLeadingSpace, r.LazyQuotes = separator, isHandWritten && separator != '\t', isHandWritten
 		return r.Read()
 	}
 	cells, err := read(false)
@@ -67,6 +84,7 @@ type offsetTable struct {
 	columns                  int
 	group                    int // -1 without
 	topic, partition, offset int
+	others                   []string // names of further columns
 }
 
 // tableWithHead is nil where a line does not name the columns.
@@ -76,8 +94,13 @@ func tableWithHead(line string) *offsetTable {
 		for i := range names {
 			names[i] = trimmed(names[i])
 		}
-		t := &offsetTable{separator, len(names), slices.IndexFunc(names, groupColumn.MatchString),
-			slices.Index(names, "topic"), slices.Index(names, "partition"), slices.Index(names, "offset")}
+		t := &offsetTable{separator: separator, columns: len(names), group: slices.IndexFunc(names, groupColumn.MatchString),
+			topic: slices.Index(names, "topic"), partition: slices.Index(names, "partition"), offset: slices.Index(names, "offset")}
+		for i, name := range names {
+			if name != "" && !slices.Contains([]int{t.group, t.topic, t.partition, t.offset}, i) {
+				t.others = append(t.others, name)
+			}
+		}
 		if min(t.topic, t.partition, t.offset) >= 0 {
 			return t
 		}
@@ -96,7 +119,7 @@ func tableWithoutHead(line string) (*offsetTable, error) {
 			cells = cells[:len(cells)-1]
 		}
 		if n := len(cells); n == 3 || n == 4 {
-			t := &offsetTable{separator, n, n - 4, n - 3, n - 2, n - 1}
+			t := &offsetTable{separator: separator, columns: n, group: n - 4, topic: n - 3, partition: n - 2, offset: n - 1}
 			if _, err := t.row(line); err == nil {
 				return t, nil
 			}
