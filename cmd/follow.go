@@ -63,7 +63,7 @@ EVIDENCE is what translate takes.`,
 	f.BoolVar(&o.Once, "once", false, "one round, then end; the exit code tells whether every group is well")
 	f.BoolVarP(&o.Yes, "yes", "y", false, "do not ask")
 	f.DurationVar(&o.Interval, "interval", followInterval, "time from one round to the next")
-	f.StringVar(&o.State, "state", "", "keep the positions in this file: for a quick restart, and for translate --source-lost --state")
+	f.StringVar(&o.State, "state", "", "keep the positions in this file: to remember failovers across restarts, and for translate --source-lost --state")
 	f.StringVar(&o.Journal, "journal", "", "directory for what was there before each write (default mm2doctor-FLOW-follow here)")
 	f.StringVar(&o.JournalSize, "journal-size", "256MB", "the journal's oldest writes are forgotten beyond this size")
 	f.StringVar(&o.Listen, "listen", "", "serve /metrics and /healthz at this [HOST]:PORT; default: no port is opened")

@@ -104,7 +104,7 @@ func (e *engine) ended(j *job) bool {
 	if j.plan.Action == plan.Refused {
 		return true
 	}
-	refused := slices.ContainsFunc(e.l.Entries, func(x Entry) bool { return x.Kind == KindRefused && x.Group == j.group })
+	refused := e.l.refused[j.group]
 	return !slices.ContainsFunc(j.rows, func(r *row) bool {
 		// What has no intent there held its value already, where the group was not refused.
 		return (r.plan.Action == plan.Set || r.plan.Action == Remove) && !r.done() && (r.past != nil || refused)

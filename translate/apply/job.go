@@ -139,7 +139,6 @@ func jobs(p *plan.Plan, l *Log) []*job {
 		}
 		var tr *groupTrace
 		if l != nil {
-			j.vanish = slices.Contains(l.Header.DeleteGroups, j.group)
 			tr = l.traces[j.group]
 		}
 		rows := make([]row, len(g.Rows))
@@ -181,7 +180,17 @@ func jobs(p *plan.Plan, l *Log) []*job {
 		}
 		out = append(out, j)
 	}
+	if l != nil {
+		letVanish(out, l.Header.DeleteGroups)
+	}
 	return out
+}
+
+func letVanish(js []*job, groups []string) {
+	groups = slices.Sorted(slices.Values(groups))
+	for _, j := range js {
+		_, j.vanish = slices.BinarySearch(groups, j.group)
+	}
 }
 
 func leave(r *plan.Row) *plan.Row {

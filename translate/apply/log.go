@@ -26,11 +26,12 @@ type Log struct {
 	Torn  bool
 	Ended bool // the last run came to its end
 
-	chain  chain
-	size   int64
-	open   bool // the last line has no line end
-	broken bool // a run before the last did not come to its end
-	traces map[string]*groupTrace
+	chain   chain
+	size    int64
+	open    bool // the last line has no line end
+	broken  bool // a run before the last did not come to its end
+	traces  map[string]*groupTrace
+	refused map[string]bool // groups; nil without
 }
 
 // Of says that the journal is of a run of p.
@@ -155,7 +156,13 @@ func (l *Log) add(e Entry) error {
 	l.broken = l.broken || e.Kind == KindResume && !l.Ended
 	l.Ended = e.Kind == KindEnd
 	switch e.Kind {
-	case KindEnd, KindResume, KindRefused:
+	case KindEnd, KindResume:
+		return nil
+	case KindRefused:
+		if l.refused == nil {
+			l.refused = map[string]bool{}
+		}
+		l.refused[e.Group] = true
 		return nil
 	case KindIntent:
 		g := l.traces[e.Group]

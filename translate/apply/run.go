@@ -66,9 +66,7 @@ func (e *engine) run(ctx context.Context, command string) (*Outcome, error) {
 	}
 	e.jobs = jobs(p, e.l)
 	if e.l == nil {
-		for _, j := range e.jobs {
-			j.vanish = slices.Contains(e.head.DeleteGroups, j.group)
-		}
+		letVanish(e.jobs, e.head.DeleteGroups)
 	}
 	if err = e.precheck(reading, e.jobs); err == nil {
 		err = e.refresh(reading)
@@ -104,9 +102,12 @@ func (e *engine) refresh(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("planning groups anew whose source positions moved: %w", err)
 	}
-	anew := map[string]bool{}
+	anew, index := map[string]bool{}, map[[2]string]int{}
+	for i, g := range slices.Backward(e.p.Groups) {
+		index[[2]string{g.Group, g.TargetGroup}] = i
+	}
 	for _, g := range made {
-		if i := slices.IndexFunc(e.p.Groups, func(h plan.Group) bool { return h.Group == g.Group && h.TargetGroup == g.TargetGroup }); i >= 0 {
+		if i, isPlanned := index[[2]string{g.Group, g.TargetGroup}]; isPlanned {
 			e.p.Groups[i], anew[e.jobs[i].group] = g, true
 		}
 	}

@@ -31,10 +31,10 @@ type group struct {
 	firstSeen  time.Time // on both sides
 	vanishedAt time.Time // since when the source shows no offset of it
 	lastSeen   time.Time
-	changedAt  time.Time              // on either side
-	raised     []kafka.TopicPartition // by others, since it was last judged: a second follower, unless above the place
-	overshotAt time.Time              // when others last raised it above its place
-	consumedAt time.Time              // when a consumer last committed on the target without being a member
+	changedAt  time.Time                     // on either side
+	raised     map[kafka.TopicPartition]bool // by others, since it was last judged: a second follower, unless above the place
+	overshotAt time.Time                     // when others last raised it above its place
+	consumedAt time.Time                     // when a consumer last committed on the target without being a member
 	// usedOnTarget says that the target is where the group was at work last. It is then never set back: it may have failed over.
 	usedOnTarget bool
 	// hasFailedOver says that consumers were seen to commit on the target, and the source has not moved since. It is then not raised
@@ -102,7 +102,7 @@ func sortFind(n int, at func(int) (string, int32), topic string, partition int32
 
 func (g *group) unread(err error) {
 	g.isRead, g.isDue, g.vanishedAt = false, true, time.Time{}
-	if isOutside := len(g.places) == 0 && g.standing.State == "" && !g.firstSeen.IsZero(); !isOutside && !g.standing.State.skips() {
+	if isOutside := len(g.places) == 0 && g.standing.State == "" && !g.firstSeen.IsZero(); !isOutside && !g.standing.State.outlastsFailure() {
 		g.standing = failed(err.Error(), wire.CodeOf(err).Denied())
 	}
 }
@@ -185,8 +185,10 @@ func (g *group) seeMoves(target []wire.Committed, hadMembers bool, now time.Time
 		case o.Epoch != kafka.NoEpoch:
 			g.consumedAt, g.usedOnTarget, g.hasFailedOver = now, true, true
 		case isCheckpointed && checkpoint == o.Offset, had && o.Offset <= g.target[i].Offset:
-		case !slices.Contains(g.raised, tp):
-			g.raised = append(g.raised, tp)
+		case g.raised == nil:
+			g.raised = map[kafka.TopicPartition]bool{tp: true}
+		default:
+			g.raised[tp] = true
 		}
 	}
 }

@@ -157,7 +157,7 @@ func (f *Follower) judgeRow(g *group, r *plan.Row, a *plan.Answer, p *place, now
 	}
 	checkpoint, isCheckpointed := g.checkpoints[tp]
 	if skips(held) {
-		if slices.Contains(g.raised, tp) && !p.wentBack {
+		if g.raised[tp] && !p.wentBack {
 			g.overshotAt, g.usedOnTarget = now, true
 		}
 		if next := f.againstRewind(g, now); next != "" {

@@ -38,7 +38,10 @@ func (f *Follower) locate(ctx context.Context, positions []plan.Position, now ti
 	offsets, known := make([]int64, len(positions)), make([]*match.Answer, len(positions))
 	for i := range positions {
 		p := &positions[i]
-		p.Among, p.Syncs.Copy.Spread = nil, false // see isRepartitioned
+		if p.Syncs.Copy.Spread { // see isRepartitioned
+			p.Pair = new(*p.Pair)
+			p.Among, p.Syncs.Copy.Spread = nil, false
+		}
 		if offsets[i], known[i], p.Also = p.Offset, f.remembered(p, now), nil; known[i] != nil {
 			p.Offset = kafka.NoOffset // asks for the log's ends alone
 		}

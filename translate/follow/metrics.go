@@ -74,7 +74,7 @@ func (m *Monitor) trouble(t tally) string {
 		return "the first round has not ended"
 	case age > 2*m.Interval+slowRound:
 		return fmt.Sprintf("the last whole round began %s ago", age.Round(time.Second))
-	case t.last.Count(Failed) > 0 && t.last.Count(Failed)+len(t.last.Skipping()) == len(t.last.Groups):
+	case t.last.Count(Failed) > 0 && t.last.Count(Failed)+len(t.last.idsOf(State.outlastsFailure)) == len(t.last.Groups):
 		return "no group can be read and written; the log says why"
 	}
 	return ""

@@ -37,8 +37,11 @@ var states = [...]State{Exact, Transformed, Waiting, Pending, Behind, Inexact, I
 // IsWell says that the group is as near its place as it can be.
 func (s State) IsWell() bool { return s == Exact || s == Transformed || s == Waiting }
 
-// skips says that a failover would skip records. That stays true when the source is gone, and matters most then.
+// skips says that a failover would skip records.
 func (s State) skips() bool { return s == Ahead || s == Overruled }
+
+// outlastsFailure says that a state stays true while nothing can be read, and that a failover must know of it.
+func (s State) outlastsFailure() bool { return s.skips() || s == FailedOver }
 
 func (s State) rank() int { return slices.Index(states[:], s) }
 
@@ -147,7 +150,7 @@ func (f *Follower) sumUp(r *Report) {
 			wasWell := g.told.State == "" || g.told.State.IsWell()
 			isSame := out.State == g.told.State && out.Code == g.told.Code && out.Next == g.told.Next
 			out.IsNews, g.told = !isSame && !(wasWell && out.State.IsWell()), out.Standing
-		} else if staysTrue := out.State.skips() || out.State == FailedOver; !staysTrue {
+		} else if !out.State.outlastsFailure() {
 			out.Standing, out.Distance = Standing{State: Unknown}, unknown
 		}
 		r.Groups = append(r.Groups, out)

@@ -19,7 +19,7 @@ func (w *Wants) kept(x *want) *StatePartition {
 	var best *StatePartition
 	l := w.landmarksOf(x)
 	for _, s := range slices.Backward(l.proved[:l.firstAbove(r.From.Offset)]) {
-		if w.current(r, s) {
+		if !w.isYounger(s, r) {
 			best = s
 			break
 		}
@@ -28,7 +28,7 @@ func (w *Wants) kept(x *want) *StatePartition {
 		return best
 	}
 	for _, s := range l.reached {
-		if s.Offset < r.From.Offset && (best == nil || s.Target > best.Target) && w.current(r, s) {
+		if s.Offset < r.From.Offset && (best == nil || s.Target > best.Target) && !w.isYounger(s, r) {
 			best = s
 		}
 	}
@@ -39,15 +39,19 @@ func (w *Wants) kept(x *want) *StatePartition {
 type stateLookup struct {
 	reached map[kafka.TopicPartition][]*StatePartition // as in landmarks
 	// seen is when each id of a target topic was last seen, ms.
-	seen map[string]map[string]int64
+	seen   map[string]map[string]int64
+	copies map[string]string // by the topic on the source
 }
 
 func (s *State) lookUp() *stateLookup {
 	if s.lookup != nil {
 		return s.lookup
 	}
-	l := &stateLookup{reached: map[kafka.TopicPartition][]*StatePartition{}, seen: map[string]map[string]int64{}}
+	l := &stateLookup{reached: map[kafka.TopicPartition][]*StatePartition{}, seen: map[string]map[string]int64{}, copies: map[string]string{}}
 	for _, x := range s.Positions {
+		if l.copies[x.Topic] == "" {
+			l.copies[x.Topic] = x.TargetTopic
+		}
 		if l.seen[x.TargetTopic] == nil {
 			l.seen[x.TargetTopic] = map[string]int64{}
 		}
@@ -62,16 +66,15 @@ func (s *State) lookUp() *stateLookup {
 	return l
 }
 
-// current says that a place of a state file lies within the row's log, and is not younger than the position.
-func (w *Wants) current(r *Row, s *StatePartition) bool {
+// isYounger says that a place of a state file was found after the row's position was read.
+func (w *Wants) isYounger(s *StatePartition, r *Row) bool {
 	// A position of age 0 may be younger than the plan's clock, which counts whole seconds.
-	isYounger := s.Time > w.now-r.FromAgeMs && r.FromAgeMs > 0
-	return !isYounger && s.Target <= r.End
+	return s.Time > w.now-r.FromAgeMs && r.FromAgeMs > 0
 }
 
-// isOfTheTopicsOf says that neither topic of a row was made anew since a place was kept.
-func (r *Row) isOfTheTopicsOf(s *StatePartition) bool {
-	return s.TargetTopic == r.TargetTopic && !areOtherIDs(s.TargetTopicID, r.TargetTopicID) && !areOtherIDs(s.TopicID, r.TopicID)
+// isOfTheLogsOf says that neither topic of a row was made anew since a place was kept, and that the copy still reaches it.
+func (r *Row) isOfTheLogsOf(s *StatePartition) bool {
+	return s.TargetTopic == r.TargetTopic && s.Target <= r.End && !areOtherIDs(s.TargetTopicID, r.TargetTopicID) && !areOtherIDs(s.TopicID, r.TopicID)
 }
 
 // areOtherIDs is false where one of them is not known.

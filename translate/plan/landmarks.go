@@ -24,7 +24,7 @@ func (w *Wants) landmarksOf(x *want) *landmarks {
 	}
 	l := &landmarks{}
 	for _, s := range slices.Backward(w.pairs[x.From.TopicPartition]) {
-		if x.row.isOfTheTopicsOf(s) {
+		if x.row.isOfTheLogsOf(s) {
 			l.proved = append(l.proved, s)
 		}
 	}
@@ -40,7 +40,7 @@ func (w *Wants) landmarksOf(x *want) *landmarks {
 	if w.sel.State != nil {
 		isListed := map[[3]int64]bool{} // all groups that waited were at the same end
 		for _, s := range w.sel.State.lookUp().reached[x.From.TopicPartition] {
-			if key := [3]int64{s.Offset, s.Target, s.Time}; !isListed[key] && x.row.isOfTheTopicsOf(s) {
+			if key := [3]int64{s.Offset, s.Target, s.Time}; !isListed[key] && x.row.isOfTheLogsOf(s) {
 				l.reached, isListed[key] = append(l.reached, s), true
 			}
 		}

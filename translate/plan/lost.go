@@ -117,8 +117,9 @@ func (p *planner) remembered() {
 	}
 	p.tellRule(unknownFilter)
 	p.scope.Rule += "; " + p.from.Alias + " is given up: positions are the newest of what state file, bundle and checkpoints still tell"
+	ids := slices.Collect(maps.Keys(seen))
 	for _, pattern := range p.sel.Groups {
-		if !slices.ContainsFunc(keys, func(k rowKey) bool { return p.matches(pattern, k.group) }) {
+		if fits, err := flow.Matcher([]string{pattern}); err != nil || !slices.ContainsFunc(ids, fits) {
 			p.nothing(pattern)
 		}
 	}

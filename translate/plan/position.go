@@ -26,7 +26,7 @@ type SyncsRef struct {
 	Copy match.Copy
 }
 
-// Pair is a partition with its copy. The positions of all groups on it share one.
+// Pair is a partition with its copy. The positions of all groups on it share one, so it is read only.
 type Pair struct {
 	From  Place // where positions count
 	To    Place // where their copies are looked for

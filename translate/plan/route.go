@@ -69,9 +69,7 @@ func (p *planner) wayTo(topic string) route {
 // keptName is what a state file calls the copy of a topic: no policy tells the names that another copier gave.
 func (p *planner) keptName(topic string) string {
 	if s := p.sel.State; s != nil {
-		if i := slices.IndexFunc(s.Positions, func(x StatePartition) bool { return x.Topic == topic && x.TargetTopic != "" }); i >= 0 {
-			return s.Positions[i].TargetTopic
-		}
+		return s.lookUp().copies[topic]
 	}
 	return ""
 }

@@ -93,14 +93,14 @@ func (w *Wants) ceiling(x *want) (int64, bool) {
 	l := w.landmarksOf(x)
 	first := l.firstAbove(r.From.Offset - 1)
 	switch lowest := l.lowest[first]; {
-	case lowest == nil || lowest.Target > r.End:
+	case lowest == nil:
 		return 0, false
-	case w.current(r, lowest):
+	case !w.isYounger(lowest, r):
 		return lowest.Target, true
 	}
 	high, ok := int64(0), false
 	for _, s := range l.proved[first:] { // some are younger than the position
-		if s.isExact() && w.current(r, s) && (!ok || s.Target < high) {
+		if s.isExact() && !w.isYounger(s, r) && (!ok || s.Target < high) {
 			high, ok = s.Target, true
 		}
 	}

@@ -6,20 +6,14 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-func (p *planner) matches(pattern, id string) bool {
-	m, err := flow.Matcher([]string{pattern})
-	return err == nil && m(id)
-}
-
 // wished takes the rows of a file. The group's position, where there is one, tells what the wish would skip or repeat.
 func (p *planner) wished() error {
 	groups := map[string]*wanted{}
-	seen := map[rowKey]int{}
+	seen, origins := map[rowKey]int{}, map[string]string{}
 	home := func(m map[string]string, name string) (string, bool) {
 		for from, to := range m {
 			if to == name {
@@ -50,9 +44,12 @@ func (p *planner) wished() error {
 			groups[x.Group] = w
 			p.Wants.groups = append(p.Wants.groups, w)
 		}
-		topic, ok := home(p.sel.TopicMap, x.Topic)
+		topic, ok := origins[x.Topic]
 		if !ok {
-			topic = p.originOf(x.Topic)
+			if topic, ok = home(p.sel.TopicMap, x.Topic); !ok {
+				topic = p.originOf(x.Topic)
+			}
+			origins[x.Topic] = topic
 		}
 		var from *Committed
 		if o, st := p.from.Committed(id, topic, x.Partition).Get(); st == snapshot.Known && o.Offset >= 0 {

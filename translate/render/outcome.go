@@ -70,6 +70,9 @@ func OutcomeSum(out *apply.Outcome) string {
 		if out.Command == "rollback" {
 			bad += g.Left
 		}
+		if bad == 0 {
+			return fmt.Sprintf("%s: not everything was done %s; %s", plan.PartialOutcome, where, sum)
+		}
 		if len(out.Groups) == 1 && bad == 1 {
 			return fmt.Sprintf("%s: the group is not wholly as planned %s; %s", plan.PartialOutcome, where, sum)
 		}
