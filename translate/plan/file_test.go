@@ -135,7 +135,7 @@ func TestReadWishes(t *testing.T) {
 
 func TestWishesAreReadAsPeopleSaveThem(t *testing.T) {
 	for text, want := range map[string]string{
-		"g;t;0;5\rh;t;1;6\r": "g t 0 5,h t 1 6,", "g\tt\t0\t5\t\n": "g t 0 5,", "g t 0 5": "g t 0 5,", `"g", "t", "0", "5"`: "g t 0 5,",
+		"g;t;0;5\rh;t;1;6\r": "g t 0 5,h t 1 6,", "g\tt\t0\t5\t\n": "g t 0 5,", "g t 0 5": "g t 0 5,", "g , t , 0 , 5": "g t 0 5,", " g,t,0,5": " g t 0 5,", "\"g\nh\",t,0,5": "line 1: a quote is not closed", `"g", "t", "0", "5"`: "g t 0 5,",
 		"Offsets of 2026-01-31,,,\n\n# g,t,9,9\ng,t,0,5 # checked\n#done\n": "g t 0 5,", "Offset;Topic;Note;Partition;Group ID\n5;t;x, y;0;g": "g t 0 5,",
 		"| group | topic | partition | offset |\n|---|---|---|---|\n| g | t | 0 | 5 |": "g t 0 5,", "#g,t,0,5\na #1; b,t,1,6": "#g t 0 5,a #1; b t 1 6,",
 		"g;t;0;1,200": `line 1: "1,200" is no offset`, "g,t,0,5\ng;t;1;6": "line 2: 1 fields", "g,t,0,n/a\ng,t,1,6": `line 1: "n/a" is no offset`,

@@ -44,6 +44,9 @@ func looksLikeRow(line string) bool {
 // faultOfTitle refuses what is neither title nor a head in the usual order: a row without numbers would be lost, and the columns under
 // another head would be mistaken for each other.
 func faultOfTitle(line string) error {
+	if strings.Count(line, `"`)%2 == 1 {
+		return errors.New("a quote is not closed; a cell cannot go on in the next line")
+	}
 	line = strings.ToLower(line)
 	isTableLine := offsetBeforePartition.MatchString(line)
 	for _, separator := range strings.TrimSuffix(separators, " ") {
@@ -152,7 +155,8 @@ func (t *offsetTable) row(line string) (w Wish, err error) {
 		return w, errors.New("the topic is empty")
 	}
 	if t.hasGroups() {
-		if w.Group = cells[t.group]; t.separator == '|' { // such tables pad their cells
+		w.Group = cells[t.group]
+		if arePadded := cells[t.topic] != w.Topic; arePadded { // else blanks may belong to the id
 			w.Group = strings.TrimSpace(w.Group)
 		}
 		if w.Group == "" {
