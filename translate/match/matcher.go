@@ -138,7 +138,7 @@ func (m *Matcher) locate() (Answer, error) {
 	}
 	if doubted && low < a.T {
 		a.T, a.Low, a.High, a.Verdict = low, low, max(a.High, a.T), Unverified
-		a.Why = "the partition was mirrored again, and whether the newest copy has come as far as an earlier one cannot be told"
+		a.Why = "the partition may have been mirrored again, and whether the newest copy has come as far as an earlier one cannot be told"
 	} else if doubted && a.Verdict == Exact {
 		a.Verdict = ExactRepeat
 	}

@@ -39,6 +39,7 @@ func (m *Matcher) prepare() error {
 				m.firstOf = base
 			}
 			m.cut, m.end, m.doubts = len(m.chain), m.d.End, nil
+			m.spent = 0 // a search that found no link must not leave every position in doubt
 			if err := m.findReach(); err != nil {
 				return err
 			}
