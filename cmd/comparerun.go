@@ -35,7 +35,7 @@ func (o *compareOptions) compare(ctx context.Context, options compare.Options) (
 }
 
 func (o *compareOptions) compareSides(ctx context.Context, sides *compared, options compare.Options) (*compare.Report, error) {
-	mapped, err := renames("--topic-map", o.TopicMap)
+	mapped, err := topicRenames(o.TopicMap)
 	if err != nil {
 		return nil, err
 	}

@@ -197,28 +197,31 @@ func life(s string) (time.Duration, error) {
 
 // renames reads OLD=NEW pairs.
 func renames(flag string, values []string) (map[string]string, error) {
-	out := map[string]string{}
+	out, olds := map[string]string{}, map[string]string{}
 	for _, v := range values {
 		old, now, ok := strings.Cut(v, "=")
 		if !ok || old == "" || now == "" {
 			return nil, usage("%s %s: must be OLD=NEW", flag, v)
 		}
-		if isList := flag == "--topic-map" && strings.ContainsAny(now, ",="); isList { // no topic has these in its name
-			return nil, usage("%s %s: give one pair, and repeat the flag for each further one", flag, v)
-		}
 		if before, twice := out[old]; twice && before != now {
 			return nil, usage("%s: %s is given two names, %s and %s", flag, old, before, now)
 		}
-		out[old] = now
-	}
-	for old, now := range out {
-		for other, same := range out {
-			if other != old && same == now {
-				return nil, usage("%s: %s and %s would both become %s; their offsets would overwrite each other", flag, min(old, other), max(old, other), now)
-			}
+		if other, twice := olds[now]; twice && other != old {
+			return nil, usage("%s: %s and %s would both become %s; their offsets would overwrite each other", flag, min(old, other), max(old, other), now)
 		}
+		out[old], olds[now] = now, old
 	}
 	return out, nil
+}
+
+// topicRenames reads --topic-map. Unlike a group's, a topic's name holds no comma and no =, so these tell of a list.
+func topicRenames(values []string) (map[string]string, error) {
+	for _, v := range values {
+		if old, now, _ := strings.Cut(v, "="); old != "" && strings.ContainsAny(now, ",=") {
+			return nil, usage("--topic-map %s: give one pair, and repeat the flag for each further one", v)
+		}
+	}
+	return renames("--topic-map", values)
 }
 
 // budget reads BYTES,D: either may be left out.
@@ -273,7 +276,7 @@ func (o *translateOptions) selectionOf(flow string) (plan.Selection, error) {
 	if sel.GroupMap, err = renames("--group-map", o.GroupMap); err != nil {
 		return sel, err
 	}
-	if sel.TopicMap, err = renames("--topic-map", o.TopicMap); err != nil {
+	if sel.TopicMap, err = topicRenames(o.TopicMap); err != nil {
 		return sel, err
 	}
 	sel.Wished, sel.Loose = o.wished, o.loose

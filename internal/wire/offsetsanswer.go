@@ -23,14 +23,14 @@ func bareError(code int16) error {
 }
 
 // parseOffsets reads an OffsetFetch answer of version 8 or 9 (KIP-709). It has an entry for each partition of each group, and follow asks
-// for all of them every few seconds: the way through kmsg's structs costs twice as much.
+// for all of them every few seconds: this spares the way through kmsg's structs, and the copy from there.
 func parseOffsets(b []byte) (groups []groupOffsets, err error) {
 	r := offsetsReader{Reader: kbin.Reader{Src: b}, topics: map[string]string{}}
 	r.Int32() // throttle
 	for n := r.CompactArrayLen(); n > 0 && r.Ok(); n-- {
 		groups = append(groups, r.group())
 	}
-	switch r.skipTags(); {
+	switch skipTags(&r.Reader); {
 	case !r.Ok():
 		return nil, garbled{errCutAnswer}
 	case len(r.Src) > 0:
@@ -70,10 +70,10 @@ func (r *offsetsReader) group() groupOffsets {
 				o.Err = bareError(e.code)
 			}
 		}
-		r.skipTags()
+		skipTags(&r.Reader)
 	}
 	g.code = r.Int16()
-	r.skipTags()
+	skipTags(&r.Reader)
 	return g
 }
 
@@ -87,7 +87,7 @@ func (r *offsetsReader) readEntries() {
 			e.text = int32(len(r.texts))
 		}
 		e.code = r.Int16()
-		r.skipTags()
+		skipTags(&r.Reader)
 		entries = append(entries, e)
 	}
 	toTheirPlaces(entries)
@@ -102,13 +102,6 @@ func (r *offsetsReader) topic() string {
 		r.topics[topic] = topic
 	}
 	return topic
-}
-
-func (r *offsetsReader) skipTags() {
-	for n := r.Uvarint(); n > 0 && r.Ok(); n-- {
-		r.Uvarint()
-		r.Span(int(r.Uvarint()))
-	}
 }
 
 // toTheirPlaces puts each partition of a topic at the index of its number, where there is one. Brokers answer in the order of a hash

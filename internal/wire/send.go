@@ -2,7 +2,6 @@ package wire
 
 import (
 	"context"
-	"encoding/binary"
 	"errors"
 	"io"
 	"sync/atomic"
@@ -10,6 +9,7 @@ import (
 
 	kafkago "github.com/segmentio/kafka-go"
 	"github.com/segmentio/kafka-go/protocol"
+	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
@@ -55,12 +55,14 @@ func (m *message) RawExchange(rw io.ReadWriter) (protocol.Message, error) {
 }
 
 // read takes the answer's head off, and fills resp where there is one.
-func (m *message) read() (err error) {
+func (m *message) read() error {
 	// ApiVersions answers with header version 0 always (KIP-511); every other flexible answer has tags in its header.
 	if m.req.IsFlexible() && m.req.Key() != 18 {
-		if m.raw, err = skipTags(m.raw); err != nil {
-			return garbled{err}
+		r := kbin.Reader{Src: m.raw}
+		if skipTags(&r); !r.Ok() {
+			return garbled{io.ErrUnexpectedEOF}
 		}
+		m.raw = r.Src
 	}
 	if m.resp == nil {
 		return nil
@@ -68,28 +70,12 @@ func (m *message) read() (err error) {
 	return decode(m.req, m.resp, m.raw)
 }
 
-func skipTags(b []byte) ([]byte, error) {
-	next := func() uint64 {
-		v, n := binary.Uvarint(b)
-		if n <= 0 {
-			b = nil
-			return 0
-		}
-		b = b[n:]
-		return v
+// skipTags passes over the tagged fields of a flexible message (KIP-482).
+func skipTags(r *kbin.Reader) {
+	for n := r.Uvarint(); n > 0 && r.Ok(); n-- {
+		r.Uvarint()
+		r.Span(int(r.Uvarint()))
 	}
-	for t := next(); t > 0; t-- {
-		next()
-		size := next()
-		if size > uint64(len(b)) || b == nil {
-			return nil, io.ErrUnexpectedEOF
-		}
-		b = b[size:]
-	}
-	if b == nil {
-		return nil, io.ErrUnexpectedEOF
-	}
-	return b, nil
 }
 
 // send is the one place from which messages of the doctor leave: guard and recorder stand here.

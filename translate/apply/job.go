@@ -167,7 +167,7 @@ func jobs(p *plan.Plan, l *Log) []*job {
 			if p.Command != rollbackCommand {
 				because = "when the plan was made: " + because
 			}
-			if strings.Contains(next, "--allow-") {
+			if namesFlagOfTranslate := strings.Contains(next, "--allow-"); namesFlagOfTranslate {
 				next += ". The flag belongs to translate: make a new plan with it"
 			}
 			j.refuse(g.Refusal, because, next)

@@ -148,9 +148,19 @@ func Read(r io.Reader) (*Plan, error) {
 	return &p, nil
 }
 
+// stored is a plan or a state file.
+type stored interface {
+	// readsWell takes the text in, and says that it is of this kind and of a known format.
+	readsWell(text []byte) bool
+}
+
+func (p *Plan) readsWell(text []byte) bool {
+	return p.UnmarshalJSON(text) == nil && p.Command == "translate" && p.Groups != nil && p.Check() == nil
+}
+
 // decode reads one JSON object of a known kind and format, and nothing after it. Fields that this release does not know only explain:
 // what changes how a file is to be understood gets a new format.
-func decode(r io.Reader, kind string, limit int64, version int, into any) error {
+func decode(r io.Reader, kind string, limit int64, version int, into stored) error {
 	b, err := io.ReadAll(io.LimitReader(r, limit+1))
 	if err != nil {
 		return fmt.Errorf("reading the %s: %w", kind, err)
@@ -159,10 +169,7 @@ func decode(r io.Reader, kind string, limit int64, version int, into any) error 
 		return fmt.Errorf("the %s is larger than %d MiB: not read", kind, limit>>20)
 	}
 	// Each pass over a large file takes its time. Those below only say what is wrong with a file.
-	if p, ok := into.(*Plan); ok && p.UnmarshalJSON(b) == nil && p.Command == "translate" && p.Groups != nil && p.Check() == nil {
-		return nil
-	}
-	if s, ok := into.(*State); ok && json.Unmarshal(b, s) == nil && s.Positions != nil && s.SchemaVersion >= 1 && s.SchemaVersion <= version {
+	if into.readsWell(b) {
 		return nil
 	}
 	var head header

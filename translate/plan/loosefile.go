@@ -57,18 +57,27 @@ func ReadLoose(text []byte) ([]Loose, error) {
 			return nil, ErrNoLoose
 		case line[0] == '{':
 			return readSpark(strings.Join(lines[n:], "\n"))
-		case tableWithHead(line) != nil:
-			table = tableWithHead(line)
-		case looksLikeRow(line):
-			return nil, fmt.Errorf("line %d: %w; or group,topic,partition,offset for a group", n+1, err)
-		case faultOfTitle(line) != nil:
-			return nil, fmt.Errorf("line %d: %w", n+1, faultOfTitle(line))
+		default:
+			if table, err = readAboveRows(line, err); err != nil {
+				return nil, fmt.Errorf("line %d: %w", n+1, err)
+			}
 		}
 	}
 	if len(out) == 0 {
 		return nil, ErrNoLoose
 	}
 	return out, nil
+}
+
+// readAboveRows reads a line above the first position: a head, or a title, which gives nil. asRow is why it is no position.
+func readAboveRows(line string, asRow error) (*offsetTable, error) {
+	if table := tableWithHead(line); table != nil {
+		return table, nil
+	}
+	if looksLikeRow(line) {
+		return nil, fmt.Errorf("%w; or group,topic,partition,offset for a group", asRow)
+	}
+	return nil, faultOfTitle(line)
 }
 
 func readLooseRow(table *offsetTable, line string) (Loose, error) {

@@ -40,21 +40,15 @@ func answerFrom(s *snapshot.Snapshot, from, to *flow.Cluster, p Position, ranger
 		a.Why = "a captured snapshot is not enough to go back; both clusters have to answer"
 		return a
 	}
-	i := slices.IndexFunc(s.Flows, func(f snapshot.Flow) bool { return f.Name() == p.Syncs.Flow })
-	if i < 0 {
-		a.Why = "the snapshot does not hold the flow " + p.Syncs.Flow
-		return a
-	}
-	syncs, st := s.Flows[i].Syncs.Get()
-	if st != snapshot.Known {
-		a.Why = "the snapshot holds no offset syncs of " + p.Syncs.Flow
+	of, lack := syncsIn(s, p.Syncs)
+	if lack != "" {
+		a.Why = lack
 		return a
 	}
 	ends := ranges.Ends{Source: -1, Target: a.Target.End}
 	if a.Source != nil {
 		ends.Source = a.Source.End
 	}
-	of := partitionSyncs(&syncs, p.Syncs.Of)
 	if rangers[of] == nil {
 		rangers[of] = RangerOf(of)
 	}
@@ -73,6 +67,19 @@ func (r *Range) Counts(log match.Bounds, at []int64) (out []Count) {
 		out = append(out, Count{Offset: o, ReRead: max(0, log.Within(r.High)-log.Within(o)), Skipped: max(0, log.Within(o)-log.Within(r.Low))})
 	}
 	return out
+}
+
+// syncsIn gives a partition's offset syncs, nil where it has none; or what the snapshot lacks to tell.
+func syncsIn(s *snapshot.Snapshot, ref SyncsRef) (of *snapshot.PartitionSyncs, lack string) {
+	i := slices.IndexFunc(s.Flows, func(f snapshot.Flow) bool { return f.Name() == ref.Flow })
+	if i < 0 {
+		return nil, "the snapshot does not hold the flow " + ref.Flow
+	}
+	syncs, st := s.Flows[i].Syncs.Get()
+	if st != snapshot.Known {
+		return nil, "the snapshot holds no offset syncs of " + ref.Flow
+	}
+	return partitionSyncs(&syncs, ref.Of), ""
 }
 
 func partitionSyncs(s *snapshot.Syncs, tp kafka.TopicPartition) *snapshot.PartitionSyncs {

@@ -3,7 +3,6 @@ package plan
 import (
 	"cmp"
 	"fmt"
-	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/ranges"
@@ -57,15 +56,10 @@ func (o *OlderSyncs) find(p Pair) capturedSyncs {
 	if areOtherIDs(to[0].TopicID(p.To.Topic), to[1].TopicID(p.To.Topic)) {
 		return capturedSyncs{why: fmt.Sprintf("%s was made anew since the captured snapshot, whose offset syncs speak of the one before", p.To.Topic)}
 	}
-	at := slices.IndexFunc(o.old.Flows, func(f snapshot.Flow) bool { return f.Name() == p.Syncs.Flow })
-	if at < 0 {
+	ps, lack := syncsIn(o.old, p.Syncs)
+	if lack != "" {
 		return capturedSyncs{}
 	}
-	syncs, st := o.old.Flows[at].Syncs.Get()
-	if st != snapshot.Known {
-		return capturedSyncs{}
-	}
-	ps := partitionSyncs(&syncs, p.Syncs.Of)
 	l, why := Kept(ps)
 	if l == nil {
 		return capturedSyncs{why: why}

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"cmp"
+	"encoding/json"
 	"io"
 	"slices"
 )
@@ -91,4 +92,8 @@ func ReadState(r io.Reader) (*State, error) {
 	}
 	slices.SortStableFunc(s.Positions, StatePartition.compare)
 	return &s, nil
+}
+
+func (s *State) readsWell(text []byte) bool {
+	return json.Unmarshal(text, s) == nil && s.Positions != nil && s.SchemaVersion >= 1 && s.SchemaVersion <= failedOverStateVersion
 }

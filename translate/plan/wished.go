@@ -105,7 +105,9 @@ func (p *planner) wish(g *wanted, topic string, x *Wish, from *Committed) {
 	}
 	// No way leads from a position to this topic: the wish stands alone, and what it skips cannot be counted.
 	g.rows = g.rows[:n]
-	w = &want{pos: 0, crossing: p.cross(route{target: x.Topic}, topic, x.Partition), of: g, wish: &offset, row: g.hold(Row{Topic: topic, TargetTopic: x.Topic, Partition: x.Partition, TargetTopicID: p.to.TopicID(x.Topic), FromBasis: "file", Epoch: kafka.NoEpoch, SourceEnd: -1, LogStart: -1, Stable: -1, End: -1, MM2Why: "no flow leads to this topic"})}
+	c := p.cross(route{target: x.Topic}, topic, x.Partition)
+	w = &want{pos: 0, crossing: c, of: g, wish: &offset, row: g.hold(Row{Topic: topic, TargetTopic: x.Topic, Partition: x.Partition, TargetTopicID: c.targetTopicID,
+		FromBasis: "file", Epoch: kafka.NoEpoch, SourceEnd: -1, LogStart: -1, Stable: -1, End: -1, MM2Why: "no flow leads to this topic"})}
 	w.checkpoint = p.checkpointOf(g.g.TargetGroup, x.Topic, x.Partition)
 	g.rows = append(g.rows, w)
 	switch at, st := w.target.Get(); st {

@@ -1,0 +1,214 @@
+package apply
+
+import (
+	"context"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+func TestRollbackLeaves(t *testing.T) {
+	w, p := scene()
+	j := &paper{fuse: w.fuse}
+	if _, err := Run(t.Context(), p, w, nil, j, quick()); err != nil {
+		t.Fatal(err)
+	}
+	_, l, err := j.reopen(t, w.fuse)
+	if err != nil {
+		t.Fatal(err)
+	}
+	w.groups["full"].offsets[tp("a.t", 0)] = *at(58, 3, "")    // consumed
+	w.groups["absent"].offsets[tp("a.t", 1)] = *at(99, -1, "") // somebody else
+	w.groups["half"].holders = []string{"c at /h"}             // taken over
+	delete(w.groups["pool"].offsets, tp("a.t", 0))             // gone
+	out, err := Rollback(t.Context(), l, w, &paper{fuse: w.fuse}, quick())
+	if err != nil || out.Result != Partial {
+		t.Fatalf("%v %+v", err, out)
+	}
+	want := `absent classic: a.t-1=99/-1/""
+full classic: a.t-0=58/3/"" a.t-1=6/-1/"" other-0=1/0/""
+half consumer: a.t-0=65/-1/"" a.t-1=66/-1/""
+pool share:
+same classic: a.t-0=100/-1/"m"
+`
+	if w.state() != want {
+		t.Errorf("%s", w.state())
+	}
+	by := map[string]GroupOutcome{}
+	for _, g := range out.Groups {
+		by[g.Group] = g
+	}
+	if g := by["half"]; g.Action != Refused || g.Code != 701 || !slices.Equal(g.Holders, []string{"c at /h"}) {
+		t.Errorf("%+v", g)
+	}
+	if g := by["full"]; g.Partitions[0].Action != Left || g.Partitions[0].Code != 702 || g.Partitions[1].Action != Written {
+		t.Errorf("%+v", g)
+	}
+	if s := out.Summary.Partitions; s.Left != 3 || s.Refused != 2 {
+		t.Errorf("%+v", s)
+	}
+}
+
+// TestResumeChangedMeanwhile: a third value after the death refuses the group.
+func TestResumeChangedMeanwhile(t *testing.T) {
+	w, p := scene()
+	w.fuse.at, w.fuse.after = 9, true // the commit of "full"
+	j := &paper{fuse: w.fuse}
+	if !mortal(func() { _, _ = Run(t.Context(), p, w, nil, j, quick()) }) || w.fuse.log[8] != "commit full" {
+		t.Fatalf("%v", w.fuse.log)
+	}
+	w.fuse.at = 0
+	w.groups["full"].offsets[tp("a.t", 0)] = *at(57, 3, "")
+	w.groups["absent"].offsets[tp("a.t", 0)] = *at(39, -1, "")
+	j2, l, err := j.reopen(t, w.fuse)
+	if err != nil {
+		t.Fatal(err)
+	}
+	out, err := Resume(t.Context(), l, w, nil, j2, quick())
+	if err != nil || out.Result != Partial {
+		t.Fatalf("%v %+v", err, out)
+	}
+	for _, i := range []int{0, 1} {
+		if g := out.Groups[i]; g.Action != Refused || g.Code != 702 || !strings.Contains(g.Because, "neither") {
+			t.Errorf("%+v", g)
+		}
+	}
+	if g := out.Groups[2]; g.Action != Written {
+		t.Errorf("%+v", g)
+	}
+}
+
+// TestResumeFinished: a run that had come to its end is said to be finished, whoever moved what it wrote since, and nothing is written.
+func TestResumeFinished(t *testing.T) {
+	for _, tt := range []struct {
+		name   string
+		change func(*world)
+		moved  int
+		says   string // of the first that moved
+	}{
+		{"nothing moved", func(*world) {}, 0, ""},
+		{"consumers went on and left", func(w *world) { w.groups["full"].offsets[tp("a.t", 0)] = *at(60, 3, "") }, 1, "moved since, to 60 (epoch 3): it moved forward and has a leader epoch"},
+		{"consumers read", func(w *world) {
+			w.groups["full"].offsets[tp("a.t", 0)] = *at(60, 3, "")
+			w.groups["full"].holders = []string{"c at /h"}
+		}, 1, "its consumers have taken over; it holds 60"},
+		{"consumers of a group that was right already", func(w *world) {
+			w.groups["same"].offsets[tp("a.t", 0)] = *at(101, 3, "")
+			w.groups["same"].holders = []string{"c at /h"}
+		}, 1, "its consumers have taken over; it holds 101"},
+		{"consumers that have not committed yet", func(w *world) {
+			w.groups["same"].holders, w.groups["full"].holders = []string{"c at /h"}, []string{"c at /h"}
+		}, 0, ""},
+		{"a tool set it back", func(w *world) { w.groups["full"].offsets[tp("a.t", 1)] = *at(2, -1, "") }, 1, "moved since, to 2: planned was 56; no member"},
+		{"taken back", func(w *world) { w.groups["full"].offsets[tp("a.t", 0)] = *at(5, 2, "old") }, 1, "moved since, to 5 (epoch 2, metadata \"old\"): it is what stood there before"},
+		{"what was right already", func(w *world) { w.groups["same"].offsets[tp("a.t", 0)] = *at(120, 3, "") }, 1, "moved since, to 120"},
+		{"two groups", func(w *world) {
+			w.groups["half"].offsets[tp("a.t", 1)] = *at(67, 3, "")
+			w.groups["absent"].offsets[tp("a.t", 0)] = *at(44, 3, "")
+		}, 2, "moved since, to 44"},
+	} {
+		w, p := scene()
+		j := &paper{fuse: w.fuse}
+		if out, err := Run(t.Context(), p, w, nil, j, quick()); err != nil || out.Result != Done || out.Finished {
+			t.Fatalf("%v %+v", err, out)
+		}
+		tt.change(w)
+		j2, l, err := j.reopen(t, w.fuse)
+		if err != nil {
+			t.Fatal(err)
+		}
+		was, writes := w.state(), len(w.writes)
+		o := quick()
+		o.Sleep = func(context.Context, time.Duration) error {
+			t.Errorf("%s: waits although nothing is to be written", tt.name)
+			return nil
+		}
+		out, err := Resume(t.Context(), l, w, nil, j2, o)
+		if err != nil || out.Result != Done || !out.Finished || w.state() != was || len(w.writes) != writes {
+			t.Fatalf("%s: %v %+v", tt.name, err, out)
+		}
+		var moved []string
+		for _, g := range out.Groups {
+			for _, r := range g.Partitions {
+				if r.Moved {
+					moved = append(moved, r.Remark)
+				}
+			}
+		}
+		if len(moved) != tt.moved || tt.moved > 0 && !strings.HasPrefix(moved[0], tt.says) {
+			t.Errorf("%s: %q", tt.name, moved)
+		}
+	}
+}
+
+// TestResumeTakenOver: consumers have begun before the run is resumed.
+func TestResumeTakenOver(t *testing.T) {
+	for _, tt := range []struct {
+		now   *plan.Committed
+		state State
+		group State
+	}{
+		{at(55, -1, "kept"), Written, Written},
+		{at(60, 3, ""), Unknown, Unknown},
+		{at(5, 2, "old"), Refused, Partly},
+	} {
+		w, p := scene()
+		w.fuse.at, w.fuse.after = 9, true // the commit of "full"
+		j := &paper{fuse: w.fuse}
+		mortal(func() { _, _ = Run(t.Context(), p, w, nil, j, quick()) })
+		w.fuse.at = 0
+		w.groups["full"].holders = []string{"c at /h"}
+		w.groups["full"].offsets[tp("a.t", 0)] = *tt.now
+		j2, l, err := j.reopen(t, w.fuse)
+		if err != nil {
+			t.Fatal(err)
+		}
+		out, err := Resume(t.Context(), l, w, nil, j2, quick())
+		if err != nil {
+			t.Fatal(err)
+		}
+		if g := out.Groups[1]; g.Action != tt.group || g.Partitions[0].Action != tt.state || g.Partitions[1].Action != Written {
+			t.Errorf("%+v: %+v", tt.now, g)
+		}
+		// Again: what the journal has verified is not asked of the consumers any more.
+		j3, l, err := j2.reopen(t, w.fuse)
+		if err != nil {
+			t.Fatal(err)
+		}
+		w.groups["full"].offsets[tp("a.t", 1)] = *at(99, 3, "")
+		if out, err = Resume(t.Context(), l, w, nil, j3, quick()); err != nil || out.Groups[1].Partitions[1].Action != Written {
+			t.Errorf("%v %+v", err, out.Groups[1])
+		}
+	}
+}
+
+// TestResumeOld: a plan that is too old is read back and not written on.
+func TestResumeOld(t *testing.T) {
+	w, p := scene()
+	w.fuse.at, w.fuse.after = 9, true
+	j := &paper{fuse: w.fuse}
+	mortal(func() { _, _ = Run(t.Context(), p, w, nil, j, quick()) })
+	w.fuse.at = 0
+	j2, l, err := j.reopen(t, w.fuse)
+	if err != nil {
+		t.Fatal(err)
+	}
+	before := w.state()
+	o := quick()
+	o.Now = func() time.Time { return clock.Add(2 * time.Hour) }
+	out, err := Resume(t.Context(), l, w, nil, j2, o)
+	if err != nil || out.Result != Partial || w.state() != before {
+		t.Fatalf("%v %+v", err, out)
+	}
+	if s := out.Summary.Groups; s.Written != 2 || s.Refused != 3 || s.Already != 1 {
+		t.Errorf("%+v", s)
+	}
+	if g := out.Groups[2]; g.Code != 702 || !strings.Contains(g.Because, "ago") {
+		t.Errorf("%+v", g)
+	}
+}
+
+// TestAgain: the same plan once more finds everything in place and writes nothing.

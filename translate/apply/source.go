@@ -1,0 +1,120 @@
+package apply
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// probeSource asks the cluster where the positions come from for one group, before time is spent on watching the others: positions are
+// read after it, as late as can be.
+func (e *engine) probeSource(ctx context.Context, js []*job) error {
+	i := slices.IndexFunc(js, func(j *job) bool { return slices.ContainsFunc(j.rows, fromCommit) })
+	if i < 0 || e.s == nil || e.back || e.p.From.Lost || e.o.SourceLost {
+		return nil
+	}
+	if err := silent(e.s.Offsets(ctx, []string{js[i].plan.Group})); err != nil {
+		return &Unreached{Cluster: e.p.From.Alias, Made: e.p.Made, Err: err}
+	}
+	return nil
+}
+
+// compareSources refuses groups whose position moved on the cluster where it comes from. It fails where that cluster does not answer at all.
+func (e *engine) compareSources(ctx context.Context, js []*job) error {
+	if e.back || e.p.From.Lost || e.s == nil && !e.o.SourceLost {
+		return nil
+	}
+	var ask []string
+	var topics []string
+	for _, j := range js {
+		if j.refusal == nil && slices.ContainsFunc(j.rows, fromCommit) {
+			ask = append(ask, j.plan.Group)
+			for _, r := range j.rows {
+				topics = append(topics, r.plan.Topic)
+			}
+		}
+	}
+	if len(ask) == 0 {
+		return nil
+	}
+	if e.o.SourceLost {
+		e.out.Remarks = append(e.out.Remarks, fmt.Sprintf("--source-lost: the positions are those that %s had at %s, and were not read again there. What its consumers read there since is read again on %s. Not proved: that nobody set a group back there since, and that its topics are still the same", e.p.From.Alias, e.p.Made, e.p.To.Alias))
+		return nil
+	}
+	slices.Sort(topics)
+	now := e.s.Offsets(ctx, ask)
+	if err := silent(now); err != nil {
+		return &Unreached{Cluster: e.p.From.Alias, Made: e.p.Made, Err: err}
+	}
+	ids := e.s.TopicIDs(ctx, slices.Compact(topics))
+	for _, j := range js {
+		g, asked := now[j.plan.Group]
+		if j.refusal != nil || !asked {
+			continue
+		}
+		if j.share() {
+			j.remarks = append(j.remarks, "the position of a share group is not compared with the source again: its stored start offset is not its position")
+			continue
+		}
+		for _, r := range j.rows {
+			if j.refusal == nil && r.write && fromCommit(r) {
+				e.compareSource(j, r, g, ids[r.plan.Topic])
+			}
+		}
+	}
+	return nil
+}
+
+// Unreached says that the cluster where a plan's positions come from does not answer, so that nobody can tell whether they still stand.
+type Unreached struct {
+	Cluster string // alias
+	Made    string // when the plan's facts were read
+	Err     error
+}
+
+func (u *Unreached) Error() string {
+	return fmt.Sprintf("cluster %s, where the positions of the plan come from, does not answer, so that whether they still stand since %s cannot be told (%v)", u.Cluster, u.Made, u.Err)
+}
+
+// Unwrap gives what the cluster was asked in vain.
+func (u *Unreached) Unwrap() error { return u.Err }
+
+// silent is the error of a cluster of which no group could be asked; nil where a broker answered for any.
+func silent(now map[string]GroupNow) error {
+	var first error
+	for _, id := range slices.Sorted(maps.Keys(now)) {
+		if err := now[id].Err; err == nil || codeOf(err) != 0 {
+			return nil
+		} else if first == nil {
+			first = err
+		}
+	}
+	return first
+}
+
+func fromCommit(r *row) bool {
+	return r.planned() && r.plan.From != nil && r.plan.FromBasis == "committed"
+}
+
+func (e *engine) compareSource(j *job, r *row, g GroupNow, id string) {
+	tp := kafka.TopicPartition{Topic: r.plan.Topic, Partition: r.plan.Partition}
+	o, ok := g.Offsets[tp]
+	err := cmp.Or(g.Err, o.Err)
+	switch {
+	case err != nil:
+		j.refuse(reading(err), fmt.Sprintf("whether its position of %s on %s still stands cannot be read: %v", tp, e.p.From.Alias, err), "make it readable, or give --source-lost if that cluster is given up")
+	case id != "" && r.plan.TopicID != "" && id != r.plan.TopicID:
+		j.refuse(codeRecreated, fmt.Sprintf("topic %s of %s was deleted and created anew since the plan was made", tp.Topic, e.p.From.Alias), nextReplan)
+	case !ok:
+		j.moved = true
+		j.refuse(plan.PlanStale, fmt.Sprintf("its committed offset of %s on %s was %d when the plan was made and is gone", tp, e.p.From.Alias, r.plan.From.Offset), nextReplan)
+	case o.Offset != r.plan.From.Offset:
+		j.moved = true
+		j.refuse(plan.PlanStale, fmt.Sprintf("its committed offset of %s on %s was %d when the plan was made and is %d now", tp, e.p.From.Alias, r.plan.From.Offset, o.Offset), "stop its consumers there, then "+nextReplan+", or give --refresh")
+	}
+}

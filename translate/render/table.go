@@ -1,0 +1,136 @@
+package render
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// entry is a line of the table: a row with its group.
+type entry struct {
+	g *plan.Group
+	r *plan.Row
+}
+
+// rank puts first what is not done, then what costs, then the rest.
+func (e entry) rank() int {
+	switch {
+	case e.r.Action == plan.Refused:
+		return 0
+	case e.r.Skipped > 0:
+		return 1
+	case e.r.Action == plan.Leave:
+		return 2
+	case e.r.Gone > 0 || e.r.NotMirrored > 0:
+		return 3
+	case e.r.ReReadUpTo > 0:
+		return 4
+	case e.r.Action == plan.Set:
+		return 5
+	}
+	return 6
+}
+
+func (t *text) table() error {
+	var rows []entry
+	for g, r := range t.p.Rows() {
+		rows = append(rows, entry{g, r})
+	}
+	if len(rows) == 0 {
+		return nil
+	}
+	slices.SortStableFunc(rows, func(a, b entry) int {
+		return cmp.Or(cmp.Compare(a.rank(), b.rank()), cmp.Compare(b.r.ReReadUpTo, a.r.ReReadUpTo))
+	})
+	tab := term.Table{Indent: 2, More: "(-o csv)", Columns: []term.Column{{Title: "group", Elastic: true}, {Title: "topic", Elastic: true}, {Title: "part", Number: true},
+		{Title: "from", Number: true}, {Title: "to", Number: true}, {Title: "now", Number: true}, {Title: "by"}, {Title: "re-read", Number: true}, {Title: "skip", Number: true}, {Title: "what"},
+		{Title: "MM2 gives", Number: true}, {Title: "why"}}}
+	would := ""
+	for _, e := range rows {
+		r := e.r
+		cells := []string{t.clean(e.g.TargetGroup), t.clean(cmp.Or(r.TargetTopic, r.Topic)), strconv.Itoa(int(r.Partition)), committed(r.From), number(r.To), or(r, "before", committed(r.Before)), t.clean(by(r)), "-", "-", t.clean(what(r))}
+		if r.To != nil || r.Would != nil {
+			cells[7], cells[8] = span(r.ReRead, r.ReReadUpTo), span(skipped(r))
+		}
+		if r.Would != nil {
+			cells[4] = "(" + number(r.Would) + ")"
+			would = "; in brackets: would be set, were it not refused"
+		}
+		cells = append(cells, or(r, "mm2Expected", given(r.MM2)), t.clean(strings.Join(some(r.Because, r.Clamped, r.Evidence, r.MM2Why), "; ")))
+		tab.Add(cells...)
+	}
+	t.blank()
+	t.hang("", 0, fmt.Sprintf("Partitions (names and offsets of %s; from: the position on %s, now: what the group has on %s%s):", t.p.To.Alias, t.p.From.Alias, t.p.To.Alias, would))
+	return tab.Render(&t.b, t.s)
+}
+
+func some(parts ...string) []string {
+	return slices.DeleteFunc(parts, func(x string) bool { return x == "" })
+}
+
+// or gives the sign of what is not known in place of a value.
+func or(r *plan.Row, key, value string) string {
+	if r.Unknown[key] != "" {
+		return "?"
+	}
+	return value
+}
+
+// given is a number that may be known not to be there.
+func given(n *int64) string {
+	if n == nil {
+		return "none"
+	}
+	return strconv.FormatInt(*n, 10)
+}
+
+func committed(c *plan.Committed) string {
+	if c == nil {
+		return "none"
+	}
+	return strconv.FormatInt(c.Offset, 10)
+}
+
+func number(n *int64) string {
+	if n == nil {
+		return "-"
+	}
+	return strconv.FormatInt(*n, 10)
+}
+
+// by is what a row's number rests on, and how far it is proved.
+func by(r *plan.Row) string {
+	switch {
+	case r.Basis == "":
+		return "-"
+	case r.Verdict == "" || r.Verdict == r.Basis:
+		return r.Basis
+	}
+	return r.Basis + ", " + r.Verdict
+}
+
+// what is done with a row, in few words.
+func what(r *plan.Row) string {
+	out := string(r.Action)
+	switch {
+	case r.Action == plan.Refused:
+		out += " " + r.Refusal.String()
+	case r.Action == plan.Leave:
+	case r.Clamped != "" && r.Gone > 0:
+		out += fmt.Sprintf(", %s%d gone", atMost(r), r.Gone)
+	case r.Clamped != "":
+		out += ", " + r.Clamped
+	}
+	if r.NotMirrored > 0 {
+		out += fmt.Sprintf(", %d not mirrored", r.NotMirrored)
+	}
+	if r.FromAgeMs > 0 && r.FromBasis != "committed" {
+		out += fmt.Sprintf(", from %s %s old", r.FromBasis, plan.Span(r.FromAgeMs))
+	}
+	return out
+}
