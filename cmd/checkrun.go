@@ -9,13 +9,14 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/diagnose/lint/fix"
 	"github.com/mm2doctor/mm2doctor/diagnose/lint/suppress"
 	"github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/term"
-	"github.com/spf13/cobra"
 )
 
 // checkRun is what stands around the rules of a check of files: suppressions, severities, repairs, formats and exit

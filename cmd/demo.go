@@ -10,9 +10,10 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/mm2doctor/mm2doctor/fixtures/demo"
 	"github.com/mm2doctor/mm2doctor/internal/term"
-	"github.com/spf13/cobra"
 )
 
 // demoOptions are the flags of demo.

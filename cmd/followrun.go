@@ -23,7 +23,7 @@ func runFollow(ctx context.Context, o *followOptions) error {
 	if err := o.check(); err != nil {
 		return err
 	}
-	unlock, err := o.lockState()
+	unlock, err := lockState("--state", o.State)
 	if err != nil {
 		return err
 	}
@@ -69,18 +69,21 @@ func (o *followOptions) say(format string, args ...any) {
 	}
 }
 
-// lockState keeps a second follow off the state file. The lock is a file beside it, since the state itself is replaced in each round.
-func (o *followOptions) lockState() (unlock func(), err error) {
-	if info, err := os.Stat(o.State); o.State == "" || err == nil && !info.Mode().IsRegular() {
+const lockSuffix = ".lock"
+
+// lockState keeps a second writer off the state file of a follow. The lock is a file beside it, since the state itself is replaced in
+// each round.
+func lockState(flag, path string) (unlock func(), err error) {
+	if info, err := os.Stat(path); path == "" || err == nil && !info.Mode().IsRegular() {
 		return func() {}, nil
 	}
-	f, err := os.OpenFile(o.State+".lock", os.O_RDWR|os.O_CREATE, 0o600)
+	f, err := os.OpenFile(path+lockSuffix, os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
-		return nil, usage("--state: %v; name a file in a directory that can be written", err)
+		return nil, usage("%s: %v; name a file in a directory that can be written", flag, err)
 	}
 	if disk.Lock(f) != nil {
 		f.Close()
-		return nil, &exitError{exitRefused, fmt.Errorf("another mm2doctor is at work with %s; give each follow a --state of its own", o.State)}
+		return nil, &exitError{exitRefused, fmt.Errorf("another mm2doctor is at work with %s; give this one a %s of its own", path, flag)}
 	}
 	return func() { f.Close() }, nil
 }

@@ -13,6 +13,8 @@ import (
 	"runtime/debug"
 	"syscall"
 
+	"github.com/spf13/cobra"
+
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -67,12 +69,9 @@ func Main(args []string, s *term.Streams) (code int) {
 	defer s.EndProgress()
 	root := newRoot(s)
 	root.SetArgs(args)
-	if wantsAllHelp(root, args) {
-		return exitOK
-	}
-	err := lead(root, args)
-	if err == nil {
-		err = root.ExecuteContext(ctx)
+	err := execute(ctx, root, args)
+	if lost := s.LostOutput(); err == nil && lost != nil {
+		err = usage("the command did its work, but its output is not whole: %v; send the output to a place that can be written", lost)
 	}
 	if err == nil {
 		return exitOK
@@ -92,6 +91,16 @@ func Main(args []string, s *term.Streams) (code int) {
 		fmt.Fprintln(s.Err, "mm2doctor: "+finding.WithoutPasswords(text))
 	}
 	return code
+}
+
+func execute(ctx context.Context, root *cobra.Command, args []string) error {
+	if wantsAllHelp(root, args) {
+		return nil
+	}
+	if err := lead(root, args); err != nil {
+		return err
+	}
+	return root.ExecuteContext(ctx)
 }
 
 var ownLine = lazy.MustCompile(`mm2doctor/mm2doctor/[^\n]*\n\t[^\n]*/((?:cmd|diagnose|formatters|internal|translate)/[\w./-]+\.go:\d+)`)

@@ -347,6 +347,13 @@ func runTranslate(ctx context.Context, o *translateOptions) error {
 	if err := spare(o.inputs(o.FromFile, o.StateIn, o.Journal), outs, o.PlanOut, o.StateOut); err != nil {
 		return err
 	}
+	if _, err := os.Stat(o.StateOut + lockSuffix); o.StateOut != "" && err == nil { // a follow has kept this file, and may still do so
+		unlock, err := lockState("--state-out", o.StateOut)
+		if err != nil {
+			return err
+		}
+		defer unlock()
+	}
 	var unread error
 	if stopped := await(ctx, func() { unread = o.readGiven() }); stopped != nil { // it may read a pipe
 		return stopped

@@ -7,11 +7,12 @@ import (
 	"strings"
 	"time"
 
+	"github.com/spf13/cobra"
+
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/collect"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/spf13/cobra"
 )
 
 // planned are the flags of the commands that begin with a plan or a journal.

@@ -5,6 +5,7 @@ import (
 	"io"
 	"os"
 	"sync"
+	"sync/atomic"
 )
 
 // progress is the line on a terminal that rewrites itself. What is written next takes its place, so that it leaves no trace.
@@ -29,6 +30,7 @@ func (p *progress) erase() {
 type stream struct {
 	file *os.File
 	line *progress
+	lost atomic.Pointer[error] // of the first write that failed
 }
 
 func (s *stream) Write(b []byte) (int, error) {
@@ -36,7 +38,19 @@ func (s *stream) Write(b []byte) (int, error) {
 	if s.isErr() {
 		return Inert(s.file).Write(b)
 	}
-	return s.file.Write(b)
+	n, err := s.file.Write(b)
+	if err != nil {
+		s.lost.CompareAndSwap(nil, new(err))
+	}
+	return n, err
+}
+
+// LostOutput is why something that was written to Out did not arrive, as on a full disk; nil where all did.
+func (s *Streams) LostOutput() error {
+	if out, ok := s.Out.(*stream); ok && out.lost.Load() != nil {
+		return *out.lost.Load()
+	}
+	return nil
 }
 
 // isErr: messages from everywhere end up on standard error, with users' names in them. So it takes no escape code at all.

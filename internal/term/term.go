@@ -34,7 +34,7 @@ type Streams struct {
 // Standard gives the process's own streams.
 func Standard() *Streams {
 	line := &progress{err: os.Stderr}
-	return &Streams{In: os.Stdin, Out: &stream{os.Stdout, line}, Err: &stream{os.Stderr, line}, Env: os.Getenv}
+	return &Streams{In: os.Stdin, Out: &stream{file: os.Stdout, line: line}, Err: &stream{file: os.Stderr, line: line}, Env: os.Getenv}
 }
 
 // CanPrompt tells whether a question would reach a person: both stdin and stderr are terminals.

@@ -16,8 +16,11 @@ func (w *Wants) kept(x *want) *StatePartition {
 	if x.Syncs.Swapped || r.From == nil {
 		return nil
 	}
-	var best *StatePartition
 	l := w.landmarksOf(x)
+	if w.hasNoneFor(l, r) {
+		return nil
+	}
+	var best *StatePartition
 	for _, s := range slices.Backward(l.proved[:l.firstAbove(r.From.Offset)]) {
 		if !w.isYounger(s, r) {
 			best = s

@@ -16,6 +16,7 @@ type landmarks struct {
 	lowest []*StatePartition // by index in proved: the exact one with the lowest place from there on; nil without
 	// reached tell how far the copy had come when a position was not mirrored yet: lower bounds of every later position.
 	reached []*StatePartition
+	oldest  *StatePartition // of proved and reached; nil without any
 }
 
 func (w *Wants) landmarksOf(x *want) *landmarks {
@@ -45,8 +46,17 @@ func (w *Wants) landmarksOf(x *want) *landmarks {
 			}
 		}
 	}
+	if all := slices.Concat(l.proved, l.reached); len(all) > 0 {
+		l.oldest = slices.MinFunc(all, func(a, b *StatePartition) int { return cmp.Compare(a.Time, b.Time) })
+	}
 	x.landmarks = l
 	return l
+}
+
+// hasNoneFor says that all places were found after the row's position was read, as with a snapshot that is older than the state file.
+// Without this question each row would go through them all.
+func (w *Wants) hasNoneFor(l *landmarks, r *Row) bool {
+	return l.oldest == nil || w.isYounger(l.oldest, r)
 }
 
 // firstAbove is the index in proved of the first position above an offset.

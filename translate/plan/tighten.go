@@ -93,7 +93,7 @@ func (w *Wants) ceiling(x *want) (int64, bool) {
 	l := w.landmarksOf(x)
 	first := l.firstAbove(r.From.Offset - 1)
 	switch lowest := l.lowest[first]; {
-	case lowest == nil:
+	case lowest == nil || w.hasNoneFor(l, r):
 		return 0, false
 	case !w.isYounger(lowest, r):
 		return lowest.Target, true
