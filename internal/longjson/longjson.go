@@ -5,9 +5,7 @@
 package longjson
 
 import (
-	"bufio"
 	"bytes"
-	"encoding"
 	"encoding/json"
 	"io"
 	"reflect"
@@ -24,139 +22,135 @@ type Options struct {
 
 // Write writes a value and a line feed. After an error a part may have been written.
 func Write[T any](w io.Writer, v *T, o Options) error {
-	out := &writer{Writer: bufio.NewWriterSize(w, 64<<10), Options: o, fields: map[reflect.Type][]field{}}
+	out := &writer{to: w, Options: o, shapes: shapes{}}
 	out.leaves = json.NewEncoder(&out.leaf)
-	if err := out.value(reflect.ValueOf(&v).Elem(), 0, false); err != nil {
+	if err := out.unshaped(reflect.ValueOf(&v).Elem(), 0, false); err != nil {
 		return err
 	}
-	out.WriteByte('\n')
-	return out.Flush()
+	out.text = append(out.text, '\n')
+	return out.flush()
 }
 
+// piece is how much text is gathered before it is written.
+const piece = 64 << 10
+
 type writer struct {
-	*bufio.Writer
 	Options
-	fields map[reflect.Type][]field
+	to     io.Writer
+	text   []byte
+	shapes shapes
 	leaves *json.Encoder
 	leaf   bytes.Buffer
 }
 
+func (w *writer) flush() error {
+	_, err := w.to.Write(w.text)
+	w.text = w.text[:0]
+	return err
+}
+
+func (w *writer) unshaped(v reflect.Value, depth int, inFact bool) error {
+	return w.value(w.shapes.of(v.Type()), v, depth, inFact)
+}
+
 // value takes one that has an address. Within a fact <, > and & are escaped, as snapshot.Fact.MarshalJSON has it.
-func (w *writer) value(v reflect.Value, depth int, inFact bool) error {
-	if v.Kind() == reflect.Pointer && !v.IsNil() {
-		v = v.Elem()
-	}
-	switch own := v.Addr().Interface().(type) {
-	case interface{ Held() any }:
-		if held := own.Held(); held != nil {
-			return w.value(reflect.ValueOf(held), depth, true)
+func (w *writer) value(s *shape, v reflect.Value, depth int, inFact bool) error {
+	switch {
+	case s.form == pointer && !v.IsNil():
+		return w.value(s.elem, v.Elem(), depth, inFact)
+	case s.form == list && v.Len() > 0:
+		return w.list(s.elem, v, depth, inFact)
+	case s.form == object:
+		return w.object(s.fields, v, depth, inFact)
+	case s.form == number:
+		w.text = strconv.AppendInt(w.text, v.Int(), 10)
+	case s.form == truth:
+		w.text = strconv.AppendBool(w.text, v.Bool())
+	case s.form == text && needsNoEscape(v.String(), inFact):
+		w.text = append(append(append(w.text, '"'), v.String()...), '"')
+	case s.form == pointer, s.form == list && v.IsNil():
+		w.text = append(w.text, "null"...)
+	case s.form == list:
+		w.text = append(w.text, "[]"...)
+	case s.form == fact:
+		if held := v.Addr().Interface().(holder).Held(); held != nil {
+			return w.unshaped(reflect.ValueOf(held), depth, true)
 		}
-	case json.Marshaler, encoding.TextMarshaler, *[]byte:
+		fallthrough
 	default:
-		switch {
-		case v.CanInt():
-			_, err := w.Write(strconv.AppendInt(w.AvailableBuffer(), v.Int(), 10))
-			return err
-		case v.Kind() == reflect.Slice && v.Len() > 0:
-			return w.list(v, depth, inFact)
-		case v.Kind() == reflect.Struct && w.fieldsOf(v.Type()) != nil:
-			return w.object(v, depth, inFact)
+		return w.byTheStandard(v, depth, inFact)
+	}
+	return nil
+}
+
+func needsNoEscape(s string, inFact bool) bool {
+	for i := range len(s) {
+		if c := s[i]; c < ' ' || c > '~' || c == '"' || c == '\\' || inFact && (c == '<' || c == '>' || c == '&') {
+			return false
 		}
 	}
+	return true
+}
+
+func (w *writer) byTheStandard(v reflect.Value, depth int, inFact bool) error {
 	w.leaf.Reset()
 	w.leaves.SetEscapeHTML(inFact)
 	w.leaves.SetIndent(w.blanks(depth), w.blanks(1))
 	if err := w.leaves.Encode(v.Addr().Interface()); err != nil {
 		return err
 	}
-	_, err := w.Write(bytes.TrimSuffix(w.leaf.Bytes(), []byte("\n")))
-	return err
+	w.text = append(w.text, bytes.TrimSuffix(w.leaf.Bytes(), []byte("\n"))...)
+	return nil
 }
 
-func (w *writer) list(v reflect.Value, depth int, inFact bool) error {
-	before := "[\n"
+func (w *writer) list(of *shape, v reflect.Value, depth int, inFact bool) error {
+	before := byte('[')
 	for i := range v.Len() {
-		w.line(before, depth+1, "")
+		w.text = append(w.text, before)
+		w.newLine(depth+1, "")
 		entry := v.Index(i)
 		if w.Entry != nil {
 			entry = reflect.ValueOf(w.Entry(entry.Addr().Interface())).Elem()
+			of = w.shapes.of(entry.Type())
 		}
-		if err := w.value(entry, depth+1, inFact); err != nil {
+		err := w.value(of, entry, depth+1, inFact)
+		if err == nil && len(w.text) >= piece {
+			err = w.flush()
+		}
+		if err != nil {
 			return err
 		}
-		before = ",\n"
+		before = ','
 	}
-	w.line("\n", depth, "]")
+	w.newLine(depth, "]")
 	return nil
 }
 
-func (w *writer) object(v reflect.Value, depth int, inFact bool) error {
-	before := "{\n"
-	for _, f := range w.fieldsOf(v.Type()) {
-		if f.isLeftOut(v.Field(f.index)) {
+func (w *writer) object(fields []field, v reflect.Value, depth int, inFact bool) error {
+	before := byte('{')
+	for i := range fields {
+		f := &fields[i]
+		value := v.Field(f.index)
+		if f.isLeftOut(value) {
 			continue
 		}
-		w.line(before, depth+1, f.key)
-		if err := w.value(v.Field(f.index), depth+1, inFact); err != nil {
+		w.text = append(w.text, before)
+		w.newLine(depth+1, f.key)
+		if err := w.value(f.shape, value, depth+1, inFact); err != nil {
 			return err
 		}
-		before = ",\n"
+		before = ','
 	}
-	if before == "{\n" {
-		w.WriteString("{}")
+	if before == '{' {
+		w.text = append(w.text, "{}"...)
 	} else {
-		w.line("\n", depth, "}")
+		w.newLine(depth, "}")
 	}
 	return nil
 }
 
-// line ends one line and begins the next. A failure is kept by bufio, and told by the next value.
-func (w *writer) line(end string, depth int, begin string) {
-	w.WriteString(end)
-	w.WriteString(w.blanks(depth))
-	w.WriteString(begin)
+func (w *writer) newLine(depth int, begin string) {
+	w.text = append(append(append(w.text, '\n'), w.blanks(depth)...), begin...)
 }
 
 func (w *writer) blanks(depth int) string { return strings.Repeat(" ", depth*w.Indent) }
-
-type field struct {
-	index       int
-	key, option string
-}
-
-// fieldsOf is nil for a struct with anything but plainly tagged fields.
-func (w *writer) fieldsOf(t reflect.Type) []field {
-	out, seen := w.fields[t]
-	if seen {
-		return out
-	}
-	for f := range t.Fields() {
-		if f.Tag.Get("json") == "-" || !f.IsExported() && !f.Anonymous {
-			continue
-		}
-		name, option, _ := strings.Cut(f.Tag.Get("json"), ",")
-		if isPlain := name != "" && (option == "" || option == "omitempty" || option == "omitzero"); !isPlain {
-			out = nil
-			break
-		}
-		out = append(out, field{f.Index[0], `"` + name + `": `, option})
-	}
-	w.fields[t] = out
-	return out
-}
-
-func (f field) isLeftOut(v reflect.Value) bool {
-	switch kind := v.Kind(); {
-	case f.option == "", f.option == "omitempty" && kind == reflect.Struct:
-		return false
-	case f.option == "omitempty" && (kind == reflect.Slice || kind == reflect.Map || kind == reflect.Array):
-		return v.Len() == 0
-	case kind == reflect.Pointer && v.IsNil():
-		return true
-	case f.option == "omitzero":
-		if own, ok := reflect.Indirect(v).Addr().Interface().(interface{ IsZero() bool }); ok {
-			return own.IsZero()
-		}
-	}
-	return v.IsZero()
-}

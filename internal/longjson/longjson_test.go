@@ -39,6 +39,17 @@ func TestFieldsThatAreLeftOut(t *testing.T) {
 	}{time.Time{}.In(time.FixedZone("", 3600)), nil, &time.Time{}, snapshot.Is("a->b"), snapshot.None[int](), 1})
 }
 
+func TestFormsOfValues(t *testing.T) {
+	type tree struct {
+		Below []*tree               `json:"below"`
+		Bytes []byte                `json:"bytes"`
+		Raw   json.Number           `json:"raw"`
+		Fact  snapshot.Fact[string] `json:"fact"`
+		Any   any                   `json:"any"`
+	}
+	isWrittenAsByTheStandard(t, &tree{[]*tree{nil, {Below: []*tree{}}}, []byte("ab"), "1.5", snapshot.Is("<a&b>"), []int{1}})
+}
+
 func TestPlansAndReports(t *testing.T) {
 	dice := rand.New(rand.NewPCG(1, 2))
 	for range 100 {
@@ -65,7 +76,7 @@ func fill(v reflect.Value, dice *rand.Rand, depth int) {
 	case v.Kind() == reflect.Bool:
 		v.SetBool(true)
 	case v.Kind() == reflect.String:
-		v.SetString("a->b \"\u2028\xff\n")
+		v.SetString([]string{"a->b \"\u2028\xff\n", "a->b & c", `a\b`, "\x7f", "orders"}[dice.IntN(5)])
 	case v.Kind() == reflect.Map:
 		v.Set(reflect.MakeMap(v.Type()))
 	case v.Kind() == reflect.Pointer:

@@ -1,0 +1,102 @@
+package longjson
+
+import (
+	"encoding"
+	"encoding/json"
+	"reflect"
+	"strings"
+)
+
+// shape is how the values of one type are written. It is found once, since a report has millions of values and few types.
+type shape struct {
+	form   form
+	elem   *shape  // of a pointer or a list
+	fields []field // of an object
+}
+
+type form uint8
+
+const (
+	other form = iota // left to encoding/json
+	number
+	truth
+	text
+	pointer
+	list
+	object
+	fact
+)
+
+// holder is a snapshot.Fact.
+type holder interface{ Held() any }
+
+type shapes map[reflect.Type]*shape
+
+func (known shapes) of(t reflect.Type) *shape {
+	if s := known[t]; s != nil {
+		return s
+	}
+	s := &shape{}
+	known[t] = s // before its parts: a type may hold itself
+	switch own := reflect.New(t); own.Interface().(type) {
+	case holder:
+		s.form = fact
+	case json.Marshaler, encoding.TextMarshaler, *json.Number:
+	default:
+		switch kind := t.Kind(); {
+		case own.Elem().CanInt():
+			s.form = number
+		case kind == reflect.Bool:
+			s.form = truth
+		case kind == reflect.String:
+			s.form = text
+		case kind == reflect.Pointer:
+			s.form, s.elem = pointer, known.of(t.Elem())
+		case kind == reflect.Slice && t.Elem().Kind() != reflect.Uint8:
+			s.form, s.elem = list, known.of(t.Elem())
+		case kind == reflect.Struct:
+			if s.fields = known.fieldsOf(t); s.fields != nil {
+				s.form = object
+			}
+		}
+	}
+	return s
+}
+
+type field struct {
+	index               int
+	key                 string
+	shape               *shape
+	omitEmpty, omitZero bool
+}
+
+// fieldsOf is nil for a struct with anything but plainly tagged fields.
+func (known shapes) fieldsOf(t reflect.Type) (out []field) {
+	for f := range t.Fields() {
+		if f.Tag.Get("json") == "-" || !f.IsExported() && !f.Anonymous {
+			continue
+		}
+		name, option, _ := strings.Cut(f.Tag.Get("json"), ",")
+		if isPlain := name != "" && (option == "" || option == "omitempty" || option == "omitzero"); !isPlain {
+			return nil
+		}
+		out = append(out, field{f.Index[0], `"` + name + `": `, known.of(f.Type), option == "omitempty", option == "omitzero"})
+	}
+	return out
+}
+
+func (f *field) isLeftOut(v reflect.Value) bool {
+	switch kind := v.Kind(); {
+	case !f.omitEmpty && !f.omitZero, f.omitEmpty && kind == reflect.Struct:
+		return false
+	case f.omitEmpty && (kind == reflect.Slice || kind == reflect.Map || kind == reflect.Array):
+		return v.Len() == 0
+	case kind == reflect.Pointer && v.IsNil():
+		return true
+	case f.omitZero:
+		if own, ok := reflect.Indirect(v).Addr().Interface().(interface{ IsZero() bool }); ok {
+			return own.IsZero()
+		}
+	}
+	return v.IsZero()
+}
