@@ -99,10 +99,13 @@ func (m *Matcher) nextSyncStandsOnce(i int) (bool, error) {
 func (m *Matcher) reaches(i int, room int64) (int64, error) {
 	y := m.chain[i]
 	if room > mostRoom {
-		if x := m.chain[i+1]; room < x.Upstream-y.Upstream {
-			return m.passed(), nil // as many as on the source: taken for none twice
+		if x := m.chain[i+1]; room >= x.Upstream-y.Upstream {
+			return math.MaxInt64, nil
 		}
-		return math.MaxInt64, nil
+		if shows, err := m.showsLaterRecord(i); shows || err != nil {
+			return math.MaxInt64, quiet(err)
+		}
+		return m.passed(), nil // no more than on the source: taken for none twice
 	}
 	n, lim := room, m.passed()
 	for from := max(y.Upstream+1, m.s.Start); from <= lim; {
@@ -132,6 +135,50 @@ func (m *Matcher) reaches(i int, room int64) (int64, error) {
 		return 0, err
 	}
 	return rs[n-1].Offset, nil
+}
+
+// showsLaterRecord looks into a stretch that is too long to read, for a record that the newest copy has not come to: markers and aborted
+// records of the source leave room for a second copy. It looks where the time of the first such record leads, and right before the next
+// link, where an earlier copy ends if that link began the newest.
+func (m *Matcher) showsLaterRecord(i int) (bool, error) {
+	const some = 32
+	first, next := m.passed()+1, m.chain[i+1].Downstream
+	if m.later.from != first || m.later.rs == nil {
+		rs, err := m.records(m.src, max(m.s.Start, first), min(m.s.End, first+mostRoom), m.keeps())
+		if err != nil {
+			return false, err
+		}
+		m.later = later{first, rs}
+	}
+	if len(m.later.rs) == 0 {
+		return false, nil
+	}
+	places := []int64{next - some}
+	if x, ok := m.dst.(TimeIndex); ok {
+		if at, found, err := x.OffsetAt(m.later.rs[0].Time); err != nil {
+			return false, err
+		} else if found && m.chain[i].Downstream < at && at < next {
+			places = append(places, at)
+		}
+	}
+	for _, at := range places {
+		ds, err := m.records(m.dst, max(m.d.Start, at), min(next, at+some), committed)
+		if err != nil {
+			return false, err
+		}
+		mask := maskFor(ds)
+		in := mask.index(m.later.rs)
+		if slices.ContainsFunc(ds, func(r Record) bool { return in[mask.of(r)].n == 1 }) {
+			return true, nil
+		}
+	}
+	return false, nil
+}
+
+// later are the next records of the source that the newest copy has not come to.
+type later struct {
+	from int64
+	rs   []Record
 }
 
 // block are offsets of the last records that the newest copy holds, ascending, up to its reach.

@@ -57,7 +57,7 @@ func (x tally) log(t *testing.T) {
 
 // TestNeverSkips: whatever happened to both logs, no answer lies after the truth, and one that is called exact has no mirrored
 // record between itself and the truth. Where it is not known whether aborted records were mirrored, an exact answer may be low;
-// where payloads are alike and syncs are lost, a repeat cannot be seen.
+// where payloads are alike and syncs are lost, or the stretch is too long to read, a repeat cannot be seen.
 func TestNeverSkips(t *testing.T) {
 	for _, c := range []struct {
 		name  string
@@ -69,6 +69,8 @@ func TestNeverSkips(t *testing.T) {
 		{"mirrored again", 4000, 0, life{crash: true, keep: anySyncs}},
 		{"few syncs", 1500, 1 << 32, life{crash: true, keep: []int{8, 10, 12}}},
 		{"no syncs", 1000, 2 << 32, life{crash: true, keep: []int{0}}},
+		{"long, mirrored once", 100, 3 << 32, life{long: true, keep: anySyncs}},
+		{"long, mirrored again", 100, 4 << 32, life{long: true, crash: true, keep: anySyncs}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			t.Parallel()
@@ -78,7 +80,9 @@ func TestNeverSkips(t *testing.T) {
 			}
 			// Exact and low where compaction took the first of two copies, where a repeat stands after the end, and where copies of
 			// an earlier topic made up for markers.
-			for _, seed := range map[string][]uint64{"mirrored again": {48034, 71279}, "few syncs": {1<<32 + 46627, 1<<32 + 94627}}[c.name] {
+			for _, seed := range map[string][]uint64{"mirrored again": {48034, 71279}, "few syncs": {1<<32 + 46627, 1<<32 + 94627},
+				// Skips where the end of an earlier copy was counted, and where one hid in a long stretch.
+				"long, mirrored again": {4<<32 + 249, 4<<32 + 1000, 4<<32 + 2687}}[c.name] {
 				neverSkips(t, seed, c.life, got)
 			}
 			got.log(t)
@@ -112,7 +116,8 @@ func neverSkips(t *testing.T, seed uint64, l life, got tally) {
 			t.Errorf("seed %d, U %d, %s: not in order: %+v", seed, u, w.what, a)
 		}
 		if n := w.mirrored(a.T, truth); n > 0 {
-			if a.Verdict == Exact && o.Isolation != IsolationUnknown && (w.unique || w.all) {
+			canSeeRepeats := w.all && !l.long || w.unique && (w.once || !l.long)
+			if a.Verdict == Exact && o.Isolation != IsolationUnknown && canSeeRepeats {
 				t.Errorf("seed %d, U %d, %s: called exact and reads %d records again: %+v, truth %d", seed, u, w.what, n, a, truth)
 			}
 			if n := w.mirrored(a.T, min(a.High, truth)); a.Verdict <= Ambiguous && int64(n) > a.Between {

@@ -61,6 +61,7 @@ type Matcher struct {
 	mode    Isolation // as given, or as decided by comparing
 	skipped Flags     // what the walk in hand leaves out of the source
 
+	later   later
 	walkers [2]cursor
 	glanced []Record
 	seen    counted // what was counted on the target

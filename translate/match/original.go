@@ -17,6 +17,7 @@ type head struct {
 	from  int64    // read from here on
 	sound int64    // from here on no two are alike, none is one that the source still holds, and no offset is without a record
 	dense bool     // the source holds a record at each offset from its start on, as far as was looked
+	whole bool     // all that the source holds was looked at
 	rs    []Record // those of them that are copies, ascending
 }
 
@@ -80,6 +81,12 @@ func (m *Matcher) placeByCounting(a Answer, i, cut int, end int64) (Answer, erro
 	if k > int64(len(e)) && !(h.sound < from && bounded) {
 		return a, nil
 	}
+	// Only the first records of the source were compared. What is counted may be the end of an earlier copy that came further than those,
+	// unless it was followed all the way down, or the target has no room for such a copy.
+	hasNoRoomForMore := bounded && c-from < h.at.s.Offset-below
+	if isOneCopy := h.whole || h.sound < from || hasNoRoomForMore; !isOneCopy {
+		return a, nil
+	}
 	low, high := a.Low, c
 	if k <= int64(len(e)) {
 		low = max(low, e[int64(len(e))-k].Offset)
@@ -131,7 +138,7 @@ func (m *Matcher) head(cut int, end, from int64) (*head, error) {
 	if err != nil {
 		return h, err
 	}
-	h.dense = int64(len(left)) == to-m.s.Start
+	h.dense, h.whole = int64(len(left)) == to-m.s.Start, to == m.s.End
 	mask := maskFor(rs[max(len(rs)-1, 0):])
 	has := map[print]bool{}
 	for _, r := range left {

@@ -115,7 +115,7 @@ func (m *Matcher) place(cut int, end int64) (Answer, error) {
 
 // isShortWalk says that no nearer place need be looked for first.
 func (m *Matcher) isShortWalk(from start, i int) bool {
-	return m.u-from.up <= near || m.room(i) <= near
+	return m.u-from.up <= near || i >= 0 && m.room(i) <= near
 }
 
 func (x start) floor(m *Matcher) int64 {

@@ -13,18 +13,25 @@ import (
 func TestReverse(t *testing.T) {
 	got := tally{}
 	for seed := range lives(t, 3_000) {
-		reverse(t, seed, got)
+		reverse(t, seed, false, got)
 	}
 	for _, seed := range []uint64{4060, 9658, 19338, 35656, 40394, 59280} { // made anew, and alike
-		reverse(t, seed, got)
+		reverse(t, seed, false, got)
 	}
 	got.log(t)
 }
 
-func reverse(t *testing.T, seed uint64, got tally) {
+func TestReverseOverLongStretches(t *testing.T) {
+	t.Parallel()
+	for seed := range lives(t, 60) {
+		reverse(t, 5<<32+seed, true, tally{})
+	}
+}
+
+func reverse(t *testing.T, seed uint64, long bool, got tally) {
 	t.Helper()
 	g := newDraw(seed)
-	w := drawWorld(g, life{crash: seed%2 == 0, keep: anySyncs})
+	w := drawWorld(g, life{long: long, crash: seed%2 == 0, keep: anySyncs})
 	var syncs []store.Sync
 	for _, s := range w.syncs {
 		syncs = append(syncs, store.Sync{Upstream: s.Downstream, Downstream: s.Upstream})

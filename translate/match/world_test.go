@@ -131,6 +131,14 @@ func (w *world) local(at int64) int {
 type life struct {
 	crash bool  // copies that began again, topics made anew
 	keep  []int // per cent of the syncs that are left; -1: the newest ones only
+	long  bool  // beyond the distances and budgets at which the matcher looks for short cuts
+}
+
+func (l life) mostRecords() int {
+	if l.long {
+		return 3 * mostPrepare / 2
+	}
+	return 300
 }
 
 var anySyncs = []int{100, 100, 30, 10, -1, 0}
@@ -155,6 +163,10 @@ func drawWorld(g *draw, l life) *world {
 	}
 	b.txn = g.between(0, 20)
 	b.every, b.markers = g.between(1, 40), g.between(0, 15)
+	if l.long {
+		b.every *= pick(g, []int{1, 10, 100})
+		b.txn, b.markers = b.txn*g.between(0, 1), b.markers*g.between(0, 1)
+	}
 	b.w.foreign = g.between(0, 9) == 0
 	b.down = pick(g, []int64{0, 0, 0, 137})
 	first := b.down
@@ -172,7 +184,7 @@ func drawWorld(g *draw, l life) *world {
 		b.src, b.off = nil, 0
 		b.w.once, b.w.replaced = false, true
 	}
-	b.source(g.between(1, 300))
+	b.source(g.between(1, l.mostRecords()))
 	n := len(b.src)
 	at := 0
 	if g.between(0, 5) == 0 {
