@@ -257,6 +257,13 @@ func (f *prefetch) run(ctx context.Context, by map[string]*fetcher, b *budget) {
 
 // compare answers the positions of one pair, ascending. share is how many bytes they may read together.
 func (l *locator) compare(ctx context.Context, p *pair, sc, dc *cache, share int64) {
+	defer func() {
+		// It runs beside the command, where nobody else would catch it; the other partitions are still worth their answers.
+		if fault := recover(); fault != nil {
+			l.failed(p, p.todo, fmt.Errorf("a fault in mm2doctor itself (%v), not in your clusters; report this line", fault))
+			p.todo = nil
+		}
+	}()
 	p.restless = false
 	m := &meter{budget: l.budget}
 	src := l.side(ctx, p.from, sc, p.src.Bounds, m)
