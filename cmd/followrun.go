@@ -8,6 +8,7 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"path/filepath"
 	"slices"
 	"strings"
 	"time"
@@ -69,7 +70,13 @@ func (o *followOptions) say(format string, args ...any) {
 	}
 }
 
-const lockSuffix = ".lock"
+// lockOf names the lock of a state file, which is the same through a link.
+func lockOf(path string) string {
+	if linked, err := filepath.EvalSymlinks(path); err == nil {
+		path = linked
+	}
+	return path + ".lock"
+}
 
 // lockState keeps a second writer off the state file of a follow. The lock is a file beside it, since the state itself is replaced in
 // each round.
@@ -77,7 +84,7 @@ func lockState(flag, path string) (unlock func(), err error) {
 	if info, err := os.Stat(path); path == "" || err == nil && !info.Mode().IsRegular() {
 		return func() {}, nil
 	}
-	f, err := os.OpenFile(path+lockSuffix, os.O_RDWR|os.O_CREATE, 0o600)
+	f, err := os.OpenFile(lockOf(path), os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
 		return nil, usage("%s: %v; name a file in a directory that can be written", flag, err)
 	}
@@ -176,8 +183,14 @@ func (o *followOptions) letWrite(ctx context.Context, s *session, f *follow.Foll
 }
 
 // rounds ends without an error at a signal: that is how a service is stopped.
-func (o *followOptions) rounds(ctx context.Context, s *session, f *follow.Follower, monitor *follow.Monitor) error {
+func (o *followOptions) rounds(ctx context.Context, s *session, f *follow.Follower, monitor *follow.Monitor) (err error) {
 	log := &follow.Log{To: term.Inert(o.streams.Out), JSON: o.Format == "json", Verbose: o.Verbose, Quiet: o.Quiet}
+	hasWritten := false
+	defer func() {
+		if hasWritten && log.Err != nil {
+			err = &exitError{exitPartial, fmt.Errorf("offsets were written, but the log is not whole: %w; the journal holds every write", log.Err)}
+		}
+	}()
 	var cores corePace
 	defer cores.end()
 	for {
@@ -186,7 +199,8 @@ func (o *followOptions) rounds(ctx context.Context, s *session, f *follow.Follow
 			monitor.See(r)
 			log.Tell(r)
 		}
-		if o.Once && o.DryRun && log.Err != nil { // the log is all that comes of it
+		hasWritten = hasWritten || !o.DryRun && len(r.Changes) > 0
+		if isLogAllThereIs := o.DryRun && (o.Once || o.State == "" && o.Listen == ""); isLogAllThereIs && log.Err != nil {
 			return usage("writing the log: %v", log.Err)
 		}
 		if o.Once {

@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"bytes"
+	"errors"
 	"os"
 	"path/filepath"
 	"strings"
@@ -17,11 +18,15 @@ func TestAStateFileHasOneWriter(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer unlock()
-	for command, flags := range map[string][]string{"follow": {"--yes", "--state"}, "translate": {"--state-out"}} {
+	link := state + "-link"
+	if err := errors.Join(os.WriteFile(state, nil, 0o600), os.Symlink(state, link)); err != nil {
+		t.Skip(err)
+	}
+	for _, args := range [][]string{{"follow", "--yes", "--state", state}, {"translate", "--state-out", state}, {"translate", "--state-out", link}, {"translate", "--plan-out", state}} {
 		var out, errs bytes.Buffer
-		code := Main(append(append([]string{command, "mm2.properties"}, flags...), state), &term.Streams{Out: &out, Err: &errs, Env: os.Getenv})
+		code := Main(append(args, "mm2.properties"), &term.Streams{Out: &out, Err: &errs, Env: os.Getenv})
 		if code != exitRefused || !strings.Contains(errs.String(), "another mm2doctor is at work with "+state) {
-			t.Errorf("%s: exit %d, %s", command, code, &errs)
+			t.Errorf("%s: exit %d, %s", args, code, &errs)
 		}
 	}
 }

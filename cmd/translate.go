@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode/utf8"
 
 	"github.com/spf13/cobra"
 
@@ -200,6 +201,9 @@ func renames(flag string, values []string) (map[string]string, error) {
 	out, olds := map[string]string{}, map[string]string{}
 	for _, v := range values {
 		old, now, ok := strings.Cut(v, "=")
+		if !utf8.ValidString(v) {
+			return nil, usage("%s %q: Kafka's names are UTF-8, and this is not; check the encoding of your terminal or script", flag, v)
+		}
 		if !ok || old == "" || now == "" {
 			return nil, usage("%s %s: must be OLD=NEW", flag, v)
 		}
@@ -347,12 +351,14 @@ func runTranslate(ctx context.Context, o *translateOptions) error {
 	if err := spare(o.inputs(o.FromFile, o.StateIn, o.Journal), outs, o.PlanOut, o.StateOut); err != nil {
 		return err
 	}
-	if _, err := os.Stat(o.StateOut + lockSuffix); o.StateOut != "" && err == nil { // a follow has kept this file, and may still do so
-		unlock, err := lockState("--state-out", o.StateOut)
-		if err != nil {
-			return err
+	for flag, path := range map[string]string{"--state-out": o.StateOut, "--plan-out": o.PlanOut} {
+		if _, err := os.Stat(lockOf(path)); path != "" && err == nil { // a follow has kept this file, and may still do so
+			unlock, err := lockState(flag, path)
+			if err != nil {
+				return err
+			}
+			defer unlock()
 		}
-		defer unlock()
 	}
 	var unread error
 	if stopped := await(ctx, func() { unread = o.readGiven() }); stopped != nil { // it may read a pipe

@@ -10,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/render"
@@ -42,6 +43,10 @@ func (o *translateOptions) readGiven() error {
 	}
 	if err := o.takeFile(text); err != nil {
 		return usage("--from-file %s: %v", o.FromFile, err)
+	}
+	if lines := plan.DoubtfulTitles(text); len(lines) > 0 {
+		fmt.Fprintf(o.streams.Err, "WARNING: %s: %s taken for a title and left out, from line %d on. If a row is among them, write it like the rows below\n",
+			o.FromFile, finding.Count(len(lines), "line"), lines[0])
 	}
 	return nil
 }

@@ -8,8 +8,10 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"os/signal"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -99,6 +101,7 @@ func (s *session) target(alias string) (apply.Target, error) {
 	if err != nil {
 		return nil, err
 	}
+	signal.Ignore(syscall.SIGPIPE) // a reader that has left must not end a run between its writes, or before it names its journal
 	return apply.NewTarget(c), nil
 }
 

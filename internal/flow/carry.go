@@ -91,6 +91,7 @@ type Translation struct {
 	None   bool // and the answer is that there is no translation
 	Offset int64
 	Sync   finding.SyncRef
+	Synced int64 // when that sync was written, ms
 	Why    string
 }
 
@@ -107,7 +108,7 @@ func (f *View) TranslationOf(topic string, part int32, up int64) Translation {
 	case t.None:
 		return Translation{Known: true, None: true, Why: "the position lies before the oldest offset sync that MirrorMaker 2 holds"}
 	}
-	return Translation{Known: true, Offset: t.Value, Sync: finding.SyncRef{Upstream: t.Sync.Up, Downstream: t.Sync.Down, Offset: t.Sync.Offset}}
+	return Translation{Known: true, Offset: t.Value, Sync: finding.SyncRef{Upstream: t.Sync.Up, Downstream: t.Sync.Down, Offset: t.Sync.Offset}, Synced: t.Sync.Time}
 }
 
 // SyncsGroups says whether group-offset sync is in force; why where that is not known.

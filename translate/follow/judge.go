@@ -210,7 +210,7 @@ func placed(r *plan.Row, p *place) Standing {
 	}
 	cost := "up to " + finding.Count(int(r.ReReadUpTo), "record") + " would be read again"
 	if r.Verdict == match.Gone.String() {
-		cost = "records that the group has not read are gone from the target"
+		cost = "records that the group has not read are not on the target: deleted there, or never copied"
 	} else if p.holds && r.Before.Offset > p.Target {
 		cost = fmt.Sprintf("its offset %d is left as it is, but only up to %d is it proved that nothing is skipped", r.Before.Offset, p.Target)
 	}

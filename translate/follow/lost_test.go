@@ -110,7 +110,7 @@ func TestRetentionThatPassesAQuietGroupIsSeen(t *testing.T) {
 	_, err = w.b.admin.DeleteRecords(t.Context(), ends.Offsets())
 	must(t, err)
 	f.expect(30, "billing", Inexact, 290, 290)
-	f.hasSaid("gone from the target")
+	f.hasSaid("are not on the target")
 }
 
 func TestAGroupStaysAheadWhenTheSourceDies(t *testing.T) {

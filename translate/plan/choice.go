@@ -56,6 +56,7 @@ func (w *Wants) settle(g *wanted, x *want, a *Answer) {
 		x.refusal = notKnown(Unmapped, fmt.Sprintf("where the log of %s-%d on %s begins and ends", r.TargetTopic, r.Partition, w.to.Alias), gap)
 		return
 	}
+	w.dropSyncsOfOtherLogs(x, a)
 	x.also = a.Also
 	for i := range a.Also {
 		if r.Before != nil && a.Also[i].Offset == r.Before.Offset {
@@ -82,6 +83,18 @@ func (w *Wants) settle(g *wanted, x *want, a *Answer) {
 		r.ReReadUpTo = min(r.ReReadUpTo+x.bound[1]-x.bound[0], r.End-*r.To)
 	}
 	w.guard(g, x)
+}
+
+// dropSyncsOfOtherLogs takes the bound of offset syncs away where they tell places in another log than the one that is written.
+func (w *Wants) dropSyncsOfOtherLogs(x *want, a *Answer) {
+	switch b, name := a.Range, x.row.TargetTopic; {
+	case x.elsewhere && a.Records == nil:
+		a.Why = "no records were compared, and MirrorMaker 2's offset syncs speak of its own copy, not of " + name
+	case x.elsewhere && a.Records.Verdict == match.Unverified:
+		a.Why = a.Records.Why + ", and MirrorMaker 2's offset syncs speak of its own copy, not of " + name
+	case b != nil && b.Below != nil && a.Records == nil && w.anewSince(x.row, b.Below.Time): // 0 in merged ranges, which counts as before
+		a.Range, a.Also, a.Why = nil, nil, name+" was made anew, and the offset syncs may speak of the one before"
+	}
 }
 
 // choose takes the answer that proves most.
@@ -207,10 +220,7 @@ func (w *Wants) byMirrorMaker(x *want, a *Answer) (int64, bool) {
 		}
 		return at, true
 	}
-	if x.elsewhere {
-		return 0, false // MirrorMaker 2's number is one of another topic
-	}
-	if r.MM2 != nil {
+	if r.MM2 != nil && !x.isMM2Outdated {
 		return take(byMM2, *r.MM2, w.now, "what MirrorMaker 2 gives: "+cmp.Or(a.Why, "nothing better was found"))
 	}
 	if c, st := x.checkpoint.Get(); st == snapshot.Known && c.Up <= r.From.Offset && c.Down >= 0 && !w.anewSince(r, c.Time) {

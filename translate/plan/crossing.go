@@ -11,7 +11,7 @@ type crossing struct {
 	topicID, targetTopicID string
 	target                 snapshot.Fact[snapshot.Partition]
 	sourceEnd              int64 // -1 where not known
-	elsewhere              bool  // --topic-map names another topic than MirrorMaker 2's own
+	elsewhere              bool  // as in route
 
 	lastUnknown map[string]string // Row.Unknown of a row before, for those that lack the same
 	landmarks   *landmarks        // made when they are first asked for
@@ -29,7 +29,7 @@ func (p *planner) cross(r route, topic string, part int32) *crossing {
 	if c := p.crossings[key]; c != nil {
 		return c
 	}
-	c := &crossing{topicID: p.from.TopicID(topic), targetTopicID: p.to.TopicID(r.target), sourceEnd: -1}
+	c := &crossing{topicID: p.from.TopicID(topic), targetTopicID: p.to.TopicID(r.target), sourceEnd: -1, elsewhere: r.elsewhere}
 	c.From, c.To = Place{p.from.Alias, key.from}, Place{p.to.Alias, kafka.TopicPartition{Topic: r.target, Partition: part}}
 	if r.syncs != nil {
 		c.Syncs = *r.syncs
@@ -40,10 +40,6 @@ func (p *planner) cross(r route, topic string, part int32) *crossing {
 	}
 	if at, st := p.from.Partition(topic, part).Get(); st == snapshot.Known {
 		c.sourceEnd = at.End.Or(-1)
-	}
-	if to := p.sel.TopicMap[topic]; to != "" && r.rules != nil {
-		name, sure := r.rules.RemoteName(topic)
-		c.elsewhere = sure && name != to && p.to.TopicNamed(name).Known()
 	}
 	p.crossings[key] = c
 	return c

@@ -23,7 +23,7 @@ func ReadWishes(r io.Reader, group string) (out []Wish, err error) {
 		if len(line) > maxLine {
 			return nil, fmt.Errorf("line %d is longer than %d bytes: this is no file of offsets", n+1, maxLine)
 		}
-		if isComment := strings.HasPrefix(line, "# "); isComment || holdsNothing(line) { // an id may begin with #
+		if IsComment(line) || holdsNothing(line) {
 			continue
 		}
 		if table == nil {

@@ -141,6 +141,9 @@ func TestWishesAreReadAsPeopleSaveThem(t *testing.T) {
 		"g;t;0;1,200": `line 1: "1,200" is no offset`, "g,t,0,5\ng;t;1;6": "line 2: 1 fields", "g,t,0,n/a\ng,t,1,6": `line 1: "n/a" is no offset`,
 		"target group,topic,partition,offset\ng,t,0,5": `"target group" is not known`, "group,topic,offset,part\ng,t,5,0": "line 1", "group,topic,partition,lag\ng,t,0,5": "line 1",
 		"g,t,#N/A,#N/A\ng,t,1,6": "line 1", "g,t,,\ng,t,1,6": "line 1", "g,t,one,latest\ng,t,1,6": "line 1", "{6F96},t,0,5": "{6F96} t 0 5,",
+		"+---+\n|group|topic|partition|offset|\n+---+\n|g      |orders|0 |5 |\n+---+\n1 row in set (0.00 sec)": "g orders 0 5,", `" g", t,0,5`: " g t 0 5,",
+		`"g" t 0 5`: "g t 0 5,", "// g,t,9,9\n  # g,t,8,8\ng,t,0,5\n// note: 1 row": "g t 0 5,", "group,topic,partition,offset,offset\ng,t,0,5,6": `"offset" twice`,
+		"GROUP TOPIC PARTITION CURRENT-OFFSET LAG\ng t 0 5 1": "--describe",
 		"g,t,0,5\n#h,t,1,x": "line 2", "group,topic,new offset,partition\ng,t,5,0": "the order", `{"t":{"0":5}}`: "--position", "t:0=5": "--position",
 	} {
 		all, err := plan.ReadWishes(strings.NewReader(text), "")

@@ -20,7 +20,9 @@ func TestReadLoose(t *testing.T) {
 		"topic partition offset\na.b-1,2,30": read, "topic,partition,offset,note\na.b-1,2,30,5\" disk": read, "Topic,Partition ID,Next offset\na.b-1,2,30": read,
 		"t,#N/A,#N/A\nt,1,5": "line 1", "topic,partition,lag\nt,0,5": "line 1", "{6F96},t,0,5": ErrNoLoose.Error(), "target group,topic,partition,offset": ErrNoLoose.Error(),
 		`{"t":{"0":1,"1":2,"2":3,"3":4}}`: "t 0 1;t 1 2;t 2 3;t 3 4;",
-		`{"t":{"0":1}}}{"u":{"0":1}}`:     "cut",
+		" topic | partition | offset\n-------+-----------+-------\n a.b-1 |  2 | 30\n(1 row)\n": read, "v1\n{\"a.b-1\":{\"2\":30}}\n-\n": read,
+		`{"t":null,"u":{"0":1}}`: `for the topic "t"`, "GROUP TOPIC PARTITION CURRENT-OFFSET LAG\ng t 0 5 1": "--describe",
+		`{"t":{"0":1}}}{"u":{"0":1}}`: "cut",
 	} {
 		all, err := ReadLoose([]byte(text))
 		got := ""
@@ -29,6 +31,17 @@ func TestReadLoose(t *testing.T) {
 		}
 		if got != want && (err == nil || !strings.Contains(err.Error(), want)) {
 			t.Errorf("%q: %q, %v; want %q", text, got, err, want)
+		}
+	}
+}
+
+func TestDoubtfulTitles(t *testing.T) {
+	for text, want := range map[string]string{
+		"t,0,5": "[]", "t:0=5": "[]", "# note\n\n#g,t,0,5": "[]", "Title\ntopic,partition,offset\nt,0,5": "[]", "{\"t\":{\"0\":5}}": "[]",
+		"g t 0 latest\ng t 1 6": "[1]", "\nt [0] offset 3533\nt/0/3533\nt:1=5\nt:2=5": "[2 3]",
+	} {
+		if got := fmt.Sprint(DoubtfulTitles([]byte(text))); got != want {
+			t.Errorf("%q: %s, want %s", text, got, want)
 		}
 	}
 }

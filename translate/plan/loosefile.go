@@ -56,7 +56,7 @@ func ReadLoose(text []byte) ([]Loose, error) {
 		case isOfGroups(line):
 			return nil, ErrNoLoose
 		case line[0] == '{':
-			return readSpark(strings.Join(lines[n:], "\n"))
+			return readSpark(strings.Join(slices.DeleteFunc(lines[n:], isSparksNone), "\n"))
 		default:
 			if table, err = readAboveRows(line, err); err != nil {
 				return nil, fmt.Errorf("line %d: %w", n+1, err)
@@ -105,6 +105,9 @@ func isOfGroups(line string) bool {
 	return table != nil && table.hasGroups() && (err == nil || table.separator != ' ' && line[0] != '{' && looksLikeRow(line))
 }
 
+// isSparksNone is the line of a source without offsets in a file of a checkpoint.
+func isSparksNone(line string) bool { return line == "-" }
+
 // readSpark reads {"orders":{"0":1200}}. A file of a checkpoint has the batch's settings first, then one such object for each source.
 func readSpark(text string) (out []Loose, err error) {
 	for values := json.NewDecoder(strings.NewReader(text)); strings.TrimSpace(text[values.InputOffset():]) != ""; {
@@ -124,6 +127,9 @@ func readSpark(text string) (out []Loose, err error) {
 			return nil, errors.New("this JSON names a topic or a partition twice: keep one of them")
 		}
 		for _, topic := range slices.Sorted(maps.Keys(topics)) {
+			if len(topics[topic]) == 0 {
+				return nil, fmt.Errorf("this JSON has no position for the topic %.80q: give its partitions, or remove it", topic)
+			}
 			for _, part := range slices.Sorted(maps.Keys(topics[topic])) {
 				x, err := ParseLoose(fmt.Sprintf("%s:%d=%s", topic, part, topics[topic][part]))
 				if err != nil {

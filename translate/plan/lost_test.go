@@ -207,6 +207,24 @@ func TestLostCheckpointOfACopyBefore(t *testing.T) {
 	}
 }
 
+// Offset syncs outlive the copy that they speak of, so a snapshot of the new copy may hold them.
+func TestLostSyncsOfACopyBefore(t *testing.T) {
+	for id, isTaken := range map[string]bool{"": true, "before": false} {
+		old, now := world(), world(lost)
+		state := &plan.State{Flow: "a->b", Positions: []plan.StatePartition{{Group: "x", Topic: "orders", TargetTopic: "a.orders", TargetTopicID: id, Target: -1, Time: old.Taken}}}
+		w := wanted(t, now, plan.Selection{SourceLost: true, Bundle: old, State: state, Groups: []string{"payments"}})
+		var as []plan.Answer
+		for _, p := range w.Positions() {
+			as = append(as, givenUp(p))
+		}
+		plan.NewOlderSyncs(old, now).Bound(w.Positions(), as)
+		r := rowOf(t, plan.Build(w, as, finding.Tool{}), "payments", 0)
+		if (r.Basis == "range") != isTaken || !isTaken && (r.To != nil || !strings.Contains(r.Because, "made anew")) {
+			t.Errorf("id %q: %+v", id, r)
+		}
+	}
+}
+
 // Nothing is written twice, and a name that was given in vain is told.
 func TestMapsThatCollide(t *testing.T) {
 	two := group(0, "payments", offsets(at("orders", 0, 998400), at("second", 0, 5)))

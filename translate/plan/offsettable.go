@@ -21,6 +21,7 @@ var (
 	groupColumn           = lazy.MustCompile(`^(consumer.?)?group(.?id|.?name)?$`)
 	usualHead             = lazy.MustCompile(`topic[^,;|\t]*[,;|\t ]+[^,;|\t]*partition[^,;|\t]*[,;|\t ]+[^,;|\t]*offset[^,;|\t]*[,;|\t ]*$`)
 	offsetBeforePartition = lazy.MustCompile(`^"?(group|topic).*offset.*part`)
+	countOfRows           = lazy.MustCompile(`^\(\d+ rows?\)\s*$|^\d+ rows? in set\b[^,;|]*$`)
 	plainBlanks           = strings.NewReplacer("\u00a0", " ", "\u202f", " ")
 )
 
@@ -34,7 +35,34 @@ func bare(line string) string {
 	return strings.TrimSpace(comment.ReplaceAllString(plainBlanks.Replace(line), ""))
 }
 
-func holdsNothing(line string) bool { return strings.Trim(line, separators+"-`\"") == "" }
+// holdsNothing is true, too, of the rules and the last line that psql and mysql put around a table.
+func holdsNothing(line string) bool {
+	return strings.Trim(line, separators+"-+`\"") == "" || strings.Contains(line, " row") && countOfRows.MatchString(line)
+}
+
+// IsComment says that a whole line of a file of groups' offsets is left out. The blank counts, since an id may begin with #.
+func IsComment(line string) bool {
+	line = strings.TrimLeft(line, " \t")
+	return strings.HasPrefix(line, "# ") || strings.HasPrefix(line, "// ")
+}
+
+// DoubtfulTitles are the numbers of the lines that a file which was read has above its first row, without a head between them. Each
+// may have been meant as a row.
+func DoubtfulTitles(text []byte) (lines []int) {
+	for n, whole := range linesOf(string(text)) {
+		line := bare(whole)
+		switch table, noTitle := tableOfFirstRow(whole); {
+		case IsComment(whole), table == nil && holdsNothing(line):
+		case tableWithHead(line) != nil, usualHead.MatchString(strings.ToLower(line)):
+			return nil
+		case table != nil, noTitle != nil:
+			return lines
+		default:
+			lines = append(lines, n+1)
+		}
+	}
+	return lines
+}
 
 // looksLikeRow tells a row, however wrong, from a title.
 func looksLikeRow(line string) bool {
@@ -48,6 +76,10 @@ func faultOfTitle(line string) error {
 		return errors.New("a quote is not closed; a cell cannot go on in the next line")
 	}
 	line = strings.ToLower(line)
+	if strings.Contains(line, "current-offset") {
+		return errors.New("this is the output of kafka-consumer-groups.sh --describe. Leave --from-file out: translate reads what groups have committed. " +
+			"To translate these very numbers, give them as --position TOPIC:PARTITION=OFFSET with --group")
+	}
 	isTableLine := offsetBeforePartition.MatchString(line)
 	for _, separator := range strings.TrimSuffix(separators, " ") {
 		cells, _ := cellsOf(line, separator)
@@ -88,6 +120,7 @@ type offsetTable struct {
 	group                    int // -1 without
 	topic, partition, offset int
 	others                   []string // names of further columns
+	twice                    string   // a column that is needed and that the head names twice
 }
 
 // tableWithHead is nil where a line does not name the columns.
@@ -102,6 +135,9 @@ func tableWithHead(line string) *offsetTable {
 		for i, name := range names {
 			if name != "" && !slices.Contains([]int{t.group, t.topic, t.partition, t.offset}, i) {
 				t.others = append(t.others, name)
+				if slices.Contains([]string{"topic", "partition", "offset"}, name) || groupColumn.MatchString(name) {
+					t.twice = name
+				}
 			}
 		}
 		if min(t.topic, t.partition, t.offset) >= 0 {
@@ -143,6 +179,9 @@ func tableWithoutHead(line string) (*offsetTable, error) {
 func (t *offsetTable) hasGroups() bool { return t.group >= 0 }
 
 func (t *offsetTable) row(line string) (w Wish, err error) {
+	if t.twice != "" {
+		return w, fmt.Errorf("the head names the column %q twice: keep one of them", t.twice)
+	}
 	cells, err := cellsOf(line, t.separator)
 	if err != nil {
 		return w, err
@@ -155,11 +194,7 @@ func (t *offsetTable) row(line string) (w Wish, err error) {
 		return w, errors.New("the topic is empty")
 	}
 	if t.hasGroups() {
-		w.Group = cells[t.group]
-		if arePadded := cells[t.topic] != w.Topic; arePadded { // else blanks may belong to the id
-			w.Group = strings.TrimSpace(w.Group)
-		}
-		if w.Group == "" {
+		if w.Group = t.groupOf(line, cells); w.Group == "" {
 			return w, errors.New("the group is empty")
 		}
 	}
@@ -172,6 +207,18 @@ func (t *offsetTable) row(line string) (w Wish, err error) {
 		return w, fmt.Errorf("%.80q is no offset: write digits only", cells[t.offset])
 	}
 	return w, nil
+}
+
+// groupOf leaves blanks at the ends of an id where they may belong to it: in quotes, and in a row whose other cells have none.
+func (t *offsetTable) groupOf(line string, cells []string) string {
+	id := cells[t.group]
+	switch isQuoted := strings.Contains(line, `"`+id+`"`); {
+	case t.separator == ' ':
+		return trimmed(id)
+	case !isQuoted && (t.separator == '|' || cells[t.topic] != trimmed(cells[t.topic])):
+		return strings.TrimSpace(id)
+	}
+	return id
 }
 
 // read takes # for a comment only where the row needs that: a group id or a note may hold it.

@@ -15,11 +15,12 @@ import (
 
 // route is how a topic leads to the other cluster.
 type route struct {
-	target  string
-	syncs   *SyncsRef
-	rules   *flow.View // whose MirrorMaker 2 translates positions this way; nil: none does
-	left    string     // why the topic is none of the translation's business
-	refusal *Refusal   // why it leads nowhere
+	target    string
+	syncs     *SyncsRef
+	elsewhere bool       // --topic-map names another topic than MirrorMaker 2's own copy
+	rules     *flow.View // whose MirrorMaker 2 translates positions this way; nil: none does
+	left      string     // why the topic is none of the translation's business
+	refusal   *Refusal   // why it leads nowhere
 }
 
 // route finds the copy of a topic. Only what is mirrored is touched, and what another flow brought is not carried on.
@@ -30,10 +31,21 @@ func (p *planner) route(topic string) route {
 		r.syncs = cmp.Or(r.syncs, &SyncsRef{})
 		if to := p.sel.TopicMap[topic]; to != "" && r.left == "" && r.refusal == nil {
 			r.target, r.syncs.OneTopic = to, to == topic
+			if r.elsewhere = p.isMappedAway(r.rules, topic, to); r.elsewhere {
+				r.syncs.Flow, r.syncs.Cluster = "", "" // they tell places in that copy
+			}
 		}
 		p.ways[topic] = r
 	}
 	return r
+}
+
+func (p *planner) isMappedAway(rules *flow.View, topic, to string) bool {
+	if rules == nil {
+		return false
+	}
+	own, sure := rules.RemoteName(topic)
+	return sure && own != to && p.to.TopicNamed(own).Known()
 }
 
 func (p *planner) wayTo(topic string) route {
@@ -227,6 +239,8 @@ func (p *planner) mm2(g *wanted, w *want, rules *flow.View) {
 		return
 	case p.sel.Copies != nil:
 		r.MM2Why = "no offset syncs are used"
+	case w.elsewhere:
+		r.MM2Why = "MirrorMaker 2 translates for its own copy, not for " + r.TargetTopic
 	case rules == nil:
 		r.MM2Why = "MirrorMaker 2 does not translate positions on copies back"
 	case r.From == nil:
@@ -243,7 +257,7 @@ func (p *planner) mm2(g *wanted, w *want, rules *flow.View) {
 		case t.None:
 			r.MM2Why = cmp.Or(t.Why, "it has no translation for the position")
 		default:
-			r.MM2 = new(t.Offset)
+			r.MM2, w.isMM2Outdated = new(t.Offset), p.anewSince(r, t.Synced)
 			r.Sync = &SyncRef{t.Sync.Upstream, t.Sync.Downstream, t.Sync.Offset}
 		}
 	}

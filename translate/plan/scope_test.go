@@ -134,6 +134,19 @@ func TestMaps(t *testing.T) {
 	}
 }
 
+// Offset syncs tell places in MirrorMaker 2's own copy, and would skip records in any other.
+func TestAMapAwayFromTheCopyTakesNoSyncs(t *testing.T) {
+	s := world(addTopic(1, "bestellungen", 900000, 500))
+	w := wanted(t, s, plan.Selection{Groups: []string{"payments"}, TopicMap: map[string]string{"orders": "bestellungen"}})
+	if ref := w.Positions()[0].Syncs; ref.Cluster != "" || ref.Flow != "" {
+		t.Errorf("%+v", ref)
+	}
+	r := rowOf(t, plan.Build(w, plan.AnswersFrom(s, w.Positions()), finding.Tool{}), "payments", 0)
+	if r.To != nil || r.MM2 != nil || r.Refusal != 709 || !strings.Contains(r.Because, "speak of its own copy") {
+		t.Errorf("%+v", r)
+	}
+}
+
 func TestPositions(t *testing.T) {
 	w := wanted(t, world(), plan.Selection{Options: plan.Options{Fallback: "timestamp:5"}})
 	ps := w.Positions()

@@ -48,7 +48,7 @@ func (w *Wants) tighten(x *want, a *Answer, at int64) int64 {
 // records were compared and did not decide, a checkpoint may speak of a copy that has not come as far, and proves nothing.
 func (w *Wants) floor(x *want, a *Answer) *snapshot.Checkpoint {
 	r := x.row
-	if w.writer == nil || x.Syncs.Swapped || x.elsewhere || x.Syncs.Flow != w.writer.Name() || r.From == nil || a.Records != nil || a.Range != nil && a.Range.Again {
+	if w.writer == nil || x.Syncs.Swapped || x.Syncs.Flow != w.writer.Name() || r.From == nil || a.Records != nil || a.Range != nil && a.Range.Again {
 		return nil
 	}
 	if may, _ := w.countsOn(); may || w.madeAnew(r.Topic) {

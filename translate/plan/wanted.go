@@ -93,6 +93,8 @@ type want struct {
 	also       []Count                             // what offsets of the target would cost
 	among      []int64                             // as Position.Among
 	checkpoint snapshot.Fact[*snapshot.Checkpoint] // of the flow that writes the target
+
+	isMM2Outdated bool // Row.MM2 comes from an offset sync of the copy before it was made anew
 }
 
 // planner chooses.

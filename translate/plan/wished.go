@@ -57,6 +57,9 @@ func (p *planner) wished() error {
 		}
 		p.wish(w, topic, x, from)
 	}
+	if len(groups) == 0 {
+		return fmt.Errorf("no row of the file is of a group that --group names (the first is of %s): correct --group, or leave it out", p.sel.Wished[0].Group)
+	}
 	p.uncopied = nil // a wish needs no original
 	p.scope.Of = len(groups)
 	p.scope.Rule = "the rows of the file of wanted offsets, and nothing else"

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -64,6 +65,9 @@ func memoOf(p *plan.Plan, next *Next) *memo {
 	}
 	if all.set+all.right > 0 {
 		m.say("With the plan", "read again: %s; skipped: %s", all.again, all.skipped)
+	}
+	if gone := p.Summary.Gone; gone > 0 {
+		m.say("Careful", "up to %s not on %s: deleted there, or never copied", finding.Count(int(gone), "unread record"), p.To.Alias)
 	}
 	for _, r := range d.refused {
 		m.say("Refused", "%s (%s): %s", listed(r.groups), r.code, r.because)

@@ -29,7 +29,8 @@ func JSON(w io.Writer, p *plan.Plan) error {
 // --reset-offsets --from-file reads it for several groups (2.6 and later). That tool reads line by line, so that a name with a line
 // feed cannot be written; it is an error, and nothing is written.
 func CSV(w io.Writer, p *plan.Plan) error {
-	var rows [][]string
+	var text bytes.Buffer
+	rows := csv.NewWriter(&text)
 	for g, r := range p.Rows() {
 		if !r.Wanting() {
 			continue
@@ -37,9 +38,16 @@ func CSV(w io.Writer, p *plan.Plan) error {
 		if strings.ContainsAny(g.TargetGroup+r.TargetTopic, "\r\n") {
 			return fmt.Errorf("group %q cannot be written as CSV for kafka-consumer-groups.sh, which reads line by line and would take it for two; use -o json", g.TargetGroup)
 		}
-		rows = append(rows, []string{g.TargetGroup, r.TargetTopic, strconv.Itoa(int(r.Partition)), strconv.FormatInt(*r.To, 10)})
+		cells := []string{g.TargetGroup, r.TargetTopic, strconv.Itoa(int(r.Partition)), strconv.FormatInt(*r.To, 10)}
+		if plan.IsComment(g.TargetGroup) { // encoding/csv sees no need for quotes
+			text.WriteString(`"` + strings.ReplaceAll(g.TargetGroup, `"`, `""`) + `"`)
+			cells[0] = ""
+		}
+		rows.Write(cells) // a buffer takes everything
+		rows.Flush()
 	}
-	return csv.NewWriter(w).WriteAll(rows)
+	_, err := w.Write(text.Bytes())
+	return err
 }
 
 // Caveats writes what a list of bare offsets has no room for: findings, and how many offsets are not exact.

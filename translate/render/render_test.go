@@ -179,6 +179,27 @@ func TestSum(t *testing.T) {
 	}
 }
 
+func TestAGroupThatLooksLikeACommentComesBack(t *testing.T) {
+	p := situation(t, "unmapped")
+	p.Groups[0].TargetGroup = `# "x"`
+	var b bytes.Buffer
+	if err := CSV(&b, p); err != nil {
+		t.Fatal(err)
+	}
+	if ws, err := plan.ReadWishes(&b, ""); err != nil || len(ws) != 2 || ws[0] != (plan.Wish{Group: `# "x"`, Topic: "a.orders", Partition: 1, Offset: 500, Line: 1}) {
+		t.Errorf("%+v %v", ws, err)
+	}
+}
+
+func TestABriefTellsWhatIsGone(t *testing.T) {
+	p := situation(t, "unmapped")
+	p.Summary.Gone = 50
+	var b bytes.Buffer
+	if err := Brief(&b, p, Options{}); err != nil || !strings.Contains(b.String(), "Careful: up to 50 unread records not on b") {
+		t.Errorf("%s%v", &b, err)
+	}
+}
+
 func TestExchange(t *testing.T) {
 	p := situation(t, "unmapped")
 	p.Groups[0].TargetGroup = `bill,"ing"`
