@@ -92,7 +92,7 @@ func (w *Wants) dropSyncsOfOtherLogs(x *want, a *Answer) {
 		a.Why = "no records were compared, and MirrorMaker 2's offset syncs speak of its own copy, not of " + name
 	case x.elsewhere && a.Records.Verdict == match.Unverified:
 		a.Why = a.Records.Why + ", and MirrorMaker 2's offset syncs speak of its own copy, not of " + name
-	case b != nil && b.Below != nil && a.Records == nil && w.anewSince(x.row, b.Below.Time): // 0 in merged ranges, which counts as before
+	case b != nil && a.Records == nil && w.anewSince(x.row, b.written()):
 		a.Range, a.Also, a.Why = nil, nil, name+" was made anew, and the offset syncs may speak of the one before"
 	}
 }

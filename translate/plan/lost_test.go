@@ -218,6 +218,7 @@ func TestLostSyncsOfACopyBefore(t *testing.T) {
 			as = append(as, givenUp(p))
 		}
 		plan.NewOlderSyncs(old, now).Bound(w.Positions(), as)
+		as[0].Range.Below = nil // as within a merged range
 		r := rowOf(t, plan.Build(w, as, finding.Tool{}), "payments", 0)
 		if (r.Basis == "range") != isTaken || !isTaken && (r.To != nil || !strings.Contains(r.Because, "made anew")) {
 			t.Errorf("id %q: %+v", id, r)

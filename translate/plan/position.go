@@ -93,3 +93,11 @@ type Count struct {
 	Skipped int64 `json:"skipped"`
 	Known   bool  `json:"known"`
 }
+
+// written is when the sync below was written, in ms. The merged ranges of a snapshot do not tell: then it is 0, before everything.
+func (r *Range) written() int64 {
+	if r.Below == nil {
+		return 0
+	}
+	return r.Below.Time
+}
