@@ -3,6 +3,7 @@ package follow
 import (
 	"bytes"
 	"context"
+	"errors"
 	"testing"
 	"time"
 
@@ -122,4 +123,13 @@ func TestAGroupStaysAheadWhenTheSourceDies(t *testing.T) {
 	defer cancel()
 	f.log.Tell(f.Round(ctx))
 	f.hasSaid("A FAILOVER WOULD SKIP RECORDS in billing")
+}
+
+func TestWhatAFailoverMustKnowOutlastsAFailedRead(t *testing.T) {
+	for before, want := range map[State]State{FailedOver: FailedOver, Ahead: Ahead, Overruled: Overruled, Exact: Failed} {
+		g := &group{standing: Standing{State: before}}
+		if g.unread(errors.New("no coordinator")); g.standing.State != want {
+			t.Errorf("%s became %s, not %s", before, g.standing.State, want)
+		}
+	}
 }

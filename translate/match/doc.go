@@ -19,7 +19,7 @@
 // What cannot be seen: records whose payloads and times are all alike, of which the syncs were lost that show where MirrorMaker 2
 // began again, or that a topic was made anew; and, where nothing but the number tells, repeats that make up exactly for records that
 // were left out. The newest syncs survive in a compacted topic, so that this takes a damaged one. Stretches too long to read are
-// taken as mirrored once where the target holds no more offsets there than the source.
+// taken as mirrored once where the target holds no more offsets there than the source, and two samples show no later record.
 //
 // Of a copy that something else made, nothing is known but its records. A sample tells whether it is a copy and what the copier keeps
 // (names.go, recognise.go). A Finder lays stretches of both logs beside each other, wider until the place is proved (finder.go, align.go,

@@ -94,12 +94,17 @@ func (w *Wants) anewSince(r *Row, at int64) bool {
 		}
 	}
 	if b := w.sel.Bundle; b != nil && b.Taken >= at {
-		if w.capturedTo == nil {
-			w.capturedTo = flow.ClusterOf(b, w.to.Alias)
-		}
-		return areOtherIDs(w.capturedTo.TopicID(r.TargetTopic), r.TargetTopicID)
+		return areOtherIDs(w.captured().TopicID(r.TargetTopic), r.TargetTopicID)
 	}
 	return false
+}
+
+// captured is the cluster that is written, as Selection.Bundle has it.
+func (w *Wants) captured() *flow.Cluster {
+	if w.capturedTo == nil {
+		w.capturedTo = flow.ClusterOf(w.sel.Bundle, w.to.Alias)
+	}
+	return w.capturedTo
 }
 
 // keptIsBest says that the offset syncs prove no higher place. All of them are lower bounds; what the checkpoints prove is seen after.

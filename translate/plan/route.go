@@ -45,7 +45,17 @@ func (p *planner) isMappedAway(rules *flow.View, topic, to string) bool {
 		return false
 	}
 	own, sure := rules.RemoteName(topic)
-	return sure && own != to && p.to.TopicNamed(own).Known()
+	if !sure || own == to || !p.to.TopicNamed(own).Known() {
+		return false
+	}
+	// Where a transform renames the topic, MirrorMaker 2 makes its own all the same and never writes to it. Without the source, only
+	// a captured snapshot may have its ends.
+	return !wasNeverWritten(p.to, own) && (p.sel.Bundle == nil || !wasNeverWritten(p.captured(), own))
+}
+
+func wasNeverWritten(c *flow.Cluster, topic string) bool {
+	t, st := c.TopicNamed(topic).Get()
+	return st == snapshot.Known && !slices.ContainsFunc(t.Partitions, func(x snapshot.Partition) bool { return x.End.Or(1) > 0 })
 }
 
 func (p *planner) wayTo(topic string) route {

@@ -147,6 +147,25 @@ func TestAMapAwayFromTheCopyTakesNoSyncs(t *testing.T) {
 	}
 }
 
+func TestAMapToWhereATransformWritesKeepsTheSyncs(t *testing.T) {
+	s := world(addTopic(1, "bestellungen", 900000, 500), func(s *snapshot.Snapshot) {
+		edit(&s.Clusters[1].Topics, func(ts *[]snapshot.Topic) {
+			own := (*ts)[slices.IndexFunc(*ts, func(x snapshot.Topic) bool { return x.Name == "a.orders" })]
+			for i := range own.Partitions {
+				own.Partitions[i].End = snapshot.Is[int64](0)
+			}
+		})
+	})
+	sel := plan.Selection{Groups: []string{"payments"}, TopicMap: map[string]string{"orders": "bestellungen"}}
+	if ref := wanted(t, s, sel).Positions()[0].Syncs; ref.Cluster != "a" || ref.Flow != "a->b" {
+		t.Errorf("%+v", ref)
+	}
+	sel.SourceLost, sel.Bundle = true, s
+	if ref := wanted(t, world(lost, addTopic(1, "bestellungen", 900000, 500)), sel).Positions()[0].Syncs; ref.Flow != "a->b" {
+		t.Errorf("without the source: %+v", ref)
+	}
+}
+
 func TestPositions(t *testing.T) {
 	w := wanted(t, world(), plan.Selection{Options: plan.Options{Fallback: "timestamp:5"}})
 	ps := w.Positions()
