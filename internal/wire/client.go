@@ -74,6 +74,8 @@ type Client struct {
 	cancelBackground context.CancelFunc
 	background       sync.WaitGroup
 	waits            waitClock
+	pageCalls        batcher[pageCall]
+	offsetsCalls     batcher[offsetsCall]
 
 	mu                sync.Mutex
 	closed            bool

@@ -95,6 +95,8 @@ func (e *RequestError) Fix() string {
 		return "increase --timeout, or check whether the broker is overloaded"
 	case e.Broker >= 0 && dialFailed(e.Err):
 		return fmt.Sprintf("make the address that broker %d advertises reachable from here, or map it with --resolve", e.Broker)
+	case errors.Is(e.Err, errRemoteStorageSlow):
+		return "increase --timeout, or check the broker's remote store and remote.fetch.max.wait.ms"
 	case e.Err != nil && isTransient(e.Err):
 		return "run again when the broker is back"
 	}
@@ -230,7 +232,7 @@ func isTransient(err error) bool {
 		return dns.IsTimeout || dns.IsTemporary
 	}
 	var ne net.Error
-	for _, e := range []error{io.EOF, io.ErrUnexpectedEOF, syscall.ECONNRESET, syscall.ECONNREFUSED, syscall.ECONNABORTED, syscall.EPIPE, net.ErrClosed, os.ErrDeadlineExceeded, errUnknownBroker, errNoBatch} {
+	for _, e := range []error{io.EOF, io.ErrUnexpectedEOF, syscall.ECONNRESET, syscall.ECONNREFUSED, syscall.ECONNABORTED, syscall.EPIPE, net.ErrClosed, os.ErrDeadlineExceeded, errUnknownBroker, ErrEmptyFetch, errRemoteStorageSlow} {
 		if errors.Is(err, e) {
 			return true
 		}

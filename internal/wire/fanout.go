@@ -33,8 +33,11 @@ func (c *Client) shouldRetry(ctx context.Context, err error, try int, since time
 		return false
 	}
 	limit := c.retryWindow
-	if ErrorCodeOf(err) == kafka.UnknownTopicOrPartition || errors.Is(err, errNoBatch) {
+	if ErrorCodeOf(err) == kafka.UnknownTopicOrPartition || errors.Is(err, ErrEmptyFetch) {
 		limit = min(limit, c.unknownTopicWindow)
+	}
+	if errors.Is(err, errRemoteStorageSlow) {
+		return time.Since(since) < c.timeout
 	}
 	if isCorrupt(err) {
 		return try < maxCorruptRetries

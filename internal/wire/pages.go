@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -58,17 +59,28 @@ const (
 // OFFSET_OUT_OF_RANGE, with the log's bounds filled in if available. A page that fails midway has delivered only the records before
 // NextOffset and records of the failing batch.
 func (c *Client) FetchPages(ctx context.Context, qs []PageQuery, fn func(i int, r *PageRecord) error) []PageResult {
-	r := &pageRead{c: c, queries: slices.Clone(qs), out: make([]PageResult, len(qs)), empty: make([]bool, len(qs)), callback: fn}
-	keys := make([]int, len(qs))
+	return c.newPageRead(slices.Clone(qs), fn).run(ctx)
+}
+
+func (c *Client) newPageRead(qs []PageQuery, fn func(i int, r *PageRecord) error) *pageRead {
+	r := &pageRead{c: c, queries: qs, out: make([]PageResult, len(qs)), empty: make([]bool, len(qs)), callback: fn,
+		onPageRead: func(int) {}, onAttemptEnded: func() {}}
 	for i, q := range qs {
-		keys[i] = i
 		r.out[i] = PageResult{NextOffset: q.From, LogStartOffset: -1, LastStableOffset: -1, HighWatermark: -1}
 		if q.MaxBytes < 1 {
 			r.queries[i].MaxBytes = defaultPage
 		}
 	}
-	failed := fanOut(ctx, c, keys, 4000, func(ctx context.Context, keys []int, try int) (map[int32][]int, map[int]error) {
-		return routeByLeader(ctx, c, keys, r.tp, try)
+	return r
+}
+
+func (r *pageRead) run(ctx context.Context) []PageResult {
+	keys := make([]int, len(r.queries))
+	for i := range keys {
+		keys[i] = i
+	}
+	failed := fanOut(ctx, r.c, keys, 4000, func(ctx context.Context, keys []int, try int) (map[int32][]int, map[int]error) {
+		return routeByLeader(ctx, r.c, keys, r.tp, try)
 	}, r.fetchFrom)
 	var outside []int
 	for i, err := range failed {
@@ -99,6 +111,11 @@ type pageRead struct {
 	empty    []bool // by query index: a fetch returned no batch although its offset is below the log end
 	mu       sync.Mutex
 	callback func(i int, r *PageRecord) error
+
+	onPageRead     func(i int) // called once for each query that succeeds, as soon as out[i] is final
+	onAttemptEnded func()
+
+	isTiered map[string]bool // by topic; guarded by mu, and filled only after an empty fetch
 }
 
 func (r *pageRead) tp(i int) kafka.TopicPartition {
@@ -119,6 +136,7 @@ func (r *pageRead) fillBounds(ctx context.Context, outside []int) {
 
 // fetchFrom fetches r.queries[i] from leader n for each i in part. It returns the errors by query index.
 func (r *pageRead) fetchFrom(ctx context.Context, n node, part []int) map[int]error {
+	defer r.onAttemptEnded()
 	bad := map[int]error{}
 	fail := func(wave []int, err func(i int) error) {
 		for _, i := range wave {
@@ -144,12 +162,32 @@ func (r *pageRead) fetchFrom(ctx context.Context, n node, part []int) map[int]er
 		case throttled && time.Since(since) < r.c.timeout:
 			todo = append(todo, left)
 		default:
-			fail(left, func(i int) error {
-				return fmt.Errorf("%w at offset %d, although the log continues to %d", errNoBatch, r.queries[i].From, r.end(i))
-			})
+			fail(left, r.emptyFetchErrors(ctx, left))
 		}
 	}
 	return bad
+}
+
+// emptyFetchErrors returns a function that explains why one of the given queries got no batch.
+func (r *pageRead) emptyFetchErrors(ctx context.Context, empty []int) func(i int) error {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	var unknown []string
+	for _, i := range empty {
+		if _, isKnown := r.isTiered[r.queries[i].Topic]; !isKnown {
+			unknown = append(unknown, r.queries[i].Topic)
+		}
+	}
+	isTiered := r.c.tieredTopics(ctx, unknown)
+	maps.Copy(isTiered, r.isTiered)
+	r.isTiered = isTiered
+	return func(i int) error {
+		q := r.queries[i]
+		if isTiered[q.Topic] {
+			return fmt.Errorf("%w at offset %d", errRemoteStorageSlow, q.From)
+		}
+		return fmt.Errorf("%w at offset %d, although the log continues to %d", ErrEmptyFetch, q.From, r.end(i))
+	}
 }
 
 func (r *pageRead) end(i int) int64 {
@@ -249,6 +287,8 @@ func (r *pageRead) request(ctx context.Context, n node, wave []int, bad map[int]
 		} else if starved {
 			r.empty[i] = true
 			left = append(left, i)
+		} else {
+			r.onPageRead(i)
 		}
 	}
 	slices.Sort(left)
@@ -294,8 +334,9 @@ func (r *pageRead) deliver(n node, i int, p partitionData, d *decoder) (starved 
 	return res.NextOffset <= q.From && q.From < r.end(i), nil
 }
 
-// errNoBatch means that a fetch below the log end offset returned no batch. A new leader can cause this, so Client retries briefly.
-var errNoBatch = errors.New("the broker returned no complete batch")
+// ErrEmptyFetch means that a fetch returned no batch although its offset is below the log end offset (for read_committed, the last stable
+// offset). Either all remaining records were compacted away, or the leader is new, so Client retries briefly.
+var ErrEmptyFetch = errors.New("the broker returned no complete batch")
 
 // walkBatches calls visit for each complete batch that ends at or after from, and flags batches of aborted transactions.
 //

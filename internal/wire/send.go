@@ -44,13 +44,17 @@ func (m *message) RawExchange(rw io.ReadWriter) (protocol.Message, error) {
 	}
 	m.progress()                                                                     // the connection is established, so restart the no-progress timeout
 	stop := context.AfterFunc(m.ctx, func() { c.Conn.SetDeadline(time.Unix(1, 0)) }) // unblock I/O on cancellation
-	defer stop()
 	if m.onConnected != nil {
 		m.onConnected()
 	}
 	m.begun.Store(true)
 	f := kmsg.NewRequestFormatter(kmsg.FormatterClientID(m.clientID))
 	m.raw, err = c.exchange(f.AppendRequest(nil, m.req, correlationID), m.raw, m.progress)
+	// Even if the response arrived, a cancellation has set the connection's deadline. An error makes the transport close the connection;
+	// in the pool, it would fail a later request with a timeout that looks like a silent broker.
+	if wasCancelled := !stop(); wasCancelled && err == nil {
+		err = context.Cause(m.ctx)
+	}
 	return m, err
 }
 

@@ -50,28 +50,28 @@ func (l LogReader) Bounds(ctx context.Context, p kafka.TopicPartition) (match.Bo
 		return wire.ListOffsetsQuery{Topic: p.Topic, Partition: p.Partition, Timestamp: at, ReadCommitted: committed}
 	}
 	// Read the end offset before the last stable offset. Otherwise a record produced in between would look like an open transaction.
-	a := l.Client.ListOffsets(ctx, []wire.ListOffsetsQuery{ask(wire.EarliestTimestamp, false), ask(wire.LatestTimestamp, false)})
+	a := l.Client.ListOffsetsBatched(ctx, ask(wire.EarliestTimestamp, false), ask(wire.LatestTimestamp, false))
 	if err := cmp.Or(a[0].Err, a[1].Err); err != nil {
 		return match.Bounds{}, err
 	}
-	stable := l.Client.ListOffsets(ctx, []wire.ListOffsetsQuery{ask(wire.LatestTimestamp, true)})[0]
+	stable := l.Client.ListOffsetsBatched(ctx, ask(wire.LatestTimestamp, true))[0]
 	return match.Bounds{Start: a[0].Offset, LastStable: stable.Offset, End: max(a[1].Offset, stable.Offset)}, stable.Err
 }
 
 func (l LogReader) OffsetAt(ctx context.Context, p kafka.TopicPartition, ms int64) (int64, error) {
-	a := l.Client.ListOffsets(ctx, []wire.ListOffsetsQuery{{Topic: p.Topic, Partition: p.Partition, Timestamp: ms}})[0]
+	a := l.Client.ListOffsetsBatched(ctx, wire.ListOffsetsQuery{Topic: p.Topic, Partition: p.Partition, Timestamp: ms})[0]
 	return a.Offset, a.Err
 }
 
 // Page appends the records in [from, next) to buf. It flags transaction markers and, if committed is set, aborted records.
 func (l LogReader) Page(ctx context.Context, p kafka.TopicPartition, from int64, bytes int, committed bool, buf []match.Record) (_ []match.Record, next int64, _ error) {
 	query := wire.PageQuery{Topic: p.Topic, Partition: p.Partition, From: from, MaxBytes: int32(bytes), ReadCommitted: committed}
-	got := l.Client.FetchPages(ctx, []wire.PageQuery{query}, func(_ int, r *wire.PageRecord) error {
+	got := l.Client.FetchPage(ctx, query, func(r *wire.PageRecord) error {
 		if r.Offset >= from {
 			buf = append(buf, toMatchRecord(r))
 		}
 		return nil
-	})[0]
+	})
 	if got.Err != nil && got.LogStartOffset > from {
 		return nil, from, fmt.Errorf("retention deleted offsets %d to %d of %s during the run; run again, with --since to avoid the oldest records", from, got.LogStartOffset-1, p)
 	}

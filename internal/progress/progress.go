@@ -1,0 +1,31 @@
+// Package progress words how far a long job is and how long it will still take. It prints nothing.
+package progress
+
+import (
+	"fmt"
+	"time"
+)
+
+// minSample is how long a job must have run before its speed says anything about the rest.
+const minSample = 500 * time.Millisecond
+
+// Describe returns a job's progress, such as "40%, about 8s left". done and total may have any unit; total must be positive.
+func Describe(done, total int64, elapsed time.Duration) string {
+	share := min(1, float64(done)/float64(total))
+	text := fmt.Sprintf("%d%%", int(100*share))
+	if share <= 0 || share == 1 || elapsed < minSample {
+		return text
+	}
+	seconds := min(elapsed.Seconds()*(1-share)/share, 1e9) // the limit keeps the duration from overflowing
+	return text + ", about " + roughly(time.Duration(seconds*float64(time.Second))) + " left"
+}
+
+func roughly(d time.Duration) string {
+	switch {
+	case d < 100*time.Second:
+		return fmt.Sprintf("%.0fs", max(1, d.Seconds()))
+	case d < 100*time.Minute:
+		return fmt.Sprintf("%.0fm", d.Minutes())
+	}
+	return fmt.Sprintf("%.1fh", d.Hours())
+}

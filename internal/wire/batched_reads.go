@@ -1,0 +1,77 @@
+package wire
+
+import (
+	"context"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+)
+
+// Limits of the requests that combine concurrent calls. Several small Fetch requests overlap transfer and decoding better than a large one.
+const (
+	batchedFetchBytes    = 4 << 20
+	batchedOffsetQueries = 8000
+)
+
+type pageCall struct {
+	query    PageQuery
+	callback func(*PageRecord) error
+	result   chan PageResult
+}
+
+// FetchPage is FetchPages for one partition. Concurrent calls with the same ctx value share Fetch requests, one for each broker, and each
+// returns as soon as its own page is read. fn runs in another goroutine, before FetchPage returns.
+func (c *Client) FetchPage(ctx context.Context, q PageQuery, fn func(*PageRecord) error) PageResult {
+	if q.MaxBytes < 1 {
+		q.MaxBytes = defaultPage
+	}
+	call := pageCall{q, fn, make(chan PageResult, 1)}
+	key := queueKey{ctx, c.cachedLeader(kafka.TopicPartition{Topic: q.Topic, Partition: q.Partition})}
+	c.pageCalls.add(key, call, int(q.MaxBytes), batchedFetchBytes, func(calls []pageCall, release func()) {
+		queries := make([]PageQuery, len(calls))
+		for i := range calls {
+			queries[i] = calls[i].query
+		}
+		r := c.newPageRead(queries, func(i int, record *PageRecord) error { return calls[i].callback(record) })
+		r.onPageRead = func(i int) { calls[i].result <- r.out[i] }
+		r.onAttemptEnded = release
+		for i, result := range r.run(ctx) {
+			if result.Err != nil {
+				calls[i].result <- result
+			}
+		}
+	})
+	return <-call.result
+}
+
+// cachedLeader returns the partition's leader in the latest metadata, or -1.
+func (c *Client) cachedLeader(tp kafka.TopicPartition) int32 {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if leader, isKnown := c.leaders[tp]; isKnown {
+		return leader
+	}
+	return -1
+}
+
+type offsetsCall struct {
+	queries []ListOffsetsQuery
+	result  chan []ListedOffset
+}
+
+// ListOffsetsBatched is ListOffsets for callers with few queries each. Concurrent calls with the same ctx value share requests.
+func (c *Client) ListOffsetsBatched(ctx context.Context, queries ...ListOffsetsQuery) []ListedOffset {
+	call := offsetsCall{queries, make(chan []ListedOffset, 1)}
+	c.offsetsCalls.add(queueKey{ctx, -1}, call, len(queries), batchedOffsetQueries, func(calls []offsetsCall, _ func()) {
+		var all []ListOffsetsQuery
+		for _, x := range calls {
+			all = append(all, x.queries...)
+		}
+		results := c.ListOffsets(ctx, all)
+		for _, x := range calls {
+			n := len(x.queries)
+			x.result <- results[:n:n]
+			results = results[n:]
+		}
+	})
+	return <-call.result
+}
