@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"slices"
-	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/match"
@@ -19,7 +18,7 @@ const (
 	// usually truncated and discarded, so a fetch should hold several.
 	batchesPerPage = 4
 	maxPageBytes   = 8 << 20
-	// maxCachedRecords limits the records in all caches together, to about 100 MB.
+	// maxCachedRecords limits the records in the caches of all deep searches together, to about 100 MB.
 	maxCachedRecords = 2 << 20
 )
 
@@ -28,8 +27,8 @@ type pager interface {
 	page(ctx context.Context, tp kafka.TopicPartition, from int64, size int, committed bool) (*page, error)
 }
 
-// cache holds the fetch responses (pages) of one partition on one cluster, shared by all offsets that are translated in it. Concurrent
-// readers of the same page cause only one fetch.
+// cache holds the fetch responses (pages) of one partition on one cluster, shared by all offsets that are translated in it. It is not
+// safe for concurrent use.
 type cache struct {
 	tp         kafka.TopicPartition
 	pages      pager
@@ -37,7 +36,6 @@ type cache struct {
 	maxRecords int // pages are evicted above this many records
 	stable     int64
 
-	mu       sync.Mutex
 	cached   []*page // sorted by offset, non-overlapping
 	hint     int
 	count    int
@@ -45,65 +43,53 @@ type cache struct {
 	bytes    int64 // total bytes fetched; bytes/span estimates the bytes per offset
 	span     int64
 	maxBatch int
-	users    int
 }
 
 func newCache(tp kafka.TopicPartition, pages pager, first, most int) *cache {
 	return &cache{tp: tp, pages: pages, firstSize: first, maxRecords: most}
 }
 
-// read returns the records in [from, to) that fit in one page, and the offset to continue from. got is the page that had to be fetched, or
-// nil on a cache hit.
-func (c *cache) read(ctx context.Context, from, to int64, may func() error) (rs []match.Record, next int64, got *page, err error) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
+// read returns the records in [from, to) that fit in one page, and the offset to continue from. A fetch is charged to a.
+func (c *cache) read(ctx context.Context, from, to int64, a *allowance) (rs []match.Record, next int64, err error) {
 	p := c.find(from)
 	if p == nil {
-		if err := may(); err != nil {
-			return nil, from, nil, err
+		if p, err = c.fetch(ctx, from, a); err != nil {
+			return nil, from, err
 		}
-		if p, err = c.pages.page(ctx, c.tp, from, c.fetchSize(from), from < c.stable); err != nil {
-			return nil, from, nil, err
-		}
-		if p.next <= from || p.from > from {
-			return nil, from, nil, errors.New("a fetched page does not contain the requested offset")
-		}
-		whole := *p
-		got = &whole
-		c.put(p, from)
 	}
 	c.clock++
 	p.lastUsed = c.clock
-	return p.slice(from, to), min(p.next, to), got, nil
+	return p.slice(from, to), min(p.next, to), nil
 }
 
-func (c *cache) add(p *page, from int64) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.find(from) == nil {
-		c.put(p, from)
+func (c *cache) fetch(ctx context.Context, from int64, a *allowance) (*page, error) {
+	size, before, fetched := c.fetchSize(from), c.count, 0
+	a.memory.reserve(size)
+	defer func() { a.memory.settle(size, fetched, c.count-before) }()
+	if err := a.checkRemaining(); err != nil { // check after the wait for memory, during which other searches spend the budget
+		return nil, err
 	}
+	p, err := c.pages.page(ctx, c.tp, from, size, from < c.stable)
+	if err != nil {
+		return nil, err
+	}
+	if p.next <= from || p.from > from {
+		return nil, errors.New("a fetched page does not contain the requested offset")
+	}
+	a.left, fetched = a.left-p.bytes, len(p.recs)
+	c.put(p, from)
+	return p, nil
 }
 
 // hasTransactions reports whether the page containing offset has transactional records. If the page was evicted, it assumes so.
 func (c *cache) hasTransactions(offset int64) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
 	p := c.find(offset)
 	return p == nil || p.hasTransactions
 }
 
 // estimateBytes estimates the size of a number of offsets from the pages read so far. It returns 0 before the first fetch.
 func (c *cache) estimateBytes(offsets int64) int64 {
-	c.mu.Lock()
-	defer c.mu.Unlock()
 	return int64(float64(offsets) * float64(c.bytes) / float64(max(1, c.span)))
-}
-
-func (c *cache) has(offset int64) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	return c.find(offset) != nil
 }
 
 func (c *cache) find(offset int64) *page {

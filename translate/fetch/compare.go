@@ -1,13 +1,16 @@
 package fetch
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/progress"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -19,6 +22,7 @@ const (
 	maxAttempts = 4
 	// minShareBytes is the read budget guaranteed to each offset while the overall budget lasts: one or two fetches from each cluster.
 	minShareBytes = 4 * firstPageBytes
+	progressEvery = 100 * time.Millisecond
 )
 
 func (l *locator) byRecords(ctx context.Context) {
@@ -146,116 +150,34 @@ func (b *budgetSplitter) next() int64 {
 	return max(n, minShareBytes)
 }
 
-// comparePendingPartitions compares the records of each pending source partition with its target partition, several in parallel. Meanwhile it prefetches the
-// first records of the next partitions in batched requests.
+// comparePendingPartitions compares the records of each pending source partition with its target partition, many at once.
 func (l *locator) comparePendingPartitions(ctx context.Context, todo []*partitionPair) {
-	caches := map[plan.ClusterPartition]*cache{}
-	var mu sync.Mutex
-	hold := func(at plan.ClusterPartition, x logExtent) *cache {
-		mu.Lock()
-		defer mu.Unlock()
-		c := caches[at]
-		if c == nil {
-			c = newCache(at.TopicPartition, l.fetchers[at.Cluster], l.opts.PageBytes, maxCachedRecords/(2*min(l.opts.Parallelism, len(todo))))
-			caches[at] = c
-		}
-		c.stable = max(c.stable, x.LastStable)
-		c.users++
-		return c
-	}
-	leave := func(at plan.ClusterPartition) {
-		mu.Lock()
-		defer mu.Unlock()
-		if caches[at].users--; caches[at].users == 0 {
-			delete(caches, at)
-		}
-	}
-	type job struct {
-		p        *partitionPair
-		src, dst *cache
-	}
-	jobs := make(chan job)
 	share := budgetSplitter{b: l.budget, pairs: len(todo)}
-	var wg sync.WaitGroup
-	var done int
-	for range min(l.opts.Parallelism, len(todo)) {
-		wg.Go(func() {
-			for j := range jobs {
-				l.compare(ctx, j.p, j.src, j.dst, max(share.next(), j.p.neededBytes))
-				leave(j.p.from)
-				leave(j.p.to)
-				mu.Lock()
-				done++
-				n := done
-				mu.Unlock()
-				l.opts.Progress(fmt.Sprintf("compared records in %d of %d partitions", n, len(todo)))
-			}
-		})
-	}
-	for chunk := range slices.Chunk(todo, 4*l.opts.Parallelism) {
-		js := make([]job, len(chunk))
-		for i, p := range chunk {
-			js[i] = job{p, hold(p.from, p.src), hold(p.to, p.dst)}
-		}
-		var ahead prefetch
-		for _, j := range js {
-			p := j.p
-			if r := l.answers[p.todo[0]].SyncBounds; r != nil && r.SyncBelow != nil {
-				ahead.add(p.from.Cluster, j.src, p.src.Bounds, r.SyncBelow.Upstream)
-				ahead.add(p.to.Cluster, j.dst, p.dst.Bounds, r.SyncBelow.Downstream)
-			}
-		}
-		ahead.run(ctx, l.fetchers, l.budget)
-		for _, j := range js {
-			jobs <- j
-		}
-	}
-	close(jobs)
-	wg.Wait()
+	cacheSize := maxCachedRecords / (2 * min(maxDeepSearches, len(todo)))
+	l.search("comparing records in", "partitions", len(todo), func(i int, memory *lease) {
+		l.compare(ctx, todo[i], cacheSize, &allowance{budget: l.budget, memory: memory, left: max(share.next(), todo[i].neededBytes)})
+	})
 }
 
-type prefetch struct{ byCluster map[string][]prefetchItem }
-
-type prefetchItem struct {
-	c  *cache
-	at int64
-}
-
-func (f *prefetch) add(cluster string, c *cache, b match.Bounds, at int64) {
-	if at < b.Start || at >= b.End || slices.ContainsFunc(f.byCluster[cluster], func(x prefetchItem) bool { return x.c == c }) || c.has(at) {
-		return
-	}
-	if f.byCluster == nil {
-		f.byCluster = map[string][]prefetchItem{}
-	}
-	f.byCluster[cluster] = append(f.byCluster[cluster], prefetchItem{c, at})
-}
-
-func (f *prefetch) run(ctx context.Context, by map[string]*fetcher, b *budgetTracker) {
-	var wg sync.WaitGroup
-	for cluster, fs := range f.byCluster {
-		if len(fs) < 2 || b.exhausted() != "" {
-			continue
+// search runs n searches and reports their progress. A small read budget allows fewer at once, or all would spend it and none finish.
+func (l *locator) search(activity, unit string, n int, do func(i int, memory *lease)) {
+	const bytesPerSearch = 4 * minShareBytes
+	limit := cmp.Or(l.opts.Parallelism, int(min(max(l.budget.left()/bytesPerSearch, maxDeepSearches), maxSearches)))
+	var mu sync.Mutex
+	done, begun, shown := 0, time.Now(), time.Time{}
+	l.pool.runSearches(n, limit, func(i int, memory *lease) {
+		do(i, memory)
+		mu.Lock()
+		defer mu.Unlock()
+		if done++; done == n || time.Since(shown) >= progressEvery {
+			shown = time.Now()
+			l.opts.Progress(fmt.Sprintf("%s %d %s: %s", activity, n, unit, progress.Describe(int64(done), int64(n), time.Since(begun))))
 		}
-		wg.Go(func() {
-			ws := make([]pageRequest, len(fs))
-			for i, x := range fs {
-				ws[i] = pageRequest{x.c.tp, x.at, x.c.firstSize, x.at < x.c.stable}
-			}
-			ps, errs := by[cluster].pages(ctx, ws)
-			for i, x := range fs {
-				// Ignore errors: the comparison fetches the page again and reports the failure then.
-				if errs[i] == nil && ps[i].next > x.at {
-					x.c.add(ps[i], x.at)
-				}
-			}
-		})
-	}
-	wg.Wait()
+	})
 }
 
-// compare translates the pending offsets of one source partition in ascending order. The last argument is their read budget in bytes.
-func (l *locator) compare(ctx context.Context, p *partitionPair, sc, dc *cache, share int64) {
+// compare translates the pending offsets of one source partition in ascending order.
+func (l *locator) compare(ctx context.Context, p *partitionPair, cacheSize int, m *allowance) {
 	defer func() {
 		// This runs in its own goroutine, where a panic would kill the process and lose the results of the other partitions.
 		if fault := recover(); fault != nil {
@@ -264,14 +186,17 @@ func (l *locator) compare(ctx context.Context, p *partitionPair, sc, dc *cache, 
 		}
 	}()
 	p.wasRefreshed = false
-	m := &allowance{budget: l.budget, left: share}
-	src := l.newReader(ctx, p.from, sc, p.src.Bounds, m)
-	dst := l.newReader(ctx, p.to, dc, p.dst.Bounds, m)
+	src := l.newReader(ctx, p.from, cacheSize, p.src.Bounds, m)
+	dst := l.newReader(ctx, p.to, cacheSize, p.dst.Bounds, m)
 	isLarge := false
 	o := match.Options{Isolation: p.syncs.Isolation, HasOtherProducers: p.syncs.HasSameTopicName, Reverse: p.syncs.IsFailback, Replication: p.syncs.Replication, LimitReadsOnceFound: l.opts.LimitReadsOnceFound,
-		FitsBudget: func(from, to int64) bool { return m.affords(sc.estimateBytes(from) + dc.estimateBytes(to)) },
+		Verified: p.verified,
+		FitsBudget: func(from, to int64) bool {
+			return m.affords(src.cache.estimateBytes(from) + dst.cache.estimateBytes(to))
+		},
 		BeforeLargeRead: func() {
 			if !isLarge {
+				m.memory.makeDeep()
 				largeReads.Lock()
 				isLarge = true
 			}
@@ -348,11 +273,13 @@ func (p *partitionPair) anchors() []syncstore.Sync {
 	return syncs
 }
 
-func (l *locator) newReader(ctx context.Context, at plan.ClusterPartition, c *cache, b match.Bounds, m *allowance) *partitionReader {
+func (l *locator) newReader(ctx context.Context, at plan.ClusterPartition, cacheSize int, b match.Bounds, m *allowance) *partitionReader {
 	f := l.fetchers[at.Cluster]
+	c := newCache(at.TopicPartition, f, l.opts.PageBytes, cacheSize)
+	c.stable = b.LastStable
 	return &partitionReader{ctx: ctx, cache: c, bounds: b, allowance: m, offsetForTime: func(ctx context.Context, ms int64) (int64, bool, error) {
 		f.used.times.Add(1)
-		a := f.client.ListOffsets(ctx, []wire.ListOffsetsQuery{{Topic: at.Topic, Partition: at.Partition, Timestamp: ms}})[0]
+		a := f.client.ListOffsetsBatched(ctx, wire.ListOffsetsQuery{Topic: at.Topic, Partition: at.Partition, Timestamp: ms})[0]
 		return a.Offset, a.Err == nil && a.Offset >= 0, a.Err
 	}}
 }

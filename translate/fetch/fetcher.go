@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"sync"
 	"sync/atomic"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -32,68 +33,51 @@ type fetcher struct {
 	budget *budgetTracker
 }
 
-// smallRecord is the record size in bytes that is assumed when preallocating a page.
-const smallRecord = 128
-
-type pageRequest struct {
-	tp        kafka.TopicPartition
-	from      int64
-	size      int
-	committed bool
-}
-
 func (f *fetcher) page(ctx context.Context, tp kafka.TopicPartition, from int64, size int, committed bool) (*page, error) {
-	w := pageRequest{tp, from, size, committed}
-	ps, errs := f.pages(ctx, []pageRequest{w})
-	if errs[0] == nil && ps[0].next > from {
-		return ps[0], nil
-	}
-	if committed && (errs[0] == nil || errors.Is(errs[0], wire.ErrEmptyFetch)) {
+	q := wire.PageQuery{Topic: tp.Topic, Partition: tp.Partition, From: from, MaxBytes: int32(size), ReadCommitted: committed}
+	p, err := f.fetch(ctx, q)
+	if committed && (err == nil && p.next <= from || errors.Is(err, wire.ErrEmptyFetch)) {
 		// If compaction left no batch before the last stable offset, a read_committed fetch is empty. Retry with read_uncommitted.
-		w.committed = false
-		ps, errs = f.pages(ctx, []pageRequest{w})
+		q.ReadCommitted = false
+		p, err = f.fetch(ctx, q)
 	}
-	if errs[0] != nil {
-		return nil, errs[0]
+	if err != nil {
+		return nil, err
 	}
-	if ps[0].next <= from {
+	if p.next <= from {
 		return nil, fmt.Errorf("the log of %v ends at offset %d, below the log end offset read a moment earlier: it was truncated", tp, from)
 	}
-	return ps[0], nil
+	return p, nil
 }
 
-func (f *fetcher) pages(ctx context.Context, ws []pageRequest) ([]*page, []error) {
-	qs := make([]wire.PageQuery, len(ws))
-	ps := make([]*page, len(ws))
-	errs := make([]error, len(ws))
-	for i, w := range ws {
-		qs[i] = wire.PageQuery{Topic: w.tp.Topic, Partition: w.tp.Partition, From: w.from, MaxBytes: int32(w.size), ReadCommitted: w.committed}
-		ps[i] = &page{from: w.from, next: w.from, size: w.size}
-	}
-	rs := f.client.FetchPages(ctx, qs, func(i int, r *wire.PageRecord) error {
-		if n := len(ps[i].recs); n == cap(ps[i].recs) { // double the capacity: append grows large slices by only 25%, which copies far more
-			ps[i].recs = slices.Grow(ps[i].recs, max(n, min(1024, ws[i].size/smallRecord)))
+// recordBuffers collect a page's records while their number is unknown, so that each page is allocated once and has no spare capacity.
+var recordBuffers = sync.Pool{New: func() any { return new([]match.Record) }}
+
+func (f *fetcher) fetch(ctx context.Context, q wire.PageQuery) (*page, error) {
+	p := &page{from: q.From, size: int(q.MaxBytes)}
+	var buffer *[]match.Record
+	r := f.client.FetchPage(ctx, q, func(r *wire.PageRecord) error {
+		if buffer == nil {
+			buffer = recordBuffers.Get().(*[]match.Record)
 		}
-		ps[i].recs = append(ps[i].recs, toMatchRecord(r))
-		ps[i].hasTransactions = ps[i].hasTransactions || r.Transactional || r.Control
+		*buffer = append(*buffer, toMatchRecord(r))
+		p.hasTransactions = p.hasTransactions || r.Transactional || r.Control
 		return nil
 	})
-	for i, r := range rs {
-		p := ps[i]
-		if len(p.recs) > 0 {
-			p.from = min(p.from, p.recs[0].Offset)
-		}
-		p.next, p.bytes = r.NextOffset, r.Bytes
-		if r.Bytes > int64(p.size) { // a fetch returns at least one whole batch, however large
-			p.batch = int(min(r.Bytes, maxPageBytes))
-		}
-		f.used.fetches.Add(1)
-		f.used.bytes.Add(r.Bytes)
-		f.used.records.Add(int64(len(p.recs)))
-		f.budget.spent.Add(r.Bytes)
-		errs[i] = r.Err
+	if buffer != nil {
+		p.recs, *buffer = slices.Clone(*buffer), (*buffer)[:0]
+		recordBuffers.Put(buffer)
+		p.from = min(p.from, p.recs[0].Offset)
 	}
-	return ps, errs
+	p.next, p.bytes = r.NextOffset, r.Bytes
+	if r.Bytes > int64(p.size) { // a fetch returns at least one whole batch, however large
+		p.batch = int(min(r.Bytes, maxPageBytes))
+	}
+	f.used.fetches.Add(1)
+	f.used.bytes.Add(r.Bytes)
+	f.used.records.Add(int64(len(p.recs)))
+	f.budget.spent.Add(r.Bytes)
+	return p, r.Err
 }
 
 func toMatchRecord(r *wire.PageRecord) match.Record {

@@ -21,6 +21,7 @@ type TargetTopicQuery struct {
 	TopicMap        map[string]string  // explicit source-to-target topic names (--topic-map)
 	PreservedFields match.RecordFields // record fields that the replicator preserves (--match); 0 if unspecified
 	Budget          ReadBudget
+	Progress        func(string) // may be nil; never called concurrently
 }
 
 // samplePage is the initial fetch size for sampling. Most samples are just the last few records of a partition.
@@ -39,6 +40,9 @@ func FindTargetTopics(ctx context.Context, q TargetTopicQuery) (plan.TargetCandi
 	defer cancel()
 	s := &sampler{TargetTopicQuery: q, partitions: map[string]map[string]int{},
 		locator: &locator{opts: Options{Progress: func(string) {}, PageBytes: samplePage}, budget: b, clusters: map[string]Cluster{}, fetchers: map[string]*fetcher{}}}
+	if q.Progress != nil {
+		s.opts.Progress = q.Progress
+	}
 	for _, c := range []Cluster{q.From, q.To} {
 		md, err := c.Client.Metadata(ctx, nil)
 		if err != nil {
@@ -51,20 +55,20 @@ func FindTargetTopics(ctx context.Context, q TargetTopicQuery) (plan.TargetCandi
 	}
 	names := match.NewTopicNameIndex(s.topicsOn(q.From), s.topicsOn(q.To), q.TopicMap)
 	found := make([][]plan.SampledTargetTopic, len(q.Topics))
-	inParallel(len(found), func(i int) {
+	s.search("sampling the records of", "topics", len(found), func(i int, memory *lease) {
 		for _, c := range names.TargetCandidates(q.Topics[i]) {
-			found[i] = append(found[i], s.sample(reading, q.Topics[i], c))
+			found[i] = append(found[i], s.sample(reading, q.Topics[i], c, memory))
 		}
 	})
 	others := sync.OnceValue(func() unclaimedTopics { return s.sampleUnclaimed(reading, names) })
-	inParallel(len(found), func(i int) {
+	s.search("choosing target topics for", "topics", len(found), func(i int, memory *lease) {
 		isDecided := slices.ContainsFunc(found[i], func(c plan.SampledTargetTopic) bool {
 			return c.IsReplica() || c.MatchingFields != 0 || c.PairedBy == match.PairedByTopicMap || c.Failure != nil
 		})
 		if isDecided {
 			return
 		}
-		found[i] = append(found[i], s.searchByContent(reading, q.Topics[i], others().seenIn)...)
+		found[i] = append(found[i], s.searchByContent(reading, q.Topics[i], others().seenIn, memory)...)
 		if len(found[i]) == 0 && len(others().unread) > 0 {
 			found[i] = []plan.SampledTargetTopic{{UnreadableTopics: others().unread}}
 		}
@@ -76,50 +80,35 @@ func FindTargetTopics(ctx context.Context, q TargetTopicQuery) (plan.TargetCandi
 	return out, b.carryOver(), context.Cause(ctx)
 }
 
-func inParallel(n int, do func(i int)) {
-	var wg sync.WaitGroup
-	places := make(chan struct{}, defaultParallel)
-	for i := range n {
-		places <- struct{}{}
-		wg.Go(func() {
-			defer func() { <-places }()
-			do(i)
-		})
-	}
-	wg.Wait()
-}
-
 func (s *sampler) topicsOn(c Cluster) []string {
 	return slices.Sorted(maps.Keys(s.partitions[c.Alias]))
 }
 
-func (s *sampler) open(ctx context.Context, c Cluster, topic string) ([]match.PartitionReader, error) {
-	return s.topicReaders(ctx, c.Alias, topic, s.partitions[c.Alias][topic])
+func (s *sampler) open(ctx context.Context, c Cluster, topic string, memory *lease) ([]match.PartitionReader, error) {
+	return s.topicReaders(ctx, c.Alias, topic, s.partitions[c.Alias][topic], memory)
 }
 
 // topicReaders returns a reader for each partition of a topic, up to its current log end. They may use all of the remaining budget.
-func (l *locator) topicReaders(ctx context.Context, alias, topic string, partitions int) ([]match.PartitionReader, error) {
+func (l *locator) topicReaders(ctx context.Context, alias, topic string, partitions int, memory *lease) ([]match.PartitionReader, error) {
 	places := make([]plan.ClusterPartition, partitions)
 	for p := range places {
 		places[p] = plan.ClusterPartition{Cluster: alias, TopicPartition: kafka.TopicPartition{Topic: topic, Partition: int32(p)}}
 	}
 	var sides []match.PartitionReader
-	a := &allowance{budget: l.budget, left: l.budget.left()}
+	a := &allowance{budget: l.budget, memory: memory, left: l.budget.left()}
 	for p, x := range l.extentsOf(ctx, alias, places) {
 		if x.err != nil {
 			return nil, x.err
 		}
-		c := newCache(places[p].TopicPartition, l.fetchers[alias], l.opts.PageBytes, maxCachedRecords/(2*defaultParallel*partitions))
-		c.stable = x.LastStable
-		sides = append(sides, l.newReader(ctx, places[p], c, x.Bounds, a))
+		sides = append(sides, l.newReader(ctx, places[p], maxCachedRecords/(2*maxDeepSearches*partitions), x.Bounds, a))
 	}
 	return sides, nil
 }
 
-func (s *sampler) sample(ctx context.Context, topic string, c match.Candidate) plan.SampledTargetTopic {
+func (s *sampler) sample(ctx context.Context, topic string, c match.Candidate, memory *lease) plan.SampledTargetTopic {
 	out := plan.SampledTargetTopic{Candidate: c}
-	dst, dstErr := s.open(ctx, s.To, c.Topic) // read the target's log bounds first, so that the source's bounds include the original of every replica
-	src, srcErr := s.open(ctx, s.From, topic)
+	dst, dstErr := s.open(ctx, s.To, c.Topic, memory) // read the target's log bounds first, so that the source's bounds include the original of every replica
+	src, srcErr := s.open(ctx, s.From, topic, memory)
 	err := cmp.Or(dstErr, srcErr)
 	if err == nil {
 		out.TopicMatch, err = match.CompareTopics(src, dst, s.PreservedFields)
@@ -138,8 +127,8 @@ func (l *locator) failureOf(err error) *plan.ReadFailure {
 	return &plan.ReadFailure{Reason: err.Error(), Denied: wire.ErrorCodeOf(err).IsAuthorizationFailure()}
 }
 
-func (s *sampler) sampleFingerprints(ctx context.Context, c Cluster, topic string) (map[uint64]bool, error) {
-	sides, err := s.open(ctx, c, topic)
+func (s *sampler) sampleFingerprints(ctx context.Context, c Cluster, topic string, memory *lease) (map[uint64]bool, error) {
+	sides, err := s.open(ctx, c, topic, memory)
 	if err != nil {
 		return nil, err
 	}
@@ -168,7 +157,7 @@ func (s *sampler) sampleUnclaimed(ctx context.Context, names *match.TopicNameInd
 			out.unread = append(out.unread, topic+" (over the read budget)")
 			continue
 		}
-		ids, err := s.sampleFingerprints(ctx, s.To, topic)
+		ids, err := s.sampleFingerprints(ctx, s.To, topic, nil)
 		if err != nil {
 			out.unread = append(out.unread, topic)
 		}
@@ -179,11 +168,11 @@ func (s *sampler) sampleUnclaimed(ctx context.Context, names *match.TopicNameInd
 	return out
 }
 
-func (s *sampler) searchByContent(ctx context.Context, topic string, seenIn map[uint64][]string) (out []plan.SampledTargetTopic) {
+func (s *sampler) searchByContent(ctx context.Context, topic string, seenIn map[uint64][]string, memory *lease) (out []plan.SampledTargetTopic) {
 	if len(seenIn) == 0 {
 		return nil
 	}
-	ids, err := s.sampleFingerprints(ctx, s.From, topic)
+	ids, err := s.sampleFingerprints(ctx, s.From, topic, memory)
 	if err != nil {
 		return []plan.SampledTargetTopic{{Failure: s.failureOf(err)}}
 	}
@@ -197,7 +186,7 @@ func (s *sampler) searchByContent(ctx context.Context, topic string, seenIn map[
 		if shared[name] == 1 { // one shared record, such as an empty value, can be coincidence
 			continue
 		}
-		if c := s.sample(ctx, topic, match.Candidate{Topic: name, PairedBy: match.PairedByContent}); c.HasEnoughDistinctMatches() || c.MatchingFields != 0 || c.Failure != nil {
+		if c := s.sample(ctx, topic, match.Candidate{Topic: name, PairedBy: match.PairedByContent}, memory); c.HasEnoughDistinctMatches() || c.MatchingFields != 0 || c.Failure != nil {
 			out = append(out, c)
 		}
 	}

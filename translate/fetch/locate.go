@@ -19,15 +19,13 @@ type Options struct {
 	Budget              ReadBudget
 	LimitReadsOnceFound bool         // read less once a matching record is found, at the cost of looser bounds; used by the follow command
 	Progress            func(string) // receives progress messages; never called concurrently
-	Parallelism         int          // partitions compared in parallel; default 8
+	Parallelism         int          // partitions compared at once; 0 chooses by the budget
 	// SnapshotSyncs may be nil. It returns a partition's offset syncs from a saved snapshot, their number, and the snapshot's time in ms.
 	// It is used if the source is lost and no live offset syncs are available.
 	SnapshotSyncs func(plan.TranslationRequest) (l ranges.OffsetLocator, syncs int, at int64)
 	// PageBytes is the size of the first fetch from a partition; default 64 KiB. Sequential scans double it up to 1 MiB.
 	PageBytes int
 }
-
-const defaultParallel = 8
 
 // Cluster is a cluster alias with its client. Client is nil if the cluster is assumed lost.
 type Cluster struct {
@@ -54,6 +52,7 @@ type locator struct {
 	pairs     []*partitionPair
 	fetchers  map[string]*fetcher
 	budget    *budgetTracker
+	pool      recordPool
 	stats     Stats
 }
 
@@ -78,9 +77,6 @@ func newLocator(ctx context.Context, clusters []Cluster, ps []plan.TranslationRe
 func TranslateOffsets(ctx context.Context, clusters []Cluster, ps []plan.TranslationRequest, o Options) ([]plan.TranslationResult, Stats, error) {
 	l := newLocator(ctx, clusters, ps, o)
 	l.stats.RequestedOffsets, l.stats.Partitions = len(ps), len(l.pairs)
-	if l.opts.Parallelism < 1 {
-		l.opts.Parallelism = defaultParallel
-	}
 	if l.opts.PageBytes < 1 {
 		l.opts.PageBytes = firstPageBytes
 	}

@@ -46,6 +46,7 @@ func (l *locator) extents(ctx context.Context, by map[string][]plan.ClusterParti
 	for alias, places := range by {
 		slices.SortFunc(places, comparePartitions)
 		places = slices.Compact(places)
+		l.opts.Progress(fmt.Sprintf("log offsets of %d partitions on %s", len(places), alias))
 		wg.Go(func() {
 			es := l.extentsOf(ctx, alias, places)
 			mu.Lock()
@@ -68,7 +69,6 @@ func (l *locator) extentsOf(ctx context.Context, alias string, places []plan.Clu
 		}
 		return out
 	}
-	l.opts.Progress(fmt.Sprintf("log offsets of %d partitions on %s", len(places), alias))
 	qs := make([]wire.ListOffsetsQuery, 0, 3*len(places))
 	for _, p := range places {
 		q := wire.ListOffsetsQuery{Topic: p.Topic, Partition: p.Partition, Timestamp: wire.EarliestTimestamp}
@@ -78,7 +78,7 @@ func (l *locator) extentsOf(ctx context.Context, alias string, places []plan.Clu
 		q.ReadCommitted = false
 		qs = append(qs, q)
 	}
-	as := cl.Client.ListOffsets(ctx, qs)
+	as := cl.Client.ListOffsetsBatched(ctx, qs...)
 	for i := range out {
 		e := &out[i]
 		for _, a := range as[3*i : 3*i+3] {

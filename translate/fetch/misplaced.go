@@ -82,7 +82,7 @@ func (l *locator) allPartitions(ctx context.Context, at plan.ClusterPartition) (
 	if topic.Err != nil {
 		return nil, topic.Err
 	}
-	return l.topicReaders(ctx, at.Cluster, at.Topic, len(topic.Partitions))
+	return l.topicReaders(ctx, at.Cluster, at.Topic, len(topic.Partitions), nil)
 }
 
 // translateMisplaced translates a topic's offsets again as if it were repartitioned. groups holds indexes into l.positions, per group.

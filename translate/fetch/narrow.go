@@ -3,7 +3,6 @@ package fetch
 import (
 	"context"
 	"slices"
-	"sync"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/ranges"
 	"github.com/mm2doctor/mm2doctor/translate/match"
@@ -15,30 +14,16 @@ import (
 const maxNarrowOffsets = 1 << 16
 
 func (l *locator) narrowPairs(ctx context.Context, ps []*partitionPair) {
-	jobs := make(chan *partitionPair)
-	var wg sync.WaitGroup
-	for range min(l.opts.Parallelism, len(ps)) {
-		wg.Go(func() {
-			for p := range jobs {
-				l.narrowPair(ctx, p)
-			}
-		})
-	}
-	for _, p := range ps {
-		jobs <- p
-	}
-	close(jobs)
-	wg.Wait()
+	l.search("counting target records in", "partitions", len(ps), func(i int, memory *lease) { l.narrowPair(ctx, ps[i], memory) })
 }
 
 // narrowPair tightens the bounds of one partition's translated offsets when the source cannot be read, by counting records on the target.
-func (l *locator) narrowPair(ctx context.Context, p *partitionPair) {
+func (l *locator) narrowPair(ctx context.Context, p *partitionPair, memory *lease) {
 	if p.dst.err != nil || p.locator() == nil {
 		return
 	}
-	a := &allowance{budget: l.budget}
-	dst := l.newReader(ctx, p.to, newCache(p.to.TopicPartition, l.fetchers[p.to.Cluster], l.opts.PageBytes, maxCachedRecords/(2*l.opts.Parallelism)), p.dst.Bounds, a)
-	dst.cache.stable = p.dst.LastStable
+	a := &allowance{budget: l.budget, memory: memory}
+	dst := l.newReader(ctx, p.to, maxCachedRecords/(2*maxDeepSearches), p.dst.Bounds, a)
 	for _, i := range p.indexes {
 		a.left = l.budget.left()
 		l.narrow(p, &l.answers[i], l.positions[i].Offset, dst)

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/ranges"
+	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
@@ -23,6 +24,7 @@ type partitionPair struct {
 	noSyncsReason string
 	syncsErr      error
 	src, dst      logExtent
+	verified      *match.VerifiedRanges // nil unless offsets are translated round after round
 
 	missing map[int][]proof.Record // unconsumed source records not found on the target, by index into locator.positions
 
@@ -61,7 +63,6 @@ func groupByPair(ps []plan.TranslationRequest) []*partitionPair {
 	for _, p := range out {
 		slices.SortFunc(p.indexes, func(a, b int) int { return cmp.Or(cmp.Compare(ps[a].Offset, ps[b].Offset), a-b) })
 	}
-	// Sort by source partition, so that translations from the same partition run together and share cached records.
 	slices.SortStableFunc(out, func(a, b *partitionPair) int { return comparePartitions(a.from, b.from) })
 	return out
 }

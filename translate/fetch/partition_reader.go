@@ -10,6 +10,7 @@ import (
 // allowance is the share of the read budget for one source partition and its target partition together.
 type allowance struct {
 	budget  *budgetTracker
+	memory  *lease
 	left    int64 // unspent bytes
 	refused bool
 	wanted  int64 // bytes to reserve for a retry, after a read was too large for this allowance
@@ -49,10 +50,7 @@ func (p *partitionReader) Read(from, to int64) ([]match.Record, int64, error) {
 	if low >= high {
 		return nil, max(from, to), nil
 	}
-	rs, next, got, err := p.cache.read(p.ctx, low, high, p.allowance.checkRemaining)
-	if got != nil {
-		p.allowance.left -= got.bytes
-	}
+	rs, next, err := p.cache.read(p.ctx, low, high, p.allowance)
 	if err != nil {
 		if p.allowance.budget.timedOut.Load() && (errors.Is(err, context.Canceled) || errors.Is(err, errBudgetTimeout)) {
 			p.allowance.refused = true

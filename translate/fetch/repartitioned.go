@@ -47,8 +47,8 @@ func (l *locator) locateRepartitioned(ctx context.Context, at []int) error {
 		readerOf[i], partitions = numbers[key], max(partitions, int(l.positions[i].To.Partition)+1)
 	}
 	p := &l.positions[at[0]]
-	dst, dstErr := l.topicReaders(ctx, p.To.Cluster, p.To.Topic, partitions)
-	src, srcErr := l.topicReaders(ctx, p.From.Cluster, p.From.Topic, len(p.AllPartitionOffsets))
+	dst, dstErr := l.topicReaders(ctx, p.To.Cluster, p.To.Topic, partitions, nil)
+	src, srcErr := l.topicReaders(ctx, p.From.Cluster, p.From.Topic, len(p.AllPartitionOffsets), nil)
 	if err := cmp.Or(dstErr, srcErr); err != nil {
 		return err
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // TopicTailer incrementally reads one of MirrorMaker 2's internal topics. The zero value starts at the beginning.
@@ -69,7 +70,9 @@ func firstFetchBytes(positions int) int { return min(max(positions*2<<10, 16<<10
 type SyncIndex struct {
 	tail  TopicTailer
 	parts map[kafka.TopicPartition]*partitionSyncs
-	err   error // from the last read; if set, the index is incomplete and must not be used
+	// verified has the offset ranges that earlier translations proved, by source partition. They are not saved: the logs may change unseen.
+	verified map[kafka.TopicPartition]*verifiedPartition
+	err      error // from the last read; if set, the index is incomplete and must not be used
 }
 
 type partitionSyncs struct {
@@ -81,7 +84,7 @@ type partitionSyncs struct {
 // replicate a second time. A read error is reported in the results of the next translation.
 func (si *SyncIndex) ReadNewSyncs(ctx context.Context, c *wire.Client, topic string) (copiedAgain map[string]bool) {
 	copiedAgain = map[string]bool{}
-	si.err = si.tail.Read(ctx, c, topic, func() { si.parts = nil }, func(r *kafka.Record) {
+	si.err = si.tail.Read(ctx, c, topic, func() { si.parts, si.verified = nil, nil }, func(r *kafka.Record) {
 		s, _, err := formatters.DecodeOffsetSync(r.Key, r.Value)
 		if err != nil || s.Upstream < 0 || s.Downstream < 0 {
 			return
@@ -89,8 +92,12 @@ func (si *SyncIndex) ReadNewSyncs(ctx context.Context, c *wire.Client, topic str
 		sync := syncstore.Sync{Upstream: s.Upstream, Downstream: s.Downstream, Offset: r.Offset, Time: r.Timestamp}
 		p := si.partition(s.TopicPartition())
 		p.writers.add(sync)
-		if p.Add(sync, min(max(maxRecentTotal/len(si.parts), minRecent), maxRecent)) && !p.writers.detected() {
+		isRepeat := p.Add(sync, min(max(maxRecentTotal/len(si.parts), minRecent), maxRecent))
+		if isRepeat && !p.writers.detected() {
 			copiedAgain[s.Topic] = true
+		}
+		if v := si.verified[s.TopicPartition()]; isRepeat || v != nil && v.Observe(proof.Sync{Source: s.Upstream, Target: s.Downstream}) {
+			si.ForgetVerified(s.TopicPartition())
 		}
 	})
 	return copiedAgain
@@ -107,13 +114,15 @@ func (si *SyncIndex) partition(tp kafka.TopicPartition) *partitionSyncs {
 }
 
 // TranslateOffsets translates source offsets by comparing records. It uses the cached offset syncs and does not read their topic again.
-func (si *SyncIndex) TranslateOffsets(ctx context.Context, clusters []Cluster, ps []plan.TranslationRequest, o Options) ([]plan.TranslationResult, error) {
-	o.CompareRecords, o.LimitReadsOnceFound, o.Parallelism, o.Progress = true, true, defaultParallel, func(string) {}
-	l := newLocator(ctx, clusters, ps, o)
+func (si *SyncIndex) TranslateOffsets(ctx context.Context, clusters []Cluster, ps []plan.TranslationRequest, o RoundOptions) ([]plan.TranslationResult, error) {
+	o.CompareRecords, o.LimitReadsOnceFound, o.Progress = true, true, func(string) {}
+	l := newLocator(ctx, clusters, ps, o.Options)
 	l.opts.PageBytes = firstFetchBytes(len(ps) / max(1, len(l.pairs)))
 	for _, p := range l.pairs {
 		si.assignSyncs(p, l.positions)
+		p.verified = si.verifiedRanges(p, o.LogIdentity(p.from.TopicPartition, p.to.TopicPartition))
 	}
+	l.orderByWait(o.LastServed)
 	l.readExtents(ctx, l.pairs)
 	if err := cmp.Or(context.Cause(ctx), l.unreachableError()); err != nil {
 		return nil, err

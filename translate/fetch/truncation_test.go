@@ -10,6 +10,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -60,7 +61,7 @@ func TestACommitInATruncatedTailIsTranslatedWhereAConsumerResumes(t *testing.T) 
 	}
 	var index SyncIndex
 	index.ReadNewSyncs(t.Context(), w.a.read, syncsTopic)
-	indexed, err := index.TranslateOffsets(t.Context(), w.clusters(), ps, Options{})
+	indexed, err := index.TranslateOffsets(t.Context(), w.clusters(), ps, RoundOptions{LogIdentity: func(_, _ kafka.TopicPartition) LogIdentity { return LogIdentity{} }, LastServed: func(string) time.Time { return time.Time{} }})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -35,7 +35,8 @@ func (l lookupResults) answer(r *plan.Row) *plan.TranslationResult {
 
 // locate translates source offsets, and reuses the cached translation of an unchanged offset. If the group's target offset or checkpoint is
 // slightly above the translated offset, locate also counts the records between the two.
-func (f *Follower) locate(ctx context.Context, positions []plan.TranslationRequest, o fetch.Options, now time.Time) ([]plan.TranslationResult, error) {
+func (f *Follower) locate(ctx context.Context, positions []plan.TranslationRequest, options fetch.Options, now time.Time) ([]plan.TranslationResult, error) {
+	o := fetch.RoundOptions{Options: options, LogIdentity: f.logIdentity, LastServed: func(id string) time.Time { return f.groups[id].servedAt }}
 	clusters := []fetch.Cluster{f.source.reader(), f.target.reader()}
 	offsets, known := make([]int64, len(positions)), make([]*match.Translation, len(positions))
 	for i := range positions {
@@ -43,6 +44,9 @@ func (f *Follower) locate(ctx context.Context, positions []plan.TranslationReque
 		if p.Syncs.Replication.IsRepartitioned { // such topics cannot be followed, so skip their costly translation
 			p.PartitionPair = new(*p.PartitionPair)
 			p.AllPartitionOffsets, p.Syncs.Replication.IsRepartitioned = nil, false
+		}
+		if isTimeReached(f.groups[p.Group].recheckAt, now) {
+			f.syncs.ForgetVerified(p.From.TopicPartition)
 		}
 		if offsets[i], known[i], p.CompareOffsets = p.Offset, f.cachedAnswer(p, now), nil; known[i] != nil {
 			p.Offset = kafka.NoOffset // translate nothing; request only the log start and end offsets
@@ -76,6 +80,17 @@ func (f *Follower) locate(ctx context.Context, positions []plan.TranslationReque
 		answers[again[i]] = a
 	}
 	return answers, err
+}
+
+// logIdentity identifies both logs by topic ID and leader epoch. Brokers before Kafka 2.8 have no topic IDs (KIP-516).
+func (f *Follower) logIdentity(source, target kafka.TopicPartition) fetch.LogIdentity {
+	from, hasSource := f.source.leaders[source]
+	to, hasTarget := f.target.leaders[target]
+	id := fetch.LogIdentity{SourceTopicID: f.source.topicID(source.Topic), TargetTopicID: f.target.topicID(target.Topic), SourceEpoch: from.epoch, TargetEpoch: to.epoch}
+	if !hasSource || !hasTarget || min(from.epoch, to.epoch) < 0 || id.SourceTopicID == "" || id.TargetTopicID == "" {
+		return fetch.LogIdentity{}
+	}
+	return id
 }
 
 // cachedAnswer returns the exact translation of an unchanged offset in unchanged topics, or nil. Translations restored from the state file

@@ -137,6 +137,9 @@ func (f *Follower) plan(ctx context.Context, due []*group, now time.Time) (*plan
 	}
 	for _, g := range due {
 		g.resetEvaluation(now)
+		if !slices.ContainsFunc(found.of(g.id).answers, func(a plan.TranslationResult) bool { return a.OverBudget }) {
+			g.servedAt = now
+		}
 		before := g.translations
 		places, isExcluded := excluded[g]
 		switch planned := groupIn(p, g.id); {

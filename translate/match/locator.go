@@ -22,6 +22,8 @@ type Options struct {
 	MaxSyncGap func(from, to syncstore.Sync) int64
 	// LimitReadsOnceFound makes the Locator read less, at the cost of looser bounds. It is for callers that poll every few seconds.
 	LimitReadsOnceFound bool
+	// Verified, unless nil, has what earlier Locators proved about the same two logs, and gains what this one proves. Not for a failback.
+	Verified *VerifiedRanges
 	// FitsBudget reports whether the read budget allows reading this many offsets of the source (from) and of the target (to).
 	FitsBudget func(from, to int64) bool
 	// The Locator calls BeforeLargeRead before it loads more than largeWindow offsets, so that the caller can limit memory use.
@@ -78,6 +80,13 @@ func NewLocator(from, to PartitionReader, syncs []syncstore.Sync, o Options) *Lo
 // Translate translates a committed offset; calls in ascending offset order are cheapest. If the read budget runs out, it returns the best
 // result so far. An error affects only this offset.
 func (l *Locator) Translate(committed int64) (Translation, error) {
+	if a, ok := l.fromVerifiedRanges(committed); ok {
+		return a, nil
+	}
+	return l.search(committed)
+}
+
+func (l *Locator) search(committed int64) (Translation, error) {
 	from, to := l.source.Bounds(), l.target.Bounds()
 	if l.options.Reverse {
 		from, to = to, from
@@ -95,7 +104,7 @@ func (l *Locator) Translate(committed int64) (Translation, error) {
 	l.isOverBudget, l.hasSeenMatch = false, false
 	best, err := s.run()
 	if errors.Is(err, errStaleSyncs) {
-		return l.Translate(committed)
+		return l.search(committed)
 	}
 	if err != nil {
 		return Translation{}, err
@@ -107,6 +116,7 @@ func (l *Locator) Translate(committed int64) (Translation, error) {
 	} else {
 		a = l.forwardTranslation(s.committed, best.Result, best.comparison)
 		a.MaxMissing = a.Missing + best.shortfall
+		l.keepVerified(s.committed, best)
 	}
 	if beyond := committed - from.End; beyond > 0 && a.Offset >= to.LastStable && a.Verdict != Unverified {
 		a.Verdict, a.Unreplicated = NotReplicated, a.Unreplicated+beyond
@@ -177,11 +187,11 @@ func (l *Locator) compare(s rangePair) (*proof.Comparison, error) {
 		l.options.BeforeLargeRead()
 	}
 	l.evictComparisons()
-	source, err := l.window(l.source, s.from.source, s.to.source)
+	source, err := l.fields.window(l.source, s.from.source, s.to.source)
 	if err != nil {
 		return nil, err
 	}
-	target, err := l.window(l.target, s.from.target, s.to.target)
+	target, err := l.fields.window(l.target, s.from.target, s.to.target)
 	if err != nil {
 		return nil, err
 	}
@@ -213,10 +223,10 @@ func (l *Locator) evictComparisons() {
 	}
 }
 
-func (l *Locator) window(side PartitionReader, from, to int64) (proof.RecordRange, error) {
+func (f RecordFields) window(side PartitionReader, from, to int64) (proof.RecordRange, error) {
 	w := proof.RecordRange{From: from, To: to, Records: make([]proof.Record, 0, to-from)}
 	err := scan(side, from, to, func(r Record) {
-		x := proof.Record{Offset: r.Offset, Time: r.Time, Fingerprint: l.fields.id(r)}
+		x := proof.Record{Offset: r.Offset, Time: r.Time, Fingerprint: f.id(r)}
 		if r.HasFlags(TransactionMarker) {
 			x.Kind = proof.TransactionMarker
 		} else if r.HasFlags(Aborted) {
@@ -251,7 +261,7 @@ func (l *Locator) sample() error {
 	}
 	step := max(sampleWidth, (log.End-log.Start)/n+1)
 	for from := log.Start; from < log.End; from += step {
-		w, err := l.window(l.target, from, min(log.End, from+sampleWidth))
+		w, err := l.fields.window(l.target, from, min(log.End, from+sampleWidth))
 		if err != nil {
 			return err
 		}

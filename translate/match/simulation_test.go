@@ -378,8 +378,8 @@ func TestSabotage(t *testing.T) {
 			}
 			from := offsetPair{p.source + shift() - g.Int64N(300), p.target + shift() - g.Int64N(300)}
 			at := l.clip(rangePair{from, offsetPair{from.source + g.Int64N(1500), from.target + g.Int64N(1500)}}, 0)
-			source, _ := l.window(l.source, at.from.source, at.to.source)
-			target, _ := l.window(l.target, at.from.target, at.to.target)
+			source, _ := l.fields.window(l.source, at.from.source, at.to.source)
+			target, _ := l.fields.window(l.target, at.from.target, at.to.target)
 			return proof.Compare(l.partition, source, target), at
 		}
 		for _, offset := range offsets {

@@ -1,0 +1,91 @@
+package match
+
+import "github.com/mm2doctor/mm2doctor/translate/proof"
+
+const (
+	// maxExtension is the most offsets that are read to extend a verified range. Beyond that, a new search from the nearest offset sync
+	// reads less, so that reads do not grow with a topic's throughput.
+	maxExtension = 1024
+	// lookAhead is how far above a lagging group's offset a second offset is proved, so that its next commits lie between the two.
+	lookAhead = maxExtension / 2
+	// searchesAfterFailure is how many searches pass before an extension is tried again. What made it fail, such as compaction, tends to last.
+	searchesAfterFailure = 16
+)
+
+// VerifiedRanges keeps what the Locators of one partition have proved, for a caller that translates its offsets again and again. The zero
+// value is empty.
+type VerifiedRanges struct {
+	proof.Ranges
+	fields RecordFields // the fields that the ranges' records were compared in
+	pause  int          // searches until the next extension
+}
+
+// fromVerifiedRanges translates an offset that lies in a verified range or just above one. Otherwise the offset needs a search, which also
+// reports any read that has failed here.
+func (l *Locator) fromVerifiedRanges(committed int64) (_ Translation, ok bool) {
+	v := l.options.Verified
+	if v == nil || committed > l.partition.Source.End {
+		return Translation{}, false
+	}
+	r, ok := v.TranslateOffset(&l.partition, committed)
+	if !ok && l.extendVerifiedRange(committed) {
+		r, ok = v.TranslateOffset(&l.partition, committed)
+	}
+	if !ok {
+		return Translation{}, false
+	}
+	l.last = rangePair{}
+	a := l.newAnswer(r)
+	if r.Unreplicated > 0 {
+		a.Verdict, a.Unreplicated, a.Reason = NotReplicated, r.Unreplicated, notReplicatedYet(r.Unreplicated)
+	}
+	return a, true
+}
+
+func (l *Locator) extendVerifiedRange(committed int64) bool {
+	v, p := l.options.Verified, &l.partition
+	if v.pause > 0 {
+		v.pause--
+		return false
+	}
+	from, to, hasRange := v.Gap(p, committed)
+	if !hasRange || committed-from.Source > lookAhead || from.Source < p.Source.Start || from.Target < p.Target.Start {
+		return false
+	}
+	if to.Target-from.Target > maxExtension && len(l.syncs) > 0 {
+		if _, err := l.search(min(from.Source+lookAhead, p.Source.End)); err != nil {
+			return false
+		}
+		from, to, hasRange = v.Gap(p, min(committed, from.Source))
+	}
+	if !hasRange || to.Target-from.Target > maxExtension {
+		return false
+	}
+	source, err := v.fields.window(l.source, from.Source, min(to.Source, from.Source+4*maxExtension)) // allow for markers and aborted records
+	if err != nil {
+		return false
+	}
+	target, err := v.fields.window(l.target, from.Target, to.Target)
+	if err != nil {
+		return false
+	}
+	if !v.Extend(p, source, target) {
+		v.pause = searchesAfterFailure
+	}
+	return true
+}
+
+// keepVerified begins a verified range at the result of a search.
+func (l *Locator) keepVerified(committed int64, best candidate) {
+	v := l.options.Verified
+	if v == nil {
+		return
+	}
+	if v.fields != l.fields || l.isRefuted {
+		v.Clear()
+		v.fields = l.fields
+	}
+	if best.shortfall == 0 && !l.isRefuted {
+		v.Add(best.comparison, committed, best.Result)
+	}
+}

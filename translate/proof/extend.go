@@ -1,0 +1,110 @@
+package proof
+
+import "slices"
+
+// Extend compares the records of a Gap, and extends the range below it to the end of the target log or merges it with the next range.
+// Towards the log ends, source may stop short. If the records are not the same sequence, or too alike to tell, Extend forgets all ranges
+// and returns false: the cause may be a repeat that affects them too.
+func (v *Ranges) Extend(p *PartitionPair, source, target RecordRange) bool {
+	ok := v.extend(p, source, target)
+	if !ok {
+		v.Clear()
+	}
+	return ok
+}
+
+func (v *Ranges) extend(p *PartitionPair, source, target RecordRange) bool {
+	from, to, hasRange := v.Gap(p, source.From)
+	if !hasRange || from != (OffsetPair{source.From, target.From}) || target.To != to.Target || source.To > to.Source {
+		return false
+	}
+	i := v.indexAtOrBelow(source.From)
+	r, isLast := &v.ranges[i], i+1 == len(v.ranges)
+	// A replicator that may not keep the order could have taken an identical record from anywhere in the unread part of the source.
+	if isComplete := source.To == to.Source; !isComplete && !(isLast && p.isOrdered()) {
+		return false
+	}
+	originals, isCertain := replicatedRecords(source, p.Isolation)
+	replicas := visible(target.Records)
+	if !isCertain || !target.hasEveryOffset() || len(replicas) > len(originals) || !r.areDistinct(originals) || !r.pair(originals, replicas) {
+		return false
+	}
+	r.to = OffsetPair{source.To, target.To}
+	unreplicated := originals[len(replicas):]
+	r.setUnreplicated(unreplicated)
+	if slices.ContainsFunc(p.Syncs, func(s Sync) bool { return s.Target >= target.From && r.isRefutedBy(s) }) {
+		return false
+	}
+	if !isLast {
+		r.merge(&v.ranges[i+1])
+		v.ranges = slices.Delete(v.ranges, i+1, i+2)
+	}
+	if excess := len(r.runs) - maxRunsPerRange; excess > 0 {
+		r.runs = slices.Delete(r.runs, 0, excess)
+		r.from = r.runs[0].OffsetPair
+	}
+	return isLast || len(unreplicated) == 0
+}
+
+// replicatedRecords returns the source records that the replicator reads. They are uncertain if compaction has removed some, or if there
+// are aborted records and the replicator's isolation level is unknown.
+func replicatedRecords(source RecordRange, isolation Isolation) (_ []Record, isCertain bool) {
+	records := without(source.Records, func(r Record) bool {
+		return r.Kind == TransactionMarker || r.Kind == Aborted && isolation == ReadCommitted
+	})
+	isUndecided := isolation == IsolationUnknown && slices.ContainsFunc(records, func(r Record) bool { return r.Kind == Aborted })
+	return records, source.hasEveryOffset() && !isUndecided
+}
+
+func (w RecordRange) hasEveryOffset() bool { return int64(len(w.Records)) == w.To-w.From }
+
+func (r *verifiedRange) areDistinct(records []Record) bool {
+	all := append(make([]uint64, 0, 2*fewRecords), r.recent...)
+	for _, x := range records {
+		all = append(all, x.Fingerprint)
+	}
+	slices.Sort(all)
+	return len(slices.Compact(all)) == len(r.recent)+len(records)
+}
+
+// pair adds the replicas to the range, if they equal the first of the source records one for one.
+func (r *verifiedRange) pair(originals, replicas []Record) bool {
+	for n, replica := range replicas {
+		if replica.Fingerprint != originals[n].Fingerprint {
+			return false
+		}
+		r.addRun(run{OffsetPair{originals[n].Offset, replica.Offset}, 1})
+	}
+	r.remember(originals[:len(replicas)])
+	return true
+}
+
+func (r *verifiedRange) addRun(next run) {
+	if n := len(r.runs); n > 0 {
+		if last := &r.runs[n-1]; next.OffsetPair == (OffsetPair{last.Source + last.length, last.Target + last.length}) {
+			last.length += next.length
+			return
+		}
+	}
+	r.runs = append(r.runs, next)
+}
+
+// setUnreplicated ends the range before the source records that have no replica yet, and notes how many of them are consecutive.
+func (r *verifiedRange) setUnreplicated(records []Record) {
+	if len(records) > 0 {
+		r.to.Source = records[0].Offset
+	}
+	r.unreplicatedTo = r.to.Source
+	for _, x := range records {
+		if x.Offset == r.unreplicatedTo {
+			r.unreplicatedTo++
+		}
+	}
+}
+
+func (r *verifiedRange) merge(next *verifiedRange) {
+	for _, x := range next.runs {
+		r.addRun(x)
+	}
+	r.to, r.unreplicatedTo, r.recent, r.lastUsed = next.to, next.unreplicatedTo, next.recent, max(r.lastUsed, next.lastUsed)
+}

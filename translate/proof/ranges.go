@@ -1,0 +1,148 @@
+package proof
+
+import (
+	"slices"
+	"sort"
+)
+
+// Limits on what Ranges keeps for one partition. Forgetting a range costs only another search.
+const (
+	maxRanges       = 32
+	maxRunsPerRange = 128
+)
+
+// OffsetPair is a source offset and a target offset.
+type OffsetPair struct{ Source, Target int64 }
+
+// Ranges is an interval index of the source offsets of one partition whose exact translation is proved. The zero value is empty.
+//
+// A range begins as one offset that TranslateOffset proved exact, and grows by an unbroken comparison. Each step from an offset that skips
+// nothing, over a record that is equal on both sides, leads to another that skips nothing. The offsets are exact as well if the comparison
+// ends at another exact offset or at the end of the target log, since no consumed record can then follow.
+//
+// Ranges cannot see what later happens to the logs. Call Clear after a truncation or recreation, and Observe for every new offset sync.
+// Until the sync of a restart arrives, an offset inside a range still skips nothing, but may have become a cause of duplicates.
+type Ranges struct {
+	ranges []verifiedRange // ascending and disjoint
+	clock  uint64
+}
+
+// verifiedRange covers the committed offsets from from.Source to to.Source, both inclusive.
+type verifiedRange struct {
+	from, to OffsetPair
+	runs     []run
+	// unreplicatedTo ends the source offsets from to.Source on that hold records which were not on the target when it ended at to.Target.
+	unreplicatedTo int64
+	// recent has the fingerprints of the source records just below to.Source. An equal record could be one of them, replicated again.
+	recent   []uint64
+	lastUsed uint64
+}
+
+// run is a number of consecutive source records at consecutive target offsets. Transaction markers and aborted records end a run.
+type run struct {
+	OffsetPair
+	length int64
+}
+
+func (v *Ranges) Clear() { v.ranges = nil }
+
+// indexAtOrBelow returns the index of the last range that begins at or below a source offset, or -1.
+func (v *Ranges) indexAtOrBelow(offset int64) int {
+	return sort.Search(len(v.ranges), func(i int) bool { return v.ranges[i].from.Source > offset }) - 1
+}
+
+// TranslateOffset translates a committed offset that lies in a range. p describes the partitions as they are now.
+func (v *Ranges) TranslateOffset(p *PartitionPair, committed int64) (_ Result, isInRange bool) {
+	if n := len(v.ranges); n > 0 && (v.ranges[n-1].to.Source > p.Source.End || v.ranges[n-1].to.Target > p.Target.End) {
+		v.Clear() // a log was truncated
+	}
+	i := v.indexAtOrBelow(committed)
+	if i < 0 {
+		return Result{}, false
+	}
+	r := &v.ranges[i]
+	offset := r.targetOffset(committed)
+	// If the target log goes on after the range, the record at the range's end was not compared, and only offset syncs can show a repeat.
+	if r.to.Target < p.Target.End && (offset == r.to.Target || !p.isOrdered()) {
+		return Result{}, false
+	}
+	if committed > r.unreplicatedTo || offset < p.Target.Start {
+		return Result{}, false
+	}
+	v.clock++
+	r.lastUsed = v.clock
+	return Result{Offset: offset, High: offset, Grade: Grade{Level: Proved}, FoundFirstUnconsumed: true,
+		Unreplicated: max(0, committed-r.to.Source), TimestampToLookUp: -1}, true
+}
+
+// targetOffset returns the target offset of the first record of the range at or after a source offset, or else of the range's end.
+func (r *verifiedRange) targetOffset(source int64) int64 {
+	i := sort.Search(len(r.runs), func(i int) bool { return r.runs[i].Source+r.runs[i].length > source })
+	if i == len(r.runs) {
+		return r.to.Target
+	}
+	return r.runs[i].Target + max(0, source-r.runs[i].Source)
+}
+
+// Add begins a range at a committed offset, if c proved its translation r exact and has neither identical nor missing records.
+func (v *Ranges) Add(c *Comparison, committed int64, r Result) {
+	isPlain := r.Unreplicated == 0 && r.BeforeTargetStart == 0 && r.TargetOnly == 0 && len(c.classes) == len(c.source)
+	if !isPlain || r.Level != Proved || !r.IsExact() || committed < c.Source.Start || len(c.MissingOnTarget(committed)) > 0 {
+		return
+	}
+	at, i := OffsetPair{committed, r.Offset}, v.indexAtOrBelow(committed)
+	overlapsLower := i >= 0 && (v.ranges[i].to.Source >= at.Source || v.ranges[i].to.Target > at.Target)
+	if overlapsLower || i+1 < len(v.ranges) && v.ranges[i+1].from.Target < at.Target {
+		v.ranges, i = nil, -1 // the newer evidence counts
+	}
+	v.clock++
+	added := verifiedRange{from: at, to: at, unreplicatedTo: committed, lastUsed: v.clock}
+	added.remember(c.source[:firstFrom(c.source, committed)])
+	if v.ranges = slices.Insert(v.ranges, i+1, added); len(v.ranges) > maxRanges {
+		oldest := slices.MinFunc(v.ranges, func(a, b verifiedRange) int { return int(a.lastUsed) - int(b.lastUsed) }).lastUsed
+		v.ranges = slices.DeleteFunc(v.ranges, func(r verifiedRange) bool { return r.lastUsed == oldest })
+	}
+}
+
+func (r *verifiedRange) remember(source []Record) {
+	for _, x := range source[max(0, len(source)-fewRecords):] {
+		if len(r.recent) == fewRecords {
+			r.recent = slices.Delete(r.recent, 0, 1)
+		}
+		r.recent = append(r.recent, x.Fingerprint)
+	}
+}
+
+// Gap returns what must be compared to extend the range below a committed offset: from its end to the next range, or to the log ends.
+func (v *Ranges) Gap(p *PartitionPair, committed int64) (from, to OffsetPair, hasRange bool) {
+	switch i := v.indexAtOrBelow(committed); {
+	case i < 0:
+		return from, to, false
+	case i+1 < len(v.ranges):
+		return v.ranges[i].to, v.ranges[i+1].from, true
+	default:
+		return v.ranges[i].to, OffsetPair{p.Source.End, p.Target.End}, true
+	}
+}
+
+// Observe forgets all ranges, and returns true, if an offset sync contradicts one or suggests that its records were replicated again. A
+// restart's own sync may be replaced by a later one (KAFKA-12558), which still shows that the target has grown more than the source.
+func (v *Ranges) Observe(s Sync) (wereDropped bool) {
+	wereDropped = slices.ContainsFunc(v.ranges, func(r verifiedRange) bool {
+		return r.isRefutedBy(s) || s.Target >= r.to.Target && s.Target-r.to.Target > s.Source-r.to.Source
+	})
+	if wereDropped {
+		v.Clear()
+	}
+	return wereDropped
+}
+
+func (r *verifiedRange) isRefutedBy(s Sync) bool {
+	switch {
+	case s.Target >= r.to.Target:
+		return s.Source < r.to.Source
+	case s.Target < r.from.Target:
+		return s.Source >= r.from.Source
+	}
+	return s.Source < r.from.Source || r.targetOffset(s.Source) != s.Target || r.targetOffset(s.Source+1) == s.Target
+}
