@@ -19,23 +19,29 @@ type ReadBudget struct {
 
 type budgetTracker struct {
 	limits   ReadBudget
+	begun    time.Time
 	spent    atomic.Int64
 	timedOut atomic.Bool
 }
 
-// begin starts the budget's timer. The returned context is canceled when time runs out, which aborts hanging requests.
-func (b ReadBudget) begin(ctx context.Context) (*budgetTracker, context.Context, context.CancelFunc) {
-	x := &budgetTracker{limits: b}
+// newTracker starts the budget's time.
+func (b ReadBudget) newTracker() *budgetTracker {
+	x := &budgetTracker{limits: b, begun: time.Now()}
 	x.spent.Store(b.spent)
+	return x
+}
+
+// withTimeLimit returns a context that is canceled when the budget's time runs out, which aborts hanging requests.
+func (b *budgetTracker) withTimeLimit(ctx context.Context) (context.Context, context.CancelFunc) {
 	ctx, cancel := context.WithCancelCause(ctx)
-	if b.Time > 0 {
-		t := time.AfterFunc(b.Time, func() {
-			x.timedOut.Store(true)
-			cancel(errBudgetTimeout)
-		})
-		return x, ctx, func() { t.Stop(); cancel(nil) }
+	if b.limits.Time <= 0 {
+		return ctx, func() { cancel(nil) }
 	}
-	return x, ctx, func() { cancel(nil) }
+	t := time.AfterFunc(b.limits.Time-time.Since(b.begun), func() {
+		b.timedOut.Store(true)
+		cancel(errBudgetTimeout)
+	})
+	return ctx, func() { t.Stop(); cancel(nil) }
 }
 
 var errBudgetTimeout = errors.New("the time limit of the read budget was reached")
@@ -49,6 +55,10 @@ func (b *budgetTracker) exhausted() string {
 		return fmt.Sprintf("the read budget of %s is exhausted", FormatBytes(b.limits.Bytes))
 	}
 	return ""
+}
+
+func (b *budgetTracker) isHalfSpent() bool {
+	return b.limits.Time > 0 && time.Since(b.begun) > b.limits.Time/2 || b.limits.Bytes > 0 && b.spent.Load() > b.limits.Bytes/2
 }
 
 func (b *budgetTracker) left() int64 {

@@ -32,15 +32,10 @@ func (l *locator) byRecords(ctx context.Context) {
 		}
 		return
 	}
-	b, bctx, cancel := l.opts.Budget.begin(ctx)
+	bctx, cancel := l.beginReading(ctx)
 	defer cancel()
-	l.budget = b
+	b := l.budget
 	l.stats.UsageByCluster = map[string]ReadUsage{}
-	for alias, c := range l.clusters {
-		if c.Client != nil {
-			l.fetchers[alias] = &fetcher{client: c.Client, used: &usageCounters{}, budget: b}
-		}
-	}
 	var todo, blind []*partitionPair
 	for _, p := range l.pairs {
 		if p.syncs.Replication.IsRepartitioned {
@@ -111,6 +106,19 @@ func (l *locator) byRecords(ctx context.Context) {
 	}
 }
 
+// beginReading returns the context for reading records, which ends with the read budget's time. Later calls share the first one's budget.
+func (l *locator) beginReading(ctx context.Context) (context.Context, context.CancelFunc) {
+	if l.budget == nil {
+		l.budget = l.opts.Budget.newTracker()
+		for alias, c := range l.clusters {
+			if c.Client != nil {
+				l.fetchers[alias] = &fetcher{client: c.Client, used: &usageCounters{}, budget: l.budget}
+			}
+		}
+	}
+	return l.budget.withTimeLimit(ctx)
+}
+
 // rejectIfUnreadable reports whether ListOffsets failed for the source or the target partition. If so, it records the error for every
 // offset to be translated between them.
 func (l *locator) rejectIfUnreadable(p *partitionPair) bool {
@@ -178,29 +186,23 @@ func (l *locator) search(activity, unit string, n int, do func(i int, memory *le
 
 // compare translates the pending offsets of one source partition in ascending order.
 func (l *locator) compare(ctx context.Context, p *partitionPair, cacheSize int, m *allowance) {
-	defer func() {
-		// This runs in its own goroutine, where a panic would kill the process and lose the results of the other partitions.
-		if fault := recover(); fault != nil {
-			l.markFailed(p, p.todo, fmt.Errorf("internal error in mm2doctor (%v), not a problem with your clusters; please report this message", fault))
-			p.todo = nil
-		}
-	}()
+	defer l.failOnPanic(p, &p.todo)
 	p.wasRefreshed = false
 	src := l.newReader(ctx, p.from, cacheSize, p.src.Bounds, m)
 	dst := l.newReader(ctx, p.to, cacheSize, p.dst.Bounds, m)
 	isLarge := false
-	o := match.Options{Isolation: p.syncs.Isolation, HasOtherProducers: p.syncs.HasSameTopicName, Reverse: p.syncs.IsFailback, Replication: p.syncs.Replication, LimitReadsOnceFound: l.opts.LimitReadsOnceFound,
-		Verified: p.verified,
-		FitsBudget: func(from, to int64) bool {
-			return m.affords(src.cache.estimateBytes(from) + dst.cache.estimateBytes(to))
-		},
-		BeforeLargeRead: func() {
-			if !isLarge {
-				m.memory.makeDeep()
-				largeReads.Lock()
-				isLarge = true
-			}
-		}}
+	o := p.matchOptions()
+	o.LimitReadsOnceFound = l.opts.LimitReadsOnceFound
+	o.FitsBudget = func(from, to int64) bool {
+		return m.affords(src.cache.estimateBytes(from) + dst.cache.estimateBytes(to))
+	}
+	o.BeforeLargeRead = func() {
+		if !isLarge {
+			m.memory.makeDeep()
+			largeReads.Lock()
+			isLarge = true
+		}
+	}
 	defer func() {
 		if isLarge {
 			largeReads.Unlock()
@@ -255,6 +257,15 @@ func (l *locator) compare(ctx context.Context, p *partitionPair, cacheSize int, 
 		}
 	}
 	p.todo, p.neededBytes = again, m.wanted
+}
+
+// failOnPanic, if deferred, turns a panic into a failure of the pending offsets. In a search's goroutine, a panic would kill the process
+// and lose the results of the other partitions.
+func (l *locator) failOnPanic(p *partitionPair, pending *[]int) {
+	if fault := recover(); fault != nil {
+		l.markFailed(p, *pending, fmt.Errorf("internal error in mm2doctor (%v), not a problem with your clusters; please report this message", fault))
+		*pending = nil
+	}
 }
 
 // largeReads limits memory use by letting only one partition at a time read large offset ranges.

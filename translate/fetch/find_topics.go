@@ -36,7 +36,8 @@ type sampler struct {
 // FindTargetTopics finds each source topic's target topic, for any replicator. It searches by name, then by record content, and confirms
 // every candidate by sampling records. It returns the remaining budget, and fails only if it cannot list a cluster's topics or ctx ends.
 func FindTargetTopics(ctx context.Context, q TargetTopicQuery) (plan.TargetCandidates, ReadBudget, error) {
-	b, reading, cancel := q.Budget.begin(ctx)
+	b := q.Budget.newTracker()
+	reading, cancel := b.withTimeLimit(ctx)
 	defer cancel()
 	s := &sampler{TargetTopicQuery: q, partitions: map[string]map[string]int{},
 		locator: &locator{opts: Options{Progress: func(string) {}, PageBytes: samplePage}, budget: b, clusters: map[string]Cluster{}, fetchers: map[string]*fetcher{}}}

@@ -44,6 +44,11 @@ func (p *partitionPair) locator() ranges.OffsetLocator {
 	return nil
 }
 
+func (p *partitionPair) matchOptions() match.Options {
+	return match.Options{Isolation: p.syncs.Isolation, HasOtherProducers: p.syncs.HasSameTopicName, Reverse: p.syncs.IsFailback,
+		Replication: p.syncs.Replication, Verified: p.verified}
+}
+
 func groupByPair(ps []plan.TranslationRequest) []*partitionPair {
 	byValue, byAddress := map[plan.PartitionPair]*partitionPair{}, map[*plan.PartitionPair]*partitionPair{}
 	var out []*partitionPair

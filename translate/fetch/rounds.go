@@ -2,10 +2,12 @@ package fetch
 
 import (
 	"cmp"
+	"context"
 	"slices"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/translate/match"
 )
 
@@ -42,6 +44,49 @@ func (si *SyncIndex) verifiedRanges(p *partitionPair, logs LogIdentity) *match.V
 		si.verified[tp] = &verifiedPartition{logs: logs}
 	}
 	return &si.verified[tp].VerifiedRanges
+}
+
+// byVerifiedRanges translates the offsets that need no search, and removes them from their pairs. In most rounds those are nearly all, and
+// selecting offset syncs for them would take longer than translating them.
+func (l *locator) byVerifiedRanges(ctx context.Context, si *SyncIndex) {
+	reading, cancel := l.beginReading(ctx)
+	defer cancel()
+	l.search("extending verified ranges in", "partitions", len(l.pairs), func(n int, memory *lease) {
+		p := l.pairs[n]
+		if p.verified == nil || p.verified.IsEmpty() || p.src.err != nil || p.dst.err != nil {
+			return
+		}
+		defer l.failOnPanic(p, &p.indexes)
+		m := &allowance{budget: l.budget, memory: memory}
+		if !l.budget.isHalfSpent() { // the other half is for offsets without a range, which would otherwise never get their turn
+			m.left = minShareBytes
+		}
+		src := l.newReader(reading, p.from, maxCachedRecords/(2*maxDeepSearches), p.src.Bounds, m)
+		dst := l.newReader(reading, p.to, maxCachedRecords/(2*maxDeepSearches), p.dst.Bounds, m)
+		finder := match.NewLocator(src, dst, si.newestSyncs(p), p.matchOptions())
+		source, target := p.src.Bounds, p.dst.Bounds
+		p.indexes = slices.DeleteFunc(p.indexes, func(i int) bool {
+			pos, a := &l.positions[i], &l.answers[i]
+			if pos.Offset < 0 || len(pos.CompareOffsets) > 0 || m.failure != nil {
+				return false
+			}
+			found, isVerified := finder.TranslateIfVerified(pos.Offset)
+			if isVerified {
+				a.RecordMatch, a.Source, a.Target = new(found), &source, &target
+			}
+			return isVerified
+		})
+	})
+	l.pairs = slices.DeleteFunc(l.pairs, func(p *partitionPair) bool { return len(p.indexes) == 0 })
+}
+
+// newestSyncs returns the last offset syncs of a partition, or nil if its syncs cannot be used.
+func (si *SyncIndex) newestSyncs(p *partitionPair) []syncstore.Sync {
+	kept := si.parts[p.syncs.SyncedPartition]
+	if si.err != nil || kept == nil || p.syncs.Cluster == "" || kept.writers.detected() {
+		return nil
+	}
+	return kept.Newest()
 }
 
 // ForgetVerified makes the next translation in a source partition compare its records again.

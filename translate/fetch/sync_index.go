@@ -119,13 +119,16 @@ func (si *SyncIndex) TranslateOffsets(ctx context.Context, clusters []Cluster, p
 	l := newLocator(ctx, clusters, ps, o.Options)
 	l.opts.PageBytes = firstFetchBytes(len(ps) / max(1, len(l.pairs)))
 	for _, p := range l.pairs {
-		si.assignSyncs(p, l.positions)
 		p.verified = si.verifiedRanges(p, o.LogIdentity(p.from.TopicPartition, p.to.TopicPartition))
 	}
 	l.orderByWait(o.LastServed)
 	l.readExtents(ctx, l.pairs)
 	if err := cmp.Or(context.Cause(ctx), l.unreachableError()); err != nil {
 		return nil, err
+	}
+	l.byVerifiedRanges(ctx, si)
+	for _, p := range l.pairs {
+		si.assignSyncs(p, l.positions)
 	}
 	l.byRanges()
 	l.byRecords(ctx)

@@ -20,9 +20,9 @@ type VerifiedRanges struct {
 	pause  int          // searches until the next extension
 }
 
-// fromVerifiedRanges translates an offset that lies in a verified range or just above one. Otherwise the offset needs a search, which also
-// reports any read that has failed here.
-func (l *Locator) fromVerifiedRanges(committed int64) (_ Translation, ok bool) {
+// TranslateIfVerified translates an offset that lies in a verified range or just above one. It never searches, so the Locator needs only
+// the newest offset syncs. If ok is false, call Translate, which also reports any read that has failed here.
+func (l *Locator) TranslateIfVerified(committed int64) (_ Translation, ok bool) {
 	v := l.options.Verified
 	if v == nil || committed > l.partition.Source.End {
 		return Translation{}, false
@@ -42,23 +42,32 @@ func (l *Locator) fromVerifiedRanges(committed int64) (_ Translation, ok bool) {
 	return a, true
 }
 
-func (l *Locator) extendVerifiedRange(committed int64) bool {
+// gapAt returns the unverified offsets around a committed offset, if it is near enough to the range below to extend that.
+func (l *Locator) gapAt(committed int64) (from, to proof.OffsetPair, isNear bool) {
 	v, p := l.options.Verified, &l.partition
-	if v.pause > 0 {
-		v.pause--
-		return false
+	if v == nil || v.pause > 0 {
+		return from, to, false
 	}
 	from, to, hasRange := v.Gap(p, committed)
-	if !hasRange || committed-from.Source > lookAhead || from.Source < p.Source.Start || from.Target < p.Target.Start {
-		return false
+	return from, to, hasRange && committed-from.Source < lookAhead && from.Source >= p.Source.Start && from.Target >= p.Target.Start
+}
+
+// translateAhead serves a group that advances slowly, far from the log end. It proves a higher offset and verifies the range up to it.
+func (l *Locator) translateAhead(committed int64) (_ Translation, ok bool) {
+	from, to, isNear := l.gapAt(committed)
+	if !isNear || to.Target-from.Target <= maxExtension || len(l.syncs) == 0 {
+		return Translation{}, false
 	}
-	if to.Target-from.Target > maxExtension && len(l.syncs) > 0 {
-		if _, err := l.search(min(from.Source+lookAhead, p.Source.End)); err != nil {
-			return false
-		}
-		from, to, hasRange = v.Gap(p, min(committed, from.Source))
+	if _, err := l.search(min(from.Source+lookAhead, l.partition.Source.End)); err != nil {
+		return Translation{}, false
 	}
-	if !hasRange || to.Target-from.Target > maxExtension {
+	return l.TranslateIfVerified(committed)
+}
+
+func (l *Locator) extendVerifiedRange(committed int64) bool {
+	v, p := l.options.Verified, &l.partition
+	from, to, isNear := l.gapAt(committed)
+	if !isNear || to.Target-from.Target > maxExtension {
 		return false
 	}
 	source, err := v.fields.window(l.source, from.Source, min(to.Source, from.Source+4*maxExtension)) // allow for markers and aborted records
@@ -81,6 +90,7 @@ func (l *Locator) keepVerified(committed int64, best candidate) {
 	if v == nil {
 		return
 	}
+	v.pause = max(0, v.pause-1)
 	if v.fields != l.fields || l.isRefuted {
 		v.Clear()
 		v.fields = l.fields

@@ -79,7 +79,10 @@ func TestVerifiedRangesInSimulation(t *testing.T) {
 			l := now.locator(offsets, &left)
 			l.options.Verified = verified
 			for _, offset := range offsets {
-				a, isVerified := l.fromVerifiedRanges(offset)
+				a, isVerified := l.TranslateIfVerified(offset)
+				if !isVerified {
+					a, isVerified = l.translateAhead(offset)
+				}
 				if !isVerified {
 					searched++
 					if _, err := l.search(offset); err != nil {

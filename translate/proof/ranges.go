@@ -44,7 +44,8 @@ type run struct {
 	length int64
 }
 
-func (v *Ranges) Clear() { v.ranges = nil }
+func (v *Ranges) Clear()        { v.ranges = nil }
+func (v *Ranges) IsEmpty() bool { return len(v.ranges) == 0 }
 
 // indexAtOrBelow returns the index of the last range that begins at or below a source offset, or -1.
 func (v *Ranges) indexAtOrBelow(offset int64) int {

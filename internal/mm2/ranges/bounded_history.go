@@ -39,6 +39,11 @@ func (h *BoundedSyncHistory) Add(s syncstore.Sync, most int) (copiedAgain bool) 
 	return copiedAgain
 }
 
+// Newest returns the last few offset syncs since the last rewind. The caller must not modify them.
+func (h *BoundedSyncHistory) Newest() []syncstore.Sync {
+	return h.recent[max(0, len(h.recent)-nearBelow):]
+}
+
 // SyncsAround returns the stored syncs around the given source offsets, which must not be empty. No sync is interpolated.
 func (h *BoundedSyncHistory) SyncsAround(positions []int64) *SyncSelector {
 	ss := NewSyncSelector(positions)
