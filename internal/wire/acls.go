@@ -3,8 +3,9 @@ package wire
 import (
 	"context"
 
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
 // Acl is one ACL binding, spelled as kafka-acls.sh does: Resource "TOPIC", Pattern "LITERAL" or "PREFIXED", Operation "READ", Permission

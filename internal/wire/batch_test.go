@@ -9,9 +9,10 @@ import (
 	"testing"
 
 	"github.com/klauspost/compress/snappy"
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
 // testBatch describes a record batch as a broker may store it.

@@ -18,9 +18,10 @@ import (
 	"sync"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	kafkago "github.com/segmentio/kafka-go"
 	"github.com/segmentio/kafka-go/sasl"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
 type Config struct {

@@ -4,9 +4,10 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
 // startingBroker lists no groups and rejects requests for any group for the given number of rounds, as Kafka 4.1.1 does after a restart.

@@ -8,8 +8,9 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
 const (

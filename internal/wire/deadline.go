@@ -63,11 +63,14 @@ func (c *Client) ownDeadlineError(cause error) error {
 	return cause
 }
 
-// LongestWaitWithoutProgress returns the longest time that a request had gone without progress when its context was cancelled.
+// LongestWaitWithoutProgress returns the longest time that a request had gone without progress when its context was cancelled. It covers
+// the requests since the previous call, so that a long-running process does not blame a broker for an old stall.
 func (c *Client) LongestWaitWithoutProgress() time.Duration {
 	c.waits.mu.Lock()
 	defer c.waits.mu.Unlock()
-	return c.waits.stalled
+	longest := c.waits.stalled
+	c.waits.stalled = 0
+	return longest
 }
 
 // waitClock measures the wall-clock time spent waiting for a cluster. Overlapping waits count once.

@@ -5,8 +5,9 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
 // GroupIDAndType is a group id and its type from ListGroups. If Type is empty, DescribeGroups detects it.

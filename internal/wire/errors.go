@@ -10,8 +10,9 @@ import (
 	"strings"
 	"syscall"
 
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	kafkago "github.com/segmentio/kafka-go"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
 // RequestError describes a failed request, or an error for one topic, partition or group in a response.

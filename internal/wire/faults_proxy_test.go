@@ -6,9 +6,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/twmb/franz-go/pkg/kfake"
+
 	"github.com/mm2doctor/mm2doctor/fixtures/wire/fault"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/twmb/franz-go/pkg/kfake"
 )
 
 // TestCorruptResponsesGiveErrorOrCorrectValue: errors must have all three parts, and no call may exceed its timeout by much.

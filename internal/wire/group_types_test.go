@@ -4,9 +4,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
 // checkGroupTypes runs a classic, a KIP-848 and a share group with one member each, and describes them with and without their types. It is

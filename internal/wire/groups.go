@@ -9,8 +9,9 @@ import (
 	"sync"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
 // ListedGroup is one group in a ListGroups response. State is empty before Kafka 2.6, Type before 3.8.

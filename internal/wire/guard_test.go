@@ -13,9 +13,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
 func TestGuardTable(t *testing.T) {

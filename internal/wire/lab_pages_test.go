@@ -13,9 +13,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
 type lab struct {

@@ -11,9 +11,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
 // TestLabWrites writes to absent, empty and active groups at LAB_BROKER. On a broker without groups (LAB_FRESH) the first commit creates

@@ -8,8 +8,9 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
 // CommittedOffset is a group's committed offset for one partition. Offset may be negative: brokers accept and store -1. Epoch is the leader

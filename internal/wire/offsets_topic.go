@@ -7,8 +7,9 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
 // OffsetCommitRecord is an offset commit record from __consumer_offsets. Tombstone means that the offset expired, or that the offset or its

@@ -5,9 +5,10 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
 // TestGroupPartition checks a group's __consumer_offsets partition. The hashes were computed in Java.

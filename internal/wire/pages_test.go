@@ -10,10 +10,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
 // collectOffsets returns a callback that appends each offset, with the suffix c for control, a for aborted and t for LogAppendTime.

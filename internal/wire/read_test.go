@@ -8,9 +8,10 @@ import (
 	"testing"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
 // fakePartition is served by a kfake control function. It holds batches as a real log cleaner leaves them, which kfake never produces.

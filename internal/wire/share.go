@@ -9,8 +9,9 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
 // ShareOffset is a share group's start offset in one partition, or -1 if the group has not started there. Later records may already be

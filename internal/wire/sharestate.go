@@ -9,8 +9,9 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
 // DeliveryState is the delivery state of records in a share group (KIP-932). Acquired records count as available, because they are redelivered

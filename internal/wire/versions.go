@@ -6,8 +6,9 @@ import (
 	"fmt"
 	"sync"
 
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
 type versionRange struct{ lo, hi int16 }

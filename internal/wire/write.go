@@ -7,8 +7,9 @@ import (
 	"fmt"
 	"maps"
 
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
 // OffsetCommit is an offset to commit. Epoch is its leader epoch; -1 (none) is always safe, whereas an epoch from another cluster rewinds or

@@ -113,6 +113,7 @@ func (l *locator) beginReading(ctx context.Context) (context.Context, context.Ca
 		for alias, c := range l.clusters {
 			if c.Client != nil {
 				l.fetchers[alias] = &fetcher{client: c.Client, used: &usageCounters{}, budget: l.budget}
+				c.Client.LongestWaitWithoutProgress() // forget the stalls of earlier rounds
 			}
 		}
 	}

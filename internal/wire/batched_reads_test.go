@@ -1,0 +1,154 @@
+package wire
+
+import (
+	"bytes"
+	"context"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"io"
+	"net"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// delayResponses makes a cluster take some time for each request of a kind, as a distant one does.
+func delayResponses(k *kfake.Cluster, key kmsg.Key, d time.Duration) {
+	k.ControlKey(int16(key), func(kmsg.Request) (kmsg.Response, error, bool) {
+		k.KeepControl()
+		k.SleepControl(func() { time.Sleep(d) })
+		return nil, nil, false
+	})
+}
+
+func TestConcurrentReadsShareRequests(t *testing.T) {
+	const partitions = 300
+	k := fake(t, kfake.NumBrokers(1), kfake.SeedTopics(partitions, "log"))
+	fill(t, k, partitions, 10)
+	delayResponses(k, kmsg.Fetch, 200*time.Millisecond)
+	delayResponses(k, kmsg.ListOffsets, 200*time.Millisecond)
+	rec := &recorder{}
+	c, shared := open(t, k.ListenAddrs(), func(cfg *Config) { cfg.OnRequest = rec.add }), ctx(t)
+	var readers sync.WaitGroup
+	for p := range int32(partitions) {
+		readers.Go(func() {
+			var last string
+			r := c.FetchPage(shared, PageQuery{"log", p, 0, 1000, false}, func(r *PageRecord) error { last = string(r.Value); return nil })
+			if r.Err != nil || r.NextOffset != 10 || last != fmt.Sprintf("%d/9", p) {
+				t.Errorf("partition %d: %q, %+v", p, last, r)
+			}
+			bounds := c.ListOffsetsBatched(shared, ListOffsetsQuery{"log", p, EarliestTimestamp, false}, ListOffsetsQuery{"log", p, LatestTimestamp, false})
+			if len(bounds) != 2 || bounds[0].Partition != p || bounds[0].Offset != 0 || bounds[1].Offset != 10 {
+				t.Errorf("partition %d: %+v", p, bounds)
+			}
+		})
+	}
+	readers.Wait()
+	if fetches, lookups := rec.count(1), rec.count(2); fetches > partitions/10 || lookups > partitions/5 {
+		t.Errorf("%d Fetch and %d ListOffsets requests", fetches, lookups)
+	}
+}
+
+// serveCold withholds the records of partition 0 until the returned flag is set, as a broker does while its remote store is slow.
+func serveCold(t *testing.T, isTiered bool) (c *Client, isWarm *atomic.Bool) {
+	k, isWarm := fake(t, kfake.NumBrokers(1), kfake.SeedTopics(2, "log")), new(atomic.Bool)
+	fill(t, k, 2, 10)
+	k.ControlKey(int16(kmsg.Fetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		k.KeepControl()
+		req := r.(*kmsg.FetchRequest)
+		req.MaxWaitMillis = 0
+		for i, p := range req.Topics[0].Partitions {
+			if p.Partition == 0 && !isWarm.Load() {
+				req.Topics[0].Partitions[i].FetchOffset = 10
+			}
+		}
+		return nil, nil, false
+	})
+	k.ControlKey(int16(kmsg.DescribeConfigs), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		k.KeepControl()
+		resp := r.ResponseKind().(*kmsg.DescribeConfigsResponse)
+		resp.Resources = []kmsg.DescribeConfigsResponseResource{{ResourceType: kmsg.ConfigResourceTypeTopic, ResourceName: "log",
+			Configs: []kmsg.DescribeConfigsResponseResourceConfig{{Name: keyRemoteStorage, Value: new(fmt.Sprint(isTiered))}}}}
+		return resp, nil, true
+	})
+	c = open(t, k.ListenAddrs(), nil)
+	c.unknownTopicWindow = 100 * time.Millisecond
+	return c, isWarm
+}
+
+func ignoreRecord(*PageRecord) error { return nil }
+
+func TestTieredStorageIsWaitedForWithoutHoldingUpOthers(t *testing.T) {
+	t.Parallel()
+	c, isWarm := serveCold(t, true)
+	shared, cold := ctx(t), make(chan PageResult, 1)
+	c.pageCalls.latency = time.Second // the longest linger, so that both partitions share a request
+	go func() { cold <- c.FetchPage(shared, PageQuery{"log", 0, 0, 1000, false}, ignoreRecord) }()
+	if r := c.FetchPage(shared, PageQuery{"log", 1, 0, 1000, false}, ignoreRecord); r.Err != nil || r.Records != 10 {
+		t.Fatalf("%+v", r)
+	}
+	time.AfterFunc(time.Second, func() { isWarm.Store(true) })
+	if r := <-cold; r.Err != nil || r.Records != 10 {
+		t.Errorf("%+v", r)
+	}
+}
+
+func TestEmptyFetchNamesItsCause(t *testing.T) {
+	t.Parallel()
+	for isTiered, want := range map[bool]string{true: "no records from tiered storage at offset 0", false: "no complete batch at offset 0"} {
+		c, _ := serveCold(t, isTiered)
+		c.timeout = 2 * time.Second
+		begun := time.Now()
+		err := c.FetchPage(ctx(t), PageQuery{"log", 0, 0, 1000, false}, ignoreRecord).Err
+		var failed *RequestError
+		if !errors.As(err, &failed) || !strings.Contains(err.Error(), want) || strings.Contains(failed.Fix(), "--timeout") != isTiered {
+			t.Errorf("tiered %v: %v", isTiered, err)
+		}
+		if waited := time.Since(begun); isTiered && waited < c.timeout {
+			t.Errorf("gave up after %v", waited)
+		}
+	}
+}
+
+// respondingConn has a complete response ready, and calls onRead as it is read.
+type respondingConn struct {
+	net.Conn
+	response io.Reader
+	onRead   func()
+}
+
+func (c respondingConn) Read(b []byte) (int, error)  { c.onRead(); return c.response.Read(b) }
+func (c respondingConn) Write(b []byte) (int, error) { return len(b), nil }
+
+// A caller that gives up just as its response arrives has set the connection's deadline. If the exchange succeeded, the connection would
+// return to the pool, and a later request would time out on it as if the broker were silent.
+func TestConnectionOfCancelledRequestIsNotReused(t *testing.T) {
+	for _, isCancelled := range []bool{false, true} {
+		hasty, cancel := context.WithCancel(t.Context())
+		defer cancel()
+		pipe, _ := net.Pipe()
+		frame := binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint32(nil, 4), correlationID)
+		conn := respondingConn{pipe, bytes.NewReader(frame), func() {}}
+		if isCancelled {
+			conn.onRead = cancel
+		}
+		m := &message{ctx: hasty, req: kmsg.NewPtrMetadataRequest(), progress: func() {}}
+		if _, err := m.RawExchange(&brokerConn{Conn: conn}); errors.Is(err, context.Canceled) != isCancelled || err != nil && !isCancelled {
+			t.Errorf("cancelled %v: %v", isCancelled, err)
+		}
+	}
+}
+
+func TestStallIsReportedOnce(t *testing.T) {
+	var c Client
+	c.waits.recordStall(time.Minute)
+	if first, second := c.LongestWaitWithoutProgress(), c.LongestWaitWithoutProgress(); first != time.Minute || second != 0 {
+		t.Errorf("%v, then %v", first, second)
+	}
+}
