@@ -40,7 +40,6 @@ func TestGroupHasMovedOnlyWithFullEvidence(t *testing.T) {
 		"no leader epoch":              {func(_ *state, _ *group, c *commit) { c.LeaderEpoch = -1 }, false},
 		"never had members":            {func(_ *state, g *group, _ *commit) { g.ProtocolType = "" }, false},
 		"committed while empty":        {func(_ *state, g *group, c *commit) { c.Time = g.StateSince + 1 }, false},
-		"commit time unknown":          {func(_ *state, _ *group, c *commit) { c.Time = 0 }, false},
 		"consumed on the source since": {func(s *state, _ *group, c *commit) { checkpointAt(s, 600, 500, c.Time+1) }, false},
 		"rewound on the source":        {func(s *state, _ *group, _ *commit) { setSourceOffset(s, "a", "orders", 300) }, false},
 		"running on the source": {func(s *state, _ *group, _ *commit) {
@@ -63,6 +62,17 @@ func TestGroupHasMovedOnlyWithFullEvidence(t *testing.T) {
 		if f := r.Findings[0]; tc.moved && (f.Severity != finding.Info || f.Bugs[0] != "KAFKA-19794" || f.Fixes[0].Steps[0].Properties[0].Name != "a->b.groups.exclude") {
 			t.Errorf("%s: %+v", name, f)
 		}
+	}
+}
+
+func TestMoveOrDrillWithoutCommitTime(t *testing.T) {
+	s := steadyFlow(t, "3.9.1", 0)
+	moveBilling(s)
+	_, stored := billingOn(s, 1)
+	stored.Time = 0
+	r, _ := Run(s, Options{})
+	if g := r.Groups[0]; g.Moved || g.Outcome != finding.OutcomeUnknown || !r.IsInconclusive() || severityOfCode(r, 303) != finding.Warning {
+		t.Errorf("moved %v, %s, MM2D-303 is %v: %s", g.Moved, g.Outcome, severityOfCode(r, 303), r.Summary.Text)
 	}
 }
 

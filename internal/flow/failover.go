@@ -140,6 +140,10 @@ func (row GroupPartition) checkTargetOffset(sourceOffset int64, target snapshot.
 	switch {
 	case row.HasMoved():
 		out.Outcome, out.Moved, out.Skipped, out.Why = finding.OutcomeResumes, true, finding.CountBetween(0, 0), "its own consumers committed this offset on "+f.Target
+	case !out.Skipped.IsZeroCount() && row.MayHaveMoved():
+		out.Outcome, out.MissingField = finding.OutcomeUnknown, "committed.target"
+		out.Why = fmt.Sprintf("its own consumers committed offset %d on %s, which is correct if the group has moved, but may skip records if that was a drill", targetOffset, f.Target)
+		out.UnknownReason = &snapshot.UnknownReason{Code: "undetermined", Why: out.Why}
 	case out.Skipped.Min > 0 && row.syncsPredateSourceTopic():
 		return unknownFailover("sync", &snapshot.UnknownReason{Code: "undetermined", Why: fmt.Sprintf("the offset syncs of %s-%d refer to records that no longer exist on %s, "+
 			"so they cannot show whether offset %d on %s skips records", row.Topic, row.Part, f.Source, targetOffset, f.Target)})

@@ -23,6 +23,19 @@ func (row GroupPartition) HasMoved() bool {
 	return row.consumedAfterLastCheckpoint()
 }
 
+// MayHaveMoved reports whether a group looks as if it had moved and stopped, but nothing shows on which cluster it consumed last. That takes
+// the time of its commit on the target, and a release that writes a checkpoint only when it changes (3.4.1 and newer).
+func (row GroupPartition) MayHaveMoved() bool {
+	if row.ActiveOnTarget() || !row.WasConsumedOnTarget() || !row.IsIdleOnSource() || row.HasMoved() {
+		return false
+	}
+	if _, advances := row.PreviousSourceOffset(); advances || !row.continuedFromCheckpoint() {
+		return false
+	}
+	repeatsCheckpoints, _ := row.Flow.ExtrapolatesOffsets()
+	return repeatsCheckpoints || row.TargetCommit().ValueOr(snapshot.CommittedOffset{}).Time == 0
+}
+
 // groupsBlockingCommit returns the groups that have members on the target but are behind their translated offset in some partition. They
 // did not take over from where the source left off.
 func groupsBlockingCommit(f *Flow) map[string]bool {
@@ -51,15 +64,19 @@ func (row GroupPartition) WasConsumedOnTarget() bool {
 }
 
 // consumedAfterLastCheckpoint reports whether the group continued on the target from a synced offset, and nothing has happened on the
-// source since. A later checkpoint means that the group went on consuming on the source, as after a drill, or was rewound there. Without
-// group offset sync its consumers may have started according to auto.offset.reset, and so have skipped records.
+// source since. A later checkpoint means that the group went on consuming on the source, as after a drill.
 func (row GroupPartition) consumedAfterLastCheckpoint() bool {
+	written := row.Checkpoint().ValueOr(snapshot.Checkpoint{}).Time
+	return row.continuedFromCheckpoint() && 0 < written && written < row.TargetCommit().ValueOr(snapshot.CommittedOffset{}).Time
+}
+
+// continuedFromCheckpoint reports whether the target offset is above a synced checkpoint, and the group was not rewound on the source.
+// Without group offset sync its consumers may have started according to auto.offset.reset, and so have skipped records.
+func (row GroupPartition) continuedFromCheckpoint() bool {
 	checkpoint, state := row.Checkpoint().Get()
 	syncs := row.SyncSummary().ValueOr(nil)
 	if state != snapshot.Known || syncs == nil || syncs.DownstreamRewinds > 0 || row.Flow.IsGroupOffsetSyncOn() != Yes {
 		return false
 	}
-	stored := row.TargetCommit().ValueOr(snapshot.CommittedOffset{})
-	isLater := 0 < checkpoint.Time && checkpoint.Time < stored.Time
-	return isLater && stored.Offset > checkpoint.Downstream && checkpoint.Upstream <= row.SourceOffset().ValueOr(-1)
+	return row.TargetOffset().ValueOr(-1) > checkpoint.Downstream && checkpoint.Upstream <= row.SourceOffset().ValueOr(-1)
 }

@@ -39,8 +39,10 @@ func compareOffsets(row flow.GroupPartition) (o offsetComparison, known bool) {
 	if tr, st, _ := row.SimulateTranslation(sourceOffset); o.sourceKnown && st == snapshot.Known {
 		o.upperBound, rightByNow = tr.MaxTargetOffset, tr.Known && !tr.Untranslatable && t <= tr.TargetOffset
 	}
-	if row.RecordComparison() != nil && row.PredictFailover().Outcome == finding.OutcomeSkipsRecords {
-		o.upperBound = min(o.upperBound, t-row.PredictFailover().Skipped.Min)
+	if row.RecordComparison() != nil && (row.PredictFailover().Outcome == finding.OutcomeSkipsRecords || row.MayHaveMoved()) {
+		if skipped := row.PredictFailover().Skipped; skipped != nil && skipped.Min > 0 {
+			o.upperBound = min(o.upperBound, t-skipped.Min)
+		}
 	}
 	// A source offset below the checkpoint's upstream offset proves a rewind on the source, because mm2doctor read the checkpoint first.
 	// Up to 3.7.0, MirrorMaker 2 may be unable to translate the rewound offset (MM2D-206).
@@ -105,6 +107,8 @@ func (o offsetComparison) explain(row flow.GroupPartition, consumes bool) string
 	switch {
 	case row.WasConsumedOnTarget() && !o.pastEnd() && (consumes || f.Src.GroupHasMembers(row.Group)):
 		return fmt.Sprintf("its own consumers committed that offset and it now runs on %s, as after a failback or a drill; if its progress on %s was not translated back, it consumes those records again", f.Source, f.Target)
+	case row.MayHaveMoved() && !o.pastEnd():
+		return fmt.Sprintf("its own consumers committed that offset and it is idle on %s: either the group has moved to %s (and %d is correct), or that was a drill (and a failover skips what the drill consumed)", f.Source, f.Target, o.targetOffset)
 	case o.mayBeRight() && !o.predatesRewind && !f.Model.IsFromPaste() && row.RecordComparison() == nil && row.PredictFailover().Outcome == finding.OutcomeUnknown:
 		return "the offset syncs do not show whether it is too high; translate and follow set offsets that are more precise than a checkpoint: use --records to confirm it"
 	case o.mayBeRight() && !o.predatesRewind && restartsCoarser:
