@@ -27,7 +27,7 @@ func TestRecordFaultsInWorlds(t *testing.T) {
 			healthyWorlds(func(seed uint64) {
 				count++
 				j := &scenarioResult{w: flows.NewWorld(seed)}
-				j.w.AddRecordFault(fault)
+				j.w.AddFinalFault(fault)
 				j.r, j.truth = diagnoseScenario(j.w), rowTruths(j.w)
 				if !slices.Contains(fault.Codes, j.firstCode()) {
 					t.Errorf("%s: %v first, verdict %s", j, j.firstCode(), j.r.Summary.Verdict)
