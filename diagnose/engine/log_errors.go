@@ -164,6 +164,9 @@ const kindCauseKnown = "cause-known"
 func (e *engine) findingExplainedBy(f *flow.Flow, g *errorGroup) *candidate {
 	isDenial := g.Cause == mm2.CauseAclDenied && g.Stops != mm2.StoppedWorker
 	x := e.findCandidate(f, func(fd *finding.Finding) bool {
+		if fd.Slug == "topic-refused" && g.Cause == mm2.CauseMissingTopic {
+			return !slices.ContainsFunc(g.entries, func(x snapshot.LogError) bool { return x.Topic == "" || !strings.Contains(fd.Log, "'"+x.Topic+"'") })
+		}
 		return isDenial && (fd.Code == 602 || fd.Code == 306) || slices.ContainsFunc(g.Bugs, func(id string) bool { return slices.Contains(fd.Bugs, id) })
 	})
 	switch {

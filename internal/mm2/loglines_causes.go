@@ -18,6 +18,7 @@ const (
 const (
 	CauseAclDenied    = "acl"
 	CausePositionLost = "position-lost"
+	CauseMissingTopic = "missing-topic"
 )
 
 // FailureCause is a reason why MirrorMaker 2, the Connect worker or one of their clients fails, as told by a log message or a stack trace.
@@ -188,7 +189,7 @@ var failureCauses = []FailureCause{
 	{ID: "commit-for-missing-topic", Family: FamilySetup, Settings: []string{"policy.class", "policy.separator"}, phrases: []string{"UnknownTopicOrPartitionException: Failed altering"},
 		Meaning: "checkpoints name topics that the target does not have",
 		Fix:     "Give the checkpoint connector the same replication.policy.class, separator and aliases as the source connector (MM2D-209). If those topics were deleted, see MM2D-218."},
-	{ID: "missing-topic", Family: FamilySetup, phrases: []string{"UNKNOWN_TOPIC_OR_PARTITION", "not present in metadata after", "unknown topic or partition error"},
+	{ID: CauseMissingTopic, Family: FamilySetup, phrases: []string{"UNKNOWN_TOPIC_OR_PARTITION", "not present in metadata after", "unknown topic or partition error"},
 		Meaning: "a client uses a topic or partition that does not exist",
 		Fix:     "If it is a target topic, create it with as many partitions as the source topic, or grant Create and Alter on it. A deleted source topic is dropped at the next topic refresh."},
 

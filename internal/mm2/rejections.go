@@ -23,6 +23,7 @@ const (
 	FormatUnsupported           // headers, idempotence or a compression codec that the target's message format lacks
 	DeliveryTimedOut            // the batch expired in the producer
 	TopicRefused                // the target refused to create the topic, because of its name
+	BatchInvalid                // another record of the batch has no key or a rejected timestamp; only that record's error says which
 )
 
 // rejectionTexts has, for each rejection, words from the exceptions and error codes with which Kafka reports it.
@@ -37,6 +38,7 @@ var rejectionTexts = []struct {
 	{FormatUnsupported, []string{"UnsupportedForMessageFormatException", "UnsupportedCompressionTypeException", "does not support record headers"}},
 	{DeliveryTimedOut, []string{"has passed since batch creation"}},
 	{TopicRefused, []string{"collides with existing topic", "Topic name is illegal", "Topic name is invalid"}},
+	{BatchInvalid, []string{"it was part of a batch which had one"}},
 }
 
 // RejectionIn returns the rejection that a stack trace or log message of Kafka reports.
@@ -59,6 +61,16 @@ func RejectedRecordSize(text string) (bytes int64, ok bool) {
 	}
 	bytes, err := strconv.ParseInt(m[1], 10, 64)
 	return bytes, err == nil
+}
+
+var partitionRequiringKey = lazy.MustCompile(`without key in topic partition ([\w.-]+)-\d+\b`)
+
+// TopicRequiringKey returns the compacted topic that a broker names when it rejects a record without a key, or "".
+func TopicRequiringKey(text string) string {
+	if m := partitionRequiringKey.FindStringSubmatch(text); m != nil {
+		return m[1]
+	}
+	return ""
 }
 
 // Defaults of the producer that limit the size of a record.

@@ -28,6 +28,7 @@ var rejectionAdvice = map[mm2.Rejection]struct {
 	mm2.FormatUnsupported: {"format-unsupported", "the target's message format is too old for the records' headers, for idempotence or for the compression codec", upgradeFormat},
 	mm2.DeliveryTimedOut:  {"delivery-timed-out", "records expire in the producer: the target is unreachable, or takes them more slowly than the source delivers them", relieveProducer},
 	mm2.TopicRefused:      {"topic-refused", "the target refuses to create a topic, because its name is too long, has an illegal character, or differs from another only in . and _", changeTopicName},
+	mm2.BatchInvalid:      {"records-rejected", "the target rejected a batch because of one record: it has no key and the topic is compacted, or its timestamp is out of range. Only the log says which", findInvalidRecord},
 }
 
 // rejectedRecords is an error of a source task, with the source topics that it may be about.
@@ -40,8 +41,8 @@ type rejectedRecords struct {
 // findRejected reports the first rejection in the trace of a failed source task or in the log.
 func findRejected(model *flow.Model, s flow.CheckSubject) *finding.Finding {
 	f := s.Flow
-	for _, e := range f.SourceTaskErrors() {
-		rejection := mm2.RejectionIn(e.Exception + " " + e.Text)
+	for _, e := range specificErrorsFirst(f.SourceTaskErrors()) {
+		rejection := rejectionOf(e)
 		advice, isRejection := rejectionAdvice[rejection]
 		ofOtherTask := e.Task != "" && f.ConnectorOfTask(e.Task) != flow.SourceConnectorClass && f.FileConnectorConfigs().Known()
 		if !isRejection || ofOtherTask || f.IsKafkaOrMM2InternalTopic(e.Topic) {
@@ -51,8 +52,8 @@ func findRejected(model *flow.Model, s flow.CheckSubject) *finding.Finding {
 			continue // the target's metadata is newer than the log, and findTooFewReplicas checks it
 		}
 		r := rejectedRecords{f, e, suspectedTopics(f, e)}
-		if isReplicating := e.Stops == "" && !f.ToleratesErrors() && !model.IsFromPaste(); isReplicating && f.SourceConnectorDownReason() == "" && len(laggingTopics(f, isCertain)) == 0 {
-			continue // the clusters show no effect, so the error is left to the report on the log
+		if !model.IsFromPaste() && !hasEffect(f, e) {
+			continue // the error is left to the report on the log
 		}
 		fd := &finding.Finding{Slug: advice.slug, Cause: advice.cause, Log: quoteError(e), Detail: advice.fix(r),
 			Observed:        f.TaskStateEvidence(flow.SourceConnectorClass),
@@ -80,6 +81,32 @@ func findRejected(model *flow.Model, s flow.CheckSubject) *finding.Finding {
 		return fd
 	}
 	return nil
+}
+
+// hasEffect reports whether the state of the clusters fits a rejection that still holds.
+func hasEffect(f *flow.Flow, e snapshot.LogError) bool {
+	if rejectionOf(e) == mm2.TopicRefused && e.Topic != "" {
+		return f.Dst.Topic(e.Topic) == nil
+	}
+	return e.Stops != "" || f.ToleratesErrors() || f.SourceConnectorDownReason() != "" || len(laggingTopics(f, isCertain)) > 0
+}
+
+func rejectionOf(e snapshot.LogError) mm2.Rejection {
+	return mm2.RejectionIn(e.Exception + " " + e.Text)
+}
+
+// specificErrorsFirst moves the errors of valid records in a rejected batch to the end. A task fails with the error of the batch's first
+// record, while the log also has that of the invalid one.
+func specificErrorsFirst(all []snapshot.LogError) []snapshot.LogError {
+	var specific, vague []snapshot.LogError
+	for _, e := range all {
+		if rejectionOf(e) == mm2.BatchInvalid {
+			vague = append(vague, e)
+		} else {
+			specific = append(specific, e)
+		}
+	}
+	return append(specific, vague...)
 }
 
 // quoteError returns the root cause of an error, with its count and time.
@@ -203,9 +230,25 @@ func widenTimestampWindow(r rejectedRecords) []repair.Fix {
 	return r.thenRestart("Let the target accept these timestamps, and check that its retention.ms keeps records of that age.", r.raiseTargetLimit(unlimited(""), unlimited("log."))...)
 }
 
+// stopCompaction changes only the topic that the error names: other compacted topics must stay so.
 func stopCompaction(r rejectedRecords) []repair.Fix {
-	return repair.MM2Fix("Set sync.topic.configs.enabled=false, so that the next change lasts. Then set cleanup.policy=delete and a retention.ms that keeps its records "+
-		"on the target topic that the error names, and restart the source connector.", repair.RestartToFirstCommitMs(r.Flow))
+	const settings = "cleanup.policy=delete,retention.ms=-1,retention.bytes=-1"
+	steps := []repair.Step{repair.ManualStep{Text: "set " + settings + " on the target topic that the error names", Undo: "set them back"}}
+	if topic := mm2.TopicRequiringKey(r.err.Text); topic != "" {
+		steps[0] = repair.TopicStep{Text: "stop compacting the target topic", Command: repair.AlterTopicConfigCommand(r.Dst, topic, settings), Undo: "set them back"}
+	}
+	if syncsConfigs, _, known := r.BoolSetting(flow.SourceConnectorClass, "sync.topic.configs.enabled"); syncsConfigs || !known {
+		// A restarted worker first runs the connector with its stored configuration, which would make the topic compacted again.
+		steps = slices.Insert(steps, 0, repair.Step(repair.SetSourceConnectorConfigStep(r.Flow, "sync.topic.configs.enabled", "false")),
+			repair.Step(repair.RestartStep{flow.SourceConnectorClass}),
+			repair.Step(repair.ManualStep{Text: "wait until the source task has failed again with the new setting; until then MirrorMaker 2 resets the target topic's settings"}))
+	}
+	return r.thenRestart("Let the target topic accept records without a key. It then grows without limit, until you compact it again once the record is replicated.", steps...)
+}
+
+func findInvalidRecord(rejectedRecords) []repair.Fix {
+	return repair.MM2Fix("Run diagnose again with MirrorMaker 2's log, which has the error of the invalid record. Or compare cleanup.policy and "+
+		"the message.timestamp settings of the source and target topics.", 0)
 }
 
 func restoreReplicas(r rejectedRecords) []repair.Fix {
@@ -214,16 +257,19 @@ func restoreReplicas(r rejectedRecords) []repair.Fix {
 }
 
 func upgradeFormat(r rejectedRecords) []repair.Fix {
-	return r.thenRestart("Raise message.format.version of the target topic to 0.11 or newer (2.1 for zstd). If the source topic sets an old one, " +
-		"add message.format.version to config.properties.exclude.")
+	return r.thenRestart("Raise message.format.version of the target topic to 0.11 or newer (2.1 for zstd). If the source topic sets an old one, "+
+		"add message.format.version to config.properties.exclude.",
+		repair.ManualStep{Text: "raise message.format.version of the target topic, once its consumers can read the newer format"})
 }
 
 func relieveProducer(r rejectedRecords) []repair.Fix {
-	return r.thenRestart("Check that MirrorMaker 2 reaches every broker of " + r.Target + " at its advertised address, and that no quota throttles it. " +
-		"If you have lowered the producer's delivery.timeout.ms, raise it. On a slow link, raise its batch.size and linger.ms.")
+	return r.thenRestart("Check that MirrorMaker 2 reaches every broker of "+r.Target+" at its advertised address, and that no quota throttles it. "+
+		"If you have lowered the producer's delivery.timeout.ms, raise it. On a slow link, raise its batch.size and linger.ms.",
+		repair.ManualStep{Text: "remove what slows the producer down: an unreachable broker, a quota, or its own settings"})
 }
 
 func changeTopicName(r rejectedRecords) []repair.Fix {
-	return r.thenRestart("Delete or rename the topic on " + r.Target + " that it collides with, or choose a replication.policy.separator and an alias that give a legal name. " +
-		"Changing those renames every target topic.")
+	return r.thenRestart("If the name collides with a topic on "+r.Target+" that was replicated under an earlier replication.policy.separator, restore that separator; "+
+		"if nobody needs that topic, delete it. Otherwise choose a separator and an alias that give a legal name, which renames every target topic.",
+		repair.ManualStep{Text: "make the name of the target topic available and legal"})
 }

@@ -2,6 +2,7 @@ package replication
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
@@ -37,6 +38,8 @@ func findNotMirrored(model *flow.Model, s flow.CheckSubject) *finding.Finding {
 		fd.Cause = fmt.Sprintf("MirrorMaker 2 treats `%s` as an internal topic because of its name and never replicates it, regardless of `topics`", s.Topic)
 	case f.SourceConnectorDownReason() != "":
 		fd.Cause = "MirrorSourceConnector is not working: " + f.SourceConnectorDownReason()
+	case collidingTopic(s.Row) != "":
+		fd.Cause = fmt.Sprintf("%s refuses to create %s, because it has the topic %s, whose name differs only in . and _", f.Target, s.Row.TargetTopicName, collidingTopic(s.Row))
 	case f.ConnectorJustStarted(flow.SourceConnectorClass):
 		fd.Severity, fd.Kind = finding.Info, check.KindHarmless
 		fd.Cause = "MirrorMaker 2 has just started and is creating the target topics"
@@ -50,6 +53,20 @@ func findNotMirrored(model *flow.Model, s flow.CheckSubject) *finding.Finding {
 	return fd
 }
 
+// collidingTopic returns a topic on the target that keeps the target topic from being created, or "". Kafka does not allow two names that
+// differ only in . and _, because their metrics would have the same name.
+func collidingTopic(row flow.GroupPartition) string {
+	unify := func(name string) string { return strings.ReplaceAll(name, ".", "_") }
+	byUnifiedName := flow.CachePerFlow(row.Flow, "target topics by unified name", func(f *flow.Flow) map[string]string {
+		out := map[string]string{}
+		for _, t := range f.Dst.Topics().ValueOr(nil) {
+			out[unify(t.Name)] = t.Name
+		}
+		return out
+	})
+	return byUnifiedName[unify(row.TargetTopicName)]
+}
+
 func fixMissingTargetTopic(x check.MergedFinding) []repair.Fix {
 	f, words := x.Flow, repair.DeploymentPhrasesFor(x.Flow)
 	text := fmt.Sprintf("Check %s for errors about this topic (most often a missing Create or Describe ACL), then restart %s.", words.LogLocation, words.WhatToRestartShort)
@@ -58,6 +75,8 @@ func fixMissingTargetTopic(x check.MergedFinding) []repair.Fix {
 		return fixInternalName(f)
 	case f.SourceConnectorDownReason() != "":
 		text = "Correct what made the connector fail (its log has the stack trace), then restart " + words.WhatToRestart + "."
+	case collidingTopic(x.FirstGroupPartition()) != "":
+		return changeTopicName(rejectedRecords{Flow: f})
 	case len(deleted) > 0: // replicated before: a restart would recreate the target topic without its old records
 		again := repair.ReplicateFromStartFix(f, deleted)
 		again.Text = "The topic was replicated before. If the target topic was deleted and does not exist under another name: " + again.Text
