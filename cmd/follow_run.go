@@ -165,7 +165,10 @@ func (o *followOptions) runRounds(ctx context.Context, s *session.Session, f *fo
 		Interval: o.Interval, Once: o.Once, Monitor: monitor, Clients: s.Clients,
 		Log:         &follow.EventLog{Writer: term.NewEscapingWriter(o.streams.Out), JSON: o.Format == "json", Verbose: o.Verbose, Quiet: o.Quiet},
 		LogRequired: o.DryRun && (o.Once || o.State == "" && o.Listen == ""),
-		Sleep:       o.sleep,
+		Sleep: func(ctx context.Context, d time.Duration) error {
+			o.streams.EndProgress()
+			return o.sleep(ctx, d)
+		},
 	})
 	if last != nil && !o.Once {
 		o.logf("stopped; the committed offsets remain on the target")

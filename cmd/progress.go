@@ -2,7 +2,6 @@ package cmd
 
 import (
 	"fmt"
-	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
@@ -18,14 +17,8 @@ func writeProgressReporter(st *term.Streams, quiet bool, rewriting func(string))
 
 // progressReporter returns a callback that updates a single progress line on a terminal, and prints nothing otherwise.
 func progressReporter(st *term.Streams, quiet bool) func(string) {
-	screen := st.ErrScreen()
-	if quiet || !screen.TTY {
+	if quiet || !st.ErrScreen().TTY {
 		return func(string) {}
 	}
-	start := time.Now()
-	return func(s string) {
-		if time.Since(start) > 300*time.Millisecond {
-			st.ShowProgress(s)
-		}
-	}
+	return st.ShowProgress
 }

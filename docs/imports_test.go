@@ -39,7 +39,7 @@ var allowedImports = []struct{ pkg, may string }{
 	{"internal/jaas", ""},
 	{"internal/security", "internal/jaas internal/confdoc internal/security/keystore internal/security/aws"},
 	{"internal/term", ""},
-	{"internal/wire", "internal/kafka"},
+	{"internal/wire", "internal/kafka internal/progress"},
 	{"formatters", ""},
 	{"internal/mm2", "formatters internal/kafka internal/javaregex"},
 	{"internal/mm2/conf", "internal/mm2 internal/confdoc"},

@@ -62,7 +62,8 @@ func (o *Config) open(s *Session, inputs *input.LoadedFiles, alias string, addrs
 	if err != nil {
 		return collect.Cluster{}, problem.Usagef("cluster %s: %w", alias, err)
 	}
-	cfg := wire.Config{Bootstrap: addrs, TLS: set.TLS, SASL: set.SASL, Timeout: o.Timeout, Alias: alias, AddressMap: inputs.AddressMap, SettingOrigins: set.Origins, AuthFailureHint: set.AuthFailureHint}
+	cfg := wire.Config{Bootstrap: addrs, TLS: set.TLS, SASL: set.SASL, Timeout: o.Timeout, Alias: alias, AddressMap: inputs.AddressMap, SettingOrigins: set.Origins, AuthFailureHint: set.AuthFailureHint,
+		Progress: s.Progress}
 	c, err := wire.NewClient(cfg)
 	if err != nil {
 		return collect.Cluster{}, problem.Wrap(problem.Usage, err)

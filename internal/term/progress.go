@@ -1,26 +1,67 @@
 package term
 
 import (
-	"fmt"
 	"io"
 	"os"
 	"sync"
 	"sync/atomic"
+	"time"
+)
+
+const (
+	eraseLine = "\r\x1b[K"
+	// progressDelay is how long a command must be busy before its progress is shown, and how often the line is redrawn.
+	progressDelay = time.Second
 )
 
 // progress is a transient status line on the terminal. It is erased before any other output is written.
 type progress struct {
 	mu    sync.Mutex
 	shown bool
-	err   *os.File
+	err   io.Writer
+	delay time.Duration
+
+	busySince time.Time
+	// line returns the text to show for a step that has lasted this long. It is nil after other output, which ends the step.
+	line      func(time.Duration) string
+	stepSince time.Time
+	redraw    *time.Timer
 }
 
-const eraseLine = "\r\x1b[K"
+func (p *progress) begin(line func(time.Duration) string) {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.line, p.stepSince = line, time.Now(); p.busySince.IsZero() {
+		p.busySince = p.stepSince
+	}
+	p.draw()
+}
+
+// draw shows the current step, and does so again after a while: a step may report nothing more until it ends. p.mu must be held.
+func (p *progress) draw() {
+	if p.line == nil {
+		return
+	}
+	wait := p.delay - time.Since(p.busySince)
+	if wait <= 0 {
+		p.shown, wait = true, p.delay
+		io.WriteString(p.err, eraseLine+p.line(time.Since(p.stepSince)))
+	}
+	if p.redraw != nil {
+		p.redraw.Reset(wait)
+		return
+	}
+	p.redraw = time.AfterFunc(wait, func() {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.draw()
+	})
+}
 
 func (p *progress) erase() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.shown {
+	if p.line = nil; p.shown {
 		io.WriteString(p.err, eraseLine)
 		p.shown = false
 	}
@@ -54,30 +95,36 @@ func (s *Streams) FirstWriteError() error {
 }
 
 // isStderr reports whether s is stderr. Control characters are escaped there, because messages may quote untrusted names.
-func (s *stream) isStderr() bool { return s.file == s.line.err }
+func (s *stream) isStderr() bool { return io.Writer(s.file) == s.line.err }
 
 // Fd exposes the file descriptor for terminal detection.
 func (s *stream) Fd() uintptr { return s.file.Fd() }
 
+// ShowProgress names the current step on stderr, which must be a terminal. A step that lasts also shows for how long.
 func (s *Streams) ShowProgress(text string) {
-	screen := s.ErrScreen()
-	if text = screen.Sanitize(text) + " " + screen.Ellipsis(); screen.MaxTableWidth > 1 {
-		text = screen.TruncateMiddle(text, screen.MaxTableWidth-1) // eraseLine could not erase a line that wraps
-	}
 	e, ok := s.Err.(*stream)
 	if !ok {
-		fmt.Fprint(s.Err, eraseLine+text)
 		return
 	}
-	e.line.mu.Lock()
-	defer e.line.mu.Unlock()
-	e.line.shown = true
-	io.WriteString(e.file, eraseLine+text)
+	e.line.begin(func(lasted time.Duration) string {
+		screen := s.ErrScreen()
+		line := screen.Sanitize(text) + " " + screen.Ellipsis()
+		if lasted >= 2*time.Second {
+			line += " " + lasted.Truncate(time.Second).String()
+		}
+		if screen.MaxTableWidth > 1 {
+			line = screen.TruncateMiddle(line, screen.MaxTableWidth-1) // eraseLine could not erase a line that wraps
+		}
+		return line
+	})
 }
 
-// EndProgress erases the progress line. It is only needed if no further output follows.
+// EndProgress erases the progress line. Later steps are again shown only if they last.
 func (s *Streams) EndProgress() {
 	if e, ok := s.Err.(*stream); ok {
 		e.line.erase()
+		e.line.mu.Lock()
+		defer e.line.mu.Unlock()
+		e.line.busySince = time.Time{}
 	}
 }

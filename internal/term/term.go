@@ -30,7 +30,7 @@ type Streams struct {
 }
 
 func StandardStreams() *Streams {
-	line := &progress{err: os.Stderr}
+	line := &progress{err: os.Stderr, delay: progressDelay}
 	return &Streams{In: os.Stdin, Out: &stream{file: os.Stdout, line: line}, Err: &stream{file: os.Stderr, line: line}, Env: os.Getenv}
 }
 

@@ -33,6 +33,7 @@ type Config struct {
 	Timeout         time.Duration     // a request fails after this long without progress; default 60s
 	Guard           RequestGuard
 	OnRequest       func(SentRequest) // called before each request is sent, possibly concurrently
+	Progress        func(string)      // receives the progress of long partition reads, possibly concurrently; may be nil
 	Alias           string            // cluster name for error messages
 	SettingOrigins  map[string]string // file:line of each TLS and SASL setting, for error hints; may be nil
 	AuthFailureHint string            // optional; replaces the default hint for a rejected password

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/progress"
 )
 
 type ReadOptions struct {
@@ -60,7 +61,7 @@ func (r *partitionRead) run(ctx context.Context) (ReadStats, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	c, to := r.c, r.to
-	moved := time.Now()
+	from, begun, moved := r.stats.NextOffset, time.Now(), time.Now()
 	for r.stats.NextOffset < to {
 		before := r.stats.NextOffset
 		err := c.retry(ctx, func(try int) error {
@@ -86,6 +87,7 @@ func (r *partitionRead) run(ctx context.Context) (ReadStats, error) {
 		}
 		if r.stats.NextOffset > before {
 			moved = time.Now()
+			r.reportProgress(from, moved.Sub(begun))
 		} else if time.Since(moved) > c.timeout {
 			return r.stats, r.fail(fmt.Errorf("%w: no records received at offset %d while reading up to %d", errNoProgress, r.stats.NextOffset, to))
 		}
@@ -94,6 +96,13 @@ func (r *partitionRead) run(ctx context.Context) (ReadStats, error) {
 		}
 	}
 	return r.stats, nil
+}
+
+// reportProgress stays silent for the first second, so that the many short reads do not hide the caller's own progress.
+func (r *partitionRead) reportProgress(from int64, elapsed time.Duration) {
+	if report := r.c.cfg.Progress; report != nil && elapsed > time.Second {
+		report(fmt.Sprintf("reading %v on %s: %s", r.tp, r.c.alias, progress.Describe(r.stats.NextOffset-from, r.to-from, elapsed)))
+	}
 }
 
 // corruptBatchError marks a record batch that cannot be decoded, corrupted either in transit or in the broker's log.

@@ -9,6 +9,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/progress"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -172,7 +173,7 @@ func (e *engine) write(ctx context.Context) {
 	if e.plan.Options.AllOrNothing {
 		n = max(len(todo), 1)
 	}
-	done := 0
+	done, begun := 0, e.opts.Now()
 	for part := range slices.Chunk(todo, n) {
 		if e.journalFailure != nil || ctx.Err() != nil {
 			e.refuseRemaining(part)
@@ -181,7 +182,7 @@ func (e *engine) write(ctx context.Context) {
 		e.writeBatch(ctx, part)
 		done += len(part)
 		if slices.ContainsFunc(part, func(j *groupJob) bool { return len(j.writes()) > 0 }) {
-			e.opts.Progress(fmt.Sprintf("groups written: %d of %d", done, len(todo)))
+			e.opts.Progress(fmt.Sprintf("groups written: %d of %d (%s)", done, len(todo), progress.Describe(int64(done), int64(len(todo)), e.opts.Now().Sub(begun))))
 		}
 	}
 	if e.journalFailure == nil {

@@ -20,7 +20,7 @@ func (p *Planner) NewFollower(ctx context.Context, c follow.Config) (*follow.Fol
 	if err := p.takeSnapshot(ctx); err != nil {
 		return nil, err
 	}
-	c.InitialSnapshot = p.snap
+	c.InitialSnapshot, c.FetchOptions.Progress = p.snap, p.session.Progress
 	p.complete(&c.Selection)
 	if _, err := p.selectOffsets(ctx, &c.Selection, new(p.opts.Budget)); errors.As(err, new(plan.ClusterReadError)) {
 		return nil, problem.Wrap(problem.Incomplete, err)

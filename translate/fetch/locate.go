@@ -60,6 +60,14 @@ type locator struct {
 // later steps need the final offsets.
 func newLocator(ctx context.Context, clusters []Cluster, ps []plan.TranslationRequest, o Options) *locator {
 	l := &locator{opts: o, positions: ps, answers: make([]plan.TranslationResult, len(ps)), clusters: map[string]Cluster{}, fetchers: map[string]*fetcher{}}
+	var mu sync.Mutex
+	l.opts.Progress = func(s string) {
+		if o.Progress != nil {
+			mu.Lock()
+			defer mu.Unlock()
+			o.Progress(s)
+		}
+	}
 	for _, c := range clusters {
 		l.clusters[c.Alias] = c
 	}
@@ -81,14 +89,6 @@ func TranslateOffsets(ctx context.Context, clusters []Cluster, ps []plan.Transla
 		l.opts.PageBytes = firstPageBytes
 	}
 	l.opts.PageBytes = min(l.opts.PageBytes, maxPageBytes)
-	tell, mu := l.opts.Progress, sync.Mutex{}
-	l.opts.Progress = func(s string) {
-		if tell != nil {
-			mu.Lock()
-			defer mu.Unlock()
-			tell(s)
-		}
-	}
 	for _, p := range l.pairs {
 		if l.clusters[p.to.Cluster].Client == nil {
 			return nil, l.stats, fmt.Errorf("cannot translate offsets to cluster %q: there is no connection to it, and target offsets can only be looked up on the target cluster", p.to.Cluster)

@@ -115,7 +115,7 @@ func (si *SyncIndex) partition(tp kafka.TopicPartition) *partitionSyncs {
 
 // TranslateOffsets translates source offsets by comparing records. It uses the cached offset syncs and does not read their topic again.
 func (si *SyncIndex) TranslateOffsets(ctx context.Context, clusters []Cluster, ps []plan.TranslationRequest, o RoundOptions) ([]plan.TranslationResult, error) {
-	o.CompareRecords, o.LimitReadsOnceFound, o.Progress = true, true, func(string) {}
+	o.CompareRecords, o.LimitReadsOnceFound = true, true
 	l := newLocator(ctx, clusters, ps, o.Options)
 	l.opts.PageBytes = firstFetchBytes(len(ps) / max(1, len(l.pairs)))
 	for _, p := range l.pairs {

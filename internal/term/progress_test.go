@@ -1,0 +1,33 @@
+package term
+
+import (
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+func TestProgressIsShownOnlyWhileACommandIsBusy(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var screen strings.Builder
+		p := &progress{err: &screen, delay: progressDelay}
+		step := func(name string) { p.begin(func(d time.Duration) string { return name + " " + d.String() }) }
+		expectAfter := func(d time.Duration, want string) {
+			t.Helper()
+			time.Sleep(d)
+			p.mu.Lock()
+			defer p.mu.Unlock()
+			if got := strings.ReplaceAll(screen.String(), eraseLine, "|"); got != want {
+				t.Errorf("%q, want %q", got, want)
+			}
+			screen.Reset()
+		}
+		step("connecting")
+		expectAfter(400*time.Millisecond, "")
+		step("reading")
+		expectAfter(2*time.Second, "|reading 600ms|reading 1.6s")
+		step("comparing")
+		p.erase()
+		expectAfter(time.Minute, "|comparing 0s|")
+	})
+}
