@@ -64,8 +64,8 @@ func (c *cache) read(ctx context.Context, from, to int64, a *allowance) (rs []ma
 
 func (c *cache) fetch(ctx context.Context, from int64, a *allowance) (*page, error) {
 	size, before, fetched := c.fetchSize(from), c.count, 0
-	a.memory.reserve(size)
-	defer func() { a.memory.settle(size, fetched, c.count-before) }()
+	settle := a.memory.reserve(size)
+	defer func() { settle(fetched, c.count-before) }()
 	if err := a.checkRemaining(); err != nil { // check after the wait for memory, during which other searches spend the budget
 		return nil, err
 	}

@@ -96,11 +96,11 @@ func (l *locator) topicReaders(ctx context.Context, alias, topic string, partiti
 		places[p] = plan.ClusterPartition{Cluster: alias, TopicPartition: kafka.TopicPartition{Topic: topic, Partition: int32(p)}}
 	}
 	var sides []match.PartitionReader
-	a := &allowance{budget: l.budget, memory: memory, left: l.budget.left()}
 	for p, x := range l.extentsOf(ctx, alias, places) {
 		if x.err != nil {
 			return nil, x.err
 		}
+		a := &allowance{budget: l.budget, memory: memory, left: l.budget.left()}
 		sides = append(sides, l.newReader(ctx, places[p], maxCachedRecords/(2*maxDeepSearches*partitions), x.Bounds, a))
 	}
 	return sides, nil

@@ -9,8 +9,8 @@ const (
 	// maxSearches is the most searches that run at once. Their fetches share requests, so that a distant cluster costs round trips for
 	// the depth of a search and not for the number of partitions.
 	maxSearches = 1024
-	// maxSharedRecords limits the records that these searches hold or await together: about 20 MB, and twice that in comparisons.
-	maxSharedRecords = 400 << 10
+	// maxSharedRecords limits the records that these searches hold or await together: about 36 MB, and twice that in comparisons.
+	maxSharedRecords = 768 << 10
 	// maxDeepSearches is how many searches may read on beyond that limit, each within its own cache size. So one can always finish.
 	maxDeepSearches = 8
 	// denseRecordBytes is the size of a well compressed record, which is assumed until pages have been read.
@@ -24,19 +24,23 @@ type recordPool struct {
 	held    int // records cached or awaited by all searches
 	deep    int
 	started int
-	waiting []*lease // oldest first
+	waiting []reservation // oldest search first
 
 	requestedBytes, fetchedRecords int64
 }
 
-// lease is one search's part of a recordPool. Only that search's goroutine may use it. A nil lease has no limit.
+// lease is one search's part of a recordPool. A nil lease has no limit.
 type lease struct {
-	pool     *recordPool
-	age      int
-	held     int
-	expected int // records reserved for the current fetch
-	isDeep   bool
-	granted  chan struct{}
+	pool   *recordPool
+	age    int
+	held   int
+	isDeep bool
+}
+
+type reservation struct {
+	lease   *lease
+	records int
+	granted chan struct{}
 }
 
 // runSearches calls search for 0 to n-1, starting them in that order, at most limit at once.
@@ -63,65 +67,73 @@ func (p *recordPool) runSearches(n, limit int, search func(i int, memory *lease)
 	workers.Wait()
 }
 
-// reserve waits until there is room for the records of a fetch of this many bytes.
-func (l *lease) reserve(bytes int) {
+// reserve waits until there is room for the records of a fetch of this many bytes. After the fetch, call settle with the number of
+// records fetched, and the number by which the search's caches grew.
+func (l *lease) reserve(bytes int) (settle func(fetched, growth int)) {
 	if l == nil {
-		return
+		return func(int, int) {}
 	}
-	l.pool.mu.Lock()
-	expected := bytes / denseRecordBytes
-	if p := l.pool; p.requestedBytes > 0 {
-		expected = int(float64(bytes) * float64(p.fetchedRecords) / float64(p.requestedBytes))
+	p := l.pool
+	expected := p.expectedRecords(bytes)
+	l.await(expected)
+	return func(fetched, growth int) {
+		p.mu.Lock()
+		defer p.mu.Unlock()
+		p.requestedBytes += int64(bytes)
+		p.fetchedRecords += int64(fetched)
+		l.add(growth - expected)
+		p.grant()
 	}
-	l.awaitAndUnlock(expected)
+}
+
+func (p *recordPool) expectedRecords(bytes int) int {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	if p.requestedBytes == 0 {
+		return bytes / denseRecordBytes
+	}
+	return int(float64(bytes) * float64(p.fetchedRecords) / float64(p.requestedBytes))
 }
 
 // makeDeep waits until the search is exempt from the shared limit. Call it before taking a lock that other searches may wait for.
 func (l *lease) makeDeep() {
+	const tooMany = maxSharedRecords + 1
 	if l != nil {
+		l.await(tooMany)
 		l.pool.mu.Lock()
-		l.awaitAndUnlock(maxSharedRecords + 1)
-		l.settle(0, 0, 0)
+		defer l.pool.mu.Unlock()
+		l.add(-tooMany)
+		l.pool.grant()
 	}
 }
 
-func (l *lease) awaitAndUnlock(expected int) {
+func (l *lease) await(records int) {
 	p := l.pool
-	if l.expected = expected; l.isDeep {
-		p.held += expected
+	p.mu.Lock()
+	if l.isDeep {
+		l.add(records)
 		p.mu.Unlock()
 		return
 	}
-	if l.granted == nil {
-		l.granted = make(chan struct{}, 1)
-	}
-	i, _ := slices.BinarySearchFunc(p.waiting, l.age, func(x *lease, age int) int { return x.age - age })
-	p.waiting = slices.Insert(p.waiting, i, l)
+	r := reservation{l, records, make(chan struct{})}
+	i, _ := slices.BinarySearchFunc(p.waiting, l.age, func(x reservation, age int) int { return x.lease.age - age })
+	p.waiting = slices.Insert(p.waiting, i, r)
 	p.grant()
 	p.mu.Unlock()
-	<-l.granted
+	<-r.granted
 }
 
-// settle replaces the reservation for a fetch by the number of records by which the search's caches grew.
-func (l *lease) settle(requestedBytes, fetchedRecords, growth int) {
-	if l == nil {
-		return
-	}
-	p := l.pool
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	p.requestedBytes += int64(requestedBytes)
-	p.fetchedRecords += int64(fetchedRecords)
-	p.held += growth - l.expected
-	l.held, l.expected = l.held+growth, 0
-	p.grant()
+// add changes the number of records that the search holds. The pool's mutex must be held.
+func (l *lease) add(records int) {
+	l.held += records
+	l.pool.held += records
 }
 
 func (l *lease) release() {
 	p := l.pool
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.held -= l.held; l.isDeep {
+	if l.add(-l.held); l.isDeep {
 		p.deep--
 	}
 	p.grant()
@@ -130,16 +142,16 @@ func (l *lease) release() {
 // grant lets waiting searches go on, as far as there is room. p.mu must be held.
 func (p *recordPool) grant() {
 	for len(p.waiting) > 0 {
-		l := p.waiting[0]
-		if p.held+l.expected > maxSharedRecords {
+		r := p.waiting[0]
+		if p.held+r.records > maxSharedRecords && !r.lease.isDeep {
 			if p.deep == maxDeepSearches {
 				return
 			}
-			l.isDeep = true
+			r.lease.isDeep = true
 			p.deep++
 		}
-		p.held += l.expected
+		r.lease.add(r.records)
 		p.waiting = p.waiting[1:]
-		l.granted <- struct{}{}
+		close(r.granted)
 	}
 }

@@ -16,12 +16,12 @@ func TestSearchesStayWithinTheirMemory(t *testing.T) {
 			if i%50 == 0 && page == 2 {
 				memory.makeDeep()
 			}
-			memory.reserve(pageRecords * denseRecordBytes)
+			settle := memory.reserve(pageRecords * denseRecordBytes)
 			for now, before := held.Add(pageRecords), peak.Load(); now > before && !peak.CompareAndSwap(before, now); {
 				before = peak.Load()
 			}
 			runtime.Gosched()
-			memory.settle(pageRecords*denseRecordBytes, pageRecords, pageRecords)
+			settle(pageRecords, pageRecords)
 		}
 		held.Add(-pages * pageRecords)
 		finished.Add(1)

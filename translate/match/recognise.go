@@ -47,28 +47,6 @@ const (
 	clockSlack = 1000
 )
 
-type sample struct {
-	records []Record
-	parts   []int
-}
-
-func (s *sample) add(part int, side PartitionReader, read func(PartitionReader, int64, int64) (*segment, error), width int64, centres []int64) error {
-	slices.Sort(centres)
-	var done int64
-	for _, place := range centres {
-		x, err := read(side, max(done, place-width), max(done, place+width))
-		if err != nil {
-			return err
-		}
-		s.records, s.parts, done = append(s.records, x.records...), append(s.parts, slices.Repeat([]int{part}, len(x.records))...), x.to
-	}
-	return nil
-}
-
-func (s *sample) endsPartition(i int) bool {
-	return i+1 == len(s.records) || s.parts[i+1] != s.parts[i]
-}
-
 // CompareTopics samples two topics, given as one reader per partition, to test whether dst was replicated from src. declared are the fields to
 // compare (--match). If it is 0, key and value must match, and timestamp and headers are used if they are preserved.
 func CompareTopics(src, dst []PartitionReader, declared RecordFields) (l TopicMatch, err error) {
@@ -102,19 +80,17 @@ func CompareTopics(src, dst []PartitionReader, declared RecordFields) (l TopicMa
 // areOldestMisplaced reports whether the oldest records are in different partitions on the two clusters. A replicator that partitions by
 // key moves only records produced before partitions were added, so the newest ones may not show it.
 func areOldestMisplaced(src, dst []PartitionReader, mask RecordFields) (bool, error) {
-	sampleFrom := func(ms int64) (both [2]sample, _ error) {
+	sampleFrom := func(ms int64) (both [2]sample, err error) {
 		for n, topic := range [][]PartitionReader{src, dst} {
-			for p, side := range topic {
+			both[n], err = sampleTopic(topic, loadTarget, sampleWidths[0], func(_ int, side PartitionReader) ([]int64, error) {
 				from, err := offsetAt(side, ms)
-				if err == nil {
-					err = both[n].add(p, side, loadTarget, sampleWidths[0], []int64{from + sampleWidths[0]})
-				}
-				if err != nil {
-					return both, err
-				}
+				return []int64{from + sampleWidths[0]}, err
+			})
+			if err != nil {
+				break
 			}
 		}
-		return both, nil
+		return both, err
 	}
 	both, err := sampleFrom(-1)
 	sources, targets := &both[0], &both[1]
@@ -136,36 +112,26 @@ func areOldestMisplaced(src, dst []PartitionReader, mask RecordFields) (bool, er
 // takeSamples reads the last records of every partition. If thoroughly is set, it also reads the first records and, since the replicator
 // may lag, the source records near the timestamp and offset of the target's last record.
 func takeSamples(src, dst []PartitionReader, width int64, thoroughly bool) (sources, targets *sample, err error) {
-	sources, targets = &sample{}, &sample{}
-	ends := func(b Bounds) []int64 {
-		if thoroughly {
-			return []int64{b.Start, b.LastStable}
+	ends := func(_ int, side PartitionReader) ([]int64, error) {
+		if b := side.Bounds(); thoroughly {
+			return []int64{b.Start, b.LastStable}, nil
 		}
-		return []int64{b.LastStable}
+		return []int64{side.Bounds().LastStable}, nil
 	}
-	lastTarget := map[int]Record{}
-	for p, side := range dst {
-		if err := targets.add(p, side, loadTarget, min(width, repeatWidth), ends(side.Bounds())); err != nil {
-			return nil, nil, err
-		}
-		if n := len(targets.records); n > 0 {
-			lastTarget[p] = targets.records[n-1]
-		}
+	onTarget, err := sampleTopic(dst, loadTarget, min(width, repeatWidth), ends)
+	if err != nil {
+		return nil, nil, err
 	}
-	for p, side := range src {
-		centres := ends(side.Bounds())
-		if last, ok := lastTarget[p%max(1, len(dst))]; ok && thoroughly {
-			byTime, err := offsetAt(side, last.Time)
-			if err != nil {
-				return nil, nil, err
-			}
-			centres = append(centres, byTime, last.Offset)
+	onSource, err := sampleTopic(src, loadSource, width, func(p int, side PartitionReader) ([]int64, error) {
+		centres, _ := ends(p, side)
+		last, hasLast := onTarget.lastUpTo(p % max(1, len(dst)))
+		if !hasLast || !thoroughly {
+			return centres, nil
 		}
-		if err := sources.add(p, side, loadSource, width, centres); err != nil {
-			return nil, nil, err
-		}
-	}
-	return sources, targets, nil
+		byTime, err := offsetAt(side, last.Time)
+		return append(centres, byTime, last.Offset), err
+	})
+	return &onSource, &onTarget, err
 }
 
 func compareSamples(sources, targets *sample, declared RecordFields) TopicMatch {
@@ -323,12 +289,11 @@ func compareSamplesBy(sources, targets *sample, mask RecordFields) TopicMatch {
 
 // SampleFingerprints hashes a topic's first and last records, as a cheap filter: topics that share no hash need no comparison.
 func SampleFingerprints(topic []PartitionReader, mask RecordFields) (map[uint64]bool, error) {
-	var s sample
-	for p, side := range topic {
-		b := side.Bounds()
-		if err := s.add(p, side, loadTarget, max(sampleWidths[0], 2048/int64(len(topic))), []int64{b.Start, b.LastStable}); err != nil {
-			return nil, err
-		}
+	s, err := sampleTopic(topic, loadTarget, max(sampleWidths[0], 2048/int64(max(1, len(topic)))), func(_ int, side PartitionReader) ([]int64, error) {
+		return []int64{side.Bounds().Start, side.Bounds().LastStable}, nil
+	})
+	if err != nil {
+		return nil, err
 	}
 	ids := make(map[uint64]bool, len(s.records))
 	for _, r := range s.records {

@@ -72,6 +72,7 @@ type Bounds struct{ Start, LastStable, End int64 }
 
 func (b Bounds) Clamp(o int64) int64 { return max(b.Start, min(o, b.End)) }
 
+// PartitionReader reads one partition. The readers of different partitions must be safe to use concurrently.
 type PartitionReader interface {
 	Bounds() Bounds
 	// Read returns the records in [from, to) in order, with markers and aborted records flagged. It may stop early, having covered only
