@@ -2,15 +2,12 @@ package wire
 
 import (
 	"context"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
-// Limits of the requests that combine concurrent calls. Several small Fetch requests overlap transfer and decoding better than a large one.
-const (
-	batchedFetchBytes    = 4 << 20
-	batchedOffsetQueries = 8000
-)
+const batchedOffsetQueries = 2 * maxPartitionsPerListOffsets
 
 type pageCall struct {
 	query    PageQuery
@@ -26,7 +23,7 @@ func (c *Client) FetchPage(ctx context.Context, q PageQuery, fn func(*PageRecord
 	}
 	call := pageCall{q, fn, make(chan PageResult, 1)}
 	key := queueKey{ctx, c.cachedLeader(kafka.TopicPartition{Topic: q.Topic, Partition: q.Partition})}
-	c.pageCalls.add(key, call, int(q.MaxBytes), batchedFetchBytes, func(calls []pageCall, release func()) {
+	c.pageCalls.add(key, call, c.lingerTime(), int(q.MaxBytes), maxFetchBytes, func(calls []pageCall, release func()) {
 		queries := make([]PageQuery, len(calls))
 		for i := range calls {
 			queries[i] = calls[i].query
@@ -41,6 +38,13 @@ func (c *Client) FetchPage(ctx context.Context, q PageQuery, fn func(*PageRecord
 		}
 	})
 	return <-call.result
+}
+
+// lingerTime is how long a call waits for others to join it. Like a producer's linger.ms, the wait fills requests. As a fraction of the
+// latest request's duration, it costs next to nothing on a fast network.
+func (c *Client) lingerTime() time.Duration {
+	const longest = 20 * time.Millisecond // the latest request may have been a slow one
+	return min(time.Duration(c.latestDuration.Load())/16, longest)
 }
 
 // cachedLeader returns the partition's leader in the latest metadata, or -1.
@@ -61,7 +65,7 @@ type offsetsCall struct {
 // ListOffsetsBatched is ListOffsets for callers with few queries each. Concurrent calls with the same ctx value share requests.
 func (c *Client) ListOffsetsBatched(ctx context.Context, queries ...ListOffsetsQuery) []ListedOffset {
 	call := offsetsCall{queries, make(chan []ListedOffset, 1)}
-	c.offsetsCalls.add(queueKey{ctx, -1}, call, len(queries), batchedOffsetQueries, func(calls []offsetsCall, _ func()) {
+	c.offsetsCalls.add(queueKey{ctx, -1}, call, c.lingerTime(), len(queries), batchedOffsetQueries, func(calls []offsetsCall, _ func()) {
 		var all []ListOffsetsQuery
 		for _, x := range calls {
 			all = append(all, x.queries...)

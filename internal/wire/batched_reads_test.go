@@ -88,7 +88,7 @@ func TestTieredStorageIsWaitedForWithoutHoldingUpOthers(t *testing.T) {
 	t.Parallel()
 	c, isWarm := serveCold(t, true)
 	shared, cold := ctx(t), make(chan PageResult, 1)
-	c.pageCalls.latency = time.Second // the longest linger, so that both partitions share a request
+	c.latestDuration.Store(int64(time.Second)) // the longest linger, so that both partitions share a request
 	go func() { cold <- c.FetchPage(shared, PageQuery{"log", 0, 0, 1000, false}, ignoreRecord) }()
 	if r := c.FetchPage(shared, PageQuery{"log", 1, 0, 1000, false}, ignoreRecord); r.Err != nil || r.Records != 10 {
 		t.Fatalf("%+v", r)

@@ -9,16 +9,11 @@ import (
 // maxBatchesInFlight limits the concurrent requests of one batcher to one broker. Each needs a connection of its own.
 const maxBatchesInFlight = 8
 
-// lingerDivisor sets how long a call waits for others to join it: this fraction of the latest request's duration. Like a producer's
-// linger.ms, the wait fills requests, and it costs next to nothing on a fast network.
-const lingerDivisor = 16
-
 // batcher combines concurrent calls into few requests, so that goroutines that each work on one partition share their round trips. The
 // zero value is ready to use.
 type batcher[T any] struct {
-	mu      sync.Mutex
-	queues  map[queueKey]*callQueue[T]
-	latency time.Duration
+	mu     sync.Mutex
+	queues map[queueKey]*callQueue[T]
 }
 
 // queueKey identifies calls that may share a request. They need the same context, or one caller's cancellation would fail the others.
@@ -31,6 +26,7 @@ type callQueue[T any] struct {
 	batches     []*callBatch[T] // not sent yet; only the last one accepts calls
 	inFlight    int
 	isLingering bool
+	linger      time.Duration
 }
 
 type callBatch[T any] struct {
@@ -43,8 +39,9 @@ type callBatch[T any] struct {
 // some partitions do not hold up requests for others.
 type batchSender[T any] func(calls []T, release func())
 
-// add queues a call. Calls whose sizes add up to at most limit are passed to send together.
-func (b *batcher[T]) add(key queueKey, call T, size, limit int, send batchSender[T]) {
+// add queues a call. Calls whose sizes add up to at most limit are passed to send together; the first waits up to linger for
+// the others.
+func (b *batcher[T]) add(key queueKey, call T, linger time.Duration, size, limit int, send batchSender[T]) {
 	b.mu.Lock()
 	defer b.mu.Unlock()
 	q := b.queues[key]
@@ -52,7 +49,7 @@ func (b *batcher[T]) add(key queueKey, call T, size, limit int, send batchSender
 		if b.queues == nil {
 			b.queues = map[queueKey]*callQueue[T]{}
 		}
-		q = &callQueue[T]{}
+		q = &callQueue[T]{linger: linger}
 		b.queues[key] = q
 	}
 	if n := len(q.batches); n == 0 || q.batches[n-1].size+size > limit {
@@ -67,9 +64,8 @@ func (b *batcher[T]) add(key queueKey, call T, size, limit int, send batchSender
 }
 
 func (b *batcher[T]) linger(key queueKey, q *callQueue[T]) {
-	const longest = 20 * time.Millisecond // the latest request may have waited for a timeout
 	q.isLingering = true
-	time.AfterFunc(min(b.latency/lingerDivisor, longest), func() {
+	time.AfterFunc(q.linger, func() {
 		b.mu.Lock()
 		defer b.mu.Unlock()
 		q.isLingering = false
@@ -80,7 +76,7 @@ func (b *batcher[T]) linger(key queueKey, q *callQueue[T]) {
 // dispatch sends the batches that are full or have lingered, as far as the limit of requests allows. b.mu must be held.
 func (b *batcher[T]) dispatch(key queueKey, q *callQueue[T]) {
 	for q.inFlight < maxBatchesInFlight && (len(q.batches) > 1 || len(q.batches) == 1 && !q.isLingering) {
-		next, begun := q.batches[0], time.Now()
+		next := q.batches[0]
 		q.batches[0], q.batches = nil, q.batches[1:]
 		q.inFlight++
 		if len(q.batches) == 1 && !q.isLingering && q.inFlight < maxBatchesInFlight {
@@ -90,7 +86,6 @@ func (b *batcher[T]) dispatch(key queueKey, q *callQueue[T]) {
 			b.mu.Lock()
 			defer b.mu.Unlock()
 			q.inFlight--
-			b.latency = time.Since(begun)
 			b.dispatch(key, q)
 		})
 		go func() {

@@ -16,6 +16,7 @@ import (
 	"slices"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	kafkago "github.com/segmentio/kafka-go"
@@ -76,6 +77,7 @@ type Client struct {
 	cancelBackground context.CancelFunc
 	background       sync.WaitGroup
 	waits            waitClock
+	latestDuration   atomic.Int64 // of the latest successful request, in nanoseconds
 	pageCalls        batcher[pageCall]
 	offsetsCalls     batcher[offsetsCall]
 

@@ -47,7 +47,7 @@ func (c *Client) ListOffsets(ctx context.Context, queries []ListOffsetsQuery) []
 	tp := func(i int) kafka.TopicPartition {
 		return kafka.TopicPartition{Topic: queries[i].Topic, Partition: queries[i].Partition}
 	}
-	failed := fanOut(ctx, c, keys, 4000, func(ctx context.Context, keys []int, try int) (map[int32][]int, map[int]error) {
+	failed := fanOut(ctx, c, keys, max(1, len(keys)), func(ctx context.Context, keys []int, try int) (map[int32][]int, map[int]error) {
 		return routeByLeader(ctx, c, keys, tp, try)
 	}, func(ctx context.Context, n node, part []int) map[int]error {
 		bad := map[int]error{}
@@ -84,6 +84,8 @@ func routeByLeader[K comparable](ctx context.Context, c *Client, keys []K, tp fu
 	return parts, bad
 }
 
+const maxPartitionsPerListOffsets = 4000
+
 // splitOffsetQueries divides queries among ListOffsets requests. The queries in one request have the same isolation level and need the same
 // API version. A partition occurs only once per request, as brokers reject duplicates.
 func splitOffsetQueries(queries []ListOffsetsQuery, part []int) [][]int {
@@ -102,7 +104,7 @@ func splitOffsetQueries(queries []ListOffsetsQuery, part []int) [][]int {
 		k.turn = turns[at]
 		turns[at]++
 		w, ok := index[k]
-		if !ok {
+		if !ok || len(out[w]) == maxPartitionsPerListOffsets {
 			w = len(out)
 			index[k] = w
 			out = append(out, nil)

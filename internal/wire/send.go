@@ -115,6 +115,7 @@ func (c *Client) send(ctx context.Context, n node, req kmsg.Request, resp kmsg.R
 		c.waits.recordStall(time.Since(begun) - time.Duration(lastProgress.Load()))
 	}
 	if err == nil {
+		c.latestDuration.Store(int64(time.Since(begun)))
 		err = m.read()
 	}
 	if err != nil {

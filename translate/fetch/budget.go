@@ -21,6 +21,7 @@ type budgetTracker struct {
 	limits   ReadBudget
 	begun    time.Time
 	spent    atomic.Int64
+	spare    atomic.Int64 // bytes of their shares that finished searches have not used
 	timedOut atomic.Bool
 }
 

@@ -22,7 +22,9 @@ const (
 	maxAttempts = 4
 	// minShareBytes is the read budget guaranteed to each offset while the overall budget lasts: one or two fetches from each cluster.
 	minShareBytes = 4 * firstPageBytes
-	progressEvery = 100 * time.Millisecond
+	// maxBorrowedBytes is how far a search may exceed its share, with what others left over. That saves the round trips of a retry.
+	maxBorrowedBytes = 4 << 20
+	progressEvery    = 100 * time.Millisecond
 )
 
 func (l *locator) byRecords(ctx context.Context) {
@@ -145,26 +147,15 @@ func (l *locator) rejectIfUnreadable(p *partitionPair) bool {
 	return false
 }
 
-type budgetSplitter struct {
-	mu    sync.Mutex
-	b     *budgetTracker
-	pairs int
-}
-
-func (b *budgetSplitter) next() int64 {
-	b.mu.Lock()
-	defer b.mu.Unlock()
-	n := b.b.left() / int64(max(1, b.pairs))
-	b.pairs--
-	return max(n, minShareBytes)
-}
-
 // comparePendingPartitions compares the records of each pending source partition with its target partition, many at once.
 func (l *locator) comparePendingPartitions(ctx context.Context, todo []*partitionPair) {
-	share := budgetSplitter{b: l.budget, pairs: len(todo)}
+	share := max(l.budget.left()/int64(len(todo)), minShareBytes)
+	l.budget.spare.Store(0)
 	cacheSize := maxCachedRecords / (2 * min(maxDeepSearches, len(todo)))
 	l.search("comparing records in", "partitions", len(todo), func(i int, memory *lease) {
-		l.compare(ctx, todo[i], cacheSize, &allowance{budget: l.budget, memory: memory, left: max(share.next(), todo[i].neededBytes)})
+		a := &allowance{budget: l.budget, memory: memory, left: max(share, todo[i].neededBytes), borrowable: maxBorrowedBytes}
+		l.compare(ctx, todo[i], cacheSize, a)
+		l.budget.spare.Add(min(max(0, a.left), maxBorrowedBytes))
 	})
 }
 

@@ -9,16 +9,30 @@ import (
 
 // allowance is the share of the read budget for one source partition and its target partition together.
 type allowance struct {
-	budget  *budgetTracker
-	memory  *lease
-	left    int64 // unspent bytes
-	refused bool
-	wanted  int64 // bytes to reserve for a retry, after a read was too large for this allowance
-	failure error // last read error; the comparison may continue with a less exact result
+	budget     *budgetTracker
+	memory     *lease
+	left       int64 // unspent bytes
+	borrowable int64 // bytes that may still be taken from the shares that finished searches left over
+	refused    bool
+	wanted     int64 // bytes to reserve for a retry, after a read was too large for this allowance
+	failure    error // last read error; the comparison may continue with a less exact result
+}
+
+// borrow raises the allowance to wanted bytes if it has fewer than needed, and if that much is to spare.
+func (a *allowance) borrow(wanted, needed int64) {
+	more := wanted - a.left
+	if a.left >= needed || more > a.borrowable {
+		return
+	}
+	if a.budget.spare.Add(-more) < 0 {
+		a.budget.spare.Add(more)
+		return
+	}
+	a.left, a.borrowable = wanted, a.borrowable-more
 }
 
 func (a *allowance) checkRemaining() error {
-	if a.left <= 0 || a.budget.exhausted() != "" {
+	if a.borrow(minShareBytes, 1); a.left <= 0 || a.budget.exhausted() != "" {
 		a.refused = true
 		return match.ErrOverBudget
 	}
@@ -27,6 +41,7 @@ func (a *allowance) checkRemaining() error {
 
 // affords reports whether a read fits this partition's budget. If only the overall budget suffices, it records how much a retry needs.
 func (a *allowance) affords(bytes int64) bool {
+	a.borrow(bytes+bytes/2, bytes)
 	if bytes > a.left && bytes <= a.budget.left() {
 		a.refused, a.wanted = true, max(a.wanted, bytes+bytes/2+minShareBytes)
 	}
