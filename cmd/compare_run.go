@@ -52,7 +52,7 @@ func (o *compareOptions) compareClusters(ctx context.Context, sides *clusterPair
 	}
 	ctx, cancel := s.ContextWithDeadline(ctx)
 	defer cancel()
-	source, target := fetch.LogReader{Client: sides.source.Client}, fetch.LogReader{Client: sides.target.Client}
+	source, target := &fetch.LogReader{Client: sides.source.Client}, &fetch.LogReader{Client: sides.target.Client}
 	choice := compare.TopicSelection{Flow: sides.flow, ExplicitTopics: session.NamesWithoutWildcards(o.Topics), TopicMap: mapped}
 	if choice.TopicFilter, err = session.CompileNameFilter("--topic", o.Topics); err != nil {
 		return nil, err
@@ -119,7 +119,7 @@ func (c *clusterPair) selectFlow(s *session.Session, isConfigured bool) error {
 	return nil
 }
 
-func checkTopicsExist(ctx context.Context, source fetch.LogReader, choice compare.TopicSelection) error {
+func checkTopicsExist(ctx context.Context, source *fetch.LogReader, choice compare.TopicSelection) error {
 	for _, name := range slices.Concat(choice.ExplicitTopics, slices.Sorted(maps.Keys(choice.TopicMap))) {
 		if slices.Contains(choice.SourceTopics, name) {
 			continue

@@ -44,6 +44,8 @@ func (w *partitionWalk) readErr() error { return cmp.Or(w.source.err, w.target.e
 func (w *partitionWalk) walk(ctx context.Context) {
 	defer w.source.releaseBuffers()
 	defer w.target.releaseBuffers()
+	w.source.prefetch(ctx)
+	w.target.prefetch(ctx)
 	w.skipExpired(ctx)
 	for ctx.Err() == nil {
 		s, t := w.source.peek(ctx, 1), w.target.peek(ctx, 1)

@@ -81,7 +81,7 @@ func (c *comparison) explainByCompaction(ctx context.Context) {
 // make compaction remove an older record.
 func (c *comparison) recordsOfKeys(ctx context.Context, keys bloomFilter) *sorter {
 	found := c.newSorter()
-	inParallel(c.readers, c.walks, func(w *partitionWalk) {
+	c.eachWalk((*partitionWalk).sourceOffsets, func(w *partitionWalk) {
 		if w.readErr() != nil {
 			return
 		}

@@ -12,9 +12,6 @@ package compare
 import (
 	"cmp"
 	"context"
-	"fmt"
-	"sync"
-	"sync/atomic"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -29,8 +26,9 @@ type Cluster interface {
 	Bounds(ctx context.Context, p kafka.TopicPartition) (match.Bounds, error)
 	// OffsetAt returns the first offset with a timestamp at or after ms, or -1.
 	OffsetAt(ctx context.Context, p kafka.TopicPartition, ms int64) (int64, error)
-	// Page makes one fetch of the given size and appends the records in [from, next) to buf. If committed is set, it flags aborted records.
-	Page(ctx context.Context, p kafka.TopicPartition, from int64, bytes int, committed bool, buf []match.Record) (_ []match.Record, next int64, _ error)
+	// Page makes one fetch of the given size and appends the records in [from, next) to buf, as far as its capacity allows. If committed is
+	// set, it flags aborted records. recordBytes is the average compressed size of the fetched records, or 0 if there were none.
+	Page(ctx context.Context, p kafka.TopicPartition, from int64, bytes int, committed bool, buf []match.Record) (_ []match.Record, next, recordBytes int64, _ error)
 }
 
 type Options struct {
@@ -41,46 +39,58 @@ type Options struct {
 	Wait         time.Duration  // how long to wait for replication to catch up, from the start of the comparison
 	Allow        []RecordStatus // differences that are reported but do not fail the comparison
 	MaxTempBytes int64
+	Shard        Shard
 	Progress     func(string) // may be nil; never called concurrently
 
 	window, rowsInMemory int // only tests override the defaults
 }
 
 const (
-	maxConcurrentReads   = 4 // limits both the partitions read and the topics compared at once
-	maxConcurrentLookups = 16
-	defaultWindow        = 8192 // how many records to look ahead, on each cluster, for the next matching pair
-	defaultRowsInMemory  = 32768
-	pollEvery            = 200 * time.Millisecond
+	defaultWindow       = 8192 // how many records to look ahead, on each cluster, for the next matching pair
+	defaultRowsInMemory = 32768
+	pollEvery           = 200 * time.Millisecond
 )
 
 type sharedState struct {
 	Options
 	source, target Cluster
 	space          *spill.Limits
-	readers        chan struct{} // semaphore for partition reads
-	sorting        sync.Mutex    // allows one large sort at a time, to bound memory
+	limits         limits
 	waitUntil      time.Time
-	read           atomic.Int64
 }
 
 // Run compares each source topic with its target topic, covering the records that are on the source when it starts. Errors are reported in
 // the topic's InconclusiveReasons.
 func Run(ctx context.Context, source, target Cluster, pairs []TopicPair, o Options) *Report {
-	o.window = cmp.Or(o.window, defaultWindow)
-	s := &sharedState{Options: o, source: source, target: target, readers: make(chan struct{}, maxConcurrentReads),
-		space: &spill.Limits{MaxDiskBytes: o.MaxTempBytes, MaxRowsInMemory: cmp.Or(o.rowsInMemory, defaultRowsInMemory)}}
-	defer s.showProgress()()
-	topics := make([]*topic, len(pairs))
+	o.window, o.rowsInMemory = cmp.Or(o.window, defaultWindow), cmp.Or(o.rowsInMemory, defaultRowsInMemory)
+	s := &sharedState{Options: o, limits: newLimits(o.rowsInMemory),
+		space: &spill.Limits{MaxDiskBytes: o.MaxTempBytes, MaxRowsInMemory: o.rowsInMemory, MaxTotalRows: maxUnpairedRows}}
+	s.source, s.target = sharedCluster{source, ctx, s.limits.fetches}, sharedCluster{target, ctx, s.limits.fetches}
+	var topics []*topic
 	var partitions []*partition
-	for i, pair := range pairs {
-		topics[i] = s.newTopic(pair)
-		partitions = append(partitions, topics[i].partitions...)
+	partitionCounts := map[string]int{}
+	for _, pair := range pairs {
+		t := s.newTopic(pair)
+		partitionCounts[t.Topic] = len(t.partitions)
+		if len(t.share) > 0 || o.Shard.owns(t.Topic, 0) { // a skipped topic has no partitions, but one shard must report it
+			topics, partitions = append(topics, t), append(partitions, t.partitions...)
+		}
 	}
-	inParallel(make(chan struct{}, maxConcurrentLookups), partitions, func(p *partition) { p.fetchSourceEnd(ctx) })
+	inParallel(s.limits.lookups, partitions, oneEach, func(p *partition) { p.fetchSourceRange(ctx, o.Since) })
 	s.waitUntil = time.Now().Add(o.Wait)
-	inParallel(make(chan struct{}, maxConcurrentReads), topics, func(t *topic) { t.compare(ctx) })
-	return s.report(topics)
+	for _, t := range topics {
+		t.planProgress(t.share)
+	}
+	defer s.showProgress(topics)()
+	inParallel(s.limits.topics, topics, (*topic).startedBytes, func(t *topic) {
+		t.compare(ctx)
+		if t.needsOtherPartitions() {
+			t.planProgress(t.partitions)
+			t.compareWholeTopic(ctx)
+		}
+		t.readOffsets.Store(t.plannedOffsets.Load())
+	})
+	return s.report(topics, partitionCounts)
 }
 
 // pause sleeps briefly to let replication catch up. It returns false once Options.Wait has expired.
@@ -92,34 +102,4 @@ func (s *sharedState) pause(ctx context.Context) bool {
 	case <-time.After(min(left, pollEvery)):
 		return left > 0
 	}
-}
-
-func (s *sharedState) showProgress() (stop func()) {
-	if s.Progress == nil {
-		return func() {}
-	}
-	done := make(chan struct{})
-	go func() {
-		for tick := time.Tick(time.Second); ; {
-			select {
-			case <-done:
-				return
-			case <-tick:
-				s.Progress(fmt.Sprintf("comparing: %d records read", s.read.Load()))
-			}
-		}
-	}()
-	return func() { done <- struct{}{} }
-}
-
-func inParallel[T any](places chan struct{}, items []T, do func(T)) {
-	var all sync.WaitGroup
-	for _, item := range items {
-		places <- struct{}{}
-		all.Go(func() {
-			defer func() { <-places }()
-			do(item)
-		})
-	}
-	all.Wait()
 }

@@ -51,7 +51,7 @@ func (t *topic) compareWalks(ctx context.Context, walks []*partitionWalk, isSamp
 	for _, w := range walks {
 		w.comparison, c.byNumber[w.partition.number] = c, w
 	}
-	inParallel(t.readers, walks, func(w *partitionWalk) { w.walk(ctx) })
+	c.eachWalk((*partitionWalk).unreadOffsets, func(w *partitionWalk) { w.walk(ctx) })
 	unpaired := c.unpaired.source.Len() + c.unpaired.target.Len()
 	listed := c.resolveUnpaired(ctx)
 	if ctx.Err() != nil { // a canceled sort may drop unpaired records, so only the count of equal records is reliable
@@ -78,14 +78,14 @@ func (c *comparison) resolveUnpaired(ctx context.Context) *rangeList {
 	}
 	hasStrayCopies := c.unpaired.target.Len() > 0
 	if hasStrayCopies {
-		inParallel(c.readers, c.walks, func(w *partitionWalk) {
+		c.eachWalk((*partitionWalk).tailOffsets, func(w *partitionWalk) {
 			w.readTail(ctx, c.unpaired.source.Add)
 			w.readNewest(ctx, c.unpaired.source.Add)
 		})
 	}
 	listed := c.joinAndClassify(ctx)
 	if !hasStrayCopies { // the unread source records can match nothing on the target, so count them without storing them
-		inParallel(c.readers, c.walks, func(w *partitionWalk) {
+		c.eachWalk((*partitionWalk).tailOffsets, func(w *partitionWalk) {
 			var tail rangeList
 			w.readTail(ctx, func(r unpairedRecord) { tail.add(w.count(w.classifySource(&r), &r), &r) })
 			c.mu.Lock()
@@ -97,10 +97,7 @@ func (c *comparison) resolveUnpaired(ctx context.Context) *rangeList {
 }
 
 func (c *comparison) joinAndClassify(ctx context.Context) *rangeList {
-	if isLarge := c.unpaired.source.Len()+c.unpaired.target.Len() > int64(c.space.MaxRowsInMemory); isLarge {
-		c.sorting.Lock()
-		defer c.sorting.Unlock()
-	}
+	defer c.limits.joins.acquire(c.unpaired.source.Len() + c.unpaired.target.Len())()
 	c.joinWithinPartitions()
 	c.joinAcrossPartitions()
 	c.findDuplicates(ctx)

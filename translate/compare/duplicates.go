@@ -20,7 +20,7 @@ func (c *comparison) findDuplicates(ctx context.Context) {
 		ids.add(r.sortKey)
 		moments.add(uint64(r.Time >> timeBucketBits))
 	}
-	inParallel(c.readers, c.walks, func(w *partitionWalk) {
+	c.eachWalk((*partitionWalk).sourceOffsets, func(w *partitionWalk) {
 		mayHoldOne := func(z timeRange) bool { return c.fields&match.FieldTimestamp == 0 || z.overlaps(moments) }
 		w.readAgain(ctx, mayHoldOne, func(r *match.Record) {
 			if id := identity(r, c.fields); ids.has(id) {

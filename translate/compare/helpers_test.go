@@ -131,19 +131,20 @@ func (c *fakeCluster) OffsetAt(_ context.Context, p kafka.TopicPartition, ms int
 	return none, nil
 }
 
-func (c *fakeCluster) Page(ctx context.Context, p kafka.TopicPartition, from int64, _ int, committed bool, buf records) (records, int64, error) {
+func (c *fakeCluster) Page(ctx context.Context, p kafka.TopicPartition, from int64, _ int, committed bool, buf records) (records, int64, int64, error) {
 	l := c.logs[p.Partition]
 	next := min(from+97, l.End)
 	if committed {
 		next = min(next, l.LastStable)
 	}
 	if l.failsAt > 0 && next > l.failsAt || from < l.Start {
-		return nil, from, errors.New("the broker is gone")
+		return nil, from, 0, errors.New("the broker is gone")
 	}
 	at := func(offset int64) int {
 		return sort.Search(len(l.records), func(i int) bool { return l.records[i].Offset >= offset })
 	}
-	return append(buf, l.records[at(from):at(next)]...), next, ctx.Err()
+	fetched := l.records[at(from):at(next)]
+	return append(buf, fetched[:min(len(fetched), cap(buf))]...), next, 100, ctx.Err()
 }
 
 // runCompare uses a window and a memory limit so small that a few hundred records exceed them.

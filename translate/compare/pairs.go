@@ -60,7 +60,8 @@ func (t TopicSelection) ResolveTargetTopics(ctx context.Context, source, target 
 			named = append(named, p)
 		}
 	}
-	inParallel(make(chan struct{}, maxConcurrentLookups), named, func(p *TopicPair) { p.describe(ctx, source, target) })
+	const maxDescribes = 16 // each may need a connection of its own
+	inParallel(newSemaphore(maxDescribes), named, oneEach, func(p *TopicPair) { p.describe(ctx, source, target) })
 	return pairs
 }
 

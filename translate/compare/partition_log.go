@@ -1,9 +1,9 @@
 package compare
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"iter"
 	"sort"
 	"sync/atomic"
 
@@ -15,7 +15,30 @@ import (
 type partitionLog struct {
 	cluster Cluster
 	kafka.TopicPartition
-	read *atomic.Int64
+	recordBytes *atomic.Int64 // compressed size of a record in the latest fetch from any partition of the topic, or 0
+}
+
+// sharedCluster makes all calls with the context of the run, because only calls with the same context share a request to a broker.
+type sharedCluster struct {
+	Cluster
+	ctx     context.Context
+	fetches *semaphore
+}
+
+func (c sharedCluster) Bounds(_ context.Context, p kafka.TopicPartition) (match.Bounds, error) {
+	return c.Cluster.Bounds(c.ctx, p)
+}
+
+func (c sharedCluster) OffsetAt(_ context.Context, p kafka.TopicPartition, ms int64) (int64, error) {
+	return c.Cluster.OffsetAt(c.ctx, p, ms)
+}
+
+func (c sharedCluster) Page(ctx context.Context, p kafka.TopicPartition, from int64, bytes int, committed bool, buf []match.Record) ([]match.Record, int64, int64, error) {
+	defer c.fetches.acquire(int64(bytes))()
+	if ctx.Err() != nil {
+		return nil, from, 0, context.Cause(ctx)
+	}
+	return c.Cluster.Page(c.ctx, p, from, bytes, committed, buf)
 }
 
 func (l partitionLog) bounds(ctx context.Context) (match.Bounds, error) {
@@ -37,63 +60,50 @@ func (l partitionLog) offsetAt(ctx context.Context, ms int64, b match.Bounds) (i
 	return max(b.Start, min(at, b.LastStable)), err
 }
 
-// Fetch sizes in bytes. Compression makes record sizes unpredictable, so the size adapts until a fetch has about pageRecords records.
+// Fetch sizes in bytes.
 const (
-	minPageBytes = 32 << 10
-	maxPageBytes = 1 << 20
-	pageRecords  = 4096
+	minPageBytes       = 32 << 10
+	maxPageBytes       = 1 << 20
+	assumedRecordBytes = 200 // until a fetch from the topic has shown the real size
 )
+
+// fetchBytes returns the fetch size for a range of offsets. A quarter is added, because a fetch that falls short costs a round trip.
+func (l partitionLog) fetchBytes(offsets int64) int {
+	records := min(offsets, maxPageRecords/2) * 5 / 4
+	return int(max(minPageBytes, min(records*cmp.Or(l.recordBytes.Load(), assumedRecordBytes), maxPageBytes)))
+}
 
 // page holds all records in [from, next), including transaction markers and aborted records.
 type page struct {
-	records    []match.Record
-	from, next int64
-	err        error
+	records       []match.Record
+	from, next    int64
+	neededRecords int64 // if the buffer was too small for the fetch, a capacity that is enough; otherwise 0
+	err           error
 }
 
-// pages reads [from, to), prefetching one page. A page is valid until the next iteration, and a page with an error is the last.
-func (l partitionLog) pages(ctx context.Context, from, to int64, committed bool) iter.Seq[page] {
-	return func(yield func(page) bool) {
-		if from >= to {
-			return
-		}
-		coming := make(chan page, 1)
-		fetch := func(from int64, bytes int, buf []match.Record) {
-			coming <- l.page(ctx, from, to, bytes, committed, buf)
-		}
-		var spare []match.Record
-		fetch(from, minPageBytes, nil)
-		for bytes := minPageBytes; ; {
-			p := <-coming
-			isLast := p.err != nil || p.next >= to
-			if !isLast {
-				wanted := int64(bytes) * min(pageRecords, 2*(to-p.next)) / int64(len(p.records)+1)
-				bytes = int(max(minPageBytes, min(wanted, 8*int64(bytes), maxPageBytes)))
-				go fetch(p.next, bytes, spare[:0])
-			}
-			if spare = p.records; !yield(p) || isLast {
-				return
-			}
-		}
-	}
-}
-
+// page makes one fetch for [from, to). The page ends early if buf is full.
 func (l partitionLog) page(ctx context.Context, from, to int64, bytes int, committed bool, buf []match.Record) page {
-	records, next, err := l.cluster.Page(ctx, l.TopicPartition, from, bytes, committed, buf)
+	records, next, recordBytes, err := l.cluster.Page(ctx, l.TopicPartition, from, bytes, committed, buf)
 	if err == nil && next <= from {
 		err = fmt.Errorf("%s now ends at offset %d, but previously reached %d: it was truncated or recreated; run again", l.TopicPartition, from, to)
 	}
 	if err != nil {
 		return page{from: from, next: from, err: err}
 	}
-	records = records[:sort.Search(len(records), func(i int) bool { return records[i].Offset >= to })]
-	l.read.Add(int64(len(records)))
-	return page{records: records, from: from, next: min(next, to)}
+	if recordBytes > 0 {
+		l.recordBytes.Store(recordBytes)
+	}
+	p := page{from: from, next: min(next, to)}
+	if n := len(records); n == cap(buf) && records[n-1].Offset+1 < p.next {
+		p.next, p.neededRecords = records[n-1].Offset+1, p.next-from
+	}
+	p.records = records[:sort.Search(len(records), func(i int) bool { return records[i].Offset >= to })]
+	return p
 }
 
 func (l partitionLog) find(ctx context.Context, from, to int64, fits func(*match.Record) bool) (*match.Record, error) {
-	for from < to {
-		p := l.page(ctx, from, to, minPageBytes, true, nil)
+	for capacity := int64(minPageRecords); from < to; capacity = min(8*capacity, pageRecords) {
+		p := l.page(ctx, from, to, minPageBytes, true, make([]match.Record, 0, min(capacity, to-from)))
 		if p.err != nil {
 			return nil, p.err
 		}

@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"cmp"
 	"slices"
 	"time"
 
@@ -95,6 +96,7 @@ type Report struct {
 	Command             string           `json:"command"`
 	Source              string           `json:"source"`
 	Target              string           `json:"target"`
+	Shard               *ShardInfo       `json:"shard,omitempty"`
 	Since               time.Time        `json:"since,omitzero"`
 	Allowed             []RecordStatus   `json:"allowed,omitempty"`
 	Verdict             Verdict          `json:"verdict"`
@@ -151,28 +153,61 @@ type OffsetRange struct {
 	Last      int64 `json:"last"`
 }
 
-func FailedReport(why string) *Report {
-	return &Report{SchemaVersion: 1, Command: "compare", Verdict: VerdictUnknown, Counts: RecordCounts{}, InconclusiveReasons: []string{why}, Topics: []TopicResult{}}
+func emptyReport() *Report {
+	return &Report{SchemaVersion: 1, Command: "compare", Verdict: VerdictComplete, Counts: RecordCounts{}, Topics: []TopicResult{}}
 }
 
-func (s *sharedState) report(topics []*topic) *Report {
-	out := FailedReport("there are no records to compare; check the direction, --topic and --since")
+func FailedReport(why string) *Report {
+	r := emptyReport()
+	r.MarkInconclusive(why)
+	return r
+}
+
+const whyNoRecords = "there are no records to compare; check the direction, --topic and --since"
+
+func (s *sharedState) report(topics []*topic, partitionCounts map[string]int) *Report {
+	out := emptyReport()
 	if out.Allowed = s.Allow; s.Since > 0 {
 		out.Since = time.UnixMilli(s.Since).UTC()
 	}
-	worst := VerdictComplete
 	for _, t := range topics {
-		result := t.result()
-		out.Topics = append(out.Topics, result)
-		out.Counts.add(result.Counts)
-		if result.Verdict.Rank() > worst.Rank() {
-			worst = result.Verdict
-		}
+		out.addTopic(t.result())
 	}
-	if hasAnswer := out.Counts.Sum(Same, InOtherPartition, Modified, OutOfOrder, Missing) > 0 || worst.Rank() >= VerdictLagging.Rank(); hasAnswer {
-		out.Verdict, out.InconclusiveReasons = worst, nil
+	if s.Shard.Count > 0 { // a shard may be empty; Merge checks that not all of them are
+		out.Shard = &ShardInfo{Shard: s.Shard, PartitionCounts: partitionCounts}
+	} else if !out.HasAnswer() {
+		out.MarkInconclusive(whyNoRecords)
 	}
 	return out
+}
+
+func (r *Report) addTopic(t TopicResult) {
+	r.Topics = append(r.Topics, t)
+	r.Counts.add(t.Counts)
+	if t.Verdict.Rank() > r.Verdict.Rank() {
+		r.Verdict = t.Verdict
+	}
+}
+
+// HasAnswer is false if the verdict is good only because no record was compared.
+func (r *Report) HasAnswer() bool {
+	return r.Counts.Sum(Same, InOtherPartition, Modified, OutOfOrder, Missing) > 0 || r.Verdict.Rank() >= VerdictLagging.Rank()
+}
+
+// conclude sorts the result's lists, and derives its counts and verdict from its partitions.
+func (t *TopicResult) conclude(allowed []RecordStatus) {
+	slices.SortFunc(t.Partitions, func(a, b PartitionResult) int { return cmp.Compare(a.Partition, b.Partition) })
+	slices.SortStableFunc(t.RecordRanges, func(a, b RecordRange) int {
+		x, y := cmp.Or(a.Source, a.Target), cmp.Or(b.Source, b.Target)
+		return cmp.Or(slices.Index(listedStatuses, a.Status)-slices.Index(listedStatuses, b.Status), cmp.Compare(x.Partition, y.Partition), cmp.Compare(x.First, y.First))
+	})
+	t.InconclusiveReasons = slices.Compact(slices.Sorted(slices.Values(t.InconclusiveReasons)))
+	t.Notes = slices.Compact(slices.Sorted(slices.Values(t.Notes)))
+	t.Counts = RecordCounts{}
+	for _, p := range t.Partitions {
+		t.Counts.add(p.Counts)
+	}
+	t.Verdict = t.verdict(allowed)
 }
 
 func (t *TopicResult) verdict(allowed []RecordStatus) Verdict {

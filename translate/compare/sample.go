@@ -12,8 +12,10 @@ import (
 
 type SampleSummary struct {
 	Blocks    int   `json:"places"`
-	BlockSize int   `json:"block"`   // in source offsets
-	Offsets   int64 `json:"offsets"` // total number of source offsets that could have been sampled
+	BlockSize int   `json:"block"`               // in source offsets
+	Offsets   int64 `json:"offsets"`             // total number of source offsets that could have been sampled
+	Requested int   `json:"requested,omitempty"` // the number of random blocks asked for
+	Expired   int   `json:"expired,omitempty"`   // blocks that retention has deleted on the target
 	// MaxFaultyFraction is the 95 % upper confidence bound for the fraction of blocks with a missing or modified record. It is computed
 	// only if every sampled record is on the target unchanged, and is 0 otherwise.
 	MaxFaultyFraction float64 `json:"faultyBelow,omitempty"`
@@ -24,10 +26,20 @@ const blockOffsets = 200
 // faultyBelow returns the 95 % upper confidence bound for the fraction of faulty blocks, if a random sample of this size has none.
 func faultyBelow(places int) float64 { return 1 - math.Pow(0.05, 1/float64(places)) }
 
+// boundFaultyFraction sets Sample.MaxFaultyFraction if the sample supports it. t must cover all partitions of the topic.
+func (t *TopicResult) boundFaultyFraction() {
+	if t.Verdict != VerdictSampleMatches || t.Counts.Sum(Missing, MissingFromSample, Modified, CompactedOnTarget) > 0 {
+		return
+	}
+	if proved := t.Sample.Requested - t.Sample.Expired; proved > 0 {
+		t.Sample.MaxFaultyFraction = faultyBelow(proved)
+	}
+}
+
 func (p *partition) offsets() int64 { return max(p.sourceEnd-p.from.source, 0) }
 
-func (t *topic) offsets() (n int64) {
-	for _, p := range t.partitions {
+func sumOffsets(partitions []*partition) (n int64) {
+	for _, p := range partitions {
 		n += p.offsets()
 	}
 	return n
@@ -35,16 +47,20 @@ func (t *topic) offsets() (n int64) {
 
 // isWorthSampling reports whether the user asked for sampling, and the topic is large enough for sampling to read less than a full scan.
 func (t *topic) isWorthSampling() bool {
-	return t.sharedState.SampleBlocks > 0 && t.offsets()/margin > int64(t.sharedState.SampleBlocks)
+	return t.sharedState.SampleBlocks > 0 && sumOffsets(t.partitions)/margin > int64(t.sharedState.SampleBlocks)
 }
 
 func (t *topic) sample(ctx context.Context) {
-	total := t.offsets()
-	t.out.Sample = &SampleSummary{BlockSize: blockOffsets, Offsets: total}
-	inParallel(make(chan struct{}, maxConcurrentReads), t.partitions, func(p *partition) {
-		share := math.Ceil(float64(t.sharedState.SampleBlocks) * float64(p.offsets()) / float64(total))
-		t.samplePartition(ctx, p, p.sampleBlocks(int(share), rand.New(rand.NewPCG(t.Seed, uint64(p.number)))))
+	total := sumOffsets(t.partitions)
+	t.out.Sample = &SampleSummary{BlockSize: blockOffsets, Offsets: total, Requested: t.SampleBlocks}
+	inParallel(t.limits.samples, t.share, oneEach, func(p *partition) {
+		t.samplePartition(ctx, p, p.sampleBlocks(t.randomBlocks(p, total), rand.New(rand.NewPCG(t.Seed, uint64(p.number)))))
 	})
+}
+
+// randomBlocks returns a partition's part of the sample of a topic with total offsets.
+func (t *topic) randomBlocks(p *partition, total int64) int {
+	return int(math.Ceil(float64(t.SampleBlocks) * float64(p.offsets()) / float64(total)))
 }
 
 // sampleBlocks returns the start offsets of n random blocks, plus those of the first and last block.
@@ -75,7 +91,7 @@ func (t *topic) samplePartition(ctx context.Context, p *partition, places []int6
 		t.mu.Lock()
 		t.out.Sample.Blocks++
 		if w.counts[ExpiredOnTarget] > 0 {
-			t.expiredBlocks++
+			t.out.Sample.Expired++
 		}
 		t.mu.Unlock()
 		if w.last.source != none {

@@ -4,6 +4,8 @@ import (
 	"context"
 	"iter"
 	"math"
+	"slices"
+	"sync/atomic"
 
 	"github.com/mm2doctor/mm2doctor/translate/match"
 )
@@ -19,9 +21,12 @@ type stream struct {
 
 	ahead  []record // fetched but not yet compared; backed by the store field
 	store  []record
-	pull   func() (page, bool)
-	stop   func()
-	recent *[recentIDs]struct{ id, content uint64 }
+	recent *recentIDTable
+
+	allowance   *pageAllowance
+	buffer      []match.Record
+	coming      chan page     // nil unless a fetch into buffer has been started
+	readOffsets *atomic.Int64 // for the progress line; may be nil
 
 	records        int64
 	identical      int64 // records that equal a recent one in the compared fields
@@ -32,6 +37,9 @@ type stream struct {
 	oldest, newest int64 // lowest and highest record timestamp read
 	timeRanges     []timeRange
 }
+
+// recentIDTable remembers recent records by fingerprint, to detect identical ones.
+type recentIDTable [recentIDs]struct{ id, content uint64 }
 
 // timeRange is an offset range with its oldest and newest timestamp, so that a search by timestamp can skip ranges that cannot match.
 type timeRange struct {
@@ -52,6 +60,8 @@ func newStream(l partitionLog, b match.Bounds, parts match.RecordFields, from, l
 
 func (s *stream) end() int64 { return min(s.limit, s.LastStable) }
 
+func (s *stream) unreadOffsets() int64 { return s.end() - s.next }
+
 func (s *stream) isExhausted() bool { return s.err != nil || s.next >= s.end() }
 
 // skipsStart and skipsEnd report whether the log has records before or after the range to read.
@@ -64,16 +74,36 @@ func (s *stream) startsAtRetention() bool { return s.Start > 0 && !s.skipsStart(
 // peek returns up to n records without consuming them. They are valid until the next call.
 func (s *stream) peek(ctx context.Context, n int) []record {
 	for len(s.ahead) < n && !s.isExhausted() {
-		if s.pull == nil {
-			s.pull, s.stop = iter.Pull(s.pages(ctx, s.next, s.end(), true))
-		}
-		if p, ok := s.pull(); ok {
-			s.add(p)
-		} else {
-			s.pull = nil // the iterator stopped at an outdated end offset, so start a new one
-		}
+		s.prefetch(ctx)
+		p := <-s.coming
+		s.coming = nil
+		s.add(p)
+		s.allowance.growFor(p)
+		s.prefetch(ctx)
 	}
 	return s.ahead[:min(n, len(s.ahead))]
+}
+
+// prefetch starts to fetch the next page, so that the fetches from both clusters overlap each other and the comparison.
+func (s *stream) prefetch(ctx context.Context) {
+	if s.coming != nil || s.isExhausted() {
+		return
+	}
+	coming, from, to, buffer := make(chan page, 1), s.next, s.end(), s.allowance.buffer(s.buffer, s.unreadOffsets())
+	s.coming, s.buffer = coming, buffer
+	go func() { coming <- s.page(ctx, from, to, s.fetchBytes(to-from), true, buffer) }()
+}
+
+// pages reads [from, to) without moving the stream. A page is valid until the next iteration, and a page with an error is the last.
+func (s *stream) pages(ctx context.Context, from, to int64, committed bool) iter.Seq[page] {
+	return func(yield func(page) bool) {
+		for p := (page{next: from}); p.next < to && p.err == nil; s.allowance.growFor(p) {
+			p = s.page(ctx, p.next, to, s.fetchBytes(to-p.next), committed, s.allowance.buffer(p.records, to-p.next))
+			if !yield(p) {
+				return
+			}
+		}
+	}
 }
 
 func (s *stream) take(n int) []record {
@@ -84,20 +114,20 @@ func (s *stream) take(n int) []record {
 
 // releaseBuffers frees the stream's buffers. Reading can continue from the first unconsumed record.
 func (s *stream) releaseBuffers() {
-	if s.stop != nil {
-		s.stop()
-	}
 	if len(s.ahead) > 0 {
 		s.next, s.records = s.ahead[0].Offset, s.records-int64(len(s.ahead))
 	}
-	s.ahead, s.store, s.pull, s.stop, s.recent = nil, nil, nil, nil, nil
+	s.ahead, s.store, s.buffer, s.coming, s.recent = nil, nil, nil, nil, nil
 }
 
 func (s *stream) add(p page) {
 	if s.err = p.err; s.err != nil {
 		return
 	}
-	s.store = append(s.store[:0], s.ahead...)
+	if s.readOffsets != nil {
+		s.readOffsets.Add(p.next - p.from)
+	}
+	s.store = slices.Grow(append(s.store[:0], s.ahead...), len(p.records))
 	z, expected := s.timeRangeFor(p), p.from
 	for i := range p.records {
 		r := &p.records[i]
@@ -133,7 +163,7 @@ func (s *stream) timeRangeFor(p page) *timeRange {
 
 func (s *stream) identify(r *match.Record) record {
 	if s.recent == nil {
-		s.recent = new([recentIDs]struct{ id, content uint64 })
+		s.recent = new(recentIDTable)
 	}
 	s.records++
 	id, content := identity(r, s.fields), mix(r.Key, r.Value)

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -17,11 +18,13 @@ type topic struct {
 	TopicPair
 	fields     match.RecordFields
 	partitions []*partition
+	share      []*partition // the partitions to compare: all, unless Options.Shard is set
 
-	mu            sync.Mutex // guards the fields below and the partitions' results
-	out           TopicResult
-	listed        rangeList
-	expiredBlocks int // sampled blocks that retention has deleted on the target
+	plannedOffsets, readOffsets atomic.Int64 // on the source, for the progress line
+
+	mu     sync.Mutex // guards the fields below and the partitions' results
+	out    TopicResult
+	listed rangeList
 }
 
 // partition is a source partition and the target partition with the same number.
@@ -39,27 +42,44 @@ type partition struct {
 const margin = 1000
 
 func (s *sharedState) newTopic(pair TopicPair) *topic {
-	t := &topic{sharedState: s, TopicPair: pair, fields: cmp.Or(s.Fields, AllFields), out: TopicResult{Topic: pair.Topic, TargetTopic: pair.TargetTopic, Counts: RecordCounts{}}}
+	t := &topic{sharedState: s, TopicPair: pair, fields: cmp.Or(s.Fields, AllFields)}
+	t.out = t.emptyResult()
 	if pair.SkipReason != "" {
 		t.addInconclusiveReason(pair.SkipReason)
 		return t
 	}
+	var sourceRecordBytes, targetRecordBytes atomic.Int64
 	for n := range int32(max(pair.Partitions, pair.TargetPartitions)) {
-		logOf := func(c Cluster, name string, partitions int) partitionLog {
+		logOf := func(c Cluster, name string, partitions int, recordBytes *atomic.Int64) partitionLog {
 			if int(n) >= partitions {
 				c = nil
 			}
-			return partitionLog{c, kafka.TopicPartition{Topic: name, Partition: n}, &s.read}
+			return partitionLog{c, kafka.TopicPartition{Topic: name, Partition: n}, recordBytes}
 		}
-		t.partitions = append(t.partitions, &partition{number: n, out: PartitionResult{Partition: n, Counts: RecordCounts{}},
-			source: logOf(s.source, pair.Topic, pair.Partitions), target: logOf(s.target, pair.TargetTopic, pair.TargetPartitions)})
+		p := &partition{number: n, source: logOf(s.source, pair.Topic, pair.Partitions, &sourceRecordBytes),
+			target: logOf(s.target, pair.TargetTopic, pair.TargetPartitions, &targetRecordBytes)}
+		p.out = p.emptyResult()
+		if t.partitions = append(t.partitions, p); s.Shard.owns(pair.Topic, n) {
+			t.share = append(t.share, p)
+		}
 	}
 	return t
 }
 
-func (p *partition) fetchSourceEnd(ctx context.Context) {
+func (t *topic) emptyResult() TopicResult {
+	return TopicResult{Topic: t.Topic, TargetTopic: t.TargetTopic, Counts: RecordCounts{}}
+}
+
+func (p *partition) emptyResult() PartitionResult {
+	return PartitionResult{Partition: p.number, Counts: RecordCounts{}}
+}
+
+// fetchSourceRange fixes the end of the source offsets to check. Their start is an estimate until locate is called.
+func (p *partition) fetchSourceRange(ctx context.Context, since int64) {
 	p.onSource, p.err = p.source.bounds(ctx)
-	p.sourceEnd = p.onSource.End
+	if p.from.source, p.sourceEnd = p.onSource.Start, p.onSource.End; since > 0 && p.err == nil {
+		p.from.source, p.err = p.source.offsetAt(ctx, since, p.onSource)
+	}
 }
 
 // fetchBounds returns both logs' offsets. It queries the target first, so that every target record's source record is within the bounds.
@@ -97,7 +117,8 @@ func (t *topic) compare(ctx context.Context) {
 	if t.out.TargetTopicMissing = t.TargetPartitions == 0; t.out.TargetTopicMissing {
 		return
 	}
-	inParallel(t.readers, t.partitions, func(p *partition) {
+	// A shard locates all partitions, so that it chooses the same fields and sample density as the other shards.
+	inParallel(t.limits.lookups, t.partitions, oneEach, func(p *partition) {
 		if p.err == nil {
 			p.err = p.locate(ctx, t.Since)
 		}
@@ -108,7 +129,7 @@ func (t *topic) compare(ctx context.Context) {
 		return
 	}
 	var walks []*partitionWalk
-	for _, p := range t.partitions {
+	for _, p := range t.share {
 		walks = append(walks, t.newWalk(p, p.from, offsetPair{noLimit, noLimit}))
 	}
 	t.compareWalks(ctx, walks, false)
@@ -116,6 +137,7 @@ func (t *topic) compare(ctx context.Context) {
 
 func (t *topic) newWalk(p *partition, from, limit offsetPair) *partitionWalk {
 	w := newPartitionWalk(p, newStream(p.source, p.onSource, t.fields, from.source, limit.source), newStream(p.target, p.onTarget, t.fields, from.target, limit.target))
+	w.source.readOffsets = &t.readOffsets
 	if w.source.err = p.err; p.err != nil {
 		w.sourceEnd = 0
 	}
@@ -216,22 +238,16 @@ func (w *partitionWalk) addCaveats() {
 
 func (t *topic) result() TopicResult {
 	out := t.out
-	for _, p := range t.partitions {
+	for _, p := range t.share {
 		out.Partitions = append(out.Partitions, p.out)
-		out.Counts.add(p.out.Counts)
 	}
-	out.RecordRanges = slices.SortedStableFunc(slices.Values(t.listed.ranges), func(a, b RecordRange) int {
-		x, y := cmp.Or(a.Source, a.Target), cmp.Or(b.Source, b.Target)
-		return cmp.Or(slices.Index(listedStatuses, a.Status)-slices.Index(listedStatuses, b.Status), cmp.Compare(x.Partition, y.Partition), cmp.Compare(x.First, y.First))
-	})
+	out.RecordRanges = slices.Clone(t.listed.ranges)
 	for _, n := range t.listed.seen {
 		out.UnlistedRanges += max(n-maxRangesPerStatus, 0)
 	}
-	slices.Sort(out.InconclusiveReasons)
-	slices.Sort(out.Notes)
-	proved := t.sharedState.SampleBlocks - t.expiredBlocks
-	if out.Verdict = out.verdict(t.Allow); out.Verdict == VerdictSampleMatches && proved > 0 && out.Counts.Sum(Missing, MissingFromSample, Modified, CompactedOnTarget) == 0 {
-		out.Sample.MaxFaultyFraction = faultyBelow(proved)
+	out.conclude(t.Allow)
+	if len(t.share) == len(t.partitions) {
+		out.boundFaultyFraction()
 	}
 	return out
 }

@@ -11,10 +11,13 @@ import (
 )
 
 // LogReader reads a cluster's records as fingerprints, without cache or budget, for full scans of partitions.
-type LogReader struct{ Client *wire.Client }
+type LogReader struct {
+	Client *wire.Client
+	listed *wire.Metadata // from Topics, so that Describe needs no request for each topic
+}
 
 // Topics returns the names of the visible topics, excluding Kafka's internal topics.
-func (l LogReader) Topics(ctx context.Context) ([]string, error) {
+func (l *LogReader) Topics(ctx context.Context) ([]string, error) {
 	if err := l.Client.Connect(ctx); err != nil {
 		return nil, err
 	}
@@ -22,6 +25,7 @@ func (l LogReader) Topics(ctx context.Context) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
+	l.listed = m
 	var names []string
 	for _, t := range m.Topics {
 		if !t.Internal {
@@ -31,8 +35,16 @@ func (l LogReader) Topics(ctx context.Context) ([]string, error) {
 	return names, nil
 }
 
+// ClusterID returns the cluster ID. Topics must have succeeded before.
+func (l *LogReader) ClusterID() string { return l.listed.ClusterID }
+
 // Describe returns the cluster ID and a topic's partition count (0 if the topic does not exist). A topic hidden by ACLs is an error.
-func (l LogReader) Describe(ctx context.Context, topic string) (cluster string, partitions int, err error) {
+func (l *LogReader) Describe(ctx context.Context, topic string) (cluster string, partitions int, err error) {
+	if l.listed != nil {
+		if t, isListed := l.listed.Topic(topic); isListed && t.Err == nil {
+			return l.listed.ClusterID, len(t.Partitions), nil
+		}
+	}
 	m, err := l.Client.Metadata(ctx, []string{topic})
 	if err != nil {
 		return "", 0, err
@@ -45,7 +57,7 @@ func (l LogReader) Describe(ctx context.Context, topic string) (cluster string, 
 	return m.ClusterID, len(t.Partitions), t.Err
 }
 
-func (l LogReader) Bounds(ctx context.Context, p kafka.TopicPartition) (match.Bounds, error) {
+func (l *LogReader) Bounds(ctx context.Context, p kafka.TopicPartition) (match.Bounds, error) {
 	ask := func(at int64, committed bool) wire.ListOffsetsQuery {
 		return wire.ListOffsetsQuery{Topic: p.Topic, Partition: p.Partition, Timestamp: at, ReadCommitted: committed}
 	}
@@ -58,28 +70,32 @@ func (l LogReader) Bounds(ctx context.Context, p kafka.TopicPartition) (match.Bo
 	return match.Bounds{Start: a[0].Offset, LastStable: stable.Offset, End: max(a[1].Offset, stable.Offset)}, stable.Err
 }
 
-func (l LogReader) OffsetAt(ctx context.Context, p kafka.TopicPartition, ms int64) (int64, error) {
+func (l *LogReader) OffsetAt(ctx context.Context, p kafka.TopicPartition, ms int64) (int64, error) {
 	a := l.Client.ListOffsetsBatched(ctx, wire.ListOffsetsQuery{Topic: p.Topic, Partition: p.Partition, Timestamp: ms})[0]
 	return a.Offset, a.Err
 }
 
-// Page appends the records in [from, next) to buf. It flags transaction markers and, if committed is set, aborted records.
-func (l LogReader) Page(ctx context.Context, p kafka.TopicPartition, from int64, bytes int, committed bool, buf []match.Record) (_ []match.Record, next int64, _ error) {
+// Page appends the records in [from, next) to buf, as far as its capacity allows. It flags transaction markers and, if committed is set,
+// aborted records. recordBytes is the average compressed size of the fetched records, or 0 if there were none.
+func (l *LogReader) Page(ctx context.Context, p kafka.TopicPartition, from int64, bytes int, committed bool, buf []match.Record) (_ []match.Record, next, recordBytes int64, _ error) {
 	query := wire.PageQuery{Topic: p.Topic, Partition: p.Partition, From: from, MaxBytes: int32(bytes), ReadCommitted: committed}
 	got := l.Client.FetchPage(ctx, query, func(r *wire.PageRecord) error {
-		if r.Offset >= from {
+		if r.Offset >= from && len(buf) < cap(buf) {
 			buf = append(buf, toMatchRecord(r))
 		}
 		return nil
 	})
 	if got.Err != nil && got.LogStartOffset > from {
-		return nil, from, fmt.Errorf("retention deleted offsets %d to %d of %s during the run; run again, with --since to avoid the oldest records", from, got.LogStartOffset-1, p)
+		return nil, from, 0, fmt.Errorf("retention deleted offsets %d to %d of %s during the run; run again, with --since to avoid the oldest records", from, got.LogStartOffset-1, p)
 	}
-	return buf, got.NextOffset, got.Err
+	if got.Records > 0 {
+		recordBytes = max(1, got.Bytes/int64(got.Records))
+	}
+	return buf, got.NextOffset, recordBytes, got.Err
 }
 
 // MayHideTopics reports whether the principal is known to lack Describe on the cluster, so that ACLs may silently hide topics.
-func (l LogReader) MayHideTopics(ctx context.Context) bool {
+func (l *LogReader) MayHideTopics(ctx context.Context) bool {
 	may, known, err := l.Client.AuthorizedClusterOperations(ctx)
 	return err == nil && known && !may.Has(wire.ACLOperationDescribe)
 }

@@ -21,7 +21,8 @@ var ErrTempSpaceFull = errors.New("the space limit for temporary files was reach
 type Limits struct {
 	MaxDiskBytes    int64 // for all Sorters together
 	MaxRowsInMemory int   // for each Sorter
-	used            atomic.Int64
+	MaxTotalRows    int64 // in memory; beyond it, all Sorters write shorter runs
+	used, buffered  atomic.Int64
 }
 
 type RowFormat[T any] struct {
@@ -42,7 +43,8 @@ type Sorter[T any] struct {
 	mu       sync.Mutex
 	buffered []T
 	file     *os.File
-	written  int64 // rows in the file, in sorted chunks of MaxRowsInMemory
+	written  int64 // rows in the file
+	runs     []int // the number of rows in each sorted chunk of the file
 }
 
 func New[T any](ctx context.Context, fail func(error), space *Limits, format RowFormat[T]) *Sorter[T] {
@@ -53,13 +55,19 @@ func New[T any](ctx context.Context, fail func(error), space *Limits, format Row
 func (p *Sorter[T]) Add(row T) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.buffered = append(p.buffered, row); len(p.buffered) < p.space.MaxRowsInMemory {
+	p.buffered = append(p.buffered, row)
+	// Each run needs a read buffer later, so the shortest run grows with the number of runs.
+	mustShrink := p.space.buffered.Add(1) > p.space.MaxTotalRows && len(p.buffered) >= 512+16*len(p.runs)
+	if len(p.buffered) < p.space.MaxRowsInMemory && !mustShrink {
 		return
 	}
 	if err := p.writeRun(); err != nil {
 		p.fail(err)
 	}
-	p.buffered = p.buffered[:0]
+	p.space.buffered.Add(-int64(len(p.buffered)))
+	if p.buffered = p.buffered[:0]; mustShrink {
+		p.buffered = nil
+	}
 }
 
 func (p *Sorter[T]) Len() int64 { return p.written + int64(len(p.buffered)) }
@@ -75,7 +83,8 @@ func (p *Sorter[T]) sortedRows() []*T {
 }
 
 func (p *Sorter[T]) writeRun() (err error) {
-	if p.space.used.Load()+p.runBytes() > p.space.MaxDiskBytes {
+	runBytes := int64(len(p.buffered) * p.format.Size)
+	if p.space.used.Load()+runBytes > p.space.MaxDiskBytes {
 		return ErrTempSpaceFull
 	}
 	if p.file == nil {
@@ -91,12 +100,10 @@ func (p *Sorter[T]) writeRun() (err error) {
 	if err := w.Flush(); err != nil {
 		return fileError(err)
 	}
-	p.written += int64(len(p.buffered))
-	p.space.used.Add(p.runBytes())
+	p.written, p.runs = p.written+int64(len(p.buffered)), append(p.runs, len(p.buffered))
+	p.space.used.Add(runBytes)
 	return nil
 }
-
-func (p *Sorter[T]) runBytes() int64 { return int64(p.space.MaxRowsInMemory * p.format.Size) }
 
 func fileError(err error) error {
 	return fmt.Errorf("cannot use a temporary file: %w; set TMPDIR to a directory with free space", err)
@@ -109,7 +116,8 @@ func (p *Sorter[T]) Close() {
 		_ = os.Remove(p.file.Name())
 	}
 	p.space.used.Add(-p.written * int64(p.format.Size))
-	p.file, p.buffered, p.written = nil, nil, 0
+	p.space.buffered.Add(-int64(len(p.buffered)))
+	p.file, p.buffered, p.runs, p.written = nil, nil, nil, 0
 }
 
 // Drain yields all rows in order and then closes p.
@@ -132,17 +140,18 @@ func (p *Sorter[T]) NewCursor() *Cursor[T] {
 		}
 		return row, ok
 	}}}
-	for i := range p.written / int64(p.space.MaxRowsInMemory) {
-		all = append(all, p.openRun(i))
+	var first int64
+	for _, rows := range p.runs {
+		all, first = append(all, p.openRun(first, rows)), first+int64(rows)
 	}
 	c := &Cursor[T]{runHeap[T]{slices.DeleteFunc(all, func(r *run[T]) bool { return !r.advance() }), p.format.Compare}}
 	heap.Init(&c.runs)
 	return c
 }
 
-func (p *Sorter[T]) openRun(i int64) *run[T] {
-	in, buf := bufio.NewReader(io.NewSectionReader(p.file, i*p.runBytes(), p.runBytes())), make([]byte, p.format.Size)
-	left := p.space.MaxRowsInMemory
+func (p *Sorter[T]) openRun(first int64, rows int) *run[T] {
+	size, left := int64(p.format.Size), rows
+	in, buf := bufio.NewReader(io.NewSectionReader(p.file, first*size, int64(rows)*size)), make([]byte, size)
 	return &run[T]{next: func() (row T, ok bool) {
 		if left--; left < 0 || p.ctx.Err() != nil {
 			return row, false

@@ -1,0 +1,51 @@
+package compare
+
+import (
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/progress"
+)
+
+func (s *sharedState) showProgress(topics []*topic) (stop func()) {
+	if s.Progress == nil {
+		return func() {}
+	}
+	done, begun := make(chan struct{}), time.Now()
+	go func() {
+		for tick := time.Tick(time.Second); ; {
+			select {
+			case <-done:
+				return
+			case <-tick:
+				s.Progress(describeProgress(topics, time.Since(begun)))
+			}
+		}
+	}()
+	return func() { done <- struct{}{} }
+}
+
+// describeProgress counts source offsets. It cannot foresee the wait for replication, or the reads that explain differences.
+func describeProgress(topics []*topic, elapsed time.Duration) string {
+	var done, total int64
+	for _, t := range topics {
+		planned := t.plannedOffsets.Load()
+		done, total = done+min(t.readOffsets.Load(), planned), total+planned
+	}
+	if done == total {
+		return "comparing: checking unmatched records"
+	}
+	return "comparing: " + progress.Describe(done, total, elapsed)
+}
+
+// planProgress adds the source offsets that a comparison of these partitions will read.
+func (t *topic) planProgress(partitions []*partition) {
+	offsets := sumOffsets(partitions)
+	if t.isWorthSampling() {
+		offsets = 0
+		total := sumOffsets(t.partitions)
+		for _, p := range partitions {
+			offsets += min(p.offsets(), int64(t.randomBlocks(p, total)+2)*blockOffsets)
+		}
+	}
+	t.plannedOffsets.Add(offsets)
+}
