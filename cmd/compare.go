@@ -28,6 +28,7 @@ type compareOptions struct {
 	Allow     []string
 	Since     string
 	Sample    int
+	Shard     string
 	TempSpace string
 	Wait      time.Duration
 }
@@ -47,6 +48,7 @@ Exit code 0: no difference. 1: the target differs. 3: the target is behind, or s
 		Example: `  mm2doctor compare mm2.properties
   mm2doctor compare mm2.properties --topic orders --since 2h
   mm2doctor compare mm2.properties --sample 300 -o json
+  mm2doctor compare mm2.properties --shard 0/2 -o json=shard-0.json
   mm2doctor compare --source kafka-a:9092 --target kafka-b:9092 --topic orders`,
 		RunE: func(c *cobra.Command, args []string) error {
 			o.Files = args
@@ -61,9 +63,7 @@ Exit code 0: no difference. 1: the target differs. 3: the target is behind, or s
 		}
 	})
 	f.Lookup("flow").Usage += singleFlowUsage
-	addOutputFlag(c, &o.Output, "text", "json")
-	f.BoolVarP(&o.Verbose, "verbose", "v", false, "show every topic and every listed offset range")
-	f.BoolVarP(&o.Quiet, "quiet", "q", false, "print only the verdict line, without progress")
+	o.reportFlags(c)
 	f.StringArrayVar(&o.TopicMap, "topic-map", nil, "SOURCE_TOPIC=TARGET_TOPIC: name of the target topic; repeatable")
 	f.StringArrayVar(&o.Match, "match", nil, "record fields that the replicator preserves, comma-separated: key, value, headers, timestamp; default: all")
 	f.StringSliceVar(&o.Allow, "allow", nil, "differences to report without exit code 1, such as duplicates,target-only")
@@ -71,23 +71,28 @@ Exit code 0: no difference. 1: the target differs. 3: the target is behind, or s
 	f.IntVar(&o.Sample, "sample", 0, "read only this many random blocks of each topic, such as 300")
 	f.DurationVar(&o.Wait, "wait", 5*time.Second, "how long to wait for replication of the records that are on the source at the start")
 	f.StringVar(&o.TempSpace, "temp-space", "4GB", "size limit for the temporary files needed for large differences")
+	f.StringVar(&o.Shard, "shard", "", "I/N: compare only share I of N of the partitions, with I from 0; join the results with compare merge")
+	c.AddCommand(newCompareMerge(s))
 	return c
+}
+
+func (o *compareOptions) reportFlags(c *cobra.Command) {
+	addOutputFlag(c, &o.Output, "text", "json")
+	c.Flags().BoolVarP(&o.Verbose, "verbose", "v", false, "show every topic and every listed offset range")
+	c.Flags().BoolVarP(&o.Quiet, "quiet", "q", false, "print only the verdict line, without progress")
 }
 
 // compareMemoryLimit is Go's soft memory limit for the compare command. Without it, the garbage collector would let the heap grow to twice the
 // live data.
-const compareMemoryLimit = 72 << 20
+const compareMemoryLimit = 104 << 20
 
 func runCompare(ctx context.Context, o *compareOptions) error {
 	options, err := o.options()
 	if err != nil {
 		return err
 	}
-	outs, err := parseOutputs(o.Output, "text", "json")
+	outs, err := o.reportOutputs(o.inputs())
 	if err != nil {
-		return err
-	}
-	if err := checkOutputPaths(o.inputs(), outs); err != nil {
 		return err
 	}
 	if os.Getenv("GOMEMLIMIT") == "" {
@@ -97,7 +102,20 @@ func runCompare(ctx context.Context, o *compareOptions) error {
 	if err = cmp.Or(ctx.Err(), err); err != nil {
 		return err
 	}
-	err = writeOutputs(outs, o.streams, func(w io.Writer, screen term.Screen, format string) error {
+	return o.writeReport(outs, report)
+}
+
+func (o *compareOptions) reportOutputs(inputs []string) ([]output, error) {
+	outs, err := parseOutputs(o.Output, "text", "json")
+	if err != nil {
+		return nil, err
+	}
+	return outs, checkOutputPaths(inputs, outs)
+}
+
+// writeReport writes the report, and returns the exit code of its verdict as an error.
+func (o *compareOptions) writeReport(outs []output, report *compare.Report) error {
+	err := writeOutputs(outs, o.streams, func(w io.Writer, screen term.Screen, format string) error {
 		if format == "json" {
 			return term.WriteIndentedJSON(w, report)
 		}
@@ -135,8 +153,30 @@ func (o *compareOptions) options() (out compare.Options, err error) {
 	if out.Allow, err = allowedKinds(o.Allow); err != nil {
 		return out, err
 	}
-	out.Since, err = sinceTime(strings.TrimSpace(o.Since), o.now())
-	return out, err
+	if out.Since, err = sinceTime(strings.TrimSpace(o.Since), o.now()); err != nil || o.Shard == "" {
+		return out, err
+	}
+	if out.Shard, err = compare.ParseShard(o.Shard); err != nil {
+		return out, usageError("--shard %s: %v", o.Shard, err)
+	}
+	if _, err := parsePositiveDuration(strings.TrimSpace(o.Since)); err == nil {
+		return out, usageError("--since %s would be a different time for each shard; specify a time, such as %s", o.Since,
+			time.UnixMilli(out.Since).UTC().Format(time.RFC3339))
+	}
+	return out, nil
+}
+
+// shardOptions returns the flags that all shards of a comparison must share, in a form that does not depend on order or spelling.
+func (o *compareOptions) shardOptions(options compare.Options) map[string]string {
+	list := func(values []string) string {
+		return strings.Join(slices.Compact(slices.Sorted(slices.Values(values))), " ")
+	}
+	var allowed []string
+	for _, status := range options.Allow {
+		allowed = append(allowed, status.Label())
+	}
+	return map[string]string{"topic": list(o.Topics), "topic-map": list(o.TopicMap), "allow": list(allowed),
+		"match": options.Fields.String(), "since": strconv.FormatInt(options.Since, 10), "sample": strconv.Itoa(o.Sample)}
 }
 
 func allowedKinds(words []string) (kinds []compare.RecordStatus, err error) {

@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -34,6 +35,10 @@ func (o *compareOptions) compare(ctx context.Context, options compare.Options) (
 		report = compare.FailedReport(finding.MaskURLPasswords(err.Error()))
 	}
 	report.Tool, report.Source, report.Target = tool(), sides.source.Alias, sides.target.Alias
+	if options.Shard.Count > 0 {
+		report.Shard = cmp.Or(report.Shard, &compare.ShardInfo{Shard: options.Shard})
+		report.Shard.Options = o.shardOptions(options)
+	}
 	return report, nil
 }
 
@@ -73,6 +78,9 @@ func (o *compareOptions) compareClusters(ctx context.Context, sides *clusterPair
 	}
 	options.Progress = s.Progress
 	report := compare.Run(ctx, source, target, choice.ResolveTargetTopics(ctx, source, target), options)
+	if report.Shard != nil {
+		report.Shard.SourceClusterID, report.Shard.TargetClusterID = source.ClusterID(), target.ClusterID()
+	}
 	for _, pattern := range o.Topics {
 		if fits, _ := session.CompileNameFilter("--topic", []string{pattern}); !flow.IsLiteralPattern(pattern) && !slices.ContainsFunc(choice.SourceTopics, fits) {
 			report.MarkInconclusive("--topic " + pattern + " matches no source topic; correct or remove it")

@@ -222,10 +222,11 @@ func (w *partitionWalk) skipExpired(ctx context.Context) {
 // startOf returns an offset in the longer log shortly before the record with which the shorter log begins. It returns 0 if it does not find
 // that record, or if retention has not shortened the shorter log.
 func (w *partitionWalk) startOf(ctx context.Context, shorter, longer *stream) int64 {
-	if !shorter.startsAtRetention() || len(shorter.peek(ctx, 1)) == 0 {
+	margin := int64(w.window / 2)
+	if !shorter.startsAtRetention() || longer.LastStable-longer.from <= margin || len(shorter.peek(ctx, 1)) == 0 {
 		return 0
 	}
-	first, margin := shorter.ahead[0], int64(w.window/2)
+	first := shorter.ahead[0]
 	at, err := longer.offsetAt(ctx, first.Time, longer.Bounds)
 	if err != nil || at-margin <= longer.from {
 		return 0

@@ -67,7 +67,11 @@ func (p *printer) writeWrapped(head string, style term.Style, text string) {
 }
 
 func (p *printer) writeVerdict() {
-	head, text := strings.ToUpper(string(p.Verdict))+"  ", p.Source+"->"+p.Target+": "+p.summary()
+	scope := p.Source + "->" + p.Target
+	if p.Shard != nil {
+		scope += ", shard " + p.Shard.String() + " only"
+	}
+	head, text := strings.ToUpper(string(p.Verdict))+"  ", scope+": "+p.summary()
 	fmt.Fprintln(p, p.Screen.ApplyStyle(styleOf(p.Verdict), head)+p.Screen.Sanitize(text))
 }
 
@@ -87,6 +91,8 @@ func (p *printer) summary() string {
 	}
 	sentences := append([]string{p.nothingMissing(), strings.Join(parts, ", ")}, p.InconclusiveReasons...)
 	switch {
+	case p.Verdict == compare.VerdictComplete && !p.HasAnswer() && p.Shard != nil:
+		return "this shard has no records to compare"
 	case p.Verdict == compare.VerdictComplete:
 		sentences = []string{fmt.Sprintf("every record that the source has is on the target, once and in order: %s in %s", same, plural(int64(len(p.Topics)), "topic"))}
 	case p.Verdict == compare.VerdictSampleMatches:
@@ -234,10 +240,13 @@ func (p *printer) writeRanges(t compare.TopicResult, kind compare.RecordStatus) 
 }
 
 func (p *printer) age(t compare.TopicResult, s compare.RecordRange) string {
-	if s.Status != compare.NotYetReplicated {
+	if s.Status != compare.NotYetReplicated || s.Source == nil {
 		return ""
 	}
-	since := t.Partitions[s.Source.Partition].UnreplicatedSince
+	var since time.Time
+	if i := slices.IndexFunc(t.Partitions, func(r compare.PartitionResult) bool { return r.Partition == s.Source.Partition }); i >= 0 {
+		since = t.Partitions[i].UnreplicatedSince
+	}
 	if since.IsZero() || since.After(p.Now) {
 		return ""
 	}
