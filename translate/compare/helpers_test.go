@@ -177,3 +177,22 @@ func formatRanges(t TopicResult) string {
 	}
 	return strings.Join(out, "; ")
 }
+
+// topicCluster is a cluster with several topics.
+type topicCluster map[string]*fakeCluster
+
+func (c topicCluster) Describe(ctx context.Context, topic string) (string, int, error) {
+	return c[topic].Describe(ctx, topic)
+}
+
+func (c topicCluster) Bounds(ctx context.Context, p kafka.TopicPartition) (match.Bounds, error) {
+	return c[p.Topic].Bounds(ctx, p)
+}
+
+func (c topicCluster) OffsetAt(ctx context.Context, p kafka.TopicPartition, ms int64) (int64, error) {
+	return c[p.Topic].OffsetAt(ctx, p, ms)
+}
+
+func (c topicCluster) Page(ctx context.Context, p kafka.TopicPartition, from int64, bytes int, committed bool, buf records) (records, int64, int64, error) {
+	return c[p.Topic].Page(ctx, p, from, bytes, committed, buf)
+}

@@ -1,6 +1,7 @@
 package compare
 
 import (
+	"sync"
 	"unsafe"
 
 	"github.com/mm2doctor/mm2doctor/translate/match"
@@ -33,7 +34,7 @@ const (
 const (
 	streamRecordBytes = int64(unsafe.Sizeof(record{}))
 	pageRecordBytes   = int64(unsafe.Sizeof(match.Record{})) + streamRecordBytes // a page is copied into the stream
-	recentIDsBytes    = int64(unsafe.Sizeof(recentIDTable{}))
+	streamBytes       = int64(unsafe.Sizeof(streamBuffers{}))
 )
 
 // limits bounds the work in progress of a run. To rule out deadlock, a goroutine acquires them only in the order of the fields.
@@ -57,7 +58,7 @@ func walkBytes(offsets int64) int64 {
 		return 0
 	}
 	lookAhead := max(0, min(offsets-pageRecords, defaultWindow))
-	return 2 * (firstPageRecords(offsets)*pageRecordBytes + lookAhead*streamRecordBytes + recentIDsBytes)
+	return 2 * (firstPageRecords(offsets)*pageRecordBytes + lookAhead*streamRecordBytes + streamBytes)
 }
 
 func (t *topic) startedBytes() (n int64) {
@@ -83,6 +84,24 @@ func (w *partitionWalk) unreadOffsets() int64 {
 }
 func (w *partitionWalk) tailOffsets() int64   { return w.source.unreadOffsets() }
 func (w *partitionWalk) sourceOffsets() int64 { return w.source.end() - w.source.from }
+
+type streamBuffers struct {
+	buffer []match.Record // receives the next page
+	store  []record
+	recent [recentIDs]struct{ id, content uint64 } // by fingerprint, to detect identical records
+}
+
+var streamBufferPool sync.Pool
+
+// takeStreamBuffers returns empty buffers. It reuses none that are much larger than needed, because walkBytes would not account for them.
+func takeStreamBuffers(records int64) *streamBuffers {
+	b, _ := streamBufferPool.Get().(*streamBuffers)
+	if b == nil || int64(max(cap(b.buffer), cap(b.store))) > 2*records {
+		return new(streamBuffers)
+	}
+	clear(b.recent[:])
+	return b
+}
 
 // pageAllowance is the number of records that the source and the target page of one walk may each hold. The size of a fetch does not bound
 // that: a broker returns at least one whole batch, however well it is compressed.

@@ -19,14 +19,11 @@ type stream struct {
 	next        int64
 	err         error
 
-	ahead  []record // fetched but not yet compared; backed by the store field
-	store  []record
-	recent *recentIDTable
-
-	allowance   *pageAllowance
-	buffer      []match.Record
-	coming      chan page     // nil unless a fetch into buffer has been started
-	readOffsets *atomic.Int64 // for the progress line; may be nil
+	*streamBuffers           // nil until the first fetch, and after releaseBuffers
+	ahead          []record  // fetched but not yet compared; backed by store
+	coming         chan page // nil unless a fetch into buffer has been started
+	allowance      *pageAllowance
+	readOffsets    *atomic.Int64 // for the progress line; may be nil
 
 	records        int64
 	identical      int64 // records that equal a recent one in the compared fields
@@ -37,9 +34,6 @@ type stream struct {
 	oldest, newest int64 // lowest and highest record timestamp read
 	timeRanges     []timeRange
 }
-
-// recentIDTable remembers recent records by fingerprint, to detect identical ones.
-type recentIDTable [recentIDs]struct{ id, content uint64 }
 
 // timeRange is an offset range with its oldest and newest timestamp, so that a search by timestamp can skip ranges that cannot match.
 type timeRange struct {
@@ -89,6 +83,9 @@ func (s *stream) prefetch(ctx context.Context) {
 	if s.coming != nil || s.isExhausted() {
 		return
 	}
+	if s.streamBuffers == nil {
+		s.streamBuffers = takeStreamBuffers(s.allowance.records)
+	}
 	coming, from, to, buffer := make(chan page, 1), s.next, s.end(), s.allowance.buffer(s.buffer, s.unreadOffsets())
 	s.coming, s.buffer = coming, buffer
 	go func() { coming <- s.page(ctx, from, to, s.fetchBytes(to-from), true, buffer) }()
@@ -117,7 +114,10 @@ func (s *stream) releaseBuffers() {
 	if len(s.ahead) > 0 {
 		s.next, s.records = s.ahead[0].Offset, s.records-int64(len(s.ahead))
 	}
-	s.ahead, s.store, s.buffer, s.coming, s.recent = nil, nil, nil, nil, nil
+	if isFetching := s.coming != nil; s.streamBuffers != nil && !isFetching {
+		streamBufferPool.Put(s.streamBuffers)
+	}
+	s.ahead, s.streamBuffers, s.coming = nil, nil, nil
 }
 
 func (s *stream) add(p page) {
@@ -162,9 +162,6 @@ func (s *stream) timeRangeFor(p page) *timeRange {
 }
 
 func (s *stream) identify(r *match.Record) record {
-	if s.recent == nil {
-		s.recent = new(recentIDTable)
-	}
 	s.records++
 	id, content := identity(r, s.fields), mix(r.Key, r.Value)
 	seen := &s.recent[id%recentIDs]
