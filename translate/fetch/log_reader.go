@@ -13,7 +13,10 @@ import (
 // LogReader reads a cluster's records as fingerprints, without cache or budget, for full scans of partitions.
 type LogReader struct {
 	Client *wire.Client
-	listed *wire.Metadata // from Topics, so that Describe needs no request for each topic
+
+	// Set by Topics, so that Describe needs no request for each topic.
+	clusterID       string
+	partitionCounts map[string]int
 }
 
 // Topics returns the names of the visible topics, excluding Kafka's internal topics.
@@ -25,9 +28,12 @@ func (l *LogReader) Topics(ctx context.Context) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	l.listed = m
+	l.clusterID, l.partitionCounts = m.ClusterID, map[string]int{}
 	var names []string
 	for _, t := range m.Topics {
+		if t.Err == nil {
+			l.partitionCounts[t.Name] = len(t.Partitions)
+		}
 		if !t.Internal {
 			names = append(names, t.Name)
 		}
@@ -35,15 +41,13 @@ func (l *LogReader) Topics(ctx context.Context) ([]string, error) {
 	return names, nil
 }
 
-// ClusterID returns the cluster ID. Topics must have succeeded before.
-func (l *LogReader) ClusterID() string { return l.listed.ClusterID }
+// ClusterID returns the cluster ID, once Topics has succeeded.
+func (l *LogReader) ClusterID() string { return l.clusterID }
 
 // Describe returns the cluster ID and a topic's partition count (0 if the topic does not exist). A topic hidden by ACLs is an error.
 func (l *LogReader) Describe(ctx context.Context, topic string) (cluster string, partitions int, err error) {
-	if l.listed != nil {
-		if t, isListed := l.listed.Topic(topic); isListed && t.Err == nil {
-			return l.listed.ClusterID, len(t.Partitions), nil
-		}
+	if n, isListed := l.partitionCounts[topic]; isListed {
+		return l.clusterID, n, nil
 	}
 	m, err := l.Client.Metadata(ctx, []string{topic})
 	if err != nil {
