@@ -46,6 +46,7 @@ func (w *partitionWalk) walk(ctx context.Context) {
 	defer w.target.releaseBuffers()
 	w.source.prefetch(ctx)
 	w.target.prefetch(ctx)
+	w.target.awaitPage() // otherwise the source would hold a workspace while it waits
 	w.skipExpired(ctx)
 	for ctx.Err() == nil {
 		s, t := w.source.peek(ctx, 1), w.target.peek(ctx, 1)

@@ -34,7 +34,7 @@ const (
 const (
 	streamRecordBytes = int64(unsafe.Sizeof(record{}))
 	pageRecordBytes   = int64(unsafe.Sizeof(match.Record{})) + streamRecordBytes // a page is copied into the stream
-	streamBytes       = int64(unsafe.Sizeof(streamBuffers{}))
+	workspaceBytes    = int64(unsafe.Sizeof(workspace{}))
 )
 
 // limits bounds the work in progress of a run. To rule out deadlock, a goroutine acquires them only in the order of the fields.
@@ -58,7 +58,7 @@ func walkBytes(offsets int64) int64 {
 		return 0
 	}
 	lookAhead := max(0, min(offsets-pageRecords, defaultWindow))
-	return 2 * (firstPageRecords(offsets)*pageRecordBytes + lookAhead*streamRecordBytes + streamBytes)
+	return 2 * (firstPageRecords(offsets)*pageRecordBytes + lookAhead*streamRecordBytes + workspaceBytes)
 }
 
 func (t *topic) startedBytes() (n int64) {
@@ -85,21 +85,29 @@ func (w *partitionWalk) unreadOffsets() int64 {
 func (w *partitionWalk) tailOffsets() int64   { return w.source.unreadOffsets() }
 func (w *partitionWalk) sourceOffsets() int64 { return w.source.end() - w.source.from }
 
-type streamBuffers struct {
-	buffer []match.Record // receives the next page
+// workspace is what a stream needs once its first page has arrived.
+type workspace struct {
 	store  []record
 	recent [recentIDs]struct{ id, content uint64 } // by fingerprint, to detect identical records
 }
 
-var streamBufferPool sync.Pool
+// Memory from these pools is not reused if it is much larger than needed, because walkBytes would not account for it.
+var workspacePool, pageBufferPool sync.Pool
 
-// takeStreamBuffers returns empty buffers. It reuses none that are much larger than needed, because walkBytes would not account for them.
-func takeStreamBuffers(records int64) *streamBuffers {
-	b, _ := streamBufferPool.Get().(*streamBuffers)
-	if b == nil || int64(max(cap(b.buffer), cap(b.store))) > 2*records {
-		return new(streamBuffers)
+func (a *pageAllowance) takeWorkspace() *workspace {
+	w, _ := workspacePool.Get().(*workspace)
+	if w == nil || int64(cap(w.store)) > 2*a.records {
+		return new(workspace)
 	}
-	clear(b.recent[:])
+	clear(w.recent[:])
+	return w
+}
+
+func (a *pageAllowance) takeBuffer() *[]match.Record {
+	b, _ := pageBufferPool.Get().(*[]match.Record)
+	if b == nil || int64(cap(*b)) > 2*a.records {
+		return new([]match.Record)
+	}
 	return b
 }
 

@@ -67,9 +67,9 @@ const (
 	assumedRecordBytes = 200 // until a fetch from the topic has shown the real size
 )
 
-// fetchBytes returns the fetch size for a range of offsets. A quarter is added, because a fetch that falls short costs a round trip.
+// fetchBytes returns the fetch size for a range of offsets. An eighth is added, because a fetch that falls short costs a round trip.
 func (l partitionLog) fetchBytes(offsets int64) int {
-	records := min(offsets, maxPageRecords/2) * 5 / 4
+	records := min(offsets, maxPageRecords/2) * 9 / 8
 	return int(max(minPageBytes, min(records*cmp.Or(l.recordBytes.Load(), assumedRecordBytes), maxPageBytes)))
 }
 

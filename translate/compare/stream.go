@@ -19,11 +19,12 @@ type stream struct {
 	next        int64
 	err         error
 
-	*streamBuffers           // nil until the first fetch, and after releaseBuffers
-	ahead          []record  // fetched but not yet compared; backed by store
-	coming         chan page // nil unless a fetch into buffer has been started
-	allowance      *pageAllowance
-	readOffsets    *atomic.Int64 // for the progress line; may be nil
+	*workspace                  // nil until the first page is added, and after releaseBuffers
+	buffer      *[]match.Record // receives the next page
+	ahead       []record        // fetched but not yet compared; backed by store
+	coming      chan page       // nil unless a fetch into buffer has been started
+	allowance   *pageAllowance
+	readOffsets *atomic.Int64 // for the progress line; may be nil
 
 	records        int64
 	identical      int64 // records that equal a recent one in the compared fields
@@ -83,12 +84,20 @@ func (s *stream) prefetch(ctx context.Context) {
 	if s.coming != nil || s.isExhausted() {
 		return
 	}
-	if s.streamBuffers == nil {
-		s.streamBuffers = takeStreamBuffers(s.allowance.records)
+	if s.buffer == nil {
+		s.buffer = s.allowance.takeBuffer()
 	}
-	coming, from, to, buffer := make(chan page, 1), s.next, s.end(), s.allowance.buffer(s.buffer, s.unreadOffsets())
-	s.coming, s.buffer = coming, buffer
+	*s.buffer = s.allowance.buffer(*s.buffer, s.unreadOffsets())
+	coming, from, to, buffer := make(chan page, 1), s.next, s.end(), *s.buffer
+	s.coming = coming
 	go func() { coming <- s.page(ctx, from, to, s.fetchBytes(to-from), true, buffer) }()
+}
+
+// awaitPage waits for the prefetched page, and leaves it to peek.
+func (s *stream) awaitPage() {
+	if s.coming != nil {
+		s.coming <- <-s.coming
+	}
 }
 
 // pages reads [from, to) without moving the stream. A page is valid until the next iteration, and a page with an error is the last.
@@ -114,10 +123,13 @@ func (s *stream) releaseBuffers() {
 	if len(s.ahead) > 0 {
 		s.next, s.records = s.ahead[0].Offset, s.records-int64(len(s.ahead))
 	}
-	if isFetching := s.coming != nil; s.streamBuffers != nil && !isFetching {
-		streamBufferPool.Put(s.streamBuffers)
+	if s.workspace != nil {
+		workspacePool.Put(s.workspace)
 	}
-	s.ahead, s.streamBuffers, s.coming = nil, nil, nil
+	if isFetching := s.coming != nil; s.buffer != nil && !isFetching {
+		pageBufferPool.Put(s.buffer)
+	}
+	s.ahead, s.workspace, s.buffer, s.coming = nil, nil, nil, nil
 }
 
 func (s *stream) add(p page) {
@@ -126,6 +138,9 @@ func (s *stream) add(p page) {
 	}
 	if s.readOffsets != nil {
 		s.readOffsets.Add(p.next - p.from)
+	}
+	if s.workspace == nil {
+		s.workspace = s.allowance.takeWorkspace()
 	}
 	s.store = slices.Grow(append(s.store[:0], s.ahead...), len(p.records))
 	z, expected := s.timeRangeFor(p), p.from
@@ -143,7 +158,8 @@ func (s *stream) add(p page) {
 			s.aborted++
 			continue
 		}
-		s.store = append(s.store, s.identify(r))
+		s.store = s.store[:len(s.store)+1]
+		s.identify(r, &s.store[len(s.store)-1])
 	}
 	if p.next > expected {
 		s.lastHole = max(s.lastHole, p.next-1)
@@ -161,7 +177,8 @@ func (s *stream) timeRangeFor(p page) *timeRange {
 	return z
 }
 
-func (s *stream) identify(r *match.Record) record {
+// identify fills out in place: returning a record costs more than fingerprinting it.
+func (s *stream) identify(r *match.Record, out *record) {
 	s.records++
 	id, content := identity(r, s.fields), mix(r.Key, r.Value)
 	seen := &s.recent[id%recentIDs]
@@ -171,5 +188,6 @@ func (s *stream) identify(r *match.Record) record {
 		s.confusable += int64(bit(seen.content != content))
 	}
 	seen.id, seen.content = id, content
-	return record{Record: *r, id: id, seq: uint32(s.records), hasIdentical: isTwin}
+	out.Record = *r
+	out.id, out.seq, out.hasIdentical = id, uint32(s.records), isTwin
 }
