@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -34,6 +35,10 @@ func (o *compareOptions) compare(ctx context.Context, options compare.Options) (
 		report = compare.FailedReport(finding.MaskURLPasswords(err.Error()))
 	}
 	report.Tool, report.Source, report.Target = tool(), sides.source.Alias, sides.target.Alias
+	if options.Shard.Count > 0 {
+		report.Shard = cmp.Or(report.Shard, &compare.ShardInfo{Shard: options.Shard})
+		report.Shard.Options = o.shardOptions(options)
+	}
 	return report, nil
 }
 
@@ -52,7 +57,7 @@ func (o *compareOptions) compareClusters(ctx context.Context, sides *clusterPair
 	}
 	ctx, cancel := s.ContextWithDeadline(ctx)
 	defer cancel()
-	source, target := fetch.LogReader{Client: sides.source.Client}, fetch.LogReader{Client: sides.target.Client}
+	source, target := &fetch.LogReader{Client: sides.source.Client}, &fetch.LogReader{Client: sides.target.Client}
 	choice := compare.TopicSelection{Flow: sides.flow, ExplicitTopics: session.NamesWithoutWildcards(o.Topics), TopicMap: mapped}
 	if choice.TopicFilter, err = session.CompileNameFilter("--topic", o.Topics); err != nil {
 		return nil, err
@@ -73,6 +78,9 @@ func (o *compareOptions) compareClusters(ctx context.Context, sides *clusterPair
 	}
 	options.Progress = s.Progress
 	report := compare.Run(ctx, source, target, choice.ResolveTargetTopics(ctx, source, target), options)
+	if report.Shard != nil {
+		report.Shard.SourceClusterID, report.Shard.TargetClusterID = source.ClusterID(), target.ClusterID()
+	}
 	for _, pattern := range o.Topics {
 		if fits, _ := session.CompileNameFilter("--topic", []string{pattern}); !flow.IsLiteralPattern(pattern) && !slices.ContainsFunc(choice.SourceTopics, fits) {
 			report.MarkInconclusive("--topic " + pattern + " matches no source topic; correct or remove it")
@@ -119,7 +127,7 @@ func (c *clusterPair) selectFlow(s *session.Session, isConfigured bool) error {
 	return nil
 }
 
-func checkTopicsExist(ctx context.Context, source fetch.LogReader, choice compare.TopicSelection) error {
+func checkTopicsExist(ctx context.Context, source *fetch.LogReader, choice compare.TopicSelection) error {
 	for _, name := range slices.Concat(choice.ExplicitTopics, slices.Sorted(maps.Keys(choice.TopicMap))) {
 		if slices.Contains(choice.SourceTopics, name) {
 			continue

@@ -4,6 +4,8 @@ import (
 	"context"
 	"iter"
 	"math"
+	"slices"
+	"sync/atomic"
 
 	"github.com/mm2doctor/mm2doctor/translate/match"
 )
@@ -17,11 +19,12 @@ type stream struct {
 	next        int64
 	err         error
 
-	ahead  []record // fetched but not yet compared; backed by the store field
-	store  []record
-	pull   func() (page, bool)
-	stop   func()
-	recent *[recentIDs]struct{ id, content uint64 }
+	*workspace                  // nil until the first page is added, and after releaseBuffers
+	buffer      *[]match.Record // receives the next page
+	ahead       []record        // fetched but not yet compared; backed by store
+	coming      chan page       // nil unless a fetch into buffer has been started
+	allowance   *pageAllowance
+	readOffsets *atomic.Int64 // for the progress line; may be nil
 
 	records        int64
 	identical      int64 // records that equal a recent one in the compared fields
@@ -52,6 +55,8 @@ func newStream(l partitionLog, b match.Bounds, parts match.RecordFields, from, l
 
 func (s *stream) end() int64 { return min(s.limit, s.LastStable) }
 
+func (s *stream) unreadOffsets() int64 { return s.end() - s.next }
+
 func (s *stream) isExhausted() bool { return s.err != nil || s.next >= s.end() }
 
 // skipsStart and skipsEnd report whether the log has records before or after the range to read.
@@ -64,16 +69,47 @@ func (s *stream) startsAtRetention() bool { return s.Start > 0 && !s.skipsStart(
 // peek returns up to n records without consuming them. They are valid until the next call.
 func (s *stream) peek(ctx context.Context, n int) []record {
 	for len(s.ahead) < n && !s.isExhausted() {
-		if s.pull == nil {
-			s.pull, s.stop = iter.Pull(s.pages(ctx, s.next, s.end(), true))
-		}
-		if p, ok := s.pull(); ok {
-			s.add(p)
-		} else {
-			s.pull = nil // the iterator stopped at an outdated end offset, so start a new one
-		}
+		s.prefetch(ctx)
+		p := <-s.coming
+		s.coming = nil
+		s.add(p)
+		s.allowance.growFor(p)
+		s.prefetch(ctx)
 	}
 	return s.ahead[:min(n, len(s.ahead))]
+}
+
+// prefetch starts to fetch the next page, so that the fetches from both clusters overlap each other and the comparison.
+func (s *stream) prefetch(ctx context.Context) {
+	if s.coming != nil || s.isExhausted() {
+		return
+	}
+	if s.buffer == nil {
+		s.buffer = s.allowance.takeBuffer()
+	}
+	*s.buffer = s.allowance.buffer(*s.buffer, s.unreadOffsets())
+	coming, from, to, buffer := make(chan page, 1), s.next, s.end(), *s.buffer
+	s.coming = coming
+	go func() { coming <- s.page(ctx, from, to, s.fetchBytes(to-from), true, buffer) }()
+}
+
+// awaitPage waits for the prefetched page, and leaves it to peek.
+func (s *stream) awaitPage() {
+	if s.coming != nil {
+		s.coming <- <-s.coming
+	}
+}
+
+// pages reads [from, to) without moving the stream. A page is valid until the next iteration, and a page with an error is the last.
+func (s *stream) pages(ctx context.Context, from, to int64, committed bool) iter.Seq[page] {
+	return func(yield func(page) bool) {
+		for p := (page{next: from}); p.next < to && p.err == nil; s.allowance.growFor(p) {
+			p = s.page(ctx, p.next, to, s.fetchBytes(to-p.next), committed, s.allowance.buffer(p.records, to-p.next))
+			if !yield(p) {
+				return
+			}
+		}
+	}
 }
 
 func (s *stream) take(n int) []record {
@@ -84,20 +120,29 @@ func (s *stream) take(n int) []record {
 
 // releaseBuffers frees the stream's buffers. Reading can continue from the first unconsumed record.
 func (s *stream) releaseBuffers() {
-	if s.stop != nil {
-		s.stop()
-	}
 	if len(s.ahead) > 0 {
 		s.next, s.records = s.ahead[0].Offset, s.records-int64(len(s.ahead))
 	}
-	s.ahead, s.store, s.pull, s.stop, s.recent = nil, nil, nil, nil, nil
+	if s.workspace != nil {
+		workspacePool.Put(s.workspace)
+	}
+	if isFetching := s.coming != nil; s.buffer != nil && !isFetching {
+		pageBufferPool.Put(s.buffer)
+	}
+	s.ahead, s.workspace, s.buffer, s.coming = nil, nil, nil, nil
 }
 
 func (s *stream) add(p page) {
 	if s.err = p.err; s.err != nil {
 		return
 	}
-	s.store = append(s.store[:0], s.ahead...)
+	if s.readOffsets != nil {
+		s.readOffsets.Add(p.next - p.from)
+	}
+	if s.workspace == nil {
+		s.workspace = s.allowance.takeWorkspace()
+	}
+	s.store = slices.Grow(append(s.store[:0], s.ahead...), len(p.records))
 	z, expected := s.timeRangeFor(p), p.from
 	for i := range p.records {
 		r := &p.records[i]
@@ -113,7 +158,8 @@ func (s *stream) add(p page) {
 			s.aborted++
 			continue
 		}
-		s.store = append(s.store, s.identify(r))
+		s.store = s.store[:len(s.store)+1]
+		s.identify(r, &s.store[len(s.store)-1])
 	}
 	if p.next > expected {
 		s.lastHole = max(s.lastHole, p.next-1)
@@ -131,10 +177,8 @@ func (s *stream) timeRangeFor(p page) *timeRange {
 	return z
 }
 
-func (s *stream) identify(r *match.Record) record {
-	if s.recent == nil {
-		s.recent = new([recentIDs]struct{ id, content uint64 })
-	}
+// identify fills out in place: returning a record costs more than fingerprinting it.
+func (s *stream) identify(r *match.Record, out *record) {
 	s.records++
 	id, content := identity(r, s.fields), mix(r.Key, r.Value)
 	seen := &s.recent[id%recentIDs]
@@ -144,5 +188,6 @@ func (s *stream) identify(r *match.Record) record {
 		s.confusable += int64(bit(seen.content != content))
 	}
 	seen.id, seen.content = id, content
-	return record{Record: *r, id: id, seq: uint32(s.records), hasIdentical: isTwin}
+	out.Record = *r
+	out.id, out.seq, out.hasIdentical = id, uint32(s.records), isTwin
 }
