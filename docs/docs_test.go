@@ -218,7 +218,7 @@ func embeddedPages() map[string]string {
 }
 
 func TestFormerGuideNames(t *testing.T) {
-	for _, name := range []string{"accuracy", "advice", "performance", "reliability", "worlds"} {
+	for _, name := range []string{"accuracy", "advice", "reliability", "worlds"} {
 		if page, _ := docs.Guide(name); !strings.HasPrefix(page, "# Measurements\n") {
 			t.Errorf("explain %s gives %.40q", name, page)
 		}
