@@ -62,7 +62,11 @@ func readFrame(r io.Reader, id int32, buf []byte, progress func()) ([]byte, erro
 	for n := size - 4; len(b) < n; {
 		step := min(n-len(b), readStep)
 		if cap(b)-len(b) < step {
-			wider := make([]byte, len(b), min(n, max(16*len(b), len(b)+step)))
+			needed := n
+			if n > readStep { // rounded up, or a reused buffer would be replaced for every slightly larger response
+				needed = (n + 2*readStep - 1) / (2 * readStep) * (2 * readStep)
+			}
+			wider := make([]byte, len(b), min(needed, max(16*len(b), len(b)+step)))
 			copy(wider, b)
 			b = wider
 		}

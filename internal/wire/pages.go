@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -52,7 +53,7 @@ const (
 
 // FetchPages fetches once from each query's partition and offset; the records of one such fetch are a page. Queries are combined into one
 // request per broker where possible. It calls fn with the query index and each record, in offset order within a partition and never
-// concurrently. An error from fn ends that page and becomes its Err unchanged.
+// concurrently. fn must not wait for another fetch. An error from fn ends that page and becomes its Err unchanged.
 //
 // Whole batches are delivered, including records before From, transaction markers and aborted records. A page is empty only if From is the
 // high watermark (for read_committed, the last stable offset); the call does not wait for new records. An offset outside the log yields
@@ -97,10 +98,14 @@ func (r *pageRead) run(ctx context.Context) []PageResult {
 	return r.out
 }
 
-type pageScratch struct {
-	d   decoder
-	buf []byte
-}
+type pageScratch struct{ buf []byte }
+
+// A decoder keeps a buffer for a whole decompressed batch, which can be many times the size of a response. More decoders than cores would
+// only add memory.
+var (
+	decoderSlots = make(chan struct{}, min(runtime.GOMAXPROCS(0), 4))
+	decoderPool  = sync.Pool{New: func() any { return new(decoder) }}
+)
 
 var pageScratchPool = sync.Pool{New: func() any { return new(pageScratch) }}
 
@@ -271,8 +276,10 @@ func (r *pageRead) request(ctx context.Context, n node, wave []int, bad map[int]
 		return nil, false, err
 	}
 	throttled = throttle > 0
+	// Kafka lists a partition without records once the response is full; kfake omits it.
+	mayBeFull := slices.ContainsFunc(got, func(p partitionData) bool { return len(p.records) > 0 })
 	for tp, i := range at {
-		if throttled {
+		if throttled || mayBeFull {
 			left = append(left, i)
 		} else {
 			bad[i] = r.c.wrapError(api, n, missingEntryError(tp.String()))
@@ -280,8 +287,14 @@ func (r *pageRead) request(ctx context.Context, n node, wave []int, bad map[int]
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
+	decoderSlots <- struct{}{}
+	d := decoderPool.Get().(*decoder)
+	defer func() {
+		decoderPool.Put(d)
+		<-decoderSlots
+	}()
 	for k, i := range named {
-		starved, err := r.deliver(n, i, got[k], &p.d)
+		starved, err := r.deliver(n, i, got[k], d)
 		if err != nil {
 			bad[i] = err
 		} else if starved {
