@@ -119,7 +119,7 @@ func differsOnTarget(r plan.Row) bool {
 	return to != nil && (r.CurrentCommit == nil || r.CurrentCommit.Offset != *to)
 }
 
-// translationOf builds a group's translation for one partition. It ignores r.MM2Offset, the checkpoint read at startup, which may be stale.
+// translationOf builds a group's translation for one partition.
 func (f *Follower) translationOf(g *group, r *plan.Row, a *plan.TranslationResult, now time.Time) translation {
 	var t translation
 	if was := g.translationFor(r.Topic, r.Partition); was != nil && f.hasSameTopics(was, r.TargetTopic) {

@@ -252,6 +252,8 @@ func (p *planner) setMM2Translation(g *groupDraft, w *rowDraft, rules *flow.Flow
 		r.NoMM2OffsetReason = "MirrorMaker 2 does not translate offsets from a target topic back to its source topic"
 	case r.SourceCommit == nil:
 		r.NoMM2OffsetReason = "there is no source offset"
+	case p.sel.SkipMM2Translation:
+		r.NoMM2OffsetReason = "MirrorMaker 2's translation was not computed"
 	default:
 		t := rules.SimulateTranslation(r.Topic, r.Partition, r.SourceCommit.Offset)
 		switch {

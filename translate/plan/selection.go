@@ -31,6 +31,8 @@ type Selection struct {
 	// RefusePerPartition refuses only the affected partition, not the whole group, if an offset would rewind or fails --require-proof. The follow
 	// command sets it, so that the group's other partitions do not fall behind.
 	RefusePerPartition bool
+	// SkipMM2Translation leaves Row.MM2Offset unset. The follow command sets it, because its snapshot has only the offset syncs of its start.
+	SkipMM2Translation bool
 	// SourceLost declares the source cluster lost, so its missing data causes no refusals. Source offsets then come from checkpoints, the
 	// state file or a saved snapshot of both clusters.
 	SourceLost    bool
