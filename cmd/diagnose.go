@@ -103,7 +103,7 @@ source:FILE or target:FILE if the output does not show which cluster it came fro
 
 func (o *diagnoseOptions) recordFlags(c *cobra.Command) {
 	c.Flags().BoolVar(&o.Records, "records", false, "compare the records of both clusters to count skipped records and duplicates exactly; needs Read on the topics")
-	c.Flags().StringVar(&o.ReadBudget, "read-budget", defaultBudget, "with --records: start no more fetches after this many bytes of records per flow, or after this long")
+	c.Flags().StringVar(&o.ReadBudget, "read-budget", defaultBudget, "with --records: start no more fetches after this many bytes of records per flow, or after this long"+autoBudgetUsage)
 }
 
 func runDiagnose(ctx context.Context, o *diagnoseOptions) error {

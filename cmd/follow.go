@@ -66,7 +66,7 @@ EVIDENCE is the same as for translate.`,
 	f.StringVar(&o.Journal, "journal", "", "directory that records the previous offsets of each write (default ./mm2doctor-FLOW-follow)")
 	f.StringVar(&o.JournalSize, "journal-size", "256MB", "discard the oldest journal entries above this size")
 	f.StringVar(&o.Listen, "listen", "", "serve /metrics and /healthz on this [HOST]:PORT; default: no port is opened")
-	f.StringVar(&o.ReadBudget, "read-budget", "1GB,30s", "start no new fetch after this many bytes of records in a round, or after this long")
+	f.StringVar(&o.ReadBudget, "read-budget", "auto,30s", "start no new fetch after this many bytes of records in a round, or after this long"+autoBudgetUsage)
 	f.BoolVar(&o.AllowRewind, "allow-rewind", false, "rewind groups that are ahead of their translated offset, unless they were last used on the target")
 	o.pairingFlags(c)
 	f.StringVarP(&o.Format, "output", "o", "text", "log format: text, json (one object per line)")

@@ -23,7 +23,10 @@ import (
 )
 
 // defaultBudget is the default --read-budget: how many bytes of records to read from the replicated topics, and for how long.
-const defaultBudget = "1GB,5m"
+const (
+	defaultBudget   = "auto,5m"
+	autoBudgetUsage = "; auto is 1GB, or 256KB per partition if that is more"
+)
 
 type translateOptions struct {
 	commonOptions
@@ -105,7 +108,7 @@ Topics replicated by a tool other than MirrorMaker 2 need only --source and --ta
 	f.BoolVarP(&o.Quiet, "quiet", "q", false, "print only the summary line, without progress")
 	f.StringArrayVar(&o.Positions, "position", nil, "TOPIC:PARTITION=OFFSET: translate this source offset instead of the groups' committed offsets; with --group, plan the translated offset for that group; repeatable")
 	f.BoolVar(&o.NoRecords, "no-records", false, "do not read records from user topics; use only the bounds from offset syncs")
-	f.StringVar(&o.ReadBudget, "read-budget", defaultBudget, "start no new fetch after this many bytes of records from both clusters combined, or after this long; the remaining offsets use the bounds from offset syncs")
+	f.StringVar(&o.ReadBudget, "read-budget", defaultBudget, "start no new fetch after this many bytes of records from both clusters combined, or after this long; the remaining offsets use the bounds from offset syncs"+autoBudgetUsage)
 	f.StringVar(&o.PlanOut, "plan-out", "", "write the plan to this file, for translate apply")
 	f.StringVar(&o.StateIn, "state", "", "with --source-lost: state file written by --state-out or follow --state")
 	f.StringVar(&o.StateOut, "state-out", "", "save the offsets to this state file, for use if the source is lost")
@@ -234,7 +237,9 @@ func parseTopicMap(values []string) (map[string]string, error) {
 func parseBudget(s string) (fetch.ReadBudget, error) {
 	var b fetch.ReadBudget
 	bytes, d, _ := strings.Cut(s, ",")
-	if bytes = strings.TrimSpace(bytes); bytes != "" {
+	if bytes = strings.TrimSpace(bytes); strings.EqualFold(bytes, "auto") {
+		b.Bytes, b.BytesPerPartition = 1<<30, 256<<10
+	} else if bytes != "" {
 		n, err := parseSize(bytes)
 		if err != nil {
 			return b, err

@@ -12,7 +12,9 @@ import (
 // count, because translation is impossible without them. In-flight fetches can exceed Bytes by up to one page per active partition.
 type ReadBudget struct {
 	Bytes int64 // compressed size, as received from the brokers
-	Time  time.Duration
+	// BytesPerPartition raises Bytes for a job with many partitions, each of which needs at least a few record batches.
+	BytesPerPartition int64
+	Time              time.Duration
 
 	spent int64 // bytes already used by an earlier call, such as FindTargetTopics
 }
@@ -25,8 +27,9 @@ type budgetTracker struct {
 	timedOut atomic.Bool
 }
 
-// newTracker starts the budget's time.
-func (b ReadBudget) newTracker() *budgetTracker {
+// newTracker starts the budget's time, for a job with this many source partitions.
+func (b ReadBudget) newTracker(partitions int) *budgetTracker {
+	b.Bytes = max(b.Bytes, b.BytesPerPartition*int64(partitions))
 	x := &budgetTracker{limits: b, begun: time.Now()}
 	x.spent.Store(b.spent)
 	return x

@@ -34,7 +34,7 @@ func (l *locator) byRecords(ctx context.Context) {
 		}
 		return
 	}
-	bctx, cancel := l.beginReading(ctx)
+	bctx, cancel := l.beginReading(ctx, len(l.pairs))
 	defer cancel()
 	b := l.budget
 	l.stats.UsageByCluster = map[string]ReadUsage{}
@@ -109,9 +109,9 @@ func (l *locator) byRecords(ctx context.Context) {
 }
 
 // beginReading returns the context for reading records, which ends with the read budget's time. Later calls share the first one's budget.
-func (l *locator) beginReading(ctx context.Context) (context.Context, context.CancelFunc) {
+func (l *locator) beginReading(ctx context.Context, partitions int) (context.Context, context.CancelFunc) {
 	if l.budget == nil {
-		l.budget = l.opts.Budget.newTracker()
+		l.budget = l.opts.Budget.newTracker(partitions)
 		for alias, c := range l.clusters {
 			if c.Client != nil {
 				l.fetchers[alias] = &fetcher{client: c.Client, used: &usageCounters{}, budget: l.budget}

@@ -36,11 +36,8 @@ type sampler struct {
 // FindTargetTopics finds each source topic's target topic, for any replicator. It searches by name, then by record content, and confirms
 // every candidate by sampling records. It returns the remaining budget, and fails only if it cannot list a cluster's topics or ctx ends.
 func FindTargetTopics(ctx context.Context, q TargetTopicQuery) (plan.TargetCandidates, ReadBudget, error) {
-	b := q.Budget.newTracker()
-	reading, cancel := b.withTimeLimit(ctx)
-	defer cancel()
 	s := &sampler{TargetTopicQuery: q, partitions: map[string]map[string]int{},
-		locator: &locator{opts: Options{Progress: func(string) {}, PageBytes: samplePage}, budget: b, clusters: map[string]Cluster{}, fetchers: map[string]*fetcher{}}}
+		locator: &locator{opts: Options{Progress: func(string) {}, PageBytes: samplePage, Budget: q.Budget}, clusters: map[string]Cluster{}, fetchers: map[string]*fetcher{}}}
 	if q.Progress != nil {
 		s.opts.Progress = q.Progress
 	}
@@ -49,11 +46,17 @@ func FindTargetTopics(ctx context.Context, q TargetTopicQuery) (plan.TargetCandi
 		if err != nil {
 			return nil, q.Budget, err
 		}
-		s.clusters[c.Alias], s.fetchers[c.Alias], s.partitions[c.Alias] = c, &fetcher{client: c.Client, used: &usageCounters{}, budget: b}, map[string]int{}
+		s.clusters[c.Alias], s.partitions[c.Alias] = c, map[string]int{}
 		for _, t := range md.Topics {
 			s.partitions[c.Alias][t.Name] = len(t.Partitions)
 		}
 	}
+	partitions := 0
+	for _, topic := range q.Topics {
+		partitions += s.partitions[q.From.Alias][topic]
+	}
+	reading, cancel := s.beginReading(ctx, partitions)
+	defer cancel()
 	names := match.NewTopicNameIndex(s.topicsOn(q.From), s.topicsOn(q.To), q.TopicMap)
 	found := make([][]plan.SampledTargetTopic, len(q.Topics))
 	s.search("sampling the records of", "topics", len(found), func(i int, memory *lease) {
@@ -78,7 +81,7 @@ func FindTargetTopics(ctx context.Context, q TargetTopicQuery) (plan.TargetCandi
 	for i, topic := range q.Topics {
 		out[topic] = found[i]
 	}
-	return out, b.carryOver(), context.Cause(ctx)
+	return out, s.budget.carryOver(), context.Cause(ctx)
 }
 
 func (s *sampler) topicsOn(c Cluster) []string {

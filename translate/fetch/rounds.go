@@ -49,7 +49,7 @@ func (si *SyncIndex) verifiedRanges(p *partitionPair, logs LogIdentity) *match.V
 // byVerifiedRanges translates the offsets that need no search, and removes them from their pairs. In most rounds those are nearly all, and
 // selecting offset syncs for them would take longer than translating them.
 func (l *locator) byVerifiedRanges(ctx context.Context, si *SyncIndex) {
-	reading, cancel := l.beginReading(ctx)
+	reading, cancel := l.beginReading(ctx, len(l.pairs))
 	defer cancel()
 	l.search("extending verified ranges in", "partitions", len(l.pairs), func(n int, memory *lease) {
 		p := l.pairs[n]
