@@ -15,8 +15,14 @@ type pageCall struct {
 	result   chan PageResult
 }
 
-// FetchPage is FetchPages for one partition. Concurrent calls with the same ctx value share Fetch requests, one for each broker, and each
-// returns as soon as its own page is read. fn runs in another goroutine, before FetchPage returns.
+// FetchPage fetches once from a partition; the records of that fetch are a page. Concurrent calls with the same ctx value share Fetch
+// requests, and each returns as soon as its own page is read. fn receives the records in order, in another goroutine, and must not wait for
+// another fetch. An error from fn ends the page and becomes its Err unchanged.
+//
+// Whole batches are delivered, including records before From, transaction markers and aborted records. A page is empty only if From is the
+// high watermark (for read_committed, the last stable offset); the call does not wait for new records. An offset outside the log yields
+// OFFSET_OUT_OF_RANGE, with the log's bounds filled in if available. A page that fails midway has delivered only the records before
+// NextOffset and records of the failing batch.
 func (c *Client) FetchPage(ctx context.Context, q PageQuery, fn func(*PageRecord) error) PageResult {
 	if q.MaxBytes < 1 {
 		q.MaxBytes = defaultPage
@@ -29,13 +35,9 @@ func (c *Client) FetchPage(ctx context.Context, q PageQuery, fn func(*PageRecord
 			queries[i] = calls[i].query
 		}
 		r := c.newPageRead(queries, func(i int, record *PageRecord) error { return calls[i].callback(record) })
-		r.onPageRead = func(i int) { calls[i].result <- r.out[i] }
+		r.onPageEnded = func(i int) { calls[i].result <- r.out[i] }
 		r.onAttemptEnded = release
-		for i, result := range r.run(ctx) {
-			if result.Err != nil {
-				calls[i].result <- result
-			}
-		}
+		r.run(ctx)
 	})
 	return <-call.result
 }
@@ -62,10 +64,15 @@ type offsetsCall struct {
 	result  chan []ListedOffset
 }
 
-// ListOffsetsBatched is ListOffsets for callers with few queries each. Concurrent calls with the same ctx value share requests.
+// ListOffsetsBatched is ListOffsets for queries about one partition or topic. Concurrent calls with the same ctx value share requests.
+// They queue by the first partition's leader, so that a slow broker does not hold up lookups on the others.
 func (c *Client) ListOffsetsBatched(ctx context.Context, queries ...ListOffsetsQuery) []ListedOffset {
+	if len(queries) == 0 {
+		return nil
+	}
 	call := offsetsCall{queries, make(chan []ListedOffset, 1)}
-	c.offsetsCalls.add(queueKey{ctx, -1}, call, c.lingerTime(), len(queries), batchedOffsetQueries, func(calls []offsetsCall, _ func()) {
+	key := queueKey{ctx, c.cachedLeader(kafka.TopicPartition{Topic: queries[0].Topic, Partition: queries[0].Partition})}
+	c.offsetsCalls.add(key, call, c.lingerTime(), len(queries), batchedOffsetQueries, func(calls []offsetsCall, _ func()) {
 		var all []ListOffsetsQuery
 		for _, x := range calls {
 			all = append(all, x.queries...)

@@ -16,6 +16,8 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
 // delayResponses makes a cluster take some time for each request of a kind, as a distant one does.
@@ -150,5 +152,50 @@ func TestStallIsReportedOnce(t *testing.T) {
 	c.waits.recordStall(time.Minute)
 	if first, second := c.LongestWaitWithoutProgress(), c.LongestWaitWithoutProgress(); first != time.Minute || second != 0 {
 		t.Errorf("%v, then %v", first, second)
+	}
+}
+
+func TestSlowBrokerDoesNotHoldUpLookupsOnOthers(t *testing.T) {
+	k := fake(t, kfake.NumBrokers(2), kfake.SeedTopics(2, "log"))
+	for p := range int32(2) {
+		if err := k.MoveTopicPartition("log", p, p); err != nil {
+			t.Fatal(err)
+		}
+	}
+	c, shared := open(t, k.ListenAddrs(), nil), ctx(t)
+	ask := func(p int32) ListOffsetsQuery { return ListOffsetsQuery{"log", p, LatestTimestamp, false} }
+	c.ListOffsets(shared, []ListOffsetsQuery{ask(0), ask(1)})
+	k.ControlKey(int16(kmsg.ListOffsets), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		k.KeepControl()
+		if r.(*kmsg.ListOffsetsRequest).Topics[0].Partitions[0].Partition == 0 {
+			k.SleepControl(func() { time.Sleep(3 * time.Second) })
+		}
+		return nil, nil, false
+	})
+	for range maxBatchesInFlight {
+		go c.ListOffsetsBatched(shared, ask(0))
+		time.Sleep(40 * time.Millisecond)
+	}
+	begun := time.Now()
+	c.ListOffsets(shared, []ListOffsetsQuery{ask(1)})
+	direct := time.Since(begun)
+	begun = time.Now()
+	c.ListOffsetsBatched(shared, ask(1))
+	if waited := time.Since(begun); waited > time.Second {
+		t.Errorf("the healthy broker answered in %v directly, and in %v batched", direct, waited)
+	}
+}
+
+func TestFinalErrorDoesNotWaitForColdPartition(t *testing.T) {
+	c, _ := serveCold(t, true)
+	c.timeout = 3 * time.Second
+	shared := ctx(t)
+	c.FetchPage(shared, PageQuery{"log", 1, 0, 1000, false}, ignoreRecord)
+	c.latestDuration.Store(int64(time.Second))
+	go c.FetchPage(shared, PageQuery{"log", 0, 0, 1000, false}, ignoreRecord)
+	begun := time.Now()
+	r := c.FetchPage(shared, PageQuery{"log", 1, 999, 1000, false}, ignoreRecord)
+	if waited := time.Since(begun); waited > 2*time.Second || ErrorCodeOf(r.Err) != kafka.OffsetOutOfRange {
+		t.Errorf("waited %v for %v", waited, r.Err)
 	}
 }

@@ -51,21 +51,9 @@ const (
 	maxPageBytes = 1 << 20
 )
 
-// FetchPages fetches once from each query's partition and offset; the records of one such fetch are a page. Queries are combined into one
-// request per broker where possible. It calls fn with the query index and each record, in offset order within a partition and never
-// concurrently. fn must not wait for another fetch. An error from fn ends that page and becomes its Err unchanged.
-//
-// Whole batches are delivered, including records before From, transaction markers and aborted records. A page is empty only if From is the
-// high watermark (for read_committed, the last stable offset); the call does not wait for new records. An offset outside the log yields
-// OFFSET_OUT_OF_RANGE, with the log's bounds filled in if available. A page that fails midway has delivered only the records before
-// NextOffset and records of the failing batch.
-func (c *Client) FetchPages(ctx context.Context, qs []PageQuery, fn func(i int, r *PageRecord) error) []PageResult {
-	return c.newPageRead(slices.Clone(qs), fn).run(ctx)
-}
-
 func (c *Client) newPageRead(qs []PageQuery, fn func(i int, r *PageRecord) error) *pageRead {
 	r := &pageRead{c: c, queries: qs, out: make([]PageResult, len(qs)), empty: make([]bool, len(qs)), callback: fn,
-		onPageRead: func(int) {}, onAttemptEnded: func() {}}
+		onPageEnded: func(int) {}, onAttemptEnded: func() {}}
 	for i, q := range qs {
 		r.out[i] = PageResult{NextOffset: q.From, LogStartOffset: -1, LastStableOffset: -1, HighWatermark: -1}
 		if q.MaxBytes < 1 {
@@ -75,27 +63,41 @@ func (c *Client) newPageRead(qs []PageQuery, fn func(i int, r *PageRecord) error
 	return r
 }
 
+// run fetches all pages. Queries are combined into one request per broker where possible, and the callback is never called concurrently.
 func (r *pageRead) run(ctx context.Context) []PageResult {
 	keys := make([]int, len(r.queries))
 	for i := range keys {
 		keys[i] = i
 	}
-	failed := fanOut(ctx, r.c, keys, 4000, func(ctx context.Context, keys []int, try int) (map[int32][]int, map[int]error) {
+	r.fail(ctx, fanOut(ctx, r.c, keys, 4000, func(ctx context.Context, keys []int, try int) (map[int32][]int, map[int]error) {
 		return routeByLeader(ctx, r.c, keys, r.tp, try)
-	}, r.fetchFrom)
+	}, func(ctx context.Context, n node, part []int) map[int]error {
+		failed := r.fetchFrom(ctx, n, part)
+		r.onAttemptEnded()
+		final := maps.Clone(failed) // these pages must not wait for the retries of others
+		maps.DeleteFunc(final, func(_ int, err error) bool { return isTransient(err) })
+		maps.DeleteFunc(failed, func(_ int, err error) bool { return !isTransient(err) })
+		r.fail(ctx, final)
+		return failed
+	}))
+	return r.out
+}
+
+// fail ends the given queries with their errors.
+func (r *pageRead) fail(ctx context.Context, failed map[int]error) {
 	var outside []int
 	for i, err := range failed {
 		var f fatalError
 		if errors.As(err, &f) {
 			r.out[i].Err = f.error
-			continue
-		}
-		if r.out[i].Err = withResource(err, r.tp(i).String()); ErrorCodeOf(err) == kafka.OffsetOutOfRange {
+		} else if r.out[i].Err = withResource(err, r.tp(i).String()); ErrorCodeOf(err) == kafka.OffsetOutOfRange {
 			outside = append(outside, i)
 		}
 	}
 	r.fillBounds(ctx, outside)
-	return r.out
+	for i := range failed {
+		r.onPageEnded(i)
+	}
 }
 
 type pageScratch struct{ buf []byte }
@@ -117,7 +119,7 @@ type pageRead struct {
 	mu       sync.Mutex
 	callback func(i int, r *PageRecord) error
 
-	onPageRead     func(i int) // called once for each query that succeeds, as soon as out[i] is final
+	onPageEnded    func(i int) // called once for each query, as soon as out[i] is final
 	onAttemptEnded func()
 
 	isTiered map[string]bool // by topic; guarded by mu, and filled only after an empty fetch
@@ -141,7 +143,6 @@ func (r *pageRead) fillBounds(ctx context.Context, outside []int) {
 
 // fetchFrom fetches r.queries[i] from leader n for each i in part. It returns the errors by query index.
 func (r *pageRead) fetchFrom(ctx context.Context, n node, part []int) map[int]error {
-	defer r.onAttemptEnded()
 	bad := map[int]error{}
 	fail := func(wave []int, err func(i int) error) {
 		for _, i := range wave {
@@ -301,7 +302,7 @@ func (r *pageRead) request(ctx context.Context, n node, wave []int, bad map[int]
 			r.empty[i] = true
 			left = append(left, i)
 		} else {
-			r.onPageRead(i)
+			r.onPageEnded(i)
 		}
 	}
 	slices.Sort(left)

@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"hash/maphash"
@@ -16,6 +17,11 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
+
+// FetchPages fetches the pages that concurrent calls of FetchPage would, without depending on their timing.
+func (c *Client) FetchPages(ctx context.Context, qs []PageQuery, fn func(i int, r *PageRecord) error) []PageResult {
+	return c.newPageRead(slices.Clone(qs), fn).run(ctx)
+}
 
 // collectOffsets returns a callback that appends each offset, with the suffix c for control, a for aborted and t for LogAppendTime.
 func collectOffsets(to *[]string) func(int, *PageRecord) error {

@@ -97,7 +97,10 @@ func (c *comparison) resolveUnpaired(ctx context.Context) *rangeList {
 }
 
 func (c *comparison) joinAndClassify(ctx context.Context) *rangeList {
-	defer c.limits.joins.acquire(c.unpaired.source.Len() + c.unpaired.target.Len())()
+	const smallJoin = 256 // rows; such a join need not wait for a large one
+	if rows := c.unpaired.source.Len() + c.unpaired.target.Len(); rows > smallJoin {
+		defer c.limits.joins.acquire(rows)()
+	}
 	c.joinWithinPartitions()
 	c.joinAcrossPartitions()
 	c.findDuplicates(ctx)

@@ -61,10 +61,6 @@ func (b *budgetTracker) exhausted() string {
 	return ""
 }
 
-func (b *budgetTracker) isHalfSpent() bool {
-	return b.limits.Time > 0 && time.Since(b.begun) > b.limits.Time/2 || b.limits.Bytes > 0 && b.spent.Load() > b.limits.Bytes/2
-}
-
 func (b *budgetTracker) left() int64 {
 	if b.limits.Bytes <= 0 {
 		return 1 << 62

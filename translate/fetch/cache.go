@@ -64,7 +64,7 @@ func (c *cache) read(ctx context.Context, from, to int64, a *allowance) (rs []ma
 
 func (c *cache) fetch(ctx context.Context, from int64, a *allowance) (*page, error) {
 	size, before, fetched := c.fetchSize(from), c.count, 0
-	settle := a.memory.reserve(size)
+	limit, settle := a.memory.reserve(size)
 	defer func() { settle(fetched, c.count-before) }()
 	if err := a.checkRemaining(); err != nil { // check after the wait for memory, during which other searches spend the budget
 		return nil, err
@@ -77,6 +77,8 @@ func (c *cache) fetch(ctx context.Context, from int64, a *allowance) (*page, err
 		return nil, errors.New("a fetched page does not contain the requested offset")
 	}
 	a.left, fetched = a.left-p.bytes, len(p.recs)
+	c.bytes, c.span, c.maxBatch = c.bytes+p.bytes, c.span+p.next-p.from, max(c.maxBatch, p.batch)
+	p.keepAround(from, limit)
 	c.put(p, from)
 	return p, nil
 }
@@ -132,9 +134,6 @@ func (c *cache) fetchSize(from int64) int {
 }
 
 func (c *cache) put(p *page, from int64) {
-	c.bytes += p.bytes
-	c.span += p.next - p.from
-	c.maxBatch = max(c.maxBatch, p.batch)
 	i := c.indexAbove(from)
 	low, high := p.from, p.next
 	if i > 0 {

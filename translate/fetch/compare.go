@@ -152,20 +152,20 @@ func (l *locator) comparePendingPartitions(ctx context.Context, todo []*partitio
 	share := max(l.budget.left()/int64(len(todo)), minShareBytes)
 	l.budget.spare.Store(0)
 	cacheSize := maxCachedRecords / (2 * min(maxDeepSearches, len(todo)))
-	l.search("comparing records in", "partitions", len(todo), func(i int, memory *lease) {
+	l.runSearches("comparing records in", "partitions", len(todo), func(i int, memory *lease) {
 		a := &allowance{budget: l.budget, memory: memory, left: max(share, todo[i].neededBytes), borrowable: maxBorrowedBytes}
 		l.compare(ctx, todo[i], cacheSize, a)
 		l.budget.spare.Add(min(max(0, a.left), maxBorrowedBytes))
 	})
 }
 
-// search runs n searches and reports their progress. A small read budget allows fewer at once, or all would spend it and none finish.
-func (l *locator) search(activity, unit string, n int, do func(i int, memory *lease)) {
+// runSearches runs n searches and reports their progress. A small read budget allows fewer at once, or all would spend it and none finish.
+func (l *locator) runSearches(activity, unit string, n int, do func(i int, memory *lease)) {
 	const bytesPerSearch = 4 * minShareBytes
 	limit := cmp.Or(l.opts.Parallelism, int(min(max(l.budget.left()/bytesPerSearch, maxDeepSearches), maxSearches)))
 	var mu sync.Mutex
 	done, begun, shown := 0, time.Now(), time.Time{}
-	l.pool.runSearches(n, limit, func(i int, memory *lease) {
+	l.pool.run(n, limit, func(i int, memory *lease) {
 		do(i, memory)
 		mu.Lock()
 		defer mu.Unlock()
@@ -179,6 +179,11 @@ func (l *locator) search(activity, unit string, n int, do func(i int, memory *le
 // compare translates the pending offsets of one source partition in ascending order.
 func (l *locator) compare(ctx context.Context, p *partitionPair, cacheSize int, m *allowance) {
 	defer l.failOnPanic(p, &p.todo)
+	if p.readErr != nil {
+		l.markFailed(p, p.todo, p.readErr)
+		p.todo = nil
+		return
+	}
 	p.wasRefreshed = false
 	src := l.newReader(ctx, p.from, cacheSize, p.src.Bounds, m)
 	dst := l.newReader(ctx, p.to, cacheSize, p.dst.Bounds, m)

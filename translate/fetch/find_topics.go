@@ -59,13 +59,13 @@ func FindTargetTopics(ctx context.Context, q TargetTopicQuery) (plan.TargetCandi
 	defer cancel()
 	names := match.NewTopicNameIndex(s.topicsOn(q.From), s.topicsOn(q.To), q.TopicMap)
 	found := make([][]plan.SampledTargetTopic, len(q.Topics))
-	s.search("sampling the records of", "topics", len(found), func(i int, memory *lease) {
+	s.runSearches("sampling the records of", "topics", len(found), func(i int, memory *lease) {
 		for _, c := range names.TargetCandidates(q.Topics[i]) {
 			found[i] = append(found[i], s.sample(reading, q.Topics[i], c, memory))
 		}
 	})
 	others := sync.OnceValue(func() unclaimedTopics { return s.sampleUnclaimed(reading, names) })
-	s.search("choosing target topics for", "topics", len(found), func(i int, memory *lease) {
+	s.runSearches("choosing target topics for", "topics", len(found), func(i int, memory *lease) {
 		isDecided := slices.ContainsFunc(found[i], func(c plan.SampledTargetTopic) bool {
 			return c.IsReplica() || c.MatchingFields != 0 || c.PairedBy == match.PairedByTopicMap || c.Failure != nil
 		})

@@ -14,7 +14,7 @@ import (
 const maxNarrowOffsets = 1 << 16
 
 func (l *locator) narrowPairs(ctx context.Context, ps []*partitionPair) {
-	l.search("counting target records in", "partitions", len(ps), func(i int, memory *lease) { l.narrowPair(ctx, ps[i], memory) })
+	l.runSearches("counting target records in", "partitions", len(ps), func(i int, memory *lease) { l.narrowPair(ctx, ps[i], memory) })
 }
 
 // narrowPair tightens the bounds of one partition's translated offsets when the source cannot be read, by counting records on the target.

@@ -34,6 +34,22 @@ func (p *page) trim(from, next int64) {
 	p.from, p.next = max(p.from, from), min(p.next, next)
 }
 
+// keepAround frees all but limit records, most of them from offset on.
+func (p *page) keepAround(offset int64, limit int) {
+	if len(p.recs) <= limit {
+		return
+	}
+	first := max(0, indexOfOffset(p.recs, offset)-limit/4)
+	end := min(first+limit, len(p.recs))
+	if first > 0 {
+		p.from = p.recs[first].Offset
+	}
+	if end < len(p.recs) {
+		p.next = p.recs[end].Offset
+	}
+	p.recs = slices.Clone(p.recs[first:end])
+}
+
 func indexOfOffset(rs []match.Record, offset int64) int {
 	if len(rs) > 0 { // fast path: most pages have no offset gaps
 		if i := offset - rs[0].Offset; i >= 0 && i < int64(len(rs)) && rs[i].Offset == offset {

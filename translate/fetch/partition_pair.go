@@ -26,6 +26,7 @@ type partitionPair struct {
 	src, dst      logExtent
 	verified      *match.VerifiedRanges // nil unless offsets are translated round after round
 
+	readErr error                  // a failed read, which is not worth repeating in this round
 	missing map[int][]proof.Record // unconsumed source records not found on the target, by index into locator.positions
 
 	todo         []int // offsets whose records are still to be compared, as indexes into locator.positions

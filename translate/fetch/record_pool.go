@@ -1,6 +1,7 @@
 package fetch
 
 import (
+	"math"
 	"slices"
 	"sync"
 )
@@ -15,6 +16,7 @@ const (
 	maxDeepSearches = 8
 	// denseRecordBytes is the size of a well compressed record, which is assumed until pages have been read.
 	denseRecordBytes = 16
+	minKeptRecords   = 2048
 )
 
 // recordPool bounds the memory of concurrent searches. A search that would exceed the bound waits, and the oldest goes on first. The zero
@@ -43,8 +45,8 @@ type reservation struct {
 	granted chan struct{}
 }
 
-// runSearches calls search for 0 to n-1, starting them in that order, at most limit at once.
-func (p *recordPool) runSearches(n, limit int, search func(i int, memory *lease)) {
+// run calls search for 0 to n-1, starting them in that order, at most limit at once.
+func (p *recordPool) run(n, limit int, search func(i int, memory *lease)) {
 	type job struct {
 		i      int
 		memory *lease
@@ -67,16 +69,19 @@ func (p *recordPool) runSearches(n, limit int, search func(i int, memory *lease)
 	workers.Wait()
 }
 
-// reserve waits until there is room for the records of a fetch of this many bytes. After the fetch, call settle with the number of
-// records fetched, and the number by which the search's caches grew.
-func (l *lease) reserve(bytes int) (settle func(fetched, growth int)) {
+// reserve waits until there is room for the records of a fetch of this many bytes. A fetch returns a whole batch however large, so
+// the caller may keep at most limit records of it. It then calls settle with the number of records fetched, and the number by which the
+// search's caches grew.
+func (l *lease) reserve(bytes int) (limit int, settle func(fetched, growth int)) {
 	if l == nil {
-		return func(int, int) {}
+		return math.MaxInt, func(int, int) {}
 	}
 	p := l.pool
 	expected := p.expectedRecords(bytes)
-	l.await(expected)
-	return func(fetched, growth int) {
+	if limit = max(2*expected, minKeptRecords); l.await(expected) {
+		limit = math.MaxInt
+	}
+	return limit, func(fetched, growth int) {
 		p.mu.Lock()
 		defer p.mu.Unlock()
 		p.requestedBytes += int64(bytes)
@@ -107,13 +112,13 @@ func (l *lease) makeDeep() {
 	}
 }
 
-func (l *lease) await(records int) {
+func (l *lease) await(records int) (isDeep bool) {
 	p := l.pool
 	p.mu.Lock()
 	if l.isDeep {
 		l.add(records)
 		p.mu.Unlock()
-		return
+		return true
 	}
 	r := reservation{l, records, make(chan struct{})}
 	i, _ := slices.BinarySearchFunc(p.waiting, l.age, func(x reservation, age int) int { return x.lease.age - age })
@@ -121,6 +126,7 @@ func (l *lease) await(records int) {
 	p.grant()
 	p.mu.Unlock()
 	<-r.granted
+	return false
 }
 
 // add changes the number of records that the search holds. The pool's mutex must be held.
@@ -143,7 +149,7 @@ func (l *lease) release() {
 func (p *recordPool) grant() {
 	for len(p.waiting) > 0 {
 		r := p.waiting[0]
-		if p.held+r.records > maxSharedRecords && !r.lease.isDeep {
+		if p.held+r.records > maxSharedRecords && !r.lease.isDeep { // a search that samples a topic has several reservations
 			if p.deep == maxDeepSearches {
 				return
 			}

@@ -3,20 +3,20 @@ package fetch
 import (
 	"cmp"
 	"context"
+	"errors"
+	"maps"
 	"slices"
-	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 // RoundOptions are the options of a caller that translates offsets round after round.
 type RoundOptions struct {
 	Options
 	LogIdentity func(source, target kafka.TopicPartition) LogIdentity
-	// LastServed returns when all of a group's offsets were last translated within the read budget.
-	LastServed func(group string) time.Time
 }
 
 // LogIdentity changes whenever a source or target log may have been truncated or recreated. The zero value means that this is unknown.
@@ -27,7 +27,8 @@ type LogIdentity struct {
 
 type verifiedPartition struct {
 	match.VerifiedRanges
-	logs LogIdentity
+	logs        LogIdentity
+	usedInRound int
 }
 
 // verifiedRanges returns what earlier rounds proved about the same two logs, or nil if nothing may be kept for them.
@@ -43,41 +44,54 @@ func (si *SyncIndex) verifiedRanges(p *partitionPair, logs LogIdentity) *match.V
 	if v := si.verified[tp]; v == nil || v.logs != logs {
 		si.verified[tp] = &verifiedPartition{logs: logs}
 	}
+	si.verified[tp].usedInRound = si.round
 	return &si.verified[tp].VerifiedRanges
 }
 
+var errHalfTime = errors.New("half of the read budget's time has passed")
+
 // byVerifiedRanges translates the offsets that need no search, and removes them from their pairs. In most rounds those are nearly all, and
-// selecting offset syncs for them would take longer than translating them.
+// selecting offset syncs for them would take longer than translating them. It leaves half of the read budget to the other offsets, which
+// would otherwise never get their turn.
 func (l *locator) byVerifiedRanges(ctx context.Context, si *SyncIndex) {
 	reading, cancel := l.beginReading(ctx, len(l.pairs))
 	defer cancel()
-	l.search("extending verified ranges in", "partitions", len(l.pairs), func(n int, memory *lease) {
-		p := l.pairs[n]
-		if p.verified == nil || p.verified.IsEmpty() || p.src.err != nil || p.dst.err != nil {
-			return
+	if limit := l.budget.limits.Time; limit > 0 {
+		reading, cancel = context.WithTimeoutCause(reading, limit/2, errHalfTime)
+		defer cancel()
+	}
+	l.runSearches("extending verified ranges in", "partitions", len(l.pairs), func(n int, memory *lease) {
+		if p := l.pairs[n]; p.verified != nil && !p.verified.IsEmpty() && p.src.err == nil && p.dst.err == nil {
+			l.translateVerified(reading, p, si.newestSyncs(p), memory)
 		}
-		defer l.failOnPanic(p, &p.indexes)
-		m := &allowance{budget: l.budget, memory: memory}
-		if !l.budget.isHalfSpent() { // the other half is for offsets without a range, which would otherwise never get their turn
-			m.left = minShareBytes
-		}
-		src := l.newReader(reading, p.from, maxCachedRecords/(2*maxDeepSearches), p.src.Bounds, m)
-		dst := l.newReader(reading, p.to, maxCachedRecords/(2*maxDeepSearches), p.dst.Bounds, m)
-		finder := match.NewLocator(src, dst, si.newestSyncs(p), p.matchOptions())
-		source, target := p.src.Bounds, p.dst.Bounds
-		p.indexes = slices.DeleteFunc(p.indexes, func(i int) bool {
-			pos, a := &l.positions[i], &l.answers[i]
-			if pos.Offset < 0 || len(pos.CompareOffsets) > 0 || m.failure != nil {
-				return false
-			}
-			found, isVerified := finder.TranslateIfVerified(pos.Offset)
-			if isVerified {
-				a.RecordMatch, a.Source, a.Target = new(found), &source, &target
-			}
-			return isVerified
-		})
 	})
 	l.pairs = slices.DeleteFunc(l.pairs, func(p *partitionPair) bool { return len(p.indexes) == 0 })
+}
+
+func (l *locator) translateVerified(ctx context.Context, p *partitionPair, syncs []syncstore.Sync, memory *lease) {
+	defer l.failOnPanic(p, &p.indexes)
+	m := &allowance{budget: l.budget, memory: memory}
+	if limit := l.budget.limits.Bytes; limit == 0 || l.budget.left() > limit/2 {
+		m.left = minShareBytes
+	}
+	src := l.newReader(ctx, p.from, maxCachedRecords/(2*maxDeepSearches), p.src.Bounds, m)
+	dst := l.newReader(ctx, p.to, maxCachedRecords/(2*maxDeepSearches), p.dst.Bounds, m)
+	finder := match.NewLocator(src, dst, syncs, p.matchOptions())
+	source, target := p.src.Bounds, p.dst.Bounds
+	p.indexes = slices.DeleteFunc(p.indexes, func(i int) bool {
+		pos, a := &l.positions[i], &l.answers[i]
+		if pos.Offset < 0 || len(pos.CompareOffsets) > 0 || m.failure != nil {
+			return false
+		}
+		found, _ := finder.TranslateIfVerified(pos.Offset) // m.failure has the error of a failed read
+		if found != nil {
+			a.RecordMatch, a.Source, a.Target = found, &source, &target
+		}
+		return found != nil
+	})
+	if ctx.Err() == nil && failureOf(m.failure) != nil {
+		p.readErr = m.failure
+	}
 }
 
 // newestSyncs returns the last offset syncs of a partition, or nil if its syncs cannot be used.
@@ -92,23 +106,27 @@ func (si *SyncIndex) newestSyncs(p *partitionPair) []syncstore.Sync {
 // ForgetVerified makes the next translation in a source partition compare its records again.
 func (si *SyncIndex) ForgetVerified(tp kafka.TopicPartition) { delete(si.verified, tp) }
 
-// orderByWait puts the partitions of the group that was served longest ago first. If the read budget ends a round early, the next one
-// then serves other groups.
-func (l *locator) orderByWait(lastServed func(group string) time.Time) {
-	type turn struct {
-		served time.Time
-		group  string
+// beginRound puts the partitions that have waited longest for the read budget first. The others follow group by group, so that a round
+// which ends early has served whole groups.
+func (si *SyncIndex) beginRound(pairs []*partitionPair, positions []plan.TranslationRequest) {
+	const keptRounds = 1000 // about an hour; this also removes the ranges of deleted topics
+	si.round++
+	maps.DeleteFunc(si.verified, func(_ kafka.TopicPartition, v *verifiedPartition) bool { return si.round-v.usedInRound > keptRounds })
+	since := func(p *partitionPair) int { return cmp.Or(si.waitingSince[p.from.TopicPartition], si.round) }
+	slices.SortStableFunc(pairs, func(a, b *partitionPair) int {
+		return cmp.Or(since(a)-since(b), cmp.Compare(positions[a.indexes[0]].Group, positions[b.indexes[0]].Group))
+	})
+}
+
+func (si *SyncIndex) endRound(pairs []*partitionPair, answers []plan.TranslationResult) {
+	if si.waitingSince == nil {
+		si.waitingSince = map[kafka.TopicPartition]int{}
 	}
-	compare := func(a, b turn) int { return cmp.Or(a.served.Compare(b.served), cmp.Compare(a.group, b.group)) }
-	turns := make(map[*partitionPair]turn, len(l.pairs))
-	for _, p := range l.pairs {
-		for n, i := range p.indexes {
-			if t := (turn{lastServed(l.positions[i].Group), l.positions[i].Group}); n == 0 || compare(t, turns[p]) < 0 {
-				turns[p] = t
-			}
+	for _, p := range pairs {
+		if tp := p.from.TopicPartition; slices.ContainsFunc(p.indexes, func(i int) bool { return answers[i].WasNotReached() }) {
+			si.waitingSince[tp] = cmp.Or(si.waitingSince[tp], si.round)
+		} else {
+			delete(si.waitingSince, tp)
 		}
 	}
-	slices.SortFunc(l.pairs, func(a, b *partitionPair) int {
-		return cmp.Or(compare(turns[a], turns[b]), comparePartitions(a.from, b.from))
-	})
 }

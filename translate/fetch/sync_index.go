@@ -72,7 +72,10 @@ type SyncIndex struct {
 	parts map[kafka.TopicPartition]*partitionSyncs
 	// verified has the offset ranges that earlier translations proved, by source partition. They are not saved: the logs may change unseen.
 	verified map[kafka.TopicPartition]*verifiedPartition
-	err      error // from the last read; if set, the index is incomplete and must not be used
+	// waitingSince has the round in which the read budget first failed to reach a source partition that has not been served since.
+	waitingSince map[kafka.TopicPartition]int
+	round        int
+	err          error // from the last read; if set, the index is incomplete and must not be used
 }
 
 type partitionSyncs struct {
@@ -84,7 +87,7 @@ type partitionSyncs struct {
 // replicate a second time. A read error is reported in the results of the next translation.
 func (si *SyncIndex) ReadNewSyncs(ctx context.Context, c *wire.Client, topic string) (copiedAgain map[string]bool) {
 	copiedAgain = map[string]bool{}
-	si.err = si.tail.Read(ctx, c, topic, func() { si.parts, si.verified = nil, nil }, func(r *kafka.Record) {
+	si.err = si.tail.Read(ctx, c, topic, si.forgetSyncs, func(r *kafka.Record) {
 		s, _, err := formatters.DecodeOffsetSync(r.Key, r.Value)
 		if err != nil || s.Upstream < 0 || s.Downstream < 0 {
 			return
@@ -96,11 +99,19 @@ func (si *SyncIndex) ReadNewSyncs(ctx context.Context, c *wire.Client, topic str
 		if isRepeat && !p.writers.detected() {
 			copiedAgain[s.Topic] = true
 		}
-		if v := si.verified[s.TopicPartition()]; isRepeat || v != nil && v.Observe(proof.Sync{Source: s.Upstream, Target: s.Downstream}) {
+		if isRepeat {
 			si.ForgetVerified(s.TopicPartition())
+		} else if v := si.verified[s.TopicPartition()]; v != nil {
+			v.Observe(proof.Sync{Source: s.Upstream, Target: s.Downstream})
 		}
 	})
 	return copiedAgain
+}
+
+func (si *SyncIndex) forgetSyncs() {
+	if si.parts != nil { // syncs that vanish may have announced a repeat
+		si.parts, si.verified = nil, nil
+	}
 }
 
 func (si *SyncIndex) partition(tp kafka.TopicPartition) *partitionSyncs {
@@ -121,7 +132,8 @@ func (si *SyncIndex) TranslateOffsets(ctx context.Context, clusters []Cluster, p
 	for _, p := range l.pairs {
 		p.verified = si.verifiedRanges(p, o.LogIdentity(p.from.TopicPartition, p.to.TopicPartition))
 	}
-	l.orderByWait(o.LastServed)
+	si.beginRound(l.pairs, l.positions)
+	defer si.endRound(slices.Clone(l.pairs), l.answers)
 	l.readExtents(ctx, l.pairs)
 	if err := cmp.Or(context.Cause(ctx), l.unreachableError()); err != nil {
 		return nil, err

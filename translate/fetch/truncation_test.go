@@ -61,7 +61,7 @@ func TestACommitInATruncatedTailIsTranslatedWhereAConsumerResumes(t *testing.T) 
 	}
 	var index SyncIndex
 	index.ReadNewSyncs(t.Context(), w.a.read, syncsTopic)
-	indexed, err := index.TranslateOffsets(t.Context(), w.clusters(), ps, RoundOptions{LogIdentity: func(_, _ kafka.TopicPartition) LogIdentity { return LogIdentity{} }, LastServed: func(string) time.Time { return time.Time{} }})
+	indexed, err := index.TranslateOffsets(t.Context(), w.clusters(), ps, RoundOptions{LogIdentity: func(_, _ kafka.TopicPartition) LogIdentity { return LogIdentity{} }})
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -31,7 +31,6 @@ type group struct {
 	firstSeen    time.Time // first successful poll of both clusters
 	vanishedAt   time.Time // when the source stopped returning offsets for the group
 	lastSeen     time.Time
-	servedAt     time.Time                     // last round in which the read budget reached all of the group's offsets
 	changedAt    time.Time                     // last offset change on either cluster
 	raised       map[kafka.TopicPartition]bool // partitions in which another client advanced the target offset since follow last evaluated the group
 	overshotAt   time.Time                     // when another client last committed beyond the translated offset

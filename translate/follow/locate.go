@@ -36,7 +36,7 @@ func (l lookupResults) answer(r *plan.Row) *plan.TranslationResult {
 // locate translates source offsets, and reuses the cached translation of an unchanged offset. If the group's target offset or checkpoint is
 // slightly above the translated offset, locate also counts the records between the two.
 func (f *Follower) locate(ctx context.Context, positions []plan.TranslationRequest, options fetch.Options, now time.Time) ([]plan.TranslationResult, error) {
-	o := fetch.RoundOptions{Options: options, LogIdentity: f.logIdentity, LastServed: func(id string) time.Time { return f.groups[id].servedAt }}
+	o := fetch.RoundOptions{Options: options, LogIdentity: f.logIdentity}
 	clusters := []fetch.Cluster{f.source.reader(), f.target.reader()}
 	offsets, known := make([]int64, len(positions)), make([]*match.Translation, len(positions))
 	for i := range positions {

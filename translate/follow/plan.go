@@ -125,8 +125,6 @@ func groupIn(p *plan.Plan, id string) *plan.Group {
 	return nil
 }
 
-func wasNotReached(a plan.TranslationResult) bool { return a.OverBudget && a.RecordMatch == nil }
-
 // plan translates the offsets of the given groups and updates their status. The returned plan contains only the partitions to commit.
 func (f *Follower) plan(ctx context.Context, due []*group, now time.Time) (*plan.Plan, error) {
 	p, found, err := f.translate(ctx, f.config, due, now)
@@ -139,10 +137,7 @@ func (f *Follower) plan(ctx context.Context, due []*group, now time.Time) (*plan
 	}
 	for _, g := range due {
 		g.resetEvaluation(now)
-		// A group that the read budget did not reach stays due, and keeps its turn.
-		if g.isDue = slices.ContainsFunc(found.of(g.id).answers, wasNotReached); !g.isDue {
-			g.servedAt = now
-		}
+		g.isDue = slices.ContainsFunc(found.of(g.id).answers, func(a plan.TranslationResult) bool { return a.WasNotReached() })
 		before := g.translations
 		places, isExcluded := excluded[g]
 		switch planned := groupIn(p, g.id); {

@@ -2,6 +2,8 @@ package follow
 
 import (
 	"fmt"
+	"slices"
+	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
@@ -106,4 +108,113 @@ func TestEndOfTheBudgetsTimeIsNoBrokerFailure(t *testing.T) {
 	delay.Store(0)
 	f.config.FetchOptions.Budget.Time = 0
 	f.expect(2, "billing", StateExact, 150, 190)
+}
+
+func commitOne(w *testFlow, group string, p int32, at int64) {
+	os := kadm.Offsets{}
+	os.AddOffset("orders", p, at, -1)
+	must(w.t, w.a.admin.CommitAllOffsets(w.t.Context(), group, os))
+}
+
+func stateOf(r *Report, id string) State {
+	if i := slices.IndexFunc(r.Groups, func(g GroupReport) bool { return g.ID == id }); i >= 0 {
+		return r.Groups[i].State
+	}
+	return ""
+}
+
+// Only fetches of partition 0 are slow. A group on partition 1, which needs a search, should be exact.
+func TestSlowExtensionLeavesTimeForSearches(t *testing.T) {
+	w := newTestFlow(t, 2)
+	commitOne(w, "slow", 0, 150)
+	f := w.follow(careful)
+	f.after(0)
+	var healthyFetches atomic.Int64
+	w.a.ControlKey(int16(kmsg.Fetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		w.a.KeepControl()
+		if topic := r.(*kmsg.FetchRequest).Topics[0]; topic.Topic == "orders" {
+			if slices.ContainsFunc(topic.Partitions, func(p kmsg.FetchRequestTopicPartition) bool { return p.Partition == 0 }) {
+				w.a.SleepControl(func() { time.Sleep(1500 * time.Millisecond) })
+			}
+			if slices.ContainsFunc(topic.Partitions, func(p kmsg.FetchRequestTopicPartition) bool { return p.Partition == 1 }) {
+				healthyFetches.Add(1)
+			}
+		}
+		return nil, nil, false
+	})
+	f.config.FetchOptions.Budget.Time = time.Second
+	for round := range int64(3) {
+		commitOne(w, "slow", 0, 160+round)
+		commitOne(w, "healthy", 1, 160+round)
+		if s := stateOf(f.after(2*time.Second), "healthy"); s != StateExact {
+			t.Errorf("round %d: healthy is %q at %v; %d fetches of its partition", round, s, w.b.offsets("healthy"), healthyFetches.Load())
+		}
+	}
+}
+
+// One group is too large for the budget of a round. The other must still get turns.
+func TestLargeGroupDoesNotStarveOthers(t *testing.T) {
+	const partitions = 10
+	w := newTestFlow(t, partitions)
+	f := w.follow(careful)
+	f.config.FetchOptions = fetch.Options{Parallelism: 1, Budget: fetch.ReadBudget{Bytes: 500 << 10}}
+	var states []State
+	for range 10 {
+		for p := range int32(partitions) {
+			w.write(p, 2000)
+			w.mirror(p, w.ends[p]-2000, w.ends[p])
+			group := "large"
+			if p == partitions-1 {
+				group = "small"
+			}
+			commitOne(w, group, p, w.ends[p]-50)
+		}
+		states = append(states, stateOf(f.after(2*time.Second), "small"))
+	}
+	if !slices.Contains(states, StateExact) {
+		t.Errorf("small was never served: %v", states)
+	}
+}
+
+// The replicator drops 50 unconsumed records. A new follower reports that; one with a verified range should too.
+func TestMissingRecordsAfterVerifiedRangeAreLogged(t *testing.T) {
+	w := newTestFlow(t, 1)
+	w.a.commit("billing", 250)
+	f := w.follow(careful)
+	f.expect(0, "billing", StateExact, 240)
+	w.a.commit("billing", 260)
+	f.expect(2, "billing", StateExact, 250)
+	w.write(0, 100)
+	w.mirror(0, 350, 400)
+	w.a.commit("billing", 290)
+	withRange := fmt.Sprint(f.after(time.Minute).Notes)
+	w.state = nil
+	fresh := fmt.Sprint(w.follow(careful).after(0).Notes)
+	if !strings.Contains(fresh, "missing") || !strings.Contains(withRange+f.output.String(), "missing") {
+		t.Errorf("with a range: %s\nsearched: %s", withRange, fresh)
+	}
+}
+
+// Each repetition could cost a timeout.
+func TestFailedReadIsNotRepeatedInARound(t *testing.T) {
+	w := newTestFlow(t, 1)
+	w.a.commit("billing", 150)
+	f := w.follow(careful)
+	f.after(0)
+	var fetches atomic.Int64
+	w.a.ControlKey(int16(kmsg.Fetch), func(r kmsg.Request) (kmsg.Response, error, bool) {
+		w.a.KeepControl()
+		if r.(*kmsg.FetchRequest).Topics[0].Topic != "orders" {
+			return nil, nil, false
+		}
+		fetches.Add(1)
+		resp, p := r.ResponseKind().(*kmsg.FetchResponse), kmsg.NewFetchResponseTopicPartition()
+		p.ErrorCode = -1 // not retried by wire
+		resp.Topics = []kmsg.FetchResponseTopic{{Topic: "orders", Partitions: []kmsg.FetchResponseTopicPartition{p}}}
+		return resp, nil, true
+	})
+	w.a.commit("billing", 160)
+	if f.after(2 * time.Second); fetches.Load() != 1 {
+		t.Errorf("%d failing fetches of one partition in one round", fetches.Load())
+	}
 }

@@ -80,11 +80,11 @@ func NewLocator(from, to PartitionReader, syncs []syncstore.Sync, o Options) *Lo
 // Translate translates a committed offset; calls in ascending offset order are cheapest. If the read budget runs out, it returns the best
 // result so far. An error affects only this offset.
 func (l *Locator) Translate(committed int64) (Translation, error) {
-	if a, ok := l.TranslateIfVerified(committed); ok {
-		return a, nil
-	}
-	if a, ok := l.translateAhead(committed); ok {
-		return a, nil
+	switch a, err := l.translateByRanges(committed); {
+	case a != nil:
+		return *a, nil
+	case err != nil && !errors.Is(err, ErrOverBudget):
+		return Translation{}, err
 	}
 	return l.search(committed)
 }

@@ -21,25 +21,27 @@ type VerifiedRanges struct {
 }
 
 // TranslateIfVerified translates an offset that lies in a verified range or just above one. It never searches, so the Locator needs only
-// the newest offset syncs. If ok is false, call Translate, which also reports any read that has failed here.
-func (l *Locator) TranslateIfVerified(committed int64) (_ Translation, ok bool) {
+// the newest offset syncs. It returns nil if the offset needs Translate.
+func (l *Locator) TranslateIfVerified(committed int64) (*Translation, error) {
 	v := l.options.Verified
 	if v == nil || committed > l.partition.Source.End {
-		return Translation{}, false
+		return nil, nil
 	}
-	r, ok := v.TranslateOffset(&l.partition, committed)
-	if !ok && l.extendVerifiedRange(committed) {
-		r, ok = v.TranslateOffset(&l.partition, committed)
-	}
-	if !ok {
-		return Translation{}, false
+	r, isInRange := v.TranslateOffset(&l.partition, committed)
+	if !isInRange {
+		if err := l.extendVerifiedRange(committed); err != nil {
+			return nil, err
+		}
+		if r, isInRange = v.TranslateOffset(&l.partition, committed); !isInRange {
+			return nil, nil
+		}
 	}
 	l.last = rangePair{}
 	a := l.newAnswer(r)
 	if r.Unreplicated > 0 {
 		a.Verdict, a.Unreplicated, a.Reason = NotReplicated, r.Unreplicated, notReplicatedYet(r.Unreplicated)
 	}
-	return a, true
+	return &a, nil
 }
 
 // gapAt returns the unverified offsets around a committed offset, if it is near enough to the range below to extend that.
@@ -52,36 +54,38 @@ func (l *Locator) gapAt(committed int64) (from, to proof.OffsetPair, isNear bool
 	return from, to, hasRange && committed-from.Source < lookAhead && from.Source >= p.Source.Start && from.Target >= p.Target.Start
 }
 
-// translateAhead serves a group that advances slowly, far from the log end. It proves a higher offset and verifies the range up to it.
-func (l *Locator) translateAhead(committed int64) (_ Translation, ok bool) {
+// translateByRanges is TranslateIfVerified, but also serves a group that advances slowly, far from the log end. For that it proves a higher
+// offset, and verifies the range up to it.
+func (l *Locator) translateByRanges(committed int64) (*Translation, error) {
+	if a, err := l.TranslateIfVerified(committed); a != nil || err != nil {
+		return a, err
+	}
 	from, to, isNear := l.gapAt(committed)
 	if !isNear || to.Target-from.Target <= maxExtension || len(l.syncs) == 0 {
-		return Translation{}, false
+		return nil, nil
 	}
 	if _, err := l.search(min(from.Source+lookAhead, l.partition.Source.End)); err != nil {
-		return Translation{}, false
+		return nil, err
 	}
 	return l.TranslateIfVerified(committed)
 }
 
-func (l *Locator) extendVerifiedRange(committed int64) bool {
-	v, p := l.options.Verified, &l.partition
+// extendVerifiedRange extends the range below a committed offset, if that reads less than a search.
+func (l *Locator) extendVerifiedRange(committed int64) error {
+	v := l.options.Verified
 	from, to, isNear := l.gapAt(committed)
 	if !isNear || to.Target-from.Target > maxExtension {
-		return false
+		return nil
 	}
 	source, err := v.fields.window(l.source, from.Source, min(to.Source, from.Source+4*maxExtension)) // allow for markers and aborted records
 	if err != nil {
-		return false
+		return err
 	}
 	target, err := v.fields.window(l.target, from.Target, to.Target)
-	if err != nil {
-		return false
-	}
-	if !v.Extend(p, source, target) {
+	if err == nil && !v.Extend(&l.partition, source, target) {
 		v.pause = searchesAfterFailure
 	}
-	return true
+	return err
 }
 
 // keepVerified begins a verified range at the result of a search.

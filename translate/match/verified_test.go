@@ -53,6 +53,9 @@ func TestVerifiedRangesInSimulation(t *testing.T) {
 	t.Parallel()
 	fromRanges, searched := 0, 0
 	for seed, s := range drawSimulations {
+		if *firstSeed == 0 && seed%4 != 3 { // each partition is translated 25 times, so the default run takes fewer
+			continue
+		}
 		g, verified, observed := s.g, &VerifiedRanges{}, 0
 		targetEnd := max(s.earliestReplay(), s.target.bounds.End-g.between64(0, 3000))
 		sourceEnd, step := s.source.bounds.Start, pick(g, []int64{3, 40, 400})
@@ -79,11 +82,11 @@ func TestVerifiedRangesInSimulation(t *testing.T) {
 			l := now.locator(offsets, &left)
 			l.options.Verified = verified
 			for _, offset := range offsets {
-				a, isVerified := l.TranslateIfVerified(offset)
-				if !isVerified {
-					a, isVerified = l.translateAhead(offset)
+				a, err := l.translateByRanges(offset)
+				if err != nil {
+					t.Fatal(err)
 				}
-				if !isVerified {
+				if a == nil {
 					searched++
 					if _, err := l.search(offset); err != nil {
 						t.Fatal(err)
@@ -91,7 +94,7 @@ func TestVerifiedRangesInSimulation(t *testing.T) {
 					continue
 				}
 				fromRanges++
-				if fault, skips := now.truth.fault(offset, a, now.target.bounds); skips || fault != "" && !now.hasRestartWithoutSync() {
+				if fault, skips := now.truth.fault(offset, *a, now.target.bounds); skips || fault != "" && !now.hasRestartWithoutSync() {
 					t.Fatalf("seed %d: %s; %+v\n%s", seed, fault, s.history, now.truth.describe(l, l.last))
 				}
 			}
@@ -168,7 +171,7 @@ func TestOffsetSyncOfRestartDropsRanges(t *testing.T) {
 	}{
 		"in the range":          {proof.Sync{Source: 1120, Target: 1070}, false},
 		"after the range":       {proof.Sync{Source: 1200, Target: 1150}, false},
-		"after source markers":  {proof.Sync{Source: 1210, Target: 1150}, false},
+		"after dropped records": {proof.Sync{Source: 1210, Target: 1150}, true},
 		"of another record":     {proof.Sync{Source: 1121, Target: 1070}, true},
 		"of a restart":          {proof.Sync{Source: 1110, Target: 1090}, true},
 		"later after a restart": {proof.Sync{Source: 1200, Target: 1180}, true},
@@ -176,8 +179,80 @@ func TestOffsetSyncOfRestartDropsRanges(t *testing.T) {
 		s, v := plainReplication(1140), &VerifiedRanges{}
 		translateCounting(t, s, v, 1140, 1100)
 		translateCounting(t, s, v, 1140, 1130)
-		if got := v.Observe(c.sync); got != c.wereDropped || got != (translateCounting(t, s, v, 1140, 1120) > 0) {
+		v.Observe(c.sync)
+		if got := translateCounting(t, s, v, 1140, 1120) > 0; got != c.wereDropped {
 			t.Errorf("sync %s: dropped %v", name, got)
 		}
+	}
+}
+
+// logOfOrigins has one record for each origin, at consecutive offsets.
+func logOfOrigins(spans ...[2]int64) *mem {
+	m := &mem{page: 4096}
+	for _, s := range spans {
+		for o := s[0]; o < s[1]; o++ {
+			m.rs = append(m.rs, Record{Offset: int64(len(m.rs)), Time: 1000 + o, Value: uint64(o + 1)})
+		}
+	}
+	m.bounds = Bounds{LastStable: int64(len(m.rs)), End: int64(len(m.rs))}
+	return m
+}
+
+func translateWith(t *testing.T, source, target *mem, syncs []syncstore.Sync, o Options, v *VerifiedRanges, committed int64) Translation {
+	o.Verified, o.LimitReadsOnceFound = v, true
+	a, err := NewLocator(timed{source}, timed{target}, syncs, o).Translate(committed)
+	if err != nil {
+		t.Fatal(err)
+	}
+	return a
+}
+
+// The sync of a restart arrives on time, but lies beyond the target's last stable offset. Observe sees it once, before the range exists.
+func TestRestartSyncOlderThanTheRange(t *testing.T) {
+	source, target := logOfOrigins([2]int64{0, 300}), logOfOrigins([2]int64{0, 300}, [2]int64{250, 300})
+	syncs := []syncstore.Sync{{Upstream: 0, Downstream: 0}, {Upstream: 100, Downstream: 100}, {Upstream: 200, Downstream: 200}, {Upstream: 250, Downstream: 300}}
+	v, o := &VerifiedRanges{}, Options{Isolation: proof.ReadUncommitted}
+	for _, s := range syncs {
+		v.Observe(proof.Sync{Source: s.Upstream, Target: s.Downstream})
+	}
+	target.bounds.LastStable = 300
+	translateWith(t, source, target, syncs, o, v, 210)
+	translateWith(t, source, target, syncs, o, v, 220)
+	target.bounds.LastStable = 350
+	got, want := translateWith(t, source, target, syncs, o, v, 280), translateWith(t, source, target, syncs, o, nil, 280)
+	if got.Offset != 330 || want.Offset != 330 {
+		t.Errorf("range: %d %v %s, %d duplicates; search: %d %v", got.Offset, got.Verdict, got.Level, got.MaxDuplicates, want.Offset, want.Verdict)
+	}
+}
+
+// Records of an open source transaction are noted as unreplicated. It is then aborted, so a read_committed replicator never copies them.
+func TestAbortedRecordsAreNoLongerUnreplicated(t *testing.T) {
+	source, target := logOfOrigins([2]int64{0, 310}), logOfOrigins([2]int64{0, 300})
+	syncs := []syncstore.Sync{{Upstream: 0, Downstream: 0}, {Upstream: 100, Downstream: 100}, {Upstream: 200, Downstream: 200}}
+	v, o := &VerifiedRanges{}, Options{Isolation: proof.ReadCommitted}
+	source.bounds.LastStable = 300
+	translateWith(t, source, target, syncs, o, v, 210)
+	translateWith(t, source, target, syncs, o, v, 220)
+	for i := 300; i < 310; i++ {
+		source.rs[i].Flags = Aborted
+	}
+	source.rs, source.bounds = append(source.rs, Record{Offset: 310, Flags: TransactionMarker}), Bounds{LastStable: 311, End: 311}
+	got, want := translateWith(t, source, target, syncs, o, v, 310), translateWith(t, source, target, syncs, o, nil, 310)
+	if got.Verdict != Exact || want.Verdict != Exact {
+		t.Errorf("range: %v (%s); search: %v", got.Verdict, got.Reason, want.Verdict)
+	}
+}
+
+// MirrorMaker 2 has stopped and left its syncs. Another replicator, which writes none, copies the partition again.
+func TestOldSyncsDoNotCoverAnotherReplicator(t *testing.T) {
+	source, target := logOfOrigins([2]int64{0, 300}), logOfOrigins([2]int64{0, 300})
+	syncs := []syncstore.Sync{{Upstream: 0, Downstream: 0}, {Upstream: 100, Downstream: 100}, {Upstream: 200, Downstream: 200}}
+	v, o := &VerifiedRanges{}, Options{Isolation: proof.ReadUncommitted, HasOtherProducers: true}
+	translateWith(t, source, target, syncs, o, v, 210)
+	translateWith(t, source, target, syncs, o, v, 220)
+	target = logOfOrigins([2]int64{0, 300}, [2]int64{0, 300})
+	got, want := translateWith(t, source, target, syncs, o, v, 280), translateWith(t, source, target, syncs, o, nil, 280)
+	if got.Offset != 580 || got.Verdict != want.Verdict {
+		t.Errorf("range: %d %v %s; search: %d %v", got.Offset, got.Verdict, got.Level, want.Offset, want.Verdict)
 	}
 }

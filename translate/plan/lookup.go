@@ -80,6 +80,9 @@ type TranslationResult struct {
 	Failure *ReadFailure
 }
 
+// WasNotReached reports whether the read budget ran out before any records were compared for this offset.
+func (t *TranslationResult) WasNotReached() bool { return t.OverBudget && t.RecordMatch == nil }
+
 // BestTranslation returns the translation found by comparing records, or else the lower bound from the offset syncs.
 func (t *TranslationResult) BestTranslation() (_ match.Translation, isFound bool) {
 	if t.RecordMatch != nil && t.RecordMatch.Verdict != match.Unverified {

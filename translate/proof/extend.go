@@ -29,7 +29,8 @@ func (v *Ranges) extend(p *PartitionPair, source, target RecordRange) bool {
 	if !isCertain || !target.hasEveryOffset() || len(replicas) > len(originals) || !r.areDistinct(originals) || !r.pair(originals, replicas) {
 		return false
 	}
-	r.to = OffsetPair{source.To, target.To}
+	r.to, r.sourceEnd = OffsetPair{source.To, target.To}, p.Source.End
+	r.hasSourceGaps = r.hasSourceGaps || len(originals) < len(source.Records)
 	unreplicated := originals[len(replicas):]
 	r.setUnreplicated(unreplicated)
 	if slices.ContainsFunc(p.Syncs, func(s Sync) bool { return s.Target >= target.From && r.isRefutedBy(s) }) {
@@ -106,5 +107,6 @@ func (r *verifiedRange) merge(next *verifiedRange) {
 	for _, x := range next.runs {
 		r.addRun(x)
 	}
-	r.to, r.unreplicatedTo, r.recent, r.lastUsed = next.to, next.unreplicatedTo, next.recent, max(r.lastUsed, next.lastUsed)
+	r.to, r.unreplicatedTo, r.sourceEnd, r.recent = next.to, next.unreplicatedTo, next.sourceEnd, next.recent
+	r.hasSourceGaps, r.lastUsed = r.hasSourceGaps || next.hasSourceGaps, max(r.lastUsed, next.lastUsed)
 }

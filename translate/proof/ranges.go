@@ -11,6 +11,10 @@ const (
 	maxRunsPerRange = 128
 )
 
+// maxUnsyncedOffsets is how far the target log may go on after the newest offset sync and the last range, without being read. MirrorMaker 2
+// writes a sync about every offset.lag.max (100) records, so more than that may be the work of another replicator.
+const maxUnsyncedOffsets = 128
+
 // OffsetPair is a source offset and a target offset.
 type OffsetPair struct{ Source, Target int64 }
 
@@ -31,8 +35,10 @@ type Ranges struct {
 type verifiedRange struct {
 	from, to OffsetPair
 	runs     []run
-	// unreplicatedTo ends the source offsets from to.Source on that hold records which were not on the target when it ended at to.Target.
-	unreplicatedTo int64
+	// The source offsets from to.Source up to unreplicatedTo hold records that had no replica when the logs ended at sourceEnd and
+	// to.Target. A longer source log may end in a marker that aborts them.
+	unreplicatedTo, sourceEnd int64
+	hasSourceGaps             bool // the source has transaction markers, so that its offsets advance faster than the target's
 	// recent has the fingerprints of the source records just below to.Source. An equal record could be one of them, replicated again.
 	recent   []uint64
 	lastUsed uint64
@@ -57,6 +63,9 @@ func (v *Ranges) TranslateOffset(p *PartitionPair, committed int64) (_ Result, i
 	if n := len(v.ranges); n > 0 && (v.ranges[n-1].to.Source > p.Source.End || v.ranges[n-1].to.Target > p.Target.End) {
 		v.Clear() // a log was truncated
 	}
+	for _, s := range slices.Backward(p.Syncs[max(0, len(p.Syncs)-fewRecords):]) { // these may be older than a range, and still be news to it
+		v.Observe(s)
+	}
 	i := v.indexAtOrBelow(committed)
 	if i < 0 {
 		return Result{}, false
@@ -64,16 +73,21 @@ func (v *Ranges) TranslateOffset(p *PartitionPair, committed int64) (_ Result, i
 	r := &v.ranges[i]
 	offset := r.targetOffset(committed)
 	// If the target log goes on after the range, the record at the range's end was not compared, and only offset syncs can show a repeat.
-	if r.to.Target < p.Target.End && (offset == r.to.Target || !p.isOrdered()) {
+	if r.to.Target < p.Target.End && (offset == r.to.Target || !v.syncsCoverTargetEnd(p)) {
 		return Result{}, false
 	}
-	if committed > r.unreplicatedTo || offset < p.Target.Start {
+	isUncounted := committed > r.unreplicatedTo || committed > r.to.Source && r.sourceEnd != p.Source.End
+	if isUncounted || offset < p.Target.Start {
 		return Result{}, false
 	}
 	v.clock++
 	r.lastUsed = v.clock
 	return Result{Offset: offset, High: offset, Grade: Grade{Level: Proved}, FoundFirstUnconsumed: true,
 		Unreplicated: max(0, committed-r.to.Source), TimestampToLookUp: -1}, true
+}
+
+func (v *Ranges) syncsCoverTargetEnd(p *PartitionPair) bool {
+	return p.isOrdered() && p.Target.End-max(p.Syncs[len(p.Syncs)-1].Target, v.ranges[len(v.ranges)-1].to.Target) <= maxUnsyncedOffsets
 }
 
 // targetOffset returns the target offset of the first record of the range at or after a source offset, or else of the range's end.
@@ -97,7 +111,7 @@ func (v *Ranges) Add(c *Comparison, committed int64, r Result) {
 		v.ranges, i = nil, -1 // the newer evidence counts
 	}
 	v.clock++
-	added := verifiedRange{from: at, to: at, unreplicatedTo: committed, lastUsed: v.clock}
+	added := verifiedRange{from: at, to: at, unreplicatedTo: committed, hasSourceGaps: !c.SourceHasNoOffsetGaps(), lastUsed: v.clock}
 	added.remember(c.source[:firstFrom(c.source, committed)])
 	if v.ranges = slices.Insert(v.ranges, i+1, added); len(v.ranges) > maxRanges {
 		oldest := slices.MinFunc(v.ranges, func(a, b verifiedRange) int { return int(a.lastUsed) - int(b.lastUsed) }).lastUsed
@@ -126,16 +140,22 @@ func (v *Ranges) Gap(p *PartitionPair, committed int64) (from, to OffsetPair, ha
 	}
 }
 
-// Observe forgets all ranges, and returns true, if an offset sync contradicts one or suggests that its records were replicated again. A
-// restart's own sync may be replaced by a later one (KAFKA-12558), which still shows that the target has grown more than the source.
-func (v *Ranges) Observe(s Sync) (wereDropped bool) {
-	wereDropped = slices.ContainsFunc(v.ranges, func(r verifiedRange) bool {
-		return r.isRefutedBy(s) || s.Target >= r.to.Target && s.Target-r.to.Target > s.Source-r.to.Source
-	})
-	if wereDropped {
-		v.Clear()
+// Observe forgets all ranges if an offset sync contradicts one, and otherwise those after which the logs have grown unequally.
+func (v *Ranges) Observe(s Sync) {
+	for i := range v.ranges {
+		if v.ranges[i].isRefutedBy(s) {
+			v.Clear()
+			return
+		}
 	}
-	return wereDropped
+	v.ranges = slices.DeleteFunc(v.ranges, func(r verifiedRange) bool { return r.hasDriftedFrom(s) })
+}
+
+// hasDriftedFrom reports whether a later offset sync suggests something that only a search can report. If the target has grown more than
+// the source, records may have been repeated by a restart whose own sync was replaced (KAFKA-12558). If less, they may have been dropped.
+func (r *verifiedRange) hasDriftedFrom(s Sync) bool {
+	surplus := (s.Target - r.to.Target) - (s.Source - r.to.Source)
+	return s.Target >= r.to.Target && (surplus > 0 || surplus < 0 && !r.hasSourceGaps)
 }
 
 func (r *verifiedRange) isRefutedBy(s Sync) bool {
