@@ -51,7 +51,9 @@ Exit code 0: no difference. 1: the target differs. 3: the target is behind, or s
   mm2doctor compare mm2.properties --shard 0/2 -o json=shard-0.json
   mm2doctor compare --source kafka-a:9092 --target kafka-b:9092 --topic orders`,
 		RunE: func(c *cobra.Command, args []string) error {
-			o.Files = args
+			if o.Files = args; c.Flags().Changed("shard") && o.Shard == "" {
+				return usageError("--shard is empty; specify I/N, such as 0/4")
+			}
 			return runCompare(c.Context(), o)
 		},
 	}

@@ -4,6 +4,8 @@ import (
 	"os"
 
 	"github.com/spf13/cobra"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
 
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
@@ -56,7 +58,7 @@ func readShardReport(name string) (*compare.Report, error) {
 		return nil, usageError("%v; specify the files that the shards wrote with -o json=FILE", err)
 	}
 	defer file.Close()
-	report, err := compare.ReadShardReport(file)
+	report, err := compare.ReadShardReport(transform.NewReader(file, unicode.BOMOverride(transform.Nop))) // PowerShell's > writes UTF-16
 	if err != nil {
 		return nil, usageError("%s cannot be merged: %v", name, err)
 	}

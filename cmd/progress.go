@@ -17,7 +17,7 @@ func writeProgressReporter(st *term.Streams, quiet bool, rewriting func(string))
 
 // progressReporter returns a callback that updates a single progress line on a terminal, and prints nothing otherwise.
 func progressReporter(st *term.Streams, quiet bool) func(string) {
-	if quiet || !st.ErrScreen().TTY {
+	if quiet || !st.ErrScreen().TTY || st.Env != nil && st.Env("TERM") == "dumb" {
 		return func(string) {}
 	}
 	return st.ShowProgress

@@ -237,6 +237,11 @@ func parseTopicMap(values []string) (map[string]string, error) {
 func parseBudget(s string) (fetch.ReadBudget, error) {
 	var b fetch.ReadBudget
 	bytes, d, _ := strings.Cut(s, ",")
+	if _, err := parseSize(bytes); err != nil && d == "" { // 5m is a size
+		if _, err := time.ParseDuration(bytes); err == nil {
+			bytes, d = "auto", bytes
+		}
+	}
 	if bytes = strings.TrimSpace(bytes); strings.EqualFold(bytes, "auto") {
 		b.Bytes, b.BytesPerPartition = 1<<30, 256<<10
 	} else if bytes != "" {

@@ -24,15 +24,19 @@ type progress struct {
 	busySince time.Time
 	// line returns the text to show for a step that has lasted this long. It is nil after other output, which ends the step.
 	line      func(time.Duration) string
+	step      string
 	stepSince time.Time
 	redraw    *time.Timer
 }
 
-func (p *progress) begin(line func(time.Duration) string) {
+func (p *progress) begin(step string, line func(time.Duration) string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.line, p.stepSince = line, time.Now(); p.busySince.IsZero() {
-		p.busySince = p.stepSince
+	if p.line == nil || p.step != step { // a step that repeats its text has stalled, so its time runs on
+		p.step, p.stepSince = step, time.Now()
+	}
+	if p.line = line; p.busySince.IsZero() {
+		p.busySince = time.Now()
 	}
 	p.draw()
 }
@@ -106,7 +110,7 @@ func (s *Streams) ShowProgress(text string) {
 	if !ok {
 		return
 	}
-	e.line.begin(func(lasted time.Duration) string {
+	e.line.begin(text, func(lasted time.Duration) string {
 		screen := s.ErrScreen()
 		line := screen.Sanitize(text) + " " + screen.Ellipsis()
 		if lasted >= 2*time.Second {

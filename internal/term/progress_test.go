@@ -11,7 +11,7 @@ func TestProgressIsShownOnlyWhileACommandIsBusy(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var screen strings.Builder
 		p := &progress{err: &screen, delay: progressDelay}
-		step := func(name string) { p.begin(func(d time.Duration) string { return name + " " + d.String() }) }
+		step := func(name string) { p.begin(name, func(d time.Duration) string { return name + " " + d.String() }) }
 		expectAfter := func(d time.Duration, want string) {
 			t.Helper()
 			time.Sleep(d)
@@ -26,6 +26,8 @@ func TestProgressIsShownOnlyWhileACommandIsBusy(t *testing.T) {
 		expectAfter(400*time.Millisecond, "")
 		step("reading")
 		expectAfter(2*time.Second, "|reading 600ms|reading 1.6s")
+		step("reading")
+		expectAfter(0, "|reading 2s")
 		step("comparing")
 		p.erase()
 		expectAfter(time.Minute, "|comparing 0s|")

@@ -182,7 +182,11 @@ func (e *engine) write(ctx context.Context) {
 		e.writeBatch(ctx, part)
 		done += len(part)
 		if slices.ContainsFunc(part, func(j *groupJob) bool { return len(j.writes()) > 0 }) {
-			e.opts.Progress(fmt.Sprintf("groups written: %d of %d (%s)", done, len(todo), progress.Describe(int64(done), int64(len(todo)), e.opts.Now().Sub(begun))))
+			text := fmt.Sprintf("groups written: %d of %d", done, len(todo))
+			if done < len(todo) {
+				text += " (" + progress.Describe(int64(done), int64(len(todo)), e.opts.Now().Sub(begun)) + ")"
+			}
+			e.opts.Progress(text)
 		}
 	}
 	if e.journalFailure == nil {

@@ -146,19 +146,26 @@ func (t *topic) newWalk(p *partition, from, limit offsetPair) *partitionWalk {
 
 // chooseFields excludes timestamps from the comparison if the target uses LogAppendTime (KIP-32), unless the user chose the fields.
 func (t *topic) chooseFields(ctx context.Context) {
-	for _, p := range t.partitions {
+	var hasRecord, isAppendTime atomic.Bool
+	probe := func(p *partition) {
 		if t.Fields != 0 || p.err != nil {
-			continue
+			return
 		}
 		var first *match.Record
-		if first, p.err = p.target.find(ctx, p.from.target, p.onTarget.LastStable, anyRecord); first == nil {
-			continue
+		if first, p.err = p.target.find(ctx, p.from.target, p.onTarget.LastStable, anyRecord); first != nil {
+			hasRecord.Store(true)
+			isAppendTime.CompareAndSwap(false, first.HasFlags(match.LogAppendTime))
 		}
-		if first.HasFlags(match.LogAppendTime) {
-			t.fields &^= match.FieldTimestamp
-			t.addNote("timestamps are not compared: the target topic has message.timestamp.type=LogAppendTime")
-		}
-		break
+	}
+	// One partition is usually enough. If it is not, probe the others at once, because each may have to time out.
+	n := min(1, len(t.partitions))
+	inParallel(t.limits.lookups, t.partitions[:n], oneEach, probe)
+	if !hasRecord.Load() {
+		inParallel(t.limits.lookups, t.partitions[n:], oneEach, probe)
+	}
+	if isAppendTime.Load() {
+		t.fields &^= match.FieldTimestamp
+		t.addNote("timestamps are not compared: the target topic has message.timestamp.type=LogAppendTime")
 	}
 	t.out.ComparedFields = t.fields.String()
 }

@@ -83,10 +83,28 @@ type partitionSyncs struct {
 	writers dualWriterDetector
 }
 
-// ReadNewSyncs reads the offset syncs produced since the last call. It returns the source topics whose records MirrorMaker 2 has begun to
-// replicate a second time. A read error is reported in the results of the next translation.
-func (si *SyncIndex) ReadNewSyncs(ctx context.Context, c *wire.Client, topic string) (copiedAgain map[string]bool) {
-	copiedAgain = map[string]bool{}
+// Repeats is what new offset syncs say about records that MirrorMaker 2 has replicated a second time.
+type Repeats struct {
+	Topics map[string]bool // source topics in which it has begun to do so, or has caught up again
+	// PossibleFrom has, by source partition, the lowest offset that may have been repeated although the syncs kept ascending. MirrorMaker 2
+	// restarts at its stored offset, which can lie above its last sync; the target then grows more than the source between two syncs.
+	PossibleFrom map[kafka.TopicPartition]int64
+}
+
+func (r Repeats) noteSurplus(tp kafka.TopicPartition, earlier []syncstore.Sync, s syncstore.Sync) {
+	if len(earlier) == 0 {
+		return
+	}
+	last := earlier[len(earlier)-1]
+	from := s.Upstream - (s.Downstream - last.Downstream)
+	if known, isNoted := r.PossibleFrom[tp]; from < last.Upstream && (!isNoted || from < known) {
+		r.PossibleFrom[tp] = from
+	}
+}
+
+// ReadNewSyncs reads the offset syncs produced since the last call. A read error is reported in the results of the next translation.
+func (si *SyncIndex) ReadNewSyncs(ctx context.Context, c *wire.Client, topic string) Repeats {
+	repeats := Repeats{map[string]bool{}, map[kafka.TopicPartition]int64{}}
 	si.err = si.tail.Read(ctx, c, topic, si.forgetSyncs, func(r *kafka.Record) {
 		s, _, err := formatters.DecodeOffsetSync(r.Key, r.Value)
 		if err != nil || s.Upstream < 0 || s.Downstream < 0 {
@@ -94,10 +112,12 @@ func (si *SyncIndex) ReadNewSyncs(ctx context.Context, c *wire.Client, topic str
 		}
 		sync := syncstore.Sync{Upstream: s.Upstream, Downstream: s.Downstream, Offset: r.Offset, Time: r.Timestamp}
 		p := si.partition(s.TopicPartition())
-		p.writers.add(sync)
+		if p.writers.add(sync); !p.writers.detected() {
+			repeats.noteSurplus(s.TopicPartition(), p.Newest(), sync)
+		}
 		isRepeat := p.Add(sync, min(max(maxRecentTotal/len(si.parts), minRecent), maxRecent))
 		if isRepeat && !p.writers.detected() {
-			copiedAgain[s.Topic] = true
+			repeats.Topics[s.Topic] = true
 		}
 		if isRepeat {
 			si.ForgetVerified(s.TopicPartition())
@@ -105,7 +125,7 @@ func (si *SyncIndex) ReadNewSyncs(ctx context.Context, c *wire.Client, topic str
 			v.Observe(proof.Sync{Source: s.Upstream, Target: s.Downstream})
 		}
 	})
-	return copiedAgain
+	return repeats
 }
 
 func (si *SyncIndex) forgetSyncs() {

@@ -165,13 +165,19 @@ func (f *Follower) readSyncs(ctx context.Context, now time.Time) {
 	if f.mm2.syncsOn == f.target.base.Alias {
 		on = f.target
 	}
-	again := f.syncs.ReadNewSyncs(ctx, on.client, f.mm2.syncsTopic)
-	if len(again) == 0 {
+	repeats := f.syncs.ReadNewSyncs(ctx, on.client, f.mm2.syncsTopic)
+	if len(repeats.Topics)+len(repeats.PossibleFrom) == 0 {
 		return
 	}
+	mayBeRepeated := func(t translation) bool {
+		from, isNoted := repeats.PossibleFrom[t.from()]
+		return isNoted && t.Offset > from
+	}
 	for _, g := range f.groups {
-		if slices.ContainsFunc(g.translations, func(t translation) bool { return again[t.Topic] }) {
+		if slices.ContainsFunc(g.translations, func(t translation) bool { return repeats.Topics[t.Topic] }) {
 			g.recheckAt = now.Add(idlePeriod)
+		} else if slices.ContainsFunc(g.translations, mayBeRepeated) {
+			g.scheduleRecheck(now.Add(idlePeriod))
 		}
 	}
 }

@@ -218,3 +218,17 @@ func TestFailedReadIsNotRepeatedInARound(t *testing.T) {
 		t.Errorf("%d failing fetches of one partition in one round", fetches.Load())
 	}
 }
+
+// The last sync is at 210, and the restart's own at 250 or, if that was replaced, later. Nothing rewinds, and the group does not commit.
+func TestIdleGroupIsRecheckedAfterRestartAboveLastSync(t *testing.T) {
+	for _, syncAt := range []int64{250, 295} {
+		w := newTestFlow(t, 1)
+		w.a.commit("billing", 280)
+		f := w.follow(careful)
+		f.expect(0, "billing", StateExact, 270)
+		w.b.produce(records(w.b.topic, 0, 250, 300)...)
+		w.sync(0, syncAt, syncAt+40)
+		f.after(2 * time.Second)
+		f.expect(10, "billing", StateExact, 320)
+	}
+}
