@@ -9,9 +9,9 @@ import (
 
 func TestParseBudget(t *testing.T) {
 	for text, want := range map[string]fetch.ReadBudget{
-		defaultBudget: {Bytes: 1 << 30, BytesPerPartition: 256 << 10, Time: 5 * time.Minute},
+		defaultBudget: {Bytes: 1 << 30, BytesPerPartition: 1 << 20, Time: 5 * time.Minute},
 		"1GB,5m":      {Bytes: 1 << 30, Time: 5 * time.Minute},
-		"300ms":       {Bytes: 1 << 30, BytesPerPartition: 256 << 10, Time: 300 * time.Millisecond},
+		"300ms":       {Bytes: 1 << 30, BytesPerPartition: 1 << 20, Time: 300 * time.Millisecond},
 		"5m":          {Bytes: 5 << 20},
 	} {
 		if got, err := parseBudget(text); err != nil || got != want {

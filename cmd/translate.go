@@ -25,7 +25,7 @@ import (
 // defaultBudget is the default --read-budget: how many bytes of records to read from the replicated topics, and for how long.
 const (
 	defaultBudget   = "auto,5m"
-	autoBudgetUsage = "; auto is 1GB, or 256KB per partition if that is more"
+	autoBudgetUsage = "; auto is 1GB, or 1MB per partition if that is more"
 )
 
 type translateOptions struct {
@@ -243,7 +243,7 @@ func parseBudget(s string) (fetch.ReadBudget, error) {
 		}
 	}
 	if bytes = strings.TrimSpace(bytes); strings.EqualFold(bytes, "auto") {
-		b.Bytes, b.BytesPerPartition = 1<<30, 256<<10
+		b.Bytes, b.BytesPerPartition = 1<<30, 1<<20
 	} else if bytes != "" {
 		n, err := parseSize(bytes)
 		if err != nil {

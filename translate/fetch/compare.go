@@ -149,13 +149,14 @@ func (l *locator) rejectIfUnreadable(p *partitionPair) bool {
 
 // comparePendingPartitions compares the records of each pending source partition with its target partition, many at once.
 func (l *locator) comparePendingPartitions(ctx context.Context, todo []*partitionPair) {
-	share := max(l.budget.left()/int64(len(todo)), minShareBytes)
+	share := l.budget.left() / int64(len(todo))
 	l.budget.spare.Store(0)
 	cacheSize := maxCachedRecords / (2 * min(maxDeepSearches, len(todo)))
 	l.runSearches("comparing records in", "partitions", len(todo), func(i int, memory *lease) {
-		a := &allowance{budget: l.budget, memory: memory, left: max(share, todo[i].neededBytes), borrowable: maxBorrowedBytes}
+		a := &allowance{budget: l.budget, memory: memory, left: max(share, minShareBytes, todo[i].neededBytes), borrowable: maxBorrowedBytes}
 		l.compare(ctx, todo[i], cacheSize, a)
-		l.budget.spare.Add(min(max(0, a.left), maxBorrowedBytes))
+		borrowed := maxBorrowedBytes - a.borrowable
+		l.budget.spare.Add(min(share+borrowed-a.spent, maxBorrowedBytes)) // negative if the search exceeded its share
 	})
 }
 

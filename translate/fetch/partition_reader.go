@@ -12,6 +12,7 @@ type allowance struct {
 	budget     *budgetTracker
 	memory     *lease
 	left       int64 // unspent bytes
+	spent      int64
 	borrowable int64 // bytes that may still be taken from the shares that finished searches left over
 	refused    bool
 	wanted     int64 // bytes to reserve for a retry, after a read was too large for this allowance
