@@ -18,9 +18,12 @@ builds:
     goos: [linux, darwin, windows]
     goarch: [amd64, arm64]
     flags: [-trimpath, -buildvcs=true]
-    # For a smaller binary: no inlining in libraries that are not on the path of records, and less padding between functions.
+    # For a smaller binary: no inlining in packages that are not on the path of records, and less padding between functions.
     gcflags:
       - github.com/jcmturner/...=-l
+      - github.com/mm2doctor/mm2doctor/cmd=-l
+      - github.com/mm2doctor/mm2doctor/diagnose/lint/...=-l
+      - github.com/mm2doctor/mm2doctor/internal/security/...=-l
       - github.com/olekukonko/...=-l
       - github.com/spf13/...=-l
       - github.com/twmb/franz-go/pkg/kfake=-l
