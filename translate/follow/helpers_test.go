@@ -45,7 +45,7 @@ type testCluster struct {
 }
 
 func newTestCluster(t testing.TB, alias, topic, internal string, partitions int32, opts ...kfake.Opt) *testCluster {
-	k, err := kfake.NewCluster(append(opts, kfake.NumBrokers(1), kfake.ClusterID(alias), kfake.SeedTopics(partitions, topic), kfake.SeedTopics(1, internal))...)
+	k, err := kfake.NewCluster(append([]kfake.Opt{kfake.NumBrokers(1), kfake.ClusterID(alias), kfake.SeedTopics(partitions, topic), kfake.SeedTopics(1, internal)}, opts...)...)
 	must(t, err)
 	t.Cleanup(k.Close)
 	s := &testCluster{Cluster: k, t: t, topic: topic}

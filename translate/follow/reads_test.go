@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
@@ -123,9 +124,13 @@ func stateOf(r *Report, id string) State {
 	return ""
 }
 
-// Only fetches of partition 0 are slow. A group on partition 1, which needs a search, should be exact.
+// Only fetches of partition 0 are slow. A group on partition 1, which needs a search, should be exact. That partition has another leader,
+// because partitions of one broker share requests, and so their delays.
 func TestSlowExtensionLeavesTimeForSearches(t *testing.T) {
-	w := newTestFlow(t, 2)
+	w := newTestFlow(t, 2, kfake.NumBrokers(2))
+	for p := range int32(2) {
+		must(t, w.a.MoveTopicPartition("orders", p, p))
+	}
 	commitOne(w, "slow", 0, 150)
 	f := w.follow(careful)
 	f.after(0)
