@@ -199,3 +199,15 @@ func TestFinalErrorDoesNotWaitForColdPartition(t *testing.T) {
 		t.Errorf("waited %v for %v", waited, r.Err)
 	}
 }
+
+func TestErrorCodeOfCorruptFetchResponseDoesNotCount(t *testing.T) {
+	resp := kmsg.NewPtrFetchResponse()
+	resp.Version, resp.ErrorCode = 11, 31
+	intact, ignore := resp.AppendTo(nil), func([]byte, int32, partitionData) error { return nil }
+	if _, code, err := walkFetch(intact, 11, ignore); code != 31 || err != nil {
+		t.Errorf("intact: code %d, %v", code, err)
+	}
+	if _, code, err := walkFetch(append(intact, 1, 2, 3), 11, ignore); code != 0 || err == nil {
+		t.Errorf("corrupt: code %d, %v", code, err)
+	}
+}

@@ -87,10 +87,8 @@ func walkFetch(b []byte, version int16, each func(topic []byte, partition int32,
 	r := kbin.Reader{Src: b}
 	throttle = r.Int32()
 	if version >= 7 {
-		if code = r.Int16(); code != 0 {
-			return throttle, code, nil
-		}
-		r.Int32() // skip the fetch session ID
+		code = r.Int16() // it counts only if the rest parses: a corrupt response must be retried, whatever code it seems to have
+		r.Int32()        // skip the fetch session ID
 	}
 	for ts := r.Int32(); ts > 0 && r.Ok(); ts-- {
 		topic := r.Span(int(r.Int16()))
@@ -110,7 +108,7 @@ func walkFetch(b []byte, version int16, each func(topic []byte, partition int32,
 	if len(r.Src) != 0 {
 		return throttle, 0, errors.New("the response contains more than was requested")
 	}
-	return throttle, 0, nil
+	return throttle, code, nil
 }
 
 func readPartition(r *kbin.Reader, version int16) (partition int32, p partitionData) {
