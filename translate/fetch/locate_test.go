@@ -392,12 +392,14 @@ func TestTimeBudgetEndsHangingFetch(t *testing.T) {
 func TestGroupsShareFetchedPages(t *testing.T) {
 	w := mirror(t, 3, flowSpec{partitions: 2, records: 1000, every: 100})
 	ps := w.positions(1, 10)
-	_, one := locate(t, w, ps, Options{CompareRecords: true})
+	// One partition at a time: whether a small page holds an oversized batch depends on which partitions share its request (KIP-74).
+	inTurn := Options{CompareRecords: true, Parallelism: 1}
+	_, one := locate(t, w, ps, inTurn)
 	var many []plan.TranslationRequest
 	for range 50 {
 		many = append(many, ps...)
 	}
-	as, st := locate(t, w, many, Options{CompareRecords: true})
+	as, st := locate(t, w, many, inTurn)
 	check(t, w, many, as, true)
 	for _, c := range []string{"a", "b"} {
 		if st.UsageByCluster[c] != one.UsageByCluster[c] {
