@@ -56,9 +56,6 @@ func (c *Client) newPageRead(qs []PageQuery, fn func(i int, r *PageRecord) error
 		onPageEnded: func(int) {}, onAttemptEnded: func() {}}
 	for i, q := range qs {
 		r.out[i] = PageResult{NextOffset: q.From, LogStartOffset: -1, LastStableOffset: -1, HighWatermark: -1}
-		if q.MaxBytes < 1 {
-			r.queries[i].MaxBytes = defaultPage
-		}
 	}
 	return r
 }

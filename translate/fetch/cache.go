@@ -20,6 +20,8 @@ const (
 	maxPageBytes   = 8 << 20
 	// maxCachedRecords limits the records in the caches of all deep searches together, to about 100 MB.
 	maxCachedRecords = 2 << 20
+	// maxRecordsPerCache is the share of one cache: each deep search has one for the source and one for the target.
+	maxRecordsPerCache = maxCachedRecords / (2 * maxDeepSearches)
 )
 
 // pager fetches pages. The returned page covers offset from and may start below it, because a fetch returns whole batches.

@@ -104,7 +104,7 @@ func (l *locator) topicReaders(ctx context.Context, alias, topic string, partiti
 			return nil, x.err
 		}
 		a := &allowance{budget: l.budget, memory: memory, left: l.budget.left()}
-		sides = append(sides, l.newReader(ctx, places[p], maxCachedRecords/(2*maxDeepSearches*partitions), x.Bounds, a))
+		sides = append(sides, l.newReader(ctx, places[p], maxRecordsPerCache/partitions, x.Bounds, a))
 	}
 	return sides, nil
 }

@@ -23,7 +23,7 @@ func (l *locator) narrowPair(ctx context.Context, p *partitionPair, memory *leas
 		return
 	}
 	a := &allowance{budget: l.budget, memory: memory}
-	dst := l.newReader(ctx, p.to, maxCachedRecords/(2*maxDeepSearches), p.dst.Bounds, a)
+	dst := l.newReader(ctx, p.to, maxRecordsPerCache, p.dst.Bounds, a)
 	for _, i := range p.indexes {
 		a.left = l.budget.left()
 		l.narrow(p, &l.answers[i], l.positions[i].Offset, dst)

@@ -74,8 +74,8 @@ func (l *locator) translateVerified(ctx context.Context, p *partitionPair, syncs
 	if limit := l.budget.limits.Bytes; limit == 0 || l.budget.left() > limit/2 {
 		m.left = minShareBytes
 	}
-	src := l.newReader(ctx, p.from, maxCachedRecords/(2*maxDeepSearches), p.src.Bounds, m)
-	dst := l.newReader(ctx, p.to, maxCachedRecords/(2*maxDeepSearches), p.dst.Bounds, m)
+	src := l.newReader(ctx, p.from, maxRecordsPerCache, p.src.Bounds, m)
+	dst := l.newReader(ctx, p.to, maxRecordsPerCache, p.dst.Bounds, m)
 	finder := match.NewLocator(src, dst, syncs, p.matchOptions())
 	source, target := p.src.Bounds, p.dst.Bounds
 	p.indexes = slices.DeleteFunc(p.indexes, func(i int) bool {
