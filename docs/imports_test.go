@@ -28,6 +28,7 @@ var allowedImports = []struct{ pkg, may string }{
 	{"docs", ""},
 	{"internal/kafka", ""},
 	{"internal/disk", ""},
+	{"internal/limit", ""},
 	{"internal/lazy", ""},
 	{"internal/progress", ""},
 	{"internal/longjson", ""},
@@ -147,9 +148,9 @@ func imports(f *ast.File) []string {
 	return out
 }
 
-// allowed reports whether a row of allowedImports permits importing p. Any package may import internal/lazy.
+// allowed reports whether a row of allowedImports permits importing p. Any package may import internal/lazy and internal/limit.
 func allowed(may, p string) bool {
-	return p == "internal/lazy" || slices.ContainsFunc(strings.Fields(may), func(m string) bool {
+	return p == "internal/lazy" || p == "internal/limit" || slices.ContainsFunc(strings.Fields(may), func(m string) bool {
 		below, all := strings.CutSuffix(m, "/...")
 		return p == below || all && strings.HasPrefix(p, below+"/")
 	})

@@ -2,13 +2,15 @@ package security
 
 import (
 	"fmt"
-	"os"
+	"maps"
+	"path"
 	"path/filepath"
 	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 )
 
 // placeholderPattern matches a config provider placeholder: ${provider:path:key} or ${provider:key} (KIP-297).
@@ -52,7 +54,7 @@ func (p props) resolveEntry(e Property) (Property, error) {
 		switch {
 		case read == nil:
 			return e, p.err(e.Key, "the value contains "+whole+", but the config provider "+name+" cannot be resolved here", clientFileHint)
-		case ofSecrets && p.options.SecretsDir == "":
+		case ofSecrets && !p.options.CanReadSecrets():
 			return e, p.err(e.Key, "the value contains "+whole+", which refers to a Kubernetes secret", "mount or copy the secret to DIR/NAME/KEY and add --secrets-dir DIR")
 		case !ofSecrets && !p.options.ResolveProviders:
 			return e, p.err(e.Key, fmt.Sprintf("the value contains the config provider placeholder %s, which the Kafka Connect worker resolves", whole),
@@ -80,7 +82,7 @@ const clientFileHint = "put the resolved value in a separate client properties f
 
 // fromFile implements Kafka's FileConfigProvider: it reads one key of a properties file.
 func fromFile(_ CredentialOptions, path, key string) (string, error) {
-	b, err := os.ReadFile(path)
+	b, err := limit.Credentials.ReadFile(path)
 	if err != nil {
 		return "", err
 	}
@@ -105,31 +107,52 @@ func fromDirectory(_ CredentialOptions, dir, file string) (string, error) {
 	if file != filepath.Base(file) {
 		return "", fmt.Errorf("%s is not a file name", file)
 	}
-	b, err := os.ReadFile(filepath.Join(dir, file))
+	b, err := limit.Credentials.ReadFile(filepath.Join(dir, file))
 	return string(b), err
 }
 
-// fromSecret reads a key of a Kubernetes secret mounted as a directory. A glob key concatenates all matching files.
+// fromSecret reads a key of the Kubernetes Secret [NAMESPACE/]NAME. A glob key concatenates the values of all matching keys.
 func fromSecret(c CredentialOptions, secret, key string) (string, error) {
-	name := secret[strings.LastIndexByte(secret, '/')+1:]
+	namespace, name := path.Split(secret)
 	if name == "" || name == ".." || strings.ContainsRune(key, '/') {
 		return "", fmt.Errorf("it does not specify a secret and a key")
 	}
-	files, err := filepath.Glob(filepath.Join(c.SecretsDir, name, key))
+	if c.SecretsDir != "" {
+		return fromMountedSecret(filepath.Join(c.SecretsDir, name, key))
+	}
+	data, err := c.ReadSecret(strings.TrimSuffix(namespace, "/"), name)
+	if err != nil {
+		return "", err
+	}
+	keys := slices.Sorted(maps.Keys(data))
+	var out []string
+	for _, k := range keys {
+		if matches, _ := path.Match(key, k); matches {
+			out = append(out, string(data[k]))
+		}
+	}
+	if len(out) == 0 {
+		return "", fmt.Errorf("the Secret %s has no key %s; its keys are: %s", name, key, strings.Join(keys, ", "))
+	}
+	return strings.Join(out, "\n"), nil
+}
+
+func fromMountedSecret(pattern string) (string, error) {
+	files, err := filepath.Glob(pattern)
 	if err != nil {
 		return "", err
 	}
 	slices.Sort(files)
 	var out []string
 	for _, f := range files {
-		b, err := os.ReadFile(f)
+		b, err := limit.Credentials.ReadFile(f)
 		if err != nil {
 			return "", err
 		}
 		out = append(out, string(b))
 	}
 	if len(out) == 0 {
-		return "", fmt.Errorf("file %s does not exist", filepath.Join(c.SecretsDir, name, key))
+		return "", fmt.Errorf("file %s does not exist", pattern)
 	}
 	return strings.Join(out, "\n"), nil
 }

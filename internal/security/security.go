@@ -54,7 +54,13 @@ type CredentialOptions struct {
 	SecretsDir            string              // directory of mounted Kubernetes secrets, as DIR/NAME/KEY
 	AllowInstanceMetadata bool                // permit fetching AWS credentials from the EC2 instance metadata service
 	Getenv                func(string) string // default: os.Getenv
+	// ReadSecret returns the data of a Kubernetes Secret by key. The namespace is empty for that of the resource. It caches for a short
+	// time, so that it may be called before every login. SecretsDir takes precedence.
+	ReadSecret func(namespace, name string) (map[string][]byte, error)
 }
+
+// CanReadSecrets reports whether references to Kubernetes Secrets can be resolved.
+func (c CredentialOptions) CanReadSecrets() bool { return c.SecretsDir != "" || c.ReadSecret != nil }
 
 func (c CredentialOptions) env(name string) string {
 	if c.Getenv != nil {

@@ -6,10 +6,10 @@ import (
 	"crypto/x509"
 	"errors"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/security/keystore"
 )
 
@@ -51,7 +51,7 @@ func (s store) content() (key string, data []byte, err error) {
 	if file == "" {
 		return key, data, s.checkType(key, data)
 	}
-	data, err = os.ReadFile(file)
+	data, err = limit.Credentials.ReadFile(file)
 	switch {
 	case errors.Is(err, fs.ErrNotExist):
 		return loc, nil, s.p.err(loc, "file "+file+" does not exist on this host", missingFileHint(file))

@@ -9,11 +9,11 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"os"
 	"strings"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 )
 
 // tokenEndpoint requests OAuth 2 tokens with the client credentials grant (RFC 6749, 4.4), exactly as Kafka's client does. An OAuth library
@@ -156,7 +156,7 @@ var errorCode = lazy.MustCompile(`^[a-z_]{3,40}$`)
 // tokenFile rereads the file on every call, because another process renews the token.
 func tokenFile(p props, key, file string) func(context.Context) (string, error) {
 	return func(context.Context) (string, error) {
-		b, err := os.ReadFile(file)
+		b, err := limit.Credentials.ReadFile(file)
 		if err != nil {
 			return "", p.err(key, "no token: "+err.Error(), "specify a file that this user can read and that contains only the token")
 		}

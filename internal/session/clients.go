@@ -3,12 +3,12 @@ package session
 import (
 	"errors"
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/security"
@@ -35,7 +35,7 @@ func (o *Config) openConfigured(s *Session, inputs *input.LoadedFiles, alias str
 		}
 		props = append(props, security.Property{Key: e.Key, Value: e.Value, Origin: e.Origin()})
 	}
-	if o.Secrets.SecretsDir != "" {
+	if o.Secrets.CanReadSecrets() {
 		props = append(props, input.StrimziSecretProperties(inputs.Deployment, alias)...)
 	}
 	if len(addrs) == 0 && len(inputs.Strimzi) > 0 {
@@ -63,7 +63,7 @@ func (o *Config) open(s *Session, inputs *input.LoadedFiles, alias string, addrs
 		return collect.Cluster{}, problem.Usagef("cluster %s: %w", alias, err)
 	}
 	cfg := wire.Config{Bootstrap: addrs, TLS: set.TLS, SASL: set.SASL, Timeout: o.Timeout, Alias: alias, AddressMap: inputs.AddressMap, SettingOrigins: set.Origins, AuthFailureHint: set.AuthFailureHint,
-		Progress: s.Progress}
+		Progress: s.Progress, Dial: s.dialers[alias]}
 	c, err := wire.NewClient(cfg)
 	if err != nil {
 		return collect.Cluster{}, problem.Wrap(problem.Usage, err)
@@ -77,7 +77,7 @@ func (o *Config) open(s *Session, inputs *input.LoadedFiles, alias string, addrs
 }
 
 func clientProperties(file string) ([]security.Property, error) {
-	b, err := os.ReadFile(file)
+	b, err := limit.Credentials.ReadFile(file)
 	if err != nil {
 		return nil, problem.Usagef("%v; specify a Kafka client properties file", err)
 	}

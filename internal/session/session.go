@@ -47,6 +47,7 @@ type Session struct {
 	ClientConfigs  map[string]wire.Config // client settings by cluster alias, for opening more clients
 	// AddressesOnly is set if no file was given and the flows were discovered from the clusters' topics.
 	AddressesOnly bool
+	dialers       map[string]wire.DialFunc // by cluster alias; none for plain TCP
 	pasted        []assemble.LabeledFile
 	lintFindings  snapshot.Fact[[]snapshot.LintFinding]
 }

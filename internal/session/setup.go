@@ -63,7 +63,7 @@ func (o *Config) fromDeployment(s *Session, inputs *input.LoadedFiles) error {
 				file = cmp.Or(o.TargetConfig, file)
 			}
 		}
-		if err := kubernetesSecretsError(inputs, a, flag); err != nil && file == "" && o.Secrets.SecretsDir == "" {
+		if err := kubernetesSecretsError(inputs, a, flag); err != nil && file == "" && !o.Secrets.CanReadSecrets() {
 			return err
 		}
 		cl, err := o.openConfigured(s, inputs, a, over[a], file)

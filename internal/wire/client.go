@@ -31,6 +31,7 @@ type Config struct {
 	SASL            sasl.Mechanism
 	ClientID        string            // default mm2doctor
 	AddressMap      map[string]string // advertised HOST:PORT → HOST:PORT to dial instead; TLS still checks the advertised name
+	Dial            DialFunc          // opens the connections, after AddressMap is applied; default: plain TCP
 	Timeout         time.Duration     // a request fails after this long without progress; default 60s
 	Guard           RequestGuard
 	OnRequest       func(SentRequest) // called before each request is sent, possibly concurrently
@@ -39,6 +40,9 @@ type Config struct {
 	SettingOrigins  map[string]string // file:line of each TLS and SASL setting, for error hints; may be nil
 	AuthFailureHint string            // optional; replaces the default hint for a rejected password
 }
+
+// DialFunc opens a connection to a broker's HOST:PORT. It must give up when ctx ends.
+type DialFunc func(ctx context.Context, network, addr string) (net.Conn, error)
 
 // SentRequest describes an outgoing request: API key, version, broker id (-1 for a bootstrap address) and address.
 type SentRequest struct {
@@ -113,6 +117,9 @@ func NewClient(cfg Config) (*Client, error) {
 	if c.cfg.ClientID == "" {
 		c.cfg.ClientID = "mm2doctor"
 	}
+	if c.cfg.Dial == nil {
+		c.cfg.Dial = new(net.Dialer).DialContext
+	}
 	if c.timeout <= 0 {
 		c.timeout = defaultTimeout
 	}
@@ -162,8 +169,9 @@ func (c *Client) resolve(addr string) string {
 }
 
 func (c *Client) dial(ctx context.Context, network, addr string) (net.Conn, error) {
-	d := net.Dialer{Timeout: min(c.timeout, maxDial)}
-	return d.DialContext(ctx, network, c.resolve(addr))
+	ctx, cancel := context.WithTimeout(ctx, min(c.timeout, maxDial))
+	defer cancel()
+	return c.cfg.Dial(ctx, network, c.resolve(addr))
 }
 
 // anyNode picks a broker for a request that any broker can serve: the bootstrap address in use first, then the others in rotation.

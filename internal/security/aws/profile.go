@@ -11,6 +11,8 @@ import (
 	"os"
 	"path/filepath"
 	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 )
 
 // FromProfile returns the credentials of a profile in the shared AWS files, following its source_profile, role or web identity. The
@@ -70,7 +72,7 @@ func (l CredentialsLoader) loadProfile(name string) (map[string]string, string, 
 	out := map[string]string{}
 	found := false
 	for _, file := range []string{config, secrets} {
-		b, err := os.ReadFile(file)
+		b, err := limit.Credentials.ReadFile(file)
 		if errors.Is(err, fs.ErrNotExist) {
 			continue
 		}

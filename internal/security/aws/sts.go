@@ -10,11 +10,11 @@ import (
 	"io"
 	"net/http"
 	"net/url"
-	"os"
 	"strings"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 )
 
 type Role struct{ ARN, SessionName, ExternalID, Region string }
@@ -35,7 +35,7 @@ func (l CredentialsLoader) AssumeRole(r Role, by CredentialsProvider) Credential
 }
 
 func (l CredentialsLoader) assumeWithWebIdentity(ctx context.Context, r Role, file string) (Credentials, error) {
-	token, err := os.ReadFile(file)
+	token, err := limit.Credentials.ReadFile(file)
 	if err != nil {
 		return Credentials{}, fmt.Errorf("web identity token: %w", err)
 	}
