@@ -18,6 +18,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
@@ -160,7 +161,7 @@ func (o *checkOptions) read() ([]lint.File, error) {
 		var found []lint.File
 		var err error
 		if fi, serr := os.Stat(name); name != "-" && serr == nil && fi.IsDir() {
-			if found, err = readConfigDir(name); err == nil && !o.SkipOthers &&
+			if found, err = readConfigDir(name, o.streams.Err); err == nil && !o.SkipOthers &&
 				!slices.ContainsFunc(found, func(f lint.File) bool { return lint.MentionsMM2Config(f.Bytes) }) {
 				err = usageError("%s: the directory contains no MirrorMaker 2 configuration", name)
 			}
@@ -210,13 +211,9 @@ func (o *checkOptions) readOne(name string) ([]lint.File, error) {
 		defer f.Close()
 		in = f
 	}
-	b, err := io.ReadAll(io.LimitReader(in, input.MaxConfigSize))
+	b, err := limit.Configuration.ReadAll(name, in)
 	if err != nil {
-		return nil, usageError("%v; specify a readable MirrorMaker 2 configuration", err)
-	}
-	if len(b) >= input.MaxConfigSize {
-		return nil, usageError("%s: larger than %d MiB, too large for a configuration; specify only the "+
-			"MirrorMaker 2 configuration", name, input.MaxConfigSize>>20)
+		return nil, input.ReadError(err, "specify a readable MirrorMaker 2 configuration")
 	}
 	isOther := lint.IsParsableNonMM2File(b)
 	if o.SkipOthers {
@@ -238,16 +235,22 @@ func (e *notConfigError) Error() string {
 		"no KafkaMirrorMaker2)"
 }
 
-func readConfigDir(root string) ([]lint.File, error) {
+// readConfigDir reads the configurations under root. A file above the size limit is an error if it begins like a configuration; any other
+// is named on warnings, since a repository may hold large data files.
+func readConfigDir(root string, warnings io.Writer) ([]lint.File, error) {
 	paths, err := listCandidateFiles(root)
 	if err != nil {
 		return nil, usageError("%v; make it readable, or specify the files to check instead of the directory", err)
 	}
 	var out []lint.File
 	for _, path := range paths {
-		b, err := os.ReadFile(path)
+		b, err := limit.Configuration.ReadFile(path)
+		if _, tooLarge := errors.AsType[*limit.Error](err); tooLarge && !fileHasFormat(path, lint.MentionsMM2Config) {
+			fmt.Fprintf(warnings, "skipped: %s: larger than %s, the limit for a configuration\n", path, limit.Configuration)
+			continue
+		}
 		if err != nil {
-			return nil, usageError("%v; make it readable, or specify the files to check instead of the directory", err)
+			return nil, input.ReadError(err, "make it readable, or specify the files to check instead of the directory")
 		}
 		if lint.MentionsMM2Config(b) || lint.IsConnectWorkerConfig(b) {
 			out = append(out, lint.File{Name: path, Bytes: b})
@@ -276,7 +279,7 @@ func listCandidateFiles(root string) ([]string, error) {
 			return nil
 		}
 		info, err := os.Stat(path)
-		if err != nil || !info.Mode().IsRegular() || info.Size() >= input.MaxConfigSize {
+		if err != nil || !info.Mode().IsRegular() {
 			return nil
 		}
 		if d.Type()&fs.ModeSymlink != 0 {

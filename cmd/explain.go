@@ -10,7 +10,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/docs"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -28,7 +28,7 @@ WORDS may be a symptom, a term from a report, or a log line with its exception; 
 			}
 			words := strings.Join(args, " ")
 			if words == "-" {
-				b, err := io.ReadAll(io.LimitReader(s.In, input.TypeDetectionBytes))
+				b, err := io.ReadAll(io.LimitReader(s.In, limit.HeadBytes))
 				if words = strings.TrimSpace(string(b)); err != nil {
 					return usageError("reading standard input: %v; pass the line as an argument", err)
 				}

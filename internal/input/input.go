@@ -3,7 +3,6 @@
 package input
 
 import (
-	"bufio"
 	"bytes"
 	"context"
 	"errors"
@@ -15,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
@@ -114,14 +114,6 @@ func ParseMM2Version(text string) (mm2.Version, error) {
 	return mm2.LowestApacheReleaseOf(text), nil
 }
 
-// Size limits for snapshots and for other files read into memory. Kubernetes stores no resource above 1.5 MiB.
-const (
-	maxSnapshotSize = 256 << 20
-	MaxConfigSize   = 16 << 20
-)
-
-const TypeDetectionBytes = 64 << 10
-
 func (l *LoadedFiles) addFile(arg string, stdin io.Reader) error {
 	tag, name := SplitClusterPrefix(arg)
 	in := stdin
@@ -140,8 +132,7 @@ func (l *LoadedFiles) addFile(arg string, stdin io.Reader) error {
 		defer f.Close()
 		in = f
 	}
-	r := bufio.NewReaderSize(in, TypeDetectionBytes)
-	head, _ := r.Peek(TypeDetectionBytes) // for a shorter file, Peek returns all of it
+	head, r := limit.Peek(in)
 	switch {
 	case snapshotfile.IsSnapshotFile(head), snapshotfile.IsTarGz(head):
 		return l.addSnapshot(name, r)
@@ -160,19 +151,29 @@ func (l *LoadedFiles) addFile(arg string, stdin io.Reader) error {
 		l.addLog(log)
 		return nil
 	}
-	b, err := io.ReadAll(io.LimitReader(r, maxSnapshotSize+1))
-	switch {
-	case err != nil:
-		return problem.Usagef("%v; specify a readable mm2.properties, snapshot or log", err)
-	case len(b) > maxSnapshotSize:
-		return problem.Usagef("%s: larger than %d MiB, the limit for a snapshot; capture again with --flow, --group or --topic", name, maxSnapshotSize>>20)
-	case snapshotfile.IsSnapshotFile(b): // a snapshot whose identifying JSON keys are not at the start of the file
-		return l.addSnapshot(name, bytes.NewReader(b))
-	case len(b) > MaxConfigSize:
-		return problem.Usagef("%s: larger than %d MiB, too large for a configuration; pass the MirrorMaker 2 configuration and "+
-			"each log as separate files, and only the end of long output (tail -n 100000)", name, MaxConfigSize>>20)
+	size := limit.Configuration
+	if snapshotfile.IsJSONObject(head) { // may be a snapshot whose identifying keys are not at the start of the file
+		size = limit.Snapshot
+	}
+	b, err := size.ReadAll(name, r)
+	if err != nil {
+		return ReadError(err, "specify a readable mm2.properties, snapshot or log")
+	}
+	if snapshotfile.IsSnapshotFile(b) {
+		return l.addSnapshot(name, limit.WithSize(bytes.NewReader(b), int64(len(b))))
+	}
+	if err := limit.Configuration.Check(name, int64(len(b))); err != nil {
+		return problem.Wrap(problem.Usage, err)
 	}
 	return l.addText(tag, name, b)
+}
+
+// ReadError returns the usage error for a failed read, with advice unless an exceeded limit has its own.
+func ReadError(err error, advice string) error {
+	if tooLarge, is := errors.AsType[*limit.Error](err); is && tooLarge.Limit.Advice != "" {
+		return problem.Wrap(problem.Usage, err)
+	}
+	return problem.Usagef("%v; %s", err, advice)
 }
 
 func (l *LoadedFiles) addSnapshot(name string, r io.Reader) (err error) {
@@ -205,7 +206,7 @@ func (l *LoadedFiles) addText(tag, name string, b []byte) error {
 			l.addWorkerStatus(name, plain)
 		}
 		return l.addConfiguration(name, b)
-	case tag != "", paste.IsPastedOutput(plain[:min(len(plain), TypeDetectionBytes)]), workerStatusPattern.Match(plain), logs.IsLog(plain):
+	case tag != "", paste.IsPastedOutput(plain[:min(len(plain), limit.HeadBytes)]), workerStatusPattern.Match(plain), logs.IsLog(plain):
 		l.addPaste(tag, name, b)
 	case kind == confdoc.FormatProperties && propertiesPattern.Match(plain):
 		return l.addConfiguration(name, b)

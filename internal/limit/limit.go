@@ -1,51 +1,76 @@
-// Package limit holds the size limits of mm2doctor's inputs, and reads files within them.
+// Package limit holds the size limits of mm2doctor's inputs, and reads and writes within them. docs/limits.md lists them for users.
 package limit
 
-import (
-	"bytes"
-	"fmt"
-	"io"
-	"os"
-)
+import "fmt"
 
 // Size is the most bytes that one kind of input may have.
 type Size struct {
-	Bytes int64
-	Input string // the kind of input, with its article
+	Bytes  int64
+	Input  string // the kind of input, with its article
+	Advice string // what to do next; empty where only the caller knows
 }
 
-// Credentials limits client properties, key stores, tokens, Kerberos and AWS files, and mounted secrets. The JDK's trust store has 200 KB.
-var Credentials = Size{16 << 20, "a file of settings or credentials"}
+// Inputs that other programs or people write.
+var (
+	// Credentials limits client properties, key stores, tokens, Kerberos and AWS files, and mounted secrets. The JDK's trust store has 200 KB.
+	Credentials = Size{16 << 20, "a file of settings or credentials", ""}
+	// Configuration also limits pasted output. Kubernetes stores no resource above 1.5 MiB.
+	Configuration = Size{16 << 20, "a configuration or pasted output",
+		"pass the MirrorMaker 2 configuration and each log as separate files, and only the end of long output (tail -n 100000)"}
+	Offsets         = Size{256 << 20, "a file of offsets", "split it by group"}
+	ConnectResponse = Size{64 << 20, "a response of a Connect worker", "check that --connect-url has the REST port"}
+)
 
-// Error reports an input above its limit. The caller adds what to do next.
+// Files that mm2doctor writes itself, within the same limits. Lowering one would lock users out of files that they have.
+var (
+	Snapshot    = Size{1 << 30, "a snapshot", "capture less at a time, with --flow, --group or --topic"}
+	Archive     = Size{2 << 30, "an unpacked archive", "extract it and pass the files"}
+	Plan        = Size{1 << 30, "a plan", "plan fewer groups at a time, with --group"}
+	State       = Size{1 << 30, "a state file", "keep fewer groups in one file, with --group"}
+	Shard       = Size{1 << 30, "the result of a shard", "use more shards"}
+	JournalLine = Size{1 << 30, "a line of a journal", ""} // the first line of apply's journal holds the whole plan
+)
+
+const (
+	// HeadBytes is how much of an input is read to recognise its type.
+	HeadBytes = 64 << 10
+	// LogLineBytes is how much of a log's line is used. The rest is skipped, since one dumped record must not make a log unusable.
+	LogLineBytes = 64 << 10
+)
+
+func (s Size) String() string {
+	switch {
+	case s.Bytes%(1<<30) == 0:
+		return fmt.Sprintf("%d GiB", s.Bytes>>30)
+	case s.Bytes%(1<<20) == 0:
+		return fmt.Sprintf("%d MiB", s.Bytes>>20)
+	case s.Bytes%(1<<10) == 0:
+		return fmt.Sprintf("%d KiB", s.Bytes>>10)
+	}
+	return fmt.Sprintf("%d bytes", s.Bytes)
+}
+
+// Error reports an input above its limit.
 type Error struct {
-	Name  string
+	Name  string // empty if the caller names the input
 	Limit Size
 }
 
 func (e *Error) Error() string {
-	return fmt.Sprintf("%s: larger than %d MiB, the limit for %s", e.Name, e.Limit.Bytes>>20, e.Limit.Input)
+	text := fmt.Sprintf("larger than %s, the limit for %s", e.Limit, e.Limit.Input)
+	if e.Name != "" {
+		text = e.Name + ": " + text
+	}
+	if e.Limit.Advice != "" {
+		text += "; " + e.Limit.Advice
+	}
+	return text
 }
 
-// ReadFile is os.ReadFile within the limit. It refuses a regular file by its size, and a pipe or device while reading.
-func (s Size) ReadFile(name string) ([]byte, error) {
-	f, err := os.Open(name)
-	if err != nil {
-		return nil, err
+// Check returns an *Error if size is above the limit.
+func (s Size) Check(name string, size int64) error {
+	if size > s.Bytes {
+		return &Error{name, s}
 	}
-	defer f.Close()
-	var content bytes.Buffer
-	if info, err := f.Stat(); err == nil && info.Mode().IsRegular() {
-		if info.Size() > s.Bytes {
-			return nil, &Error{name, s}
-		}
-		content.Grow(int(info.Size()) + bytes.MinRead)
-	}
-	if _, err := content.ReadFrom(io.LimitReader(f, s.Bytes+1)); err != nil {
-		return nil, err
-	}
-	if int64(content.Len()) > s.Bytes {
-		return nil, &Error{name, s}
-	}
-	return content.Bytes(), nil
+	return nil
 }

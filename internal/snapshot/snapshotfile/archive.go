@@ -2,7 +2,6 @@ package snapshotfile
 
 import (
 	"archive/tar"
-	"bufio"
 	"bytes"
 	"compress/gzip"
 	"errors"
@@ -12,6 +11,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -49,9 +49,7 @@ func decompress(r io.Reader) (text, rest io.Reader, err error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	head := make([]byte, 512)
-	n, _ := io.ReadFull(packed, head) // safe to ignore: the gzip reader repeats its error on the next read
-	rest = io.LimitReader(io.MultiReader(bytes.NewReader(head[:n]), packed), 2*MaxBytes)
+	head, rest := limit.Peek(limit.Archive.Reader("", packed))
 	if !isTar(head) {
 		return rest, rest, nil
 	}
@@ -60,8 +58,14 @@ func decompress(r io.Reader) (text, rest io.Reader, err error) {
 		if errors.Is(err, io.EOF) {
 			return nil, nil, fmt.Errorf("it does not contain %s", memberName)
 		}
-		if err != nil || path.Base(h.Name) == memberName {
-			return archive, rest, err
+		if err != nil {
+			return nil, nil, err
+		}
+		if path.Base(h.Name) == memberName {
+			return limit.WithSize(archive, h.Size), rest, nil
+		}
+		if err := limit.Archive.Check("", h.Size); err != nil {
+			return nil, nil, err
 		}
 	}
 }
@@ -87,11 +91,14 @@ func IsTarGz(head []byte) bool { return isTar(gunzipHead(head)) }
 
 // ReadJSONOrArchive reads a snapshot, compressed or not. name is only used in error messages.
 func ReadJSONOrArchive(name string, file io.Reader) (*snapshot.Snapshot, error) {
-	r := bufio.NewReader(file)
-	if head, _ := r.Peek(len(gzipMagic)); !bytes.Equal(head, gzipMagic) {
+	head, r := limit.Peek(file)
+	if !bytes.HasPrefix(head, gzipMagic) {
 		return ReadJSON(name, r)
 	}
 	text, rest, err := decompress(r)
+	if _, tooLarge := errors.AsType[*limit.Error](err); tooLarge {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: not a snapshot from mm2doctor capture: %w; if it contains logs or command output, "+
 			"extract it and pass the files", name, err)
@@ -100,7 +107,11 @@ func ReadJSONOrArchive(name string, file io.Reader) (*snapshot.Snapshot, error) 
 	if err != nil {
 		return nil, err
 	}
-	if _, err := io.Copy(io.Discard, rest); err != nil { // read to the end to verify the gzip checksum
+	_, err = io.Copy(io.Discard, rest) // read to the end to verify the gzip checksum
+	if _, tooLarge := errors.AsType[*limit.Error](err); tooLarge {
+		return nil, fmt.Errorf("%s: %w", name, err)
+	}
+	if err != nil {
 		return nil, fmt.Errorf("%s: the archive is corrupt or truncated (%w); copy it again", name, err)
 	}
 	return s, nil

@@ -2,23 +2,26 @@
 package snapshotfile
 
 import (
-	"bufio"
 	"bytes"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
 
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/longjson"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-const MaxBytes = 1 << 30
+// IsJSONObject reports whether head is the start of a JSON object, as every snapshot is.
+func IsJSONObject(head []byte) bool {
+	return bytes.HasPrefix(bytes.TrimLeft(head, " \t\r\n\ufeff"), []byte("{"))
+}
 
 // IsSnapshotJSON reports whether b looks like snapshot JSON: an object with the keys schemaVersion, taken and clusters.
 func IsSnapshotJSON(b []byte) bool {
 	b = bytes.TrimLeft(b, " \t\r\n\ufeff")
-	if len(b) == 0 || b[0] != '{' {
+	if !IsJSONObject(b) {
 		return false
 	}
 	var head struct {
@@ -34,43 +37,34 @@ func IsSnapshotJSON(b []byte) bool {
 
 // WriteJSON writes s as indented JSON. The output is deterministic.
 func WriteJSON(w io.Writer, s *snapshot.Snapshot) error {
-	if err := longjson.Write(w, s, longjson.Options{Indent: 1}); err != nil {
+	if err := longjson.Write(limit.Snapshot.Writer("", w), s, longjson.Options{Indent: 1}); err != nil {
 		return fmt.Errorf("snapshot: %w", err)
 	}
 	return nil
 }
 
 // ReadJSON decodes a snapshot from uncompressed JSON. name is only used in error messages.
-func ReadJSON(name string, r io.Reader) (*snapshot.Snapshot, error) { return read(name, r, MaxBytes) }
-
-func read(name string, r io.Reader, limit int64) (*snapshot.Snapshot, error) {
-	counted := &io.LimitedReader{R: r, N: limit + 1}
-	br := bufio.NewReader(counted)
-	if mark, _ := br.Peek(3); string(mark) == "\ufeff" {
-		br.Discard(3)
+func ReadJSON(name string, r io.Reader) (*snapshot.Snapshot, error) {
+	text, err := limit.Snapshot.ReadAll(name, r)
+	if _, tooLarge := errors.AsType[*limit.Error](err); tooLarge {
+		return nil, err
 	}
-	d := json.NewDecoder(br)
+	if err != nil {
+		return nil, fmt.Errorf("%s: incomplete snapshot: the file is truncated or unreadable (%w); copy or capture it again", name, err)
+	}
+	text = bytes.TrimRight(bytes.TrimPrefix(text, []byte("\ufeff")), " \t\r\n")
 	var s snapshot.Snapshot
-	err := d.Decode(&s)
-	var more any
-	if err == nil {
-		if err = d.Decode(&more); errors.Is(err, io.EOF) {
-			err = nil
-		} else {
-			err = errors.New("unexpected data after the snapshot")
+	err = json.Unmarshal(text, &s)
+	if syntax, is := errors.AsType[*json.SyntaxError](err); is {
+		if json.Valid(text[:max(syntax.Offset-1, 0)]) {
+			return nil, fmt.Errorf("%s: unexpected data after the snapshot; capture it again", name)
 		}
-	}
-	if counted.N <= 0 {
-		return nil, fmt.Errorf("%s: larger than the limit of %d bytes; capture it again with --group or --flow", name, limit)
-	}
-	if isNewer := s.SchemaVersion > snapshot.SchemaVersion; err != nil && !isNewer { // a newer schema gets the version error below
-		var syn *json.SyntaxError
-		if errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) {
+		if syntax.Offset >= int64(len(text)) {
 			return nil, fmt.Errorf("%s: incomplete snapshot: the file is truncated; capture it again", name)
 		}
-		if errors.As(err, &syn) {
-			return nil, fmt.Errorf("%s: incomplete snapshot (byte %d: %v); capture it again", name, syn.Offset, err)
-		}
+		return nil, fmt.Errorf("%s: incomplete snapshot (byte %d: %v); capture it again", name, syntax.Offset, err)
+	}
+	if err != nil && s.SchemaVersion <= snapshot.SchemaVersion { // a newer schema gets the version error below
 		return nil, fmt.Errorf("%s: not a snapshot that this version can read: %v; capture it again", name, err)
 	}
 	if s.SchemaVersion < 1 || s.SchemaVersion > snapshot.SchemaVersion {

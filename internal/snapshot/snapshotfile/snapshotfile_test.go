@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -105,10 +106,18 @@ func (failingReader) Read([]byte) (int, error) { return 0, errors.New("disk fail
 
 func TestReadEnforcesSizeLimit(t *testing.T) {
 	whole := bytesOf(t, sampleSnapshot(5))
-	if _, err := read("f.json", bytes.NewReader(whole), int64(len(whole))); err != nil {
+	defer func(was limit.Size) { limit.Snapshot = was }(limit.Snapshot)
+	limit.Snapshot.Bytes = int64(len(whole))
+	if _, err := ReadJSON("f.json", bytes.NewReader(whole)); err != nil {
 		t.Errorf("exactly at the limit: %v", err)
 	}
-	_, err := read("f.json", bytes.NewReader(whole), int64(len(whole))-1)
+	limit.Snapshot.Bytes--
+	for _, name := range []string{"f.json", "f.tar.gz"} {
+		if err := WriteByExtension(name, io.Discard, sampleSnapshot(5)); err == nil || !strings.Contains(err.Error(), "larger than") {
+			t.Errorf("writing %s above the limit: %v", name, err)
+		}
+	}
+	_, err := ReadJSON("f.json", bytes.NewReader(whole))
 	if err == nil || !strings.Contains(err.Error(), "larger than") {
 		t.Errorf("above the limit: %v", err)
 	}
