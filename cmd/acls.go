@@ -16,6 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/kube"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/security"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -38,11 +39,13 @@ func newAcls(s *term.Streams) *cobra.Command {
 		Use:   "acls FILE...",
 		Short: "Print the minimum ACLs for mm2doctor and MirrorMaker 2",
 		Long: `Derives the required ACLs from the configuration, including its topic and group names, and prints them as kafka-acls.sh
-commands or Strimzi KafkaUser resources. It does not connect to any cluster or grant anything.
+commands or Strimzi KafkaUser resources. It does not connect to Kafka or grant anything.
 
-FILE is an mm2.properties, a KafkaMirrorMaker2 resource, or connector JSON with its worker's properties.`,
+FILE is an mm2.properties, a KafkaMirrorMaker2 resource, or connector JSON with its worker's properties. For kmm2/NAME, a
+resource in Kubernetes, it also prints the Roles that mm2doctor needs there.`,
 		Example: `  mm2doctor acls mm2.properties --for diagnose --principal User:oncall
-  mm2doctor acls mirror.yaml --for mm2 -o yaml`,
+  mm2doctor acls mirror.yaml --for mm2 -o yaml
+  mm2doctor acls kmm2/to-b -n kafka --for diagnose`,
 		Args: minArgs(1, "specify the MirrorMaker 2 configuration: mm2doctor acls mm2.properties"),
 		RunE: func(c *cobra.Command, args []string) error {
 			o.Files = args
@@ -56,6 +59,8 @@ FILE is an mm2.properties, a KafkaMirrorMaker2 resource, or connector JSON with 
 	f.StringVar(&o.CommandConfig, "command-config", "", "admin client properties file for the printed commands (default: admin-ALIAS.properties if TLS or authentication is used)")
 	f.StringArrayVar(&o.Flows, "flow", nil, "flow a:b (or 'a->b'), repeatable; default: all")
 	f.StringVar(&o.MM2Version, "mm2-version", "", "MirrorMaker 2 version: 3.9.1")
+	kubernetesFlags(c, &o.Kubernetes)
+	sourceContextFlag(c, &o.Kubernetes)
 	addOutputFlag(c, &o.Output, "text", "yaml", "json")
 	return c
 }
@@ -87,16 +92,31 @@ func runAcls(ctx context.Context, o *aclsOptions) error {
 	if slices.ContainsFunc(lint.Run(l.Configs, l.LintOptions()), func(f finding.Finding) bool { return f.Severity == finding.Error }) {
 		sheet.Notes = append(sheet.Notes, "The configuration has errors, and other ACLs may be needed once they are fixed: run mm2doctor check")
 	}
+	var roles []kube.Role
+	if len(l.Resources) > 0 && slices.ContainsFunc(uses, func(use acl.Purpose) bool { return use != acl.PurposeMirrorMaker }) {
+		roles = l.KubernetesRoles(flows, o.Kubernetes.SourceContext)
+	}
 	return writeOutputs(outs, o.streams, func(w io.Writer, _ term.Screen, format string) error {
-		text := sheet.ShellScript()
+		var text string
 		switch format {
 		case "json":
 			encoder := json.NewEncoder(w)
 			encoder.SetEscapeHTML(false)
 			encoder.SetIndent("", "  ")
-			return encoder.Encode(sheet)
+			return encoder.Encode(struct {
+				acl.GrantPlan
+				Roles []kube.Role `json:"roles,omitempty"`
+			}{sheet, roles})
 		case "yaml":
 			text = sheet.KafkaUsersYAML(cmp.Or(flows[0].StrimziMirror, &conf.StrimziMirror{}).APIVersion)
+			for _, role := range roles {
+				text += "---\n" + role.YAML()
+			}
+		default:
+			text = sheet.ShellScript()
+			for _, role := range roles {
+				text += "\n# == mm2doctor needs in Kubernetes ==\n" + role.Script()
+			}
 		}
 		_, err := io.WriteString(w, text)
 		return err

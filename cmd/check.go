@@ -18,6 +18,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/kube"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -30,6 +31,7 @@ type checkOptions struct {
 	Effective  bool
 	SkipOthers bool
 	UpgradeTo  string
+	Kubernetes input.KubernetesOptions
 }
 
 func newCheck(s *term.Streams) *cobra.Command {
@@ -38,7 +40,7 @@ func newCheck(s *term.Streams) *cobra.Command {
 		Use:   "check FILE...",
 		Short: "Check MirrorMaker 2 configurations, offline",
 		Long: `Parses MirrorMaker 2 configurations the way Java, Connect and the Strimzi operator do, and reports settings that do not
-do what they appear to, with file and line. It never connects to a cluster.
+do what they appear to, with file and line. It never connects to Kafka.
 
 FILE is one of:
   - an mm2.properties for dedicated mode
@@ -48,6 +50,7 @@ FILE is one of:
     writes it)
   - the Connect worker's properties file, together with its connectors
   - a directory, in which all other files are skipped
+  - kmm2/NAME, a KafkaMirrorMaker2 resource in Kubernetes, read with kubectl
   - a dash (-) for standard input
 
 Pass related files together, so that the connectors of a flow can be compared. Config provider references,
@@ -65,6 +68,7 @@ If neither --mm2-version nor a resource gives the version, version-dependent rul
 		},
 	}
 	o.flags(c)
+	kubernetesFlags(c, &o.Kubernetes)
 	f := c.Flags()
 	f.StringVar(&o.MM2Version, "mm2-version", "",
 		"MirrorMaker 2 version: 3.9.1, a vendor build (7.6.1-ccs, 3.7.0.redhat-00007), or an "+
@@ -141,15 +145,22 @@ func lintFiles(texts []fix.File) []lint.File {
 
 // readInterruptibly reads the input files but returns early on an interrupt, because reading a pipe can block forever.
 func (o *checkOptions) readInterruptibly(ctx context.Context) ([]lint.File, error) {
+	if at := slices.IndexFunc(o.Files, kube.IsReference); at >= 0 && o.Fix && !o.Diff {
+		return nil, usageError("--fix: %s is in Kubernetes, where mm2doctor changes nothing; use --diff, or fix the file that it is "+
+			"applied from", o.Files[at])
+	}
+	resources, err := o.Kubernetes.ReadResources(ctx, o.Files)
+	if err != nil {
+		return nil, err
+	}
 	var files []lint.File
-	var err error
-	if stopped := input.RunOrAbandon(ctx, func() { files, err = o.read() }); stopped != nil {
+	if stopped := input.RunOrAbandon(ctx, func() { files, err = o.read(resources) }); stopped != nil {
 		return nil, stopped
 	}
 	return files, err
 }
 
-func (o *checkOptions) read() ([]lint.File, error) {
+func (o *checkOptions) read(resources []*kube.Resource) ([]lint.File, error) {
 	if len(o.Files) == 0 {
 		return nil, usageError("nothing to check: specify an mm2.properties, connector JSON, a KafkaMirrorMaker2 " +
 			"resource, a directory, or - for standard input")
@@ -160,7 +171,9 @@ func (o *checkOptions) read() ([]lint.File, error) {
 	for _, name := range o.Files {
 		var found []lint.File
 		var err error
-		if fi, serr := os.Stat(name); name != "-" && serr == nil && fi.IsDir() {
+		if at := slices.IndexFunc(resources, func(r *kube.Resource) bool { return r.Reference == name }); at >= 0 {
+			found = []lint.File{{Name: name, Bytes: resources[at].YAML}}
+		} else if fi, serr := os.Stat(name); name != "-" && serr == nil && fi.IsDir() {
 			if found, err = readConfigDir(name, o.streams.Err); err == nil && !o.SkipOthers &&
 				!slices.ContainsFunc(found, func(f lint.File) bool { return lint.MentionsMM2Config(f.Bytes) }) {
 				err = usageError("%s: the directory contains no MirrorMaker 2 configuration", name)

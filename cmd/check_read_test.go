@@ -23,7 +23,7 @@ const minimalConfig = "clusters = a, b\na.bootstrap.servers = a:9092\nb.bootstra
 func readNames(t *testing.T, in io.Reader, names ...string) ([]string, error) {
 	t.Helper()
 	o := &checkOptions{checkRun: newCheckRun(&term.Streams{In: in}), Files: names}
-	files, err := o.read()
+	files, err := o.read(nil)
 	var out []string
 	for _, f := range files {
 		out = append(out, filepath.ToSlash(f.Name))

@@ -51,6 +51,8 @@ func (cf *connectionFlags) flags(c *cobra.Command) {
 	f.StringArrayVar(&cf.ConnectURL, "connect-url", nil, "REST URL of a Connect worker that runs MirrorMaker 2: http[s]://[USER:PASSWORD@]HOST:8083; repeatable, tried in order")
 	f.StringVar(&cf.ConnectTLSFile, "connect-config", "", "TLS properties file for the Connect workers: ssl.truststore.*, ssl.keystore.*, ssl.endpoint.identification.algorithm")
 	f.StringArrayVar(&cf.AddressMappings, "resolve", nil, "HOST:PORT=HOST:PORT: connect to the second address when brokers advertise the first; repeatable")
+	kubernetesFlags(c, &cf.Kubernetes)
+	sourceContextFlag(c, &cf.Kubernetes)
 	secretFlags(c, &cf.Secrets)
 }
 
@@ -64,6 +66,9 @@ func (o *commonOptions) connect(ctx context.Context) (*session.Session, error) {
 	s, err := session.Open(ctx, o.sessionConfig())
 	if u, ok := errors.AsType[*assemble.AmbiguousClusterError](err); ok {
 		return nil, o.ambiguousClusterError(u)
+	}
+	if err == nil {
+		o.noteKubernetes(ctx, s)
 	}
 	return s, err
 }

@@ -59,19 +59,20 @@ func newDiagnose(s *term.Streams, run func(context.Context, *diagnoseOptions) er
 EVIDENCE is one of the following, plus any number of MirrorMaker 2 log files (plain, gzipped, JSON, or from kubectl logs):
 
   - an mm2.properties file (dedicated mode)
-  - a Strimzi KafkaMirrorMaker2 resource (YAML, or kubectl output)
+  - kmm2/NAME: a Strimzi KafkaMirrorMaker2 resource in Kubernetes; kubectl reads it with its Secrets and logs, and
+    forwards ports to the brokers
+  - such a resource as a file (YAML, or kubectl output)
   - connector JSON (files or Connect REST responses), together with the Connect worker's properties file
   - a captured snapshot
 
---connect-url queries a Connect worker. If a resource keeps its credentials in Kubernetes secrets, pass them with
---source-config and --target-config. With only --source and --target, flows, aliases and topics are discovered from the
-clusters.
+--connect-url queries a Connect worker. --source-config and --target-config replace MirrorMaker 2's credentials. With only
+--source and --target, flows, aliases and topics are discovered from the clusters.
 
 Without a connection, pass --offline and any mix of saved or pasted output from Kafka's command-line tools. Use
 source:FILE or target:FILE if the output does not show which cluster it came from. See mm2doctor explain pasted.`,
 		Example: `  mm2doctor diagnose mm2.properties
   mm2doctor diagnose mm2.properties --flow a:b --group billing --tree
-  kubectl get kafkamirrormaker2 to-b -o yaml | mm2doctor diagnose - --source-config a.properties --target-config b.properties
+  mm2doctor diagnose kmm2/to-b -n kafka
   mm2doctor diagnose --offline mm2.properties ticket.txt mm2.log
   mm2doctor diagnose --source kafka-a:9092 --target kafka-b:9092 -o json`,
 		RunE: func(c *cobra.Command, args []string) error {

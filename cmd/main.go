@@ -7,6 +7,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"io"
 	"os"
 	"os/signal"
 	"runtime/debug"
@@ -80,6 +81,9 @@ func Main(args []string, s *term.Streams) (code int) {
 	}()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
+	var last epilogue = func(io.Writer) {}
+	ctx = context.WithValue(ctx, epilogueKey{}, &last)
+	defer func() { last(s.Err) }()
 	defer s.EndProgress()
 	root := newRoot(s)
 	root.SetArgs(args)

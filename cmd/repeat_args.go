@@ -50,7 +50,7 @@ func (o *translateOptions) repeatArgs(p *plan.Plan) []string {
 }
 
 func (cf *connectionFlags) connectionArgs() []string {
-	args := slices.Clone(cf.Files)
+	args := slices.Concat(cf.Files, kubernetesArgs(cf.Kubernetes))
 	add := func(flag string, values ...string) { args = appendFlag(args, flag, values...) }
 	add("--source", cf.Source...)
 	add("--target", cf.Target...)

@@ -57,6 +57,7 @@ var allowedImports = []struct{ pkg, may string }{
 	{"internal/snapshot/assemble", "internal/snapshot internal/snapshot/paste internal/snapshot/collect internal/mm2 internal/kafka internal/confdoc formatters"},
 	{"internal/finding", "internal/snapshot internal/confdoc"},
 	{"internal/problem", "internal/finding"},
+	{"internal/kube", "internal/finding"},
 	{"internal/acl", "internal/finding internal/mm2 internal/mm2/conf"},
 	{"internal/flow", "internal/finding internal/snapshot internal/mm2 internal/mm2/bugs internal/mm2/conf internal/mm2/ranges internal/mm2/syncstore internal/kafka internal/javaregex"},
 
@@ -76,8 +77,8 @@ var allowedImports = []struct{ pkg, may string }{
 	{"diagnose/engine", facts + " internal/mm2 internal/mm2/conf diagnose/check diagnose/checks/... diagnose/repair diagnose/lint"},
 	{"diagnose/render", "internal/finding internal/snapshot internal/confdoc internal/term internal/longjson diagnose/lint docs"},
 
-	{"internal/input", "internal/problem internal/finding internal/snapshot/... internal/mm2 internal/mm2/conf internal/confdoc internal/security diagnose/lint"},
-	{"internal/session", facts + " internal/input internal/problem internal/snapshot/... internal/mm2 internal/mm2/conf internal/confdoc internal/security internal/kafka internal/wire formatters diagnose/lint diagnose/lint/suppress"},
+	{"internal/input", "internal/kube internal/problem internal/finding internal/snapshot/... internal/mm2 internal/mm2/conf internal/confdoc internal/security diagnose/lint"},
+	{"internal/session", facts + " internal/kube internal/input internal/problem internal/snapshot/... internal/mm2 internal/mm2/conf internal/confdoc internal/security internal/kafka internal/wire formatters diagnose/lint diagnose/lint/suppress"},
 	{"diagnose", facts + " internal/problem internal/session diagnose/engine"},
 
 	{"translate/proof", ""},

@@ -30,6 +30,11 @@ func MM2DoctorInputArgs(f *flow.Flow) string {
 	switch {
 	case f.ConnectURL != "" && (f.Mode == "connect" || f.File == ""): // prefer the Connect URL, since a connector's file may describe only part of the flow
 		out = "--connect-url " + finding.ShellQuote(f.ConnectURL)
+	case f.StrimziResource().Live != nil:
+		out = finding.ShellQuote(f.File) + NamespaceFlag(f)
+		if c := f.StrimziResource().Live.SourceContext; c != "" {
+			out += " --source-context " + finding.ShellQuote(c) + " --source " + finding.ShellQuote(strings.Join(f.Src.Bootstrap, ","))
+		}
 	case f.File != "":
 		out = finding.ShellQuote(f.File)
 	case len(f.Src.Bootstrap) > 0 && len(f.Dst.Bootstrap) > 0:

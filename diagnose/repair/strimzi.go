@@ -23,14 +23,24 @@ func KubectlCommand(f *flow.Flow, verb, args string) string {
 	if group, _, _ := strings.Cut(r.APIVersion, "/"); group != "kafka.strimzi.io" && strings.Contains(group, ".") {
 		kind += "." + group // the resource belongs to another vendor's CRD; qualify the kind, since Strimzi's CRD may be installed too
 	}
+	if r.Live != nil && !IsStrimziV1(f) { // where both versions are served, kubectl would patch v1, which lacks this resource's fields
+		group, version, _ := strings.Cut(r.APIVersion, "/")
+		kind = "kafkamirrormaker2." + version + "." + group
+	}
 	return "kubectl " + verb + " " + kind + " " + finding.ShellQuote(r.Name) + NamespaceFlag(f) + " " + args
 }
 
-func NamespaceFlag(f *flow.Flow) string {
-	if ns := f.StrimziResource().Namespace; ns != "" {
-		return " -n " + finding.ShellQuote(ns)
+// NamespaceFlag returns the flags that locate the resource, for kubectl and mm2doctor alike. They include the context if it is known,
+// since the two sites of a failover often use the same names.
+func NamespaceFlag(f *flow.Flow) (flags string) {
+	r := f.StrimziResource()
+	if r.Namespace != "" {
+		flags = " -n " + finding.ShellQuote(r.Namespace)
 	}
-	return ""
+	if r.Live != nil && r.Live.Context != "" {
+		flags += " --context " + finding.ShellQuote(r.Live.Context)
+	}
+	return flags
 }
 
 type PatchOp struct {
@@ -280,9 +290,13 @@ func resumeByOperator(f *flow.Flow, connector string) []finding.FixStep {
 
 // KubectlApplyFix returns a fix that reapplies the resource file and shows the resource's status conditions.
 func KubectlApplyFix(f *flow.Flow, text string) Fix {
-	return Fix{Text: text, WaitMs: RestartToFirstCommitMs(f), Steps: []Step{
+	steps := []Step{
 		ManualStep{Text: "apply it", Command: "kubectl apply" + NamespaceFlag(f) + " -f " + finding.ShellQuote(cmp.Or(f.File, f.StrimziResource().Name+".yaml"))},
-		ManualStep{Text: "check the operator's conditions for errors", Command: KubectlCommand(f, "get", "-o jsonpath='{.status.conditions}'")}}}
+		ManualStep{Text: "check the operator's conditions for errors", Command: KubectlCommand(f, "get", "-o jsonpath='{.status.conditions}'")}}
+	if f.StrimziResource().Live != nil {
+		text, steps = "The resource is in Kubernetes, but the operator has not put it into effect: check its conditions and its pods.", steps[1:]
+	}
+	return Fix{Text: text, WaitMs: RestartToFirstCommitMs(f), Steps: steps}
 }
 
 func AddCheckpointConnectorFix(f *flow.Flow) Fix {

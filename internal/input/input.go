@@ -1,5 +1,5 @@
 // Package input detects the type of each input file by its content and loads it: MirrorMaker 2 configurations, snapshots, logs and pasted
-// Kafka CLI output. It also parses addresses, flow names and versions. It never connects to a cluster or uses a command-line library.
+// Kafka CLI output. It also parses addresses, flow names and versions. It reads resources from Kubernetes, but never connects to Kafka.
 package input
 
 import (
@@ -13,6 +13,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
+	"github.com/mm2doctor/mm2doctor/internal/kube"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -28,12 +29,13 @@ import (
 
 // Options specifies the files to load and how to interpret them. Values are unparsed user input.
 type Options struct {
-	Files           []string // paths, optionally as CLUSTER:FILE; "-" is Stdin
+	Files           []string // paths, optionally as CLUSTER:FILE; "-" is Stdin; kmm2/NAME is a resource in Kubernetes
 	Stdin           io.Reader
 	Flows           []string // a:b or a->b; empty for all enabled flows
 	MM2Version      string
 	AddressMappings []string // --resolve values: ADVERTISED_HOST:PORT=ACTUAL_HOST:PORT
-	Offline         bool     // contact no cluster, and treat unrecognised files as pasted CLI output
+	Offline         bool     // contact no Kafka cluster, and treat unrecognised files as pasted CLI output
+	Kubernetes      KubernetesOptions
 }
 
 type LoadedFiles struct {
@@ -42,6 +44,7 @@ type LoadedFiles struct {
 	MainFileName string                    // name of the configuration or snapshot file, for error messages
 	Connectors   []collect.MirrorConnector // from connector JSON
 	Strimzi      []*conf.Deployment        // from KafkaMirrorMaker2 resources; merged into Deployment after loading
+	Resources    []*kube.Resource          // those of Strimzi that were given as kmm2/NAME
 	MM2Version   string
 	Version      mm2.Version // the parsed form of MM2Version; zero unless that names one Apache Kafka release or minor version
 	Flows        []string    // --flow, as a->b
@@ -57,16 +60,19 @@ type LoadedFiles struct {
 
 // Load reads the files. It returns as soon as ctx is cancelled, even if a file is a pipe that nobody writes to.
 func Load(ctx context.Context, o Options) (*LoadedFiles, error) {
+	resources, err := o.Kubernetes.ReadResources(ctx, o.Files)
+	if err != nil {
+		return nil, err
+	}
 	var l *LoadedFiles
-	var err error
-	if stopped := RunOrAbandon(ctx, func() { l, err = o.load() }); stopped != nil {
+	if stopped := RunOrAbandon(ctx, func() { l, err = o.load(resources) }); stopped != nil {
 		return nil, stopped
 	}
 	return l, err
 }
 
-func (o *Options) load() (*LoadedFiles, error) {
-	l := &LoadedFiles{offline: o.Offline, AddressMap: map[string]string{}}
+func (o *Options) load(resources []*kube.Resource) (*LoadedFiles, error) {
+	l := &LoadedFiles{Resources: resources, offline: o.Offline, AddressMap: map[string]string{}}
 	var err error
 	if l.Version, err = ParseMM2Version(o.MM2Version); err != nil {
 		return nil, err
@@ -91,9 +97,15 @@ func (o *Options) load() (*LoadedFiles, error) {
 		l.AddressMap[from] = to
 	}
 	for _, name := range o.Files {
+		if kube.IsReference(name) {
+			continue
+		}
 		if err := l.addFile(name, o.Stdin); err != nil {
 			return nil, err
 		}
+	}
+	if err := l.addResources(); err != nil {
+		return nil, err
 	}
 	return l, l.resolveRemainingFiles()
 }
@@ -148,7 +160,7 @@ func (l *LoadedFiles) addFile(arg string, stdin io.Reader) error {
 		if err != nil {
 			return problem.Wrap(problem.Usage, err)
 		}
-		l.addLog(log)
+		l.Pasted = append(l.Pasted, logFile(log))
 		return nil
 	}
 	size := limit.Configuration
@@ -203,7 +215,7 @@ func (l *LoadedFiles) addText(tag, name string, b []byte) error {
 	switch {
 	case isTree && configuresConnectors(plain):
 		if workerStatusPattern.Match(plain) {
-			l.addWorkerStatus(name, plain)
+			l.Pasted = append(l.Pasted, workerStatusFile(name, plain))
 		}
 		return l.addConfiguration(name, b)
 	case tag != "", paste.IsPastedOutput(plain[:min(len(plain), limit.HeadBytes)]), workerStatusPattern.Match(plain), logs.IsLog(plain):

@@ -28,22 +28,22 @@ func SplitClusterPrefix(arg string) (tag, name string) {
 	return m[1], m[2]
 }
 
-func (l *LoadedFiles) addLog(log *logs.FileSummary) {
+func logFile(log *logs.FileSummary) assemble.LabeledFile {
 	t := &paste.ParsedFile{InputFile: snapshot.InputFile{File: log.File, UsedLines: log.UsedLines, IgnoredLines: log.Lines - log.UsedLines}, Log: log}
 	if log.Dropped > 0 {
 		t.AddNote(1, fmt.Sprintf("too many distinct messages; %d lines with further messages were only counted", log.Dropped))
 	}
-	l.Pasted = append(l.Pasted, assemble.LabeledFile{ParsedFile: t})
+	return assemble.LabeledFile{ParsedFile: t}
 }
 
 func (l *LoadedFiles) addPaste(tag, name string, b []byte) {
 	l.Pasted = append(l.Pasted, assemble.LabeledFile{ParsedFile: paste.ParseFile(name, b), ClusterLabel: tag})
 }
 
-func (l *LoadedFiles) addWorkerStatus(name string, b []byte) {
+func workerStatusFile(name string, b []byte) assemble.LabeledFile {
 	lines := bytes.Count(bytes.TrimSuffix(b, []byte("\n")), []byte("\n")) + 1
-	l.Pasted = append(l.Pasted, assemble.LabeledFile{ParsedFile: &paste.ParsedFile{InputFile: snapshot.InputFile{File: name, UsedLines: int64(lines)},
-		Documents: []paste.Document{{Line: 1, Lines: lines, Bytes: b, IsConfig: true}}}})
+	return assemble.LabeledFile{ParsedFile: &paste.ParsedFile{InputFile: snapshot.InputFile{File: name, UsedLines: int64(lines)},
+		Documents: []paste.Document{{Line: 1, Lines: lines, Bytes: b, IsConfig: true}}}}
 }
 
 func configuresConnectors(b []byte) bool {

@@ -71,7 +71,7 @@ func (o *Config) addFlowsAndClusters(s *snapshot.Snapshot, inputs *input.LoadedF
 			return err
 		}
 		for _, f := range flows {
-			s.Flows = append(s.Flows, collect.FlowFromConfig(f, inputs.MainFileName))
+			s.Flows = append(s.Flows, o.flowFromConfig(inputs, f))
 			s.Flows[len(s.Flows)-1].Principal = collect.Principals(inputs.Deployment, f)
 		}
 		for _, c := range inputs.Deployment.Clusters {
@@ -141,7 +141,11 @@ func mergePasted(snap *snapshot.Snapshot, texts []assemble.LabeledFile) {
 		if len(added) > 0 {
 			note = "taken from the pasted output: " + strings.Join(added, ", ") + "; otherwise " + note
 		}
-		for _, says := range append([]string{note}, differ...) {
+		notes := append([]string{note}, differ...)
+		if texts[first].IsLive { // nothing was pasted: files from the user come first
+			notes = nil
+		}
+		for _, says := range notes {
 			texts[first].AddNote(1, says)
 		}
 	}

@@ -48,6 +48,7 @@ type Session struct {
 	// AddressesOnly is set if no file was given and the flows were discovered from the clusters' topics.
 	AddressesOnly bool
 	dialers       map[string]wire.DialFunc // by cluster alias; none for plain TCP
+	kubernetes    *kubernetes              // nil unless the configuration is kmm2/NAME
 	pasted        []assemble.LabeledFile
 	lintFindings  snapshot.Fact[[]snapshot.LintFinding]
 }
@@ -76,8 +77,9 @@ func (s *Session) TakeSnapshot(ctx context.Context) (*snapshot.Snapshot, error) 
 	}
 	reading, cancel := s.ContextWithDeadline(ctx)
 	defer cancel()
+	statusAndLogs := s.kubernetes.startReadingLogs(reading)
 	snap := collectTimed(reading, s.Request)
-	mergePasted(snap, s.pasted)
+	mergePasted(snap, slices.Concat(s.pasted, statusAndLogs()))
 	snap.LintFindings = s.lintFindings
 	return snap, ctx.Err()
 }
@@ -126,6 +128,7 @@ func (s *Session) Close() {
 	for _, c := range s.Clients {
 		c.Close()
 	}
+	s.kubernetes.close()
 }
 
 func (o *Config) start() (*Session, error) {
@@ -151,6 +154,7 @@ func (o *Config) load(ctx context.Context) (*Session, *input.LoadedFiles, error)
 	if err != nil {
 		return nil, nil, err
 	}
+	o.Kubernetes.Timeout = o.Timeout
 	inputs, err := input.Load(ctx, o.Options)
 	return s, inputs, err
 }
@@ -182,6 +186,7 @@ func Open(ctx context.Context, o Config) (*Session, error) {
 		return s, nil
 	}
 	if o.AllowPasted && o.isOffline(inputs) {
+		inputs.Pasted = append(inputs.Pasted, input.ReadStatusAndLogs(ctx, inputs.Resources)...)
 		s.StoredSnapshot, err = o.fromPasted(inputs)
 		return s, err
 	}
@@ -204,7 +209,7 @@ func (o *Config) prepare(ctx context.Context, s *Session, inputs *input.LoadedFi
 	case len(inputs.Strimzi) > 0 && len(inputs.Connectors) > 0:
 		return problem.Usagef("%s: specify the KafkaMirrorMaker2 resource or connector JSON, not both: the operator creates the connectors from the resource", inputs.MainFileName)
 	case len(inputs.Strimzi) > 0:
-		if err = o.fromDeployment(s, inputs); err == nil && len(o.ConnectURL) > 0 {
+		if err = o.fromDeployment(ctx, s, inputs); err == nil && len(o.ConnectURL) > 0 {
 			hc, err := o.connectHTTP()
 			if err != nil {
 				return err
@@ -216,7 +221,7 @@ func (o *Config) prepare(ctx context.Context, s *Session, inputs *input.LoadedFi
 	case inputs.Deployment != nil && len(o.ConnectURL)+len(inputs.Connectors) > 0:
 		return problem.Usagef("%s configures MirrorMaker 2 in dedicated mode, which has no Connect worker to query; omit either this file, or --connect-url and connector JSON", inputs.MainFileName)
 	case inputs.Deployment != nil:
-		err = o.fromDeployment(s, inputs)
+		err = o.fromDeployment(ctx, s, inputs)
 	case len(o.ConnectURL)+len(inputs.Connectors) > 0:
 		err = o.fromConnect(ctx, s, inputs)
 	default:

@@ -2,16 +2,18 @@ package session
 
 import (
 	"cmp"
+	"context"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/collect"
 )
 
 // fromDeployment takes the clusters and flows from an mm2.properties or a Strimzi resource. With a single flow, --source and --target override
 // its addresses.
-func (o *Config) fromDeployment(s *Session, inputs *input.LoadedFiles) error {
+func (o *Config) fromDeployment(ctx context.Context, s *Session, inputs *input.LoadedFiles) error {
 	flows, unresolved, err := inputs.SelectedFlows()
 	if err != nil {
 		return err
@@ -42,35 +44,60 @@ func (o *Config) fromDeployment(s *Session, inputs *input.LoadedFiles) error {
 	}
 	for _, f := range inputs.Deployment.EnabledFlows() {
 		if !slices.Contains(flows, f) {
-			s.Request.UnselectedFlows = append(s.Request.UnselectedFlows, collect.FlowFromConfig(f, inputs.MainFileName))
+			s.Request.UnselectedFlows = append(s.Request.UnselectedFlows, o.flowFromConfig(inputs, f))
 		}
 	}
 	var aliases []string
 	for _, f := range flows {
-		cf := collect.FlowFromConfig(f, inputs.MainFileName)
+		cf := o.flowFromConfig(inputs, f)
 		cf.Principal = collect.Principals(inputs.Deployment, f)
 		s.Request.Flows = append(s.Request.Flows, cf)
 		aliases = append(aliases, f.Source, f.Target)
 	}
 	slices.Sort(aliases)
-	for _, a := range slices.Compact(aliases) {
-		file, flag := "", "--target-config"
-		for _, f := range flows {
-			if a == f.Source {
-				file, flag = cmp.Or(o.SourceConfig, file), "--source-config"
-			}
-			if a == f.Target {
-				file = cmp.Or(o.TargetConfig, file)
-			}
+	return o.openClusters(ctx, s, inputs, flows, slices.Compact(aliases), over)
+}
+
+// openClusters opens the clusters of the flows. addresses holds those of --source and --target by alias.
+func (o *Config) openClusters(ctx context.Context, s *Session, inputs *input.LoadedFiles, flows []*conf.Flow, aliases []string,
+	addresses map[string][]string) error {
+	var unreadable map[string]error
+	if len(inputs.Resources) > 0 {
+		o.useKubernetes(ctx, s, inputs)
+		s.kubernetes.secretNames = input.SecretNames(inputs.Deployment, aliases...)
+		unreadable = s.kubernetes.readSecrets(ctx, inputs, slices.DeleteFunc(slices.Clone(aliases), func(alias string) bool {
+			file, _ := o.clientFile(flows, alias)
+			return file != "" || o.Secrets.SecretsDir != ""
+		}))
+	}
+	for _, alias := range aliases {
+		file, flag := o.clientFile(flows, alias)
+		var cluster collect.Cluster
+		err := kubernetesSecretsError(inputs, alias, flag)
+		switch {
+		case unreadable[alias] != nil:
+			cluster, err = o.openWithoutSecret(s, inputs, alias, addresses[alias], secretError{unreadable[alias], flag})
+		case err == nil, file != "", o.Secrets.CanReadSecrets():
+			cluster, err = o.openConfigured(s, inputs, alias, addresses[alias], file)
 		}
-		if err := kubernetesSecretsError(inputs, a, flag); err != nil && file == "" && !o.Secrets.CanReadSecrets() {
-			return err
-		}
-		cl, err := o.openConfigured(s, inputs, a, over[a], file)
 		if err != nil {
 			return err
 		}
-		s.Request.Clusters = append(s.Request.Clusters, cl)
+		s.Request.Clusters = append(s.Request.Clusters, cluster)
 	}
 	return nil
+}
+
+// clientFile returns the client properties file that the user gave for a cluster, if any, and the flag that gives one.
+func (o *Config) clientFile(flows []*conf.Flow, alias string) (file, flag string) {
+	flag = "--target-config"
+	for _, f := range flows {
+		if alias == f.Source {
+			file, flag = cmp.Or(o.SourceConfig, file), "--source-config"
+		}
+		if alias == f.Target {
+			file = cmp.Or(o.TargetConfig, file)
+		}
+	}
+	return file, flag
 }

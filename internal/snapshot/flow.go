@@ -85,9 +85,16 @@ type StrimziResource struct {
 	Name        string `json:"name"`
 	MirrorIndex int    `json:"mirror"` // index in spec.mirrors
 	// Sections lists the YAML paths that exist in the spec.mirrors entry, such as sourceConnector.config.
-	Sections      []string `json:"sections,omitempty"`
-	WorkerCluster string   `json:"workerOn,omitempty"`   // alias of the Connect worker's Kafka cluster
-	WorkerPath    string   `json:"workerPath,omitempty"` // YAML path that defines WorkerCluster, such as spec.target
+	Sections      []string      `json:"sections,omitempty"`
+	WorkerCluster string        `json:"workerOn,omitempty"`   // alias of the Connect worker's Kafka cluster
+	WorkerPath    string        `json:"workerPath,omitempty"` // YAML path that defines WorkerCluster, such as spec.target
+	Live          *LiveResource `json:"live,omitempty"`       // nil if the resource came from a file
+}
+
+// LiveResource records the kubectl contexts with which a resource was read from Kubernetes, for the commands in fixes.
+type LiveResource struct {
+	Context       string `json:"context,omitempty"`
+	SourceContext string `json:"sourceContext,omitempty"`
 }
 
 // Principals holds MirrorMaker 2's principal on each cluster. An unknown principal is empty.

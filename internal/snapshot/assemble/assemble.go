@@ -17,6 +17,7 @@ import (
 type LabeledFile struct {
 	*paste.ParsedFile
 	ClusterLabel string
+	IsLive       bool // mm2doctor read it from Kubernetes for this snapshot
 }
 
 // toolOutput is what one Kafka CLI command printed, with the file and cluster that it came from.

@@ -1,0 +1,60 @@
+package cmd
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/session"
+)
+
+// kubernetesFlags registers the flags that locate a kmm2/NAME argument. They are named as in kubectl.
+func kubernetesFlags(c *cobra.Command, o *input.KubernetesOptions) {
+	c.Flags().StringVarP(&o.Namespace, "namespace", "n", "", "namespace of kmm2/NAME (default: that of the context)")
+	c.Flags().StringVar(&o.Context, "context", "", "kubectl context of kmm2/NAME (default: the current one)")
+}
+
+func sourceContextFlag(c *cobra.Command, o *input.KubernetesOptions) {
+	c.Flags().StringVar(&o.SourceContext, "source-context", "", "kubectl context in which the source's brokers run (default: --context)")
+}
+
+func kubernetesArgs(o input.KubernetesOptions) []string {
+	return appendFlag(appendFlag(appendFlag(nil, "-n", o.Namespace), "--context", o.Context), "--source-context", o.SourceContext)
+}
+
+// noteKubernetes makes printed commands name the context and namespace that were used, and arranges for the Job to be printed if it is
+// needed.
+func (o *commonOptions) noteKubernetes(ctx context.Context, s *session.Session) {
+	scope := s.KubernetesScope()
+	if scope.Namespace == "" {
+		return
+	}
+	o.Kubernetes.Context, o.Kubernetes.Namespace = scope.Context, scope.Namespace
+	last, ok := ctx.Value(epilogueKey{}).(*epilogue)
+	if !ok || o.Quiet {
+		return
+	}
+	args := appendFlag(appendFlag(appendFlag(nil, "--flow", o.Flows...), "--group", o.Groups...), "--topic", o.Topics...)
+	*last = func(w io.Writer) {
+		if script := s.JobScript(image(), "diagnose", args); script != "" {
+			fmt.Fprint(w, "\n# If only pods can reach the brokers, this runs the diagnosis in one. For another command, change args.\n"+script)
+		}
+	}
+}
+
+// epilogue prints advice after a command's result or error. Main puts a pointer to it into the context.
+type epilogue func(io.Writer)
+
+type epilogueKey struct{}
+
+func image() string {
+	tag := strings.TrimPrefix(version, "v")
+	if tag == "dev" {
+		tag = "latest"
+	}
+	return "ghcr.io/mm2doctor/mm2doctor:" + tag
+}

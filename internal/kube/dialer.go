@@ -1,0 +1,131 @@
+package kube
+
+import (
+	"context"
+	"errors"
+	"net"
+	"sync"
+	"sync/atomic"
+	"syscall"
+	"time"
+)
+
+// Dialer connects to the brokers of one Kafka cluster: through kubectl port-forward if their names belong to Kubernetes, else directly.
+// Callers keep using the brokers' own names, so TLS verifies those. It is safe for concurrent use.
+type Dialer struct {
+	client Client
+	direct func(ctx context.Context, network, addr string) (net.Conn, error)
+
+	lifetime context.Context // ends with Close
+	end      context.CancelFunc
+
+	mu       sync.Mutex
+	forwards map[string]*forward // by broker address
+	isDirect map[string]bool     // addresses that kubectl may not forward to, but that were reached without it
+
+	needsPod atomic.Bool
+}
+
+// NewDialer returns a dialer that resolves names as a pod in the client's context and namespace would. The caller must close it.
+func NewDialer(c Client) *Dialer {
+	d := &Dialer{client: c, direct: new(net.Dialer).DialContext, forwards: map[string]*forward{}, isDirect: map[string]bool{}}
+	d.lifetime, d.end = context.WithCancel(context.Background())
+	return d
+}
+
+// NeedsPod reports whether a broker was out of reach in a way that may not apply to a pod.
+func (d *Dialer) NeedsPod() bool { return d.needsPod.Load() }
+
+// Close ends all port forwards, and waits for their processes.
+func (d *Dialer) Close() {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	d.end()
+	for _, f := range d.forwards {
+		<-f.ended
+	}
+}
+
+// Dial connects to a broker's HOST:PORT.
+//
+// A name inside Kubernetes is forwarded even if it resolves from here: it may then belong to another Kubernetes cluster, such as the one
+// that a VPN leads to, and the two sites of a failover often use the same names.
+func (d *Dialer) Dial(ctx context.Context, network, addr string) (net.Conn, error) {
+	host, port, _ := net.SplitHostPort(addr)
+	to, isCertain := DestinationOf(host, d.client.Namespace)
+	d.mu.Lock()
+	isDirect, wasForwarded := d.isDirect[addr], d.forwards[addr] != nil && isClosed(d.forwards[addr].listening)
+	d.mu.Unlock()
+	switch {
+	case isDirect, d.client.Context == "": // without a context, mm2doctor runs in a pod of that cluster
+		return d.direct(ctx, network, addr)
+	case isCertain, wasForwarded:
+		return d.forwardElseDirect(ctx, addr, to, port)
+	}
+	conn, err := d.direct(ctx, network, addr)
+	if err == nil || !isOutOfReach(err) {
+		return conn, err
+	}
+	if _, isUnknownName := errors.AsType[*net.DNSError](err); isUnknownName && to != (Destination{}) {
+		if conn, err := d.forwarded(ctx, addr, to, port); err == nil {
+			return conn, nil
+		}
+	}
+	d.needsPod.Store(true)
+	return nil, dialError(&Error{Action: addr + " cannot be reached from here, nor by kubectl port-forward", Message: err.Error(),
+		Fix: "if only pods can reach it, run mm2doctor as a Job; if it runs in another Kubernetes cluster, " +
+			"name its internal listener: --source SERVICE.NAMESPACE.svc:PORT --source-context CONTEXT"})
+}
+
+// directAttempt limits the wait for a name that most likely does not resolve outside Kubernetes.
+const directAttempt = time.Second
+
+func (d *Dialer) forwardElseDirect(ctx context.Context, addr string, to Destination, port string) (net.Conn, error) {
+	conn, err := d.forwarded(ctx, addr, to, port)
+	if err == nil {
+		return conn, nil
+	}
+	// A pod resolves a name without dots outside the cluster if there is no such Service.
+	isOutside := reasonOf(err) == NotFound && addr == net.JoinHostPort(to.Name, port)
+	if reasonOf(err) != Forbidden && !isOutside {
+		return nil, dialError(err)
+	}
+	ctx, cancel := context.WithTimeout(ctx, directAttempt)
+	defer cancel()
+	if conn, directErr := d.direct(ctx, "tcp", addr); directErr == nil {
+		d.mu.Lock()
+		defer d.mu.Unlock()
+		d.isDirect[addr] = true
+		return conn, nil
+	}
+	return nil, dialError(err)
+}
+
+func (d *Dialer) forwarded(ctx context.Context, addr string, to Destination, port string) (net.Conn, error) {
+	conn, err := d.forwardTo(addr, to, port).dial(ctx)
+	if errors.Is(err, errForwardEnded) {
+		return d.forwardTo(addr, to, port).dial(ctx)
+	}
+	return conn, err
+}
+
+// forwardTo returns the forward for addr, and starts one if there is none or it has ended: kubectl exits when a pod restarts, and even when
+// one connection is reset.
+func (d *Dialer) forwardTo(addr string, to Destination, port string) *forward {
+	d.mu.Lock()
+	defer d.mu.Unlock()
+	if f := d.forwards[addr]; f == nil || f.needsRestart() {
+		d.forwards[addr] = d.client.startForward(d.lifetime, to, port)
+	}
+	return d.forwards[addr]
+}
+
+// isOutOfReach reports whether a host is unknown or silent. A refused connection shows that it is within reach.
+func isOutOfReach(err error) bool {
+	_, isUnknownName := errors.AsType[*net.DNSError](err)
+	timeout, isNetError := errors.AsType[net.Error](err)
+	return isUnknownName || isNetError && timeout.Timeout() || errors.Is(err, syscall.EHOSTUNREACH) || errors.Is(err, syscall.ENETUNREACH)
+}
+
+// dialError marks err as a failure to connect, which callers retry and do not take for a failed authentication.
+func dialError(err error) error { return &net.OpError{Op: "dial", Net: "tcp", Err: err} }

@@ -1,0 +1,139 @@
+package kube
+
+import (
+	"encoding/json"
+	"errors"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+
+	"gopkg.in/yaml.v3"
+)
+
+var site = Client{Context: "dr", Namespace: "kafka"}
+
+const scope = " --context=dr --namespace=kafka"
+
+func TestIsReference(t *testing.T) {
+	t.Chdir(t.TempDir())
+	if err := errors.Join(os.Mkdir("kmm2", 0o700), os.WriteFile("kmm2/file.yaml", nil, 0o600)); err != nil {
+		t.Fatal(err)
+	}
+	for arg, want := range map[string]bool{
+		"kmm2/to-b": true, "KafkaMirrorMaker2/to-b": true, "kafkamirrormaker2.kafka.strimzi.io/to-b": true,
+		"kmm2/file.yaml": false, "./kmm2/to-b": false, "kmm2/dir/to-b": false, "kafka/to-b": false, "kmm2": false,
+	} {
+		if got := IsReference(arg); got != want {
+			t.Errorf("%s: %v, want %v", arg, got, want)
+		}
+	}
+}
+
+// The messages are those of kubectl 1.34.
+func TestErrors(t *testing.T) {
+	k := newFakeKubectl(t)
+	for _, c := range []struct {
+		printed string
+		reason  Reason
+		want    string
+	}{
+		{`Error from server (Forbidden): secrets "s" is forbidden: User "oncall" cannot get resource "secrets" in API group "" in the namespace "kafka"`,
+			Forbidden, "oncall lacks the permission to get secrets in namespace kafka; ask for this permission; mm2doctor acls prints the Role"},
+		{`Error from server (NotFound): secrets "s" not found`, NotFound, "it does not exist; check the name, the namespace and the context"},
+		{`Error from server (NotFound): namespaces "kafka" not found`, NotFound, "its namespace does not exist; check the name, the namespace and the context"},
+		{"E1226 memcache.go:265] couldn't get current server API group list\nerror: You must be logged in to the server (Unauthorized)", Failed,
+			"You must be logged in to the server (Unauthorized); check that this works, and log in if it asks you to: kubectl get kafkamirrormaker2s" + scope},
+	} {
+		k.answer("get secrets s", "!"+c.printed)
+		_, err := site.readSecret(t.Context(), "s")
+		if want := "reading Secret s (namespace kafka, context dr): " + c.want; err == nil || err.Error() != want || reasonOf(err) != c.reason {
+			t.Errorf("got %v (reason %d)\nwant %s (reason %d)", err, reasonOf(err), want, c.reason)
+		}
+	}
+	t.Setenv("PATH", t.TempDir())
+	if _, err := site.readSecret(t.Context(), "s"); err == nil || !strings.Contains(err.Error(), "kubectl is not on the PATH; install it") {
+		t.Errorf("without kubectl: %v", err)
+	}
+}
+
+func TestNamesNeverBecomeFlags(t *testing.T) {
+	k := newFakeKubectl(t)
+	for _, name := range []string{"--kubeconfig=other", "", "a b", "a,b"} {
+		_, secretErr := site.readSecret(t.Context(), name)
+		_, resourceErr := site.Resource(t.Context(), "kmm2/"+name)
+		for _, err := range []error{secretErr, resourceErr} {
+			if err == nil || !strings.Contains(err.Error(), "is not the name of a Kubernetes object") {
+				t.Errorf("%q: %v", name, err)
+			}
+		}
+	}
+	k.expectCalls()
+}
+
+func TestResourceWrittenForV1beta2(t *testing.T) {
+	k := newFakeKubectl(t)
+	const metadata = "\nmetadata: {name: to-b, namespace: kafka}\n"
+	k.answer("config current-context", "dr\n")
+	k.answer("get kafkamirrormaker2s to-b", "apiVersion: kafka.strimzi.io/v1"+metadata+"spec: {mirrors: []}")
+	k.answer("get kafkamirrormaker2s.v1beta2.kafka.strimzi.io to-b", "apiVersion: kafka.strimzi.io/v1beta2"+metadata+"spec: {clusters: []}")
+	r, err := Client{}.WithCurrentContext(t.Context()).Resource(t.Context(), "kmm2/to-b")
+	if err != nil || r.APIVersion != "kafka.strimzi.io/v1beta2" || r.Client != site {
+		t.Fatalf("%+v, %v", r, err)
+	}
+	k.expectCalls("config current-context", "get kafkamirrormaker2s to-b --output=yaml --context=dr",
+		"get kafkamirrormaker2s.v1beta2.kafka.strimzi.io to-b --output=yaml --context=dr")
+}
+
+func TestOperatorProblems(t *testing.T) {
+	for status, want := range map[string]string{
+		`{observedGeneration: 3, conditions: [{type: Ready, status: "True"}]}`: "",
+		`{}`:                      "it has no status: no operator has processed it",
+		`{observedGeneration: 2}`: "the operator has processed generation 2, but not yet the current one, 3",
+		`{observedGeneration: 3, conditions: [{type: NotReady, status: "True", message: no Secret}]}`: "the operator reports NotReady: no Secret",
+		`{conditions: [{type: ReconciliationPaused, status: "True"}]}`:                                "reconciliation is paused, so the operator applies no change of the resource",
+	} {
+		var r Resource
+		if err := yaml.Unmarshal([]byte("{metadata: {generation: 3}, status: "+status+"}"), &r); err != nil {
+			t.Fatal(err)
+		}
+		if got := strings.Join(r.OperatorProblems(), "; "); got != want {
+			t.Errorf("%s: %q, want %q", status, got, want)
+		}
+	}
+}
+
+func TestSecretIsReadOnce(t *testing.T) {
+	k := newFakeKubectl(t)
+	k.answer("get secrets login", `{"data": {"password": "c2VjcmV0"}}`)
+	secrets := NewSecrets(site)
+	for _, namespace := range []string{"", "kafka"} {
+		if data, err := secrets.Read(t.Context(), namespace, "login"); err != nil || string(data["password"]) != "secret" {
+			t.Errorf("%q, %v", data, err)
+		}
+	}
+	k.expectCalls("get secrets login --output=json" + scope)
+}
+
+func TestLogsOfPod(t *testing.T) {
+	const oomKilled = `"restartCount": 4, "lastState": {"terminated": {"reason": "OOMKilled"}}`
+	current := Log{Pod: "p", Container: "mm2"}
+	previous := func(problem string) Log {
+		return Log{"p", "mm2", true, "this run ended with OOMKilled (restarts: 4)" + problem}
+	}
+	for status, want := range map[string][]Log{
+		`"ready": true, ` + oomKilled: {current},
+		oomKilled:                     {previous(""), current},
+		`"state": {"waiting": {"reason": "CrashLoopBackOff"}}, ` + oomKilled: {previous("; the container is waiting: CrashLoopBackOff")},
+		`"state": {"waiting": {"reason": "ImagePullBackOff"}}`:               {{"p", "mm2", false, "the container is waiting: ImagePullBackOff"}},
+	} {
+		var p pod
+		if err := json.Unmarshal([]byte(`{"metadata": {"name": "p"}, "spec": {"containers": [{"name": "istio-proxy"}, {"name": "mm2"}]},
+			"status": {"phase": "Running", "containerStatuses": [{"name": "istio-proxy"}, {"name": "mm2", `+status+`}]}}`), &p); err != nil {
+			t.Fatal(err)
+		}
+		if got := p.logs("mm2"); !slices.Equal(got, want) {
+			t.Errorf("%s: %#v, want %#v", status, got, want)
+		}
+	}
+}

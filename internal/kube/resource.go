@@ -1,0 +1,106 @@
+package kube
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"strings"
+
+	"gopkg.in/yaml.v3"
+
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
+)
+
+// reference matches kmm2/NAME, and the longer forms that kubectl accepts and prints. Other vendors have the kind in their own API group.
+var reference = lazy.MustCompile(`^(?i:kmm2|kafkamirrormaker2s?)((?:\.[a-z0-9.-]+)?)/([^/]*)$`)
+
+// IsReference reports whether a command-line argument names a KafkaMirrorMaker2 resource. An existing file takes precedence.
+func IsReference(arg string) bool {
+	if !reference.MatchString(arg) {
+		return false
+	}
+	_, err := os.Stat(arg)
+	return err != nil
+}
+
+// Resource is a KafkaMirrorMaker2 resource as the API server returned it.
+type Resource struct {
+	Reference string `yaml:"-"` // the argument that named it
+	YAML      []byte `yaml:"-"`
+	Client    Client `yaml:"-"` // for the resource's namespace
+
+	APIVersion string `yaml:"apiVersion"`
+	Metadata   struct {
+		Name, Namespace string
+		Generation      int64
+	}
+	Spec   struct{ Target, Clusters any }
+	Status struct {
+		ObservedGeneration int64 `yaml:"observedGeneration"`
+		Conditions         []struct{ Type, Status, Reason, Message string }
+	}
+}
+
+// Resource reads the resource that arg names; see IsReference.
+func (c Client) Resource(ctx context.Context, arg string) (*Resource, error) {
+	m := reference.FindStringSubmatch(arg)
+	r, err := c.readResource(ctx, arg, "kafkamirrormaker2s"+m[1], m[2])
+	if err != nil {
+		return nil, err
+	}
+	// Strimzi 0.49 to 0.51 serve v1 and v1beta2 without converting between them. kubectl prefers v1, and the API server then drops
+	// spec.clusters from a resource that is still written for v1beta2.
+	if r.Spec.Target == nil && r.Spec.Clusters == nil && strings.HasSuffix(r.APIVersion, "/v1") {
+		if older, err := c.readResource(ctx, arg, "kafkamirrormaker2s.v1beta2."+r.APIGroup(), m[2]); err == nil {
+			return older, nil
+		}
+	}
+	return r, nil
+}
+
+func (c Client) readResource(ctx context.Context, arg, kind, name string) (*Resource, error) {
+	action := "reading " + c.describe(arg)
+	if err := checkName(action, name); err != nil {
+		return nil, err
+	}
+	text, err := c.output(ctx, action, "get", kind, name, "--output=yaml")
+	if e, ok := errors.AsType[*Error](err); ok && e.Reason == NotFound {
+		e.Fix = "find it with " + Client{Context: c.Context}.CommandLine("get", "kafkamirrormaker2s", "--all-namespaces") + ", and add -n NAMESPACE"
+	}
+	if err != nil {
+		return nil, err
+	}
+	r := &Resource{Reference: arg, YAML: text, Client: c}
+	if err := yaml.Unmarshal(text, r); err != nil || r.Metadata.Name != name {
+		return nil, &Error{Action: action, Message: "kubectl did not print the resource", Fix: c.connectionAdvice()}
+	}
+	r.Client.Namespace = r.Metadata.Namespace
+	return r, nil
+}
+
+func (r *Resource) APIGroup() string {
+	group, _, _ := strings.Cut(r.APIVersion, "/")
+	return group
+}
+
+// OperatorProblems returns what the status says against the resource being in effect. Ready=True is no evidence for the opposite: the
+// operator also sets it beside failed connectors.
+func (r *Resource) OperatorProblems() (problems []string) {
+	for _, c := range r.Status.Conditions {
+		switch {
+		case c.Type == "ReconciliationPaused" && c.Status == "True":
+			problems = append(problems, "reconciliation is paused, so the operator applies no change of the resource")
+		case c.Type == "NotReady" && c.Status == "True", c.Type == "Ready" && c.Status == "False":
+			problems = append(problems, "the operator reports NotReady: "+cmp.Or(c.Message, c.Reason, "no reason given"))
+		}
+	}
+	switch seen := r.Status.ObservedGeneration; {
+	case seen == 0 && len(problems) == 0:
+		problems = append(problems, "it has no status: no operator has processed it")
+	case seen > 0 && seen < r.Metadata.Generation:
+		problems = append(problems, fmt.Sprintf("the operator has processed generation %d, but not yet the current one, %d", seen, r.Metadata.Generation))
+	}
+	return problems
+}
