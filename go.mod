@@ -2,6 +2,9 @@ module github.com/mm2doctor/mm2doctor
 
 go 1.26.0
 
+// Java accepts certificates with a negative serial number, and some private CAs have one.
+godebug x509negativeserial=1
+
 require (
 	github.com/agnivade/levenshtein v1.2.2
 	github.com/charmbracelet/lipgloss v1.1.1 // v2 is another module, charm.land/lipgloss/v2

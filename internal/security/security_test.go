@@ -137,7 +137,7 @@ func TestInvalidSettingsErrors(t *testing.T) {
 		{"PKCS#12 without password", "ssl.truststore.password", "it is not set", "set ssl.truststore.password", ssl("ssl.truststore.location", "keystore/testdata/trust17.p12")},
 		{"openssl's trust store", "ssl.truststore.location", "it contains no certificate that Java would trust", "keytool -importcert", ssl("ssl.truststore.location", "keystore/testdata/unmarked.p12", "ssl.truststore.password", "store-pass")},
 		{"key password missing", "ssl.key.password", "has a different password than the store", "the key's password", ssl("ssl.keystore.location", "keystore/testdata/key17.jks", "ssl.keystore.password", "store-pass")},
-		{"key password of PKCS#12", "ssl.key.password", "does not decrypt the private key", "always the store password", ssl("ssl.keystore.location", "keystore/testdata/key17.p12", "ssl.keystore.password", "store-pass", "ssl.key.password", "s3cret-word")},
+		{"key password of PKCS#12", "ssl.key.password", "does not decrypt the private key", "usually the store password", ssl("ssl.keystore.location", "keystore/testdata/key17.p12", "ssl.keystore.password", "store-pass", "ssl.key.password", "s3cret-word")},
 		{"trust store as key store", "ssl.keystore.location", "no private key", "belongs in ssl.truststore.location", ssl("ssl.keystore.location", "keystore/testdata/trust17.jks", "ssl.keystore.password", "store-pass")},
 		{"PEM key without password", "ssl.key.password", "is encrypted", "set it", ssl("ssl.keystore.type", "PEM", "ssl.keystore.location", "keystore/testdata/key-pbes2.pem")},
 		{"PEM said to be JKS", "ssl.truststore.location", "it contains PEM", "set ssl.truststore.type=PEM", ssl("ssl.truststore.location", ca)},

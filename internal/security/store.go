@@ -7,6 +7,7 @@ import (
 	"errors"
 	"io/fs"
 	"path/filepath"
+	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/limit"
@@ -63,6 +64,9 @@ func (s store) content() (key string, data []byte, err error) {
 	return loc, data, s.checkType(loc, data)
 }
 
+// podDirectories are where Kubernetes and Strimzi put files in a pod: additional volumes, service account tokens, generated stores.
+var podDirectories = []string{"/mnt/", "/opt/kafka/external-configuration/", "/var/run/secrets/", "/tmp/kafka/"}
+
 func missingFileHint(path string) string {
 	switch {
 	case inQuotes(path):
@@ -73,6 +77,9 @@ func missingFileHint(path string) string {
 		return "use the full path: no shell processes it, so " + path[:1] + " is not expanded"
 	case !filepath.IsAbs(path):
 		return "use the full path: a relative path is resolved from the current working directory"
+	case slices.ContainsFunc(podDirectories, func(dir string) bool { return strings.HasPrefix(path, dir) }):
+		return "if this is a path inside the MirrorMaker 2 pod, copy the file to this host and name the copy in a client properties file " +
+			"(--source-config, --target-config); otherwise correct the path"
 	}
 	return "copy it here from the MirrorMaker 2 host, or correct the path"
 }
@@ -133,18 +140,21 @@ func loadKeystore(p props, cfg *tls.Config) error {
 	if err != nil || key == "" {
 		return err
 	}
-	var pair tls.Certificate
+	pairs := make([]tls.Certificate, 1)
 	if s.isPEM() {
-		pair, err = keystore.ClientCertificateFromPEM(data, s.password("key"))
+		pairs[0], err = keystore.ClientCertificateFromPEM(data, s.password("key"))
 	} else {
-		pair, err = keystore.ClientCertificate(data, s.password("password"), s.password("key"))
+		pairs, err = keystore.ClientCertificates(data, s.password("password"), s.password("key"))
 	}
 	if err != nil {
 		return s.explain(key, err)
 	}
-	cfg.Certificates = []tls.Certificate{pair}
-	// Like Kafka's client, send the certificate regardless of which CAs the broker lists.
-	cfg.GetClientCertificate = func(*tls.CertificateRequestInfo) (*tls.Certificate, error) { return &pair, nil }
+	cfg.Certificates = pairs
+	// As in Java, the CAs that the broker lists choose among several keys. If none fits, the first is sent, so that the broker says why.
+	cfg.GetClientCertificate = func(request *tls.CertificateRequestInfo) (*tls.Certificate, error) {
+		fitting := slices.IndexFunc(pairs, func(c tls.Certificate) bool { return request.SupportsCertificate(&c) == nil })
+		return &pairs[max(fitting, 0)], nil
+	}
 	return nil
 }
 
@@ -160,7 +170,7 @@ func (s store) explain(key string, err error) error {
 	case errors.Is(err, keystore.ErrWrongKeyPassword):
 		next := "set it to the key's password"
 		if !s.isPEM() {
-			next += "; in a PKCS12 store that is always the store password (" + password + ")"
+			next += "; in a PKCS12 store that is usually the store password (" + password + ")"
 		}
 		if !s.p.has("ssl.key.password") {
 			return s.p.err("ssl.key.password", "it is not set, and the key in "+s.displayName(key)+" has a different password than the store", next)
@@ -181,6 +191,14 @@ func (s store) explain(key string, err error) error {
 		return s.p.err(key, err.Error(), "specify the store that contains the client's own key; a store with only CA certificates belongs in ssl.truststore.location")
 	case errors.Is(err, keystore.ErrKeyMismatch):
 		return s.p.err(key, err.Error(), "provide the certificate that was issued for this key")
+	case errors.Is(err, keystore.ErrKeyType):
+		return s.p.err(key, err.Error(), "create another key (keytool -genkeypair -keyalg RSA) and have a certificate issued for it")
+	case errors.Is(err, keystore.ErrBareCertificate):
+		return s.p.err(key, err.Error(), "convert it (openssl x509 -inform DER -in FILE -out NEW) and set "+s.key("type")+"=PEM")
+	case errors.Is(err, keystore.ErrUnreadableCertificate) && s.isPEM():
+		return s.p.err(key, err.Error(), "use a copy without that certificate")
+	case errors.Is(err, keystore.ErrUnreadableCertificate):
+		return s.p.err(key, err.Error(), "use a copy without that certificate: keytool -delete -alias ALIAS -keystore COPY")
 	case errors.Is(err, keystore.ErrCorrupt):
 		return s.p.err(key, err.Error(), "copy the file again, in binary mode")
 	}

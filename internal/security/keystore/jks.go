@@ -149,7 +149,11 @@ func (e entry) decryptKey(password string) (crypto.PrivateKey, error) {
 	if sum := sha1.Sum(append(secret, plain...)); subtle.ConstantTimeCompare(sum[:], check) == 0 {
 		return nil, ErrWrongKeyPassword
 	}
-	return x509.ParsePKCS8PrivateKey(plain)
+	key, err := x509.ParsePKCS8PrivateKey(plain)
+	if err != nil {
+		return nil, ErrKeyType
+	}
+	return key, nil
 }
 
 func javaChars(s string) []byte {

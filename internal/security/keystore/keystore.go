@@ -6,6 +6,7 @@ package keystore
 
 import (
 	"bytes"
+	"cmp"
 	"crypto"
 	"crypto/tls"
 	"crypto/x509"
@@ -15,15 +16,18 @@ import (
 
 // Errors for an unusable store. The messages never contain a password or key material.
 var (
-	ErrWrongStorePassword   = errors.New("the store password is incorrect")
-	ErrNeedsStorePassword   = errors.New("its certificates are encrypted, and no password is set")
-	ErrWrongKeyPassword     = errors.New("the private key password is incorrect")
-	ErrNeedsKeyPassword     = errors.New("its private key is encrypted, and no password is set")
-	ErrNoTrustedCertificate = errors.New("it contains no certificate that Java would trust")
-	ErrNoKey                = errors.New("it contains no private key")
-	ErrNoCertificate        = errors.New("it contains no certificate")
-	ErrKeyMismatch          = errors.New("the private key does not match the certificate")
-	ErrCorrupt              = errors.New("the file is truncated or corrupt")
+	ErrWrongStorePassword    = errors.New("the store password is incorrect")
+	ErrNeedsStorePassword    = errors.New("its certificates are encrypted, and no password is set")
+	ErrWrongKeyPassword      = errors.New("the private key password is incorrect")
+	ErrNeedsKeyPassword      = errors.New("its private key is encrypted, and no password is set")
+	ErrNoTrustedCertificate  = errors.New("it contains no certificate that Java would trust")
+	ErrNoKey                 = errors.New("it contains no private key")
+	ErrNoCertificate         = errors.New("it contains no certificate")
+	ErrKeyMismatch           = errors.New("the private key does not match the certificate")
+	ErrCorrupt               = errors.New("the file is truncated or corrupt")
+	ErrBareCertificate       = errors.New("it is a single DER certificate, not a store")
+	ErrUnreadableCertificate = errors.New("one of its certificates cannot be parsed")
+	ErrKeyType               = errors.New("its private key is not a valid RSA, EC or Ed25519 key; RSASSA-PSS, DSA and Ed448 keys are not supported")
 )
 
 type UnsupportedError struct{ Format string }
@@ -74,7 +78,7 @@ func TrustedCertificates(data []byte, store Password) ([]*x509.Certificate, erro
 			if len(e.chain) > 0 { // for a key entry, Java trusts only the first certificate
 				c, err := x509.ParseCertificate(e.chain[0])
 				if err != nil {
-					return nil, fmt.Errorf("its certificate %q cannot be parsed: %w", e.alias, err)
+					return nil, fmt.Errorf("%w (alias %q): %w", ErrUnreadableCertificate, e.alias, err)
 				}
 				out = append(out, c)
 			}
@@ -84,39 +88,67 @@ func TrustedCertificates(data []byte, store Password) ([]*x509.Certificate, erro
 		}
 		return out, nil
 	case PKCS12:
-		return trustedPKCS12(data, store)
+		s, err := readPKCS12(data, store)
+		if err != nil {
+			return nil, err
+		}
+		return s.trusted()
 	}
 	return nil, notAStore(data)
 }
 
-// ClientCertificate returns the private key and certificate chain in a JKS or PKCS#12 store. The key password defaults to the store password.
-func ClientCertificate(data []byte, store, key Password) (tls.Certificate, error) {
+// ClientCertificates returns the usable private keys of a JKS or PKCS#12 store with their certificate chains, at least one. The key
+// password defaults to the store password.
+func ClientCertificates(data []byte, store, key Password) ([]tls.Certificate, error) {
 	if !key.Set {
 		key = store
 	}
+	var pairs keyPairs
 	switch DetectFormat(data) {
 	case JKS:
 		entries, err := readJKS(data, store)
 		if err != nil {
-			return tls.Certificate{}, err
+			return nil, err
 		}
 		for _, e := range entries {
-			if e.key == nil {
-				continue
+			if e.key != nil {
+				k, err := e.decryptKey(key.Text)
+				pairs.add(k, err, e.chain)
 			}
-			k, err := e.decryptKey(key.Text)
-			if err != nil {
-				return tls.Certificate{}, err
-			}
-			return BuildCertificateChain(k, e.chain)
 		}
-		return tls.Certificate{}, ErrNoKey
 	case JCEKS:
-		return tls.Certificate{}, &UnsupportedError{"a private key in a JCEKS store"}
+		return nil, &UnsupportedError{"a private key in a JCEKS store"}
 	case PKCS12:
-		return identityPKCS12(data, store, key)
+		s, err := readPKCS12(data, store)
+		if err != nil {
+			return nil, err
+		}
+		if pairs, err = s.keyPairs(key); err != nil {
+			return nil, err
+		}
+	default:
+		return nil, notAStore(data)
 	}
-	return tls.Certificate{}, notAStore(data)
+	if len(pairs.usable) == 0 {
+		return nil, cmp.Or(pairs.firstErr, ErrNoKey)
+	}
+	return pairs.usable, nil
+}
+
+// keyPairs collects the keys of a store, so that one unusable key does not hide the others.
+type keyPairs struct {
+	usable   []tls.Certificate
+	firstErr error
+}
+
+func (p *keyPairs) add(key crypto.PrivateKey, keyErr error, certificates [][]byte) {
+	if keyErr == nil {
+		var pair tls.Certificate
+		if pair, keyErr = BuildCertificateChain(key, certificates); keyErr == nil {
+			p.usable = append(p.usable, pair)
+		}
+	}
+	p.firstErr = cmp.Or(p.firstErr, keyErr)
 }
 
 func notAStore(data []byte) error {
@@ -135,7 +167,7 @@ func BuildCertificateChain(key crypto.PrivateKey, ders [][]byte) (tls.Certificat
 	for _, der := range ders {
 		c, err := x509.ParseCertificate(der)
 		if err != nil {
-			return tls.Certificate{}, fmt.Errorf("one of its certificates cannot be parsed: %w", err)
+			return tls.Certificate{}, fmt.Errorf("%w: %w", ErrUnreadableCertificate, err)
 		}
 		all = append(all, c)
 	}

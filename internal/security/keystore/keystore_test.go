@@ -89,7 +89,7 @@ func TestClientCertificate(t *testing.T) {
 		{"key17.p12", right, keyPass, "", ErrWrongKeyPassword}, {"key17.p12", wrong, none, "", ErrWrongStorePassword},
 		{"trust17.jks", right, none, "", ErrNoKey}, {"trust17.p12", right, none, "", ErrNoKey},
 	} {
-		pair, err := ClientCertificate(load(t, tt.file), tt.store, tt.key)
+		pairs, err := ClientCertificates(load(t, tt.file), tt.store, tt.key)
 		if !errors.Is(err, tt.want) {
 			t.Errorf("%s: %v, not %v", tt.file, err, tt.want)
 			continue
@@ -97,7 +97,7 @@ func TestClientCertificate(t *testing.T) {
 		if err != nil {
 			continue
 		}
-		if pair.Leaf.Subject.CommonName != tt.name || pair.PrivateKey == nil || len(pair.Certificate) != 2 || !bytes.Equal(pair.Certificate[1], ca.Raw) {
+		if pair := pairs[0]; len(pairs) != 1 || pair.Leaf.Subject.CommonName != tt.name || pair.PrivateKey == nil || len(pair.Certificate) != 2 || !bytes.Equal(pair.Certificate[1], ca.Raw) {
 			t.Errorf("%s: %s with %d certificates", tt.file, pair.Leaf.Subject, len(pair.Certificate))
 		}
 	}
@@ -144,6 +144,8 @@ func TestExcessiveIterationCountIsRejected(t *testing.T) {
 // FuzzStores checks that a corrupt store gives an error. It must not allocate more than the store's size.
 func FuzzStores(f *testing.F) {
 	files, _ := filepath.Glob("testdata/*.[jpc]*")
+	unusual, _ := filepath.Glob("testdata/unusual/*.[jp]*")
+	files = append(files, unusual...)
 	for _, name := range files {
 		b, err := os.ReadFile(name)
 		if err != nil {
@@ -157,7 +159,7 @@ func FuzzStores(f *testing.F) {
 		if certs, err := TrustedCertificates(b, p); err == nil && len(certs) == 0 {
 			t.Error("no certificate and no error")
 		}
-		if pair, err := ClientCertificate(b, p, Password{"key-pass", true}); err == nil && (pair.Leaf == nil || pair.PrivateKey == nil) {
+		if pairs, err := ClientCertificates(b, p, Password{"key-pass", true}); err == nil && (pairs[0].Leaf == nil || pairs[0].PrivateKey == nil) {
 			t.Error("no key and no error")
 		}
 		if pair, err := ClientCertificateFromPEM(b, p); err == nil && pair.Leaf == nil {

@@ -48,7 +48,7 @@ func TrustedCertificatesFromPEM(text []byte) ([]*x509.Certificate, error) {
 		}
 		c, err := x509.ParseCertificate(b.Bytes)
 		if err != nil {
-			return nil, fmt.Errorf("one of its certificates cannot be parsed: %w", err)
+			return nil, fmt.Errorf("%w: %w", ErrUnreadableCertificate, err)
 		}
 		out = append(out, c)
 	}
@@ -75,14 +75,24 @@ func ClientCertificateFromPEM(text []byte, password Password) (tls.Certificate, 
 	case len(chain) == 0:
 		return tls.Certificate{}, ErrNoCertificate
 	}
-	private, err := privateKey(key, chain[0], password)
+	private, err := privateKey(key, password)
 	if err != nil {
 		return tls.Certificate{}, err
 	}
 	return BuildCertificateChain(private, chain)
 }
 
-func privateKey(b *pem.Block, certificate []byte, password Password) (crypto.PrivateKey, error) {
+// PrivateKeyFromPEM returns the first private key in text.
+func PrivateKeyFromPEM(text []byte, password Password) (crypto.PrivateKey, error) {
+	for _, b := range blocks(text) {
+		if strings.HasSuffix(b.Type, "PRIVATE KEY") {
+			return privateKey(b, password)
+		}
+	}
+	return nil, ErrNoKey
+}
+
+func privateKey(b *pem.Block, password Password) (crypto.PrivateKey, error) {
 	if _, old := b.Headers[oldEncryption]; old {
 		return nil, &UnsupportedError{"a private key in OpenSSL's legacy encrypted format"}
 	}
@@ -99,12 +109,12 @@ func privateKey(b *pem.Block, certificate []byte, password Password) (crypto.Pri
 		if !password.Set {
 			return nil, ErrNeedsKeyPassword
 		}
-		return DecryptPKCS8Key(b.Bytes, certificate, password.Text)
+		return decryptPKCS8Key(b.Bytes, password.Text)
 	default:
 		return nil, &UnsupportedError{"a " + strings.ToLower(b.Type)}
 	}
 	if err != nil {
-		return nil, &UnsupportedError{"its private key"}
+		return nil, ErrKeyType
 	}
 	return key, nil
 }

@@ -2,94 +2,22 @@ package keystore
 
 import (
 	"crypto"
-	"crypto/hmac"
-	"crypto/pbkdf2"
-	"crypto/sha256"
-	"crypto/tls"
+	"crypto/ed25519"
 	"crypto/x509"
 	"crypto/x509/pkix"
 	"encoding/asn1"
 	"errors"
+	"fmt"
+	"slices"
 	"strings"
 
 	"software.sslmate.com/src/go-pkcs12"
 )
 
-// trustedPKCS12 returns the certificates that Java trusts: those marked as trusted by keytool, or a private key's chain.
-func trustedPKCS12(data []byte, password Password) ([]*x509.Certificate, error) {
-	if _, err := x509.ParseCertificate(data); err == nil {
-		return nil, &UnsupportedError{"a single DER certificate"}
-	}
-	data, err := normalizeMAC(data, password)
-	if err != nil {
-		return nil, err
-	}
-	certs, err := pkcs12.DecodeTrustStore(data, password.Text)
-	if err == nil {
-		if len(certs) == 0 {
-			return nil, ErrNoTrustedCertificate
-		}
-		return certs, nil
-	}
-	if errors.Is(err, pkcs12.ErrIncorrectPassword) || errors.Is(err, pkcs12.ErrDecryption) {
-		return nil, wrongPassword(password)
-	}
-	_, leaf, chain, err := pkcs12.DecodeChain(data, password.Text) // retry as a key store, which also has a private key
-	switch {
-	case err == nil:
-		return append(chain, leaf), nil
-	case strings.HasSuffix(err.Error(), "private key missing"), strings.HasSuffix(err.Error(), "certificate missing"):
-		return nil, ErrNoTrustedCertificate
-	}
-	return nil, translateError(err, password)
-}
+// The pkcs12 library decrypts well, but reads only DER stores with at most one key, one password and two safes. So a store is taken apart
+// here, and the library is given one part at a time, in a temporary store of the shape that it accepts.
 
-func identityPKCS12(data []byte, store, key Password) (tls.Certificate, error) {
-	data, err := normalizeMAC(data, store)
-	if err != nil {
-		return tls.Certificate{}, err
-	}
-	private, leaf, chain, err := pkcs12.DecodeChain(data, store.Text)
-	switch {
-	case err == nil && key.Text != store.Text:
-		return tls.Certificate{}, ErrWrongKeyPassword
-	case err != nil && strings.HasSuffix(err.Error(), "private key missing"):
-		return tls.Certificate{}, ErrNoKey
-	case err != nil && strings.HasSuffix(err.Error(), "certificate missing"):
-		return tls.Certificate{}, ErrNoCertificate
-	case err != nil && strings.Contains(err.Error(), "shrouded key bag"): // the password opened the store but did not decrypt the private key
-		return tls.Certificate{}, &UnsupportedError{"a PKCS#12 store whose key password differs from the store password"}
-	case err != nil:
-		return tls.Certificate{}, translateError(err, store)
-	}
-	ders := [][]byte{leaf.Raw}
-	for _, c := range chain {
-		ders = append(ders, c.Raw)
-	}
-	return BuildCertificateChain(private, ders)
-}
-
-func wrongPassword(p Password) error {
-	if !p.Set {
-		return ErrNeedsStorePassword
-	}
-	return ErrWrongStorePassword
-}
-
-func translateError(err error, password Password) error {
-	var unknown pkcs12.NotImplementedError
-	switch {
-	case errors.Is(err, pkcs12.ErrIncorrectPassword), errors.Is(err, pkcs12.ErrDecryption), strings.Contains(err.Error(), pkcs12.ErrDecryption.Error()):
-		return wrongPassword(password)
-	case errors.As(err, &unknown), strings.Contains(err.Error(), "not supported"):
-		return &UnsupportedError{"this form of PKCS#12 store (" + strings.TrimPrefix(err.Error(), "pkcs12: ") + ")"}
-	case strings.Contains(err.Error(), "expected exactly one key bag"):
-		return &UnsupportedError{"a store with several private keys"}
-	}
-	return ErrCorrupt
-}
-
-// The outer layers of a PKCS#12 file (RFC 7292, section 4).
+// The layers of a PKCS#12 file (RFC 7292, section 4): a pfx holds safes, and a safe holds bags, each with a key or a certificate.
 type (
 	pfx struct {
 		Version  int
@@ -98,38 +26,212 @@ type (
 	}
 	content struct {
 		Type  asn1.ObjectIdentifier
-		Value asn1.RawValue `asn1:"tag:0,explicit,optional"`
+		Value asn1.RawValue
 	}
-	mac struct {
-		Digest struct {
+	bag struct {
+		ID         asn1.ObjectIdentifier
+		Value      asn1.RawValue
+		Attributes asn1.RawValue `asn1:"optional"`
+	}
+	encryptedData struct {
+		Version int
+		Info    struct {
+			Type      asn1.ObjectIdentifier
 			Algorithm pkix.AlgorithmIdentifier
-			Digest    []byte
+			Data      asn1.RawValue
 		}
-		Salt       []byte
-		Iterations int `asn1:"optional,default:1"`
 	}
 )
 
-// normalizeMAC makes the pkcs12 library accept the stores that Java accepts. If the user gave no password, it removes the store's MAC,
-// since Java then skips the integrity check. If the user gave one and the store has no MAC, it adds a MAC.
-func normalizeMAC(data []byte, password Password) ([]byte, error) {
-	var p pfx
-	rest, err := asn1.Unmarshal(data, &p)
-	if err != nil || p.Version != 3 {
+var (
+	oidData            = asn1.ObjectIdentifier{1, 2, 840, 113549, 1, 7, 1}
+	oidEncryptedData   = asn1.ObjectIdentifier{1, 2, 840, 113549, 1, 7, 6}
+	oidKeyBag          = asn1.ObjectIdentifier{1, 2, 840, 113549, 1, 12, 10, 1, 1}
+	oidEncryptedKeyBag = asn1.ObjectIdentifier{1, 2, 840, 113549, 1, 12, 10, 1, 2}
+	oidCertBag         = asn1.ObjectIdentifier{1, 2, 840, 113549, 1, 12, 10, 1, 3}
+	oidX509            = asn1.ObjectIdentifier{1, 2, 840, 113549, 1, 9, 22, 1}
+)
+
+// pkcs12Store is a store taken apart.
+type pkcs12Store struct {
+	password   pkcs12Password
+	safes      []content // the encrypted safes, and the certificates of the others
+	keys       []bag     // the private keys of the safes that are not encrypted
+	unreadable error     // the reason if a safe cannot be decrypted or parsed: the password, unless a MAC has confirmed it
+}
+
+// readPKCS12 checks a store's MAC and takes the store apart. As in Java, there is no check without a password or without a MAC.
+func readPKCS12(data []byte, password Password) (*pkcs12Store, error) {
+	if _, err := x509.ParseCertificate(data); err == nil {
+		return nil, ErrBareCertificate
+	}
+	var file pfx
+	var body []byte
+	var safes []content
+	if unmarshalBER(data, &file) != nil || file.Version != 3 || unmarshalBER(file.AuthSafe.Value.Bytes, &body) != nil {
 		return nil, ErrCorrupt
 	}
-	if tooManyRounds(data, 0) {
+	if err := unmarshalBER(body, &safes); err != nil {
+		return nil, err
+	}
+	s := &pkcs12Store{password: encodePassword(password.Text), unreadable: ErrWrongStorePassword}
+	for _, safe := range safes {
+		if err := s.addSafe(safe); err != nil {
+			return nil, err
+		}
+	}
+	if slices.ContainsFunc([]any{file.MAC, s.safes, s.keys}, func(part any) bool { return tooManyRounds(encode(part), 0) }) {
 		return nil, &UnsupportedError{"a PKCS#12 store with more than 5000000 password iterations (which Java also rejects)"}
 	}
-	unsealed := len(p.MAC.Digest.Algorithm.Algorithm) == 0
-	if password.Set && !unsealed && len(rest) == 0 {
-		return data, nil
+	var err error
+	switch {
+	case !password.Set:
+		s.unreadable = ErrNeedsStorePassword
+	case len(file.MAC.Digest.Algorithm.Algorithm) > 0:
+		s.unreadable = &UnsupportedError{"the encoding of this PKCS#12 store's certificates"}
+		s.password, err = file.MAC.verify(body, password.Text)
 	}
-	var safe []byte
-	if _, err := asn1.Unmarshal(p.AuthSafe.Value.Bytes, &safe); err != nil {
+	return s, err
+}
+
+func (s *pkcs12Store) addSafe(safe content) error {
+	if safe.Type.Equal(oidEncryptedData) {
+		var e encryptedData
+		if err := unmarshalBER(safe.Value.Bytes, &e); err != nil {
+			return err
+		}
+		if d := e.Info.Data; d.IsCompound { // an OCTET STRING in parts, under another tag
+			e.Info.Data = asn1.RawValue{Class: d.Class, Tag: d.Tag}
+			parts := asn1.RawValue{Tag: asn1.TagOctetString, IsCompound: true, Bytes: d.Bytes}
+			if err := unmarshalBER(encode(parts), &e.Info.Data.Bytes); err != nil {
+				return err
+			}
+		}
+		s.safes = append(s.safes, content{safe.Type, explicit(encode(e))})
+		return nil
+	}
+	var body []byte
+	var bags, certificates []bag
+	if unmarshalBER(safe.Value.Bytes, &body) != nil || unmarshalBER(body, &bags) != nil {
+		return ErrCorrupt
+	}
+	for _, b := range bags {
+		switch {
+		case b.ID.Equal(oidCertBag):
+			certificates = append(certificates, b)
+		case b.ID.Equal(oidKeyBag), b.ID.Equal(oidEncryptedKeyBag):
+			s.keys = append(s.keys, b)
+		}
+	}
+	s.safes = append(s.safes, plainSafe(certificates...))
+	return nil
+}
+
+// trusted returns the certificates that keytool marked as trusted, or all certificates of a store that has a private key.
+func (s *pkcs12Store) trusted() ([]*x509.Certificate, error) {
+	var marked []*x509.Certificate
+	allMarked := len(s.keys) == 0
+	for i := 0; i < len(s.safes) && allMarked; i++ {
+		certs, err := pkcs12.DecodeTrustStore(buildPFX(s.password, s.safes[i]), s.password.text)
+		marked, allMarked = append(marked, certs...), err == nil
+	}
+	if allMarked && len(marked) > 0 {
+		return marked, nil
+	}
+	certs, keys, err := s.decryptSafes()
+	if err == nil && (len(certs) == 0 || len(keys)+len(s.keys) == 0) {
+		return nil, ErrNoTrustedCertificate
+	}
+	return certs, err
+}
+
+// decryptSafes returns all certificates, and the private keys that were inside encrypted safes.
+func (s *pkcs12Store) decryptSafes() (certs []*x509.Certificate, keys []crypto.PrivateKey, err error) {
+	dummyKey, _ := x509.MarshalPKCS8PrivateKey(ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)))
+	for _, safe := range s.safes {
+		_, found, err := decodeWithLibrary(s.password, safe, bag{ID: oidKeyBag, Value: explicit(dummyKey)})
+		if err != nil && strings.Contains(err.Error(), "exactly one key bag") {
+			var key crypto.PrivateKey
+			key, found, err = decodeWithLibrary(s.password, safe)
+			keys = append(keys, key)
+		}
+		var unknown pkcs12.NotImplementedError
+		switch {
+		case err == nil:
+			certs = append(certs, found...)
+		case errors.As(err, &unknown):
+			return nil, nil, &UnsupportedError{"this form of PKCS#12 store (" + string(unknown) + ")"}
+		case strings.HasPrefix(err.Error(), "x509: "):
+			return nil, nil, fmt.Errorf("%w: %w", ErrUnreadableCertificate, err)
+		case safe.Type.Equal(oidData):
+			return nil, nil, ErrCorrupt
+		default:
+			return nil, nil, s.unreadable
+		}
+	}
+	return certs, keys, nil
+}
+
+func (s *pkcs12Store) keyPairs(keyPassword Password) (pairs keyPairs, err error) {
+	certs, keys, err := s.decryptSafes()
+	if err != nil {
+		return pairs, err
+	}
+	var chain [][]byte
+	for _, c := range certs {
+		chain = append(chain, c.Raw)
+	}
+	for _, key := range keys {
+		pairs.add(key, nil, chain)
+	}
+	password := s.password
+	if keyPassword.Text != password.text {
+		password = encodePassword(keyPassword.Text)
+	}
+	for _, b := range s.keys {
+		key, err := decryptKeyBag(b, password)
+		pairs.add(key, err, chain)
+	}
+	return pairs, nil
+}
+
+// dummyCertificate is the shortest certificate that Go parses: no names, no key, no signature.
+const dummyCertificate = "\x30\x40\x30\x36\x02\x01\x01\x30\x03\x06\x01\x2a\x30\x00\x30\x1e" +
+	"\x17\x0d700101000000Z\x17\x0d700101000000Z" +
+	"\x30\x00\x30\x08\x30\x03\x06\x01\x2a\x03\x01\x00\x30\x03\x06\x01\x2a\x03\x01\x00"
+
+// decodeWithLibrary returns the certificates of a safe, and the one private key of the safe and the extra bags. The library insists on a
+// certificate, so a dummy comes first.
+func decodeWithLibrary(password pkcs12Password, safe content, extra ...bag) (crypto.PrivateKey, []*x509.Certificate, error) {
+	dummy := bag{ID: oidCertBag, Value: explicit(encode(content{oidX509, explicit(encode([]byte(dummyCertificate)))}))}
+	key, _, certs, err := pkcs12.DecodeChain(buildPFX(password, plainSafe(append(extra, dummy)...), safe), password.text)
+	return key, certs, err
+}
+
+func decryptKeyBag(b bag, password pkcs12Password) (crypto.PrivateKey, error) {
+	key, _, err := decodeWithLibrary(password, plainSafe(b))
+	var info struct {
+		Algorithm pkix.AlgorithmIdentifier
+		Data      []byte
+	}
+	switch {
+	case err == nil:
+		return key, nil
+	case b.ID.Equal(oidKeyBag), strings.Contains(err.Error(), "error parsing PKCS#8 private key"):
+		return nil, ErrKeyType
+	case unmarshalBER(b.Value.Bytes, &info) != nil:
 		return nil, ErrCorrupt
+	case strings.Contains(err.Error(), "not supported"):
+		return nil, &UnsupportedError{"a private key encrypted with " + info.Algorithm.Algorithm.String()}
 	}
-	return buildPFX(safe, password)
+	return nil, ErrWrongKeyPassword
+}
+
+func decryptPKCS8Key(encrypted []byte, password string) (crypto.PrivateKey, error) {
+	if tooManyRounds(encrypted, 0) {
+		return nil, &UnsupportedError{"a private key with more than 5000000 password iterations"}
+	}
+	return decryptKeyBag(bag{ID: oidEncryptedKeyBag, Value: explicit(encrypted)}, encodePassword(password))
 }
 
 // tooManyRounds reports whether any key derivation (a salt followed by an iteration count) exceeds Java's limit,
@@ -158,108 +260,10 @@ func tooManyRounds(der []byte, depth int) bool {
 	return false
 }
 
-var (
-	oidData       = asn1.ObjectIdentifier{1, 2, 840, 113549, 1, 7, 1}
-	oidPBMAC1     = asn1.ObjectIdentifier{1, 2, 840, 113549, 1, 5, 14}
-	oidPBKDF2     = asn1.ObjectIdentifier{1, 2, 840, 113549, 1, 5, 12}
-	oidHMACSHA256 = asn1.ObjectIdentifier{1, 2, 840, 113549, 2, 9}
-	oidKeyBag     = asn1.ObjectIdentifier{1, 2, 840, 113549, 1, 12, 10, 1, 2}
-	oidCertBag    = asn1.ObjectIdentifier{1, 2, 840, 113549, 1, 12, 10, 1, 3}
-	oidX509       = asn1.ObjectIdentifier{1, 2, 840, 113549, 1, 9, 22, 1}
-)
+func plainSafe(bags ...bag) content { return dataContent(encode(bags)) }
 
-// buildPFX wraps an AuthenticatedSafe (RFC 7292) in a PKCS#12 file, with a PBMAC1 MAC (RFC 9579) if there is a password.
-func buildPFX(safe []byte, password Password) ([]byte, error) {
-	inner, err := asn1.Marshal(safe)
-	if err != nil {
-		return nil, err
-	}
-	out := struct {
-		Version  int
-		AuthSafe content
-		MAC      asn1.RawValue `asn1:"optional"`
-	}{3, content{oidData, explicit(inner)}, asn1.RawValue{}}
-	if password.Set && password.Text != "" {
-		hash := pkix.AlgorithmIdentifier{Algorithm: oidHMACSHA256}
-		salt := []byte("mm2doctor")
-		kdf, err := asn1.Marshal(struct {
-			Salt              []byte
-			Rounds, KeyLength int
-			PRF               pkix.AlgorithmIdentifier
-		}{salt, 1, sha256.Size, hash})
-		if err != nil {
-			return nil, err
-		}
-		how, err := asn1.Marshal(struct{ KDF, MAC pkix.AlgorithmIdentifier }{pkix.AlgorithmIdentifier{Algorithm: oidPBKDF2, Parameters: asn1.RawValue{FullBytes: kdf}}, hash})
-		if err != nil {
-			return nil, err
-		}
-		key, err := pbkdf2.Key(sha256.New, password.Text, salt, 1, sha256.Size)
-		if err != nil {
-			return nil, err
-		}
-		h := hmac.New(sha256.New, key)
-		h.Write(safe)
-		m := mac{Salt: salt, Iterations: 1}
-		m.Digest.Algorithm = pkix.AlgorithmIdentifier{Algorithm: oidPBMAC1, Parameters: asn1.RawValue{FullBytes: how}}
-		m.Digest.Digest = h.Sum(nil)
-		if out.MAC.FullBytes, err = asn1.Marshal(m); err != nil {
-			return nil, err
-		}
-	}
-	return asn1.Marshal(out)
-}
+func dataContent(body []byte) content { return content{oidData, explicit(encode(body))} }
 
 func explicit(inner []byte) asn1.RawValue {
 	return asn1.RawValue{Class: asn1.ClassContextSpecific, Tag: 0, IsCompound: true, Bytes: inner}
-}
-
-// DecryptPKCS8Key decrypts an encrypted PKCS#8 key. The pkcs12 library only decrypts keys inside a store, so a temporary store is built from the
-// key and its certificate.
-func DecryptPKCS8Key(encrypted, certificate []byte, password string) (crypto.PrivateKey, error) {
-	if tooManyRounds(encrypted, 0) {
-		return nil, &UnsupportedError{"a private key with more than 5000000 password iterations"}
-	}
-	type bag struct {
-		ID    asn1.ObjectIdentifier
-		Value asn1.RawValue
-	}
-	cert, err := asn1.Marshal(struct {
-		ID   asn1.ObjectIdentifier
-		Data []byte `asn1:"tag:0,explicit"`
-	}{oidX509, certificate})
-	if err != nil {
-		return nil, err
-	}
-	bags, err := asn1.Marshal([]bag{{oidCertBag, explicit(cert)}, {oidKeyBag, explicit(encrypted)}})
-	if err != nil {
-		return nil, err
-	}
-	inner, err := asn1.Marshal(bags)
-	if err != nil {
-		return nil, err
-	}
-	safe, err := asn1.Marshal([]content{{oidData, explicit(inner)}})
-	if err != nil {
-		return nil, err
-	}
-	store, err := buildPFX(safe, Password{password, true})
-	if err != nil {
-		return nil, err
-	}
-	key, _, _, err := pkcs12.DecodeChain(store, password)
-	if err == nil {
-		return key, nil
-	}
-	var info struct {
-		Algorithm pkix.AlgorithmIdentifier
-		Data      []byte
-	}
-	if _, bad := asn1.Unmarshal(encrypted, &info); bad != nil {
-		return nil, ErrCorrupt
-	}
-	if strings.Contains(err.Error(), "not supported") {
-		return nil, &UnsupportedError{"a private key encrypted with " + info.Algorithm.Algorithm.String()}
-	}
-	return nil, ErrWrongKeyPassword
 }
