@@ -6,8 +6,8 @@ import (
 	"encoding/base64"
 	"encoding/json"
 	"errors"
-	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -26,7 +26,13 @@ const (
 	oldHandler     = "org.apache.kafka.common.security.oauthbearer.secured.OAuthBearerLoginCallbackHandler"
 	newHandler     = "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginCallbackHandler"
 	strimziHandler = "io.strimzi.kafka.oauth.client.JaasClientOauthLoginCallbackHandler"
+	amazonHandler  = "software.amazon.msk.auth.iam.IAMOAuthBearerLoginCallbackHandler"
+	googleHandler  = "com.google.cloud.hosted.kafka.auth.GcpLoginCallbackHandler"
 
+	googleHint = "Google also accepts PLAIN: pass a client properties file (--source-config, --target-config) with " +
+		"security.protocol=SASL_SSL, sasl.mechanism=PLAIN and " + jaasKey + "=org.apache.kafka.common.security.plain.PlainLoginModule " +
+		`required username="EMAIL" password="TOKEN"; EMAIL is the service account, and TOKEN its key file in base64 on one line, ` +
+		"or for one hour its access token (gcloud auth print-access-token)"
 	tokenFileHint = "get a token in your usual way, save it to a file, and set " + endpointKey + "=file:///PATH with " + handlerKey + "=" + newHandler
 )
 
@@ -34,6 +40,7 @@ const (
 func oauthMechanism(l loginModule) (sasl.Mechanism, error) {
 	o := &oauth{}
 	handler := l.p.get(handlerKey)
+	extensionPrefixes := []string{"extension_", "unsecuredLoginExtension_"}
 	var err error
 	switch {
 	case handler == "" && l.p.get(endpointKey) != "":
@@ -44,6 +51,9 @@ func oauthMechanism(l loginModule) (sasl.Mechanism, error) {
 		o.fetch, err = kafkaTokenSource(l)
 	case handler == strimziHandler:
 		o.fetch, err = strimziTokenSource(l)
+		extensionPrefixes = append(extensionPrefixes, "oauth.sasl.extension.")
+	case handler == googleHandler:
+		return nil, l.p.err(handlerKey, "fetching tokens with the Java class "+handler+" is not supported", googleHint)
 	default:
 		return nil, l.p.err(handlerKey, "fetching tokens with the Java class "+handler+" is not supported", tokenFileHint)
 	}
@@ -52,7 +62,7 @@ func oauthMechanism(l loginModule) (sasl.Mechanism, error) {
 	}
 	names := slices.Sorted(maps.Keys(l.options))
 	for _, k := range names { // SASL extensions (KIP-342), for instance logicalCluster of Confluent Cloud
-		for _, prefix := range []string{"extension_", "unsecuredLoginExtension_"} {
+		for _, prefix := range extensionPrefixes {
 			if name, ok := strings.CutPrefix(k, prefix); ok {
 				o.extensions += name + "=" + l.options[k] + "\x01"
 			}
@@ -61,9 +71,12 @@ func oauthMechanism(l loginModule) (sasl.Mechanism, error) {
 	return o, nil
 }
 
+// tokenSource returns a current token or assertion.
+type tokenSource func(context.Context) (string, error)
+
 // oauth implements OAUTHBEARER (RFC 7628). All connections share one token until it nears expiry.
 type oauth struct {
-	fetch      func(context.Context) (string, error)
+	fetch      tokenSource
 	extensions string
 
 	mu        sync.Mutex
@@ -127,7 +140,7 @@ func (o *oauthExchange) Next(_ context.Context, challenge []byte) (bool, []byte,
 }
 
 // unsecuredTokenSource creates unsigned test tokens from the login module's claims, as Kafka does when no handler is configured.
-func unsecuredTokenSource(l loginModule) (func(context.Context) (string, error), error) {
+func unsecuredTokenSource(l loginModule) (tokenSource, error) {
 	claims := map[string]any{}
 	for k, v := range l.options {
 		if name, ok := strings.CutPrefix(k, "unsecuredLoginStringClaim_"); ok {
@@ -138,7 +151,7 @@ func unsecuredTokenSource(l loginModule) (func(context.Context) (string, error),
 		}
 		if name, ok := strings.CutPrefix(k, "unsecuredLoginNumberClaim_"); ok {
 			n, err := strconv.ParseFloat(v, 64)
-			if err != nil {
+			if err != nil || math.IsNaN(n) || math.IsInf(n, 0) {
 				return nil, l.err("the option "+k+" is not a number", "correct it")
 			}
 			claims[name] = n
@@ -152,17 +165,13 @@ func unsecuredTokenSource(l loginModule) (func(context.Context) (string, error),
 	life := 3600.0
 	if v := l.options["unsecuredLoginLifetimeSeconds"]; v != "" {
 		var err error
-		if life, err = strconv.ParseFloat(v, 64); err != nil {
+		if life, err = strconv.ParseFloat(v, 64); err != nil || math.IsNaN(life) || math.IsInf(life, 0) {
 			return nil, l.err("the option unsecuredLoginLifetimeSeconds is not a number", "correct it")
 		}
 	}
 	return func(context.Context) (string, error) {
 		now := float64(time.Now().Unix())
 		claims["iat"], claims["exp"] = now, now+life
-		body, err := json.Marshal(claims)
-		if err != nil {
-			return "", fmt.Errorf("token: %w", err)
-		}
-		return base64.RawURLEncoding.EncodeToString([]byte(`{"alg":"none"}`)) + "." + base64.RawURLEncoding.EncodeToString(body) + ".", nil
+		return jwtPart(map[string]any{"alg": "none"}) + "." + jwtPart(claims) + ".", nil
 	}, nil
 }

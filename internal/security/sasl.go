@@ -13,7 +13,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/jaas"
 )
 
-const jaasKey = "sasl.jaas.config"
+const (
+	jaasKey          = "sasl.jaas.config"
+	clientHandlerKey = "sasl.client.callback.handler.class"
+)
 
 var mechanisms = map[string]func(l loginModule) (sasl.Mechanism, error){
 	"PLAIN":         plainMechanism,
@@ -53,7 +56,7 @@ type loginModule struct {
 func (l loginModule) err(why, next string) error { return l.p.err(jaasKey, why, next) }
 
 func (l loginModule) credentials() (user, password string, err error) {
-	for _, k := range []string{"sasl.client.callback.handler.class", "sasl.login.callback.handler.class", "sasl.login.class"} {
+	for _, k := range []string{clientHandlerKey, handlerKey, "sasl.login.class"} {
 		if l.p.get(k) != "" {
 			return "", "", l.p.err(k, "fetching credentials with a Java class is not supported", "put the username and password in "+jaasKey+" of a client properties file")
 		}
@@ -93,13 +96,36 @@ func mechanism(p props) (string, sasl.Mechanism, error) {
 	if len(parsed) != 1 {
 		return "", nil, p.err(jaasKey, fmt.Sprintf("it has %d login modules, but Kafka requires exactly one", len(parsed)), "keep the one for "+name)
 	}
-	class := parsed[0].Class[strings.LastIndexByte(parsed[0].Class, '.')+1:]
-	if serves, known := modules[class]; known && !slices.Contains(serves, name) {
+	class := simpleName(parsed[0].Class)
+	serves, known := modules[class]
+	if known && !slices.Contains(serves, name) {
 		return "", nil, p.err(jaasKey, fmt.Sprintf("%s is the login module for %s, but sasl.mechanism is %s", class, serves[0], said), "set sasl.mechanism="+serves[0]+", or use "+exampleJAAS[name])
 	}
-	m, err := build(loginModule{p: p, module: parsed[0].Class, options: parsed[0].Options})
+	if !known {
+		p.note(jaasKey, "the login module "+class+" is not run; its options are read like those of the standard module for "+name)
+	}
+	l := loginModule{p: p, module: parsed[0].Class, options: parsed[0].Options}
+	if err := l.addSecretOptions(); err != nil {
+		return "", nil, err
+	}
+	for _, option := range unsupportedOptions {
+		if v := l.options[option]; v != "" && v != "false" {
+			p.note(jaasKey, "the option "+option+" is not supported and is ignored")
+		}
+	}
+	// MSK's IAM listener accepts the same signed request under both mechanisms, and Amazon's handlers read the same options.
+	if name == "OAUTHBEARER" && p.get(handlerKey) == amazonHandler {
+		name, build = "AWS_MSK_IAM", mskMechanism
+		if p.get(clientHandlerKey) == amazonHandler {
+			delete(p.m, clientHandlerKey)
+		}
+	}
+	m, err := build(l)
 	return name, m, err
 }
+
+// simpleName returns a Java class name without its package, which shaded clients change.
+func simpleName(class string) string { return class[strings.LastIndexByte(class, '.')+1:] }
 
 // encodingHint returns a warning if sasl.jaas.config seems to contain garbled UTF-8. Like Java, mm2doctor reads properties files as
 // ISO-8859-1, so a non-ASCII password fails to authenticate in both.

@@ -37,7 +37,8 @@ func scramMechanism(name string) func(loginModule) (sasl.Mechanism, error) {
 		if err != nil {
 			return nil, err
 		}
-		return scram{name: name, user: user, password: password, hash: algorithm, token: l.options["tokenauth"] == "true", nonce: rand.Text}, nil
+		token := strings.EqualFold(l.options["tokenauth"], "true")
+		return scram{name: name, user: user, password: password, hash: algorithm, token: token, nonce: rand.Text}, nil
 	}
 }
 

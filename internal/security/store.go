@@ -52,16 +52,24 @@ func (s store) content() (key string, data []byte, err error) {
 	if file == "" {
 		return key, data, s.checkType(key, data)
 	}
-	data, err = limit.Credentials.ReadFile(file)
-	switch {
-	case errors.Is(err, fs.ErrNotExist):
-		return loc, nil, s.p.err(loc, "file "+file+" does not exist on this host", missingFileHint(file))
-	case errors.Is(err, fs.ErrPermission):
-		return loc, nil, s.p.err(loc, "this user has no permission to read "+file, "run as the MirrorMaker 2 user, or give this user read access")
-	case err != nil:
-		return loc, nil, s.p.err(loc, "the file cannot be read: "+err.Error(), "check the path on this host")
+	if data, err = s.p.readFile(loc, file); err != nil {
+		return loc, nil, err
 	}
 	return loc, data, s.checkType(loc, data)
+}
+
+// readFile reads a file that the property key names.
+func (p props) readFile(key, file string) ([]byte, error) {
+	data, err := limit.Credentials.ReadFile(file)
+	switch {
+	case errors.Is(err, fs.ErrNotExist):
+		return nil, p.err(key, "file "+file+" does not exist on this host", missingFileHint(file))
+	case errors.Is(err, fs.ErrPermission):
+		return nil, p.err(key, "this user has no permission to read "+file, "run as the MirrorMaker 2 user, or give this user read access")
+	case err != nil:
+		return nil, p.err(key, "the file cannot be read: "+err.Error(), "check the path on this host")
+	}
+	return data, nil
 }
 
 // podDirectories are where Kubernetes and Strimzi put files in a pod: additional volumes, service account tokens, generated stores.
@@ -148,6 +156,9 @@ func loadKeystore(p props, cfg *tls.Config) error {
 	}
 	if err != nil {
 		return s.explain(key, err)
+	}
+	if len(pairs) > 1 {
+		p.note(key, "the store has several private keys; the first from a CA that the broker accepts is used, but Java may choose another")
 	}
 	cfg.Certificates = pairs
 	// As in Java, the CAs that the broker lists choose among several keys. If none fits, the first is sent, so that the broker says why.

@@ -3,37 +3,64 @@ package security
 import (
 	"cmp"
 	"context"
+	"crypto/tls"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
+	"maps"
 	"net/http"
 	"net/url"
 	"strings"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
-	"github.com/mm2doctor/mm2doctor/internal/limit"
 )
 
-// tokenEndpoint requests OAuth 2 tokens with the client credentials grant (RFC 6749, 4.4), exactly as Kafka's client does. An OAuth library
-// would URL-encode the client ID and secret in the header, which Kafka by default does not (sasl.oauthbearer.header.urlencode).
+// tokenEndpoint requests OAuth 2 tokens (RFC 6749) exactly as Kafka's and Strimzi's clients do. An OAuth library would URL-encode the client
+// ID and secret in the header, which Kafka by default does not (sasl.oauthbearer.header.urlencode).
 type tokenEndpoint struct {
 	p          props
 	key        string // the property that configures the endpoint, for errors
 	url        string
 	id, secret string
-	form       url.Values
-	escape     bool
-	http       *http.Client
+	basicAuth  bool // send id and secret in the Authorization header
+	escape     bool // URL-encode them there
+	// Strimzi's handler encodes them only from 0.18 (Strimzi 1.2) on, and some providers do not decode them.
+	retryUnescaped bool
+	omitAccept     bool
+	form           url.Values
+	proofField     string      // the field of the form that proof fills for each request
+	proof          tokenSource // an assertion or a refresh token, or nil
+	http           *http.Client
+}
+
+func (t tokenEndpoint) setField(name, value string) {
+	if value != "" {
+		t.form.Set(name, value)
+	}
 }
 
 // kafkaTokenSource returns the token source configured for Kafka's own callback handler: a file or an HTTP endpoint.
-func kafkaTokenSource(l loginModule) (func(context.Context) (string, error), error) {
+func kafkaTokenSource(l loginModule) (tokenSource, error) {
 	p := l.p
-	if class := p.get(retrieverKey); strings.HasSuffix(class, ".JwtBearerJwtRetriever") {
-		return nil, p.err(retrieverKey, "the JWT bearer grant is not supported", tokenFileHint)
+	retriever := cmp.Or(p.get(retrieverKey), "DefaultJwtRetriever")
+	switch simpleName(retriever) {
+	case "DefaultJwtRetriever", "ClientCredentialsJwtRetriever", "FileJwtRetriever", "JwtBearerJwtRetriever":
+		return standardTokenSource(l, simpleName(retriever) == "JwtBearerJwtRetriever")
 	}
+	source, err := standardTokenSource(l, false)
+	if err != nil {
+		return nil, p.err(retrieverKey, "fetching tokens with the Java class "+retriever+" is not supported", "remove it; "+tokenFileHint)
+	}
+	p.note(retrieverKey, "the Java class is ignored; the token comes from "+endpointKey+", so the principal may differ from MirrorMaker 2's")
+	return source, nil
+}
+
+// standardTokenSource follows Kafka's own retrievers. With jwtBearer, an assertion is the grant (Kafka 4.1+, KIP-1139). Otherwise an
+// assertion authenticates the client, in preference to its secret (Kafka 4.3+, KIP-1258).
+func standardTokenSource(l loginModule, jwtBearer bool) (tokenSource, error) {
+	p := l.p
 	where := p.get(endpointKey)
 	if where == "" {
 		return nil, p.err(endpointKey, "it is not set, so no token can be requested", "set it to the URL of your identity provider's token endpoint, or to file:///PATH")
@@ -49,43 +76,40 @@ func kafkaTokenSource(l loginModule) (func(context.Context) (string, error), err
 		id:     cmp.Or(p.get("sasl.oauthbearer.client.credentials.client.id"), l.options["clientId"]),
 		secret: cmp.Or(p.get("sasl.oauthbearer.client.credentials.client.secret"), l.options["clientSecret"]),
 		escape: strings.EqualFold(p.get("sasl.oauthbearer.header.urlencode"), "true")}
-	if scope := cmp.Or(p.get("sasl.oauthbearer.scope"), l.options["scope"]); scope != "" {
-		t.form.Set("scope", scope)
+	t.setField("scope", cmp.Or(p.get("sasl.oauthbearer.scope"), l.options["scope"]))
+	hasSecret := t.id != "" && t.secret != ""
+	var unusable *PropertyError
+	if jwtBearer || p.get(assertionPrefix+"file") != "" || p.get(assertionPrefix+"claim.iss") != "" {
+		t.proof, err = assertionSource(p)
 	}
-	if t.id == "" || t.secret == "" {
+	switch {
+	case errors.As(err, &unusable) && hasSecret && !jwtBearer:
+		p.note(unusable.Key, unusable.Cause+"; the client secret is used instead of an assertion")
+		t.proof, t.basicAuth = nil, true
+	case err != nil:
+		return nil, err
+	case jwtBearer:
+		t.form.Set("grant_type", jwtBearerGrant)
+		t.form.Del("scope")
+		t.setField("scope", p.get("sasl.oauthbearer.scope")) // this retriever ignores the JAAS option
+		t.proofField = "assertion"
+	case t.proof != nil:
+		t.form.Set("client_assertion_type", jwtAssertionType)
+		t.setField("client_id", t.id)
+		t.proofField = "client_assertion"
+	case hasSecret:
+		t.basicAuth = true
+	default:
 		return nil, l.err("the login module has no clientId and clientSecret", "use "+exampleJAAS["OAUTHBEARER"])
 	}
 	t.http, err = l.httpClient("")
 	return t.fetch, err
 }
 
-func strimziTokenSource(l loginModule) (func(context.Context) (string, error), error) {
-	o := l.options
-	if token := o["oauth.access.token"]; token != "" {
-		return func(context.Context) (string, error) { return token, nil }, nil
-	}
-	if file := o["oauth.access.token.location"]; file != "" {
-		return tokenFile(l.p, jaasKey, file), nil
-	}
-	t := tokenEndpoint{p: l.p, key: jaasKey, url: o["oauth.token.endpoint.uri"], id: o["oauth.client.id"], secret: o["oauth.client.secret"], escape: true,
-		form: url.Values{"grant_type": {"client_credentials"}}}
-	for option, field := range map[string]string{"oauth.scope": "scope", "oauth.audience": "audience"} {
-		if o[option] != "" {
-			t.form.Set(field, o[option])
-		}
-	}
-	if t.url == "" || t.id == "" || t.secret == "" {
-		return nil, l.err("of Strimzi's token options, oauth.client.secret, oauth.access.token and oauth.access.token.location are supported, but none is fully configured",
-			"set oauth.token.endpoint.uri, oauth.client.id and oauth.client.secret")
-	}
-	var err error
-	t.http, err = l.httpClient("oauth.")
-	return t.fetch, err
-}
-
 // httpClient returns a client that uses the login module's ssl.* options. The top-level ssl.* properties apply only to brokers.
 func (l loginModule) httpClient(prefix string) (*http.Client, error) {
-	p := props{m: map[string]Property{}, used: map[string]string{}}
+	p := l.p
+	p.m, p.used = map[string]Property{}, map[string]string{}
 	for k, v := range l.options {
 		if k = strings.TrimPrefix(k, prefix); strings.HasPrefix(k, "ssl.") {
 			p.m[k] = Property{Key: k, Value: v, Origin: l.p.m[jaasKey].Origin}
@@ -95,13 +119,22 @@ func (l loginModule) httpClient(prefix string) (*http.Client, error) {
 	if err != nil {
 		return nil, err
 	}
+	p.noteIgnored("ssl.")
 	t := http.DefaultTransport.(*http.Transport).Clone()
 	t.TLSClientConfig = cfg
 	return &http.Client{Transport: t, Timeout: 15 * time.Second, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}, nil
 }
 
 func (t tokenEndpoint) fetch(ctx context.Context) (string, error) {
-	req, err := http.NewRequestWithContext(ctx, http.MethodPost, t.url, strings.NewReader(t.form.Encode()))
+	form := maps.Clone(t.form)
+	if t.proof != nil {
+		proof, err := t.proof(ctx)
+		if err != nil {
+			return "", err
+		}
+		form.Set(t.proofField, proof)
+	}
+	req, err := http.NewRequestWithContext(ctx, http.MethodPost, t.url, strings.NewReader(form.Encode()))
 	if err != nil {
 		return "", t.p.err(t.key, "it is not a valid URL", "use https://HOST/PATH")
 	}
@@ -109,14 +142,23 @@ func (t tokenEndpoint) fetch(ctx context.Context) (string, error) {
 	if t.escape {
 		id, secret = url.QueryEscape(id), url.QueryEscape(secret)
 	}
-	req.SetBasicAuth(id, secret)
+	if t.basicAuth {
+		req.SetBasicAuth(id, secret)
+	}
 	req.Header.Set("Content-Type", "application/x-www-form-urlencoded")
-	req.Header.Set("Accept", "application/json")
+	if !t.omitAccept {
+		req.Header.Set("Accept", "application/json")
+	}
 	res, err := t.http.Do(req)
 	if err != nil {
 		var u *url.Error
 		if errors.As(err, &u) {
 			err = u.Err // drop the URL, which may contain a password
+		}
+		if _, untrusted := errors.AsType[*tls.CertificateVerificationError](err); untrusted {
+			return "", t.p.err(t.key, "no token: the certificate of "+req.URL.Host+" is not accepted: "+err.Error(),
+				"check the host name, and name the provider's CA in the login module's option ssl.truststore.location "+
+					"(with Strimzi's handler: oauth.ssl.truststore.location; in a resource: tlsTrustedCertificates)")
 		}
 		return "", t.p.err(t.key, "no token: the endpoint "+req.URL.Host+" did not respond: "+err.Error(), "check the URL, and that this host can reach it")
 	}
@@ -135,9 +177,17 @@ func (t tokenEndpoint) fetch(ctx context.Context) (string, error) {
 	if errorCode.MatchString(answer.Error) {
 		said += " (" + answer.Error + ")"
 	}
+	clientRejected := res.StatusCode == http.StatusUnauthorized || answer.Error == "invalid_client" || answer.Error == "unauthorized_client"
 	switch {
-	case res.StatusCode == http.StatusUnauthorized, answer.Error == "invalid_client", answer.Error == "unauthorized_client":
-		return "", t.p.err(t.key, said, "check the client ID and secret; the client must be allowed to use the client_credentials grant")
+	case answer.Error == "invalid_grant":
+		return "", t.p.err(t.key, said, "check the user's password, the refresh token or the assertion: it is wrong or has expired")
+	case clientRejected && t.basicAuth && t.retryUnescaped && id+secret != t.id+t.secret:
+		t.escape = false
+		return t.fetch(ctx)
+	case clientRejected && t.basicAuth:
+		return "", t.p.err(t.key, said, "check the client ID and secret; the client must be allowed to use the "+form.Get("grant_type")+" grant")
+	case clientRejected:
+		return "", t.p.err(t.key, said, "check the client ID and the "+t.proofField+" against the client's registration at the provider")
 	case answer.Error == "invalid_scope":
 		return "", t.p.err(t.key, said, "correct or remove the scope")
 	case res.StatusCode/100 == 3:
@@ -154,11 +204,11 @@ func (t tokenEndpoint) fetch(ctx context.Context) (string, error) {
 var errorCode = lazy.MustCompile(`^[a-z_]{3,40}$`)
 
 // tokenFile rereads the file on every call, because another process renews the token.
-func tokenFile(p props, key, file string) func(context.Context) (string, error) {
+func tokenFile(p props, key, file string) tokenSource {
 	return func(context.Context) (string, error) {
-		b, err := limit.Credentials.ReadFile(file)
+		b, err := p.readFile(key, file)
 		if err != nil {
-			return "", p.err(key, "no token: "+err.Error(), "specify a file that this user can read and that contains only the token")
+			return "", err
 		}
 		return validateToken(p, key, strings.TrimSpace(string(b)))
 	}

@@ -53,18 +53,23 @@ func (r *resourceResolver) clusterSettings(rc resourceCluster) settings {
 	if b := rc.node.AtPath("bootstrapServers"); b != nil {
 		out.put("bootstrap.servers", r.nodeValue(b, rc.path+".bootstrapServers", RuleStrimziCluster))
 	}
-	protocol, sasl := "PLAINTEXT", saslMechanism(rc.node.AtPath("authentication"))
+	auth := rc.node.AtPath("authentication")
+	protocol, mechanism := "PLAINTEXT", saslMechanism(auth)
+	sasl := mechanism != "" || isCustom(auth) && isTrue(auth.AtPath("sasl"))
 	switch tls := isSet(rc.node.AtPath("tls")); {
-	case tls && sasl != "":
+	case tls && sasl:
 		protocol = "SASL_SSL"
-	case sasl != "":
+	case sasl:
 		protocol = "SASL_PLAINTEXT"
 	case tls:
 		protocol = "SSL"
 	}
 	out.put("security.protocol", operatorValue(protocol))
-	if sasl != "" {
-		out.put("sasl.mechanism", operatorValue(sasl))
+	if mechanism != "" {
+		out.put("sasl.mechanism", operatorValue(mechanism))
+	}
+	for _, f := range customConfig(auth) {
+		out.put(f.Key, r.fieldValue(f, rc.path+".authentication.config."+f.Key, RuleStrimziCluster))
 	}
 	for _, f := range rc.node.AtPath("config").EffectiveFields() {
 		if f.Value.IsScalar() {
@@ -74,7 +79,7 @@ func (r *resourceResolver) clusterSettings(rc resourceCluster) settings {
 	return out
 }
 
-// saslMechanism returns the SASL mechanism of an authentication section, or "" for no authentication or mutual TLS.
+// saslMechanism returns the SASL mechanism of an authentication section, or "" for no authentication, mutual TLS and type custom.
 func saslMechanism(auth *confdoc.Node) string {
 	switch t := auth.AtPath("type").ScalarText(); t {
 	case "plain":
@@ -83,17 +88,29 @@ func saslMechanism(auth *confdoc.Node) string {
 		return strings.ToUpper(t)
 	case "oauth":
 		return "OAUTHBEARER"
-	case "custom":
-		if m := auth.AtPath("config", "sasl.mechanism"); m.IsScalar() {
-			return m.ScalarText()
-		}
 	}
 	return ""
 }
 
+// isCustom reports whether an authentication section holds Kafka's own settings instead of references to Secrets.
+func isCustom(auth *confdoc.Node) bool { return auth.AtPath("type").ScalarText() == "custom" }
+
+// customConfig returns the settings of authentication type custom that the operator passes on.
+func customConfig(auth *confdoc.Node) (out []confdoc.Field) {
+	for _, f := range auth.AtPath("config").EffectiveFields() {
+		allowed := strings.HasPrefix(f.Key, "sasl.") || strings.HasPrefix(f.Key, "ssl.keystore.")
+		if isCustom(auth) && allowed && f.Value.IsScalar() {
+			out = append(out, f)
+		}
+	}
+	return out
+}
+
+func isTrue(n *confdoc.Node) bool { return n.IsScalar() && KubernetesScalarValue(n) == "true" }
+
 func (r *resourceResolver) secrets(rc resourceCluster) []EffectiveSetting {
 	var out []EffectiveSetting
-	if auth := rc.node.AtPath("authentication"); isSet(auth) {
+	if auth := rc.node.AtPath("authentication"); isSet(auth) && !isCustom(auth) {
 		e := r.nodeValue(auth, rc.path+".authentication", RuleStrimziCluster)
 		e.Value = auth.AtPath("type").ScalarText()
 		out = append(out, e)

@@ -1,7 +1,7 @@
 package conf
 
 import (
-	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
@@ -11,6 +11,31 @@ var loginModules = map[string]string{
 	"plain":         "org.apache.kafka.common.security.plain.PlainLoginModule",
 	"scram-sha-256": "org.apache.kafka.common.security.scram.ScramLoginModule",
 	"scram-sha-512": "org.apache.kafka.common.security.scram.ScramLoginModule",
+	"oauth":         "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule",
+}
+
+// secretOptionPrefix marks a setting that package security adds to the login module as one option. The content of a Secret, such as a
+// certificate, need not fit into JAAS text.
+const secretOptionPrefix = "sasl.jaas.option."
+
+// oauthFields maps the fields of authentication type oauth to the options of Strimzi's callback handler. Those for timeouts, retries,
+// metrics and the token's lifetime are left out. secretKey is the field that names the key, if the field refers to a Secret.
+var oauthFields = []struct{ field, option, secretKey string }{
+	{"clientId", "oauth.client.id", ""},
+	{"tokenEndpointUri", "oauth.token.endpoint.uri", ""},
+	{"scope", "oauth.scope", ""},
+	{"audience", "oauth.audience", ""},
+	{"grantType", "oauth.client.credentials.grant.type", ""},
+	{"username", "oauth.password.grant.username", ""},
+	{"accessTokenLocation", "oauth.access.token.location", ""},
+	{"clientAssertionLocation", "oauth.client.assertion.location", ""},
+	{"clientAssertionType", "oauth.client.assertion.type", ""},
+	{"includeAcceptHeader", "oauth.include.accept.header", ""},
+	{"clientSecret", "oauth.client.secret", "key"},
+	{"accessToken", "oauth.access.token", "key"},
+	{"refreshToken", "oauth.refresh.token", "key"},
+	{"clientAssertion", "oauth.client.assertion", "key"},
+	{"passwordSecret", "oauth.password.grant.password", "password"},
 }
 
 // credentials returns the client settings that the Strimzi operator derives from Kubernetes Secrets, with ${secrets:NAME:KEY} placeholders.
@@ -22,22 +47,11 @@ func (r *resourceResolver) credentials(rc resourceCluster) []EffectiveSetting {
 		out = append(out, e)
 	}
 	if certs := rc.node.AtPath("tls", "trustedCertificates"); len(certs.ListItems()) > 0 {
-		var refs []string
-		for _, c := range certs.ListItems() {
-			key := c.AtPath("certificate")
-			if key == nil {
-				key = c.AtPath("pattern")
-			}
-			refs = append(refs, secretRef(c.AtPath("secretName"), key))
-		}
 		path := rc.path + ".tls.trustedCertificates"
 		put(certs, path, "ssl.truststore.type", "PEM")
-		put(certs, path, "ssl.truststore.certificates", strings.Join(refs, "\n"))
+		put(certs, path, "ssl.truststore.certificates", certificateRefs(certs))
 	}
 	auth, path := rc.node.AtPath("authentication"), rc.path+".authentication"
-	if !isSet(auth) {
-		return out
-	}
 	ref := func(field, key string) string {
 		return secretRef(auth.AtPath(field, "secretName"), auth.AtPath(field, key))
 	}
@@ -47,35 +61,70 @@ func (r *resourceResolver) credentials(rc resourceCluster) []EffectiveSetting {
 		put(auth, path, "ssl.keystore.certificate.chain", ref("certificateAndKey", "certificate"))
 		put(auth, path, "ssl.keystore.key", ref("certificateAndKey", "key"))
 	case "plain", "scram-sha-256", "scram-sha-512":
-		put(auth, path, "sasl.jaas.config", fmt.Sprintf("%s required username=%s password=\"%s\";", loginModules[t], jaasQuote(auth.AtPath("username").ScalarText()), ref("passwordSecret", "password")))
+		put(auth, path, "sasl.jaas.config", loginModules[t]+" required"+jaasOption("username", auth.AtPath("username").ScalarText())+";")
+		put(auth, path, secretOptionPrefix+"password", ref("passwordSecret", "password"))
 	case "oauth":
-		options := ""
-		for _, o := range []struct{ option, field string }{{"oauth.client.id", "clientId"}, {"oauth.token.endpoint.uri", "tokenEndpointUri"}, {"oauth.scope", "scope"}, {"oauth.audience", "audience"}} {
-			if v := auth.AtPath(o.field); v.IsScalar() {
-				options += " " + o.option + "=" + jaasQuote(v.ScalarText())
-			}
-		}
-		for _, o := range []struct{ option, field string }{{"oauth.client.secret", "clientSecret"}, {"oauth.access.token", "accessToken"}} {
-			if isSet(auth.AtPath(o.field)) {
-				options += " " + o.option + "=\"" + ref(o.field, "key") + "\""
-			}
-		}
-		put(auth, path, "sasl.jaas.config", "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule required"+options+";")
+		put(auth, path, "sasl.jaas.config", loginModules[t]+" required"+oauthOptions(auth)+";")
 		put(auth, path, "sasl.login.callback.handler.class", "io.strimzi.kafka.oauth.client.JaasClientOauthLoginCallbackHandler")
+		for _, f := range oauthFields {
+			if f.secretKey != "" && isSet(auth.AtPath(f.field)) {
+				put(auth, path, secretOptionPrefix+f.option, ref(f.field, f.secretKey))
+			}
+		}
+		if certs := auth.AtPath("tlsTrustedCertificates"); len(certs.ListItems()) > 0 {
+			put(certs, path+".tlsTrustedCertificates", secretOptionPrefix+"oauth.ssl.truststore.certificates", certificateRefs(certs))
+		}
 	case "custom":
-		for _, f := range auth.AtPath("config").EffectiveFields() {
-			if f.Value.IsScalar() {
+		for _, f := range customConfig(auth) {
+			if strings.Contains(f.Value.ScalarText(), "${") { // a config provider may name a Secret
 				put(f.Value, path+".config."+f.Key, f.Key, f.Value.ScalarText())
 			}
 		}
 	}
-	return out
+	// The operator applies the cluster's config last, so its SASL settings win.
+	return slices.DeleteFunc(out, func(e EffectiveSetting) bool {
+		if strings.HasPrefix(e.Key, secretOptionPrefix) {
+			return rc.node.AtPath("config", "sasl.jaas.config").IsScalar()
+		}
+		return strings.HasPrefix(e.Key, "sasl.") && rc.node.AtPath("config", e.Key).IsScalar()
+	})
+}
+
+// oauthOptions returns the JAAS options of authentication type oauth that do not come from Secrets.
+func oauthOptions(auth *confdoc.Node) string {
+	options := ""
+	for _, f := range oauthFields {
+		if v := auth.AtPath(f.field); v.IsScalar() {
+			options += jaasOption(f.option, KubernetesScalarValue(v))
+		}
+	}
+	for _, f := range auth.AtPath("saslExtensions").EffectiveFields() {
+		options += jaasOption("oauth.sasl.extension."+f.Key, f.Value.ScalarText())
+	}
+	if isTrue(auth.AtPath("disableTlsHostnameVerification")) {
+		options += jaasOption("oauth.ssl.endpoint.identification.algorithm", "")
+	}
+	if len(auth.AtPath("tlsTrustedCertificates").ListItems()) > 0 {
+		options += jaasOption("oauth.ssl.truststore.type", "PEM")
+	}
+	return options
+}
+
+// jaasOption quotes a value without escaping it, as the operator does.
+func jaasOption(name, value string) string { return " " + name + `="` + value + `"` }
+
+func certificateRefs(certs *confdoc.Node) string {
+	var refs []string
+	for _, c := range certs.ListItems() {
+		key := c.AtPath("certificate")
+		if key == nil {
+			key = c.AtPath("pattern")
+		}
+		refs = append(refs, secretRef(c.AtPath("secretName"), key))
+	}
+	return strings.Join(refs, "\n")
 }
 
 func secretRef(name, key *confdoc.Node) string {
 	return "${secrets:" + name.ScalarText() + ":" + key.ScalarText() + "}"
-}
-
-func jaasQuote(s string) string {
-	return `"` + strings.NewReplacer(`\`, `\\`, `"`, `\"`).Replace(s) + `"`
 }

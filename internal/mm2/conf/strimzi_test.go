@@ -155,7 +155,8 @@ func TestStrimziCredentialsReferenceSecrets(t *testing.T) {
 	want := []string{
 		"a:16 ssl.truststore.type=PEM",
 		"a:16 ssl.truststore.certificates=${secrets:a-ca:ca.crt}",
-		`a:19 sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="mm2" password="${secrets:a-mm2:password}";`,
+		`a:19 sasl.jaas.config=org.apache.kafka.common.security.scram.ScramLoginModule required username="mm2";`,
+		"a:19 sasl.jaas.option.password=${secrets:a-mm2:password}",
 	}
 	if d := cmp.Diff(want, got); d != "" {
 		t.Errorf("(-want +got):\n%s", d)

@@ -1,0 +1,68 @@
+package security
+
+import (
+	"slices"
+	"strings"
+)
+
+// harmless lists, by prefix, the settings of Kafka 4.3 that need no note if they were not read. Any other unread setting gets one.
+var harmless = []string{
+	// Timeouts, retries and the timing of renewals.
+	"sasl.login.connect.", "sasl.login.read.", "sasl.login.retry.", "sasl.login.refresh.",
+	"sasl.kerberos.kinit.cmd", "sasl.kerberos.min.time.before.relogin", "sasl.kerberos.ticket.renew.",
+	// Java's source of random numbers, and its check of a token that the broker checks anyway.
+	"ssl.secure.random.implementation", "sasl.oauthbearer.jwt.validator.class", "sasl.oauthbearer.jwks.", "sasl.oauthbearer.expected.",
+	"sasl.oauthbearer.clock.skew.seconds", "sasl.oauthbearer.sub.claim.name", "sasl.oauthbearer.scope.claim.name",
+	// Read where they apply, so if unread they belong to a store or mechanism that is not in use.
+	"ssl.keystore.", "ssl.truststore.", "ssl.key.password", "sasl.kerberos.service.name", assertionPrefix, endpointKey, retrieverKey,
+	"sasl.oauthbearer.client.credentials.", "sasl.oauthbearer.scope", "sasl.oauthbearer.header.urlencode",
+	// Broker settings, which Kafka's clients ignore too.
+	"ssl.client.auth", "ssl.principal.mapping.rules", "sasl.enabled.mechanisms", "sasl.mechanism.", "sasl.server.",
+	"sasl.kerberos.principal.to.local.rules", "security.inter.broker.protocol",
+}
+
+// standardValues lists the values of unsupported settings that ask for what is done anyway.
+var standardValues = map[string][]string{
+	"ssl.protocol":               {"TLS", "TLSv1.3"},
+	"ssl.provider":               {"SunJSSE"},
+	"ssl.keymanager.algorithm":   {"SunX509", "NewSunX509", "PKIX"},
+	"ssl.trustmanager.algorithm": {"SunX509", "PKIX"},
+}
+
+// unsupportedOptions lists the options of supported login modules that affect authentication in Java but not here. Unknown options are
+// never named: with misplaced quotes, part of a password can look like one.
+var unsupportedOptions = []string{"awsMskRegionProvider", "awsShouldUseFips"}
+
+// note records that a setting has another effect here than in MirrorMaker 2, although a connection can be tried.
+func (p props) note(key, text string) {
+	text = key + ": " + text
+	if origin := p.m[key].Origin; origin != "" {
+		text = origin + ": " + text
+	}
+	if notes := p.noteList(); notes != nil && !slices.Contains(*notes, text) {
+		*notes = append(*notes, text)
+	}
+}
+
+// noteList returns where notes are collected, or nil.
+func (p props) noteList() *[]string { return nil }
+
+// noteIgnored notes each setting with the prefix that was not read and that may change the identity, the trust or the ciphers.
+func (p props) noteIgnored(prefix string) {
+	for _, key := range p.keys() {
+		_, read := p.used[key]
+		value := strings.TrimSpace(p.m[key].Value)
+		isHarmless := slices.ContainsFunc(harmless, func(start string) bool { return strings.HasPrefix(key, start) })
+		switch {
+		case read, isHarmless, value == "", !strings.HasPrefix(key, prefix):
+		case slices.Contains(standardValues[key], value), strings.HasPrefix(value, "org.apache.kafka.common.security."):
+		case key == "ssl.protocol" && value == p.get("ssl.enabled.protocols"):
+		case key == "ssl.protocol":
+			p.note(key, "it is ignored, so a newer TLS version may be used; limit the versions with ssl.enabled.protocols")
+		case key == "ssl.cipher.suites":
+			p.note(key, "it is ignored; Go's default cipher suites are offered")
+		default:
+			p.note(key, "it is not supported and is ignored, so this connection may differ from that of a Java client")
+		}
+	}
+}

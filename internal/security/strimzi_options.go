@@ -1,0 +1,44 @@
+package security
+
+import (
+	"maps"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/jaas"
+)
+
+// secretOptionPrefix marks a property that holds one option of the login module. Package conf passes the Secrets of a KafkaMirrorMaker2
+// resource in this way, because their content need not fit into JAAS text.
+const secretOptionPrefix = "sasl.jaas.option."
+
+// addSecretOptions adds the options that come from a resource's Secrets, with the values that MirrorMaker 2 gets. The Strimzi operator puts
+// a Secret between double quotes without escaping it. Up to 0.45 it first passes through a shell script and a properties file, which drop
+// final line breaks and resolve backslashes once more.
+func (l loginModule) addSecretOptions() error {
+	for _, key := range l.p.keys() {
+		option, ok := strings.CutPrefix(key, secretOptionPrefix)
+		if !ok {
+			continue
+		}
+		l.p.used[key] = l.p.m[key].Origin
+		content := l.p.m[key].Value
+		if option == "oauth.ssl.truststore.certificates" { // the operator builds a store of these
+			l.options[option] = content
+			continue
+		}
+		value := strings.TrimRight(content, "\r\n")
+		parsed, err := jaas.Parse("module required " + option + `="` + value + `";`)
+		if err != nil || len(parsed) != 1 {
+			return l.err("the Secret for "+option+" contains a double quote, a line break or a final backslash, which Strimzi does not escape, "+
+				"so MirrorMaker 2 cannot authenticate with it either", `write these as \", \n and \\ in the Secret, or choose a value without them`)
+		}
+		maps.Copy(l.options, parsed[0].Options)
+		if value != content {
+			l.p.note(jaasKey, "the Secret for "+option+" ends with a line break, which is ignored here; with Strimzi 0.46+ the connectors fail on it")
+		}
+		if l.options[option] != value {
+			l.p.note(jaasKey, "backslashes in the Secret for "+option+" are read as escapes, as with Strimzi 0.46+; earlier versions do that twice")
+		}
+	}
+	return nil
+}
