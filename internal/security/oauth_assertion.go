@@ -114,7 +114,8 @@ func assertionSigner(p props) (func(digest []byte) ([]byte, error), error) {
 			return append(r.FillBytes(make([]byte, 32)), s.FillBytes(make([]byte, 32))...), nil
 		}, nil
 	}
-	return nil, p.err(assertionPrefix+"algorithm", algorithm+" does not fit the private key", "use RS256 for an RSA key, ES256 for a P-256 key")
+	return nil, p.err(assertionPrefix+"algorithm", algorithm+" does not fit the private key",
+		"use RS256 for an RSA key, ES256 for a P-256 key")
 }
 
 // jwtPart encodes a header or payload, which holds only strings, finite numbers and parsed JSON.

@@ -69,7 +69,8 @@ func TestKafkaTokenRequests(t *testing.T) {
 			"client_assertion=h.p.s&client_assertion_type=" + jwtAssertionType + "&client_id=me&grant_type=client_credentials", ""},
 		{"the secret replaces a missing assertion", secret, []string{assertionPrefix + "file", assertion + ".not"},
 			"grant_type=client_credentials", basic},
-		{"JWT bearer grant", "", []string{assertionPrefix + "file", assertion, retrieverKey, bearer, "sasl.oauthbearer.scope", "s"},
+		{"JWT bearer grant", `scope="ignored"`,
+			[]string{assertionPrefix + "file", assertion, retrieverKey, bearer, "sasl.oauthbearer.scope", "s"},
 			"assertion=h.p.s&grant_type=" + jwtBearerGrant + "&scope=s", ""},
 		{"another retriever", secret, []string{retrieverKey, "com.example.Tokens"}, "grant_type=client_credentials", basic},
 	} {
@@ -106,7 +107,8 @@ func TestSignedAssertions(t *testing.T) {
 			Iat, Exp, Nbf      int64
 		}
 		err := json.Unmarshal(decoded(1), &c)
-		if err != nil || c.Iss != "me" || c.Sub != "from template" || c.Aud != "idp" || c.Jti == "" || c.Exp != c.Iat+100 || c.Nbf != c.Iat-60 {
+		if err != nil || c.Iss != "me" || c.Sub != "from template" || c.Aud != "idp" || c.Jti == "" ||
+			c.Exp != c.Iat+100 || c.Nbf != c.Iat-60 {
 			t.Errorf("claims %s, %v", decoded(1), err)
 		}
 		digest, signature := sha256.Sum256([]byte(parts[0]+"."+parts[1])), decoded(2)
@@ -125,12 +127,13 @@ func TestOAuthRefusals(t *testing.T) {
 	kafka := func(kv ...string) map[string]string {
 		return oauthProperties(newHandler, "", append(kv, endpointKey, "http://127.0.0.1:1/token")...)
 	}
+	const keyFileKey = assertionPrefix + "private.key.file"
 	ecKey := file(t, "key.pem", newPKI(t, "client").key)
 	for want, properties := range map[string]map[string]string{
 		"sasl.mechanism=PLAIN and sasl.jaas.config=":     oauthProperties(googleHandler, ""),
 		"Java class com.example.Tokens is not supported": kafka(retrieverKey, "com.example.Tokens"),
 		"no assertion can be signed":                     kafka(assertionPrefix+"claim.iss", "me"),
-		"RS256 does not fit the private key":             kafka(assertionPrefix+"claim.iss", "me", assertionPrefix+"private.key.file", ecKey),
+		"RS256 does not fit the private key":             kafka(assertionPrefix+"claim.iss", "me", keyFileKey, ecKey),
 		"a path inside the MirrorMaker 2 pod":            kafka(assertionPrefix+"file", "/mnt/mm2doctor-test/assertion"),
 	} {
 		if _, err := fromProperties(properties); err == nil || !strings.Contains(err.Error(), want) {

@@ -29,15 +29,18 @@ func (l loginModule) addSecretOptions() error {
 		value := strings.TrimRight(content, "\r\n")
 		parsed, err := jaas.Parse("module required " + option + `="` + value + `";`)
 		if err != nil || len(parsed) != 1 {
-			return l.err("the Secret for "+option+" contains a double quote, a line break or a final backslash, which Strimzi does not escape, "+
-				"so MirrorMaker 2 cannot authenticate with it either", `write these as \", \n and \\ in the Secret, or choose a value without them`)
+			return l.err("the Secret for "+option+" contains a double quote, a line break or a final backslash, "+
+				"which Strimzi does not escape, so MirrorMaker 2 cannot authenticate with it either",
+				`write these as \", \n and \\ in the Secret, or choose a value without them`)
 		}
 		maps.Copy(l.options, parsed[0].Options)
 		if value != content {
-			l.p.note(jaasKey, "the Secret for "+option+" ends with a line break, which is ignored here; with Strimzi 0.46+ the connectors fail on it")
+			l.p.note(jaasKey, "the Secret for "+option+" ends with a line break, which is ignored here; "+
+				"with Strimzi 0.46+ the connectors fail on it")
 		}
 		if l.options[option] != value {
-			l.p.note(jaasKey, "backslashes in the Secret for "+option+" are read as escapes, as with Strimzi 0.46+; earlier versions do that twice")
+			l.p.note(jaasKey, "backslashes in the Secret for "+option+" are read as escapes, as with Strimzi 0.46+; "+
+				"earlier versions do that twice")
 		}
 	}
 	return nil

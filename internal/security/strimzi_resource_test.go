@@ -108,7 +108,8 @@ func TestStrimziOAuthFields(t *testing.T) {
 		otherName + trust + "clientSecret: " + ref:       "not localhost",
 		"accessTokenLocation: /mnt/mm2doctor-test/token": "a path inside the MirrorMaker 2 pod",
 	} {
-		if _, err := firstSASLMessage(t, "authentication: {type: oauth, "+fields+"}", secret); err == nil || !strings.Contains(err.Error(), want) {
+		_, err := firstSASLMessage(t, "authentication: {type: oauth, "+fields+"}", secret)
+		if err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%s: %v", fields, err)
 		}
 	}
@@ -134,10 +135,11 @@ func TestStrimziPasswords(t *testing.T) {
 
 func TestStrimziCustomAuthenticationAndOverrides(t *testing.T) {
 	const login = `sasl.mechanism: PLAIN, sasl.jaas.config: 'a.PlainLoginModule required username="own" password="${secrets:ns/s:k}";'`
+	const overridden = "authentication: {type: plain, username: u, passwordSecret: {secretName: s, password: other}}"
 	for fields, want := range map[string]string{
-		"authentication: {type: custom, sasl: true, config: {security.protocol: SSL, " + login + "}}":                           "\x00own\x00value",
-		"authentication: {type: custom, config: {" + login + "}}":                                                               "PLAINTEXT",
-		"authentication: {type: plain, username: u, passwordSecret: {secretName: s, password: other}}, config: {" + login + "}": "\x00own\x00value",
+		"authentication: {type: custom, sasl: true, config: {security.protocol: SSL, " + login + "}}": "\x00own\x00value",
+		"authentication: {type: custom, config: {" + login + "}}":                                     "PLAINTEXT",
+		overridden + ", config: {" + login + "}":                                                      "\x00own\x00value",
 	} {
 		if got, err := firstSASLMessage(t, fields, map[string][]byte{"k": []byte("value")}); err != nil || got != want {
 			t.Errorf("%s: %q, %v", fields, got, err)

@@ -17,8 +17,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 )
 
-// tokenEndpoint requests OAuth 2 tokens (RFC 6749) exactly as Kafka's and Strimzi's clients do. An OAuth library would URL-encode the client
-// ID and secret in the header, which Kafka by default does not (sasl.oauthbearer.header.urlencode).
+// tokenEndpoint requests OAuth 2 tokens (RFC 6749) exactly as Kafka's and Strimzi's clients do. An OAuth library would URL-encode the
+// client ID and secret in the header, which Kafka by default does not (sasl.oauthbearer.header.urlencode).
 type tokenEndpoint struct {
 	p          props
 	key        string // the property that configures the endpoint, for errors
@@ -185,7 +185,8 @@ func (t tokenEndpoint) fetch(ctx context.Context) (string, error) {
 		t.escape = false
 		return t.fetch(ctx)
 	case clientRejected && t.basicAuth:
-		return "", t.p.err(t.key, said, "check the client ID and secret; the client must be allowed to use the "+form.Get("grant_type")+" grant")
+		return "", t.p.err(t.key, said,
+			"check the client ID and secret; the client must be allowed to use the "+form.Get("grant_type")+" grant")
 	case clientRejected:
 		return "", t.p.err(t.key, said, "check the client ID and the "+t.proofField+" against the client's registration at the provider")
 	case answer.Error == "invalid_scope":

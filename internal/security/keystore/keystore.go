@@ -27,7 +27,7 @@ var (
 	ErrCorrupt               = errors.New("the file is truncated or corrupt")
 	ErrBareCertificate       = errors.New("it is a single DER certificate, not a store")
 	ErrUnreadableCertificate = errors.New("one of its certificates cannot be parsed")
-	ErrKeyType               = errors.New("its private key is not a valid RSA, EC or Ed25519 key; RSASSA-PSS, DSA and Ed448 keys are not supported")
+	ErrKeyType               = errors.New("its private key is not a valid RSA, EC or Ed25519 key; RSASSA-PSS and DSA are not supported")
 )
 
 type UnsupportedError struct{ Format string }

@@ -160,7 +160,7 @@ func (s *pkcs12Store) decryptSafes() (certs []*x509.Certificate, keys []crypto.P
 		case err == nil:
 			certs = append(certs, found...)
 		case errors.As(err, &unknown):
-			return nil, nil, &UnsupportedError{"this form of PKCS#12 store (" + string(unknown) + ")"}
+			return nil, nil, &UnsupportedError{"this form of PKCS#12 store (" + strings.TrimSuffix(string(unknown), " is not supported") + ")"}
 		case strings.HasPrefix(err.Error(), "x509: "):
 			return nil, nil, fmt.Errorf("%w: %w", ErrUnreadableCertificate, err)
 		case safe.Type.Equal(oidData):
