@@ -60,6 +60,7 @@ nfpms:
       - { src: .release/share/doc/mm2doctor, dst: /usr/share/doc/mm2doctor, packager: rpm, type: tree }
       - { src: .release/share/doc/mm2doctor, dst: /usr/share/doc/mm2doctor, packager: deb }
       - { src: .release/share/doc/mm2doctor, dst: /usr/share/doc/mm2doctor, packager: apk }
+      - { src: mm2doctor, dst: /usr/bin/kubectl-mm2doctor, type: symlink, file_info: { mtime: "{{ .CommitDate }}" } }
       - { src: .release/share/man/man1/*, dst: /usr/share/man/man1/ }
       - { src: .release/share/bash-completion/completions/*, dst: /usr/share/bash-completion/completions/ }
       - { src: .release/share/fish/vendor_completions.d/*, dst: /usr/share/fish/vendor_completions.d/ }
@@ -79,9 +80,19 @@ brews:
     license: Apache-2.0
     install: |
       bin.install "mm2doctor"
+      bin.install_symlink "mm2doctor" => "kubectl-mm2doctor"
       prefix.install "share"
     test: |
       system bin/"mm2doctor", "demo"
+
+# The manifest is a file of the release, for kubectl krew install --manifest-url.
+krews:
+  - skip_upload: true
+    repository: { owner: mm2doctor, name: krew-index }
+    homepage: *homepage
+    short_description: Diagnose Kafka MirrorMaker 2 and its offsets
+    description: *description
+    caveats: 'Printed commands call it mm2doctor. To make them work: ln -s kubectl-mm2doctor "${KREW_ROOT:-$HOME/.krew}/bin/mm2doctor"'
 
 kos:
   - disable: "{{ .IsSnapshot }}" # a snapshot would need a Docker engine
@@ -108,7 +119,7 @@ sboms:
 
 checksum:
   name_template: checksums.txt
-  extra_files: &installer
+  extra_files:
     - glob: fixtures/release/install.sh
 
 # Without a key: the certificate names the workflow and the tag.
@@ -126,7 +137,9 @@ release:
   github: { owner: mm2doctor, name: mm2doctor }
   prerelease: auto
   replace_existing_artifacts: true # a job that failed half way can be run again
-  extra_files: *installer
+  extra_files:
+    - glob: fixtures/release/install.sh
+    - { glob: dist/krew/mm2doctor.yaml, name_template: krew.yaml }
 
 snapshot:
   version_template: "{{ .Version }}" # so a snapshot of a tag is that release, bit for bit

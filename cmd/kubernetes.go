@@ -4,6 +4,8 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os/exec"
+	"path/filepath"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -57,4 +59,14 @@ func image() string {
 		tag = "latest"
 	}
 	return "ghcr.io/mm2doctor/mm2doctor:" + tag
+}
+
+// pluginAdvice tells a user who has only the kubectl plugin how to make printed commands work. program is the path that was started.
+func pluginAdvice(program string) string {
+	dir, name := filepath.Split(program)
+	if _, err := exec.LookPath("mm2doctor"); err == nil || name != "kubectl-mm2doctor" {
+		return ""
+	}
+	return "note: printed commands call mm2doctor, which is not on the PATH; add it: " +
+		shellLine([]string{"ln", "-s", name, filepath.Join(dir, "mm2doctor")}) + "\n"
 }

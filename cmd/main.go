@@ -81,6 +81,9 @@ func Main(args []string, s *term.Streams) (code int) {
 	}()
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
+	if s.CanPrompt() {
+		fmt.Fprint(s.Err, pluginAdvice(os.Args[0]))
+	}
 	var last epilogue = func(io.Writer) {}
 	ctx = context.WithValue(ctx, epilogueKey{}, &last)
 	defer func() { last(s.Err) }()

@@ -149,7 +149,7 @@ func newWorkspace(t *testing.T) *workspace {
 	files, err := txtar.ParseFile("testdata/manual/desk.txtar")
 	must(err)
 	for _, f := range files.Files {
-		must(os.WriteFile(filepath.Join(originals, f.Name), []byte(d.names.Replace(string(f.Data))), 0o600))
+		must(os.WriteFile(filepath.Join(originals, f.Name), []byte(d.names.Replace(string(f.Data))), 0o700))
 	}
 	must(os.CopyFS(d.dir, os.DirFS(originals)))
 	return d
@@ -182,7 +182,7 @@ func (d *workspace) run(t *testing.T, line string) (exit int, screen string) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
-	c := exec.CommandContext(ctx, "sh", "-c", `kubectl() { sh kubectl.sh "$@"; }; aws() { sh aws.sh "$@"; }; `+line)
+	c := exec.CommandContext(ctx, "sh", "-c", `PATH=$DESK:$PATH; aws() { sh aws.sh "$@"; }; `+line)
 	c.Dir, c.Env, c.WaitDelay = d.dir, d.env, time.Second
 	out, _ := c.CombinedOutput()
 	return c.ProcessState.ExitCode(), string(out)

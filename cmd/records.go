@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/formatters"
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/kube"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
@@ -109,6 +110,10 @@ func runRecords(ctx context.Context, o *recordsOptions) error {
 // assumed to contain records.
 func splitRecordAndConfigFiles(names []string) (records, configs []string, err error) {
 	for _, n := range names {
+		if kube.IsReference(n) {
+			configs = append(configs, n)
+			continue
+		}
 		if info, err := os.Stat(n); n == "-" || err == nil && info.Mode()&os.ModeNamedPipe != 0 {
 			records = append(records, n)
 			continue
