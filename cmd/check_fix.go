@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/lint/fix"
 	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 )
 
@@ -93,7 +94,7 @@ func replaceFile(name string, before, after []byte) error {
 	if err != nil {
 		return err
 	}
-	now, err := os.ReadFile(name)
+	now, err := limit.Configuration.ReadFile(name)
 	if err != nil {
 		return err
 	}

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"io/fs"
-	"os"
 	"path/filepath"
 	"time"
 
@@ -14,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/diagnose/lint/fix"
 	"github.com/mm2doctor/mm2doctor/diagnose/lint/suppress"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 )
 
 func (o *checkRun) suppressOptions(texts []fix.File) (suppress.Options, error) {
@@ -41,7 +41,7 @@ func (o *checkRun) suppressOptions(texts []fix.File) (suppress.Options, error) {
 // readSettings reads the given settings file, or .mm2doctor.yaml by default. It returns nil if the default file does not exist.
 func readSettings(given string) (*suppress.ProjectConfig, error) {
 	name := cmp.Or(given, settingsFile)
-	b, err := os.ReadFile(name)
+	b, err := limit.Credentials.ReadFile(name)
 	switch {
 	case err == nil:
 		s, err := suppress.ParseProjectConfig(name, b)
@@ -50,7 +50,7 @@ func readSettings(given string) (*suppress.ProjectConfig, error) {
 		}
 		return s, nil
 	case given != "" || !errors.Is(err, fs.ErrNotExist):
-		return nil, usageError("--settings %s: %v; specify a readable settings file", name, err)
+		return nil, usageError("--settings: %v; specify a readable settings file", err)
 	}
 	return nil, nil
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 	"github.com/mm2doctor/mm2doctor/translate/compare/render"
@@ -119,6 +120,9 @@ func (o *compareOptions) reportOutputs(inputs []string) ([]output, error) {
 func (o *compareOptions) writeReport(outs []output, report *compare.Report) error {
 	err := writeOutputs(outs, o.streams, func(w io.Writer, screen term.Screen, format string) error {
 		if format == "json" {
+			if report.Shard != nil {
+				w = limit.Shard.Writer("", w)
+			}
 			return term.WriteIndentedJSON(w, report)
 		}
 		return render.WriteText(w, report, render.Options{Screen: screen, Verbose: o.Verbose, Quiet: o.Quiet, Now: o.now()})

@@ -7,6 +7,7 @@ import (
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
 
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 )
@@ -58,7 +59,8 @@ func readShardReport(name string) (*compare.Report, error) {
 		return nil, usageError("%v; specify the files that the shards wrote with -o json=FILE", err)
 	}
 	defer file.Close()
-	report, err := compare.ReadShardReport(transform.NewReader(file, unicode.BOMOverride(transform.Nop))) // PowerShell's > writes UTF-16
+	text := transform.NewReader(file, unicode.BOMOverride(transform.Nop)) // PowerShell's > writes UTF-16
+	report, err := compare.ReadShardReport(limit.WithSize(text, limit.SizeOf(file)))
 	if err != nil {
 		return nil, usageError("%s cannot be merged: %v", name, err)
 	}

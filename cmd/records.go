@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/formatters"
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
@@ -117,7 +118,7 @@ func splitRecordAndConfigFiles(names []string) (records, configs []string, err e
 		if err != nil {
 			return nil, nil, usageError("%v; specify a file of records or an mm2.properties", err)
 		}
-		head, err := io.ReadAll(io.LimitReader(f, 64<<10))
+		head, err := io.ReadAll(io.LimitReader(f, limit.HeadBytes))
 		f.Close()
 		if err != nil {
 			return nil, nil, usageError("%s: %v", n, err)

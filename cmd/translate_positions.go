@@ -5,19 +5,17 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"os"
 	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/render"
 )
-
-const maxOffsetsFile = 256 << 20
 
 // readUserOffsets parses --position and --from-file: source offsets to translate, or target offsets to commit for groups.
 func (o *translateOptions) readUserOffsets() error {
@@ -52,18 +50,12 @@ func (o *translateOptions) readUserOffsets() error {
 }
 
 func (o *translateOptions) readOffsetsFile() ([]byte, error) {
-	in := o.streams.In
-	if o.FromFile != "-" {
-		f, err := os.Open(o.FromFile)
-		if err != nil {
-			return nil, err
-		}
-		defer f.Close()
-		in = f
-	}
-	text, err := io.ReadAll(io.LimitReader(in, maxOffsetsFile+1))
-	if len(text) > maxOffsetsFile {
-		return nil, fmt.Errorf("%s is larger than %d MiB, too large for an offsets file", o.FromFile, maxOffsetsFile>>20)
+	var text []byte
+	var err error
+	if o.FromFile == "-" {
+		text, err = limit.Offsets.ReadAll("standard input", o.streams.In)
+	} else {
+		text, err = limit.Offsets.ReadFile(o.FromFile)
 	}
 	text, _ = confdoc.DecodeUTF16(text)
 	return text, err

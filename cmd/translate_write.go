@@ -59,16 +59,16 @@ func (a *applyFlags) confirm(ctx context.Context, s *term.Streams, what string, 
 		return ctx.Err()
 	}
 	fmt.Fprintf(s.Err, "%s on cluster %s (%s).\nTo confirm, type the alias of the cluster to write to: ", what, to.Alias, strings.Join(to.Bootstrap, ","))
-	var line string
+	var line []byte
 	var err error
-	if stopped := input.RunOrAbandon(ctx, func() { line, err = bufio.NewReader(s.In).ReadString('\n') }); stopped != nil {
+	if stopped := input.RunOrAbandon(ctx, func() { line, err = bufio.NewReader(s.In).ReadSlice('\n') }); stopped != nil {
 		fmt.Fprintln(s.Err) // end the prompt line after an interrupt
 		return stopped
 	}
 	if err != nil && !errors.Is(err, io.EOF) {
 		return problem.Errorf(problem.WriteRefused, "reading the confirmation: %w; nothing was changed", err)
 	}
-	if got := strings.TrimSpace(line); got != to.Alias {
+	if got := strings.TrimSpace(string(line)); got != to.Alias {
 		return problem.New(problem.WriteRefused, plan.CodeWrongCluster, fmt.Sprintf("%q does not match %s: nothing was changed", got, to.Alias), "type the alias as shown in the plan, or choose another flow")
 	}
 	return nil

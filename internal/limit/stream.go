@@ -21,7 +21,7 @@ func (s Size) ReadFile(name string) ([]byte, error) {
 
 // ReadAll is io.ReadAll within the limit. It refuses an input of known size before reading it, and any other while reading.
 func (s Size) ReadAll(name string, r io.Reader) ([]byte, error) {
-	size := sizeOf(r)
+	size := SizeOf(r)
 	if err := s.Check(name, size); err != nil {
 		return nil, err
 	}
@@ -103,7 +103,7 @@ func Peek(r io.Reader) (head []byte, whole io.Reader) {
 	if err != nil {
 		rest = endedReader{err} // a terminal would wait for more input if it were read again
 	}
-	return b.Bytes(), WithSize(io.MultiReader(bytes.NewReader(b.Bytes()), rest), sizeOf(r))
+	return b.Bytes(), WithSize(io.MultiReader(bytes.NewReader(b.Bytes()), rest), SizeOf(r))
 }
 
 type endedReader struct{ err error }
@@ -118,8 +118,8 @@ type sizedReader struct {
 	size int64
 }
 
-// sizeOf returns 0 if the size is unknown, as for a pipe or device.
-func sizeOf(r io.Reader) int64 {
+// SizeOf returns the size of an input, or 0 if it is unknown, as for a pipe or device.
+func SizeOf(r io.Reader) int64 {
 	switch r := r.(type) {
 	case sizedReader:
 		return max(r.size, 0)

@@ -10,6 +10,7 @@ import (
 	"io"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -56,9 +57,9 @@ func ReadJournal(r io.Reader) (*JournalContents, error) {
 	br := bufio.NewReaderSize(r, 1<<16)
 	var cut error // parse error of an incomplete line; ignored if that line is the last or a KindResume entry follows
 	for n := 1; ; n++ {
-		line, err := br.ReadBytes('\n')
+		line, err := limit.JournalLine.ReadLine(br)
 		if err != nil && err != io.EOF {
-			return nil, err
+			return nil, fmt.Errorf("line %d: %w", n, err)
 		}
 		j.size += int64(len(line))
 		whole := err == nil

@@ -1,38 +1,33 @@
 package compare
 
 import (
+	"bytes"
 	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"maps"
 	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 )
 
-// maxShardFileBytes is enough for several hundred thousand partitions.
-const maxShardFileBytes = 256 << 20
-
 // ReadShardReport reads the JSON result of one shard, and checks that it is consistent.
-func ReadShardReport(in io.Reader) (*Report, error) { return readShardReport(in, maxShardFileBytes) }
-
-func readShardReport(in io.Reader, maxBytes int64) (*Report, error) {
-	limited := &io.LimitedReader{R: in, N: maxBytes + 1}
-	decoder, r := json.NewDecoder(limited), new(Report)
-	err := decoder.Decode(r)
+func ReadShardReport(in io.Reader) (*Report, error) {
+	text, err := limit.Shard.ReadAll("", in)
+	if err != nil {
+		return nil, err
+	}
+	decoder, r := json.NewDecoder(bytes.NewReader(text)), new(Report)
+	err = decoder.Decode(r)
 	_, afterEnd := decoder.Token()
 	_, isSyntax := errors.AsType[*json.SyntaxError](err)
-	_, isUnreadable := errors.AsType[*fs.PathError](err)
 	switch {
-	case limited.N == 0:
-		return nil, fmt.Errorf("it is larger than %d MB; use more shards", maxBytes>>20)
 	case errors.Is(err, io.EOF), errors.Is(err, io.ErrUnexpectedEOF):
 		return nil, errors.New("it is empty or truncated; run this shard again")
 	case isSyntax:
 		return nil, errors.New("it is not valid JSON; write each shard's result with -o json=FILE")
-	case isUnreadable:
-		return nil, err
 	case r.Command != "compare":
 		return nil, errors.New("it is not a result of mm2doctor compare")
 	case r.SchemaVersion != 1:

@@ -9,6 +9,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/translate/match"
 )
 
@@ -217,7 +218,7 @@ func shardFileFaults(t testing.TB) (good string, faults map[string]string) {
 		"":                                     "empty or truncated",
 		good[:len(good)/2]:                     "empty or truncated",
 		good + good:                            "more data after the result",
-		good + strings.Repeat(" ", 1<<20):      "larger than 1 MB",
+		good + strings.Repeat(" ", 1<<20):      "larger than 1 MiB",
 		"COMPLETE  a->b":                       "not valid JSON",
 		"[1]":                                  "not a result of mm2doctor compare",
 		with(`"compare"`, `"diagnose"`):        "not a result of mm2doctor compare",
@@ -235,9 +236,11 @@ func shardFileFaults(t testing.TB) (good string, faults map[string]string) {
 }
 
 func TestReadShardReportRefusesBadFiles(t *testing.T) {
+	defer func(was limit.Size) { limit.Shard = was }(limit.Shard)
+	limit.Shard.Bytes = 1 << 20
 	_, faults := shardFileFaults(t)
 	for text, want := range faults {
-		if _, err := readShardReport(strings.NewReader(text), 1<<20); err == nil || !strings.Contains(err.Error(), want) {
+		if _, err := ReadShardReport(strings.NewReader(text)); err == nil || !strings.Contains(err.Error(), want) {
 			t.Errorf("%.80s: %v, want %s", text, err, want)
 		}
 	}

@@ -12,10 +12,9 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/longjson"
 )
-
-const MaxFileBytes = 1 << 30
 
 // SetDigest sets Digest to the SHA-256 of the plan's JSON, taken with an empty digest field.
 func (p *Plan) SetDigest() {
@@ -123,7 +122,7 @@ func (p *Plan) Write(w io.Writer) error {
 	if err := p.CheckVersionAndDigest(); err != nil {
 		return err
 	}
-	return longjson.Write(w, p, longjson.Options{Indent: 1})
+	return longjson.Write(limit.Plan.Writer("", w), p, longjson.Options{Indent: 1})
 }
 
 var commandPattern = lazy.MustCompile(`"command":\s*"translate"`)
@@ -135,7 +134,7 @@ func IsPlanFile(head []byte) bool {
 
 func Read(r io.Reader) (*Plan, error) {
 	var p Plan
-	if err := decode(r, kindPlan, MaxFileBytes, SchemaVersion, &p); err != nil {
+	if err := decode(r, kindPlan, limit.Plan, SchemaVersion, &p); err != nil {
 		return nil, err
 	}
 	if err := p.CheckVersionAndDigest(); err != nil {
@@ -155,13 +154,10 @@ func (p *Plan) tryDecode(text []byte) bool {
 
 // decode reads a single JSON object of the given kind and a supported schema version. Unknown fields are ignored: any change in meaning
 // requires a new schema version.
-func decode(r io.Reader, kind string, limit int64, version int, into storedFile) error {
-	b, err := io.ReadAll(io.LimitReader(r, limit+1))
+func decode(r io.Reader, kind string, size limit.Size, version int, into storedFile) error {
+	b, err := size.ReadAll("", r)
 	if err != nil {
 		return fmt.Errorf("reading the %s: %w", kind, err)
-	}
-	if int64(len(b)) > limit {
-		return fmt.Errorf("the %s is larger than %d MiB and was not read", kind, limit>>20)
 	}
 	// Fast path: a valid file is parsed only once. The code below only finds out what is wrong with an invalid one.
 	if into.tryDecode(b) {

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"io"
 	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 )
 
 // maxLine is the longest line accepted in an offsets file: a group id and a topic name take about 32 KiB at most.
@@ -14,7 +16,7 @@ const maxLine = 1 << 16
 // or "topic,partition,offset" for the given group. The columns and the separator are detected from the header or the first row. Title lines
 // and comments are skipped.
 func ReadOffsetOverrides(r io.Reader, group string) (out []OffsetOverride, err error) {
-	text, err := io.ReadAll(r)
+	text, err := limit.Offsets.ReadAll("", r)
 	if err != nil {
 		return nil, err
 	}

@@ -6,6 +6,7 @@ import (
 	"io"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
@@ -103,13 +104,13 @@ func (s *State) Write(w io.Writer) error {
 	if err != nil {
 		return err
 	}
-	_, err = w.Write(b)
+	_, err = limit.State.Writer("", w).Write(b)
 	return err
 }
 
 func ReadState(r io.Reader) (*State, error) {
 	var s State
-	if err := decode(r, kindState, MaxFileBytes, failedOverStateVersion, &s); err != nil {
+	if err := decode(r, kindState, limit.State, failedOverStateVersion, &s); err != nil {
 		return nil, err
 	}
 	if err := s.unpack(); err != nil {

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/longjson"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -22,7 +23,7 @@ func WritePlanJSON(w io.Writer, p *plan.Plan) error {
 	if out.Findings == nil {
 		out.Findings = []finding.Finding{}
 	}
-	return longjson.Write(w, &out, longjson.Options{Indent: 2})
+	return longjson.Write(limit.Plan.Writer("", w), &out, longjson.Options{Indent: 2})
 }
 
 // WritePlanCSV writes "group,topic,partition,offset" for each partition with a translated offset, without a header, as input for

@@ -8,7 +8,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"net/http"
 	"net/url"
@@ -18,6 +17,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -63,8 +63,6 @@ func (m MirrorConnector) SourceAlias() string { return m.Properties["source.clus
 func (m MirrorConnector) TargetAlias() string {
 	return cmp.Or(m.Properties["target.cluster.alias"], "target")
 }
-
-const maxResponseBytes = 64 << 20
 
 // retryBudget returns how long all requests of one snapshot may together spend on retries: a third of the timeout, 5s by default.
 func (c *ConnectClient) retryBudget() time.Duration { return c.client().Timeout / 3 }
@@ -166,12 +164,13 @@ func (c *ConnectClient) getFrom(ctx context.Context, hc *http.Client, base, path
 		return "", fmt.Errorf("the Connect worker at %s: GET %s: %w; %s", shown, path, err, connectionHint(err))
 	}
 	defer resp.Body.Close()
-	body, err := io.ReadAll(io.LimitReader(resp.Body, maxResponseBytes+1))
+	body, err := limit.ConnectResponse.ReadAll("", limit.WithSize(resp.Body, resp.ContentLength))
+	_, tooLarge := errors.AsType[*limit.Error](err)
 	switch {
+	case tooLarge:
+		return "", fmt.Errorf("the Connect worker at %s: GET %s: %w", shown, path, err)
 	case err != nil:
 		return "", fmt.Errorf("the Connect worker at %s: GET %s: %w; %s", shown, path, err, connectionHint(err))
-	case len(body) > maxResponseBytes:
-		return "", fmt.Errorf("the Connect worker at %s: GET %s: the response is larger than %d bytes; is that the REST port?", shown, path, maxResponseBytes)
 	case (resp.StatusCode == http.StatusUnauthorized || resp.StatusCode == http.StatusForbidden) && user != "":
 		return "", fmt.Errorf("the Connect worker at %s: GET %s: %s; the worker rejected user %s with the password from --connect-url: "+
 			"correct the credentials, or allow the user to read connectors", shown, path, resp.Status, user)

@@ -6,13 +6,12 @@ import (
 	"errors"
 	"io"
 	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 )
 
-// Lines and stack traces are truncated to these sizes in bytes.
-const (
-	maxLineLen  = 64 << 10
-	maxTraceLen = 16 << 10
-)
+// maxTraceLen is the size in bytes to which a stack trace is truncated.
+const maxTraceLen = 16 << 10
 
 type event struct {
 	timestamp  int64 // ms; 0 if there is none
@@ -117,7 +116,7 @@ func mayStartBareEvent(now *event, above, line string) bool {
 
 // eachLine calls see for each line, truncating overlong ones. Lines share their backing memory, so callers must clone what they keep.
 func eachLine(r io.Reader, see func(string)) error {
-	in := bufio.NewReaderSize(r, maxLineLen)
+	in := bufio.NewReaderSize(r, limit.LogLineBytes)
 	for {
 		raw, err := in.ReadSlice('\n')
 		first := string(raw)

@@ -12,6 +12,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -71,7 +72,7 @@ func IsLog(head []byte) bool {
 		if err != nil {
 			return false
 		}
-		plain := make([]byte, 64<<10)
+		plain := make([]byte, limit.HeadBytes)
 		n, _ := io.ReadFull(z, plain) // head is only the start of the file, so an unexpected EOF is normal
 		head = plain[:n]
 	}

@@ -18,6 +18,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -161,7 +162,7 @@ func (j *Journal) encodeLine(v any) ([]byte, error) {
 		j.gzipWriter, _ = gzip.NewWriterLevel(&b, gzip.BestSpeed) // fails for an unknown level only
 	}
 	j.gzipWriter.Reset(&b)
-	err := errors.Join(json.NewEncoder(j.gzipWriter).Encode(v), j.gzipWriter.Close())
+	err := errors.Join(json.NewEncoder(limit.JournalLine.Writer("", j.gzipWriter)).Encode(v), j.gzipWriter.Close())
 	return b.Bytes(), err
 }
 

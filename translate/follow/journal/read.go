@@ -1,6 +1,7 @@
 package journal
 
 import (
+	"bufio"
 	"bytes"
 	"encoding/json"
 	"errors"
@@ -10,59 +11,93 @@ import (
 
 	"github.com/klauspost/compress/gzip"
 
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 )
 
-// lineReader holds the unread gzip members of a file.
-type lineReader []byte
+// lineReader reads the gzip members of a file one at a time.
+type lineReader struct {
+	file     *os.File
+	buffered *bufio.Reader // as an io.ByteReader, it keeps gzip from reading past the end of a member
+	endsTorn bool
+}
 
 // next decodes the next line. It returns false at the end of the file and at an incomplete last line.
 func (l *lineReader) next(into any) (bool, error) {
-	text, rest, err := firstMember(*l)
-	switch {
-	case err == nil:
-		*l = rest
+	position, err := l.file.Seek(0, io.SeekCurrent)
+	if err != nil {
+		return false, err
+	}
+	start := position - int64(l.buffered.Buffered())
+	text, err := nextMember(l.buffered)
+	if err == nil {
 		return true, json.Unmarshal(text, into)
-	case isTorn(*l):
+	}
+	if _, tooLarge := errors.AsType[*limit.Error](err); tooLarge {
+		return false, err
+	}
+	if rest, unread := l.readFrom(start); unread == nil && isTorn(rest) {
+		l.endsTorn = len(rest) > 0
 		return false, nil
 	}
 	return false, err
 }
 
-func firstMember(b []byte) (text, rest []byte, err error) {
-	r := bytes.NewReader(b)
+// readFrom returns the rest of the file, unless it is too long to be one incomplete line.
+func (l *lineReader) readFrom(start int64) ([]byte, error) {
+	info, err := l.file.Stat()
+	if err != nil {
+		return nil, err
+	}
+	size := info.Size() - start
+	return limit.JournalLine.ReadAll("", limit.WithSize(io.NewSectionReader(l.file, start, size), size))
+}
+
+func nextMember(r io.Reader) ([]byte, error) {
 	z, err := gzip.NewReader(r)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	z.Multistream(false)
-	text, err = io.ReadAll(io.LimitReader(z, plan.MaxFileBytes))
-	return text, b[len(b)-r.Len():], err
+	return limit.JournalLine.ReadAll("", z)
 }
 
 // isTorn reports whether b is a truncated gzip member with no other after it. It ignores the trailing zero bytes that a crash can leave.
 func isTorn(b []byte) bool {
 	const memberStart = "\x1f\x8b\x08\x00"
-	_, _, err := firstMember(bytes.TrimRight(b, "\x00"))
+	_, err := nextMember(bytes.NewReader(bytes.TrimRight(b, "\x00")))
 	return (errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF)) && bytes.LastIndex(b, []byte(memberStart)) <= 0
 }
 
-func (j *Journal) open(f file) (h Header, l lineReader, err error) {
-	b, err := os.ReadFile(j.path(f))
+// read returns the header of a file, and passes its rounds to each unless that is nil.
+func (j *Journal) read(f file, each func(round) error) (h Header, err error) {
+	in, err := os.Open(j.path(f))
 	if err != nil {
-		return h, l, err
+		return h, err
 	}
-	l = b
-	switch ok, err := l.next(&h); {
+	defer in.Close()
+	lines := &lineReader{file: in, buffered: bufio.NewReader(in)}
+	switch ok, err := lines.next(&h); {
 	case h.SchemaVersion > version:
-		return h, l, fmt.Errorf("%s has format %d, written by mm2doctor %s; this version reads formats up to %d: use the version that wrote it",
+		return h, fmt.Errorf("%s has format %d, written by mm2doctor %s; this version reads formats up to %d: use the version that wrote it",
 			j.path(f), h.SchemaVersion, h.Tool.Version, version)
 	case err != nil:
-		return h, l, j.damaged(f, err)
+		return h, j.damaged(f, err)
 	case !ok || h.SchemaVersion < 1:
-		return h, l, j.damaged(f, errors.New("it has no header"))
+		return h, j.damaged(f, errors.New("it has no header"))
 	}
-	return h, l, nil
+	for each != nil && err == nil {
+		var r round
+		ok, unread := lines.next(&r)
+		if unread != nil {
+			return h, j.damaged(f, unread)
+		}
+		if !ok {
+			j.LastEntryTruncated = lines.endsTorn
+			break
+		}
+		err = each(r)
+	}
+	return h, err
 }
 
 func (j *Journal) damaged(f file, err error) error {
@@ -70,23 +105,5 @@ func (j *Journal) damaged(f file, err error) error {
 }
 
 func (j *Journal) NewestHeader() (Header, error) {
-	h, _, err := j.open(j.files[len(j.files)-1])
-	return h, err
-}
-
-func (j *Journal) forEachRound(f file, each func(round) error) error {
-	_, l, err := j.open(f)
-	for err == nil {
-		var r round
-		ok, unread := l.next(&r)
-		if unread != nil {
-			return j.damaged(f, unread)
-		}
-		if !ok {
-			j.LastEntryTruncated = len(l) > 0
-			break
-		}
-		err = each(r)
-	}
-	return err
+	return j.read(j.files[len(j.files)-1], nil)
 }

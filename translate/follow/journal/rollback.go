@@ -32,7 +32,7 @@ func (j *Journal) WritesSince(ctx context.Context, moment time.Time, read GroupR
 	}
 	groups := map[string]*history{}
 	for _, f := range files {
-		err := j.forEachRound(f, func(r round) error {
+		_, err := j.read(f, func(r round) error {
 			// After the first round within the rollback period, include all later rounds: the clock may have been set back.
 			if r.Time >= moment.UnixMilli() || len(groups) > 0 {
 				mergeRound(ctx, groups, r, read)
@@ -49,7 +49,7 @@ func (j *Journal) WritesSince(ctx context.Context, moment time.Time, read GroupR
 // filesSince returns the files with writes at or after moment. It fails if any of them is missing or truncated.
 func (j *Journal) filesSince(moment time.Time) ([]file, error) {
 	for i := len(j.files) - 1; ; i-- {
-		h, _, err := j.open(j.files[i])
+		h, err := j.read(j.files[i], nil)
 		if err != nil || h.FirstWriteMs <= moment.UnixMilli() || j.files[i].number == 1 {
 			return j.files[i:], err
 		}
