@@ -92,6 +92,7 @@ func runCheck(ctx context.Context, o *checkOptions) error {
 			opts.VersionRange = b.Range
 		}
 	}
+	warnIfVersionIsNewer(o.streams.Err, "--mm2-version", o.MM2Version)
 	settings, err := readSettings(o.Settings)
 	if err != nil {
 		return err

@@ -31,6 +31,7 @@ func (o *checkOptions) reportUpgrade(files []lint.File, opts lint.Options) error
 	if err != nil {
 		return err
 	}
+	warnIfVersionIsNewer(o.streams.Err, "--upgrade-to", o.UpgradeTo)
 	u, err := lint.CheckUpgrade(files, opts, to)
 	if err != nil {
 		return usageError("%v; specify it with --mm2-version", err)

@@ -68,6 +68,11 @@ func Releases() []Version {
 	return out
 }
 
+func NewestRelease() Version {
+	newest := releases[len(releases)-1]
+	return V(newest.major, newest.minor, newest.last)
+}
+
 // UnreleasedFixVersions returns the versions that Jira lists as fix versions but that were never published.
 func UnreleasedFixVersions() []Version {
 	return []Version{V(3, 3, 3), V(3, 4, 2), V(3, 5, 3), V(3, 6, 3)}

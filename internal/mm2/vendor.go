@@ -23,6 +23,12 @@ func (b VendorBuild) ExactApacheRelease() (Version, bool) {
 	return b.Range.From, !b.Range.From.IsZero() && b.Range.From.Compare(b.Range.To) == 0
 }
 
+// MayBeNewerThanKnown reports whether the build has an unknown numbering, or a later minor version than the newest known release.
+func (b VendorBuild) MayBeNewerThanKnown() bool {
+	newest := NewestRelease()
+	return b.Range.To.IsZero() || b.Range.To.AtLeast(newest.Major, newest.Minor+1, 0)
+}
+
 // LowestApacheReleaseOf returns the lowest Apache release that a version string such as "7.6.1-ccs" may stand for. It returns the zero Version if the
 // string is invalid or may stand for several minor versions.
 func LowestApacheReleaseOf(text string) Version {
@@ -84,7 +90,7 @@ func ParseVendorBuild(text string) (VendorBuild, error) {
 	if line, ok := confluentToApache[fmt.Sprintf("%d.%d", major, minor)]; ok {
 		return vendorBuild(b, "Confluent", line[0], line[1], 0, fmt.Sprintf("Confluent %d.%d is built from Apache Kafka %d.%d", major, minor, line[0], line[1]))
 	}
-	if major > releases[len(releases)-1].major || confluentTag.MatchString(image) {
+	if major > NewestRelease().Major || confluentTag.MatchString(image) {
 		return VendorBuild{b.Text, VersionRange{From: V(2, 4, 0)}, "unknown", fmt.Sprintf("%d.%d matches neither Apache's version numbering nor that of a known vendor", major, minor)}, nil
 	}
 	switch {
