@@ -161,9 +161,10 @@ func (o *followOptions) enableWrites(ctx context.Context, s *session.Session, f 
 
 // runRounds syncs the group offsets once per --interval. A signal is the normal way to stop it and is not an error.
 func (o *followOptions) runRounds(ctx context.Context, s *session.Session, f *follow.Follower, monitor *follow.MetricsHandler) error {
+	events := term.NewEscapingWriter(term.NewWorkflowCommandGuard(o.streams.Out))
 	last, err := f.Run(ctx, follow.LoopConfig{
 		Interval: o.Interval, Once: o.Once, Monitor: monitor, Clients: s.Clients,
-		Log:         &follow.EventLog{Writer: term.NewEscapingWriter(o.streams.Out), JSON: o.Format == "json", Verbose: o.Verbose, Quiet: o.Quiet},
+		Log:         &follow.EventLog{Writer: events, JSON: o.Format == "json", Verbose: o.Verbose, Quiet: o.Quiet},
 		LogRequired: o.DryRun && (o.Once || o.State == "" && o.Listen == ""),
 		Sleep: func(ctx context.Context, d time.Duration) error {
 			o.streams.EndProgress()

@@ -48,6 +48,9 @@ func writeOutputs(outs []output, streams *term.Streams, write func(io.Writer, te
 		if out.format != "text" {
 			w = streams.MachineReadableOut()
 		}
+		if slices.Contains([]string{"text", "brief", "markdown"}, out.format) {
+			w = term.NewWorkflowCommandGuard(w)
+		}
 		var file *os.File
 		if out.file != "" {
 			var err error

@@ -104,7 +104,8 @@ func (o *translateOptions) applyNow(ctx context.Context, m *planResult, outs []o
 		}
 	}
 	if !o.Quiet {
-		if err := render.WritePlanText(shown, m.plan, render.Options{Screen: term.NewScreen(shown, o.streams.Env), Verbose: o.Verbose, IsBeingApplied: true}); err != nil {
+		opts := render.Options{Screen: term.NewScreen(shown, o.streams.Env), Verbose: o.Verbose, IsBeingApplied: true}
+		if err := render.WritePlanText(term.NewWorkflowCommandGuard(shown), m.plan, opts); err != nil {
 			return err
 		}
 		fmt.Fprintln(shown)

@@ -378,6 +378,11 @@ func (l *linter) addDedicatedSetup(file string, p *confdoc.Properties, diags []c
 		p = p.WithEntry("clusters", list)
 		s.props = p
 	}
+	if err := conf.CheckClusterCount(p); err != nil {
+		l.add(draft{slug: "syntax-error", severity: finding.Error, at: location{file, max(err.Line, 1), 1, "clusters"},
+			cause: sentence(err.Reason), consequence: "The file was not checked.", fixes: s.textOnlyFix("%s", sentence(err.Fix))})
+		return
+	}
 	if e, ok := p.Lookup("clusters"); !ok || !isUnresolved(e.Value) && !strings.ContainsAny(e.Value, `="'#`) &&
 		correctedAliases(p, e.Value) == "" { // resolve flows only if "clusters" is usable; a malformed value is reported separately
 		s.Deployment, _ = conf.ResolveMM2Properties(p, l.opts.Version)

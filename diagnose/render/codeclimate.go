@@ -23,8 +23,7 @@ type codeClimateIssue struct {
 	} `json:"location"`
 }
 
-// WriteCodeClimate writes a GitLab code quality report with one issue per finding location. The format requires a file, so findings without one
-// are put on line 1 of the first checked file, or of a file named "mm2doctor".
+// WriteCodeClimate writes a GitLab code quality report with one issue per finding location.
 func WriteCodeClimate(w io.Writer, fwf *FindingsWithFiles, _ Options) error {
 	out := []codeClimateIssue{}
 	seen := map[string]int{}
@@ -42,10 +41,7 @@ func WriteCodeClimate(w io.Writer, fwf *FindingsWithFiles, _ Options) error {
 			}
 			x.Location.Path, x.Location.Lines.Begin = s.path, max(s.Line, 1)
 			if s.path == "" {
-				x.Location.Path = "mm2doctor"
-				if len(fwf.Files) > 0 {
-					x.Location.Path = fwf.locate(finding.Subject{File: fwf.Files[0].Name}).path
-				}
+				x.Location.Path = fwf.fallbackPath()
 				if who := s.resource(f); who != "" {
 					x.Description = who + ": " + x.Description
 				}

@@ -261,3 +261,22 @@ func TestMarkdownFitsInAComment(t *testing.T) {
 		t.Errorf("%d bytes", b.Len())
 	}
 }
+
+// GitHub rejects a whole log in which one result has no file.
+func TestEverySARIFResultHasAFileAndLine(t *testing.T) {
+	for name, fwf := range map[string]*FindingsWithFiles{"lint": lintResult(), "diagnose": FindingsFromReport(broken(), finding.Error, 1),
+		"no subject": {Findings: []finding.Finding{{Code: 1, Cause: "unreachable"}}}} {
+		results := sarifOf(t, fwf).Results
+		if len(results) == 0 {
+			t.Errorf("%s: no results", name)
+		}
+		for _, r := range results {
+			if len(r.Locations) != 1 {
+				t.Fatalf("%s: %s has %d locations", name, r.RuleID, len(r.Locations))
+			}
+			if at := r.Locations[0].Physical; at == nil || at.Artifact.URI == "" || at.Region == nil || at.Region.StartLine < 1 {
+				t.Errorf("%s: %s is at %+v", name, r.RuleID, at)
+			}
+		}
+	}
+}

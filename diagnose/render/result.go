@@ -110,6 +110,14 @@ func (fwf *FindingsWithFiles) locate(s finding.Subject) location {
 	return out
 }
 
+// fallbackPath returns the file on whose first line a finding about a cluster is put, in formats that require a file.
+func (fwf *FindingsWithFiles) fallbackPath() string {
+	if len(fwf.Files) == 0 {
+		return "mm2doctor"
+	}
+	return fwf.locate(finding.Subject{File: fwf.Files[0].Name}).path
+}
+
 func slashPath(name string) string {
 	if name == "-" {
 		return "stdin"

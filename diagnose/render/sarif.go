@@ -207,12 +207,19 @@ func (fwf *FindingsWithFiles) sarifResult(f *finding.Finding, rules []sarifRule,
 	}
 	for i, s := range fwf.locations(f) {
 		loc := s.toSARIF(f)
+		if loc.Physical == nil { // GitHub rejects the whole log if one result has no file
+			loc.Physical = &sarifPhysical{Artifact: location{path: fwf.fallbackPath()}.uri()}
+			if who := s.resource(f); who != "" { // GitHub shows no logical locations
+				out.Message.Text = who + ": " + out.Message.Text
+			}
+		}
+		if loc.Physical.Region == nil {
+			loc.Physical.Region = &sarifRegion{StartLine: 1}
+		}
 		switch {
 		case i == 0:
 			out.Fingerprints = map[string]string{"mm2doctor/v1": fingerprint(seen, f, s)}
-			if loc.Physical != nil || loc.Logical != nil {
-				out.Locations = []sarifLocation{loc}
-			}
+			out.Locations = []sarifLocation{loc}
 		default:
 			n := i
 			loc.ID = &n

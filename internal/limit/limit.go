@@ -28,7 +28,9 @@ var (
 	Plan        = Size{1 << 30, "a plan", "plan fewer groups at a time, with --group"}
 	State       = Size{1 << 30, "a state file", "keep fewer groups in one file, with --group"}
 	Shard       = Size{1 << 30, "the result of a shard", "use more shards"}
-	JournalLine = Size{1 << 30, "a line of a journal", ""} // the first line of apply's journal holds the whole plan
+	JournalLine = Size{1 << 30, "a line of a journal", ""} // apply's first, which holds the plan, or a round of follow
+	// JournalEntry is a later line of apply's journal. It holds one group's commit, and a broker takes requests of 100 MiB by default.
+	JournalEntry = Size{256 << 20, "one group's entry in a journal", ""}
 )
 
 const (
@@ -36,6 +38,8 @@ const (
 	HeadBytes = 64 << 10
 	// LogLineBytes is how much of a log's line is used. The rest is skipped, since one dumped record must not make a log unusable.
 	LogLineBytes = 64 << 10
+	// Clusters limits the aliases of one mm2.properties. MirrorMaker 2 makes a flow of every pair, so the work grows with the square.
+	Clusters = 250
 )
 
 func (s Size) String() string {

@@ -12,17 +12,21 @@ var (
 	// quotesInput matches the exceptions with which Java rejects a value, and which quote it.
 	quotesInput = lazy.MustCompile(`NumberFormat|Parse|IllegalArgument|Mismatch|Malformed`)
 	// handlesRecords matches a failure within a converter or transform, whose exceptions may quote the record in any form.
-	handlesRecords = lazy.MustCompile(`Tolerance exceeded|Error encountered in task|DataException|SerializationException|JsonParseException|TransformationChain|\.fromConnect`)
+	handlesRecords = []string{"Tolerance exceeded", "Error encountered in task", "DataException", "SerializationException",
+		"JsonParseException", "TransformationChain", ".fromConnect"}
 )
 
 // IsRecordHandlingFailure reports whether a message or stack trace comes from a converter or transform.
-func IsRecordHandlingFailure(text string) bool { return handlesRecords.MatchString(text) }
+func IsRecordHandlingFailure(text string) bool { return containsAny(text, handlesRecords) }
 
 // QuotesItsInput reports whether the message of an exception of this class quotes the value that it rejects.
 func QuotesItsInput(class string) bool { return quotesInput.MatchString(class) }
 
 // WithoutRecordData cuts off the part of a message that prints a record.
 func WithoutRecordData(s string) string {
+	if !strings.ContainsAny(s, "{(:=") { // every match of recordData has one of these, and that search is slow
+		return s
+	}
 	if at := recordData.FindStringIndex(s); at != nil {
 		return s[:at[0]] + "[removed]"
 	}

@@ -81,7 +81,7 @@ type stream struct {
 func (s *stream) Write(b []byte) (int, error) {
 	s.line.erase()
 	if s.isStderr() {
-		return NewEscapingWriter(s.file).Write(b)
+		return NewEscapingWriter(NewWorkflowCommandGuard(s.file)).Write(b)
 	}
 	n, err := s.file.Write(b)
 	if err != nil {

@@ -3,6 +3,7 @@ package wire
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -57,6 +58,8 @@ func (c *Client) ReadConsumerOffsetsTopic(ctx context.Context, groups []string, 
 		return nil
 	case t.Err != nil:
 		return failAll(groups, t.Err)
+	case !kafka.HashesGroupsLikeKafka(md.ClusterID):
+		return failAll(groups, errors.New("the cluster is Redpanda, which assigns groups to this topic's partitions differently from Kafka"))
 	}
 	held := map[int32][]string{}
 	wanted := map[string]bool{}

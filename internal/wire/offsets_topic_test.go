@@ -3,8 +3,10 @@ package wire
 import (
 	"errors"
 	"slices"
+	"strings"
 	"testing"
 
+	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
@@ -105,5 +107,14 @@ func TestBrokerConfigs(t *testing.T) {
 	}
 	if ErrorCodeOf(c.wrapError("X", node{}, kafka.SecurityDisabled)) != kafka.SecurityDisabled {
 		t.Error("SECURITY_DISABLED is lost")
+	}
+}
+
+// On Redpanda, the partition that Kafka's hash names is another group's, and finding nothing there would prove nothing.
+func TestCommitsOnRedpandaAreUnknown(t *testing.T) {
+	k := fake(t, kfake.ClusterID("redpanda.1234"), kfake.SeedTopics(16, offsetsTopic))
+	bad := open(t, k.ListenAddrs(), nil).ReadConsumerOffsetsTopic(ctx(t), []string{"billing"}, 1<<20, ConsumerOffsetsHandlers{})
+	if err := bad["billing"]; err == nil || !strings.Contains(err.Error(), "Redpanda") {
+		t.Errorf("%v", bad)
 	}
 }

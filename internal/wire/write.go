@@ -28,6 +28,15 @@ type CommitOptions struct {
 	RetentionMs int64
 }
 
+// lastCommitVersionWithRetention is the last OffsetCommit version with a retention time, which Kafka 2.1 removed (KIP-211).
+const lastCommitVersionWithRetention = 4
+
+// RejectsCommitRetention reports whether the brokers are known to lack the OffsetCommit versions that CommitOptions.RetentionMs needs.
+func (c *Client) RejectsCommitRetention(ctx context.Context) bool {
+	req := kmsg.NewPtrOffsetCommitRequest()
+	return errors.Is(c.negotiate(ctx, c.anyNode(0), req, versionRangeOf(req.Key()).lo, lastCommitVersionWithRetention), errUnsupported)
+}
+
 // CommitResult is the outcome of one commit. Err is nil only if the broker confirmed it.
 type CommitResult struct {
 	OffsetCommit
@@ -54,7 +63,7 @@ func (c *Client) CommitOffsets(ctx context.Context, group string, commits []Offs
 	}
 	lo, hi := versionRangeOf(8).lo, versionRangeOf(8).hi
 	if o.RetentionMs > 0 {
-		hi = 4
+		hi = lastCommitVersionWithRetention
 	}
 	failed := writeToCoordinator(ctx, c, api, group, "grant Read on the group and on the topic", tps, func(ctx context.Context, n node, part []kafka.TopicPartition) map[kafka.TopicPartition]error {
 		req := kmsg.NewPtrOffsetCommitRequest()

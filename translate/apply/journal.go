@@ -10,7 +10,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -143,7 +142,7 @@ func (j *FileJournal) Append(es ...JournalEntry) error {
 	for _, e := range es {
 		line, err := j.checksums.encodeLine(e)
 		if err == nil {
-			err = limit.JournalLine.Check("", int64(len(line)))
+			err = lineLimit(e.Kind == KindHeader).Check("", int64(len(line)))
 		}
 		if err != nil {
 			return fmt.Errorf("journal %s: %w", j.path, err)

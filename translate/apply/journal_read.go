@@ -57,7 +57,7 @@ func ReadJournal(r io.Reader) (*JournalContents, error) {
 	br := bufio.NewReaderSize(r, 1<<16)
 	var cut error // parse error of an incomplete line; ignored if that line is the last or a KindResume entry follows
 	for n := 1; ; n++ {
-		line, err := limit.JournalLine.ReadLine(br)
+		line, err := lineLimit(j.Header.Plan == nil).ReadLine(br)
 		if err != nil && err != io.EOF {
 			return nil, fmt.Errorf("line %d: %w", n, err)
 		}
@@ -97,6 +97,13 @@ func ReadJournal(r io.Reader) (*JournalContents, error) {
 		return nil, ErrNoJournalHeader
 	}
 	return j, nil
+}
+
+func lineLimit(isHeader bool) limit.Size {
+	if isHeader {
+		return limit.JournalLine
+	}
+	return limit.JournalEntry
 }
 
 // isTruncatedLine reports whether a line is incomplete JSON or contains the zero bytes that a file system leaves after a crash.

@@ -5,8 +5,11 @@ import (
 	"errors"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 )
 
 func completeJournal(t testing.TB) string {
@@ -154,4 +157,29 @@ func FuzzReadLog(f *testing.F) {
 			t.Error(p.CheckVersionAndDigest())
 		}
 	})
+}
+
+func TestJournalLimitsLinesNotItsSize(t *testing.T) {
+	text := completeJournal(t)
+	longest := 0
+	for _, line := range slices.Collect(strings.Lines(text))[1:] {
+		longest = max(longest, len(line))
+	}
+	defer func(was limit.Size) { limit.JournalEntry = was }(limit.JournalEntry)
+	limit.JournalEntry.Bytes = int64(longest)
+	if j, err := ReadJournal(strings.NewReader(text)); err != nil || !j.Completed {
+		t.Errorf("at the limit: %v", err)
+	}
+	limit.JournalEntry.Bytes--
+	if _, err := ReadJournal(strings.NewReader(text)); !errors.As(err, new(*limit.Error)) || !strings.HasPrefix(err.Error(), "line ") {
+		t.Errorf("above the limit: %v", err)
+	}
+	j, err := CreateJournal(t.TempDir() + "/journal")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer j.Close()
+	if err := j.Append(JournalEntry{Kind: KindRefused, Reason: strings.Repeat("x", longest)}); !errors.As(err, new(*limit.Error)) || j.bytes > 0 {
+		t.Errorf("writing above the limit: %v, %d bytes", err, j.bytes)
+	}
 }

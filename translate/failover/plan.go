@@ -86,6 +86,13 @@ func (p *Planner) Plan(ctx context.Context, sel plan.Selection) (*plan.Plan, fet
 	if err := s.DeadlineErr(); err != nil {
 		return nil, p.stats, noPlanInTime(err)
 	}
+	writtenTo := p.Flow.Target
+	if p.opts.Reverse {
+		writtenTo = p.Flow.Source
+	}
+	if err := checkRetention(ctx, s, writtenTo, sel.Options); err != nil {
+		return nil, p.stats, err
+	}
 	wants, err := p.selectOffsets(ctx, &sel, &limit)
 	if err := cmp.Or(ctx.Err(), withKind(err)); err != nil {
 		return nil, p.stats, err

@@ -48,6 +48,9 @@ func (e *Executor) Apply(ctx context.Context, p *plan.Plan) (*Result, error) {
 		}
 		return &Result{Outcome: apply.OutcomeWithoutWrites(p, "apply", why, e.Options)}, nil
 	}
+	if err := checkRetention(ctx, e.Session, p.To.Alias, p.Options); err != nil {
+		return nil, err
+	}
 	t, err := e.confirmedTarget(ctx, p, fmt.Sprintf("This will set the committed offsets of %s in %s", finding.CountWithNoun(p.Summary.ToCommit, "partition"), finding.CountWithNoun(countGroupsToCommit(p), "group")))
 	if err != nil {
 		return nil, err

@@ -4,13 +4,16 @@ import (
 	"bytes"
 	"crypto/sha256"
 	"encoding/json"
+	"errors"
 	"fmt"
+	"io"
 	"os"
 	"reflect"
 	"strings"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -230,4 +233,30 @@ func FuzzReadFiles(f *testing.F) {
 			}
 		}
 	})
+}
+
+// Whatever can be written can be read: at the limit both work, and one byte above it neither does.
+func TestWritingAndReadingShareALimit(t *testing.T) {
+	for _, file := range []struct {
+		size  *limit.Size
+		write func(io.Writer) error
+		read  func(io.Reader) error
+	}{
+		{&limit.Plan, build(t, snapshotWith(), plan.Selection{}, nil).Write, func(r io.Reader) error { _, err := plan.Read(r); return err }},
+		{&limit.State, (&plan.State{Flow: "a->b"}).Write, func(r io.Reader) error { _, err := plan.ReadState(r); return err }},
+	} {
+		defer func(was limit.Size) { *file.size = was }(*file.size)
+		var text bytes.Buffer
+		if err := file.write(&text); err != nil {
+			t.Fatal(err)
+		}
+		for excess := range 2 {
+			file.size.Bytes = int64(text.Len() - excess)
+			for _, err := range []error{file.write(io.Discard), file.read(bytes.NewReader(text.Bytes()))} {
+				if errors.As(err, new(*limit.Error)) != (excess > 0) || excess == 0 && err != nil {
+					t.Errorf("%s, %d bytes above the limit: %v", file.size.Input, excess, err)
+				}
+			}
+		}
+	}
 }

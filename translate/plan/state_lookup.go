@@ -22,8 +22,8 @@ func (d *Draft) storedTranslation(x *rowDraft) *StoredTranslation {
 	}
 	// Prefer the group's own entry. If the source log was truncated, two groups at the same source offset can need different target
 	// offsets.
-	for _, s := range l.stored[l.firstAbove(r.sourceOffset()-1):l.firstAbove(r.sourceOffset())] {
-		if s.Group == x.owner.group.Group && !d.isNewerThanRow(s, r) {
+	for _, s := range l.byGroup[x.owner.group.Group] {
+		if s.Offset == r.sourceOffset() && !d.isNewerThanRow(s, r) {
 			return s
 		}
 	}

@@ -16,7 +16,8 @@ type storedOffsets struct {
 	// highWater records how far replication had got, as saved for groups that had consumed unreplicated records. Each entry's Target is a
 	// lower bound for the translation of any higher source offset.
 	highWater []*StoredTranslation
-	oldest    *StoredTranslation // the entry of stored or highWater that was saved first; nil if both are empty
+	byGroup   map[string][]*StoredTranslation // the entries of stored, in its order
+	oldest    *StoredTranslation              // the entry of stored or highWater that was saved first; nil if both are empty
 }
 
 func (d *Draft) storedOffsetsOf(x *rowDraft) *storedOffsets {
@@ -36,6 +37,10 @@ func (d *Draft) storedOffsetsOf(x *rowDraft) *storedOffsets {
 	slices.SortStableFunc(l.stored, func(a, b *StoredTranslation) int {
 		return cmp.Or(cmp.Compare(a.Offset, b.Offset), cmp.Compare(a.Time, b.Time))
 	})
+	l.byGroup = make(map[string][]*StoredTranslation, len(l.stored))
+	for _, s := range l.stored {
+		l.byGroup[s.Group] = append(l.byGroup[s.Group], s)
+	}
 	l.lowest = make([]*StoredTranslation, len(l.stored)+1)
 	for i, s := range slices.Backward(l.stored) {
 		if l.lowest[i] = l.lowest[i+1]; s.isExact() && s.Level != proof.Assumed && (l.lowest[i] == nil || s.Target < l.lowest[i].Target) {

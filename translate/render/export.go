@@ -40,7 +40,8 @@ func WritePlanCSV(w io.Writer, p *plan.Plan) error {
 			return fmt.Errorf("group %q cannot be written as CSV: it contains a line break, and kafka-consumer-groups.sh reads line by line; use -o json", g.TargetGroup)
 		}
 		cells := []string{g.TargetGroup, r.TargetTopic, strconv.Itoa(int(r.Partition)), strconv.FormatInt(*r.TargetOffset, 10)}
-		if plan.IsOffsetsFileComment(g.TargetGroup) { // encoding/csv would not quote it, and the line would be read as a comment
+		// encoding/csv would not quote these names, and the line would be read as a comment, or by a GitHub runner as a command.
+		if plan.IsOffsetsFileComment(g.TargetGroup) || strings.HasPrefix(g.TargetGroup, "::") {
 			text.WriteString(`"` + strings.ReplaceAll(g.TargetGroup, `"`, `""`) + `"`)
 			cells[0] = ""
 		}

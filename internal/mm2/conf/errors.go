@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -79,6 +80,9 @@ func (r *resolver) clusters() ([]string, error) {
 		}
 		list = mm2.SplitList(e.Value)
 	}
+	if err := CheckClusterCount(r.props); err != nil {
+		return nil, err
+	}
 	var out []string
 	for _, a := range list {
 		if a != "" && !slices.Contains(out, a) {
@@ -105,6 +109,18 @@ func (r *resolver) clusters() ([]string, error) {
 		err.Reason += fmt.Sprintf(" (the file has %q instead)", like.Key)
 	}
 	return nil, err
+}
+
+// CheckClusterCount returns an error if the file lists more clusters than mm2doctor resolves.
+func CheckClusterCount(p *confdoc.Properties) *Error {
+	e, _ := p.Lookup("clusters")
+	count := len(mm2.SplitList(e.Value))
+	if count <= limit.Clusters {
+		return nil
+	}
+	return &Error{File: p.Name, Line: e.Line, Summary: "too many clusters",
+		Reason: fmt.Sprintf("the file lists %d clusters, and mm2doctor's limit is %d", count, limit.Clusters),
+		Fix:    "pass copies of the file that each list only some of the clusters"}
 }
 
 // ByteOrderMarkAsLatin1 is the UTF-8 byte order mark as Java decodes it in a properties file (ISO 8859-1).

@@ -53,7 +53,7 @@ func Anonymize(s *snapshot.Snapshot, public string) (*snapshot.Snapshot, map[str
 func groupPartitions(s *snapshot.Snapshot, on *snapshot.Cluster) map[string]int32 {
 	topics := on.Topics.ValueOr(nil)
 	i := slices.IndexFunc(topics, func(t snapshot.Topic) bool { return t.Name == "__consumer_offsets" && len(t.Partitions) > 0 })
-	if s.Anonymous || i < 0 {
+	if s.Anonymous || i < 0 || !kafka.HashesGroupsLikeKafka(on.ID.ValueOr("")) {
 		return on.GroupPartitions
 	}
 	parts := map[string]int32{}

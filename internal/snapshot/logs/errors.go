@@ -60,8 +60,14 @@ func rootCause(message, trace string) (exception, text string, cause *mm2.Failur
 	if len(chain) > 0 {
 		innermost = chain[len(chain)-1]
 	}
-	all := exceptionName.FindAllStringSubmatchIndex(innermost, -1)
+	var all [][]int
+	if containsAny(innermost, "Exception", "Error") { // much faster than the search that it saves
+		all = exceptionName.FindAllStringSubmatchIndex(innermost, -1)
+	}
 	if all == nil {
+		if !strings.Contains(text, "_") { // every error code has one, and the search is slow
+			return "", text, cause
+		}
 		if m := errorCode.FindStringSubmatch(redact(text)); m != nil && !strings.HasPrefix(m[1], "SASL_") {
 			exception = m[1]
 		}
@@ -95,7 +101,7 @@ func firstMatch(re *lazy.Regexp, s string) string {
 
 // describeError returns what a warning or error says, or false if it is harmless.
 func describeError(e *event, message, connector string) (snapshot.LogError, bool) {
-	if mm2.IsHarmlessLog(message, e.trace != "") || cleanShutdown.MatchString(message) || cleanShutdown.MatchString(e.trace) {
+	if mm2.IsHarmlessLog(message, e.trace != "") || containsAny(message, cleanShutdown...) || containsAny(e.trace, cleanShutdown...) {
 		return snapshot.LogError{}, false
 	}
 	exception, text, cause := rootCause(message, e.trace)

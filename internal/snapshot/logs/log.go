@@ -136,8 +136,19 @@ func UnwrapContinuation(first, line string) (bare string, yes bool) {
 // secret matches values to redact: sensitive settings, credentials in URLs, and HTTP authorization values.
 var secret = lazy.MustCompile(`(?i)([\w.-]*(?:passw(?:or)?d|secret|token|credential|jaas\.config|user\.info|(?:api|access|private|account)[._-]?key)[\w.-]*["']?\s*[=:]\s*)("[^"]*"|'[^']*'|[^\s,;)}\]]+)|(://)[^/\s@]+@|\b((?:Basic|Bearer)\s+)[\w+/=._-]{6,}`)
 
+// secretWords has a part of every match of secret. Looking for these first saves most of the time that a distinct warning takes.
+var secretWords = []string{"passw", "secret", "token", "credential", "jaas.config", "user.info", "key", "://", "basic", "bearer"}
+
 func redact(s string) string {
-	return secret.ReplaceAllString(mm2.RedactInvalidValue(s), "$1$3$4[removed]")
+	s = mm2.RedactInvalidValue(s)
+	if !containsAny(strings.ToLower(s), secretWords...) {
+		return s
+	}
+	return secret.ReplaceAllString(s, "$1$3$4[removed]")
+}
+
+func containsAny(s string, phrases ...string) bool {
+	return slices.ContainsFunc(phrases, func(phrase string) bool { return strings.Contains(s, phrase) })
 }
 
 // shorten truncates a message and removes secrets and control characters.

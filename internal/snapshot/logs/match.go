@@ -19,13 +19,14 @@ var (
 	deniedPartitions = lazy.MustCompile(`Failed altering (?:consumer )?group offsets for the following partitions: \[([^\]]+)\]`)
 
 	// cleanShutdown matches harmless errors from closing the admin client during an offset commit (seen on 3.9.1).
-	cleanShutdown = lazy.MustCompile(`AdminClient is closing|The AdminClient thread has exited|Cannot accept new calls|WakeupException|InterruptedException|thread is shutting down`)
+	cleanShutdown = []string{"AdminClient is closing", "The AdminClient thread has exited", "Cannot accept new calls", "WakeupException",
+		"InterruptedException", "thread is shutting down"}
 )
 
 // matchProblems returns the known bugs and failures that a warning or error, including its stack trace, indicates.
 func matchProblems(e *event, message string) (out []snapshot.LogMessage) {
 	line, known := mm2.MatchWarnOrErrorLog(message, e.trace), bugsOf(e)
-	if line == nil && len(known) == 0 || cleanShutdown.MatchString(e.trace) || cleanShutdown.MatchString(message) {
+	if line == nil && len(known) == 0 || containsAny(e.trace, cleanShutdown...) || containsAny(message, cleanShutdown...) {
 		return nil
 	}
 	group := line.ExtractGroupID(message)

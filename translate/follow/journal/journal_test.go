@@ -3,12 +3,14 @@ package journal
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"os"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 )
 
@@ -140,5 +142,22 @@ func TestAJournalOfFormat1IsRead(t *testing.T) {
 	must(t, err)
 	if e := l.Entries[0]; e.Group != "billing" || e.Existed || len(e.Partitions) != 19 || e.Partitions[0].Before != nil || *e.Partitions[0].To != *offsetOnly(854) {
 		t.Errorf("%+v", e)
+	}
+}
+
+func TestJournalLimitsLinesNotFiles(t *testing.T) {
+	defer func(was limit.Size) { limit.JournalLine = was }(limit.JournalLine)
+	limit.JournalLine.Bytes = 1 << 10
+	j := journalWithRounds(t, 1<<20, 60) // one file, larger than the limit and than the reader's buffer
+	long := []apply.GroupOffsetChange{{Group: strings.Repeat("g", 1<<10), Partitions: []apply.JournalPartition{{Topic: "t", To: offsetOnly(1)}}}}
+	if err := j.AppendRound(time.Unix(61, 0), long, func(string) string { return "id" }); !errors.As(err, new(*limit.Error)) {
+		t.Errorf("writing above the limit: %v", err)
+	}
+	if before, to, err := since(j, time.Time{}); before != 0 || to != 60 || j.LastEntryTruncated || j.files[0].size < 4096 {
+		t.Errorf("%d -> %d in %d bytes, %v", before, to, j.files[0].size, err)
+	}
+	limit.JournalLine.Bytes = 50
+	if _, _, err := since(j, time.Time{}); !errors.As(err, new(*limit.Error)) {
+		t.Errorf("reading above the limit: %v", err)
 	}
 }

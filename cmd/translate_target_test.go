@@ -1,0 +1,100 @@
+package cmd
+
+import (
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/twmb/franz-go/pkg/kadm"
+	"github.com/twmb/franz-go/pkg/kfake"
+	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
+)
+
+// startPairWithGroup returns the target, and the flags for two clusters with the same record and a group that has read it on the source.
+func startPairWithGroup(t *testing.T, group string) (target *kfake.Cluster, flags []string) {
+	t.Helper()
+	for _, role := range []string{"source", "target"} {
+		c, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.ClusterID(role), kfake.SeedTopics(1, "orders", "__consumer_offsets"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		t.Cleanup(c.Close)
+		client, err := kgo.NewClient(kgo.SeedBrokers(c.ListenAddrs()...))
+		if err != nil {
+			t.Fatal(err)
+		}
+		defer client.Close()
+		err = client.ProduceSync(t.Context(), &kgo.Record{Topic: "orders", Value: []byte("x"), Timestamp: seriesBegin}).FirstErr()
+		if err == nil && role == "source" {
+			var offsets kadm.Offsets
+			offsets.AddOffset("orders", 0, 1, -1)
+			err = kadm.NewClient(client).CommitAllOffsets(t.Context(), group, offsets)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+		target, flags = c, append(flags, "--"+role, c.ListenAddrs()[0])
+	}
+	return target, flags
+}
+
+func TestKeepIsRefusedWithoutAnOldOffsetCommitVersion(t *testing.T) {
+	t.Chdir(t.TempDir())
+	target, clusters := startPairWithGroup(t, "billing")
+	translate := append([]string{"translate", "--by-content"}, clusters...)
+	if exit, out, errs := run(append(translate, "--keep", "30d", "--plan-out", "plan.json")...); exit != exitOK {
+		t.Fatalf("with all versions: exit %d, %s%s", exit, out, errs)
+	}
+	client, err := kgo.NewClient(kgo.SeedBrokers(target.ListenAddrs()...))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer client.Close()
+	versions, err := kmsg.NewPtrApiVersionsRequest().RequestWith(t.Context(), client)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for i, api := range versions.ApiKeys {
+		if api.ApiKey == kmsg.OffsetCommit.Int16() {
+			versions.ApiKeys[i].MinVersion = 6 // as MSK Serverless
+		}
+	}
+	target.ControlKey(kmsg.ApiVersions.Int16(), func(req kmsg.Request) (kmsg.Response, error, bool) {
+		target.KeepControl()
+		resp := *versions
+		resp.Version = req.GetVersion()
+		return &resp, nil, true
+	})
+	for _, args := range [][]string{{"translate", "apply", "plan.json", "--yes"}, append(translate, "--keep", "30d")} {
+		if exit, _, errs := run(args...); exit != exitRefused || !strings.Contains(errs, "plan again without --keep") {
+			t.Errorf("%v: exit %d, %s", args, exit, errs)
+		}
+	}
+	if files, _ := filepath.Glob("*"); len(files) != 1 {
+		t.Errorf("a journal was begun: %v", files)
+	}
+	if exit, out, errs := run(translate...); exit != exitOK {
+		t.Errorf("without --keep: exit %d, %s%s", exit, out, errs)
+	}
+}
+
+func TestGroupNameIsNoWorkflowCommand(t *testing.T) {
+	t.Chdir(t.TempDir())
+	_, clusters := startPairWithGroup(t, "::error::x")
+	lines := []string{"translate", "translate -v", "translate -o csv"}
+	if !testing.Short() { // it watches the group for 10 s
+		lines = append(lines, "translate --apply --yes -v")
+	}
+	for _, line := range lines {
+		_, out, errs := run(append(strings.Fields(line+" --by-content"), clusters...)...)
+		if !strings.Contains(out, "error::x") {
+			t.Errorf("%s does not name the group: %s%s", line, out, errs)
+		}
+		for printed := range strings.Lines(out) {
+			if strings.HasPrefix(strings.TrimSpace(printed), "::") {
+				t.Errorf("%s prints %q", line, printed)
+			}
+		}
+	}
+}

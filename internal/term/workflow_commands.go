@@ -1,0 +1,34 @@
+package term
+
+import "io"
+
+// NewWorkflowCommandGuard returns a writer for text that quotes untrusted names. A GitHub Actions runner executes output lines that begin
+// with "::", even if indented, or that contain "##[". The writer escapes the last character of either, in a way that JSON decodes the same.
+func NewWorkflowCommandGuard(w io.Writer) io.Writer { return &workflowCommandGuard{to: w} }
+
+type workflowCommandGuard struct {
+	to      io.Writer
+	last    [2]byte
+	visible int // visible ASCII characters in the line so far; any other byte may be part of a space that the runner trims
+}
+
+func (g *workflowCommandGuard) Write(b []byte) (int, error) {
+	out := make([]byte, 0, len(b))
+	for _, c := range b {
+		if c == ':' && g.last[1] == ':' && g.visible == 1 || c == '[' && g.last == [2]byte{'#', '#'} {
+			out = append(out, escape(rune(c))...)
+		} else {
+			out = append(out, c)
+		}
+		g.last = [2]byte{g.last[1], c}
+		if c == '\n' || c == '\r' {
+			g.visible = 0
+		} else if c > ' ' && c <= '~' {
+			g.visible++
+		}
+	}
+	if _, err := g.to.Write(out); err != nil {
+		return 0, err
+	}
+	return len(b), nil
+}
