@@ -138,7 +138,7 @@ func TestSARIF(t *testing.T) {
 	if x := run.Results[1]; x.RuleID != "MM2D-316/KAFKA-1" || run.Tool.Driver.Rules[x.RuleIndex].ID != "MM2D-316" || len(x.Related) != 1 || x.Level != "warning" {
 		t.Errorf("%+v", x)
 	}
-	if x := run.Results[2]; x.Locations[0].Physical != nil || x.Locations[0].Logical[0].Name != "a->b/billing/orders/3" || x.Level != "note" {
+	if x := run.Results[2]; x.Locations[0].Physical.Region.StartLine != 1 || x.Locations[0].Logical[0].Name != "a->b/billing/orders/3" || x.Level != "note" {
 		t.Errorf("%+v", x)
 	}
 	for _, rule := range run.Tool.Driver.Rules {
