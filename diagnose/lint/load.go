@@ -263,6 +263,7 @@ func (l *linter) addConnectSetup(cs []conf.Connector) {
 	type spot struct {
 		file string
 		line int
+		flow string // tells apart the connectors of a file without line breaks; empty for all on the line
 	}
 	// classless holds connectors without connector.class in their config, such as KafkaConnector resources, which use spec.class.
 	classes, classless := map[spot][]conf.Connector{}, map[string][]conf.Connector{}
@@ -270,7 +271,9 @@ func (l *linter) addConnectSetup(cs []conf.Connector) {
 		if c.Config.AtPath("connector.class") == nil {
 			classless[conf.FlowNameOfConnector(c)] = append(classless[conf.FlowNameOfConnector(c)], c)
 		} else {
-			classes[spot{c.File, c.Line}] = append(classes[spot{c.File, c.Line}], c)
+			for _, at := range []spot{{c.File, c.Line, conf.FlowNameOfConnector(c)}, {c.File, c.Line, ""}} {
+				classes[at] = append(classes[at], c)
+			}
 		}
 	}
 	for _, f := range s.Flows {
@@ -290,7 +293,11 @@ func (l *linter) addConnectSetup(cs []conf.Connector) {
 		}
 		for _, component := range allConnectors {
 			e, ok := f.SettingOrDefault(component, "connector.class")
-			for _, c := range classes[spot{e.File, e.Line}] {
+			onLine := classes[spot{e.File, e.Line, f.Name()}]
+			if ok && !slices.ContainsFunc(onLine, func(c conf.Connector) bool { return c.Component == component }) {
+				onLine = classes[spot{e.File, e.Line, ""}]
+			}
+			for _, c := range onLine {
 				if ok && c.Component == component {
 					stands(c)
 				}

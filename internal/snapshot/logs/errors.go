@@ -38,6 +38,10 @@ var (
 	taskName   = lazy.MustCompile(`\{id=([^}]+)\}|clientId=connector-producer-([^\],\s]+)|Failed to start (?:task|connector) '?([^\s']+)|Failed to configure (\w+)|connector's tasks \(([^)]+)\)`)
 	taskClass  = lazy.MustCompile(`Mirror(Source|Checkpoint|Heartbeat)(?:Task|Connector)`)
 	brokerName = lazy.MustCompile(`node -?\d+ \(([\w.-]+)(?:/[^\s)]*)?(:\d+)\)|node -?\d+ \(/([\d.]+:\d+)\)|(?:Bootstrap broker|connecting to node|resolve server) ([\w.-]+:\d+)`)
+
+	// Every match of topicName and brokerName has one of these, which are much faster to look for.
+	topicWords  = []string{"topic", "Topic", "partition", "record", "{"}
+	brokerWords = []string{"node ", "Bootstrap broker", "resolve server"}
 )
 
 // exceptionLines returns the lines of a stack trace that name an exception, outermost first.
@@ -107,11 +111,16 @@ func describeError(e *event, message, connector string) (snapshot.LogError, bool
 	exception, text, cause := rootCause(message, e.trace)
 	whole := mm2.WithoutRecordData(message) + "\n" + strings.Join(exceptionLines(e.trace), "\n")
 	out := snapshot.LogError{Exception: strings.Clone(exception), Text: shorten(text), Bugs: bugsOf(e), Stops: mm2.ComponentStoppedBy(cmp.Or(message, e.trace)),
-		Group: strings.TrimRight(firstMatch(deniedGroup, whole), "."), Broker: firstMatch(brokerName, whole), Task: cmp.Or(firstMatch(taskName, message), strings.Clone(connector))}
+		Group: strings.TrimRight(firstMatch(deniedGroup, whole), "."), Task: cmp.Or(firstMatch(taskName, message), strings.Clone(connector))}
+	if containsAny(whole, brokerWords...) {
+		out.Broker = firstMatch(brokerName, whole)
+	}
 	if mm2.IsRecordHandlingFailure(message) || mm2.IsRecordHandlingFailure(e.trace) {
 		whole = text
 	}
-	out.Topic = firstMatch(topicName, whole)
+	if containsAny(whole, topicWords...) {
+		out.Topic = firstMatch(topicName, whole)
+	}
 	if class := firstMatch(taskClass, message+e.trace); out.Task == "" && class != "" {
 		out.Task = "Mirror" + class + "Connector"
 	}
