@@ -68,7 +68,7 @@ func explain(s *term.Streams, words string, full bool) error {
 		}
 	}
 	if len(names) == 0 {
-		return usageError("no page about %q; see mm2doctor explain --list", words)
+		return usageError("no page about %.200q; see mm2doctor explain --list", words)
 	}
 	page, isCode := docs.FindingPage(names[0])
 	if !isCode {
