@@ -70,7 +70,7 @@ nfpms:
     rpm:
       buildhost: localhost
 
-# A formula, although GoReleaser prefers casks: macOS refuses to start a cask's program unless Apple has notarised it.
+# A formula, although GoReleaser deprecates them for casks: macOS refuses to start a cask's program unless Apple has notarised it.
 brews:
   - repository: { owner: mm2doctor, name: homebrew-tap, token: "{{ .Env.HOMEBREW_TAP_TOKEN }}" }
     skip_upload: '{{ if isEnvSet "HOMEBREW_TAP_TOKEN" }}auto{{ else }}true{{ end }}'

@@ -63,6 +63,7 @@ func (o *commonOptions) sessionConfig() session.Config {
 }
 
 func (o *commonOptions) connect(ctx context.Context) (*session.Session, error) {
+	warnIfVersionIsNewer(o.streams.Err, "--mm2-version", o.MM2Version)
 	s, err := session.Open(ctx, o.sessionConfig())
 	if u, ok := errors.AsType[*assemble.AmbiguousClusterError](err); ok {
 		return nil, o.ambiguousClusterError(u)

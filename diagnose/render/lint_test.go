@@ -138,7 +138,7 @@ func TestSARIF(t *testing.T) {
 	if x := run.Results[1]; x.RuleID != "MM2D-316/KAFKA-1" || run.Tool.Driver.Rules[x.RuleIndex].ID != "MM2D-316" || len(x.Related) != 1 || x.Level != "warning" {
 		t.Errorf("%+v", x)
 	}
-	if x := run.Results[2]; x.Locations[0].Physical != nil || x.Locations[0].Logical[0].Name != "a->b/billing/orders/3" || x.Level != "note" {
+	if x := run.Results[2]; x.Locations[0].Physical.Region.StartLine != 1 || x.Locations[0].Logical[0].Name != "a->b/billing/orders/3" || x.Level != "note" {
 		t.Errorf("%+v", x)
 	}
 	for _, rule := range run.Tool.Driver.Rules {
@@ -259,5 +259,24 @@ func TestMarkdownFitsInAComment(t *testing.T) {
 	}
 	if b.Len() > 65_000 || !strings.Contains(b.String(), " more, not shown here.") || !strings.Contains(b.String(), "10000 errors") {
 		t.Errorf("%d bytes", b.Len())
+	}
+}
+
+// GitHub rejects a whole log in which one result has no file.
+func TestEverySARIFResultHasAFileAndLine(t *testing.T) {
+	for name, fwf := range map[string]*FindingsWithFiles{"lint": lintResult(), "diagnose": FindingsFromReport(broken(), finding.Error, 1),
+		"no subject": {Findings: []finding.Finding{{Code: 1, Cause: "unreachable"}}}} {
+		results := sarifOf(t, fwf).Results
+		if len(results) == 0 {
+			t.Errorf("%s: no results", name)
+		}
+		for _, r := range results {
+			if len(r.Locations) != 1 {
+				t.Fatalf("%s: %s has %d locations", name, r.RuleID, len(r.Locations))
+			}
+			if at := r.Locations[0].Physical; at == nil || at.Artifact.URI == "" || at.Region == nil || at.Region.StartLine < 1 {
+				t.Errorf("%s: %s is at %+v", name, r.RuleID, at)
+			}
+		}
 	}
 }

@@ -12,7 +12,7 @@ const ReasonCoordinatorUnavailable = "coordinator"
 func (model *Model) CoordinatorPartitionAndLeader(c *Cluster, group string) (part, leader int32) {
 	model.markRead(finding.InternalTopics)
 	t := c.Topic("__consumer_offsets")
-	if t == nil || len(t.Partitions) == 0 || t.Partial != nil {
+	if t == nil || len(t.Partitions) == 0 || t.Partial != nil || !kafka.HashesGroupsLikeKafka(c.ID.ValueOr("")) {
 		return -1, -2
 	}
 	part = kafka.ConsumerOffsetsPartitionFor(group, int32(len(t.Partitions)))

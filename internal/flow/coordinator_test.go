@@ -25,4 +25,8 @@ func TestCoordinatorPartition(t *testing.T) {
 			t.Errorf("%q: hash %d, partition %d led by %d", x.group, h, part, leader)
 		}
 	}
+	c.ID = snapshot.KnownFact("redpanda.1f2e")
+	if part, leader := (&Model{Snap: &snapshot.Snapshot{}}).CoordinatorPartitionAndLeader(c, "a"); part != -1 || leader != -2 {
+		t.Errorf("Redpanda: partition %d led by %d, want both unknown", part, leader)
+	}
 }

@@ -141,6 +141,9 @@ func (j *FileJournal) Append(es ...JournalEntry) error {
 	}
 	for _, e := range es {
 		line, err := j.checksums.encodeLine(e)
+		if err == nil {
+			err = lineLimit(e.Kind == KindHeader).Check("", int64(len(line)))
+		}
 		if err != nil {
 			return fmt.Errorf("journal %s: %w", j.path, err)
 		}

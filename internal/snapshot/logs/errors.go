@@ -38,6 +38,10 @@ var (
 	taskName   = lazy.MustCompile(`\{id=([^}]+)\}|clientId=connector-producer-([^\],\s]+)|Failed to start (?:task|connector) '?([^\s']+)|Failed to configure (\w+)|connector's tasks \(([^)]+)\)`)
 	taskClass  = lazy.MustCompile(`Mirror(Source|Checkpoint|Heartbeat)(?:Task|Connector)`)
 	brokerName = lazy.MustCompile(`node -?\d+ \(([\w.-]+)(?:/[^\s)]*)?(:\d+)\)|node -?\d+ \(/([\d.]+:\d+)\)|(?:Bootstrap broker|connecting to node|resolve server) ([\w.-]+:\d+)`)
+
+	// Every match of topicName and brokerName has one of these, which are much faster to look for.
+	topicWords  = []string{"topic", "Topic", "partition", "record", "{"}
+	brokerWords = []string{"node ", "Bootstrap broker", "resolve server"}
 )
 
 // exceptionLines returns the lines of a stack trace that name an exception, outermost first.
@@ -60,8 +64,14 @@ func rootCause(message, trace string) (exception, text string, cause *mm2.Failur
 	if len(chain) > 0 {
 		innermost = chain[len(chain)-1]
 	}
-	all := exceptionName.FindAllStringSubmatchIndex(innermost, -1)
+	var all [][]int
+	if containsAny(innermost, "Exception", "Error") { // much faster than the search that it saves
+		all = exceptionName.FindAllStringSubmatchIndex(innermost, -1)
+	}
 	if all == nil {
+		if !strings.Contains(text, "_") { // every error code has one, and the search is slow
+			return "", text, cause
+		}
 		if m := errorCode.FindStringSubmatch(redact(text)); m != nil && !strings.HasPrefix(m[1], "SASL_") {
 			exception = m[1]
 		}
@@ -95,17 +105,22 @@ func firstMatch(re *lazy.Regexp, s string) string {
 
 // describeError returns what a warning or error says, or false if it is harmless.
 func describeError(e *event, message, connector string) (snapshot.LogError, bool) {
-	if mm2.IsHarmlessLog(message, e.trace != "") || cleanShutdown.MatchString(message) || cleanShutdown.MatchString(e.trace) {
+	if mm2.IsHarmlessLog(message, e.trace != "") || containsAny(message, cleanShutdown...) || containsAny(e.trace, cleanShutdown...) {
 		return snapshot.LogError{}, false
 	}
 	exception, text, cause := rootCause(message, e.trace)
 	whole := mm2.WithoutRecordData(message) + "\n" + strings.Join(exceptionLines(e.trace), "\n")
 	out := snapshot.LogError{Exception: strings.Clone(exception), Text: shorten(text), Bugs: bugsOf(e), Stops: mm2.ComponentStoppedBy(cmp.Or(message, e.trace)),
-		Group: strings.TrimRight(firstMatch(deniedGroup, whole), "."), Broker: firstMatch(brokerName, whole), Task: cmp.Or(firstMatch(taskName, message), strings.Clone(connector))}
+		Group: strings.TrimRight(firstMatch(deniedGroup, whole), "."), Task: cmp.Or(firstMatch(taskName, message), strings.Clone(connector))}
+	if containsAny(whole, brokerWords...) {
+		out.Broker = firstMatch(brokerName, whole)
+	}
 	if mm2.IsRecordHandlingFailure(message) || mm2.IsRecordHandlingFailure(e.trace) {
 		whole = text
 	}
-	out.Topic = firstMatch(topicName, whole)
+	if containsAny(whole, topicWords...) {
+		out.Topic = firstMatch(topicName, whole)
+	}
 	if class := firstMatch(taskClass, message+e.trace); out.Task == "" && class != "" {
 		out.Task = "Mirror" + class + "Connector"
 	}
