@@ -16,6 +16,10 @@ import (
 // placeholderPattern matches a config provider placeholder: ${provider:path:key} or ${provider:key} (KIP-297).
 var placeholderPattern = lazy.MustCompile(`\$\{([^}]*?):(([^}]*?):)?([^}]*?)\}`)
 
+// secretProviders are the usual names of Strimzi's KubernetesSecretConfigProvider. From Strimzi 1.1 on, the operator itself writes
+// passwords, keys and CAs into the connectors as ${strimzisecrets:NAMESPACE/NAME:KEY}.
+var secretProviders = []string{"secret", "secrets", "strimzisecrets"}
+
 // providerOf returns a local implementation of a config provider, or nil. Provider names in config.providers are arbitrary (file,
 // fileProvider, strimzienv, ...), so the type is guessed from the name. ofSecrets is true for Kubernetes secrets.
 func providerOf(name, path string) (read func(c CredentialOptions, path, key string) (string, error), ofSecrets bool) {
@@ -26,7 +30,7 @@ func providerOf(name, path string) (read func(c CredentialOptions, path, key str
 		return fromDirectory, false
 	case strings.Contains(name, "env"):
 		return fromEnv, false
-	case name != "secret" && name != "secrets":
+	case !slices.Contains(secretProviders, name):
 		return nil, false
 	case strings.HasPrefix(path, "/"): // a file path, not a Kubernetes namespace
 		return fromFile, false
@@ -60,7 +64,8 @@ func (p props) resolveEntry(e Property) (Property, error) {
 			return e, p.err(e.Key, fmt.Sprintf("the value contains the config provider placeholder %s, which the Kafka Connect worker resolves", whole),
 				"add --resolve-secrets to resolve it on this host, or "+clientFileHint)
 		}
-		v, err := read(p.options, part(6), part(8))
+		location, key := part(6), part(8)
+		v, err := p.options.inputs.record(func() (string, error) { return read(p.options, location, key) })
 		if err != nil {
 			return e, p.err(e.Key, whole+" cannot be resolved: "+err.Error(), "correct it, run where MirrorMaker 2 runs, or "+clientFileHint)
 		}

@@ -12,6 +12,11 @@ import (
 
 const iamHandler = "software.amazon.msk.auth.iam.IAMClientCallbackHandler"
 
+type mskIAM struct {
+	franzMechanism
+	hint string // likely cause if the broker rejects the identity; usually empty
+}
+
 // mskMechanism builds the AWS_MSK_IAM mechanism. It takes credentials only from the source that the login module or a flag names. Amazon's
 // client, by contrast, tries a chain of sources that includes the EC2 instance metadata service.
 func mskMechanism(l loginModule) (sasl.Mechanism, error) {
@@ -23,7 +28,12 @@ func mskMechanism(l loginModule) (sasl.Mechanism, error) {
 		return nil, err
 	}
 	source = aws.CachingProvider(source)
-	return franzMechanism{
+	hint := ""
+	if l.usesProfileItself() && l.options["awsRoleArn"] != "" {
+		hint = "as in Amazon's client, awsRoleArn is not used next to awsProfileName: to assume the role, add --aws-credentials profile:" +
+			l.options["awsProfileName"]
+	}
+	return mskIAM{franzMechanism{
 		msk.ManagedStreamingIAM(func(ctx context.Context) (msk.Auth, error) {
 			c, err := source(ctx)
 			if err != nil {
@@ -38,29 +48,42 @@ func mskMechanism(l loginModule) (sasl.Mechanism, error) {
 			}
 			return l.err("cannot sign the request: "+err.Error(), "use the broker host names that MSK provides, or set AWS_REGION")
 		},
-	}, nil
+	}, hint}, nil
+}
+
+// usesProfileItself reports whether awsProfileName decides the identity. Amazon's MSKCredentialProvider asks the profile before the role.
+func (l loginModule) usesProfileItself() bool {
+	return l.p.options.AWSCredentials == "" && l.options["awsProfileName"] != ""
 }
 
 func (l loginModule) awsSource() (aws.CredentialsProvider, error) {
 	w, o := aws.CredentialsLoader{Getenv: l.p.options.Getenv}, l.options
 	var base aws.CredentialsProvider
 	flag, profile, _ := strings.Cut(l.p.options.AWSCredentials, ":")
+	fromProfile := func(name string) aws.CredentialsProvider {
+		config, secrets := w.ProfileFiles()
+		l.p.options.inputs.watch(config)
+		l.p.options.inputs.watch(secrets)
+		return w.FromProfile(name, l.p.options.AllowInstanceMetadata)
+	}
 	switch {
 	case flag == "env":
 		base = w.FromEnvironment
 	case flag == "web-identity":
 		base = w.FromWebIdentity
+	case flag == "container":
+		base = w.FromContainer
 	case flag == "profile":
-		base = w.FromProfile(profile, l.p.options.AllowInstanceMetadata)
-	case o["awsProfileName"] != "":
-		base = w.FromProfile(o["awsProfileName"], l.p.options.AllowInstanceMetadata)
+		base = fromProfile(profile)
+	case l.usesProfileItself():
+		return fromProfile(o["awsProfileName"]), nil
 	case o["awsRoleAccessKeyId"] != "" && o["awsRoleSecretAccessKey"] != "":
 		base = aws.StaticProvider(aws.Credentials{AccessKey: o["awsRoleAccessKeyId"], SecretKey: o["awsRoleSecretAccessKey"], SessionToken: o["awsRoleSessionToken"]})
 	case l.p.options.AllowInstanceMetadata:
 		base = w.FromInstanceMetadata
 	default:
 		return nil, l.err("the login module specifies no AWS credentials, and default locations are not searched",
-			"choose a source: --aws-credentials env, web-identity or profile:NAME, or --aws-instance-metadata on an EC2 instance")
+			"choose a source: --aws-credentials env, web-identity, container or profile:NAME, or --aws-instance-metadata on an EC2 instance")
 	}
 	if o["awsRoleArn"] == "" {
 		return base, nil

@@ -49,7 +49,7 @@ func (e *PropertyError) CauseAndFix() (why, next string) {
 
 // CredentialOptions holds the command-line options that say where credentials and secrets may be read from.
 type CredentialOptions struct {
-	AWSCredentials        string              // env, web-identity or profile:NAME; if empty, the login module's options apply
+	AWSCredentials        string              // env, web-identity, container or profile:NAME; if empty, the login module's options apply
 	ResolveProviders      bool                // resolve config provider placeholders on this host
 	SecretsDir            string              // directory of mounted Kubernetes secrets, as DIR/NAME/KEY
 	AllowInstanceMetadata bool                // permit fetching AWS credentials from the EC2 instance metadata service
@@ -57,6 +57,8 @@ type CredentialOptions struct {
 	// ReadSecret returns the data of a Kubernetes Secret by key. The namespace is empty for that of the resource. It caches for a short
 	// time, so that it may be called before every login. SecretsDir takes precedence.
 	ReadSecret func(namespace, name string) (map[string][]byte, error)
+
+	inputs *inputLog // set by a Renewer
 }
 
 // CanReadSecrets reports whether references to Kubernetes Secrets can be resolved.
@@ -105,6 +107,7 @@ func ParseConnectionSettings(entries []Property, given CredentialOptions) (Conne
 	if err := p.resolve(useTLS, useSASL); err != nil {
 		return ConnectionSettings{}, err
 	}
+	p.watchNamedFiles()
 	var err error
 	if useTLS {
 		if s.TLS, err = tlsConfig(p); err != nil {
@@ -116,6 +119,9 @@ func ParseConnectionSettings(entries []Property, given CredentialOptions) (Conne
 			return ConnectionSettings{}, err
 		}
 		s.principal, s.AuthFailureHint = p.user(), p.encodingHint()
+		if iam, ok := s.SASL.(mskIAM); ok {
+			s.AuthFailureHint = iam.hint
+		}
 	}
 	return s, nil
 }

@@ -3,6 +3,7 @@ package session
 import (
 	"errors"
 	"fmt"
+	"os"
 	"slices"
 	"strings"
 
@@ -49,21 +50,25 @@ func (o *Config) openConfigured(s *Session, inputs *input.LoadedFiles, alias str
 
 // open creates a cluster's client without connecting. If file is given, its properties replace props.
 func (o *Config) open(s *Session, inputs *input.LoadedFiles, alias string, addrs []string, props []security.Property, file string) (collect.Cluster, error) {
+	load := func() ([]security.Property, error) { return props, nil }
 	if file != "" {
 		var err error
 		if props, err = clientProperties(file); err != nil {
 			return collect.Cluster{}, err
 		}
+		if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() { // a pipe can be read only once
+			load = func() ([]security.Property, error) { return clientProperties(file) }
+		}
 	}
 	if err := checkSecrets(o.Secrets); err != nil {
 		return collect.Cluster{}, err
 	}
-	set, err := security.ParseConnectionSettings(props, o.Secrets)
+	renewer, set, err := security.NewRenewer(load, o.Secrets)
 	if err != nil {
 		return collect.Cluster{}, problem.Usagef("cluster %s: %w", alias, err)
 	}
 	cfg := wire.Config{Bootstrap: addrs, TLS: set.TLS, SASL: set.SASL, Timeout: o.Timeout, Alias: alias, AddressMap: inputs.AddressMap, SettingOrigins: set.Origins, AuthFailureHint: set.AuthFailureHint,
-		Progress: s.Progress, Dial: s.dialers[alias]}
+		Progress: s.Progress, Dial: s.dialers[alias], Credentials: renewer.Current}
 	c, err := wire.NewClient(cfg)
 	if err != nil {
 		return collect.Cluster{}, problem.Wrap(problem.Usage, err)
@@ -124,8 +129,8 @@ func (s *Session) OpenClient(alias, role, flag string, g wire.RequestGuard) (*wi
 func checkSecrets(x security.CredentialOptions) error {
 	source, profile, _ := strings.Cut(x.AWSCredentials, ":")
 	switch {
-	case x.AWSCredentials == "", x.AWSCredentials == "env", x.AWSCredentials == "web-identity", source == "profile" && profile != "":
+	case slices.Contains([]string{"", "env", "web-identity", "container"}, x.AWSCredentials), source == "profile" && profile != "":
 		return nil
 	}
-	return problem.Usagef("--aws-credentials %s: must be one of env, web-identity, profile:NAME", x.AWSCredentials)
+	return problem.Usagef("--aws-credentials %s: must be one of env, web-identity, container, profile:NAME", x.AWSCredentials)
 }

@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"cmp"
 	"crypto/x509"
 	"errors"
 	"slices"
@@ -30,7 +31,8 @@ func (c *Client) loginAdvice() string {
 	case "GSSAPI":
 		return "check that the principal in sasl.jaas.config is allowed to authenticate, and that the broker's keytab matches the realm"
 	case "AWS_MSK_IAM":
-		return "check that the AWS identity exists and has kafka-cluster:Connect on this cluster, and check this host's clock"
+		return cmp.Or(c.cfg.AuthFailureHint,
+			"check that the AWS identity exists and has kafka-cluster:Connect on this cluster, and check this host's clock")
 	case "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512":
 		if c.cfg.AuthFailureHint != "" {
 			return c.cfg.AuthFailureHint
@@ -42,10 +44,11 @@ func (c *Client) loginAdvice() string {
 }
 
 func (c *Client) clientCertificate() *x509.Certificate {
-	if c.cfg.TLS == nil || len(c.cfg.TLS.Certificates) == 0 {
+	config, _, _ := c.cfg.Credentials()
+	if config == nil || len(config.Certificates) == 0 {
 		return nil
 	}
-	return c.cfg.TLS.Certificates[0].Leaf
+	return config.Certificates[0].Leaf
 }
 
 func (c *Client) withOrigins(advice string) string {

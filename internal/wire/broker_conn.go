@@ -11,7 +11,6 @@ import (
 	"net"
 	"time"
 
-	kafkago "github.com/segmentio/kafka-go"
 	"github.com/segmentio/kafka-go/sasl"
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
@@ -43,7 +42,7 @@ func (c *brokerConn) LocalAddr() net.Addr { return brokerConnAddr{c.Conn.LocalAd
 // firstDial records whether kafka-go's first connection to an address failed. kafka-go dials twice, even if the first dial fails: for its
 // own Metadata request, and then for mm2doctor's request.
 type firstDial struct {
-	err error // returned for the second dial, to avoid another timeout or failed login (which could lock the account)
+	err error // returned for the second dial, to avoid another timeout
 }
 
 // connect is the transport's dial function. It includes the TLS handshake.
@@ -52,22 +51,24 @@ func (c *Client) connect(ctx context.Context, network, addr string) (net.Conn, e
 	if fault != nil {
 		return nil, fault
 	}
-	keep := func(err error) {
+	tlsConfig, generation, _ := c.cfg.Credentials()
+	if err := c.admitLogin(addr, generation); err != nil {
+		return nil, err
+	}
+	conn, err := c.dial(ctx, network, addr)
+	if err == nil && tlsConfig != nil {
+		conn, err = startTLS(ctx, conn, addr, tlsConfig.Clone())
+	}
+	if err != nil {
 		if isFirst {
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			c.firstDials[addr].err = err
 		}
-	}
-	conn, err := c.dial(ctx, network, addr)
-	if err == nil && c.cfg.TLS != nil {
-		conn, err = c.startTLS(ctx, conn, addr)
-	}
-	if err != nil {
-		keep(err)
 		return nil, err
 	}
-	return &brokerConn{Conn: conn, saslTimeout: min(c.timeout, maxDial), onAuthFailure: keep}, nil
+	onAuthFailure := func(err error) { c.recordLogin(addr, generation, err) }
+	return &brokerConn{Conn: conn, saslTimeout: min(c.timeout, maxDial), onAuthFailure: onAuthFailure}, nil
 }
 
 func (c *Client) noteDial(addr string) (isFirst bool, fault error) {
@@ -82,8 +83,7 @@ func (c *Client) noteDial(addr string) (isFirst bool, fault error) {
 	return false, fault
 }
 
-func (c *Client) startTLS(ctx context.Context, conn net.Conn, addr string) (net.Conn, error) {
-	cfg := c.cfg.TLS.Clone()
+func startTLS(ctx context.Context, conn net.Conn, addr string, cfg *tls.Config) (net.Conn, error) {
 	if cfg.ServerName == "" {
 		cfg.ServerName, _, _ = net.SplitHostPort(addr)
 	}
@@ -144,7 +144,9 @@ func (c *brokerConn) Read(b []byte) (int, error) {
 		}
 		c.Conn.SetDeadline(time.Time{})
 		if a, ok := resp.(*kmsg.SASLAuthenticateResponse); ok && a.ErrorCode != 0 {
-			c.onAuthFailure(fmt.Errorf("%w: %s", kafkago.Error(a.ErrorCode), stringOrEmpty(a.ErrorMessage)))
+			err := loginError(a.ErrorCode, stringOrEmpty(a.ErrorMessage))
+			c.onAuthFailure(err)
+			return 0, err
 		}
 		c.queueResponse(resp, req.GetVersion())
 	}

@@ -29,6 +29,7 @@ type Config struct {
 	Bootstrap       []string    // HOST:PORT, tried in order
 	TLS             *tls.Config // nil: no TLS; an empty ServerName is filled in per broker
 	SASL            sasl.Mechanism
+	Credentials     CredentialsFunc   // default: TLS and SASL are never renewed
 	ClientID        string            // default mm2doctor
 	AddressMap      map[string]string // advertised HOST:PORT → HOST:PORT to dial instead; TLS still checks the advertised name
 	Dial            DialFunc          // opens the connections, after AddressMap is applied; default: plain TCP
@@ -40,6 +41,10 @@ type Config struct {
 	SettingOrigins  map[string]string // file:line of each TLS and SASL setting, for error hints; may be nil
 	AuthFailureHint string            // optional; replaces the default hint for a rejected password
 }
+
+// CredentialsFunc is called before each new connection. It returns the TLS configuration to use in place of Config.TLS, and a number that
+// changes whenever that or the credentials of Config.SASL are renewed. renewalErr is why they are out of date, or nil.
+type CredentialsFunc func() (config *tls.Config, generation int, renewalErr error)
 
 // DialFunc opens a connection to a broker's HOST:PORT. It must give up when ctx ends.
 type DialFunc func(ctx context.Context, network, addr string) (net.Conn, error)
@@ -100,6 +105,7 @@ type Client struct {
 	health            map[string]health                  // by broker address
 	connectErrors     map[string]*InitialConnectionError // last error of Client.Connect, by bootstrap address
 	firstDials        map[string]*firstDial              // by broker address
+	logins            map[string]loginState              // by broker address
 
 	offsetsPartitions int // partition count of __consumer_offsets
 	probeDenied       bool
@@ -113,12 +119,16 @@ func NewClient(cfg Config) (*Client, error) {
 		versions: map[string]map[int16][2]int16{}, versionLocks: map[string]*sync.Mutex{}, brokers: map[int32]string{},
 		leaders: map[kafka.TopicPartition]int32{}, coordinatorIDs: map[string]int32{}, internalTopics: map[string]bool{}, shareEpochs: map[sharePartition]int32{},
 		firstDials: map[string]*firstDial{}, health: map[string]health{}, connectErrors: map[string]*InitialConnectionError{},
+		logins: map[string]loginState{},
 	}
 	if c.cfg.ClientID == "" {
 		c.cfg.ClientID = "mm2doctor"
 	}
 	if c.cfg.Dial == nil {
 		c.cfg.Dial = new(net.Dialer).DialContext
+	}
+	if c.cfg.Credentials == nil {
+		c.cfg.Credentials = func() (*tls.Config, int, error) { return cfg.TLS, 0, nil }
 	}
 	if c.timeout <= 0 {
 		c.timeout = defaultTimeout
@@ -146,7 +156,7 @@ func NewClient(cfg Config) (*Client, error) {
 		MetadataTopics: []string{}, MetadataTTL: time.Hour,
 	}
 	if cfg.SASL != nil {
-		c.transport.SASL = panicSafeMechanism{cfg.SASL}
+		c.transport.SASL = recordingMechanism{panicSafeMechanism{cfg.SASL}, c}
 	}
 	c.backgroundCtx, c.cancelBackground = context.WithCancel(context.Background())
 	return c, nil

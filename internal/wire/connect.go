@@ -224,7 +224,7 @@ func (c *Client) explainConnectError(ctx context.Context, addr string, err error
 		e.Code, e.Fix = ConnectAccessDenied, errorHelp[code].next
 		return e
 	}
-	if isCorrupt(err) {
+	if isCorrupt(err) || errors.Is(err, errLoginRate) {
 		e.Code, e.Fix = ConnectUnreachable, (&RequestError{Broker: -1, Err: err}).Fix()
 		return e
 	}

@@ -92,6 +92,9 @@ func (e *RequestError) Fix() string {
 		return "run again; if the same batch fails again, it is corrupt in the log: inspect it with kafka-dump-log.sh"
 	case errors.As(e.Err, new(malformedError)):
 		return "check what is between this host and the broker (a proxy, a load balancer, a forwarded port), and run again"
+	case errors.Is(e.Err, errLoginRate):
+		return "run again or increase --timeout; if it persists, set reconnect.backoff.ms=1000 in the broker's other clients, " +
+			"or use a larger broker type"
 	case errors.Is(e.Err, errNoProgress):
 		return "increase --timeout, or check whether the broker is overloaded"
 	case e.Broker >= 0 && dialFailed(e.Err):
@@ -185,6 +188,9 @@ func (c *Client) wrapError(api string, n node, err error) error {
 		}
 	default:
 		out.Code, out.Err = ErrorCodeOf(err), err
+	}
+	if out.Code == kafka.SASLAuthenticationFailed {
+		out.Hint = c.loginAdvice()
 	}
 	return out
 }

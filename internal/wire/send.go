@@ -7,7 +7,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	kafkago "github.com/segmentio/kafka-go"
 	"github.com/segmentio/kafka-go/protocol"
 	"github.com/twmb/franz-go/pkg/kbin"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -105,9 +104,9 @@ func (c *Client) send(ctx context.Context, n node, req kmsg.Request, resp kmsg.R
 	if isFirstContact := n.id < 0 && req.Key() == 18; isFirstContact {
 		m.onConnected = func() { c.openSpareConnections(n.addr) }
 	}
-	_, err := c.transport.RoundTrip(noDeadlineContext{asked}, kafkago.TCP(n.addr), m)
-	if cause := context.Cause(asked); err != nil && cause != nil {
-		err = cause
+	err := c.roundTrip(asked, n.addr, m)
+	if err != nil && asked.Err() == nil {
+		err = c.withRenewalError(err)
 	}
 	if callerGaveUp := ctx.Err() != nil && !errors.Is(err, errNoProgress); !callerGaveUp {
 		c.recordOutcome(n.addr, begun, err)

@@ -11,6 +11,9 @@ import (
 // warmConnections is how many connections Client opens in advance, so that concurrent requests need not wait for TCP, TLS and SASL setup.
 const warmConnections = 4
 
+// warmIAMConnections stays below the 4 logins a second that MSK's smallest brokers allow for all their clients together.
+const warmIAMConnections = 2
+
 // noopMessage sends nothing. Its only effect is to leave an open connection in the transport's pool.
 type noopMessage struct{}
 
@@ -22,7 +25,11 @@ func (noopMessage) Broker(protocol.Cluster) (protocol.Broker, error) {
 func (noopMessage) RawExchange(io.ReadWriter) (protocol.Message, error) { return noopMessage{}, nil }
 
 func (c *Client) openSpareConnections(addr string) {
-	for range warmConnections {
+	spare := warmConnections
+	if c.mechanism() == "AWS_MSK_IAM" {
+		spare = warmIAMConnections
+	}
+	for range spare {
 		c.goBackground(func(ctx context.Context) { _, _ = c.transport.RoundTrip(ctx, kafkago.TCP(addr), noopMessage{}) })
 	}
 }

@@ -54,21 +54,28 @@ func (l CredentialsLoader) profile(ctx context.Context, name string, instance bo
 		}
 	case p["credential_source"] == "Environment":
 		base = l.FromEnvironment
+	case p["credential_source"] == "EcsContainer":
+		base = l.FromContainer
 	case p["credential_source"] == "Ec2InstanceMetadata" && instance:
 		base = l.FromInstanceMetadata
 	case p["credential_source"] == "Ec2InstanceMetadata":
 		return Credentials{}, fmt.Errorf("the AWS profile %q uses the instance metadata service, which requires --aws-instance-metadata", name)
 	default:
-		return Credentials{}, fmt.Errorf("the AWS profile %q has role_arn, but no source_profile or credential_source=Environment to assume it with", name)
+		return Credentials{}, fmt.Errorf("the AWS profile %q has role_arn, but no source_profile or known credential_source to assume it with", name)
 	}
 	return l.AssumeRole(role, base)(ctx)
 }
 
+// ProfileFiles returns the paths of the shared config and credentials files.
+func (l CredentialsLoader) ProfileFiles() (config, secrets string) {
+	home, _ := os.UserHomeDir()
+	return cmp.Or(l.env("AWS_CONFIG_FILE"), filepath.Join(home, ".aws", "config")),
+		cmp.Or(l.env("AWS_SHARED_CREDENTIALS_FILE"), filepath.Join(home, ".aws", "credentials"))
+}
+
 // loadProfile merges a profile's settings from the config and credentials files. The credentials file takes precedence.
 func (l CredentialsLoader) loadProfile(name string) (map[string]string, string, error) {
-	home, _ := os.UserHomeDir()
-	secrets := cmp.Or(l.env("AWS_SHARED_CREDENTIALS_FILE"), filepath.Join(home, ".aws", "credentials"))
-	config := cmp.Or(l.env("AWS_CONFIG_FILE"), filepath.Join(home, ".aws", "config"))
+	config, secrets := l.ProfileFiles()
 	out := map[string]string{}
 	found := false
 	for _, file := range []string{config, secrets} {

@@ -1,4 +1,5 @@
-// Package aws obtains AWS credentials from the environment, a profile, a web identity, an assumed role or instance metadata.
+// Package aws obtains AWS credentials from the environment, a profile, a web identity, an assumed role, a container's agent or instance
+// metadata.
 //
 // There is no default credential chain: only the source that the caller names is read or contacted. Errors never contain secrets.
 package aws
@@ -7,6 +8,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"net/http"
 	"os"
 	"time"
@@ -20,10 +22,9 @@ type Credentials struct {
 
 type CredentialsProvider func(context.Context) (Credentials, error)
 
-// CredentialsLoader provides the environment variables and HTTP client that credential sources use. The zero value uses the process's own.
+// CredentialsLoader provides the environment variables that credential sources use. The zero value uses the process's own.
 type CredentialsLoader struct {
 	Getenv func(string) string
-	HTTP   *http.Client
 }
 
 func (l CredentialsLoader) env(name string) string {
@@ -33,11 +34,15 @@ func (l CredentialsLoader) env(name string) string {
 	return os.Getenv(name)
 }
 
-func (l CredentialsLoader) client() *http.Client {
-	if l.HTTP != nil {
-		return l.HTTP
-	}
-	return &http.Client{Timeout: 10 * time.Second, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}
+// httpClient returns a client that follows no redirect, which could pass a token on to another host.
+func httpClient(transport http.RoundTripper) *http.Client {
+	stay := func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }
+	return &http.Client{Transport: transport, Timeout: 10 * time.Second, CheckRedirect: stay}
+}
+
+// directClient returns a client for an agent on this host. It ignores HTTP_PROXY: a proxy would see the credentials, or return its own.
+func directClient(dialer *net.Dialer) *http.Client {
+	return httpClient(&http.Transport{DialContext: dialer.DialContext, DisableKeepAlives: true})
 }
 
 func StaticProvider(c Credentials) CredentialsProvider {
@@ -62,7 +67,7 @@ func (l CredentialsLoader) FromWebIdentity(ctx context.Context) (Credentials, er
 	return l.assumeWithWebIdentity(ctx, r, file)
 }
 
-// CachingProvider wraps s and caches its credentials until five minutes before they expire.
+// CachingProvider wraps s and caches its credentials until five minutes before they expire. If s fails then, they are used to their end.
 func CachingProvider(s CredentialsProvider) CredentialsProvider {
 	var c Credentials
 	lock := make(chan struct{}, 1)
@@ -79,6 +84,8 @@ func CachingProvider(s CredentialsProvider) CredentialsProvider {
 		fresh, err := s(ctx)
 		if err == nil {
 			c = fresh
+		} else if time.Now().Before(c.Expires) {
+			return c, nil
 		}
 		return fresh, err
 	}

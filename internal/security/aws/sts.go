@@ -8,6 +8,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"net/http"
 	"net/url"
 	"strings"
@@ -68,7 +69,7 @@ func (l CredentialsLoader) sts(ctx context.Context, r Role, form url.Values, by 
 	if by != nil {
 		sign(req, body, "sts", cmp.Or(r.Region, "us-east-1"), *by, time.Now())
 	}
-	answer, status, err := l.do(req)
+	answer, status, err := do(httpClient(http.DefaultTransport), req)
 	if err != nil {
 		return Credentials{}, fmt.Errorf("AWS STS: %w", err)
 	}
@@ -115,7 +116,7 @@ func (l CredentialsLoader) FromInstanceMetadata(ctx context.Context) (Credential
 		if token != "" {
 			req.Header.Set("X-Aws-Ec2-Metadata-Token", token)
 		}
-		b, status, err := l.do(req)
+		b, status, err := do(directClient(new(net.Dialer)), req)
 		if err != nil || status != http.StatusOK {
 			return "", fmt.Errorf("the instance metadata service returned no credentials (status %d, %v); check that this is an EC2 instance with a role", status, err)
 		}
@@ -134,20 +135,24 @@ func (l CredentialsLoader) FromInstanceMetadata(ctx context.Context) (Credential
 	if err != nil {
 		return Credentials{}, err
 	}
+	return credentialsFromJSON([]byte(text), "the instance metadata service")
+}
+
+func credentialsFromJSON(body []byte, sender string) (Credentials, error) {
 	var k struct {
 		AccessKeyID     string `json:"AccessKeyId"`
 		SecretAccessKey string
 		Token           string
 		Expiration      time.Time
 	}
-	if json.Unmarshal([]byte(text), &k) != nil || k.AccessKeyID == "" {
-		return Credentials{}, errors.New("the instance metadata service's response contains no credentials")
+	if json.Unmarshal(body, &k) != nil || k.AccessKeyID == "" {
+		return Credentials{}, errors.New(sender + "'s response contains no credentials")
 	}
 	return Credentials{k.AccessKeyID, k.SecretAccessKey, k.Token, k.Expiration}, nil
 }
 
-func (l CredentialsLoader) do(req *http.Request) ([]byte, int, error) {
-	res, err := l.client().Do(req)
+func do(client *http.Client, req *http.Request) ([]byte, int, error) {
+	res, err := client.Do(req)
 	if err != nil {
 		var u *url.Error
 		if errors.As(err, &u) {

@@ -1,0 +1,173 @@
+package security
+
+import (
+	"cmp"
+	"context"
+	"crypto/tls"
+	"fmt"
+	"sync"
+	"time"
+
+	"github.com/segmentio/kafka-go/sasl"
+)
+
+const (
+	checkInterval = time.Second
+	// A check may need an unreachable Kubernetes API server or file server. Connections then go ahead with the last good credentials.
+	maxCheckWait = time.Second
+	// With older credentials to fall back on, newer ones that yield no token or ticket are tried rarely, so that no account is locked.
+	retryNewerAfter = 30 * time.Second
+)
+
+// Renewer keeps one cluster's connection settings current. It parses them again when a property, file or Secret that they were built from
+// has changed, and only then, so that tokens and tickets are reused. It is safe for concurrent use.
+type Renewer struct {
+	load    func() ([]Property, error)
+	options CredentialOptions
+
+	mu        sync.Mutex
+	newest    *generation
+	lastGood  *generation     // the newest generation that could start a SASL login; nil before the first
+	parseErr  error           // why the changed inputs cannot be used
+	check     context.Context // ends when waiting for the running check should end; nil if none is running
+	checkedAt time.Time
+}
+
+// generation is the result of one successful parse.
+type generation struct {
+	ConnectionSettings
+	number   int
+	inputs   *inputLog
+	startErr error // why its latest SASL login could not start
+	failedAt time.Time
+}
+
+// NewRenewer parses the properties that load returns, like ParseConnectionSettings. The SASL mechanism of the result always uses the
+// current credentials; for TLS, call Current before each connection.
+func NewRenewer(load func() ([]Property, error), options CredentialOptions) (*Renewer, ConnectionSettings, error) {
+	r := &Renewer{load: load, options: options}
+	first, err := r.parse()
+	if err != nil {
+		return nil, ConnectionSettings{}, err
+	}
+	r.newest, r.checkedAt = first, time.Now()
+	settings := first.ConnectionSettings
+	if settings.SASL != nil {
+		settings.SASL = renewingMechanism{r, settings.SASL.Name()}
+	}
+	return r, settings, nil
+}
+
+func (r *Renewer) parse() (*generation, error) {
+	entries, err := r.load()
+	if err != nil {
+		return nil, err
+	}
+	options := r.options
+	options.inputs = &inputLog{entries: []input{{
+		read:   func() (string, error) { again, err := r.load(); return fmt.Sprintf("%q", again), err },
+		digest: digestOf(fmt.Sprintf("%q", entries), nil),
+	}}}
+	settings, err := ParseConnectionSettings(entries, options)
+	return &generation{ConnectionSettings: settings, inputs: options.inputs}, err
+}
+
+// Current takes up renewed credentials. It returns the TLS configuration and a number that grows with every renewal. If renewalErr is not
+// nil, the inputs have changed but are unusable, and the last good credentials remain in use.
+func (r *Renewer) Current() (config *tls.Config, number int, renewalErr error) {
+	if check := r.startCheckIfDue(); check != nil {
+		<-check.Done()
+	}
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	renewalErr = r.parseErr
+	if r.lastGood != nil && r.lastGood != r.newest {
+		renewalErr = cmp.Or(renewalErr, r.newest.startErr)
+	}
+	return r.newest.TLS, r.newest.number, renewalErr
+}
+
+func (r *Renewer) startCheckIfDue() context.Context {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.check != nil || time.Since(r.checkedAt) < checkInterval {
+		return r.check
+	}
+	check, done := context.WithTimeout(context.Background(), maxCheckWait)
+	r.check = check
+	go func(old *generation) {
+		defer done()
+		next, err := r.successorOf(old)
+		r.mu.Lock()
+		defer r.mu.Unlock()
+		r.newest, r.parseErr, r.check, r.checkedAt = next, err, nil, time.Now()
+	}(r.newest)
+	return check
+}
+
+// successorOf returns old itself if its inputs are unchanged or unusable.
+func (r *Renewer) successorOf(old *generation) (*generation, error) {
+	if !old.inputs.hasChanged() {
+		return old, nil
+	}
+	next, err := r.parse()
+	if err != nil {
+		return old, err
+	}
+	// A half-written properties file is valid, and means PLAINTEXT. It must not turn encryption off.
+	if next.Protocol != old.Protocol || next.MechanismName != old.MechanismName {
+		return old, &PropertyError{Key: "security.protocol", Origin: old.Origins["security.protocol"],
+			Cause: "it or sasl.mechanism has changed since the start", Fix: "restore the setting, or restart mm2doctor"}
+	}
+	next.number = old.number + 1
+	return next, nil
+}
+
+// renewingMechanism logs in with a Renewer's newest credentials. Token files and AWS profiles are read only at a login, so only then can
+// they prove unusable; the last good generation, which has its token or keys cached, then takes over.
+type renewingMechanism struct {
+	renewer *Renewer
+	name    string
+}
+
+func (m renewingMechanism) Name() string { return m.name }
+
+func (m renewingMechanism) Start(ctx context.Context) (sasl.StateMachine, []byte, error) {
+	r := m.renewer
+	r.mu.Lock()
+	newest, lastGood := r.newest, r.lastGood
+	err, isTryDue := newest.startErr, time.Since(newest.failedAt) >= retryNewerAfter
+	r.mu.Unlock()
+	if lastGood == nil || lastGood == newest {
+		return r.start(ctx, newest)
+	}
+	if isTryDue {
+		session, first, startErr := r.start(ctx, newest)
+		if err = startErr; err == nil {
+			return session, first, nil
+		}
+	}
+	if session, first, olderErr := lastGood.SASL.Start(ctx); olderErr == nil {
+		return session, first, nil
+	}
+	return nil, nil, err
+}
+
+// start begins a login with g and records the outcome.
+func (r *Renewer) start(ctx context.Context, g *generation) (sasl.StateMachine, []byte, error) {
+	session, first, err := g.SASL.Start(ctx)
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	switch {
+	case err != nil && ctx.Err() == nil:
+		g.startErr, g.failedAt = err, time.Now()
+	case err == nil && r.lastGood == nil:
+		r.lastGood = g
+	case err == nil && r.lastGood.number < g.number:
+		if old, ok := r.lastGood.SASL.(interface{ retire() }); ok {
+			go old.retire()
+		}
+		r.lastGood = g
+	}
+	return session, first, err
+}

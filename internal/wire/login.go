@@ -1,0 +1,157 @@
+package wire
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net"
+	"strconv"
+	"strings"
+	"time"
+
+	kafkago "github.com/segmentio/kafka-go"
+	"github.com/segmentio/kafka-go/sasl"
+)
+
+const (
+	// Amazon MSK limits new IAM connections per broker, to 4 a second on kafka.t3.small. It refuses the rest with
+	// SASL_AUTHENTICATION_FAILED, like a wrong password, and only the message differs. Amazon advises a pause of one second.
+	loginRateMessage = "Too many connects"
+	loginRatePause   = time.Second
+	loginRateSpacing = 350 * time.Millisecond
+
+	// Credentials that failed are tried again after a pause that doubles, because repeated failures can lock an account.
+	minLoginBackoff = time.Second
+	maxLoginBackoff = 30 * time.Second
+)
+
+var errLoginRate = errors.New("the broker limits new connections per second, and accepted none in time (" + loginRateMessage + ")")
+
+// loginState decides when a client may log in to one broker. The zero value allows every login at once.
+type loginState struct {
+	nextSlot time.Time // zero until the broker has refused a login for its rate
+
+	failure    error // of the latest login; nil after a success
+	generation int   // of the credentials that failed
+	failedAt   time.Time
+	backoff    time.Duration
+	retryAt    time.Time
+}
+
+// admit returns nil if a login may begin now, and otherwise the error that it would get.
+func (s *loginState) admit(now time.Time, generation int) error {
+	if s.failure != nil && s.generation != generation {
+		s.failure = nil
+	}
+	if s.failure != nil && now.Before(s.retryAt) {
+		return s.failure
+	}
+	if now.Before(s.nextSlot) {
+		return errLoginRate
+	}
+	if !s.nextSlot.IsZero() {
+		s.nextSlot = now.Add(loginRateSpacing)
+	}
+	s.retryAt = now.Add(s.backoff) // after a failure, one login tries for all
+	return nil
+}
+
+func (s *loginState) record(now time.Time, generation int, err error) {
+	switch {
+	case err == errLoginRate:
+		s.nextSlot = now.Add(loginRatePause)
+		return
+	case err == nil, s.failure == nil:
+		s.backoff = minLoginBackoff
+	case now.Sub(s.failedAt) >= s.backoff: // logins that fail together count once
+		s.backoff = min(2*s.backoff, maxLoginBackoff)
+	}
+	s.failure, s.generation, s.failedAt, s.retryAt = err, generation, now, now.Add(s.backoff)
+}
+
+func (c *Client) admitLogin(addr string, generation int) error {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	s := c.logins[addr]
+	err := s.admit(time.Now(), generation)
+	c.logins[addr] = s
+	return err
+}
+
+func (c *Client) recordLogin(addr string, generation int, err error) {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	s := c.logins[addr]
+	s.record(time.Now(), generation, err)
+	c.logins[addr] = s
+}
+
+// loginError converts the error in a SaslAuthenticate response.
+func loginError(code int16, message string) error {
+	if strings.Contains(message, loginRateMessage) {
+		return errLoginRate
+	}
+	return fmt.Errorf("%w: %s", kafkago.Error(code), message)
+}
+
+// roundTrip sends m. While the broker's login rate allows no new connection, it waits for that or for a pooled connection to become free.
+// Nothing of m has been sent by then, so this is safe for writes too.
+func (c *Client) roundTrip(ctx context.Context, addr string, m *message) error {
+	for hasWaited := false; ; hasWaited = true {
+		_, err := c.transport.RoundTrip(noDeadlineContext{ctx}, kafkago.TCP(addr), m)
+		isLimited := errors.Is(err, errLoginRate)
+		if isLimited && c.pause(ctx, minBackoff) == nil {
+			continue
+		}
+		cause := context.Cause(ctx)
+		switch {
+		case err == nil, cause == nil:
+			return err
+		case errors.Is(cause, errNoProgress) && (isLimited || hasWaited && !m.begun.Load()):
+			return errLoginRate
+		}
+		return cause
+	}
+}
+
+// withRenewalError adds why the credentials in use are out of date to an error that this may have caused. A broker may just close the
+// connection on an expired certificate, so only errors that clearly have another cause are left alone.
+func (c *Client) withRenewalError(err error) error {
+	if dialFailed(err) || isTimeout(err) || errors.Is(err, errLoginRate) {
+		return err
+	}
+	if _, _, renewalErr := c.cfg.Credentials(); renewalErr != nil {
+		return fmt.Errorf("%w (the previous credentials were used, because the current ones are unusable: %v)", err, renewalErr)
+	}
+	return err
+}
+
+// recordingMechanism records the logins that succeed, and those that get no token or ticket. brokerConn records the broker's refusals.
+type recordingMechanism struct {
+	sasl.Mechanism
+	client *Client
+}
+
+type recordingSession struct {
+	sasl.StateMachine
+	onSuccess func()
+}
+
+func (m recordingMechanism) Start(ctx context.Context) (sasl.StateMachine, []byte, error) {
+	broker := sasl.MetadataFromContext(ctx)
+	addr := net.JoinHostPort(broker.Host, strconv.Itoa(broker.Port))
+	_, generation, _ := m.client.cfg.Credentials()
+	session, first, err := m.Mechanism.Start(ctx)
+	if errors.As(err, new(adviser)) && ctx.Err() == nil {
+		m.client.recordLogin(addr, generation, err)
+	}
+	return recordingSession{session, func() { m.client.recordLogin(addr, generation, nil) }}, first, err
+}
+
+func (s recordingSession) Next(ctx context.Context, challenge []byte) (bool, []byte, error) {
+	done, response, err := s.StateMachine.Next(ctx, challenge)
+	if done && err == nil {
+		s.onSuccess()
+	}
+	return done, response, err
+}
