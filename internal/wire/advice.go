@@ -2,10 +2,11 @@ package wire
 
 import (
 	"cmp"
-	"crypto/x509"
 	"errors"
+	"net"
 	"slices"
 	"strings"
+	"time"
 )
 
 // adviser is a client-side authentication error, such as a failed token request, that names its own cause and fix.
@@ -43,12 +44,22 @@ func (c *Client) loginAdvice() string {
 	}
 }
 
-func (c *Client) clientCertificate() *x509.Certificate {
+// isTLSAlert reports whether the broker ended the connection with a TLS alert.
+func isTLSAlert(err error) bool {
+	var op *net.OpError
+	return errors.As(err, &op) && op.Op == "remote error"
+}
+
+// expiredCertificateAdvice returns "" unless the client's own certificate has expired.
+func (c *Client) expiredCertificateAdvice() string {
 	config, _, _ := c.cfg.Credentials()
 	if config == nil || len(config.Certificates) == 0 {
-		return nil
+		return ""
 	}
-	return config.Certificates[0].Leaf
+	if own := config.Certificates[0].Leaf; own != nil && time.Now().After(own.NotAfter) {
+		return "renew the client certificate in ssl.keystore.location: it expired on " + formatDate(own.NotAfter)
+	}
+	return ""
 }
 
 func (c *Client) withOrigins(advice string) string {

@@ -269,10 +269,10 @@ func (c *Client) diagnoseTLS(e *InitialConnectionError, l listenerProbeResult, e
 		}
 	case errors.As(err, &invalid), errors.As(err, &verify):
 		e.Fix = "renew or correct the broker's certificate"
-	case strings.Contains(err.Error(), "remote error: tls"):
+	case isTLSAlert(err):
 		e.Fix = "the broker rejected the client's TLS handshake"
-		if own := c.clientCertificate(); own != nil && time.Now().After(own.NotAfter) {
-			e.Fix = "renew the client certificate in ssl.keystore.location: it expired on " + formatDate(own.NotAfter)
+		if advice := c.expiredCertificateAdvice(); advice != "" {
+			e.Fix = advice
 		} else if l.asksCert {
 			e.Fix = "the listener requires a client certificate from a CA that it trusts: ssl.keystore.location and ssl.keystore.password"
 		}

@@ -191,6 +191,8 @@ func (c *Client) wrapError(api string, n node, err error) error {
 	}
 	if out.Code == kafka.SASLAuthenticationFailed {
 		out.Hint = c.loginAdvice()
+	} else if isTLSAlert(err) {
+		out.Hint = c.expiredCertificateAdvice()
 	}
 	return out
 }
