@@ -11,7 +11,8 @@ func secretFlags(c *cobra.Command, x *security.CredentialOptions) {
 	f := c.Flags()
 	f.BoolVar(&x.ResolveProviders, "resolve-secrets", false, "resolve ${file:…}, ${env:…} and ${directory:…} references in the configuration on this host")
 	f.StringVar(&x.SecretsDir, "secrets-dir", "", "directory of Kubernetes secrets as DIR/NAME/KEY, for ${secrets:…} and KafkaMirrorMaker2 resources")
-	f.StringVar(&x.AWSCredentials, "aws-credentials", "", "credentials for AWS_MSK_IAM: env, web-identity, container, or profile:NAME (default: from sasl.jaas.config)")
+	f.StringVar(&x.AWSCredentials, "aws-credentials", "",
+		"credentials for AWS_MSK_IAM: env, web-identity, container, or profile:NAME (default: from sasl.jaas.config)")
 	f.BoolVar(&x.AllowInstanceMetadata, "aws-instance-metadata", false, "allow AWS_MSK_IAM to query the metadata service of this EC2 instance")
 }
 

@@ -86,7 +86,8 @@ func TestKeytabAdviceWithoutKDC(t *testing.T) {
 		"security.protocol=SASL_SSL\nsasl.jaas.config=a.Krb5LoginModule required serviceName=kafka useKeyTab=true "+
 			`principal="app@A.TEST" keyTab="`+file(t, "keytab", string(content))+`";`)
 	_, _, err := r.settings.SASL.Start(sasl.WithMetadata(t.Context(), &sasl.Metadata{Host: "127.0.0.1", Port: 9092}))
-	if want := "on this host: " + absent + "); add the realm A.TEST with its kdc to [realms] in krb5.conf"; !strings.HasSuffix(fmt.Sprint(err), want) {
+	want := "on this host: " + absent + "); add the realm A.TEST with its kdc to [realms] in krb5.conf"
+	if !strings.HasSuffix(fmt.Sprint(err), want) {
 		t.Errorf("%v, not %s", err, want)
 	}
 }

@@ -46,7 +46,8 @@ func TestContainerCredentials(t *testing.T) {
 			http.Redirect(w, r, "/", http.StatusFound)
 			return
 		}
-		fmt.Fprintf(w, `{"AccessKeyId":"FOR-%s","SecretAccessKey":"s","Token":"t","Expiration":"2099-01-01T00:00:00Z"}`, r.Header.Get("Authorization"))
+		fmt.Fprintf(w, `{"AccessKeyId":"FOR-%s","SecretAccessKey":"s","Token":"t","Expiration":"2099-01-01T00:00:00Z"}`,
+			r.Header.Get("Authorization"))
 	}))
 	defer agent.Close()
 	dir := t.TempDir()
@@ -57,7 +58,8 @@ func TestContainerCredentials(t *testing.T) {
 		return filepath.Join(dir, name)
 	}
 	env := map[string]string{"AWS_CONTAINER_CREDENTIALS_FULL_URI": agent.URL, "AWS_CONTAINER_AUTHORIZATION_TOKEN": "env",
-		"AWS_SHARED_CREDENTIALS_FILE": write("credentials", "[task]\nrole_arn=arn:x\ncredential_source=EcsContainer"), "AWS_CONFIG_FILE": os.DevNull}
+		"AWS_SHARED_CREDENTIALS_FILE": write("credentials", "[task]\nrole_arn=arn:x\ncredential_source=EcsContainer"),
+		"AWS_CONFIG_FILE":             os.DevNull}
 	l, asked := fakeAWS(t, env)
 	expect := func(source CredentialsProvider, key string) {
 		t.Helper()

@@ -61,7 +61,8 @@ func (l CredentialsLoader) profile(ctx context.Context, name string, instance bo
 	case p["credential_source"] == "Ec2InstanceMetadata":
 		return Credentials{}, fmt.Errorf("the AWS profile %q uses the instance metadata service, which requires --aws-instance-metadata", name)
 	default:
-		return Credentials{}, fmt.Errorf("the AWS profile %q has role_arn, but no source_profile or known credential_source to assume it with", name)
+		return Credentials{}, fmt.Errorf("the AWS profile %q has role_arn, but nothing to assume it with: "+
+			"add source_profile, or credential_source=Environment or EcsContainer", name)
 	}
 	return l.AssumeRole(role, base)(ctx)
 }
