@@ -1,10 +1,12 @@
 package wire
 
 import (
-	"crypto/x509"
+	"cmp"
 	"errors"
+	"net"
 	"slices"
 	"strings"
+	"time"
 )
 
 // adviser is a client-side authentication error, such as a failed token request, that names its own cause and fix.
@@ -30,7 +32,8 @@ func (c *Client) loginAdvice() string {
 	case "GSSAPI":
 		return "check that the principal in sasl.jaas.config is allowed to authenticate, and that the broker's keytab matches the realm"
 	case "AWS_MSK_IAM":
-		return "check that the AWS identity exists and has kafka-cluster:Connect on this cluster, and check this host's clock"
+		return cmp.Or(c.cfg.AuthFailureHint,
+			"check that the AWS identity exists and has kafka-cluster:Connect on this cluster, and check this host's clock")
 	case "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512":
 		if c.cfg.AuthFailureHint != "" {
 			return c.cfg.AuthFailureHint
@@ -41,11 +44,22 @@ func (c *Client) loginAdvice() string {
 	}
 }
 
-func (c *Client) clientCertificate() *x509.Certificate {
-	if c.cfg.TLS == nil || len(c.cfg.TLS.Certificates) == 0 {
-		return nil
+// isTLSAlert reports whether the broker ended the connection with a TLS alert.
+func isTLSAlert(err error) bool {
+	var op *net.OpError
+	return errors.As(err, &op) && op.Op == "remote error"
+}
+
+// expiredCertificateAdvice returns "" unless the client's own certificate has expired.
+func (c *Client) expiredCertificateAdvice() string {
+	config, _, _ := c.cfg.Credentials()
+	if config == nil || len(config.Certificates) == 0 {
+		return ""
 	}
-	return c.cfg.TLS.Certificates[0].Leaf
+	if own := config.Certificates[0].Leaf; own != nil && time.Now().After(own.NotAfter) {
+		return "renew the client certificate in ssl.keystore.location: it expired on " + formatDate(own.NotAfter)
+	}
+	return ""
 }
 
 func (c *Client) withOrigins(advice string) string {
