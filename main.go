@@ -1,3 +1,6 @@
+// This repeats the godebug line of go.mod, which "go install ...@VERSION" ignores.
+//go:debug x509negativeserial=1
+
 // Command mm2doctor diagnoses consumer offset replication in Kafka MirrorMaker 2 and translates committed offsets between clusters.
 package main
 

@@ -59,6 +59,7 @@ func (cf *connectionFlags) flags(c *cobra.Command) {
 func (o *commonOptions) sessionConfig() session.Config {
 	c := o.Config
 	c.Stdin, c.Tool, c.Now, c.Progress = o.streams.In, "mm2doctor "+version, o.now, progressReporter(o.streams, o.Quiet)
+	c.Note = func(text string) { fmt.Fprintln(o.streams.Err, "note: "+text) }
 	return c
 }
 

@@ -3,7 +3,7 @@ package finding
 // replicationCodes are the codes for connections, replication and offset syncs (0xx, 1xx).
 var replicationCodes = []CodeInfo{
 	{1, "cluster-unreachable", nil, Error, StageNone, "A bootstrap server or advertised listener is unreachable"},
-	{2, "authentication-failed", nil, Error, StageNone, "The cluster rejects the credentials or the mechanism"},
+	{2, "authentication-failed", nil, Error, StageNone, "Authentication to the cluster failed"},
 	{3, "evidence-denied", nil, Warning, StageNone, "mm2doctor lacks an ACL for something it needs to read"},
 	{4, "api-unsupported", nil, Info, StageNone, "A broker is too old for a request"},
 	{5, "flow-not-found", []string{"source-target-exchanged", "flow-not-enabled", "alias-unknown"}, Error, StageNone, "The flow was not found between these clusters"},

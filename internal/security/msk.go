@@ -5,17 +5,13 @@ import (
 	"errors"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/internal/security/aws"
 	"github.com/segmentio/kafka-go/sasl"
 	msk "github.com/twmb/franz-go/pkg/sasl/aws"
+
+	"github.com/mm2doctor/mm2doctor/internal/security/aws"
 )
 
 const iamHandler = "software.amazon.msk.auth.iam.IAMClientCallbackHandler"
-
-type mskIAM struct {
-	franzMechanism
-	hint string // likely cause if the broker rejects the identity; usually empty
-}
 
 // mskMechanism builds the AWS_MSK_IAM mechanism. It takes credentials only from the source that the login module or a flag names. Amazon's
 // client, by contrast, tries a chain of sources that includes the EC2 instance metadata service.
@@ -28,12 +24,7 @@ func mskMechanism(l loginModule) (sasl.Mechanism, error) {
 		return nil, err
 	}
 	source = aws.CachingProvider(source)
-	hint := ""
-	if l.usesProfileItself() && l.options["awsRoleArn"] != "" {
-		hint = "as in Amazon's client, awsRoleArn is not used next to awsProfileName: to assume the role, add --aws-credentials profile:" +
-			l.options["awsProfileName"]
-	}
-	return mskIAM{franzMechanism{
+	return franzMechanism{
 		msk.ManagedStreamingIAM(func(ctx context.Context) (msk.Auth, error) {
 			c, err := source(ctx)
 			if err != nil {
@@ -48,12 +39,7 @@ func mskMechanism(l loginModule) (sasl.Mechanism, error) {
 			}
 			return l.err("cannot sign the request: "+err.Error(), "use the broker host names that MSK provides, or set AWS_REGION")
 		},
-	}, hint}, nil
-}
-
-// usesProfileItself reports whether awsProfileName decides the identity. Amazon's MSKCredentialProvider asks the profile before the role.
-func (l loginModule) usesProfileItself() bool {
-	return l.p.options.AWSCredentials == "" && l.options["awsProfileName"] != ""
+	}, nil
 }
 
 func (l loginModule) awsSource() (aws.CredentialsProvider, error) {
@@ -75,7 +61,11 @@ func (l loginModule) awsSource() (aws.CredentialsProvider, error) {
 		base = w.FromContainer
 	case flag == "profile":
 		base = fromProfile(profile)
-	case l.usesProfileItself():
+	case o["awsProfileName"] != "": // Amazon's MSKCredentialProvider asks the profile before the role
+		if o["awsRoleArn"] != "" {
+			l.p.note(jaasKey, "as in Amazon's client, awsRoleArn is not used next to awsProfileName; to assume the role, "+
+				"add --aws-credentials profile:"+o["awsProfileName"])
+		}
 		return fromProfile(o["awsProfileName"]), nil
 	case o["awsRoleAccessKeyId"] != "" && o["awsRoleSecretAccessKey"] != "":
 		base = aws.StaticProvider(aws.Credentials{AccessKey: o["awsRoleAccessKeyId"], SecretKey: o["awsRoleSecretAccessKey"], SessionToken: o["awsRoleSessionToken"]})

@@ -39,13 +39,10 @@ func (p props) note(key, text string) {
 	if origin := p.m[key].Origin; origin != "" {
 		text = origin + ": " + text
 	}
-	if notes := p.noteList(); notes != nil && !slices.Contains(*notes, text) {
-		*notes = append(*notes, text)
+	if p.notes != nil && !slices.Contains(*p.notes, text) {
+		*p.notes = append(*p.notes, text)
 	}
 }
-
-// noteList returns where notes are collected, or nil.
-func (p props) noteList() *[]string { return nil }
 
 // noteIgnored notes each setting with the prefix that was not read and that may change the identity, the trust or the ciphers.
 func (p props) noteIgnored(prefix string) {

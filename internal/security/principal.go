@@ -31,7 +31,7 @@ func (p props) user() string {
 		return ""
 	}
 	ms, err := jaas.Parse(p.get("sasl.jaas.config"))
-	if err != nil || len(ms) != 1 || ms[0].Options["tokenauth"] == "true" || ms[0].Options["username"] == "" {
+	if err != nil || len(ms) != 1 || strings.EqualFold(ms[0].Options["tokenauth"], "true") || ms[0].Options["username"] == "" {
 		return ""
 	}
 	if placeholderPattern.MatchString(ms[0].Options["username"]) {

@@ -205,7 +205,7 @@ func TestProfileInLoginModuleComesBeforeItsRole(t *testing.T) {
 	getenv, requests := stsDouble(t, file(t, "credentials", "[p]\naws_access_key_id=OWN\naws_secret_access_key=s"))
 	r := newRenewalTrial(t, CredentialOptions{Getenv: getenv}, profileAndRole)
 	r.expectLogin("OWN/", 0, "")
-	if hint := r.settings.AuthFailureHint; requests.Load() != 0 || !strings.HasSuffix(hint, "add --aws-credentials profile:p") {
-		t.Errorf("%d requests to STS, hint %q", requests.Load(), hint)
+	if note := strings.Join(r.settings.Notes, "\n"); requests.Load() != 0 || !strings.HasSuffix(note, "add --aws-credentials profile:p") {
+		t.Errorf("%d requests to STS, note %q", requests.Load(), note)
 	}
 }

@@ -27,6 +27,7 @@ type ConnectionSettings struct {
 	MechanismName   string            // empty without SASL
 	Origins         map[string]string // file:line of each property that was used
 	AuthFailureHint string            // likely cause if the broker rejects the password; usually empty
+	Notes           []string          // settings that have another effect here than in a Java client, each with its origin
 	principal       string
 }
 
@@ -77,11 +78,12 @@ func ParseConnectionSettings(entries []Property, given CredentialOptions) (Conne
 	p := props{m: map[string]Property{}, used: map[string]string{}, options: given}
 	for _, e := range entries {
 		k := strings.TrimSpace(e.Key)
-		if k == "security.protocol" || strings.HasPrefix(k, "ssl.") || strings.HasPrefix(k, "sasl.") {
+		if strings.HasPrefix(k, "security.") || strings.HasPrefix(k, "ssl.") || strings.HasPrefix(k, "sasl.") {
 			p.m[k] = e
 		}
 	}
 	s := ConnectionSettings{Protocol: "PLAINTEXT", Origins: p.used}
+	p.notes = &s.Notes
 	if e, ok := p.m["security.protocol"]; ok {
 		e, err := p.resolveEntry(e)
 		if err != nil {
@@ -113,15 +115,17 @@ func ParseConnectionSettings(entries []Property, given CredentialOptions) (Conne
 		if s.TLS, err = tlsConfig(p); err != nil {
 			return ConnectionSettings{}, err
 		}
+		p.noteIgnored("ssl.")
 	}
 	if useSASL {
 		if s.MechanismName, s.SASL, err = mechanism(p); err != nil {
 			return ConnectionSettings{}, err
 		}
+		p.noteIgnored("sasl.")
 		s.principal, s.AuthFailureHint = p.user(), p.encodingHint()
-		if iam, ok := s.SASL.(mskIAM); ok {
-			s.AuthFailureHint = iam.hint
-		}
+	}
+	if useTLS || useSASL {
+		p.noteIgnored("security.")
 	}
 	return s, nil
 }
@@ -131,6 +135,7 @@ type props struct {
 	m       map[string]Property
 	used    map[string]string
 	options CredentialOptions
+	notes   *[]string // nil if nobody shows them
 }
 
 func (p props) get(key string) string {

@@ -7,7 +7,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
 	"net/http"
 	"net/url"
@@ -15,6 +14,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 )
 
 // tokenEndpoint requests OAuth 2 tokens (RFC 6749) exactly as Kafka's and Strimzi's clients do. An OAuth library would URL-encode the
@@ -163,7 +163,7 @@ func (t tokenEndpoint) fetch(ctx context.Context) (string, error) {
 		return "", t.p.err(t.key, "no token: the endpoint "+req.URL.Host+" did not respond: "+err.Error(), "check the URL, and that this host can reach it")
 	}
 	defer res.Body.Close()
-	body, err := io.ReadAll(io.LimitReader(res.Body, 1<<20))
+	body, err := limit.Credentials.ReadAll("", res.Body)
 	if err != nil {
 		return "", t.p.err(t.key, "no token: the response from "+req.URL.Host+" was cut off: "+err.Error(), "run again")
 	}
@@ -204,14 +204,20 @@ func (t tokenEndpoint) fetch(ctx context.Context) (string, error) {
 // errorCode matches OAuth error codes (RFC 6749, 5.2). No other part of a response body is ever shown.
 var errorCode = lazy.MustCompile(`^[a-z_]{3,40}$`)
 
-// tokenFile rereads the file on every call, because another process renews the token.
+// tokenFile rereads the file on every call, because another process renews the token. While that process has removed the file, the last
+// token is used.
 func tokenFile(p props, key, file string) tokenSource {
+	var last []byte
 	return func(context.Context) (string, error) {
 		b, err := p.readFile(key, file)
-		if err != nil {
-			return "", err
+		if err == nil {
+			last = b
 		}
-		return validateToken(p, key, strings.TrimSpace(string(b)))
+		token, invalid := validateToken(p, key, strings.TrimSpace(string(last)))
+		if invalid != nil {
+			return "", cmp.Or(err, invalid)
+		}
+		return token, nil
 	}
 }
 

@@ -67,6 +67,11 @@ func (o *Config) open(s *Session, inputs *input.LoadedFiles, alias string, addrs
 	if err != nil {
 		return collect.Cluster{}, problem.Usagef("cluster %s: %w", alias, err)
 	}
+	for _, note := range set.Notes {
+		if o.Note != nil {
+			o.Note("cluster " + alias + ": " + note)
+		}
+	}
 	cfg := wire.Config{Bootstrap: addrs, TLS: set.TLS, SASL: set.SASL, Timeout: o.Timeout, Alias: alias, AddressMap: inputs.AddressMap, SettingOrigins: set.Origins, AuthFailureHint: set.AuthFailureHint,
 		Progress: s.Progress, Dial: s.dialers[alias], Credentials: renewer.Current}
 	c, err := wire.NewClient(cfg)

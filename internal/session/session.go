@@ -35,6 +35,7 @@ type Config struct {
 	Tool     string            // mm2doctor's name and version, recorded in each snapshot
 	Now      func() time.Time  // default: time.Now
 	Progress func(step string) // may be nil
+	Note     func(text string) // receives security settings that are ignored or differ from Java; may be nil
 }
 
 // Session is the source of a command's snapshots. It either holds a stored snapshot, or reads the live clusters on each TakeSnapshot.

@@ -1,7 +1,6 @@
 package wire
 
 import (
-	"cmp"
 	"errors"
 	"net"
 	"slices"
@@ -9,7 +8,7 @@ import (
 	"time"
 )
 
-// adviser is a client-side authentication error, such as a failed token request, that names its own cause and fix.
+// adviser is a client-side error, such as a failed token request or port forward, that names its own cause and fix.
 type adviser interface {
 	error
 	CauseAndFix() (why, next string)
@@ -21,6 +20,9 @@ func (e *InitialConnectionError) useOwnAdvice(err error) bool {
 		return false
 	}
 	e.Code = ConnectAuthFailed
+	if dialFailed(err) {
+		e.Code = ConnectUnreachable
+	}
 	e.Cause, e.Fix = own.CauseAndFix()
 	return true
 }
@@ -32,8 +34,7 @@ func (c *Client) loginAdvice() string {
 	case "GSSAPI":
 		return "check that the principal in sasl.jaas.config is allowed to authenticate, and that the broker's keytab matches the realm"
 	case "AWS_MSK_IAM":
-		return cmp.Or(c.cfg.AuthFailureHint,
-			"check that the AWS identity exists and has kafka-cluster:Connect on this cluster, and check this host's clock")
+		return "check that the AWS identity exists and has kafka-cluster:Connect on this cluster, and check this host's clock"
 	case "PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512":
 		if c.cfg.AuthFailureHint != "" {
 			return c.cfg.AuthFailureHint

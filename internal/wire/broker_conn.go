@@ -25,6 +25,7 @@ type brokerConn struct {
 	net.Conn
 	saslTimeout   time.Duration
 	onAuthFailure func(error)
+	usedAt        time.Time // when it was opened, or its last exchange ended
 
 	req      kmsg.Request // the SASL request whose response is still unread
 	id       int32
@@ -68,7 +69,7 @@ func (c *Client) connect(ctx context.Context, network, addr string) (net.Conn, e
 		return nil, err
 	}
 	onAuthFailure := func(err error) { c.recordLogin(addr, generation, err) }
-	return &brokerConn{Conn: conn, saslTimeout: min(c.timeout, maxDial), onAuthFailure: onAuthFailure}, nil
+	return &brokerConn{Conn: conn, saslTimeout: min(c.timeout, maxDial), onAuthFailure: onAuthFailure, usedAt: time.Now()}, nil
 }
 
 func (c *Client) noteDial(addr string) (isFirst bool, fault error) {
@@ -163,6 +164,7 @@ func (c *brokerConn) queueResponse(resp kmsg.Response, version int16) {
 
 // exchange writes one of Client's requests directly to the connection and reads the response.
 func (c *brokerConn) exchange(request, buf []byte, progress func()) ([]byte, error) {
+	defer func() { c.usedAt = time.Now() }()
 	if _, err := c.Conn.Write(request); err != nil {
 		return nil, err
 	}

@@ -6,12 +6,10 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"slices"
 	"strings"
 	"sync"
-	"syscall"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -99,8 +97,7 @@ func (c *Client) setLastConnectError(addr string, e *InitialConnectionError) {
 // because failed authentication must never be repeated.
 func (c *Client) handshake(ctx context.Context, n node) error {
 	return c.retryIf(ctx, func(err error) bool {
-		connectionBroke := errors.Is(err, io.EOF) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, io.ErrUnexpectedEOF)
-		return isCorrupt(err) || connectionBroke && c.cfg.SASL == nil
+		return isCorrupt(err) || isConnectionBroken(err) && c.cfg.SASL == nil
 	}, func() error {
 		if _, err := c.apiVersions(ctx, n); err != nil {
 			return err
@@ -185,6 +182,10 @@ func (c *Client) checkAdvertised(ctx context.Context, home string) error {
 	what := "connection to the brokers behind " + home + " failed"
 	if c.alias != "" {
 		what = "cluster " + c.alias + ": " + what
+	}
+	if own, ok := errors.AsType[adviser](f.err); ok {
+		why, next := own.CauseAndFix()
+		return &InitialConnectionError{Alias: c.alias, Code: ConnectUnreachable, Summary: what, Cause: who + ": " + why, Fix: next, Err: f.err}
 	}
 	return &InitialConnectionError{
 		Alias: c.alias, Code: ConnectUnreachable, Summary: what,

@@ -63,6 +63,10 @@ func (e *RequestError) Cause() string {
 		if e.Err == nil {
 			return "unknown error"
 		}
+		if own, ok := errors.AsType[adviser](e.Err); ok {
+			why, _ := own.CauseAndFix()
+			return why
+		}
 		if p := explainNetError(e.Err); p != "" {
 			return e.Err.Error() + " (" + p + ")"
 		}
@@ -84,6 +88,10 @@ func (e *RequestError) Fix() string {
 	}
 	if w, ok := errorHelp[e.Code]; ok && e.Code != 0 {
 		return w.next
+	}
+	if own, ok := errors.AsType[adviser](e.Err); ok {
+		_, next := own.CauseAndFix()
+		return next
 	}
 	switch {
 	case errors.As(e.Err, new(wrongProtocolError)):

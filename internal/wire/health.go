@@ -2,7 +2,9 @@ package wire
 
 import (
 	"errors"
+	"io"
 	"net"
+	"syscall"
 	"time"
 )
 
@@ -10,6 +12,7 @@ type health struct {
 	lastResponse time.Time
 	failingSince time.Time // first failure since the last response; zero if healthy
 	timedOutAt   time.Time // time of the last timeout during which the broker answered no request at all; zero if healthy
+	brokenAt     time.Time // when a connection was last found closed; zero if never
 }
 
 // recheckTimeout is the short timeout for retrying an unresponsive address; a recovered broker responds at once.
@@ -20,8 +23,11 @@ func (c *Client) recordOutcome(addr string, begun time.Time, err error) {
 	defer c.mu.Unlock()
 	h := c.health[addr]
 	if err == nil {
-		c.health[addr] = health{lastResponse: time.Now()}
+		c.health[addr] = health{lastResponse: time.Now(), brokenAt: h.brokenAt}
 		return
+	}
+	if isConnectionBroken(err) {
+		h.brokenAt = time.Now()
 	}
 	if h.failingSince.IsZero() {
 		h.failingSince = time.Now()
@@ -30,6 +36,20 @@ func (c *Client) recordOutcome(addr string, begun time.Time, err error) {
 		h.timedOutAt = time.Now()
 	}
 	c.health[addr] = h
+}
+
+func isConnectionBroken(err error) bool {
+	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE)
+}
+
+// errStaleConnection discards a pooled connection that was idle when another to the same broker broke. A restart of the broker or of a
+// port forward closes them all, and each would cost a retry with a longer pause, or leave the outcome of a write unknown.
+var errStaleConnection = errors.New("the connection was probably closed while idle")
+
+func (c *Client) brokenAt(addr string) time.Time {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	return c.health[addr].brokenAt
 }
 
 func isTimeout(err error) bool {

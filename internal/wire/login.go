@@ -94,13 +94,13 @@ func loginError(code int16, message string) error {
 	return fmt.Errorf("%w: %s", kafkago.Error(code), message)
 }
 
-// roundTrip sends m. While the broker's login rate allows no new connection, it waits for that or for a pooled connection to become free.
-// Nothing of m has been sent by then, so this is safe for writes too.
+// roundTrip sends m, passing over stale connections. While the broker's login rate allows no new connection, it waits for that or for a
+// pooled connection to become free. Nothing of m has been sent by then, so this is safe for writes too.
 func (c *Client) roundTrip(ctx context.Context, addr string, m *message) error {
 	for hasWaited := false; ; hasWaited = true {
 		_, err := c.transport.RoundTrip(noDeadlineContext{ctx}, kafkago.TCP(addr), m)
 		isLimited := errors.Is(err, errLoginRate)
-		if isLimited && c.pause(ctx, minBackoff) == nil {
+		if errors.Is(err, errStaleConnection) || isLimited && c.pause(ctx, minBackoff) == nil {
 			continue
 		}
 		cause := context.Cause(ctx)

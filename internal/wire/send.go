@@ -21,6 +21,7 @@ type message struct {
 	raw         []byte
 	progress    func()
 	onConnected func()      // called once the connection is established; may be nil
+	idleLimit   time.Time   // a connection that has been idle since before then is not used
 	begun       atomic.Bool // part of the request may have been sent
 }
 
@@ -40,6 +41,9 @@ func (m *message) RawExchange(rw io.ReadWriter) (protocol.Message, error) {
 	c, err := brokerConnOf(rw)
 	if err != nil {
 		return nil, err
+	}
+	if c.usedAt.Before(m.idleLimit) {
+		return nil, errStaleConnection
 	}
 	m.progress()                                                                     // the connection is established, so restart the no-progress timeout
 	stop := context.AfterFunc(m.ctx, func() { c.Conn.SetDeadline(time.Unix(1, 0)) }) // unblock I/O on cancellation
@@ -100,7 +104,7 @@ func (c *Client) send(ctx context.Context, n node, req kmsg.Request, resp kmsg.R
 		quiet.Reset(limit)
 		lastProgress.Store(int64(time.Since(begun)))
 	}
-	m := &message{ctx: asked, req: req, resp: resp, clientID: c.cfg.ClientID, raw: buf, progress: progress}
+	m := &message{ctx: asked, req: req, resp: resp, clientID: c.cfg.ClientID, raw: buf, progress: progress, idleLimit: c.brokenAt(n.addr)}
 	if isFirstContact := n.id < 0 && req.Key() == 18; isFirstContact {
 		m.onConnected = func() { c.openSpareConnections(n.addr) }
 	}

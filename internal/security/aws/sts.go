@@ -7,7 +7,6 @@ import (
 	"encoding/xml"
 	"errors"
 	"fmt"
-	"io"
 	"net"
 	"net/http"
 	"net/url"
@@ -161,6 +160,6 @@ func do(client *http.Client, req *http.Request) ([]byte, int, error) {
 		return nil, 0, fmt.Errorf("%s did not respond: %w", req.URL.Host, err)
 	}
 	defer res.Body.Close()
-	b, err := io.ReadAll(io.LimitReader(res.Body, 1<<20))
+	b, err := limit.Credentials.ReadAll("", res.Body)
 	return b, res.StatusCode, err
 }
