@@ -22,8 +22,14 @@ builds:
     gcflags:
       - github.com/jcmturner/...=-l
       - github.com/mm2doctor/mm2doctor/cmd=-l
+      - github.com/mm2doctor/mm2doctor/diagnose/checks/...=-l
       - github.com/mm2doctor/mm2doctor/diagnose/lint/...=-l
+      - github.com/mm2doctor/mm2doctor/diagnose/render=-l
+      - github.com/mm2doctor/mm2doctor/diagnose/repair=-l
+      - github.com/mm2doctor/mm2doctor/internal/input=-l
+      - github.com/mm2doctor/mm2doctor/internal/kube=-l
       - github.com/mm2doctor/mm2doctor/internal/security/...=-l
+      - github.com/mm2doctor/mm2doctor/internal/session=-l
       - github.com/olekukonko/...=-l
       - github.com/spf13/...=-l
       - github.com/twmb/franz-go/pkg/kfake=-l
