@@ -117,6 +117,7 @@ func runCapture(ctx context.Context, o *captureOptions, file string) error {
 		return usageError("the input is already a snapshot; use --anonymize to create an anonymized version of it")
 	}
 	s.Request.KeepSyncRanges = true
+	o.measureLagFor(outs, s)
 	result, err := diagnose.Run(ctx, s, o.liveOptions(finding.Error))
 	if err != nil {
 		return err

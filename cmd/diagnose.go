@@ -36,6 +36,7 @@ type diagnoseOptions struct {
 	captureCommand string // the diagnose command line stored in the input snapshot, if any
 	fromFile       bool   // the input is a snapshot or pasted output, not live clusters
 
+	measuresLag  bool
 	confirmAfter time.Duration // delay before a second snapshot confirms the findings; 0 uses the default
 }
 
@@ -151,11 +152,18 @@ func (o *diagnoseOptions) diagnose(ctx context.Context) (*finding.Report, []outp
 		return nil, nil, 0, err
 	}
 	defer s.Close()
+	o.measureLagFor(outs, s)
 	result, err := diagnose.Run(ctx, s, o.liveOptions(failOn))
 	if err != nil {
 		return nil, nil, 0, err
 	}
 	return result.Report, outs, failOn, nil
+}
+
+// measureLagFor makes the diagnosis include the replication lag of all topics, if one of the formats shows it.
+func (o *diagnoseOptions) measureLagFor(outs []output, s *session.Session) {
+	o.measuresLag = slices.ContainsFunc(outs, func(out output) bool { return out.format == "prometheus" || out.format == "html" })
+	s.Request.AllReplicatedTopics = o.measuresLag
 }
 
 func (o *diagnoseOptions) liveOptions(failOn finding.Severity) diagnose.Options {
@@ -164,7 +172,7 @@ func (o *diagnoseOptions) liveOptions(failOn finding.Severity) diagnose.Options 
 		return exitCode(r, failOn) == exitOK && r.Summary.GroupsAwaitingOffset == 0
 	}
 	opts.LoadEngineOptions = func() (engine.Options, error) {
-		settings := engine.Options{Command: "diagnose", Tool: tool()}
+		settings := engine.Options{Command: "diagnose", Tool: tool(), MeasureLag: o.measuresLag}
 		err := o.applySettings(&settings)
 		return settings, err
 	}
@@ -224,7 +232,7 @@ func parseSeverity(s string) (finding.Severity, error) {
 var reportFormats = append([]string{"text", "json"}, render.CIFormatNames()...)
 
 // diagnoseFormats lists the -o formats of diagnose. "brief" is a ten-line summary for a chat, ticket or email.
-var diagnoseFormats = append(slices.Clone(reportFormats), "brief")
+var diagnoseFormats = append(slices.Clone(reportFormats), "brief", "prometheus", "html")
 
 func (o *diagnoseOptions) print(r *finding.Report, outs []output, code int) error {
 	return writeOutputs(outs, o.streams, func(w io.Writer, screen term.Screen, format string) error {
@@ -239,6 +247,12 @@ func (o *diagnoseOptions) printOne(w io.Writer, screen term.Screen, r *finding.R
 	}
 	if format == "json" {
 		return render.WriteJSON(w, &view)
+	}
+	if format == "html" {
+		return render.WritePage(w, r, render.PageOptions{RerunCommand: o.repeatCommand()})
+	}
+	if format == "prometheus" {
+		return render.WriteMetrics(w, r, nil)
 	}
 	if slices.Contains(render.CIFormatNames(), format) {
 		failOn, err := parseSeverity(o.FailOn)

@@ -13,6 +13,7 @@ const (
 	followTimeout = 10 * time.Second
 	// followInterval keeps target offsets at most 5 seconds old, if a polling round over all groups takes at most 1.5 seconds.
 	followInterval  = 3500 * time.Millisecond
+	followBudget    = "auto,30s"
 	minInterval     = 100 * time.Millisecond
 	minJournalBytes = 64 << 10
 )
@@ -65,8 +66,8 @@ EVIDENCE is the same as for translate.`,
 	f.StringVar(&o.State, "state", "", "state file, to remember failovers across restarts and for translate --source-lost --state")
 	f.StringVar(&o.Journal, "journal", "", "directory that records the previous offsets of each write (default ./mm2doctor-FLOW-follow)")
 	f.StringVar(&o.JournalSize, "journal-size", "256MB", "discard the oldest journal entries above this size")
-	f.StringVar(&o.Listen, "listen", "", "serve /metrics and /healthz on this [HOST]:PORT; default: no port is opened")
-	f.StringVar(&o.ReadBudget, "read-budget", "auto,30s", "start no new fetch after this many bytes of records in a round, or after this long"+autoBudgetUsage)
+	f.StringVar(&o.Listen, "listen", "", "serve /metrics, /healthz and the page of watch on this [HOST]:PORT; default: no port is opened")
+	f.StringVar(&o.ReadBudget, "read-budget", followBudget, "start no new fetch after this many bytes of records in a round, or after this long"+autoBudgetUsage)
 	f.BoolVar(&o.AllowRewind, "allow-rewind", false, "rewind groups that are ahead of their translated offset, unless they were last used on the target")
 	o.pairingFlags(c)
 	f.StringVarP(&o.Format, "output", "o", "text", "log format: text, json (one object per line)")

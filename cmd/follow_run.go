@@ -5,13 +5,14 @@ import (
 	"context"
 	"fmt"
 	"net"
-	"net/http"
 	"os"
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/watch"
 	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
@@ -40,22 +41,18 @@ func runFollow(ctx context.Context, o *followOptions) error {
 		return err
 	}
 	defer s.Close()
+	watched := s.Fork() // before planning changes the session
 	f, flow, err := o.newFollower(ctx, s, config)
 	if err != nil {
 		return err
 	}
 	o.streams.EndProgress()
-	monitor := &follow.MetricsHandler{Flow: flow, Interval: o.Interval, Now: o.now}
-	if o.Listen != "" {
-		l, err := net.Listen("tcp", o.Listen)
-		if err != nil {
-			return usageError("--listen %s: %v; specify a free [HOST]:PORT, such as 127.0.0.1:9464", o.Listen, err)
-		}
-		server := &http.Server{Handler: monitor, ReadTimeout: time.Minute, WriteTimeout: time.Minute}
-		go server.Serve(l)
-		defer server.Close()
-		o.logf("metrics at http://%s/metrics, health at /healthz", l.Addr())
+	monitor := &follow.Monitor{Flow: flow, Interval: o.Interval, Now: o.now}
+	stop, err := o.serveAndWatch(ctx, watched, monitor)
+	if err != nil {
+		return err
 	}
+	defer stop()
 	if !o.DryRun {
 		j, err := o.enableWrites(ctx, s, f, flow)
 		if err != nil {
@@ -64,6 +61,30 @@ func runFollow(ctx context.Context, o *followOptions) error {
 		defer j.Close()
 	}
 	return o.runRounds(ctx, s, f, monitor)
+}
+
+// serveAndWatch serves follow's metrics if --listen is set, and beside them those of watch for the session's flows.
+func (o *followOptions) serveAndWatch(ctx context.Context, s *session.Session, monitor *follow.Monitor) (stop func(), err error) {
+	server := &watch.Server{WriteOwnMetrics: monitor.WriteMetrics, Health: monitor.Health}
+	if o.Listen != "" && !o.Once && len(s.Flows()) > 0 {
+		s.Progress, s.Request.Progress = func(string) {}, func(string) {}
+		// follow's offsets are ahead of what offset syncs can prove, and it has the permission to read the records that do.
+		d := &diagnoseOptions{commonOptions: o.commonOptions, Records: true, ReadBudget: o.ReadBudget}
+		server.Watcher = watch.New(watch.Config{Interval: watch.DefaultInterval, Diagnose: d.watchedOptions(), Now: o.now, Sleep: session.Sleep,
+			Open: func(context.Context) (*session.Session, error) { return s, nil }})
+	}
+	stopServing, err := serve(o.Listen, server, func(addr net.Addr) { o.logf("metrics at http://%s/metrics, health at /healthz", addr) })
+	if err != nil || server.Watcher == nil {
+		return stopServing, err
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	var watching sync.WaitGroup
+	watching.Go(func() {
+		if err := server.Watcher.Run(ctx); err != nil {
+			o.logf("the metrics lack lag and findings: %v", err)
+		}
+	})
+	return func() { stopServing(); cancel(); watching.Wait() }, nil
 }
 
 func (o *followOptions) logf(format string, args ...any) {
@@ -160,7 +181,7 @@ func (o *followOptions) enableWrites(ctx context.Context, s *session.Session, f 
 }
 
 // runRounds syncs the group offsets once per --interval. A signal is the normal way to stop it and is not an error.
-func (o *followOptions) runRounds(ctx context.Context, s *session.Session, f *follow.Follower, monitor *follow.MetricsHandler) error {
+func (o *followOptions) runRounds(ctx context.Context, s *session.Session, f *follow.Follower, monitor *follow.Monitor) error {
 	events := term.NewEscapingWriter(term.NewWorkflowCommandGuard(o.streams.Out))
 	last, err := f.Run(ctx, follow.LoopConfig{
 		Interval: o.Interval, Once: o.Once, Monitor: monitor, Clients: s.Clients,

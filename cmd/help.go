@@ -23,6 +23,7 @@ var shortHelpFlags = map[string][]string{
 	"mm2doctor translate rollback": {"yes", "dry-run", "journal", "verbose"},
 	"mm2doctor translate":          {"group", "flow", "apply", "plan-out", "reverse", "source-lost"},
 	"mm2doctor follow":             {"dry-run", "yes", "state", "listen", "group", "allow-rewind"},
+	"mm2doctor watch":              {"listen", "interval", "records", "state", "flow", "output"},
 	"mm2doctor compare":            {"topic", "since", "sample", "match", "allow", "output"},
 }
 
@@ -98,7 +99,7 @@ func registerCompletions(root *cobra.Command) {
 			})
 		case "mm2doctor diagnose", "mm2doctor capture":
 			completeFlag(c, "output", diagnoseFormats...)
-		case "mm2doctor follow":
+		case "mm2doctor follow", "mm2doctor watch":
 			completeFlag(c, "output", "text", "json")
 		}
 		completeFlag(c, "fail-on", "error", "warning", "info", "never")

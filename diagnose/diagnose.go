@@ -67,7 +67,7 @@ const retryInterval = 3 * time.Second
 func Run(ctx context.Context, s *session.Session, o Options) (*Result, error) {
 	o.setDefaults()
 	end := o.Now().Add(o.WaitTimeout)
-	r, err := o.diagnoseOnce(ctx, s)
+	r, err := o.diagnoseOnce(ctx, s, nil)
 	if err != nil {
 		return nil, err
 	}
@@ -79,7 +79,7 @@ func Run(ctx context.Context, s *session.Session, o Options) (*Result, error) {
 			return nil, err
 		}
 		before := r
-		if r, err = o.diagnoseOnce(ctx, s); err == nil && s.DeadlineErr() != nil {
+		if r, err = o.diagnoseOnce(ctx, s, nil); err == nil && s.DeadlineErr() != nil {
 			return before, nil // the deadline cut this diagnosis short; the previous one is complete
 		}
 	}
@@ -113,8 +113,9 @@ const maxRounds = 3
 // defaultConfirmAfter is the default pause before a confirming snapshot, long enough for a running flow to make progress.
 const defaultConfirmAfter = 1500 * time.Millisecond
 
-// diagnoseOnce runs the checks, and takes further snapshots while errors need confirmation.
-func (o *Options) diagnoseOnce(ctx context.Context, s *session.Session) (*Result, error) {
+// diagnoseOnce runs the checks, and takes further snapshots while errors need confirmation. previous, if not nil, is an earlier
+// diagnosis: every snapshot is compared with its snapshot, and errors that it has already confirmed need no further one.
+func (o *Options) diagnoseOnce(ctx context.Context, s *session.Session, previous *Result) (*Result, error) {
 	if !s.IsLive() && (o.CompareRecords != nil || o.WaitTimeout > 0) {
 		return nil, problem.Usagef("--records and --wait need a connection to the clusters, but this input is read offline; remove these flags")
 	}
@@ -122,7 +123,16 @@ func (o *Options) diagnoseOnce(ctx context.Context, s *session.Session) (*Result
 	if err != nil {
 		return nil, err
 	}
-	snap, err := s.TakeSnapshot(ctx)
+	take := func(before *snapshot.Snapshot) (*snapshot.Snapshot, error) {
+		if previous != nil {
+			before = previous.Snapshot
+		}
+		if before == nil {
+			return s.TakeSnapshot(ctx)
+		}
+		return s.TakeSnapshotWithPrevious(ctx, before)
+	}
+	snap, err := take(nil)
 	if err != nil {
 		return nil, err
 	}
@@ -140,6 +150,9 @@ func (o *Options) diagnoseOnce(ctx context.Context, s *session.Session) (*Result
 		}
 	}
 	r, rechecks := engine.Run(snap, opts)
+	if previous != nil && isSubset(errorKeys(r), errorKeys(previous.Report)) {
+		rechecks = nil
+	}
 	if wantsFirst := func(a flow.RecheckRequest) bool { return a.CompareWithFirstSnapshot }; o.ObserveInterval > 0 && s.IsLive() && slices.ContainsFunc(rechecks, wantsFirst) {
 		s.Progress("rechecking target topics that did not grow")
 		if err := o.Sleep(ctx, s.CapToDeadline(o.confirmDelay(rechecks))); err != nil {
@@ -155,7 +168,7 @@ func (o *Options) diagnoseOnce(ctx context.Context, s *session.Session) (*Result
 		if err := o.Sleep(ctx, s.CapToDeadline(o.confirmDelay(rechecks))); err != nil {
 			return nil, err
 		}
-		if snap, err = s.TakeSnapshotWithPrevious(ctx, snap); err != nil {
+		if snap, err = take(snap); err != nil {
 			return nil, err
 		}
 		before := errorKeys(r)
@@ -168,7 +181,9 @@ func (o *Options) diagnoseOnce(ctx context.Context, s *session.Session) (*Result
 		if err := o.CompareRecords(ctx, s, snap, r); err != nil {
 			return nil, err
 		}
-		r, _ = engine.Run(snap, opts)
+		if slices.ContainsFunc(snap.Flows, func(f snapshot.Flow) bool { return f.RecordComparisons != nil }) {
+			r, _ = engine.Run(snap, opts)
+		}
 	}
 	return &Result{r, snap}, nil
 }

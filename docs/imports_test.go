@@ -32,6 +32,7 @@ var allowedImports = []struct{ pkg, may string }{
 	{"internal/lazy", ""},
 	{"internal/progress", ""},
 	{"internal/longjson", ""},
+	{"internal/prometheus", ""},
 	{"internal/serialqueue", ""},
 	{"internal/confdoc", ""},
 	{"internal/javaregex", ""},
@@ -75,11 +76,12 @@ var allowedImports = []struct{ pkg, may string }{
 	{"diagnose/lint/fix", "internal/finding internal/confdoc"},
 	{"diagnose/lint/suppress", "internal/finding internal/confdoc"},
 	{"diagnose/engine", facts + " internal/mm2 internal/mm2/conf diagnose/check diagnose/checks/... diagnose/repair diagnose/lint"},
-	{"diagnose/render", "internal/finding internal/snapshot internal/confdoc internal/term internal/longjson diagnose/lint docs"},
+	{"diagnose/render", "internal/finding internal/snapshot internal/confdoc internal/term internal/longjson internal/prometheus diagnose/lint docs"},
 
 	{"internal/input", "internal/kube internal/problem internal/finding internal/snapshot/... internal/mm2 internal/mm2/conf internal/confdoc internal/security diagnose/lint"},
 	{"internal/session", facts + " internal/kube internal/input internal/problem internal/snapshot/... internal/mm2 internal/mm2/conf internal/confdoc internal/security internal/kafka internal/wire formatters diagnose/lint diagnose/lint/suppress"},
 	{"diagnose", facts + " internal/problem internal/session diagnose/engine"},
+	{"diagnose/watch", facts + " internal/prometheus internal/session diagnose diagnose/render"},
 
 	{"translate/proof", ""},
 	{"translate/match", "internal/mm2/syncstore translate/proof"},
@@ -91,12 +93,12 @@ var allowedImports = []struct{ pkg, may string }{
 	{"translate/compare/render", "internal/finding internal/term translate/compare"},
 	{"translate/render", "internal/longjson internal/finding internal/term translate/proof translate/plan translate/apply"},
 	{"translate/follow/journal", "internal/disk internal/finding internal/kafka translate/proof translate/plan translate/apply"},
-	{"translate/follow", facts + " internal/problem internal/kafka internal/wire formatters translate/match translate/proof translate/plan translate/fetch translate/apply"},
+	{"translate/follow", facts + " internal/prometheus internal/problem internal/kafka internal/wire formatters translate/match translate/proof translate/plan translate/fetch translate/apply"},
 	{"translate/failover", facts + " internal/mm2 internal/input internal/problem internal/session internal/snapshot/collect internal/wire diagnose/engine diagnose/repair translate/match translate/plan translate/fetch translate/apply translate/follow/..."},
 	{"translate", "internal/finding internal/kafka internal/mm2 internal/snapshot internal/snapshot/collect internal/wire translate/match translate/proof translate/plan translate/fetch"},
 
 	{"internal/demo", "fixtures/captures formatters internal/kafka internal/mm2"},
-	{"cmd", "internal/... diagnose/engine diagnose diagnose/lint/... diagnose/render diagnose/repair translate/failover translate/compare/... translate/match translate/follow/... translate/apply translate/proof translate/plan translate/fetch translate/render formatters docs"},
+	{"cmd", "internal/... diagnose/engine diagnose diagnose/watch diagnose/lint/... diagnose/render diagnose/repair translate/failover translate/compare/... translate/match translate/follow/... translate/apply translate/proof translate/plan translate/fetch translate/render formatters docs"},
 	{".", "cmd internal/term"},
 }
 

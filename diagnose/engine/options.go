@@ -12,6 +12,7 @@ type Options struct {
 	OnlyCodes []finding.Code
 	// FindingsOnly leaves everything but the findings out of the report, and requests no further snapshot.
 	FindingsOnly bool
+	MeasureLag   bool              // fill in Report.Lag
 	Expect       lint.Expectations // groups and topics that must be replicated
 	// AcceptReason, if not nil, returns the user's reason for ignoring a finding, or "" to report it.
 	AcceptReason func(*finding.Finding) string

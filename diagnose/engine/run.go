@@ -44,6 +44,12 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 	}
 	e.aggregateSkips()
 	r := buildReport(model, e, o)
+	for i, f := range model.Flows {
+		r.Flows[i].IsReadable = f.Src.IsListed() && f.Dst.IsListed()
+		if o.MeasureLag {
+			r.Lag = append(r.Lag, f.MeasureLag(topics)...)
+		}
+	}
 	return r, slices.Concat(errorRechecks(r), model.RechecksForLateHeartbeats(), progressRechecks(model, r), replication.RechecksForSuspectedStall(model))
 }
 

@@ -23,6 +23,8 @@ type Report struct {
 	NextCommand  *SuggestedCommand      `json:"next,omitempty"`  // the command whose output would help most, if the user only pasted CLI output
 	// Trees holds the troubleshooting decision tree of each flow, with the answers for this diagnosis. It is not part of the JSON.
 	Trees []DecisionTree `json:"-"`
+	// Lag holds the replication lag of each replicated partition, by flow and topic, if it was asked for. It is not part of the JSON.
+	Lag []PartitionLag `json:"-"`
 	// SkippedGroups counts groups omitted from the report: those excluded by default, and MirrorMaker 2's own worker groups.
 	SkippedGroups []SkippedGroups `json:"skippedGroups,omitempty"`
 }
@@ -50,6 +52,8 @@ type FlowInfo struct {
 	// Running says whether MirrorMaker 2 is running: "yes", "no", "unknown" or "untold". "unknown" means that it has written nothing
 	// lately, but may be restarting. "untold" means that heartbeats are disabled.
 	Running string `json:"running,omitempty"`
+	// IsReadable is set if the topics and groups of both clusters could be listed.
+	IsReadable bool `json:"-"`
 }
 
 // MM2Activity describes a record that MirrorMaker 2 wrote, as evidence that it was running. At is an RFC 3339 time in UTC.

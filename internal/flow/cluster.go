@@ -187,3 +187,6 @@ func (c *Cluster) GroupsMayBeHiddenReason() *snapshot.UnknownReason {
 	}
 	return nil
 }
+
+// IsListed reports whether the cluster's topics and groups are known.
+func (c *Cluster) IsListed() bool { return c.snapshotCluster.Topics.Known() && c.Groups().Known() }

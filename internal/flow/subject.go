@@ -99,8 +99,7 @@ func (f *Flow) unconsumedSubjects(g finding.Granularity) (out []CheckSubject) {
 		return nil
 	}
 	for _, t := range f.Src.snapshotCluster.Topics.ValueOr(nil) {
-		isOwn := f.IsKafkaOrMM2InternalTopic(t.Name) || f.IsNeverReplicatedTopic(t.Name) || f.IsReplicatedFromTarget(t.Name)
-		if isOwn || !f.SourceTopicFilterDecision(t.Name).Passes {
+		if !f.isReplicatedTopic(t.Name) || !f.SourceTopicFilterDecision(t.Name).Passes {
 			continue
 		}
 		for i, p := range t.Partitions {

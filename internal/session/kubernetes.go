@@ -22,13 +22,12 @@ type kubernetes struct {
 	secrets     *kube.Secrets
 	secretNames []string // of the clusters in use
 	dialers     []*kube.Dialer
-	readsLogs   bool
 }
 
 // useKubernetes makes the session take Secrets from Kubernetes and reach brokers through it.
 func (o *Config) useKubernetes(ctx context.Context, s *Session, inputs *input.LoadedFiles) {
 	home := inputs.Resources[0].Client
-	k := &kubernetes{resources: inputs.Resources, secrets: kube.NewSecrets(home), readsLogs: o.AllowPasted}
+	k := &kubernetes{resources: inputs.Resources, secrets: kube.NewSecrets(home)}
 	s.kubernetes, s.dialers = k, map[string]wire.DialFunc{}
 	for _, c := range inputs.Deployment.Clusters {
 		d := kube.NewDialer(inputs.BrokerClient(c.Alias, o.Kubernetes.SourceContext))
@@ -122,12 +121,12 @@ func (s *Session) JobScript(image, command string, args []string) string {
 }
 
 // startReadingLogs reads status and logs in the background, and returns a function that waits for them.
-func (k *kubernetes) startReadingLogs(ctx context.Context) func() []assemble.LabeledFile {
-	if k == nil || !k.readsLogs {
+func (s *Session) startReadingLogs(ctx context.Context) func() []assemble.LabeledFile {
+	if s.kubernetes == nil || !s.ReadPodLogs {
 		return func() []assemble.LabeledFile { return nil }
 	}
 	read := make(chan []assemble.LabeledFile, 1)
-	go func() { read <- input.ReadStatusAndLogs(ctx, k.resources) }()
+	go func() { read <- input.ReadStatusAndLogs(ctx, s.kubernetes.resources) }()
 	return func() []assemble.LabeledFile { return <-read }
 }
 

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/security"
@@ -48,10 +49,15 @@ type Session struct {
 	ClientConfigs  map[string]wire.Config // client settings by cluster alias, for opening more clients
 	// AddressesOnly is set if no file was given and the flows were discovered from the clusters' topics.
 	AddressesOnly bool
-	dialers       map[string]wire.DialFunc // by cluster alias; none for plain TCP
-	kubernetes    *kubernetes              // nil unless the configuration is kmm2/NAME
-	pasted        []assemble.LabeledFile
-	lintFindings  snapshot.Fact[[]snapshot.LintFinding]
+	// ReadPodLogs makes each snapshot include the status and the pods' logs of a configuration given as kmm2/NAME.
+	ReadPodLogs     bool
+	configFiles     []lint.File
+	isFork          bool
+	borrowedClients int                      // the first of Clients belong to the session that this one is a fork of
+	dialers         map[string]wire.DialFunc // by cluster alias; none for plain TCP
+	kubernetes      *kubernetes              // nil unless the configuration is kmm2/NAME
+	pasted          []assemble.LabeledFile
+	lintFindings    snapshot.Fact[[]snapshot.LintFinding]
 }
 
 func (s *Session) IsLive() bool { return s.StoredSnapshot == nil }
@@ -78,7 +84,7 @@ func (s *Session) TakeSnapshot(ctx context.Context) (*snapshot.Snapshot, error) 
 	}
 	reading, cancel := s.ContextWithDeadline(ctx)
 	defer cancel()
-	statusAndLogs := s.kubernetes.startReadingLogs(reading)
+	statusAndLogs := s.startReadingLogs(reading)
 	snap := collectTimed(reading, s.Request)
 	mergePasted(snap, slices.Concat(s.pasted, statusAndLogs()))
 	snap.LintFindings = s.lintFindings
@@ -126,10 +132,12 @@ func (s *Session) TakeSnapshotWithPrevious(ctx context.Context, before *snapshot
 }
 
 func (s *Session) Close() {
-	for _, c := range s.Clients {
+	for _, c := range s.Clients[s.borrowedClients:] {
 		c.Close()
 	}
-	s.kubernetes.close()
+	if !s.isFork {
+		s.kubernetes.close()
+	}
 }
 
 func (o *Config) start() (*Session, error) {
@@ -195,7 +203,7 @@ func Open(ctx context.Context, o Config) (*Session, error) {
 }
 
 func (o *Config) prepare(ctx context.Context, s *Session, inputs *input.LoadedFiles) (err error) {
-	s.pasted = inputs.Pasted
+	s.pasted, s.configFiles, s.ReadPodLogs = inputs.Pasted, inputs.Configs, o.AllowPasted
 	s.lintFindings = lintConfigs(inputs.Configs, inputs)
 	s.Request = collect.Request{GroupFilter: s.Request.GroupFilter, Tool: o.Tool, Now: o.Now, Progress: s.Progress,
 		Scope: o.scope(inputs), NamedGroups: NamesWithoutWildcards(o.Groups)}

@@ -13,7 +13,7 @@ type LoopConfig struct {
 	Interval time.Duration // from the start of one round to the start of the next
 	Once     bool
 
-	Monitor     *MetricsHandler
+	Monitor     *Monitor
 	Log         *EventLog
 	LogRequired bool // stop if the log cannot be written; set if there is no other output
 

@@ -4,18 +4,18 @@ import (
 	"cmp"
 	"fmt"
 	"io"
-	"net/http"
 	"slices"
-	"strings"
 	"sync"
 	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/prometheus"
 )
 
 // maxGroupSeries limits how many unhealthy groups get their own metric series; the worst come first.
 const maxGroupSeries = 100
 
-// MetricsHandler serves /metrics, in the Prometheus text format, and /healthz.
-type MetricsHandler struct {
+// Monitor keeps the statistics of the rounds, for metrics and a health check. It is safe for concurrent use.
+type Monitor struct {
 	Flow     string
 	Interval time.Duration
 	Now      func() time.Time
@@ -30,7 +30,7 @@ type roundStats struct {
 	rounds, failed, written int
 }
 
-func (m *MetricsHandler) Observe(r *Report) {
+func (m *Monitor) Observe(r *Report) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	t := &m.stats
@@ -46,24 +46,22 @@ func (m *MetricsHandler) Observe(r *Report) {
 	}
 }
 
-func (m *MetricsHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+func (m *Monitor) current() roundStats {
 	m.mu.Lock()
-	t := m.stats
-	m.mu.Unlock()
-	switch trouble := m.healthProblem(t); {
-	case r.URL.Path == "/metrics":
-		w.Header().Set("Content-Type", "text/plain; version=0.0.4; charset=utf-8")
-		m.metrics(w, t)
-	case r.URL.Path != "/healthz":
-		http.Error(w, "not found: use /metrics or /healthz", http.StatusNotFound)
-	case trouble != "":
-		http.Error(w, "not following: "+trouble, http.StatusServiceUnavailable)
-	default:
-		fmt.Fprintf(w, "following: %d of %d groups are healthy\n", t.last.HealthyCount(), len(t.last.Groups))
-	}
+	defer m.mu.Unlock()
+	return m.stats
 }
 
-func (m *MetricsHandler) healthProblem(t roundStats) string {
+// Health reports whether rounds keep completing. It ignores individual groups.
+func (m *Monitor) Health() (text string, isHealthy bool) {
+	t := m.current()
+	if trouble := m.healthProblem(t); trouble != "" {
+		return "not following: " + trouble, false
+	}
+	return fmt.Sprintf("following: %d of %d groups are healthy", t.last.HealthyCount(), len(t.last.Groups)), true
+}
+
+func (m *Monitor) healthProblem(t roundStats) string {
 	const slowRound = 10 * time.Second
 	switch age := m.Now().Sub(t.lastSuccess); {
 	case t.last.Err != nil:
@@ -78,53 +76,41 @@ func (m *MetricsHandler) healthProblem(t roundStats) string {
 	return ""
 }
 
-func (m *MetricsHandler) metrics(w io.Writer, t roundStats) {
-	now := m.Now()
-	family := func(name, kind, help string) func(value any, labels ...string) {
-		name = "mm2doctor_follow_" + name
-		fmt.Fprintf(w, "# HELP %s %s\n# TYPE %s %s\n", name, help, name, kind)
-		return func(value any, labels ...string) {
-			fmt.Fprintf(w, "%s{%s} %v\n", name, strings.Join(append([]string{label("flow", m.Flow)}, labels...), ","), value)
-		}
-	}
-	up := 0
-	if m.healthProblem(t) == "" {
-		up = 1
-	}
-	family("up", "gauge", "1 while rounds keep completing successfully.")(up)
-	family("rounds_total", "counter", "Rounds.")(t.rounds)
-	family("failed_rounds_total", "counter", "Rounds that failed, wholly or in part.")(t.failed)
-	family("offsets_written_total", "counter", "Offsets committed on the target.")(t.written)
+// WriteMetrics writes the metrics in Prometheus' text format.
+func (m *Monitor) WriteMetrics(w io.Writer) {
+	t, now := m.current(), m.Now()
+	prometheus.Gauge(w, "follow_up", "1 while rounds keep completing successfully.").Add(prometheus.Bool(m.healthProblem(t) == ""), m.Flow)
+	prometheus.Counter(w, "follow_rounds_total", "Rounds.").Add(float64(t.rounds), m.Flow)
+	prometheus.Counter(w, "follow_failed_rounds_total", "Rounds that failed, wholly or in part.").Add(float64(t.failed), m.Flow)
+	prometheus.Counter(w, "follow_offsets_written_total", "Offsets committed on the target.").Add(float64(t.written), m.Flow)
 	if t.rounds == 0 {
 		return
 	}
-	family("round_seconds", "gauge", "How long the last round took.")(seconds(t.last.Duration))
-	groups := family("groups", "gauge", "Groups by their state on the target.")
+	prometheus.Gauge(w, "follow_round_seconds", "How long the last round took.").Add(seconds(t.last.Duration), m.Flow)
+	groups := prometheus.Gauge(w, "follow_groups", "Groups by their state on the target.")
 	for _, s := range states {
-		groups(t.last.CountGroupsInState(s), label("state", string(s)))
+		groups.Add(float64(t.last.CountGroupsInState(s)), m.Flow, "state", string(s))
 	}
 	standby := slices.DeleteFunc(slices.Clone(t.last.Groups), func(g GroupReport) bool { return g.State == StateInUseOnTarget || g.State == StateFailedOver })
 	if len(standby) > 0 {
 		oldest := slices.MinFunc(standby, func(a, b GroupReport) int { return a.LastInSync.Compare(b.LastInSync) })
-		family("oldest_position_age_seconds", "gauge", "Age of the oldest synced offset among groups that are not in use on the target.")(seconds(now.Sub(oldest.LastInSync)))
+		prometheus.Gauge(w, "follow_oldest_position_age_seconds", "Age of the oldest synced offset among groups that are not in use on the target.").
+			Add(seconds(now.Sub(oldest.LastInSync)), m.Flow)
 	}
 	unwell := slices.DeleteFunc(slices.Clone(t.last.Groups), func(g GroupReport) bool { return g.State.IsHealthy() || g.State == StateUnknown })
 	slices.SortStableFunc(unwell, func(a, b GroupReport) int { return cmp.Compare(b.State.rank(), a.State.rank()) })
 	unwell = unwell[:min(len(unwell), maxGroupSeries)]
-	age := family("group_age_seconds", "gauge", "Time since an unhealthy group's target offsets were last in sync with the source.")
+	age := prometheus.Gauge(w, "follow_group_age_seconds", "Time since an unhealthy group's target offsets were last in sync with the source.")
 	for _, g := range unwell {
-		age(seconds(now.Sub(g.LastInSync)), label("group", g.ID), label("state", string(g.State)))
+		age.Add(seconds(now.Sub(g.LastInSync)), m.Flow, "group", g.ID, "state", string(g.State))
 	}
-	distance := family("group_distance_offsets", "gauge", "Distance between an unhealthy group's target offsets and its translated offsets; absent if unknown.")
+	distance := prometheus.Gauge(w, "follow_group_distance_offsets",
+		"Distance between an unhealthy group's target offsets and its translated offsets; absent if unknown.")
 	for _, g := range unwell {
 		if g.OffsetDistance != unknownDistance {
-			distance(g.OffsetDistance, label("group", g.ID), label("state", string(g.State)))
+			distance.Add(float64(g.OffsetDistance), m.Flow, "group", g.ID, "state", string(g.State))
 		}
 	}
 }
 
 func seconds(d time.Duration) float64 { return float64(d.Milliseconds()) / 1000 }
-
-func label(name, value string) string {
-	return name + `="` + strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`).Replace(strings.ToValidUTF8(value, "\uFFFD")) + `"`
-}

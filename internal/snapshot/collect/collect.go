@@ -41,6 +41,8 @@ type Request struct {
 	MM2Version          string
 	// KeepSyncRanges keeps the full offset sync history, which translate needs. diagnose needs only a summary.
 	KeepSyncRanges bool
+	// AllReplicatedTopics also reads the log offsets of topics that no group consumes, for their replication lag.
+	AllReplicatedTopics bool
 	// MM2VersionFrom names the Strimzi resource that declares MM2Version. It is empty if the user gave --mm2-version.
 	MM2VersionFrom string
 	Tool           string

@@ -23,7 +23,7 @@ func (c *collector) chooseTopics(flows []snapshot.Flow) {
 			synced[ps.Topic]++
 		}
 		committed := readsCommitted(f)
-		for _, t := range topicsToRead(f, src) {
+		for _, t := range topicsToRead(f, src, c.AllReplicatedTopics) {
 			src.needed[t] = true
 			src.needsStableOffset[t] = src.needsStableOffset[t] || committed
 			if name, known := p.FormatRemoteTopic(f.Source, t); known {
@@ -42,9 +42,9 @@ func (c *collector) chooseTopics(flows []snapshot.Flow) {
 	}
 }
 
-// topicsToRead returns the source topics with committed offsets. If the flow replicates none of them, as when it was just set up and has
-// no consumers yet, it adds the topics that the flow does replicate.
-func topicsToRead(f *snapshot.Flow, src *cluster) []string {
+// topicsToRead returns the source topics with committed offsets. It adds the topics that the flow replicates if all is set, or if
+// it replicates none of those, as when it was just set up and has no consumers yet.
+func topicsToRead(f *snapshot.Flow, src *cluster, all bool) []string {
 	topics := committedTopics(src.out.Groups)
 	settings := map[string]string{}
 	for _, e := range f.RunningConfig.ValueOr(f.FileConfig.ValueOr(snapshot.ConnectorConfigs{})).Source {
@@ -52,12 +52,19 @@ func topicsToRead(f *snapshot.Flow, src *cluster) []string {
 	}
 	filter, err := mm2.NewFilter(settings["topics"], settings["topics.exclude"], false)
 	passes := func(topic string) bool { return filter.Decide(topic).Passes() }
-	if err != nil || !src.out.Groups.Known() || slices.ContainsFunc(topics, passes) {
+	if err != nil || !all && (!src.out.Groups.Known() || slices.ContainsFunc(topics, passes)) {
 		return topics
 	}
 	for name := range src.topics {
 		if passes(name) {
 			topics = append(topics, name)
+		}
+	}
+	if all { // the filter is unknown for a discovered flow
+		for _, p := range f.Syncs.ValueOr(snapshot.OffsetSyncSummary{}).Partitions {
+			if src.topics[p.Topic] != nil && p.Partition == 0 {
+				topics = append(topics, p.Topic)
+			}
 		}
 	}
 	return topics

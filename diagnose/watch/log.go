@@ -1,0 +1,149 @@
+package watch
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+)
+
+// Event is one line of the log.
+type Event struct {
+	Time     time.Time `json:"time"`
+	Kind     string    `json:"event"` // verdict, found, cleared, stalled, advancing, failed, reloaded or state
+	Flow     string    `json:"flow,omitempty"`
+	Verdict  string    `json:"verdict,omitempty"`
+	Code     string    `json:"code,omitempty"`
+	Severity string    `json:"severity,omitempty"`
+	Message  string    `json:"message"`
+}
+
+// Log writes what has changed from round to round, as text or as one JSON object per line. A nil *Log writes nothing.
+type Log struct {
+	Writer io.Writer
+	JSON   bool
+
+	mu       sync.Mutex
+	verdict  string // with the outcome
+	failure  string
+	findings map[string]Event // the errors and warnings that were logged and have not cleared
+	stalled  map[string]bool  // by flow
+}
+
+// Write logs one event. It is safe for concurrent use.
+func (l *Log) Write(e Event) {
+	if l == nil {
+		return
+	}
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	e.Time, e.Message = e.Time.UTC().Truncate(time.Second), finding.MaskURLPasswords(e.Message)
+	if l.JSON {
+		_ = json.NewEncoder(l.Writer).Encode(e) // the metrics go on without the log
+		return
+	}
+	head := strings.ToUpper(cmp.Or(e.Verdict, e.Kind))
+	if e.Kind == "found" {
+		head = strings.ToUpper(e.Severity)
+	}
+	words := slices.DeleteFunc([]string{e.Time.Format(time.RFC3339), head, e.Code, e.Flow}, func(s string) bool { return s == "" })
+	fmt.Fprintf(l.Writer, "%s: %s\n", strings.Join(words, " "), strings.Join(strings.Fields(e.Message), " "))
+}
+
+func (l *Log) writeChanges(s *Status) {
+	if l == nil {
+		return
+	}
+	for _, e := range slices.Concat(l.failureChanges(s), l.findingChanges(s.Report), l.stallChanges(s.Report), l.verdictChanges(s.Report)) {
+		e.Time = s.FinishedAt
+		l.Write(e)
+	}
+}
+
+func (l *Log) failureChanges(s *Status) []Event {
+	before := l.failure
+	switch l.failure = ""; {
+	case s.Err != nil:
+		l.failure = "no diagnosis: " + s.Err.Error() + "; trying again"
+	case s.ReloadErr != nil:
+		l.failure = "the previous configuration stays in use: " + s.ReloadErr.Error()
+	}
+	if l.failure == "" || l.failure == before {
+		return nil
+	}
+	return []Event{{Kind: "failed", Message: l.failure}}
+}
+
+func (l *Log) verdictChanges(r *finding.Report) []Event {
+	before := l.verdict
+	outcome := r.Summary.Outcome
+	if outcome == finding.OutcomePending { // a busy flow goes back and forth between these two
+		outcome = finding.OutcomeResumes
+	}
+	if l.verdict = fmt.Sprint(r.Summary.Verdict, outcome); l.verdict == before || r.Summary.Verdict == "" {
+		return nil
+	}
+	message := r.Summary.Text
+	if message == "" && len(r.Findings) > 0 {
+		message = finding.LookupCode(r.Findings[0].Code).Title
+	}
+	return []Event{{Kind: "verdict", Verdict: string(r.Summary.Verdict), Message: cmp.Or(message, "no consumer group to check")}}
+}
+
+// findingChanges calls a finding cleared only if its flow could be read: it also vanishes from the report if a cluster is down.
+func (l *Log) findingChanges(r *finding.Report) (events []Event) {
+	current := map[string]Event{}
+	for _, f := range r.Findings {
+		key := fmt.Sprint(f.ID, f.Flow, f.Severity, f.Subject.Cluster)
+		if _, isRepeated := current[key]; isRepeated || f.Severity < finding.Warning {
+			continue
+		}
+		message := f.Cause
+		if len(f.Fixes) > 0 {
+			message += " Fix: " + f.Fixes[0].Text
+		}
+		current[key] = Event{Kind: "found", Flow: f.Flow, Code: f.CodeText, Severity: f.Severity.String(), Message: message}
+		if _, wasLogged := l.findings[key]; !wasLogged {
+			events = append(events, current[key])
+		}
+	}
+	for _, key := range slices.Sorted(maps.Keys(l.findings)) {
+		e := l.findings[key]
+		if _, lasts := current[key]; lasts {
+			continue
+		}
+		if len(r.Flows) == 0 || slices.ContainsFunc(r.Flows, func(f finding.FlowInfo) bool { return f.Name == e.Flow && !f.IsReadable }) {
+			current[key] = e
+			continue
+		}
+		e.Kind, e.Message = "cleared", "no longer found"
+		events = append(events, e)
+	}
+	l.findings = current
+	return events
+}
+
+func (l *Log) stallChanges(r *finding.Report) (events []Event) {
+	if l.stalled == nil {
+		l.stalled = map[string]bool{}
+	}
+	for _, f := range r.LagByFlow() {
+		switch {
+		case f.StalledPartitions > 0 && !l.stalled[f.Flow]:
+			events = append(events, Event{Kind: "stalled", Flow: f.Flow,
+				Message: fmt.Sprintf("replication does not advance in %d of %d partitions", f.StalledPartitions, f.Partitions)})
+			l.stalled[f.Flow] = true
+		case f.StalledPartitions == 0 && l.stalled[f.Flow] && f.UnknownPartitions < f.Partitions:
+			events = append(events, Event{Kind: "advancing", Flow: f.Flow, Message: "no partition is known to be stalled"})
+			l.stalled[f.Flow] = false
+		}
+	}
+	return events
+}

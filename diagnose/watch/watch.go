@@ -1,0 +1,185 @@
+// Package watch diagnoses flows at an interval for as long as it runs. It keeps what only shows over time, logs what changes, and serves
+// the latest result as metrics and as a page. It never writes to a cluster.
+package watch
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"sync/atomic"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/diagnose"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/session"
+)
+
+const DefaultInterval = 30 * time.Second
+
+type Config struct {
+	Interval time.Duration // from the start of one round to the start of the next
+	Diagnose diagnose.Options
+	Log      *Log // may be nil
+	Now      func() time.Time
+	Sleep    func(context.Context, time.Duration) error
+
+	// Open opens a session, at the start and whenever the configuration has changed. The Watcher closes it.
+	Open func(context.Context) (*session.Session, error)
+	// Beside, if not nil, runs alongside the rounds with its own copy of each session, until its context ends.
+	Beside func(context.Context, *session.Session)
+}
+
+// Status is the outcome of the latest round. It is never modified, so that requests can read it while the next round runs.
+type Status struct {
+	Report      *finding.Report // without flows if Err is set
+	Err         error           // why there is no diagnosis
+	ReloadErr   error           // why the changed configuration is not in use
+	FinishedAt  time.Time
+	LastSuccess map[string]time.Time           // by flow: when both clusters were last read
+	Samples     map[string][]finding.LagSample // by flow, oldest first
+}
+
+// Watcher runs the rounds. Only Status may be called while Run runs.
+type Watcher struct {
+	config Config
+	status atomic.Pointer[Status]
+
+	session    *session.Session
+	series     *diagnose.Series
+	stopBeside func()
+	lag        lagHistory
+}
+
+func New(c Config) *Watcher { return &Watcher{config: c, lag: lagHistory{}} }
+
+// Status returns nil until the first round has finished.
+func (w *Watcher) Status() *Status { return w.status.Load() }
+
+// Run runs rounds until ctx ends, which is not an error. It fails only if the first round shows that the input is wrong; a cluster that is
+// absent is reported and tried again.
+func (w *Watcher) Run(ctx context.Context) error {
+	defer w.closeSession()
+	for {
+		start := w.config.Now()
+		status := w.round(ctx)
+		if ctx.Err() != nil {
+			return nil
+		}
+		if w.Status() == nil && status.Err != nil && !session.MayPass(status.Err) {
+			return status.Err
+		}
+		w.status.Store(status)
+		w.config.Log.writeChanges(status)
+		if w.session != nil {
+			for _, c := range w.session.Clients {
+				c.RecoverFromBrokerFailures(start)
+			}
+		}
+		if w.config.Sleep(ctx, max(w.config.Interval-status.FinishedAt.Sub(start), w.config.Interval/10)) != nil {
+			return nil
+		}
+	}
+}
+
+func (w *Watcher) round(ctx context.Context) *Status {
+	status := &Status{Report: &finding.Report{}}
+	if err := w.openIfDue(ctx); w.session == nil {
+		status.Err = err
+	} else {
+		status.ReloadErr = err
+		var result *diagnose.Result
+		if result, status.Err = w.series.Next(ctx, w.session); status.Err == nil {
+			status.Report = result.Report
+			w.lag.refine(status.Report.Lag, result.Snapshot.TakenAt)
+			w.session.ReadPodLogs = status.Report.Summary.Verdict != finding.VerdictHealthy // they only explain faults, and are large
+		}
+	}
+	status.FinishedAt = w.config.Now()
+	status.carryOver(w.Status())
+	return status
+}
+
+// openIfDue opens a session if there is none, if the configuration has changed, or if the flows could not be found yet. After a failure
+// the old session stays in use.
+func (w *Watcher) openIfDue(ctx context.Context) error {
+	hasChanged := w.session != nil && w.session.HasConfigurationChanged(ctx)
+	if w.session != nil && !hasChanged && !w.session.LacksFlows() {
+		return nil
+	}
+	s, err := w.config.Open(ctx)
+	if err != nil {
+		return err
+	}
+	if !s.IsLive() {
+		return errors.New("the input is a snapshot, not a configuration; specify the configuration, or --source and --target")
+	}
+	w.closeSession()
+	w.session, w.series = s, diagnose.NewSeries(w.config.Diagnose)
+	w.startBeside(ctx)
+	s.Request.AllReplicatedTopics = true
+	if hasChanged {
+		w.config.Log.Write(Event{Time: w.config.Now(), Kind: "reloaded", Message: "the configuration has changed, and was read again"})
+	}
+	return nil
+}
+
+func (w *Watcher) startBeside(ctx context.Context) {
+	if w.config.Beside == nil {
+		return
+	}
+	ctx, cancel := context.WithCancel(ctx)
+	own, ended := w.session.Fork(), make(chan struct{})
+	go func() {
+		defer close(ended)
+		defer own.Close()
+		w.config.Beside(ctx, own)
+	}()
+	w.stopBeside = func() { cancel(); <-ended }
+}
+
+func (w *Watcher) closeSession() {
+	if w.stopBeside != nil {
+		w.stopBeside()
+	}
+	if w.session != nil {
+		w.session.Close()
+	}
+}
+
+// The page plots this much history, with at most one sample per step.
+const (
+	sampleSpan = 6 * time.Hour
+	sampleStep = 10 * time.Second
+)
+
+// carryOver continues the history of the previous status, which may be nil. A flow that is no longer configured loses its history.
+func (s *Status) carryOver(previous *Status) {
+	s.LastSuccess, s.Samples = map[string]time.Time{}, map[string][]finding.LagSample{}
+	if previous != nil {
+		maps.Copy(s.LastSuccess, previous.LastSuccess)
+		maps.Copy(s.Samples, previous.Samples)
+	}
+	now, current := s.FinishedAt.UnixMilli(), map[string]finding.LagSample{}
+	for _, f := range s.Report.Flows {
+		if current[f.Name] = (finding.LagSample{}); f.IsReadable {
+			s.LastSuccess[f.Name] = s.FinishedAt
+		}
+	}
+	for _, f := range s.Report.LagByFlow() {
+		current[f.Flow] = finding.LagSample{Records: f.Records, AgeMs: f.AgeMs}
+	}
+	if len(current) > 0 {
+		maps.DeleteFunc(s.LastSuccess, func(flow string, _ time.Time) bool { _, exists := current[flow]; return !exists })
+		maps.DeleteFunc(s.Samples, func(flow string, _ []finding.LagSample) bool { _, exists := current[flow]; return !exists })
+	}
+	for flow, sample := range current {
+		samples := s.Samples[flow]
+		if len(samples) > 0 && now-samples[len(samples)-1].TimeMs < sampleStep.Milliseconds() {
+			continue
+		}
+		sample.TimeMs = now
+		isOld := func(x finding.LagSample) bool { return now-x.TimeMs > sampleSpan.Milliseconds() }
+		s.Samples[flow] = append(slices.DeleteFunc(slices.Clone(samples), isOld), sample)
+	}
+}

@@ -1,0 +1,47 @@
+// Package prometheus writes metrics in Prometheus' text format. The official client keeps series between scrapes and adds megabytes;
+// here every scrape is written afresh from one report, so that a series ends with its topic or group.
+package prometheus
+
+import (
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+)
+
+const ContentType = "text/plain; version=0.0.4; charset=utf-8"
+
+// Family writes the series of one metric. They must be written together, before the next family's.
+type Family struct {
+	w      io.Writer
+	name   string
+	header string // written with the first series
+}
+
+func Gauge(w io.Writer, name, help string) *Family   { return newFamily(w, name, "gauge", help) }
+func Counter(w io.Writer, name, help string) *Family { return newFamily(w, name, "counter", help) }
+
+func newFamily(w io.Writer, name, kind, help string) *Family {
+	name = "mm2doctor_" + name
+	return &Family{w, name, fmt.Sprintf("# HELP %s %s\n# TYPE %s %s\n", name, help, name, kind)}
+}
+
+var labelEscaper = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`)
+
+// Add writes one series. labels are further names and values, in turn.
+func (f *Family) Add(value float64, flow string, labels ...string) {
+	labels = append([]string{"flow", flow}, labels...)
+	var pairs []string
+	for i := 0; i < len(labels); i += 2 {
+		pairs = append(pairs, labels[i]+`="`+labelEscaper.Replace(strings.ToValidUTF8(labels[i+1], "\uFFFD"))+`"`)
+	}
+	fmt.Fprintf(f.w, "%s%s{%s} %s\n", f.header, f.name, strings.Join(pairs, ","), strconv.FormatFloat(value, 'f', -1, 64))
+	f.header = ""
+}
+
+func Bool(b bool) float64 {
+	if b {
+		return 1
+	}
+	return 0
+}

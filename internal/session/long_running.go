@@ -1,0 +1,57 @@
+package session
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"os"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/lint"
+	"github.com/mm2doctor/mm2doctor/internal/kube"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+)
+
+// Fork returns a session that shares the clients of s, for work beside it with its own Request. Close it before s.
+func (s *Session) Fork() *Session {
+	fork := *s
+	fork.Request.Flows, fork.Request.Clusters = slices.Clone(s.Request.Flows), slices.Clone(s.Request.Clusters)
+	fork.Clients, fork.borrowedClients, fork.isFork = slices.Clip(s.Clients), len(s.Clients), true
+	return &fork
+}
+
+// HasConfigurationChanged reports whether a configuration file or Kubernetes resource differs from what the session was opened with. One
+// that cannot be read now counts as unchanged.
+func (s *Session) HasConfigurationChanged(ctx context.Context) bool {
+	if s.isFork {
+		return false
+	}
+	if s.kubernetes != nil {
+		return slices.ContainsFunc(s.kubernetes.resources, func(r *kube.Resource) bool {
+			now, err := r.Client.Resource(ctx, r.Reference)
+			return err == nil && now.Metadata != r.Metadata
+		})
+	}
+	return slices.ContainsFunc(s.configFiles, func(f lint.File) bool {
+		if info, err := os.Stat(f.Name); err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
+			return false
+		}
+		now, err := limit.Configuration.ReadFile(f.Name)
+		return err == nil && !bytes.Equal(now, f.Bytes)
+	})
+}
+
+// LacksFlows reports whether opening the session again may find more flows: they were to be discovered, and a cluster or Connect worker
+// was absent or had none yet.
+func (s *Session) LacksFlows() bool {
+	return !s.isFork && len(s.configFiles) == 0 && (len(s.Request.Flows) == 0 || len(s.Request.UnknownReasons) > 0)
+}
+
+// MayPass reports whether an error of Open or of a diagnosis can go away by itself, unlike a mistake in the input.
+func MayPass(err error) bool {
+	if e, ok := errors.AsType[*kube.Error](err); ok {
+		return e.Reason == kube.Failed
+	}
+	return problem.KindOf(err) == problem.Incomplete
+}
