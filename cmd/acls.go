@@ -94,7 +94,7 @@ func runAcls(ctx context.Context, o *aclsOptions) error {
 	}
 	var roles []kube.Role
 	if len(l.Resources) > 0 && slices.ContainsFunc(uses, func(use acl.Purpose) bool { return use != acl.PurposeMirrorMaker }) {
-		roles = l.KubernetesRoles(flows, o.Kubernetes.SourceContext)
+		roles = l.KubernetesRoles(flows)
 	}
 	return writeOutputs(outs, o.streams, func(w io.Writer, _ term.Screen, format string) error {
 		var text string

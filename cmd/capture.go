@@ -16,6 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/docs"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/kube"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/anonymous"
@@ -88,6 +89,9 @@ func checkOverwritable(file string) error {
 }
 
 func (o *captureOptions) outputs(file string) (outs []output, err error) {
+	if kube.IsReference(file) {
+		return nil, usageError("specify the output file first, then the resource: mm2doctor capture snapshot.json %s", file)
+	}
 	if o.Names != "" && !o.Anonymize {
 		return nil, usageError("--names requires --anonymize")
 	}

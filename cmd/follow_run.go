@@ -136,7 +136,7 @@ func (o *followOptions) newFollower(ctx context.Context, s *session.Session, c f
 // enableWrites asks for confirmation, opens the journal and lets the follower commit offsets on the target.
 func (o *followOptions) enableWrites(ctx context.Context, s *session.Session, f *follow.Follower, flow string) (*journal.Journal, error) {
 	from, to := f.Clusters()
-	if err := o.confirm(ctx, o.streams, "This continuously commits offsets", to); err != nil {
+	if err := o.confirm(ctx, o.streams, "This continuously commits offsets", to, s.KubernetesContextOf(to.Alias)); err != nil {
 		return nil, err
 	}
 	target, err := failover.OpenWritableTarget(s, to.Alias)

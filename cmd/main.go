@@ -12,6 +12,7 @@ import (
 	"os/signal"
 	"runtime/debug"
 	"syscall"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -79,7 +80,7 @@ func Main(args []string, s *term.Streams) (code int) {
 			code = exitIncomplete
 		}
 	}()
-	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
+	ctx, stop := interruptibleContext()
 	defer stop()
 	if s.CanPrompt() {
 		fmt.Fprint(s.Err, pluginAdvice(os.Args[0]))
@@ -108,6 +109,20 @@ func Main(args []string, s *term.Streams) (code int) {
 		fmt.Fprintln(s.Err, "mm2doctor: "+finding.MaskURLPasswords(text))
 	}
 	return code
+}
+
+// secondSignalAfter passes over a signal that arrives twice, as from timeout(1), which sends it to the process and to its group.
+const secondSignalAfter = 2 * time.Second
+
+// interruptibleContext ends at the first signal. A later one kills the process, in case it is stuck in a read that cannot be cancelled.
+func interruptibleContext() (context.Context, context.CancelFunc) {
+	signals := []os.Signal{os.Interrupt, syscall.SIGTERM}
+	if !signal.Ignored(syscall.SIGHUP) { // asking for it would undo nohup
+		signals = append(signals, syscall.SIGHUP)
+	}
+	ctx, stop := signal.NotifyContext(context.Background(), signals...)
+	context.AfterFunc(ctx, func() { time.AfterFunc(secondSignalAfter, stop) })
+	return ctx, stop
 }
 
 func execute(ctx context.Context, root *cobra.Command, args []string) error {

@@ -43,6 +43,8 @@ var otherToolFlags = map[string]flagHint{
 	"execute":           {"apply", "Use --apply"},
 	"format":            {"output", "Use -o"},
 	"dry-run":           {"diff", "Use --diff instead of --fix: it shows the changes without writing any file"},
+	"kubeconfig":        {"namespace", "Set KUBECONFIG instead, so that the printed kubectl commands use it too"},
+	"all-namespaces":    {"namespace", "Name one resource as kmm2/NAME with -n; kubectl get kafkamirrormaker2s -A lists them"},
 	"config":            bareFile,
 	"file":              bareFile,
 }

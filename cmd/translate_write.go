@@ -54,11 +54,15 @@ func (a *applyFlags) checkCanConfirm(s *term.Streams) error {
 }
 
 // confirm prompts the user to type the alias of the cluster that will be written to.
-func (a *applyFlags) confirm(ctx context.Context, s *term.Streams, what string, to plan.Cluster) error {
+func (a *applyFlags) confirm(ctx context.Context, s *term.Streams, what string, to plan.Cluster, kubeContext string) error {
 	if a.Yes || a.DryRun {
 		return ctx.Err()
 	}
-	fmt.Fprintf(s.Err, "%s on cluster %s (%s).\nTo confirm, type the alias of the cluster to write to: ", what, to.Alias, strings.Join(to.Bootstrap, ","))
+	where := strings.Join(to.Bootstrap, ",")
+	if kubeContext != "" { // the address may be the same at both sites
+		where += ", context " + kubeContext
+	}
+	fmt.Fprintf(s.Err, "%s on cluster %s (%s).\nTo confirm, type the alias of the cluster to write to: ", what, to.Alias, where)
 	var line []byte
 	var err error
 	if stopped := input.RunOrAbandon(ctx, func() { line, err = bufio.NewReader(s.In).ReadSlice('\n') }); stopped != nil {
@@ -163,7 +167,7 @@ func (a *applyRun) executor() *failover.Executor {
 		return line(resume...), line("rollback", journal)
 	}
 	confirm := func(ctx context.Context, what string, to plan.Cluster) error {
-		return a.confirm(ctx, a.streams, what, to)
+		return a.confirm(ctx, a.streams, what, to, a.session.KubernetesContextOf(to.Alias))
 	}
 	return &failover.Executor{Options: o, Session: a.session, JournalPath: a.Journal, Confirm: confirm, BeforeWrite: ignoreClosedPipe}
 }

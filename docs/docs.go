@@ -97,7 +97,7 @@ func read(path string) (string, bool) {
 // automatically, because an example name in one could match a real topic or group, which would then not be anonymized.
 func AnonymizeAllowlistText() string {
 	var all strings.Builder
-	guides := strings.Fields("ci.md decision-tree.md pasted.md reading-a-report.md snapshot.md state.md translate.md glossary.md")
+	guides := strings.Fields("ci.md decision-tree.md pasted.md reading-a-report.md snapshot.md state.md strimzi.md translate.md glossary.md")
 	codes, _ := fs.Glob(files, dir+"*.md") // Glob fails only on a malformed pattern
 	for _, name := range append(guides, codes...) {
 		page, _ := read(name)

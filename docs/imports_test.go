@@ -36,7 +36,7 @@ var allowedImports = []struct{ pkg, may string }{
 	{"internal/confdoc", ""},
 	{"internal/javaregex", ""},
 	{"internal/security/keystore", ""},
-	{"internal/security/aws", ""},
+	{"internal/security/aws", "internal/confdoc"},
 	{"internal/jaas", ""},
 	{"internal/security", "internal/jaas internal/confdoc internal/security/keystore internal/security/aws"},
 	{"internal/term", ""},

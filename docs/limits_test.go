@@ -23,6 +23,7 @@ func TestLimitsPageMatchesTheCode(t *testing.T) {
 		"a line of a log":                limit.Size{Bytes: limit.LogLineBytes}.String(),
 		"a line for `records`":           limit.Size{Bytes: formatters.MaxLine}.String(),
 		"standard input of `explain -`":  limit.Size{Bytes: limit.HeadBytes}.String(),
+		"lines in a file of offsets":     strconv.Itoa(limit.OffsetLines),
 		"clusters in one mm2.properties": strconv.Itoa(limit.Clusters),
 	}
 	for _, size := range sizes {

@@ -16,6 +16,7 @@ type causeRule struct {
 // causeRules is ordered by priority: a finding gets the cause from the first rule that matches. For a wrong offset, the order of causes is:
 // wrong cluster or topic, recreated topic, untranslated offset, wrong extrapolation, target offset that MirrorMaker 2 never lowers.
 var causeRules = slices.Concat(sameClusterRules(), replicationRules(), []causeRule{
+	{614, 5, isError}, {614, 112, nil}, {614, 208, nil}, {614, 613, nil},
 	{605, 309, nil}, {211, 118, nil}, {211, 406, nil}, {211, 404, nil},
 	{5, 115, nil}, {5, 203, nil}, {5, 204, nil}, {5, 215, nil}, {5, 206, nil}, {5, 214, nil}, {5, 109, nil}, {5, 101, nil}, {5, 103, nil}, {5, 201, nil}, {5, 202, nil}, {5, 208, nil},
 	{112, 109, nil}, {112, 101, nil}, {112, 103, nil}, {112, 604, nil}, {112, 201, nil}, {112, 202, nil}, {112, 205, nil}, {112, 208, nil}, {112, 214, nil}, {112, 304, nil},

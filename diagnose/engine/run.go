@@ -49,7 +49,7 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 
 func allChecks() []check.Check {
 	return slices.Concat(connectivity.Checks, connectivity.CompatibilityChecks, worker.HealthChecks, checkpoints.WorkerOnWrongClusterChecks, replication.Checks, syncs.Checks,
-		checkpoints.Checks, commit.Checks, accuracy.Checks, worker.ACLChecks, bugs.Checks(), worker.RuntimeChecks)
+		checkpoints.Checks, commit.Checks, accuracy.Checks, worker.ACLChecks, bugs.Checks(), worker.Checks)
 }
 
 func errorRechecks(r *finding.Report) []flow.RecheckRequest {

@@ -178,14 +178,29 @@ func columnsOf(n *confdoc.Node) map[int]int {
 
 // checkResourceStatus reports why the operator has not applied a resource that was exported with its status.
 func (l *linter) checkResourceStatus(s *setup) {
+	add := func(at *confdoc.Node, key, cause, consequence, fix string) {
+		l.add(draft{slug: "strimzi-not-ready", severity: finding.Warning, at: location{s.file, at.Line, at.Column, key},
+			cause: cause, consequence: consequence, fixes: s.textOnlyFix("%s", fix)})
+	}
 	for _, condition := range s.resource.AtPath("status", "conditions").ListItems() {
 		message := strings.Join(strings.Fields(condition.AtPath("message").ScalarText()), " ")
-		if condition.AtPath("type").ScalarText() != "NotReady" || !strings.EqualFold(condition.AtPath("status").ScalarText(), "true") || message == "" {
-			continue
+		switch kind := condition.AtPath("type").ScalarText(); {
+		case !strings.EqualFold(condition.AtPath("status").ScalarText(), "true"):
+		case kind == "NotReady" && message != "":
+			add(condition, "status.conditions", "The operator reports the resource as NotReady: "+sentence(printable(mm2.RedactInvalidValue(message))),
+				"Its latest changes are not in effect, and the connectors may not be running.",
+				"Correct what the message names. If it names no setting, the pods' log has the cause.")
+		case kind == "ReconciliationPaused":
+			add(condition, "status.conditions", "Reconciliation of the resource is paused.", "The operator applies no change and no fix.",
+				"Remove the annotation strimzi.io/pause-reconciliation.")
+			return
 		}
-		l.add(draft{slug: "strimzi-not-ready", severity: finding.Warning, at: location{s.file, condition.Line, condition.Column, "status.conditions"},
-			cause:       "The operator reports the resource as NotReady: " + sentence(printable(mm2.RedactInvalidValue(message))),
-			consequence: "Its latest changes are not in effect, and the connectors may not be running.",
-			fixes:       s.textOnlyFix("Correct what the message names. If it names no setting, the pods' log has the cause.")})
+	}
+	seen, current := s.resource.AtPath("status", "observedGeneration"), s.resource.AtPath("metadata", "generation")
+	if seen.IsScalar() && current.IsScalar() && seen.ScalarText() != current.ScalarText() {
+		add(seen, "status.observedGeneration",
+			fmt.Sprintf("The operator has processed generation %s of the resource, but not yet the current one, %s.",
+				printable(seen.ScalarText()), printable(current.ScalarText())),
+			"The latest change is not in effect.", "Wait for the operator. If that takes more than a few minutes, read its log.")
 	}
 }

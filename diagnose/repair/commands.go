@@ -49,6 +49,14 @@ func MM2DoctorInputArgs(f *flow.Flow) string {
 	return out
 }
 
+// MM2DoctorFlowArgs is MM2DoctorInputArgs for a command that covers all flows by default. --source needs a single one.
+func MM2DoctorFlowArgs(f *flow.Flow) string {
+	if live := f.StrimziResource().Live; live != nil && live.SourceContext != "" {
+		return MM2DoctorInputArgs(f) + " --flow " + finding.ShellQuote(f.Source+":"+f.Target)
+	}
+	return MM2DoctorInputArgs(f)
+}
+
 func MM2DoctorClusterArgs(flag, alias string, c *flow.Cluster) string {
 	out := flag + " " + finding.ShellQuote(alias+strings.Join(c.Bootstrap, ","))
 	if c.CommandConfig != "" {

@@ -18,7 +18,7 @@ func RestartToFirstCommitMs(f *flow.Flow) int64 { return f.TaskStartupMs() + Nex
 
 // CaptureSnapshotStep returns a step that saves a snapshot before a destructive step.
 func CaptureSnapshotStep(f *flow.Flow) ManualStep {
-	return ManualStep{Text: "capture a snapshot for later analysis", Command: "mm2doctor capture before.json " + MM2DoctorInputArgs(f)}
+	return ManualStep{Text: "capture a snapshot for later analysis", Command: "mm2doctor capture before.json " + MM2DoctorFlowArgs(f)}
 }
 
 // DeleteCheckpointsTopicStep returns a step that deletes the checkpoints topic. The checkpoint connector must be stopped.

@@ -19,6 +19,12 @@ func DecodeUTF16(b []byte) (text []byte, wide bool) {
 	return bytes.TrimPrefix([]byte(string(utf16.Decode(units))), []byte("\uFEFF")), true
 }
 
+// PlainText returns a text file as UTF-8 without a byte order mark, whichever way a Windows editor or PowerShell saved it.
+func PlainText(b []byte) []byte {
+	text, _ := DecodeUTF16(b)
+	return bytes.TrimPrefix(text, []byte("\uFEFF"))
+}
+
 // detectUTF16 detects UTF-16 and returns the index (0 or 1) of the high byte in each code unit. Without a byte order mark, it relies on the
 // zero bytes of the first characters, which are ASCII in a configuration file.
 func detectUTF16(b []byte) (at int, ok bool) {

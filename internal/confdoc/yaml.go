@@ -62,7 +62,8 @@ type yamlReader struct {
 	b         []byte
 	ix        lineIndex
 	nodes     int
-	expanding map[*yaml.Node]bool // aliases being expanded, for cycle detection
+	last      struct{ line, column, offset int } // of the previous node, so that a long line is scanned once
+	expanding map[*yaml.Node]bool                // aliases being expanded, for cycle detection
 }
 
 // templatePlaceholder matches an unrendered Helm or Jinja placeholder at the start of a line or value.
@@ -117,12 +118,15 @@ func (r *yamlReader) offsetOf(n *yaml.Node) int {
 	if n.Line < 1 || n.Line > r.ix.lines() {
 		return 0
 	}
-	off := r.ix.lineStart(n.Line)
-	for i := 1; i < n.Column && off < len(r.b); i++ {
-		_, size := utf8.DecodeRune(r.b[off:])
-		off += size
+	at := &r.last
+	if at.line != n.Line || at.column > n.Column {
+		at.line, at.column, at.offset = n.Line, 1, r.ix.lineStart(n.Line)
 	}
-	return off
+	for ; at.column < n.Column && at.offset < len(r.b); at.column++ {
+		_, size := utf8.DecodeRune(r.b[at.offset:])
+		at.offset += size
+	}
+	return at.offset
 }
 
 func (r *yamlReader) node(y *yaml.Node, depth int) (*Node, error) {

@@ -24,7 +24,7 @@ var configCodes = []CodeInfo{
 	{520, "replication-factor-too-high", []string{"replication-factor-default"}, Warning, StageNone, "A replication factor appears to exceed the number of brokers"},
 	{521, "credentials-missing", []string{"credentials-overwritten"}, Error, StageNone, "The authentication settings are incomplete"},
 	{522, "secrets-inline", nil, Info, StageNone, "A secret is stored in plain text"},
-	{523, "strimzi-missing-field", []string{"strimzi-unknown-field", "strimzi-not-ready"}, Error, StageNone, "The resource has a missing or unknown field for its API version"},
+	{523, "strimzi-missing-field", []string{"strimzi-unknown-field", "strimzi-not-ready"}, Error, StageNone, "The resource has a wrong field, or the operator does not apply it"},
 	{524, "exactly-once-incomplete", nil, Info, StageNone, "Exactly-once is enabled, but a prerequisite is missing"},
 	{525, "offset-syncs-conflict", nil, Error, StageNone, "Offset syncs are both disabled and configured, which is rejected"},
 	{526, "errors-tolerated", []string{"records-transformed"}, Warning, StageNone, "The source connector may drop or change records"},

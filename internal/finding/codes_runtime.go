@@ -15,4 +15,5 @@ var runtimeCodes = []CodeInfo{
 	{611, "partition-leaderless", nil, Error, StageReplication, "A partition that the flow depends on has no leader"},
 	{612, "store-load-failed", nil, Error, StageCheckpoints, "The checkpoint task is RUNNING but never loaded offset syncs"},
 	{613, "trouble-in-log", []string{"mm2-cannot-connect", "mm2-setup-rejected", "mm2-overloaded", "unknown-error-in-log", "worker-churn"}, Warning, StageNone, "MirrorMaker 2's log shows a failure that may be ongoing"},
+	{614, "pod-not-running", nil, Error, StageNone, "A pod of MirrorMaker 2 is not running"},
 }

@@ -54,8 +54,9 @@ type LoadedFiles struct {
 	Configs      []lint.File // every configuration file, for the lint rules
 	Workers      []lint.File // Connect worker files; also in Configs
 
-	ConfiguredByPaste bool // the configuration was embedded in pasted CLI output or logs
-	offline           bool
+	ConfiguredByPaste          bool // the configuration was embedded in pasted CLI output or logs
+	offline                    bool
+	sourceAlias, sourceContext string // the cluster that --source-context applies to, and its value
 }
 
 // Load reads the files. It returns as soon as ctx is cancelled, even if a file is a pipe that nobody writes to.
@@ -107,7 +108,10 @@ func (o *Options) load(resources []*kube.Resource) (*LoadedFiles, error) {
 	if err := l.addResources(); err != nil {
 		return nil, err
 	}
-	return l, l.resolveRemainingFiles()
+	if err := l.resolveRemainingFiles(); err != nil {
+		return nil, err
+	}
+	return l, l.assignSourceContext(o.Kubernetes.SourceContext)
 }
 
 // ParseMM2Version parses --mm2-version into one Apache Kafka release, which determines settings and topic names. A vendor's version may

@@ -7,9 +7,9 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/kube"
-	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/security"
 )
 
 // KubernetesOptions says where kmm2/NAME arguments are looked up.
@@ -35,10 +35,20 @@ func (o KubernetesOptions) ReadResources(ctx context.Context, args []string) ([]
 		resources = append(resources, r)
 	}
 	if len(resources) == 0 && o.Context+o.Namespace+o.SourceContext != "" {
-		return nil, problem.Usagef("--namespace, --context and --source-context apply to a resource in Kubernetes; " +
-			"specify it as kmm2/NAME, or omit them")
+		return nil, o.missingReferenceError(args)
 	}
 	return resources, nil
+}
+
+func (o KubernetesOptions) missingReferenceError(args []string) error {
+	const cause = "--namespace, --context and --source-context apply to a resource in Kubernetes"
+	if len(args) == 0 {
+		return problem.Usagef("%s; specify it as kmm2/NAME, with a name from %s", cause, o.CommandLine("get", "kafkamirrormaker2s"))
+	}
+	if last := args[len(args)-1]; kube.IsReference("kmm2/"+last) && !strings.Contains(last, ".") {
+		return problem.Usagef("%s; specify it as kmm2/%s", cause, last)
+	}
+	return problem.Usagef("%s; specify it as kmm2/NAME, or omit them", cause)
 }
 
 func (l *LoadedFiles) addResources() error {
@@ -53,12 +63,22 @@ func (l *LoadedFiles) addResources() error {
 	return nil
 }
 
-// SecretNames returns the Secrets from which the operator takes the credentials and CAs of the given clusters, sorted.
-func SecretNames(setup *conf.Deployment, aliases ...string) (names []string) {
+// SecretReferences returns the Secrets with the credentials and CAs of a cluster.
+func (l *LoadedFiles) SecretReferences(alias string) []security.SecretReference {
+	entries := StrimziSecretProperties(l.Deployment, alias)
+	settings, _ := l.Deployment.AdminClientSettings(alias)
+	for _, e := range settings {
+		entries = append(entries, security.Property{Key: e.Key, Value: e.Value})
+	}
+	return security.SecretReferences(entries...)
+}
+
+// SecretNames returns the clusters' Secrets in the resource's namespace, sorted.
+func (l *LoadedFiles) SecretNames(aliases []string) (names []string) {
 	for _, alias := range aliases {
-		for _, p := range StrimziSecretProperties(setup, alias) {
-			for _, m := range secretPlaceholder.FindAllStringSubmatch(p.Value, -1) {
-				names = append(names, m[1])
+		for _, r := range l.SecretReferences(alias) {
+			if r.Namespace == "" || r.Namespace == l.Resources[0].Client.Namespace {
+				names = append(names, r.Name)
 			}
 		}
 	}
@@ -66,21 +86,32 @@ func SecretNames(setup *conf.Deployment, aliases ...string) (names []string) {
 	return slices.Compact(names)
 }
 
-// secretPlaceholder matches the start of ${secrets:NAME:KEY}, which conf writes for a field that names a Secret.
-var secretPlaceholder = lazy.MustCompile(`\$\{secrets:([^:/}]*):`)
+// assignSourceContext finds the one cluster that --source-context is meant for.
+func (l *LoadedFiles) assignSourceContext(context string) error {
+	if context == "" {
+		return nil
+	}
+	flows, _, err := l.SelectedFlows()
+	for _, f := range flows {
+		if f.Source != flows[0].Source {
+			return problem.Usagef("--source-context applies to one cluster, but %s and %s are both sources; add --flow", flows[0].Source, f.Source)
+		}
+		l.sourceAlias, l.sourceContext = f.Source, context
+	}
+	return err
+}
 
 // BrokerClient returns the kubectl client in whose context and namespace the addresses of a cluster's brokers are meant.
-func (l *LoadedFiles) BrokerClient(alias, sourceContext string) kube.Client {
+func (l *LoadedFiles) BrokerClient(alias string) kube.Client {
 	c := l.Resources[0].Client
-	isWorkerCluster := func(f *conf.Flow) bool { return f.StrimziMirror.ConnectClusterAlias == alias }
-	if sourceContext != "" && !slices.ContainsFunc(l.Deployment.Flows, isWorkerCluster) {
-		c.Context = sourceContext
+	if l.sourceContext != "" && alias == l.sourceAlias {
+		c.Context = l.sourceContext
 	}
 	return c
 }
 
 // KubernetesRoles returns the Roles that mm2doctor needs for the flows' clusters.
-func (l *LoadedFiles) KubernetesRoles(flows []*conf.Flow, sourceContext string) []kube.Role {
+func (l *LoadedFiles) KubernetesRoles(flows []*conf.Flow) []kube.Role {
 	var aliases []string
 	for _, f := range flows {
 		aliases = append(aliases, f.Source, f.Target)
@@ -91,16 +122,14 @@ func (l *LoadedFiles) KubernetesRoles(flows []*conf.Flow, sourceContext string) 
 		if len(addrs) == 0 || !slices.Contains(aliases, cluster.Alias) {
 			continue
 		}
-		c := l.BrokerClient(cluster.Alias, sourceContext)
+		c := l.BrokerClient(cluster.Alias)
 		host, _, _ := net.SplitHostPort(addrs[0])
-		to, isCertain := kube.DestinationOf(host, c.Namespace)
-		switch {
-		case isCertain, strings.Contains(host, "-kafka-bootstrap.") && to.Namespace != "":
+		if to, _ := kube.DestinationOf(host, c.Namespace); to.Namespace != "" {
 			c.Namespace = to.Namespace
-		case c.Context != sourceContext || sourceContext == "":
+		} else if cluster.Alias != l.sourceAlias {
 			continue
 		}
 		brokers = append(brokers, c)
 	}
-	return kube.Roles(l.Resources, SecretNames(l.Deployment, aliases...), brokers)
+	return kube.Roles(l.Resources, l.SecretNames(aliases), brokers)
 }

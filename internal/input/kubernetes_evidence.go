@@ -7,27 +7,51 @@ import (
 	"slices"
 	"sync"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kube"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/assemble"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/logs"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/paste"
 )
 
-// ReadStatusAndLogs reads the current status of each resource and the logs of its pods. What cannot be read becomes a note, so a missing
-// permission costs only those facts.
-func ReadStatusAndLogs(ctx context.Context, resources []*kube.Resource) (files []assemble.LabeledFile) {
+// KubernetesEvidence is what Kubernetes shows of the workers at one time.
+type KubernetesEvidence struct {
+	Files []assemble.LabeledFile    // the status of each resource and the logs of its pods
+	pods  map[string][]snapshot.Pod // by the resource's name
+}
+
+// ReadKubernetesEvidence turns what cannot be read into a note, so that a missing permission costs only those facts.
+func ReadKubernetesEvidence(ctx context.Context, resources []*kube.Resource) KubernetesEvidence {
+	e := KubernetesEvidence{pods: map[string][]snapshot.Pod{}}
 	for _, r := range resources {
 		var status assemble.LabeledFile
 		var reading sync.WaitGroup
 		reading.Go(func() { status = readStatus(ctx, r) })
-		podLogs := readLogs(ctx, r)
+		pods, err := r.Pods(ctx)
+		podLogs := readLogs(ctx, r, pods)
 		reading.Wait()
-		files = slices.Concat(files, []assemble.LabeledFile{status}, podLogs)
+		switch {
+		case err != nil:
+			status.AddNote(0, "pods and logs not checked: "+err.Error())
+		case len(pods) == 0:
+			status.AddNote(0, "it has no pod, so there is no log")
+		}
+		e.Files = slices.Concat(e.Files, []assemble.LabeledFile{status}, podLogs)
+		for _, p := range pods {
+			e.pods[r.Metadata.Name] = append(e.pods[r.Metadata.Name], snapshot.Pod{Name: p.Name, Problem: p.Problem, LastExit: p.LastExit})
+		}
 	}
-	return files
+	return e
+}
+
+// AddPods records the pods in the flows of their resources.
+func (e KubernetesEvidence) AddPods(flows []snapshot.Flow) {
+	for i, f := range flows {
+		if f.Resource != nil && f.Resource.Live != nil {
+			resource, live := *f.Resource, *f.Resource.Live // earlier snapshots share the originals
+			live.Pods, resource.Live, flows[i].Resource = e.pods[resource.Name], &live, &resource
+		}
+	}
 }
 
 func readStatus(ctx context.Context, r *kube.Resource) assemble.LabeledFile {
@@ -37,8 +61,8 @@ func readStatus(ctx context.Context, r *kube.Resource) assemble.LabeledFile {
 	}
 	file := workerStatusFile(r.Reference, now.YAML)
 	file.IsLive = true
-	for _, p := range now.OperatorProblems() {
-		file.AddNote(0, finding.MaskSecrets(mm2.RedactInvalidValue(p)))
+	if now.Status.ObservedGeneration == 0 && len(now.Status.Conditions) == 0 {
+		file.AddNote(0, "it has no status: no operator has processed it")
 	}
 	return file
 }
@@ -46,13 +70,10 @@ func readStatus(ctx context.Context, r *kube.Resource) assemble.LabeledFile {
 // maxParallelLogs limits the number of kubectl processes, each of which takes about 50 MB.
 const maxParallelLogs = 4
 
-func readLogs(ctx context.Context, r *kube.Resource) []assemble.LabeledFile {
-	list, err := r.Logs(ctx)
-	switch {
-	case err != nil:
-		return []assemble.LabeledFile{noteFile(r.Reference, "logs not checked: "+err.Error())}
-	case len(list) == 0:
-		return []assemble.LabeledFile{noteFile(r.Reference, "it has no pod, so there is no log")}
+func readLogs(ctx context.Context, r *kube.Resource, pods []kube.Pod) []assemble.LabeledFile {
+	var list []kube.Log
+	for _, p := range pods {
+		list = append(list, p.Logs()...)
 	}
 	files := make([]assemble.LabeledFile, len(list))
 	slots := make(chan struct{}, maxParallelLogs)
@@ -62,9 +83,6 @@ func readLogs(ctx context.Context, r *kube.Resource) []assemble.LabeledFile {
 			slots <- struct{}{}
 			defer func() { <-slots }()
 			files[i] = readLog(ctx, r, l)
-			if l.Problem != "" {
-				files[i].AddNote(0, l.Problem)
-			}
 		})
 	}
 	reading.Wait()
@@ -76,13 +94,14 @@ func readLog(ctx context.Context, r *kube.Resource, l kube.Log) assemble.Labeled
 	defer text.Close()
 	go func() { written.CloseWithError(r.CopyLog(ctx, l, written)) }()
 	summary, err := logs.ReadLog(l.String(), text)
-	if failure, is := errors.AsType[*kube.Error](err); is {
-		return noteFile(l.String(), "not checked: "+failure.Error())
+	unusable, isUnusable := errors.AsType[*logs.Error](err)
+	switch {
+	case !isUnusable:
+		return logFile(summary)
+	case unusable.Err != nil:
+		return noteFile(l.String(), "not checked: "+unusable.Err.Error())
 	}
-	if unusable, is := errors.AsType[*logs.Error](err); is {
-		return noteFile(l.String(), "not used: "+unusable.Why)
-	}
-	return logFile(summary)
+	return noteFile(l.String(), "not used: "+unusable.Why)
 }
 
 func noteFile(name, note string) assemble.LabeledFile {

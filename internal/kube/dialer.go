@@ -13,6 +13,9 @@ import (
 // Dialer connects to the brokers of one Kafka cluster: through kubectl port-forward if their names belong to Kubernetes, else directly.
 // Callers keep using the brokers' own names, so TLS verifies those. It is safe for concurrent use.
 type Dialer struct {
+	// OnDirect, if not nil, is told of an address that kubectl could not forward to, but that was reached without it.
+	OnDirect func(addr string)
+
 	client Client
 	direct func(ctx context.Context, network, addr string) (net.Conn, error)
 
@@ -95,6 +98,9 @@ func (d *Dialer) forwardElseDirect(ctx context.Context, addr string, to Destinat
 	if conn, directErr := d.direct(ctx, "tcp", addr); directErr == nil {
 		d.mu.Lock()
 		defer d.mu.Unlock()
+		if !d.isDirect[addr] && d.OnDirect != nil {
+			d.OnDirect(addr)
+		}
 		d.isDirect[addr] = true
 		return conn, nil
 	}

@@ -75,6 +75,8 @@ func echo(ctx context.Context, d *Dialer, addr string, limit time.Duration) erro
 	conn.Write([]byte("x"))
 	conn.SetDeadline(time.Now().Add(limit))
 	_, err = conn.Read(make([]byte, 1))
+	conn.SetDeadline(time.Time{})
+	conn.Write(nil) // as TLS announces the close
 	return err
 }
 

@@ -55,11 +55,14 @@ func (c Client) startForward(ctx context.Context, to Destination, port string) *
 		err := cmd.Run()
 		switch {
 		case err == nil:
-			f.err = c.explain(action, errors.New("it ended"), stderr.lastLine())
+			f.err = c.explain(action, errors.New("it ended"), stderr.errorLine())
 		case ctx.Err() != nil:
-			f.err = c.timeoutError(action, stderr.lastLine())
+			f.err = c.timeoutError(action, stderr.errorLine())
 		default:
-			f.err = c.explain(action, err, stderr.lastLine())
+			failure := c.explain(action, err, stderr.errorLine())
+			if f.err = failure; failure.Reason == Failed {
+				failure.Fix = "check that the brokers' pods are running: " + c.CommandLine("get", "pods")
+			}
 		}
 		f.endedAt = time.Now()
 	}()
@@ -89,7 +92,7 @@ func (f *forward) dial(ctx context.Context) (net.Conn, error) {
 	select {
 	case <-ctx.Done():
 		return nil, &Error{Action: "forwarding a port", Message: "kubectl port-forward did not start in time",
-			Fix: "check that the broker's pod is running and that kubectl works"}
+			Fix: "check that the Kubernetes API server and the broker's node respond, or increase --timeout"}
 	case <-f.listening:
 	case <-f.ended:
 		if !isClosed(f.listening) {
@@ -115,8 +118,8 @@ func (f *forward) dial(ctx context.Context) (net.Conn, error) {
 // packets are merely lost, as after a change of network.
 type forwardedConn struct {
 	net.Conn
-	forward   *forward
-	lastWrite atomic.Int64 // in Unix nanoseconds
+	forward      *forward
+	waitingSince atomic.Int64 // the first write since the last read, in Unix nanoseconds; 0 if there is none
 }
 
 // minSilence tells a request that timed out from one that was cancelled at once.
@@ -125,19 +128,20 @@ const minSilence = time.Second
 func (c *forwardedConn) Read(p []byte) (int, error) {
 	n, err := c.Conn.Read(p)
 	if n > 0 {
+		c.waitingSince.Store(0)
 		c.forward.lastRead.Store(time.Now().UnixNano())
 	}
 	return n, err
 }
 
 func (c *forwardedConn) Write(p []byte) (int, error) {
-	c.lastWrite.Store(time.Now().UnixNano())
+	c.waitingSince.CompareAndSwap(0, time.Now().UnixNano())
 	return c.Conn.Write(p)
 }
 
-// Close ends the forward if none of its connections has received anything since this one's last request.
+// Close ends the forward if none of its connections has received anything since this one's unanswered request.
 func (c *forwardedConn) Close() error {
-	sent := c.lastWrite.Load()
+	sent := c.waitingSince.Load()
 	if sent > c.forward.lastRead.Load() && time.Since(time.Unix(0, sent)) > minSilence {
 		c.forward.stop()
 		<-c.forward.ended // the caller's next connection must not go to the dying process

@@ -10,11 +10,13 @@ import (
 	"fmt"
 	"io"
 	"os/exec"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 )
 
 // Client runs kubectl for one context and namespace.
@@ -31,6 +33,7 @@ const (
 	Failed Reason = iota
 	Forbidden
 	NotFound
+	NotInstalled // kubectl, the context or the kind of resource is missing
 )
 
 // Error is a failed call of kubectl.
@@ -58,7 +61,7 @@ func reasonOf(err error) Reason {
 func (c Client) WithCurrentContext(ctx context.Context) Client {
 	if c.Context == "" {
 		name, _ := c.output(ctx, "reading the current context", "config", "current-context") // a pod has none; the next call reports other failures
-		c.Context = strings.TrimSpace(string(name))
+		c.Context = lastLine(string(name))                                                   // a wrapper may print a banner first
 	}
 	return c
 }
@@ -98,7 +101,7 @@ func (c Client) command(ctx context.Context, stderr io.Writer, args ...string) *
 	cmd := exec.CommandContext(ctx, "kubectl", append(args, c.scopeArgs()...)...)
 	cmd.Stderr = stderr
 	cmd.WaitDelay = time.Second // an authentication plugin may outlive kubectl and keep its output open
-	endWithParent(cmd)
+	endWithParent(cmd, args[0] == "port-forward")
 	return cmd
 }
 
@@ -116,23 +119,23 @@ func (c Client) run(ctx context.Context, action string, out io.Writer, args ...s
 	case err == nil, errors.Is(err, exec.ErrWaitDelay):
 		return nil
 	case ctx.Err() != nil:
-		return ctx.Err()
+		return &Error{Action: action, Message: "it was interrupted, or --deadline has passed", Fix: "allow more time"}
 	case limited.Err() != nil:
-		return c.timeoutError(action, stderr.lastLine())
+		return c.timeoutError(action, stderr.errorLine())
 	}
-	return c.explain(action, err, stderr.lastLine())
+	return c.explain(action, err, stderr.errorLine())
 }
 
 func (c Client) output(ctx context.Context, action string, args ...string) ([]byte, error) {
 	var out bytes.Buffer
-	err := c.run(ctx, action, &out, args...)
+	err := c.run(ctx, action, limit.Configuration.Writer("", &out), args...)
 	return out.Bytes(), err
 }
 
-func (c Client) timeoutError(action, lastLine string) *Error {
+func (c Client) timeoutError(action, printed string) *Error {
 	message := fmt.Sprintf("kubectl did not answer within %s", c.timeout())
-	if lastLine != "" {
-		message += " (it printed: " + lastLine + ")"
+	if printed != "" {
+		message += " (it printed: " + printed + ")"
 	}
 	return &Error{Action: action, Message: message, Fix: c.connectionAdvice()}
 }
@@ -146,9 +149,9 @@ func (c Client) explain(action string, err error, message string) *Error {
 	e := &Error{Action: action, Message: cmp.Or(message, "kubectl: "+err.Error()), Fix: c.connectionAdvice()}
 	switch {
 	case errors.Is(err, exec.ErrNotFound):
-		e.Message, e.Fix = "kubectl is not on the PATH", "install it, or specify the resource as a file with --secrets-dir"
+		e.Reason, e.Message, e.Fix = NotInstalled, "kubectl is not on the PATH", "install it, or specify the resource as a file with --secrets-dir"
 	case strings.Contains(message, "(Forbidden)"), strings.Contains(message, " is forbidden: "):
-		e.Reason, e.Fix = Forbidden, "ask for this permission; mm2doctor acls prints the Role"
+		e.Reason, e.Fix = Forbidden, "ask for this permission; mm2doctor acls, with the same arguments, prints the Roles"
 		if m := deniedPermission.FindStringSubmatch(message); m != nil {
 			e.Message = fmt.Sprintf("%s lacks the permission to %s %s in namespace %s", m[1], m[2], m[3], m[4])
 		}
@@ -158,8 +161,10 @@ func (c Client) explain(action string, err error, message string) *Error {
 			e.Message = "its namespace does not exist"
 		}
 		e.Fix = "check the name, the namespace and the context"
+	case strings.Contains(message, "context was not found"), strings.HasPrefix(message, "context "):
+		e.Reason, e.Fix = NotInstalled, "choose one that kubectl config get-contexts lists"
 	case strings.Contains(message, "doesn't have a resource type"):
-		e.Message, e.Fix = "this Kubernetes cluster has no such kind of resource", "choose the cluster that runs Strimzi with --context"
+		e.Reason, e.Message, e.Fix = NotInstalled, "this Kubernetes cluster has no such kind of resource", "choose the cluster that runs Strimzi with --context"
 	}
 	return e
 }
@@ -176,10 +181,19 @@ func (l *lastBytes) Write(p []byte) (int, error) {
 	return len(p), nil
 }
 
-// lastLine returns kubectl's error, which follows its warnings and those of authentication plugins.
-func (l *lastBytes) lastLine() string {
-	text := strings.TrimSpace(string(l.text))
-	return strings.TrimPrefix(text[strings.LastIndexByte(text, '\n')+1:], "error: ")
+// errorLine returns kubectl's error, which follows its warnings and those of authentication plugins, and may be followed by advice.
+func (l *lastBytes) errorLine() string {
+	for _, line := range slices.Backward(strings.Split(string(l.text), "\n")) {
+		if strings.HasPrefix(strings.ToLower(line), "error") || strings.HasPrefix(line, "Unable to connect") {
+			return strings.TrimPrefix(strings.TrimSpace(line), "error: ")
+		}
+	}
+	return lastLine(string(l.text))
+}
+
+func lastLine(text string) string {
+	text = strings.TrimSpace(text)
+	return text[strings.LastIndexByte(text, '\n')+1:]
 }
 
 // describe names an object with its namespace and context, since the two sites of a failover often use the same names.

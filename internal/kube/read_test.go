@@ -3,12 +3,10 @@ package kube
 import (
 	"encoding/json"
 	"errors"
+	"fmt"
 	"os"
-	"slices"
 	"strings"
 	"testing"
-
-	"gopkg.in/yaml.v3"
 )
 
 var site = Client{Context: "dr", Namespace: "kafka"}
@@ -39,9 +37,12 @@ func TestErrors(t *testing.T) {
 		want    string
 	}{
 		{`Error from server (Forbidden): secrets "s" is forbidden: User "oncall" cannot get resource "secrets" in API group "" in the namespace "kafka"`,
-			Forbidden, "oncall lacks the permission to get secrets in namespace kafka; ask for this permission; mm2doctor acls prints the Role"},
+			Forbidden, "oncall lacks the permission to get secrets in namespace kafka; ask for this permission; mm2doctor acls, with the same arguments, prints the Roles"},
 		{`Error from server (NotFound): secrets "s" not found`, NotFound, "it does not exist; check the name, the namespace and the context"},
 		{`Error from server (NotFound): namespaces "kafka" not found`, NotFound, "its namespace does not exist; check the name, the namespace and the context"},
+		{"Unable to connect to the server: getting credentials: exec: executable plug not found\n\nTo learn more:\n  https://kubernetes.io", Failed,
+			"Unable to connect to the server: getting credentials: exec: executable plug not found; check that this works, and log in if it asks " +
+				"you to: kubectl get kafkamirrormaker2s" + scope},
 		{"E1226 memcache.go:265] couldn't get current server API group list\nerror: You must be logged in to the server (Unauthorized)", Failed,
 			"You must be logged in to the server (Unauthorized); check that this works, and log in if it asks you to: kubectl get kafkamirrormaker2s" + scope},
 	} {
@@ -85,24 +86,6 @@ func TestResourceWrittenForV1beta2(t *testing.T) {
 		"get kafkamirrormaker2s.v1beta2.kafka.strimzi.io to-b --output=yaml --context=dr")
 }
 
-func TestOperatorProblems(t *testing.T) {
-	for status, want := range map[string]string{
-		`{observedGeneration: 3, conditions: [{type: Ready, status: "True"}]}`: "",
-		`{}`:                      "it has no status: no operator has processed it",
-		`{observedGeneration: 2}`: "the operator has processed generation 2, but not yet the current one, 3",
-		`{observedGeneration: 3, conditions: [{type: NotReady, status: "True", message: no Secret}]}`: "the operator reports NotReady: no Secret",
-		`{conditions: [{type: ReconciliationPaused, status: "True"}]}`:                                "reconciliation is paused, so the operator applies no change of the resource",
-	} {
-		var r Resource
-		if err := yaml.Unmarshal([]byte("{metadata: {generation: 3}, status: "+status+"}"), &r); err != nil {
-			t.Fatal(err)
-		}
-		if got := strings.Join(r.OperatorProblems(), "; "); got != want {
-			t.Errorf("%s: %q, want %q", status, got, want)
-		}
-	}
-}
-
 func TestSecretIsReadOnce(t *testing.T) {
 	k := newFakeKubectl(t)
 	k.answer("get secrets login", `{"data": {"password": "c2VjcmV0"}}`)
@@ -115,25 +98,24 @@ func TestSecretIsReadOnce(t *testing.T) {
 	k.expectCalls("get secrets login --output=json" + scope)
 }
 
-func TestLogsOfPod(t *testing.T) {
+func TestStateOfPod(t *testing.T) {
 	const oomKilled = `"restartCount": 4, "lastState": {"terminated": {"reason": "OOMKilled"}}`
-	current := Log{Pod: "p", Container: "mm2"}
-	previous := func(problem string) Log {
-		return Log{"p", "mm2", true, "this run ended with OOMKilled (restarts: 4)" + problem}
-	}
-	for status, want := range map[string][]Log{
-		`"ready": true, ` + oomKilled: {current},
-		oomKilled:                     {previous(""), current},
-		`"state": {"waiting": {"reason": "CrashLoopBackOff"}}, ` + oomKilled: {previous("; the container is waiting: CrashLoopBackOff")},
-		`"state": {"waiting": {"reason": "ImagePullBackOff"}}`:               {{"p", "mm2", false, "the container is waiting: ImagePullBackOff"}},
+	const restarts = ", and its previous run ended with OOMKilled (restarts: 4)"
+	for _, c := range []struct{ status, problem, logs string }{
+		{`"ready": true, ` + oomKilled, "", "[pod/p]"},
+		{`"ready": false`, "", "[pod/p]"},
+		{oomKilled, "the container is not ready" + restarts, "[pod/p (previous run) pod/p]"},
+		{`"state": {"waiting": {"reason": "CrashLoopBackOff"}}, ` + oomKilled, "the container is waiting (CrashLoopBackOff)" + restarts,
+			"[pod/p (previous run)]"},
+		{`"state": {"waiting": {"reason": "ImagePullBackOff"}}`, "the container is waiting (ImagePullBackOff)", "[]"},
 	} {
-		var p pod
+		var o podObject
 		if err := json.Unmarshal([]byte(`{"metadata": {"name": "p"}, "spec": {"containers": [{"name": "istio-proxy"}, {"name": "mm2"}]},
-			"status": {"phase": "Running", "containerStatuses": [{"name": "istio-proxy"}, {"name": "mm2", `+status+`}]}}`), &p); err != nil {
+			"status": {"phase": "Running", "containerStatuses": [{"name": "istio-proxy"}, {"name": "mm2", `+c.status+`}]}}`), &o); err != nil {
 			t.Fatal(err)
 		}
-		if got := p.logs("mm2"); !slices.Equal(got, want) {
-			t.Errorf("%s: %#v, want %#v", status, got, want)
+		if p := o.stateOf("mm2"); p.Container != "mm2" || p.Problem != c.problem || fmt.Sprint(p.Logs()) != c.logs {
+			t.Errorf("%s: %+v with the logs %v", c.status, p, p.Logs())
 		}
 	}
 }

@@ -1,10 +1,8 @@
 package kube
 
 import (
-	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"os"
 	"strings"
 
@@ -66,8 +64,11 @@ func (c Client) readResource(ctx context.Context, arg, kind, name string) (*Reso
 		return nil, err
 	}
 	text, err := c.output(ctx, action, "get", kind, name, "--output=yaml")
-	if e, ok := errors.AsType[*Error](err); ok && e.Reason == NotFound {
-		e.Fix = "find it with " + Client{Context: c.Context}.CommandLine("get", "kafkamirrormaker2s", "--all-namespaces") + ", and add -n NAMESPACE"
+	switch e, ok := errors.AsType[*Error](err); {
+	case ok && e.Reason == NotFound:
+		e.Fix = "find its name and namespace (-n) with " + Client{Context: c.Context}.CommandLine("get", "kafkamirrormaker2s", "--all-namespaces")
+	case ok && e.Reason == Forbidden:
+		e.Fix = "check the name; if it is right, ask somebody who may read the resource for the Roles that mm2doctor acls " + arg + " prints"
 	}
 	if err != nil {
 		return nil, err
@@ -83,24 +84,4 @@ func (c Client) readResource(ctx context.Context, arg, kind, name string) (*Reso
 func (r *Resource) APIGroup() string {
 	group, _, _ := strings.Cut(r.APIVersion, "/")
 	return group
-}
-
-// OperatorProblems returns what the status says against the resource being in effect. Ready=True is no evidence for the opposite: the
-// operator also sets it beside failed connectors.
-func (r *Resource) OperatorProblems() (problems []string) {
-	for _, c := range r.Status.Conditions {
-		switch {
-		case c.Type == "ReconciliationPaused" && c.Status == "True":
-			problems = append(problems, "reconciliation is paused, so the operator applies no change of the resource")
-		case c.Type == "NotReady" && c.Status == "True", c.Type == "Ready" && c.Status == "False":
-			problems = append(problems, "the operator reports NotReady: "+cmp.Or(c.Message, c.Reason, "no reason given"))
-		}
-	}
-	switch seen := r.Status.ObservedGeneration; {
-	case seen == 0 && len(problems) == 0:
-		problems = append(problems, "it has no status: no operator has processed it")
-	case seen > 0 && seen < r.Metadata.Generation:
-		problems = append(problems, fmt.Sprintf("the operator has processed generation %d, but not yet the current one, %d", seen, r.Metadata.Generation))
-	}
-	return problems
 }

@@ -38,6 +38,8 @@ const (
 	HeadBytes = 64 << 10
 	// LogLineBytes is how much of a log's line is used. The rest is skipped, since one dumped record must not make a log unusable.
 	LogLineBytes = 64 << 10
+	// OffsetLines limits a file of offsets, each of whose rows takes up to 4 KB while planning. 3,000 partitions have about 11,000.
+	OffsetLines = 400_000
 	// Clusters limits the aliases of one mm2.properties. MirrorMaker 2 makes a flow of every pair, so the work grows with the square.
 	Clusters = 250
 )

@@ -116,6 +116,28 @@ func fromDirectory(_ CredentialOptions, dir, file string) (string, error) {
 	return string(b), err
 }
 
+// SecretReference is a key of a Kubernetes Secret. The namespace is empty for that of the resource.
+type SecretReference struct{ Namespace, Name, Key string }
+
+// SecretReferences returns the Secrets that the security settings among entries refer to.
+func SecretReferences(entries ...Property) (references []SecretReference) {
+	for _, e := range entries {
+		for _, m := range placeholderPattern.FindAllStringSubmatch(e.Value, -1) {
+			if _, ofSecrets := providerOf(m[1], m[3]); ofSecrets && isSecurityKey(e.Key) {
+				namespace, name := path.Split(m[3])
+				references = append(references, SecretReference{strings.TrimSuffix(namespace, "/"), name, m[4]})
+			}
+		}
+	}
+	return references
+}
+
+// CheckSecret returns why a reference cannot be resolved, or nil.
+func (c CredentialOptions) CheckSecret(r SecretReference) error {
+	_, err := fromSecret(c, path.Join(r.Namespace, r.Name), r.Key)
+	return err
+}
+
 // fromSecret reads a key of the Kubernetes Secret [NAMESPACE/]NAME. A glob key concatenates the values of all matching keys.
 func fromSecret(c CredentialOptions, secret, key string) (string, error) {
 	namespace, name := path.Split(secret)

@@ -3,6 +3,7 @@ package security
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"os"
 	"slices"
@@ -56,6 +57,9 @@ func kerberosMechanism(l loginModule) (sasl.Mechanism, error) {
 	}
 	if is("useKeyTab") {
 		err = g.loadKeytab()
+		if unusable, ok := errors.AsType[*PropertyError](err); ok && g.byCache != nil {
+			l.p.note(jaasKey, unusable.Cause+"; the ticket cache is used until its ticket expires")
+		}
 	}
 	if g.byCache == nil && g.byKeytab == nil {
 		return nil, err
@@ -138,6 +142,13 @@ func (g *gssapi) loadTicketCache() error {
 	if !hasTGT || err != nil {
 		return l.err("the ticket cache "+g.cacheFile+" has no usable ticket-granting ticket", g.kinitAdvice())
 	}
+	owner := cache.DefaultPrincipal.PrincipalName.PrincipalNameString()
+	if wanted, _, _ := strings.Cut(l.options["principal"], "@"); wanted != "" && wanted != owner {
+		if strings.EqualFold(l.options["useKeyTab"], "true") && g.loadKeytab() == nil { // as in Java, another principal's ticket is passed over
+			return nil
+		}
+		l.p.note(jaasKey, "the ticket in "+g.cacheFile+" is that of "+owner+", not "+wanted+"; it is used, whereas Java would not")
+	}
 	g.byCache, g.cacheExpiry = c, tgt.EndTime
 	return nil
 }
@@ -183,7 +194,7 @@ func (g *gssapi) explain(err error, c *client.Client, host string) error {
 		next = "add the realm " + realm + " with its kdc to [realms] in krb5.conf"
 	}
 	if len(g.missingIncludes) > 0 {
-		text += " (these parts of the Kerberos configuration do not exist on this host: " + strings.Join(g.missingIncludes, ", ") + ")"
+		text += " (these parts of the Kerberos configuration are missing or unreadable on this host: " + strings.Join(g.missingIncludes, ", ") + ")"
 	}
 	return g.module.err("cannot get a Kerberos ticket: "+text, next)
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/jcmturner/gokrb5/v8/config"
 
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 )
@@ -55,22 +56,26 @@ func (p *krb5Profile) include(name string) error {
 	p.visited[name] = true
 	p.inputs.watch(name)
 	info, err := os.Stat(name)
-	if errors.Is(err, fs.ErrNotExist) {
-		p.missing = append(p.missing, name)
-		return nil
-	}
 	if err == nil && info.IsDir() {
 		return p.includeDirectory(name)
 	}
 	text, err := limit.Credentials.ReadFile(name)
+	if isIncluded := len(p.visited) > 1; errors.Is(err, fs.ErrNotExist) || isIncluded && errors.Is(err, fs.ErrPermission) {
+		p.missing = append(p.missing, name)
+		return nil
+	}
 	if err != nil {
 		return err
 	}
-	return p.parse(string(text), p.include)
+	return p.parse(string(confdoc.PlainText(text)), p.include)
 }
 
 func (p *krb5Profile) includeDirectory(dir string) error {
 	entries, err := os.ReadDir(dir)
+	if errors.Is(err, fs.ErrPermission) {
+		p.missing = append(p.missing, dir)
+		return nil
+	}
 	for _, e := range entries {
 		if err == nil && !e.IsDir() && includedName.MatchString(e.Name()) {
 			err = p.include(filepath.Join(dir, e.Name()))
@@ -82,7 +87,7 @@ func (p *krb5Profile) includeDirectory(dir string) error {
 // parse adds the relations of one file. An included file has its own sections, and the including file's section continues after it.
 func (p *krb5Profile) parse(text string, include func(name string) error) error {
 	var path []string
-	for line := range strings.Lines(strings.TrimPrefix(text, "\ufeff")) {
+	for line := range strings.Lines(text) {
 		if words := strings.Fields(line); len(words) > 1 && (words[0] == "include" || words[0] == "includedir") && words[1] != "=" {
 			if err := include(strings.TrimSpace(strings.TrimSpace(line)[len(words[0]):])); err != nil {
 				return err

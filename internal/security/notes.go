@@ -14,7 +14,8 @@ var harmless = []string{
 	"ssl.secure.random.implementation", "sasl.oauthbearer.jwt.validator.class", "sasl.oauthbearer.jwks.", "sasl.oauthbearer.expected.",
 	"sasl.oauthbearer.clock.skew.seconds", "sasl.oauthbearer.sub.claim.name", "sasl.oauthbearer.scope.claim.name",
 	// Read where they apply, so if unread they belong to a store or mechanism that is not in use.
-	"ssl.keystore.", "ssl.truststore.", "ssl.key.password", "sasl.kerberos.service.name", assertionPrefix, endpointKey, retrieverKey,
+	"ssl.keystore.type", "ssl.keystore.password", "ssl.truststore.type", "ssl.truststore.password", "ssl.key.password",
+	"sasl.kerberos.service.name", assertionPrefix, endpointKey, retrieverKey,
 	"sasl.oauthbearer.client.credentials.", "sasl.oauthbearer.scope", "sasl.oauthbearer.header.urlencode",
 	// Broker settings, which Kafka's clients ignore too.
 	"ssl.client.auth", "ssl.principal.mapping.rules", "sasl.enabled.mechanisms", "sasl.mechanism.", "sasl.server.",

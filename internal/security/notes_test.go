@@ -28,6 +28,7 @@ func TestNotes(t *testing.T) {
 		{with("ssl.protocol", "TLSv1.2"), "limit the versions with ssl.enabled.protocols"},
 		{with("ssl.cipher.suites", "TLS_AES_256_GCM_SHA384"), "ssl.cipher.suites: it is ignored"},
 		{with("ssl.trustmanager.algorithm", "Spiffe"), "ssl.trustmanager.algorithm: it is not supported"},
+		{with("ssl.truststore.pasword", "s3cret"), "ssl.truststore.pasword: it is not supported"},
 		{with("security.providers", "a.B"), "security.providers: it is not supported"},
 		{with("sasl.of.a.later.release", "s3cret"), "sasl.of.a.later.release: it is not supported"},
 		{with(jaasKey, `a.VaultModule required username="u" password="s3cret";`), "the login module VaultModule is not run"},

@@ -78,7 +78,7 @@ func ParseConnectionSettings(entries []Property, given CredentialOptions) (Conne
 	p := props{m: map[string]Property{}, used: map[string]string{}, options: given}
 	for _, e := range entries {
 		k := strings.TrimSpace(e.Key)
-		if strings.HasPrefix(k, "security.") || strings.HasPrefix(k, "ssl.") || strings.HasPrefix(k, "sasl.") {
+		if isSecurityKey(k) {
 			p.m[k] = e
 		}
 	}
@@ -106,6 +106,7 @@ func ParseConnectionSettings(entries []Property, given CredentialOptions) (Conne
 	default:
 		return ConnectionSettings{}, p.err("security.protocol", fmt.Sprintf("%q is not a Kafka security protocol", s.Protocol), "use PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL")
 	}
+	passwordHint := p.passwordSecretHint() // before the Secret's name is replaced by its content
 	if err := p.resolve(useTLS, useSASL); err != nil {
 		return ConnectionSettings{}, err
 	}
@@ -122,12 +123,16 @@ func ParseConnectionSettings(entries []Property, given CredentialOptions) (Conne
 			return ConnectionSettings{}, err
 		}
 		p.noteIgnored("sasl.")
-		s.principal, s.AuthFailureHint = p.user(), p.encodingHint()
+		s.principal, s.AuthFailureHint = p.user(), cmp.Or(passwordHint, p.encodingHint())
 	}
 	if useTLS || useSASL {
 		p.noteIgnored("security.")
 	}
 	return s, nil
+}
+
+func isSecurityKey(key string) bool {
+	return strings.HasPrefix(key, "security.") || strings.HasPrefix(key, "ssl.") || strings.HasPrefix(key, "sasl.")
 }
 
 // props looks up client properties and records which ones were used.

@@ -45,3 +45,12 @@ func (l loginModule) addSecretOptions() error {
 	}
 	return nil
 }
+
+// passwordSecretHint returns the advice for a rejected password if that comes from a resource's Secret, and otherwise "".
+func (p props) passwordSecretHint() string {
+	for _, r := range SecretReferences(p.m[secretOptionPrefix+"password"]) {
+		return "check authentication.username in the resource and the key " + r.Key + " of the Secret " + r.Name +
+			", and that the user exists on this cluster"
+	}
+	return ""
+}

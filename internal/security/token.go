@@ -13,6 +13,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 )
@@ -211,7 +212,7 @@ func tokenFile(p props, key, file string) tokenSource {
 	return func(context.Context) (string, error) {
 		b, err := p.readFile(key, file)
 		if err == nil {
-			last = b
+			last = confdoc.PlainText(b)
 		}
 		token, invalid := validateToken(p, key, strings.TrimSpace(string(last)))
 		if invalid != nil {

@@ -74,6 +74,9 @@ func (o *Config) open(s *Session, inputs *input.LoadedFiles, alias string, addrs
 	}
 	cfg := wire.Config{Bootstrap: addrs, TLS: set.TLS, SASL: set.SASL, Timeout: o.Timeout, Alias: alias, AddressMap: inputs.AddressMap, SettingOrigins: set.Origins, AuthFailureHint: set.AuthFailureHint,
 		Progress: s.Progress, Dial: s.dialers[alias], Credentials: renewer.Current}
+	if s.KubernetesContextOf(alias) != "" {
+		cfg.TimeoutHint = "check the broker and, if its port is forwarded, the Kubernetes API server and the broker's node; or increase --timeout"
+	}
 	c, err := wire.NewClient(cfg)
 	if err != nil {
 		return collect.Cluster{}, problem.Wrap(problem.Usage, err)
@@ -91,7 +94,7 @@ func clientProperties(file string) ([]security.Property, error) {
 	if err != nil {
 		return nil, problem.Usagef("%v; specify a Kafka client properties file", err)
 	}
-	p, diags := confdoc.ParseProperties(file, b)
+	p, diags := confdoc.ParseProperties(file, confdoc.PlainText(b))
 	if err := confdoc.FirstFatalError(diags); err != nil {
 		return nil, problem.Wrap(problem.Usage, err)
 	}

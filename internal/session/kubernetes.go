@@ -1,8 +1,9 @@
 package session
 
 import (
+	"cmp"
 	"context"
-	"fmt"
+	"errors"
 	"net"
 	"slices"
 	"sync"
@@ -11,7 +12,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kube"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot/assemble"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/collect"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
@@ -22,46 +22,51 @@ type kubernetes struct {
 	secrets     *kube.Secrets
 	secretNames []string // of the clusters in use
 	dialers     []*kube.Dialer
+	contexts    map[string]string // by cluster alias
 	readsLogs   bool
 }
 
 // useKubernetes makes the session take Secrets from Kubernetes and reach brokers through it.
 func (o *Config) useKubernetes(ctx context.Context, s *Session, inputs *input.LoadedFiles) {
 	home := inputs.Resources[0].Client
-	k := &kubernetes{resources: inputs.Resources, secrets: kube.NewSecrets(home), readsLogs: o.AllowPasted}
+	k := &kubernetes{resources: inputs.Resources, secrets: kube.NewSecrets(home), contexts: map[string]string{}, readsLogs: o.AllowPasted}
 	s.kubernetes, s.dialers = k, map[string]wire.DialFunc{}
 	for _, c := range inputs.Deployment.Clusters {
-		d := kube.NewDialer(inputs.BrokerClient(c.Alias, o.Kubernetes.SourceContext))
+		d := kube.NewDialer(inputs.BrokerClient(c.Alias))
+		d.OnDirect = func(addr string) {
+			if o.Note != nil {
+				o.Note("cluster " + c.Alias + ": kubectl cannot forward to " + addr + ", so it is reached directly; make sure that this " +
+					"name leads to the same cluster from here")
+			}
+		}
+		k.contexts[c.Alias] = inputs.BrokerClient(c.Alias).Context
 		k.dialers, s.dialers[c.Alias] = append(k.dialers, d), d.Dial
 	}
 	o.Secrets.ReadSecret = func(namespace, name string) (map[string][]byte, error) {
 		// Whoever edits the resource also chooses the broker that gets the password, and may have fewer permissions than this user.
 		if namespace != "" && namespace != home.Namespace && !o.Secrets.ResolveProviders {
-			return nil, fmt.Errorf("the Secret is outside the resource's namespace %s, and is read only with --resolve-secrets", home.Namespace)
+			return nil, &kube.Error{Action: "reading Secret " + namespace + "/" + name, Fix: "add --resolve-secrets if you trust the resource",
+				Message: "it is outside the resource's namespace " + home.Namespace}
 		}
 		return k.secrets.Read(ctx, namespace, name)
 	}
 }
 
-// readSecrets reads the Secrets of the clusters side by side, and returns the first failure of each cluster.
-func (k *kubernetes) readSecrets(ctx context.Context, inputs *input.LoadedFiles, aliases []string) map[string]error {
+// checkClusterSecrets reads the Secrets of the clusters side by side, and returns the first failure of each cluster.
+func (o *Config) checkClusterSecrets(inputs *input.LoadedFiles, aliases []string) map[string]error {
 	var reading sync.WaitGroup
-	var failures sync.Map
-	for _, name := range input.SecretNames(inputs.Deployment, aliases...) {
-		reading.Go(func() {
-			if _, err := k.secrets.Read(ctx, "", name); err != nil {
-				failures.Store(name, err)
-			}
-		})
+	failures := make([][]error, len(aliases))
+	for i, alias := range aliases {
+		references := inputs.SecretReferences(alias)
+		failures[i] = make([]error, len(references))
+		for j, r := range references {
+			reading.Go(func() { failures[i][j] = o.Secrets.CheckSecret(r) })
+		}
 	}
 	reading.Wait()
 	byAlias := map[string]error{}
-	for _, alias := range aliases {
-		for _, name := range slices.Backward(input.SecretNames(inputs.Deployment, alias)) {
-			if err, failed := failures.Load(name); failed {
-				byAlias[alias] = err.(error)
-			}
-		}
+	for i, alias := range aliases {
+		byAlias[alias] = cmp.Or(failures[i]...)
 	}
 	return byAlias
 }
@@ -74,11 +79,14 @@ type secretError struct {
 
 func (e secretError) CauseAndFix() (why, next string) {
 	own := "pass your own credentials with " + e.configFlag + " FILE"
-	if failure, ok := e.error.(*kube.Error); ok {
-		why, next = failure.CauseAndFix()
-		return why, next + "; or " + own
+	why, next = e.Error(), "correct the Secret or the resource, since MirrorMaker 2 needs it too"
+	if failure, ok := errors.AsType[*kube.Error](e.error); ok {
+		var advice string
+		if why, advice = failure.CauseAndFix(); failure.Reason != kube.NotFound {
+			next = advice
+		}
 	}
-	return e.Error(), own
+	return why, next + "; or " + own
 }
 
 // openWithoutSecret returns a cluster to which every connection fails with the reason, so that the other cluster is still read.
@@ -112,6 +120,14 @@ func (s *Session) KubernetesScope() kube.Client {
 	return s.kubernetes.resources[0].Client
 }
 
+// KubernetesContextOf returns the kubectl context through which a cluster's brokers are reached, or "".
+func (s *Session) KubernetesContextOf(alias string) string {
+	if s.kubernetes == nil {
+		return ""
+	}
+	return s.kubernetes.contexts[alias]
+}
+
 // JobScript returns shell commands that run an mm2doctor command in a pod, if a broker could not be reached from here. Otherwise it
 // returns "".
 func (s *Session) JobScript(image, command string, args []string) string {
@@ -121,14 +137,14 @@ func (s *Session) JobScript(image, command string, args []string) string {
 	return kube.JobScript(s.kubernetes.resources, s.kubernetes.secretNames, image, command, args)
 }
 
-// startReadingLogs reads status and logs in the background, and returns a function that waits for them.
-func (k *kubernetes) startReadingLogs(ctx context.Context) func() []assemble.LabeledFile {
+// startReadingEvidence reads status, pods and logs in the background, and returns a function that waits for them.
+func (k *kubernetes) startReadingEvidence(ctx context.Context) func() input.KubernetesEvidence {
 	if k == nil || !k.readsLogs {
-		return func() []assemble.LabeledFile { return nil }
+		return func() input.KubernetesEvidence { return input.KubernetesEvidence{} }
 	}
-	read := make(chan []assemble.LabeledFile, 1)
-	go func() { read <- input.ReadStatusAndLogs(ctx, k.resources) }()
-	return func() []assemble.LabeledFile { return <-read }
+	read := make(chan input.KubernetesEvidence, 1)
+	go func() { read <- input.ReadKubernetesEvidence(ctx, k.resources) }()
+	return func() input.KubernetesEvidence { return <-read }
 }
 
 func (k *kubernetes) close() {

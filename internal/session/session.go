@@ -3,6 +3,7 @@
 package session
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"sync"
@@ -78,9 +79,11 @@ func (s *Session) TakeSnapshot(ctx context.Context) (*snapshot.Snapshot, error) 
 	}
 	reading, cancel := s.ContextWithDeadline(ctx)
 	defer cancel()
-	statusAndLogs := s.kubernetes.startReadingLogs(reading)
+	awaitEvidence := s.kubernetes.startReadingEvidence(reading)
 	snap := collectTimed(reading, s.Request)
-	mergePasted(snap, slices.Concat(s.pasted, statusAndLogs()))
+	evidence := awaitEvidence()
+	evidence.AddPods(snap.Flows)
+	mergePasted(snap, slices.Concat(s.pasted, evidence.Files))
 	snap.LintFindings = s.lintFindings
 	return snap, ctx.Err()
 }
@@ -155,7 +158,7 @@ func (o *Config) load(ctx context.Context) (*Session, *input.LoadedFiles, error)
 	if err != nil {
 		return nil, nil, err
 	}
-	o.Kubernetes.Timeout = o.Timeout
+	o.Kubernetes.Timeout = min(o.Timeout, cmp.Or(o.Deadline, o.Timeout))
 	inputs, err := input.Load(ctx, o.Options)
 	return s, inputs, err
 }
@@ -187,8 +190,11 @@ func Open(ctx context.Context, o Config) (*Session, error) {
 		return s, nil
 	}
 	if o.AllowPasted && o.isOffline(inputs) {
-		inputs.Pasted = append(inputs.Pasted, input.ReadStatusAndLogs(ctx, inputs.Resources)...)
-		s.StoredSnapshot, err = o.fromPasted(inputs)
+		evidence := input.ReadKubernetesEvidence(ctx, inputs.Resources)
+		inputs.Pasted = append(inputs.Pasted, evidence.Files...)
+		if s.StoredSnapshot, err = o.fromPasted(inputs); err == nil {
+			evidence.AddPods(s.StoredSnapshot.Flows)
+		}
 		return s, err
 	}
 	return s, o.prepare(ctx, s, inputs)

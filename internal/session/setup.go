@@ -64,8 +64,8 @@ func (o *Config) openClusters(ctx context.Context, s *Session, inputs *input.Loa
 	var unreadable map[string]error
 	if len(inputs.Resources) > 0 {
 		o.useKubernetes(ctx, s, inputs)
-		s.kubernetes.secretNames = input.SecretNames(inputs.Deployment, aliases...)
-		unreadable = s.kubernetes.readSecrets(ctx, inputs, slices.DeleteFunc(slices.Clone(aliases), func(alias string) bool {
+		s.kubernetes.secretNames = inputs.SecretNames(aliases)
+		unreadable = o.checkClusterSecrets(inputs, slices.DeleteFunc(slices.Clone(aliases), func(alias string) bool {
 			file, _ := o.clientFile(flows, alias)
 			return file != "" || o.Secrets.SecretsDir != ""
 		}))

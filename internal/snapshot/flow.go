@@ -91,10 +91,18 @@ type StrimziResource struct {
 	Live          *LiveResource `json:"live,omitempty"`       // nil if the resource came from a file
 }
 
-// LiveResource records the kubectl contexts with which a resource was read from Kubernetes, for the commands in fixes.
+// LiveResource describes a resource that was read from Kubernetes. The contexts are for the commands in fixes.
 type LiveResource struct {
 	Context       string `json:"context,omitempty"`
 	SourceContext string `json:"sourceContext,omitempty"`
+	Pods          []Pod  `json:"pods,omitempty"` // empty if there is none, or they were not read
+}
+
+// Pod is the state of MirrorMaker 2's container in one pod.
+type Pod struct {
+	Name     string `json:"name"`
+	Problem  string `json:"why,omitempty"`      // why it is not running, or not ready after a restart
+	LastExit string `json:"lastExit,omitempty"` // with a problem: why its previous run ended, such as OOMKilled
 }
 
 // Principals holds MirrorMaker 2's principal on each cluster. An unknown principal is empty.

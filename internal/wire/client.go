@@ -39,6 +39,7 @@ type Config struct {
 	Progress        func(string)      // receives the progress of long partition reads, possibly concurrently; may be nil
 	Alias           string            // cluster name for error messages
 	SettingOrigins  map[string]string // file:line of each TLS and SASL setting, for error hints; may be nil
+	TimeoutHint     string            // optional; replaces the default hint for a broker that does not respond, if Dial's route may be the cause
 	AuthFailureHint string            // optional; replaces the default hint for a rejected password
 }
 
@@ -81,11 +82,13 @@ type Client struct {
 	retryWindow        time.Duration
 	unknownTopicWindow time.Duration
 	transport          *kafkago.Transport
+	hasCustomDialer    bool
 
 	backgroundCtx    context.Context // cancelled by Close
 	cancelBackground context.CancelFunc
 	background       sync.WaitGroup
 	waits            waitClock
+	pendingLogins    atomic.Int32 // logins that are waiting for a token, a ticket or AWS credentials
 	latestDuration   atomic.Int64 // of the latest successful request, in nanoseconds
 	pageCalls        batcher[pageCall]
 	offsetsCalls     batcher[offsetsCall]
@@ -107,7 +110,8 @@ type Client struct {
 	firstDials        map[string]*firstDial              // by broker address
 	logins            map[string]loginState              // by broker address
 
-	offsetsPartitions int // partition count of __consumer_offsets
+	firstCluster      struct{ addr, id string } // see checkSameCluster
+	offsetsPartitions int                       // partition count of __consumer_offsets
 	probeDenied       bool
 }
 
@@ -124,7 +128,7 @@ func NewClient(cfg Config) (*Client, error) {
 	if c.cfg.ClientID == "" {
 		c.cfg.ClientID = "mm2doctor"
 	}
-	if c.cfg.Dial == nil {
+	if c.hasCustomDialer = cfg.Dial != nil; !c.hasCustomDialer {
 		c.cfg.Dial = new(net.Dialer).DialContext
 	}
 	if c.cfg.Credentials == nil {

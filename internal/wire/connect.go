@@ -229,6 +229,10 @@ func (c *Client) explainConnectError(ctx context.Context, addr string, err error
 		e.Code, e.Fix = ConnectUnreachable, (&RequestError{Broker: -1, Err: err}).Fix()
 		return e
 	}
+	if isTimeout(err) && c.cfg.TimeoutHint != "" {
+		e.Code, e.Fix = ConnectUnreachable, c.cfg.TimeoutHint
+		return e
+	}
 	wait := min(probeTimeout, c.timeout)
 	if isTimeout(err) {
 		wait = min(wait, time.Second) // probe only briefly, since the address has just timed out

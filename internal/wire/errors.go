@@ -201,6 +201,8 @@ func (c *Client) wrapError(api string, n node, err error) error {
 		out.Hint = c.loginAdvice()
 	} else if isTLSAlert(err) {
 		out.Hint = c.expiredCertificateAdvice()
+	} else if errors.Is(err, errNoProgress) && out.Hint == "" {
+		out.Hint = c.cfg.TimeoutHint
 	}
 	return out
 }

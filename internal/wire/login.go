@@ -27,6 +27,17 @@ const (
 
 var errLoginRate = errors.New("the broker limits new connections per second, and accepted none in time (" + loginRateMessage + ")")
 
+// slowCredentialsError is a timeout for which the broker is not to blame.
+type slowCredentialsError struct{}
+
+func (slowCredentialsError) Error() string {
+	return "no token, ticket or AWS credentials were obtained within the timeout"
+}
+
+func (e slowCredentialsError) CauseAndFix() (why, next string) {
+	return e.Error(), "check that this host can reach the token endpoint, KDC or credentials endpoint, or increase --timeout"
+}
+
 // loginState decides when a client may log in to one broker. The zero value allows every login at once.
 type loginState struct {
 	nextSlot time.Time // zero until the broker has refused a login for its rate
@@ -109,6 +120,8 @@ func (c *Client) roundTrip(ctx context.Context, addr string, m *message) error {
 			return err
 		case errors.Is(cause, errNoProgress) && (isLimited || hasWaited && !m.begun.Load()):
 			return errLoginRate
+		case errors.Is(cause, errNoProgress) && !m.begun.Load() && c.pendingLogins.Load() > 0:
+			return slowCredentialsError{}
 		}
 		return cause
 	}
@@ -141,7 +154,9 @@ func (m recordingMechanism) Start(ctx context.Context) (sasl.StateMachine, []byt
 	broker := sasl.MetadataFromContext(ctx)
 	addr := net.JoinHostPort(broker.Host, strconv.Itoa(broker.Port))
 	_, generation, _ := m.client.cfg.Credentials()
+	m.client.pendingLogins.Add(1)
 	session, first, err := m.Mechanism.Start(ctx)
+	m.client.pendingLogins.Add(-1)
 	if errors.As(err, new(adviser)) && ctx.Err() == nil {
 		m.client.recordLogin(addr, generation, err)
 	}

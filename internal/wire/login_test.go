@@ -1,6 +1,7 @@
 package wire
 
 import (
+	"context"
 	"crypto/tls"
 	"errors"
 	"fmt"
@@ -11,6 +12,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/segmentio/kafka-go/sasl"
 	saslplain "github.com/segmentio/kafka-go/sasl/plain"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
@@ -125,6 +127,27 @@ func TestRejectedCredentialsAreNotRepeatedUntilRenewed(t *testing.T) {
 	}
 	generation.Add(1)
 	if _, err := c.Metadata(ctx(t), nil); err != nil {
+		t.Error(err)
+	}
+}
+
+// hangingMechanism waits for a token that never comes.
+type hangingMechanism struct {
+	saslplain.Mechanism
+	released <-chan struct{}
+}
+
+func (m hangingMechanism) Start(context.Context) (sasl.StateMachine, []byte, error) {
+	<-m.released
+	return nil, nil, errors.New("no token")
+}
+
+func TestSlowTokenIsNotBlamedOnTheCredentials(t *testing.T) {
+	t.Parallel()
+	c := refusingBroker(t, func() string { return "" }, func(cfg *Config) {
+		cfg.SASL, cfg.Timeout = hangingMechanism{released: t.Context().Done()}, time.Second
+	})
+	if err := c.Connect(t.Context()); err == nil || !strings.Contains(err.Error(), "check that this host can reach the token endpoint") {
 		t.Error(err)
 	}
 }

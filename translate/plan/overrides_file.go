@@ -1,6 +1,7 @@
 package plan
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -19,6 +20,9 @@ func ReadOffsetOverrides(r io.Reader, group string) (out []OffsetOverride, err e
 	text, err := limit.Offsets.ReadAll("", r)
 	if err != nil {
 		return nil, err
+	}
+	if max(bytes.Count(text, []byte("\n")), bytes.Count(text, []byte("\r"))) > limit.OffsetLines {
+		return nil, fmt.Errorf("more than %d lines, the limit for %s; %s", limit.OffsetLines, limit.Offsets.Input, limit.Offsets.Advice)
 	}
 	var table *offsetTable
 	for n, line := range linesOf(string(text)) {

@@ -95,6 +95,10 @@ func OutcomeSummaryLine(out *apply.Outcome) string {
 		if bad == 0 {
 			return fmt.Sprintf("%s: only partly completed %s", plan.CodePartlyApplied, where)
 		}
+		if g.Unknown > 0 {
+			return fmt.Sprintf("%s: %d of %d groups are known to be as planned %s; the outcome of %d is unknown", plan.CodePartlyApplied,
+				len(out.Groups)-bad, len(out.Groups), where, g.Unknown)
+		}
 		if len(out.Groups) == 1 && bad == 1 {
 			return fmt.Sprintf("%s: the group is not fully as planned %s", plan.CodePartlyApplied, where)
 		}

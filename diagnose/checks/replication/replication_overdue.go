@@ -143,7 +143,7 @@ func fixOverdue(x check.MergedFinding) []repair.Fix {
 	}
 	return repair.MM2Fix("The remaining causes (an unreachable broker, a quota, a corrupt batch, a worker that hangs) show only in "+repair.DeploymentPhrasesFor(f).LogLocation+
 		". Add it to the diagnosis, then restart the source connector.", f.TaskStartupMs()+stallTimeoutMs(f),
-		repair.ManualStep{Text: "diagnose with the log", Command: "mm2doctor diagnose " + repair.MM2DoctorInputArgs(f) + " mm2.log"}, repair.RestartStep{flow.SourceConnectorClass})
+		repair.ManualStep{Text: "diagnose with the log", Command: "mm2doctor diagnose " + repair.MM2DoctorFlowArgs(f) + " mm2.log"}, repair.RestartStep{flow.SourceConnectorClass})
 }
 
 // findLongBacklog reports, from one snapshot, a partition that is being replicated but is far behind. Producers may backdate timestamps,

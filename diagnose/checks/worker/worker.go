@@ -13,8 +13,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var RuntimeChecks = []check.Check{
-	configDrift, storm, latency, storeLoad, clocks, coordinator,
+var Checks = []check.Check{
+	configDrift, storm, latency, storeLoad, clocks, coordinator, podNotRunning,
 }
 
 // wasRequested reports whether mm2doctor tried to read the value, successfully or not.

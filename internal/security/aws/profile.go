@@ -12,6 +12,7 @@ import (
 	"path/filepath"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 )
 
@@ -91,7 +92,7 @@ func (l CredentialsLoader) loadProfile(name string) (map[string]string, string, 
 		if file == config && name != "default" {
 			head = "profile " + name
 		}
-		for k, v := range sectionOf(b, head) {
+		for k, v := range sectionOf(confdoc.PlainText(b), head) {
 			found, out[k] = true, v
 		}
 	}
