@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"os"
+	"reflect"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
@@ -30,7 +31,7 @@ func (s *Session) HasConfigurationChanged(ctx context.Context) bool {
 	if s.kubernetes != nil {
 		return slices.ContainsFunc(s.kubernetes.resources, func(r *kube.Resource) bool {
 			now, err := r.Client.Resource(ctx, r.Reference)
-			return err == nil && now.Metadata != r.Metadata
+			return err == nil && (now.Metadata != r.Metadata || !reflect.DeepEqual(now.Status, r.Status))
 		})
 	}
 	return slices.ContainsFunc(s.configFiles, func(f lint.File) bool {
