@@ -169,6 +169,7 @@ func keepRunning(ctx context.Context, o *demoOptions, s demo.Scenario, p *demo.C
 	me := executableName()
 	line("cd", filepath.Dir(p.PropertiesPath))
 	line(append([]string{me, "diagnose", file}, s.DiagnoseArgs(o.Fixed)...)...)
+	line(me, "watch", file, "--listen", "127.0.0.1:9464")
 	line(me, "translate", file)
 	line(me, "records", "checkpoints", file)
 	if o.Fixed || s.ExpectedFindingCode == "" {

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -50,6 +51,15 @@ func writeOutputs(outs []output, streams *term.Streams, write func(io.Writer, te
 		}
 		if slices.Contains([]string{"text", "brief", "markdown"}, out.format) {
 			w = term.NewWorkflowCommandGuard(w)
+		}
+		if info, err := os.Stat(out.file); out.format == "prometheus" && out.file != "" && (err != nil || info.Mode().IsRegular()) {
+			// The node exporter may read the file at any moment, and runs as another user.
+			if err := disk.ReplaceAtomically(out.file, func(f *os.File) error {
+				return cmp.Or(f.Chmod(0o644), write(f, screen, out.format))
+			}); err != nil {
+				return usageError("-o %s=%s: %v; specify a file in a writable directory", out.format, out.file, err)
+			}
+			continue
 		}
 		var file *os.File
 		if out.file != "" {

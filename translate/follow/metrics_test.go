@@ -2,6 +2,7 @@ package follow
 
 import (
 	"fmt"
+	"net/http"
 	"net/http/httptest"
 	"strings"
 	"testing"
@@ -10,11 +11,17 @@ import (
 
 func TestMonitor(t *testing.T) {
 	now := time.Unix(1000, 0)
-	m := &MetricsHandler{Flow: "a->b", Interval: 2 * time.Second, Now: func() time.Time { return now }}
+	m := &Monitor{Flow: "a->b", Interval: 2 * time.Second, Now: func() time.Time { return now }}
 	get := func(path string, status int, lines ...string) string {
 		t.Helper()
 		w := httptest.NewRecorder()
-		m.ServeHTTP(w, httptest.NewRequest("GET", path, nil))
+		if text, isHealthy := m.Health(); path == "/metrics" {
+			m.WriteMetrics(w)
+		} else if isHealthy {
+			fmt.Fprintln(w, text)
+		} else {
+			http.Error(w, text, http.StatusServiceUnavailable)
+		}
 		for _, line := range lines {
 			if w.Code != status || !strings.Contains(w.Body.String(), line+"\n") {
 				t.Errorf("%s: want %d and %s, got %d:\n%s", path, status, line, w.Code, w.Body)

@@ -1,0 +1,83 @@
+package watch
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// step is one snapshot of a partition, 30 s after the one before. allowance is the lag that a single snapshot takes for markers.
+type step struct {
+	sourceEnd, offsets, targetEnd, allowance int64
+	stampedAge                               int64 // by the oldest record's timestamp, in seconds; 0 if unknown
+	want                                     string
+}
+
+func (s step) lag() finding.PartitionLag {
+	p := finding.PartitionLag{IsKnown: true, SourceEnd: s.sourceEnd, TargetEnd: s.targetEnd, Offsets: s.offsets, AgeMs: snapshot.KnownFact[int64](0)}
+	if s.offsets > s.allowance {
+		p.Records, p.AgeMs = s.offsets, snapshot.Fact[int64]{}
+	}
+	if s.stampedAge > 0 {
+		p.AgeMs = snapshot.KnownFact(1000 * s.stampedAge)
+	}
+	return p
+}
+
+func describe(p finding.PartitionLag) string {
+	text := fmt.Sprintf("%d records", p.Records)
+	if p.AgeMs.Known() {
+		text += fmt.Sprintf(", %d s", p.AgeMs.ValueOr(0)/1000)
+	}
+	if p.IsStalled {
+		text += ", stalled"
+	}
+	return text
+}
+
+func TestLagHistory(t *testing.T) {
+	const year = 365 * 24 * 3600
+	for name, steps := range map[string][]step{
+		"a stall and its end": {
+			{100, 0, 100, 0, 0, "0 records, 0 s"}, {130, 30, 100, 0, 0, "30 records, 0 s"}, {160, 60, 100, 0, 0, "60 records, 30 s, stalled"},
+			{190, 90, 100, 0, 75, "90 records, 75 s, stalled"}, {220, 50, 170, 0, 0, "50 records, 30 s"}, {250, 0, 250, 0, 0, "0 records, 0 s"}},
+		"old timestamps on new records": {{100, 0, 100, 0, 0, "0 records, 0 s"}, {900, 500, 400, 0, year, "500 records, 30 s"}},
+		"future timestamps":             {{900, 500, 400, 0, 0, "500 records"}, {900, 500, 400, 0, 1, "500 records, 30 s, stalled"}},
+		"a backlog at the start":        {{900, 500, 400, 0, 600, "500 records, 600 s"}, {900, 400, 500, 0, 480, "400 records, 480 s"}},
+		"a new topic is not stalled":    {{50, 50, 0, 0, 20, "50 records, 20 s"}, {80, 80, 0, 0, 50, "80 records, 50 s"}},
+		"a quiet topic without transactions": {
+			{100, 0, 40, 100, 0, "0 records, 0 s"}, {101, 1, 40, 100, 0, "0 records, 0 s"}, {103, 3, 40, 100, 0, "3 records, 0 s"},
+			{103, 3, 40, 100, 0, "3 records, 30 s, stalled"}},
+		"an aborted transaction at the end": {
+			{100, 0, 40, 100, 0, "0 records, 0 s"}, {111, 1, 48, 100, 0, "0 records, 0 s"}, {131, 21, 48, 100, 0, "0 records, 0 s"},
+			{131, 21, 48, 100, 0, "0 records, 0 s"}},
+		"a recreated topic": {{900, 500, 400, 0, 0, "500 records"}, {20, 20, 400, 0, 0, "20 records"}},
+	} {
+		h := lagHistory{}
+		for i, s := range steps {
+			lag := []finding.PartitionLag{s.lag()}
+			h.refine(lag, 1e12+30_000*int64(i))
+			if got := describe(lag[0]); got != s.want {
+				t.Errorf("%s, snapshot %d: %s, want %s", name, i, got, s.want)
+			}
+		}
+	}
+}
+
+func TestLagHistoryIsBounded(t *testing.T) {
+	h := lagHistory{}
+	lag := make([]finding.PartitionLag, 1)
+	const rounds = 10_000
+	for i := range int64(rounds + 1) {
+		lag[0] = step{sourceEnd: 200 + i, offsets: 100 + i, targetEnd: 100}.lag()
+		h.refine(lag, 1e12+30_000*i)
+	}
+	if n, age := len(h[partitionKey{}].waiting), lag[0].AgeMs.ValueOr(0); n > maxObservations || age != 30_000*rounds {
+		t.Errorf("%d observations, age %d ms", n, age)
+	}
+	if h.refine(nil, 1e12+30_000*rounds+forgetAfterMs+1); len(h) != 0 {
+		t.Error("the history of a deleted topic stays")
+	}
+}
