@@ -1,6 +1,8 @@
 package flow
 
 import (
+	"slices"
+
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -61,6 +63,24 @@ func (row GroupPartition) WasConsumedOnTarget() bool {
 	group := row.TargetGroup().ValueOr(snapshot.Group{})
 	committedWhileEmpty := !row.ActiveOnTarget() && group.StateSince > 0 && stored.Time > group.StateSince
 	return group.ProtocolType != "" && !committedWhileEmpty
+}
+
+// MayBeTranslatedByTool reports whether the target offset looks like one that follow or translate commits: it has no leader epoch, and
+// is not above the translation of the source offset. Such offsets move between checkpoints although nobody consumes on the target.
+func (row GroupPartition) MayBeTranslatedByTool() bool {
+	stored, state := row.TargetCommit().Get()
+	if state != snapshot.Known || committedByConsumer(stored) || !row.SourceOffset().Known() {
+		return false
+	}
+	bounds := row.OffsetBounds(row.SourceOffset().ValueOr(0))
+	highest := bounds.High
+	for _, sync := range slices.Backward(bounds.syncs) {
+		if sync.Upstream <= bounds.sourceOffset && !row.Flow.MayUseExactlyOnce() { // after it, the target gains at most what the source does
+			highest = min(highest, sync.Downstream+bounds.sourceOffset-sync.Upstream)
+			break
+		}
+	}
+	return stored.Offset <= highest
 }
 
 // consumedAfterLastCheckpoint reports whether the group continued on the target from a synced offset, and nothing has happened on the

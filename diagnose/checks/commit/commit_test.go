@@ -350,6 +350,7 @@ func TestGroupActiveOnBothClusters(t *testing.T) {
 		{"T went to the checkpoint of before", [2]bool{true, true}, [2]bool{true, true}, [2]int64{75, 80}, [2]int64{60, 70}, 80, ""},
 		{"a failover between the looks", [2]bool{true, false}, [2]bool{false, true}, [2]int64{75, 80}, [2]int64{60, 65}, 80, ""},
 		{"no members on the target, T above every checkpoint", [2]bool{true, true}, [2]bool{false, false}, [2]int64{75, 80}, [2]int64{70, 90}, 80, "warning"},
+		{"no members on the target, T follows the source", [2]bool{true, true}, [2]bool{false, false}, [2]int64{75, 80}, [2]int64{75, 80}, 70, ""},
 		{"no members on the target, T below the checkpoint", [2]bool{true, true}, [2]bool{false, false}, [2]int64{75, 80}, [2]int64{60, 65}, 80, ""},
 	} {
 		s := flows.NewSmall(t, mm2.V(3, 9, 1))

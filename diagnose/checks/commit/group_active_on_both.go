@@ -71,6 +71,9 @@ func externalCommits(f *flow.Flow, group string, strict bool) []externalCommit {
 		if strict && (targetOffset < before || targetOffset <= down || targetOffset <= was || wentBack || mayExtrapolate || matchesOffsetSync(row, targetOffset)) {
 			continue
 		}
+		if strict && row.MayBeTranslatedByTool() {
+			continue
+		}
 		out = append(out, externalCommit{row, before, targetOffset, down})
 	}
 	return out
