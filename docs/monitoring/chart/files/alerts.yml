@@ -1,0 +1,123 @@
+# Alerts on the metrics of mm2doctor watch, follow and diagnose -o prometheus, for Prometheus 2.42 or later.
+#
+# - Each `for` outlasts a restart of MirrorMaker 2 (about 2 minutes) and one round of watch (30 seconds).
+# - last_over_time bridges a round that could not read a cluster, and keep_firing_for one that left a result unknown.
+# - Watchers of one flow in one job count as one. Every selector has the same matcher on job, which the chart narrows.
+# - No annotation contains the name of a group or topic: anyone who can connect to a cluster can choose those.
+groups:
+  - name: mm2doctor
+    rules:
+      # In turn: a cluster cannot be read; the result is older than a 5-minute cron job explains; a flow has vanished; none was ever seen.
+      - alert: MM2DoctorBlind
+        expr: |
+          max by (namespace, job, flow) (mm2doctor_up{job=~".*"}) == 0
+          or time() - max by (namespace, job, flow) (mm2doctor_last_success_timestamp_seconds{job=~".*"}) > 480
+          or (
+            max by (namespace, job, flow) (last_over_time(mm2doctor_up{job=~".*", flow!=""}[1d]))
+            unless max by (namespace, job, flow) (mm2doctor_up{job=~".*"})
+          )
+          or absent_over_time(mm2doctor_up{job=~".*"}[1d])
+        for: 3m
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Nobody knows whether a failover would work{{ with $labels.flow }} in {{ . }}{{ end }}'
+          description: >-
+            mm2doctor cannot read a cluster, is not running, or is not scraped, so its other alerts cannot fire. Read its log, then run
+            `mm2doctor explain MM2D-001`. If the flow was removed on purpose, silence this alert for a day.
+          runbook_url: https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/MM2D-001.md
+
+      # 300 is the recovery point objective (RPO) in seconds.
+      - alert: MM2DoctorLagAboveRPO
+        expr: max by (namespace, job, flow) (last_over_time(mm2doctor_replication_lag_seconds{job=~".*"}[2m])) > 300
+        for: 3m
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Replication in {{ $labels.flow }} is {{ $value | humanizeDuration }} behind'
+          description: >-
+            Records have waited for longer than the recovery point objective, and would be lost with the source. The page of
+            mm2doctor watch and the dashboard name the topics. Run `mm2doctor explain MM2D-114`. By default, MirrorMaker 2 needs up to
+            10 minutes to find a new topic.
+          runbook_url: https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/MM2D-114.md
+
+      - alert: MM2DoctorStalled
+        expr: max by (namespace, job, flow) (last_over_time(mm2doctor_partitions{job=~".*", state="stalled"}[2m])) > 0
+        for: 3m
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Replication in {{ $labels.flow }} has stalled (partitions: {{ $value }})'
+          description: >-
+            Records wait on the source, and none reaches the target. Run `mm2doctor diagnose` on the configuration for the cause, and
+            `mm2doctor explain MM2D-110` for the fix.
+          runbook_url: https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/MM2D-110.md
+
+      - alert: MM2DoctorWouldSkip
+        expr: |
+          max by (namespace, job, flow, outcome) (
+            last_over_time(mm2doctor_groups{job=~".*", outcome=~"skips|records_missing|wrong_topic"}[2m])
+          ) > 0
+        for: 3m
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Consumers would miss records after a failover in {{ $labels.flow }} (groups: {{ $value }})'
+          description: >-
+            {{ if eq $labels.outcome "records_missing" -}}
+            Unconsumed records are not on the target and will not be replicated. Run `mm2doctor explain MM2D-118`.
+            {{- else if eq $labels.outcome "wrong_topic" -}}
+            On the target, the application does not consume the replicated topic. Run `mm2doctor explain MM2D-317`.
+            {{- else -}}
+            The target offset is past records that were not consumed. Run `mm2doctor explain MM2D-404`.
+            {{- end }}
+            `mm2doctor diagnose` on the configuration names the groups and the cause.
+          runbook_url: >-
+            https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/
+            {{- if eq $labels.outcome "records_missing" }}MM2D-118
+            {{- else if eq $labels.outcome "wrong_topic" }}MM2D-317
+            {{- else }}MM2D-404{{ end }}.md
+
+      # A group that MirrorMaker 2 has yet to find has the outcome pending, not no_offset.
+      - alert: MM2DoctorNoOffset
+        expr: max by (namespace, job, flow) (last_over_time(mm2doctor_groups{job=~".*", outcome="no_offset"}[2m])) > 0
+        for: 5m
+        keep_firing_for: 1m
+        labels:
+          severity: critical
+        annotations:
+          summary: 'Consumers have no offset on the target of {{ $labels.flow }} (groups: {{ $value }})'
+          description: >-
+            After a failover, auto.offset.reset would decide where they start. Run `mm2doctor diagnose` on the configuration for the
+            groups and the cause. `mm2doctor explain MM2D-214` describes a missing checkpoint.
+          runbook_url: https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/MM2D-214.md
+
+      - alert: MM2DoctorTooManyDuplicates
+        expr: max by (namespace, job, flow) (last_over_time(mm2doctor_groups{job=~".*", outcome="duplicates"}[2m])) > 0
+        for: 5m
+        keep_firing_for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Consumers would get too many duplicates after a failover in {{ $labels.flow }} (groups: {{ $value }})'
+          description: >-
+            No record would be skipped, but more would be consumed again than --max-duplicates allows. Run `mm2doctor diagnose` on the
+            configuration for the groups, and `mm2doctor explain MM2D-402` for the fix.
+          runbook_url: https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/MM2D-402.md
+
+      # A finding that has cleared has no series, so last_over_time would prolong it.
+      - alert: MM2DoctorErrorFinding
+        expr: max by (namespace, job, flow, code) (mm2doctor_findings{job=~".*", severity="error"}) > 0
+        for: 5m
+        keep_firing_for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'mm2doctor reports {{ $labels.code }}{{ with $labels.flow }} in {{ . }}{{ end }}'
+          description: >-
+            Run `mm2doctor diagnose` on the configuration for the evidence, and `mm2doctor explain {{ $labels.code }}` for the fix.
+          runbook_url: 'https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/{{ $labels.code }}.md'
