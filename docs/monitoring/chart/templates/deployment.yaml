@@ -1,0 +1,93 @@
+{{- $config := .Values.config }}
+{{- $hasData := include "mm2doctor.hasData" . }}
+{{- if not (has .Values.command (list "watch" "follow")) }}
+  {{- fail (printf "command is %q: set it to watch or follow" (toString .Values.command)) }}
+{{- else if eq (empty $config.secret) (empty $config.configMap) }}
+  {{- fail "set exactly one of config.secret (a Secret with mm2.properties) and config.configMap (a ConfigMap with mm2.yaml)" }}
+{{- else if not (has (toString .Values.replicas) (list "0" "1")) }}
+  {{- fail "replicas must be 0 or 1: a state file and a journal belong to one process; install a second release for a second one" }}
+{{- else if not (and (kindIs "slice" .Values.args) (kindIs "slice" $config.referencedSecrets)) }}
+  {{- fail "args and config.referencedSecrets must be lists; with --set, write '{first,second}'" }}
+{{- end -}}
+apiVersion: apps/v1
+kind: Deployment
+metadata: {{- include "mm2doctor.metadata" (list . dict) | nindent 2 }}
+spec:
+  replicas: {{ .Values.replicas }}
+  strategy: {type: Recreate} # one process for one state file and journal
+  selector:
+    matchLabels: {{- include "mm2doctor.selector" . | nindent 6 }}
+  template:
+    metadata:
+      labels: {{- merge (include "mm2doctor.selector" . | fromYaml) .Values.podLabels | toYaml | nindent 8 }}
+      annotations: {{ toJson .Values.podAnnotations }}
+    spec:
+      serviceAccountName: {{ include "mm2doctor.name" . | quote }}
+      automountServiceAccountToken: false
+      enableServiceLinks: false
+      securityContext: {{ toJson .Values.podSecurityContext }}
+      imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
+      nodeSelector: {{ toJson .Values.nodeSelector }}
+      tolerations: {{ toJson .Values.tolerations }}
+      containers:
+        - name: mm2doctor
+          {{- with .Values.image }}
+          image: "{{ .repository }}{{ if .digest }}@{{ .digest }}{{ else }}:{{ .tag | default $.Chart.AppVersion }}{{ end }}"
+          {{- end }}
+          args:
+            - {{ .Values.command }}
+            - "/config/{{ $config.key | default (empty $config.secret | ternary "mm2.yaml" "mm2.properties") }}"
+            - --listen=:9464
+            {{- if $config.referencedSecrets }}
+            - --secrets-dir=/secrets
+            {{- end }}
+            {{- if $hasData }}
+            - --state=/data/state.json
+            {{- end }}
+            {{- if eq .Values.command "follow" }}
+            - --journal=/data/journal
+            - --yes
+            {{- end }}
+            {{- range .Values.args }}
+            - {{ kindIs "string" . | ternary . (toJson .) | quote }}
+            {{- end }}
+          workingDir: /config
+          env: {{ toJson .Values.env }}
+          resources: {{ toJson .Values.resources }}
+          securityContext: {allowPrivilegeEscalation: false, readOnlyRootFilesystem: true, capabilities: {drop: [ALL]}}
+          terminationMessagePolicy: FallbackToLogsOnError
+          ports: [{name: metrics, containerPort: 9464}]
+          readinessProbe: {httpGet: {path: /healthz, port: metrics}, timeoutSeconds: 5}
+          {{- /* follow's /healthz also fails while a cluster is down, and a restart would not bring that back. */}}
+          {{- if eq .Values.command "watch" }}
+          startupProbe: {httpGet: {path: /healthz, port: metrics}, timeoutSeconds: 5, periodSeconds: 5, failureThreshold: 120}
+          livenessProbe: {httpGet: {path: /healthz, port: metrics}, timeoutSeconds: 5, periodSeconds: 30}
+          {{- end }}
+          {{- /* Whole volumes: a mount with subPath never receives a renewed Secret. */}}
+          volumeMounts:
+            - {name: config, mountPath: /config, readOnly: true}
+            {{- range $i, $name := uniq $config.referencedSecrets }}
+            - {name: secret-{{ $i }}, mountPath: "/secrets/{{ $name }}", readOnly: true}
+            {{- end }}
+            {{- if $hasData }}
+            - {name: data, mountPath: /data}
+            {{- end }}
+            {{- range .Values.volumeMounts }}
+            - {{ toJson . }}
+            {{- end }}
+      volumes:
+        {{- if $config.secret }}
+        - {name: config, secret: {secretName: {{ quote $config.secret }}}}
+        {{- else }}
+        - {name: config, configMap: {name: {{ quote $config.configMap }}}}
+        {{- end }}
+        {{- range $i, $name := uniq $config.referencedSecrets }}
+        - {name: secret-{{ $i }}, secret: {secretName: {{ quote $name }}}}
+        {{- end }}
+        {{- if $hasData }}
+        - name: data
+          persistentVolumeClaim: {claimName: {{ .Values.persistence.existingClaim | default (include "mm2doctor.name" .) | quote }}}
+        {{- end }}
+        {{- range .Values.volumes }}
+        - {{ toJson . }}
+        {{- end }}

@@ -1,0 +1,65 @@
+# watch only reads. follow also commits group offsets on the target; preview it with args: [--dry-run].
+command: watch
+# Further flags, such as [--flow, "a:b", --records]. Relative paths name keys of the configuration's Secret or ConfigMap.
+args: []
+# 1, or 0 to stop the process, as follow must be after a failover.
+replicas: 1
+
+# MirrorMaker 2's configuration. The chart creates neither object; set exactly one of secret and configMap.
+config:
+  secret: ""
+  # For a KafkaMirrorMaker2 manifest, since the image has no kubectl:
+  #   kubectl get kmm2 NAME -o yaml | kubectl create configmap mm2 --from-file=mm2.yaml=/dev/stdin
+  configMap: ""
+  # The key that holds it (default: mm2.properties in a Secret, mm2.yaml in a ConfigMap).
+  key: ""
+  # The Secrets that the configuration refers to, for --secrets-dir.
+  referencedSecrets: []
+
+# A volume for /data/state.json and /data/journal. follow always has one; watch only if enabled, and then needs Read on the topics.
+# The claim stays when the release is uninstalled.
+persistence:
+  enabled: false
+  existingClaim: ""
+  storageClass: ""
+  size: 1Gi
+
+# These two need the Prometheus Operator. Its Prometheus may select them by label, such as {release: kube-prometheus-stack}.
+serviceMonitor:
+  enabled: false
+  labels: {}
+prometheusRule:
+  enabled: false
+  labels: {}
+  # The recovery point objective: replication lag above this raises an alert.
+  rpoSeconds: 300
+
+image:
+  repository: ghcr.io/mm2doctor/mm2doctor
+  # Default: the chart's appVersion. A digest (sha256:...) takes precedence.
+  tag: ""
+  digest: ""
+  pullSecrets: []
+
+serviceAccount:
+  # Such as eks.amazonaws.com/role-arn. mm2doctor itself needs no access to the Kubernetes API.
+  annotations: {}
+
+# On OpenShift, which assigns the IDs, set the first three to null.
+podSecurityContext:
+  runAsUser: 65532
+  runAsGroup: 65532
+  fsGroup: 65532
+  runAsNonRoot: true
+  seccompProfile: {type: RuntimeDefault}
+
+# As in a pod or container. Volumes are for files that the configuration names by an absolute path, such as a trust store.
+env: []
+volumes: []
+volumeMounts: []
+resources:
+  requests: {cpu: 100m, memory: 256Mi}
+podLabels: {}
+podAnnotations: {}
+nodeSelector: {}
+tolerations: []
