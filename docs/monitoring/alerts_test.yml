@@ -1,0 +1,127 @@
+# promtool test rules alerts_test.yml
+#
+# Series have a sample every 30 seconds, and "0+0x9" is ten samples. Each test asks for the second at which an alert first fired, and for
+# how many seconds it fired: an alert that flaps, or does not clear, has another duration.
+rule_files: [chart/files/alerts.yml]
+evaluation_interval: 30s
+tests:
+  - name: each fault lasts from second 300 to 900, with a round without a result before its alert fires and one after
+    interval: 30s
+    input_series:
+      - {series: 'mm2doctor_up{flow="a->b"}', values: 1+0x11 0 1+0x11 0 1+0x35}
+      - {series: 'mm2doctor_replication_lag_seconds{flow="a->b", topic="t"}', values: 0+0x9 301 331 stale 391+30x11 stale 781+30x3 0+0x30}
+      - {series: 'mm2doctor_partitions{flow="a->b", state="stalled"}', values: &fault 0+0x9 2 2 stale 2+0x11 stale 2+0x3 0+0x30}
+      - {series: 'mm2doctor_groups{flow="a->b", outcome="skips"}', values: *fault}
+      - {series: 'mm2doctor_groups{flow="a->b", outcome="records_missing"}', values: *fault}
+      - {series: 'mm2doctor_groups{flow="a->b", outcome="wrong_topic"}', values: *fault}
+      - {series: 'mm2doctor_groups{flow="a->b", outcome="no_offset"}', values: *fault}
+      - {series: 'mm2doctor_groups{flow="a->b", outcome="duplicates"}', values: *fault}
+      - {series: 'mm2doctor_findings{flow="a->b", code="MM2D-302", severity="error"}', values: _x10 1+0x14 stale 1+0x3 stale}
+    promql_expr_test:
+      - expr: &began min without (alertstate, severity) (min_over_time(timestamp(ALERTS{alertstate="firing"})[1h:30s]))
+        eval_time: 30m
+        exp_samples:
+          - {value: 480, labels: &lag '{alertname="MM2DoctorLagAboveRPO", flow="a->b"}'}
+          - {value: 480, labels: &stalled '{alertname="MM2DoctorStalled", flow="a->b"}'}
+          - {value: 480, labels: &skips '{alertname="MM2DoctorWouldSkip", flow="a->b", outcome="skips"}'}
+          - {value: 480, labels: &missing '{alertname="MM2DoctorWouldSkip", flow="a->b", outcome="records_missing"}'}
+          - {value: 480, labels: &wrongTopic '{alertname="MM2DoctorWouldSkip", flow="a->b", outcome="wrong_topic"}'}
+          - {value: 600, labels: &noOffset '{alertname="MM2DoctorNoOffset", flow="a->b"}'}
+          - {value: 600, labels: &duplicates '{alertname="MM2DoctorTooManyDuplicates", flow="a->b"}'}
+          - {value: 600, labels: &finding '{alertname="MM2DoctorErrorFinding", flow="a->b", code="MM2D-302"}'}
+      - expr: &lasted 30 * sum without (alertstate, severity) (count_over_time(ALERTS{alertstate="firing"}[1h]))
+        eval_time: 30m
+        exp_samples:
+          - {value: 480, labels: *lag}
+          - {value: 480, labels: *stalled}
+          - {value: 480, labels: *skips}
+          - {value: 480, labels: *missing}
+          - {value: 480, labels: *wrongTopic}
+          - {value: 360, labels: *noOffset}
+          - {value: 360, labels: *duplicates}
+          - {value: 360, labels: *finding}
+
+  - name: two restarts of 2.5 minutes, and states that are no faults, fire nothing
+    interval: 30s
+    input_series:
+      - {series: 'mm2doctor_up{flow="a->b"}', values: 1+0x9 0+0x4 1 1 stale _x4 1+0x40}
+      - {series: 'mm2doctor_replication_lag_seconds{flow="a->b", topic="t"}', values: 0+0x9 30+30x4 0 30+30x4 0+0x40}
+      - {series: 'mm2doctor_partitions{flow="a->b", state="stalled"}', values: &restarts 0+0x9 2+0x4 0 2+0x4 0+0x40}
+      - {series: 'mm2doctor_groups{flow="a->b", outcome="skips"}', values: *restarts}
+      - {series: 'mm2doctor_groups{flow="a->b", outcome="no_offset"}', values: *restarts}
+      - {series: 'mm2doctor_groups{flow="a->b", outcome="duplicates"}', values: *restarts}
+      - {series: 'mm2doctor_findings{flow="a->b", code="MM2D-112", severity="error"}', values: _x10 1+0x4 stale 1+0x4 stale}
+      - {series: 'mm2doctor_findings{flow="a->b", code="MM2D-105", severity="warning"}', values: 1+0x60}
+      - {series: 'mm2doctor_groups{flow="a->b", outcome="pending"}', values: 5+0x60}
+      - {series: 'mm2doctor_groups{flow="a->b", outcome="excluded"}', values: 5+0x60}
+      - {series: 'mm2doctor_partitions{flow="a->b", state="ok"}', values: 5+0x60}
+    promql_expr_test:
+      - {expr: *began, eval_time: 30m, exp_samples: []}
+
+  - name: a round in which the group is unknown does not clear its alert
+    interval: 30s
+    input_series:
+      - {series: 'mm2doctor_up{flow="a->b"}', values: 1+0x60}
+      - {series: 'mm2doctor_groups{flow="a->b", outcome="skips"}', values: 0+0x9 1+0x9 0 1+0x8 0+0x30}
+    promql_expr_test:
+      - {expr: *lasted, eval_time: 30m, exp_samples: [{value: 480, labels: *skips}]}
+
+  - name: from second 300 to 900 a cluster is down, a watcher is gone, or its result gets no newer
+    interval: 30s
+    input_series:
+      - {series: 'mm2doctor_up{flow="down"}', values: 1+0x9 0+0x19 1+0x30}
+      - {series: 'mm2doctor_up{flow="gone"}', values: 1+0x9 stale _x19 1+0x30}
+      - {series: 'mm2doctor_up{flow="stale"}', values: 1+0x60}
+      - {series: 'mm2doctor_last_success_timestamp_seconds{flow="stale"}', values: 0+0x29 900+30x30}
+    promql_expr_test:
+      - expr: *began
+        eval_time: 30m
+        exp_samples:
+          - {value: 480, labels: &down '{alertname="MM2DoctorBlind", flow="down"}'}
+          - {value: 480, labels: &gone '{alertname="MM2DoctorBlind", flow="gone"}'}
+          - {value: 690, labels: &stale '{alertname="MM2DoctorBlind", flow="stale"}'}
+      - expr: *lasted
+        eval_time: 30m
+        exp_samples: [{value: 480, labels: *down}, {value: 480, labels: *gone}, {value: 270, labels: *stale}]
+
+  - name: nothing is scraped until second 900
+    interval: 30s
+    input_series:
+      - {series: 'mm2doctor_up{flow="a->b"}', values: _x30 1+0x30}
+    promql_expr_test:
+      - {expr: *began, eval_time: 30m, exp_samples: [{value: 180, labels: &blind '{alertname="MM2DoctorBlind"}'}]}
+      - {expr: *lasted, eval_time: 30m, exp_samples: [{value: 780, labels: *blind}]}
+
+  - name: a textfile from a 5-minute cron job that misses one run
+    interval: 30s
+    input_series:
+      - {series: 'mm2doctor_up{flow="a->b"}', values: 1+0x60}
+      - {series: 'mm2doctor_last_success_timestamp_seconds{flow="a->b"}', values: 0+0x10 300+0x9 600+0x19 1200+0x9 1500+0x9}
+    promql_expr_test:
+      - {expr: *began, eval_time: 30m, exp_samples: []}
+
+  - name: two watchers in one job raise one alert and cover for each other, but not for another job
+    interval: 30s
+    input_series:
+      - {series: 'mm2doctor_up{flow="a->b", job="live", instance="1"}', values: 1+0x60}
+      - {series: 'mm2doctor_up{flow="a->b", job="live", instance="2"}', values: 0+0x30 stale}
+      - {series: 'mm2doctor_up{flow="a->b", job="staging", instance="3"}', values: 0+0x60}
+      - {series: 'mm2doctor_groups{flow="a->b", job="live", instance="1", outcome="wrong_topic"}', values: 2+0x60}
+      - {series: 'mm2doctor_groups{flow="a->b", job="live", instance="2", outcome="wrong_topic"}', values: 2+0x60}
+    promql_expr_test:
+      - expr: *began
+        eval_time: 30m
+        exp_samples:
+          - {value: 180, labels: '{alertname="MM2DoctorBlind", flow="a->b", job="staging"}'}
+          - {value: 180, labels: '{alertname="MM2DoctorWouldSkip", flow="a->b", job="live", outcome="wrong_topic"}'}
+    alert_rule_test:
+      - alertname: MM2DoctorWouldSkip
+        eval_time: 10m
+        exp_alerts:
+          - exp_labels: {flow: a->b, job: live, outcome: wrong_topic, severity: critical}
+            exp_annotations:
+              summary: 'Consumers would miss records after a failover in a->b (groups: 2)'
+              description: >-
+                On the target, the application does not consume the replicated topic. Run `mm2doctor explain MM2D-317`.
+                `mm2doctor diagnose` on the configuration names the groups and the cause.
+              runbook_url: https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/MM2D-317.md
