@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -182,8 +183,28 @@ func (d *workspace) run(t *testing.T, line string) (exit int, screen string) {
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
+	out := &verdictWaiter{found: func() {}}
+	if strings.HasPrefix(line, "mm2doctor watch ") { // it runs until it is interrupted
+		line, out.found = "exec "+strings.ReplaceAll(line, ":9464", ":0"), cancel
+	}
 	c := exec.CommandContext(ctx, "sh", "-c", `PATH=$DESK:$PATH; aws() { sh aws.sh "$@"; }; `+line)
-	c.Dir, c.Env, c.WaitDelay = d.dir, d.env, time.Second
-	out, _ := c.CombinedOutput()
-	return c.ProcessState.ExitCode(), string(out)
+	c.Dir, c.Env, c.WaitDelay, c.Stdout, c.Stderr = d.dir, d.env, 10*time.Second, out, out
+	c.Cancel = func() error { return c.Process.Signal(os.Interrupt) }
+	if _ = c.Run(); errors.Is(ctx.Err(), context.DeadlineExceeded) { // other failures show in the exit code
+		t.Errorf("%s: timed out", line)
+	}
+	return c.ProcessState.ExitCode(), out.text.String()
+}
+
+// verdictWaiter collects output, and calls found once it has a healthy verdict.
+type verdictWaiter struct {
+	text  strings.Builder
+	found func()
+}
+
+func (w *verdictWaiter) Write(p []byte) (int, error) {
+	if w.text.Write(p); strings.Contains(w.text.String(), "HEALTHY") {
+		w.found()
+	}
+	return len(p), nil
 }

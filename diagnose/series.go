@@ -35,6 +35,11 @@ func (s *Series) Next(ctx context.Context, from *session.Session) (*Result, erro
 		return r, err
 	}
 	s.last = r
+	return s.compareWithBaseline(r)
+}
+
+// compareWithBaseline returns r, or a result with errors if work that was pending in the baseline has missed its deadline.
+func (s *Series) compareWithBaseline(r *Result) (*Result, error) {
 	if s.baseline != nil {
 		if time.Duration(r.Snapshot.StartedAt-s.baseline.TakenAt)*time.Millisecond < s.deadline {
 			return r, nil
