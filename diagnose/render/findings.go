@@ -66,18 +66,16 @@ func (p *printer) label(name, text string) {
 	p.hangingIndent("  "+p.screen.ApplyStyle(term.StyleFaint, term.PadRight(name, labelWidth-2)), labelWidth, text)
 }
 
-func (p *printer) causes(f *finding.Finding) {
-	for _, c := range f.CausedBy {
-		text := ""
-		if len(c.Subjects) > 0 {
-			if s := c.Subjects[0]; s.File != "" {
-				text = fmt.Sprintf("%s:%d ", p.clean(s.File), s.Line)
-			} else if s.Connector != "" {
-				text = p.clean(s.Connector) + " "
-			}
+func (p *printer) describeCause(c *finding.RelatedFinding) string {
+	text := ""
+	if len(c.Subjects) > 0 {
+		if s := c.Subjects[0]; s.File != "" {
+			text = fmt.Sprintf("%s:%d ", p.clean(s.File), s.Line)
+		} else if s.Connector != "" {
+			text = p.clean(s.Connector) + " "
 		}
-		p.label("caused by", text+p.clean(c.Code)+" "+p.clean(c.Slug)+": "+p.prose(c.Cause))
 	}
+	return text + p.clean(c.Code) + " " + p.clean(c.Slug) + ": " + p.prose(c.Cause)
 }
 
 func (p *printer) finding(f *finding.Finding) {
@@ -98,7 +96,9 @@ func (p *printer) finding(f *finding.Finding) {
 	p.label("observed", formatObserved(p.screen, f.Observed))
 	p.label("log", p.prose(f.Log))
 	p.label("cause", p.prose(f.Cause))
-	p.causes(f)
+	for i := range f.CausedBy {
+		p.label("caused by", p.describeCause(&f.CausedBy[i]))
+	}
 	p.label("impact", p.prose(f.Consequence))
 	for i := range f.Consequences {
 		e := &f.Consequences[i]

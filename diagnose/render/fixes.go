@@ -38,6 +38,13 @@ func (p *printer) fixes(f *finding.Finding) {
 }
 
 func (p *printer) fix(label string, x *finding.Fix, several bool) {
+	p.label(label, p.describeFix(x, several))
+	for i := range x.Steps {
+		p.step(i+1, &x.Steps[i], len(x.Steps) > 1)
+	}
+}
+
+func (p *printer) describeFix(x *finding.Fix, several bool) string {
 	text := p.prose(x.Text)
 	if several && x.Mode != "" {
 		text = p.clean(x.Mode) + ": " + text
@@ -45,10 +52,33 @@ func (p *printer) fix(label string, x *finding.Fix, several bool) {
 	if x.WaitSeconds > 0 {
 		text += " (takes effect within " + nbsp(finding.FormatAge(int64(x.WaitSeconds)*1000)) + ")"
 	}
-	p.label(label, text)
-	for i := range x.Steps {
-		p.step(i+1, &x.Steps[i], len(x.Steps) > 1)
+	return text
+}
+
+func (p *printer) describeStep(st *finding.FixStep) string {
+	text := p.prose(st.Text)
+	if st.Destructive {
+		text += " (destroys data)"
 	}
+	if len(st.Interrupts) > 0 {
+		text += " (stops " + p.clean(strings.Join(st.Interrupts, ", ")) + ")"
+	}
+	return text
+}
+
+// settingLines returns the settings of a step as lines of a properties file, below the name of that file.
+func (p *printer) settingLines(st *finding.FixStep) (lines []string) {
+	if len(st.Properties) > 0 && st.File != "" {
+		lines = append(lines, "# "+p.clean(st.File))
+	}
+	for _, kv := range st.Properties {
+		lines = append(lines, p.clean(kv.Name)+" = "+p.clean(fmt.Sprint(kv.Value)))
+	}
+	return lines
+}
+
+func isUndoCommand(st *finding.FixStep) bool {
+	return strings.Contains(st.Undo, " --bootstrap-server ")
 }
 
 func (p *printer) step(n int, st *finding.FixStep, several bool) {
@@ -58,26 +88,14 @@ func (p *printer) step(n int, st *finding.FixStep, several bool) {
 		number := fmt.Sprintf("%d. ", n)
 		head, indent = head+number, indent+len(number)
 	}
-	text := p.prose(st.Text)
-	if st.Destructive {
-		text += " (destroys data)"
-	}
-	if len(st.Interrupts) > 0 {
-		text += " (stops " + p.clean(strings.Join(st.Interrupts, ", ")) + ")"
-	}
-	p.hangingIndent(head, indent, text)
+	p.hangingIndent(head, indent, p.describeStep(st))
 	p.command(indent, st.Command)
-	if len(st.Properties) > 0 {
-		if st.File != "" {
-			p.line(strings.Repeat(" ", indent) + "# " + p.clean(st.File))
-		}
-		for _, kv := range st.Properties {
-			p.line(strings.Repeat(" ", indent) + p.clean(kv.Name) + " = " + p.clean(fmt.Sprint(kv.Value)))
-		}
+	for _, l := range p.settingLines(st) {
+		p.line(strings.Repeat(" ", indent) + l)
 	}
 	switch {
 	case st.Undo == "":
-	case strings.Contains(st.Undo, " --bootstrap-server "): // a command: keep it on one line for pasting
+	case isUndoCommand(st): // keep it on one line for pasting
 		p.line(strings.Repeat(" ", indent) + "undo:")
 		p.command(indent, st.Undo)
 	default:

@@ -31,12 +31,7 @@ func (p *printer) groups() error {
 	for i, title := range []string{"outcome", "partitions", "replication lag", "duplicates", "skipped"} {
 		t.Columns = append(t.Columns, term.Column{Title: title, IsNumeric: i > 0})
 	}
-	problems := map[[2]string]string{} // {flow, group} -> code of a finding about the group, shown whatever the failover outcome
-	for i := range p.report.Partitions {
-		if row := &p.report.Partitions[i]; row.Disposition == finding.DispositionFaulty {
-			problems[[2]string{row.Flow, row.Group}] = " (" + row.Status + ")"
-		}
-	}
+	problems := p.groupProblems()
 	for i := range p.report.Groups {
 		g := &p.report.Groups[i]
 		cells := []string{p.clean(g.Group)}
@@ -49,6 +44,17 @@ func (p *printer) groups() error {
 	p.blank()
 	p.line("Groups, if you fail over now: " + strconv.Itoa(t.Len()) + " (without those that a filter excludes)")
 	return t.Render(&p.buf, p.screen)
+}
+
+// groupProblems maps {flow, group} to the code of a finding about the group, in parentheses. It is shown whatever the failover outcome.
+func (p *printer) groupProblems() map[[2]string]string {
+	problems := map[[2]string]string{}
+	for i := range p.report.Partitions {
+		if row := &p.report.Partitions[i]; row.Disposition == finding.DispositionFaulty {
+			problems[[2]string{row.Flow, row.Group}] = " (" + row.Status + ")"
+		}
+	}
+	return problems
 }
 
 func outcomeLabel(g *finding.GroupOutcome) string {
@@ -67,7 +73,7 @@ func outcomeLabel(g *finding.GroupOutcome) string {
 // formatCount formats a record count for a table cell: "12", "3-12", "3+" if there is no upper bound, or "?" if it is unknown.
 func formatCount(s term.Screen, c *finding.CountRange) string {
 	switch {
-	case c == nil || c.Max == nil && c.Min == 0:
+	case isUnknownCount(c):
 		return "?"
 	case c.Max == nil:
 		return s.FormatInt(c.Min) + "+"
@@ -76,3 +82,5 @@ func formatCount(s term.Screen, c *finding.CountRange) string {
 	}
 	return s.FormatInt(c.Min) + "-" + s.FormatInt(*c.Max)
 }
+
+func isUnknownCount(c *finding.CountRange) bool { return c == nil || c.Max == nil && c.Min == 0 }

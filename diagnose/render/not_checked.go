@@ -16,6 +16,17 @@ type notCheckedGroup struct {
 }
 
 func (p *printer) notChecked() {
+	const head = "not checked: "
+	for i, text := range p.describeNotChecked() {
+		if i == 0 {
+			p.blank()
+		}
+		p.hangingIndent(p.screen.RenderSymbol(term.SymbolUnknown)+" "+p.screen.ApplyStyle(term.StyleUnknown, head), p.screen.SymbolWidth()+1+len(head), text)
+	}
+}
+
+// describeNotChecked returns one text for each reason why checks could not run.
+func (p *printer) describeNotChecked() (texts []string) {
 	var list []*notCheckedGroup
 	at := map[[2]string]*notCheckedGroup{}
 	for i := range p.report.NotChecked {
@@ -32,11 +43,7 @@ func (p *printer) notChecked() {
 			m.subject = nil
 		}
 	}
-	for i, m := range list {
-		if i == 0 {
-			p.blank()
-		}
-		head := "not checked: "
+	for _, m := range list {
 		text := joinFirst(p.screen, m.checks, 4) + " " + p.screen.Dash() + " "
 		if m.subject != nil {
 			text += describeSubjects(p.screen, *m.subject, nil, 1)
@@ -49,8 +56,9 @@ func (p *printer) notChecked() {
 		if m.needs != "" {
 			text += "; needs: " + p.prose(m.needs)
 		}
-		p.hangingIndent(p.screen.RenderSymbol(term.SymbolUnknown)+" "+p.screen.ApplyStyle(term.StyleUnknown, head), p.screen.SymbolWidth()+1+len(head), text)
+		texts = append(texts, text)
 	}
+	return texts
 }
 
 func sameSubject(a, b *finding.Subject) bool {

@@ -19,6 +19,8 @@ const (
 	maxOtherFindings   = 4  // additional findings listed, one line each
 )
 
+const pendingImpact = "Do not fail over yet: MirrorMaker 2 still has work to do."
+
 func (p *printer) overview() {
 	f := p.primaryFinding()
 	p.field("Detail", p.heading(f), generousLineLimit)
@@ -26,7 +28,7 @@ func (p *printer) overview() {
 		p.field("Evidence", p.prose(p.lastActivity()), 2)
 		p.workaround()
 		if again := p.waitCommand(); again != "" {
-			p.field("Impact", "Do not fail over yet: MirrorMaker 2 still has work to do.", 2)
+			p.field("Impact", pendingImpact, 2)
 			p.commandField("Wait", again)
 		}
 		return
@@ -118,7 +120,14 @@ func (p *printer) primaryFinding() *finding.Finding {
 func (p *printer) heading(f *finding.Finding) (detail string) {
 	word, style := p.verdictLabel()
 	indent := max(overviewLabelWidth, len(word)+1)
-	text := p.flowPrefix()
+	text, detail := p.headingText(f, p.screen.TextWidth()-indent)
+	p.hangingIndent(p.screen.ApplyStyle(style, term.PadRight(word, overviewLabelWidth)), indent, text)
+	return detail
+}
+
+// headingText returns what follows the verdict. A summary of the failover that is wider than width is split into text and detail.
+func (p *printer) headingText(f *finding.Finding, width int) (text, detail string) {
+	text = p.flowPrefix()
 	switch {
 	case f != nil && p.report.Summary.Verdict != finding.VerdictHealthy:
 		if f.Flow != "" {
@@ -127,7 +136,7 @@ func (p *printer) heading(f *finding.Finding) (detail string) {
 		text += title(f) + " " + nbsp("("+p.clean(f.ID)+")")
 	case p.failoverSummary() != "":
 		summary := p.prose(p.failoverSummary())
-		if s := &p.report.Summary; s.Headline != "" && indent+term.DisplayWidth(text+summary) > p.screen.TextWidth() {
+		if s := &p.report.Summary; s.Headline != "" && term.DisplayWidth(text+summary) > width {
 			summary, detail = p.prose(s.Headline), p.prose(s.Detail)
 		}
 		text += summary
@@ -136,8 +145,7 @@ func (p *printer) heading(f *finding.Finding) (detail string) {
 	default:
 		text += "not everything could be checked"
 	}
-	p.hangingIndent(p.screen.ApplyStyle(style, term.PadRight(word, overviewLabelWidth)), indent, text)
-	return detail
+	return text, detail
 }
 
 func (p *printer) verdictLabel() (string, term.Style) {
@@ -388,14 +396,7 @@ func (p *printer) stageSummaries() {
 		}
 		status := cmp.Or(l.Label, l.Status)
 		style, _ := statusStyle(status)
-		name := p.clean(l.Name)
-		if int(l.Stage) >= 0 && int(l.Stage) < len(stageNames) {
-			name = stageNames[l.Stage]
-		}
-		text := p.prose(l.Text)
-		if text == "" {
-			text = strings.ReplaceAll(formatObserved(p.screen, l.Facts), "\u00a0", " ")
-		}
+		name, text := p.describeStage(l)
 		width := p.screen.TextWidth() - overviewLabelWidth - 15
 		if l.ShortText != "" && term.DisplayWidth(text) > width {
 			text = p.prose(l.ShortText) // -v shows the full text
@@ -405,6 +406,17 @@ func (p *printer) stageSummaries() {
 		}
 		p.line(p.screen.ApplyStyle(style, term.PadRight(statusLabel(status), overviewLabelWidth)) + term.PadRight(name, 15) + text)
 	}
+}
+
+func (p *printer) describeStage(l *finding.StageStatus) (name, text string) {
+	name = p.clean(l.Name)
+	if int(l.Stage) >= 0 && int(l.Stage) < len(stageNames) {
+		name = stageNames[l.Stage]
+	}
+	if text = p.prose(l.Text); text == "" {
+		text = strings.ReplaceAll(formatObserved(p.screen, l.Facts), "\u00a0", " ")
+	}
+	return name, text
 }
 
 func (p *printer) otherFindings() {

@@ -1,10 +1,21 @@
 package render
 
 import (
+	"cmp"
+	"crypto/sha256"
+	_ "embed"
+	"encoding/base64"
+	"fmt"
+	"html/template"
 	"io"
+	"maps"
+	"slices"
+	"strings"
+	"sync"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
 // PageOptions holds what the page shows beside the report. All fields are optional.
@@ -14,10 +25,225 @@ type PageOptions struct {
 	LastSuccess  map[string]time.Time           // by flow: when both clusters were last read
 	Refresh      time.Duration                  // how often a served page reloads itself
 	Problem      string                         // why the report is empty, or why a changed configuration is not in use
+
+	HasComparedRecords bool // the diagnosis ran with --records
 }
+
+// These limits keep the page small enough to mail, whatever the size of the clusters.
+const (
+	maxPageFlows    = 20
+	maxPageFindings = 30
+	maxPageRows     = 50 // of a table or list
+)
+
+const pageTimeLayout = "2006-01-02 15:04:05 UTC"
+
+var (
+	//go:embed page.html
+	pageHTML string
+	//go:embed page.css
+	pageCSS string
+)
+
+// pageTemplate is parsed on first use, so that commands without a page do not start slower.
+var pageTemplate = sync.OnceValues(func() (*template.Template, error) {
+	return template.New("page").Funcs(template.FuncMap{"text": pageText}).Parse(pageHTML)
+})
+
+// pageText shortens a text, which can list thousands of names, and lets the browser wrap it at any space.
+func pageText(text string) string { return strings.ReplaceAll(truncate(text, longText), "\u00a0", " ") }
 
 // WritePage writes a report as one self-contained HTML page.
 func WritePage(w io.Writer, r *finding.Report, o PageOptions) error {
-	_, err := io.WriteString(w, string(r.Summary.Verdict))
-	return err
+	t, err := pageTemplate()
+	if err == nil {
+		err = t.Execute(w, newPage(r, o))
+	}
+	if err != nil {
+		return fmt.Errorf("writing the report as HTML: %w", err)
+	}
+	return nil
+}
+
+// page is the input of page.html. The template escapes markup; control and bidirectional characters are escaped before, as for a terminal.
+type page struct {
+	Style          template.CSS
+	StyleHash      string // lets the content security policy allow this style sheet and nothing else
+	RefreshSeconds int
+	Tool           string
+	Problem        string
+	Verdict        pageVerdict
+	Flows          excerpt[pageFlow]
+	HasPlots       bool
+	Findings       excerpt[pageFinding]
+	Outcomes       []outcomeCount
+	Groups         excerpt[groupRow]
+	Topics         excerpt[topicRow]
+	NotChecked     excerpt[string]
+}
+
+// excerpt is the start of a list, with the number of items that follow it.
+type excerpt[T any] struct {
+	Items []T
+	More  int
+}
+
+func excerptOf[From, To any](list []From, most int, convert func(*From) To) excerpt[To] {
+	out := excerpt[To]{More: max(0, len(list)-most)}
+	for i := range len(list) - out.More {
+		out.Items = append(out.Items, convert(&list[i]))
+	}
+	return out
+}
+
+// pageState selects a colour and a symbol. Its values are class names in page.css.
+type pageState string
+
+const (
+	stateBroken   pageState = "broken"
+	stateDegraded pageState = "degraded"
+	stateUnknown  pageState = "unknown"
+	statePending  pageState = "pending"
+	stateOK       pageState = "ok"
+	stateNeutral  pageState = "neutral"
+)
+
+var statesWorstFirst = []pageState{stateBroken, stateDegraded, stateUnknown, statePending, stateOK, stateNeutral}
+
+var stateOfStyle = map[term.Style]pageState{
+	term.StyleError: stateBroken, term.StyleWarning: stateDegraded, term.StyleUnknown: stateUnknown, term.StyleSuccess: stateOK,
+	term.StylePlain: stateNeutral,
+}
+
+type pageVerdict struct {
+	State                                pageState
+	Word, Text, Impact, Time, LastActive string
+	Actions                              []pageField
+}
+
+type pageFlow struct {
+	Name, Source, Target string
+	Lag, Unreadable      string
+	Stages               []pageStage
+	Plots                []*plot
+}
+
+type pageStage struct {
+	State              pageState
+	Name, Status, Text string
+}
+
+func newPage(r *finding.Report, o PageOptions) *page {
+	p := &printer{screen: term.Screen{Unicode: true}, report: r}
+	p.opts = Options{RerunCommand: o.RerunCommand, HasComparedRecords: o.HasComparedRecords}
+	style := strings.ReplaceAll(pageCSS, "\r", "") // a browser drops carriage returns before it hashes
+	hash := sha256.Sum256([]byte(style))
+	notChecked := p.describeNotChecked()
+	for i := range r.SkippedGroups {
+		notChecked = append(notChecked, "excluded: "+p.describeExcludedGroups(&r.SkippedGroups[i]))
+	}
+	flows := excerptOf(p.pageFlows(o), maxPageFlows, func(f *pageFlow) pageFlow { return *f })
+	return &page{
+		Style: template.CSS(style), StyleHash: base64.StdEncoding.EncodeToString(hash[:]),
+		RefreshSeconds: int((o.Refresh + time.Second - 1) / time.Second),
+		Tool:           p.clean(cmp.Or(r.Tool.Name, "mm2doctor") + " " + r.Tool.Version),
+		Problem:        p.prose(o.Problem),
+		Verdict:        p.pageVerdict(),
+		Flows:          flows,
+		HasPlots:       slices.ContainsFunc(flows.Items, func(f pageFlow) bool { return len(f.Plots) > 0 }),
+		Findings:       excerptOf(r.Findings, maxPageFindings, p.pageFinding),
+		Outcomes:       countOutcomes(r.Groups),
+		Groups:         p.groupRows(),
+		Topics:         excerptOf(r.LagByTopic(), maxPageRows, p.topicRow),
+		NotChecked:     excerptOf(notChecked, maxPageRows, func(text *string) string { return *text }),
+	}
+}
+
+// pageName makes a name visible and bounds its length. Both ends stay, because names can differ at either.
+func (p *printer) pageName(name string) string {
+	return truncate(p.screen.TruncateMiddle(p.clean(name), longName), 2*longName) // combining marks have no width
+}
+
+func (p *printer) pageVerdict() pageVerdict {
+	if p.report.Summary.Verdict == "" {
+		return pageVerdict{State: stateUnknown, Word: "UNKNOWN", Text: "nothing could be checked"}
+	}
+	const lineWidth = 80
+	f := p.primaryFinding()
+	word, style := p.verdictLabel()
+	v := pageVerdict{State: stateOfStyle[style], Word: word}
+	if p.isPending() {
+		v.State = statePending
+	}
+	v.Text, v.Impact = p.headingText(f, lineWidth)
+	if at, err := time.Parse(time.RFC3339, p.report.Collected.To); err == nil && (p.report.PastedInputs == nil || !p.report.PastedInputs.Undated) {
+		v.Time = at.UTC().Format(pageTimeLayout)
+	}
+	if f != nil {
+		v.Impact = p.prose(p.impact(f))
+	} else {
+		v.LastActive = p.lastActivity()
+		if again := p.waitCommand(); again != "" {
+			v.Actions = append(v.Actions, pageField{Label: "Wait", Text: pendingImpact, Code: p.pageCode(again)})
+		}
+	}
+	if again := p.recordsCommand(); again != "" {
+		v.Actions = append(v.Actions, pageField{Label: "Confirm", Code: p.pageCode(again)})
+	} else if n := p.report.Workaround; n != nil {
+		v.Actions = append(v.Actions, pageField{Label: "For now", Text: p.prose(n.Text), Code: p.pageCode(n.Command)})
+	}
+	return v
+}
+
+// pageFlows returns the flows, worst first. An empty report has none, but their history is still of use.
+func (p *printer) pageFlows(o PageOptions) (flows []pageFlow) {
+	infos := p.report.Flows
+	if len(infos) == 0 {
+		names := slices.AppendSeq(slices.Collect(maps.Keys(o.Samples)), maps.Keys(o.LastSuccess))
+		slices.Sort(names)
+		for _, name := range slices.Compact(names) {
+			infos = append(slices.Clip(infos), finding.FlowInfo{Name: name})
+		}
+	}
+	lags := p.report.LagByFlow()
+	for _, info := range infos {
+		f := pageFlow{Name: p.pageName(info.Name), Source: p.pageName(info.Source.Alias), Target: p.pageName(info.Target.Alias)}
+		f.Plots = lagPlots(o.Samples[info.Name])
+		for i := range p.report.Stages {
+			if stage := &p.report.Stages[i]; stage.Flow == info.Name {
+				f.Stages = append(f.Stages, p.pageStage(stage))
+			}
+		}
+		if i := slices.IndexFunc(lags, func(l finding.TopicLag) bool { return l.Flow == info.Name }); i >= 0 {
+			f.Lag = describeLag(&lags[i])
+		}
+		if at, wasRead := o.LastSuccess[info.Name]; !info.IsReadable && wasRead {
+			f.Unreadable = "Both clusters were last read at " + at.UTC().Format(pageTimeLayout) + "."
+		} else if !info.IsReadable && o.LastSuccess != nil {
+			f.Unreadable = "No diagnosis has read both clusters yet."
+		}
+		flows = append(flows, f)
+	}
+	slices.SortStableFunc(flows, func(a, b pageFlow) int { return a.rank() - b.rank() })
+	return flows
+}
+
+func (f *pageFlow) rank() int {
+	return slices.IndexFunc(statesWorstFirst, func(state pageState) bool {
+		return slices.ContainsFunc(f.Stages, func(s pageStage) bool { return s.State == state })
+	})
+}
+
+func (p *printer) pageStage(l *finding.StageStatus) pageStage {
+	s := pageStage{Status: statusLabel(cmp.Or(l.Label, l.Status))}
+	s.Name, s.Text = p.describeStage(l)
+	switch state := pageState(s.Status); {
+	case slices.Contains(statesWorstFirst, state):
+		s.State = state
+	case l.Label != "":
+		s.State, s.Status = stateNeutral, "nothing to check"
+	default:
+		s.State = stateUnknown
+	}
+	return s
 }

@@ -1,0 +1,88 @@
+package render
+
+import (
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+)
+
+// maxPageCodeBytes bounds a command or a block of settings. A longer one is not shown at all, because a part of it would do harm.
+const maxPageCodeBytes = 16 << 10
+
+type pageFinding struct {
+	State               pageState
+	Severity, ID, Title string
+	Where               string
+	IsOpen              bool
+	Fields              []pageField
+}
+
+// pageField is a labelled text, with something to copy or with steps. A step is a field without a label.
+type pageField struct {
+	Label, Text string
+	Code        []pageCode
+	Steps       excerpt[pageField]
+}
+
+// pageCode is a command or settings to copy, and a note that is not to be copied.
+type pageCode struct{ Note, Text string }
+
+func (p *printer) pageCode(text string) []pageCode {
+	switch shown := p.screen.SanitizeLines(text); {
+	case text == "":
+		return nil
+	case len(shown) > maxPageCodeBytes:
+		return []pageCode{{Note: "too long for this page; -o json has it"}}
+	case shown != text:
+		return []pageCode{{Note: "invisible characters are escaped; -o json has the exact command", Text: shown}}
+	}
+	return []pageCode{{Text: text}}
+}
+
+func (p *printer) pageFinding(f *finding.Finding) pageFinding {
+	style, _ := severityStyle(f.Severity)
+	out := pageFinding{State: stateOfStyle[style], Severity: f.Severity.String(), ID: p.clean(f.ID), Title: p.clean(title(f))}
+	out.IsOpen = f.Severity > finding.Info || f == p.primaryFinding()
+	_, _, out.Where = p.title(f)
+	add := func(label, text string) {
+		if text != "" {
+			out.Fields = append(out.Fields, pageField{Label: label, Text: text})
+		}
+	}
+	add("Cause", p.prose(f.Cause))
+	if finding.IsConnectionCode(f.Code) || p.report.PastedInputs.IsOffline() {
+		add("Observed", formatObserved(p.screen, f.Observed))
+	}
+	add("Log", p.prose(f.Log))
+	for i := range min(len(f.CausedBy), maxOtherFindings) {
+		add("Caused by", p.describeCause(&f.CausedBy[i]))
+	}
+	add("Impact", p.prose(f.Consequence))
+	label := "Fix"
+	show, _ := p.applicableFixes(f)
+	for _, i := range show {
+		fix := &f.Fixes[i]
+		steps := excerptOf(fix.Steps, maxPageRows, p.pageStep)
+		out.Fields, label = append(out.Fields, pageField{Label: label, Text: p.describeFix(fix, false), Steps: steps}), "Or"
+	}
+	if again := p.verifyCommand(f); again != "" {
+		out.Fields = append(out.Fields, pageField{Label: "Verify", Code: p.pageCode(again)})
+	}
+	if f.Code > 0 {
+		out.Fields = append(out.Fields, pageField{Label: "Details", Code: p.pageCode("mm2doctor explain " + f.Code.String())})
+	}
+	return out
+}
+
+func (p *printer) pageStep(st *finding.FixStep) pageField {
+	step := pageField{Text: p.describeStep(st), Code: p.pageCode(st.Command)}
+	step.Code = append(step.Code, p.pageCode(strings.Join(p.settingLines(st), "\n"))...)
+	if isUndoCommand(st) {
+		undo := p.pageCode(st.Undo)[0]
+		undo.Note = "undo: " + undo.Note
+		step.Code = append(step.Code, undo)
+	} else if st.Undo != "" {
+		step.Code = append(step.Code, pageCode{Note: "undo: " + p.prose(st.Undo)})
+	}
+	return step
+}

@@ -1,0 +1,122 @@
+package render
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+type groupRow struct {
+	State                             pageState
+	Name, Flow, Outcome, Text         string
+	Partitions                        int
+	Unreplicated, Duplicates, Skipped string
+}
+
+type topicRow struct {
+	State              pageState
+	Name, Flow, Status string
+	Partitions         int
+	Records, Age       string
+}
+
+// outcomeCount covers all groups, also those that the table leaves out.
+type outcomeCount struct {
+	State  pageState
+	Label  string
+	Groups int
+}
+
+var stateOfOutcome = map[finding.FailoverOutcome]pageState{
+	finding.OutcomeResumes: stateOK, finding.OutcomePending: statePending, finding.OutcomeDuplicates: stateDegraded,
+	finding.OutcomeNoOffset: stateBroken, finding.OutcomeSkipsRecords: stateBroken, finding.OutcomeRecordsMissing: stateBroken,
+	finding.OutcomeWrongTopic: stateBroken,
+}
+
+func groupState(g *finding.GroupOutcome) pageState {
+	return cmp.Or(stateOfOutcome[g.Outcome], stateUnknown)
+}
+
+func countOutcomes(groups []finding.GroupOutcome) (counts []outcomeCount) {
+	for i := range groups {
+		label := outcomeLabel(&groups[i])
+		at := slices.IndexFunc(counts, func(c outcomeCount) bool { return c.Label == label })
+		if at < 0 {
+			at, counts = len(counts), append(counts, outcomeCount{State: groupState(&groups[i]), Label: label})
+		}
+		counts[at].Groups++
+	}
+	return counts
+}
+
+func (p *printer) groupRows() excerpt[groupRow] {
+	problems := p.groupProblems()
+	count := func(c *finding.CountRange) string {
+		if isUnknownCount(c) {
+			return "unknown"
+		}
+		return formatCount(p.screen, c)
+	}
+	return excerptOf(p.report.Groups, maxPageRows, func(g *finding.GroupOutcome) groupRow {
+		problem := problems[[2]string{g.Flow, g.Group}]
+		row := groupRow{State: groupState(g), Name: p.pageName(g.Group), Flow: p.flowIfSeveral(g.Flow), Outcome: outcomeLabel(g) + problem,
+			Partitions: g.Partitions, Unreplicated: count(g.Unreplicated), Duplicates: count(g.Duplicates), Skipped: count(g.Skipped)}
+		if row.State != stateOK {
+			row.Text = p.prose(g.Text)
+		} else if problem != "" {
+			row.State = stateDegraded
+		}
+		return row
+	})
+}
+
+func (p *printer) flowIfSeveral(flow string) string {
+	if len(p.report.Flows) > 1 {
+		return p.pageName(flow)
+	}
+	return ""
+}
+
+func (p *printer) topicRow(t *finding.TopicLag) topicRow {
+	row := topicRow{State: stateOK, Status: "caught up", Name: p.pageName(t.Topic), Flow: p.flowIfSeveral(t.Flow), Partitions: t.Partitions}
+	row.Records, row.Age = formatLag(t)
+	switch {
+	case t.StalledPartitions > 0:
+		row.State, row.Status = stateBroken, finding.CountWithNoun(t.StalledPartitions, "partition")+" stalled"
+	case t.UnknownPartitions > 0:
+		row.State, row.Status = stateUnknown, finding.CountWithNoun(t.UnknownPartitions, "partition")+" unknown"
+	case t.Records.ValueOr(0) > 0:
+		row.State, row.Status = statePending, "behind"
+	}
+	return row
+}
+
+// formatLag formats lag for table cells. With unknown partitions the values are lower bounds.
+func formatLag(t *finding.TopicLag) (records, age string) {
+	records, age = "unknown", "unknown"
+	bound := ""
+	if t.UnknownPartitions > 0 {
+		bound = "at least "
+	}
+	if n, st := t.Records.Get(); st == snapshot.Known {
+		records = fmt.Sprint(bound, n)
+	}
+	if ms, st := t.AgeMs.Get(); st == snapshot.Known {
+		age = bound + finding.FormatAge(ms)
+	}
+	return records, age
+}
+
+func describeLag(t *finding.TopicLag) string {
+	records, age := formatLag(t)
+	if !t.Records.Known() {
+		return records
+	}
+	if records += " " + plural("record", int(t.Records.ValueOr(0))); t.AgeMs.Known() {
+		return records + ", " + age
+	}
+	return records
+}
