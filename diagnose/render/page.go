@@ -237,6 +237,7 @@ func (f *pageFlow) rank() int {
 func (p *printer) pageStage(l *finding.StageStatus) pageStage {
 	s := pageStage{Status: statusLabel(cmp.Or(l.Label, l.Status))}
 	s.Name, s.Text = p.describeStage(l)
+	s.Text = cmp.Or(p.prose(l.ShortText), s.Text)
 	switch state := pageState(s.Status); {
 	case slices.Contains(statesWorstFirst, state):
 		s.State = state

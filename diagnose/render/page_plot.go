@@ -88,9 +88,9 @@ func usualStepMs(samples []finding.LagSample) int64 {
 	return steps[(len(steps)-1)/2]
 }
 
-// axisTop returns a round number, not below peak, whose half is round too.
+// axisTop returns a round number, not below peak, whose half is round too. It is at least 20, so that a trivial lag looks small.
 func axisTop(peak float64) float64 {
-	for scale := 1.0; ; scale *= 10 {
+	for scale := 10.0; ; scale *= 10 {
 		for _, n := range []float64{2, 4, 6, 8, 10} {
 			if n*scale >= peak {
 				return n * scale

@@ -60,7 +60,16 @@ func (p *printer) groupRows() excerpt[groupRow] {
 		}
 		return formatCount(p.screen, c)
 	}
-	return excerptOf(p.report.Groups, maxPageRows, func(g *finding.GroupOutcome) groupRow {
+	// The report sorts by outcome alone, and a group that resumes correctly can still have a finding.
+	var notable, rest []finding.GroupOutcome
+	for _, g := range p.report.Groups {
+		if g.Outcome != finding.OutcomeResumes || problems[[2]string{g.Flow, g.Group}] != "" {
+			notable = append(notable, g)
+		} else {
+			rest = append(rest, g)
+		}
+	}
+	return excerptOf(append(notable, rest...), maxPageRows, func(g *finding.GroupOutcome) groupRow {
 		problem := problems[[2]string{g.Flow, g.Group}]
 		row := groupRow{State: groupState(g), Name: p.pageName(g.Group), Flow: p.flowIfSeveral(g.Flow), Outcome: outcomeLabel(g) + problem,
 			Partitions: g.Partitions, Unreplicated: count(g.Unreplicated), Duplicates: count(g.Duplicates), Skipped: count(g.Skipped)}
