@@ -21,7 +21,8 @@ func (p *printer) notChecked() {
 		if i == 0 {
 			p.blank()
 		}
-		p.hangingIndent(p.screen.RenderSymbol(term.SymbolUnknown)+" "+p.screen.ApplyStyle(term.StyleUnknown, head), p.screen.SymbolWidth()+1+len(head), text)
+		label := p.screen.RenderSymbol(term.SymbolUnknown) + " " + p.screen.ApplyStyle(term.StyleUnknown, head)
+		p.hangingIndent(label, p.screen.SymbolWidth()+1+len(head), text)
 	}
 }
 

@@ -493,9 +493,14 @@ func (p *printer) firstNotChecked() {
 	p.field("unknown", text, 3)
 }
 
+func (p *printer) collectedAt() (at time.Time, isKnown bool) {
+	at, err := time.Parse(time.RFC3339, p.report.Collected.To)
+	return at, err == nil && (p.report.PastedInputs == nil || !p.report.PastedInputs.Undated)
+}
+
 func (p *printer) footer() {
 	var parts []string
-	if to, err := time.Parse(time.RFC3339, p.report.Collected.To); err == nil && (p.report.PastedInputs == nil || !p.report.PastedInputs.Undated) {
+	if to, isKnown := p.collectedAt(); isKnown {
 		parts = append(parts, "Collected at "+to.UTC().Format("2006-01-02 15:04:05Z"))
 	}
 	if !p.opts.Verbose {

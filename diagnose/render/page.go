@@ -176,7 +176,7 @@ func (p *printer) pageVerdict() pageVerdict {
 		v.State = statePending
 	}
 	v.Text, v.Impact = p.headingText(f, lineWidth)
-	if at, err := time.Parse(time.RFC3339, p.report.Collected.To); err == nil && (p.report.PastedInputs == nil || !p.report.PastedInputs.Undated) {
+	if at, isKnown := p.collectedAt(); isKnown {
 		v.Time = at.UTC().Format(pageTimeLayout)
 	}
 	if f != nil {
@@ -191,6 +191,9 @@ func (p *printer) pageVerdict() pageVerdict {
 		v.Actions = append(v.Actions, pageField{Label: "Confirm", Code: p.pageCode(again)})
 	} else if n := p.report.Workaround; n != nil {
 		v.Actions = append(v.Actions, pageField{Label: "For now", Text: p.prose(n.Text), Code: p.pageCode(n.Command)})
+	}
+	if c := p.report.NextCommand; c != nil {
+		v.Actions = append(v.Actions, pageField{Label: "Next", Text: p.describeNextCommand(c), Code: p.pageCode(c.Command)})
 	}
 	return v
 }
@@ -238,6 +241,12 @@ func (p *printer) pageStage(l *finding.StageStatus) pageStage {
 	s := pageStage{Status: statusLabel(cmp.Or(l.Label, l.Status))}
 	s.Name, s.Text = p.describeStage(l)
 	s.Text = cmp.Or(p.prose(l.ShortText), s.Text)
+	isCause := func(f finding.Finding) bool {
+		return f.Flow == l.Flow && f.Stage == l.Stage && f.Severity == finding.Error
+	}
+	if i := slices.IndexFunc(p.report.Findings, isCause); i >= 0 && pageState(s.Status) == stateBroken {
+		s.Text = p.clean(title(&p.report.Findings[i])) // the stage's own text counts what works
+	}
 	switch state := pageState(s.Status); {
 	case slices.Contains(statesWorstFirst, state):
 		s.State = state

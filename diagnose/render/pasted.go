@@ -79,9 +79,13 @@ func (p *printer) pastedInputs() {
 		p.field("", p.prose(n), generousLineLimit)
 	}
 	if c := p.report.NextCommand; c != nil {
-		p.field("Next", p.prose("Run this command and add it, with its full output, to the pasted output. It shows "+c.LookFor+"."), generousLineLimit)
+		p.field("Next", p.describeNextCommand(c), generousLineLimit)
 		p.line(strings.Repeat(" ", overviewLabelWidth) + p.screen.ApplyStyle(term.StyleBold, p.clean(c.Command)))
 	}
+}
+
+func (p *printer) describeNextCommand(c *finding.SuggestedCommand) string {
+	return p.prose("Run this command and add it, with its full output, to the pasted output. It shows " + c.LookFor + ".")
 }
 
 func formatLineCounts(used, idle, lost int64) string {
