@@ -249,7 +249,7 @@ func (o *diagnoseOptions) printOne(w io.Writer, screen term.Screen, r *finding.R
 		return render.WriteJSON(w, &view)
 	}
 	if format == "html" {
-		return render.WritePage(w, r, render.PageOptions{RerunCommand: o.repeatCommand()})
+		return render.WritePage(w, r, render.PageOptions{RerunCommand: o.repeatCommand(), HasComparedRecords: o.Records})
 	}
 	if format == "prometheus" {
 		return render.WriteMetrics(w, r, nil)

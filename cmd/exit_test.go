@@ -18,7 +18,7 @@ import (
 )
 
 // formats lists all values of -o. The empty string selects the default.
-var formats = []string{"", "text", "json", "markdown", "sarif", "junit", "github", "codeclimate", "checkstyle", "brief"}
+var formats = []string{"", "text", "json", "markdown", "sarif", "junit", "github", "codeclimate", "checkstyle", "brief", "prometheus", "html"}
 
 // run runs mm2doctor in the test process.
 func run(args ...string) (exit int, out, errs string) {

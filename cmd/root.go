@@ -53,8 +53,7 @@ func rejectUnknownArgs(root *cobra.Command) {
 	}
 }
 
-// versionFlag adds --version. Cobra's built-in flag uses text/template, which stops the linker from removing unused exported methods and
-// adds megabytes to the binary.
+// versionFlag adds --version. Unlike Cobra's built-in flag, it prints the same text as the version command.
 func versionFlag(root *cobra.Command, s *term.Streams) {
 	asked := root.Flags().BoolP("version", "v", false, "version for mm2doctor")
 	root.RunE = func(c *cobra.Command, _ []string) error {

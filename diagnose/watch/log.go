@@ -69,12 +69,7 @@ func (l *Log) writeChanges(s *Status) {
 
 func (l *Log) failureChanges(s *Status) []Event {
 	before := l.failure
-	switch l.failure = ""; {
-	case s.Err != nil:
-		l.failure = "no diagnosis: " + s.Err.Error() + "; trying again"
-	case s.ReloadErr != nil:
-		l.failure = "the previous configuration stays in use: " + s.ReloadErr.Error()
-	}
+	l.failure = s.failure()
 	if l.failure == "" || l.failure == before {
 		return nil
 	}
@@ -91,8 +86,12 @@ func (l *Log) verdictChanges(r *finding.Report) []Event {
 		return nil
 	}
 	message := r.Summary.Text
-	if message == "" && len(r.Findings) > 0 {
-		message = finding.LookupCode(r.Findings[0].Code).Title
+	if len(r.Findings) > 0 && (message == "" || r.Summary.Verdict == finding.VerdictBroken) {
+		title := finding.LookupCode(r.Findings[0].Code).Title
+		if message != "" {
+			title += ". If you fail over now: "
+		}
+		message = title + message
 	}
 	return []Event{{Kind: "verdict", Verdict: string(r.Summary.Verdict), Message: cmp.Or(message, "no consumer group to check")}}
 }

@@ -2,7 +2,6 @@ package watch
 
 import (
 	"bytes"
-	"cmp"
 	"fmt"
 	"io"
 	"net"
@@ -84,10 +83,8 @@ func (s *Server) servePage(w http.ResponseWriter, _ *http.Request) {
 		http.Error(w, "no diagnosis yet; see also /metrics and /healthz", http.StatusServiceUnavailable)
 		return
 	}
-	options := render.PageOptions{Samples: status.Samples, Refresh: s.Watcher.config.Interval, LastSuccess: status.LastSuccess}
-	if err := cmp.Or(status.Err, status.ReloadErr); err != nil {
-		options.Problem = finding.MaskURLPasswords(err.Error())
-	}
+	options := render.PageOptions{Samples: status.Samples, Refresh: s.Watcher.config.Interval, LastSuccess: status.LastSuccess,
+		Problem: finding.MaskURLPasswords(status.failure()), HasComparedRecords: s.Watcher.config.Diagnose.CompareRecords != nil}
 	var page bytes.Buffer
 	if err := render.WritePage(&page, status.Report, options); err != nil {
 		http.Error(w, "the page cannot be rendered: "+err.Error(), http.StatusInternalServerError)

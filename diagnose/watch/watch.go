@@ -40,6 +40,17 @@ type Status struct {
 	Samples     map[string][]finding.LagSample // by flow, oldest first
 }
 
+// failure describes Err or ReloadErr. It is empty if there is neither.
+func (s *Status) failure() string {
+	switch {
+	case s.Err != nil:
+		return "no diagnosis: " + s.Err.Error() + "; trying again"
+	case s.ReloadErr != nil:
+		return "the previous configuration stays in use: " + s.ReloadErr.Error()
+	}
+	return ""
+}
+
 // Watcher runs the rounds. Only Status may be called while Run runs.
 type Watcher struct {
 	config Config
