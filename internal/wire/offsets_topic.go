@@ -48,6 +48,21 @@ func (b *ByteLimitExceededError) Error() string {
 // ReadConsumerOffsetsTopic reads the __consumer_offsets partitions of the given groups from start to end and passes the groups' records to the
 // callbacks. It stops after maxBytes of keys and values. The result has an error for each group whose partition was not read completely.
 func (c *Client) ReadConsumerOffsetsTopic(ctx context.Context, groups []string, maxBytes int64, to ConsumerOffsetsHandlers) map[string]error {
+	return c.ReadConsumerOffsetsTopicFrom(ctx, groups, maxBytes, func(p ConsumerOffsetsPartition) int64 { return p.Start }, to)
+}
+
+// ConsumerOffsetsPartition describes a partition of __consumer_offsets that is about to be read up to End.
+type ConsumerOffsetsPartition struct {
+	TopicID         string
+	ID, LeaderEpoch int32
+	Start, End      int64
+	Groups          []string // those of the requested groups that the partition holds
+}
+
+// ReadConsumerOffsetsTopicFrom is like ReadConsumerOffsetsTopic, but reads each partition from the offset that from returns. from is called
+// like the other callbacks, before the partition's first record.
+func (c *Client) ReadConsumerOffsetsTopicFrom(ctx context.Context, groups []string, maxBytes int64, from func(ConsumerOffsetsPartition) int64,
+	to ConsumerOffsetsHandlers) map[string]error {
 	md, err := c.Metadata(ctx, []string{offsetsTopic})
 	if err != nil {
 		return failAll(groups, err)
@@ -78,8 +93,18 @@ func (c *Client) ReadConsumerOffsetsTopic(ctx context.Context, groups []string, 
 	forEachParallel(slices.Collect(slices.Chunk(as, 2)), func(ext []ListedOffset) error {
 		p := ext[0].Partition
 		err := cmp.Or(ext[0].Err, ext[1].Err)
-		if err == nil && ext[0].Offset < ext[1].Offset {
-			_, err = c.ReadPartition(ctx, offsetsTopic, p, ext[0].Offset, ext[1].Offset, ReadOptions{ReadCommitted: true}, func(r *kafka.Record) error {
+		var first int64
+		if err == nil {
+			epoch := int32(kafka.NoLeaderEpoch)
+			if i := slices.IndexFunc(t.Partitions, func(x Partition) bool { return x.ID == p }); i >= 0 {
+				epoch = t.Partitions[i].Epoch
+			}
+			mu.Lock()
+			first = from(ConsumerOffsetsPartition{t.ID, p, epoch, ext[0].Offset, ext[1].Offset, held[p]})
+			mu.Unlock()
+		}
+		if err == nil && first < ext[1].Offset {
+			_, err = c.ReadPartition(ctx, offsetsTopic, p, first, ext[1].Offset, ReadOptions{ReadCommitted: true}, func(r *kafka.Record) error {
 				mu.Lock()
 				defer mu.Unlock()
 				if read += int64(len(r.Key) + len(r.Value)); read > maxBytes {

@@ -26,8 +26,15 @@ const (
 //
 // ListOffsets is skipped for a log that starts at offset 0, as compacted logs do: the first Fetch response has the log's bounds.
 func (c *Client) ReadWholePartitions(ctx context.Context, topic string, partitions []int32, o ReadOptions, fn func(*kafka.Record) error) []PartitionReadResult {
+	return c.ReadPartitionsFrom(ctx, topic, partitions, nil, o, fn)
+}
+
+// ReadPartitionsFrom is like ReadWholePartitions, but skips the records below each partition's offset in from. The results still hold the
+// bounds of the whole log; an offset outside them is no error.
+func (c *Client) ReadPartitionsFrom(ctx context.Context, topic string, partitions []int32, from map[int32]int64, o ReadOptions,
+	fn func(*kafka.Record) error) []PartitionReadResult {
 	out := make([]PartitionReadResult, len(partitions))
-	ahead := c.fetchAtZero(ctx, topic, partitions, o)
+	ahead := c.fetchFirst(ctx, topic, partitions, from, o)
 	var asks []ListOffsetsQuery
 	var open []int
 	for i, p := range partitions {
@@ -57,13 +64,18 @@ func (c *Client) ReadWholePartitions(ctx context.Context, topic string, partitio
 	slots := make(chan struct{}, maxParallelPartitions)
 	for i := range out {
 		l := &out[i]
-		if l.Err != nil || l.Start >= l.End {
+		first, deliver := max(l.Start, from[l.Partition]), one
+		if _, wasFetched := ahead[l.Partition]; !wasFetched && first == l.End && l.Start < l.End {
+			// Nothing is new, but the first Fetch failed. Reading the last record again reports the error if it lasts.
+			first, deliver = l.End-1, func(*kafka.Record) error { return nil }
+		}
+		if l.Err != nil || first >= l.End {
 			continue
 		}
 		slots <- struct{}{}
 		wg.Go(func() {
 			defer func() { <-slots }()
-			r := c.newRead(topic, l.Partition, l.Start, l.End, o, one)
+			r := c.newRead(topic, l.Partition, first, l.End, o, deliver)
 			r.prefetches = len(partitions) == 1 // concurrent partition reads already keep the network busy
 			if f, ok := ahead[l.Partition]; ok {
 				r.first = &f
@@ -86,9 +98,9 @@ func (p partitionData) end(committed bool) int64 {
 	return p.highWatermark
 }
 
-// fetchAtZero fetches offset 0 of all partitions with one request per leader. It omits partitions that fail or whose log start offset is
-// above 0. ReadWholePartitions reads those separately and reports their errors.
-func (c *Client) fetchAtZero(ctx context.Context, topic string, partitions []int32, o ReadOptions) map[int32]partitionData {
+// fetchFirst fetches all partitions at their offset in from, by default 0, with one request per leader. It omits partitions that fail or
+// whose log starts above that offset. ReadPartitionsFrom reads those separately and reports their errors.
+func (c *Client) fetchFirst(ctx context.Context, topic string, partitions []int32, from map[int32]int64, o ReadOptions) map[int32]partitionData {
 	each := max(minFirstFetch, min(defaultFetch, 1<<30)/max(1, len(partitions)))
 	if o.MaxBytes >= minFetch {
 		each = min(each, o.MaxBytes)
@@ -96,7 +108,7 @@ func (c *Client) fetchAtZero(ctx context.Context, topic string, partitions []int
 	qs := make([]PageQuery, len(partitions))
 	keys := make([]int, len(partitions))
 	for i, p := range partitions {
-		qs[i], keys[i] = PageQuery{Topic: topic, Partition: p, MaxBytes: int32(each), ReadCommitted: o.ReadCommitted}, i
+		qs[i], keys[i] = PageQuery{Topic: topic, Partition: p, From: from[p], MaxBytes: int32(each), ReadCommitted: o.ReadCommitted}, i
 	}
 	parts, _ := routeByLeader(ctx, c, keys, func(i int) kafka.TopicPartition {
 		return kafka.TopicPartition{Topic: topic, Partition: qs[i].Partition}
@@ -122,7 +134,7 @@ func (c *Client) fetchAtZero(ctx context.Context, topic string, partitions []int
 			mu.Lock()
 			defer mu.Unlock()
 			_, _, _ = walkFetch(body, req.Version, func(t []byte, p int32, f partitionData) error {
-				tellsExtent := f.code == 0 && f.logStartOffset == 0 && f.end(o.ReadCommitted) >= 0
+				tellsExtent := f.code == 0 && f.logStartOffset >= 0 && f.logStartOffset <= from[p] && f.end(o.ReadCommitted) >= 0
 				if string(t) == topic && slices.Contains(partitions, p) && tellsExtent {
 					out[p] = f
 				}

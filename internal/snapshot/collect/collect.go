@@ -43,6 +43,8 @@ type Request struct {
 	KeepSyncRanges bool
 	// AllReplicatedTopics also reads the log offsets of topics that no group consumes, for their replication lag.
 	AllReplicatedTopics bool
+	// Cache, if not nil, lets a snapshot read only the records that were written since the previous snapshot with the same Cache.
+	Cache *Cache
 	// MM2VersionFrom names the Strimzi resource that declares MM2Version. It is empty if the user gave --mm2-version.
 	MM2VersionFrom string
 	Tool           string
@@ -78,6 +80,7 @@ type cluster struct {
 func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 	c := &collector{Request: r, byAlias: map[string]*cluster{}, failedReads: slices.Clone(r.UnknownReasons)}
 	s := &snapshot.Snapshot{SchemaVersion: snapshot.SchemaVersion, Tool: r.Tool, StartedAt: r.Now().UnixMilli(), MM2Version: r.MM2Version, MM2VersionFrom: r.MM2VersionFrom, Scope: r.Scope, UnresolvedFlows: r.UnresolvedFlows}
+	r.Cache.beginSnapshot(time.UnixMilli(s.StartedAt))
 	for _, rc := range r.Clusters {
 		cl := &cluster{Cluster: rc, topics: map[string]*snapshot.Topic{}, needed: map[string]bool{}, needsOldestTime: map[string]bool{}, needsStableOffset: map[string]bool{}, replicatedTopics: map[string]bool{}}
 		cl.out = snapshot.Cluster{Alias: rc.Alias, Bootstrap: rc.Bootstrap, CommandConfig: rc.CommandConfig, Principal: rc.Principal}
@@ -106,7 +109,9 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 	})
 	c.chooseTopics(flows)
 	var background sync.WaitGroup // commit times take three round trips but can be read in any order, so they are read in the background
-	background.Go(func() { c.eachCluster(func(cl *cluster) { cl.readCommitTimes(ctx, c.replicatedGroups(cl, flows)) }) })
+	background.Go(func() {
+		c.eachCluster(func(cl *cluster) { cl.readCommitTimes(ctx, c.Cache, c.replicatedGroups(cl, flows)) })
+	})
 	c.readLogOffsets(ctx)
 	backlogs := make([][]snapshot.RecordTime, len(flows))
 	for i, f := range flows {

@@ -17,7 +17,7 @@ const maxCommitBytes = 64 << 20
 
 // readCommitTimes reads commit times and deleted offsets from the target's __consumer_offsets, as no Kafka API reports them. It updates the
 // groups in place while readLogOffsets and readDetails run, so those two must not copy a whole group or offset struct (data race).
-func (cl *cluster) readCommitTimes(ctx context.Context, groups map[string]*snapshot.Group) {
+func (cl *cluster) readCommitTimes(ctx context.Context, cache *Cache, groups map[string]*snapshot.Group) {
 	if len(groups) == 0 {
 		return
 	}
@@ -29,7 +29,7 @@ func (cl *cluster) readCommitTimes(ctx context.Context, groups map[string]*snaps
 		}
 	}
 	entered := map[string]wire.GroupStateRecord{}
-	bad := cl.Client.ReadConsumerOffsetsTopic(ctx, slices.Sorted(maps.Keys(groups)), maxCommitBytes, wire.ConsumerOffsetsHandlers{
+	bad := cache.readConsumerOffsets(ctx, cl, slices.Sorted(maps.Keys(groups)), wire.ConsumerOffsetsHandlers{
 		OnCommit:     func(c wire.OffsetCommitRecord) { logs[c.Group].observe(c) },
 		OnGroupState: func(e wire.GroupStateRecord) { entered[e.Group] = e },
 	})

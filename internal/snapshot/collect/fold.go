@@ -49,6 +49,7 @@ type CheckpointSummarizer struct {
 	newest    []*snapshot.Checkpoint // the values of byKey in order of first appearance, which sorts faster than map order
 	intervals intervalCounts
 	target    targetOffsets
+	leads     map[*snapshot.Checkpoint]*leadHistory // nil unless the summarizer may be resumed
 }
 
 func NewCheckpointSummarizer(topic string) *CheckpointSummarizer {
@@ -75,9 +76,16 @@ func (s *CheckpointSummarizer) Add(r *kafka.Record) {
 			n.Group, n.Topic = intern(before.Group, n.Group), intern(before.Topic, n.Topic)
 		}
 		s.byKey[string(r.Key)], s.newest = n, append(s.newest, n)
+		if s.leads != nil {
+			s.leads[n] = newLeadHistory(c.Downstream, r.Timestamp)
+		}
 	} else {
 		s.intervals.add(r.Timestamp - n.Time)
-		n.AheadOfTargetSince = s.target.aboveSince(n, c.Downstream)
+		target := s.target.offset(n.Group, n.Topic, n.Partition)
+		n.AheadOfTargetSince = aboveSince(n, c.Downstream, target)
+		if s.leads != nil {
+			s.leads[n].add(c.Downstream, r.Timestamp, target)
+		}
 		if c.Upstream >= n.Upstream && c.Downstream <= n.Downstream {
 			s.out.Unchanged++
 			s.out.UnchangedLast = max(s.out.UnchangedLast, r.Timestamp)
@@ -97,7 +105,7 @@ func intern(before, name string) string {
 // Result returns the summary. start and end are the log start and end offsets of the checkpoints topic.
 func (s *CheckpointSummarizer) Result(start, end int64) snapshot.CheckpointSummary {
 	out := s.out
-	out.Start, out.End = start, end
+	out.Start, out.End, out.BadRecords = start, end, slices.Clone(out.BadRecords)
 	out.EmitInterval = s.intervals.shortest()
 	slices.SortFunc(s.newest, func(a, b *snapshot.Checkpoint) int { return a.Compare(*b) })
 	out.Newest = make([]snapshot.Checkpoint, len(s.newest))
@@ -116,6 +124,8 @@ type OffsetSyncSummarizer struct {
 	spacing *spacingTracker
 	queue   storeQueue
 	history *syncHistory // nil unless KeepFullHistory was called
+
+	isResumable bool // keep what resume needs
 }
 
 type partitionSummarizer struct {
@@ -124,6 +134,7 @@ type partitionSummarizer struct {
 	pending     syncBatch
 	out         snapshot.PartitionSyncs
 	lastRepeat  snapshot.OffsetSyncRewind
+	tail        syncTail // empty unless the summarizer may be resumed
 }
 
 // NewOffsetSyncSummarizer returns an empty summary of the flow's offset-syncs topic. The flow's checkpoints must be read first: they are compared with
@@ -160,6 +171,9 @@ func (o *OffsetSyncSummarizer) Add(r *kafka.Record) {
 	if p.checkpoints != nil {
 		p.checkpoints.observe(sync)
 	}
+	if o.isResumable {
+		p.tail.add(sync)
+	}
 	o.spacing.observe(&p.out, sync, &p.recent)
 	p.add(sync)
 	stored := syncstore.Sync{Upstream: up, Downstream: down, Offset: r.Offset, Time: r.Timestamp}
@@ -172,7 +186,7 @@ func (o *OffsetSyncSummarizer) Add(r *kafka.Record) {
 // Result returns the summary. start and end are the topic's log start and end offsets.
 func (o *OffsetSyncSummarizer) Result(start, end int64) snapshot.OffsetSyncSummary {
 	out := o.out
-	out.Start, out.End = start, end
+	out.Start, out.End, out.BadRecords = start, end, slices.Clone(out.BadRecords)
 	for _, p := range o.folds {
 		o.queue.enqueue(&p.pending)
 	}

@@ -73,14 +73,29 @@ func (c *collector) readCheckpoints(ctx context.Context, f *snapshot.Flow) {
 		return
 	}
 	c.progress("reading checkpoints of " + f.Name())
-	fold := NewCheckpointSummarizer(f.CheckpointsTopic)
-	fold.SetTargetGroups(cl.out.Groups)
-	sp, err := readAll(ctx, cl, f.CheckpointsTopic, 0, fold.Add)
+	var summary snapshot.CheckpointSummary
+	_, err := topicReader[*CheckpointSummarizer]{
+		key: cacheKey{f.Name(), "checkpoints"}, cluster: cl, topic: f.CheckpointsTopic, partitions: []int32{0},
+		create: func() *CheckpointSummarizer {
+			s := NewCheckpointSummarizer(f.CheckpointsTopic)
+			s.SetTargetGroups(cl.out.Groups)
+			if c.Cache != nil {
+				s.leads = map[*snapshot.Checkpoint]*leadHistory{}
+			}
+			return s
+		},
+		resume: func(s *CheckpointSummarizer) bool { return s.resume(cl.out.Groups) },
+		add:    func(s *CheckpointSummarizer, r *kafka.Record) error { s.Add(r); return nil },
+		finish: func(s *CheckpointSummarizer, log offsetRange) bool {
+			summary = s.Result(log.start, log.end)
+			return true
+		},
+	}.read(ctx, c)
 	if err != nil {
 		f.CheckpointSummary = snapshot.UnknownFact[snapshot.CheckpointSummary](unknownReason(cl.Alias, "Fetch", f.CheckpointsTopic, err))
 		return
 	}
-	f.CheckpointSummary = snapshot.KnownFact(fold.Result(sp.start, sp.end))
+	f.CheckpointSummary = snapshot.KnownFact(summary)
 }
 
 // readSyncs reads the offset-syncs topic at its configured location and checks whether the other cluster has one too.
@@ -118,13 +133,25 @@ func (c *collector) summarizeSyncs(ctx context.Context, cl *cluster, f *snapshot
 		return snapshot.UnknownFact[snapshot.OffsetSyncSummary](reason)
 	}
 	c.progress("reading offset syncs on " + cl.Alias)
-	fold := NewOffsetSyncSummarizer(cl.Alias, f)
-	if c.KeepSyncRanges {
-		fold.KeepFullHistory()
-	}
-	sp, err := readAll(ctx, cl, f.SyncsTopic, 0, fold.Add)
+	var summary snapshot.OffsetSyncSummary
+	_, err := topicReader[*OffsetSyncSummarizer]{
+		key: cacheKey{f.Name(), "syncs"}, cluster: cl, topic: f.SyncsTopic, partitions: []int32{0},
+		create: func() *OffsetSyncSummarizer {
+			s := NewOffsetSyncSummarizer(cl.Alias, f)
+			if s.isResumable = c.Cache != nil; c.KeepSyncRanges {
+				s.KeepFullHistory()
+			}
+			return s
+		},
+		resume: func(s *OffsetSyncSummarizer) bool { return c.KeepSyncRanges == (s.history != nil) && s.resume(f) },
+		add:    func(s *OffsetSyncSummarizer, r *kafka.Record) error { s.Add(r); return nil },
+		finish: func(s *OffsetSyncSummarizer, log offsetRange) bool {
+			summary = s.Result(log.start, log.end)
+			return s.rules.isConclusive(summary.Extrapolated > 0)
+		},
+	}.read(ctx, c)
 	if err != nil {
 		return snapshot.UnknownFact[snapshot.OffsetSyncSummary](unknownReason(cl.Alias, "Fetch", f.SyncsTopic, err))
 	}
-	return snapshot.KnownFact(fold.Result(sp.start, sp.end))
+	return snapshot.KnownFact(summary)
 }

@@ -52,19 +52,22 @@ func (ps sourceOffsets) fact() snapshot.Fact[[]snapshot.ConnectorOffset] {
 // readSourceOffsets reads the source connector's offsets from the worker's offset storage topic. A key is
 // ["MirrorSourceConnector",{"cluster":"a","partition":0,"topic":"orders"}], a value {"offset":17}.
 func (c *collector) readSourceOffsets(ctx context.Context, f *snapshot.Flow) {
-	ps := sourceOffsets{}
-	reason := c.readWorkerTopic(ctx, c.workerOf(f), workerTopic(f, "offset.storage.topic", "offsets"), func(r *kafka.Record) error {
-		var key [2]json.RawMessage
-		if err := json.Unmarshal(r.Key, &key); err != nil {
-			return err
+	type state struct {
+		keys    map[string]*sourcePartition // decoded keys, which recur with every commit; nil for those of other connectors
+		offsets sourceOffsets
+	}
+	empty := func() state { return state{map[string]*sourcePartition{}, sourceOffsets{}} }
+	stored, reason := readWorkerTopic(ctx, c, f, "offset.storage.topic", "offsets", empty, func(s state, r *kafka.Record) error {
+		p, isDecoded := s.keys[string(r.Key)]
+		if !isDecoded {
+			var err error
+			if p, err = decodeSourcePartition(r.Key, storedName(f, "MirrorSourceConnector")); err != nil {
+				return err
+			}
+			s.keys[string(r.Key)] = p
 		}
-		var name string
-		if err := json.Unmarshal(key[0], &name); err != nil || name != storedName(f, "MirrorSourceConnector") {
-			return err
-		}
-		var p sourcePartition
-		if err := json.Unmarshal(key[1], &p); err != nil {
-			return err
+		if p == nil {
+			return nil
 		}
 		var o *sourceOffset
 		if r.Value != nil {
@@ -72,14 +75,28 @@ func (c *collector) readSourceOffsets(ctx context.Context, f *snapshot.Flow) {
 				return err
 			}
 		}
-		ps.put(f.Source, p, o, r.Timestamp)
+		s.offsets.put(f.Source, *p, o, r.Timestamp)
 		return nil
 	})
 	if reason = explainForStrimzi(f, reason); reason != nil {
 		f.ConnectorOffsets = snapshot.UnknownFact[[]snapshot.ConnectorOffset](reason)
 		return
 	}
-	f.ConnectorOffsets = ps.fact()
+	f.ConnectorOffsets = stored.offsets.fact()
+}
+
+// decodeSourcePartition decodes a key of the offset storage topic. It returns nil if the key belongs to another connector.
+func decodeSourcePartition(data []byte, connector string) (*sourcePartition, error) {
+	var key [2]json.RawMessage
+	if err := json.Unmarshal(data, &key); err != nil {
+		return nil, err
+	}
+	var name string
+	if err := json.Unmarshal(key[0], &name); err != nil || name != connector {
+		return nil, err
+	}
+	p := &sourcePartition{}
+	return p, json.Unmarshal(key[1], p)
 }
 
 // fetchSourceOffsets reads the source connector's offsets from the Connect REST API (KIP-875).

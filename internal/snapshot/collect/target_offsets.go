@@ -13,17 +13,24 @@ type targetOffsets map[string]*snapshot.Group
 
 // SetTargetGroups sets the target groups whose committed offsets are used to compute Checkpoint.AheadOfTargetSince. Call it before Add.
 func (s *CheckpointSummarizer) SetTargetGroups(groups snapshot.Fact[[]snapshot.Group]) {
-	gs, st := groups.Get()
-	if st != snapshot.Known {
-		return
-	}
-	s.target = make(targetOffsets, len(gs))
+	s.target = newTargetOffsets(groups)
 	offsets := 0
-	for i := range gs {
-		s.target[gs[i].ID] = &gs[i]
-		offsets += len(gs[i].Offsets.ValueOr(nil))
+	for _, g := range s.target {
+		offsets += len(g.Offsets.ValueOr(nil))
 	}
 	s.byKey = make(map[string]*snapshot.Checkpoint, offsets) // expect about one checkpoint per committed target offset
+}
+
+func newTargetOffsets(groups snapshot.Fact[[]snapshot.Group]) targetOffsets {
+	gs, st := groups.Get()
+	if st != snapshot.Known {
+		return nil
+	}
+	out := make(targetOffsets, len(gs))
+	for i := range gs {
+		out[gs[i].ID] = &gs[i]
+	}
+	return out
 }
 
 // offset returns the group's committed offset, -1 if there is none, or math.MaxInt64 if it is unknown.
@@ -46,8 +53,8 @@ func (t targetOffsets) offset(group, topic string, partition int32) int64 {
 }
 
 // aboveSince returns since when (ms) a group's checkpoints have been ahead of its target offset, or 0. down is the newest one's offset.
-func (t targetOffsets) aboveSince(before *snapshot.Checkpoint, down int64) int64 {
-	if min(before.Downstream, down) <= t.offset(before.Group, before.Topic, before.Partition) {
+func aboveSince(before *snapshot.Checkpoint, down, target int64) int64 {
+	if min(before.Downstream, down) <= target {
 		return 0
 	}
 	return cmp.Or(before.AheadOfTargetSince, before.Time)

@@ -18,6 +18,7 @@ type ruleDetector map[kafka.TopicPartition]*checkpointIndex
 type checkpointIndex struct {
 	byShift []*checkpointMatch // sorted by the difference between downstream and upstream offset, then by upstream offset
 	byDown  []*checkpointMatch
+	unseen  syncBounds // after a resume: covers the older syncs, of which observe has seen only some
 }
 
 type checkpointMatch struct {
@@ -26,6 +27,8 @@ type checkpointMatch struct {
 	// For speed, observe sets extrapolated only on the checkpoints nearest to a sync; report infers it for the rest.
 	extrapolated, onePast bool
 	sync                  snapshot.Sync // the newest offset sync that the checkpoint can have been translated from
+	onePastSync           snapshot.Sync // the sync for which onePast was set
+	wasCompared           bool          // a checkpoint with these offsets was compared with the older syncs before the resume
 }
 
 func (m *checkpointMatch) shift() int64 { return m.checkpoint.Downstream - m.checkpoint.Upstream }
@@ -79,7 +82,7 @@ func (c *checkpointIndex) observe(s snapshot.Sync) {
 		if m.checkpoint.Upstream-s.Upstream > 1 {
 			break
 		}
-		m.onePast = true // both translation rules agree if the group is at most one offset past the sync
+		m.onePast, m.onePastSync = true, s // both translation rules agree if the group is at most one offset past the sync
 	}
 	first = sort.Search(len(c.byDown), func(i int) bool { return c.byDown[i].checkpoint.Downstream > s.Downstream })
 	for _, m := range c.byDown[first:] {
@@ -87,7 +90,7 @@ func (c *checkpointIndex) observe(s snapshot.Sync) {
 			break
 		}
 		if m.checkpoint.Upstream > s.Upstream {
-			if m.onePast = true; !m.extrapolated {
+			if m.onePast, m.onePastSync = true, s; !m.extrapolated {
 				m.sync = s
 			}
 		}

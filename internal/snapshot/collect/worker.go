@@ -16,7 +16,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
 // readWorker reads the flow's effective connector configuration, assigned groups, task states and source offsets, from the Connect REST API
@@ -69,10 +68,9 @@ type configRecord struct {
 }
 
 func (c *collector) readConfigs(ctx context.Context, f *snapshot.Flow) {
-	cl := c.workerOf(f)
-	topic := workerTopic(f, "config.storage.topic", "configs")
-	recs := map[string]configRecord{}
-	reason := c.readWorkerTopic(ctx, cl, topic, func(r *kafka.Record) error {
+	type records = map[string]configRecord
+	empty := func() records { return records{} }
+	recs, reason := readWorkerTopic(ctx, c, f, "config.storage.topic", "configs", empty, func(recs records, r *kafka.Record) error {
 		rec := configRecord{time: r.Timestamp}
 		if r.Value != nil {
 			rec.value = &storedConfig{}
@@ -95,15 +93,18 @@ func (c *collector) readConfigs(ctx context.Context, f *snapshot.Flow) {
 	}
 }
 
-// readWorkerTopic calls fn for each record of a Connect config, status or offset topic. If fn fails, it notes the record as unreadable.
-func (c *collector) readWorkerTopic(ctx context.Context, cl *cluster, topic string, fn func(*kafka.Record) error) *snapshot.UnknownReason {
+// readWorkerTopic adds each record of a Connect config, status or offset topic to a state. If add fails, it notes the record as unreadable.
+// setting and kind name the topic, as for workerTopic.
+func readWorkerTopic[S any](ctx context.Context, c *collector, f *snapshot.Flow, setting, kind string, empty func() S,
+	add func(S, *kafka.Record) error) (state S, _ *snapshot.UnknownReason) {
+	cl, topic := c.workerOf(f), workerTopic(f, setting, kind)
 	st, reason := c.topicState(ctx, cl, topic)
 	switch st {
 	case snapshot.Absent:
-		return &snapshot.UnknownReason{Code: "absent", Cluster: cl.Alias, API: "Metadata " + topic, Why: "the topic does not exist: " +
+		return state, &snapshot.UnknownReason{Code: "absent", Cluster: cl.Alias, API: "Metadata " + topic, Why: "the topic does not exist: " +
 			"MirrorMaker 2 has not run this flow in dedicated mode, or its worker uses different topic names"}
 	case snapshot.Unknown:
-		return reason
+		return state, reason
 	}
 	c.mu.Lock()
 	var parts []int32
@@ -111,27 +112,36 @@ func (c *collector) readWorkerTopic(ctx context.Context, cl *cluster, topic stri
 		parts = append(parts, p.ID)
 	}
 	c.mu.Unlock()
-	read := 0
-	var fault error
-	for _, l := range cl.Client.ReadWholePartitions(ctx, topic, parts, wire.ReadOptions{ReadCommitted: true}, func(r *kafka.Record) error {
-		if read++; read > maxWorkerRecords {
-			return errTooMany
-		}
-		if err := fn(r); err != nil {
-			c.recordFailedRead(&snapshot.UnknownReason{Code: "unreadable", Cluster: cl.Alias, API: "Fetch " + topic, Why: "record at offset " + strconv.FormatInt(r.Offset, 10) + " of partition " + strconv.Itoa(int(r.Partition)) + ": " + err.Error()})
-		}
-		return nil
-	}) {
-		fault = cmp.Or(fault, l.Err)
+	type summary struct {
+		state      S
+		records    int
+		unreadable []*snapshot.UnknownReason
 	}
-	if fault != nil {
-		unknown := unknownReason(cl.Alias, "Fetch", topic, fault)
-		if errors.Is(fault, errTooMany) {
+	read, err := topicReader[*summary]{
+		key: cacheKey{f.Name(), kind}, cluster: cl, topic: topic, partitions: parts,
+		create: func() *summary { return &summary{state: empty()} },
+		add: func(s *summary, r *kafka.Record) error {
+			if s.records++; s.records > maxWorkerRecords {
+				return errTooMany
+			}
+			if err := add(s.state, r); err != nil {
+				s.unreadable = append(s.unreadable, &snapshot.UnknownReason{Code: "unreadable", Cluster: cl.Alias, API: "Fetch " + topic,
+					Why: fmt.Sprintf("record at offset %d of partition %d: %v", r.Offset, r.Partition, err)})
+			}
+			return nil
+		},
+	}.read(ctx, c)
+	for _, reason := range read.unreadable {
+		c.recordFailedRead(reason)
+	}
+	if err != nil {
+		unknown := unknownReason(cl.Alias, "Fetch", topic, err)
+		if errors.Is(err, errTooMany) {
 			unknown.Code = "too-large"
 		}
-		return unknown
+		return state, unknown
 	}
-	return nil
+	return read.state, nil
 }
 
 // maxWorkerRecords limits the records read from a worker topic. The topic is compacted, but its active segment may hold millions.
@@ -224,11 +234,12 @@ type storedStatus struct {
 }
 
 func (c *collector) readStatus(ctx context.Context, f *snapshot.Flow) {
-	cl := c.workerOf(f)
-	topic := workerTopic(f, "status.storage.topic", "status")
-	rows := map[string]snapshot.TaskStatus{}
-	var starts []int64
-	reason := c.readWorkerTopic(ctx, cl, topic, func(r *kafka.Record) error {
+	type state struct {
+		rows   map[string]snapshot.TaskStatus
+		starts []int64
+	}
+	empty := func() *state { return &state{rows: map[string]snapshot.TaskStatus{}} }
+	stored, reason := readWorkerTopic(ctx, c, f, "status.storage.topic", "status", empty, func(stored *state, r *kafka.Record) error {
 		t, ok := statusKey(string(r.Key))
 		if ok {
 			t.Connector, ok = classOf(f, t.Connector)
@@ -237,7 +248,7 @@ func (c *collector) readStatus(ctx context.Context, f *snapshot.Flow) {
 			return nil // a record of another flow, or one that tracks a connector's active topics
 		}
 		if r.Value == nil {
-			delete(rows, string(r.Key))
+			delete(stored.rows, string(r.Key))
 			return nil
 		}
 		var s storedStatus
@@ -247,18 +258,18 @@ func (c *collector) readStatus(ctx context.Context, f *snapshot.Flow) {
 		t.State, t.Worker, t.Version, t.Time = s.State, s.WorkerID, s.Version, r.Timestamp
 		t.Trace = shortTrace(s.Trace)
 		if t.Connector == "MirrorCheckpointConnector" && t.Task == 0 && s.State == "RUNNING" {
-			starts = append(starts, r.Timestamp)
+			stored.starts = append(stored.starts, r.Timestamp)
 		}
-		rows[string(r.Key)] = t
+		stored.rows[string(r.Key)] = t
 		return nil
 	})
 	if reason = explainForStrimzi(f, reason); reason != nil {
 		f.Tasks, f.CheckpointTaskStarts = snapshot.UnknownFact[[]snapshot.TaskStatus](reason), snapshot.UnknownFact[[]int64](reason)
 		return
 	}
-	f.CheckpointTaskStarts = snapshot.KnownFact(newestStarts(starts))
-	out := make([]snapshot.TaskStatus, 0, len(rows))
-	for _, t := range rows {
+	f.CheckpointTaskStarts = snapshot.KnownFact(newestStarts(slices.Clone(stored.starts)))
+	out := make([]snapshot.TaskStatus, 0, len(stored.rows))
+	for _, t := range stored.rows {
 		if t.State != "DESTROYED" {
 			out = append(out, t)
 		}

@@ -1,0 +1,162 @@
+package collect
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"sync"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/wire"
+)
+
+// Cache keeps the summaries of internal topics from one snapshot to the next, so that only new records are read. The zero value is ready
+// for use, by one snapshot at a time. A nil Cache keeps nothing.
+type Cache struct {
+	mu                sync.Mutex
+	previous, current map[cacheKey]cacheEntry // what a snapshot does not store again is dropped
+	now               time.Time
+	hasExpiredOne     bool
+}
+
+// cacheKey names a summary by its flow or cluster, and by the kind of topic.
+type cacheKey struct{ owner, kind string }
+
+type cacheEntry struct {
+	value   any
+	created time.Time
+}
+
+// maxCacheAge is how long a summary is continued. Only a read from the start shows what compaction has removed.
+const maxCacheAge = time.Hour
+
+func (c *Cache) beginSnapshot(now time.Time) {
+	if c != nil {
+		c.previous, c.current, c.now, c.hasExpiredOne = c.current, map[cacheKey]cacheEntry{}, now, false
+	}
+}
+
+// take removes and returns what the previous snapshot stored. One entry at most expires per snapshot, which spreads the full reads.
+func (c *Cache) take(key cacheKey) cacheEntry {
+	if c == nil {
+		return cacheEntry{}
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	e, exists := c.previous[key]
+	delete(c.previous, key)
+	if exists && !c.hasExpiredOne && c.now.Sub(e.created).Abs() >= maxCacheAge {
+		c.hasExpiredOne = true
+		return cacheEntry{}
+	}
+	return e
+}
+
+// put stores a value for the next snapshot. created is zero if the value was read from the start.
+func (c *Cache) put(key cacheKey, value any, created time.Time) {
+	if c == nil {
+		return
+	}
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.current[key] = cacheEntry{value, cmp.Or(created, c.now)}
+}
+
+// logIdentity changes whenever records that were read may have been replaced: a recreated topic has a new id (KIP-516, 2.8), and a log is
+// truncated only under a new leader epoch (KIP-101).
+type logIdentity struct {
+	topicID     string
+	leaderEpoch int32
+}
+
+func (l logIdentity) isKnown() bool { return l.topicID != "" && l.leaderEpoch >= 0 }
+
+// continues reports whether a log still has all of an earlier offset range, and nothing before it.
+func (r offsetRange) continues(earlier offsetRange) bool {
+	return r.start == earlier.start && r.end >= earlier.end
+}
+
+// topicReader reads the committed records of a topic into a summary of type S. It continues the cached summary if that is known to give
+// the same result.
+type topicReader[S any] struct {
+	key        cacheKey
+	cluster    *cluster
+	topic      string
+	partitions []int32
+
+	create func() S
+	add    func(S, *kafka.Record) error
+	// resume prepares a cached summary for more records. finish follows a complete read, and gets the first partition's offsets. Both are
+	// optional, and return false to have the topic read from its start instead.
+	resume func(S) bool
+	finish func(S, offsetRange) bool
+}
+
+type cachedTopic[S any] struct {
+	summary    S
+	identities map[int32]logIdentity
+	read       map[int32]offsetRange
+	isTooLarge bool // the topic stays so until it is compacted, and each attempt would read up to the limit
+}
+
+// read returns the summary, which is incomplete if there is an error.
+func (t topicReader[S]) read(ctx context.Context, c *collector) (S, error) {
+	identities := t.identities(c)
+	entry := c.Cache.take(t.key)
+	if cached, ok := entry.value.(*cachedTopic[S]); ok && identities != nil && maps.Equal(identities, cached.identities) {
+		if cached.isTooLarge {
+			c.Cache.put(t.key, cached, entry.created)
+			return cached.summary, errTooMany
+		}
+		if t.resume == nil || t.resume(cached.summary) {
+			if isValid, err := t.readOn(ctx, c.Cache, cached, entry.created); isValid {
+				return cached.summary, err
+			}
+		}
+	}
+	fresh := &cachedTopic[S]{summary: t.create(), identities: identities, read: map[int32]offsetRange{}}
+	_, err := t.readOn(ctx, c.Cache, fresh, time.Time{})
+	return fresh.summary, err
+}
+
+// readOn adds the records that the summary lacks, and caches it. isValid is false if the summary turns out not to fit the topic any more.
+func (t topicReader[S]) readOn(ctx context.Context, cache *Cache, s *cachedTopic[S], created time.Time) (isValid bool, err error) {
+	from := map[int32]int64{}
+	for p, read := range s.read {
+		from[p] = read.end
+	}
+	add := func(r *kafka.Record) error { return t.add(s.summary, r) }
+	for _, l := range t.cluster.Client.ReadPartitionsFrom(ctx, t.topic, t.partitions, from, wire.ReadOptions{ReadCommitted: true}, add) {
+		log := offsetRange{l.Start, l.End}
+		if earlier, wasRead := s.read[l.Partition]; wasRead && l.Err == nil && !log.continues(earlier) {
+			return false, nil
+		}
+		s.read[l.Partition], err = log, cmp.Or(err, l.Err)
+	}
+	if err == nil && t.finish != nil && !t.finish(s.summary, s.read[t.partitions[0]]) {
+		return false, nil
+	}
+	if s.isTooLarge = errors.Is(err, errTooMany); s.identities != nil && (err == nil || s.isTooLarge) {
+		cache.put(t.key, s, created)
+	}
+	return true, err
+}
+
+// identities returns the identity of each partition's log, or nil if the broker does not report one.
+func (t topicReader[S]) identities(c *collector) map[int32]logIdentity {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	out := map[int32]logIdentity{}
+	for _, id := range t.partitions {
+		p := t.cluster.partition(t.topic, id)
+		if p == nil {
+			return nil
+		}
+		if out[id] = (logIdentity{t.cluster.topics[t.topic].ID, p.LeaderEpoch.ValueOr(-1)}); !out[id].isKnown() {
+			return nil
+		}
+	}
+	return out
+}
