@@ -31,7 +31,8 @@ func (d FilterDecision) ExclusionReason(what string) string {
 }
 
 type filters struct {
-	compiled map[[2]string]*compiledFilter
+	compiled        map[[2]string]*compiledFilter
+	olderExclusions map[string]*lazy[FilterDecision] // by topic
 }
 
 // maxCachedDecisions limits each filter's cache. Caching pays off because every check filters the same groups and topics again.
@@ -44,7 +45,9 @@ type compiledFilter struct {
 	decisions        map[string]FilterDecision
 }
 
-func newFilters() filters { return filters{compiled: map[[2]string]*compiledFilter{}} }
+func newFilters() filters {
+	return filters{compiled: map[[2]string]*compiledFilter{}, olderExclusions: map[string]*lazy[FilterDecision]{}}
+}
 
 func (f *Flow) applyFilter(connector, include, exclude, name string) FilterDecision {
 	f.markRead(finding.EffectiveSettings)
@@ -126,6 +129,19 @@ func (f *Flow) applyOlderDefaultExclude(topic string, d FilterDecision) FilterDe
 	if !d.Known || !d.Passes || !f.PossibleReleases().Version.IsZero() {
 		return d
 	}
+	corrected := f.filters.olderExclusions[topic]
+	if corrected == nil {
+		corrected = new(lazy[FilterDecision])
+		f.filters.olderExclusions[topic] = corrected
+	}
+	if older := corrected.get(f, func() FilterDecision { return f.olderDefaultExclusion(topic) }); older.Excluded {
+		return *older
+	}
+	return d
+}
+
+// olderDefaultExclusion returns the zero value unless the topic is missing on the target and the default up to 3.9 excludes it.
+func (f *Flow) olderDefaultExclusion(topic string) (d FilterDecision) {
 	exc, st := f.Settings().Get(CheckpointConnectorClass, KeyTopicsExclude).Get()
 	if st != snapshot.Known || !exc.Default || f.Dst.Topic(f.TargetTopicName(topic)) != nil {
 		return d

@@ -34,6 +34,7 @@ type Flow struct {
 	settings           Settings
 	filters            filters
 	commitsGroups      lazy[Tristate]
+	emissionRules      lazy[[]mm2.SyncEmissionRule]
 	emitBudget         lazy[int64]
 	commitBudget       lazy[int64]
 	upstreams          map[string]upstream // source topic by target topic name

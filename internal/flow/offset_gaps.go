@@ -1,7 +1,6 @@
 package flow
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -66,14 +65,17 @@ func (row GroupPartition) OffsetGapsFrom(offset int64) []OffsetGap {
 	stored, st := row.Flow.LastReplicatedOffset(row.Topic, row.Part).Get()
 	end, known := row.TargetLogEndOffset()
 	sourceEnd := row.SourcePartition().ValueOr(snapshot.Partition{}).End.ValueOr(0)
-	if neverRewound := row.SyncSummary().ValueOr(nil).Rewinds == 0; st == snapshot.Known && known && neverRewound && stored.Offset < sourceEnd {
-		points = append(slices.Clip(points), syncstore.Sync{Upstream: stored.Offset, Downstream: end - 1})
-	}
 	var out []OffsetGap
-	for i := 1; i < len(points); i++ {
-		if g := (OffsetGap{points[i-1], points[i]}); g.Size() > 0 && g.After.Upstream >= offset && g.After.Downstream >= g.Before.Downstream {
+	add := func(g OffsetGap) {
+		if g.Size() > 0 && g.After.Upstream >= offset && g.After.Downstream >= g.Before.Downstream {
 			out = append(out, g)
 		}
+	}
+	for i := 1; i < len(points); i++ {
+		add(OffsetGap{points[i-1], points[i]})
+	}
+	if neverRewound := row.SyncSummary().ValueOr(nil).Rewinds == 0; st == snapshot.Known && known && neverRewound && stored.Offset < sourceEnd {
+		add(OffsetGap{points[len(points)-1], syncstore.Sync{Upstream: stored.Offset, Downstream: end - 1}})
 	}
 	return out
 }

@@ -68,13 +68,14 @@ func (f *Flow) SyncEmissionRules() []mm2.SyncEmissionRule {
 	if v := f.PossibleReleases().Version; !v.IsZero() {
 		return []mm2.SyncEmissionRule{v.SyncEmissionRule()}
 	}
-	var out []mm2.SyncEmissionRule
-	for _, v := range mm2.Releases() {
-		if e := v.SyncEmissionRule(); f.PossibleReleases().TranslationGenerations.Has(v.TranslationGeneration()) && !slices.Contains(out, e) {
-			out = append(out, e)
+	return *f.emissionRules.get(f, func() (out []mm2.SyncEmissionRule) {
+		for _, v := range mm2.Releases() {
+			if e := v.SyncEmissionRule(); f.PossibleReleases().TranslationGenerations.Has(v.TranslationGeneration()) && !slices.Contains(out, e) {
+				out = append(out, e)
+			}
 		}
-	}
-	return out
+		return out
+	})
 }
 
 // EmitsSyncEveryLagMax reports whether the release emits an offset sync at least every offset.lag.max+1 records (3.4.1 and later).

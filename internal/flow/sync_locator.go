@@ -82,9 +82,9 @@ func newestRun(ps *snapshot.PartitionSyncs) []syncstore.Sync {
 
 // storedSyncs returns the offset syncs that ps stores individually, from offset from to offset to (inclusive) of the offset-syncs topic.
 func storedSyncs(ps *snapshot.PartitionSyncs, from, to int64) []syncstore.Sync {
-	var out []syncstore.Sync
+	out := make([]syncstore.Sync, 0, 128) // on the stack: the stores hold mostly the same syncs, so the result is much shorter
 	add := func(s snapshot.Sync) {
-		if from <= s.Offset && s.Offset <= to {
+		if from <= s.Offset && s.Offset <= to && !slices.Contains(out, asStoreSync(s)) {
 			out = append(out, asStoreSync(s))
 		}
 	}
@@ -104,7 +104,7 @@ func storedSyncs(ps *snapshot.PartitionSyncs, from, to int64) []syncstore.Sync {
 	slices.SortFunc(out, func(a, b syncstore.Sync) int {
 		return cmp.Or(cmp.Compare(a.Offset, b.Offset), cmp.Compare(a.Upstream, b.Upstream), cmp.Compare(a.Downstream, b.Downstream))
 	})
-	return slices.Compact(out)
+	return append([]syncstore.Sync(nil), out...)
 }
 
 func asStoreSync(s snapshot.Sync) syncstore.Sync {

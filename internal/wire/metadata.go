@@ -127,8 +127,13 @@ func (c *Client) convertTopic(n node, t kmsg.MetadataResponseTopic) Topic {
 	if t.TopicID != ([16]byte{}) {
 		out.ID = uuid(t.TopicID)
 	}
+	out.Partitions = slices.Grow(out.Partitions, len(t.Partitions))
 	for _, p := range t.Partitions {
-		out.Partitions = append(out.Partitions, Partition{ID: p.Partition, Leader: p.Leader, Epoch: p.LeaderEpoch, Replicas: p.Replicas, ISR: p.ISR, Err: withResource(c.codeError("Metadata", n, p.ErrorCode, nil), fmt.Sprintf("%s-%d", *t.Topic, p.Partition))})
+		err := c.codeError("Metadata", n, p.ErrorCode, nil)
+		if err != nil {
+			err = withResource(err, fmt.Sprintf("%s-%d", *t.Topic, p.Partition))
+		}
+		out.Partitions = append(out.Partitions, Partition{ID: p.Partition, Leader: p.Leader, Epoch: p.LeaderEpoch, Replicas: p.Replicas, ISR: p.ISR, Err: err})
 	}
 	slices.SortFunc(out.Partitions, func(a, b Partition) int { return cmp.Compare(a.ID, b.ID) })
 	return out

@@ -129,6 +129,7 @@ func (cl *cluster) addTopic(t *wire.Topic) {
 	if t.Err != nil {
 		out.UnknownReason = unknownReason(cl.Alias, "Metadata", t.Name, t.Err)
 	}
+	out.Partitions = slices.Grow(out.Partitions, len(t.Partitions))
 	for _, p := range t.Partitions {
 		epoch := snapshot.KnownFact(p.Epoch)
 		if p.Epoch < 0 {

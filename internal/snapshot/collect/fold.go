@@ -134,6 +134,7 @@ type partitionSummarizer struct {
 	pending     syncBatch
 	out         snapshot.PartitionSyncs
 	lastRepeat  snapshot.OffsetSyncRewind
+	reported    int64    // out.Count when the slots in out were last set
 	tail        syncTail // empty unless the summarizer may be resumed
 }
 
@@ -188,13 +189,19 @@ func (o *OffsetSyncSummarizer) Result(start, end int64) snapshot.OffsetSyncSumma
 	out := o.out
 	out.Start, out.End, out.BadRecords = start, end, slices.Clone(out.BadRecords)
 	for _, p := range o.folds {
-		o.queue.enqueue(&p.pending)
+		if len(p.pending.syncs) > 0 {
+			o.queue.enqueue(&p.pending)
+		}
 	}
+	out.Partitions = slices.Grow(out.Partitions, len(o.folds))
 	o.queue.finish()
 	o.rules.report(&out)
 	out.Spacing = o.spacing.result()
 	for _, p := range o.folds {
-		p.pending.stores.report(&p.out, out.TaskStart)
+		if p.reported != p.out.Count { // otherwise the snapshots share the slots, which are never modified
+			p.pending.stores.report(&p.out, out.TaskStart)
+			p.reported = p.out.Count
+		}
 		if p.out.DuplicateEvents > 0 {
 			p.out.LastDuplicateEvent = new(p.lastRepeat)
 		}

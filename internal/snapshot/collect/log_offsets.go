@@ -139,7 +139,13 @@ func shareTopics(g *snapshot.Group) map[string]bool {
 }
 
 func (cl *cluster) logOffsetQueries(names []string) []wire.ListOffsetsQuery {
-	var qs []wire.ListOffsetsQuery
+	partitions := 0
+	for _, n := range names {
+		if t := cl.topics[n]; t != nil {
+			partitions += len(t.Partitions)
+		}
+	}
+	qs := make([]wire.ListOffsetsQuery, 0, 2*partitions)
 	for _, n := range names {
 		t := cl.topics[n]
 		if t == nil || t.UnknownReason != nil {
