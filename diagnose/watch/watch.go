@@ -129,6 +129,7 @@ func (w *Watcher) openIfDue(ctx context.Context) error {
 	w.session, w.series = s, diagnose.NewSeries(w.config.Diagnose)
 	w.startBeside(ctx)
 	s.Request.AllReplicatedTopics = true
+	s.ReadIncrementally()
 	if hasChanged {
 		w.config.Log.Write(Event{Time: w.config.Now(), Kind: "reloaded", Message: "the configuration has changed, and was read again"})
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kube"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/collect"
 )
 
 // Fork returns a session that shares the clients of s, for work beside it with its own Request. Close it before s.
@@ -19,8 +20,12 @@ func (s *Session) Fork() *Session {
 	fork := *s
 	fork.Request.Flows, fork.Request.Clusters = slices.Clone(s.Request.Flows), slices.Clone(s.Request.Clusters)
 	fork.Clients, fork.borrowedClients, fork.isFork = slices.Clip(s.Clients), len(s.Clients), true
+	fork.Request.Cache = nil // it serves one snapshot at a time
 	return &fork
 }
+
+// ReadIncrementally lets each further snapshot read only the records of internal topics that are new since the one before.
+func (s *Session) ReadIncrementally() { s.Request.Cache = &collect.Cache{} }
 
 // HasConfigurationChanged reports whether a configuration file or Kubernetes resource differs from what the session was opened with. One
 // that cannot be read now counts as unchanged.
