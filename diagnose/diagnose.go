@@ -99,8 +99,8 @@ func (o *Options) findOverdue(last *Result, first *snapshot.Snapshot) (*Result, 
 	if err != nil {
 		return nil, err
 	}
-	earlier, compared := *first, *last.Snapshot
-	earlier.Previous, compared.Previous = nil, &earlier
+	compared := *last.Snapshot
+	compared.Previous = withoutPrevious(first)
 	if r, _ := engine.Run(&compared, opts); r.MaxSeverity() == finding.Error {
 		return &Result{r, &compared}, nil
 	}

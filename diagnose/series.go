@@ -34,7 +34,7 @@ func (s *Series) Next(ctx context.Context, from *session.Session) (*Result, erro
 		s.baseline = nil
 		return r, err
 	}
-	s.last = r
+	s.last = &Result{r.Report, withoutPrevious(r.Snapshot)}
 	return s.compareWithBaseline(r)
 }
 
@@ -49,11 +49,16 @@ func (s *Series) compareWithBaseline(r *Result) (*Result, error) {
 			return overdue, err // the baseline stays for as long as it shows an error
 		}
 	}
-	baseline := *r.Snapshot
-	baseline.Previous = nil
-	s.baseline, s.deadline = &baseline, 0
-	for _, f := range flow.NewModel(&baseline).Flows {
+	s.baseline, s.deadline = withoutPrevious(r.Snapshot), 0
+	for _, f := range flow.NewModel(s.baseline).Flows {
 		s.deadline = max(s.deadline, time.Duration(f.CheckpointDeadlineMs()+f.GroupSyncDeadlineMs())*time.Millisecond)
 	}
 	return r, nil
+}
+
+// withoutPrevious returns a copy that does not keep the previous snapshot in memory.
+func withoutPrevious(snap *snapshot.Snapshot) *snapshot.Snapshot {
+	alone := *snap
+	alone.Previous = nil
+	return &alone
 }
