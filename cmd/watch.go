@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"net"
@@ -10,8 +11,10 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/mm2doctor/mm2doctor/diagnose"
+	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/diagnose/watch"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -119,6 +122,7 @@ func (o *diagnoseOptions) watchedOptions() diagnose.Options {
 	o.measuresLag = true
 	opts := o.liveOptions(finding.Error)
 	opts.ValidateSnapshot = nil // a group that --group names may come and go
+	opts.LoadEngineOptions = o.keepLastGood(opts.LoadEngineOptions)
 	if compare := opts.CompareRecords; compare != nil {
 		opts.CompareRecords = func(ctx context.Context, s *session.Session, snap *snapshot.Snapshot, r *finding.Report) error {
 			isUnsettled := func(g finding.GroupOutcome) bool {
@@ -131,6 +135,30 @@ func (o *diagnoseOptions) watchedOptions() diagnose.Options {
 		}
 	}
 	return opts
+}
+
+// keepLastGood calls load only if the settings file or the date has changed, so that its warnings are not repeated. A mistake in the file
+// is an error only at first; later, the previous settings stay in use.
+func (o *diagnoseOptions) keepLastGood(load func() (engine.Options, error)) func() (engine.Options, error) {
+	var good *engine.Options
+	var loadedFrom string
+	return func() (engine.Options, error) {
+		text, err := limit.Configuration.ReadFile(cmp.Or(o.Settings, settingsFile))
+		from := fmt.Sprint(o.now().UTC().Format(time.DateOnly), err, string(text)) // acceptances expire by date
+		if good != nil && from == loadedFrom {
+			return *good, nil
+		}
+		loadedFrom = from
+		switch loaded, err := load(); {
+		case err == nil:
+			good = &loaded
+		case good == nil:
+			return loaded, err
+		default:
+			fmt.Fprintf(term.NewEscapingWriter(o.streams.Err), "the previous settings stay in use: %v\n", err)
+		}
+		return *good, nil
+	}
 }
 
 // serve starts the server if --listen names an address.

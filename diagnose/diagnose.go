@@ -83,25 +83,22 @@ func Run(ctx context.Context, s *session.Session, o Options) (*Result, error) {
 			return before, nil // the deadline cut this diagnosis short; the previous one is complete
 		}
 	}
-	if err != nil || r.Snapshot == first || o.IsAcceptable(r.Report) {
+	if err != nil || r.Snapshot == first || o.IsAcceptable(r.Report) || r.Report.MaxSeverity() == finding.Error {
 		return r, err
 	}
 	return o.findOverdue(r, first)
 }
 
-// findOverdue compares the last snapshot of a wait with its first. Only snapshots that far apart can show that pending work has missed
-// its deadline. The result is kept as it is unless that turns up an error.
+// findOverdue compares a result's snapshot with a much earlier one. Only snapshots that far apart can show that pending work has missed
+// its deadline. The result is kept as it is unless that turns up a further error.
 func (o *Options) findOverdue(last *Result, first *snapshot.Snapshot) (*Result, error) {
-	if last.Report.MaxSeverity() == finding.Error {
-		return last, nil
-	}
 	opts, err := o.LoadEngineOptions()
 	if err != nil {
 		return nil, err
 	}
 	compared := *last.Snapshot
 	compared.Previous = withoutPrevious(first)
-	if r, _ := engine.Run(&compared, opts); r.MaxSeverity() == finding.Error {
+	if r, _ := engine.Run(&compared, opts); !isSubset(errorKeys(r), errorKeys(last.Report)) {
 		return &Result{r, &compared}, nil
 	}
 	return last, nil

@@ -1,9 +1,9 @@
 package diagnose
 
 import (
+	"cmp"
 	"context"
 	"slices"
-	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -14,15 +14,25 @@ import (
 // Series diagnoses the same clusters again and again. Each diagnosis is compared with the one before, and now and then with one that is
 // old enough to show that pending work has missed its deadline.
 type Series struct {
-	options  Options
-	last     *Result            // nil if a cluster could not be read
-	baseline *snapshot.Snapshot // nil until a diagnosis could read all clusters
-	deadline time.Duration      // within which MirrorMaker 2 passes an offset on to the target
+	options   Options
+	last      *Result // nil if a cluster could not be read
+	baselines []baseline
+}
+
+// baseline is an earlier snapshot that shows what has been pending for longer than one of MirrorMaker 2's deadlines.
+type baseline struct {
+	deadlineOf func(*flow.Flow) int64
+	deadlineMs int64              // the longest of all flows
+	snapshot   *snapshot.Snapshot // nil until a diagnosis could read all clusters
+	successor  *snapshot.Snapshot // set while the comparison shows an error, which one event in the past must not keep up for ever
 }
 
 func NewSeries(o Options) *Series {
 	o.setDefaults()
-	return &Series{options: o}
+	return &Series{options: o, baselines: []baseline{
+		{deadlineOf: func(f *flow.Flow) int64 { return f.CheckpointDeadlineMs() + f.GroupSyncDeadlineMs() }},
+		{deadlineOf: func(f *flow.Flow) int64 { return f.GroupDiscoveryDeadlineMs() + f.GroupSyncDeadlineMs() }},
+	}}
 }
 
 // Next returns the next diagnosis.
@@ -31,27 +41,43 @@ func (s *Series) Next(ctx context.Context, from *session.Session) (*Result, erro
 	s.last = nil
 	r, err := s.options.diagnoseOnce(ctx, from, last)
 	if err != nil || slices.ContainsFunc(r.Report.Flows, func(f finding.FlowInfo) bool { return !f.IsReadable }) {
-		s.baseline = nil
+		for i := range s.baselines { // MirrorMaker 2 may not have reached the cluster either
+			s.baselines[i].snapshot, s.baselines[i].successor = nil, nil
+		}
 		return r, err
 	}
 	s.last = &Result{r.Report, withoutPrevious(r.Snapshot)}
-	return s.compareWithBaseline(r)
+	return s.compareWithBaselines(r)
 }
 
-// compareWithBaseline returns r, or a result with errors if work that was pending in the baseline has missed its deadline.
-func (s *Series) compareWithBaseline(r *Result) (*Result, error) {
-	if s.baseline != nil {
-		if time.Duration(r.Snapshot.StartedAt-s.baseline.TakenAt)*time.Millisecond < s.deadline {
-			return r, nil
-		}
-		overdue, err := s.options.findOverdue(r, s.baseline)
-		if overdue != r {
-			return overdue, err // the baseline stays for as long as it shows an error
+// compareWithBaselines returns r, or a result with further errors if work that was pending in a baseline has missed its deadline.
+func (s *Series) compareWithBaselines(r *Result) (_ *Result, err error) {
+	for i := range s.baselines {
+		if r, err = s.baselines[i].compare(&s.options, r); err != nil {
+			return nil, err
 		}
 	}
-	s.baseline, s.deadline = withoutPrevious(r.Snapshot), 0
-	for _, f := range flow.NewModel(s.baseline).Flows {
-		s.deadline = max(s.deadline, time.Duration(f.CheckpointDeadlineMs()+f.GroupSyncDeadlineMs())*time.Millisecond)
+	return r, nil
+}
+
+func (b *baseline) compare(o *Options, r *Result) (*Result, error) {
+	now := withoutPrevious(r.Snapshot)
+	isDue := func(earlier *snapshot.Snapshot) bool { return now.StartedAt-earlier.TakenAt >= b.deadlineMs }
+	if b.successor != nil && isDue(b.successor) {
+		b.snapshot, b.successor = b.successor, nil
+	}
+	if b.snapshot != nil {
+		if !isDue(b.snapshot) {
+			return r, nil
+		}
+		if overdue, err := o.findOverdue(r, b.snapshot); overdue != r {
+			b.successor = cmp.Or(b.successor, now)
+			return overdue, err
+		}
+	}
+	b.snapshot, b.successor, b.deadlineMs = now, nil, 0
+	for _, f := range flow.NewModel(now).Flows {
+		b.deadlineMs = max(b.deadlineMs, b.deadlineOf(f))
 	}
 	return r, nil
 }

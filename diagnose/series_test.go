@@ -1,29 +1,53 @@
 package diagnose
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
-	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-func TestSeriesReportsPendingWorkThatLasts(t *testing.T) {
-	const undiscoveredGroup = "fixtures/codes/MM2D-205/bundle.json"
-	s := NewSeries(Options{})
-	for _, round := range []struct {
-		agoMs int64
-		want  finding.Verdict
-	}{{5 * flows.Minute, finding.VerdictHealthy}, {5*flows.Minute - 3000, finding.VerdictHealthy}, {3000, finding.VerdictBroken}, {0, finding.VerdictBroken}} {
-		snap := flows.ReadSnapshot(t, undiscoveredGroup)
+// verdicts diagnoses the same state, with a group that MirrorMaker 2 has not discovered, at each of the given times.
+func verdicts(t *testing.T, s *Series, edit func(*snapshot.Snapshot), minutesAgo ...float64) (out []string) {
+	for _, minutes := range minutesAgo {
+		snap := flows.ReadSnapshot(t, "fixtures/codes/MM2D-205/bundle.json")
+		edit(snap)
 		report, _ := engine.Run(snap, engine.Options{})
-		snap.StartedAt, snap.TakenAt = snap.StartedAt-round.agoMs, snap.TakenAt-round.agoMs
-		got, err := s.compareWithBaseline(&Result{report, snap})
+		agoMs := int64(minutes * 60_000)
+		snap.StartedAt, snap.TakenAt = snap.StartedAt-agoMs, snap.TakenAt-agoMs
+		got, err := s.compareWithBaselines(&Result{report, snap})
 		if err != nil {
 			t.Fatal(err)
 		}
-		if r := got.Report; r.Summary.Verdict != round.want || r.Findings[0].Code != 205 {
-			t.Errorf("%d ms ago: %s, %v; want %s, MM2D-205", round.agoMs, r.Summary.Verdict, r.Findings[0].Code, round.want)
+		out = append(out, string(got.Report.Summary.Verdict)+" "+got.Report.Findings[0].CodeText)
+	}
+	return out
+}
+
+func TestSeriesReportsPendingWorkThatLasts(t *testing.T) {
+	s := NewSeries(Options{})
+	got := verdicts(t, s, func(*snapshot.Snapshot) {}, 5, 4.95, 3, 0.05, 0)
+	if want := []string{"healthy MM2D-205", "healthy MM2D-205", "broken MM2D-205", "broken MM2D-205", "broken MM2D-205"}; !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
+	}
+	now := flows.ReadSnapshot(t, "fixtures/codes/MM2D-205/bundle.json").TakenAt
+	if age := now - s.baselines[0].snapshot.TakenAt; age > 3*flows.Minute {
+		t.Errorf("the baseline that shows the error is %d ms old", age)
+	}
+}
+
+// By default, groups are discovered far less often than checkpoints are emitted.
+func TestSeriesWaitsForSlowGroupDiscovery(t *testing.T) {
+	got := verdicts(t, NewSeries(Options{}), func(snap *snapshot.Snapshot) {
+		for _, config := range []*snapshot.Fact[snapshot.ConnectorConfigs]{&snap.Flows[0].FileConfig, &snap.Flows[0].RunningConfig} {
+			c := config.ValueOr(snapshot.ConnectorConfigs{})
+			flows.SetConfig(&c.Checkpoint, "refresh.groups.interval.seconds", "600")
+			*config = snapshot.KnownFact(c)
 		}
+	}, 12, 10, 8, 6, 4, 0)
+	if want := append(slices.Repeat([]string{"healthy MM2D-205"}, 5), "broken MM2D-205"); !slices.Equal(got, want) {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }

@@ -35,6 +35,8 @@ const (
 	maxObservations = 64
 	// stallAfterMs is longer than a healthy task takes to poll, even while its consumer looks for a new leader.
 	stallAfterMs = 20_000
+	// maxAgeErrorMs is how recently records without a timestamp must have arrived to count as new.
+	maxAgeErrorMs = 60_000
 	// forgetAfterMs keeps the history of a partition through an outage of its cluster, but not for ever after its topic was deleted.
 	forgetAfterMs = 3_600_000
 )
@@ -60,12 +62,17 @@ func (h *partitionHistory) refine(p *finding.PartitionLag, nowMs int64) {
 	hasAdvanced := next != lastNext || p.TargetEnd != h.last.TargetEnd
 	h.hasGaps = h.hasGaps || next-lastNext != p.TargetEnd-h.last.TargetEnd
 	h.wasCaughtUp = h.wasCaughtUp || p.Offsets == 0 && p.TargetEnd > 0
+	if p.Offsets == 0 {
+		h.floorMs = nowMs
+	} else if next >= h.last.SourceEnd {
+		h.floorMs = h.seenMs
+	}
 	h.last, h.seenMs = *p, nowMs
-	if p.Records == 0 && p.Offsets > 1 && h.wasCaughtUp && !h.hasGaps { // one offset may still be the first marker
+	if p.Records == 0 && p.Offsets > 1 && h.wasCaughtUp && !h.hasGaps && !p.MayBeFiltered { // one offset may still be the first marker
 		p.Records, p.AgeMs = p.Offsets, snapshot.Fact[int64]{}
 	}
 	if p.Records == 0 {
-		h.waiting, h.floorMs, h.standingMs = nil, nowMs, 0
+		h.waiting, h.standingMs = nil, 0
 		return
 	}
 	if hasAdvanced || h.standingMs == 0 {
@@ -79,7 +86,7 @@ func (h *partitionHistory) refine(p *finding.PartitionLag, nowMs int64) {
 	if h.floorMs > 0 {
 		most = nowMs - h.floorMs
 	}
-	if p.AgeMs.Known() || least > 0 || h.floorMs > 0 {
+	if p.AgeMs.Known() || least > 0 || most <= maxAgeErrorMs {
 		p.AgeMs = snapshot.KnownFact(min(max(p.AgeMs.ValueOr(0), least), most))
 	}
 }
@@ -87,7 +94,7 @@ func (h *partitionHistory) refine(p *finding.PartitionLag, nowMs int64) {
 // observe adds a log end, and drops those that replication has reached. next is below end.
 func (h *partitionHistory) observe(end, next, nowMs int64) {
 	for len(h.waiting) > 0 && h.waiting[0].end <= next {
-		h.floorMs, h.waiting = h.waiting[0].timeMs, h.waiting[1:]
+		h.floorMs, h.waiting = max(h.floorMs, h.waiting[0].timeMs), h.waiting[1:]
 	}
 	if len(h.waiting) == maxObservations { // without every second one, both bounds still hold
 		for i := range maxObservations / 2 {

@@ -53,6 +53,12 @@ func TestLagHistory(t *testing.T) {
 		"an aborted transaction at the end": {
 			{100, 0, 40, 100, 0, "0 records, 0 s"}, {111, 1, 48, 100, 0, "0 records, 0 s"}, {131, 21, 48, 100, 0, "0 records, 0 s"},
 			{131, 21, 48, 100, 0, "0 records, 0 s"}},
+		"a backlog that grew within the allowance": {
+			{100, 1, 40, 100, 0, "0 records, 0 s"}, {150, 51, 40, 100, 0, "0 records, 0 s"}, {190, 91, 40, 100, 0, "0 records, 0 s"},
+			{230, 131, 40, 100, 85, "131 records, 85 s"}},
+		"the same without a timestamp": {
+			{100, 0, 40, 100, 0, "0 records, 0 s"}, {111, 1, 48, 100, 0, "0 records, 0 s"}, {150, 40, 48, 100, 0, "0 records, 0 s"},
+			{230, 120, 48, 100, 0, "120 records"}},
 		"a recreated topic": {{900, 500, 400, 0, 0, "500 records"}, {20, 20, 400, 0, 0, "20 records"}},
 	} {
 		h := lagHistory{}
@@ -79,5 +85,16 @@ func TestLagHistoryIsBounded(t *testing.T) {
 	}
 	if h.refine(nil, 1e12+30_000*rounds+forgetAfterMs+1); len(h) != 0 {
 		t.Error("the history of a deleted topic stays")
+	}
+}
+
+func TestFilteredRecordsDoNotStall(t *testing.T) {
+	h := lagHistory{}
+	for i, dropped := range []int64{0, 3, 3} {
+		lag := []finding.PartitionLag{step{sourceEnd: 100 + dropped, offsets: dropped, targetEnd: 100, allowance: 100}.lag()}
+		lag[0].MayBeFiltered = true
+		if h.refine(lag, 1e12+30_000*int64(i)); describe(lag[0]) != "0 records, 0 s" {
+			t.Errorf("snapshot %d: %s", i, describe(lag[0]))
+		}
 	}
 }

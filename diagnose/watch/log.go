@@ -118,7 +118,8 @@ func (l *Log) findingChanges(r *finding.Report) (events []Event) {
 		if _, lasts := current[key]; lasts {
 			continue
 		}
-		if len(r.Flows) == 0 || slices.ContainsFunc(r.Flows, func(f finding.FlowInfo) bool { return f.Name == e.Flow && !f.IsReadable }) {
+		mayHide := func(f finding.FlowInfo) bool { return !f.IsReadable && (f.Name == e.Flow || e.Flow == "") }
+		if len(r.Flows) == 0 || slices.ContainsFunc(r.Flows, mayHide) {
 			current[key] = e
 			continue
 		}

@@ -111,11 +111,11 @@ func (w *Watcher) round(ctx context.Context) *Status {
 	return status
 }
 
-// openIfDue opens a session if there is none, if the configuration has changed, or if the flows could not be found yet. After a failure
+// openIfDue opens a session if there is none, if the configuration has changed, or if it lacks flows or a Secret. After a failure
 // the old session stays in use.
 func (w *Watcher) openIfDue(ctx context.Context) error {
 	hasChanged := w.session != nil && w.session.HasConfigurationChanged(ctx)
-	if w.session != nil && !hasChanged && !w.session.LacksFlows() {
+	if w.session != nil && !hasChanged && !w.session.IsIncomplete() {
 		return nil
 	}
 	s, err := w.config.Open(ctx)

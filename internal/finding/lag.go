@@ -16,6 +16,8 @@ type PartitionLag struct {
 	SourceEnd, TargetEnd int64 // log end offsets; TargetEnd is 0 for a partition that does not exist
 	// Offsets counts the source offsets that replication has not passed. They may be transaction markers or aborted records.
 	Offsets int64
+	// MayBeFiltered is set if the connector may drop any record, as a transform does.
+	MayBeFiltered bool
 	// Records equals Offsets, or is 0 if so few may all be without a record to replicate.
 	Records int64
 	// AgeMs is how long the oldest of these records has waited. It is 0 if there is none.

@@ -42,6 +42,7 @@ func (row GroupPartition) measureLag() finding.PartitionLag {
 	}
 	lag.IsKnown, lag.SourceEnd, lag.Offsets = true, end, max(0, end-next)
 	lag.TargetEnd, _ = row.TargetLogEndOffset()
+	lag.MayBeFiltered = row.Flow.MayDropRecords()
 	if lag.Offsets <= row.trailingGapAllowance() {
 		lag.AgeMs = snapshot.KnownFact[int64](0)
 		return lag

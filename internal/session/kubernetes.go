@@ -90,6 +90,7 @@ func (e secretError) CauseAndFix() (why, next string) {
 
 // openWithoutSecret returns a cluster to which every connection fails with the reason, so that the other cluster is still read.
 func (o *Config) openWithoutSecret(s *Session, inputs *input.LoadedFiles, alias string, addrs []string, reason secretError) (collect.Cluster, error) {
+	s.lacksSecret = true
 	s.dialers[alias] = func(context.Context, string, string) (net.Conn, error) { return nil, reason }
 	for _, c := range inputs.Deployment.Clusters {
 		if c.Alias == alias && len(addrs) == 0 {

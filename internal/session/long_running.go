@@ -48,10 +48,12 @@ func (s *Session) HasConfigurationChanged(ctx context.Context) bool {
 	})
 }
 
-// LacksFlows reports whether opening the session again may find more flows: they were to be discovered, and a cluster or Connect worker
-// was absent or had none yet.
-func (s *Session) LacksFlows() bool {
-	return !s.isFork && len(s.configFiles) == 0 && (len(s.Request.Flows) == 0 || len(s.Request.UnknownReasons) > 0)
+// IsIncomplete reports whether opening the session again may give more: a Secret could not be read, or flows were to be discovered, and a
+// cluster or Connect worker was absent or had none yet.
+func (s *Session) IsIncomplete() bool {
+	r := &s.Request
+	lacksFlows := len(r.Flows) == 0 && r.Connect != nil || len(s.configFiles) == 0 && (len(r.Flows) == 0 || len(r.UnknownReasons) > 0)
+	return !s.isFork && (s.lacksSecret || lacksFlows)
 }
 
 // MayPass reports whether an error of Open or of a diagnosis can go away by itself, unlike a mistake in the input.

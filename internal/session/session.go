@@ -53,6 +53,7 @@ type Session struct {
 	// ReadPodLogs makes each snapshot include the status and the pods' logs of a configuration given as kmm2/NAME.
 	ReadPodLogs     bool
 	configFiles     []lint.File
+	lacksSecret     bool
 	isFork          bool
 	borrowedClients int                      // the first of Clients belong to the session that this one is a fork of
 	dialers         map[string]wire.DialFunc // by cluster alias; none for plain TCP

@@ -17,12 +17,12 @@ cat "$tmp/pss.key" "$tmp/pss.crt" >pss.pem
 for type in jks pkcs12; do
   ext=${type/pkcs12/p12}
   for ca in negative brainpool; do
-    for alias in $ca one; do kt -keystore $ca.$ext -storetype $type -importcert -alias $alias -file "$tmp/$alias.crt"; done
+    for alias in $ca one; do kt -keystore "$ca.$ext" -storetype $type -importcert -alias "$alias" -file "$tmp/$alias.crt"; done
   done
   for alias in one two; do
-    kt -keystore two-keys.$ext -storetype $type -keypass store-pass -genkeypair -keyalg EC -alias $alias -dname CN=$alias -validity 36500
+    kt -keystore "two-keys.$ext" -storetype $type -keypass store-pass -genkeypair -keyalg EC -alias $alias -dname CN=$alias -validity 36500
   done
-  kt -keystore pss.$ext -storetype $type -keypass store-pass -genkeypair -keyalg RSASSA-PSS -alias pss -dname CN=pss -validity 36500
+  kt -keystore "pss.$ext" -storetype $type -keypass store-pass -genkeypair -keyalg RSASSA-PSS -alias pss -dname CN=pss -validity 36500
 done
 kt -keystore secret-key.p12 -importcert -alias one -file "$tmp/one.crt"
 kt -keystore secret-key.p12 -genseckey -keyalg AES -keysize 128 -alias secret
@@ -53,6 +53,6 @@ def ber(der, depth=0):
 sys.stdout.buffer.write(ber(open(sys.argv[1], "rb").read()))
 PY
 for store in *.jks *.p12; do
-  password=store-pass; [ "$store" != empty.p12 ] || password=
+  password='store-pass'; [ "$store" != empty.p12 ] || password=
   keytool -list -keystore "$store" -storepass "$password" 2>/dev/null | grep "Your keystore contains" | sed "s/^/$store: /"
 done

@@ -1,0 +1,28 @@
+package cmd
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/term"
+)
+
+func TestWatchKeepsItsSettingsAfterAMistake(t *testing.T) {
+	var stderr strings.Builder
+	o := &diagnoseOptions{commonOptions: newCommonOptions(&term.Streams{Err: &stderr}), Settings: filepath.Join(t.TempDir(), "settings.yaml")}
+	load := o.watchedOptions().LoadEngineOptions
+	const good, bad = "severity:\n  MM2D-402: info\n", "severity: [\n"
+	for i, text := range []string{bad, good, bad, bad} {
+		if err := os.WriteFile(o.Settings, []byte(text), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if opts, err := load(); (err != nil) != (i == 0) || i > 0 && opts.SeverityOverride == nil {
+			t.Errorf("version %d: %v, %+v", i, err, opts)
+		}
+	}
+	if n := strings.Count(stderr.String(), "the previous settings stay in use"); n != 1 {
+		t.Errorf("reported %d times: %s", n, &stderr)
+	}
+}
