@@ -73,7 +73,7 @@ func (o *watchOptions) validate() error {
 	case o.Interval < minWatchInterval:
 		return usageError("--interval %s: must be at least %s", o.Interval, minWatchInterval)
 	case o.Format != "text" && o.Format != "json":
-		return usageError("-o %s: watch writes its log to standard output, as text or json; for a file, use diagnose -o %[1]s=FILE", o.Format)
+		return usageError("-o %s: watch writes its log to standard output, as text or json; for a report in a file, use diagnose -o html=FILE", o.Format)
 	case o.Deadline != 0:
 		return usageError("--deadline: watch runs until it is stopped; use diagnose for one run, or --timeout to limit the wait for a broker")
 	case o.MaxDuplicates < 0:
@@ -101,20 +101,23 @@ func runWatch(ctx context.Context, o *watchOptions) error {
 	ignoreClosedPipe()
 	log := &watch.Log{Writer: term.NewEscapingWriter(term.NewWorkflowCommandGuard(o.streams.Out)), JSON: o.Format == "json"}
 	config := watch.Config{Interval: o.Interval, Diagnose: o.watchedOptions(), Log: log, Now: o.now, Sleep: o.sleep, Open: o.connect}
+	server := &watch.Server{}
 	if o.State != "" {
-		if config.Open, config.Beside, err = o.stateKeeper(log); err != nil {
+		keeper, err := newStateKeeper(o, log)
+		if err != nil {
 			return err
 		}
+		config.Open, config.Beside, server.WriteOwnMetrics = keeper.open, keeper.run, keeper.writeMetrics
 	}
-	watcher := watch.New(config)
-	stop, err := serve(o.Listen, &watch.Server{Watcher: watcher}, func(addr net.Addr) {
+	server.Watcher = watch.New(config)
+	stop, err := serve(o.Listen, server, func(addr net.Addr) {
 		fmt.Fprintf(o.streams.Err, "page at http://%s/, metrics at /metrics, health at /healthz\n", addr)
 	})
 	if err != nil {
 		return err
 	}
 	defer stop()
-	return watcher.Run(ctx)
+	return server.Watcher.Run(ctx)
 }
 
 // watchedOptions returns the options of a diagnosis that is repeated for a long time.

@@ -3,70 +3,97 @@ package cmd
 import (
 	"context"
 	"fmt"
+	"io"
+	"sync/atomic"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/watch"
+	"github.com/mm2doctor/mm2doctor/internal/prometheus"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 )
 
-// stateKeeper returns the two functions of a watch.Config with which watch --state keeps its file: it runs the rounds of follow without
-// their writes.
-func (o *watchOptions) stateKeeper(log *watch.Log) (
-	open func(context.Context) (*session.Session, error), beside func(context.Context, *session.Session), err error) {
-	f := &followOptions{State: o.State}
-	f.commonOptions, f.ReadBudget = o.commonOptions, followBudget
-	if _, err := f.config(); err != nil { // refuse a foreign file at once
-		return nil, nil, err
-	}
-	open = func(ctx context.Context) (*session.Session, error) {
-		s, err := o.connect(ctx)
-		if err == nil && len(s.Flows()) > 1 {
-			s.Close()
-			return nil, usageError("--state keeps the offsets of one flow, and there are %d; add --flow, and run watch once for each", len(s.Flows()))
-		}
-		return s, err
-	}
-	last := ""
-	report := func(message string) {
-		if message != last {
-			log.Write(watch.Event{Time: o.now(), Kind: "state", Message: message})
-		}
-		last = message
-	}
-	beside = func(ctx context.Context, s *session.Session) {
-		for ctx.Err() == nil {
-			if err := f.keepState(ctx, s, o.Interval, report); ctx.Err() == nil {
-				report(fmt.Sprintf("%s is not kept up to date: %v; trying again", o.State, err))
-				_ = o.sleep(ctx, o.Interval) // the loop ends if ctx does
-			}
-		}
-	}
-	return open, beside, nil
+// stateKeeper keeps the file of watch --state: it runs the rounds of follow without their writes.
+type stateKeeper struct {
+	watch  *watchOptions
+	follow *followOptions
+	log    *watch.Log
+
+	lastSave  atomic.Pointer[stateSave]
+	isFailing *bool // nil until the first round has been logged
 }
 
-// keepState saves translated offsets at every interval until ctx ends. It returns early only if it cannot begin.
-func (o *followOptions) keepState(ctx context.Context, s *session.Session, interval time.Duration, report func(string)) error {
-	config, err := o.config()
+type stateSave struct {
+	flow string
+	time time.Time
+}
+
+func newStateKeeper(o *watchOptions, log *watch.Log) (*stateKeeper, error) {
+	f := &followOptions{State: o.State}
+	f.commonOptions, f.ReadBudget = o.commonOptions, followBudget
+	_, err := f.config() // refuse a foreign file at once
+	return &stateKeeper{watch: o, follow: f, log: log}, err
+}
+
+func (k *stateKeeper) open(ctx context.Context) (*session.Session, error) {
+	s, err := k.watch.connect(ctx)
+	if err == nil && len(s.Flows()) > 1 {
+		s.Close()
+		return nil, usageError("--state keeps the offsets of one flow, and there are %d; add --flow, and run watch once for each", len(s.Flows()))
+	}
+	return s, err
+}
+
+func (k *stateKeeper) run(ctx context.Context, s *session.Session) {
+	for ctx.Err() == nil {
+		if err := k.runRounds(ctx, s); ctx.Err() == nil {
+			k.report(err)
+			_ = k.watch.sleep(ctx, k.watch.Interval) // the loop ends if ctx does
+		}
+	}
+}
+
+// runRounds saves translated offsets at every interval until ctx ends. It returns early only if it cannot begin.
+func (k *stateKeeper) runRounds(ctx context.Context, s *session.Session) error {
+	config, err := k.follow.config()
 	if err != nil {
 		return err
 	}
 	s = s.Fork() // planning changes a session's flows
 	defer s.Close()
-	f, _, err := o.newFollower(ctx, s, config)
+	f, _, err := k.follow.newFollower(ctx, s, config)
 	if err != nil {
 		return err
 	}
 	for {
 		round := f.SyncOnce(ctx)
-		switch {
-		case ctx.Err() != nil:
-		case round.Err != nil:
-			report(fmt.Sprintf("%s keeps its last offsets: %v", o.State, round.Err))
-		default:
-			report(o.State + " is kept up to date")
-		}
-		if o.sleep(ctx, max(interval-round.Duration, interval/10)) != nil {
+		if ctx.Err() != nil {
 			return nil
 		}
+		if k.report(round.Err); round.Err == nil {
+			k.lastSave.Store(&stateSave{s.Flows()[0].Name(), k.watch.now()})
+		}
+		if k.watch.sleep(ctx, max(k.watch.Interval-round.Duration, k.watch.Interval/10)) != nil {
+			return nil
+		}
+	}
+}
+
+// report logs when rounds begin to fail, and when they succeed again.
+func (k *stateKeeper) report(err error) {
+	if k.isFailing != nil && *k.isFailing == (err != nil) {
+		return
+	}
+	k.isFailing = new(err != nil)
+	message := k.watch.State + " is kept up to date"
+	if err != nil {
+		message = fmt.Sprintf("%s is not kept up to date: %v; trying again", k.watch.State, err)
+	}
+	k.log.Write(watch.Event{Time: k.watch.now(), Kind: "state", Message: message})
+}
+
+func (k *stateKeeper) writeMetrics(w io.Writer) {
+	if save := k.lastSave.Load(); save != nil {
+		gauge := prometheus.Gauge(w, "mm2doctor_state_last_success_timestamp_seconds", "When the state file was last brought up to date.")
+		gauge.Add(float64(save.time.Unix()), save.flow)
 	}
 }

@@ -19,6 +19,7 @@ type Event struct {
 	Time     time.Time `json:"time"`
 	Kind     string    `json:"event"` // verdict, found, cleared, stalled, advancing, failed, reloaded or state
 	Flow     string    `json:"flow,omitempty"`
+	Cluster  string    `json:"cluster,omitempty"`
 	Verdict  string    `json:"verdict,omitempty"`
 	Code     string    `json:"code,omitempty"`
 	Severity string    `json:"severity,omitempty"`
@@ -106,9 +107,10 @@ func (l *Log) findingChanges(r *finding.Report) (events []Event) {
 		}
 		message := f.Cause
 		if len(f.Fixes) > 0 {
-			message += " Fix: " + f.Fixes[0].Text
+			message += ". Fix: " + f.Fixes[0].Text
 		}
-		current[key] = Event{Kind: "found", Flow: f.Flow, Code: f.CodeText, Severity: f.Severity.String(), Message: message}
+		current[key] = Event{Kind: "found", Flow: f.Flow, Cluster: f.Subject.Cluster, Code: f.CodeText, Severity: f.Severity.String(),
+			Message: message}
 		if _, wasLogged := l.findings[key]; !wasLogged {
 			events = append(events, current[key])
 		}
@@ -123,7 +125,9 @@ func (l *Log) findingChanges(r *finding.Report) (events []Event) {
 			current[key] = e
 			continue
 		}
-		e.Kind, e.Message = "cleared", "no longer found"
+		if e.Kind, e.Message = "cleared", "no longer found"; e.Cluster != "" {
+			e.Message += " on " + e.Cluster
+		}
 		events = append(events, e)
 	}
 	l.findings = current

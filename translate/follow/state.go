@@ -92,7 +92,7 @@ func (f *Follower) store(now time.Time, changed bool) error {
 	s.UsedOnTarget, s.FailedOver = append(s.UsedOnTarget, f.unselected.UsedOnTarget...), append(s.FailedOver, f.unselected.FailedOver...)
 	if err := f.config.SaveState(s); err != nil {
 		f.storedAt = time.Time{}
-		return fmt.Errorf("the state file cannot be written and is becoming stale: %w; the groups are still followed", err)
+		return fmt.Errorf("the state file cannot be written and is becoming stale: %w", err)
 	}
 	f.storedAt = now
 	return nil
