@@ -93,7 +93,7 @@ func (k *stateKeeper) report(err error) {
 
 func (k *stateKeeper) writeMetrics(w io.Writer) {
 	if save := k.lastSave.Load(); save != nil {
-		gauge := prometheus.Gauge(w, "mm2doctor_state_last_success_timestamp_seconds", "When the state file was last brought up to date.")
+		gauge := prometheus.Gauge(w, "state_last_success_timestamp_seconds", "When the state file was last brought up to date.")
 		gauge.Add(float64(save.time.Unix()), save.flow)
 	}
 }

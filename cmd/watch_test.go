@@ -5,6 +5,7 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
@@ -24,5 +25,17 @@ func TestWatchKeepsItsSettingsAfterAMistake(t *testing.T) {
 	}
 	if n := strings.Count(stderr.String(), "the previous settings stay in use"); n != 1 {
 		t.Errorf("reported %d times: %s", n, &stderr)
+	}
+}
+
+func TestStateMetricIsAbsentUntilTheFirstSave(t *testing.T) {
+	var k stateKeeper
+	var out strings.Builder
+	if k.writeMetrics(&out); out.Len() > 0 {
+		t.Errorf("before the first save: %s", &out)
+	}
+	k.lastSave.Store(&stateSave{"a->b", time.Unix(1700, 0)})
+	if k.writeMetrics(&out); !strings.HasSuffix(out.String(), "\nmm2doctor_state_last_success_timestamp_seconds{flow=\"a->b\"} 1700\n") {
+		t.Errorf("after it: %s", &out)
 	}
 }
