@@ -26,6 +26,12 @@ func newFamily(w io.Writer, name, kind, help string) *Family {
 	return &Family{w, name, fmt.Sprintf("# HELP %s %s\n# TYPE %s %s\n", name, help, name, kind)}
 }
 
+// Declare writes the name and type of the metric at once, so that they appear even without a series.
+func (f *Family) Declare() {
+	fmt.Fprint(f.w, f.header)
+	f.header = ""
+}
+
 var labelEscaper = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`)
 
 // Add writes one series. labels are further names and values, in turn.

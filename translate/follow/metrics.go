@@ -101,11 +101,13 @@ func (m *Monitor) WriteMetrics(w io.Writer) {
 	slices.SortStableFunc(unwell, func(a, b GroupReport) int { return cmp.Compare(b.State.rank(), a.State.rank()) })
 	unwell = unwell[:min(len(unwell), maxGroupSeries)]
 	age := prometheus.Gauge(w, "follow_group_age_seconds", "Time since an unhealthy group's target offsets were last in sync with the source.")
+	age.Declare()
 	for _, g := range unwell {
 		age.Add(seconds(now.Sub(g.LastInSync)), m.Flow, "group", g.ID, "state", string(g.State))
 	}
 	distance := prometheus.Gauge(w, "follow_group_distance_offsets",
 		"Distance between an unhealthy group's target offsets and its translated offsets; absent if unknown.")
+	distance.Declare()
 	for _, g := range unwell {
 		if g.OffsetDistance != unknownDistance {
 			distance.Add(float64(g.OffsetDistance), m.Flow, "group", g.ID, "state", string(g.State))

@@ -46,3 +46,15 @@ func TestMonitor(t *testing.T) {
 	get("/healthz", 503, "the last successful round started 15s ago")
 	get("/metrics", 200, `_up{flow="a->b"} 0`, `_oldest_position_age_seconds{flow="a->b"} 75`)
 }
+
+func TestGroupMetricsAreDeclaredWithoutSeries(t *testing.T) {
+	m := &Monitor{Flow: "a->b", Interval: time.Second, Now: time.Now}
+	m.Observe(&Report{})
+	var out strings.Builder
+	m.WriteMetrics(&out)
+	for _, name := range []string{"age_seconds", "distance_offsets"} {
+		if !strings.Contains(out.String(), "# TYPE mm2doctor_follow_group_"+name+" gauge\n") {
+			t.Errorf("no %s in:\n%s", name, &out)
+		}
+	}
+}
