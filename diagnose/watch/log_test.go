@@ -1,0 +1,30 @@
+package watch
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+)
+
+func TestFindingAboutAClusterDoesNotClearWhileItIsDown(t *testing.T) {
+	var out strings.Builder
+	l := &Log{Writer: &out}
+	found := finding.Finding{ID: "MM2D-003", CodeText: "MM2D-003", Severity: finding.Warning, Cause: "a read was denied"}
+	found.Subject.Cluster = "a"
+	for i, round := range []struct {
+		isReadable bool
+		findings   []finding.Finding
+		want       string
+	}{
+		{true, []finding.Finding{found}, "WARNING MM2D-003: a read was denied\n"},
+		{false, nil, ""},
+		{true, nil, "CLEARED MM2D-003: no longer found on a\n"},
+	} {
+		out.Reset()
+		l.writeChanges(&Status{Report: &finding.Report{Flows: []finding.FlowInfo{{Name: "a->b", IsReadable: round.isReadable}}, Findings: round.findings}})
+		if _, got, _ := strings.Cut(out.String(), "Z "); got != round.want {
+			t.Errorf("round %d: %q, want %q", i, got, round.want)
+		}
+	}
+}
