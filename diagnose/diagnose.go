@@ -97,7 +97,7 @@ func (o *Options) findOverdue(last *Result, first *snapshot.Snapshot) (*Result, 
 		return nil, err
 	}
 	compared := *last.Snapshot
-	compared.Previous = withoutPrevious(first)
+	compared.Previous = first.WithoutPrevious()
 	if r, _ := engine.Run(&compared, opts); !isSubset(errorKeys(r), errorKeys(last.Report)) {
 		return &Result{r, &compared}, nil
 	}

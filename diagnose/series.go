@@ -46,7 +46,7 @@ func (s *Series) Next(ctx context.Context, from *session.Session) (*Result, erro
 		}
 		return r, err
 	}
-	s.last = &Result{r.Report, withoutPrevious(r.Snapshot)}
+	s.last = &Result{r.Report, r.Snapshot.WithoutPrevious()}
 	return s.compareWithBaselines(r)
 }
 
@@ -61,7 +61,7 @@ func (s *Series) compareWithBaselines(r *Result) (_ *Result, err error) {
 }
 
 func (b *baseline) compare(o *Options, r *Result) (*Result, error) {
-	now := withoutPrevious(r.Snapshot)
+	now := r.Snapshot.WithoutPrevious()
 	isDue := func(earlier *snapshot.Snapshot) bool { return now.StartedAt-earlier.TakenAt >= b.deadlineMs }
 	if b.successor != nil && isDue(b.successor) {
 		b.snapshot, b.successor = b.successor, nil
@@ -80,11 +80,4 @@ func (b *baseline) compare(o *Options, r *Result) (*Result, error) {
 		b.deadlineMs = max(b.deadlineMs, b.deadlineOf(f))
 	}
 	return r, nil
-}
-
-// withoutPrevious returns a copy that does not keep the previous snapshot in memory.
-func withoutPrevious(snap *snapshot.Snapshot) *snapshot.Snapshot {
-	alone := *snap
-	alone.Previous = nil
-	return &alone
 }

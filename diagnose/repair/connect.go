@@ -93,7 +93,7 @@ func setByREST(f *flow.Flow, on []string, values finding.NamedValues) []finding.
 	for _, v := range values {
 		asMap[v.Name] = fmt.Sprint(v.Value)
 	}
-	change := jsonText(asMap)
+	change := finding.JSONText(asMap)
 	return stepPerConnector(on, func(c string) finding.FixStep {
 		if c == flow.WorkerComponent {
 			return finding.FixStep{Text: "set it in the properties file of every Connect worker, then restart the workers one at a time", File: "properties file of each worker", Properties: values,

@@ -62,7 +62,7 @@ func TestStrimziPatchForSetting(t *testing.T) {
 			}
 			var got []string
 			for _, o := range ops[1:] {
-				got = append(got, o.Path+"="+jsonText(o.Value))
+				got = append(got, o.Path+"="+finding.JSONText(o.Value))
 				if o.Op != "add" {
 					t.Errorf("%+v", o)
 				}

@@ -106,7 +106,7 @@ type deleteSourceOffsets []flow.GroupPartition
 func (s deleteSourceOffsets) render(d *deployment, f *flow.Flow) []finding.FixStep {
 	keys := make([]string, len(s))
 	for i, p := range s {
-		keys[i] = jsonText(map[string]any{"cluster": f.Source, "partition": p.Part, "topic": p.Topic})
+		keys[i] = finding.JSONText(map[string]any{"cluster": f.Source, "partition": p.Part, "topic": p.Topic})
 	}
 	step := d.deleteSourceOffsets(f, keys)
 	step.Text = "delete the stored source offsets" + step.Text

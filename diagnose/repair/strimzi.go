@@ -1,9 +1,7 @@
 package repair
 
 import (
-	"bytes"
 	"cmp"
-	"encoding/json"
 	"fmt"
 	"maps"
 	"slices"
@@ -56,21 +54,13 @@ func KubectlPatchCommand(f *flow.Flow, changes ...PatchOp) string {
 		key = "source/alias"
 	}
 	all := append([]PatchOp{{Op: "test", Path: StrimziMirrorJSONPointer(f) + "/" + key, Value: f.Source}}, changes...)
-	return KubectlCommand(f, "patch", "--type=json -p "+finding.ShellQuote(jsonText(all)))
+	return KubectlCommand(f, "patch", "--type=json -p "+finding.ShellQuote(finding.JSONText(all)))
 }
 
 func IsStrimziV1(f *flow.Flow) bool { return strings.HasSuffix(f.StrimziResource().APIVersion, "/v1") }
 
 func StrimziMirrorJSONPointer(f *flow.Flow) string {
 	return fmt.Sprintf("/spec/mirrors/%d", f.StrimziResource().MirrorIndex)
-}
-
-func jsonText(v any) string {
-	var b bytes.Buffer
-	e := json.NewEncoder(&b)
-	e.SetEscapeHTML(false)
-	_ = e.Encode(v) // cannot fail: v holds only strings, maps and slices
-	return strings.TrimSpace(b.String())
 }
 
 // yamlPath converts a JSON pointer such as /spec/mirrors/0 to the form spec.mirrors[0].

@@ -1,6 +1,7 @@
 package finding
 
 import (
+	"encoding/json"
 	"fmt"
 	"strings"
 	"unicode"
@@ -55,4 +56,13 @@ func FormatAge(ms int64) string {
 		return fmt.Sprintf("%d h", s/3600)
 	}
 	return fmt.Sprintf("%d days", s/86400)
+}
+
+// JSONText returns strings, and maps and slices of them, as one line of JSON for a printed command or manifest. YAML reads it too.
+func JSONText(v any) string {
+	var text strings.Builder
+	encoder := json.NewEncoder(&text)
+	encoder.SetEscapeHTML(false)
+	_ = encoder.Encode(v) // cannot fail for such values
+	return strings.TrimSpace(text.String())
 }

@@ -1,9 +1,10 @@
 package kube
 
 import (
-	"encoding/json"
 	"fmt"
 	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
 
 // JobScript returns shell commands that run mm2doctor in a pod beside the resources, which must share a namespace. The pod gets the
@@ -21,14 +22,14 @@ func JobScript(resources []*Resource, secrets []string, image, command string, a
 	}
 	var mounts, volumes strings.Builder
 	for i, name := range secrets {
-		fmt.Fprintf(&mounts, "            - {name: secret-%d, mountPath: %s}\n", i, jsonText("/secrets/"+name))
-		fmt.Fprintf(&volumes, "        - {name: secret-%d, secret: {secretName: %s}}\n", i, jsonText(name))
+		fmt.Fprintf(&mounts, "            - {name: secret-%d, mountPath: %s}\n", i, finding.JSONText("/secrets/"+name))
+		fmt.Fprintf(&volumes, "        - {name: secret-%d, secret: {secretName: %s}}\n", i, finding.JSONText(name))
 	}
 	kubectl := first.Client.CommandLine
 	return kubectl(append(get, "--output=yaml")...) + " |\n  " +
 		kubectl("create", "configmap", "mm2doctor", "--from-file=mm2.yaml=/dev/stdin") + "\n" +
 		kubectl("create", "--filename=-") + " <<'END'\n" +
-		fmt.Sprintf(jobManifest, jsonText(image), jsonText(words), &mounts, &volumes) + "END\n" +
+		fmt.Sprintf(jobManifest, finding.JSONText(image), finding.JSONText(words), &mounts, &volumes) + "END\n" +
 		"# once its pod has started:\n" + kubectl("logs", "--follow", "job/mm2doctor") + "\n" +
 		"# afterwards:\n" + kubectl("delete", "job,configmap", "mm2doctor") + "\n"
 }
@@ -54,12 +55,3 @@ spec:
 %s      volumes:
         - {name: config, configMap: {name: mm2doctor}}
 %s`
-
-// jsonText writes strings as YAML reads them back, on one line.
-func jsonText(v any) string {
-	var text strings.Builder
-	encoder := json.NewEncoder(&text)
-	encoder.SetEscapeHTML(false)
-	_ = encoder.Encode(v) // cannot fail for strings
-	return strings.TrimSpace(text.String())
-}

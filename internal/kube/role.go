@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
 
 // Role lists what mm2doctor asks of Kubernetes in one namespace.
@@ -63,14 +65,14 @@ func (r Role) YAML() string {
 	var b strings.Builder
 	bind := r.client().CommandLine("create", "rolebinding", "mm2doctor", "--role=mm2doctor", "--user=USER")
 	fmt.Fprintf(&b, "# grant it with: %s\n", strings.Join(strings.Fields(bind), " "))
-	fmt.Fprintf(&b, "apiVersion: rbac.authorization.k8s.io/v1\nkind: Role\nmetadata: {name: mm2doctor, namespace: %s}\nrules:\n", jsonText(r.Namespace))
+	fmt.Fprintf(&b, "apiVersion: rbac.authorization.k8s.io/v1\nkind: Role\nmetadata: {name: mm2doctor, namespace: %s}\nrules:\n", finding.JSONText(r.Namespace))
 	for _, rule := range r.Rules {
 		names := ""
 		if len(rule.ResourceNames) > 0 {
-			names = "resourceNames: " + jsonText(rule.ResourceNames) + ", "
+			names = "resourceNames: " + finding.JSONText(rule.ResourceNames) + ", "
 		}
 		fmt.Fprintf(&b, "  # %s\n  - {apiGroups: [%s], resources: [%s], %sverbs: [%s]}\n",
-			rule.Why, jsonText(rule.APIGroup), rule.Resource, names, strings.Join(rule.Verbs, ", "))
+			rule.Why, finding.JSONText(rule.APIGroup), rule.Resource, names, strings.Join(rule.Verbs, ", "))
 	}
 	return b.String()
 }

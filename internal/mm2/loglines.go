@@ -134,16 +134,17 @@ var (
 		"was interrupted running task", "OffsetCommit request for group id"}
 )
 
-func containsAny(s string, phrases []string) bool {
+// ContainsAny reports whether a log text has one of the phrases.
+func ContainsAny(s string, phrases []string) bool {
 	return slices.ContainsFunc(phrases, func(p string) bool { return strings.Contains(s, p) })
 }
 
 // ComponentStoppedBy returns StoppedWorker or StoppedTask if the message reports a failure that is not retried, and otherwise "".
 func ComponentStoppedBy(message string) string {
 	switch {
-	case containsAny(message, workerEnded):
+	case ContainsAny(message, workerEnded):
 		return StoppedWorker
-	case containsAny(message, taskEnded), containsAny(message, startFailed), containsAny(message, fatalExceptions):
+	case ContainsAny(message, taskEnded), ContainsAny(message, startFailed), ContainsAny(message, fatalExceptions):
 		return StoppedTask
 	}
 	return ""
@@ -151,13 +152,13 @@ func ComponentStoppedBy(message string) string {
 
 // IsFailureBelowWarn reports whether a message tells of a failed connection or a lost position, although Kafka's clients log it at INFO.
 func IsFailureBelowWarn(message string) bool {
-	return containsAny(message, []string{"] Failed authentication with ", "] Cancelled in-flight API_VERSIONS ", " is out of range for partition "})
+	return ContainsAny(message, []string{"] Failed authentication with ", "] Cancelled in-flight API_VERSIONS ", " is out of range for partition "})
 }
 
 // IsHarmlessLog reports whether a warning or error needs no attention of its own.
 func IsHarmlessLog(message string, hasTrace bool) bool {
 	// 4.1.1 also logs this warning, without an exception, when it has altered the configuration.
-	return containsAny(message, harmless) || !hasTrace && strings.HasPrefix(message, "Could not alter configuration of topic")
+	return ContainsAny(message, harmless) || !hasTrace && strings.HasPrefix(message, "Could not alter configuration of topic")
 }
 
 var taskEnded = []string{"Task threw an uncaught and unrecoverable exception", "Task is being killed and will not recover"}

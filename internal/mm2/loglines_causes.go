@@ -233,7 +233,7 @@ var failureCauses = []FailureCause{
 
 // MatchFailureCause returns the cause that a log message or stack trace names, or nil. text must not contain record data.
 func MatchFailureCause(text string) *FailureCause {
-	return findCause(func(c FailureCause) bool { return containsAny(text, c.phrases) })
+	return findCause(func(c FailureCause) bool { return ContainsAny(text, c.phrases) })
 }
 
 // LookupFailureCause returns the cause with the given ID, or nil.

@@ -17,7 +17,7 @@ var (
 )
 
 // IsRecordHandlingFailure reports whether a message or stack trace comes from a converter or transform.
-func IsRecordHandlingFailure(text string) bool { return containsAny(text, handlesRecords) }
+func IsRecordHandlingFailure(text string) bool { return ContainsAny(text, handlesRecords) }
 
 // QuotesItsInput reports whether the message of an exception of this class quotes the value that it rejects.
 func QuotesItsInput(class string) bool { return quotesInput.MatchString(class) }

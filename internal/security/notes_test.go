@@ -3,6 +3,8 @@ package security
 import (
 	"strings"
 	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 )
 
 func TestNotes(t *testing.T) {
@@ -32,8 +34,8 @@ func TestNotes(t *testing.T) {
 		{with("security.providers", "a.B"), "security.providers: it is not supported"},
 		{with("sasl.of.a.later.release", "s3cret"), "sasl.of.a.later.release: it is not supported"},
 		{with(jaasKey, `a.VaultModule required username="u" password="s3cret";`), "the login module VaultModule is not run"},
-		{with(secretOptionPrefix+"password", "s3cret\n"), "ends with a line break"},
-		{with(secretOptionPrefix+"password", `s3cret\\`), "backslashes in the Secret for password"},
+		{with(confdoc.JAASOptionPrefix+"password", "s3cret\n"), "ends with a line break"},
+		{with(confdoc.JAASOptionPrefix+"password", `s3cret\\`), "backslashes in the Secret for password"},
 		{with("ssl.keystore.location", "keystore/testdata/unusual/two-keys.p12", "ssl.keystore.password", "store-pass"), "several private"},
 		{kafka(secret), ""},
 		{kafka(secret, retrieverKey, "a.B"), "so the principal may differ"},

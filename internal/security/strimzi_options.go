@@ -4,19 +4,16 @@ import (
 	"maps"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/jaas"
 )
-
-// secretOptionPrefix marks a property that holds one option of the login module. Package conf passes the Secrets of a KafkaMirrorMaker2
-// resource in this way, because their content need not fit into JAAS text.
-const secretOptionPrefix = "sasl.jaas.option."
 
 // addSecretOptions adds the options that come from a resource's Secrets, with the values that MirrorMaker 2 gets. The Strimzi operator puts
 // a Secret between double quotes without escaping it. Up to 0.45 it first passes through a shell script and a properties file, which drop
 // final line breaks and resolve backslashes once more.
 func (l loginModule) addSecretOptions() error {
 	for _, key := range l.p.keys() {
-		option, ok := strings.CutPrefix(key, secretOptionPrefix)
+		option, ok := strings.CutPrefix(key, confdoc.JAASOptionPrefix)
 		if !ok {
 			continue
 		}
@@ -48,7 +45,7 @@ func (l loginModule) addSecretOptions() error {
 
 // passwordSecretHint returns the advice for a rejected password if that comes from a resource's Secret, and otherwise "".
 func (p props) passwordSecretHint() string {
-	for _, r := range SecretReferences(p.m[secretOptionPrefix+"password"]) {
+	for _, r := range SecretReferences(p.m[confdoc.JAASOptionPrefix+"password"]) {
 		return "check authentication.username in the resource and the key " + r.Key + " of the Secret " + r.Name +
 			", and that the user exists on this cluster"
 	}

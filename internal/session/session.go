@@ -129,9 +129,7 @@ func (s *Session) TakeSnapshotWithPrevious(ctx context.Context, before *snapshot
 	case s.DeadlineErr() != nil: // the complete earlier snapshot is more useful than a partial new one
 		return s.withDeadlineNote(before), nil
 	}
-	b := *before
-	b.Previous = nil
-	snap.Previous = &b
+	snap.Previous = before.WithoutPrevious()
 	return snap, nil
 }
 

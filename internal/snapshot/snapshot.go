@@ -34,6 +34,13 @@ type Snapshot struct {
 	Previous     *Snapshot           `json:"earlier,omitempty"` // an earlier snapshot to compare with (--observe or a recheck); its own Previous is nil
 }
 
+// WithoutPrevious returns a shallow copy that does not keep the previous snapshot in memory.
+func (s *Snapshot) WithoutPrevious() *Snapshot {
+	alone := *s
+	alone.Previous = nil
+	return &alone
+}
+
 // CollectionStepTime records when a collection step began, in ms since the start of the snapshot.
 type CollectionStepTime struct {
 	Step  string `json:"step"`

@@ -14,10 +14,6 @@ var loginModules = map[string]string{
 	"oauth":         "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule",
 }
 
-// secretOptionPrefix marks a setting that package security adds to the login module as one option. The content of a Secret, such as a
-// certificate, need not fit into JAAS text.
-const secretOptionPrefix = "sasl.jaas.option."
-
 // oauthFields maps the fields of authentication type oauth to the options of Strimzi's callback handler. Those for timeouts, retries,
 // metrics and the token's lifetime are left out. secretKey is the field that names the key, if the field refers to a Secret.
 var oauthFields = []struct{ field, option, secretKey string }{
@@ -62,17 +58,17 @@ func (r *resourceResolver) credentials(rc resourceCluster) []EffectiveSetting {
 		put(auth, path, "ssl.keystore.key", ref("certificateAndKey", "key"))
 	case "plain", "scram-sha-256", "scram-sha-512":
 		put(auth, path, "sasl.jaas.config", loginModules[t]+" required"+jaasOption("username", auth.AtPath("username").ScalarText())+";")
-		put(auth, path, secretOptionPrefix+"password", ref("passwordSecret", "password"))
+		put(auth, path, confdoc.JAASOptionPrefix+"password", ref("passwordSecret", "password"))
 	case "oauth":
 		put(auth, path, "sasl.jaas.config", loginModules[t]+" required"+oauthOptions(auth)+";")
 		put(auth, path, "sasl.login.callback.handler.class", "io.strimzi.kafka.oauth.client.JaasClientOauthLoginCallbackHandler")
 		for _, f := range oauthFields {
 			if f.secretKey != "" && isSet(auth.AtPath(f.field)) {
-				put(auth, path, secretOptionPrefix+f.option, ref(f.field, f.secretKey))
+				put(auth, path, confdoc.JAASOptionPrefix+f.option, ref(f.field, f.secretKey))
 			}
 		}
 		if certs := auth.AtPath("tlsTrustedCertificates"); len(certs.ListItems()) > 0 {
-			put(certs, path+".tlsTrustedCertificates", secretOptionPrefix+"oauth.ssl.truststore.certificates", certificateRefs(certs))
+			put(certs, path+".tlsTrustedCertificates", confdoc.JAASOptionPrefix+"oauth.ssl.truststore.certificates", certificateRefs(certs))
 		}
 	case "custom":
 		for _, f := range customConfig(auth) {
@@ -83,7 +79,7 @@ func (r *resourceResolver) credentials(rc resourceCluster) []EffectiveSetting {
 	}
 	// The operator applies the cluster's config last, so its SASL settings win.
 	return slices.DeleteFunc(out, func(e EffectiveSetting) bool {
-		if strings.HasPrefix(e.Key, secretOptionPrefix) {
+		if strings.HasPrefix(e.Key, confdoc.JAASOptionPrefix) {
 			return rc.node.AtPath("config", "sasl.jaas.config").IsScalar()
 		}
 		return strings.HasPrefix(e.Key, "sasl.") && rc.node.AtPath("config", e.Key).IsScalar()

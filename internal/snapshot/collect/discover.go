@@ -278,7 +278,7 @@ func runningProperties(ctx context.Context, c *wire.Client, dst topicIndex, a st
 		return out
 	}
 	cl := &cluster{Cluster: Cluster{Client: c}}
-	_, err := readAll(ctx, cl, topic, 0, func(r *kafka.Record) {
+	err := readAll(ctx, cl, topic, func(r *kafka.Record) {
 		class, ok := strings.CutPrefix(string(r.Key), "connector-")
 		if !ok || r.Value == nil {
 			return

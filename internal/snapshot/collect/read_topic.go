@@ -8,6 +8,5 @@ import (
 
 // ReadInternalTopic calls fn for every committed record in partition 0 of topic, the partition that MirrorMaker 2 writes to.
 func ReadInternalTopic(ctx context.Context, c Cluster, topic string, fn func(*kafka.Record)) error {
-	_, err := readAll(ctx, &cluster{Cluster: c}, topic, 0, fn)
-	return err
+	return readAll(ctx, &cluster{Cluster: c}, topic, fn)
 }

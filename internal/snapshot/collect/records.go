@@ -22,13 +22,12 @@ func committedRange(ctx context.Context, cl *cluster, topic string, partition in
 	return offsetRange{as[0].Offset, as[1].Offset}, nil
 }
 
-// readAll calls fn for every committed record of a partition, up to its current end.
-func readAll(ctx context.Context, cl *cluster, topic string, partition int32, fn func(*kafka.Record)) (offsetRange, error) {
-	l := cl.Client.ReadWholePartitions(ctx, topic, []int32{partition}, wire.ReadOptions{ReadCommitted: true}, func(r *kafka.Record) error {
+// readAll calls fn for every committed record of a topic's first partition, up to its current end.
+func readAll(ctx context.Context, cl *cluster, topic string, fn func(*kafka.Record)) error {
+	return cl.Client.ReadWholePartitions(ctx, topic, []int32{0}, wire.ReadOptions{ReadCommitted: true}, func(r *kafka.Record) error {
 		fn(r)
 		return nil
-	})[0]
-	return offsetRange{l.Start, l.End}, l.Err
+	})[0].Err
 }
 
 // topicState returns whether a topic exists (Known), does not exist (Absent), or could not be checked (Unknown).

@@ -65,7 +65,7 @@ func rootCause(message, trace string) (exception, text string, cause *mm2.Failur
 		innermost = chain[len(chain)-1]
 	}
 	var all [][]int
-	if containsAny(innermost, "Exception", "Error") { // much faster than the search that it saves
+	if mm2.ContainsAny(innermost, []string{"Exception", "Error"}) { // much faster than the search that it saves
 		all = exceptionName.FindAllStringSubmatchIndex(innermost, -1)
 	}
 	if all == nil {
@@ -105,20 +105,20 @@ func firstMatch(re *lazy.Regexp, s string) string {
 
 // describeError returns what a warning or error says, or false if it is harmless.
 func describeError(e *event, message, connector string) (snapshot.LogError, bool) {
-	if mm2.IsHarmlessLog(message, e.trace != "") || containsAny(message, cleanShutdown...) || containsAny(e.trace, cleanShutdown...) {
+	if mm2.IsHarmlessLog(message, e.trace != "") || mm2.ContainsAny(message, cleanShutdown) || mm2.ContainsAny(e.trace, cleanShutdown) {
 		return snapshot.LogError{}, false
 	}
 	exception, text, cause := rootCause(message, e.trace)
 	whole := mm2.WithoutRecordData(message) + "\n" + strings.Join(exceptionLines(e.trace), "\n")
 	out := snapshot.LogError{Exception: strings.Clone(exception), Text: shorten(text), Bugs: bugsOf(e), Stops: mm2.ComponentStoppedBy(cmp.Or(message, e.trace)),
 		Group: strings.TrimRight(firstMatch(deniedGroup, whole), "."), Task: cmp.Or(firstMatch(taskName, message), strings.Clone(connector))}
-	if containsAny(whole, brokerWords...) {
+	if mm2.ContainsAny(whole, brokerWords) {
 		out.Broker = firstMatch(brokerName, whole)
 	}
 	if mm2.IsRecordHandlingFailure(message) || mm2.IsRecordHandlingFailure(e.trace) {
 		whole = text
 	}
-	if containsAny(whole, topicWords...) {
+	if mm2.ContainsAny(whole, topicWords) {
 		out.Topic = firstMatch(topicName, whole)
 	}
 	if class := firstMatch(taskClass, message+e.trace); out.Task == "" && class != "" {

@@ -141,14 +141,10 @@ var secretWords = []string{"passw", "secret", "token", "credential", "jaas.confi
 
 func redact(s string) string {
 	s = mm2.RedactInvalidValue(s)
-	if !containsAny(strings.ToLower(s), secretWords...) {
+	if !mm2.ContainsAny(strings.ToLower(s), secretWords) {
 		return s
 	}
 	return secret.ReplaceAllString(s, "$1$3$4[removed]")
-}
-
-func containsAny(s string, phrases ...string) bool {
-	return slices.ContainsFunc(phrases, func(phrase string) bool { return strings.Contains(s, phrase) })
 }
 
 // shorten truncates a message and removes secrets and control characters.

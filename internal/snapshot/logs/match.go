@@ -26,7 +26,7 @@ var (
 // matchProblems returns the known bugs and failures that a warning or error, including its stack trace, indicates.
 func matchProblems(e *event, message string) (out []snapshot.LogMessage) {
 	line, known := mm2.MatchWarnOrErrorLog(message, e.trace), bugsOf(e)
-	if line == nil && len(known) == 0 || containsAny(e.trace, cleanShutdown...) || containsAny(message, cleanShutdown...) {
+	if line == nil && len(known) == 0 || mm2.ContainsAny(e.trace, cleanShutdown) || mm2.ContainsAny(message, cleanShutdown) {
 		return nil
 	}
 	group := line.ExtractGroupID(message)
