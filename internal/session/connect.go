@@ -45,6 +45,7 @@ func (o *Config) fromConnect(ctx context.Context, s *Session, inputs *input.Load
 		s.lintFindings = lintConnectors(ms, worker, inputs)
 	}
 	flows := connectFlows(inputs, ms, worker)
+	s.Request.UnselectedFlows = unselectedConnectFlows(inputs, ms, worker)
 	if len(flows) == 0 {
 		p, err := explainMissingFlows(inputs, ms, worker)
 		s.Request.UnresolvedFlows = []snapshot.UnresolvedFlow{p}

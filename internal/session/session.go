@@ -58,6 +58,7 @@ type Session struct {
 	borrowedClients int                      // the first of Clients belong to the session that this one is a fork of
 	dialers         map[string]wire.DialFunc // by cluster alias; none for plain TCP
 	kubernetes      *kubernetes              // nil unless the configuration is kmm2/NAME
+	deployment      *deployment              // nil unless the configuration is an mm2.properties or a Strimzi resource
 	pasted          []assemble.LabeledFile
 	lintFindings    snapshot.Fact[[]snapshot.LintFinding]
 }

@@ -14,6 +14,7 @@ import (
 // fromDeployment takes the clusters and flows from an mm2.properties or a Strimzi resource. With a single flow, --source and --target override
 // its addresses.
 func (o *Config) fromDeployment(ctx context.Context, s *Session, inputs *input.LoadedFiles) error {
+	s.deployment = &deployment{o, inputs}
 	flows, unresolved, err := inputs.SelectedFlows()
 	if err != nil {
 		return err

@@ -128,6 +128,18 @@ func (p *Planner) diagnose() *finding.Report {
 // selectFlow returns the flow to translate, because a plan covers exactly one.
 func (p *Planner) selectFlow(ctx context.Context) (string, error) {
 	s := p.session
+	var wanted string
+	if p.opts.Flow != "" && !p.noMirrorMaker {
+		var err error
+		if wanted, err = input.ParseFlowFlag(p.opts.Flow); err != nil {
+			return "", err
+		}
+		if p.opts.Reverse {
+			if err := s.IncludeFormerFlow(ctx, mm2.ParseFlowID(wanted)); err != nil {
+				return "", err
+			}
+		}
+	}
 	var names []string
 	for _, f := range s.Flows() {
 		names = append(names, f.Name())
@@ -147,13 +159,13 @@ func (p *Planner) selectFlow(ctx context.Context) (string, error) {
 		}
 		return "", problem.Usagef("no MirrorMaker 2 flow was found between these clusters; mm2doctor diagnose shows why")
 	}
-	if len(names) == 1 {
+	switch {
+	case slices.Contains(names, wanted):
+		return wanted, nil
+	case wanted != "":
+		return "", input.NewUnknownFlowError(wanted, "the enabled flows", names)
+	case len(names) == 1:
 		return names[0], nil
-	}
-	if p.opts.Flow != "" {
-		if name, err := input.ParseFlowFlag(p.opts.Flow); err == nil && slices.Contains(names, name) {
-			return name, nil
-		}
 	}
 	var flags []string
 	for _, n := range names {

@@ -1,0 +1,122 @@
+package session
+
+import (
+	"context"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/collect"
+)
+
+// deployment is the mm2.properties or Strimzi resource that a session was opened with. It also describes the disabled flows.
+type deployment struct {
+	config *Config
+	inputs *input.LoadedFiles
+}
+
+func (d *deployment) flow(id mm2.FlowID) (*conf.Flow, bool) {
+	if d == nil {
+		return nil, false
+	}
+	return d.inputs.Deployment.Flow(id.String())
+}
+
+// OpenForFailback is Open, except that --flow a:b may name a flow of which the input describes only the opposite one, b->a.
+func OpenForFailback(ctx context.Context, o Config) (*Session, error) {
+	s, err := Open(ctx, o)
+	if err == nil || len(o.Flows) != 1 {
+		return s, err
+	}
+	name, flagErr := input.ParseFlowFlag(o.Flows[0])
+	if flagErr != nil {
+		return s, err
+	}
+	o.Flows = []string{mm2.ParseFlowID(name).Reversed().String()}
+	o.Source, o.Target, o.SourceConfig, o.TargetConfig = o.Target, o.Source, o.TargetConfig, o.SourceConfig
+	opposite, oppositeErr := Open(ctx, o)
+	if oppositeErr != nil {
+		return s, err
+	}
+	return opposite, nil
+}
+
+// FindFlow returns a flow that the input describes, even if it is disabled or --flow does not select it.
+func (s *Session) FindFlow(id mm2.FlowID) (snapshot.Flow, bool) {
+	for _, f := range slices.Concat(s.Flows(), s.Request.UnselectedFlows) {
+		if f.Name() == id.String() {
+			return f, true
+		}
+	}
+	if f, ok := s.deployment.flow(id); ok {
+		return s.deployment.config.flowFromConfig(s.deployment.inputs, f), true
+	}
+	return snapshot.Flow{}, false
+}
+
+// InferOppositeFlow returns the flow in the opposite direction of f, assuming the same replication policy and offset-syncs.topic.location.
+func InferOppositeFlow(f snapshot.Flow) snapshot.Flow {
+	naming := collect.TopicNamingSettings{Source: f.Target, Target: f.Source, PolicyClass: f.Policy.Class, Separator: f.Policy.Separator,
+		SeparatorSet: true, InternalSeparatorEnabled: f.Policy.InternalSeparator == f.Policy.Separator}
+	if f.SyncsCluster == f.Target {
+		naming.OffsetSyncsLocation = "target"
+	}
+	opposite := collect.NewFlow(naming)
+	opposite.Mode = "discovered"
+	return opposite
+}
+
+// IncludeFormerFlow makes TakeSnapshot read a flow that may no longer run, since a failback needs the offset syncs that it left. If the
+// input describes only the opposite flow, it is inferred from that one. If it describes neither, nothing changes.
+func (s *Session) IncludeFormerFlow(ctx context.Context, id mm2.FlowID) error {
+	if !s.IsLive() || slices.ContainsFunc(s.Request.Flows, func(f snapshot.Flow) bool { return f.Name() == id.String() }) {
+		return nil
+	}
+	f, ok := s.FindFlow(id)
+	if !ok {
+		if f, ok = s.FindFlow(id.Reversed()); !ok {
+			return nil
+		}
+		f = InferOppositeFlow(f)
+	}
+	s.Request.Flows, s.Request.UnresolvedFlows = append(s.Request.Flows, f), nil
+	if s.deployment == nil {
+		return nil
+	}
+	unopened := slices.DeleteFunc([]string{id.Source, id.Target}, func(alias string) bool {
+		return slices.ContainsFunc(s.Request.Clusters, func(c collect.Cluster) bool { return c.Alias == alias })
+	})
+	if len(unopened) == 0 {
+		return nil
+	}
+	return s.deployment.config.openClusters(ctx, s, s.deployment.inputs, []*conf.Flow{{Source: id.Source, Target: id.Target}}, unopened, nil)
+}
+
+// BootstrapOf returns a cluster's addresses, also if the session has not opened it, and the user's client properties file for it.
+func (s *Session) BootstrapOf(alias string) (addresses []string, commandConfig string) {
+	for _, c := range s.Request.Clusters {
+		if c.Alias == alias {
+			return c.Bootstrap, c.CommandConfig
+		}
+	}
+	if s.deployment != nil {
+		for _, c := range s.deployment.inputs.Deployment.Clusters {
+			if c.Alias == alias {
+				return mm2.SplitList(c.Bootstrap.Value), ""
+			}
+		}
+	}
+	return nil, ""
+}
+
+// unselectedConnectFlows returns the flows of the connectors that --flow does not select.
+func unselectedConnectFlows(inputs *input.LoadedFiles, ms []collect.MirrorConnector, w collect.ConnectWorker) []snapshot.Flow {
+	if len(inputs.Flows) == 0 {
+		return nil
+	}
+	all := *inputs
+	all.Flows = nil
+	return slices.DeleteFunc(connectFlows(&all, ms, w), func(f snapshot.Flow) bool { return slices.Contains(inputs.Flows, f.Name()) })
+}

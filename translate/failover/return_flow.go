@@ -1,0 +1,100 @@
+package failover
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// ReturnFlowQuery names the records that must be replicated before consumers return to a cluster that they have left.
+type ReturnFlowQuery struct {
+	From, To string   // cluster aliases: records must go From -> To
+	Topics   []string // names on From, written by producers there
+	// StartOffsets holds the first offset to replicate. Other partitions start at the beginning, or where the flow once stopped.
+	StartOffsets map[kafka.TopicPartition]int64
+}
+
+// CheckReturnFlow returns nil if an enabled flow From->To replicates all topics, and the opposite flow does not replicate them again.
+// Otherwise it returns a finding whose first fix sets that up. It judges the configuration that the session was opened with, not whether
+// MirrorMaker 2 is running, and reads the clusters only if the session has no configuration.
+func CheckReturnFlow(ctx context.Context, s *session.Session, q ReturnFlowQuery) (*finding.Finding, error) {
+	if len(q.Topics) == 0 {
+		return nil, nil
+	}
+	change, err := returnFlowOf(ctx, s, mm2.FlowID{Source: q.From, Target: q.To})
+	if err != nil {
+		return nil, err
+	}
+	change.StartOffsets = q.StartOffsets
+	for _, topic := range slices.Compact(slices.Sorted(slices.Values(q.Topics))) {
+		if err := change.AddTopic(topic); err != nil {
+			return nil, problem.Wrap(problem.Usage, err)
+		}
+	}
+	name := change.Flow.Name()
+	code, cause := finding.Code(109), fmt.Sprintf("no flow replicates %s from %q to %q", flow.JoinTruncated(change.Missing, 3), q.From, q.To)
+	if len(change.Missing) == 0 {
+		if len(change.Looping) == 0 {
+			return nil, nil
+		}
+		code, cause = 407, fmt.Sprintf("%s and %s replicate %s in a loop", name, change.Opposite.Name(), flow.JoinTruncated(change.Looping, 3))
+	}
+	entry := finding.LookupCode(code)
+	return &finding.Finding{Code: code, ID: code.String(), CodeText: code.String(), Slug: entry.Slug, Severity: entry.Severity,
+		Stage: entry.Stage, Flow: name, SubjectCount: 1, Cause: cause, Docs: "docs/codes/" + code.String() + ".md",
+		Fixes: []finding.Fix{change.Fix()}}, nil
+}
+
+// returnFlowOf models both flows between two clusters. One that the input does not describe is inferred from the other, as disabled.
+func returnFlowOf(ctx context.Context, s *session.Session, id mm2.FlowID) (*repair.ReturnFlow, error) {
+	back, hasBack := s.FindFlow(id)
+	opposite, hasOpposite := s.FindFlow(id.Reversed())
+	if !hasBack && !hasOpposite {
+		return nil, problem.Usagef("the input describes no flow between %q and %q; pass the configuration of MirrorMaker 2", id.Source, id.Target)
+	}
+	if s.IsLive() && (hasBack && !hasSettings(back) || hasOpposite && !hasSettings(opposite)) {
+		fork := s.Fork()
+		defer fork.Close()
+		fork.Request.GroupFilter = func(string) bool { return false }
+		snap, err := fork.TakeSnapshot(ctx)
+		if err != nil {
+			return nil, err
+		}
+		return returnFlowOf(ctx, &session.Session{StoredSnapshot: snap}, id)
+	}
+	if !hasBack {
+		back = repair.NewReturnFlow(session.InferOppositeFlow(opposite), opposite)
+	}
+	if !hasOpposite {
+		opposite = session.InferOppositeFlow(back)
+		opposite.FileConfig = snapshot.KnownFact(snapshot.ConnectorConfigs{})
+	}
+	for _, f := range []snapshot.Flow{back, opposite} {
+		if !hasSettings(f) {
+			return nil, problem.Usagef("the settings of %s could not be read; pass the configuration of MirrorMaker 2", f.Name())
+		}
+	}
+	snap := &snapshot.Snapshot{Flows: []snapshot.Flow{back, opposite}}
+	stored := cmp.Or(s.StoredSnapshot, &snapshot.Snapshot{MM2Version: s.Request.MM2Version})
+	snap.MM2Version, snap.Clusters = stored.MM2Version, stored.Clusters
+	if s.IsLive() {
+		for _, alias := range []string{id.Source, id.Target} {
+			addresses, commandConfig := s.BootstrapOf(alias)
+			snap.Clusters = append(snap.Clusters, snapshot.Cluster{Alias: alias, Bootstrap: addresses, CommandConfig: commandConfig})
+		}
+	}
+	flows := flow.NewModel(snap).Flows
+	return &repair.ReturnFlow{Flow: flows[0], Opposite: flows[1]}, nil
+}
+
+func hasSettings(f snapshot.Flow) bool { return f.FileConfig.Known() || f.RunningConfig.Known() }
