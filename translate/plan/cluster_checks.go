@@ -49,11 +49,11 @@ func (p *planner) checkClusters() {
 	}
 }
 
-// noteTargetOnlyRecords adds a remark if, in a failback, a topic has the same name on both clusters. Records produced on the standby
-// cluster may not have been replicated back. mm2doctor checks that only near the committed offsets and at the log end.
+// noteTargetOnlyRecords adds a remark if, in a failback, a topic has the same name on both clusters and no flow replicates it back.
+// mm2doctor looks for records produced on the standby cluster only near the committed offsets and at the log end.
 func (p *planner) noteTargetOnlyRecords(g *groupDraft) {
 	for _, x := range g.rows {
-		if x.Syncs.IsFailback && x.Syncs.HasSameTopicName && x.refusal == nil {
+		if x.Syncs.IsFailback && x.Syncs.HasSameTopicName && x.refusal == nil && !p.isReplicatedBack(x.row.Topic) {
 			g.group.Remarks = append(g.group.Remarks, fmt.Sprintf("%s has the same name on both clusters: records produced to it on %s are on %s only if they were replicated back; this is checked around the committed offsets and at the log end, not in between", x.row.Topic, p.from.Alias, p.to.Alias))
 			return
 		}
@@ -149,7 +149,15 @@ func (p *planner) checkDirection() *Refusal {
 			against = append(against, "checkpoints of "+b.Name()+" in "+v.Topic)
 		}
 	}
-	if len(against) > 0 && !p.sel.Reverse {
+	if file, isKnown := f.FileConfig.Get(); isKnown == snapshot.Known && !file.Enabled && p.sel.Reverse {
+		return &Refusal{Code: CodeWrongDirection, Reason: fmt.Sprintf("%s is not enabled, and no offset syncs show that it ever ran", f.Name()),
+			Fix: fmt.Sprintf("with --reverse, name the flow that the consumers failed over along; to fail back to %s, use --flow %s:%s --reverse",
+				f.Target, f.Target, f.Source)}
+	}
+	if len(against) > 0 && p.sel.Reverse {
+		return nil // a failback can follow the reverse flow alone
+	}
+	if len(against) > 0 {
 		return &Refusal{Code: CodeWrongDirection, Reason: fmt.Sprintf("found no trace of %s, but found %s: source and target are probably swapped", f.Name(), strings.Join(against, " and ")), Fix: "swap them, select the other flow (--flow), or use --reverse for a failback"}
 	}
 	hasPlace := func(x StoredTranslation) bool { return x.Target >= 0 }
@@ -211,6 +219,7 @@ func (p *planner) lookupFor(g *groupDraft, w *rowDraft) TranslationRequest {
 	x := TranslationRequest{PartitionPair: &w.PartitionPair, Group: g.group.Group, Offset: kafka.NoOffset, AllPartitionOffsets: w.topicOffsets}
 	if r.SourceCommit != nil && w.topicOffsets == nil && p.unmatchedReasons[r.Topic] == "" {
 		x.Offset = r.sourceOffset()
+		x.PartitionPair = p.pairAt(w.partitionMapping, x.Offset)
 		if r.SourceCommit.LeaderEpoch >= 0 && r.ResumeAt == nil {
 			x.LeaderEpoch = &r.SourceCommit.LeaderEpoch
 		}

@@ -1,13 +1,16 @@
 package plan
 
 import (
+	"math"
+
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // partitionMapping pairs a source partition with its target partition. All groups that consume the partition share it.
 type partitionMapping struct {
-	PartitionPair
+	PartitionPair                         // with the offset syncs that apply at the source's log end
+	alternative            *PartitionPair // with those of the opposite flow, if both flows have replicated the partition; otherwise nil
 	topicID, targetTopicID string
 	target                 snapshot.Fact[snapshot.Partition]
 	sourceEnd              int64  // -1 where not known
@@ -45,6 +48,69 @@ func (p *planner) mappingFor(r route, topic string, part int32) *partitionMappin
 	if at, st := p.from.Partition(topic, part).Get(); st == snapshot.Known {
 		c.sourceEnd = at.End.ValueOr(-1)
 	}
+	if r.returnSyncs != nil {
+		p.chooseSyncs(c, *r.returnSyncs)
+	}
 	p.mappings[key] = c
 	return c
+}
+
+// chooseSyncs decides which flow links the ends of a partition in a failback. c has the syncs of the forward flow, and back those of the
+// reverse flow.
+func (p *planner) chooseSyncs(c *partitionMapping, back OffsetSyncsRef) {
+	back.SyncedPartition = c.From.TopicPartition
+	forwardSyncs, _ := syncsIn(p.snap, c.Syncs)
+	backSyncs, _ := syncsIn(p.snap, back)
+	switch {
+	case forwardSyncs != nil && backSyncs != nil:
+		c.alternative = &PartitionPair{c.From, c.To, back}
+		if p.pairAt(c, math.MaxInt64) == c.alternative {
+			c.Syncs, c.alternative.Syncs = back, c.Syncs
+		}
+	case backSyncs != nil, forwardSyncs == nil && p.isReplicatedBack(c.From.Topic):
+		c.Syncs = back
+	}
+}
+
+func (p *planner) isReplicatedBack(topic string) bool {
+	return p.reverseFlow != nil && p.reverseFlow.SourceTopicFilterDecision(topic).Passes
+}
+
+// pairAt returns the partitions with the offset syncs that apply to a source offset. Of each flow's last sync at or below that offset, the
+// one further on in the target log applies. That is the flow that replicated this offset range or, if both did, the one that did so last.
+// Below all syncs the records came from the forward flow.
+func (p *planner) pairAt(c *partitionMapping, offset int64) *PartitionPair {
+	if c.alternative == nil {
+		return &c.PartitionPair
+	}
+	forward, back := &c.PartitionPair, c.alternative
+	if back.Syncs.IsFailback {
+		forward, back = back, forward
+	}
+	if p.syncedTargetOffset(back.Syncs, offset) > p.syncedTargetOffset(forward.Syncs, offset) {
+		return back
+	}
+	return forward
+}
+
+// syncedTargetOffset returns the highest target offset that offset syncs link to a source offset up to the given one, or -1.
+func (p *planner) syncedTargetOffset(ref OffsetSyncsRef, offset int64) int64 {
+	syncs, _ := syncsIn(p.snap, ref)
+	highest := int64(-1)
+	offer := func(source, target, span int64) {
+		if ref.IsFailback {
+			source, target = target, source
+		}
+		if source <= offset {
+			highest = max(highest, target+min(span, offset-source))
+		}
+	}
+	offer(syncs.Oldest.Upstream, syncs.Oldest.Downstream, 0) // SyncRuns may be missing or incomplete
+	offer(syncs.Newest.Upstream, syncs.Newest.Downstream, 0)
+	for _, run := range syncs.SyncRuns {
+		for _, segment := range run {
+			offer(segment.Up, segment.Down, segment.Span)
+		}
+	}
+	return highest
 }

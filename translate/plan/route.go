@@ -20,6 +20,8 @@ type route struct {
 	flow       *flow.Flow // the flow that translates offsets in this direction; nil if none
 	exclusion  string     // why the topic is not planned, phrased as "topics that ..."; "" if it is planned
 	refusal    *Refusal   // why the topic has no usable target
+	// returnSyncs is set in a failback if the reverse flow keeps the topic's name too. Each offset then uses these syncs or the others.
+	returnSyncs *OffsetSyncsRef
 }
 
 // route finds and caches the target topic of a source topic. It excludes topics that are not replicated or that another flow created.
@@ -29,6 +31,9 @@ func (p *planner) route(topic string) route {
 		r = p.findRoute(topic)
 		r.syncs = cmp.Or(r.syncs, &OffsetSyncsRef{})
 		if to := p.sel.TopicMap[topic]; to != "" && r.exclusion == "" && r.refusal == nil {
+			if to != r.target {
+				r.returnSyncs = nil
+			}
 			r.target, r.syncs.HasSameTopicName = to, to == topic
 			if r.isRemapped = p.isMappedAway(r.flow, topic, to); r.isRemapped {
 				r.syncs.Flow, r.syncs.Cluster = "", "" // the offset syncs describe a different target topic
@@ -99,10 +104,11 @@ func (p *planner) storedTargetTopic(topic string) string {
 func (p *planner) failbackRoute(topic string) route {
 	f := p.flow
 	if up, ok := f.SourceTopicOf(topic); ok {
-		return route{target: up, syncs: p.syncsOf(f, up, true, up == topic)}
+		return route{target: up, syncs: p.syncsOf(f, up, true, up == topic), returnSyncs: p.returnSyncs(topic, up)}
 	}
 	if name, sure := f.GuessTargetTopic(topic); sure && name == topic && p.to.LookupTopic(topic).State() != snapshot.Absent {
-		return route{target: topic, syncs: p.syncsOf(f, topic, true, true)} // identity policy: replicated and local records are mixed
+		// Identity policy: replicated and local records are mixed.
+		return route{target: topic, syncs: p.syncsOf(f, topic, true, true), returnSyncs: p.returnSyncs(topic, topic)}
 	}
 	if p.reverseFlow != nil {
 		if d := p.reverseFlow.ExplainCheckpointTopicFilter(topic); d.Known && !d.Passes && !slices.Contains(p.sel.Topics, topic) {
@@ -116,6 +122,19 @@ func (p *planner) failbackRoute(topic string) route {
 		return route{target: to, syncs: p.syncsOf(f, topic, true, to == topic)}
 	}
 	return route{refusal: &Refusal{Code: CodeUntranslatable, Reason: fmt.Sprintf("%s is a local topic of %s, and no flow replicates it back to %s", topic, p.from.Alias, p.to.Alias), Fix: fmt.Sprintf("replicate it (with a flow %s->%s) before the application fails back, or %s", p.from.Alias, p.to.Alias, p.excludeTopicHint())}}
+}
+
+// returnSyncs returns the offset syncs of the reverse flow if that writes topic to target, the topic that it was replicated from. It
+// returns nil if both flows share one offset-syncs topic, where their syncs cannot be told apart.
+func (p *planner) returnSyncs(topic, target string) *OffsetSyncsRef {
+	back := p.reverseFlow
+	if back == nil || topic != target || back.SyncsCluster == p.flow.SyncsCluster && back.SyncsTopic == p.flow.SyncsTopic {
+		return nil
+	}
+	if name, sure := back.GuessTargetTopic(topic); !sure || name != target {
+		return nil
+	}
+	return p.syncsOf(back, topic, false, true)
 }
 
 // originFlow returns the flow that replicated a topic into the source from a third cluster, or "".
@@ -194,6 +213,9 @@ func (p *planner) addRoutedRow(r route, g *groupDraft, topic string, part int32,
 	w.lookupIndex, w.row.SourceEnd = 0, c.sourceEnd
 	if !g.isUnnamed {
 		p.setCurrentOffset(g, w)
+	}
+	if r.returnSyncs != nil && !c.Syncs.IsFailback {
+		r.flow = p.reverseFlow
 	}
 	p.setMM2Translation(g, w, r.flow)
 	if at, st := w.target.Get(); st == snapshot.Known {
