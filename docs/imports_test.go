@@ -62,7 +62,7 @@ var allowedImports = []struct{ pkg, may string }{
 	{"internal/acl", "internal/finding internal/mm2 internal/mm2/conf"},
 	{"internal/flow", "internal/finding internal/snapshot internal/mm2 internal/mm2/bugs internal/mm2/conf internal/mm2/ranges internal/mm2/syncstore internal/kafka internal/javaregex"},
 
-	{"diagnose/repair", facts + " internal/acl internal/mm2"},
+	{"diagnose/repair", facts + " internal/acl internal/kafka internal/mm2"},
 	{"diagnose/check", facts + " internal/mm2 diagnose/repair"},
 	{"diagnose/checks/accuracy", facts + " internal/mm2 diagnose/check diagnose/repair"},
 	{"diagnose/checks/bugs", facts + " internal/mm2 internal/mm2/bugs diagnose/check diagnose/repair"},
@@ -94,7 +94,7 @@ var allowedImports = []struct{ pkg, may string }{
 	{"translate/render", "internal/longjson internal/finding internal/term translate/proof translate/plan translate/apply"},
 	{"translate/follow/journal", "internal/disk internal/finding internal/kafka translate/proof translate/plan translate/apply"},
 	{"translate/follow", facts + " internal/prometheus internal/problem internal/kafka internal/wire formatters translate/match translate/proof translate/plan translate/fetch translate/apply"},
-	{"translate/failover", facts + " internal/mm2 internal/input internal/problem internal/session internal/snapshot/collect internal/wire diagnose/engine diagnose/repair translate/match translate/plan translate/fetch translate/apply translate/follow/..."},
+	{"translate/failover", facts + " internal/kafka internal/mm2 internal/input internal/problem internal/session internal/snapshot/collect internal/wire diagnose/engine diagnose/repair translate/match translate/plan translate/fetch translate/apply translate/follow/..."},
 	{"translate", "internal/finding internal/kafka internal/mm2 internal/snapshot internal/snapshot/collect internal/wire translate/match translate/proof translate/plan translate/fetch"},
 
 	{"internal/demo", "fixtures/captures formatters internal/kafka internal/mm2"},
