@@ -26,15 +26,7 @@ func (o *translateOptions) repeatArgs(p *plan.Plan) []string {
 	}
 	add("--group", o.Groups...)
 	add("--topic", o.Topics...)
-	for _, b := range []struct {
-		flag string
-		on   bool
-	}{{"--reverse", o.Reverse}, {"--source-lost", o.SourceLost}, {"--no-records", o.NoRecords}, {"--allow-rewind", o.AllowRewind}, {"--allow-skip", o.AllowSkip}, {"--all-groups", o.AllGroups},
-		{"--require-proof", o.RequireProof}, {"--by-content", o.ByContent}, {"--include-streams", o.IncludeStreams}, {"--all-or-nothing", o.AllOrNothing}, {"--stamp-epoch", o.StampEpoch}, {"--tag-metadata", o.TagMetadata}} {
-		if b.on {
-			args = append(args, b.flag)
-		}
-	}
+	args = append(args, o.switches()...)
 	add("--fallback", o.Fallback)
 	add("--keep", o.Keep)
 	add("--position", o.Positions...)
@@ -45,6 +37,20 @@ func (o *translateOptions) repeatArgs(p *plan.Plan) []string {
 	add("--state", o.StateIn)
 	if o.ReadBudget != defaultBudget {
 		args = append(args, "--read-budget", o.ReadBudget)
+	}
+	return args
+}
+
+// switches returns the flags without a value that shape a plan, as far as they are set.
+func (o *translateOptions) switches() (args []string) {
+	for _, b := range []struct {
+		flag string
+		on   bool
+	}{{"--reverse", o.Reverse}, {"--source-lost", o.SourceLost}, {"--no-records", o.NoRecords}, {"--allow-rewind", o.AllowRewind}, {"--allow-skip", o.AllowSkip}, {"--all-groups", o.AllGroups},
+		{"--require-proof", o.RequireProof}, {"--by-content", o.ByContent}, {"--include-streams", o.IncludeStreams}, {"--all-or-nothing", o.AllOrNothing}, {"--stamp-epoch", o.StampEpoch}, {"--tag-metadata", o.TagMetadata}} {
+		if b.on {
+			args = append(args, b.flag)
+		}
 	}
 	return args
 }

@@ -24,7 +24,7 @@ __consumer_offsets on the target. It reports the first stage that fails, with th
 	c.SetErr(s.Err)
 	versionFlag(c, s)
 	c.SetFlagErrorFunc(suggestFlag)
-	c.AddCommand(newDiagnose(s, nil), newWatch(s), newTranslate(s), newFollow(s), newCompare(s), newDemo(s), newCheck(s), newRecords(s), newCapture(s), newAcls(s), newExplain(s), newVersion(s))
+	c.AddCommand(newDiagnose(s, nil), newWatch(s), newCutover(s), newTranslate(s), newFollow(s), newCompare(s), newDemo(s), newCheck(s), newRecords(s), newCapture(s), newAcls(s), newExplain(s), newVersion(s))
 	c.CompletionOptions.HiddenDefaultCmd = true
 	rejectUnknownArgs(c)
 	addJSONFlag(c)

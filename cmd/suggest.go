@@ -15,7 +15,8 @@ import (
 )
 
 var commandSynonyms = map[string][]string{
-	"translate": {"failover", "failback", "fallback", "switchover", "cutover", "migrate", "sync", "offsets", "reset", "reset-offsets", "plan"},
+	"cutover":   {"switchover", "migrate", "move", "wave"},
+	"translate": {"failover", "failback", "fallback", "sync", "offsets", "reset", "reset-offsets", "plan"},
 	"diagnose":  {"doctor", "diagnosis", "diag", "run", "why", "status", "health", "test", "analyze", "analyse", "groups", "lag"},
 	"check":     {"lint", "validate", "config", "configuration", "fix"},
 	"records":   {"decode", "dump", "read", "print", "checkpoints", "offset-syncs", "heartbeats"},

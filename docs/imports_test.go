@@ -95,10 +95,12 @@ var allowedImports = []struct{ pkg, may string }{
 	{"translate/follow/journal", "internal/disk internal/finding internal/kafka translate/proof translate/plan translate/apply"},
 	{"translate/follow", facts + " internal/prometheus internal/problem internal/kafka internal/wire formatters translate/match translate/proof translate/plan translate/fetch translate/apply"},
 	{"translate/failover", facts + " internal/kafka internal/mm2 internal/input internal/problem internal/session internal/snapshot/collect internal/wire diagnose/engine diagnose/repair translate/match translate/plan translate/fetch translate/apply translate/follow/..."},
+	{"translate/cutover", facts + " internal/disk internal/kafka internal/mm2 internal/problem internal/session internal/wire diagnose diagnose/engine translate/match translate/proof translate/plan translate/fetch translate/apply translate/compare translate/failover"},
+	{"translate/cutover/render", "internal/finding internal/term diagnose/render translate/plan translate/render translate/compare translate/cutover"},
 	{"translate", "internal/finding internal/kafka internal/mm2 internal/snapshot internal/snapshot/collect internal/wire translate/match translate/proof translate/plan translate/fetch"},
 
 	{"internal/demo", "fixtures/captures formatters internal/kafka internal/mm2"},
-	{"cmd", "internal/... diagnose/engine diagnose diagnose/watch diagnose/lint/... diagnose/render diagnose/repair translate/failover translate/compare/... translate/match translate/follow/... translate/apply translate/proof translate/plan translate/fetch translate/render formatters docs"},
+	{"cmd", "internal/... diagnose/engine diagnose diagnose/watch diagnose/lint/... diagnose/render diagnose/repair translate/failover translate/cutover/... translate/compare/... translate/match translate/follow/... translate/apply translate/proof translate/plan translate/fetch translate/render formatters docs"},
 	{".", "cmd internal/term"},
 }
 

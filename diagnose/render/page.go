@@ -133,18 +133,23 @@ type pageStage struct {
 	Name, Status, Text string
 }
 
+func pageStyle() (_ template.CSS, hash string) {
+	style := strings.ReplaceAll(pageCSS, "\r", "") // a browser drops carriage returns before it hashes
+	sum := sha256.Sum256([]byte(style))
+	return template.CSS(style), base64.StdEncoding.EncodeToString(sum[:])
+}
+
 func newPage(r *finding.Report, o PageOptions) *page {
 	p := &printer{screen: term.Screen{Unicode: true}, report: r}
 	p.opts = Options{RerunCommand: o.RerunCommand, HasComparedRecords: o.HasComparedRecords}
-	style := strings.ReplaceAll(pageCSS, "\r", "") // a browser drops carriage returns before it hashes
-	hash := sha256.Sum256([]byte(style))
+	style, styleHash := pageStyle()
 	notChecked := p.describeNotChecked()
 	for i := range r.SkippedGroups {
 		notChecked = append(notChecked, "excluded: "+p.describeExcludedGroups(&r.SkippedGroups[i]))
 	}
 	flows := excerptOf(p.pageFlows(o), maxPageFlows, func(f *pageFlow) pageFlow { return *f })
 	return &page{
-		Style: template.CSS(style), StyleHash: base64.StdEncoding.EncodeToString(hash[:]),
+		Style: style, StyleHash: styleHash,
 		RefreshSeconds: int((o.Refresh + time.Second - 1) / time.Second),
 		Tool:           p.clean(cmp.Or(r.Tool.Name, "mm2doctor") + " " + r.Tool.Version),
 		Problem:        p.prose(o.Problem),

@@ -9,3 +9,15 @@ func IsStreamsMetadata(metadata string) bool { return strings.HasPrefix(metadata
 func IsRepartitionTopic(topic, group string) bool {
 	return strings.HasPrefix(topic, group+"-") && strings.HasSuffix(topic, "-repartition")
 }
+
+// ChangelogOwner returns the group of the Kafka Streams application that owns a changelog topic. Kafka Streams names it
+// APPLICATION-STORE-changelog, and uses the application ID as its group ID. If several group IDs fit, the longest is the owner.
+func ChangelogOwner(topic string, isGroup func(string) bool) (group string, found bool) {
+	name, isChangelog := strings.CutSuffix(topic, "-changelog")
+	for dash := strings.LastIndexByte(name, '-'); isChangelog && dash > 0; dash = strings.LastIndexByte(name, '-') {
+		if name = name[:dash]; isGroup(name) {
+			return name, true
+		}
+	}
+	return "", false
+}

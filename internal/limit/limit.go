@@ -27,6 +27,7 @@ var (
 	Archive     = Size{2 << 30, "an unpacked archive", "extract it and pass the files"}
 	Plan        = Size{1 << 30, "a plan", "plan fewer groups at a time, with --group"}
 	State       = Size{1 << 30, "a state file", "keep fewer groups in one file, with --group"}
+	Wave        = Size{64 << 20, "the file of a cutover wave", "move fewer groups in one wave"}
 	Shard       = Size{1 << 30, "the result of a shard", "use more shards"}
 	JournalLine = Size{1 << 30, "a line of a journal", ""} // apply's first, which holds the plan, or a round of follow
 	// JournalEntry is a later line of apply's journal. It holds one group's commit, and a broker takes requests of 100 MiB by default.

@@ -47,12 +47,13 @@ func Build(draft *Draft, answers []TranslationResult, tool finding.ToolInfo) *Pl
 	draft.reportTruncated()
 	draft.reportUnprovedMaps()
 	ofSelection := len(draft.caveats)
+	p.LogEnds = draft.logEnds(answers)
 	if draft.sel.SourceLost {
 		p.Summary.Unknown.NotMirrored = unknownWhenLost
 		draft.markUnreplicatedUnknown()
 		draft.reportLastKnownLag()
 	} else {
-		draft.reportUnreplicated(answers)
+		draft.reportUnreplicated(p.LogEnds)
 		draft.reportActiveProducers(answers)
 	}
 	p.Caveats = slices.Concat(draft.caveats[ofSelection:], draft.caveats[:ofSelection]) // data caveats go first: -o brief may cut the list

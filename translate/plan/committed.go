@@ -46,6 +46,9 @@ func (p *planner) addCommittedOffsets() error {
 	p.describeScope(unknownFilter)
 	p.reportUnlistedGroups()
 	for _, pattern := range p.sel.Groups {
+		if matched[pattern] {
+			continue
+		}
 		m, err := flow.CompileNameMatcher([]string{pattern})
 		if err != nil {
 			return fmt.Errorf("--group: %w", err)
@@ -112,7 +115,7 @@ func (p *planner) exclusionReason(g *snapshot.Group) (reason, unsure string) {
 	switch {
 	case g.ProtocolType != "" && g.ProtocolType != "consumer" && kind == kafka.TypeClassic:
 		return "Connect workers and other non-consumer groups", ""
-	case strings.HasPrefix(g.ID, "console-consumer-") && !slices.Contains(p.sel.Groups, g.ID):
+	case kafka.IsConsoleConsumer(g.ID) && !slices.Contains(p.sel.Groups, g.ID):
 		return "console consumers", ""
 	case kind == kafka.TypeStreams && !p.sel.Options.IncludeStreams:
 		return excludedAsStreams, ""

@@ -31,6 +31,9 @@ type Plan struct {
 	Groups        []Group           `json:"groups"`           // sorted by id; must directly precede Digest (see Plan.digest)
 	Digest        string            `json:"digest"`           // SHA-256 of the other fields; must be the last field
 
+	// LogEnds has every partition of the plan's topics, if Selection.CountUnreplicated was set. It is not saved in plan files.
+	LogEnds []LogEnd `json:"-"`
+
 	fileDigest string `json:"-"` // digest of the JSON that the plan was read from; "" if it was built in memory
 	// excluded are the source groups that a filter excluded, kept for the state file.
 	excluded []*snapshot.Group
@@ -149,6 +152,9 @@ type OverwriteForecast struct {
 	Actions []MM2Action `json:"-"`
 }
 
+// IsOnlyRaised reports whether MirrorMaker 2 may advance the offsets, but only over records that the group has consumed.
+func (f OverwriteForecast) IsOnlyRaised() bool { return f.Status == statusRaised }
+
 type CommittedOffset struct {
 	Offset      int64  `json:"offset"`
 	LeaderEpoch int32  `json:"epoch"` // -1 if none
@@ -221,6 +227,14 @@ type Row struct {
 
 // sourceOffset returns the offset to translate: the committed one, or ResumeAt after a truncation. SourceCommit must not be nil.
 func (r *Row) sourceOffset() int64 { return *cmp.Or(r.ResumeAt, &r.SourceCommit.Offset) }
+
+// SkippedRange returns the minimum and maximum number of records that the planned offset skips.
+func (r *Row) SkippedRange() (low, high int64) {
+	if r.Unknown["skipped"] != "" {
+		return 0, r.Skipped
+	}
+	return r.Skipped, r.Skipped
+}
 
 // SyncRef is the offset sync that a translation is based on. Offset is the record's offset in the offset-syncs topic.
 type SyncRef struct {

@@ -28,6 +28,8 @@ type Selection struct {
 	NoMirrorMaker    bool
 	// CountUnreplicated enables counting each partition's unreplicated records. That can mean one more offset to translate per partition.
 	CountUnreplicated bool
+	// ExtraTopics are source topics whose unreplicated records are counted although no group consumes them, such as changelogs.
+	ExtraTopics []string
 	// RefusePerPartition refuses only the affected partition, not the whole group, if an offset would rewind or fails --require-proof. The follow
 	// command sets it, so that the group's other partitions do not fall behind.
 	RefusePerPartition bool

@@ -42,7 +42,9 @@ func (p *planner) reportUncovered() {
 		p.reportUncoveredTopics(pattern, topics)
 	}
 	for _, pattern := range p.sel.Groups {
-		p.reportUncoveredGroups(pattern, groups)
+		if !groups[pattern] || len(p.dropped) > 0 { // a wave names thousands of groups
+			p.reportUncoveredGroups(pattern, groups)
+		}
 	}
 }
 

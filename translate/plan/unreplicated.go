@@ -44,6 +44,15 @@ func (p *planner) findTails() {
 		}
 		p.partitionEnds = append(p.partitionEnds, t)
 	}
+	addTopic := func(way route, topic string) {
+		if seenTopics[topic] {
+			return
+		}
+		seenTopics[topic] = true
+		for partition := range int32(partitionsOf(p.from, topic)) {
+			add(p.mappingFor(way, topic, partition))
+		}
+	}
 	for _, g := range p.groups {
 		for _, x := range g.rows {
 			topic := x.row.Topic
@@ -51,12 +60,14 @@ func (p *planner) findTails() {
 				continue
 			}
 			add(x.partitionMapping)
-			if way := p.route(topic); !seenTopics[topic] && way.target == x.row.TargetTopic {
-				seenTopics[topic] = true
-				for partition := range int32(partitionsOf(p.from, topic)) {
-					add(p.mappingFor(way, topic, partition))
-				}
+			if way := p.route(topic); way.target == x.row.TargetTopic {
+				addTopic(way, topic)
 			}
+		}
+	}
+	for _, topic := range p.sel.ExtraTopics {
+		if way := p.route(topic); way.exclusion == "" && way.refusal == nil {
+			addTopic(way, topic)
 		}
 	}
 	slices.SortFunc(p.partitionEnds, func(a, b partitionEnd) int {
@@ -77,26 +88,54 @@ func lagIn(s *snapshot.Snapshot, ref OffsetSyncsRef, fromEnd, toEnd int64) (lag 
 	return (fromEnd - from) - (toEnd - to), true
 }
 
-func (d *Draft) reportUnreplicated(answers []TranslationResult) {
+// LogEnd says how far the end of a source partition is replicated.
+type LogEnd struct {
+	From, To kafka.TopicPartition
+	// Unreplicated counts the records at the end of the source log that the target lacks. It is valid only if IsKnown is set.
+	Unreplicated int64
+	IsKnown      bool
+	IsEstimate   bool // Unreplicated is a difference of offsets, which also counts transaction markers
+	IsEmpty      bool // the source partition holds no records
+}
+
+func (d *Draft) logEnds(answers []TranslationResult) []LogEnd {
+	out := make([]LogEnd, len(d.partitionEnds))
+	for i, p := range d.partitionEnds {
+		e := LogEnd{From: p.From.TopicPartition, To: p.To.TopicPartition}
+		start := d.from.Partition(e.From.Topic, e.From.Partition).ValueOr(snapshot.Partition{}).Start.ValueOr(0)
+		e.IsEmpty = p.sourceEnd == start
+		lag, hasSyncs := lagIn(d.snap, p.Syncs, p.sourceEnd, p.targetEnd())
+		var m *match.Translation
+		if p.lookupIndex >= 0 && p.lookupIndex < len(answers) {
+			m = answers[p.lookupIndex].RecordMatch
+		}
+		switch {
+		case m != nil && m.Verdict != match.Unverified && m.Verdict != match.Ambiguous:
+			e.Unreplicated, e.IsKnown = m.Unreplicated, true
+		case hasSyncs && lag > 0:
+			e.Unreplicated, e.IsKnown, e.IsEstimate = lag, true, true
+		default: // a target that has grown more than the source also holds other records, which may hide a lag
+			e.IsKnown = e.IsEmpty || hasSyncs && lag == 0
+		}
+		out[i] = e
+	}
+	return out
+}
+
+func (d *Draft) reportUnreplicated(ends []LogEnd) {
 	var subjects []CaveatSubject
 	var names []string
 	var total int64
 	about := ""
-	for _, p := range d.partitionEnds {
-		if p.lookupIndex < 0 || p.lookupIndex >= len(answers) {
+	for _, e := range ends {
+		if e.Unreplicated <= 0 {
 			continue
 		}
-		s := CaveatSubject{Topic: p.From.Topic, Partitions: []int32{p.From.Partition}}
-		n, _ := lagIn(d.snap, p.Syncs, p.sourceEnd, p.targetEnd())
-		if m := answers[p.lookupIndex].RecordMatch; m != nil && m.Verdict != match.Unverified && m.Verdict != match.Ambiguous {
-			n = m.Unreplicated
-		} else if n > 0 {
-			s.Estimated, about = true, "about "
+		if e.IsEstimate {
+			about = "about "
 		}
-		if n > 0 {
-			s.Records = &n
-			subjects, names, total = append(subjects, s), append(names, p.From.String()), total+n
-		}
+		subjects = append(subjects, CaveatSubject{Topic: e.From.Topic, Partitions: []int32{e.From.Partition}, Records: &e.Unreplicated, Estimated: e.IsEstimate})
+		names, total = append(names, e.From.String()), total+e.Unreplicated
 	}
 	format := "%s%s at the end of %s only on %s: consumers on %s get them if replication catches up"
 	if d.sel.Reverse {

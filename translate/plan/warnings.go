@@ -82,7 +82,12 @@ func (d *Draft) reportTruncated() {
 	}
 }
 
-const SlugRecordsMissing = "records-missing"
+// The slugs of the warnings of reportLosses.
+const (
+	SlugRecordsMissing    = "records-missing"
+	SlugTargetOnlyRecords = "foreign-records"
+	SlugReplicationBehind = "mirror-behind"
+)
 
 // reportLosses warns of problems that exact offsets do not solve: replication lagging behind a committed offset, unconsumed records that
 // are missing or in another partition, and target-only records below the translated offset.
@@ -117,7 +122,7 @@ func (d *Draft) reportLosses(answers []TranslationResult) {
 		}
 	}
 	if len(behind) > 0 {
-		d.warn(&Refusal{Code: CodeUntranslatable, Slug: "mirror-behind",
+		d.warn(&Refusal{Code: CodeUntranslatable, Slug: SlugReplicationBehind,
 			Reason: fmt.Sprintf("the target log of %s ends below the committed offset, so the log end offset is used: %s consumed on %s would be consumed again if replication catches up. "+
 				"The unchanged offset is out of range: auto.offset.reset=earliest would reprocess up to %s, and latest would skip whatever is written before the consumer starts",
 				abbreviatedList(behind), finding.CountWithNoun(int(uncopied), "record"), d.from.Alias, finding.CountWithNoun(int(all), "record")),
@@ -145,7 +150,7 @@ func (d *Draft) reportLosses(answers []TranslationResult) {
 			Fix:    "consume target partitions that get no offset here from the beginning; to reduce duplicates, let the consumers catch up first"})
 	}
 	if len(mixed) > 0 {
-		d.warn(&Refusal{Code: CodeWouldSkip, Slug: "foreign-records", topics: mixed,
+		d.warn(&Refusal{Code: CodeWouldSkip, Slug: SlugTargetOnlyRecords, topics: mixed,
 			Reason: fmt.Sprintf("there are target-only records below the offsets in %s: other producers write there too, and consumers will not read those records", abbreviatedList(mixed)),
 			Fix:    "if they must be consumed, set lower offsets with --from-file"})
 	}

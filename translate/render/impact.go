@@ -45,12 +45,12 @@ func groupImpact(g *plan.Group) impact {
 			continue
 		}
 		c.duplicates.add(r.Duplicates, r.MaxDuplicates)
-		c.skipped.add(skippedRange(r))
+		c.skipped.add(r.SkippedRange())
 		c.evidence.add(r)
 		if r.Action == plan.ActionAlreadyCorrect { // the offset does not change, so neither does its impact
 			c.correct++
 			c.duplicatesNow.add(r.Duplicates, r.MaxDuplicates)
-			c.skippedNow.add(skippedRange(r))
+			c.skippedNow.add(r.SkippedRange())
 			continue
 		}
 		c.set++

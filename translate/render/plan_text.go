@@ -224,7 +224,7 @@ func describeProblems(r *plan.Row) string {
 	case plan.ActionLeaveUnchanged:
 		out = append(out, "left unchanged")
 	}
-	if low, high := skippedRange(r); high > 0 {
+	if low, high := r.SkippedRange(); high > 0 {
 		out = append(out, formatRange(low, high)+" skipped")
 	}
 	if r.DeletedOnTarget > 0 {

@@ -36,7 +36,7 @@ func PlanSummaryLine(p *plan.Plan) string {
 		if r.DeletedOnTarget > 0 {
 			most = cmp.Or(most, upToPrefix(r))
 		}
-		low, high := skippedRange(r)
+		low, high := r.SkippedRange()
 		skip += high - low
 	}
 	out := fmt.Sprintf("%d to set, %d already correct, %d refused, %s duplicates, %s skipped", s.ToCommit, s.AlreadyCorrect, s.Refused, formatRange(s.Duplicates, s.MaxDuplicates), formatRange(s.Skipped-skip, s.Skipped))
@@ -53,14 +53,6 @@ func PlanSummaryLine(p *plan.Plan) string {
 		out += ", unreplicated records unknown"
 	}
 	return out
-}
-
-// skippedRange returns the minimum and maximum number of records that r's planned offset skips.
-func skippedRange(r *plan.Row) (low, high int64) {
-	if r.Unknown["skipped"] != "" {
-		return 0, r.Skipped
-	}
-	return r.Skipped, r.Skipped
 }
 
 // upToPrefix returns "up to " if r.DeletedOnTarget may be too high because the translated offset is only a lower bound, and "" otherwise.

@@ -2,28 +2,22 @@ package replication
 
 import (
 	"fmt"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 var streamsState = check.Check{Code: 121, Granularity: finding.PerGroup, Applies: flow.AnyPartitionPassesFilters, Run: findStreamsState, SplitBy: finding.PerGroup, Fixes: fixStreamsState}
 
-// changelogsByGroup finds the changelog topics on the source. Kafka Streams names them APPLICATION-STORE-changelog, and uses the
-// application ID as its group ID. If several group IDs fit, the longest is the owner.
 func changelogsByGroup(f *flow.Flow) map[string][]string {
 	out := map[string][]string{}
 	for _, t := range f.Src.Topics().ValueOr(nil) {
-		name, isChangelog := strings.CutSuffix(t.Name, "-changelog")
-		for dash := strings.LastIndexByte(name, '-'); isChangelog && dash > 0; dash = strings.LastIndexByte(name, '-') {
-			if name = name[:dash]; f.Src.Group(name) != nil {
-				out[name] = append(out[name], t.Name)
-				break
-			}
+		if group, ok := kafka.ChangelogOwner(t.Name, func(id string) bool { return f.Src.Group(id) != nil }); ok {
+			out[group] = append(out[group], t.Name)
 		}
 	}
 	return out

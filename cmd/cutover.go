@@ -1,0 +1,216 @@
+package cmd
+
+import (
+	"context"
+	"io"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/cutover/render"
+)
+
+const defaultWaveDir = "mm2doctor-cutover"
+
+// cutoverOptions holds the flags that the subcommands of cutover share. Those for planning are the same as for translate.
+type cutoverOptions struct {
+	translateOptions
+	Dir            string
+	ExcludedGroups []string
+	Accept         []string
+	Settings       string
+}
+
+func newCutoverOptions(s *term.Streams) *cutoverOptions {
+	return &cutoverOptions{translateOptions: translateOptions{commonOptions: newCommonOptions(s), ReadBudget: defaultBudget}}
+}
+
+func newCutover(s *term.Streams) *cobra.Command {
+	c := &cobra.Command{
+		Use:   "cutover",
+		Short: "Move consumers to the other cluster in guided, resumable waves, and back",
+		Long: `A wave is a set of consumer groups that move together with their topics. check says whether it is ready. run says when to stop
+and start its applications, and sets its offsets in between. status and report show what has happened.
+
+cutover never stops an application or changes MirrorMaker 2. It writes only group offsets, with a journal.`,
+		Example: `  mm2doctor cutover check mm2.properties
+  mm2doctor cutover run web mm2.properties --group 'web-*'
+  mm2doctor cutover status mm2.properties
+  mm2doctor cutover run web mm2.properties --reverse
+  mm2doctor demo cutover`,
+		Args: func(_ *cobra.Command, args []string) error {
+			if len(args) > 0 {
+				return usageError("cutover %s: use check, run, status or report; begin with mm2doctor cutover check mm2.properties", args[0])
+			}
+			return nil
+		},
+		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
+	}
+	c.AddCommand(newCutoverCheck(s), newCutoverRun(s), newCutoverStatus(s), newCutoverReport(s))
+	return c
+}
+
+func (o *cutoverOptions) dirFlag(c *cobra.Command) {
+	c.Flags().StringVar(&o.Dir, "dir", defaultWaveDir, "directory with the state, journals and reports of all waves")
+}
+
+// waveFlags adds the flags that select and plan a wave.
+func (o *cutoverOptions) waveFlags(c *cobra.Command) {
+	o.connectionFlags.flags(c)
+	o.dirFlag(c)
+	f := c.Flags()
+	f.Lookup("flow").Usage += singleFlowUsage
+	f.Lookup("group").Usage += "; default: all groups that are in no other wave"
+	f.Lookup("topic").Usage = "add this topic to those that the groups consume; without --group, also select the groups that consume it; repeatable"
+	f.StringArrayVar(&o.ExcludedGroups, "exclude-group", nil, "leave out this group: a name, glob, or /java regex/; repeatable")
+	f.StringSliceVar(&o.Accept, "accept", nil, "move despite the obstacle with this ID; repeatable")
+	f.StringVar(&o.Settings, "settings", "", "settings file with ignored findings (default ./"+settingsFile+", if it exists)")
+	f.StringVar(&o.Fallback, "fallback", "", "as for translate: the offset for partitions that cannot be translated")
+	f.BoolVar(&o.AllowRewind, "allow-rewind", false, "allow offsets lower than the currently committed ones")
+	f.BoolVar(&o.AllowSkip, "allow-skip", false, "allow offsets that skip records")
+	f.BoolVar(&o.RequireProof, "require-proof", false, "refuse offsets that are assumed or unverified")
+	f.StringVar(&o.ReadBudget, "read-budget", defaultBudget, "as for translate: how much each plan may read")
+	f.BoolVarP(&o.Verbose, "verbose", "v", false, "list all groups and topics")
+}
+
+// request opens the session, which the caller closes. It reads all groups, since those outside the wave may share its topics.
+func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err error) {
+	q = cutover.Request{Store: cutover.Store{Dir: o.Dir}, Now: o.now, Sleep: o.sleep,
+		Selection: cutover.Selection{Groups: o.Groups, ExcludedGroups: o.ExcludedGroups, Topics: o.Topics}}
+	for _, text := range o.Accept {
+		id, err := cutover.ParseObstacleID(text)
+		if err != nil {
+			return q, usageError("--accept %s: %v", text, err)
+		}
+		q.Accept = append(q.Accept, id)
+	}
+	budget, err := parseBudget(o.ReadBudget)
+	if err != nil {
+		return q, err
+	}
+	if q.PlanOptions, err = o.options(); err != nil {
+		return q, err
+	}
+	if len(o.Flows) > 1 {
+		return q, usageError("--flow: a wave moves along one flow")
+	}
+	if stopped := input.RunOrAbandon(ctx, func() { q.State, err = o.readState() }); stopped != nil { // may block on a pipe
+		return q, stopped
+	}
+	if err != nil {
+		return q, err
+	}
+	q.Planning = o.plannerOptions(budget, nil)
+	d := &diagnoseOptions{commonOptions: o.commonOptions, Settings: o.Settings}
+	q.Diagnosis = d.liveOptions(0)
+	q.Diagnosis.ValidateSnapshot = nil
+	q.Session, err = o.openForWave(ctx, q)
+	return q, err
+}
+
+func (o *cutoverOptions) openForWave(ctx context.Context, q cutover.Request) (*session.Session, error) {
+	t := o.translateOptions
+	t.Groups, t.Topics = nil, nil
+	return t.openSession(ctx, nil, q.State)
+}
+
+func (o *cutoverOptions) renderOptions(screen term.Screen) render.Options {
+	return render.Options{Screen: screen, Verbose: o.Verbose}
+}
+
+// runCommand returns a command line for cutover run on the same clusters.
+func (o *cutoverOptions) runCommand(wave string, flags ...string) string {
+	connection := o.connectionArgs()
+	if len(connection) == 0 {
+		connection = []string{"CONFIG"}
+	}
+	args := appendFlag(slices.Concat([]string{"mm2doctor", "cutover", "run", wave}, connection), "--flow", o.Flows...)
+	if o.Dir != defaultWaveDir {
+		args = append(args, "--dir", o.Dir)
+	}
+	return shellLine(append(args, flags...))
+}
+
+// waveArgs returns the flags that select and plan the same wave again.
+func (o *cutoverOptions) waveArgs() (args []string) {
+	add := func(flag string, values ...string) { args = appendFlag(args, flag, values...) }
+	add("--group", o.Groups...)
+	add("--exclude-group", o.ExcludedGroups...)
+	add("--topic", o.Topics...)
+	add("--accept", o.Accept...)
+	add("--settings", o.Settings)
+	add("--fallback", o.Fallback)
+	return append(args, o.switches()...)
+}
+
+func newCutoverCheck(s *term.Streams) *cobra.Command {
+	o := newCutoverOptions(s)
+	c := &cobra.Command{
+		Use:   "check CONFIG...",
+		Short: "Say whether groups are ready to move, and list every obstacle with its fix",
+		Long: `Reads both clusters while everything runs, and writes nothing. Running applications are no obstacle. It also shows which groups
+belong together because they share topics, and what losing the source right now would cost.
+
+Exit code 0 means READY, 1 NOT READY, and 3 UNKNOWN.`,
+		Example: "  mm2doctor cutover check mm2.properties\n  mm2doctor cutover check mm2.properties --group 'app-*'",
+		RunE: func(c *cobra.Command, args []string) error {
+			o.Files = args
+			return o.check(c.Context())
+		},
+	}
+	o.waveFlags(c)
+	addOutputFlag(c, &o.Output, "text", "json")
+	return c
+}
+
+func (o *cutoverOptions) outputs(formats ...string) ([]output, error) {
+	outs, err := parseOutputs(o.Output, formats...)
+	if err != nil {
+		return nil, err
+	}
+	for _, out := range outs {
+		if cutover.IsStoredFile(out.file) {
+			return nil, usageError("-o %s=%s: that name is kept for the files of a wave; choose another", out.format, out.file)
+		}
+	}
+	return outs, checkOutputPaths(o.inputs(o.StateIn, o.Settings), outs)
+}
+
+func (o *cutoverOptions) check(ctx context.Context) error {
+	outs, err := o.outputs("text", "json")
+	if err != nil {
+		return err
+	}
+	q, err := o.request(ctx)
+	if err != nil {
+		return err
+	}
+	defer q.Session.Close()
+	x, err := cutover.Check(ctx, q)
+	if err != nil {
+		return err
+	}
+	if err := writeOutputs(outs, o.streams, func(w io.Writer, screen term.Screen, format string) error {
+		if format == "json" {
+			return term.WriteIndentedJSON(w, x)
+		}
+		options := o.renderOptions(screen)
+		options.Next = o.runCommand(x.FreeName, o.waveArgs()...)
+		return render.WriteReadiness(w, x, options)
+	}); err != nil {
+		return err
+	}
+	return exitWith(map[cutover.Verdict]int{cutover.NotReady: exitFinding, cutover.Unknown: exitIncomplete}[x.Verdict])
+}
+
+// exitWith ends a command whose result was printed.
+func exitWith(code int) error {
+	if code == exitOK {
+		return nil
+	}
+	return &exitError{code: code}
+}

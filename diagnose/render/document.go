@@ -1,0 +1,119 @@
+package render
+
+import (
+	_ "embed"
+	"fmt"
+	"html/template"
+	"io"
+	"strings"
+	"sync"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+)
+
+// Document is a report other than a diagnosis, in a form that can be written as a page or as Markdown. All of its strings are plain text.
+type Document struct {
+	Word     string // the verdict
+	Style    term.Style
+	Headline string
+	Sections []Section
+	Footer   string
+}
+
+type Section struct {
+	Title   string
+	Fields  []Field
+	Columns []string // of a table below the fields; the first two hold text and the others numbers
+	Rows    [][]string
+}
+
+type Field struct{ Label, Text, Command string }
+
+//go:embed document.html
+var documentHTML string
+
+var documentTemplate = sync.OnceValues(func() (*template.Template, error) {
+	screen := term.Screen{Unicode: true}
+	t, err := template.New("page").Funcs(template.FuncMap{"text": screen.Sanitize}).Parse(pageHTML) // for its symbols
+	if err != nil {
+		return nil, err
+	}
+	return t.New("document").Parse(documentHTML)
+})
+
+// WriteDocumentPage writes one self-contained HTML page with the look of WritePage.
+func WriteDocumentPage(w io.Writer, d *Document) error {
+	t, err := documentTemplate()
+	if err == nil {
+		style, hash := pageStyle()
+		err = t.Execute(w, map[string]any{"Document": d, "State": stateOfStyle[d.Style], "Style": style, "StyleHash": hash})
+	}
+	if err != nil {
+		return fmt.Errorf("writing the report as HTML: %w", err)
+	}
+	return nil
+}
+
+func WriteDocumentMarkdown(w io.Writer, d *Document) error {
+	var b strings.Builder
+	text := func(s string) string { return escapeMarkdown(oneLine(s)) }
+	row := func(cells []string) {
+		for _, cell := range cells {
+			b.WriteString("| " + text(cell) + " ")
+		}
+		b.WriteString("|\n")
+	}
+	fmt.Fprintf(&b, "# %s: %s\n", d.Word, text(d.Headline))
+	for _, s := range d.Sections {
+		fmt.Fprintf(&b, "\n## %s\n\n", text(s.Title))
+		for _, f := range s.Fields {
+			if fmt.Fprintf(&b, "- **%s:** %s\n", text(f.Label), text(f.Text)); f.Command != "" {
+				b.WriteString("  " + strings.ReplaceAll(codeBlock("sh", f.Command), "\n", "\n  ") + "\n")
+			}
+		}
+		if len(s.Rows) == 0 {
+			continue
+		}
+		if len(s.Fields) > 0 {
+			b.WriteString("\n")
+		}
+		row(s.Columns)
+		b.WriteString(strings.Repeat("| --- ", len(s.Columns)) + "|\n")
+		for _, cells := range s.Rows {
+			row(cells)
+		}
+	}
+	_, err := io.WriteString(w, b.String()+"\n"+text(d.Footer)+"\n")
+	return err
+}
+
+// FieldWriter lays out labelled text and fixes for a terminal, as the details of a finding are.
+type FieldWriter struct{ p printer }
+
+func NewFieldWriter(screen term.Screen) *FieldWriter { return &FieldWriter{printer{screen: screen}} }
+
+// Headline wraps text to the right of a word, such as a verdict.
+func (f *FieldWriter) Headline(word string, style term.Style, text string) {
+	width := max(labelWidth, term.DisplayWidth(word)+2)
+	f.p.hangingIndent(f.p.screen.ApplyStyle(style, term.PadRight(f.p.clean(word), width)), width, f.p.prose(text))
+}
+
+func (f *FieldWriter) Field(x Field) {
+	f.p.label(x.Label, f.p.prose(x.Text))
+	f.p.command(labelWidth, x.Command)
+}
+
+func (f *FieldWriter) Fix(x *finding.Fix) { f.p.fix("fix", x, false) }
+
+func (f *FieldWriter) Blank() { f.p.blank() }
+
+func (f *FieldWriter) Table(t *term.Table) error { return t.Render(&f.p.buf, f.p.screen) }
+
+// IsLong reports whether the first line has left a terminal of standard height.
+func (f *FieldWriter) IsLong() bool { return f.p.rows() > screenRows }
+
+func (f *FieldWriter) Flush(w io.Writer) error {
+	_, err := f.p.buf.WriteTo(w)
+	return err
+}

@@ -1,0 +1,169 @@
+package cutover
+
+import (
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/translate/apply"
+)
+
+// activity is the state of a wave's groups and topics on one cluster.
+type activity struct {
+	groups          map[string]apply.LiveGroup
+	ends            map[string][]int64 // log end offsets by topic and partition
+	withTransaction []string           // topics with an open transaction
+}
+
+// observation is the activity on both clusters. Its time is when the reads began.
+type observation struct {
+	time     time.Time
+	from, to activity
+}
+
+func isRunning(g apply.LiveGroup) bool { return len(g.Members) > 0 || g.State.Active() }
+
+func (a activity) runningGroups() (ids []string) {
+	for id, g := range a.groups {
+		if isRunning(g) {
+			ids = append(ids, id)
+		}
+	}
+	return sortedSet(ids)
+}
+
+// grownTopics returns the topics whose log end offsets differ from the earlier ones.
+func (a activity) grownTopics(earlier map[string][]int64) (topics []string) {
+	for topic, ends := range a.ends {
+		if before, ok := earlier[topic]; ok && !slices.Equal(ends, before) {
+			topics = append(topics, topic)
+		}
+	}
+	return sortedSet(topics)
+}
+
+// committingGroups returns the groups whose offsets differ from the earlier ones. A consumer that uses assign() shows only in this way.
+func (a activity) committingGroups(earlier activity) (ids []string) {
+	for id, g := range a.groups {
+		before, ok := earlier.groups[id]
+		if ok && !maps.EqualFunc(g.Offsets, before.Offsets, func(a, b apply.LiveOffset) bool { return a.Offset == b.Offset }) {
+			ids = append(ids, id)
+		}
+	}
+	return sortedSet(ids)
+}
+
+// WaitKind is a condition that keeps a move from going on.
+type WaitKind string
+
+const (
+	WaitProducers       WaitKind = "producers"         // source topics that grew within the quiet period
+	WaitTransactions    WaitKind = "open-transactions" // source topics
+	WaitConsumers       WaitKind = "consumers"         // groups with members on the source
+	WaitCommits         WaitKind = "commits"           // groups that commit on the source without members
+	WaitTargetConsumers WaitKind = "target-consumers"  // groups with members on the target
+	WaitTargetRecords   WaitKind = "target-records"    // target topics that grow although their source topics do not
+	WaitLag             WaitKind = "lag"               // source topics with unreplicated records
+	WaitRefusal         WaitKind = "refused"           // groups that changed after they were planned
+	WaitCluster         WaitKind = "unreadable"        // a cluster
+	WaitQuiet           WaitKind = "quiet-period"
+	WaitResume          WaitKind = "resume" // groups that do not run on the target yet
+)
+
+// Wait names what a move waits for.
+type Wait struct {
+	Kind    WaitKind `json:"kind"`
+	Names   []string `json:"names,omitempty"`
+	Records int64    `json:"records,omitempty"`
+	Detail  string   `json:"detail,omitempty"` // a member of the first group, or an error
+}
+
+// history compares each observation with the one before. Log end offsets only grow, so two equal observations also show that nothing was
+// written between them.
+type history struct {
+	quiet               time.Duration
+	ignoresTargetWrites bool
+
+	last *observation
+	// When each source topic last grew, each target topic last grew, and each group last committed on the source without having members.
+	grew, targetGrew, committed map[string]time.Time
+	active                      map[string]time.Time // when each group last had members or committed on the source
+}
+
+func newHistory(quiet time.Duration, ignoresTargetWrites bool) *history {
+	empty := func() map[string]time.Time { return map[string]time.Time{} }
+	return &history{quiet: quiet, ignoresTargetWrites: ignoresTargetWrites, grew: empty(), targetGrew: empty(), committed: empty(), active: empty()}
+}
+
+// add records an observation, and reports whether nothing runs and nothing has changed since the one before.
+func (h *history) add(o *observation) (isStill bool) {
+	before := h.last
+	if h.last = o; before == nil {
+		before = &observation{}
+	}
+	isStill = !before.time.IsZero() && len(o.from.withTransaction) == 0 && len(o.to.runningGroups()) == 0
+	mark := func(times map[string]time.Time, names []string) {
+		for _, name := range names {
+			times[name], isStill = o.time, false
+		}
+	}
+	committing := o.from.committingGroups(before.from)
+	mark(h.active, slices.Concat(o.from.runningGroups(), committing))
+	mark(h.committed, slices.DeleteFunc(committing, func(id string) bool { return isRunning(o.from.groups[id]) || isRunning(before.from.groups[id]) }))
+	mark(h.grew, o.from.grownTopics(before.from.ends))
+	if !h.ignoresTargetWrites {
+		mark(h.targetGrew, o.to.grownTopics(before.to.ends))
+	}
+	return isStill
+}
+
+// waits returns what the applications must still do, in the order in which they should do it.
+func (h *history) waits() (waits []Wait) {
+	o := h.last
+	add := func(kind WaitKind, names []string, groups map[string]apply.LiveGroup) {
+		if len(names) == 0 {
+			return
+		}
+		w := Wait{Kind: kind, Names: names}
+		if members := groups[names[0]].Members; len(members) > 0 {
+			w.Detail = members[0]
+		}
+		waits = append(waits, w)
+	}
+	written := h.recent(h.grew)
+	add(WaitProducers, written, nil)
+	add(WaitTransactions, slices.DeleteFunc(slices.Clone(o.from.withTransaction), func(t string) bool { return has(written, t) }), nil)
+	add(WaitConsumers, o.from.runningGroups(), o.from.groups)
+	add(WaitCommits, h.recent(h.committed), nil)
+	add(WaitTargetConsumers, o.to.runningGroups(), o.to.groups)
+	if len(written) == 0 { // until then, replication explains it
+		add(WaitTargetRecords, h.since(h.targetGrew, latest(h.grew).Add(h.quiet)), nil)
+	}
+	return waits
+}
+
+func (h *history) recent(times map[string]time.Time) []string { return h.since(times, time.Time{}) }
+
+// since returns the names whose time is within the last quiet period, and after start.
+func (h *history) since(times map[string]time.Time, start time.Time) (names []string) {
+	for name, at := range times {
+		if h.last.time.Sub(at) < h.quiet && at.After(start) {
+			names = append(names, name)
+		}
+	}
+	return sortedSet(names)
+}
+
+func latest(times map[string]time.Time) (last time.Time) {
+	for _, at := range times {
+		last = later(last, at)
+	}
+	return last
+}
+
+func later(a, b time.Time) time.Time {
+	if b.After(a) {
+		return b
+	}
+	return a
+}

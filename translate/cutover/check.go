@@ -1,0 +1,260 @@
+package cutover
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/diagnose"
+	"github.com/mm2doctor/mm2doctor/diagnose/engine"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/translate/failover"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+type Verdict string
+
+const (
+	Ready    Verdict = "ready"
+	NotReady Verdict = "not-ready"
+	Unknown  Verdict = "unknown"
+)
+
+// Readiness says whether a wave could move now, if its applications were stopped.
+type Readiness struct {
+	SchemaVersion int              `json:"schemaVersion"`
+	Tool          finding.ToolInfo `json:"tool"`
+	Command       string           `json:"command"`
+	Time          time.Time        `json:"time"`
+	Verdict       Verdict          `json:"verdict"`
+	From          plan.Cluster     `json:"from"`
+	To            plan.Cluster     `json:"to"`
+	Set
+	Obstacles  []Obstacle `json:"obstacles"`
+	Accepted   []Obstacle `json:"accepted,omitempty"`
+	Notes      []string   `json:"notes,omitempty"`
+	LinkedSets []Set      `json:"linkedSets"` // groups that share topics, and so move together
+	// UnconsumedTopics are replicated, but belong to no wave unless they are named, because no group consumes them.
+	UnconsumedTopics []string      `json:"unconsumedTopics,omitempty"`
+	Offsets          *Offsets      `json:"offsets,omitempty"`  // of a plan made now
+	Failover         *FailoverCost `json:"failover,omitempty"` // nil unless the flow was diagnosed
+	LastLag          *LastKnownLag `json:"lastKnownLag,omitempty"`
+
+	FreeName string `json:"-"` // a name that no wave has yet
+
+	plan           *plan.Plan
+	usesReturnFlow bool
+}
+
+// FailoverCost is what losing the source right now would cost, with only the offsets that are on the target already.
+type FailoverCost struct {
+	Text           string              `json:"text"`
+	ResumingGroups int                 `json:"resumingGroups"`
+	Duplicates     *finding.CountRange `json:"duplicates,omitempty"`
+	Unreplicated   *finding.CountRange `json:"unreplicated,omitempty"`
+}
+
+// Check reports whether the selected groups could move. It writes nothing. A cluster that cannot be read makes the verdict Unknown.
+func Check(ctx context.Context, q Request) (*Readiness, error) {
+	others, err := q.Store.Waves()
+	if err != nil {
+		return nil, err
+	}
+	reading, cancel := q.Session.ContextWithDeadline(ctx)
+	defer cancel()
+	r, err := newRoute(reading, &q, &Wave{Selection: q.Selection}, others)
+	var ready *Readiness
+	if err == nil {
+		ready, err = r.check(reading)
+	}
+	if r == nil || ctx.Err() != nil || problem.KindOf(err) != problem.Incomplete {
+		return ready, err
+	}
+	cause := failover.ToCodedError(err)
+	ready = r.newReadiness()
+	ready.conclude([]Obstacle{{ID: cause.Code.String(), Title: "A cluster could not be read", Cause: cause.Cause.Error(), Fix: advice("%s", cause.Advice), IsUnknown: true}}, nil)
+	return ready, nil
+}
+
+func (r *route) newReadiness() *Readiness {
+	name := ""
+	for n := 1; name == "" || slices.ContainsFunc(r.others, func(w *Wave) bool { return strings.EqualFold(w.Name, name) }); n++ {
+		name = fmt.Sprintf("wave-%d", n)
+	}
+	return &Readiness{FreeName: name, SchemaVersion: SchemaVersion, Tool: r.Planning.Tool, Command: "cutover check", Time: r.Now().UTC(), From: r.fromInfo, To: r.toInfo,
+		Set: Set{[]string{}, []string{}}, LinkedSets: []Set{}}
+}
+
+func (x *Readiness) conclude(obstacles []Obstacle, accept []string) {
+	x.Obstacles, x.Accepted = splitAccepted(obstacles, accept)
+	switch {
+	case len(x.Obstacles) == 0:
+		x.Verdict = Ready
+	case x.Obstacles[0].IsUnknown:
+		x.Verdict = Unknown
+	default:
+		x.Verdict = NotReady
+	}
+}
+
+func (r *route) check(ctx context.Context) (*Readiness, error) {
+	if r.from == nil {
+		return r.checkWithoutSource(ctx)
+	}
+	x := r.newReadiness()
+	v, err := r.from.inventory(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if x.Set, err = r.selectSet(v); err != nil {
+		return nil, err
+	}
+	x.LinkedSets = v.linkedSets(x.Groups)
+	returnFlow, isUsed, err := r.checkReturnFlow(ctx, x.Topics)
+	if x.usesReturnFlow = isUsed; err != nil || len(returnFlow) > 0 { // without that flow, all else would only be its consequence
+		x.conclude(returnFlow, nil)
+		return x, err
+	}
+	obstacles, err := r.diagnose(ctx, x, v)
+	if err != nil {
+		return nil, err
+	}
+	if x.plan, err = r.plan(ctx, x.Set, false); err != nil {
+		return nil, err
+	}
+	obstacles = append(obstacles, x.addPlan()...)
+	obstacles = append(obstacles, unreplicatedTopicsObstacle(x.Topics, x.plan, obstacles)...)
+	obstacles = append(obstacles, sharedTopicsObstacle(v.sharedWithOthers(x.Set, r.isElsewhere()), r.fromInfo.Alias, r.toInfo.Alias)...)
+	x.conclude(obstacles, r.Accept)
+	return x, nil
+}
+
+func (r *route) selectSet(v *inventory) (set Set, err error) {
+	if r.previous != nil {
+		from, to := r.previous.topicNames()
+		return v.setOf(r.previous.groupIDs(), slices.Concat(from, to)), nil
+	}
+	if set, err = v.selectSet(r.wave.Selection, r.takenGroups()); err != nil {
+		return set, err
+	}
+	return set, r.refuseOverlap(set.Groups)
+}
+
+// isElsewhere returns a test for groups that do not run on the cluster that is being left, although they have offsets there.
+func (r *route) isElsewhere() func(string) bool {
+	location := map[string]string{}
+	for _, w := range r.others {
+		for _, m := range w.Moves {
+			for _, g := range m.Groups {
+				if m.IsWritten() {
+					location[g.ID] = m.To.Alias
+				}
+			}
+		}
+	}
+	home := r.wave.Moves
+	return func(id string) bool {
+		if location[id] == "" { // it has never moved
+			return r.previous != nil && home[0].From.Alias != r.fromInfo.Alias
+		}
+		return location[id] != r.fromInfo.Alias
+	}
+}
+
+// returnFlowCodes are the checks that apply to a flow which starts in the middle of its topics, and syncs no group offsets.
+var returnFlowCodes = []finding.Code{1, 2, 3, 112, 119, 120, 122, 407}
+
+// diagnose returns the obstacles in the flow that brings the wave's records to its target.
+func (r *route) diagnose(ctx context.Context, x *Readiness, v *inventory) ([]Obstacle, error) {
+	s := r.sessionFor(x.Groups)
+	defer s.Close()
+	isFirst := r.previous == nil
+	if !keepOnlyFlow(s, r.direction().String()) || !isFirst && !x.usesReturnFlow {
+		return nil, nil
+	}
+	s.Request.AllReplicatedTopics = true
+	o := r.Diagnosis
+	o.LoadEngineOptions = func() (engine.Options, error) {
+		options, err := r.Diagnosis.LoadEngineOptions()
+		if options.MeasureLag = true; !isFirst {
+			options.OnlyCodes = returnFlowCodes
+		}
+		return options, err
+	}
+	result, err := diagnose.Run(ctx, s, o)
+	if err != nil {
+		return nil, err
+	}
+	obstacles, notes := diagnosisObstacles(result.Report, isFirst)
+	if x.Notes = notes; isFirst {
+		sum := result.Report.Summary
+		x.Failover = &FailoverCost{sum.Text, sum.ResumingGroups, sum.Duplicates, sum.Unreplicated}
+		consumed := v.setOf(slices.Collect(maps.Keys(v.topicsOf)), x.Topics).Topics
+		for _, t := range result.Report.LagByTopic() {
+			if !has(consumed, t.Topic) && !r.isInOtherWave(t.Topic) {
+				x.UnconsumedTopics = append(x.UnconsumedTopics, t.Topic)
+			}
+		}
+		slices.Sort(x.UnconsumedTopics)
+	}
+	return obstacles, nil
+}
+
+func (r *route) isInOtherWave(topic string) bool {
+	return slices.ContainsFunc(r.others, func(w *Wave) bool {
+		return slices.ContainsFunc(w.Moves[0].Topics, func(t TopicMove) bool { return t.Topic == topic })
+	})
+}
+
+func (x *Readiness) addPlan() []Obstacle {
+	obstacles, notes := planObstacles(x.plan)
+	x.Notes, x.Offsets, x.LastLag = append(x.Notes, notes...), totalOffsets(x.plan), lastKnownLag(x.plan)
+	return obstacles
+}
+
+// checkWithoutSource takes the groups from the state file and the checkpoints. Only a refused offset holds up a failover.
+func (r *route) checkWithoutSource(ctx context.Context) (*Readiness, error) {
+	x := r.newReadiness()
+	s := r.Session.Fork()
+	defer s.Close()
+	all, err := r.planWith(ctx, s, plan.Selection{}, false)
+	if err != nil {
+		return nil, err
+	}
+	v := &inventory{alias: r.fromInfo.Alias + " that the state file or the checkpoints record", topicsOf: map[string][]string{}}
+	for g, row := range all.Rows() {
+		v.topicsOf[g.Group], v.topics = sortedSet(append(v.topicsOf[g.Group], row.Topic)), append(v.topics, row.Topic)
+	}
+	if x.plan = all; len(v.topicsOf) > 0 {
+		v.topics = sortedSet(v.topics)
+		sel := r.wave.Selection
+		if len(sel.Groups) > 0 { // topics without a group are not recorded
+			r.wave.Selection.Topics = nil
+		}
+		x.Set, err = r.selectSet(v)
+		if r.wave.Selection = sel; err != nil {
+			return nil, err
+		}
+		if x.plan, err = r.plan(ctx, x.Set, false); err != nil {
+			return nil, err
+		}
+		_, x.Notes = planObstacles(all) // only this plan knows which groups are unknown
+	}
+	x.LinkedSets = v.linkedSets(x.Groups)
+	obstacles := x.addPlan()
+	x.Notes = sortedSet(x.Notes)
+	x.conclude(obstacles, r.accepted())
+	return x, nil
+}
+
+// accepted returns the IDs of the obstacles that do not stop this move. Without the source, some can no longer be removed.
+func (r *route) accepted() []string {
+	if r.from == nil {
+		return append(slices.Clip(r.Accept), NoCommittedOffset, MissingRecords)
+	}
+	return r.Accept
+}

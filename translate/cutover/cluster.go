@@ -1,0 +1,162 @@
+package cutover
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/wire"
+	"github.com/mm2doctor/mm2doctor/translate/apply"
+)
+
+// cluster makes the few cheap reads that can be repeated every second. Its client refuses writes.
+type cluster struct {
+	alias  string
+	client *wire.Client
+}
+
+func openCluster(s *session.Session, alias string) (*cluster, error) {
+	for _, c := range s.Request.Clusters {
+		if c.Alias == alias && c.Client != nil {
+			return &cluster{alias, c.Client}, nil
+		}
+	}
+	return nil, problem.Usagef("the input has no connection to cluster %q; pass the configuration of MirrorMaker 2 that names it", alias)
+}
+
+// ReadError reports a cluster that could not be read.
+type ReadError struct {
+	Cluster string
+	Err     error
+}
+
+func (e *ReadError) Error() string { return fmt.Sprintf("reading cluster %q: %v", e.Cluster, e.Err) }
+func (e *ReadError) Unwrap() error { return e.Err }
+
+func (c *cluster) failure(err error) error {
+	if err == nil {
+		return nil
+	}
+	return problem.Wrap(problem.Incomplete, &ReadError{c.alias, err})
+}
+
+func (c *cluster) id(ctx context.Context) (string, error) {
+	if err := c.client.Connect(ctx); err != nil {
+		return "", c.failure(err)
+	}
+	id, err := apply.NewTarget(c.client).ClusterID(ctx)
+	return id, c.failure(err)
+}
+
+func (c *cluster) inventory(ctx context.Context) (*inventory, error) {
+	metadata, err := c.client.Metadata(ctx, nil)
+	if err != nil {
+		return nil, c.failure(err)
+	}
+	v := &inventory{alias: c.alias, topicsOf: map[string][]string{}}
+	for _, t := range metadata.Topics {
+		if !t.Internal {
+			v.topics = append(v.topics, t.Name)
+		}
+	}
+	listed, err := c.client.ListGroups(ctx)
+	if err = cmp.Or(err, listed.Err()); err != nil {
+		return nil, c.failure(err)
+	}
+	var ids []string
+	for _, g := range listed.Groups {
+		if kafka.IsApplicationGroup(g.ID, g.ProtocolType) {
+			ids = append(ids, g.ID)
+		}
+	}
+	groups, err := c.groups(ctx, ids)
+	for id, g := range groups {
+		var topics []string
+		for tp, o := range g.Offsets {
+			if o.Offset >= 0 {
+				topics = append(topics, tp.Topic)
+			}
+		}
+		if topics != nil {
+			v.topicsOf[id] = sortedSet(topics)
+		}
+	}
+	v.addChangelogs()
+	return v, err
+}
+
+func (c *cluster) groups(ctx context.Context, ids []string) (map[string]apply.LiveGroup, error) {
+	groups := apply.NewTarget(c.client).Groups(ctx, ids)
+	for _, id := range ids {
+		err := groups[id].Err
+		for _, o := range groups[id].Offsets {
+			err = cmp.Or(err, o.Err)
+		}
+		if err != nil {
+			return nil, c.failure(fmt.Errorf("group %s: %w", id, err))
+		}
+	}
+	return groups, nil
+}
+
+// logEnds returns each topic's log end offsets by partition, and the topics with an open transaction. It reads the metadata each time, so
+// that an added partition is seen.
+func (c *cluster) logEnds(ctx context.Context, topics []string) (ends map[string][]int64, withTransaction []string, err error) {
+	metadata, err := c.client.Metadata(ctx, append([]string{}, topics...))
+	if err != nil {
+		return nil, nil, c.failure(err)
+	}
+	var queries []wire.ListOffsetsQuery
+	for _, t := range metadata.Topics {
+		if t.Err != nil {
+			return nil, nil, c.failure(fmt.Errorf("topic %s: %w", t.Name, t.Err))
+		}
+		for _, p := range t.Partitions {
+			queries = append(queries, wire.ListOffsetsQuery{Topic: t.Name, Partition: p.ID, Timestamp: wire.LatestTimestamp})
+		}
+	}
+	// The end is read before the last stable offset. Otherwise a record produced in between would look like an open transaction.
+	latest := c.client.ListOffsets(ctx, queries)
+	for i := range queries {
+		queries[i].ReadCommitted = true
+	}
+	ends = map[string][]int64{}
+	for i, stable := range c.client.ListOffsets(ctx, queries) {
+		if err := cmp.Or(latest[i].Err, stable.Err); err != nil {
+			return nil, nil, c.failure(fmt.Errorf("%s-%d: %w", stable.Topic, stable.Partition, err))
+		}
+		ends[stable.Topic] = append(ends[stable.Topic], max(latest[i].Offset, stable.Offset))
+		if stable.Offset < latest[i].Offset {
+			withTransaction = append(withTransaction, stable.Topic)
+		}
+	}
+	return ends, slices.Compact(withTransaction), nil
+}
+
+// observe reads a wave's groups and topics. A nil cluster is lost, and shows no activity.
+func (c *cluster) observe(ctx context.Context, groups, topics []string, previous time.Time) (a activity, err error) {
+	if c == nil {
+		return a, nil
+	}
+	c.client.RecoverFromBrokerFailures(previous)
+	var groupErr error
+	var wg sync.WaitGroup
+	wg.Go(func() { a.groups, groupErr = c.groups(ctx, groups) })
+	a.ends, a.withTransaction, err = c.logEnds(ctx, topics)
+	wg.Wait()
+	return a, cmp.Or(err, groupErr)
+}
+
+func unreadableCluster(err error) string {
+	if e, ok := errors.AsType[*ReadError](err); ok {
+		return e.Cluster
+	}
+	return ""
+}

@@ -1,0 +1,168 @@
+package cutover
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/failover"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// finish watches the consumers resume on the target. Meanwhile it compares the records, as far as the logs went during the pause.
+func (r *runner) finish(ctx context.Context) error {
+	p, err := r.Store.readPlan(r.wave)
+	if err != nil {
+		return err
+	}
+	comparing, stop := context.WithCancel(ctx)
+	defer stop()
+	compared := make(chan *Comparison, 1)
+	wantsComparison := r.move.Comparison == nil && r.from != nil && !r.NoComparison
+	if wantsComparison {
+		go func() { compared <- compareEnds(comparing, r.from, r.to, r.move.Topics) }()
+	}
+	if err := r.awaitConsumers(ctx, p); err != nil {
+		return err
+	}
+	r.report(Event{Kind: EventResumed})
+	if wantsComparison {
+		r.Session.Progress("comparing the records of both clusters")
+		c := <-compared
+		if ctx.Err() != nil {
+			return problem.Wrap(problem.Incomplete, context.Cause(ctx))
+		}
+		r.move.Comparison, c.Time = c, r.Now().UTC()
+		r.report(Event{Kind: EventCompared})
+	}
+	r.move.Times.Finished = r.Now().UTC()
+	if err := r.save(); err != nil {
+		return err
+	}
+	r.report(Event{Kind: EventFinished})
+	return nil
+}
+
+func (r *runner) awaitConsumers(ctx context.Context, p *plan.Plan) error {
+	for previous := r.Now(); ; {
+		now := r.Now()
+		r.to.client.RecoverFromBrokerFailures(previous)
+		r.watchSource(ctx, p, previous)
+		err := r.watchTarget(ctx, p)
+		previous = now
+		wait := Wait{Kind: WaitResume}
+		for _, g := range r.move.Groups {
+			if g.isAwaited() {
+				wait.Names = append(wait.Names, g.ID)
+			}
+		}
+		switch {
+		case ctx.Err() != nil:
+			return problem.Wrap(problem.Incomplete, context.Cause(ctx))
+		case err != nil:
+			wait = unreadable(err)
+		case len(wait.Names) == 0:
+			return nil
+		}
+		r.report(Event{Kind: EventWaiting, Waits: []Wait{wait}})
+		if err := r.pause(ctx, r.Poll); err != nil {
+			return err
+		}
+	}
+}
+
+// sourcePatience limits the wait for a source that may be shut down by now, and must not keep the move from finishing.
+const sourcePatience = 5 * time.Second
+
+// watchSource records producers and consumers that have become active on the source again.
+func (r *runner) watchSource(ctx context.Context, p *plan.Plan, previous time.Time) {
+	ctx, cancel := context.WithTimeout(ctx, sourcePatience)
+	defer cancel()
+	topics, _ := r.move.topicNames()
+	a, err := r.from.observe(ctx, r.move.groupIDs(), topics, previous)
+	if err != nil {
+		r.move.Notes = sortedSet(append(r.move.Notes, "the source could not always be read after the write, so later activity there may have been missed"))
+		return
+	}
+	groups := a.runningGroups()
+	for g, row := range p.Rows() {
+		o, ok := a.groups[g.Group].Offsets[kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}]
+		if ok && row.SourceCommit != nil && o.Offset != row.SourceCommit.Offset && g.Type != string(kafka.TypeShare) {
+			groups = append(groups, g.Group)
+		}
+	}
+	r.recordIncident(LateConsumers, groups, "")
+	r.recordIncident(LateRecords, a.grownTopics(endsOf(r.move.Topics, true)), "")
+}
+
+// watchTarget records the groups that have resumed, and offsets that someone else has changed before they did.
+func (r *runner) watchTarget(ctx context.Context, p *plan.Plan) error {
+	v, err := apply.Verify(ctx, p, apply.NewTarget(r.to.client), apply.Options{Now: r.Now})
+	if changed, _ := r.changedOffsets(p, v); err == nil && len(changed) > 0 { // only the checkpoints show whether MirrorMaker 2 did it
+		s := r.sessionFor(r.move.groupIDs())
+		defer s.Close()
+		v, err = (&failover.Executor{Session: s}).Verify(ctx, p, 0)
+	}
+	switch {
+	case err != nil:
+		return r.to.failure(err)
+	case v.Refusal != nil:
+		return r.to.failure(problem.Errorf(problem.Incomplete, "%s", v.Refusal.Reason))
+	}
+	changed, reason := r.changedOffsets(p, v)
+	r.recordIncident(ChangedOffsets, changed, reason)
+	for _, g := range v.Groups {
+		isTakenOver := slices.ContainsFunc(g.Partitions, func(x apply.PartitionVerification) bool { return x.Verdict == apply.VerdictTakenOverByConsumers })
+		if i, found := r.move.findGroup(g.Group); found && r.move.Groups[i].Resumed.IsZero() && (len(g.Members) > 0 || isTakenOver) {
+			r.move.Groups[i].Resumed = r.Now().UTC()
+		}
+		for _, x := range g.Partitions {
+			if x.Verdict == apply.VerdictUnreadable {
+				err = r.to.failure(problem.Errorf(problem.Incomplete, "group %s: %s", g.Group, x.Reason))
+			}
+		}
+	}
+	return err
+}
+
+// changedOffsets returns the groups, not yet resumed or reported, whose offsets differ from the plan, and the first reason. It ignores
+// MirrorMaker 2 advancing an offset, where the plan has found that harmless.
+func (r *runner) changedOffsets(p *plan.Plan, v *apply.Verification) (groups []string, reason string) {
+	if v == nil {
+		return nil, ""
+	}
+	mayBeRaised := map[string]bool{}
+	for _, g := range p.Groups {
+		mayBeRaised[g.Group] = g.Persistence.IsOnlyRaised()
+	}
+	reported := r.move.namesIn(ChangedOffsets)
+	for _, g := range v.Groups {
+		i, found := r.move.findGroup(g.Group)
+		if !found || !r.move.Groups[i].Resumed.IsZero() || has(reported, g.Group) {
+			continue
+		}
+		for _, x := range g.Partitions {
+			switch x.Verdict {
+			case apply.VerdictAsPlanned, apply.VerdictTakenOverByConsumers, apply.VerdictUnreadable:
+			default:
+				if isRaised := x.Verdict == apply.VerdictOverwrittenByMM2 && x.Found.Offset > x.Planned.Offset; !isRaised || !mayBeRaised[g.Group] {
+					groups, reason = append(groups, g.Group), cmp.Or(reason, x.Reason)
+				}
+			}
+		}
+	}
+	return groups, reason
+}
+
+func (r *runner) recordIncident(kind IncidentKind, names []string, detail string) {
+	known := r.move.namesIn(kind)
+	if names = slices.DeleteFunc(sortedSet(names), func(name string) bool { return has(known, name) }); len(names) > 0 {
+		incident := Incident{kind, r.Now().UTC(), names, detail}
+		r.move.Incidents = append(r.move.Incidents, incident)
+		r.report(Event{Kind: EventIncident, Incident: &incident})
+	}
+}

@@ -1,0 +1,263 @@
+package cutover
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// Obstacle is a reason not to move a wave yet.
+type Obstacle struct {
+	ID     string      `json:"id"` // a finding's code, or one of the constants below; --accept takes it
+	Title  string      `json:"title"`
+	Cause  string      `json:"cause"`
+	Impact string      `json:"impact,omitempty"`
+	Groups []string    `json:"groups,omitempty"`
+	Topics []string    `json:"topics,omitempty"`
+	Fix    finding.Fix `json:"fix,omitzero"`
+	// IsAcceptable is set if the move can go on despite it. IsFailoverOnly adds that it concerns only the offsets that MirrorMaker 2 syncs.
+	IsAcceptable   bool `json:"acceptable"`
+	IsFailoverOnly bool `json:"failoverOnly,omitempty"`
+	IsUnknown      bool `json:"unknown,omitempty"` // something could not be checked, which does not show that it is wrong
+}
+
+// The IDs of obstacles that are no finding.
+const (
+	SharedTopics       = "shared-topics"
+	UnreplicatedTopics = "unreplicated-topics"
+	NoCommittedOffset  = "no-committed-offset"
+	LostOffsets        = "lost-offsets"
+	MissingRecords     = "missing-records"
+	UnknownReplication = "unknown-replication"
+	AcceptLag          = "lag"            // do not wait for unreplicated records
+	AcceptTargetWrites = "target-records" // do not wait for the target logs to stand still
+)
+
+var namedObstacles = []string{SharedTopics, UnreplicatedTopics, NoCommittedOffset, LostOffsets, MissingRecords, UnknownReplication,
+	AcceptLag, AcceptTargetWrites}
+
+// ParseObstacleID returns the ID for a value of --accept, which may be a code without its prefix.
+func ParseObstacleID(text string) (string, error) {
+	if name := strings.ToLower(text); slices.Contains(namedObstacles, name) {
+		return name, nil
+	}
+	for _, c := range finding.Codes {
+		if id := c.Code.String(); strings.EqualFold(text, id) || "MM2D-"+text == id {
+			return id, nil
+		}
+	}
+	return "", fmt.Errorf("must be the code of an obstacle, such as MM2D-120, or one of %s", strings.Join(namedObstacles, ", "))
+}
+
+// Warnings outside the replication stage that leave a group without its records or offsets on the target.
+const (
+	codeGroupExcluded finding.Code = 203
+	codeTopicExcluded finding.Code = 204
+	codeMissingACL    finding.Code = 602
+	codeRetention     finding.Code = 605
+)
+
+// diagnosisObstacles returns every error, so that a flow that diagnose calls BROKEN is never ready, and the warnings about records.
+func diagnosisObstacles(r *finding.Report, ranAllChecks bool) (obstacles []Obstacle, notes []string) {
+	for _, f := range r.Findings {
+		isAboutRecords := f.Stage == finding.StageReplication || slices.Contains([]finding.Code{codeTopicExcluded, codeMissingACL, codeRetention}, f.Code)
+		switch {
+		case f.Severity == finding.Info:
+		case f.Severity == finding.Error || isAboutRecords || f.Code == codeGroupExcluded || finding.IsConnectionCode(f.Code):
+			o := obstacleOf(&f, modeOf(r))
+			o.IsAcceptable, o.IsFailoverOnly = true, !isAboutRecords && (f.Stage == finding.StageCheckpoints || f.Stage == finding.StageCommit)
+			obstacles = append(obstacles, o)
+		default:
+			notes = append(notes, f.CodeText+": "+f.Cause)
+		}
+	}
+	for _, s := range r.Stages {
+		if ranAllChecks && s.Stage == finding.StageReplication && s.Status == "unknown" && len(obstacles) == 0 {
+			obstacles = append(obstacles, Obstacle{ID: UnknownReplication, Title: "Replication could not be checked", Cause: s.Text,
+				Fix: advice("mm2doctor diagnose -v shows what could not be read."), IsAcceptable: true, IsUnknown: true})
+		}
+	}
+	return obstacles, notes
+}
+
+func modeOf(r *finding.Report) string {
+	if len(r.Flows) == 0 {
+		return ""
+	}
+	return r.Flows[0].Mode
+}
+
+func advice(format string, args ...any) finding.Fix {
+	return finding.Fix{Mode: "kafka", Text: fmt.Sprintf(format, args...)}
+}
+
+// obstacleOf takes the finding's first fix that suits the way in which MirrorMaker 2 is deployed.
+func obstacleOf(f *finding.Finding, mode string) Obstacle {
+	o := Obstacle{ID: f.Code.String(), Cause: f.Cause, Impact: f.Consequence, IsUnknown: f.IsInconclusive()}
+	if info := finding.LookupCode(f.Code); info != nil {
+		o.Title = info.Title
+	}
+	for _, s := range append(slices.Clone(f.Subjects), f.Subject) {
+		o.Groups, o.Topics = append(o.Groups, s.Group), append(o.Topics, s.Topic)
+	}
+	isEmpty := func(name string) bool { return name == "" }
+	o.Groups, o.Topics = sortedSet(slices.DeleteFunc(o.Groups, isEmpty)), sortedSet(slices.DeleteFunc(o.Topics, isEmpty))
+	if len(f.Fixes) > 0 {
+		o.Fix = f.Fixes[max(0, slices.IndexFunc(f.Fixes, func(x finding.Fix) bool { return x.Mode == mode || x.Mode == "kafka" || x.Mode == "" }))]
+	}
+	return o
+}
+
+// planObstacles returns what a plan refuses or warns of. A refusal cannot be accepted: only the flags that it names change a plan.
+func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
+	for _, f := range p.Findings {
+		o := obstacleOf(&f, "")
+		switch {
+		case f.Code == plan.CodeWillBeOverwritten:
+			o.IsAcceptable = true
+		case f.Slug == plan.SlugRecordsMissing && p.Summary.Missing > 0, f.Slug == plan.SlugTargetOnlyRecords:
+			o.ID, o.Title, o.IsAcceptable = MissingRecords, "Consumers would not get every record", true
+		case f.Slug == plan.SlugReplicationBehind: // a move waits until it has caught up
+			continue
+		case f.Severity < finding.Error:
+			notes = append(notes, f.Cause)
+			continue
+		}
+		obstacles = append(obstacles, o)
+	}
+	for _, c := range p.Caveats {
+		switch c.Kind {
+		case plan.CaveatUncommittedPartitions:
+			obstacles = append(obstacles, uncommittedObstacle(p, c)...)
+		case plan.CaveatExcludedGroups, plan.CaveatUnknownGroups, plan.CaveatExcludedTopics:
+			notes = append(notes, c.Message)
+		}
+	}
+	return obstacles, notes
+}
+
+// uncommittedObstacle ignores empty partitions, in which auto.offset.reset can neither skip nor repeat a record of the source.
+func uncommittedObstacle(p *plan.Plan, c plan.Caveat) []Obstacle {
+	isEmpty := map[kafka.TopicPartition]bool{}
+	for _, e := range p.LogEnds {
+		isEmpty[e.From] = e.IsEmpty
+	}
+	o := Obstacle{ID: NoCommittedOffset, Title: "A group has no committed offset in a partition with records", Cause: c.Message, IsAcceptable: true,
+		Fix: advice("Let the group commit in these partitions on %s, or set its offsets there with kafka-consumer-groups.sh.", p.From.Alias)}
+	for _, s := range c.Subjects {
+		if slices.ContainsFunc(s.Partitions, func(id int32) bool { return !isEmpty[kafka.TopicPartition{Topic: s.Topic, Partition: id}] }) {
+			o.Groups, o.Topics = append(o.Groups, s.Group), append(o.Topics, s.Topic)
+		}
+	}
+	if o.Groups, o.Topics = sortedSet(o.Groups), sortedSet(o.Topics); len(o.Groups) == 0 {
+		return nil
+	}
+	return []Obstacle{o}
+}
+
+func sharedTopicsObstacle(shared Set, from, to string) []Obstacle {
+	if len(shared.Groups) == 0 {
+		return nil
+	}
+	return []Obstacle{{ID: SharedTopics, Title: "Groups outside the wave consume its topics", Groups: shared.Groups, Topics: shared.Topics, IsAcceptable: true,
+		Cause:  fmt.Sprintf("these groups stay on %q", from),
+		Impact: fmt.Sprintf("They get no more records once the producers write to %q.", to),
+		Fix:    advice("Add them to the wave with --group. Or accept this, and restart the producers of these topics on %q, not on %q.", from, to)}}
+}
+
+// unreplicatedTopicsObstacle names the topics that have no target topic, unless another obstacle already does.
+func unreplicatedTopicsObstacle(topics []string, p *plan.Plan, others []Obstacle) []Obstacle {
+	moved, _ := (&Move{Topics: topicMoves(p)}).topicNames()
+	topics = slices.DeleteFunc(slices.Clone(topics), func(topic string) bool {
+		return has(moved, topic) || slices.ContainsFunc(others, func(o Obstacle) bool { return has(o.Topics, topic) })
+	})
+	if len(topics) == 0 {
+		return nil
+	}
+	return []Obstacle{{ID: UnreplicatedTopics, Title: "Topics of the wave are not replicated", Topics: topics, IsAcceptable: true,
+		Cause: fmt.Sprintf("no target topic was found on %q", p.To.Alias),
+		Fix:   advice("Add them to the topic filter. mm2doctor diagnose --topic %s shows why it is not replicated.", topics[0])}}
+}
+
+// unknownEndsObstacle names the partitions with records for which the plan cannot tell whether the last ones are replicated.
+func unknownEndsObstacle(p *plan.Plan, sourceEnds map[string][]int64) []Obstacle {
+	isKnown := map[kafka.TopicPartition]bool{}
+	for _, e := range p.LogEnds {
+		isKnown[e.From] = e.IsKnown
+	}
+	var topics, partitions []string
+	for topic, ends := range sourceEnds {
+		for id, end := range ends {
+			if tp := (kafka.TopicPartition{Topic: topic, Partition: int32(id)}); end > 0 && !isKnown[tp] {
+				topics, partitions = append(topics, topic), append(partitions, tp.String())
+			}
+		}
+	}
+	if len(topics) == 0 {
+		return nil
+	}
+	topics = sortedSet(topics)
+	return []Obstacle{{ID: UnknownReplication, Title: "It is unknown whether the last records are replicated", Topics: topics, IsAcceptable: true, IsUnknown: true,
+		Cause: fmt.Sprintf("neither offset syncs nor records show where %s end on %q", flow.JoinTruncated(sortedSet(partitions), 5), p.To.Alias),
+		Fix:   advice("mm2doctor compare --topic %s shows whether records are missing.", topics[0])}}
+}
+
+// lostOffsetsObstacle names the groups that had offsets at the check which the final plan lacks. A broker may expire the old offsets of a
+// group on the new consumer protocol (KIP-848) as soon as it is empty.
+func lostOffsetsObstacle(saved *plan.State, savedPath string, p *plan.Plan) []Obstacle {
+	type key struct {
+		group, topic string
+		partition    int32
+	}
+	planned := map[key]bool{}
+	for g, r := range p.Rows() {
+		planned[key{g.Group, r.Topic, r.Partition}] = true
+	}
+	var groups []string
+	for _, x := range saved.Positions {
+		if !planned[key{x.Group, x.Topic, x.Partition}] {
+			groups = append(groups, x.Group)
+		}
+	}
+	if groups = sortedSet(groups); len(groups) == 0 {
+		return nil
+	}
+	return []Obstacle{{ID: LostOffsets, Title: "Groups have lost committed offsets since the check", Groups: groups, IsAcceptable: true,
+		Cause: fmt.Sprintf("their offsets on %q have expired or were deleted", p.From.Alias),
+		Fix: advice("Set the offsets that were saved at the check with mm2doctor translate --source-lost --state %s --group GROUP --apply, then accept this.",
+			finding.ShellQuote(savedPath))}}
+}
+
+// topicMoves returns the plan's topics that have a target topic.
+func topicMoves(p *plan.Plan) []TopicMove {
+	out := []TopicMove{}
+	for _, e := range p.LogEnds { // sorted by topic
+		if len(out) == 0 || out[len(out)-1].Topic != e.From.Topic {
+			out = append(out, TopicMove{Topic: e.From.Topic, TargetTopic: e.To.Topic})
+		}
+	}
+	return out
+}
+
+// splitAccepted separates the obstacles that the operator has accepted from those that remain. Certain ones come before unknown ones.
+func splitAccepted(all []Obstacle, ids []string) (remaining, accepted []Obstacle) {
+	remaining = []Obstacle{}
+	for _, o := range all {
+		if o.IsAcceptable && slices.Contains(ids, o.ID) {
+			accepted = append(accepted, o)
+		} else {
+			remaining = append(remaining, o)
+		}
+	}
+	rank := map[bool]int{true: 1}
+	slices.SortStableFunc(remaining, func(a, b Obstacle) int {
+		return cmp.Or(rank[a.IsUnknown]-rank[b.IsUnknown], rank[a.IsFailoverOnly]-rank[b.IsFailoverOnly])
+	})
+	return remaining, accepted
+}

@@ -1,0 +1,258 @@
+package render
+
+import (
+	"cmp"
+	"encoding/json"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	planrender "github.com/mm2doctor/mm2doctor/translate/render"
+)
+
+// Checklist prints the events of a run as they happen. It only appends, so that a terminal and a log show the same.
+type Checklist struct {
+	Options
+	Out      io.Writer
+	IsJSON   bool // one object on each line
+	Quiet    time.Duration
+	IsDryRun bool
+	// Progress receives a one-line summary of each wait, for a line that is overwritten.
+	Progress func(string)
+
+	shown map[cutover.WaitKind]shownWait
+}
+
+type shownWait struct {
+	names []string
+	at    time.Time
+}
+
+// A wait is printed again at once if a new name joins it, after repeatChanged if names have left it, and after repeatSame in any case.
+const (
+	repeatChanged = 5 * time.Second
+	repeatSame    = time.Minute
+)
+
+// Print ignores write errors: a closed pipe must not stop a move halfway.
+func (c *Checklist) Print(e cutover.Event) {
+	if e.Kind == cutover.EventWaiting {
+		c.Progress(summarizeWaits(e.Waits))
+		if e.Waits = c.unseen(e); len(e.Waits) == 0 {
+			return
+		}
+	}
+	if c.IsJSON {
+		_ = json.NewEncoder(c.Out).Encode(struct {
+			cutover.Event
+			Wave string `json:"wave"`
+		}{e, e.Wave.Name})
+		return
+	}
+	out := layout.NewFieldWriter(c.Screen)
+	switch e.Kind {
+	case cutover.EventBlocked:
+		_ = WriteReadiness(c.Out, e.Readiness, c.Options)
+	case cutover.EventRefused:
+		_ = planrender.WriteOutcomeText(c.Out, e.Outcome, planrender.Options{Screen: c.Screen})
+	default:
+		c.printStep(stepWriter{out, e.Time}, e)
+	}
+	_ = out.Flush(c.Out)
+}
+
+// unseen returns the waits that are worth a new line.
+func (c *Checklist) unseen(e cutover.Event) (waits []cutover.Wait) {
+	if len(e.Waits) == 0 {
+		return nil
+	}
+	before := c.shown
+	c.shown = map[cutover.WaitKind]shownWait{}
+	for _, w := range e.Waits {
+		last, wasShown := before[w.Kind]
+		isNew := func(name string) bool { _, found := slices.BinarySearch(last.names, name); return !found }
+		age := e.Time.Sub(last.at)
+		hasChanged := slices.ContainsFunc(w.Names, isNew) && age >= time.Second || len(w.Names) != len(last.names) && age >= repeatChanged
+		if !wasShown || hasChanged || age >= repeatSame {
+			waits, last = append(waits, w), shownWait{w.Names, e.Time}
+		}
+		c.shown[w.Kind] = last
+	}
+	return waits
+}
+
+func summarizeWaits(waits []cutover.Wait) string {
+	var steps []string
+	for _, w := range waits {
+		steps = append(steps, stepNames[stepOfWait[w.Kind]])
+	}
+	return "waiting: " + cmp.Or(strings.Join(slices.Compact(steps), ", "), "next observation")
+}
+
+const (
+	stepCheck = iota + 1
+	stepProducers
+	stepConsumers
+	stepReplication
+	stepOffsets
+	stepResume
+	stepReport
+)
+
+var stepNames = [...]string{"clusters", "check", "producers", "consumers", "replication", "offsets", "resume", "report"}
+
+var stepOfWait = map[cutover.WaitKind]int{
+	cutover.WaitProducers: stepProducers, cutover.WaitTransactions: stepProducers,
+	cutover.WaitConsumers: stepConsumers, cutover.WaitCommits: stepConsumers, cutover.WaitTargetConsumers: stepConsumers,
+	cutover.WaitTargetRecords: stepReplication, cutover.WaitLag: stepReplication,
+	cutover.WaitRefusal: stepOffsets, cutover.WaitQuiet: stepOffsets, cutover.WaitResume: stepResume,
+}
+
+type stepWriter struct {
+	*layout.FieldWriter
+	time time.Time
+}
+
+func (w stepWriter) line(status string, style term.Style, step int, format string, args ...any) {
+	name := stepNames[step]
+	if step > 0 {
+		name = fmt.Sprintf("%d/%d %s", step, stepReport, name)
+	}
+	w.Headline(fmt.Sprintf("%s %-4s %-15s", w.time.Format("15:04:05Z"), status, name), style, fmt.Sprintf(format, args...))
+}
+
+func (w stepWriter) ok(step int, format string, args ...any) {
+	w.line("ok", term.StyleSuccess, step, format, args...)
+}
+
+func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
+	m := e.Wave.LastMove()
+	switch e.Kind {
+	case cutover.EventChecked, cutover.EventContinued:
+		w.Headline("Wave", term.StyleBold, fmt.Sprintf("%s: %s and %s, from %q to %q", e.Wave.Name, count(len(m.Groups), "group"),
+			count(len(m.Topics), "topic"), m.From.Alias, m.To.Alias))
+		c.printCheck(w, e, m)
+	case cutover.EventWaiting:
+		for _, wait := range e.Waits {
+			status, text := c.describeWait(wait, m)
+			w.line(status, map[string]term.Style{"YOU": term.StyleWarning}[status], stepOfWait[wait.Kind], "%s", text)
+		}
+	case cutover.EventQuiet:
+		c.printQuiet(w, e, m)
+	case cutover.EventWritten:
+		w.ok(stepOffsets, "%d written to %q and read back, %d already correct", m.Offsets.Written, m.To.Alias, m.Offsets.Partitions-m.Offsets.Written)
+		w.line("YOU", term.StyleWarning, stepResume, "Start your consumers now on %q, then the producers.%s", m.To.Alias, c.describeRenamed(m))
+		c.shown = map[cutover.WaitKind]shownWait{}
+	case cutover.EventIncident:
+		w.line("WARN", term.StyleError, stepResume, "%s", describeIncident(e.Incident, m, c.Options))
+	case cutover.EventResumed:
+		w.ok(stepResume, "%s", describeResumed(m, c.Options))
+	case cutover.EventCompared:
+		status, style := "ok", term.StyleSuccess
+		if !isComplete(m.Comparison) {
+			status, style = "WARN", term.StyleWarning
+		}
+		w.line(status, style, stepReport, "%s", describeComparison(m.Comparison))
+	}
+}
+
+func (c *Checklist) printCheck(w stepWriter, e cutover.Event, m *cutover.Move) {
+	text := "no obstacle"
+	if len(m.Accepted) > 0 {
+		text = "accepted: " + acceptedIDs(m)
+	}
+	switch {
+	case e.Kind == cutover.EventContinued:
+		text = "continuing the move that was checked at " + formatTime(m.Times.Checked)
+	case !m.From.Lost && !c.IsDryRun:
+		text += "; the offsets are saved"
+	}
+	w.ok(stepCheck, "%s", text)
+	if e.Readiness != nil {
+		for _, note := range e.Readiness.Notes {
+			w.line("note", term.StylePlain, stepCheck, "%s", note)
+		}
+	}
+}
+
+func acceptedIDs(m *cutover.Move) string {
+	var ids []string
+	for _, o := range m.Accepted {
+		ids = append(ids, o.ID)
+	}
+	slices.Sort(ids)
+	return strings.Join(slices.Compact(ids), ", ")
+}
+
+func (c *Checklist) printQuiet(w stepWriter, e cutover.Event, m *cutover.Move) {
+	c.shown = nil
+	if m.From.Lost {
+		w.line("--", term.StylePlain, stepProducers, "%q is assumed lost and was not contacted", m.From.Alias)
+		w.ok(stepConsumers, "none runs on %q", m.To.Alias)
+		w.line("WARN", term.StyleWarning, stepReplication, "%s", describeLastLag(m.LastLag, m.From.Alias))
+	} else {
+		w.ok(stepProducers, "no record and no open transaction on %q for %s", m.From.Alias, formatDuration(c.Quiet))
+		w.ok(stepConsumers, "no member on either cluster, and no commit")
+		w.ok(stepReplication, "%s", describeUnreplicated(e.Offsets))
+	}
+	w.line("plan", term.StylePlain, stepOffsets, "%d to set, %d already correct; %s", e.Offsets.Written, e.Offsets.Partitions-e.Offsets.Written,
+		describeCounts(e.Offsets))
+}
+
+// describeWait returns "YOU" if people must act, and "wait" otherwise.
+func (c *Checklist) describeWait(w cutover.Wait, m *cutover.Move) (status, text string) {
+	from, to, names := m.From.Alias, m.To.Alias, c.names(w.Names)
+	member := ""
+	if w.Detail != "" && len(w.Names) > 0 {
+		member = fmt.Sprintf(" (%s: %s)", w.Names[0], w.Detail)
+	}
+	switch w.Kind {
+	case cutover.WaitProducers:
+		return "YOU", fmt.Sprintf("Stop the producers on %q. Written in the last %s: %s", from, formatDuration(c.Quiet), names)
+	case cutover.WaitTransactions:
+		return "YOU", fmt.Sprintf("End the open transactions on %q, or wait for their transaction.timeout.ms: %s", from, names)
+	case cutover.WaitConsumers:
+		return "YOU", fmt.Sprintf("Stop the consumers on %q. With members: %s%s. A stopped Kafka Streams application, static member or killed "+
+			"consumer stays until its session times out, by default after 45 s.", from, names, member)
+	case cutover.WaitCommits:
+		return "YOU", fmt.Sprintf("Stop what commits on %q without joining the group, such as a consumer that uses assign(): %s", from, names)
+	case cutover.WaitTargetConsumers:
+		return "YOU", fmt.Sprintf("Stop the consumers on %q: their offsets are not set yet. With members: %s%s", to, names, member)
+	case cutover.WaitTargetRecords:
+		return "wait", fmt.Sprintf("Records still arrive on %q: %s. Unless MirrorMaker 2 is catching up, stop the producers there, or add --accept %s.",
+			to, names, cutover.AcceptTargetWrites)
+	case cutover.WaitLag:
+		return "wait", fmt.Sprintf("MirrorMaker 2 has yet to replicate %s: %s. If this does not shrink, mm2doctor diagnose shows why; "+
+			"--accept %s goes on without them.", count(int(w.Records), "record"), names, cutover.AcceptLag)
+	case cutover.WaitRefusal:
+		return "wait", fmt.Sprintf("Nothing was written, because groups changed after they were planned: %s%s", names, member)
+	case cutover.WaitQuiet:
+		return "wait", fmt.Sprintf("Nothing runs. Watching for %s that it stays so.", formatDuration(c.Quiet))
+	case cutover.WaitResume:
+		return "wait", fmt.Sprintf("Not running on %q yet: %s", to, names)
+	}
+	text = "Trying again: " + w.Detail
+	if slices.Contains(w.Names, from) {
+		text += fmt.Sprintf(". If %q is lost, stop this and add --source-lost.", from)
+	}
+	return "wait", text
+}
+
+// describeRenamed says which topics to consume, if their names differ on the target.
+func (c *Checklist) describeRenamed(m *cutover.Move) string {
+	var pairs []string
+	for _, t := range m.Topics {
+		if t.Topic != t.TargetTopic {
+			pairs = append(pairs, t.Topic+" is "+t.TargetTopic)
+		}
+	}
+	if len(pairs) == 0 {
+		return ""
+	}
+	return " They must consume the target topics (" + c.names(pairs) + "), and also the topics that the producers write to there."
+}

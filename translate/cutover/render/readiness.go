@@ -1,0 +1,202 @@
+// Package render words the readiness, progress, status and report of a cutover. All numbers and verdicts come from package cutover.
+package render
+
+import (
+	"fmt"
+	"io"
+	"strconv"
+	"strings"
+
+	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/cutover"
+)
+
+type Options struct {
+	Screen  term.Screen
+	Verbose bool // list all names
+	// Next is the command line to run once the wave is ready. It is empty if the readiness ends a run, which is then repeated.
+	Next string
+}
+
+// names lists the first few names, or all if Verbose is set.
+func (o Options) names(all []string) string {
+	const shown = 8
+	if o.Verbose || len(all) <= shown {
+		return strings.Join(all, ", ")
+	}
+	return fmt.Sprintf("%s and %d more", strings.Join(all[:shown], ", "), len(all)-shown)
+}
+
+func count(n int, noun string) string { return finding.CountWithNoun(n, noun) }
+
+func describeSet(s cutover.Set) string {
+	return count(len(s.Groups), "group") + " and " + count(len(s.Topics), "topic")
+}
+
+func WriteReadiness(w io.Writer, x *cutover.Readiness, o Options) error {
+	out := layout.NewFieldWriter(o.Screen)
+	writeVerdict(out, x)
+	for i := range x.Obstacles {
+		out.Blank()
+		writeObstacle(out, i+1, &x.Obstacles[i], o)
+	}
+	out.Blank()
+	field := func(label, text string) { out.Field(layout.Field{Label: label, Text: text}) }
+	for _, a := range x.Accepted {
+		field("accepted", a.Title+" ("+a.ID+")")
+	}
+	if x.Offsets != nil && x.Offsets.Partitions > 0 && x.Verdict == cutover.Ready {
+		field("offsets", fmt.Sprintf("%d can be translated; skipped: %s", x.Offsets.Partitions, describeSkipped(x.Offsets)))
+	}
+	if x.From.Lost {
+		field("RPO", describeLastLag(x.LastLag, x.From.Alias))
+	}
+	if f := x.Failover; f != nil && o.Next != "" {
+		field("failover", fmt.Sprintf("if %q were lost now: %s", x.From.Alias, describeFailover(f)))
+	}
+	if o.Next != "" {
+		writeLinkedSets(out, x, o)
+	}
+	for _, note := range x.Notes {
+		field("note", note)
+	}
+	out.Blank()
+	if out.IsLong() {
+		writeVerdict(out, x)
+	}
+	switch {
+	case x.Verdict == cutover.Ready:
+		out.Field(layout.Field{Label: "next", Text: "leave the applications running; this says when to stop them:", Command: o.Next})
+	case o.Next == "":
+		field("next", "No offset was written. Fix the obstacles, then run the same command again.")
+	}
+	return out.Flush(w)
+}
+
+func writeVerdict(out *layout.FieldWriter, x *cutover.Readiness) {
+	way := fmt.Sprintf("from %q to %q", x.From.Alias, x.To.Alias)
+	switch x.Verdict {
+	case cutover.Ready:
+		out.Headline("READY", term.StyleSuccess, describeSet(x.Set)+" can move "+way)
+	case cutover.NotReady:
+		out.Headline("NOT READY", term.StyleError, fmt.Sprintf("%s to moving %s %s", count(len(x.Obstacles), "obstacle"), count(len(x.Groups), "group"), way))
+	default:
+		out.Headline("UNKNOWN", term.StyleUnknown, "the move "+way+" could not be checked")
+	}
+}
+
+func writeObstacle(out *layout.FieldWriter, number int, x *cutover.Obstacle, o Options) {
+	out.Headline("Obstacle "+strconv.Itoa(number), term.StyleBold, x.Title+" ("+x.ID+")")
+	for _, f := range []layout.Field{{Label: "groups", Text: o.names(x.Groups)}, {Label: "topics", Text: o.names(x.Topics)},
+		{Label: "cause", Text: x.Cause}, {Label: "impact", Text: x.Impact}} {
+		out.Field(f)
+	}
+	out.Fix(&x.Fix)
+	switch {
+	case x.IsFailoverOnly:
+		out.Field(layout.Field{Label: "or", Text: "add --accept " + x.ID + ": cutover sets the offsets itself, so this matters only if the source is lost before"})
+	case x.IsAcceptable:
+		out.Field(layout.Field{Label: "or", Text: "add --accept " + x.ID + " to move despite it; the report records that"})
+	}
+}
+
+func describeFailover(f *cutover.FailoverCost) string {
+	text := f.Text
+	if f.Unreplicated != nil && !f.Unreplicated.IsZeroCount() {
+		text += "; " + f.Unreplicated.String() + " unreplicated records would be lost"
+	}
+	return text
+}
+
+// writeLinkedSets lists the groups that must move together. A group that shares no topic is only counted.
+func writeLinkedSets(out *layout.FieldWriter, x *cutover.Readiness, o Options) {
+	const shown = 6
+	label, alone, more := "together", 0, 0
+	for i, s := range x.LinkedSets {
+		switch {
+		case len(s.Groups) == 1 && !o.Verbose:
+			alone++
+		case i >= shown && !o.Verbose:
+			more++
+		default:
+			out.Field(layout.Field{Label: label, Text: fmt.Sprintf("%s (topics: %s)", o.names(s.Groups), o.names(s.Topics))})
+			label = " "
+		}
+	}
+	var rest []string
+	if more > 0 {
+		rest = append(rest, count(more, "more set"))
+	}
+	if alone > 0 {
+		rest = append(rest, count(alone, "group")+" without a shared topic")
+	}
+	if len(rest) > 0 {
+		out.Field(layout.Field{Label: label, Text: strings.Join(rest, ", and ") + "; -v lists them"})
+	}
+	if len(x.UnconsumedTopics) > 0 {
+		out.Field(layout.Field{Label: "topics", Text: "no group consumes " + o.names(x.UnconsumedTopics) +
+			"; add each with --topic to the wave of its producers"})
+	}
+}
+
+func formatRange(low, high int64) string {
+	if high > low {
+		return fmt.Sprintf("%d-%d", low, high)
+	}
+	return strconv.FormatInt(low, 10)
+}
+
+// describeEvidence names the evidence level of offsets, with a count for each if they differ.
+func describeEvidence(x *cutover.Offsets) string {
+	var parts []string
+	for _, level := range []struct {
+		n    int
+		name string
+	}{{x.Evidence.Proved, "proved"}, {x.Evidence.Bounded, "bounded"}, {x.Evidence.Assumed, "assumed"}, {x.Evidence.Unverified, "unverified"}} {
+		switch level.n {
+		case 0:
+		case x.Partitions:
+			return level.name
+		default:
+			parts = append(parts, fmt.Sprintf("%d %s", level.n, level.name))
+		}
+	}
+	return strings.Join(parts, ", ")
+}
+
+// skippedCell is a plain number only if no offset is unverified or left untranslated.
+func skippedCell(x *cutover.Offsets) string {
+	if x.Evidence.Unverified+x.Unchanged > 0 {
+		return "not verified"
+	}
+	return formatRange(x.Skipped, x.MaxSkipped)
+}
+
+func describeSkipped(x *cutover.Offsets) string {
+	text := skippedCell(x)
+	if x.Assumptions != "" {
+		text += " if " + x.Assumptions
+	}
+	if x.Unchanged > 0 {
+		text += ", " + count(x.Unchanged, "partition") + " not translated"
+	}
+	return text + " (" + describeEvidence(x) + ")"
+}
+
+func describeCounts(x *cutover.Offsets) string {
+	return fmt.Sprintf("duplicates: %s; skipped: %s", formatRange(x.Duplicates, x.MaxDuplicates), describeSkipped(x))
+}
+
+func describeLastLag(lag *cutover.LastKnownLag, source string) string {
+	text := fmt.Sprintf("how many records were lost with %q is unknown; ", source)
+	if lag == nil {
+		return text + "no replication lag was recorded (watch --state and follow --state do that)"
+	}
+	text += fmt.Sprintf("the last known replication lag was about %s, at %s", count(int(lag.Offsets), "record"), formatTime(lag.Time))
+	if lag.Partitions < lag.TotalPartitions {
+		text += fmt.Sprintf(", in %d of %d partitions", lag.Partitions, lag.TotalPartitions)
+	}
+	return text
+}

@@ -1,0 +1,320 @@
+package render
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/compare"
+	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// Report is the record of some waves. Its JSON form holds the waves as they are stored.
+type Report struct {
+	SchemaVersion int              `json:"schemaVersion"`
+	Tool          finding.ToolInfo `json:"tool"`
+	Command       string           `json:"command"`
+	Waves         []*cutover.Wave  `json:"waves"`
+	// RunCommand returns the command line that runs a wave, with further flags.
+	RunCommand func(wave string, flags ...string) string `json:"-"`
+}
+
+func formatTime(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05 UTC") }
+
+func formatDuration(d time.Duration) string {
+	if d >= 10*time.Minute {
+		return d.Round(time.Second).String()
+	}
+	return strconv.FormatFloat(d.Round(100*time.Millisecond).Seconds(), 'f', -1, 64) + " s"
+}
+
+// verdictOf describes a wave by its last move.
+func verdictOf(w *cutover.Wave) (word string, style term.Style, text string) {
+	m := w.LastMove()
+	groups := count(len(m.Groups), "group")
+	switch {
+	case !m.IsWritten():
+		return "UNFINISHED", term.StyleUnknown, fmt.Sprintf("wave %s: the offsets of %s are not set on %q yet", w.Name, groups, m.To.Alias)
+	case m.HasTrouble():
+		word, style = "ATTENTION", term.StyleError
+	case !m.IsFinished():
+		word, style = "OFFSETS SET", term.StyleWarning
+	case m.From.Lost:
+		word, style = "FAILED OVER", term.StyleWarning
+	case m.IsReverse:
+		word, style = "MOVED BACK", term.StyleSuccess
+	default:
+		word, style = "MOVED", term.StyleSuccess
+	}
+	return word, style, fmt.Sprintf("wave %s: %s from %q to %q; %s", w.Name, groups, m.From.Alias, m.To.Alias, describeCounts(m.Offsets))
+}
+
+// WriteSummary writes the verdict of each wave and what to know about its last move.
+func (r *Report) WriteSummary(w io.Writer, o Options) error {
+	out := layout.NewFieldWriter(o.Screen)
+	for _, wave := range r.Waves {
+		out.Blank()
+		out.Headline(verdictOf(wave))
+		for _, f := range slices.Concat(outcomeFields(wave.LastMove(), o), r.nextFields(wave)) {
+			out.Field(f)
+		}
+	}
+	return out.Flush(w)
+}
+
+// Document lists every move in full, since it is kept as evidence.
+func (r *Report) Document() *layout.Document {
+	d := &layout.Document{Footer: r.Tool.Name + " " + r.Tool.Version + ". Times are those of the host that ran each step."}
+	d.Word, d.Style, d.Headline = verdictOf(r.Waves[0])
+	if len(r.Waves) > 1 {
+		r.summarize(d)
+	}
+	for _, w := range r.Waves {
+		for i, m := range w.Moves {
+			title := fmt.Sprintf("Wave %s, move %d", w.Name, i+1)
+			fields := slices.Concat(originFields(m), outcomeFields(m, Options{Verbose: true}), remarkFields(m))
+			if m == w.LastMove() {
+				fields = append(fields, r.nextFields(w)...)
+			}
+			d.Sections = append(d.Sections, layout.Section{Title: fmt.Sprintf("%s: from %q to %q", title, m.From.Alias, m.To.Alias), Fields: fields},
+				stepTable(title, m), groupTable(title, m))
+			if m.Comparison != nil {
+				d.Sections = append(d.Sections, comparisonTable(title, m.Comparison))
+			}
+		}
+	}
+	return d
+}
+
+// summarize gives a report of several waves the verdict of the worst, and a table of all.
+func (r *Report) summarize(d *layout.Document) {
+	worstLast := []term.Style{term.StyleSuccess, term.StyleWarning, term.StyleUnknown, term.StyleError}
+	table := layout.Section{Title: "Waves", Columns: []string{"wave", "result"}}
+	var parts []string
+	for _, w := range r.Waves {
+		word, style, text := verdictOf(w)
+		if slices.Index(worstLast, style) > slices.Index(worstLast, d.Style) {
+			d.Word, d.Style = word, style
+		} else if style == d.Style && word != d.Word && style == term.StyleSuccess {
+			d.Word = "FINISHED"
+		}
+		table.Rows, parts = append(table.Rows, []string{w.Name, word + ": " + text}), append(parts, w.Name+" "+strings.ToLower(word))
+	}
+	d.Headline, d.Sections = count(len(r.Waves), "wave")+": "+strings.Join(parts, ", "), []layout.Section{table}
+}
+
+func describeCluster(c plan.Cluster) string {
+	text := fmt.Sprintf("%q, cluster ID %s", c.Alias, c.ID)
+	if c.ID == "" {
+		text += "unknown"
+	}
+	if c.Lost {
+		return text + ", assumed lost"
+	}
+	return text + ", at " + strings.Join(c.Bootstrap, ",")
+}
+
+func originFields(m *cutover.Move) []layout.Field {
+	fields := []layout.Field{{Label: "from", Text: describeCluster(m.From)}, {Label: "to", Text: describeCluster(m.To)}}
+	for _, run := range m.Runs {
+		fields = append(fields, layout.Field{Label: "run by", Text: fmt.Sprintf("%s at %s, with %s %s", run.Operator, formatTime(run.Time), run.Tool.Name, run.Tool.Version)})
+	}
+	if m.IsWritten() {
+		fields = append(fields, layout.Field{Label: "offsets", Text: fmt.Sprintf("%d written and read back, %d already correct; %s. The counts come from plan %s; "+
+			"the applications were not audited.", m.Offsets.Written, m.Offsets.Partitions-m.Offsets.Written, describeCounts(m.Offsets), m.PlanDigest)})
+	}
+	return fields
+}
+
+func outcomeFields(m *cutover.Move, o Options) (fields []layout.Field) {
+	if !m.IsWritten() {
+		return nil
+	}
+	add := func(label, text string) { fields = append(fields, layout.Field{Label: label, Text: text}) }
+	for i := range m.Incidents {
+		add("warning", m.Incidents[i].Time.Format("15:04:05Z ")+describeIncident(&m.Incidents[i], m, o))
+	}
+	if downtime, isKnown := m.Downtime(); isKnown {
+		add("downtime", formatDuration(downtime)+fmt.Sprintf(", the longest that a group was seen on neither cluster; %s of it from the quiet period's "+
+			"start to the write", formatDuration(m.Times.Written.Sub(m.Times.Replicated))))
+	} else if m.IsFinished() {
+		add("downtime", "unknown: no group was seen both before and after the move")
+	}
+	if m.From.Lost {
+		add("RPO", describeLastLag(m.LastLag, m.From.Alias))
+	} else {
+		add("RPO", describeUnreplicated(m.Offsets))
+	}
+	if m.Comparison != nil {
+		add("records", describeComparison(m.Comparison))
+	} else if m.IsFinished() {
+		add("records", "not compared")
+	}
+	return fields
+}
+
+func remarkFields(m *cutover.Move) (fields []layout.Field) {
+	for _, o := range m.Accepted {
+		text := fmt.Sprintf("%s (%s): %s", o.Title, o.ID, o.Cause)
+		if names := slices.Concat(o.Groups, o.Topics); len(names) > 0 {
+			text += ". Affected: " + strings.Join(names, ", ")
+		}
+		fields = append(fields, layout.Field{Label: "accepted", Text: text})
+	}
+	for _, note := range m.Notes {
+		fields = append(fields, layout.Field{Label: "note", Text: note})
+	}
+	if len(m.Journals) > 0 {
+		fields = append(fields, layout.Field{Label: "journal", Text: strings.Join(m.Journals, ", ") +
+			", in the wave's directory. Until consumers start, translate rollback restores the previous offsets from each, the last first."})
+	}
+	return fields
+}
+
+func (r *Report) nextFields(w *cutover.Wave) (fields []layout.Field) {
+	m := w.LastMove()
+	var same, opposite []string
+	if opposite = []string{"--reverse"}; m.IsReverse {
+		same, opposite = opposite, nil
+	}
+	if m.From.Lost {
+		same = append(same, "--source-lost")
+	}
+	switch {
+	case !m.IsWritten():
+		return []layout.Field{{Label: "next", Text: fmt.Sprintf("To give up, restart the applications on %q. To go on:", m.From.Alias), Command: r.RunCommand(w.Name, same...)}}
+	case !m.IsFinished():
+		fields = []layout.Field{{Label: "next", Text: fmt.Sprintf("Start the consumers on %q. This watches them resume, and completes the report:", m.To.Alias),
+			Command: r.RunCommand(w.Name, same...)}}
+	}
+	if m.From.Lost {
+		fields = append(fields, layout.Field{Label: "lost", Text: fmt.Sprintf("Stop MirrorMaker 2 now. When %q returns, mm2doctor compare --export FILE "+
+			"saves the records that were not replicated.", m.From.Alias)})
+	}
+	return append(fields, layout.Field{Label: "way back", Text: fmt.Sprintf("to %q, with what was produced on %q since:", m.From.Alias, m.To.Alias),
+		Command: r.RunCommand(w.Name, opposite...)})
+}
+
+func describeUnreplicated(x *cutover.Offsets) string {
+	if x.Unreplicated == nil {
+		return "it is unknown whether all log ends were replicated"
+	}
+	return count(int(*x.Unreplicated), "unreplicated record") + " at the log ends"
+}
+
+func describeIncident(x *cutover.Incident, m *cutover.Move, o Options) string {
+	switch names := o.names(x.Names); x.Kind {
+	case cutover.LateRecords:
+		return fmt.Sprintf("Records were written on %q after the pause: %s. Consumers on %q get them only while MirrorMaker 2 replicates these topics.",
+			m.From.Alias, names, m.To.Alias)
+	case cutover.LateConsumers:
+		return fmt.Sprintf("Consumers ran on %q again: %s. Stop them: what they consume is consumed again on %q.", m.From.Alias, names, m.To.Alias)
+	default:
+		return fmt.Sprintf("Offsets on %q have changed: %s (%s). Do not start these groups before mm2doctor translate --apply has set them again.",
+			m.To.Alias, names, x.Detail)
+	}
+}
+
+func describeResumed(m *cutover.Move, o Options) string {
+	var idle []string
+	for _, g := range m.Groups {
+		if g.Resumed.IsZero() {
+			idle = append(idle, g.ID)
+		}
+	}
+	text := fmt.Sprintf("%d of %s resumed on %q", len(m.Groups)-len(idle), count(len(m.Groups), "group"), m.To.Alias)
+	if len(idle) > 0 {
+		text += "; not awaited, because they were not seen running before: " + o.names(idle)
+	}
+	return text
+}
+
+func isComplete(c *cutover.Comparison) bool {
+	return c.Verdict.Rank() <= compare.VerdictSampleMatches.Rank()
+}
+
+func describeComparison(c *cutover.Comparison) string {
+	text := "the logs of the pause were compared in full: "
+	if slices.ContainsFunc(c.Topics, func(t cutover.TopicComparison) bool { return t.IsSample }) {
+		text = "a sample of the logs of the pause was compared: "
+	}
+	text += count(int(c.Counts[compare.Same]), "record") + " the same, " + describeDifferences(c.Counts)
+	for _, t := range c.Topics {
+		if len(t.InconclusiveReasons) > 0 {
+			return text + "; inconclusive for " + t.Topic + ": " + t.InconclusiveReasons[0]
+		}
+	}
+	if !isComplete(c) {
+		text += "; mm2doctor compare lists the offsets"
+	}
+	return text
+}
+
+func describeDifferences(counts compare.RecordCounts) string {
+	var parts []string
+	for _, status := range slices.Concat(compare.DifferenceStatuses, compare.InconclusiveStatuses, compare.RetentionOrCompactionStatuses) {
+		if n := counts[status]; n > 0 {
+			parts = append(parts, fmt.Sprintf("%d %s", n, status.Label()))
+		}
+	}
+	if len(parts) == 0 {
+		return "no difference"
+	}
+	return strings.Join(parts, ", ")
+}
+
+func stepTable(title string, m *cutover.Move) layout.Section {
+	s := layout.Section{Title: title + ": steps", Columns: []string{"step", "time", "since the start"}}
+	var resumed time.Time
+	if _, isKnown := m.Downtime(); isKnown {
+		resumed = slices.MaxFunc(m.Groups, func(a, b cutover.GroupMove) int { return a.Resumed.Compare(b.Resumed) }).Resumed
+	}
+	t := m.Times
+	for _, step := range []struct {
+		name string
+		at   time.Time
+	}{{"started", t.Started}, {"checked", t.Checked}, {"last record seen on the source", t.LastRecord}, {"last consumer seen on the source", t.LastConsumer},
+		{"quiet period began", t.Replicated}, {"confirmed", t.Confirmed}, {"offsets written and read back", t.Written},
+		{"last group resumed", resumed}, {"finished", t.Finished}} {
+		row := []string{step.name, "not observed", ""}
+		if !step.at.IsZero() {
+			row = []string{step.name, formatTime(step.at), formatDuration(step.at.Sub(t.Started))}
+		}
+		s.Rows = append(s.Rows, row)
+	}
+	return s
+}
+
+func groupTable(title string, m *cutover.Move) layout.Section {
+	s := layout.Section{Title: title + ": groups", Columns: []string{"group", "resumed", "downtime", "offsets", "duplicates", "skipped", "evidence"}}
+	for _, g := range m.Groups {
+		row := []string{g.ID, "not observed", "unknown", "not set", "", "", ""}
+		if !g.Resumed.IsZero() {
+			row[1] = formatTime(g.Resumed)
+		}
+		if d, isKnown := g.Downtime(); isKnown {
+			row[2] = formatDuration(d)
+		}
+		if x := g.Offsets; x != nil {
+			copy(row[3:], []string{strconv.Itoa(x.Partitions), formatRange(x.Duplicates, x.MaxDuplicates), skippedCell(x), describeEvidence(x)})
+		}
+		s.Rows = append(s.Rows, row)
+	}
+	return s
+}
+
+func comparisonTable(title string, c *cutover.Comparison) layout.Section {
+	s := layout.Section{Title: title + ": records", Columns: []string{"topic", "differences", "same", "verdict"}}
+	for _, t := range c.Topics {
+		differences := strings.Join(append([]string{describeDifferences(t.Counts)}, t.InconclusiveReasons...), "; ")
+		s.Rows = append(s.Rows, []string{t.Topic, differences, strconv.FormatInt(t.Counts[compare.Same], 10), string(t.Verdict)})
+	}
+	return s
+}

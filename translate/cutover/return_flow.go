@@ -1,0 +1,93 @@
+package cutover
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/translate/failover"
+)
+
+// checkReturnFlow reports whether records were produced to the wave's topics since its previous move. They must then be replicated back,
+// and the obstacle says how to set that up if no flow does.
+func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obstacle, isNeeded bool, _ error) {
+	if r.previous == nil || r.from == nil {
+		return nil, false, nil
+	}
+	ends, _, err := r.from.logEnds(ctx, topics)
+	if err != nil {
+		return nil, false, err
+	}
+	q, isNeeded := returnFlowQuery(r.wave, r.previous, ends)
+	if !isNeeded {
+		return nil, false, nil
+	}
+	s := r.Session.Fork()
+	defer s.Close()
+	f, err := failover.CheckReturnFlow(ctx, s, q)
+	if f == nil {
+		return nil, true, err
+	}
+	o := obstacleOf(f, "")
+	o.Title, o.Topics = fmt.Sprintf("Records that were produced on %q must be replicated back", q.From), q.Topics
+	if r.previous.MayMissEarlyWrites {
+		o.Impact += fmt.Sprintf(" These start offsets are the log ends at %s. If producers wrote to %q before then, lower them.",
+			r.previous.Times.Confirmed.Format(time.RFC3339), q.From)
+	}
+	late, err := r.lateTopics(ctx)
+	if len(late) > 0 {
+		o.Impact += fmt.Sprintf(" %s also grew on %q after the move; if those records were replicated, they come back as duplicates.",
+			flow.JoinTruncated(late, 5), q.To)
+	}
+	return []Obstacle{o}, true, err
+}
+
+// returnFlowQuery returns the topics to which producers write on the previous move's target, given their present log end offsets. A topic
+// with the same name on both clusters holds replicated records up to the recorded ends. A renamed one holds nothing else.
+func returnFlowQuery(w *Wave, previous *Move, ends map[string][]int64) (q failover.ReturnFlowQuery, hasNewRecords bool) {
+	q = failover.ReturnFlowQuery{From: previous.To.Alias, To: previous.From.Alias, StartOffsets: map[kafka.TopicPartition]int64{}}
+	replicas := map[string]TopicMove{}
+	for _, t := range previous.Topics {
+		if !previous.IsReverse || t.Topic == t.TargetTopic || !isReplica(w, t.Topic) {
+			replicas[t.TargetTopic] = t
+		}
+	}
+	for topic, now := range ends {
+		t, isReplica := replicas[topic]
+		if isReplica && t.Topic != topic {
+			continue
+		}
+		q.Topics = append(q.Topics, topic)
+		for id, end := range now {
+			start := int64(0)
+			if id < len(t.TargetEnds) {
+				start = t.TargetEnds[id]
+				q.StartOffsets[kafka.TopicPartition{Topic: topic, Partition: int32(id)}] = start
+			}
+			hasNewRecords = hasNewRecords || end > start
+		}
+	}
+	slices.Sort(q.Topics)
+	return q, hasNewRecords
+}
+
+// isReplica reports whether the wave's first move found a topic as the renamed replica of another.
+func isReplica(w *Wave, topic string) bool {
+	return slices.ContainsFunc(w.Moves[0].Topics, func(t TopicMove) bool { return t.TargetTopic == topic && t.Topic != topic })
+}
+
+// lateTopics returns the topics with one name on both clusters that have grown on the previous move's source since its pause.
+func (r *route) lateTopics(ctx context.Context) ([]string, error) {
+	var names []string
+	recorded := map[string][]int64{}
+	for _, t := range r.previous.Topics {
+		if t.Topic == t.TargetTopic && t.SourceEnds != nil {
+			names, recorded[t.Topic] = append(names, t.Topic), t.SourceEnds
+		}
+	}
+	ends, _, err := r.to.logEnds(ctx, names)
+	return activity{ends: ends}.grownTopics(recorded), err
+}

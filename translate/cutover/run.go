@@ -1,0 +1,296 @@
+package cutover
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/disk"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// Run is a request to make, or to resume, the next move of a wave.
+type Run struct {
+	Request
+	Name     string
+	Operator string
+	Quiet    time.Duration // how long everything must stand still before offsets are written
+	Poll     time.Duration // pause between two observations
+
+	DryRun       bool // only check, and say what the move would wait for
+	NoWait       bool // return once the offsets are written; running it again goes on from there
+	NoComparison bool
+
+	// Confirm, if not nil, is called before anything is written. If it returns an error, nothing is.
+	Confirm     func(ctx context.Context, question string, to plan.Cluster) error
+	BeforeWrite func()
+	Report      func(Event) // never called concurrently
+}
+
+// EventKind says what has happened in a move. The kinds are listed in the order of the steps.
+type EventKind string
+
+const (
+	EventChecked   EventKind = "checked"
+	EventContinued EventKind = "continued" // an interrupted move goes on
+	EventWaiting   EventKind = "waiting"   // repeated at each observation
+	EventQuiet     EventKind = "quiet"     // the quiet period has passed, and the plan is ready
+	EventBlocked   EventKind = "blocked"   // there are obstacles; the run ends
+	EventRefused   EventKind = "write-incomplete"
+	EventWritten   EventKind = "written" // consumers may start
+	EventIncident  EventKind = "incident"
+	EventResumed   EventKind = "resumed" // all awaited groups run on the target
+	EventCompared  EventKind = "compared"
+	EventFinished  EventKind = "finished"
+)
+
+// Event reports the progress of a move. Its pointers are valid only during the call of Run.Report.
+type Event struct {
+	Time      time.Time      `json:"time"`
+	Kind      EventKind      `json:"event"`
+	Waits     []Wait         `json:"waits,omitempty"`
+	Readiness *Readiness     `json:"readiness,omitempty"`
+	Offsets   *Offsets       `json:"offsets,omitempty"`
+	Outcome   *apply.Outcome `json:"outcome,omitempty"`
+	Incident  *Incident      `json:"incident,omitempty"`
+	Wave      *Wave          `json:"-"`
+}
+
+// ErrNotReady and ErrUnknown end a run whose obstacles were reported in an EventBlocked.
+var (
+	ErrNotReady = problem.Wrap(problem.WriteRefused, errors.New("the wave has obstacles"))
+	ErrUnknown  = problem.Wrap(problem.Incomplete, errors.New("the wave could not be checked"))
+)
+
+// runner carries out one move.
+type runner struct {
+	*Request // the one that Run and route both hold
+	*Run
+	*route
+	move    *Move
+	savedAt time.Time
+}
+
+// Execute runs the steps that are left. It returns the wave as far as it has come, also with an error; that is nil if no move has begun.
+func (run Run) Execute(ctx context.Context) (*Wave, error) {
+	if err := CheckName(run.Name); err != nil {
+		return nil, err
+	}
+	if !run.DryRun {
+		unlock, err := run.Store.lock(run.Name)
+		if err != nil {
+			return nil, err
+		}
+		defer unlock()
+	}
+	waiting, cancel := run.Session.ContextWithDeadline(ctx)
+	defer cancel()
+	r, err := newRunner(waiting, &run)
+	if err != nil {
+		return nil, err
+	}
+	err = r.steps(ctx, waiting)
+	if r.move == nil || run.DryRun {
+		return nil, err
+	}
+	return r.wave, cmp.Or(err, r.save())
+}
+
+func newRunner(ctx context.Context, run *Run) (*runner, error) {
+	waves, err := run.Store.Waves()
+	if err != nil {
+		return nil, err
+	}
+	w := &Wave{SchemaVersion: SchemaVersion, Command: "cutover", Name: run.Name, Selection: run.Selection}
+	if i := slices.IndexFunc(waves, func(w *Wave) bool { return strings.EqualFold(w.Name, run.Name) }); i >= 0 {
+		w, waves = waves[i], slices.Delete(slices.Clone(waves), i, i+1)
+	}
+	current, err := run.unfinishedMove(w)
+	if err != nil {
+		return nil, err
+	}
+	if current != nil && current.From.Lost && current.IsWritten() {
+		run.Planning.SourceLost = true
+	}
+	r := &runner{Request: &run.Request, Run: run, move: current}
+	r.route, err = newRoute(ctx, &run.Request, w, waves)
+	return r, err
+}
+
+// unfinishedMove returns the move that the run resumes, or nil if it begins one. It refuses a run that does not fit the wave.
+func (run *Run) unfinishedMove(w *Wave) (*Move, error) {
+	path, isReverse := run.Store.WavePath(w.Name), run.Planning.Reverse
+	refuse := func(format string, args ...any) (*Move, error) {
+		return nil, problem.Errorf(problem.WriteRefused, "%s; nothing was written", fmt.Sprintf(format, args...))
+	}
+	if len(w.Moves) == 0 {
+		if isReverse {
+			return refuse("--reverse takes back a wave that has moved, but there is no %s; name its directory with --dir, or use translate --reverse", path)
+		}
+		return nil, nil
+	}
+	last := w.LastMove()
+	switch {
+	case w.Name != run.Name:
+		return refuse("there is a wave %s already, and file names may ignore case; use that name, or another", w.Name)
+	case !run.Selection.isEmpty() && !run.Selection.equal(w.Selection):
+		return refuse("wave %s was started with other groups or topics; omit them to go on with those, or choose another name", w.Name)
+	case last.IsReverse == isReverse && last.IsFinished():
+		return refuse("wave %s has already moved to %q, at %s; cutover report shows it, and %s moves it back", w.Name, last.To.Alias,
+			last.Times.Written.Format(time.RFC3339), map[bool]string{false: "adding --reverse", true: "omitting --reverse"}[isReverse])
+	case last.IsReverse == isReverse:
+		return last, nil
+	case !last.IsWritten():
+		return refuse("wave %s has not moved to %q yet, so there is nothing to take back; to give it up, restart its applications on %q", w.Name, last.To.Alias, last.From.Alias)
+	}
+	return nil, nil
+}
+
+// recheckAfter is the age from which an interrupted move is checked again. A quick restart must not prolong the downtime.
+const recheckAfter = time.Hour
+
+// steps waits within the context waiting, which ends at the deadline. Only ctx can interrupt a write.
+func (r *runner) steps(ctx, waiting context.Context) error {
+	m := r.move
+	if m == nil || !m.IsWritten() && (r.DryRun || r.Now().Sub(m.Times.Checked) > recheckAfter || m.From.Lost != r.fromInfo.Lost) {
+		if err := r.begin(waiting); err != nil {
+			return err
+		}
+	} else {
+		r.report(Event{Kind: EventContinued})
+	}
+	if r.DryRun {
+		return r.rehearse(waiting)
+	}
+	r.move.Runs = append(r.move.Runs, Invocation{r.Operator, r.Now().UTC(), r.Planning.Tool})
+	if err := r.useSavedOffsets(); err != nil {
+		return err
+	}
+	if err := r.save(); err != nil {
+		return err
+	}
+	if !r.move.IsWritten() {
+		if err := r.switchOffsets(ctx, waiting); err != nil {
+			return err
+		}
+	}
+	r.report(Event{Kind: EventWritten, Offsets: r.move.Offsets})
+	if r.NoWait {
+		return nil
+	}
+	return r.finish(waiting)
+}
+
+// begin checks the move and, if it is ready, records it with the offsets that the groups have now.
+func (r *runner) begin(ctx context.Context) error {
+	started := r.Now().UTC()
+	if err := r.useSavedOffsets(); err != nil {
+		return err
+	}
+	x, err := r.check(ctx)
+	if err != nil {
+		return err
+	}
+	if err := r.block(x); err != nil {
+		return err
+	}
+	m := &Move{IsReverse: r.Planning.Reverse, From: r.fromInfo, To: r.toInfo, Topics: topicMoves(x.plan), Accepted: x.Accepted, Notes: x.Notes,
+		UsesReturnFlow: x.usesReturnFlow, Times: Times{Started: started, Checked: r.Now().UTC()}}
+	for _, id := range x.Groups {
+		m.Groups = append(m.Groups, GroupMove{ID: id})
+	}
+	if m.From.Lost && r.State != nil {
+		m.From.ID = r.State.SourceID
+	}
+	if old := r.move; old != nil {
+		m.Runs, m.Journals, m.Times.Started = old.Runs, old.Journals, old.Times.Started
+		r.wave.Moves = r.wave.Moves[:len(r.wave.Moves)-1]
+	}
+	r.wave.Moves = append(r.wave.Moves, m)
+	if !r.DryRun {
+		if err := r.claim(m, x.plan); err != nil {
+			return err
+		}
+	}
+	r.move = m
+	r.report(Event{Kind: EventChecked, Readiness: x})
+	return nil
+}
+
+// claim stores a new move. Another process may have claimed the same groups meanwhile, so it looks again once its own file is visible.
+func (r *runner) claim(m *Move, p *plan.Plan) error {
+	if !m.From.Lost {
+		if err := disk.WriteAtomic(r.Store.movePath(r.wave, stateSuffix), plan.StateFromPlan(p).Write); err != nil {
+			return problem.Errorf(problem.WriteRefused, "saving the offsets: %w; nothing was written to Kafka; free some space, or use --dir", err)
+		}
+	}
+	if err := r.save(); err != nil || r.move != nil || r.previous != nil {
+		return err
+	}
+	waves, err := r.Store.Waves()
+	r.others = slices.DeleteFunc(waves, func(w *Wave) bool { return w.Name == r.Name })
+	if err = cmp.Or(err, r.refuseOverlap(m.groupIDs())); err != nil {
+		os.Remove(r.Store.WavePath(r.Name)) // if this fails, the next run names the file
+		os.Remove(r.Store.movePath(r.wave, stateSuffix))
+	}
+	return err
+}
+
+// useSavedOffsets lets a move whose source was lost halfway go on with the offsets of its check, unless a state file was given.
+func (r *runner) useSavedOffsets() error {
+	if r.from != nil || r.State != nil || r.move == nil || r.move.IsWritten() {
+		return nil
+	}
+	state, err := readFile(r.Store.movePath(r.wave, stateSuffix), plan.ReadState)
+	if err != nil && !errors.Is(err, os.ErrNotExist) {
+		return problem.Usagef("%s: %v; restore the file, or pass another with --state", r.Store.movePath(r.wave, stateSuffix), err)
+	}
+	r.State = state
+	return nil
+}
+
+func (r *runner) block(x *Readiness) error {
+	if x.Verdict == Ready {
+		return nil
+	}
+	if r.report(Event{Kind: EventBlocked, Readiness: x}); x.Verdict == Unknown {
+		return ErrUnknown
+	}
+	return ErrNotReady
+}
+
+func (r *runner) report(e Event) {
+	e.Time, e.Wave = r.Now().UTC(), r.wave
+	r.Report(e)
+}
+
+func (r *runner) save() error {
+	r.savedAt = r.Now()
+	if err := r.Store.save(r.wave); err != nil {
+		return problem.Errorf(problem.WriteRefused, "saving %s: %w; free some space, then run the same command again", r.Store.WavePath(r.Name), err)
+	}
+	return nil
+}
+
+// saveEvery limits how much of the observed times a kill can lose.
+const saveEvery = 5 * time.Second
+
+// pause waits until the next observation is due.
+func (r *runner) pause(ctx context.Context, d time.Duration) error {
+	if r.Now().Sub(r.savedAt) >= saveEvery {
+		if err := r.save(); err != nil {
+			return err
+		}
+	}
+	if r.Sleep(ctx, d) != nil {
+		return problem.Wrap(problem.Incomplete, context.Cause(ctx))
+	}
+	return nil
+}

@@ -1,0 +1,139 @@
+package cutover
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/session"
+)
+
+// inventory holds the consumer groups and topics of one cluster.
+type inventory struct {
+	alias    string
+	topics   []string
+	topicsOf map[string][]string // by group: the topics with its committed offsets, and its changelogs; sorted
+}
+
+// addChangelogs makes each changelog one of its application's topics, since no group commits offsets in it.
+func (v *inventory) addChangelogs() {
+	for _, topic := range v.topics {
+		if id, ok := kafka.ChangelogOwner(topic, func(id string) bool { return v.topicsOf[id] != nil }); ok {
+			v.topicsOf[id] = sortedSet(append(v.topicsOf[id], topic))
+		}
+	}
+}
+
+// Set holds groups and topics, each sorted.
+type Set struct {
+	Groups []string `json:"groups"`
+	Topics []string `json:"topics"`
+}
+
+// selectSet returns the selected groups with all of their topics, because a group cannot move with only some. Without patterns for groups,
+// it leaves out the groups in taken.
+func (v *inventory) selectSet(sel Selection, taken map[string]string) (Set, error) {
+	ids := slices.Sorted(maps.Keys(v.topicsOf))
+	named, err1 := matching("--group", sel.Groups, ids, "group with committed offsets on "+v.alias)
+	excluded, err2 := matching("--exclude-group", sel.ExcludedGroups, ids, "group with committed offsets on "+v.alias)
+	topics, err3 := matching("--topic", sel.Topics, v.topics, "topic on "+v.alias)
+	if err := cmp.Or(err1, err2, err3); err != nil {
+		return Set{}, err
+	}
+	if len(sel.Groups) == 0 {
+		named = slices.DeleteFunc(ids, func(id string) bool {
+			return taken[id] != "" || len(sel.Topics) > 0 && !overlaps(v.topicsOf[id], topics)
+		})
+	}
+	groups := slices.DeleteFunc(named, func(id string) bool { return has(excluded, id) })
+	if len(groups) == 0 {
+		return Set{}, problem.Usagef("no group on %s is left to move; mm2doctor cutover status shows all groups", v.alias)
+	}
+	return v.setOf(groups, topics), nil
+}
+
+func (v *inventory) setOf(groups, moreTopics []string) Set {
+	topics := slices.DeleteFunc(slices.Clone(moreTopics), func(t string) bool { return !has(v.topics, t) })
+	for _, id := range groups {
+		topics = append(topics, v.topicsOf[id]...)
+	}
+	return Set{groups, sortedSet(topics)}
+}
+
+// matching returns the names that match a pattern. A pattern that matches nothing is an error: it would silently leave a group behind.
+func matching(flag string, patterns, names []string, what string) ([]string, error) {
+	var out []string
+	for _, pattern := range patterns {
+		matches, err := session.CompileNameFilter(flag, []string{pattern})
+		if err != nil {
+			return nil, err
+		}
+		found := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !matches(name) })
+		if len(found) == 0 {
+			advice := "check the name, and repeat the flag for each"
+			if similar := finding.SimilarNames(names, pattern); len(similar) > 0 {
+				advice = "did you mean " + similar[0] + "?"
+			}
+			return nil, problem.Usagef("%s %s matches no %s; %s", flag, pattern, what, advice)
+		}
+		out = append(out, found...)
+	}
+	return sortedSet(out), nil
+}
+
+// linkedSets divides groups into those that share topics, directly or through other groups. The largest set comes first.
+func (v *inventory) linkedSets(groups []string) []Set {
+	readers := map[string][]string{}
+	for _, id := range groups {
+		for _, topic := range v.topicsOf[id] {
+			readers[topic] = append(readers[topic], id)
+		}
+	}
+	sets, seen := []Set{}, map[string]bool{}
+	for _, first := range groups {
+		var members []string
+		for queue := []string{first}; len(queue) > 0; queue = queue[1:] {
+			if id := queue[0]; !seen[id] {
+				seen[id], members = true, append(members, id)
+				for _, topic := range v.topicsOf[id] {
+					queue = append(queue, readers[topic]...)
+					delete(readers, topic)
+				}
+			}
+		}
+		if members != nil {
+			sets = append(sets, v.setOf(sortedSet(members), nil))
+		}
+	}
+	slices.SortStableFunc(sets, func(a, b Set) int { return len(b.Groups) - len(a.Groups) })
+	return sets
+}
+
+// sharedWithOthers returns the groups outside a set that consume its topics, and those topics.
+func (v *inventory) sharedWithOthers(set Set, isElsewhere func(group string) bool) (shared Set) {
+	for id, topics := range v.topicsOf {
+		common := slices.DeleteFunc(slices.Clone(topics), func(t string) bool { return !has(set.Topics, t) })
+		if len(common) > 0 && !has(set.Groups, id) && !isElsewhere(id) {
+			shared.Groups, shared.Topics = append(shared.Groups, id), append(shared.Topics, common...)
+		}
+	}
+	return Set{sortedSet(shared.Groups), sortedSet(shared.Topics)}
+}
+
+// sortedSet sorts names in place, and removes repeated ones.
+func sortedSet(names []string) []string {
+	slices.Sort(names)
+	return slices.Compact(names)
+}
+
+func has(sorted []string, name string) bool {
+	_, found := slices.BinarySearch(sorted, name)
+	return found
+}
+
+func overlaps(names, sorted []string) bool {
+	return slices.ContainsFunc(names, func(name string) bool { return has(sorted, name) })
+}

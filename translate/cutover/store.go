@@ -1,0 +1,172 @@
+package cutover
+
+import (
+	"bytes"
+	"cmp"
+	"crypto/sha256"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/disk"
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// Store is the directory that holds the files of all waves of a migration.
+type Store struct{ Dir string }
+
+const waveSuffix = ".wave.json"
+
+// A name becomes a part of file names, whose other parts are set off by dots.
+var validName = lazy.MustCompile(`^[\pL\pN][\pL\pN_-]{0,63}$`)
+
+func CheckName(name string) error {
+	if !validName.MatchString(name) {
+		return problem.Usagef("%q cannot be the name of a wave: use up to 64 letters, digits, - and _; the name comes before the configuration", name)
+	}
+	return nil
+}
+
+func (s Store) WavePath(name string) string { return filepath.Join(s.Dir, name+waveSuffix) }
+
+func (s Store) ReportPath(name string) string { return filepath.Join(s.Dir, name+".html") }
+
+// IsStoredFile reports whether a path is named like the file of a wave.
+func IsStoredFile(path string) bool { return strings.HasSuffix(path, waveSuffix) }
+
+// movePath returns the path of a file that belongs to the wave's last move.
+func (s Store) movePath(w *Wave, suffix string) string {
+	return filepath.Join(s.Dir, fmt.Sprintf("%s.%d.%s", w.Name, len(w.Moves), suffix))
+}
+
+// lock keeps other processes from running the wave until unlock is called.
+func (s Store) lock(name string) (unlock func(), err error) {
+	var f *os.File
+	if err = os.MkdirAll(s.Dir, 0o700); err == nil {
+		f, err = os.OpenFile(filepath.Join(s.Dir, "."+name+".lock"), os.O_RDWR|os.O_CREATE, 0o600)
+	}
+	if err != nil {
+		return nil, problem.Usagef("the files of the wave cannot be kept: %v; choose a writable directory with --dir", err)
+	}
+	if disk.Lock(f) != nil {
+		f.Close()
+		return nil, problem.Errorf(problem.WriteRefused, "another mm2doctor process is running wave %s; let it finish, or stop it first", name)
+	}
+	return func() { f.Close() }, nil
+}
+
+// Waves returns all waves in the order in which they were started. One unreadable file is an error, since its groups would be unknown.
+func (s Store) Waves() ([]*Wave, error) {
+	entries, err := os.ReadDir(s.Dir)
+	if err != nil && !errors.Is(err, fs.ErrNotExist) {
+		return nil, problem.Usagef("reading the waves: %v; name their directory with --dir", err)
+	}
+	var waves []*Wave
+	for _, e := range entries {
+		name, isWave := strings.CutSuffix(e.Name(), waveSuffix)
+		if !isWave || strings.HasPrefix(name, ".") {
+			continue
+		}
+		w, err := s.read(name)
+		if err != nil {
+			return nil, problem.Usagef("%s: %v; restore the file, or move it out of the directory", s.WavePath(name), err)
+		}
+		waves = append(waves, w)
+	}
+	slices.SortStableFunc(waves, func(a, b *Wave) int { return a.Moves[0].Times.Started.Compare(b.Moves[0].Times.Started) })
+	return waves, nil
+}
+
+func (s Store) read(name string) (*Wave, error) {
+	if info, err := os.Stat(s.WavePath(name)); err == nil && !info.Mode().IsRegular() {
+		return nil, errors.New("not a regular file")
+	}
+	text, err := limit.Wave.ReadFile(s.WavePath(name))
+	if err != nil {
+		return nil, err
+	}
+	w, err := parseWave(text)
+	if err == nil && w.Name != name {
+		return nil, fmt.Errorf("this is a copy of the file of wave %q", w.Name)
+	}
+	return w, err
+}
+
+// parseWave accepts any white space and a byte order mark, which editors and version control add, but no changed value.
+func parseWave(text []byte) (*Wave, error) {
+	text = bytes.TrimPrefix(text, []byte("\ufeff"))
+	var head struct {
+		SchemaVersion   int
+		Command, Digest string
+	}
+	if err := json.Unmarshal(text, &head); err != nil {
+		return nil, fmt.Errorf("not the file of a wave, which is JSON in UTF-8: %w", err)
+	}
+	switch {
+	case head.Command != "cutover" || head.Digest == "":
+		return nil, errors.New("not the file of a wave")
+	case head.SchemaVersion > SchemaVersion:
+		return nil, fmt.Errorf("it has format %d, and needs a newer mm2doctor", head.SchemaVersion)
+	}
+	// The digest covers the text, not the decoded value, so that it stays valid when a later release adds fields.
+	var compact bytes.Buffer
+	err := json.Compact(&compact, text)
+	unsigned := bytes.Replace(compact.Bytes(), []byte(`"digest":"`+head.Digest+`"`), []byte(`"digest":""`), 1)
+	w := &Wave{}
+	if cmp.Or(err, json.Unmarshal(text, w)) != nil || digestOf(unsigned) != head.Digest || len(w.Moves) == 0 || slices.Contains(w.Moves, nil) {
+		return nil, errors.New("it was changed after mm2doctor wrote it")
+	}
+	return w, nil
+}
+
+func digestOf(text []byte) string { return fmt.Sprintf("sha256:%x", sha256.Sum256(text)) }
+
+func (s Store) save(w *Wave) error {
+	w.Digest = ""
+	unsigned, err := json.Marshal(w)
+	if err != nil {
+		return err
+	}
+	w.Digest = digestOf(unsigned)
+	return disk.WriteAtomic(s.WavePath(w.Name), func(to io.Writer) error {
+		e := json.NewEncoder(limit.Wave.Writer("", to))
+		e.SetIndent("", " ")
+		return e.Encode(w)
+	})
+}
+
+const (
+	planSuffix  = "plan.json"
+	stateSuffix = "state.json"
+)
+
+// readPlan returns the plan that the wave's last move has applied.
+func (s Store) readPlan(w *Wave) (*plan.Plan, error) {
+	path := s.movePath(w, planSuffix)
+	p, err := readFile(path, plan.Read)
+	if err == nil && p.Digest != w.LastMove().PlanDigest {
+		err = errors.New("this is not the plan that was applied")
+	}
+	if err != nil {
+		return nil, problem.Usagef("%s: %v; restore the file: the offsets of wave %s are written, and are checked against it", path, err, w.Name)
+	}
+	return p, nil
+}
+
+func readFile[T any](path string, read func(io.Reader) (*T, error)) (*T, error) {
+	f, err := os.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer f.Close()
+	return read(f)
+}

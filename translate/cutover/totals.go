@@ -1,0 +1,76 @@
+package cutover
+
+import (
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/proof"
+)
+
+func sumOffsets(groups ...plan.Group) *Offsets {
+	sum := &Offsets{}
+	var assumptions proof.Assumptions
+	for _, g := range groups {
+		for i := range g.Rows {
+			r := &g.Rows[i]
+			if !r.HasAcceptedOffset() {
+				sum.Unchanged++
+				continue
+			}
+			if sum.Partitions++; r.Action == plan.ActionCommit {
+				sum.Written++
+			}
+			low, high := r.SkippedRange()
+			sum.Duplicates, sum.MaxDuplicates = sum.Duplicates+r.Duplicates, sum.MaxDuplicates+max(r.Duplicates, r.MaxDuplicates)
+			sum.Skipped, sum.MaxSkipped = sum.Skipped+low, sum.MaxSkipped+high+r.DeletedOnTarget
+			sum.Evidence.Add(r.Level)
+			assumptions |= r.Assumptions
+		}
+	}
+	sum.Assumptions = plan.FormatAssumptions(assumptions)
+	return sum
+}
+
+func totalOffsets(p *plan.Plan) *Offsets {
+	sum := sumOffsets(p.Groups...)
+	sum.Unreplicated = new(unreplicated(p).Records)
+	for _, e := range p.LogEnds {
+		if p.From.Lost || !e.IsKnown {
+			sum.Unreplicated = nil
+		}
+	}
+	return sum
+}
+
+// unreplicated returns the topics whose last records the target lacks. The result has no names if there are none.
+func unreplicated(p *plan.Plan) Wait {
+	w := Wait{Kind: WaitLag}
+	for _, e := range p.LogEnds {
+		if e.Unreplicated > 0 && !p.From.Lost {
+			w.Names, w.Records = append(w.Names, e.From.Topic), w.Records+e.Unreplicated
+		}
+	}
+	w.Names = sortedSet(w.Names)
+	return w
+}
+
+// lastKnownLag returns nil unless the source is lost and its lag was recorded.
+func lastKnownLag(p *plan.Plan) *LastKnownLag {
+	lag := &LastKnownLag{TotalPartitions: len(p.LogEnds)}
+	for _, c := range p.Caveats {
+		for _, s := range c.Subjects {
+			at, err := time.Parse(time.RFC3339, s.MeasuredAt)
+			if c.Kind != plan.CaveatUnknownDataLoss || err != nil || s.Records == nil {
+				continue
+			}
+			if lag.Time.IsZero() || at.Before(lag.Time) {
+				lag.Time = at
+			}
+			lag.Offsets, lag.Partitions = lag.Offsets+*s.Records, lag.Partitions+1
+		}
+	}
+	if lag.Partitions == 0 {
+		return nil
+	}
+	return lag
+}

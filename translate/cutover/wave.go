@@ -1,0 +1,228 @@
+// Package cutover moves a wave of consumer groups to the other cluster step by step, and records what happened.
+//
+// It has no judgement of its own: obstacles come from diagnose and from a plan, offsets are written by translate/failover, and records are
+// compared by translate/compare. It observes applications and never stops them. Sentences about its progress belong to cutover/render.
+package cutover
+
+import (
+	"cmp"
+	"slices"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/translate/compare"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// SchemaVersion is the format version of a wave's file.
+const SchemaVersion = 1
+
+// Wave is a set of groups that move together, with the history of their moves. It holds no secrets.
+type Wave struct {
+	SchemaVersion int       `json:"schemaVersion"`
+	Command       string    `json:"command"` // always "cutover"
+	Name          string    `json:"name"`
+	Flow          string    `json:"flow"` // "a->b", the direction of the first move
+	Selection     Selection `json:"selection"`
+	Moves         []*Move   `json:"moves"`  // oldest first; they alternate in direction, and only the last can be unfinished
+	Digest        string    `json:"digest"` // SHA-256 of the other fields
+}
+
+func (w *Wave) LastMove() *Move { return w.Moves[len(w.Moves)-1] }
+
+// Selection holds names, globs or /java regex/. Its zero value selects all groups that no other wave has.
+type Selection struct {
+	Groups         []string `json:"groups,omitempty"`
+	ExcludedGroups []string `json:"excludedGroups,omitempty"`
+	// Topics are added to those that the groups consume. Without Groups, they also select the groups that consume them.
+	Topics []string `json:"topics,omitempty"`
+}
+
+func (s Selection) isEmpty() bool { return len(s.Groups)+len(s.ExcludedGroups)+len(s.Topics) == 0 }
+
+func (s Selection) equal(other Selection) bool {
+	same := func(a, b []string) bool {
+		return slices.Equal(slices.Sorted(slices.Values(a)), slices.Sorted(slices.Values(b)))
+	}
+	return same(s.Groups, other.Groups) && same(s.ExcludedGroups, other.ExcludedGroups) && same(s.Topics, other.Topics)
+}
+
+// Move is one move of a wave, in one direction.
+type Move struct {
+	IsReverse bool         `json:"reverse,omitempty"`
+	From      plan.Cluster `json:"from"`
+	To        plan.Cluster `json:"to"`
+	Runs      []Invocation `json:"runs"`
+	Times     Times        `json:"times"`
+	QuietMs   int64        `json:"quietMs,omitempty"` // how long everything stood still before the write
+	Groups    []GroupMove  `json:"groups"`            // sorted by ID
+	Topics    []TopicMove  `json:"topics"`            // sorted by name
+	// UsesReturnFlow is set if records that were produced since the previous move had to be replicated back.
+	UsesReturnFlow bool `json:"usesReturnFlow,omitempty"`
+	// MayMissEarlyWrites is set if producers may have written to the target before its log end offsets were recorded.
+	MayMissEarlyWrites bool `json:"mayMissEarlyWrites,omitempty"`
+
+	Accepted   []Obstacle    `json:"accepted,omitempty"`
+	Notes      []string      `json:"notes,omitempty"`
+	Incidents  []Incident    `json:"incidents,omitempty"`
+	PlanDigest string        `json:"planDigest,omitempty"`
+	Journals   []string      `json:"journals,omitempty"` // file names, oldest first; each interrupted write leaves one
+	Offsets    *Offsets      `json:"offsets,omitempty"`  // nil until they are written
+	LastLag    *LastKnownLag `json:"lastKnownLag,omitempty"`
+	Comparison *Comparison   `json:"comparison,omitempty"`
+}
+
+func (m *Move) IsWritten() bool  { return !m.Times.Written.IsZero() }
+func (m *Move) IsFinished() bool { return !m.Times.Finished.IsZero() }
+
+// HasTrouble reports whether something after the write needs the operator's attention.
+func (m *Move) HasTrouble() bool {
+	return m.Comparison.Lacking() > 0 || slices.ContainsFunc(m.Incidents, func(i Incident) bool { return i.Kind != LateRecords })
+}
+
+// Downtime returns the longest time for which a group was seen running on neither cluster. It is unknown until all groups have resumed,
+// and if none was seen running before.
+func (m *Move) Downtime() (longest time.Duration, isKnown bool) {
+	for _, g := range m.Groups {
+		if g.isAwaited() {
+			return 0, false
+		}
+		if d, ok := g.Downtime(); ok {
+			longest, isKnown = max(longest, d), true
+		}
+	}
+	return longest, isKnown
+}
+
+func (m *Move) groupIDs() []string {
+	ids := make([]string, len(m.Groups))
+	for i, g := range m.Groups {
+		ids[i] = g.ID
+	}
+	return ids
+}
+
+func (m *Move) findGroup(id string) (index int, found bool) {
+	return slices.BinarySearchFunc(m.Groups, id, func(g GroupMove, id string) int { return cmp.Compare(g.ID, id) })
+}
+
+// namesIn returns the groups or topics of all incidents of a kind, sorted.
+func (m *Move) namesIn(kind IncidentKind) (names []string) {
+	for _, i := range m.Incidents {
+		if i.Kind == kind {
+			names = append(names, i.Names...)
+		}
+	}
+	return sortedSet(names)
+}
+
+func (m *Move) topicNames() (from, to []string) {
+	for _, t := range m.Topics {
+		from, to = append(from, t.Topic), append(to, t.TargetTopic)
+	}
+	return from, to
+}
+
+// Invocation records who started or resumed a move.
+type Invocation struct {
+	Operator string           `json:"operator"` // USER@HOST, as the operating system reports them
+	Time     time.Time        `json:"time"`
+	Tool     finding.ToolInfo `json:"tool"`
+}
+
+// Times holds when each step was observed, by the clock of the host that ran it. A time is zero if it was not.
+type Times struct {
+	Started      time.Time `json:"started"`
+	Checked      time.Time `json:"checked"`
+	LastRecord   time.Time `json:"lastRecord,omitzero"`   // a source log last grew
+	LastConsumer time.Time `json:"lastConsumer,omitzero"` // a group last had members or committed on the source
+	Replicated   time.Time `json:"replicated,omitzero"`   // the quiet period began, with all log ends replicated
+	Confirmed    time.Time `json:"confirmed,omitzero"`
+	Written      time.Time `json:"written,omitzero"`
+	Finished     time.Time `json:"finished,omitzero"`
+}
+
+type GroupMove struct {
+	ID         string    `json:"group"`
+	LastActive time.Time `json:"lastActive,omitzero"` // on the source; zero if it was never seen running
+	Resumed    time.Time `json:"resumed,omitzero"`    // first seen running on the target
+	Offsets    *Offsets  `json:"offsets,omitempty"`
+}
+
+// isAwaited reports whether the move waits for the group to resume. It does not wait for one that was idle before.
+func (g *GroupMove) isAwaited() bool { return g.Resumed.IsZero() && !g.LastActive.IsZero() }
+
+func (g *GroupMove) Downtime() (_ time.Duration, isKnown bool) {
+	return g.Resumed.Sub(g.LastActive), !g.Resumed.IsZero() && !g.LastActive.IsZero()
+}
+
+// TopicMove holds a topic's log end offsets during the pause, by partition.
+type TopicMove struct {
+	Topic       string  `json:"topic"`
+	TargetTopic string  `json:"targetTopic"`
+	SourceEnds  []int64 `json:"sourceEnds,omitempty"`
+	TargetEnds  []int64 `json:"targetEnds,omitempty"`
+}
+
+// Offsets sums up the written offsets of a move or a group, from its plan.
+type Offsets struct {
+	Partitions    int                 `json:"partitions"`
+	Written       int                 `json:"written"`             // the others were already correct
+	Unchanged     int                 `json:"unchanged,omitempty"` // not translated (--fallback leave), and not counted in Partitions
+	Duplicates    int64               `json:"duplicates"`
+	MaxDuplicates int64               `json:"maxDuplicates"`
+	Skipped       int64               `json:"skipped"`
+	MaxSkipped    int64               `json:"maxSkipped"` // includes unconsumed records that the target has deleted
+	Evidence      plan.EvidenceCounts `json:"evidenceLevels"`
+	Assumptions   string              `json:"assumptions,omitempty"`
+	// Unreplicated counts the records at the ends of the source logs that the target lacked; nil if that is unknown, and for a group.
+	Unreplicated *int64 `json:"unreplicated,omitempty"`
+}
+
+// LastKnownLag is the replication lag of a lost source as it was last measured, in offsets.
+type LastKnownLag struct {
+	Offsets         int64     `json:"offsets"`
+	Time            time.Time `json:"time"`       // of the oldest measurement
+	Partitions      int       `json:"partitions"` // those with a measurement
+	TotalPartitions int       `json:"totalPartitions"`
+}
+
+// Comparison sums up the comparison of both logs as they were during the pause.
+type Comparison struct {
+	Time    time.Time            `json:"time"`
+	Verdict compare.Verdict      `json:"verdict"`
+	Counts  compare.RecordCounts `json:"counts"`
+	Topics  []TopicComparison    `json:"topics"`
+}
+
+type TopicComparison struct {
+	Topic               string               `json:"topic"`
+	Verdict             compare.Verdict      `json:"verdict"`
+	IsSample            bool                 `json:"sample,omitempty"`
+	Counts              compare.RecordCounts `json:"counts"`
+	InconclusiveReasons []string             `json:"inconclusiveReasons,omitempty"`
+}
+
+// Lacking counts the source records that were not found on the target.
+func (c *Comparison) Lacking() int64 {
+	if c == nil {
+		return 0
+	}
+	return c.Counts.Sum(compare.Missing, compare.MissingFromSample, compare.NotYetReplicated)
+}
+
+// Incident is something unexpected that was seen after the offsets were written.
+type Incident struct {
+	Kind   IncidentKind `json:"kind"`
+	Time   time.Time    `json:"time"`
+	Names  []string     `json:"names"` // groups or topics
+	Detail string       `json:"detail,omitempty"`
+}
+
+type IncidentKind string
+
+const (
+	LateRecords    IncidentKind = "records-on-source"   // harmless if producers were meant to stay on the source
+	LateConsumers  IncidentKind = "consumers-on-source" // they may consume what the group also consumes on the target
+	ChangedOffsets IncidentKind = "offsets-changed"     // on the target, before the group had resumed
+)
