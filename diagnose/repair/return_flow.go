@@ -61,7 +61,11 @@ func (r *ReturnFlow) Fix() finding.Fix {
 	if len(r.Looping) > 0 {
 		excluded := slices.Concat(filterList(o, flow.KeyTopicsExclude), literalPatterns(r.Looping))
 		exclude := filterStep(o, finding.NamedValues{{Name: flow.KeyTopicsExclude, Value: strings.Join(excluded, ", ")}})
-		steps = RenderSteps(o, AppendWaitAfterConfigChange(o, exclude)...)
+		if o.RunsOnConnect() {
+			steps = RenderSteps(o, AppendWaitAfterConfigChange(o, exclude)...)
+		} else {
+			steps = RenderSteps(o, exclude, awaitUnassignedStep(o, r.Looping))
+		}
 		sentences = append(sentences, fmt.Sprintf("Exclude %s from %s, to prevent a loop.", flow.JoinTruncated(r.Looping, 3), o.Name()))
 	}
 	if len(r.Missing) > 0 {
@@ -70,6 +74,17 @@ func (r *ReturnFlow) Fix() finding.Fix {
 			f.Name(), flow.JoinTruncated(r.Missing, 3), f.Target))
 	}
 	return finding.Fix{Mode: DeploymentMode(f), Text: strings.Join(sentences, " "), Steps: steps, WaitSeconds: int(f.TaskStartupMs() / 1000)}
+}
+
+// awaitUnassignedStep polls the worker's config topic, where a commit record completes each set of task configurations. No fixed delay
+// covers the start of a dedicated MirrorMaker 2.
+func awaitUnassignedStep(f *flow.Flow, topics []string) ManualStep {
+	program := `/^task-MirrorSourceConnector-/ && match($0, /"task.assigned.partitions":"[^"]*"/) { tasks = tasks substr($0, RSTART, RLENGTH) } ` +
+		`/^commit-MirrorSourceConnector/ { committed = tasks "."; tasks = "" } ` +
+		`END { exit !committed || committed ~ /[",](` + strings.Join(literalPatterns(topics), "|") + `)-[0-9]+[",]/ }`
+	read := ConsumeTopicCommand(f.Dst, WorkerStorageTopic(f, "config"), 0, "", "").Command
+	return ManualStep{Text: "wait until no task of " + f.Name() + " has these topics",
+		Command: "until " + read + " | awk " + finding.ShellQuote(program) + "; do sleep 1; done"}
 }
 
 // replicationSteps store the start offsets before the topics pass the filter, since a task reads stored offsets only when it starts.

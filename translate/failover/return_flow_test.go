@@ -1,0 +1,142 @@
+package failover_test
+
+import (
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/lint"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/translate/failover"
+)
+
+const (
+	identity = "replication.policy.class = " + mm2.IdentityPolicyClass + "\n"
+	oneWay   = "clusters = a, b\na.bootstrap.servers = 127.0.0.1:1\nb.bootstrap.servers = 127.0.0.1:2\na->b.enabled = true\n"
+)
+
+func open(t *testing.T, text string, flows ...string) *session.Session {
+	t.Helper()
+	path := filepath.Join(t.TempDir(), "mm2")
+	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	s := must(session.OpenForFailback(t.Context(), session.Config{Options: input.Options{Files: []string{path}, Flows: flows}, Timeout: time.Minute}))
+	t.Cleanup(s.Close)
+	return s
+}
+
+// wave asks for the topics from offset 700 in partition 0, and from the beginning in partition 1.
+func wave(from, to string, topics ...string) failover.ReturnFlowQuery {
+	q := failover.ReturnFlowQuery{From: from, To: to, Topics: topics, StartOffsets: map[kafka.TopicPartition]int64{}}
+	for _, topic := range topics {
+		q.StartOffsets[kafka.TopicPartition{Topic: topic}], q.StartOffsets[kafka.TopicPartition{Topic: topic, Partition: 1}] = 700, 0
+	}
+	return q
+}
+
+// script returns the steps of a finding, and the properties that they add.
+func script(f *finding.Finding) (steps, properties string) {
+	for _, step := range f.Fixes[0].Steps {
+		steps += step.Text + ": " + step.Command + "\n"
+		for _, p := range step.Properties {
+			line := fmt.Sprintf("%s = %s\n", p.Name, p.Value)
+			steps, properties = steps+line, properties+line
+		}
+	}
+	return steps, properties
+}
+
+func assertInOrder(t *testing.T, text string, parts ...string) {
+	t.Helper()
+	rest := text
+	for _, part := range parts {
+		var isFound bool
+		if _, rest, isFound = strings.Cut(rest, part); !isFound {
+			t.Fatalf("%q is missing or out of order in:\n%s", part, text)
+		}
+	}
+}
+
+func TestReturnFlowOfSeveralWaves(t *testing.T) {
+	const defaults = `mm2.*\\.internal, .*\\.replica, __.*`
+	file := oneWay + "a->b." + identity
+	for _, c := range []struct {
+		query failover.ReturnFlowQuery
+		want  []string
+	}{
+		{wave("b", "a", "pay.eu", "app-store-changelog"), []string{
+			"a->b.topics.exclude = " + defaults + `, app-store-changelog, pay\\.eu` + "\n", "restart", `(app-store-changelog|pay\.eu)-[0-9]+`, "stop MirrorMaker 2",
+			`'["MirrorSourceConnector",{"cluster":"b","partition":0,"topic":"pay.eu"}]|{"offset":699}' | kafka-console-producer.sh ` +
+				"--bootstrap-server 127.0.0.1:1 --topic mm2-offsets.b.internal", "b->a.enabled = true",
+			`b->a.topics = app-store-changelog, pay\\.eu` + "\n", "b->a.sync.group.offsets.enabled = false", "b->a." + identity, "start"}},
+		{wave("b", "a", "pay.eu", "pay-eu"), []string{`, pay\\.eu, pay-eu` + "\n", `"topic":"pay-eu"}]|{"offset":699}' | kafka`,
+			`b->a.topics = app-store-changelog, pay\\.eu, pay-eu` + "\n"}},
+		{wave("a", "b", "pay.eu"), []string{"b->a.topics.exclude = " + defaults + `, pay\\.eu` + "\n",
+			`{"cluster":"a","partition":0,"topic":"pay.eu"}`, "127.0.0.1:2 --topic mm2-offsets.a.internal",
+			"a->b.topics.exclude = " + defaults + ", app-store-changelog, pay-eu\n"}},
+		{wave("b", "a", "pay.eu"), []string{`pay-eu, pay\\.eu` + "\n", "b->a.topics.exclude = " + defaults + "\n"}},
+	} {
+		found := must(failover.CheckReturnFlow(t.Context(), open(t, file, "a:b"), c.query))
+		steps, properties := script(found)
+		assertInOrder(t, found.CodeText+steps, append([]string{"MM2D-109"}, c.want...)...)
+		if strings.Contains(steps, `"partition":1`) {
+			t.Errorf("an offset is stored for a partition that starts at the beginning:\n%s", steps)
+		}
+		file += properties
+		if again := must(failover.CheckReturnFlow(t.Context(), open(t, file), c.query)); again != nil {
+			t.Fatalf("%s after the fix:\n%s", again.Cause, file)
+		}
+		for _, f := range lint.Run([]lint.File{{Name: "mm2.properties", Bytes: []byte(file)}}, lint.Options{}) {
+			if f.Code == 407 {
+				t.Errorf("%s:\n%s", f.Cause, file)
+			}
+		}
+	}
+}
+
+func TestReturnFlowChangesOnlyWhatIsNeeded(t *testing.T) {
+	loop := must(failover.CheckReturnFlow(t.Context(), open(t, oneWay+identity+"b->a.enabled = true\ntopics.exclude = tmp.*\n"), wave("b", "a", "orders")))
+	if steps, properties := script(loop); loop.Code != 407 || properties != "a->b.topics.exclude = tmp.*, orders\n" || strings.Contains(steps, "699") {
+		t.Errorf("%d: %s", loop.Code, steps)
+	}
+	prefixed := must(failover.CheckReturnFlow(t.Context(), open(t, oneWay+"topics.exclude = ord.*\n"), wave("b", "a", "orders")))
+	_, properties := script(prefixed)
+	if assertInOrder(t, properties, "b->a.topics = orders\nb->a.topics.exclude = (?!orders$)(?:ord.*)\n"); strings.Contains(properties, "a->b") {
+		t.Error(properties)
+	}
+	for _, q := range []failover.ReturnFlowQuery{wave("b", "a", "a.orders"), wave("b", "c", "orders")} {
+		if found, err := failover.CheckReturnFlow(t.Context(), open(t, oneWay), q); err == nil {
+			t.Errorf("%v: %+v", q, found)
+		}
+	}
+}
+
+func TestReturnFlowOnConnectAndStrimzi(t *testing.T) {
+	const offsets = `{"offsets":[{"partition":{"cluster":"b","partition":0,"topic":"orders"},"offset":{"offset":699}}]}`
+	connector := `{"name": "there", "config": {"connector.class": "MirrorSourceConnector", "source.cluster.alias": "a",
+		"target.cluster.alias": "b", "source.cluster.bootstrap.servers": "127.0.0.1:1", "target.cluster.bootstrap.servers": "127.0.0.1:2",
+		"replication.policy.class": "` + mm2.IdentityPolicyClass + `"}}`
+	steps, _ := script(must(failover.CheckReturnFlow(t.Context(), open(t, connector), wave("b", "a", "orders"))))
+	assertInOrder(t, steps, "__.*, orders", "/there/config", `{name: "there-return"`, "IdentityReplicationPolicy", `"topics":"mm2-no-topic"`,
+		"/there-return/stop", offsets, "/there-return/offsets", `{"topics":"orders"}`, "/there-return/resume")
+
+	resource := `apiVersion: kafka.strimzi.io/v1
+kind: KafkaMirrorMaker2
+metadata: {name: dr}
+spec:
+  target: {alias: b, bootstrapServers: "127.0.0.1:2", groupId: g, configStorageTopic: c, offsetStorageTopic: o, statusStorageTopic: s}
+  mirrors:
+    - source: {alias: a, bootstrapServers: "127.0.0.1:1"}
+      sourceConnector: {config: {replication.policy.class: ` + mm2.IdentityPolicyClass + "}}\n"
+	steps, _ = script(must(failover.CheckReturnFlow(t.Context(), open(t, resource), wave("b", "a", "orders"))))
+	assertInOrder(t, steps, "topicsExcludePattern", `metadata: {name: "dr-return"}`, `"stopped"`, "b--a.MirrorSourceConnector.json="+offsets,
+		"alterOffsets", "connector-offsets=alter 'strimzi.io/mirrormaker-connector=b->a.MirrorSourceConnector'", "topicsPattern = orders", `"running"`)
+}
