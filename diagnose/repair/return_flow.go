@@ -155,7 +155,7 @@ func (r *ReturnFlow) filterSettings() finding.NamedValues {
 }
 
 // noTopic is a filter list that stands for an empty one, which Strimzi would replace with the default.
-const noTopic = "mm2-no-topic"
+const noTopic = "__no-topic"
 
 // inheritedKeys are the settings that a new flow takes from the opposite one, unless it has its own.
 var inheritedKeys = []string{flow.KeyPolicyClass, flow.KeySeparator, flow.KeyInternalSeparator, flow.KeyOffsetSyncsLocation,

@@ -24,6 +24,7 @@ type site struct {
 	client     *kgo.Client
 	syncsTopic string
 	log        []*kgo.Record
+	syncCount  int64
 }
 
 func newSite(t *testing.T, alias, other string) *site {
@@ -63,6 +64,15 @@ func (s *site) replicate(target *site, from, to int) {
 	}
 	target.send(target.log[len(target.log)-(to-from):]...)
 	s.send(syncs...)
+	s.syncCount += int64(len(syncs))
+}
+
+// keepLastSync deletes the other offset syncs, as compaction does.
+func (s *site) keepLastSync() {
+	request := kmsg.NewPtrDeleteRecordsRequest()
+	request.Topics = []kmsg.DeleteRecordsRequestTopic{{Topic: s.syncsTopic,
+		Partitions: []kmsg.DeleteRecordsRequestTopicPartition{{Offset: s.syncCount - 1}}}}
+	must(request.RequestWith(s.t.Context(), s.client))
 }
 
 func (s *site) commit(group string, offset int64) {
@@ -92,6 +102,11 @@ func TestFailbackUnderIdentityPolicy(t *testing.T) {
 			map[int64]int64{420: 470, 1200: 1250, 1300: refused}, 270},
 		"replicated back": {func(a, b *site) { b.produce(500); b.replicate(a, 1000, 1500) },
 			map[int64]int64{420: 470, 999: 1049, 1000: 1050, 1277: 1327, 1500: 1550}, 0},
+		"offset syncs compacted": {func(a, b *site) { b.produce(5000); b.replicate(a, 1000, 6000); b.keepLastSync() },
+			map[int64]int64{420: 470, 1000: 1050, 3277: 3327, 6000: 6050}, 0},
+		"whole history replicated back, offset syncs compacted": {
+			func(a, b *site) { b.produce(500); b.replicate(a, 0, 1500); b.keepLastSync() },
+			map[int64]int64{420: 1470, 1277: 2327}, 0},
 		"whole history replicated back": {func(a, b *site) { b.produce(500); b.replicate(a, 0, 1500) },
 			map[int64]int64{420: 1470, 1277: 2327}, 0},
 		"there, back and there again": {func(a, b *site) {

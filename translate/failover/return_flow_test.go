@@ -125,7 +125,7 @@ func TestReturnFlowOnConnectAndStrimzi(t *testing.T) {
 		"target.cluster.alias": "b", "source.cluster.bootstrap.servers": "127.0.0.1:1", "target.cluster.bootstrap.servers": "127.0.0.1:2",
 		"replication.policy.class": "` + mm2.IdentityPolicyClass + `"}}`
 	steps, _ := script(must(failover.CheckReturnFlow(t.Context(), open(t, connector), wave("b", "a", "orders"))))
-	assertInOrder(t, steps, "__.*, orders", "/there/config", `{name: "there-return"`, "IdentityReplicationPolicy", `"topics":"mm2-no-topic"`,
+	assertInOrder(t, steps, "__.*, orders", "/there/config", `{name: "there-return"`, "IdentityReplicationPolicy", `"topics":"__no-topic"`,
 		"/there-return/stop", offsets, "/there-return/offsets", `{"topics":"orders"}`, "/there-return/resume")
 
 	resource := `apiVersion: kafka.strimzi.io/v1

@@ -78,7 +78,6 @@ func (p *planner) isReplicatedBack(topic string) bool {
 
 // pairAt returns the partitions with the offset syncs that apply to a source offset. Of each flow's last sync at or below that offset, the
 // one further on in the target log applies. That is the flow that replicated this offset range or, if both did, the one that did so last.
-// Below all syncs the records came from the forward flow.
 func (p *planner) pairAt(c *partitionMapping, offset int64) *PartitionPair {
 	if c.alternative == nil {
 		return &c.PartitionPair
@@ -89,6 +88,13 @@ func (p *planner) pairAt(c *partitionMapping, offset int64) *PartitionPair {
 	}
 	if p.syncedTargetOffset(back.Syncs, offset) > p.syncedTargetOffset(forward.Syncs, offset) {
 		return back
+	}
+	// Compaction may have removed the reverse flow's first syncs. Counting back from the oldest one shows whether the offset was among them.
+	summary := p.reverseFlow.Syncs().ValueOr(snapshot.OffsetSyncSummary{})
+	if syncs, _ := syncsIn(p.snap, back.Syncs); summary.Records < summary.End && offset < syncs.Oldest.Upstream {
+		if syncs.Oldest.Downstream-(syncs.Oldest.Upstream-offset) > p.syncedTargetOffset(forward.Syncs, math.MaxInt64) {
+			return back
+		}
 	}
 	return forward
 }
