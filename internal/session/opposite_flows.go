@@ -24,29 +24,34 @@ func (d *deployment) flow(id mm2.FlowID) (*conf.Flow, bool) {
 	return d.inputs.Deployment.Flow(id.String())
 }
 
-// OpenForFailback is Open, except that --flow a:b may name a flow of which the input describes only the opposite one, b->a.
+// OpenForFailback is Open, except that --flow a:b may name a flow that is disabled, or of which the input describes only the opposite one.
 func OpenForFailback(ctx context.Context, o Config) (*Session, error) {
 	s, err := Open(ctx, o)
-	if err == nil || len(o.Flows) != 1 {
+	if len(o.Flows) != 1 {
 		return s, err
 	}
 	name, flagErr := input.ParseFlowFlag(o.Flows[0])
 	if flagErr != nil {
 		return s, err
 	}
-	o.Flows = []string{mm2.ParseFlowID(name).Reversed().String()}
-	o.Source, o.Target, o.SourceConfig, o.TargetConfig = o.Target, o.Source, o.TargetConfig, o.SourceConfig
-	opposite, oppositeErr := Open(ctx, o)
-	if oppositeErr != nil {
-		return s, err
+	id := mm2.ParseFlowID(name)
+	if err != nil {
+		o.Flows = []string{id.Reversed().String()}
+		o.Source, o.Target, o.SourceConfig, o.TargetConfig = o.Target, o.Source, o.TargetConfig, o.SourceConfig
+		opposite, oppositeErr := Open(ctx, o)
+		if oppositeErr != nil {
+			return s, err
+		}
+		s = opposite
 	}
-	return opposite, nil
+	return s, s.IncludeFormerFlow(ctx, id)
 }
 
 // FindFlow returns a flow that the input describes, even if it is disabled or --flow does not select it.
 func (s *Session) FindFlow(id mm2.FlowID) (snapshot.Flow, bool) {
 	for _, f := range slices.Concat(s.Flows(), s.Request.UnselectedFlows) {
-		if f.Name() == id.String() {
+		isInferred := f.Mode == "discovered" && s.IsLive() && !s.AddressesOnly // added by IncludeFormerFlow
+		if f.Name() == id.String() && !isInferred {
 			return f, true
 		}
 	}

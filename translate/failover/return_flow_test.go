@@ -128,6 +128,10 @@ func TestReturnFlowOnConnectAndStrimzi(t *testing.T) {
 	assertInOrder(t, steps, "__.*, orders", "/there/config", `{name: "there-return"`, "IdentityReplicationPolicy", `"topics":"__no-topic"`,
 		"/there-return/stop", offsets, "/there-return/offsets", `{"topics":"orders"}`, "/there-return/resume")
 
+	if found := must(failover.CheckReturnFlow(t.Context(), open(t, connector, "b:a"), wave("a", "b", "orders"))); found != nil {
+		t.Errorf("the flow that is inferred for a failback counts as configured: %s", found.Cause)
+	}
+
 	resource := `apiVersion: kafka.strimzi.io/v1
 kind: KafkaMirrorMaker2
 metadata: {name: dr}
