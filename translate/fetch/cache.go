@@ -78,7 +78,7 @@ func (c *cache) fetch(ctx context.Context, from int64, a *allowance) (*page, err
 	if p.next <= from || p.from > from {
 		return nil, errors.New("a fetched page does not contain the requested offset")
 	}
-	a.left, a.spent, fetched = a.left-p.bytes, a.spent+p.bytes, len(p.recs)
+	a.left, a.spent, a.fetches, fetched = a.left-p.bytes, a.spent+p.bytes, a.fetches-1, len(p.recs)
 	c.bytes, c.span, c.maxBatch = c.bytes+p.bytes, c.span+p.next-p.from, max(c.maxBatch, p.batch)
 	p.keepAround(from, limit)
 	c.put(p, from)

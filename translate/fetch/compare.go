@@ -20,8 +20,9 @@ import (
 const (
 	// maxAttempts limits how often an offset is retried with a larger share of the read budget.
 	maxAttempts = 4
-	// minShareBytes is the read budget guaranteed to each offset while the overall budget lasts: one or two fetches from each cluster.
-	minShareBytes = 4 * firstPageBytes
+	// minShareFetches and minShareBytes are guaranteed to each offset while the overall budget lasts: two fetches from each cluster.
+	minShareFetches = 4
+	minShareBytes   = minShareFetches * firstPageBytes
 	// maxBorrowedBytes is how far a search may exceed its share, with what others left over. That saves the round trips of a retry.
 	maxBorrowedBytes = 4 << 20
 	progressEvery    = 100 * time.Millisecond
@@ -225,8 +226,7 @@ func (l *locator) compare(ctx context.Context, p *partitionPair, cacheSize int, 
 			noteFailure(a, m.failure)
 			continue
 		}
-		// Earlier offsets may have used up the partition's read budget, so give this one at least minShareBytes.
-		m.left = max(minShareBytes, m.left)
+		m.grantMinShare() // earlier offsets may have used up the partition's read budget
 		r, err := finder.Translate(pos.Offset)
 		switch {
 		case m.refused && err != nil:

@@ -13,11 +13,17 @@ type allowance struct {
 	memory     *lease
 	left       int64 // unspent bytes
 	spent      int64
+	fetches    int   // how many more are allowed even if no bytes are left
 	borrowable int64 // bytes that may still be taken from the shares that finished searches left over
 	refused    bool
 	wanted     int64 // bytes to reserve for a retry, after a read was too large for this allowance
 	failure    error // last read error; the comparison may continue with a less exact result
 }
+
+// grantMinShare allows one more offset its first reads. They are also counted in fetches, because a broker returns a whole record batch
+// however few bytes are asked for (KIP-74, 0.10.1). With large batches, searches would otherwise be abandoned one after another just before
+// their end, and spend the whole budget without a result.
+func (a *allowance) grantMinShare() { a.left, a.fetches = max(a.left, minShareBytes), minShareFetches }
 
 // borrow raises the allowance to wanted bytes if it has fewer than needed, and if that much is to spare.
 func (a *allowance) borrow(wanted, needed int64) {
@@ -33,7 +39,7 @@ func (a *allowance) borrow(wanted, needed int64) {
 }
 
 func (a *allowance) checkRemaining() error {
-	if a.borrow(minShareBytes, 1); a.left <= 0 || a.budget.exhausted() != "" {
+	if a.borrow(minShareBytes, 1); a.left <= 0 && a.fetches <= 0 || a.budget.exhausted() != "" {
 		a.refused = true
 		return match.ErrOverBudget
 	}

@@ -72,7 +72,7 @@ func (l *locator) translateVerified(ctx context.Context, p *partitionPair, syncs
 	defer l.failOnPanic(p, &p.indexes)
 	m := &allowance{budget: l.budget, memory: memory}
 	if limit := l.budget.limits.Bytes; limit == 0 || l.budget.left() > limit/2 {
-		m.left = minShareBytes
+		m.grantMinShare()
 	}
 	src := l.newReader(ctx, p.from, maxRecordsPerCache, p.src.Bounds, m)
 	dst := l.newReader(ctx, p.to, maxRecordsPerCache, p.dst.Bounds, m)

@@ -55,8 +55,8 @@ func newTestCluster(t testing.TB, alias, topic, internal string, partitions int3
 
 // dial creates a client with fresh topic metadata.
 func (s *testCluster) dial() {
-	c, err := kgo.NewClient(kgo.SeedBrokers(s.ListenAddrs()...), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ProducerLinger(0),
-		kgo.MetadataMinAge(10*time.Millisecond), kgo.ProducerBatchCompression(kgo.NoCompression()))
+	c, err := kgo.NewClient(kgo.SeedBrokers(s.ListenAddrs()...), kgo.RecordPartitioner(kgo.ManualPartitioner()), kgo.ManualFlushing(),
+		kgo.MaxBufferedRecords(1<<20), kgo.MetadataMinAge(10*time.Millisecond), kgo.ProducerBatchCompression(kgo.NoCompression()))
 	must(s.t, err)
 	s.t.Cleanup(c.Close)
 	s.client, s.admin = c, kadm.NewClient(c)
@@ -69,8 +69,15 @@ func (s *testCluster) open(g wire.RequestGuard) *wire.Client {
 	return c
 }
 
+// produce writes one record batch per partition, up to the producer's size limit. A fetch returns whole batches, so what a round reads
+// would depend on timing if the producer began to send while records are still added.
 func (s *testCluster) produce(rs ...*kgo.Record) {
-	must(s.t, s.client.ProduceSync(s.t.Context(), rs...).FirstErr())
+	result := kgo.AbortingFirstErrPromise(s.client)
+	for _, r := range rs {
+		s.client.Produce(s.t.Context(), r, result.Promise())
+	}
+	must(s.t, s.client.Flush(s.t.Context()))
+	must(s.t, result.Err())
 }
 
 // commit sets the offsets of the first partitions without a leader epoch, as an admin tool does.

@@ -98,6 +98,26 @@ func TestGroupsTakeTurnsWhenTheBudgetIsTooSmall(t *testing.T) {
 	t.Errorf("only %d groups were ever exact: %v", len(exactRounds), exactRounds)
 }
 
+// A search needs three record batches, of which two exceed its share of bytes. The budget suffices for all three, but for one search only.
+func TestSearchThroughLargeBatchesIsFinished(t *testing.T) {
+	t.Parallel()
+	const groups = 3
+	w := newTestFlow(t, groups)
+	f := w.follow(careful)
+	f.config.FetchOptions = fetch.Options{Parallelism: 1, Budget: fetch.ReadBudget{Bytes: 500 << 10}}
+	for round := range 2 { // in the second, a verified range is extended
+		for p := range int32(groups) {
+			w.write(p, 1920)
+			w.write(p, 80)
+			w.mirror(p, w.ends[p]-2000, w.ends[p])
+			commitOne(w, fmt.Sprint("g", p), p, w.ends[p]-50)
+		}
+		if n := f.after(2 * time.Second).CountGroupsInState(StateExact); n != 1 {
+			t.Errorf("round %d: %d groups are exact, want 1", round, n)
+		}
+	}
+}
+
 func TestEndOfTheBudgetsTimeIsNoBrokerFailure(t *testing.T) {
 	w, f := begin(t, careful)
 	var delay atomic.Int64
