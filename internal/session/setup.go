@@ -61,23 +61,31 @@ func (o *Config) fromDeployment(ctx context.Context, s *Session, inputs *input.L
 // openClusters opens the clusters of the flows. addresses holds those of --source and --target by alias.
 func (o *Config) openClusters(ctx context.Context, s *Session, inputs *input.LoadedFiles, flows []*conf.Flow, aliases []string,
 	addresses map[string][]string) error {
+	// A client properties file replaces all of a cluster's settings, and so its Secrets.
+	needSecrets := slices.DeleteFunc(slices.Clone(aliases), func(alias string) bool {
+		file, _ := o.clientFile(flows, alias)
+		return file != ""
+	})
 	var unreadable map[string]error
 	if len(inputs.Resources) > 0 {
 		o.useKubernetes(ctx, s, inputs)
 		s.kubernetes.secretNames = inputs.SecretNames(aliases)
-		unreadable = o.checkClusterSecrets(inputs, slices.DeleteFunc(slices.Clone(aliases), func(alias string) bool {
-			file, _ := o.clientFile(flows, alias)
-			return file != "" || o.Secrets.SecretsDir != ""
-		}))
+		if o.Secrets.SecretsDir == "" {
+			unreadable = o.checkClusterSecrets(inputs, needSecrets)
+		}
 	}
 	for _, alias := range aliases {
 		file, flag := o.clientFile(flows, alias)
+		if slices.Contains(needSecrets, alias) && !o.Secrets.CanReadSecrets() {
+			if err := kubernetesSecretsError(inputs, alias, flag); err != nil {
+				return err
+			}
+		}
 		var cluster collect.Cluster
-		err := kubernetesSecretsError(inputs, alias, flag)
-		switch {
-		case unreadable[alias] != nil:
-			cluster, err = o.openWithoutSecret(s, inputs, alias, addresses[alias], secretError{unreadable[alias], flag})
-		case err == nil, file != "", o.Secrets.CanReadSecrets():
+		var err error
+		if reason := unreadable[alias]; reason != nil {
+			cluster, err = o.openWithoutSecret(s, inputs, alias, addresses[alias], secretError{reason, flag})
+		} else {
 			cluster, err = o.openConfigured(s, inputs, alias, addresses[alias], file)
 		}
 		if err != nil {
