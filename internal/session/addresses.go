@@ -90,10 +90,10 @@ func OpenEndpoints(ctx context.Context, o Config, ends []ClusterEndpoint) (*Sess
 		}
 		alias, addrs, err := input.ParseAddresses(flag, given)
 		if err != nil {
-			return nil, err
+			return s.orClose(err)
 		}
 		if alias != "" && alias != c.Alias {
-			return nil, problem.Usagef("%s %s: this cluster's alias in the plan is %s", flag, given[0], c.Alias)
+			return s.orClose(problem.Usagef("%s %s: this cluster's alias in the plan is %s", flag, given[0], c.Alias))
 		}
 		if len(addrs) == 0 {
 			addrs = c.Bootstrap
@@ -103,7 +103,7 @@ func OpenEndpoints(ctx context.Context, o Config, ends []ClusterEndpoint) (*Sess
 		}
 		cl, err := o.open(s, inputs, c.Alias, addrs, nil, config)
 		if err != nil {
-			return nil, err
+			return s.orClose(err)
 		}
 		s.Request.Clusters = append(s.Request.Clusters, cl)
 	}
@@ -141,5 +141,5 @@ func OpenWithoutSource(ctx context.Context, o Config) (*Session, error) {
 	if err != nil {
 		return nil, err
 	}
-	return s, o.prepare(ctx, s, inputs)
+	return s.orClose(o.prepare(ctx, s, inputs))
 }

@@ -54,7 +54,7 @@ type Session struct {
 	ReadPodLogs     bool
 	configFiles     []lint.File
 	lacksSecret     bool
-	isFork          bool
+	isFork          bool                     // also if no client was borrowed, as from a session without flows
 	borrowedClients int                      // the first of Clients belong to the session that this one is a fork of
 	dialers         map[string]wire.DialFunc // by cluster alias; none for plain TCP
 	kubernetes      *kubernetes              // nil unless the configuration is kmm2/NAME
@@ -204,7 +204,16 @@ func Open(ctx context.Context, o Config) (*Session, error) {
 		}
 		return s, err
 	}
-	return s, o.prepare(ctx, s, inputs)
+	return s.orClose(o.prepare(ctx, s, inputs))
+}
+
+// orClose returns the session if err is nil. Otherwise it closes the clients opened so far, since no caller closes after an error.
+func (s *Session) orClose(err error) (*Session, error) {
+	if err != nil {
+		s.Close()
+		return nil, err
+	}
+	return s, nil
 }
 
 func (o *Config) prepare(ctx context.Context, s *Session, inputs *input.LoadedFiles) (err error) {
