@@ -1,0 +1,63 @@
+package render
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+)
+
+// waitCommand returns the mm2doctor command to rerun if the verdict is unknown or pending because MirrorMaker 2 is still catching up, or
+// "". It waits until every pending offset is due. Replication lag has no such deadline, and gets defaultWaitMinutes.
+func (p *printer) waitCommand() string {
+	s := p.report.Summary
+	isOpen := s.Verdict == finding.VerdictUnknown || p.isPending()
+	if p.opts.RerunCommand == "" || !isOpen || s.Outcome != finding.OutcomePending {
+		return ""
+	}
+	if overdue := slices.ContainsFunc(p.report.Partitions, func(r finding.PartitionResult) bool { return r.Disposition == finding.DispositionUnknown }); overdue {
+		return p.opts.RerunCommand + " --observe 5m"
+	}
+	return fmt.Sprintf("%s --wait %dm", p.opts.RerunCommand, cmp.Or((s.DueSeconds+59)/60, defaultWaitMinutes))
+}
+
+// defaultWaitMinutes exceeds the ten minutes in which MirrorMaker 2 discovers new groups and topics by default.
+const defaultWaitMinutes = 12
+
+// recordsCommand returns the mm2doctor command to run if only a comparison of records can confirm the target offsets, or "".
+func (p *printer) recordsCommand() string {
+	if s := p.report.Summary; !s.NeedsRecords || s.Outcome != finding.OutcomeUnknown || p.opts.RerunCommand == "" || p.opts.HasComparedRecords {
+		return ""
+	}
+	return p.opts.RerunCommand + " --records"
+}
+
+func (p *printer) verifyCommand(f *finding.Finding) string {
+	show, _ := p.applicableFixes(f)
+	if p.opts.RerunCommand == "" || len(show) == 0 {
+		return ""
+	}
+	if wait := f.Fixes[show[0]].WaitSeconds; wait > 0 {
+		return p.rerunCommand(f) + "   # after " + finding.FormatAge(int64(wait)*1000)
+	}
+	return p.rerunCommand(f)
+}
+
+// rerunCommand returns the command line that repeats this diagnosis. It adds --group if the finding concerns a single group.
+func (p *printer) rerunCommand(f *finding.Finding) string {
+	if g := f.Subject.Group; g != "" && hasSingleGroup(f) && !strings.Contains(p.opts.RerunCommand, " --group ") {
+		return p.opts.RerunCommand + " --group " + finding.ShellQuote(g)
+	}
+	return p.opts.RerunCommand
+}
+
+func hasSingleGroup(f *finding.Finding) bool {
+	for _, s := range f.Subjects {
+		if s.Group != f.Subject.Group {
+			return false
+		}
+	}
+	return f.SubjectCount <= max(1, len(f.Subjects))
+}

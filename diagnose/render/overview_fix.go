@@ -1,0 +1,107 @@
+package render
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+)
+
+// alternativeFix prints the text of the second applicable fix, if any. If that fix starts with `mm2doctor translate`, it adds the command.
+func (p *printer) alternativeFix(f *finding.Finding) {
+	show, _ := p.applicableFixes(f)
+	if len(show) < 2 || p.report.Workaround != nil {
+		return
+	}
+	x := &f.Fixes[show[1]]
+	if slices.ContainsFunc(x.Steps, func(st finding.FixStep) bool { return st.Destructive }) {
+		return // a destructive fix must be shown with its steps, and there is no room for them here
+	}
+	p.field("Or", p.prose(x.Text), 2)
+	if len(x.Steps) > 0 && strings.HasPrefix(x.Steps[0].Command, "mm2doctor translate") {
+		p.line(strings.Repeat(" ", overviewLabelWidth) + p.screen.ApplyStyle(term.StyleBold, p.clean(x.Steps[0].Command)))
+	}
+}
+
+// firstFix prints the first fix that suits the deployment mode, with as many whole steps as fit. room is the number of lines available.
+func (p *printer) firstFix(f *finding.Finding, room int) {
+	show, _ := p.applicableFixes(f)
+	if len(show) == 0 {
+		return
+	}
+	x := &f.Fixes[show[0]]
+	before := p.rows()
+	text := p.prose(x.Text)
+	most := 3
+	if len(x.Steps) == 0 {
+		most = room
+	}
+	p.field("Fix", text, max(1, min(most, room)))
+	if len(x.Steps) == 1 && x.Steps[0].Command == "" && len(x.Steps[0].Properties) == 0 {
+		return // a single step with no command or settings would only repeat the text printed above
+	}
+	for i := range x.Steps {
+		st := x.Steps[i]
+		if len(x.Steps) == 1 && len(st.Properties) > 0 {
+			st.Text = "" // the only step's text would repeat the fix's text
+		}
+		lines := p.stepLines(i+1, &st, len(x.Steps) > 1)
+		height := 0
+		for _, l := range lines {
+			height += p.height(l)
+		}
+		left := room - (p.rows() - before)
+		if more := len(x.Steps) - i; height > left || height == left && more > 1 {
+			if i == 0 && isOneSetting(x) {
+				p.line(strings.Repeat(" ", overviewLabelWidth) + strings.TrimLeft(lines[len(lines)-1], " "))
+				return
+			}
+			p.line(strings.Repeat(" ", overviewLabelWidth) + fmt.Sprintf("%s %d more %s: -v", p.screen.Ellipsis(), more, plural("step", more)))
+			return
+		}
+		for _, l := range lines {
+			p.line(l)
+		}
+	}
+}
+
+func isOneSetting(x *finding.Fix) bool {
+	toCopy := func(st finding.FixStep) bool { return st.Command != "" || len(st.Properties) > 0 }
+	return len(x.Steps[0].Properties) == 1 && x.Steps[0].Command == "" && len(x.Steps) <= 2 && !slices.ContainsFunc(x.Steps[1:], toCopy)
+}
+
+func (p *printer) stepLines(n int, st *finding.FixStep, several bool) []string {
+	indent := strings.Repeat(" ", overviewLabelWidth)
+	head := indent
+	if several {
+		head += fmt.Sprintf("%d. ", n)
+	}
+	text := p.prose(st.Text)
+	if st.Destructive {
+		text += " (destroys data)"
+	}
+	var out []string
+	for i, l := range term.WrapText(text, p.screen.TextWidth()-len(head)) {
+		if text == "" {
+			break
+		}
+		if i > 0 {
+			head = strings.Repeat(" ", len(head))
+		}
+		out = append(out, head+strings.ReplaceAll(l, "\u00a0", " "))
+	}
+	indent = strings.Repeat(" ", len(head))
+	shown := p.screen.SanitizeLines(st.Command)
+	for l := range strings.Lines(shown) {
+		out = append(out, indent+p.screen.ApplyStyle(term.StyleBold, strings.TrimRight(l, "\n")))
+	}
+	if shown != st.Command {
+		out = append(out, indent+"(escaped for this terminal; -o json has the exact command)")
+	}
+	for _, kv := range st.Properties {
+		out = append(out, indent+p.screen.ApplyStyle(term.StyleBold, p.clean(kv.Name)+" = "+p.clean(fmt.Sprint(kv.Value))))
+	}
+	return out
+}

@@ -1,0 +1,111 @@
+package render
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+)
+
+func (p *printer) otherFindings() {
+	rest := p.report.Findings
+	if p.primaryFinding() != nil {
+		rest = rest[1:]
+	}
+	type alike struct {
+		*finding.Finding
+		more int
+	}
+	var told []*alike // one entry per finding code and flow
+	var notices []*finding.Finding
+	remarks := 0
+	for i := range rest {
+		f := &rest[i]
+		at := slices.IndexFunc(told, func(a *alike) bool { return a.ID == f.ID && a.Flow == f.Flow })
+		switch {
+		case f.Severity == finding.Info && f.Notice != "" && len(notices) < maxOtherFindings && !p.report.PastedInputs.IsOffline():
+			notices = append(notices, f) // pastedEvidence prints the info findings of pasted input
+		case f.Severity == finding.Info:
+			remarks++
+		case at >= 0:
+			told[at].more++
+		default:
+			told = append(told, &alike{f, 0})
+		}
+	}
+	var more []string
+	if n := len(told) - maxOtherFindings; n > 0 {
+		more, told = append(more, finding.CountWithNoun(n, "more finding")), told[:maxOtherFindings]
+	}
+	if len(told)+len(notices)+remarks+len(p.report.NotChecked)+len(p.report.SkippedGroups) > 0 {
+		p.blank()
+	}
+	for _, f := range told {
+		style, _ := severityStyle(f.Severity)
+		text := p.clean(f.ID) + " " + title(f.Finding)
+		if who := p.subjectsOf(f.Finding); who != "" {
+			text += ": " + who
+		}
+		if f.more > 0 {
+			text += fmt.Sprintf("; and %d more (-v)", f.more)
+		}
+		if len(p.report.Flows) > 1 && f.Flow != "" {
+			text = p.clean(f.Flow) + ": " + text
+		}
+		p.hangingIndent(p.screen.ApplyStyle(style, term.PadRight(f.Severity.String(), overviewLabelWidth)), overviewLabelWidth, text)
+	}
+	for _, f := range notices {
+		p.field("info", p.clean(f.ID)+" "+p.subjectsOf(f)+": "+p.prose(f.Notice), 3)
+	}
+	if remarks > 0 {
+		more = append(more, finding.CountWithNoun(remarks, "info finding"))
+	}
+	if n := len(p.report.NotChecked); n > 0 {
+		p.firstNotChecked()
+	}
+	for i := range p.report.SkippedGroups {
+		p.field("excluded", p.describeExcludedGroups(&p.report.SkippedGroups[i]), 2)
+	}
+	if len(more) > 0 {
+		p.line(term.PadRight("more", overviewLabelWidth) + strings.Join(more, ", ") + ": -v")
+	}
+}
+
+// firstNotChecked prints the reason for the first check that could not run, which may be why the verdict is unknown.
+func (p *printer) firstNotChecked() {
+	n := &p.report.NotChecked[0]
+	text := strings.TrimRight(p.prose(n.Why), ".")
+	if more := len(p.report.NotChecked) - 1; more > 0 {
+		text += fmt.Sprintf("; and %d more (-v)", more)
+	}
+	p.field("unknown", text, 3)
+}
+
+func (p *printer) collectedAt() (at time.Time, isKnown bool) {
+	at, err := time.Parse(time.RFC3339, p.report.Collected.To)
+	return at, err == nil && (p.report.PastedInputs == nil || !p.report.PastedInputs.Undated)
+}
+
+func (p *printer) footer() {
+	var parts []string
+	if to, isKnown := p.collectedAt(); isKnown {
+		parts = append(parts, "Collected at "+to.UTC().Format("2006-01-02 15:04:05Z"))
+	}
+	if !p.opts.Verbose {
+		parts = append(parts, "all details: -v")
+	}
+	if f := p.primaryFinding(); f != nil && f.Code > 0 {
+		parts = append(parts, "mm2doctor explain "+strings.TrimPrefix(f.Code.String(), "MM2D-"))
+	}
+	if p.opts.ExitCode >= 0 {
+		parts = append(parts, fmt.Sprintf("exit %d", p.opts.ExitCode))
+	}
+	p.blank()
+	if p.opts.FeedbackHint != "" && p.report.Summary.Verdict != finding.VerdictHealthy {
+		p.hangingIndent("", 0, p.opts.FeedbackHint)
+	}
+	p.hangingIndent("", 0, joinUnbreakable(parts, " "+p.screen.DotSeparator()+" "))
+}

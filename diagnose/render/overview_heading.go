@@ -1,0 +1,81 @@
+package render
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+)
+
+// isPending reports whether nothing is wrong, but a failover now would leave some group without an offset.
+func (p *printer) isPending() bool {
+	return p.report.Summary.Verdict == finding.VerdictHealthy && p.report.Summary.GroupsAwaitingOffset > 0
+}
+
+// heading prints a line such as "BROKEN a->b: what is wrong (MM2D-302)". It returns any text about a failover that did not fit there.
+func (p *printer) heading(f *finding.Finding) (detail string) {
+	word, style := p.verdictLabel()
+	indent := max(overviewLabelWidth, len(word)+1)
+	text, detail := p.headingText(f, p.screen.TextWidth()-indent)
+	p.hangingIndent(p.screen.ApplyStyle(style, term.PadRight(word, overviewLabelWidth)), indent, text)
+	return detail
+}
+
+// headingText returns what follows the verdict. A summary of the failover that is wider than width is split into text and detail.
+func (p *printer) headingText(f *finding.Finding, width int) (text, detail string) {
+	text = p.flowPrefix()
+	switch {
+	case f != nil && p.report.Summary.Verdict != finding.VerdictHealthy:
+		if f.Flow != "" {
+			text = p.clean(f.Flow) + ": "
+		}
+		text += title(f) + " " + nbsp("("+p.clean(f.ID)+")")
+	case p.failoverSummary() != "":
+		summary := p.prose(p.failoverSummary())
+		if s := &p.report.Summary; s.Headline != "" && term.DisplayWidth(text+summary) > width {
+			summary, detail = p.prose(s.Headline), p.prose(s.Detail)
+		}
+		text += summary
+	case p.report.Summary.Verdict == finding.VerdictHealthy:
+		text += fmt.Sprintf("no problems found in %s, %s", finding.CountWithNoun(p.report.Summary.Groups, "group"), finding.CountWithNoun(p.report.Summary.Partitions, "partition"))
+	default:
+		text += "not everything could be checked"
+	}
+	return text, detail
+}
+
+func (p *printer) verdictLabel() (string, term.Style) {
+	if p.isPending() {
+		return "PENDING", term.StyleUnknown
+	}
+	word, style := strings.ToUpper(string(p.report.Summary.Verdict)), term.StyleUnknown
+	switch p.report.Summary.Verdict {
+	case finding.VerdictHealthy:
+		style = term.StyleSuccess
+	case finding.VerdictDegraded:
+		style = term.StyleWarning
+	case finding.VerdictBroken:
+		style = term.StyleError
+	}
+	return word, style
+}
+
+func (p *printer) flowPrefix() string {
+	switch len(p.report.Flows) {
+	case 0:
+		return ""
+	case 1:
+		return p.clean(p.report.Flows[0].Name) + ": "
+	}
+	return finding.CountWithNoun(len(p.report.Flows), "flow") + ": "
+}
+
+func title(f *finding.Finding) string {
+	for _, e := range finding.Codes {
+		if e.Code == f.Code {
+			return e.Title
+		}
+	}
+	return strings.ReplaceAll(f.Slug, "-", " ")
+}
