@@ -73,7 +73,7 @@ func (o *followOptions) serveAndWatch(ctx context.Context, s *session.Session, m
 		server.Watcher = watch.New(watch.Config{Interval: watch.DefaultInterval, Diagnose: d.watchedOptions(), Now: o.now, Sleep: session.Sleep,
 			Open: func(context.Context) (*session.Session, error) { return s, nil }})
 	}
-	stopServing, err := serve(o.Listen, server, func(addr net.Addr) { o.logf("metrics at http://%s/metrics, health at /healthz", addr) })
+	stopServing, err := serve(o.Listen, server, func(addr net.Addr) { o.logf("%s", describePaths(server, addr)) })
 	if err != nil || server.Watcher == nil {
 		return stopServing, err
 	}

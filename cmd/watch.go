@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -32,6 +33,8 @@ type watchOptions struct {
 	Listen   string
 	State    string
 	Format   string
+
+	printed sync.Map // the messages that opening a session has printed
 }
 
 func newWatch(s *term.Streams) *cobra.Command {
@@ -100,7 +103,7 @@ func runWatch(ctx context.Context, o *watchOptions) error {
 	o.Quiet = true // progress lines would come between the lines of the log
 	ignoreClosedPipe()
 	log := &watch.Log{Writer: term.NewEscapingWriter(term.NewWorkflowCommandGuard(o.streams.Out)), JSON: o.Format == "json"}
-	config := watch.Config{Interval: o.Interval, Diagnose: o.watchedOptions(), Log: log, Now: o.now, Sleep: o.sleep, Open: o.connect}
+	config := watch.Config{Interval: o.Interval, Diagnose: o.watchedOptions(), Log: log, Now: o.now, Sleep: o.sleep, Open: o.open}
 	server := &watch.Server{}
 	if o.State != "" {
 		keeper, err := newStateKeeper(o, log)
@@ -110,9 +113,7 @@ func runWatch(ctx context.Context, o *watchOptions) error {
 		config.Open, config.Beside, server.WriteOwnMetrics = keeper.open, keeper.run, keeper.writeMetrics
 	}
 	server.Watcher = watch.New(config)
-	stop, err := serve(o.Listen, server, func(addr net.Addr) {
-		fmt.Fprintf(o.streams.Err, "page at http://%s/, metrics at /metrics, health at /healthz\n", addr)
-	})
+	stop, err := serve(o.Listen, server, func(addr net.Addr) { fmt.Fprintln(o.streams.Err, describePaths(server, addr)) })
 	if err != nil {
 		return err
 	}
@@ -175,4 +176,12 @@ func serve(listen string, server *watch.Server, announce func(net.Addr)) (stop f
 	}
 	announce(l.Addr())
 	return server.Start(l), nil
+}
+
+// describePaths says what the server offers. Without a diagnosis it has no page.
+func describePaths(server *watch.Server, addr net.Addr) string {
+	if server.Watcher == nil {
+		return fmt.Sprintf("metrics at http://%s/metrics, health at /healthz", addr)
+	}
+	return fmt.Sprintf("page at http://%s/, metrics at /metrics, health at /healthz", addr)
 }

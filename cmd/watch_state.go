@@ -35,7 +35,7 @@ func newStateKeeper(o *watchOptions, log *watch.Log) (*stateKeeper, error) {
 }
 
 func (k *stateKeeper) open(ctx context.Context) (*session.Session, error) {
-	s, err := k.watch.connect(ctx)
+	s, err := k.watch.open(ctx)
 	if err == nil && len(s.Flows()) > 1 {
 		s.Close()
 		return nil, usageError("--state keeps the offsets of one flow, and there are %d; add --flow, and run watch once for each", len(s.Flows()))

@@ -39,3 +39,24 @@ func TestStateMetricIsAbsentUntilTheFirstSave(t *testing.T) {
 		t.Errorf("after it: %s", &out)
 	}
 }
+
+func TestWatchWarnsOnceHoweverOftenItReopens(t *testing.T) {
+	var stderr strings.Builder
+	o := &watchOptions{}
+	o.commonOptions = newCommonOptions(&term.Streams{Err: &stderr})
+	o.Files, o.MM2Version, o.Timeout, o.Quiet = []string{filepath.Join(t.TempDir(), "mm2.properties")}, "9.0.0", time.Second, true
+	const config = "clusters=a,b\na.bootstrap.servers=127.0.0.1:1\nb.bootstrap.servers=127.0.0.1:2\na->b.enabled=true\n"
+	if err := os.WriteFile(o.Files[0], []byte(config), 0o600); err != nil {
+		t.Fatal(err)
+	}
+	for range 3 {
+		s, err := o.open(t.Context()) // connects to nothing
+		if err != nil {
+			t.Fatal(err)
+		}
+		s.Close()
+	}
+	if n := strings.Count(stderr.String(), "WARNING: --mm2-version 9.0.0"); n != 1 {
+		t.Errorf("warned %d times: %s", n, &stderr)
+	}
+}
