@@ -148,7 +148,8 @@ func TestReopeningWithConnectURL(t *testing.T) {
 	if s := mustOpen(t, config); !s.IsIncomplete() || s.Fork().IsIncomplete() {
 		t.Error("without connectors, the session should be incomplete, and its fork should not ask to be opened again")
 	}
-	worker.connectors.Store(&[]map[string]string{{"name": "source", "connector.class": "org.apache.kafka.connect.mirror.MirrorSourceConnector",
+	worker.connectors.Store(&[]map[string]string{{"name": "source",
+		"connector.class":      "org.apache.kafka.connect.mirror.MirrorSourceConnector",
 		"source.cluster.alias": "a", "source.cluster.bootstrap.servers": startCluster(t),
 		"target.cluster.alias": "b", "target.cluster.bootstrap.servers": startCluster(t)}})
 	s := mustOpen(t, config)
