@@ -24,6 +24,9 @@ type Check struct {
 	// RequiredForVerdict makes the report show the check's stage (such as checkpoints) as "unknown" if a failed request prevents the check.
 	RequiredForVerdict bool
 	Run                func(model *flow.Model, s flow.CheckSubject) *finding.Finding
+	// Describe, if set, adds the text, evidence and commands to a finding from Run. Of many merged findings, a report shows those of only
+	// one, so a check that can report every group partition of a healthy flow should not build them in Run.
+	Describe func(s flow.CheckSubject, fd *finding.Finding)
 
 	// SplitBy reports a separate finding per group (PerGroup) or topic (PerTopic) instead of merging them.
 	SplitBy finding.Granularity

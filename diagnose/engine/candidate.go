@@ -67,6 +67,15 @@ type candidate struct {
 	severityOverridden bool
 }
 
+// described returns a copy of the finding, completed by its check's Describe.
+func (c *candidate) described() finding.Finding {
+	f := *c.finding
+	if c.check.Describe != nil {
+		c.check.Describe(c.subject, &f)
+	}
+	return f
+}
+
 func (c *candidate) rootCause() *candidate {
 	for c.cause != nil {
 		c = c.cause

@@ -82,7 +82,7 @@ func (e *engine) groupsWithProblems() map[mergeKey]bool {
 
 func (e *engine) merge(rs []*candidate) finding.Finding {
 	first := rs[0]
-	f := *first.finding
+	f := first.described()
 	f.SubjectCount = max(len(rs), f.SubjectCount)
 	if first.check.Granularity > finding.PerFlow {
 		for _, r := range rs {
@@ -91,7 +91,7 @@ func (e *engine) merge(rs []*candidate) finding.Finding {
 	}
 	for _, r := range rs {
 		for _, ef := range r.effects {
-			addEffect(&f, ef.finding)
+			addEffect(&f, ef)
 			for _, c := range ef.finding.CausedBy {
 				f.CausedBy = appendCauseIfNew(f.CausedBy, c)
 			}
@@ -121,7 +121,8 @@ func (e *engine) merge(rs []*candidate) finding.Finding {
 	return f
 }
 
-func addEffect(f *finding.Finding, ef *finding.Finding) {
+func addEffect(f *finding.Finding, effect *candidate) {
+	ef := effect.finding
 	for i := range f.Consequences {
 		if x := &f.Consequences[i]; x.Code == ef.CodeText && x.Slug == ef.Slug {
 			x.Count++
@@ -130,6 +131,7 @@ func addEffect(f *finding.Finding, ef *finding.Finding) {
 			return
 		}
 	}
+	ef = new(effect.described())
 	f.Consequences = append(f.Consequences, finding.RelatedFinding{Code: ef.CodeText, Slug: ef.Slug, Severity: ef.Severity, Subjects: []finding.Subject{ef.Subject}, Count: 1, Observed: ef.Observed, Cause: ef.Cause})
 }
 

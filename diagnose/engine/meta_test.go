@@ -112,7 +112,9 @@ func TestTouched(t *testing.T) {
 							return
 						}
 						if _, unknown := firstUnknownFact(&s, c.RequiredFacts); !unknown {
-							c.Run(model, s)
+							if fd := c.Run(model, s); fd != nil && c.Describe != nil {
+								c.Describe(s, fd)
+							}
 						}
 					})
 					if extra := read &^ (c.RequiredFacts | c.OptionalFacts | check.ImplicitlyDeclaredFacts); extra != 0 {

@@ -8,7 +8,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
-	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -187,10 +186,8 @@ func (row GroupPartition) KnownBugInputs(x bugs.FlowFacts) bugs.FlowFacts {
 		x.NewestSync = bugs.Known(bugs.OffsetPair{Upstream: p.Newest.Upstream, Downstream: p.Newest.Downstream})
 		x.SyncCount, x.SyncsRewound = bugs.Known(p.Count), bugs.TristateOf(p.Rewinds > 0)
 		if u, st := row.SourceOffset().Get(); st == snapshot.Known {
-			part := row.partition
-			greedy := part.greedy.get(row.Flow, func() translator { return newTranslator(mm2.Gen341, syncstore.GreedyEviction, p.GreedySlots) })
-			twoPointer := part.twoPointer.get(row.Flow, func() translator { return newTranslator(mm2.Gen371, syncstore.TwoPointerEviction, p.TwoPointerSlots) })
-			x.GreedyTranslation, x.TwoPointerTranslation = translationValue(greedy.translate(u)), translationValue(twoPointer.translate(u))
+			x.GreedyTranslation = translationValue(newTranslator(mm2.Gen341, p.GreedySlots).translate(u))
+			x.TwoPointerTranslation = translationValue(newTranslator(mm2.Gen371, p.TwoPointerSlots).translate(u))
 		}
 	} else if ps.Absent() {
 		x.NewestSync, x.SyncCount = bugs.Absent[bugs.OffsetPair](), bugs.Known(int64(0))

@@ -3,7 +3,6 @@ package flow
 import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
-	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -55,9 +54,7 @@ func (row GroupPartition) ExpectedCheckpoint(sourceOffset int64) (expectedCheckp
 	if !ok || sy.TaskStart != start || len(ps.TwoPointerSlotsSinceStart) == 0 {
 		return expectedCheckpoint{translated, false}, true
 	}
-	since := row.partition.sinceStart.get(f, func() translator {
-		return newTranslator(mm2.Gen371, syncstore.TwoPointerEviction, ps.TwoPointerSlotsSinceStart)
-	}).translate(sourceOffset)
+	since := newTranslator(mm2.Gen371, ps.TwoPointerSlotsSinceStart).translate(sourceOffset)
 	if !since.Known || since.Untranslatable {
 		return expectedCheckpoint{translated, false}, true
 	}

@@ -41,8 +41,6 @@ type partitionData struct {
 	translators              lazy[[]translator]
 	translated               lazy[SimulatedTranslation] // cached translation; translatedAt is its source offset
 	translatedAt             int64
-	sinceStart               lazy[translator]
-	greedy, twoPointer       lazy[translator]
 	cache                    []cacheEntry // results stored by CachePerPartition; only a few
 }
 

@@ -1,6 +1,8 @@
 package flow
 
 import (
+	"cmp"
+
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
@@ -89,8 +91,8 @@ func upperBound(ps *snapshot.PartitionSyncs, up int64) int64 {
 
 // translator simulates one version of MirrorMaker 2's OffsetSyncStore for one partition.
 type translator struct {
-	store         syncstore.OffsetSyncStore
-	oldest        snapshot.Sync
+	generation    mm2.TranslationGeneration
+	spans         []snapshot.SyncStoreSlotSpan
 	unknownReason string // why the OffsetSyncStore cannot be simulated
 	// sureFrom, if set, is the lowest source offset whose translation does not depend on when the checkpoint task started.
 	sureFrom *int64
@@ -98,17 +100,17 @@ type translator struct {
 
 func translatorOf(f *Flow, g mm2.TranslationGeneration, ps *snapshot.PartitionSyncs) translator {
 	if g <= mm2.Gen33 {
-		return newTranslator(g, syncstore.TwoPointerEviction, []snapshot.SyncStoreSlotSpan{{Sync: ps.Newest}})
+		return newTranslator(g, []snapshot.SyncStoreSlotSpan{{Sync: ps.Newest}})
 	}
-	runs, keeping := ps.TwoPointerSlots, syncstore.TwoPointerEviction
+	runs := ps.TwoPointerSlots
 	if g == mm2.Gen341 {
-		runs, keeping = ps.GreedySlots, syncstore.GreedyEviction
+		runs = ps.GreedySlots
 	}
 	if len(runs) == 0 {
 		return translator{unknownReason: "the offset syncs were read without their history"}
 	}
 	if g == mm2.Gen371 {
-		return newTranslator(g, keeping, runs)
+		return newTranslator(g, runs)
 	}
 	// From 3.4.1 to 3.7.0, a starting checkpoint task keeps only the newest offset sync (KAFKA-15905), plus those that arrive later.
 	// mm2doctor can tell which arrived later only if it knew the task's start time while reading the offset-syncs topic.
@@ -118,38 +120,35 @@ func translatorOf(f *Flow, g mm2.TranslationGeneration, ps *snapshot.PartitionSy
 			after = ps.GreedySlotsSinceStart
 		}
 		if sy, _ := f.Syncs().Get(); sy.TaskStart == started && len(after) > 0 {
-			return newTranslator(g, keeping, after)
+			return newTranslator(g, after)
 		}
 		if ps.Newest.Time > 0 && ps.Newest.Time <= started {
-			return newTranslator(g, keeping, []snapshot.SyncStoreSlotSpan{{Sync: ps.Newest}})
+			return newTranslator(g, []snapshot.SyncStoreSlotSpan{{Sync: ps.Newest}})
 		}
 	}
-	all := newTranslator(g, keeping, runs)
+	all := newTranslator(g, runs)
 	all.sureFrom = &ps.Newest.Upstream
 	return all
 }
 
-func newTranslator(g mm2.TranslationGeneration, k syncstore.EvictionPolicy, runs []snapshot.SyncStoreSlotSpan) translator {
-	rs := make([]syncstore.SlotSpan, len(runs))
-	for i, r := range runs {
-		rs[i] = syncstore.SlotSpan{Slot: r.Slot, Sync: syncstore.Sync{Upstream: r.Sync.Upstream, Downstream: r.Sync.Downstream, Offset: r.Sync.Offset, Time: r.Sync.Time}}
-	}
-	slots, ok := syncstore.SlotsFromSpans(k, rs)
-	if !ok || len(runs) == 0 {
-		return translator{unknownReason: "the offset syncs in the snapshot are not a valid state of MirrorMaker 2's offset sync store"}
-	}
-	return translator{store: syncstore.FromSlots(g, slots), oldest: runs[len(runs)-1].Sync}
+func newTranslator(g mm2.TranslationGeneration, spans []snapshot.SyncStoreSlotSpan) translator {
+	return translator{generation: g, spans: spans}
 }
 
-func (t *translator) translate(up int64) SimulatedTranslation {
-	out := SimulatedTranslation{Why: t.unknownReason}
-	if t.unknownReason == "" {
-		res := t.store.Translate(up)
-		out = SimulatedTranslation{Known: true, Untranslatable: !res.HasOffset(), TargetOffset: res.Offset, OldestSync: t.oldest}
+func asStoreSpan(s *snapshot.SyncStoreSlotSpan) syncstore.SlotSpan {
+	return syncstore.SlotSpan{Slot: s.Slot, Sync: asStoreSync(s.Sync)}
+}
+
+func (t translator) translate(up int64) SimulatedTranslation {
+	const invalid = "the offset syncs in the snapshot are not a valid state of MirrorMaker 2's offset sync store"
+	out := SimulatedTranslation{Why: cmp.Or(t.unknownReason, invalid)}
+	if res, ok := syncstore.TranslateSpans(t.generation, t.spans, asStoreSpan, up); ok {
+		oldest := t.spans[len(t.spans)-1].Sync
+		out = SimulatedTranslation{Known: true, Untranslatable: !res.HasOffset(), TargetOffset: res.Offset, OldestSync: oldest}
 		if out.Untranslatable {
 			return out
 		}
-		out.Sync = snapshot.Sync{Upstream: res.Sync.Upstream, Downstream: res.Sync.Downstream, Offset: res.Sync.Offset, Time: res.Sync.Time}
+		out.Sync = snapshot.Sync(res.Sync)
 	}
 	if t.sureFrom != nil && up < *t.sureFrom {
 		out.Known, out.Why = false, "up to 3.7.0, the translation depends on which offset syncs the checkpoint task loaded at startup, which is unknown"

@@ -83,25 +83,50 @@ type bugImpact struct {
 }
 
 func assessBug(f *flow.Flow, r ReportingRule, b bugs.Bug) bugImpact {
-	facts := f.KnownBugInputs()
 	if !r.PerPartition {
-		return bugImpact{assessment: b.Assess(facts)}
+		return bugImpact{assessment: b.Assess(f.KnownBugInputs())}
 	}
-	var out bugImpact
+	return flow.CachePerFlow(f, "partition bugs", assessPartitionBugs)[b.ID]
+}
+
+// assessPartitionBugs returns, by ID, the impact of the per-partition bugs that the flow's release certainly has. It rates them all in one
+// pass, because gathering a group partition's facts takes far longer than rating them.
+func assessPartitionBugs(f *flow.Flow) map[string]bugImpact {
+	type rating struct {
+		bugImpact
+		bug    bugs.Bug
+		rankOf func(*bugs.FlowFacts) bugs.Applicability
+	}
+	var ratings []*rating
+	facts := f.KnownBugInputs()
+	for _, r := range ReportingRules {
+		b, _ := bugs.Lookup(r.ID)
+		if rankOf, isAffected := b.ApplicabilityFunc(facts); r.PerPartition && isAffected {
+			ratings = append(ratings, &rating{bug: b, rankOf: rankOf})
+		}
+	}
+	if ratings == nil {
+		return nil
+	}
 	var ofRow bugs.FlowFacts
-	rankOf := b.ApplicabilityFunc(facts)
 	for _, row := range f.GroupPartitions {
 		if row.Part < 0 || row.Topic == "" || beforeLogStart(row) {
 			continue
 		}
 		ofRow = row.KnownBugInputs(facts)
-		switch rank := rankOf(&ofRow); {
-		case rank < bugs.AppliesWithoutSymptoms || rank < out.assessment.Applicability, rank == bugs.DamageOnRestart && !farBehind(row):
-		case rank > out.assessment.Applicability:
-			out = bugImpact{b.Assess(ofRow), []flow.GroupPartition{row}}
-		default:
-			out.rows = append(out.rows, row)
+		for _, r := range ratings {
+			switch rank, worst := r.rankOf(&ofRow), r.assessment.Applicability; {
+			case rank < bugs.AppliesWithoutSymptoms || rank < worst, rank == bugs.DamageOnRestart && !farBehind(row):
+			case rank > worst:
+				r.bugImpact = bugImpact{r.bug.Assess(ofRow), []flow.GroupPartition{row}}
+			default:
+				r.rows = append(r.rows, row)
+			}
 		}
+	}
+	out := map[string]bugImpact{}
+	for _, r := range ratings {
+		out[r.bug.ID] = r.bugImpact
 	}
 	return out
 }
@@ -122,7 +147,7 @@ func bugFinding(f *flow.Flow, r ReportingRule, b bugs.Bug) *finding.Finding {
 	case impact.assessment.Applicability == bugs.DoesDamageNow && r.infoOnly:
 		sev = finding.Info
 	case r.infoOnly && slices.ContainsFunc(impact.rows, staysAtNewestSync):
-		impact.rows = slices.DeleteFunc(impact.rows, func(row flow.GroupPartition) bool { return !staysAtNewestSync(row) })
+		impact.rows = slices.DeleteFunc(slices.Clone(impact.rows), func(row flow.GroupPartition) bool { return !staysAtNewestSync(row) })
 		sev = finding.Info
 	case impact.assessment.Applicability == bugs.DoesDamageNow && seenWithoutLog(f, r, b):
 		sev = finding.Error

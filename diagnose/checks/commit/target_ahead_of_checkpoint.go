@@ -16,7 +16,7 @@ import (
 // aheadOfCheckpoint detects a target offset that is above the checkpoint, or too high after the group was rewound on the source.
 // MirrorMaker 2 never lowers the offset of an empty group.
 var aheadOfCheckpoint = check.Check{Code: 303, Granularity: finding.PerGroupPartition, SplitBy: finding.PerGroup, RequiredFacts: flow.CheckpointAndTargetOffsetFacts | finding.TargetGroup | finding.PartitionSyncs,
-	OptionalFacts: finding.TopicConfigs, Applies: flow.MayPassCheckpointFilters, Run: findAhead, Fixes: fixOffsetTooHigh}
+	OptionalFacts: finding.TopicConfigs, Applies: flow.MayPassCheckpointFilters, Run: findAhead, Describe: describeAhead, Fixes: fixOffsetTooHigh}
 
 type offsetComparison struct {
 	targetOffset, sourceOffset int64
@@ -57,19 +57,31 @@ func (o offsetComparison) pastEnd() bool { return o.targetOffset > o.end }
 // checkpoint: checkpoints can decrease when the checkpoint task evicts old offset syncs from memory.
 func (o offsetComparison) mayBeRight() bool { return o.targetOffset <= o.upperBound && !o.pastEnd() }
 
-func findAhead(model *flow.Model, s flow.CheckSubject) *finding.Finding {
-	row, f := s.Row, s.Flow
+func findAhead(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
+	row := s.Row
 	offsets, known := compareOffsets(row)
 	if !known || offsets.targetOffset <= offsets.checkpoint.Downstream && !offsets.predatesRewind || !isOffsetFrozen(row) || row.HasMoved() {
 		return nil
 	}
-	fd := &finding.Finding{
-		Severity:        finding.Warning,
-		Observed:        finding.NamedValues{{Name: "T", Value: offsets.targetOffset}, {Name: "C", Value: model.FormatCheckpoint(offsets.checkpoint)}},
-		Cause:           fmt.Sprintf("the offset on %s is %d, above checkpoint offset %d, and MirrorMaker 2 only ever raises the offset of an empty group", f.Target, offsets.targetOffset, offsets.checkpoint.Downstream),
-		Consequence:     fmt.Sprintf("If the committed offset on %s is correct, a consumer that fails over skips up to %d offsets.", f.Source, offsets.targetOffset-offsets.checkpoint.Downstream),
-		ConfirmCommands: []finding.SuggestedCommand{repair.DescribeGroupCommand(f.Dst, row.Group), repair.ConsumeCheckpointsCommand(f), repair.DescribeGroupCommand(f.Src, row.Group)},
+	if offsets.mayBeRight() {
+		return &finding.Finding{Severity: finding.Info, Kind: check.KindHarmless}
 	}
+	if _, consumes := row.PreviousSourceOffset(); consumes && !offsets.pastEnd() {
+		return &finding.Finding{Severity: finding.Error}
+	}
+	return &finding.Finding{Severity: finding.Warning}
+}
+
+func describeAhead(s flow.CheckSubject, fd *finding.Finding) {
+	row, f := s.Row, s.Flow
+	offsets, _ := compareOffsets(row)
+	fd.Observed = finding.NamedValues{{Name: "T", Value: offsets.targetOffset}, {Name: "C", Value: f.Model.FormatCheckpoint(offsets.checkpoint)}}
+	fd.Cause = fmt.Sprintf("the offset on %s is %d, above checkpoint offset %d, and MirrorMaker 2 only ever raises the offset of an empty group",
+		f.Target, offsets.targetOffset, offsets.checkpoint.Downstream)
+	fd.Consequence = fmt.Sprintf("If the committed offset on %s is correct, a consumer that fails over skips up to %d offsets.",
+		f.Source, offsets.targetOffset-offsets.checkpoint.Downstream)
+	fd.ConfirmCommands = []finding.SuggestedCommand{
+		repair.DescribeGroupCommand(f.Dst, row.Group), repair.ConsumeCheckpointsCommand(f), repair.DescribeGroupCommand(f.Src, row.Group)}
 	if offsets.sourceKnown {
 		fd.AddEvidence("U", offsets.sourceOffset)
 	}
@@ -84,13 +96,9 @@ func findAhead(model *flow.Model, s flow.CheckSubject) *finding.Finding {
 		fd.AddEvidence("U before", before)
 	}
 	if offsets.mayBeRight() {
-		fd.Severity, fd.Kind, fd.Consequence = finding.Info, check.KindHarmless, ""
+		fd.Consequence = ""
 	}
 	fd.Cause += "; " + offsets.explain(row, consumes) + otherWriterHint(row)
-	if consumes && !offsets.mayBeRight() && !offsets.pastEnd() {
-		fd.Severity = finding.Error
-	}
-	return fd
 }
 
 // isOffsetFrozen reports whether the group has no members on the target and MirrorMaker 2 will not lower its offset either.

@@ -60,10 +60,10 @@ func (b Bug) Assess(f FlowFacts) Assessment {
 }
 
 // ApplicabilityFunc returns a function that rates how far the bug applies to each partition of one flow. The flow's version is
-// checked only once, so do not use the function for another flow.
-func (b Bug) ApplicabilityFunc(flow FlowFacts) func(*FlowFacts) Applicability {
-	version, _ := b.checkVersion(flow.MM2)
-	return func(f *FlowFacts) Applicability { return b.rank(version, f) }
+// checked only once, so do not use the function for another flow. isAffected is false if the version allows at most MayApply.
+func (b Bug) ApplicabilityFunc(flow FlowFacts) (_ func(*FlowFacts) Applicability, isAffected bool) {
+	version := b.inRange(flow.MM2)
+	return func(f *FlowFacts) Applicability { return b.rank(version, f) }, version == Yes
 }
 
 func (b *Bug) rank(version Tristate, f *FlowFacts) Applicability {

@@ -47,32 +47,11 @@ type Slots struct {
 
 func NewSlots(k EvictionPolicy) Slots { return Slots{policy: k} }
 
-// SlotsFromSpans rebuilds Slots from their run-length encoding. ok is false if the spans are out of order or a slot number is invalid.
-func SlotsFromSpans(k EvictionPolicy, runs []SlotSpan) (s Slots, ok bool) {
-	s = Slots{policy: k, syncs: make([]Sync, len(runs))}
-	for i, r := range runs {
-		if i == 0 && r.Slot != 0 || r.Slot >= slotCount {
-			return Slots{}, false
-		}
-		if i > 0 && (r.Slot <= runs[i-1].Slot || r.Sync.Upstream > runs[i-1].Sync.Upstream) {
-			return Slots{}, false
-		}
-		if i == 1 {
-			s.front = r.Slot - 1
-		}
-		for slot := r.Slot; slot < slotCount; slot++ {
-			s.syncIndex[slot] = uint8(len(runs) - 1 - i)
-		}
-		s.syncs[len(runs)-1-i] = r.Sync
-	}
-	return s, true
-}
-
 func (s *Slots) Empty() bool { return len(s.syncs) == 0 }
 
 // Spans returns the distinct syncs, newest first, each with the first slot that it occupies.
 func (s *Slots) Spans() []SlotSpan {
-	var out []SlotSpan
+	out := slices.Grow([]SlotSpan(nil), len(s.syncs))
 	for slot := range slotCount {
 		if !s.Empty() && (slot == 0 || s.indexAt(slot) != s.indexAt(slot-1)) {
 			out = append(out, SlotSpan{slot, s.syncs[s.indexAt(slot)]})
@@ -96,14 +75,14 @@ func (s *Slots) FillWith(n Sync) {
 	s.front, s.syncIndex, s.syncs = 0, [slotCount]uint8{}, append(s.syncs[:0], n)
 }
 
-// lookup returns the newest sync at or below the upstream offset up. If there is none, it returns the oldest sync and sets ahead.
-func (s *Slots) lookup(up int64) (sync Sync, slot int, ahead bool) {
+// lookup returns the newest sync at or below the upstream offset up. If there is none, it returns the oldest sync.
+func (s *Slots) lookup(up int64) (sync Sync, slot int) {
 	for ; slot < slotCount; slot = max(slot, s.front) + 1 {
 		if sync = s.syncs[s.indexAt(slot)]; sync.Upstream <= up {
-			return sync, slot, false
+			return sync, slot
 		}
 	}
-	return sync, lastSlot, true
+	return sync, lastSlot
 }
 
 // AddSyncs adds syncs in order. The first sync, or one with a lower upstream offset than its predecessor, overwrites all slots. reset reports

@@ -145,9 +145,13 @@ func TestSlotsMatchMirrorMaker(t *testing.T) {
 				if last := got[len(got)-1].Sync; last.Offset != oldest {
 					t.Fatalf("D: slot 63 holds %v, not the sync since the last reset (%d)", last, oldest)
 				}
-				again, ok := SlotsFromSpans(k, got)
-				if !ok || !slices.Equal(again.Spans(), got) {
-					t.Fatalf("runs %v do not come back", got)
+				for _, span := range got {
+					for _, up := range []int64{span.Sync.Upstream - 1, span.Sync.Upstream} {
+						r, ok := TranslateSpans(mm2.Gen371, got, sameSpan, up)
+						if !ok || r != FromSlots(mm2.Gen371, s).Translate(up) {
+							t.Fatalf("spans %v translate %d to %+v, unlike the slots", got, up, r)
+						}
+					}
 				}
 			}
 			// Invariants B and C hold only for strictly ascending offsets whose bounds fit in 64 bits.

@@ -14,20 +14,21 @@ func applied(k EvictionPolicy, ups ...int64) Slots {
 	return s
 }
 
-func TestSlotsFromRuns(t *testing.T) {
+func sameSpan(s *SlotSpan) SlotSpan { return *s }
+
+func TestTranslateSpans(t *testing.T) {
 	var ups []int64
 	for up := int64(0); up < 75000; up += 150 {
 		ups = append(ups, up)
 	}
 	for k, gen := range map[EvictionPolicy]mm2.TranslationGeneration{GreedyEviction: mm2.Gen341, TwoPointerEviction: mm2.Gen371} {
 		slots := applied(k, ups...)
-		again, ok := SlotsFromSpans(k, slots.Spans())
-		if !ok {
-			t.Fatalf("%v: own runs were refused", k)
-		}
 		for up := int64(-1); up < 80000; up += 37 {
-			if got, want := FromSlots(gen, again).Translate(up), FromSlots(gen, slots).Translate(up); got != want {
-				t.Fatalf("%s: Translate(%d) = %+v, want %+v", gen, up, got, want)
+			for _, gen := range []mm2.TranslationGeneration{gen, mm2.Gen33} {
+				got, ok := TranslateSpans(gen, slots.Spans(), sameSpan, up)
+				if want := FromSlots(gen, slots).Translate(up); !ok || got != want {
+					t.Fatalf("%s: TranslateSpans(%d) = %+v, %v, want %+v", gen, up, got, ok, want)
+				}
 			}
 		}
 		if g1 := FromSlots(mm2.Gen24, slots).Translate(74851); g1.Offset != 74851 || g1.Sync.Upstream != 74850 {
@@ -35,9 +36,9 @@ func TestSlotsFromRuns(t *testing.T) {
 		}
 	}
 	for _, bad := range [][]SlotSpan{
-		{{Slot: 1}}, {{Slot: 0}, {Slot: 0}}, {{Slot: 0}, {Slot: 64}}, {{Slot: 0}, {Slot: 2, Sync: Sync{Upstream: 1}}}, {{Slot: -1}},
+		{{Slot: 1}}, {{Slot: 0}, {Slot: 0}}, {{Slot: 0}, {Slot: 64}}, {{Slot: 0}, {Slot: 2, Sync: Sync{Upstream: 1}}}, {{Slot: -1}}, {},
 	} {
-		if _, ok := SlotsFromSpans(GreedyEviction, bad); ok {
+		if _, ok := TranslateSpans(mm2.Gen341, bad, sameSpan, 0); ok {
 			t.Errorf("%v was accepted", bad)
 		}
 	}

@@ -44,17 +44,48 @@ func (r TranslationResult) HasOffset() bool {
 
 // Translate returns the downstream offset that the checkpoint task would emit for the committed source offset up.
 func (s OffsetSyncStore) Translate(up int64) TranslationResult {
-	if s.gen <= mm2.Gen33 {
-		return s.extrapolate(up)
-	}
-	if s.slots.Empty() {
+	newest, some := s.slots.Newest()
+	switch {
+	case !some && s.gen == mm2.Gen24:
+		return TranslationResult{Status: SourceOffsetUsedAsIs, Offset: up}
+	case !some:
 		return TranslationResult{Status: NoSync, Offset: -1}
+	case s.gen <= mm2.Gen33:
+		return extrapolate(newest, up)
 	}
-	sync, slot, ahead := s.slots.lookup(up)
+	sync, slot := s.slots.lookup(up)
+	return resumeAfter(sync, slot, up)
+}
+
+// TranslateSpans is like Translate, for a store in the run-length encoding of Slots.Spans. spanOf converts an element, so that the list need
+// not be copied. ok is false if there is no span, the spans are out of order, or a slot number is invalid.
+func TranslateSpans[S any](gen mm2.TranslationGeneration, spans []S, spanOf func(*S) SlotSpan, up int64) (_ TranslationResult, ok bool) {
+	if len(spans) == 0 || spanOf(&spans[0]).Slot != 0 {
+		return TranslationResult{}, false
+	}
+	newest := spanOf(&spans[0])
+	found, newer := newest, newest
+	for i := 1; i < len(spans); i++ {
+		span := spanOf(&spans[i])
+		if span.Slot <= newer.Slot || span.Slot >= slotCount || span.Sync.Upstream > newer.Sync.Upstream {
+			return TranslationResult{}, false
+		}
+		if newer = span; found.Sync.Upstream > up {
+			found = span
+		}
+	}
+	if gen <= mm2.Gen33 {
+		return extrapolate(newest.Sync, up), true
+	}
+	return resumeAfter(found.Sync, found.Slot, up), true
+}
+
+// resumeAfter translates as 3.4.1 and later do (KAFKA-12468), given the newest sync at or below up, or else the oldest.
+func resumeAfter(sync Sync, slot int, up int64) TranslationResult {
 	r := TranslationResult{Status: Translated, Offset: sync.Downstream, Sync: sync, Slot: slot}
 	switch {
-	case ahead:
-		r.Status, r.Offset = BeforeOldestSync, -1
+	case sync.Upstream > up:
+		r.Status, r.Offset, r.Slot = BeforeOldestSync, -1, lastSlot
 	case sync.Upstream < up:
 		r.Offset++ // the committed offset is past the synced record, so resume just after that record
 	}
@@ -62,14 +93,8 @@ func (s OffsetSyncStore) Translate(up int64) TranslationResult {
 }
 
 // extrapolate translates as versions up to 3.4.0 do, by adding the distance from the newest sync to its downstream offset.
-func (s OffsetSyncStore) extrapolate(up int64) TranslationResult {
-	newest, some := s.slots.Newest()
-	switch {
-	case !some && s.gen == mm2.Gen24:
-		return TranslationResult{Status: SourceOffsetUsedAsIs, Offset: up}
-	case !some:
-		return TranslationResult{Status: NoSync, Offset: -1}
-	case newest.Upstream > up:
+func extrapolate(newest Sync, up int64) TranslationResult {
+	if newest.Upstream > up {
 		return TranslationResult{Status: BeforeOldestSync, Offset: -1, Sync: newest}
 	}
 	return TranslationResult{Status: Translated, Offset: newest.Downstream + (up - newest.Upstream), Sync: newest}

@@ -40,14 +40,22 @@ func (p *partitionStores) apply(syncs []syncstore.Sync, taskStart int64) {
 	}
 }
 
+// report sets the slots in out. Equal lists share their memory, since they are the largest part of a snapshot and are never modified.
 func (p *partitionStores) report(out *snapshot.PartitionSyncs, taskStart int64) {
-	out.GreedySlots, out.TwoPointerSlots = runs(&p.greedy), runs(&p.twoPointer)
+	out.GreedySlots, out.TwoPointerSlots = spansOf(&p.greedy, &p.twoPointer)
 	switch {
 	case !p.greedySince.Empty():
-		out.GreedySlotsSinceStart, out.TwoPointerSlotsSinceStart = runs(&p.greedySince), runs(&p.twoPointerSince)
+		out.GreedySlotsSinceStart, out.TwoPointerSlotsSinceStart = spansOf(&p.greedySince, &p.twoPointerSince)
 	case taskStart != 0:
-		out.GreedySlotsSinceStart, out.TwoPointerSlotsSinceStart = slices.Clone(out.GreedySlots), slices.Clone(out.TwoPointerSlots)
+		out.GreedySlotsSinceStart, out.TwoPointerSlotsSinceStart = out.GreedySlots, out.TwoPointerSlots
 	}
+}
+
+func spansOf(greedy, twoPointer *syncstore.Slots) (ofGreedy, ofTwoPointer []snapshot.SyncStoreSlotSpan) {
+	if ofGreedy, ofTwoPointer = runs(greedy), runs(twoPointer); slices.Equal(ofGreedy, ofTwoPointer) {
+		return ofGreedy, ofGreedy
+	}
+	return ofGreedy, ofTwoPointer
 }
 
 // storeQueue updates the partitionStores in a second goroutine, since that takes about as long as decoding the offset syncs.
