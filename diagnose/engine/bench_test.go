@@ -2,6 +2,7 @@ package engine
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -65,6 +66,31 @@ func BenchmarkRun(b *testing.B) {
 					}
 				}
 			})
+		}
+	}
+}
+
+// BenchmarkWatchRound evaluates a wide, healthy flow against the previous snapshot, as watch does in each round. Its target offsets are
+// above the checkpoints, as follow sets them, so every group partition has a harmless finding.
+func BenchmarkWatchRound(b *testing.B) {
+	followed := func(offset int64) *snapshot.Snapshot {
+		s := manyGroups(600, 18, false)
+		for _, c := range s.Clusters {
+			for _, g := range c.Groups.ValueOr(nil) {
+				for i := range g.Offsets.ValueOr(nil) {
+					g.Offsets.ValueOr(nil)[i].Offset = offset
+				}
+			}
+		}
+		return s
+	}
+	s := followed(600)
+	s.Previous = followed(550)
+	b.ReportAllocs()
+	for b.Loop() {
+		r, _ := Run(s, Options{MeasureLag: true})
+		if !slices.ContainsFunc(r.Findings, func(f finding.Finding) bool { return f.Code == 303 && f.SubjectCount == 600*18 }) {
+			b.Fatalf("%+v", r.Findings)
 		}
 	}
 }

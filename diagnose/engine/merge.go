@@ -118,6 +118,7 @@ func (e *engine) merge(rs []*candidate) finding.Finding {
 		f.Fixes = append(withTimingOf(f.Fixes, own), own...)
 	}
 	noteOtherSubjects(&f, others)
+	f.Detail = nil // it may refer to the model, which must not live as long as the report
 	return f
 }
 

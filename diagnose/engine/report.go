@@ -327,7 +327,7 @@ func releaseInfo(g *flow.PossibleReleases) finding.MM2VersionInfo {
 		out.Emissions = append(out.Emissions, x.String())
 	}
 	if g.RecordEvidence.LagMax >= 0 {
-		out.OffsetLagMax = &g.RecordEvidence.LagMax
+		out.OffsetLagMax = new(g.RecordEvidence.LagMax) // a copy, or the report would keep the model and both snapshots in memory
 	}
 	if v := g.Version; !v.IsZero() {
 		s := v.String()
@@ -372,7 +372,10 @@ func sortRows(rows []finding.PartitionResult) {
 	}
 	sort.Slice(rows, func(i, j int) bool { // not slices.SortFunc, which would copy two large structs for each comparison
 		a, b := &rows[i], &rows[j]
-		return cmp.Or(cmp.Compare(rank(a), rank(b)), strings.Compare(a.Flow, b.Flow), strings.Compare(a.Group, b.Group),
+		if rank(a) != rank(b) {
+			return rank(a) < rank(b)
+		}
+		return cmp.Or(strings.Compare(a.Flow, b.Flow), strings.Compare(a.Group, b.Group),
 			strings.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition)) < 0
 	})
 }

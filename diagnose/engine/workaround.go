@@ -2,6 +2,7 @@ package engine
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -68,18 +69,17 @@ func translateHelps(j *assessedPartition) bool {
 	if j.result.Outcome == finding.OutcomeResumes || j.partition.Part < 0 || st != snapshot.Known || sourceOffset < 0 || !j.partition.TargetPartition().Known() || j.partition.ActiveOnTarget() {
 		return false
 	}
-	for _, c := range codesWithoutWorkaround {
-		if j.result.Status == c.String() {
+	switch j.result.Outcome {
+	case finding.OutcomeNoOffset, finding.OutcomeSkipsRecords, finding.OutcomeDuplicates:
+	default:
+		// An unconfirmed offset that MirrorMaker 2 did not commit may come from translate or follow: --records confirms it, not another
+		// translate.
+		checkpoint := j.partition.Checkpoint().ValueOr(snapshot.Checkpoint{Downstream: -1})
+		if !needsRecords(*j) || j.partition.TargetOffset().ValueOr(-1) > checkpoint.Downstream {
 			return false
 		}
 	}
-	switch j.result.Outcome {
-	case finding.OutcomeNoOffset, finding.OutcomeSkipsRecords, finding.OutcomeDuplicates:
-		return true
-	}
-	// An unconfirmed offset that MirrorMaker 2 did not commit may come from translate or follow: --records confirms it, not another translate.
-	checkpoint := j.partition.Checkpoint().ValueOr(snapshot.Checkpoint{Downstream: -1})
-	return needsRecords(*j) && j.partition.TargetOffset().ValueOr(-1) <= checkpoint.Downstream
+	return !slices.ContainsFunc(codesWithoutWorkaround, func(c finding.Code) bool { return j.result.Status == c.String() })
 }
 
 // needsRecords reports whether the offset syncs leave it open whether the target offset is correct, and comparing records would settle it.

@@ -202,8 +202,8 @@ func (row GroupPartition) KnownBugInputs(x bugs.FlowFacts) bugs.FlowFacts {
 
 // addChangeFacts uses the previous snapshot to add how long the offsets have been unchanged, and whether the target offset was rewound.
 func (row GroupPartition) addChangeFacts(x *bugs.FlowFacts) {
-	previous, ok := row.InPreviousSnapshot()
-	if !ok {
+	earlier := row.Flow.InPreviousSnapshot()
+	if earlier == nil {
 		return
 	}
 	same := func(a, b snapshot.Fact[int64]) bool {
@@ -211,15 +211,19 @@ func (row GroupPartition) addChangeFacts(x *bugs.FlowFacts) {
 		w, also := b.Get()
 		return st == also && st != snapshot.Unknown && v == w
 	}
+	hasTargetChanged := !same(row.partition.targetEnd, earlier.resolvePartition(row.Topic, row.Part).targetEnd)
+	if hasTargetChanged && !earlier.resolveGroup(row.Group).activeOnTarget {
+		return // the usual case with traffic, for which the previous offsets need not be looked up
+	}
+	previous, _ := row.InPreviousSnapshot()
 	c, d := row.Checkpoint(), previous.Checkpoint()
 	cv, _ := c.Get()
 	dv, _ := d.Get()
 	sameCheckpoint := c.State() == d.State() && !c.Unknown() && cv.Offset == dv.Offset
-	if sameCheckpoint &&
+	if sameCheckpoint && !hasTargetChanged &&
 		same(row.SourceOffset(), previous.SourceOffset()) &&
 		same(row.TargetOffset(), previous.TargetOffset()) &&
-		same(logEnd(row.SourcePartition()), logEnd(previous.SourcePartition())) &&
-		same(logEnd(row.TargetPartition()), logEnd(previous.TargetPartition())) {
+		same(logEnd(row.SourcePartition()), logEnd(previous.SourcePartition())) {
 		x.UnchangedFor = bugs.Known(time.Duration(row.Flow.Model.SnapshotEndMs-row.Flow.InPreviousSnapshot().Model.SnapshotEndMs) * time.Millisecond)
 	}
 	if g, st := previous.TargetGroup().Get(); st == snapshot.Known && g.State.ValueOr("").Active() {

@@ -134,22 +134,23 @@ func (c *Cluster) findTopic(topic string) snapshot.Fact[*snapshot.Topic] {
 }
 
 func LookupPartition(t snapshot.Fact[*snapshot.Topic], part int32) snapshot.Fact[snapshot.Partition] {
+	return deref(partitionOf(t, part))
+}
+
+func partitionOf(t snapshot.Fact[*snapshot.Topic], part int32) snapshot.Fact[*snapshot.Partition] {
 	top, st := t.Get()
-	switch st {
-	case snapshot.Absent:
-		return snapshot.AbsentFact[snapshot.Partition]()
-	case snapshot.Unknown:
-		return snapshot.UnknownFact[snapshot.Partition](t.Reason())
+	if st != snapshot.Known {
+		return snapshot.ConvertMissingFact[*snapshot.Partition](t)
 	}
 	if inItsPlace := part >= 0 && int(part) < len(top.Partitions) && top.Partitions[part].ID == part; inItsPlace {
-		return snapshot.KnownFact(top.Partitions[part])
+		return snapshot.KnownFact(&top.Partitions[part])
 	}
-	for _, p := range top.Partitions {
-		if p.ID == part {
-			return snapshot.KnownFact(p)
+	for i := range top.Partitions {
+		if top.Partitions[i].ID == part {
+			return snapshot.KnownFact(&top.Partitions[i])
 		}
 	}
-	return absentUnlessPartial[snapshot.Partition](top.Partial)
+	return absentUnlessPartial[*snapshot.Partition](top.Partial)
 }
 
 // absentUnlessPartial returns the result of a failed lookup in a list: absent, or unknown if the user pasted only part of the list.

@@ -1,12 +1,10 @@
 package flow
 
 import (
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -59,11 +57,8 @@ func (f *Flow) LastReplicatedOffset(topic string, part int32) snapshot.Fact[snap
 	if st != snapshot.Known {
 		return snapshot.ConvertMissingFact[snapshot.ConnectorOffset](f.SourceConnectorOffsets())
 	}
-	i, ok := slices.BinarySearchFunc(ps, kafka.TopicPartition{Topic: topic, Partition: part}, func(p snapshot.ConnectorOffset, tp kafka.TopicPartition) int {
-		return kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}.Compare(tp)
-	})
-	if ok {
-		return snapshot.KnownFact(ps[i])
+	if p := findPartition(ps, topic, part, func(p *snapshot.ConnectorOffset) (string, int32) { return p.Topic, p.Partition }); p != nil {
+		return snapshot.KnownFact(*p)
 	}
 	return snapshot.AbsentFact[snapshot.ConnectorOffset]()
 }

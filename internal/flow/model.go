@@ -28,12 +28,14 @@ type Flow struct {
 	Src, Dst           *Cluster
 	syncsByPartition   map[kafka.TopicPartition]*snapshot.PartitionSyncs
 	checkpointsByGroup map[string][]snapshot.Checkpoint
-	partitions         map[kafka.TopicPartition]*partitionData
+	topics             map[string]*topicData
 	groups             map[string]*groupData
 	assignedGroups     map[string]bool
 	settings           Settings
 	filters            filters
 	commitsGroups      lazy[Tristate]
+	readsCommitted     lazy[bool]
+	mayDropRecords     lazy[bool]
 	emissionRules      lazy[[]mm2.SyncEmissionRule]
 	emitBudget         lazy[int64]
 	commitBudget       lazy[int64]
@@ -91,14 +93,14 @@ func NewModel(s *snapshot.Snapshot) *Model {
 func (model *Model) newFlow(f *snapshot.Flow, src, dst *Cluster) *Flow {
 	fv := &Flow{
 		snapshotFlow: f, name: f.Name(), Model: model, Src: src, Dst: dst,
-		syncsByPartition:   map[kafka.TopicPartition]*snapshot.PartitionSyncs{},
 		checkpointsByGroup: indexCheckpoints(f.CheckpointSummary.ValueOr(snapshot.CheckpointSummary{}).Newest),
-		partitions:         map[kafka.TopicPartition]*partitionData{},
+		topics:             map[string]*topicData{},
 		groups:             map[string]*groupData{},
 		assignedGroups:     map[string]bool{},
 		UnreadableStages:   map[finding.Stage]bool{},
 	}
 	if s, st := f.Syncs.Get(); st == snapshot.Known {
+		fv.syncsByPartition = make(map[kafka.TopicPartition]*snapshot.PartitionSyncs, len(s.Partitions))
 		for i := range s.Partitions {
 			p := &s.Partitions[i]
 			fv.syncsByPartition[kafka.TopicPartition{Topic: p.Topic, Partition: p.Partition}] = p

@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"math"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -26,7 +27,7 @@ func (f *Flow) HasTransforms() bool {
 
 // MayDropRecords reports whether the source connector may drop records, through a transform or errors.tolerance=all.
 func (f *Flow) MayDropRecords() bool {
-	return f.Settings().UnknownReason != nil || f.HasTransforms() || f.ToleratesErrors()
+	return *f.mayDropRecords.get(f, func() bool { return f.Settings().UnknownReason != nil || f.HasTransforms() || f.ToleratesErrors() })
 }
 
 // HasTransactions reports whether a transactional producer has ever used the cluster: the first one makes Kafka create
@@ -57,6 +58,19 @@ func (g OffsetGap) sizeFrom(offset int64) int64 {
 
 // OffsetGapsFrom returns the gaps that end after a source offset, as far as the offset syncs and the connector's stored offset show them.
 func (row GroupPartition) OffsetGapsFrom(offset int64) []OffsetGap {
+	if CachePerPartition(row, "has no gaps", GroupPartition.hasNoOffsetGaps) {
+		return nil
+	}
+	return row.findOffsetGaps(offset)
+}
+
+// hasNoOffsetGaps is true for most partitions. It is false after a rewind, since the gaps then depend on the offset.
+func (row GroupPartition) hasNoOffsetGaps() bool {
+	syncs := row.SyncSummary().ValueOr(nil)
+	return syncs == nil || syncs.Rewinds == 0 && len(row.findOffsetGaps(math.MinInt64)) == 0
+}
+
+func (row GroupPartition) findOffsetGaps(offset int64) []OffsetGap {
 	points := row.passOf(offset).syncs
 	if len(points) == 0 {
 		return nil

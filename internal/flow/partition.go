@@ -106,8 +106,10 @@ func (f *Flow) SourceConsumerSetting(key string) snapshot.Fact[snapshot.ConfigEn
 // UsesReadCommitted reports whether the source is read with isolation.level=read_committed. Aborted records are then not replicated, and an
 // open transaction blocks replication.
 func (f *Flow) UsesReadCommitted() bool {
-	e, st := f.SourceConsumerSetting(KeyIsolation).Get()
-	return st == snapshot.Known && strings.TrimSpace(strings.ToLower(e.Value)) == "read_committed"
+	return *f.readsCommitted.get(f, func() bool {
+		e, st := f.SourceConsumerSetting(KeyIsolation).Get()
+		return st == snapshot.Known && strings.TrimSpace(strings.ToLower(e.Value)) == "read_committed"
+	})
 }
 
 // ReplicableEndOffset returns the offset up to which the source connector can read: the end offset, or the last stable offset under read_committed.

@@ -80,12 +80,12 @@ func (row GroupPartition) TargetTopic() snapshot.Fact[*snapshot.Topic] {
 
 func (row GroupPartition) SourcePartition() snapshot.Fact[snapshot.Partition] {
 	row.Flow.markRead(finding.SourceLogOffsets)
-	return row.partition.source
+	return deref(row.partition.source)
 }
 
 func (row GroupPartition) TargetPartition() snapshot.Fact[snapshot.Partition] {
 	row.Flow.markRead(finding.TargetLogOffsets)
-	return row.partition.target
+	return deref(row.partition.target)
 }
 
 // TargetGroup returns the group on the target, or absent if it does not exist there.

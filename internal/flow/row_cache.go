@@ -30,18 +30,23 @@ type rowData struct {
 	}
 }
 
-type partitionData struct {
+type topicData struct {
 	flow                     *Flow
 	remote                   string
 	sourceTopic, targetTopic snapshot.Fact[*snapshot.Topic]
-	source, target           snapshot.Fact[snapshot.Partition]
-	targetEnd                snapshot.Fact[int64]
-	syncs                    snapshot.Fact[*snapshot.PartitionSyncs]
 	filter                   lazy[FilterDecision]
-	translators              lazy[[]translator]
-	translated               lazy[SimulatedTranslation] // cached translation; translatedAt is its source offset
-	translatedAt             int64
-	cache                    []cacheEntry // results stored by CachePerPartition; only a few
+	partitions               map[int32]*partitionData
+}
+
+type partitionData struct {
+	*topicData
+	source, target snapshot.Fact[*snapshot.Partition]
+	targetEnd      snapshot.Fact[int64]
+	syncs          snapshot.Fact[*snapshot.PartitionSyncs]
+	translators    lazy[[]translator]
+	translated     lazy[SimulatedTranslation] // cached translation; translatedAt is its source offset
+	translatedAt   int64
+	cache          []cacheEntry // results stored by CachePerPartition; only a few
 }
 
 type groupData struct {
@@ -64,19 +69,29 @@ func (f *Flow) ResolveGroupPartition(group, topic string, part int32) GroupParti
 }
 
 func (f *Flow) resolvePartition(topic string, part int32) *partitionData {
-	at := kafka.TopicPartition{Topic: topic, Partition: part}
-	if p := f.partitions[at]; p != nil {
+	t := f.resolveTopic(topic)
+	if p := t.partitions[part]; p != nil {
 		return p
 	}
-	p := &partitionData{flow: f, syncs: entryFact(f.snapshotFlow.Syncs, f.syncsByPartition[at])}
-	if topic != "" {
-		p.remote = f.TargetTopicName(topic)
-	}
-	p.sourceTopic, p.targetTopic = f.Src.findTopic(topic), f.Dst.findTopic(p.remote)
-	p.source, p.target = LookupPartition(p.sourceTopic, part), LookupPartition(p.targetTopic, part)
-	p.targetEnd = p.target.ValueOr(snapshot.Partition{}).End
-	f.partitions[at] = p
+	syncs := f.syncsByPartition[kafka.TopicPartition{Topic: topic, Partition: part}]
+	p := &partitionData{topicData: t, syncs: entryFact(f.snapshotFlow.Syncs, syncs)}
+	p.source, p.target = partitionOf(t.sourceTopic, part), partitionOf(t.targetTopic, part)
+	p.targetEnd = logEnd(deref(p.target))
+	t.partitions[part] = p
 	return p
+}
+
+func (f *Flow) resolveTopic(topic string) *topicData {
+	if t := f.topics[topic]; t != nil {
+		return t
+	}
+	t := &topicData{flow: f, partitions: map[int32]*partitionData{}}
+	if topic != "" {
+		t.remote = f.TargetTopicName(topic)
+	}
+	t.sourceTopic, t.targetTopic = f.Src.findTopic(topic), f.Dst.findTopic(t.remote)
+	f.topics[topic] = t
+	return t
 }
 
 func (f *Flow) resolveGroup(id string) *groupData {

@@ -79,7 +79,7 @@ func routeByLeader[K comparable](ctx context.Context, c *Client, keys []K, tp fu
 			bad[k] = err
 			continue
 		}
-		parts[led[tps[i]]] = append(parts[led[tps[i]]], k)
+		parts[led[i]] = append(parts[led[i]], k)
 	}
 	return parts, bad
 }
@@ -94,7 +94,7 @@ func splitOffsetQueries(queries []ListOffsetsQuery, part []int) [][]int {
 		lo        int16
 		turn      int
 	}
-	turns := map[ListOffsetsQuery]int{}
+	turns := make(map[ListOffsetsQuery]int, len(part)/2) // most partitions are asked for their start and end
 	var out [][]int
 	index := map[kind]int{}
 	for _, i := range part {
@@ -132,7 +132,7 @@ func (c *Client) listOffsets(ctx context.Context, n node, queries []ListOffsetsQ
 	if queries[wave[0]].ReadCommitted {
 		req.IsolationLevel = 1
 	}
-	at := map[kafka.TopicPartition]int{}
+	at := make(map[kafka.TopicPartition]int, len(wave))
 	topics := map[string]int{}
 	for _, i := range wave {
 		q := queries[i]

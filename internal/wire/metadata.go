@@ -177,32 +177,31 @@ func (m *Metadata) Topic(name string) (Topic, bool) {
 }
 
 // leadersOf returns the leader of each partition, or an error for it. fresh bypasses the cache.
-func (c *Client) leadersOf(ctx context.Context, tps []kafka.TopicPartition, fresh bool) (map[kafka.TopicPartition]int32, map[kafka.TopicPartition]error) {
-	led, bad := map[kafka.TopicPartition]int32{}, map[kafka.TopicPartition]error{}
-	var look []kafka.TopicPartition
+func (c *Client) leadersOf(ctx context.Context, tps []kafka.TopicPartition, fresh bool) ([]int32, map[kafka.TopicPartition]error) {
+	led, bad := make([]int32, len(tps)), map[kafka.TopicPartition]error{} // led is in the order of tps
+	var look []int
 	var topics []string
 	c.mu.Lock()
-	for _, tp := range tps {
+	for i, tp := range tps {
 		l, ok := c.leaders[tp]
 		if _, alive := c.brokers[l]; ok && alive && !fresh {
-			led[tp] = l
+			led[i] = l
 			continue
 		}
-		look, topics = append(look, tp), append(topics, tp.Topic)
+		look, topics = append(look, i), append(topics, tp.Topic)
 	}
 	c.mu.Unlock()
 	if len(look) == 0 {
 		return led, bad
 	}
 	md, err := c.Metadata(ctx, topics)
-	if err != nil {
-		return led, failAll(look, err)
-	}
-	for _, tp := range look {
-		if l, err := md.leader(tp); err != nil {
+	for _, i := range look {
+		if tp := tps[i]; err != nil {
+			bad[tp] = err
+		} else if l, err := md.leader(tp); err != nil {
 			bad[tp] = withResource(c.wrapError("Metadata", node{id: -1}, err), tp.String())
 		} else {
-			led[tp] = l
+			led[i] = l
 		}
 	}
 	return led, bad

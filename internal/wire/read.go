@@ -137,7 +137,7 @@ func (r *partitionRead) fetchAndDeliver(ctx context.Context, fresh bool) error {
 		if err, ok := bad[r.tp]; ok {
 			return err
 		}
-		r.leader = led[r.tp]
+		r.leader = led[0]
 	}
 	n, ok := r.c.nodeOf(r.leader)
 	if r.broker = n; !ok {

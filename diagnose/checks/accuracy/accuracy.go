@@ -151,6 +151,7 @@ func findSyncsSinceRewind(row flow.GroupPartition) (out []snapshot.Sync) {
 		}
 		from = ps.LastRewind.After.Offset
 	}
+	out = make([]snapshot.Sync, 0, len(ps.TwoPointerSlots)+1)
 	add := func(s snapshot.Sync) {
 		if s.Offset >= from && !slices.Contains(out, s) {
 			out = append(out, s)

@@ -97,21 +97,24 @@ func topicID(t snapshot.Fact[*snapshot.Topic]) string {
 }
 
 func highestSyncs(ps *snapshot.PartitionSyncs) (up, down snapshot.Sync) {
-	all := []snapshot.Sync{ps.Newest, ps.Oldest}
-	for _, r := range slices.Concat(ps.TwoPointerSlots, ps.GreedySlots) {
-		all = append(all, r.Sync)
-	}
-	if ps.LastRewind != nil {
-		all = append(all, ps.LastRewind.Before, ps.LastRewind.After)
-	}
-	up, down = all[0], all[0]
-	for _, s := range all[1:] {
+	up, down = ps.Newest, ps.Newest
+	add := func(s snapshot.Sync) {
 		if s.Upstream > up.Upstream {
 			up = s
 		}
 		if s.Downstream > down.Downstream {
 			down = s
 		}
+	}
+	add(ps.Oldest)
+	for _, spans := range [][]snapshot.SyncStoreSlotSpan{ps.TwoPointerSlots, ps.GreedySlots} {
+		for _, span := range spans {
+			add(span.Sync)
+		}
+	}
+	if ps.LastRewind != nil {
+		add(ps.LastRewind.Before)
+		add(ps.LastRewind.After)
 	}
 	return up, down
 }

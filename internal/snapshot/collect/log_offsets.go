@@ -88,13 +88,19 @@ func (c *collector) readLogOffsets(ctx context.Context) {
 			cl.readMetadata(ctx, c)
 			wg.Wait()
 			cl.lookUpNeeded(ctx, names)
-			cl.setLogOffsets(ctx, names, cl.validAnswers(ids, asked, answers))
+			cl.setLogOffsets(ctx, names, func(i int, q wire.ListOffsetsQuery) *wire.ListedOffset {
+				// A topic that was created, extended or deleted meanwhile shifts the queries, and one that was recreated has a new id.
+				if i < len(asked) && asked[i] == q && answers[i].Err == nil && cl.topics[q.Topic].ID == ids[q.Topic] {
+					return &answers[i]
+				}
+				return nil
+			})
 		})
 	}
 	// If a cluster is both a source and a target, read it again: as a source, its end offsets must be read after those of its target.
 	for _, cl := range c.clusters {
 		if !cl.contactFailed && cl.isTarget && cl.isSource {
-			cl.setLogOffsets(ctx, slices.Sorted(maps.Keys(cl.needed)), nil)
+			cl.setLogOffsets(ctx, slices.Sorted(maps.Keys(cl.needed)), func(int, wire.ListOffsetsQuery) *wire.ListedOffset { return nil })
 		}
 	}
 }
@@ -181,29 +187,22 @@ func (cl *cluster) topicIDs() map[string]string {
 	return out
 }
 
-// validAnswers returns the successful results, except for topics that were recreated (changed id) during the request.
-func (cl *cluster) validAnswers(ids map[string]string, asked []wire.ListOffsetsQuery, answers []wire.ListedOffset) map[wire.ListOffsetsQuery]wire.ListedOffset {
-	out := make(map[wire.ListOffsetsQuery]wire.ListedOffset, len(asked))
-	for i, q := range asked {
-		if t := cl.topics[q.Topic]; t != nil && t.ID == ids[q.Topic] && answers[i].Err == nil {
-			out[q] = answers[i]
+// setLogOffsets stores the log offsets of the named topics. It sends only the queries for which earlier has no answer.
+func (cl *cluster) setLogOffsets(ctx context.Context, names []string, earlier func(i int, q wire.ListOffsetsQuery) *wire.ListedOffset) {
+	all := cl.logOffsetQueries(names)
+	answers := make([]*wire.ListedOffset, len(all))
+	var rest []wire.ListOffsetsQuery
+	for i, q := range all {
+		if answers[i] = earlier(i, q); answers[i] == nil {
+			rest = append(rest, q)
 		}
 	}
-	return out
-}
-
-// setLogOffsets stores the log offsets of the named topics. known holds earlier ListOffsets results, which are not requested again.
-func (cl *cluster) setLogOffsets(ctx context.Context, names []string, known map[wire.ListOffsetsQuery]wire.ListedOffset) {
-	all := cl.logOffsetQueries(names)
-	rest := slices.DeleteFunc(slices.Clone(all), func(q wire.ListOffsetsQuery) bool { _, ok := known[q]; return ok })
-	if known == nil {
-		known = map[wire.ListOffsetsQuery]wire.ListedOffset{}
-	}
-	for i, a := range cl.Client.ListOffsets(ctx, rest) {
-		known[rest[i]] = a
-	}
-	for _, q := range all {
-		a, p := known[q], cl.partition(q.Topic, q.Partition)
+	fresh := cl.Client.ListOffsets(ctx, rest)
+	for i, q := range all {
+		a, p := answers[i], cl.partition(q.Topic, q.Partition)
+		if a == nil {
+			a, fresh = &fresh[0], fresh[1:]
+		}
 		v := snapshot.KnownFact(a.Offset)
 		if q.Timestamp == oldest {
 			v = snapshot.KnownFact(a.Timestamp)
