@@ -16,7 +16,8 @@ import (
 // aheadOfCheckpoint detects a target offset that is above the checkpoint, or too high after the group was rewound on the source.
 // MirrorMaker 2 never lowers the offset of an empty group.
 var aheadOfCheckpoint = check.Check{Code: 303, Granularity: finding.PerGroupPartition, SplitBy: finding.PerGroup, RequiredFacts: flow.CheckpointAndTargetOffsetFacts | finding.TargetGroup | finding.PartitionSyncs,
-	OptionalFacts: finding.TopicConfigs, Applies: flow.MayPassCheckpointFilters, Run: findAhead, Describe: describeAhead, Fixes: fixOffsetTooHigh}
+	OptionalFacts: finding.TopicConfigs, Applies: flow.MayPassCheckpointFilters, Run: findAhead, Describe: describeAhead,
+	Fixes: fixOffsetTooHigh}
 
 type offsetComparison struct {
 	targetOffset, sourceOffset int64
@@ -75,9 +76,10 @@ func findAhead(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
 func describeAhead(s flow.CheckSubject, fd *finding.Finding) {
 	row, f := s.Row, s.Flow
 	offsets, _ := compareOffsets(row)
-	fd.Observed = finding.NamedValues{{Name: "T", Value: offsets.targetOffset}, {Name: "C", Value: f.Model.FormatCheckpoint(offsets.checkpoint)}}
-	fd.Cause = fmt.Sprintf("the offset on %s is %d, above checkpoint offset %d, and MirrorMaker 2 only ever raises the offset of an empty group",
-		f.Target, offsets.targetOffset, offsets.checkpoint.Downstream)
+	fd.Observed = finding.NamedValues{{Name: "T", Value: offsets.targetOffset},
+		{Name: "C", Value: f.Model.FormatCheckpoint(offsets.checkpoint)}}
+	fd.Cause = fmt.Sprintf("the offset on %s is %d, above checkpoint offset %d, "+
+		"and MirrorMaker 2 only ever raises the offset of an empty group", f.Target, offsets.targetOffset, offsets.checkpoint.Downstream)
 	fd.Consequence = fmt.Sprintf("If the committed offset on %s is correct, a consumer that fails over skips up to %d offsets.",
 		f.Source, offsets.targetOffset-offsets.checkpoint.Downstream)
 	fd.ConfirmCommands = []finding.SuggestedCommand{

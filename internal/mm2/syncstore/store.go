@@ -57,8 +57,8 @@ func (s OffsetSyncStore) Translate(up int64) TranslationResult {
 	return resumeAfter(sync, slot, up)
 }
 
-// TranslateSpans is like Translate, for a store in the run-length encoding of Slots.Spans. spanOf converts an element, so that the list need
-// not be copied. ok is false if there is no span, the spans are out of order, or a slot number is invalid.
+// TranslateSpans is like Translate, for a store in the run-length encoding of Slots.Spans. spanOf converts an element, so that the list
+// need not be copied. ok is false if there is no span, the spans are out of order, or a slot number is invalid.
 func TranslateSpans[S any](gen mm2.TranslationGeneration, spans []S, spanOf func(*S) SlotSpan, up int64) (_ TranslationResult, ok bool) {
 	if len(spans) == 0 || spanOf(&spans[0]).Slot != 0 {
 		return TranslationResult{}, false
