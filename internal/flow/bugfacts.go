@@ -8,7 +8,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
-	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -187,10 +186,8 @@ func (row GroupPartition) KnownBugInputs(x bugs.FlowFacts) bugs.FlowFacts {
 		x.NewestSync = bugs.Known(bugs.OffsetPair{Upstream: p.Newest.Upstream, Downstream: p.Newest.Downstream})
 		x.SyncCount, x.SyncsRewound = bugs.Known(p.Count), bugs.TristateOf(p.Rewinds > 0)
 		if u, st := row.SourceOffset().Get(); st == snapshot.Known {
-			part := row.partition
-			greedy := part.greedy.get(row.Flow, func() translator { return newTranslator(mm2.Gen341, syncstore.GreedyEviction, p.GreedySlots) })
-			twoPointer := part.twoPointer.get(row.Flow, func() translator { return newTranslator(mm2.Gen371, syncstore.TwoPointerEviction, p.TwoPointerSlots) })
-			x.GreedyTranslation, x.TwoPointerTranslation = translationValue(greedy.translate(u)), translationValue(twoPointer.translate(u))
+			x.GreedyTranslation = translationValue(newTranslator(mm2.Gen341, p.GreedySlots).translate(u))
+			x.TwoPointerTranslation = translationValue(newTranslator(mm2.Gen371, p.TwoPointerSlots).translate(u))
 		}
 	} else if ps.Absent() {
 		x.NewestSync, x.SyncCount = bugs.Absent[bugs.OffsetPair](), bugs.Known(int64(0))
@@ -205,8 +202,8 @@ func (row GroupPartition) KnownBugInputs(x bugs.FlowFacts) bugs.FlowFacts {
 
 // addChangeFacts uses the previous snapshot to add how long the offsets have been unchanged, and whether the target offset was rewound.
 func (row GroupPartition) addChangeFacts(x *bugs.FlowFacts) {
-	previous, ok := row.InPreviousSnapshot()
-	if !ok {
+	earlier := row.Flow.InPreviousSnapshot()
+	if earlier == nil {
 		return
 	}
 	same := func(a, b snapshot.Fact[int64]) bool {
@@ -214,15 +211,19 @@ func (row GroupPartition) addChangeFacts(x *bugs.FlowFacts) {
 		w, also := b.Get()
 		return st == also && st != snapshot.Unknown && v == w
 	}
+	hasTargetChanged := !same(row.partition.targetEnd, earlier.resolvePartition(row.Topic, row.Part).targetEnd)
+	if hasTargetChanged && !earlier.resolveGroup(row.Group).activeOnTarget {
+		return // the usual case with traffic, for which the previous offsets need not be looked up
+	}
+	previous, _ := row.InPreviousSnapshot()
 	c, d := row.Checkpoint(), previous.Checkpoint()
 	cv, _ := c.Get()
 	dv, _ := d.Get()
 	sameCheckpoint := c.State() == d.State() && !c.Unknown() && cv.Offset == dv.Offset
-	if sameCheckpoint &&
+	if sameCheckpoint && !hasTargetChanged &&
 		same(row.SourceOffset(), previous.SourceOffset()) &&
 		same(row.TargetOffset(), previous.TargetOffset()) &&
-		same(logEnd(row.SourcePartition()), logEnd(previous.SourcePartition())) &&
-		same(logEnd(row.TargetPartition()), logEnd(previous.TargetPartition())) {
+		same(logEnd(row.SourcePartition()), logEnd(previous.SourcePartition())) {
 		x.UnchangedFor = bugs.Known(time.Duration(row.Flow.Model.SnapshotEndMs-row.Flow.InPreviousSnapshot().Model.SnapshotEndMs) * time.Millisecond)
 	}
 	if g, st := previous.TargetGroup().Get(); st == snapshot.Known && g.State.ValueOr("").Active() {
