@@ -23,6 +23,8 @@ type commonOptions struct {
 	Verbose bool
 	Quiet   bool
 
+	isFailback bool // --flow may name a flow that no longer runs
+
 	streams *term.Streams
 	now     func() time.Time
 	sleep   func(context.Context, time.Duration) error
@@ -65,7 +67,11 @@ func (o *commonOptions) sessionConfig() session.Config {
 
 func (o *commonOptions) connect(ctx context.Context) (*session.Session, error) {
 	warnIfVersionIsNewer(o.streams.Err, "--mm2-version", o.MM2Version)
-	s, err := session.Open(ctx, o.sessionConfig())
+	open := session.Open
+	if o.isFailback {
+		open = session.OpenForFailback
+	}
+	s, err := open(ctx, o.sessionConfig())
 	if u, ok := errors.AsType[*assemble.AmbiguousClusterError](err); ok {
 		return nil, o.ambiguousClusterError(u)
 	}

@@ -130,6 +130,7 @@ func (o *planFileOptions) connectForPlan(ctx context.Context, p *plan.Plan) (*se
 		o.Flows = []string{p.Flow}
 	}
 	if len(o.Files)+len(o.ConnectURL) > 0 {
+		o.isFailback = p.Direction == "reverse"
 		s, err := o.connect(ctx)
 		if err == nil && o.isSourceLost(p) {
 			s.MarkClusterLost(p.From.Alias)

@@ -115,6 +115,7 @@ func (o *translateOptions) openSession(ctx context.Context, older *snapshot.Snap
 	case o.SourceLost && len(o.Files)+len(o.ConnectURL)+len(o.Source) == 0:
 		return o.openWithoutSource(ctx, state)
 	}
+	o.isFailback = o.Reverse
 	s, err := o.connect(ctx)
 	if onlyStateKnowsFlow := err == nil && state != nil && len(o.Files)+len(o.ConnectURL)+len(s.Flows()) == 0; onlyStateKnowsFlow {
 		s.Close()

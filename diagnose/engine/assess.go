@@ -1,7 +1,6 @@
 package engine
 
 import (
-	"cmp"
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/checks/accuracy"
@@ -30,24 +29,8 @@ type assessment struct {
 	unknownKey    string // JSON key of the value that could not be determined, such as "committed.source"
 }
 
-// factLabels maps the JSON key of each value that can be unknown to its name in messages.
-var factLabels = map[string]string{
-	"committed.source": "source offset",
-	"committed.target": "target offset",
-	"exact":            "exact offset",
-	"mm2Expected":      "translated offset",
-	factRunning:        "MirrorMaker 2 status",
-	"source.start":     "source log start offset",
-	"sync":             "offset sync",
-	"target.end":       "target log end offset",
-	"target.start":     "target log start offset",
-	"targetGroup":      "target group",
-	"targetGroup.type": "target group type",
-	"targetTopic":      "target topic",
-}
-
 func unknownAt(l finding.Stage, missing string, reason *snapshot.UnknownReason) assessment {
-	return assessment{stage: l, status: statusUnknown, disposition: finding.DispositionUnknown, unknownKey: missing, unknownReason: reason, note: cmp.Or(factLabels[missing], missing) + " unknown: " + reason.String()}
+	return assessment{stage: l, status: statusUnknown, disposition: finding.DispositionUnknown, unknownKey: missing, unknownReason: reason, note: flow.FactLabel(missing) + " unknown: " + reason.String()}
 }
 
 func expectedAt(l finding.Stage, note string) assessment {

@@ -124,6 +124,7 @@ func (row GroupPartition) checkTargetOffset(sourceOffset int64, target snapshot.
 		}
 		if end == start && waiting.IsZeroCount() && !deletedOnTarget {
 			out.Outcome = finding.OutcomeResumes // the target partition is empty and no records await replication, so no offset is needed
+			out.Duplicates, out.Skipped = finding.CountBetween(0, 0), finding.CountBetween(0, 0)
 		}
 		return out
 	}
@@ -252,11 +253,30 @@ func (row GroupPartition) UnprefixedTopicConsumed() (name string, yes bool) {
 // committedByConsumer reports whether the commit has a leader epoch. Consumers set one (KIP-320); MirrorMaker 2 and Kafka's tools do not.
 func committedByConsumer(c snapshot.CommittedOffset) bool { return c.LeaderEpoch >= 0 }
 
+// factLabels maps the JSON key of each value that can be unknown to its name in messages.
+var factLabels = map[string]string{
+	"committed.source": "source offset",
+	"committed.target": "target offset",
+	"exact":            "exact offset",
+	"mm2Expected":      "translated offset",
+	"mm2Running":       "MirrorMaker 2 status",
+	"source.start":     "source log start offset",
+	"sync":             "offset sync",
+	"target.end":       "target log end offset",
+	"target.start":     "target log start offset",
+	"targetGroup":      "target group",
+	"targetGroup.type": "target group type",
+	"targetTopic":      "target topic",
+}
+
+// FactLabel returns the words for such a key, or the key if that is a word itself.
+func FactLabel(key string) string { return cmp.Or(factLabels[key], key) }
+
 func unknownFailover(missing string, reason *snapshot.UnknownReason) FailoverPrediction {
 	reason = cmp.Or(reason, &snapshot.UnknownReason{Code: "not-asked", Why: "not requested"})
 	why := reason.String()
 	if reason.Code != snapshot.ReasonNotPasted {
-		why = missing + ": " + why
+		why = FactLabel(missing) + ": " + why
 	}
 	return FailoverPrediction{Outcome: finding.OutcomeUnknown, MissingField: missing, UnknownReason: reason, ResumePoint: finding.ResumePoint{Why: why}}
 }
