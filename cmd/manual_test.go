@@ -181,6 +181,12 @@ func (d *workspace) run(t *testing.T, line string) (exit int, screen string) {
 	if needsConfirmation.MatchString(line) {
 		line += " --yes --idle-check 1ms"
 	}
+	// The demo's groups all share topics, and nothing replicates its last records.
+	if strings.Contains(line, "cutover check ") {
+		line += " --accept shared-topics"
+	} else if strings.Contains(line, "cutover run ") {
+		line += " --accept shared-topics,lag --yes --quiet-period 100ms"
+	}
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()
 	out := &verdictWaiter{found: func() {}}

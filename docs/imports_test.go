@@ -69,7 +69,7 @@ var allowedImports = []struct{ pkg, may string }{
 	{"diagnose/checks/checkpoints", facts + " internal/kafka internal/mm2 diagnose/check diagnose/repair"},
 	{"diagnose/checks/commit", facts + " internal/kafka internal/mm2 diagnose/check diagnose/repair"},
 	{"diagnose/checks/connectivity", facts + " internal/mm2 diagnose/check diagnose/repair"},
-	{"diagnose/checks/replication", facts + " internal/mm2 diagnose/check diagnose/repair"},
+	{"diagnose/checks/replication", facts + " internal/kafka internal/mm2 diagnose/check diagnose/repair"},
 	{"diagnose/checks/syncs", facts + " internal/mm2 diagnose/check diagnose/repair"},
 	{"diagnose/checks/worker", facts + " internal/mm2 internal/mm2/conf diagnose/check diagnose/repair"},
 	{"diagnose/lint", "internal/jaas internal/finding internal/snapshot internal/mm2 internal/mm2/bugs internal/mm2/conf internal/confdoc internal/javaregex"},

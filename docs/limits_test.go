@@ -13,7 +13,7 @@ import (
 
 func TestLimitsPageMatchesTheCode(t *testing.T) {
 	sizes := []limit.Size{limit.Credentials, limit.Configuration, limit.Offsets, limit.ConnectResponse, limit.Snapshot, limit.Archive,
-		limit.Plan, limit.State, limit.Shard, limit.JournalLine, limit.JournalEntry}
+		limit.Plan, limit.State, limit.Wave, limit.Shard, limit.JournalLine, limit.JournalEntry}
 	source, err := os.ReadFile("../internal/limit/limit.go")
 	if declared := len(regexp.MustCompile(`= Size\{`).FindAll(source, -1)); err != nil || declared != len(sizes) {
 		t.Errorf("package limit declares %d sizes, and this test lists %d (%v)", declared, len(sizes), err)

@@ -20,25 +20,26 @@ const (
 // pausedLog shows a cluster's logs as they were during the pause, so that they can be compared while the applications run again.
 type pausedLog struct {
 	*fetch.LogReader
-	ends map[string][]int64
+	starts, ends map[string][]int64
 }
 
-func (l pausedLog) end(p kafka.TopicPartition) int64 {
-	if ends := l.ends[p.Topic]; int(p.Partition) < len(ends) {
-		return ends[p.Partition]
+func offsetIn(offsets map[string][]int64, p kafka.TopicPartition) int64 {
+	if ofTopic := offsets[p.Topic]; int(p.Partition) < len(ofTopic) {
+		return ofTopic[p.Partition]
 	}
 	return 0
 }
 
 func (l pausedLog) Bounds(ctx context.Context, p kafka.TopicPartition) (match.Bounds, error) {
 	b, err := l.LogReader.Bounds(ctx, p)
-	end := max(b.Start, l.end(p))
+	b.Start = max(b.Start, min(b.End, offsetIn(l.starts, p)))
+	end := max(b.Start, offsetIn(l.ends, p))
 	return match.Bounds{Start: b.Start, LastStable: min(b.LastStable, end), End: min(b.End, end)}, err
 }
 
 func (l pausedLog) OffsetAt(ctx context.Context, p kafka.TopicPartition, ms int64) (int64, error) {
 	offset, err := l.LogReader.OffsetAt(ctx, p, ms)
-	if offset >= l.end(p) {
+	if offset >= offsetIn(l.ends, p) {
 		offset = kafka.NoOffset
 	}
 	return offset, err
@@ -56,17 +57,26 @@ func endsOf(topics []TopicMove, ofSource bool) map[string][]int64 {
 	return ends
 }
 
-func compareEnds(ctx context.Context, from, to *cluster, topics []TopicMove) *Comparison {
-	source := pausedLog{&fetch.LogReader{Client: from.client}, endsOf(topics, true)}
-	target := pausedLog{&fetch.LogReader{Client: to.client}, endsOf(topics, false)}
+// compareEnds returns nil if there is nothing to compare. After a previous move it compares only what was written since: the older records
+// went the other way, where duplicates and aborted records would now look like missing ones.
+func compareEnds(ctx context.Context, from, to *cluster, topics, previous []TopicMove) *Comparison {
+	source := pausedLog{&fetch.LogReader{Client: from.client}, endsOf(previous, false), endsOf(topics, true)}
+	target := pausedLog{&fetch.LogReader{Client: to.client}, endsOf(previous, true), endsOf(topics, false)}
 	o := compare.Options{Seed: rand.Uint64(), MaxTempBytes: comparisonTempBytes}
 	var pairs []compare.TopicPair
 	var offsets int64
 	for _, t := range topics {
-		pairs = append(pairs, compare.TopicPair{Topic: t.Topic, TargetTopic: t.TargetTopic, Partitions: len(t.SourceEnds), TargetPartitions: len(t.TargetEnds)})
-		for _, end := range t.SourceEnds {
-			offsets += end
+		before := offsets
+		for id, end := range t.SourceEnds {
+			offsets += max(0, end-offsetIn(source.starts, kafka.TopicPartition{Topic: t.Topic, Partition: int32(id)}))
 		}
+		if offsets > before {
+			pairs = append(pairs, compare.TopicPair{Topic: t.Topic, TargetTopic: t.TargetTopic, Partitions: len(t.SourceEnds),
+				TargetPartitions: len(t.TargetEnds)})
+		}
+	}
+	if len(pairs) == 0 {
+		return nil
 	}
 	if offsets > fullComparisonOffsets {
 		o.SampleBlocks = sampleBlocks
@@ -74,6 +84,15 @@ func compareEnds(ctx context.Context, from, to *cluster, topics []TopicMove) *Co
 	report := compare.Run(ctx, source, target, pairs, o)
 	c := &Comparison{Verdict: report.Verdict, Counts: report.Counts}
 	for _, t := range report.Topics {
+		if previous != nil && t.Counts[compare.ExpiredOnTarget] > 0 { // compare takes the start that pausedLog shows for retention
+			t.InconclusiveReasons = append(t.InconclusiveReasons, "the first records are not on the target, and may never have been replicated")
+			if t.Verdict != compare.VerdictDifferent {
+				t.Verdict = compare.VerdictUnknown
+			}
+			if t.Verdict.Rank() > c.Verdict.Rank() {
+				c.Verdict = t.Verdict
+			}
+		}
 		c.Topics = append(c.Topics, TopicComparison{t.Topic, t.Verdict, t.Sample != nil, t.Counts, t.InconclusiveReasons})
 	}
 	return c

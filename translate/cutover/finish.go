@@ -24,7 +24,11 @@ func (r *runner) finish(ctx context.Context) error {
 	compared := make(chan *Comparison, 1)
 	wantsComparison := r.move.Comparison == nil && r.from != nil && !r.NoComparison
 	if wantsComparison {
-		go func() { compared <- compareEnds(comparing, r.from, r.to, r.move.Topics) }()
+		var previous []TopicMove
+		if n := len(r.wave.Moves); n > 1 {
+			previous = r.wave.Moves[n-2].Topics
+		}
+		go func() { compared <- compareEnds(comparing, r.from, r.to, r.move.Topics, previous) }()
 	}
 	if err := r.awaitConsumers(ctx, p); err != nil {
 		return err
@@ -36,8 +40,10 @@ func (r *runner) finish(ctx context.Context) error {
 		if ctx.Err() != nil {
 			return problem.Wrap(problem.Incomplete, context.Cause(ctx))
 		}
-		r.move.Comparison, c.Time = c, r.Now().UTC()
-		r.report(Event{Kind: EventCompared})
+		if c != nil {
+			r.move.Comparison, c.Time = c, r.Now().UTC()
+			r.report(Event{Kind: EventCompared})
+		}
 	}
 	r.move.Times.Finished = r.Now().UTC()
 	if err := r.save(); err != nil {

@@ -88,6 +88,7 @@ type candidate struct {
 func (r *runner) awaitQuiet(ctx context.Context, h *history) (*plan.Plan, error) {
 	var c *candidate
 	for {
+		isFirst := h.last == nil
 		isStill, err := r.observe(ctx, h)
 		switch {
 		case !isStill:
@@ -107,6 +108,7 @@ func (r *runner) awaitQuiet(ctx context.Context, h *history) (*plan.Plan, error)
 			waits = []Wait{unreadable(err)}
 		case err != nil:
 			return nil, err
+		case isFirst: // it cannot show producers yet, and they are to be stopped first
 		case c == nil:
 			waits = h.waits()
 		case c.lag.Records > 0:

@@ -1,0 +1,72 @@
+package cutover
+
+import (
+	"reflect"
+	"strings"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+)
+
+func testInventory() *inventory {
+	v := &inventory{alias: "a", topics: []string{"app-store-changelog", "audit", "clicks", "orders", "payments"},
+		topicsOf: map[string][]string{"app": {"orders"}, "billing": {"orders", "payments"}, "ledger": {"payments"}, "web": {"clicks"}}}
+	v.addChangelogs()
+	return v
+}
+
+func words(text string) []string { return strings.Fields(text) }
+
+func TestSelection(t *testing.T) {
+	for _, c := range []struct {
+		sel            Selection
+		groups, topics string
+	}{
+		{Selection{}, "app billing ledger", "app-store-changelog orders payments"},
+		{Selection{Groups: words("w*"), Topics: words("audit")}, "web", "audit clicks"},
+		{Selection{Topics: words("payments")}, "billing ledger", "orders payments"},
+		{Selection{ExcludedGroups: words("app billing")}, "ledger", "payments"},
+	} {
+		got, err := testInventory().selectSet(c.sel, map[string]string{"web": "first"})
+		if want := (Set{words(c.groups), words(c.topics)}); err != nil || !reflect.DeepEqual(got, want) {
+			t.Errorf("%+v: %v, %v; want %v", c.sel, got, err, want)
+		}
+	}
+	_, err := testInventory().selectSet(Selection{Groups: words("app biling")}, nil)
+	if err == nil || !strings.Contains(err.Error(), "did you mean billing?") {
+		t.Errorf("a misspelled group: %v", err)
+	}
+}
+
+func TestGroupsAreLinkedThroughOthers(t *testing.T) {
+	v := testInventory()
+	want := []Set{{words("app billing ledger"), words("app-store-changelog orders payments")}, {words("web"), words("clicks")}}
+	if got := v.linkedSets(words("app billing ledger web")); !reflect.DeepEqual(got, want) {
+		t.Errorf("linked: %v", got)
+	}
+	shared := v.sharedWithOthers(v.setOf(words("billing"), nil), func(id string) bool { return id == "app" })
+	if !reflect.DeepEqual(shared, Set{words("ledger"), words("payments")}) {
+		t.Errorf("shared: %v", shared)
+	}
+}
+
+func TestReturnFlowStartsAtTheEndsOfThePause(t *testing.T) {
+	for _, c := range []struct {
+		name, target string
+		ends         map[string][]int64
+		isNeeded     bool
+		start        int64
+	}{
+		{"identity, nothing produced", "orders", map[string][]int64{"orders": {40}}, false, 40},
+		{"identity", "orders", map[string][]int64{"orders": {41}}, true, 40},
+		{"identity, added partition", "orders", map[string][]int64{"orders": {40, 1}}, true, 40},
+		{"default, only replicated records", "a.orders", map[string][]int64{"a.orders": {45}, "orders": {0}}, false, 0},
+		{"default", "a.orders", map[string][]int64{"a.orders": {40}, "orders": {3}}, true, 0},
+	} {
+		m := &Move{Topics: []TopicMove{{"orders", c.target, []int64{70}, []int64{40}}}}
+		q, isNeeded := returnFlowQuery(&Wave{Moves: []*Move{m}}, m, c.ends)
+		if isNeeded != c.isNeeded || !reflect.DeepEqual(q.Topics, words("orders")) || q.StartOffsets[kafka.TopicPartition{Topic: "orders"}] != c.start {
+			t.Errorf("%s: %+v, needed %v", c.name, q, isNeeded)
+		}
+	}
+}
