@@ -1,0 +1,67 @@
+package cutover
+
+import (
+	"bytes"
+	"os"
+	"reflect"
+	"strings"
+	"testing"
+	"time"
+)
+
+var format1 = Store{Dir: "../../fixtures/formats/1"}
+
+func storedWave(t testing.TB) []byte {
+	text, err := os.ReadFile(format1.WavePath("w3"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	return text
+}
+
+func TestFormat1OpensAndIsSavedUnchanged(t *testing.T) {
+	waves, err := format1.Waves()
+	if err != nil || len(waves) != 1 {
+		t.Fatal(waves, err)
+	}
+	m := waves[0].LastMove()
+	downtime, isKnown := m.Downtime()
+	if len(m.Groups) != 12 || m.Offsets.Evidence.Proved != 87 || !isKnown || downtime.Round(time.Second) != 57*time.Second || !m.IsFinished() {
+		t.Errorf("%d groups, offsets %+v, downtime %v", len(m.Groups), m.Offsets, downtime)
+	}
+	s := Store{Dir: t.TempDir()}
+	if err := s.save(waves[0]); err != nil {
+		t.Fatal(err)
+	}
+	if again, err := s.Waves(); err != nil || !reflect.DeepEqual(again, waves) {
+		t.Errorf("after saving: %v, %v", again, err)
+	}
+}
+
+func TestOnlyAnUnchangedWaveIsRead(t *testing.T) {
+	text := storedWave(t)
+	replace := func(old, new string) []byte { return bytes.Replace(text, []byte(old), []byte(new), 1) }
+	for name, c := range map[string]struct {
+		text []byte
+		want string // part of the error
+	}{
+		"other line ends": {append([]byte("\ufeff"), bytes.ReplaceAll(text, []byte(`],`), []byte("],\r\n"))...), ""},
+		"edited":          {replace("pay-crm", "pay-erp"), "changed after mm2doctor wrote it"},
+		"truncated":       {text[:len(text)/2], "not the file of a wave"},
+		"foreign":         {[]byte(`{"schemaVersion": 1, "command": "translate", "digest": "x"}`), "not the file of a wave"},
+		"newer":           {replace(`"schemaVersion":1`, `"schemaVersion":2`), "needs a newer mm2doctor"},
+	} {
+		if _, err := parseWave(c.text); (err == nil) != (c.want == "") || err != nil && !strings.Contains(err.Error(), c.want) {
+			t.Errorf("%s: %v; want %q", name, err, c.want)
+		}
+	}
+}
+
+func FuzzParseWave(f *testing.F) {
+	f.Add(storedWave(f))
+	f.Fuzz(func(t *testing.T, text []byte) {
+		if w, err := parseWave(text); err == nil && w.LastMove() == nil {
+			t.Error("a wave without a move was accepted")
+		}
+	})
+}
