@@ -1,0 +1,47 @@
+package render
+
+import (
+	"strings"
+	"testing"
+
+	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+func TestReportOfAStoredWave(t *testing.T) {
+	waves, err := cutover.Store{Dir: "../../../fixtures/formats/1"}.Waves()
+	if err != nil {
+		t.Fatal(err)
+	}
+	waves[0].LastMove().Groups[0].ID = "<b>|x"
+	r := &Report{Waves: waves, RunCommand: func(wave string, flags ...string) string { return "run " + wave + " " + strings.Join(flags, " ") }}
+	var page, markdown strings.Builder
+	if err := layout.WriteDocumentPage(&page, r.Document()); err != nil {
+		t.Fatal(err)
+	}
+	if err := layout.WriteDocumentMarkdown(&markdown, r.Document()); err != nil {
+		t.Fatal(err)
+	}
+	for _, text := range []string{page.String(), markdown.String()} {
+		for _, want := range []string{"MOVED", "bastion", "wYeDdWK83tcrMzf79SOQiA", "9S9CtaAwxComsJE0tk0Y4Q", "57 s", "20402 records the same",
+			"7 written and read back, 80 already correct", "run w3 --reverse"} {
+			if !strings.Contains(text, want) || strings.Contains(text, "<b>|x") {
+				t.Fatalf("lacks %q, or has a group's name as markup:\n%s", want, text)
+			}
+		}
+	}
+}
+
+func TestSkippedIsNoStrongerThanItsEvidence(t *testing.T) {
+	for want, x := range map[string]cutover.Offsets{
+		"0 (proved)":                            {Partitions: 2, Evidence: plan.EvidenceCounts{Proved: 2}},
+		"0-4 (1 proved, 1 bounded)":             {Partitions: 2, MaxSkipped: 4, Evidence: plan.EvidenceCounts{Proved: 1, Bounded: 1}},
+		"0 if the order was kept (assumed)":     {Partitions: 1, Assumptions: "the order was kept", Evidence: plan.EvidenceCounts{Assumed: 1}},
+		"not verified (1 proved, 1 unverified)": {Partitions: 2, Evidence: plan.EvidenceCounts{Proved: 1, Unverified: 1}},
+	} {
+		if got := describeSkipped(&x); got != want {
+			t.Errorf("%q, want %q", got, want)
+		}
+	}
+}
