@@ -127,6 +127,9 @@ func (r *route) check(ctx context.Context) (*Readiness, error) {
 		return nil, err
 	}
 	obstacles = append(obstacles, x.addPlan()...)
+	if isUsed {
+		obstacles = explainByReturnLag(obstacles, x.plan)
+	}
 	obstacles = append(obstacles, unreplicatedTopicsObstacle(x.Topics, x.plan, obstacles)...)
 	obstacles = append(obstacles, sharedTopicsObstacle(v.sharedWithOthers(x.Set, r.isElsewhere()), r.fromInfo.Alias, r.toInfo.Alias)...)
 	x.conclude(obstacles, r.Accept)

@@ -6,9 +6,11 @@ import (
 	"slices"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/failover"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 // checkReturnFlow reports whether records were produced to the wave's topics since its previous move. They must then be replicated back,
@@ -90,4 +92,20 @@ func (r *route) lateTopics(ctx context.Context) ([]string, error) {
 	}
 	ends, _, err := r.to.logEnds(ctx, names)
 	return activity{ends: ends}.grownTopics(recorded), err
+}
+
+// explainByReturnLag replaces the obstacles that a return flow causes until it has replicated its first records. A plan cannot tell those
+// records from ones that will never be replicated, and would advise giving them up.
+func explainByReturnLag(obstacles []Obstacle, p *plan.Plan) []Obstacle {
+	lag := unreplicated(p)
+	rest := slices.DeleteFunc(slices.Clone(obstacles), func(o Obstacle) bool {
+		return o.ID == MissingRecords || o.ID == plan.CodeUntranslatable.String() && overlaps(o.Topics, lag.Names)
+	})
+	if lag.Records == 0 || len(rest) == len(obstacles) {
+		return obstacles
+	}
+	return append(rest, Obstacle{ID: AcceptLag, Title: "Records have not been replicated back yet", Topics: lag.Names,
+		Cause: fmt.Sprintf("%s on %q only", finding.CountWithNoun(int(lag.Records), "record"), p.From.Alias),
+		Fix: advice("Leave the applications running, and try again: a flow needs a minute or two to start. If the number does not shrink, "+
+			"mm2doctor diagnose --flow %s:%s shows why.", p.From.Alias, p.To.Alias)})
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 func testInventory() *inventory {
@@ -68,5 +69,17 @@ func TestReturnFlowStartsAtTheEndsOfThePause(t *testing.T) {
 		if isNeeded != c.isNeeded || !reflect.DeepEqual(q.Topics, words("orders")) || q.StartOffsets[kafka.TopicPartition{Topic: "orders"}] != c.start {
 			t.Errorf("%s: %+v, needed %v", c.name, q, isNeeded)
 		}
+	}
+}
+
+func TestStartingReturnFlowIsOneObstacle(t *testing.T) {
+	obstacles := []Obstacle{{ID: "MM2D-709", Topics: words("orders")}, {ID: "MM2D-709", Topics: words("clicks")}, {ID: MissingRecords}}
+	p := &plan.Plan{LogEnds: []plan.LogEnd{{From: kafka.TopicPartition{Topic: "orders"}, Unreplicated: 176, IsKnown: true}}}
+	got := explainByReturnLag(obstacles, p)
+	if len(got) != 2 || got[0].Topics[0] != "clicks" || got[1].ID != AcceptLag || got[1].IsAcceptable {
+		t.Errorf("with lag: %+v", got)
+	}
+	if got := explainByReturnLag(obstacles, &plan.Plan{}); !reflect.DeepEqual(got, obstacles) {
+		t.Errorf("without lag: %+v", got)
 	}
 }
