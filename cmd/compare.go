@@ -32,6 +32,9 @@ type compareOptions struct {
 	Shard     string
 	TempSpace string
 	Wait      time.Duration
+	Export    string
+
+	exported exportResult
 }
 
 func newCompare(s *term.Streams) *cobra.Command {
@@ -41,7 +44,8 @@ func newCompare(s *term.Streams) *cobra.Command {
 		Short: "Check that every record is on the target, once and in order",
 		Long: `Compares source and target topics, whichever replicator was used. Reports replication lag, and missing, duplicate,
 target-only, changed and out-of-order records with their offsets on both sides. Differences caused by retention or
-compaction are counted separately. Nothing is written to Kafka, and no key or value is printed or stored.
+compaction are counted separately. Nothing is written to Kafka. No key or value is printed, and only --export
+stores any.
 
 EVIDENCE is a MirrorMaker 2 configuration, as for diagnose. Without one, --source and --target are enough.
 
@@ -50,10 +54,14 @@ Exit code 0: no difference. 1: the target differs. 3: the target is behind, or s
   mm2doctor compare mm2.properties --topic orders --since 2h
   mm2doctor compare mm2.properties --sample 300 -o json
   mm2doctor compare mm2.properties --shard 0/2 -o json=shard-0.json
+  mm2doctor compare mm2.properties --export lost.jsonl
   mm2doctor compare --source kafka-a:9092 --target kafka-b:9092 --topic orders`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if o.Files = args; c.Flags().Changed("shard") && o.Shard == "" {
 				return usageError("--shard is empty; specify I/N, such as 0/4")
+			}
+			if c.Flags().Changed("export") && o.Export == "" {
+				return usageError("--export is empty; specify a file, such as lost.jsonl")
 			}
 			return runCompare(c.Context(), o)
 		},
@@ -75,6 +83,7 @@ Exit code 0: no difference. 1: the target differs. 3: the target is behind, or s
 	f.DurationVar(&o.Wait, "wait", 5*time.Second, "how long to wait for replication of the records that are on the source at the start")
 	f.StringVar(&o.TempSpace, "temp-space", "4GB", "size limit for the temporary files needed for large differences")
 	f.StringVar(&o.Shard, "shard", "", "I/N: compare only share I of N of the partitions, with I from 0; join the results with compare merge")
+	f.StringVar(&o.Export, "export", "", "write the unreplicated and missing records, with keys and values, to this JSON lines file")
 	c.AddCommand(newCompareMerge(s))
 	return c
 }
@@ -98,6 +107,9 @@ func runCompare(ctx context.Context, o *compareOptions) error {
 	if err != nil {
 		return err
 	}
+	if err := o.checkExport(outs); err != nil {
+		return err
+	}
 	if os.Getenv("GOMEMLIMIT") == "" {
 		debug.SetMemoryLimit(compareMemoryLimit)
 	}
@@ -105,7 +117,8 @@ func runCompare(ctx context.Context, o *compareOptions) error {
 	if err = cmp.Or(ctx.Err(), err); err != nil {
 		return err
 	}
-	return o.writeReport(outs, report)
+	err = o.writeReport(outs, report)
+	return cmp.Or(o.printExportResult(report), err)
 }
 
 func (o *compareOptions) reportOutputs(inputs []string) ([]output, error) {

@@ -19,6 +19,9 @@ import (
 // TestCompareScripts runs testdata/compare/*.txtar against two empty brokers, $A and $B, which are configured in mm2.properties.
 //
 //	topic A|B NAME [FIRST-LAST[h]...]   create a topic with these numbered records; h adds a header
+//	unusual A|B NAME                    append transactions with null, empty and binary fields
+//	compact A|B NAME                    set cleanup.policy=compact
+//	owneronly FILE                      check that the file has mode 0600
 func TestCompareScripts(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/compare",
@@ -35,7 +38,8 @@ func TestCompareScripts(t *testing.T) {
 			}
 			return os.WriteFile(filepath.Join(e.WorkDir, "mm2.properties"), []byte(settings), 0o600)
 		},
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "object": object, "fits": fits, "topic": numberedTopic},
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){"exits": exits, "object": object, "fits": fits, "topic": numberedTopic,
+			"unusual": unusualRecords, "compact": compactTopic, "owneronly": ownerOnly},
 	})
 }
 
