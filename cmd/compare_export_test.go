@@ -34,7 +34,8 @@ func compactTopic(ts *testscript.TestScript, _ bool, args []string) {
 	c, err := kgo.NewClient(kgo.SeedBrokers(ts.Getenv(args[0])))
 	ts.Check(err)
 	defer c.Close()
-	_, err = kadm.NewClient(c).AlterTopicConfigs(context.Background(), []kadm.AlterConfig{{Name: "cleanup.policy", Value: new("compact")}}, args[1])
+	policy := []kadm.AlterConfig{{Name: "cleanup.policy", Value: new("compact")}}
+	_, err = kadm.NewClient(c).AlterTopicConfigs(context.Background(), policy, args[1])
 	ts.Check(err)
 }
 
