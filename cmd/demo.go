@@ -35,8 +35,11 @@ func newDemo(s *term.Streams) *cobra.Command {
 		Long: `Starts two brokers inside this process, loads records written by a real MirrorMaker 2, breaks offset replication in one of
 many ways, and runs diagnose against them over TCP. Without arguments, demo shows one scenario and its translate plan, and
 exits 0 if the problem was detected. demo SCENARIO exits with the exit code of diagnose. --keep skips the diagnosis, keeps
-the clusters running for up to an hour, and prints commands to try on them.`,
-		Example: "  mm2doctor demo\n  mm2doctor demo --list\n  mm2doctor demo negative-lag --tree\n  mm2doctor demo negative-lag --fixed\n  mm2doctor demo negative-lag --keep",
+the clusters running for up to an hour, and prints commands to try on them.
+
+demo cutover instead moves a wave of consumers between two healthy clusters, and plays their applications.`,
+		Example: "  mm2doctor demo\n  mm2doctor demo --list\n  mm2doctor demo negative-lag --tree\n  mm2doctor demo negative-lag --fixed\n  mm2doctor demo negative-lag --keep" +
+			"\n  mm2doctor demo cutover",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) > 1 {
 				return usageError("demo takes one scenario; see mm2doctor demo --list")
@@ -91,6 +94,9 @@ func runDemo(ctx context.Context, o *demoOptions) error {
 			fmt.Fprintf(o.streams.Out, "%-30s %-9s %s\n", s.Name, code, s.Title)
 		}
 		return nil
+	}
+	if o.Name == cutoverDemoName {
+		return o.cutover(ctx)
 	}
 	name := cmp.Or(o.Name, demo.DefaultScenarioName)
 	s, ok := demo.FindScenario(name)
@@ -149,9 +155,12 @@ func runDemo(ctx context.Context, o *demoOptions) error {
 
 // translate runs the translate command on the demo clusters to show where consumers would resume after a failover.
 func (o *demoOptions) translate(ctx context.Context, file string) error {
-	args := []string{file, "--group", "app-*"}
-	fmt.Fprintf(o.streams.Err, "\nWhat would a failover do now?\n$ mm2doctor translate %s\n", shellLine(args))
-	c := newTranslate(o.streams)
+	return o.show(ctx, "What would a failover do now?", "translate", newTranslate(o.streams), file, "--group", "app-*")
+}
+
+// show prints a remark and a command line, and runs the command.
+func (o *demoOptions) show(ctx context.Context, remark, name string, c *cobra.Command, args ...string) error {
+	fmt.Fprintf(o.streams.Err, "\n%s\n$ mm2doctor %s %s\n", remark, name, shellLine(args))
 	c.SilenceErrors, c.SilenceUsage = true, true
 	c.SetArgs(args)
 	return c.ExecuteContext(ctx)

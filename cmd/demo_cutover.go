@@ -1,0 +1,74 @@
+package cmd
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/demo"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/translate/cutover"
+)
+
+const cutoverDemoName = "cutover"
+
+// cutover moves all groups of the healthy demo clusters in one wave.
+func (o *demoOptions) cutover(ctx context.Context) error {
+	if o.Fixed || o.Keep || len(o.Args) > 0 {
+		return usageError("demo cutover takes no flags; to try cutover yourself, start the clusters with mm2doctor demo healthy --keep")
+	}
+	p, err := demo.StartScenario(ctx, "healthy", false)
+	if err != nil {
+		return problem.Errorf(problem.Incomplete, "starting the embedded brokers: %w", err)
+	}
+	defer p.Close()
+	// The wave's files go next to mm2.properties, and are removed with it.
+	if err := cmp.Or(os.Chdir(filepath.Dir(p.PropertiesPath)), p.StartConsumer(ctx, demo.Source, "app-00")); err != nil {
+		return problem.Wrap(problem.Incomplete, err)
+	}
+	file := filepath.Base(p.PropertiesPath)
+	fmt.Fprintln(o.streams.Err, "demo cutover: consumers move from cluster a to cluster b; the demo stops and starts them when it is asked to")
+	if err := o.show(ctx, "Are the groups ready to move?", "cutover check", newCutoverCheck(o.streams), file); err != nil {
+		return err
+	}
+	if err := o.moveWave(ctx, p, file); err != nil {
+		return err
+	}
+	if err := o.show(ctx, "Where does each group run now?", "cutover status", newCutoverStatus(o.streams), file); err != nil {
+		return err
+	}
+	fmt.Fprintln(o.streams.Err, "\nThe demo clusters have stopped, and the wave's files are deleted. To try it yourself: mm2doctor demo healthy --keep")
+	return nil
+}
+
+// moveWave runs the wave, and does what its checklist asks of the applications.
+func (o *demoOptions) moveWave(ctx context.Context, p *demo.ClusterPair, file string) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var failure error
+	play := func(action func(context.Context, demo.Side, string) error, side demo.Side, groups []string) {
+		for _, id := range groups {
+			if failure = cmp.Or(failure, action(ctx, side, id)); failure != nil {
+				cancel() // the run would wait for this group forever
+			}
+		}
+	}
+	var stopped []string
+	run := &cutoverRunOptions{cutoverOptions: newCutoverOptions(o.streams), afterEvent: func(e cutover.Event) {
+		if i := slices.IndexFunc(e.Waits, func(w cutover.Wait) bool { return w.Kind == cutover.WaitConsumers }); i >= 0 {
+			stopped = append(stopped, e.Waits[i].Names...)
+			play(p.StopConsumers, demo.Source, e.Waits[i].Names)
+		}
+		if e.Kind == cutover.EventWritten {
+			play(p.StartConsumer, demo.Target, stopped)
+		}
+	}}
+	err := o.show(ctx, "Move them.", "cutover run", run.command(), "wave-1", file, "--yes", "--quiet-period", "1s")
+	if failure != nil {
+		return problem.Wrap(problem.Incomplete, failure)
+	}
+	return err
+}
