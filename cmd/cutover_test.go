@@ -1,0 +1,79 @@
+package cmd
+
+import (
+	"bytes"
+	"context"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/rogpeppe/go-internal/testscript"
+	"github.com/twmb/franz-go/pkg/kgo"
+
+	"github.com/mm2doctor/mm2doctor/internal/demo"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/cutover"
+)
+
+// TestCutover runs testdata/cutover/*.txtar with some commands of TestScripts plus:
+//
+//	consumer start|stop A|B GROUP   add a member to a group, or make all members leave
+//	stalls KIND NAME ARG...         cutover run ARG... must wait for this group or topic until its deadline, and exit with 3. For the kind
+//	                                producers, a record is produced to the topic between any two observations. Paths must be absolute
+func TestCutover(t *testing.T) {
+	testscript.Run(t, testscript.Params{
+		Dir: "testdata/cutover",
+		Setup: func(e *testscript.Env) error {
+			s := &scriptEnv{ctx: t.Context(), proxies: map[string]*proxy{}}
+			e.Values[scriptEnvKey{}] = s
+			e.Defer(s.close)
+			return nil
+		},
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){
+			"exits": exits, "pair": pair, "proxy": startProxy, "object": object, "wrote": wrote, "unseen": unseen, "commit": commit,
+			"committed": committed, "printed": printed, "consumer": consumer, "stalls": stalls,
+		},
+		RequireExplicitExec: true,
+	})
+}
+
+func consumer(ts *testscript.TestScript, _ bool, args []string) {
+	s := scriptEnvOf(ts)
+	action := map[string]func(context.Context, demo.Side, string) error{"start": s.pair.StartConsumer, "stop": s.pair.StopConsumers}[args[0]]
+	ts.Check(action(s.ctx, map[string]demo.Side{"A": demo.Source, "B": demo.Target}[args[1]], args[2]))
+}
+
+// stalls doubles the deadline until a run has waited for more than a quiet period, so that the machine's speed does not matter.
+func stalls(ts *testscript.TestScript, _ bool, args []string) {
+	const enoughObservations = 8 // four make a quiet period
+	s, kind, name := scriptEnvOf(ts), cutover.WaitKind(args[0]), args[1]
+	producer, err := kgo.NewClient(kgo.SeedBrokers(s.pair.SourceAddrs...))
+	ts.Check(err)
+	defer producer.Close()
+	var out bytes.Buffer
+	for deadline := time.Second; deadline < 2*time.Minute; deadline *= 2 {
+		out.Reset()
+		observations := 0
+		o := &cutoverRunOptions{cutoverOptions: newCutoverOptions(&term.Streams{In: &bytes.Buffer{}, Out: &out, Err: &bytes.Buffer{}})}
+		o.afterEvent = func(e cutover.Event) {
+			if slices.ContainsFunc(e.Waits, func(w cutover.Wait) bool { return w.Kind == kind && slices.Equal(w.Names, []string{name}) }) {
+				observations++
+			}
+			if kind == cutover.WaitProducers && e.Kind == cutover.EventWaiting {
+				ts.Check(producer.ProduceSync(s.ctx, &kgo.Record{Topic: name, Value: []byte("late")}).FirstErr())
+			}
+		}
+		c := o.command()
+		c.SilenceErrors, c.SilenceUsage = true, true
+		c.SetArgs(slices.Concat(args[2:], []string{"--yes", "--quiet-period", "40ms", "--deadline", deadline.String()}))
+		if err := c.ExecuteContext(s.ctx); exitCodeOf(err) != exitIncomplete {
+			ts.Fatalf("the run ended with %v, want exit 3\n%s", err, &out)
+		}
+		if observations >= enoughObservations {
+			_, err := out.WriteTo(ts.Stdout())
+			ts.Check(err)
+			return
+		}
+	}
+	ts.Fatalf("the run never waited for %s %s\n%s", kind, name, &out)
+}
