@@ -40,7 +40,7 @@ func (o *demoOptions) cutover(ctx context.Context) error {
 	if err := o.show(ctx, "Where does each group run now?", "cutover status", newCutoverStatus(o.streams), file); err != nil {
 		return err
 	}
-	fmt.Fprintln(o.streams.Err, "\nThe demo clusters have stopped, and the wave's files are deleted. To try it yourself: mm2doctor demo healthy --keep")
+	fmt.Fprintln(o.streams.Err, "\nThe demo clusters and the wave's files are gone. To try it yourself: mm2doctor demo healthy --keep")
 	return nil
 }
 
