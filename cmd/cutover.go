@@ -65,7 +65,7 @@ func (o *cutoverOptions) waveFlags(c *cobra.Command) {
 	f := c.Flags()
 	f.Lookup("flow").Usage += singleFlowUsage
 	f.Lookup("group").Usage += "; default: all groups that are in no other wave"
-	f.Lookup("topic").Usage = "add this topic to those that the groups consume; without --group, also select the groups that consume it; repeatable"
+	f.Lookup("topic").Usage += "; added to those that the groups consume; without --group, it also selects the groups that consume it"
 	f.StringArrayVar(&o.ExcludedGroups, "exclude-group", nil, "leave out this group: a name, glob, or /java regex/; repeatable")
 	f.StringSliceVar(&o.Accept, "accept", nil, "move despite the obstacle with this ID; repeatable")
 	f.StringVar(&o.Settings, "settings", "", "settings file with ignored findings (default ./"+settingsFile+", if it exists)")

@@ -29,6 +29,9 @@ type Report struct {
 func formatTime(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05 UTC") }
 
 func formatDuration(d time.Duration) string {
+	if d < 100*time.Millisecond && d > 0 {
+		return d.Round(time.Millisecond).String()
+	}
 	if d >= 10*time.Minute {
 		return d.Round(time.Second).String()
 	}
@@ -189,7 +192,8 @@ func (r *Report) nextFields(w *cutover.Wave) (fields []layout.Field) {
 	}
 	switch {
 	case !m.IsWritten():
-		return []layout.Field{{Label: "next", Text: fmt.Sprintf("To give up, restart the applications on %q. To go on:", m.From.Alias), Command: r.RunCommand(w.Name, same...)}}
+		return []layout.Field{{Label: "next", Text: fmt.Sprintf("To go on, run the same command again. To give up, restart the applications on %q.",
+			m.From.Alias)}}
 	case !m.IsFinished():
 		fields = []layout.Field{{Label: "next", Text: fmt.Sprintf("Start the consumers on %q. This watches them resume, and completes the report:", m.To.Alias),
 			Command: r.RunCommand(w.Name, same...)}}
