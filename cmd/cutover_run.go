@@ -46,7 +46,7 @@ If it is interrupted or killed, the same command goes on. --reverse moves the wa
 needs. --source-lost is an unplanned failover.
 
 Exit code 0 means moved (with --no-wait: offsets set), 1 moved with a warning, 3 a cluster could not be read or the
-deadline passed, 4 refused with nothing written, and 5 partly written.`,
+deadline passed, 4 refused with nothing written, and 5 partly written, or interrupted after the write.`,
 		Example: `  mm2doctor cutover run web mm2.properties --group 'web-*'
   mm2doctor cutover run web mm2.properties --reverse
   mm2doctor cutover run all mm2.properties --source-lost --state state.json

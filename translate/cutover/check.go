@@ -131,7 +131,7 @@ func (r *route) check(ctx context.Context) (*Readiness, error) {
 		obstacles = explainByReturnLag(obstacles, x.plan)
 	}
 	obstacles = append(obstacles, unreplicatedTopicsObstacle(x.Topics, x.plan, obstacles)...)
-	obstacles = append(obstacles, sharedTopicsObstacle(v.sharedWithOthers(x.Set, r.isElsewhere()), r.fromInfo.Alias, r.toInfo.Alias)...)
+	obstacles = append(obstacles, sharedTopicsObstacle(v.sharedWithOthers(x.Set, r.isElsewhere()), x, r.previous != nil)...)
 	x.conclude(obstacles, r.Accept)
 	return x, nil
 }
@@ -245,7 +245,7 @@ func (r *route) checkWithoutSource(ctx context.Context) (*Readiness, error) {
 		if x.plan, err = r.plan(ctx, x.Set, false); err != nil {
 			return nil, err
 		}
-		_, x.Notes = planObstacles(all) // only this plan knows which groups are unknown
+		_, x.Notes = planObstacles(&plan.Plan{Caveats: all.Caveats}) // only this plan knows which groups are unknown
 	}
 	x.LinkedSets = v.linkedSets(x.Groups)
 	obstacles := x.addPlan()

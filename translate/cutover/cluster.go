@@ -55,17 +55,35 @@ func (c *cluster) id(ctx context.Context) (string, error) {
 	return id, c.failure(err)
 }
 
-func (c *cluster) inventory(ctx context.Context) (*inventory, error) {
+// topics returns the names of all visible topics but Kafka's internal ones, sorted.
+func (c *cluster) topics(ctx context.Context) (names []string, _ error) {
 	metadata, err := c.client.Metadata(ctx, nil)
 	if err != nil {
 		return nil, c.failure(err)
 	}
-	v := &inventory{alias: c.alias, topicsOf: map[string][]string{}}
 	for _, t := range metadata.Topics {
 		if !t.Internal {
-			v.topics = append(v.topics, t.Name)
+			names = append(names, t.Name)
 		}
 	}
+	return names, nil
+}
+
+func committedTopics(g apply.LiveGroup) (topics []string) {
+	for tp, o := range g.Offsets {
+		if o.Offset >= 0 {
+			topics = append(topics, tp.Topic)
+		}
+	}
+	return sortedSet(topics)
+}
+
+func (c *cluster) inventory(ctx context.Context) (*inventory, error) {
+	topics, err := c.topics(ctx)
+	if err != nil {
+		return nil, err
+	}
+	v := &inventory{alias: c.alias, topics: topics, topicsOf: map[string][]string{}}
 	listed, err := c.client.ListGroups(ctx)
 	if err = cmp.Or(err, listed.Err()); err != nil {
 		return nil, c.failure(err)
@@ -78,14 +96,8 @@ func (c *cluster) inventory(ctx context.Context) (*inventory, error) {
 	}
 	groups, err := c.groups(ctx, ids)
 	for id, g := range groups {
-		var topics []string
-		for tp, o := range g.Offsets {
-			if o.Offset >= 0 {
-				topics = append(topics, tp.Topic)
-			}
-		}
-		if topics != nil {
-			v.topicsOf[id] = sortedSet(topics)
+		if topics := committedTopics(g); topics != nil {
+			v.topicsOf[id] = topics
 		}
 	}
 	v.addChangelogs()

@@ -3,9 +3,12 @@ package cutover
 import (
 	"cmp"
 	"context"
+	"errors"
+	"fmt"
 	"slices"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
@@ -105,39 +108,67 @@ func (r *runner) watchSource(ctx context.Context, p *plan.Plan, previous time.Ti
 	r.recordIncident(LateRecords, a.grownTopics(endsOf(r.move.Topics, true)), "")
 }
 
-// watchTarget records the groups that have resumed, and offsets that someone else has changed before they did.
-func (r *runner) watchTarget(ctx context.Context, p *plan.Plan) error {
+// verify reads the offsets on the target. Groups in known have been reported as changed before.
+func (r *runner) verify(ctx context.Context, p *plan.Plan, known []string) (*apply.Verification, error) {
 	v, err := apply.Verify(ctx, p, apply.NewTarget(r.to.client), apply.Options{Now: r.Now})
-	if changed, _ := r.changedOffsets(p, v); err == nil && len(changed) > 0 { // only the checkpoints show whether MirrorMaker 2 did it
+	if changed, _ := r.changedOffsets(p, v, known); len(changed) > 0 { // only the checkpoints show whether MirrorMaker 2 did it
 		s := r.sessionFor(r.move.groupIDs())
 		defer s.Close()
 		v, err = (&failover.Executor{Session: s}).Verify(ctx, p, 0)
 	}
 	switch {
 	case err != nil:
-		return r.to.failure(err)
+		return nil, r.to.failure(err)
 	case v.Refusal != nil:
-		return r.to.failure(problem.Errorf(problem.Incomplete, "%s", v.Refusal.Reason))
+		return nil, r.to.failure(errors.New(v.Refusal.Reason))
 	}
-	changed, reason := r.changedOffsets(p, v)
+	for _, g := range v.Groups {
+		for _, x := range g.Partitions {
+			if x.Verdict == apply.VerdictUnreadable {
+				return nil, r.to.failure(fmt.Errorf("group %s: %s", g.Group, x.Reason))
+			}
+		}
+	}
+	return v, nil
+}
+
+// recheckOffsets fails if offsets that an earlier run has written were since rolled back or overwritten.
+func (r *runner) recheckOffsets(ctx context.Context) error {
+	p, err := r.Store.readPlan(r.wave)
+	if err != nil {
+		return err
+	}
+	v, err := r.verify(ctx, p, nil)
+	changed, reason := r.changedOffsets(p, v, nil)
+	if len(changed) == 0 {
+		return err
+	}
+	r.recordIncident(ChangedOffsets, slices.Clone(changed), reason)
+	return problem.Errorf(problem.CheckFailed, "the offsets of %s on %q are no longer those that were written; do not start these groups "+
+		"before mm2doctor translate --apply has set them again", flow.JoinTruncated(sortedSet(changed), 5), r.toInfo.Alias)
+}
+
+// watchTarget records the groups that have resumed, and offsets that someone else has changed before they did.
+func (r *runner) watchTarget(ctx context.Context, p *plan.Plan) error {
+	known := r.move.namesIn(ChangedOffsets)
+	v, err := r.verify(ctx, p, known)
+	if err != nil {
+		return err
+	}
+	changed, reason := r.changedOffsets(p, v, known)
 	r.recordIncident(ChangedOffsets, changed, reason)
 	for _, g := range v.Groups {
 		isTakenOver := slices.ContainsFunc(g.Partitions, func(x apply.PartitionVerification) bool { return x.Verdict == apply.VerdictTakenOverByConsumers })
 		if i, found := r.move.findGroup(g.Group); found && r.move.Groups[i].Resumed.IsZero() && (len(g.Members) > 0 || isTakenOver) {
 			r.move.Groups[i].Resumed = r.Now().UTC()
 		}
-		for _, x := range g.Partitions {
-			if x.Verdict == apply.VerdictUnreadable {
-				err = r.to.failure(problem.Errorf(problem.Incomplete, "group %s: %s", g.Group, x.Reason))
-			}
-		}
 	}
-	return err
+	return nil
 }
 
-// changedOffsets returns the groups, not yet resumed or reported, whose offsets differ from the plan, and the first reason. It ignores
+// changedOffsets returns the groups, neither resumed nor known, whose offsets differ from the plan, and the first reason. It ignores
 // MirrorMaker 2 advancing an offset, where the plan has found that harmless.
-func (r *runner) changedOffsets(p *plan.Plan, v *apply.Verification) (groups []string, reason string) {
+func (r *runner) changedOffsets(p *plan.Plan, v *apply.Verification, known []string) (groups []string, reason string) {
 	if v == nil {
 		return nil, ""
 	}
@@ -145,10 +176,9 @@ func (r *runner) changedOffsets(p *plan.Plan, v *apply.Verification) (groups []s
 	for _, g := range p.Groups {
 		mayBeRaised[g.Group] = g.Persistence.IsOnlyRaised()
 	}
-	reported := r.move.namesIn(ChangedOffsets)
 	for _, g := range v.Groups {
 		i, found := r.move.findGroup(g.Group)
-		if !found || !r.move.Groups[i].Resumed.IsZero() || has(reported, g.Group) {
+		if !found || !r.move.Groups[i].Resumed.IsZero() || has(known, g.Group) {
 			continue
 		}
 		for _, x := range g.Partitions {

@@ -161,14 +161,18 @@ func uncommittedObstacle(p *plan.Plan, c plan.Caveat) []Obstacle {
 	return []Obstacle{o}
 }
 
-func sharedTopicsObstacle(shared Set, from, to string) []Obstacle {
+func sharedTopicsObstacle(shared Set, x *Readiness, hasMoved bool) []Obstacle {
 	if len(shared.Groups) == 0 {
 		return nil
+	}
+	from, to, remedy := x.From.Alias, x.To.Alias, "Add them to the wave with --group."
+	if hasMoved { // its groups are fixed
+		remedy = "Accept this, and move their waves too before you start the producers."
 	}
 	return []Obstacle{{ID: SharedTopics, Title: "Groups outside the wave consume its topics", Groups: shared.Groups, Topics: shared.Topics, IsAcceptable: true,
 		Cause:  fmt.Sprintf("these groups stay on %q", from),
 		Impact: fmt.Sprintf("They get no more records once the producers write to %q.", to),
-		Fix:    advice("Add them to the wave with --group. Or accept this, and restart the producers of these topics on %q, not on %q.", from, to)}}
+		Fix:    advice("%s Or accept this, and restart the producers of these topics on %q, not on %q.", remedy, from, to)}}
 }
 
 // unreplicatedTopicsObstacle names the topics that have no target topic, unless another obstacle already does.

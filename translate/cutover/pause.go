@@ -28,6 +28,9 @@ func (r *runner) switchOffsets(ctx, waiting context.Context) error {
 		if err != nil {
 			return err
 		}
+		if r.addTopics(p) {
+			continue
+		}
 		if err := r.checkFinalPlan(p, h.last); err != nil {
 			return err
 		}
@@ -37,6 +40,18 @@ func (r *runner) switchOffsets(ctx, waiting context.Context) error {
 			return err
 		}
 	}
+}
+
+// addTopics adds the topics that have joined the wave since its check, as with a pattern subscription. They need a quiet period too.
+func (r *runner) addTopics(p *plan.Plan) (hasAdded bool) {
+	known, _ := r.move.topicNames()
+	for _, t := range topicMoves(p) {
+		if !has(known, t.Topic) {
+			r.move.Topics, hasAdded = append(r.move.Topics, t), true
+		}
+	}
+	slices.SortFunc(r.move.Topics, func(a, b TopicMove) int { return cmp.Compare(a.Topic, b.Topic) })
+	return hasAdded
 }
 
 func (r *runner) newHistory() *history {
@@ -134,6 +149,14 @@ func unreadable(err error) Wait {
 func (r *runner) newCandidate(ctx context.Context) (*candidate, error) {
 	c := &candidate{started: r.Now().UTC()}
 	topics, _ := r.move.topicNames()
+	if r.previous != nil && r.from != nil { // producers may have begun to write to a topic that had no target topic at the check
+		written, _ := r.previous.topicNames()
+		existing, err := r.from.topics(ctx)
+		if err != nil {
+			return nil, err
+		}
+		topics = sortedSet(append(topics, slices.DeleteFunc(written, func(t string) bool { return !has(existing, t) })...))
+	}
 	returnFlow, isUsed, err := r.checkReturnFlow(ctx, topics) // the first new record may have come after the check
 	if r.move.UsesReturnFlow = r.move.UsesReturnFlow || isUsed; err != nil || len(returnFlow) > 0 {
 		return nil, cmp.Or(err, r.blockOn(returnFlow, nil))
@@ -155,26 +178,35 @@ func (r *runner) blockOn(obstacles []Obstacle, notes []string) error {
 	x.Groups, x.Notes = r.move.groupIDs(), notes
 	x.Topics, _ = r.move.topicNames()
 	x.conclude(obstacles, r.acceptedIDs())
-	for _, o := range x.Accepted {
-		if !slices.ContainsFunc(r.move.Accepted, func(a Obstacle) bool { return a.ID == o.ID }) {
-			r.move.Accepted = append(r.move.Accepted, o)
-		}
-	}
+	r.move.accept(x.Accepted...)
 	return r.block(x)
 }
 
 func (r *runner) checkFinalPlan(p *plan.Plan, o *observation) error {
 	obstacles, notes := planObstacles(p)
 	if r.from != nil {
-		path := r.Store.movePath(r.wave, stateSuffix)
-		saved, err := readFile(path, plan.ReadState)
+		lost, err := r.lostOffsets(p)
 		if err != nil {
-			return problem.Usagef("%s: %v; restore the file, or delete %s and start again", path, err, r.Store.WavePath(r.Name))
+			return err
 		}
-		obstacles = slices.Concat(obstacles, unknownEndsObstacle(p, o.from.ends), lostOffsetsObstacle(saved, path, p))
+		var consumed []string
+		for _, g := range o.from.groups {
+			consumed = append(consumed, committedTopics(g)...)
+		}
+		obstacles = slices.Concat(obstacles, unknownEndsObstacle(p, o.from.ends), lost,
+			unreplicatedTopicsObstacle(sortedSet(consumed), p, slices.Concat(obstacles, r.move.Accepted)))
 	}
 	r.move.Notes = sortedSet(append(r.move.Notes, notes...))
 	return r.blockOn(obstacles, notes)
+}
+
+func (r *runner) lostOffsets(p *plan.Plan) ([]Obstacle, error) {
+	path := r.Store.movePath(r.wave, stateSuffix)
+	saved, err := readFile(path, plan.ReadState)
+	if err != nil {
+		return nil, problem.Usagef("%s: %v; restore the file, or delete %s and start again", path, err, r.Store.WavePath(r.Name))
+	}
+	return lostOffsetsObstacle(saved, path, p), nil
 }
 
 var errActiveAgain = errors.New("the wave is no longer quiet")
@@ -184,6 +216,16 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, h *history) (
 	s := r.sessionFor(r.move.groupIDs())
 	defer s.Close()
 	p.SetDigest()
+	if p.Summary.ToCommit == 0 { // applying it would read nothing, and miss a commit during the quiet period
+		v, err := r.verify(waiting, p, nil)
+		if err != nil {
+			return false, err
+		}
+		if groups, reason := r.changedOffsets(p, v, nil); len(groups) > 0 {
+			r.report(Event{Kind: EventWaiting, Waits: []Wait{{Kind: WaitRefusal, Names: sortedSet(groups), Detail: reason}}})
+			return false, nil
+		}
+	}
 	e := failover.Executor{Session: s, JournalPath: r.freeJournalPath(), BeforeWrite: r.BeforeWrite,
 		Options: apply.Options{Tool: r.Planning.Tool, IdleCheckDuration: -1, Now: r.Now, Sleep: r.Sleep, Progress: s.Progress}}
 	e.Confirm = func(_ context.Context, question string, to plan.Cluster) error {
@@ -266,6 +308,13 @@ func (r *runner) recordWrite(p *plan.Plan, o *observation) {
 	m := r.move
 	m.Times.Written, m.PlanDigest, m.Offsets = r.Now().UTC(), p.Digest, totalOffsets(p)
 	m.MayMissEarlyWrites = r.from == nil || r.isAccepted(AcceptTargetWrites)
+	if lag := unreplicated(p); lag.Records > 0 {
+		m.accept(Obstacle{ID: AcceptLag, Title: "Records were not replicated", Topics: lag.Names, IsAcceptable: true,
+			Cause: finding.CountWithNoun(int(lag.Records), "record") + " had not reached the target"})
+	}
+	if r.from != nil && m.MayMissEarlyWrites {
+		m.accept(Obstacle{ID: AcceptTargetWrites, Title: "The target logs need not stand still", Cause: "they were not watched", IsAcceptable: true})
+	}
 	for i := range m.Topics {
 		t := &m.Topics[i]
 		t.SourceEnds, t.TargetEnds = o.from.ends[t.Topic], o.to.ends[t.TargetTopic]

@@ -176,10 +176,14 @@ func (r *runner) steps(ctx, waiting context.Context) error {
 	if err := r.save(); err != nil {
 		return err
 	}
-	if !r.move.IsWritten() {
-		if err := r.switchOffsets(ctx, waiting); err != nil {
-			return err
-		}
+	var err error
+	if r.move.IsWritten() {
+		err = r.recheckOffsets(waiting)
+	} else {
+		err = r.switchOffsets(ctx, waiting)
+	}
+	if err != nil {
+		return err
 	}
 	r.report(Event{Kind: EventWritten, Offsets: r.move.Offsets})
 	if r.NoWait {
@@ -201,6 +205,12 @@ func (r *runner) begin(ctx context.Context) error {
 	if err := r.block(x); err != nil {
 		return err
 	}
+	if r.move != nil && r.from != nil && !r.move.From.Lost { // the saved offsets are about to be replaced, and may be the only copy
+		lost, err := r.lostOffsets(x.plan)
+		if err = cmp.Or(err, r.blockOn(lost, nil)); err != nil {
+			return err
+		}
+	}
 	m := &Move{IsReverse: r.Planning.Reverse, From: r.fromInfo, To: r.toInfo, Topics: topicMoves(x.plan), Accepted: x.Accepted, Notes: x.Notes,
 		UsesReturnFlow: x.usesReturnFlow, Times: Times{Started: started, Checked: r.Now().UTC()}}
 	for _, id := range x.Groups {
@@ -210,7 +220,7 @@ func (r *runner) begin(ctx context.Context) error {
 		m.From.ID = r.State.SourceID
 	}
 	if old := r.move; old != nil {
-		m.Runs, m.Journals, m.Times.Started = old.Runs, old.Journals, old.Times.Started
+		m.keepHistoryOf(old)
 		r.wave.Moves = r.wave.Moves[:len(r.wave.Moves)-1]
 	}
 	r.wave.Moves = append(r.wave.Moves, m)

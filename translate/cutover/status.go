@@ -29,7 +29,9 @@ type Status struct {
 	Tool          finding.ToolInfo `json:"tool"`
 	Command       string           `json:"command"`
 	Groups        []GroupStatus    `json:"groups"`
-	IsLive        bool             `json:"live"`                 // the clusters were asked
+	IsLive        bool             `json:"live"` // the clusters were asked
+	Dir           string           `json:"directory"`
+	Waves         int              `json:"waves"`                // how many were found there
 	ReadErrors    []string         `json:"readErrors,omitempty"` // of the clusters that could not be read
 }
 
@@ -55,6 +57,7 @@ func ReadStatus(ctx context.Context, q Request) (*Status, error) {
 		return nil, err
 	}
 	s := &Status{SchemaVersion: SchemaVersion, Tool: q.Planning.Tool, Command: "cutover status", Groups: []GroupStatus{}, IsLive: q.Session != nil}
+	s.Dir, s.Waves = q.Store.Dir, len(waves)
 	for _, w := range waves {
 		m := w.LastMove()
 		state := map[[2]bool]GroupState{{false, false}: Moving, {false, true}: Moved, {true, false}: MovingBack, {true, true}: RolledBack}[[2]bool{m.IsReverse, m.IsWritten()}]

@@ -25,6 +25,7 @@ func sumOffsets(groups ...plan.Group) *Offsets {
 			sum.Skipped, sum.MaxSkipped = sum.Skipped+low, sum.MaxSkipped+high+r.DeletedOnTarget
 			sum.Evidence.Add(r.Level)
 			assumptions |= r.Assumptions
+			sum.IsFromLostSource = sum.IsFromLostSource || r.SourceOrigin != plan.FromCommit
 		}
 	}
 	sum.Assumptions = plan.FormatAssumptions(assumptions)

@@ -77,7 +77,13 @@ func (m *Move) IsFinished() bool { return !m.Times.Finished.IsZero() }
 
 // HasTrouble reports whether something after the write needs the operator's attention.
 func (m *Move) HasTrouble() bool {
-	return m.Comparison.Lacking() > 0 || slices.ContainsFunc(m.Incidents, func(i Incident) bool { return i.Kind != LateRecords })
+	harmful := []compare.RecordStatus{compare.Missing, compare.MissingFromSample, compare.NotYetReplicated, compare.Modified,
+		compare.OutOfOrder, compare.InOtherPartition}
+	if m.IsReverse { // see compareEnds
+		harmful = append(harmful, compare.ExpiredOnTarget)
+	}
+	return m.Comparison != nil && m.Comparison.Counts.Sum(harmful...) > 0 ||
+		slices.ContainsFunc(m.Incidents, func(i Incident) bool { return i.Kind != LateRecords })
 }
 
 // Downtime returns the longest time for which a group was seen running on neither cluster. It is unknown until all groups have resumed,
@@ -100,6 +106,26 @@ func (m *Move) groupIDs() []string {
 		ids[i] = g.ID
 	}
 	return ids
+}
+
+// keepHistoryOf takes over what an earlier attempt at the same move has observed and written.
+func (m *Move) keepHistoryOf(old *Move) {
+	m.Runs, m.Journals = old.Runs, old.Journals
+	m.Times.Started, m.Times.LastRecord, m.Times.LastConsumer = old.Times.Started, old.Times.LastRecord, old.Times.LastConsumer
+	m.accept(old.Accepted...)
+	for _, g := range old.Groups {
+		if i, found := m.findGroup(g.ID); found {
+			m.Groups[i].LastActive = g.LastActive
+		}
+	}
+}
+
+func (m *Move) accept(obstacles ...Obstacle) {
+	for _, o := range obstacles {
+		if !slices.ContainsFunc(m.Accepted, func(a Obstacle) bool { return a.ID == o.ID }) {
+			m.Accepted = append(m.Accepted, o)
+		}
+	}
 }
 
 func (m *Move) findGroup(id string) (index int, found bool) {
@@ -175,6 +201,8 @@ type Offsets struct {
 	MaxSkipped    int64               `json:"maxSkipped"` // includes unconsumed records that the target has deleted
 	Evidence      plan.EvidenceCounts `json:"evidenceLevels"`
 	Assumptions   string              `json:"assumptions,omitempty"`
+	// IsFromLostSource means that the group may have consumed further after its offsets were last recorded. Those are duplicates too.
+	IsFromLostSource bool `json:"sourceLost,omitempty"`
 	// Unreplicated counts the records at the ends of the source logs that the target lacked; nil if that is unknown, and for a group.
 	Unreplicated *int64 `json:"unreplicated,omitempty"`
 }
@@ -201,14 +229,6 @@ type TopicComparison struct {
 	IsSample            bool                 `json:"sample,omitempty"`
 	Counts              compare.RecordCounts `json:"counts"`
 	InconclusiveReasons []string             `json:"inconclusiveReasons,omitempty"`
-}
-
-// Lacking counts the source records that were not found on the target.
-func (c *Comparison) Lacking() int64 {
-	if c == nil {
-		return 0
-	}
-	return c.Counts.Sum(compare.Missing, compare.MissingFromSample, compare.NotYetReplicated)
 }
 
 // Incident is something unexpected that was seen after the offsets were written.

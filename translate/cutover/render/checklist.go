@@ -173,6 +173,10 @@ func (c *Checklist) printCheck(w stepWriter, e cutover.Event, m *cutover.Move) {
 		text += "; the offsets are saved"
 	}
 	w.ok(stepCheck, "%s", text)
+	if e.Readiness != nil && c.IsDryRun {
+		x := e.Readiness.Offsets
+		w.line("plan", term.StylePlain, stepOffsets, "right now: %d to set, %d already correct; %s", x.Written, x.Partitions-x.Written, describeCounts(x))
+	}
 	if e.Readiness != nil {
 		for _, note := range e.Readiness.Notes {
 			w.line("note", term.StylePlain, stepCheck, "%s", note)
@@ -198,7 +202,11 @@ func (c *Checklist) printQuiet(w stepWriter, e cutover.Event, m *cutover.Move) {
 	} else {
 		w.ok(stepProducers, "no record and no open transaction on %q for %s", m.From.Alias, formatDuration(c.Quiet))
 		w.ok(stepConsumers, "no member on either cluster, and no commit")
-		w.ok(stepReplication, "%s", describeUnreplicated(e.Offsets))
+		status, style := "ok", term.StyleSuccess
+		if n := e.Offsets.Unreplicated; n == nil || *n > 0 {
+			status, style = "WARN", term.StyleWarning
+		}
+		w.line(status, style, stepReplication, "%s", describeUnreplicated(e.Offsets))
 	}
 	w.line("plan", term.StylePlain, stepOffsets, "%d to set, %d already correct; %s", e.Offsets.Written, e.Offsets.Partitions-e.Offsets.Written,
 		describeCounts(e.Offsets))

@@ -185,8 +185,19 @@ func describeSkipped(x *cutover.Offsets) string {
 	return text + " (" + describeEvidence(x) + ")"
 }
 
+func duplicatesCell(x *cutover.Offsets) string {
+	if x.IsFromLostSource {
+		return formatRange(x.Duplicates, x.MaxDuplicates) + " or more"
+	}
+	return formatRange(x.Duplicates, x.MaxDuplicates)
+}
+
 func describeCounts(x *cutover.Offsets) string {
-	return fmt.Sprintf("duplicates: %s; skipped: %s", formatRange(x.Duplicates, x.MaxDuplicates), describeSkipped(x))
+	duplicates := formatRange(x.Duplicates, x.MaxDuplicates)
+	if x.IsFromLostSource {
+		duplicates += ", plus what was consumed after the offsets were last recorded"
+	}
+	return fmt.Sprintf("duplicates: %s; skipped: %s", duplicates, describeSkipped(x))
 }
 
 func describeLastLag(lag *cutover.LastKnownLag, source string) string {

@@ -192,8 +192,10 @@ func (r *Report) nextFields(w *cutover.Wave) (fields []layout.Field) {
 	}
 	switch {
 	case !m.IsWritten():
-		return []layout.Field{{Label: "next", Text: fmt.Sprintf("To go on, run the same command again. To give up, restart the applications on %q.",
-			m.From.Alias)}}
+		return []layout.Field{{Label: "next", Text: fmt.Sprintf("To go on, run the same command again. To give up, restart the applications on %q%s.",
+			m.From.Alias, map[bool]string{true: ", and delete the wave's files"}[len(w.Moves) == 1 && len(m.Journals) == 0])}}
+	case !m.IsFinished() && m.HasTrouble():
+		fields = []layout.Field{{Label: "next", Text: "Resolve the warnings. Then this goes on:", Command: r.RunCommand(w.Name, same...)}}
 	case !m.IsFinished():
 		fields = []layout.Field{{Label: "next", Text: fmt.Sprintf("Start the consumers on %q. This watches them resume, and completes the report:", m.To.Alias),
 			Command: r.RunCommand(w.Name, same...)}}
@@ -264,7 +266,9 @@ func describeComparison(c *cutover.Comparison) string {
 func describeDifferences(counts compare.RecordCounts) string {
 	var parts []string
 	for _, status := range slices.Concat(compare.DifferenceStatuses, compare.InconclusiveStatuses, compare.RetentionOrCompactionStatuses) {
-		if n := counts[status]; n > 0 {
+		if n := counts[status]; n > 0 && status == compare.ReplicatedDespiteAbort {
+			parts = append(parts, fmt.Sprintf("%d aborted but valid on the target", n))
+		} else if n > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", n, status.Label()))
 		}
 	}
@@ -307,7 +311,7 @@ func groupTable(title string, m *cutover.Move) layout.Section {
 			row[2] = formatDuration(d)
 		}
 		if x := g.Offsets; x != nil {
-			copy(row[3:], []string{strconv.Itoa(x.Partitions), formatRange(x.Duplicates, x.MaxDuplicates), skippedCell(x), describeEvidence(x)})
+			copy(row[3:], []string{strconv.Itoa(x.Partitions), duplicatesCell(x), skippedCell(x), describeEvidence(x)})
 		}
 		s.Rows = append(s.Rows, row)
 	}

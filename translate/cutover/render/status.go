@@ -82,6 +82,9 @@ func statusVerdict(s *cutover.Status) (word string, style term.Style, text strin
 		}
 	}
 	text = strings.TrimSuffix(count(len(s.Groups), "group")+": "+strings.Join(parts, ", "), ": ")
+	if s.Waves == 0 {
+		text += "; no wave was found in " + s.Dir
+	}
 	switch {
 	case s.HasMisplacedGroup():
 		return "ATTENTION", term.StyleError, text
