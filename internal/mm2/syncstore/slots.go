@@ -75,16 +75,6 @@ func (s *Slots) FillWith(n Sync) {
 	s.front, s.syncIndex, s.syncs = 0, [slotCount]uint8{}, append(s.syncs[:0], n)
 }
 
-// lookup returns the newest sync at or below the upstream offset up. If there is none, it returns the oldest sync.
-func (s *Slots) lookup(up int64) (sync Sync, slot int) {
-	for ; slot < slotCount; slot = max(slot, s.front) + 1 {
-		if sync = s.syncs[s.indexAt(slot)]; sync.Upstream <= up {
-			return sync, slot
-		}
-	}
-	return sync, lastSlot
-}
-
 // AddSyncs adds syncs in order. The first sync, or one with a lower upstream offset than its predecessor, overwrites all slots. reset reports
 // whether older syncs were discarded that way.
 func (s *Slots) AddSyncs(syncs ...Sync) (reset bool) {

@@ -5,18 +5,6 @@ import "github.com/mm2doctor/mm2doctor/internal/mm2"
 // DefaultLagMax is the default of offset.lag.max.
 const DefaultLagMax = 100
 
-// OffsetSyncStore is a checkpoint task's state for one source partition after it has read the offset-syncs topic.
-type OffsetSyncStore struct {
-	gen   mm2.TranslationGeneration
-	slots *Slots
-}
-
-// FromSlots returns a store that translates with the algorithm gen. It shares memory with slots, whose EvictionPolicy must match gen. The
-// algorithms up to 3.4.0 use only the newest offset sync.
-func FromSlots(gen mm2.TranslationGeneration, slots Slots) OffsetSyncStore {
-	return OffsetSyncStore{gen, &slots}
-}
-
 type TranslationStatus uint8
 
 const (
@@ -42,23 +30,9 @@ func (r TranslationResult) HasOffset() bool {
 	return r.Status == Translated || r.Status == SourceOffsetUsedAsIs
 }
 
-// Translate returns the downstream offset that the checkpoint task would emit for the committed source offset up.
-func (s OffsetSyncStore) Translate(up int64) TranslationResult {
-	newest, some := s.slots.Newest()
-	switch {
-	case !some && s.gen == mm2.Gen24:
-		return TranslationResult{Status: SourceOffsetUsedAsIs, Offset: up}
-	case !some:
-		return TranslationResult{Status: NoSync, Offset: -1}
-	case s.gen <= mm2.Gen33:
-		return extrapolate(newest, up)
-	}
-	sync, slot := s.slots.lookup(up)
-	return resumeAfter(sync, slot, up)
-}
-
-// TranslateSpans is like Translate, for a store in the run-length encoding of Slots.Spans. spanOf converts an element, so that the list
-// need not be copied. ok is false if there is no span, the spans are out of order, or a slot number is invalid.
+// TranslateSpans returns the downstream offset that the checkpoint task would emit for the committed source offset up. spans are its
+// store in the run-length encoding of Slots.Spans, and spanOf converts an element, so that the list need not be copied. ok is false if
+// there is no span, the spans are out of order, or a slot number is invalid.
 func TranslateSpans[S any](gen mm2.TranslationGeneration, spans []S, spanOf func(*S) SlotSpan, up int64) (_ TranslationResult, ok bool) {
 	if len(spans) == 0 || spanOf(&spans[0]).Slot != 0 {
 		return TranslationResult{}, false
