@@ -30,11 +30,10 @@ var (
 
 // setupCommands are the commands that a page assumes were already run.
 var setupCommands = map[string][]string{
-	"failover.md": {"mm2doctor translate mm2.properties --state-out positions.json"},
-	"translate.md": {"mm2doctor translate mm2.properties --state-out positions.json", "mm2doctor capture snapshot.json mm2.properties",
-		"mm2doctor translate mm2.properties --group billing --apply"},
-	"snapshot.md": {"mm2doctor capture snapshot.json mm2.properties"},
-	"security.md": {"mkdir secrets"},
+	"failover.md":  {"mm2doctor translate mm2.properties --state-out positions.json"},
+	"translate.md": {"mm2doctor translate mm2.properties --state-out positions.json", "mm2doctor capture snapshot.json mm2.properties"},
+	"snapshot.md":  {"mm2doctor capture snapshot.json mm2.properties"},
+	"security.md":  {"mkdir secrets"},
 }
 
 // nonZeroExits maps a substring of a command to its exit code, for commands that do not exit with 0 on healthy clusters.
