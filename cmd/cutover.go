@@ -206,11 +206,3 @@ func (o *cutoverOptions) check(ctx context.Context) error {
 	}
 	return exitWith(map[cutover.Verdict]int{cutover.NotReady: exitFinding, cutover.Unknown: exitIncomplete}[x.Verdict])
 }
-
-// exitWith ends a command whose result was printed.
-func exitWith(code int) error {
-	if code == exitOK {
-		return nil
-	}
-	return &exitError{code: code}
-}

@@ -22,13 +22,8 @@ import (
 //	                                producers, a record is produced to the topic between any two observations. Paths must be absolute
 func TestCutover(t *testing.T) {
 	testscript.Run(t, testscript.Params{
-		Dir: "testdata/cutover",
-		Setup: func(e *testscript.Env) error {
-			s := &scriptEnv{ctx: t.Context(), proxies: map[string]*proxy{}}
-			e.Values[scriptEnvKey{}] = s
-			e.Defer(s.close)
-			return nil
-		},
+		Dir:   "testdata/cutover",
+		Setup: setUpScript(t),
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": exits, "pair": pair, "proxy": startProxy, "object": object, "wrote": wrote, "unseen": unseen, "commit": commit,
 			"committed": committed, "printed": printed, "consumer": consumer, "stalls": stalls,

@@ -117,10 +117,7 @@ func runDiagnose(ctx context.Context, o *diagnoseOptions) error {
 	if err := o.print(r, outs, code); err != nil {
 		return err
 	}
-	if code != exitOK {
-		return &exitError{code: code}
-	}
-	return nil
+	return exitWith(code)
 }
 
 func (o *diagnoseOptions) diagnose(ctx context.Context) (*finding.Report, []output, finding.Severity, error) {

@@ -53,6 +53,14 @@ func (e *exitError) Error() string {
 
 func (e *exitError) Unwrap() error { return e.err }
 
+// exitWith ends a command whose result was printed.
+func exitWith(code int) error {
+	if code == exitOK {
+		return nil
+	}
+	return &exitError{code: code}
+}
+
 func usageError(format string, args ...any) error { return problem.Usagef(format, args...) }
 
 // exitCodeOf maps an error to its exit code. Errors without a problem.Kind come from command-line parsing.

@@ -47,13 +47,8 @@ func TestMain(m *testing.M) {
 //	plain stdout|stderr       the output has only printable ASCII and newlines
 func TestScripts(t *testing.T) {
 	testscript.Run(t, testscript.Params{
-		Dir: "testdata",
-		Setup: func(e *testscript.Env) error {
-			s := &scriptEnv{ctx: t.Context(), proxies: map[string]*proxy{}}
-			e.Values[scriptEnvKey{}] = s
-			e.Defer(s.close)
-			return nil
-		},
+		Dir:   "testdata",
+		Setup: setUpScript(t),
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": exits, "pair": pair, "stop": stop, "broker": broker, "proxy": startProxy, "interrupt": interrupted, "object": object, "plain": plain, "same": same, "found": found,
 			"wrote": wrote, "unseen": unseen, "commit": commit, "committed": committed, "printed": printed, "answer": answer, "interrupts": interrupts, "amend": amend, "fits": fits,
@@ -61,6 +56,15 @@ func TestScripts(t *testing.T) {
 		RequireExplicitExec: true,
 		RequireUniqueNames:  true,
 	})
+}
+
+func setUpScript(t *testing.T) func(*testscript.Env) error {
+	return func(e *testscript.Env) error {
+		s := &scriptEnv{ctx: t.Context(), proxies: map[string]*proxy{}}
+		e.Values[scriptEnvKey{}] = s
+		e.Defer(s.close)
+		return nil
+	}
 }
 
 func exits(ts *testscript.TestScript, neg bool, args []string) {

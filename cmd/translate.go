@@ -421,10 +421,7 @@ func runTranslate(ctx context.Context, o *translateOptions) error {
 		return err
 	}
 	o.printWrittenFiles(m, outs)
-	if code := planExit(m.plan); code != exitOK {
-		return &exitError{code: code}
-	}
-	return nil
+	return exitWith(planExit(m.plan))
 }
 
 // planExit returns the exit code for a plan that is printed, not applied: exitRefused if all its offsets fail the safety checks,

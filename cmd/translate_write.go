@@ -214,10 +214,7 @@ func (a *applyRun) finish(ctx context.Context, p *plan.Plan, command string, res
 	if err != nil {
 		return &exitError{cmp.Or(code, exitPartial), err}
 	}
-	if code != exitOK {
-		return &exitError{code: code}
-	}
-	return nil
+	return exitWith(code)
 }
 
 // outcomeExit returns the exit code for the result of a write. A dry run never gives exitPartial, because it changes nothing.

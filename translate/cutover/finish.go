@@ -28,8 +28,8 @@ func (r *runner) finish(ctx context.Context) error {
 	wantsComparison := r.move.Comparison == nil && r.from != nil && !r.NoComparison
 	if wantsComparison {
 		var previous []TopicMove
-		if n := len(r.wave.Moves); n > 1 {
-			previous = r.wave.Moves[n-2].Topics
+		if r.previous != nil {
+			previous = r.previous.Topics
 		}
 		go func() { compared <- compareEnds(comparing, r.from, r.to, r.move.Topics, previous) }()
 	}

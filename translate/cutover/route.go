@@ -58,8 +58,10 @@ func newRoute(ctx context.Context, q *Request, w *Wave, others []*Wave) (*route,
 		w.Flow = id.String()
 	}
 	direction := mm2.ParseFlowID(w.Flow)
-	if finished := slices.DeleteFunc(slices.Clone(w.Moves), func(m *Move) bool { return !m.IsWritten() }); len(finished) > 0 {
-		r.previous = finished[len(finished)-1]
+	for _, m := range w.Moves {
+		if m.IsWritten() && m.IsReverse != q.Planning.Reverse {
+			r.previous = m
+		}
 	}
 	if q.Planning.Reverse {
 		direction = direction.Reversed()

@@ -158,6 +158,9 @@ const recheckAfter = time.Hour
 
 // steps waits within the context waiting, which ends at the deadline. Only ctx can interrupt a write.
 func (r *runner) steps(ctx, waiting context.Context) error {
+	if err := r.useSavedOffsets(); err != nil {
+		return err
+	}
 	m := r.move
 	if m == nil || !m.IsWritten() && (r.DryRun || r.Now().Sub(m.Times.Checked) > recheckAfter || m.From.Lost != r.fromInfo.Lost) {
 		if err := r.begin(waiting); err != nil {
@@ -170,9 +173,6 @@ func (r *runner) steps(ctx, waiting context.Context) error {
 		return r.rehearse(waiting)
 	}
 	r.move.Runs = append(r.move.Runs, Invocation{r.Operator, r.Now().UTC(), r.Planning.Tool})
-	if err := r.useSavedOffsets(); err != nil {
-		return err
-	}
 	if err := r.save(); err != nil {
 		return err
 	}
@@ -195,9 +195,6 @@ func (r *runner) steps(ctx, waiting context.Context) error {
 // begin checks the move and, if it is ready, records it with the offsets that the groups have now.
 func (r *runner) begin(ctx context.Context) error {
 	started := r.Now().UTC()
-	if err := r.useSavedOffsets(); err != nil {
-		return err
-	}
 	x, err := r.check(ctx)
 	if err != nil {
 		return err

@@ -69,11 +69,10 @@ func ReadStatus(ctx context.Context, q Request) (*Status, error) {
 		return s, nil
 	}
 	r := &route{Request: &q, others: waves}
-	id, err := r.selectFlow(ctx)
+	var id mm2.FlowID
 	if n := len(waves); n > 0 && q.Planning.Flow == "" {
-		id, err = mm2.ParseFlowID(waves[n-1].Flow), nil
-	}
-	if err != nil {
+		id = mm2.ParseFlowID(waves[n-1].Flow)
+	} else if id, err = r.selectFlow(ctx); err != nil {
 		return nil, err
 	}
 	r.wave = &Wave{Flow: id.String()}

@@ -56,7 +56,7 @@ func (f *Follower) topicNotes(p *plan.Plan, planned []*group, now time.Time) (ou
 		}
 	}
 	for _, x := range p.Findings {
-		if slices.Contains([]string{"target-goes-on", "no-copy", "foreign-records", "records-moved", plan.SlugRecordsMissing}, x.Slug) {
+		if slices.Contains([]string{"target-goes-on", "no-copy", plan.SlugTargetOnlyRecords, "records-moved", plan.SlugRecordsMissing}, x.Slug) {
 			say(noteKey{slug: x.Slug, topics: x.Kind, severity: x.Severity}, noteOf(x))
 		}
 	}

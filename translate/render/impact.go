@@ -25,7 +25,7 @@ func (c countRange) String() string {
 	case c.unbounded:
 		return fmt.Sprintf("at least %d", c.low)
 	}
-	return formatRange(c.low, c.high)
+	return FormatRange(c.low, c.high)
 }
 
 // impact counts the duplicates and skipped records that a failover would cause now, and after the plan is applied.

@@ -225,7 +225,7 @@ func describeProblems(r *plan.Row) string {
 		out = append(out, "left unchanged")
 	}
 	if low, high := r.SkippedRange(); high > 0 {
-		out = append(out, formatRange(low, high)+" skipped")
+		out = append(out, FormatRange(low, high)+" skipped")
 	}
 	if r.DeletedOnTarget > 0 {
 		out = append(out, fmt.Sprintf("%s%d deleted", upToPrefix(r), r.DeletedOnTarget))
@@ -234,7 +234,7 @@ func describeProblems(r *plan.Row) string {
 		out = append(out, fmt.Sprintf("%d unreplicated", r.Unreplicated))
 	}
 	if r.MaxMissing > 0 {
-		out = append(out, formatRange(r.Missing, r.MaxMissing)+" missing")
+		out = append(out, FormatRange(r.Missing, r.MaxMissing)+" missing")
 	}
 	return strings.Join(out, ", ")
 }

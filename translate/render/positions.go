@@ -106,7 +106,7 @@ func WriteGrouplessOffsetsText(w io.Writer, p *plan.Plan, o Options) error {
 		for _, x := range rows {
 			again := "-"
 			if x.positionImpact != nil {
-				again = formatRange(x.ReRead, x.ReReadUpTo+x.NotMirrored)
+				again = FormatRange(x.ReRead, x.ReReadUpTo+x.NotMirrored)
 			}
 			tab.Add(t.clean(x.Topic), strconv.Itoa(int(x.Partition)), numberOrDash(x.Offset), t.clean(cmp.Or(x.TargetTopic, "-")), numberOrDash(x.TargetOffset), again, labelOf(x.Verdict))
 			if x.Verdict != plan.VerdictExact && x.Refusal == 0 || o.Verbose {

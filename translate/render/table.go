@@ -54,7 +54,7 @@ func (t *printer) writePartitionTable() error {
 		r := e.r
 		cells := []string{t.clean(e.g.TargetGroup), t.clean(cmp.Or(r.TargetTopic, r.Topic)), strconv.Itoa(int(r.Partition)), formatCommit(r.SourceCommit), numberOrDash(r.TargetOffset), unlessUnknown(r, "before", formatCommit(r.CurrentCommit)), t.clean(formatBasis(r)), "-", "-", t.clean(formatAction(r))}
 		if r.TargetOffset != nil || r.RefusedOffset != nil {
-			cells[7], cells[8] = formatRange(r.Duplicates, r.MaxDuplicates), formatRange(r.SkippedRange())
+			cells[7], cells[8] = FormatRange(r.Duplicates, r.MaxDuplicates), FormatRange(r.SkippedRange())
 		}
 		if r.RefusedOffset != nil {
 			cells[4] = "(" + numberOrDash(r.RefusedOffset) + ")"

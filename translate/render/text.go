@@ -39,7 +39,7 @@ func PlanSummaryLine(p *plan.Plan) string {
 		low, high := r.SkippedRange()
 		skip += high - low
 	}
-	out := fmt.Sprintf("%d to set, %d already correct, %d refused, %s duplicates, %s skipped", s.ToCommit, s.AlreadyCorrect, s.Refused, formatRange(s.Duplicates, s.MaxDuplicates), formatRange(s.Skipped-skip, s.Skipped))
+	out := fmt.Sprintf("%d to set, %d already correct, %d refused, %s duplicates, %s skipped", s.ToCommit, s.AlreadyCorrect, s.Refused, FormatRange(s.Duplicates, s.MaxDuplicates), FormatRange(s.Skipped-skip, s.Skipped))
 	for _, x := range []struct {
 		n          int64
 		most, what string
@@ -110,7 +110,8 @@ func ImpactWithoutPlanLine(p *plan.Plan) string {
 	return fmt.Sprintf("now on %s: duplicates %s, skipped %s (%s)", p.To.Alias, cost(again, againUpTo), skips, of)
 }
 
-func formatRange(low, high int64) string {
+// FormatRange returns "3" or "3-12".
+func FormatRange(low, high int64) string {
 	if high > low {
 		return fmt.Sprintf("%d-%d", low, high)
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	planrender "github.com/mm2doctor/mm2doctor/translate/render"
 )
 
 type Options struct {
@@ -141,13 +142,6 @@ func writeLinkedSets(out *layout.FieldWriter, x *cutover.Readiness, o Options) {
 	}
 }
 
-func formatRange(low, high int64) string {
-	if high > low {
-		return fmt.Sprintf("%d-%d", low, high)
-	}
-	return strconv.FormatInt(low, 10)
-}
-
 // describeEvidence names the evidence level of offsets, with a count for each if they differ.
 func describeEvidence(x *cutover.Offsets) string {
 	var parts []string
@@ -171,7 +165,7 @@ func skippedCell(x *cutover.Offsets) string {
 	if x.Evidence.Unverified+x.Unchanged > 0 {
 		return "not verified"
 	}
-	return formatRange(x.Skipped, x.MaxSkipped)
+	return planrender.FormatRange(x.Skipped, x.MaxSkipped)
 }
 
 func describeSkipped(x *cutover.Offsets) string {
@@ -187,13 +181,13 @@ func describeSkipped(x *cutover.Offsets) string {
 
 func duplicatesCell(x *cutover.Offsets) string {
 	if x.IsFromLostSource {
-		return formatRange(x.Duplicates, x.MaxDuplicates) + " or more"
+		return planrender.FormatRange(x.Duplicates, x.MaxDuplicates) + " or more"
 	}
-	return formatRange(x.Duplicates, x.MaxDuplicates)
+	return planrender.FormatRange(x.Duplicates, x.MaxDuplicates)
 }
 
 func describeCounts(x *cutover.Offsets) string {
-	duplicates := formatRange(x.Duplicates, x.MaxDuplicates)
+	duplicates := planrender.FormatRange(x.Duplicates, x.MaxDuplicates)
 	if x.IsFromLostSource {
 		duplicates += ", plus what was consumed after the offsets were last recorded"
 	}
