@@ -95,7 +95,8 @@ The text format is a summary.`,
 }
 
 func (o *cutoverOptions) newReport(waves ...*cutover.Wave) *render.Report {
-	return &render.Report{SchemaVersion: cutover.SchemaVersion, Tool: tool(), Command: "cutover report", Waves: waves, RunCommand: o.runCommand}
+	return &render.Report{SchemaVersion: cutover.SchemaVersion, Tool: tool(), Command: "cutover report", Waves: waves,
+		MissingFiles: cutover.Store{Dir: o.Dir}.MissingFiles(waves), RunCommand: o.runCommand}
 }
 
 func (o *cutoverOptions) report(names []string) error {

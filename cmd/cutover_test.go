@@ -20,13 +20,14 @@ import (
 //	consumer start|stop A|B GROUP   add a member to a group, or make all members leave
 //	stalls KIND NAME ARG...         cutover run ARG... must wait for this group or topic until its deadline, and exit with 3. For the kind
 //	                                producers, a record is produced to the topic between any two observations. Paths must be absolute
+//	disturbed A|B GROUP TOPIC PARTITION OFFSET ARG...   cutover run ARG... must succeed, with this commit in its first quiet period
 func TestCutover(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir:   "testdata/cutover",
 		Setup: setUpScript(t),
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": exits, "pair": pair, "proxy": startProxy, "object": object, "wrote": wrote, "unseen": unseen, "commit": commit,
-			"committed": committed, "printed": printed, "consumer": consumer, "stalls": stalls,
+			"committed": committed, "printed": printed, "consumer": consumer, "stalls": stalls, "disturbed": disturbed,
 		},
 		RequireExplicitExec: true,
 	})
@@ -36,6 +37,28 @@ func consumer(ts *testscript.TestScript, _ bool, args []string) {
 	s := scriptEnvOf(ts)
 	action := map[string]func(context.Context, demo.Side, string) error{"start": s.pair.StartConsumer, "stop": s.pair.StopConsumers}[args[0]]
 	ts.Check(action(s.ctx, map[string]demo.Side{"A": demo.Source, "B": demo.Target}[args[1]], args[2]))
+}
+
+func runWave(ctx context.Context, out *bytes.Buffer, args []string, afterEvent func(cutover.Event)) error {
+	streams := &term.Streams{In: &bytes.Buffer{}, Out: out, Err: &bytes.Buffer{}}
+	c := (&cutoverRunOptions{cutoverOptions: newCutoverOptions(streams), afterEvent: afterEvent}).command()
+	c.SilenceErrors, c.SilenceUsage = true, true
+	c.SetArgs(slices.Concat(args, []string{"--yes", "--quiet-period", "40ms"}))
+	return c.ExecuteContext(ctx)
+}
+
+func disturbed(ts *testscript.TestScript, _ bool, args []string) {
+	var out bytes.Buffer
+	isDisturbed := false
+	err := runWave(scriptEnvOf(ts).ctx, &out, args[5:], func(e cutover.Event) {
+		if !isDisturbed && len(e.Waits) > 0 && e.Waits[0].Kind == cutover.WaitQuiet {
+			isDisturbed = true
+			commit(ts, false, args[:5])
+		}
+	})
+	if err != nil || !isDisturbed {
+		ts.Fatalf("the run ended with %v; a quiet period was seen: %t\n%s", err, isDisturbed, &out)
+	}
 }
 
 // stalls doubles the deadline until a run has waited for more than a quiet period, so that the machine's speed does not matter.
@@ -49,19 +72,15 @@ func stalls(ts *testscript.TestScript, _ bool, args []string) {
 	for deadline := time.Second; deadline < 2*time.Minute; deadline *= 2 {
 		out.Reset()
 		observations := 0
-		o := &cutoverRunOptions{cutoverOptions: newCutoverOptions(&term.Streams{In: &bytes.Buffer{}, Out: &out, Err: &bytes.Buffer{}})}
-		o.afterEvent = func(e cutover.Event) {
+		err := runWave(s.ctx, &out, slices.Concat(args[2:], []string{"--deadline", deadline.String()}), func(e cutover.Event) {
 			if slices.ContainsFunc(e.Waits, func(w cutover.Wait) bool { return w.Kind == kind && slices.Equal(w.Names, []string{name}) }) {
 				observations++
 			}
 			if kind == cutover.WaitProducers && e.Kind == cutover.EventWaiting {
 				ts.Check(producer.ProduceSync(s.ctx, &kgo.Record{Topic: name, Value: []byte("late")}).FirstErr())
 			}
-		}
-		c := o.command()
-		c.SilenceErrors, c.SilenceUsage = true, true
-		c.SetArgs(slices.Concat(args[2:], []string{"--yes", "--quiet-period", "40ms", "--deadline", deadline.String()}))
-		if err := c.ExecuteContext(s.ctx); exitCodeOf(err) != exitIncomplete {
+		})
+		if exitCodeOf(err) != exitIncomplete {
 			ts.Fatalf("the run ended with %v, want exit 3\n%s", err, &out)
 		}
 		if observations >= enoughObservations {

@@ -95,7 +95,7 @@ var allowedImports = []struct{ pkg, may string }{
 	{"translate/follow/journal", "internal/disk internal/finding internal/kafka translate/proof translate/plan translate/apply"},
 	{"translate/follow", facts + " internal/prometheus internal/problem internal/kafka internal/wire formatters translate/match translate/proof translate/plan translate/fetch translate/apply"},
 	{"translate/failover", facts + " internal/kafka internal/mm2 internal/input internal/problem internal/session internal/snapshot/collect internal/wire diagnose/engine diagnose/repair translate/match translate/plan translate/fetch translate/apply translate/follow/..."},
-	{"translate/cutover", facts + " internal/disk internal/kafka internal/mm2 internal/problem internal/session internal/wire diagnose diagnose/engine translate/match translate/proof translate/plan translate/fetch translate/apply translate/compare translate/failover"},
+	{"translate/cutover", facts + " internal/disk internal/kafka internal/mm2 internal/problem internal/session internal/wire diagnose diagnose/engine diagnose/repair translate/match translate/proof translate/plan translate/fetch translate/apply translate/compare translate/failover"},
 	{"translate/cutover/render", "internal/finding internal/term diagnose/render translate/plan translate/render translate/compare translate/cutover"},
 	{"translate", "internal/finding internal/kafka internal/mm2 internal/snapshot internal/snapshot/collect internal/wire translate/match translate/proof translate/plan translate/fetch"},
 

@@ -128,6 +128,11 @@ func (authorizer Authorizer) Authorize(principal string, r ACLOperation) aclVerd
 	return ACLDenied
 }
 
+// Grants reports whether an ACL allows the operation, on some host at least. Being a super user or finding no ACL does not count.
+func (authorizer Authorizer) Grants(principal string, r ACLOperation) bool {
+	return Authorizer{rules: authorizer.rules}.Authorize(principal, r) != ACLDenied
+}
+
 // DenyACLs returns the DENY ACLs that match the principal and operation. No ALLOW can override them.
 func (authorizer Authorizer) DenyACLs(principal string, r ACLOperation) (out []snapshot.Acl) {
 	for _, a := range authorizer.rules {

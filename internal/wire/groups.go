@@ -162,33 +162,3 @@ func (c *Client) listOnce(ctx context.Context, brokers []node, found map[string]
 	wg.Wait()
 	return errs
 }
-
-type ACLOperations uint32
-
-func (o ACLOperations) Has(op int) bool { return o>>op&1 == 1 }
-
-// ACLOperationDescribe is Kafka's AclOperation code for DESCRIBE. On the cluster resource it permits listing all groups.
-const ACLOperationDescribe = 8
-
-// AuthorizedClusterOperations returns the principal's authorized operations on the cluster; known is false if the broker does not report them. If
-// they include DESCRIBE, ACLs do not filter the result of ListGroups.
-func (c *Client) AuthorizedClusterOperations(ctx context.Context) (ops ACLOperations, known bool, err error) {
-	err = c.retry(ctx, func(try int) error {
-		n := c.anyNode(try)
-		req := kmsg.NewPtrDescribeClusterRequest()
-		req.IncludeClusterAuthorizedOperations = true
-		r, err := c.request(ctx, n, req)
-		if ErrorCodeOf(err) == kafka.UnsupportedVersion {
-			return nil
-		}
-		if err != nil {
-			return c.wrapError("DescribeCluster", n, err)
-		}
-		resp := r.(*kmsg.DescribeClusterResponse)
-		if resp.ErrorCode == 0 && resp.ClusterAuthorizedOperations != -2147483648 {
-			ops, known = ACLOperations(uint32(resp.ClusterAuthorizedOperations)), true
-		}
-		return c.codeError("DescribeCluster", n, resp.ErrorCode, resp.ErrorMessage)
-	})
-	return ops, known, err
-}

@@ -110,7 +110,7 @@ func (r *route) check(ctx context.Context) (*Readiness, error) {
 	if err != nil {
 		return nil, err
 	}
-	if x.Set, err = r.selectSet(v); err != nil {
+	if x.Set, err = r.selectSet(v, r.wave.Selection); err != nil {
 		return nil, err
 	}
 	x.LinkedSets = v.linkedSets(x.Groups)
@@ -131,17 +131,18 @@ func (r *route) check(ctx context.Context) (*Readiness, error) {
 		obstacles = explainByReturnLag(obstacles, x.plan)
 	}
 	obstacles = append(obstacles, unreplicatedTopicsObstacle(x.Topics, x.plan, obstacles)...)
+	obstacles = append(obstacles, r.accessObstacles(ctx, x)...)
 	obstacles = append(obstacles, sharedTopicsObstacle(v.sharedWithOthers(x.Set, r.isElsewhere()), x, r.previous != nil)...)
 	x.conclude(obstacles, r.Accept)
 	return x, nil
 }
 
-func (r *route) selectSet(v *inventory) (set Set, err error) {
+func (r *route) selectSet(v *inventory, sel Selection) (set Set, err error) {
 	if r.previous != nil {
 		from, to := r.previous.topicNames()
 		return v.setOf(r.previous.groupIDs(), slices.Concat(from, to)), nil
 	}
-	if set, err = v.selectSet(r.wave.Selection, r.takenGroups()); err != nil {
+	if set, err = v.selectSet(sel, r.takenGroups()); err != nil {
 		return set, err
 	}
 	return set, r.refuseOverlap(set.Groups)
@@ -219,7 +220,7 @@ func (x *Readiness) addPlan() []Obstacle {
 	return obstacles
 }
 
-// checkWithoutSource takes the groups from the state file and the checkpoints. Only a refused offset holds up a failover.
+// checkWithoutSource takes the groups from the state file and the checkpoints. Only an offset that cannot be written holds up a failover.
 func (r *route) checkWithoutSource(ctx context.Context) (*Readiness, error) {
 	x := r.newReadiness()
 	s := r.Session.Fork()
@@ -236,10 +237,9 @@ func (r *route) checkWithoutSource(ctx context.Context) (*Readiness, error) {
 		v.topics = sortedSet(v.topics)
 		sel := r.wave.Selection
 		if len(sel.Groups) > 0 { // topics without a group are not recorded
-			r.wave.Selection.Topics = nil
+			sel.Topics = nil
 		}
-		x.Set, err = r.selectSet(v)
-		if r.wave.Selection = sel; err != nil {
+		if x.Set, err = r.selectSet(v, sel); err != nil {
 			return nil, err
 		}
 		if x.plan, err = r.plan(ctx, x.Set, false); err != nil {
@@ -248,7 +248,7 @@ func (r *route) checkWithoutSource(ctx context.Context) (*Readiness, error) {
 		_, x.Notes = planObstacles(&plan.Plan{Caveats: all.Caveats}) // only this plan knows which groups are unknown
 	}
 	x.LinkedSets = v.linkedSets(x.Groups)
-	obstacles := x.addPlan()
+	obstacles := append(x.addPlan(), r.accessObstacles(ctx, x)...)
 	x.Notes = sortedSet(x.Notes)
 	x.conclude(obstacles, r.accepted())
 	return x, nil

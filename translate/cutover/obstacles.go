@@ -35,12 +35,14 @@ const (
 	LostOffsets        = "lost-offsets"
 	MissingRecords     = "missing-records"
 	UnknownReplication = "unknown-replication"
+	CommitDenied       = "commit-denied"
+	ApplicationACLs    = "application-acls"
 	AcceptLag          = "lag"            // do not wait for unreplicated records
 	AcceptTargetWrites = "target-records" // do not wait for the target logs to stand still
 )
 
 var namedObstacles = []string{SharedTopics, UnreplicatedTopics, NoCommittedOffset, LostOffsets, MissingRecords, UnknownReplication,
-	AcceptLag, AcceptTargetWrites}
+	CommitDenied, ApplicationACLs, AcceptLag, AcceptTargetWrites}
 
 // ParseObstacleID returns the ID for a value of --accept, which may be a code without its prefix.
 func ParseObstacleID(text string) (string, error) {

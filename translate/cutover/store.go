@@ -29,6 +29,9 @@ const waveSuffix = ".wave.json"
 // A name becomes a part of file names, whose other parts are set off by dots.
 var validName = lazy.MustCompile(`^[\pL\pN][\pL\pN_-]{0,63}$`)
 
+// journalName matches the journal of a move, and captures the name of its wave.
+var journalName = lazy.MustCompile(`^([^.]+)(?:\.\d+){1,2}\.journal$`)
+
 func CheckName(name string) error {
 	if !validName.MatchString(name) {
 		return problem.Usagef("%q cannot be the name of a wave: use up to 64 letters, digits, - and _; the name comes before the configuration", name)
@@ -45,7 +48,28 @@ func IsStoredFile(path string) bool { return strings.HasSuffix(path, waveSuffix)
 
 // movePath returns the path of a file that belongs to the wave's last move.
 func (s Store) movePath(w *Wave, suffix string) string {
-	return filepath.Join(s.Dir, fmt.Sprintf("%s.%d.%s", w.Name, len(w.Moves), suffix))
+	return filepath.Join(s.Dir, moveFileName(w, len(w.Moves), suffix))
+}
+
+func moveFileName(w *Wave, number int, suffix string) string {
+	return fmt.Sprintf("%s.%d.%s", w.Name, number, suffix)
+}
+
+func (s Store) lacks(name string) bool {
+	_, err := os.Stat(filepath.Join(s.Dir, name))
+	return errors.Is(err, fs.ErrNotExist)
+}
+
+// MissingFiles returns the names of the plans and journals that the waves refer to, but that are no longer in the directory.
+func (s Store) MissingFiles(waves []*Wave) (names []string) {
+	for _, w := range waves {
+		for i, m := range w.Moves {
+			if names = append(names, m.Journals...); m.IsWritten() {
+				names = append(names, moveFileName(w, i+1, planSuffix))
+			}
+		}
+	}
+	return slices.DeleteFunc(names, func(name string) bool { return !s.lacks(name) })
 }
 
 // lock keeps other processes from running the wave until unlock is called.
@@ -72,6 +96,10 @@ func (s Store) Waves() ([]*Wave, error) {
 	}
 	var waves []*Wave
 	for _, e := range entries {
+		if m := journalName.FindStringSubmatch(e.Name()); m != nil && s.lacks(m[1]+waveSuffix) {
+			return nil, problem.Usagef("%s is missing, but %s shows that this wave has written offsets; restore the file, or move the wave's "+
+				"other files out of the directory", s.WavePath(m[1]), e.Name())
+		}
 		name, isWave := strings.CutSuffix(e.Name(), waveSuffix)
 		if !isWave || strings.HasPrefix(name, ".") {
 			continue

@@ -72,6 +72,19 @@ func (cl *cluster) readACLs(ctx context.Context, names aclResources) {
 	cl.out.Acls = snapshot.KnownFact(out)
 }
 
+// ReadACLs returns a snapshot of nothing but the clusters' authorizer settings and their ACLs for these topics and groups.
+func ReadACLs(ctx context.Context, clusters []Cluster, topics, groups []string) *snapshot.Snapshot {
+	names := aclResources{slices.Sorted(slices.Values(topics)), slices.Sorted(slices.Values(groups))}
+	s := &snapshot.Snapshot{}
+	for _, c := range clusters {
+		cl := newCluster(c)
+		cl.readBrokerConfigs(ctx)
+		cl.readACLs(ctx, names)
+		s.Clusters = append(s.Clusters, cl.out)
+	}
+	return s
+}
+
 // aclResources holds the sorted names of the topics and groups that the flows use, including those that do not exist yet.
 type aclResources struct{ topics, groups []string }
 

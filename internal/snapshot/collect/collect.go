@@ -76,14 +76,19 @@ type cluster struct {
 	listed             *groupListing   // prefetched ListGroups result; used once
 }
 
+func newCluster(c Cluster) *cluster {
+	return &cluster{Cluster: c, topics: map[string]*snapshot.Topic{}, needed: map[string]bool{}, needsOldestTime: map[string]bool{},
+		needsStableOffset: map[string]bool{}, replicatedTopics: map[string]bool{},
+		out: snapshot.Cluster{Alias: c.Alias, Bootstrap: c.Bootstrap, CommandConfig: c.CommandConfig, Principal: c.Principal}}
+}
+
 // TakeSnapshot takes one snapshot. It never fails: anything that could not be read is recorded as unknown.
 func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 	c := &collector{Request: r, byAlias: map[string]*cluster{}, failedReads: slices.Clone(r.UnknownReasons)}
 	s := &snapshot.Snapshot{SchemaVersion: snapshot.SchemaVersion, Tool: r.Tool, StartedAt: r.Now().UnixMilli(), MM2Version: r.MM2Version, MM2VersionFrom: r.MM2VersionFrom, Scope: r.Scope, UnresolvedFlows: r.UnresolvedFlows}
 	r.Cache.beginSnapshot(time.UnixMilli(s.StartedAt))
 	for _, rc := range r.Clusters {
-		cl := &cluster{Cluster: rc, topics: map[string]*snapshot.Topic{}, needed: map[string]bool{}, needsOldestTime: map[string]bool{}, needsStableOffset: map[string]bool{}, replicatedTopics: map[string]bool{}}
-		cl.out = snapshot.Cluster{Alias: rc.Alias, Bootstrap: rc.Bootstrap, CommandConfig: rc.CommandConfig, Principal: rc.Principal}
+		cl := newCluster(rc)
 		c.byAlias[rc.Alias] = cl
 		c.clusters = append(c.clusters, cl)
 	}

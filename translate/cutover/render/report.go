@@ -22,6 +22,7 @@ type Report struct {
 	Tool          finding.ToolInfo `json:"tool"`
 	Command       string           `json:"command"`
 	Waves         []*cutover.Wave  `json:"waves"`
+	MissingFiles  []string         `json:"missingFiles,omitempty"` // plans and journals that the waves name
 	// RunCommand returns the command line that runs a wave, with further flags.
 	RunCommand func(wave string, flags ...string) string `json:"-"`
 }
@@ -69,7 +70,16 @@ func (r *Report) WriteSummary(w io.Writer, o Options) error {
 			out.Field(f)
 		}
 	}
+	out.Field(r.missingFilesField(o))
 	return out.Flush(w)
+}
+
+// missingFilesField has no text if all files are there.
+func (r *Report) missingFilesField(o Options) layout.Field {
+	if len(r.MissingFiles) == 0 {
+		return layout.Field{}
+	}
+	return layout.Field{Label: "warning", Text: "These plans and journals are no longer in the directory: " + o.names(r.MissingFiles)}
 }
 
 // Document lists every move in full, since it is kept as evidence.
@@ -78,6 +88,9 @@ func (r *Report) Document() *layout.Document {
 	d.Word, d.Style, d.Headline = verdictOf(r.Waves[0])
 	if len(r.Waves) > 1 {
 		r.summarize(d)
+	}
+	if f := r.missingFilesField(Options{Verbose: true}); f.Text != "" {
+		d.Sections = append(d.Sections, layout.Section{Title: "Missing files", Fields: []layout.Field{f}})
 	}
 	for _, w := range r.Waves {
 		for i, m := range w.Moves {

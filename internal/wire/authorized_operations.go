@@ -1,0 +1,109 @@
+package wire
+
+import (
+	"context"
+	"math"
+	"slices"
+	"sync"
+
+	"github.com/twmb/franz-go/pkg/kmsg"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+)
+
+// ACLOperations is the set of operations that the broker's authorizer allows this client on a resource (KIP-430, 2.3).
+type ACLOperations uint32
+
+func (o ACLOperations) Has(op int) bool { return o>>op&1 == 1 }
+
+// Kafka's AclOperation codes.
+const (
+	aclOperationRead     = 3 // a commit needs it on the group and on each topic
+	ACLOperationDescribe = 8 // on the cluster resource it permits listing all groups
+)
+
+const operationsOmitted = math.MinInt32
+
+// AuthorizedClusterOperations returns the principal's authorized operations on the cluster; known is false if the broker does not report
+// them. If they include DESCRIBE, ACLs do not filter the result of ListGroups.
+func (c *Client) AuthorizedClusterOperations(ctx context.Context) (ops ACLOperations, known bool, err error) {
+	err = c.retry(ctx, func(try int) error {
+		n := c.anyNode(try)
+		req := kmsg.NewPtrDescribeClusterRequest()
+		req.IncludeClusterAuthorizedOperations = true
+		r, err := c.request(ctx, n, req)
+		if ErrorCodeOf(err) == kafka.UnsupportedVersion {
+			return nil
+		}
+		if err != nil {
+			return c.wrapError("DescribeCluster", n, err)
+		}
+		resp := r.(*kmsg.DescribeClusterResponse)
+		if resp.ErrorCode == 0 && resp.ClusterAuthorizedOperations != operationsOmitted {
+			ops, known = ACLOperations(uint32(resp.ClusterAuthorizedOperations)), true
+		}
+		return c.codeError("DescribeCluster", n, resp.ErrorCode, resp.ErrorMessage)
+	})
+	return ops, known, err
+}
+
+func deniesRead(errorCode int16, operations int32) bool {
+	return kafka.ErrorCode(errorCode).IsAuthorizationFailure() ||
+		errorCode == 0 && operations != operationsOmitted && !ACLOperations(operations).Has(aclOperationRead)
+}
+
+// GroupsWithoutRead returns the groups, existing or not, for which the broker says that this client lacks READ. They are sorted.
+func (c *Client) GroupsWithoutRead(ctx context.Context, groups []string) (denied []string, _ error) {
+	var mu sync.Mutex
+	failed := c.sendToCoordinators(ctx, groups, groupsPerRequest, func(ctx context.Context, n node, part []string) map[string]error {
+		// From version 6 (KIP-1043, 4.0), a group that does not exist is an error, and has no operations.
+		r, err := c.requestInRange(ctx, n, &kmsg.DescribeGroupsRequest{Groups: part, IncludeAuthorizedOperations: true}, 3, 5)
+		if err != nil {
+			return failAll(part, c.wrapError("DescribeGroups", n, err))
+		}
+		bad := map[string]error{}
+		mu.Lock()
+		defer mu.Unlock()
+		for _, g := range r.(*kmsg.DescribeGroupsResponse).Groups {
+			if deniesRead(g.ErrorCode, g.AuthorizedOperations) {
+				denied = append(denied, g.Group)
+			} else if g.ErrorCode != 0 {
+				bad[g.Group] = c.codeError("DescribeGroups", n, g.ErrorCode, nil)
+			}
+		}
+		return bad
+	})
+	for _, id := range groups {
+		switch err := failed[id]; {
+		case ErrorCodeOf(err).IsAuthorizationFailure(): // FindCoordinator was refused
+			denied = append(denied, id)
+		case err != nil:
+			return nil, c.groupError(err, id)
+		}
+	}
+	slices.Sort(denied)
+	return slices.Compact(denied), nil
+}
+
+// TopicsWithoutRead returns the topics for which the broker says that this client lacks READ. They are sorted.
+func (c *Client) TopicsWithoutRead(ctx context.Context, topics []string) (denied []string, _ error) {
+	req := &kmsg.MetadataRequest{IncludeTopicAuthorizedOperations: true, Topics: []kmsg.MetadataRequestTopic{}}
+	for _, t := range topics {
+		req.Topics = append(req.Topics, kmsg.MetadataRequestTopic{Topic: &t})
+	}
+	err := c.retry(ctx, func(try int) error {
+		n := c.anyNode(try)
+		r, err := c.requestInRange(ctx, n, req, 8, versionRangeOf(req.Key()).hi)
+		if err != nil {
+			return c.wrapError("Metadata", n, err)
+		}
+		for _, t := range r.(*kmsg.MetadataResponse).Topics {
+			if deniesRead(t.ErrorCode, t.AuthorizedOperations) {
+				denied = append(denied, stringOrEmpty(t.Topic))
+			}
+		}
+		return nil
+	})
+	slices.Sort(denied)
+	return denied, err
+}

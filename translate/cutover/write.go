@@ -1,0 +1,135 @@
+package cutover
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/disk"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/failover"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+var errActiveAgain = errors.New("the wave is no longer quiet")
+
+// write applies the plan. It returns false, without an error, if something changed just before and the move must wait again.
+func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, h *history) (isWritten bool, _ error) {
+	s := r.sessionFor(r.move.groupIDs())
+	defer s.Close()
+	p.SetDigest()
+	if p.Summary.ToCommit == 0 { // applying it would read nothing, and miss a commit during the quiet period
+		v, err := r.verify(waiting, p, nil)
+		if err != nil {
+			return false, err
+		}
+		if groups, reason := r.changedOffsets(p, v, nil); len(groups) > 0 {
+			r.report(Event{Kind: EventWaiting, Waits: []Wait{{Kind: WaitRefusal, Names: sortedSet(groups), Detail: reason}}})
+			return false, nil
+		}
+	}
+	e := failover.Executor{Session: s, JournalPath: r.freeJournalPath(), BeforeWrite: r.BeforeWrite,
+		Options: apply.Options{Tool: r.Planning.Tool, IdleCheckDuration: -1, Now: r.Now, Sleep: r.Sleep, Progress: s.Progress}}
+	e.Confirm = func(_ context.Context, question string, to plan.Cluster) error {
+		if err := r.confirm(waiting, question, to, h); err != nil {
+			return err
+		}
+		r.move.Journals = append(r.move.Journals, filepath.Base(e.JournalPath)) // before the write, so that a kill cannot lose it
+		return r.save()
+	}
+	if err := disk.WriteAtomic(r.Store.movePath(r.wave, planSuffix), p.Write); err != nil {
+		return false, problem.Errorf(problem.WriteRefused, "saving the plan: %w; free some space, then run the same command again", err)
+	}
+	r.move.Times.Confirmed = r.Now().UTC()
+	result, err := e.Apply(ctx, p)
+	r.move.Journals = slices.DeleteFunc(r.move.Journals, func(name string) bool {
+		info, err := os.Stat(filepath.Join(r.Store.Dir, name))
+		return errors.Is(err, os.ErrNotExist) || err == nil && info.Size() == 0
+	})
+	switch {
+	case errors.Is(err, errActiveAgain):
+		return false, nil
+	case result == nil || result.Outcome == nil:
+		return false, problem.Wrap(cmp.Or(problem.KindOf(err), problem.Incomplete), err)
+	case result.Outcome.Result == apply.ResultDone && err == nil:
+		r.recordWrite(p, h.last)
+		return true, r.save()
+	}
+	if changed, ok := changedGroups(result.Outcome); ok {
+		r.report(Event{Kind: EventWaiting, Waits: []Wait{changed}})
+		return false, nil
+	}
+	r.report(Event{Kind: EventRefused, Outcome: result.Outcome})
+	if result.Outcome.Wrote {
+		return false, problem.Errorf(problem.PartialWrite, "only some offsets were written; do not start the consumers on %q yet", r.toInfo.Alias)
+	}
+	return false, problem.Errorf(problem.WriteRefused, "no offset was written")
+}
+
+// confirm asks the operator, who may take minutes, and so observes the wave once more afterwards.
+func (r *runner) confirm(ctx context.Context, question string, to plan.Cluster, h *history) error {
+	if r.Confirm == nil {
+		return nil
+	}
+	if err := r.Confirm(ctx, question, to); err != nil {
+		return err
+	}
+	r.move.Times.Confirmed = r.Now().UTC()
+	if isStill, _ := r.observe(ctx, h); !isStill { // the next observation reports a failed read
+		return errActiveAgain
+	}
+	return nil
+}
+
+func (r *runner) freeJournalPath() string {
+	path := r.Store.movePath(r.wave, "journal")
+	for n := 2; ; n++ {
+		if _, err := os.Lstat(path); err != nil {
+			return path
+		}
+		path = r.Store.movePath(r.wave, fmt.Sprintf("%d.journal", n))
+	}
+}
+
+// changedGroups returns the groups that apply refused because they changed after the plan was made, if that is all that went wrong.
+func changedGroups(out *apply.Outcome) (_ Wait, ok bool) {
+	w := Wait{Kind: WaitRefusal}
+	for _, g := range out.Groups {
+		switch g.Code {
+		case plan.CodeGroupActiveOnTarget, plan.CodePlanStale, plan.CodeCommitsWithoutMembers:
+			w.Names, w.Detail = append(w.Names, g.Group), cmp.Or(w.Detail, g.Reason)
+		case 0, plan.CodePartlyApplied:
+		default:
+			return w, false
+		}
+	}
+	return w, len(w.Names) > 0 && !out.Wrote
+}
+
+func (r *runner) recordWrite(p *plan.Plan, o *observation) {
+	m := r.move
+	m.Times.Written, m.PlanDigest, m.Offsets = r.Now().UTC(), p.Digest, totalOffsets(p)
+	m.MayMissEarlyWrites = r.from == nil || r.isAccepted(AcceptTargetWrites)
+	if lag := unreplicated(p); lag.Records > 0 {
+		m.accept(Obstacle{ID: AcceptLag, Title: "Records were not replicated", Topics: lag.Names, IsAcceptable: true,
+			Cause: finding.CountWithNoun(int(lag.Records), "record") + " had not reached the target"})
+	}
+	if r.from != nil && m.MayMissEarlyWrites {
+		m.accept(Obstacle{ID: AcceptTargetWrites, Title: "The target logs need not stand still", Cause: "they were not watched", IsAcceptable: true})
+	}
+	for i := range m.Topics {
+		t := &m.Topics[i]
+		t.SourceEnds, t.TargetEnds = o.from.ends[t.Topic], o.to.ends[t.TargetTopic]
+	}
+	for _, g := range p.Groups {
+		if i, found := m.findGroup(g.Group); found {
+			m.Groups[i].Offsets = sumOffsets(g)
+		}
+	}
+}
