@@ -59,6 +59,23 @@ func TestFreshCheckpointsDoNotHideStoppedOffsetSync(t *testing.T) {
 	}
 }
 
+func TestDuplicatesAreNotPendingWithOffsetSyncDisabled(t *testing.T) {
+	for otherWriter, want := range map[bool]finding.FailoverOutcome{false: finding.OutcomeDuplicates, true: finding.OutcomePending} {
+		s := busyFlow(mm2.V(3, 9, 1))
+		s.Props += "a->b.sync.group.offsets.enabled = false\n"
+		s.NoSync = true
+		first := keepBusy(s, 3)
+		s.NoSync = !otherWriter
+		keepBusy(s, 1)
+		s.NoSync = true
+		second := keepBusy(s, 2)
+		second.Previous = first
+		if r, _ := Run(second, Options{}); r.Summary.Outcome != want {
+			t.Errorf("another writer %v: %s, want %s: %s", otherWriter, r.Summary.Outcome, want, r.Summary.Text)
+		}
+	}
+}
+
 func TestJustStoppedFlowIsUnknown(t *testing.T) {
 	s := busyFlow(mm2.V(3, 9, 1))
 	s.Halted = s.Now

@@ -135,7 +135,7 @@ func (row GroupPartition) checkTargetOffset(sourceOffset int64, target snapshot.
 		return out
 	}
 	out.DuplicatesAfterSync = out.Duplicates
-	if due := row.pendingCommit(sourceOffset); due > targetOffset {
+	if due := row.pendingCommit(sourceOffset); due > targetOffset && !row.isLeftUncommitted(targetOffset) {
 		out.DuplicatesAfterSync = bounds.duplicatesIfResumedAt(due)
 	}
 	switch {
@@ -188,6 +188,16 @@ func (row GroupPartition) pendingCommit(sourceOffset int64) int64 {
 		at = max(at, tr.TargetOffset)
 	}
 	return at
+}
+
+// isLeftUncommitted reports whether nothing commits the group's offset on the target: group offset sync is disabled, and two snapshots
+// show that no other writer, such as follow, moves the offset.
+func (row GroupPartition) isLeftUncommitted(targetOffset int64) bool {
+	if row.Flow.IsGroupOffsetSyncOn() != No {
+		return false
+	}
+	earlier, exists := row.InPreviousSnapshot()
+	return exists && earlier.TargetOffset().ValueOr(-1) == targetOffset
 }
 
 func (row GroupPartition) failoverOfActiveGroup() FailoverPrediction {
