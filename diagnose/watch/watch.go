@@ -32,7 +32,7 @@ type Config struct {
 
 // Status is the outcome of the latest round. It is never modified, so that requests can read it while the next round runs.
 type Status struct {
-	Report      *finding.Report // without flows if Err is set
+	Report      *finding.Report // without partitions; without flows if Err is set
 	Err         error           // why there is no diagnosis
 	ReloadErr   error           // why the changed configuration is not in use
 	FinishedAt  time.Time
@@ -102,6 +102,7 @@ func (w *Watcher) round(ctx context.Context) *Status {
 		var result *diagnose.Result
 		if result, status.Err = w.series.Next(ctx, w.session); status.Err == nil {
 			status.Report = result.Report
+			status.Report.Partitions = nil // nothing that is served shows them, and they take most of a report's memory
 			w.lag.refine(status.Report.Lag, result.Snapshot.TakenAt)
 			w.session.ReadPodLogs = status.Report.Summary.Verdict != finding.VerdictHealthy // they only explain faults, and are large
 		}

@@ -104,7 +104,8 @@ func (c *Client) ReadConsumerOffsetsTopicFrom(ctx context.Context, groups []stri
 			mu.Unlock()
 		}
 		if err == nil && first < ext[1].Offset {
-			_, err = c.ReadPartition(ctx, offsetsTopic, p, first, ext[1].Offset, ReadOptions{ReadCommitted: true}, func(r *kafka.Record) error {
+			o := ReadOptions{ReadCommitted: true, MaxBytes: 2 * defaultFetch / maxParallel} // each concurrent read holds a response
+			_, err = c.ReadPartition(ctx, offsetsTopic, p, first, ext[1].Offset, o, func(r *kafka.Record) error {
 				mu.Lock()
 				defer mu.Unlock()
 				if read += int64(len(r.Key) + len(r.Value)); read > maxBytes {
