@@ -85,7 +85,8 @@ func (o *cutoverRunOptions) checkFlags(name string) error {
 	case o.StateIn != "" && !o.SourceLost:
 		return usageError("--state is for a lost source: add --source-lost")
 	case o.Reverse && o.SourceLost:
-		return usageError("--reverse reads both clusters; if the one that the wave runs on is lost, use translate --source-lost with the opposite flow")
+		return usageError("--reverse reads both clusters; if the one that the wave runs on is lost, " +
+			"use translate --source-lost with the opposite flow")
 	}
 	return cmp.Or(cutover.CheckName(name), o.checkCanConfirm(o.streams))
 }

@@ -145,7 +145,8 @@ func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
 	case cutover.EventQuiet:
 		c.printQuiet(w, e, m)
 	case cutover.EventWritten:
-		w.ok(stepOffsets, "%d written to %q and read back, %d already correct", m.Offsets.Written, m.To.Alias, m.Offsets.Partitions-m.Offsets.Written)
+		w.ok(stepOffsets, "%d written to %q and read back, %d already correct",
+			m.Offsets.Written, m.To.Alias, m.Offsets.Partitions-m.Offsets.Written)
 		w.line("YOU", term.StyleWarning, stepResume, "Start your consumers now on %q, then the producers.%s", m.To.Alias, c.describeRenamed(m))
 		c.shown = map[cutover.WaitKind]shownWait{}
 	case cutover.EventIncident:
@@ -175,7 +176,8 @@ func (c *Checklist) printCheck(w stepWriter, e cutover.Event, m *cutover.Move) {
 	w.ok(stepCheck, "%s", text)
 	if e.Readiness != nil && c.IsDryRun {
 		x := e.Readiness.Offsets
-		w.line("plan", term.StylePlain, stepOffsets, "right now: %d to set, %d already correct; %s", x.Written, x.Partitions-x.Written, describeCounts(x))
+		w.line("plan", term.StylePlain, stepOffsets, "right now: %d to set, %d already correct; %s",
+			x.Written, x.Partitions-x.Written, describeCounts(x))
 	}
 	if e.Readiness != nil {
 		for _, note := range e.Readiness.Notes {
@@ -208,8 +210,8 @@ func (c *Checklist) printQuiet(w stepWriter, e cutover.Event, m *cutover.Move) {
 		}
 		w.line(status, style, stepReplication, "%s", describeUnreplicated(e.Offsets))
 	}
-	w.line("plan", term.StylePlain, stepOffsets, "%d to set, %d already correct; %s", e.Offsets.Written, e.Offsets.Partitions-e.Offsets.Written,
-		describeCounts(e.Offsets))
+	w.line("plan", term.StylePlain, stepOffsets, "%d to set, %d already correct; %s",
+		e.Offsets.Written, e.Offsets.Partitions-e.Offsets.Written, describeCounts(e.Offsets))
 }
 
 // describeWait returns "YOU" if people must act, and "wait" otherwise.
@@ -232,8 +234,8 @@ func (c *Checklist) describeWait(w cutover.Wait, m *cutover.Move) (status, text 
 	case cutover.WaitTargetConsumers:
 		return "YOU", fmt.Sprintf("Stop the consumers on %q: their offsets are not set yet. With members: %s%s", to, names, member)
 	case cutover.WaitTargetRecords:
-		return "wait", fmt.Sprintf("Records still arrive on %q: %s. Unless MirrorMaker 2 is catching up, stop the producers there, or add --accept %s.",
-			to, names, cutover.AcceptTargetWrites)
+		return "wait", fmt.Sprintf("Records still arrive on %q: %s. Unless MirrorMaker 2 is catching up, stop the producers there, "+
+			"or add --accept %s.", to, names, cutover.AcceptTargetWrites)
 	case cutover.WaitLag:
 		return "wait", fmt.Sprintf("MirrorMaker 2 has yet to replicate %s: %s. If this does not shrink, mm2doctor diagnose shows why; "+
 			"--accept %s goes on without them.", count(int(w.Records), "record"), names, cutover.AcceptLag)

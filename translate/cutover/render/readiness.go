@@ -82,7 +82,8 @@ func writeVerdict(out *layout.FieldWriter, x *cutover.Readiness) {
 	case cutover.Ready:
 		out.Headline("READY", term.StyleSuccess, describeSet(x.Set)+" can move "+way)
 	case cutover.NotReady:
-		out.Headline("NOT READY", term.StyleError, fmt.Sprintf("%s to moving %s %s", count(len(x.Obstacles), "obstacle"), count(len(x.Groups), "group"), way))
+		out.Headline("NOT READY", term.StyleError,
+			fmt.Sprintf("%s to moving %s %s", count(len(x.Obstacles), "obstacle"), count(len(x.Groups), "group"), way))
 	default:
 		out.Headline("UNKNOWN", term.StyleUnknown, "the move "+way+" could not be checked")
 	}
@@ -97,7 +98,8 @@ func writeObstacle(out *layout.FieldWriter, number int, x *cutover.Obstacle, o O
 	out.Fix(&x.Fix)
 	switch {
 	case x.IsFailoverOnly:
-		out.Field(layout.Field{Label: "or", Text: "add --accept " + x.ID + ": cutover sets the offsets itself, so this matters only if the source is lost before"})
+		out.Field(layout.Field{Label: "or", Text: "add --accept " + x.ID +
+			": cutover sets the offsets itself, so this matters only if the source is lost before"})
 	case x.IsAcceptable:
 		out.Field(layout.Field{Label: "or", Text: "add --accept " + x.ID + " to move despite it; the report records that"})
 	}

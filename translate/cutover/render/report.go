@@ -140,11 +140,13 @@ func describeCluster(c plan.Cluster) string {
 func originFields(m *cutover.Move) []layout.Field {
 	fields := []layout.Field{{Label: "from", Text: describeCluster(m.From)}, {Label: "to", Text: describeCluster(m.To)}}
 	for _, run := range m.Runs {
-		fields = append(fields, layout.Field{Label: "run by", Text: fmt.Sprintf("%s at %s, with %s %s", run.Operator, formatTime(run.Time), run.Tool.Name, run.Tool.Version)})
+		fields = append(fields, layout.Field{Label: "run by",
+			Text: fmt.Sprintf("%s at %s, with %s %s", run.Operator, formatTime(run.Time), run.Tool.Name, run.Tool.Version)})
 	}
 	if m.IsWritten() {
-		fields = append(fields, layout.Field{Label: "offsets", Text: fmt.Sprintf("%d written and read back, %d already correct; %s. The counts come from plan %s; "+
-			"the applications were not audited.", m.Offsets.Written, m.Offsets.Partitions-m.Offsets.Written, describeCounts(m.Offsets), m.PlanDigest)})
+		fields = append(fields, layout.Field{Label: "offsets", Text: fmt.Sprintf(
+			"%d written and read back, %d already correct; %s. The counts come from plan %s; the applications were not audited.",
+			m.Offsets.Written, m.Offsets.Partitions-m.Offsets.Written, describeCounts(m.Offsets), m.PlanDigest)})
 	}
 	return fields
 }
@@ -158,8 +160,8 @@ func outcomeFields(m *cutover.Move, o Options) (fields []layout.Field) {
 		add("warning", m.Incidents[i].Time.Format("15:04:05Z ")+describeIncident(&m.Incidents[i], m, o))
 	}
 	if downtime, isKnown := m.Downtime(); isKnown {
-		add("downtime", formatDuration(downtime)+fmt.Sprintf(", the longest that a group was seen on neither cluster; %s of it from the quiet period's "+
-			"start to the write", formatDuration(m.Times.Written.Sub(m.Times.Replicated))))
+		add("downtime", fmt.Sprintf("%s, the longest that a group was seen on neither cluster; %s of it from the quiet period's "+
+			"start to the write", formatDuration(downtime), formatDuration(m.Times.Written.Sub(m.Times.Replicated))))
 	} else if m.IsFinished() {
 		add("downtime", "unknown: no group was seen both before and after the move")
 	}
@@ -205,20 +207,23 @@ func (r *Report) nextFields(w *cutover.Wave) (fields []layout.Field) {
 	}
 	switch {
 	case !m.IsWritten():
-		return []layout.Field{{Label: "next", Text: fmt.Sprintf("To go on, run the same command again. To give up, restart the applications on %q%s.",
-			m.From.Alias, map[bool]string{true: ", and delete the wave's files"}[len(w.Moves) == 1 && len(m.Journals) == 0])}}
+		text := fmt.Sprintf("To go on, run the same command again. To give up, restart the applications on %q", m.From.Alias)
+		if len(w.Moves) == 1 && len(m.Journals) == 0 {
+			text += ", and delete the wave's files"
+		}
+		return []layout.Field{{Label: "next", Text: text + "."}}
 	case !m.IsFinished() && m.HasTrouble():
 		fields = []layout.Field{{Label: "next", Text: "Resolve the warnings. Then this goes on:", Command: r.RunCommand(w.Name, same...)}}
 	case !m.IsFinished():
-		fields = []layout.Field{{Label: "next", Text: fmt.Sprintf("Start the consumers on %q. This watches them resume, and completes the report:", m.To.Alias),
-			Command: r.RunCommand(w.Name, same...)}}
+		fields = []layout.Field{{Label: "next", Command: r.RunCommand(w.Name, same...),
+			Text: fmt.Sprintf("Start the consumers on %q. This watches them resume, and completes the report:", m.To.Alias)}}
 	}
 	if m.From.Lost {
-		fields = append(fields, layout.Field{Label: "lost", Text: fmt.Sprintf("Stop MirrorMaker 2 now. When %q returns, mm2doctor compare --export FILE "+
-			"saves the records that were not replicated.", m.From.Alias)})
+		fields = append(fields, layout.Field{Label: "lost", Text: fmt.Sprintf("Stop MirrorMaker 2 now. When %q returns, "+
+			"mm2doctor compare --export FILE saves the records that were not replicated.", m.From.Alias)})
 	}
-	return append(fields, layout.Field{Label: "way back", Text: fmt.Sprintf("to %q, with what was produced on %q since:", m.From.Alias, m.To.Alias),
-		Command: r.RunCommand(w.Name, opposite...)})
+	return append(fields, layout.Field{Label: "way back", Command: r.RunCommand(w.Name, opposite...),
+		Text: fmt.Sprintf("to %q, with what was produced on %q since:", m.From.Alias, m.To.Alias)})
 }
 
 func describeUnreplicated(x *cutover.Offsets) string {
@@ -231,13 +236,14 @@ func describeUnreplicated(x *cutover.Offsets) string {
 func describeIncident(x *cutover.Incident, m *cutover.Move, o Options) string {
 	switch names := o.names(x.Names); x.Kind {
 	case cutover.LateRecords:
-		return fmt.Sprintf("Records were written on %q after the pause: %s. Consumers on %q get them only while MirrorMaker 2 replicates these topics.",
-			m.From.Alias, names, m.To.Alias)
+		return fmt.Sprintf("Records were written on %q after the pause: %s. "+
+			"Consumers on %q get them only while MirrorMaker 2 replicates these topics.", m.From.Alias, names, m.To.Alias)
 	case cutover.LateConsumers:
-		return fmt.Sprintf("Consumers ran on %q again: %s. Stop them: what they consume is consumed again on %q.", m.From.Alias, names, m.To.Alias)
+		return fmt.Sprintf("Consumers ran on %q again: %s. Stop them: what they consume is consumed again on %q.",
+			m.From.Alias, names, m.To.Alias)
 	default:
-		return fmt.Sprintf("Offsets on %q have changed: %s (%s). Do not start these groups before mm2doctor translate --apply has set them again.",
-			m.To.Alias, names, x.Detail)
+		return fmt.Sprintf("Offsets on %q have changed: %s (%s). "+
+			"Do not start these groups before mm2doctor translate --apply has set them again.", m.To.Alias, names, x.Detail)
 	}
 }
 
@@ -301,7 +307,8 @@ func stepTable(title string, m *cutover.Move) layout.Section {
 	for _, step := range []struct {
 		name string
 		at   time.Time
-	}{{"started", t.Started}, {"checked", t.Checked}, {"last record seen on the source", t.LastRecord}, {"last consumer seen on the source", t.LastConsumer},
+	}{{"started", t.Started}, {"checked", t.Checked},
+		{"last record seen on the source", t.LastRecord}, {"last consumer seen on the source", t.LastConsumer},
 		{"quiet period began", t.Replicated}, {"confirmed", t.Confirmed}, {"offsets written and read back", t.Written},
 		{"last group resumed", resumed}, {"finished", t.Finished}} {
 		row := []string{step.name, "not observed", ""}
@@ -314,7 +321,8 @@ func stepTable(title string, m *cutover.Move) layout.Section {
 }
 
 func groupTable(title string, m *cutover.Move) layout.Section {
-	s := layout.Section{Title: title + ": groups", Columns: []string{"group", "resumed", "downtime", "offsets", "duplicates", "skipped", "evidence"}}
+	s := layout.Section{Title: title + ": groups",
+		Columns: []string{"group", "resumed", "downtime", "offsets", "duplicates", "skipped", "evidence"}}
 	for _, g := range m.Groups {
 		row := []string{g.ID, "not observed", "unknown", "not set", "", "", ""}
 		if !g.Resumed.IsZero() {

@@ -22,9 +22,11 @@ func WriteStatus(w io.Writer, s *cutover.Status, o Options) error {
 	out := layout.NewFieldWriter(o.Screen)
 	word, style, text := statusVerdict(s)
 	out.Headline(word, style, text)
-	table := &term.Table{Columns: []term.Column{{Title: "wave"}, {Title: "group", Shrinkable: true}, {Title: "state"}, {Title: "since", Optional: true}}}
+	table := &term.Table{Columns: []term.Column{{Title: "wave"}, {Title: "group", Shrinkable: true}, {Title: "state"},
+		{Title: "since", Optional: true}}}
 	if s.IsLive {
-		table.Columns = append(table.Columns, term.Column{Title: "members on source", IsNumeric: true}, term.Column{Title: "on target", IsNumeric: true})
+		table.Columns = append(table.Columns,
+			term.Column{Title: "members on source", IsNumeric: true}, term.Column{Title: "on target", IsNumeric: true})
 	}
 	for _, g := range s.Groups {
 		row := []string{cmp.Or(g.Wave, "-"), g.Group, labelOf(g.State), "-", formatMembers(g.SourceMembers), formatMembers(g.TargetMembers)}
@@ -43,10 +45,12 @@ func WriteStatus(w io.Writer, s *cutover.Status, o Options) error {
 		out.Field(layout.Field{Label: "unknown", Text: reason})
 	}
 	if s.HasMisplacedGroup() {
-		out.Field(layout.Field{Label: "fix", Text: "Stop each group on the cluster where it does not belong: a moved group on the source, any other on the target."})
+		out.Field(layout.Field{Label: "fix",
+			Text: "Stop each group on the cluster where it does not belong: a moved group on the source, any other on the target."})
 	}
 	if !s.IsLive {
-		out.Field(layout.Field{Label: "note", Text: "This is what the waves recorded. Add the configuration to see where groups run now, and those in no wave."})
+		out.Field(layout.Field{Label: "note",
+			Text: "This is what the waves recorded. Add the configuration to see where groups run now, and those in no wave."})
 	}
 	if out.IsLong() {
 		out.Headline(word, style, text)
