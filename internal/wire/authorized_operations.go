@@ -1,7 +1,9 @@
 package wire
 
 import (
+	"cmp"
 	"context"
+	"errors"
 	"math"
 	"slices"
 	"sync"
@@ -47,6 +49,9 @@ func (c *Client) AuthorizedClusterOperations(ctx context.Context) (ops ACLOperat
 	return ops, known, err
 }
 
+// errNoOperations keeps a broker's silence from being taken for permission.
+var errNoOperations = errors.New("the broker does not report authorized operations")
+
 func deniesRead(errorCode int16, operations int32) bool {
 	return kafka.ErrorCode(errorCode).IsAuthorizationFailure() ||
 		errorCode == 0 && operations != operationsOmitted && !ACLOperations(operations).Has(aclOperationRead)
@@ -55,6 +60,7 @@ func deniesRead(errorCode int16, operations int32) bool {
 // GroupsWithoutRead returns the groups, existing or not, for which the broker says that this client lacks READ. They are sorted.
 func (c *Client) GroupsWithoutRead(ctx context.Context, groups []string) (denied []string, _ error) {
 	var mu sync.Mutex
+	var omitted error
 	failed := c.sendToCoordinators(ctx, groups, groupsPerRequest, func(ctx context.Context, n node, part []string) map[string]error {
 		// From version 6 (KIP-1043, 4.0), a group that does not exist is an error, and has no operations.
 		r, err := c.requestInRange(ctx, n, &kmsg.DescribeGroupsRequest{Groups: part, IncludeAuthorizedOperations: true}, 3, 5)
@@ -69,6 +75,8 @@ func (c *Client) GroupsWithoutRead(ctx context.Context, groups []string) (denied
 				denied = append(denied, g.Group)
 			} else if g.ErrorCode != 0 {
 				bad[g.Group] = c.codeError("DescribeGroups", n, g.ErrorCode, nil)
+			} else if g.AuthorizedOperations == operationsOmitted {
+				omitted = errNoOperations
 			}
 		}
 		return bad
@@ -82,7 +90,7 @@ func (c *Client) GroupsWithoutRead(ctx context.Context, groups []string) (denied
 		}
 	}
 	slices.Sort(denied)
-	return slices.Compact(denied), nil
+	return slices.Compact(denied), omitted
 }
 
 // TopicsWithoutRead returns the topics for which the broker says that this client lacks READ. They are sorted.
@@ -91,6 +99,7 @@ func (c *Client) TopicsWithoutRead(ctx context.Context, topics []string) (denied
 	for _, t := range topics {
 		req.Topics = append(req.Topics, kmsg.MetadataRequestTopic{Topic: &t})
 	}
+	var omitted error
 	err := c.retry(ctx, func(try int) error {
 		n := c.anyNode(try)
 		r, err := c.requestInRange(ctx, n, req, 8, versionRangeOf(req.Key()).hi)
@@ -100,10 +109,12 @@ func (c *Client) TopicsWithoutRead(ctx context.Context, topics []string) (denied
 		for _, t := range r.(*kmsg.MetadataResponse).Topics {
 			if deniesRead(t.ErrorCode, t.AuthorizedOperations) {
 				denied = append(denied, stringOrEmpty(t.Topic))
+			} else if t.ErrorCode == 0 && t.AuthorizedOperations == operationsOmitted {
+				omitted = errNoOperations
 			}
 		}
 		return nil
 	})
 	slices.Sort(denied)
-	return denied, err
+	return denied, cmp.Or(err, omitted)
 }

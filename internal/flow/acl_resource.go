@@ -1,0 +1,46 @@
+package flow
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// ByResource returns a function that gives an authorizer with only the ACLs that match an operation's resource. For that resource it
+// decides the same, without going through all ACLs of the cluster.
+func (authorizer Authorizer) ByResource() func(ACLOperation) Authorizer {
+	byName := map[string][]snapshot.Acl{}
+	for _, a := range authorizer.rules {
+		byName[a.Name] = append(byName[a.Name], a)
+	}
+	known := map[ACLOperation]Authorizer{}
+	return func(r ACLOperation) Authorizer {
+		narrow, ok := known[r]
+		if ok {
+			return narrow
+		}
+		narrow = authorizer
+		narrow.rules = slices.Clone(byName["*"])
+		for n := range len(r.Name) + 1 {
+			if prefix := r.Name[:n]; prefix != "*" {
+				narrow.rules = append(narrow.rules, byName[prefix]...)
+			}
+		}
+		narrow.rules = slices.DeleteFunc(narrow.rules, func(a snapshot.Acl) bool { return !matchesResource(a, r) })
+		known[r] = narrow
+		return narrow
+	}
+}
+
+func (authorizer Authorizer) ACLs() []snapshot.Acl { return authorizer.rules }
+
+// DependsOnHost reports whether an ACL for one host keeps Authorize from deciding.
+func (authorizer Authorizer) DependsOnHost(principal string, r ACLOperation) bool {
+	return authorizer.Authorize(principal, r) == aclUndecided
+}
+
+// HidesSetting reports whether a broker setting is set to a value that the broker withholds. Kafka does so with every key that its own
+// configuration does not define (KIP-226, 1.1), and thus with super.users and allow.everyone.if.no.acl.found.
+func (c *Cluster) HidesSetting(key string) bool {
+	return LookupConfigEntry(c.Settings(), key).ValueOr(snapshot.ConfigEntry{}).Hidden
+}
