@@ -38,8 +38,8 @@ exits 0 if the problem was detected. demo SCENARIO exits with the exit code of d
 the clusters running for up to an hour, and prints commands to try on them.
 
 demo cutover instead moves a wave of consumers between two healthy clusters, and plays their applications.`,
-		Example: "  mm2doctor demo\n  mm2doctor demo --list\n  mm2doctor demo negative-lag --tree\n  mm2doctor demo negative-lag --fixed\n  mm2doctor demo negative-lag --keep" +
-			"\n  mm2doctor demo cutover",
+		Example: "  mm2doctor demo\n  mm2doctor demo --list\n  mm2doctor demo negative-lag --tree\n" +
+			"  mm2doctor demo negative-lag --fixed\n  mm2doctor demo negative-lag --keep\n  mm2doctor demo cutover",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) > 1 {
 				return usageError("demo takes one scenario; see mm2doctor demo --list")
@@ -174,18 +174,31 @@ func keepRunning(ctx context.Context, o *demoOptions, s demo.Scenario, p *demo.C
 	defer stop()
 	file := filepath.Base(p.PropertiesPath)
 	line := func(args ...string) { fmt.Fprintln(o.streams.Out, "  "+shellLine(args)) }
-	fmt.Fprintf(o.streams.Out, "Two demo clusters are running until you press Ctrl+C, for up to an hour.\n%s: %s.\n\nIn another terminal:\n", s.Name, s.Symptom)
+	fmt.Fprintf(o.streams.Out, "Two demo clusters are running until you press Ctrl+C, for up to an hour.\n%s: %s.\n\nIn another terminal:\n",
+		s.Name, s.Symptom)
 	me := executableName()
 	line("cd", filepath.Dir(p.PropertiesPath))
 	line(append([]string{me, "diagnose", file}, s.DiagnoseArgs(o.Fixed)...)...)
 	line(me, "watch", file, "--listen", "127.0.0.1:9464")
 	line(me, "translate", file)
 	line(me, "records", "checkpoints", file)
-	if o.Fixed || s.ExpectedFindingCode == "" {
-		return p.EmitHeartbeats(ctx)
+	if !o.Fixed && s.ExpectedFindingCode != "" {
+		line(me, "explain", s.ExpectedFindingCode)
 	}
-	line(me, "explain", s.ExpectedFindingCode)
-	return p.EmitHeartbeats(ctx)
+	if s.Name == healthyScenario {
+		line(me, "cutover", "check", file)
+		fmt.Fprintln(o.streams.Out, "\nWhen cutover run in that directory asks you to stop or start consumers, the demo does it for you.")
+	} else { // a fault may be an obstacle that nobody can remove from these clusters
+		fmt.Fprintln(o.streams.Out, "\nTo try cutover, start healthy clusters instead:", shellLine([]string{me}), "demo healthy --keep")
+	}
+	played := make(chan error, 1)
+	go func() {
+		defer stop()
+		played <- o.playConsumers(ctx, p)
+	}()
+	err := p.EmitHeartbeats(ctx)
+	stop()
+	return cmp.Or(<-played, err)
 }
 
 // executableName returns "mm2doctor" if that is on the PATH, and otherwise the path of the running binary.

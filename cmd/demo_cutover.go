@@ -7,20 +7,24 @@ import (
 	"os"
 	"path/filepath"
 	"slices"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/demo"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 )
 
-const cutoverDemoName = "cutover"
+const (
+	cutoverDemoName = "cutover"
+	healthyScenario = "healthy"
+)
 
 // cutover moves all groups of the healthy demo clusters in one wave.
 func (o *demoOptions) cutover(ctx context.Context) error {
 	if o.Fixed || o.Keep || len(o.Args) > 0 {
 		return usageError("demo cutover takes no flags; to try cutover yourself, start the clusters with mm2doctor demo healthy --keep")
 	}
-	p, err := demo.StartScenario(ctx, "healthy", false)
+	p, err := demo.StartScenario(ctx, healthyScenario, false)
 	if err != nil {
 		return problem.Errorf(problem.Incomplete, "starting the embedded brokers: %w", err)
 	}
@@ -71,4 +75,42 @@ func (o *demoOptions) moveWave(ctx context.Context, p *demo.ClusterPair, file st
 		return problem.Wrap(problem.Incomplete, failure)
 	}
 	return err
+}
+
+// playConsumers follows the files of the waves until ctx ends. The demo's consumers are no processes that a user could stop or start, so
+// a wave would wait for them forever.
+func (o *demoOptions) playConsumers(ctx context.Context, p *demo.ClusterPair) error {
+	store := cutover.Store{Dir: filepath.Join(filepath.Dir(p.PropertiesPath), defaultWaveDir)}
+	isStopped := map[string]bool{}
+	play := func(m *cutover.Move, id string) error {
+		if m.IsWritten() {
+			if !isStopped[id] {
+				return nil
+			}
+			delete(isStopped, id)
+			fmt.Fprintf(o.streams.Out, "Starting the consumer of %s on %q.\n", id, m.To.Alias)
+			return p.StartConsumer(ctx, demo.SideOf(m.To.Alias), id)
+		}
+		if isRunning, err := p.HasConsumers(ctx, demo.SideOf(m.From.Alias), id); !isRunning {
+			return err
+		}
+		isStopped[id] = true
+		fmt.Fprintf(o.streams.Out, "Stopping the consumer of %s on %q.\n", id, m.From.Alias)
+		return p.StopConsumers(ctx, demo.SideOf(m.From.Alias), id)
+	}
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(2 * time.Second):
+		}
+		waves, _ := store.Waves() // cutover itself reports a file that it cannot read
+		for _, w := range waves {
+			for _, g := range w.LastMove().Groups {
+				if err := play(w.LastMove(), g.ID); err != nil && ctx.Err() == nil {
+					return problem.Wrap(problem.Incomplete, err)
+				}
+			}
+		}
+	}
 }

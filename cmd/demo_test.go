@@ -3,6 +3,7 @@ package cmd
 import (
 	"bufio"
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"os"
@@ -107,6 +108,31 @@ func demoReportOf(t *testing.T, args ...string) (demoReport, int) {
 // inconclusiveScenario is the scenario in which a single snapshot cannot show whether records would be skipped, because the group may have
 // been rewound on purpose.
 const inconclusiveScenario = "target-ahead-of-checkpoint"
+
+// The run that cutover check suggests ends, although g-active has a consumer that only the demo can stop.
+func TestDemoKeepCutover(t *testing.T) {
+	t.Parallel()
+	c := exec.Command("mm2doctor", "demo", "healthy", "--keep")
+	out, err := c.StdoutPipe()
+	if err = cmp.Or(err, c.Start()); err != nil {
+		t.Fatal(err)
+	}
+	defer c.Wait()
+	defer c.Process.Signal(os.Interrupt)
+	var cd, check string
+	for r := bufio.NewScanner(out); check == "" && r.Scan(); {
+		if line := r.Text(); strings.HasPrefix(line, "  cd ") {
+			cd = line
+		} else if strings.Contains(line, "cutover check") {
+			check = line
+		}
+	}
+	script := cd + " && $(" + check + " | grep -o 'mm2doctor cutover run.*') --yes --quiet-period 200ms --deadline 2m"
+	b, err := exec.Command("sh", "-c", script).CombinedOutput()
+	if err != nil || !strings.Contains(string(b), "MOVED") {
+		t.Errorf("%s: %v\n%s", script, err, b)
+	}
+}
 
 // With --keep, the printed commands work against the running clusters, MirrorMaker 2 keeps writing heartbeats, and an interrupt cleans up.
 func TestDemoKeep(t *testing.T) {
