@@ -109,7 +109,8 @@ func demoReportOf(t *testing.T, args ...string) (demoReport, int) {
 // been rewound on purpose.
 const inconclusiveScenario = "target-ahead-of-checkpoint"
 
-// The run that cutover check suggests ends, although g-active has a consumer that only the demo can stop.
+// The run that cutover check suggests ends, although g-active has a consumer that only the demo can stop. So does the way
+// back, on which g-late-head has committed past a transaction marker.
 func TestDemoKeepCutover(t *testing.T) {
 	t.Parallel()
 	c := exec.Command("mm2doctor", "demo", "healthy", "--keep")
@@ -127,7 +128,8 @@ func TestDemoKeepCutover(t *testing.T) {
 			check = line
 		}
 	}
-	script := cd + " && $(" + check + " | grep -o 'mm2doctor cutover run.*') --yes --quiet-period 200ms --deadline 2m"
+	script := cd + " && $(" + check + " | grep -o 'mm2doctor cutover run.*') --yes --quiet-period 200ms --deadline 2m" +
+		" && mm2doctor cutover run wave-1 mm2.properties --reverse --yes --quiet-period 200ms --deadline 2m"
 	b, err := exec.Command("sh", "-c", script).CombinedOutput()
 	if err != nil || !strings.Contains(string(b), "MOVED") {
 		t.Errorf("%s: %v\n%s", script, err, b)

@@ -66,14 +66,19 @@ func (model *Model) Authorizer(c *Cluster) (Authorizer, *snapshot.UnknownReason)
 	if !slices.Contains(authorizers, name) {
 		return Authorizer{}, &snapshot.UnknownReason{Code: "undetermined", Cluster: c.Alias, Why: fmt.Sprintf("the authorizer %q applies its own rules", name)}
 	}
-	authorizer := Authorizer{rules: rules, allowIfNoACL: strings.EqualFold(setting("allow.everyone.if.no.acl.found"), "true")}
-	for u := range strings.SplitSeq(setting("super.users"), ";") {
+	authorizer := Authorizer{rules: rules, allowIfNoACL: strings.EqualFold(setting(KeyAllowIfNoACL), "true")}
+	for u := range strings.SplitSeq(setting(KeySuperUsers), ";") {
 		if u = strings.TrimSpace(u); u != "" {
 			authorizer.superUsers = append(authorizer.superUsers, u)
 		}
 	}
 	return authorizer, nil
 }
+
+const (
+	KeySuperUsers   = "super.users"
+	KeyAllowIfNoACL = "allow.everyone.if.no.acl.found"
+)
 
 // impliedBy maps an operation to the operations whose ALLOW also grants it. A DENY applies only to the operation it names.
 var impliedBy = map[string][]string{

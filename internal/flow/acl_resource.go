@@ -34,6 +34,11 @@ func (authorizer Authorizer) ByResource() func(ACLOperation) Authorizer {
 
 func (authorizer Authorizer) ACLs() []snapshot.Acl { return authorizer.rules }
 
+// LacksACLs reports whether no ACL at all matches the operation's resource, so that allow.everyone.if.no.acl.found decides.
+func (authorizer Authorizer) LacksACLs(r ACLOperation) bool {
+	return !slices.ContainsFunc(authorizer.rules, func(a snapshot.Acl) bool { return matchesResource(a, r) })
+}
+
 // DependsOnHost reports whether an ACL for one host keeps Authorize from deciding.
 func (authorizer Authorizer) DependsOnHost(principal string, r ACLOperation) bool {
 	return authorizer.Authorize(principal, r) == aclUndecided

@@ -73,7 +73,7 @@ func TestApplicationACLs(t *testing.T) {
 	hidden, unnamed := b(), securedCluster("b")
 	hidden.Acls = snapshot.UnknownFact[[]snapshot.Acl](&snapshot.UnknownReason{Code: "denied", Why: "no Describe"})
 	unnamed.Settings = snapshot.KnownFact([]snapshot.ConfigEntry{})
-	hiddenDefault := snapshot.ConfigEntry{Key: allowIfNoACL, Hidden: true}
+	hiddenDefault := snapshot.ConfigEntry{Key: flow.KeyAllowIfNoACL, Hidden: true}
 	for name, c := range map[string]struct {
 		source, target snapshot.Cluster
 		want, note     string
@@ -98,7 +98,7 @@ func TestApplicationACLs(t *testing.T) {
 		"denied one host on the target":  {source, b(readsAll, "!billing READ GROUP billing 10.0.0.1"), "billing[billing][]", ""},
 		"allowed one host on the target": {source, b(readsAll, "billing READ GROUP billing 10.0.0.1"), "", "User:billing: some apply only"},
 		"super user":                     {source, withSetting(b(), snapshot.ConfigEntry{Key: "super.users", Value: "User:billing"}), "", ""},
-		"open by default":                {source, withSetting(b(readsAll), snapshot.ConfigEntry{Key: allowIfNoACL, Value: "true"}), "", ""},
+		"open by default":                {source, withSetting(b(readsAll), snapshot.ConfigEntry{Key: flow.KeyAllowIfNoACL, Value: "true"}), "", ""},
 		"hidden default":                 {source, withSetting(b(readsAll), hiddenDefault), "?billing[billing][]", ""},
 		"hidden default and other ACLs":  {source, withSetting(b(readsAll, "mm2 READ GROUP *"), hiddenDefault), "billing[billing][]", ""},
 	} {

@@ -10,10 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-const (
-	everyone     = "User:*"
-	allowIfNoACL = "allow.everyone.if.no.acl.found"
-)
+const everyone = "User:*"
 
 // applications describes what the applications of a wave use. Brokers do not reveal their principals, so those count that an ACL of the
 // source names for a group or topic of the wave.
@@ -172,7 +169,7 @@ func (apps applications) obstacle(source, target *flow.Cluster, acls aclIndex, p
 	o.ID, o.Title = ApplicationACLs, "An application lacks ACLs on the target"
 	o.Cause = fmt.Sprintf("%s needs them, judging by its ACLs on %q, but those on %q do not allow it", principal, source.Alias, target.Alias)
 	o.Impact = fmt.Sprintf("An application that logs in to %q under this name would be refused", target.Alias)
-	if target.HidesSetting("super.users") {
+	if target.HidesSetting(flow.KeySuperUsers) {
 		o.Impact += ", unless it is in super.users, which the brokers do not show"
 	}
 	o.Impact += "."
@@ -182,7 +179,7 @@ func (apps applications) obstacle(source, target *flow.Cluster, acls aclIndex, p
 	var bare []string // resources without any ACL
 	isCertain := false
 	for _, op := range missing {
-		if len(acls.of(op).ACLs()) == 0 && target.HidesSetting(allowIfNoACL) {
+		if acls.of(op).LacksACLs(op) && target.HidesSetting(flow.KeyAllowIfNoACL) {
 			bare = append(bare, strings.ToLower(op.Resource)+" "+op.Name)
 		} else {
 			isCertain = true
@@ -191,11 +188,11 @@ func (apps applications) obstacle(source, target *flow.Cluster, acls aclIndex, p
 	if len(bare) > 0 {
 		o.Fix.Text = fmt.Sprintf("Look up %s on %q: it is set, but brokers do not show its value. If it is true, leave out %s: everyone may use "+
 			"a resource without ACLs, and its first ACL locks all others out. %s",
-			allowIfNoACL, target.Alias, strings.Join(sortedSet(bare), ", "), o.Fix.Text)
+			flow.KeyAllowIfNoACL, target.Alias, strings.Join(sortedSet(bare), ", "), o.Fix.Text)
 	}
 	if !isCertain {
 		o.IsUnknown, o.Title = true, "An application may lack ACLs on the target"
-		o.Impact = fmt.Sprintf("This matters only if %s is false. %s", allowIfNoACL, o.Impact)
+		o.Impact = fmt.Sprintf("This matters only if %s is false. %s", flow.KeyAllowIfNoACL, o.Impact)
 	}
 	return o
 }

@@ -123,6 +123,7 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 		switch {
 		case f.Code == plan.CodeWillBeOverwritten:
 			o.IsAcceptable = true
+			o.Fix.Text += " In a cutover, accept this: confirming applies the plan, so take the earlier steps when it asks you to confirm."
 		case f.Slug == plan.SlugRecordsMissing && p.Summary.Missing > 0, f.Slug == plan.SlugTargetOnlyRecords:
 			o.ID, o.Title, o.IsAcceptable = MissingRecords, "Consumers would not get every record", true
 		case f.Slug == plan.SlugReplicationBehind: // a move waits until it has caught up

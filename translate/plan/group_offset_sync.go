@@ -98,7 +98,7 @@ func (d *Draft) compareWithCheckpoints(g *groupDraft) OverwriteForecast {
 		case c.Downstream < *r.TargetOffset && blind:
 			overwritten = cmp.Or(overwritten, recommit+fmt.Sprintf(", even if that rewinds the group, because this MirrorMaker 2 version cannot describe a %s group", kind))
 		case c.Downstream < *r.TargetOffset && !blindKnown:
-			unread = fmt.Sprintf("up to 3.7.2, MirrorMaker 2 overwrites the offsets of an empty group of type %s with its checkpoint on every sync, even if that rewinds it (%s: %d), and the version is unknown", kind, name, c.Downstream)
+			unread = fmt.Sprintf("up to 3.7.2, MirrorMaker 2 overwrites the offsets of an empty group of type %s with its checkpoint on every sync, even if that rewinds it (%s: %d), and the version is unknown: specify it with --mm2-version", kind, name, c.Downstream)
 		}
 	}
 	mayExtrapolate, _ := d.groupSyncFlow.ExtrapolatesOffsets()

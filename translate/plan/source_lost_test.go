@@ -269,6 +269,23 @@ func TestRewindingOverrideReportsDuplicates(t *testing.T) {
 	}
 }
 
+func TestOffsetPastTransactionMarkerIsKept(t *testing.T) {
+	for impact, want := range map[plan.OffsetImpact]finding.Code{
+		{Offset: 898401, IsExact: true}:             0,
+		{Offset: 898401, Skipped: 1, IsExact: true}: 704,
+		{Offset: 898401}:                            704,
+	} {
+		there := group(1, "payments", offsets(at("a.orders", 0, 898401)))
+		p := build(t, snapshotWith(there), plan.Selection{Groups: []string{"payments"}}, func(plan.TranslationRequest) plan.TranslationResult {
+			return plan.TranslationResult{Target: &match.Bounds{LastStable: 900000, End: 900000}, Impacts: []plan.OffsetImpact{impact},
+				RecordMatch: &match.Translation{Offset: 898400, Low: 898400, High: 898400, Verdict: match.Exact}}
+		})
+		if r := rowOf(t, p, "payments", 0); r.RefusalCode != want || want == 0 && *r.TargetOffset != 898401 {
+			t.Errorf("%+v: refusal %v, want %v: %s", impact, r.RefusalCode, want, r.Reason)
+		}
+	}
+}
+
 func TestStateFileKeepsOffsetOfRefusedGroup(t *testing.T) {
 	p := build(t, snapshotWith(func(s *snapshot.Snapshot) { group(1, "payments", offsets(at("a.orders", 0, 899000)))(s) }), plan.Selection{Groups: []string{"payments"}}, func(p plan.TranslationRequest) plan.TranslationResult {
 		at := p.Offset

@@ -368,6 +368,7 @@ func (r *Row) setTargetOffset(at int64) {
 // it marks the offset as to be committed or already correct.
 func (d *Draft) checkSkipAndRewind(g *groupDraft, x *rowDraft) {
 	row, o := x.row, d.sel.Options
+	row.keepEquivalentOffset()
 	to := *row.TargetOffset
 	if row.Skipped > 0 && !o.AllowSkip {
 		what := finding.CountWithNoun(int(row.Skipped), "record")
@@ -412,6 +413,16 @@ func (d *Draft) checkSkipAndRewind(g *groupDraft, x *rowDraft) {
 	row.Action = ActionCommit
 	if d.isAlreadyCommitted(g, x) {
 		row.Action = ActionAlreadyCorrect
+	}
+}
+
+// keepEquivalentOffset plans the current offset instead of a lower one that leads to the same record, as when a consumer has committed past
+// a transaction marker. That would be refused as a rewind.
+func (r *Row) keepEquivalentOffset() {
+	c := r.CurrentImpact
+	isEquivalent := c != nil && c.IsExact && c.Skipped == 0 && c.Duplicates == 0 && r.Basis == ByRecords && r.Verdict == VerdictExact
+	if isEquivalent && *r.TargetOffset < c.Offset && c.Offset <= r.TargetLastStable {
+		r.TargetOffset, r.Bound = new(c.Offset), &[2]int64{c.Offset, c.Offset}
 	}
 }
 

@@ -241,7 +241,7 @@ func aclFinding(f *flow.Flow, m missingPermissions, sub finding.Subject) *findin
 			names[i] = r.String()
 		}
 		who := principalOn(f, x.c)
-		words = append(words, fmt.Sprintf("the ACLs on %s do not grant %s %s", x.c.Alias, who, strings.Join(names, ", ")))
+		words = append(words, fmt.Sprintf("the ACLs on %s do not grant %s %s", x.c.Alias, who, strings.Join(names, ", "))+hiddenExceptions(f, x.c, x.rs))
 		fd.Observed = append(fd.Observed, snapshot.NameValue{Name: "principal on " + x.c.Alias, Value: who}, snapshot.NameValue{Name: "missing on " + x.c.Alias, Value: strings.Join(names, ", ")})
 		fd.ConfirmCommands = append(fd.ConfirmCommands, finding.SuggestedCommand{Cluster: x.c.Alias, Command: "kafka-acls.sh --bootstrap-server " + repair.BootstrapArgs(x.c) + " --list --principal " + finding.ShellQuote(who), LookFor: "no ACL that allows it, or one that denies it"})
 	}
@@ -257,6 +257,22 @@ func aclFinding(f *flow.Flow, m missingPermissions, sub finding.Subject) *findin
 		fd.Consequence = "Operations that need the permission will fail on their next attempt, or have already failed."
 	}
 	return fd
+}
+
+// hiddenExceptions names the settings that may allow rs despite the ACLs, and whose values the brokers withhold.
+func hiddenExceptions(f *flow.Flow, c *flow.Cluster, rs []flow.ACLOperation) string {
+	var exceptions []string
+	if c.HidesSetting(flow.KeySuperUsers) {
+		exceptions = append(exceptions, "it is in "+flow.KeySuperUsers)
+	}
+	authorizer, _ := f.Model.Authorizer(c)
+	if c.HidesSetting(flow.KeyAllowIfNoACL) && slices.ContainsFunc(rs, authorizer.LacksACLs) {
+		exceptions = append(exceptions, flow.KeyAllowIfNoACL+" is true")
+	}
+	if len(exceptions) == 0 {
+		return ""
+	}
+	return " (no fault if " + strings.Join(exceptions, " or ") + ", which the brokers do not show)"
 }
 
 // grant returns a function that builds the fixes for an ACL finding. They grant, per cluster, all permissions that are missing.
@@ -285,6 +301,9 @@ func grantOn(f *flow.Flow, c *flow.Cluster, rs []flow.ACLOperation) []repair.Fix
 	rights, remove := planACLChanges(f, c, rs)
 	if len(remove) > 0 {
 		text += " A DENY ACL overrides every ALLOW ACL and must be removed."
+	}
+	if authorizer, _ := f.Model.Authorizer(c); c.HidesSetting(flow.KeyAllowIfNoACL) && slices.ContainsFunc(rs, authorizer.LacksACLs) {
+		text += " First check that " + flow.KeyAllowIfNoACL + " is false: otherwise the first ACL of a resource locks all others out."
 	}
 	var place []repair.Step
 	if slices.ContainsFunc(rs, func(r flow.ACLOperation) bool { return r.Operation == "WRITE" && r.Name == f.SyncsTopic }) {

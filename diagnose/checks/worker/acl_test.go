@@ -2,6 +2,7 @@ package worker_test
 
 import (
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
@@ -45,6 +46,29 @@ func TestInconclusiveACLsGiveNoFinding(t *testing.T) {
 			t.Errorf("%s: not checked: %+v", c.name, r.NotChecked)
 		}
 	}
+}
+
+// Real brokers withhold the values of both settings.
+func TestACLFindingNamesHiddenExceptions(t *testing.T) {
+	s := flows.ReadSnapshot(t, "fixtures/codes/MM2D-306/bundle.json")
+	settings, _ := s.Clusters[1].Settings.Get()
+	for i, e := range settings {
+		if e.Key == "super.users" || e.Key == "allow.everyone.if.no.acl.found" {
+			settings[i] = snapshot.ConfigEntry{Key: e.Key, Hidden: true}
+		}
+	}
+	check := func(want string, warnsOfLockout bool) {
+		t.Helper()
+		r, _ := engine.Run(s, engine.Options{})
+		f := r.Findings[0]
+		if f.Code != 306 || !strings.Contains(f.Cause, want) || strings.Contains(f.Fixes[0].Text, "locks all others out") != warnsOfLockout {
+			t.Errorf("%v: %s; fix: %s", f.Code, f.Cause, f.Fixes[0].Text)
+		}
+	}
+	check("(no fault if it is in super.users, which the brokers do not show)", false) // an ACL denies the group
+	acls, _ := s.Clusters[1].Acls.Get()
+	s.Clusters[1].Acls = snapshot.KnownFact(slices.DeleteFunc(acls, func(a snapshot.Acl) bool { return a.Resource == "GROUP" }))
+	check("(no fault if it is in super.users or allow.everyone.if.no.acl.found is true, which the brokers do not show)", true)
 }
 
 func setBrokerSetting(s *snapshot.Snapshot, key, value string) {
