@@ -92,7 +92,8 @@ type history struct {
 
 func newHistory(quiet time.Duration, ignoresTargetWrites bool) *history {
 	empty := func() map[string]time.Time { return map[string]time.Time{} }
-	return &history{quiet: quiet, ignoresTargetWrites: ignoresTargetWrites, grew: empty(), targetGrew: empty(), committed: empty(), active: empty()}
+	return &history{quiet: quiet, ignoresTargetWrites: ignoresTargetWrites, grew: empty(), targetGrew: empty(), committed: empty(),
+		active: empty()}
 }
 
 // add records an observation, and reports whether nothing runs and nothing has changed since the one before.
@@ -109,7 +110,9 @@ func (h *history) add(o *observation) (isStill bool) {
 	}
 	committing := o.from.committingGroups(before.from)
 	mark(h.active, slices.Concat(o.from.runningGroups(), committing))
-	mark(h.committed, slices.DeleteFunc(committing, func(id string) bool { return isRunning(o.from.groups[id]) || isRunning(before.from.groups[id]) }))
+	mark(h.committed, slices.DeleteFunc(committing, func(id string) bool {
+		return isRunning(o.from.groups[id]) || isRunning(before.from.groups[id])
+	}))
 	mark(h.grew, o.from.grownTopics(before.from.ends))
 	if !h.ignoresTargetWrites {
 		mark(h.targetGrew, o.to.grownTopics(before.to.ends))

@@ -76,7 +76,8 @@ func Check(ctx context.Context, q Request) (*Readiness, error) {
 	}
 	cause := failover.ToCodedError(err)
 	ready = r.newReadiness()
-	ready.conclude([]Obstacle{{ID: cause.Code.String(), Title: "A cluster could not be read", Cause: cause.Cause.Error(), Fix: advice("%s", cause.Advice), IsUnknown: true}}, nil)
+	ready.conclude([]Obstacle{{ID: cause.Code.String(), Title: "A cluster could not be read", Cause: cause.Cause.Error(),
+		Fix: advice("%s", cause.Advice), IsUnknown: true}}, nil)
 	return ready, nil
 }
 
@@ -85,7 +86,8 @@ func (r *route) newReadiness() *Readiness {
 	for n := 1; name == "" || slices.ContainsFunc(r.others, func(w *Wave) bool { return strings.EqualFold(w.Name, name) }); n++ {
 		name = fmt.Sprintf("wave-%d", n)
 	}
-	return &Readiness{FreeName: name, SchemaVersion: SchemaVersion, Tool: r.Planning.Tool, Command: "cutover check", Time: r.Now().UTC(), From: r.fromInfo, To: r.toInfo,
+	return &Readiness{FreeName: name, SchemaVersion: SchemaVersion, Tool: r.Planning.Tool, Command: "cutover check", Time: r.Now().UTC(),
+		From: r.fromInfo, To: r.toInfo,
 		Set: Set{[]string{}, []string{}}, LinkedSets: []Set{}}
 }
 

@@ -10,7 +10,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/match"
 )
 
-// A wave of up to fullComparisonOffsets is compared in full, which takes seconds. A larger one is sampled, with sampleBlocks for each topic.
+// A wave of up to fullComparisonOffsets is compared in full, which takes seconds. A larger one is sampled, with sampleBlocks for each
+// topic.
 const (
 	fullComparisonOffsets = 2_000_000
 	sampleBlocks          = 100

@@ -94,7 +94,8 @@ func (r *runner) watchSource(ctx context.Context, p *plan.Plan, previous time.Ti
 	topics, _ := r.move.topicNames()
 	a, err := r.from.observe(ctx, r.move.groupIDs(), topics, previous)
 	if err != nil {
-		r.move.Notes = sortedSet(append(r.move.Notes, "the source could not always be read after the write, so later activity there may have been missed"))
+		r.move.Notes = sortedSet(append(r.move.Notes,
+			"the source could not always be read after the write, so later activity there may have been missed"))
 		return
 	}
 	groups := a.runningGroups()
@@ -158,7 +159,9 @@ func (r *runner) watchTarget(ctx context.Context, p *plan.Plan) error {
 	changed, reason := r.changedOffsets(p, v, known)
 	r.recordIncident(ChangedOffsets, changed, reason)
 	for _, g := range v.Groups {
-		isTakenOver := slices.ContainsFunc(g.Partitions, func(x apply.PartitionVerification) bool { return x.Verdict == apply.VerdictTakenOverByConsumers })
+		isTakenOver := slices.ContainsFunc(g.Partitions, func(x apply.PartitionVerification) bool {
+			return x.Verdict == apply.VerdictTakenOverByConsumers
+		})
 		if i, found := r.move.findGroup(g.Group); found && r.move.Groups[i].Resumed.IsZero() && (len(g.Members) > 0 || isTakenOver) {
 			r.move.Groups[i].Resumed = r.Now().UTC()
 		}

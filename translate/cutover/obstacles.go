@@ -68,7 +68,8 @@ const (
 // diagnosisObstacles returns every error, so that a flow that diagnose calls BROKEN is never ready, and the warnings about records.
 func diagnosisObstacles(r *finding.Report, ranAllChecks bool) (obstacles []Obstacle, notes []string) {
 	for _, f := range r.Findings {
-		isAboutRecords := f.Stage == finding.StageReplication || slices.Contains([]finding.Code{codeTopicExcluded, codeMissingACL, codeRetention}, f.Code)
+		isAboutRecords := f.Stage == finding.StageReplication ||
+			slices.Contains([]finding.Code{codeTopicExcluded, codeMissingACL, codeRetention}, f.Code)
 		switch {
 		case f.Severity == finding.Info:
 		case f.Severity == finding.Error || isAboutRecords || f.Code == codeGroupExcluded || finding.IsConnectionCode(f.Code):
@@ -111,7 +112,9 @@ func obstacleOf(f *finding.Finding, mode string) Obstacle {
 	isEmpty := func(name string) bool { return name == "" }
 	o.Groups, o.Topics = sortedSet(slices.DeleteFunc(o.Groups, isEmpty)), sortedSet(slices.DeleteFunc(o.Topics, isEmpty))
 	if len(f.Fixes) > 0 {
-		o.Fix = f.Fixes[max(0, slices.IndexFunc(f.Fixes, func(x finding.Fix) bool { return x.Mode == mode || x.Mode == "kafka" || x.Mode == "" }))]
+		o.Fix = f.Fixes[max(0, slices.IndexFunc(f.Fixes, func(x finding.Fix) bool {
+			return x.Mode == mode || x.Mode == "kafka" || x.Mode == ""
+		}))]
 	}
 	return o
 }
@@ -151,8 +154,9 @@ func uncommittedObstacle(p *plan.Plan, c plan.Caveat) []Obstacle {
 	for _, e := range p.LogEnds {
 		isEmpty[e.From] = e.IsEmpty
 	}
-	o := Obstacle{ID: NoCommittedOffset, Title: "A group has no committed offset in a partition with records", Cause: c.Message, IsAcceptable: true,
-		Fix: advice("Let the group commit in these partitions on %s, or set its offsets there with kafka-consumer-groups.sh.", p.From.Alias)}
+	o := Obstacle{ID: NoCommittedOffset, Title: "A group has no committed offset in a partition with records", Cause: c.Message,
+		IsAcceptable: true,
+		Fix:          advice("Let the group commit in these partitions on %s, or set its offsets there with kafka-consumer-groups.sh.", p.From.Alias)}
 	for _, s := range c.Subjects {
 		if slices.ContainsFunc(s.Partitions, func(id int32) bool { return !isEmpty[kafka.TopicPartition{Topic: s.Topic, Partition: id}] }) {
 			o.Groups, o.Topics = append(o.Groups, s.Group), append(o.Topics, s.Topic)
@@ -172,10 +176,11 @@ func sharedTopicsObstacle(shared Set, x *Readiness, hasMoved bool) []Obstacle {
 	if hasMoved { // its groups are fixed
 		remedy = "Accept this, and move their waves too before you start the producers."
 	}
-	return []Obstacle{{ID: SharedTopics, Title: "Groups outside the wave consume its topics", Groups: shared.Groups, Topics: shared.Topics, IsAcceptable: true,
-		Cause:  fmt.Sprintf("these groups stay on %q", from),
-		Impact: fmt.Sprintf("They get no more records once the producers write to %q.", to),
-		Fix:    advice("%s Or accept this, and restart the producers of these topics on %q, not on %q.", remedy, from, to)}}
+	return []Obstacle{{ID: SharedTopics, Title: "Groups outside the wave consume its topics", Groups: shared.Groups, Topics: shared.Topics,
+		IsAcceptable: true,
+		Cause:        fmt.Sprintf("these groups stay on %q", from),
+		Impact:       fmt.Sprintf("They get no more records once the producers write to %q.", to),
+		Fix:          advice("%s Or accept this, and restart the producers of these topics on %q, not on %q.", remedy, from, to)}}
 }
 
 // unreplicatedTopicsObstacle names the topics that have no target topic, unless another obstacle already does.
@@ -210,7 +215,8 @@ func unknownEndsObstacle(p *plan.Plan, sourceEnds map[string][]int64) []Obstacle
 		return nil
 	}
 	topics = sortedSet(topics)
-	return []Obstacle{{ID: UnknownReplication, Title: "It is unknown whether the last records are replicated", Topics: topics, IsAcceptable: true, IsUnknown: true,
+	return []Obstacle{{ID: UnknownReplication, Title: "It is unknown whether the last records are replicated", Topics: topics,
+		IsAcceptable: true, IsUnknown: true,
 		Cause: fmt.Sprintf("neither offset syncs nor records show where %s end on %q", flow.JoinTruncated(sortedSet(partitions), 5), p.To.Alias),
 		Fix:   advice("mm2doctor compare --topic %s shows whether records are missing.", topics[0])}}
 }
@@ -237,7 +243,8 @@ func lostOffsetsObstacle(saved *plan.State, savedPath string, p *plan.Plan) []Ob
 	}
 	return []Obstacle{{ID: LostOffsets, Title: "Groups have lost committed offsets since the check", Groups: groups, IsAcceptable: true,
 		Cause: fmt.Sprintf("their offsets on %q have expired or were deleted", p.From.Alias),
-		Fix: advice("Set the offsets that were saved at the check with mm2doctor translate --source-lost --state %s --group GROUP --apply, then accept this.",
+		Fix: advice("Set the offsets that were saved at the check with mm2doctor translate --source-lost --state %s --group GROUP --apply, "+
+			"then accept this.",
 			finding.ShellQuote(savedPath))}}
 }
 

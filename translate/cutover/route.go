@@ -135,8 +135,9 @@ func (r *route) refuseOverlap(groups []string) error {
 		return nil
 	}
 	other := taken[overlap[0]]
-	return problem.Errorf(problem.WriteRefused, "a group belongs to one wave, and %s is in wave %s; nothing was written. Leave out %s with --exclude-group, "+
-		"or continue that wave; if it has written no offsets, you can instead delete %s", overlap[0], other, flow.JoinTruncated(overlap, 5), r.Store.WavePath(other))
+	return problem.Errorf(problem.WriteRefused, "a group belongs to one wave, and %s is in wave %s; nothing was written. "+
+		"Leave out %s with --exclude-group, or continue that wave; if it has written no offsets, you can instead delete %s",
+		overlap[0], other, flow.JoinTruncated(overlap, 5), r.Store.WavePath(other))
 }
 
 // sessionFor returns a session that reads only these groups. The caller closes it.
@@ -150,7 +151,9 @@ func (r *route) sessionFor(groups []string) *session.Session {
 // keepOnlyFlow makes a session read one flow, and reports whether it has that flow.
 func keepOnlyFlow(s *session.Session, name string) bool {
 	flows := &s.Request.Flows
-	s.Request.UnselectedFlows = slices.Concat(s.Request.UnselectedFlows, slices.DeleteFunc(slices.Clone(*flows), func(f snapshot.Flow) bool { return f.Name() == name }))
+	s.Request.UnselectedFlows = slices.Concat(s.Request.UnselectedFlows, slices.DeleteFunc(slices.Clone(*flows), func(f snapshot.Flow) bool {
+		return f.Name() == name
+	}))
 	*flows = slices.DeleteFunc(*flows, func(f snapshot.Flow) bool { return f.Name() != name })
 	return len(*flows) > 0
 }

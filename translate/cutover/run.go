@@ -143,12 +143,17 @@ func (run *Run) unfinishedMove(w *Wave) (*Move, error) {
 	case !run.Selection.isEmpty() && !run.Selection.equal(w.Selection):
 		return refuse("wave %s was started with other groups or topics; omit them to go on with those, or choose another name", w.Name)
 	case last.IsReverse == isReverse && last.IsFinished():
-		return refuse("wave %s has already moved to %q, at %s; cutover report shows it, and %s moves it back", w.Name, last.To.Alias,
-			last.Times.Written.Format(time.RFC3339), map[bool]string{false: "adding --reverse", true: "omitting --reverse"}[isReverse])
+		change := "adding"
+		if isReverse {
+			change = "omitting"
+		}
+		return refuse("wave %s has already moved to %q, at %s; cutover report shows it, and %s --reverse moves it back",
+			w.Name, last.To.Alias, last.Times.Written.Format(time.RFC3339), change)
 	case last.IsReverse == isReverse:
 		return last, nil
 	case !last.IsWritten():
-		return refuse("wave %s has not moved to %q yet, so there is nothing to take back; to give it up, restart its applications on %q", w.Name, last.To.Alias, last.From.Alias)
+		return refuse("wave %s has not moved to %q yet, so there is nothing to take back; to give it up, restart its applications on %q", w.Name,
+			last.To.Alias, last.From.Alias)
 	}
 	return nil, nil
 }
@@ -281,7 +286,8 @@ func (r *runner) report(e Event) {
 func (r *runner) save() error {
 	r.savedAt = r.Now()
 	if err := r.Store.save(r.wave); err != nil {
-		return problem.Errorf(problem.WriteRefused, "saving %s: %w; free some space, then run the same command again", r.Store.WavePath(r.Name), err)
+		return problem.Errorf(problem.WriteRefused, "saving %s: %w; free some space, then run the same command again", r.Store.WavePath(r.Name),
+			err)
 	}
 	return nil
 }

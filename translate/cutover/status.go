@@ -56,13 +56,14 @@ func ReadStatus(ctx context.Context, q Request) (*Status, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Status{SchemaVersion: SchemaVersion, Tool: q.Planning.Tool, Command: "cutover status", Groups: []GroupStatus{}, IsLive: q.Session != nil}
+	s := &Status{SchemaVersion: SchemaVersion, Tool: q.Planning.Tool, Command: "cutover status", Groups: []GroupStatus{},
+		IsLive: q.Session != nil}
 	s.Dir, s.Waves = q.Store.Dir, len(waves)
 	for _, w := range waves {
 		m := w.LastMove()
-		state := map[[2]bool]GroupState{{false, false}: Moving, {false, true}: Moved, {true, false}: MovingBack, {true, true}: RolledBack}[[2]bool{m.IsReverse, m.IsWritten()}]
 		for _, g := range m.Groups {
-			s.Groups = append(s.Groups, GroupStatus{Group: g.ID, Wave: w.Name, Flow: w.Flow, State: state, Since: later(m.Times.Started, m.Times.Written)})
+			s.Groups = append(s.Groups,
+				GroupStatus{Group: g.ID, Wave: w.Name, Flow: w.Flow, State: m.groupState(), Since: later(m.Times.Started, m.Times.Written)})
 		}
 	}
 	if q.Session == nil {
@@ -148,4 +149,16 @@ func (g *GroupStatus) checkLocation() {
 	case onSource && belongsOnTarget, onTarget && !belongsOnTarget:
 		g.State = WrongCluster
 	}
+}
+
+func (m *Move) groupState() GroupState {
+	switch {
+	case m.IsReverse && m.IsWritten():
+		return RolledBack
+	case m.IsReverse:
+		return MovingBack
+	case m.IsWritten():
+		return Moved
+	}
+	return Moving
 }

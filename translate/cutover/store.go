@@ -34,7 +34,8 @@ var journalName = lazy.MustCompile(`^([^.]+)(?:\.\d+){1,2}\.journal$`)
 
 func CheckName(name string) error {
 	if !validName.MatchString(name) {
-		return problem.Usagef("%q cannot be the name of a wave: use up to 64 letters, digits, - and _; the name comes before the configuration", name)
+		return problem.Usagef("%q cannot be the name of a wave: use up to 64 letters, digits, - and _; the name comes before the configuration",
+			name)
 	}
 	return nil
 }

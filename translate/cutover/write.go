@@ -121,7 +121,8 @@ func (r *runner) recordWrite(p *plan.Plan, o *observation) {
 			Cause: finding.CountWithNoun(int(lag.Records), "record") + " had not reached the target"})
 	}
 	if r.from != nil && m.MayMissEarlyWrites {
-		m.accept(Obstacle{ID: AcceptTargetWrites, Title: "The target logs need not stand still", Cause: "they were not watched", IsAcceptable: true})
+		m.accept(Obstacle{ID: AcceptTargetWrites, Title: "The target logs need not stand still", Cause: "they were not watched",
+			IsAcceptable: true})
 	}
 	for i := range m.Topics {
 		t := &m.Topics[i]
