@@ -124,11 +124,7 @@ func (o *cutoverOptions) renderOptions(screen term.Screen) render.Options {
 
 // runCommand returns a command line for cutover run on the same clusters.
 func (o *cutoverOptions) runCommand(wave string, flags ...string) string {
-	connection := o.connectionArgs()
-	if len(connection) == 0 {
-		connection = []string{"CONFIG"}
-	}
-	args := appendFlag(slices.Concat([]string{"mm2doctor", "cutover", "run", wave}, connection), "--flow", o.Flows...)
+	args := appendFlag(slices.Concat([]string{"mm2doctor", "cutover", "run", wave}, o.inputArgs()), "--flow", o.Flows...)
 	if o.Dir != defaultWaveDir {
 		args = append(args, "--dir", o.Dir)
 	}
@@ -205,4 +201,16 @@ func (o *cutoverOptions) check(ctx context.Context) error {
 		return err
 	}
 	return exitWith(map[cutover.Verdict]int{cutover.NotReady: exitFinding, cutover.Unknown: exitIncomplete}[x.Verdict])
+}
+
+func (o *cutoverOptions) compareCommand(flags ...string) string {
+	return shellLine(slices.Concat([]string{"mm2doctor", "compare"}, o.inputArgs(), flags))
+}
+
+// inputArgs has a placeholder if the command, like cutover report, was given no configuration.
+func (o *cutoverOptions) inputArgs() []string {
+	if args := o.connectionArgs(); len(args) > 0 {
+		return args
+	}
+	return []string{"CONFIG"}
 }

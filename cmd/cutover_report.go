@@ -96,7 +96,7 @@ The text format is a summary.`,
 
 func (o *cutoverOptions) newReport(waves ...*cutover.Wave) *render.Report {
 	return &render.Report{SchemaVersion: cutover.SchemaVersion, Tool: tool(), Command: "cutover report", Waves: waves,
-		MissingFiles: cutover.Store{Dir: o.Dir}.MissingFiles(waves), RunCommand: o.runCommand}
+		MissingFiles: cutover.Store{Dir: o.Dir}.MissingFiles(waves), RunCommand: o.runCommand, CompareCommand: o.compareCommand}
 }
 
 func (o *cutoverOptions) report(names []string) error {

@@ -2,6 +2,7 @@ package cmd
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"slices"
 	"testing"
@@ -9,6 +10,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/twmb/franz-go/pkg/kgo"
+	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/mm2doctor/mm2doctor/internal/demo"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -21,6 +23,7 @@ import (
 //	stalls KIND NAME ARG...         cutover run ARG... must wait for this group or topic until its deadline, and exit with 3. For the kind
 //	                                producers, a record is produced to the topic between any two observations. Paths must be absolute
 //	disturbed A|B GROUP TOPIC PARTITION OFFSET ARG...   cutover run ARG... must succeed, with this commit in its first quiet period
+//	latetopic TOPIC ARG...          cutover run ARG... must be refused, after TOPIC was created on B and got records while it waited
 func TestCutover(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir:   "testdata/cutover",
@@ -28,6 +31,7 @@ func TestCutover(t *testing.T) {
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": exits, "pair": pair, "proxy": startProxy, "object": object, "wrote": wrote, "unseen": unseen, "commit": commit,
 			"committed": committed, "printed": printed, "consumer": consumer, "stalls": stalls, "disturbed": disturbed,
+			"latetopic": lateTopic,
 		},
 		RequireExplicitExec: true,
 	})
@@ -59,6 +63,26 @@ func disturbed(ts *testscript.TestScript, _ bool, args []string) {
 	if err != nil || !isDisturbed {
 		ts.Fatalf("the run ended with %v; a quiet period was seen: %t\n%s", err, isDisturbed, &out)
 	}
+}
+
+func lateTopic(ts *testscript.TestScript, _ bool, args []string) {
+	s := scriptEnvOf(ts)
+	client, err := kgo.NewClient(kgo.SeedBrokers(s.pair.TargetAddrs...))
+	ts.Check(err)
+	defer client.Close()
+	create := kmsg.CreateTopicsRequest{Topics: []kmsg.CreateTopicsRequestTopic{{Topic: args[0], NumPartitions: 1, ReplicationFactor: 1}}}
+	var out bytes.Buffer
+	err = runWave(s.ctx, &out, slices.Concat(args[1:], []string{"--deadline", "1m"}), func(e cutover.Event) {
+		if e.Kind == cutover.EventWaiting {
+			_, err := create.RequestWith(s.ctx, client)
+			ts.Check(cmp.Or(err, client.ProduceSync(s.ctx, &kgo.Record{Topic: args[0], Value: []byte("new")}).FirstErr()))
+		}
+	})
+	if exitCodeOf(err) != 4 {
+		ts.Fatalf("the run ended with %v, want a refusal\n%s", err, &out)
+	}
+	_, err = out.WriteTo(ts.Stdout())
+	ts.Check(err)
 }
 
 // stalls doubles the deadline until a run has waited for more than a quiet period, so that the machine's speed does not matter.

@@ -186,6 +186,9 @@ func (d *workspace) run(t *testing.T, line string) (exit int, screen string) {
 		line += " --accept shared-topics"
 	} else if strings.Contains(line, "cutover run ") {
 		line += " --accept shared-topics,lag --yes --quiet-period 100ms"
+		if strings.Contains(line, "--source-lost") { // it would wait for a consumer to start
+			line += " --no-wait"
+		}
 	}
 	ctx, cancel := context.WithTimeout(t.Context(), 2*time.Minute)
 	defer cancel()

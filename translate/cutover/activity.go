@@ -67,7 +67,8 @@ const (
 	WaitRefusal         WaitKind = "refused"           // groups that changed after they were planned
 	WaitCluster         WaitKind = "unreadable"        // a cluster
 	WaitQuiet           WaitKind = "quiet-period"
-	WaitResume          WaitKind = "resume" // groups that do not run on the target yet
+	WaitResume          WaitKind = "resume"      // groups that do not run on the target yet
+	WaitOffsetSync      WaitKind = "offset-sync" // only idle groups are left, whose offsets MirrorMaker 2 might still replace
 )
 
 // Wait names what a move waits for.

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose"
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/failover"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -134,9 +135,33 @@ func (r *route) check(ctx context.Context) (*Readiness, error) {
 	}
 	obstacles = append(obstacles, unreplicatedTopicsObstacle(x.Topics, x.plan, obstacles)...)
 	obstacles = append(obstacles, r.accessObstacles(ctx, x)...)
+	if err := r.noteMissingProducerTopics(ctx, x); err != nil {
+		return nil, err
+	}
 	obstacles = append(obstacles, sharedTopicsObstacle(v.sharedWithOthers(x.Set, r.isElsewhere()), x, r.previous != nil)...)
 	x.conclude(obstacles, r.Accept)
 	return x, nil
+}
+
+// noteMissingProducerTopics names the topics that producers will not find on the target: MirrorMaker 2 creates only the renamed ones.
+// It is no obstacle, since the producers may have another plan, and the brokers may create topics on first use.
+func (r *route) noteMissingProducerTopics(ctx context.Context, x *Readiness) error {
+	if r.previous != nil {
+		return nil
+	}
+	existing, err := r.to.topics(ctx)
+	var missing []string
+	for _, t := range topicMoves(x.plan) {
+		if len(t.TargetTopic) > len(t.Topic) && !has(existing, t.Topic) {
+			missing = append(missing, t.Topic)
+		}
+	}
+	if len(missing) > 0 {
+		x.Notes = append(x.Notes, fmt.Sprintf("Before producers move, create their topics on %q, with the partitions and settings that they "+
+			"have on %q. MirrorMaker 2 has created only the renamed ones. Missing: %s", r.toInfo.Alias, r.fromInfo.Alias,
+			flow.JoinTruncated(missing, 20)))
+	}
+	return err
 }
 
 func (r *route) selectSet(v *inventory, sel Selection) (set Set, err error) {
@@ -251,6 +276,9 @@ func (r *route) checkWithoutSource(ctx context.Context) (*Readiness, error) {
 	}
 	x.LinkedSets = v.linkedSets(x.Groups)
 	obstacles := append(x.addPlan(), r.accessObstacles(ctx, x)...)
+	if err := r.noteMissingProducerTopics(ctx, x); err != nil {
+		return nil, err
+	}
 	x.Notes = sortedSet(x.Notes)
 	x.conclude(obstacles, r.accepted())
 	return x, nil

@@ -64,8 +64,9 @@ func (r *runner) awaitConsumers(ctx context.Context, p *plan.Plan) error {
 		err := r.watchTarget(ctx, p)
 		previous = now
 		wait := Wait{Kind: WaitResume}
+		awaitsAll := r.move.From.Lost && r.mayResumeMore()
 		for _, g := range r.move.Groups {
-			if g.isAwaited() {
+			if g.isAwaited() || awaitsAll && g.Resumed.IsZero() {
 				wait.Names = append(wait.Names, g.ID)
 			}
 		}
@@ -74,7 +75,10 @@ func (r *runner) awaitConsumers(ctx context.Context, p *plan.Plan) error {
 			return problem.Wrap(problem.Incomplete, context.Cause(ctx))
 		case err != nil:
 			wait = unreadable(err)
-		case len(wait.Names) == 0:
+		case len(wait.Names) > 0:
+		case r.maySyncUndoWrite(p):
+			wait.Kind = WaitOffsetSync
+		default:
 			return nil
 		}
 		r.report(Event{Kind: EventWaiting, Waits: []Wait{wait}})
@@ -82,6 +86,25 @@ func (r *runner) awaitConsumers(ctx context.Context, p *plan.Plan) error {
 			return err
 		}
 	}
+}
+
+// maySyncUndoWrite reports whether a group offset sync may still be under way that has read an idle group's offsets before the write.
+// It would then commit its lower checkpoint, since MirrorMaker 2 first reads all groups, and commits afterwards (KIP-545, 2.7).
+func (r *runner) maySyncUndoWrite(p *plan.Plan) bool {
+	return r.Now().Sub(r.move.Times.Written) < r.Quiet && slices.ContainsFunc(p.Groups, func(g plan.Group) bool {
+		i, found := r.move.findGroup(g.Group)
+		return found && r.move.Groups[i].Resumed.IsZero() && g.Persistence.IsOnlyRaised()
+	})
+}
+
+// mayResumeMore reports whether no group has resumed yet, or the last one less than a quiet period ago. Without the source it is unknown
+// which groups are idle, and would be awaited for ever.
+func (r *runner) mayResumeMore() bool {
+	var last time.Time
+	for _, g := range r.move.Groups {
+		last = later(last, g.Resumed)
+	}
+	return last.IsZero() || r.Now().Sub(last) < r.Quiet
 }
 
 // sourcePatience limits the wait for a source that may be shut down by now, and must not keep the move from finishing.

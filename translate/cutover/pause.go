@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -67,7 +68,11 @@ func (r *runner) acceptedIDs() []string {
 func (r *runner) observe(ctx context.Context, h *history) (isStill bool, _ error) {
 	o, groups := &observation{time: r.Now().UTC()}, r.move.groupIDs()
 	previous := cmp.Or(h.last, o).time
-	from, to := r.move.topicNames()
+	_, to := r.move.topicNames()
+	from, err := r.sourceTopics(ctx)
+	if err != nil {
+		return false, err
+	}
 	var fromErr, toErr error
 	var wg sync.WaitGroup
 	wg.Go(func() { o.from, fromErr = r.from.observe(ctx, groups, from, previous) })
@@ -83,6 +88,32 @@ func (r *runner) observe(ctx context.Context, h *history) (isStill bool, _ error
 		g.LastActive = later(g.LastActive, h.active[g.ID])
 	}
 	return isStill, nil
+}
+
+// sourceTopics returns the topics that must stand still. On the way back, producers may have begun to write to a topic that did not
+// exist at the check, or had no target topic.
+func (r *runner) sourceTopics(ctx context.Context) ([]string, error) {
+	topics, _ := r.move.topicNames()
+	if r.previous == nil || r.from == nil {
+		return topics, nil
+	}
+	earlier, _ := r.previous.topicNames()
+	if earlier = slices.DeleteFunc(earlier, func(t string) bool { return has(topics, t) }); len(earlier) == 0 {
+		return topics, nil
+	}
+	existing, err := r.from.topics(ctx)
+	return sortedSet(append(topics, slices.DeleteFunc(earlier, func(t string) bool { return !has(existing, t) })...)), err
+}
+
+// requireReturnFlow ends the run if records were produced since the previous move that no flow replicates back. The first may have come
+// after the check.
+func (r *runner) requireReturnFlow(ctx context.Context, topics []string) error {
+	obstacles, isUsed, err := r.checkReturnFlow(ctx, topics)
+	if err != nil || len(obstacles) > 0 {
+		return cmp.Or(err, r.blockOn(obstacles, nil))
+	}
+	r.move.UsesReturnFlow = r.move.UsesReturnFlow || isUsed
+	return nil
 }
 
 // candidate is a plan that is applied if nothing changes for the quiet period after its start.
@@ -101,7 +132,9 @@ func (r *runner) awaitQuiet(ctx context.Context, h *history) (*plan.Plan, error)
 		isStill, err := r.observe(ctx, h)
 		switch {
 		case !isStill:
-			c = nil
+			if c = nil; err == nil && len(h.grew) > 0 && !r.move.UsesReturnFlow { // before the applications are stopped in vain
+				err = r.requireReturnFlow(ctx, slices.Sorted(maps.Keys(h.last.from.ends)))
+			}
 		case c == nil, c.lag.Records > 0 && h.last.time.Sub(c.started) >= r.Quiet:
 			c, err = r.newCandidate(ctx)
 		case h.last.time.Sub(c.started) >= r.Quiet:
@@ -142,18 +175,12 @@ func unreadable(err error) Wait {
 
 func (r *runner) newCandidate(ctx context.Context) (*candidate, error) {
 	c := &candidate{started: r.Now().UTC()}
-	topics, _ := r.move.topicNames()
-	if r.previous != nil && r.from != nil { // producers may have begun to write to a topic that had no target topic at the check
-		written, _ := r.previous.topicNames()
-		existing, err := r.from.topics(ctx)
-		if err != nil {
-			return nil, err
-		}
-		topics = sortedSet(append(topics, slices.DeleteFunc(written, func(t string) bool { return !has(existing, t) })...))
+	topics, err := r.sourceTopics(ctx)
+	if err != nil {
+		return nil, err
 	}
-	returnFlow, isUsed, err := r.checkReturnFlow(ctx, topics) // the first new record may have come after the check
-	if r.move.UsesReturnFlow = r.move.UsesReturnFlow || isUsed; err != nil || len(returnFlow) > 0 {
-		return nil, cmp.Or(err, r.blockOn(returnFlow, nil))
+	if err := r.requireReturnFlow(ctx, topics); err != nil {
+		return nil, err
 	}
 	if c.plan, err = r.plan(ctx, Set{r.move.groupIDs(), topics}, true); err != nil {
 		return nil, err
@@ -178,6 +205,9 @@ func (r *runner) blockOn(obstacles []Obstacle, notes []string) error {
 
 func (r *runner) checkFinalPlan(p *plan.Plan, o *observation) error {
 	obstacles, notes := planObstacles(p)
+	if r.move.UsesReturnFlow {
+		obstacles = explainByReturnLag(obstacles, p)
+	}
 	if r.from != nil {
 		lost, err := r.lostOffsets(p)
 		if err != nil {

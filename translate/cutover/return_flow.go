@@ -97,6 +97,12 @@ func (r *route) lateTopics(ctx context.Context) ([]string, error) {
 // explainByReturnLag replaces the obstacles that a return flow causes until it has replicated its first records. A plan cannot tell those
 // records from ones that will never be replicated, and would advise giving them up.
 func explainByReturnLag(obstacles []Obstacle, p *plan.Plan) []Obstacle {
+	for i, o := range obstacles {
+		if o.ID == plan.CodeUntranslatable.String() {
+			obstacles[i].Fix.Text = fmt.Sprintf("If the flow %s->%s has just been started, try again in a minute or two. Otherwise: %s",
+				p.From.Alias, p.To.Alias, o.Fix.Text)
+		}
+	}
 	lag := unreplicated(p)
 	rest := slices.DeleteFunc(slices.Clone(obstacles), func(o Obstacle) bool {
 		return o.ID == MissingRecords || o.ID == plan.CodeUntranslatable.String() && overlaps(o.Topics, lag.Names)
@@ -104,8 +110,8 @@ func explainByReturnLag(obstacles []Obstacle, p *plan.Plan) []Obstacle {
 	if lag.Records == 0 || len(rest) == len(obstacles) {
 		return obstacles
 	}
-	return append(rest, Obstacle{ID: AcceptLag, Title: "Records have not been replicated back yet", Topics: lag.Names,
+	return append(rest, Obstacle{ID: AcceptLag, Title: "Records have not been replicated yet", Topics: lag.Names,
 		Cause: fmt.Sprintf("%s on %q only", finding.CountWithNoun(int(lag.Records), "record"), p.From.Alias),
-		Fix: advice("Leave the applications running, and try again: a flow needs a minute or two to start. If the number does not shrink, "+
+		Fix: advice("Make sure that MirrorMaker 2 runs, and try again: a flow needs a minute or two to start. If the number does not shrink, "+
 			"mm2doctor diagnose --flow %s:%s shows why.", p.From.Alias, p.To.Alias)})
 }

@@ -77,12 +77,15 @@ func newRoute(ctx context.Context, q *Request, w *Wave, others []*Wave) (*route,
 	return r, r.checkClusterIDs()
 }
 
-// selectFlow returns the flow of a new wave. Once waves have gone back, the configuration has flows in both directions; the earlier waves
-// then show which one is meant.
+// selectFlow returns the flow of a new wave. Once waves have gone back, the configuration has flows in both directions; the state file
+// or the earlier waves then show which one is meant.
 func (r *route) selectFlow(ctx context.Context) (mm2.FlowID, error) {
 	s := r.Session.Fork()
 	defer s.Close()
 	o := r.Planning
+	if r.State != nil {
+		o.Flow = cmp.Or(o.Flow, r.State.Flow)
+	}
 	if n := len(r.others); n > 0 {
 		o.Flow = cmp.Or(o.Flow, r.others[n-1].Flow)
 	}

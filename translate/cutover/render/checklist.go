@@ -110,7 +110,7 @@ var stepOfWait = map[cutover.WaitKind]int{
 	cutover.WaitProducers: stepProducers, cutover.WaitTransactions: stepProducers,
 	cutover.WaitConsumers: stepConsumers, cutover.WaitCommits: stepConsumers, cutover.WaitTargetConsumers: stepConsumers,
 	cutover.WaitTargetRecords: stepReplication, cutover.WaitLag: stepReplication,
-	cutover.WaitRefusal: stepOffsets, cutover.WaitQuiet: stepOffsets, cutover.WaitResume: stepResume,
+	cutover.WaitRefusal: stepOffsets, cutover.WaitQuiet: stepOffsets, cutover.WaitResume: stepResume, cutover.WaitOffsetSync: stepResume,
 }
 
 type stepWriter struct {
@@ -245,6 +245,8 @@ func (c *Checklist) describeWait(w cutover.Wait, m *cutover.Move) (status, text 
 		return "wait", fmt.Sprintf("Nothing runs. Watching for %s that it stays so.", formatDuration(c.Quiet))
 	case cutover.WaitResume:
 		return "wait", fmt.Sprintf("Not running on %q yet: %s", to, names)
+	case cutover.WaitOffsetSync:
+		return "wait", "Watching that MirrorMaker 2 leaves the offsets of the idle groups alone."
 	}
 	text = "Trying again: " + w.Detail
 	if slices.Contains(w.Names, from) {

@@ -25,6 +25,8 @@ type Report struct {
 	MissingFiles  []string         `json:"missingFiles,omitempty"` // plans and journals that the waves name
 	// RunCommand returns the command line that runs a wave, with further flags.
 	RunCommand func(wave string, flags ...string) string `json:"-"`
+	// CompareCommand returns the command line of compare for the same clusters.
+	CompareCommand func(flags ...string) string `json:"-"`
 }
 
 func formatTime(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05 UTC") }
@@ -219,11 +221,22 @@ func (r *Report) nextFields(w *cutover.Wave) (fields []layout.Field) {
 			Text: fmt.Sprintf("Start the consumers on %q. This watches them resume, and completes the report:", m.To.Alias)}}
 	}
 	if m.From.Lost {
-		fields = append(fields, layout.Field{Label: "lost", Text: fmt.Sprintf("Stop MirrorMaker 2 now. When %q returns, "+
-			"mm2doctor compare --export FILE saves the records that were not replicated.", m.From.Alias)})
+		fields = append(fields, layout.Field{Label: "lost", Command: r.CompareCommand(exportFlags(w.Name, m)...), Text: fmt.Sprintf(
+			"Stop MirrorMaker 2 now. When %q returns, this saves the records that were not replicated, and calls them BEHIND:", m.From.Alias)})
 	}
 	return append(fields, layout.Field{Label: "way back", Command: r.RunCommand(w.Name, opposite...),
 		Text: fmt.Sprintf("to %q, with what was produced on %q since:", m.From.Alias, m.To.Alias)})
+}
+
+// exportFlags select a move's topics for compare --export, or all topics if there are too many to print.
+func exportFlags(wave string, m *cutover.Move) []string {
+	flags := []string{"--flow", m.From.Alias + ":" + m.To.Alias, "--export", wave + "-lost.jsonl"}
+	if len(m.Topics) <= 20 {
+		for _, t := range m.Topics {
+			flags = append(flags, "--topic", t.Topic)
+		}
+	}
+	return flags
 }
 
 func describeUnreplicated(x *cutover.Offsets) string {

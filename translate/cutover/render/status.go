@@ -46,7 +46,8 @@ func WriteStatus(w io.Writer, s *cutover.Status, o Options) error {
 	}
 	if s.HasMisplacedGroup() {
 		out.Field(layout.Field{Label: "fix",
-			Text: "Stop each group on the cluster where it does not belong: a moved group on the source, any other on the target."})
+			Text: "Stop each group on the cluster where it does not belong: a moved group on the source, any other on the target. " +
+				"A consumer that was killed, or whose broker has just returned, counts as a member until its session times out (45 s by default)."})
 	}
 	if !s.IsLive {
 		out.Field(layout.Field{Label: "note",
