@@ -118,7 +118,7 @@ func (d *Draft) compareWithCheckpoints(g *groupDraft) OverwriteForecast {
 	case d.hasBlockingNegativeOffset(g):
 		return OverwriteForecast{Status: statusRaised, Reason: "a negative offset in this group blocks MirrorMaker 2's commits (up to 3.5.1) until MirrorMaker 2 is restarted; after that it advances the group's offsets, and never rewinds them", Actions: []MM2Action{ApplyPlan, RestartGroupOffsetSync}}
 	case hasCheckpoint:
-		return OverwriteForecast{Status: statusRaised, Reason: "MirrorMaker 2 advances the offset when its checkpoint passes it, and never rewinds it while the group is empty; once the group has members, it no longer changes it"}
+		return OverwriteForecast{Status: statusRaised, Reason: "MirrorMaker 2 advances the offset when its checkpoint passes it, and never rewinds it unless a sync is under way during the write; once the group has members, it no longer changes it"}
 	}
 	return OverwriteForecast{Status: statusHolds, Reason: "MirrorMaker 2 has no checkpoint for this group"}
 }

@@ -59,7 +59,11 @@ func verdictOf(w *cutover.Wave) (word string, style term.Style, text string) {
 	default:
 		word, style = "MOVED", term.StyleSuccess
 	}
-	return word, style, fmt.Sprintf("wave %s: %s from %q to %q; %s", w.Name, groups, m.From.Alias, m.To.Alias, describeCounts(m.Offsets))
+	counts := describeCounts(m.Offsets)
+	if len(m.Incidents) > 0 {
+		counts = "the warnings may add to what was planned: " + counts
+	}
+	return word, style, fmt.Sprintf("wave %s: %s from %q to %q; %s", w.Name, groups, m.From.Alias, m.To.Alias, counts)
 }
 
 // WriteSummary writes the verdict of each wave and what to know about its last move.

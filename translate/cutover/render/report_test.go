@@ -33,6 +33,17 @@ func TestReportOfAStoredWave(t *testing.T) {
 	}
 }
 
+func TestCountsAreQualifiedAfterAnIncident(t *testing.T) {
+	waves, err := cutover.Store{Dir: "../../../fixtures/formats/1"}.Waves()
+	if err != nil {
+		t.Fatal(err)
+	}
+	waves[0].LastMove().Incidents = []cutover.Incident{{Kind: cutover.ChangedOffsets, Names: []string{"billing"}}}
+	if word, _, text := verdictOf(waves[0]); word != "ATTENTION" || !strings.Contains(text, "may add to what was planned: duplicates: 0") {
+		t.Errorf("%s %s", word, text)
+	}
+}
+
 func TestSkippedIsNoStrongerThanItsEvidence(t *testing.T) {
 	for want, x := range map[string]cutover.Offsets{
 		"0 (proved)":                            {Partitions: 2, Evidence: plan.EvidenceCounts{Proved: 2}},
