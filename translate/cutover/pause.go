@@ -205,7 +205,7 @@ func (r *runner) blockOn(obstacles []Obstacle, notes []string) error {
 
 func (r *runner) checkFinalPlan(p *plan.Plan, o *observation) error {
 	obstacles, notes := planObstacles(p)
-	if r.move.UsesReturnFlow {
+	if r.move.UsesReturnFlow && !r.isAccepted(AcceptLag) {
 		obstacles = explainByReturnLag(obstacles, p)
 	}
 	if r.from != nil {
