@@ -1,6 +1,7 @@
 package repair
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/acl"
@@ -9,7 +10,29 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-func RemoveDenyACLCommand(c *flow.Cluster, a snapshot.Acl) string {
+// PlanACLChanges returns the missing permissions that need an ALLOW ACL, and the steps that remove the DENY ACLs, which no ALLOW overrides.
+// aclsOf gives at least the ACLs of an operation's resource. A DENY for one host stays unless removesHostDenials is set.
+func PlanACLChanges(c *flow.Cluster, aclsOf func(flow.ACLOperation) flow.Authorizer, principal string, missing []flow.ACLOperation,
+	removesHostDenials bool) (add []flow.ACLOperation, remove []Step) {
+	isRemoved := map[string]bool{}
+	for _, op := range missing {
+		acls := aclsOf(op)
+		denying := slices.DeleteFunc(acls.DenyACLs(principal, op), func(a snapshot.Acl) bool { return a.Host != "*" && !removesHostDenials })
+		for _, a := range denying {
+			if command := removeDenyACLCommand(c, a); !isRemoved[command] {
+				isRemoved[command] = true
+				remove = append(remove, ACLStep{Text: "remove the DENY ACL on " + c.Alias, Command: command,
+					Undo: strings.Replace(command, " --remove --force ", " --add ", 1)})
+			}
+		}
+		if len(denying) == 0 || acls.WithoutACLs(denying).Authorize(principal, op) == flow.ACLDenied {
+			add = append(add, op)
+		}
+	}
+	return add, remove
+}
+
+func removeDenyACLCommand(c *flow.Cluster, a snapshot.Acl) string {
 	cmd := aclCommand(c, a.Principal, []string{a.Operation}, a.Resource, a.Name)
 	cmd = strings.Replace(cmd, " --add --allow-principal ", " --remove --force --deny-principal ", 1)
 	if a.Host != "*" && a.Host != "" {

@@ -35,9 +35,10 @@ var authorizers = []string{
 }
 
 type Authorizer struct {
-	rules        []snapshot.Acl
-	allowIfNoACL bool     // allow.everyone.if.no.acl.found
-	superUsers   []string // super.users
+	rules             []snapshot.Acl
+	allowIfNoACL      bool     // allow.everyone.if.no.acl.found
+	hidesAllowIfNoACL bool     // it is set, but brokers withhold its value
+	superUsers        []string // super.users
 }
 
 // Authorizer returns the cluster's ACLs and authorizer settings, or the reason why they cannot be evaluated. The reason has the code "none"
@@ -66,7 +67,8 @@ func (model *Model) Authorizer(c *Cluster) (Authorizer, *snapshot.UnknownReason)
 	if !slices.Contains(authorizers, name) {
 		return Authorizer{}, &snapshot.UnknownReason{Code: "undetermined", Cluster: c.Alias, Why: fmt.Sprintf("the authorizer %q applies its own rules", name)}
 	}
-	authorizer := Authorizer{rules: rules, allowIfNoACL: strings.EqualFold(setting(KeyAllowIfNoACL), "true")}
+	authorizer := Authorizer{rules: rules, allowIfNoACL: strings.EqualFold(setting(KeyAllowIfNoACL), "true"),
+		hidesAllowIfNoACL: c.HidesSetting(KeyAllowIfNoACL)}
 	for u := range strings.SplitSeq(setting(KeySuperUsers), ";") {
 		if u = strings.TrimSpace(u); u != "" {
 			authorizer.superUsers = append(authorizer.superUsers, u)

@@ -34,9 +34,10 @@ func (authorizer Authorizer) ByResource() func(ACLOperation) Authorizer {
 
 func (authorizer Authorizer) ACLs() []snapshot.Acl { return authorizer.rules }
 
-// LacksACLs reports whether no ACL at all matches the operation's resource, so that allow.everyone.if.no.acl.found decides.
-func (authorizer Authorizer) LacksACLs(r ACLOperation) bool {
-	return !slices.ContainsFunc(authorizer.rules, func(a snapshot.Acl) bool { return matchesResource(a, r) })
+// MayAllowEveryone reports whether no ACL at all matches the operation's resource, so that allow.everyone.if.no.acl.found decides, and the
+// brokers hide that setting's value.
+func (authorizer Authorizer) MayAllowEveryone(r ACLOperation) bool {
+	return authorizer.hidesAllowIfNoACL && !slices.ContainsFunc(authorizer.rules, func(a snapshot.Acl) bool { return matchesResource(a, r) })
 }
 
 // DependsOnHost reports whether an ACL for one host keeps Authorize from deciding.

@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -116,28 +115,14 @@ func commitDeniedObstacle(model *flow.Model, target *flow.Cluster, groups, topic
 // aclObstacle has a fix that removes the DENY ACLs, which no ALLOW overrides, and then adds what is still missing.
 func aclObstacle(target *flow.Cluster, acls aclIndex, principal string, missing []flow.ACLOperation) Obstacle {
 	o := Obstacle{IsAcceptable: true}
-	var add []flow.ACLOperation
-	var remove []repair.Step
-	isRemoved := map[snapshot.Acl]bool{}
 	for _, op := range missing {
 		if op.Resource == "GROUP" {
 			o.Groups = append(o.Groups, op.Name)
 		} else {
 			o.Topics = append(o.Topics, op.Name)
 		}
-		denying := slices.DeleteFunc(acls.of(op).DenyACLs(principal, op), func(a snapshot.Acl) bool { return a.Host != "*" })
-		for _, a := range denying {
-			if !isRemoved[a] {
-				isRemoved[a] = true
-				command := repair.RemoveDenyACLCommand(target, a)
-				remove = append(remove, repair.ACLStep{Text: "remove the DENY ACL on " + target.Alias, Command: command,
-					Undo: strings.Replace(command, " --remove --force ", " --add ", 1)})
-			}
-		}
-		if len(denying) == 0 || acls.of(op).WithoutACLs(denying).Authorize(principal, op) == flow.ACLDenied {
-			add = append(add, op)
-		}
 	}
+	add, remove := repair.PlanACLChanges(target, acls.of, principal, missing, false)
 	fix := repair.GrantACLsFixes(target, principal, "Change these ACLs, as a principal that may alter them.", add)[0]
 	fix.Steps = append(remove, fix.Steps...)
 	o.Fix = repair.RenderFixes(nil, []repair.Fix{fix})[0]

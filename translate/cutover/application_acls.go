@@ -179,7 +179,7 @@ func (apps applications) obstacle(source, target *flow.Cluster, acls aclIndex, p
 	var bare []string // resources without any ACL
 	isCertain := false
 	for _, op := range missing {
-		if acls.of(op).LacksACLs(op) && target.HidesSetting(flow.KeyAllowIfNoACL) {
+		if acls.of(op).MayAllowEveryone(op) {
 			bare = append(bare, strings.ToLower(op.Resource)+" "+op.Name)
 		} else {
 			isCertain = true

@@ -266,7 +266,7 @@ func hiddenExceptions(f *flow.Flow, c *flow.Cluster, rs []flow.ACLOperation) str
 		exceptions = append(exceptions, "it is in "+flow.KeySuperUsers)
 	}
 	authorizer, _ := f.Model.Authorizer(c)
-	if c.HidesSetting(flow.KeyAllowIfNoACL) && slices.ContainsFunc(rs, authorizer.LacksACLs) {
+	if slices.ContainsFunc(rs, authorizer.MayAllowEveryone) {
 		exceptions = append(exceptions, flow.KeyAllowIfNoACL+" is true")
 	}
 	if len(exceptions) == 0 {
@@ -298,11 +298,12 @@ func grantOn(f *flow.Flow, c *flow.Cluster, rs []flow.ACLOperation) []repair.Fix
 		return nil
 	}
 	text := fmt.Sprintf("Grant MirrorMaker 2 the missing permissions on %s, using a principal that may alter ACLs; then restart it, because some operations are only attempted on startup.", c.Alias)
-	rights, remove := planACLChanges(f, c, rs)
+	authorizer, _ := f.Model.Authorizer(c)
+	rights, remove := repair.PlanACLChanges(c, authorizer.ByResource(), principalOn(f, c), rs, true)
 	if len(remove) > 0 {
 		text += " A DENY ACL overrides every ALLOW ACL and must be removed."
 	}
-	if authorizer, _ := f.Model.Authorizer(c); c.HidesSetting(flow.KeyAllowIfNoACL) && slices.ContainsFunc(rs, authorizer.LacksACLs) {
+	if slices.ContainsFunc(rs, authorizer.MayAllowEveryone) {
 		text += " First check that " + flow.KeyAllowIfNoACL + " is false: otherwise the first ACL of a resource locks all others out."
 	}
 	var place []repair.Step
@@ -339,26 +340,6 @@ func connectorsToRestart(f *flow.Flow, c *flow.Cluster, rs []flow.ACLOperation) 
 		return repair.RestartStep{flow.SourceConnectorClass}
 	}
 	return repair.RestartStep{flow.CheckpointConnectorClass}
-}
-
-// planACLChanges returns the permissions that need an ALLOW ACL, and the steps that remove DENY ACLs.
-func planACLChanges(f *flow.Flow, c *flow.Cluster, rs []flow.ACLOperation) (rights []flow.ACLOperation, remove []repair.Step) {
-	b, _ := f.Model.Authorizer(c)
-	p := principalOn(f, c)
-	var removed []string
-	for _, r := range rs {
-		deny := b.DenyACLs(p, r)
-		for _, a := range deny {
-			if cmd := repair.RemoveDenyACLCommand(c, a); !slices.Contains(removed, cmd) {
-				removed = append(removed, cmd)
-				remove = append(remove, repair.ACLStep{Text: "remove the DENY ACL on " + c.Alias, Command: cmd, Undo: strings.Replace(cmd, " --remove --force ", " --add ", 1)})
-			}
-		}
-		if len(deny) == 0 || b.WithoutACLs(deny).Authorize(p, r) == flow.ACLDenied {
-			rights = append(rights, r)
-		}
-	}
-	return rights, remove
 }
 
 // findCommitRights reports a pending checkpoint that cannot be committed for lack of READ on the group or the target topic.
