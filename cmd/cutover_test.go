@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -23,6 +25,7 @@ import (
 //	stalls KIND NAME ARG...         cutover run ARG... must wait for this group or topic until its deadline, and exit with 3. For the kind
 //	                                producers, a record is produced to the topic between any two observations. Paths must be absolute
 //	disturbed A|B GROUP TOPIC PARTITION OFFSET ARG...   cutover run ARG... must succeed, with this commit in its first quiet period
+//	afterwrite COMMAND... -- ARG...   run these commit or consumer commands, separated by +, once cutover run ARG... has written
 //	latetopic TOPIC ARG...          cutover run ARG... must be refused, after TOPIC was created on B and got records while it waited
 func TestCutover(t *testing.T) {
 	testscript.Run(t, testscript.Params{
@@ -31,7 +34,7 @@ func TestCutover(t *testing.T) {
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){
 			"exits": exits, "pair": pair, "proxy": startProxy, "object": object, "wrote": wrote, "unseen": unseen, "commit": commit,
 			"committed": committed, "printed": printed, "consumer": consumer, "stalls": stalls, "disturbed": disturbed,
-			"latetopic": lateTopic,
+			"latetopic": lateTopic, "afterwrite": afterWrite,
 		},
 		RequireExplicitExec: true,
 	})
@@ -62,6 +65,24 @@ func disturbed(ts *testscript.TestScript, _ bool, args []string) {
 	})
 	if err != nil || !isDisturbed {
 		ts.Fatalf("the run ended with %v; a quiet period was seen: %t\n%s", err, isDisturbed, &out)
+	}
+}
+
+// afterWrite prints the run's output, and its exit code unless that is 0.
+func afterWrite(ts *testscript.TestScript, _ bool, args []string) {
+	var out bytes.Buffer
+	end := slices.Index(args, "--")
+	err := runWave(scriptEnvOf(ts).ctx, &out, args[end+1:], func(e cutover.Event) {
+		if e.Kind != cutover.EventWritten {
+			return
+		}
+		for line := range strings.SplitSeq(strings.Join(args[:end], " "), " + ") {
+			words := strings.Fields(line)
+			map[string]func(*testscript.TestScript, bool, []string){"commit": commit, "consumer": consumer}[words[0]](ts, false, words[1:])
+		}
+	})
+	if fmt.Fprint(ts.Stdout(), out.String()); err != nil {
+		fmt.Fprintf(ts.Stdout(), "exit %d\n", exitCodeOf(err))
 	}
 }
 

@@ -1,28 +1,22 @@
 package cutover
 
 import (
-	"cmp"
 	"context"
-	"errors"
-	"fmt"
 	"slices"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
-	"github.com/mm2doctor/mm2doctor/translate/apply"
-	"github.com/mm2doctor/mm2doctor/translate/failover"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 // finish watches the consumers resume on the target. Meanwhile it compares the records, as far as the logs went during the pause.
-func (r *runner) finish(ctx context.Context) error {
+func (r *runner) finish(ctx, waiting context.Context) error {
 	p, err := r.Store.readPlan(r.wave)
 	if err != nil {
 		return err
 	}
-	comparing, stop := context.WithCancel(ctx)
+	comparing, stop := context.WithCancel(waiting)
 	defer stop()
 	compared := make(chan *Comparison, 1)
 	wantsComparison := r.move.Comparison == nil && r.from != nil && !r.NoComparison
@@ -33,15 +27,15 @@ func (r *runner) finish(ctx context.Context) error {
 		}
 		go func() { compared <- compareEnds(comparing, r.from, r.to, r.move.Topics, previous) }()
 	}
-	if err := r.awaitConsumers(ctx, p); err != nil {
+	if err := r.awaitConsumers(ctx, waiting, p); err != nil {
 		return err
 	}
 	r.report(Event{Kind: EventResumed})
 	if wantsComparison {
 		r.Session.Progress("comparing the records of both clusters")
 		c := <-compared
-		if ctx.Err() != nil {
-			return problem.Wrap(problem.Incomplete, context.Cause(ctx))
+		if waiting.Err() != nil {
+			return problem.Wrap(problem.Incomplete, context.Cause(waiting))
 		}
 		if c != nil {
 			r.move.Comparison, c.Time = c, r.Now().UTC()
@@ -56,12 +50,12 @@ func (r *runner) finish(ctx context.Context) error {
 	return nil
 }
 
-func (r *runner) awaitConsumers(ctx context.Context, p *plan.Plan) error {
+func (r *runner) awaitConsumers(ctx, waiting context.Context, p *plan.Plan) error {
 	for previous := r.Now(); ; {
 		now := r.Now()
 		r.to.client.RecoverFromBrokerFailures(previous)
-		r.watchSource(ctx, p, previous)
-		err := r.watchTarget(ctx, p)
+		r.watchSource(waiting, p, previous)
+		err := r.watchTarget(ctx, waiting, p)
 		previous = now
 		wait := Wait{Kind: WaitResume}
 		awaitsAll := r.move.From.Lost && r.mayResumeMore()
@@ -71,8 +65,8 @@ func (r *runner) awaitConsumers(ctx context.Context, p *plan.Plan) error {
 			}
 		}
 		switch {
-		case ctx.Err() != nil:
-			return problem.Wrap(problem.Incomplete, context.Cause(ctx))
+		case waiting.Err() != nil:
+			return problem.Wrap(problem.Incomplete, context.Cause(waiting))
 		case err != nil:
 			wait = unreadable(err)
 		case len(wait.Names) > 0:
@@ -82,19 +76,10 @@ func (r *runner) awaitConsumers(ctx context.Context, p *plan.Plan) error {
 			return nil
 		}
 		r.report(Event{Kind: EventWaiting, Waits: []Wait{wait}})
-		if err := r.pause(ctx, r.Poll); err != nil {
+		if err := r.pause(waiting, r.Poll); err != nil {
 			return err
 		}
 	}
-}
-
-// maySyncUndoWrite reports whether a group offset sync may still be under way that has read an idle group's offsets before the write.
-// It would then commit its lower checkpoint, since MirrorMaker 2 first reads all groups, and commits afterwards (KIP-545, 2.7).
-func (r *runner) maySyncUndoWrite(p *plan.Plan) bool {
-	return r.Now().Sub(r.move.Times.Written) < r.Quiet && slices.ContainsFunc(p.Groups, func(g plan.Group) bool {
-		i, found := r.move.findGroup(g.Group)
-		return found && r.move.Groups[i].Resumed.IsZero() && g.Persistence.IsOnlyRaised()
-	})
 }
 
 // mayResumeMore reports whether no group has resumed yet, or the last one less than a quiet period ago. Without the source it is unknown
@@ -130,94 +115,6 @@ func (r *runner) watchSource(ctx context.Context, p *plan.Plan, previous time.Ti
 	}
 	r.recordIncident(LateConsumers, groups, "")
 	r.recordIncident(LateRecords, a.grownTopics(endsOf(r.move.Topics, true)), "")
-}
-
-// verify reads the offsets on the target. Groups in known have been reported as changed before.
-func (r *runner) verify(ctx context.Context, p *plan.Plan, known []string) (*apply.Verification, error) {
-	v, err := apply.Verify(ctx, p, apply.NewTarget(r.to.client), apply.Options{Now: r.Now})
-	if changed, _ := r.changedOffsets(p, v, known); len(changed) > 0 { // only the checkpoints show whether MirrorMaker 2 did it
-		s := r.sessionFor(r.move.groupIDs())
-		defer s.Close()
-		v, err = (&failover.Executor{Session: s}).Verify(ctx, p, 0)
-	}
-	switch {
-	case err != nil:
-		return nil, r.to.failure(err)
-	case v.Refusal != nil:
-		return nil, r.to.failure(errors.New(v.Refusal.Reason))
-	}
-	for _, g := range v.Groups {
-		for _, x := range g.Partitions {
-			if x.Verdict == apply.VerdictUnreadable {
-				return nil, r.to.failure(fmt.Errorf("group %s: %s", g.Group, x.Reason))
-			}
-		}
-	}
-	return v, nil
-}
-
-// recheckOffsets fails if offsets that an earlier run has written were since rolled back or overwritten.
-func (r *runner) recheckOffsets(ctx context.Context) error {
-	p, err := r.Store.readPlan(r.wave)
-	if err != nil {
-		return err
-	}
-	v, err := r.verify(ctx, p, nil)
-	changed, reason := r.changedOffsets(p, v, nil)
-	if len(changed) == 0 {
-		return err
-	}
-	r.recordIncident(ChangedOffsets, slices.Clone(changed), reason)
-	return problem.Errorf(problem.CheckFailed, "the offsets of %s on %q are no longer those that were written; do not start these groups "+
-		"before mm2doctor translate --apply has set them again", flow.JoinTruncated(sortedSet(changed), 5), r.toInfo.Alias)
-}
-
-// watchTarget records the groups that have resumed, and offsets that someone else has changed before they did.
-func (r *runner) watchTarget(ctx context.Context, p *plan.Plan) error {
-	known := r.move.namesIn(ChangedOffsets)
-	v, err := r.verify(ctx, p, known)
-	if err != nil {
-		return err
-	}
-	changed, reason := r.changedOffsets(p, v, known)
-	r.recordIncident(ChangedOffsets, changed, reason)
-	for _, g := range v.Groups {
-		isTakenOver := slices.ContainsFunc(g.Partitions, func(x apply.PartitionVerification) bool {
-			return x.Verdict == apply.VerdictTakenOverByConsumers
-		})
-		if i, found := r.move.findGroup(g.Group); found && r.move.Groups[i].Resumed.IsZero() && (len(g.Members) > 0 || isTakenOver) {
-			r.move.Groups[i].Resumed = r.Now().UTC()
-		}
-	}
-	return nil
-}
-
-// changedOffsets returns the groups, neither resumed nor known, whose offsets differ from the plan, and the first reason. It ignores
-// MirrorMaker 2 advancing an offset, where the plan has found that harmless.
-func (r *runner) changedOffsets(p *plan.Plan, v *apply.Verification, known []string) (groups []string, reason string) {
-	if v == nil {
-		return nil, ""
-	}
-	mayBeRaised := map[string]bool{}
-	for _, g := range p.Groups {
-		mayBeRaised[g.Group] = g.Persistence.IsOnlyRaised()
-	}
-	for _, g := range v.Groups {
-		i, found := r.move.findGroup(g.Group)
-		if !found || !r.move.Groups[i].Resumed.IsZero() || has(known, g.Group) {
-			continue
-		}
-		for _, x := range g.Partitions {
-			switch x.Verdict {
-			case apply.VerdictAsPlanned, apply.VerdictTakenOverByConsumers, apply.VerdictUnreadable:
-			default:
-				if isRaised := x.Verdict == apply.VerdictOverwrittenByMM2 && x.Found.Offset > x.Planned.Offset; !isRaised || !mayBeRaised[g.Group] {
-					groups, reason = append(groups, g.Group), cmp.Or(reason, x.Reason)
-				}
-			}
-		}
-	}
-	return groups, reason
 }
 
 func (r *runner) recordIncident(kind IncidentKind, names []string, detail string) {

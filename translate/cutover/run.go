@@ -44,7 +44,8 @@ const (
 	EventQuiet     EventKind = "quiet"     // the quiet period has passed, and the plan is ready
 	EventBlocked   EventKind = "blocked"   // there are obstacles; the run ends
 	EventRefused   EventKind = "write-incomplete"
-	EventWritten   EventKind = "written" // consumers may start
+	EventWritten   EventKind = "written"   // consumers may start
+	EventRewritten EventKind = "rewritten" // MirrorMaker 2 had lowered the offsets of Groups, and they were written again
 	EventIncident  EventKind = "incident"
 	EventResumed   EventKind = "resumed" // all awaited groups run on the target
 	EventCompared  EventKind = "compared"
@@ -56,6 +57,7 @@ type Event struct {
 	Time      time.Time      `json:"time"`
 	Kind      EventKind      `json:"event"`
 	Waits     []Wait         `json:"waits,omitempty"`
+	Groups    []string       `json:"groups,omitempty"`
 	Readiness *Readiness     `json:"readiness,omitempty"`
 	Offsets   *Offsets       `json:"offsets,omitempty"`
 	Outcome   *apply.Outcome `json:"outcome,omitempty"`
@@ -76,6 +78,9 @@ type runner struct {
 	*route
 	move    *Move
 	savedAt time.Time
+	// hasWritten is set if this run, and not an earlier one, has written the move's offsets, and so had the operator's consent.
+	hasWritten bool
+	rewritten  []string // the groups for which this run has tried a second write
 }
 
 // Execute runs the steps that are left. It returns the wave as far as it has come, also with an error; that is nil if no move has begun.
@@ -194,7 +199,7 @@ func (r *runner) steps(ctx, waiting context.Context) error {
 	if r.NoWait {
 		return nil
 	}
-	return r.finish(waiting)
+	return r.finish(ctx, waiting)
 }
 
 // begin checks the move and, if it is ready, records it with the offsets that the groups have now.

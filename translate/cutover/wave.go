@@ -245,4 +245,5 @@ const (
 	LateRecords    IncidentKind = "records-on-source"   // harmless if producers were meant to stay on the source
 	LateConsumers  IncidentKind = "consumers-on-source" // they may consume what the group also consumes on the target
 	ChangedOffsets IncidentKind = "offsets-changed"     // on the target, before the group had resumed
+	ResumedBelow   IncidentKind = "resumed-below-plan"  // its offsets were lower than planned when it was first seen on the target
 )

@@ -21,8 +21,6 @@ var errActiveAgain = errors.New("the wave is no longer quiet")
 
 // write applies the plan. It returns false, without an error, if something changed just before and the move must wait again.
 func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, h *history) (isWritten bool, _ error) {
-	s := r.sessionFor(r.move.groupIDs())
-	defer s.Close()
 	p.SetDigest()
 	if p.Summary.ToCommit == 0 { // applying it would read nothing, and miss a commit during the quiet period
 		v, err := r.verify(waiting, p, nil)
@@ -34,24 +32,11 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, h *history) (
 			return false, nil
 		}
 	}
-	e := failover.Executor{Session: s, JournalPath: r.freeJournalPath(), BeforeWrite: r.BeforeWrite,
-		Options: apply.Options{Tool: r.Planning.Tool, IdleCheckDuration: -1, Now: r.Now, Sleep: r.Sleep, Progress: s.Progress}}
-	e.Confirm = func(_ context.Context, question string, to plan.Cluster) error {
-		if err := r.confirm(waiting, question, to, h); err != nil {
-			return err
-		}
-		r.move.Journals = append(r.move.Journals, filepath.Base(e.JournalPath)) // before the write, so that a kill cannot lose it
-		return r.save()
-	}
 	if err := disk.WriteAtomic(r.Store.movePath(r.wave, planSuffix), p.Write); err != nil {
 		return false, problem.Errorf(problem.WriteRefused, "saving the plan: %w; free some space, then run the same command again", err)
 	}
 	r.move.Times.Confirmed = r.Now().UTC()
-	result, err := e.Apply(ctx, p)
-	r.move.Journals = slices.DeleteFunc(r.move.Journals, func(name string) bool {
-		info, err := os.Stat(filepath.Join(r.Store.Dir, name))
-		return errors.Is(err, os.ErrNotExist) || err == nil && info.Size() == 0
-	})
+	result, err := r.apply(ctx, p, func(question string, to plan.Cluster) error { return r.confirm(waiting, question, to, h) })
 	switch {
 	case errors.Is(err, errActiveAgain):
 		return false, nil
@@ -70,6 +55,27 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, h *history) (
 		return false, problem.Errorf(problem.PartialWrite, "only some offsets were written; do not start the consumers on %q yet", r.toInfo.Alias)
 	}
 	return false, problem.Errorf(problem.WriteRefused, "no offset was written")
+}
+
+// apply writes a plan with a new journal, which it records in the move. Nothing is written if confirm returns an error.
+func (r *runner) apply(ctx context.Context, p *plan.Plan, confirm func(question string, to plan.Cluster) error) (*failover.Result, error) {
+	s := r.sessionFor(r.move.groupIDs())
+	defer s.Close()
+	e := failover.Executor{Session: s, JournalPath: r.freeJournalPath(), BeforeWrite: r.BeforeWrite,
+		Options: apply.Options{Tool: r.Planning.Tool, IdleCheckDuration: -1, Now: r.Now, Sleep: r.Sleep, Progress: s.Progress}}
+	e.Confirm = func(_ context.Context, question string, to plan.Cluster) error {
+		if err := confirm(question, to); err != nil {
+			return err
+		}
+		r.move.Journals = append(r.move.Journals, filepath.Base(e.JournalPath)) // before the write, so that a kill cannot lose it
+		return r.save()
+	}
+	result, err := e.Apply(ctx, p)
+	r.move.Journals = slices.DeleteFunc(r.move.Journals, func(name string) bool {
+		info, err := os.Stat(filepath.Join(r.Store.Dir, name))
+		return errors.Is(err, os.ErrNotExist) || err == nil && info.Size() == 0
+	})
+	return result, err
 }
 
 // confirm asks the operator, who may take minutes, and so observes the wave once more afterwards.
@@ -115,6 +121,9 @@ func changedGroups(out *apply.Outcome) (_ Wait, ok bool) {
 func (r *runner) recordWrite(p *plan.Plan, o *observation) {
 	m := r.move
 	m.Times.Written, m.PlanDigest, m.Offsets = r.Now().UTC(), p.Digest, totalOffsets(p)
+	if r.hasWritten = true; r.Confirm == nil {
+		m.Notes = sortedSet(append(m.Notes, "nobody was asked to confirm the write (--yes)"))
+	}
 	m.MayMissEarlyWrites = r.from == nil || r.isAccepted(AcceptTargetWrites)
 	if lag := unreplicated(p); lag.Records > 0 {
 		m.accept(Obstacle{ID: AcceptLag, Title: "Records were not replicated", Topics: lag.Names, IsAcceptable: true,

@@ -185,6 +185,20 @@ func (d *Draft) allOrNothing() {
 	}
 }
 
+// OnlyGroups returns a copy of the plan that has only these groups, with its own totals and digest, and without findings.
+func (p *Plan) OnlyGroups(ids []string) *Plan {
+	part := *p
+	part.Groups, part.Summary, part.Findings = nil, Summary{}, []finding.Finding{}
+	for _, g := range p.Groups {
+		if slices.Contains(ids, g.Group) {
+			part.Groups = append(part.Groups, g)
+			part.Summary.add(&g)
+		}
+	}
+	part.SetDigest()
+	return &part
+}
+
 // add adds a group to the totals. A refused group without partitions counts as one refused partition.
 func (s *Summary) add(g *Group) {
 	s.Groups++

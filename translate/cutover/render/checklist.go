@@ -149,6 +149,8 @@ func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
 			m.Offsets.Written, m.To.Alias, m.Offsets.Partitions-m.Offsets.Written)
 		w.line("YOU", term.StyleWarning, stepResume, "Start your consumers now on %q, then the producers.%s", m.To.Alias, c.describeRenamed(m))
 		c.shown = map[cutover.WaitKind]shownWait{}
+	case cutover.EventRewritten:
+		w.ok(stepOffsets, "MirrorMaker 2 had just replaced them with lower checkpoints; written again and read back: %s", c.names(e.Groups))
 	case cutover.EventIncident:
 		w.line("WARN", term.StyleError, stepResume, "%s", describeIncident(e.Incident, m, c.Options))
 	case cutover.EventResumed:

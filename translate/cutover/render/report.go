@@ -226,7 +226,7 @@ func (r *Report) nextFields(w *cutover.Wave) (fields []layout.Field) {
 	}
 	if m.From.Lost {
 		fields = append(fields, layout.Field{Label: "lost", Command: r.CompareCommand(exportFlags(w.Name, m)...), Text: fmt.Sprintf(
-			"Stop MirrorMaker 2 now. When %q returns, this saves the records that were not replicated, and calls them BEHIND:", m.From.Alias)})
+			"Stop MirrorMaker 2 now. When %q returns, this counts and saves the records that were lost:", m.From.Alias)})
 	}
 	return append(fields, layout.Field{Label: "way back", Command: r.RunCommand(w.Name, opposite...),
 		Text: fmt.Sprintf("to %q, with what was produced on %q since:", m.From.Alias, m.To.Alias)})
@@ -258,6 +258,9 @@ func describeIncident(x *cutover.Incident, m *cutover.Move, o Options) string {
 	case cutover.LateConsumers:
 		return fmt.Sprintf("Consumers ran on %q again: %s. Stop them: what they consume is consumed again on %q.",
 			m.From.Alias, names, m.To.Alias)
+	case cutover.ResumedBelow:
+		return fmt.Sprintf("Consumers run on %q below their planned offsets (%s), and get those records again: %s.",
+			m.To.Alias, x.Detail, names)
 	default:
 		return fmt.Sprintf("Offsets on %q have changed: %s (%s). "+
 			"Do not start these groups before mm2doctor translate --apply has set them again.", m.To.Alias, names, x.Detail)
