@@ -49,7 +49,8 @@ stores any.
 
 EVIDENCE is a MirrorMaker 2 configuration, as for diagnose. Without one, --source and --target are enough.
 
-Exit code 0: no difference. 1: the target differs. 3: the target is behind, or something could not be read or determined.`,
+Exit code 0: no difference. 1: the target differs. 3: the target is behind, or something could not be read or determined.
+With --export, 1 also means that unreplicated records were saved.`,
 		Example: `  mm2doctor compare mm2.properties
   mm2doctor compare mm2.properties --topic orders --since 2h
   mm2doctor compare mm2.properties --sample 300 -o json
@@ -138,8 +139,12 @@ func (o *compareOptions) writeReport(outs []output, report *compare.Report) erro
 			}
 			return term.WriteIndentedJSON(w, report)
 		}
-		return render.WriteText(w, report, render.Options{Screen: screen, Verbose: o.Verbose, Quiet: o.Quiet, Now: o.now()})
+		return render.WriteText(w, report, render.Options{Screen: screen, Verbose: o.Verbose, Quiet: o.Quiet, Now: o.now(),
+			IsExported: o.exported.isWritten})
 	})
+	if o.exported.isWritten && report.Verdict == compare.VerdictLagging { // exitIncomplete would say that the file was not written
+		return cmp.Or(err, exitWith(exitFinding))
+	}
 	return cmp.Or(err, compareExit(report.Verdict))
 }
 

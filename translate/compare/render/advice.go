@@ -81,6 +81,10 @@ func (p *printer) adviceFor(k compare.RecordStatus) string {
 	case compare.InOtherPartition:
 		return "A group's offsets cannot be translated exactly to other partitions. If the replicator is meant to repartition records: --allow moved."
 	case compare.NotYetReplicated:
+		if p.IsExported {
+			return "They are in the exported file. Either replay it or let the replicator copy them, but not both, which would duplicate them. " +
+				"Either way they arrive after newer records, and overwrite a newer value of their key."
+		}
 		text := "Run again, or give the replicator more time with --wait 1m. If the same records are still unreplicated, it has stopped or has dropped them: run mm2doctor diagnose."
 		if p.Counts.Sum(compare.TargetOnly, compare.TargetOnlyOrDuplicate, compare.SupersededOnTarget) > 0 {
 			text += " If producers already write to the target, check the keys before you restart replication: a late record overwrites a newer value of its key."

@@ -20,6 +20,7 @@ type Options struct {
 	Screen         term.Screen
 	Verbose, Quiet bool
 	Now            time.Time
+	IsExported     bool // the records that the target lacks were saved to a file
 }
 
 // Without Verbose, details are limited to this many topics, and to this many offset ranges per record status.
