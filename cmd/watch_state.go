@@ -18,13 +18,13 @@ type stateKeeper struct {
 	follow *followOptions
 	log    *watch.Log
 
-	lastSave  atomic.Pointer[stateSave]
-	isFailing *bool // nil until the first round has been logged
+	status atomic.Pointer[stateStatus] // nil until the first round has ended
 }
 
-type stateSave struct {
-	flow string
-	time time.Time
+type stateStatus struct {
+	flow      string
+	isFailing bool
+	savedAt   time.Time // zero if the file was never saved
 }
 
 func newStateKeeper(o *watchOptions, log *watch.Log) (*stateKeeper, error) {
@@ -46,7 +46,7 @@ func (k *stateKeeper) open(ctx context.Context) (*session.Session, error) {
 func (k *stateKeeper) run(ctx context.Context, s *session.Session) {
 	for ctx.Err() == nil {
 		if err := k.runRounds(ctx, s); ctx.Err() == nil {
-			k.report(err)
+			k.report(flowNameOf(s), err)
 			_ = k.watch.sleep(ctx, k.watch.Interval) // the loop ends if ctx does
 		}
 	}
@@ -69,21 +69,31 @@ func (k *stateKeeper) runRounds(ctx context.Context, s *session.Session) error {
 		if ctx.Err() != nil {
 			return nil
 		}
-		if k.report(round.Err); round.Err == nil {
-			k.lastSave.Store(&stateSave{s.Flows()[0].Name(), k.watch.now()})
-		}
+		k.report(flowNameOf(s), round.Err)
 		if k.watch.sleep(ctx, max(k.watch.Interval-round.Duration, k.watch.Interval/10)) != nil {
 			return nil
 		}
 	}
 }
 
-// report logs when rounds begin to fail, and when they succeed again.
-func (k *stateKeeper) report(err error) {
-	if k.isFailing != nil && *k.isFailing == (err != nil) {
+func flowNameOf(s *session.Session) string {
+	if len(s.Flows()) == 0 {
+		return ""
+	}
+	return s.Flows()[0].Name()
+}
+
+// report records the result of a round. It logs when rounds begin to fail, and when they succeed again.
+func (k *stateKeeper) report(flow string, err error) {
+	before, status := k.status.Load(), &stateStatus{flow: flow, isFailing: err != nil}
+	if err == nil {
+		status.savedAt = k.watch.now()
+	} else if before != nil {
+		status.savedAt = before.savedAt
+	}
+	if k.status.Store(status); before != nil && before.isFailing == status.isFailing {
 		return
 	}
-	k.isFailing = new(err != nil)
 	message := k.watch.State + " is kept up to date"
 	if err != nil {
 		message = fmt.Sprintf("%s is not kept up to date: %v; trying again", k.watch.State, err)
@@ -92,8 +102,13 @@ func (k *stateKeeper) report(err error) {
 }
 
 func (k *stateKeeper) writeMetrics(w io.Writer) {
-	if save := k.lastSave.Load(); save != nil {
+	status := k.status.Load()
+	if status == nil {
+		return
+	}
+	prometheus.Gauge(w, "state_up", "1 if the last round brought the state file up to date.").Add(prometheus.Bool(!status.isFailing), status.flow)
+	if !status.savedAt.IsZero() {
 		gauge := prometheus.Gauge(w, "state_last_success_timestamp_seconds", "When the state file was last brought up to date.")
-		gauge.Add(float64(save.time.Unix()), save.flow)
+		gauge.Add(float64(status.savedAt.Unix()), status.flow)
 	}
 }

@@ -3,6 +3,7 @@ package cmd
 import (
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -28,15 +29,25 @@ func TestWatchKeepsItsSettingsAfterAMistake(t *testing.T) {
 	}
 }
 
-func TestStateMetricIsAbsentUntilTheFirstSave(t *testing.T) {
-	var k stateKeeper
-	var out strings.Builder
-	if k.writeMetrics(&out); out.Len() > 0 {
-		t.Errorf("before the first save: %s", &out)
+func TestStateMetrics(t *testing.T) {
+	k := stateKeeper{watch: &watchOptions{}}
+	k.watch.now = func() time.Time { return time.Unix(1700, 0) }
+	series := func() string {
+		var out strings.Builder
+		k.writeMetrics(&out)
+		return strings.Join(regexp.MustCompile(`(?m)^mm2doctor_.*`).FindAllString(out.String(), -1), " ")
 	}
-	k.lastSave.Store(&stateSave{"a->b", time.Unix(1700, 0)})
-	if k.writeMetrics(&out); !strings.HasSuffix(out.String(), "\nmm2doctor_state_last_success_timestamp_seconds{flow=\"a->b\"} 1700\n") {
-		t.Errorf("after it: %s", &out)
+	if got := series(); got != "" {
+		t.Errorf("before the first round: %s", got)
+	}
+	const up, saved = `mm2doctor_state_up{flow="a->b"} `, ` mm2doctor_state_last_success_timestamp_seconds{flow="a->b"} 1700`
+	for i, round := range []struct {
+		err  error
+		want string
+	}{{os.ErrPermission, up + "0"}, {nil, up + "1" + saved}, {os.ErrPermission, up + "0" + saved}} {
+		if k.report("a->b", round.err); series() != round.want {
+			t.Errorf("round %d: %s, want %s", i, series(), round.want)
+		}
 	}
 }
 

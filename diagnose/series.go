@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -15,15 +14,16 @@ import (
 // old enough to show that pending work has missed its deadline.
 type Series struct {
 	options   Options
-	last      *Result // nil if a cluster could not be read
+	last      *Result // nil if no flow could be read
 	baselines []baseline
+	readable  []string // the flows that the last diagnosis could read
 }
 
 // baseline is an earlier snapshot that shows what has been pending for longer than one of MirrorMaker 2's deadlines.
 type baseline struct {
 	deadlineOf func(*flow.Flow) int64
 	deadlineMs int64              // the longest of all flows
-	snapshot   *snapshot.Snapshot // nil until a diagnosis could read all clusters
+	snapshot   *snapshot.Snapshot // nil until a diagnosis could read a flow
 	successor  *snapshot.Snapshot // set while the comparison shows an error, which one event in the past must not keep up for ever
 }
 
@@ -37,17 +37,38 @@ func NewSeries(o Options) *Series {
 
 // Next returns the next diagnosis.
 func (s *Series) Next(ctx context.Context, from *session.Session) (*Result, error) {
-	last := s.last
-	s.last = nil
-	r, err := s.options.diagnoseOnce(ctx, from, last)
-	if err != nil || slices.ContainsFunc(r.Report.Flows, func(f finding.FlowInfo) bool { return !f.IsReadable }) {
-		for i := range s.baselines { // MirrorMaker 2 may not have reached the cluster either
-			s.baselines[i].snapshot, s.baselines[i].successor = nil, nil
+	r, err := s.options.diagnoseOnce(ctx, from, s.last)
+	if err != nil {
+		s.startOver(nil)
+		return nil, err
+	}
+	return s.add(r)
+}
+
+// add starts over whenever a flow's cluster goes or returns, since MirrorMaker 2 may not have reached it either. While one stays away,
+// the other flows are still compared.
+func (s *Series) add(r *Result) (*Result, error) {
+	var readable []string
+	for _, f := range r.Report.Flows {
+		if f.IsReadable {
+			readable = append(readable, f.Name)
 		}
-		return r, err
+	}
+	if !slices.Equal(readable, s.readable) {
+		s.startOver(readable)
+	}
+	if len(readable) == 0 {
+		return r, nil
 	}
 	s.last = &Result{r.Report, r.Snapshot.WithoutPrevious()}
 	return s.compareWithBaselines(r)
+}
+
+func (s *Series) startOver(readable []string) {
+	s.last, s.readable = nil, readable
+	for i := range s.baselines {
+		s.baselines[i].snapshot, s.baselines[i].successor = nil, nil
+	}
 }
 
 // compareWithBaselines returns r, or a result with further errors if work that was pending in a baseline has missed its deadline.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -17,7 +18,7 @@ func verdicts(t *testing.T, s *Series, edit func(*snapshot.Snapshot), minutesAgo
 		report, _ := engine.Run(snap, engine.Options{})
 		agoMs := int64(minutes * 60_000)
 		snap.StartedAt, snap.TakenAt = snap.StartedAt-agoMs, snap.TakenAt-agoMs
-		got, err := s.compareWithBaselines(&Result{report, snap})
+		got, err := s.add(&Result{report, snap})
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -35,6 +36,35 @@ func TestSeriesReportsPendingWorkThatLasts(t *testing.T) {
 	now := flows.ReadSnapshot(t, "fixtures/codes/MM2D-205/bundle.json").TakenAt
 	if age := now - s.baselines[0].snapshot.TakenAt; age > 3*flows.Minute {
 		t.Errorf("the baseline that shows the error is %d ms old", age)
+	}
+}
+
+func TestSeriesComparesOtherFlowsWhileOneIsUnreadable(t *testing.T) {
+	for _, c := range []struct {
+		name       string
+		isReadable []bool // a second flow, 5, 2.5 and 0 minutes ago
+		want       finding.Verdict
+	}{
+		{"it stays away", []bool{false, false, false}, finding.VerdictBroken},
+		{"it has just returned", []bool{false, false, true}, finding.VerdictHealthy},
+		{"it has just gone", []bool{true, true, false}, finding.VerdictHealthy},
+	} {
+		s := NewSeries(Options{})
+		var got *Result
+		for i, isReadable := range c.isReadable {
+			snap := flows.ReadSnapshot(t, "fixtures/codes/MM2D-205/bundle.json")
+			report, _ := engine.Run(snap, engine.Options{})
+			report.Flows = append(report.Flows, finding.FlowInfo{Name: "edge->b", IsReadable: isReadable})
+			agoMs := int64(2-i) * 150_000
+			snap.StartedAt, snap.TakenAt = snap.StartedAt-agoMs, snap.TakenAt-agoMs
+			var err error
+			if got, err = s.add(&Result{report, snap}); err != nil {
+				t.Fatal(err)
+			}
+		}
+		if got.Report.Summary.Verdict != c.want {
+			t.Errorf("%s: %s, want %s", c.name, got.Report.Summary.Verdict, c.want)
+		}
 	}
 }
 

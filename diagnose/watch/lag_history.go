@@ -78,8 +78,11 @@ func (h *partitionHistory) refine(p *finding.PartitionLag, nowMs int64) {
 	if hasAdvanced || h.standingMs == 0 {
 		h.standingMs = nowMs
 	}
-	// An empty target partition has not stalled: MirrorMaker 2 looks for new topics only every ten minutes.
-	p.IsStalled = p.TargetEnd > 0 && nowMs-h.standingMs >= stallAfterMs
+	patienceMs := int64(stallAfterMs)
+	if p.TargetEnd == 0 { // MirrorMaker 2 may have yet to find the partition
+		patienceMs += p.DiscoveryMs
+	}
+	p.IsStalled = nowMs-h.standingMs >= patienceMs
 	h.observe(p.SourceEnd, next, nowMs)
 
 	least, most := nowMs-h.waiting[0].timeMs, int64(math.MaxInt64)

@@ -17,6 +17,7 @@ type step struct {
 
 func (s step) lag() finding.PartitionLag {
 	p := finding.PartitionLag{IsKnown: true, SourceEnd: s.sourceEnd, TargetEnd: s.targetEnd, Offsets: s.offsets, AgeMs: snapshot.KnownFact[int64](0)}
+	p.DiscoveryMs = 60_000
 	if s.offsets > s.allowance {
 		p.Records, p.AgeMs = s.offsets, snapshot.Fact[int64]{}
 	}
@@ -46,7 +47,9 @@ func TestLagHistory(t *testing.T) {
 		"old timestamps on new records": {{100, 0, 100, 0, 0, "0 records, 0 s"}, {900, 500, 400, 0, year, "500 records, 30 s"}},
 		"future timestamps":             {{900, 500, 400, 0, 0, "500 records"}, {900, 500, 400, 0, 1, "500 records, 30 s, stalled"}},
 		"a backlog at the start":        {{900, 500, 400, 0, 600, "500 records, 600 s"}, {900, 400, 500, 0, 480, "400 records, 480 s"}},
-		"a new topic is not stalled":    {{50, 50, 0, 0, 20, "50 records, 20 s"}, {80, 80, 0, 0, 50, "80 records, 50 s"}},
+		"a new topic is not stalled before it should have been found": {
+			{50, 50, 0, 0, 20, "50 records, 20 s"}, {80, 80, 0, 0, 50, "80 records, 50 s"}, {80, 80, 0, 0, 80, "80 records, 80 s"},
+			{80, 80, 0, 0, 110, "80 records, 110 s, stalled"}},
 		"a quiet topic without transactions": {
 			{100, 0, 40, 100, 0, "0 records, 0 s"}, {101, 1, 40, 100, 0, "0 records, 0 s"}, {103, 3, 40, 100, 0, "3 records, 0 s"},
 			{103, 3, 40, 100, 0, "3 records, 30 s, stalled"}},

@@ -18,6 +18,8 @@ type PartitionLag struct {
 	Offsets int64
 	// MayBeFiltered is set if the connector may drop any record, as a transform does.
 	MayBeFiltered bool
+	// DiscoveryMs is how long the connector may need to find a new partition.
+	DiscoveryMs int64
 	// Records equals Offsets, or is 0 if so few may all be without a record to replicate.
 	Records int64
 	// AgeMs is how long the oldest of these records has waited. It is 0 if there is none.

@@ -42,7 +42,7 @@ func (row GroupPartition) measureLag() finding.PartitionLag {
 	}
 	lag.IsKnown, lag.SourceEnd, lag.Offsets = true, end, max(0, end-next)
 	lag.TargetEnd, _ = row.TargetLogEndOffset()
-	lag.MayBeFiltered = row.Flow.MayDropRecords()
+	lag.MayBeFiltered, lag.DiscoveryMs = row.Flow.MayDropRecords(), row.Flow.TopicDiscoveryDeadlineMs()
 	if lag.Offsets <= row.trailingGapAllowance() {
 		lag.AgeMs = snapshot.KnownFact[int64](0)
 		return lag
