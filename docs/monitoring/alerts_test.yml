@@ -84,24 +84,23 @@ tests:
         eval_time: 30m
         exp_samples: [{value: 480, labels: *down}, {value: 480, labels: *gone}, {value: 270, labels: *stale}]
 
-  - name: from second 300 to 2100 something is unknown, or the state is not saved; 15 minutes of that fire nothing
+  - name: from second 300 to 2100 the lag is unknown, or the state is not saved; 15 minutes of that, or unknown groups, fire nothing
     interval: 30s
     input_series:
       - {series: 'mm2doctor_up{flow="lag"}', values: 1+0x100}
       - {series: 'mm2doctor_partitions{flow="lag", state="unknown"}', values: &long 0+0x9 2+0x59 0+0x30}
       - {series: 'mm2doctor_groups{flow="groups", outcome="unknown"}', values: *long}
       - {series: 'mm2doctor_state_up{flow="state"}', values: 1+0x9 0+0x59 1+0x30}
-      - {series: 'mm2doctor_groups{flow="brief", outcome="unknown"}', values: 0+0x9 2+0x29 0+0x60}
+      - {series: 'mm2doctor_partitions{flow="brief", state="unknown"}', values: 0+0x9 2+0x29 0+0x60}
     promql_expr_test:
       - expr: *began
         eval_time: 50m
         exp_samples:
           - {value: 1500, labels: &noLag '{alertname="MM2DoctorPartlyBlind", flow="lag"}'}
-          - {value: 1500, labels: &noGroups '{alertname="MM2DoctorPartlyBlind", flow="groups"}'}
           - {value: 1500, labels: &noState '{alertname="MM2DoctorPartlyBlind", flow="state"}'}
       - expr: *lasted
         eval_time: 50m
-        exp_samples: [{value: 660, labels: *noLag}, {value: 660, labels: *noGroups}, {value: 660, labels: *noState}]
+        exp_samples: [{value: 660, labels: *noLag}, {value: 660, labels: *noState}]
 
   - name: nothing is scraped until second 900
     interval: 30s

@@ -28,12 +28,12 @@ groups:
             `mm2doctor explain MM2D-001`. If the flow was removed on purpose, silence this alert for a day.
           runbook_url: https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/MM2D-001.md
 
-      # The other alerts are silent about what is unknown. Some of it is so for minutes, as after a restart of MirrorMaker 2.
+      # Lag can be unknown for minutes after a start of MirrorMaker 2. Unknown groups are left out: without --records, that is the
+      # outcome of every exact offset that follow has committed.
       - alert: MM2DoctorPartlyBlind
         expr: |
           max by (namespace, job, flow) (
             last_over_time(mm2doctor_partitions{job=~".*", state="unknown"}[2m])
-            or last_over_time(mm2doctor_groups{job=~".*", outcome="unknown"}[2m])
             or 1 - mm2doctor_state_up{job=~".*"}
           ) > 0
         for: 20m
@@ -43,9 +43,8 @@ groups:
         annotations:
           summary: 'A failover may not work, without any other alert{{ with $labels.flow }}, in {{ . }}{{ end }}'
           description: >-
-            The lag of a partition or the outcome for a group is unknown, or the --state file is not kept up to date. The page and the
-            log of mm2doctor watch say which, and why. --records settles the groups that offset syncs cannot. Run `mm2doctor explain watch`,
-            and for missing permissions `mm2doctor explain MM2D-003`.
+            The lag of some partitions is unknown, so that a stall would go unnoticed, or the --state file is not kept up to date. The page
+            and the log of mm2doctor watch say which. Run `mm2doctor explain watch`, and for missing permissions `mm2doctor explain MM2D-003`.
           runbook_url: https://github.com/mm2doctor/mm2doctor/blob/main/docs/codes/MM2D-003.md
 
       # 300 is the recovery point objective (RPO) in seconds.
