@@ -45,6 +45,7 @@ func Build(draft *Draft, answers []TranslationResult, tool finding.ToolInfo) *Pl
 	}
 	draft.reportLosses(answers)
 	draft.reportTruncated()
+	draft.reportRewoundConsumers()
 	draft.reportUnprovedMaps()
 	ofSelection := len(draft.caveats)
 	p.LogEnds = draft.logEnds(answers)
@@ -233,6 +234,9 @@ func (s *Summary) add(g *Group) {
 	}
 }
 
+// SlugMayBeOverwritten marks a finding with CodeWillBeOverwritten for which a fact is missing.
+const SlugMayBeOverwritten = "may-not-hold"
+
 // refusalReporter merges refusals of the same kind into one finding that lists all affected groups and partitions.
 type refusalReporter struct {
 	draft      *Draft
@@ -277,7 +281,7 @@ func (rr *refusalReporter) addGroup(g *groupDraft) {
 	if h := g.group.Persistence; h.Status == statusOverwritten || h.Status == statusUnknown {
 		r := &Refusal{Code: CodeWillBeOverwritten, Reason: "group " + g.group.TargetGroup + ": " + h.Reason}
 		if h.Status == statusUnknown {
-			r.Slug = "may-not-hold"
+			r.Slug = SlugMayBeOverwritten
 		}
 		f := rr.add(r, finding.Subject{Group: g.group.Group})
 		if h.Status == statusUnknown {

@@ -82,6 +82,31 @@ func (d *Draft) reportTruncated() {
 	}
 }
 
+// reportRewoundConsumers warns of groups that have had members on the target, and that --allow-rewind moves back there. The plan counts
+// duplicates by the source offset, and so leaves out whatever those members have processed.
+func (d *Draft) reportRewoundConsumers() {
+	var groups []string
+	var distance int64
+	for _, g := range d.groups {
+		if g.target == nil || g.target.ProtocolType == "" || g.group.Action != ActionCommit {
+			continue
+		}
+		for _, x := range g.rows {
+			if r := x.row; r.Action == ActionCommit && r.CurrentCommit != nil && r.Basis != ByFile {
+				if n := min(r.CurrentCommit.Offset, r.TargetLogEnd) - *r.TargetOffset; n > 0 {
+					groups, distance = append(groups, g.group.TargetGroup), distance+n
+				}
+			}
+		}
+	}
+	if len(groups) > 0 {
+		d.warn(&Refusal{Code: CodeWouldRewind, Slug: "rewinds-consumers",
+			Reason: fmt.Sprintf("consumers of %s have run on %s, and the plan rewinds them: if they processed those records there, they get up to %s "+
+				"that it does not count", abbreviatedList(groups), d.to.Alias, finding.CountWithNoun(int(distance), "duplicate")),
+			Fix: fmt.Sprintf("apply it only if that was a drill; if the groups last ran on %s, leave their offsets as they are", d.to.Alias)})
+	}
+}
+
 // The slugs of the warnings of reportLosses.
 const (
 	SlugRecordsMissing    = "records-missing"
