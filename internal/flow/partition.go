@@ -91,11 +91,15 @@ func (f *Flow) MayUseExactlyOnce() bool {
 	return st == snapshot.Unknown || st == snapshot.Known && strings.TrimSpace(strings.ToLower(e.Value)) == "enabled"
 }
 
-// SourceConsumerSetting returns a setting of the source connector's consumer. The most specific prefix wins.
+// SourceConsumerSetting returns a setting of the source connector's consumer. The most specific prefix wins. Such settings are stored
+// without defaults, so one that only the file has is not in effect.
 func (f *Flow) SourceConsumerSetting(key string) snapshot.Fact[snapshot.ConfigEntry] {
+	running := ConnectorConfig(f.Settings().Running, SourceConnectorClass)
 	var last snapshot.Fact[snapshot.ConfigEntry]
 	for _, prefix := range []string{"source.consumer.", "consumer.", "source.cluster."} {
-		last = f.Setting(SourceConnectorClass, prefix+key)
+		if last = f.Setting(SourceConnectorClass, prefix+key); len(running) > 0 && FindConfigEntry(running, prefix+key) == nil {
+			last = snapshot.AbsentFact[snapshot.ConfigEntry]()
+		}
 		if last.Known() {
 			return last
 		}
