@@ -82,8 +82,9 @@ func diagnosisObstacles(r *finding.Report, ranAllChecks bool) (obstacles []Obsta
 	}
 	for _, s := range r.Stages {
 		if ranAllChecks && s.Stage == finding.StageReplication && s.Status == "unknown" && len(obstacles) == 0 {
-			obstacles = append(obstacles, Obstacle{ID: UnknownReplication, Title: "Replication could not be checked", Cause: s.Text,
-				Fix: advice("mm2doctor diagnose -v shows what could not be read."), IsAcceptable: true, IsUnknown: true})
+			obstacles = append(obstacles, Obstacle{ID: UnknownReplication, Title: "Replication could not be checked",
+				Cause: "it is unknown whether all records are being replicated, although " + s.Text,
+				Fix:   advice("If MirrorMaker 2 has just started, try again in a minute. Otherwise mm2doctor diagnose -v shows what is unknown."), IsAcceptable: true, IsUnknown: true})
 		}
 	}
 	return obstacles, notes
@@ -126,6 +127,10 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 		switch {
 		case f.Code == plan.CodeWillBeOverwritten:
 			o.IsAcceptable = true
+			if f.Slug == plan.SlugMayBeOverwritten {
+				o.Title = "MirrorMaker 2 may overwrite the offset that is set"
+				o.Fix.Text = "First supply what is unknown, which may settle it. If not: " + o.Fix.Text
+			}
 			o.Fix.Text += " In a cutover, accept this: confirming applies the plan, so take the earlier steps when it asks you to confirm."
 		case f.Slug == plan.SlugRecordsMissing && p.Summary.Missing > 0, f.Slug == plan.SlugTargetOnlyRecords:
 			o.ID, o.Title, o.IsAcceptable = MissingRecords, "Consumers would not get every record", true

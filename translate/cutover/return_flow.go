@@ -112,6 +112,6 @@ func explainByReturnLag(obstacles []Obstacle, p *plan.Plan) []Obstacle {
 	}
 	return append(rest, Obstacle{ID: AcceptLag, Title: "Records have not been replicated yet", Topics: lag.Names,
 		Cause: fmt.Sprintf("%s on %q only", finding.CountWithNoun(int(lag.Records), "record"), p.From.Alias),
-		Fix: advice("Make sure that MirrorMaker 2 runs, and try again: a flow needs a minute or two to start. If the number does not shrink, "+
-			"mm2doctor diagnose --flow %s:%s shows why.", p.From.Alias, p.To.Alias)})
+		Fix: advice("Make sure that MirrorMaker 2 runs, and try again: a flow needs two or three minutes to start, and the number grows "+
+			"until then. If it lasts longer, mm2doctor diagnose --flow %s:%s shows why.", p.From.Alias, p.To.Alias)})
 }

@@ -139,7 +139,8 @@ func (r *route) refuseOverlap(groups []string) error {
 	}
 	other := taken[overlap[0]]
 	return problem.Errorf(problem.WriteRefused, "a group belongs to one wave, and %s is in wave %s; nothing was written. "+
-		"Leave out %s with --exclude-group, or continue that wave; if it has written no offsets, you can instead delete %s",
+		"Leave out %s with --exclude-group, or use that wave: cutover run %[2]s --dry-run checks its next move. "+
+		"If it has written no offsets, you can instead delete %[4]s",
 		overlap[0], other, flow.JoinTruncated(overlap, 5), r.Store.WavePath(other))
 }
 

@@ -3,6 +3,7 @@ package render
 import (
 	"fmt"
 	"io"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -62,6 +63,14 @@ func verdictOf(w *cutover.Wave) (word string, style term.Style, text string) {
 	counts := describeCounts(m.Offsets)
 	if len(m.Incidents) > 0 {
 		counts = "the warnings may add to what was planned: " + counts
+	}
+	for i, m := range w.Moves { // what a move has left on its target stays there after the next
+		if m.Comparison != nil && !isComplete(m.Comparison) {
+			counts += fmt.Sprintf("; records on %q in move %d: %s", m.To.Alias, i+1, describeShortcoming(m.Comparison))
+		}
+	}
+	if i := slices.IndexFunc(w.Moves, (*cutover.Move).HasTrouble); i >= 0 && w.Moves[i] != m {
+		counts += fmt.Sprintf("; move %d had warnings", i+1)
 	}
 	return word, style, fmt.Sprintf("wave %s: %s from %q to %q; %s", w.Name, groups, m.From.Alias, m.To.Alias, counts)
 }
@@ -166,8 +175,13 @@ func outcomeFields(m *cutover.Move, o Options) (fields []layout.Field) {
 		add("warning", m.Incidents[i].Time.Format("15:04:05Z ")+describeIncident(&m.Incidents[i], m, o))
 	}
 	if downtime, isKnown := m.Downtime(); isKnown {
-		add("downtime", fmt.Sprintf("%s, the longest that a group was seen on neither cluster; %s of it from the quiet period's "+
-			"start to the write", formatDuration(downtime), formatDuration(m.Times.Written.Sub(m.Times.Replicated))))
+		text := fmt.Sprintf("%s, the longest that a group was seen on neither cluster; %s of it from the quiet period's start to the write. "+
+			"Add the session timeout for consumers that stopped without leaving their group, as Kafka Streams does.",
+			formatDuration(downtime), formatDuration(m.Times.Written.Sub(m.Times.Replicated)))
+		if len(m.Runs) > 1 {
+			text += " Nothing was seen between the runs of this move, so it may have been shorter."
+		}
+		add("downtime", text)
 	} else if m.IsFinished() {
 		add("downtime", "unknown: no group was seen both before and after the move")
 	}
@@ -228,13 +242,20 @@ func (r *Report) nextFields(w *cutover.Wave) (fields []layout.Field) {
 		fields = append(fields, layout.Field{Label: "lost", Command: r.CompareCommand(exportFlags(w.Name, m)...), Text: fmt.Sprintf(
 			"Stop MirrorMaker 2 now. When %q returns, this counts and saves the records that were lost:", m.From.Alias)})
 	}
+	keepsName := func(t cutover.TopicMove) bool { return t.Topic == t.TargetTopic }
+	if m.UsesReturnFlow && slices.ContainsFunc(m.Topics, keepsName) { // both directions at once would be a loop
+		return append(fields, layout.Field{Label: "standby", Command: r.RunCommand(w.Name, append(opposite, "--dry-run")...), Text: fmt.Sprintf(
+			"These topics are no longer replicated to %q, since that would be a loop. Once producers have written on %q, this prints "+
+				"the steps to turn the flow around; without --dry-run it then moves the wave:", m.From.Alias, m.To.Alias)})
+	}
 	return append(fields, layout.Field{Label: "way back", Command: r.RunCommand(w.Name, opposite...),
 		Text: fmt.Sprintf("to %q, with what was produced on %q since:", m.From.Alias, m.To.Alias)})
 }
 
-// exportFlags select a move's topics for compare --export, or all topics if there are too many to print.
+// exportFlags select a move's topics for compare --export, or all topics if there are too many to print. Producers have written to the
+// target since the move.
 func exportFlags(wave string, m *cutover.Move) []string {
-	flags := []string{"--flow", m.From.Alias + ":" + m.To.Alias, "--export", wave + "-lost.jsonl"}
+	flags := []string{"--flow", m.From.Alias + ":" + m.To.Alias, "--allow", "target-only", "--export", wave + "-lost.jsonl"}
 	if len(m.Topics) <= 20 {
 		for _, t := range m.Topics {
 			flags = append(flags, "--topic", t.Topic)
@@ -300,6 +321,16 @@ func describeComparison(c *cutover.Comparison) string {
 		text += "; mm2doctor compare lists the offsets"
 	}
 	return text
+}
+
+// describeShortcoming says why a comparison is not complete.
+func describeShortcoming(c *cutover.Comparison) string {
+	if c.Counts.Sum(compare.DifferenceStatuses...) == 0 {
+		return "inconclusive"
+	}
+	differences := maps.Clone(c.Counts)
+	maps.DeleteFunc(differences, func(s compare.RecordStatus, _ int64) bool { return !slices.Contains(compare.DifferenceStatuses, s) })
+	return describeDifferences(differences)
 }
 
 func describeDifferences(counts compare.RecordCounts) string {

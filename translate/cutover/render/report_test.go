@@ -3,8 +3,10 @@ package render
 import (
 	"strings"
 	"testing"
+	"time"
 
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/translate/compare"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -41,6 +43,24 @@ func TestCountsAreQualifiedAfterAnIncident(t *testing.T) {
 	waves[0].LastMove().Incidents = []cutover.Incident{{Kind: cutover.ChangedOffsets, Names: []string{"billing"}}}
 	if word, _, text := verdictOf(waves[0]); word != "ATTENTION" || !strings.Contains(text, "may add to what was planned: duplicates: 0") {
 		t.Errorf("%s %s", word, text)
+	}
+}
+
+func TestVerdictKeepsWhatEarlierMovesLeftBehind(t *testing.T) {
+	aborted := &cutover.Comparison{Verdict: compare.VerdictDifferent,
+		Counts: compare.RecordCounts{compare.ReplicatedDespiteAbort: 270, compare.ExpiredOnSource: 7400}}
+	a, b, done := plan.Cluster{Alias: "a"}, plan.Cluster{Alias: "b"}, cutover.Times{Written: time.Unix(1, 0), Finished: time.Unix(2, 0)}
+	wave := &cutover.Wave{Name: "pay", Moves: []*cutover.Move{
+		{From: a, To: b, Times: done, Comparison: aborted, Incidents: []cutover.Incident{{Kind: cutover.LateConsumers}}},
+		{From: b, To: a, Times: done, IsReverse: true, UsesReturnFlow: true, Offsets: &cutover.Offsets{},
+			Topics: []cutover.TopicMove{{Topic: "orders", TargetTopic: "orders"}}}}}
+	const want = `; records on "b" in move 1: 270 aborted but valid on the target; move 1 had warnings`
+	if word, _, text := verdictOf(wave); word != "MOVED BACK" || !strings.HasSuffix(text, want) {
+		t.Errorf("%s %s", word, text)
+	}
+	r := &Report{RunCommand: func(wave string, flags ...string) string { return wave + " " + strings.Join(flags, " ") }}
+	if next := r.nextFields(wave); next[0].Command != "pay --dry-run" || !strings.Contains(next[0].Text, `no longer replicated to "b"`) {
+		t.Errorf("%+v", next)
 	}
 }
 
