@@ -77,6 +77,9 @@ func assessStages(row flow.GroupPartition) assessment {
 	if a, stop := assessReplication(row); stop {
 		return a
 	}
+	if f.ReplicatesOnlyRecords() {
+		return assessment{stage: finding.StageCheckpoints, status: statusBlocked, disposition: finding.DispositionExpected, note: "no checkpoint connector"}
+	}
 	e := row.PassesCheckpointFilters()
 	if e.Unknown() {
 		return unknownAt(finding.StageCheckpoints, "filters", e.Reason())
@@ -139,7 +142,11 @@ func assessNoCheckpoint(row flow.GroupPartition, sourceOffset int64, translation
 	a, ast := row.IsAssignedToCheckpointTask().Get()
 	switch {
 	case tst == snapshot.Known && translation.Known && translation.Untranslatable && row.TargetOffset().ValueOr(flow.UnboundedOffset) <= translation.MaxTargetOffset:
-		return expectedAt(finding.StageCheckpoints, "older than the oldest usable offset sync; the offset on "+f.Target+" skips no records")
+		note := "older than the oldest usable offset sync"
+		if row.PredictFailover().Outcome != finding.OutcomeUnknown {
+			note += "; the offset on " + f.Target + " skips no records"
+		}
+		return expectedAt(finding.StageCheckpoints, note)
 	case tst == snapshot.Known && translation.Known && translation.Untranslatable:
 		return assessment{stage: finding.StageCheckpoints, status: statusBlocked, disposition: finding.DispositionExpected, note: "older than the oldest usable offset sync"}
 	case ast == snapshot.Known && !a:

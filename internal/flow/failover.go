@@ -134,6 +134,10 @@ func (row GroupPartition) checkTargetOffset(sourceOffset int64, target snapshot.
 		out.Why = fmt.Sprintf("the group's translated offset is at most %d in %s-%d, whose log start offset is %d", bounds.provenHigh, row.TargetTopicName, row.Part, start)
 		return out
 	}
+	if row.SyncSummary().Absent() && row.hasConsumedAll(sourceOffset) {
+		out.Skipped, out.Why = finding.CountBetween(0, 0), "the group has consumed every record on "+f.Source
+	}
+	missing, doubt := row.checkRecordsBeforeStart(bounds)
 	out.DuplicatesAfterSync = out.Duplicates
 	if due := row.pendingCommit(sourceOffset); due > targetOffset && !row.isLeftUncommitted(targetOffset) {
 		out.DuplicatesAfterSync = bounds.duplicatesIfResumedAt(due)
@@ -150,6 +154,11 @@ func (row GroupPartition) checkTargetOffset(sourceOffset int64, target snapshot.
 			"so they cannot show whether offset %d on %s skips records", row.Topic, row.Part, f.Source, targetOffset, f.Target)})
 	case out.Skipped.Min > 0:
 		out.Outcome = finding.OutcomeSkipsRecords
+	case missing != nil:
+		out.Outcome, out.Missing, out.Why = finding.OutcomeRecordsMissing, missing, doubt
+	case doubt != "":
+		out.Outcome, out.MissingField, out.Why = finding.OutcomeUnknown, "exact", doubt
+		out.UnknownReason = &snapshot.UnknownReason{Code: "undetermined", Why: doubt}
 	case !out.Skipped.IsZeroCount():
 		out.Outcome, out.MissingField = finding.OutcomeUnknown, "exact"
 		out.UnknownReason = &snapshot.UnknownReason{Code: "undetermined", Why: fmt.Sprintf("offset %d on %s is unconfirmed and may skip records: the correct offset is between %s", targetOffset, f.Target, bounds.String())}

@@ -12,6 +12,9 @@ import (
 func (f *Flow) IsGroupOffsetSyncOn() Tristate { return *f.commitsGroups.get(f, f.readSyncEnabled) }
 
 func (f *Flow) readSyncEnabled() Tristate {
+	if f.ReplicatesOnlyRecords() {
+		return No
+	}
 	on, _, known := f.BoolSetting(CheckpointConnectorClass, KeySyncGroupOffsetsEnabled)
 	if !known {
 		return Unknown

@@ -12,7 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var connector = check.Check{Code: 208, Granularity: finding.PerFlow, Run: findConnector, Fixes: fixConnector}
+var connector = check.Check{Code: 208, Granularity: finding.PerFlow, OptionalFacts: finding.OtherFlows, Run: findConnector, Fixes: fixConnector}
 
 func findConnector(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
 	f := s.Flow
@@ -35,6 +35,10 @@ func findConnector(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
 	case len(run.Checkpoint) == 0 && len(run.Source) > 0 && !f.WritesCheckpointsSince(run.Time):
 		fd.Slug, fd.Cause = "checkpoint-connector-missing", missingConnectorText(f)
 		fd.Observed = finding.NamedValues{{Name: "connectors", Value: flow.SourceConnectorClass}}
+		if isReturnFlow(f) {
+			fd.Severity, fd.Notice = finding.Info, "no checkpoint connector, so group offsets on "+f.Target+" do not advance"
+			fd.Cause += "; group offsets are synced only in the opposite flow"
+		}
 	case f.Model.IsFromPaste() && f.RunningConnectorConfigs().Unknown() && f.Resource != nil && !slices.Contains(f.Resource.Sections, "checkpointConnector"):
 		fd.Slug, fd.Cause = "checkpoint-connector-missing", fmt.Sprintf("spec.mirrors[%d] of %s has no checkpointConnector", f.Resource.MirrorIndex, f.File)
 	case f.ConnectorDownReason(flow.CheckpointConnectorClass) != "":
@@ -50,6 +54,18 @@ func findConnector(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
 		return nil
 	}
 	return fd
+}
+
+// isReturnFlow reports whether the flow only brings records back to the cluster that its groups came from. Group offset sync in one
+// direction only is the usual active/standby setup, as for MM2D-301, provided that every group has an offset to return to.
+func isReturnFlow(f *flow.Flow) bool {
+	opposite := f.ReverseFlow()
+	if !f.ReplicatesOnlyRecords() || opposite == nil || opposite.IsGroupOffsetSyncOn() != flow.Yes {
+		return false
+	}
+	return !slices.ContainsFunc(f.GroupPartitions, func(row flow.GroupPartition) bool {
+		return row.PredictFailover().Outcome != finding.OutcomeExcluded && !row.TargetOffset().Known()
+	})
 }
 
 func missingConnectorText(f *flow.Flow) string {
@@ -118,13 +134,17 @@ func createConnector(f *flow.Flow) []repair.Fix {
 		{Name: "source.cluster.bootstrap.servers", Value: strings.Join(f.Src.Bootstrap, ",")}, {Name: "target.cluster.bootstrap.servers", Value: strings.Join(f.Dst.Bootstrap, ",")},
 		{Name: flow.KeySyncGroupOffsetsEnabled, Value: "true"}}
 	props = append(props, repair.ByteArrayConverterSettings...)
-	for _, key := range []string{flow.KeyTopics, flow.KeyTopicsExclude, flow.KeyPolicyClass, flow.KeySeparator, flow.KeyInternalSeparator, flow.KeyOffsetSyncsLocation} {
+	for _, key := range []string{flow.KeyTopics, flow.KeyTopicsExclude, flow.KeyPolicyClass, flow.KeySeparator, flow.KeyInternalSeparator, flow.KeyOffsetSyncsLocation,
+		flow.KeyProducerOverrideBootstrap} {
 		if e, st := f.Setting(flow.SourceConnectorClass, key).Get(); st == snapshot.Known && !e.Default {
 			props = append(props, snapshot.NameValue{Name: key, Value: e.Value})
 		}
 	}
 	step := repair.ManualStep{Text: "save these settings and the source.cluster.* and target.cluster.* client settings as JSON in checkpoint.json, then create the connector", Properties: props,
 		Command: "curl -sS -X PUT -H 'Content-Type: application/json' --data @checkpoint.json " + repair.ShellQuotedConnectorURL(f, flow.CheckpointConnectorClass, "/config")}
+	if f.Setting(flow.SourceConnectorClass, flow.KeyProducerOverrideBootstrap).Known() {
+		step.Text += "; it also needs the source connector's other producer.override.* settings"
+	}
 	if f.Mode == "msk-connect" {
 		step.Text, step.Command = "set it in the configuration of a new connector, with source.cluster.* and target.cluster.* client settings, on the target's kafkaCluster (aws kafkaconnect create-connector)", ""
 	}

@@ -51,6 +51,9 @@ func findCheckpointsMissing(_ *flow.Model, s flow.CheckSubject) *finding.Finding
 	if !f.CheckpointTopicSummary().Absent() || countEligibleGroups(f) == 0 || f.ConnectorJustStarted(flow.CheckpointConnectorClass) {
 		return nil
 	}
+	if f.IsBeingEnabled() {
+		return nil
+	}
 	return &finding.Finding{
 		Observed:        finding.NamedValues{{Name: "looked for", Value: f.CheckpointsTopic}, {Name: "on", Value: f.Target}},
 		Cause:           fmt.Sprintf("%s does not exist on %s: the checkpoint connector creates it when it starts", f.CheckpointsTopic, f.Target) + similarTopicHint(f),

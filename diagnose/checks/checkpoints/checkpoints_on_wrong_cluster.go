@@ -85,7 +85,11 @@ func findWorkerCluster(model *flow.Model, s flow.CheckSubject) *finding.Finding 
 	if targetHasCheckpoints(f) || f.CheckpointTopicSummary().Unknown() {
 		return nil // if the target has checkpoints, any on the source may be mere leftovers
 	}
-	if e := f.Setting(flow.CheckpointConnectorClass, flow.KeyProducerOverrideBootstrap); e.Known() {
+	writer := flow.CheckpointConnectorClass
+	if f.ReplicatesOnlyRecords() {
+		writer = flow.SourceConnectorClass
+	}
+	if e := f.Setting(writer, flow.KeyProducerOverrideBootstrap); e.Known() {
 		return nil // the connector overrides its producer's bootstrap servers, so the worker's do not matter
 	}
 	where, known := workerClusterAlias(f)

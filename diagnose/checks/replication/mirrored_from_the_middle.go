@@ -15,6 +15,28 @@ import (
 var startedMidLog = check.Check{Code: 113, Granularity: finding.PerPartition, RequiredFacts: finding.PartitionSyncs | finding.SourceLogOffsets, OptionalFacts: finding.TopicConfigs,
 	Applies: flow.MayBeReplicatedPartition, SkipReason: startedMidLogUnknown, RequiredForVerdict: true, Run: findStartedMidLog, Fixes: readBeforeFailover}
 
+// startedPastGroup covers a target that had records before replication began, so that offset syncs alone show no loss.
+var startedPastGroup = check.Check{Code: 113, Granularity: finding.PerGroupPartition, OptionalFacts: finding.TopicConfigs | finding.TargetGroup,
+	Applies: flow.MayPassCheckpointFilters, Run: findStartedPastGroup, Fixes: consumeBeforeFailover}
+
+func findStartedPastGroup(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
+	row, f := s.Row, s.Flow
+	start, yes := row.MissingBeforeStart()
+	if !yes {
+		return nil
+	}
+	return &finding.Finding{Severity: finding.Error, Kind: "past a group",
+		Observed:        finding.NamedValues{{Name: "U", Value: row.SourceOffset().ValueOr(0)}, {Name: "first record mirrored", Value: start}},
+		Cause:           "replication began after the group's committed offset: " + row.PredictFailover().Why,
+		Consequence:     "If its consumers move to " + f.Target + " now, they never see these records.",
+		ConfirmCommands: []finding.SuggestedCommand{repair.ConsumeOffsetSyncsCommand(f), repair.DescribeGroupCommand(f.Src, row.Group)}}
+}
+
+// consumeBeforeFailover does not lower the connector's offsets, which would replicate the later records a second time.
+func consumeBeforeFailover(x check.MergedFinding) []repair.Fix {
+	return repair.KafkaFix(fmt.Sprintf("Let the group consume these records on %s before it moves to %s.", x.Flow.Source, x.Flow.Target), 0)
+}
+
 // FirstReplicatedOffset returns the source offset of the first record ever replicated, and the source's log start offset. It needs the
 // offset sync with downstream offset 0. ok is false if that sync is gone, or if replication began at or before the log start.
 func FirstReplicatedOffset(row flow.GroupPartition) (first, start int64, ok bool) {

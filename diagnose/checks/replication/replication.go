@@ -9,7 +9,7 @@ import (
 )
 
 var Checks = []check.Check{
-	notMirrored, listedTopics, partitionCount, emptyTarget, aliasLoop, stalled, startedMidLog, lagging, internalNoLeader, noLeader,
+	notMirrored, listedTopics, partitionCount, emptyTarget, aliasLoop, stalled, startedMidLog, startedPastGroup, lagging, internalNoLeader, noLeader,
 	sameCluster, excludedByDefault, reconfigurationFails, unassigned, rejected, tooFewReplicas, overdue, longBacklog, dropped, abortedRecords, streamsState,
 }
 

@@ -13,7 +13,7 @@ import (
 )
 
 var noSync = check.Check{Code: 103, Granularity: finding.PerGroupPartition, RequiredFacts: finding.PartitionSyncs | finding.TargetLogOffsets | finding.SourceOffset,
-	OptionalFacts: finding.TopicConfigs, Applies: flow.MayPassCheckpointFilters, Run: findNoSync, Fixes: setExactOffsets}
+	OptionalFacts: finding.TopicConfigs | finding.OtherFlows, Applies: flow.MayPassCheckpointFilters, Run: findNoSync, Fixes: setExactOffsets}
 
 func findNoSync(model *flow.Model, s flow.CheckSubject) *finding.Finding {
 	row, f := s.Row, s.Flow
@@ -43,6 +43,11 @@ func findNoSync(model *flow.Model, s flow.CheckSubject) *finding.Finding {
 		Cause:           fmt.Sprintf("%s-%d contains replicated records (log end offset %d), but %s has no offset sync for %s-%d", row.TargetTopicName, row.Part, end, f.SyncsTopic, row.Topic, row.Part),
 		Consequence:     "The group's offset for this partition cannot be translated" + map[bool]string{true: "; this MirrorMaker 2 version passes it through untranslated (KAFKA-12635).", false: "."}[f.IsReleaseBefore330()],
 		ConfirmCommands: []finding.SuggestedCommand{repair.ConsumeOffsetSyncsCommand(f)},
+	}
+	if o := f.ReverseFlow(); o != nil && o.PartitionSyncSummary(row.TargetTopicName, row.Part) != nil {
+		// The opposite flow has read this partition, so its records do not show that this flow ever wrote to it.
+		fd.Cause = fmt.Sprintf("%s has no offset sync for %s-%d; %s has replicated this partition, and %s may not have brought a record back yet",
+			f.SyncsTopic, row.Topic, row.Part, o.Name(), f.Name())
 	}
 	if f.IsReleaseBefore330() {
 		fd.Bugs = []string{"KAFKA-12635"}

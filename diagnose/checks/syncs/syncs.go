@@ -29,7 +29,7 @@ func anyTargetRecords(f *flow.Flow) bool {
 func findSyncsMissing(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
 	f := s.Flow
 	c0, _ := f.CheckpointTopicSummary().Get()
-	if !f.Syncs().Absent() || !anyTargetRecords(f) && c0.Records == 0 {
+	if !f.Syncs().Absent() || f.IsBeingEnabled() || !anyTargetRecords(f) && c0.Records == 0 {
 		return nil
 	}
 	on := f.SyncsCluster

@@ -112,6 +112,9 @@ func findConfigDrift(model *flow.Model, s flow.CheckSubject) *finding.Finding {
 	if st != snapshot.Known || len(diff) == 0 || started && model.SnapshotEndMs-start < flow.StartupGraceMs {
 		return nil
 	}
+	if f.IsBeingEnabled() {
+		return nil
+	}
 	fd := &finding.Finding{Subject: finding.Subject{File: diff[0].file.File, Line: diff[0].file.Line, Key: diff[0].key}}
 	var words []string
 	for _, d := range diff {

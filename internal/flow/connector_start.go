@@ -1,0 +1,98 @@
+package flow
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// ReplicatesOnlyRecords reports whether the flow has a source connector and has never had a checkpoint connector. One that ran on any
+// worker would have created the checkpoints topic on the target.
+func (f *Flow) ReplicatesOnlyRecords() bool {
+	running := f.Settings().Running
+	if running == nil || len(running.Source) == 0 || len(running.Checkpoint) > 0 {
+		return false
+	}
+	return f.CheckpointTopicSummary().Absent()
+}
+
+// IsBeingEnabled reports whether MirrorMaker 2 is restarting with a file that enables the flow, while its config topic still has the flow
+// as disabled. Dedicated mode stores the connectors of a disabled flow too, but they create no topics until the leader submits the file.
+func (f *Flow) IsBeingEnabled() bool {
+	file := f.Settings().Configured
+	stored := FindConfigEntry(ConnectorConfig(f.Settings().Running, SourceConnectorClass), "enabled")
+	if file == nil || !file.Enabled || stored == nil || stored.Value != "false" {
+		return false
+	}
+	_, isRunning := f.ConnectorStartTime(SourceConnectorClass)
+	return f.Tasks().Known() && !isRunning || f.ConnectorJustStarted(SourceConnectorClass)
+}
+
+// replicationStart returns the offsets on both clusters at which the source connector began, if the target had records by then. A task
+// emits an offset sync for the first record that it replicates; until then, its stored offset is the one that it was given. A recreated
+// offset-syncs topic looks like a later start.
+func (row GroupPartition) replicationStart() (start syncstore.Sync, ok bool) {
+	f := row.Flow
+	all, state := f.Syncs().Get()
+	if state != snapshot.Known || all.Records != all.End || f.Model.IsFromPaste() {
+		return start, false // retention or compaction may have removed the first offset sync
+	}
+	if syncs := row.SyncSummary().ValueOr(nil); syncs != nil {
+		return asStoreSync(syncs.Oldest), syncs.Rewinds == 0 && syncs.Oldest.Downstream > 0
+	}
+	stored, state := f.LastReplicatedOffset(row.Topic, row.Part).Get()
+	end, _ := row.TargetLogEndOffset()
+	return syncstore.Sync{Upstream: stored.Offset + 1, Downstream: end}, state == snapshot.Known && end > 0
+}
+
+// checkRecordsBeforeStart judges the unconsumed records that precede replicationStart. The target may have them already, as in a failback,
+// or lack them. why is empty if there are none, or if the target has room for them all after the group's exact offset. missing is set
+// only if neither compaction nor transactions explain the shortfall.
+func (row GroupPartition) checkRecordsBeforeStart(b *OffsetBounds) (missing *finding.CountRange, why string) {
+	f := row.Flow
+	from := max(b.sourceOffset, row.SourcePartition().ValueOr(snapshot.Partition{}).Start.ValueOr(0))
+	start, ok := row.replicationStart()
+	compared := row.RecordComparison()
+	if !ok || from >= start.Upstream || compared == nil && b.lowKnown {
+		return nil, ""
+	}
+	why = fmt.Sprintf("it has yet to consume offsets %d to %d of %s-%d, which %s passed without an offset sync (as with start offsets)",
+		from, start.Upstream-1, row.Topic, row.Part, f.Name())
+	if compared == nil || !compared.Exact || compared.SourceOffset != b.sourceOffset {
+		why += fmt.Sprintf("; %s may have these records already, or lack them", f.Target)
+		if len(f.snapshotFlow.RecordComparisons) == 0 {
+			why += "; use --records to find out"
+		}
+		return nil, why
+	}
+	gap := OffsetGap{syncstore.Sync{Upstream: from, Downstream: b.Low}, start}
+	if gap.Size() <= 0 {
+		return nil, ""
+	}
+	why += fmt.Sprintf("; %s has no record for %d of them", f.Target, gap.Size())
+	least := gap.Size() - f.maxTransactionOffsets(gap)
+	if least <= 0 || row.IsSourceCompacted() != No || f.HasTransforms() {
+		return nil, why + ", which transactions, compaction or a transform may explain"
+	}
+	return finding.CountBetween(least, gap.Size()), why
+}
+
+// MissingBeforeStart reports whether compared records show that the target lacks unconsumed records below the source connector's start
+// offset, and returns that offset.
+func (row GroupPartition) MissingBeforeStart() (start int64, yes bool) {
+	if row.RecordComparison() == nil || row.PredictFailover().Missing == nil {
+		return 0, false
+	}
+	missing, _ := row.checkRecordsBeforeStart(row.OffsetBounds(row.SourceOffset().ValueOr(0)))
+	first, _ := row.replicationStart()
+	return first.Upstream, missing != nil
+}
+
+// hasConsumedAll reports whether the group is at the source's log end offset. Then no offset within the target's log can skip a record,
+// because the source's log end is read after the target's. Pasted output has no such order.
+func (row GroupPartition) hasConsumedAll(sourceOffset int64) bool {
+	end, state := row.SourcePartition().ValueOr(snapshot.Partition{}).End.Get()
+	return state == snapshot.Known && sourceOffset == end && !row.Flow.Model.IsFromPaste()
+}
