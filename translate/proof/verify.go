@@ -96,8 +96,14 @@ func (a *alignment) resume(committed int64) (j int, offset int64, level Level) {
 		j = a.firstNeeded(committed)
 	}
 	needed := a.targetOffset(j)
-	for j > 0 && !a.isConsumed(j-1, committed) && !(a.isFirstUnconsumed(j, committed) && a.origins[j-1].index >= a.origins[j].index) {
-		j--
+	for j > 0 {
+		if !a.isConsumed(j-1, committed) && !(a.isFirstUnconsumed(j, committed) && a.origins[j-1].index >= a.origins[j].index) {
+			j--
+		} else if from := a.firstOfOtherProducers(j, committed); from < j {
+			j = from
+		} else {
+			break
+		}
 	}
 	floor := a.Target.Start
 	for _, s := range a.Syncs {
@@ -117,6 +123,38 @@ func (a *alignment) resume(committed int64) (j int, offset int64, level Level) {
 func (a *alignment) isConsumed(j int, committed int64) bool {
 	o := a.origins[j]
 	return (o.max < committed || committed >= a.Source.End) && !(o.isTargetOnly && a.HasOtherProducers)
+}
+
+// firstOfOtherProducers returns the index at which the unmatched records before target[j] begin, if other producers may have written
+// some of them, and else j. They pass for replicas of consumed records only if the source has had enough records since the last known
+// replica, or, where none is known, has lost the last record that the group consumed.
+func (a *alignment) firstOfOtherProducers(j int, committed int64) int {
+	if !a.HasOtherProducers {
+		return j
+	}
+	known, hasKnown := OffsetPair{Source: -1, Target: a.Target.Start - 1}, a.hasTargetStart() && a.Target.Start == 0
+	for _, s := range a.Syncs {
+		if s.Target < a.targetOffset(j) {
+			known, hasKnown = OffsetPair{Source: s.Source, Target: s.Target}, true
+		}
+	}
+	from := j
+	for from > 0 && a.classOf[from-1] < 0 && a.target[from-1].Offset > known.Target {
+		from--
+	}
+	if from == j {
+		return j
+	}
+	if from > 0 && a.origins[from-1].max != unbounded {
+		known, hasKnown = OffsetPair{Source: a.origins[from-1].min, Target: a.target[from-1].Offset}, true
+	}
+	records := int64(j-from) + max(0, a.targetWindow.From-known.Target-1) // any unread offset may hold one
+	i := firstFrom(a.source, committed)
+	hasLastConsumed := i > 0 && a.absent(a.source[i-1].Offset, committed) == 0
+	if hasKnown && records > committed-known.Source-1 || from == 0 && !a.hasTargetStart() && hasLastConsumed {
+		return from
+	}
+	return j
 }
 
 // isFirstUnconsumed reports whether target record j is certainly the next record that the consumer would read on the source.
