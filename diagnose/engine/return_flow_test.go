@@ -48,6 +48,11 @@ func TestReturnFlow(t *testing.T) {
 			*topics = slices.Insert(*topics, 1, snapshot.Topic{Name: "__transaction_state"})
 		})
 	}
+	ranOnA := func(s *snapshot.Snapshot, _ *snapshot.Flow) {
+		for _, groups := range [][]snapshot.Group{s.Clusters[0].Groups.ValueOr(nil), s.Clusters[0].GroupsBeforeCheckpoints.ValueOr(nil)} {
+			groups[slices.IndexFunc(groups, func(g snapshot.Group) bool { return g.ID == "idle" })].ProtocolType = "consumer"
+		}
+	}
 	const a, b, undecided = 0, 1, "a may have these records already, or lack them"
 	for _, tc := range []struct {
 		name, file string
@@ -63,6 +68,9 @@ func TestReturnFlow(t *testing.T) {
 		{"idle below the start", "connect", []change{notCompared}, finding.VerdictUnknown, "", undecided},
 		{"idle below the start", "dedicated", []change{notCompared}, finding.VerdictUnknown, "", undecided},
 		{"idle would resume at offset 0", "dedicated", []change{notCompared, idleAt(a, 0)}, finding.VerdictUnknown, "", undecided},
+		{"idle is too far on a", "dedicated", []change{notCompared, idleAt(a, 320)}, finding.VerdictBroken, "MM2D-206", "idle would skip"},
+		{"idle has gone on to consume on a", "dedicated", []change{notCompared, idleAt(a, 320), ranOnA}, finding.VerdictUnknown, "",
+			"is correct if the group has moved"},
 		{"idle has no offset to return to", "connect", []change{notCompared, idleAt(a, -1)}, finding.VerdictBroken, "MM2D-206 MM2D-208", ""},
 		{"the worker's producer is used", "connect", []change{noOverride}, finding.VerdictBroken, "MM2D-211", ""},
 		{"as captured", "dedicated-restarting", nil, finding.VerdictUnknown, "", ""},
@@ -88,6 +96,19 @@ func TestReturnFlow(t *testing.T) {
 				t.Errorf("%s %v: %s; want %s [%s]: %s", r.Summary.Verdict, faults, r.Summary.Text, tc.verdict, tc.faults, tc.says)
 			}
 		})
+	}
+}
+
+func TestIsolationLevelOfTheFileIsNotInEffect(t *testing.T) {
+	s := flows.ReadSnapshot(t, "fixtures/snapshots/failback/dedicated.json")
+	if !flow.NewModel(s).Flows[1].UsesReadCommitted() {
+		t.Fatal("b->a was started with read_committed")
+	}
+	flows.EditFact(&s.Flows[1].RunningConfig, func(c *snapshot.ConnectorConfigs) {
+		c.Source = slices.DeleteFunc(c.Source, func(e snapshot.ConfigEntry) bool { return strings.HasSuffix(e.Key, flow.KeyIsolation) })
+	})
+	if flow.NewModel(s).Flows[1].UsesReadCommitted() {
+		t.Error("only the file has read_committed")
 	}
 }
 

@@ -14,10 +14,11 @@ import (
 func workaround(rows []assessedPartition) *finding.FixStep {
 	var f *flow.Flow
 	var groups []string
-	others, lowers := false, false
+	others, lowers, mayUndoProgress := false, false, false
 	for i := range rows {
 		j := &rows[i]
 		lowers = lowers || targetOffsetTooHigh(j) && translateHelps(j)
+		mayUndoProgress = mayUndoProgress || translateHelps(j) && j.partition.HasRunOnTarget() && j.partition.IsIdleOnSource()
 		switch {
 		case !translateHelps(j):
 			others = others || j.result.Disposition != finding.DispositionIntended
@@ -38,8 +39,8 @@ func workaround(rows []assessedPartition) *finding.FixStep {
 	if len(groups) > maxGroupFlags {
 		args = nil // without --group, translate covers all groups; it leaves correct offsets unchanged
 	}
-	// Never let the command rewind unaffected groups: they may have consumed on the target.
-	if touchesOthers := others && args == nil; lowers && !touchesOthers {
+	// Never let the command rewind groups that may have consumed on the target. Without the flag, translate explains the choice.
+	if touchesOthers := others && args == nil; lowers && !touchesOthers && !mayUndoProgress {
 		args = append(args, "--allow-rewind", "")
 	}
 	review := "Review the plan first:"

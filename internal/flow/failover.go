@@ -148,6 +148,9 @@ func (row GroupPartition) checkTargetOffset(sourceOffset int64, target snapshot.
 	case !out.Skipped.IsZeroCount() && row.MayHaveMoved():
 		out.Outcome, out.MissingField = finding.OutcomeUnknown, "committed.target"
 		out.Why = fmt.Sprintf("its own consumers committed offset %d on %s, which is correct if the group has moved, but may skip records if that was a drill", targetOffset, f.Target)
+		if !row.WasConsumedOnTarget() {
+			out.Why = fmt.Sprintf("it has run on %s, so offset %d is correct if the group has moved, but may skip records if that was a drill", f.Target, targetOffset)
+		}
 		out.UnknownReason = &snapshot.UnknownReason{Code: "undetermined", Why: out.Why}
 	case out.Skipped.Min > 0 && row.syncsPredateSourceTopic():
 		return unknownFailover("sync", &snapshot.UnknownReason{Code: "undetermined", Why: fmt.Sprintf("the offset syncs of %s-%d refer to records that no longer exist on %s, "+
@@ -234,6 +237,9 @@ func (row GroupPartition) failoverOfActiveGroup() FailoverPrediction {
 		out.TargetOffset, out.Moved = &stored.Offset, row.HasMoved()
 		if u, known := row.SourceOffset().Get(); known == snapshot.Known && u >= 0 {
 			out.Duplicates = row.OffsetBounds(u).duplicatesIfResumedAt(stored.Offset)
+		}
+		if out.Moved && row.RecordComparison() != nil { // the comparison also counts what producers have since written on the target
+			out.Duplicates.Min = 0
 		}
 	}
 	return out

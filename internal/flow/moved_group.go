@@ -28,14 +28,36 @@ func (row GroupPartition) HasMoved() bool {
 // MayHaveMoved reports whether a group looks as if it had moved and stopped, but nothing shows on which cluster it consumed last. That takes
 // the time of its commit on the target, and a release that writes a checkpoint only when it changes (3.4.1 and newer).
 func (row GroupPartition) MayHaveMoved() bool {
-	if row.ActiveOnTarget() || !row.WasConsumedOnTarget() || !row.IsIdleOnSource() || row.HasMoved() {
+	if row.ActiveOnTarget() || !row.HasRunOnTarget() || !row.IsIdleOnSource() || row.HasMoved() {
 		return false
 	}
-	if _, advances := row.PreviousSourceOffset(); advances || !row.continuedFromCheckpoint() {
+	if _, advances := row.PreviousSourceOffset(); advances {
+		return false
+	}
+	if row.mayHaveFailedBack() {
+		return true
+	}
+	if !row.WasConsumedOnTarget() || !row.continuedFromCheckpoint() {
 		return false
 	}
 	repeatsCheckpoints, _ := row.Flow.ExtrapolatesOffsets()
 	return repeatsCheckpoints || row.TargetCommit().ValueOr(snapshot.CommittedOffset{}).Time == 0
+}
+
+// mayHaveFailedBack reports whether the target offset may be the group's own progress in a flow that brings records back. No checkpoint
+// can show that, because such a flow syncs no group offsets; nor can a leader epoch, which Kafka Streams does not commit.
+func (row GroupPartition) mayHaveFailedBack() bool {
+	if row.Flow.IsGroupOffsetSyncOn() != No || row.Flow.ReverseFlow() == nil || !row.SourceOffset().Known() {
+		return false
+	}
+	end, known := row.TargetLogEndOffset()
+	offset := row.TargetOffset().ValueOr(-1)
+	return known && offset <= end && offset > row.OffsetBounds(row.SourceOffset().ValueOr(0)).High
+}
+
+// HasRunOnTarget reports whether the group has had members on the target. A group that only tools commit to has no protocol type.
+func (row GroupPartition) HasRunOnTarget() bool {
+	return row.TargetGroup().ValueOr(snapshot.Group{}).ProtocolType != ""
 }
 
 // groupsBlockingCommit returns the groups that have members on the target but are behind their translated offset in some partition. They

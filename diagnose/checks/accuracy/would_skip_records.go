@@ -12,7 +12,7 @@ import (
 )
 
 var wouldSkipRecordsCheck = check.Check{Code: 404, Granularity: finding.PerGroupPartition, RequiredFacts: finding.SourceOffset | finding.TargetOffset | finding.PartitionSyncs | finding.TargetLogOffsets | finding.TargetGroup | finding.PartitionCheckpoint,
-	Applies: flow.MayPassCheckpointFilters, Run: findSkips, Fixes: rewindOffsets}
+	OptionalFacts: finding.OtherFlows, Applies: flow.MayPassCheckpointFilters, Run: findSkips, Fixes: rewindOffsets}
 
 // findSkips reports a target offset that, according to an offset sync, is past a record the group has not consumed. Other checks cover
 // offsets above the checkpoint and rewound groups (MM2D-303), and offsets beyond the log end offset (MM2D-401).
@@ -26,7 +26,7 @@ func findSkips(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
 	c, cst := row.Checkpoint().Get()
 	isOf303 := cst == snapshot.Known && (targetOffset > c.Downstream || sourceOffset < c.Upstream)
 	proof, skips := syncProvingSkip(row, targetOffset, sourceOffset)
-	if !skips || isOf303 {
+	if !skips || isOf303 || cst != snapshot.Known && row.MayHaveMoved() { // the group's outcome states that doubt
 		return nil
 	}
 	fd := &finding.Finding{

@@ -13,7 +13,7 @@ import (
 )
 
 var beforeOldest = check.Check{Code: 206, Granularity: finding.PerGroupPartition, RequiredFacts: finding.PartitionSyncs | finding.SourceOffset,
-	Applies: flow.MayPassCheckpointFilters, Run: findBeforeOldest, Fixes: setExactOffsets}
+	OptionalFacts: finding.TargetGroup | finding.OtherFlows, Applies: flow.MayPassCheckpointFilters, Run: findBeforeOldest, Fixes: setExactOffsets}
 
 // findBeforeOldest reports a source offset that cannot be translated because it precedes every offset sync in the OffsetSyncStore.
 func findBeforeOldest(model *flow.Model, s flow.CheckSubject) *finding.Finding {
@@ -29,6 +29,9 @@ func findBeforeOldest(model *flow.Model, s flow.CheckSubject) *finding.Finding {
 	}
 	if p, st := row.SourcePartition().Get(); st == snapshot.Known && sourceOffset < p.Start.ValueOr(0) {
 		return nil // the offset is out of range on the source too, which is not MirrorMaker 2's fault
+	}
+	if row.HasMoved() || row.MayHaveMoved() {
+		return nil // it does not consume on the source any more, and a translation would rewind it
 	}
 	// It is no fault if the group has a safe offset anyway: from an earlier checkpoint, or set manually without skipping records.
 	targetOffset, tst := row.TargetOffset().Get()

@@ -117,7 +117,7 @@ func (o offsetComparison) explain(row flow.GroupPartition, consumes bool) string
 	switch {
 	case row.WasConsumedOnTarget() && !o.pastEnd() && (consumes || f.Src.GroupHasMembers(row.Group)):
 		return fmt.Sprintf("its own consumers committed that offset and it now runs on %s, as after a failback or a drill; if its progress on %s was not translated back, it consumes those records again", f.Source, f.Target)
-	case row.MayHaveMoved() && !o.pastEnd():
+	case row.MayHaveMoved() && row.WasConsumedOnTarget() && !o.pastEnd():
 		return fmt.Sprintf("its own consumers committed that offset and it is idle on %s: either the group has moved to %s (and %d is correct), or that was a drill (and a failover skips what the drill consumed)", f.Source, f.Target, o.targetOffset)
 	case o.mayBeRight() && !o.predatesRewind && !f.Model.IsFromPaste() && row.RecordComparison() == nil && row.PredictFailover().Outcome == finding.OutcomeUnknown:
 		return "the offset syncs do not show whether it is too high; translate and follow set offsets that are more precise than a checkpoint: use --records to confirm it"

@@ -33,7 +33,10 @@ func findStorm(model *flow.Model, s flow.CheckSubject) *finding.Finding {
 	f := s.Flow
 	refresh := 1000 * f.SecondsSetting(flow.CheckpointConnectorClass, flow.KeyRefreshGroups, 600)
 	window := max(stormWindow, 6*refresh)
-	connector, _ := f.ConnectorStartTime(flow.CheckpointConnectorClass)
+	connector, isRunning := f.ConnectorStartTime(flow.CheckpointConnectorClass)
+	if !isRunning { // without its start time, restarts of the whole process would count too
+		return nil
+	}
 	var starts []int64
 	newest := int64(0) // time of the latest task start, even one too close to the previous to be counted
 	for _, at := range f.CheckpointTaskStartTimes().ValueOr(nil) {
