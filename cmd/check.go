@@ -59,7 +59,8 @@ ${provider:key}, are not resolved. Unrendered template text is recognised and no
 If neither --mm2-version nor a resource gives the version, version-dependent rules assume 2.7 or later.`,
 		Example: `  mm2doctor check mm2.properties
   mm2doctor check source.json checkpoint.json --mm2-version 3.9.1
-  kubectl get kafkamirrormaker2 -A -o yaml | mm2doctor check - --fail-on warning
+  # from Strimzi 1.0 on, v1 instead of v1beta2:
+  kubectl get kafkamirrormaker2s.v1beta2.kafka.strimzi.io -A -o yaml | mm2doctor check - --fail-on warning
   mm2doctor check mm2.properties --effective
   mm2doctor check mm2.properties --mm2-version 3.6.2 --upgrade-to 4.1.1`,
 		RunE: func(c *cobra.Command, args []string) error {

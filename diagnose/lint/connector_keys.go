@@ -297,7 +297,8 @@ func (l *linter) checkSchema(s *setup) {
 			at: location{s.file, specAt.Line, specAt.Column, "spec"},
 			cause: "The resource has no clusters or no mirrors, so it may be a patch for another file. " +
 				"The missing parts are not checked; on its own, the operator would reject it.",
-			fixes: s.textOnlyFix("Pass the complete resource: kustomize build, or kubectl get kafkamirrormaker2 -o yaml.")})
+			fixes: s.textOnlyFix("Pass the complete resource: kustomize build, or " +
+				"kubectl get kafkamirrormaker2s.v1beta2.kafka.strimzi.io -o yaml (v1 from Strimzi 1.0 on).")})
 	}
 	if v1 || isSet(spec.AtPath("target")) {
 		t := spec.Field("target")

@@ -48,7 +48,8 @@ func TestStrimziPatchForSetting(t *testing.T) {
 				f.Resource = &snapshot.StrimziResource{APIVersion: "kafka.strimzi.io/" + tc.api, Name: "to-b", Namespace: "dr", MirrorIndex: 2, Sections: strings.Fields(tc.sections), WorkerPath: "spec.clusters[1]"}
 			})
 			step := settingSteps(f, tc.key, tc.val)[0]
-			m := regexp.MustCompile(`^kubectl patch kafkamirrormaker2 to-b -n dr --type=json -p '(.*)'$`).FindStringSubmatch(step.Command)
+			m := regexp.MustCompile(`^kubectl patch kafkamirrormaker2s\.` + tc.api +
+				`\.kafka\.strimzi\.io to-b -n dr --type=json -p '(.*)'$`).FindStringSubmatch(step.Command)
 			if m == nil {
 				t.Fatal(step.Command)
 			}
@@ -99,31 +100,45 @@ func TestStepsByVersion(t *testing.T) {
 		{"stop, 3.4", RenderSteps(rest("3.4.1"), StopStep(one))[0].Command, "curl -sS http://c:8083/connectors/cp/config > MirrorCheckpointConnector.json && curl -sS -X DELETE http://c:8083/connectors/cp"},
 		{"start, 3.4", RenderSteps(rest("3.4.1"), StartStep(one))[0].Command, "curl -sS -X PUT -H 'Content-Type: application/json' -d @MirrorCheckpointConnector.json http://c:8083/connectors/cp/config"},
 		{"restart, unknown", RenderSteps(rest(""), RestartStep(one))[0].Command, "curl -sS -X POST 'http://c:8083/connectors/cp/restart?includeTasks=true'"},
-		{"operator's restart, v1", RenderSteps(resource("v1", "", "4"), RestartStep(one))[0].Command, "kubectl annotate kafkamirrormaker2 to-b --overwrite 'strimzi.io/restart-connector=a->b.MirrorCheckpointConnector:includeTasks'"},
-		{"operator's restart, one task", RenderSteps(resource("v1beta2", "", "1"), RestartStep(one))[0].Command, "kubectl annotate kafkamirrormaker2 to-b --overwrite 'strimzi.io/restart-connector=a->b.MirrorCheckpointConnector' 'strimzi.io/restart-connector-task=a->b.MirrorCheckpointConnector:0'"},
+		{"operator's restart, v1", RenderSteps(resource("v1", "", "4"), RestartStep(one))[0].Command, "kubectl annotate kafkamirrormaker2s.v1.kafka.strimzi.io to-b --overwrite 'strimzi.io/restart-connector=a->b.MirrorCheckpointConnector:includeTasks'"},
+		{"operator's restart, one task", RenderSteps(resource("v1beta2", "", "1"), RestartStep(one))[0].Command, "kubectl annotate kafkamirrormaker2s.v1beta2.kafka.strimzi.io to-b --overwrite 'strimzi.io/restart-connector=a->b.MirrorCheckpointConnector' 'strimzi.io/restart-connector-task=a->b.MirrorCheckpointConnector:0'"},
 		{"operator's restart, several tasks", RenderSteps(resource("v1beta2", "", "4"), RestartStep(one))[0].Command, "kubectl delete pod -l strimzi.io/cluster=to-b,strimzi.io/kind=KafkaMirrorMaker2"},
-		{"operator's stop, 3.6", RenderSteps(resource("v1beta2", "3.6.0", "1"), StopStep(one))[0].Command, `kubectl patch kafkamirrormaker2 to-b --type=json -p '[{"op":"test","path":"/spec/mirrors/0/sourceCluster","value":"a"},{"op":"add","path":"/spec/mirrors/0/checkpointConnector/state","value":"stopped"}]'`},
-		{"operator's stop, 3.4", RenderSteps(resource("v1beta2", "3.4.0", "1"), StopStep(one))[0].Command, `kubectl get kafkamirrormaker2 to-b -o jsonpath='{.spec.mirrors[0].checkpointConnector}' > checkpointConnector.json && kubectl patch kafkamirrormaker2 to-b --type=json -p '[{"op":"test","path":"/spec/mirrors/0/sourceCluster","value":"a"},{"op":"remove","path":"/spec/mirrors/0/checkpointConnector"}]'`},
-		{"operator's start, 3.4", RenderSteps(resource("v1beta2", "3.4.0", "1"), StartStep(one))[0].Command, `kubectl patch kafkamirrormaker2 to-b --type=json -p '[{"op":"test","path":"/spec/mirrors/0/sourceCluster","value":"a"},{"op":"add","path":"/spec/mirrors/0/checkpointConnector","value":'"$(cat checkpointConnector.json)"'}]'`},
+		{"operator's stop, 3.6", RenderSteps(resource("v1beta2", "3.6.0", "1"), StopStep(one))[0].Command, `kubectl patch kafkamirrormaker2s.v1beta2.kafka.strimzi.io to-b --type=json -p '[{"op":"test","path":"/spec/mirrors/0/sourceCluster","value":"a"},{"op":"add","path":"/spec/mirrors/0/checkpointConnector/state","value":"stopped"}]'`},
+		{"operator's stop, 3.4", RenderSteps(resource("v1beta2", "3.4.0", "1"), StopStep(one))[0].Command, `kubectl get kafkamirrormaker2s.v1beta2.kafka.strimzi.io to-b -o jsonpath='{.spec.mirrors[0].checkpointConnector}' > checkpointConnector.json && kubectl patch kafkamirrormaker2s.v1beta2.kafka.strimzi.io to-b --type=json -p '[{"op":"test","path":"/spec/mirrors/0/sourceCluster","value":"a"},{"op":"remove","path":"/spec/mirrors/0/checkpointConnector"}]'`},
+		{"operator's start, 3.4", RenderSteps(resource("v1beta2", "3.4.0", "1"), StartStep(one))[0].Command, `kubectl patch kafkamirrormaker2s.v1beta2.kafka.strimzi.io to-b --type=json -p '[{"op":"test","path":"/spec/mirrors/0/sourceCluster","value":"a"},{"op":"add","path":"/spec/mirrors/0/checkpointConnector","value":'"$(cat checkpointConnector.json)"'}]'`},
 		{"resume, dedicated", RenderSteps(flowIn("dedicated", nil), ResumeStep(flow.CheckpointConnectorClass))[0].Command,
 			`echo 'target-state-MirrorCheckpointConnector|{"state":"STARTED","state.v2":"STARTED"}' | kafka-console-producer.sh --bootstrap-server BOOTSTRAP --topic mm2-configs.a.internal --property parse.key=true --property 'key.separator=|'`},
 		{"several settings, 3.8", RenderSteps(rest("3.8.0"), ConfigStep{one, ByteArrayConverterSettings[:2]})[0].Command, `curl -sS -X PATCH -H 'Content-Type: application/json' -d '{"key.converter":"org.apache.kafka.connect.converters.ByteArrayConverter","value.converter":"org.apache.kafka.connect.converters.ByteArrayConverter"}' http://c:8083/connectors/cp/config`},
 		{"several settings, no section yet", RenderSteps(resource("v1", "", "1"), ConfigStep{one, finding.NamedValues{{Name: flow.KeyPolicyClass, Value: "P"}, {Name: flow.KeyGroups, Value: "g"}}})[0].Command,
-			`kubectl patch kafkamirrormaker2 to-b --type=json -p '[{"op":"test","path":"/spec/mirrors/0/source/alias","value":"a"},{"op":"add","path":"/spec/mirrors/0/groupsPattern","value":"g"},{"op":"add","path":"/spec/mirrors/0/checkpointConnector","value":{"config":{"replication.policy.class":"P"}}}]'`},
+			`kubectl patch kafkamirrormaker2s.v1.kafka.strimzi.io to-b --type=json -p '[{"op":"test","path":"/spec/mirrors/0/source/alias","value":"a"},{"op":"add","path":"/spec/mirrors/0/groupsPattern","value":"g"},{"op":"add","path":"/spec/mirrors/0/checkpointConnector","value":{"config":{"replication.policy.class":"P"}}}]'`},
 		{"tasks, resource", RenderSteps(flowIn("strimzi", func(f *snapshot.Flow) {
 			f.Resource = &snapshot.StrimziResource{APIVersion: "kafka.strimzi.io/v1", Name: "to-b", Sections: []string{"sourceConnector", "sourceConnector.config"}}
 		}), ConfigStep{[]string{flow.SourceConnectorClass}, finding.NamedValues{{Name: flow.KeyTasksMax, Value: "8"}}})[0].Command,
-			`kubectl patch kafkamirrormaker2 to-b --type=json -p '[{"op":"test","path":"/spec/mirrors/0/source/alias","value":"a"},{"op":"add","path":"/spec/mirrors/0/sourceConnector/tasksMax","value":8}]'`},
+			`kubectl patch kafkamirrormaker2s.v1.kafka.strimzi.io to-b --type=json -p '[{"op":"test","path":"/spec/mirrors/0/source/alias","value":"a"},{"op":"add","path":"/spec/mirrors/0/sourceConnector/tasksMax","value":8}]'`},
 		{"target's alias, v1", settingSteps(resource("v1", "", "1"), flow.KeyTargetAlias, "x")[0].Properties[0].Name, "spec.target.alias"},
 		{"source's alias, v1beta2", settingSteps(resource("v1beta2", "", "1"), flow.KeySourceAlias, "x")[0].Properties[1].Name, "spec.mirrors[0].sourceCluster"},
 		{"a client's, of the source connector", RenderSteps(rest("3.8.0"), SetSourceConnectorConfigStep(rest("3.8.0"), "source.consumer.auto.offset.reset", "earliest"))[0].Command, `curl -sS -X PATCH -H 'Content-Type: application/json' -d '{"source.consumer.auto.offset.reset":"earliest"}' http://c:8083/connectors/MirrorSourceConnector/config`},
 		{"the worker's, dedicated", settingSteps(flowIn("dedicated", nil), flow.KeyFlushInterval, "1000")[0].Properties[0].Name, "b.offset.flush.interval.ms"},
 		{"another vendor's resource", KubectlCommand(flowIn("strimzi", func(f *snapshot.Flow) {
 			f.Resource = &snapshot.StrimziResource{APIVersion: "eventstreams.example.com/v1beta2", Name: "x"}
-		}), "get", "-o yaml"), "kubectl get kafkamirrormaker2.eventstreams.example.com x -o yaml"},
+		}), "get", "-o yaml"), "kubectl get kafkamirrormaker2s.v1beta2.eventstreams.example.com x -o yaml"},
 	} {
 		if tc.got != tc.want {
 			t.Errorf("%s:\n got %s\nwant %s", tc.name, tc.got, tc.want)
+		}
+	}
+}
+
+// The API version selects the kind in the command, and the layout selects the paths in the patch.
+func TestPatchOfV1beta2WithTheLayoutOfV1(t *testing.T) {
+	there := snapshot.Flow{Source: "a", Target: "b", Mode: "strimzi",
+		Resource: &snapshot.StrimziResource{APIVersion: "kafka.strimzi.io/v1beta2", Name: "dr", WorkerPath: "spec.target"}}
+	back := NewReturnFlow(snapshot.Flow{Source: "b", Target: "a"}, there)
+	for _, f := range flow.NewModel(&snapshot.Snapshot{Flows: []snapshot.Flow{there, back}}).Flows {
+		want := "kubectl patch kafkamirrormaker2s.v1beta2.kafka.strimzi.io " + map[string]string{"a": "dr", "b": "dr-return"}[f.Source] +
+			` --type=json -p '[{"op":"test","path":"/spec/mirrors/0/source/alias","value":"` + f.Source + `"}]'`
+		if got := KubectlPatchCommand(f); got != want {
+			t.Errorf("got  %s\nwant %s", got, want)
 		}
 	}
 }

@@ -19,6 +19,9 @@ func NewReturnFlow(f, opposite snapshot.Flow) snapshot.Flow {
 		f.SourceConnector = f.Name() + "." + flow.SourceConnectorClass
 		f.Resource = &snapshot.StrimziResource{APIVersion: opposite.Resource.APIVersion, Namespace: opposite.Resource.Namespace,
 			Name: opposite.Resource.Name + "-return", Live: opposite.Resource.Live, Sections: []string{"sourceConnector", "sourceConnector.config"}}
+		if opposite.Resource.WorkerPath == "spec.target" { // the new resource gets the same layout
+			f.Resource.WorkerPath = opposite.Resource.WorkerPath
+		}
 		offsets := snapshot.ConfigEntry{Key: "offset.storage.topic", Value: f.Resource.Name + "-offsets"}
 		f.FileConfig = snapshot.KnownFact(snapshot.ConnectorConfigs{Worker: []snapshot.ConfigEntry{offsets}})
 	case opposite.SourceConnector != "":
@@ -62,7 +65,7 @@ func (r *ReturnFlow) createResourceSteps(config map[string]any) []finding.FixSte
 	quote := finding.JSONText
 	mirror := map[string]any{"topicsPattern": noTopic, "sourceConnector": map[string]any{"config": config}}
 	var spec string
-	if IsStrimziV1(f) {
+	if HasV1Layout(f) {
 		worker := map[string]string{"groupId": name, "configStorageTopic": name + "-configs", "offsetStorageTopic": name + "-offsets",
 			"statusStorageTopic": name + "-status"}
 		spec = fmt.Sprintf(`.target as $old | .target = .mirrors[%d].source + %s | .target.config += $old.config // {} | `+

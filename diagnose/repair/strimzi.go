@@ -15,16 +15,15 @@ import (
 )
 
 // KubectlCommand returns a kubectl command for the flow's KafkaMirrorMaker2 resource. args follow the resource name.
+// It names the resource's API version: Strimzi 0.49 to 0.51 serve v1 and v1beta2, kubectl prefers v1, and any write
+// through v1, even an annotation, deletes the fields that only v1beta2 has.
 func KubectlCommand(f *flow.Flow, verb, args string) string {
 	r := f.StrimziResource()
-	kind := "kafkamirrormaker2"
-	if group, _, _ := strings.Cut(r.APIVersion, "/"); group != "kafka.strimzi.io" && strings.Contains(group, ".") {
-		kind += "." + group // the resource belongs to another vendor's CRD; qualify the kind, since Strimzi's CRD may be installed too
+	group, version, ok := strings.Cut(r.APIVersion, "/")
+	if !ok { // a resource without an apiVersion is read as v1beta2
+		group, version = "kafka.strimzi.io", "v1beta2"
 	}
-	if r.Live != nil && !IsStrimziV1(f) { // where both versions are served, kubectl would patch v1, which lacks this resource's fields
-		group, version, _ := strings.Cut(r.APIVersion, "/")
-		kind = "kafkamirrormaker2." + version + "." + group
-	}
+	kind := finding.ShellQuote("kafkamirrormaker2s." + version + "." + group)
 	return "kubectl " + verb + " " + kind + " " + finding.ShellQuote(r.Name) + NamespaceFlag(f) + " " + args
 }
 
@@ -50,14 +49,19 @@ type PatchOp struct {
 // KubectlPatchCommand returns a kubectl patch command. The patch fails if the spec.mirrors entry no longer has the flow's source alias.
 func KubectlPatchCommand(f *flow.Flow, changes ...PatchOp) string {
 	key := "sourceCluster"
-	if IsStrimziV1(f) {
+	if HasV1Layout(f) {
 		key = "source/alias"
 	}
 	all := append([]PatchOp{{Op: "test", Path: StrimziMirrorJSONPointer(f) + "/" + key, Value: f.Source}}, changes...)
 	return KubectlCommand(f, "patch", "--type=json -p "+finding.ShellQuote(finding.JSONText(all)))
 }
 
-func IsStrimziV1(f *flow.Flow) bool { return strings.HasSuffix(f.StrimziResource().APIVersion, "/v1") }
+// HasV1Layout reports whether the resource has spec.target and a source in each mirror, which requires Strimzi 0.49.
+// From that release on, v1beta2 accepts this layout too.
+func HasV1Layout(f *flow.Flow) bool {
+	r := f.StrimziResource()
+	return strings.HasSuffix(r.APIVersion, "/v1") || r.WorkerPath == "spec.target"
+}
 
 func StrimziMirrorJSONPointer(f *flow.Flow) string {
 	return fmt.Sprintf("/spec/mirrors/%d", f.StrimziResource().MirrorIndex)
@@ -167,9 +171,9 @@ func aliasInResource(f *flow.Flow, key string, alias any) finding.FixStep {
 	which := map[string]string{flow.KeySourceAlias: "source", flow.KeyTargetAlias: "target"}[key]
 	paths := []string{"spec.clusters[].alias", yamlPath(StrimziMirrorJSONPointer(f)) + "." + which + "Cluster"}
 	switch {
-	case IsStrimziV1(f) && which == "target":
+	case HasV1Layout(f) && which == "target":
 		paths = []string{"spec.target.alias"}
-	case IsStrimziV1(f):
+	case HasV1Layout(f):
 		paths = []string{yamlPath(StrimziMirrorJSONPointer(f)) + ".source.alias"}
 	case which == "target":
 		paths = append(paths, "spec.connectCluster")
@@ -180,7 +184,7 @@ func aliasInResource(f *flow.Flow, key string, alias any) finding.FixStep {
 	return st
 }
 
-// restartByOperator restarts connectors by annotating the resource. With API version v1 (Strimzi 0.49), one annotation also restarts all
+// restartByOperator restarts connectors by annotating the resource. With the v1 layout (Strimzi 0.49), one annotation also restarts all
 // tasks. Older operators restart only one task per annotation, so for a connector with several tasks the step deletes the pods.
 func restartByOperator(f *flow.Flow, connectors []string) []finding.FixStep {
 	const anno = "strimzi.io/restart-connector"
@@ -189,7 +193,7 @@ func restartByOperator(f *flow.Flow, connectors []string) []finding.FixStep {
 		name := f.ConnectorName(c)
 		st := finding.FixStep{Text: "restart the connector and its tasks", Interrupts: []string{name}}
 		switch {
-		case IsStrimziV1(f):
+		case HasV1Layout(f):
 			st.Command = KubectlCommand(f, "annotate", "--overwrite "+finding.ShellQuote(anno+"="+name+":includeTasks"))
 		case taskCount(f, c) <= 1:
 			st.Command = KubectlCommand(f, "annotate", "--overwrite "+finding.ShellQuote(anno+"="+name)+" "+finding.ShellQuote(anno+"-task="+name+":0"))
@@ -220,7 +224,7 @@ func taskCount(f *flow.Flow, connector string) int {
 
 // supportsStateField reports whether the operator supports a connector's state field, added in Strimzi 0.38 (the first with Kafka 3.6).
 func supportsStateField(f *flow.Flow) bool {
-	return IsStrimziV1(f) || !f.PossibleReleases().Version.IsZero() && f.PossibleReleases().Version.AtLeast(3, 6, 0)
+	return HasV1Layout(f) || !f.PossibleReleases().Version.IsZero() && f.PossibleReleases().Version.AtLeast(3, 6, 0)
 }
 
 func setState(f *flow.Flow, connector, state string) PatchOp {

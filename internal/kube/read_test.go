@@ -86,6 +86,27 @@ func TestResourceWrittenForV1beta2(t *testing.T) {
 		"get kafkamirrormaker2s.v1beta2.kafka.strimzi.io to-b --output=yaml --context=dr")
 }
 
+func TestV1IsUsedOnlyIfV1beta2IsNotServed(t *testing.T) {
+	k := newFakeKubectl(t)
+	const rest = "\nmetadata: {name: to-b, namespace: kafka}\nspec: {target: {alias: b}}"
+	k.answer("get kafkamirrormaker2s to-b", "apiVersion: kafka.strimzi.io/v1"+rest)
+	for _, c := range []struct{ answer, want string }{
+		{"apiVersion: kafka.strimzi.io/v1beta2" + rest, "kafka.strimzi.io/v1beta2"},
+		{`!error: the server doesn't have a resource type "kafkamirrormaker2s"`, "kafka.strimzi.io/v1"},
+		{"!Error from server (NotFound): the server could not find the requested resource", "kafka.strimzi.io/v1"},
+		{"!Unable to connect to the server: EOF", "an error"},
+	} {
+		k.answer("get kafkamirrormaker2s.v1beta2.kafka.strimzi.io to-b", c.answer)
+		got := "an error"
+		if r, err := site.Resource(t.Context(), "kmm2/to-b"); err == nil {
+			got = r.APIVersion
+		}
+		if got != c.want {
+			t.Errorf("%s: got %s, want %s", c.answer, got, c.want)
+		}
+	}
+}
+
 func TestSecretIsReadOnce(t *testing.T) {
 	k := newFakeKubectl(t)
 	k.answer("get secrets login", `{"data": {"password": "c2VjcmV0"}}`)

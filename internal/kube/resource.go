@@ -34,7 +34,6 @@ type Resource struct {
 		Name, Namespace string
 		Generation      int64
 	}
-	Spec   struct{ Target, Clusters any }
 	Status struct {
 		ObservedGeneration int64 `yaml:"observedGeneration"`
 		Conditions         []struct{ Type, Status, Reason, Message string }
@@ -48,14 +47,17 @@ func (c Client) Resource(ctx context.Context, arg string) (*Resource, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Strimzi 0.49 to 0.51 serve v1 and v1beta2 without converting between them. kubectl prefers v1, and the API server then drops
-	// spec.clusters from a resource that is still written for v1beta2.
-	if r.Spec.Target == nil && r.Spec.Clusters == nil && strings.HasSuffix(r.APIVersion, "/v1") {
-		if older, err := c.readResource(ctx, arg, "kafkamirrormaker2s.v1beta2."+r.APIGroup(), m[2]); err == nil {
-			return older, nil
-		}
+	if !strings.HasSuffix(r.APIVersion, "/v1") {
+		return r, nil
 	}
-	return r, nil
+	// Strimzi 0.49 to 0.51 serve v1 and v1beta2 without converting between them. kubectl prefers v1, but only v1beta2
+	// shows all stored fields, and a fix that wrote through v1 would delete the others. So v1 is used only if v1beta2 is
+	// not served, and not after any other failure. The first read was needed to learn the API group.
+	complete, err := c.readResource(ctx, arg, "kafkamirrormaker2s.v1beta2."+r.APIGroup(), m[2])
+	if e, ok := errors.AsType[*Error](err); ok && (e.Reason == NotInstalled || e.Reason == NotFound) {
+		return r, nil
+	}
+	return complete, err
 }
 
 func (c Client) readResource(ctx context.Context, arg, kind, name string) (*Resource, error) {

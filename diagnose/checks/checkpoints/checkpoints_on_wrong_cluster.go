@@ -177,7 +177,7 @@ func pointWorkerAtTarget(x check.MergedFinding) []repair.Fix {
 func setConnectClusterStep(f *flow.Flow) repair.ManualStep {
 	path, value := "connectCluster", f.Target
 	st := repair.ManualStep{Text: "point the workers at " + f.Target, File: f.File, Interrupts: []string{"replication of all mirrors in the resource, during the restart"}}
-	if repair.IsStrimziV1(f) {
+	if repair.HasV1Layout(f) {
 		path, value = "target/bootstrapServers", strings.Join(f.Dst.Bootstrap, ",")
 		st.Text = "point spec.target at " + f.Target
 	} else if on := f.StrimziResource().WorkerCluster; on != "" && on != f.Target {

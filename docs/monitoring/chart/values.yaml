@@ -8,8 +8,9 @@ replicas: 1
 # MirrorMaker 2's configuration. The chart creates neither object; set exactly one of secret and configMap.
 config:
   secret: ""
-  # For a KafkaMirrorMaker2 manifest, since the image has no kubectl:
-  #   kubectl get kmm2 NAME -o yaml | kubectl create configmap mm2 --from-file=mm2.yaml=/dev/stdin
+  # For a KafkaMirrorMaker2 manifest, since the image has no kubectl (v1 from Strimzi 1.0 on):
+  #   kubectl get kafkamirrormaker2s.v1beta2.kafka.strimzi.io NAME -o yaml |
+  #     kubectl create configmap mm2 --from-file=mm2.yaml=/dev/stdin
   configMap: ""
   # The key that holds it (default: mm2.properties in a Secret, mm2.yaml in a ConfigMap).
   key: ""

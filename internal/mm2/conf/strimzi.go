@@ -56,7 +56,8 @@ func ParseStrimzi(name string, b []byte, v mm2.Version) ([]*Deployment, error) {
 		return out, nil
 	}
 	e := &Error{File: name, Summary: "no KafkaMirrorMaker2 resource", Reason: "the file does not contain one",
-		Fix: "pass the resource, for example from: kubectl get kafkamirrormaker2 NAME -o yaml"}
+		Fix: "pass the resource, for example from: kubectl get kafkamirrormaker2s.v1beta2.kafka.strimzi.io NAME -o yaml " +
+			"(v1 from Strimzi 1.0 on)"}
 	if len(others) > 0 {
 		slices.Sort(others)
 		e.Reason = "the file contains " + strings.Join(slices.Compact(others), ", ")
@@ -140,7 +141,7 @@ func ResolveStrimziResource(file string, n *confdoc.Node, v mm2.Version) *Deploy
 	}
 	r.setup.Version = r.version
 	r.noteDuplicates(n)
-	if isV1(r.baseMirror.APIVersion) || spec.AtPath("target").IsKind(confdoc.MapNode) && spec.AtPath("clusters") == nil {
+	if isV1(r.baseMirror.APIVersion) || hasV1Layout(spec) {
 		r.resolveV1()
 	} else {
 		r.resolveV1beta2()
@@ -150,6 +151,14 @@ func ResolveStrimziResource(file string, n *confdoc.Node, v mm2.Version) *Deploy
 			"add an entry with the source and its connectors").Kind = EmptyMirrorList
 	}
 	return r.setup
+}
+
+// hasV1Layout reports whether a v1beta2 resource uses spec.target and a source in each mirror. A migration to that
+// layout may have left spec.clusters behind.
+func hasV1Layout(spec *confdoc.Node) bool {
+	lacksSource := func(mirror *confdoc.Node) bool { return mirror.AtPath("source") == nil }
+	return spec.AtPath("target").IsKind(confdoc.MapNode) &&
+		(spec.AtPath("clusters") == nil || !slices.ContainsFunc(spec.AtPath("mirrors").ListItems(), lacksSource))
 }
 
 func (r *resourceResolver) noteDuplicates(n *confdoc.Node) {

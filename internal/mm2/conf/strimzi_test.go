@@ -319,3 +319,16 @@ func TestPrecedenceDependsOnStrimziRelease(t *testing.T) {
 		}
 	}
 }
+
+func TestV1LayoutWithLeftoverClusters(t *testing.T) {
+	all, err := ParseStrimzi("mm2.yaml", []byte(head+`  clusters: [{alias: old, bootstrapServers: "old:9092"}]
+  target: {alias: b, bootstrapServers: "b:9092"}
+  mirrors: [{source: {alias: a, bootstrapServers: "a:9092"}, sourceConnector: {}}]
+`), mm2.Version{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if f, ok := all[0].Flow("a->b"); !ok || f.StrimziMirror.ConnectClusterPath != "spec.target" {
+		t.Errorf("flows %v, problems %v", all[0].Flows, all[0].Problems)
+	}
+}
