@@ -110,6 +110,15 @@ func (r *ReturnFlow) replicationSteps() []finding.FixStep {
 		worker = f.Src
 	}
 	include := RenderSteps(f, filterStep(f, filters))
+	if !isEnabled(f) {
+		// The snapshot predates createSteps, which set the filter to noTopic. Removing it would select the default, .*,
+		// and loop every topic that the opposite flow replicates. The first step is that of the source connector.
+		field := flow.KeyTopics
+		if f.Mode == "strimzi" {
+			field = patternFields[field]
+		}
+		include[0].Undo = fmt.Sprintf("set %s back to %q", field, noTopic)
+	}
 	switch {
 	case len(offsets) == 0 && isEnabled(f):
 		return include

@@ -144,3 +144,40 @@ spec:
 	assertInOrder(t, steps, "topicsExcludePattern", `metadata: {name: "dr-return"}`, `"stopped"`, "b--a.MirrorSourceConnector.json="+offsets,
 		"alterOffsets", "connector-offsets=alter 'strimzi.io/mirrormaker-connector=b->a.MirrorSourceConnector'", "topicsPattern = orders", `"running"`)
 }
+
+// Without a filter, an enabled return flow replicates every topic, and so loops those of the opposite flow.
+func TestUndoOfReturnFlowFilterReplicatesNothing(t *testing.T) {
+	const config = `{"connector.class": "MirrorSourceConnector", "source.cluster.alias": "a", "target.cluster.alias": "b",
+		"source.cluster.bootstrap.servers": "127.0.0.1:1", "target.cluster.bootstrap.servers": "127.0.0.1:2"}`
+	const resource = `apiVersion: kafka.strimzi.io/v1
+kind: KafkaMirrorMaker2
+metadata: {name: dr}
+spec:
+  target: {alias: b, bootstrapServers: "127.0.0.1:2"}
+  mirrors: [{source: {alias: a, bootstrapServers: "127.0.0.1:1"}, sourceConnector: {}}]
+`
+	// In dedicated mode, the same undo disables the flow.
+	const removeTheRest = ", remove topics, remove consumer.isolation.level, remove sync.topic.configs.enabled, " +
+		"remove sync.topic.acls.enabled, remove sync.group.offsets.enabled"
+	for _, c := range []struct{ mode, input, filter, want string }{
+		{"strimzi", resource, "spec.mirrors[0].topicsPattern", `set topicsPattern back to "__no-topic"`},
+		{"connect", `{"name": "there", "config": ` + config + "}", "topics", `set topics back to "__no-topic"`},
+		{"msk-connect", `{"connectorArn": "arn:x", "connectorName": "there", "connectorConfiguration": ` + config + "}",
+			"topics", `set topics back to "__no-topic"`},
+		{"dedicated", oneWay, "b->a.topics", "remove enabled" + removeTheRest},
+		{"dedicated", oneWay + "b->a.enabled = false\n", "b->a.topics", `set enabled back to "false"` + removeTheRest},
+	} {
+		fix := must(failover.CheckReturnFlow(t.Context(), open(t, c.input), wave("b", "a", "orders"))).Fixes[0]
+		var undos []string
+		for _, step := range fix.Steps {
+			for _, p := range step.Properties {
+				if p.Name == c.filter && p.Value == "orders" {
+					undos = append(undos, step.Undo)
+				}
+			}
+		}
+		if fix.Mode != c.mode || len(undos) != 1 || undos[0] != c.want {
+			t.Errorf("%s: %s has the undo %q, want %q", c.mode, fix.Mode, undos, c.want)
+		}
+	}
+}
