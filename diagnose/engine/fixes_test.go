@@ -97,6 +97,9 @@ func checkStep(t *testing.T, where, mode, flow string, st finding.FixStep) {
 	if strings.Contains(all, "%!") {
 		t.Errorf("%s: a value is missing in a text: %s", where, all)
 	}
+	if strings.Count(st.Command, "curl ") != strings.Count(st.Command, "curl -fsS ") {
+		t.Errorf("%s: without -f, curl exits with 0 after an HTTP error: %s", where, all)
+	}
 	switch {
 	case mode == "dedicated":
 		if strings.Contains(all, "kubectl") || strings.Contains(all, "curl ") {

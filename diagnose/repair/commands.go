@@ -199,7 +199,7 @@ func WorkerStorageTopic(f *flow.Flow, kind string) string {
 }
 
 func restCommand(f *flow.Flow, connector, path, shows string) finding.SuggestedCommand {
-	return finding.SuggestedCommand{Cluster: f.Target, LookFor: shows, Command: "curl -sS " + ShellQuotedConnectorURL(f, connector, path)}
+	return finding.SuggestedCommand{Cluster: f.Target, LookFor: shows, Command: "curl -fsS " + ShellQuotedConnectorURL(f, connector, path)}
 }
 
 func TopicsCommand(c *flow.Cluster, args string) string {

@@ -3,14 +3,18 @@ package repair
 import (
 	"cmp"
 	"fmt"
+	"net/url"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
+// ShellQuotedConnectorURL returns the URL of a connector's REST resource. The name is escaped, because newer workers
+// (Jetty 12) answer 400 to the ">" in a name such as a->b.MirrorSourceConnector.
 func ShellQuotedConnectorURL(f *flow.Flow, class, path string) string {
-	return finding.ShellQuote(cmp.Or(f.ConnectURL, "http://CONNECT:8083") + "/connectors/" + f.ConnectorName(class) + path)
+	name := url.PathEscape(f.ConnectorName(class))
+	return finding.ShellQuote(cmp.Or(f.ConnectURL, "http://CONNECT:8083") + "/connectors/" + name + path)
 }
 
 // workerAtLeast reports whether the Connect worker has at least the given version. If the worker's version is unknown, as with Strimzi, the
@@ -34,14 +38,14 @@ func stepPerConnector(connectors []string, step func(connector string) finding.F
 // restartByREST restarts connectors with their tasks: in one call since Connect 3.0 (KIP-745), task by task before that.
 func restartByREST(f *flow.Flow, connectors []string) []finding.FixStep {
 	return stepPerConnector(connectors, func(c string) finding.FixStep {
-		st := finding.FixStep{Text: "restart the connector and its tasks", Interrupts: connectorNames(f, []string{c}), Command: "curl -sS -X POST " + ShellQuotedConnectorURL(f, c, "/restart?includeTasks=true")}
+		st := finding.FixStep{Text: "restart the connector and its tasks", Interrupts: connectorNames(f, []string{c}), Command: "curl -fsS -X POST " + ShellQuotedConnectorURL(f, c, "/restart?includeTasks=true")}
 		if yes, known := workerAtLeast(f, 3, 0); yes || !known {
 			return st
 		}
-		st.Command = "curl -sS -X POST " + ShellQuotedConnectorURL(f, c, "/restart")
+		st.Command = "curl -fsS -X POST " + ShellQuotedConnectorURL(f, c, "/restart")
 		for _, t := range f.Tasks().ValueOr(nil) {
 			if t.Connector == c && t.Task >= 0 {
-				st.Command += " && curl -sS -X POST " + ShellQuotedConnectorURL(f, c, fmt.Sprintf("/tasks/%d/restart", t.Task))
+				st.Command += " && curl -fsS -X POST " + ShellQuotedConnectorURL(f, c, fmt.Sprintf("/tasks/%d/restart", t.Task))
 			}
 		}
 		return st
@@ -52,16 +56,16 @@ func restartByREST(f *flow.Flow, connectors []string) []finding.FixStep {
 // paused checkpoint task keeps committing group offsets.
 func stopByREST(f *flow.Flow, connectors []string) []finding.FixStep {
 	return stepPerConnector(connectors, func(c string) finding.FixStep {
-		st := finding.FixStep{Text: "stop the connector and wait until its status is STOPPED", Interrupts: connectorNames(f, []string{c}), Undo: "resume it", Command: "curl -sS -X PUT " + ShellQuotedConnectorURL(f, c, "/stop")}
+		st := finding.FixStep{Text: "stop the connector and wait until its status is STOPPED", Interrupts: connectorNames(f, []string{c}), Undo: "resume it", Command: "curl -fsS -X PUT " + ShellQuotedConnectorURL(f, c, "/stop")}
 		yes, known := workerAtLeast(f, 3, 5)
 		switch {
 		case !known:
 			st.Text += " (requires Connect 3.5 or newer; older versions return 404 or 405: in that case save its configuration with GET /config and delete it; pausing is not enough)"
 		case yes: // PUT /stop returns before the tasks have stopped, so poll until they are gone
-			st.Command += " && for i in $(seq 60); do sleep 1; curl -sS " + ShellQuotedConnectorURL(f, c, "/status") + ` | grep -q '"tasks":\[]' && break; done`
+			st.Command += " && for i in $(seq 60); do sleep 1; curl -fsS " + ShellQuotedConnectorURL(f, c, "/status") + ` | grep -q '"tasks":\[]' && break; done`
 		default:
 			st.Text = "save the connector's configuration and delete the connector: Connect before 3.5 cannot stop connectors, and a paused task keeps committing group offsets"
-			st.Command = "curl -sS " + ShellQuotedConnectorURL(f, c, "/config") + " > " + backupFile(c) + " && curl -sS -X DELETE " + ShellQuotedConnectorURL(f, c, "")
+			st.Command = "curl -fsS " + ShellQuotedConnectorURL(f, c, "/config") + " > " + backupFile(c) + " && curl -fsS -X DELETE " + ShellQuotedConnectorURL(f, c, "")
 			st.Undo = "recreate it from " + backupFile(c)
 		}
 		return st
@@ -73,14 +77,14 @@ func backupFile(connector string) string { return connector + ".json" }
 func startByREST(f *flow.Flow, connectors []string) []finding.FixStep {
 	return stepPerConnector(connectors, func(c string) finding.FixStep {
 		if yes, known := workerAtLeast(f, 3, 5); known && !yes {
-			return finding.FixStep{Text: "recreate the connector", Command: "curl -sS -X PUT -H 'Content-Type: application/json' -d @" + backupFile(c) + " " + ShellQuotedConnectorURL(f, c, "/config")}
+			return finding.FixStep{Text: "recreate the connector", Command: "curl -fsS -X PUT -H 'Content-Type: application/json' -d @" + backupFile(c) + " " + ShellQuotedConnectorURL(f, c, "/config")}
 		}
 		return resumeByREST(f, c)[0]
 	})
 }
 
 func resumeByREST(f *flow.Flow, connector string) []finding.FixStep {
-	return []finding.FixStep{{Text: "resume the connector", Command: "curl -sS -X PUT " + ShellQuotedConnectorURL(f, connector, "/resume")}}
+	return []finding.FixStep{{Text: "resume the connector", Command: "curl -fsS -X PUT " + ShellQuotedConnectorURL(f, connector, "/resume")}}
 }
 
 func upgradeWorkers(_ *flow.Flow, to mm2.Version) finding.FixStep {
@@ -104,9 +108,9 @@ func setByREST(f *flow.Flow, on []string, values finding.NamedValues) []finding.
 			st.Text += ", and in its file"
 		}
 		if yes, _ := workerAtLeast(f, 3, 8); yes {
-			st.Command = "curl -sS -X PATCH -H 'Content-Type: application/json' -d " + finding.ShellQuote(change) + " " + ShellQuotedConnectorURL(f, c, "/config")
+			st.Command = "curl -fsS -X PATCH -H 'Content-Type: application/json' -d " + finding.ShellQuote(change) + " " + ShellQuotedConnectorURL(f, c, "/config")
 		} else {
-			st.Command = "curl -sS " + ShellQuotedConnectorURL(f, c, "/config") + " | jq " + finding.ShellQuote(". + "+change) + " | curl -sS -X PUT -H 'Content-Type: application/json' -d @- " + ShellQuotedConnectorURL(f, c, "/config")
+			st.Command = "curl -fsS " + ShellQuotedConnectorURL(f, c, "/config") + " | jq " + finding.ShellQuote(". + "+change) + " | curl -fsS -X PUT -H 'Content-Type: application/json' -d @- " + ShellQuotedConnectorURL(f, c, "/config")
 		}
 		return st
 	})

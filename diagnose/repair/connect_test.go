@@ -41,9 +41,23 @@ func TestRestartNamesTheConnector(t *testing.T) {
 			{Connector: flow.SourceConnectorClass, Task: -1}, {Connector: flow.SourceConnectorClass, Task: 0}, {Connector: flow.CheckpointConnectorClass, Task: 0},
 		})
 	})
-	want := "curl -sS -X POST http://c:8083/connectors/msc/restart && curl -sS -X POST http://c:8083/connectors/msc/tasks/0/restart"
+	want := "curl -fsS -X POST http://c:8083/connectors/msc/restart && curl -fsS -X POST http://c:8083/connectors/msc/tasks/0/restart"
 	if got := RenderSteps(f, RestartStep{flow.SourceConnectorClass})[0].Command; got != want {
 		t.Errorf("2.8.2: %s", got)
+	}
+}
+
+func TestConnectorNameIsEscapedInURL(t *testing.T) {
+	for name, escaped := range map[string]string{
+		"a->b.MirrorSourceConnector": "a-%3Eb.MirrorSourceConnector",
+		"mm2 source":                 "mm2%20source",
+		"dr/50%?[a]#":                "dr%2F50%25%3F%5Ba%5D%23",
+	} {
+		f := flowIn("connect", func(f *snapshot.Flow) { f.ConnectURL, f.SourceConnector = "http://c:8083", name })
+		want := "curl -fsS -X PUT http://c:8083/connectors/" + escaped + "/resume"
+		if got := RenderSteps(f, ResumeStep(flow.SourceConnectorClass))[0].Command; got != want {
+			t.Errorf("got  %s\nwant %s", got, want)
+		}
 	}
 }
 

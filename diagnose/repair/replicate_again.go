@@ -135,6 +135,6 @@ func deleteOffsetsByREST(f *flow.Flow, keys []string) finding.FixStep {
 		return deleteOffsetsByTombstone(f, keys)
 	}
 	body := `{"offsets":[{"partition":` + strings.Join(keys, `,"offset":null},{"partition":`) + `,"offset":null}]}`
-	return finding.FixStep{Command: "curl -sS -X PATCH -H 'Content-Type: application/json' -d " + finding.ShellQuote(body) + " " +
+	return finding.FixStep{Command: "curl -fsS -X PATCH -H 'Content-Type: application/json' -d " + finding.ShellQuote(body) + " " +
 		ShellQuotedConnectorURL(f, flow.SourceConnectorClass, "/offsets")}
 }

@@ -2,6 +2,7 @@ package accuracy
 
 import (
 	"fmt"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -245,7 +246,8 @@ func alterOffsetsHint(f *flow.Flow) string {
 	case "msk-connect":
 		return " (not possible on MSK Connect; it requires a self-managed Connect cluster)"
 	case "connect":
-		return fmt.Sprintf(" (PATCH /connectors/%s/offsets, Connect 3.6 or newer)", f.ConnectorName(flow.SourceConnectorClass))
+		return fmt.Sprintf(" (PATCH /connectors/%s/offsets, Connect 3.6 or newer)",
+			url.PathEscape(f.ConnectorName(flow.SourceConnectorClass)))
 	}
 	return fmt.Sprintf(" (by writing records to %s with the existing keys: dedicated mode has no REST API)", repair.WorkerStorageTopic(f, "offset"))
 }

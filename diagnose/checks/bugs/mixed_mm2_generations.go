@@ -112,7 +112,7 @@ func fixByIdentifyingVersion(x check.MergedFinding) []repair.Fix {
 	step := repair.ManualStep{Text: "find the version on each node", Command: "ls libs/connect-mirror-*.jar"}
 	switch f.Mode {
 	case "connect":
-		step = repair.ManualStep{Text: "query every worker", Command: "curl -sS " + finding.ShellQuote(cmp.Or(f.ConnectURL, "http://CONNECT:8083")+"/")}
+		step = repair.ManualStep{Text: "query every worker", Command: "curl -fsS " + finding.ShellQuote(cmp.Or(f.ConnectURL, "http://CONNECT:8083")+"/")}
 	case "strimzi":
 		step = repair.ManualStep{Text: "check which image each pod runs: the tag shows the version", Command: "kubectl get pods" + repair.NamespaceFlag(f) + " -l " + finding.ShellQuote("strimzi.io/cluster="+f.StrimziResource().Name+",strimzi.io/kind=KafkaMirrorMaker2") + " -o jsonpath='{.items[*].spec.containers[*].image}'"}
 	case "msk-connect":

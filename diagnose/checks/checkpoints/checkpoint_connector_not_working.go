@@ -141,7 +141,7 @@ func createConnector(f *flow.Flow) []repair.Fix {
 		}
 	}
 	step := repair.ManualStep{Text: "save these settings and the source.cluster.* and target.cluster.* client settings as JSON in checkpoint.json, then create the connector", Properties: props,
-		Command: "curl -sS -X PUT -H 'Content-Type: application/json' --data @checkpoint.json " + repair.ShellQuotedConnectorURL(f, flow.CheckpointConnectorClass, "/config")}
+		Command: "curl -fsS -X PUT -H 'Content-Type: application/json' --data @checkpoint.json " + repair.ShellQuotedConnectorURL(f, flow.CheckpointConnectorClass, "/config")}
 	if f.Setting(flow.SourceConnectorClass, flow.KeyProducerOverrideBootstrap).Known() {
 		step.Text += "; it also needs the source connector's other producer.override.* settings"
 	}

@@ -109,7 +109,7 @@ func findWorkerCluster(model *flow.Model, s flow.CheckSubject) *finding.Finding 
 			repair.ListTopicsCommand(f.Src, f.CheckpointsTopic+" and replicated topics, which belong on "+f.Target)},
 	}
 	if f.ConnectURL != "" {
-		fd.ConfirmCommands = append(fd.ConfirmCommands, finding.SuggestedCommand{Cluster: f.Target, Command: "curl -sS " + finding.ShellQuote(f.ConnectURL+"/"), LookFor: "kafka_cluster_id: the worker's Kafka cluster"})
+		fd.ConfirmCommands = append(fd.ConfirmCommands, finding.SuggestedCommand{Cluster: f.Target, Command: "curl -fsS " + finding.ShellQuote(f.ConnectURL+"/"), LookFor: "kafka_cluster_id: the worker's Kafka cluster"})
 	}
 	if known && f.WorkerCluster == "" {
 		r := f.StrimziResource()

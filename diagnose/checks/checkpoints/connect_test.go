@@ -19,8 +19,8 @@ func flowOf(mode string, change func(*snapshot.Flow)) *flow.Flow {
 
 func TestFixPointsWorkerAtTargetInEachMode(t *testing.T) {
 	for _, tc := range []struct{ mode, api, fixMode, want string }{
-		{"connect", "", "connect", `curl -sS -X PUT -H 'Content-Type: application/json' -d @- http://CONNECT:8083/connectors/MirrorSourceConnector/config`},
-		{"discovered", "", "connect", `curl -sS -X PUT -H 'Content-Type: application/json' -d @- http://CONNECT:8083/connectors/MirrorSourceConnector/config`},
+		{"connect", "", "connect", `curl -fsS -X PUT -H 'Content-Type: application/json' -d @- http://CONNECT:8083/connectors/MirrorSourceConnector/config`},
+		{"discovered", "", "connect", `curl -fsS -X PUT -H 'Content-Type: application/json' -d @- http://CONNECT:8083/connectors/MirrorSourceConnector/config`},
 		{"strimzi", "v1beta2", "strimzi", `{"op":"add","path":"/spec/connectCluster","value":"b"}`},
 		{"strimzi", "v1", "strimzi", `{"op":"add","path":"/spec/target/bootstrapServers","value":""}`},
 		{"msk-connect", "", "msk-connect", `aws kafkaconnect delete-connector`},
