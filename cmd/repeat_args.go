@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -82,10 +83,18 @@ func appendFlag(args []string, flag string, values ...string) []string {
 	return args
 }
 
+// urlWithPassword captures what precedes and follows the password of a URL, which may itself contain "@".
+var urlWithPassword = lazy.MustCompile(`(?is)^((?:--connect-url=)?https?://[^:/]*:).+(@[^@]*)$`)
+
+// shellLine returns a command line to print. A shell variable replaces the password of a URL, because suggested
+// commands end up in logs and reports. With ":?", the shell names the variable and runs nothing if it is not set.
 func shellLine(args []string) string {
 	out := make([]string, len(args))
 	for i, a := range args {
 		out[i] = finding.ShellQuote(a)
+		if m := urlWithPassword.FindStringSubmatch(a); m != nil {
+			out[i] = finding.ShellQuote(m[1]) + `"${CONNECT_PASSWORD:?}"` + finding.ShellQuote(m[2])
+		}
 	}
 	return strings.Join(out, " ")
 }
