@@ -12,8 +12,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
+	"github.com/mm2doctor/mm2doctor/translate/align"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // TopicTailer incrementally reads one of MirrorMaker 2's internal topics. The zero value starts at the beginning.
@@ -122,7 +122,7 @@ func (si *SyncIndex) ReadNewSyncs(ctx context.Context, c *wire.Client, topic str
 		if isRepeat {
 			si.ForgetVerified(s.TopicPartition())
 		} else if v := si.verified[s.TopicPartition()]; v != nil {
-			v.Observe(proof.Sync{Source: s.Upstream, Target: s.Downstream})
+			v.Observe(align.Sync{Source: s.Upstream, Target: s.Downstream})
 		}
 	})
 	return repeats

@@ -7,14 +7,14 @@ import (
 
 	"github.com/twmb/franz-go/pkg/kgo"
 
+	"github.com/mm2doctor/mm2doctor/translate/align"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // TestTransactions uses a transactional source in which every fourth transaction is aborted and the last is still open, replicated with
 // read_uncommitted and with read_committed.
 func TestTransactions(t *testing.T) {
-	for _, mode := range []proof.Isolation{proof.ReadUncommitted, proof.ReadCommitted} {
+	for _, mode := range []align.Isolation{align.ReadUncommitted, align.ReadCommitted} {
 		t.Run(fmt.Sprint(mode), func(t *testing.T) {
 			w := &testFlow{a: start(t, "a", 1), b: start(t, "b", 1), partitions: 1}
 			w.a.topic(t, "orders", 1)
@@ -40,7 +40,7 @@ func TestTransactions(t *testing.T) {
 					if open && stable == 0 {
 						stable = r.Offset
 					}
-					if (aborted || open) && mode == proof.ReadCommitted {
+					if (aborted || open) && mode == align.ReadCommitted {
 						continue
 					}
 					truth[r.Offset], last = down, r.Offset

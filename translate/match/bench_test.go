@@ -4,7 +4,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/translate/align"
 )
 
 // nearSyncs returns a partition of 5,000 records with an offset sync every hundred and a replication lag of 100.
@@ -31,7 +31,7 @@ func BenchmarkLocate(b *testing.B) {
 	b.ReportAllocs()
 	for i := 0; b.Loop(); i++ {
 		u := int64(i*37) % 4900
-		a, err := NewLocator(src, dst, syncs, Options{Isolation: proof.ReadUncommitted}).Translate(u)
+		a, err := NewLocator(src, dst, syncs, Options{Isolation: align.ReadUncommitted}).Translate(u)
 		if err != nil || a.Offset != u || a.Verdict != Exact {
 			b.Fatal(u, a, err)
 		}

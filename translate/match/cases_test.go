@@ -5,7 +5,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/translate/align"
 )
 
 // logFrom returns a log of consecutive records from the start offset.
@@ -71,7 +71,7 @@ func TestLocateCases(t *testing.T) {
 		{"nothing copied yet", logFrom(0, uniqueRecords(0, 40)...), logFrom(0), nil, Options{}, 25, Translation{Offset: 0, Verdict: NotReplicated, Unreplicated: 25}},
 		{"the end is a marker on the target", logFrom(0, uniqueRecords(0, 40)...), logFrom(0, join(uniqueRecords(0, 40), []Record{marker})...), first, Options{}, 40, Translation{Offset: 41, Verdict: Exact}},
 		{"open transaction, copied", open, logFrom(0, uniqueRecords(0, 60)...), first, Options{}, 55, Translation{Offset: 55, Verdict: Exact}},
-		{"open transaction, not copied", open, logFrom(0, uniqueRecords(0, 50)...), first, Options{Isolation: proof.ReadCommitted}, 55, Translation{Offset: 50, Verdict: NotReplicated, Unreplicated: 5}},
+		{"open transaction, not copied", open, logFrom(0, uniqueRecords(0, 50)...), first, Options{Isolation: align.ReadCommitted}, 55, Translation{Offset: 50, Verdict: NotReplicated, Unreplicated: 5}},
 		{"aborted, copied, unknown", logFrom(0, join(uniqueRecords(0, 20), aborted(uniqueRecords(20, 30)), []Record{marker}, uniqueRecords(30, 50))...), logFrom(0, uniqueRecords(0, 50)...), first, Options{}, 41, Translation{Offset: 40, Verdict: Exact}},
 		{"aborted, left out, unknown", logFrom(0, join(uniqueRecords(0, 20), aborted(uniqueRecords(20, 30)), []Record{marker}, uniqueRecords(30, 50))...), logFrom(0, join(uniqueRecords(0, 20), uniqueRecords(30, 50))...), first, Options{}, 41, Translation{Offset: 30, Verdict: Exact}},
 		{"tombstones", logFrom(0, tombstones...), logFrom(0, tombstones...), first, Options{}, 21, Translation{Offset: 21, Verdict: Exact}},

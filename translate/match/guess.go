@@ -3,7 +3,7 @@ package match
 import (
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/translate/align"
 )
 
 // offsetPair is a source offset and the target offset where its record is expected.
@@ -29,10 +29,10 @@ func (l *Locator) whole() rangePair {
 	return rangePair{offsetPair{s.Start, t.Start}, offsetPair{s.End, t.End}}
 }
 
-// clip limits both offset ranges to their logs. It extends a range to the log end if the distance is <= near, because package proof can
+// clip limits both offset ranges to their logs. It extends a range to the log end if the distance is <= near, because package align can
 // then prove more.
 func (l *Locator) clip(r rangePair, near int64) rangePair {
-	clip := func(from, to int64, log proof.LogBounds) (int64, int64) {
+	clip := func(from, to int64, log align.LogBounds) (int64, int64) {
 		from = min(max(from, log.Start), log.End)
 		if to+near >= log.End {
 			to = log.End
@@ -105,7 +105,7 @@ func (l *Locator) tryGuesses(offset, width int64, try func(rangePair) bool) erro
 		pairs = append(pairs, offsetPair{offset, syncs[i].Target + distance})
 	}
 	above := whole.to
-	if i := slices.IndexFunc(syncs, func(s proof.Sync) bool { return s.Source > offset }); i >= 0 {
+	if i := slices.IndexFunc(syncs, func(s align.Sync) bool { return s.Source > offset }); i >= 0 {
 		above = offsetPair{syncs[i].Source, syncs[i].Target}
 	}
 	countedBack := offsetPair{offset, above.target - (above.source - offset)}
@@ -187,7 +187,7 @@ func (l *Locator) byBisection(offset, width int64) (offsetPair, error) {
 func (l *Locator) tryReverseGuesses(offset, width int64, try func(rangePair) bool) error {
 	syncs, whole := l.partition.Syncs, l.whole()
 	shift, above := int64(0), whole.to
-	i := slices.IndexFunc(syncs, func(s proof.Sync) bool { return s.Target > offset })
+	i := slices.IndexFunc(syncs, func(s align.Sync) bool { return s.Target > offset })
 	if i >= 0 {
 		above = offsetPair{syncs[i].Source, syncs[i].Target}
 	} else {

@@ -5,7 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/translate/align"
 )
 
 // mem is an in-memory PartitionReader with small pages. It counts reads.
@@ -60,7 +60,7 @@ type testPair struct {
 	compact  bool
 	replaced bool // the source topic was recreated
 	what     string
-	mode     proof.Isolation
+	mode     align.Isolation
 }
 
 func (w *testPair) sides() (PartitionReader, PartitionReader) {
@@ -124,7 +124,7 @@ func drawPair(g *draw, l pairOptions) *testPair {
 	b.append = g.between(0, 9) == 0
 	b.transform = g.between(0, 9) == 0
 	b.w.unique = b.payload == "unique" || b.payload == "keyed" || b.times == "rising" && !b.append
-	b.w.mode = pick(g, []proof.Isolation{proof.ReadUncommitted, proof.ReadCommitted})
+	b.w.mode = pick(g, []align.Isolation{align.ReadUncommitted, align.ReadCommitted})
 	b.w.timed = g.between(0, 1) == 1
 	b.w.what = b.payload + " " + b.times
 	if b.append {
@@ -267,7 +267,7 @@ func (b *builder) mirror(from, to int) {
 	}
 	for i := from; i < to; i++ {
 		s := b.src[i]
-		if s.HasFlags(TransactionMarker) || w.mode == proof.ReadCommitted && s.HasFlags(Aborted) {
+		if s.HasFlags(TransactionMarker) || w.mode == align.ReadCommitted && s.HasFlags(Aborted) {
 			continue
 		}
 		if w.foreign && g.between(0, 9) == 0 {

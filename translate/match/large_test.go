@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/translate/align"
 )
 
 // syntheticLog computes its records instead of storing them: one per offset within bounds, except for offset gaps and markers. Data records
@@ -130,7 +130,7 @@ func TestQuickSearchReadsFewPages(t *testing.T) {
 			if c.timed {
 				s, d = timedSyntheticLog{src}, timedSyntheticLog{dst}
 			}
-			m := NewLocator(s, d, c.syncs, Options{Isolation: proof.ReadUncommitted, LimitReadsOnceFound: true})
+			m := NewLocator(s, d, c.syncs, Options{Isolation: align.ReadUncommitted, LimitReadsOnceFound: true})
 			a, err := m.Translate(c.u)
 			if err != nil {
 				t.Fatal(err)

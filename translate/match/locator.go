@@ -5,12 +5,13 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/translate/align"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // Options configures a Locator. Its callbacks may be nil.
 type Options struct {
-	Isolation proof.Isolation
+	Isolation align.Isolation
 	// HasOtherProducers is set if other producers may write to the target topic too (identity policy, local producers).
 	HasOtherProducers bool
 	// Reverse is set for a failback. NewLocator's from is then the remote partition, and each sync's Upstream must be an offset in it.
@@ -45,12 +46,12 @@ var widths = [...]int64{128, 1 << 10, 1 << 13, 1 << 16}
 type Locator struct {
 	source, target PartitionReader
 	options        Options
-	syncs          []syncstore.Sync // the offset syncs in use; partition.Syncs has them converted for package proof
-	partition      proof.PartitionPair
+	syncs          []syncstore.Sync // the offset syncs in use; partition.Syncs has them converted for package align
+	partition      align.PartitionPair
 	fields         RecordFields // fields to compare; 0 until the first call of Translate
 	counter        counter
 
-	comparisons             map[rangePair]*proof.Comparison // cache: nearby committed offsets need the same ranges
+	comparisons             map[rangePair]*align.Comparison // cache: nearby committed offsets need the same ranges
 	last                    rangePair                       // the ranges that gave the previous result
 	targetOffsetByTimestamp map[int64]int64
 	samples                 []proof.RecordRange
@@ -71,7 +72,7 @@ func NewLocator(from, to PartitionReader, syncs []syncstore.Sync, o Options) *Lo
 	}
 	s, t := l.source.Bounds(), l.target.Bounds()
 	// The target range ends at the last stable offset, because records of an open transaction may still be aborted.
-	l.partition = proof.PartitionPair{Source: proof.LogBounds{Start: s.Start, End: s.End}, Target: proof.LogBounds{Start: t.Start, End: t.LastStable},
+	l.partition = align.PartitionPair{Source: align.LogBounds{Start: s.Start, End: s.End}, Target: align.LogBounds{Start: t.Start, End: t.LastStable},
 		Isolation: o.Isolation, HasOtherProducers: o.HasOtherProducers || o.Replication.PreservedFields != 0}
 	l.useSyncs(currentSyncs(syncs, s, t))
 	return l
@@ -172,7 +173,7 @@ var (
 )
 
 // compare reads the given offset ranges of both partitions and matches their records. The result is cached.
-func (l *Locator) compare(s rangePair) (*proof.Comparison, error) {
+func (l *Locator) compare(s rangePair) (*align.Comparison, error) {
 	if c := l.comparisons[s]; c != nil {
 		return c, nil
 	}
@@ -206,7 +207,7 @@ func (l *Locator) compare(s rangePair) (*proof.Comparison, error) {
 			}
 		}
 	}
-	c := proof.Compare(l.partition, source, target)
+	c := align.Compare(l.partition, source, target)
 	if c.StaleSyncCount > 0 {
 		l.isRefuted = true
 		l.useSyncs(l.syncs[c.StaleSyncCount:])

@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/translate/align"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
@@ -101,7 +102,7 @@ func (w *testPair) original(u int64) int64 {
 func (w *testPair) originals(from, to int64) int {
 	n := 0
 	for _, r := range w.src.rs {
-		if r.Offset >= from && r.Offset < to && !r.HasFlags(TransactionMarker) && !(w.mode == proof.ReadCommitted && r.HasFlags(Aborted)) {
+		if r.Offset >= from && r.Offset < to && !r.HasFlags(TransactionMarker) && !(w.mode == align.ReadCommitted && r.HasFlags(Aborted)) {
 			n++
 		}
 	}

@@ -3,15 +3,16 @@ package match
 import (
 	"errors"
 
+	"github.com/mm2doctor/mm2doctor/translate/align"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // candidate is a possible translation of the committed offset, obtained by comparing one offset range of each partition.
 type candidate struct {
-	proof.Result
+	align.Result
 	span       rangePair
-	comparison *proof.Comparison // nil if there is no candidate
-	tail       *proof.Comparison
+	comparison *align.Comparison // nil if there is no candidate
+	tail       *align.Comparison
 	shortfall  int64
 }
 
@@ -112,10 +113,10 @@ func (s *search) try(at rangePair) bool {
 	return c.FoundFirstUnconsumed
 }
 
-// verify translates the committed offset from c's records. If package proof asks for a ListOffsets result, it fetches that and retries.
-func (s *search) verify(c candidate) proof.Result {
+// verify translates the committed offset from c's records. If package align asks for a ListOffsets result, it fetches that and retries.
+func (s *search) verify(c candidate) align.Result {
 	for {
-		evidence, verify := proof.EvidenceOutsideRange{Tail: c.tail, OffsetsByTimestamp: s.targetOffsetByTimestamp, Samples: s.samples}, c.comparison.TranslateOffset
+		evidence, verify := align.EvidenceOutsideRange{Tail: c.tail, OffsetsByTimestamp: s.targetOffsetByTimestamp, Samples: s.samples}, c.comparison.TranslateOffset
 		if s.options.Reverse {
 			verify = c.comparison.TranslateOffsetBack
 		}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/translate/align"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
@@ -294,12 +295,12 @@ func (s *simulation) locator(offsets []int64, left *int64) *Locator {
 	for _, sync := range s.syncs {
 		brackets.Add(sync)
 	}
-	o := Options{Isolation: proof.ReadUncommitted, HasOtherProducers: s.Producers, MaxSyncGap: brackets.MaxSyncGap, LimitReadsOnceFound: s.Quick, FitsBudget: func(from, to int64) bool { return from+to <= *left }}
+	o := Options{Isolation: align.ReadUncommitted, HasOtherProducers: s.Producers, MaxSyncGap: brackets.MaxSyncGap, LimitReadsOnceFound: s.Quick, FitsBudget: func(from, to int64) bool { return from+to <= *left }}
 	if s.ReadCommitted {
-		o.Isolation = proof.ReadCommitted
+		o.Isolation = align.ReadCommitted
 	}
 	if s.Syncs == "missing" && s.g.IntN(2) == 0 {
-		if o.Isolation, o.Replication.PreservedFields = proof.IsolationUnknown, defaultFields; s.Timestamps == "replaced" {
+		if o.Isolation, o.Replication.PreservedFields = align.IsolationUnknown, defaultFields; s.Timestamps == "replaced" {
 			o.Replication.PreservedFields = FieldKey | FieldValue
 		}
 	}
@@ -372,7 +373,7 @@ func TestSabotage(t *testing.T) {
 		if err := l.prepare(); err != nil {
 			t.Fatal(err)
 		}
-		shifted := func(p offsetPair) (*proof.Comparison, rangePair) {
+		shifted := func(p offsetPair) (*align.Comparison, rangePair) {
 			shift := func() int64 {
 				return pick(g, []int64{0, 1, -1, int64(s.Period), -int64(s.Period), g.between64(-300, 300), g.between64(-20_000, 20_000)})
 			}
@@ -380,7 +381,7 @@ func TestSabotage(t *testing.T) {
 			at := l.clip(rangePair{from, offsetPair{from.source + g.Int64N(1500), from.target + g.Int64N(1500)}}, 0)
 			source, _ := l.fields.window(l.source, at.from.source, at.to.source)
 			target, _ := l.fields.window(l.target, at.from.target, at.to.target)
-			return proof.Compare(l.partition, source, target), at
+			return align.Compare(l.partition, source, target), at
 		}
 		for _, offset := range offsets {
 			var c candidate

@@ -4,7 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/translate/align"
 )
 
 // currentSyncs drops the offset syncs that describe deleted topics or other flows. There are two signs of such syncs:
@@ -39,9 +39,9 @@ func swapped(s syncstore.Sync) syncstore.Sync {
 
 // useSyncs sets the offset syncs that record comparisons rely on, and clears the cached comparisons.
 func (l *Locator) useSyncs(syncs []syncstore.Sync) {
-	l.syncs, l.partition.Syncs, l.comparisons = syncs, make([]proof.Sync, len(syncs)), map[rangePair]*proof.Comparison{}
+	l.syncs, l.partition.Syncs, l.comparisons = syncs, make([]align.Sync, len(syncs)), map[rangePair]*align.Comparison{}
 	for i, s := range syncs {
-		x := proof.Sync{Source: s.Upstream, Target: s.Downstream}
+		x := align.Sync{Source: s.Upstream, Target: s.Downstream}
 		if i > 0 {
 			x.MaxGap = s.Downstream - syncs[i-1].Downstream - 1
 		}
@@ -89,7 +89,7 @@ func (l *Locator) chooseFields() (RecordFields, error) {
 		if targets, err = loadTarget(l.target, l.syncs[i].Downstream, l.syncs[i].Downstream+sampleWidth); err != nil {
 			return kept, err
 		}
-		if l.options.Isolation != proof.ReadUncommitted {
+		if l.options.Isolation != align.ReadUncommitted {
 			sources.records = slices.DeleteFunc(sources.records, func(r Record) bool { return !committed(r) })
 		}
 		n := min(len(sources.records), len(targets.records))

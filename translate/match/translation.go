@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/translate/align"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
@@ -71,7 +72,7 @@ type Translation struct {
 	Reason              string
 }
 
-func (l *Locator) forwardTranslation(committed int64, r proof.Result, c *proof.Comparison) Translation {
+func (l *Locator) forwardTranslation(committed int64, r align.Result, c *align.Comparison) Translation {
 	a := l.newAnswer(r)
 	if l.options.Replication.PreservedFields != 0 {
 		a.TargetOnly = r.TargetOnly
@@ -91,7 +92,7 @@ func (l *Locator) forwardTranslation(committed int64, r proof.Result, c *proof.C
 }
 
 // reverseTranslation builds the translation for a failback from r, the result of TranslateOffsetBack.
-func (l *Locator) reverseTranslation(r proof.Result) Translation {
+func (l *Locator) reverseTranslation(r align.Result) Translation {
 	a := l.newAnswer(r)
 	switch a.Missing = r.TargetOnly; {
 	case r.Level == proof.Bounded:
@@ -103,7 +104,7 @@ func (l *Locator) reverseTranslation(r proof.Result) Translation {
 	return a
 }
 
-func (l *Locator) newAnswer(r proof.Result) Translation {
+func (l *Locator) newAnswer(r align.Result) Translation {
 	a := Translation{Offset: r.Offset, Low: r.Offset, High: r.High, Grade: r.Grade, MaxDuplicates: r.MaxDuplicates, AreSyncsRefuted: l.isRefuted}
 	switch {
 	case r.IsExact():

@@ -1,6 +1,9 @@
 package match
 
-import "github.com/mm2doctor/mm2doctor/translate/proof"
+import (
+	"github.com/mm2doctor/mm2doctor/translate/align"
+	"github.com/mm2doctor/mm2doctor/translate/proof"
+)
 
 const (
 	// maxExtension is the most offsets that are read to extend a verified range. Beyond that, a new search from the nearest offset sync
@@ -15,7 +18,7 @@ const (
 // VerifiedRanges keeps what the Locators of one partition have proved, for a caller that translates its offsets again and again. The zero
 // value is empty.
 type VerifiedRanges struct {
-	proof.Ranges
+	align.Ranges
 	fields RecordFields // the fields that the ranges' records were compared in
 	pause  int          // searches until the next extension
 }

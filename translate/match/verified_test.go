@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/translate/align"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
@@ -75,7 +76,7 @@ func TestVerifiedRangesInSimulation(t *testing.T) {
 			}
 			slices.Sort(offsets)
 			for ; observed < len(now.syncs); observed++ {
-				verified.Observe(proof.Sync{Source: now.syncs[observed].Upstream, Target: now.syncs[observed].Downstream})
+				verified.Observe(align.Sync{Source: now.syncs[observed].Upstream, Target: now.syncs[observed].Downstream})
 			}
 			left := int64(math.MaxInt64)
 			now.Quick = true
@@ -166,15 +167,15 @@ func TestReadsDoNotGrowWithThroughput(t *testing.T) {
 // MirrorMaker 2 restarts above its last offset sync, so the syncs keep ascending. Only the range shows that records were repeated.
 func TestOffsetSyncOfRestartDropsRanges(t *testing.T) {
 	for name, c := range map[string]struct {
-		sync        proof.Sync
+		sync        align.Sync
 		wereDropped bool
 	}{
-		"in the range":          {proof.Sync{Source: 1120, Target: 1070}, false},
-		"after the range":       {proof.Sync{Source: 1200, Target: 1150}, false},
-		"after dropped records": {proof.Sync{Source: 1210, Target: 1150}, true},
-		"of another record":     {proof.Sync{Source: 1121, Target: 1070}, true},
-		"of a restart":          {proof.Sync{Source: 1110, Target: 1090}, true},
-		"later after a restart": {proof.Sync{Source: 1200, Target: 1180}, true},
+		"in the range":          {align.Sync{Source: 1120, Target: 1070}, false},
+		"after the range":       {align.Sync{Source: 1200, Target: 1150}, false},
+		"after dropped records": {align.Sync{Source: 1210, Target: 1150}, true},
+		"of another record":     {align.Sync{Source: 1121, Target: 1070}, true},
+		"of a restart":          {align.Sync{Source: 1110, Target: 1090}, true},
+		"later after a restart": {align.Sync{Source: 1200, Target: 1180}, true},
 	} {
 		s, v := plainReplication(1140), &VerifiedRanges{}
 		translateCounting(t, s, v, 1140, 1100)
@@ -211,9 +212,9 @@ func translateWith(t *testing.T, source, target *mem, syncs []syncstore.Sync, o 
 func TestRestartSyncOlderThanTheRange(t *testing.T) {
 	source, target := logOfOrigins([2]int64{0, 300}), logOfOrigins([2]int64{0, 300}, [2]int64{250, 300})
 	syncs := []syncstore.Sync{{Upstream: 0, Downstream: 0}, {Upstream: 100, Downstream: 100}, {Upstream: 200, Downstream: 200}, {Upstream: 250, Downstream: 300}}
-	v, o := &VerifiedRanges{}, Options{Isolation: proof.ReadUncommitted}
+	v, o := &VerifiedRanges{}, Options{Isolation: align.ReadUncommitted}
 	for _, s := range syncs {
-		v.Observe(proof.Sync{Source: s.Upstream, Target: s.Downstream})
+		v.Observe(align.Sync{Source: s.Upstream, Target: s.Downstream})
 	}
 	target.bounds.LastStable = 300
 	translateWith(t, source, target, syncs, o, v, 210)
@@ -229,7 +230,7 @@ func TestRestartSyncOlderThanTheRange(t *testing.T) {
 func TestAbortedRecordsAreNoLongerUnreplicated(t *testing.T) {
 	source, target := logOfOrigins([2]int64{0, 310}), logOfOrigins([2]int64{0, 300})
 	syncs := []syncstore.Sync{{Upstream: 0, Downstream: 0}, {Upstream: 100, Downstream: 100}, {Upstream: 200, Downstream: 200}}
-	v, o := &VerifiedRanges{}, Options{Isolation: proof.ReadCommitted}
+	v, o := &VerifiedRanges{}, Options{Isolation: align.ReadCommitted}
 	source.bounds.LastStable = 300
 	translateWith(t, source, target, syncs, o, v, 210)
 	translateWith(t, source, target, syncs, o, v, 220)
@@ -247,7 +248,7 @@ func TestAbortedRecordsAreNoLongerUnreplicated(t *testing.T) {
 func TestOldSyncsDoNotCoverAnotherReplicator(t *testing.T) {
 	source, target := logOfOrigins([2]int64{0, 300}), logOfOrigins([2]int64{0, 300})
 	syncs := []syncstore.Sync{{Upstream: 0, Downstream: 0}, {Upstream: 100, Downstream: 100}, {Upstream: 200, Downstream: 200}}
-	v, o := &VerifiedRanges{}, Options{Isolation: proof.ReadUncommitted, HasOtherProducers: true}
+	v, o := &VerifiedRanges{}, Options{Isolation: align.ReadUncommitted, HasOtherProducers: true}
 	translateWith(t, source, target, syncs, o, v, 210)
 	translateWith(t, source, target, syncs, o, v, 220)
 	target = logOfOrigins([2]int64{0, 300}, [2]int64{0, 300})

@@ -6,6 +6,7 @@ import (
 	"io"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/translate/align"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
@@ -127,7 +128,7 @@ func TestReadCommittedWasSetLater(t *testing.T) {
 	for i := 100; i < 150; i++ {
 		src.rs[i].Flags = Aborted
 	}
-	a, err := NewLocator(src, dst, nil, Options{Isolation: proof.ReadCommitted}).Translate(120)
+	a, err := NewLocator(src, dst, nil, Options{Isolation: align.ReadCommitted}).Translate(120)
 	if a.Offset != 120 || a.Verdict != ExactMayRepeat || a.Assumptions != proof.AssumeReplicatedOnce || err != nil {
 		t.Errorf("%+v, %v", a, err)
 	}

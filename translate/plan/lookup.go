@@ -3,6 +3,7 @@ package plan
 import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/translate/align"
 	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
@@ -20,7 +21,7 @@ type OffsetSyncsRef struct {
 	SyncedPartition  kafka.TopicPartition // the partition as named in the offset syncs
 	IsFailback       bool
 	HasSameTopicName bool // same topic name on both clusters (identity policy), so producers may write to either
-	Isolation        proof.Isolation
+	Isolation        align.Isolation
 	// Replication holds what the replicator preserves, as found by sampling. If it is set, offset syncs are not used.
 	Replication match.ReplicationTraits
 }

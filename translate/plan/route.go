@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/translate/align"
 )
 
 type route struct {
@@ -160,9 +160,9 @@ func (p *planner) syncsOf(r *flow.Flow, topic string, swapped, one bool) *Offset
 		s.Cluster = ""
 	}
 	if r.SourceConsumerSetting(flow.KeyIsolation).State() != snapshot.Unknown {
-		s.Isolation = proof.ReadUncommitted
+		s.Isolation = align.ReadUncommitted
 		if r.UsesReadCommitted() {
-			s.Isolation = proof.ReadCommitted
+			s.Isolation = align.ReadCommitted
 		}
 	}
 	return s

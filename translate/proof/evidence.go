@@ -1,7 +1,5 @@
 package proof
 
-import "sort"
-
 // Record is a source or target record. Two records count as equal if their fingerprints are.
 type Record struct {
 	Offset      int64
@@ -24,73 +22,5 @@ type RecordRange struct {
 	Records  []Record
 }
 
-// LogBounds holds a partition's log start and end offsets. Read the target's before the source's, so that every replicated record comes from
-// below the source's End.
-type LogBounds struct{ Start, End int64 }
-
-// Sync is an offset sync: MirrorMaker 2 wrote the record at Source to Target.
-type Sync struct {
-	Source, Target int64
-	// MaxGap is the longest gap, in target offsets, between offset syncs since the previous Sync, including syncs left out of the list.
-	MaxGap int64
-}
-
-// PartitionPair describes a source partition and its target partition, as far as is known without reading records.
-type PartitionPair struct {
-	Source, Target LogBounds
-	// Syncs are sorted by Target. If there are any, the replicator is MirrorMaker 2, which replicates in source order and, after a restart,
-	// continues where it stopped or earlier. Without syncs, the order of replicated records is unknown.
-	Syncs             []Sync
-	KeepsTimestamps   bool // timestamps are preserved, and are part of the fingerprints
-	Isolation         Isolation
-	HasOtherProducers bool // other producers may write to the target partition
-}
-
-type Isolation uint8
-
-const (
-	IsolationUnknown Isolation = iota
-	ReadUncommitted            // MirrorMaker 2's default: aborted records are replicated too
-	ReadCommitted
-)
-
-func (p *PartitionPair) isOrdered() bool { return len(p.Syncs) > 0 }
-
-// EvidenceOutsideRange is what is known about the target partition outside the compared offset range. Every field is optional.
-type EvidenceOutsideRange struct {
-	// Tail is a comparison at the end of the target log, which shows how far MirrorMaker 2 has replicated.
-	Tail *Comparison
-	// OffsetsByTimestamp maps timestamps to the target's ListOffsets results: all records below the offset are older than the timestamp.
-	OffsetsByTimestamp map[int64]int64
-	// Samples are short offset ranges read from all over the target partition, in offset order.
-	Samples []RecordRange
-}
-
-type Result struct {
-	Offset int64
-	Grade
-	// High is an upper bound for the exact offset.
-	High int64
-	// FoundFirstUnconsumed is set if the first unconsumed record was found at Offset, or there is none. The record may occur again later.
-	FoundFirstUnconsumed bool
-	// HasDuplicates is set if records after Offset are, or look like, consumed records that were replicated again.
-	HasDuplicates bool
-	// MaxDuplicates is the maximum number of duplicates, among the records replicated so far, for a consumer starting at Offset.
-	MaxDuplicates int64
-	// Unreplicated counts consumed records that the replicator has not reached yet.
-	Unreplicated int64
-	// BeforeTargetStart counts unconsumed source records that precede the first record of the target log.
-	BeforeTargetStart int64
-	// TargetOnly counts records below Offset that were found to come from other producers.
-	TargetOnly int64
-	// TimestampToLookUp, unless negative, is a timestamp for the caller to look up on the target with ListOffsets. Translating again with
-	// the result in EvidenceOutsideRange may prove more.
-	TimestampToLookUp int64
-}
-
-// IsExact reports whether a consumer starting at Offset reads every unconsumed record and no duplicate.
-func (r Result) IsExact() bool { return r.FoundFirstUnconsumed && r.MaxDuplicates == 0 }
-
-func firstFrom(records []Record, offset int64) int {
-	return sort.Search(len(records), func(i int) bool { return records[i].Offset >= offset })
-}
+// OffsetPair is a source offset and a target offset.
+type OffsetPair struct{ Source, Target int64 }

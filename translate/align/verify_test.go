@@ -1,8 +1,9 @@
-package proof_test
+package align_test
 
 import (
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/translate/align"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
@@ -17,7 +18,7 @@ func window(from int64, letters string) proof.RecordRange {
 
 // TestWorkedExample uses the numbers in docs/proof.md.
 func TestWorkedExample(t *testing.T) {
-	proved, syncs := proof.Grade{Level: proof.Proved}, []proof.Sync{{Source: 0, Target: 40}, {Source: 2, Target: 45, MaxGap: 4}}
+	proved, syncs := proof.Grade{Level: proof.Proved}, []align.Sync{{Source: 0, Target: 40}, {Source: 2, Target: 45, MaxGap: 4}}
 	type result struct {
 		offset, maxDuplicates int64
 		grade                 proof.Grade
@@ -25,7 +26,7 @@ func TestWorkedExample(t *testing.T) {
 	for name, c := range map[string]struct {
 		source, target proof.RecordRange
 		targetEnd      int64
-		syncs          []proof.Sync
+		syncs          []align.Sync
 		want           result
 	}{
 		"the second pass is complete": {window(0, "ABCDEFGH"), window(40, "ABCDECDEFGH"), 51, syncs, result{47, 0, proved}},
@@ -35,8 +36,8 @@ func TestWorkedExample(t *testing.T) {
 		"no syncs, the start unread":  {window(0, "ABCDEFGH"), window(45, "CDEFGH"), 51, nil, result{47, 0, proved}},
 		"no syncs, H has no copy yet": {window(0, "ABCDEFGH"), window(45, "CDEFG"), 50, nil, result{47, 0, proof.Grade{Level: proof.Assumed, Assumptions: proof.AssumeInOrder}}},
 	} {
-		p := proof.PartitionPair{Source: proof.LogBounds{End: 8}, Target: proof.LogBounds{Start: 40, End: c.targetEnd}, Syncs: c.syncs}
-		r := proof.Compare(p, c.source, c.target).TranslateOffset(4, proof.EvidenceOutsideRange{})
+		p := align.PartitionPair{Source: align.LogBounds{End: 8}, Target: align.LogBounds{Start: 40, End: c.targetEnd}, Syncs: c.syncs}
+		r := align.Compare(p, c.source, c.target).TranslateOffset(4, align.EvidenceOutsideRange{})
 		if got := (result{r.Offset, r.MaxDuplicates, r.Grade}); got != c.want {
 			t.Errorf("%s: %+v, want %+v", name, got, c.want)
 		}

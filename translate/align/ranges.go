@@ -1,8 +1,10 @@
-package proof
+package align
 
 import (
 	"slices"
 	"sort"
+
+	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // Limits on what Ranges keeps for one partition. Forgetting a range costs only another search.
@@ -14,9 +16,6 @@ const (
 // maxUnsyncedOffsets is how far the target log may go on after the newest offset sync and the last range, without being read. MirrorMaker 2
 // writes a sync about every offset.lag.max (100) records, so more than that may be the work of another replicator.
 const maxUnsyncedOffsets = 128
-
-// OffsetPair is a source offset and a target offset.
-type OffsetPair struct{ Source, Target int64 }
 
 // Ranges is an interval index of the source offsets of one partition whose exact translation is proved. The zero value is empty.
 //
@@ -33,7 +32,7 @@ type Ranges struct {
 
 // verifiedRange covers the committed offsets from from.Source to to.Source, both inclusive.
 type verifiedRange struct {
-	from, to OffsetPair
+	from, to proof.OffsetPair
 	runs     []run
 	// The source offsets from to.Source up to unreplicatedTo hold records that had no replica when the logs ended at sourceEnd and
 	// to.Target. A longer source log may end in a marker that aborts them.
@@ -46,7 +45,7 @@ type verifiedRange struct {
 
 // run is a number of consecutive source records at consecutive target offsets. Transaction markers and aborted records end a run.
 type run struct {
-	OffsetPair
+	proof.OffsetPair
 	length int64
 }
 
@@ -82,7 +81,7 @@ func (v *Ranges) TranslateOffset(p *PartitionPair, committed int64) (_ Result, i
 	}
 	v.clock++
 	r.lastUsed = v.clock
-	return Result{Offset: offset, High: offset, Grade: Grade{Level: Proved}, FoundFirstUnconsumed: true,
+	return Result{Offset: offset, High: offset, Grade: proof.Grade{Level: proof.Proved}, FoundFirstUnconsumed: true,
 		Unreplicated: max(0, committed-r.to.Source), TimestampToLookUp: -1}, true
 }
 
@@ -102,10 +101,10 @@ func (r *verifiedRange) targetOffset(source int64) int64 {
 // Add begins a range at a committed offset, if c proved its translation r exact and has neither identical nor missing records.
 func (v *Ranges) Add(c *Comparison, committed int64, r Result) {
 	isPlain := r.Unreplicated == 0 && r.BeforeTargetStart == 0 && r.TargetOnly == 0 && len(c.classes) == len(c.source)
-	if !isPlain || r.Level != Proved || !r.IsExact() || committed < c.Source.Start || len(c.MissingOnTarget(committed)) > 0 {
+	if !isPlain || r.Level != proof.Proved || !r.IsExact() || committed < c.Source.Start || len(c.MissingOnTarget(committed)) > 0 {
 		return
 	}
-	at, i := OffsetPair{committed, r.Offset}, v.indexAtOrBelow(committed)
+	at, i := proof.OffsetPair{Source: committed, Target: r.Offset}, v.indexAtOrBelow(committed)
 	overlapsLower := i >= 0 && (v.ranges[i].to.Source >= at.Source || v.ranges[i].to.Target > at.Target)
 	if overlapsLower || i+1 < len(v.ranges) && v.ranges[i+1].from.Target < at.Target {
 		v.ranges, i = nil, -1 // the newer evidence counts
@@ -119,7 +118,7 @@ func (v *Ranges) Add(c *Comparison, committed int64, r Result) {
 	}
 }
 
-func (r *verifiedRange) remember(source []Record) {
+func (r *verifiedRange) remember(source []proof.Record) {
 	for _, x := range source[max(0, len(source)-fewRecords):] {
 		if len(r.recent) == fewRecords {
 			r.recent = slices.Delete(r.recent, 0, 1)
@@ -129,14 +128,14 @@ func (r *verifiedRange) remember(source []Record) {
 }
 
 // Gap returns what must be compared to extend the range below a committed offset: from its end to the next range, or to the log ends.
-func (v *Ranges) Gap(p *PartitionPair, committed int64) (from, to OffsetPair, hasRange bool) {
+func (v *Ranges) Gap(p *PartitionPair, committed int64) (from, to proof.OffsetPair, hasRange bool) {
 	switch i := v.indexAtOrBelow(committed); {
 	case i < 0:
 		return from, to, false
 	case i+1 < len(v.ranges):
 		return v.ranges[i].to, v.ranges[i+1].from, true
 	default:
-		return v.ranges[i].to, OffsetPair{p.Source.End, p.Target.End}, true
+		return v.ranges[i].to, proof.OffsetPair{Source: p.Source.End, Target: p.Target.End}, true
 	}
 }
 

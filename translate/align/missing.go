@@ -1,8 +1,10 @@
-package proof
+package align
+
+import "github.com/mm2doctor/mm2doctor/translate/proof"
 
 // MissingOnTarget returns the compared source records, from the committed offset on, that the replicator dropped. Such a record is not on the
 // target although its neighbours are, and compaction does not explain that.
-func (c *Comparison) MissingOnTarget(committed int64) []Record {
+func (c *Comparison) MissingOnTarget(committed int64) []proof.Record {
 	a := c.align(byTimestamp)
 	if a.missing == nil {
 		a.findMissing()
@@ -11,7 +13,7 @@ func (c *Comparison) MissingOnTarget(committed int64) []Record {
 }
 
 func (a *alignment) findMissing() {
-	a.missing = []Record{}
+	a.missing = []proof.Record{}
 	isOnTarget := make([]bool, len(a.first))
 	for _, class := range a.classOf {
 		if class >= 0 {
@@ -28,7 +30,7 @@ func (a *alignment) findMissing() {
 			continue
 		}
 		for i := next; i < index && before >= 0 && a.holes[before] == a.holes[j]; i++ {
-			if r := a.source[i]; r.Kind == Committed && !isOnTarget[a.class(r)] {
+			if r := a.source[i]; r.Kind == proof.Committed && !isOnTarget[a.class(r)] {
 				a.missing = append(a.missing, r)
 			}
 		}

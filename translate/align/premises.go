@@ -1,9 +1,11 @@
-package proof
+package align
 
 import (
 	"cmp"
 	"math"
 	"slices"
+
+	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // checkEarlierRecords looks for unconsumed records that a consumer starting at target record j would skip, in the part of the log that was
@@ -39,7 +41,7 @@ func (a *alignment) checkEarlierRecords(r *Result, committed int64, j int, outsi
 	if gap := firstMissingRange(a.MissingOnTarget(committed)); !a.isOrdered() && gap != nil && !a.isAbsentByTime(r, oldestOf(gap), unexplained, outside.OffsetsByTimestamp) {
 		return a.Target.Start, true
 	}
-	r.Grade = r.WithAssumptions(AssumeInOrder)
+	r.Grade = r.WithAssumptions(proof.AssumeInOrder)
 	return furthest.checkSamples(r, pending, unexplained, outside.Samples)
 }
 
@@ -103,7 +105,7 @@ func (a *alignment) countReplicated(from, to, enough int64) (n int64) {
 func (a *alignment) areAbsentBelow(r *Result, pending, offset int64, firstAt map[int64]int64) bool {
 	oldest, i := int64(math.MaxInt64), firstFrom(a.source, pending)
 	for _, x := range a.sourceWindow.Records[firstFrom(a.sourceWindow.Records, pending):] {
-		mayBeBelow := x.Kind == Aborted && a.Isolation == IsolationUnknown
+		mayBeBelow := x.Kind == proof.Aborted && a.Isolation == IsolationUnknown
 		if i < len(a.source) && a.source[i].Offset == x.Offset {
 			mayBeBelow = !a.hasReplica[i] || a.isOrdered()
 			i++
@@ -124,7 +126,7 @@ func (a *alignment) isAbsentByTime(r *Result, time, offset int64, firstAt map[in
 }
 
 // firstMissingRange returns the first block of missing records that is too long and too dense to be chance, or nil.
-func firstMissingRange(records []Record) []Record {
+func firstMissingRange(records []proof.Record) []proof.Record {
 	const n = 2 * fewRecords
 	for i := 0; i+n <= len(records); i++ {
 		if records[i+n-1].Offset-records[i].Offset < n+n/2 {
@@ -134,15 +136,15 @@ func firstMissingRange(records []Record) []Record {
 	return nil
 }
 
-func oldestOf(records []Record) int64 {
-	return slices.MinFunc(records, func(a, b Record) int { return cmp.Compare(a.Time, b.Time) }).Time
+func oldestOf(records []proof.Record) int64 {
+	return slices.MinFunc(records, func(a, b proof.Record) int { return cmp.Compare(a.Time, b.Time) }).Time
 }
 
 // checkSamples searches the samples for a record that a consumer would skip: one with target offset < below and source offset >= pending.
 // If it finds one, it returns the end of the previous sample as the offset to start at instead.
-func (a *alignment) checkSamples(r *Result, pending, below int64, samples []RecordRange) (floor int64, isRefuted bool) {
+func (a *alignment) checkSamples(r *Result, pending, below int64, samples []proof.RecordRange) (floor int64, isRefuted bool) {
 	_, latest := a.align(byTimestamp).innerTimes()
-	isPending := func(x Record) bool {
+	isPending := func(x proof.Record) bool {
 		equals := a.equals(a.class(x))
 		return len(equals) > 0 && a.source[equals[0]].Offset >= pending && !a.hasReplica[equals[0]]
 	}
@@ -153,7 +155,7 @@ func (a *alignment) checkSamples(r *Result, pending, below int64, samples []Reco
 			continue
 		}
 		// A sample counts as coming from beyond the compared source range only if all its records are newer: one timestamp could be wrong.
-		isBeyondWindow := !a.hasSourceEnd() && latest > math.MinInt64 && !slices.ContainsFunc(records, func(x Record) bool { return x.Time <= latest || a.class(x) >= 0 })
+		isBeyondWindow := !a.hasSourceEnd() && latest > math.MinInt64 && !slices.ContainsFunc(records, func(x proof.Record) bool { return x.Time <= latest || a.class(x) >= 0 })
 		if isBeyondWindow || slices.ContainsFunc(records, isPending) {
 			return floor, true
 		}

@@ -1,8 +1,10 @@
-package proof
+package align
 
 import (
 	"math"
 	"sort"
+
+	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 type sourceOffsetBounds struct {
@@ -37,7 +39,7 @@ type alignment struct {
 	// order. A record with no replica in that order is left out of the calculation.
 	inOrderFrom []int32
 	hasReplica  []bool // by index in source
-	missing     []Record
+	missing     []proof.Record
 }
 
 func (c *Comparison) align(m method) *alignment {
@@ -169,8 +171,8 @@ func (a *alignment) boundByContent(direction int32) []int32 {
 	earliest, latest := a.innerTimes()
 	hasAbortedEqual, mayHaveLostAborted := map[int32]bool{}, false
 	for _, r := range a.sourceWindow.Records {
-		mayHaveLostAborted = mayHaveLostAborted || r.Kind != Committed && a.Isolation != ReadCommitted
-		if r.Kind == Aborted && a.Isolation == IsolationUnknown && a.originAt(r.Offset).index < 0 {
+		mayHaveLostAborted = mayHaveLostAborted || r.Kind != proof.Committed && a.Isolation != ReadCommitted
+		if r.Kind == proof.Aborted && a.Isolation == IsolationUnknown && a.originAt(r.Offset).index < 0 {
 			hasAbortedEqual[a.class(r)] = true
 		}
 	}

@@ -1,6 +1,10 @@
-package proof
+package align
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/translate/proof"
+)
 
 // Comparison matches the records in an offset range of a source partition with those in a range of its target partition. It can then
 // translate any number of offsets. It is not safe for concurrent use.
@@ -10,9 +14,9 @@ type Comparison struct {
 	// it. Such syncs describe a deleted topic, a truncated log or another flow.
 	StaleSyncCount int
 
-	sourceWindow, targetWindow RecordRange
-	source                     []Record         // the records that the replicator reads
-	target                     []Record         // the records that consumers see
+	sourceWindow, targetWindow proof.RecordRange
+	source                     []proof.Record   // the records that the replicator reads
+	target                     []proof.Record   // the records that consumers see
 	lastAborted                map[uint64]int64 // by fingerprint: source offset of the last aborted record; filled only for IsolationUnknown
 	holes                      []int32          // holes[j] counts the offsets in targetWindow before target[j] that were compacted away
 
@@ -26,17 +30,17 @@ type Comparison struct {
 }
 
 // Compare matches records of a source partition with those of its target partition. Do not modify the records afterwards.
-func Compare(p PartitionPair, source, target RecordRange) *Comparison {
+func Compare(p PartitionPair, source, target proof.RecordRange) *Comparison {
 	c := &Comparison{PartitionPair: p, sourceWindow: source, targetWindow: target}
 	c.target, c.holes = visible(target.Records), make([]int32, 0, len(target.Records))
 	for i, r := range target.Records {
-		if r.Kind == Committed {
+		if r.Kind == proof.Committed {
 			c.holes = append(c.holes, int32(r.Offset-target.From)-int32(i))
 		}
 	}
 	c.source, c.lastAborted = c.replicable(), map[uint64]int64{}
 	for _, r := range source.Records {
-		if r.Kind == Aborted && p.Isolation == IsolationUnknown {
+		if r.Kind == proof.Aborted && p.Isolation == IsolationUnknown {
 			c.lastAborted[r.Fingerprint] = r.Offset
 		}
 	}
@@ -53,7 +57,7 @@ func Compare(p PartitionPair, source, target RecordRange) *Comparison {
 func (c *Comparison) contradicts(s Sync) bool {
 	source, target := recordAt(c.sourceWindow, s.Source), recordAt(c.targetWindow, s.Target)
 	switch {
-	case source != nil && source.Kind == TransactionMarker, target != nil && target.Kind == TransactionMarker:
+	case source != nil && source.Kind == proof.TransactionMarker, target != nil && target.Kind == proof.TransactionMarker:
 		return true
 	case source != nil && target != nil:
 		return source.Fingerprint != target.Fingerprint
@@ -66,7 +70,7 @@ func (c *Comparison) contradicts(s Sync) bool {
 	if len(equals) != 1 || int(equals[0])+1 == len(c.source) {
 		return false
 	}
-	isNext := func(r Record) bool { return r.Fingerprint == c.source[equals[0]+1].Fingerprint }
+	isNext := func(r proof.Record) bool { return r.Fingerprint == c.source[equals[0]+1].Fingerprint }
 	return slices.ContainsFunc(c.target[j:min(len(c.target), j+fewRecords)], isNext) &&
 		(c.KeepsTimestamps && c.source[equals[0]].Time > c.source[0].Time || len(c.classes) == len(c.source))
 }
@@ -78,18 +82,18 @@ func (c *Comparison) confirmsSync() bool {
 	})
 }
 
-func recordAt(w RecordRange, offset int64) *Record {
+func recordAt(w proof.RecordRange, offset int64) *proof.Record {
 	if i := firstFrom(w.Records, offset); i < len(w.Records) && w.Records[i].Offset == offset {
 		return &w.Records[i]
 	}
 	return nil
 }
 
-func visible(records []Record) []Record {
-	return without(records, func(r Record) bool { return r.Kind != Committed })
+func visible(records []proof.Record) []proof.Record {
+	return without(records, func(r proof.Record) bool { return r.Kind != proof.Committed })
 }
 
-func without(records []Record, drop func(Record) bool) []Record {
+func without(records []proof.Record, drop func(proof.Record) bool) []proof.Record {
 	if !slices.ContainsFunc(records, drop) {
 		return records
 	}
@@ -99,17 +103,17 @@ func without(records []Record, drop func(Record) bool) []Record {
 // replicable returns the source records that the replicator reads: no transaction markers, and aborted records only if they are known to be
 // replicated. Wrongly omitting a record is harmless: its replica looks like that of a deleted record. Wrongly including one would shift all
 // later matches.
-func (c *Comparison) replicable() []Record {
+func (c *Comparison) replicable() []proof.Record {
 	all := c.sourceWindow.Records
 	var onlyOnTarget map[uint64]bool
 	canTell := c.Isolation == IsolationUnknown && (c.KeepsTimestamps || c.sourceWindow.From == 0 && c.hasSourceEnd())
-	if canTell && slices.ContainsFunc(all, func(r Record) bool { return r.Kind == Aborted }) {
+	if canTell && slices.ContainsFunc(all, func(r proof.Record) bool { return r.Kind == proof.Aborted }) {
 		onlyOnTarget = make(map[uint64]bool, len(c.target))
 		for _, r := range c.target {
 			onlyOnTarget[r.Fingerprint] = true
 		}
 		for _, r := range all {
-			if r.Kind == Committed {
+			if r.Kind == proof.Committed {
 				delete(onlyOnTarget, r.Fingerprint)
 			}
 		}
@@ -117,21 +121,21 @@ func (c *Comparison) replicable() []Record {
 			onlyOnTarget = nil
 		}
 	}
-	return without(all, func(r Record) bool {
-		return r.Kind == TransactionMarker || r.Kind == Aborted && c.Isolation != ReadUncommitted && !onlyOnTarget[r.Fingerprint]
+	return without(all, func(r proof.Record) bool {
+		return r.Kind == proof.TransactionMarker || r.Kind == proof.Aborted && c.Isolation != ReadUncommitted && !onlyOnTarget[r.Fingerprint]
 	})
 }
 
 // replicatesAborted reports whether the target has the replica of an aborted record between replicas of two committed ones. A match
 // elsewhere proves nothing: a producer may have sent the same content and timestamp again, outside the compared source range.
 func (c *Comparison) replicatesAborted() bool {
-	kinds := make(map[uint64]RecordKind, len(c.sourceWindow.Records))
+	kinds := make(map[uint64]proof.RecordKind, len(c.sourceWindow.Records))
 	for _, r := range c.sourceWindow.Records {
-		if _, isKnown := kinds[r.Fingerprint]; r.Kind == Committed || r.Kind == Aborted && !isKnown {
+		if _, isKnown := kinds[r.Fingerprint]; r.Kind == proof.Committed || r.Kind == proof.Aborted && !isKnown {
 			kinds[r.Fingerprint] = r.Kind
 		}
 	}
-	pattern := []RecordKind{Committed, Aborted, Committed}
+	pattern := []proof.RecordKind{proof.Committed, proof.Aborted, proof.Committed}
 	for _, r := range c.target {
 		if kind, isKnown := kinds[r.Fingerprint]; isKnown && kind == pattern[0] {
 			if pattern = pattern[1:]; len(pattern) == 0 {
@@ -173,7 +177,7 @@ func (c *Comparison) classify() {
 	}
 }
 
-func (c *Comparison) class(r Record) int32 {
+func (c *Comparison) class(r proof.Record) int32 {
 	if class, known := c.classes[r.Fingerprint]; known {
 		return class
 	}

@@ -1,14 +1,18 @@
-package proof
+package align
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/translate/proof"
+)
 
 // TranslateOffset translates a committed source offset. If the compared records prove nothing, it returns the target's log start offset.
 func (c *Comparison) TranslateOffset(committed int64, outside EvidenceOutsideRange) Result {
 	best := c.align(strictly).verify(committed, outside)
-	if c.KeepsTimestamps && (!best.IsExact() || best.Level == Assumed) {
+	if c.KeepsTimestamps && (!best.IsExact() || best.Level == proof.Assumed) {
 		// If best depends on assumptions, prefer the result that uses timestamps even if it is lower: timestamps can refute them.
-		if r := c.align(byTimestamp).verify(committed, outside); r.Offset >= best.Offset || best.Level == Assumed {
-			best = c.regrade(best, r, AssumeUniqueRecords)
+		if r := c.align(byTimestamp).verify(committed, outside); r.Offset >= best.Offset || best.Level == proof.Assumed {
+			best = c.regrade(best, r, proof.AssumeUniqueRecords)
 		}
 	}
 	if best.FoundFirstUnconsumed {
@@ -21,11 +25,11 @@ func (c *Comparison) TranslateOffset(committed int64, outside EvidenceOutsideRan
 	r.HasDuplicates = r.HasDuplicates || !c.isOrdered() && slices.ContainsFunc(c.classOf, c.hasSurplus)
 	// r was found by assuming that there are no duplicates, so its upper bounds must come from best, which did not assume that.
 	r.High, r.MaxDuplicates = max(best.High, r.Offset), min(best.MaxDuplicates, c.Target.End-r.Offset)
-	return c.regrade(best, r, AssumeReplicatedOnce)
+	return c.regrade(best, r, proof.AssumeReplicatedOnce)
 }
 
 // regrade marks r as depending on the assumption premise, unless the earlier result reached the same offset without that assumption.
-func (c *Comparison) regrade(earlier, r Result, premise Assumptions) Result {
+func (c *Comparison) regrade(earlier, r Result, premise proof.Assumptions) Result {
 	r.TimestampToLookUp = max(r.TimestampToLookUp, earlier.TimestampToLookUp)
 	switch {
 	case r.Offset == earlier.Offset && earlier.Assumptions&^r.Assumptions == 0:
@@ -38,7 +42,7 @@ func (c *Comparison) regrade(earlier, r Result, premise Assumptions) Result {
 
 func (a *alignment) verify(committed int64, outside EvidenceOutsideRange) Result {
 	j, offset, level := a.resume(committed)
-	r := Result{Offset: offset, Grade: Grade{Level: level}, TimestampToLookUp: -1}
+	r := Result{Offset: offset, Grade: proof.Grade{Level: level}, TimestampToLookUp: -1}
 	if offset > a.Target.Start {
 		if floor, isRefuted := a.checkEarlierRecords(&r, committed, j, outside); isRefuted {
 			return a.lowerBound(floor, r)
@@ -46,14 +50,14 @@ func (a *alignment) verify(committed int64, outside EvidenceOutsideRange) Result
 	}
 	a.countDuplicates(&r, committed, j, outside.Tail)
 	if !a.isOrdered() && committed < a.Source.Start && offset > a.Target.Start { // the source deleted unconsumed records: their order on the target is unknown
-		r.Grade, r.High, r.MaxDuplicates = r.WithAssumptions(AssumeInOrder), a.Target.End, a.Target.End-offset
+		r.Grade, r.High, r.MaxDuplicates = r.WithAssumptions(proof.AssumeInOrder), a.Target.End, a.Target.End-offset
 	}
 	if len(a.classes) < len(a.source) && a.reliesOnUnsyncedRestart(j, committed) {
-		r.Grade = r.WithAssumptions(AssumeUniqueRecords)
+		r.Grade = r.WithAssumptions(proof.AssumeUniqueRecords)
 	}
 	isUncompared := committed < a.Source.Start || j > 0 && a.origins[j-1].index < 0 && !r.FoundFirstUnconsumed
 	if a.isOrdered() && isUncompared && offset > a.Target.Start && !a.confirmsSync() && !outside.Tail.confirmsSync() {
-		r.Grade = r.WithAssumptions(AssumeSyncsCurrent)
+		r.Grade = r.WithAssumptions(proof.AssumeSyncsCurrent)
 	}
 	if r.MaxDuplicates > 0 && a.outrunsSource(j) {
 		r.HasDuplicates = true
@@ -85,13 +89,13 @@ func (a *alignment) outrunsSource(j int) bool {
 // lowerBound returns a Result for an offset that skips no record but may be far below the exact one.
 func (a *alignment) lowerBound(offset int64, r Result) Result {
 	if offset <= a.Target.Start {
-		offset, r.Grade = a.Target.Start, Grade{Level: Bounded}
+		offset, r.Grade = a.Target.Start, proof.Grade{Level: proof.Bounded}
 	}
 	return Result{Offset: offset, Grade: r.Grade, High: a.Target.End, MaxDuplicates: a.Target.End - offset, TimestampToLookUp: r.TimestampToLookUp}
 }
 
 // resume returns the target offset at which a consumer must start, and its index j in a.target. It uses only compared records and syncs.
-func (a *alignment) resume(committed int64) (j int, offset int64, level Level) {
+func (a *alignment) resume(committed int64) (j int, offset int64, level proof.Level) {
 	if committed >= a.sourceWindow.From || a.hasSourceStart() {
 		j = a.firstNeeded(committed)
 	}
@@ -114,9 +118,9 @@ func (a *alignment) resume(committed int64) (j int, offset int64, level Level) {
 		}
 	}
 	if isShown := j > 0 || a.isFirstUnconsumed(j, committed) || a.hasTargetStart(); isShown && floor <= a.targetOffset(j) {
-		return j, a.targetOffset(j), Proved
+		return j, a.targetOffset(j), proof.Proved
 	}
-	return firstFrom(a.target, floor), floor, Bounded
+	return firstFrom(a.target, floor), floor, proof.Bounded
 }
 
 // isConsumed reports whether the group certainly consumed target record j on the source. Other producers' records count as unconsumed.
@@ -132,10 +136,10 @@ func (a *alignment) firstOfOtherProducers(j int, committed int64) int {
 	if !a.HasOtherProducers {
 		return j
 	}
-	known, hasKnown := OffsetPair{Source: -1, Target: a.Target.Start - 1}, a.hasTargetStart() && a.Target.Start == 0
+	known, hasKnown := proof.OffsetPair{Source: -1, Target: a.Target.Start - 1}, a.hasTargetStart() && a.Target.Start == 0
 	for _, s := range a.Syncs {
 		if s.Target < a.targetOffset(j) {
-			known, hasKnown = OffsetPair{Source: s.Source, Target: s.Target}, true
+			known, hasKnown = proof.OffsetPair{Source: s.Source, Target: s.Target}, true
 		}
 	}
 	from := j
@@ -146,7 +150,7 @@ func (a *alignment) firstOfOtherProducers(j int, committed int64) int {
 		return j
 	}
 	if from > 0 && a.origins[from-1].max != unbounded {
-		known, hasKnown = OffsetPair{Source: a.origins[from-1].min, Target: a.target[from-1].Offset}, true
+		known, hasKnown = proof.OffsetPair{Source: a.origins[from-1].min, Target: a.target[from-1].Offset}, true
 	}
 	records := int64(j-from) + max(0, a.targetWindow.From-known.Target-1) // any unread offset may hold one
 	i := firstFrom(a.source, committed)

@@ -1,6 +1,10 @@
-package proof
+package align
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/translate/proof"
+)
 
 // boundUnmatched handles target records that equal no source record, and infers their possible source offsets from their neighbours. Such a
 // record was transformed or comes from another producer, or its source record was deleted or not read.
@@ -49,7 +53,7 @@ func (a *alignment) boundUnmatchedRange(from, to int, isSourceIntact bool) {
 	isTargetOnly := below < after.max && (after.max != unbounded || to == len(a.origins)) && !a.hasFreeOffset(below, min(after.max, a.Source.End), a.target[from])
 	isTargetOnly = isTargetOnly && (isBetweenAscending || a.hasSourceEnd()) // otherwise the source records may simply not have been read
 	isNewer := a.method >= byTimestamp && a.KeepsTimestamps && before.index >= 0 && (isBetweenAscending || to == len(a.origins)) &&
-		!slices.ContainsFunc(a.target[from:to], func(r Record) bool { return r.Time <= a.target[from-1].Time })
+		!slices.ContainsFunc(a.target[from:to], func(r proof.Record) bool { return r.Time <= a.target[from-1].Time })
 	for j := from; j < to; j++ {
 		o := &a.origins[j]
 		o.max, o.isTargetOnly = highest, isTargetOnly
@@ -73,7 +77,7 @@ func (a *alignment) boundUnmatchedRange(from, to int, isSourceIntact bool) {
 
 // hasFreeOffset reports whether the unmatched target record r could come from a source offset in (after, before). That takes a source
 // record that was deleted, was not read, or is aborted and identical to r.
-func (a *alignment) hasFreeOffset(after, before int64, r Record) bool {
+func (a *alignment) hasFreeOffset(after, before int64, r proof.Record) bool {
 	aborted, hasAborted := a.lastAborted[r.Fingerprint]
 	return a.absent(after, before) > 0 || hasAborted && aborted > after
 }
@@ -85,7 +89,7 @@ func (a *alignment) possibleOriginBelow(offset int64) int64 {
 	}
 	offset = min(offset, a.Source.End)
 	records := a.sourceWindow.Records
-	for i := firstFrom(records, offset) - 1; i >= 0 && records[i].Offset == offset-1 && records[i].Kind == TransactionMarker; i-- {
+	for i := firstFrom(records, offset) - 1; i >= 0 && records[i].Offset == offset-1 && records[i].Kind == proof.TransactionMarker; i-- {
 		offset--
 	}
 	return offset - 1

@@ -1,11 +1,15 @@
-package proof
+package align
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/translate/proof"
+)
 
 // Extend compares the records of a Gap, and extends the range below it to the end of the target log or merges it with the next range.
 // Towards the log ends, source may stop short. If the records are not the same sequence, or too alike to tell, Extend forgets all ranges
 // and returns false: the cause may be a repeat that affects them too.
-func (v *Ranges) Extend(p *PartitionPair, source, target RecordRange) bool {
+func (v *Ranges) Extend(p *PartitionPair, source, target proof.RecordRange) bool {
 	ok := v.extend(p, source, target)
 	if !ok {
 		v.Clear()
@@ -13,9 +17,9 @@ func (v *Ranges) Extend(p *PartitionPair, source, target RecordRange) bool {
 	return ok
 }
 
-func (v *Ranges) extend(p *PartitionPair, source, target RecordRange) bool {
+func (v *Ranges) extend(p *PartitionPair, source, target proof.RecordRange) bool {
 	from, to, hasRange := v.Gap(p, source.From)
-	if !hasRange || from != (OffsetPair{source.From, target.From}) || target.To != to.Target || source.To > to.Source {
+	if !hasRange || from != (proof.OffsetPair{Source: source.From, Target: target.From}) || target.To != to.Target || source.To > to.Source {
 		return false
 	}
 	i := v.indexAtOrBelow(source.From)
@@ -26,10 +30,10 @@ func (v *Ranges) extend(p *PartitionPair, source, target RecordRange) bool {
 	}
 	originals, isCertain := replicatedRecords(source, p.Isolation)
 	replicas := visible(target.Records)
-	if !isCertain || !target.hasEveryOffset() || len(replicas) > len(originals) || !r.areDistinct(originals) || !r.pair(originals, replicas) {
+	if !isCertain || !hasEveryOffset(target) || len(replicas) > len(originals) || !r.areDistinct(originals) || !r.pair(originals, replicas) {
 		return false
 	}
-	r.to, r.sourceEnd = OffsetPair{source.To, target.To}, p.Source.End
+	r.to, r.sourceEnd = proof.OffsetPair{Source: source.To, Target: target.To}, p.Source.End
 	r.hasSourceGaps = r.hasSourceGaps || len(originals) < len(source.Records)
 	unreplicated := originals[len(replicas):]
 	r.setUnreplicated(unreplicated)
@@ -49,17 +53,17 @@ func (v *Ranges) extend(p *PartitionPair, source, target RecordRange) bool {
 
 // replicatedRecords returns the source records that the replicator reads. They are uncertain if compaction has removed some, or if there
 // are aborted records and the replicator's isolation level is unknown.
-func replicatedRecords(source RecordRange, isolation Isolation) (_ []Record, isCertain bool) {
-	records := without(source.Records, func(r Record) bool {
-		return r.Kind == TransactionMarker || r.Kind == Aborted && isolation == ReadCommitted
+func replicatedRecords(source proof.RecordRange, isolation Isolation) (_ []proof.Record, isCertain bool) {
+	records := without(source.Records, func(r proof.Record) bool {
+		return r.Kind == proof.TransactionMarker || r.Kind == proof.Aborted && isolation == ReadCommitted
 	})
-	isUndecided := isolation == IsolationUnknown && slices.ContainsFunc(records, func(r Record) bool { return r.Kind == Aborted })
-	return records, source.hasEveryOffset() && !isUndecided
+	isUndecided := isolation == IsolationUnknown && slices.ContainsFunc(records, func(r proof.Record) bool { return r.Kind == proof.Aborted })
+	return records, hasEveryOffset(source) && !isUndecided
 }
 
-func (w RecordRange) hasEveryOffset() bool { return int64(len(w.Records)) == w.To-w.From }
+func hasEveryOffset(w proof.RecordRange) bool { return int64(len(w.Records)) == w.To-w.From }
 
-func (r *verifiedRange) areDistinct(records []Record) bool {
+func (r *verifiedRange) areDistinct(records []proof.Record) bool {
 	all := append(make([]uint64, 0, 2*fewRecords), r.recent...)
 	for _, x := range records {
 		all = append(all, x.Fingerprint)
@@ -69,12 +73,12 @@ func (r *verifiedRange) areDistinct(records []Record) bool {
 }
 
 // pair adds the replicas to the range, if they equal the first of the source records one for one.
-func (r *verifiedRange) pair(originals, replicas []Record) bool {
+func (r *verifiedRange) pair(originals, replicas []proof.Record) bool {
 	for n, replica := range replicas {
 		if replica.Fingerprint != originals[n].Fingerprint {
 			return false
 		}
-		r.addRun(run{OffsetPair{originals[n].Offset, replica.Offset}, 1})
+		r.addRun(run{proof.OffsetPair{Source: originals[n].Offset, Target: replica.Offset}, 1})
 	}
 	r.remember(originals[:len(replicas)])
 	return true
@@ -82,7 +86,7 @@ func (r *verifiedRange) pair(originals, replicas []Record) bool {
 
 func (r *verifiedRange) addRun(next run) {
 	if n := len(r.runs); n > 0 {
-		if last := &r.runs[n-1]; next.OffsetPair == (OffsetPair{last.Source + last.length, last.Target + last.length}) {
+		if last := &r.runs[n-1]; next.OffsetPair == (proof.OffsetPair{Source: last.Source + last.length, Target: last.Target + last.length}) {
 			last.length += next.length
 			return
 		}
@@ -91,7 +95,7 @@ func (r *verifiedRange) addRun(next run) {
 }
 
 // setUnreplicated ends the range before the source records that have no replica yet, and notes how many of them are consecutive.
-func (r *verifiedRange) setUnreplicated(records []Record) {
+func (r *verifiedRange) setUnreplicated(records []proof.Record) {
 	if len(records) > 0 {
 		r.to.Source = records[0].Offset
 	}
