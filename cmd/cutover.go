@@ -73,6 +73,7 @@ func (o *cutoverOptions) waveFlags(c *cobra.Command) {
 	f.BoolVar(&o.AllowRewind, "allow-rewind", false, "allow offsets lower than the currently committed ones")
 	f.BoolVar(&o.AllowSkip, "allow-skip", false, "allow offsets that skip records")
 	f.BoolVar(&o.RequireProof, "require-proof", false, "refuse offsets that are assumed or unverified")
+	o.obstacleFlags(c)
 	f.StringVar(&o.ReadBudget, "read-budget", defaultBudget, "as for translate: how much each plan may read")
 	f.BoolVarP(&o.Verbose, "verbose", "v", false, "list all groups and topics")
 }

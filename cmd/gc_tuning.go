@@ -11,7 +11,7 @@ import (
 const (
 	maxGarbageBytes = 48 << 20
 	maxGCPercent    = 400
-	minGCPercent    = 15
+	minGCPercent    = 70
 )
 
 // TuneGC adapts Go's garbage collection percentage to the heap size, unless GOGC is set. By default Go collects whenever the heap has

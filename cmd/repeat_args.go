@@ -1,6 +1,7 @@
 package cmd
 
 import (
+	"fmt"
 	"slices"
 	"strings"
 
@@ -42,7 +43,7 @@ func (o *translateOptions) repeatArgs(p *plan.Plan) []string {
 	return args
 }
 
-// switches returns the flags without a value that shape a plan, as far as they are set.
+// switches returns the flags that decide which offsets a plan accepts, as far as they are set.
 func (o *translateOptions) switches() (args []string) {
 	for _, b := range []struct {
 		flag string
@@ -53,7 +54,10 @@ func (o *translateOptions) switches() (args []string) {
 			args = append(args, b.flag)
 		}
 	}
-	return args
+	if o.MaxDuplicates > 0 {
+		args = append(args, "--max-duplicates", fmt.Sprint(o.MaxDuplicates))
+	}
+	return appendFlag(args, "--ignore-target-only", o.IgnoreTargetOnly...)
 }
 
 func (cf *connectionFlags) connectionArgs() []string {

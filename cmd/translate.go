@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
@@ -48,23 +49,25 @@ type translateOptions struct {
 }
 
 type selectionFlags struct {
-	Reverse        bool
-	SourceLost     bool
-	Fallback       string
-	FromFile       string
-	GroupMap       []string
-	TopicMap       []string
-	ByContent      bool
-	Match          []string
-	AllowRewind    bool
-	AllowSkip      bool
-	RequireProof   bool
-	AllGroups      bool
-	IncludeStreams bool
-	AllOrNothing   bool
-	StampEpoch     bool
-	TagMetadata    bool
-	Keep           string
+	Reverse          bool
+	SourceLost       bool
+	Fallback         string
+	FromFile         string
+	GroupMap         []string
+	TopicMap         []string
+	ByContent        bool
+	Match            []string
+	AllowRewind      bool
+	AllowSkip        bool
+	RequireProof     bool
+	MaxDuplicates    int64
+	IgnoreTargetOnly []string
+	AllGroups        bool
+	IncludeStreams   bool
+	AllOrNothing     bool
+	StampEpoch       bool
+	TagMetadata      bool
+	Keep             string
 }
 
 func newTranslate(s *term.Streams) *cobra.Command {
@@ -149,7 +152,14 @@ func (o *selectionFlags) matchesByContent() bool { return o.ByContent || len(o.M
 
 func (o *selectionFlags) options() (plan.Options, error) {
 	out := plan.Options{AllowRewind: o.AllowRewind, AllowSkip: o.AllowSkip, AllGroups: o.AllGroups, IncludeStreams: o.IncludeStreams,
-		RequireProof: o.RequireProof, AllOrNothing: o.AllOrNothing, CommitLeaderEpoch: o.StampEpoch, TagMetadata: o.TagMetadata}
+		RequireProof: o.RequireProof, AllOrNothing: o.AllOrNothing, CommitLeaderEpoch: o.StampEpoch, TagMetadata: o.TagMetadata,
+		MaxDuplicates: o.MaxDuplicates, IgnoreTargetOnly: o.IgnoreTargetOnly}
+	if o.MaxDuplicates < 0 {
+		return out, usageError("--max-duplicates %d: must not be negative", o.MaxDuplicates)
+	}
+	if _, err := flow.CompileNameMatcher(o.IgnoreTargetOnly); err != nil {
+		return out, usageError("--ignore-target-only: %v", err)
+	}
 	fallback, err := parseFallback(o.Fallback)
 	if err != nil {
 		return out, err

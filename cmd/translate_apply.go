@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
@@ -186,6 +187,11 @@ func runTranslateApply(ctx context.Context, o *planFileOptions, file string) err
 	if err != nil {
 		return err
 	}
+	if refusal := p.LowerUncertifiedLevels(); refusal != nil {
+		err := problem.New(problem.WriteRefused, refusal.Code, refusal.Reason, refusal.Fix)
+		err.ShowCode = true
+		return err
+	}
 	refresh, err := o.refreshFunc(p)
 	if err != nil {
 		return err
@@ -211,7 +217,7 @@ func (o *planFileOptions) refreshFunc(p *plan.Plan) (func(context.Context, []str
 	t := &translateOptions{commonOptions: o.commonOptions}
 	t.ReadBudget = defaultBudget
 	t.Flows, t.Reverse, t.Fallback = []string{p.Flow}, p.Direction == "reverse", p.Options.Fallback
-	t.RequireProof = p.Options.RequireProof
+	t.RequireProof, t.MaxDuplicates, t.IgnoreTargetOnly = p.Options.RequireProof, p.Options.MaxDuplicates, p.Options.IgnoreTargetOnly
 	t.AllowRewind, t.AllowSkip, t.AllGroups, t.IncludeStreams = p.Options.AllowRewind, p.Options.AllowSkip, p.Options.AllGroups, p.Options.IncludeStreams
 	t.AllOrNothing, t.StampEpoch, t.TagMetadata = p.Options.AllOrNothing, p.Options.CommitLeaderEpoch, p.Options.TagMetadata
 	t.ByContent, t.Match = p.Options.ByContent, strings.Fields(p.Options.MatchFields)

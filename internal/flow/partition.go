@@ -91,6 +91,10 @@ func (f *Flow) MayUseExactlyOnce() bool {
 	return st == snapshot.Unknown || st == snapshot.Known && strings.TrimSpace(strings.ToLower(e.Value)) == "enabled"
 }
 
+func (f *Flow) IsKnownToUseExactlyOnce() bool {
+	return f.Setting(WorkerComponent, KeyExactlyOnce).Known() && f.MayUseExactlyOnce()
+}
+
 // SourceConsumerSetting returns a setting of the source connector's consumer. The most specific prefix wins. Such settings are stored
 // without defaults, so one that only the file has is not in effect.
 func (f *Flow) SourceConsumerSetting(key string) snapshot.Fact[snapshot.ConfigEntry] {

@@ -58,6 +58,16 @@ func (r *refinedIndex) Locate(offset int64, ends ranges.LogEnds) (ranges.TargetO
 	return narrow, true
 }
 
+func (r *refinedIndex) CurrentSyncs(ends ranges.LogEnds) []syncstore.Sync {
+	all := r.index.CurrentSyncs(ends)
+	if len(all) == 0 {
+		return nil
+	}
+	all = append(all, r.newest.CurrentSyncs(ends)...)
+	slices.SortStableFunc(all, func(a, b syncstore.Sync) int { return cmp.Compare(a.Downstream, b.Downstream) })
+	return slices.CompactFunc(all, func(a, b syncstore.Sync) bool { return a.Downstream == b.Downstream })
+}
+
 func subsetLocator(ps *snapshot.PartitionSyncs) ranges.OffsetLocator {
 	switch r := ps.LastRewind; {
 	case ps.Rewinds == 0:

@@ -54,6 +54,11 @@ func Compare(p PartitionPair, source, target proof.RecordRange) *Comparison {
 	return c
 }
 
+// Windows returns the compared ranges.
+func (c *Comparison) Windows() (source, target proof.RecordRange) {
+	return c.sourceWindow, c.targetWindow
+}
+
 func (c *Comparison) contradicts(s Sync) bool {
 	source, target := recordAt(c.sourceWindow, s.Source), recordAt(c.targetWindow, s.Target)
 	switch {

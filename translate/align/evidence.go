@@ -48,9 +48,30 @@ type EvidenceOutsideRange struct {
 	Samples []proof.RecordRange
 }
 
+// Confidence says how sure the alignment is of its own result, so that the search knows whether to read more.
+type Confidence struct {
+	// IsCompared is set if the offset comes from compared records, and is not just a lower bound from the offset syncs.
+	IsCompared bool
+	// Doubts are what records outside the windows could refute.
+	Doubts proof.Assumptions
+	// MayMatchByChance is set if there are so few records that those of a recreated topic could match them.
+	MayMatchByChance bool
+	// SampleSpacing is set if the order of the target's records was sampled. See proof.Grade.
+	SampleSpacing int64
+}
+
+func (c Confidence) IsCertain() bool    { return c.IsCompared && c.Doubts == 0 }
+func (c Confidence) IsLowerBound() bool { return !c.IsCompared && c.Doubts == 0 }
+
+func (c Confidence) withDoubt(doubt proof.Assumptions) Confidence {
+	c.Doubts |= doubt
+	return c
+}
+
+// Result is a proposed translation.
 type Result struct {
 	Offset int64
-	proof.Grade
+	Confidence
 	// High is an upper bound for the exact offset.
 	High int64
 	// FoundFirstUnconsumed is set if the first unconsumed record was found at Offset, or there is none. The record may occur again later.
@@ -63,7 +84,7 @@ type Result struct {
 	Unreplicated int64
 	// BeforeTargetStart counts unconsumed source records that precede the first record of the target log.
 	BeforeTargetStart int64
-	// TargetOnly counts records below Offset that were found to come from other producers.
+	// TargetOnly counts, in a failback, the records of other producers from the committed offset on.
 	TargetOnly int64
 	// TimestampToLookUp, unless negative, is a timestamp for the caller to look up on the target with ListOffsets. Translating again with
 	// the result in EvidenceOutsideRange may prove more.

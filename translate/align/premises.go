@@ -41,7 +41,7 @@ func (a *alignment) checkEarlierRecords(r *Result, committed int64, j int, outsi
 	if gap := firstMissingRange(a.MissingOnTarget(committed)); !a.isOrdered() && gap != nil && !a.isAbsentByTime(r, oldestOf(gap), unexplained, outside.OffsetsByTimestamp) {
 		return a.Target.Start, true
 	}
-	r.Grade = r.WithAssumptions(proof.AssumeInOrder)
+	r.Confidence = r.withDoubt(proof.AssumeInOrder)
 	return furthest.checkSamples(r, pending, unexplained, outside.Samples)
 }
 

@@ -81,7 +81,7 @@ func (v *Ranges) TranslateOffset(p *PartitionPair, committed int64) (_ Result, i
 	}
 	v.clock++
 	r.lastUsed = v.clock
-	return Result{Offset: offset, High: offset, Grade: proof.Grade{Level: proof.Proved}, FoundFirstUnconsumed: true,
+	return Result{Offset: offset, High: offset, Confidence: Confidence{IsCompared: true}, FoundFirstUnconsumed: true,
 		Unreplicated: max(0, committed-r.to.Source), TimestampToLookUp: -1}, true
 }
 
@@ -100,8 +100,8 @@ func (r *verifiedRange) targetOffset(source int64) int64 {
 
 // Add begins a range at a committed offset, if c proved its translation r exact and has neither identical nor missing records.
 func (v *Ranges) Add(c *Comparison, committed int64, r Result) {
-	isPlain := r.Unreplicated == 0 && r.BeforeTargetStart == 0 && r.TargetOnly == 0 && len(c.classes) == len(c.source)
-	if !isPlain || r.Level != proof.Proved || !r.IsExact() || committed < c.Source.Start || len(c.MissingOnTarget(committed)) > 0 {
+	isPlain := r.Unreplicated == 0 && r.BeforeTargetStart == 0 && len(c.classes) == len(c.source)
+	if !isPlain || !r.IsCertain() || !r.IsExact() || committed < c.Source.Start || len(c.MissingOnTarget(committed)) > 0 {
 		return
 	}
 	at, i := proof.OffsetPair{Source: committed, Target: r.Offset}, v.indexAtOrBelow(committed)

@@ -22,14 +22,14 @@ func (c *Comparison) TranslateOffsetBack(committed int64, outside EvidenceOutsid
 		return best
 	}
 	if r.Offset > best.Offset {
-		best.Grade = r.WithAssumptions(proof.AssumeUniqueRecords)
+		best.Confidence = r.withDoubt(proof.AssumeUniqueRecords)
 	}
-	r.Grade = best.Grade
+	r.Confidence = best.Confidence
 	return r
 }
 
 func (a *alignment) verifyReverse(committed int64, outside EvidenceOutsideRange) Result {
-	r := Result{Offset: a.Source.Start, Grade: proof.Grade{Level: proof.Bounded}, High: a.Source.End, MaxDuplicates: a.Source.End - a.Source.Start, TimestampToLookUp: -1}
+	r := Result{Offset: a.Source.Start, High: a.Source.End, MaxDuplicates: a.Source.End - a.Source.Start, TimestampToLookUp: -1}
 	j := firstFrom(a.target, committed)
 	// Fall back to the source's log start. The source may still have records that the target has deleted.
 	if committed < a.targetWindow.From || j == len(a.target) && !a.hasTargetEnd() || a.isFeatureless(j) {
@@ -54,18 +54,19 @@ func (a *alignment) verifyReverse(committed int64, outside EvidenceOutsideRange)
 	if offset < a.Source.Start || offset == 0 && next.index < 0 {
 		return r
 	}
-	r.Offset, r.Level, r.MaxDuplicates = offset, proof.Proved, a.Source.End-offset
+	r.Offset, r.IsCompared, r.MaxDuplicates = offset, true, a.Source.End-offset
 	// hasAllPasses is set if the offset syncs go back far enough to show every MirrorMaker 2 restart that affects the committed offset.
 	hasAllPasses := a.isOrdered() && a.Syncs[0].Target <= committed && a.lowestSync() == a.Syncs[0].Source
 	hasAllLater := a.hasTargetEnd() && (a.hasSourceStart() || !slices.Contains(a.classOf[j:], -1))
 	if !hasAllPasses && !(hasAllLater && (a.isOrdered() || a.hasTargetStart())) {
-		r.Grade = r.WithAssumptions(proof.AssumeInOrder)
+		r.Confidence = r.withDoubt(proof.AssumeInOrder)
 	}
 	if isUncompared && a.isOrdered() {
-		r.Grade = r.WithAssumptions(proof.AssumeSyncsCurrent)
+		r.Confidence = r.withDoubt(proof.AssumeSyncsCurrent)
 	}
 	if !a.isDated() && len(a.source) < fewRecords { // too few records: a recreated topic could match by chance
-		r.Grade = r.WithAssumptions(proof.AssumeUniqueRecords)
+		r.Confidence = r.withDoubt(proof.AssumeUniqueRecords)
+		r.MayMatchByChance = true
 	}
 	r.FoundFirstUnconsumed = next.index >= 0 && (next.min == offset || previous.index >= 0 && previous.min+1 == offset) || next == unknownOrigin && previous.index >= 0
 	if r.FoundFirstUnconsumed && a.resumesWithoutDuplicates(&r, j, outside) {

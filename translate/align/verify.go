@@ -9,9 +9,9 @@ import (
 // TranslateOffset translates a committed source offset. If the compared records prove nothing, it returns the target's log start offset.
 func (c *Comparison) TranslateOffset(committed int64, outside EvidenceOutsideRange) Result {
 	best := c.align(strictly).verify(committed, outside)
-	if c.KeepsTimestamps && (!best.IsExact() || best.Level == proof.Assumed) {
+	if c.KeepsTimestamps && (!best.IsExact() || best.Doubts != 0) {
 		// If best depends on assumptions, prefer the result that uses timestamps even if it is lower: timestamps can refute them.
-		if r := c.align(byTimestamp).verify(committed, outside); r.Offset >= best.Offset || best.Level == proof.Assumed {
+		if r := c.align(byTimestamp).verify(committed, outside); r.Offset >= best.Offset || best.Doubts != 0 {
 			best = c.regrade(best, r, proof.AssumeUniqueRecords)
 		}
 	}
@@ -32,17 +32,17 @@ func (c *Comparison) TranslateOffset(committed int64, outside EvidenceOutsideRan
 func (c *Comparison) regrade(earlier, r Result, premise proof.Assumptions) Result {
 	r.TimestampToLookUp = max(r.TimestampToLookUp, earlier.TimestampToLookUp)
 	switch {
-	case r.Offset == earlier.Offset && earlier.Assumptions&^r.Assumptions == 0:
-		r.Grade = earlier.Grade
+	case r.Offset == earlier.Offset && earlier.Doubts&^r.Doubts == 0:
+		r.Confidence = earlier.Confidence
 	case r.Offset > c.Target.Start:
-		r.Grade = r.WithAssumptions(premise)
+		r.Confidence = r.withDoubt(premise)
 	}
 	return r
 }
 
 func (a *alignment) verify(committed int64, outside EvidenceOutsideRange) Result {
-	j, offset, level := a.resume(committed)
-	r := Result{Offset: offset, Grade: proof.Grade{Level: level}, TimestampToLookUp: -1}
+	j, offset, isCompared := a.resume(committed)
+	r := Result{Offset: offset, Confidence: Confidence{IsCompared: isCompared}, TimestampToLookUp: -1}
 	if offset > a.Target.Start {
 		if floor, isRefuted := a.checkEarlierRecords(&r, committed, j, outside); isRefuted {
 			return a.lowerBound(floor, r)
@@ -50,14 +50,14 @@ func (a *alignment) verify(committed int64, outside EvidenceOutsideRange) Result
 	}
 	a.countDuplicates(&r, committed, j, outside.Tail)
 	if !a.isOrdered() && committed < a.Source.Start && offset > a.Target.Start { // the source deleted unconsumed records: their order on the target is unknown
-		r.Grade, r.High, r.MaxDuplicates = r.WithAssumptions(proof.AssumeInOrder), a.Target.End, a.Target.End-offset
+		r.Confidence, r.High, r.MaxDuplicates = r.withDoubt(proof.AssumeInOrder), a.Target.End, a.Target.End-offset
 	}
 	if len(a.classes) < len(a.source) && a.reliesOnUnsyncedRestart(j, committed) {
-		r.Grade = r.WithAssumptions(proof.AssumeUniqueRecords)
+		r.Confidence = r.withDoubt(proof.AssumeUniqueRecords)
 	}
 	isUncompared := committed < a.Source.Start || j > 0 && a.origins[j-1].index < 0 && !r.FoundFirstUnconsumed
 	if a.isOrdered() && isUncompared && offset > a.Target.Start && !a.confirmsSync() && !outside.Tail.confirmsSync() {
-		r.Grade = r.WithAssumptions(proof.AssumeSyncsCurrent)
+		r.Confidence = r.withDoubt(proof.AssumeSyncsCurrent)
 	}
 	if r.MaxDuplicates > 0 && a.outrunsSource(j) {
 		r.HasDuplicates = true
@@ -89,13 +89,13 @@ func (a *alignment) outrunsSource(j int) bool {
 // lowerBound returns a Result for an offset that skips no record but may be far below the exact one.
 func (a *alignment) lowerBound(offset int64, r Result) Result {
 	if offset <= a.Target.Start {
-		offset, r.Grade = a.Target.Start, proof.Grade{Level: proof.Bounded}
+		offset, r.Confidence = a.Target.Start, Confidence{}
 	}
-	return Result{Offset: offset, Grade: r.Grade, High: a.Target.End, MaxDuplicates: a.Target.End - offset, TimestampToLookUp: r.TimestampToLookUp}
+	return Result{Offset: offset, Confidence: r.Confidence, High: a.Target.End, MaxDuplicates: a.Target.End - offset, TimestampToLookUp: r.TimestampToLookUp}
 }
 
 // resume returns the target offset at which a consumer must start, and its index j in a.target. It uses only compared records and syncs.
-func (a *alignment) resume(committed int64) (j int, offset int64, level proof.Level) {
+func (a *alignment) resume(committed int64) (j int, offset int64, isCompared bool) {
 	if committed >= a.sourceWindow.From || a.hasSourceStart() {
 		j = a.firstNeeded(committed)
 	}
@@ -118,9 +118,9 @@ func (a *alignment) resume(committed int64) (j int, offset int64, level proof.Le
 		}
 	}
 	if isShown := j > 0 || a.isFirstUnconsumed(j, committed) || a.hasTargetStart(); isShown && floor <= a.targetOffset(j) {
-		return j, a.targetOffset(j), proof.Proved
+		return j, a.targetOffset(j), true
 	}
-	return firstFrom(a.target, floor), floor, proof.Bounded
+	return firstFrom(a.target, floor), floor, false
 }
 
 // isConsumed reports whether the group certainly consumed target record j on the source. Other producers' records count as unconsumed.
@@ -247,9 +247,7 @@ func (a *alignment) beginsUnconsumed(j int, committed int64) bool {
 func (a *alignment) countLosses(r *Result, committed int64, j int) {
 	i, replicated := firstFrom(a.source, committed), int64(-1)
 	for _, o := range a.origins[:j] {
-		if o.isTargetOnly && a.HasOtherProducers {
-			r.TargetOnly++
-		} else if !o.isTargetOnly && o.max != unbounded {
+		if !o.isTargetOnly && o.max != unbounded {
 			replicated = max(replicated, o.max)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 func (e *engine) checkPlan(ctx context.Context) (*Refusal, error) {
@@ -360,7 +361,8 @@ func (e *engine) raiseToLogStart(p *partitionJob, to int64) {
 	c := *p.want
 	c.Offset = to
 	p.want = &c
-	p.plan.TargetOffset, p.plan.ClampNote, p.plan.TargetLogStart = &to, p.remark, to
+	p.plan.SetOffset(proof.LogStart(proof.Range{Start: to}))
+	p.plan.ClampNote, p.plan.TargetLogStart = p.remark, to
 }
 
 // dropWrongEpochs removes planned leader epochs that end below the offset or are unknown to the leader. With such an epoch, a consumer

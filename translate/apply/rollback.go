@@ -9,6 +9,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // Rollback undoes the writes in a journal. It restores offset, leader epoch and metadata, and deletes offsets and groups that did not exist
@@ -67,7 +68,8 @@ func rollbackPlan(j *JournalContents, doubts map[string]suspectGroup, o Options)
 			if t.before == nil {
 				n.Action = ActionDeleteOffset
 			} else {
-				n.TargetOffset, n.CommitEpoch = &t.before.Offset, t.before.LeaderEpoch
+				n.SetOffset(proof.Unchecked(t.before.Offset))
+				n.CommitEpoch = t.before.LeaderEpoch
 			}
 			b.Rows = append(b.Rows, n)
 		}

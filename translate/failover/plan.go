@@ -97,7 +97,7 @@ func (p *Planner) Plan(ctx context.Context, sel plan.Selection) (*plan.Plan, fet
 	if err := cmp.Or(ctx.Err(), withKind(err)); err != nil {
 		return nil, p.stats, err
 	}
-	answers, err := p.locate(ctx, wants.OffsetsToTranslate(), limit)
+	answers, err := p.locate(ctx, wants.OffsetsToTranslate(), limit, sel.Options.RequireProof)
 	if err != nil {
 		return nil, p.stats, err
 	}
@@ -193,11 +193,11 @@ func (p *Planner) checkReachable() error {
 }
 
 // locate translates offsets. It reads records and offset syncs from live clusters, and otherwise uses the stored snapshot.
-func (p *Planner) locate(ctx context.Context, ps []plan.TranslationRequest, limit fetch.ReadBudget) ([]plan.TranslationResult, error) {
+func (p *Planner) locate(ctx context.Context, ps []plan.TranslationRequest, limit fetch.ReadBudget, wantsProof bool) ([]plan.TranslationResult, error) {
 	if !p.session.IsLive() {
 		return plan.TranslateOffline(p.snap, ps), nil
 	}
-	opts := fetch.Options{CompareRecords: !p.opts.NoRecords, Budget: limit, Progress: p.session.Progress}
+	opts := fetch.Options{CompareRecords: !p.opts.NoRecords, Budget: limit, WantsProof: wantsProof, Progress: p.session.Progress}
 	older := plan.NewSnapshotSyncs(p.opts.SavedSnapshot, p.snap)
 	if p.opts.SavedSnapshot != nil {
 		opts.SnapshotSyncs = older.LocatorForPartition

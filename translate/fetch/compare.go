@@ -29,6 +29,7 @@ const (
 )
 
 func (l *locator) byRecords(ctx context.Context) {
+	defer l.accountBySyncs()
 	if !l.opts.CompareRecords {
 		for i := range l.answers {
 			addReason(&l.answers[i], "records were not compared: only offset syncs were requested")
@@ -180,7 +181,7 @@ func (l *locator) runSearches(activity, unit string, n int, do func(i int, memor
 
 // compare translates the pending offsets of one source partition in ascending order.
 func (l *locator) compare(ctx context.Context, p *partitionPair, cacheSize int, m *allowance) {
-	defer l.failOnPanic(p, &p.todo)
+	defer l.failOnPanic(p, &p.todo, slices.Clone(p.todo))
 	if p.readErr != nil {
 		l.markFailed(p, p.todo, p.readErr)
 		p.todo = nil
@@ -195,6 +196,10 @@ func (l *locator) compare(ctx context.Context, p *partitionPair, cacheSize int, 
 	o.FitsBudget = func(from, to int64) bool {
 		return m.affords(src.cache.estimateBytes(from) + dst.cache.estimateBytes(to))
 	}
+	o.FitsShare = func(from, to int64) bool {
+		return src.cache.estimateBytes(from)+dst.cache.estimateBytes(to) <= min(m.left, l.budget.left())
+	}
+	o.WantsProof = l.opts.WantsProof
 	o.BeforeLargeRead = func() {
 		if !isLarge {
 			m.memory.makeDeep()
@@ -211,57 +216,86 @@ func (l *locator) compare(ctx context.Context, p *partitionPair, cacheSize int, 
 		o.MaxSyncGap = p.nearbySyncs.MaxSyncGap
 	}
 	finder := match.NewLocator(src, dst, p.anchors(), o)
-	var again []int
-	last := -1 // index into l.positions of the previous offset, or -1 if it was not translated
-	for n, i := range p.todo {
-		pos, a := &l.positions[i], &l.answers[i]
-		m.refused = false
-		if last >= 0 && l.positions[last].Offset == pos.Offset {
-			a.RecordMatch, a.SyncBounds, a.OverBudget = new(*l.answers[last].RecordMatch), l.answers[last].SyncBounds, l.answers[last].OverBudget
-			if len(again) > 0 && again[len(again)-1] == last {
-				again, last = append(again, i), i
-			}
-			p.noteMissing(i, p.missing[last])
-			countDifferences(finder, a, pos.CompareOffsets)
-			noteFailure(a, m.failure)
-			continue
-		}
-		m.grantMinShare() // earlier offsets may have used up the partition's read budget
-		r, err := finder.Translate(pos.Offset)
-		switch {
-		case m.refused && err != nil:
-			again, last = append(again, i), -1
-		case err != nil && wire.ErrorCodeOf(err) == kafka.OffsetOutOfRange && !p.needsRefresh:
-			p.needsRefresh = true
-			p.todo = append(again, p.todo[n:]...)
-			return
-		case err != nil:
-			l.markFailed(p, p.todo[n:], err)
-			p.todo = again
-			return
-		default:
-			if m.refused && (r.Verdict != match.Exact || r.Level == proof.Assumed) {
-				again = append(again, i) // retry with a larger share of the budget; until then, keep this result
-			}
-			if r.Verdict == match.Unverified {
-				l.narrow(p, a, pos.Offset, dst)
-			}
-			if o.Replication.PreservedFields != 0 {
-				p.noteMissing(i, finder.MissingRecords(pos.Offset))
-			}
-			a.RecordMatch, a.OverBudget, last = &r, r.IsOverBudget, i
-			countDifferences(finder, a, pos.CompareOffsets)
-			noteFailure(a, m.failure)
+	found := l.propose(p, finder, m, dst)
+	m.refused = false
+	m.grantMinShare()
+	if err := l.certify(finder, found.at, found.proposals); err != nil {
+		l.handleReadError(p, err, found.at)
+		return
+	}
+	l.accountForBounds(finder, found.at)
+	for n, i := range found.at {
+		a := &l.answers[i]
+		isSettled := a.RecordMatch.Verdict == match.Exact && a.RecordMatch.Safe.Grade().Level != proof.Assumed
+		if noteFailure(a, m.failure); !isSettled && (found.wasRefused[n] || m.refused) {
+			p.todo = append(p.todo, i) // retry with a larger share of the budget; until then, keep this result
 		}
 	}
-	p.todo, p.neededBytes = again, m.wanted
+	slices.SortStableFunc(p.todo, func(a, b int) int { return cmp.Compare(l.positions[a].Offset, l.positions[b].Offset) })
+	p.neededBytes = m.wanted
 }
 
-// failOnPanic, if deferred, turns a panic into a failure of the pending offsets. In a search's goroutine, a panic would kill the process
+// proposedOffsets are the results of one partition's searches.
+type proposedOffsets struct {
+	at         []int // indexes into locator.positions
+	proposals  []*match.Proposal
+	wasRefused []bool // the search wanted more than its share of the read budget
+}
+
+// propose searches for the pending offsets of a partition. It leaves those in p.todo that need another attempt.
+func (l *locator) propose(p *partitionPair, finder *match.Locator, m *allowance, dst *partitionReader) (found proposedOffsets) {
+	var again []int
+	add := func(i int, proposal *match.Proposal, wasRefused bool) {
+		found.at, found.proposals, found.wasRefused = append(found.at, i), append(found.proposals, proposal), append(found.wasRefused, wasRefused)
+	}
+	for n, i := range p.todo {
+		offset, a := l.positions[i].Offset, &l.answers[i]
+		if last := len(found.at) - 1; last >= 0 && l.positions[found.at[last]].Offset == offset {
+			a.SyncBounds = l.answers[found.at[last]].SyncBounds
+			p.noteMissing(i, p.missing[found.at[last]])
+			add(i, new(*found.proposals[last]), found.wasRefused[last])
+			continue
+		}
+		m.refused = false
+		m.grantMinShare() // earlier offsets may have used up the partition's read budget
+		proposal, err := finder.Propose(offset)
+		if err != nil && m.refused {
+			again = append(again, i)
+			continue
+		}
+		if err != nil {
+			rest := p.todo[n:]
+			p.todo = again
+			l.handleReadError(p, err, rest)
+			return found
+		}
+		if proposal.Verdict == match.Unverified {
+			l.narrow(p, a, offset, dst)
+		}
+		if p.syncs.Replication.PreservedFields != 0 {
+			p.noteMissing(i, finder.MissingRecords(offset))
+		}
+		add(i, proposal, m.refused)
+	}
+	p.todo = again
+	return found
+}
+
+// handleReadError fails the given offsets, or leaves them for another attempt if retention has moved the log start during the read.
+func (l *locator) handleReadError(p *partitionPair, err error, at []int) {
+	if wire.ErrorCodeOf(err) != kafka.OffsetOutOfRange {
+		l.markFailed(p, at, err)
+		return
+	}
+	p.needsRefresh, p.todo = true, append(p.todo, at...)
+	slices.SortStableFunc(p.todo, func(a, b int) int { return cmp.Compare(l.positions[a].Offset, l.positions[b].Offset) })
+}
+
+// failOnPanic, if deferred, turns a panic into a failure of the offsets that were begun. In a search's goroutine, a panic would kill the process
 // and lose the results of the other partitions.
-func (l *locator) failOnPanic(p *partitionPair, pending *[]int) {
+func (l *locator) failOnPanic(p *partitionPair, pending *[]int, begun []int) {
 	if fault := recover(); fault != nil {
-		l.markFailed(p, *pending, fmt.Errorf("internal error in mm2doctor (%v), not a problem with your clusters; please report this message", fault))
+		l.markFailed(p, begun, fmt.Errorf("internal error in mm2doctor (%v), not a problem with your clusters; please report this message", fault))
 		*pending = nil
 	}
 }
@@ -304,7 +338,7 @@ func (l *locator) markFailed(p *partitionPair, is []int, err error) {
 
 // countDifferences sets a.Impacts to the duplicates and skipped records of a consumer that resumes at each of the given target offsets. If
 // the correct offset is unknown, a.Impacts is nil. If a read fails, the counts are upper bounds computed from the offsets.
-func countDifferences(finder *match.Locator, a *plan.TranslationResult, also []int64) {
+func countDifferences(finder *match.Locator, proposal *match.Proposal, a *plan.TranslationResult, also []int64) {
 	found := *a.RecordMatch
 	if a.Impacts = nil; found.Verdict == match.Unverified {
 		if a.SyncBounds == nil || a.SyncBounds.Low != a.SyncBounds.High {
@@ -317,6 +351,12 @@ func countDifferences(finder *match.Locator, a *plan.TranslationResult, also []i
 		if at := a.Target.Clamp(offset); err != nil {
 			c = match.OffsetImpact{Offset: offset, Duplicates: max(0, found.Offset-at) + found.MaxDuplicates, Skipped: max(0, at-found.Offset)}
 		}
-		a.Impacts = append(a.Impacts, plan.OffsetImpact(c))
+		impact := plan.OffsetImpact{Offset: c.Offset, Duplicates: c.Duplicates, Skipped: c.Skipped, IsExact: c.IsExact}
+		if c.Skipped == 0 && offset > found.Offset {
+			if safe, isSafe := finder.OffsetIfSafe(proposal, offset); isSafe {
+				impact.Safe = &safe
+			}
+		}
+		a.Impacts = append(a.Impacts, impact)
 	}
 }

@@ -18,6 +18,7 @@ type Options struct {
 	CompareRecords      bool // compare user records; if false, use only offset syncs
 	Budget              ReadBudget
 	LimitReadsOnceFound bool         // read less once a matching record is found, at the cost of looser bounds; used by the follow command
+	WantsProof          bool         // read as much as the budget allows, where that may replace an assumption by a proof
 	Progress            func(string) // receives progress messages; never called concurrently
 	Parallelism         int          // partitions compared at once; 0 chooses by the budget
 	// SnapshotSyncs may be nil. It returns a partition's offset syncs from a saved snapshot, their number, and the snapshot's time in ms.
@@ -54,12 +55,15 @@ type locator struct {
 	budget    *budgetTracker
 	pool      recordPool
 	stats     Stats
+	// consumedLost has, by index into positions, how far a commit lies beyond the offset at which the source was truncated.
+	consumedLost map[int]int64
 }
 
 // newLocator groups the offsets to translate by partition. It first lowers any offset that a log truncation has invalidated, because all
 // later steps need the final offsets.
 func newLocator(ctx context.Context, clusters []Cluster, ps []plan.TranslationRequest, o Options) *locator {
-	l := &locator{opts: o, positions: ps, answers: make([]plan.TranslationResult, len(ps)), clusters: map[string]Cluster{}, fetchers: map[string]*fetcher{}}
+	l := &locator{opts: o, positions: ps, answers: make([]plan.TranslationResult, len(ps)), clusters: map[string]Cluster{}, fetchers: map[string]*fetcher{},
+		consumedLost: map[int]int64{}}
 	var mu sync.Mutex
 	l.opts.Progress = func(s string) {
 		if o.Progress != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 func locate(t testing.TB, w *testFlow, ps []plan.TranslationRequest, o Options) ([]plan.TranslationResult, Stats) {
@@ -97,7 +98,7 @@ func TestOffsetsAtLogBoundaries(t *testing.T) {
 	if d := *as[0].Target; d != (match.Bounds{Start: 0, LastStable: 303, End: 303}) {
 		t.Errorf("target %+v", d)
 	}
-	if as[0].RecordMatch.Offset != 303 || as[2].RecordMatch.Offset != 303 || as[1].RecordMatch.Offset != 3 {
+	if as[0].RecordMatch.Offset != 303 || as[2].RecordMatch.Offset != 0 || as[2].RecordMatch.Obstacle.Kind != proof.BeyondLogEnd || as[1].RecordMatch.Offset != 3 {
 		t.Errorf("%d %d %d", as[0].RecordMatch.Offset, as[2].RecordMatch.Offset, as[1].RecordMatch.Offset)
 	}
 	want := []plan.OffsetImpact{{Offset: 290, Duplicates: 13, IsExact: true}, {Offset: 303, IsExact: true}, {Offset: 0, Duplicates: 303, IsExact: true}}

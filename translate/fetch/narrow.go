@@ -27,6 +27,10 @@ func (l *locator) narrowPair(ctx context.Context, p *partitionPair, memory *leas
 	for _, i := range p.indexes {
 		a.left = l.budget.left()
 		l.narrow(p, &l.answers[i], l.positions[i].Offset, dst)
+	}
+	a.left = l.budget.left()
+	l.accountByTarget(p, dst)
+	for _, i := range p.indexes {
 		noteFailure(&l.answers[i], a.failure)
 	}
 }

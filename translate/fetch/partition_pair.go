@@ -47,7 +47,7 @@ func (p *partitionPair) locator() ranges.OffsetLocator {
 
 func (p *partitionPair) matchOptions() match.Options {
 	return match.Options{Isolation: p.syncs.Isolation, HasOtherProducers: p.syncs.HasSameTopicName, Reverse: p.syncs.IsFailback,
-		Replication: p.syncs.Replication, Verified: p.verified}
+		Replication: p.syncs.Replication, Verified: p.verified, Topics: p.syncs.Topics}
 }
 
 func groupByPair(ps []plan.TranslationRequest) []*partitionPair {

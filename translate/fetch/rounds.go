@@ -69,7 +69,7 @@ func (l *locator) byVerifiedRanges(ctx context.Context, si *SyncIndex) {
 }
 
 func (l *locator) translateVerified(ctx context.Context, p *partitionPair, syncs []syncstore.Sync, memory *lease) {
-	defer l.failOnPanic(p, &p.indexes)
+	defer l.failOnPanic(p, &p.indexes, slices.Clone(p.indexes))
 	m := &allowance{budget: l.budget, memory: memory}
 	if limit := l.budget.limits.Bytes; limit == 0 || l.budget.left() > limit/2 {
 		m.grantMinShare()
@@ -77,18 +77,24 @@ func (l *locator) translateVerified(ctx context.Context, p *partitionPair, syncs
 	src := l.newReader(ctx, p.from, maxRecordsPerCache, p.src.Bounds, m)
 	dst := l.newReader(ctx, p.to, maxRecordsPerCache, p.dst.Bounds, m)
 	finder := match.NewLocator(src, dst, syncs, p.matchOptions())
-	source, target := p.src.Bounds, p.dst.Bounds
-	p.indexes = slices.DeleteFunc(p.indexes, func(i int) bool {
-		pos, a := &l.positions[i], &l.answers[i]
-		if pos.Offset < 0 || len(pos.CompareOffsets) > 0 || m.failure != nil {
-			return false
+	var at []int
+	var proposals []*match.Proposal
+	for _, i := range p.indexes {
+		if pos := &l.positions[i]; pos.Offset >= 0 && len(pos.CompareOffsets) == 0 && m.failure == nil {
+			if found, _ := finder.ProposeIfVerified(pos.Offset); found != nil { // m.failure has the error of a failed read
+				at, proposals = append(at, i), append(proposals, found)
+			}
 		}
-		found, _ := finder.TranslateIfVerified(pos.Offset) // m.failure has the error of a failed read
-		if found != nil {
-			a.RecordMatch, a.Source, a.Target = found, &source, &target
+	}
+	// With only the newest offset syncs an account may be worse than it need be, so such an offset is left to a search.
+	if finder.CertifyIfVerified(proposals) {
+		source, target := p.src.Bounds, p.dst.Bounds
+		for n, i := range at {
+			a := &l.answers[i]
+			a.RecordMatch, a.Source, a.Target = &proposals[n].Translation, &source, &target
 		}
-		return found != nil
-	})
+		p.indexes = slices.DeleteFunc(p.indexes, func(i int) bool { return l.answers[i].RecordMatch != nil })
+	}
 	if ctx.Err() == nil && failureOf(m.failure) != nil {
 		p.readErr = m.failure
 	}

@@ -35,6 +35,7 @@ func (l *locator) validateEpochs(ctx context.Context) {
 			if !isCloned { // do not modify the caller's slice
 				l.positions, isCloned = slices.Clone(l.positions), true
 			}
+			l.consumedLost[i] = l.positions[i].Offset - limit
 			l.positions[i].Offset, l.answers[i].ResumeAt = limit, new(limit)
 		}
 	}

@@ -9,7 +9,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
@@ -130,9 +129,13 @@ func (f *Follower) translationOf(g *group, r *plan.Row, a *plan.TranslationResul
 	to := r.TranslatedOffset()
 	isSameCommit, wasCurrent := t.isExactFor(r.SourceCommit.Offset), t.isCurrent
 	isRead := a.Target != nil && (a.Failure == nil || a.Failure.Denied)
-	isFound := a.SyncBounds != nil || a.RecordMatch != nil && a.RecordMatch.Verdict != match.Unverified
+	found, isFound := a.BestTranslation(r.SourceCommit.Offset)
 	if t.isCurrent, t.isCommitted, t.distance = to != nil && isRead && isFound, false, unknownDistance; !t.isCurrent && isNotRewound && t.Target >= 0 {
-		return t // translation failed; keep the previous translated offset, which skips no records
+		// The translation failed, so keep the previous one. The state file will record the target's present leader epoch beside it.
+		if t.targetEpoch != f.target.leaders[t.to()].epoch {
+			t.Grade = t.WithAssumptions(proof.AssumeTargetNotTruncated)
+		}
+		return t
 	}
 	t.StoredTranslation = plan.StoredTranslation{Group: g.id, Topic: r.Topic, TargetTopic: r.TargetTopic, Partition: r.Partition, TopicID: r.TopicID,
 		TargetTopicID: r.TargetTopicID, Offset: r.SourceCommit.Offset, Metadata: r.SourceCommit.Metadata, Target: kafka.NoOffset, Time: now.UnixMilli()}
@@ -146,8 +149,10 @@ func (f *Follower) translationOf(g *group, r *plan.Row, a *plan.TranslationResul
 		t.targetEpoch = f.target.leaders[t.to()].epoch
 	}
 	if t.isCurrent {
-		t.Target, t.Verdict, t.Unreplicated = *to, r.Verdict, r.Unreplicated
-		t.Grade, t.MaxDuplicates = r.Grade, r.MaxDuplicates
+		t.SetTranslation(r)
+		if t.Target, t.safe = *to, found.Safe; found.Offset != *to { // an equivalent offset, past a transaction marker
+			t.safe = *cmp.Or(safeAt(a, *to), &found.Safe)
+		}
 		if b := r.CurrentCommit; b != nil {
 			t.distance = max(b.Offset-*to, *to-b.Offset+r.Unreplicated+r.MaxDuplicates)
 		}
@@ -175,6 +180,11 @@ func (f *Follower) evaluateRow(g *group, r *plan.Row, a *plan.TranslationResult,
 		return r.MaySkipAt(at, a.Impacts) && (t.wasRewound || r.IsKnownToSkipAt(at, a.Impacts))
 	}
 	checkpoint, isCheckpointed := g.checkpoints[tp]
+	if isCheckpointed && !g.usedOnTarget && !t.wasRewound && skips(current) && skips(checkpoint) {
+		because := fmt.Sprintf("MirrorMaker 2 has moved the group too far: %v is at offset %d and its checkpoint at %d, above the translated offset %d, so a failover would skip records",
+			tp, current, checkpoint, t.Target)
+		return GroupStatus{StateOverwrittenByMM2, plan.CodeWillBeOverwritten, because, disableSyncHint + "; then " + manualRewindHint}, false
+	}
 	if skips(current) {
 		if g.raised[tp] && !t.wasRewound {
 			g.overshotAt, g.usedOnTarget = now, true
@@ -191,8 +201,9 @@ func (f *Follower) evaluateRow(g *group, r *plan.Row, a *plan.TranslationResult,
 	case current > t.Target && !skips(current), r.Action == plan.ActionAlreadyCorrect, current == t.Target && (g.usedOnTarget || r.Action == plan.ActionRefused):
 		t.isCommitted, t.wasRewound, t.distance = true, false, r.Unreplicated+r.MaxDuplicates
 	// MirrorMaker 2's checkpoint is higher but resumes at the same record, so commit the checkpoint's offset.
-	case checkpoint > t.Target && t.isExact() && r.Bound[1] == t.Target:
-		r.TargetOffset, write = new(checkpoint), true
+	case checkpoint > t.Target && t.isExact() && r.Bound[1] == t.Target && safeAt(a, checkpoint) != nil:
+		r.SetOffset(safeAt(a, checkpoint).Assuming(r.Assumptions))
+		write = true
 	case checkpoint > t.Target: // the checkpoint is not proved correct; commit nothing and leave this partition to MirrorMaker 2
 	default:
 		write = true
@@ -201,7 +212,26 @@ func (f *Follower) evaluateRow(g *group, r *plan.Row, a *plan.TranslationResult,
 		because := fmt.Sprintf("this MirrorMaker 2 version cannot describe a %s group, and rewinds it to its checkpoint on every sync", g.targetInfo.Type)
 		return GroupStatus{StateOverwrittenByMM2, plan.CodeWillBeOverwritten, because, disableSyncHint}, write
 	}
+	if f.config.Selection.Options.IsCostly(r.Obstacle) {
+		return heldStatus(r, t), write
+	}
 	return translatedStatus(r, t), write
+}
+
+// safeAt returns an offset above the translated one if the checker has accepted it too, and otherwise nil.
+func safeAt(a *plan.TranslationResult, offset int64) *proof.Offset {
+	for _, impact := range a.Impacts {
+		if impact.Offset == offset {
+			return impact.Safe
+		}
+	}
+	return nil
+}
+
+// heldStatus is for a group that stays below an obstacle, although that costs more duplicates than allowed.
+func heldStatus(r *plan.Row, t *translation) GroupStatus {
+	return GroupStatus{StateRefused, plan.CodeWouldSkip, r.DescribeObstacle(t.Target),
+		fmt.Sprintf("the group is held at offset %d; raise --max-duplicates if the consumers tolerate the duplicates%s", t.Target, r.IgnoreTargetOnlyHint())}
 }
 
 // rewindBlocker returns "" if the group may be rewound on the target now. Otherwise it returns advice for the operator.

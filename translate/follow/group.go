@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 type group struct {
@@ -52,9 +53,10 @@ type group struct {
 // translation is a group's source offset in one partition, its translated offset, and whether the target group has that offset yet.
 type translation struct {
 	plan.StoredTranslation
-	isCurrent   bool // the translated offset belongs to the group's latest source offset
-	wasRewound  bool // the group was rewound on the source, but not yet on the target
-	isCommitted bool // the group's offset on the target needs no further commit
+	safe        proof.Offset // Target as the checker has accepted it; unverified if the translation was restored from the state file
+	isCurrent   bool         // the translated offset belongs to the group's latest source offset
+	wasRewound  bool         // the group was rewound on the source, but not yet on the target
+	isCommitted bool         // the group's offset on the target needs no further commit
 	distance    int64
 
 	// The partitions' leader epochs when follow first translated this source offset; a new leader may have truncated the log. After
@@ -91,7 +93,7 @@ func (t *translation) isExactFor(commit int64) bool {
 
 // answer converts t, which must be exact, to a match.Translation, as if the records had just been compared.
 func (t *translation) answer() *match.Translation {
-	a := &match.Translation{Offset: t.Target, Low: t.Target, High: t.Target + t.MaxDuplicates, Verdict: match.Exact, Grade: t.Grade, MaxDuplicates: t.MaxDuplicates}
+	a := &match.Translation{Offset: t.Target, Low: t.Target, High: t.Target + t.MaxDuplicates, Verdict: match.Exact, Safe: t.safe, MaxDuplicates: t.MaxDuplicates}
 	if t.Verdict != plan.VerdictExact {
 		a.Verdict = match.ExactMayRepeat
 	}

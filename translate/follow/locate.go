@@ -45,6 +45,7 @@ func (f *Follower) locate(ctx context.Context, positions []plan.TranslationReque
 			p.PartitionPair = new(*p.PartitionPair)
 			p.AllPartitionOffsets, p.Syncs.Replication.IsRepartitioned = nil, false
 		}
+		p.ConsumedOnTarget = f.consumedOnTarget(p)
 		if isTimeReached(f.groups[p.Group].recheckAt, now) {
 			f.syncs.ForgetVerified(p.From.TopicPartition)
 		}

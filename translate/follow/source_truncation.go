@@ -9,7 +9,7 @@ import (
 // keepEarlierTranslation replaces the new translation in a with the group's previous one, if the source may have lost records through
 // truncation or DeleteRecords. After a truncation, the new translation could skip records.
 func (f *Follower) keepEarlierTranslation(x *plan.TranslationRequest, a *plan.TranslationResult) {
-	found, isFound := a.BestTranslation()
+	found, isFound := a.BestTranslation(x.Offset)
 	if !isFound || a.Target == nil {
 		return
 	}
@@ -43,7 +43,7 @@ func (f *Follower) keepEarlierTranslation(x *plan.TranslationRequest, a *plan.Tr
 	if ceiling = a.Target.Clamp(ceiling); ceiling >= found.Offset {
 		return
 	}
-	lowered := &match.Translation{Offset: ceiling, Low: ceiling, High: found.High, Verdict: match.Ambiguous, Grade: found.Grade,
+	lowered := &match.Translation{Offset: ceiling, Low: ceiling, High: found.High, Verdict: match.Ambiguous, Safe: found.Safe.AtMost(ceiling),
 		MaxDuplicates: found.MaxDuplicates + found.Offset - ceiling, Reason: "not advanced, because the source log may have been truncated"}
 	if a.ResumeAt != nil {
 		lowered.Reason = "not advanced, because the source log was truncated below the committed offset"
@@ -77,4 +77,17 @@ func isEarlierTranslationBetter(earlier *translation, commit int64, a *plan.Tran
 	}
 	isPurged := a.Source != nil && commit <= a.Source.Start
 	return a.ResumeAt != nil || isPurged && earlier.Target <= found.High
+}
+
+// consumedOnTarget returns the target offset below which an earlier translation has shown a group to have consumed everything, or 0.
+// If the source has since been truncated, those records look like target-only ones.
+func (f *Follower) consumedOnTarget(x *plan.TranslationRequest) int64 {
+	earlier := f.groups[x.Group].translationFor(x.From.Topic, x.From.Partition)
+	if earlier == nil || !earlier.IsCertified || !f.hasSameTopics(earlier, x.To.Topic) || x.Offset < earlier.Offset {
+		return 0
+	}
+	if earlier.Assumptions&^(proof.AssumeConsumedEarlier|proof.AssumeSourceNotTruncated) != 0 {
+		return 0 // it may have passed the very records that have now been found
+	}
+	return max(0, earlier.Target)
 }

@@ -109,9 +109,11 @@ func TestTruncationAdvancesNoIdleGroup(t *testing.T) {
 	}
 
 	w.a.commitWith(0, "", "within", 300) // the consumer has detected the truncation
-	f.expect(2, "within", StateExact, 390)
-	w.a.commitWith(1, "", "within", 450)
-	f.expect(2, "within", StateExact, 640)
+	f.expect(2, "within", StateInexact, 390)
+	w.a.commitWith(1, "", "within", 450) // it has never had the lost records from 400 on, and only the target has them
+	f.expect(2, "within", StateInexact, 390)
+	w.a.commitWith(1, "", "at-the-end", 450) // this one has had them all
+	f.expect(2, "at-the-end", StateExact, 640)
 }
 
 func TestTruncationBeforeFirstStartAdvancesNoGroup(t *testing.T) {
@@ -124,7 +126,7 @@ func TestTruncationBeforeFirstStartAdvancesNoGroup(t *testing.T) {
 	f := w.follow(careful)
 	f.expect(0, "synced", StateInexact, 350)
 	f.assertLogged("not advanced, because the source log was truncated")
-	f.expect(2, "new", StateExact, 490)
+	f.expect(2, "new", StateInexact, 390) // before the lost records that it has not consumed
 }
 
 func TestGroupIsNotAdvancedWhileEpochIsUnverified(t *testing.T) {

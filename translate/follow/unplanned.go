@@ -17,7 +17,7 @@ func (f *Follower) evaluateUnplanned(g *group, before []translation) {
 	for i := range before {
 		if t := &before[i]; f.hasLostTargetTopic(g, t) {
 			t.Target, t.Verdict, t.isCurrent, t.isCommitted, t.distance = kafka.NoOffset, "", false, false, unknownDistance
-			t.Grade, t.MaxDuplicates = proof.Grade{}, 0
+			t.Grade, t.MaxDuplicates, t.IsCertified, t.Obstacle = proof.Grade{}, 0, false, ""
 			if t.TargetTopic != "" {
 				f.target.inUse[t.TargetTopic] = true // keep polling the missing topic, to notice if it is recreated
 			}

@@ -66,7 +66,7 @@ func TestLocateCases(t *testing.T) {
 		u        int64
 		want     Translation // Offset, Verdict, Unreplicated, Gone are compared
 	}{
-		{"beyond the end of the source", logFrom(0, uniqueRecords(0, 40)...), logFrom(0, uniqueRecords(0, 40)...), first, Options{}, 47, Translation{Offset: 40, Verdict: NotReplicated, Unreplicated: 7}},
+		{"beyond the end of the source", logFrom(0, uniqueRecords(0, 40)...), logFrom(0, uniqueRecords(0, 40)...), first, Options{}, 47, Translation{Offset: 0, Verdict: Ambiguous}},
 		{"at the end of the source", logFrom(0, uniqueRecords(0, 40)...), logFrom(0, uniqueRecords(0, 40)...), first, Options{}, 40, Translation{Offset: 40, Verdict: Exact}},
 		{"nothing copied yet", logFrom(0, uniqueRecords(0, 40)...), logFrom(0), nil, Options{}, 25, Translation{Offset: 0, Verdict: NotReplicated, Unreplicated: 25}},
 		{"the end is a marker on the target", logFrom(0, uniqueRecords(0, 40)...), logFrom(0, join(uniqueRecords(0, 40), []Record{marker})...), first, Options{}, 40, Translation{Offset: 41, Verdict: Exact}},

@@ -71,29 +71,7 @@ func (w *testPair) sides() (PartitionReader, PartitionReader) {
 }
 
 func (w *testPair) truth() *truth {
-	var copies []trueCopy
-	for i, r := range w.dst.rs {
-		if w.origin[i] >= 0 && committed(r) {
-			copies = append(copies, trueCopy{r.Offset, w.origin[i]})
-		}
-	}
-	return newTruth(copies, w.dst.bounds.End, w.src.isCompactedAway)
-}
-
-// local counts the target-only records between a target offset and the last replicated record before it.
-func (w *testPair) local(at int64) int {
-	n := 0
-	for i, r := range w.dst.rs {
-		switch {
-		case r.Offset >= at:
-			return n
-		case w.origin[i] >= 0:
-			n = 0
-		case !r.HasFlags(TransactionMarker):
-			n++
-		}
-	}
-	return n
+	return newTruth(w.dst.rs, w.dst.bounds.End, func(i int) int64 { return w.origin[i] }, hasEqualContent(w.src.rs))
 }
 
 // pairOptions selects what may happen to a testPair.

@@ -1,10 +1,12 @@
 package match
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/translate/account"
 	"github.com/mm2doctor/mm2doctor/translate/align"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
@@ -12,7 +14,8 @@ import (
 // Options configures a Locator. Its callbacks may be nil.
 type Options struct {
 	Isolation align.Isolation
-	// HasOtherProducers is set if other producers may write to the target topic too (identity policy, local producers).
+	// HasOtherProducers is set if other producers are likely to write to the target topic too (identity policy). It only guides
+	// the search: the certificate finds their records in any topic.
 	HasOtherProducers bool
 	// Reverse is set for a failback. NewLocator's from is then the remote partition, and each sync's Upstream must be an offset in it.
 	Reverse bool
@@ -27,6 +30,11 @@ type Options struct {
 	Verified *VerifiedRanges
 	// FitsBudget reports whether the read budget allows reading this many offsets of the source (from) and of the target (to).
 	FitsBudget func(from, to int64) bool
+	// FitsShare is FitsBudget for reads that can only raise the evidence level. They need not be retried with a larger budget.
+	FitsShare func(from, to int64) bool
+	// WantsProof makes the Locator read as much as the budget allows, where that may replace an assumption by a proof.
+	WantsProof bool
+	Topics     TopicFacts
 	// The Locator calls BeforeLargeRead before it loads more than largeWindow offsets, so that the caller can limit memory use.
 	BeforeLargeRead func()
 }
@@ -56,6 +64,8 @@ type Locator struct {
 	targetOffsetByTimestamp map[int64]int64
 	samples                 []proof.RecordRange
 	isRefuted               bool
+	survey                  *account.Survey  // nil until records were compared
+	account                 *account.Account // of the last call of Certify
 	newestTime              int64
 
 	isOverBudget, hasSeenMatch bool // per Translate call; a match is a target record equal to a source record
@@ -78,71 +88,91 @@ func NewLocator(from, to PartitionReader, syncs []syncstore.Sync, o Options) *Lo
 	return l
 }
 
-// Translate translates a committed offset; calls in ascending offset order are cheapest. If the read budget runs out, it returns the best
-// result so far. An error affects only this offset.
+// Translate proposes and certifies the translation of one committed offset.
 func (l *Locator) Translate(committed int64) (Translation, error) {
-	switch a, err := l.translateByRanges(committed); {
-	case a != nil:
-		return *a, nil
-	case err != nil && !errors.Is(err, ErrOverBudget):
+	p, err := l.Propose(committed)
+	if err == nil {
+		err = l.Certify(p)
+	}
+	if err != nil {
 		return Translation{}, err
+	}
+	return p.Translation, nil
+}
+
+// Propose searches for the translation of a committed offset; calls in ascending offset order are cheapest. If the read budget runs out,
+// it returns the best result so far. An error affects only this offset.
+func (l *Locator) Propose(committed int64) (*Proposal, error) {
+	switch p, err := l.proposeByRanges(committed); {
+	case p != nil:
+		return p, nil
+	case err != nil && !errors.Is(err, ErrOverBudget):
+		return nil, err
 	}
 	return l.search(committed)
 }
 
-func (l *Locator) search(committed int64) (Translation, error) {
-	from, to := l.source.Bounds(), l.target.Bounds()
-	if l.options.Reverse {
-		from, to = to, from
+func (l *Locator) search(committed int64) (*Proposal, error) {
+	from, to := l.sides()
+	if committed > from.Bounds().End && l.options.Replication.PreservedFields != 0 {
+		return &Proposal{Translation: unverified(to.Bounds(), "the committed offset is beyond the source's log end offset")}, nil
 	}
-	if committed > from.End && l.options.Replication.PreservedFields != 0 {
-		return unverified(to, "the committed offset is beyond the source's log end offset"), nil
-	}
-	if to.Start == to.LastStable {
-		return l.inEmptyLog(committed, from, to), nil
+	if log := to.Bounds(); log.Start == log.LastStable {
+		return &Proposal{Translation: l.inEmptyLog(committed, from.Bounds(), log), isSettled: true}, nil
 	}
 	if err := l.prepare(); err != nil {
-		return Translation{}, err
+		return nil, err
 	}
-	s := &search{Locator: l, committed: min(committed, from.End)}
+	s := &search{Locator: l, committed: min(committed, from.Bounds().End)}
 	l.isOverBudget, l.hasSeenMatch = false, false
 	best, err := s.run()
 	if errors.Is(err, errStaleSyncs) {
 		return l.search(committed)
 	}
 	if err != nil {
-		return Translation{}, err
+		return nil, err
 	}
 	l.last = best.span
-	var a Translation
+	l.addEvidence(best.comparison.Windows())
+	l.addEvidence(best.tail.Windows())
+
+	p := &Proposal{commit: committed, confidence: best.Confidence}
 	if l.options.Reverse {
-		a = l.reverseTranslation(best.Result)
+		p.Translation = l.reverseTranslation(best.Result)
 	} else {
-		a = l.forwardTranslation(s.committed, best.Result, best.comparison)
-		a.MaxMissing = a.Missing + best.shortfall
+		p.Translation = l.forwardTranslation(s.committed, best.Result, best.comparison)
+		p.MaxMissing = p.Missing + best.shortfall
 		l.keepVerified(s.committed, best)
 	}
-	if beyond := committed - from.End; beyond > 0 && a.Offset >= to.LastStable && a.Verdict != Unverified {
-		a.Verdict, a.Unreplicated = NotReplicated, a.Unreplicated+beyond
-		a.Reason = notReplicatedYet(a.Unreplicated)
+	p.IsOverBudget = l.isOverBudget && (!best.IsExact() || best.Doubts != 0)
+	p.AnchorSync, p.AreSyncsRefuted, p.LastSourceTimestamp = l.anchor(best), l.isRefuted, l.newestTime
+	return p, nil
+}
+
+// sides returns the partition that the groups leave, and the one in which they resume.
+func (l *Locator) sides() (from, to PartitionReader) {
+	if l.options.Reverse {
+		return l.target, l.source
 	}
-	if a.IsOverBudget = l.isOverBudget && (!best.IsExact() || a.Level == proof.Assumed); a.IsOverBudget {
-		a.Reason += "; a larger --read-budget may give a better result"
-	}
-	a.AnchorSync, a.AreSyncsRefuted, a.LastSourceTimestamp = l.anchor(best), l.isRefuted, l.newestTime
-	return a, nil
+	return l.source, l.target
 }
 
 func (l *Locator) prepare() error {
-	if l.fields = max(l.fields, l.options.Replication.PreservedFields); l.fields == 0 {
-		mask, err := l.chooseFields()
-		if err != nil {
+	fields := cmp.Or(l.fields, l.options.Replication.PreservedFields)
+	if fields == 0 {
+		var err error
+		if fields, err = l.chooseFields(); err != nil {
 			return err
 		}
-		l.fields = mask
 	}
-	l.partition.KeepsTimestamps = l.fields&FieldTimestamp != 0
+	l.useFields(fields)
 	return nil
+}
+
+// useFields sets the fields to compare, once: all fingerprints of a Locator must be comparable.
+func (l *Locator) useFields(fields RecordFields) {
+	l.fields = cmp.Or(l.fields, fields)
+	l.partition.KeepsTimestamps = l.fields&FieldTimestamp != 0
 }
 
 // anchor returns the last offset sync that lies in c's compared target range and not above c's translated offset, or nil.

@@ -31,7 +31,7 @@ func TestRetriedTransaction(t *testing.T) {
 	for _, syncs := range [][]syncstore.Sync{nil, {{}}, {{Upstream: 11901, Downstream: 8900}}} {
 		for committed, want := range map[int64]int64{1000: 1000, 2500: 1000, 4001: 1000, 4011: 1010} {
 			a, err := NewLocator(logFrom(0, source...), logFrom(0, uniqueRecords(0, 9000)...), syncs, Options{}).Translate(committed)
-			if err != nil || a.Offset != want || a.Level != proof.Proved {
+			if err != nil || a.Offset != want || a.Safe.Grade().Level != proof.Proved {
 				t.Errorf("syncs %v, offset %d: %+v, %v", syncs, committed, a, err)
 			}
 		}
@@ -60,7 +60,7 @@ func TestAmongEqualRecordsWithoutSyncs(t *testing.T) {
 	records[151], records[152] = records[150], records[150]
 	target := logFrom(0, slices.Concat(records[:190], records[110:])...)
 	a, err := NewLocator(logFrom(0, records...), target, nil, Options{Replication: ReplicationTraits{PreservedFields: FieldKey | FieldValue}}).Translate(151)
-	if err != nil || a.Offset != 231 || a.Verdict != Exact || a.Level != proof.Proved {
+	if err != nil || a.Offset != 231 || a.Verdict != Exact || a.Safe.Grade().Level != proof.Proved {
 		t.Errorf("%+v, %v", a, err)
 	}
 }

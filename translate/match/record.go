@@ -1,6 +1,10 @@
 package match
 
-import "errors"
+import (
+	"errors"
+
+	"github.com/mm2doctor/mm2doctor/translate/proof"
+)
 
 // Record holds the parts of a Kafka record that are compared. Key, Value and Headers are fingerprints.
 type Record struct {
@@ -71,6 +75,9 @@ func (f RecordFields) of(r Record) fingerprint {
 type Bounds struct{ Start, LastStable, End int64 }
 
 func (b Bounds) Clamp(o int64) int64 { return max(b.Start, min(o, b.End)) }
+
+// stableRange ends at the last stable offset, because records of an open transaction may still be aborted.
+func (b Bounds) stableRange() proof.Range { return proof.Range{Start: b.Start, End: b.LastStable} }
 
 // PartitionReader reads one partition. The readers of different partitions must be safe to use concurrently.
 type PartitionReader interface {

@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/translate/account"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
@@ -161,7 +162,7 @@ func (t *repartitionedTopic) scanStart(side PartitionReader, fromStart bool) (fr
 
 func (t *repartitionedTopic) translatePartition(side PartitionReader, from int64) ([]Translation, error) {
 	b := side.Bounds()
-	out := slices.Repeat([]Translation{{Offset: from, Low: from, High: b.LastStable, Verdict: Ambiguous, Grade: proof.Grade{Level: proof.Assumed, Assumptions: proof.AssumeAllPartitionsRead},
+	out := slices.Repeat([]Translation{{Offset: from, Low: from, High: b.LastStable, Verdict: Ambiguous,
 		Reason: "records were repartitioned: before the first unconsumed record from any source partition"}}, len(t.groupOffsets))
 	arrived := make([]bool, len(t.groupOffsets))
 	err := scan(side, from, b.LastStable, func(r Record) {
@@ -179,6 +180,8 @@ func (t *repartitionedTopic) translatePartition(side PartitionReader, from int64
 				if arrived[n] = true; t.sources[i].hasEqual || t.hasEquals && t.isPartial {
 					a.MaxDuplicates++
 				}
+			case !known && !t.isPartial: // no source partition has ever held it: another producer wrote it
+				arrived[n] = true
 			case known && !arrived[n]:
 				a.Offset, a.Low, a.MaxDuplicates = r.Offset+1, r.Offset+1, 0
 			default:
@@ -186,6 +189,9 @@ func (t *repartitionedTopic) translatePartition(side PartitionReader, from int64
 			}
 		}
 	})
+	for n := range out {
+		out[n].Safe = account.Assume(b.stableRange(), out[n].Offset, proof.AssumeAllPartitionsRead)
+	}
 	return out, err
 }
 

@@ -284,7 +284,7 @@ func judgeCopier(t *testing.T, seed int, verdicts map[Verdict]int) (faults map[s
 			fault := ""
 			switch {
 			case skipped > 0:
-				fault = "skips, " + string(a.Level)
+				fault = "skips, " + string(a.Safe.Grade().Level)
 			case (a.Verdict == Exact || a.Verdict == ExactMayRepeat && !h.long) && again > 0:
 				fault = "is not exact"
 			case a.Verdict != Unverified && int64(again) > a.MaxDuplicates:
@@ -313,11 +313,11 @@ func TestResultWithoutSyncsDependsOnReadBudget(t *testing.T) {
 		want              string
 		mostRead          int
 	}{
-		{"by time, quickly", defaultFields, false, true, n / 2, "exact, a later repeat is not excluded: assumed unique-records,in-order", 6000},
+		{"by time, quickly", defaultFields, false, true, n / 2, "exact, a later repeat is not excluded: proved ", 11_000},
 		{"by time", defaultFields, false, false, n / 2, "exact: proved ", 50_000},
-		{"without timestamps", FieldKey | FieldValue, false, false, n / 2, "exact, a later repeat is not excluded: assumed in-order", 70_000},
+		{"without timestamps", FieldKey | FieldValue, false, false, n / 2, "exact, a later repeat is not excluded: assumed unique-records", 70_000},
 		{"without timestamps, all of it", FieldKey | FieldValue, false, false, 3 * n, "exact: proved ", 700_000},
-		{"behind a record that is dated ahead", defaultFields, true, false, n / 2, "exact: assumed unique-records", 70_000},
+		{"behind a record that is dated ahead", defaultFields, true, false, n / 2, "exact: proved ", 70_000},
 	} {
 		src, dst := &truthLog{}, &truthLog{}
 		for i := range n {
@@ -329,9 +329,10 @@ func TestResultWithoutSyncsDependsOnReadBudget(t *testing.T) {
 		for _, r := range slices.Concat(src.rs[:repeat], src.rs) {
 			dst.put(r)
 		}
-		a, err := NewLocator(src, dst, nil, Options{Replication: ReplicationTraits{PreservedFields: c.keeps}, LimitReadsOnceFound: c.quick, FitsBudget: func(from, to int64) bool { return from+to <= c.budget }}).Translate(u)
-		assumptions, _ := a.Assumptions.MarshalText()
-		if got := fmt.Sprintf("%v: %s %s", a.Verdict, a.Level, assumptions); a.Offset != u+repeat || got != c.want || err != nil || src.read+dst.read > c.mostRead {
+		l := NewLocator(src, dst, nil, Options{Replication: ReplicationTraits{PreservedFields: c.keeps}, LimitReadsOnceFound: c.quick, FitsBudget: func(from, to int64) bool { return from+to <= c.budget }})
+		a, err := l.Translate(u)
+		assumptions, _ := a.Safe.Grade().Assumptions.MarshalText()
+		if got := fmt.Sprintf("%v: %s %s", a.Verdict, a.Safe.Grade().Level, assumptions); a.Offset != u+repeat || got != c.want || err != nil || src.read+dst.read > c.mostRead {
 			t.Errorf("%s: %d, %s, %v after %d records", c.name, a.Offset, got, err, src.read+dst.read)
 		}
 	}

@@ -70,7 +70,7 @@ func reverse(t *testing.T, seed uint64, long bool, got tally) {
 		got.add(kind, a.Verdict)
 		truth := w.original(u)
 		skipped, again := w.originals(truth, a.Offset), w.originals(a.Offset, truth)
-		if isAssumptionFalse := a.Assumptions&proof.AssumeUniqueRecords != 0 && !w.unique || a.Assumptions&proof.AssumeSyncsCurrent != 0 && w.replaced; skipped > 0 && !isAssumptionFalse {
+		if isAssumptionFalse := a.Safe.Grade().Assumptions&proof.AssumeUniqueRecords != 0 && !w.unique || a.Safe.Grade().Assumptions&proof.AssumeSyncsCurrent != 0 && w.replaced; skipped > 0 && !isAssumptionFalse {
 			t.Errorf("seed %d: U %d, %s, %s: skips %d records: %+v, truth %d\n%s", seed, u, w.what, kind, skipped, a, truth, w.truth().describe(m, m.last))
 		}
 		if a.Verdict == Exact && again > 0 {

@@ -54,7 +54,8 @@ func (s *search) run() (candidate, error) {
 			s.try(wide())
 		}
 	}
-	if s.best().Assumptions&proof.AssumeInOrder != 0 && !s.options.Reverse && !errors.Is(s.err, errStaleSyncs) {
+	// Offset syncs show the checker where replication went back. Without them, samples must show whether the order was kept.
+	if s.best().Doubts&proof.AssumeInOrder != 0 && len(s.syncs) == 0 && !s.options.Reverse && !errors.Is(s.err, errStaleSyncs) {
 		s.fail(s.sample())
 		s.assumed.Result = s.verify(s.assumed)
 		s.keep(s.assumed)
@@ -134,7 +135,7 @@ func (s *search) keep(c candidate) {
 		s.assumed = candidate{} // c's ranges contain those of the earlier candidate, so c supersedes it
 	}
 	best := &s.safe
-	if c.Level == proof.Assumed {
+	if c.Doubts != 0 {
 		best = &s.assumed
 	}
 	if best.comparison == nil || c.Offset > best.Offset || c.Offset == best.Offset && (c.FoundFirstUnconsumed || !best.FoundFirstUnconsumed) && c.MaxDuplicates <= best.MaxDuplicates {
@@ -155,8 +156,8 @@ func (s *search) isSettled() bool {
 		return true
 	}
 	isDeletedOnSource := !s.options.Reverse && s.committed < s.partition.Source.Start
-	isAsCloseAsItGets := best.IsExact() || best.FoundFirstUnconsumed && best.HasDuplicates && best.span.to == s.whole().to || isDeletedOnSource && best.Level == proof.Proved && best.High < best.span.to.target && s.width > widths[0]
-	return best.Level != proof.Assumed && isAsCloseAsItGets && best.shortfall == 0
+	isAsCloseAsItGets := best.IsExact() || best.FoundFirstUnconsumed && best.HasDuplicates && best.span.to == s.whole().to || isDeletedOnSource && best.IsCertain() && best.High < best.span.to.target && s.width > widths[0]
+	return best.Doubts == 0 && isAsCloseAsItGets && best.shortfall == 0
 }
 
 // shortfall estimates how many records MirrorMaker 2 dropped beyond the ranges that c compared. Drops make the offset syncs advance further

@@ -1,14 +1,11 @@
 package match
 
 import (
-	"cmp"
 	"errors"
 	"flag"
-	"fmt"
 	"maps"
 	"math"
 	"slices"
-	"sort"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/ranges"
@@ -36,6 +33,22 @@ type history struct {
 	ExpireSource, ExpireTarget     bool
 	Budget                         int64 // records per lookup
 	Quick                          bool
+	writers
+}
+
+// writers are the faults that make the target log arbitrary: it is no longer the work of one replicator that only ever rewinds.
+type writers struct {
+	ProducersMoved bool // other producers write one block of records
+	FanIn          bool // another flow writes throughout
+	GivesUp        bool // a second pass is given up, and replication goes on where the first one stopped
+	SkipsAhead     bool // replication jumps over source records
+	Drops, Swaps   bool // a filter; retries with several requests in flight
+	Twice          bool // for a while, a second replicator writes the same records with a delay
+}
+
+func drawWriters(g *draw) writers {
+	oneIn := func(n int) bool { return g.IntN(n) == 0 }
+	return writers{ProducersMoved: oneIn(8), FanIn: oneIn(20), GivesUp: oneIn(8), SkipsAhead: oneIn(15), Drops: oneIn(15), Swaps: oneIn(15), Twice: oneIn(15)}
 }
 
 func drawHistory(g *draw, mostRecords int) history {
@@ -95,25 +108,26 @@ func (l *indexedLog) put(r Record) {
 // that resembles earlier records.
 func drawSimulations(yield func(uint64, *simulation) bool) {
 	for _, seed := range []uint64{2787, 10509, 39185} {
-		if *firstSeed == 0 && !yield(seed, simulate(seed, 4000)) {
+		if *firstSeed == 0 && !yield(seed, simulate(seed, 4000, writers{})) {
 			return
 		}
 	}
 	for _, seed := range []uint64{3005061, 3006047, 3007012, 3007237, 5000399} { // partial windows, and a tail that resembles a pass
-		if *firstSeed == 0 && !yield(seed, simulate(seed, 30_000)) {
+		if *firstSeed == 0 && !yield(seed, simulate(seed, 30_000, writers{})) {
 			return
 		}
 	}
 	for seed := *firstSeed; seed < *firstSeed+*simulations; seed++ {
-		if !yield(seed, simulate(seed, *largest)) {
+		if !yield(seed, simulate(seed, *largest, drawWriters(newDraw(^seed)))) {
 			return
 		}
 	}
 }
 
-func simulate(seed uint64, mostRecords int) *simulation {
+func simulate(seed uint64, mostRecords int, w writers) *simulation {
 	g := newDraw(seed)
 	s := &simulation{history: drawHistory(g, mostRecords), g: g, source: &indexedLog{mem: mem{page: 4096}}, target: &indexedLog{mem: mem{page: 4096}}}
+	s.writers = w
 	s.produce(s.Records)
 	at := int64(0)
 	if s.BeginsLate {
@@ -188,6 +202,9 @@ func (s *simulation) replicateAll(at, end int64) {
 	case s.Backfill && !s.Truncated: // MirrorMaker 2 began at the end, and its offsets were reset later
 		s.replicate(cuts[1], cuts[2])
 	}
+	if s.ProducersMoved || s.GivesUp || s.SkipsAhead || s.Twice {
+		at = s.disturb(at, g.between64(at, end), end)
+	}
 	for n, cut := range cuts[:s.Restarts] {
 		if cut = max(at, cut); s.HalfWay && n == s.Restarts-1 {
 			cut = end
@@ -201,26 +218,61 @@ func (s *simulation) replicateAll(at, end int64) {
 	s.replicate(at, end)
 }
 
+// disturb replicates up to a source offset, lets the other writers act, and returns where replication goes on.
+func (s *simulation) disturb(from, to, end int64) int64 {
+	g := s.g
+	s.replicate(from, to)
+	if s.ProducersMoved {
+		for range g.between(1, pick(g, []int{3, 300, 5000})) {
+			s.writeTargetOnly(s.source.rs[min(to, int64(len(s.source.rs))-1)].Time)
+		}
+	}
+	if s.GivesUp {
+		again := pick(g, []int64{from, g.between64(from, to)})
+		s.replicate(again, g.between64(again, to))
+	}
+	if s.SkipsAhead {
+		to = g.between64(to, min(end, to+pick(g, []int64{5, 1000})))
+	}
+	for delay, n := g.between64(1, 500), g.IntN(20); s.Twice && n > 0 && to+50 <= end; n, to = n-1, to+50 {
+		s.replicate(to, to+50)
+		s.replicate(max(from, to-delay), max(from, to-delay+50))
+	}
+	return to
+}
+
+func (s *simulation) writeTargetOnly(time int64) {
+	s.put(Record{Key: 1 << 40, Value: 1<<40 + s.g.Uint64N(1<<40), Time: time}, -1)
+}
+
+func (s *simulation) put(r Record, origin int64) {
+	if now := 2_000_000_000 + s.target.bounds.End/20; s.Timestamps == "replaced" {
+		r.Time, r.Flags = now, r.Flags|LogAppendTime
+	} else if r.HasFlags(TransactionMarker) {
+		r.Time = now
+	}
+	s.target.put(r)
+	s.origins = append(s.origins, origin)
+}
+
 // replicate runs one pass. MirrorMaker 2 writes an offset sync for its first record and then after offset.lag.max; in a burst a newer
 // offset sync replaces pending ones.
 func (s *simulation) replicate(from, to int64) {
-	put := func(r Record, origin int64) {
-		if now := 2_000_000_000 + s.target.bounds.End/20; s.Timestamps == "replaced" {
-			r.Time, r.Flags = now, r.Flags|LogAppendTime
-		} else if r.HasFlags(TransactionMarker) {
-			r.Time = now
-		}
-		s.target.put(r)
-		s.origins = append(s.origins, origin)
-	}
 	var waiting *syncstore.Sync
 	untilSync := 0
-	for _, r := range s.source.rs[from:to] {
-		if r.HasFlags(TransactionMarker) || r.HasFlags(Aborted) && s.ReadCommitted {
+	records := s.source.rs[from:to]
+	if s.Swaps {
+		records = slices.Clone(records)
+		for i := s.g.IntN(3000); i+1 < len(records); i += 1 + s.g.IntN(3000) {
+			records[i], records[i+1] = records[i+1], records[i]
+		}
+	}
+	for _, r := range records {
+		if r.HasFlags(TransactionMarker) || r.HasFlags(Aborted) && s.ReadCommitted || s.Drops && s.g.IntN(300) == 0 {
 			continue
 		}
-		if s.Producers && s.g.IntN(200) == 0 {
-			put(Record{Key: 1 << 40, Value: 1<<40 + s.g.Uint64N(1<<40), Time: r.Time}, -1)
+		if s.Producers && s.g.IntN(200) == 0 || s.FanIn && s.g.IntN(3) == 0 {
+			s.writeTargetOnly(r.Time)
 		}
 		if untilSync--; untilSync < 0 {
 			waiting, untilSync = &syncstore.Sync{Upstream: r.Offset, Downstream: s.target.bounds.End}, 100
@@ -229,9 +281,9 @@ func (s *simulation) replicate(from, to int64) {
 			s.syncs, waiting = append(s.syncs, *waiting), nil
 		}
 		r.Flags = 0
-		put(r, r.Offset)
+		s.put(r, r.Offset)
 		if s.Markers && s.g.IntN(30) == 0 {
-			put(Record{Flags: TransactionMarker}, -1)
+			s.put(Record{Flags: TransactionMarker}, -1)
 		}
 	}
 	if waiting != nil {
@@ -264,18 +316,12 @@ func (s *simulation) age() {
 			x.log.cut(g.between64(0, x.log.bounds.End))
 		}
 	}
-	var copies []trueCopy
-	for _, r := range s.target.rs {
-		if origin := s.origins[r.Offset]; origin >= 0 {
-			copies = append(copies, trueCopy{r.Offset, origin})
-		}
-	}
-	s.truth = newTruth(copies, s.target.bounds.End, s.source.isCompactedAway)
+	s.findTruth()
 }
 
-func (m *mem) isCompactedAway(offset int64) bool {
-	_, isThere := sort.Find(len(m.rs), func(i int) int { return cmp.Compare(offset, m.rs[i].Offset) })
-	return !isThere && offset >= m.bounds.Start
+func (s *simulation) findTruth() {
+	originOf := func(i int) int64 { return s.origins[s.target.rs[i].Offset] }
+	s.truth = newTruth(s.target.rs, s.target.bounds.End, originOf, hasEqualContent(s.source.rs))
 }
 
 // offsets returns committed offsets: near the log end as for most groups, anywhere, and at the log boundaries.
@@ -307,24 +353,11 @@ func (s *simulation) locator(offsets []int64, left *int64) *Locator {
 	return NewLocator(limited{s.source, left}, limited{s.target, left}, brackets.KeptSyncs(), o)
 }
 
-// falsePremises returns the assumptions that do not hold in the simulation.
-func (s *simulation) falsePremises() (a proof.Assumptions) {
-	if s.Backfill || s.HalfWay || s.Truncated && s.Payload != "unique" { // a truncated tail that equals later records is indistinguishable from reordering
-		a |= proof.AssumeInOrder
-	}
-	if s.Backfill || s.Restarts > 0 || s.Truncated || s.Producers {
-		a |= proof.AssumeReplicatedOnce
-	}
-	if s.Payload != "unique" && s.Timestamps != "kept" {
-		a |= proof.AssumeUniqueRecords
-	}
-	return a
-}
-
 // TestSimulation: no proved or bounded offset skips records, an assumed one skips only if its assumption is false, none is wrongly exact,
 // and the duplicate range contains the true count. docs/measurements.md reports the long run.
 func TestSimulation(t *testing.T) {
 	t.Parallel()
+	const unknowable = proof.AssumeOlderRecordsNotNeeded | proof.AssumeDeletedOriginsConsumed
 	counts := map[string]int{}
 	for seed, s := range drawSimulations {
 		offsets, left := s.offsets(), int64(0)
@@ -339,16 +372,14 @@ func TestSimulation(t *testing.T) {
 				t.Fatal(err)
 			}
 			fault, skips := s.truth.fault(offset, a, s.target.bounds)
-			if skips && fault == "" && a.Assumptions&s.falsePremises() == 0 {
-				fault = fmt.Sprintf("%d skips although its assumptions hold: %+v", offset, a)
-			}
 			if fault != "" {
 				t.Errorf("seed %d: %s; %+v\n%s", seed, fault, s.history, s.truth.describe(l, l.last))
 			}
 			_, duplicates := s.truth.judge(offset, a.Offset)
-			names, _ := a.Assumptions.MarshalText()
-			for name, is := range map[string]bool{"offsets": true, "level " + string(a.Level): true, "verdict " + a.Verdict.String(): true,
-				"without duplicates": duplicates == 0, "assumed and skipping": skips, "assumed and skipping: " + string(names) + ", " + s.Payload: skips} {
+			for name, is := range map[string]bool{"offsets": true, "level " + string(a.Safe.Grade().Level): true, "verdict " + a.Verdict.String(): true,
+				"without duplicates": duplicates == 0, "assumed and skipping": skips,
+				"assumed and skipping, although the source has the origins": skips && a.Safe.Grade().Assumptions&unknowable == 0,
+				"lowered": a.Obstacle != nil, "lowered without need": a.Obstacle != nil && !s.truth.maySkip(offset, a.Obstacle.Proposed)} {
 				if is {
 					counts[name]++
 				}
@@ -358,12 +389,16 @@ func TestSimulation(t *testing.T) {
 	for _, name := range slices.Sorted(maps.Keys(counts)) {
 		t.Logf("%7d %s", counts[name], name)
 	}
-	if share := float64(counts["assumed and skipping"]) / float64(counts["offsets"]); share > 0.005 {
-		t.Errorf("%.2f %% of the offsets are assumed and skip", 100*share)
+	// The simulation lets other producers write before replication began, and where the source has deleted its records. Nothing shows
+	// those, so they are counted apart.
+	for name, limit := range map[string]float64{"assumed and skipping, although the source has the origins": 0.005, "lowered without need": 0.01} {
+		if share := float64(counts[name]) / float64(counts["offsets"]); share > limit {
+			t.Errorf("%.2f %% of the offsets are %s", 100*share, name)
+		}
 	}
 }
 
-// TestSabotage gives the verifier randomly shifted windows, to simulate an arbitrarily wrong search.
+// TestSabotage gives the checker randomly shifted windows, to simulate an arbitrarily wrong search.
 func TestSabotage(t *testing.T) {
 	t.Parallel()
 	levels := map[proof.Level]int{}
@@ -385,14 +420,19 @@ func TestSabotage(t *testing.T) {
 		}
 		for _, offset := range offsets {
 			var c candidate
-			c.comparison, c.span = shifted(offsetPair{offset, s.truth.all.of(offset, s.target.bounds.End)})
+			c.comparison, c.span = shifted(offsetPair{offset, s.truth.inOrder.of(offset, s.target.bounds.End)})
 			c.tail, _ = shifted(l.whole().to)
 			r := (&search{Locator: l, committed: offset}).verify(c)
-			fault, skips := s.truth.fault(offset, l.newAnswer(r), s.target.bounds)
-			if fault != "" || skips && r.Assumptions&s.falsePremises() == 0 {
-				t.Errorf("seed %d: sabotaged %d: %s %+v; %+v\n%s", seed, offset, fault, r.Grade, s.history, s.truth.describe(l, c.span))
+			l.addEvidence(c.comparison.Windows())
+			l.addEvidence(c.tail.Windows())
+			p := &Proposal{Translation: l.newAnswer(r), commit: offset, confidence: r.Confidence}
+			if err := l.Certify(p); err != nil {
+				t.Fatal(err)
 			}
-			levels[r.Level]++
+			if fault, _ := s.truth.fault(offset, p.Translation, s.target.bounds); fault != "" {
+				t.Errorf("seed %d: sabotaged %d: %s; %+v\n%s", seed, offset, fault, s.history, s.truth.describe(l, c.span))
+			}
+			levels[p.Safe.Grade().Level]++
 		}
 	}
 	if t.Log(levels); levels[proof.Proved] < int(*simulations) {
@@ -403,10 +443,10 @@ func TestSabotage(t *testing.T) {
 // TestKnownFalseExact pins a limit listed in docs/proof.md, and fails when it is fixed. Without timestamps, a truncated tail that equals
 // earlier records is mistaken for them, which hides a later pass.
 func TestKnownFalseExact(t *testing.T) {
-	s := simulate(3006113, 30_000)
+	s := simulate(3006113, 30_000, writers{})
 	left := s.Budget
 	a, err := s.locator(s.offsets(), &left).Translate(230)
-	if skipped, duplicates := s.truth.judge(230, a.Offset); err != nil || a.Verdict != Exact || skipped != 0 || duplicates != 61 {
+	if skipped, duplicates := s.truth.judge(230, a.Offset); err != nil || a.Verdict != Exact || len(skipped) != 0 || duplicates != 61 {
 		t.Errorf("%+v, %v: %d skipped, %d duplicates", a, err, skipped, duplicates)
 	}
 }

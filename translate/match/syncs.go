@@ -53,6 +53,9 @@ func (l *Locator) useSyncs(syncs []syncstore.Sync) {
 		}
 		l.partition.Syncs[i] = x
 	}
+	if l.survey != nil {
+		l.survey.ReplaceSyncs(l.syncPairs())
+	}
 }
 
 // fieldsKeptByTransforms are the sets of fields that a transform may leave unchanged, the most distinctive first.
@@ -66,6 +69,10 @@ func (l *Locator) chooseFields() (RecordFields, error) {
 		at = offsetPair{l.syncs[n-1].Upstream, l.syncs[n-1].Downstream}
 	}
 	targets, err := loadTarget(l.target, at.target, at.target+sampleWidth)
+	if err == nil && len(targets.records) == 0 { // compaction has removed them, but it never removes the newest records
+		at = offsetPair{source: -1, target: max(log.Start, log.End-sampleWidth)}
+		targets, err = loadTarget(l.target, at.target, log.End)
+	}
 	if err != nil || len(targets.records) == 0 {
 		return defaultFields, err
 	}
@@ -77,8 +84,11 @@ func (l *Locator) chooseFields() (RecordFields, error) {
 		return kept, nil
 	}
 	sources, err := loadSource(l.source, at.source, at.source+sampleWidth)
-	if err != nil || len(sources.records) == 0 || sources.records[0].Offset != at.source || targets.records[0].Offset != at.target || kept.of(sources.records[0]) == kept.of(targets.records[0]) {
+	if err != nil || len(sources.records) == 0 || sources.records[0].Offset != at.source || targets.records[0].Offset != at.target {
 		return kept, err
+	}
+	if kept.of(sources.records[0]) == kept.of(targets.records[0]) {
+		return withHeadersIfKept(kept, sources.records, targets.records), nil
 	}
 	// In a recreated topic a single record can match in one field by chance, so require several distinct records.
 	const run = 3
@@ -101,4 +111,16 @@ func (l *Locator) chooseFields() (RecordFields, error) {
 		}
 	}
 	return kept, nil
+}
+
+// withHeadersIfKept adds the headers to the compared fields, unless a transform or an interceptor has changed those of some record.
+// Otherwise records that differ only in their headers would count as equal.
+func withHeadersIfKept(kept RecordFields, sources, targets []Record) RecordFields {
+	without, with := kept.equalRecords(sources), (kept | FieldHeaders).equalRecords(sources)
+	for _, r := range targets {
+		if without[kept.id(r)].n > 0 && with[(kept|FieldHeaders).id(r)].n == 0 {
+			return kept
+		}
+	}
+	return kept | FieldHeaders
 }

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // Producers often move first, and write to the target while the consumers drain the source. However many records they have written after
@@ -35,6 +36,7 @@ func TestTargetOnlyRecordsAreNotSkipped(t *testing.T) {
 			o     Options
 		}{
 			"offset syncs":    {syncs, Options{HasOtherProducers: true}},
+			"a prefixed name": {syncs, Options{}},
 			"one offset sync": {syncs[:1], Options{HasOtherProducers: true}},
 			"few reads":       {syncs, Options{HasOtherProducers: true, LimitReadsOnceFound: true}},
 			"small budget":    {syncs, Options{HasOtherProducers: true, FitsBudget: func(_, _ int64) bool { return false }}},
@@ -46,15 +48,16 @@ func TestTargetOnlyRecordsAreNotSkipped(t *testing.T) {
 					to := logFrom(shift, slices.Concat(uniqueRecords(0, consumed), uniqueRecords(10_000, 10_000+targetOnly), source.replicas)...)
 					a, err := NewLocator(from, to, c.syncs, c.o).Translate(consumed)
 					const want = consumed + shift
-					if source.start > 0 && c.syncs == nil { // a limit in docs/proof.md: they look like replicas of the deleted records
-						if err != nil || a.Offset != want+targetOnly {
-							t.Errorf("got %d, %v; the documented limit gives %d", a.Offset, err, want+targetOnly)
+					if source.start > 0 && c.syncs == nil { // they look like replicas of the deleted records, and the plan must say so
+						grade := a.Safe.Grade()
+						if err != nil || a.Offset != want+targetOnly || grade.Level != proof.Assumed || !grade.AssumedRange.Contains(want) {
+							t.Errorf("got %d (%+v), %v; want %d as assumed", a.Offset, grade, err, want+targetOnly)
 						}
 						return
 					}
 					mayBeLower := source.start > 0 // no record is left to compare
 					if err != nil || a.Offset > want || a.Offset < want && (!mayBeLower || a.Offset+a.MaxDuplicates < want) {
-						t.Errorf("got %d (%s, %s, up to %d duplicates), %v; want %d", a.Offset, a.Level, a.Reason, a.MaxDuplicates, err, want)
+						t.Errorf("got %d (%s, %s, up to %d duplicates), %v; want %d", a.Offset, a.Safe.Grade().Level, a.Reason, a.MaxDuplicates, err, want)
 					}
 				})
 			}

@@ -4,12 +4,13 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/translate/account"
 	"github.com/mm2doctor/mm2doctor/translate/align"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // Verdict says how precisely a committed offset was translated: exactly, only as a lower bound, or not at all. How certain it is that the
-// offset skips no record is a separate question, answered by proof.Grade.
+// offset skips no record is a separate question, answered by package proof.
 type Verdict uint8
 
 const (
@@ -42,8 +43,10 @@ func (v Verdict) String() string { return verdictWords[v] }
 type Translation struct {
 	Offset  int64
 	Verdict Verdict
-	// Grade rates the evidence that Offset skips no record. It is zero if Verdict is Unverified.
-	proof.Grade
+	// Safe is Offset as the checker has accepted it, with its evidence level. It is unverified until Certify has run.
+	Safe proof.Offset
+	// Obstacle is set if the checker refused the offset that the search had found. Offset is then the highest safe one below.
+	Obstacle *account.Obstacle
 	// AreSyncsRefuted is set if records contradict the partition's offset syncs, so that the syncs alone must not be trusted.
 	AreSyncsRefuted bool
 	Misplaced       OtherPartitionSearchResult
@@ -58,7 +61,7 @@ type Translation struct {
 	DeletedOnTarget int64
 	// MaxDuplicates is the maximum number of duplicates, among the records replicated so far, for a consumer starting at Offset.
 	MaxDuplicates int64
-	// TargetOnly counts records below Offset that were found to come from other producers.
+	// TargetOnly counts the records below Offset that were seen to be on the target only, and are passed on an assumption.
 	TargetOnly int64
 	// Missing counts unconsumed records that the target lacks although it has later ones. In a range that the source has deleted, it counts
 	// one record per offset.
@@ -74,9 +77,6 @@ type Translation struct {
 
 func (l *Locator) forwardTranslation(committed int64, r align.Result, c *align.Comparison) Translation {
 	a := l.newAnswer(r)
-	if l.options.Replication.PreservedFields != 0 {
-		a.TargetOnly = r.TargetOnly
-	}
 	if a.Missing = int64(len(c.MissingOnTarget(committed))); !r.FoundFirstUnconsumed && r.Offset <= l.partition.Target.Start && (!l.hasSeenMatch || len(l.syncs) == 0) {
 		return unverified(l.target.Bounds(), "no record near the committed offset could be identified on the target")
 	}
@@ -95,7 +95,7 @@ func (l *Locator) forwardTranslation(committed int64, r align.Result, c *align.C
 func (l *Locator) reverseTranslation(r align.Result) Translation {
 	a := l.newAnswer(r)
 	switch a.Missing = r.TargetOnly; {
-	case r.Level == proof.Bounded:
+	case r.IsLowerBound():
 		return unverified(l.source.Bounds(), "the records at the committed offset could not be matched")
 	case r.Unreplicated > 0:
 		a.Verdict, a.Unreplicated, a.Missing = NotReplicated, r.Unreplicated, 0
@@ -105,7 +105,7 @@ func (l *Locator) reverseTranslation(r align.Result) Translation {
 }
 
 func (l *Locator) newAnswer(r align.Result) Translation {
-	a := Translation{Offset: r.Offset, Low: r.Offset, High: r.High, Grade: r.Grade, MaxDuplicates: r.MaxDuplicates, AreSyncsRefuted: l.isRefuted}
+	a := Translation{Offset: r.Offset, Low: r.Offset, High: r.High, MaxDuplicates: r.MaxDuplicates, AreSyncsRefuted: l.isRefuted}
 	switch {
 	case r.IsExact():
 		a.Verdict, a.Reason = Exact, "the first unconsumed record, or the end of the log"
@@ -113,7 +113,7 @@ func (l *Locator) newAnswer(r align.Result) Translation {
 		a.Verdict, a.Reason = Ambiguous, "records that look consumed follow the first unconsumed one: a range was replicated again"
 	case r.FoundFirstUnconsumed:
 		a.Verdict, a.Reason = ExactMayRepeat, "the first unconsumed record; consumed ones may have been replicated again after it"
-	case r.Level == proof.Bounded:
+	case r.IsLowerBound():
 		a.Verdict, a.Reason = Ambiguous, "the records do not show where the unconsumed ones begin; this is a lower bound"
 	default:
 		a.Verdict, a.Reason = Ambiguous, "after the last record known to be consumed; those that follow are indistinguishable, or deleted on the source"
@@ -123,7 +123,7 @@ func (l *Locator) newAnswer(r align.Result) Translation {
 
 // inEmptyLog translates an offset into a partition without records. The only valid offset there, the log start, skips nothing.
 func (l *Locator) inEmptyLog(committed int64, from, to Bounds) Translation {
-	a := Translation{Offset: to.Start, Low: to.Start, High: to.Start, Verdict: Exact, Grade: proof.Grade{Level: proof.Bounded}, Reason: "the target partition contains no records"}
+	a := Translation{Offset: to.Start, Low: to.Start, High: to.Start, Verdict: Exact, Safe: proof.LogStart(to.stableRange()), Reason: "the target partition contains no records"}
 	switch keepsOffsets := l.options.Replication.PreservesOffsets; {
 	case keepsOffsets && committed > a.Offset:
 		a.Verdict, a.Unreplicated = NotReplicated, committed-a.Offset
@@ -141,7 +141,7 @@ func (l *Locator) inEmptyLog(committed int64, from, to Bounds) Translation {
 }
 
 func unverified(log Bounds, why string) Translation {
-	return Translation{Offset: log.Start, Low: log.Start, High: log.End, MaxDuplicates: log.End - log.Start, Reason: why}
+	return Translation{Offset: log.Start, Safe: proof.Unchecked(log.Start), Low: log.Start, High: log.End, MaxDuplicates: log.End - log.Start, Reason: why}
 }
 
 func notReplicatedYet(records int64) string {

@@ -8,23 +8,68 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
-// truth checks translated offsets against the source offsets that a simulation recorded while replicating. It ignores keys, values,
-// timestamps and offset syncs, so it cannot share a mistake with the code under test.
+// truth checks translated offsets against the source offsets that a simulation recorded while replicating. It ignores offset
+// syncs and how the code under test compares records, so it cannot share a mistake with that.
 type truth struct {
 	copies []trueCopy // the committed target records that were replicated, ascending
-	end    int64
-	// all gives, for a source offset, the last target offset from which all records at or above it follow in order. needed does the same
-	// without the records compacted away on the source, which a consumer would not receive there either.
-	all, needed starts
+	// targetOnly has the offsets of the committed records that the source never had, or has lost. lookalikes are those among them
+	// that equal a source record: nothing can tell them from replicas, so they may be passed, but need not be.
+	targetOnly, lookalikes []int64
+	end                    int64
+	inOrder                starts // for a source offset, the last target offset from which all records at or above it follow in order
+	lastCopy               map[int64]int64
 }
 
-type trueCopy struct{ offset, origin int64 }
+type trueCopy struct {
+	offset, origin int64
+	content        content
+}
+
+// content is what a consumer can tell records apart by.
+type content struct {
+	key, value uint64
+	time       int64
+}
+
+func contentOf(r Record) content {
+	if r.HasFlags(LogAppendTime) {
+		r.Time = 0
+	}
+	return content{r.Key, r.Value, r.Time}
+}
 
 type starts struct{ origins, offsets []int64 }
 
-func newTruth(copies []trueCopy, end int64, isCompactedAway func(origin int64) bool) *truth {
-	kept := slices.DeleteFunc(slices.Clone(copies), func(c trueCopy) bool { return isCompactedAway(c.origin) })
-	return &truth{copies: copies, end: end, all: startsOf(copies, end), needed: startsOf(kept, end)}
+// newTruth takes the target's records with the source offset of each, or -1. sourceHasEqual tells which target-only records are lookalikes.
+func newTruth(target []Record, end int64, originOf func(index int) int64, sourceHasEqual func(Record) bool) *truth {
+	t := &truth{end: end, lastCopy: map[int64]int64{}}
+	for i, r := range target {
+		switch origin := originOf(i); {
+		case !committed(r) || r.Offset >= end:
+		case origin >= 0:
+			t.copies, t.lastCopy[origin] = append(t.copies, trueCopy{r.Offset, origin, contentOf(r)}), r.Offset
+		case sourceHasEqual(r):
+			t.lookalikes = append(t.lookalikes, r.Offset)
+		default:
+			t.targetOnly = append(t.targetOnly, r.Offset)
+		}
+	}
+	t.inOrder = startsOf(t.copies, end)
+	return t
+}
+
+// hasEqualContent returns a test for records with the key and value of one of these.
+func hasEqualContent(records []Record) func(Record) bool {
+	var known map[[2]uint64]bool
+	return func(r Record) bool {
+		if known == nil {
+			known = map[[2]uint64]bool{}
+			for _, x := range records {
+				known[[2]uint64{x.Key, x.Value}] = true
+			}
+		}
+		return known[[2]uint64{r.Key, r.Value}]
+	}
 }
 
 func startsOf(copies []trueCopy, end int64) (s starts) {
@@ -51,41 +96,68 @@ func (s starts) of(committed, end int64) int64 {
 	return end
 }
 
-// judge counts the skipped records and duplicates of a consumer that starts at a target offset. A duplicate was either consumed already or
-// is received again later in order.
-func (t *truth) judge(committed, offset int64) (skipped, duplicates int64) {
-	exact, latest := t.all.of(committed, t.end), t.needed.of(committed, t.end)
-	from := sort.Search(len(t.copies), func(i int) bool { return t.copies[i].offset >= min(offset, latest) })
-	for _, c := range t.copies[from:] {
+// judge returns the offsets of the records that a consumer skips if it starts at a target offset, and counts its duplicates. A
+// duplicate was either consumed already or is received again later in order. It may stand in for a skipped record that equals it.
+func (t *truth) judge(committed, offset int64) (skipped []int64, duplicates int64) {
+	below, _ := slices.BinarySearch(t.targetOnly, offset)
+	skipped = slices.Clone(t.targetOnly[:below])
+	inOrder := t.inOrder.of(committed, t.end)
+	var passed []trueCopy
+	for _, c := range t.copies {
 		switch {
-		case c.offset < offset && c.origin >= committed:
-			skipped++
-		case c.offset >= offset && (c.offset < exact || c.origin < committed):
+		case c.offset < offset && c.origin >= committed && t.lastCopy[c.origin] == c.offset:
+			passed = append(passed, c)
+		case c.offset >= offset && (c.offset < inOrder || c.origin < committed):
 			duplicates++
+		}
+	}
+	spare := map[content]int{}
+	for _, c := range t.copies {
+		if len(passed) > 0 && c.offset >= offset && (c.origin < committed || t.lastCopy[c.origin] != c.offset) {
+			spare[c.content]++
+		}
+	}
+	for _, c := range passed {
+		if spare[c.content]--; spare[c.content] < 0 {
+			skipped = append(skipped, c.offset)
 		}
 	}
 	return skipped, duplicates
 }
 
-// fault describes what is wrong with an answer, or is empty. The caller decides about assumed offsets that skip records.
+// fault describes what is wrong with an answer, or is empty. An assumed offset may skip records only in the range that it names.
 func (t *truth) fault(committed int64, a Translation, log Bounds) (fault string, skips bool) {
 	skipped, duplicates := t.judge(committed, a.Offset)
-	exact := max(t.all.of(committed, t.end), log.Start)
+	exact := slices.Min(slices.Concat([]int64{t.inOrder.of(committed, t.end)}, t.targetOnly, t.lookalikes))
+	exact = max(exact, log.Start)
+	grade := a.Safe.Grade()
+	isUnnamed := func(offset int64) bool { return !grade.AssumedRange.Contains(offset) }
 	switch {
-	case a.Offset != a.Low || a.High < a.Low || a.Offset < log.Start || a.High > log.End:
+	case a.Offset != a.Safe.Value() || a.Offset != a.Low || a.High < a.Low || a.Offset < log.Start || a.High > log.End:
 		fault = "is out of order"
-	case skipped > 0 && a.Level != proof.Assumed:
+	case len(skipped) > 0 && grade.Level != proof.Assumed:
 		fault = "skips"
+	case slices.ContainsFunc(skipped, isUnnamed) && grade.Assumptions&(proof.AssumeSyncsCurrent|proof.AssumeSourceNotTruncated) == 0:
+		fault = "skips outside the assumed range"
 	case a.Verdict == Exact && duplicates > 0:
 		fault = "is falsely exact"
-	case duplicates > a.MaxDuplicates:
+	case duplicates > a.MaxDuplicates, a.Obstacle != nil && duplicates < a.Obstacle.Duplicates.Min && len(t.lookalikes) == 0:
 		fault = "has a wrong range of duplicates"
-	case skipped == 0 && a.High < exact && t.holdsCopy(a.High, exact):
+	case len(skipped) == 0 && a.High < exact && t.holdsCopy(a.High, exact):
 		fault = "has too low an upper bound"
+	case a.Obstacle != nil && a.Obstacle.Skipped.Min > 0 && !t.maySkip(committed, a.Obstacle.Proposed):
+		fault = "is lowered for records that it would not skip"
 	default:
-		return "", skipped > 0
+		return "", len(skipped) > 0
 	}
-	return fmt.Sprintf("%d %s (exact %d, skipped %d, duplicates %d): %+v", committed, fault, exact, skipped, duplicates, a), skipped > 0
+	return fmt.Sprintf("%d %s (exact %d, skipped %d from %v, duplicates %d): %+v %+v", committed, fault, exact, len(skipped),
+		skipped[:min(1, len(skipped))], duplicates, a, a.Obstacle), len(skipped) > 0
+}
+
+// maySkip is true also if only lookalikes are skipped.
+func (t *truth) maySkip(committed, offset int64) bool {
+	skipped, _ := t.judge(committed, offset)
+	return len(skipped) > 0 || len(t.lookalikes) > 0 && t.lookalikes[0] < offset
 }
 
 // describe formats a failing case: the logs, the windows, and each pass as source@target offsets of its first and last record.

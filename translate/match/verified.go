@@ -21,11 +21,12 @@ type VerifiedRanges struct {
 	align.Ranges
 	fields RecordFields // the fields that the ranges' records were compared in
 	pause  int          // searches until the next extension
+	proofs earlierProofs
 }
 
-// TranslateIfVerified translates an offset that lies in a verified range or just above one. It never searches, so the Locator needs only
-// the newest offset syncs. It returns nil if the offset needs Translate.
-func (l *Locator) TranslateIfVerified(committed int64) (*Translation, error) {
+// ProposeIfVerified proposes the translation of an offset that lies in a verified range or just above one. It never searches, so the
+// Locator needs only the newest offset syncs. It returns nil if the offset needs Propose.
+func (l *Locator) ProposeIfVerified(committed int64) (*Proposal, error) {
 	v := l.options.Verified
 	if v == nil || committed > l.partition.Source.End {
 		return nil, nil
@@ -40,11 +41,12 @@ func (l *Locator) TranslateIfVerified(committed int64) (*Translation, error) {
 		}
 	}
 	l.last = rangePair{}
-	a := l.newAnswer(r)
+	l.useFields(v.fields)
+	p := &Proposal{Translation: l.newAnswer(r), commit: committed, confidence: r.Confidence}
 	if r.Unreplicated > 0 {
-		a.Verdict, a.Unreplicated, a.Reason = NotReplicated, r.Unreplicated, notReplicatedYet(r.Unreplicated)
+		p.Verdict, p.Unreplicated, p.Reason = NotReplicated, r.Unreplicated, notReplicatedYet(r.Unreplicated)
 	}
-	return &a, nil
+	return p, nil
 }
 
 // gapAt returns the unverified offsets around a committed offset, if it is near enough to the range below to extend that.
@@ -57,10 +59,10 @@ func (l *Locator) gapAt(committed int64) (from, to proof.OffsetPair, isNear bool
 	return from, to, hasRange && committed-from.Source < lookAhead && from.Source >= p.Source.Start && from.Target >= p.Target.Start
 }
 
-// translateByRanges is TranslateIfVerified, but also serves a group that advances slowly, far from the log end. For that it proves a higher
+// proposeByRanges is ProposeIfVerified, but also serves a group that advances slowly, far from the log end. For that it proves a higher
 // offset, and verifies the range up to it.
-func (l *Locator) translateByRanges(committed int64) (*Translation, error) {
-	if a, err := l.TranslateIfVerified(committed); a != nil || err != nil {
+func (l *Locator) proposeByRanges(committed int64) (*Proposal, error) {
+	if a, err := l.ProposeIfVerified(committed); a != nil || err != nil {
 		return a, err
 	}
 	from, to, isNear := l.gapAt(committed)
@@ -70,7 +72,7 @@ func (l *Locator) translateByRanges(committed int64) (*Translation, error) {
 	if _, err := l.search(min(from.Source+lookAhead, l.partition.Source.End)); err != nil {
 		return nil, err
 	}
-	return l.TranslateIfVerified(committed)
+	return l.ProposeIfVerified(committed)
 }
 
 // extendVerifiedRange extends the range below a committed offset, if that reads less than a search.
@@ -85,10 +87,15 @@ func (l *Locator) extendVerifiedRange(committed int64) error {
 		return err
 	}
 	target, err := v.fields.window(l.target, from.Target, to.Target)
-	if err == nil && !v.Extend(&l.partition, source, target) {
+	if err != nil {
+		return err
+	}
+	l.useFields(v.fields)
+	l.addEvidence(source, target)
+	if !v.Extend(&l.partition, source, target) {
 		v.pause = searchesAfterFailure
 	}
-	return err
+	return nil
 }
 
 // keepVerified begins a verified range at the result of a search.

@@ -20,8 +20,7 @@ func (s *simulation) upTo(sourceEnd, targetEnd int64) *simulation {
 	then := *s
 	then.source, then.target = prefix(s.source, sourceEnd), prefix(s.target, targetEnd)
 	then.syncs = s.syncs[:sort.Search(len(s.syncs), func(i int) bool { return s.syncs[i].Downstream >= targetEnd })]
-	copies := s.truth.copies[:sort.Search(len(s.truth.copies), func(i int) bool { return s.truth.copies[i].offset >= targetEnd })]
-	then.truth = newTruth(copies, targetEnd, then.source.isCompactedAway)
+	then.findTruth()
 	return &then
 }
 
@@ -83,19 +82,20 @@ func TestVerifiedRangesInSimulation(t *testing.T) {
 			l := now.locator(offsets, &left)
 			l.options.Verified = verified
 			for _, offset := range offsets {
-				a, err := l.translateByRanges(offset)
-				if err != nil {
+				a, err := l.proposeByRanges(offset)
+				isFromRanges := a != nil
+				if err == nil && !isFromRanges {
+					a, err = l.search(offset)
+				}
+				if err != nil || l.Certify(a) != nil {
 					t.Fatal(err)
 				}
-				if a == nil {
+				if !isFromRanges {
 					searched++
-					if _, err := l.search(offset); err != nil {
-						t.Fatal(err)
-					}
 					continue
 				}
 				fromRanges++
-				if fault, skips := now.truth.fault(offset, *a, now.target.bounds); skips || fault != "" && !now.hasRestartWithoutSync() {
+				if fault, skips := now.truth.fault(offset, a.Translation, now.target.bounds); fault != "" && (skips || !now.hasRestartWithoutSync()) {
 					t.Fatalf("seed %d: %s; %+v\n%s", seed, fault, s.history, now.truth.describe(l, l.last))
 				}
 			}
@@ -122,7 +122,7 @@ func translateCounting(t *testing.T, s *simulation, v *VerifiedRanges, sourceEnd
 	now, left := s.upTo(sourceEnd, sourceEnd-50), int64(math.MaxInt64)
 	l := now.locator([]int64{committed}, &left)
 	l.options.Verified = v
-	if a, err := l.Translate(committed); err != nil || a.Offset != committed-50 || a.Verdict != Exact || a.Level != proof.Proved {
+	if a, err := l.Translate(committed); err != nil || a.Offset != committed-50 || a.Verdict != Exact || a.Safe.Grade().Level != proof.Proved {
 		t.Fatalf("%d: %+v, %v", committed, a, err)
 	}
 	return now.source.records + now.target.records
@@ -222,7 +222,7 @@ func TestRestartSyncOlderThanTheRange(t *testing.T) {
 	target.bounds.LastStable = 350
 	got, want := translateWith(t, source, target, syncs, o, v, 280), translateWith(t, source, target, syncs, o, nil, 280)
 	if got.Offset != 330 || want.Offset != 330 {
-		t.Errorf("range: %d %v %s, %d duplicates; search: %d %v", got.Offset, got.Verdict, got.Level, got.MaxDuplicates, want.Offset, want.Verdict)
+		t.Errorf("range: %d %v %s, %d duplicates; search: %d %v", got.Offset, got.Verdict, got.Safe.Grade().Level, got.MaxDuplicates, want.Offset, want.Verdict)
 	}
 }
 
@@ -254,6 +254,6 @@ func TestOldSyncsDoNotCoverAnotherReplicator(t *testing.T) {
 	target = logOfOrigins([2]int64{0, 300}, [2]int64{0, 300})
 	got, want := translateWith(t, source, target, syncs, o, v, 280), translateWith(t, source, target, syncs, o, nil, 280)
 	if got.Offset != 580 || got.Verdict != want.Verdict {
-		t.Errorf("range: %d %v %s; search: %d %v", got.Offset, got.Verdict, got.Level, want.Offset, want.Verdict)
+		t.Errorf("range: %d %v %s; search: %d %v", got.Offset, got.Verdict, got.Safe.Grade().Level, want.Offset, want.Verdict)
 	}
 }

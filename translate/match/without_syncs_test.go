@@ -102,7 +102,7 @@ func TestWiderWindowFails(t *testing.T) {
 	src, dst := copyInOrder(5000, [2]int{100, 5000})
 	o := Options{Replication: ReplicationTraits{PreservedFields: defaultFields}}
 	a, err := NewLocator(src, narrowLog{dst, ErrOverBudget}, nil, o).Translate(3000)
-	if a.Offset != 2900 || a.Verdict != ExactMayRepeat || a.Level != proof.Assumed || err != nil {
+	if a.Offset != 2900 || a.Verdict != ExactMayRepeat || a.Safe.Grade().Level != proof.Assumed || err != nil {
 		t.Errorf("over the budget: %+v, %v", a, err)
 	}
 	if _, err := NewLocator(src, narrowLog{dst, io.EOF}, nil, o).Translate(3000); !errors.Is(err, io.EOF) {
@@ -129,7 +129,7 @@ func TestReadCommittedWasSetLater(t *testing.T) {
 		src.rs[i].Flags = Aborted
 	}
 	a, err := NewLocator(src, dst, nil, Options{Isolation: align.ReadCommitted}).Translate(120)
-	if a.Offset != 120 || a.Verdict != ExactMayRepeat || a.Assumptions != proof.AssumeReplicatedOnce || err != nil {
+	if a.Offset != 120 || a.Verdict != ExactMayRepeat || a.Safe.Grade().Assumptions != proof.AssumeReplicatedOnce || err != nil {
 		t.Errorf("%+v, %v", a, err)
 	}
 }

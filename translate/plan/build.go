@@ -12,6 +12,7 @@ import (
 func Build(draft *Draft, answers []TranslationResult, tool finding.ToolInfo) *Plan {
 	p := &Plan{SchemaVersion: SchemaVersion, Tool: tool, Command: "translate", CreatedAt: formatTime(draft.snap.TakenAt), Flow: draft.flow.Name(), Direction: "forward",
 		From: clusterInfo(draft.from, draft.sel.SourceLost), To: clusterInfo(draft.to, false), Options: draft.sel.Options, Scope: draft.scope, TopicPairs: draft.topicPairs, Groups: make([]Group, 0, len(draft.groups))}
+	p.IsCertified = true
 	draft.positions = nil // frees memory for a large plan
 	if draft.sel.Reverse {
 		p.Direction = "reverse"
@@ -44,6 +45,7 @@ func Build(draft *Draft, answers []TranslationResult, tool finding.ToolInfo) *Pl
 		draft.allOrNothing()
 	}
 	draft.reportLosses(answers)
+	draft.reportObstacles()
 	draft.reportTruncated()
 	draft.reportRewoundConsumers()
 	draft.reportUnprovedMaps()

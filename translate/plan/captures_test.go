@@ -58,7 +58,7 @@ func TestPlansOfCapturedRuns(t *testing.T) {
 					if e, ok := exact[groupPartition{p.Group, p.From.Topic, p.From.Partition}]; ok && answered {
 						a.RecordMatch = &match.Translation{Offset: e.Exact, Low: e.Exact, High: e.Exact, Verdict: match.Exact}
 					}
-					as = append(as, a)
+					as = append(as, certify(a))
 				}
 				p := plan.Build(w, as, finding.ToolInfo{Name: "mm2doctor"})
 				p.SetDigest()

@@ -25,7 +25,7 @@ func wantCaveat(t *testing.T, p *plan.Plan, kind plan.CaveatKind, want string) s
 }
 
 func TestExcludedGroupSurvivesSourceLoss(t *testing.T) {
-	s := snapshotWith(group(0, "connect-s3-sink", offsets(at("orders", 1, 450))))
+	s := inEpoch4(group(0, "connect-s3-sink", offsets(at("orders", 1, 450))))
 	live := build(t, s, plan.Selection{}, nil)
 	wantCaveat(t, live, plan.CaveatExcludedGroups, `[{"group":"connect-s3-sink"}]`)
 	wantCaveat(t, live, plan.CaveatUncommittedPartitions, `[{"group":"billing","topic":"orders","partitions":[0]}]`)
@@ -36,7 +36,7 @@ func TestExcludedGroupSurvivesSourceLoss(t *testing.T) {
 	wantCaveat(t, p, plan.CaveatExcludedGroups, `[{"group":"connect-s3-sink"}]`)
 	wantCaveat(t, p, plan.CaveatUnknownGroups, `[{"group":"nameless"}]`)
 
-	p = planFromState(t, snapshotWith(), state, plan.Options{AllGroups: true})
+	p = planFromState(t, inEpoch4(), state, plan.Options{AllGroups: true})
 	if r := rowOf(t, p, "connect-s3-sink", 1); r.SourceCommit.Offset != 450 || *r.TargetOffset != 400 || r.Grade != bounded {
 		t.Errorf("%+v", r)
 	}

@@ -224,6 +224,9 @@ func (p *planner) lookupFor(g *groupDraft, w *rowDraft) TranslationRequest {
 			x.LeaderEpoch = &r.SourceCommit.LeaderEpoch
 		}
 	}
+	if p.sel.Reverse && p.wasCommittedByConsumers(g, r) {
+		x.ConsumedOnTarget = r.CurrentCommit.Offset
+	}
 	add := func(at int64) {
 		if at >= 0 && !slices.Contains(x.CompareOffsets, at) {
 			x.CompareOffsets = append(x.CompareOffsets, at)

@@ -105,14 +105,15 @@ type rowDraft struct {
 
 type planner struct {
 	*Draft
-	reverseFlow  *flow.Flow // the flow in the opposite direction; nil if none
-	isGroupNamed func(string) bool
-	isTopicNamed func(string) bool
-	routes       map[string]route
-	mappings     map[mappingKey]*partitionMapping
-	exclusions   map[string][]string
-	dropped      map[string][]string // groups by source topic, for topics that are not replicated
-	inboundFlows []*flow.Flow        // flows from third clusters into the source
+	reverseFlow       *flow.Flow // the flow in the opposite direction; nil if none
+	isGroupNamed      func(string) bool
+	isTopicNamed      func(string) bool
+	ignoresTargetOnly func(targetTopic string) bool
+	routes            map[string]route
+	mappings          map[mappingKey]*partitionMapping
+	exclusions        map[string][]string
+	dropped           map[string][]string // groups by source topic, for topics that are not replicated
+	inboundFlows      []*flow.Flow        // flows from third clusters into the source
 
 	unpaired, unsearched, ahead []string // source topics without a target topic; unreadable target topics; target topics ahead of their source
 
@@ -246,6 +247,9 @@ func (p *planner) resolveSelection(s *snapshot.Snapshot) error {
 	}
 	if p.isTopicNamed, err = flow.CompileNameMatcher(p.sel.Topics); err != nil {
 		return fmt.Errorf("--topic: %w", err)
+	}
+	if p.ignoresTargetOnly, err = flow.CompileNameMatcher(p.sel.Options.IgnoreTargetOnly); err != nil {
+		return fmt.Errorf("--ignore-target-only: %w", err)
 	}
 	return nil
 }

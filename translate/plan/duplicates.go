@@ -12,9 +12,9 @@ func storedDuplicates(s *StoredTranslation, targetEnd int64) int64 {
 }
 
 // possibleRepeats returns how many duplicates to add to the estimate from offset syncs, in case records were replicated twice.
-func (d *Draft) possibleRepeats(r *Row, t *TranslationResult) int64 {
+func (d *Draft) possibleRepeats(r *Row, t *TranslationResult, c *choice) int64 {
 	switch b := t.SyncBounds; {
-	case b == nil || r.Basis == ByState && r.Verdict != VerdictLowerBound && !b.IsReplicatedAgain:
+	case b == nil || c.basis == ByState && c.verdict != VerdictLowerBound && !b.IsReplicatedAgain:
 		return 0
 	case t.mayRepeatAboveRange():
 		return r.TargetLogEnd

@@ -7,19 +7,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
-var (
-	bounded    = proof.Grade{Level: proof.Bounded}
-	unverified = proof.Grade{Level: proof.Unverified}
-)
-
-// asLowerBound turns Proved into Bounded, for when the translation of an earlier commit serves as a lower bound for a later commit.
-func asLowerBound(g proof.Grade) proof.Grade {
-	if g.Level == proof.Proved {
-		return bounded
-	}
-	return g.WithDefaultLevel()
-}
-
 type EvidenceCounts struct {
 	Proved     int `json:"proved"`
 	Bounded    int `json:"bounded"`
@@ -43,6 +30,14 @@ func (e *EvidenceCounts) Add(level proof.Level) {
 // FormatAssumptions formats assumptions as a clause that can follow "if" in a message.
 func FormatAssumptions(a proof.Assumptions) string { return strings.Join(a.Descriptions(), ", and ") }
 
+// FormatAssumedRange says, in brackets, which target offsets are passed on an assumption. It returns "" if the grade names none.
+func FormatAssumedRange(g proof.Grade) string {
+	if g.AssumedOffsets == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (%d of the offsets %d to %d)", g.AssumedOffsets, g.AssumedRange.Start, g.AssumedRange.End-1)
+}
+
 func (d *Draft) lacksRequiredProof(r *Row) bool {
 	return d.sel.Options.RequireProof && r.IsAssumedOrUnverified()
 }
@@ -51,7 +46,7 @@ func (d *Draft) notProvedRefusal(x *rowDraft) *Refusal {
 	r := x.row
 	because := "is not verified"
 	if r.Level == proof.Assumed {
-		because = "skips nothing only if " + FormatAssumptions(r.Assumptions)
+		because = "skips nothing only if " + FormatAssumptions(r.Assumptions) + FormatAssumedRange(r.Grade)
 	}
 	flags := "--fallback earliest"
 	if r.CurrentCommit != nil {
@@ -62,7 +57,7 @@ func (d *Draft) notProvedRefusal(x *rowDraft) *Refusal {
 	switch {
 	case x.override != nil:
 		next = "offsets from a file are never verified: omit --from-file or --require-proof"
-	case r.SampleSpacing > 0 && r.Basis == ByRecords:
+	case r.Basis == ByRecords && (r.SampleSpacing > 0 || r.Assumptions&(proof.AssumeOnlyReplicas|proof.AssumeSurplusIsRepeat) != 0):
 		next = "raise --read-budget until the whole partition is compared; or " + next
 	}
 	return &Refusal{Code: CodeWouldSkip, Slug: "not-proved", Fix: next, isSeparable: true,

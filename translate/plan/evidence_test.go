@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/fixtures/plans"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/account"
 	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
@@ -19,13 +20,34 @@ var (
 	sampled    = proof.Grade{Level: proof.Assumed, Assumptions: proof.AssumeInOrder, SampleSpacing: 64}
 )
 
+// withGrade returns a proved offset, weakened to a grade.
+func withGrade(offset int64, g proof.Grade) proof.Offset {
+	switch g.WithDefaultLevel().Level {
+	case proof.Unverified:
+		return proof.Unchecked(offset)
+	case proof.Bounded:
+		return plans.Proved(offset).AsLowerBound()
+	}
+	return plans.Proved(offset).Assuming(g.Assumptions).WithSampleSpacing(g.SampleSpacing)
+}
+
+// accountOf returns what these offset syncs say about a source and a target of 500 offsets.
+func accountOf(syncs ...proof.OffsetPair) *account.Account {
+	log := account.Log{Range: proof.Range{End: 500}}
+	return account.FromSyncs(account.Partitions{Source: log, Target: log, Syncs: syncs})
+}
+
 func exactAt(offset int64, g proof.Grade) *match.Translation {
-	return &match.Translation{Offset: offset, Low: offset, High: offset, Verdict: match.Exact, Grade: g}
+	return &match.Translation{Offset: offset, Low: offset, High: offset, Verdict: match.Exact, Safe: withGrade(offset, g)}
 }
 
 func TestLevelAndDuplicatesOfARow(t *testing.T) {
-	syncs := &plan.SyncBounds{Low: 350, High: 450}
-	repeated := &match.Translation{Offset: 400, Low: 400, High: 400, Verdict: match.ExactMayRepeat, Grade: proved, MaxDuplicates: 90}
+	syncs, balanced := &plan.SyncBounds{Low: 350, High: 450}, accountOf(proof.OffsetPair{Source: 349, Target: 349}, proof.OffsetPair{Source: 450, Target: 450})
+	unread := func(g proof.Grade, to int64) proof.Grade {
+		g.AssumedRange, g.AssumedOffsets = proof.Range{End: to}, to
+		return g.WithAssumptions(proof.AssumeOnlyReplicas)
+	}
+	repeated := &match.Translation{Offset: 400, Low: 400, High: 400, Verdict: match.ExactMayRepeat, Safe: plans.Proved(400), MaxDuplicates: 90}
 	earliest, strict := plan.Options{Fallback: "earliest", AllowRewind: true}, plan.Options{Fallback: "earliest", AllowRewind: true, RequireProof: true}
 	for name, c := range map[string]struct {
 		answer   plan.TranslationResult
@@ -34,17 +56,19 @@ func TestLevelAndDuplicatesOfARow(t *testing.T) {
 		grade    proof.Grade
 		to, most int64
 	}{
-		"records":          {answer: plan.TranslationResult{RecordMatch: exactAt(400, proved)}, grade: proved, to: 400},
-		"no grade":         {answer: plan.TranslationResult{RecordMatch: exactAt(400, proof.Grade{})}, grade: unverified, to: 400},
-		"a later repeat":   {answer: plan.TranslationResult{RecordMatch: repeated}, grade: proved, to: 400, most: 90},
-		"epoch unchecked":  {answer: plan.TranslationResult{RecordMatch: exactAt(400, proved), EpochUnchecked: true}, grade: proved.WithAssumptions(proof.AssumeSourceNotTruncated), to: 400},
-		"offset syncs":     {answer: plan.TranslationResult{SyncBounds: syncs}, grade: bounded, to: 350, most: 100},
-		"replicated again": {answer: plan.TranslationResult{SyncBounds: &plan.SyncBounds{Low: 350, High: 450, IsReplicatedAgain: true}}, grade: bounded, to: 350, most: 150},
-		"refuted syncs":    {answer: plan.TranslationResult{SyncBounds: syncs, RecordMatch: &match.Translation{AreSyncsRefuted: true}}, grade: bounded.WithAssumptions(proof.AssumeSyncsCurrent), to: 350, most: 150},
-		"MirrorMaker 2":    {grade: bounded, to: 301, most: 199},
-		"log start":        {answer: plan.TranslationResult{EpochUnchecked: true}, unmapped: true, options: earliest, grade: bounded, most: 500},
-		"log end":          {unmapped: true, options: plan.Options{Fallback: "latest", AllowSkip: true}, grade: unverified, to: 500},
-		"proof required":   {answer: plan.TranslationResult{RecordMatch: exactAt(400, sampled)}, options: strict, grade: bounded, most: 500},
+		"records":                      {answer: plan.TranslationResult{RecordMatch: exactAt(400, proved)}, grade: proved, to: 400},
+		"no grade":                     {answer: plan.TranslationResult{RecordMatch: exactAt(400, proof.Grade{})}, grade: unverified, to: 400},
+		"a later repeat":               {answer: plan.TranslationResult{RecordMatch: repeated}, grade: proved, to: 400, most: 90},
+		"epoch unchecked":              {answer: plan.TranslationResult{RecordMatch: exactAt(400, proved), EpochUnchecked: true}, grade: proved.WithAssumptions(proof.AssumeSourceNotTruncated), to: 400},
+		"offset syncs":                 {answer: plan.TranslationResult{SyncBounds: syncs, Account: balanced}, grade: bounded, to: 350, most: 100},
+		"no account":                   {answer: plan.TranslationResult{SyncBounds: syncs}, grade: unread(bounded, 350), to: 350, most: 100},
+		"replicated again":             {answer: plan.TranslationResult{SyncBounds: &plan.SyncBounds{Low: 350, High: 450, IsReplicatedAgain: true}, Account: balanced}, grade: bounded, to: 350, most: 150},
+		"refuted syncs":                {answer: plan.TranslationResult{SyncBounds: syncs, Account: balanced, RecordMatch: &match.Translation{AreSyncsRefuted: true}}, grade: bounded.WithAssumptions(proof.AssumeSyncsCurrent), to: 350, most: 150},
+		"MirrorMaker 2":                {grade: unread(bounded, 301).WithAssumptions(proof.AssumeCheckpointRight), to: 301, most: 199},
+		"MirrorMaker 2, accounted for": {answer: plan.TranslationResult{Account: balanced}, grade: bounded, to: 301, most: 199},
+		"log start":                    {answer: plan.TranslationResult{EpochUnchecked: true}, unmapped: true, options: earliest, grade: bounded, most: 500},
+		"log end":                      {unmapped: true, options: plan.Options{Fallback: "latest", AllowSkip: true}, grade: unverified, to: 500},
+		"proof required":               {answer: plan.TranslationResult{RecordMatch: exactAt(400, sampled)}, options: strict, grade: bounded, most: 500},
 	} {
 		s := snapshotWith()
 		if c.unmapped {
@@ -121,25 +145,38 @@ func TestATruncatedSource(t *testing.T) {
 }
 
 func TestLevelsFromAStateFile(t *testing.T) {
-	repeat := plan.VerdictExactMayRepeat
+	const repeat, storedLevel = plan.VerdictExactMayRepeat, proof.AssumeStoredLevelRight
 	for name, c := range map[string]struct {
-		stored plan.StoredTranslation
-		grade  proof.Grade
-		most   int64
+		stored      plan.StoredTranslation
+		level       proof.Level
+		assumptions proof.Assumptions
+		most        int64
 	}{
-		"the very offset":      {plan.StoredTranslation{Offset: 400, Verdict: repeat, Grade: sampled, MaxDuplicates: 9}, sampled, 9},
-		"older file":           {plan.StoredTranslation{Offset: 400, Verdict: "exact"}, unverified, 0},
-		"older file, a repeat": {plan.StoredTranslation{Offset: 400, Verdict: repeat}, unverified, 110},
-		"below, proved":        {plan.StoredTranslation{Offset: 390, Verdict: "exact", Grade: proved}, bounded, 110},
-		"below, assumed":       {plan.StoredTranslation{Offset: 390, Verdict: "exact", Grade: sampled}, sampled, 110},
+		"the very offset":    {plan.StoredTranslation{Offset: 400, Verdict: "exact", Grade: proved, IsCertified: true}, proof.Proved, 0, 0},
+		"assumed":            {plan.StoredTranslation{Offset: 400, Verdict: repeat, Grade: sampled, IsCertified: true, MaxDuplicates: 9}, proof.Assumed, proof.AssumeInOrder, 9},
+		"no certificate":     {plan.StoredTranslation{Offset: 400, Verdict: "exact", Grade: proved}, proof.Assumed, storedLevel, 0},
+		"no level":           {plan.StoredTranslation{Offset: 400, Verdict: "exact"}, proof.Unverified, 0, 0},
+		"no level, a repeat": {plan.StoredTranslation{Offset: 400, Verdict: repeat}, proof.Unverified, 0, 110},
+		"below, proved":      {plan.StoredTranslation{Offset: 390, Verdict: "exact", Grade: proved, IsCertified: true}, proof.Bounded, 0, 110},
+		"below, uncertified": {plan.StoredTranslation{Offset: 390, Verdict: "exact", Grade: proved}, proof.Assumed, storedLevel, 110},
+		"below, assumed":     {plan.StoredTranslation{Offset: 390, Verdict: "exact", Grade: sampled, IsCertified: true}, proof.Assumed, proof.AssumeInOrder, 110},
 	} {
 		x := c.stored
 		x.Group, x.Topic, x.TargetTopic, x.Partition, x.Target, x.Time = "other", "orders", "a.orders", 1, 390, 1
-		r := rowOf(t, planFromState(t, snapshotWith(), &plan.State{Flow: "a->b", Positions: []plan.StoredTranslation{x}}, plan.Options{}), "payments", 1)
-		if *r.TargetOffset != 390 || r.Grade != c.grade || r.Duplicates != 0 || r.MaxDuplicates != c.most {
+		r := rowOf(t, planFromState(t, inEpoch4(), stateInEpoch(4, x), plan.Options{}), "payments", 1)
+		if *r.TargetOffset != 390 || r.Level != c.level || r.Assumptions != c.assumptions || r.Duplicates != 0 || r.MaxDuplicates != c.most {
 			t.Errorf("%s: %+v", name, r)
 		}
 	}
+}
+
+func inEpoch4(change ...func(*snapshot.Snapshot)) *snapshot.Snapshot {
+	epoch := topic(1, func(t *snapshot.Topic) { t.Partitions[1].LeaderEpoch = snapshot.KnownFact[int32](4) })
+	return snapshotWith(append(change, epoch)...)
+}
+
+func stateInEpoch(epoch int32, stored ...plan.StoredTranslation) *plan.State {
+	return &plan.State{Flow: "a->b", Positions: stored, LogEnds: []plan.StateLogEnds{{Topic: "orders", Partition: 1, Target: 500, TargetEpoch: &epoch}}}
 }
 
 func TestStoredOffsetsBesideOffsetSyncs(t *testing.T) {
@@ -177,12 +214,21 @@ func TestATruncatedTarget(t *testing.T) {
 }
 
 func TestAnElectionSinceTheStateFile(t *testing.T) {
-	s := snapshotWith(topic(1, func(t *snapshot.Topic) { t.Partitions[1].LeaderEpoch = snapshot.KnownFact[int32](4) }))
-	stored := plan.StoredTranslation{Group: "payments", Topic: "orders", TargetTopic: "a.orders", Partition: 1, Offset: 400, Target: 390, Verdict: "exact", Grade: proved, Time: 1}
-	for epoch, want := range map[int32]proof.Grade{4: proved, 3: proved.WithAssumptions(proof.AssumeTargetNotTruncated)} {
-		state := &plan.State{Flow: "a->b", Positions: []plan.StoredTranslation{stored}, LogEnds: []plan.StateLogEnds{{Topic: "orders", Partition: 1, Target: 500, TargetEpoch: &epoch}}}
-		if r := rowOf(t, planFromState(t, s, state, plan.Options{}), "payments", 1); r.Grade != want {
-			t.Errorf("stored in epoch %d: %+v", epoch, r)
+	stored := plan.StoredTranslation{Group: "payments", Topic: "orders", TargetTopic: "a.orders", Partition: 1, Offset: 400, Target: 390,
+		Verdict: "exact", Grade: proved, IsCertified: true, Time: 1}
+	noEpoch := stateInEpoch(4, stored)
+	noEpoch.LogEnds[0].TargetEpoch = nil
+	for name, c := range map[string]struct {
+		state *plan.State
+		want  proof.Assumptions
+	}{
+		"the same epoch":   {stateInEpoch(4, stored), 0},
+		"an earlier epoch": {stateInEpoch(3, stored), proof.AssumeTargetNotTruncated},
+		"no epoch":         {noEpoch, proof.AssumeTargetNotTruncated},
+	} {
+		r := rowOf(t, planFromState(t, inEpoch4(), c.state, plan.Options{}), "payments", 1)
+		if r.Level != proved.WithAssumptions(c.want).Level || r.Assumptions != c.want {
+			t.Errorf("%s: %+v", name, r)
 		}
 	}
 }

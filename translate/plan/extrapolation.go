@@ -75,29 +75,21 @@ func (d *Draft) newestOvershoot() overshoot {
 	return *d.overshoot
 }
 
-// acceptUnproved reports whether to use an offset that MirrorMaker 2 translated and that may skip records. That requires --allow-skip.
-// Without that flag it records a refusal for the partition, unless --fallback earliest is set.
-func (d *Draft) acceptUnproved(x *rowDraft, at int64) bool {
+// fromExtrapolated returns the choice for an offset that MirrorMaker 2 translated and that may skip records. That requires --allow-skip.
+// Without that flag the choice is a refusal, or nil if --fallback earliest applies.
+func (d *Draft) fromExtrapolated(x *rowDraft, basis TranslationMethod, offset int64, evidence string) *choice {
 	r, o := x.row, d.sel.Options
-	r.Verdict, r.Grade = VerdictUnverified, unverified
-	r.Bound = &[2]int64{r.TargetLogStart, max(r.TargetLogStart, r.TargetLogEnd)}
-	if !o.AllowSkip && o.Fallback == "earliest" {
-		return false
-	}
-	r.skipsAtMost(r.clampToTargetLog(at)-r.TargetLogStart, "MirrorMaker 2 3.4.0 or earlier may have written this offset, in which case it may be past unconsumed records")
-	if o.AllowSkip {
+	c := uncheckedChoice(r, basis, offset, "MirrorMaker 2 3.4.0 or earlier may have written this offset, in which case it may be past unconsumed records")
+	c.evidence, c.sync, c.bound = evidence, r.Sync, &[2]int64{r.TargetLogStart, r.TargetLogEnd}
+	switch {
+	case o.AllowSkip:
 		d.unproved = append(d.unproved, x)
-		return true
+	case o.Fallback == "earliest":
+		return nil
+	default:
+		c.refusal = d.maySkipRefusal(r, offset)
 	}
-	x.refusal = d.maySkipRefusal(r, at)
-	return false
-}
-
-// skipsAtMost sets Skipped to the worst case n and marks it as an upper bound, for when the exact count is unknown.
-func (r *Row) skipsAtMost(n int64, why string) {
-	if r.Skipped = max(0, n); r.Skipped > 0 {
-		r.markUnknown("skipped", "at most: "+why)
-	}
+	return c
 }
 
 func (d *Draft) maySkipRefusal(r *Row, at int64) *Refusal {

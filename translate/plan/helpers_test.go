@@ -10,7 +10,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 var gap = &snapshot.UnknownReason{Code: "timeout", Cluster: "b", API: "Some", Why: "no answer"}
@@ -135,12 +137,21 @@ func build(t testing.TB, s *snapshot.Snapshot, sel plan.Selection, l lookupFunc)
 	}
 	var as []plan.TranslationResult
 	for _, p := range w.OffsetsToTranslate() {
-		as = append(as, l(p))
+		as = append(as, certify(l(p)))
 	}
 	p := plan.Build(w, as, finding.ToolInfo{Name: "mm2doctor"})
 	p.SetDigest()
 	checkInvariants(t, p)
 	return p
+}
+
+// certify gives a made-up record match the proof that the checker would have given it, unless the test has chosen one.
+func certify(a plan.TranslationResult) plan.TranslationResult {
+	if m := a.RecordMatch; m != nil && m.Safe == (proof.Offset{}) && m.Verdict != match.Unverified {
+		a.RecordMatch = new(*m)
+		a.RecordMatch.Safe = plans.Proved(m.Offset)
+	}
+	return a
 }
 
 // checkInvariants checks that target offsets are within the log, that unwritten rows have none, and that the summary is the sum of the

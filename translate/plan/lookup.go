@@ -1,8 +1,12 @@
 package plan
 
 import (
+	"cmp"
+
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/translate/account"
 	"github.com/mm2doctor/mm2doctor/translate/align"
 	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
@@ -24,6 +28,22 @@ type OffsetSyncsRef struct {
 	Isolation        align.Isolation
 	// Replication holds what the replicator preserves, as found by sampling. If it is set, offset syncs are not used.
 	Replication match.ReplicationTraits
+	Topics      match.TopicFacts
+}
+
+// Partitions describes two logs and their offset syncs to package account. source and syncs are nil if they are unknown.
+func (r OffsetSyncsRef) Partitions(source *match.Bounds, target match.Bounds, syncs ranges.OffsetLocator) account.Partitions {
+	sourceLog, ends := account.UnknownLog, ranges.LogEnds{Source: -1, Target: target.End}
+	if source != nil {
+		sourceLog, ends.Source = proof.Range{Start: source.Start, End: source.End}, source.End
+	}
+	var current []syncstore.Sync
+	if syncs != nil {
+		current = syncs.CurrentSyncs(ends)
+	}
+	p := r.Topics.Partitions(sourceLog, proof.Range{Start: target.Start, End: target.End}, current)
+	p.IsFailback = r.IsFailback
+	return p
 }
 
 // PartitionPair is a source partition and its target partition. It is shared between groups and must not be modified.
@@ -40,6 +60,9 @@ type TranslationRequest struct {
 	Group       string
 	Offset      int64
 	LeaderEpoch *int32
+	// ConsumedOnTarget is a target offset below which the group is known to have consumed everything: in a failback, the one that
+	// its consumers had committed there.
+	ConsumedOnTarget int64
 	// IsLogEnd is set if Offset is the source's log end offset, translated only to count unreplicated records.
 	IsLogEnd bool
 	// AllPartitionOffsets replaces Offset for a repartitioned topic: it has the group's offset in every source partition, -1 if none.
@@ -67,6 +90,8 @@ type TranslationResult struct {
 	SyncBounds *SyncBounds
 	// RecordMatch is the result of comparing records; nil if none were compared.
 	RecordMatch *match.Translation
+	// Account is what is established about the target log, for offsets that do not come from RecordMatch. It may be nil.
+	Account *account.Account
 	// Impacts has the duplicates and skipped records for each of the request's CompareOffsets.
 	Impacts []OffsetImpact
 	// OffsetAtTimestamp is the offset for the requested timestamp, or the log end if no record is that recent; nil if not requested or failed.
@@ -84,20 +109,59 @@ type TranslationResult struct {
 // WasNotReached reports whether the read budget ran out before any records were compared for this offset.
 func (t *TranslationResult) WasNotReached() bool { return t.OverBudget && t.RecordMatch == nil }
 
-// BestTranslation returns the translation found by comparing records, or else the lower bound from the offset syncs.
-func (t *TranslationResult) BestTranslation() (_ match.Translation, isFound bool) {
-	if t.RecordMatch != nil && t.RecordMatch.Verdict != match.Unverified {
+func (t *TranslationResult) hasRecordMatch() bool {
+	return t.RecordMatch != nil && t.RecordMatch.Verdict != match.Unverified
+}
+
+// BestTranslation returns the translation of a commit that was found by comparing records, or else the lower bound from the offset syncs.
+func (t *TranslationResult) BestTranslation(commit int64) (_ match.Translation, isFound bool) {
+	if t.hasRecordMatch() {
 		return *t.RecordMatch, true
 	}
 	s := t.SyncBounds
-	if s == nil {
+	if s == nil || t.Target == nil {
 		return match.Translation{}, false
 	}
-	found := match.Translation{Offset: s.Low, Low: s.Low, High: s.High, MaxDuplicates: s.High - s.Low, Grade: t.rangeGrade()}
-	if t.mayRepeatAboveRange() && t.Target != nil {
-		found.MaxDuplicates = t.Target.End - s.Low
+	settled := t.settle(proof.Range{Start: t.Target.Start, End: t.Target.End}, *cmp.Or(t.ResumeAt, &commit), s.Low, proof.Stored{})
+	low := settled.Safe.Value()
+	found := match.Translation{Offset: low, Safe: settled.Safe, Obstacle: settled.Obstacle, Low: low, High: max(low, s.High), MaxDuplicates: max(0, s.High-low)}
+	if t.mayRepeatAboveRange() {
+		found.MaxDuplicates = t.Target.End - low
 	}
 	return found, true
+}
+
+// settle has the checker decide on an offset that does not come from compared records.
+func (t *TranslationResult) settle(target proof.Range, commit, offset int64, before proof.Stored) account.Settlement {
+	found := t.accountOr(target)
+	settled := found.Settle(account.Proposal{Commit: commit, Offset: offset, Before: before})
+	if before.Level == proof.Assumed { // the offset syncs may account for what the earlier result has assumed
+		if own := found.Settle(account.Proposal{Commit: commit, Offset: offset}); !own.Safe.Grade().IsAssumedOrUnverified() && own.Obstacle == nil {
+			settled = own
+		}
+	}
+	if settled.Safe = settled.Safe.AsLowerBound(); t.refutesSyncs() && settled.Safe.Value() > target.Start {
+		settled.Safe = settled.Safe.Assuming(proof.AssumeSyncsCurrent)
+	}
+	return settled
+}
+
+// accountOr returns the result's account, or else one that knows only the log offsets.
+func (t *TranslationResult) accountOr(target proof.Range) *account.Account {
+	if t.Account == nil {
+		t.Account = account.FromSyncs(OffsetSyncsRef{}.Partitions(t.Source, match.Bounds{Start: target.Start, End: target.End}, nil))
+	}
+	return t.Account
+}
+
+// impactAt returns a copy of the counts for one of the request's CompareOffsets, or nil.
+func (t *TranslationResult) impactAt(offset int64) *OffsetImpact {
+	for _, impact := range t.Impacts {
+		if impact.Offset == offset {
+			return &impact
+		}
+	}
+	return nil
 }
 
 func (t *TranslationResult) refutesSyncs() bool {
@@ -109,22 +173,16 @@ func (t *TranslationResult) mayRepeatAboveRange() bool {
 	return t.SyncBounds.IsReplicatedAgain || t.refutesSyncs()
 }
 
-func (t *TranslationResult) rangeGrade() proof.Grade {
-	if t.refutesSyncs() {
-		return bounded.WithAssumptions(proof.AssumeSyncsCurrent)
-	}
-	return bounded
-}
-
 // withEpochCheck adds the assumption that the source log was not truncated, if the commit's leader epoch could not be validated.
-func (t *TranslationResult) withEpochCheck(g proof.Grade) proof.Grade {
+func (t *TranslationResult) withEpochCheck(o proof.Offset) proof.Offset {
 	if t.EpochUnchecked {
-		return g.WithAssumptions(proof.AssumeSourceNotTruncated)
+		return o.Assuming(proof.AssumeSourceNotTruncated)
 	}
-	return g
+	return o
 }
 
-// SyncBounds bounds a translated offset by offset syncs: the exact offset is in [Low, High], and Low skips no replicated record.
+// SyncBounds bounds a translated offset by offset syncs: the exact offset is in [Low, High], if the syncs tell the whole story. Low is
+// only a proposal.
 type SyncBounds struct {
 	Low, High   int64
 	IsOpenEnded bool // no sync at or above the source offset: High is just the log end
@@ -146,6 +204,8 @@ type OffsetImpact struct {
 	Duplicates int64 `json:"reRead"`
 	Skipped    int64 `json:"skipped"`
 	IsExact    bool  `json:"known"`
+	// Safe is Offset as the checker has accepted it. It is set only for an offset above the translated one that skips no record.
+	Safe *proof.Offset `json:"-"`
 }
 
 // syncTime returns the timestamp (ms) of SyncBelow, or 0 if there is none. Offset syncs from a snapshot have no timestamps.

@@ -33,20 +33,18 @@ func (g *groupDraft) refuseIfRecordsMoved(answers []TranslationResult) {
 	}
 }
 
-// acceptPossiblyMoved requires --allow-skip for an offset that skips records if the replicator moved any to another partition.
-func (d *Draft) acceptPossiblyMoved(x *rowDraft, t *TranslationResult) (int64, bool) {
+// fromPossiblyMoved requires --allow-skip for an offset that skips records if the replicator moved any to another partition. It returns
+// nil if --fallback or --from-file decides instead, or if a read has failed.
+func (d *Draft) fromPossiblyMoved(x *rowDraft, t *TranslationResult) *choice {
 	r, found := x.row, t.RecordMatch
-	switch o := d.sel.Options; {
-	case t.Failure != nil || o.Fallback != "" || x.override != nil:
-	case o.AllowSkip:
-		r.Basis, r.Verdict, r.Evidence = ByRecords, VerdictUnverified, found.Reason
-		r.Grade = unverified
-		r.Bound, r.MaxDuplicates = &[2]int64{r.TargetLogStart, found.High}, found.MaxDuplicates
-		r.skipsAtMost(found.Offset-r.TargetLogStart, "records may have been replicated to a different partition")
-		return found.Offset, true
-	default:
-		x.refusal = &Refusal{Code: CodeUntranslatable, Slug: "records-may-have-moved", Reason: fmt.Sprintf("%s-%d: %s", r.Topic, r.Partition, found.Reason),
-			Fix: "if mm2doctor compare finds no moved records, --allow-skip accepts the offsets that were found; --fallback earliest reprocesses the whole partition"}
+	if t.Failure != nil || d.sel.Options.Fallback != "" || x.override != nil {
+		return nil
 	}
-	return 0, false
+	if !d.sel.Options.AllowSkip {
+		return &choice{refusal: &Refusal{Code: CodeUntranslatable, Slug: "records-may-have-moved", Reason: fmt.Sprintf("%s-%d: %s", r.Topic, r.Partition, found.Reason),
+			Fix: "if mm2doctor compare finds no moved records, --allow-skip accepts the offsets that were found; --fallback earliest reprocesses the whole partition"}}
+	}
+	c := uncheckedChoice(r, ByRecords, found.Offset, "records may have been replicated to a different partition")
+	c.evidence, c.bound, c.maxDuplicates = found.Reason, &[2]int64{r.TargetLogStart, found.High}, found.MaxDuplicates
+	return c
 }

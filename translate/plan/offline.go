@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/account"
 	"github.com/mm2doctor/mm2doctor/translate/match"
 )
 
@@ -22,9 +23,15 @@ func TranslateOffline(s *snapshot.Snapshot, ps []TranslationRequest) []Translati
 		return sides[alias]
 	}
 	out := make([]TranslationResult, len(ps))
-	rangers := map[*snapshot.PartitionSyncs]BoundsFunc{}
+	rangers, accounts := map[*snapshot.PartitionSyncs]BoundsFunc{}, map[*PartitionPair]*account.Account{}
 	for i, p := range ps {
 		out[i] = answerFrom(s, of(p.From.Cluster), of(p.To.Cluster), p, rangers)
+		t := &out[i]
+		if syncs, lack := syncsIn(s, p.Syncs); t.Target != nil && lack == "" && !p.Syncs.IsFailback && accounts[p.PartitionPair] == nil {
+			locator, _ := flow.NewOffsetSyncLocator(syncs)
+			accounts[p.PartitionPair] = account.FromSyncs(p.Syncs.Partitions(t.Source, *t.Target, locator))
+		}
+		t.Account = accounts[p.PartitionPair]
 	}
 	return out
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/account"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
@@ -28,8 +29,10 @@ type Plan struct {
 	Findings      []finding.Finding `json:"findings"` // about the plan and its groups; mostly codes 7xx
 	Caveats       []Caveat          `json:"caveats,omitempty"`
 	TopicPairs    []TopicPair       `json:"copies,omitempty"` // set if topics were paired by content
-	Groups        []Group           `json:"groups"`           // sorted by id; must directly precede Digest (see Plan.digest)
-	Digest        string            `json:"digest"`           // SHA-256 of the other fields; must be the last field
+	// IsCertified is set if the evidence levels come from certificates. Earlier releases did not account for all records below an offset.
+	IsCertified bool    `json:"certified,omitempty"`
+	Groups      []Group `json:"groups"` // sorted by id; must directly precede Digest (see Plan.digest)
+	Digest      string  `json:"digest"` // SHA-256 of the other fields; must be the last field
 
 	// LogEnds has every partition of the plan's topics, if Selection.CountUnreplicated was set. It is not saved in plan files.
 	LogEnds []LogEnd `json:"-"`
@@ -49,18 +52,22 @@ type Cluster struct {
 
 // Options are the command-line options that shape a plan. They are stored in it.
 type Options struct {
-	AllowRewind       bool   `json:"allowRewind,omitempty"`
-	AllowSkip         bool   `json:"allowSkip,omitempty"`
-	RequireProof      bool   `json:"requireProof,omitempty"` // refuse offsets that are assumed or unverified
-	AllGroups         bool   `json:"allGroups,omitempty"`
-	IncludeStreams    bool   `json:"includeStreams,omitempty"`
-	AllOrNothing      bool   `json:"allOrNothing,omitempty"`
-	CommitLeaderEpoch bool   `json:"stampEpoch,omitempty"`
-	TagMetadata       bool   `json:"tagMetadata,omitempty"`
-	RetentionMs       int64  `json:"keepMs,omitempty"`    // retention of the commits; 0 uses the broker's default
-	Fallback          string `json:"fallback,omitempty"`  // for untranslatable offsets: leave, earliest, latest or timestamp:MS
-	ByContent         bool   `json:"anyCopier,omitempty"` // translate by record content only
-	MatchFields       string `json:"match,omitempty"`     // record fields that the replicator preserves
+	AllowRewind  bool `json:"allowRewind,omitempty"`
+	AllowSkip    bool `json:"allowSkip,omitempty"`
+	RequireProof bool `json:"requireProof,omitempty"` // refuse offsets that are assumed or unverified
+	// MaxDuplicates is how many duplicates a partition may cost in order to start below an obstacle; 0 selects the default.
+	MaxDuplicates int64 `json:"maxDuplicates,omitempty"`
+	// IgnoreTargetOnly has the patterns of target topics in which the groups do not need the records of other producers.
+	IgnoreTargetOnly  []string `json:"ignoreTargetOnly,omitempty"`
+	AllGroups         bool     `json:"allGroups,omitempty"`
+	IncludeStreams    bool     `json:"includeStreams,omitempty"`
+	AllOrNothing      bool     `json:"allOrNothing,omitempty"`
+	CommitLeaderEpoch bool     `json:"stampEpoch,omitempty"`
+	TagMetadata       bool     `json:"tagMetadata,omitempty"`
+	RetentionMs       int64    `json:"keepMs,omitempty"`    // retention of the commits; 0 uses the broker's default
+	Fallback          string   `json:"fallback,omitempty"`  // for untranslatable offsets: leave, earliest, latest or timestamp:MS
+	ByContent         bool     `json:"anyCopier,omitempty"` // translate by record content only
+	MatchFields       string   `json:"match,omitempty"`     // record fields that the replicator preserves
 }
 
 // Scope describes which source groups the plan covers, and by what rule.
@@ -193,6 +200,8 @@ type Row struct {
 	// NotComparedReason says why comparing records did not give the offset. Plan files include it in Evidence.
 	NotComparedReason string `json:"-"`
 	proof.Grade
+	// Obstacle is set if the first record after the commit lies beyond records that the group has not consumed.
+	Obstacle          *account.Obstacle `json:"obstacle,omitempty"`
 	Basis             TranslationMethod `json:"basis,omitempty"`
 	Verdict           Verdict           `json:"verdict,omitempty"`
 	Bound             *[2]int64         `json:"bound,omitempty"`

@@ -5,12 +5,14 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/align"
+	"github.com/mm2doctor/mm2doctor/translate/match"
 )
 
 type route struct {
@@ -39,9 +41,29 @@ func (p *planner) route(topic string) route {
 				r.syncs.Flow, r.syncs.Cluster = "", "" // the offset syncs describe a different target topic
 			}
 		}
+		r.syncs.Topics = p.topicFacts(topic, r.target)
+		if r.returnSyncs != nil {
+			r.returnSyncs.Topics = r.syncs.Topics
+		}
 		p.routes[topic] = r
 	}
 	return r
+}
+
+// topicFacts returns what the configuration is known to say about two topics. What is unknown is left to their logs to show.
+func (p *planner) topicFacts(topic, target string) match.TopicFacts {
+	facts := match.TopicFacts{IsCompacted: isCompacted(p.from, topic) || isCompacted(p.to, target),
+		IgnoresTargetOnly: len(p.sel.Options.IgnoreTargetOnly) > 0 && (p.ignoresTargetOnly(target) || p.ignoresTargetOnly(topic))}
+	if !p.sel.NoMirrorMaker && target != "" {
+		facts.IsFiltered = p.flow.HasTransforms() || p.flow.ToleratesErrors()
+		facts.HasMarkers = !p.sel.Reverse && p.flow.IsKnownToUseExactlyOnce()
+	}
+	return facts
+}
+
+func isCompacted(c *flow.Cluster, topic string) bool {
+	t := c.Topic(topic)
+	return t != nil && strings.Contains(flow.LookupConfigEntry(t.Config, "cleanup.policy").ValueOr(snapshot.ConfigEntry{}).Value, "compact")
 }
 
 func (p *planner) isMappedAway(rules *flow.Flow, topic, to string) bool {

@@ -33,6 +33,8 @@ type Selection struct {
 	// RefusePerPartition refuses only the affected partition, not the whole group, if an offset would rewind or fails --require-proof. The follow
 	// command sets it, so that the group's other partitions do not fall behind.
 	RefusePerPartition bool
+	// HoldsSafeOffsets accepts the safe offset below an obstacle, however many duplicates it costs. The follow command sets it.
+	HoldsSafeOffsets bool
 	// SkipMM2Translation leaves Row.MM2Offset unset. The follow command sets it, because its snapshot has only the offset syncs of its start.
 	SkipMM2Translation bool
 	// SourceLost declares the source cluster lost, so its missing data causes no refusals. Source offsets then come from checkpoints, the

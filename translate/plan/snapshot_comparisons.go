@@ -19,7 +19,7 @@ func ToRecordComparisons(positions []TranslationRequest, answers []TranslationRe
 			c.InexactReason = found.Reason
 		default:
 			c.TargetOffset, c.Exact, c.InexactReason = &found.Offset, found.Verdict == match.Exact, ""
-			grade := t.withEpochCheck(found.WithDefaultLevel())
+			grade := t.withEpochCheck(found.Safe).Grade()
 			names, _ := grade.Assumptions.MarshalText()
 			c.EvidenceLevel, c.Assumptions, c.AssumptionsText = string(grade.Level), string(names), FormatAssumptions(grade.Assumptions)
 			c.SampleSpacing, c.ResumeAt = grade.SampleSpacing, t.ResumeAt

@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/account"
 )
 
 // SnapshotSyncs bounds offsets by the offset syncs of a saved snapshot, when the live ones can no longer be read. Logs only grow, so the lower
@@ -78,6 +79,9 @@ func (ss *SnapshotSyncs) FillMissingBounds(ps []TranslationRequest, as []Transla
 		if s.locator == nil {
 			t.Reason = cmp.Or(s.why, t.Reason)
 			continue
+		}
+		if t.Account == nil {
+			t.Account = account.FromSyncs(p.Syncs.Partitions(nil, *t.Target, s.locator))
 		}
 		b, ok := s.locator.Locate(p.Offset, ranges.LogEnds{Source: -1, Target: t.Target.End})
 		if !ok {

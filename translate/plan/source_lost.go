@@ -39,7 +39,7 @@ func (p *planner) addLastKnownOffsets() {
 			if x.TruncatedCommit > 0 {
 				truncated[rowKey{x.Group, x.Topic, x.Partition}] = x
 			}
-			isSafeBound := (x.Verdict == VerdictAmbiguous || x.Verdict == VerdictDeletedOnTarget) && x.Level == proof.Proved
+			isSafeBound := (x.Verdict == VerdictAmbiguous || x.Verdict == VerdictDeletedOnTarget) && (x.Level == proof.Proved || x.IsCertified) || x.Obstacle != ""
 			if x.Target >= 0 && (x.Verdict.FoundFirstUnconsumed() || x.Verdict == VerdictExactOnComparedFields || isSafeBound) {
 				tp := kafka.TopicPartition{Topic: x.Topic, Partition: x.Partition}
 				if p.storedByPartition == nil {

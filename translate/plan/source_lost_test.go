@@ -4,6 +4,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/fixtures/plans"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/match"
@@ -271,9 +272,10 @@ func TestRewindingOverrideReportsDuplicates(t *testing.T) {
 
 func TestOffsetPastTransactionMarkerIsKept(t *testing.T) {
 	for impact, want := range map[plan.OffsetImpact]finding.Code{
-		{Offset: 898401, IsExact: true}:             0,
-		{Offset: 898401, Skipped: 1, IsExact: true}: 704,
-		{Offset: 898401}:                            704,
+		{Offset: 898401, IsExact: true, Safe: new(plans.Proved(898401))}: 0,
+		{Offset: 898401, IsExact: true}:                                  704, // the checker has not accepted it
+		{Offset: 898401, Skipped: 1, IsExact: true}:                      704,
+		{Offset: 898401}: 704,
 	} {
 		there := group(1, "payments", offsets(at("a.orders", 0, 898401)))
 		p := build(t, snapshotWith(there), plan.Selection{Groups: []string{"payments"}}, func(plan.TranslationRequest) plan.TranslationResult {

@@ -72,11 +72,26 @@ type StoredTranslation struct {
 	Unreplicated int64 `json:"uncopied,omitempty"`
 	// Grade is the evidence level of Target. It is zero in files written by older releases.
 	proof.Grade
+	// IsCertified is set if Grade is the result of a certificate for Offset and Target. See Plan.IsCertified.
+	IsCertified bool `json:"certified,omitempty"`
+	// Obstacle is set if Target is lower than the first record after Offset, because of what follows it.
+	Obstacle proof.ObstacleKind `json:"obstacle,omitempty"`
 	// MaxDuplicates is the maximum number of duplicates for a consumer starting at Target. It is valid only if Grade is set.
 	MaxDuplicates int64 `json:"reReadUpTo,omitempty"`
 	// TruncatedCommit is the group's committed offset, set only if the source log was truncated below it. Offset then holds the truncation
 	// point, which is what Target translates. That keeps the entry correct for older mm2doctor releases, which ignore this field.
 	TruncatedCommit int64 `json:"truncatedCommit,omitempty"`
+}
+
+// SetTranslation stores what a plan's row says about the translation of the entry's source offset.
+func (p *StoredTranslation) SetTranslation(r *Row) {
+	p.Verdict, p.Unreplicated, p.MaxDuplicates = r.Verdict, r.Unreplicated, r.MaxDuplicates
+	// The assumed range differs for each partition, and would make up most of the file. Without it, all offsets below count as assumed.
+	p.Grade = proof.Grade{Level: r.Level, Assumptions: r.Assumptions, SampleSpacing: r.SampleSpacing}
+	p.IsCertified, p.Obstacle = r.WithDefaultLevel().Level != proof.Unverified, ""
+	if r.Obstacle != nil && p.IsCertified {
+		p.Obstacle = r.Obstacle.Kind
+	}
 }
 
 // predatesExcluded reports whether the file comes from a release that recorded neither excluded groups nor log end offsets.

@@ -13,7 +13,7 @@ import (
 // offset, a safe lower bound. It ignores entries saved after x's offset was read: the topic may have been recreated in between.
 func (d *Draft) storedTranslation(x *rowDraft) *StoredTranslation {
 	r := x.row
-	if x.Syncs.IsFailback || r.SourceCommit == nil {
+	if d.sel.State == nil || x.Syncs.IsFailback || r.SourceCommit == nil {
 		return nil
 	}
 	l := d.storedOffsetsOf(x)
@@ -38,7 +38,7 @@ func (d *Draft) storedTranslation(x *rowDraft) *StoredTranslation {
 		return best
 	}
 	for _, s := range l.highWater {
-		if s.Offset < r.sourceOffset() && (best == nil || s.Target > best.Target) && !d.isNewerThanRow(s, r) {
+		if s.Offset <= r.sourceOffset() && (best == nil || s.Target > best.Target) && !d.isNewerThanRow(s, r) {
 			best = s
 		}
 	}
@@ -77,7 +77,6 @@ func (s *State) lookUp() *stateLookup {
 		l.seen[x.TargetTopic][x.TargetTopicID] = max(l.seen[x.TargetTopic][x.TargetTopicID], x.Time)
 		if x.Unreplicated > 0 && x.Target >= 0 {
 			tp := kafka.TopicPartition{Topic: x.Topic, Partition: x.Partition}
-			x.Offset -= x.Unreplicated
 			l.highWater[tp] = append(l.highWater[tp], new(x))
 		}
 	}

@@ -20,8 +20,8 @@ func StateFromPlan(p *Plan) *State {
 				continue
 			}
 			x := StoredTranslation{Group: g.Group, Topic: r.Topic, TargetTopic: r.TargetTopic, Partition: r.Partition, TopicID: r.TopicID, TargetTopicID: r.TargetTopicID,
-				Offset: r.sourceOffset(), Metadata: r.SourceCommit.Metadata, Target: -1, Verdict: r.Verdict, Time: at,
-				Grade: r.Grade, MaxDuplicates: r.MaxDuplicates, Unreplicated: r.Unreplicated}
+				Offset: r.sourceOffset(), Metadata: r.SourceCommit.Metadata, Target: -1, Time: at}
+			x.SetTranslation(&r)
 			if r.ResumeAt != nil {
 				x.TruncatedCommit = r.SourceCommit.Offset
 			}
@@ -31,6 +31,8 @@ func StateFromPlan(p *Plan) *State {
 			switch {
 			case r.TargetOffset != nil:
 				x.Target = *r.TargetOffset
+			case x.Obstacle != "":
+				x.Target = r.Bound[0]
 			case r.Bound != nil && r.Bound[0] == r.Bound[1]: // no offset to commit, but the translation is exact
 				x.Target = r.Bound[0]
 			}

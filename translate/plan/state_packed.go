@@ -26,9 +26,11 @@ type PackedGroupOffsets struct {
 	Metadata      map[int32]string  `json:"metadata,omitempty"`
 	// Grade is the default for partitions that are not in Grades.
 	proof.Grade
-	Grades           map[int32]proof.Grade `json:"grades,omitempty"`
-	MaxDuplicates    map[int32]int64       `json:"reReadUpTo,omitempty"`
-	TruncatedCommits map[int32]int64       `json:"truncatedCommits,omitempty"`
+	Grades           map[int32]proof.Grade        `json:"grades,omitempty"`
+	IsCertified      bool                         `json:"certified,omitempty"`
+	Obstacles        map[int32]proof.ObstacleKind `json:"obstacles,omitempty"`
+	MaxDuplicates    map[int32]int64              `json:"reReadUpTo,omitempty"`
+	TruncatedCommits map[int32]int64              `json:"truncatedCommits,omitempty"`
 }
 
 // AppendPacked adds one partition's entry to PackedGroups. Entries of the same group and topic should be added consecutively.
@@ -39,7 +41,7 @@ func (s *State) AppendPacked(p *StoredTranslation) {
 			width = len(s.PackedGroups[n-1].Partitions)
 		}
 		s.PackedGroups = append(s.PackedGroups, PackedGroupOffsets{Group: p.Group, Topic: p.Topic, TargetTopic: p.TargetTopic, TopicID: p.TopicID, TargetTopicID: p.TargetTopicID,
-			Time: p.Time, Grade: p.Grade, Partitions: make([]int32, 0, width), SourceOffsets: make([]int64, 0, width), TargetOffsets: make([]int64, 0, width)})
+			Time: p.Time, Grade: p.Grade, IsCertified: p.IsCertified, Partitions: make([]int32, 0, width), SourceOffsets: make([]int64, 0, width), TargetOffsets: make([]int64, 0, width)})
 	}
 	g := &s.PackedGroups[len(s.PackedGroups)-1]
 	g.Partitions, g.SourceOffsets, g.TargetOffsets = append(g.Partitions, p.Partition), append(g.SourceOffsets, p.Offset), append(g.TargetOffsets, p.Target)
@@ -47,12 +49,13 @@ func (s *State) AppendPacked(p *StoredTranslation) {
 	putUnlessDefault(&g.Unreplicated, p.Partition, p.Unreplicated, 0)
 	putUnlessDefault(&g.Metadata, p.Partition, p.Metadata, "")
 	putUnlessDefault(&g.Grades, p.Partition, p.Grade, g.Grade)
+	putUnlessDefault(&g.Obstacles, p.Partition, p.Obstacle, "")
 	putUnlessDefault(&g.MaxDuplicates, p.Partition, p.MaxDuplicates, 0)
 	putUnlessDefault(&g.TruncatedCommits, p.Partition, p.TruncatedCommit, 0)
 }
 
 func (g *PackedGroupOffsets) accepts(p *StoredTranslation) bool {
-	return g.Group == p.Group && g.Topic == p.Topic && g.Time == p.Time &&
+	return g.Group == p.Group && g.Topic == p.Topic && g.Time == p.Time && g.IsCertified == p.IsCertified &&
 		g.TargetTopic == p.TargetTopic && g.TopicID == p.TopicID && g.TargetTopicID == p.TargetTopicID
 }
 
@@ -89,7 +92,7 @@ func (s *State) unpack() error {
 			s.Positions = append(s.Positions, StoredTranslation{Group: g.Group, Topic: g.Topic, TargetTopic: g.TargetTopic, Partition: part,
 				TopicID: g.TopicID, TargetTopicID: g.TargetTopicID, Offset: g.SourceOffsets[i], Metadata: g.Metadata[part],
 				Target: g.TargetOffsets[i], Verdict: verdict, Unreplicated: g.Unreplicated[part], Time: g.Time,
-				Grade: grade, MaxDuplicates: g.MaxDuplicates[part], TruncatedCommit: g.TruncatedCommits[part]})
+				Grade: grade, IsCertified: g.IsCertified, Obstacle: g.Obstacles[part], MaxDuplicates: g.MaxDuplicates[part], TruncatedCommit: g.TruncatedCommits[part]})
 		}
 	}
 	s.PackedGroups = nil

@@ -14,9 +14,10 @@ type storedOffsets struct {
 	stored []*StoredTranslation // sorted by source offset, then by time
 	lowest []*StoredTranslation // lowest[i] is the exact entry with the lowest target offset in stored[i:], or nil
 	// highWater records how far replication had got, as saved for groups that had consumed unreplicated records. Each entry's Target is a
-	// lower bound for the translation of any higher source offset.
+	// lower bound for its own source offset and higher ones. It says nothing about lower ones: a second pass may not have reached them.
 	highWater []*StoredTranslation
 	byGroup   map[string][]*StoredTranslation // the entries of stored, in its order
+	firstHeld *StoredTranslation              // the entry of stored that is held below the first target-only records; nil if there are none
 	oldest    *StoredTranslation              // the entry of stored or highWater that was saved first; nil if both are empty
 }
 
@@ -40,7 +41,13 @@ func (d *Draft) storedOffsetsOf(x *rowDraft) *storedOffsets {
 	l.byGroup = make(map[string][]*StoredTranslation, len(l.stored))
 	for _, s := range l.stored {
 		l.byGroup[s.Group] = append(l.byGroup[s.Group], s)
+		if s.Obstacle == proof.Unaccounted && (l.firstHeld == nil || s.Target < l.firstHeld.Target) {
+			l.firstHeld = s
+		}
 	}
+	usable := slices.Clone(l.stored)
+	// What one group consumed before the source lost it is no bound for another group.
+	l.stored = slices.DeleteFunc(l.stored, func(s *StoredTranslation) bool { return s.Assumptions&proof.AssumeConsumedEarlier != 0 })
 	l.lowest = make([]*StoredTranslation, len(l.stored)+1)
 	for i, s := range slices.Backward(l.stored) {
 		if l.lowest[i] = l.lowest[i+1]; s.isExact() && s.Level != proof.Assumed && (l.lowest[i] == nil || s.Target < l.lowest[i].Target) {
@@ -55,7 +62,7 @@ func (d *Draft) storedOffsetsOf(x *rowDraft) *storedOffsets {
 			}
 		}
 	}
-	if all := slices.Concat(l.stored, l.highWater); len(all) > 0 {
+	if all := slices.Concat(usable, l.highWater); len(all) > 0 {
 		l.oldest = slices.MinFunc(all, func(a, b *StoredTranslation) int { return cmp.Compare(a.Time, b.Time) })
 	}
 	x.stored = l

@@ -105,6 +105,17 @@ func (p *planner) checkOutsideCommits(g *snapshot.Group) *Refusal {
 	return nil
 }
 
+// wasCommittedByConsumers reports whether a group's offset on the target shows how far its own consumers have read there. They commit a
+// leader epoch (KIP-320) or at least leave a protocol type; MirrorMaker 2 does neither.
+func (p *planner) wasCommittedByConsumers(g *groupDraft, r *Row) bool {
+	c := r.CurrentCommit
+	if c == nil || g.target == nil {
+		return false
+	}
+	committed := snapshot.CommittedOffset{Topic: r.TargetTopic, Partition: r.Partition, Offset: c.Offset}
+	return c.LeaderEpoch >= 0 || g.target.ProtocolType != "" && !p.isCommittedByMM2(g.target.ID, committed)
+}
+
 func (p *planner) isCommittedByMM2(group string, o snapshot.CommittedOffset) bool {
 	if c := p.checkpointOf(group, o.Topic, o.Partition).ValueOr(nil); c != nil && c.Downstream == o.Offset {
 		return true

@@ -1,44 +1,53 @@
 package plan
 
 import (
-	"fmt"
 	"sort"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
-// tighten narrows the bounds of a translation that is not based on compared records, and returns the new offset. Checkpoints of MirrorMaker
-// 2 3.4.1 or later raise the lower bound; stored translations of later offsets reduce the upper bound.
-func (d *Draft) tighten(x *rowDraft, t *TranslationResult, at int64) int64 {
+// tighten narrows the bounds of a translation that is not based on compared records. Checkpoints of MirrorMaker 2 3.4.1 or later raise the
+// lower bound; stored translations of later offsets reduce the upper bound.
+func (d *Draft) tighten(x *rowDraft, t *TranslationResult, c *choice) *choice {
 	r := x.row
-	if r.Bound == nil || r.Basis == ByRecords || r.Basis == ByLogEnd || r.Basis == ByLogStart {
-		return at
-	}
-	if r.Bound[0] < r.Bound[1] && r.Verdict != VerdictUnverified {
-		if high, ok := d.storedUpperBound(x); ok && high >= at {
-			r.Bound[1] = min(r.Bound[1], high)
+	if c.bound[0] < c.bound[1] && c.verdict != VerdictUnverified && c.obstacle == nil {
+		if high, ok := d.storedUpperBound(x); ok && high >= c.proposed {
+			c.bound[1] = min(c.bound[1], high)
 		}
-		if c := d.lowerBoundCheckpoint(x, t); c != nil && c.Downstream > at && c.Downstream <= r.Bound[1] {
-			at, r.Grade = c.Downstream, bounded
-			r.Evidence += fmt.Sprintf("; MirrorMaker 2's checkpoint %d -> %d of group %s, %s old, gives a tighter bound", c.Upstream, c.Downstream, c.Group, finding.FormatAge(max(0, d.now-c.Time)))
-			if c.Group == x.owner.group.Group {
-				r.Basis, r.Sync = ByCheckpoint, nil
-			}
-		}
-		r.Bound[0] = max(r.Bound[0], at)
-		r.MaxDuplicates = min(r.MaxDuplicates, r.Bound[1]-at)
+		c = d.raisedByCheckpoint(x, t, c)
+		c.maxDuplicates = min(c.maxDuplicates, c.bound[1]-c.proposed)
 	}
-	repeats := d.possibleRepeats(r, t)
-	r.MaxDuplicates += repeats
-	low, high := r.clampToTargetLog(r.Bound[0]), r.clampToTargetLog(r.Bound[1])
-	if c := r.CurrentImpact; c != nil && !c.IsExact {
-		now := r.clampToTargetLog(c.Offset)
-		c.Duplicates, c.Skipped = min(max(0, high-now)+repeats, r.TargetLogEnd-now), max(0, now-low)
+	repeats := d.possibleRepeats(r, t, c)
+	c.maxDuplicates += repeats
+	low, high := r.clampToTargetLog(c.bound[0]), r.clampToTargetLog(c.bound[1])
+	if impact := r.CurrentImpact; impact != nil && !impact.IsExact {
+		now := r.clampToTargetLog(impact.Offset)
+		impact.Duplicates, impact.Skipped = min(max(0, high-now)+repeats, r.TargetLogEnd-now), max(0, now-low)
 	}
-	return at
+	return c
+}
+
+// raisedByCheckpoint returns c with the offset of a checkpoint, if that is higher and nothing speaks against it.
+func (d *Draft) raisedByCheckpoint(x *rowDraft, t *TranslationResult, c *choice) *choice {
+	checkpoint := d.lowerBoundCheckpoint(x, t)
+	if checkpoint == nil || checkpoint.Downstream <= c.proposed || checkpoint.Downstream > c.bound[1] {
+		return c
+	}
+	raised := *c
+	raised.proposed, raised.basis, raised.bound = checkpoint.Downstream, ByCheckpoint, &[2]int64{checkpoint.Downstream, c.bound[1]}
+	d.certified(x, t, &raised)
+	if raised.obstacle != nil || !raised.isProved() && (d.outrunsStored(x, raised.proposed) || d.sel.Options.RequireProof) {
+		return c
+	}
+	raised.evidence += "; " + d.describeCheckpoint(checkpoint) + ", gives a tighter bound"
+	if checkpoint.Group == x.owner.group.Group {
+		raised.sync = nil
+	} else {
+		raised.basis = c.basis
+	}
+	return &raised
 }
 
 // lowerBoundCheckpoint returns the checkpoint, of any group, that gives the highest lower bound for x's translated offset. It returns nil

@@ -118,7 +118,7 @@ const (
 // are missing or in another partition, and target-only records below the translated offset.
 func (d *Draft) reportLosses(answers []TranslationResult) {
 	var behind, mixed, lacking, lackingTopics, moved []string
-	var uncopied, all, missing, missingUpTo int64
+	var uncopied, all, missing, missingUpTo, targetOnly int64
 	for _, g := range d.groups {
 		for _, x := range g.rows {
 			r := x.row
@@ -133,8 +133,8 @@ func (d *Draft) reportLosses(answers []TranslationResult) {
 				continue
 			}
 			found := answers[x.lookupIndex].RecordMatch
-			if found.TargetOnly > 0 {
-				mixed = append(mixed, r.TargetTopic)
+			if found.TargetOnly > 0 && !x.Syncs.Topics.IgnoresTargetOnly {
+				mixed, targetOnly = append(mixed, r.TargetTopic), max(targetOnly, found.TargetOnly)
 			}
 			if found.Misplaced == match.FoundInOtherPartition {
 				moved = append(moved, r.Topic)
@@ -176,7 +176,8 @@ func (d *Draft) reportLosses(answers []TranslationResult) {
 	}
 	if len(mixed) > 0 {
 		d.warn(&Refusal{Code: CodeWouldSkip, Slug: SlugTargetOnlyRecords, topics: mixed,
-			Reason: fmt.Sprintf("there are target-only records below the offsets in %s: other producers write there too, and consumers will not read those records", abbreviatedList(mixed)),
-			Fix:    "if they must be consumed, set lower offsets with --from-file"})
+			Reason: fmt.Sprintf("there are target-only records below the offsets in %s (%d found below one offset): they were there before replication began, "+
+				"and consumers will not read them", abbreviatedList(mixed), targetOnly),
+			Fix: "if they must be consumed, set lower offsets with --from-file"})
 	}
 }

@@ -11,9 +11,9 @@ type Level string
 
 // Evidence levels, the strongest first.
 const (
-	// Proved offsets skip nothing. Source and target records around the offset were compared, and no assumption was needed.
+	// Proved offsets skip nothing: every record below them is accounted for. They were found by comparing records.
 	Proved Level = "proved"
-	// Bounded offsets are a lower bound taken from offset syncs, a checkpoint or the log start.
+	// Bounded offsets skip nothing either, but are a lower bound: an offset sync, a stored proof or the log start.
 	Bounded Level = "bounded"
 	// Assumed offsets skip nothing if their Assumptions hold.
 	Assumed Level = "assumed"
@@ -25,6 +25,10 @@ const (
 type Grade struct {
 	Level       Level       `json:"evidenceLevel,omitempty"`
 	Assumptions Assumptions `json:"assumptions,omitempty"`
+	// AssumedRange reaches from the first to the last target offset that is passed on an assumption, and AssumedOffsets says
+	// how many of its offsets are. Both are empty if the assumptions concern everything below the offset.
+	AssumedRange   Range `json:"assumedRange,omitzero"`
+	AssumedOffsets int64 `json:"assumedOffsets,omitempty"`
 	// SampleSpacing is set if the order of the target's records was checked only by sampling. The samples would have found any out-of-order
 	// range of at least this many offsets.
 	SampleSpacing int64 `json:"sampleSpacing,omitempty"`
@@ -48,7 +52,7 @@ func (g Grade) WithAssumptions(a Assumptions) Grade {
 }
 
 // Assumptions is a set of conditions under which a translated offset skips no record. They were only sampled, or could not be checked.
-type Assumptions uint8
+type Assumptions uint16
 
 const (
 	AssumeUniqueRecords Assumptions = 1 << iota
@@ -58,7 +62,19 @@ const (
 	AssumeSyncsCurrent
 	AssumeAllPartitionsRead
 	AssumeTargetNotTruncated
+	AssumeOnlyReplicas
+	AssumeDeletedOriginsConsumed
+	AssumeSurplusIsRepeat
+	AssumeOlderRecordsNotNeeded
+	AssumeOtherProducersNotNeeded
+	AssumeTransformed
+	AssumeConsumedEarlier
+	AssumeCheckpointRight
+	AssumeStoredLevelRight
 )
+
+// aboutEvidence are the assumptions that concern no particular range.
+const aboutEvidence = AssumeSourceNotTruncated | AssumeSyncsCurrent | AssumeTargetNotTruncated | AssumeStoredLevelRight
 
 var premises = [...]struct{ name, sentence string }{
 	{"unique-records", "records with equal content and timestamp are the same record"},
@@ -68,6 +84,15 @@ var premises = [...]struct{ name, sentence string }{
 	{"syncs-current", "the offset syncs describe these topics and not earlier ones of the same name"},
 	{"all-partitions-read", "no unconsumed record lies before the ranges that were read in the target's partitions"},
 	{"target-intact", "the target lost no records in the leader election since the offsets were stored"},
+	{"only-replicas", "the target's records that were not compared are replicas of consumed records"},
+	{"origins-deleted", "the target's records that the source no longer has are replicas of consumed records"},
+	{"surplus-repeats", "the records that the target has in excess of the source were replicated twice, and not written by other producers"},
+	{"before-replication", "the group does not need the records that were on the target before replication began"},
+	{"other-producers", "the group does not need the records of other producers (--ignore-target-only)"},
+	{"transformed", "the records that differ from the source's at the same position were changed by a transform"},
+	{"consumed-earlier", "the group consumed the records that only the target has, before it left the target or before the source lost them"},
+	{"checkpoint", "MirrorMaker 2's own translation is right"},
+	{"stored-level", "the offset that an earlier release stored without a certificate is right"},
 }
 
 // Descriptions returns each assumption as a clause that can follow "if".

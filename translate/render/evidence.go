@@ -4,18 +4,21 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 type evidence struct {
 	plan.EvidenceCounts
-	assumptions   proof.Assumptions
-	sampleSpacing int64 // maximum over the partitions
+	assumptions    proof.Assumptions
+	assumedOffsets int64 // maximum over the partitions
+	sampleSpacing  int64 // maximum over the partitions
 }
 
 func (e *evidence) add(r *plan.Row) {
 	e.Add(r.Level)
+	e.assumedOffsets = max(e.assumedOffsets, r.AssumedOffsets)
 	e.assumptions, e.sampleSpacing = e.assumptions|r.Assumptions, max(e.sampleSpacing, r.SampleSpacing)
 }
 
@@ -26,6 +29,15 @@ func evidenceOf(p *plan.Plan) (e evidence) {
 		}
 	}
 	return e
+}
+
+// formatAssumed names a row's assumptions, and the target offsets that they concern.
+func formatAssumed(r *plan.Row) string {
+	if r.Assumptions == 0 {
+		return ""
+	}
+	names, _ := r.Assumptions.MarshalText()
+	return "assumed: " + string(names) + plan.FormatAssumedRange(r.Grade)
 }
 
 // skippedCell formats the number of skipped records for a table. A plain "0" is shown only if it is certain.
@@ -57,6 +69,9 @@ func (e evidence) skippedSentence(p *plan.Plan, skipped countRange) string {
 	out += ". Evidence: " + strings.TrimPrefix(counts.String(), ", ")
 	if e.assumptions != 0 && e.Unverified > 0 && skipped == (countRange{}) {
 		out += ". Assumed: " + plan.FormatAssumptions(e.assumptions)
+	}
+	if e.assumedOffsets > 0 {
+		out += fmt.Sprintf(". The assumptions concern up to %s of a partition", finding.CountWithNoun(int(e.assumedOffsets), "offset"))
 	}
 	if e.sampleSpacing > 0 {
 		out += fmt.Sprintf(". Record order was sampled, which detects a misplaced range of %d offsets or more", e.sampleSpacing)

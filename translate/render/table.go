@@ -60,7 +60,7 @@ func (t *printer) writePartitionTable() error {
 			cells[4] = "(" + numberOrDash(r.RefusedOffset) + ")"
 			would = "; in parentheses: the offset that was refused"
 		}
-		cells = append(cells, unlessUnknown(r, "mm2Expected", numberOrNone(r.MM2Offset)), t.clean(cmp.Or(string(r.Level), "-")), t.clean(strings.Join(nonEmpty(r.Reason, r.ClampNote, r.Evidence, r.NoMM2OffsetReason), "; ")))
+		cells = append(cells, unlessUnknown(r, "mm2Expected", numberOrNone(r.MM2Offset)), t.clean(cmp.Or(string(r.Level), "-")), t.clean(strings.Join(nonEmpty(r.Reason, r.ClampNote, r.Evidence, formatAssumed(r), r.NoMM2OffsetReason), "; ")))
 		tab.Add(cells...)
 	}
 	t.blank()

@@ -116,6 +116,20 @@ func (si *SyncIndex) Locate(sourceOffset int64, ends LogEnds) (TargetOffsetBound
 	return locateWithEvicted(runs, si.evicted, sourceOffset, ends)
 }
 
+// CurrentSyncs returns the offset syncs at both ends of each Range, without the stale ones.
+func (si *SyncIndex) CurrentSyncs(ends LogEnds) []syncstore.Sync {
+	runs := make([]syncList, len(si.runs))
+	for i := range si.runs {
+		for _, r := range si.runs[i].ranges {
+			runs[i] = append(runs[i], *si.runs[i].sync(r.Up, r.Down))
+			if r.Span > 0 {
+				runs[i] = append(runs[i], *si.runs[i].sync(r.Up+r.Span, r.Down+r.Span))
+			}
+		}
+	}
+	return currentSyncs(runs, ends)
+}
+
 func (sr *SyncRun) first() syncstore.Sync { return sr.First }
 func (sr *SyncRun) last() syncstore.Sync  { return sr.Last }
 

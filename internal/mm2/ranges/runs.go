@@ -188,7 +188,15 @@ func split(syncs []syncstore.Sync) []syncList {
 
 type OffsetLocator interface {
 	Locate(u int64, ends LogEnds) (TargetOffsetBounds, bool)
+	// CurrentSyncs returns the known offset syncs that describe the topics as they are now, in topic order.
+	CurrentSyncs(ends LogEnds) []syncstore.Sync
 }
+
+func currentSyncs(runs []syncList, ends LogEnds) []syncstore.Sync {
+	return slices.Concat(runs[firstCurrentRun(runs, ends):]...)
+}
+
+func (l *listLocator) CurrentSyncs(ends LogEnds) []syncstore.Sync { return currentSyncs(l.runs, ends) }
 
 type listLocator struct {
 	runs    []syncList

@@ -210,6 +210,10 @@ func (ss *SyncSelector) Locate(sourceOffset int64, ends LogEnds) (TargetOffsetBo
 	return locateWithEvicted(ss.lists(), ss.evicted, sourceOffset, ends)
 }
 
+func (ss *SyncSelector) CurrentSyncs(ends LogEnds) []syncstore.Sync {
+	return currentSyncs(ss.lists(), ends)
+}
+
 // HasStaleSyncs reports whether Locate ignores some syncs as stale: downstream offsets later decreased, or the syncs lie beyond a log end.
 func (ss *SyncSelector) HasStaleSyncs(ends LogEnds) bool {
 	return firstCurrentRun(ss.lists(), ends) > 0

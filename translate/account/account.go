@@ -1,0 +1,264 @@
+package account
+
+import (
+	"slices"
+	"sort"
+
+	"github.com/mm2doctor/mm2doctor/translate/proof"
+)
+
+// Account is what a survey has established about a target log. It holds no records, and does not change.
+type Account struct {
+	ledger         *proof.Ledger
+	gaps           []gap
+	source, target proof.Range
+}
+
+// Proposal is a target offset at which a group might resume.
+type Proposal struct {
+	Commit, Offset int64
+	// Before is an earlier result for the same logs. It may be empty.
+	Before proof.Stored
+	// ConsumedLost is the number of offsets beyond Commit that the group had consumed before the source lost them.
+	ConsumedLost int64
+	// ConsumedOnTarget is a target offset below which the group has consumed everything, although the logs may not show that any
+	// more: it has read there itself, or the source has since lost those records.
+	ConsumedOnTarget int64
+}
+
+func (p Proposal) firstUnproved() int64 {
+	if p.Before.Commit <= p.Commit {
+		return p.Before.Offset
+	}
+	return 0
+}
+
+// Settlement is the answer to a Proposal.
+type Settlement struct {
+	Safe proof.Offset // the proposed offset or, if there is an obstacle, the highest one below it that is safe
+	// Obstacle is nil unless the proposed offset had to be lowered.
+	Obstacle *Obstacle
+}
+
+// Obstacle says why a group cannot start at the proposed offset, and what each of the two offsets would cost.
+type Obstacle struct {
+	Kind     proof.ObstacleKind `json:"kind"`
+	Proposed int64              `json:"beyond"` // the offset that passes the records in question
+	// Skipped is how many records a group that starts there would never get.
+	Skipped Count `json:"skipped"`
+	// Duplicates is how many more consumed records a group gets if it starts at the safe offset.
+	Duplicates Count `json:"duplicates"`
+}
+
+// Count is a range that contains a number of records.
+type Count struct {
+	Min int64 `json:"min"`
+	Max int64 `json:"max"`
+}
+
+// Settle checks a proposal. If the checker refuses it, the result is the highest lower offset that it accepts.
+func (a *Account) Settle(p Proposal) Settlement {
+	p.Offset = min(p.Offset, a.target.End)
+	certificate := proof.Certificate{Commit: p.Commit, Offset: p.Offset, IsLocated: true, Before: p.Before}
+	safe, obstacle := a.ledger.Certify(certificate)
+	switch {
+	case obstacle == nil:
+		return Settlement{Safe: safe}
+	case obstacle.Kind == proof.BeyondLogEnd:
+		return a.settleBeyondLogEnd(p)
+	}
+	safe = a.highestSafe(certificate, obstacle.Offset)
+	if safe.Value() < p.ConsumedOnTarget {
+		p.Before, p.ConsumedOnTarget = safe.Stored().AssumingUpTo(min(p.ConsumedOnTarget, p.Offset), proof.AssumeConsumedEarlier), 0
+		return a.Settle(p)
+	}
+	if before, isLost := a.passLostRecords(p, safe); isLost {
+		p.Before, p.ConsumedLost = before, 0
+		return a.Settle(p)
+	}
+	return Settlement{safe, a.describe(p, safe.Value(), obstacle.Kind)}
+}
+
+// Check returns an offset that nobody has located, if the checker accepts it.
+func (a *Account) Check(commit, offset int64, before proof.Stored) (_ proof.Offset, isSafe bool) {
+	safe, obstacle := a.ledger.Certify(proof.Certificate{Commit: commit, Offset: offset, Before: before})
+	return safe, obstacle == nil
+}
+
+func (a *Account) LogStart() int64 { return a.target.Start }
+
+// highestSafe searches between the first offset that the checker has refused and the proposed one. With a lower offset more
+// records come again, so it may lie above the refused one.
+func (a *Account) highestSafe(c proof.Certificate, refused int64) proof.Offset {
+	c.IsLocated = false
+	proposed, low := c.Offset, a.target.Start
+	certify := func(offset int64) (proof.Offset, bool) {
+		c.Offset = offset
+		safe, obstacle := a.ledger.Certify(c)
+		return safe, obstacle == nil
+	}
+	if _, isSafe := certify(refused); isSafe {
+		low = refused
+	}
+	n := sort.Search(int(proposed-low), func(n int) bool {
+		_, isSafe := certify(low + 1 + int64(n))
+		return !isSafe
+	})
+	safe, _ := certify(low + int64(n))
+	return safe
+}
+
+// passLostRecords extends a safe offset over the records that the source has lost after the group had consumed them.
+func (a *Account) passLostRecords(p Proposal, safe proof.Offset) (_ proof.Stored, isLost bool) {
+	g, isFound := a.refusedGapAt(safe.Value())
+	if p.ConsumedLost == 0 || !isFound || g.origins.Start > p.Commit {
+		return proof.Stored{}, false
+	}
+	return safe.Stored().AssumingUpTo(min(g.End, g.Start+p.ConsumedLost), proof.AssumeConsumedEarlier), true
+}
+
+// settleBeyondLogEnd handles a commit that the source does not have. The log was truncated, and may have grown again from any
+// offset. The first target-only records show which, if they are enough to be the ones that the source has lost.
+func (a *Account) settleBeyondLogEnd(p Proposal) Settlement {
+	safe := proof.LogStart(a.target)
+	if i := slices.IndexFunc(a.gaps, func(g gap) bool { return g.isRefused }); i >= 0 {
+		g := a.gaps[i]
+		lost := Proposal{Commit: min(g.origins.Start, a.source.End), Offset: min(g.End, p.Offset)}
+		if lost.Commit+g.Len() > a.source.End {
+			lost.ConsumedLost = p.Commit - lost.Commit
+			safe = a.Settle(lost).Safe.Assuming(proof.AssumeSourceNotTruncated)
+			p.Commit = lost.Commit
+		}
+	}
+	if safe.Value() >= p.Offset {
+		return Settlement{Safe: safe}
+	}
+	obstacle := a.describe(p, safe.Value(), proof.BeyondLogEnd)
+	if p.Commit > a.source.End { // any record may be a new one
+		obstacle.Skipped, obstacle.Duplicates.Min = Count{Max: p.Offset - safe.Value()}, 0
+	}
+	return Settlement{safe, obstacle}
+}
+
+func (a *Account) refusedGapAt(offset int64) (gap, bool) {
+	i := sort.Search(len(a.gaps), func(i int) bool { return a.gaps[i].End > offset })
+	if i == len(a.gaps) || !a.gaps[i].isRefused || a.gaps[i].Start > offset {
+		return gap{}, false
+	}
+	return a.gaps[i], true
+}
+
+// describe counts the records between the safe offset and the proposed one.
+func (a *Account) describe(p Proposal, safe int64, kind proof.ObstacleKind) *Obstacle {
+	between := proof.Range{Start: safe, End: p.Offset}
+	var consumed, empty, targetOnly int64
+	for _, e := range a.ledger.Entries() {
+		part := e.Target.Intersect(between)
+		switch firstUnconsumed := e.Target.Start + p.Commit - e.Source.Start; e.Reason {
+		case proof.Empty:
+			empty += part.Len()
+		case proof.Paired:
+			if e.UnreadBelow <= p.Commit && e.Assumptions == 0 {
+				consumed += part.Intersect(proof.Range{End: firstUnconsumed}).Len()
+			}
+		}
+	}
+	for _, g := range a.gaps {
+		if part := g.Intersect(between); g.isRefused && part.Len() > 0 {
+			targetOnly += max(0, g.targetOnly-(g.Len()-part.Len()))
+		}
+	}
+	records := between.Len() - empty
+	o := &Obstacle{Kind: kind, Proposed: p.Offset, Skipped: Count{Max: records - consumed}, Duplicates: Count{consumed, records - targetOnly}}
+	if kind != proof.BeyondLogEnd && a.IsKnownToSkip(p) {
+		o.Skipped.Min = min(max(1, targetOnly), o.Skipped.Max)
+	}
+	return o
+}
+
+// IsKnownToSkip reports whether a group that starts at an offset would certainly miss a record. That is more than a refusal
+// by the checker, which needs only a doubt.
+func (a *Account) IsKnownToSkip(p Proposal) bool {
+	commit, offset := p.Commit, min(p.Offset, a.target.End)
+	_, obstacle := a.ledger.Certify(proof.Certificate{Commit: commit, Offset: offset, IsLocated: true, Before: p.Before})
+	if obstacle == nil || obstacle.Kind == proof.BeyondLogEnd {
+		return false
+	}
+	if obstacle.Kind == proof.Unaccounted {
+		g, isRefused := a.refusedGapAt(obstacle.Offset)
+		return isRefused && g.targetOnly > max(0, g.End-offset)
+	}
+	for _, e := range a.ledger.Entries() {
+		isCertain := e.Reason == proof.Paired && e.UnreadBelow <= commit
+		if e.Target.Contains(obstacle.Offset) && !isCertain {
+			return false
+		}
+	}
+	// Any later gap may hide a restart, and so the record, unless replication had not got that far by its end.
+	return !slices.ContainsFunc(a.gaps, func(g gap) bool {
+		reach := max(g.origins.End, g.origins.Start+g.Len())
+		if g.isTail {
+			reach = g.origins.Start + 2*g.Len()
+		}
+		isBelow := !g.isRewind() && !g.isTail && g.isJump && obstacle.Origin >= g.origins.Start+2*g.Len() && obstacle.Origin < g.origins.End-2*g.Len()
+		return g.End > offset && g.Len() > 0 && obstacle.Origin < reach && !isBelow
+	})
+}
+
+// HighestPossible lowers an upper bound for the exact offset to just below the first offset that is known to skip a record.
+func (a *Account) HighestPossible(commit int64, safe proof.Offset, high int64) int64 {
+	low := safe.Value()
+	skips := func(offset int64) bool {
+		return a.IsKnownToSkip(Proposal{Commit: commit, Offset: offset, Before: safe.Stored()})
+	}
+	if high <= low || !skips(high) {
+		return high
+	}
+	return low + int64(sort.Search(int(high-low), func(n int) bool { return skips(low + 1 + int64(n)) }))
+}
+
+// passesUnconsumed reports whether records that the group has not consumed may lie below a proposed offset.
+func (a *Account) passesUnconsumed(p Proposal) bool {
+	for _, e := range a.ledger.Entries() {
+		part := e.Target.Intersect(proof.Range{Start: p.firstUnproved(), End: p.Offset})
+		reach := e.Source.End
+		if e.Reason == proof.Paired {
+			reach = e.Source.Start + part.End - e.Target.Start
+		} else if part.End == p.Offset {
+			continue
+		}
+		if part.Len() > 0 && reach > p.Commit {
+			return true
+		}
+	}
+	return false
+}
+
+// TargetOnlyBelow returns how many records below an offset were seen to be on the target only, and are passed on an assumption.
+func (a *Account) TargetOnlyBelow(offset int64) (records int64) {
+	for _, g := range a.gaps {
+		if g.End <= offset && g.reason == proof.Excused && !g.isTransformed {
+			records += g.targetOnly
+		}
+	}
+	return records
+}
+
+// Lasting returns the pairs that are worth keeping for a later survey of the same logs.
+func (a *Account) Lasting() *proof.Ledger {
+	const most = 128
+	entries, from := a.ledger.Entries(), a.target.Start
+	if len(entries) > most {
+		from = entries[len(entries)-most].Target.Start
+	}
+	return a.ledger.Keep(func(e proof.Entry) bool {
+		return e.Reason == proof.Paired && e.Assumptions == 0 && e.UnreadBelow == 0 && e.Target.End > from
+	})
+}
+
+// Assume returns an offset for which nothing can be checked, because the target partition has no single source partition.
+func Assume(target proof.Range, offset int64, a proof.Assumptions) proof.Offset {
+	before := proof.LogStart(target).Stored().AssumingUpTo(offset, a)
+	nothing := FromSyncs(Partitions{Source: Log{Range: UnknownLog}, Target: Log{Range: target}})
+	return nothing.Settle(Proposal{Offset: offset, Before: before}).Safe.AsLowerBound()
+}

@@ -1,0 +1,254 @@
+package account
+
+import (
+	"slices"
+	"sort"
+
+	"github.com/mm2doctor/mm2doctor/translate/proof"
+)
+
+// Sizes of reads, in offsets.
+const (
+	probeWidth = 32      // enough to find where a part of the target comes from
+	leafWidth  = 1 << 11 // a suspicious range of this size is read instead of halved
+	smallLog   = 1 << 13 // this much is compared even after target-only records were found, to count them
+	samples    = 4       // probes in the ranges that are too large to compare
+)
+
+// explore makes one round of reads for the gaps in a range of the target log.
+func (s *Survey) explore(needed proof.Range) {
+	gaps := slices.DeleteFunc(slices.Clone(s.account.gaps), func(g gap) bool {
+		isNeeded := g.Intersect(needed).Len() > 0 || g.Len() == 0 && needed.Start <= g.Start && g.Start < needed.End
+		castsDoubt := g.isRewind() && g.Start >= needed.End && g.origins.End < s.highestCommit // on the offset syncs before it
+		return !isNeeded && !castsDoubt
+	})
+	steps := []func([]gap, proof.Range){s.compareIfSmall, s.narrowSuspicious, s.anchorHead, s.compareIfAffordable, s.sample, s.identify}
+	for _, step := range steps {
+		if step(gaps, needed); s.hasReadMore || s.err != nil {
+			return
+		}
+	}
+}
+
+func (s *Survey) compareIfSmall(gaps []gap, needed proof.Range) {
+	limit := min(smallLog, int64(s.Effort))
+	s.compare(gaps, needed, limit)
+	// Only the whole source shows that all of the unmatched records are target-only, and so how many are.
+	isRefused := func(g gap) bool { return g.isRefused }
+	if slices.ContainsFunc(gaps, isRefused) && s.source.unreadCount(s.Source.Range) <= limit && s.affords(s.Source.Range, proof.Range{}) {
+		s.readSource(s.Source.Range)
+	}
+}
+
+func (s *Survey) compareIfAffordable(gaps []gap, needed proof.Range) {
+	if !slices.ContainsFunc(gaps, func(g gap) bool { return g.isRefused }) {
+		s.compare(gaps, needed, int64(s.Effort))
+	}
+}
+
+// compare reads the gaps and their origins, if that takes at most limit offsets of each log.
+func (s *Survey) compare(gaps []gap, needed proof.Range, limit int64) {
+	if s.Source.Reader == nil {
+		return
+	}
+	var reads []guess
+	var onSource, onTarget int64
+	for _, g := range gaps {
+		read, isUseful := s.comparisonOf(g, needed)
+		if isUseful {
+			reads = append(reads, read)
+			onSource, onTarget = onSource+s.source.unreadCount(read.source), onTarget+s.target.unreadCount(read.target)
+		}
+	}
+	if onSource+onTarget == 0 || max(onSource, onTarget) > limit || s.Affords != nil && !s.Affords(onSource, onTarget) {
+		return
+	}
+	for _, read := range reads {
+		s.readBoth(read)
+	}
+}
+
+// comparisonOf returns what to read in order to pair the records of a gap. That includes the pairs on both sides of it, which
+// may be offset syncs that no record has confirmed yet.
+func (s *Survey) comparisonOf(g gap, needed proof.Range) (_ guess, isUseful bool) {
+	target, source := proof.Range{Start: g.withEdges.Start - 1, End: g.withEdges.End + 1}, proof.Range{Start: g.origins.Start - 1, End: g.origins.End + 1}
+	if g.isRewind() || source.End <= s.Source.Start+1 && !g.isHead || g.isHead && g.origins.End <= s.Source.Start {
+		return guess{}, false
+	}
+	if beyond := target.End - needed.End; beyond > leafWidth {
+		target.End = needed.End + probeWidth
+		source.End = min(source.End, s.nextUnreadEnd(source.Start, target.Len()))
+	} else if g.isTail {
+		source.End = min(source.End, s.nextUnreadEnd(source.Start, target.Len()))
+	}
+	if g.isHead { // the target may have deleted more than the source, or replication began in the middle of the log
+		source.Start = max(source.Start, g.origins.End-4*g.Len()-probeWidth)
+	}
+	return guess{source, target}, true
+}
+
+// nextUnreadEnd returns a source offset up to which a number of target offsets may reach, allowing for markers and aborted records.
+func (s *Survey) nextUnreadEnd(from, targetOffsets int64) int64 {
+	return max(from, s.Source.Start) + 2*targetOffsets + probeWidth
+}
+
+func (s *Survey) readBoth(read guess) {
+	s.guesses = append(s.guesses, read)
+	s.readTarget(read.target)
+	s.readSource(read.source)
+}
+
+func (s *Survey) readPair(p proof.OffsetPair) {
+	s.readBoth(guess{proof.Range{Start: p.Source, End: p.Source + 1}, proof.Range{Start: p.Target, End: p.Target + 1}})
+}
+
+// narrowSuspicious works on the gaps that replication in order cannot explain, up to the first one with target-only records.
+// Usually they hold a restart's repeat.
+func (s *Survey) narrowSuspicious(gaps []gap, _ proof.Range) {
+	const mostPerRound = 32
+	narrowed := 0
+	for _, g := range gaps {
+		isSuspicious := g.isRefused || g.isRewind() || s.hasUnexplainedSurplus(g) && !s.IgnoresTargetOnly || s.hasDoubtfulRecords(g)
+		if isSuspicious && s.narrow(g) {
+			narrowed++
+		}
+		if g.isRefused || narrowed == mostPerRound || s.err != nil {
+			return
+		}
+	}
+}
+
+// hasDoubtfulRecords reports whether the checker has refused to take a gap for replication in order, for want of origins.
+func (s *Survey) hasDoubtfulRecords(g gap) bool {
+	return g.reason == proof.AnyOrder && !g.isJump && !s.IgnoresTargetOnly
+}
+
+// narrow reads what makes a gap smaller, or shows what it holds. It reports whether it has learned anything.
+func (s *Survey) narrow(g gap) bool {
+	hadReadMore := s.hasReadMore
+	s.hasReadMore = false
+	defer func() { s.hasReadMore = s.hasReadMore || hadReadMore }()
+
+	if g.isRewind() {
+		// If the source was truncated, offset syncs look the same as after a restart. Only the records differ.
+		s.readPair(proof.OffsetPair{Source: g.origins.Start - 1, Target: g.withEdges.Start - 1})
+		if i := sort.Search(len(s.Syncs), func(i int) bool { return s.Syncs[i].Target >= g.End }); i > 0 && i < len(s.Syncs) && s.Syncs[i].Source <= s.Syncs[i-1].Source {
+			s.readPair(s.Syncs[i-1])
+		}
+	}
+	s.locateEdges(g)
+	unread := s.target.unread(g.Range)
+	switch {
+	case s.hasReadMore:
+	case g.isHead && s.Source.Start > 0 && g.origins.End <= s.Source.Start:
+		// The source has deleted the origins. Only the end of the gap can show an earlier pass over records that it still has.
+		s.probe(g, proof.Range{Start: g.End - probeWidth, End: g.End})
+	case !s.hasRepeatedOrigins(g) && !g.isHead && (s.Source.Reader == nil || g.origins.End <= s.Source.Start):
+		if whole := g.surroundings(); !g.isRewind() && s.affords(proof.Range{}, whole) {
+			s.readTarget(whole)
+		}
+	case len(unread) > 0:
+		first, last := unread[0], unread[len(unread)-1]
+		// Unread parts between two unmatched ones are left alone: they cannot move an edge of the gap.
+		if first.Start == g.Start {
+			s.bisect(g, first)
+		}
+		if last.End == g.End && (last != first || first.Start != g.Start) && !g.isRefused {
+			s.bisect(g, last)
+		}
+	}
+	return s.hasReadMore
+}
+
+func (s *Survey) bisect(g gap, r proof.Range) {
+	if r.Len() > leafWidth {
+		r = around(r.Start+r.Len()/2, probeWidth/2)
+	}
+	s.probe(g, r)
+}
+
+// probe reads a part of a gap, and looks for its records on the source.
+func (s *Survey) probe(g gap, r proof.Range) {
+	r = r.Intersect(g.Range)
+	s.readTarget(r)
+	s.locate(g, r)
+}
+
+func around(offset, width int64) proof.Range {
+	return proof.Range{Start: offset - width, End: offset + width}
+}
+
+// anchorHead looks for an anchor at the start of the logs, where offset syncs are usually compacted away.
+func (s *Survey) anchorHead(gaps []gap, _ proof.Range) {
+	if len(gaps) == 0 || !gaps[0].isHead || s.Source.Reader == nil || gaps[0].origins.End <= s.Source.Start {
+		return
+	}
+	g := gaps[0]
+	if !s.hasProbedTargetStart {
+		s.hasProbedTargetStart = true
+		s.probe(g, proof.Range{Start: g.Start, End: g.Start + probeWidth})
+		return
+	}
+	if s.hasProbedSourceStart {
+		return
+	}
+	// The source has deleted more than the target, or the target had records before replication began.
+	s.hasProbedSourceStart = true
+	head := proof.Range{Start: s.Source.Start, End: s.Source.Start + probeWidth}
+	expected := g.End - (g.origins.End - head.Start)
+	s.readSource(head)
+	for r := range s.source.Records(head) {
+		if s.KeepsTimestamps && r.Kind == proof.Committed && s.err == nil {
+			expected, s.err = s.Target.Reader.OffsetAt(r.Time)
+			break
+		}
+	}
+	if g.Contains(expected) {
+		s.readBoth(guess{head, around(expected, 2*probeWidth)})
+	}
+}
+
+// sample looks for evidence of harm in the ranges that are too large to compare. Only timestamps can locate a record there.
+func (s *Survey) sample(gaps []gap, needed proof.Range) {
+	if s.isSampled || s.Effort == Quick || !s.KeepsTimestamps || s.Source.Reader == nil {
+		return
+	}
+	s.isSampled = true
+	needed = needed.Intersect(s.Target.Range)
+	for n := range int64(samples) {
+		r := around(needed.Start+needed.Len()*(2*n+1)/(2*samples), probeWidth/2)
+		i := slices.IndexFunc(gaps, func(g gap) bool { return g.Intersect(r).Len() > 0 && g.origins.End > s.Source.Start })
+		if i >= 0 && (s.Affords == nil || s.Affords(leafWidth, leafWidth)) {
+			s.probe(gaps[i], r)
+		}
+	}
+}
+
+// identify reads more of the log that records were produced to, if that may show a pair to be an anchor: the records with the
+// same timestamp, or without timestamps all of them.
+func (s *Survey) identify(_ []gap, needed proof.Range) {
+	log, read := &s.source, s.readSource
+	if s.IsFailback {
+		log, read = &s.target, s.readTarget
+	}
+	for _, e := range s.account.ledger.Entries() {
+		if e.UnreadBelow <= s.lowestCommit || e.Target.Intersect(needed).Len() == 0 {
+			continue
+		}
+		at := e.Source
+		if s.IsFailback {
+			at = e.Target
+		}
+		wider := log.Range
+		if parts := log.ReadFrom(at.Start); s.KeepsTimestamps && len(parts) > 0 && parts[0].To-parts[0].From < smallLog {
+			size := parts[0].To - parts[0].From
+			wider = proof.Range{Start: parts[0].From - 2*size, End: parts[0].To + 2*size}
+		}
+		if n := log.unreadCount(wider); n <= int64(s.Effort) && (s.Affords == nil || s.Affords(n, n)) {
+			read(wider)
+		}
+		if s.hasReadMore {
+			return
+		}
+	}
+}

@@ -1,0 +1,321 @@
+package account
+
+import (
+	"slices"
+	"sort"
+
+	"github.com/mm2doctor/mm2doctor/translate/proof"
+)
+
+// gap is a range of the target log between two paired ranges.
+type gap struct {
+	proof.Range
+	// origins reaches from the end of the pairs before the gap to the start of those after it, or to an end of the source log.
+	// After a rewind it ends before it starts.
+	origins        proof.Range
+	isHead, isTail bool // there are no pairs before it, or after it
+	// isJump is set if replication, having rewound, goes on much further than the gap has room for.
+	isJump bool
+	// withEdges includes the markers and emptied offsets at both ends, which Range leaves out.
+	withEdges proof.Range
+
+	isRefused      bool         // the checker accepted no claim: there are target-only records
+	reason         proof.Reason // of the claim that it accepted
+	isTransformed  bool
+	targetOnly     int64         // how many of its records are known to be on the target only
+	unmatchedEdges []proof.Range // where to begin looking for the origins of unmatched records
+}
+
+func (g gap) isRewind() bool { return g.origins.End < g.origins.Start }
+
+// surplus returns how many more offsets the target has than the source.
+func (g gap) surplus() int64 { return g.Len() - (g.origins.End - g.origins.Start) }
+
+// findGaps returns the gaps before, between and after the pairs. Some are empty.
+func (s *Survey) findGaps(paired *proof.Ledger) []gap {
+	var gaps []gap
+	var progress replicationProgress
+	next := gap{Range: proof.Range{Start: s.Target.Start}, isHead: true}
+	add := func(end proof.OffsetPair) {
+		next.End, next.origins.End = end.Target, end.Source
+		next.isJump = !next.isHead && !next.isTail && progress.isJump(next)
+		if next.End >= next.Start {
+			next.withEdges, next.Range = next.Range, s.withoutEmptyEdges(next.Range)
+			gaps = append(gaps, next)
+		}
+	}
+	for _, e := range paired.Entries() {
+		add(proof.OffsetPair{Source: e.Source.Start, Target: e.Target.Start})
+		progress.advanceTo(e)
+		next = gap{Range: proof.Range{Start: max(s.Target.Start, e.Target.End)}, origins: proof.Range{Start: e.Source.Start + e.Target.Len()}}
+	}
+	next.isTail = true
+	add(proof.OffsetPair{Source: s.Source.End, Target: s.Target.End})
+	return gaps
+}
+
+// replicationProgress measures how the two logs advanced while records were replicated for the first time.
+type replicationProgress struct {
+	reach          int64 // the source offset after the highest one that was replicated
+	last           proof.OffsetPair
+	source, target int64
+}
+
+func (p *replicationProgress) advanceTo(e proof.Entry) {
+	end := proof.OffsetPair{Source: e.Source.Start + e.Target.Len(), Target: e.Target.End}
+	if p.reach == 0 {
+		p.last = proof.OffsetPair{Source: e.Source.Start, Target: e.Target.Start}
+	}
+	if p.last.Source >= p.reach && e.Source.Start >= p.last.Source {
+		p.source, p.target = p.source+end.Source-p.last.Source, p.target+end.Target-p.last.Target
+	}
+	p.last, p.reach = end, max(p.reach, end.Source)
+}
+
+// isJump reports whether a gap has too few offsets to hold source records that were replicated before. Transactions and
+// compaction also make the source advance more than the target, but then they did so the first time too.
+func (p *replicationProgress) isJump(g gap) bool {
+	if g.origins.Start >= p.reach || g.surplus() >= 0 {
+		return false
+	}
+	if p.target >= p.source {
+		return true
+	}
+	expected := float64(g.origins.Len()) * float64(p.target) / float64(p.source)
+	return float64(g.Len()) < expected/2
+}
+
+// withoutEmptyEdges removes from both ends of r the offsets that were read and hold nothing that a consumer gets.
+func (s *Survey) withoutEmptyEdges(r proof.Range) proof.Range {
+	isEmpty := func(offset int64) bool {
+		record, wasRead := s.target.At(offset)
+		return wasRead && (record == nil || record.Kind != proof.Committed)
+	}
+	for r.Len() > 0 && isEmpty(r.Start) {
+		r.Start++
+	}
+	for r.Len() > 0 && isEmpty(r.End-1) {
+		r.End--
+	}
+	return r
+}
+
+// claimsFor returns what may be claimed about a gap, in the order of the log, and the strongest claim first.
+func (s *Survey) claimsFor(g gap, checker *proof.Checker) []proof.Claim {
+	claims := []proof.Claim{{Reason: proof.Empty, Target: proof.Range{Start: g.withEdges.Start, End: g.Start}}}
+	add := func(reason proof.Reason, source proof.Range, a proof.Assumptions) {
+		claims = append(claims, proof.Claim{Target: g.Range, Source: source, Reason: reason, Assumptions: a})
+	}
+	if g.Len() == 0 {
+		return claims
+	}
+	if len(s.unmatched(g.Range, checker, 1)) > 0 && s.isTransformed(g) {
+		add(proof.Excused, g.origins, proof.AssumeTransformed)
+	}
+	if !s.hasStranger(g) {
+		isExamined, hasRoom := s.isExamined(g, checker), !s.hasUnexplainedSurplus(g)
+		if !g.isRewind() && (hasRoom || isExamined) {
+			reason := proof.InOrder
+			if g.isJump || !hasRoom {
+				reason = proof.AnyOrder
+			}
+			add(reason, s.plausibleOrigins(g), s.assumptionFor(g, checker))
+		}
+		if g.isRewind() || !isExamined {
+			add(proof.AnyOrder, s.possibleOrigins(g), s.assumptionFor(g, checker))
+		}
+	}
+	if s.predatesReplication(g, checker) {
+		add(proof.Excused, proof.Range{}, proof.AssumeOlderRecordsNotNeeded)
+	}
+	if s.IgnoresTargetOnly {
+		add(proof.Excused, proof.Range{}, proof.AssumeOtherProducersNotNeeded)
+	}
+	// If all that is refused, the records before the first unmatched one may still be replicas that look alike.
+	if first := s.unmatched(g.Range, checker, 1); len(first) > 0 && !g.isRewind() {
+		if alike := (proof.Range{Start: g.Start, End: first[0].Offset}); s.target.IsRead(alike) {
+			origins := g.origins
+			if !g.isHead {
+				origins = s.nextOrigins(g, alike.Len())
+			}
+			claims = append(claims, proof.Claim{Target: alike, Source: origins, Reason: proof.AnyOrder, Assumptions: proof.AssumeReplicatedOnce})
+		}
+	}
+	return append(claims, proof.Claim{Reason: proof.Empty, Target: proof.Range{Start: g.End, End: g.withEdges.End}})
+}
+
+// predatesReplication reports whether no replica can lie before or among the records of a gap.
+func (s *Survey) predatesReplication(g gap, checker *proof.Checker) bool {
+	mayFollowDeletedReplicas := s.Target.Start > 0 && g.origins.End > s.Source.Start
+	if !g.isHead || g.isTail || mayFollowDeletedReplicas {
+		return false
+	}
+	hasSeenEqual := false
+	for r := range s.target.Records(g.Range) {
+		hasEqual := checker.InSource.Occurrences(r).Len() > 0
+		if r.Kind == proof.Committed && hasSeenEqual && !hasEqual {
+			return false
+		}
+		hasSeenEqual = hasSeenEqual || r.Kind == proof.Committed && hasEqual
+	}
+	return true
+}
+
+// hasUnexplainedSurplus reports whether the target has more offsets than the source, and markers cannot be the reason. With
+// exactly-once support (KIP-618) there is at most one for each record.
+func (s *Survey) hasUnexplainedSurplus(g gap) bool {
+	switch {
+	case g.surplus() <= 0:
+		return false
+	case g.isRewind() || g.surplus() > g.origins.Len():
+		return true
+	}
+	return !s.targetHasMarkers
+}
+
+// plausibleOrigins returns the source offsets that a gap holds if replication went straight through it.
+func (s *Survey) plausibleOrigins(g gap) proof.Range {
+	if g.isTail && !g.isHead { // the replicator may lag
+		return s.nextOrigins(g, g.Len())
+	}
+	return g.origins
+}
+
+// nextOrigins returns the source offsets of the first so many records after the pairs before a gap.
+func (s *Survey) nextOrigins(g gap, records int64) proof.Range {
+	end := g.origins.Start
+	if parts := s.source.ReadFrom(end); len(parts) > 0 && parts[0].From <= end {
+		for _, r := range parts[0].Between(g.origins) {
+			if end = r.Offset + 1; r.Kind == proof.Committed {
+				if records--; records == 0 {
+					break
+				}
+			}
+		}
+	}
+	return proof.Range{Start: g.origins.Start, End: min(end+records, g.origins.End)}
+}
+
+// possibleOrigins returns the source offsets that a gap can hold if the replicator restarted in it, any number of times.
+func (s *Survey) possibleOrigins(g gap) proof.Range {
+	r := proof.Range{Start: max(0, min(g.origins.Start, g.origins.End)-g.Len()), End: g.origins.End}
+	if g.isRewind() {
+		r.End = min(g.origins.Start+g.Len(), s.Source.End)
+	}
+	return r
+}
+
+// assumptionFor names why the records of a gap could not be paired.
+func (s *Survey) assumptionFor(g gap, checker *proof.Checker) proof.Assumptions {
+	switch {
+	case !g.isHead && g.origins.Start < s.Source.Start && !s.hasUnexplainedSurplus(g),
+		g.isHead && s.Source.Start > 0 && g.origins.End <= s.Source.Start+probeWidth:
+		return proof.AssumeDeletedOriginsConsumed
+	case s.hasUnexplainedSurplus(g) && !g.isRewind():
+		return proof.AssumeSurplusIsRepeat
+	case !s.target.IsRead(g.Range):
+		return proof.AssumeOnlyReplicas
+	case len(s.unmatched(g.Range, checker, 1)) == 0:
+		return proof.AssumeReplicatedOnce
+	case s.source.IsRead(g.origins):
+		return proof.AssumeDeletedOriginsConsumed
+	}
+	return proof.AssumeOnlyReplicas
+}
+
+// unmatched returns up to limit records in r that were read, and equal no source record that was.
+func (s *Survey) unmatched(r proof.Range, checker *proof.Checker, limit int) (records []proof.Record) {
+	for record := range s.target.Records(r) {
+		if record.Kind == proof.Committed && checker.InSource.Occurrences(record).Len() == 0 {
+			if records = append(records, record); len(records) == limit {
+				break
+			}
+		}
+	}
+	return records
+}
+
+// hasStranger reports whether a gap has a record that was looked for wherever the source could have it.
+func (s *Survey) hasStranger(g gap) bool {
+	i := sort.Search(len(s.strangers), func(i int) bool { return s.strangers[i] >= g.Start })
+	return i < len(s.strangers) && s.strangers[i] < g.End
+}
+
+// isExamined reports whether enough was read to rule out that the unmatched records of a gap are a restart's repeat.
+func (s *Survey) isExamined(g gap, checker *proof.Checker) bool {
+	first := s.unmatched(g.Range, checker, 1)
+	if len(first) == 0 {
+		return false
+	}
+	if s.source.IsRead(s.possibleOrigins(g)) {
+		return true
+	}
+	if !s.searched[first[0].Offset] || !s.target.IsRead(proof.Range{Start: g.Start, End: g.Start + 1}) {
+		return false
+	}
+	if s.hasRepeatedOrigins(g) {
+		return g.isTail || s.target.IsRead(proof.Range{Start: g.End - 1, End: g.End})
+	}
+	// The source cannot show a repeat, but the target then has the other replicas just before the gap or after it.
+	surroundings := g.surroundings()
+	return surroundings.Start >= s.Target.Start && s.target.IsRead(surroundings.Intersect(s.Target.Range)) && !s.targetIsCompacted
+}
+
+// hasRepeatedOrigins reports whether the source can still show the last records that a restart in the gap would have repeated.
+func (s *Survey) hasRepeatedOrigins(g gap) bool {
+	return s.Source.Reader != nil && (s.Source.Start == 0 || min(g.origins.Start, g.origins.End) > s.Source.Start)
+}
+
+func (g gap) surroundings() proof.Range {
+	surplus := max(0, g.surplus())
+	return proof.Range{Start: max(0, g.Start-surplus), End: g.End + surplus}
+}
+
+// isTransformed reports whether a gap has one record for each source record that it lacks, with the same timestamp if those are
+// preserved. A transform with a predicate (KIP-585) changes only some records.
+func (s *Survey) isTransformed(g gap) bool {
+	if g.isRewind() || !s.target.IsRead(g.Range) || !s.KeepsTimestamps && (g.isTail || g.isHead) {
+		return false
+	}
+	origins := g.origins
+	if g.isTail {
+		origins.End = min(origins.End, origins.Start+2*g.Len())
+	}
+	onTarget := s.timestamps(&s.target, g.Range)
+	onSource := s.timestamps(&s.source, origins)
+	if g.isTail {
+		return len(onSource) >= len(onTarget) && slices.Equal(onSource[:len(onTarget)], onTarget)
+	}
+	return s.source.IsRead(origins) && slices.Equal(onSource, onTarget)
+}
+
+// timestamps returns those of the committed records in r. They are all 0 if the replicator does not preserve them.
+func (s *Survey) timestamps(log *readLog, r proof.Range) (times []int64) {
+	for record := range log.Records(r) {
+		if record.Kind == proof.Committed && s.KeepsTimestamps {
+			times = append(times, record.Time)
+		} else if record.Kind == proof.Committed {
+			times = append(times, 0)
+		}
+	}
+	return times
+}
+
+// describe notes what the checker made of a gap.
+func (s *Survey) describe(g *gap, ledger *proof.Ledger, checker *proof.Checker) {
+	entries := ledger.Entries()
+	i := sort.Search(len(entries), func(i int) bool { return entries[i].Target.End > g.Start })
+	g.isRefused = g.Len() > 0 && (i == len(entries) || entries[i].Target.Intersect(g.Range) != g.Range)
+	if g.Len() > 0 && !g.isRefused {
+		g.reason, g.isTransformed = entries[i].Reason, entries[i].Assumptions == proof.AssumeTransformed
+	}
+	hasAllOrigins := s.Source.Start == 0 && s.source.IsRead(s.Source.Range) && !s.sourceIsCompacted
+	if g.isRefused && hasAllOrigins || g.reason == proof.Excused {
+		g.targetOnly = int64(len(s.unmatched(g.Range, checker, -1)))
+	} else if g.isRefused && s.hasStranger(*g) {
+		g.targetOnly = 1
+	}
+	if g.reason != proof.InOrder {
+		g.unmatchedEdges = s.unmatchedEdges(*g, checker)
+	}
+}

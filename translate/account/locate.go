@@ -1,0 +1,168 @@
+package account
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/translate/proof"
+)
+
+// locateEdges looks on the source for the unmatched records at both ends of a gap, and in the middle where it was read.
+func (s *Survey) locateEdges(g gap) {
+	for _, edge := range g.unmatchedEdges {
+		s.locate(g, edge)
+	}
+}
+
+// locate reads the places of the source where the records in a part of a gap may come from, until it finds the first of them.
+func (s *Survey) locate(g gap, r proof.Range) {
+	var records []proof.Record
+	for record := range s.target.Records(r) {
+		if record.Kind == proof.Committed {
+			records = append(records, record)
+		}
+	}
+	if len(records) == 0 || s.searched[records[0].Offset] || s.err != nil {
+		return
+	}
+	first := records[0]
+	isConclusive := false
+	if s.Source.Reader != nil {
+		isConclusive = s.search(g, r, records)
+	}
+	if s.err != nil {
+		return
+	}
+	s.searched[first.Offset], s.hasReadMore = true, true
+	if isConclusive {
+		i, _ := slices.BinarySearch(s.strangers, first.Offset)
+		s.strangers = slices.Insert(s.strangers, i, first.Offset)
+	}
+}
+
+// search reports whether the source certainly has none of the records.
+func (s *Survey) search(g gap, r proof.Range, records []proof.Record) (isAbsent bool) {
+	first := records[0]
+	isFoundIn := func(source proof.Range) bool {
+		s.readBoth(guess{source, r})
+		for candidate := range s.source.Records(source) {
+			if candidate.Fingerprint == first.Fingerprint {
+				return true
+			}
+		}
+		return s.err != nil
+	}
+	at := func(origin int64) proof.Range {
+		return proof.Range{Start: origin - probeWidth, End: origin + r.Len() + probeWidth}
+	}
+	if s.KeepsTimestamps {
+		var isFound bool
+		if isFound, isAbsent = s.searchByTime(first, r.Len(), isFoundIn); isFound {
+			return false
+		}
+	}
+	// The record may continue the pairs before the gap, or lead up to those after it.
+	afterLeft, beforeRight := g.origins.Start+first.Offset-g.Start, g.origins.End-(g.End-first.Offset)
+	if !g.isHead && isFoundIn(at(afterLeft)) || isFoundIn(at(beforeRight)) || g.isHead && isFoundIn(at(first.Offset)) {
+		return false
+	}
+	if isAbsent {
+		return !s.hasAnyOf(records)
+	}
+	// Between the two lie the origins after any number of restarts. A pass that was given up can come from anywhere.
+	for _, wide := range []proof.Range{{Start: at(min(afterLeft, beforeRight)).Start, End: at(max(afterLeft, beforeRight)).End}, s.Source.Range} {
+		if s.affords(wide, proof.Range{}) && isFoundIn(wide) {
+			break
+		}
+	}
+	return false
+}
+
+// searchByTime reads the source from the first record with the wanted timestamp until later ones prevail. The record is
+// certainly absent only if the source has lost nothing there.
+func (s *Survey) searchByTime(wanted proof.Record, length int64, isFoundIn func(proof.Range) bool) (isFound, isAbsent bool) {
+	var from int64
+	if from, s.err = s.Source.Reader.OffsetAt(wanted.Time); s.err != nil {
+		return true, false
+	}
+	for _, width := range []int64{4 * probeWidth, leafWidth, 8 * leafWidth} {
+		r := proof.Range{Start: from - probeWidth, End: from + length + width}.Intersect(s.Source.Range)
+		if isFoundIn(r) {
+			return true, false
+		}
+		if disorder := s.disorderIn(r); s.hasPassed(r, wanted.Time+disorder) {
+			return false, !s.IsCompacted && !s.source.isCompacted() && !s.mayHaveDeleted(wanted.Time-2*disorder)
+		}
+		if s.Effort == Quick {
+			break
+		}
+	}
+	return false, false
+}
+
+// disorderIn returns by how much, in ms, a record in a source range is older than one before it.
+func (s *Survey) disorderIn(r proof.Range) (disorder int64) {
+	var latest int64
+	for record := range s.source.Records(r) {
+		if record.Kind != proof.TransactionMarker {
+			latest, disorder = max(latest, record.Time), max(disorder, latest-record.Time)
+		}
+	}
+	return disorder
+}
+
+// hasPassed reports whether a source range ends at the log end, or its second half is all later than a time.
+func (s *Survey) hasPassed(r proof.Range, time int64) bool {
+	if r.End == s.Source.End {
+		return true
+	}
+	for record := range s.source.Records(proof.Range{Start: r.Start + r.Len()/2, End: r.End}) {
+		if record.Kind != proof.TransactionMarker && record.Time <= time {
+			return false
+		}
+	}
+	return true
+}
+
+// mayHaveDeleted reports whether retention may have removed source records of a time: the source has no older one.
+func (s *Survey) mayHaveDeleted(time int64) bool {
+	if s.Source.Start == 0 {
+		return false
+	}
+	var first int64
+	first, s.err = s.Source.Reader.OffsetAt(time)
+	return s.err != nil || first <= s.Source.Start+probeWidth // a few older offsets may be just markers
+}
+
+func (s *Survey) hasAnyOf(records []proof.Record) bool {
+	wanted := make(map[uint64]bool, len(records))
+	for _, r := range records {
+		wanted[r.Fingerprint] = true
+	}
+	for r := range s.source.Records(s.Source.Range) {
+		if wanted[r.Fingerprint] {
+			return true
+		}
+	}
+	return false
+}
+
+// unmatchedEdges returns the first and the last few parts of a gap that were read and have records without an equal.
+func (s *Survey) unmatchedEdges(g gap, checker *proof.Checker) (edges []proof.Range) {
+	for _, part := range s.target.ReadFrom(g.Start) {
+		if part.From >= g.End {
+			break
+		}
+		records := s.unmatched(g.Intersect(proof.Range{Start: part.From, End: part.To}), checker, -1)
+		if n := len(records); n > 0 {
+			end := records[n-1].Offset + 1
+			edges = append(edges, proof.Range{Start: records[0].Offset, End: min(end, records[0].Offset+leafWidth)})
+			if n > probeWidth {
+				edges = append(edges, proof.Range{Start: records[n-probeWidth/2].Offset, End: end})
+			}
+		}
+	}
+	if n := len(edges); n > 2 {
+		return []proof.Range{edges[0], edges[n-1]}
+	}
+	return edges
+}

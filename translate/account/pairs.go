@@ -1,0 +1,112 @@
+package account
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/translate/proof"
+)
+
+// verifyPairs returns a checker for the present evidence, and the pairs of records that it accepts.
+func (s *Survey) verifyPairs() (*proof.Checker, *proof.Ledger) {
+	checker := proof.NewChecker(proof.Evidence{Source: s.source.Log, Target: s.target.Log, Syncs: s.Syncs, IsFailback: s.IsFailback,
+		KeepsTimestamps: s.KeepsTimestamps, SkipsAborted: s.SkipsAborted, MayHaveHoles: s.MayHaveHoles})
+	if s.IsIsolationUnknown {
+		checker.SkipsAborted = !s.hasReplicaOfAborted(checker)
+	}
+	paired := checker.Verify(s.Earlier, s.pairingClaims(checker))
+	if !checker.HasHoles() && lacksSourceRecords(paired) {
+		s.MayHaveHoles = true // a filter or a loss: what has balanced so far may hide more of that
+		return s.verifyPairs()
+	}
+	return checker, paired
+}
+
+// hasReplicaOfAborted reports whether the target has a record that the source has only in an aborted transaction.
+func (s *Survey) hasReplicaOfAborted(checker *proof.Checker) bool {
+	for r := range s.source.Records(s.Source.Range) {
+		if r.Kind == proof.Aborted && checker.InSource.Occurrences(r).Len() == 1 && checker.InTarget.Occurrences(r).Len() > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// lacksSourceRecords reports whether the source advances more than the target between two anchors.
+func lacksSourceRecords(paired *proof.Ledger) bool {
+	var last *proof.Entry
+	for _, e := range paired.Entries() {
+		if e.Reason != proof.Paired || e.UnreadBelow > 0 {
+			continue
+		}
+		if last != nil && e.Source.Start-last.Source.Start > e.Target.Start-last.Target.Start {
+			return true
+		}
+		last = &e
+	}
+	return false
+}
+
+// pairingClaims proposes every place at which the two logs may begin to be in step. The checker ignores the surplus ones.
+func (s *Survey) pairingClaims(checker *proof.Checker) []proof.Claim {
+	starts := slices.Concat(s.Syncs, []proof.OffsetPair{{}, {Source: s.Source.Start, Target: s.Target.Start}})
+	for _, e := range s.Earlier.Entries() {
+		starts = append(starts, proof.OffsetPair{Source: e.Source.Start + e.Target.Len(), Target: e.Target.End})
+	}
+	last := proof.OffsetPair{Source: -2}
+	for r := range s.target.Records(s.Target.Range) {
+		pair, isFound := s.counterpart(r, checker)
+		if !isFound {
+			continue
+		}
+		if pair != (proof.OffsetPair{Source: last.Source + 1, Target: last.Target + 1}) {
+			starts = append(starts, pair)
+		}
+		last = pair
+	}
+	slices.SortStableFunc(starts, func(a, b proof.OffsetPair) int { return cmp.Compare(a.Target, b.Target) })
+
+	claims := make([]proof.Claim, len(starts))
+	for i, p := range starts {
+		claims[i] = proof.Claim{Reason: proof.Paired, Source: proof.Range{Start: p.Source}, Target: proof.Range{Start: p.Target, End: s.Target.End}}
+	}
+	return claims
+}
+
+// counterpart returns the source record that a target record seems to be, judging by its content alone.
+func (s *Survey) counterpart(r proof.Record, checker *proof.Checker) (_ proof.OffsetPair, isFound bool) {
+	onSource := checker.InSource.Occurrences(r)
+	pair, inOrigin := proof.OffsetPair{Source: onSource.Start, Target: r.Offset}, onSource
+	if s.IsFailback {
+		inOrigin = checker.InTarget.Occurrences(r)
+	}
+	if r.Kind != proof.Committed || onSource.Len() == 0 || inOrigin.Len() != 1 {
+		return pair, false
+	}
+	if checker.InSource.HasEquals && !s.hasEqualNeighbour(pair, -1) && !s.hasEqualNeighbour(pair, +1) {
+		return pair, false // where records repeat, a single one matches by chance
+	}
+	if s.KeepsTimestamps || s.source.IsRead(s.Source.Range) {
+		return pair, true
+	}
+	// Payloads often repeat. Without timestamps, an equal record in a distant part of the source is probably another one.
+	return pair, slices.ContainsFunc(s.guesses, func(g guess) bool { return g.target.Contains(pair.Target) && g.source.Contains(pair.Source) })
+}
+
+// hasEqualNeighbour reports whether the records before (-1) or after (+1) a pair are equal too, or cannot be compared.
+func (s *Survey) hasEqualNeighbour(p proof.OffsetPair, direction int64) bool {
+	neighbour := func(log *readLog, offset int64) (_ *proof.Record, wasRead bool) {
+		for {
+			offset += direction
+			if r, wasRead := log.At(offset); r == nil || r.Kind != proof.TransactionMarker {
+				return r, wasRead
+			}
+		}
+	}
+	source, isSourceRead := neighbour(&s.source, p.Source)
+	target, isTargetRead := neighbour(&s.target, p.Target)
+	if source == nil || target == nil {
+		return isSourceRead && isTargetRead // compaction has removed one
+	}
+	return source.Fingerprint == target.Fingerprint
+}

@@ -1,0 +1,291 @@
+package account
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/translate/proof"
+)
+
+// Reader reads the fingerprints of a partition's records.
+type Reader interface {
+	Read(r proof.Range) (proof.RecordRange, error)
+	// OffsetAt returns the first offset with a timestamp at or after ms, as ListOffsets does, or the log end.
+	OffsetAt(ms int64) (int64, error)
+}
+
+// Log is a partition's log start and end offsets. Reader is nil if its records cannot be read.
+type Log struct {
+	proof.Range
+	Reader Reader
+}
+
+// UnknownLog stands for a source whose log offsets could not be read.
+var UnknownLog = proof.Range{End: math.MaxInt64 / 4}
+
+// Effort is the most offsets that are compared only to replace an assumption by a proof.
+type Effort int64
+
+const (
+	Quick    Effort = 1 << 12 // for callers that poll every few seconds
+	Normal   Effort = 1 << 17
+	Thorough Effort = 1 << 21 // for --require-proof
+)
+
+// Partitions describes the two logs. The fields that proof.Evidence also has mean the same.
+type Partitions struct {
+	Source, Target Log
+	Syncs          []proof.OffsetPair // in the order in which they were written
+
+	IsFailback, KeepsTimestamps, SkipsAborted bool
+	// IsIsolationUnknown is set if the records must show whether the replicator skips aborted ones.
+	IsIsolationUnknown bool
+	// MayHaveHoles is set if a filter or transactions may keep source offsets from reaching the target.
+	MayHaveHoles bool
+	// IsCompacted is set if either topic's cleanup.policy includes compact, and HasMarkers if the replicator may use transactions.
+	IsCompacted, HasMarkers bool
+	// IgnoresTargetOnly is the operator's word that the groups do not need the records of other producers.
+	IgnoresTargetOnly bool
+
+	Effort Effort
+	// Affords reports whether reading this many offsets of each log fits the read budget. Nil means yes.
+	Affords func(source, target int64) bool
+	// Earlier is Account.Lasting of an earlier survey of the same logs, neither of which was truncated since. It may be nil.
+	Earlier *proof.Ledger
+}
+
+// Survey collects evidence about two logs. It is not safe for concurrent use.
+type Survey struct {
+	Partitions
+	source, target readLog
+	// guesses are ranges of the two logs that were read because they were expected to correspond.
+	guesses []guess
+	// searched has the target offsets whose record was looked for on the source. Those of strangers certainly are not there.
+	searched  map[int64]bool
+	strangers []int64 // ascending
+
+	targetHasMarkers, targetIsCompacted, sourceIsCompacted bool
+	isSampled, hasProbedTargetStart, hasProbedSourceStart  bool
+
+	lowestCommit, highestCommit int64
+	hasReadMore                 bool // the current round has added to the evidence
+	err                         error
+	account                     *Account // nil if the evidence has grown since it was made
+}
+
+type guess struct{ source, target proof.Range }
+
+func NewSurvey(p Partitions) *Survey {
+	p.Syncs, p.MayHaveHoles = usableSyncs(p), p.MayHaveHoles || p.IsCompacted || p.HasMarkers
+	return &Survey{Partitions: p, source: readLog{Log: proof.Log{Range: p.Source.Range}}, target: readLog{Log: proof.Log{Range: p.Target.Range}},
+		searched: map[int64]bool{}}
+}
+
+// FromSyncs returns what offset syncs alone account for.
+func FromSyncs(p Partitions) *Account {
+	p.Source.Reader, p.Target.Reader = nil, nil
+	account, _ := NewSurvey(p).Cover(nil) // only reads can fail
+	return account
+}
+
+// usableSyncs returns the offset syncs that lie in both logs, with ascending target offsets.
+func usableSyncs(p Partitions) []proof.OffsetPair {
+	var syncs []proof.OffsetPair
+	for _, s := range p.Syncs {
+		if s.Source < 0 || s.Target < 0 || s.Source >= p.Source.End || s.Target >= p.Target.End {
+			continue
+		}
+		if n := len(syncs); n > 0 && s.Target <= syncs[n-1].Target {
+			// In a failback these are records that were replicated again, and the group met the first replica first.
+			// Otherwise the target topic was recreated or truncated, and the earlier syncs describe a log that is gone.
+			if p.IsFailback || s == syncs[n-1] {
+				continue
+			}
+			syncs = syncs[:0]
+		}
+		syncs = append(syncs, s)
+	}
+	return syncs
+}
+
+// ReplaceSyncs is for a caller that has found some of the offset syncs to be stale.
+func (s *Survey) ReplaceSyncs(syncs []proof.OffsetPair) {
+	s.Syncs = syncs
+	s.Syncs, s.account = usableSyncs(s.Partitions), nil
+}
+
+// Add gives the survey a range of each log that the caller has read, and expects to correspond.
+func (s *Survey) Add(source, target proof.RecordRange) {
+	g := guess{proof.Range{Start: source.From, End: source.To}, proof.Range{Start: target.From, End: target.To}}
+	if n := len(s.guesses); n > 0 && s.guesses[n-1] == g {
+		return
+	}
+	s.guesses = append(s.guesses, g)
+	isNewOnSource, isNewOnTarget := s.source.add(source), s.target.add(target)
+	if isNewOnSource || isNewOnTarget {
+		s.account = nil
+	}
+}
+
+// maxRounds ends a survey whose reads keep raising new questions. A bisection of 2^40 offsets takes fewer.
+const maxRounds = 64
+
+// Cover reads what is needed to settle the proposals, and returns the account. If a read fails, it returns the error together
+// with the account so far, which is as valid as any other.
+func (s *Survey) Cover(proposals []Proposal) (*Account, error) {
+	s.err, s.lowestCommit, s.highestCommit = nil, s.Source.End, 0
+	needed := proof.Range{Start: s.Target.End}
+	for _, p := range proposals {
+		needed.Start, needed.End = min(needed.Start, p.firstUnproved()), max(needed.End, p.Offset)
+		s.lowestCommit, s.highestCommit = min(s.lowestCommit, p.Commit), max(s.highestCommit, p.Commit)
+	}
+	s.coverRange(needed)
+	// Unconsumed records below an offset must come again, so the log above it matters too.
+	if slices.ContainsFunc(proposals, s.account.passesUnconsumed) {
+		s.coverRange(proof.Range{Start: needed.Start, End: s.Target.End})
+	}
+	return s.account, s.err
+}
+
+// Account returns what the evidence so far accounts for.
+func (s *Survey) Account() *Account {
+	if s.account == nil {
+		s.account = s.assess()
+	}
+	return s.account
+}
+
+func (s *Survey) coverRange(needed proof.Range) {
+	for range maxRounds {
+		s.Account()
+		if s.hasReadMore = false; s.err == nil && s.Target.Reader != nil {
+			s.explore(needed)
+		}
+		if !s.hasReadMore {
+			return
+		}
+		s.account = nil
+	}
+	s.account = s.assess()
+}
+
+// assess has the checker verify the pairs, and then what can be claimed about the gaps between them.
+func (s *Survey) assess() *Account {
+	s.targetHasMarkers, s.targetIsCompacted = s.HasMarkers || s.target.hasMarkers(), s.IsCompacted || s.target.isCompacted()
+	s.sourceIsCompacted = s.IsCompacted || s.source.isCompacted()
+	checker, paired := s.verifyPairs()
+	gaps := s.findGaps(paired)
+	var claims []proof.Claim
+	for _, g := range gaps {
+		claims = append(claims, s.claimsFor(g, checker)...)
+	}
+	a := &Account{ledger: checker.Verify(paired, claims), source: s.Source.Range, target: s.Target.Range}
+	for _, g := range gaps {
+		if g.Len() > 0 || g.isRewind() {
+			s.describe(&g, a.ledger, checker)
+			a.gaps = append(a.gaps, g)
+		}
+	}
+	return a
+}
+
+// readLog collects the parts of a log that were read.
+type readLog struct {
+	proof.Log
+	records int
+}
+
+// maxHeldRecords limits a readLog to about 100 MB. What it forgets can be read again, or is assumed.
+const maxHeldRecords = 3 << 20
+
+// add reports whether w has offsets that were not read before.
+func (l *readLog) add(w proof.RecordRange) bool {
+	if l.IsRead(proof.Range{Start: w.From, End: w.To}) {
+		return false
+	}
+	if l.records+len(w.Records) > maxHeldRecords {
+		l.Read, l.records = nil, 0
+	}
+	first, _ := slices.BinarySearchFunc(l.Read, w.From, func(part proof.RecordRange, from int64) int { return cmp.Compare(part.To, from) })
+	end := first
+	for ; end < len(l.Read) && l.Read[end].From <= w.To; end++ {
+		l.records -= len(l.Read[end].Records)
+	}
+	w.Records = slices.Clip(w.Records) // the caller may still use the array
+	if first < end {
+		w = join(join(l.Read[first], w), l.Read[end-1])
+	}
+	l.Read, l.records = slices.Replace(l.Read, first, end, w), l.records+len(w.Records)
+	return true
+}
+
+// join returns the union of two ranges that overlap or touch.
+func join(a, b proof.RecordRange) proof.RecordRange {
+	if b.From < a.From {
+		a, b = b, a
+	}
+	if b.To > a.To {
+		a.Records, a.To = append(a.Records, b.Between(proof.Range{Start: a.To, End: b.To})...), b.To
+	}
+	return a
+}
+
+// unread returns the parts of r that were not read.
+func (l *readLog) unread(r proof.Range) (parts []proof.Range) {
+	r = r.Intersect(l.Range)
+	for _, part := range l.ReadFrom(r.Start) {
+		if part.From >= r.End {
+			break
+		}
+		if part.From > r.Start {
+			parts = append(parts, proof.Range{Start: r.Start, End: part.From})
+		}
+		r.Start = part.To
+	}
+	if r.Len() > 0 {
+		parts = append(parts, r)
+	}
+	return parts
+}
+
+func (l *readLog) isCompacted() bool {
+	return slices.ContainsFunc(l.Read, func(part proof.RecordRange) bool { return int64(len(part.Records)) < part.To-part.From })
+}
+
+func (l *readLog) hasMarkers() bool {
+	for r := range l.Records(l.Range) {
+		if r.Kind != proof.Committed {
+			return true
+		}
+	}
+	return false
+}
+
+func (l *readLog) unreadCount(r proof.Range) (n int64) {
+	for _, part := range l.unread(r) {
+		n += part.Len()
+	}
+	return n
+}
+
+func (s *Survey) readSource(r proof.Range) { s.read(&s.source, s.Source.Reader, r) }
+func (s *Survey) readTarget(r proof.Range) { s.read(&s.target, s.Target.Reader, r) }
+
+func (s *Survey) read(log *readLog, reader Reader, r proof.Range) {
+	for _, part := range log.unread(r) {
+		if reader == nil || s.err != nil {
+			return
+		}
+		var w proof.RecordRange
+		if w, s.err = reader.Read(part); s.err == nil {
+			s.hasReadMore = log.add(w) || s.hasReadMore
+		}
+	}
+}
+
+// affords reports whether it is worth reading two ranges, and possible within the read budget.
+func (s *Survey) affords(source, target proof.Range) bool {
+	onSource, onTarget := s.source.unreadCount(source), s.target.unreadCount(target)
+	return max(onSource, onTarget) <= int64(s.Effort) && (s.Affords == nil || s.Affords(onSource, onTarget))
+}

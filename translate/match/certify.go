@@ -1,0 +1,262 @@
+package match
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/translate/account"
+	"github.com/mm2doctor/mm2doctor/translate/align"
+	"github.com/mm2doctor/mm2doctor/translate/proof"
+)
+
+// TopicFacts is what the configuration and the operator say about a source topic and its target topic.
+type TopicFacts struct {
+	IsCompacted       bool // the cleanup.policy of either includes compact
+	HasMarkers        bool // the replicator writes in transactions (KIP-618)
+	IsFiltered        bool // a transform may drop records
+	IgnoresTargetOnly bool // --ignore-target-only
+}
+
+// Partitions describes two logs to package account, as far as that needs no records. Upstream offsets belong to source.
+func (t TopicFacts) Partitions(source, target proof.Range, syncs []syncstore.Sync) account.Partitions {
+	p := account.Partitions{Source: account.Log{Range: source}, Target: account.Log{Range: target}, Effort: account.Normal,
+		IsCompacted: t.IsCompacted, HasMarkers: t.HasMarkers, MayHaveHoles: t.IsFiltered, IgnoresTargetOnly: t.IgnoresTargetOnly}
+	for _, s := range syncs {
+		p.Syncs = append(p.Syncs, proof.OffsetPair{Source: s.Upstream, Target: s.Downstream})
+	}
+	return p
+}
+
+// Proposal is the result of a search. Its Translation is not safe before Certify has checked it.
+type Proposal struct {
+	Translation
+	// ConsumedLost is the number of offsets beyond the commit that the group had consumed before the source lost them.
+	ConsumedLost int64
+	// ConsumedOnTarget is a target offset below which the group is known to have consumed everything, from its own history.
+	ConsumedOnTarget int64
+
+	commit     int64
+	confidence align.Confidence
+	isSettled  bool
+}
+
+// Certify accounts for all target records below the proposed offsets, and lowers each offset that would skip one. It is cheaper
+// with all proposals of a partition at once. If the read budget runs out, what remains unread is assumed.
+func (l *Locator) Certify(proposals ...*Proposal) error {
+	proposals = slices.DeleteFunc(slices.Clone(proposals), func(p *Proposal) bool { return p.isSettled || p.Verdict == Unverified })
+	if len(proposals) == 0 {
+		return nil
+	}
+	asked := make([]account.Proposal, len(proposals))
+	for i, p := range proposals {
+		asked[i] = l.accountProposal(p)
+	}
+	found, err := l.AccountFor(asked)
+	isOverBudget := errors.Is(err, ErrOverBudget)
+	if err != nil && !isOverBudget {
+		return err
+	}
+	for i, p := range proposals {
+		p.settle(found, asked[i])
+		if !p.Safe.Grade().IsAssumedOrUnverified() && p.Verdict == Exact {
+			p.IsOverBudget = false
+		} else if p.IsOverBudget = p.IsOverBudget || isOverBudget; p.IsOverBudget {
+			p.Reason += "; a larger --read-budget may give a better result"
+		}
+		isForOneGroup := p.Safe.Grade().Assumptions&proof.AssumeConsumedEarlier != 0
+		if v := l.options.Verified; v != nil && !isOverBudget && !isForOneGroup {
+			v.proofs.remember(p.Safe.Stored())
+		}
+	}
+	if v := l.options.Verified; v != nil {
+		v.proofs.ledger = found.Lasting()
+	}
+	return nil
+}
+
+// CertifyIfVerified is Certify without reads, for proposals from verified ranges. It certifies none of them, and returns false, unless
+// earlier proofs and the records just compared account for all without a new assumption.
+func (l *Locator) CertifyIfVerified(proposals []*Proposal) bool {
+	if len(proposals) == 0 {
+		return false
+	}
+	found := l.openSurvey().Account()
+	for _, p := range proposals {
+		asked := l.accountProposal(p)
+		safe, isSafe := found.Check(asked.Commit, asked.Offset, asked.Before)
+		if !isSafe || safe.Grade().AssumedOffsets > asked.Before.AssumedOffsets {
+			return false
+		}
+	}
+	return l.Certify(proposals...) == nil
+}
+
+// AccountFor reads what is needed to settle offsets. After ErrOverBudget the account is still valid.
+func (l *Locator) AccountFor(proposals []account.Proposal) (_ *account.Account, err error) {
+	if err := l.prepare(); err != nil {
+		return nil, err
+	}
+	l.account, err = l.openSurvey().Cover(proposals)
+	return l.account, err
+}
+
+func (l *Locator) accountProposal(p *Proposal) account.Proposal {
+	asked := account.Proposal{Commit: p.commit, Offset: p.Offset, ConsumedLost: p.ConsumedLost, ConsumedOnTarget: p.ConsumedOnTarget}
+	if v := l.options.Verified; v != nil {
+		asked.Before = v.proofs.best(p.commit)
+	}
+	return asked
+}
+
+// settle replaces the proposed offset by the one that the checker accepts.
+func (p *Proposal) settle(found *account.Account, asked account.Proposal) {
+	settled := found.Settle(asked)
+	p.Safe, p.Obstacle, p.isSettled = settled.Safe, settled.Obstacle, true
+	if p.Safe.Grade().Level == proof.Assumed {
+		p.Safe = p.Safe.WithSampleSpacing(p.confidence.SampleSpacing)
+	}
+	if p.Safe.Value() > found.LogStart() {
+		// The checker takes offset syncs and equal records as true. The search may have seen reasons to doubt them.
+		p.Safe = p.Safe.Assuming(p.confidence.Doubts & proof.AssumeSyncsCurrent)
+		if p.confidence.MayMatchByChance {
+			p.Safe = p.Safe.Assuming(proof.AssumeUniqueRecords)
+		}
+	}
+	if !p.confidence.IsCompared && p.Obstacle == nil {
+		p.Safe = p.Safe.AsLowerBound()
+	}
+	if o := p.Obstacle; o != nil {
+		p.Offset, p.Low, p.Verdict, p.Reason = p.Safe.Value(), p.Safe.Value(), Ambiguous, DescribeObstacle(o)
+		p.MaxDuplicates += o.Duplicates.Max
+	}
+	p.High, p.TargetOnly = found.HighestPossible(asked.Commit, p.Safe, p.High), found.TargetOnlyBelow(p.Offset)
+}
+
+// DescribeObstacle says why an offset is lower than the first record after the commit.
+func DescribeObstacle(o *account.Obstacle) string {
+	switch o.Kind {
+	case proof.Unconsumed:
+		return fmt.Sprintf("before unconsumed records that were not replicated again after offset %d", o.Proposed)
+	case proof.BeyondLogEnd:
+		return "the committed offset is beyond the source's log end offset, so the source has lost records and may have newer ones below it"
+	}
+	return "before records that only the target has"
+}
+
+// OffsetIfSafe returns another offset for a certified proposal's commit, if the checker accepts it without further reads.
+func (l *Locator) OffsetIfSafe(p *Proposal, offset int64) (_ proof.Offset, isSafe bool) {
+	if l.account == nil || p.Verdict == Unverified {
+		return proof.Offset{}, false
+	}
+	safe, isSafe := l.account.Check(p.commit, offset, p.Safe.Stored())
+	return safe, isSafe && safe.Value() == offset
+}
+
+// addEvidence passes on two ranges that were compared, given as the replicator's source and target.
+func (l *Locator) addEvidence(source, target proof.RecordRange) {
+	if l.options.Reverse {
+		source, target = target, source
+	}
+	l.openSurvey().Add(source, target)
+}
+
+func (l *Locator) openSurvey() *account.Survey {
+	if l.survey != nil {
+		return l.survey
+	}
+	from, to := l.sides()
+	source, target := proof.Range{Start: from.Bounds().Start, End: from.Bounds().End}, to.Bounds().stableRange()
+	if l.options.Reverse {
+		target.End = to.Bounds().End
+	}
+	p := l.options.Topics.Partitions(source, target, nil)
+	p.Source.Reader, p.Target.Reader = fingerprintReader{from, l.fields, l.options.BeforeLargeRead}, fingerprintReader{to, l.fields, l.options.BeforeLargeRead}
+	p.Syncs, p.IsFailback, p.KeepsTimestamps = l.syncPairs(), l.options.Reverse, l.partition.KeepsTimestamps
+	p.SkipsAborted = l.options.Reverse || l.options.Isolation == align.ReadCommitted
+	p.IsIsolationUnknown = !l.options.Reverse && l.options.Isolation == align.IsolationUnknown
+	switch p.Affords = l.options.FitsShare; {
+	case l.options.WantsProof:
+		p.Effort, p.Affords = account.Thorough, l.options.FitsBudget
+	case l.options.LimitReadsOnceFound:
+		p.Effort = account.Quick
+	}
+	if p.Affords == nil {
+		p.Affords = l.options.FitsBudget
+	}
+	if v := l.options.Verified; v != nil {
+		p.Earlier = v.proofs.ledger
+	}
+	l.survey = account.NewSurvey(p)
+	return l.survey
+}
+
+// syncPairs returns the offset syncs from the point of view of the moving groups.
+func (l *Locator) syncPairs() []proof.OffsetPair {
+	pairs := make([]proof.OffsetPair, len(l.syncs))
+	for i, s := range l.syncs {
+		if l.options.Reverse {
+			s = swapped(s)
+		}
+		pairs[i] = proof.OffsetPair{Source: s.Upstream, Target: s.Downstream}
+	}
+	return pairs
+}
+
+// TargetReader lets package account read a target partition whose source cannot be read.
+func TargetReader(target PartitionReader) account.Reader {
+	return fingerprintReader{partition: target, fields: FieldKey | FieldValue}
+}
+
+type fingerprintReader struct {
+	partition       PartitionReader
+	fields          RecordFields
+	beforeLargeRead func() // may be nil
+}
+
+func (r fingerprintReader) Read(offsets proof.Range) (proof.RecordRange, error) {
+	if offsets.Len() > largeWindow && r.beforeLargeRead != nil {
+		r.beforeLargeRead()
+	}
+	return r.fields.window(r.partition, offsets.Start, offsets.End)
+}
+
+func (r fingerprintReader) OffsetAt(ms int64) (int64, error) { return offsetAt(r.partition, ms) }
+
+// earlierProofs spares a caller that translates again and again from accounting for the whole log each time.
+type earlierProofs struct {
+	ledger  *proof.Ledger
+	results []proof.Stored // ascending by commit
+}
+
+// best returns the result for the highest offset that a commit can build on.
+func (e *earlierProofs) best(commit int64) (best proof.Stored) {
+	for _, s := range e.results {
+		if s.Commit <= commit && s.Offset >= best.Offset {
+			best = s
+		}
+	}
+	return best
+}
+
+// remember adds a result. When there are too many it forgets the one that is closest to its neighbour, so that groups with any
+// lag keep one near them.
+func (e *earlierProofs) remember(s proof.Stored) {
+	const most = 16
+	i, isKnown := slices.BinarySearchFunc(e.results, s.Commit, func(x proof.Stored, commit int64) int { return int(x.Commit - commit) })
+	if isKnown {
+		e.results[i] = s
+		return
+	}
+	if e.results = slices.Insert(e.results, i, s); len(e.results) <= most {
+		return
+	}
+	closest := 1
+	for n := 2; n < most; n++ {
+		if e.results[n].Commit-e.results[n-1].Commit < e.results[closest].Commit-e.results[closest-1].Commit {
+			closest = n
+		}
+	}
+	e.results = slices.Delete(e.results, closest, closest+1)
+}

@@ -1,0 +1,84 @@
+package plan
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/translate/account"
+	"github.com/mm2doctor/mm2doctor/translate/proof"
+)
+
+// choice is what one source of evidence says about a group's offset in a partition. Each source returns one, and Row.fill
+// copies the chosen one into the plan.
+type choice struct {
+	offset proof.Offset
+	// proposed is the offset before it was clamped to the target log.
+	proposed int64
+	obstacle *account.Obstacle // why offset is below the first record after the commit; nil if it is not
+	// refusal is set if the source knows why no offset may be committed. The other fields then only describe the case.
+	refusal *Refusal
+
+	basis       TranslationMethod
+	verdict     Verdict
+	evidence    string
+	notCompared string // why comparing records did not give the offset
+	bound       *[2]int64
+	sync        *SyncRef
+
+	duplicates, maxDuplicates     int64
+	skipped                       int64
+	skippedIsAtMost               string // why skipped is only an upper bound; "" if it is exact
+	deletedOnTarget, unreplicated int64
+	missing, maxMissing           int64
+}
+
+// uncheckedChoice is an offset that rests on the operator's word, and may skip any record below it.
+func uncheckedChoice(r *Row, basis TranslationMethod, offset int64, doubt string) *choice {
+	at := r.clampToTargetLog(offset)
+	return &choice{offset: proof.Unchecked(at), proposed: offset, basis: basis, verdict: VerdictUnverified,
+		skipped: at - r.TargetLogStart, skippedIsAtMost: doubt, maxDuplicates: r.TargetLogEnd - at}
+}
+
+func (c *choice) isProved() bool { return !c.offset.Grade().IsAssumedOrUnverified() }
+
+// fill copies a choice into the row. The row gets no offset if the choice has a refusal.
+func (r *Row) fill(c *choice) {
+	r.Basis, r.Verdict, r.Evidence, r.NotComparedReason, r.Bound = c.basis, c.verdict, c.evidence, c.notCompared, c.bound
+	r.Duplicates, r.MaxDuplicates, r.DeletedOnTarget, r.Unreplicated = c.duplicates, c.maxDuplicates, c.deletedOnTarget, c.unreplicated
+	r.Missing, r.MaxMissing, r.Obstacle = c.missing, c.maxMissing, c.obstacle
+	r.Sync = c.sync
+	if r.Skipped = c.skipped; c.skipped > 0 && c.skippedIsAtMost != "" {
+		r.markUnknown("skipped", "at most: "+c.skippedIsAtMost)
+	}
+	if c.basis == ByFile {
+		r.SourceOrigin = FromFile
+	}
+	if c.refusal != nil {
+		r.Grade = c.offset.Grade()
+		return
+	}
+	if c.offset.Value() < r.TargetLogStart {
+		c.offset = proof.LogStart(r.targetLog())
+	}
+	r.SetOffset(c.offset.AtMost(r.TargetLogEnd))
+	switch start := r.TargetLogStart; {
+	case c.proposed < start:
+		r.DeletedOnTarget = max(r.DeletedOnTarget, start-c.proposed)
+		r.ClampNote = fmt.Sprintf("raised from %d to the log start offset %d: earlier records were deleted (at most %d)", c.proposed, start, start-c.proposed)
+	case c.proposed > r.TargetLogEnd:
+		r.ClampNote = fmt.Sprintf("lowered from %d to the log end offset %d", c.proposed, r.TargetLogEnd)
+	case r.DeletedOnTarget > 0:
+		r.ClampNote = fmt.Sprintf("at the log start offset %d: earlier records were deleted", start)
+	}
+	r.MaxDuplicates = max(r.Duplicates, min(r.MaxDuplicates, r.TargetLogEnd-*r.TargetOffset))
+}
+
+// SetOffset is the only way in which a row gets an offset to commit, so that the offset and its evidence level cannot disagree.
+func (r *Row) SetOffset(o proof.Offset) {
+	r.TargetOffset, r.Grade = new(o.Value()), o.Grade()
+}
+
+func (r *Row) targetLog() proof.Range {
+	return proof.Range{Start: r.TargetLogStart, End: r.TargetLogEnd}
+}
+
+func (r *Row) clampToTargetLog(o int64) int64 { return max(r.TargetLogStart, min(o, r.TargetLogEnd)) }

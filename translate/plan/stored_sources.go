@@ -1,0 +1,117 @@
+package plan
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/translate/account"
+	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/proof"
+)
+
+// isTranslationOf reports whether nothing can improve on a state file's entry for a commit. One that was stored while records were
+// still unreplicated, or that is only a bound, may have been overtaken since.
+func (s *StoredTranslation) isTranslationOf(commit int64, t *TranslationResult) bool {
+	isFinal := s.Verdict != VerdictAmbiguous || s.Level == proof.Proved || s.Obstacle != "" || isAtLeastSyncBound(t, s.Target)
+	return s.Offset == commit && s.Unreplicated == 0 && isFinal
+}
+
+func (d *Draft) fromStoredOffset(x *rowDraft, t *TranslationResult, s *StoredTranslation) *choice {
+	r := x.row
+	c := &choice{offset: d.storedOffset(x, t, s), proposed: s.Target, basis: ByState, verdict: s.Verdict, sync: r.Sync,
+		evidence: fmt.Sprintf("translated %s ago, while both clusters were reachable", d.ageOf(s.Time)),
+		bound:    &[2]int64{s.Target, s.Target}, maxDuplicates: storedDuplicates(s, r.TargetLogEnd)}
+	if s.Level != proof.Proved {
+		c.offset = c.offset.AsLowerBound()
+	}
+	if s.Verdict == VerdictAmbiguous {
+		c.bound[1] = r.TargetLogEnd
+	}
+	if t.SyncBounds != nil && t.SyncBounds.IsReplicatedAgain && s.isExact() { // duplicates may be newer than the state file
+		c.verdict = VerdictExactMayRepeat
+	}
+	return c
+}
+
+func (d *Draft) fromStoredLowerBound(x *rowDraft, t *TranslationResult, s *StoredTranslation) *choice {
+	high := x.row.TargetLogEnd
+	if t.SyncBounds != nil {
+		high = max(s.Target, t.SyncBounds.High)
+	}
+	evidence := fmt.Sprintf("the state file has a translation of the earlier offset %d, from %s ago", s.Offset, d.ageOf(s.Time))
+	if s.Unreplicated > 0 {
+		evidence = fmt.Sprintf("the state file shows how far replication had got %s ago", d.ageOf(s.Time))
+	}
+	return &choice{offset: d.storedOffset(x, t, s).AsLowerBound(), proposed: s.Target, basis: ByState, verdict: VerdictLowerBound,
+		evidence: evidence, bound: &[2]int64{s.Target, high}, sync: x.row.Sync, maxDuplicates: max(0, high-s.Target)}
+}
+
+// storedOffset returns the offset of a state file's entry with the evidence level that it has now.
+func (d *Draft) storedOffset(x *rowDraft, t *TranslationResult, s *StoredTranslation) proof.Offset {
+	r := x.row
+	if s.WithDefaultLevel().Level == proof.Unverified && s.Target > r.TargetLogStart {
+		return proof.Unchecked(s.Target)
+	}
+	safe, _ := t.accountOr(r.targetLog()).Check(r.sourceOffset(), s.Target, d.storedProof(x, s))
+	return safe
+}
+
+// storedProof returns what a state file's entry has established, and nothing if s is nil. Releases before the certificates
+// called offsets proved without accounting for the records below them, so their word is an assumption.
+func (d *Draft) storedProof(x *rowDraft, s *StoredTranslation) proof.Stored {
+	if s == nil {
+		return proof.Stored{}
+	}
+	grade := s.Grade
+	if !s.IsCertified {
+		grade = grade.WithAssumptions(proof.AssumeStoredLevelRight)
+	}
+	if !d.isTargetKnownIntact(x) {
+		grade = grade.WithAssumptions(proof.AssumeTargetNotTruncated)
+	}
+	return proof.Stored{Commit: s.Offset, Offset: s.Target, Grade: grade}
+}
+
+// isTargetKnownIntact reports whether the target partition has the leader epoch that the state file records (KIP-320).
+func (d *Draft) isTargetKnownIntact(x *rowDraft) bool {
+	stored := d.sel.State.lookUp().ends[x.From.TopicPartition].TargetEpoch
+	return stored != nil && x.leaderEpoch != nil && *stored == *x.leaderEpoch
+}
+
+// outrunsStored reports whether a target offset has advanced further since a stored translation than the commit has on the
+// source. Records were then replicated again, or others write to the topic, and nothing shows which records lie in between.
+func (d *Draft) outrunsStored(x *rowDraft, offset int64) bool {
+	s := d.storedTranslation(x)
+	return s != nil && offset-s.Target > x.row.sourceOffset()-s.Offset+s.Unreplicated
+}
+
+// unlessStoredStands returns c, or the stored translation if c outruns that without a proof of its own.
+func (d *Draft) unlessStoredStands(x *rowDraft, t *TranslationResult, c *choice) *choice {
+	if !c.isProved() && d.outrunsStored(x, c.offset.Value()) {
+		return d.fromStoredLowerBound(x, t, d.storedTranslation(x))
+	}
+	return c
+}
+
+// belowStoredObstacle keeps an offset below the target-only records that were found while the source was reachable. Without the
+// source they cannot be told from replicas any more.
+func (d *Draft) belowStoredObstacle(x *rowDraft, c *choice) *choice {
+	if d.sel.State == nil || x.Syncs.Topics.IgnoresTargetOnly {
+		return c
+	}
+	held := d.storedOffsetsOf(x).firstHeld
+	if held == nil || held.Target < x.row.TargetLogStart || c.offset.Value() <= held.Target {
+		return c
+	}
+	between := c.offset.Value() - held.Target
+	c.lowerTo(c.offset.AtMost(held.Target), &account.Obstacle{Kind: held.Obstacle, Proposed: c.offset.Value(),
+		Skipped: account.Count{Min: 1, Max: between}, Duplicates: account.Count{Max: between}})
+	return c
+}
+
+// lowerTo replaces the offset by a safe one below an obstacle.
+func (c *choice) lowerTo(safe proof.Offset, o *account.Obstacle) {
+	c.offset, c.proposed, c.obstacle = safe, safe.Value(), o
+	c.verdict, c.bound = VerdictLowerBound, &[2]int64{safe.Value(), c.bound[1]}
+	c.duplicates, c.maxDuplicates = o.Duplicates.Min, c.maxDuplicates+o.Duplicates.Max
+	c.evidence = match.DescribeObstacle(o) + "; " + c.evidence
+}

@@ -1,0 +1,131 @@
+package proof
+
+import "math"
+
+// Index finds the records of a log by fingerprint, among those that were read.
+type Index struct {
+	occurrences map[uint64]Range
+	HasEquals   bool // some fingerprint occurs more than once
+}
+
+func newIndex(log *Log) Index {
+	size := 0
+	for _, part := range log.Read {
+		size += len(part.Records)
+	}
+	index := Index{occurrences: make(map[uint64]Range, size)}
+	for r := range log.Records(log.Range) {
+		if r.Kind == TransactionMarker {
+			continue
+		}
+		at, isKnown := index.occurrences[r.Fingerprint]
+		if !isKnown {
+			at.Start = r.Offset
+		}
+		index.occurrences[r.Fingerprint] = Range{at.Start, r.Offset + 1}
+		index.HasEquals = index.HasEquals || isKnown
+	}
+	return index
+}
+
+// Occurrences returns the range from the first to the last record that equals r. Its length is 1 if there is only one.
+func (x Index) Occurrences(r Record) Range { return x.occurrences[r.Fingerprint] }
+
+// Values of Entry.UnreadBelow besides an offset.
+const (
+	identified = 0                 // no equal record is hidden anywhere: the pair is an anchor
+	anywhere   = math.MaxInt64 - 1 // an equal record may be hidden anywhere
+	ambiguous  = math.MaxInt64     // an equal record was read
+)
+
+// originLog is the log that the records were produced to. Equal records in it are different records, whereas equal records in
+// the other log may be one record that was replicated twice.
+type originLog struct {
+	*Log
+	Index
+	// completeFrom is the offset from which every record up to the log end was read, or anywhere.
+	completeFrom int64
+	// compactedBelow is the offset after the last one that compaction has emptied, among those read.
+	compactedBelow int64
+}
+
+func (c *Checker) newOriginLog() originLog {
+	o := originLog{Log: &c.Source, Index: c.InSource, completeFrom: anywhere}
+	if c.IsFailback {
+		o.Log, o.Index = &c.Target, c.InTarget
+	}
+	if n := len(o.Read); n > 0 && o.Read[n-1].To == o.End {
+		o.completeFrom = o.Read[n-1].From
+	}
+	for _, part := range o.Read {
+		next := part.From
+		for _, r := range part.Records {
+			if r.Offset > next {
+				o.compactedBelow = r.Offset
+			}
+			next = r.Offset + 1
+		}
+	}
+	return o
+}
+
+// unreadBelow says how well the content of two equal records shows that they are the same record.
+func (c *Checker) unreadBelow(source, target Record) int64 {
+	r := source
+	if c.IsFailback {
+		r = target
+	}
+	if c.origin.Occurrences(r).Len() > 1 {
+		return ambiguous
+	}
+	below := c.origin.completeFrom
+	// Equal records have the same timestamp, so they were produced together. None is hidden beyond a record with a later
+	// timestamp, or before one with an earlier timestamp. That is not relied on in a log that is known to repeat records.
+	if c.KeepsTimestamps && !c.origin.HasEquals {
+		part := c.origin.ReadFrom(r.Offset)[0]
+		if part.To == c.origin.End || part.Records[len(part.Records)-1].Time > r.Time {
+			below = min(below, part.From)
+			if part.Records[0].Time < r.Time {
+				below = identified
+			}
+		}
+	}
+	// Compaction removes the earlier of two equal records, so a hole may have held one, unless an older record lies in between.
+	if previous, _ := c.origin.At(r.Offset - 1); !c.KeepsTimestamps || previous == nil || previous.Time >= r.Time {
+		below = max(below, min(c.origin.compactedBelow, r.Offset))
+	}
+	if c.IsFailback && below != identified {
+		return anywhere // the group's commit is not an offset of this log, and says nothing about what is hidden in it
+	}
+	return below
+}
+
+// doubtsAbout returns what must be assumed to trust an offset sync whose two records were not compared.
+func (c *Checker) doubtsAbout(sync OffsetPair, isTargetRead bool) (a Assumptions) {
+	if c.hasHoles && !isTargetRead {
+		a |= AssumeOnlyReplicas // the record may have been aborted, or compacted away since
+	}
+	for _, rewind := range c.unconfirmedRewinds {
+		if sync.Source >= rewind.Source && sync.Target < rewind.Target {
+			a |= AssumeSyncsCurrent
+		}
+	}
+	return a
+}
+
+// findUnconfirmedRewinds returns the offset syncs at which replication went back, unless the records of the sync before are
+// equal. Only they tell a restart from a source that was truncated or recreated, and no longer has what was replicated.
+func (c *Checker) findUnconfirmedRewinds() (rewinds []OffsetPair) {
+	for i := 1; i < len(c.Syncs); i++ {
+		before := c.Syncs[i-1]
+		if c.Syncs[i].Source > before.Source {
+			continue
+		}
+		source, _ := c.Source.At(before.Source)
+		target, _ := c.Target.At(before.Target)
+		if source == nil || target == nil || source.Fingerprint != target.Fingerprint {
+			rewinds = append(rewinds, c.Syncs[i])
+		}
+	}
+	return rewinds
+}

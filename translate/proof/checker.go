@@ -1,0 +1,184 @@
+package proof
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+)
+
+// Reason says what is claimed about a range of the target log.
+type Reason uint8
+
+const (
+	// Paired: the records are, one to one and in order, the counterparts of the source's records. They are compared where both
+	// were read. Elsewhere the range must balance.
+	Paired Reason = iota
+	// Empty: the range holds only transaction markers, aborted records and offsets that compaction has emptied.
+	Empty
+	// InOrder: it is assumed that the range holds a counterpart of each of the source records, and nothing else.
+	InOrder
+	// AnyOrder: it is assumed that the range holds counterparts of some of the source records, and nothing else.
+	AnyOrder
+	// Excused: the records need not be on the source. It is assumed that the group does not need them.
+	Excused
+)
+
+// Claim says that the records in a range of the target come from a range of the source. A Paired claim needs only the first
+// offset of Source: the checker finds out how far the claim holds.
+type Claim struct {
+	Target, Source Range
+	Reason         Reason
+	Assumptions    Assumptions // for InOrder, AnyOrder and Excused
+}
+
+// Entry is a claim, or the part of one, that holds. In a Paired entry, the target's offsets correspond one by one to the first
+// offsets of Source; any further ones are markers and aborted records.
+type Entry struct {
+	Claim
+	// UnreadBelow is a source offset below which an equal record may be hidden. A group that has not reached it may still need
+	// that record, so the pairing is only an assumption for such a group.
+	UnreadBelow int64
+}
+
+// Ledger is what is established about a target log. It holds no records and does not change. Nil is an empty ledger.
+type Ledger struct {
+	source, target Range
+	entries        []Entry // ascending and disjoint in Target
+}
+
+// Entries returns the entries in the order of the target log. The caller must not modify them.
+func (l *Ledger) Entries() []Entry { return l.entriesFrom(-1) }
+
+// entriesFrom returns the entries that end above a target offset.
+func (l *Ledger) entriesFrom(target int64) []Entry {
+	if l == nil {
+		return nil
+	}
+	return l.entries[sort.Search(len(l.entries), func(i int) bool { return l.entries[i].Target.End > target }):]
+}
+
+// Keep returns a ledger with only the entries for which keep is true. Forgetting is always safe.
+func (l *Ledger) Keep(keep func(Entry) bool) *Ledger {
+	return &Ledger{l.source, l.target, slices.DeleteFunc(slices.Clone(l.entries), func(e Entry) bool { return !keep(e) })}
+}
+
+// Checker verifies claims against evidence, which must not change afterwards.
+type Checker struct {
+	Evidence
+	InSource, InTarget Index
+	hasHoles           bool
+	origin             originLog
+	unconfirmedRewinds []OffsetPair
+}
+
+func NewChecker(e Evidence) *Checker {
+	c := &Checker{Evidence: e, InSource: newIndex(&e.Source), InTarget: newIndex(&e.Target)}
+	c.hasHoles = e.MayHaveHoles || e.Source.HasHoles() || e.Target.HasHoles()
+	for i := 1; i < len(e.Syncs); i++ {
+		before, sync := e.Syncs[i-1], e.Syncs[i]
+		if sync.Source-before.Source > sync.Target-before.Target { // some source offsets have no counterpart
+			c.hasHoles = true
+		}
+	}
+	c.origin, c.unconfirmedRewinds = c.newOriginLog(), c.findUnconfirmedRewinds()
+	return c
+}
+
+// HasHoles reports whether either log shows a sign of transactions, compaction or a filter. No range balances then.
+func (c *Checker) HasHoles() bool { return c.hasHoles }
+
+// Verify returns a ledger with the entries of known, and with whatever holds of the claims, which must be in the order of the
+// target log. A claim about offsets that are accounted for already is ignored.
+//
+// known may come from other evidence, if that was about the same two logs and neither was truncated since (KIP-320).
+func (c *Checker) Verify(known *Ledger, claims []Claim) *Ledger {
+	var added []Entry
+	next := int64(0) // the first target offset above the added entries
+	for _, claim := range claims {
+		if claim.Target.Start < next {
+			continue
+		}
+		claim.Target.End = min(claim.Target.End, c.Target.End)
+		if later := known.entriesFrom(claim.Target.Start); len(later) > 0 {
+			claim.Target.End = min(claim.Target.End, later[0].Target.Start)
+		}
+		switch {
+		case claim.Target.Len() == 0:
+		case claim.Reason == Paired:
+			added = append(added, c.verifyPaired(known, claim)...)
+		case c.holds(claim):
+			added = append(added, Entry{Claim: claim})
+		}
+		if len(added) > 0 {
+			next = added[len(added)-1].Target.End
+		}
+	}
+	all := append(added, known.Entries()...)
+	slices.SortFunc(all, func(a, b Entry) int { return cmp.Compare(a.Target.Start, b.Target.Start) })
+	ledger := &Ledger{source: c.Source.Range, target: c.Target.Range}
+	for _, e := range all {
+		ledger.entries = appendEntry(ledger.entries, e)
+	}
+	return ledger
+}
+
+// appendEntry appends e, or extends the last entry if e continues it.
+func appendEntry(entries []Entry, e Entry) []Entry {
+	if n := len(entries); n > 0 {
+		last := &entries[n-1]
+		isSameKind := last.Reason == Paired && e.Reason == Paired && last.Assumptions == e.Assumptions && last.UnreadBelow == e.UnreadBelow
+		if isSameKind && last.Target.End == e.Target.Start && last.Source.Start+last.Target.Len() == e.Source.Start {
+			last.Target.End, last.Source.End = e.Target.End, e.Source.End
+			return entries
+		}
+	}
+	return append(entries, e)
+}
+
+// holds verifies a claim that is not Paired.
+func (c *Checker) holds(claim Claim) bool {
+	if claim.Reason == Empty {
+		for r := range c.Target.Records(claim.Target) {
+			if r.Kind == Committed {
+				return false
+			}
+		}
+		return c.Target.IsRead(claim.Target)
+	}
+	if claim.Assumptions == 0 {
+		return false // whatever is not verified must name what it assumes
+	}
+	return claim.Reason == Excused || !c.syncRefutes(claim) && !c.recordsRefute(claim)
+}
+
+// syncRefutes reports whether an offset sync shows a record in the claimed range that comes from elsewhere. A record that was
+// read speaks for itself.
+func (c *Checker) syncRefutes(claim Claim) bool {
+	for _, sync := range c.syncsFrom(claim.Target.Start) {
+		if sync.Target >= claim.Target.End {
+			break
+		}
+		if _, wasRead := c.Target.At(sync.Target); !wasRead && !claim.Source.Contains(sync.Source) {
+			return true
+		}
+	}
+	return false
+}
+
+// recordsRefute reports whether the claimed range has more distinct records than its origins can explain. A record that equals
+// none of them, and is on the target only once, needs a source offset whose record is unknown: deleted, compacted or not read.
+func (c *Checker) recordsRefute(claim Claim) bool {
+	unknownOrigins := claim.Source.Len()
+	for range c.Source.Records(claim.Source) {
+		unknownOrigins--
+	}
+	for r := range c.Target.Records(claim.Target) {
+		equals := c.InTarget.Occurrences(r)
+		isRepeat := equals.Start < r.Offset || equals.End > claim.Target.End
+		hasOrigin := c.InSource.Occurrences(r).Intersect(claim.Source).Len() > 0
+		if r.Kind == Committed && !isRepeat && !hasOrigin {
+			unknownOrigins--
+		}
+	}
+	return unknownOrigins < 0
+}

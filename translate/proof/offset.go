@@ -1,0 +1,96 @@
+package proof
+
+// Offset is a target offset with the evidence that it skips no record. Only Ledger.Certify makes one that is better than
+// Unverified, and its methods can only weaken it.
+type Offset struct{ stored Stored }
+
+// Unchecked returns an offset that rests on the operator's word.
+func Unchecked(offset int64) Offset {
+	return Offset{Stored{Offset: offset, Grade: Grade{Level: Unverified}}}
+}
+
+// LogStart returns the start of a target log, below which there is nothing to skip.
+func LogStart(target Range) Offset {
+	offset, _ := (&Ledger{target: target}).Certify(Certificate{Offset: target.Start})
+	return offset.AsLowerBound()
+}
+
+func (o Offset) Value() int64 { return o.stored.Offset }
+func (o Offset) Grade() Grade { return o.stored.Grade.WithDefaultLevel() }
+
+// Stored returns the result of the check, for a later Certificate.
+func (o Offset) Stored() Stored { return o.stored }
+
+// AtMost lowers the offset, which only adds duplicates.
+func (o Offset) AtMost(offset int64) Offset {
+	o.stored.Offset = min(o.stored.Offset, offset)
+	return o
+}
+
+// AsLowerBound turns Proved into Bounded, for an offset that was not found by comparing records.
+func (o Offset) AsLowerBound() Offset {
+	if o.stored.Level == Proved {
+		o.stored.Level = Bounded
+	}
+	return o
+}
+
+// Assuming adds assumptions about the evidence itself, which concern everything below the offset.
+func (o Offset) Assuming(a Assumptions) Offset {
+	o.stored.Grade = o.stored.WithAssumptions(a)
+	return o
+}
+
+// WithSampleSpacing notes how closely the assumed ranges were sampled.
+func (o Offset) WithSampleSpacing(offsets int64) Offset {
+	o.stored.SampleSpacing = offsets
+	return o
+}
+
+// Stored says that a target offset skips no record for a commit, and so for any higher one.
+type Stored struct {
+	Commit, Offset int64
+	Grade
+}
+
+// AssumingUpTo extends s to a higher target offset on nothing but assumptions.
+func (s Stored) AssumingUpTo(offset int64, a Assumptions) Stored {
+	if offset <= s.Offset {
+		return s
+	}
+	return Stored{s.Commit, offset, s.Grade.assuming(a, Range{s.Offset, offset})}
+}
+
+func (s Stored) appliesTo(commit int64, target Range) bool {
+	wasChecked := s.Level == Proved || s.Level == Bounded || s.Level == Assumed
+	return wasChecked && s.Commit <= commit && target.Start < s.Offset && s.Offset <= target.End
+}
+
+// including adds what an earlier result has assumed about a range. One that names no range concerns all of it.
+func (g Grade) including(s Stored, r Range) Grade {
+	if s.Level != Assumed {
+		return g
+	}
+	if s.AssumedRange.Len() > 0 && s.Assumptions&aboutEvidence == 0 {
+		r = r.Intersect(s.AssumedRange)
+	}
+	if r.Len() == 0 {
+		return g
+	}
+	g = g.assuming(s.Assumptions, r)
+	g.Level = Assumed // even if a later release has stored assumptions that this one cannot name
+	return g
+}
+
+// assuming adds assumptions about a range. Ranges must be added in ascending order.
+func (g Grade) assuming(a Assumptions, r Range) Grade {
+	if a == 0 {
+		return g
+	}
+	if g.AssumedOffsets == 0 {
+		g.AssumedRange = r
+	}
+	g.AssumedRange.End = max(g.AssumedRange.End, r.End)
+	g.AssumedOffsets = min(g.AssumedOffsets+r.Len(), g.AssumedRange.Len())
+	return g.WithAssumptions(a)
+}

@@ -1,0 +1,126 @@
+package proof
+
+// verifyPaired returns the parts of a Paired claim that hold. A pair of records counts if it lies between two anchors, or if
+// its own content identifies it. Equal records, and those that were not read, are only counted, so they need both anchors.
+func (c *Checker) verifyPaired(known *Ledger, claim Claim) []Entry {
+	start := OffsetPair{claim.Source.Start, claim.Target.Start}
+	steps, end := c.walk(start, claim.Target.End)
+
+	// closedBy[i] is the best anchor at or after step i, and openedBy the best one at or before it.
+	closedBy := make([]int64, len(steps)+1)
+	closedBy[len(steps)] = ambiguous
+	if end == (OffsetPair{c.Source.End, c.Target.End}) && c.wasCompared(end) || isAnchor(known, end) {
+		closedBy[len(steps)] = identified
+	}
+	for i := len(steps) - 1; i >= 0; i-- {
+		closedBy[i] = min(closedBy[i+1], steps[i].UnreadBelow)
+	}
+	openedBy := int64(ambiguous)
+	if c.isBeginning(start) || isAnchor(known, OffsetPair{start.Source - 1, start.Target - 1}) {
+		openedBy = identified
+	}
+
+	var entries []Entry
+	for i, step := range steps {
+		openedBy = min(openedBy, step.UnreadBelow)
+		switch weaker := max(openedBy, closedBy[i]); weaker {
+		case ambiguous:
+			continue
+		case identified:
+			step.UnreadBelow = identified
+		default:
+			step.UnreadBelow = min(step.UnreadBelow, anywhere)
+		}
+		entries = appendEntry(entries, step)
+	}
+	// Offset syncs outlive a source topic. Unless they lead up to a record that the source still has, they may be about another.
+	if n := len(entries); n > 0 && c.Source.hasLost(entries[n-1].Source.Start+entries[n-1].Target.Len()-1) {
+		for i := range entries {
+			entries[i].Assumptions |= AssumeDeletedOriginsConsumed
+		}
+	}
+	return entries
+}
+
+func (l *Log) hasLost(offset int64) bool {
+	record, wasRead := l.At(offset)
+	return offset < l.Start || wasRead && record == nil
+}
+
+// isBeginning reports whether both logs begin at a pair of offsets, or began there before retention deleted records.
+func (c *Checker) isBeginning(p OffsetPair) bool {
+	return p == OffsetPair{} || p == OffsetPair{c.Source.Start, c.Target.Start}
+}
+
+// wasCompared reports whether the last offset before a pair was read in both logs. Without that, equal distances to the log
+// ends show nothing: the replicator may lag by as many records as other producers have written.
+func (c *Checker) wasCompared(end OffsetPair) bool {
+	return c.Source.IsRead(Range{end.Source - 1, end.Source}) && c.Target.IsRead(Range{end.Target - 1, end.Target})
+}
+
+func isAnchor(known *Ledger, p OffsetPair) bool {
+	entries := known.entriesFrom(p.Target)
+	if len(entries) == 0 {
+		return false
+	}
+	e := entries[0]
+	isPaired := e.Reason == Paired && e.Target.Contains(p.Target) && e.Source.Start+p.Target-e.Target.Start == p.Source
+	return isPaired && e.UnreadBelow == identified
+}
+
+// walk advances through both logs in step, up to a target offset, until something speaks against that. It returns the pairs
+// that it has passed, each with what it shows by itself, and where it stopped.
+func (c *Checker) walk(at OffsetPair, limit int64) (steps []Entry, end OffsetPair) {
+	pair := func(n int64, unreadBelow int64, assumptions Assumptions) {
+		claim := Claim{Target: Range{at.Target, at.Target + n}, Source: Range{at.Source, at.Source + n}, Assumptions: assumptions}
+		steps = appendEntry(steps, Entry{claim, unreadBelow})
+		at = OffsetPair{claim.Source.End, claim.Target.End}
+	}
+	for {
+		source, _ := c.Source.At(at.Source)
+		target, isTargetRead := c.Target.At(at.Target)
+		syncs := c.syncsFrom(at.Target)
+		hasSync := len(syncs) > 0 && syncs[0].Target == at.Target
+		areEqual := source != nil && target != nil && source.Fingerprint == target.Fingerprint
+
+		switch {
+		case target != nil && target.Kind != Committed && at.Target < limit:
+			at.Target++
+		case source != nil && (source.Kind == TransactionMarker || source.Kind == Aborted && c.SkipsAborted):
+			if n := len(steps); n > 0 && steps[n-1].Source.End == at.Source {
+				steps[n-1].Source.End++
+			}
+			at.Source++
+		case source != nil && source.Kind == Aborted && !areEqual && !hasSync:
+			at.Source++
+		case at.Target >= limit, at.Source >= c.Source.End,
+			isTargetRead && target == nil,
+			source != nil && target != nil && !areEqual,
+			hasSync && syncs[0].Source != at.Source:
+			return steps, at
+		case hasSync && areEqual:
+			pair(1, identified, 0)
+		case hasSync:
+			pair(1, identified, c.doubtsAbout(at, isTargetRead))
+		case areEqual:
+			pair(1, c.unreadBelow(*source, *target), 0)
+		case c.hasHoles:
+			return steps, at
+		default: // The range balances if it ends at an anchor. Go on to the next offset at which more is known.
+			n := limit - at.Target
+			n = min(n, c.Source.End-at.Source, max(c.Source.distanceToRead(at.Source), c.Target.distanceToRead(at.Target)))
+			if len(syncs) > 0 {
+				n = min(n, syncs[0].Target-at.Target)
+			}
+			pair(n, ambiguous, 0)
+		}
+	}
+}
+
+// distanceToRead returns how many offsets from this one on were not read.
+func (l *Log) distanceToRead(offset int64) int64 {
+	if parts := l.ReadFrom(offset); len(parts) > 0 {
+		return max(0, parts[0].From-offset)
+	}
+	return l.End - offset
+}
