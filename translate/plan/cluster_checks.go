@@ -100,37 +100,14 @@ func (p *planner) capturedFlow() *snapshot.Flow {
 	return nil
 }
 
-// checkDirection refuses the plan unless there is evidence that data is replicated from source to target. If offset syncs fit the log end
-// offsets only with the clusters swapped, the user has probably swapped them.
+// checkDirection refuses the plan unless there is evidence that data is replicated from source to target.
 func (p *planner) checkDirection() *Refusal {
 	f := p.flow
 	src, dst := flow.ClusterByAlias(p.snap, f.Source), flow.ClusterByAlias(p.snap, f.Target)
+	if r := p.checkSwappedClusters(src, dst); r != nil {
+		return r
+	}
 	s, st := f.Syncs().Get()
-	fitting, swapped := 0, 0
-	var shown string
-	if st == snapshot.Known {
-		for i := range s.Partitions {
-			x := &s.Partitions[i]
-			name, _ := p.flow.GuessTargetTopic(x.Topic)
-			a, b := endOf(src, x.Topic, x.Partition), endOf(dst, name, x.Partition)
-			if a < 0 || b < 0 {
-				continue
-			}
-			fits, fitsCrossed := x.Newest.Upstream < a && x.Newest.Downstream < b, x.Newest.Upstream < b && x.Newest.Downstream < a
-			switch {
-			case fits && !fitsCrossed:
-				fitting++
-			case !fits && fitsCrossed:
-				swapped++
-				if shown == "" {
-					shown = fmt.Sprintf("%s-%d has an offset sync %d -> %d, but its log end offset is %d on %s and %d on %s", x.Topic, x.Partition, x.Newest.Upstream, x.Newest.Downstream, a, f.Source, b, f.Target)
-				}
-			}
-		}
-	}
-	if swapped > 0 && fitting == 0 {
-		return &Refusal{Code: CodeWrongDirection, Reason: shown + fmt.Sprintf("; source and target are probably swapped (%s)", finding.CountWithNoun(swapped, "partition")), Fix: "swap the addresses or the aliases, or select the other flow"}
-	}
 	c, cst := f.CheckpointTopicSummary().Get()
 	proved := st == snapshot.Known && len(s.Partitions) > 0 || cst == snapshot.Known && len(c.Newest) > 0
 	if proved {
@@ -181,6 +158,48 @@ func (p *planner) checkDirection() *Refusal {
 	}
 	return &Refusal{Code: CodeWrongDirection, Reason: fmt.Sprintf("there is no proof that %s is replicated to %s: %s, and %s", f.Source, f.Target, why("offset syncs", st, f.Syncs().Reason()), why("checkpoints", cst, f.CheckpointTopicSummary().Reason())),
 		Fix: fmt.Sprintf("an offset sync is proof, and MirrorMaker 2 writes one for the first record it replicates after starting: leave it running, produce a record to a replicated topic on %s, and plan again; a plan saved earlier (--plan-out) can be applied as it is; mm2doctor diagnose shows which flows exist and why they cannot be read", f.Source)}
+}
+
+// checkSwappedClusters refuses the plan if offset syncs fit the log end offsets only with the clusters swapped. A recreated topic
+// can look the same, in all its partitions, so topics are counted, and weighed against the other signs of the direction.
+func (p *planner) checkSwappedClusters(src, dst *flow.Cluster) *Refusal {
+	f := p.flow
+	compared, swapped := map[string]bool{}, map[string]bool{}
+	partitions, shown := 0, ""
+	for _, x := range f.Syncs().ValueOr(snapshot.OffsetSyncSummary{}).Partitions {
+		name, _ := f.GuessTargetTopic(x.Topic)
+		a, b := endOf(src, x.Topic, x.Partition), endOf(dst, name, x.Partition)
+		if a < 0 || b < 0 {
+			continue
+		}
+		compared[x.Topic] = true
+		up, down := x.Newest.Upstream, x.Newest.Downstream
+		switch fits, fitsCrossed := up < a && down < b, up < b && down < a; {
+		case fits && !fitsCrossed:
+			return nil
+		case !fits && fitsCrossed:
+			swapped[x.Topic] = true
+			if partitions++; shown == "" {
+				shown = fmt.Sprintf("%s-%d has an offset sync %d -> %d, but its log end offset is %d on %s and %d on %s",
+					x.Topic, x.Partition, up, down, a, f.Source, b, f.Target)
+			}
+		}
+	}
+	if partitions == 0 {
+		return nil
+	}
+	hasOtherTopics := len(compared) > len(swapped) || slices.ContainsFunc(p.groups, func(g *groupDraft) bool {
+		return slices.ContainsFunc(g.rows, func(x *rowDraft) bool { return !swapped[x.row.Topic] })
+	})
+	hasCheckpoints := len(f.CheckpointTopicSummary().ValueOr(snapshot.CheckpointSummary{}).Newest) > 0
+	isDirectionShown := hasCheckpoints || p.hasHeartbeats() || p.hasPrefixedRemoteTopic(src, dst)
+	isOnlySign := len(swapped) == 1 && !f.CheckpointsTopicOnSource().Known()
+	if hasOtherTopics && (isDirectionShown || isOnlySign) {
+		return nil // the offset syncs of these topics are stale, and no translation uses them
+	}
+	return &Refusal{Code: CodeWrongDirection,
+		Reason: fmt.Sprintf("%s; source and target are probably swapped (%s)", shown, finding.CountWithNoun(partitions, "partition")),
+		Fix:    "swap the addresses or the aliases, or select the other flow"}
 }
 
 // hasPrefixedRemoteTopic reports whether the target has a non-empty remote topic named with the source's alias. A flow in the opposite
