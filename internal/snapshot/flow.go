@@ -243,6 +243,9 @@ type PartitionSyncs struct {
 	// DownstreamRewinds counts the rewinds of the downstream offset, which indicate a second writer or a recreated target topic.
 	DownstreamRewinds int64             `json:"downBack,omitempty"`
 	LastRewind        *OffsetSyncRewind `json:"lastRewind,omitempty"`
+	// FurthestRewind is an earlier rewind from a higher upstream offset than LastRewind, into the same target log. Without it,
+	// a restart during a second pass would hide how far the first pass had got.
+	FurthestRewind *OffsetSyncRewind `json:"furthestRewind,omitempty"`
 	// DuplicateEvents counts how often the target advanced further than the source between two offset syncs, as when a restarted connector
 	// replicates records again. DuplicateRecords is the total number of extra target offsets.
 	DuplicateEvents    int64             `json:"repeats,omitempty"`

@@ -18,6 +18,17 @@ type RecordComparison struct {
 	ResumeAt *int64 `json:"resumeAt,omitempty"`
 	// Impacts counts the duplicates and skipped records for each candidate target offset, such as the committed or checkpointed one.
 	Impacts []ResumeImpact `json:"counts,omitempty"`
+	// TargetOnly is set if TargetOffset had to stay below records that only the target has.
+	TargetOnly *TargetOnlyRecords `json:"targetOnly,omitempty"`
+}
+
+// TargetOnlyRecords describes what a consumer skips if it resumes above a RecordComparison's TargetOffset.
+type TargetOnlyRecords struct {
+	Highest int64 `json:"highest"` // an upper bound for the target offsets that skip none of the records
+	Beyond  int64 `json:"beyond"`  // the target offset that follows the group's last consumed record
+	// MinSkipped and MaxSkipped bound the number of records that are skipped at Beyond.
+	MinSkipped int64 `json:"minSkipped"`
+	MaxSkipped int64 `json:"maxSkipped"`
 }
 
 // ResumeImpact is the number of duplicates and skipped records for a consumer that resumes at a given target offset.

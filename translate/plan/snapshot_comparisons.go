@@ -3,6 +3,7 @@ package plan
 import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // ToRecordComparisons converts the results of comparing records into the form stored in a snapshot. Unverified results keep only their reason.
@@ -25,6 +26,10 @@ func ToRecordComparisons(positions []TranslationRequest, answers []TranslationRe
 			c.SampleSpacing, c.ResumeAt = grade.SampleSpacing, t.ResumeAt
 			if !c.Exact {
 				c.InexactReason = string(verdictsOfRecords[found.Verdict]) + ": " + found.Reason
+			}
+			if o := found.Obstacle; o != nil && o.Kind == proof.Unaccounted {
+				c.TargetOnly = &snapshot.TargetOnlyRecords{Highest: found.High, Beyond: o.Proposed,
+					MinSkipped: o.Skipped.Min, MaxSkipped: o.Skipped.Max}
 			}
 			for _, n := range t.Impacts {
 				if n.IsExact && c.Exact {

@@ -229,6 +229,12 @@ func (p *partitionSummarizer) add(s snapshot.Sync) {
 		o.Oldest = s
 	} else if !same && s.Upstream <= o.Newest.Upstream || back {
 		o.Rewinds++
+		if o.FurthestRewind == nil && o.LastRewind != nil && o.LastRewind.After.Downstream > o.LastRewind.Before.Downstream {
+			o.FurthestRewind = o.LastRewind
+		}
+		if o.FurthestRewind != nil && (back || o.FurthestRewind.Before.Upstream <= o.Newest.Upstream) {
+			o.FurthestRewind = nil
+		}
 		o.LastRewind = &snapshot.OffsetSyncRewind{Before: o.Newest, After: s}
 	}
 	if more := s.Downstream - o.Newest.Downstream - (s.Upstream - o.Newest.Upstream); o.Count > 0 && s.Downstream > o.Newest.Downstream && more > 0 {

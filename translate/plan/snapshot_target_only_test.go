@@ -1,0 +1,21 @@
+package plan_test
+
+import (
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/account"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/proof"
+)
+
+func TestSnapshotComparisonsCarryTargetOnlyRecords(t *testing.T) {
+	found := exactAt(400, proved)
+	found.High, found.Obstacle = 410, &account.Obstacle{Kind: proof.Unaccounted, Proposed: 950, Skipped: account.Count{Min: 1, Max: 500}}
+	requests := []plan.TranslationRequest{{PartitionPair: &plan.PartitionPair{}, Offset: 450}}
+	c := plan.ToRecordComparisons(requests, []plan.TranslationResult{{RecordMatch: found}})[0]
+	want := snapshot.TargetOnlyRecords{Highest: 410, Beyond: 950, MinSkipped: 1, MaxSkipped: 500}
+	if *c.TargetOffset != 400 || c.TargetOnly == nil || *c.TargetOnly != want {
+		t.Errorf("%+v", c)
+	}
+}
