@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"cmp"
 	"math"
 	"strings"
 
@@ -81,7 +82,7 @@ func (row GroupPartition) findOffsetGaps(offset int64) []OffsetGap {
 	sourceEnd := row.SourcePartition().ValueOr(snapshot.Partition{}).End.ValueOr(0)
 	var out []OffsetGap
 	add := func(g OffsetGap) {
-		if g.Size() > 0 && g.After.Upstream >= offset && g.After.Downstream >= g.Before.Downstream {
+		if g.Size() > 0 && g.After.Upstream >= offset && g.After.Downstream >= g.Before.Downstream && !row.wasReplicatedEarlier(g) {
 			out = append(out, g)
 		}
 	}
@@ -92,6 +93,19 @@ func (row GroupPartition) findOffsetGaps(offset int64) []OffsetGap {
 		add(OffsetGap{points[len(points)-1], syncstore.Sync{Upstream: stored.Offset, Downstream: end - 1}})
 	}
 	return out
+}
+
+// wasReplicatedEarlier reports whether a gap in a second pass can consist of records that the first pass has replicated. The
+// target then does not lack them, although a group may skip them (see Obstacle).
+func (row GroupPartition) wasReplicatedEarlier(g OffsetGap) bool {
+	syncs := row.SyncSummary().ValueOr(nil)
+	r := cmp.Or(syncs.FurthestRewind, syncs.LastRewind)
+	if r == nil || syncs.DownstreamRewinds > 0 || g.Before.Downstream < r.After.Downstream {
+		return false
+	}
+	first := OffsetGap{asStoreSync(syncs.Oldest), asStoreSync(r.Before)}
+	reached := r.Before.Upstream + r.After.Downstream - r.Before.Downstream
+	return g.Size() <= reached-g.Before.Upstream && first.Size() <= row.Flow.maxTransactionOffsets(first)
 }
 
 // IsSourceCompacted reports whether the source topic's cleanup.policy includes compact.
