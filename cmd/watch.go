@@ -130,7 +130,8 @@ func (o *diagnoseOptions) watchedOptions() diagnose.Options {
 	if compare := opts.CompareRecords; compare != nil {
 		opts.CompareRecords = func(ctx context.Context, s *session.Session, snap *snapshot.Snapshot, r *finding.Report) error {
 			isUnsettled := func(g finding.GroupOutcome) bool {
-				return g.Outcome == finding.OutcomeUnknown || g.Outcome == finding.OutcomeSkipsRecords || g.Outcome == finding.OutcomeDuplicates
+				return g.Outcome == finding.OutcomeUnknown || g.Outcome == finding.OutcomeSkipsRecords ||
+					g.Outcome == finding.OutcomeDuplicates || g.AssumesRepeats
 			}
 			if !r.Summary.NeedsRecords && !slices.ContainsFunc(r.Groups, isUnsettled) {
 				return nil

@@ -35,3 +35,17 @@ func (e *engine) addComparedOffsets(rows []assessedPartition) {
 		}
 	}
 }
+
+// addAssumedRepeats lists as not checked the offsets that are correct only if no other producer wrote below them. That is no
+// finding, because every unclean restart of MirrorMaker 2 leaves the same trace in the offset syncs.
+func (e *engine) addAssumedRepeats(rows []assessedPartition) {
+	for i := range rows {
+		if row := rows[i].result; row.Resume != nil && row.Resume.AssumesRepeats {
+			why := "the target has more offsets than the source: records replicated twice, or those of other producers, which a failover skips"
+			if rows[i].partition.RecordComparison() == nil {
+				why += "; use --records to find out"
+			}
+			e.countNotChecked(finding.NotChecked{Check: finding.Code(404).String(), Flow: row.Flow, Count: 1, Why: why})
+		}
+	}
+}

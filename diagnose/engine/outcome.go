@@ -145,6 +145,7 @@ func groupOutcomes(rows []finding.PartitionResult) []finding.GroupOutcome {
 		}
 		g.Duplicates.Add(r.Resume.Duplicates)
 		g.Skipped.Add(r.Resume.Skipped)
+		g.AssumesRepeats = g.AssumesRepeats || r.Resume.AssumesRepeats
 		g.Unreplicated.Add(r.Resume.Unreplicated)
 		g.Missing.Add(r.Resume.Missing)
 	}
@@ -195,7 +196,7 @@ func groupText(g *finding.GroupOutcome, worst *finding.PartitionResult) string {
 		if g.Moved {
 			return "has moved to " + target
 		}
-		return "would resume correctly: " + resumeCounts(g.Duplicates)
+		return "would resume correctly: " + resumeCounts(g.Duplicates, g.AssumesRepeats)
 	case finding.OutcomePending:
 		if w.Duplicates == nil {
 			return "has no offset on " + target + " yet: " + w.Why + dueText(w)
@@ -267,17 +268,18 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 	worst := r.Groups[0]
 	s.Outcome = worst.Outcome
 	resume := "would resume correctly on " + targetOf(r.Groups)
+	counts := resumeCounts(s.Duplicates, slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.AssumesRepeats }))
 	switch {
 	case s.ExpectedGroups == 1 && s.ResumingGroups == 1 && worst.Moved:
 		setSummaryText(s, "group "+worst.Group+" "+worst.Text, "", "")
 	case s.ResumingGroups == s.ExpectedGroups && s.MovedGroups == s.ExpectedGroups:
 		setSummaryText(s, fmt.Sprintf("all %d groups have moved to %s", s.MovedGroups, targetOf(r.Groups)), "", "")
 	case s.ResumingGroups == s.ExpectedGroups && s.MovedGroups > 0:
-		setSummaryText(s, fmt.Sprintf("all %d groups %s (%d already moved)", s.ExpectedGroups, resume, s.MovedGroups), ": ", resumeCounts(s.Duplicates))
+		setSummaryText(s, fmt.Sprintf("all %d groups %s (%d already moved)", s.ExpectedGroups, resume, s.MovedGroups), ": ", counts)
 	case s.ExpectedGroups == 1 && s.ResumingGroups == 1:
-		setSummaryText(s, "group "+worst.Group+" "+resume, ": ", resumeCounts(s.Duplicates))
+		setSummaryText(s, "group "+worst.Group+" "+resume, ": ", counts)
 	case s.ResumingGroups == s.ExpectedGroups:
-		setSummaryText(s, fmt.Sprintf("all %d groups %s", s.ExpectedGroups, resume), ": ", resumeCounts(s.Duplicates))
+		setSummaryText(s, fmt.Sprintf("all %d groups %s", s.ExpectedGroups, resume), ": ", counts)
 	case s.ExpectedGroups == 1:
 		s.Text = "group " + worst.Group + " " + worst.Text
 		s.Headline, s.Detail = singleGroupHeadline(&worst), worst.Group+" "+worst.Text
@@ -340,7 +342,10 @@ func isProvenHealthy(r *finding.Report) bool {
 	})
 }
 
-func resumeCounts(duplicates *finding.CountRange) string {
+func resumeCounts(duplicates *finding.CountRange, assumesRepeats bool) string {
+	if assumesRepeats {
+		return "0 skipped unless the target has other producers, " + countText(duplicates, "duplicate")
+	}
 	return "0 skipped, " + countText(duplicates, "duplicate")
 }
 

@@ -39,6 +39,7 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 		}
 		r.Summary.NeedsRecords = r.Summary.NeedsRecords || slices.ContainsFunc(rows, needsRecords)
 		e.addComparedOffsets(rows)
+		e.addAssumedRepeats(rows)
 		r.Stages = append(r.Stages, stageStatuses(f, r, rows)...)
 		r.Trees = append(r.Trees, tree(f, rows))
 		for n := range rows {

@@ -83,6 +83,9 @@ type ResumePoint struct {
 	Duplicates *CountRange `json:"readAgain,omitempty"`
 	// Skipped counts replicated records that the group would never consume.
 	Skipped *CountRange `json:"skipped,omitempty"`
+	// AssumesRepeats means that the target has more offsets than the source below TargetOffset. Skipped takes them for records
+	// that were replicated twice, but other producers may have written them.
+	AssumesRepeats bool `json:"assumesRepeats,omitempty"`
 	// Unreplicated counts source records that have not been replicated yet.
 	Unreplicated *CountRange `json:"waiting,omitempty"`
 	// Missing counts unconsumed source records that will not be replicated without intervention.
@@ -117,6 +120,8 @@ type GroupOutcome struct {
 	Missing      *CountRange     `json:"missing,omitempty"`
 	Text         string          `json:"text"` // one-sentence summary
 	Stalled      bool            `json:"-"`    // a partition is waiting for MirrorMaker 2, which shows no progress
+	// AssumesRepeats is set if it is for any partition (see ResumePoint).
+	AssumesRepeats bool `json:"assumesRepeats,omitempty"`
 	// Moved means that the group has left the source and continued on the target.
 	Moved bool `json:"moved,omitempty"`
 	// AwaitsOffset means that a partition is pending and has no offset on the target yet.

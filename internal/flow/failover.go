@@ -19,6 +19,8 @@ type FailoverPrediction struct {
 	MissingField  string
 	// DuplicatesAfterSync is the number of duplicates after the next group offset sync. It equals Duplicates if no commit is pending.
 	DuplicatesAfterSync *finding.CountRange
+	// Obstacle is set if a plan would not accept the group's offset on the target, or the one that MirrorMaker 2 commits next.
+	Obstacle *Obstacle
 }
 
 // PredictFailover checks whether the target holds the records that the group has yet to consume, and whether its committed offset there is
@@ -61,9 +63,13 @@ func (row GroupPartition) failover() FailoverPrediction {
 			Why: fmt.Sprintf("%s records from source offset %d on are missing from %s-%d on %s, and MirrorMaker 2 has already moved past them", lost, sourceOffset, row.TargetTopicName, row.Part, row.Flow.Target)}}
 	}
 	out := row.checkTargetOffset(sourceOffset, p)
-	if end := row.SourcePartition().ValueOr(snapshot.Partition{}).End.ValueOr(UnboundedOffset); sourceOffset > end && out.Outcome == finding.OutcomeResumes {
+	end := row.SourcePartition().ValueOr(snapshot.Partition{}).End.ValueOr(UnboundedOffset)
+	if sourceOffset > end && out.Outcome == finding.OutcomeResumes {
 		why := fmt.Sprintf("committed offset %d is beyond the log end offset %d of %s-%d, so it refers to no record", sourceOffset, end, row.Topic, row.Part)
 		return unknownFailover("committed.source", &snapshot.UnknownReason{Code: "undetermined", Cluster: row.Flow.Source, Why: why})
+	}
+	if sourceOffset > end && out.Skipped.IsZeroCount() {
+		out.Skipped = nil // the source has lost records, and may have newer ones below the commit
 	}
 	return out
 }
@@ -139,11 +145,16 @@ func (row GroupPartition) checkTargetOffset(sourceOffset int64, target snapshot.
 	}
 	missing, doubt := row.checkRecordsBeforeStart(bounds)
 	out.DuplicatesAfterSync = out.Duplicates
-	if due := row.pendingCommit(sourceOffset); due > targetOffset && !row.isLeftUncommitted(targetOffset) {
+	due := row.pendingCommit(sourceOffset)
+	if due > targetOffset && !row.isLeftUncommitted(targetOffset) {
 		out.DuplicatesAfterSync = bounds.duplicatesIfResumedAt(due)
 	}
+	hasMoved := row.HasMoved()
+	if !hasMoved {
+		row.addAssessment(&out, row.assessTargetOffset(bounds, targetOffset, due))
+	}
 	switch {
-	case row.HasMoved():
+	case hasMoved:
 		out.Outcome, out.Moved, out.Skipped, out.Why = finding.OutcomeResumes, true, finding.CountBetween(0, 0), "its own consumers committed this offset on "+f.Target
 	case !out.Skipped.IsZeroCount() && row.MayHaveMoved():
 		out.Outcome, out.MissingField = finding.OutcomeUnknown, "committed.target"
@@ -165,19 +176,41 @@ func (row GroupPartition) checkTargetOffset(sourceOffset int64, target snapshot.
 	case !out.Skipped.IsZeroCount():
 		out.Outcome, out.MissingField = finding.OutcomeUnknown, "exact"
 		out.UnknownReason = &snapshot.UnknownReason{Code: "undetermined", Why: fmt.Sprintf("offset %d on %s is unconfirmed and may skip records: the correct offset is between %s", targetOffset, f.Target, bounds.String())}
-		if targetOffset > bounds.High {
+		if out.Obstacle != nil {
+			out.UnknownReason.Why = out.Why
+		} else if targetOffset > bounds.High {
 			out.UnknownReason.Why = fmt.Sprintf("offset %d on %s may skip records: estimated from the offset syncs, the correct offset is at most %d", targetOffset, f.Target, bounds.High)
 		}
 		if reason := row.SyncSummary().Reason(); reason != nil && f.Model.IsFromPaste() {
 			out.UnknownReason.Why = fmt.Sprintf("only offset syncs can show whether offset %d on %s is correct: %s", targetOffset, f.Target, reason.Why)
 		} else if len(f.snapshotFlow.RecordComparisons) == 0 && !f.Model.IsFromPaste() {
-			out.UnknownReason.Why += " (usual after translate or follow); use --records to find out"
+			if out.Obstacle == nil {
+				out.UnknownReason.Why += " (usual after translate or follow)"
+			}
+			out.UnknownReason.Why += "; use --records to find out"
 		}
 		out.Why = out.UnknownReason.Why
 	default:
 		out.Outcome = finding.OutcomeResumes
 	}
 	return out
+}
+
+// addAssessment adds what lies below the target offset to a prediction that so far rests on the offset's bounds.
+func (row GroupPartition) addAssessment(out *FailoverPrediction, a assessment) {
+	out.AssumesRepeats = a.assumesRepeats
+	o := a.obstacle
+	if o == nil || out.Skipped.Min > 0 && (o.IsPending || o.Skipped.Min == 0) {
+		return // the bounds have the graver finding
+	}
+	out.Obstacle, out.Why = o, row.DescribeObstacle(o)
+	out.Skipped = finding.CountBetween(max(out.Skipped.Min, o.Skipped.Min), max(*out.Skipped.Max, *o.Skipped.Max))
+}
+
+// IsRaisedPastObstacle reports whether group offset sync, if it is enabled, would undo a rewind to the obstacle's safe offset.
+func (row GroupPartition) IsRaisedPastObstacle() bool {
+	o := row.PredictFailover().Obstacle
+	return o != nil && row.pendingCommit(row.SourceOffset().ValueOr(-1)) > o.Safe
 }
 
 // syncsPredateSourceTopic reports whether even the newest offset sync is beyond the source's log end, as after the topic was recreated.

@@ -18,8 +18,8 @@ import (
 const DefaultMaxDuplicates = 1000
 
 // OffsetBounds is the range that contains the correct target offset for a group's committed source offset. A consumer that starts at or
-// below Low skips nothing; one that starts above High skips records. The range comes from the offset syncs, and is narrowed by
-// interpolation, the group's checkpoint and any compared records.
+// below Low skips nothing, unless there is an Obstacle; one that starts above High skips records. The range comes from the offset syncs,
+// and is narrowed by interpolation, the group's checkpoint and any compared records.
 type OffsetBounds struct {
 	Low, High int64
 	basis     basis
@@ -82,8 +82,8 @@ func (row GroupPartition) OffsetBounds(sourceOffset int64) *OffsetBounds {
 func (row GroupPartition) boundBySyncs(b *OffsetBounds, pass replicationPass) {
 	bound, ok := row.BoundFromOffsetSyncs(b.sourceOffset)
 	if !ok || bound.IsReplicatedAgain {
-		// After a rewind, the bounds above are wide, because they must hold even if replication stops now. Assume instead that it
-		// continues, and use only the newest rewind-free series of offset syncs that covers the source offset.
+		// Locate the source offset in the newest pass that covers it, as MirrorMaker 2 does. Whether a group may pass the
+		// earlier ones is for the account to say (see assess).
 		bound, ok = ranges.NewLocator(pass.syncs, ranges.EvictedRuns{}).Locate(b.sourceOffset, ranges.LogEnds{Source: -1, Target: -1})
 	}
 	switch {

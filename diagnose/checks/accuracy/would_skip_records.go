@@ -12,7 +12,7 @@ import (
 )
 
 var wouldSkipRecordsCheck = check.Check{Code: 404, Granularity: finding.PerGroupPartition, RequiredFacts: finding.SourceOffset | finding.TargetOffset | finding.PartitionSyncs | finding.TargetLogOffsets | finding.TargetGroup | finding.PartitionCheckpoint,
-	OptionalFacts: finding.OtherFlows, Applies: flow.MayPassCheckpointFilters, Run: findSkips, Fixes: rewindOffsets}
+	OptionalFacts: finding.OtherFlows | finding.TopicConfigs, Applies: flow.MayPassCheckpointFilters, Run: findSkips, Fixes: rewindOffsets}
 
 // findSkips reports a target offset that, according to an offset sync, is past a record the group has not consumed. Other checks cover
 // offsets above the checkpoint and rewound groups (MM2D-303), and offsets beyond the log end offset (MM2D-401).
@@ -20,8 +20,11 @@ func findSkips(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
 	row, f := s.Row, s.Flow
 	sourceOffset, targetOffset, ps := row.SourceOffset().ValueOr(-1), row.TargetOffset().ValueOr(-1), row.SyncSummary().ValueOr(nil)
 	end, ok := row.TargetLogEndOffset()
-	if sourceOffset < 0 || ps == nil || !ok || targetOffset > end || row.ActiveOnTarget() {
+	if sourceOffset < 0 || !ok || targetOffset > end || row.ActiveOnTarget() {
 		return nil
+	}
+	if fd := findObstacle(row); fd != nil || ps == nil {
+		return fd
 	}
 	c, cst := row.Checkpoint().Get()
 	isOf303 := cst == snapshot.Known && (targetOffset > c.Downstream || sourceOffset < c.Upstream)
@@ -60,6 +63,9 @@ func mayExtrapolate(f *flow.Flow) bool {
 
 func rewindOffsets(x check.MergedFinding) []repair.Fix {
 	f := x.Flow
+	if hasObstacle(x) {
+		return fixObstacle(f, x.GroupPartitions())
+	}
 	if x.Finding.Kind != kindCommitOnly {
 		return []repair.Fix{repair.RebuildCheckpointsFix(f, x.GroupPartitions(), mayExtrapolate(f))}
 	}

@@ -2,6 +2,7 @@ package commit
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
@@ -87,6 +88,11 @@ func predatesGroupOffsetSync(f *flow.Flow) bool {
 
 func switchSyncOn(x check.MergedFinding) []repair.Fix {
 	f, words := x.Flow, repair.DeploymentPhrasesFor(x.Flow)
+	if slices.ContainsFunc(x.GroupPartitions(), flow.GroupPartition.CheckpointSkipsRecords) {
+		return repair.KafkaFix("Keep group offset sync disabled for now: it would commit checkpoints that skip records (MM2D-404). "+
+			"Set the offsets with mm2doctor translate, or keep them current with mm2doctor follow.", 0,
+			repair.SetExactOffsetsSteps(f, x.GroupPartitions())...)
+	}
 	on := repair.SetConfigStep(f, flow.KeySyncGroupOffsetsEnabled, "true")
 	if predatesGroupOffsetSync(f) {
 		return repair.MM2Fix("Upgrade "+words.WhatToUpgrade+" to 3.7.1 or newer and set sync.group.offsets.enabled = true.", repair.RestartToFirstCommitMs(f),

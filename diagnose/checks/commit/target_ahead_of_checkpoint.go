@@ -41,7 +41,8 @@ func compareOffsets(row flow.GroupPartition) (o offsetComparison, known bool) {
 		o.upperBound, rightByNow = tr.MaxTargetOffset, tr.Known && !tr.Untranslatable && t <= tr.TargetOffset
 	}
 	if row.RecordComparison() != nil && (row.PredictFailover().Outcome == finding.OutcomeSkipsRecords || row.MayHaveMoved()) {
-		if skipped := row.PredictFailover().Skipped; skipped != nil && skipped.Min > 0 {
+		// Records that are skipped because of an obstacle lie far below the offset, and are no sign of a drill (MM2D-404).
+		if skipped := row.PredictFailover().Skipped; skipped != nil && skipped.Min > 0 && row.PredictFailover().Obstacle == nil {
 			o.upperBound = min(o.upperBound, t-skipped.Min)
 		}
 	}
