@@ -151,16 +151,18 @@ func (a *Account) refusedGapAt(offset int64) (gap, bool) {
 // describe counts the records between the safe offset and the proposed one.
 func (a *Account) describe(p Proposal, safe int64, kind proof.ObstacleKind) *Obstacle {
 	between := proof.Range{Start: safe, End: p.Offset}
-	var consumed, empty, targetOnly int64
+	// consumed counts each source record only where it first appears: a later one may be another producer's look-alike.
+	var consumed, empty, targetOnly, reach int64
 	for _, e := range a.ledger.Entries() {
 		part := e.Target.Intersect(between)
-		switch firstUnconsumed := e.Target.Start + p.Commit - e.Source.Start; e.Reason {
+		switch shift := e.Target.Start - e.Source.Start; e.Reason {
 		case proof.Empty:
 			empty += part.Len()
 		case proof.Paired:
 			if e.UnreadBelow <= p.Commit && e.Assumptions == 0 {
-				consumed += part.Intersect(proof.Range{End: firstUnconsumed}).Len()
+				consumed += part.Intersect(proof.Range{Start: reach + shift, End: p.Commit + shift}).Len()
 			}
+			reach = max(reach, e.Target.End-shift)
 		}
 	}
 	for _, g := range a.gaps {

@@ -181,9 +181,27 @@ func TestAdjustmentsOnlyWeaken(t *testing.T) {
 }
 
 func TestRecordsComeAgainInAnAssumedRange(t *testing.T) {
-	c := checkerFor("ABC???", "ABC??????")
+	c := checkerFor("ABCDEF", "ABC??????")
 	ledger := c.Verify(nil, []Claim{paired(0, 3, 0), assumed(InOrder, Range{3, 9}, Range{0, 6})})
 	assertVerdict(t, ledger, Certificate{Commit: 1, Offset: 3}, "3 assumed only-replicas for 3 of {0 3}")
 	assertVerdict(t, ledger, Certificate{Commit: 1, Offset: 4, IsLocated: true}, "4 assumed only-replicas for 4 of {0 4}")
 	assertVerdict(t, ledger, Certificate{Commit: 1, Offset: 8}, "not-repeated at 1")
+}
+
+func TestRangeBalancesOnlyWithoutAnySignOfHoles(t *testing.T) {
+	ends := []OffsetPair{{0, 0}, {3, 3}}
+	for name, c := range map[string]struct {
+		evidence Evidence
+		want     string
+	}{
+		"no sign":             {Evidence{Source: logOf("A??D??"), Target: logOf("A??D??"), Syncs: ends}, "4 proved"},
+		"the configuration":   {Evidence{Source: logOf("A??D??"), Target: logOf("A??D??"), Syncs: ends, MayHaveHoles: true}, "target-only at 1"},
+		"a marker":            {Evidence{Source: logOf("A??D?|"), Target: logOf("A??D??"), Syncs: ends}, "target-only at 1"},
+		"compaction":          {Evidence{Source: logOf("A??D??"), Target: logOf("A??D_F"), Syncs: ends}, "target-only at 1"},
+		"a later offset sync": {Evidence{Source: logOf("A??D??"), Target: logOf("A??D??"), Syncs: append(ends, OffsetPair{5, 4})}, "target-only at 1"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			assertVerdict(t, NewChecker(c.evidence).Verify(nil, []Claim{paired(0, 4, 0)}), Certificate{Commit: 4, Offset: 4}, c.want)
+		})
+	}
 }
