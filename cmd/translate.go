@@ -154,9 +154,6 @@ func (o *selectionFlags) options() (plan.Options, error) {
 	out := plan.Options{AllowRewind: o.AllowRewind, AllowSkip: o.AllowSkip, AllGroups: o.AllGroups, IncludeStreams: o.IncludeStreams,
 		RequireProof: o.RequireProof, AllOrNothing: o.AllOrNothing, CommitLeaderEpoch: o.StampEpoch, TagMetadata: o.TagMetadata,
 		MaxDuplicates: o.MaxDuplicates, IgnoreTargetOnly: o.IgnoreTargetOnly}
-	if o.MaxDuplicates < 0 {
-		return out, usageError("--max-duplicates %d: must not be negative", o.MaxDuplicates)
-	}
 	if _, err := flow.CompileNameMatcher(o.IgnoreTargetOnly); err != nil {
 		return out, usageError("--ignore-target-only: %v", err)
 	}

@@ -187,9 +187,7 @@ func runTranslateApply(ctx context.Context, o *planFileOptions, file string) err
 	if err != nil {
 		return err
 	}
-	if refusal := p.LowerUncertifiedLevels(); refusal != nil {
-		err := problem.New(problem.WriteRefused, refusal.Code, refusal.Reason, refusal.Fix)
-		err.ShowCode = true
+	if err := lowerUncertifiedLevels(p); err != nil {
 		return err
 	}
 	refresh, err := o.refreshFunc(p)
@@ -273,6 +271,9 @@ func (o *planFileOptions) resume(ctx context.Context, file string, outs []output
 			return usageError("--resume %s: the journal belongs to a different plan than %s", o.Resume, file)
 		}
 	}
+	if err := lowerUncertifiedLevels(p); err != nil {
+		return err
+	}
 	s, err := o.connectForPlan(ctx, p)
 	if err != nil {
 		return err
@@ -281,6 +282,17 @@ func (o *planFileOptions) resume(ctx context.Context, file string, outs []output
 	a := o.newApplyRun(s, outs)
 	result, err := a.executor().Resume(ctx, j, l)
 	return a.finish(ctx, p, "resume", result, err)
+}
+
+// lowerUncertifiedLevels corrects the evidence levels in a plan of an earlier release, and fails if the plan demands proofs.
+func lowerUncertifiedLevels(p *plan.Plan) error {
+	refusal := p.LowerUncertifiedLevels()
+	if refusal == nil {
+		return nil
+	}
+	err := problem.New(problem.WriteRefused, refusal.Code, refusal.Reason, refusal.Fix)
+	err.ShowCode = true
+	return err
 }
 
 func runTranslateRollback(ctx context.Context, o *planFileOptions, file string) error {

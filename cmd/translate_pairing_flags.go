@@ -1,6 +1,11 @@
 package cmd
 
-import "github.com/spf13/cobra"
+import (
+	"errors"
+	"strconv"
+
+	"github.com/spf13/cobra"
+)
 
 // pairingFlags registers the flags, shared by translate and follow, that select groups and map source names to target names.
 func (o *selectionFlags) pairingFlags(c *cobra.Command) {
@@ -19,6 +24,21 @@ func (o *selectionFlags) pairingFlags(c *cobra.Command) {
 // obstacleFlags registers the flags that decide where a group starts if unconsumed records lie below its translated offset.
 func (o *selectionFlags) obstacleFlags(c *cobra.Command) {
 	f := c.Flags()
-	f.Int64Var(&o.MaxDuplicates, "max-duplicates", 0, "duplicates allowed per partition in order to skip no record (default 1000)")
+	f.Var((*positiveCount)(&o.MaxDuplicates), "max-duplicates", "duplicates allowed per partition in order to skip no record, 1 or more (default 1000)")
 	f.StringArrayVar(&o.IgnoreTargetOnly, "ignore-target-only", nil, "topic in which the groups do not need what other producers wrote to the target; repeatable")
+}
+
+// positiveCount is the value of a flag for which 0 stands for the default, and so cannot be given.
+type positiveCount int64
+
+func (c *positiveCount) String() string { return strconv.FormatInt(int64(*c), 10) }
+func (c *positiveCount) Type() string   { return "int" }
+
+func (c *positiveCount) Set(text string) error {
+	n, err := strconv.ParseInt(text, 10, 64)
+	if err != nil || n < 1 {
+		return errors.New("must be a whole number, 1 or more")
+	}
+	*c = positiveCount(n)
+	return nil
 }

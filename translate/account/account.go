@@ -151,16 +151,24 @@ func (a *Account) refusedGapAt(offset int64) (gap, bool) {
 // describe counts the records between the safe offset and the proposed one.
 func (a *Account) describe(p Proposal, safe int64, kind proof.ObstacleKind) *Obstacle {
 	between := proof.Range{Start: safe, End: p.Offset}
-	// consumed counts each source record only where it first appears: a later one may be another producer's look-alike.
-	var consumed, empty, targetOnly, reach int64
+	var (
+		consumed          int64 // replicas of consumed records
+		certainlyConsumed int64 // those that are a first replica and rest on no assumption
+		empty, targetOnly int64
+		reach             int64 // the source offset after the highest one that was replicated
+	)
 	for _, e := range a.ledger.Entries() {
 		part := e.Target.Intersect(between)
 		switch shift := e.Target.Start - e.Source.Start; e.Reason {
 		case proof.Empty:
 			empty += part.Len()
 		case proof.Paired:
-			if e.UnreadBelow <= p.Commit && e.Assumptions == 0 {
-				consumed += part.Intersect(proof.Range{Start: reach + shift, End: p.Commit + shift}).Len()
+			assumptions := e.AssumptionsFor(p.Commit)
+			if assumptions&proof.AssumeUniqueRecords == 0 {
+				consumed += part.Intersect(proof.Range{End: p.Commit + shift}).Len()
+			}
+			if assumptions == 0 {
+				certainlyConsumed += part.Intersect(proof.Range{Start: reach + shift, End: p.Commit + shift}).Len()
 			}
 			reach = max(reach, e.Target.End-shift)
 		}
@@ -171,7 +179,8 @@ func (a *Account) describe(p Proposal, safe int64, kind proof.ObstacleKind) *Obs
 		}
 	}
 	records := between.Len() - empty
-	o := &Obstacle{Kind: kind, Proposed: p.Offset, Skipped: Count{Max: records - consumed}, Duplicates: Count{consumed, records - targetOnly}}
+	o := &Obstacle{Kind: kind, Proposed: p.Offset,
+		Skipped: Count{Max: records - consumed}, Duplicates: Count{certainlyConsumed, records - targetOnly}}
 	if kind != proof.BeyondLogEnd && a.IsKnownToSkip(p) {
 		o.Skipped.Min = min(max(1, targetOnly), o.Skipped.Max)
 	}

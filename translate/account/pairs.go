@@ -11,7 +11,7 @@ import (
 func (s *Survey) verifyPairs() (*proof.Checker, *proof.Ledger) {
 	checker := proof.NewChecker(proof.Evidence{Source: s.source.Log, Target: s.target.Log, Syncs: s.Syncs, IsFailback: s.IsFailback,
 		KeepsTimestamps: s.KeepsTimestamps, SkipsAborted: s.SkipsAborted, MayHaveHoles: s.MayHaveHoles})
-	if s.IsIsolationUnknown {
+	if s.SkipsAborted && !s.IsFailback { // the replicator's isolation.level may be unknown, or may have been changed
 		checker.SkipsAborted = !s.hasReplicaOfAborted(checker)
 	}
 	paired := checker.Verify(s.Earlier, s.pairingClaims(checker))

@@ -39,8 +39,6 @@ type Partitions struct {
 	Syncs          []proof.OffsetPair // in the order in which they were written
 
 	IsFailback, KeepsTimestamps, SkipsAborted bool
-	// IsIsolationUnknown is set if the records must show whether the replicator skips aborted ones.
-	IsIsolationUnknown bool
 	// MayHaveHoles is set if a filter or transactions may keep source offsets from reaching the target.
 	MayHaveHoles bool
 	// IsCompacted is set if either topic's cleanup.policy includes compact, and HasMarkers if the replicator may use transactions.

@@ -127,15 +127,11 @@ func (f *Follower) translationOf(g *group, r *plan.Row, a *plan.TranslationResul
 	isNotRewound := t.Topic != "" && r.SourceCommit.Offset >= t.Offset
 	t.wasRewound = t.wasRewound || t.Topic != "" && !isNotRewound
 	to := r.TranslatedOffset()
-	isSameCommit, wasCurrent := t.isExactFor(r.SourceCommit.Offset), t.isCurrent
+	isSameCommit := t.isExactFor(r.SourceCommit.Offset)
 	isRead := a.Target != nil && (a.Failure == nil || a.Failure.Denied)
 	found, isFound := a.BestTranslation(r.SourceCommit.Offset)
 	if t.isCurrent, t.isCommitted, t.distance = to != nil && isRead && isFound, false, unknownDistance; !t.isCurrent && isNotRewound && t.Target >= 0 {
-		// The translation failed, so keep the previous one. The state file will record the target's present leader epoch beside it.
-		if t.targetEpoch != f.target.leaders[t.to()].epoch {
-			t.Grade = t.WithAssumptions(proof.AssumeTargetNotTruncated)
-		}
-		return t
+		return t // the translation failed, so keep the previous one
 	}
 	t.StoredTranslation = plan.StoredTranslation{Group: g.id, Topic: r.Topic, TargetTopic: r.TargetTopic, Partition: r.Partition, TopicID: r.TopicID,
 		TargetTopicID: r.TargetTopicID, Offset: r.SourceCommit.Offset, Metadata: r.SourceCommit.Metadata, Target: kafka.NoOffset, Time: now.UnixMilli()}
@@ -145,9 +141,7 @@ func (f *Follower) translationOf(g *group, r *plan.Row, a *plan.TranslationResul
 	if !isSameCommit {
 		t.sourceEpoch = f.source.leaders[t.from()].epoch
 	}
-	if !isSameCommit || !wasCurrent {
-		t.targetEpoch = f.target.leaders[t.to()].epoch
-	}
+	t.targetEpoch = f.target.leaders[t.to()].epoch
 	if t.isCurrent {
 		t.SetTranslation(r)
 		if t.Target, t.safe = *to, found.Safe; found.Offset != *to { // an equivalent offset, past a transaction marker

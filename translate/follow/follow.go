@@ -62,12 +62,15 @@ type Follower struct {
 	mm2            mm2Sync
 	syncs          fetch.SyncIndex
 	groups         map[string]*group
-	sorted         []*group                                   // groups by id; nil after a group was added or removed
-	sourceTopics   map[string]string                          // source topic by target topic
-	unselected     plan.State                                 // state file entries that --group or --topic exclude; saved again unchanged
-	active         map[string]bool                            // groups with members on the target, by target group id
-	ends           map[kafka.TopicPartition]plan.StateLogEnds // last known log end offsets on both clusters, by source partition
-	notedAt        map[noteKey]time.Time
+	sorted         []*group          // groups by id; nil after a group was added or removed
+	sourceTopics   map[string]string // source topic by target topic
+	// What the state file says about groups and topics that --group or --topic exclude. It is saved again.
+	unselected             plan.State
+	unselectedTranslations []translation
+
+	active  map[string]bool                            // groups with members on the target, by target group id
+	ends    map[kafka.TopicPartition]plan.StateLogEnds // last known log end offsets on both clusters, by source partition
+	notedAt map[noteKey]time.Time
 
 	isGroupNamed, isTopicNamed func(string) bool
 

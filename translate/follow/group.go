@@ -59,7 +59,7 @@ type translation struct {
 	isCommitted bool         // the group's offset on the target needs no further commit
 	distance    int64
 
-	// The partitions' leader epochs when follow first translated this source offset; a new leader may have truncated the log. After
+	// The partitions' leader epochs when follow translated this source offset; a new leader may have truncated the log. After
 	// mm2doctor restarts, sourceEpoch is 0, so any past election counts as a new leader.
 	sourceEpoch, targetEpoch int32
 

@@ -44,7 +44,8 @@ func (f *Follower) keepEarlierTranslation(x *plan.TranslationRequest, a *plan.Tr
 		return
 	}
 	lowered := &match.Translation{Offset: ceiling, Low: ceiling, High: found.High, Verdict: match.Ambiguous, Safe: found.Safe.AtMost(ceiling),
-		MaxDuplicates: found.MaxDuplicates + found.Offset - ceiling, Reason: "not advanced, because the source log may have been truncated"}
+		Obstacle: found.Obstacle, MaxDuplicates: found.MaxDuplicates + found.Offset - ceiling,
+		Reason: "not advanced, because the source log may have been truncated"}
 	if a.ResumeAt != nil {
 		lowered.Reason = "not advanced, because the source log was truncated below the committed offset"
 	}
@@ -83,11 +84,8 @@ func isEarlierTranslationBetter(earlier *translation, commit int64, a *plan.Tran
 // If the source has since been truncated, those records look like target-only ones.
 func (f *Follower) consumedOnTarget(x *plan.TranslationRequest) int64 {
 	earlier := f.groups[x.Group].translationFor(x.From.Topic, x.From.Partition)
-	if earlier == nil || !earlier.IsCertified || !f.hasSameTopics(earlier, x.To.Topic) || x.Offset < earlier.Offset {
+	if earlier == nil || !f.hasSameTopics(earlier, x.To.Topic) || x.Offset < earlier.Offset {
 		return 0
 	}
-	if earlier.Assumptions&^(proof.AssumeConsumedEarlier|proof.AssumeSourceNotTruncated) != 0 {
-		return 0 // it may have passed the very records that have now been found
-	}
-	return max(0, earlier.Target)
+	return earlier.ConsumedOnTarget()
 }

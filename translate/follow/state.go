@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // storeIdleEvery is how often the state is saved while nothing changes, to keep its timestamps fresh.
@@ -24,11 +25,18 @@ func (f *Follower) restore(s *plan.State) error {
 		return &plan.Refusal{Code: plan.CodeWrongCluster, Fix: "check the addresses, or use a different file with --state",
 			Reason: fmt.Sprintf("the state file is for flow %s from cluster %s to %s, but this is %s from %s to %s", s.Flow, s.SourceID, s.TargetID, f.config.Selection.Flow, from.ID, to.ID)}
 	}
+	for _, e := range s.LogEnds {
+		f.ends[kafka.TopicPartition{Topic: e.Topic, Partition: e.Partition}] = e
+	}
 	for _, p := range s.Positions {
+		t := translation{StoredTranslation: p, distance: unknownDistance, targetEpoch: kafka.NoLeaderEpoch}
+		if epoch := f.ends[t.from()].TargetEpoch; epoch != nil {
+			t.targetEpoch = *epoch
+		}
 		if g := f.group(p.Group); g != nil && f.isTopicNamed(p.Topic) {
-			g.translations = append(g.translations, translation{StoredTranslation: p, distance: unknownDistance})
+			g.translations = append(g.translations, t)
 		} else if f.config.Now().Sub(time.UnixMilli(p.Time)) < stateRetention {
-			f.unselected.AppendPacked(&p)
+			f.unselectedTranslations = append(f.unselectedTranslations, t)
 		}
 	}
 	for _, id := range s.UsedOnTarget {
@@ -49,9 +57,6 @@ func (f *Follower) restore(s *plan.State) error {
 		if g := f.groups[id]; g != nil {
 			g.isExcluded = true
 		}
-	}
-	for _, e := range s.LogEnds {
-		f.ends[kafka.TopicPartition{Topic: e.Topic, Partition: e.Partition}] = e
 	}
 	if s.Syncs == nil {
 		return nil
@@ -80,15 +85,13 @@ func (f *Follower) store(now time.Time, changed bool) error {
 		if g.isExcluded || g.kind == kafka.TypeStreams && !f.config.Selection.Options.IncludeStreams {
 			s.ExcludedGroups = append(s.ExcludedGroups, g.id)
 		}
-		for i := range g.translations {
-			s.AppendPacked(&g.translations[i].StoredTranslation)
-		}
+		f.appendTranslations(s, g.translations)
 	}
+	f.appendTranslations(s, f.unselectedTranslations)
 	maps.DeleteFunc(f.ends, func(tp kafka.TopicPartition, _ plan.StateLogEnds) bool { return !f.source.has(tp.Topic) })
 	for _, tp := range slices.SortedFunc(maps.Keys(f.ends), kafka.TopicPartition.Compare) {
 		s.LogEnds = append(s.LogEnds, f.ends[tp])
 	}
-	s.PackedGroups = append(s.PackedGroups, f.unselected.PackedGroups...)
 	s.UsedOnTarget, s.FailedOver = append(s.UsedOnTarget, f.unselected.UsedOnTarget...), append(s.FailedOver, f.unselected.FailedOver...)
 	if err := f.config.SaveState(s); err != nil {
 		f.storedAt = time.Time{}
@@ -96,4 +99,17 @@ func (f *Follower) store(now time.Time, changed bool) error {
 	}
 	f.storedAt = now
 	return nil
+}
+
+// appendTranslations adds entries to a state file. The file has one leader epoch for each target partition, which vouches for all of
+// its entries. So an entry that was made before the latest election loses its proof, until it is translated again.
+func (f *Follower) appendTranslations(s *plan.State, translations []translation) {
+	for i := range translations {
+		t := &translations[i]
+		entry := t.StoredTranslation
+		if epoch := f.ends[t.from()].TargetEpoch; epoch != nil && *epoch != t.targetEpoch {
+			entry.Grade = entry.WithAssumptions(proof.AssumeTargetNotTruncated)
+		}
+		s.AppendPacked(&entry)
+	}
 }

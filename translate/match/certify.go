@@ -174,8 +174,7 @@ func (l *Locator) openSurvey() *account.Survey {
 	p := l.options.Topics.Partitions(source, target, nil)
 	p.Source.Reader, p.Target.Reader = fingerprintReader{from, l.fields, l.options.BeforeLargeRead}, fingerprintReader{to, l.fields, l.options.BeforeLargeRead}
 	p.Syncs, p.IsFailback, p.KeepsTimestamps = l.syncPairs(), l.options.Reverse, l.partition.KeepsTimestamps
-	p.SkipsAborted = l.options.Reverse || l.options.Isolation == align.ReadCommitted
-	p.IsIsolationUnknown = !l.options.Reverse && l.options.Isolation == align.IsolationUnknown
+	p.SkipsAborted = l.options.Reverse || l.options.Isolation != align.ReadUncommitted
 	switch p.Affords = l.options.FitsShare; {
 	case l.options.WantsProof:
 		p.Effort, p.Affords = account.Thorough, l.options.FitsBudget

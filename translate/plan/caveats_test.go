@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/plans"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // wantCaveat checks the subjects of a caveat, as JSON, and returns its message.
@@ -37,7 +38,8 @@ func TestExcludedGroupSurvivesSourceLoss(t *testing.T) {
 	wantCaveat(t, p, plan.CaveatUnknownGroups, `[{"group":"nameless"}]`)
 
 	p = planFromState(t, inEpoch4(), state, plan.Options{AllGroups: true})
-	if r := rowOf(t, p, "connect-s3-sink", 1); r.SourceCommit.Offset != 450 || *r.TargetOffset != 400 || r.Grade != bounded {
+	if r := rowOf(t, p, "connect-s3-sink", 1); r.SourceCommit.Offset != 450 || *r.TargetOffset != 400 ||
+		r.Assumptions != proof.AssumeSourceNotTruncated { // the offset is that of another group
 		t.Errorf("%+v", r)
 	}
 }

@@ -38,7 +38,7 @@ func uncheckedChoice(r *Row, basis TranslationMethod, offset int64, doubt string
 		skipped: at - r.TargetLogStart, skippedIsAtMost: doubt, maxDuplicates: r.TargetLogEnd - at}
 }
 
-func (c *choice) isProved() bool { return !c.offset.Grade().IsAssumedOrUnverified() }
+func (c *choice) assumesNothing() bool { return !c.offset.Grade().IsAssumedOrUnverified() }
 
 // fill copies a choice into the row. The row gets no offset if the choice has a refusal.
 func (r *Row) fill(c *choice) {

@@ -43,9 +43,8 @@ func exactAt(offset int64, g proof.Grade) *match.Translation {
 
 func TestLevelAndDuplicatesOfARow(t *testing.T) {
 	syncs, balanced := &plan.SyncBounds{Low: 350, High: 450}, accountOf(proof.OffsetPair{Source: 349, Target: 349}, proof.OffsetPair{Source: 450, Target: 450})
-	unread := func(g proof.Grade, to int64) proof.Grade {
-		g.AssumedRange, g.AssumedOffsets = proof.Range{End: to}, to
-		return g.WithAssumptions(proof.AssumeOnlyReplicas)
+	unread := func(to int64, more proof.Assumptions) proof.Grade {
+		return proof.Grade{Level: proof.Assumed, Assumptions: proof.AssumeOnlyReplicas | more, AssumedRange: proof.Range{End: to}, AssumedOffsets: to}
 	}
 	repeated := &match.Translation{Offset: 400, Low: 400, High: 400, Verdict: match.ExactMayRepeat, Safe: plans.Proved(400), MaxDuplicates: 90}
 	earliest, strict := plan.Options{Fallback: "earliest", AllowRewind: true}, plan.Options{Fallback: "earliest", AllowRewind: true, RequireProof: true}
@@ -61,10 +60,10 @@ func TestLevelAndDuplicatesOfARow(t *testing.T) {
 		"a later repeat":               {answer: plan.TranslationResult{RecordMatch: repeated}, grade: proved, to: 400, most: 90},
 		"epoch unchecked":              {answer: plan.TranslationResult{RecordMatch: exactAt(400, proved), EpochUnchecked: true}, grade: proved.WithAssumptions(proof.AssumeSourceNotTruncated), to: 400},
 		"offset syncs":                 {answer: plan.TranslationResult{SyncBounds: syncs, Account: balanced}, grade: bounded, to: 350, most: 100},
-		"no account":                   {answer: plan.TranslationResult{SyncBounds: syncs}, grade: unread(bounded, 350), to: 350, most: 100},
+		"no account":                   {answer: plan.TranslationResult{SyncBounds: syncs}, grade: unread(350, 0), to: 350, most: 100},
 		"replicated again":             {answer: plan.TranslationResult{SyncBounds: &plan.SyncBounds{Low: 350, High: 450, IsReplicatedAgain: true}, Account: balanced}, grade: bounded, to: 350, most: 150},
 		"refuted syncs":                {answer: plan.TranslationResult{SyncBounds: syncs, Account: balanced, RecordMatch: &match.Translation{AreSyncsRefuted: true}}, grade: bounded.WithAssumptions(proof.AssumeSyncsCurrent), to: 350, most: 150},
-		"MirrorMaker 2":                {grade: unread(bounded, 301).WithAssumptions(proof.AssumeCheckpointRight), to: 301, most: 199},
+		"MirrorMaker 2":                {grade: unread(301, proof.AssumeCheckpointRight), to: 301, most: 199},
 		"MirrorMaker 2, accounted for": {answer: plan.TranslationResult{Account: balanced}, grade: bounded, to: 301, most: 199},
 		"log start":                    {answer: plan.TranslationResult{EpochUnchecked: true}, unmapped: true, options: earliest, grade: bounded, most: 500},
 		"log end":                      {unmapped: true, options: plan.Options{Fallback: "latest", AllowSkip: true}, grade: unverified, to: 500},
@@ -162,7 +161,7 @@ func TestLevelsFromAStateFile(t *testing.T) {
 		"below, assumed":     {plan.StoredTranslation{Offset: 390, Verdict: "exact", Grade: sampled, IsCertified: true}, proof.Assumed, proof.AssumeInOrder, 110},
 	} {
 		x := c.stored
-		x.Group, x.Topic, x.TargetTopic, x.Partition, x.Target, x.Time = "other", "orders", "a.orders", 1, 390, 1
+		x.Group, x.Topic, x.TargetTopic, x.Partition, x.Target, x.Time = "payments", "orders", "a.orders", 1, 390, 1
 		r := rowOf(t, planFromState(t, inEpoch4(), stateInEpoch(4, x), plan.Options{}), "payments", 1)
 		if *r.TargetOffset != 390 || r.Level != c.level || r.Assumptions != c.assumptions || r.Duplicates != 0 || r.MaxDuplicates != c.most {
 			t.Errorf("%s: %+v", name, r)
@@ -171,11 +170,14 @@ func TestLevelsFromAStateFile(t *testing.T) {
 }
 
 func inEpoch4(change ...func(*snapshot.Snapshot)) *snapshot.Snapshot {
-	epoch := topic(1, func(t *snapshot.Topic) { t.Partitions[1].LeaderEpoch = snapshot.KnownFact[int32](4) })
+	epoch := topic(1, func(t *snapshot.Topic) { t.ID, t.Partitions[1].LeaderEpoch = "id", snapshot.KnownFact[int32](4) })
 	return snapshotWith(append(change, epoch)...)
 }
 
 func stateInEpoch(epoch int32, stored ...plan.StoredTranslation) *plan.State {
+	for i := range stored {
+		stored[i].TargetTopicID = "id"
+	}
 	return &plan.State{Flow: "a->b", Positions: stored, LogEnds: []plan.StateLogEnds{{Topic: "orders", Partition: 1, Target: 500, TargetEpoch: &epoch}}}
 }
 

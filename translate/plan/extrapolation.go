@@ -110,7 +110,7 @@ func (d *Draft) maySkipRefusal(r *Row, at int64) *Refusal {
 		because += ": versions up to 3.4.0 extrapolate offsets"
 	default:
 		because += ": the version that wrote it is unknown, and versions up to 3.4.0 extrapolate offsets"
-		next += "; if it was 3.4.1 or later, whose offsets skip nothing, pass --mm2-version 3.9.1 (or the actual version)"
+		next += "; if it was 3.4.1 or later, which does not extrapolate, pass --mm2-version 3.9.1 (or the actual version)"
 	}
 	return &Refusal{Code: CodeWouldSkip, Reason: because, Fix: next}
 }

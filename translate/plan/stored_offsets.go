@@ -17,7 +17,7 @@ type storedOffsets struct {
 	// lower bound for its own source offset and higher ones. It says nothing about lower ones: a second pass may not have reached them.
 	highWater []*StoredTranslation
 	byGroup   map[string][]*StoredTranslation // the entries of stored, in its order
-	firstHeld *StoredTranslation              // the entry of stored that is held below the first target-only records; nil if there are none
+	held      []int64                         // the target offsets at which entries are held below target-only records, ascending
 	oldest    *StoredTranslation              // the entry of stored or highWater that was saved first; nil if both are empty
 }
 
@@ -41,13 +41,13 @@ func (d *Draft) storedOffsetsOf(x *rowDraft) *storedOffsets {
 	l.byGroup = make(map[string][]*StoredTranslation, len(l.stored))
 	for _, s := range l.stored {
 		l.byGroup[s.Group] = append(l.byGroup[s.Group], s)
-		if s.Obstacle == proof.Unaccounted && (l.firstHeld == nil || s.Target < l.firstHeld.Target) {
-			l.firstHeld = s
+		if s.Obstacle == proof.Unaccounted {
+			l.held = append(l.held, s.Target)
 		}
 	}
+	slices.Sort(l.held)
 	usable := slices.Clone(l.stored)
-	// What one group consumed before the source lost it is no bound for another group.
-	l.stored = slices.DeleteFunc(l.stored, func(s *StoredTranslation) bool { return s.Assumptions&proof.AssumeConsumedEarlier != 0 })
+	l.stored = slices.DeleteFunc(l.stored, (*StoredTranslation).isForItsGroupOnly)
 	l.lowest = make([]*StoredTranslation, len(l.stored)+1)
 	for i, s := range slices.Backward(l.stored) {
 		if l.lowest[i] = l.lowest[i+1]; s.isExact() && s.Level != proof.Assumed && (l.lowest[i] == nil || s.Target < l.lowest[i].Target) {
@@ -57,7 +57,7 @@ func (d *Draft) storedOffsetsOf(x *rowDraft) *storedOffsets {
 	if d.sel.State != nil {
 		isListed := map[[3]int64]bool{} // drops duplicates: many groups store the same offsets
 		for _, s := range d.sel.State.lookUp().highWater[x.From.TopicPartition] {
-			if key := [3]int64{s.Offset, s.Target, s.Time}; !isListed[key] && x.row.matchesLogs(s) {
+			if key := [3]int64{s.Offset, s.Target, s.Time}; !isListed[key] && x.row.matchesLogs(s) && !s.isForItsGroupOnly() {
 				l.highWater, isListed[key] = append(l.highWater, s), true
 			}
 		}
@@ -80,6 +80,22 @@ func (l *storedOffsets) firstAbove(offset int64) int {
 }
 
 func (p *StoredTranslation) isExact() bool { return p.Verdict == VerdictExact }
+
+// isForItsGroupOnly reports whether the entry passes records that its group consumed before the source lost them. Another group at
+// the same source offset may never have seen those.
+func (p *StoredTranslation) isForItsGroupOnly() bool {
+	return p.TruncatedCommit > 0 || p.Assumptions&proof.AssumeConsumedEarlier != 0
+}
+
+// ConsumedOnTarget returns a target offset below which the entry shows its group to have consumed everything, or 0. An entry that
+// has assumed a range to hold only replicas shows nothing: it may have passed target-only records.
+func (p *StoredTranslation) ConsumedOnTarget() int64 {
+	const harmless = proof.AssumeConsumedEarlier | proof.AssumeSourceNotTruncated
+	if !p.IsCertified || p.Assumptions&^harmless != 0 {
+		return 0
+	}
+	return max(0, p.Target)
+}
 
 // checkpointFloor is a lower bound taken from a checkpoint: any source offset >= from translates to best.Downstream or higher.
 type checkpointFloor struct {

@@ -2,6 +2,7 @@ package plan
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/translate/account"
 	"github.com/mm2doctor/mm2doctor/translate/match"
@@ -48,10 +49,10 @@ func (d *Draft) fromStoredLowerBound(x *rowDraft, t *TranslationResult, s *Store
 // storedOffset returns the offset of a state file's entry with the evidence level that it has now.
 func (d *Draft) storedOffset(x *rowDraft, t *TranslationResult, s *StoredTranslation) proof.Offset {
 	r := x.row
-	if s.WithDefaultLevel().Level == proof.Unverified && s.Target > r.TargetLogStart {
+	safe, isSafe := t.accountOr(r.targetLog()).Check(r.sourceOffset(), s.Target, d.storedProof(x, s))
+	if !isSafe { // the entry has no level, or one that this release does not know
 		return proof.Unchecked(s.Target)
 	}
-	safe, _ := t.accountOr(r.targetLog()).Check(r.sourceOffset(), s.Target, d.storedProof(x, s))
 	return safe
 }
 
@@ -65,14 +66,21 @@ func (d *Draft) storedProof(x *rowDraft, s *StoredTranslation) proof.Stored {
 	if !s.IsCertified {
 		grade = grade.WithAssumptions(proof.AssumeStoredLevelRight)
 	}
-	if !d.isTargetKnownIntact(x) {
+	if s.Group != x.owner.group.Group { // after a truncation, the same source offset stands for other records
+		grade = grade.WithAssumptions(proof.AssumeSourceNotTruncated)
+	}
+	if !d.isTargetKnownIntact(x, s) {
 		grade = grade.WithAssumptions(proof.AssumeTargetNotTruncated)
 	}
 	return proof.Stored{Commit: s.Offset, Offset: s.Target, Grade: grade}
 }
 
-// isTargetKnownIntact reports whether the target partition has the leader epoch that the state file records (KIP-320).
-func (d *Draft) isTargetKnownIntact(x *rowDraft) bool {
+// isTargetKnownIntact reports whether the target partition has the topic id (KIP-516) and the leader epoch (KIP-320) that the state
+// file records. A recreated topic starts at epoch 0 again, so the epoch alone shows nothing.
+func (d *Draft) isTargetKnownIntact(x *rowDraft, s *StoredTranslation) bool {
+	if s.TargetTopicID == "" || s.TargetTopicID != x.row.TargetTopicID {
+		return false
+	}
 	stored := d.sel.State.lookUp().ends[x.From.TopicPartition].TargetEpoch
 	return stored != nil && x.leaderEpoch != nil && *stored == *x.leaderEpoch
 }
@@ -86,7 +94,7 @@ func (d *Draft) outrunsStored(x *rowDraft, offset int64) bool {
 
 // unlessStoredStands returns c, or the stored translation if c outruns that without a proof of its own.
 func (d *Draft) unlessStoredStands(x *rowDraft, t *TranslationResult, c *choice) *choice {
-	if !c.isProved() && d.outrunsStored(x, c.offset.Value()) {
+	if !c.assumesNothing() && d.outrunsStored(x, c.offset.Value()) {
 		return d.fromStoredLowerBound(x, t, d.storedTranslation(x))
 	}
 	return c
@@ -98,12 +106,19 @@ func (d *Draft) belowStoredObstacle(x *rowDraft, c *choice) *choice {
 	if d.sel.State == nil || x.Syncs.Topics.IgnoresTargetOnly {
 		return c
 	}
-	held := d.storedOffsetsOf(x).firstHeld
-	if held == nil || held.Target < x.row.TargetLogStart || c.offset.Value() <= held.Target {
+	stored, passed := d.storedOffsetsOf(x), x.row.TargetLogStart
+	for _, own := range stored.byGroup[x.owner.group.Group] {
+		if own.Offset <= x.row.sourceOffset() {
+			passed = max(passed, own.ConsumedOnTarget())
+		}
+	}
+	next, _ := slices.BinarySearch(stored.held, passed)
+	if next == len(stored.held) || c.offset.Value() <= stored.held[next] {
 		return c
 	}
-	between := c.offset.Value() - held.Target
-	c.lowerTo(c.offset.AtMost(held.Target), &account.Obstacle{Kind: held.Obstacle, Proposed: c.offset.Value(),
+	held := stored.held[next]
+	between := c.offset.Value() - held
+	c.lowerTo(c.offset.AtMost(held), &account.Obstacle{Kind: proof.Unaccounted, Proposed: c.offset.Value(),
 		Skipped: account.Count{Min: 1, Max: between}, Duplicates: account.Count{Max: between}})
 	return c
 }

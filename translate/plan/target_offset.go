@@ -75,7 +75,7 @@ func (d *Draft) choose(x *rowDraft, t *TranslationResult) (_ *choice, whyNot str
 	if options.IsCostly(c.obstacle) && options.AllowSkip {
 		c = beyondObstacle(c)
 	}
-	if options.RequireProof && !c.isProved() && options.Fallback == "earliest" {
+	if options.RequireProof && !c.assumesNothing() && options.Fallback == "earliest" {
 		return nil, fmt.Sprintf("offset %d is %s, and --require-proof was given", c.offset.Value(), c.offset.Grade().Level)
 	}
 	return c, ""
@@ -91,6 +91,10 @@ func (d *Draft) addCaveatsOfEvidence(x *rowDraft, t *TranslationResult, c *choic
 	c.offset = t.withEpochCheck(c.offset)
 	if c.offset.Value() > row.TargetLogStart && d.hadElectionSinceStored(x) {
 		c.offset = c.offset.Assuming(proof.AssumeTargetNotTruncated)
+	}
+	// Nothing shows what happened to a lost source between a snapshot and a later checkpoint.
+	if c.basis == BySyncs && t.SyncBounds.SnapshotTime > 0 && row.SourceOrigin == FromCheckpoint && c.offset.Value() > row.TargetLogStart {
+		c.offset = c.offset.Assuming(proof.AssumeSourceNotTruncated)
 	}
 	if row.ResumeAt != nil {
 		c.evidence = fmt.Sprintf("the source log was truncated, so %d was translated instead of %d; %s", *row.ResumeAt, row.SourceCommit.Offset, c.evidence)

@@ -38,7 +38,7 @@ func (d *Draft) raisedByCheckpoint(x *rowDraft, t *TranslationResult, c *choice)
 	raised := *c
 	raised.proposed, raised.basis, raised.bound = checkpoint.Downstream, ByCheckpoint, &[2]int64{checkpoint.Downstream, c.bound[1]}
 	d.certified(x, t, &raised)
-	if raised.obstacle != nil || !raised.isProved() && (d.outrunsStored(x, raised.proposed) || d.sel.Options.RequireProof) {
+	if raised.obstacle != nil || !raised.assumesNothing() && (d.outrunsStored(x, raised.proposed) || d.sel.Options.RequireProof) {
 		return c
 	}
 	raised.evidence += "; " + d.describeCheckpoint(checkpoint) + ", gives a tighter bound"

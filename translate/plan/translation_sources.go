@@ -54,6 +54,9 @@ func (d *Draft) fromRecords(x *rowDraft, t *TranslationResult) *choice {
 	}
 	if found.Obstacle != nil {
 		c.duplicates = found.Obstacle.Duplicates.Min
+		if t.EpochUnchecked { // the group may have consumed the obstacle before the source lost it
+			c.bound[1] = max(found.High, found.Obstacle.Proposed)
+		}
 	}
 	switch found.Verdict {
 	case match.NotReplicated:
@@ -184,8 +187,8 @@ func (d *Draft) ageOf(ms int64) string { return finding.FormatAge(max(0, d.now-m
 // certified has the checker settle the offset that c proposes, on what is known without comparing records.
 func (d *Draft) certified(x *rowDraft, t *TranslationResult, c *choice) *choice {
 	settled := t.settle(x.row.targetLog(), x.row.sourceOffset(), c.proposed, d.storedProof(x, d.storedTranslation(x)))
-	if c.offset = settled.Safe; c.basis != BySyncs && !c.isProved() {
-		c.offset = c.offset.Assuming(proof.AssumeCheckpointRight)
+	if c.offset = settled.Safe; c.basis != BySyncs {
+		c.offset = c.offset.FromCheckpoint()
 	}
 	if o := settled.Obstacle; o != nil {
 		c.lowerTo(c.offset, o)

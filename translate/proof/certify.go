@@ -55,7 +55,7 @@ func (l *Ledger) Certify(c Certificate) (Offset, *Obstacle) {
 		}
 		passed := e.part(Range{next, c.Offset})
 		next = passed.Target.End
-		grade = grade.assuming(passed.assumptionsFor(c.Commit), passed.Target)
+		grade = grade.assuming(passed.AssumptionsFor(c.Commit), passed.Target)
 
 		needed := passed.neededOrigins(c.Commit)
 		if needed.Len() == 0 || e.Reason != Paired && c.IsLocated && l.isEmpty(Range{next, c.Offset}) {
@@ -89,7 +89,8 @@ func (e Entry) part(r Range) Entry {
 	return e
 }
 
-func (e Entry) assumptionsFor(commit int64) Assumptions {
+// AssumptionsFor returns what a group with this commit must assume in order to trust the entry.
+func (e Entry) AssumptionsFor(commit int64) Assumptions {
 	if commit < e.UnreadBelow {
 		return e.Assumptions | AssumeUniqueRecords
 	}
@@ -141,7 +142,7 @@ func comesAgain(needed Range, later []Entry, commit int64) (assumptions Assumpti
 			break
 		}
 		if e.Source.End > missing {
-			missing, assumptions = e.Source.End, assumptions|e.assumptionsFor(commit)
+			missing, assumptions = e.Source.End, assumptions|e.AssumptionsFor(commit)
 		}
 	}
 	return assumptions, missing

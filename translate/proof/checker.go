@@ -40,7 +40,7 @@ type Entry struct {
 	UnreadBelow int64
 }
 
-// Ledger is what is established about a target log. It holds no records and does not change. Nil is an empty ledger.
+// Ledger is what is established about a target log. It holds no records and does not change.
 type Ledger struct {
 	source, target Range
 	entries        []Entry // ascending and disjoint in Target
@@ -90,7 +90,7 @@ func (c *Checker) HasHoles() bool { return c.hasHoles }
 // Verify returns a ledger with the entries of known, and with whatever holds of the claims, which must be in the order of the
 // target log. A claim about offsets that are accounted for already is ignored.
 //
-// known may come from other evidence, if that was about the same two logs and neither was truncated since (KIP-320).
+// known may be nil, or come from other evidence, if that was about the same two logs and neither was truncated since (KIP-320).
 func (c *Checker) Verify(known *Ledger, claims []Claim) *Ledger {
 	var added []Entry
 	next := int64(0) // the first target offset above the added entries
@@ -116,10 +116,24 @@ func (c *Checker) Verify(known *Ledger, claims []Claim) *Ledger {
 	all := append(added, known.Entries()...)
 	slices.SortFunc(all, func(a, b Entry) int { return cmp.Compare(a.Target.Start, b.Target.Start) })
 	ledger := &Ledger{source: c.Source.Range, target: c.Target.Range}
+	replicatedTo := int64(0) // the source offset after the last pair
 	for _, e := range all {
+		if e.Reason == Paired {
+			if e.Source.Start < replicatedTo && !c.canRecognizeRepeatAt(e.Target.Start) {
+				e.Assumptions |= AssumeUniqueRecords
+			}
+			replicatedTo = e.Source.Start + e.Target.Len()
+		}
 		ledger.entries = appendEntry(ledger.entries, e)
 	}
 	return ledger
+}
+
+// canRecognizeRepeatAt reports whether a restart of the replicator can be told from another producer that writes an equal payload.
+// That takes the record's timestamp, or the offset sync that MirrorMaker 2 writes for its first record after a restart.
+func (c *Checker) canRecognizeRepeatAt(target int64) bool {
+	syncs := c.syncsFrom(target)
+	return c.KeepsTimestamps || len(syncs) > 0 && syncs[0].Target == target
 }
 
 // appendEntry appends e, or extends the last entry if e continues it.

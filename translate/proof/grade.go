@@ -43,10 +43,12 @@ func (g Grade) WithDefaultLevel() Grade {
 	return g
 }
 
-// WithAssumptions returns g downgraded to Assumed, with a added to its assumptions. An unverified grade, or an empty a, changes nothing.
+// WithAssumptions returns g downgraded to Assumed, with assumptions that concern everything below the offset. An unverified grade,
+// or an empty a, changes nothing.
 func (g Grade) WithAssumptions(a Assumptions) Grade {
 	if a != 0 && g.Level != Unverified && g.Level != "" {
 		g.Level, g.Assumptions = Assumed, g.Assumptions|a
+		g.AssumedRange, g.AssumedOffsets = Range{}, 0
 	}
 	return g
 }
@@ -73,17 +75,15 @@ const (
 	AssumeStoredLevelRight
 )
 
-// aboutEvidence are the assumptions that concern no particular range.
-const aboutEvidence = AssumeSourceNotTruncated | AssumeSyncsCurrent | AssumeTargetNotTruncated | AssumeStoredLevelRight
-
-var premises = [...]struct{ name, sentence string }{
+// assumptionTexts is in the order of the constants above.
+var assumptionTexts = [...]struct{ name, sentence string }{
 	{"unique-records", "records with equal content and timestamp are the same record"},
 	{"in-order", "the replicator preserved record order and is not partway through replicating a range again"},
 	{"replicated-once", "records that are identical, or that the source has deleted or compacted away, were replicated only once"},
 	{"not-truncated", "the source log was not truncated below the committed offset"},
 	{"syncs-current", "the offset syncs describe these topics and not earlier ones of the same name"},
 	{"all-partitions-read", "no unconsumed record lies before the ranges that were read in the target's partitions"},
-	{"target-intact", "the target lost no records in the leader election since the offsets were stored"},
+	{"target-intact", "the target has lost no records since the offsets were stored"},
 	{"only-replicas", "the target's records that were not compared are replicas of consumed records"},
 	{"origins-deleted", "the target's records that the source no longer has are replicas of consumed records"},
 	{"surplus-repeats", "the records that the target has in excess of the source were replicated twice, and not written by other producers"},
@@ -97,7 +97,7 @@ var premises = [...]struct{ name, sentence string }{
 
 // Descriptions returns each assumption as a clause that can follow "if".
 func (a Assumptions) Descriptions() (out []string) {
-	for i, p := range premises {
+	for i, p := range assumptionTexts {
 		if a&(1<<i) != 0 {
 			out = append(out, p.sentence)
 		}
@@ -107,7 +107,7 @@ func (a Assumptions) Descriptions() (out []string) {
 
 func (a Assumptions) MarshalText() ([]byte, error) {
 	var names []string
-	for i, p := range premises {
+	for i, p := range assumptionTexts {
 		if a&(1<<i) != 0 {
 			names = append(names, p.name)
 		}
@@ -120,7 +120,7 @@ func (a Assumptions) MarshalText() ([]byte, error) {
 func (a *Assumptions) UnmarshalText(text []byte) error {
 	names := strings.Split(string(text), ",")
 	*a = 0
-	for i, p := range premises {
+	for i, p := range assumptionTexts {
 		if slices.Contains(names, p.name) {
 			*a |= 1 << i
 		}

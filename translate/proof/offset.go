@@ -41,6 +41,14 @@ func (o Offset) Assuming(a Assumptions) Offset {
 	return o
 }
 
+// FromCheckpoint notes that MirrorMaker 2 has proposed the offset, so that any assumed range rests on its word.
+func (o Offset) FromCheckpoint() Offset {
+	if o.stored.Level == Assumed {
+		o.stored.Assumptions |= AssumeCheckpointRight
+	}
+	return o
+}
+
 // WithSampleSpacing notes how closely the assumed ranges were sampled.
 func (o Offset) WithSampleSpacing(offsets int64) Offset {
 	o.stored.SampleSpacing = offsets
@@ -71,7 +79,7 @@ func (g Grade) including(s Stored, r Range) Grade {
 	if s.Level != Assumed {
 		return g
 	}
-	if s.AssumedRange.Len() > 0 && s.Assumptions&aboutEvidence == 0 {
+	if s.AssumedRange.Len() > 0 {
 		r = r.Intersect(s.AssumedRange)
 	}
 	if r.Len() == 0 {
@@ -84,13 +92,15 @@ func (g Grade) including(s Stored, r Range) Grade {
 
 // assuming adds assumptions about a range. Ranges must be added in ascending order.
 func (g Grade) assuming(a Assumptions, r Range) Grade {
-	if a == 0 {
-		return g
+	if a == 0 || g.Level == Assumed && g.AssumedOffsets == 0 { // everything is assumed already
+		return g.WithAssumptions(a)
 	}
-	if g.AssumedOffsets == 0 {
-		g.AssumedRange = r
+	extent := Range{r.Start, max(g.AssumedRange.End, r.End)}
+	if g.AssumedOffsets > 0 {
+		extent.Start = g.AssumedRange.Start
 	}
-	g.AssumedRange.End = max(g.AssumedRange.End, r.End)
-	g.AssumedOffsets = min(g.AssumedOffsets+r.Len(), g.AssumedRange.Len())
-	return g.WithAssumptions(a)
+	offsets := min(g.AssumedOffsets+r.Len(), extent.Len())
+	g = g.WithAssumptions(a)
+	g.AssumedRange, g.AssumedOffsets = extent, offsets
+	return g
 }

@@ -205,3 +205,35 @@ func TestRangeBalancesOnlyWithoutAnySignOfHoles(t *testing.T) {
 		})
 	}
 }
+
+func TestAssumptionAboutTheEvidenceCoversTheWholePrefix(t *testing.T) {
+	narrow := Grade{Level: Proved}.assuming(AssumeOnlyReplicas, Range{0, 2})
+	before := Offset{Stored{6, 6, narrow}}.Assuming(AssumeUniqueRecords).Stored()
+	afterRetention := checkerFor("????????", "--??????").Verify(nil, nil)
+	assertVerdict(t, afterRetention, Certificate{Commit: 6, Offset: 6, Before: before}, "6 assumed unique-records,only-replicas for 4 of {2 6}")
+	extended := before.AssumingUpTo(7, AssumeConsumedEarlier)
+	assertVerdict(t, afterRetention, Certificate{Commit: 6, Offset: 5, Before: extended},
+		"5 assumed unique-records,only-replicas,consumed-earlier for 3 of {2 5}")
+}
+
+// The second B is a restart's repeat, or another producer's record with the same payload.
+func TestRepeatNeedsATimestampOrAnOffsetSync(t *testing.T) {
+	claims := []Claim{paired(0, 2, 0), paired(2, 4, 1)}
+	for name, c := range map[string]struct {
+		keepsTimestamps bool
+		syncs           []OffsetPair
+		want            string
+	}{
+		"a timestamp":         {true, nil, "4 proved"},
+		"an offset sync":      {false, []OffsetPair{{1, 2}}, "4 proved"},
+		"a later offset sync": {false, []OffsetPair{{2, 3}}, "4 assumed unique-records for 2 of {2 4}"},
+		"neither":             {false, nil, "4 assumed unique-records for 2 of {2 4}"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			checker := NewChecker(Evidence{Source: logOf("ABC"), Target: logOf("ABBC"), Syncs: c.syncs, KeepsTimestamps: c.keepsTimestamps})
+			ledger := checker.Verify(nil, claims)
+			assertVerdict(t, ledger, Certificate{Commit: 3, Offset: 4}, c.want)
+			assertVerdict(t, ledger, Certificate{Commit: 2, Offset: 2}, "2 proved")
+		})
+	}
+}
