@@ -53,7 +53,7 @@ func (l *Ledger) Certify(c Certificate) (Offset, *Obstacle) {
 		if next == c.Offset || e.Target.Start > next {
 			break
 		}
-		passed := e.part(Range{next, c.Offset})
+		passed := e.from(next).below(c.Offset)
 		next = passed.Target.End
 		grade = grade.assuming(passed.AssumptionsFor(c.Commit), passed.Target)
 
@@ -76,16 +76,20 @@ func (l *Ledger) Certify(c Certificate) (Offset, *Obstacle) {
 	return Offset{Stored{c.Commit, c.Offset, grade}}, nil
 }
 
-// part returns what an entry says about a part of its target range.
-func (e Entry) part(r Range) Entry {
-	r = r.Intersect(e.Target)
-	if e.Reason == Paired {
-		e.Source.Start += r.Start - e.Target.Start
-		if r.End < e.Target.End {
-			e.Source.End = e.Source.Start + r.Len()
-		}
+// from returns what an entry says about the target log from an offset on.
+func (e Entry) from(target int64) Entry {
+	dropped := max(0, target-e.Target.Start)
+	if e.Target.Start += dropped; e.Reason == Paired {
+		e.Source.Start += dropped
 	}
-	e.Target = r
+	return e
+}
+
+// below returns what an entry says about the target log below an offset.
+func (e Entry) below(target int64) Entry {
+	if e.Target.End = min(e.Target.End, target); e.Reason == Paired {
+		e.Source.End = e.Source.Start + e.Target.Len()
+	}
 	return e
 }
 
@@ -100,9 +104,7 @@ func (e Entry) AssumptionsFor(commit int64) Assumptions {
 // neededOrigins returns the source offsets of the entry's records that the group has not consumed.
 func (e Entry) neededOrigins(commit int64) Range {
 	switch e.Reason {
-	case Paired:
-		return Range{max(e.Source.Start, commit), e.Source.Start + e.Target.Len()}
-	case InOrder, AnyOrder:
+	case Paired, InOrder, AnyOrder:
 		return Range{max(e.Source.Start, commit), e.Source.End}
 	}
 	return Range{}
@@ -127,7 +129,7 @@ func (l *Ledger) readLater(c Certificate) []Entry {
 	later := []Entry{}
 	for _, e := range l.entriesFrom(c.Offset) {
 		if e.Reason == Paired || e.Reason == InOrder && (e.Target.Start >= c.Offset || c.IsLocated) {
-			later = append(later, e.part(Range{c.Offset, e.Target.End}))
+			later = append(later, e.from(c.Offset))
 		}
 	}
 	slices.SortStableFunc(later, func(a, b Entry) int { return cmp.Compare(a.Source.Start, b.Source.Start) })

@@ -84,7 +84,7 @@ func (c *Checker) walk(at OffsetPair, limit int64) (steps []Entry, end OffsetPai
 		areEqual := source != nil && target != nil && source.Fingerprint == target.Fingerprint
 
 		switch {
-		case target != nil && target.Kind != Committed && at.Target < limit:
+		case target != nil && target.Kind != Committed:
 			at.Target++
 		case source != nil && (source.Kind == TransactionMarker || source.Kind == Aborted && c.SkipsAborted):
 			if n := len(steps); n > 0 && steps[n-1].Source.End == at.Source {

@@ -237,3 +237,17 @@ func TestRepeatNeedsATimestampOrAnOffsetSync(t *testing.T) {
 		})
 	}
 }
+
+// The replicator's isolation.level was changed to read_committed before its second pass.
+func TestReplicaOfAnAbortedRecordMustComeAgainToo(t *testing.T) {
+	ledger := checkerFor("Ab|C", "ABCAC").Verify(nil, []Claim{paired(0, 3, 0), paired(3, 5, 0)})
+	assertVerdict(t, ledger, Certificate{Commit: 0, Offset: 3}, "not-repeated at 1")
+}
+
+// A plan certifies an offset for every group and partition, and usually all records below it are consumed.
+func TestConsumedRecordsNeedNoLookAtTheLaterLog(t *testing.T) {
+	ledger := checkerFor("ABC", "ABC").Verify(nil, []Claim{paired(0, 3, 0)})
+	if n := testing.AllocsPerRun(1, func() { ledger.Certify(Certificate{Commit: 2, Offset: 2}) }); n != 0 {
+		t.Errorf("%v allocations", n)
+	}
+}
