@@ -200,9 +200,8 @@ func (a *Account) IsKnownToSkip(p Proposal) bool {
 		return isRefused && g.targetOnly > max(0, g.End-offset)
 	}
 	for _, e := range a.ledger.Entries() {
-		isCertain := e.Reason == proof.Paired && e.UnreadBelow <= commit
-		if e.Target.Contains(obstacle.Offset) && !isCertain {
-			return false
+		if e.Target.Contains(obstacle.Offset) && !e.IsIdentified() {
+			return false // it may be the replica of an equal record that the group has consumed
 		}
 	}
 	// Any later gap may hide a restart, and so the record, unless replication had not got that far by its end.
@@ -226,6 +225,15 @@ func (a *Account) HighestPossible(commit int64, safe proof.Offset, high int64) i
 		return high
 	}
 	return low + int64(sort.Search(int(high-low), func(n int) bool { return skips(low + 1 + int64(n)) }))
+}
+
+// EndOfLateReplicas returns the target offset after the last record that may be a second replica of one that the source has
+// deleted, or 0. Such a record equals none on the source, and so is easily taken for another producer's.
+func (a *Account) EndOfLateReplicas() (end int64) {
+	for _, g := range a.gaps {
+		end = max(end, g.endOfLateReplicas)
+	}
+	return end
 }
 
 // passesUnconsumed reports whether records that the group has not consumed may lie below a proposed offset.
@@ -263,7 +271,7 @@ func (a *Account) Lasting() *proof.Ledger {
 		from = entries[len(entries)-most].Target.Start
 	}
 	return a.ledger.Keep(func(e proof.Entry) bool {
-		return e.Reason == proof.Paired && e.Assumptions == 0 && e.UnreadBelow == 0 && e.Target.End > from
+		return e.IsIdentified() && e.Assumptions == 0 && e.Target.End > from
 	})
 }
 

@@ -24,6 +24,8 @@ type gap struct {
 	isTransformed  bool
 	targetOnly     int64         // how many of its records are known to be on the target only
 	unmatchedEdges []proof.Range // where to begin looking for the origins of unmatched records
+	// endOfLateReplicas is the offset after its last record that is old enough to have been deleted on the source, or 0.
+	endOfLateReplicas int64
 }
 
 func (g gap) isRewind() bool { return g.origins.End < g.origins.Start }
@@ -318,4 +320,22 @@ func (s *Survey) describe(g *gap, ledger *proof.Ledger, checker *proof.Checker) 
 	if g.reason != proof.InOrder {
 		g.unmatchedEdges = s.unmatchedEdges(*g, checker)
 	}
+	followsLiveRecords := !g.isHead && g.origins.Start > s.Source.Start
+	if s.Source.Start > 0 && followsLiveRecords && (s.KeepsTimestamps || g.reason != proof.InOrder) {
+		for _, r := range s.unmatched(g.Range, checker, -1) {
+			if !s.KeepsTimestamps || r.Time <= s.latestDeletedTime {
+				g.endOfLateReplicas = r.Offset + 1
+			}
+		}
+	}
+}
+
+// estimateLatestDeletedTime returns a timestamp that no record below the source's log start is likely to exceed.
+func (s *Survey) estimateLatestDeletedTime() int64 {
+	for r := range s.source.Records(s.Source.Range) {
+		if r.Kind != proof.TransactionMarker {
+			return r.Time + 2*s.disorderIn(s.Source.Range)
+		}
+	}
+	return 0
 }

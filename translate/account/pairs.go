@@ -36,7 +36,7 @@ func (s *Survey) hasReplicaOfAborted(checker *proof.Checker) bool {
 func lacksSourceRecords(paired *proof.Ledger) bool {
 	var last *proof.Entry
 	for _, e := range paired.Entries() {
-		if e.Reason != proof.Paired || e.UnreadBelow > 0 {
+		if !e.IsIdentified() {
 			continue
 		}
 		if last != nil && e.Source.Start-last.Source.Start > e.Target.Start-last.Target.Start {

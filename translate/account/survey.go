@@ -66,6 +66,7 @@ type Survey struct {
 	targetHasMarkers, targetIsCompacted, sourceIsCompacted bool
 	isSampled, hasProbedTargetStart, hasProbedSourceStart  bool
 
+	latestDeletedTime           int64 // ms
 	lowestCommit, highestCommit int64
 	hasReadMore                 bool // the current round has added to the evidence
 	err                         error
@@ -172,6 +173,9 @@ func (s *Survey) coverRange(needed proof.Range) {
 func (s *Survey) assess() *Account {
 	s.targetHasMarkers, s.targetIsCompacted = s.HasMarkers || s.target.hasMarkers(), s.IsCompacted || s.target.isCompacted()
 	s.sourceIsCompacted = s.IsCompacted || s.source.isCompacted()
+	if s.Source.Start > 0 {
+		s.latestDeletedTime = s.estimateLatestDeletedTime()
+	}
 	checker, paired := s.verifyPairs()
 	gaps := s.findGaps(paired)
 	var claims []proof.Claim

@@ -131,6 +131,12 @@ func (p *Proposal) settle(found *account.Account, asked account.Proposal) {
 		p.Offset, p.Low, p.Verdict, p.Reason = p.Safe.Value(), p.Safe.Value(), Ambiguous, DescribeObstacle(o)
 		p.MaxDuplicates += o.Duplicates.Max
 	}
+	if end := found.EndOfLateReplicas(); end-p.Offset > p.MaxDuplicates {
+		p.High, p.MaxDuplicates = max(p.High, end), end-p.Offset
+		if p.Verdict == Exact {
+			p.Verdict, p.Reason = ExactMayRepeat, reasonMayRepeat
+		}
+	}
 	p.High, p.TargetOnly = found.HighestPossible(asked.Commit, p.Safe, p.High), found.TargetOnlyBelow(p.Offset)
 }
 

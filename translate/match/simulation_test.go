@@ -117,6 +117,12 @@ func drawSimulations(yield func(uint64, *simulation) bool) {
 			return
 		}
 	}
+	// The source has deleted the commit, the origins of a later pass, or records that equal those it still has.
+	for _, seed := range []uint64{37001769, 37002456, 37008379, 37009177, 37002184, 37009022} {
+		if *firstSeed == 0 && !yield(seed, simulate(seed, 30_000, drawWriters(newDraw(^seed)))) {
+			return
+		}
+	}
 	for seed := *firstSeed; seed < *firstSeed+*simulations; seed++ {
 		if !yield(seed, simulate(seed, *largest, drawWriters(newDraw(^seed)))) {
 			return

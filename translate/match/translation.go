@@ -104,6 +104,8 @@ func (l *Locator) reverseTranslation(r align.Result) Translation {
 	return a
 }
 
+const reasonMayRepeat = "the first unconsumed record; consumed ones may have been replicated again after it"
+
 func (l *Locator) newAnswer(r align.Result) Translation {
 	a := Translation{Offset: r.Offset, Low: r.Offset, High: r.High, MaxDuplicates: r.MaxDuplicates, AreSyncsRefuted: l.isRefuted}
 	switch {
@@ -112,7 +114,7 @@ func (l *Locator) newAnswer(r align.Result) Translation {
 	case r.FoundFirstUnconsumed && r.HasDuplicates:
 		a.Verdict, a.Reason = Ambiguous, "records that look consumed follow the first unconsumed one: a range was replicated again"
 	case r.FoundFirstUnconsumed:
-		a.Verdict, a.Reason = ExactMayRepeat, "the first unconsumed record; consumed ones may have been replicated again after it"
+		a.Verdict, a.Reason = ExactMayRepeat, reasonMayRepeat
 	case r.IsLowerBound():
 		a.Verdict, a.Reason = Ambiguous, "the records do not show where the unconsumed ones begin; this is a lower bound"
 	default:

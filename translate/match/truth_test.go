@@ -15,6 +15,7 @@ type truth struct {
 	// targetOnly has the offsets of the committed records that the source never had, or has lost. lookalikes are those among them
 	// that equal a source record: nothing can tell them from replicas, so they may be passed, but need not be.
 	targetOnly, lookalikes []int64
+	lookalikeContents      []content
 	end                    int64
 	inOrder                starts // for a source offset, the last target offset from which all records at or above it follow in order
 	lastCopy               map[int64]int64
@@ -49,7 +50,7 @@ func newTruth(target []Record, end int64, originOf func(index int) int64, source
 		case origin >= 0:
 			t.copies, t.lastCopy[origin] = append(t.copies, trueCopy{r.Offset, origin, contentOf(r)}), r.Offset
 		case sourceHasEqual(r):
-			t.lookalikes = append(t.lookalikes, r.Offset)
+			t.lookalikes, t.lookalikeContents = append(t.lookalikes, r.Offset), append(t.lookalikeContents, contentOf(r))
 		default:
 			t.targetOnly = append(t.targetOnly, r.Offset)
 		}
@@ -97,7 +98,8 @@ func (s starts) of(committed, end int64) int64 {
 }
 
 // judge returns the offsets of the records that a consumer skips if it starts at a target offset, and counts its duplicates. A
-// duplicate was either consumed already or is received again later in order. It may stand in for a skipped record that equals it.
+// duplicate was either consumed already or is received again later in order. It may stand in for a skipped record that equals it,
+// and then is neither.
 func (t *truth) judge(committed, offset int64) (skipped []int64, duplicates int64) {
 	below, _ := slices.BinarySearch(t.targetOnly, offset)
 	skipped = slices.Clone(t.targetOnly[:below])
@@ -117,9 +119,16 @@ func (t *truth) judge(committed, offset int64) (skipped []int64, duplicates int6
 			spare[c.content]++
 		}
 	}
+	for i, at := range t.lookalikes {
+		if len(passed) > 0 && at >= offset {
+			spare[t.lookalikeContents[i]]++
+		}
+	}
 	for _, c := range passed {
 		if spare[c.content]--; spare[c.content] < 0 {
 			skipped = append(skipped, c.offset)
+		} else {
+			duplicates = max(0, duplicates-1)
 		}
 	}
 	return skipped, duplicates

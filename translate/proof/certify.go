@@ -55,7 +55,11 @@ func (l *Ledger) Certify(c Certificate) (Offset, *Obstacle) {
 		}
 		passed := e.from(next).below(c.Offset)
 		next = passed.Target.End
-		grade = grade.assuming(passed.AssumptionsFor(c.Commit), passed.Target)
+		assumptions := passed.AssumptionsFor(c.Commit)
+		if c.Commit < l.source.Start && e.Reason == Paired { // no record is left to show where the consumed ones end
+			assumptions |= AssumeDeletedOriginsConsumed
+		}
+		grade = grade.assuming(assumptions, passed.Target)
 
 		needed := passed.neededOrigins(c.Commit)
 		if needed.Len() == 0 || e.Reason != Paired && c.IsLocated && l.isEmpty(Range{next, c.Offset}) {
@@ -64,11 +68,11 @@ func (l *Ledger) Certify(c Certificate) (Offset, *Obstacle) {
 		if later == nil {
 			later = l.readLater(c)
 		}
-		assumptions, missing := comesAgain(needed, later, c.Commit)
+		ofRepeats, missing := comesAgain(needed, later, c.Commit)
 		if missing < needed.End {
 			return Offset{}, &Obstacle{Unconsumed, passed.firstPossibleOffsetOf(missing), missing}
 		}
-		grade = grade.assuming(assumptions, passed.Target)
+		grade = grade.assuming(ofRepeats, passed.Target)
 	}
 	if next < c.Offset {
 		return Offset{}, &Obstacle{Kind: Unaccounted, Offset: next}

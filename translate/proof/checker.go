@@ -40,6 +40,9 @@ type Entry struct {
 	UnreadBelow int64
 }
 
+// IsIdentified reports whether the entry's records are paired with their origins, and no equal record can be hidden anywhere.
+func (e Entry) IsIdentified() bool { return e.Reason == Paired && e.UnreadBelow == identified }
+
 // Ledger is what is established about a target log. It holds no records and does not change.
 type Ledger struct {
 	source, target Range

@@ -64,8 +64,7 @@ func isAnchor(known *Ledger, p OffsetPair) bool {
 		return false
 	}
 	e := entries[0]
-	isPaired := e.Reason == Paired && e.Target.Contains(p.Target) && e.Source.Start+p.Target-e.Target.Start == p.Source
-	return isPaired && e.UnreadBelow == identified
+	return e.IsIdentified() && e.Target.Contains(p.Target) && e.Source.Start+p.Target-e.Target.Start == p.Source
 }
 
 // walk advances through both logs in step, up to a target offset, until something speaks against that. It returns the pairs
