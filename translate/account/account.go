@@ -12,6 +12,8 @@ type Account struct {
 	ledger         *proof.Ledger
 	gaps           []gap
 	source, target proof.Range
+	// mayHaveLostEquals is set if the source repeats records and is compacted, so that a pair may have had another origin.
+	mayHaveLostEquals bool
 }
 
 // Proposal is a target offset at which a group might resume.
@@ -86,6 +88,7 @@ func (a *Account) Check(commit, offset int64, before proof.Stored) (_ proof.Offs
 }
 
 func (a *Account) LogStart() int64 { return a.target.Start }
+func (a *Account) LogEnd() int64   { return a.target.End }
 
 // highestSafe searches between the first offset that the checker has refused and the proposed one. With a lower offset more
 // records come again, so it may lie above the refused one.
@@ -200,7 +203,7 @@ func (a *Account) IsKnownToSkip(p Proposal) bool {
 		return isRefused && g.targetOnly > max(0, g.End-offset)
 	}
 	for _, e := range a.ledger.Entries() {
-		if e.Target.Contains(obstacle.Offset) && !e.IsIdentified() {
+		if e.Target.Contains(obstacle.Offset) && (!e.IsIdentified() || a.mayHaveLostEquals) {
 			return false // it may be the replica of an equal record that the group has consumed
 		}
 	}
@@ -227,11 +230,18 @@ func (a *Account) HighestPossible(commit int64, safe proof.Offset, high int64) i
 	return low + int64(sort.Search(int(high-low), func(n int) bool { return skips(low + 1 + int64(n)) }))
 }
 
-// EndOfLateReplicas returns the target offset after the last record that may be a second replica of one that the source has
-// deleted, or 0. Such a record equals none on the source, and so is easily taken for another producer's.
-func (a *Account) EndOfLateReplicas() (end int64) {
+// EndOfDuplicates returns the target offset after the last record that was seen to be, or may be, a replica of a consumed one. It
+// does not rely on the order of replication, as the search does.
+func (a *Account) EndOfDuplicates(commit int64) (end int64) {
+	for _, e := range a.ledger.Entries() {
+		if e.IsIdentified() && e.Source.Start < commit {
+			end = min(e.Target.End, e.Target.Start+commit-e.Source.Start)
+		}
+	}
 	for _, g := range a.gaps {
-		end = max(end, g.endOfLateReplicas)
+		if g.hasLateReplica {
+			end = max(end, g.End)
+		}
 	}
 	return end
 }

@@ -24,8 +24,7 @@ type gap struct {
 	isTransformed  bool
 	targetOnly     int64         // how many of its records are known to be on the target only
 	unmatchedEdges []proof.Range // where to begin looking for the origins of unmatched records
-	// endOfLateReplicas is the offset after its last record that is old enough to have been deleted on the source, or 0.
-	endOfLateReplicas int64
+	hasLateReplica bool          // see Survey.hasLateReplica
 }
 
 func (g gap) isRewind() bool { return g.origins.End < g.origins.Start }
@@ -320,22 +319,23 @@ func (s *Survey) describe(g *gap, ledger *proof.Ledger, checker *proof.Checker) 
 	if g.reason != proof.InOrder {
 		g.unmatchedEdges = s.unmatchedEdges(*g, checker)
 	}
-	followsLiveRecords := !g.isHead && g.origins.Start > s.Source.Start
-	if s.Source.Start > 0 && followsLiveRecords && (s.KeepsTimestamps || g.reason != proof.InOrder) {
-		for _, r := range s.unmatched(g.Range, checker, -1) {
-			if !s.KeepsTimestamps || r.Time <= s.latestDeletedTime {
-				g.endOfLateReplicas = r.Offset + 1
-			}
-		}
-	}
+	g.hasLateReplica = s.hasLateReplica(*g, checker)
 }
 
-// estimateLatestDeletedTime returns a timestamp that no record below the source's log start is likely to exceed.
-func (s *Survey) estimateLatestDeletedTime() int64 {
-	for r := range s.source.Records(s.Source.Range) {
-		if r.Kind != proof.TransactionMarker {
-			return r.Time + 2*s.disorderIn(s.Source.Range)
-		}
+// hasLateReplica reports whether a gap has a record that seems to come from before the source records that were compared with the
+// pairs before the gap. Replication then went back further than the search has looked.
+func (s *Survey) hasLateReplica(g gap, checker *proof.Checker) bool {
+	parts := s.source.ReadFrom(g.origins.Start - 1)
+	if g.isHead || len(parts) == 0 || len(parts[0].Records) == 0 {
+		return false
 	}
-	return 0
+	compared, unmatched := parts[0], s.unmatched(g.Range, checker, -1)
+	switch {
+	case len(unmatched) == 0, compared.From == 0, compared.From >= g.origins.Start:
+		return false
+	case !s.KeepsTimestamps:
+		return g.reason != proof.InOrder && s.Source.Start > 0
+	}
+	latest := compared.Records[0].Time + 2*s.disorderIn(proof.Range{Start: compared.From, End: compared.To})
+	return slices.ContainsFunc(unmatched, func(r proof.Record) bool { return r.Time <= latest })
 }

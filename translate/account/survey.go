@@ -66,7 +66,6 @@ type Survey struct {
 	targetHasMarkers, targetIsCompacted, sourceIsCompacted bool
 	isSampled, hasProbedTargetStart, hasProbedSourceStart  bool
 
-	latestDeletedTime           int64 // ms
 	lowestCommit, highestCommit int64
 	hasReadMore                 bool // the current round has added to the evidence
 	err                         error
@@ -173,16 +172,14 @@ func (s *Survey) coverRange(needed proof.Range) {
 func (s *Survey) assess() *Account {
 	s.targetHasMarkers, s.targetIsCompacted = s.HasMarkers || s.target.hasMarkers(), s.IsCompacted || s.target.isCompacted()
 	s.sourceIsCompacted = s.IsCompacted || s.source.isCompacted()
-	if s.Source.Start > 0 {
-		s.latestDeletedTime = s.estimateLatestDeletedTime()
-	}
 	checker, paired := s.verifyPairs()
 	gaps := s.findGaps(paired)
 	var claims []proof.Claim
 	for _, g := range gaps {
 		claims = append(claims, s.claimsFor(g, checker)...)
 	}
-	a := &Account{ledger: checker.Verify(paired, claims), source: s.Source.Range, target: s.Target.Range}
+	a := &Account{ledger: checker.Verify(paired, claims), source: s.Source.Range, target: s.Target.Range,
+		mayHaveLostEquals: s.sourceIsCompacted && checker.InSource.HasEquals}
 	for _, g := range gaps {
 		if g.Len() > 0 || g.isRewind() {
 			s.describe(&g, a.ledger, checker)

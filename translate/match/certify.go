@@ -131,8 +131,9 @@ func (p *Proposal) settle(found *account.Account, asked account.Proposal) {
 		p.Offset, p.Low, p.Verdict, p.Reason = p.Safe.Value(), p.Safe.Value(), Ambiguous, DescribeObstacle(o)
 		p.MaxDuplicates += o.Duplicates.Max
 	}
-	if end := found.EndOfLateReplicas(); end-p.Offset > p.MaxDuplicates {
-		p.High, p.MaxDuplicates = max(p.High, end), end-p.Offset
+	// A duplicate where the search expected none shows that replication was not in order, so its count is worthless.
+	if found.EndOfDuplicates(asked.Commit) > max(p.High, p.Offset+p.MaxDuplicates) {
+		p.High, p.MaxDuplicates = found.LogEnd(), found.LogEnd()-p.Offset
 		if p.Verdict == Exact {
 			p.Verdict, p.Reason = ExactMayRepeat, reasonMayRepeat
 		}

@@ -69,15 +69,15 @@ func TestDeletedOrIdenticalRecords(t *testing.T) {
 		u        int64
 		want     outcome
 	}{
-		// Retention deleted the source records. Where the logs balance up to a record that the source still has, that is a proof.
-		{"the source's head is gone, a sync below", logFrom(40, uniqueRecords(40, 100)...), logFrom(0, uniqueRecords(0, 100)...), pairs(0, 0, 20, 60), Options{}, 25, outcome{Offset: 25, Low: 25, High: 25, Verdict: ExactMayRepeat, Grade: proved}},
-		{"the source's head is gone, no syncs", logFrom(40, uniqueRecords(40, 100)...), logFrom(0, uniqueRecords(0, 100)...), nil, Options{}, 25, outcome{Offset: 25, Low: 25, High: 25, Verdict: ExactMayRepeat, Grade: proved}},
-		{"the source's head is gone, the position of a sync", logFrom(40, uniqueRecords(40, 100)...), logFrom(0, uniqueRecords(0, 100)...), pairs(0, 0, 20, 60), Options{}, 20, outcome{Offset: 20, Low: 20, High: 20, Verdict: Exact, Grade: proof.Grade{Level: proof.Bounded}}},
+		// Retention deleted the source records at the commit, so nothing can show that the logs are in step there.
+		{"the source's head is gone, a sync below", logFrom(40, uniqueRecords(40, 100)...), logFrom(0, uniqueRecords(0, 100)...), pairs(0, 0, 20, 60), Options{}, 25, outcome{Offset: 25, Low: 25, High: 25, Verdict: ExactMayRepeat, Grade: deleted}},
+		{"the source's head is gone, no syncs", logFrom(40, uniqueRecords(40, 100)...), logFrom(0, uniqueRecords(0, 100)...), nil, Options{}, 25, outcome{Offset: 25, Low: 25, High: 25, Verdict: ExactMayRepeat, Grade: deleted}},
+		{"the source's head is gone, the position of a sync", logFrom(40, uniqueRecords(40, 100)...), logFrom(0, uniqueRecords(0, 100)...), pairs(0, 0, 20, 60), Options{}, 20, outcome{Offset: 20, Low: 20, High: 20, Verdict: Exact, Grade: deleted}},
 		{"a marker of the target between", logFrom(40, uniqueRecords(40, 100)...), logFrom(0, join(uniqueRecords(0, 30), []Record{marker}, uniqueRecords(30, 100))...), pairs(0, 0, 20), Options{}, 25, outcome{Offset: 25, Low: 25, High: 25, Verdict: ExactMayRepeat, Grade: deleted.WithAssumptions(proof.AssumeSyncsCurrent)}},
 		{"fewer copies than offsets: two places", logFrom(40, uniqueRecords(40, 100)...), logFrom(0, join(uniqueRecords(0, 30), uniqueRecords(34, 100))...), pairs(0, 0, 20), Options{}, 27, outcome{Offset: 21, Low: 21, High: 27, Verdict: Ambiguous, Grade: deleted.WithAssumptions(proof.AssumeSyncsCurrent)}},
-		{"both heads are gone", logFrom(60, uniqueRecords(60, 100)...), logFrom(30, uniqueRecords(30, 100)...), pairs(0, 0, 20, 40, 80), Options{}, 45, outcome{Offset: 45, Low: 45, High: 45, Verdict: ExactMayRepeat, Grade: proved}},
+		{"both heads are gone", logFrom(60, uniqueRecords(60, 100)...), logFrom(30, uniqueRecords(30, 100)...), pairs(0, 0, 20, 40, 80), Options{}, 45, outcome{Offset: 45, Low: 45, High: 45, Verdict: ExactMayRepeat, Grade: deleted}},
 		{"mirrored twice, the sync lost", logFrom(40, uniqueRecords(40, 100)...), logFrom(0, join(uniqueRecords(0, 35), uniqueRecords(20, 100))...), pairs(0, 0), Options{}, 25, outcome{Offset: 1, Low: 1, High: 55, Verdict: Ambiguous, Grade: deleted.WithAssumptions(proof.AssumeSyncsCurrent)}},
-		{"mirrored twice beyond what is left, the sync lost", logFrom(40, uniqueRecords(40, 100)...), logFrom(0, join(uniqueRecords(0, 60), uniqueRecords(20, 100))...), pairs(0, 0), Options{}, 15, outcome{Offset: 15, Low: 15, High: 79, Verdict: Ambiguous, Grade: proved.WithAssumptions(proof.AssumeSyncsCurrent)}},
+		{"mirrored twice beyond what is left, the sync lost", logFrom(40, uniqueRecords(40, 100)...), logFrom(0, join(uniqueRecords(0, 60), uniqueRecords(20, 100))...), pairs(0, 0), Options{}, 15, outcome{Offset: 15, Low: 15, High: 79, Verdict: Ambiguous, Grade: deleted.WithAssumptions(proof.AssumeSyncsCurrent)}},
 		{"mirrored from the middle", logFrom(40, uniqueRecords(40, 100)...), logFrom(0, uniqueRecords(50, 100)...), pairs(-50, 50, 80), Options{}, 20, outcome{Offset: 0, Low: 0, High: 0, Verdict: Exact, Grade: proved}},
 		// Only the record count determines the offset. It is proved if both logs hold the same sequence from anchor to anchor.
 		{"alike, no syncs", logFrom(0, identicalRecords(300)...), logFrom(0, identicalRecords(300)...), nil, Options{}, 120, outcome{Offset: 120, Low: 120, High: 120, Verdict: ExactMayRepeat, Grade: proved}},

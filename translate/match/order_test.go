@@ -54,13 +54,14 @@ func TestBackfilledRecordsAreNotGone(t *testing.T) {
 	}
 }
 
-// Without offset syncs, equal records between two unique ones are counted, also in a range that was replicated twice.
+// Without offset syncs, equal records between two unique ones are counted, also in a range that was replicated twice. Without
+// timestamps it is an assumption that the second pass is one.
 func TestAmongEqualRecordsWithoutSyncs(t *testing.T) {
 	records := uniqueRecords(0, 300)
 	records[151], records[152] = records[150], records[150]
 	target := logFrom(0, slices.Concat(records[:190], records[110:])...)
 	a, err := NewLocator(logFrom(0, records...), target, nil, Options{Replication: ReplicationTraits{PreservedFields: FieldKey | FieldValue}}).Translate(151)
-	if err != nil || a.Offset != 231 || a.Verdict != Exact || a.Safe.Grade().Level != proof.Proved {
+	if err != nil || a.Offset != 231 || a.Verdict != Exact || a.Safe.Grade().Assumptions != proof.AssumeUniqueRecords {
 		t.Errorf("%+v, %v", a, err)
 	}
 }

@@ -316,7 +316,7 @@ func TestResultWithoutSyncsDependsOnReadBudget(t *testing.T) {
 		{"by time, quickly", defaultFields, false, true, n / 2, "exact, a later repeat is not excluded: proved ", 11_000},
 		{"by time", defaultFields, false, false, n / 2, "exact: proved ", 50_000},
 		{"without timestamps", FieldKey | FieldValue, false, false, n / 2, "exact, a later repeat is not excluded: assumed unique-records", 70_000},
-		{"without timestamps, all of it", FieldKey | FieldValue, false, false, 3 * n, "exact: proved ", 700_000},
+		{"without timestamps, all of it", FieldKey | FieldValue, false, false, 3 * n, "exact: assumed unique-records", 700_000},
 		{"behind a record that is dated ahead", defaultFields, true, false, n / 2, "exact: proved ", 70_000},
 	} {
 		src, dst := &truthLog{}, &truthLog{}

@@ -20,7 +20,7 @@ func TestFailbackNeverSkips(t *testing.T) {
 	for seed := range seedCount(t, 3_000) {
 		reverse(t, seed, false, got)
 	}
-	for _, seed := range []uint64{4060, 6648, 8012, 9658, 19338, 20684, 29842, 35656, 40394, 59280, 83426} { // recreated, with identical records
+	for _, seed := range []uint64{4060, 6648, 7250, 8012, 9658, 19338, 20684, 29842, 35656, 40394, 59280, 83426} { // recreated, with identical records
 		reverse(t, seed, false, got)
 	}
 	for seed := range knownReverseDuplicates {
@@ -31,7 +31,7 @@ func TestFailbackNeverSkips(t *testing.T) {
 
 // knownReverseDuplicates gives the total duplicates for the seeds in which an offset is wrongly reported as exact. The test fails when one
 // changes or is fixed.
-var knownReverseDuplicates = map[uint64]int{7250: 1, 43063: 1, 58145: 2, 95176: 2}
+var knownReverseDuplicates = map[uint64]int{43063: 1, 58145: 2, 95176: 2}
 
 func TestFailbackOverLongRanges(t *testing.T) {
 	t.Parallel()

@@ -117,8 +117,9 @@ func drawSimulations(yield func(uint64, *simulation) bool) {
 			return
 		}
 	}
-	// The source has deleted the commit, the origins of a later pass, or records that equal those it still has.
-	for _, seed := range []uint64{37001769, 37002456, 37008379, 37009177, 37002184, 37009022} {
+	// The source has deleted the commit, the origins of a later pass, or records that equal those it still has; or an abandoned
+	// pass went back further than the search reads.
+	for _, seed := range []uint64{37001769, 37002456, 37008379, 37009177, 37002184, 37009022, 38002425, 38004778} {
 		if *firstSeed == 0 && !yield(seed, simulate(seed, 30_000, drawWriters(newDraw(^seed)))) {
 			return
 		}
@@ -446,13 +447,19 @@ func TestSabotage(t *testing.T) {
 	}
 }
 
-// TestKnownFalseExact pins a limit listed in docs/proof.md, and fails when it is fixed. Without timestamps, a truncated tail that equals
-// earlier records is mistaken for them, which hides a later pass.
+// TestKnownFalseExact pins offsets that are called exact and cause duplicates, and fails when one is fixed. Neither skips a record.
 func TestKnownFalseExact(t *testing.T) {
-	s := simulate(3006113, 30_000, writers{})
-	left := s.Budget
-	a, err := s.locator(s.offsets(), &left).Translate(230)
-	if skipped, duplicates := s.truth.judge(230, a.Offset); err != nil || a.Verdict != Exact || len(skipped) != 0 || duplicates != 61 {
-		t.Errorf("%+v, %v: %d skipped, %d duplicates", a, err, skipped, duplicates)
+	for name, c := range map[string]struct {
+		*simulation
+		commit, duplicates int64
+	}{
+		"without timestamps, a truncated tail that equals earlier records hides a later pass": {simulate(3006113, 30_000, writers{}), 230, 61},
+		"two replicators write identical records, and their offset syncs are gone":            {simulate(38003472, 30_000, drawWriters(newDraw(^uint64(38003472)))), 2421, 343},
+	} {
+		left := c.Budget
+		a, err := c.locator(c.offsets(), &left).Translate(c.commit)
+		if skipped, duplicates := c.truth.judge(c.commit, a.Offset); err != nil || a.Verdict != Exact || len(skipped) != 0 || duplicates != c.duplicates {
+			t.Errorf("%s: %+v, %v: %d skipped, %d duplicates", name, a, err, skipped, duplicates)
+		}
 	}
 }

@@ -150,7 +150,7 @@ func (t *truth) fault(committed int64, a Translation, log Bounds) (fault string,
 		fault = "skips outside the assumed range"
 	case a.Verdict == Exact && duplicates > 0:
 		fault = "is falsely exact"
-	case duplicates > a.MaxDuplicates, a.Obstacle != nil && duplicates < a.Obstacle.Duplicates.Min && len(t.lookalikes) == 0:
+	case duplicates > a.MaxDuplicates, a.Obstacle != nil && duplicates < a.Obstacle.Duplicates.Min && len(t.lookalikes)+len(skipped) == 0:
 		fault = "has a wrong range of duplicates"
 	case len(skipped) == 0 && a.High < exact && t.holdsCopy(a.High, exact):
 		fault = "has too low an upper bound"

@@ -129,7 +129,7 @@ func TestReadCommittedWasSetLater(t *testing.T) {
 		src.rs[i].Flags = Aborted
 	}
 	a, err := NewLocator(src, dst, nil, Options{Isolation: align.ReadCommitted}).Translate(120)
-	if a.Offset != 120 || a.Verdict != ExactMayRepeat || a.Safe.Grade().Assumptions != proof.AssumeReplicatedOnce || err != nil {
+	if a.Offset != 120 || a.Verdict != ExactMayRepeat || a.Safe.Grade().Level != proof.Proved || err != nil {
 		t.Errorf("%+v, %v", a, err)
 	}
 }

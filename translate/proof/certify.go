@@ -56,7 +56,7 @@ func (l *Ledger) Certify(c Certificate) (Offset, *Obstacle) {
 		passed := e.from(next).below(c.Offset)
 		next = passed.Target.End
 		assumptions := passed.AssumptionsFor(c.Commit)
-		if c.Commit < l.source.Start && e.Reason == Paired { // no record is left to show where the consumed ones end
+		if c.Commit < l.source.Start { // no record is left to show where the consumed ones end
 			assumptions |= AssumeDeletedOriginsConsumed
 		}
 		grade = grade.assuming(assumptions, passed.Target)
