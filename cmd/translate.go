@@ -154,6 +154,9 @@ func (o *selectionFlags) options() (plan.Options, error) {
 	out := plan.Options{AllowRewind: o.AllowRewind, AllowSkip: o.AllowSkip, AllGroups: o.AllGroups, IncludeStreams: o.IncludeStreams,
 		RequireProof: o.RequireProof, AllOrNothing: o.AllOrNothing, CommitLeaderEpoch: o.StampEpoch, TagMetadata: o.TagMetadata,
 		MaxDuplicates: o.MaxDuplicates, IgnoreTargetOnly: o.IgnoreTargetOnly}
+	if slices.ContainsFunc(o.IgnoreTargetOnly, func(topic string) bool { return topic == "" || strings.HasPrefix(topic, "--") }) {
+		return out, usageError("--ignore-target-only needs the name of a topic")
+	}
 	if _, err := flow.CompileNameMatcher(o.IgnoreTargetOnly); err != nil {
 		return out, usageError("--ignore-target-only: %v", err)
 	}

@@ -218,7 +218,7 @@ func (s *Survey) assumptionFor(g gap, checker *proof.Checker) proof.Assumptions 
 		return proof.AssumeOnlyReplicas
 	case len(s.unmatched(g.Range, checker, 1)) == 0:
 		return proof.AssumeReplicatedOnce
-	case s.source.IsRead(g.origins):
+	case s.source.IsRead(g.origins) && (s.Source.Start > 0 || s.sourceIsCompacted):
 		return proof.AssumeDeletedOriginsConsumed
 	}
 	return proof.AssumeOnlyReplicas

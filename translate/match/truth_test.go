@@ -150,7 +150,7 @@ func (t *truth) fault(committed int64, a Translation, log Bounds) (fault string,
 		fault = "skips outside the assumed range"
 	case a.Verdict == Exact && duplicates > 0:
 		fault = "is falsely exact"
-	case duplicates > a.MaxDuplicates, a.Obstacle != nil && duplicates < a.Obstacle.Duplicates.Min && len(t.lookalikes)+len(skipped) == 0:
+	case duplicates > a.MaxDuplicates, a.Obstacle != nil && t.countConsumed(committed, a.Offset) < a.Obstacle.Duplicates.Min && len(t.lookalikes) == 0:
 		fault = "has a wrong range of duplicates"
 	case len(skipped) == 0 && a.High < exact && t.holdsCopy(a.High, exact):
 		fault = "has too low an upper bound"
@@ -161,6 +161,16 @@ func (t *truth) fault(committed int64, a Translation, log Bounds) (fault string,
 	}
 	return fmt.Sprintf("%d %s (exact %d, skipped %d from %v, duplicates %d): %+v %+v", committed, fault, exact, len(skipped),
 		skipped[:min(1, len(skipped))], duplicates, a, a.Obstacle), len(skipped) > 0
+}
+
+// countConsumed counts the replicas of consumed records from a target offset on.
+func (t *truth) countConsumed(committed, offset int64) (n int64) {
+	for _, c := range t.copies {
+		if c.offset >= offset && c.origin < committed {
+			n++
+		}
+	}
+	return n
 }
 
 // maySkip is true also if only lookalikes are skipped.

@@ -67,10 +67,14 @@ func (r *Row) IgnoreTargetOnlyHint() string {
 }
 
 func costlyRefusal(x *rowDraft) *Refusal {
-	r := x.row
-	return &Refusal{Code: CodeWouldSkip, Slug: SlugCostlyToBeSafe, Reason: r.DescribeObstacle(*r.TargetOffset), topics: []string{r.TargetTopic},
-		Fix: fmt.Sprintf("--max-duplicates %d accepts offset %d%s; --allow-skip accepts offset %d%s",
-			r.Obstacle.Duplicates.Max, *r.TargetOffset, x.owner.replayWarning(), r.Obstacle.Proposed, r.IgnoreTargetOnlyHint())}
+	r, safe := x.row, *x.row.TargetOffset
+	reason, flags := r.DescribeObstacle(safe), fmt.Sprint("--max-duplicates ", r.Obstacle.Duplicates.Max)
+	if now := r.CurrentCommit; now != nil && now.Offset > safe {
+		reason, flags = fmt.Sprintf("%s. The group is already at offset %d there", reason, now.Offset), flags+" --allow-rewind"
+	}
+	return &Refusal{Code: CodeWouldSkip, Slug: SlugCostlyToBeSafe, Reason: reason, topics: []string{r.TargetTopic},
+		Fix: fmt.Sprintf("%s accepts offset %d%s; --allow-skip accepts offset %d%s",
+			flags, safe, x.owner.replayWarning(), r.Obstacle.Proposed, r.IgnoreTargetOnlyHint())}
 }
 
 // reportObstacles warns of the accepted offsets that start before an obstacle, and of those that --allow-skip has put beyond one.

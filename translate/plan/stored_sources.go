@@ -24,7 +24,10 @@ func (d *Draft) fromStoredOffset(x *rowDraft, t *TranslationResult, s *StoredTra
 	if s.Level != proof.Proved {
 		c.offset = c.offset.AsLowerBound()
 	}
-	if s.Verdict == VerdictAmbiguous {
+	switch {
+	case s.Obstacle == proof.Unaccounted:
+		c.evidence = "before records that only the target has; " + c.evidence
+	case s.Verdict == VerdictAmbiguous:
 		c.bound[1] = r.TargetLogEnd
 	}
 	if t.SyncBounds != nil && t.SyncBounds.IsReplicatedAgain && s.isExact() { // duplicates may be newer than the state file
@@ -62,8 +65,8 @@ func (d *Draft) storedProof(x *rowDraft, s *StoredTranslation) proof.Stored {
 	if s == nil {
 		return proof.Stored{}
 	}
-	grade := s.Grade
-	if !s.IsCertified {
+	grade := s.WithAssumptions(s.Assumptions) // even if an edit has raised the level
+	if hasNamedAssumptions := s.Level != proof.Assumed || s.Assumptions != 0; !s.IsCertified || !hasNamedAssumptions {
 		grade = grade.WithAssumptions(proof.AssumeStoredLevelRight)
 	}
 	if s.Group != x.owner.group.Group { // after a truncation, the same source offset stands for other records
@@ -120,6 +123,7 @@ func (d *Draft) belowStoredObstacle(x *rowDraft, c *choice) *choice {
 	between := c.offset.Value() - held
 	c.lowerTo(c.offset.AtMost(held), &account.Obstacle{Kind: proof.Unaccounted, Proposed: c.offset.Value(),
 		Skipped: account.Count{Min: 1, Max: between}, Duplicates: account.Count{Max: between}})
+	c.bound[1] = held
 	return c
 }
 

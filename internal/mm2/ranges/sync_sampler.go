@@ -4,29 +4,32 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"sort"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 )
 
 // How many offset syncs a SyncSampler keeps.
 const (
-	nearBelow = 8  // syncs at or below each source offset, per SyncRun
-	nearAbove = 2  // syncs above each source offset, per SyncRun
-	maxGaps   = 32 // number of syncGaps to keep, widest first, each with its two syncs
-	maxRuns   = 64 // number of SyncRuns to keep, newest first
+	nearBelow    = 8  // syncs at or below each source offset, per SyncRun
+	nearAbove    = 2  // syncs above each source offset, per SyncRun
+	maxGaps      = 32 // number of syncGaps to keep, widest first, each with its two syncs
+	maxSurpluses = 8  // number of syncGaps to keep in which the target advanced more than the source, largest first
+	maxRuns      = 64 // number of SyncRuns to keep, newest first
 )
 
 // SyncSelector reads one partition's offset syncs and keeps only those needed to translate given source offsets: the nearest syncs around
 // each offset, and enough others to show every rewind. For those offsets, Locate gives the same bounds as it would with all syncs.
 //
-// Memory use is bounded: at most 64 SyncRuns, each with 10 syncs per source offset and about 70 more. It is not safe for concurrent use.
+// Memory use is bounded: at most 64 SyncRuns, each with 10 syncs per source offset and about 90 more. It is not safe for concurrent use.
 type SyncSelector struct {
 	sourceOffsets []int64
 	points        []int64 // source offsets to keep syncs around: the requested ones, and where earlier SyncRuns ended
 	runs          []sampledRun
 	evicted       EvictedRuns
 	gaps          []syncGap
-	maxDroppedGap int64 // width of the widest syncGap that did not fit into gaps
+	surpluses     []syncGap // see trackSurplus
+	maxDroppedGap int64     // width of the widest syncGap that did not fit into gaps
 	count         int64
 	split         []syncList // the kept syncs split by SyncRun; cached by the lists method until a sync is added
 
@@ -128,13 +131,15 @@ func (ss *SyncSelector) evictOldest(next syncstore.Sync) {
 	if len(ss.runs) > 1 {
 		next = ss.runs[1].first
 	}
-	ss.gaps = slices.DeleteFunc(ss.gaps, func(j syncGap) bool { return j.run == ss.evicted.Count })
+	isOfOldest := func(j syncGap) bool { return j.run == ss.evicted.Count }
+	ss.gaps, ss.surpluses = slices.DeleteFunc(ss.gaps, isOfOldest), slices.DeleteFunc(ss.surpluses, isOfOldest)
 	ss.evicted.add(ss.runs[0].last, next)
 	ss.runs = slices.Delete(ss.runs, 0, 1)
 }
 
 func (ss *SyncSelector) trackGap(last, s syncstore.Sync, widest int64) {
 	j := syncGap{ss.evicted.Count + len(ss.runs) - 1, last, s, min(widest, gapBetween(last, s))}
+	ss.trackSurplus(j)
 	if j.width <= ss.maxDroppedGap {
 		return
 	}
@@ -142,6 +147,23 @@ func (ss *SyncSelector) trackGap(last, s syncstore.Sync, widest int64) {
 		ss.maxDroppedGap = slices.MinFunc(ss.gaps, func(x, y syncGap) int { return cmp.Compare(x.width, y.width) }).width
 		ss.gaps = slices.DeleteFunc(ss.gaps, func(x syncGap) bool { return x.width <= ss.maxDroppedGap })
 	}
+}
+
+// trackSurplus keeps the gaps that hold a repeat or the records of another producer. Across more syncs, the source's transaction
+// markers and aborted records would hide them.
+func (ss *SyncSelector) trackSurplus(j syncGap) {
+	if j.surplus() <= 0 {
+		return
+	}
+	at := sort.Search(len(ss.surpluses), func(i int) bool { return ss.surpluses[i].surplus() < j.surplus() })
+	if at < maxSurpluses {
+		ss.surpluses = slices.Insert(ss.surpluses[:min(len(ss.surpluses), maxSurpluses-1)], at, j)
+	}
+}
+
+// surplus returns by how many offsets the target advanced more than the source.
+func (j syncGap) surplus() int64 {
+	return (j.b.Downstream - j.a.Downstream) - (j.b.Upstream - j.a.Upstream)
 }
 
 // keepIfNear adds s to the current SyncRun, but retains only the few syncs on either side of each source offset in ss.points.
@@ -189,7 +211,7 @@ func (ss *SyncSelector) KeptSyncs() []syncstore.Sync {
 		if i == len(ss.runs)-1 && ss.passed < len(ss.points) {
 			all = ss.flush(all)
 		}
-		for _, j := range ss.gaps {
+		for _, j := range slices.Concat(ss.gaps, ss.surpluses) {
 			if j.run == ss.evicted.Count+i {
 				all = append(all, j.a, j.b)
 			}
