@@ -18,24 +18,8 @@ builds:
     goos: [linux, darwin, windows]
     goarch: [amd64, arm64]
     flags: [-trimpath, -buildvcs=true]
-    # For a smaller binary: no inlining in packages that are not on the path of records, and less padding between functions.
-    gcflags:
-      - github.com/jcmturner/...=-l
-      - github.com/mm2doctor/mm2doctor/cmd=-l
-      - github.com/mm2doctor/mm2doctor/diagnose/checks/...=-l
-      - github.com/mm2doctor/mm2doctor/diagnose/lint/...=-l
-      - github.com/mm2doctor/mm2doctor/diagnose/render=-l
-      - github.com/mm2doctor/mm2doctor/diagnose/repair=-l
-      - github.com/mm2doctor/mm2doctor/internal/input=-l
-      - github.com/mm2doctor/mm2doctor/internal/kube=-l
-      - github.com/mm2doctor/mm2doctor/internal/security/...=-l
-      - github.com/mm2doctor/mm2doctor/internal/session=-l
-      - github.com/olekukonko/...=-l
-      - github.com/spf13/...=-l
-      - github.com/twmb/franz-go/pkg/kfake=-l
-      - gopkg.in/yaml.v3=-l
     ldflags:
-      - -s -w -funcalign=16 -X github.com/mm2doctor/mm2doctor/cmd.version={{ .Version }}
+      - -s -w -X github.com/mm2doctor/mm2doctor/cmd.version={{ .Version }}
     # Here and below, the commit's time and a fixed owner and mode: the same commit gives the same bytes.
     mod_timestamp: "{{ .CommitTimestamp }}"
 
