@@ -175,9 +175,11 @@ func (f *Follower) evaluateRow(g *group, r *plan.Row, a *plan.TranslationResult,
 	}
 	checkpoint, isCheckpointed := g.checkpoints[tp]
 	if isCheckpointed && !g.usedOnTarget && !t.wasRewound && skips(current) && skips(checkpoint) {
-		because := fmt.Sprintf("MirrorMaker 2 has moved the group too far: %v is at offset %d and its checkpoint at %d, above the translated offset %d, so a failover would skip records",
-			tp, current, checkpoint, t.Target)
-		return GroupStatus{StateOverwrittenByMM2, plan.CodeWillBeOverwritten, because, disableSyncHint + "; then " + manualRewindHint}, false
+		// Without an earlier commit to compare with, a rewind on the source looks the same as a wrong checkpoint.
+		because := fmt.Sprintf("%v is at offset %d, above the translated offset %d, so a failover would skip records. "+
+			"MirrorMaker 2's checkpoint is %d: it has moved the group too far, or the group was rewound on the source",
+			tp, current, t.Target, checkpoint)
+		return GroupStatus{StateWouldSkipRecords, plan.CodeWouldRewind, because, disableSyncHint + "; then " + manualRewindHint}, false
 	}
 	if skips(current) {
 		if g.raised[tp] && !t.wasRewound {

@@ -366,6 +366,7 @@ func TestSaysWhenMirrorMakerHasMovedAGroupTooFar(t *testing.T) {
 	w, f := begin(t, careful)
 	w.checkpoint("billing", 150, 250)
 	w.b.commit("billing", 250)
-	f.expect(2, "billing", StateOverwrittenByMM2, 250, 190)
-	f.assertLogged("MirrorMaker 2 has moved the group too far: a.orders-0 is at offset 250 and its checkpoint at 250, above the translated offset 140")
+	f.expect(2, "billing", StateWouldSkipRecords, 250, 190)
+	f.assertLogged("a.orders-0 is at offset 250, above the translated offset 140, so a failover would skip records. " +
+		"MirrorMaker 2's checkpoint is 250: it has moved the group too far")
 }
