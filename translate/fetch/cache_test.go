@@ -294,8 +294,8 @@ func TestSameAsMemory(t *testing.T) {
 		a, b2 := match.NewLocator(ps, pd, syncs, match.Options{}), match.NewLocator(ms, md, syncs, match.Options{})
 		for range 8 {
 			u := rapid.Int64Range(0, src.end).Draw(t, "u")
-			x, err := a.Translate(u)
-			y, err2 := b2.Translate(u)
+			x, err := certified(a, u)
+			y, err2 := certified(b2, u)
 			if err != nil || err2 != nil {
 				t.Fatal(err, err2)
 			}
@@ -304,4 +304,13 @@ func TestSameAsMemory(t *testing.T) {
 			}
 		}
 	})
+}
+
+func certified(l *match.Locator, committed int64) (match.Translation, error) {
+	proposal, err := l.Propose(committed)
+	if err != nil {
+		return match.Translation{}, err
+	}
+	err = l.Certify(proposal)
+	return proposal.Translation, err
 }

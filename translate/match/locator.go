@@ -88,18 +88,6 @@ func NewLocator(from, to PartitionReader, syncs []syncstore.Sync, o Options) *Lo
 	return l
 }
 
-// Translate proposes and certifies the translation of one committed offset.
-func (l *Locator) Translate(committed int64) (Translation, error) {
-	p, err := l.Propose(committed)
-	if err == nil {
-		err = l.Certify(p)
-	}
-	if err != nil {
-		return Translation{}, err
-	}
-	return p.Translation, nil
-}
-
 // Propose searches for the translation of a committed offset; calls in ascending offset order are cheapest. If the read budget runs out,
 // it returns the best result so far. An error affects only this offset.
 func (l *Locator) Propose(committed int64) (*Proposal, error) {
