@@ -334,7 +334,7 @@ func (s *Survey) hasLateReplica(g gap, checker *proof.Checker) bool {
 	case len(unmatched) == 0, compared.From == 0, compared.From >= g.origins.Start:
 		return false
 	case !s.KeepsTimestamps:
-		return g.reason != proof.InOrder && s.Source.Start > 0
+		return g.reason != proof.InOrder
 	}
 	latest := compared.Records[0].Time + 2*s.disorderIn(proof.Range{Start: compared.From, End: compared.To})
 	return slices.ContainsFunc(unmatched, func(r proof.Record) bool { return r.Time <= latest })
