@@ -120,12 +120,8 @@ func drawSimulations(yield func(uint64, *simulation) bool) {
 	}
 	// The source has deleted the commit, the origins of a later pass, or records that equal those it still has; or an abandoned
 	// pass went back further than the search reads.
-	for _, seed := range []uint64{37001769, 37002456, 37008379, 37009177, 37002184, 37009022, 38002425, 38004778, 41007829} {
-		if *firstSeed == 0 && !yield(seed, simulate(seed, 30_000, drawWriters(newDraw(^seed)))) {
-			return
-		}
-	}
-	for seed := range knownWrongBounds {
+	rare := []uint64{37001769, 37002456, 37008379, 37009177, 37002184, 37009022, 38002425, 38004778, 41007829}
+	for _, seed := range slices.Concat(rare, slices.Sorted(maps.Keys(knownWrongBounds))) {
 		if *firstSeed == 0 && !yield(seed, simulate(seed, 30_000, drawWriters(newDraw(^seed)))) {
 			return
 		}
@@ -366,12 +362,28 @@ func (s *simulation) locator(offsets []int64, left *int64) *Locator {
 	return NewLocator(limited{s.source, left}, limited{s.target, left}, brackets.KeptSyncs(), o)
 }
 
-// knownWrongBounds counts the offsets that skip nothing and are not called exact, but have a wrong figure. The test fails when
-// one changes or is fixed.
-var knownWrongBounds = map[uint64]int{
-	42004698: 12, // the upper bound is too low: identical records without timestamps, and both logs have lost their start
-	42005984: 3,  // a record is said to be skipped that compaction has removed from the target
-	42009434: 11, // too few duplicates: the source has deleted the origins of an abandoned pass
+// knownWrongBounds pins the offsets that skip nothing and are not called exact, but have a wrong figure: the fault, and how many
+// offsets have it after a normal and after a sabotaged search. The tests fail when one changes or is fixed.
+var knownWrongBounds = map[uint64]struct {
+	fault             string
+	normal, sabotaged int
+}{
+	// Identical records without timestamps, and both logs have lost their start.
+	42004698: {"has too low an upper bound", 12, 12},
+	// Compaction has removed that record from the target.
+	42005984: {"is lowered for records that it would not skip", 3, 0},
+	// The source has deleted the origins of an abandoned pass.
+	42009434: {"has a wrong range of duplicates", 11, 6},
+}
+
+// expectFaults fails unless there are exactly want faults, all of the kind that is pinned for the seed.
+func (s *simulation) expectFaults(t *testing.T, seed uint64, faults []string, want int) {
+	t.Helper()
+	kind := knownWrongBounds[seed].fault
+	isOtherKind := func(fault string) bool { return !strings.Contains(fault, kind) }
+	if len(faults) != want || slices.ContainsFunc(faults, isOtherKind) {
+		t.Errorf("seed %d: %d faults, want %d of kind %q; %+v\n%s", seed, len(faults), want, kind, s.history, strings.Join(faults, "\n"))
+	}
 }
 
 // TestSimulation: no proved or bounded offset skips records, an assumed one skips only if its assumption is false, none is wrongly exact,
@@ -407,9 +419,8 @@ func TestSimulation(t *testing.T) {
 				}
 			}
 		}
-		if counts["with a wrong bound or count"] += len(faults); len(faults) != knownWrongBounds[seed] {
-			t.Errorf("seed %d: %d faults, want %d; %+v\n%s", seed, len(faults), knownWrongBounds[seed], s.history, strings.Join(faults, "\n"))
-		}
+		counts["with a wrong bound or count"] += len(faults)
+		s.expectFaults(t, seed, faults, knownWrongBounds[seed].normal)
 	}
 	for _, name := range slices.Sorted(maps.Keys(counts)) {
 		t.Logf("%7d %s", counts[name], name)
@@ -428,9 +439,6 @@ func TestSabotage(t *testing.T) {
 	t.Parallel()
 	levels := map[proof.Level]int{}
 	for seed, s := range drawSimulations {
-		if knownWrongBounds[seed] > 0 {
-			continue // TestSimulation pins their faults, which do not depend on the search
-		}
 		offsets, left, g := s.offsets(), int64(math.MaxInt64), s.g
 		l := s.locator(offsets, &left)
 		if err := l.prepare(); err != nil {
@@ -446,6 +454,7 @@ func TestSabotage(t *testing.T) {
 			target, _ := l.fields.window(l.target, at.from.target, at.to.target)
 			return align.Compare(l.partition, source, target), at
 		}
+		var faults []string
 		for _, offset := range offsets {
 			var c candidate
 			c.comparison, c.span = shifted(offsetPair{offset, s.truth.inOrder.of(offset, s.target.bounds.End)})
@@ -458,10 +467,11 @@ func TestSabotage(t *testing.T) {
 				t.Fatal(err)
 			}
 			if fault, _ := s.truth.fault(offset, p.Translation, s.target.bounds); fault != "" {
-				t.Errorf("seed %d: sabotaged %d: %s; %+v\n%s", seed, offset, fault, s.history, s.truth.describe(l, c.span))
+				faults = append(faults, fault+"\n"+s.truth.describe(l, c.span))
 			}
 			levels[p.Safe.Grade().Level]++
 		}
+		s.expectFaults(t, seed, faults, knownWrongBounds[seed].sabotaged)
 	}
 	if t.Log(levels); levels[proof.Proved] < int(*simulations) {
 		t.Errorf("a verifier that proves nothing passes too: %v", levels)
