@@ -14,6 +14,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/watch"
 	"github.com/mm2doctor/mm2doctor/internal/disk"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -168,7 +169,7 @@ func (o *followOptions) enableWrites(ctx context.Context, s *session.Session, f 
 	dir := cmp.Or(o.Journal, "mm2doctor-"+strings.NewReplacer("->", "-", "/", "_", `\`, "_").Replace(flow)+"-follow")
 	j, err := journal.OpenForAppend(dir, journal.Header{Tool: tool(), Flow: flow, From: from, To: to}, o.journalBytes)
 	if err != nil {
-		return nil, problem.Errorf(problem.WriteRefused, "%s: nothing is written without a journal: %w", plan.CodeJournalUnwritable, err)
+		return nil, problem.Errorf(problem.WriteRefused, "%s: nothing is written without a journal: %w", codes.JournalUnwritable, err)
 	}
 	f.EnableCommits(target, j)
 	given := o.connectionFlags

@@ -48,7 +48,7 @@ func (o *translateOptions) reportPlanFailure(ctx context.Context, m *planResult,
 		f.Slug = e.Slug
 	}
 	if t.Advice != "" {
-		f.Fixes = []finding.Fix{{Mode: "kafka", Text: t.Advice}}
+		f.Fixes = []finding.Fix{{Mode: mm2.ModeKafka, Text: t.Advice}}
 	}
 	p.Findings = []finding.Finding{f}
 	if o.Apply {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -137,7 +138,7 @@ func (o *planFileOptions) retryRefusedCommand(p *plan.Plan) string {
 	last := "--apply"
 	for _, g := range p.Groups {
 		if g.Action == plan.ActionRefused {
-			if g.RefusalCode == plan.CodeWouldRewind {
+			if g.RefusalCode == codes.PlanWouldRewind {
 				last = "--allow-rewind" // suggest this instead of --apply: the user must review a rewind first
 			}
 			if g.TargetGroup != g.Group {

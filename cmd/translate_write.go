@@ -14,6 +14,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
@@ -73,7 +74,7 @@ func (a *applyFlags) confirm(ctx context.Context, s *term.Streams, what string, 
 		return problem.Errorf(problem.WriteRefused, "reading the confirmation: %w; nothing was changed", err)
 	}
 	if got := strings.TrimSpace(string(line)); got != to.Alias {
-		return problem.New(problem.WriteRefused, plan.CodeWrongCluster, fmt.Sprintf("%q does not match %s: nothing was changed", got, to.Alias), "type the alias as shown in the plan, or choose another flow")
+		return problem.New(problem.WriteRefused, codes.WrongCluster, fmt.Sprintf("%q does not match %s: nothing was changed", got, to.Alias), "type the alias as shown in the plan, or choose another flow")
 	}
 	return nil
 }
@@ -193,7 +194,7 @@ func (a *applyRun) finish(ctx context.Context, p *plan.Plan, command string, res
 		} else {
 			next += fmt.Sprintf(", or, if that cluster is lost, add --source-lost: the source offsets in the plan are then used, and records consumed there since then will be duplicates on %s", p.To.Alias)
 		}
-		return a.reportNothingWritten(p, command, problem.New(problem.Incomplete, 1, u.Error()+"; nothing was changed", next))
+		return a.reportNothingWritten(p, command, problem.New(problem.Incomplete, codes.ClusterUnreachable, u.Error()+"; nothing was changed", next))
 	case out == nil:
 		return a.reportNothingWritten(p, command, problem.Errorf(problem.Incomplete, "%w; nothing was changed", err))
 	}

@@ -31,10 +31,10 @@ func TestEveryCodeHasItsPage(t *testing.T) {
 			t.Errorf("%s: first line %q, want %q", e.Code, first, want)
 		}
 		for _, s := range e.Slugs {
-			if !strings.Contains(page, "`"+s+"`") {
+			if !strings.Contains(page, "`"+string(s)+"`") {
 				t.Errorf("%s: slug %s is not explained", e.Code, s)
 			}
-			if got, ok := docs.FindingPage(s); !ok || got != page {
+			if got, ok := docs.FindingPage(string(s)); !ok || got != page {
 				t.Errorf("%s: slug %s does not lead to the page", e.Code, s)
 			}
 		}

@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/checks/bugs"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -15,7 +16,7 @@ func (e *engine) foldKnownBugs() {
 	index := e.index()
 	var kept []*candidate
 	for _, c := range e.candidates {
-		if c.finding.Code != 601 || !e.foldIntoSymptoms(index, c) {
+		if c.finding.Code != codes.KnownBug || !e.foldIntoSymptoms(index, c) {
 			kept = append(kept, c)
 		}
 	}
@@ -87,7 +88,7 @@ func addFixedReleases(model *flow.Model, found []finding.Finding) {
 			}
 		}
 		for _, id := range found[i].Bugs {
-			if found[i].Code != 601 {
+			if found[i].Code != codes.KnownBug {
 				found[i].AddEvidence(id, bugs.FixVersionsText(id))
 			}
 		}

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/checks/syncs"
 	"github.com/mm2doctor/mm2doctor/diagnose/checks/worker"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -23,7 +24,7 @@ func whenPartition(holds func(flow.GroupPartition) bool) func(cause, effect *can
 // isConnectorMissing reports whether the effect is a missing checkpoint connector. Disabled offset syncs can cause that: since 3.9.0, they
 // make the connector's configuration invalid (KAFKA-16254).
 func isConnectorMissing(_, effect *candidate) bool {
-	return effect.finding.Slug == "checkpoint-connector-missing"
+	return effect.finding.Slug == slugs.CheckpointConnectorMissing
 }
 
 // hasTwoSyncWriters reports whether the partition's offset syncs rewind so often that two connectors must be writing them.
@@ -104,7 +105,7 @@ func isError(cause, _ *candidate) bool { return cause.finding.Severity == findin
 // failedOnRejection reports whether a source task failed because a record was rejected. If the task states are unknown, the log decides.
 func failedOnRejection(cause, effect *candidate) bool {
 	tasks := cause.subject.Flow.Tasks().ValueOr(nil)
-	return len(tasks) == 0 && effect.finding.Slug != "mm2-not-running" || slices.ContainsFunc(tasks, func(t snapshot.TaskStatus) bool {
+	return len(tasks) == 0 && effect.finding.Slug != slugs.MM2NotRunning || slices.ContainsFunc(tasks, func(t snapshot.TaskStatus) bool {
 		return t.Connector == flow.SourceConnectorClass && mm2.RejectionIn(t.Trace) != mm2.NotRejected
 	})
 }
@@ -131,7 +132,7 @@ func topicNamingDiffers(cause, _ *candidate) bool {
 
 // disabledByDifference reports whether checkpoints are disabled by a running setting that differs from the file.
 func disabledByDifference(cause, effect *candidate) bool {
-	return effect.finding.Slug == "checkpoints-disabled" && differsIn(flow.KeyEmitCheckpointsEnabled)(cause, effect)
+	return effect.finding.Slug == slugs.CheckpointsDisabled && differsIn(flow.KeyEmitCheckpointsEnabled)(cause, effect)
 }
 
 func committedByOtherFlow(row flow.GroupPartition) bool {
@@ -153,7 +154,7 @@ func ofOneTopic(cause, effect *candidate) bool {
 // onlyAppearsRecreated reports whether a "topic was recreated" finding is a false alarm, caused by source and checkpoint connectors that
 // name the target topic differently. Connectors with different aliases do not count, because they form separate flows.
 func onlyAppearsRecreated(cause, effect *candidate) bool {
-	return cause.finding.Slug != "alias-mismatch" && effect.finding.Detail != accuracy.DetailTopicIDChanged
+	return cause.finding.Slug != slugs.AliasMismatch && effect.finding.Detail != accuracy.DetailTopicIDChanged
 }
 
 func hasCheckpointButNoTargetOffset(row flow.GroupPartition) bool {

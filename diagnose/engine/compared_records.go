@@ -5,6 +5,7 @@ import (
 	"maps"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -20,7 +21,7 @@ func (e *engine) addComparedOffsets(rows []assessedPartition) {
 			row.EvidenceLevel, row.Assumptions, row.SampleSpacing = cmp.Or(c.EvidenceLevel, "unverified"), c.Assumptions, c.SampleSpacing
 		}
 		if c.AssumptionsText != "" {
-			e.countNotChecked(finding.NotChecked{Check: finding.Code(404).String(), Flow: row.Flow, Count: 1,
+			e.countNotChecked(finding.NotChecked{Check: finding.Code(codes.WouldSkipRecords).String(), Flow: row.Flow, Count: 1,
 				Why: "the offsets found by comparing records are assumed, not proved: they are correct if " + c.AssumptionsText})
 		}
 		if c.Exact && c.TargetOffset != nil {
@@ -30,7 +31,7 @@ func (e *engine) addComparedOffsets(rows []assessedPartition) {
 		}
 		row.Unknown["exact"] = c.InexactReason
 		if c.TargetOffset == nil {
-			e.countNotChecked(finding.NotChecked{Check: finding.Code(404).String(), Flow: row.Flow, Count: 1,
+			e.countNotChecked(finding.NotChecked{Check: finding.Code(codes.WouldSkipRecords).String(), Flow: row.Flow, Count: 1,
 				Why: "records were not compared, so the numbers are based on the offset syncs: " + c.InexactReason})
 		}
 	}
@@ -45,7 +46,7 @@ func (e *engine) addAssumedRepeats(rows []assessedPartition) {
 			if rows[i].partition.RecordComparison() == nil {
 				why += "; use --records to find out"
 			}
-			e.countNotChecked(finding.NotChecked{Check: finding.Code(404).String(), Flow: row.Flow, Count: 1, Why: why})
+			e.countNotChecked(finding.NotChecked{Check: finding.Code(codes.WouldSkipRecords).String(), Flow: row.Flow, Count: 1, Why: why})
 		}
 	}
 }

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -24,19 +25,19 @@ var decisionTree = &question{"Does the group have an offset for this partition o
 
 var notCommitted = &question{"Is group offset sync enabled?", syncOn,
 	&question{"Does the group have members on the target?", isActive,
-		leaf{"consumers are running on the target: the broker returns UNKNOWN_MEMBER_ID", []finding.Code{302}},
-		leaf{"the next group offset sync is pending, or the sync job has stopped", []finding.Code{304}}},
-	leaf{"group offset sync is disabled", []finding.Code{301}}}
+		leaf{"consumers are running on the target: the broker returns UNKNOWN_MEMBER_ID", []finding.Code{codes.GroupActiveOnTarget}},
+		leaf{"the next group offset sync is pending, or the sync job has stopped", []finding.Code{codes.TargetBehindCheckpoint}}},
+	leaf{"group offset sync is disabled", []finding.Code{codes.GroupOffsetSyncDisabled}}}
 
 var onTarget = &question{"Is the offset beyond the target's log end offset (negative lag)?", isBeyondLogEnd,
-	leaf{"untranslated or extrapolated offsets from an old version, or a recreated target topic", []finding.Code{401, 403, 405}},
+	leaf{"untranslated or extrapolated offsets from an old version, or a recreated target topic", []finding.Code{codes.NegativeLag, codes.OffsetCopiedUntranslated, codes.SyncTooOldToExtrapolate}},
 	&question{"Do the filters include the group and the topic?", filtersAdmit,
 		&question{"Is the offset stuck below the checkpoint?", isBelowCheckpoint,
 			notCommitted,
 			&question{"Is the offset above the checkpoint?", isAboveCheckpoint,
-				leaf{"MirrorMaker 2 never lowers it: a rewind, an old test, or commits on the target", []finding.Code{303}},
+				leaf{"MirrorMaker 2 never lowers it: a rewind, an old test, or commits on the target", []finding.Code{codes.TargetAheadOfCheckpoint}},
 				leaf{"every stage works", nil}}},
-		leaf{"excluded by a filter or by default: the offset is left over from before, or was committed by something else", []finding.Code{203, 204}}}}
+		leaf{"excluded by a filter or by default: the offset is left over from before, or was committed by something else", []finding.Code{codes.GroupFilteredOut, codes.GroupTopicFilteredOut}}}}
 
 var notOnTarget = &question{"Is there a checkpoint for it?", hasCheckpoint,
 	notCommitted,
@@ -46,13 +47,13 @@ var notOnTarget = &question{"Is there a checkpoint for it?", hasCheckpoint,
 				&question{"Is the checkpoint connector running?", connectorRuns,
 					&question{"Is the group assigned to a checkpoint task?", isAssignedToTask,
 						&question{"Is the committed offset at or after the oldest usable offset sync?", isAfterOldestSync,
-							leaf{"the first checkpoint is pending, or the task does not write it", []finding.Code{202, 214}},
-							leaf{"the committed offset is older than every usable offset sync", []finding.Code{206}}},
-						leaf{"not discovered yet: wait for refresh.groups.interval", []finding.Code{205}}},
-					leaf{"the checkpoint connector is missing, disabled, failed or has no tasks, or MirrorMaker 2 is not running", []finding.Code{208, 201, 112}}},
-				leaf{"no offset syncs: location set on only one connector, topic missing, or syncs lost", []finding.Code{101, 102, 103}}},
-			leaf{"not replicated, or nothing to translate yet", []finding.Code{109, 604}}},
-		leaf{"excluded by a filter or by default", []finding.Code{203, 204}}}}
+							leaf{"the first checkpoint is pending, or the task does not write it", []finding.Code{codes.CheckpointsEmpty, codes.GroupWithoutCheckpoint}},
+							leaf{"the committed offset is older than every usable offset sync", []finding.Code{codes.OffsetBeforeOldestSync}}},
+						leaf{"not discovered yet: wait for refresh.groups.interval", []finding.Code{codes.GroupNotYetDiscovered}}},
+					leaf{"the checkpoint connector is missing, disabled, failed or has no tasks, or MirrorMaker 2 is not running", []finding.Code{codes.CheckpointConnectorNotWorking, codes.CheckpointsMissing, codes.SourceConnectorNotWorking}}},
+				leaf{"no offset syncs: location set on only one connector, topic missing, or syncs lost", []finding.Code{codes.OffsetSyncsMissing, codes.LocationMismatch, codes.NoSyncForPartition}}},
+			leaf{"not replicated, or nothing to translate yet", []finding.Code{codes.TopicNotReplicated, codes.PartitionCountDiffers}}},
+		leaf{"excluded by a filter or by default", []finding.Code{codes.GroupFilteredOut, codes.GroupTopicFilteredOut}}}}
 
 func hasTargetOffset(row flow.GroupPartition) flow.Tristate {
 	return tristateOfState(row.TargetOffset().State())

@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -204,7 +205,7 @@ func endState(f snapshot.Fact[snapshot.Partition]) (snapshot.FactState, *snapsho
 // sortFindings sorts by severity, with findings that have a current impact first. Ties go by stage, number affected and code.
 func sortFindings(fs []finding.Finding) {
 	alone := func(f finding.Finding) int {
-		if f.Code == 407 {
+		if f.Code == codes.FailbackReinjects {
 			return -1 // a replication loop sorts first: fixing another finding before it could start the endless duplication
 		}
 		if f.Kind == finding.KindTransient || isBackground(&f) && len(f.Consequences) == 0 {

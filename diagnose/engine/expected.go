@@ -10,6 +10,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -25,13 +27,13 @@ func (e *engine) checkExpectations(want lint.Expectations, groups, topics []flow
 	for _, f := range from {
 		present := e.filterOnSource(f, from, filterByPatterns(expandPatterns(want.Groups, from, groupIDs), groups), groupIDs, e.checkGroupExists)
 		if len(groups) == 0 { // with --group, excluded groups have already been reported (MM2D-203)
-			e.addUnmetExpectation(203, f, checkpoints.ExcludedGroupsFinding(f, present))
+			e.addUnmetExpectation(codes.GroupFilteredOut, f, checkpoints.ExcludedGroupsFinding(f, present))
 		}
 		for _, group := range present {
 			e.checkExpectedGroup(f, group, want.ActiveCluster != "")
 		}
 		present = e.filterOnSource(f, from, filterByPatterns(expandPatterns(want.Topics, from, topicNames), topics), topicNames, e.checkTopicExists)
-		e.addUnmetExpectation(204, f, checkpoints.ExcludedTopicsFinding(f, present))
+		e.addUnmetExpectation(codes.GroupTopicFilteredOut, f, checkpoints.ExcludedTopicsFinding(f, present))
 		for _, topic := range present {
 			e.checkExpectedTopic(f, topic)
 		}
@@ -94,13 +96,13 @@ func (e *engine) checkExpectedGroup(f *flow.Flow, group string, runsOnSource boo
 		fd.Consequence = "MirrorMaker 2 does not commit offsets for a group that has members on the target."
 		fd.ConfirmCommands = []finding.SuggestedCommand{repair.DescribeGroupCommand(f.Dst, group)}
 		fd.Detail = repair.KafkaFix(fmt.Sprintf("Stop its consumers on %s. If it has failed over, set activeSide: %[1]s.", f.Target), repair.NextCommitWaitMs(f))
-		e.addUnmetExpectation(302, f, fd)
+		e.addUnmetExpectation(codes.GroupActiveOnTarget, f, fd)
 	case !followed && !f.SelectedByFlag.Topics:
 		fd.Cause = fmt.Sprintf("group %s has no committed offset on %s that MirrorMaker 2 translates", group, f.Source)
 		fd.Consequence = "On " + f.Target + ", auto.offset.reset decides where its consumers start."
 		fd.ConfirmCommands = []finding.SuggestedCommand{repair.DescribeGroupCommand(f.Src, group)}
 		fd.Detail = repair.KafkaFix("Make sure that it is a consumer group that commits offsets, and that its topics are replicated.", 0)
-		e.addUnmetExpectation(215, f, fd)
+		e.addUnmetExpectation(codes.GroupNeverCommitted, f, fd)
 	}
 }
 
@@ -111,11 +113,11 @@ func (e *engine) checkExpectedTopic(f *flow.Flow, topic string) {
 		return
 	}
 	if f.ConnectorJustStarted(flow.SourceConnectorClass) {
-		e.skip(&check.Check{Code: 109}, flow.CheckSubject{Flow: f, Topic: topic},
+		e.skip(&check.Check{Code: codes.TopicNotReplicated}, flow.CheckSubject{Flow: f, Topic: topic},
 			&snapshot.UnknownReason{Code: "absent", Why: "MirrorMaker 2 has just started and has not replicated the expected topic " + topic + " yet"})
 		return
 	}
-	e.addUnmetExpectation(109, f, &finding.Finding{Subject: finding.Subject{Topic: topic},
+	e.addUnmetExpectation(codes.TopicNotReplicated, f, &finding.Finding{Subject: finding.Subject{Topic: topic},
 		Cause:           fmt.Sprintf("%s has no target topic %s for topic %s", f.Target, f.TargetTopicName(topic), topic),
 		Consequence:     "Neither the records nor the offsets of this topic are on " + f.Target + ".",
 		ConfirmCommands: []finding.SuggestedCommand{repair.DescribeTopicCommand(f.Dst, f.TargetTopicName(topic), "that the target topic does not exist")},
@@ -132,7 +134,7 @@ func (e *engine) reportNoFlowFrom(active string) {
 		return
 	}
 	f := e.model.Flows[i]
-	e.addUnmetExpectation(5, f, &finding.Finding{Slug: "flow-not-enabled", Subject: finding.Subject{Cluster: active},
+	e.addUnmetExpectation(codes.FlowNotFound, f, &finding.Finding{Slug: slugs.FlowNotEnabled, Subject: finding.Subject{Cluster: active},
 		Cause:       fmt.Sprintf("`expect` names %s as the active side, but no flow in this run replicates from it", active),
 		Consequence: "The offsets of its groups are not on any other cluster.",
 		Detail:      repair.MM2Fix(fmt.Sprintf("Run a flow %s->%s, or correct activeSide.", active, f.Source), 0)})

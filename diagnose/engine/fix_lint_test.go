@@ -48,7 +48,7 @@ func lintProblems(s *snapshot.Snapshot) map[string]string {
 	out := map[string]string{}
 	for _, f := range lint.ToSnapshotFindings(lint.RunOnSnapshot(s.Flows, mm2.LowestApacheReleaseOf(s.MM2Version)), func(*finding.Finding) string { return "" }) {
 		if severityNamed(f.Severity) > finding.Info {
-			out[f.Flow+" "+f.Slug] = f.Cause
+			out[f.Flow+" "+string(f.Slug)] = f.Cause
 		}
 	}
 	return out

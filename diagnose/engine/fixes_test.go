@@ -54,7 +54,7 @@ func TestRepairsFitTheMode(t *testing.T) {
 			s := m.Of(x.Snap)
 			r, _ := Run(s, Options{})
 			for _, fd := range r.Findings {
-				where := x.Name + ", " + m.Name + ": " + fd.CodeText + " " + fd.Slug
+				where := x.Name + ", " + m.Name + ": " + fd.CodeText + " " + string(fd.Slug)
 				if fd.Flow == "" {
 					continue
 				}
@@ -64,7 +64,7 @@ func TestRepairsFitTheMode(t *testing.T) {
 					}
 				}
 				for _, fix := range fd.Fixes {
-					if fix.Mode != m.Name && fix.Mode != "kafka" {
+					if string(fix.Mode) != m.Name && string(fix.Mode) != "kafka" {
 						t.Errorf("%s: a repair for %q: %s", where, fix.Mode, fix.Text)
 					}
 					if m.Name != "dedicated" && dedicatedOnly.MatchString(fix.Text) {

@@ -9,6 +9,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
@@ -17,36 +19,36 @@ import (
 
 // codesBySetting maps a setting to the problems on the running clusters (as finding codes) that a wrong value can cause.
 var codesBySetting = map[string][]finding.Code{
-	"enabled":                       {5},
-	flow.KeySyncGroupOffsetsEnabled: {301},
-	flow.KeyEmitCheckpointsEnabled:  {208, 201, 202},
-	flow.KeyEmitOffsetSyncsEnabled:  {111, 101, 103},
-	flow.KeyOffsetSyncsLocation:     {102, 101, 103, 107},
-	flow.KeyGroups:                  {203, 202, 208},
-	flow.KeyGroupsExclude:           {203, 202, 208},
-	flow.KeyTopics:                  {204, 109},
-	flow.KeyTopicsExclude:           {204, 109},
-	flow.KeyTasksMax:                {112, 208},
-	"replication.policy.class":      {209, 107, 101, 103, 109, 201},
-	"replication.policy.separator":  {209, 107, 101, 103, 109, 201},
-	"replication.policy.internal.topic.separator.enabled": {107, 101, 103, 201},
-	"source.cluster.alias":                                {102, 115, 101, 103, 107, 201},
-	"target.cluster.alias":                                {102, 115, 101, 103, 107, 201},
+	"enabled":                       {codes.FlowNotFound},
+	flow.KeySyncGroupOffsetsEnabled: {codes.GroupOffsetSyncDisabled},
+	flow.KeyEmitCheckpointsEnabled:  {codes.CheckpointConnectorNotWorking, codes.CheckpointsMissing, codes.CheckpointsEmpty},
+	flow.KeyEmitOffsetSyncsEnabled:  {codes.OffsetSyncsDisabled, codes.OffsetSyncsMissing, codes.NoSyncForPartition},
+	flow.KeyOffsetSyncsLocation:     {codes.LocationMismatch, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.OffsetSyncsTwice},
+	flow.KeyGroups:                  {codes.GroupFilteredOut, codes.CheckpointsEmpty, codes.CheckpointConnectorNotWorking},
+	flow.KeyGroupsExclude:           {codes.GroupFilteredOut, codes.CheckpointsEmpty, codes.CheckpointConnectorNotWorking},
+	flow.KeyTopics:                  {codes.GroupTopicFilteredOut, codes.TopicNotReplicated},
+	flow.KeyTopicsExclude:           {codes.GroupTopicFilteredOut, codes.TopicNotReplicated},
+	flow.KeyTasksMax:                {codes.SourceConnectorNotWorking, codes.CheckpointConnectorNotWorking},
+	"replication.policy.class":      {codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.TopicNotReplicated, codes.CheckpointsMissing},
+	"replication.policy.separator":  {codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.TopicNotReplicated, codes.CheckpointsMissing},
+	"replication.policy.internal.topic.separator.enabled": {codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.CheckpointsMissing},
+	"source.cluster.alias":                                {codes.LocationMismatch, codes.OffsetSyncsWrongAlias, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.OffsetSyncsTwice, codes.CheckpointsMissing},
+	"target.cluster.alias":                                {codes.LocationMismatch, codes.OffsetSyncsWrongAlias, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.OffsetSyncsTwice, codes.CheckpointsMissing},
 }
 
 // codesByLintRule maps a lint rule that involves several settings to the problems (as finding codes) that a violation can cause.
-var codesByLintRule = map[string][]finding.Code{
-	"malformed-flow-key": {5}, "unknown-alias-in-flow": {5}, "clusters-missing": {5}, "blank-alias": {107, 101}, "alias-override": {102, 115, 101, 103, 107, 201},
-	"group-offset-sync-unsupported": {301}, "legacy-policy-class": {209, 107}, "separator-mismatch": {209, 107, 101, 103, 201}, "policy-mismatch": {209, 107, 101, 103, 201},
-	"identity-loop": {407}, "identity-fan-in": {312}, "offset-syncs-conflict": {112, 208, 109, 101, 201},
+var codesByLintRule = map[finding.Slug][]finding.Code{
+	slugs.MalformedFlowKey: {codes.FlowNotFound}, slugs.UnknownAliasInFlow: {codes.FlowNotFound}, slugs.ClustersMissing: {codes.FlowNotFound}, slugs.BlankAlias: {codes.OffsetSyncsTwice, codes.OffsetSyncsMissing}, slugs.AliasOverride: {codes.LocationMismatch, codes.OffsetSyncsWrongAlias, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.OffsetSyncsTwice, codes.CheckpointsMissing},
+	slugs.GroupOffsetSyncUnsupported: {codes.GroupOffsetSyncDisabled}, slugs.LegacyPolicyClass: {codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice}, slugs.SeparatorMismatch: {codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.CheckpointsMissing}, slugs.PolicyMismatch: {codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.CheckpointsMissing},
+	slugs.IdentityLoop: {codes.FailbackReinjects}, slugs.IdentityFanIn: {codes.GroupWrittenByTwoFlows}, slugs.OffsetSyncsConflict: {codes.SourceConnectorNotWorking, codes.CheckpointConnectorNotWorking, codes.TopicNotReplicated, codes.OffsetSyncsMissing, codes.CheckpointsMissing},
 }
 
 // fixFirstRules lists lint rules about a value that MirrorMaker 2 misreads or rejects. Their fix is listed first, because the other fixes
 // assume a valid value.
-var fixFirstRules = []string{"quoted-value", "comment-after-value", "malformed-value", "offset-syncs-conflict"}
+var fixFirstRules = []finding.Slug{slugs.QuotedValue, slugs.CommentAfterValue, slugs.MalformedValue, slugs.OffsetSyncsConflict}
 
 // latentRiskRules lists lint rules about problems that may only show later. They remain warnings even if the flow currently works.
-var latentRiskRules = []string{"refresh-disabled", "identity-loop", "identity-fan-in", "worker-group-collision", "errors-tolerated", "strimzi-not-ready"}
+var latentRiskRules = []finding.Slug{slugs.RefreshDisabled, slugs.IdentityLoop, slugs.IdentityFanIn, slugs.WorkerGroupCollision, slugs.ErrorsTolerated, slugs.StrimziNotReady}
 
 type lintFinding struct {
 	original  snapshot.LintFinding
@@ -113,11 +115,11 @@ func severityNamed(text string) finding.Severity {
 
 // mergeSameCode copies a lint finding's file location and suppression reason to the cluster findings that have the same code.
 func (e *engine) mergeSameCode(m *lintFinding, chain []*candidate) {
-	if m.original.Code == 601 && e.model.IsFromPaste() {
+	if m.code() == codes.KnownBug && e.model.IsFromPaste() {
 		return // it lists the bugs of the release, and its location has nothing to do with the one that was found
 	}
 	for _, x := range chain {
-		if x.finding.Code != finding.Code(m.original.Code) || m.original.Flow != "" && x.finding.Flow != m.original.Flow {
+		if x.finding.Code != m.code() || m.original.Flow != "" && x.finding.Flow != m.original.Flow {
 			continue
 		}
 		m.used = true
@@ -132,19 +134,19 @@ func (e *engine) mergeSameCode(m *lintFinding, chain []*candidate) {
 
 // addAsCause records a problem in the configuration file as the cause of the cluster findings that it can produce.
 func (e *engine) addAsCause(m *lintFinding, chain []*candidate) {
-	if m.original.SuppressionReason != "" || m.original.Code < 500 {
+	if m.original.SuppressionReason != "" || m.hasLiveCheck() {
 		return
 	}
-	codes := codesByLintRule[m.original.Slug]
+	effects := codesByLintRule[m.original.Slug]
 	if m.candidate.finding.Severity > finding.Info {
-		codes = slices.Concat(codes, codesBySetting[m.original.Setting])
+		effects = slices.Concat(effects, codesBySetting[m.original.Setting])
 	}
 	refusesValue := m.candidate.finding.Severity == finding.Error && slices.Contains(fixFirstRules, m.original.Slug)
 	if refusesValue && slices.Contains(readersOf(m.original.Setting), flow.CheckpointConnectorClass) {
-		codes = slices.Concat(codes, []finding.Code{208})
+		effects = slices.Concat(effects, []finding.Code{codes.CheckpointConnectorNotWorking})
 	}
 	for _, x := range chain {
-		if !slices.Contains(codes, x.finding.Code) || m.original.Flow != "" && x.finding.Flow != "" && x.finding.Flow != m.original.Flow || !e.canHaveCaused(m, x) {
+		if !slices.Contains(effects, x.finding.Code) || m.original.Flow != "" && x.finding.Flow != "" && x.finding.Flow != m.original.Flow || !e.canHaveCaused(m, x) {
 			continue
 		}
 		m.used = true
@@ -155,8 +157,8 @@ func (e *engine) addAsCause(m *lintFinding, chain []*candidate) {
 		}
 		hasSteps := len(c.Fixes) > 0 && len(c.Fixes[0].Steps) > 0
 		// Outside dedicated mode, a lint fix goes before the existing fixes only if it has steps.
-		inOneFile := repair.DeploymentMode(x.subject.Flow) == "dedicated"
-		if (c.Code == 507 || c.Code == 508 || slices.Contains(fixFirstRules, c.Slug)) && (hasSteps || inOneFile) {
+		inOneFile := repair.DeploymentMode(x.subject.Flow) == mm2.ModeDedicated
+		if (c.Code == codes.UnknownKey || c.Code == codes.NoEffectKey || slices.Contains(fixFirstRules, c.Slug)) && (hasSteps || inOneFile) {
 			x.finding.Fixes = slices.Concat(withRestart(c.Fixes, x.subject.Flow), x.finding.Fixes)
 		}
 	}
@@ -166,7 +168,7 @@ func (e *engine) addAsCause(m *lintFinding, chain []*candidate) {
 func withRestart(fixes []finding.Fix, f *flow.Flow) []finding.Fix {
 	out := slices.Clone(fixes)
 	for i := range out {
-		if len(out[i].Steps) > 0 && f != nil && f.Mode == "dedicated" {
+		if len(out[i].Steps) > 0 && f != nil && f.Mode == mm2.ModeDedicated {
 			out[i].WaitSeconds = int(repair.RestartToFirstCommitMs(f) / 1000)
 			out[i].Steps = slices.Concat(out[i].Steps, repair.RenderSteps(f, repair.RestartStep(flow.SourceAndCheckpointConnectors)))
 			written := slices.Clone(out[i].Steps[0].Properties)
@@ -232,16 +234,16 @@ func (e *engine) runsWithSetting(m *lintFinding) bool {
 // shouldList decides whether to report a lint finding that explains none of the problems found on the clusters, and may lower its severity.
 // It drops the finding if a check with the same finding code has already examined the clusters.
 func (e *engine) shouldList(m *lintFinding, chain []*candidate) bool {
-	if m.candidate.finding.Severity == finding.Info || m.original.Code == 601 || m.original.Code < 500 && e.coveredByCheck(m) {
+	if m.candidate.finding.Severity == finding.Info || m.code() == codes.KnownBug || m.hasLiveCheck() && e.coveredByCheck(m) {
 		return false
 	}
-	if m.original.Code == 204 && slices.ContainsFunc(chain, func(x *candidate) bool { return x.finding.Kind == replication.KindInternalName }) {
+	if m.code() == codes.GroupTopicFilteredOut && slices.ContainsFunc(chain, func(x *candidate) bool { return x.finding.Kind == replication.KindInternalName }) {
 		return false // no change to the filters would help
 	}
 	troubled := slices.ContainsFunc(chain, func(x *candidate) bool {
 		return x.finding.Severity > finding.Info && !finding.IsConnectionCode(x.finding.Code) && (m.original.Flow == "" || x.finding.Flow == m.original.Flow)
 	})
-	breaksChain := m.original.Code == 301 || codesByLintRule[m.original.Slug] != nil || m.candidate.finding.Severity == finding.Error && (m.original.Code < 500 || codesBySetting[m.original.Setting] != nil)
+	breaksChain := m.code() == codes.GroupOffsetSyncDisabled || codesByLintRule[m.original.Slug] != nil || m.candidate.finding.Severity == finding.Error && (m.hasLiveCheck() || codesBySetting[m.original.Setting] != nil)
 	if e.model.IsFromPaste() && breaksChain && !slices.ContainsFunc(e.model.Flows, func(f *flow.Flow) bool { return f.CheckpointTopicSummary().Known() }) {
 		m.candidate.finding.Severity = finding.Warning // the pasted CLI output has no checkpoints to show that the flow works
 		return true
@@ -261,7 +263,7 @@ func isLoggedProblem(fd *finding.Finding) bool { return fd.Log != "" && fd.Sever
 
 // coveredByCheck reports whether the runtime check with the lint finding's code has run, or a connection failure is already reported.
 func (e *engine) coveredByCheck(m *lintFinding) bool {
-	if m.original.Code == 5 || slices.ContainsFunc(e.candidates, func(x *candidate) bool { return finding.IsConnectionCode(x.finding.Code) }) {
+	if m.code() == codes.FlowNotFound || slices.ContainsFunc(e.candidates, func(x *candidate) bool { return finding.IsConnectionCode(x.finding.Code) }) {
 		return true
 	}
 	rows := false
@@ -288,3 +290,8 @@ func (e *engine) applyUserOverrides(o Options) {
 		}
 	}
 }
+
+func (m *lintFinding) code() finding.Code { return finding.Code(m.original.Code) }
+
+// hasLiveCheck reports whether the rule shares its code with a check of the clusters, unlike the codes for files alone.
+func (m *lintFinding) hasLiveCheck() bool { return m.code() < codes.SyntaxError }

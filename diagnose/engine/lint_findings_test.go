@@ -42,7 +42,7 @@ func TestLintFindingsAreMergedWithDiagnosis(t *testing.T) {
 			s.LintFindings = snapshot.KnownFact([]snapshot.LintFinding{})
 		}
 		r, _ := Run(&s, Options{AcceptReason: func(f *finding.Finding) string {
-			if f.Slug == tc.accepted {
+			if string(f.Slug) == tc.accepted {
 				return "a reason"
 			}
 			return ""
@@ -50,9 +50,9 @@ func TestLintFindingsAreMergedWithDiagnosis(t *testing.T) {
 		first, cause := "", ""
 		if len(r.Findings) > 0 {
 			f := r.Findings[0]
-			first = f.Slug + " " + f.Severity.String()
+			first = string(f.Slug) + " " + f.Severity.String()
 			if len(f.CausedBy) > 0 {
-				cause = f.CausedBy[0].Slug
+				cause = string(f.CausedBy[0].Slug)
 			}
 		}
 		if r.Summary.Verdict != tc.verdict || first != tc.want || len(r.Findings) != tc.n || cause != tc.cause {

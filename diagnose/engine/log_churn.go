@@ -6,6 +6,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/checks/bugs"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -31,15 +33,15 @@ func (e *engine) reportChurn(f *flow.Flow) {
 	if longest.Count == 0 {
 		return
 	}
-	if x := e.findCandidate(f, func(fd *finding.Finding) bool { return fd.Code == 609 }); x != nil {
+	if x := e.findCandidate(f, func(fd *finding.Finding) bool { return fd.Code == codes.CheckpointTaskStorm }); x != nil {
 		x.finding.Log = quoteLogMessage(f, longest)
 		return
 	}
-	fd := &finding.Finding{Slug: "worker-churn", Log: quoteLogMessage(f, longest),
+	fd := &finding.Finding{Slug: slugs.WorkerChurn, Log: quoteLogMessage(f, longest),
 		Cause:       "MirrorMaker 2's log shows that its workers rebalance or restart tasks again and again",
 		Consequence: "Each restart interrupts replication, and can cause duplicates and delay group offsets.",
 		Detail: repair.MM2Fix("Unless workers were being restarted: check that all nodes run the same configuration and that no other deployment shares their group.id or config topic. "+
 			"Exclude short-lived topics and groups, since each change restarts the tasks. If workers drop out of the group, look for long GC pauses and raise session.timeout.ms.", repair.NextCommitWaitMs(f))}
-	bugs.AddCandidates(f, fd, bugs.CandidatesByCode[609])
-	e.add(logChecks[troubleInLog], flow.CheckSubject{Flow: f}, fd)
+	bugs.AddCandidates(f, fd, bugs.CandidatesByCode[codes.CheckpointTaskStorm])
+	e.add(logChecks[codes.TroubleInLog], flow.CheckSubject{Flow: f}, fd)
 }

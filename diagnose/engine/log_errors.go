@@ -10,6 +10,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/checks/bugs"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -100,7 +102,7 @@ func observedException(fd *finding.Finding) string {
 	return ""
 }
 
-var failureCodes = map[string]finding.Code{flow.SourceConnectorClass: 112, flow.CheckpointConnectorClass: 208}
+var failureCodes = map[string]finding.Code{flow.SourceConnectorClass: codes.SourceConnectorNotWorking, flow.CheckpointConnectorClass: codes.CheckpointConnectorNotWorking}
 
 // reportLogErrors reports each root cause in the log once: in the finding about the failure that it led to, or else in a new finding.
 func (e *engine) reportLogErrors(f *flow.Flow) {
@@ -118,7 +120,7 @@ func (e *engine) reportLogErrors(f *flow.Flow) {
 			continue
 		}
 		fd := g.finding(f)
-		if g.cause == nil && fd.Code == troubleInLog {
+		if g.cause == nil && fd.Code == codes.TroubleInLog {
 			if unknown = append(unknown, fd); len(unknown) > maxUnknownErrors {
 				unknown[maxUnknownErrors-1].AddEvidence(fmt.Sprint("other error ", len(unknown)-maxUnknownErrors), fd.Log)
 				continue
@@ -145,7 +147,7 @@ func (e *engine) explainFailedTasks(f *flow.Flow) map[string]*candidate {
 // finding, or if it already has a cause.
 func (e *engine) addFailureCause(f *flow.Flow, code finding.Code, cause *mm2.FailureCause) *candidate {
 	x := e.findCandidate(f, func(fd *finding.Finding) bool {
-		isFailure := fd.Code != 208 || fd.Slug == "checkpoint-connector-failed"
+		isFailure := fd.Code != codes.CheckpointConnectorNotWorking || fd.Slug == slugs.CheckpointConnectorFailed
 		return fd.Code == code && isFailure && fd.Kind != kindCauseKnown && observedException(fd) == ""
 	})
 	if x == nil {
@@ -164,16 +166,16 @@ const kindCauseKnown = "cause-known"
 func (e *engine) findingExplainedBy(f *flow.Flow, g *errorGroup) *candidate {
 	isDenial := g.Cause == mm2.CauseAclDenied && g.Stops != mm2.StoppedWorker
 	x := e.findCandidate(f, func(fd *finding.Finding) bool {
-		if fd.Slug == "topic-refused" && g.Cause == mm2.CauseMissingTopic {
+		if fd.Slug == slugs.TopicRefused && g.Cause == mm2.CauseMissingTopic {
 			return !slices.ContainsFunc(g.entries, func(x snapshot.LogError) bool { return x.Topic == "" || !strings.Contains(fd.Log, "'"+x.Topic+"'") })
 		}
-		return isDenial && (fd.Code == 602 || fd.Code == 306) || slices.ContainsFunc(g.Bugs, func(id string) bool { return slices.Contains(fd.Bugs, id) })
+		return isDenial && (fd.Code == codes.ACLMissing || fd.Code == codes.GroupOffsetCommitDenied) || slices.ContainsFunc(g.Bugs, func(id string) bool { return slices.Contains(fd.Bugs, id) })
 	})
 	switch {
 	case x != nil || g.cause == nil || g.isOver:
 		return x
 	case g.Kind == mm2.LineSyncStoreLoadFailed:
-		return e.addFailureCause(f, 612, g.cause)
+		return e.addFailureCause(f, codes.StoreLoadFailed, g.cause)
 	case g.Stops != "" || g.cause.Blocks && isLogOnlyEvidence(f): // a pasted trace may be apart from the line that reports the failure
 		return e.addFailureCause(f, g.failureCode(f), g.cause)
 	}
@@ -183,7 +185,7 @@ func (e *engine) findingExplainedBy(f *flow.Flow, g *errorGroup) *candidate {
 // failureCode returns the code for the component that logged the errors being down, or 0 if only heartbeats depend on it.
 func (g *errorGroup) failureCode(f *flow.Flow) finding.Code {
 	if g.Stops == mm2.StoppedWorker {
-		return 112
+		return codes.SourceConnectorNotWorking
 	}
 	return failureCodes[cmp.Or(f.ConnectorOfTask(g.Task), flow.SourceConnectorClass)]
 }
@@ -211,12 +213,12 @@ func (g *errorGroup) finding(f *flow.Flow) *finding.Finding {
 
 // draft chooses the code, severity and advice. The log alone makes an error only if the failure is fatal or lasting, and nothing else is known.
 func (g *errorGroup) draft(f *flow.Flow) *finding.Finding {
-	fd := &finding.Finding{Code: troubleInLog, Slug: "unknown-error-in-log", Severity: finding.Warning,
+	fd := &finding.Finding{Code: codes.TroubleInLog, Slug: slugs.UnknownErrorInLog, Severity: finding.Warning,
 		Cause:       "MirrorMaker 2's log shows " + cmp.Or(g.Exception, "a warning or error") + ", for which mm2doctor knows no cause",
 		Consequence: "While this lasts, records or group offsets may not reach " + f.Target + "."}
 	fix := "Read the first occurrence in the log, with its stack trace and the lines before it, and correct what it names."
 	if g.cause != nil {
-		fd.Slug, fd.Cause, fix = string(g.cause.Family), "the log shows that "+g.cause.Meaning, g.cause.Fix
+		fd.Slug, fd.Cause, fix = finding.Slug(g.cause.Family), "the log shows that "+g.cause.Meaning, g.cause.Fix
 		addSettings(f, fd, g.cause)
 	} else if bug := bugs.CandidateFinding(f, g.Bugs...); bug != nil && g.Stops == "" {
 		return bug
@@ -238,25 +240,25 @@ func (g *errorGroup) draft(f *flow.Flow) *finding.Finding {
 	}
 	switch {
 	case g.Stops == mm2.StoppedWorker && isDown:
-		fd.Slug, fd.Cause, fd.Consequence = "mm2-not-running", "the worker exits: "+fd.Cause, "Neither records nor offsets are replicated until it starts again."
+		fd.Slug, fd.Cause, fd.Consequence = slugs.MM2NotRunning, "the worker exits: "+fd.Cause, "Neither records nor offsets are replicated until it starts again."
 	case g.Stops != "":
 		fd.Cause = "a " + g.Stops + " has stopped: " + fd.Cause
 	}
 	if g.Cause == mm2.CauseAclDenied {
-		fd.Code, fd.Slug = 602, ""
+		fd.Code, fd.Slug = codes.ACLMissing, ""
 		if gravity(g.LogError) > 0 && isLogOnlyEvidence(f) {
 			fd.Severity = finding.Error
 		}
 	}
 	fd.Kind, fd.Detail = kindCauseKnown, repair.MM2Fix(fix, repair.NextCommitWaitMs(f))
-	if g.Stops != "" || g.cause != nil && g.cause.Blocks || fd.Code == 602 {
+	if g.Stops != "" || g.cause != nil && g.cause.Blocks || fd.Code == codes.ACLMissing {
 		fd.Detail = fixAndRestart(f, fd.Code, fix)
 	}
 	return fd
 }
 
 func consequenceOfFailure(f *flow.Flow, code finding.Code) string {
-	if code == 208 {
+	if code == codes.CheckpointConnectorNotWorking {
 		return "No checkpoints are written, and group offsets on " + f.Target + " do not advance."
 	}
 	return "Until this is corrected, what the failing client or task replicates does not reach " + f.Target + "."
@@ -264,7 +266,7 @@ func consequenceOfFailure(f *flow.Flow, code finding.Code) string {
 
 func fixAndRestart(f *flow.Flow, code finding.Code, text string) []repair.Fix {
 	restart := repair.RestartStep(flow.SourceAndCheckpointConnectors)
-	if code == 208 || code == 612 {
+	if code == codes.CheckpointConnectorNotWorking || code == codes.StoreLoadFailed {
 		restart = repair.RestartStep{flow.CheckpointConnectorClass}
 	}
 	return repair.MM2Fix(text+" Then restart what failed.", repair.RestartToFirstCommitMs(f), restart)

@@ -9,14 +9,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
-
-// troubleInLog is the code for a failure that appears only in MirrorMaker 2's log.
-const troubleInLog finding.Code = 613
 
 // applyLogMessages adds each recognised message from MirrorMaker 2's log to the findings that it confirms. A logged failure that confirms
 // no finding may become a new one.
@@ -122,7 +120,7 @@ var logAdvice = map[string]struct{ what, fix string }{
 // logChecks are placeholder checks, without Run, for findings that are created from log messages.
 var logChecks = func() map[finding.Code]*check.Check {
 	out := map[finding.Code]*check.Check{}
-	for _, code := range []finding.Code{112, 208, 302, 306, 601, 602, 612, troubleInLog} {
+	for _, code := range []finding.Code{codes.SourceConnectorNotWorking, codes.CheckpointConnectorNotWorking, codes.GroupActiveOnTarget, codes.GroupOffsetCommitDenied, codes.KnownBug, codes.ACLMissing, codes.StoreLoadFailed, codes.TroubleInLog} {
 		out[code] = &check.Check{Code: code, Granularity: finding.PerFlow, SplitBy: finding.PerGroup, Fixes: check.FixesFromDetail}
 	}
 	return out
@@ -155,17 +153,17 @@ func (e *engine) addLogFinding(f *flow.Flow, sign snapshot.LogMessage) {
 		return
 	}
 	if sign.Kind == mm2.LineTaskFailed && strings.Contains(sign.Text, f.ConnectorName(flow.CheckpointConnectorClass)) {
-		code = 208
+		code = codes.CheckpointConnectorNotWorking
 	}
 	if !unopposed || ofOtherConnector || logChecks[code] == nil || sign.Kind == mm2.LineCommitRefused {
-		code = troubleInLog
+		code = codes.TroubleInLog
 	}
-	if code == troubleInLog && sign.Kind == mm2.LineAclDenied && !ofOtherConnector {
-		code = 602
+	if code == codes.TroubleInLog && sign.Kind == mm2.LineAclDenied && !ofOtherConnector {
+		code = codes.ACLMissing
 	}
 	means := logAdvice[sign.Kind]
 	if sign.Kind == mm2.LineGroupLoadTimedOut && (hasRunningTask(f, flow.CheckpointConnectorClass) || f.WritesCheckpointsSince(0)) {
-		code, means.what = troubleInLog, "loading the groups takes longer than admin.timeout.ms (60 s by default), so the running checkpoint tasks get no new groups"
+		code, means.what = codes.TroubleInLog, "loading the groups takes longer than admin.timeout.ms (60 s by default), so the running checkpoint tasks get no new groups"
 	}
 	fd := &finding.Finding{Subject: finding.Subject{Group: sign.Group, Topic: sign.Topic}, Log: quoteLogMessage(f, sign), Kind: sign.Kind,
 		Observed:        finding.NamedValues{{Name: "log files", Value: flow.JoinTruncated(f.Log().ValueOr(snapshot.LogSummary{}).Files, 3)}},
@@ -174,10 +172,10 @@ func (e *engine) addLogFinding(f *flow.Flow, sign snapshot.LogMessage) {
 		ConfirmCommands: []finding.SuggestedCommand{repair.CheckpointConnectorStatusCommand(f)},
 		Detail:          repair.MM2Fix(means.fix, repair.NextCommitWaitMs(f)),
 	}
-	if code == 112 {
+	if code == codes.SourceConnectorNotWorking {
 		fd.Consequence = consequenceOfFailure(f, code)
 	}
-	if !sign.BlocksOffsetSync || code == 602 && !unopposed {
+	if !sign.BlocksOffsetSync || code == codes.ACLMissing && !unopposed {
 		fd.Severity = finding.Warning
 	}
 	e.add(logChecks[code], flow.CheckSubject{Flow: f, Group: sign.Group}, fd)

@@ -12,7 +12,7 @@ import (
 // mergeKey is equal for findings that are merged into one. The group or topic is set only if the check uses SplitBy.
 type mergeKey struct {
 	code     finding.Code
-	slug     string
+	slug     finding.Slug
 	kind     string
 	flow     string
 	severity finding.Severity

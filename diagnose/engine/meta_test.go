@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/captures"
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/snapshotfile"
@@ -56,7 +57,7 @@ func TestEdges(t *testing.T) {
 
 // Three codes are produced outside the check lists: 217 from --group and --topic, 408 from group outcomes, and 613 from logs.
 func TestEveryCodeHasACheck(t *testing.T) {
-	have := map[finding.Code]bool{217: true, noKnownCause: true, troubleInLog: true}
+	have := map[finding.Code]bool{217: true, codes.NoKnownCause: true, codes.TroubleInLog: true}
 	for _, c := range allChecks() {
 		have[c.Code] = true
 		if finding.LookupCode(c.Code) == nil {

@@ -5,23 +5,19 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-)
-
-const (
-	abortedRecordsReplicated finding.Code = 120
-	streamsStateMissing      finding.Code = 121
 )
 
 // isRiskToRecords reports whether a finding only warns that records or state may be wrong. It explains nothing about an offset.
 func isRiskToRecords(f *finding.Finding) bool {
-	return f.Severity == finding.Warning && slices.Contains([]finding.Code{abortedRecordsReplicated, streamsStateMissing, 122, 123}, f.Code)
+	return f.Severity == finding.Warning && slices.Contains([]finding.Code{codes.AbortedRecordsReplicated, codes.StreamsStateMissing, codes.SameCluster, codes.RecordsDropped}, f.Code)
 }
 
 // missingState returns the error that a Kafka Streams application lacks its changelogs, among the findings on a group.
 func (e *engine) missingState(onGroup []int) *candidate {
 	for _, n := range onGroup {
-		if c := e.candidates[n]; c.finding.Code == streamsStateMissing && c.finding.Severity == finding.Error && c.acceptReason == "" {
+		if c := e.candidates[n]; c.finding.Code == codes.StreamsStateMissing && c.finding.Severity == finding.Error && c.acceptReason == "" {
 			return c
 		}
 	}
@@ -34,7 +30,7 @@ func missingRecordsReason(row flow.GroupPartition, outcome finding.FailoverOutco
 	if cause == nil || cause.finding.Severity != finding.Error || cause.acceptReason != "" {
 		return ""
 	}
-	if cause.finding.Code == streamsStateMissing {
+	if cause.finding.Code == codes.StreamsStateMissing {
 		return "its changelogs are not replicated"
 	}
 	if backlog, waits := row.Backlog(); outcome == finding.OutcomeNoOffset && waits && backlog.LastProgress == 0 {

@@ -6,6 +6,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -75,7 +76,7 @@ func suggestOffsetSyncs(f *flow.Flow) *finding.SuggestedCommand {
 
 // suggestRecords returns a command that prints a MirrorMaker 2 internal topic, without auto-creating the topic if it is missing.
 func suggestRecords(f *flow.Flow, on *flow.Cluster, topic, formatter, shows string) *finding.SuggestedCommand {
-	if f.Mode == "discovered" && on.Topic(topic) == nil && !on.TopicsComplete.ValueOr(false) {
+	if f.Mode == mm2.ModeDiscovered && on.Topic(topic) == nil && !on.TopicsComplete.ValueOr(false) {
 		return new(repair.ListTopicsCommand(on, "the names of MirrorMaker 2's internal topics; its configuration file shows them too. The next step is to read "+shows))
 	}
 	c := repair.ConsumeTopicCommand(on, topic, 0, formatter, shows)

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -24,7 +25,7 @@ func outcomeOf(row flow.GroupPartition, status, note string, cause *candidate, b
 		return finding.OutcomeExcluded, &finding.ResumePoint{Why: acceptedPrefix + cause.acceptReason}
 	}
 	if why := missingRecordsReason(row, failover.Outcome, cause); why != "" {
-		return finding.OutcomeRecordsMissing, &finding.ResumePoint{Why: why, Unreplicated: start.Unreplicated, LacksState: cause.finding.Code == streamsStateMissing}
+		return finding.OutcomeRecordsMissing, &finding.ResumePoint{Why: why, Unreplicated: start.Unreplicated, LacksState: cause.finding.Code == codes.StreamsStateMissing}
 	}
 	refuted := cause != nil && cause.finding.Severity == finding.Error // after an error finding, do not expect pending checkpoints or commits
 	waits := hasReplicationLag(row)

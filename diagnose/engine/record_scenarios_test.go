@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -47,8 +48,8 @@ func TestUncommittedReadsAreReportedOnlyWithTransactions(t *testing.T) {
 	reported := 0
 	for seed := uint64(1); seed <= 300; seed++ {
 		w := flows.NewWorld(seed)
-		r, _ := Run(w.Collect(func() {}), Options{OnlyCodes: []finding.Code{abortedRecordsReplicated}, FindingsOnly: true})
-		if !slices.ContainsFunc(r.Findings, func(f finding.Finding) bool { return f.Code == abortedRecordsReplicated }) {
+		r, _ := Run(w.Collect(func() {}), Options{OnlyCodes: []finding.Code{codes.AbortedRecordsReplicated}, FindingsOnly: true})
+		if !slices.ContainsFunc(r.Findings, func(f finding.Finding) bool { return f.Code == codes.AbortedRecordsReplicated }) {
 			continue
 		}
 		if reported++; !w.Transactional() {

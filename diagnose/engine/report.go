@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -166,9 +167,9 @@ func startupUnknown(f *flow.Flow, e *engine, row flow.GroupPartition, l finding.
 	case f.Settings().UnknownReason != nil:
 		return f.Settings().UnknownReason // MirrorMaker 2's deadlines depend on its settings
 	case l == finding.StageReplication:
-		return cmp.Or(e.skipReason(109, row), e.skipReason(604, row))
+		return cmp.Or(e.skipReason(codes.TopicNotReplicated, row), e.skipReason(codes.PartitionCountDiffers, row))
 	}
-	return e.skipReason(103, row)
+	return e.skipReason(codes.NoSyncForPartition, row)
 }
 
 // statusFinding picks the finding whose code becomes a group partition's status: the most severe root cause of the partition's findings. If
@@ -275,7 +276,7 @@ func recast[T, F any](f snapshot.Fact[F]) snapshot.Fact[T] {
 }
 
 // notCheckedCodeByStage gives the finding code to list under "not checked" when a group partition's status is unknown at a stage.
-var notCheckedCodeByStage = map[finding.Stage]finding.Code{finding.StageReplication: 109, finding.StageOffsetSyncs: 103, finding.StageCheckpoints: 214, finding.StageCommit: 304, finding.StageAccuracy: 401}
+var notCheckedCodeByStage = map[finding.Stage]finding.Code{finding.StageReplication: codes.TopicNotReplicated, finding.StageOffsetSyncs: codes.NoSyncForPartition, finding.StageCheckpoints: codes.GroupWithoutCheckpoint, finding.StageCommit: codes.TargetBehindCheckpoint, finding.StageAccuracy: codes.NegativeLag}
 
 func (e *engine) recordUnknownRow(f *flow.Flow, row flow.GroupPartition, a assessment) {
 	s := finding.Subject{Group: row.Group, Topic: row.Topic}

@@ -8,14 +8,17 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // These checks report --group and --topic values that match nothing on the source.
 var (
-	groupNotOnSource = check.Check{Code: 217, Granularity: finding.PerGroup, SplitBy: finding.PerGroup}
-	topicNotOnSource = check.Check{Code: 217, Granularity: finding.PerTopic, SplitBy: finding.PerGroup}
+	groupNotOnSource = check.Check{Code: codes.GroupNotOnSource, Granularity: finding.PerGroup, SplitBy: finding.PerGroup}
+	topicNotOnSource = check.Check{Code: codes.GroupNotOnSource, Granularity: finding.PerTopic, SplitBy: finding.PerGroup}
 )
 
 func (e *engine) checkRequestedNames(groups, topics []flow.NamePattern) {
@@ -60,7 +63,7 @@ func topicNames(f *flow.Flow) []string {
 
 func (e *engine) checkGroupExists(f *flow.Flow, m flow.NamePattern) {
 	if f.Src.Groups().State() != snapshot.Known {
-		e.skip(&check.Check{Code: 217}, flow.CheckSubject{Flow: f}, f.Src.Groups().Reason())
+		e.skip(&check.Check{Code: codes.GroupNotOnSource}, flow.CheckSubject{Flow: f}, f.Src.Groups().Reason())
 		return
 	}
 	ids := groupIDs(f)
@@ -69,7 +72,7 @@ func (e *engine) checkGroupExists(f *flow.Flow, m flow.NamePattern) {
 	}
 	complete, known := f.Src.GroupsComplete.Get()
 	if isJustNotShown := e.model.IsFromPaste() && !complete && !flow.LookupGroup(f.Src, m.Text).Absent(); isJustNotShown {
-		e.skip(&check.Check{Code: 217}, flow.CheckSubject{Flow: f}, f.Src.GroupsComplete.Reason())
+		e.skip(&check.Check{Code: codes.GroupNotOnSource}, flow.CheckSubject{Flow: f}, f.Src.GroupsComplete.Reason())
 		return
 	}
 	fd := &finding.Finding{Subject: finding.Subject{Group: m.Text}, Cause: fmt.Sprintf("no group on %s matches `%s`", f.Source, m.Text),
@@ -85,7 +88,7 @@ func (e *engine) checkGroupExists(f *flow.Flow, m flow.NamePattern) {
 		if m.Matches(g.ID) && flow.LookupGroup(f.Dst, g.ID).Known() {
 			fd.Cause += "; " + f.Target + " has a group of that name"
 			fd.Consequence = "There is nothing to translate: on " + f.Target + " the group keeps the offsets that it has."
-			fd.Fixes = []finding.Fix{{Mode: repair.ModeKafka, Text: "If the group has moved to " + f.Target + ", stop asking for it with --group. Otherwise check its name, and whether its offsets expired on " + f.Source + "."}}
+			fd.Fixes = []finding.Fix{{Mode: mm2.ModeKafka, Text: "If the group has moved to " + f.Target + ", stop asking for it with --group. Otherwise check its name, and whether its offsets expired on " + f.Source + "."}}
 			fd.Observed = append(fd.Observed, snapshot.NameValue{Name: "on " + f.Target, Value: string(g.State.ValueOr(""))})
 			break
 		}
@@ -98,7 +101,7 @@ func (e *engine) checkGroupExists(f *flow.Flow, m flow.NamePattern) {
 
 func (e *engine) checkTopicExists(f *flow.Flow, m flow.NamePattern) {
 	if f.Src.Topics().State() != snapshot.Known {
-		e.skip(&check.Check{Code: 217}, flow.CheckSubject{Flow: f}, f.Src.Topics().Reason())
+		e.skip(&check.Check{Code: codes.GroupNotOnSource}, flow.CheckSubject{Flow: f}, f.Src.Topics().Reason())
 		return
 	}
 	names := topicNames(f)
@@ -106,10 +109,10 @@ func (e *engine) checkTopicExists(f *flow.Flow, m flow.NamePattern) {
 		return
 	}
 	if reason := f.Src.TopicsComplete.Reason(); reason != nil && e.model.IsFromPaste() && !e.model.LookupTopic(f.Src, m.Text).Absent() {
-		e.skip(&check.Check{Code: 217}, flow.CheckSubject{Flow: f}, reason)
+		e.skip(&check.Check{Code: codes.GroupNotOnSource}, flow.CheckSubject{Flow: f}, reason)
 		return
 	}
-	fd := &finding.Finding{Slug: "topic-not-on-source", Subject: finding.Subject{Topic: m.Text}, Cause: fmt.Sprintf("no topic on %s matches `%s`", f.Source, m.Text),
+	fd := &finding.Finding{Slug: slugs.TopicNotOnSource, Subject: finding.Subject{Topic: m.Text}, Cause: fmt.Sprintf("no topic on %s matches `%s`", f.Source, m.Text),
 		Observed:        finding.NamedValues{{Name: "topics on " + f.Source, Value: len(names)}},
 		ConfirmCommands: []finding.SuggestedCommand{repair.ListTopicsCommand(f.Src, "the topics that exist (source names, without the alias)")}}
 	if up, ok := f.SourceTopicOf(m.Text); ok && slices.Contains(names, up) {

@@ -16,6 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/checks/syncs"
 	"github.com/mm2doctor/mm2doctor/diagnose/checks/worker"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -61,7 +62,7 @@ func allChecks() []check.Check {
 func errorRechecks(r *finding.Report) []flow.RecheckRequest {
 	var a flow.RecheckRequest
 	for _, f := range r.Findings {
-		if f.Severity != finding.Error || f.Code < 100 || f.Code == 217 {
+		if f.Severity != finding.Error || f.Code < 100 || f.Code == codes.GroupNotOnSource {
 			continue
 		}
 		for _, s := range append(f.Subjects, f.Subject) {

@@ -10,6 +10,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 )
 
@@ -22,7 +23,7 @@ var (
 // HEALTHY in them.
 var withoutUncommittedReads = func() (o Options) {
 	for _, c := range finding.Codes {
-		if c.Code != abortedRecordsReplicated {
+		if c.Code != codes.AbortedRecordsReplicated {
 			o.OnlyCodes = append(o.OnlyCodes, c.Code)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/checks/replication"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -44,7 +45,7 @@ func (e *engine) skipAll(c *check.Check, skips []skip) {
 }
 
 // startupChecks detect a missing offset sync, target topic or partition. Only they can tell such a fault from a flow that just started.
-var startupChecks = []finding.Code{103, 109, 604}
+var startupChecks = []finding.Code{codes.NoSyncForPartition, codes.TopicNotReplicated, codes.PartitionCountDiffers}
 
 // skipReason returns why a check in startupChecks was skipped for a group partition or its topic, or nil if it ran.
 func (e *engine) skipReason(code finding.Code, row flow.GroupPartition) *snapshot.UnknownReason {

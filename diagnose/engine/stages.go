@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/checks/worker"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -16,7 +17,7 @@ var stageNames = [5]string{"replication", "offset syncs", "checkpoints", "commit
 
 func stageStatuses(f *flow.Flow, r *finding.Report, rows []assessedPartition) []finding.StageStatus {
 	for _, fd := range r.Findings {
-		f.NotFound = f.NotFound || fd.Code == 5 && fd.Flow == f.Name()
+		f.NotFound = f.NotFound || fd.Code == codes.FlowNotFound && fd.Flow == f.Name()
 	}
 	out := make([]finding.StageStatus, 5)
 	for i := range out {

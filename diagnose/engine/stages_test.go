@@ -138,7 +138,7 @@ func runCheckCases(t *testing.T, code finding.Code, cases []checkCase) {
 				t.Errorf("%v is %v, want %v; findings %+v", code, got, tc.want, r.Findings)
 			}
 			for _, f := range r.Findings {
-				if f.Code == code && (!strings.Contains(f.Cause, tc.inCause) || tc.slug != "" && f.Slug != tc.slug) {
+				if f.Code == code && (!strings.Contains(f.Cause, tc.inCause) || tc.slug != "" && string(f.Slug) != tc.slug) {
 					t.Errorf("%s: %s; want %s: %s", f.Slug, f.Cause, tc.slug, tc.inCause)
 				}
 			}

@@ -7,14 +7,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-const noKnownCause finding.Code = 408
-
 // dataLossCodes lists the warnings that become errors if they leave a group's unread records missing from the target.
-var dataLossCodes = []finding.Code{106, 113, 406, 605}
+var dataLossCodes = []finding.Code{codes.OffsetSyncRewound, codes.ReplicatedFromTheMiddle, codes.OffsetFromEarlierTopic, codes.TargetRetentionShorter}
 
 // unexplained reports a bad failover outcome that no warning or error explains. It raises the partition's existing finding to a warning,
 // or else adds a new finding. It returns the raised or added finding, or nil.
@@ -61,7 +60,7 @@ func (e *engine) unexplained(partition flow.GroupPartition, row *finding.Partiti
 }
 
 // unexplainedCheck has no Run function: its findings are derived from the failover outcomes.
-var unexplainedCheck = check.Check{Code: noKnownCause, Granularity: finding.PerGroupPartition, SplitBy: finding.PerGroup, Fixes: func(x check.MergedFinding) []repair.Fix {
+var unexplainedCheck = check.Check{Code: codes.NoKnownCause, Granularity: finding.PerGroupPartition, SplitBy: finding.PerGroup, Fixes: func(x check.MergedFinding) []repair.Fix {
 	return repair.KafkaFix("Set the exact offset, found by comparing the records of both clusters, while the group is empty on "+x.Flow.Target+". Keep a snapshot: it is needed to determine the cause.", 0,
 		repair.CaptureSnapshotStep(x.Flow), repair.ManualStep{Text: "review the plan; nothing is written", Command: repair.TranslateCommand(x.Flow, "--group", x.FirstGroupPartition().Group)})
 }}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -62,7 +63,7 @@ func targetOffsetTooHigh(j *assessedPartition) bool {
 const maxGroupFlags = 3
 
 // codesWithoutWorkaround lists findings for which `translate` is not suggested: their fix sets the offsets, or offsets are not the problem.
-var codesWithoutWorkaround = []finding.Code{302, 303, 305, 308, 407}
+var codesWithoutWorkaround = []finding.Code{codes.GroupActiveOnTarget, codes.TargetAheadOfCheckpoint, codes.GroupTypeConflict, codes.GroupActiveOnBoth, codes.FailbackReinjects}
 
 // translateHelps reports whether the group would not resume correctly and translate can find the correct offset.
 func translateHelps(j *assessedPartition) bool {

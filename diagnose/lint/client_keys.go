@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
@@ -45,10 +46,10 @@ func classifySideKey(key, side string, at keyContext) keyVerdict {
 	case conf.IsClusterConnectionKey(key, at.version):
 		return knownKey(key, k.Type)
 	case conf.IsClusterConnectionKey(key, mm2.Version{}):
-		return knownKey(key, k.Type).withFinding("version-too-old-for-key", finding.Warning, "",
+		return knownKey(key, k.Type).withFinding(slugs.VersionTooOldForKey, finding.Warning, "",
 			"MirrorMaker 2 %s does not pass %s on to its clients yet.", at.version, key)
 	case isWorkerKey(name) && name != "group.id":
-		return keyVerdict{name: key}.withFinding("no-effect-key", finding.Info, at.workerKeyHint(name),
+		return keyVerdict{name: key}.withFinding(slugs.NoEffectKey, finding.Info, at.workerKeyHint(name),
 			"%s is a Connect worker setting and belongs in the worker's properties file; connectors do not read it.", name)
 	case slices.Contains(groupMembershipKeys, name):
 		return groupMembershipVerdict(keyVerdict{name: name}, name)
@@ -56,11 +57,11 @@ func classifySideKey(key, side string, at keyContext) keyVerdict {
 		if kind == "" {
 			kind = clientPrefix(k.ReadBy)
 		}
-		return knownKey(name, k.Type).withFinding("wrong-prefix", finding.Warning, at.sideClientKey(side, kind, name),
+		return knownKey(name, k.Type).withFinding(slugs.WrongPrefix, finding.Warning, at.sideClientKey(side, kind, name),
 			"Only address and security settings are read under the prefix %s, so %s has no effect.", side, key)
 	}
 	if _, ok := conf.LookupMM2Key(key); ok {
-		return keyVerdict{name: key}.withFinding("wrong-prefix", finding.Warning, at.prefix+key,
+		return keyVerdict{name: key}.withFinding(slugs.WrongPrefix, finding.Warning, at.prefix+key,
 			"%s is a connector setting; it has no effect under the prefix %s.", key, side)
 	}
 	v := classifyUnknownKey(key, at, clientNames)
@@ -83,7 +84,7 @@ func (at keyContext) sideClientKey(side, kind, key string) string {
 
 // recordProducerKey returns the correct key for a setting of the producer that writes replicated records.
 func (at keyContext) recordProducerKey(key string) string {
-	if _, target, ok := strings.Cut(at.flow, "->"); ok && at.mode == dedicated {
+	if _, target, ok := strings.Cut(at.flow, "->"); ok && at.mode == mm2.ModeDedicated {
 		return target + ".producer." + key
 	}
 	return at.prefix + "producer.override." + key
@@ -94,33 +95,33 @@ func classifyClientKey(key string, of conf.KafkaComponentSet, what, prefix strin
 	switch {
 	case key == "transactional.id" && of == conf.ForProducer:
 		return keyVerdict{name: key, advice: "Remove the line.",
-			consequence: "Records are not written, and without offset syncs no offsets are translated."}.withFinding("malformed-value", finding.Error, "",
+			consequence: "Records are not written, and without offset syncs no offsets are translated."}.withFinding(slugs.MalformedValue, finding.Error, "",
 			"A producer with a transactional.id rejects every record until a transaction has begun, "+
 				"and MirrorMaker 2 never begins one on this producer, so all of its writes fail. "+
 				"Exactly-once is configured on the worker (exactly.once.source.support).")
 	case known && !conf.IsKeySupported(key, at.version):
-		return keyVerdict{name: key}.withFinding("version-too-old-for-key", finding.Warning, "",
+		return keyVerdict{name: key}.withFinding(slugs.VersionTooOldForKey, finding.Warning, "",
 			"The clients of MirrorMaker 2 %s have no setting %s.",
 			at.version, key)
 	case known && k.ReadBy&of != 0:
 		return knownKey(key, k.Type)
 	case known:
-		return knownKey(key, k.Type).withFinding("unknown-key", finding.Info, "", "The %s has no setting %s.", what, key)
+		return knownKey(key, k.Type).withFinding(slugs.UnknownKey, finding.Info, "", "The %s has no setting %s.", what, key)
 	}
 	near := suggestName(key, clientNames())
 	switch {
 	case near == "transactional.id":
-		return keyVerdict{name: key}.withFinding("unknown-key", finding.Warning, "",
+		return keyVerdict{name: key}.withFinding(slugs.UnknownKey, finding.Warning, "",
 			"The %s has no setting %s, and must not use transactions of its own: "+
 				"exactly-once is configured on the worker (exactly.once.source.support).", what, key)
 	case near != "":
-		return keyVerdict{name: key}.withFinding("misspelt-key", finding.Warning, at.prefix+prefix+near,
+		return keyVerdict{name: key}.withFinding(slugs.MisspeltKey, finding.Warning, at.prefix+prefix+near,
 			"The %s has no setting %s; did you mean %s?", what, key, near)
 	case at.hasCustomClasses:
-		return pluginKey(key).withFinding("unknown-key", finding.Info, "",
+		return pluginKey(key).withFinding(slugs.UnknownKey, finding.Info, "",
 			"The %s has no built-in setting %s; a custom class configured for it could read it.", what, key)
 	}
-	return pluginKey(key).withFinding("unknown-key", finding.Warning, "",
+	return pluginKey(key).withFinding(slugs.UnknownKey, finding.Warning, "",
 		"The %s has no setting %s. It is silently ignored.", what, key)
 }
 
@@ -133,7 +134,7 @@ var groupMembershipKeys = []string{"group.id", "group.instance.id", "group.proto
 	"partition.assignment.strategy", "session.timeout.ms", "heartbeat.interval.ms", "exclude.internal.topics"}
 
 func groupMembershipVerdict(v keyVerdict, key string) keyVerdict {
-	return v.withFinding("no-effect-key", finding.Info, "",
+	return v.withFinding(slugs.NoEffectKey, finding.Info, "",
 		"MirrorMaker 2 assigns partitions to its consumers directly: they do not join a group or subscribe, so %s has no effect.", key)
 }
 
@@ -147,7 +148,7 @@ func classifyMirrorClientKey(key string, of conf.KafkaComponentSet, what, prefix
 	case of == conf.ForConsumer && slices.Contains(groupMembershipKeys, key):
 		return groupMembershipVerdict(v, key)
 	case of == conf.ForProducer && slices.Contains(producerTuningKeys, key):
-		return v.withFinding("no-effect-key", finding.Info, at.recordProducerKey(key),
+		return v.withFinding(slugs.NoEffectKey, finding.Info, at.recordProducerKey(key),
 			"%s%s applies only to the offset sync producer; replicated records are written by the worker's producer.",
 			prefix, key)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
@@ -70,9 +71,9 @@ func (l *linter) checkClustersKey(s *setup) (meantAt location, found bool) {
 	if x, marked := s.props.Lookup(conf.ByteOrderMarkAsLatin1 + "clusters"); marked && !ok {
 		// Drop the generic finding about the byte order mark; the one below is more specific.
 		l.findings = slices.DeleteFunc(l.findings, func(f finding.Finding) bool {
-			return f.Slug == "malformed-line" && f.Subject.File == s.file && f.Subject.Line == x.Line
+			return f.Slug == slugs.MalformedLine && f.Subject.File == s.file && f.Subject.Line == x.Line
 		})
-		l.add(draft{slug: "clusters-missing", severity: finding.Error, at: at, consequence: "MirrorMaker 2 does not start.",
+		l.add(draft{slug: slugs.ClustersMissing, severity: finding.Error, at: at, consequence: "MirrorMaker 2 does not start.",
 			cause: "The file begins with a byte order mark, which Java treats as part of the first key, " +
 				"so it does not find the clusters setting.",
 			fixes: s.textOnlyFix("Save the file without the byte order mark.")})
@@ -86,12 +87,12 @@ func (l *linter) checkClustersKey(s *setup) (meantAt location, found bool) {
 		why += fmt.Sprintf(" %s is not a setting; did you mean clusters?", x.Key)
 		meant = strings.TrimSpace(x.Value)
 	}
-	l.add(draft{slug: "clusters-missing", severity: finding.Error, at: at, cause: why,
+	l.add(draft{slug: slugs.ClustersMissing, severity: finding.Error, at: at, cause: why,
 		consequence: "MirrorMaker 2 does not start.",
-		fixes: []finding.Fix{{Mode: dedicated, Text: "Set clusters = " + meant,
+		fixes: []finding.Fix{{Mode: mm2.ModeDedicated, Text: "Set clusters = " + meant,
 			Steps: []finding.FixStep{{Text: "add to " + s.file, Properties: props("clusters", meant), File: s.file}}}}})
 	if len(aliasesWithBootstrap(s.props)) == 0 && !s.partial[s.file] {
-		l.add(draft{slug: "bootstrap-servers-missing", severity: finding.Error,
+		l.add(draft{slug: slugs.BootstrapServersMissing, severity: finding.Error,
 			at:          location{s.file, at.line, at.col, "bootstrap.servers"},
 			cause:       "ALIAS.bootstrap.servers is not set for any cluster, so MirrorMaker 2 cannot connect to any of them.",
 			consequence: "MirrorMaker 2 does not start.",

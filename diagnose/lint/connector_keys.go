@@ -8,14 +8,16 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
 // checkConnectorKeys checks the keys of a connector defined outside a KafkaMirrorMaker2 resource, such as in connector JSON.
 func (l *linter) checkConnectorKeys(c conf.Connector) {
-	s := &setup{mode: connect, file: c.File, version: l.opts.Version, partial: map[string]bool{c.File: l.templateMayExtend(c.File)}}
+	s := &setup{mode: mm2.ModeConnect, file: c.File, version: l.opts.Version, partial: map[string]bool{c.File: l.templateMayExtend(c.File)}}
 	if c.Managed {
-		s.mode = mskConnect
+		s.mode = mm2.ModeMSKConnect
 	}
 	l.checkConfigKeys(s, c.File, c.Config, "", c.Component, nil)
 }
@@ -43,7 +45,7 @@ func (l *linter) checkConfigKeys(s *setup, file string, config *confdoc.Node, pa
 				l.invalid[location{file, last.Line, last.Column, path + f.Key}] = f.Value.ScalarText() != last.Value.ScalarText()
 				continue // the effective value depends on a template condition
 			}
-			l.add(draft{slug: "duplicate-key", severity: finding.Warning,
+			l.add(draft{slug: slugs.DuplicateKey, severity: finding.Warning,
 				at:    location{file, last.Line, last.Column, path + f.Key},
 				cause: fmt.Sprintf("%s is already set on line %d; the last value is used.", f.Key, f.Line),
 				fixes: s.textOnlyFix("Remove the line that you do not want.")})
@@ -52,17 +54,17 @@ func (l *linter) checkConfigKeys(s *setup, file string, config *confdoc.Node, pa
 		value := conf.KubernetesScalarValue(f.Value)
 		v := classifyConnectorKey(f.Key, keyContext{component: component, version: s.version, mode: s.mode, otherConnector: other, value: value,
 			hasCustomClasses: own, isSet: func(key string) bool { return config.Field(key) != nil }})
-		if s.mode == strimzi {
+		if s.mode == mm2.ModeStrimzi {
 			v = classifyOperatorKey(f.Key, v, component)
 			if field := patternFields[f.Key]; field != "" && v.slug == "" {
-				v = v.withFinding("operator-managed-key", finding.Info, field+" of the mirror",
+				v = v.withFinding(slugs.OperatorManagedKey, finding.Info, field+" of the mirror",
 					"This belongs in %s of the mirror, which applies to both connectors and, if set, overrides this setting.", field)
 			}
 		}
 		bad := false
 		switch {
 		case f.Value.IsKind(confdoc.MapNode) || f.Value.IsKind(confdoc.ListNode):
-			l.add(draft{slug: "malformed-value", severity: finding.Error, at: at,
+			l.add(draft{slug: slugs.MalformedValue, severity: finding.Error, at: at,
 				cause: fmt.Sprintf("%s is a %s; a connector setting must be a single string, number or boolean.",
 					f.Key, f.Value.Kind),
 				fixes: s.textOnlyFix("Write lists as one comma-separated string, and nested keys with dots.")})
@@ -91,16 +93,16 @@ func classifyOperatorKey(key string, v keyVerdict, component conf.Component) key
 		if key == "tasks.max" {
 			meant = sectionOf(component) + ".tasksMax"
 		}
-		return v.withFinding("operator-managed-key", finding.Info, meant,
+		return v.withFinding(slugs.OperatorManagedKey, finding.Info, meant,
 			"The operator sets %s itself and ignores this value.", key)
 	case key == "connector.plugin.version":
-		return v.withFinding("operator-managed-key", finding.Info, sectionOf(component)+".version",
+		return v.withFinding(slugs.OperatorManagedKey, finding.Info, sectionOf(component)+".version",
 			"The operator sets %s from the connector's version.", key)
 	}
 	for _, side := range []string{"source.cluster.", "target.cluster."} {
 		if rest, ok := strings.CutPrefix(key, side); ok &&
 			slices.Contains([]string{"alias", "bootstrap.servers", "security.protocol"}, rest) {
-			return v.withFinding("operator-managed-key", finding.Info, "",
+			return v.withFinding(slugs.OperatorManagedKey, finding.Info, "",
 				"The operator sets %s from the cluster's own section. Up to Strimzi 0.48 that value takes precedence; from 0.49 on, "+
 					"this one does.", key)
 		}
@@ -148,7 +150,7 @@ func (l *linter) checkResourceKeys(s *setup) {
 			l.checkValue(s, at, knownKey(x.key, conf.List), p.Value.ScalarText(), nil)
 			if strings.Contains(x.field, "Blacklist") {
 				meant := strings.Replace(x.field, "Blacklist", "Exclude", 1)
-				l.reportKey(s, at, keyVerdict{autoFixable: true}.withFinding("removed-key", finding.Warning, path+meant,
+				l.reportKey(s, at, keyVerdict{autoFixable: true}.withFinding(slugs.RemovedKey, finding.Warning, path+meant,
 					"%s is deprecated, and removed in v1 of the resource; its new name is %s.", x.field, meant))
 			}
 		}
@@ -187,18 +189,18 @@ func (l *linter) checkClusterConfig(s *setup, c *confdoc.Node, path string, work
 			} else if kind == "admin" {
 				meant = "admin." + rest + " under the connectors' config"
 			}
-			v = v.withFinding("wrong-prefix", finding.Warning, meant,
+			v = v.withFinding(slugs.WrongPrefix, finding.Warning, meant,
 				"MirrorMaker 2's clients take only address and security settings from a cluster's config, so %s has no effect there.", f.Key)
 		}
 		switch {
 		case worker && isV1(s) && v1WorkerFields[f.Key] != "":
-			v = v.withFinding("operator-managed-key", finding.Info, v1WorkerFields[f.Key],
+			v = v.withFinding(slugs.OperatorManagedKey, finding.Info, v1WorkerFields[f.Key],
 				"v1 of the resource has a dedicated field for %s, %s, which takes precedence.", f.Key, v1WorkerFields[f.Key])
 		case worker && hasAnyPrefix(f.Key, forbiddenPrefixes) && !slices.Contains(allowedAnyway, f.Key):
-			v = v.withFinding("operator-managed-key", finding.Info, "",
+			v = v.withFinding(slugs.OperatorManagedKey, finding.Info, "",
 				"The operator does not pass %s to the worker: it sets the address and security settings itself, from tls and authentication.", f.Key)
 		case v.slug == "" && !worker && isWorkerKey(f.Key) && !isClientSetting(f.Key):
-			v = v.withFinding("no-effect-key", finding.Info, "",
+			v = v.withFinding(slugs.NoEffectKey, finding.Info, "",
 				"%s is a worker setting, and the worker is connected to another cluster, so it has no effect here.", f.Key)
 		}
 		bad := false
@@ -226,7 +228,7 @@ func intendedClient(key string, v keyVerdict) (kind, rest string, ok bool) {
 			return kind, rest, true
 		}
 	}
-	if k, known := conf.LookupKafkaKey(key); known && v.slug == "wrong-prefix" &&
+	if k, known := conf.LookupKafkaKey(key); known && v.slug == slugs.WrongPrefix &&
 		k.ReadBy&(conf.ForProducer|conf.ForConsumer) != 0 {
 		return strings.TrimSuffix(clientPrefix(k.ReadBy), "."), key, true
 	}
@@ -264,7 +266,7 @@ func (l *linter) checkSchema(s *setup) {
 	spec := s.resource.AtPath("spec")
 	specAt := s.resource.Field("spec")
 	if specAt == nil {
-		l.add(draft{slug: "strimzi-missing-field", severity: finding.Error,
+		l.add(draft{slug: slugs.StrimziMissingField, severity: finding.Error,
 			at: location{s.file, s.resource.Line, s.resource.Column, "spec"}, cause: "The resource has no spec.",
 			fixes: s.textOnlyFix("Add spec.")})
 		return
@@ -285,7 +287,7 @@ func (l *linter) checkSchema(s *setup) {
 	l.checkUnknownFields(s, spec, "spec.", fields, api)
 	missing := func(at location, names ...string) {
 		at.key = names[0]
-		l.add(draft{slug: "strimzi-missing-field", severity: finding.Error, at: at,
+		l.add(draft{slug: slugs.StrimziMissingField, severity: finding.Error, at: at,
 			cause:       fmt.Sprintf("%s of the resource requires %s.", api, strings.Join(names, ", ")),
 			consequence: "Kubernetes or the operator rejects the resource.",
 			fixes:       s.textOnlyFix("Add %s.", strings.Join(names, ", "))})
@@ -293,7 +295,7 @@ func (l *linter) checkSchema(s *setup) {
 	at := location{s.file, specAt.Line, specAt.Column, ""}
 	if isOverlay(spec, v1) && !s.partial[s.file] {
 		s.partial[s.file], s.overlay = true, true
-		l.add(draft{slug: "strimzi-missing-field", severity: finding.Info,
+		l.add(draft{slug: slugs.StrimziMissingField, severity: finding.Info,
 			at: location{s.file, specAt.Line, specAt.Column, "spec"},
 			cause: "The resource has no clusters or no mirrors, so it may be a patch for another file. " +
 				"The missing parts are not checked; on its own, the operator would reject it.",
@@ -441,7 +443,7 @@ func (l *linter) checkUnknownFields(s *setup, n *confdoc.Node, path string, know
 		case f.Key == "connectCluster" || f.Key == "clusters" || f.Key == "sourceCluster" || f.Key == "targetCluster":
 			text += " v1 uses spec.target, and a source in each mirror."
 		}
-		l.add(draft{slug: "strimzi-unknown-field", severity: finding.Error,
+		l.add(draft{slug: slugs.StrimziUnknownField, severity: finding.Error,
 			at: location{s.file, f.Line, f.Column, path + f.Key}, cause: text,
 			consequence: "Kubernetes drops the field or rejects the resource.", fixes: fix})
 	}
@@ -451,7 +453,7 @@ func (l *linter) checkUnknownFields(s *setup, n *confdoc.Node, path string, know
 func (l *linter) checkConnectCluster(s *setup) {
 	for _, n := range s.Warnings {
 		if n.Kind == conf.ConnectClusterNotTarget {
-			l.add(draft{slug: "connect-cluster-not-target", severity: finding.Error,
+			l.add(draft{slug: slugs.ConnectClusterNotTarget, severity: finding.Error,
 				at: location{s.file, n.Line, n.Column, n.Key}, cause: sentence(n.Text),
 				consequence: "Data and checkpoints go to the wrong cluster.", fixes: s.textOnlyFix("%s", sentence(n.Fix))})
 		}

@@ -164,7 +164,7 @@ func TestMessagesFitTheFile(t *testing.T) {
 	} {
 		var hit *finding.Finding
 		for _, f := range Run([]File{{"f", []byte(c.text)}}, Options{}) {
-			if f.Slug == c.slug && hit == nil {
+			if string(f.Slug) == c.slug && hit == nil {
 				hit = &f
 			}
 		}
@@ -193,7 +193,7 @@ func TestMaskedTemplateTextIsNotReportedAsNonASCII(t *testing.T) {
 func TestNonASCIILetterIsNotTemplateMask(t *testing.T) {
 	var got []string
 	for _, f := range Run([]File{{"f", []byte("clusters = a, b\na.bootstrap.servers = a:9092\nb.bootstrap.servers = b:9092\na->b.enabled = true\na->b.sync.group.offsets.enabled = true\na->b.topics = orders.* # ä\n")}}, Options{}) {
-		got = append(got, f.Slug+": "+f.Cause[:min(24, len(f.Cause))])
+		got = append(got, string(f.Slug)+": "+f.Cause[:min(24, len(f.Cause))])
 	}
 	if want := []string{"comment-after-value", "malformed-line"}; len(got) != 2 || !strings.HasPrefix(got[0], want[0]) || got[1] != "malformed-line: The value of \"a->b.topic" {
 		t.Errorf("%q", got)

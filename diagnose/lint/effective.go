@@ -3,6 +3,7 @@ package lint
 import (
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
@@ -28,7 +29,7 @@ type EffectiveSetting struct {
 type FlowSettings struct {
 	Flow       string              `json:"flow"`
 	File       string              `json:"file"`
-	Mode       string              `json:"mode"`
+	Mode       mm2.DeploymentMode  `json:"mode"`
 	Version    string              `json:"version"`
 	Enabled    bool                `json:"enabled"`
 	Components []ComponentSettings `json:"readers"`
@@ -51,7 +52,7 @@ func EffectiveSettings(files []File, o Options) []FlowSettings {
 				if !f.HasComponent(component) {
 					continue
 				}
-				known := component != conf.Worker || s.worker != nil || s.mode != connect && s.mode != mskConnect
+				known := component != conf.Worker || s.worker != nil || s.mode != mm2.ModeConnect && s.mode != mm2.ModeMSKConnect
 				part := ComponentSettings{Component: componentName(component), Known: known, Settings: []EffectiveSetting{}}
 				if known {
 					part.Settings = f.effectiveSettings(component)

@@ -7,13 +7,14 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
 // keyVerdict is the classification of a configuration key: whether it takes effect and, if not, why and how to fix it.
 type keyVerdict struct {
-	slug           string // slug of the finding; "" if the key takes effect
+	slug           finding.Slug // slug of the finding; "" if the key takes effect
 	severity       finding.Severity
 	why            string
 	suggestion     string
@@ -33,7 +34,7 @@ func knownKey(name string, typ conf.Type) keyVerdict {
 }
 func pluginKey(name string) keyVerdict { return keyVerdict{name: name} }
 
-func (v keyVerdict) withFinding(slug string, sev finding.Severity, meant, format string, args ...any) keyVerdict {
+func (v keyVerdict) withFinding(slug finding.Slug, sev finding.Severity, meant, format string, args ...any) keyVerdict {
 	v.slug, v.severity, v.suggestion, v.why = slug, sev, meant, fmt.Sprintf(format, args...)
 	return v
 }
@@ -45,7 +46,7 @@ const anyConnector = conf.SourceConnector | conf.CheckpointConnector | conf.Hear
 type keyContext struct {
 	component conf.Component // the connector whose configuration holds the key; anyConnector in dedicated mode
 	version   mm2.Version
-	mode      string
+	mode      mm2.DeploymentMode
 	flow      string // "a->b" in dedicated mode
 	prefix    string // the key's prefix as written, for suggestions
 	// otherConnector reports whether the given connector of the flow sets key, and whether that connector is in the linted files.
@@ -69,9 +70,9 @@ func hasAnyPrefix(key string, list []string) bool {
 }
 
 func classifyConnectorKey(key string, at keyContext) keyVerdict {
-	if key == "connector.class" && at.mode == dedicated {
+	if key == "connector.class" && at.mode == mm2.ModeDedicated {
 		return keyVerdict{name: key, consequence: "Either no group offsets are replicated, or nothing is replicated at all.",
-			advice: "Remove the line."}.withFinding("checkpoint-connector-missing", finding.Error,
+			advice: "Remove the line."}.withFinding(slugs.CheckpointConnectorMissing, finding.Error,
 			"", "connect-mirror-maker sets the class of each of its three connectors unless it is set here. "+
 				"With this line all three use the same class, so either nothing is replicated or no checkpoints are emitted.")
 	}
@@ -87,10 +88,10 @@ func classifyConnectorKey(key string, at keyContext) keyVerdict {
 		return v
 	}
 	if key == "clusters" {
-		return keyVerdict{name: key}.withFinding("no-effect-key", finding.Info, "",
+		return keyVerdict{name: key}.withFinding(slugs.NoEffectKey, finding.Info, "",
 			"Only connect-mirror-maker reads the clusters setting; connectors do not.")
 	}
-	if _, rest, ok := strings.Cut(key, "->"); ok && at.mode != dedicated {
+	if _, rest, ok := strings.Cut(key, "->"); ok && at.mode != mm2.ModeDedicated {
 		if _, k, ok := strings.Cut(rest, "."); ok {
 			v := keyVerdict{name: k, advice: fmt.Sprintf("If the line is for this connector's flow, use %s instead of %s; otherwise remove it.", k, printable(key))}
 			if k == "enabled" || classifyConnectorKey(k, at).slug != "" {
@@ -99,7 +100,7 @@ func classifyConnectorKey(key string, at keyContext) keyVerdict {
 			if home, ok := conf.LookupMM2Key(v.name); ok && home.ReadBy&at.component == 0 && home.ReadBy&anyConnector != 0 {
 				v.advice = moveAdvice(home)
 			}
-			return v.withFinding("wrong-prefix", finding.Warning, k,
+			return v.withFinding(slugs.WrongPrefix, finding.Warning, k,
 				"Flow prefixes work only in the mm2.properties of dedicated mode; a connector does not recognize %s.",
 				printable(key))
 		}
@@ -114,10 +115,10 @@ func classifyConnectorKey(key string, at keyContext) keyVerdict {
 		if ok && p.of == conf.ForConsumer && at.component&^anyConnector == 0 {
 			meant := at.prefix + "source.consumer." + rest
 			sev := finding.Info
-			if at.mode == dedicated {
+			if at.mode == mm2.ModeDedicated {
 				sev = finding.Warning
 			}
-			return keyVerdict{name: key}.withFinding("wrong-prefix", sev, meant,
+			return keyVerdict{name: key}.withFinding(slugs.WrongPrefix, sev, meant,
 				"%s has no effect: Connect passes it only to the consumers of sink connectors. "+
 					"MirrorMaker 2's consumers use the prefix consumer. or source.consumer. instead.", key)
 		}
@@ -141,21 +142,21 @@ func classifyConnectorKey(key string, at keyContext) keyVerdict {
 	case known && k.ReadBy&conf.ForConnector != 0:
 		return knownKey(key, k.Type)
 	case known && conf.IsClusterConnectionKey(key, at.version):
-		return knownKey(key, k.Type).withFinding("wrong-prefix", finding.Warning,
+		return knownKey(key, k.Type).withFinding(slugs.WrongPrefix, finding.Warning,
 			"source.cluster."+key+" and target.cluster."+key,
 			"A connector's clients read %s only with the prefix source.cluster. or target.cluster.; without a prefix it has no effect.", key)
 	case isWorkerKey(key):
 		if key == "group.id" {
-			return keyVerdict{name: key}.withFinding("no-effect-key", finding.Warning, "",
+			return keyVerdict{name: key}.withFinding(slugs.NoEffectKey, finding.Warning, "",
 				"The connector has no consumer group: it assigns partitions itself and stores its offsets in Connect's offsets "+
 					"topic. group.id is a worker setting.")
 		}
-		return keyVerdict{name: key}.withFinding("no-effect-key", ignoredWorkerKeySeverity(key), at.workerKeyHint(key),
+		return keyVerdict{name: key}.withFinding(slugs.NoEffectKey, ignoredWorkerKeySeverity(key), at.workerKeyHint(key),
 			"%s is a Connect worker setting; it has no effect in a connector's configuration.", key)
 	case slices.Contains(groupMembershipKeys, key):
 		return groupMembershipVerdict(keyVerdict{name: key}, key)
 	case known:
-		return knownKey(key, k.Type).withFinding("wrong-prefix", finding.Warning, at.prefix+withClientPrefix(key, k.ReadBy),
+		return knownKey(key, k.Type).withFinding(slugs.WrongPrefix, finding.Warning, at.prefix+withClientPrefix(key, k.ReadBy),
 			"%s is a Kafka client setting; without a client prefix (%s) it has no effect.", key,
 			withClientPrefix(key, k.ReadBy))
 	}
@@ -168,10 +169,10 @@ func isSinkOnlyKey(key string) bool {
 
 func sinkOnlyVerdict(key string) keyVerdict {
 	if key == "topics.regex" {
-		return keyVerdict{name: key}.withFinding("no-effect-key", finding.Warning, "",
+		return keyVerdict{name: key}.withFinding(slugs.NoEffectKey, finding.Warning, "",
 			"Only sink connectors have topics.regex; MirrorMaker 2 accepts regular expressions in topics.")
 	}
-	return keyVerdict{name: key}.withFinding("no-effect-key", finding.Info, "",
+	return keyVerdict{name: key}.withFinding(slugs.NoEffectKey, finding.Info, "",
 		"Only sink connectors have a dead letter queue; MirrorMaker 2 uses source connectors.")
 }
 
@@ -189,12 +190,12 @@ func isWorkerKey(key string) bool {
 // worker that writes to that cluster. Client settings are also passed to the connectors.
 func classifyWorkerKey(key string, at keyContext) keyVerdict {
 	for _, p := range overridePrefixes {
-		if rest, ok := strings.CutPrefix(key, p.prefix); ok && at.mode == dedicated {
+		if rest, ok := strings.CutPrefix(key, p.prefix); ok && at.mode == mm2.ModeDedicated {
 			short := strings.TrimSuffix(p.prefix, "override.")
 			if v := classifyClientKey(rest, p.of, p.what, short, at); v.slug != "" {
 				return v // a fault in the client setting takes priority over the wrong prefix
 			}
-			return keyVerdict{name: key}.withFinding("wrong-prefix", finding.Warning, at.prefix+short+rest,
+			return keyVerdict{name: key}.withFinding(slugs.WrongPrefix, finding.Warning, at.prefix+short+rest,
 				"%s is read only with a flow prefix; with a cluster prefix the client receives override.%s, which is not a setting.", key, rest)
 		}
 	}
@@ -203,8 +204,8 @@ func classifyWorkerKey(key string, at keyContext) keyVerdict {
 			(p.prefix == "consumer." || p.prefix == "producer." || p.prefix == "admin.") && !isMM2ConnectorKey(key) {
 			v := classifyClientKey(rest, p.of, p.what, p.prefix, at)
 			before28 := !at.version.IsZero() && at.version.Before(2, 8, 0)
-			if v.slug == "" && p.of != conf.ForProducer && at.mode == dedicated && before28 {
-				return v.withFinding("no-effect-key", finding.Warning, "SOURCE->TARGET."+key,
+			if v.slug == "" && p.of != conf.ForProducer && at.mode == mm2.ModeDedicated && before28 {
+				return v.withFinding(slugs.NoEffectKey, finding.Warning, "SOURCE->TARGET."+key,
 					"MirrorMaker 2 %s does not pass %s on to its connectors; from 2.8 on it does.", at.version, key)
 			}
 			if v.slug == "" && p.of == conf.ForConsumer && slices.Contains(groupMembershipKeys, rest) {
@@ -213,9 +214,9 @@ func classifyWorkerKey(key string, at keyContext) keyVerdict {
 			return v
 		}
 	}
-	if rest, ok := strings.CutPrefix(key, "cluster."); ok && at.mode == dedicated &&
+	if rest, ok := strings.CutPrefix(key, "cluster."); ok && at.mode == mm2.ModeDedicated &&
 		conf.IsClusterConnectionKey(rest, mm2.Version{}) {
-		return keyVerdict{name: rest}.withFinding("wrong-prefix", finding.Warning, at.prefix+rest,
+		return keyVerdict{name: rest}.withFinding(slugs.WrongPrefix, finding.Warning, at.prefix+rest,
 			"Do not put cluster. after a cluster alias: %s has no effect.", at.prefix+key)
 	}
 	k, known := conf.LookupKafkaKey(key)
@@ -234,8 +235,8 @@ func classifyWorkerKey(key string, at keyContext) keyVerdict {
 		if source, target, _ := strings.Cut(at.flow, "->"); at.prefix == source+"." && key == "heartbeats.topic.replication.factor" {
 			at.flow = target + "->" + source // the reverse flow writes the heartbeats topic on the source, even if that flow is disabled
 		}
-		return keyVerdict{name: key, autoFixable: at.flow != "" && at.mode == dedicated &&
-			strings.HasSuffix(at.flow, "->"+strings.TrimSuffix(at.prefix, "."))}.withFinding("wrong-prefix", finding.Warning,
+		return keyVerdict{name: key, autoFixable: at.flow != "" && at.mode == mm2.ModeDedicated &&
+			strings.HasSuffix(at.flow, "->"+strings.TrimSuffix(at.prefix, "."))}.withFinding(slugs.WrongPrefix, finding.Warning,
 			at.connectorKeyHint(key), "%s is a MirrorMaker 2 connector setting; it has no effect with a cluster prefix.", key)
 	case hasAnyPrefix(key, workerPluginPrefixes) && !strings.HasPrefix(key, "offset.storage.") &&
 		!strings.HasPrefix(key, "config.storage.") && !strings.HasPrefix(key, "status.storage."):
@@ -243,21 +244,21 @@ func classifyWorkerKey(key string, at keyContext) keyVerdict {
 	case slices.Contains(groupMembershipKeys, key):
 		return groupMembershipVerdict(keyVerdict{name: key}, key)
 	case known && k.ReadBy&(conf.ForProducer|conf.ForConsumer) != 0:
-		return knownKey(key, k.Type).withFinding("wrong-prefix", finding.Warning, at.prefix+withClientPrefix(key, k.ReadBy),
+		return knownKey(key, k.Type).withFinding(slugs.WrongPrefix, finding.Warning, at.prefix+withClientPrefix(key, k.ReadBy),
 			"%s is a Kafka client setting; after a cluster prefix it is read only as %s.", key, withClientPrefix(key, k.ReadBy))
 	case known && k.ReadBy == conf.ForConnector:
-		return keyVerdict{name: key}.withFinding("wrong-prefix", finding.Warning, at.connectorKeyHint(key),
+		return keyVerdict{name: key}.withFinding(slugs.WrongPrefix, finding.Warning, at.connectorKeyHint(key),
 			"%s is a connector setting; it has no effect with a cluster prefix.", key)
 	case isBrokerKey(key):
-		return keyVerdict{name: key}.withFinding("unknown-key", finding.Warning, "",
+		return keyVerdict{name: key}.withFinding(slugs.UnknownKey, finding.Warning, "",
 			"%s is a broker setting; MirrorMaker 2 does not read it.", key)
 	}
 	if near := suggestName(key, mm2Names()); near != "" {
-		return keyVerdict{name: key}.withFinding("wrong-prefix", finding.Warning, at.connectorKeyHint(near),
+		return keyVerdict{name: key}.withFinding(slugs.WrongPrefix, finding.Warning, at.connectorKeyHint(near),
 			"Unknown setting %s. It looks like %s, which is a MirrorMaker 2 connector setting and has no effect with a cluster prefix.", key, near)
 	}
 	v := classifyUnknownKey(key, at, workerNames)
-	if v.slug == "misspelt-key" {
+	if v.slug == slugs.MisspeltKey {
 		v.suggestion = at.prefix + v.suggestion
 	}
 	return v
@@ -265,7 +266,7 @@ func classifyWorkerKey(key string, at keyContext) keyVerdict {
 
 // connectorKeyHint returns the correct way to write a connector setting here, such as "a->b.topics" in mm2.properties.
 func (at keyContext) connectorKeyHint(key string) string {
-	if at.mode == strimzi {
+	if at.mode == mm2.ModeStrimzi {
 		return key + " under the config of the connector"
 	}
 	if at.flow != "" {
@@ -276,7 +277,7 @@ func (at keyContext) connectorKeyHint(key string) string {
 
 // workerKeyHint returns the correct key for a worker setting that was written with a flow prefix, or "" outside dedicated mode.
 func (at keyContext) workerKeyHint(key string) string {
-	if _, target, ok := strings.Cut(at.flow, "->"); ok && at.mode == dedicated {
+	if _, target, ok := strings.Cut(at.flow, "->"); ok && at.mode == mm2.ModeDedicated {
 		return target + "." + key
 	}
 	return ""
@@ -337,7 +338,7 @@ func wrongConnectorVerdict(v keyVerdict, k conf.MM2Key, at keyContext) keyVerdic
 	if both := conf.SourceConnector | conf.CheckpointConnector; k.ReadBy&both == both {
 		readers = conf.SourceConnector.String() + " and the " + conf.CheckpointConnector.String()
 	}
-	v = v.withFinding("key-on-wrong-connector", finding.Info, "", "%s is read by the %s; the %s ignores it.", k.Name,
+	v = v.withFinding(slugs.KeyOnWrongConnector, finding.Info, "", "%s is read by the %s; the %s ignores it.", k.Name,
 		readers, at.component)
 	if owner != conf.CheckpointConnector || at.component != conf.SourceConnector {
 		return v
@@ -364,7 +365,7 @@ func classifyByVersion(v keyVerdict, k conf.MM2Key, at keyContext) keyVerdict {
 		meant := conf.CurrentKeyName(k.Name)
 		if meant != "" && at.has(meant) {
 			v.advice = "Add any missing values to " + at.prefix + meant + ", and remove the line."
-			return v.withFinding("removed-key", finding.Warning, "",
+			return v.withFinding(slugs.RemovedKey, finding.Warning, "",
 				"%s is the old name of %s, which is also set and takes precedence, so this line has no effect.", k.Name, meant)
 		}
 		text := fmt.Sprintf("%s is deprecated since %s and ignored from %s on", k.Name, shortVersion(k.Deprecated),
@@ -373,7 +374,7 @@ func classifyByVersion(v keyVerdict, k conf.MM2Key, at keyContext) keyVerdict {
 			text += ", where the default of " + meant + " applies instead"
 		}
 		v.autoFixable, v.scope = meant != "", at.prefix
-		return v.withFinding("removed-key", finding.Warning, meant, "%s.", text)
+		return v.withFinding(slugs.RemovedKey, finding.Warning, meant, "%s.", text)
 	case !ver.IsZero() && ver.Compare(k.Since) < 0:
 		sev := finding.Warning
 		if strings.HasPrefix(k.Name, "sync.group.offsets.") || k.Name == "offset-syncs.topic.location" {
@@ -384,7 +385,7 @@ func classifyByVersion(v keyVerdict, k conf.MM2Key, at keyContext) keyVerdict {
 			was = "; it was previously called " + k.FormerName
 		}
 		v.scope = at.prefix
-		return v.withFinding("version-too-old-for-key", sev, k.FormerName, "%s was added in %s%s. MirrorMaker 2 %s ignores it.",
+		return v.withFinding(slugs.VersionTooOldForKey, sev, k.FormerName, "%s was added in %s%s. MirrorMaker 2 %s ignores it.",
 			k.Name, shortVersion(k.Since), was, ver)
 	}
 	return v
@@ -425,31 +426,31 @@ func classifyUnknownKey(key string, at keyContext, names func() []string) keyVer
 			strings.HasSuffix(near, ".seconds") {
 			v.autoFixable, v.value = false, strconv.Itoa(max(n/1000, 1))
 		}
-		return v.withFinding("misspelt-key", sev, near,
+		return v.withFinding(slugs.MisspeltKey, sev, near,
 			"Unknown setting %s; did you mean %s? MirrorMaker 2 silently ignores unknown settings, so the default applies.", printable(key), near)
 	}
-	if k, ok := conf.LookupMM2Key(key); ok && k.ReadBy&conf.DedicatedLauncher != 0 && at.mode == dedicated {
-		return v.withFinding("wrong-prefix", finding.Warning, key,
+	if k, ok := conf.LookupMM2Key(key); ok && k.ReadBy&conf.DedicatedLauncher != 0 && at.mode == mm2.ModeDedicated {
+		return v.withFinding(slugs.WrongPrefix, finding.Warning, key,
 			"connect-mirror-maker reads %s itself, and only without a prefix; it has no effect here.", key)
 	}
-	if prefix, rest, _ := strings.Cut(key, "."); strings.Count(rest, ".") > 1 && isMM2ConnectorKey(rest) && at.mode != dedicated {
+	if prefix, rest, _ := strings.Cut(key, "."); strings.Count(rest, ".") > 1 && isMM2ConnectorKey(rest) && at.mode != mm2.ModeDedicated {
 		k, _ := conf.LookupMM2Key(rest)
 		if k.ReadBy&at.component == 0 {
 			v.advice = moveAdvice(k)
 		}
-		return v.withFinding("wrong-prefix", finding.Warning, rest, "A connector reads %s without a prefix; with the prefix %s. it has no effect.",
+		return v.withFinding(slugs.WrongPrefix, finding.Warning, rest, "A connector reads %s without a prefix; with the prefix %s. it has no effect.",
 			rest, printable(prefix))
 	}
 	if meant := conf.CurrentKeyName(suggestName(key, oldNames())); meant != "" {
 		v.scope = at.prefix
-		return v.withFinding("misspelt-key", finding.Warning, meant, "Unknown setting %s; it looks like the old name of %s. "+
+		return v.withFinding(slugs.MisspeltKey, finding.Warning, meant, "Unknown setting %s; it looks like the old name of %s. "+
 			"It is silently ignored.", printable(key), meant)
 	}
 	if at.hasCustomClasses {
-		return v.withFinding("unknown-key", finding.Info, "",
+		return v.withFinding(slugs.UnknownKey, finding.Info, "",
 			"Kafka has no setting %s; only the custom class configured here can read it.", printable(key))
 	}
-	return v.withFinding("unknown-key", finding.Warning, "",
+	return v.withFinding(slugs.UnknownKey, finding.Warning, "",
 		"%s is not a setting of MirrorMaker 2, Connect or the Kafka clients. It is silently ignored.",
 		printable(key))
 }

@@ -9,6 +9,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
@@ -33,17 +34,17 @@ var (
 func (l *linter) loadFile(f File) []conf.Connector {
 	if text, wide := confdoc.DecodeUTF16(f.Bytes); wide {
 		f.Bytes = text
-		l.add(draft{slug: "syntax-error", severity: finding.Error, at: location{file: f.Name, line: 1, col: 1},
+		l.add(draft{slug: slugs.SyntaxError, severity: finding.Error, at: location{file: f.Name, line: 1, col: 1},
 			cause: "The file is encoded as UTF-16, as written by > in PowerShell. " +
 				"Java and Connect expect a different encoding and find no settings in it.",
-			fixes: []finding.Fix{{Mode: dedicated,
+			fixes: []finding.Fix{{Mode: mm2.ModeDedicated,
 				Text: "Save it as UTF-8 without a byte order mark; in PowerShell, use Out-File -Encoding ascii."}}})
 	}
 	if text, fenced := confdoc.StripMarkdownFence(f.Bytes); fenced {
 		f.Bytes = text
-		l.add(draft{slug: "syntax-error", severity: finding.Error, at: location{file: f.Name, line: 1, col: 1},
+		l.add(draft{slug: slugs.SyntaxError, severity: finding.Error, at: location{file: f.Name, line: 1, col: 1},
 			cause: "The configuration is enclosed in a Markdown code fence.", consequence: "Connect and kubectl reject the file.",
-			fixes: []finding.Fix{{Mode: connect, Text: "Remove the two lines that begin with ```."}}})
+			fixes: []finding.Fix{{Mode: mm2.ModeConnect, Text: "Remove the two lines that begin with ```."}}})
 	}
 	l.templateOf(f.Name).branches = branchesOf(f.Bytes)
 	if confdoc.IsTerraform(f.Bytes) {
@@ -59,7 +60,7 @@ func (l *linter) loadFile(f File) []conf.Connector {
 			l.recordPlaceholder(location{file: f.Name, line: line, col: marks[0] - bytes.LastIndexByte(f.Bytes[:marks[0]], '\n')})
 			return nil // the file holds only template directives
 		}
-		l.add(draft{slug: "syntax-error", severity: finding.Error, at: location{file: f.Name, line: 1, col: 1},
+		l.add(draft{slug: slugs.SyntaxError, severity: finding.Error, at: location{file: f.Name, line: 1, col: 1},
 			cause: "The file contains no settings: it is " +
 				map[confdoc.Format]string{confdoc.FormatEmpty: "empty or has only comments",
 					confdoc.FormatBinary: "not a text file"}[k] + "."})
@@ -100,7 +101,7 @@ func parseStandaloneConnector(f File) (conf.Connector, bool) {
 }
 
 func (l *linter) checkStandaloneConnector(c conf.Connector) {
-	s := &setup{mode: connect, file: c.File, version: l.opts.Version, standalone: true, partial: map[string]bool{}}
+	s := &setup{mode: mm2.ModeConnect, file: c.File, version: l.opts.Version, standalone: true, partial: map[string]bool{}}
 	l.checkConfigKeys(s, c.File, c.Config, "", c.Component, nil)
 }
 
@@ -142,9 +143,9 @@ func (l *linter) stripJSONComments(file string, text []byte) []byte {
 	if _, err := confdoc.ParseJSON(file, text); err == nil {
 		return text
 	}
-	l.add(draft{slug: "syntax-error", severity: finding.Error, at: location{file: file, line: line, col: column},
+	l.add(draft{slug: slugs.SyntaxError, severity: finding.Error, at: location{file: file, line: line, col: column},
 		cause: "JSON does not allow comments.", consequence: "Connect rejects the file.",
-		fixes: []finding.Fix{{Mode: connect, Text: "Remove the comment."}}})
+		fixes: []finding.Fix{{Mode: mm2.ModeConnect, Text: "Remove the comment."}}})
 	return clean
 }
 
@@ -187,10 +188,10 @@ func (l *linter) checkConnectorClasses(file string, n *confdoc.Node) {
 			return
 		}
 		if meant := suggestName(simple, connectorClasses); meant != "" && meant != simple && meant != class+"Connector" {
-			l.add(draft{slug: "malformed-value", severity: finding.Error, at: location{file, x.Line, x.Column, x.Key},
+			l.add(draft{slug: slugs.MalformedValue, severity: finding.Error, at: location{file, x.Line, x.Column, x.Key},
 				cause:       fmt.Sprintf("There is no class %s; did you mean %s?", printable(class), meant),
 				consequence: "Connect rejects the connector, and its other settings could not be checked.",
-				fixes:       []finding.Fix{{Mode: connect, Text: "Use org.apache.kafka.connect.mirror." + meant + "."}}})
+				fixes:       []finding.Fix{{Mode: mm2.ModeConnect, Text: "Use org.apache.kafka.connect.mirror." + meant + "."}}})
 		}
 	})
 }
@@ -224,8 +225,8 @@ func (l *linter) reportSyntaxError(f File, err error) {
 			why, next = bad.Summary+": this line has a stray quote, which opens a string that ends further down", "Remove the quote."
 		}
 	}
-	l.add(draft{slug: "syntax-error", severity: finding.Error, at: at, cause: sentence(why),
-		consequence: "None of the file is applied.", fixes: []finding.Fix{{Mode: connect, Text: next}}})
+	l.add(draft{slug: slugs.SyntaxError, severity: finding.Error, at: at, cause: sentence(why),
+		consequence: "None of the file is applied.", fixes: []finding.Fix{{Mode: mm2.ModeConnect, Text: next}}})
 }
 
 var textAfterQuote = lazy.MustCompile(`:\s+(?:"[^"\\]*"|'[^']*')[^\s,}\]#]`)
@@ -254,9 +255,9 @@ func (l *linter) addConnectSetups(cs []conf.Connector) {
 }
 
 func (l *linter) addConnectSetup(cs []conf.Connector) {
-	mode := connect
+	mode := mm2.ModeConnect
 	if cs[0].Managed {
-		mode = mskConnect
+		mode = mm2.ModeMSKConnect
 	}
 	s := &setup{Deployment: conf.ResolveConnectors(cs, l.opts.Version), mode: mode, version: l.opts.Version, file: cs[0].File,
 		partial: map[string]bool{}}
@@ -322,7 +323,7 @@ func (l *linter) templateMayExtendConfig(c conf.Connector) bool {
 }
 
 func (l *linter) loadStrimzi(file string, n *confdoc.Node) {
-	s := &setup{Deployment: conf.ResolveStrimziResource(file, n, l.opts.Version), mode: strimzi, file: file, resource: n,
+	s := &setup{Deployment: conf.ResolveStrimziResource(file, n, l.opts.Version), mode: mm2.ModeStrimzi, file: file, resource: n,
 		partial: map[string]bool{file: l.templateMayExtend(file)}}
 	s.version = s.Deployment.Version
 	for _, key := range []string{"image", "version"} {
@@ -364,16 +365,16 @@ func (l *linter) addDedicatedSetup(file string, p *confdoc.Properties, diags []c
 	for _, d := range diags {
 		at := location{file: file, line: d.Line, col: d.Column}
 		if d.Fatal {
-			l.add(draft{slug: "syntax-error", severity: finding.Error, at: at, cause: sentence(d.Text),
+			l.add(draft{slug: slugs.SyntaxError, severity: finding.Error, at: at, cause: sentence(d.Text),
 				consequence: "Java rejects the whole file, and MirrorMaker 2 does not start.",
-				fixes:       []finding.Fix{{Mode: dedicated, Text: "Correct the syntax here."}}})
+				fixes:       []finding.Fix{{Mode: mm2.ModeDedicated, Text: "Correct the syntax here."}}})
 		} else if !marked || !isNonASCIIOnlyMask(p, d.Line) {
-			l.add(draft{slug: "malformed-line", severity: finding.Warning, at: at, cause: sentence(d.Text),
-				fixes: []finding.Fix{{Mode: dedicated,
+			l.add(draft{slug: slugs.MalformedLine, severity: finding.Warning, at: at, cause: sentence(d.Text),
+				fixes: []finding.Fix{{Mode: mm2.ModeDedicated,
 					Text: "Write the line in ASCII, and save the file without a byte order mark."}}})
 		}
 	}
-	s := &setup{mode: dedicated, file: file, version: l.opts.Version, props: p, partial: map[string]bool{file: partial}}
+	s := &setup{mode: mm2.ModeDedicated, file: file, version: l.opts.Version, props: p, partial: map[string]bool{file: partial}}
 	for _, e := range p.Entries {
 		if isTemplateEntry(e) {
 			s.partial[file] = s.partial[file] || !isControlStatement([]byte(e.Raw))
@@ -386,7 +387,7 @@ func (l *linter) addDedicatedSetup(file string, p *confdoc.Properties, diags []c
 		s.props = p
 	}
 	if err := conf.CheckClusterCount(p); err != nil {
-		l.add(draft{slug: "syntax-error", severity: finding.Error, at: location{file, max(err.Line, 1), 1, "clusters"},
+		l.add(draft{slug: slugs.SyntaxError, severity: finding.Error, at: location{file, max(err.Line, 1), 1, "clusters"},
 			cause: sentence(err.Reason), consequence: "The file was not checked.", fixes: s.textOnlyFix("%s", sentence(err.Fix))})
 		return
 	}

@@ -41,7 +41,7 @@ func TestMessageRegressions(t *testing.T) {
 		}
 		said, n := "", 0
 		for _, f := range Run(files, Options{Version: c.version}) {
-			if f.Slug != c.slug {
+			if string(f.Slug) != c.slug {
 				continue
 			}
 			n++

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 )
 
 // misspeltSwitch is a finding about a misspelled key that was meant to enable a feature.
@@ -15,7 +16,7 @@ type misspeltSwitch struct {
 }
 
 // offByDefault maps settings that are off by default to the slug of the finding that reports them as unset.
-var offByDefault = map[string]string{keySyncGroupOffsets: "group-offset-sync-disabled", "enabled": "flow-not-enabled"}
+var offByDefault = map[string]finding.Slug{keySyncGroupOffsets: slugs.GroupOffsetSyncDisabled, "enabled": slugs.FlowNotEnabled}
 
 // mergeMisspeltSwitches merges each "feature is disabled" finding into the finding about the misspelled key that causes it.
 func (l *linter) mergeMisspeltSwitches() {

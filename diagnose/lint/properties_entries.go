@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
@@ -57,7 +58,7 @@ func (l *linter) reportDuplicate(s *setup, first, e confdoc.PropertyEntry, at lo
 		sev, text = finding.Info, fmt.Sprintf("%s is already set to the same value on line %d.", printable(e.Key),
 			first.Line)
 	}
-	l.add(draft{slug: "duplicate-key", severity: sev, at: at, cause: text,
+	l.add(draft{slug: slugs.DuplicateKey, severity: sev, at: at, cause: text,
 		fixes:          s.textOnlyFix("Remove the line that you do not want: %d or %d.", first.Line, e.Line),
 		otherLocations: []location{{s.file, first.Line, first.Column, first.Key}}})
 }
@@ -74,7 +75,7 @@ func (l *linter) checkLineSyntax(s *setup, e confdoc.PropertyEntry, at location)
 	if i := strings.IndexAny(e.Raw, "=:"); i >= 0 {
 		separated = i <= len(e.Raw)-len(strings.TrimLeft(e.Raw, " \t"))+len(e.Key)+1+strings.Count(e.Raw[:i], "\\")+2
 	}
-	add := func(slug string, sev finding.Severity, because, fix string) bool {
+	add := func(slug finding.Slug, sev finding.Severity, because, fix string) bool {
 		l.add(draft{slug: slug, severity: sev, at: at, cause: because,
 			consequence: "The intended setting keeps its default.", fixes: s.textOnlyFix("%s", fix)})
 		return true
@@ -86,37 +87,37 @@ func (l *linter) checkLineSyntax(s *setup, e confdoc.PropertyEntry, at location)
 	switch {
 	case blankAfterBackslash.MatchString(e.Raw):
 		s.brokenLine = e.EndLine
-		return add("malformed-line", finding.Error,
+		return add(slugs.MalformedLine, finding.Error,
 			"The backslash at the end of the line is followed by whitespace, so the value ends there and the next line is read as a separate key.", "Remove the whitespace after the backslash.")
 	case strings.HasPrefix(value, "->"), strings.HasSuffix(e.Key, "->") && value != "":
 		text := strings.TrimSuffix(e.Key, "->") + "->" + strings.TrimLeft(strings.TrimPrefix(value, "->"), " \t")
-		return add("malformed-flow-key", finding.Error,
+		return add(slugs.MalformedFlowKey, finding.Error,
 			fmt.Sprintf("A space ends the key: Java reads the key %q with the value %q.", e.Key, printable(value)),
 			"Write the flow without spaces around the arrow: "+printable(text))
 	case wrongArrow.MatchString(e.Raw):
-		return add("malformed-flow-key", finding.Error,
+		return add(slugs.MalformedFlowKey, finding.Error,
 			fmt.Sprintf("%q is not a flow: the arrow must be written as ->.",
 				printable(strings.TrimSpace(wrongArrow.FindString(e.Raw)))),
 			"Write SOURCE->TARGET with a minus sign and a greater-than sign.")
 	case strings.HasPrefix(e.Key, `"`), strings.HasPrefix(e.Key, "'"):
-		return add("malformed-line", finding.Error,
+		return add(slugs.MalformedLine, finding.Error,
 			fmt.Sprintf("The quotes are part of the key: Java reads %s, which is not a known setting. The line looks like JSON.", printable(e.Key)),
 			"Write it as a properties line: "+
 				printable(strings.Trim(e.Key, `"'`)+" = "+strings.Trim(strings.TrimRight(value, ", "), `"'`)))
 	case strings.IndexFunc(e.Key, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }) < 0,
 		strings.HasPrefix(e.Key, "---"), strings.HasPrefix(e.Key, "<<<"), strings.HasPrefix(e.Key, ">>>"):
-		return add("malformed-line", finding.Warning,
+		return add(slugs.MalformedLine, finding.Warning,
 			fmt.Sprintf("The line is not a setting: Java reads the key %q.", printable(e.Key)),
 			"Remove the line, or begin it with #.")
 	case strings.HasPrefix(e.Key, "//"), strings.HasPrefix(e.Key, ";"),
 		strings.HasPrefix(e.Key, "[") && strings.HasSuffix(strings.TrimSpace(e.Raw), "]"),
 		strings.HasPrefix(e.Key, "- "), e.Key == "export":
-		return add("malformed-line", finding.Warning,
+		return add(slugs.MalformedLine, finding.Warning,
 			fmt.Sprintf("Java does not treat this line as a comment; it reads the key %q.", printable(e.Key)),
 			"Begin comments with #, and write settings as key = value.")
 	case !separated && !strings.ContainsAny(e.Key, ".>") && e.Key != "clusters" &&
 		!conf.IsConnectorKey(e.Key, mm2.Version{}):
-		return add("malformed-line", finding.Warning,
+		return add(slugs.MalformedLine, finding.Warning,
 			fmt.Sprintf("The line has no = or :, so Java reads the key %q.", printable(e.Key)),
 			"Write key = value, or begin the line with #.")
 	}
@@ -147,10 +148,10 @@ func (l *linter) checkEntry(s *setup, e confdoc.PropertyEntry, at location, alia
 
 func (l *linter) reportKey(s *setup, at location, v keyVerdict) {
 	fix := s.textOnlyFix("Remove the line; it has no effect.")
-	if v.slug == "removed-key" {
+	if v.slug == slugs.RemovedKey {
 		fix = s.textOnlyFix("Remove the line once you run a version that no longer has the setting.")
 	}
-	if v.slug == "unknown-key" && v.severity == finding.Info {
+	if v.slug == slugs.UnknownKey && v.severity == finding.Info {
 		fix = s.textOnlyFix("Keep the line if a custom class reads it; otherwise remove it.")
 	}
 	if v.suggestion != "" {
@@ -163,7 +164,7 @@ func (l *linter) reportKey(s *setup, at location, v keyVerdict) {
 			fix = s.textOnlyFix("Use %s = %s instead of %s: the new setting has a different unit.", meant, v.value,
 				printable(at.key))
 		}
-		if v.slug == "misspelt-key" || v.slug == "removed-key" || v.autoFixable {
+		if v.slug == slugs.MisspeltKey || v.slug == slugs.RemovedKey || v.autoFixable {
 			fix[0].Steps = []finding.FixStep{{Text: "in " + at.String() + " rename the key " + printable(at.key) +
 				" to " + meant, File: at.file}}
 			if v.autoFixable {
@@ -240,7 +241,7 @@ func (l *linter) classifyEntry(s *setup, e confdoc.PropertyEntry, at location, a
 		if s.Deployment == nil {
 			return classifyWorkerKey(rest, lv), true
 		}
-		l.add(draft{slug: "unknown-alias-in-flow", severity: finding.Warning, at: at,
+		l.add(draft{slug: slugs.UnknownAliasInFlow, severity: finding.Warning, at: at,
 			cause: fmt.Sprintf("%q is not listed in clusters (%s), so the line is ignored%s.",
 				other, strings.Join(aliases, ", "), caseHint(other, aliases)),
 			consequence: "The setting has no effect.",
@@ -279,13 +280,13 @@ func classifyUnprefixedKey(key string, at keyContext) (keyVerdict, bool) {
 			return knownKey(key, k.Type), true
 		case strings.HasPrefix(key, "source.cluster.") && key != "source.cluster.alias",
 			strings.HasPrefix(key, "target.cluster.") && key != "target.cluster.alias":
-			return keyVerdict{name: key}.withFinding("wrong-prefix", finding.Warning, "ALIAS.bootstrap.servers",
+			return keyVerdict{name: key}.withFinding(slugs.WrongPrefix, finding.Warning, "ALIAS.bootstrap.servers",
 				"%s has no effect in mm2.properties: addresses are set with the cluster alias as the prefix.", key), true
 		case k.ReadBy&anyConnector != 0:
 			v := classifyConnectorKey(key, at)
 			if v.slug == "" && !conf.IsConnectorKey(key, at.version) && key != "replication.policy.class" &&
 				!strings.HasPrefix(key, "replication.policy.") {
-				return v.withFinding("wrong-prefix", finding.Warning, at.connectorKeyHint(key),
+				return v.withFinding(slugs.WrongPrefix, finding.Warning, at.connectorKeyHint(key),
 					"Without a prefix, %s is not passed to any connector.", key), true
 			}
 			return v, true
@@ -330,13 +331,13 @@ func classifyUnusedKey(key string, at keyContext) keyVerdict {
 			if slices.Contains(groupMembershipKeys, rest) {
 				v.advice = "Remove the line: MirrorMaker 2's consumers do not join a group, so it has no effect with an alias prefix either."
 			}
-			return v.withFinding("wrong-prefix", finding.Warning, "ALIAS."+p.prefix+rest,
+			return v.withFinding(slugs.WrongPrefix, finding.Warning, "ALIAS."+p.prefix+rest,
 				"connect-mirror-maker reads client settings only with a cluster alias or flow prefix; without one, %s has no effect.", key)
 		}
 	}
 	for _, p := range overridePrefixes {
 		if strings.HasPrefix(key, p.prefix) {
-			return keyVerdict{name: key}.withFinding("wrong-prefix", finding.Warning, at.connectorKeyHint(key),
+			return keyVerdict{name: key}.withFinding(slugs.WrongPrefix, finding.Warning, at.connectorKeyHint(key),
 				"Without a flow prefix, %s is not passed to any connector.", key)
 		}
 	}
@@ -346,41 +347,41 @@ func classifyUnusedKey(key string, at keyContext) keyVerdict {
 		_, known := conf.LookupKafkaKey(plain)
 		if ok && (conf.IsClusterConnectionKey(rest, mm2.Version{}) ||
 			prefixed && known && hasAnyPrefix(rest, []string{"consumer.", "producer.", "admin."})) {
-			return keyVerdict{name: rest}.withFinding("wrong-prefix", finding.Warning, "ALIAS."+rest,
+			return keyVerdict{name: rest}.withFinding(slugs.WrongPrefix, finding.Warning, "ALIAS."+rest,
 				"%s has no effect in mm2.properties: cluster settings use the cluster alias as the prefix.", key)
 		}
 	}
 	if hasAnyPrefix(key, []string{"transforms.", "predicates.", "topic.creation."}) {
-		return keyVerdict{name: key}.withFinding("wrong-prefix", finding.Warning, at.connectorKeyHint(key),
+		return keyVerdict{name: key}.withFinding(slugs.WrongPrefix, finding.Warning, at.connectorKeyHint(key),
 			"connect-mirror-maker passes on a setting without a prefix only if a connector defines it by name, so %s is dropped.", key)
 	}
 	kk, known := conf.LookupKafkaKey(key)
 	switch {
 	case key == "exactly.once.source.support":
-		return keyVerdict{name: key}.withFinding("no-effect-key", finding.Warning, target+"."+key,
+		return keyVerdict{name: key}.withFinding(slugs.NoEffectKey, finding.Warning, target+"."+key,
 			"%s is a worker setting; the worker reads it with the prefix of the cluster it writes to.", key)
 	case isSinkOnlyKey(key):
 		return sinkOnlyVerdict(key)
 	case strings.HasPrefix(key, "metrics.context."):
-		return keyVerdict{name: key}.withFinding("no-effect-key", finding.Info, target+"."+key,
+		return keyVerdict{name: key}.withFinding(slugs.NoEffectKey, finding.Info, target+"."+key,
 			"%s is a worker setting; the worker reads it with the prefix of the cluster it writes to.", key)
 	case key == "auto.include.jmx.reporter":
-		return keyVerdict{name: key}.withFinding("removed-key", finding.Warning, "",
+		return keyVerdict{name: key}.withFinding(slugs.RemovedKey, finding.Warning, "",
 			"%s is read only by MirrorMaker 2 3.4 to 3.9; from 4.0 on, metric.reporters includes JmxReporter by default.",
 			key)
 	case isWorkerKey(key):
-		return keyVerdict{name: key}.withFinding("no-effect-key", finding.Info, target+"."+key,
+		return keyVerdict{name: key}.withFinding(slugs.NoEffectKey, finding.Info, target+"."+key,
 			"%s is a worker setting; the worker reads it with the prefix of the cluster it writes to. Without a prefix it has no effect.", key)
 	case slices.Contains(groupMembershipKeys, key):
 		return groupMembershipVerdict(keyVerdict{name: key}, key)
 	case key == "client.id":
-		return keyVerdict{name: key}.withFinding("no-effect-key", finding.Info, "",
+		return keyVerdict{name: key}.withFinding(slugs.NoEffectKey, finding.Info, "",
 			"Without a prefix, client.id is not passed to any client.")
 	case known && kk.ReadBy&(conf.ForConsumer|conf.ForProducer|conf.ForAdmin) != 0:
-		return knownKey(key, kk.Type).withFinding("wrong-prefix", finding.Warning, "ALIAS."+withClientPrefix(key, kk.ReadBy),
+		return knownKey(key, kk.Type).withFinding(slugs.WrongPrefix, finding.Warning, "ALIAS."+withClientPrefix(key, kk.ReadBy),
 			"%s is a Kafka client setting; without a prefix it has no effect.", key)
 	case isBrokerKey(key):
-		return keyVerdict{name: key}.withFinding("unknown-key", finding.Warning, "",
+		return keyVerdict{name: key}.withFinding(slugs.UnknownKey, finding.Warning, "",
 			"%s is a broker setting; MirrorMaker 2 does not read it.", key)
 	}
 	return classifyUnknownKey(key, at, unprefixedNames)
@@ -455,12 +456,12 @@ func (l *linter) classifyFlowEntry(s *setup, e confdoc.PropertyEntry, at locatio
 	if f := s.soleEnabledFlowName(); f != "" {
 		if i := strings.IndexByte(rest, '.'); i >= 0 {
 			fix = s.textOnlyFix("If you meant %s, use %[1]s%s.", f, rest[i:])
-			if classifyConnectorKey(rest[i+1:], s.contextFor(e, f)).slug == "unknown-key" {
+			if classifyConnectorKey(rest[i+1:], s.contextFor(e, f)).slug == slugs.UnknownKey {
 				fix = s.textOnlyFix("Remove the line: %s is not a flow setting.", printable(rest[i+1:]))
 			}
 		}
 	}
-	l.add(draft{slug: "unknown-alias-in-flow", severity: sev, at: at, cause: text, consequence: "The setting has no effect.",
+	l.add(draft{slug: slugs.UnknownAliasInFlow, severity: sev, at: at, cause: text, consequence: "The setting has no effect.",
 		fixes: fix})
 	return keyVerdict{}, false
 }

@@ -5,11 +5,12 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-func codeOf(slug string) finding.Code {
+func codeOf(slug finding.Slug) finding.Code {
 	if e := finding.LookupSlug(slug); e != nil {
 		return e.Code
 	}
@@ -18,7 +19,7 @@ func codeOf(slug string) finding.Code {
 
 // draft holds the parts of a finding that a lint rule supplies. linter.add fills in the rest.
 type draft struct {
-	slug           string
+	slug           finding.Slug
 	severity       finding.Severity
 	at             location
 	flow           string
@@ -90,15 +91,15 @@ func (f *flow) addSettingFix(component conf.Component, key, value string) []find
 	}
 	step := finding.FixStep{File: at.file, Properties: props(key, value)}
 	switch f.setup.mode {
-	case dedicated:
+	case mm2.ModeDedicated:
 		step.Properties = props(f.Name()+"."+key, value)
 		step.Text = "add to " + at.file
-		return []finding.Fix{{Mode: dedicated,
+		return []finding.Fix{{Mode: mm2.ModeDedicated,
 			Text:  fmt.Sprintf("Set %s.%s = %s and restart MirrorMaker 2.", f.Name(), key, f.setup.escapeValue(value)),
 			Steps: []finding.FixStep{step}}}
-	case strimzi:
+	case mm2.ModeStrimzi:
 		step.Text = "under " + sectionOf(component) + ".config of the mirror"
-		return []finding.Fix{{Mode: strimzi,
+		return []finding.Fix{{Mode: mm2.ModeStrimzi,
 			Text: fmt.Sprintf("Set %s: %s under %s.config of the mirror %s.", key, displayValue(value), sectionOf(component),
 				f.Name()), Steps: []finding.FixStep{step}}}
 	}
@@ -126,7 +127,7 @@ func displayValue(value string) string {
 
 // escapeValue escapes value for the configuration file; properties files need doubled backslashes.
 func (s *setup) escapeValue(value string) string {
-	if s.mode == dedicated || s.standalone {
+	if s.mode == mm2.ModeDedicated || s.standalone {
 		value = strings.ReplaceAll(value, `\`, `\\`)
 	}
 	return displayValue(value)

@@ -6,25 +6,27 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
 func (l *linter) checkBootstrapServers(s *setup) {
-	if s.mode == strimzi {
+	if s.mode == mm2.ModeStrimzi {
 		for _, c := range s.Clusters {
 			if strings.TrimSpace(c.Bootstrap.Value) == "" && !s.partial[s.file] {
 				at := l.clusterLocation(s, c)
-				if l.hasFinding("malformed-value", at) {
+				if l.hasFinding(slugs.MalformedValue, at) {
 					continue // bootstrapServers is present but has the wrong type, which is already reported
 				}
-				l.add(draft{slug: "bootstrap-servers-missing", severity: finding.Error, at: at,
+				l.add(draft{slug: slugs.BootstrapServersMissing, severity: finding.Error, at: at,
 					cause:       "Cluster " + c.Alias + " has no bootstrapServers.",
 					consequence: "Kubernetes rejects the resource.", fixes: s.textOnlyFix("Add bootstrapServers: HOST:9092.")})
 			}
 		}
 		return
 	}
-	if s.mode == dedicated {
+	if s.mode == mm2.ModeDedicated {
 		used, _ := s.props.Lookup("clusters")
 		for _, c := range s.Clusters {
 			if strings.TrimSpace(c.Bootstrap.Value) != "" {
@@ -39,9 +41,9 @@ func (l *linter) checkBootstrapServers(s *setup) {
 			} else if s.partial[s.file] {
 				continue
 			}
-			l.add(draft{slug: "bootstrap-servers-missing", severity: finding.Error, at: at, cause: text,
+			l.add(draft{slug: slugs.BootstrapServersMissing, severity: finding.Error, at: at, cause: text,
 				consequence: "MirrorMaker 2 cannot connect to " + c.Alias + ".",
-				fixes: []finding.Fix{{Mode: dedicated, Text: "Set " + key + " = HOST:9092.",
+				fixes: []finding.Fix{{Mode: mm2.ModeDedicated, Text: "Set " + key + " = HOST:9092.",
 					Steps: []finding.FixStep{{Text: "add to " + s.file, Properties: props(key, "HOST:9092"),
 						File: s.file}}}}})
 		}
@@ -63,7 +65,7 @@ func (l *linter) checkBootstrapServers(s *setup) {
 				if !e.IsDefault() {
 					text = key + " is empty."
 				}
-				l.add(draft{slug: "bootstrap-servers-missing", severity: finding.Error, at: f.locate(component, e, key),
+				l.add(draft{slug: slugs.BootstrapServersMissing, severity: finding.Error, at: f.locate(component, e, key),
 					flow: f.Name(), cause: text, consequence: "The connector does not start.",
 					fixes: f.addSettingFix(component, key, "HOST:9092")})
 			}
@@ -71,7 +73,7 @@ func (l *linter) checkBootstrapServers(s *setup) {
 	}
 }
 
-func (l *linter) hasFinding(slug string, at location) bool {
+func (l *linter) hasFinding(slug finding.Slug, at location) bool {
 	return slices.ContainsFunc(l.findings, func(f finding.Finding) bool {
 		return f.Slug == slug && f.Subject.File == at.file && f.Subject.Key == at.key
 	})

@@ -6,7 +6,9 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
@@ -90,7 +92,7 @@ func (l *linter) reportClientConflict(c client, key, because, fix string) {
 	if !ok {
 		return
 	}
-	l.add(draft{slug: "malformed-value", severity: finding.Error, at: c.flow.locate(c.component, e, key), flow: c.flow.Name(),
+	l.add(draft{slug: slugs.MalformedValue, severity: finding.Error, at: c.flow.locate(c.component, e, key), flow: c.flow.Name(),
 		cause:       because,
 		consequence: "The client does not start, nor does anything that depends on it.", fixes: c.flow.setup.textOnlyFix("%s", fix)})
 }
@@ -145,7 +147,7 @@ func (l *linter) checkSSLStores(c client) {
 	l.checkPEMStore(c, "ssl.truststore.", "ssl.truststore.certificates")
 	l.checkPrivateKey(c)
 	ofWorker := len(c.prefixes) == 1
-	mayComeFromElsewhere := ofWorker || c.flow.setup.mode == strimzi || !c.flow.isComplete(c.component) || c.has(l, "ssl.engine.factory.class")
+	mayComeFromElsewhere := ofWorker || c.flow.setup.mode == mm2.ModeStrimzi || !c.flow.isComplete(c.component) || c.has(l, "ssl.engine.factory.class")
 	if !strings.HasSuffix(protocol, "SSL") || mayComeFromElsewhere {
 		return
 	}
@@ -210,7 +212,7 @@ func (l *linter) checkTokenURL(c client) {
 	if e.File == "" || c.flow.setup.version.IsZero() || !c.flow.setup.atLeast(4, 0, 0) {
 		return
 	}
-	l.add(draft{slug: "credentials-missing", severity: finding.Info, at: c.flow.locate(c.component, e, key), flow: c.flow.Name(),
+	l.add(draft{slug: slugs.CredentialsMissing, severity: finding.Info, at: c.flow.locate(c.component, e, key), flow: c.flow.Name(),
 		cause: "From 4.0 on, Kafka clients do not start with this URL unless it is listed in the JVM property " +
 			"org.apache.kafka.sasl.oauthbearer.allowed.urls.",
 		fixes: c.flow.setup.textOnlyFix("Add -Dorg.apache.kafka.sasl.oauthbearer.allowed.urls= followed by the URL to KAFKA_OPTS.")})

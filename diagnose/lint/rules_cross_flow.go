@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
@@ -94,11 +95,11 @@ func (l *linter) checkBidirectional(f, o *flow) {
 		return
 	}
 	at := o.at[o.firstConnector()]
-	if o.setup.mode == dedicated {
+	if o.setup.mode == mm2.ModeDedicated {
 		e, _ := o.SettingOrDefault(conf.SourceConnector, "enabled")
 		at = o.locate(conf.SourceConnector, e, "enabled")
 	}
-	l.add(draft{slug: "two-way-flows", severity: finding.Info, at: at, flow: o.Name(),
+	l.add(draft{slug: slugs.TwoWayFlows, severity: finding.Info, at: at, flow: o.Name(),
 		cause: fmt.Sprintf("%s and %s are both enabled. %s; for failback, offsets on target topics are translated only by tools (MM2D-216).",
 			f.Name(), o.Name(), describeLoopRisk(f.Policy(), o.Policy()))})
 }
@@ -131,7 +132,7 @@ func (l *linter) reportIdentityLoop(f, o *flow) {
 	if sev == finding.Warning {
 		both += "; one of them is paused or stopped"
 	}
-	l.add(draft{slug: "identity-loop", severity: sev, at: o.policyLocation(), flow: o.Name(), otherLocations: []location{f.at[f.firstConnector()]},
+	l.add(draft{slug: slugs.IdentityLoop, severity: sev, at: o.policyLocation(), flow: o.Name(), otherLocations: []location{f.at[f.firstConnector()]},
 		cause:       fmt.Sprintf(both+". "+text, f.Name(), o.Name()),
 		consequence: "Each record is replicated back and forth forever.",
 		fixes:       o.setup.textOnlyFix("Replicate each topic in one direction only, or use DefaultReplicationPolicy.")})
@@ -175,7 +176,7 @@ func (l *linter) checkMixedPolicyLoop(f, o *flow) bool {
 		return false
 	}
 	once := prefix + names[i]
-	l.add(draft{slug: "identity-loop", severity: finding.Error, at: f.policyLocation(), flow: f.Name(),
+	l.add(draft{slug: slugs.IdentityLoop, severity: finding.Error, at: f.policyLocation(), flow: f.Name(),
 		otherLocations: []location{o.at[o.firstConnector()]},
 		cause: fmt.Sprintf("%s keeps topic names, and %s adds the prefix %s. "+
 			"The prefixed topics come back through %s under their new names and are replicated again: %s, %s, and so on.", f.Name(), o.Name(), prefix, f.Name(), once, prefix+once),
@@ -237,7 +238,7 @@ func (l *linter) reportCycle(flows []*flow) {
 		names, also = append(names, f.Name()), append(also, f.at[f.firstConnector()])
 	}
 	last := flows[len(flows)-1]
-	l.add(draft{slug: "identity-loop", severity: finding.Error, at: last.policyLocation(), flow: last.Name(), otherLocations: also,
+	l.add(draft{slug: slugs.IdentityLoop, severity: finding.Error, at: last.policyLocation(), flow: last.Name(), otherLocations: also,
 		cause: strings.Join(names, ", ") + " form a cycle, keep topic names, and have overlapping topic filters. " +
 			"IdentityReplicationPolicy cannot detect that a record came from another cluster.",
 		consequence: "Each record is replicated in a loop forever.",
@@ -261,7 +262,7 @@ func (l *linter) checkBidirectionalSync(f, o *flow) {
 	if f.setup == o.setup && second.line < first.line {
 		first, second = second, first
 	}
-	l.add(draft{slug: "two-way-group-sync", severity: finding.Warning, at: first, flow: f.Name(), otherLocations: []location{second},
+	l.add(draft{slug: slugs.TwoWayGroupSync, severity: finding.Warning, at: first, flow: f.Name(), otherLocations: []location{second},
 		cause: fmt.Sprintf("%s and %s sync the offsets of the same groups. "+
 			"MirrorMaker 2 does not know which cluster is ahead (KAFKA-18995, open), "+
 			"so the flow into the cluster where a group runs commits translations of older offsets.", f.Name(),
@@ -299,7 +300,7 @@ func (l *linter) checkFanIn(s *setup) {
 		if !l.shareTopics(o, f) {
 			continue
 		}
-		l.add(draft{slug: "identity-fan-in", severity: finding.Warning, at: f.policyLocation(), flow: f.Name(),
+		l.add(draft{slug: slugs.IdentityFanIn, severity: finding.Warning, at: f.policyLocation(), flow: f.Name(),
 			cause: fmt.Sprintf("%s and %s both keep topic names and write to the same topics on %s.", o.Name(),
 				f.Name(), f.Target),
 			consequence: "Records from both sources are mixed in one topic, and groups with the same name overwrite each other's offsets.",
@@ -319,7 +320,7 @@ type resourceWorker struct {
 func (l *linter) checkResourceWorkerCollisions() {
 	first := map[string]resourceWorker{}
 	for _, s := range l.setups {
-		if s.mode != strimzi || len(s.flows) == 0 {
+		if s.mode != mm2.ModeStrimzi || len(s.flows) == 0 {
 			continue
 		}
 		f := s.flows[0]
@@ -342,7 +343,7 @@ func (l *linter) checkResourceWorkerCollisions() {
 			if !taken || sameResource {
 				continue
 			}
-			l.add(draft{slug: "worker-group-collision", severity: finding.Error, at: own.at, otherLocations: []location{other.at},
+			l.add(draft{slug: slugs.WorkerGroupCollision, severity: finding.Error, at: own.at, otherLocations: []location{other.at},
 				cause: fmt.Sprintf("The workers of %s and %s connect to the same cluster with the same %s, %s.",
 					other.Name, own.Name, key, e.Value),
 				consequence: "They act as members of one Connect cluster and overwrite each other's connectors.",

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
@@ -58,7 +59,7 @@ func (l *linter) checkInternalTopic(f *flow, topic string) bool {
 	}
 	at := f.locate(conf.SourceConnector, f.TopicFilterSettings(conf.SourceConnector).Include, "topics")
 	at.key += " (" + topic + ")"
-	l.add(draft{slug: "topic-not-mirrored", severity: severity, at: at, flow: f.Name(),
+	l.add(draft{slug: slugs.TopicNotReplicated, severity: severity, at: at, flow: f.Name(),
 		cause: fmt.Sprintf("Topic %s is expected to be replicated, but %s treats it as an internal topic because of its name, "+
 			"regardless of the filters.", topic, who),
 		consequence: "It is never replicated.", fixes: f.setup.textOnlyFix("%s", advice)})
@@ -69,7 +70,7 @@ func (l *linter) checkFilterAccepts(f *flow, component conf.Component, filter *m
 	if err != nil || filter == nil {
 		return
 	}
-	slug := map[string]string{"group": "group-filtered-out", "topic": "group-topic-filtered-out"}[what]
+	slug := map[string]finding.Slug{"group": slugs.GroupFilteredOut, "topic": slugs.GroupTopicFilteredOut}[what]
 	for _, n := range names {
 		d := filter.Decide(n)
 		if d.Passes() || d.Verdict == mm2.Unknown {
@@ -104,7 +105,7 @@ func (l *linter) checkActiveSide(s *setup) {
 	}
 	if !slices.ContainsFunc(l.setups, func(o *setup) bool { return o.hasAlias(active) }) {
 		f := s.flows[0]
-		l.add(draft{slug: "unknown-alias-in-flow", severity: finding.Warning, at: f.locate(f.firstConnector(), conf.EffectiveSetting{}, "activeSide"),
+		l.add(draft{slug: slugs.UnknownAliasInFlow, severity: finding.Warning, at: f.locate(f.firstConnector(), conf.EffectiveSetting{}, "activeSide"),
 			cause:       fmt.Sprintf("`expect` has activeSide: %s, but no cluster in these files has that alias.", printable(active)),
 			consequence: "None of the expectations are checked.",
 			fixes:       s.textOnlyFix("Use the alias of the cluster where the consumers run, such as %s.", f.Source)})
@@ -123,7 +124,7 @@ func (l *linter) checkActiveSide(s *setup) {
 		return
 	}
 	at := off.at[off.firstConnector()]
-	l.add(draft{slug: "flow-not-enabled", severity: finding.Error, at: at, flow: off.Name(),
+	l.add(draft{slug: slugs.FlowNotEnabled, severity: finding.Error, at: at, flow: off.Name(),
 		cause: fmt.Sprintf("Consumers are expected to run on %s, but no flow replicates from it, "+
 			"so their offsets are not available on any other cluster after a failover.", active),
 		consequence: "Nothing is replicated from " + active + ".", fixes: off.addSettingFix(conf.SourceConnector, "enabled", "true")})

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
@@ -60,7 +61,7 @@ func (l *linter) checkLostDefaultExcludes(f *flow) {
 	own := mm2.SplitList(lists.Exclude.Value)
 	all := slices.DeleteFunc(mm2.SplitList(mm2.DefaultGroupsExclude), func(p string) bool { return slices.Contains(own, p) })
 	whole := strings.Join(append(all, slices.DeleteFunc(own, func(p string) bool { return p == "" })...), ", ")
-	l.add(draft{slug: "default-exclude-lost", severity: sev, at: at, flow: f.Name(),
+	l.add(draft{slug: slugs.DefaultExcludeLost, severity: sev, at: at, flow: f.Name(),
 		cause:       fmt.Sprintf("This list replaces the default (%s) instead of extending it, so %s are now synced too.", mm2.DefaultGroupsExclude, strings.Join(gone, ", ")),
 		consequence: "Unrelated groups appear on the target, and their offsets are committed there.", fixes: f.setup.changeValueFix(at, whole)})
 }
@@ -82,7 +83,7 @@ func (l *linter) groupFilter(f *flow) (*mm2.Filter, error) {
 
 // topicFilter returns a connector's topic filter, compiling it on first use. In dedicated mode both connectors share one.
 func (l *linter) topicFilter(f *flow, component conf.Component) (*mm2.Filter, error) {
-	if f.setup.mode == dedicated {
+	if f.setup.mode == mm2.ModeDedicated {
 		component = conf.SourceConnector
 	}
 	return l.cachedFilter(filterKey{f, component, false}, func() (*mm2.Filter, error) { return f.TopicFilter(component) })
@@ -133,7 +134,7 @@ func (l *linter) checkListedInternalTopics(f *flow) {
 			upTo39 = append(upTo39, topic)
 		}
 	}
-	report := draft{slug: "group-topic-filtered-out", severity: finding.Warning, at: f.locate(conf.SourceConnector, include, "topics"), flow: f.Name()}
+	report := draft{slug: slugs.GroupTopicFilteredOut, severity: finding.Warning, at: f.locate(conf.SourceConnector, include, "topics"), flow: f.Name()}
 	switch {
 	case len(upTo39) > 0:
 		report.cause = fmt.Sprintf("The list names %s, but up to 3.9 MirrorMaker 2 treats a topic whose name ends in \"internal\" as its own "+
@@ -161,7 +162,7 @@ func (l *linter) checkAllGroupsExcluded(f *flow) {
 		return
 	}
 	at := f.locate(conf.CheckpointConnector, f.GroupFilterSettings().Exclude, "groups.exclude")
-	l.add(draft{slug: "group-filtered-out", severity: finding.Warning, at: at, flow: f.Name(),
+	l.add(draft{slug: slugs.GroupFilteredOut, severity: finding.Warning, at: at, flow: f.Name(),
 		cause:       "Group offset sync is enabled, but this list excludes every group, and exclusions take precedence.",
 		consequence: "No group offsets are replicated.", fixes: f.setup.changeValueFix(at, mm2.DefaultGroupsExclude)})
 }
@@ -180,29 +181,29 @@ func (l *linter) checkIncludesNotExcluded(f *flow) {
 	}
 	if lists := f.GroupFilterSettings(); f.HasComponent(conf.CheckpointConnector) && !lists.Include.IsDefault() {
 		if filter, err := l.groupFilter(f); err == nil && filter != nil {
-			l.checkExcludedPatterns(f, conf.CheckpointConnector, filter, lists, "group-filtered-out", "group", "groups.exclude")
+			l.checkExcludedPatterns(f, conf.CheckpointConnector, filter, lists, slugs.GroupFilteredOut, "group", "groups.exclude")
 		}
 	}
 	if lists := f.TopicFilterSettings(conf.SourceConnector); f.HasComponent(conf.SourceConnector) && !lists.Include.IsDefault() {
 		if filter, err := l.topicFilter(f, conf.SourceConnector); err == nil && filter != nil {
-			l.checkExcludedPatterns(f, conf.SourceConnector, filter, lists, "group-topic-filtered-out", "topic", "topics.exclude")
+			l.checkExcludedPatterns(f, conf.SourceConnector, filter, lists, slugs.GroupTopicFilteredOut, "topic", "topics.exclude")
 		}
 	}
 	if lists := f.GroupFilterSettings(); f.HasComponent(conf.CheckpointConnector) && hasLiteralName(lists.Include.Value) {
 		if filter, err := l.groupFilter(f); err == nil && filter != nil {
-			l.checkExcludedNames(f, conf.CheckpointConnector, filter, lists, "group-filtered-out", "group", "groups.exclude")
+			l.checkExcludedNames(f, conf.CheckpointConnector, filter, lists, slugs.GroupFilteredOut, "group", "groups.exclude")
 		}
 	}
 	for _, component := range []conf.Component{conf.SourceConnector, conf.CheckpointConnector} {
 		if lists := f.TopicFilterSettings(component); f.HasComponent(component) && hasLiteralName(lists.Include.Value) {
 			if filter, err := l.topicFilter(f, component); err == nil && filter != nil {
-				l.checkExcludedNames(f, component, filter, lists, "group-topic-filtered-out", "topic", "topics.exclude")
+				l.checkExcludedNames(f, component, filter, lists, slugs.GroupTopicFilteredOut, "topic", "topics.exclude")
 			}
 		}
 	}
 }
 
-func (l *linter) checkExcludedPatterns(f *flow, component conf.Component, filter *mm2.Filter, lists conf.FilterSettings, slug, what, key string) {
+func (l *linter) checkExcludedPatterns(f *flow, component conf.Component, filter *mm2.Filter, lists conf.FilterSettings, slug finding.Slug, what, key string) {
 	if !l.isValid(lists.Include) || !l.isValid(lists.Exclude) {
 		return
 	}
@@ -228,7 +229,7 @@ func hasLiteralName(list string) bool {
 	return slices.ContainsFunc(mm2.SplitList(strings.ReplaceAll(list, "|", ",")), literalName.MatchString)
 }
 
-func (l *linter) checkExcludedNames(f *flow, component conf.Component, filter *mm2.Filter, lists conf.FilterSettings, slug, what, key string) {
+func (l *linter) checkExcludedNames(f *flow, component conf.Component, filter *mm2.Filter, lists conf.FilterSettings, slug finding.Slug, what, key string) {
 	if !l.isValid(lists.Include) || !l.isValid(lists.Exclude) {
 		return
 	}

@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
@@ -29,7 +30,7 @@ func (l *linter) checkTopicNaming(f *flow) {
 
 func (l *linter) checkAlias(f *flow, component conf.Component, key string) {
 	v, e, ok := l.stringValue(f, component, key)
-	if !ok || e.IsDefault() || f.setup.mode == strimzi {
+	if !ok || e.IsDefault() || f.setup.mode == mm2.ModeStrimzi {
 		return
 	}
 	at := f.locate(component, e, key)
@@ -39,13 +40,13 @@ func (l *linter) checkAlias(f *flow, component conf.Component, key string) {
 	}
 	switch {
 	case v == "":
-		l.add(draft{slug: "blank-alias", severity: finding.Warning, at: at, flow: f.Name(),
+		l.add(draft{slug: slugs.BlankAlias, severity: finding.Warning, at: at, flow: f.Name(),
 			cause: key + " is empty. The alias is part of the names of the offset-syncs and checkpoints topics, " +
 				"so those names collide. It is also used to prevent replication loops.",
 			consequence: "Flows share internal topics, and tools that look them up by name cannot find them.",
 			fixes:       f.setup.textOnlyFix("Remove the line. %s", f.setup.keepNamesAdvice())})
-	case f.setup.mode == dedicated && v != want:
-		l.add(draft{slug: "alias-override", severity: finding.Error, at: at, flow: f.Name(),
+	case f.setup.mode == mm2.ModeDedicated && v != want:
+		l.add(draft{slug: slugs.AliasOverride, severity: finding.Error, at: at, flow: f.Name(),
 			cause:       fmt.Sprintf("%s = %s overrides the alias %s that flow %s has in clusters, and topics are named after it.", key, v, want, f.Name()),
 			consequence: "The target topics, offset-syncs topics and checkpoints topics of several flows get the same names.",
 			fixes:       f.setup.textOnlyFix("Remove the line: connect-mirror-maker sets the aliases.")})
@@ -63,7 +64,7 @@ func (l *linter) checkSeparatorInAlias(f *flow, component conf.Component) {
 	if !e.IsDefault() || len(l.reverseFlows(f)) > 0 {
 		severity = finding.Warning
 	}
-	l.add(draft{slug: "separator-in-alias", severity: severity, at: f.locate(component, e, "replication.policy.separator"), flow: f.Name(),
+	l.add(draft{slug: slugs.SeparatorInAlias, severity: severity, at: f.locate(component, e, "replication.policy.separator"), flow: f.Name(),
 		cause:       fmt.Sprintf("The alias %s contains the separator %q, so MirrorMaker 2 cannot tell from a topic's name that it came from there.", printable(f.Source), separator),
 		consequence: "A flow in the opposite direction replicates such topics back, heartbeats whatever the filters say, and their names grow without end.",
 		fixes:       f.setup.textOnlyFix("Use aliases without that character, and the same alias for a cluster in every configuration. This renames the target topics.")})
@@ -79,7 +80,7 @@ func (l *linter) checkSeparator(f *flow, component conf.Component) {
 		"internal)."
 	if l.keepsNames(f, component) {
 		if f.setup.atLeast(3, 1, 0) && f.separatorInInternalTopics(component) {
-			l.add(draft{slug: "blank-separator", severity: finding.Warning, at: at, flow: f.Name(),
+			l.add(draft{slug: slugs.BlankSeparator, severity: finding.Warning, at: at, flow: f.Name(),
 				cause: "replication.policy.separator is empty. A policy that keeps topic names does not need it." +
 					inner, consequence: "The internal topic names change, and tools cannot find them.",
 				fixes: f.setup.textOnlyFix("Remove the line.")})
@@ -91,7 +92,7 @@ func (l *linter) checkSeparator(f *flow, component conf.Component) {
 	if f.setup.atLeast(3, 1, 0) && f.separatorInInternalTopics(component) {
 		text += inner
 	}
-	l.add(draft{slug: "blank-separator", severity: finding.Warning, at: at, flow: f.Name(), cause: text,
+	l.add(draft{slug: slugs.BlankSeparator, severity: finding.Warning, at: at, flow: f.Name(), cause: text,
 		consequence: "The internal topic names change, and tools cannot find them.",
 		fixes:       f.setup.textOnlyFix("Remove the line. %s", f.setup.keepNamesAdvice())})
 }
@@ -126,14 +127,14 @@ func (l *linter) checkPolicy(f *flow, component conf.Component) {
 	case mm2.DefaultPolicyClass, mm2.IdentityPolicyClass:
 	case mm2.AWSIdentityPolicyClass:
 		if f.setup.atLeast(3, 0, 0) {
-			l.add(draft{slug: "legacy-policy-class", severity: finding.Info, at: at, flow: f.Name(),
+			l.add(draft{slug: slugs.LegacyPolicyClass, severity: finding.Info, at: at, flow: f.Name(),
 				cause: v + " is an AWS sample that predates Kafka's own policy for keeping topic names; " +
 					"its jar must be installed with MirrorMaker 2 wherever the connectors run.",
 				consequence: "Without the jar the connectors fail.", fixes: f.setup.changeValueFix(at, mm2.IdentityPolicyClass)})
 		}
 	case mm2.StrimziIdentityPolicyClass:
 		if f.setup.atLeast(3, 0, 0) {
-			l.add(draft{slug: "legacy-policy-class", severity: finding.Warning, at: at, flow: f.Name(),
+			l.add(draft{slug: slugs.LegacyPolicyClass, severity: finding.Warning, at: at, flow: f.Name(),
 				cause:       v + " predates Kafka's own identity policy; Strimzi images from 0.46 on no longer include the class.",
 				consequence: "After an upgrade the connectors fail.", fixes: f.setup.changeValueFix(at, mm2.IdentityPolicyClass)})
 		}
@@ -141,7 +142,7 @@ func (l *linter) checkPolicy(f *flow, component conf.Component) {
 		if strings.HasPrefix(v, "org.apache.kafka.") {
 			return
 		}
-		l.add(draft{slug: "custom-policy", severity: finding.Info, at: at, flow: f.Name(),
+		l.add(draft{slug: slugs.CustomPolicy, severity: finding.Info, at: at, flow: f.Name(),
 			cause: v + " is not a Kafka class, so how it names topics is unknown. Every connector, " +
 				"and every tool that translates offsets, needs the same class.",
 			fixes: f.setup.textOnlyFix("Use the same class for the source and checkpoint connectors.")})
@@ -150,11 +151,11 @@ func (l *linter) checkPolicy(f *flow, component conf.Component) {
 
 // checkSameAlias reports a flow whose source and target have the same alias. Dedicated mode never creates such a flow.
 func (l *linter) checkSameAlias(f *flow) {
-	if f.setup.mode == dedicated || f.Source != f.Target || f.Source == "" || isUnresolved(f.Source) {
+	if f.setup.mode == mm2.ModeDedicated || f.Source != f.Target || f.Source == "" || isUnresolved(f.Source) {
 		return
 	}
 	at := f.at[f.firstConnector()]
-	l.add(draft{slug: "unknown-alias-in-flow", severity: finding.Error, at: at, flow: f.Name(),
+	l.add(draft{slug: slugs.UnknownAliasInFlow, severity: finding.Error, at: at, flow: f.Name(),
 		cause:       fmt.Sprintf("%s is both source and target; a flow needs two clusters.", f.Source),
 		consequence: "Nothing is replicated between clusters.",
 		fixes:       f.setup.textOnlyFix("Set the source to the alias of the other cluster.")})
@@ -174,10 +175,10 @@ func (l *linter) checkSameAddress(f *flow) {
 		later = a
 	}
 	at := location{later.Bootstrap.File, later.Bootstrap.Line, later.Bootstrap.Column, later.Bootstrap.OriginalKey}
-	if f.setup.mode == strimzi {
+	if f.setup.mode == mm2.ModeStrimzi {
 		at = l.clusterLocation(f.setup, later)
 	}
-	l.add(draft{slug: "malformed-value", severity: finding.Warning, at: at,
+	l.add(draft{slug: slugs.MalformedValue, severity: finding.Warning, at: at,
 		cause: fmt.Sprintf("%s and %s have the same address, %s.", f.Source, f.Target,
 			printable(later.Bootstrap.Value)),
 		consequence: "MirrorMaker 2 replicates one cluster into itself, so there is no cluster to fail over to.",
@@ -186,28 +187,30 @@ func (l *linter) checkSameAddress(f *flow) {
 
 // sharedSetting is a setting that must be equal on the source and checkpoint connectors. MirrorMaker 2 itself does not check that.
 type sharedSetting struct {
-	key, slug, cause, consequence string
-	since                         mm2.Version
+	key                string
+	slug               finding.Slug
+	cause, consequence string
+	since              mm2.Version
 }
 
 var sharedSettings = []sharedSetting{
-	{"offset-syncs.topic.location", "location-mismatch",
+	{"offset-syncs.topic.location", slugs.LocationMismatch,
 		"the source connector writes offset syncs to the %s cluster, but the checkpoint connector reads them from the %s cluster",
 		"No offsets are translated.", mm2.V(3, 0, 0)},
-	{"replication.policy.class", "policy-mismatch",
+	{"replication.policy.class", slugs.PolicyMismatch,
 		"the source connector names topics with %s, but the checkpoint connector uses %s",
 		"Checkpoints refer to topics that do not exist on the target, and no offsets are committed.", mm2.V(2, 4, 0)},
-	{"replication.policy.separator", "separator-mismatch",
+	{"replication.policy.separator", slugs.SeparatorMismatch,
 		"the source connector puts %s between alias and topic, but the checkpoint connector uses %s",
 		"Checkpoints refer to topics that do not exist on the target; from 3.1 on, the two connectors also use different internal topics.",
 		mm2.V(2, 4, 0)},
-	{"replication.policy.internal.topic.separator.enabled", "separator-mismatch",
+	{"replication.policy.internal.topic.separator.enabled", slugs.SeparatorMismatch,
 		"the separator in internal topic names is set to %s for the source connector, but %s for the checkpoint connector",
 		"The two connectors use different offset-syncs topics.", mm2.V(3, 5, 2)},
 }
 
 func (l *linter) checkConnectorsAgree(f *flow) {
-	twoConfigurations := f.HasComponent(conf.SourceConnector) && f.HasComponent(conf.CheckpointConnector) && f.setup.mode != dedicated
+	twoConfigurations := f.HasComponent(conf.SourceConnector) && f.HasComponent(conf.CheckpointConnector) && f.setup.mode != mm2.ModeDedicated
 	if f.Source == f.Target || !twoConfigurations { // another rule reports a source alias that equals the target alias
 		return
 	}
@@ -272,7 +275,7 @@ func shortName(v string) string {
 }
 
 func (l *linter) checkTopicFiltersAgree(f *flow) {
-	if !f.HasComponent(conf.SourceConnector) || !f.HasComponent(conf.CheckpointConnector) || f.setup.mode == dedicated {
+	if !f.HasComponent(conf.SourceConnector) || !f.HasComponent(conf.CheckpointConnector) || f.setup.mode == mm2.ModeDedicated {
 		return
 	}
 	for _, key := range []string{"topics", "topics.exclude"} {
@@ -302,7 +305,7 @@ func (l *linter) checkTopicFiltersAgree(f *flow) {
 			sev, consequence = finding.Warning, "Topics such as "+topic+
 				" are replicated but get no checkpoints, so after a failover their groups start without committed offsets."
 		}
-		l.add(draft{slug: "filter-not-shared", severity: sev, at: at, flow: f.Name(), consequence: consequence,
+		l.add(draft{slug: slugs.FilterNotShared, severity: sev, at: at, flow: f.Name(), consequence: consequence,
 			cause: text + " Each connector applies its own filter: checkpoints are emitted only for topics that the checkpoint " +
 				"connector includes and the source connector replicates.",
 			fixes: f.addSettingFix(conf.CheckpointConnector, key, a.Value), otherLocations: []location{other}})
@@ -373,7 +376,7 @@ func (l *linter) checkAliasesAgree(s *setup) {
 		b, e, ok2 := l.stringValue(check, conf.CheckpointConnector, key)
 		if ok1 && ok2 && a != b {
 			at := check.locate(conf.CheckpointConnector, e, key)
-			l.add(draft{slug: "alias-mismatch", severity: finding.Error, at: at,
+			l.add(draft{slug: slugs.AliasMismatch, severity: finding.Error, at: at,
 				cause: fmt.Sprintf("The source connector has %s = %s, but the checkpoint connector has %s for the same clusters, "+
 					"so they use different internal topics.", key, displayValue(a), displayValue(b)),
 				consequence: "No offsets are translated.", fixes: check.addSettingFix(conf.CheckpointConnector, key, a)})

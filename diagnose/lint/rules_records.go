@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
@@ -33,7 +34,7 @@ func (l *linter) checkConverters(f *flow) {
 			switch {
 			case component == conf.CheckpointConnector:
 				spoilt = "checkpoints become unreadable"
-			case f.setup.mode == dedicated: // in dedicated mode the checkpoint connector uses the same converter
+			case f.setup.mode == mm2.ModeDedicated: // in dedicated mode the checkpoint connector uses the same converter
 				spoilt += ", and checkpoints become unreadable"
 			}
 			sev, text := finding.Error, fmt.Sprintf("%s is %s. MirrorMaker 2 handles records as raw bytes; "+
@@ -47,11 +48,11 @@ func (l *linter) checkConverters(f *flow) {
 					shortName(class), part)
 			}
 			at := f.locate(component, e, key)
-			l.add(draft{slug: "non-bytearray-converter", severity: sev, at: at, flow: f.Name(), cause: text,
+			l.add(draft{slug: slugs.NonBytearrayConverter, severity: sev, at: at, flow: f.Name(), cause: text,
 				consequence: "Consumers of the target topic, and MirrorMaker 2 itself after a restart, read different bytes.",
 				fixes:       f.setup.changeValueFix(at, "org.apache.kafka.connect.converters."+byteArray)})
 		}
-		onConnectCluster := f.setup.mode == connect || f.setup.mode == mskConnect
+		onConnectCluster := f.setup.mode == mm2.ModeConnect || f.setup.mode == mm2.ModeMSKConnect
 		if !onConnectCluster || component == conf.HeartbeatConnector || component == conf.Worker || !f.isComplete(component) {
 			continue
 		}
@@ -65,7 +66,7 @@ func (l *linter) checkConverters(f *flow) {
 			}
 			at := f.at[component]
 			at.key = key
-			l.add(draft{slug: "converter-missing", severity: finding.Warning, at: at, flow: f.Name(),
+			l.add(draft{slug: slugs.ConverterMissing, severity: finding.Warning, at: at, flow: f.Name(),
 				cause:       fmt.Sprintf("The %s has no %s, so the worker's default applies, which is often JsonConverter.", component, key),
 				consequence: "With any converter other than ByteArrayConverter, data and checkpoints become unreadable.",
 				fixes:       f.addSettingFix(component, key, "org.apache.kafka.connect.converters."+byteArray)})
@@ -87,18 +88,18 @@ func (l *linter) checkExactlyOnce(f *flow) {
 		return
 	}
 	if !on {
-		if f.setup.mode == connect || f.setup.mode == mskConnect {
+		if f.setup.mode == mm2.ModeConnect || f.setup.mode == mm2.ModeMSKConnect {
 			if f.setup.worker == nil {
 				return // the worker's properties file was not provided
 			}
 			at := f.locate(conf.SourceConnector, q, "exactly.once.support")
-			l.add(draft{slug: "exactly-once-incomplete", severity: finding.Error, at: at, flow: f.Name(),
+			l.add(draft{slug: slugs.ExactlyOnceIncomplete, severity: finding.Error, at: at, flow: f.Name(),
 				cause: "The source connector requires exactly-once, but exactly.once.source.support is not enabled on the worker (" + f.setup.worker.file + ").", consequence: "The connector does not start.",
 				fixes: f.setup.textOnlyFix("Set exactly.once.source.support = enabled in %s.", f.setup.worker.file)})
 			return
 		}
 		at := f.locate(conf.SourceConnector, q, "exactly.once.support")
-		l.add(draft{slug: "exactly-once-incomplete", severity: finding.Error, at: at, flow: f.Name(),
+		l.add(draft{slug: slugs.ExactlyOnceIncomplete, severity: finding.Error, at: at, flow: f.Name(),
 			cause: "The source connector requires exactly-once, but exactly.once.source.support is not enabled on the worker that writes to " +
 				f.Target + ".", consequence: "The connector does not start.",
 			fixes: f.setup.textOnlyFix("Set %s.exactly.once.source.support = enabled", f.Target)})
@@ -106,7 +107,7 @@ func (l *linter) checkExactlyOnce(f *flow) {
 	}
 	if !f.setup.version.IsZero() && f.setup.version.Before(3, 5, 0) {
 		at := f.locate(conf.Worker, e, "exactly.once.source.support")
-		l.add(draft{slug: "exactly-once-incomplete", severity: finding.Warning, at: at, flow: f.Name(),
+		l.add(draft{slug: slugs.ExactlyOnceIncomplete, severity: finding.Warning, at: at, flow: f.Name(),
 			cause:       fmt.Sprintf("MirrorMaker 2 supports exactly-once from 3.5 on, but this is %s.", f.setup.version),
 			consequence: "Replication is at-least-once.", fixes: f.setup.textOnlyFix("Upgrade to 3.7.2 or later.")})
 		return
@@ -122,7 +123,7 @@ func (l *linter) checkExactlyOnce(f *flow) {
 	if wanted {
 		sev, at = finding.Error, f.locate(conf.SourceConnector, q, "exactly.once.support")
 	}
-	l.add(draft{slug: "exactly-once-incomplete", severity: sev, at: at, flow: f.Name(),
+	l.add(draft{slug: slugs.ExactlyOnceIncomplete, severity: sev, at: at, flow: f.Name(),
 		cause: "Exactly-once is enabled on the worker, but the source consumer of " + f.Name() +
 			" does not use read_committed, so the source connector reports that it does not support exactly-once.",
 		consequence: "Records from aborted transactions are replicated, and replication is at-least-once; " +
@@ -147,7 +148,7 @@ func (l *linter) checkErrorTolerance(f *flow) {
 	at := f.locate(conf.SourceConnector, e, "errors.tolerance")
 	fixes := f.setup.changeValueFix(at, "none")
 	fixes[0].Text += "; such a record then stops the task until its cause is fixed. `mm2doctor compare` finds records that are already missing."
-	l.add(draft{slug: "errors-tolerated", severity: severity, at: at, flow: f.Name(), cause: cause, fixes: fixes,
+	l.add(draft{slug: slugs.ErrorsTolerated, severity: severity, at: at, flow: f.Name(), cause: cause, fixes: fixes,
 		consequence: "Dropped records are missing on " + f.Target + " for good, while the connector stays RUNNING and shows no replication lag."})
 }
 
@@ -173,7 +174,7 @@ func (l *linter) checkTransforms(f *flow) {
 		if !ok || class == "" || effect == conf.KeepsRecords {
 			continue
 		}
-		report := draft{slug: "records-transformed", severity: finding.Info, at: f.locate(conf.SourceConnector, e, key+".type"), flow: f.Name(),
+		report := draft{slug: slugs.RecordsTransformed, severity: finding.Info, at: f.locate(conf.SourceConnector, e, key+".type"), flow: f.Name(),
 			consequence: "After a failover, consumers do not get the same records as on " + f.Source + ".",
 			fixes:       f.setup.textOnlyFix("If consumers on %s need every record unchanged, remove %s from transforms.", f.Target, printable(alias))}
 		if effect == conf.UnknownEffect {

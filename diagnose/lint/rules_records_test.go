@@ -20,7 +20,7 @@ func (c slugCase) run(t *testing.T) {
 	var got []string
 	var text strings.Builder
 	for _, f := range Run([]File{{Name: "f", Bytes: []byte(c.file)}}, Options{Version: c.version}) {
-		if f.Slug != c.slug {
+		if string(f.Slug) != c.slug {
 			continue
 		}
 		got = append(got, fmt.Sprintf("%d:%s", f.Subject.Line, f.Severity))

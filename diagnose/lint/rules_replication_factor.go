@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
@@ -165,7 +166,7 @@ func (r replicationFactor) describeBrokerCount() string {
 func (l *linter) reportDefaultFactor(f *flow, r replicationFactor) {
 	fixes := f.addSettingFix(r.component, r.name, fmt.Sprint(max(r.highestInFlow, r.bootstrapAddresses)))
 	fixes[0].Text += fmt.Sprintf(" Do this only if %s has fewer than %d brokers, which the files do not show.", r.clusterAlias, r.n)
-	l.add(draft{slug: "replication-factor-default", severity: finding.Warning, at: f.locate(r.component, r.setting, r.name),
+	l.add(draft{slug: slugs.ReplicationFactorDefault, severity: finding.Warning, at: f.locate(r.component, r.setting, r.name),
 		flow: f.Name(),
 		cause: fmt.Sprintf("%s is not set and defaults to %d, while every other replication factor is at most %d.",
 			r.name, r.n, r.highestInFlow),
@@ -181,7 +182,7 @@ func (l *linter) reportLowFactor(f *flow, r replicationFactor) {
 		why = fmt.Sprintf("other topics have a replication factor of %d", r.highestInFlow)
 	}
 	at := f.locate(r.component, r.setting, r.name)
-	l.add(draft{slug: "replication-factor-low", severity: sev, at: at, flow: f.Name(),
+	l.add(draft{slug: slugs.ReplicationFactorLow, severity: sev, at: at, flow: f.Name(),
 		cause:       fmt.Sprintf("%s is 1, although %s: losing one broker loses the topic.", r.name, why),
 		consequence: "Without offset syncs and checkpoints no offsets are translated, and the lost records cannot be recovered.",
 		fixes:       f.setup.changeValueFix(at, fmt.Sprint(max(min(r.bootstrapAddresses, 3), r.highestInFlow, 2)))})
@@ -196,7 +197,7 @@ func (l *linter) reportHighFactor(f *flow, r replicationFactor) {
 		}
 	}
 	at := f.locate(r.component, r.setting, r.name)
-	l.add(draft{slug: "replication-factor-too-high", severity: sev, at: at, flow: f.Name(),
+	l.add(draft{slug: slugs.ReplicationFactorTooHigh, severity: sev, at: at, flow: f.Name(),
 		cause:       fmt.Sprintf("%s is %d, but the topic is on %s, and %s.", r.name, r.n, r.clusterAlias, why),
 		consequence: topicNotCreated,
 		fixes:       f.setup.changeValueFix(at, fmt.Sprint(r.bootstrapAddresses))})

@@ -6,7 +6,9 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
 func isSecretKey(name string) bool {
@@ -56,9 +58,9 @@ func (l *linter) reportInlineSecrets() {
 		if len(at) > 1 {
 			text = fmt.Sprintf("Secrets are stored in plain text here and in %s.", finding.CountWithNoun(len(at)-1, "more place"))
 		}
-		l.add(draft{slug: "secrets-inline", severity: finding.Info, at: at[0], otherLocations: at[1:],
+		l.add(draft{slug: slugs.SecretsInline, severity: finding.Info, at: at[0], otherLocations: at[1:],
 			cause: text + " Up to 3.4, connect-mirror-maker also stores values from config providers in plain text in the mm2-configs topic.",
-			fixes: []finding.Fix{{Mode: dedicated,
+			fixes: []finding.Fix{{Mode: mm2.ModeDedicated,
 				Text: fmt.Sprintf("Load the secrets in %s from a config provider: ${file:/path/secrets.properties:key}.", file)}}})
 	}
 }

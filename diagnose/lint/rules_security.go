@@ -7,7 +7,9 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
@@ -16,7 +18,7 @@ type authSettings struct {
 }
 
 func (l *linter) checkCredentials(s *setup) {
-	if s.mode == strimzi || s.partial[s.file] {
+	if s.mode == mm2.ModeStrimzi || s.partial[s.file] {
 		return
 	}
 	type end struct {
@@ -32,11 +34,11 @@ func (l *linter) checkCredentials(s *setup) {
 			continue
 		}
 		for _, component := range []conf.Component{conf.SourceConnector, conf.CheckpointConnector} {
-			if !f.HasComponent(component) || s.mode == dedicated && component == conf.CheckpointConnector {
+			if !f.HasComponent(component) || s.mode == mm2.ModeDedicated && component == conf.CheckpointConnector {
 				continue
 			}
 			for _, x := range []struct{ prefix, alias string }{{"source.", f.Source}, {"target.", f.Target}} {
-				if s.mode == dedicated && seen[x.alias] {
+				if s.mode == mm2.ModeDedicated && seen[x.alias] {
 					continue
 				}
 				seen[x.alias] = true
@@ -58,10 +60,10 @@ func (l *linter) checkCredentials(s *setup) {
 		report := func(e conf.EffectiveSetting, sev finding.Severity, because, key, value string) {
 			at := x.f.locate(x.r, e, e.Key)
 			fix := x.f.addSettingFix(x.r, x.prefix+"cluster."+key, value)
-			if s.mode == dedicated {
+			if s.mode == mm2.ModeDedicated {
 				fix = s.textOnlyFix("Set %s.%s = %s", x.alias, key, value)
 			}
-			l.add(draft{slug: "credentials-missing", severity: sev, at: at, cause: because,
+			l.add(draft{slug: slugs.CredentialsMissing, severity: sev, at: at, cause: because,
 				consequence: "MirrorMaker 2 cannot connect to cluster " + x.alias + ".", fixes: fix})
 		}
 		sasl := strings.HasPrefix(protocol, "SASL_")
@@ -126,7 +128,7 @@ func authSettingsOf(f *flow, component conf.Component, side string) authSettings
 
 // checkSecurityOverwritten reports security settings that were copied for a second cluster without changing the alias in their keys.
 func (l *linter) checkSecurityOverwritten(s *setup) {
-	if s.mode != dedicated {
+	if s.mode != mm2.ModeDedicated {
 		return
 	}
 	again := map[string][]location{}
@@ -159,7 +161,7 @@ func (l *linter) checkSecurityOverwritten(s *setup) {
 					at = p
 				}
 			}
-			l.add(draft{slug: "credentials-overwritten", severity: finding.Error, at: at,
+			l.add(draft{slug: slugs.CredentialsOverwritten, severity: finding.Error, at: at,
 				cause: fmt.Sprintf("There is a second block of security settings with the prefix %s., and none for %s. "+
 					"The last values are used, so %s gets the credentials intended for %s.", c.Alias,
 					o.Alias, c.Alias, o.Alias), consequence: "MirrorMaker 2 cannot connect to either cluster as intended.",
@@ -173,7 +175,7 @@ func (l *linter) checkSecurityOverwritten(s *setup) {
 // b.offset.storage.topic. Since 2.8.0, a.sasl.mechanism also overrides a->b.consumer.sasl.mechanism.
 func (l *linter) checkOverriddenSettings(f *flow) {
 	s := f.setup
-	if s.mode != dedicated || !f.runs() {
+	if s.mode != mm2.ModeDedicated || !f.runs() {
 		return
 	}
 	if s.atLeast(2, 8, 0) {
@@ -186,7 +188,7 @@ func (l *linter) checkOverriddenSettings(f *flow) {
 			}
 			x, has := f.SettingOrDefault(conf.SourceConnector, "source."+kind+"."+key)
 			if has && !x.IsDefault() && x.OriginalKey != e.Key && x.Value != e.Value {
-				l.add(draft{slug: "setting-outranked", severity: finding.Warning,
+				l.add(draft{slug: slugs.SettingOutranked, severity: finding.Warning,
 					at: location{s.file, e.Line, e.Column, e.Key}, flow: f.Name(),
 					cause: fmt.Sprintf("%s (%s) is copied to source.%s.%s, which overrides %s.", x.OriginalKey,
 						x.Origin(), kind, key, rest), consequence: "The setting has no effect.",
@@ -201,7 +203,7 @@ func (l *linter) checkOverriddenSettings(f *flow) {
 		}
 		x, has := f.SettingOrDefault(conf.Worker, rest)
 		if has && x.File != "" && x.OriginalKey == rest && strings.TrimSpace(x.Value) != strings.TrimSpace(e.Value) {
-			l.add(draft{slug: "setting-outranked", severity: finding.Warning, at: location{s.file, e.Line, e.Column, e.Key},
+			l.add(draft{slug: slugs.SettingOutranked, severity: finding.Warning, at: location{s.file, e.Line, e.Column, e.Key},
 				flow: f.Name(), cause: fmt.Sprintf("%s without a prefix (%s) overrides %s, so the worker gets %s.",
 					rest, x.Origin(), e.Key, x.Value), consequence: "The setting has no effect.",
 				fixes: s.textOnlyFix("Remove one of the two lines.")})
@@ -213,7 +215,7 @@ func (l *linter) checkOverriddenSettings(f *flow) {
 // worker that writes records and checkpoints. The form b.security.protocol reaches both, and takes precedence.
 func (l *linter) checkWorkerConnection(f *flow) {
 	s := f.setup
-	if s.mode != dedicated || !f.runs() {
+	if s.mode != mm2.ModeDedicated || !f.runs() {
 		return
 	}
 	side := f.Name() + ".target.cluster."
@@ -227,7 +229,7 @@ func (l *linter) checkWorkerConnection(f *flow) {
 		meant := f.Target + "." + key
 		at := location{s.file, e.Line, e.Column, e.Key}
 		if ofWorker.File != "" {
-			l.add(draft{slug: "setting-outranked", severity: finding.Warning, at: at, flow: f.Name(),
+			l.add(draft{slug: slugs.SettingOutranked, severity: finding.Warning, at: at, flow: f.Name(),
 				cause: fmt.Sprintf("%s (%s) applies to the worker and every client of %s, and overrides this line.",
 					ofWorker.OriginalKey, ofWorker.Origin(), f.Target),
 				consequence: "The setting has no effect.",
@@ -238,7 +240,7 @@ func (l *linter) checkWorkerConnection(f *flow) {
 		if key == "security.protocol" {
 			sev = finding.Error
 		}
-		l.add(draft{slug: "wrong-prefix", severity: sev, at: at, flow: f.Name(), observed: props("meant", meant),
+		l.add(draft{slug: slugs.WrongPrefix, severity: sev, at: at, flow: f.Name(), observed: props("meant", meant),
 			cause: fmt.Sprintf("The worker, which writes records and checkpoints to %s, reads only %s, so it connects without this setting.",
 				f.Target, meant),
 			consequence: "Nothing is written to " + f.Target + ".",

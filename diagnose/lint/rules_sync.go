@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
@@ -21,7 +22,7 @@ const (
 // checkFlowEnabled reports a dedicated-mode flow that is configured but not enabled. An explicit enabled=false is taken as intentional.
 func (l *linter) checkFlowEnabled(f *flow) {
 	s := f.setup
-	if s.mode != dedicated || f.Enabled || s.partial[s.file] {
+	if s.mode != mm2.ModeDedicated || f.Enabled || s.partial[s.file] {
 		return
 	}
 	e, _ := f.SettingOrDefault(conf.SourceConnector, "enabled")
@@ -34,7 +35,7 @@ func (l *linter) checkFlowEnabled(f *flow) {
 			return
 		}
 		// connect-mirror-maker reads "true " as false. It starts no worker for a disabled flow whose heartbeats are also off.
-		l.add(draft{slug: "flow-not-enabled", severity: finding.Error, at: f.locate(conf.SourceConnector, e, name), flow: f.Name(),
+		l.add(draft{slug: slugs.FlowNotEnabled, severity: finding.Error, at: f.locate(conf.SourceConnector, e, name), flow: f.Name(),
 			cause: fmt.Sprintf("The value is %q. connect-mirror-maker does not trim it when deciding whether the flow needs a "+
 				"worker, and heartbeats are disabled, so %s does not run at all.", e.Value,
 				f.Name()),
@@ -63,7 +64,7 @@ func (l *linter) checkFlowEnabled(f *flow) {
 	}
 	at := f.at[conf.SourceConnector]
 	at.key = name
-	l.add(draft{slug: "flow-not-enabled", severity: sev, at: at, flow: f.Name(),
+	l.add(draft{slug: slugs.FlowNotEnabled, severity: sev, at: at, flow: f.Name(),
 		cause:       fmt.Sprintf("%s does not set %s = true. In dedicated mode, flows are disabled by default.", s.file, name),
 		consequence: "Nothing is replicated for " + f.Name() + ".", fixes: f.addSettingFix(conf.SourceConnector, "enabled", "true")})
 }
@@ -94,7 +95,7 @@ func (l *linter) lacksEnabledKey(f *flow) bool {
 func (l *linter) checkHasCheckpointConnector(f *flow) {
 	s := f.setup
 	mayBeAddedLater := s.partial[f.at[conf.SourceConnector].file]
-	if s.mode == strimzi {
+	if s.mode == mm2.ModeStrimzi {
 		mayBeAddedLater = s.overlay || l.templateOf(s.file).mayAddSiblings(f.at[0].line, f.at[0].col)
 	}
 	if !f.runs() || f.HasComponent(conf.CheckpointConnector) || !f.HasComponent(conf.SourceConnector) || mayBeAddedLater {
@@ -104,7 +105,7 @@ func (l *linter) checkHasCheckpointConnector(f *flow) {
 	text := "Only the source connector of " + f.Name() +
 		" was provided. Without a MirrorCheckpointConnector there are no checkpoints and no committed offsets on the target."
 	switch {
-	case s.mode == strimzi:
+	case s.mode == mm2.ModeStrimzi:
 		sev, at = finding.Warning, f.at[0]
 		text = "The mirror " + f.Name() +
 			" has no checkpointConnector, so there are no checkpoints and no committed offsets on the target."
@@ -125,7 +126,7 @@ func (l *linter) checkHasCheckpointConnector(f *flow) {
 		fix = s.textOnlyFix("Upgrade to 3.7.2 or later, and add a MirrorCheckpointConnector for %s.", f.Name())
 		l.reportSyncUnsupported(f)
 	}
-	l.add(draft{slug: "checkpoint-connector-missing", severity: sev, at: at, flow: f.Name(), cause: text,
+	l.add(draft{slug: slugs.CheckpointConnectorMissing, severity: sev, at: at, flow: f.Name(), cause: text,
 		consequence: "After a failover, consumers fall back to auto.offset.reset.", fixes: fix})
 }
 
@@ -135,12 +136,12 @@ func (l *linter) checkGroupOffsetSync(f *flow) {
 		return
 	}
 	if emit, e, ok := l.boolValue(f, conf.CheckpointConnector, keyEmitCheckpoints); ok && !emit && l.reverseSyncsOffsets(f) {
-		l.add(draft{slug: "checkpoints-disabled", severity: finding.Info, at: f.locate(conf.CheckpointConnector, e, keyEmitCheckpoints),
+		l.add(draft{slug: slugs.CheckpointsDisabled, severity: finding.Info, at: f.locate(conf.CheckpointConnector, e, keyEmitCheckpoints),
 			flow: f.Name(), cause: "emit.checkpoints.enabled is false, and the reverse flow syncs group offsets; " +
 				"no offsets are translated in this direction. From 3.9 on, " +
 				"the connector's configuration is rejected with an ERROR in the log, but replication continues."})
 	} else if ok && !emit {
-		l.add(draft{slug: "checkpoints-disabled", severity: finding.Error, at: f.locate(conf.CheckpointConnector, e, keyEmitCheckpoints),
+		l.add(draft{slug: slugs.CheckpointsDisabled, severity: finding.Error, at: f.locate(conf.CheckpointConnector, e, keyEmitCheckpoints),
 			flow: f.Name(), cause: "emit.checkpoints.enabled is false, so the checkpoint connector has no tasks (from 3.9 on, " +
 				"its configuration is rejected).",
 			consequence: "No group offsets are replicated.", fixes: s.changeValueFix(f.locate(conf.CheckpointConnector, e, keyEmitCheckpoints), "true")})
@@ -179,7 +180,7 @@ func (l *linter) checkGroupOffsetSync(f *flow) {
 		}
 		fix = l.oneWaySyncFix(f, back, sev == finding.Info)
 	}
-	l.add(draft{slug: "group-offset-sync-disabled", severity: sev, at: f.locate(conf.CheckpointConnector, e, keySyncGroupOffsets),
+	l.add(draft{slug: slugs.GroupOffsetSyncDisabled, severity: sev, at: f.locate(conf.CheckpointConnector, e, keySyncGroupOffsets),
 		flow: f.Name(), cause: text, consequence: consequence, fixes: fix})
 }
 
@@ -224,7 +225,7 @@ func (l *linter) reportSyncUnsupported(f *flow) {
 	if at.file == "" {
 		at = f.at[f.firstConnector()]
 	}
-	l.add(draft{slug: "group-offset-sync-unsupported", severity: finding.Error, at: at, flow: f.Name(),
+	l.add(draft{slug: slugs.GroupOffsetSyncUnsupported, severity: finding.Error, at: at, flow: f.Name(),
 		cause: fmt.Sprintf("MirrorMaker 2 %s only emits checkpoints; group offset sync was added in 2.7 (KIP-545).",
 			f.setup.version),
 		consequence: "Consumers that fail over must translate their offsets themselves.",
@@ -254,14 +255,14 @@ func (l *linter) checkConnectorStates(f *flow) {
 	sync, _, _ := l.boolValue(f, conf.CheckpointConnector, keySyncGroupOffsets)
 	switch {
 	case sourceOff && !checkOff && sync:
-		l.add(draft{slug: "state-mismatch", severity: finding.Warning, at: f.locate(conf.SourceConnector, source, "state"),
+		l.add(draft{slug: slugs.StateMismatch, severity: finding.Warning, at: f.locate(conf.SourceConnector, source, "state"),
 			flow: f.Name(), cause: fmt.Sprintf("The source connector is %s, but the checkpoint connector of the same flow is still "+
 				"running and keeps committing translations of old offsets on %s.", source.Value,
 				f.Target),
 			consequence: "If groups run on " + f.Target + ", being briefly inactive is enough for them to be rewound.",
 			fixes:       f.setup.textOnlyFix("Stop the checkpoint connector as well, or run both.")})
 	case checkOff && !sourceOff:
-		l.add(draft{slug: "state-mismatch", severity: finding.Warning, at: f.locate(conf.CheckpointConnector, check, "state"),
+		l.add(draft{slug: slugs.StateMismatch, severity: finding.Warning, at: f.locate(conf.CheckpointConnector, check, "state"),
 			flow: f.Name(), cause: fmt.Sprintf("The checkpoint connector is %s while the source connector is replicating, "+
 				"so no checkpoints are emitted.", check.Value),
 			consequence: "Offsets on " + f.Target + " become stale.", fixes: f.setup.textOnlyFix("Resume the checkpoint connector.")})
@@ -280,7 +281,7 @@ func (l *linter) checkRefreshEnabled(f *flow) {
 		{conf.CheckpointConnector, "refresh.groups.enabled", "groups"}} {
 		if on, e, ok := l.boolValue(f, x.r, x.key); f.HasComponent(x.r) && ok && !on {
 			at := f.locate(x.r, e, x.key)
-			l.add(draft{slug: "refresh-disabled", severity: finding.Warning, at: at, flow: f.Name(),
+			l.add(draft{slug: slugs.RefreshDisabled, severity: finding.Warning, at: at, flow: f.Name(),
 				cause: fmt.Sprintf("%s is false: %s created after startup are not discovered until the next restart.",
 					x.key, x.what), consequence: "They are missing on the target.", fixes: f.setup.changeValueFix(at, "true")})
 		}
@@ -304,7 +305,7 @@ func (l *linter) checkIntervals(f *flow) {
 	if c.IsDefault() {
 		at = f.locate(conf.CheckpointConnector, e, "emit.checkpoints.interval.seconds")
 	}
-	l.add(draft{slug: "intervals-disagree", severity: finding.Info, at: at, flow: f.Name(),
+	l.add(draft{slug: slugs.IntervalsDisagree, severity: finding.Info, at: at, flow: f.Name(),
 		cause: fmt.Sprintf("Group offsets are synced every %d s, but the checkpoints they come from are emitted every %d s, "+
 			"so the shorter interval has no benefit.", sync, emit),
 		fixes: f.addSettingFix(conf.CheckpointConnector, "emit.checkpoints.interval.seconds", fmt.Sprint(sync))})
@@ -324,7 +325,7 @@ func (l *linter) checkOffsetSyncsEnabled(f *flow) {
 			continue // checkpoints are disabled too, so the user does not want offset translation
 		}
 		at := f.locate(component, e, "emit.offset-syncs.enabled")
-		l.add(draft{slug: "offset-syncs-disabled", severity: finding.Error, at: at, flow: f.Name(),
+		l.add(draft{slug: slugs.OffsetSyncsDisabled, severity: finding.Error, at: at, flow: f.Name(),
 			cause: "emit.offset-syncs.enabled is false: no offset syncs are written, and checkpoints depend on them (from 3.9 on, " +
 				"the checkpoint connector rejects this combination).",
 			consequence: "No group offsets are replicated.", fixes: f.setup.changeValueFix(at, "true")})
@@ -348,7 +349,7 @@ func (l *linter) checkOffsetSyncsConflict(f *flow) {
 		}
 		at := f.locate(conf.SourceConnector, x, x.Key)
 		off := f.locate(conf.SourceConnector, e, e.Key)
-		l.add(draft{slug: "offset-syncs-conflict", severity: finding.Error, at: at, flow: f.Name(), otherLocations: []location{off},
+		l.add(draft{slug: slugs.OffsetSyncsConflict, severity: finding.Error, at: at, flow: f.Name(), otherLocations: []location{off},
 			cause: fmt.Sprintf("%s is set, but emit.offset-syncs.enabled is false (%s). From 3.9.0 on, "+
 				"the source connector rejects this combination: "+
 				"`MirrorSourceConnector can't setup offset-syncs feature while emit.offset-syncs.enabled set to false`.", x.Key, off),
@@ -396,7 +397,7 @@ func (l *linter) checkKnownBugs(s *setup) {
 	if len(ids) == 0 {
 		return
 	}
-	l.add(draft{slug: "version-known-bugs", severity: finding.Warning, at: at,
+	l.add(draft{slug: slugs.VersionKnownBugs, severity: finding.Warning, at: at,
 		cause: fmt.Sprintf("MirrorMaker 2 %s has offset translation bugs that are fixed in later releases: %s.",
 			s.version, strings.Join(texts, "; ")), bugs: ids,
 		consequence: "Offsets on the target can be missing or wrong even though the configuration is correct.",
@@ -405,7 +406,7 @@ func (l *linter) checkKnownBugs(s *setup) {
 
 // checkConfigProvidersBug reports KAFKA-17192: the dedicated-mode worker does not receive config.providers, so references stay unresolved.
 func (l *linter) checkConfigProvidersBug(s *setup) {
-	if s.mode != dedicated || s.version.IsZero() {
+	if s.mode != mm2.ModeDedicated || s.version.IsZero() {
 		return
 	}
 	e, ok := s.props.Lookup("config.providers")
@@ -415,7 +416,7 @@ func (l *linter) checkConfigProvidersBug(s *setup) {
 	}
 	for _, b := range bugs.All() {
 		if b.ID == "KAFKA-17192" && b.AffectsVersion(s.version) {
-			l.add(draft{slug: "version-known-bugs", severity: finding.Warning,
+			l.add(draft{slug: slugs.VersionKnownBugs, severity: finding.Warning,
 				at: location{s.file, e.Line, e.Column, e.Key},
 				cause: fmt.Sprintf("MirrorMaker 2 %s does not pass config.providers to its workers (%s), "+
 					"so the connectors' clients receive the unresolved reference instead of the value.", s.version,
@@ -436,7 +437,7 @@ func affectsWholeRange(b bugs.Bug, r mm2.VersionRange) bool {
 
 // checkWorkerCollisions reports dedicated-mode workers on one cluster that share a group.id or storage topic and so overwrite each other's state.
 func (l *linter) checkWorkerCollisions(s *setup) {
-	if s.mode != dedicated {
+	if s.mode != mm2.ModeDedicated {
 		return
 	}
 	for _, key := range workerIdentityKeys {
@@ -462,7 +463,7 @@ func (l *linter) checkWorkerCollisions(s *setup) {
 				}
 			}
 			at := f.locate(conf.Worker, e, key)
-			l.add(draft{slug: "worker-group-collision", severity: sev, at: at, flow: f.Name(), cause: text,
+			l.add(draft{slug: slugs.WorkerGroupCollision, severity: sev, at: at, flow: f.Name(), cause: text,
 				consequence: "They act as members of one Connect cluster and overwrite each other's connectors.",
 				fixes:       s.textOnlyFix("Remove %s: by default it is different for each source.", at.key)})
 		}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
@@ -22,7 +23,7 @@ func (l *linter) checkSharedOffsetSyncsTopic(f, o *flow) {
 	if !bothWrite || !known || !o.isComplete(conf.SourceConnector) || !oneTopic || !l.shareTopics(f, o) {
 		return
 	}
-	l.add(draft{slug: "offset-syncs-shared", severity: finding.Warning, at: f.locate(conf.SourceConnector, moved, key), flow: f.Name(),
+	l.add(draft{slug: slugs.OffsetSyncsShared, severity: finding.Warning, at: f.locate(conf.SourceConnector, moved, key), flow: f.Name(),
 		cause: fmt.Sprintf("%s writes its offset syncs to the target and %s to the source, so both write to %s on %s.", f.Name(), o.Name(),
 			mm2.OffsetSyncsTopic(f.Source, f.Policy().InternalSeparator), f.Target),
 		consequence: "If both clusters have a topic with the same name, its offsets are translated with the offset syncs of the other direction.",
@@ -62,7 +63,7 @@ func (l *linter) replicatesPrefixedTopics(f *flow) bool {
 
 func (l *linter) reportAliasLoop(f, o *flow) {
 	prefix := f.Source + f.Policy().Separator
-	l.add(draft{slug: "alias-loop", severity: finding.Error, at: f.at[f.firstConnector()], flow: f.Name(), otherLocations: []location{o.at[o.firstConnector()]},
+	l.add(draft{slug: slugs.AliasLoop, severity: finding.Error, at: f.at[f.firstConnector()], flow: f.Name(), otherLocations: []location{o.at[o.firstConnector()]},
 		cause: fmt.Sprintf("The two flows named %s run in opposite directions, and each calls the other cluster %s. "+
 			"Neither recognizes topics that were already replicated: %[3]sorders becomes %[3]s%[3]sorders, and so on.", f.Name(), f.Source, prefix),
 		consequence: "Each record is replicated back and forth forever, into more and more topics.",

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
@@ -50,7 +52,7 @@ func flowChanges(was, is FlowSettings) []string {
 	return out
 }
 
-func settingChanges(was, is ComponentSettings, mode string) []string {
+func settingChanges(was, is ComponentSettings, mode mm2.DeploymentMode) []string {
 	values, isDefault := map[string][2]string{}, map[string]bool{}
 	for side, list := range [][]EffectiveSetting{was.Settings, is.Settings} {
 		for _, s := range list {
@@ -80,12 +82,12 @@ func (s EffectiveSetting) describe() string {
 	return displayValue(s.Value)
 }
 
-func isUsedBy(key, reader, mode string) bool {
+func isUsedBy(key, reader string, mode mm2.DeploymentMode) bool {
 	for _, component := range allConnectors {
 		if reader == componentName(component) {
 			v := classifyConnectorKey(key, keyContext{component: component, mode: mode})
 			// Settings such as producer.acks do not affect replicated records, but the offset sync producer uses them.
-			return v.slug == "" || v.slug == "no-effect-key" && slices.Contains(producerTuningKeys, v.name)
+			return v.slug == "" || v.slug == slugs.NoEffectKey && slices.Contains(producerTuningKeys, v.name)
 		}
 	}
 	return classifyWorkerKey(key, keyContext{component: conf.Worker, mode: mode}).slug == ""

@@ -9,17 +9,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
-const (
-	dedicated  = "dedicated"
-	connect    = "connect"
-	strimzi    = "strimzi"
-	mskConnect = "msk-connect"
-)
-
 // setup is one MirrorMaker 2 deployment: an mm2.properties file, a Strimzi resource, or a set of Connect connectors.
 type setup struct {
 	*conf.Deployment // nil if the configuration could not be resolved
-	mode             string
+	mode             mm2.DeploymentMode
 	file             string
 	version          mm2.Version
 	props            *confdoc.Properties // the parsed mm2.properties; dedicated mode only
@@ -74,7 +67,7 @@ func (f *flow) locate(component conf.Component, e conf.EffectiveSetting, key str
 
 // isComplete reports whether a connector's configuration is fully known, that is, no template or overlay can add to it.
 func (f *flow) isComplete(component conf.Component) bool {
-	return f.templated&component == 0 && !f.setup.overlay && !(f.setup.mode == dedicated && f.setup.partial[f.setup.file])
+	return f.templated&component == 0 && !f.setup.overlay && !(f.setup.mode == mm2.ModeDedicated && f.setup.partial[f.setup.file])
 }
 
 // stringValue returns an effective string setting. The bool is false for a placeholder, a config provider reference or an invalid value.

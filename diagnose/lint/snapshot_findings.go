@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -86,7 +87,7 @@ func (l *linter) assignFlows() {
 	flows := map[string][]*flow{}
 	for _, s := range l.setups {
 		for _, f := range s.flows {
-			if s.mode == dedicated || s.mode == strimzi {
+			if s.mode == mm2.ModeDedicated || s.mode == mm2.ModeStrimzi {
 				flows[s.file] = append(flows[s.file], f)
 				continue
 			}
@@ -112,11 +113,11 @@ func flowAt(at finding.Subject, flows []*flow) string {
 	mirror := mirrorPath.FindStringSubmatch(at.Key)
 	for _, f := range flows {
 		switch f.setup.mode {
-		case dedicated:
+		case mm2.ModeDedicated:
 			if strings.HasPrefix(at.Key, f.Name()+".") {
 				return f.Name()
 			}
-		case strimzi:
+		case mm2.ModeStrimzi:
 			if mirror != nil && f.at[0].line <= at.Line && mirror[1] == strconv.Itoa(f.StrimziMirror.Index) {
 				name = f.Name() // a file may hold several resources; the last one that starts above the location wins
 			}

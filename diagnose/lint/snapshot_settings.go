@@ -16,7 +16,7 @@ import (
 func RunOnSnapshot(flows []snapshot.Flow, v mm2.Version) []finding.Finding {
 	l := loadFiles(nil, Options{Version: v})
 	var cs []conf.Connector
-	mode := connect
+	mode := mm2.ModeConnect
 	for _, f := range flows {
 		run, st := f.RunningConfig.Get()
 		if st != snapshot.Known {
@@ -25,10 +25,10 @@ func RunOnSnapshot(flows []snapshot.Flow, v mm2.Version) []finding.Finding {
 			}
 		}
 		switch f.Mode {
-		case dedicated, "discovered":
-			mode = dedicated
-		case mskConnect:
-			mode = mskConnect
+		case mm2.ModeDedicated, mm2.ModeDiscovered:
+			mode = mm2.ModeDedicated
+		case mm2.ModeMSKConnect:
+			mode = mm2.ModeMSKConnect
 		}
 		for _, x := range []struct {
 			class string

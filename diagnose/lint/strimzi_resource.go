@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
@@ -23,7 +24,7 @@ func (l *linter) checkAPIVersion(s *setup) {
 	if !ok || isUnresolved(version) || slices.Contains([]string{"v1alpha1", "v1beta2", "v1"}, version) {
 		return
 	}
-	l.add(draft{slug: "strimzi-unknown-field", severity: finding.Error,
+	l.add(draft{slug: slugs.StrimziUnknownField, severity: finding.Error,
 		at: location{s.file, f.Line, f.Column, "apiVersion"},
 		cause: fmt.Sprintf("KafkaMirrorMaker2 has no API version %s: Strimzi serves v1alpha1 up to 0.22, "+
 			"v1beta2 from 0.23 to 0.51, and v1 from 0.49 on.", printable(version)),
@@ -34,7 +35,7 @@ func (l *linter) checkAPIVersion(s *setup) {
 func (l *linter) checkFieldTypes(s *setup) {
 	spec := s.resource.AtPath("spec")
 	bad := func(f *confdoc.Field, path, fix, format string, args ...any) {
-		l.add(draft{slug: "malformed-value", severity: finding.Error, at: location{s.file, f.Line, f.Column, path},
+		l.add(draft{slug: slugs.MalformedValue, severity: finding.Error, at: location{s.file, f.Line, f.Column, path},
 			cause: fmt.Sprintf(format, args...), consequence: "Kubernetes rejects the resource.",
 			fixes: s.textOnlyFix("%s", fix)})
 	}
@@ -109,7 +110,7 @@ func (l *linter) checkFieldTypes(s *setup) {
 		if f.Duplicate && !slices.ContainsFunc(at[:len(at)-1], func(p string) bool {
 			return strings.HasSuffix(p, "Connector")
 		}) {
-			l.add(draft{slug: "duplicate-key", severity: finding.Warning,
+			l.add(draft{slug: slugs.DuplicateKey, severity: finding.Warning,
 				at:    location{s.file, f.Line, f.Column, "spec." + strings.Join(at, ".")},
 				cause: fmt.Sprintf("%s is set again further down; unless kubectl rejects the duplicate, the last one is used.", f.Key), fixes: s.textOnlyFix("Merge the two.")})
 		}
@@ -133,7 +134,7 @@ func (l *linter) checkAuthenticationType(s *setup, f *confdoc.Field, path string
 	if f.Value.ScalarText() == "oauth" {
 		fix = "Use type: custom with sasl: true, and put the authentication settings under config."
 	}
-	l.add(draft{slug: "malformed-value", severity: finding.Error,
+	l.add(draft{slug: slugs.MalformedValue, severity: finding.Error,
 		at: location{s.file, f.Line, f.Column, path + "authentication.type"},
 		cause: fmt.Sprintf("%q is not one of %s, the types that %s of the resource supports.", printable(f.Value.ScalarText()),
 			strings.Join(types, ", "), api), consequence: "Kubernetes rejects the resource.", fixes: s.textOnlyFix("%s", fix)})
@@ -149,16 +150,16 @@ func (l *linter) reportResourceProblems(s *setup) {
 		at := location{file: s.file, line: p.Line, col: max(columns[p.Line], 1), key: p.Key}
 		switch {
 		case p.Kind == conf.UnknownAlias && !s.partial[s.file]:
-			l.add(draft{slug: "unknown-alias-in-flow", severity: finding.Error, at: at, cause: sentence(p.Reason),
+			l.add(draft{slug: slugs.UnknownAliasInFlow, severity: finding.Error, at: at, cause: sentence(p.Reason),
 				consequence: "The operator rejects the resource.", fixes: s.textOnlyFix("%s", sentence(p.Fix))})
 		case p.Kind == conf.DuplicateEntry:
-			l.add(draft{slug: "duplicate-key", severity: finding.Error, at: at, cause: sentence(p.Summary + ": " + p.Reason),
+			l.add(draft{slug: slugs.DuplicateKey, severity: finding.Error, at: at, cause: sentence(p.Summary + ": " + p.Reason),
 				consequence: "The operator rejects the resource, or one of the two replaces the other.",
 				fixes:       s.textOnlyFix("%s", sentence(p.Fix))})
 		case p.Kind == conf.EmptyMirrorList && s.resource.AtPath("spec", "mirrors") != nil &&
 			len(s.resource.AtPath("spec", "mirrors").ListItems()) == 0 && !s.partial[s.file]:
 			f := s.resource.AtPath("spec").Field("mirrors")
-			l.add(draft{slug: "strimzi-missing-field", severity: finding.Warning,
+			l.add(draft{slug: slugs.StrimziMissingField, severity: finding.Warning,
 				at:    location{s.file, f.Line, f.Column, "spec.mirrors"},
 				cause: "spec.mirrors is empty, so nothing is replicated.",
 				fixes: s.textOnlyFix("Add an entry with the source and its connectors.")})
@@ -179,7 +180,7 @@ func columnsOf(n *confdoc.Node) map[int]int {
 // checkResourceStatus reports why the operator has not applied a resource that was exported with its status.
 func (l *linter) checkResourceStatus(s *setup) {
 	add := func(at *confdoc.Node, key, cause, consequence, fix string) {
-		l.add(draft{slug: "strimzi-not-ready", severity: finding.Warning, at: location{s.file, at.Line, at.Column, key},
+		l.add(draft{slug: slugs.StrimziNotReady, severity: finding.Warning, at: location{s.file, at.Line, at.Column, key},
 			cause: cause, consequence: consequence, fixes: s.textOnlyFix("%s", fix)})
 	}
 	for _, condition := range s.resource.AtPath("status", "conditions").ListItems() {

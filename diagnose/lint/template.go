@@ -9,7 +9,9 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
 // maskChar is the character that replaces template placeholders so that a file can be parsed.
@@ -163,8 +165,8 @@ func (l *linter) reportTemplates() {
 			why = fmt.Sprintf("There are template placeholders here and in %s. They are filled in before MirrorMaker 2 starts, "+
 				"so their values cannot be checked.", finding.CountWithNoun(len(rest), "more place"))
 		}
-		l.add(draft{slug: "placeholder-unresolved", severity: finding.Info, at: at, otherLocations: rest, cause: why,
-			fixes: []finding.Fix{{Mode: dedicated,
+		l.add(draft{slug: slugs.PlaceholderUnresolved, severity: finding.Info, at: at, otherLocations: rest, cause: why,
+			fixes: []finding.Fix{{Mode: mm2.ModeDedicated,
 				Text: fmt.Sprintf("Render %s first (helm template, ansible, terraform, "+
 					"envsubst) and check the result.", file)}}})
 	}

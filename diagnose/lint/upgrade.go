@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
@@ -43,8 +44,8 @@ func CheckUpgrade(files []File, from Options, to mm2.Version) (UpgradeReport, er
 			return n.Slug == f.Slug && n.Subject == f.Subject && n.Severity >= f.Severity
 		})
 		k, _ := conf.LookupMM2Key(unprefixedSetting(f.Subject.Key))
-		lost := f.Slug == "removed-key" && k.IsSupportedIn(from.Version) && !k.IsSupportedIn(to)
-		if (lost || !known) && f.Slug != "version-known-bugs" {
+		lost := f.Slug == slugs.RemovedKey && k.IsSupportedIn(from.Version) && !k.IsSupportedIn(to)
+		if (lost || !known) && f.Slug != slugs.VersionKnownBugs {
 			u.NewFindings = append(u.NewFindings, f)
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/jaas"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -38,10 +39,10 @@ func (l *linter) checkValue(s *setup, at location, v keyVerdict, value string, e
 	case !conf.IsKeySupported(v.name, s.version):
 		return false
 	case strings.HasSuffix(v.name, "sasl.jaas.config") && lacksSemicolon(value):
-		return x.report("malformed-value", finding.Error, s.textOnlyFix("End the JAAS entry in %s with a semicolon.", at.key),
+		return x.report(slugs.MalformedValue, finding.Error, s.textOnlyFix("End the JAAS entry in %s with a semicolon.", at.key),
 			"The JAAS entry does not end with a semicolon; Kafka clients reject it and do not start.")
 	case strings.HasSuffix(v.name, "sasl.jaas.config") && jaasError(value) != "":
-		return x.report("malformed-value", finding.Error, s.textOnlyFix(`Write %s as one entry: CLASS required KEY="VALUE" …;`, at.key),
+		return x.report(slugs.MalformedValue, finding.Error, s.textOnlyFix(`Write %s as one entry: CLASS required KEY="VALUE" …;`, at.key),
 			"Kafka clients do not start with this JAAS entry: %s.", jaasError(value))
 	case len(conf.ConfigProviderRefs(value)) > 0:
 		return false
@@ -51,18 +52,18 @@ func (l *linter) checkValue(s *setup, at location, v keyVerdict, value string, e
 	case isSecretKey(v.name) || v.typ == conf.Password:
 		return x.checkSecret()
 	case x.hasSecondSeparator():
-		return x.report("malformed-value", finding.Error, s.changeValueFix(at, strings.TrimLeft(x.value, "= ")),
+		return x.report(slugs.MalformedValue, finding.Error, s.changeValueFix(at, strings.TrimLeft(x.value, "= ")),
 			"The value begins with =: only the first = is a separator, so the value is %q.", printable(x.value))
 	case x.hasTrailingComment():
 		clean := strings.TrimSpace(value[:trailingComment.FindStringIndex(value)[0]])
-		return x.report("comment-after-value", finding.Error, s.changeValueFix(at, clean),
+		return x.report(slugs.CommentAfterValue, finding.Error, s.changeValueFix(at, clean),
 			"In a properties file a comment must be on its own line: the value is %q, including the comment.",
 			printable(value))
 	case v.typed && x.isQuoted():
 		return x.reportQuoted()
 	}
 	if x.brokenByTrailingSpace() {
-		l.add(draft{slug: "trailing-whitespace", severity: finding.Info, at: at, fixes: s.changeValueFix(at, x.value),
+		l.add(draft{slug: slugs.TrailingWhitespace, severity: finding.Info, at: at, fixes: s.changeValueFix(at, x.value),
 			cause: fmt.Sprintf("Trailing whitespace is part of the value. "+
 				"connect-mirror-maker does not trim %s when deciding whether the flow needs a worker, and treats %q as false there; "+
 				"the connectors do trim it.", at.key,
@@ -76,7 +77,7 @@ func (l *linter) checkValue(s *setup, at location, v keyVerdict, value string, e
 }
 
 // report adds a finding about the value. For a warning or error, it returns true and marks the value invalid, so other rules skip it.
-func (v valueChecker) report(slug string, sev finding.Severity, fix []finding.Fix, format string, args ...any) bool {
+func (v valueChecker) report(slug finding.Slug, sev finding.Severity, fix []finding.Fix, format string, args ...any) bool {
 	consequence := ""
 	if sev == finding.Error {
 		consequence = "The setting does not work as intended, or MirrorMaker 2 does not start."
@@ -111,7 +112,9 @@ func (v valueChecker) refineFix(fix []finding.Fix) []finding.Fix {
 	return trial.findings[len(trial.findings)-1].Fixes
 }
 
-func (v valueChecker) inProperties() bool { return v.setup.mode == dedicated || v.setup.standalone }
+func (v valueChecker) inProperties() bool {
+	return v.setup.mode == mm2.ModeDedicated || v.setup.standalone
+}
 
 func (v valueChecker) hasSecondSeparator() bool {
 	return v.inProperties() && strings.HasPrefix(v.value, "=")
@@ -138,7 +141,7 @@ func (v valueChecker) reportQuoted() bool {
 		sev = finding.Error
 	}
 	bare := strings.TrimSpace(strings.ReplaceAll(v.value, v.value[:1], ""))
-	return v.report("quoted-value", sev, v.setup.changeValueFix(v.at, bare),
+	return v.report(slugs.QuotedValue, sev, v.setup.changeValueFix(v.at, bare),
 		"The quotes are part of the value: it is %s, including the quotes.", printable(v.value))
 }
 
@@ -164,7 +167,7 @@ func isParsedUntrimmed(key string) bool {
 // checkSecret checks a secret value without including it in any finding.
 func (v valueChecker) checkSecret() bool {
 	if v.inProperties() && !strings.HasSuffix(v.verdict.name, "sasl.jaas.config") && commentAfterSecret.MatchString(v.raw) {
-		return v.report("comment-after-value", finding.Error,
+		return v.report(slugs.CommentAfterValue, finding.Error,
 			v.setup.textOnlyFix("Move the comment after %s to its own line.", v.at.key),
 			"In a properties file a comment must be on its own line: the text after the # is part of the secret.")
 	}
@@ -221,11 +224,11 @@ func (v valueChecker) checkType() bool {
 	})
 	namelessGroup := v.verdict.name == "group.id" && !v.setup.version.IsZero() && v.setup.atLeast(4, 0, 0) // an empty group.id is rejected since 4.0 (KIP-289)
 	if v.value == "" && (ofOneClient || namelessGroup || slices.Contains(neverEmpty, v.verdict.name)) {
-		return v.report("malformed-value", finding.Error, v.setup.textOnlyFix("Give %s a value, or remove the line.", v.at.key),
+		return v.report(slugs.MalformedValue, finding.Error, v.setup.textOnlyFix("Give %s a value, or remove the line.", v.at.key),
 			"%s is empty, which Kafka rejects.", v.at.key)
 	}
 	if what, needed := typeDescriptions[v.verdict.typ]; needed && v.value == "" {
-		return v.report("malformed-value", finding.Error, v.setup.textOnlyFix("Give %s a value, or remove the line.", v.at.key),
+		return v.report(slugs.MalformedValue, finding.Error, v.setup.textOnlyFix("Give %s a value, or remove the line.", v.at.key),
 			"%s is empty, but must be %s.", v.at.key, what)
 	}
 	switch v.verdict.typ {
@@ -236,7 +239,7 @@ func (v valueChecker) checkType() bool {
 	case conf.Double:
 		n, err := strconv.ParseFloat(strings.TrimRight(v.value, "dDfF"), 64)
 		if err != nil || !javaDouble.MatchString(v.value) {
-			return v.report("malformed-value", finding.Error, nil, "%q is not a number.", printable(v.value))
+			return v.report(slugs.MalformedValue, finding.Error, nil, "%q is not a number.", printable(v.value))
 		}
 		return v.checkRange(n)
 	case conf.Class:
@@ -258,7 +261,7 @@ func (v valueChecker) checkBool() bool {
 	if slices.Contains([]string{"no", "off", "0", "n", "disabled", "disable"}, strings.ToLower(v.value)) {
 		meant = "false"
 	}
-	return v.report("malformed-value", finding.Error, v.setup.changeValueFix(v.at, meant),
+	return v.report(slugs.MalformedValue, finding.Error, v.setup.changeValueFix(v.at, meant),
 		"%q is neither true nor false.", printable(v.value))
 }
 
@@ -268,20 +271,20 @@ func (v valueChecker) checkInteger() bool {
 	name := v.verdict.name
 	switch {
 	case err != nil:
-		return v.report("malformed-value", finding.Error, v.setup.textOnlyFix("Use an integer."),
+		return v.report(slugs.MalformedValue, finding.Error, v.setup.textOnlyFix("Use an integer."),
 			"%q is not a %d-bit integer.", printable(v.value), bits)
 	case strings.HasSuffix(name, "replication.factor") && (n == 0 || n < -1):
-		return v.report("malformed-value", finding.Error,
+		return v.report(slugs.MalformedValue, finding.Error,
 			v.setup.textOnlyFix("Use 1 or more, or -1 for the broker's default."),
 			"%d is not a valid replication factor.", n)
 	case name == "offset.lag.max" && n < 0:
-		return v.report("malformed-value", finding.Warning, v.setup.changeValueFix(v.at, "100"),
+		return v.report(slugs.MalformedValue, finding.Warning, v.setup.changeValueFix(v.at, "100"),
 			"offset.lag.max is a number of records and cannot be negative.")
 	case n <= 0 && isInterval(name):
-		return v.report("malformed-value", finding.Warning, v.setup.textOnlyFix("Specify a number of seconds."),
+		return v.report(slugs.MalformedValue, finding.Warning, v.setup.textOnlyFix("Specify a number of seconds."),
 			"%d seconds is not a usable interval: %s.", n, describeBadInterval(name, n))
 	case strings.HasSuffix(name, ".interval.seconds") && looksLikeMillis(n):
-		return v.report("interval-unit-suspect", finding.Warning, v.setup.changeValueFix(v.at, strconv.FormatInt(max(n/1000, 1), 10)),
+		return v.report(slugs.IntervalUnitSuspect, finding.Warning, v.setup.changeValueFix(v.at, strconv.FormatInt(max(n/1000, 1), 10)),
 			"%s is in seconds: %d is %s. The value appears to be in milliseconds.", name, n, formatSeconds(n))
 	}
 	return v.checkRange(float64(n))
@@ -342,12 +345,12 @@ func (v valueChecker) checkLimits(takes func(conf.ValueConstraint) bool, fix []f
 	what := fmt.Sprintf("%s must be %s, not %q; the component that reads it does not start.", v.verdict.name, allowed,
 		printable(v.value))
 	if len(refusing) == len(limits) {
-		return v.report("malformed-value", finding.Error, fix, "%s", what)
+		return v.report(slugs.MalformedValue, finding.Error, fix, "%s", what)
 	}
 	if !refusing[len(refusing)-1].Before.IsZero() {
 		return false // the release in use is unknown, and the newest releases accept the value
 	}
-	return v.report("malformed-value", finding.Warning, fix, "From %s on, %s", shortVersion(refusing[len(refusing)-1].Since), what)
+	return v.report(slugs.MalformedValue, finding.Warning, fix, "From %s on, %s", shortVersion(refusing[len(refusing)-1].Since), what)
 }
 
 func (v valueChecker) checkEnum() bool {
@@ -383,18 +386,18 @@ func (v valueChecker) checkClass() bool {
 	policy := v.verdict.name == "replication.policy.class"
 	switch {
 	case v.value == "" && policy:
-		return v.report("malformed-value", finding.Error, v.setup.textOnlyFix("Remove the line, or specify a class."),
+		return v.report(slugs.MalformedValue, finding.Error, v.setup.textOnlyFix("Remove the line, or specify a class."),
 			"%s is empty.", v.at.key)
 	case v.value == "":
-		return v.report("malformed-value", finding.Error, v.setup.textOnlyFix("Remove the line, or specify a class."),
+		return v.report(slugs.MalformedValue, finding.Error, v.setup.textOnlyFix("Remove the line, or specify a class."),
 			"%s is empty, which is not a valid class name.", v.at.key)
 	case !className.MatchString(v.value):
-		return v.report("malformed-value", finding.Error, v.setup.textOnlyFix("Use the fully qualified class name."),
+		return v.report(slugs.MalformedValue, finding.Error, v.setup.textOnlyFix("Use the fully qualified class name."),
 			"%q is not a valid class name.", printable(v.value))
 	case policy:
 		return v.checkPolicyClass()
 	case isOAuthHandler(v.value) && !v.setup.atLeast(3, 1, 0):
-		return v.report("version-too-old-for-key", finding.Error, v.setup.textOnlyFix("Upgrade to 3.7.2 or later."),
+		return v.report(slugs.VersionTooOldForKey, finding.Error, v.setup.textOnlyFix("Upgrade to 3.7.2 or later."),
 			"Kafka includes an OAuth login handler from 3.1 on (KIP-768); MirrorMaker 2 %s cannot find the class.", v.setup.version)
 	case strings.HasPrefix(v.value, oldOAuthPackage) && v.setup.atLeast(4, 0, 0):
 		return v.reportOldOAuthClass()
@@ -415,7 +418,7 @@ func (v valueChecker) reportOldOAuthClass() bool {
 		sev = finding.Warning
 	}
 	meant := strings.Replace(v.value, ".secured.", ".", 1)
-	return v.report("malformed-value", sev, v.setup.changeValueFix(v.at, meant),
+	return v.report(slugs.MalformedValue, sev, v.setup.changeValueFix(v.at, meant),
 		"Kafka has no class %s from 4.0 on; its new name is %s.", v.value, meant)
 }
 
@@ -423,16 +426,16 @@ func (v valueChecker) checkPolicyClass() bool {
 	inKafka := v.value == mm2.DefaultPolicyClass || v.value == mm2.IdentityPolicyClass
 	switch {
 	case !strings.Contains(v.value, "."):
-		return v.report("malformed-value", finding.Error, v.setup.changeValueFix(v.at, "org.apache.kafka.connect.mirror."+v.value),
+		return v.report(slugs.MalformedValue, finding.Error, v.setup.changeValueFix(v.at, "org.apache.kafka.connect.mirror."+v.value),
 			"%s has no package name, so the class cannot be found.", v.value)
 	case strings.HasPrefix(v.value, "org.apache.kafka.") && !inKafka:
 		near := mm2.DefaultPolicyClass
 		if strings.Contains(strings.ToLower(v.value), "identity") {
 			near = mm2.IdentityPolicyClass
 		}
-		return v.report("malformed-value", finding.Error, v.setup.changeValueFix(v.at, near), "Kafka has no class %s.", v.value)
+		return v.report(slugs.MalformedValue, finding.Error, v.setup.changeValueFix(v.at, near), "Kafka has no class %s.", v.value)
 	case v.value == mm2.IdentityPolicyClass && !v.setup.atLeast(3, 0, 0):
-		return v.report("version-too-old-for-key", finding.Error, v.setup.textOnlyFix("Upgrade to 3.0 or later."),
+		return v.report(slugs.VersionTooOldForKey, finding.Error, v.setup.textOnlyFix("Upgrade to 3.0 or later."),
 			"IdentityReplicationPolicy was added in 3.0; MirrorMaker 2 %s cannot find the class and does not start.", v.setup.version)
 	}
 	return false

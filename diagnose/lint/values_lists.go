@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/javaregex"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -35,21 +36,21 @@ func (v valueChecker) checkList() bool {
 		}
 	case v.verdict.name == "transforms" || v.verdict.name == "predicates":
 		if v.hasDuplicateElement() {
-			return v.report("malformed-value", finding.Error, v.setup.textOnlyFix("List each entry of %s only once.", v.verdict.name),
+			return v.report(slugs.MalformedValue, finding.Error, v.setup.textOnlyFix("List each entry of %s only once.", v.verdict.name),
 				"%s has a duplicate entry, so Connect rejects the connector.", v.verdict.name)
 		}
 	case v.verdict.name == "bootstrap.controllers" && v.value != "":
-		return v.report("malformed-value", finding.Error, v.setup.textOnlyFix("Remove the line."),
+		return v.report(slugs.MalformedValue, finding.Error, v.setup.textOnlyFix("Remove the line."),
 			"The admin client rejects bootstrap.controllers together with the bootstrap.servers that MirrorMaker 2 passes to it.")
 	case v.verdict.name == "bootstrap.servers":
 		return v.checkAddresses()
 	case v.verdict.name == "clusters" && v.setup.props != nil:
 		if meant := correctedAliases(v.setup.props, v.value); meant != "" {
 			if strings.Contains(v.value, misreadNoBreakSpace) {
-				return v.report("malformed-value", finding.Error, v.setup.changeValueFix(v.at, meant),
+				return v.report(slugs.MalformedValue, finding.Error, v.setup.changeValueFix(v.at, meant),
 					"The value contains a no-break space, which looks like a space but becomes part of an alias.")
 			}
-			return v.report("malformed-value", finding.Error, v.setup.changeValueFix(v.at, meant),
+			return v.report(slugs.MalformedValue, finding.Error, v.setup.changeValueFix(v.at, meant),
 				"Only commas separate cluster aliases, so the value is read as %s.", quotedList(mm2.SplitList(v.value)))
 		}
 	}
@@ -98,7 +99,7 @@ func (v valueChecker) reportDuplicateElement() bool {
 	if v.setup.version.IsZero() {
 		sev = finding.Warning
 	}
-	return v.report("malformed-value", sev, v.setup.changeValueFix(v.at, strings.Join(v.distinctElements(), ",")),
+	return v.report(slugs.MalformedValue, sev, v.setup.changeValueFix(v.at, strings.Join(v.distinctElements(), ",")),
 		"%s has a duplicate entry. From 4.2 on, Connect rejects the connector for this (KIP-1161).", v.verdict.name)
 }
 
@@ -108,7 +109,7 @@ func (v valueChecker) reportEmptyElement() bool {
 		sev = finding.Warning
 	}
 	full := slices.DeleteFunc(mm2.SplitList(v.value), func(e string) bool { return e == "" })
-	return v.report("malformed-value", sev, v.setup.changeValueFix(v.at, strings.Join(full, ",")),
+	return v.report(slugs.MalformedValue, sev, v.setup.changeValueFix(v.at, strings.Join(full, ",")),
 		"An extra comma leaves an empty entry in %s. From 4.2 on, Kafka rejects this (KIP-1161).", v.verdict.name)
 }
 
@@ -129,17 +130,17 @@ func (v valueChecker) checkAddresses() bool {
 			v.recordPlaceholder(v.at)
 		case a == "" || isAddress && isValidPort(m[2]):
 		case isAddress:
-			return v.report("malformed-value", finding.Error, v.setup.textOnlyFix("Use HOST:PORT with a port from 1 to 65535."),
+			return v.report(slugs.MalformedValue, finding.Error, v.setup.textOnlyFix("Use HOST:PORT with a port from 1 to 65535."),
 				"%q has an invalid port.", printable(a))
 		case upperCasePlaceholder.MatchString(a):
 			v.recordPlaceholder(v.at)
 			return false
 		case !strings.ContainsAny(a, ": \t;/"):
-			return v.report("bootstrap-port-missing", finding.Error,
+			return v.report(slugs.BootstrapPortMissing, finding.Error,
 				v.setup.textOnlyFix("Use %s:9092, or the port of the listener.", a),
 				"%q has no port; Kafka clients do not start with it.", printable(a))
 		default:
-			return v.report("malformed-value", finding.Error,
+			return v.report(slugs.MalformedValue, finding.Error,
 				v.setup.textOnlyFix("Separate addresses with commas, each as HOST:PORT."),
 				"%q is not in the form HOST:PORT.", printable(a))
 		}
@@ -159,7 +160,7 @@ func (v valueChecker) checkPatterns() bool {
 	include := what == v.verdict.name
 	if len(list) == 0 {
 		if include && !v.setup.inDisabledFlow(v.at.key) {
-			return v.report("filter-too-narrow", finding.Warning, v.setup.changeValueFix(v.at, ".*"),
+			return v.report(slugs.FilterTooNarrow, finding.Warning, v.setup.changeValueFix(v.at, ".*"),
 				"An empty list of %s matches nothing.", what)
 		}
 		return false
@@ -168,7 +169,7 @@ func (v valueChecker) checkPatterns() bool {
 		return v.reportInvalidRegex(list, err)
 	}
 	if strings.Contains(v.value, ",") && hasCommaInBrackets(v.value) {
-		v.add(draft{slug: "regex-comma", severity: finding.Info, at: v.at,
+		v.add(draft{slug: slugs.RegexComma, severity: finding.Info, at: v.at,
 			fixes: v.setup.textOnlyFix("Separate alternatives with |."),
 			cause: fmt.Sprintf("A comma always separates patterns, even inside brackets. The list is read as %s and joined with |, "+
 				"which only happens to form a valid pattern here.", quotedList(list))})
@@ -178,7 +179,7 @@ func (v valueChecker) checkPatterns() bool {
 			return true
 		}
 		if include && wordOnlyPattern.MatchString(p) {
-			v.add(draft{slug: "filter-too-narrow", severity: finding.Info, at: v.at,
+			v.add(draft{slug: slugs.FilterTooNarrow, severity: finding.Info, at: v.at,
 				fixes: v.setup.textOnlyFix("Use .* to match all %s.", what),
 				cause: fmt.Sprintf("%s does not match names that contain a dot or a hyphen: the whole name must match.",
 					printable(p))})
@@ -197,7 +198,7 @@ func (v valueChecker) reportInvalidRegex(list []string, err error) bool {
 	_, uncut := javaregex.Compile(v.value)
 	cutByComma := repetitionRange.MatchString(v.value) || strings.Contains(v.value, ",") && uncut == nil
 	if cutByComma {
-		return v.report("regex-comma", finding.Error,
+		return v.report(slugs.RegexComma, finding.Error,
 			v.setup.textOnlyFix("Write the pattern without a comma: {1,3} as x{1}x?x? or [0-9]+, alternatives with |."),
 			"A comma always separates patterns, even inside braces: the list is read as %s, which Java rejects (%s).",
 			quotedList(list), regexErrorReason(err))
@@ -210,7 +211,7 @@ func (v valueChecker) reportInvalidRegex(list []string, err error) bool {
 			fix = v.setup.changeValueFix(v.at, strings.Join(better, ","))
 		}
 	}
-	return v.report("malformed-value", finding.Error, fix, "Java rejects the pattern: %s. The connector does not start.",
+	return v.report(slugs.MalformedValue, finding.Error, fix, "Java rejects the pattern: %s. The connector does not start.",
 		regexErrorReason(err))
 }
 
@@ -219,21 +220,21 @@ func (v valueChecker) checkPattern(p, what string) bool {
 	odd := unmatchableChar(p, what == "topics")
 	switch {
 	case strings.HasPrefix(p, "#"):
-		return v.report("comment-after-value", finding.Error,
+		return v.report(slugs.CommentAfterValue, finding.Error,
 			v.setup.textOnlyFix("Move the comment to its own line, before the setting and outside its continuation lines."),
 			"In a properties file a continuation line is part of the value and cannot hold a comment: %s is read as a pattern.", printable(p))
 	case odd != "" && names:
-		return v.report("filter-too-narrow", finding.Warning,
+		return v.report(slugs.FilterTooNarrow, finding.Warning,
 			v.setup.textOnlyFix("Separate patterns with commas, and alternatives with | and no spaces."),
 			"No %s name contains %s, so the pattern %s matches nothing.", strings.TrimSuffix(what, "s"), odd,
 			printable(p))
 	case len(p) > 1 && (p[0] == '"' || p[0] == '\''):
-		return v.report("quoted-value", finding.Warning,
+		return v.report(slugs.QuotedValue, finding.Warning,
 			v.setup.changeValueFix(v.at, strings.NewReplacer(`"`, "", `'`, "").Replace(v.value)),
 			"The quotes are part of the pattern %s, so it matches nothing.", printable(p))
 	case globLikePattern.MatchString(p) && !strings.HasSuffix(p, ".*"):
 		stem := strings.TrimSuffix(p, "*")
-		return v.report("filter-too-narrow", finding.Warning, v.setup.changeValueFix(v.at, strings.Replace(v.value, p, stem+".*", 1)),
+		return v.report(slugs.FilterTooNarrow, finding.Warning, v.setup.changeValueFix(v.at, strings.Replace(v.value, p, stem+".*", 1)),
 			"Patterns are regular expressions that must match the whole name: %s does not match every name that begins with %s.", p, stem)
 	}
 	return false
@@ -318,7 +319,7 @@ func (v valueChecker) checkBackslashes() {
 	if !pattern || slices.ContainsFunc(gone, func(e string) bool { return strings.ContainsAny(e[1:], "dwsbDWSBtnfr") }) {
 		sev, consequence = finding.Warning, "so \\d becomes the letter d, and \\t a tab"
 	}
-	v.add(draft{slug: "backslash-lost", severity: sev, at: v.at,
+	v.add(draft{slug: slugs.BackslashLost, severity: sev, at: v.at,
 		fixes: v.setup.textOnlyFix("Double the backslash: \\%s", gone[0]),
 		cause: fmt.Sprintf("Java's properties parser removes the backslash from %s (%s). The value is %q.",
 			gone[0], consequence, printable(v.raw))})

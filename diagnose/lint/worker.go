@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
@@ -40,7 +41,7 @@ func (l *linter) checkWorkerFiles(s *setup) {
 		for j, key := range storageTopics {
 			for _, other := range storageTopics[:j] {
 				if v := strings.TrimSpace(w.props.Value(key)); v != "" && v == strings.TrimSpace(w.props.Value(other)) {
-					l.add(draft{slug: "worker-group-collision", severity: finding.Error, at: w.at(key),
+					l.add(draft{slug: slugs.WorkerGroupCollision, severity: finding.Error, at: w.at(key),
 						cause:       fmt.Sprintf("%s and %s are the same topic, %s, so the worker treats its own records as invalid.", other, key, v),
 						consequence: "The worker does not start, or loses connectors and offsets.",
 						fixes:       s.textOnlyFix("Use a separate topic for each of the three."), otherLocations: []location{w.at(other)}})
@@ -57,7 +58,7 @@ func (l *linter) checkWorkerFiles(s *setup) {
 			}
 			for _, key := range storageTopics {
 				if v := strings.TrimSpace(w.props.Value(key)); v != "" && v == strings.TrimSpace(o.props.Value(key)) {
-					l.add(draft{slug: "worker-group-collision", severity: finding.Error, at: w.at(key),
+					l.add(draft{slug: slugs.WorkerGroupCollision, severity: finding.Error, at: w.at(key),
 						cause:       fmt.Sprintf("Workers of two different groups on one cluster share %s = %s.", key, v),
 						consequence: "They overwrite each other's connectors and offsets.",
 						fixes:       s.textOnlyFix("Give each Connect cluster its own topics."), otherLocations: []location{o.at(key)}})
@@ -92,7 +93,7 @@ func (l *linter) checkWorkerCluster(f *flow, component conf.Component, bootstrap
 	if elsewhere || !sameCluster(worker, s.cluster(f.Source)) || sameCluster(worker, s.cluster(f.Target)) {
 		return
 	}
-	l.add(draft{slug: "connect-cluster-not-target", severity: finding.Error, at: at,
+	l.add(draft{slug: slugs.ConnectClusterNotTarget, severity: finding.Error, at: at,
 		flow: f.Name(), cause: fmt.Sprintf("The worker is connected to %s, the source of %s, "+
 			"and a worker writes its connectors' records to its own cluster.", f.Source, f.Name()),
 		consequence: "Data and checkpoints go to the wrong cluster.",
@@ -109,7 +110,7 @@ func (l *linter) checkWorkerConverter(f *flow, component conf.Component, key str
 	}
 	at := f.at[component]
 	at.key = key
-	l.add(draft{slug: "converter-missing", severity: finding.Error, at: at, flow: f.Name(),
+	l.add(draft{slug: slugs.ConverterMissing, severity: finding.Error, at: at, flow: f.Name(),
 		cause: fmt.Sprintf("The %s has no %s, and the worker's is %s (%s). MirrorMaker 2 handles records as raw bytes, "+
 			"and this converter re-encodes them.", component, key, shortName(class), f.setup.worker.at(key)),
 		consequence: "Data and checkpoints become unreadable.",

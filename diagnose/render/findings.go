@@ -38,7 +38,7 @@ func severityStyle(s finding.Severity) (term.Style, term.Symbol) {
 // title returns the parts of a heading such as "✖ error MM2D-302 group-active-on-target group billing, topic orders, partitions 0-2".
 func (p *printer) title(f *finding.Finding) (head string, width int, text string) {
 	style, mark := severityStyle(f.Severity)
-	words := f.Severity.String() + " " + p.clean(codeOf(f)) + " " + p.clean(f.Slug)
+	words := f.Severity.String() + " " + p.clean(codeOf(f)) + " " + p.clean(string(f.Slug))
 	head = p.screen.RenderSymbol(mark) + " " + p.screen.ApplyStyle(style, words) + "  "
 	width = p.screen.SymbolWidth() + 1 + term.DisplayWidth(words) + 2
 	text = describeSubjects(p.screen, f.Subject, f.Subjects, f.SubjectCount)
@@ -75,7 +75,7 @@ func (p *printer) describeCause(c *finding.RelatedFinding) string {
 			text = p.clean(s.Connector) + " "
 		}
 	}
-	return text + p.clean(c.Code) + " " + p.clean(c.Slug) + ": " + p.prose(c.Cause)
+	return text + p.clean(c.Code) + " " + p.clean(string(c.Slug)) + ": " + p.prose(c.Cause)
 }
 
 func (p *printer) finding(f *finding.Finding) {
@@ -102,7 +102,7 @@ func (p *printer) finding(f *finding.Finding) {
 	p.label("impact", p.prose(f.Consequence))
 	for i := range f.Consequences {
 		e := &f.Consequences[i]
-		text := p.clean(e.Code) + " " + p.clean(e.Slug)
+		text := p.clean(e.Code) + " " + p.clean(string(e.Slug))
 		if len(e.Subjects) > 0 {
 			if who := describeSubjects(p.screen, e.Subjects[0], e.Subjects, e.Count); who != "" {
 				text += ": " + who

@@ -5,19 +5,20 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
 // applicableFixes splits the indexes of f.Fixes into those that suit the way MirrorMaker 2 is deployed, and the others.
 func (p *printer) applicableFixes(f *finding.Finding) (show, other []int) {
-	mode := ""
+	var mode mm2.DeploymentMode
 	for _, info := range p.report.Flows {
 		if info.Name == f.Flow || len(p.report.Flows) == 1 {
 			mode = info.Mode
 		}
 	}
 	for i := range f.Fixes {
-		if p.opts.Verbose || f.Fixes[i].Mode == mode || f.Fixes[i].Mode == "kafka" || f.Fixes[i].Mode == "" {
+		if p.opts.Verbose || f.Fixes[i].Mode == mode || f.Fixes[i].Mode == mm2.ModeKafka || f.Fixes[i].Mode == "" {
 			show = append(show, i)
 		} else {
 			other = append(other, i)
@@ -47,7 +48,7 @@ func (p *printer) fix(label string, x *finding.Fix, several bool) {
 func (p *printer) describeFix(x *finding.Fix, several bool) string {
 	text := p.prose(x.Text)
 	if several && x.Mode != "" {
-		text = p.clean(x.Mode) + ": " + text
+		text = p.clean(string(x.Mode)) + ": " + text
 	}
 	if x.WaitSeconds > 0 {
 		text += " (takes effect within " + nbsp(finding.FormatAge(int64(x.WaitSeconds)*1000)) + ")"

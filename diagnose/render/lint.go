@@ -65,7 +65,7 @@ func (p *printer) lintHeading(f *finding.Finding, s location) {
 	}
 	at := finding.Subject{File: s.File, Line: s.Line, Column: s.column()}
 	style, _ := severityStyle(f.Severity)
-	words := f.Severity.String() + " " + p.clean(codeOf(f)) + " " + p.clean(f.Slug)
+	words := f.Severity.String() + " " + p.clean(codeOf(f)) + " " + p.clean(string(f.Slug))
 	head := fileLocation(p.screen, at) + ": " + p.screen.ApplyStyle(style, words)
 	if key := p.clean(s.Key); key != "" {
 		head += "  " + key

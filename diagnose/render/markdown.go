@@ -25,7 +25,7 @@ func WriteMarkdown(w io.Writer, fwf *FindingsWithFiles, _ Options) error {
 	left := 0
 	for i := range fwf.Findings {
 		f := &fwf.Findings[i]
-		row := fmt.Sprintf("| %s | [%s](%s) %s | %s | %s |\n", f.Severity, escapeMarkdown(codeOf(f)), fwf.docsURL(f), escapeMarkdown(f.Slug), codeSpan(fwf.locations(f)[0].describe(f)), escapeMarkdown(truncate(oneLine(f.Cause), longText)))
+		row := fmt.Sprintf("| %s | [%s](%s) %s | %s | %s |\n", f.Severity, escapeMarkdown(codeOf(f)), fwf.docsURL(f), escapeMarkdown(string(f.Slug)), codeSpan(fwf.locations(f)[0].describe(f)), escapeMarkdown(truncate(oneLine(f.Cause), longText)))
 		if b.Len()+len(row) > maxMarkdownBytes/2 {
 			left = len(fwf.Findings) - i
 			break
@@ -117,7 +117,7 @@ func (fwf *FindingsWithFiles) detailsSection(f *finding.Finding) string {
 		x := &f.Fixes[i]
 		mode := ""
 		if x.Mode != "" && len(f.Fixes) > 1 {
-			mode = " (" + x.Mode + ")"
+			mode = " (" + string(x.Mode) + ")"
 		}
 		fmt.Fprintf(&b, "\n**Fix%s**: %s\n", mode, escapeMarkdown(truncate(oneLine(x.Text), longText)))
 		for _, st := range x.Steps {

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -76,7 +77,7 @@ func (p *printer) impact(f *finding.Finding) string {
 	if s := p.report.Summary; s.NeedsRecords && s.Outcome == finding.OutcomeUnknown && f.Severity == finding.Error && f.Consequence != "" {
 		return f.Consequence + " Separately: " + s.Headline + "."
 	}
-	if s := p.report.Summary; s.Outcome == finding.OutcomePending && f.Code == 120 { // a risk to the records' content has no bearing on what is pending
+	if s := p.report.Summary; s.Outcome == finding.OutcomePending && f.Code == codes.AbortedRecordsReplicated { // a risk to the records' content has no bearing on what is pending
 		return f.Consequence + " Separately: " + s.Headline + "."
 	}
 	if text := p.failoverSummary(); text != "" && !p.allGroupsResume() {

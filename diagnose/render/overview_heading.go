@@ -77,5 +77,5 @@ func title(f *finding.Finding) string {
 			return e.Title
 		}
 	}
-	return strings.ReplaceAll(f.Slug, "-", " ")
+	return strings.ReplaceAll(string(f.Slug), "-", " ")
 }

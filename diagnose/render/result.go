@@ -165,7 +165,7 @@ func truncate(text string, n int) string {
 func oneLine(s string) string { return strings.Join(strings.Fields(s), " ") }
 
 // headline returns a finding's code and slug, such as "MM2D-301 group-offset-sync-disabled".
-func headline(f *finding.Finding) string { return strings.TrimSpace(codeOf(f) + " " + f.Slug) }
+func headline(f *finding.Finding) string { return strings.TrimSpace(codeOf(f) + " " + string(f.Slug)) }
 
 // fingerprint returns an ID by which CI systems recognize a finding across runs, so it does not depend on line numbers. seen counts the IDs
 // returned so far, so that otherwise identical findings get different IDs.
@@ -179,7 +179,7 @@ func fingerprint(seen map[string]int, f *finding.Finding, s location) string {
 		at = strings.TrimSpace(s.line())
 	}
 	h := sha256.New()
-	for _, x := range []string{f.ID, f.Slug, f.Flow, s.path, at, s.Group, s.Topic, part, s.Connector, s.Cluster} {
+	for _, x := range []string{f.ID, string(f.Slug), f.Flow, s.path, at, s.Group, s.Topic, part, s.Connector, s.Cluster} {
 		fmt.Fprintf(h, "%d:%s,", len(x), x)
 	}
 	sum := hex.EncodeToString(h.Sum(nil)[:16])

@@ -174,9 +174,9 @@ func (fwf *FindingsWithFiles) invocation() sarifInvocation {
 }
 
 func rule(id string, f *finding.Finding) sarifRule {
-	x := sarifRule{ID: id, Name: f.Slug, ShortDescription: sarifText{Text: f.Slug}, HelpURI: projectURL + "/blob/main/docs/codes/" + id + ".md", Default: sarifDefault{level(f.Severity)}}
+	x := sarifRule{ID: id, Name: string(f.Slug), ShortDescription: sarifText{Text: string(f.Slug)}, HelpURI: projectURL + "/blob/main/docs/codes/" + id + ".md", Default: sarifDefault{level(f.Severity)}}
 	if e := finding.LookupCode(f.Code); e != nil {
-		x.Name, x.ShortDescription.Text, x.Default.Level = e.Slug, e.Title, level(e.Severity)
+		x.Name, x.ShortDescription.Text, x.Default.Level = string(e.Slug), e.Title, level(e.Severity)
 	}
 	x.FullDescription = x.ShortDescription
 	if page, ok := docs.FindingPage(id); ok {

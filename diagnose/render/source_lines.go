@@ -8,6 +8,7 @@ import (
 	"unicode/utf8"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 )
 
@@ -51,9 +52,9 @@ func (s location) maskedLine() string {
 }
 
 // valueRules lists the lint rules that concern a setting's value rather than its key.
-var valueRules = []string{"malformed-value", "quoted-value", "comment-after-value", "trailing-whitespace", "interval-unit-suspect",
-	"regex-comma", "filter-too-narrow", "backslash-lost", "bootstrap-port-missing", "non-bytearray-converter", "legacy-policy-class",
-	"replication-factor-low", "replication-factor-too-high"}
+var valueRules = []finding.Slug{slugs.MalformedValue, slugs.QuotedValue, slugs.CommentAfterValue, slugs.TrailingWhitespace, slugs.IntervalUnitSuspect,
+	slugs.RegexComma, slugs.FilterTooNarrow, slugs.BackslashLost, slugs.BootstrapPortMissing, slugs.NonBytearrayConverter, slugs.LegacyPolicyClass,
+	slugs.ReplicationFactorLow, slugs.ReplicationFactorTooHigh}
 
 var separator = lazy.MustCompile(`^[ \t]*[=: \t][ \t]*`)
 

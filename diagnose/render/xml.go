@@ -51,7 +51,7 @@ func WriteCheckstyle(w io.Writer, fwf *FindingsWithFiles, _ Options) error {
 				text = who + ": " + text
 			}
 			in := file(s.path)
-			in.Errors = append(in.Errors, checkstyleError{max(s.Line, 1), s.column(), f.Severity.String(), text, "mm2doctor." + f.ID + "." + f.Slug})
+			in.Errors = append(in.Errors, checkstyleError{max(s.Line, 1), s.column(), f.Severity.String(), text, "mm2doctor." + f.ID + "." + string(f.Slug)})
 		}
 	}
 	return writeXML(w, out)

@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/acl"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -68,7 +69,7 @@ func GrantACLsFixes(c *flow.Cluster, principal, text string, rs []flow.ACLOperat
 		cmd := aclCommand(c, principal, g.Operations, g.Kind, g.Name)
 		steps = append(steps, ACLStep{Text: "on " + c.Alias, Command: cmd, Undo: strings.Replace(cmd, " --add ", " --remove --force ", 1)})
 	}
-	return []Fix{{Mode: ModeKafka, Text: text, Steps: steps},
-		{Mode: "strimzi", Text: "With the Strimzi User Operator on " + c.Alias + ": add these ACLs to spec.authorization.acls of the KafkaUser; the operator removes ACLs that kafka-acls.sh created for its users.",
+	return []Fix{{Mode: mm2.ModeKafka, Text: text, Steps: steps},
+		{Mode: mm2.ModeStrimzi, Text: "With the Strimzi User Operator on " + c.Alias + ": add these ACLs to spec.authorization.acls of the KafkaUser; the operator removes ACLs that kafka-acls.sh created for its users.",
 			Steps: []Step{ManualStep{Text: "KafkaUser " + acl.KafkaUserName(principal), Command: acl.KafkaUserYAML(principal, "", gs)}}}}
 }

@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -28,7 +29,7 @@ func BootstrapArgsWithConfigFlag(c *flow.Cluster, option string) string {
 func MM2DoctorInputArgs(f *flow.Flow) string {
 	out := "mm2.properties"
 	switch {
-	case f.ConnectURL != "" && (f.Mode == "connect" || f.File == ""): // prefer the Connect URL, since a connector's file may describe only part of the flow
+	case f.ConnectURL != "" && (f.Mode == mm2.ModeConnect || f.File == ""): // prefer the Connect URL, since a connector's file may describe only part of the flow
 		out = "--connect-url " + finding.ShellQuote(f.ConnectURL)
 	case f.StrimziResource().Live != nil:
 		out = finding.ShellQuote(f.File) + NamespaceFlag(f)
@@ -133,11 +134,11 @@ func CheckpointConnectorStatusCommand(f *flow.Flow) finding.SuggestedCommand {
 // ConnectorStatusCommand returns a command that shows the status of a connector and its tasks; in dedicated mode, of all three connectors.
 func ConnectorStatusCommand(f *flow.Flow, connector string) finding.SuggestedCommand {
 	switch f.Mode {
-	case "connect":
+	case mm2.ModeConnect:
 		return restCommand(f, connector, "/status", "state and trace of the connector and its tasks")
-	case "strimzi":
+	case mm2.ModeStrimzi:
 		return finding.SuggestedCommand{Cluster: f.Target, LookFor: "state and trace of " + f.ConnectorName(connector) + " and its tasks", Command: KubectlCommand(f, "get", "-o jsonpath='{.status.connectors}'")}
-	case "msk-connect":
+	case mm2.ModeMSKConnect:
 		return finding.SuggestedCommand{Cluster: f.Target, LookFor: "connectorState", Command: "aws kafkaconnect describe-connector " + MSKConnectorARNFlag(f, connector)}
 	}
 	return ConsumeTopicCommand(f.Dst, WorkerStorageTopic(f, "status"), 0, "", "state and trace of connectors and tasks, newest last")
@@ -145,11 +146,11 @@ func ConnectorStatusCommand(f *flow.Flow, connector string) finding.SuggestedCom
 
 func ShowAssignedGroupsCommand(f *flow.Flow) finding.SuggestedCommand {
 	switch f.Mode {
-	case "connect":
+	case mm2.ModeConnect:
 		return restCommand(f, flow.CheckpointConnectorClass, "/tasks", "task.assigned.groups of each task")
-	case "strimzi":
+	case mm2.ModeStrimzi:
 		return ConsumeTopicCommand(f.Dst, WorkerStorageTopic(f, "config"), 0, "", "task.assigned.groups in the newest records of task-"+f.ConnectorName(flow.CheckpointConnectorClass))
-	case "msk-connect":
+	case mm2.ModeMSKConnect:
 		return ConnectorStatusCommand(f, flow.CheckpointConnectorClass)
 	}
 	return ConsumeTopicCommand(f.Dst, WorkerStorageTopic(f, "config"), 0, "", "task.assigned.groups in the newest task-MirrorCheckpointConnector records")
@@ -157,9 +158,9 @@ func ShowAssignedGroupsCommand(f *flow.Flow) finding.SuggestedCommand {
 
 func ShowAssignedPartitionsCommand(f *flow.Flow) finding.SuggestedCommand {
 	switch f.Mode {
-	case "connect":
+	case mm2.ModeConnect:
 		return restCommand(f, flow.SourceConnectorClass, "/tasks", "task.assigned.partitions of each task")
-	case "msk-connect":
+	case mm2.ModeMSKConnect:
 		return ConnectorStatusCommand(f, flow.SourceConnectorClass)
 	}
 	return ConsumeTopicCommand(f.Dst, WorkerStorageTopic(f, "config"), 0, "", "task.assigned.partitions in the newest records of task-"+f.ConnectorName(flow.SourceConnectorClass))
@@ -172,13 +173,13 @@ func CompareTopicCommand(f *flow.Flow, topic, shows string) finding.SuggestedCom
 
 func ShowConnectorConfigCommand(f *flow.Flow, connector, shows string) finding.SuggestedCommand {
 	switch f.Mode {
-	case "connect":
+	case mm2.ModeConnect:
 		return restCommand(f, connector, "/config", shows)
-	case "msk-connect":
+	case mm2.ModeMSKConnect:
 		return finding.SuggestedCommand{Cluster: f.Target, LookFor: shows, Command: "aws kafkaconnect describe-connector " + MSKConnectorARNFlag(f, connector) + " --query connectorConfiguration"}
 	}
 	name := connector
-	if f.Mode == "strimzi" {
+	if f.Mode == mm2.ModeStrimzi {
 		name = f.ConnectorName(connector)
 	}
 	return ConsumeTopicCommand(f.Dst, WorkerStorageTopic(f, "config"), 0, "", shows+", in the newest record of connector-"+name)
@@ -192,7 +193,7 @@ func WorkerStorageTopic(f *flow.Flow, kind string) string {
 	if kind != "status" {
 		kind += "s"
 	}
-	if f.Mode == "strimzi" {
+	if f.Mode == mm2.ModeStrimzi {
 		return "mirrormaker2-cluster-" + kind // Strimzi's default topic name
 	}
 	return "mm2-" + kind + "." + f.Source + ".internal"

@@ -42,23 +42,23 @@ func DeploymentPhrasesFor(f *flow.Flow) DeploymentPhrases { return deploymentOf(
 
 func (w DeploymentPhrases) appliesByItself() bool { return w.ApplyConfigHint == "" }
 
-var deployments = map[string]*deployment{
-	"dedicated": {DeploymentPhrases: DeploymentPhrases{LogLocation: "MirrorMaker 2's log", WhatToRestart: "MirrorMaker 2", WhatToRestartShort: "it", WhatToUpgrade: "MirrorMaker 2", ApplyConfigHint: ", then restart MirrorMaker 2"},
+var deployments = map[mm2.DeploymentMode]*deployment{
+	mm2.ModeDedicated: {DeploymentPhrases: DeploymentPhrases{LogLocation: "MirrorMaker 2's log", WhatToRestart: "MirrorMaker 2", WhatToRestartShort: "it", WhatToUpgrade: "MirrorMaker 2", ApplyConfigHint: ", then restart MirrorMaker 2"},
 		set: setInFile, restart: restartProcess, stop: stopProcess, start: startProcess, resume: resumeProcess, upgrade: upgradeProcess, deleteSourceOffsets: deleteOffsetsByTombstone},
-	"connect": {DeploymentPhrases: connectorPhrases("the workers' log"),
+	mm2.ModeConnect: {DeploymentPhrases: connectorPhrases("the workers' log"),
 		set: setByREST, restart: restartByREST, stop: stopByREST, start: startByREST, resume: resumeByREST, upgrade: upgradeWorkers, deleteSourceOffsets: deleteOffsetsByREST},
-	"msk-connect": {DeploymentPhrases: connectorPhrases("the connector's log"),
+	mm2.ModeMSKConnect: {DeploymentPhrases: connectorPhrases("the connector's log"),
 		set: setByMSK, restart: restartByMSK, stop: stopByMSK, start: startByMSK, resume: resumeByMSK, upgrade: upgradeByMSK, deleteSourceOffsets: deleteOffsetsByTombstone},
-	"strimzi": {DeploymentPhrases: connectorPhrases("the pod logs"),
+	mm2.ModeStrimzi: {DeploymentPhrases: connectorPhrases("the pod logs"),
 		set: setInResource, restart: restartByOperator, stop: stopByOperator, start: startByOperator, resume: resumeByOperator, upgrade: upgradeInResource, deleteSourceOffsets: deleteOffsetsByTombstone,
 		aclNote:   " If the principal is a KafkaUser, add the ACL to its spec.authorization.acls instead: the User Operator removes ACLs that it does not manage.",
 		topicNote: " If the topic is a KafkaTopic, change that resource instead: the Topic Operator reverts other changes."},
 }
 
 // DeploymentMode returns the flow's deployment mode. It assumes dedicated mode if mm2doctor was given only bootstrap servers.
-func DeploymentMode(f *flow.Flow) string {
+func DeploymentMode(f *flow.Flow) mm2.DeploymentMode {
 	if f == nil || deployments[f.Mode] == nil {
-		return "dedicated"
+		return mm2.ModeDedicated
 	}
 	return f.Mode
 }

@@ -8,12 +8,13 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // flowIn returns a flow in the given mode with no facts other than those that change sets.
 func flowIn(mode string, change func(*snapshot.Flow)) *flow.Flow {
-	f := snapshot.Flow{Source: "a", Target: "b", Mode: mode, File: "f"}
+	f := snapshot.Flow{Source: "a", Target: "b", Mode: mm2.DeploymentMode(mode), File: "f"}
 	if change != nil {
 		change(&f)
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -34,14 +35,14 @@ func NewReturnFlow(f, opposite snapshot.Flow) snapshot.Flow {
 // the connection settings from the opposite flow when they run, because those may hold secrets.
 func (r *ReturnFlow) createSteps() []finding.FixStep {
 	f, settings := r.Flow, r.newFlowSettings()
-	if f.Mode == "strimzi" {
+	if f.Mode == mm2.ModeStrimzi {
 		return r.createResourceSteps(settingsMap(settings))
 	}
 	settings = slices.Concat(finding.NamedValues{{Name: "connector.class", Value: "org.apache.kafka.connect.mirror." + flow.SourceConnectorClass},
 		{Name: flow.KeySourceAlias, Value: f.Source}, {Name: flow.KeyTargetAlias, Value: f.Target}, {Name: flow.KeyTopics, Value: noTopic}},
 		ByteArrayConverterSettings, settings)
 	name, oppositeName := f.ConnectorName(flow.SourceConnectorClass), r.Opposite.ConnectorName(flow.SourceConnectorClass)
-	if f.Mode == "msk-connect" {
+	if f.Mode == mm2.ModeMSKConnect {
 		return []finding.FixStep{{Properties: settings, Text: fmt.Sprintf("create the connector %s on %s, with the source.cluster.* and "+
 			"target.cluster.* settings of %s swapped, and with these (aws kafkaconnect create-connector)", name, f.Target, oppositeName)}}
 	}

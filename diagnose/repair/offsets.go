@@ -54,7 +54,7 @@ func RebuildCheckpointsFix(f *flow.Flow, rows []flow.GroupPartition, needsUpgrad
 
 // DeleteTargetOffsetsFix returns a fix that deletes target offsets so that MirrorMaker 2 recommits them; it never lowers existing ones.
 func DeleteTargetOffsetsFix(f *flow.Flow, rows []flow.GroupPartition) Fix {
-	return Fix{Mode: ModeKafka, Text: fmt.Sprintf("If the committed offset on %s is correct: delete the group's offsets for the target topic while the group is empty on %s; MirrorMaker 2 then commits its checkpoint. Do not stop anything else.", f.Source, f.Target),
+	return Fix{Mode: mm2.ModeKafka, Text: fmt.Sprintf("If the committed offset on %s is correct: delete the group's offsets for the target topic while the group is empty on %s; MirrorMaker 2 then commits its checkpoint. Do not stop anything else.", f.Source, f.Target),
 		Steps: DeleteTargetOffsetsSteps(f, rows), WaitMs: NextCommitWaitMs(f)}
 }
 

@@ -10,15 +10,12 @@ import (
 )
 
 type Fix struct {
-	Mode   string     // deployment mode that the fix is written for; empty means the mode of the flow
-	Flow   *flow.Flow // nil means the finding's flow
+	Mode   mm2.DeploymentMode // deployment mode that the fix is written for; empty means the mode of the flow
+	Flow   *flow.Flow         // nil means the finding's flow
 	Text   string
 	Steps  []Step
 	WaitMs int64 // milliseconds until the fix takes effect
 }
-
-// ModeKafka is the Fix.Mode of a fix that acts on brokers, topics or groups, and so is the same however MirrorMaker 2 is deployed.
-const ModeKafka = "kafka"
 
 // Step is one action of a fix. It is rendered as text and commands for the flow's deployment mode.
 type Step interface {
@@ -149,7 +146,7 @@ func MM2Fix(text string, wait int64, steps ...Step) []Fix {
 
 // KafkaFix returns a single fix that acts on brokers, topics or groups. wait is the time in ms until it takes effect.
 func KafkaFix(text string, wait int64, steps ...Step) []Fix {
-	return []Fix{{Mode: ModeKafka, Text: text, WaitMs: wait, Steps: steps}}
+	return []Fix{{Mode: mm2.ModeKafka, Text: text, WaitMs: wait, Steps: steps}}
 }
 
 // StartMM2Fix returns the fix for a finding that exists only because MirrorMaker 2 is down.

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
 // ReplicateFromStartFix returns a fix that replicates partitions again from the beginning, by deleting the source connector's stored
@@ -121,7 +122,7 @@ func deleteOffsetsByTombstone(f *flow.Flow, keys []string) finding.FixStep {
 		records[i] = finding.ShellQuote(fmt.Sprintf(`["%s",%s]|NULL`, f.ConnectorName(flow.SourceConnectorClass), key))
 	}
 	text, topic := " (requires the tool from Kafka 3.2 or newer)", finding.ShellQuote(WorkerStorageTopic(f, "offset"))
-	if (f.Mode == "connect" || f.Mode == "msk-connect") && !f.Setting(flow.WorkerComponent, "offset.storage.topic").Known() {
+	if (f.Mode == mm2.ModeConnect || f.Mode == mm2.ModeMSKConnect) && !f.Setting(flow.WorkerComponent, "offset.storage.topic").Known() {
 		text, topic = text+"; set OFFSETS_TOPIC to the worker's offset.storage.topic first", `"${OFFSETS_TOPIC:?}"`
 	}
 	return finding.FixStep{Text: text, Command: fmt.Sprintf(`printf '%%s\n' %s | kafka-console-producer.sh --bootstrap-server %s --topic %s`+

@@ -106,7 +106,7 @@ func (r *ReturnFlow) replicationSteps() []finding.FixStep {
 	if !isEnabled(f) {
 		steps = r.createSteps()
 	}
-	if f.Mode == "connect" && (!isEnabled(f) || f.Setting(flow.SourceConnectorClass, flow.KeyProducerOverrideBootstrap).Known()) {
+	if f.Mode == mm2.ModeConnect && (!isEnabled(f) || f.Setting(flow.SourceConnectorClass, flow.KeyProducerOverrideBootstrap).Known()) {
 		worker = f.Src
 	}
 	include := RenderSteps(f, filterStep(f, filters))
@@ -114,7 +114,7 @@ func (r *ReturnFlow) replicationSteps() []finding.FixStep {
 		// The snapshot predates createSteps, which set the filter to noTopic. Removing it would select the default, .*,
 		// and loop every topic that the opposite flow replicates. The first step is that of the source connector.
 		field := flow.KeyTopics
-		if f.Mode == "strimzi" {
+		if f.Mode == mm2.ModeStrimzi {
 			field = patternFields[field]
 		}
 		include[0].Undo = fmt.Sprintf("set %s back to %q", field, noTopic)
@@ -122,9 +122,9 @@ func (r *ReturnFlow) replicationSteps() []finding.FixStep {
 	switch {
 	case len(offsets) == 0 && isEnabled(f):
 		return include
-	case f.Mode == "connect" && mayBeAtLeast(f, 3, 6):
+	case f.Mode == mm2.ModeConnect && mayBeAtLeast(f, 3, 6):
 		return slices.Concat(steps, stopByREST(f, source), alterOffsetsByREST(f, offsets), include, startByREST(f, source))
-	case f.Mode == "strimzi" && mayBeAtLeast(f, 3, 8):
+	case f.Mode == mm2.ModeStrimzi && mayBeAtLeast(f, 3, 8):
 		return slices.Concat(steps, stateSteps(f, source, "stop the source connector", "stopped", "set the state to running"),
 			alterOffsetsByOperator(f, offsets), include, stateSteps(f, source, "start the source connector", "running", ""))
 	case len(offsets) > 0:

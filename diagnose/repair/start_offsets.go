@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
 // storedOffset is a source connector's offset in one partition, in the format of Connect's REST API (KIP-875).
@@ -49,7 +50,7 @@ func produceOffsetsStep(f *flow.Flow, worker *flow.Cluster, offsets []storedOffs
 		records[i] = finding.ShellQuote(key + "|" + finding.JSONText(o.Offset))
 	}
 	text, topic := storeOffsetsText, finding.ShellQuote(WorkerStorageTopic(f, "offset"))
-	if (f.Mode == "connect" || f.Mode == "msk-connect") && !f.Setting(flow.WorkerComponent, "offset.storage.topic").Known() {
+	if (f.Mode == mm2.ModeConnect || f.Mode == mm2.ModeMSKConnect) && !f.Setting(flow.WorkerComponent, "offset.storage.topic").Known() {
 		text, topic = text+"; set OFFSETS_TOPIC to the worker's offset.storage.topic first", `"${OFFSETS_TOPIC:?}"`
 	}
 	return ManualStep{Text: text, Command: fmt.Sprintf(`printf '%%s\n' %s | kafka-console-producer.sh --bootstrap-server %s --topic %s`+

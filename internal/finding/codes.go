@@ -5,15 +5,12 @@ import "slices"
 // CodeInfo describes one finding code. Severity is a default that individual findings may override.
 type CodeInfo struct {
 	Code     Code
-	Slug     string   // readable name of the code, such as "cluster-unreachable"
-	Slugs    []string // names of more specific rules that share this code; each belongs to exactly one code
+	Slug     Slug   // readable name of the code, such as "cluster-unreachable"
+	Slugs    []Slug // names of more specific rules that share this code; each belongs to exactly one code
 	Severity Severity
 	Stage    Stage
 	Title    string // about 60 characters at most, so that a headline fits on one line
 }
-
-// IsLintCode reports whether c is a configuration lint code (5xx). Its test fixtures are in fixtures/lint.
-func (c Code) IsLintCode() bool { return c/100 == 5 }
 
 // Codes lists all finding codes in order. Each needs a page docs/codes/MM2D-nnn.md, a test fixture that triggers it, a similar fixture that
 // does not, and an expected report.
@@ -28,7 +25,7 @@ func LookupCode(c Code) *CodeInfo {
 	return nil
 }
 
-func LookupSlug(slug string) *CodeInfo {
+func LookupSlug(slug Slug) *CodeInfo {
 	for i := range Codes {
 		e := &Codes[i]
 		if e.Slug == slug {

@@ -1,19 +1,118 @@
 package finding
 
+import (
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+)
+
 // runtimeCodes are the codes for workers, brokers and logs (6xx).
 var runtimeCodes = []CodeInfo{
-	{601, "known-bug", []string{"version-known-bugs"}, Warning, StageNone, "The data shows a known bug in this MirrorMaker 2 version"},
-	{602, "acl-missing", []string{"acl-missing-topic", "acl-missing-group"}, Error, StageNone, "MirrorMaker 2's principal lacks an ACL"},
-	{603, "mixed-mm2-generations", []string{"claimed-version-contradicted"}, Info, StageNone, "Records come from mixed or unexpected MirrorMaker 2 versions"},
-	{604, "partition-count-differs", nil, Info, StageReplication, "The source and target topics have different partition counts"},
-	{605, "target-retention-shorter", nil, Warning, StageAccuracy, "Unconsumed records were already deleted from the target topic"},
-	{606, "clocks-differ", nil, Info, StageNone, "The clocks of MirrorMaker 2 and mm2doctor differ"},
-	{607, "group-coordinator-unavailable", nil, Error, StageCheckpoints, "The group coordinator is unavailable"},
-	{608, "config-not-in-force", nil, Warning, StageNone, "The running configuration differs from the file"},
-	{609, "checkpoint-task-storm", nil, Warning, StageCheckpoints, "The checkpoint tasks restart repeatedly"},
-	{610, "latency-budget", nil, Info, StageCommit, "The intervals add up to a long delay for group offsets"},
-	{611, "partition-leaderless", nil, Error, StageReplication, "A partition that the flow depends on has no leader"},
-	{612, "store-load-failed", nil, Error, StageCheckpoints, "The checkpoint task is RUNNING but never loaded offset syncs"},
-	{613, "trouble-in-log", []string{"mm2-cannot-connect", "mm2-setup-rejected", "mm2-overloaded", "unknown-error-in-log", "worker-churn"}, Warning, StageNone, "MirrorMaker 2's log shows a failure that may be ongoing"},
-	{614, "pod-not-running", nil, Error, StageNone, "A pod of MirrorMaker 2 is not running"},
+	{
+		Code:     codes.KnownBug,
+		Slug:     slugs.KnownBug,
+		Slugs:    []Slug{slugs.VersionKnownBugs},
+		Severity: Warning,
+		Stage:    StageNone,
+		Title:    "The data shows a known bug in this MirrorMaker 2 version",
+	},
+	{
+		Code:     codes.ACLMissing,
+		Slug:     slugs.ACLMissing,
+		Slugs:    []Slug{slugs.ACLMissingTopic, slugs.ACLMissingGroup},
+		Severity: Error,
+		Stage:    StageNone,
+		Title:    "MirrorMaker 2's principal lacks an ACL",
+	},
+	{
+		Code:     codes.MixedMM2Generations,
+		Slug:     slugs.MixedMM2Generations,
+		Slugs:    []Slug{slugs.ClaimedVersionContradicted},
+		Severity: Info,
+		Stage:    StageNone,
+		Title:    "Records come from mixed or unexpected MirrorMaker 2 versions",
+	},
+	{
+		Code:     codes.PartitionCountDiffers,
+		Slug:     slugs.PartitionCountDiffers,
+		Severity: Info,
+		Stage:    StageReplication,
+		Title:    "The source and target topics have different partition counts",
+	},
+	{
+		Code:     codes.TargetRetentionShorter,
+		Slug:     slugs.TargetRetentionShorter,
+		Severity: Warning,
+		Stage:    StageAccuracy,
+		Title:    "Unconsumed records were already deleted from the target topic",
+	},
+	{
+		Code:     codes.ClocksDiffer,
+		Slug:     slugs.ClocksDiffer,
+		Severity: Info,
+		Stage:    StageNone,
+		Title:    "The clocks of MirrorMaker 2 and mm2doctor differ",
+	},
+	{
+		Code:     codes.GroupCoordinatorUnavailable,
+		Slug:     slugs.GroupCoordinatorUnavailable,
+		Severity: Error,
+		Stage:    StageCheckpoints,
+		Title:    "The group coordinator is unavailable",
+	},
+	{
+		Code:     codes.ConfigNotInForce,
+		Slug:     slugs.ConfigNotInForce,
+		Severity: Warning,
+		Stage:    StageNone,
+		Title:    "The running configuration differs from the file",
+	},
+	{
+		Code:     codes.CheckpointTaskStorm,
+		Slug:     slugs.CheckpointTaskStorm,
+		Severity: Warning,
+		Stage:    StageCheckpoints,
+		Title:    "The checkpoint tasks restart repeatedly",
+	},
+	{
+		Code:     codes.LatencyBudget,
+		Slug:     slugs.LatencyBudget,
+		Severity: Info,
+		Stage:    StageCommit,
+		Title:    "The intervals add up to a long delay for group offsets",
+	},
+	{
+		Code:     codes.PartitionLeaderless,
+		Slug:     slugs.PartitionLeaderless,
+		Severity: Error,
+		Stage:    StageReplication,
+		Title:    "A partition that the flow depends on has no leader",
+	},
+	{
+		Code:     codes.StoreLoadFailed,
+		Slug:     slugs.StoreLoadFailed,
+		Severity: Error,
+		Stage:    StageCheckpoints,
+		Title:    "The checkpoint task is RUNNING but never loaded offset syncs",
+	},
+	{
+		Code: codes.TroubleInLog,
+		Slug: slugs.TroubleInLog,
+		Slugs: []Slug{
+			slugs.MM2CannotConnect,
+			slugs.MM2SetupRejected,
+			slugs.MM2Overloaded,
+			slugs.UnknownErrorInLog,
+			slugs.WorkerChurn,
+		},
+		Severity: Warning,
+		Stage:    StageNone,
+		Title:    "MirrorMaker 2's log shows a failure that may be ongoing",
+	},
+	{
+		Code:     codes.PodNotRunning,
+		Slug:     slugs.PodNotRunning,
+		Severity: Error,
+		Stage:    StageNone,
+		Title:    "A pod of MirrorMaker 2 is not running",
+	},
 }

@@ -1,18 +1,103 @@
 package finding
 
+import (
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+)
+
 // translateCodes are the codes for the refusals of translate (7xx).
 var translateCodes = []CodeInfo{
-	{701, "refused-active-group", nil, Error, StageNone, "The group has members on the cluster to be written to"},
-	{702, "plan-stale", nil, Error, StageNone, "The plan is too old, or the state has changed since"},
-	{703, "wrong-cluster", nil, Error, StageNone, "The cluster is not the one the plan was made for"},
-	{704, "would-rewind", nil, Error, StageNone, "The group would be rewound on the cluster to be written to"},
-	{705, "would-skip", nil, Error, StageNone, "The group would skip records"},
-	{706, "verify-mismatch", nil, Error, StageNone, "The offsets read back differ from those written"},
-	{707, "type-conflict", nil, Error, StageNone, "The group's type prevents writing or migrating its offsets"},
-	{708, "seems-consumed", nil, Error, StageNone, "The group has no members, but its offsets are changing"},
-	{709, "unmapped", []string{"not-mirrored-back"}, Error, StageNone, "The committed offset cannot be translated to the other cluster"},
-	{710, "will-not-hold-while-mm2-runs", []string{"may-not-hold"}, Error, StageNone, "MirrorMaker 2 overwrites the offset that is set"},
-	{711, "journal-unwritable", nil, Error, StageNone, "The journal cannot be written, so no offsets are written"},
-	{712, "partial", nil, Error, StageNone, "Some groups were written, others were not"},
-	{713, "direction-contradicts", nil, Error, StageNone, "Data is not replicated in the direction of the flow"},
+	{
+		Code:     codes.RefusedActiveGroup,
+		Slug:     slugs.RefusedActiveGroup,
+		Severity: Error,
+		Stage:    StageNone,
+		Title:    "The group has members on the cluster to be written to",
+	},
+	{
+		Code:     codes.PlanStale,
+		Slug:     slugs.PlanStale,
+		Severity: Error,
+		Stage:    StageNone,
+		Title:    "The plan is too old, or the state has changed since",
+	},
+	{
+		Code:     codes.WrongCluster,
+		Slug:     slugs.WrongCluster,
+		Severity: Error,
+		Stage:    StageNone,
+		Title:    "The cluster is not the one the plan was made for",
+	},
+	{
+		Code:     codes.PlanWouldRewind,
+		Slug:     slugs.WouldRewind,
+		Severity: Error,
+		Stage:    StageNone,
+		Title:    "The group would be rewound on the cluster to be written to",
+	},
+	{
+		Code:     codes.PlanWouldSkip,
+		Slug:     slugs.WouldSkip,
+		Severity: Error,
+		Stage:    StageNone,
+		Title:    "The group would skip records",
+	},
+	{
+		Code:     codes.VerifyMismatch,
+		Slug:     slugs.VerifyMismatch,
+		Severity: Error,
+		Stage:    StageNone,
+		Title:    "The offsets read back differ from those written",
+	},
+	{
+		Code:     codes.RefusedGroupType,
+		Slug:     slugs.TypeConflict,
+		Severity: Error,
+		Stage:    StageNone,
+		Title:    "The group's type prevents writing or migrating its offsets",
+	},
+	{
+		Code:     codes.CommitsWithoutMembers,
+		Slug:     slugs.SeemsConsumed,
+		Severity: Error,
+		Stage:    StageNone,
+		Title:    "The group has no members, but its offsets are changing",
+	},
+	{
+		Code:     codes.Untranslatable,
+		Slug:     slugs.Untranslatable,
+		Slugs:    []Slug{slugs.NotReplicatedBack},
+		Severity: Error,
+		Stage:    StageNone,
+		Title:    "The committed offset cannot be translated to the other cluster",
+	},
+	{
+		Code:     codes.WillBeOverwritten,
+		Slug:     slugs.WillNotHoldWhileMM2Runs,
+		Slugs:    []Slug{slugs.MayNotHold},
+		Severity: Error,
+		Stage:    StageNone,
+		Title:    "MirrorMaker 2 overwrites the offset that is set",
+	},
+	{
+		Code:     codes.JournalUnwritable,
+		Slug:     slugs.JournalUnwritable,
+		Severity: Error,
+		Stage:    StageNone,
+		Title:    "The journal cannot be written, so no offsets are written",
+	},
+	{
+		Code:     codes.PartlyApplied,
+		Slug:     slugs.Partial,
+		Severity: Error,
+		Stage:    StageNone,
+		Title:    "Some groups were written, others were not",
+	},
+	{
+		Code:     codes.WrongDirection,
+		Slug:     slugs.DirectionContradicts,
+		Severity: Error,
+		Stage:    StageNone,
+		Title:    "Data is not replicated in the direction of the flow",
+	},
 }

@@ -5,24 +5,17 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// Code is the number in a finding ID such as MM2D-302. Its first digit is the category. Retired codes are never reused.
-type Code int
-
-func (c Code) String() string { return fmt.Sprintf("MM2D-%03d", int(c)) }
-
-func (c Code) MarshalText() ([]byte, error) { return []byte(c.String()), nil }
-
-func (c *Code) UnmarshalText(b []byte) error {
-	var n int
-	if _, err := fmt.Sscanf(string(b), "MM2D-%d", &n); err != nil || Code(n).String() != string(b) {
-		return fmt.Errorf("%q is not a finding code", b)
-	}
-	*c = Code(n)
-	return nil
-}
+// Code and Slug name a kind of finding. Their values are the constants of the packages codes and slugs.
+type (
+	Code = codes.Code
+	Slug = slugs.Slug
+)
 
 // Severity ranks findings. Only errors and warnings affect the verdict.
 type Severity int
@@ -93,7 +86,7 @@ type Finding struct {
 	Code            Code               `json:"-"`
 	ID              string             `json:"id"`   // MM2D-nnn, or MM2D-601/KAFKA-n
 	CodeText        string             `json:"code"` // MM2D-nnn
-	Slug            string             `json:"slug"`
+	Slug            Slug               `json:"slug"`
 	Severity        Severity           `json:"severity"`
 	Stage           Stage              `json:"link"`
 	Flow            string             `json:"flow,omitempty"`
@@ -124,7 +117,7 @@ func (f *Finding) AddEvidence(name string, value any) {
 // RelatedFinding summarizes a finding that is a cause or a consequence of another finding, and is listed under that one.
 type RelatedFinding struct {
 	Code     string      `json:"code"`
-	Slug     string      `json:"slug"`
+	Slug     Slug        `json:"slug"`
 	Severity Severity    `json:"severity"`
 	Subjects []Subject   `json:"subjects,omitempty"`
 	Count    int         `json:"subjectCount"`
@@ -141,10 +134,10 @@ type SuggestedCommand struct {
 
 // Fix is one remedy for a finding, specific to a deployment mode.
 type Fix struct {
-	Mode        string    `json:"mode"` // dedicated, connect, strimzi, msk-connect, kafka
-	Text        string    `json:"text"`
-	Steps       []FixStep `json:"steps,omitempty"`
-	WaitSeconds int       `json:"waitSeconds"` // time until the fix takes visible effect
+	Mode        mm2.DeploymentMode `json:"mode"` // dedicated, connect, strimzi, msk-connect, kafka
+	Text        string             `json:"text"`
+	Steps       []FixStep          `json:"steps,omitempty"`
+	WaitSeconds int                `json:"waitSeconds"` // time until the fix takes visible effect
 	// Edits are the file changes that implement the fix. They are only set if they are safe to apply without review.
 	Edits []confdoc.Edit `json:"edits,omitempty"`
 }

@@ -1,6 +1,10 @@
 package finding
 
-import "github.com/mm2doctor/mm2doctor/internal/snapshot"
+import (
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
 
 // Report is the result of a diagnosis. Every list is sorted by importance. Within JSON schema version 1, fields may only be added.
 type Report struct {
@@ -41,12 +45,12 @@ type CollectionPeriod struct {
 }
 
 type FlowInfo struct {
-	Name   string         `json:"name"`
-	Source ClusterInfo    `json:"source"`
-	Target ClusterInfo    `json:"target"`
-	MM2    MM2VersionInfo `json:"mm2"`
-	Mode   string         `json:"mode"`
-	File   string         `json:"file,omitempty"`
+	Name   string             `json:"name"`
+	Source ClusterInfo        `json:"source"`
+	Target ClusterInfo        `json:"target"`
+	MM2    MM2VersionInfo     `json:"mm2"`
+	Mode   mm2.DeploymentMode `json:"mode"`
+	File   string             `json:"file,omitempty"`
 	// LastActivity is the latest record written by MirrorMaker 2, or nil if none was read.
 	LastActivity *MM2Activity `json:"lastSign,omitempty"`
 	// Running says whether MirrorMaker 2 is running: "yes", "no", "unknown" or "untold". "unknown" means that it has written nothing
@@ -246,7 +250,9 @@ type DecisionNode struct {
 }
 
 // IsConnectionCode reports whether c is about mm2doctor's own connection. Such findings do not show that a flow is broken.
-func IsConnectionCode(c Code) bool { return c >= 1 && c <= 3 }
+func IsConnectionCode(c Code) bool {
+	return c == codes.ClusterUnreachable || c == codes.AuthenticationFailed || c == codes.EvidenceDenied
+}
 
 // KindTransient is the Finding.Kind of a problem that may go away by itself and has not been seen to persist.
 const KindTransient = "passing"

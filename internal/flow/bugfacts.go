@@ -18,9 +18,9 @@ func (f *Flow) KnownBugInputs() bugs.FlowFacts {
 	}
 	x := bugs.FlowFacts{MM2: f.PossibleReleases().Range}
 	switch f.Mode {
-	case "dedicated":
+	case mm2.ModeDedicated:
 		x.Dedicated = bugs.Yes
-	case "connect":
+	case mm2.ModeConnect:
 		x.Dedicated = bugs.No
 	}
 	x.SyncGroupOffsets = f.boolSetting(CheckpointConnectorClass, KeySyncGroupOffsetsEnabled)

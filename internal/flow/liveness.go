@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -312,7 +313,7 @@ const keyState = "state"
 // strimziPauses reports whether the Strimzi resource pauses or stops the connector. With Kafka before 3.5 the operator is older than 0.38,
 // and supports only the pause field, not state.
 func (f *Flow) strimziPauses(connector string) (snapshot.ConfigEntry, bool) {
-	if f.Mode != "strimzi" {
+	if f.Mode != mm2.ModeStrimzi {
 		return snapshot.ConfigEntry{}, false
 	}
 	f.markRead(finding.EffectiveSettings)

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/javaregex"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -74,7 +75,7 @@ func CompilePatterns(texts []string) ([]NamePattern, []finding.NotChecked) {
 		}
 		re, err := javaregex.Compile(t[1 : len(t)-1])
 		if err != nil {
-			bad = append(bad, finding.NotChecked{Check: finding.Code(217).String(), Why: fmt.Sprintf("%s is not a valid Java regular expression: %v", t, err)})
+			bad = append(bad, finding.NotChecked{Check: finding.Code(codes.GroupNotOnSource).String(), Why: fmt.Sprintf("%s is not a valid Java regular expression: %v", t, err)})
 			continue
 		}
 		out = append(out, NamePattern{t, func(s string) bool { m, known := re.MatchWhole(s); return m && known }})

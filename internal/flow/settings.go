@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -221,7 +222,7 @@ func (f *Flow) ConnectorName(class string) string {
 func (f *Flow) TaskStartupMs() int64 { return 30_000 }
 
 func (f *Flow) RunsOnConnect() bool {
-	return f.Mode == "connect" || f.Mode == "strimzi" || f.Mode == "msk-connect"
+	return f.Mode == mm2.ModeConnect || f.Mode == mm2.ModeStrimzi || f.Mode == mm2.ModeMSKConnect
 }
 
 var SourceAndCheckpointConnectors = []string{SourceConnectorClass, CheckpointConnectorClass}
@@ -237,7 +238,7 @@ func (f *Flow) ConnectorsUsingKey(key string) []string {
 		r    conf.Component
 		name string
 	}{{conf.SourceConnector, SourceConnectorClass}, {conf.CheckpointConnector, CheckpointConnectorClass}, {conf.HeartbeatConnector, HeartbeatConnectorClass}} {
-		if ok && k.ReadBy&c.r != 0 && (c.r != conf.HeartbeatConnector || len(ConnectorConfig(f.Settings().Configured, HeartbeatConnectorClass)) > 0 && f.Mode == "strimzi") {
+		if ok && k.ReadBy&c.r != 0 && (c.r != conf.HeartbeatConnector || len(ConnectorConfig(f.Settings().Configured, HeartbeatConnectorClass)) > 0 && f.Mode == mm2.ModeStrimzi) {
 			out = append(out, c.name)
 		}
 	}

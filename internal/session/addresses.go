@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
@@ -46,7 +47,7 @@ func (o *Config) fromAddresses(ctx context.Context, s *Session, inputs *input.Lo
 	if src.Client.Connect(reading) == nil && dst.Client.Connect(reading) == nil {
 		found, err := collect.DiscoverFlows(reading, collect.ClusterPair{Source: src.Client, Target: dst.Client, SourceAlias: sa, TargetAlias: ta})
 		if err == nil {
-			if len(inputs.Flows) == 1 && len(found.Problems) == 1 && found.Problems[0].Slug == "alias-unknown" {
+			if len(inputs.Flows) == 1 && len(found.Problems) == 1 && found.Problems[0].Slug == slugs.AliasUnknown {
 				return problem.Usagef("there is no flow %s between these clusters: %s", input.FormatFlowFlag(inputs.Flows[0]), found.Problems[0].Cause)
 			}
 			src.Alias, dst.Alias = found.SourceAlias, found.TargetAlias

@@ -7,7 +7,10 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/security"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -80,7 +83,7 @@ func (o *Config) withoutConnectors(ctx context.Context, s *Session, inputs *inpu
 	err := o.fromAddresses(ctx, s, inputs)
 	for i := range s.Request.Flows {
 		f := &s.Request.Flows[i]
-		f.Mode, f.ConnectURL, f.WorkerVersion, f.WorkerCluster = "connect", w.URL, w.Version, w.ClusterID
+		f.Mode, f.ConnectURL, f.WorkerVersion, f.WorkerCluster = mm2.ModeConnect, w.URL, w.Version, w.ClusterID
 	}
 	return err
 }
@@ -143,7 +146,7 @@ func explainMissingFlows(inputs *input.LoadedFiles, ms []collect.MirrorConnector
 		where = "the Connect cluster at " + w.URL
 	}
 	if len(ms) == 0 || len(inputs.Flows) == 0 {
-		return snapshot.UnresolvedFlow{Code: 5, Slug: "flow-not-found", Mode: "connect", Cause: where + " has no MirrorMaker 2 connector", Fix: "Specify the Connect cluster that runs MirrorSourceConnector and MirrorCheckpointConnector."}, nil
+		return snapshot.UnresolvedFlow{Code: int(codes.FlowNotFound), Slug: slugs.FlowNotFound, Mode: mm2.ModeConnect, Cause: where + " has no MirrorMaker 2 connector", Fix: "Specify the Connect cluster that runs MirrorSourceConnector and MirrorCheckpointConnector."}, nil
 	}
 	var names []string
 	for _, m := range ms {

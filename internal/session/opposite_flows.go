@@ -50,7 +50,7 @@ func OpenForFailback(ctx context.Context, o Config) (*Session, error) {
 // FindFlow returns a flow that the input describes, even if it is disabled or --flow does not select it.
 func (s *Session) FindFlow(id mm2.FlowID) (snapshot.Flow, bool) {
 	for _, f := range slices.Concat(s.Flows(), s.Request.UnselectedFlows) {
-		isInferred := f.Mode == "discovered" && s.IsLive() && !s.AddressesOnly // added by IncludeFormerFlow
+		isInferred := f.Mode == mm2.ModeDiscovered && s.IsLive() && !s.AddressesOnly // added by IncludeFormerFlow
 		if f.Name() == id.String() && !isInferred {
 			return f, true
 		}
@@ -69,7 +69,7 @@ func InferOppositeFlow(f snapshot.Flow) snapshot.Flow {
 		naming.OffsetSyncsLocation = "target"
 	}
 	opposite := collect.NewFlow(naming)
-	opposite.Mode = "discovered"
+	opposite.Mode = mm2.ModeDiscovered
 	return opposite
 }
 

@@ -1,5 +1,7 @@
 package snapshot
 
+import "github.com/mm2doctor/mm2doctor/internal/mm2"
+
 // Flow holds MirrorMaker 2's configuration and state for one replication direction, from source to target.
 type Flow struct {
 	Source string `json:"source"` // cluster alias
@@ -7,8 +9,8 @@ type Flow struct {
 
 	// Mode says how the flow is configured: "dedicated" (mm2.properties), "connect", "strimzi" (a KafkaMirrorMaker2 resource) or
 	// "msk-connect". It is "discovered" if the user gave only bootstrap addresses and mm2doctor inferred the flow from topic names.
-	Mode string `json:"mode"`
-	File string `json:"file,omitempty"`
+	Mode mm2.DeploymentMode `json:"mode"`
+	File string             `json:"file,omitempty"`
 
 	// Set only on Kafka Connect: the worker's REST URL (without credentials), version and Kafka cluster ID, and the connector names.
 	ConnectURL          string           `json:"connectUrl,omitempty"`

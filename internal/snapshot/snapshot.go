@@ -4,7 +4,11 @@
 // diagnosis.
 package snapshot
 
-import "github.com/mm2doctor/mm2doctor/internal/kafka"
+import (
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
 
 // SchemaVersion is the version of snapshot.json. Version 2 can mark a list as incomplete, which a version 1 reader would overlook.
 const SchemaVersion = 2
@@ -58,18 +62,18 @@ type SelectionFlags struct {
 
 // UnresolvedFlow describes a requested flow that could not be found. Code is a finding code, such as 5 for flow-not-found.
 type UnresolvedFlow struct {
-	Code     int         `json:"code"`
-	Slug     string      `json:"slug"`
-	Flow     string      `json:"flow,omitempty"`
-	Cause    string      `json:"because"`
-	Fix      string      `json:"fix,omitempty"`
-	Mode     string      `json:"mode,omitempty"` // deployment type (Flow.Mode) that Fix assumes; empty means "dedicated"
-	Observed []NameValue `json:"observed,omitempty"`
-	Source   string      `json:"source,omitempty"` // cluster alias or bootstrap address
-	Target   string      `json:"target,omitempty"`
-	File     string      `json:"file,omitempty"` // the fix is to set Key to Value in this file
-	Key      string      `json:"key,omitempty"`
-	Value    string      `json:"value,omitempty"`
+	Code     int                `json:"code"`
+	Slug     slugs.Slug         `json:"slug"`
+	Flow     string             `json:"flow,omitempty"`
+	Cause    string             `json:"because"`
+	Fix      string             `json:"fix,omitempty"`
+	Mode     mm2.DeploymentMode `json:"mode,omitempty"` // deployment type (Flow.Mode) that Fix assumes; empty means "dedicated"
+	Observed []NameValue        `json:"observed,omitempty"`
+	Source   string             `json:"source,omitempty"` // cluster alias or bootstrap address
+	Target   string             `json:"target,omitempty"`
+	File     string             `json:"file,omitempty"` // the fix is to set Key to Value in this file
+	Key      string             `json:"key,omitempty"`
+	Value    string             `json:"value,omitempty"`
 }
 
 // NameValue is a name-value pair, used instead of a map to preserve order.

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -15,13 +16,6 @@ import (
 // Finding codes in addition to those of package plan, and shared advice texts. The advice must suit both the apply command, which the user
 // resumes, and the follow command, which retries by itself.
 const (
-	codeDenied      finding.Code = 3
-	codeCommitACL   finding.Code = 306
-	codeEpoch       finding.Code = 311
-	codeMetadata    finding.Code = 315
-	codeRecreated   finding.Code = 406
-	codeCoordinator finding.Code = 607
-
 	nextReplan       = "create a new plan and apply it"
 	nextLeave        = "stop its consumers on this cluster (a member that does not leave is dropped after session.timeout.ms); the write can then be retried"
 	nextReadable     = "restore read access; the write can then be retried"
@@ -53,30 +47,30 @@ func isDefiniteFailure(err error) bool {
 func writeErrorCode(err error) finding.Code {
 	switch c := codeOf(err); {
 	case slices.Contains([]kafka.ErrorCode{kafka.UnknownMemberID, kafka.IllegalGeneration, kafka.RebalanceInProgress, kafka.NonEmptyGroup, kafka.GroupSubscribedToTopic, kafka.StaleMemberEpoch}, c):
-		return plan.CodeGroupActiveOnTarget
+		return codes.RefusedActiveGroup
 	case c.IsAuthorizationFailure():
-		return codeCommitACL
+		return codes.GroupOffsetCommitDenied
 	case c == kafka.OffsetMetadataTooLarge:
-		return codeMetadata
+		return codes.CommitMetadataTooLarge
 	case c == kafka.GroupIDNotFound, c == 23:
-		return plan.CodeGroupTypeConflict
+		return codes.RefusedGroupType
 	case c == kafka.UnknownTopicOrPartition:
-		return plan.CodePlanStale
+		return codes.PlanStale
 	case c.Retriable():
-		return codeCoordinator
+		return codes.GroupCoordinatorUnavailable
 	}
-	return plan.CodePartlyApplied
+	return codes.PartlyApplied
 }
 
 func adviceFor(c finding.Code) string {
 	switch c {
-	case plan.CodeGroupActiveOnTarget:
+	case codes.RefusedActiveGroup:
 		return nextLeave
-	case codeCommitACL:
+	case codes.GroupOffsetCommitDenied:
 		return "grant Read on the group and on the topic; the write can then be retried"
-	case codeMetadata:
+	case codes.CommitMetadataTooLarge:
 		return "raise offset.metadata.max.bytes on the brokers of this cluster; the write can then be retried"
-	case plan.CodePlanStale, plan.CodeGroupTypeConflict:
+	case codes.PlanStale, codes.RefusedGroupType:
 		return nextReplan
 	}
 	return "the write can be retried once the cause is fixed"
@@ -84,9 +78,9 @@ func adviceFor(c finding.Code) string {
 
 func readErrorCode(err error) finding.Code {
 	if codeOf(err).IsAuthorizationFailure() {
-		return codeDenied
+		return codes.EvidenceDenied
 	}
-	return codeCoordinator
+	return codes.GroupCoordinatorUnavailable
 }
 
 func formatCommit(c *plan.CommittedOffset) string {

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -47,7 +48,7 @@ func (j *groupJob) outcome() GroupOutcome {
 		undone = undone || p.State == StateRefused || p.State == StateFailed || p.State == StateUntouched && p.Code != 0
 		if p.Code != 0 && (out.Code == 0 || severity[p.State] > 4) {
 			out.Code, out.Reason, out.Fix = p.Code, fmt.Sprintf("%s: %s", r.tp, p.Reason), adviceFor(p.Code)
-			if p.State == StateUntouched && p.Code == plan.CodePlanStale { // a rollback skipped this offset because it has changed
+			if p.State == StateUntouched && p.Code == codes.PlanStale { // a rollback skipped this offset because it has changed
 				out.Fix = "no action is needed if its consumers moved the offset (translate verify shows what did); to set it anyway, specify your own offset with --from-file"
 			}
 		}
@@ -64,7 +65,7 @@ func (j *groupJob) outcome() GroupOutcome {
 	if done && undone && severity[out.State] < severity[StatePartlyWritten] {
 		out.State = StatePartlyWritten
 	}
-	if out.Code == plan.CodeGroupActiveOnTarget {
+	if out.Code == codes.RefusedActiveGroup {
 		out.Members = j.members
 	}
 	return out
@@ -139,7 +140,7 @@ func (e *engine) resumable(o *Outcome) bool {
 			return true
 		case StateRefused, StatePartlyWritten:
 			return slices.ContainsFunc(g.Partitions, func(p PartitionOutcome) bool { return p.State == StateFailed }) ||
-				slices.Contains([]finding.Code{plan.CodeGroupActiveOnTarget, plan.CodeJournalUnwritable, plan.CodeCommitsWithoutMembers, plan.CodePartlyApplied, codeCoordinator, codeDenied}, g.Code)
+				slices.Contains([]finding.Code{codes.RefusedActiveGroup, codes.JournalUnwritable, codes.CommitsWithoutMembers, codes.PartlyApplied, codes.GroupCoordinatorUnavailable, codes.EvidenceDenied}, g.Code)
 		}
 		return false
 	})

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
@@ -15,12 +16,12 @@ import (
 func (e *engine) checkPlan(ctx context.Context) (*Refusal, error) {
 	p := e.plan
 	if err := p.CheckVersionAndDigest(); err != nil {
-		return &Refusal{Code: plan.CodePlanStale, Reason: err.Error(), Fix: nextReplan}, nil
+		return &Refusal{Code: codes.PlanStale, Reason: err.Error(), Fix: nextReplan}, nil
 	}
 	seen := map[string]bool{}
 	for _, j := range newJobs(p, nil) {
 		if seen[j.group] {
-			return &Refusal{Code: plan.CodePlanStale, Reason: fmt.Sprintf("the plan lists target group %s twice", j.group), Fix: nextReplan}, nil
+			return &Refusal{Code: codes.PlanStale, Reason: fmt.Sprintf("the plan lists target group %s twice", j.group), Fix: nextReplan}, nil
 		}
 		seen[j.group] = true
 	}
@@ -155,7 +156,7 @@ func (e *engine) checkGroup(j *groupJob, now LiveGroup) {
 		who := cmp.Or(formatMembers(now.Members), "the broker reports no members")
 		e.resolveActiveGroup(j, now)
 		if j.hasPendingWork() {
-			j.refuse(plan.CodeGroupActiveOnTarget, fmt.Sprintf("the group is %s on this cluster: %s", now.State, who), nextLeave)
+			j.refuse(codes.RefusedActiveGroup, fmt.Sprintf("the group is %s on this cluster: %s", now.State, who), nextLeave)
 		}
 		return
 	}
@@ -194,7 +195,7 @@ func (e *engine) resolveActiveGroup(j *groupJob, now LiveGroup) {
 				p.remark = "its consumers have taken over, and have not committed a different offset yet"
 			}
 		case o.Err == nil && !j.sameCommit(p.found, p.before) && p.journaled.result != KindFailed:
-			p.state, p.code, p.why = StateUnknown, plan.CodeGroupActiveOnTarget, fmt.Sprintf("its consumers have taken over; the offset is now %s, and it is unknown whether they started at %s", formatCommit(p.found), formatCommit(p.want))
+			p.state, p.code, p.why = StateUnknown, codes.RefusedActiveGroup, fmt.Sprintf("its consumers have taken over; the offset is now %s, and it is unknown whether they started at %s", formatCommit(p.found), formatCommit(p.want))
 		}
 	}
 }
@@ -206,13 +207,13 @@ func (e *engine) refuseTypeConflict(j *groupJob, now LiveGroup) {
 	was := kafka.GroupType(j.plan.TargetType)
 	switch {
 	case j.isShareGroup() != (now.Type == kafka.TypeShare):
-		j.refuse(plan.CodeGroupTypeConflict, fmt.Sprintf("the group is of type %s on this cluster, but the offsets are from a %s group: share groups cannot be converted to or from other types", orClassic(now.Type), orClassic(j.groupType)), "delete the group while it is empty, or map it to a different id with --group-map")
+		j.refuse(codes.RefusedGroupType, fmt.Sprintf("the group is of type %s on this cluster, but the offsets are from a %s group: share groups cannot be converted to or from other types", orClassic(now.Type), orClassic(j.groupType)), "delete the group while it is empty, or map it to a different id with --group-map")
 	case now.Type == kafka.TypeStreams && !e.plan.Options.IncludeStreams && !e.isRollback:
-		j.refuse(plan.CodeGroupTypeConflict, "the group is of type streams on this cluster", "plan with --include-streams if that is intended")
+		j.refuse(codes.RefusedGroupType, "the group is of type streams on this cluster", "plan with --include-streams if that is intended")
 	case j.groupType == kafka.TypeStreams && now.Type == kafka.TypeConsumer:
-		j.refuse(plan.CodeGroupTypeConflict, "the group is of type consumer on this cluster, which a streams application cannot take over", "delete the group while it is empty, or map it to a different id with --group-map")
+		j.refuse(codes.RefusedGroupType, "the group is of type consumer on this cluster, which a streams application cannot take over", "delete the group while it is empty, or map it to a different id with --group-map")
 	case was != "" && now.Type != "" && was != now.Type && !e.isRollback:
-		j.refuse(plan.CodePlanStale, fmt.Sprintf("the group was of type %s when the plan was created and is now of type %s", was, now.Type), nextReplan)
+		j.refuse(codes.PlanStale, fmt.Sprintf("the group was of type %s when the plan was created and is now of type %s", was, now.Type), nextReplan)
 	}
 }
 
@@ -245,7 +246,7 @@ func (e *engine) compareRow(j *groupJob, p *partitionJob, g LiveGroup) {
 				return
 			}
 			p.found = now
-			p.state, p.code, p.why = StateReadBackDiffers, plan.CodeVerifyMismatch, fmt.Sprintf("%s was written, but the offset is now %s", formatCommit(p.want), formatCommit(now))
+			p.state, p.code, p.why = StateReadBackDiffers, codes.VerifyMismatch, fmt.Sprintf("%s was written, but the offset is now %s", formatCommit(p.want), formatCommit(now))
 		}
 	case j.sameCommit(now, p.want) && !mustRewrite, p.plan.Action == plan.ActionAlreadyCorrect && now != nil && p.plan.TargetOffset != nil && now.Offset == *p.plan.TargetOffset:
 		p.needsWrite, p.state = false, StateAlreadyCorrect
@@ -260,19 +261,19 @@ func (e *engine) compareRow(j *groupJob, p *partitionJob, g LiveGroup) {
 		p.needsWrite, p.state = true, StateUntouched
 	case e.isRollback:
 		p.needsWrite, p.state = false, StateUntouched
-		p.code, p.why = plan.CodePlanStale, fmt.Sprintf("the offset is now %s, not the %s that was written: left unchanged", formatCommit(now), formatCommit(before))
+		p.code, p.why = codes.PlanStale, fmt.Sprintf("the offset is now %s, not the %s that was written: left unchanged", formatCommit(now), formatCommit(before))
 	case p.journaled != nil && p.journaled.result != KindFailed && !seen:
-		j.refuse(plan.CodePlanStale, fmt.Sprintf("the offset of %s is %s, neither the previous offset (%s) nor the planned one (%s): another client has committed it since the interrupted run", p.tp, formatCommit(now), formatCommit(before), formatCommit(p.want)), nextReplan)
+		j.refuse(codes.PlanStale, fmt.Sprintf("the offset of %s is %s, neither the previous offset (%s) nor the planned one (%s): another client has committed it since the interrupted run", p.tp, formatCommit(now), formatCommit(before), formatCommit(p.want)), nextReplan)
 	default:
 		if why := e.explainByMirrorMaker(j, p, now); why != "" {
 			p.before, p.needsWrite, p.state, p.remark = now, true, StateUntouched, why
 			return
 		}
 		if seen && !e.isRollback {
-			j.refuse(plan.CodeCommitsWithoutMembers, fmt.Sprintf("%s moved from %s to %s while the group had no members: a consumer that uses assign(), or a tool, is committing offsets", p.tp, formatCommit(before), formatCommit(now)), "find and stop whatever commits for this group on this cluster; the write can then be retried")
+			j.refuse(codes.CommitsWithoutMembers, fmt.Sprintf("%s moved from %s to %s while the group had no members: a consumer that uses assign(), or a tool, is committing offsets", p.tp, formatCommit(before), formatCommit(now)), "find and stop whatever commits for this group on this cluster; the write can then be retried")
 			return
 		}
-		j.refuse(plan.CodePlanStale, fmt.Sprintf("the offset of %s was %s when the plan was created and is now %s", p.tp, formatCommit(before), formatCommit(now)), nextReplan)
+		j.refuse(codes.PlanStale, fmt.Sprintf("the offset of %s was %s when the plan was created and is now %s", p.tp, formatCommit(before), formatCommit(now)), nextReplan)
 	}
 }
 
@@ -313,26 +314,26 @@ func (e *engine) compareLogs(j *groupJob, topics map[string]LiveTopic) {
 		part, ok := t.Partitions[r.tp.Partition]
 		switch {
 		case t.Err != nil && codeOf(t.Err) == kafka.UnknownTopicOrPartition:
-			j.refuse(codeRecreated, fmt.Sprintf("topic %s no longer exists on this cluster", r.tp.Topic), nextReplan)
+			j.refuse(codes.OffsetFromEarlierTopic, fmt.Sprintf("topic %s no longer exists on this cluster", r.tp.Topic), nextReplan)
 		case t.Err != nil:
 			j.refuse(readErrorCode(t.Err), fmt.Sprintf("topic %s cannot be read: %v", r.tp.Topic, t.Err), nextReadable)
 		case r.plan.TargetTopicID != "" && t.ID != "" && r.plan.TargetTopicID != t.ID:
-			j.refuse(codeRecreated, fmt.Sprintf("topic %s was recreated after the plan was created (id %s, now %s): its offsets refer to different records", r.tp.Topic, r.plan.TargetTopicID, t.ID), nextReplan)
+			j.refuse(codes.OffsetFromEarlierTopic, fmt.Sprintf("topic %s was recreated after the plan was created (id %s, now %s): its offsets refer to different records", r.tp.Topic, r.plan.TargetTopicID, t.ID), nextReplan)
 		case !ok:
-			j.refuse(plan.CodePlanStale, fmt.Sprintf("%s no longer exists on this cluster", r.tp), nextReplan)
+			j.refuse(codes.PlanStale, fmt.Sprintf("%s no longer exists on this cluster", r.tp), nextReplan)
 		case part.Err != nil:
 			j.refuse(readErrorCode(part.Err), fmt.Sprintf("the log start and end offsets of %s cannot be read: %v", r.tp, part.Err), nextReadable)
 		case e.isRollback || r.want == nil || r.journaled != nil:
 			// Do not check the offset against the log. A rollback restores it as it was, and a journaled offset was checked before.
 		case part.End < r.plan.TargetLogEnd || r.want.Offset > part.End:
-			j.refuse(plan.CodePlanStale, fmt.Sprintf("the log end offset of %s is %d, but was %d when the plan was created: the log was truncated", r.tp, part.End, r.plan.TargetLogEnd), nextReplan)
+			j.refuse(codes.PlanStale, fmt.Sprintf("the log end offset of %s is %d, but was %d when the plan was created: the log was truncated", r.tp, part.End, r.plan.TargetLogEnd), nextReplan)
 		case r.want.Offset < part.LogStart:
 			e.raiseToLogStart(r, part.LogStart)
 		}
 		if was := r.plan.CurrentShareLag; was != nil && r.lag != nil && !e.isRollback && r.journaled == nil && part.Err == nil && part.End-*r.lag > r.plan.TargetLogEnd-*was {
 			// The share group has consumed on the target: log end offset minus lag has grown. Newly produced records cannot cause that,
 			// because the plan read the lag before the log end offset, and this check reads it after.
-			j.refuse(plan.CodePlanStale, fmt.Sprintf("the share group has processed records of %s since the plan was created: its lag was %d at log end offset %d, and is now %d at %d", r.tp, *was, r.plan.TargetLogEnd, *r.lag, part.End), nextReplan)
+			j.refuse(codes.PlanStale, fmt.Sprintf("the share group has processed records of %s since the plan was created: its lag was %d at log end offset %d, and is now %d at %d", r.tp, *was, r.plan.TargetLogEnd, *r.lag, part.End), nextReplan)
 		}
 		if j.refusal != nil {
 			return
@@ -350,7 +351,7 @@ func (e *engine) compareLogs(j *groupJob, topics map[string]LiveTopic) {
 	for topic, parts := range named {
 		for p := range topics[topic].Partitions {
 			if !parts[p] {
-				j.refuse(plan.CodePlanStale, fmt.Sprintf("the plan does not include %s-%d: without an offset, a share group starts according to share.auto.offset.reset, by default at the log end", topic, p), nextReplan)
+				j.refuse(codes.PlanStale, fmt.Sprintf("the plan does not include %s-%d: without an offset, a share group starts according to share.auto.offset.reset, by default at the log end", topic, p), nextReplan)
 			}
 		}
 	}

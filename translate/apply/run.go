@@ -8,6 +8,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/progress"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -154,7 +155,7 @@ func (e *engine) enforceAllOrNothing() {
 	}
 	for _, j := range e.jobs {
 		if len(j.writes()) > 0 {
-			j.refuse(plan.CodePartlyApplied, fmt.Sprintf("group %s is refused, and --all-or-nothing was given", e.jobs[i].group), "fix that group, or omit --all-or-nothing")
+			j.refuse(codes.PartlyApplied, fmt.Sprintf("group %s is refused, and --all-or-nothing was given", e.jobs[i].group), "fix that group, or omit --all-or-nothing")
 		}
 	}
 }
@@ -241,7 +242,7 @@ func (e *engine) refuseRemaining(js []*groupJob) {
 		if e.journalFailure != nil {
 			j.refuse(e.journalFailure.Code, e.journalFailure.Reason, e.journalFailure.Fix)
 		} else {
-			j.refuse(plan.CodePartlyApplied, "the run was interrupted before this group", "resume the run from its journal")
+			j.refuse(codes.PartlyApplied, "the run was interrupted before this group", "resume the run from its journal")
 		}
 	}
 }
@@ -347,16 +348,16 @@ func (j *groupJob) readBack(e *engine, now LiveGroup) {
 				p.state = StateOffsetDeleted
 			}
 		case p.writeErr == nil:
-			p.state, p.code, p.why = StateReadBackDiffers, plan.CodeVerifyMismatch, fmt.Sprintf("%s was sent, but the offset is %s", formatCommit(p.want), formatCommit(p.found))
+			p.state, p.code, p.why = StateReadBackDiffers, codes.VerifyMismatch, fmt.Sprintf("%s was sent, but the offset is %s", formatCommit(p.want), formatCommit(p.found))
 			if why := e.explainOverwrite(j, p); why != "" {
-				p.code, p.why = plan.CodeWillBeOverwritten, p.why+": "+why
+				p.code, p.why = codes.WillBeOverwritten, p.why+": "+why
 			}
 		case j.sameCommit(p.found, p.before) && isDefiniteFailure(p.writeErr):
 			p.state, p.code, p.why = StateFailed, writeErrorCode(p.writeErr), p.writeErr.Error()
 		case j.sameCommit(p.found, p.before):
 			p.state, p.code, p.why = StateUnknown, writeErrorCode(p.writeErr), p.writeErr.Error()+"; the offset has not been written yet, and the request may still be in flight"
 		default:
-			p.state, p.code, p.why = StateReadBackDiffers, plan.CodeVerifyMismatch, fmt.Sprintf("%v; the offset is %s, neither the previous offset (%s) nor the one sent (%s)", p.writeErr, formatCommit(p.found), formatCommit(p.before), formatCommit(p.want))
+			p.state, p.code, p.why = StateReadBackDiffers, codes.VerifyMismatch, fmt.Sprintf("%v; the offset is %s, neither the previous offset (%s) nor the one sent (%s)", p.writeErr, formatCommit(p.found), formatCommit(p.before), formatCommit(p.want))
 		}
 	}
 }
@@ -417,7 +418,7 @@ func (e *engine) recheckEpochs(ctx context.Context, js []*groupJob) {
 		if p := rows[i]; a.Err != nil {
 			p.remark = fmt.Sprintf("the end offset of leader epoch %d could not be read after the write: %v", p.want.LeaderEpoch, a.Err)
 		} else if a.End < p.want.Offset {
-			p.state, p.code, p.why = StateReadBackDiffers, codeEpoch, fmt.Sprintf("leader epoch %d now ends at %d, below %d: consumers would start there", p.want.LeaderEpoch, a.End, p.want.Offset)
+			p.state, p.code, p.why = StateReadBackDiffers, codes.TargetLeaderEpochWrong, fmt.Sprintf("leader epoch %d now ends at %d, below %d: consumers would start there", p.want.LeaderEpoch, a.End, p.want.Offset)
 		}
 	}
 }

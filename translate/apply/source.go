@@ -7,8 +7,8 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 // probeSource fetches one group's offsets to detect an unreachable source before waiting for Options.IdleCheckDuration. compareSources
@@ -107,12 +107,12 @@ func (e *engine) compareSource(j *groupJob, p *partitionJob, g LiveGroup, id str
 	case err != nil:
 		j.refuse(readErrorCode(err), fmt.Sprintf("its committed offset of %s on %s cannot be rechecked: %v", tp, e.plan.From.Alias, err), "restore read access, or use --source-lost if that cluster is permanently lost")
 	case id != "" && p.plan.TopicID != "" && id != p.plan.TopicID:
-		j.refuse(codeRecreated, fmt.Sprintf("topic %s on %s was recreated after the plan was created", tp.Topic, e.plan.From.Alias), nextReplan)
+		j.refuse(codes.OffsetFromEarlierTopic, fmt.Sprintf("topic %s on %s was recreated after the plan was created", tp.Topic, e.plan.From.Alias), nextReplan)
 	case !ok:
 		j.sourceMoved = true
-		j.refuse(plan.CodePlanStale, fmt.Sprintf("its committed offset of %s on %s was %d when the plan was created and no longer exists", tp, e.plan.From.Alias, p.plan.SourceCommit.Offset), nextReplan)
+		j.refuse(codes.PlanStale, fmt.Sprintf("its committed offset of %s on %s was %d when the plan was created and no longer exists", tp, e.plan.From.Alias, p.plan.SourceCommit.Offset), nextReplan)
 	case o.Offset != p.plan.SourceCommit.Offset:
 		j.sourceMoved = true
-		j.refuse(plan.CodePlanStale, fmt.Sprintf("its committed offset of %s on %s was %d when the plan was created and is now %d", tp, e.plan.From.Alias, p.plan.SourceCommit.Offset, o.Offset), "stop its consumers there, then "+nextReplan+", or use --refresh")
+		j.refuse(codes.PlanStale, fmt.Sprintf("its committed offset of %s on %s was %d when the plan was created and is now %d", tp, e.plan.From.Alias, p.plan.SourceCommit.Offset, o.Offset), "stop its consumers there, then "+nextReplan+", or use --refresh")
 	}
 }

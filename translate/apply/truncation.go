@@ -4,7 +4,7 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 )
 
 // refuseTruncated refuses groups whose target log was truncated after the plan was made, even if it has since grown back. The sign is that
@@ -30,9 +30,9 @@ func (e *engine) refuseTruncated(ctx context.Context, js []*groupJob, topics map
 	for i, a := range e.target.Epochs(ctx, queries) {
 		switch j, p := writes[i].job, writes[i].row; {
 		case a.Err != nil:
-			j.refuse(plan.CodePlanStale, fmt.Sprintf("%s has a new leader, and its log could not be checked for truncation: %v", p.tp, a.Err), nextReplan)
+			j.refuse(codes.PlanStale, fmt.Sprintf("%s has a new leader, and its log could not be checked for truncation: %v", p.tp, a.Err), nextReplan)
 		case a.End >= 0 && a.End < p.plan.TargetLogEnd:
-			j.refuse(plan.CodePlanStale, fmt.Sprintf("the log of %s was truncated to %d after the plan was created, when it ended at %d", p.tp, a.End, p.plan.TargetLogEnd), nextReplan)
+			j.refuse(codes.PlanStale, fmt.Sprintf("the log of %s was truncated to %d after the plan was created, when it ended at %d", p.tp, a.End, p.plan.TargetLogEnd), nextReplan)
 		}
 	}
 }

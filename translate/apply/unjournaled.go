@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -40,7 +41,7 @@ func findUnjournaledWrites(ctx context.Context, l *JournalContents, t Target) ma
 // checkUnjournaled reports whether mm2doctor may have committed for the group: an offset has changed to the planned one, or is unreadable.
 func (j *groupJob) checkUnjournaled(now LiveGroup) (d suspectGroup, found bool) {
 	d.planned = &groupHistory{existed: true, rows: map[kafka.TopicPartition]*partitionHistory{}}
-	d.Refusal = Refusal{Code: plan.CodePartlyApplied,
+	d.Refusal = Refusal{Code: codes.PartlyApplied,
 		Reason: "the group has the planned offsets, but the journal has no record of writing them: " +
 			"the journal was truncated, or another run or MirrorMaker 2 wrote the same offsets",
 		Fix: "roll back with the complete journal, or with that of the other run; without one, -v shows under \"to\" the offsets that the " +

@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -187,7 +188,7 @@ func (e *engine) verify(j *groupJob, p *partitionJob, g LiveGroup, t LiveTopic, 
 	case same && now != nil && now.LeaderEpoch >= 0 && !j.isShareGroup():
 		a := ends[EpochQuery{p.tp, now.LeaderEpoch}]
 		if a.Err == nil && a.End < now.Offset {
-			return say(VerdictChangedByOtherClient, codeEpoch, "the offset matches, but its leader epoch %d ends at %d: consumers will start there", now.LeaderEpoch, a.End)
+			return say(VerdictChangedByOtherClient, codes.TargetLeaderEpochWrong, "the offset matches, but its leader epoch %d ends at %d: consumers will start there", now.LeaderEpoch, a.End)
 		}
 		if a.Err != nil {
 			return say(VerdictAsPlanned, 0, "the end offset of its leader epoch %d could not be read: %v", now.LeaderEpoch, a.Err)
@@ -199,15 +200,15 @@ func (e *engine) verify(j *groupJob, p *partitionJob, g LiveGroup, t LiveTopic, 
 		return say(VerdictAsPlanned, 0, "")
 	case now == nil:
 		if codeOf(t.Err) == kafka.UnknownTopicOrPartition {
-			return say(VerdictOffsetMissing, codeRecreated, "the topic no longer exists on this cluster, and its committed offsets were deleted with it")
+			return say(VerdictOffsetMissing, codes.OffsetFromEarlierTopic, "the topic no longer exists on this cluster, and its committed offsets were deleted with it")
 		}
 		if p.plan.TargetTopicID != "" && t.ID != "" && p.plan.TargetTopicID != t.ID {
-			return say(VerdictOffsetMissing, codeRecreated, "the topic was recreated, and its committed offsets were deleted with the old topic")
+			return say(VerdictOffsetMissing, codes.OffsetFromEarlierTopic, "the topic was recreated, and its committed offsets were deleted with the old topic")
 		}
 		if !g.Exists {
-			return say(VerdictOffsetMissing, plan.CodeVerifyMismatch, "the group does not exist on this cluster: it was never written, it was deleted, or its offsets expired (offsets.retention.minutes)")
+			return say(VerdictOffsetMissing, codes.VerifyMismatch, "the group does not exist on this cluster: it was never written, it was deleted, or its offsets expired (offsets.retention.minutes)")
 		}
-		return say(VerdictOffsetMissing, plan.CodeVerifyMismatch, "the group has no committed offset in this partition: it was never written, it was deleted, or it expired (offsets.retention.minutes)")
+		return say(VerdictOffsetMissing, codes.VerifyMismatch, "the group has no committed offset in this partition: it was never written, it was deleted, or it expired (offsets.retention.minutes)")
 	case len(g.Members) > 0:
 		if p.want != nil && now.Offset < p.want.Offset {
 			return say(VerdictTakenOverByConsumers, 0, "the group has members (%s), and is now below the planned offset", formatMembers(g.Members))
@@ -216,10 +217,10 @@ func (e *engine) verify(j *groupJob, p *partitionJob, g LiveGroup, t LiveTopic, 
 	}
 	p.found = now
 	if b := p.plan.CurrentCommit; b != nil && b.Offset == now.Offset {
-		return say(VerdictChangedByOtherClient, plan.CodeVerifyMismatch, "this is the offset from before the plan: the plan was never applied, or was rolled back")
+		return say(VerdictChangedByOtherClient, codes.VerifyMismatch, "this is the offset from before the plan: the plan was never applied, or was rolled back")
 	}
 	if why := e.explainOverwrite(j, p); why != "" {
-		return say(VerdictOverwrittenByMM2, plan.CodeWillBeOverwritten, "%s", why)
+		return say(VerdictOverwrittenByMM2, codes.WillBeOverwritten, "%s", why)
 	}
 	switch {
 	case p.want != nil && now.Offset > p.want.Offset && now.LeaderEpoch >= 0:
@@ -228,10 +229,10 @@ func (e *engine) verify(j *groupJob, p *partitionJob, g LiveGroup, t LiveTopic, 
 		return say(VerdictTakenOverByConsumers, 0, "a consumer committed the same offset, with its leader epoch")
 	}
 	if p.want == nil {
-		return say(VerdictChangedByOtherClient, plan.CodeVerifyMismatch, "no offset was expected here")
+		return say(VerdictChangedByOtherClient, codes.VerifyMismatch, "no offset was expected here")
 	}
 	if now.Offset > p.want.Offset && g.ProtocolType != "" {
 		return say(VerdictTakenOverByConsumers, 0, "the offset advanced and the group has had consumers on this cluster; it has no members now")
 	}
-	return say(VerdictChangedByOtherClient, plan.CodeVerifyMismatch, "the planned offset was %s; the group has no members and this is not MirrorMaker 2's translation, so another client committed it", formatCommit(p.want))
+	return say(VerdictChangedByOtherClient, codes.VerifyMismatch, "the planned offset was %s; the group has no members and this is not MirrorMaker 2's translation, so another client committed it", formatCommit(p.want))
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose"
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/failover"
@@ -197,7 +198,7 @@ func (r *route) isElsewhere() func(string) bool {
 }
 
 // returnFlowCodes are the checks that apply to a flow which starts in the middle of its topics, and syncs no group offsets.
-var returnFlowCodes = []finding.Code{1, 2, 3, 112, 119, 120, 122, 407}
+var returnFlowCodes = []finding.Code{codes.ClusterUnreachable, codes.AuthenticationFailed, codes.EvidenceDenied, codes.SourceConnectorNotWorking, codes.RecordsRejected, codes.AbortedRecordsReplicated, codes.SameCluster, codes.FailbackReinjects}
 
 // diagnose returns the obstacles in the flow that brings the wave's records to its target.
 func (r *route) diagnose(ctx context.Context, x *Readiness, v *inventory) ([]Obstacle, error) {

@@ -7,8 +7,11 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -57,22 +60,14 @@ func ParseObstacleID(text string) (string, error) {
 	return "", fmt.Errorf("must be the code of an obstacle, such as MM2D-120, or one of %s", strings.Join(namedObstacles, ", "))
 }
 
-// Warnings outside the replication stage that leave a group without its records or offsets on the target.
-const (
-	codeGroupExcluded finding.Code = 203
-	codeTopicExcluded finding.Code = 204
-	codeMissingACL    finding.Code = 602
-	codeRetention     finding.Code = 605
-)
-
 // diagnosisObstacles returns every error, so that a flow that diagnose calls BROKEN is never ready, and the warnings about records.
 func diagnosisObstacles(r *finding.Report, ranAllChecks bool) (obstacles []Obstacle, notes []string) {
 	for _, f := range r.Findings {
 		isAboutRecords := f.Stage == finding.StageReplication ||
-			slices.Contains([]finding.Code{codeTopicExcluded, codeMissingACL, codeRetention}, f.Code)
+			slices.Contains([]finding.Code{codes.GroupTopicFilteredOut, codes.ACLMissing, codes.TargetRetentionShorter}, f.Code)
 		switch {
 		case f.Severity == finding.Info:
-		case f.Severity == finding.Error || isAboutRecords || f.Code == codeGroupExcluded || finding.IsConnectionCode(f.Code):
+		case f.Severity == finding.Error || isAboutRecords || f.Code == codes.GroupFilteredOut || finding.IsConnectionCode(f.Code):
 			o := obstacleOf(&f, modeOf(r))
 			o.IsAcceptable, o.IsFailoverOnly = true, !isAboutRecords && (f.Stage == finding.StageCheckpoints || f.Stage == finding.StageCommit)
 			obstacles = append(obstacles, o)
@@ -90,7 +85,7 @@ func diagnosisObstacles(r *finding.Report, ranAllChecks bool) (obstacles []Obsta
 	return obstacles, notes
 }
 
-func modeOf(r *finding.Report) string {
+func modeOf(r *finding.Report) mm2.DeploymentMode {
 	if len(r.Flows) == 0 {
 		return ""
 	}
@@ -98,11 +93,11 @@ func modeOf(r *finding.Report) string {
 }
 
 func advice(format string, args ...any) finding.Fix {
-	return finding.Fix{Mode: "kafka", Text: fmt.Sprintf(format, args...)}
+	return finding.Fix{Mode: mm2.ModeKafka, Text: fmt.Sprintf(format, args...)}
 }
 
 // obstacleOf takes the finding's first fix that suits the way in which MirrorMaker 2 is deployed.
-func obstacleOf(f *finding.Finding, mode string) Obstacle {
+func obstacleOf(f *finding.Finding, mode mm2.DeploymentMode) Obstacle {
 	o := Obstacle{ID: f.Code.String(), Cause: f.Cause, Impact: f.Consequence, IsUnknown: f.IsInconclusive()}
 	if info := finding.LookupCode(f.Code); info != nil {
 		o.Title = info.Title
@@ -114,7 +109,7 @@ func obstacleOf(f *finding.Finding, mode string) Obstacle {
 	o.Groups, o.Topics = sortedSet(slices.DeleteFunc(o.Groups, isEmpty)), sortedSet(slices.DeleteFunc(o.Topics, isEmpty))
 	if len(f.Fixes) > 0 {
 		o.Fix = f.Fixes[max(0, slices.IndexFunc(f.Fixes, func(x finding.Fix) bool {
-			return x.Mode == mode || x.Mode == "kafka" || x.Mode == ""
+			return x.Mode == mode || x.Mode == mm2.ModeKafka || x.Mode == ""
 		}))]
 	}
 	return o
@@ -125,16 +120,16 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 	for _, f := range p.Findings {
 		o := obstacleOf(&f, "")
 		switch {
-		case f.Code == plan.CodeWillBeOverwritten:
+		case f.Code == codes.WillBeOverwritten:
 			o.IsAcceptable = true
-			if f.Slug == plan.SlugMayBeOverwritten {
+			if f.Slug == slugs.MayNotHold {
 				o.Title = "MirrorMaker 2 may overwrite the offset that is set"
 				o.Fix.Text = "First supply what is unknown, which may settle it. If not: " + o.Fix.Text
 			}
 			o.Fix.Text += " In a cutover, accept this: confirming applies the plan, so take the earlier steps when it asks you to confirm."
-		case f.Slug == plan.SlugRecordsMissing && p.Summary.Missing > 0, f.Slug == plan.SlugTargetOnlyRecords:
+		case f.Slug == slugs.RecordsMissing && p.Summary.Missing > 0, f.Slug == slugs.ForeignRecords:
 			o.ID, o.Title, o.IsAcceptable = MissingRecords, "Consumers would not get every record", true
-		case f.Slug == plan.SlugReplicationBehind: // a move waits until it has caught up
+		case f.Slug == slugs.ReplicationBehind: // a move waits until it has caught up
 			continue
 		case f.Severity < finding.Error:
 			notes = append(notes, f.Cause)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/failover"
@@ -98,14 +99,14 @@ func (r *route) lateTopics(ctx context.Context) ([]string, error) {
 // records from ones that will never be replicated, and would advise giving them up.
 func explainByReturnLag(obstacles []Obstacle, p *plan.Plan) []Obstacle {
 	for i, o := range obstacles {
-		if o.ID == plan.CodeUntranslatable.String() {
+		if o.ID == codes.Untranslatable.String() {
 			obstacles[i].Fix.Text = fmt.Sprintf("If the flow %s->%s has just been started, try again in a minute or two. Otherwise: %s",
 				p.From.Alias, p.To.Alias, o.Fix.Text)
 		}
 	}
 	lag := unreplicated(p)
 	rest := slices.DeleteFunc(slices.Clone(obstacles), func(o Obstacle) bool {
-		return o.ID == MissingRecords || o.ID == plan.CodeUntranslatable.String() && overlaps(o.Topics, lag.Names)
+		return o.ID == MissingRecords || o.ID == codes.Untranslatable.String() && overlaps(o.Topics, lag.Names)
 	})
 	if lag.Records == 0 || len(rest) == len(obstacles) {
 		return obstacles

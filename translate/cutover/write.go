@@ -11,6 +11,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/failover"
@@ -108,9 +109,9 @@ func changedGroups(out *apply.Outcome) (_ Wait, ok bool) {
 	w := Wait{Kind: WaitRefusal}
 	for _, g := range out.Groups {
 		switch g.Code {
-		case plan.CodeGroupActiveOnTarget, plan.CodePlanStale, plan.CodeCommitsWithoutMembers:
+		case codes.RefusedActiveGroup, codes.PlanStale, codes.CommitsWithoutMembers:
 			w.Names, w.Detail = append(w.Names, g.Group), cmp.Or(w.Detail, g.Reason)
-		case 0, plan.CodePartlyApplied:
+		case 0, codes.PartlyApplied:
 		default:
 			return w, false
 		}

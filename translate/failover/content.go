@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/collect"
@@ -25,7 +26,7 @@ func (p *Planner) assumeFlow() bool {
 	s := p.session
 	r, unresolved := &s.Request, s.FirstUnresolvedFlow()
 	hasAddressesOnly := s.AddressesOnly && len(r.Clusters) == 2
-	if !hasAddressesOnly || len(r.Flows) > 0 || unresolved == nil || !p.canSample() || unresolved.Slug != "flow-not-found" && !p.opts.byContent() {
+	if !hasAddressesOnly || len(r.Flows) > 0 || unresolved == nil || !p.canSample() || unresolved.Slug != slugs.FlowNotFound && !p.opts.byContent() {
 		return false
 	}
 	r.Flows, r.UnresolvedFlows = []snapshot.Flow{collect.NonMM2Flow(r.Clusters[0].Alias, r.Clusters[1].Alias)}, nil

@@ -4,6 +4,7 @@ import (
 	"errors"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -14,9 +15,9 @@ func ToCodedError(err error) *problem.Error {
 	if t := problem.FirstWithFindingCode(err); t != nil {
 		return t
 	}
-	code, cause, advice := finding.Code(wire.ConnectUnreachable), err.Error(), "check the connection to the cluster, then run again"
+	code, cause, advice := finding.Code(codes.ClusterUnreachable), err.Error(), "check the connection to the cluster, then run again"
 	if wire.ErrorCodeOf(err).IsAuthorizationFailure() {
-		code, advice = wire.ConnectAccessDenied, "grant the ACLs that mm2doctor acls prints, then run again"
+		code, advice = codes.EvidenceDenied, "grant the ACLs that mm2doctor acls prints, then run again"
 	}
 	if e, ok := errors.AsType[*problem.Error](err); ok && e.Advice != "" {
 		cause, advice = e.Cause.Error(), e.Advice
@@ -37,5 +38,5 @@ func withKind(err error) error {
 
 // noPlanInTime is the error for a deadline that passed before committed offsets and log end offsets were known.
 func noPlanInTime(overdue error) error {
-	return problem.New(problem.Incomplete, wire.ConnectUnreachable, "no plan was created: "+overdue.Error(), "allow more time")
+	return problem.New(problem.Incomplete, codes.ClusterUnreachable, "no plan was created: "+overdue.Error(), "allow more time")
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 
 	"github.com/mm2doctor/mm2doctor/formatters"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/translate/failover"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -174,7 +175,7 @@ func TestFailbackAlongFlowThatNeverRan(t *testing.T) {
 		a.address, b.address, identity)
 	planner := must(failover.NewPlanner(t.Context(), open(t, file), failover.Options{Flow: "b:a", Reverse: true}))
 	p, _, err := planner.Plan(t.Context(), plan.Selection{})
-	if err != nil || p.Groups[0].RefusalCode != plan.CodeWrongDirection || !strings.Contains(p.Groups[0].Fix, "--flow a:b --reverse") {
+	if err != nil || p.Groups[0].RefusalCode != codes.WrongDirection || !strings.Contains(p.Groups[0].Fix, "--flow a:b --reverse") {
 		t.Errorf("%+v, %v", p, err)
 	}
 	if _, err := failover.NewPlanner(t.Context(), open(t, file), failover.Options{Flow: "b:a"}); err == nil {

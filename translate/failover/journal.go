@@ -8,6 +8,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -42,7 +43,7 @@ func (e *Executor) createJournal(p *plan.Plan, what string, now time.Time) (*app
 }
 
 func journalRefusal(cause, advice string) error {
-	err := problem.New(problem.WriteRefused, plan.CodeJournalUnwritable, cause, advice)
+	err := problem.New(problem.WriteRefused, codes.JournalUnwritable, cause, advice)
 	err.ShowCode = true
 	return err
 }

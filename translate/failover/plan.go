@@ -14,6 +14,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
@@ -147,9 +148,9 @@ func (p *Planner) selectFlow(ctx context.Context) (string, error) {
 	slices.Sort(names)
 	if u := s.FirstUnresolvedFlow(); len(names) == 0 {
 		switch {
-		case u != nil && u.Slug == "flow-not-found" && p.opts.SourceLost:
+		case u != nil && u.Slug == slugs.FlowNotFound && p.opts.SourceLost:
 			return "", problem.Usagef("%s; without the source, the offsets can only come from a state file written by follow or --state-out: pass it with --state", u.Cause)
-		case u != nil && u.Slug == "flow-not-found" && s.IsLive() && !p.canSample():
+		case u != nil && u.Slug == slugs.FlowNotFound && s.IsLive() && !p.canSample():
 			return "", problem.Usagef("%s; with another replicator, offsets are translated by comparing the records of both clusters: omit --no-records, and swap --source and --target instead of using --reverse", u.Cause)
 		case u != nil:
 			return "", input.NewUnresolvedFlowError(u)

@@ -8,6 +8,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -42,12 +43,12 @@ func CheckReturnFlow(ctx context.Context, s *session.Session, q ReturnFlowQuery)
 		}
 	}
 	name := change.Flow.Name()
-	code, cause := finding.Code(109), fmt.Sprintf("no flow replicates %s from %q to %q", flow.JoinTruncated(change.Missing, 3), q.From, q.To)
+	code, cause := finding.Code(codes.TopicNotReplicated), fmt.Sprintf("no flow replicates %s from %q to %q", flow.JoinTruncated(change.Missing, 3), q.From, q.To)
 	if len(change.Missing) == 0 {
 		if len(change.Looping) == 0 {
 			return nil, nil
 		}
-		code, cause = 407, fmt.Sprintf("%s and %s replicate %s in a loop", name, change.Opposite.Name(), flow.JoinTruncated(change.Looping, 3))
+		code, cause = codes.FailbackReinjects, fmt.Sprintf("%s and %s replicate %s in a loop", name, change.Opposite.Name(), flow.JoinTruncated(change.Looping, 3))
 	}
 	entry := finding.LookupCode(code)
 	return &finding.Finding{Code: code, ID: code.String(), CodeText: code.String(), Slug: entry.Slug, Severity: entry.Severity,

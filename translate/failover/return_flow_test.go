@@ -176,7 +176,7 @@ spec:
 				}
 			}
 		}
-		if fix.Mode != c.mode || len(undos) != 1 || undos[0] != c.want {
+		if string(fix.Mode) != c.mode || len(undos) != 1 || undos[0] != c.want {
 			t.Errorf("%s: %s has the undo %q, want %q", c.mode, fix.Mode, undos, c.want)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/fixtures/plans"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -21,7 +22,7 @@ func TestStepsPerDeploymentMode(t *testing.T) {
 	} {
 		s := plans.Base()
 		f := &s.Flows[0]
-		f.Mode, f.ConnectURL, f.SourceConnector, f.CheckpointConnector, f.WorkerVersion = c.mode, "http://c:8083", "src", "cp", "3.9.1"
+		f.Mode, f.ConnectURL, f.SourceConnector, f.CheckpointConnector, f.WorkerVersion = mm2.DeploymentMode(c.mode), "http://c:8083", "src", "cp", "3.9.1"
 		do := stepsFor(flow.NewModel(s).Flows[0])
 		for x, want := range c.want {
 			var got []string

@@ -10,6 +10,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -248,7 +249,7 @@ func overwriteRemarks(p *plan.Plan) []string {
 		at[g.Persistence.Reason] = append(at[g.Persistence.Reason], g.TargetGroup)
 	}
 	for i, r := range reasons {
-		reasons[i] = fmt.Sprintf("%s: %s: %s. Unless you have stopped MirrorMaker 2, follow the steps that translate prints without --apply; check with translate verify --after 2m", plan.CodeWillBeOverwritten, strings.Join(at[r], ", "), r)
+		reasons[i] = fmt.Sprintf("%s: %s: %s. Unless you have stopped MirrorMaker 2, follow the steps that translate prints without --apply; check with translate verify --after 2m", codes.WillBeOverwritten, strings.Join(at[r], ", "), r)
 	}
 	return reasons
 }

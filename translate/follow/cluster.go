@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
@@ -66,7 +67,7 @@ func (c *cluster) readTopics(ctx context.Context, now time.Time) (changed bool, 
 		return false, err
 	}
 	if id := c.base.ID.ValueOr(""); md.ClusterID != id {
-		return false, &plan.Refusal{Code: plan.CodeWrongCluster, Reason: fmt.Sprintf("the address of %s led to cluster %s, and now leads to %s", c.base.Alias, id, md.ClusterID),
+		return false, &plan.Refusal{Code: codes.WrongCluster, Reason: fmt.Sprintf("the address of %s led to cluster %s, and now leads to %s", c.base.Alias, id, md.ClusterID),
 			Fix: "correct the address; nothing is written until then"}
 	}
 	if names == nil {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
@@ -53,7 +54,7 @@ func (f *Follower) evaluate(g *group, planned *plan.Group, found lookupResults, 
 		}
 		if f.isRepartitioned(r.Topic) {
 			*t = translation{}
-			g.status.worsen(GroupStatus{StateRefused, plan.CodeUntranslatable, "the target topic of " + r.Topic + " is partitioned differently, which follow does not support", "migrate the group with mm2doctor translate at cutover"})
+			g.status.worsen(GroupStatus{StateRefused, codes.Untranslatable, "the target topic of " + r.Topic + " is partitioned differently, which follow does not support", "migrate the group with mm2doctor translate at cutover"})
 			continue
 		}
 		if r.SourceCommit == nil {
@@ -64,7 +65,7 @@ func (f *Follower) evaluate(g *group, planned *plan.Group, found lookupResults, 
 			continue
 		}
 		status, write := f.evaluateRow(g, r, a, t, now)
-		if r.RefusalCode == plan.CodeWouldSkip && t.isCurrent {
+		if r.RefusalCode == codes.PlanWouldSkip && t.isCurrent {
 			status.worsen(unprovedStatus(r, t, write))
 		}
 		g.status.worsen(status)
@@ -99,15 +100,15 @@ func (g *group) planRetry(now time.Time) {
 func (g *group) blockingStatus(planned *plan.Group, now time.Time) GroupStatus {
 	switch {
 	case g.kind == kafka.TypeShare:
-		return GroupStatus{StateRefused, plan.CodeGroupTypeConflict, "share groups are not followed: each write would erase their acknowledgements", "migrate it with mm2doctor translate at cutover"}
-	case planned.RefusalCode == plan.CodeGroupActiveOnTarget:
-		return inUseStatus(plan.CodeGroupActiveOnTarget, planned.Reason)
+		return GroupStatus{StateRefused, codes.RefusedGroupType, "share groups are not followed: each write would erase their acknowledgements", "migrate it with mm2doctor translate at cutover"}
+	case planned.RefusalCode == codes.RefusedActiveGroup:
+		return inUseStatus(codes.RefusedActiveGroup, planned.Reason)
 	case planned.Action == plan.ActionRefused:
 		return GroupStatus{StateRefused, planned.RefusalCode, planned.Reason, planned.Fix}
 	case now.Sub(g.consumedAt) < idlePeriod:
-		return inUseStatus(plan.CodeCommitsWithoutMembers, "it has no members on the target, but a consumer is committing to it there, as consumers that use assign() do")
+		return inUseStatus(codes.CommitsWithoutMembers, "it has no members on the target, but a consumer is committing to it there, as consumers that use assign() do")
 	case g.hasFailedOver && slices.ContainsFunc(planned.Rows, differsOnTarget):
-		return GroupStatus{StateFailedOver, plan.CodeCommitsWithoutMembers, "its consumers committed on the target after its last change on the source, so it is left unchanged",
+		return GroupStatus{StateFailedOver, codes.CommitsWithoutMembers, "its consumers committed on the target after its last change on the source, so it is left unchanged",
 			"this is expected after a failover; after a drill, a failover would skip the records they consumed, and " + manualRewindHint}
 	}
 	return GroupStatus{}
@@ -179,7 +180,7 @@ func (f *Follower) evaluateRow(g *group, r *plan.Row, a *plan.TranslationResult,
 		because := fmt.Sprintf("%v is at offset %d, above the translated offset %d, so a failover would skip records. "+
 			"MirrorMaker 2's checkpoint is %d: it has moved the group too far, or the group was rewound on the source",
 			tp, current, t.Target, checkpoint)
-		return GroupStatus{StateWouldSkipRecords, plan.CodeWouldRewind, because, disableSyncHint + "; then " + manualRewindHint}, false
+		return GroupStatus{StateWouldSkipRecords, codes.PlanWouldRewind, because, disableSyncHint + "; then " + manualRewindHint}, false
 	}
 	if skips(current) {
 		if g.raised[tp] && !t.wasRewound {
@@ -187,13 +188,13 @@ func (f *Follower) evaluateRow(g *group, r *plan.Row, a *plan.TranslationResult,
 		}
 		if next := f.rewindBlocker(g, now); next != "" {
 			because := fmt.Sprintf("%v is at offset %d, above the translated offset %d: a failover would skip the records in between", tp, current, t.Target)
-			return GroupStatus{StateWouldSkipRecords, plan.CodeWouldRewind, because, next}, false
+			return GroupStatus{StateWouldSkipRecords, codes.PlanWouldRewind, because, next}, false
 		}
 	}
 	switch {
 	case skips(checkpoint):
 		because := fmt.Sprintf("MirrorMaker 2's checkpoint offset for %v is %d, above the translated offset %d: it overwrites any lower offset, and a failover would skip records", tp, checkpoint, t.Target)
-		return GroupStatus{StateOverwrittenByMM2, plan.CodeWillBeOverwritten, because, "if its next checkpoint does not resolve this, " + disableSyncHint}, false
+		return GroupStatus{StateOverwrittenByMM2, codes.WillBeOverwritten, because, "if its next checkpoint does not resolve this, " + disableSyncHint}, false
 	case current > t.Target && !skips(current), r.Action == plan.ActionAlreadyCorrect, current == t.Target && (g.usedOnTarget || r.Action == plan.ActionRefused):
 		t.isCommitted, t.wasRewound, t.distance = true, false, r.Unreplicated+r.MaxDuplicates
 	// MirrorMaker 2's checkpoint is higher but resumes at the same record, so commit the checkpoint's offset.
@@ -206,7 +207,7 @@ func (f *Follower) evaluateRow(g *group, r *plan.Row, a *plan.TranslationResult,
 	}
 	if isCheckpointed && checkpoint < t.Target && f.mm2.cannotDescribe[g.targetInfo.Type] {
 		because := fmt.Sprintf("this MirrorMaker 2 version cannot describe a %s group, and rewinds it to its checkpoint on every sync", g.targetInfo.Type)
-		return GroupStatus{StateOverwrittenByMM2, plan.CodeWillBeOverwritten, because, disableSyncHint}, write
+		return GroupStatus{StateOverwrittenByMM2, codes.WillBeOverwritten, because, disableSyncHint}, write
 	}
 	if f.config.Selection.Options.IsCostly(r.Obstacle) {
 		return heldStatus(r, t), write
@@ -226,7 +227,7 @@ func safeAt(a *plan.TranslationResult, offset int64) *proof.Offset {
 
 // heldStatus is for a group that stays below an obstacle, although that costs more duplicates than allowed.
 func heldStatus(r *plan.Row, t *translation) GroupStatus {
-	return GroupStatus{StateRefused, plan.CodeWouldSkip, r.DescribeObstacle(t.Target),
+	return GroupStatus{StateRefused, codes.PlanWouldSkip, r.DescribeObstacle(t.Target),
 		fmt.Sprintf("the group is held at offset %d; raise --max-duplicates if the consumers tolerate the duplicates%s", t.Target, r.IgnoreTargetOnlyHint())}
 }
 
@@ -268,7 +269,7 @@ func unprovedStatus(r *plan.Row, t *translation, wouldWrite bool) GroupStatus {
 	if wouldRewind := wouldWrite && r.CurrentCommit != nil && r.CurrentCommit.Offset > t.Target; wouldRewind {
 		state = StateWouldSkipRecords
 	}
-	return GroupStatus{state, plan.CodeWouldSkip, fmt.Sprintf("%v is not written because of --require-proof: offset %d is %s", t.to(), t.Target, evidenceOf(t.Grade)),
+	return GroupStatus{state, codes.PlanWouldSkip, fmt.Sprintf("%v is not written because of --require-proof: offset %d is %s", t.to(), t.Target, evidenceOf(t.Grade)),
 		"its other partitions are followed; raise --read-budget, or omit --require-proof to accept this offset"}
 }
 
@@ -289,5 +290,5 @@ func untranslatedStatus(r *plan.Row, a *plan.TranslationResult) GroupStatus {
 	} else if r.TargetLogEnd == r.TargetLogStart {
 		because += ": the target partition contains no records"
 	}
-	return GroupStatus{StateRefused, plan.CodeUntranslatable, because, "its other partitions are followed; mm2doctor translate shows what to do for this one"}
+	return GroupStatus{StateRefused, codes.Untranslatable, because, "its other partitions are followed; mm2doctor translate shows what to do for this one"}
 }

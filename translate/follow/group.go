@@ -7,6 +7,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
@@ -259,12 +260,12 @@ func (g *group) markCommitted(rows []plan.Row, now time.Time) {
 func (g *group) markCommitRefused(no *apply.Refusal, now time.Time) {
 	g.planned, g.retryAt = 0, now.Add(idlePeriod)
 	switch no.Code {
-	case plan.CodePartlyApplied: // the round was interrupted before this group's commit
+	case codes.PartlyApplied: // the round was interrupted before this group's commit
 		g.status.worsen(GroupStatus{State: StateCommitPending})
-	case plan.CodePlanStale: // another client committed first; the next poll finds out whether it was a consumer
+	case codes.PlanStale: // another client committed first; the next poll finds out whether it was a consumer
 		g.status.worsen(GroupStatus{State: StateWaitingForReplication})
 		g.isDue = true
-	case plan.CodeGroupActiveOnTarget:
+	case codes.RefusedActiveGroup:
 		g.status, g.isDue = inUseStatus(no.Code, no.Reason), true
 	default:
 		g.status = GroupStatus{StateReadOrCommitFailed, no.Code, no.Reason, no.Fix}

@@ -7,18 +7,14 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
-// Findings about a group or topic named on the command line: it does not exist, or is not replicated.
-const (
-	noSuchName finding.Code = 217
-	notCovered              = "not-covered"
-)
-
 func isUnmatchedName(x finding.Finding) bool {
-	return x.Code == noSuchName || x.Slug == notCovered && x.Severity == finding.Error
+	return x.Code == codes.GroupNotOnSource || x.Slug == slugs.NotCovered && x.Severity == finding.Error
 }
 
 func (f *Follower) startupNotes(p *plan.Plan) []GroupStatus {
@@ -31,7 +27,7 @@ func (f *Follower) startupNotes(p *plan.Plan) []GroupStatus {
 		out = append(out, GroupStatus{Reason: fmt.Sprintf("offsets are not translated for %s; this affects %s", l.Reason, affected)})
 	}
 	for _, x := range p.Findings {
-		if x.Code == noSuchName || x.Slug == notCovered {
+		if x.Code == codes.GroupNotOnSource || x.Slug == slugs.NotCovered {
 			out = append(out, noteOf(x))
 		}
 	}
@@ -40,9 +36,10 @@ func (f *Follower) startupNotes(p *plan.Plan) []GroupStatus {
 
 // noteKey identifies a log message, so that follow does not repeat it in every round. The text cannot be the key: its counts change.
 type noteKey struct {
-	slug, topics string
-	severity     finding.Severity
-	assumptions  proof.Assumptions
+	slug        finding.Slug
+	topics      string
+	severity    finding.Severity
+	assumptions proof.Assumptions
 }
 
 // topicNotes returns log messages about topics: which target topic is used, which assumptions their offsets rely on, and replication
@@ -56,21 +53,21 @@ func (f *Follower) topicNotes(p *plan.Plan, planned []*group, now time.Time) (ou
 		}
 	}
 	for _, x := range p.Findings {
-		if slices.Contains([]string{"target-goes-on", "no-copy", plan.SlugTargetOnlyRecords, "records-moved", plan.SlugRecordsMissing}, x.Slug) {
+		if slices.Contains([]finding.Slug{slugs.TargetGoesOn, slugs.NoTargetTopic, slugs.ForeignRecords, slugs.RecordsMoved, slugs.RecordsMissing}, x.Slug) {
 			say(noteKey{slug: x.Slug, topics: x.Kind, severity: x.Severity}, noteOf(x))
 		}
 	}
 	for _, g := range planned {
 		for i := range g.translations {
 			if at := &g.translations[i]; at.Level == proof.Assumed && !g.isExcluded {
-				say(noteKey{slug: "assumed", topics: at.TargetTopic, assumptions: at.Assumptions},
+				say(noteKey{slug: slugs.Assumed, topics: at.TargetTopic, assumptions: at.Assumptions},
 					GroupStatus{Reason: fmt.Sprintf("offsets in %s are %s", at.TargetTopic, evidenceOf(at.Grade))})
 			}
 		}
 	}
 	for _, c := range p.TopicPairs {
 		if c.TargetTopic != c.Topic {
-			say(noteKey{slug: "paired", topics: c.Topic + "," + c.TargetTopic},
+			say(noteKey{slug: slugs.Paired, topics: c.Topic + "," + c.TargetTopic},
 				GroupStatus{Reason: fmt.Sprintf("using %s as the target topic for %s (paired by %s)", c.TargetTopic, c.Topic, c.PairedBy)})
 		}
 	}

@@ -14,12 +14,12 @@ func TestNotesAreIdentifiedBySlugAndTopics(t *testing.T) {
 		slug, topics, cause string
 		want                int
 	}{
-		{plan.SlugRecordsMissing, "orders", "3 missing", 1},
-		{plan.SlugRecordsMissing, "orders", "4 missing", 0},
-		{plan.SlugRecordsMissing, "clicks", "4 missing", 1},
+		{"records-missing", "orders", "3 missing", 1},
+		{"records-missing", "orders", "4 missing", 0},
+		{"records-missing", "clicks", "4 missing", 1},
 		{"foreign-records", "clicks", "4 missing", 1},
 	} {
-		p := &plan.Plan{Findings: []finding.Finding{{Slug: c.slug, Kind: c.topics, Cause: c.cause}}}
+		p := &plan.Plan{Findings: []finding.Finding{{Slug: finding.Slug(c.slug), Kind: c.topics, Cause: c.cause}}}
 		if got := f.topicNotes(p, nil, now); len(got) != c.want {
 			t.Errorf("%+v: %+v", c, got)
 		}

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
@@ -78,7 +79,7 @@ func (f *Follower) checkClusters() error {
 		return err
 	}
 	for _, x := range plan.Build(w, nil, f.config.Tool).Findings {
-		if x.Code == plan.CodeWrongCluster || x.Code == plan.CodeWrongDirection {
+		if x.Code == codes.WrongCluster || x.Code == codes.WrongDirection {
 			return &plan.Refusal{Code: x.Code, Reason: x.Cause, Fix: fixOf(x)}
 		}
 	}

@@ -7,7 +7,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/wire"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
@@ -66,9 +66,9 @@ func inUseStatus(code finding.Code, because string) GroupStatus {
 
 func failedStatus(why string, denied bool) GroupStatus {
 	if denied {
-		return GroupStatus{StateReadOrCommitFailed, wire.ConnectAccessDenied, why, "grant the ACLs that mm2doctor acls --for follow prints"}
+		return GroupStatus{StateReadOrCommitFailed, codes.EvidenceDenied, why, "grant the ACLs that mm2doctor acls --for follow prints"}
 	}
-	return GroupStatus{StateReadOrCommitFailed, wire.ConnectUnreachable, why, "it will be retried"}
+	return GroupStatus{StateReadOrCommitFailed, codes.ClusterUnreachable, why, "it will be retried"}
 }
 
 const unknownDistance = -1

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
@@ -22,7 +23,7 @@ const stateRetention = 7 * 24 * time.Hour
 func (f *Follower) restore(s *plan.State) error {
 	from, to := f.Clusters()
 	if s.Flow != f.config.Selection.Flow || s.SourceID != from.ID || s.TargetID != to.ID {
-		return &plan.Refusal{Code: plan.CodeWrongCluster, Fix: "check the addresses, or use a different file with --state",
+		return &plan.Refusal{Code: codes.WrongCluster, Fix: "check the addresses, or use a different file with --state",
 			Reason: fmt.Sprintf("the state file is for flow %s from cluster %s to %s, but this is %s from %s to %s", s.Flow, s.SourceID, s.TargetID, f.config.Selection.Flow, from.ID, to.ID)}
 	}
 	for _, e := range s.LogEnds {

@@ -5,8 +5,8 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
@@ -27,13 +27,13 @@ func (f *Follower) evaluateUnplanned(g *group, before []translation) {
 	if len(lost) > 0 {
 		g.translations = append(g.translations, lost...)
 		slices.SortFunc(g.translations, func(a, b translation) int { return a.from().Compare(b.from()) })
-		g.status.worsen(GroupStatus{StateRefused, plan.CodeUntranslatable, lost[0].Topic + " no longer has a target topic", "replicate it again, and it will be followed again"})
+		g.status.worsen(GroupStatus{StateRefused, codes.Untranslatable, lost[0].Topic + " no longer has a target topic", "replicate it again, and it will be followed again"})
 	}
 	switch g.status.State {
 	case StateInUseOnTarget, StateFailedOver:
 	case "":
 		if len(g.source) > 0 && slices.Contains(f.config.Selection.Groups, g.id) {
-			g.status = GroupStatus{StateRefused, plan.CodeUntranslatable, "it has no committed offset that can be translated", "the first lines of the log show what is not followed; for topics that MirrorMaker 2 does not replicate, use --by-content"}
+			g.status = GroupStatus{StateRefused, codes.Untranslatable, "it has no committed offset that can be translated", "the first lines of the log show what is not followed; for topics that MirrorMaker 2 does not replicate, use --by-content"}
 		}
 	default:
 		g.status.worsen(f.unpairedTopicStatus(g))
@@ -55,7 +55,7 @@ func (f *Follower) hasLostTargetTopic(g *group, t *translation) bool {
 func (f *Follower) unpairedTopicStatus(g *group) GroupStatus {
 	for _, o := range g.source {
 		if copies, isSampled := f.config.Selection.TargetCandidates[o.Topic]; isSampled && len(copies) == 0 {
-			return GroupStatus{StateRefused, plan.CodeUntranslatable, o.Topic + " has no target topic", "its other topics are followed; if this one should not be replicated, select the others with --topic"}
+			return GroupStatus{StateRefused, codes.Untranslatable, o.Topic + " has no target topic", "its other topics are followed; if this one should not be replicated, select the others with --topic"}
 		}
 	}
 	return GroupStatus{}
@@ -68,7 +68,7 @@ func (f *Follower) orphanOffsetStatus(g *group) GroupStatus {
 		if _, isCommitted := findCommitted(g.source, topic, o.Partition); isCommitted || o.Offset <= 0 || int(o.Partition) >= len(f.source.topics[topic].Partitions) {
 			continue
 		}
-		return GroupStatus{StateWouldSkipRecords, plan.CodeWouldSkip,
+		return GroupStatus{StateWouldSkipRecords, codes.PlanWouldSkip,
 			fmt.Sprintf("%s-%d is at offset %d, but the group has no offset for it on the source: a failover would skip the earlier records", o.Topic, o.Partition, o.Offset),
 			fmt.Sprintf("if they must be consumed, run on the target: kafka-consumer-groups.sh --delete-offsets --group %s --topic %s:%d", finding.ShellQuote(g.targetID), o.Topic, o.Partition)}
 	}

@@ -5,6 +5,8 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 )
 
 // Build turns a Draft and the translations of its offsets into a Plan. answers must be in the order of Draft.OffsetsToTranslate; a missing
@@ -96,7 +98,7 @@ func Build(draft *Draft, answers []TranslationResult, tool finding.ToolInfo) *Pl
 }
 
 func (d *Draft) refusesGroup(r *Refusal) bool {
-	return r.Code != CodeUntranslatable && !(d.sel.RefusePerPartition && r.isSeparable)
+	return r.Code != codes.Untranslatable && !(d.sel.RefusePerPartition && r.isSeparable)
 }
 
 func (d *Draft) decide(g *groupDraft) {
@@ -152,7 +154,7 @@ func (g *groupDraft) refuse(r *Refusal) {
 func (x *rowDraft) refuse(c finding.Code, because string) {
 	x.row.Action, x.row.RefusalCode, x.row.Reason = ActionRefused, c, because
 	// If the clusters or the direction are wrong, the translated offset is meaningless and is not shown.
-	if x.row.RefusedOffset = x.row.TargetOffset; c == CodeWrongCluster || c == CodeWrongDirection {
+	if x.row.RefusedOffset = x.row.TargetOffset; c == codes.WrongCluster || c == codes.WrongDirection {
 		x.row.RefusedOffset = nil
 	}
 	x.row.TargetOffset = nil
@@ -236,9 +238,6 @@ func (s *Summary) add(g *Group) {
 	}
 }
 
-// SlugMayBeOverwritten marks a finding with CodeWillBeOverwritten for which a fact is missing.
-const SlugMayBeOverwritten = "may-not-hold"
-
 // refusalReporter merges refusals of the same kind into one finding that lists all affected groups and partitions.
 type refusalReporter struct {
 	draft      *Draft
@@ -247,7 +246,7 @@ type refusalReporter struct {
 }
 
 func (rr *refusalReporter) add(r *Refusal, s finding.Subject) *finding.Finding {
-	key := r.Code.String() + r.Slug
+	key := r.Code.String() + string(r.Slug)
 	if s.Group == "" {
 		key += r.Reason
 	}
@@ -281,9 +280,9 @@ func (rr *refusalReporter) addGroup(g *groupDraft) {
 		}
 	}
 	if h := g.group.Persistence; h.Status == statusOverwritten || h.Status == statusUnknown {
-		r := &Refusal{Code: CodeWillBeOverwritten, Reason: "group " + g.group.TargetGroup + ": " + h.Reason}
+		r := &Refusal{Code: codes.WillBeOverwritten, Reason: "group " + g.group.TargetGroup + ": " + h.Reason}
 		if h.Status == statusUnknown {
-			r.Slug = SlugMayBeOverwritten
+			r.Slug = slugs.MayNotHold
 		}
 		f := rr.add(r, finding.Subject{Group: g.group.Group})
 		if h.Status == statusUnknown {

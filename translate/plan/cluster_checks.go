@@ -8,14 +8,16 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 func (p *planner) checkClusters() {
 	if a, b := p.from.ID.ValueOr(""), p.to.ID.ValueOr(""); a != "" && a == b {
-		p.planRefusals = append(p.planRefusals, &Refusal{Code: CodeWrongCluster, Reason: fmt.Sprintf("%s and %s are the same cluster: both addresses lead to cluster id %s", p.from.Alias, p.to.Alias, a), Fix: "correct the address of one of them"})
+		p.planRefusals = append(p.planRefusals, &Refusal{Code: codes.WrongCluster, Reason: fmt.Sprintf("%s and %s are the same cluster: both addresses lead to cluster id %s", p.from.Alias, p.to.Alias, a), Fix: "correct the address of one of them"})
 	}
 	if s := p.sel.State; s != nil && p.sel.SourceLost {
 		if r := p.checkStateClusters(s); r != nil {
@@ -33,13 +35,13 @@ func (p *planner) checkClusters() {
 		p.planRefusals = append(p.planRefusals, r)
 	}
 	if p.to.ID.ValueOr("") == "" {
-		f := p.finding(&Refusal{Code: CodeWrongCluster, Reason: fmt.Sprintf("the cluster id of %s is unknown (%s): apply will refuse this plan, because it cannot confirm that it writes to the intended cluster", p.to.Alias, cmp.Or(p.to.ID.Reason(), notAsked)), Fix: "plan again with a connection to " + p.to.Alias})
+		f := p.finding(&Refusal{Code: codes.WrongCluster, Reason: fmt.Sprintf("the cluster id of %s is unknown (%s): apply will refuse this plan, because it cannot confirm that it writes to the intended cluster", p.to.Alias, cmp.Or(p.to.ID.Reason(), notAsked)), Fix: "plan again with a connection to " + p.to.Alias})
 		f.Severity = finding.Warning
 		p.findings = append(p.findings, f)
 	}
 	limit := MaxAge.Milliseconds()
 	if old := p.now - p.snap.TakenAt; old > limit {
-		f := p.finding(&Refusal{Code: CodePlanStale, Reason: fmt.Sprintf("this plan is based on data read %s ago, and the limit is %s: apply will refuse it", finding.FormatAge(old), finding.FormatAge(limit)), Fix: "plan again with a connection to the clusters"})
+		f := p.finding(&Refusal{Code: codes.PlanStale, Reason: fmt.Sprintf("this plan is based on data read %s ago, and the limit is %s: apply will refuse it", finding.FormatAge(old), finding.FormatAge(limit)), Fix: "plan again with a connection to the clusters"})
 		f.Severity = finding.Warning
 		p.findings = append(p.findings, f)
 	}
@@ -65,9 +67,9 @@ func (p *planner) checkStateClusters(s *State) *Refusal {
 	next := "use the state file of this flow"
 	switch id := p.to.ID.ValueOr(""); {
 	case s.Flow != f.Name():
-		return &Refusal{Code: CodeWrongCluster, Reason: fmt.Sprintf("the state file is for flow %s, not %s", s.Flow, f.Name()), Fix: next}
+		return &Refusal{Code: codes.WrongCluster, Reason: fmt.Sprintf("the state file is for flow %s, not %s", s.Flow, f.Name()), Fix: next}
 	case id != "" && s.TargetID != "" && id != s.TargetID:
-		return &Refusal{Code: CodeWrongCluster, Reason: fmt.Sprintf("the state file is for target cluster %s, but %s is %s", s.TargetID, p.to.Alias, id), Fix: next}
+		return &Refusal{Code: codes.WrongCluster, Reason: fmt.Sprintf("the state file is for target cluster %s, but %s is %s", s.TargetID, p.to.Alias, id), Fix: next}
 	}
 	return nil
 }
@@ -77,13 +79,13 @@ func (p *planner) checkCapturedClusters(b *snapshot.Snapshot) *Refusal {
 	old := flow.ClusterByAlias(b, p.to.Alias).ID.ValueOr("")
 	switch id := p.to.ID.ValueOr(""); {
 	case p.capturedFlow() == nil:
-		return &Refusal{Code: CodeWrongCluster, Reason: fmt.Sprintf("the snapshot does not contain flow %s", p.flow.Name()), Fix: next}
+		return &Refusal{Code: codes.WrongCluster, Reason: fmt.Sprintf("the snapshot does not contain flow %s", p.flow.Name()), Fix: next}
 	case id != "" && old != "" && id != old:
-		return &Refusal{Code: CodeWrongCluster, Reason: fmt.Sprintf("the snapshot is for target cluster %s, but %s is %s", old, p.to.Alias, id), Fix: next}
+		return &Refusal{Code: codes.WrongCluster, Reason: fmt.Sprintf("the snapshot is for target cluster %s, but %s is %s", old, p.to.Alias, id), Fix: next}
 	}
 	if s := p.sel.State; s != nil {
 		if src := flow.ClusterByAlias(b, p.from.Alias).ID.ValueOr(""); src != "" && s.SourceID != "" && src != s.SourceID {
-			return &Refusal{Code: CodeWrongCluster, Reason: fmt.Sprintf("the snapshot is for source cluster %s, but the state file is for %s", src, s.SourceID), Fix: "omit the one that does not belong to this flow"}
+			return &Refusal{Code: codes.WrongCluster, Reason: fmt.Sprintf("the snapshot is for source cluster %s, but the state file is for %s", src, s.SourceID), Fix: "omit the one that does not belong to this flow"}
 		}
 	}
 	return nil
@@ -114,7 +116,7 @@ func (p *planner) checkDirection() *Refusal {
 		return nil
 	}
 	if x, ok := f.CheckpointsTopicOnSource().Get(); ok == snapshot.Known {
-		return &Refusal{Code: CodeWrongDirection, Reason: fmt.Sprintf("the checkpoints of %s are stored on %s (%s), which should be their source cluster", f.Name(), x.Cluster, x.Topic), Fix: "the clusters are probably swapped, or the worker is attached to the source: check with mm2doctor diagnose (MM2D-211)"}
+		return &Refusal{Code: codes.WrongDirection, Reason: fmt.Sprintf("the checkpoints of %s are stored on %s (%s), which should be their source cluster", f.Name(), x.Cluster, x.Topic), Fix: "the clusters are probably swapped, or the worker is attached to the source: check with mm2doctor diagnose (MM2D-211)"}
 	}
 	var against []string
 	if p.reverseFlow != nil {
@@ -127,7 +129,7 @@ func (p *planner) checkDirection() *Refusal {
 		}
 	}
 	if file, isKnown := f.FileConfig.Get(); isKnown == snapshot.Known && !file.Enabled && p.sel.Reverse {
-		return &Refusal{Code: CodeWrongDirection, Reason: fmt.Sprintf("%s is not enabled, and no offset syncs show that it ever ran", f.Name()),
+		return &Refusal{Code: codes.WrongDirection, Reason: fmt.Sprintf("%s is not enabled, and no offset syncs show that it ever ran", f.Name()),
 			Fix: fmt.Sprintf("with --reverse, name the flow that the consumers failed over along; to fail back to %s, use --flow %s:%s --reverse",
 				f.Target, f.Target, f.Source)}
 	}
@@ -135,7 +137,7 @@ func (p *planner) checkDirection() *Refusal {
 		return nil // a failback can follow the reverse flow alone
 	}
 	if len(against) > 0 {
-		return &Refusal{Code: CodeWrongDirection, Reason: fmt.Sprintf("found no trace of %s, but found %s: source and target are probably swapped", f.Name(), strings.Join(against, " and ")), Fix: "swap them, select the other flow (--flow), or use --reverse for a failback"}
+		return &Refusal{Code: codes.WrongDirection, Reason: fmt.Sprintf("found no trace of %s, but found %s: source and target are probably swapped", f.Name(), strings.Join(against, " and ")), Fix: "swap them, select the other flow (--flow), or use --reverse for a failback"}
 	}
 	hasPlace := func(x StoredTranslation) bool { return x.Target >= 0 }
 	if kept := p.sel.State; len(p.storedByPartition) > 0 || p.sel.SourceLost && kept != nil && slices.ContainsFunc(kept.Positions, hasPlace) {
@@ -156,7 +158,7 @@ func (p *planner) checkDirection() *Refusal {
 		}
 		return "there are no " + name
 	}
-	return &Refusal{Code: CodeWrongDirection, Reason: fmt.Sprintf("there is no proof that %s is replicated to %s: %s, and %s", f.Source, f.Target, why("offset syncs", st, f.Syncs().Reason()), why("checkpoints", cst, f.CheckpointTopicSummary().Reason())),
+	return &Refusal{Code: codes.WrongDirection, Reason: fmt.Sprintf("there is no proof that %s is replicated to %s: %s, and %s", f.Source, f.Target, why("offset syncs", st, f.Syncs().Reason()), why("checkpoints", cst, f.CheckpointTopicSummary().Reason())),
 		Fix: fmt.Sprintf("an offset sync is proof, and MirrorMaker 2 writes one for the first record it replicates after starting: leave it running, produce a record to a replicated topic on %s, and plan again; a plan saved earlier (--plan-out) can be applied as it is; mm2doctor diagnose shows which flows exist and why they cannot be read", f.Source)}
 }
 
@@ -197,7 +199,7 @@ func (p *planner) checkSwappedClusters(src, dst *flow.Cluster) *Refusal {
 	if hasOtherTopics && (isDirectionShown || isOnlySign) {
 		return nil // the offset syncs of these topics are stale, and no translation uses them
 	}
-	return &Refusal{Code: CodeWrongDirection,
+	return &Refusal{Code: codes.WrongDirection,
 		Reason: fmt.Sprintf("%s; source and target are probably swapped (%s)", shown, finding.CountWithNoun(partitions, "partition")),
 		Fix:    "swap the addresses or the aliases, or select the other flow"}
 }
@@ -276,7 +278,7 @@ func (d *Draft) finding(r *Refusal) finding.Finding {
 	f.Slug = cmp.Or(r.Slug, f.Slug)
 	f.Kind = strings.Join(slices.Compact(slices.Sorted(slices.Values(r.topics))), ",")
 	if r.Fix != "" {
-		f.Fixes = []finding.Fix{{Mode: "kafka", Text: r.Fix}}
+		f.Fixes = []finding.Fix{{Mode: mm2.ModeKafka, Text: r.Fix}}
 	}
 	return f
 }

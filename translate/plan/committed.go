@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -103,7 +104,7 @@ func (p *planner) reportNoSuchGroup(pattern string) {
 	if strings.Contains(pattern, ",") {
 		meant += "repeat --group for each group, or "
 	}
-	f := p.finding(&Refusal{Code: 217, Reason: because, Fix: meant + "check the name: diagnose -v, with the same input, lists the groups"})
+	f := p.finding(&Refusal{Code: codes.GroupNotOnSource, Reason: because, Fix: meant + "check the name: diagnose -v, with the same input, lists the groups"})
 	f.Subject.Group = pattern
 	p.findings = append(p.findings, f)
 }
@@ -148,7 +149,7 @@ func (p *planner) addGroup(g *snapshot.Group) {
 	w := p.newGroup(g.ID, string(kind))
 	ofTarget := len(w.refusals) // the refusals so far all concern the group on the target
 	if !known {
-		w.refusals = append(w.refusals, refusalForUnknown(CodeGroupTypeConflict, fmt.Sprintf("the type of group %s on %s", g.ID, p.from.Alias), g.Type.Reason()))
+		w.refusals = append(w.refusals, refusalForUnknown(codes.RefusedGroupType, fmt.Sprintf("the type of group %s on %s", g.ID, p.from.Alias), g.Type.Reason()))
 	}
 	if kind == kafka.TypeShare {
 		p.addShareGroupRows(w, g)
@@ -179,7 +180,7 @@ func (p *planner) newGroup(id, kind string) *groupDraft {
 
 func (p *planner) addOffsetRows(w *groupDraft, g *snapshot.Group) {
 	if g.Offsets.Unknown() {
-		w.refusals = append(w.refusals, refusalForUnknown(CodeUntranslatable, fmt.Sprintf("the committed offsets of group %s on %s", g.ID, p.from.Alias), cmp.Or(g.Offsets.Reason(), notAsked)))
+		w.refusals = append(w.refusals, refusalForUnknown(codes.Untranslatable, fmt.Sprintf("the committed offsets of group %s on %s", g.ID, p.from.Alias), cmp.Or(g.Offsets.Reason(), notAsked)))
 		return
 	}
 	os := g.Offsets.ValueOr(nil)

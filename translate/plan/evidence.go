@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
@@ -60,7 +62,7 @@ func (d *Draft) notProvedRefusal(x *rowDraft) *Refusal {
 	case r.Basis == ByRecords && (r.SampleSpacing > 0 || r.Assumptions&(proof.AssumeOnlyReplicas|proof.AssumeSurplusIsRepeat) != 0):
 		next = "raise --read-budget until the whole partition is compared; or " + next
 	}
-	return &Refusal{Code: CodeWouldSkip, Slug: "not-proved", Fix: next, isSeparable: true,
+	return &Refusal{Code: codes.PlanWouldSkip, Slug: slugs.NotProved, Fix: next, isSeparable: true,
 		Reason: fmt.Sprintf("--require-proof: offset %d of %s-%d %s", *r.TargetOffset, r.TargetTopic, r.Partition, because)}
 }
 

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/plans"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/account"
 	"github.com/mm2doctor/mm2doctor/translate/match"
@@ -84,7 +85,7 @@ func TestLevelAndDuplicatesOfARow(t *testing.T) {
 func TestRequireProofRefusesAssumedOffsets(t *testing.T) {
 	p := build(t, snapshotWith(), plan.Selection{Options: plan.Options{RequireProof: true}}, only(plan.TranslationResult{Target: log500, RecordMatch: exactAt(400, sampled)}))
 	g := groupOf(t, p, "payments")
-	if g.RefusalCode != plan.CodeWouldSkip || !strings.HasPrefix(g.Fix, "raise --read-budget") || !strings.Contains(g.Reason, "only if the replicator preserved record order") {
+	if g.RefusalCode != codes.PlanWouldSkip || !strings.HasPrefix(g.Fix, "raise --read-budget") || !strings.Contains(g.Reason, "only if the replicator preserved record order") {
 		t.Errorf("%+v", g)
 	}
 	if p.Summary.EvidenceLevels != (plan.EvidenceCounts{Proved: 1}) {
@@ -138,7 +139,7 @@ func TestATruncatedSource(t *testing.T) {
 		t.Errorf("from the state file: %+v", r)
 	}
 
-	if r := rowOf(t, build(t, s, rewind, only(plan.TranslationResult{Target: log500, ResumeAt: new(int64(250))})), "payments", 1); r.RefusalCode != plan.CodeUntranslatable {
+	if r := rowOf(t, build(t, s, rewind, only(plan.TranslationResult{Target: log500, ResumeAt: new(int64(250))})), "payments", 1); r.RefusalCode != codes.Untranslatable {
 		t.Errorf("MirrorMaker 2's number for the committed offset was used: %+v", r)
 	}
 }
@@ -203,7 +204,7 @@ func TestStoredOffsetsBesideOffsetSyncs(t *testing.T) {
 }
 
 func TestATruncatedTarget(t *testing.T) {
-	if r := rowOf(t, build(t, snapshotWith(), plan.Selection{}, only(plan.TranslationResult{Target: log500, HasStaleSyncs: true})), "payments", 1); r.RefusalCode != plan.CodeUntranslatable {
+	if r := rowOf(t, build(t, snapshotWith(), plan.Selection{}, only(plan.TranslationResult{Target: log500, HasStaleSyncs: true})), "payments", 1); r.RefusalCode != codes.Untranslatable {
 		t.Errorf("MirrorMaker 2's offset was used: %+v", r)
 	}
 	stored := plan.StoredTranslation{Group: "payments", Topic: "orders", TargetTopic: "a.orders", Partition: 1, Offset: 400, Target: 390, Verdict: "exact", Grade: proved, Time: 1}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
@@ -37,7 +38,7 @@ func (p *planner) addGrouplessOffsets() error {
 		given[x.TopicPartition] = x.Offset
 		from := &CommittedOffset{Offset: x.Offset, LeaderEpoch: kafka.NoLeaderEpoch}
 		if p.route(x.Topic).exclusion != "" {
-			no := &Refusal{Code: CodeUntranslatable, Reason: p.whyNotReplicated(x.Topic), Fix: "if it has a target topic, specify it: --topic-map " + x.Topic + "=NAME" + p.anyCopierHint()}
+			no := &Refusal{Code: codes.Untranslatable, Reason: p.whyNotReplicated(x.Topic), Fix: "if it has a target topic, specify it: --topic-map " + x.Topic + "=NAME" + p.anyCopierHint()}
 			p.addRoutedRow(route{refusal: no}, g, x.Topic, x.Partition, from, FromFile, 0)
 		} else {
 			p.addRow(g, x.Topic, x.Partition, from, FromFile, 0)

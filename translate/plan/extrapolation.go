@@ -4,6 +4,8 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -112,7 +114,7 @@ func (d *Draft) maySkipRefusal(r *Row, at int64) *Refusal {
 		because += ": the version that wrote it is unknown, and versions up to 3.4.0 extrapolate offsets"
 		next += "; if it was 3.4.1 or later, which does not extrapolate, pass --mm2-version 3.9.1 (or the actual version)"
 	}
-	return &Refusal{Code: CodeWouldSkip, Reason: because, Fix: next}
+	return &Refusal{Code: codes.PlanWouldSkip, Reason: because, Fix: next}
 }
 
 func (d *Draft) unprovedWarning() *finding.Finding {
@@ -125,7 +127,7 @@ func (d *Draft) unprovedWarning() *finding.Finding {
 	if n == 0 {
 		return nil
 	}
-	f := d.finding(&Refusal{Code: CodeWouldSkip, Slug: "may-skip", Reason: fmt.Sprintf("for %s in this plan, the only evidence is MirrorMaker 2's own translation, which may skip unconsumed records: accepted because of --allow-skip", finding.CountWithNoun(n, "offset")),
+	f := d.finding(&Refusal{Code: codes.PlanWouldSkip, Slug: slugs.MaySkip, Reason: fmt.Sprintf("for %s in this plan, the only evidence is MirrorMaker 2's own translation, which may skip unconsumed records: accepted because of --allow-skip", finding.CountWithNoun(n, "offset")),
 		Fix: "--fallback earliest instead of --allow-skip reprocesses those partitions and skips nothing"})
 	f.Severity, f.SubjectCount = finding.Warning, n
 	return &f

@@ -6,6 +6,8 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -176,7 +178,7 @@ func (d *Draft) purgeActions(g *groupDraft) []MM2Action {
 }
 
 // RecreatedTopicCheckCodes lists the diagnosis checks whose findings affect a plan: those that detect recreated topics.
-var RecreatedTopicCheckCodes = []finding.Code{106, 406}
+var RecreatedTopicCheckCodes = []finding.Code{codes.OffsetSyncRewound, codes.OffsetFromEarlierTopic}
 
 func (d *Draft) hasRecreatedTopic(g *groupDraft) bool {
 	return slices.ContainsFunc(g.rows, func(x *rowDraft) bool { return d.isTopicRecreated(x.row.Topic) })
@@ -189,7 +191,7 @@ func (d *Draft) isTopicRecreated(topic string) bool {
 func (d *Draft) recreatedTopics(*flow.Flow) map[string]bool {
 	topics := map[string]bool{}
 	for _, f := range d.diagnose().Findings {
-		if f.Code == 406 || f.Code == 106 && f.Slug == "target-recreated" {
+		if f.Code == codes.OffsetFromEarlierTopic || f.Code == codes.OffsetSyncRewound && f.Slug == slugs.TargetRecreated {
 			for _, s := range append(f.Subjects, f.Subject) {
 				topics[s.Topic] = true
 			}

@@ -3,10 +3,10 @@ package plan
 import (
 	"fmt"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/translate/match"
 )
-
-const recordsMoved = "records-moved"
 
 func (x *rowDraft) misplacement(answers []TranslationResult) match.OtherPartitionSearchResult {
 	if x.lookupIndex < 0 || x.lookupIndex >= len(answers) || answers[x.lookupIndex].RecordMatch == nil {
@@ -26,7 +26,7 @@ func (g *groupDraft) refuseIfRecordsMoved(answers []TranslationResult) {
 	}
 	for _, x := range g.rows {
 		if hasStrays[x.row.Topic] && x.refusal == nil && x.override == nil && x.misplacement(answers) != match.FoundInOtherPartition {
-			x.refusal = &Refusal{Code: CodeUntranslatable, Slug: recordsMoved, topics: []string{x.row.Topic},
+			x.refusal = &Refusal{Code: codes.Untranslatable, Slug: slugs.RecordsMoved, topics: []string{x.row.Topic},
 				Reason: fmt.Sprintf("unconsumed records of %s were replicated to a different partition, and may be skipped in %s-%d", x.row.Topic, x.row.TargetTopic, x.row.Partition),
 				Fix:    "migrate the group with mm2doctor translate, which translates all partitions together"}
 		}
@@ -41,7 +41,7 @@ func (d *Draft) fromPossiblyMoved(x *rowDraft, t *TranslationResult) *choice {
 		return nil
 	}
 	if !d.sel.Options.AllowSkip {
-		return &choice{refusal: &Refusal{Code: CodeUntranslatable, Slug: "records-may-have-moved", Reason: fmt.Sprintf("%s-%d: %s", r.Topic, r.Partition, found.Reason),
+		return &choice{refusal: &Refusal{Code: codes.Untranslatable, Slug: slugs.RecordsMayHaveMoved, Reason: fmt.Sprintf("%s-%d: %s", r.Topic, r.Partition, found.Reason),
 			Fix: "if mm2doctor compare finds no moved records, --allow-skip accepts the offsets that were found; --fallback earliest reprocesses the whole partition"}}
 	}
 	c := uncheckedChoice(r, ByRecords, found.Offset, "records may have been replicated to a different partition")

@@ -4,6 +4,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/plans"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/match"
@@ -22,10 +23,10 @@ func TestMisplacedRecords(t *testing.T) {
 			return a
 		})
 	}
-	if r := rowOf(t, with(match.Ambiguous, match.FoundInOtherPartition), "payments", 0); r.RefusalCode != plan.CodeUntranslatable {
+	if r := rowOf(t, with(match.Ambiguous, match.FoundInOtherPartition), "payments", 0); r.RefusalCode != codes.Untranslatable {
 		t.Errorf("placed alone beside moved records: %+v", r)
 	}
-	if r := rowOf(t, with(match.Unverified, match.MaybeInOtherPartition), "payments", 1); r.RefusalCode != plan.CodeUntranslatable {
+	if r := rowOf(t, with(match.Unverified, match.MaybeInOtherPartition), "payments", 1); r.RefusalCode != codes.Untranslatable {
 		t.Errorf("after half a search: %+v", r)
 	}
 	sel.Options.AllowSkip = true

@@ -6,7 +6,9 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
 // MM2Action is an operator action needed before or after applying a plan, such as stopping MirrorMaker 2. The concrete commands depend on
@@ -46,7 +48,7 @@ func (p *Plan) ExpandMM2Actions(how func(MM2Action) []finding.FixStep) {
 		}
 	}
 	for i := range p.Findings {
-		if f := &p.Findings[i]; f.Code == CodeWillBeOverwritten {
+		if f := &p.Findings[i]; f.Code == codes.WillBeOverwritten {
 			p.fillFix(f)
 		}
 	}
@@ -70,7 +72,9 @@ func (d *Draft) GroupSyncFlow() *flow.Flow {
 	return d.groupSyncFlow
 }
 
-func (d *Draft) deploymentMode() string { return cmp.Or(d.groupSyncFlow.Mode, "dedicated") }
+func (d *Draft) deploymentMode() mm2.DeploymentMode {
+	return cmp.Or(d.groupSyncFlow.Mode, mm2.ModeDedicated)
+}
 
 // MustBeSavedFirst reports whether the plan must be saved first, because its steps delete the checkpoints or syncs it is based on.
 func (p *Plan) MustBeSavedFirst() bool {

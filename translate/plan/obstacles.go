@@ -5,16 +5,11 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/translate/account"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
-)
-
-// The slugs of findings about an offset that is lower than the first record after the commit.
-const (
-	SlugStartsEarlier  = "starts-earlier"
-	SlugCostlyToBeSafe = "safe-offset-costly"
-	slugSkipsObstacle  = "skips-records"
 )
 
 // IsCostly reports whether starting below an obstacle may cause more duplicates than the operator has allowed.
@@ -72,26 +67,26 @@ func costlyRefusal(x *rowDraft) *Refusal {
 	if now := r.CurrentCommit; now != nil && now.Offset > safe {
 		reason, flags = fmt.Sprintf("%s. The group is already at offset %d there", reason, now.Offset), flags+" --allow-rewind"
 	}
-	return &Refusal{Code: CodeWouldSkip, Slug: SlugCostlyToBeSafe, Reason: reason, topics: []string{r.TargetTopic},
+	return &Refusal{Code: codes.PlanWouldSkip, Slug: slugs.SafeOffsetCostly, Reason: reason, topics: []string{r.TargetTopic},
 		Fix: fmt.Sprintf("%s accepts offset %d%s; --allow-skip accepts offset %d%s",
 			flags, safe, x.owner.replayWarning(), r.Obstacle.Proposed, r.IgnoreTargetOnlyHint())}
 }
 
 // reportObstacles warns of the accepted offsets that start before an obstacle, and of those that --allow-skip has put beyond one.
 func (d *Draft) reportObstacles() {
-	rows := map[string][]*rowDraft{}
+	rows := map[finding.Slug][]*rowDraft{}
 	for _, g := range d.groups {
 		for _, x := range g.rows {
 			switch r := x.row; {
 			case r.Obstacle == nil || !r.HasAcceptedOffset():
 			case *r.TargetOffset == r.Obstacle.Proposed:
-				rows[slugSkipsObstacle] = append(rows[slugSkipsObstacle], x)
+				rows[slugs.SkipsRecords] = append(rows[slugs.SkipsRecords], x)
 			default:
-				rows[SlugStartsEarlier] = append(rows[SlugStartsEarlier], x)
+				rows[slugs.StartsEarlier] = append(rows[slugs.StartsEarlier], x)
 			}
 		}
 	}
-	for _, slug := range []string{SlugStartsEarlier, slugSkipsObstacle} {
+	for _, slug := range []finding.Slug{slugs.StartsEarlier, slugs.SkipsRecords} {
 		if len(rows[slug]) == 0 {
 			continue
 		}
@@ -101,10 +96,10 @@ func (d *Draft) reportObstacles() {
 		}
 		first, count := rows[slug][0], finding.CountWithNoun(len(rows[slug]), "offset")
 		what, fix := "lowered so that no record is skipped", "use these offsets if the consumers tolerate the duplicates"+first.row.IgnoreTargetOnlyHint()
-		if slug == slugSkipsObstacle {
+		if slug == slugs.SkipsRecords {
 			what, fix = "accepted because of --allow-skip", "raise --max-duplicates instead, and no record is skipped"
 		}
-		d.warn(&Refusal{Code: CodeWouldSkip, Slug: slug, topics: topics, Fix: fix,
+		d.warn(&Refusal{Code: codes.PlanWouldSkip, Slug: slug, topics: topics, Fix: fix,
 			Reason: fmt.Sprintf("%s %s. For group %s, %s", count, what, first.owner.group.Group, first.row.DescribeObstacle(first.row.Bound[0]))})
 	}
 }

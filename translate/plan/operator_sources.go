@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
@@ -41,7 +42,7 @@ func fromOverride(x *rowDraft, t *TranslationResult, translated *choice) *choice
 func (d *Draft) fromFallback(x *rowDraft, t *TranslationResult, why string) (*choice, *Refusal) {
 	r, name := x.row, d.sel.Options.Fallback
 	unread := func(what, reason string) *Refusal {
-		return refusalForUnknown(CodeUntranslatable, what, &snapshot.UnknownReason{Code: "failed", Why: reason})
+		return refusalForUnknown(codes.Untranslatable, what, &snapshot.UnknownReason{Code: "failed", Why: reason})
 	}
 	translation := func() string {
 		return fmt.Sprintf("the translation of offset %d of %s-%d to %s", r.SourceCommit.Offset, r.Topic, r.Partition, d.to.Alias)
@@ -72,7 +73,7 @@ func (d *Draft) fromFallback(x *rowDraft, t *TranslationResult, why string) (*ch
 	case name == "leave":
 		return nil, nil
 	}
-	return nil, &Refusal{Code: CodeUntranslatable,
+	return nil, &Refusal{Code: codes.Untranslatable,
 		Reason: fmt.Sprintf("the offset in %s-%d cannot be translated to %s-%d: %s", r.Topic, r.Partition, r.TargetTopic, r.Partition, why),
 		Fix:    "--fallback earliest reprocesses the whole partition; latest and timestamp:TIME skip all earlier records; leave writes nothing, so that auto.offset.reset applies"}
 }

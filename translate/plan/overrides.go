@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -134,9 +135,9 @@ func (p *planner) addOverrideRow(g *groupDraft, topic string, x *OffsetOverride,
 	g.rows = append(g.rows, w)
 	switch at, st := w.target.Get(); st {
 	case snapshot.Unknown:
-		w.lookupIndex, w.refusal = -1, refusalForUnknown(CodeUntranslatable, fmt.Sprintf("line %d: whether %s-%d exists on %s", x.Line, x.Topic, x.Partition, p.to.Alias), w.target.Reason())
+		w.lookupIndex, w.refusal = -1, refusalForUnknown(codes.Untranslatable, fmt.Sprintf("line %d: whether %s-%d exists on %s", x.Line, x.Topic, x.Partition, p.to.Alias), w.target.Reason())
 	case snapshot.Absent:
-		w.lookupIndex, w.refusal = -1, &Refusal{Code: CodeUntranslatable, Reason: fmt.Sprintf("line %d: there is no %s-%d on %s", x.Line, x.Topic, x.Partition, p.to.Alias), Fix: "the file must use the topic names on " + p.to.Alias + ": correct it, or use --topic-map"}
+		w.lookupIndex, w.refusal = -1, &Refusal{Code: codes.Untranslatable, Reason: fmt.Sprintf("line %d: there is no %s-%d on %s", x.Line, x.Topic, x.Partition, p.to.Alias), Fix: "the file must use the topic names on " + p.to.Alias + ": correct it, or use --topic-map"}
 	default:
 		w.row.TargetLogStart, w.row.TargetLogEnd = at.Start.ValueOr(-1), at.End.ValueOr(-1)
 		w.row.TargetLastStable = at.LastStable.ValueOr(w.row.TargetLogEnd)

@@ -5,10 +5,9 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 )
-
-// Findings with codes in this range report that mm2doctor itself could not connect to a cluster or was denied access.
-const unreachable, denied finding.Code = 1, 3
 
 type ReadFailure struct {
 	Reason     string
@@ -23,8 +22,8 @@ func (d *Draft) readFailureFindings(answers []TranslationResult) (out []finding.
 		denied bool
 		Refusal
 	}{
-		{false, Refusal{Code: unreachable, Fix: "plan again when both clusters are reachable; --no-records plans from the offset syncs alone"}},
-		{true, Refusal{Code: denied, Fix: "grant the ACLs that mm2doctor acls --for translate prints, or use --no-records"}},
+		{false, Refusal{Code: codes.ClusterUnreachable, Fix: "plan again when both clusters are reachable; --no-records plans from the offset syncs alone"}},
+		{true, Refusal{Code: codes.EvidenceDenied, Fix: "grant the ACLs that mm2doctor acls --for translate prints, or use --no-records"}},
 	} {
 		var failures []*ReadFailure
 		for i := range answers {
@@ -35,7 +34,7 @@ func (d *Draft) readFailureFindings(answers []TranslationResult) (out []finding.
 		if len(failures) == 0 {
 			continue
 		}
-		kind.Slug = "records-not-read"
+		kind.Slug = slugs.RecordsNotRead
 		kind.Reason = fmt.Sprintf("reading failed for %d of %s, so this plan may be less exact than it could be: %s",
 			len(failures), finding.CountWithNoun(len(answers), "position"), failures[0].Reason)
 		out = append(out, d.finding(&kind.Refusal))
@@ -57,7 +56,7 @@ func (d *Draft) unreachableFinding() *finding.Finding {
 	if i < 0 {
 		return nil
 	}
-	f := d.finding(&Refusal{Code: unreachable, Reason: "some requests to a cluster failed: " + refusals[i].unread.String(),
+	f := d.finding(&Refusal{Code: codes.ClusterUnreachable, Reason: "some requests to a cluster failed: " + refusals[i].unread.String(),
 		Fix: "plan again when it is reachable"})
 	return &f
 }
@@ -67,5 +66,5 @@ func (r *Refusal) isCausedByFailedRequest() bool {
 }
 
 func (p *Plan) HasConnectionErrors() bool {
-	return slices.ContainsFunc(p.Findings, func(f finding.Finding) bool { return f.Severity == finding.Error && f.Code <= denied })
+	return slices.ContainsFunc(p.Findings, func(f finding.Finding) bool { return f.Severity == finding.Error && finding.IsConnectionCode(f.Code) })
 }

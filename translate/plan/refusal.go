@@ -6,13 +6,14 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // Refusal is a reason not to commit the offsets of a group or partition, with its finding code, cause and fix.
 type Refusal struct {
 	Code   finding.Code
-	Slug   string // distinguishes causes that share a Code, such as "sparse-copy"; may be empty
+	Slug   finding.Slug // distinguishes causes that share a Code, such as "sparse-copy"; may be empty
 	Reason string
 	Fix    string
 
@@ -23,22 +24,6 @@ type Refusal struct {
 }
 
 func (r *Refusal) Error() string { return fmt.Sprintf("%s: %s; %s", r.Code, r.Reason, r.Fix) }
-
-const (
-	CodeGroupActiveOnTarget   finding.Code = 701
-	CodePlanStale             finding.Code = 702
-	CodeWrongCluster          finding.Code = 703
-	CodeWouldRewind           finding.Code = 704
-	CodeWouldSkip             finding.Code = 705
-	CodeVerifyMismatch        finding.Code = 706
-	CodeGroupTypeConflict     finding.Code = 707
-	CodeCommitsWithoutMembers finding.Code = 708
-	CodeUntranslatable        finding.Code = 709
-	CodeWillBeOverwritten     finding.Code = 710
-	CodeJournalUnwritable     finding.Code = 711
-	CodePartlyApplied         finding.Code = 712
-	CodeWrongDirection        finding.Code = 713
-)
 
 // refusalForUnknown returns a refusal for required data that could not be read. Unknown data is never assumed to be harmless.
 func refusalForUnknown(code finding.Code, what string, reason *snapshot.UnknownReason) *Refusal {
@@ -52,7 +37,7 @@ func refusalForUnknown(code finding.Code, what string, reason *snapshot.UnknownR
 // ActiveGroupRefusal returns the refusal for a group that has members on the target. The broker would reject the commit (UNKNOWN_MEMBER_ID), and
 // running consumers would not pick it up.
 func ActiveGroupRefusal(cluster, group, state string, members []snapshot.Member) *Refusal {
-	return &Refusal{Code: CodeGroupActiveOnTarget, Reason: fmt.Sprintf("group %s is %s on %s, not Empty: %s", group, state, cluster, describeMembers(members)),
+	return &Refusal{Code: codes.RefusedActiveGroup, Reason: fmt.Sprintf("group %s is %s on %s, not Empty: %s", group, state, cluster, describeMembers(members)),
 		Fix: fmt.Sprintf("stop the consumers of %s on %s, wait until the group is Empty (a static or crashed member stays until its session times out), then plan again", group, cluster)}
 }
 
@@ -87,11 +72,11 @@ func (p *Plan) CheckAge(now time.Time, limit time.Duration) *Refusal {
 	next := "create a new plan: mm2doctor translate --plan-out"
 	switch old := now.Sub(made); {
 	case err != nil:
-		return &Refusal{Code: CodePlanStale, Reason: "the plan's creation time is invalid: " + p.CreatedAt, Fix: next}
+		return &Refusal{Code: codes.PlanStale, Reason: "the plan's creation time is invalid: " + p.CreatedAt, Fix: next}
 	case old > limit:
-		return &Refusal{Code: CodePlanStale, Reason: fmt.Sprintf("the plan is based on data read %s ago, and the limit is %s", finding.FormatAge(old.Milliseconds()), finding.FormatAge(limit.Milliseconds())), Fix: next}
+		return &Refusal{Code: codes.PlanStale, Reason: fmt.Sprintf("the plan is based on data read %s ago, and the limit is %s", finding.FormatAge(old.Milliseconds()), finding.FormatAge(limit.Milliseconds())), Fix: next}
 	case old < -limit:
-		return &Refusal{Code: CodePlanStale, Reason: fmt.Sprintf("the plan is based on data read at %s, which is %s in the future according to this host's clock", p.CreatedAt, finding.FormatAge(-old.Milliseconds())), Fix: "correct the clock, or create a new plan on this host"}
+		return &Refusal{Code: codes.PlanStale, Reason: fmt.Sprintf("the plan is based on data read at %s, which is %s in the future according to this host's clock", p.CreatedAt, finding.FormatAge(-old.Milliseconds())), Fix: "correct the clock, or create a new plan on this host"}
 	}
 	return nil
 }
@@ -103,11 +88,11 @@ func (p *Plan) CheckClusterID(id string) *Refusal {
 	next := fmt.Sprintf("check the address given for %s, or create a new plan for the intended cluster", p.To.Alias)
 	switch {
 	case p.To.ID == "":
-		return &Refusal{Code: CodeWrongCluster, Reason: fmt.Sprintf("the plan does not contain the cluster id of %s, so there is no proof that this is the cluster it was created for", p.To.Alias), Fix: "create a new plan with a connection to " + p.To.Alias}
+		return &Refusal{Code: codes.WrongCluster, Reason: fmt.Sprintf("the plan does not contain the cluster id of %s, so there is no proof that this is the cluster it was created for", p.To.Alias), Fix: "create a new plan with a connection to " + p.To.Alias}
 	case id == "":
-		return &Refusal{Code: CodeWrongCluster, Reason: fmt.Sprintf("the cluster at the address of %s does not report its id", p.To.Alias), Fix: next}
+		return &Refusal{Code: codes.WrongCluster, Reason: fmt.Sprintf("the cluster at the address of %s does not report its id", p.To.Alias), Fix: next}
 	case id != p.To.ID:
-		return &Refusal{Code: CodeWrongCluster, Reason: fmt.Sprintf("the plan is for cluster %s (%s), but the given address leads to %s", p.To.ID, p.To.Alias, id), Fix: next}
+		return &Refusal{Code: codes.WrongCluster, Reason: fmt.Sprintf("the plan is for cluster %s (%s), but the given address leads to %s", p.To.ID, p.To.Alias, id), Fix: next}
 	}
 	return nil
 }
@@ -115,7 +100,7 @@ func (p *Plan) CheckClusterID(id string) *Refusal {
 // UnwritableJournalRefusal returns the refusal for an unwritable journal, without which commits could not be rolled back.
 func UnwritableJournalRefusal(err error) *Refusal {
 	return &Refusal{
-		Code:   CodeJournalUnwritable,
+		Code:   codes.JournalUnwritable,
 		Reason: "the journal cannot be written: " + err.Error(),
 		Fix:    "free up disk space, or choose a writable path; nothing is written to Kafka without a journal",
 	}

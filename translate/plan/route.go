@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -104,7 +105,7 @@ func (p *planner) findRoute(topic string) route {
 	}
 	mapped := p.sel.TopicMap[topic] != ""
 	if !sure && !mapped && p.to.LookupTopic(name).State() != snapshot.Known {
-		return route{refusal: &Refusal{Code: CodeUntranslatable, Reason: fmt.Sprintf("the name of the target topic for %s is unknown: the replication policy is a custom one", topic), Fix: "specify it: --topic-map " + topic + "=NAME"}}
+		return route{refusal: &Refusal{Code: codes.Untranslatable, Reason: fmt.Sprintf("the name of the target topic for %s is unknown: the replication policy is a custom one", topic), Fix: "specify it: --topic-map " + topic + "=NAME"}}
 	}
 	if d := f.ExplainCheckpointTopicFilter(topic); d.Known && !d.Passes && !mapped && !slices.Contains(p.sel.Topics, topic) && !(p.sel.Options.AllGroups && p.to.LookupTopic(name).Known()) {
 		return route{exclusion: "topics that the filters exclude from replication"}
@@ -143,7 +144,7 @@ func (p *planner) failbackRoute(topic string) route {
 	if to := p.sel.TopicMap[topic]; to != "" {
 		return route{target: to, syncs: p.syncsOf(f, topic, true, to == topic)}
 	}
-	return route{refusal: &Refusal{Code: CodeUntranslatable, Reason: fmt.Sprintf("%s is a local topic of %s, and no flow replicates it back to %s", topic, p.from.Alias, p.to.Alias), Fix: fmt.Sprintf("replicate it (with a flow %s->%s) before the application fails back, or %s", p.from.Alias, p.to.Alias, p.excludeTopicHint())}}
+	return route{refusal: &Refusal{Code: codes.Untranslatable, Reason: fmt.Sprintf("%s is a local topic of %s, and no flow replicates it back to %s", topic, p.from.Alias, p.to.Alias), Fix: fmt.Sprintf("replicate it (with a flow %s->%s) before the application fails back, or %s", p.from.Alias, p.to.Alias, p.excludeTopicHint())}}
 }
 
 // returnSyncs returns the offset syncs of the reverse flow if that writes topic to target, the topic that it was replicated from. It
@@ -223,10 +224,10 @@ func (p *planner) addRoutedRow(r route, g *groupDraft, topic string, part int32,
 	}
 	switch w.target.State() {
 	case snapshot.Unknown:
-		w.refusal = refusalForUnknown(CodeUntranslatable, fmt.Sprintf("whether %s-%d exists on %s", r.target, part, p.to.Alias), w.target.Reason())
+		w.refusal = refusalForUnknown(codes.Untranslatable, fmt.Sprintf("whether %s-%d exists on %s", r.target, part, p.to.Alias), w.target.Reason())
 		return w
 	case snapshot.Absent:
-		w.refusal = &Refusal{Code: CodeUntranslatable, Reason: fmt.Sprintf("%s-%d has no target partition on %s: %s", topic, part, p.to.Alias, p.whyNoTargetPartition(r.target)), Fix: p.unreplicatedTopicHint(topic) + "; or " + p.excludeTopicHint()}
+		w.refusal = &Refusal{Code: codes.Untranslatable, Reason: fmt.Sprintf("%s-%d has no target partition on %s: %s", topic, part, p.to.Alias, p.whyNoTargetPartition(r.target)), Fix: p.unreplicatedTopicHint(topic) + "; or " + p.excludeTopicHint()}
 		if p.sel.TargetCandidates != nil {
 			w.refusal.Fix = "add the partition to the target topic and let the replicator fill it; or " + p.excludeTopicHint()
 		}
@@ -273,7 +274,7 @@ func (p *planner) setCurrentOffset(g *groupDraft, w *rowDraft) {
 	case snapshot.Unknown:
 		w.row.markUnknown("before", p.to.CommittedOffset(g.group.TargetGroup, w.row.TargetTopic, w.row.Partition).Reason().String())
 		if len(g.refusals) == 0 { // otherwise the whole group is already refused
-			w.refusal = refusalForUnknown(CodeWouldRewind, fmt.Sprintf("the committed offset of group %s in %s-%d on %s", g.group.TargetGroup, w.row.TargetTopic, w.row.Partition, p.to.Alias), p.to.CommittedOffset(g.group.TargetGroup, w.row.TargetTopic, w.row.Partition).Reason())
+			w.refusal = refusalForUnknown(codes.PlanWouldRewind, fmt.Sprintf("the committed offset of group %s in %s-%d on %s", g.group.TargetGroup, w.row.TargetTopic, w.row.Partition, p.to.Alias), p.to.CommittedOffset(g.group.TargetGroup, w.row.TargetTopic, w.row.Partition).Reason())
 		}
 	}
 }

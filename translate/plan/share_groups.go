@@ -5,6 +5,7 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -12,7 +13,7 @@ import (
 // failing that, the start offset. All partitions of each topic are added, since an omitted one would start at share.auto.offset.reset.
 func (p *planner) addShareGroupRows(w *groupDraft, g *snapshot.Group) {
 	if g.SharePositions.Unknown() {
-		w.refusals = append(w.refusals, refusalForUnknown(CodeUntranslatable, fmt.Sprintf("the progress of share group %s on %s", g.ID, p.from.Alias), cmp.Or(g.SharePositions.Reason(), notAsked)))
+		w.refusals = append(w.refusals, refusalForUnknown(codes.Untranslatable, fmt.Sprintf("the progress of share group %s on %s", g.ID, p.from.Alias), cmp.Or(g.SharePositions.Reason(), notAsked)))
 		return
 	}
 	have := map[string]map[int32]bool{}
@@ -35,7 +36,7 @@ func (p *planner) addShareGroupRows(w *groupDraft, g *snapshot.Group) {
 		f := p.from.LookupTopic(topic)
 		t, st := f.Get()
 		if st != snapshot.Known {
-			w.refusals = append(w.refusals, refusalForUnknown(CodeUntranslatable, "how many partitions "+topic+" has", f.Reason()))
+			w.refusals = append(w.refusals, refusalForUnknown(codes.Untranslatable, "how many partitions "+topic+" has", f.Reason()))
 			continue
 		}
 		for _, part := range t.Partitions {
@@ -72,7 +73,7 @@ func (p *planner) addShareRow(w *groupDraft, o snapshot.SharePosition) {
 	if low < 0 || end < 0 {
 		if x := p.addRow(w, o.Topic, o.Partition, nil, FromCommit, 0); x != nil && x.refusal == nil {
 			x.lookupIndex = -1
-			x.refusal = refusalForUnknown(CodeUntranslatable, fmt.Sprintf("the log start and end offsets of %s-%d on %s", o.Topic, o.Partition, p.from.Alias), cmp.Or(f.Reason(), log.Start.Reason(), log.End.Reason(), notAsked))
+			x.refusal = refusalForUnknown(codes.Untranslatable, fmt.Sprintf("the log start and end offsets of %s-%d on %s", o.Topic, o.Partition, p.from.Alias), cmp.Or(f.Reason(), log.Start.Reason(), log.End.Reason(), notAsked))
 		}
 		return
 	}
@@ -91,7 +92,7 @@ func (p *planner) setShareProgress(g *groupDraft, w *rowDraft) {
 	r := w.row
 	if g.target.SharePositions.Unknown() {
 		if len(g.refusals) == 0 {
-			w.refusal = refusalForUnknown(CodeWouldRewind, fmt.Sprintf("the progress of share group %s in %s-%d on %s", g.group.TargetGroup, r.TargetTopic, r.Partition, p.to.Alias), cmp.Or(g.target.SharePositions.Reason(), notAsked))
+			w.refusal = refusalForUnknown(codes.PlanWouldRewind, fmt.Sprintf("the progress of share group %s in %s-%d on %s", g.group.TargetGroup, r.TargetTopic, r.Partition, p.to.Alias), cmp.Or(g.target.SharePositions.Reason(), notAsked))
 		}
 		return
 	}

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -137,7 +139,7 @@ func (p *planner) addLastKnownOffsets() {
 		}
 	}
 	if len(p.groups) == 0 && len(p.findings) == 0 { // an empty plan must not look like success
-		r := &Refusal{Code: CodeUntranslatable, Slug: "nothing-remembered", Reason: fmt.Sprintf("no saved offsets from %s were found in the checkpoints of %s, a state file or a snapshot", p.from.Alias, f.Name()), Fix: "provide what was saved while " + p.from.Alias + " was reachable (--state FILE, a snapshot), or set your own offsets with --from-file"}
+		r := &Refusal{Code: codes.Untranslatable, Slug: slugs.NothingRemembered, Reason: fmt.Sprintf("no saved offsets from %s were found in the checkpoints of %s, a state file or a snapshot", p.from.Alias, f.Name()), Fix: "provide what was saved while " + p.from.Alias + " was reachable (--state FILE, a snapshot), or set your own offsets with --from-file"}
 		switch {
 		case len(foreignTopics) > 0:
 			r.Reason = fmt.Sprintf("the checkpoints of %s are for topics such as %s, whose names do not match this flow's replication policy: they were written under a different policy", f.Name(), foreignTopics[0])

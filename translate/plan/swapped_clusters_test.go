@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -47,7 +48,7 @@ func TestRecreatedTopicsAreNotTakenForSwappedClusters(t *testing.T) {
 		"one, with checkpoints on source": {changes{onlySyncs, checkpointsOnSource, crossed("returns", "returns")}, true},
 	} {
 		p := build(t, snapshotWith(append(changes{fitsBothWays}, x.changes...)...), plan.Selection{}, nil)
-		isSwapped := slices.ContainsFunc(p.Findings, func(f finding.Finding) bool { return f.Code == plan.CodeWrongDirection })
+		isSwapped := slices.ContainsFunc(p.Findings, func(f finding.Finding) bool { return f.Code == codes.WrongDirection })
 		g := groupOf(t, p, "payments")
 		if isSwapped != x.isSwapped || (g.Action == plan.ActionRefused) != x.isSwapped {
 			t.Errorf("%s: taken for swapped: %v; the group of another topic: %s %s", name, isSwapped, g.Action, g.Reason)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -18,7 +19,7 @@ func (p *planner) checkTargetGroup(w *groupDraft) {
 	there, st := f.Get()
 	switch st {
 	case snapshot.Unknown:
-		w.refusals = append(w.refusals, refusalForUnknown(CodeGroupActiveOnTarget, fmt.Sprintf("whether group %s exists and has members on %s", id, p.to.Alias), f.Reason()))
+		w.refusals = append(w.refusals, refusalForUnknown(codes.RefusedActiveGroup, fmt.Sprintf("whether group %s exists and has members on %s", id, p.to.Alias), f.Reason()))
 		return
 	case snapshot.Absent:
 		w.group.TargetState = string(kafka.StateDead)
@@ -34,7 +35,7 @@ func (p *planner) checkTargetGroup(w *groupDraft) {
 	}
 	kind, ok := g.EffectiveType()
 	if !ok {
-		w.refusals = append(w.refusals, refusalForUnknown(CodeGroupTypeConflict, fmt.Sprintf("the type of group %s on %s", id, p.to.Alias), g.Type.Reason()))
+		w.refusals = append(w.refusals, refusalForUnknown(codes.RefusedGroupType, fmt.Sprintf("the type of group %s on %s", id, p.to.Alias), g.Type.Reason()))
 		return
 	}
 	w.group.TargetType = string(kind)
@@ -54,7 +55,7 @@ func (p *planner) checkTargetType(w *groupDraft, dst kafka.GroupType) {
 	old, read := before42(version)
 	told := known == snapshot.Known && read
 	refuse := func(because, next string) {
-		w.refusals = append(w.refusals, &Refusal{Code: CodeGroupTypeConflict, Reason: because, Fix: next})
+		w.refusals = append(w.refusals, &Refusal{Code: codes.RefusedGroupType, Reason: because, Fix: next})
 	}
 	switch {
 	case dst != "" && flow.GroupTypesIncompatible(src, dst, version):
@@ -66,7 +67,7 @@ func (p *planner) checkTargetType(w *groupDraft, dst kafka.GroupType) {
 		refuse(fmt.Sprintf("%s runs Kafka %s, and %s", to, version, map[kafka.GroupType]string{kafka.TypeShare: "brokers before 4.2 report success when a share group's offsets are set, but change nothing", kafka.TypeStreams: "before 4.2, a group created there by setting offsets prevents the streams application from joining"}[src]),
 			"upgrade the brokers of "+to+" to 4.2 or later, or let the application start there from its own offset reset policy")
 	case !told && (src == kafka.TypeShare || src == kafka.TypeStreams && dst == ""):
-		w.refusals = append(w.refusals, refusalForUnknown(CodeGroupTypeConflict, fmt.Sprintf("the Kafka version of %s, and so whether it can set offsets for a %s group", to, src), cmp.Or(p.to.Version.Reason(), notAsked)))
+		w.refusals = append(w.refusals, refusalForUnknown(codes.RefusedGroupType, fmt.Sprintf("the Kafka version of %s, and so whether it can set offsets for a %s group", to, src), cmp.Or(p.to.Version.Reason(), notAsked)))
 	}
 }
 
@@ -98,7 +99,7 @@ func (p *planner) checkOutsideCommits(g *snapshot.Group) *Refusal {
 			if !ok || b == o.Offset || p.isCommittedByMM2(g.ID, o) {
 				continue
 			}
-			return &Refusal{Code: CodeCommitsWithoutMembers, Reason: fmt.Sprintf("group %s has no members on %s, but its offset in %s moved from %d to %d between two checks, and not by MirrorMaker 2: consumers that use assign(), or a tool, are committing to it", g.ID, p.to.Alias, tp, b, o.Offset),
+			return &Refusal{Code: codes.CommitsWithoutMembers, Reason: fmt.Sprintf("group %s has no members on %s, but its offset in %s moved from %d to %d between two checks, and not by MirrorMaker 2: consumers that use assign(), or a tool, are committing to it", g.ID, p.to.Alias, tp, b, o.Offset),
 				Fix: "find and stop whatever commits to it (a stream processor, a connector that stores its offsets in Kafka, a job without subscribe()), then plan again"}
 		}
 	}

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/match"
@@ -95,15 +97,15 @@ func (p *planner) routeByContent(topic string) route {
 	c := proved[0]
 	switch {
 	case c.isExcerpt():
-		return route{refusal: &Refusal{Code: CodeUntranslatable, Slug: "sparse-copy",
+		return route{refusal: &Refusal{Code: codes.Untranslatable, Slug: slugs.SparseTarget,
 			Reason: fmt.Sprintf("%s on %s contains only a few of the records of %s, like a retry or dead-letter topic", c.Topic, p.to.Alias, topic),
 			Fix:    fmt.Sprintf("if consumers should read it anyway, use --topic-map %s=%s; otherwise %s", topic, c.Topic, p.excludeTopicHint())}}
 	case len(proved) > 1:
-		return route{refusal: &Refusal{Code: CodeUntranslatable, Slug: "several-copies",
+		return route{refusal: &Refusal{Code: codes.Untranslatable, Slug: slugs.SeveralTargetTopics,
 			Reason: fmt.Sprintf("both %s and %s on %s contain the records of %s", c.Topic, proved[1].Topic, p.to.Alias, topic),
 			Fix:    fmt.Sprintf("specify the one that consumers will read: --topic-map %s=%s", topic, c.Topic)}}
 	case c.IsTargetOlder && p.sel.Options.MatchFields == "":
-		return route{refusal: &Refusal{Code: CodeWrongDirection,
+		return route{refusal: &Refusal{Code: codes.WrongDirection,
 			Reason: fmt.Sprintf("the records of %s on %s are older than the same records of %s on %s: source and target are probably swapped", c.Topic, p.to.Alias, topic, p.from.Alias),
 			Fix:    "swap --source and --target; for a failback, or if the timestamps are not meaningful, use --match " + c.PreservedFields.String()}}
 	case c.IsTargetAhead:
@@ -118,7 +120,7 @@ func (p *planner) samplingRefusal(topic string, c SampledTargetTopic) *Refusal {
 	if c.Failure.Denied {
 		reason.Code = "denied"
 	}
-	r := refusalForUnknown(CodeUntranslatable, fmt.Sprintf("whether %s on %s is replicated from %s", cmp.Or(c.Topic, "a topic"), p.to.Alias, topic), reason)
+	r := refusalForUnknown(codes.Untranslatable, fmt.Sprintf("whether %s on %s is replicated from %s", cmp.Or(c.Topic, "a topic"), p.to.Alias, topic), reason)
 	if c.Failure.OverBudget {
 		r.Reason, r.unread = fmt.Sprintf("the target topic for %s could not be confirmed: %s", topic, c.Failure.Reason), nil
 		r.Fix = "raise --read-budget, or plan fewer topics at a time with --topic"
@@ -133,11 +135,11 @@ func (p *planner) routeUnmatched(topic string, all []SampledTargetTopic) route {
 	if isOnlyPlace := c.SourceRecords+c.TargetRecords == 0 && len(all) == 1; isOnlyPlace {
 		return route{target: c.Topic, syncs: &OffsetSyncsRef{Replication: match.ReplicationTraits{PreservedFields: match.FieldKey | match.FieldValue}}}
 	}
-	r := &Refusal{Code: CodeWrongDirection, Slug: "not-a-copy", Reason: fmt.Sprintf("there is no proof that %s on %s is replicated from %s on %s: ", c.Topic, p.to.Alias, topic, p.from.Alias),
+	r := &Refusal{Code: codes.WrongDirection, Slug: slugs.NotAReplica, Reason: fmt.Sprintf("there is no proof that %s on %s is replicated from %s on %s: ", c.Topic, p.to.Alias, topic, p.from.Alias),
 		Fix: fmt.Sprintf("specify the target topic with --topic-map %s=NAME, %s, or reprocess the whole topic with --fallback earliest", topic, p.excludeTopicHint())}
 	switch {
 	case c.MatchingFields != 0:
-		r.Code, r.Slug, r.Reason = CodeUntranslatable, "records-changed", r.Reason+"the records match only in "+c.MatchingFields.String()
+		r.Code, r.Slug, r.Reason = codes.Untranslatable, slugs.RecordsChanged, r.Reason+"the records match only in "+c.MatchingFields.String()
 		r.Fix = fmt.Sprintf("if the replicator changes the other fields, use --match %s", c.MatchingFields)
 	case c.TargetRecords == 0:
 		r.Reason += "it contains no records"

@@ -5,6 +5,8 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
@@ -105,7 +107,7 @@ func (d *Draft) notReplicatedBackRefusal(x *rowDraft, found *match.Translation) 
 	if x.Syncs.IsFailback {
 		reason = fmt.Sprintf("%s, whether or not group %s has consumed them, are not on %s: %s", records, group, d.to.Alias, found.Reason)
 	}
-	return &Refusal{Code: CodeUntranslatable, Slug: "not-mirrored-back", Reason: reason,
+	return &Refusal{Code: codes.Untranslatable, Slug: slugs.NotReplicatedBack, Reason: reason,
 		Fix: fmt.Sprintf("wait until they are replicated back, then plan again; records produced on %s to a topic that no flow replicates back will never arrive", d.from.Alias)}
 }
 

@@ -1,6 +1,10 @@
 package plan
 
-import "github.com/mm2doctor/mm2doctor/translate/proof"
+import (
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/translate/proof"
+)
 
 // LowerUncertifiedLevels corrects a plan from a release before the certificates, which called offsets proved or bounded without
 // accounting for the records below them. The offsets stay, as assumed. If the plan was made with --require-proof, it returns a refusal.
@@ -25,6 +29,6 @@ func (p *Plan) LowerUncertifiedLevels() *Refusal {
 	if p.Summary.EvidenceLevels = levels; !p.Options.RequireProof {
 		return nil
 	}
-	return &Refusal{Code: CodeWouldSkip, Slug: "not-proved", Fix: "create the plan again with this release",
+	return &Refusal{Code: codes.PlanWouldSkip, Slug: slugs.NotProved, Fix: "create the plan again with this release",
 		Reason: "the plan was made with --require-proof, but by a release that did not account for all records below its offsets"}
 }

@@ -5,10 +5,10 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
-
-const notCovered = "not-covered"
 
 const (
 	excludedByFilter             = "excluded by groups or groups.exclude"
@@ -49,7 +49,7 @@ func (p *planner) reportUncovered() {
 }
 
 func (p *planner) addUncoveredFinding(isError bool, because, next string) {
-	r := &Refusal{Code: CodeUntranslatable, Slug: notCovered, Reason: because, Fix: next}
+	r := &Refusal{Code: codes.Untranslatable, Slug: slugs.NotCovered, Reason: because, Fix: next}
 	if isError {
 		p.findings = append(p.findings, p.finding(r))
 	} else {

@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -24,7 +26,7 @@ func (p *planner) reportUnlistedGroups() {
 			because += fmt.Sprintf(" (and for %d more)", len(some)-5)
 		}
 	}
-	f := p.finding(&Refusal{Code: 1, Slug: "groups-not-listed", Reason: because, Fix: "plan again when that broker is reachable, or specify the groups: --group NAME looks up each one directly"})
+	f := p.finding(&Refusal{Code: codes.ClusterUnreachable, Slug: slugs.GroupsNotListed, Reason: because, Fix: "plan again when that broker is reachable, or specify the groups: --group NAME looks up each one directly"})
 	f.Severity = finding.Error
 	p.findings = append(p.findings, f)
 }

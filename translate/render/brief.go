@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -84,7 +85,7 @@ func planReport(p *plan.Plan, next *NextCommands) *report {
 		}
 	}
 	if d.why != "" {
-		m.addLine("Warning", "a running MirrorMaker 2 would overwrite these offsets (%s)", plan.CodeWillBeOverwritten)
+		m.addLine("Warning", "a running MirrorMaker 2 would overwrite these offsets (%s)", codes.WillBeOverwritten)
 	}
 	for _, c := range p.Caveats {
 		m.addLine(caveatLabels[c.Kind], "%s", c.Message)

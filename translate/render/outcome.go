@@ -8,9 +8,9 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 // WriteOutcomeText writes the result of an apply or rollback: the totals, the failures with advice, the partitions that are not as planned (all
@@ -93,17 +93,17 @@ func OutcomeSummaryLine(out *apply.Outcome) string {
 			bad += g.Untouched
 		}
 		if bad == 0 {
-			return fmt.Sprintf("%s: only partly completed %s", plan.CodePartlyApplied, where)
+			return fmt.Sprintf("%s: only partly completed %s", codes.PartlyApplied, where)
 		}
 		if g.Unknown > 0 {
-			return fmt.Sprintf("%s: %d of %d groups are known to be as planned %s; the outcome of %d is unknown", plan.CodePartlyApplied,
+			return fmt.Sprintf("%s: %d of %d groups are known to be as planned %s; the outcome of %d is unknown", codes.PartlyApplied,
 				len(out.Groups)-bad, len(out.Groups), where, g.Unknown)
 		}
 		if len(out.Groups) == 1 && bad == 1 {
-			return fmt.Sprintf("%s: the group is not fully as planned %s", plan.CodePartlyApplied, where)
+			return fmt.Sprintf("%s: the group is not fully as planned %s", codes.PartlyApplied, where)
 		}
 		not := map[bool]string{true: "is not", false: "are not"}[bad == 1]
-		return fmt.Sprintf("%s: %d of %d groups are as planned %s, %d %s", plan.CodePartlyApplied, len(out.Groups)-bad, len(out.Groups), where, bad, not)
+		return fmt.Sprintf("%s: %d of %d groups are as planned %s, %d %s", codes.PartlyApplied, len(out.Groups)-bad, len(out.Groups), where, bad, not)
 	case !out.Wrote:
 		return "nothing to write " + where
 	case out.Command == "rollback":

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -307,7 +308,7 @@ func (t *printer) writeSteps(d *planSummary) {
 	}
 	t.blank()
 	if d.why != "" {
-		t.label("Warning", term.StyleWarning, fmt.Sprintf("a running MirrorMaker 2 would overwrite these offsets: %s (%s)", d.why, plan.CodeWillBeOverwritten))
+		t.label("Warning", term.StyleWarning, fmt.Sprintf("a running MirrorMaker 2 would overwrite these offsets: %s (%s)", d.why, codes.WillBeOverwritten))
 	}
 	head := t.labelColumn("Next", term.StyleBold)
 	if len(d.steps) == 1 && d.steps[0].text == "" {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -107,7 +108,7 @@ func offsetsAre(n int) string {
 
 func hasErrorFinding(p *plan.Plan) bool {
 	return slices.ContainsFunc(p.Findings, func(f finding.Finding) bool {
-		return f.Severity == finding.Error && f.Code != plan.CodeWillBeOverwritten
+		return f.Severity == finding.Error && f.Code != codes.WillBeOverwritten
 	})
 }
 

@@ -14,6 +14,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -189,8 +190,8 @@ func formatCluster(c plan.Cluster) string {
 }
 
 func isPlanFinding(p *plan.Plan, f *finding.Finding) bool {
-	ofGroup := f.Subject.Group != "" && f.Code != 217
-	return f.Code != plan.CodeWillBeOverwritten && !ofGroup && !slices.ContainsFunc(p.Groups, func(g plan.Group) bool { return g.Reason == f.Cause })
+	ofGroup := f.Subject.Group != "" && f.Code != codes.GroupNotOnSource
+	return f.Code != codes.WillBeOverwritten && !ofGroup && !slices.ContainsFunc(p.Groups, func(g plan.Group) bool { return g.Reason == f.Cause })
 }
 
 func (t *printer) writeFindingDetails() {
@@ -265,7 +266,7 @@ func (t *printer) writeOverwriteRisk() {
 	t.line("While MirrorMaker 2 runs:")
 	for _, key := range kinds.order {
 		g := first[key]
-		word := map[string]string{"holds": "kept", "raised": "kept, advanced later", "overwritten": plan.CodeWillBeOverwritten.String() + " will be overwritten", "unknown": plan.CodeWillBeOverwritten.String() + " unknown"}[g.Persistence.Status]
+		word := map[string]string{"holds": "kept", "raised": "kept, advanced later", "overwritten": codes.WillBeOverwritten.String() + " will be overwritten", "unknown": codes.WillBeOverwritten.String() + " unknown"}[g.Persistence.Status]
 		t.writeWrapped("  ", 2, fmt.Sprintf("%s (%s): %s", word, formatIDs(kinds.ids[key]), g.Persistence.Reason))
 		for i, s := range g.Persistence.Steps {
 			t.writeWrapped(fmt.Sprintf("    %d. ", i+1), 7, s.Text)
@@ -318,7 +319,7 @@ func andMore(n int, s term.Screen) string {
 
 func slug(c finding.Code) string {
 	if e := finding.LookupCode(c); e != nil {
-		return e.Slug
+		return string(e.Slug)
 	}
 	return ""
 }

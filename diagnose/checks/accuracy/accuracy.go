@@ -9,13 +9,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 var Checks = []check.Check{
-	{Code: 401, Granularity: finding.PerGroupPartition, RequiredFacts: finding.TargetOffset | finding.TargetLogOffsets, Applies: flow.MayPassCheckpointFilters, SkipReason: replicationPending, Run: findNegativeLag, Fixes: rewrite},
+	{Code: codes.NegativeLag, Granularity: finding.PerGroupPartition, RequiredFacts: finding.TargetOffset | finding.TargetLogOffsets, Applies: flow.MayPassCheckpointFilters, SkipReason: replicationPending, Run: findNegativeLag, Fixes: rewrite},
 	untranslated, extrapolated, tooManyDuplicates, wouldSkipRecordsCheck, retention, recreatedTopicCheck, replicationLoopCheck,
 }
 
@@ -241,11 +242,11 @@ func syncProvingSkip(row flow.GroupPartition, x, up int64) (best snapshot.Sync, 
 // alterOffsetsHint describes how to alter a stopped source connector's offsets in the flow's deployment mode (KIP-875, 3.6.0).
 func alterOffsetsHint(f *flow.Flow) string {
 	switch repair.DeploymentMode(f) {
-	case "strimzi":
+	case mm2.ModeStrimzi:
 		return " (alterOffsets of the sourceConnector, Strimzi 0.44 or newer with Kafka 3.6 or newer)"
-	case "msk-connect":
+	case mm2.ModeMSKConnect:
 		return " (not possible on MSK Connect; it requires a self-managed Connect cluster)"
-	case "connect":
+	case mm2.ModeConnect:
 		return fmt.Sprintf(" (PATCH /connectors/%s/offsets, Connect 3.6 or newer)",
 			url.PathEscape(f.ConnectorName(flow.SourceConnectorClass)))
 	}

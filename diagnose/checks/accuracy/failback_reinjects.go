@@ -8,12 +8,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var replicationLoopCheck = check.Check{Code: 407, Granularity: finding.PerFlow, OptionalFacts: finding.OtherFlows,
+var replicationLoopCheck = check.Check{Code: codes.FailbackReinjects, Granularity: finding.PerFlow, OptionalFacts: finding.OtherFlows,
 	Applies: isIdentityPair, SkipReason: loopUnknown, Run: findReinjects, Fixes: fixByStoppingReverseFlow}
 
 // isIdentityPair reports whether the flow and its reverse flow both use an identity replication policy, which has no cycle detection. It is
@@ -88,7 +89,7 @@ func findReinjects(model *flow.Model, s flow.CheckSubject) *finding.Finding {
 func fixByStoppingReverseFlow(x check.MergedFinding) []repair.Fix {
 	b := x.Flow.ReverseFlow()
 	steps := []repair.Step{repair.StopStep{flow.SourceConnectorClass}}
-	if repair.DeploymentMode(b) == "dedicated" {
+	if repair.DeploymentMode(b) == mm2.ModeDedicated {
 		steps = []repair.Step{repair.ManualStep{Text: "disable the reverse flow until it is needed", File: repair.PropertiesFilePath(b), Properties: finding.NamedValues{{Name: b.Name() + ".enabled", Value: "false"}}, Undo: "set it back to true"}, repair.RestartStep{flow.CheckpointConnectorClass}}
 	}
 	return []repair.Fix{{Flow: b, Steps: steps,

@@ -6,12 +6,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var untranslated = check.Check{Code: 403, Granularity: finding.PerGroupPartition, RequiredFacts: finding.TargetOffset | finding.TargetLogOffsets | finding.PartitionSyncs,
+var untranslated = check.Check{Code: codes.OffsetCopiedUntranslated, Granularity: finding.PerGroupPartition, RequiredFacts: finding.TargetOffset | finding.TargetLogOffsets | finding.PartitionSyncs,
 	Applies: flow.MayPassCheckpointFilters, SkipReason: flow.CheckpointUnknownReason, Run: findUntranslated, Fixes: lowerOrRecompute}
 
 // untranslatedOffset returns a checkpoint or committed target offset that equals the source offset, and so may be untranslated.

@@ -8,11 +8,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var recreatedTopicCheck = check.Check{Code: 406, Granularity: finding.PerGroupPartition, RequiredFacts: finding.SourceOffset | finding.PartitionSyncs | finding.SourceLogOffsets | finding.TargetLogOffsets, OptionalFacts: finding.OtherFlows | finding.TopicConfigs,
+var recreatedTopicCheck = check.Check{Code: codes.OffsetFromEarlierTopic, Granularity: finding.PerGroupPartition, RequiredFacts: finding.SourceOffset | finding.PartitionSyncs | finding.SourceLogOffsets | finding.TargetLogOffsets, OptionalFacts: finding.OtherFlows | finding.TopicConfigs,
 	Applies: flow.MayPassCheckpointFilters, Run: findRecreatedTopic, SplitBy: finding.PerTopic, Fixes: fixRecreatedTopic}
 
 // recreationEvidence is evidence that a topic was recreated or truncated after offset syncs or checkpoints were written.

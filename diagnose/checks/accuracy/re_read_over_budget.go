@@ -9,12 +9,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var tooManyDuplicates = check.Check{Code: 402, Granularity: finding.PerGroupPartition, RequiredFacts: finding.SourceOffset | finding.TargetOffset | finding.PartitionSyncs | finding.TargetLogOffsets,
+var tooManyDuplicates = check.Check{Code: codes.TooManyDuplicates, Granularity: finding.PerGroupPartition, RequiredFacts: finding.SourceOffset | finding.TargetOffset | finding.PartitionSyncs | finding.TargetLogOffsets,
 	Applies: flow.MayPassCheckpointFilters, Run: findTooManyDuplicates, Fixes: reduceDuplicates, MergeObserved: observeWorstDuplicates}
 
 type duplicateEstimate struct {

@@ -7,12 +7,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var extrapolated = check.Check{Code: 405, Granularity: finding.PerGroupPartition, RequiredFacts: finding.PartitionCheckpoint | finding.PartitionSyncs | finding.TargetLogOffsets,
+var extrapolated = check.Check{Code: codes.SyncTooOldToExtrapolate, Granularity: finding.PerGroupPartition, RequiredFacts: finding.PartitionCheckpoint | finding.PartitionSyncs | finding.TargetLogOffsets,
 	Applies: flow.MayPassCheckpointFilters, Run: findExtrapolated, Fixes: upgradeAndRewrite}
 
 // findExtrapolated reports a checkpoint that is too high because MirrorMaker 2 up to 3.4.0 extrapolated from a stale offset sync.

@@ -8,11 +8,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var retention = check.Check{Code: 605, Granularity: finding.PerGroupPartition, RequiredFacts: finding.SourceOffset | finding.PartitionSyncs | finding.TargetLogOffsets, OptionalFacts: finding.TopicConfigs,
+var retention = check.Check{Code: codes.TargetRetentionShorter, Granularity: finding.PerGroupPartition, RequiredFacts: finding.SourceOffset | finding.PartitionSyncs | finding.TargetLogOffsets, OptionalFacts: finding.TopicConfigs,
 	Applies: flow.MayPassCheckpointFilters, Run: findRetention, Fixes: extendTargetRetention}
 
 // isDeletedOnTarget reports whether the next record that the group would consume has been deleted from the target topic. It also returns

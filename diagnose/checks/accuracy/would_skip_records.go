@@ -6,12 +6,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var wouldSkipRecordsCheck = check.Check{Code: 404, Granularity: finding.PerGroupPartition, RequiredFacts: finding.SourceOffset | finding.TargetOffset | finding.PartitionSyncs | finding.TargetLogOffsets | finding.TargetGroup | finding.PartitionCheckpoint,
+var wouldSkipRecordsCheck = check.Check{Code: codes.WouldSkipRecords, Granularity: finding.PerGroupPartition, RequiredFacts: finding.SourceOffset | finding.TargetOffset | finding.PartitionSyncs | finding.TargetLogOffsets | finding.TargetGroup | finding.PartitionCheckpoint,
 	OptionalFacts: finding.OtherFlows | finding.TopicConfigs, Applies: flow.MayPassCheckpointFilters, Run: findSkips, Fixes: rewindOffsets}
 
 // findSkips reports a target offset that, according to an offset sync, is past a record the group has not consumed. Other checks cover

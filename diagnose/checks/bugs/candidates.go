@@ -7,22 +7,23 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
 )
 
 // CandidatesByCode lists, for a finding, the bugs that have the same symptom but leave no trace that would prove them.
 var CandidatesByCode = map[finding.Code][]string{
-	103: {"KAFKA-12558"},
-	104: {"KAFKA-12558"},
-	106: {"KAFKA-12226"},
-	109: {"KAFKA-9218", "KAFKA-15086"},
-	110: {"KAFKA-10332", "KAFKA-9851"},
-	202: {"KAFKA-17232", "KAFKA-14545", "MINOR-9545"},
-	214: {"KAFKA-14545", "KAFKA-15086", "MINOR-9545"},
-	304: {"KAFKA-15607", "KAFKA-14095"},
-	608: {"KAFKA-15372", "KAFKA-9228"},
-	609: {"KAFKA-14837", "KAFKA-16838"},
+	codes.NoSyncForPartition:     {"KAFKA-12558"},
+	codes.OffsetSyncStale:        {"KAFKA-12558"},
+	codes.OffsetSyncRewound:      {"KAFKA-12226"},
+	codes.TopicNotReplicated:     {"KAFKA-9218", "KAFKA-15086"},
+	codes.ReplicationStalled:     {"KAFKA-10332", "KAFKA-9851"},
+	codes.CheckpointsEmpty:       {"KAFKA-17232", "KAFKA-14545", "MINOR-9545"},
+	codes.GroupWithoutCheckpoint: {"KAFKA-14545", "KAFKA-15086", "MINOR-9545"},
+	codes.TargetBehindCheckpoint: {"KAFKA-15607", "KAFKA-14095"},
+	codes.ConfigNotInForce:       {"KAFKA-15372", "KAFKA-9228"},
+	codes.CheckpointTaskStorm:    {"KAFKA-14837", "KAFKA-16838"},
 }
 
 // AddCandidates adds to a finding's evidence those of the bugs that the flow's release has, unless a fact rules them out.
@@ -43,7 +44,7 @@ func CandidateFinding(f *flow.Flow, ids ...string) *finding.Finding {
 		if !ok || !mayBeAffected(f, b) || b.Assess(f.KnownBugInputs()).Applicability == bugs.DoesNotApply {
 			continue
 		}
-		return &finding.Finding{Code: 601, ID: "MM2D-601/" + b.ID, Severity: finding.Warning, Bugs: []string{b.ID},
+		return &finding.Finding{Code: codes.KnownBug, ID: "MM2D-601/" + b.ID, Severity: finding.Warning, Bugs: []string{b.ID},
 			Observed:    finding.NamedValues{{Name: "MirrorMaker 2", Value: f.PossibleReleases().Range.String()}, {Name: "fixed in", Value: fixedReleasesText(b)}},
 			Cause:       fmt.Sprintf("the log fits %s, %q, which this release may have", b.ID, b.Title),
 			Consequence: b.Effect,
@@ -54,7 +55,7 @@ func CandidateFinding(f *flow.Flow, ids ...string) *finding.Finding {
 
 // singleSync explains why an old release wrote only one offset sync for many records. It runs only on pasted output, whose reader has
 // looked at the offset-syncs topic.
-var singleSync = check.Check{Code: 601, Granularity: finding.PerFlow, Run: findSingleSync, Fixes: check.FixesFromDetail,
+var singleSync = check.Check{Code: codes.KnownBug, Granularity: finding.PerFlow, Run: findSingleSync, Fixes: check.FixesFromDetail,
 	Applies: func(model *flow.Model, _ flow.CheckSubject) bool { return model.IsFromPaste() }}
 
 func findSingleSync(_ *flow.Model, s flow.CheckSubject) *finding.Finding {

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
@@ -29,26 +30,26 @@ type ReportingRule struct {
 }
 
 var ReportingRules = []ReportingRule{
-	{ID: "KAFKA-14545", ConsequenceCodes: []finding.Code{202, 214, 304}},
-	{ID: "KAFKA-15607", SymptomCodes: []finding.Code{314}, ConsequenceCodes: []finding.Code{304}},
-	{ID: "KAFKA-14401", SymptomCodes: []finding.Code{108}, ConsequenceCodes: []finding.Code{304}},
-	{ID: "BEHAVIOUR-store-start-failure", SymptomCodes: []finding.Code{108, 612}, ConsequenceCodes: []finding.Code{202, 214, 304}},
+	{ID: "KAFKA-14545", ConsequenceCodes: []finding.Code{codes.CheckpointsEmpty, codes.GroupWithoutCheckpoint, codes.TargetBehindCheckpoint}},
+	{ID: "KAFKA-15607", SymptomCodes: []finding.Code{codes.TargetOffsetNegative}, ConsequenceCodes: []finding.Code{codes.TargetBehindCheckpoint}},
+	{ID: "KAFKA-14401", SymptomCodes: []finding.Code{codes.OffsetSyncsUnreadable}, ConsequenceCodes: []finding.Code{codes.TargetBehindCheckpoint}},
+	{ID: "BEHAVIOUR-store-start-failure", SymptomCodes: []finding.Code{codes.OffsetSyncsUnreadable, codes.StoreLoadFailed}, ConsequenceCodes: []finding.Code{codes.CheckpointsEmpty, codes.GroupWithoutCheckpoint, codes.TargetBehindCheckpoint}},
 	{ID: "KAFKA-14314"},
 	{ID: "KAFKA-13856"},
 	{ID: "KAFKA-17233"},
-	{ID: "KAFKA-15086", ConsequenceCodes: []finding.Code{214}},
+	{ID: "KAFKA-15086", ConsequenceCodes: []finding.Code{codes.GroupWithoutCheckpoint}},
 	{ID: "KAFKA-15575"},
 	{ID: "KAFKA-14079", triggeredBySettings: true},
 	{ID: "KAFKA-15693", triggeredBySettings: true},
 	{ID: "KAFKA-17529", triggeredBySettings: true},
 	{ID: "KAFKA-17192", triggeredBySettings: true},
 	{ID: "KAFKA-15053", triggeredBySettings: true},
-	{ID: "KAFKA-15905", PerPartition: true, SymptomCodes: []finding.Code{206, 214, 609}},
-	{ID: "KAFKA-14666", PerPartition: true, SymptomCodes: []finding.Code{206, 214, 609}},
-	{ID: "KAFKA-12468", PerPartition: true, SymptomCodes: []finding.Code{405, 401}},
-	{ID: "KAFKA-12635", PerPartition: true, SymptomCodes: []finding.Code{403, 103, 401}},
-	{ID: "KAFKA-19794", PerPartition: true, SymptomCodes: []finding.Code{316, 308}},
-	{ID: "KAFKA-10048", PerPartition: true, SymptomCodes: []finding.Code{214}},
+	{ID: "KAFKA-15905", PerPartition: true, SymptomCodes: []finding.Code{codes.OffsetBeforeOldestSync, codes.GroupWithoutCheckpoint, codes.CheckpointTaskStorm}},
+	{ID: "KAFKA-14666", PerPartition: true, SymptomCodes: []finding.Code{codes.OffsetBeforeOldestSync, codes.GroupWithoutCheckpoint, codes.CheckpointTaskStorm}},
+	{ID: "KAFKA-12468", PerPartition: true, SymptomCodes: []finding.Code{codes.SyncTooOldToExtrapolate, codes.NegativeLag}},
+	{ID: "KAFKA-12635", PerPartition: true, SymptomCodes: []finding.Code{codes.OffsetCopiedUntranslated, codes.NoSyncForPartition, codes.NegativeLag}},
+	{ID: "KAFKA-19794", PerPartition: true, SymptomCodes: []finding.Code{codes.TargetRewoundEveryPass, codes.GroupActiveOnBoth}},
+	{ID: "KAFKA-10048", PerPartition: true, SymptomCodes: []finding.Code{codes.GroupWithoutCheckpoint}},
 	{ID: "KAFKA-15906", PerPartition: true, infoOnly: true},
 	{ID: "KAFKA-15144", PerPartition: true, infoOnly: true},
 	{ID: "KAFKA-15202", PerPartition: true, infoOnly: true},
@@ -61,7 +62,7 @@ func knownBugChecks() []check.Check {
 		if !ok {
 			continue // cannot happen: a test checks that bugs.Lookup knows the ID of every rule
 		}
-		out = append(out, check.Check{Code: 601, Granularity: finding.PerFlow, OptionalFacts: finding.CheckpointTaskStartTimes | finding.LogMessages | finding.OtherTargetGroups | finding.TopicConfigs,
+		out = append(out, check.Check{Code: codes.KnownBug, Granularity: finding.PerFlow, OptionalFacts: finding.CheckpointTaskStartTimes | finding.LogMessages | finding.OtherTargetGroups | finding.TopicConfigs,
 			Applies: func(_ *flow.Model, s flow.CheckSubject) bool { return mayBeAffected(s.Flow, b) },
 			Run:     func(model *flow.Model, s flow.CheckSubject) *finding.Finding { return bugFinding(s.Flow, r, b) },
 			Fixes:   upgrade(b)})

@@ -8,12 +8,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var versionMismatchCheck = check.Check{Code: 603, Granularity: finding.PerFlow, OptionalFacts: finding.LogMessages, SkipReason: contradictionUnknown, Run: findVersionMismatch, Fixes: fixByIdentifyingVersion}
+var versionMismatchCheck = check.Check{Code: codes.MixedMM2Generations, Granularity: finding.PerFlow, OptionalFacts: finding.LogMessages, SkipReason: contradictionUnknown, Run: findVersionMismatch, Fixes: fixByIdentifyingVersion}
 
 // contradiction is a record that cannot have been written by the MirrorMaker 2 version that the user or the worker stated.
 type contradiction struct {
@@ -72,7 +74,7 @@ func findVersionMismatch(model *flow.Model, s flow.CheckSubject) *finding.Findin
 		}
 	}
 	if live, other := conflictingVersion(f); other != "" {
-		return &finding.Finding{Slug: "claimed-version-contradicted", Severity: finding.Warning,
+		return &finding.Finding{Slug: slugs.ClaimedVersionContradicted, Severity: finding.Warning,
 			Observed:        finding.NamedValues{{Name: f.VersionOrigin(), Value: f.Model.Snap.MM2Version}, {Name: "told by MirrorMaker 2", Value: live}},
 			Cause:           fmt.Sprintf("%s specifies %s, but %s", f.VersionOrigin(), f.Model.Snap.MM2Version, other),
 			Consequence:     "This report uses the rules of the stated version, which differ from those of the running version.",
@@ -98,7 +100,7 @@ func contradictionFinding(f *flow.Flow, c contradiction, b mm2.VendorBuild, who 
 	} else {
 		who += " reports " + b.Text
 	}
-	return &finding.Finding{Slug: "claimed-version-contradicted", Severity: finding.Warning,
+	return &finding.Finding{Slug: slugs.ClaimedVersionContradicted, Severity: finding.Warning,
 		Observed: finding.NamedValues{{Name: "told", Value: b.Text}, {Name: "by", Value: who}, {Name: "records are of", Value: c.versions}, {Name: "newest such record", Value: flow.FormatTimestamp(c.proof.At)}, {Name: "tasks started", Value: flow.FormatTimestamp(start)}},
 		Cause:    fmt.Sprintf("%s, but the newest records were written by %s: %s, written at %s, after the tasks started at %s", who, c.versions, c.proof.Description, flow.FormatTimestamp(c.proof.At), flow.FormatTimestamp(start)),
 		Consequence: "A different MirrorMaker 2 than the expected one is writing this flow. Possible causes: an old process that is still running, a node that was not upgraded, or " + wrong + ". " +
@@ -111,11 +113,11 @@ func fixByIdentifyingVersion(x check.MergedFinding) []repair.Fix {
 	f := x.Flow
 	step := repair.ManualStep{Text: "find the version on each node", Command: "ls libs/connect-mirror-*.jar"}
 	switch f.Mode {
-	case "connect":
+	case mm2.ModeConnect:
 		step = repair.ManualStep{Text: "query every worker", Command: "curl -fsS " + finding.ShellQuote(cmp.Or(f.ConnectURL, "http://CONNECT:8083")+"/")}
-	case "strimzi":
+	case mm2.ModeStrimzi:
 		step = repair.ManualStep{Text: "check which image each pod runs: the tag shows the version", Command: "kubectl get pods" + repair.NamespaceFlag(f) + " -l " + finding.ShellQuote("strimzi.io/cluster="+f.StrimziResource().Name+",strimzi.io/kind=KafkaMirrorMaker2") + " -o jsonpath='{.items[*].spec.containers[*].image}'"}
-	case "msk-connect":
+	case mm2.ModeMSKConnect:
 		step = repair.ManualStep{Text: "query the connector's version", Command: "aws kafkaconnect describe-connector " + repair.MSKConnectorARNFlag(f, flow.CheckpointConnectorClass) + " --query kafkaConnectVersion"}
 	}
 	return repair.MM2Fix("Check every node that may run this flow: the name of libs/connect-mirror-VERSION.jar, or the `Kafka version:` line in its log, shows its version. Stop any process that should not be running; otherwise diagnose again with the version you found, or without --mm2-version.", 0, step)

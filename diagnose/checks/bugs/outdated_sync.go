@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
@@ -18,7 +19,7 @@ const translatesWhileLoading = "KAFKA-13659"
 
 // outdatedSync detects a checkpoint translated before all offset syncs were loaded (KAFKA-13659). It runs only on pasted CLI output: on a
 // live cluster, the next checkpoint corrects the offset.
-var outdatedSync = check.Check{Code: 601, Granularity: finding.PerFlow, OptionalFacts: finding.LogMessages, Run: findOutdatedSync, Fixes: check.FixesFromDetail,
+var outdatedSync = check.Check{Code: codes.KnownBug, Granularity: finding.PerFlow, OptionalFacts: finding.LogMessages, Run: findOutdatedSync, Fixes: check.FixesFromDetail,
 	Applies: func(model *flow.Model, _ flow.CheckSubject) bool { return model.IsFromPaste() }}
 
 func findOutdatedSync(model *flow.Model, s flow.CheckSubject) *finding.Finding {

@@ -6,11 +6,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var checkpointBehind = check.Check{Code: 207, Granularity: finding.PerGroupPartition, RequiredFacts: finding.PartitionCheckpoint | finding.PartitionSyncs | finding.SourceOffset | finding.AssignedGroups | finding.EffectiveSettings, RequiredPreviousFacts: finding.SourceOffset | finding.PartitionCheckpoint | finding.PartitionSyncs | finding.AssignedGroups, RequiredForVerdict: true,
+var checkpointBehind = check.Check{Code: codes.CheckpointBehind, Granularity: finding.PerGroupPartition, RequiredFacts: finding.PartitionCheckpoint | finding.PartitionSyncs | finding.SourceOffset | finding.AssignedGroups | finding.EffectiveSettings, RequiredPreviousFacts: finding.SourceOffset | finding.PartitionCheckpoint | finding.PartitionSyncs | finding.AssignedGroups, RequiredForVerdict: true,
 	Applies: hasPendingTranslation, Run: findCheckpointBehind, Fixes: fixCheckpointBehind}
 
 // hasPendingTranslation reports whether the group's source offset translates, or may translate, to a higher offset than its checkpoint has.

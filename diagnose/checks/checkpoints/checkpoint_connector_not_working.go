@@ -8,15 +8,18 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var connector = check.Check{Code: 208, Granularity: finding.PerFlow, OptionalFacts: finding.OtherFlows, Run: findConnector, Fixes: fixConnector}
+var connector = check.Check{Code: codes.CheckpointConnectorNotWorking, Granularity: finding.PerFlow, OptionalFacts: finding.OtherFlows, Run: findConnector, Fixes: fixConnector}
 
 func findConnector(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
 	f := s.Flow
-	fd := &finding.Finding{Slug: "checkpoint-connector-failed", Subject: finding.Subject{Connector: f.ConnectorName(flow.CheckpointConnectorClass)},
+	fd := &finding.Finding{Slug: slugs.CheckpointConnectorFailed, Subject: finding.Subject{Connector: f.ConnectorName(flow.CheckpointConnectorClass)},
 		Consequence:     "No checkpoints are written and no group offsets are committed on " + f.Target + ", while data is still being replicated.",
 		ConfirmCommands: []finding.SuggestedCommand{repair.ConsumeCheckpointsCommand(f), repair.CheckpointConnectorStatusCommand(f)}}
 	on, e, told := f.BoolSetting(flow.CheckpointConnectorClass, flow.KeyEmitCheckpointsEnabled)
@@ -24,7 +27,7 @@ func findConnector(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
 	since, idle := timeWithoutTasks(f)
 	switch {
 	case told && !on:
-		fd.Slug, fd.Cause = "checkpoints-disabled", fmt.Sprintf("emit.checkpoints.enabled is false (%s)", flow.ConfigOrigin(e))
+		fd.Slug, fd.Cause = slugs.CheckpointsDisabled, fmt.Sprintf("emit.checkpoints.enabled is false (%s)", flow.ConfigOrigin(e))
 		fd.Observed = finding.NamedValues{{Name: flow.KeyEmitCheckpointsEnabled, Value: e.Value}, {Name: "set in", Value: flow.ConfigOrigin(e)}}
 		fd.Subject.File, fd.Subject.Line, fd.Subject.Key = e.File, e.Line, e.Key
 		if sync, se, ok := f.BoolSetting(flow.CheckpointConnectorClass, flow.KeySyncGroupOffsetsEnabled); ok && !sync && !e.Default && !se.Default {
@@ -33,21 +36,21 @@ func findConnector(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
 			fd.Cause += "; sync.group.offsets.enabled depends on checkpoints, and since 3.9.0 the connector is rejected altogether (KIP-1031)"
 		}
 	case len(run.Checkpoint) == 0 && len(run.Source) > 0 && !f.WritesCheckpointsSince(run.Time):
-		fd.Slug, fd.Cause = "checkpoint-connector-missing", missingConnectorText(f)
+		fd.Slug, fd.Cause = slugs.CheckpointConnectorMissing, missingConnectorText(f)
 		fd.Observed = finding.NamedValues{{Name: "connectors", Value: flow.SourceConnectorClass}}
 		if isReturnFlow(f) {
 			fd.Severity, fd.Notice = finding.Info, "no checkpoint connector, so group offsets on "+f.Target+" do not advance"
 			fd.Cause += "; group offsets are synced only in the opposite flow"
 		}
 	case f.Model.IsFromPaste() && f.RunningConnectorConfigs().Unknown() && f.Resource != nil && !slices.Contains(f.Resource.Sections, "checkpointConnector"):
-		fd.Slug, fd.Cause = "checkpoint-connector-missing", fmt.Sprintf("spec.mirrors[%d] of %s has no checkpointConnector", f.Resource.MirrorIndex, f.File)
+		fd.Slug, fd.Cause = slugs.CheckpointConnectorMissing, fmt.Sprintf("spec.mirrors[%d] of %s has no checkpointConnector", f.Resource.MirrorIndex, f.File)
 	case f.ConnectorDownReason(flow.CheckpointConnectorClass) != "":
 		fd.Cause, fd.Observed = f.ConnectorDownReason(flow.CheckpointConnectorClass), f.TaskStateEvidence(flow.CheckpointConnectorClass)
 		if f.PausedOrStoppedState(flow.CheckpointConnectorClass) == "PAUSED" {
 			fd.Consequence = "No new checkpoints are written. A paused task still commits its existing checkpoints from a separate thread, so group offsets on " + f.Target + " stay at those checkpoints."
 		}
 	case idle:
-		fd.Slug, fd.Bugs = "no-checkpoint-tasks", []string{"KAFKA-17232"}
+		fd.Slug, fd.Bugs = slugs.NoCheckpointTasks, []string{"KAFKA-17232"}
 		fd.Cause = fmt.Sprintf("the connector has been RUNNING for %s without a task, although its filters match %s", finding.FormatAge(since), finding.CountWithNoun(countEligibleGroups(f), "group"))
 		fd.Observed = f.TaskStateEvidence(flow.CheckpointConnectorClass)
 	default:
@@ -70,9 +73,9 @@ func isReturnFlow(f *flow.Flow) bool {
 
 func missingConnectorText(f *flow.Flow) string {
 	switch {
-	case f.Mode == "strimzi":
+	case f.Mode == mm2.ModeStrimzi:
 		return fmt.Sprintf("%s on %s has a source connector for %s but no checkpoint connector", repair.WorkerStorageTopic(f, "config"), f.Target, f.Name())
-	case repair.DeploymentMode(f) == "dedicated":
+	case repair.DeploymentMode(f) == mm2.ModeDedicated:
 		return fmt.Sprintf("mm2-configs.%s.internal on %s has a source connector but no checkpoint connector", f.Source, f.Target)
 	case f.ConnectURL == "":
 		return fmt.Sprintf("the input has a MirrorSourceConnector for %s but no MirrorCheckpointConnector", f.Name())
@@ -84,11 +87,11 @@ func fixConnector(x check.MergedFinding) []repair.Fix {
 	f, words := x.Flow, repair.DeploymentPhrasesFor(x.Flow)
 	restart := repair.RestartStep{flow.CheckpointConnectorClass}
 	switch {
-	case x.Finding.Slug == "checkpoints-disabled":
+	case x.Finding.Slug == slugs.CheckpointsDisabled:
 		return repair.MM2Fix("Enable checkpoints"+words.ApplyConfigHint+".", repair.RestartToFirstCommitMs(f), repair.SetConfigStep(f, flow.KeyEmitCheckpointsEnabled, "true"))
-	case x.Finding.Slug == "checkpoint-connector-missing":
+	case x.Finding.Slug == slugs.CheckpointConnectorMissing:
 		return createConnector(f)
-	case x.Finding.Slug == "no-checkpoint-tasks":
+	case x.Finding.Slug == slugs.NoCheckpointTasks:
 		return repair.MM2Fix("Restart "+words.WhatToRestart+": up to 3.8, the initial group load is never retried if it times out (KAFKA-17232).", repair.RestartToFirstCommitMs(f), restart)
 	case f.PausedOrStoppedState(flow.CheckpointConnectorClass) != "":
 		return repair.MM2Fix("Resume the connector.", repair.RestartToFirstCommitMs(f), repair.ResumeStep(flow.CheckpointConnectorClass))
@@ -125,9 +128,9 @@ func isConnectorRunning(f *flow.Flow, connector string) bool {
 // createConnector returns a fix that creates the checkpoint connector with the settings it must share with the source connector.
 func createConnector(f *flow.Flow) []repair.Fix {
 	switch repair.DeploymentMode(f) {
-	case "dedicated":
+	case mm2.ModeDedicated:
 		return repair.MM2Fix("Restart MirrorMaker 2 with a configuration that enables checkpoints; its log shows why the connector was not created.", repair.RestartToFirstCommitMs(f), repair.RestartStep{flow.CheckpointConnectorClass})
-	case "strimzi":
+	case mm2.ModeStrimzi:
 		return []repair.Fix{repair.AddCheckpointConnectorFix(f)}
 	}
 	props := finding.NamedValues{{Name: "connector.class", Value: "org.apache.kafka.connect.mirror." + flow.CheckpointConnectorClass}, {Name: flow.KeySourceAlias, Value: f.Source}, {Name: flow.KeyTargetAlias, Value: f.Target},
@@ -145,7 +148,7 @@ func createConnector(f *flow.Flow) []repair.Fix {
 	if f.Setting(flow.SourceConnectorClass, flow.KeyProducerOverrideBootstrap).Known() {
 		step.Text += "; it also needs the source connector's other producer.override.* settings"
 	}
-	if f.Mode == "msk-connect" {
+	if f.Mode == mm2.ModeMSKConnect {
 		step.Text, step.Command = "set it in the configuration of a new connector, with source.cluster.* and target.cluster.* client settings, on the target's kafkaCluster (aws kafkaconnect create-connector)", ""
 	}
 	return repair.MM2Fix("Create the checkpoint connector, with the same aliases, topics, policy and offset-syncs location as the source connector, and with the same client settings for the two clusters.", repair.RestartToFirstCommitMs(f), step)

@@ -7,12 +7,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var deletedTopic = check.Check{Code: 218, Granularity: finding.PerFlow, OptionalFacts: finding.OtherFlows | finding.LogMessages, SkipReason: deletionUnknown, RequiredForVerdict: true, Run: findDeletedTopic, Fixes: removeStaleCheckpoints}
+var deletedTopic = check.Check{Code: codes.CheckpointForDeletedTopic, Granularity: finding.PerFlow, OptionalFacts: finding.OtherFlows | finding.LogMessages, SkipReason: deletionUnknown, RequiredForVerdict: true, Run: findDeletedTopic, Fixes: removeStaleCheckpoints}
 
 // deletionUnknown returns why it is unknown whether target topics were deleted, or nil. If pasted output shows one deleted topic, the full
 // topic list is not needed.

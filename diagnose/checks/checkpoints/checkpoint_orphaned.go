@@ -9,11 +9,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var orphaned = check.Check{Code: 213, Granularity: finding.PerFlow, RequiredFacts: finding.SourceGroups | finding.CheckpointsTopic,
+var orphaned = check.Check{Code: codes.CheckpointOrphaned, Granularity: finding.PerFlow, RequiredFacts: finding.SourceGroups | finding.CheckpointsTopic,
 	Applies: holdsCheckpoints, SkipReason: sourceGroupsIncomplete, Run: findOrphaned}
 
 func holdsCheckpoints(_ *flow.Model, s flow.CheckSubject) bool {

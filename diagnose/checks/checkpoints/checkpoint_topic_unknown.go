@@ -8,12 +8,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var topicUnknown = check.Check{Code: 209, Granularity: finding.PerFlow, OptionalFacts: finding.OtherFlows, SkipReason: namesUnknown, RequiredForVerdict: true, Run: findTopicUnknown, Fixes: check.FixesFromDetail}
+var topicUnknown = check.Check{Code: codes.CheckpointTopicUnknown, Granularity: finding.PerFlow, OptionalFacts: finding.OtherFlows, SkipReason: namesUnknown, RequiredForVerdict: true, Run: findTopicUnknown, Fixes: check.FixesFromDetail}
 
 // namesUnknown returns why the topic names in the checkpoints cannot be compared with the target's topics, or nil if they can.
 func namesUnknown(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
@@ -29,7 +31,7 @@ func aliasFinding(f *flow.Flow, o *flow.Flow, lacks string) *finding.Finding {
 	if lacks == flow.SourceConnectorClass {
 		src, chk = o, f
 	}
-	fd := &finding.Finding{Slug: "alias-mismatch", Subject: finding.Subject{Connector: chk.ConnectorName(flow.CheckpointConnectorClass)},
+	fd := &finding.Finding{Slug: slugs.AliasMismatch, Subject: finding.Subject{Connector: chk.ConnectorName(flow.CheckpointConnectorClass)},
 		Observed: finding.NamedValues{{Name: src.ConnectorName(flow.SourceConnectorClass), Value: src.Name()}, {Name: chk.ConnectorName(flow.CheckpointConnectorClass), Value: chk.Name()}},
 		Cause:    fmt.Sprintf("%s and %s run between the same two clusters under different aliases: %s and %s", src.ConnectorName(flow.SourceConnectorClass), chk.ConnectorName(flow.CheckpointConnectorClass), src.Name(), chk.Name())}
 	var broken []string
@@ -52,7 +54,7 @@ func aliasFinding(f *flow.Flow, o *flow.Flow, lacks string) *finding.Finding {
 
 // aliasFix gives the checkpoint connector the source connector's aliases. In Strimzi, that means moving it to the same spec.mirrors entry.
 func aliasFix(src, chk *flow.Flow, values finding.NamedValues) repair.Fix {
-	if chk.Mode != "strimzi" {
+	if chk.Mode != mm2.ModeStrimzi {
 		return repair.Fix{Flow: chk, Text: "Give the checkpoint connector the same aliases as the source connector; target.cluster.alias defaults to target.", WaitMs: repair.RestartToFirstCommitMs(chk),
 			Steps: []repair.Step{repair.ConfigStep{Connectors: []string{flow.CheckpointConnectorClass}, Values: values}}}
 	}
@@ -77,7 +79,7 @@ func findTopicUnknown(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
 		ConfirmCommands: []finding.SuggestedCommand{repair.ConsumeCheckpointsCommand(f),
 			repair.ListTopicsCommand(f.Dst, "the names of the target topics")}}
 	if n.proved || n.maybe {
-		fd.Slug, fd.Cause = "policy-mismatch", n.description
+		fd.Slug, fd.Cause = slugs.PolicyMismatch, n.description
 		if f.RunsOnConnect() {
 			fd.ConfirmCommands = append(fd.ConfirmCommands, repair.ShowConnectorConfigCommand(f, flow.SourceConnectorClass, "replication.policy.class and replication.policy.separator"), repair.ShowConnectorConfigCommand(f, flow.CheckpointConnectorClass, "the same settings"))
 		}
@@ -111,7 +113,7 @@ func findTopicUnknown(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
 // would reload (KAFKA-19107). The policy is set before the connector is stopped: before Connect 3.5, stopping means deleting the connector.
 func alignPolicies(f *flow.Flow, values finding.NamedValues) []repair.Fix {
 	var set repair.Step = repair.ConfigStep{Connectors: []string{flow.CheckpointConnectorClass}, Values: values}
-	if repair.DeploymentMode(f) == "dedicated" {
+	if repair.DeploymentMode(f) == mm2.ModeDedicated {
 		set = repair.ManualStep{Text: "set the policy once, without a flow prefix", File: repair.PropertiesFilePath(f), Properties: values}
 	}
 	return repair.MM2Fix("Give both connectors the same replication.policy.class and replication.policy.separator, matching the names of the target topics, and remove the checkpoints that were written under the other names.",

@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -15,12 +16,12 @@ import (
 
 var Checks = []check.Check{
 	checkpointBehind, connector,
-	{Code: 201, Granularity: finding.PerFlow, RequiredFacts: finding.CheckpointsTopic, Applies: flow.HasGroupPartitions, SkipReason: startUnknown, Run: findCheckpointsMissing, Fixes: fixMissingTopic},
-	{Code: 202, Granularity: finding.PerFlow, RequiredFacts: finding.CheckpointsTopic | finding.EffectiveSettings, OptionalFacts: ^finding.FactKindSet(0), Applies: flow.HasGroupPartitions, Run: findCheckpointsEmpty, Fixes: restartTask},
+	{Code: codes.CheckpointsMissing, Granularity: finding.PerFlow, RequiredFacts: finding.CheckpointsTopic, Applies: flow.HasGroupPartitions, SkipReason: startUnknown, Run: findCheckpointsMissing, Fixes: fixMissingTopic},
+	{Code: codes.CheckpointsEmpty, Granularity: finding.PerFlow, RequiredFacts: finding.CheckpointsTopic | finding.EffectiveSettings, OptionalFacts: ^finding.FactKindSet(0), Applies: flow.HasGroupPartitions, Run: findCheckpointsEmpty, Fixes: restartTask},
 	groupFilter, topicFilter, notDiscovered, beforeOldest, skippedPartition,
-	{Code: 214, Granularity: finding.PerGroupPartition, RequiredFacts: finding.PartitionCheckpoint | finding.PartitionSyncs | finding.SourceOffset | finding.AssignedGroups | finding.EffectiveSettings, RequiredPreviousFacts: finding.SourceOffset, Applies: withoutCheckpoint, Run: findWithoutCheckpoint, Fixes: fixMissingCheckpoint},
-	{Code: 215, Granularity: finding.PerFlow, RequiredFacts: finding.SourceGroups, Run: findNeverCommitted},
-	{Code: 219, Granularity: finding.PerFlow, RequiredFacts: finding.SourceGroups, Run: findUnsupportedGroupTypes},
+	{Code: codes.GroupWithoutCheckpoint, Granularity: finding.PerGroupPartition, RequiredFacts: finding.PartitionCheckpoint | finding.PartitionSyncs | finding.SourceOffset | finding.AssignedGroups | finding.EffectiveSettings, RequiredPreviousFacts: finding.SourceOffset, Applies: withoutCheckpoint, Run: findWithoutCheckpoint, Fixes: fixMissingCheckpoint},
+	{Code: codes.GroupNeverCommitted, Granularity: finding.PerFlow, RequiredFacts: finding.SourceGroups, Run: findNeverCommitted},
+	{Code: codes.GroupTypeNotTranslated, Granularity: finding.PerFlow, RequiredFacts: finding.SourceGroups, Run: findUnsupportedGroupTypes},
 	topicUnknown, orphaned, commitsOnRemoteTopicsCheck, deletedTopic,
 }
 
@@ -74,7 +75,7 @@ func similarTopicHint(f *flow.Flow) string {
 
 func fixMissingTopic(x check.MergedFinding) []repair.Fix {
 	f, attached := x.Flow, ""
-	if repair.DeploymentMode(f) != "dedicated" {
+	if repair.DeploymentMode(f) != mm2.ModeDedicated {
 		attached = " (the worker must use the target as its Kafka cluster)"
 	}
 	return repair.MM2Fix("Make sure that the checkpoint connector is running and writing to "+f.Target+attached+", then restart "+repair.DeploymentPhrasesFor(f).WhatToRestart+".", repair.NextCommitWaitMs(f), repair.RestartStep{flow.CheckpointConnectorClass})

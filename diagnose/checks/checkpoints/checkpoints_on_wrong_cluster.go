@@ -7,15 +7,18 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var workerCluster = check.Check{Code: 211, Granularity: finding.PerFlow, OptionalFacts: finding.MisplacedCheckpointsTopic,
+var workerCluster = check.Check{Code: codes.CheckpointsOnWrongCluster, Granularity: finding.PerFlow, OptionalFacts: finding.MisplacedCheckpointsTopic,
 	Applies: notDedicated, SkipReason: workerClusterUnknown, RequiredForVerdict: true, Run: findWorkerCluster, Fixes: pointWorkerAtTarget}
 
 // notDedicated excludes dedicated mode from the check, because its workers always use the target cluster.
-func notDedicated(_ *flow.Model, s flow.CheckSubject) bool { return s.Flow.Mode != "dedicated" }
+func notDedicated(_ *flow.Model, s flow.CheckSubject) bool { return s.Flow.Mode != mm2.ModeDedicated }
 
 // workerClusterAlias returns the alias of the Connect worker's Kafka cluster, or "" for a cluster outside the flow. ok is false if unknown.
 func workerClusterAlias(f *flow.Flow) (alias string, ok bool) {
@@ -113,12 +116,12 @@ func findWorkerCluster(model *flow.Model, s flow.CheckSubject) *finding.Finding 
 	}
 	if known && f.WorkerCluster == "" {
 		r := f.StrimziResource()
-		fd.Slug = "connect-cluster-not-target"
+		fd.Slug = slugs.ConnectClusterNotTarget
 		fd.Observed = finding.NamedValues{{Name: "spec.connectCluster", Value: r.WorkerCluster}, {Name: "targetCluster of the mirror", Value: f.Target}}
 		fd.Cause = fmt.Sprintf("the resource's spec.connectCluster is %s, but the mirror's target is %s: Strimzi 0.41 and newer rejects such a resource; up to 0.40 its worker writes replicated records to %s, and there are no checkpoints on %s", r.WorkerCluster, f.Target, r.WorkerCluster, f.Target)
 		fd.ConfirmCommands = append(fd.ConfirmCommands, finding.SuggestedCommand{Cluster: f.Target, Command: repair.KubectlCommand(f, "get", "-o jsonpath='{.spec.connectCluster}'"), LookFor: "the alias of the worker's Kafka cluster"})
 	} else if known {
-		fd.Slug = "connect-cluster-not-target"
+		fd.Slug = slugs.ConnectClusterNotTarget
 		on := f.Source
 		if where == "" {
 			on = "neither source nor target"
@@ -147,7 +150,7 @@ func pointWorkerAtTarget(x check.MergedFinding) []repair.Fix {
 	f := x.Flow
 	fix := repair.Fix{WaitMs: f.TopicDiscoveryDeadlineMs() + f.OffsetFlushDeadlineMs() + repair.NextCommitWaitMs(f)}
 	switch f.Mode {
-	case "strimzi":
+	case mm2.ModeStrimzi:
 		if other := siblingWithOtherTarget(f); other != nil {
 			fix.Text = fmt.Sprintf("Move the mirror %s to a separate resource with connectCluster: %s. The workers of a resource write to "+
 				"one cluster, and %s needs them on %s.", f.Name(), f.Target, other.Name(), other.Target)
@@ -155,17 +158,17 @@ func pointWorkerAtTarget(x check.MergedFinding) []repair.Fix {
 		}
 		fix.Text = fmt.Sprintf("Point the resource's workers at %s. They start from scratch there: the stored source offsets remain on the cluster they used before, so everything is replicated from the beginning. Mirrors with different targets need one resource per target.", f.Target)
 		fix.Steps = []repair.Step{setConnectClusterStep(f)}
-	case "msk-connect":
+	case mm2.ModeMSKConnect:
 		fix.Text = fmt.Sprintf("Recreate the connectors with %s as their kafkaCluster: MSK Connect sets a connector's cluster when it is created.", f.Target)
 		fix.Steps = []repair.Step{repair.StopStep(flow.SourceAndCheckpointConnectors)}
 		for _, c := range flow.SourceAndCheckpointConnectors {
 			fix.Steps = append(fix.Steps, repair.RecreateMSKConnectorStep(f, c, " and "+f.Target+" as kafkaCluster"))
 		}
 	default:
-		fix.Mode = "connect"
+		fix.Mode = mm2.ModeConnect
 		fix.Text = fmt.Sprintf("Run the three connectors on a Connect cluster that uses %s (the worker's bootstrap.servers). If the worker cannot be moved: make the connectors' producers write to %s, including the heartbeat connector's, with the target's security settings under the same prefix; before Connect 3.0 this requires connector.client.config.override.policy=All on the worker (KIP-722).", f.Target, f.Target)
 		fix.Steps = []repair.Step{repair.ConfigStep{Connectors: flow.SourceAndCheckpointConnectors, Values: finding.NamedValues{{Name: flow.KeyProducerOverrideBootstrap, Value: strings.Join(f.Dst.Bootstrap, ",")}}}}
-		if astray := repair.SourcePartitionsWhere(f, syncedTopics(f), repair.WasReplicated); len(astray) > 0 && f.Mode == "connect" {
+		if astray := repair.SourcePartitionsWhere(f, syncedTopics(f), repair.WasReplicated); len(astray) > 0 && f.Mode == mm2.ModeConnect {
 			again := repair.ReplicateFromStartFix(f, astray, fix.Steps...)
 			fix.Text, fix.Steps, fix.WaitMs = fix.Text+" "+again.Text, again.Steps, again.WaitMs
 		}

@@ -9,12 +9,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var commitsOnRemoteTopicsCheck = check.Check{Code: 216, Granularity: finding.PerFlow, RequiredFacts: finding.SourceGroups, Run: findCommitsOnRemoteTopics, Fixes: excludeRemoteTopics}
+var commitsOnRemoteTopicsCheck = check.Check{Code: codes.CommitOnForeignRemoteTopic, Granularity: finding.PerFlow, RequiredFacts: finding.SourceGroups, Run: findCommitsOnRemoteTopics, Fixes: excludeRemoteTopics}
 
 // findCommitsOnRemoteTopics reports groups on the source that consume topics replicated from the target. This flow cannot translate those offsets.
 func findCommitsOnRemoteTopics(model *flow.Model, s flow.CheckSubject) *finding.Finding {

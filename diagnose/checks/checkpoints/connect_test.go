@@ -7,12 +7,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // flowOf returns a flow in the given mode with no facts other than those that change sets.
 func flowOf(mode string, change func(*snapshot.Flow)) *flow.Flow {
-	f := snapshot.Flow{Source: "a", Target: "b", Mode: mode, File: "f"}
+	f := snapshot.Flow{Source: "a", Target: "b", Mode: mm2.DeploymentMode(mode), File: "f"}
 	change(&f)
 	return flow.NewModel(&snapshot.Snapshot{Flows: []snapshot.Flow{f}}).Flows[0]
 }
@@ -30,7 +31,7 @@ func TestFixPointsWorkerAtTargetInEachMode(t *testing.T) {
 				f.Resource = &snapshot.StrimziResource{APIVersion: "kafka.strimzi.io/" + tc.api, Name: "to-b"}
 			}
 		})
-		if fix := repair.RenderFixes(f, pointWorkerAtTarget(check.MergedFinding{Flow: f}))[0]; fix.Mode != tc.fixMode || !strings.Contains(fix.Steps[0].Command, tc.want) {
+		if fix := repair.RenderFixes(f, pointWorkerAtTarget(check.MergedFinding{Flow: f}))[0]; string(fix.Mode) != tc.fixMode || !strings.Contains(fix.Steps[0].Command, tc.want) {
 			t.Errorf("%s %s: %s: %s", tc.mode, tc.api, fix.Mode, fix.Steps[0].Command)
 		}
 	}

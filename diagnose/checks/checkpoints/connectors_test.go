@@ -48,7 +48,7 @@ func TestWorkerOnWrongCluster(t *testing.T) {
 		r, _ := engine.Run(s, engine.Options{})
 		slug := ""
 		if f := flows.FindingOf(r, "MM2D-211"); f != nil {
-			slug = f.Slug
+			slug = string(f.Slug)
 		}
 		if slug != c.slug {
 			t.Errorf("%s: %q, want %q", c.name, slug, c.slug)
@@ -92,7 +92,7 @@ func TestConverterFindings(t *testing.T) {
 		r, _ := engine.Run(s, engine.Options{})
 		slug, severity := "", ""
 		if fd := flows.FindingOf(r, "MM2D-210"); fd != nil {
-			slug, severity = fd.Slug, fd.Severity.String()
+			slug, severity = string(fd.Slug), fd.Severity.String()
 		}
 		if slug != c.slug || severity != c.severity {
 			t.Errorf("%s: %q %s, want %q %s", c.name, slug, severity, c.slug, c.severity)
@@ -126,7 +126,7 @@ func TestNamingMismatch(t *testing.T) {
 		r, _ := engine.Run(s, engine.Options{})
 		slug, because := "", ""
 		if f := flows.FindingOf(r, "MM2D-209"); f != nil {
-			slug, because = f.Slug, f.Cause
+			slug, because = string(f.Slug), f.Cause
 		}
 		if slug != c.want || !strings.Contains(because, c.says) {
 			t.Errorf("%s: %q (%s), want %q with %s", c.name, slug, because, c.want, c.says)
@@ -180,7 +180,7 @@ func TestEmptyTargetTopicWithOtherNaming(t *testing.T) {
 		for _, f := range r.Findings {
 			for _, e := range f.Consequences {
 				if e.Code == "MM2D-406" {
-					under = f.Slug
+					under = string(f.Slug)
 				}
 			}
 		}
@@ -246,7 +246,7 @@ func TestWorkerClusterFromStrimziResource(t *testing.T) {
 		fd := flows.FindingOf(r, "MM2D-211")
 		slug := ""
 		if fd != nil {
-			slug = fd.Slug
+			slug = string(fd.Slug)
 			if cmd := fd.Fixes[0].Steps[0].Command; !strings.Contains(cmd, `{"op":"add","path":"/spec/connectCluster","value":"b"}`) || fd.Fixes[0].Steps[0].Undo != "set it back to "+c.on {
 				t.Errorf("%s: %s", c.name, cmd)
 			}

@@ -7,11 +7,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var groupFilter = check.Check{Code: 203, Granularity: finding.PerFlow, RequiredFacts: finding.SourceGroups, Run: findGroupFilter, Fixes: check.FixesFromDetail}
+var groupFilter = check.Check{Code: codes.GroupFilteredOut, Granularity: finding.PerFlow, RequiredFacts: finding.SourceGroups, Run: findGroupFilter, Fixes: check.FixesFromDetail}
 
 func findGroupFilter(model *flow.Model, s flow.CheckSubject) *finding.Finding {
 	f := s.Flow

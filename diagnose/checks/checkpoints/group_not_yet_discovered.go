@@ -7,11 +7,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var notDiscovered = check.Check{Code: 205, Granularity: finding.PerGroup, RequiredFacts: finding.AssignedGroups,
+var notDiscovered = check.Check{Code: codes.GroupNotYetDiscovered, Granularity: finding.PerGroup, RequiredFacts: finding.AssignedGroups,
 	Applies: flow.AnyPartitionPassesFilters, Run: findNotDiscovered, Fixes: waitForRefresh}
 
 // findNotDiscovered reports a group that passes the filters but is not yet assigned to a checkpoint task.

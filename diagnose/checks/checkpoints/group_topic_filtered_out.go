@@ -6,11 +6,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var topicFilter = check.Check{Code: 204, Granularity: finding.PerGroup, RequiredFacts: finding.EffectiveSettings, OptionalFacts: finding.OtherFlows, Run: findTopicFilter, Fixes: check.FixesFromDetail}
+var topicFilter = check.Check{Code: codes.GroupTopicFilteredOut, Granularity: finding.PerGroup, RequiredFacts: finding.EffectiveSettings, OptionalFacts: finding.OtherFlows, Run: findTopicFilter, Fixes: check.FixesFromDetail}
 
 // findTopicFilter reports a group whose offsets are not translated because of the topic filter. If only some of its topics are excluded,
 // that counts as intended, unless their records are replicated or the user passed --topic.

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -132,7 +133,7 @@ func checkpointsMisnamed(f *flow.Flow) (n namingConflict, missing []missingTopic
 	// If both connectors are known to use the same policy, the target topics were deleted (MM2D-218).
 	_, src := policyOf(f, flow.SourceConnectorClass)
 	_, chk := policyOf(f, flow.CheckpointConnectorClass)
-	return n, missing, copied, copied != "" && f.Mode != "dedicated" && !(src && chk) && !f.Settings().UnknownReason.IsRequestFailure()
+	return n, missing, copied, copied != "" && f.Mode != mm2.ModeDedicated && !(src && chk) && !f.Settings().UnknownReason.IsRequestFailure()
 }
 
 func topicsOf(missing []missingTopic) []string {

@@ -7,12 +7,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var beforeOldest = check.Check{Code: 206, Granularity: finding.PerGroupPartition, RequiredFacts: finding.PartitionSyncs | finding.SourceOffset,
+var beforeOldest = check.Check{Code: codes.OffsetBeforeOldestSync, Granularity: finding.PerGroupPartition, RequiredFacts: finding.PartitionSyncs | finding.SourceOffset,
 	OptionalFacts: finding.TargetGroup | finding.OtherFlows, Applies: flow.MayPassCheckpointFilters, Run: findBeforeOldest, Fixes: setExactOffsets}
 
 // findBeforeOldest reports a source offset that cannot be translated because it precedes every offset sync in the OffsetSyncStore.

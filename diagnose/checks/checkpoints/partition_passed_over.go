@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -14,7 +15,7 @@ import (
 // skippedPartition detects a missing checkpoint (MM2D-214) in pasted output, which has no task assignments and no second snapshot. A task
 // translates all partitions of a group at once. So if a group without members has a current checkpoint for one partition of a topic, the
 // other partitions should have one too.
-var skippedPartition = check.Check{Code: 214, Granularity: finding.PerGroupPartition, Applies: lacksOffsetInPaste, Run: findSkippedPartition, Fixes: fixSkippedPartition}
+var skippedPartition = check.Check{Code: codes.GroupWithoutCheckpoint, Granularity: finding.PerGroupPartition, Applies: lacksOffsetInPaste, Run: findSkippedPartition, Fixes: fixSkippedPartition}
 
 func lacksOffsetInPaste(model *flow.Model, s flow.CheckSubject) bool {
 	return model.IsFromPaste() && withoutCheckpoint(model, s) && s.Row.SyncSummary().Known() && s.Row.TargetOffset().Absent() && s.Row.IsIdleOnSource()

@@ -6,11 +6,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var bothFlows = check.Check{Code: 310, Granularity: finding.PerGroup, OptionalFacts: finding.OtherFlows,
+var bothFlows = check.Check{Code: codes.BothFlowsSyncGroup, Granularity: finding.PerGroup, OptionalFacts: finding.OtherFlows,
 	Applies: translatedBothWays, SkipReason: oppositeUnread, Run: findBothFlows, Fixes: syncOneDirection}
 
 // translatedRow returns a partition of the group that has a checkpoint in this flow and committed offsets on both clusters.

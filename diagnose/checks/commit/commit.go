@@ -46,7 +46,7 @@ func orNotAsked(unknown *snapshot.UnknownReason) *snapshot.UnknownReason {
 // stopConsumers returns a fix that stops the group's consumers on the target, so that MirrorMaker 2 can commit its offsets. The last two
 // arguments go into the fix's text: a list of the consumers, and a closing sentence.
 func stopConsumers(f *flow.Flow, group, who, then string) repair.Fix {
-	return repair.Fix{Mode: repair.ModeKafka, WaitMs: repair.NextCommitWaitMs(f),
+	return repair.Fix{Mode: mm2.ModeKafka, WaitMs: repair.NextCommitWaitMs(f),
 		Text: fmt.Sprintf("If %s is the active cluster: stop the consumers of %s on %s (%s). %s", f.Source, group, f.Target, who, then),
 		Steps: []repair.Step{
 			repair.ManualStep{Text: "stop the consumers of the group on " + f.Target + ": " + who, Interrupts: []string{"consumers of " + group + " on " + f.Target}, Undo: "start them again"},

@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -17,7 +18,7 @@ const (
 )
 
 // metadataTooLarge detects commits that the target rejects because the metadata from the source commit exceeds offset.metadata.max.bytes.
-var metadataTooLarge = check.Check{Code: 315, Granularity: finding.PerGroupPartition,
+var metadataTooLarge = check.Check{Code: codes.CommitMetadataTooLarge, Granularity: finding.PerGroupPartition,
 	RequiredFacts: flow.CheckpointAndTargetOffsetFacts | finding.TargetGroup | finding.EffectiveSettings, OptionalFacts: finding.BrokerSettings,
 	Applies: MayCommitExceedMetadataLimit, SkipReason: MetadataLimitUnknownReason, Run: findTooLarge, Fixes: raiseLimit}
 

@@ -7,13 +7,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // activeOnBoth detects a group that consumes on both clusters at once. It is reported as the cause of MM2D-302 (members on the target).
-var activeOnBoth = check.Check{Code: 308, Granularity: finding.PerGroup, SplitBy: finding.PerGroup,
+var activeOnBoth = check.Check{Code: codes.GroupActiveOnBoth, Granularity: finding.PerGroup, SplitBy: finding.PerGroup,
 	RequiredFacts: bothGroups | finding.EffectiveSettings | finding.PreviousSnapshot, RequiredPreviousFacts: bothGroups,
 	Applies: maybeLiveOnBoth, Run: findLiveOnBoth, Fixes: chooseSide}
 

@@ -7,11 +7,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var activeOnTarget = check.Check{Code: 302, Granularity: finding.PerGroupPartition, SplitBy: finding.PerGroup, RequiredFacts: finding.TargetGroup | finding.TargetOffset,
+var activeOnTarget = check.Check{Code: codes.GroupActiveOnTarget, Granularity: finding.PerGroupPartition, SplitBy: finding.PerGroup, RequiredFacts: finding.TargetGroup | finding.TargetOffset,
 	Applies: flow.MayPassCheckpointFilters, Run: findActive, Fixes: fixActiveOnTarget}
 
 func findActive(_ *flow.Model, s flow.CheckSubject) *finding.Finding {

@@ -6,6 +6,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -13,9 +14,9 @@ import (
 // A group that has moved has members on the target (MM2D-302) or, once they have stopped, an offset above its checkpoint (MM2D-303).
 // Neither is a fault then. All such groups share a finding, because one value of groups.exclude must list them all.
 var (
-	movedAndRunning = check.Check{Code: 302, Granularity: finding.PerGroupPartition, Run: findMoved, Fixes: fixMoved,
+	movedAndRunning = check.Check{Code: codes.GroupActiveOnTarget, Granularity: finding.PerGroupPartition, Run: findMoved, Fixes: fixMoved,
 		Applies: func(model *flow.Model, s flow.CheckSubject) bool { return s.Row.ActiveOnTarget() && hasMoved(model, s) }}
-	movedAndStopped = check.Check{Code: 303, Granularity: finding.PerGroupPartition, Run: findMoved, Fixes: fixMoved,
+	movedAndStopped = check.Check{Code: codes.TargetAheadOfCheckpoint, Granularity: finding.PerGroupPartition, Run: findMoved, Fixes: fixMoved,
 		Applies: func(model *flow.Model, s flow.CheckSubject) bool {
 			return !s.Row.ActiveOnTarget() && hasMoved(model, s)
 		}}

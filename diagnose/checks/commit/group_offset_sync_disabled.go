@@ -7,12 +7,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var syncDisabled = check.Check{Code: 301, Granularity: finding.PerGroupPartition, RequiredFacts: finding.TargetOffset | finding.EffectiveSettings, OptionalFacts: finding.OtherFlows,
+var syncDisabled = check.Check{Code: codes.GroupOffsetSyncDisabled, Granularity: finding.PerGroupPartition, RequiredFacts: finding.TargetOffset | finding.EffectiveSettings, OptionalFacts: finding.OtherFlows,
 	Applies: flow.MayPassCheckpointFilters, SkipReason: offsetUnexplained, Run: findSyncDisabled, Fixes: switchSyncOn}
 
 // offsetUnexplained returns why a checkpoint that the check needs is unknown, or nil. A group with a target offset always needs it: only

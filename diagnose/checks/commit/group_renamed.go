@@ -9,12 +9,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var renamed = check.Check{Code: 313, Granularity: finding.PerGroup, SplitBy: finding.PerGroup, RequiredFacts: bothGroups | finding.SourceGroups | finding.OtherTargetGroups,
+var renamed = check.Check{Code: codes.GroupRenamed, Granularity: finding.PerGroup, SplitBy: finding.PerGroup, RequiredFacts: bothGroups | finding.SourceGroups | finding.OtherTargetGroups,
 	Applies: maybeRenamed, SkipReason: candidatesUnknown, Run: findRenamed}
 
 // maybeRenamed reports whether a group has no members on the target, so that its application may use another group ID there.

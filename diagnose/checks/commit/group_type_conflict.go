@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -16,9 +17,9 @@ import (
 // Both checks detect a group ID that has an incompatible group type on the target. typeConflict covers consumer groups. otherTypeConflict
 // covers share and streams groups: MirrorMaker 2 ignores them (MM2D-219), but the conflict still breaks a failover.
 var (
-	typeConflict = check.Check{Code: 305, Granularity: finding.PerGroup, SplitBy: finding.PerGroup, RequiredFacts: finding.TargetGroup,
+	typeConflict = check.Check{Code: codes.GroupTypeConflict, Granularity: finding.PerGroup, SplitBy: finding.PerGroup, RequiredFacts: finding.TargetGroup,
 		Applies: flow.AnyPartitionPassesFilters, SkipReason: GroupTypeUnknownReason, Run: findTypeConflict, Fixes: separateGroups}
-	otherTypeConflict = check.Check{Code: 305, Granularity: finding.PerFlow, SplitBy: finding.PerGroup, RequiredFacts: finding.SourceGroups, OptionalFacts: finding.OtherTargetGroups,
+	otherTypeConflict = check.Check{Code: codes.GroupTypeConflict, Granularity: finding.PerFlow, SplitBy: finding.PerGroup, RequiredFacts: finding.SourceGroups, OptionalFacts: finding.OtherTargetGroups,
 		Applies: hasShareOrStreamsGroups, SkipReason: targetGroupsUnread, Run: findOtherTypeConflict, Fixes: separateGroups}
 )
 

@@ -6,11 +6,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var twoFlows = check.Check{Code: 312, Granularity: finding.PerGroupPartition, RequiredFacts: finding.PartitionCheckpoint | finding.EffectiveSettings, OptionalFacts: finding.OtherFlows,
+var twoFlows = check.Check{Code: codes.GroupWrittenByTwoFlows, Granularity: finding.PerGroupPartition, RequiredFacts: finding.PartitionCheckpoint | finding.EffectiveSettings, OptionalFacts: finding.OtherFlows,
 	Applies: translatedTwice, SkipReason: competingFlowUnknown, Run: findTwoFlows, Fixes: oneWriter}
 
 // OtherFlowCommittingSamePartition returns another flow into the same target that has a checkpoint for the same group and target partition, and that checkpoint.

@@ -6,11 +6,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var otherTopic = check.Check{Code: 317, Granularity: finding.PerGroupPartition, RequiredFacts: finding.TargetGroup | finding.TargetOffset | finding.TargetLogOffsets, OptionalFacts: finding.TopicConfigs,
+var otherTopic = check.Check{Code: codes.ReadsAnotherTopic, Granularity: finding.PerGroupPartition, RequiredFacts: finding.TargetGroup | finding.TargetOffset | finding.TargetLogOffsets, OptionalFacts: finding.TopicConfigs,
 	Applies: flow.MayPassCheckpointFilters, Run: checkOtherTopic, SplitBy: finding.PerGroup, Fixes: subscribeToRemoteTopic}
 
 // checkOtherTopic reports a group that, on the target, subscribes to the source topic's name instead of the prefixed remote topic.

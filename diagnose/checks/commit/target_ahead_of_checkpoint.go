@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -15,7 +16,7 @@ import (
 
 // aheadOfCheckpoint detects a target offset that is above the checkpoint, or too high after the group was rewound on the source.
 // MirrorMaker 2 never lowers the offset of an empty group.
-var aheadOfCheckpoint = check.Check{Code: 303, Granularity: finding.PerGroupPartition, SplitBy: finding.PerGroup, RequiredFacts: flow.CheckpointAndTargetOffsetFacts | finding.TargetGroup | finding.PartitionSyncs,
+var aheadOfCheckpoint = check.Check{Code: codes.TargetAheadOfCheckpoint, Granularity: finding.PerGroupPartition, SplitBy: finding.PerGroup, RequiredFacts: flow.CheckpointAndTargetOffsetFacts | finding.TargetGroup | finding.PartitionSyncs,
 	OptionalFacts: finding.TopicConfigs, Applies: flow.MayPassCheckpointFilters, Run: findAhead, Describe: describeAhead,
 	Fixes: fixOffsetTooHigh}
 
@@ -176,7 +177,7 @@ func mayHaveFailedOver(row flow.GroupPartition) bool {
 }
 
 func failBack(f *flow.Flow, rows []flow.GroupPartition) repair.Fix {
-	fix := repair.Fix{Mode: repair.ModeKafka, Text: fmt.Sprintf("Only if the group really processed those records on %s (a failover, not a drill): advance its offsets on %s to match, before it runs on that cluster again.", f.Target, f.Source)}
+	fix := repair.Fix{Mode: mm2.ModeKafka, Text: fmt.Sprintf("Only if the group really processed those records on %s (a failover, not a drill): advance its offsets on %s to match, before it runs on that cluster again.", f.Target, f.Source)}
 	done := map[string]bool{}
 	for _, row := range rows {
 		if done[row.Group] {
@@ -190,7 +191,7 @@ func failBack(f *flow.Flow, rows []flow.GroupPartition) repair.Fix {
 
 // setExactly returns a fix that rewinds the target offsets to the exact values found by comparing records.
 func setExactly(f *flow.Flow, rows []flow.GroupPartition) repair.Fix {
-	fix := repair.Fix{Mode: repair.ModeKafka, Text: fmt.Sprintf("After a drill, or a rewind on %s: rewind the group on %s to the exact offset, while it is empty there. A journal saves the previous offset.", f.Source, f.Target)}
+	fix := repair.Fix{Mode: mm2.ModeKafka, Text: fmt.Sprintf("After a drill, or a rewind on %s: rewind the group on %s to the exact offset, while it is empty there. A journal saves the previous offset.", f.Source, f.Target)}
 	fix.Steps = repair.SetExactOffsetsSteps(f, rows, "--allow-rewind")
 	return fix
 }

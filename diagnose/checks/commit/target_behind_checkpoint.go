@@ -6,11 +6,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var behindCheckpoint = check.Check{Code: 304, Granularity: finding.PerGroupPartition,
+var behindCheckpoint = check.Check{Code: codes.TargetBehindCheckpoint, Granularity: finding.PerGroupPartition,
 	RequiredFacts: flow.CheckpointAndTargetOffsetFacts | finding.TargetGroup | finding.EffectiveSettings, RequiredPreviousFacts: flow.CheckpointAndTargetOffsetFacts | finding.TargetGroup,
 	Applies: flow.AwaitsGroupOffsetSync, Run: findBehind, Fixes: fixTargetBehind}
 

@@ -6,12 +6,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // leaderEpoch checks the leader epoch that is committed with an offset (KIP-320).
-var leaderEpoch = check.Check{Code: 311, Granularity: finding.PerGroupPartition,
+var leaderEpoch = check.Check{Code: codes.TargetLeaderEpochWrong, Granularity: finding.PerGroupPartition,
 	RequiredFacts: finding.TargetOffset | finding.TargetLogOffsets | finding.TargetGroup, OptionalFacts: finding.TargetLeaderEpochs,
 	Applies: HasTargetCommitWithLeaderEpoch, SkipReason: LeaderEpochEndUnknownReason, Run: findWrongEpoch, Fixes: commitWithoutEpoch}
 

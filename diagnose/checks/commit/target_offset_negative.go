@@ -6,12 +6,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var negativeOffset = check.Check{Code: 314, Granularity: finding.PerGroupPartition, RequiredFacts: flow.CheckpointAndTargetOffsetFacts | finding.TargetGroup | finding.EffectiveSettings,
+var negativeOffset = check.Check{Code: codes.TargetOffsetNegative, Granularity: finding.PerGroupPartition, RequiredFacts: flow.CheckpointAndTargetOffsetFacts | finding.TargetGroup | finding.EffectiveSettings,
 	Applies: isNegative, Run: findNegative, Fixes: deleteNegative}
 
 func isNegative(model *flow.Model, s flow.CheckSubject) bool {
@@ -65,7 +66,7 @@ func findNegative(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
 
 func deleteNegative(x check.MergedFinding) []repair.Fix {
 	f := x.Flow
-	fix := repair.Fix{Mode: repair.ModeKafka, Text: fmt.Sprintf("Delete the negative offset while the group is empty on %s.", f.Target), WaitMs: repair.NextCommitWaitMs(f), Steps: repair.DeleteTargetOffsetsSteps(f, x.GroupPartitions())}
+	fix := repair.Fix{Mode: mm2.ModeKafka, Text: fmt.Sprintf("Delete the negative offset while the group is empty on %s.", f.Target), WaitMs: repair.NextCommitWaitMs(f), Steps: repair.DeleteTargetOffsetsSteps(f, x.GroupPartitions())}
 	for i, s := range fix.Steps {
 		if do, ok := s.(repair.ManualStep); ok && do.Destructive {
 			do.Undo = "none needed: the offset was invalid"

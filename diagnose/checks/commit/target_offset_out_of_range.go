@@ -6,11 +6,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var outOfRange = check.Check{Code: 309, Granularity: finding.PerGroupPartition, RequiredFacts: flow.CheckpointAndTargetOffsetFacts | finding.TargetGroup | finding.TargetLogOffsets,
+var outOfRange = check.Check{Code: codes.TargetOffsetOutOfRange, Granularity: finding.PerGroupPartition, RequiredFacts: flow.CheckpointAndTargetOffsetFacts | finding.TargetGroup | finding.TargetLogOffsets,
 	Applies: idleWithOffset, SkipReason: startUnread, Run: findOutOfRange, Fixes: setToStart}
 
 func startUnread(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {

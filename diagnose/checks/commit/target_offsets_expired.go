@@ -6,6 +6,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -19,7 +20,7 @@ const (
 	kindExpired  = "is gone"
 )
 
-var expired = check.Check{Code: 307, Granularity: finding.PerGroupPartition,
+var expired = check.Check{Code: codes.TargetOffsetsExpired, Granularity: finding.PerGroupPartition,
 	RequiredFacts: flow.CheckpointAndTargetOffsetFacts | finding.TargetGroup | finding.EffectiveSettings, OptionalFacts: finding.BrokerSettings,
 	Applies: mayExpire, SkipReason: expiryUnknown, Run: findExpired, Fixes: keepOffsets}
 

@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -14,7 +15,7 @@ import (
 
 // rewound detects target offsets that every group offset sync moves back to the checkpoint. MirrorMaker 2 cannot describe some group types,
 // and commits for such groups without comparing with their current offset.
-var rewound = check.Check{Code: 316, Granularity: finding.PerGroupPartition, RequiredFacts: flow.CheckpointAndTargetOffsetFacts | finding.TargetGroup, RequiredPreviousFacts: finding.TargetOffset,
+var rewound = check.Check{Code: codes.TargetRewoundEveryPass, Granularity: finding.PerGroupPartition, RequiredFacts: flow.CheckpointAndTargetOffsetFacts | finding.TargetGroup, RequiredPreviousFacts: finding.TargetOffset,
 	Applies: MayMM2LowerTargetOffset, SkipReason: OverwriteRiskUnknownReason, Run: findRewound, Fixes: excludeThenRestore}
 
 // MayMM2LowerTargetOffset reports whether MirrorMaker 2 may lower, or may have lowered, the group's target offset to the checkpoint. This happens

@@ -9,14 +9,16 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // CompatibilityChecks detect brokers that are too old for an API, and replicators other than MirrorMaker 2.
 var CompatibilityChecks = []check.Check{
-	{Code: 4, Granularity: finding.PerCluster, RequiredFacts: finding.InitialConnection, OptionalFacts: finding.BrokerSettings | finding.AclRules, Run: findUnsupported},
-	{Code: 6, Granularity: finding.PerSnapshot, SkipReason: topicsUnlisted, Run: findNotMM2},
+	{Code: codes.APIUnsupported, Granularity: finding.PerCluster, RequiredFacts: finding.InitialConnection, OptionalFacts: finding.BrokerSettings | finding.AclRules, Run: findUnsupported},
+	{Code: codes.NotMM2, Granularity: finding.PerSnapshot, SkipReason: topicsUnlisted, Run: findNotMM2},
 }
 
 func findUnsupported(model *flow.Model, s flow.CheckSubject) *finding.Finding {
@@ -58,7 +60,9 @@ func topicsUnlisted(model *flow.Model, _ flow.CheckSubject) *snapshot.UnknownRea
 }
 
 func noFlow(model *flow.Model) bool {
-	return slices.ContainsFunc(model.Snap.UnresolvedFlows, func(p snapshot.UnresolvedFlow) bool { return p.Code == 5 && p.Slug == "flow-not-found" })
+	return slices.ContainsFunc(model.Snap.UnresolvedFlows, func(p snapshot.UnresolvedFlow) bool {
+		return p.Code == int(codes.FlowNotFound) && p.Slug == slugs.FlowNotFound
+	})
 }
 
 // findNotMM2 reports topics of another replicator if no MirrorMaker 2 flow was found.

@@ -9,17 +9,19 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 var Checks = []check.Check{
-	{Code: 1, Granularity: finding.PerCluster, RequiredFacts: finding.InitialConnection, Run: contactCheck(1), Fixes: fixConnection},
-	{Code: 2, Granularity: finding.PerCluster, RequiredFacts: finding.InitialConnection, Run: contactCheck(2), Fixes: fixConnection},
-	{Code: 3, Granularity: finding.PerCluster, RequiredFacts: finding.InitialConnection, Run: findDenied, Fixes: check.FixesFromDetail},
-	{Code: 5, Granularity: finding.PerSnapshot, Run: findUnresolved, Fixes: recordedFix},
-	{Code: 5, Granularity: finding.PerFlow, RequiredFacts: finding.CheckpointsTopic | finding.SyncsTopic, Applies: isReachableDedicatedOrStrimzi, Run: findNeverRan, Fixes: startWithFile},
+	{Code: codes.ClusterUnreachable, Granularity: finding.PerCluster, RequiredFacts: finding.InitialConnection, Run: contactCheck(1), Fixes: fixConnection},
+	{Code: codes.AuthenticationFailed, Granularity: finding.PerCluster, RequiredFacts: finding.InitialConnection, Run: contactCheck(2), Fixes: fixConnection},
+	{Code: codes.EvidenceDenied, Granularity: finding.PerCluster, RequiredFacts: finding.InitialConnection, Run: findDenied, Fixes: check.FixesFromDetail},
+	{Code: codes.FlowNotFound, Granularity: finding.PerSnapshot, Run: findUnresolved, Fixes: recordedFix},
+	{Code: codes.FlowNotFound, Granularity: finding.PerFlow, RequiredFacts: finding.CheckpointsTopic | finding.SyncsTopic, Applies: isReachableDedicatedOrStrimzi, Run: findNeverRan, Fixes: startWithFile},
 }
 
 // contactCheck returns a Check.Run function that reports mm2doctor's failure to connect to a cluster, for failures with the given code.
@@ -44,7 +46,7 @@ func contactCheck(code int) func(*flow.Model, flow.CheckSubject) *finding.Findin
 func fixConnection(x check.MergedFinding) []repair.Fix {
 	c := x.Subjects[0].Cluster
 	fixes := repair.KafkaFix(c.InitialConnectionFailure().Advice, 0)
-	if steps := sourceLostSteps(x.Model, c); x.Finding.Code == 1 && len(steps) > 0 {
+	if steps := sourceLostSteps(x.Model, c); x.Finding.Code == codes.ClusterUnreachable && len(steps) > 0 {
 		fixes = append(fixes, repair.KafkaFix("If "+c.Alias+" is permanently lost, consumers resume on the other cluster from what remains there. To see the plan (nothing is written):", 0, steps...)...)
 	}
 	return fixes
@@ -79,7 +81,7 @@ func sourceLostSteps(model *flow.Model, c *flow.Cluster) []repair.Step {
 }
 
 func findDenied(model *flow.Model, s flow.CheckSubject) *finding.Finding {
-	if c := s.Cluster.InitialConnectionFailure(); c != nil && c.Code == 3 {
+	if c := s.Cluster.InitialConnectionFailure(); c != nil && c.Code == int(codes.EvidenceDenied) {
 		fd := contactCheck(3)(model, s)
 		fd.Detail = repair.KafkaFix(c.Advice, 0)
 		return fd
@@ -213,7 +215,7 @@ func recordedFix(x check.MergedFinding) []repair.Fix {
 	if p.Fix == "" {
 		return nil
 	}
-	fix := repair.Fix{Mode: cmp.Or(p.Mode, "dedicated"), Text: p.Fix}
+	fix := repair.Fix{Mode: cmp.Or(p.Mode, mm2.ModeDedicated), Text: p.Fix}
 	if p.Key != "" {
 		fix.Steps = []repair.Step{repair.ManualStep{Text: "add the line", File: p.File, Properties: finding.NamedValues{{Name: p.Key, Value: p.Value}}}, repair.ManualStep{Text: "restart MirrorMaker 2"}}
 	}
@@ -221,7 +223,7 @@ func recordedFix(x check.MergedFinding) []repair.Fix {
 }
 
 func isReachableDedicatedOrStrimzi(_ *flow.Model, s flow.CheckSubject) bool {
-	return (s.Flow.Mode == "dedicated" || s.Flow.Mode == "strimzi") && s.Flow.FileConnectorConfigs().Known() && s.Flow.Src.InitialConnectionFailure() == nil && s.Flow.Dst.InitialConnectionFailure() == nil
+	return (s.Flow.Mode == mm2.ModeDedicated || s.Flow.Mode == mm2.ModeStrimzi) && s.Flow.FileConnectorConfigs().Known() && s.Flow.Src.InitialConnectionFailure() == nil && s.Flow.Dst.InitialConnectionFailure() == nil
 }
 
 // findNeverRan reports that none of the topics which MirrorMaker 2 creates at startup exists.
@@ -233,7 +235,7 @@ func findNeverRan(model *flow.Model, s flow.CheckSubject) *finding.Finding {
 	}
 	if f.Src.Topic(f.CheckpointsTopic) != nil {
 		return &finding.Finding{
-			Slug:        "source-target-exchanged",
+			Slug:        slugs.SourceTargetExchanged,
 			Observed:    finding.NamedValues{{Name: "found", Value: f.CheckpointsTopic + " on the cluster given as " + f.Source}, {Name: "belongs on", Value: f.Target}},
 			Cause:       fmt.Sprintf("source and target are swapped: %s, which %s writes to its target, is on the cluster whose address is configured for %s", f.CheckpointsTopic, f.Name(), f.Source),
 			Consequence: "The flow was not diagnosed.",
@@ -264,10 +266,10 @@ func mayBeStarting(f *flow.Flow) bool {
 func startWithFile(x check.MergedFinding) []repair.Fix {
 	f := x.Flow
 	switch {
-	case x.Finding.Slug == "source-target-exchanged":
+	case x.Finding.Slug == slugs.SourceTargetExchanged:
 		return repair.MM2Fix(fmt.Sprintf("Swap the addresses of %s and %s.", f.Source, f.Target), 0, repair.ManualStep{Text: "swap the two addresses", File: f.File,
 			Properties: finding.NamedValues{{Name: f.Source + ".bootstrap.servers", Value: strings.Join(f.Dst.Bootstrap, ",")}, {Name: f.Target + ".bootstrap.servers", Value: strings.Join(f.Src.Bootstrap, ",")}}})
-	case f.Mode == "strimzi":
+	case f.Mode == mm2.ModeStrimzi:
 		return repair.MM2Fix("Make sure that the resource was applied and that the operator rolled it out, or correct its aliases to those it was applied with.", repair.RestartToFirstCommitMs(f),
 			repair.ManualStep{Text: "check the conditions that the operator reports for the resource", Command: repair.KubectlCommand(f, "get", "-o jsonpath='{.status.conditions}'")})
 	}

@@ -6,11 +6,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var abortedRecords = check.Check{Code: 120, Granularity: finding.PerPartition, OptionalFacts: finding.TopicConfigs,
+var abortedRecords = check.Check{Code: codes.AbortedRecordsReplicated, Granularity: finding.PerPartition, OptionalFacts: finding.TopicConfigs,
 	Applies: flow.MayBeReplicatedPartition, SkipReason: abortedUnknown, RequiredForVerdict: true, Run: findAbortedRecords, Fixes: readCommitted}
 
 // possibleMarkers counts the offsets of a partition that may be transaction markers, if it is replicated with read_uncommitted.

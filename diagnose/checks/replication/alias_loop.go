@@ -9,12 +9,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var aliasLoop = check.Check{Code: 407, Granularity: finding.PerFlow, SkipReason: topicsUnread, Run: findAliasLoop, Fixes: nameEachCluster}
+var aliasLoop = check.Check{Code: codes.FailbackReinjects, Granularity: finding.PerFlow, SkipReason: topicsUnread, Run: findAliasLoop, Fixes: nameEachCluster}
 
 func topicsUnread(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	for _, c := range []*flow.Cluster{s.Flow.Src, s.Flow.Dst} {
@@ -43,7 +45,7 @@ func findAliasLoop(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
 	}
 	slices.SortFunc(names, func(a, b string) int { return len(a) - len(b) })
 	back, deepest := names[0], names[len(names)-1]
-	return &finding.Finding{Slug: "alias-loop", Detail: back,
+	return &finding.Finding{Slug: slugs.AliasLoop, Detail: back,
 		Observed:        finding.NamedValues{{Name: "came back to " + f.Source, Value: back}, {Name: "topics that came back", Value: len(names)}, {Name: "longest so far", Value: deepest}},
 		Cause:           fmt.Sprintf("%s on %s was replicated back to its origin: another MirrorMaker 2 replicates into this cluster and also uses the alias %s for the other cluster, so neither detects the cycle", back, f.Source, f.Source),
 		Consequence:     "Replicated topics are replicated again endlessly: topics, traffic and storage grow on both clusters until they are full.",
@@ -65,7 +67,7 @@ func findNestedPrefixes(f *flow.Flow) *finding.Finding {
 		if i < 0 {
 			continue
 		}
-		return &finding.Finding{Slug: "alias-loop", Severity: finding.Warning, Kind: kindNested, Observed: finding.NamedValues{{Name: "topic on " + c.Alias, Value: topics[i].Name}},
+		return &finding.Finding{Slug: slugs.AliasLoop, Severity: finding.Warning, Kind: kindNested, Observed: finding.NamedValues{{Name: "topic on " + c.Alias, Value: topics[i].Name}},
 			Cause: fmt.Sprintf("%s has been replicated from %s again and again. Unless that was a chain of clusters, MirrorMaker 2 reads, or once read, what it writes: its worker is attached to the source (MM2D-211), "+
 				"both addresses lead to one cluster (MM2D-122), or another MirrorMaker 2 replicates back under the same alias", topics[i].Name, f.Source),
 			Consequence:     "While this lasts, topics are replicated again endlessly, and the intended target may get nothing.",

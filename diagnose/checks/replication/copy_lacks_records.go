@@ -6,11 +6,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var emptyTarget = check.Check{Code: 118, Granularity: finding.PerPartition, RequiredFacts: finding.SourceLogOffsets | finding.TargetLogOffsets | finding.ConnectorOffsets, OptionalFacts: finding.TopicConfigs,
+var emptyTarget = check.Check{Code: codes.TargetLacksRecords, Granularity: finding.PerPartition, RequiredFacts: finding.SourceLogOffsets | finding.TargetLogOffsets | finding.ConnectorOffsets, OptionalFacts: finding.TopicConfigs,
 	Applies: targetIsEmpty, Run: findEmptyTarget, SplitBy: finding.PerTopic, Fixes: replicateAgain}
 
 func targetIsEmpty(model *flow.Model, s flow.CheckSubject) bool {

@@ -8,13 +8,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // listedTopics compares pasted lists of topics when no group is shown. The other checks on topics start from the groups that consume them.
-var listedTopics = check.Check{Code: 109, Granularity: finding.PerFlow, Run: findListedTopics, Fixes: check.FixesFromDetail,
+var listedTopics = check.Check{Code: codes.TopicNotReplicated, Granularity: finding.PerFlow, Run: findListedTopics, Fixes: check.FixesFromDetail,
 	Applies: func(model *flow.Model, s flow.CheckSubject) bool {
 		return model.IsFromPaste() && len(s.Flow.GroupPartitions) == 0
 	}}

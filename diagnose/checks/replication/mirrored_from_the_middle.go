@@ -7,16 +7,17 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var startedMidLog = check.Check{Code: 113, Granularity: finding.PerPartition, RequiredFacts: finding.PartitionSyncs | finding.SourceLogOffsets, OptionalFacts: finding.TopicConfigs,
+var startedMidLog = check.Check{Code: codes.ReplicatedFromTheMiddle, Granularity: finding.PerPartition, RequiredFacts: finding.PartitionSyncs | finding.SourceLogOffsets, OptionalFacts: finding.TopicConfigs,
 	Applies: flow.MayBeReplicatedPartition, SkipReason: startedMidLogUnknown, RequiredForVerdict: true, Run: findStartedMidLog, Fixes: readBeforeFailover}
 
 // startedPastGroup covers a target that had records before replication began, so that offset syncs alone show no loss.
-var startedPastGroup = check.Check{Code: 113, Granularity: finding.PerGroupPartition, OptionalFacts: finding.TopicConfigs | finding.TargetGroup,
+var startedPastGroup = check.Check{Code: codes.ReplicatedFromTheMiddle, Granularity: finding.PerGroupPartition, OptionalFacts: finding.TopicConfigs | finding.TargetGroup,
 	Applies: flow.MayPassCheckpointFilters, Run: findStartedPastGroup, Fixes: consumeBeforeFailover}
 
 func findStartedPastGroup(_ *flow.Model, s flow.CheckSubject) *finding.Finding {

@@ -7,13 +7,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-const slugNotEnoughReplicas = "not-enough-replicas"
-
-var tooFewReplicas = check.Check{Code: 119, Granularity: finding.PerPartition, OptionalFacts: finding.InternalTopics,
+var tooFewReplicas = check.Check{Code: codes.RecordsRejected, Granularity: finding.PerPartition, OptionalFacts: finding.InternalTopics,
 	Applies: flow.MayBeReplicatedPartition, Run: findTooFewReplicas, Fixes: fixTooFewReplicas}
 
 // kindReplicationFactor marks a partition whose replicas are all in sync, but are too few.
@@ -38,7 +38,7 @@ func findTooFewReplicas(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
 	if !below || !f.WaitsForAllReplicas() {
 		return nil
 	}
-	fd := &finding.Finding{Slug: slugNotEnoughReplicas,
+	fd := &finding.Finding{Slug: slugs.NotEnoughReplicas,
 		Observed:        finding.NamedValues{{Name: "replicas", Value: p.Replicas}, {Name: "in sync", Value: p.ISR}, {Name: "min.insync.replicas", Value: needed}},
 		Cause:           fmt.Sprintf("%s-%d on %s has %d of %s in sync, and min.insync.replicas is %d", s.Row.TargetTopicName, p.ID, f.Target, p.ISR, finding.CountWithNoun(p.Replicas, "replica"), needed),
 		Consequence:     "The target rejects every record with NOT_ENOUGH_REPLICAS. The task keeps trying and reports RUNNING; once its buffer is full, its other partitions stop too.",

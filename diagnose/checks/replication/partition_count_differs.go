@@ -7,11 +7,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var partitionCount = check.Check{Code: 604, Granularity: finding.PerTopic, RequiredFacts: finding.SourceTopic | finding.TargetTopic,
+var partitionCount = check.Check{Code: codes.PartitionCountDiffers, Granularity: finding.PerTopic, RequiredFacts: finding.SourceTopic | finding.TargetTopic,
 	Applies: flow.MayPassSourceTopicFilter, SkipReason: extraPartitionsAgeUnknown, Run: findPartitionCount, SplitBy: finding.PerTopic, Fixes: addPartitions}
 
 // extraPartitionsAgeUnknown returns a reason if a partition list is incomplete, or the age of the source's extra partitions is unknown.

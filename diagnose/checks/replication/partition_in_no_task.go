@@ -7,15 +7,16 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var unassigned = check.Check{Code: 124, Granularity: finding.PerPartition, OptionalFacts: finding.LogMessages | finding.TopicConfigs,
+var unassigned = check.Check{Code: codes.PartitionInNoTask, Granularity: finding.PerPartition, OptionalFacts: finding.LogMessages | finding.TopicConfigs,
 	Applies: flow.MayBeReplicatedPartition, Run: findUnassigned, Fixes: fixAssignment}
 
-var reconfigurationFails = check.Check{Code: 124, Granularity: finding.PerFlow, OptionalFacts: finding.LogMessages | finding.TopicConfigs, Run: findFailedReconfiguration, Fixes: fixAssignment}
+var reconfigurationFails = check.Check{Code: codes.PartitionInNoTask, Granularity: finding.PerFlow, OptionalFacts: finding.LogMessages | finding.TopicConfigs, Run: findFailedReconfiguration, Fixes: fixAssignment}
 
 const kindFollower = "follower"
 

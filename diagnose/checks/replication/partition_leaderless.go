@@ -7,14 +7,15 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var internalNoLeader = check.Check{Code: 611, Granularity: finding.PerFlow, OptionalFacts: finding.InternalTopics | finding.OtherTargetGroups,
+var internalNoLeader = check.Check{Code: codes.PartitionLeaderless, Granularity: finding.PerFlow, OptionalFacts: finding.InternalTopics | finding.OtherTargetGroups,
 	Applies: flow.HasGroupPartitions, Run: findInternalNoLeader, Fixes: bringLeaderBack}
 
-var noLeader = check.Check{Code: 611, Granularity: finding.PerPartition,
+var noLeader = check.Check{Code: codes.PartitionLeaderless, Granularity: finding.PerPartition,
 	Applies: flow.ShouldBeReplicated, Run: findNoLeader, Fixes: bringLeaderBack}
 
 // coordinatedBy returns the flow's groups whose offsets are stored in the given __consumer_offsets partitions. It omits groups whose

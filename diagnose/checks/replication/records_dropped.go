@@ -8,11 +8,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var dropped = check.Check{Code: 123, Granularity: finding.PerGroupPartition, OptionalFacts: finding.TopicConfigs,
+var dropped = check.Check{Code: codes.RecordsDropped, Granularity: finding.PerGroupPartition, OptionalFacts: finding.TopicConfigs,
 	Applies: flow.MayPassCheckpointFilters, SkipReason: droppedUnknown, RequiredForVerdict: true, Run: findDropped, SplitBy: finding.PerTopic, Fixes: fixDropped}
 
 // unconsumedGaps returns the offset gaps among the records that the group has yet to consume, and the first of those records.

@@ -9,26 +9,29 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var rejected = check.Check{Code: 119, Granularity: finding.PerFlow, OptionalFacts: finding.LogMessages | finding.TopicConfigs, Run: findRejected, Fixes: check.FixesFromDetail}
+var rejected = check.Check{Code: codes.RecordsRejected, Granularity: finding.PerFlow, OptionalFacts: finding.LogMessages | finding.TopicConfigs, Run: findRejected, Fixes: check.FixesFromDetail}
 
 // rejectionAdvice has the slug, the cause and the fix for each way in which a record is rejected.
 var rejectionAdvice = map[mm2.Rejection]struct {
-	slug, cause string
-	fix         func(rejectedRecords) []repair.Fix
+	slug  finding.Slug
+	cause string
+	fix   func(rejectedRecords) []repair.Fix
 }{
-	mm2.TooLarge:          {"record-too-large", "a record is too large. Two limits apply: the producer's max.request.size and the target topic's max.message.bytes", raiseSizeLimits},
-	mm2.TimestampRejected: {"timestamp-rejected", "MirrorMaker 2 keeps each record's timestamp, and the target rejects those that are too far from its own clock", widenTimestampWindow},
-	mm2.KeyMissing:        {"key-missing", "a source record has no key, and the target topic is compacted", stopCompaction},
-	mm2.NotEnoughReplicas: {slugNotEnoughReplicas, "a target partition has fewer in-sync replicas than its min.insync.replicas", restoreReplicas},
-	mm2.FormatUnsupported: {"format-unsupported", "the target's message format is too old for the records' headers, for idempotence or for the compression codec", upgradeFormat},
-	mm2.DeliveryTimedOut:  {"delivery-timed-out", "records expire in the producer: the target is unreachable, or takes them more slowly than the source delivers them", relieveProducer},
-	mm2.TopicRefused:      {"topic-refused", "the target refuses to create a topic, because its name is too long, has an illegal character, or differs from another only in . and _", changeTopicName},
-	mm2.BatchInvalid:      {"records-rejected", "the target rejected a batch because of one record: it has no key and the topic is compacted, or its timestamp is out of range. Only the log says which", findInvalidRecord},
+	mm2.TooLarge:          {slugs.RecordTooLarge, "a record is too large. Two limits apply: the producer's max.request.size and the target topic's max.message.bytes", raiseSizeLimits},
+	mm2.TimestampRejected: {slugs.TimestampRejected, "MirrorMaker 2 keeps each record's timestamp, and the target rejects those that are too far from its own clock", widenTimestampWindow},
+	mm2.KeyMissing:        {slugs.KeyMissing, "a source record has no key, and the target topic is compacted", stopCompaction},
+	mm2.NotEnoughReplicas: {slugs.NotEnoughReplicas, "a target partition has fewer in-sync replicas than its min.insync.replicas", restoreReplicas},
+	mm2.FormatUnsupported: {slugs.FormatUnsupported, "the target's message format is too old for the records' headers, for idempotence or for the compression codec", upgradeFormat},
+	mm2.DeliveryTimedOut:  {slugs.DeliveryTimedOut, "records expire in the producer: the target is unreachable, or takes them more slowly than the source delivers them", relieveProducer},
+	mm2.TopicRefused:      {slugs.TopicRefused, "the target refuses to create a topic, because its name is too long, has an illegal character, or differs from another only in . and _", changeTopicName},
+	mm2.BatchInvalid:      {slugs.RecordsRejected, "the target rejected a batch because of one record: it has no key and the topic is compacted, or its timestamp is out of range. Only the log says which", findInvalidRecord},
 }
 
 // rejectedRecords is an error of a source task, with the source topics that it may be about.
@@ -181,7 +184,7 @@ func (r rejectedRecords) setProducer(values ...snapshot.NameValue) []repair.Step
 		values[i].Name = "producer.override." + values[i].Name
 	}
 	steps := []repair.Step{repair.ConfigStep{Connectors: []string{flow.SourceConnectorClass}, Values: values}}
-	if v := r.PossibleReleases().Version; r.Mode == "connect" && !v.IsZero() && v.Before(3, 0, 0) { // KIP-722 changed the default
+	if v := r.PossibleReleases().Version; r.Mode == mm2.ModeConnect && !v.IsZero() && v.Before(3, 0, 0) { // KIP-722 changed the default
 		allow := finding.NamedValues{{Name: "connector.client.config.override.policy", Value: "All"}}
 		steps = slices.Insert(steps, 0, repair.Step(repair.ConfigStep{Connectors: []string{flow.WorkerComponent}, Values: allow}))
 	}

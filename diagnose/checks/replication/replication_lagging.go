@@ -6,11 +6,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var lagging = check.Check{Code: 114, Granularity: finding.PerPartition, RequiredFacts: finding.SourceLogOffsets | finding.TargetLogOffsets | finding.EffectiveSettings, RequiredPreviousFacts: finding.SourceLogOffsets | finding.TargetLogOffsets,
+var lagging = check.Check{Code: codes.ReplicationLagging, Granularity: finding.PerPartition, RequiredFacts: finding.SourceLogOffsets | finding.TargetLogOffsets | finding.EffectiveSettings, RequiredPreviousFacts: finding.SourceLogOffsets | finding.TargetLogOffsets,
 	Applies: flow.MayBeReplicatedPartition, SkipReason: lagUnknown, RequiredForVerdict: true, Run: findLagging, Fixes: moreTasks}
 
 // unreplicatedBacklog counts the source offsets that already existed in the previous snapshot and are still not replicated, although the

@@ -7,13 +7,15 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var overdue = check.Check{Code: 110, Granularity: finding.PerPartition, OptionalFacts: finding.AclRules | finding.TopicConfigs, Applies: flow.MayBeReplicatedPartition, SkipReason: backlogUnknown, Run: findOverdue, Fixes: fixOverdue}
+var overdue = check.Check{Code: codes.ReplicationStalled, Granularity: finding.PerPartition, OptionalFacts: finding.AclRules | finding.TopicConfigs, Applies: flow.MayBeReplicatedPartition, SkipReason: backlogUnknown, Run: findOverdue, Fixes: fixOverdue}
 
-var longBacklog = check.Check{Code: 114, Granularity: finding.PerPartition, OptionalFacts: finding.TopicConfigs, Applies: flow.MayBeReplicatedPartition, SkipReason: backlogUnknown, Run: findLongBacklog, Fixes: moreTasks}
+var longBacklog = check.Check{Code: codes.ReplicationLagging, Granularity: finding.PerPartition, OptionalFacts: finding.TopicConfigs, Applies: flow.MayBeReplicatedPartition, SkipReason: backlogUnknown, Run: findLongBacklog, Fixes: moreTasks}
 
 // waitingBacklog returns a backlog that a running source connector should replicate.
 func waitingBacklog(s flow.CheckSubject) (flow.Backlog, bool) {
@@ -54,7 +56,7 @@ func findOverdue(model *flow.Model, s flow.CheckSubject) *finding.Finding {
 	if started == 0 || idle < max(f.TopicDiscoveryDeadlineMs(), f.OffsetFlushDeadlineMs()) || targetGrew(s.Row) || mayAwaitItsTurn(f, idle) {
 		return nil
 	}
-	fd := &finding.Finding{Slug: "replication-overdue", Severity: severity,
+	fd := &finding.Finding{Slug: slugs.ReplicationOverdue, Severity: severity,
 		Observed:        finding.NamedValues{{Name: "replication lag", Value: b.Records}, {Name: "no progress for", Value: finding.FormatAge(idle)}},
 		Cause:           fmt.Sprintf("%s; nothing was replicated for %s", describeLag(model, s.Row, b), finding.FormatAge(idle)),
 		Consequence:     "These records are not on " + f.Target + ", and waiting will not bring them there.",

@@ -9,11 +9,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var stalled = check.Check{Code: 110, Granularity: finding.PerPartition, RequiredFacts: finding.SourceLogOffsets | finding.TargetLogOffsets | finding.EffectiveSettings, RequiredPreviousFacts: finding.SourceLogOffsets | finding.TargetLogOffsets,
+var stalled = check.Check{Code: codes.ReplicationStalled, Granularity: finding.PerPartition, RequiredFacts: finding.SourceLogOffsets | finding.TargetLogOffsets | finding.EffectiveSettings, RequiredPreviousFacts: finding.SourceLogOffsets | finding.TargetLogOffsets,
 	Applies: flow.MayBeReplicatedPartition, SkipReason: stallUnknown, RequiredForVerdict: true, Run: findStalled, Fixes: fixStall}
 
 // targetUnchanged reports whether the target partition has not grown since the previous snapshot. It is false if that snapshot is more

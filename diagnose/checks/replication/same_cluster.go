@@ -8,11 +8,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var sameCluster = check.Check{Code: 122, Granularity: finding.PerFlow, SkipReason: clusterIDUnknown, RequiredForVerdict: true, Run: findSameCluster, Fixes: correctAddress}
+var sameCluster = check.Check{Code: codes.SameCluster, Granularity: finding.PerFlow, SkipReason: clusterIDUnknown, RequiredForVerdict: true, Run: findSameCluster, Fixes: correctAddress}
 
 func clusterIDUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	for _, c := range []*flow.Cluster{s.Flow.Src, s.Flow.Dst} {

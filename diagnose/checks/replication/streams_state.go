@@ -6,12 +6,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var streamsState = check.Check{Code: 121, Granularity: finding.PerGroup, Applies: flow.AnyPartitionPassesFilters, Run: findStreamsState, SplitBy: finding.PerGroup, Fixes: fixStreamsState}
+var streamsState = check.Check{Code: codes.StreamsStateMissing, Granularity: finding.PerGroup, Applies: flow.AnyPartitionPassesFilters, Run: findStreamsState, SplitBy: finding.PerGroup, Fixes: fixStreamsState}
 
 func changelogsByGroup(f *flow.Flow) map[string][]string {
 	out := map[string][]string{}

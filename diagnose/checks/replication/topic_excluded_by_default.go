@@ -6,11 +6,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
-var excludedByDefault = check.Check{Code: 125, Granularity: finding.PerTopic, Run: findExcludedByDefault, SplitBy: finding.PerTopic, Fixes: fixDefaultExclude}
+var excludedByDefault = check.Check{Code: codes.TopicExcludedByDefault, Granularity: finding.PerTopic, Run: findExcludedByDefault, SplitBy: finding.PerTopic, Fixes: fixDefaultExclude}
 
 func findExcludedByDefault(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
 	f := s.Flow

@@ -7,11 +7,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var notMirrored = check.Check{Code: 109, Granularity: finding.PerTopic, RequiredFacts: finding.SourceTopic | finding.TargetTopic | finding.EffectiveSettings,
+var notMirrored = check.Check{Code: codes.TopicNotReplicated, Granularity: finding.PerTopic, RequiredFacts: finding.SourceTopic | finding.TargetTopic | finding.EffectiveSettings,
 	Applies: lacksTargetTopic, SkipReason: topicAgeUnknown, Run: findNotMirrored, SplitBy: finding.PerTopic, Fixes: fixMissingTargetTopic}
 
 func lacksTargetTopic(model *flow.Model, s flow.CheckSubject) bool {

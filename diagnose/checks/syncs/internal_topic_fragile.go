@@ -8,11 +8,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var fragile = check.Check{Code: 116, Granularity: finding.PerFlow, OptionalFacts: finding.InternalTopics | finding.BrokerSettings,
+var fragile = check.Check{Code: codes.InternalTopicFragile, Granularity: finding.PerFlow, OptionalFacts: finding.InternalTopics | finding.BrokerSettings,
 	Applies: flow.HasGroupPartitions, SkipReason: replicationUnknown, RequiredForVerdict: true, Run: findFragile, Fixes: moreReplicas}
 
 // kindTooFewReplicas marks a topic that cannot meet min.insync.replicas even with all its replicas in sync.
@@ -22,7 +25,7 @@ const kindTooFewReplicas = "too few replicas"
 func writtenInternalTopics(f *flow.Flow) []flow.InternalTopic {
 	out := f.OffsetTranslationTopics()
 	out = append(out[:2:2], out[3]) // skip the source's __consumer_offsets
-	if f.Mode == "dedicated" {
+	if f.Mode == mm2.ModeDedicated {
 		for _, what := range []string{"offsets", "status", "configs"} {
 			t := out[1]
 			t.Name = "mm2-" + what + "." + f.Source + ".internal"
@@ -77,7 +80,7 @@ func findFragile(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
 		if least, given := i.Cluster.MinInSyncReplicas(t, p); given && p.ISR < least {
 			because := fmt.Sprintf("%s-%d on %s has %s in sync, and min.insync.replicas is %d", i.Name, p.ID, i.Cluster.Alias, finding.CountWithNoun(p.ISR, "replica"), least)
 			if refused == nil {
-				refused = &finding.Finding{Slug: "min-isr-not-met", Cause: because, ConfirmCommands: replicasOf(i), Detail: []repair.Step{},
+				refused = &finding.Finding{Slug: slugs.MinISRNotMet, Cause: because, ConfirmCommands: replicasOf(i), Detail: []repair.Step{},
 					Consequence: "The broker rejects writes with acks=all (NOT_ENOUGH_REPLICAS): offset syncs, checkpoints or commits are lost or delayed until enough replicas are back in sync."}
 			} else {
 				refused.Cause += "; " + because
@@ -91,7 +94,7 @@ func findFragile(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
 		}
 		if bs, known := i.Cluster.Brokers.Get(); p.Replicas == 1 && known == snapshot.Known && len(bs) > 1 {
 			if alone == nil {
-				alone = &finding.Finding{Slug: "replication-factor-low", Cause: fmt.Sprintf("%s has replication factor 1, and the cluster has %d brokers", name, len(bs)), ConfirmCommands: replicasOf(i), Detail: []repair.Step{},
+				alone = &finding.Finding{Slug: slugs.ReplicationFactorLow, Cause: fmt.Sprintf("%s has replication factor 1, and the cluster has %d brokers", name, len(bs)), ConfirmCommands: replicasOf(i), Detail: []repair.Step{},
 					Consequence: "While the only broker that hosts it is down, offset translation stops; if its disk is lost, all offset mappings are lost too."}
 			} else {
 				alone.Cause += ", " + name + " too"
@@ -111,7 +114,7 @@ func moreReplicas(x check.MergedFinding) []repair.Fix {
 	text := "Reassign each of these topics to three replicas (or as many as there are brokers), and set the replication factor for topics created later: offset-syncs.topic.replication.factor, checkpoints.topic.replication.factor, heartbeats.topic.replication.factor, and for the worker's topics offset.storage.replication.factor, config.storage.replication.factor, status.storage.replication.factor."
 	if x.Finding.Kind == kindTooFewReplicas {
 		text = "The topic has fewer replicas than min.insync.replicas. Lower that setting to get writes going. Then: " + text
-	} else if x.Finding.Slug == "min-isr-not-met" {
+	} else if x.Finding.Slug == slugs.MinISRNotMet {
 		text = "Start the brokers that host the missing replicas (compare Replicas with Isr in the command above). Only if they cannot be recovered: move the partition to other brokers, or lower min.insync.replicas."
 	}
 	return repair.KafkaFix(text, 120_000, x.Finding.Detail.([]repair.Step)...)

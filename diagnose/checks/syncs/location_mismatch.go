@@ -7,11 +7,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var location = check.Check{Code: 102, Granularity: finding.PerFlow, OptionalFacts: finding.OtherFlows | finding.InternalTopics,
+var location = check.Check{Code: codes.LocationMismatch, Granularity: finding.PerFlow, OptionalFacts: finding.OtherFlows | finding.InternalTopics,
 	SkipReason: syncsElsewhereUnread, Run: findLocation, Fixes: alignLocations}
 
 // syncsElsewhereUnread returns why a location mismatch cannot be ruled out, or nil: the offset-syncs topic is empty or missing, and its

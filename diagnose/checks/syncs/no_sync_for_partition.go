@@ -7,12 +7,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var noSync = check.Check{Code: 103, Granularity: finding.PerGroupPartition, RequiredFacts: finding.PartitionSyncs | finding.TargetLogOffsets | finding.SourceOffset,
+var noSync = check.Check{Code: codes.NoSyncForPartition, Granularity: finding.PerGroupPartition, RequiredFacts: finding.PartitionSyncs | finding.TargetLogOffsets | finding.SourceOffset,
 	OptionalFacts: finding.TopicConfigs | finding.OtherFlows, Applies: flow.MayPassCheckpointFilters, Run: findNoSync, Fixes: setExactOffsets}
 
 func findNoSync(model *flow.Model, s flow.CheckSubject) *finding.Finding {

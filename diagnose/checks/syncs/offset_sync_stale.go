@@ -7,12 +7,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var stale = check.Check{Code: 104, Granularity: finding.PerPartition, RequiredFacts: finding.PartitionSyncs | finding.TargetLogOffsets | finding.EffectiveSettings, RequiredPreviousFacts: finding.PartitionSyncs | finding.TargetLogOffsets,
+var stale = check.Check{Code: codes.OffsetSyncStale, Granularity: finding.PerPartition, RequiredFacts: finding.PartitionSyncs | finding.TargetLogOffsets | finding.EffectiveSettings, RequiredPreviousFacts: finding.PartitionSyncs | finding.TargetLogOffsets,
 	Applies: flow.MayBeReplicatedPartition, SkipReason: staleUnknown, RequiredForVerdict: true, Run: findStale, Fixes: fixStaleSyncs}
 
 // maxSyncsInFlight is the number of offset syncs that a source task can have in flight. Further syncs wait for the next offset commit.

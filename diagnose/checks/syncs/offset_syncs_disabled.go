@@ -6,11 +6,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var syncsDisabled = check.Check{Code: 111, Granularity: finding.PerFlow,
+var syncsDisabled = check.Check{Code: codes.OffsetSyncsDisabled, Granularity: finding.PerFlow,
 	Applies: flow.HasGroupPartitions, SkipReason: versionOfSwitchUnknown, Run: findSyncsDisabled, Fixes: switchSyncsOn}
 
 // syncsSwitchedOff reports whether emit.offset-syncs.enabled (KIP-1031, 3.9.0) is false although checkpoints are not disabled.

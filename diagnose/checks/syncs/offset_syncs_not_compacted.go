@@ -8,11 +8,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var notCompacted = check.Check{Code: 105, Granularity: finding.PerFlow, RequiredFacts: finding.SyncsTopic, OptionalFacts: finding.InternalTopics,
+var notCompacted = check.Check{Code: codes.OffsetSyncsNotCompacted, Granularity: finding.PerFlow, RequiredFacts: finding.SyncsTopic, OptionalFacts: finding.InternalTopics,
 	Applies: flow.HasGroupPartitions, SkipReason: syncsConfigUnknown, RequiredForVerdict: true, Run: findNotCompacted, Fixes: compact}
 
 func syncsTopicSetting(f *flow.Flow, key string) snapshot.Fact[snapshot.ConfigEntry] {

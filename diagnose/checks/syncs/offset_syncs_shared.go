@@ -7,11 +7,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var shared = check.Check{Code: 117, Granularity: finding.PerFlow, RequiredFacts: finding.SyncsTopic,
+var shared = check.Check{Code: codes.OffsetSyncsShared, Granularity: finding.PerFlow, RequiredFacts: finding.SyncsTopic,
 	Applies: flow.HasGroupPartitions, RequiredForVerdict: true, Run: findShared, Fixes: useSeparateTopic}
 
 // MinRewindsIndicatingTwoWriters is how often a partition's downstream offset must go backwards in the offset syncs to indicate that two

@@ -7,12 +7,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var secondTopic = check.Check{Code: 107, Granularity: finding.PerFlow, RequiredFacts: finding.OtherSyncsTopics | finding.SyncsTopic, OptionalFacts: finding.OtherFlows | finding.InternalTopics,
+var secondTopic = check.Check{Code: codes.OffsetSyncsTwice, Granularity: finding.PerFlow, RequiredFacts: finding.OtherSyncsTopics | finding.SyncsTopic, OptionalFacts: finding.OtherFlows | finding.InternalTopics,
 	Applies: flow.HasGroupPartitions, SkipReason: secondTopicUnknown, RequiredForVerdict: true, Run: findSecondTopic, Fixes: dropAbandoned}
 
 // hasReverseFlow reports whether there is a flow from the target back to the source. The reverse flow's offset-syncs topic could be

@@ -6,11 +6,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var wrongAlias = check.Check{Code: 115, Granularity: finding.PerFlow, RequiredFacts: finding.OtherSyncsTopics | finding.SyncsTopic,
+var wrongAlias = check.Check{Code: codes.OffsetSyncsWrongAlias, Granularity: finding.PerFlow, RequiredFacts: finding.OtherSyncsTopics | finding.SyncsTopic,
 	Applies: flow.HasGroupPartitions, RequiredForVerdict: true, Run: findWrongAlias, Fixes: correctAlias}
 
 // misnamedSyncsTopic finds an offset-syncs topic with the wrong alias in its name. For flow a->b, the topic on cluster a must be named
@@ -27,7 +29,7 @@ func misnamedSyncsTopic(f *flow.Flow) (ref snapshot.TopicLocation, key string, o
 		if _, own := isSyncsTopicFor(r.Topic, wrong); own {
 			return r, key, true
 		}
-		if _, def := isSyncsTopicFor(r.Topic, "target"); def && r.Cluster == f.Source && f.Target != "target" && f.RunsOnConnect() && f.Mode != "strimzi" { // target.cluster.alias defaults to "target"
+		if _, def := isSyncsTopicFor(r.Topic, "target"); def && r.Cluster == f.Source && f.Target != "target" && f.RunsOnConnect() && f.Mode != mm2.ModeStrimzi { // target.cluster.alias defaults to "target"
 			return r, key, true
 		}
 	}

@@ -7,12 +7,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 var Checks = []check.Check{
-	{Code: 101, Granularity: finding.PerFlow, RequiredFacts: finding.SyncsTopic, OptionalFacts: finding.OtherFlows | finding.InternalTopics, Run: findSyncsMissing, Fixes: makeSyncsTopic},
+	{Code: codes.OffsetSyncsMissing, Granularity: finding.PerFlow, RequiredFacts: finding.SyncsTopic, OptionalFacts: finding.OtherFlows | finding.InternalTopics, Run: findSyncsMissing, Fixes: makeSyncsTopic},
 	location, noSync, stale, notCompacted, syncsRewound, replicatedTwice, secondTopic, syncsDisabled, wrongAlias, fragile, shared,
 }
 

@@ -9,17 +9,20 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // ACLChecks detect ACLs that MirrorMaker 2 lacks for internal topics, replicated topics, groups and commits on the target. They need either
 // an authorization error in its log, or all of: the cluster's ACLs, its authorizer settings, and MirrorMaker 2's principal.
 var ACLChecks = []check.Check{
-	{Code: 602, Granularity: finding.PerFlow, OptionalFacts: finding.AclRules | finding.BrokerSettings | finding.LogMessages | finding.InternalTopics, Applies: hasACLEvidence, SkipReason: aclsUnknown, Run: findInternalTopicRights, Fixes: grant(missingInternalTopicPermissions)},
-	{Code: 602, Granularity: finding.PerTopic, OptionalFacts: finding.AclRules | finding.BrokerSettings | finding.LogMessages | finding.InternalTopics, Applies: canEvaluateACLs, Run: findTopicRights, Fixes: grant(missingTopicPermissions)},
-	{Code: 602, Granularity: finding.PerGroup, OptionalFacts: finding.AclRules | finding.BrokerSettings | finding.LogMessages | finding.InternalTopics, Applies: canEvaluateACLs, Run: findGroupRights, Fixes: grant(missingGroupPermissions)},
-	{Code: 306, Granularity: finding.PerGroupPartition, RequiredFacts: flow.CheckpointAndTargetOffsetFacts | finding.TargetGroup, OptionalFacts: finding.AclRules | finding.BrokerSettings | finding.LogMessages | finding.InternalTopics, Applies: mayLackCommitRights, Run: findCommitRights, Fixes: grant(missingCommitPermissions)},
+	{Code: codes.ACLMissing, Granularity: finding.PerFlow, OptionalFacts: finding.AclRules | finding.BrokerSettings | finding.LogMessages | finding.InternalTopics, Applies: hasACLEvidence, SkipReason: aclsUnknown, Run: findInternalTopicRights, Fixes: grant(missingInternalTopicPermissions)},
+	{Code: codes.ACLMissing, Granularity: finding.PerTopic, OptionalFacts: finding.AclRules | finding.BrokerSettings | finding.LogMessages | finding.InternalTopics, Applies: canEvaluateACLs, Run: findTopicRights, Fixes: grant(missingTopicPermissions)},
+	{Code: codes.ACLMissing, Granularity: finding.PerGroup, OptionalFacts: finding.AclRules | finding.BrokerSettings | finding.LogMessages | finding.InternalTopics, Applies: canEvaluateACLs, Run: findGroupRights, Fixes: grant(missingGroupPermissions)},
+	{Code: codes.GroupOffsetCommitDenied, Granularity: finding.PerGroupPartition, RequiredFacts: flow.CheckpointAndTargetOffsetFacts | finding.TargetGroup, OptionalFacts: finding.AclRules | finding.BrokerSettings | finding.LogMessages | finding.InternalTopics, Applies: mayLackCommitRights, Run: findCommitRights, Fixes: grant(missingCommitPermissions)},
 }
 
 const logKindACLDenied = "acl-denied"
@@ -173,7 +176,7 @@ func findTopicRights(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
 	}
 	fd := aclFinding(s.Flow, missingTopicPermissions(s), finding.Subject{Topic: s.Topic})
 	if fd != nil {
-		fd.Slug = "acl-missing-topic"
+		fd.Slug = slugs.ACLMissingTopic
 	}
 	return fd
 }
@@ -201,7 +204,7 @@ func findGroupRights(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
 	}
 	fd := aclFinding(s.Flow, missingGroupPermissions(s), finding.Subject{Group: s.Group})
 	if fd != nil {
-		fd.Slug = "acl-missing-group"
+		fd.Slug = slugs.ACLMissingGroup
 	}
 	return fd
 }
@@ -315,7 +318,7 @@ func grantOn(f *flow.Flow, c *flow.Cluster, rs []flow.ACLOperation) []repair.Fix
 	}
 	var out []repair.Fix
 	for _, fix := range repair.GrantACLsFixes(c, principalOn(f, c), text, rights) {
-		if fix.Mode == "strimzi" && (len(rights) == 0 || f.Mode != "strimzi") {
+		if fix.Mode == mm2.ModeStrimzi && (len(rights) == 0 || f.Mode != mm2.ModeStrimzi) {
 			continue // the fix that edits a KafkaUser only makes sense with Strimzi, and only for adding ACLs
 		}
 		fix.Steps = slices.Concat(remove, fix.Steps, []repair.Step{connectorsToRestart(f, c, rs)}, place)

@@ -7,12 +7,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var storm = check.Check{Code: 609, Granularity: finding.PerFlow, RequiredFacts: finding.CheckpointTaskStartTimes, RequiredForVerdict: true,
+var storm = check.Check{Code: codes.CheckpointTaskStorm, Granularity: finding.PerFlow, RequiredFacts: finding.CheckpointTaskStartTimes, RequiredForVerdict: true,
 	Applies: startsRequested, Run: findStorm, Fixes: check.FixesFromDetail}
 
 func startsRequested(_ *flow.Model, s flow.CheckSubject) bool {

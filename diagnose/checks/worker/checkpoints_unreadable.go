@@ -8,12 +8,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var checkpointsUnreadable = check.Check{Code: 210, Granularity: finding.PerFlow, Run: findCheckpointsUnreadable, Fixes: fixConverters}
+var checkpointsUnreadable = check.Check{Code: codes.CheckpointsUnreadable, Granularity: finding.PerFlow, Run: findCheckpointsUnreadable, Fixes: fixConverters}
 
 // reencodingConverters lists, by simple class name, the converters known to alter raw bytes. Unknown converters are not reported.
 var reencodingConverters = []string{"JsonConverter", "StringConverter", "AvroConverter", "ProtobufConverter", "JsonSchemaConverter", "SimpleHeaderConverter"}
@@ -26,11 +28,11 @@ type converterFault struct {
 	missing        bool
 }
 
-func (c converterFault) slug() string {
+func (c converterFault) slug() finding.Slug {
 	if c.missing {
-		return "converter-missing"
+		return slugs.ConverterMissing
 	}
-	return "non-bytearray-converter"
+	return slugs.NonBytearrayConverter
 }
 
 func (c converterFault) describe(f *flow.Flow) string {
@@ -74,7 +76,7 @@ func fixConverters(x check.MergedFinding) []repair.Fix {
 	if len(faults) == 0 {
 		return stopOtherProducer(f)
 	}
-	if repair.DeploymentMode(f) == "dedicated" {
+	if repair.DeploymentMode(f) == mm2.ModeDedicated {
 		step := repair.RenderSteps(f, repair.ConfigStep{Connectors: flow.SourceAndCheckpointConnectors, Values: repair.ByteArrayConverterSettings})[0]
 		step.Text = "remove key.converter, value.converter and header.converter, or set them to this for the flow"
 		return repair.MM2Fix("Remove the converters from the file: MirrorMaker 2 sets ByteArrayConverter itself. Then restart it.", repair.RestartToFirstCommitMs(f), repair.ManualStep(step), repair.RestartStep{flow.CheckpointConnectorClass})
@@ -107,7 +109,7 @@ func takesWorkersConverter(f *flow.Flow) bool {
 	has := func(key string) bool {
 		return f.Setting(flow.CheckpointConnectorClass, key).ValueOr(snapshot.ConfigEntry{}).Value != ""
 	}
-	return (f.Mode == "connect" || f.Mode == "msk-connect") && !(has(repair.KeyConverterSetting) && has(repair.ValueConverterSetting))
+	return (f.Mode == mm2.ModeConnect || f.Mode == mm2.ModeMSKConnect) && !(has(repair.KeyConverterSetting) && has(repair.ValueConverterSetting))
 }
 
 // badRecordsAreOld reports whether a valid checkpoint follows the last undecodable record in the checkpoints topic. It is false if any bad
@@ -128,7 +130,7 @@ func findCheckpointsUnreadable(model *flow.Model, s flow.CheckSubject) *finding.
 	c, st := f.CheckpointTopicSummary().Get()
 	bad := st == snapshot.Known && c.BadCount > 0
 	faults := converterFaults(f)
-	if len(faults) == 0 && !bad || !bad && f.Mode == "dedicated" && f.Settings().Running == nil {
+	if len(faults) == 0 && !bad || !bad && f.Mode == mm2.ModeDedicated && f.Settings().Running == nil {
 		return nil // in dedicated mode, a bad converter in the file may be harmless: some releases ignore it if unprefixed (KAFKA-17192)
 	}
 	fd := &finding.Finding{

@@ -8,11 +8,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var clocks = check.Check{Code: 606, Granularity: finding.PerFlow, Run: findClocks, Fixes: setClocks}
+var clocks = check.Check{Code: codes.ClocksDiffer, Granularity: finding.PerFlow, Run: findClocks, Fixes: setClocks}
 
 // maxClockSkewMs is the tolerated clock skew in milliseconds. It allows for NTP error and the time taken to read the snapshot.
 const maxClockSkewMs = 5_000

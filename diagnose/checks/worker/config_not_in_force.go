@@ -8,13 +8,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var configDrift = check.Check{Code: 608, Granularity: finding.PerFlow, RequiredFacts: finding.RunningConfig | finding.FileConfig, RequiredForVerdict: true, OptionalFacts: finding.LogMessages,
+var configDrift = check.Check{Code: codes.ConfigNotInForce, Granularity: finding.PerFlow, RequiredFacts: finding.RunningConfig | finding.FileConfig, RequiredForVerdict: true, OptionalFacts: finding.LogMessages,
 	Applies: fileAndWorkerRead, Run: findConfigDrift, Fixes: applyFileConfig}
 
 // fileAndWorkerRead reports whether mm2doctor tried to read both a configuration file and the running configuration of the flow.
@@ -135,10 +136,10 @@ func findConfigDrift(model *flow.Model, s flow.CheckSubject) *finding.Finding {
 	}
 	fd.Cause += driftCause(f)
 	switch repair.DeploymentMode(f) {
-	case "connect", "msk-connect":
+	case mm2.ModeConnect, mm2.ModeMSKConnect:
 		fd.ConfirmCommands = []finding.SuggestedCommand{repair.ShowConnectorConfigCommand(f, flow.CheckpointConnectorClass, "the effective settings"), repair.ShowConnectorConfigCommand(f, flow.SourceConnectorClass, "the effective settings")}
 		return fd
-	case "strimzi":
+	case mm2.ModeStrimzi:
 		fd.ConfirmCommands = []finding.SuggestedCommand{repair.ShowConnectorConfigCommand(f, flow.CheckpointConnectorClass, "the effective settings"), {Cluster: f.Target, Command: repair.KubectlCommand(f, "get", "-o yaml"), LookFor: "spec.mirrors: the configuration that the operator was given; status.conditions: any errors applying it"}}
 		return fd
 	}
@@ -158,9 +159,9 @@ func findConfigDrift(model *flow.Model, s flow.CheckSubject) *finding.Finding {
 
 func driftCause(f *flow.Flow) string {
 	switch repair.DeploymentMode(f) {
-	case "connect", "msk-connect":
+	case mm2.ModeConnect, mm2.ModeMSKConnect:
 		return "; Connect runs the configuration that was last submitted, so editing the file alone has no effect"
-	case "strimzi":
+	case mm2.ModeStrimzi:
 		return ". Either the resource has not been applied since the file changed, or the operator failed to apply it, which its conditions show"
 	}
 	why, version := ". Either it has not been restarted since the file changed", f.PossibleReleases().Version
@@ -179,9 +180,9 @@ func rollingRestartKeepsConfig(v mm2.Version) bool { return v.IsZero() || v.Befo
 func applyFileConfig(x check.MergedFinding) []repair.Fix {
 	f, version := x.Flow, x.Flow.PossibleReleases().Version
 	switch repair.DeploymentMode(f) {
-	case "connect", "msk-connect":
+	case mm2.ModeConnect, mm2.ModeMSKConnect:
 		return submitFileSettings(f)
-	case "strimzi":
+	case mm2.ModeStrimzi:
 		return []repair.Fix{repair.KubectlApplyFix(f, "If the file is correct: apply it and check the resource's conditions. Otherwise correct the file.")}
 	}
 	text := "If the file is correct: make sure that every node has it, restart MirrorMaker 2, and search the leader's log for `Failed to configure`."

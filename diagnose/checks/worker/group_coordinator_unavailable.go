@@ -6,12 +6,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var coordinator = check.Check{Code: 607, Granularity: finding.PerGroup, OptionalFacts: finding.InternalTopics | finding.PreviousSnapshot | finding.LogMessages, Run: findCoordinator, Fixes: check.FixesFromDetail}
+var coordinator = check.Check{Code: codes.GroupCoordinatorUnavailable, Granularity: finding.PerGroup, OptionalFacts: finding.InternalTopics | finding.PreviousSnapshot | finding.LogMessages, Run: findCoordinator, Fixes: check.FixesFromDetail}
 
 // findCoordinator reports an unavailable group coordinator. Without it, neither mm2doctor nor MirrorMaker 2 can read the group's offsets.
 func findCoordinator(model *flow.Model, s flow.CheckSubject) *finding.Finding {

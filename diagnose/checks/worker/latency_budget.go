@@ -6,11 +6,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var latency = check.Check{Code: 610, Granularity: finding.PerFlow, RequiredFacts: finding.EffectiveSettings, Run: findLatency, Fixes: check.FixesFromDetail}
+var latency = check.Check{Code: codes.LatencyBudget, Granularity: finding.PerFlow, RequiredFacts: finding.EffectiveSettings, Run: findLatency, Fixes: check.FixesFromDetail}
 
 // longDelaySeconds is the longest delay from source commit to target commit that is not reported. The default intervals add up to 180.
 const longDelaySeconds = 300

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -15,13 +16,13 @@ import (
 
 // podNotRunning reports what Kubernetes says about the workers. A worker that is killed for its memory logs nothing, and the status topic
 // keeps saying RUNNING.
-var podNotRunning = check.Check{Code: 614, Granularity: finding.PerFlow, OptionalFacts: finding.LogMessages,
+var podNotRunning = check.Check{Code: codes.PodNotRunning, Granularity: finding.PerFlow, OptionalFacts: finding.LogMessages,
 	Run: findPodNotRunning, Fixes: fixPodNotRunning}
 
 // podsNotRunning returns the pods with a problem, and the number of all.
 func podsNotRunning(f *flow.Flow) (down []snapshot.Pod, total int) {
 	live := f.StrimziResource().Live
-	if live == nil || f.Mode != "strimzi" {
+	if live == nil || f.Mode != mm2.ModeStrimzi {
 		return nil, 0
 	}
 	return slices.DeleteFunc(slices.Clone(live.Pods), func(p snapshot.Pod) bool { return p.Problem == "" }), len(live.Pods)

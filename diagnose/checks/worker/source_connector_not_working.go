@@ -6,11 +6,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var sourceConnector = check.Check{Code: 112, Granularity: finding.PerFlow, SkipReason: LivenessUnknownReason, Run: findSourceConnector, Fixes: fixSourceConnector}
+var sourceConnector = check.Check{Code: codes.SourceConnectorNotWorking, Granularity: finding.PerFlow, SkipReason: LivenessUnknownReason, Run: findSourceConnector, Fixes: fixSourceConnector}
 
 // LivenessUnknownReason returns why heartbeats and task states do not show whether MirrorMaker 2 is running, or nil.
 func LivenessUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
@@ -40,7 +42,7 @@ func findSourceConnector(model *flow.Model, s flow.CheckSubject) *finding.Findin
 	if p != flow.LivenessDown {
 		return nil
 	}
-	fd := &finding.Finding{Slug: "mm2-not-running",
+	fd := &finding.Finding{Slug: slugs.MM2NotRunning,
 		Cause:           why + ": it is not running",
 		Consequence:     "Neither records nor offsets are being replicated; the data on " + f.Target + " is stale.",
 		ConfirmCommands: []finding.SuggestedCommand{repair.ConnectorStatusCommand(f, flow.SourceConnectorClass)},
@@ -61,7 +63,7 @@ func fixSourceConnector(x check.MergedFinding) []repair.Fix {
 	f, it := x.Flow, repair.DeploymentPhrasesFor(x.Flow).WhatToRestart
 	wait := f.OffsetFlushDeadlineMs() + repair.RestartToFirstCommitMs(f)
 	switch {
-	case x.Finding.Slug == "mm2-not-running":
+	case x.Finding.Slug == slugs.MM2NotRunning:
 		return repair.MM2Fix("Start "+it+" again, and check the end of its log for why it stopped.", wait, repair.RestartStep{flow.CheckpointConnectorClass})
 	case f.PausedOrStoppedState(flow.SourceConnectorClass) != "":
 		return repair.MM2Fix("Resume the connector.", wait, repair.ResumeStep(flow.SourceConnectorClass))

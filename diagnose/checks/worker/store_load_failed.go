@@ -7,12 +7,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var storeLoad = check.Check{Code: 612, Granularity: finding.PerFlow, RequiredFacts: finding.CheckpointsTopic, OptionalFacts: finding.LogMessages, Generations: mm2.GenerationsOf(mm2.Gen341, mm2.Gen352, mm2.Gen371), RequiredForVerdict: true, SkipReason: loadUnknown, Run: findStoreLoad, Fixes: reload}
+var storeLoad = check.Check{Code: codes.StoreLoadFailed, Granularity: finding.PerFlow, RequiredFacts: finding.CheckpointsTopic, OptionalFacts: finding.LogMessages, Generations: mm2.GenerationsOf(mm2.Gen341, mm2.Gen352, mm2.Gen371), RequiredForVerdict: true, SkipReason: loadUnknown, Run: findStoreLoad, Fixes: reload}
 
 // logKindStoreLoadFailed is the kind of the log message "caught exception in scheduled task: starting (checkpoint and) offset sync stores".
 const logKindStoreLoadFailed = "store-load-failed"

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -24,10 +25,10 @@ func wasRequested[T any](f snapshot.Fact[T]) bool {
 
 // HealthChecks detect a stopped source connector, undecodable internal records and unsupported group IDs.
 var HealthChecks = []check.Check{
-	{Code: 108, Granularity: finding.PerFlow, Run: findSyncsUnreadable, Fixes: recreateSyncsTopic},
+	{Code: codes.OffsetSyncsUnreadable, Granularity: finding.PerFlow, Run: findSyncsUnreadable, Fixes: recreateSyncsTopic},
 	sourceConnector,
 	checkpointsUnreadable,
-	{Code: 212, Granularity: finding.PerGroup, Run: findUnsupportedGroupID, Fixes: renameGroup},
+	{Code: codes.GroupIDNotAssignable, Granularity: finding.PerGroup, Run: findUnsupportedGroupID, Fixes: renameGroup},
 }
 
 func badRecordFacts(topic string, bad []snapshot.BadRecord, n int64) finding.NamedValues {
@@ -40,7 +41,7 @@ func badRecordFacts(topic string, bad []snapshot.BadRecord, n int64) finding.Nam
 
 // badRecordsCommand returns a command that shows undecodable records: `mm2doctor records` or, outside dedicated mode, a consumer.
 func badRecordsCommand(f *flow.Flow, c *flow.Cluster, kind, topic string, bad []snapshot.BadRecord) finding.SuggestedCommand {
-	if f.Mode == "dedicated" || len(bad) == 0 {
+	if f.Mode == mm2.ModeDedicated || len(bad) == 0 {
 		return finding.SuggestedCommand{Cluster: c.Alias, Command: "mm2doctor records " + kind + " " + repair.MM2DoctorInputArgs(f) + " --flow " + finding.ShellQuote(f.Source+":"+f.Target), LookFor: "each record that cannot be decoded, with its offset"}
 	}
 	return finding.SuggestedCommand{Cluster: c.Alias, LookFor: "the first such record, bytes as text",

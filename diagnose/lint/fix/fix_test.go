@@ -21,7 +21,7 @@ func requireSettings(pairs ...string) func([]File) []finding.Finding {
 					edits = []confdoc.Edit{{File: text.Name, Start: end, End: end, Text: pairs[i] + "=" + pairs[i+1] + "\n"}}
 				}
 				if len(edits) > 0 {
-					out = append(out, finding.Finding{ID: "MM2D-301", Slug: pairs[i] + pairs[i+1], Subject: finding.Subject{File: text.Name, Key: pairs[i]}, Fixes: []finding.Fix{{}, {Edits: edits}}})
+					out = append(out, finding.Finding{ID: "MM2D-301", Slug: finding.Slug(pairs[i] + pairs[i+1]), Subject: finding.Subject{File: text.Name, Key: pairs[i]}, Fixes: []finding.Fix{{}, {Edits: edits}}})
 				}
 			}
 		}

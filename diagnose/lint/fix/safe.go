@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 )
 
 // editor returns the edits that fix finding f in file content b, or none if the fix is not safe.
@@ -14,12 +15,12 @@ type editor func(b []byte, f *finding.Finding) ([]confdoc.Edit, error)
 // The automatic fixes, by finding slug. A fix is automatic only if the file shows beyond doubt what was intended and the setting cannot
 // work without it. Choosing a number, enabling an unset feature and choosing between two values for one key are left to the user.
 var (
-	propertiesEditors = map[string]editor{"comment-after-value": moveTrailingComment, "trailing-whitespace": setProperty,
-		"quoted-value": setProperty, "malformed-value": setProperty,
-		"duplicate-key": removeEqualDuplicate, "misspelt-key": renameProperty, "removed-key": renameProperty,
-		"wrong-prefix": renameProperty}
-	treeEditors = map[string]editor{"quoted-value": setField, "malformed-value": setField,
-		"misspelt-key": renameField, "removed-key": renameField, "strimzi-unknown-field": renameField}
+	propertiesEditors = map[finding.Slug]editor{slugs.CommentAfterValue: moveTrailingComment, slugs.TrailingWhitespace: setProperty,
+		slugs.QuotedValue: setProperty, slugs.MalformedValue: setProperty,
+		slugs.DuplicateKey: removeEqualDuplicate, slugs.MisspeltKey: renameProperty, slugs.RemovedKey: renameProperty,
+		slugs.WrongPrefix: renameProperty}
+	treeEditors = map[finding.Slug]editor{slugs.QuotedValue: setField, slugs.MalformedValue: setField,
+		slugs.MisspeltKey: renameField, slugs.RemovedKey: renameField, slugs.StrimziUnknownField: renameField}
 )
 
 func moveTrailingComment(b []byte, f *finding.Finding) ([]confdoc.Edit, error) {
@@ -80,9 +81,9 @@ func renameProperty(b []byte, f *finding.Finding) ([]confdoc.Edit, error) {
 func isGuess(f *finding.Finding, before, after string) bool {
 	before, after = strings.TrimSpace(before), strings.TrimSpace(after)
 	switch f.Slug {
-	case "quoted-value":
+	case slugs.QuotedValue:
 		return strings.TrimSpace(strings.NewReplacer(`"`, "", `'`, "").Replace(before)) != after
-	case "malformed-value":
+	case slugs.MalformedValue:
 		return !strings.EqualFold(before, after)
 	}
 	return false
@@ -159,7 +160,7 @@ const maxVerifyBytes = 16 << 20
 func misplacedSecurityKeys(found []finding.Finding) map[string]bool {
 	out := map[string]bool{}
 	for _, f := range found {
-		if f.Slug != "credentials-overwritten" {
+		if f.Slug != slugs.CredentialsOverwritten {
 			continue
 		}
 		for _, s := range f.Subjects {
@@ -182,7 +183,7 @@ func AttachSafeEdits(texts []File, found []finding.Finding) []finding.Finding {
 	for i := range out {
 		f := &out[i]
 		t, ok := at[f.Subject.File]
-		inMixedBlock := f.Slug == "duplicate-key" && mixed[f.Subject.File+"\x00"+f.Subject.Key]
+		inMixedBlock := f.Slug == slugs.DuplicateKey && mixed[f.Subject.File+"\x00"+f.Subject.Key]
 		hasEditor := propertiesEditors[f.Slug] != nil || treeEditors[f.Slug] != nil
 		if !ok || inMixedBlock || len(f.Fixes) == 0 || !hasEditor {
 			continue

@@ -25,7 +25,7 @@ func TestAttachSafeEdits(t *testing.T) {
 		{"comment-after-value", "a:\n  b: 1 # c\n", 2, "a", "1", ""},
 	} {
 		texts := []File{{"f", []byte(tc.text)}}
-		found := []finding.Finding{{Slug: tc.slug, Subject: finding.Subject{File: "f", Line: tc.line, Key: tc.key}, Fixes: []finding.Fix{{Text: "t", Steps: []finding.FixStep{{Properties: finding.NamedValues{{Name: tc.key, Value: tc.value}}}}}}}}
+		found := []finding.Finding{{Slug: finding.Slug(tc.slug), Subject: finding.Subject{File: "f", Line: tc.line, Key: tc.key}, Fixes: []finding.Fix{{Text: "t", Steps: []finding.FixStep{{Properties: finding.NamedValues{{Name: tc.key, Value: tc.value}}}}}}}}
 		got := AttachSafeEdits(texts, found)
 		if len(found[0].Fixes[0].Edits) > 0 {
 			t.Error("the finding given was changed")

@@ -6,12 +6,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-)
-
-const (
-	unusedCode  = finding.Code(591)
-	expiredCode = finding.Code(592)
-	invalidCode = finding.Code(593)
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 )
 
 // staleFindings returns a finding if the suppression has expired or is unused.
@@ -22,7 +17,7 @@ func (r *rule) staleFindings(o Options) []finding.Finding {
 		if r.matchedAfterExpiry {
 			next = "The findings it suppressed are shown again."
 		}
-		return []finding.Finding{r.finding(expiredCode, strings.Join(nameStrings(r.names), ", "), because, next,
+		return []finding.Finding{r.finding(codes.SuppressionExpired, strings.Join(nameStrings(r.names), ", "), because, next,
 			"Fix the suppressed findings, or renew the entry with a later date and a reason that still applies. "+
 				"Delete the entry if it no longer matches anything.")}
 	}
@@ -42,7 +37,7 @@ func (r *rule) staleFindings(o Options) []finding.Finding {
 	if r.comment != nil && r.comment.from == 0 {
 		because = "No setting follows the comment: it must be directly above the setting, with only comments in between."
 	}
-	return []finding.Finding{r.finding(unusedCode, strings.Join(nameStrings(idle), ", "), because,
+	return []finding.Finding{r.finding(codes.SuppressionUnused, strings.Join(nameStrings(idle), ", "), because,
 		"If the problem returns here, it will not be reported.",
 		"Delete it, unless a run with other files, a different --flow or a different --mm2-version needs it.")}
 }
@@ -55,7 +50,7 @@ func (e *IgnoreEntry) matchesAnySource(o Options) bool {
 }
 
 func invalidCommentFinding(c *comment, why string) finding.Finding {
-	return c.rule().finding(invalidCode, "", "The comment is invalid: "+why+".", "It suppresses nothing.",
+	return c.rule().finding(codes.SuppressionInvalid, "", "The comment is invalid: "+why+".", "It suppresses nothing.",
 		"Put it on the line before the setting (in YAML, it can also follow the value), in the form: "+
 			"# mm2doctor:ignore CODE-OR-SLUG[,...] reason.")
 }

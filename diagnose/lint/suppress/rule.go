@@ -18,7 +18,7 @@ func (s FindingSelector) invalidReason() string {
 		if c, err := strconv.Atoi(number); err == nil && finding.LookupCode(finding.Code(c)) != nil {
 			return ""
 		}
-	} else if finding.LookupSlug(code) != nil {
+	} else if finding.LookupSlug(finding.Slug(code)) != nil {
 		return ""
 	}
 	return fmt.Sprintf("%q is neither a code such as MM2D-301 nor a slug (mm2doctor explain --list shows them all)",
@@ -28,7 +28,7 @@ func (s FindingSelector) invalidReason() string {
 // matches reports whether s selects f. A code alone, such as MM2D-601, also selects MM2D-601/KAFKA-15905 and every slug of that code.
 func (s FindingSelector) matches(f *finding.Finding) bool {
 	name := strings.ToUpper(string(s))
-	return name == strings.ToUpper(f.ID) || name == f.Code.String() || string(s) == f.Slug
+	return name == strings.ToUpper(f.ID) || name == f.Code.String() || finding.Slug(s) == f.Slug
 }
 
 // rule is a suppression, from either a comment or an entry of .mm2doctor.yaml.

@@ -213,7 +213,7 @@ func (s *ProjectConfig) severity(f *finding.Finding) finding.Severity {
 		w := 0
 		switch {
 		case !n.matches(f):
-		case string(n) == f.Slug:
+		case finding.Slug(n) == f.Slug:
 			w = 3
 		case strings.Contains(string(n), "/"):
 			w = 2

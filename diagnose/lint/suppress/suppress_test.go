@@ -10,7 +10,7 @@ import (
 
 // newFinding returns a finding with one subject for each line.
 func newFinding(code finding.Code, slug, file, key string, lines ...int) finding.Finding {
-	f := finding.Finding{Code: code, ID: code.String(), CodeText: code.String(), Slug: slug, Severity: finding.Error, Flow: "a->b", Cause: "b", SubjectCount: len(lines)}
+	f := finding.Finding{Code: code, ID: code.String(), CodeText: code.String(), Slug: finding.Slug(slug), Severity: finding.Error, Flow: "a->b", Cause: "b", SubjectCount: len(lines)}
 	for _, l := range lines {
 		f.Subjects = append(f.Subjects, finding.Subject{File: file, Line: l, Column: 1, Key: key})
 	}

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"sync"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -31,7 +32,7 @@ func (c *collector) contact(ctx context.Context, cl *cluster) {
 			fail(&snapshot.ConnectionFailure{Code: ce.Code, Summary: ce.Summary, Why: ce.Cause, Advice: ce.Fix, Listener: ce.ProbeResult})
 			return
 		}
-		fail(&snapshot.ConnectionFailure{Code: 1, Summary: "connecting to " + cl.Alias, Why: err.Error(), Advice: "check the address and the network"})
+		fail(&snapshot.ConnectionFailure{Code: int(codes.ClusterUnreachable), Summary: "connecting to " + cl.Alias, Why: err.Error(), Advice: "check the address and the network"})
 		return
 	}
 	cl.readMetadata(ctx, c)

@@ -86,7 +86,7 @@ const stateKey = "state"
 func FlowFromConfig(f *conf.Flow, file string) snapshot.Flow {
 	out := fromConf(f, file)
 	if m := f.StrimziMirror; m != nil {
-		out.Mode = "strimzi"
+		out.Mode = mm2.ModeStrimzi
 		out.Resource = &snapshot.StrimziResource{APIVersion: m.APIVersion, Namespace: m.Namespace, Name: m.Name, MirrorIndex: m.Index, Sections: m.ExistingPaths, WorkerCluster: m.ConnectClusterAlias, WorkerPath: m.ConnectClusterPath}
 		out.SourceConnector, out.CheckpointConnector = storedName(&out, "MirrorSourceConnector"), storedName(&out, "MirrorCheckpointConnector")
 	}
@@ -95,7 +95,7 @@ func FlowFromConfig(f *conf.Flow, file string) snapshot.Flow {
 
 func fromConf(f *conf.Flow, file string) snapshot.Flow {
 	p, n := f.Policy(), f.InternalTopicNames()
-	return snapshot.Flow{Source: f.Source, Target: f.Target, Mode: "dedicated", File: file, FileConfig: snapshot.KnownFact(ConnectorConfigsFromFile(f)),
+	return snapshot.Flow{Source: f.Source, Target: f.Target, Mode: mm2.ModeDedicated, File: file, FileConfig: snapshot.KnownFact(ConnectorConfigsFromFile(f)),
 		SyncsTopic: n.OffsetSyncs, SyncsCluster: n.OffsetSyncsCluster, CheckpointsTopic: n.Checkpoints, HeartbeatsTopic: n.Heartbeats,
 		Policy: snapshot.Policy{Class: p.Class, Separator: p.Separator, InternalSeparator: p.InternalSeparator}}
 }

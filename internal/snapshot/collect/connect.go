@@ -401,9 +401,9 @@ func FlowFromConnectors(source, target string, ms []MirrorConnector, v mm2.Versi
 		s.InternalSeparatorEnabled = b
 	}
 	f := NewFlow(s)
-	f.Mode = "connect"
+	f.Mode = mm2.ModeConnect
 	if managed {
-		f.Mode = "msk-connect"
+		f.Mode = mm2.ModeMSKConnect
 	}
 	f.SourceConnector, f.CheckpointConnector = names[0], names[1]
 	f.RunningConfig, f.Tasks, f.AssignedGroups = snapshot.KnownFact(cs), snapshot.KnownFact(tasks), assigned

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -116,7 +118,7 @@ func DiscoverFlows(ctx context.Context, p ClusterPair) (DiscoveryResult, error) 
 // unknownTargetAliasProblem builds the finding that asks the user for the target's alias, which could not be inferred.
 func unknownTargetAliasProblem(sources []string, src topicIndex) snapshot.UnresolvedFlow {
 	targets := slices.Sorted(maps.Keys(src.syncs))
-	pr := snapshot.UnresolvedFlow{Code: 5, Slug: "alias-unknown", Cause: fmt.Sprintf("MirrorMaker 2 replicates to the target from "+
+	pr := snapshot.UnresolvedFlow{Code: int(codes.FlowNotFound), Slug: slugs.AliasUnknown, Cause: fmt.Sprintf("MirrorMaker 2 replicates to the target from "+
 		"%s, but the target's alias is unknown: the flow has no heartbeats, and the source has offset syncs for %s", commaList(sources), cmp.Or(commaList(targets), "no target")),
 		Fix: "Specify the target: --target ALIAS=HOST:PORT, with the alias that MirrorMaker 2 uses (target.cluster.alias)"}
 	if len(targets) > 0 {
@@ -142,7 +144,7 @@ func (d *DiscoveryResult) resolveAliases() {
 		for _, fl := range d.Flows {
 			as = append(as, fl.Source)
 		}
-		d.Problems = append(d.Problems, snapshot.UnresolvedFlow{Code: 5, Slug: "flow-not-found", Cause: "the target has topics from several " +
+		d.Problems = append(d.Problems, snapshot.UnresolvedFlow{Code: int(codes.FlowNotFound), Slug: slugs.FlowNotFound, Cause: "the target has topics from several " +
 			"sources, and the addresses do not show which one you specified: " + strings.Join(as, ", "),
 			Fix: "Specify the source: --source " + as[0] + "=HOST:PORT"})
 		d.Flows = nil
@@ -252,9 +254,9 @@ func discoveredFlow(src, dst topicIndex, a, b string, props map[string]map[strin
 		}
 	}
 	f := NewFlow(s)
-	f.Mode = "discovered"
+	f.Mode = mm2.ModeDiscovered
 	if len(props) > 0 {
-		f.Mode = "dedicated"
+		f.Mode = mm2.ModeDedicated
 	}
 	return f
 }
@@ -313,7 +315,7 @@ func heartbeatAliases(ctx context.Context, c *wire.Client, dst topicIndex) map[s
 }
 
 func missingFlowProblem(src, dst topicIndex, p ClusterPair) snapshot.UnresolvedFlow {
-	pr := snapshot.UnresolvedFlow{Code: 5, Slug: "flow-not-found", Source: p.SourceAlias, Target: p.TargetAlias,
+	pr := snapshot.UnresolvedFlow{Code: int(codes.FlowNotFound), Slug: slugs.FlowNotFound, Source: p.SourceAlias, Target: p.TargetAlias,
 		Cause: "no MirrorMaker 2 topic on the target indicates a flow from this source: " +
 			"there is no checkpoints topic (ALIAS.checkpoints.internal) and no worker topic (mm2-configs.ALIAS.internal)",
 		Fix: "Check that the two addresses are the source and target of the flow and that MirrorMaker 2 has been started; " +
@@ -332,13 +334,13 @@ func missingFlowProblem(src, dst topicIndex, p ClusterPair) snapshot.UnresolvedF
 		return !really
 	})
 	if len(reverse) > 0 {
-		pr.Slug = "source-target-exchanged"
+		pr.Slug = slugs.SourceTargetExchanged
 		pr.Cause = fmt.Sprintf("source and target are swapped: the specified source has what a flow from %s writes to its target "+
 			"(%s), and the specified target does not", commaList(reverse), checkpointsOf(src, reverse[0]))
 		pr.Fix = "Swap --source and --target."
 	}
 	if p.SourceAlias != "" && len(dst.checkpoints) > 0 && len(reverse) == 0 {
-		pr.Slug = "alias-unknown"
+		pr.Slug = slugs.AliasUnknown
 		pr.Cause = fmt.Sprintf("the target has no source with the alias %s; known aliases: %s", p.SourceAlias, strings.Join(slices.Sorted(maps.Keys(dst.checkpoints)), ", "))
 		pr.Fix = "Use the alias that MirrorMaker 2 uses, or omit it: --source HOST:PORT"
 	}

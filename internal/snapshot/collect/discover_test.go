@@ -85,7 +85,7 @@ func TestDiscoverFlowFromTopics(t *testing.T) {
 				got += fmt.Sprintf("%s %s on %s, %s, %s %s", f.Name(), f.SyncsTopic, f.SyncsCluster, f.CheckpointsTopic, class, f.Policy.Separator)
 			}
 			for _, p := range found.Problems {
-				got += p.Slug
+				got += string(p.Slug)
 				if !strings.Contains(p.Cause, tt.words) || p.Fix == "" || p.Code != 5 {
 					t.Errorf("%+v", p)
 				}

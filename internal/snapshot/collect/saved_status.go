@@ -70,9 +70,9 @@ func adoptConnector(f *snapshot.Flow, name string) {
 	switch {
 	case f.FileConfig.Known():
 	case f.CheckpointConnector == "" && checkpointNamePattern.MatchString(name):
-		f.CheckpointConnector, f.Mode = name, "connect"
+		f.CheckpointConnector, f.Mode = name, mm2.ModeConnect
 	case f.SourceConnector == "" && sourceNamePattern.MatchString(name):
-		f.SourceConnector, f.Mode = name, "connect"
+		f.SourceConnector, f.Mode = name, mm2.ModeConnect
 	}
 }
 

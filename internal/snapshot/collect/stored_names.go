@@ -3,13 +3,14 @@ package collect
 import (
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // storedName returns a connector's name in the worker's topics. Dedicated mode uses the class name. Strimzi prefixes the flow name, because
 // one worker runs several flows.
 func storedName(f *snapshot.Flow, class string) string {
-	if f.Mode == "strimzi" {
+	if f.Mode == mm2.ModeStrimzi {
 		return f.Name() + "." + class
 	}
 	return class
@@ -25,7 +26,7 @@ func (c *collector) workerOf(f *snapshot.Flow) *cluster {
 
 // explainForStrimzi replaces the explanation of a missing Connect internal topic with one that fits a flow run by Strimzi.
 func explainForStrimzi(f *snapshot.Flow, reason *snapshot.UnknownReason) *snapshot.UnknownReason {
-	if reason == nil || reason.Code != "absent" || f.Mode != "strimzi" {
+	if reason == nil || reason.Code != "absent" || f.Mode != mm2.ModeStrimzi {
 		return reason
 	}
 	unknown := *reason
@@ -41,12 +42,12 @@ func classOf(f *snapshot.Flow, name string) (string, bool) {
 			return class, true
 		}
 	}
-	return name, f.Mode != "strimzi"
+	return name, f.Mode != mm2.ModeStrimzi
 }
 
 // configsOfFlow picks a Strimzi flow's config records and renames their keys as in dedicated mode. For other flows it returns recs.
 func configsOfFlow(f *snapshot.Flow, recs map[string]configRecord) map[string]configRecord {
-	if f.Mode != "strimzi" {
+	if f.Mode != mm2.ModeStrimzi {
 		return recs
 	}
 	out := map[string]configRecord{}

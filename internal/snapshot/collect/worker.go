@@ -21,11 +21,11 @@ import (
 // readWorker reads the flow's effective connector configuration, assigned groups, task states and source offsets, from the Connect REST API
 // or the worker's internal topics.
 func (c *collector) readWorker(ctx context.Context, f *snapshot.Flow) {
-	if (f.Mode == "connect" || f.Mode == "strimzi") && c.Connect != nil {
+	if (f.Mode == mm2.ModeConnect || f.Mode == mm2.ModeStrimzi) && c.Connect != nil {
 		c.readConnect(ctx, f)
 		return
 	}
-	if f.Mode == "connect" || f.Mode == "msk-connect" {
+	if f.Mode == mm2.ModeConnect || f.Mode == mm2.ModeMSKConnect {
 		unknown := &snapshot.UnknownReason{Code: "not-asked", Why: "in Connect mode this is available only from the worker's own topics " +
 			"and its REST API"}
 		f.RunningConfig, f.AssignedGroups, f.Tasks = snapshot.UnknownFact[snapshot.ConnectorConfigs](unknown), snapshot.UnknownFact[snapshot.AssignedGroups](unknown), snapshot.UnknownFact[[]snapshot.TaskStatus](unknown)
