@@ -23,7 +23,9 @@ type Check struct {
 	SkipReason func(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason
 	// RequiredForVerdict makes the report show the check's stage (such as checkpoints) as "unknown" if a failed request prevents the check.
 	RequiredForVerdict bool
-	Run                func(model *flow.Model, s flow.CheckSubject) *finding.Finding
+	// Detect returns nil if the subject has no problem. Set it with OnFlow, OnRow or OnSubject.
+	Detect func(model *flow.Model, s flow.CheckSubject) Problem
+	Run    func(model *flow.Model, s flow.CheckSubject) *finding.Finding
 	// Describe, if set, adds the text, evidence and commands to a finding from Run. Of many merged findings, a report shows those of only
 	// one, so a check that can report every group partition of a healthy flow should not build them in Run.
 	Describe func(s flow.CheckSubject, fd *finding.Finding)
@@ -48,6 +50,7 @@ type MergedFinding struct {
 	Flow     *flow.Flow // nil if the finding is about a cluster or the whole snapshot
 	Finding  *finding.Finding
 	Subjects []flow.CheckSubject // the affected topics, groups or partitions, in the order found
+	Problems []Problem           // one for each of Subjects
 }
 
 func (m MergedFinding) FirstGroupPartition() flow.GroupPartition { return m.Subjects[0].Row }

@@ -57,6 +57,7 @@ func distinct(a, b string) []string {
 
 // candidate is a finding as a check returned it, before root causes are linked and similar findings are merged.
 type candidate struct {
+	problem check.Problem // nil for a finding that brings its own fixes
 	finding *finding.Finding
 	subject flow.CheckSubject
 	check   *check.Check
@@ -70,7 +71,9 @@ type candidate struct {
 // described returns a copy of the finding, completed by its check's Describe.
 func (c *candidate) described() finding.Finding {
 	f := *c.finding
-	if c.check.Describe != nil {
+	if d, isDescriber := c.problem.(check.Describer); isDescriber {
+		d.Describe(&f)
+	} else if c.check.Describe != nil {
 		c.check.Describe(c.subject, &f)
 	}
 	return f

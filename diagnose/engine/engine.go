@@ -36,7 +36,7 @@ func (e *engine) run(checks []check.Check) {
 			for _, i := range byGrain[grain] {
 				switch f, reason, skipped := e.runCheck(&checks[i], &s, &known); {
 				case f != nil:
-					found[i] = append(found[i], &candidate{finding: f, subject: s, check: &checks[i]})
+					found[i] = append(found[i], f)
 				case skipped:
 					if open == nil {
 						open = &skippedSubject{CheckSubject: s}
@@ -56,7 +56,7 @@ func (e *engine) run(checks []check.Check) {
 	e.applyLogMessages()
 }
 
-func (e *engine) runCheck(c *check.Check, s *flow.CheckSubject, known *finding.FactKindSet) (found *finding.Finding, why *snapshot.UnknownReason, skipped bool) {
+func (e *engine) runCheck(c *check.Check, s *flow.CheckSubject, known *finding.FactKindSet) (found *candidate, why *snapshot.UnknownReason, skipped bool) {
 	isOfOtherReleases := c.Generations != 0 && s.Flow != nil && c.Generations&s.Flow.PossibleReleases().TranslationGenerations == 0
 	if isOfOtherReleases || c.Applies != nil && !c.Applies(e.model, *s) {
 		return nil, nil, false
@@ -68,7 +68,14 @@ func (e *engine) runCheck(c *check.Check, s *flow.CheckSubject, known *finding.F
 	if reason := extraRequirementUnknown(c, e.model, s); reason != nil {
 		return nil, reason, true
 	}
-	return c.Run(e.model, *s), nil, false
+	if c.Detect == nil {
+		if f := c.Run(e.model, *s); f != nil {
+			found = &candidate{finding: f, subject: *s, check: c}
+		}
+	} else if p := c.Detect(e.model, *s); p != nil {
+		found = &candidate{problem: p, finding: p.Finding(), subject: *s, check: c}
+	}
+	return found, nil, false
 }
 
 func (e *engine) add(c *check.Check, s flow.CheckSubject, f *finding.Finding) {

@@ -108,13 +108,19 @@ func (e *engine) merge(rs []*candidate) finding.Finding {
 	rs, others := firstSubject, rs[len(firstSubject):]
 	x := check.MergedFinding{Model: e.model, Flow: first.subject.Flow, Finding: &f, Subjects: make([]flow.CheckSubject, len(rs))}
 	for i, r := range rs {
-		x.Subjects[i] = r.subject
+		x.Subjects[i], x.Problems = r.subject, append(x.Problems, r.problem)
 	}
-	if first.check.MergeObserved != nil && len(rs) > 1 {
+	if merger, isMerger := first.problem.(check.EvidenceMerger); isMerger && len(rs) > 1 {
+		f.Observed = merger.MergedEvidence(x)
+	} else if first.check.MergeObserved != nil && len(rs) > 1 {
 		f.Observed = first.check.MergeObserved(x)
 	}
-	if first.check.Fixes != nil && f.Kind != check.KindHarmless {
-		own := repair.RenderFixes(x.Flow, e.withoutHarmfulEdits(x.Flow, first.check.Fixes(x)))
+	fixes := first.check.Fixes
+	if fixes == nil && first.problem != nil {
+		fixes = first.problem.Fixes
+	}
+	if fixes != nil && f.Kind != check.KindHarmless {
+		own := repair.RenderFixes(x.Flow, e.withoutHarmfulEdits(x.Flow, fixes(x)))
 		f.Fixes = append(withTimingOf(f.Fixes, own), own...)
 	}
 	noteOtherSubjects(&f, others)

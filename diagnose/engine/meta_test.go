@@ -113,7 +113,11 @@ func TestTouched(t *testing.T) {
 							return
 						}
 						if _, unknown := firstUnknownFact(&s, c.RequiredFacts); !unknown {
-							if fd := c.Run(model, s); fd != nil && c.Describe != nil {
+							if c.Detect != nil {
+								if p := c.Detect(model, s); p != nil {
+									(&candidate{problem: p, finding: p.Finding(), check: c}).described()
+								}
+							} else if fd := c.Run(model, s); fd != nil && c.Describe != nil {
 								c.Describe(s, fd)
 							}
 						}

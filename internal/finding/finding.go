@@ -114,6 +114,11 @@ func (f *Finding) AddEvidence(name string, value any) {
 	f.Observed = append(f.Observed, snapshot.NameValue{Name: name, Value: value})
 }
 
+// Confirm adds commands with which the user can confirm the finding.
+func (f *Finding) Confirm(commands ...SuggestedCommand) {
+	f.ConfirmCommands = append(f.ConfirmCommands, commands...)
+}
+
 // RelatedFinding summarizes a finding that is a cause or a consequence of another finding, and is listed under that one.
 type RelatedFinding struct {
 	Code     string      `json:"code"`

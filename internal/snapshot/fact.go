@@ -23,6 +23,12 @@ type UnknownReason struct {
 	Why     string `json:"why"`               // the broker's error and an explanation
 }
 
+// NotAsked is the reason for a fact that was not requested.
+func NotAsked(why string) *UnknownReason { return &UnknownReason{Code: "not-asked", Why: why} }
+
+// Undetermined is the reason for a question that the known facts leave open.
+func Undetermined(why string) *UnknownReason { return &UnknownReason{Code: "undetermined", Why: why} }
+
 // IsRequestFailure reports whether the value is unknown because a request was denied, timed out, could not connect or failed otherwise.
 func (unknown *UnknownReason) IsRequestFailure() bool {
 	return unknown != nil && (unknown.Code == "denied" || unknown.Code == "timeout" || unknown.Code == "unreachable" || unknown.Code == "failed")
@@ -58,6 +64,12 @@ func UnknownFact[T any](reason *UnknownReason) Fact[T] { return Fact[T]{reason: 
 
 // Get returns the value and its state. The value is only meaningful if the state is Known.
 func (f Fact[T]) Get() (T, FactState) { return f.v, f.state }
+
+// Value returns the value, and whether it is known.
+func (f Fact[T]) Value() (v T, ok bool) { return f.ValueOr(v), f.state == Known }
+
+// OrZero returns the value, or the zero value unless it is known.
+func (f Fact[T]) OrZero() (zero T) { return f.ValueOr(zero) }
 
 func (f Fact[T]) ValueOr(d T) T {
 	if f.state == Known {

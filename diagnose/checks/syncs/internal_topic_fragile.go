@@ -3,6 +3,7 @@ package syncs
 import (
 	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
@@ -15,123 +16,199 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var fragile = check.Check{Code: codes.InternalTopicFragile, Granularity: finding.PerFlow, OptionalFacts: finding.InternalTopics | finding.BrokerSettings,
-	Applies: flow.HasGroupPartitions, SkipReason: replicationUnknown, RequiredForVerdict: true, Run: findFragile, Fixes: moreReplicas}
+var fragile = check.Check{
+	Code:               codes.InternalTopicFragile,
+	OptionalFacts:      finding.InternalTopics | finding.BrokerSettings,
+	Applies:            flow.HasGroupPartitions,
+	SkipReason:         replicationUnknown,
+	RequiredForVerdict: true,
+}.OnFlow(findFragileTopics)
 
-// kindTooFewReplicas marks a topic that cannot meet min.insync.replicas even with all its replicas in sync.
-const kindTooFewReplicas = "too few replicas"
+// writtenTopic is an internal topic that MirrorMaker 2 writes to.
+type writtenTopic struct {
+	*snapshot.Topic
+	cluster *flow.Cluster
+	weakest snapshot.Partition // the partition with the fewest in-sync replicas
+	minISR  int                // 0 if unknown
+}
 
-// writtenInternalTopics returns the internal topics that MirrorMaker 2 writes to, including the worker's storage topics in dedicated mode.
-func writtenInternalTopics(f *flow.Flow) []flow.InternalTopic {
-	out := f.OffsetTranslationTopics()
-	out = append(out[:2:2], out[3]) // skip the source's __consumer_offsets
+// writtenTopics returns the known internal topics, including the worker's storage topics in dedicated mode.
+func writtenTopics(f *flow.Flow) (out []writtenTopic) {
+	add := func(c *flow.Cluster, name string) {
+		t, ok := f.LookupInternalTopic(c, name).Value()
+		if !ok || len(t.Partitions) == 0 {
+			return
+		}
+		weakest := slices.MinFunc(t.Partitions, func(a, b snapshot.Partition) int { return a.ISR - b.ISR })
+		out = append(out, writtenTopic{t, c, weakest, minISR(c, t, weakest)})
+	}
+	add(f.OffsetSyncsCluster(), f.SyncsTopic)
+	add(f.Dst, f.CheckpointsTopic)
+	add(f.Dst, flow.ConsumerOffsetsTopic)
 	if f.Mode == mm2.ModeDedicated {
 		for _, what := range []string{"offsets", "status", "configs"} {
-			t := out[1]
-			t.Name = "mm2-" + what + "." + f.Source + ".internal"
-			out = append(out, t)
+			add(f.Dst, "mm2-"+what+"."+f.Source+".internal")
 		}
 	}
 	return out
 }
 
-func smallestISR(t *snapshot.Topic) (p snapshot.Partition, ok bool) {
-	for i, x := range t.Partitions {
-		if i == 0 || x.ISR < p.ISR {
-			p = x
-		}
+func minISR(c *flow.Cluster, t *snapshot.Topic, p snapshot.Partition) int {
+	if n, ok := c.MinInSyncReplicas(t, p); ok {
+		return n
 	}
-	return p, len(t.Partitions) > 0
+	return 0
+}
+
+func IsInternalPartitionBelowMinISR(f *flow.Flow, c *flow.Cluster, topic string, part int32) bool {
+	t := f.LookupInternalTopic(c, topic).OrZero()
+	return t != nil && slices.ContainsFunc(t.Partitions, func(p snapshot.Partition) bool {
+		return p.ID == part && p.ISR < minISR(c, t, p)
+	})
 }
 
 // replicationUnknown returns a reason if the broker count or min.insync.replicas is needed but unknown.
 func replicationUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
-	f := s.Flow
-	for _, i := range writtenInternalTopics(f) {
-		t, st := f.LookupInternalTopic(i.Cluster, i.Name).Get()
-		if st != snapshot.Known {
-			continue
-		}
-		p, ok := smallestISR(t)
-		switch {
-		case ok && p.Replicas == 1 && i.Cluster.Brokers.Unknown():
-			return cmp.Or(i.Cluster.Brokers.Reason(), &snapshot.UnknownReason{Code: "not-asked", Cluster: i.Cluster.Alias, API: "Metadata", Why: "the broker count was not requested"})
-		case ok && p.Replicas > 1 && p.ISR < p.Replicas && t.Config.Unknown():
-			return cmp.Or(t.Config.Reason(), &snapshot.UnknownReason{Code: "not-asked", Cluster: i.Cluster.Alias, API: "DescribeConfigs topic", Why: "the settings of " + i.Name + " were not requested"})
+	for _, t := range writtenTopics(s.Flow) {
+		switch p := t.weakest; {
+		case p.Replicas == 1 && t.cluster.Brokers.Unknown():
+			return cmp.Or(t.cluster.Brokers.Reason(), &snapshot.UnknownReason{
+				Code: "not-asked", Cluster: t.cluster.Alias, API: "Metadata", Why: "the broker count was not requested",
+			})
+		case p.Replicas > 1 && p.ISR < p.Replicas && t.Config.Unknown():
+			return cmp.Or(t.Config.Reason(), settingsNotAsked(t.cluster.Alias, t.Name))
 		}
 	}
 	return nil
 }
 
-// findFragile reports internal topics below min.insync.replicas or, failing that, with replication factor 1 on a multi-broker cluster.
-func findFragile(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f := s.Flow
-	var alone, refused *finding.Finding
-	for _, i := range writtenInternalTopics(f) {
-		t, st := f.LookupInternalTopic(i.Cluster, i.Name).Get()
-		if st != snapshot.Known {
-			continue
+func findFragileTopics(f *flow.Flow) check.Problem {
+	var rejecting belowMinISR
+	var single singleReplica
+	for _, t := range writtenTopics(f) {
+		if t.weakest.Leader < 0 || t.Partial != nil {
+			continue // a leaderless partition has its own finding (MM2D-611)
 		}
-		p, ok := smallestISR(t)
-		if !ok || p.Leader < 0 || t.Partial != nil { // a leaderless partition has its own finding (MM2D-611)
-			continue
+		if t.weakest.ISR < t.minISR {
+			rejecting = append(rejecting, t)
 		}
-		name := i.Name + " on " + i.Cluster.Alias
-		if least, given := i.Cluster.MinInSyncReplicas(t, p); given && p.ISR < least {
-			because := fmt.Sprintf("%s-%d on %s has %s in sync, and min.insync.replicas is %d", i.Name, p.ID, i.Cluster.Alias, finding.CountWithNoun(p.ISR, "replica"), least)
-			if refused == nil {
-				refused = &finding.Finding{Slug: slugs.MinISRNotMet, Cause: because, ConfirmCommands: replicasOf(i), Detail: []repair.Step{},
-					Consequence: "The broker rejects writes with acks=all (NOT_ENOUGH_REPLICAS): offset syncs, checkpoints or commits are lost or delayed until enough replicas are back in sync."}
-			} else {
-				refused.Cause += "; " + because
-			}
-			if p.Replicas < least {
-				refused.Kind = kindTooFewReplicas
-			}
-			refused.Detail = append(refused.Detail.([]repair.Step), repair.TopicStep{Text: "temporarily accept fewer in-sync replicas", Undo: fmt.Sprintf("set it back to %d", least),
-				Command: repair.AlterTopicConfigCommand(i.Cluster, i.Name, fmt.Sprintf("min.insync.replicas=%d", max(1, p.ISR)))})
-			refused.AddEvidence(name, fmt.Sprintf("%d in sync of %d, min.insync.replicas %d", p.ISR, p.Replicas, least))
-		}
-		if bs, known := i.Cluster.Brokers.Get(); p.Replicas == 1 && known == snapshot.Known && len(bs) > 1 {
-			if alone == nil {
-				alone = &finding.Finding{Slug: slugs.ReplicationFactorLow, Cause: fmt.Sprintf("%s has replication factor 1, and the cluster has %d brokers", name, len(bs)), ConfirmCommands: replicasOf(i), Detail: []repair.Step{},
-					Consequence: "While the only broker that hosts it is down, offset translation stops; if its disk is lost, all offset mappings are lost too."}
-			} else {
-				alone.Cause += ", " + name + " too"
-			}
-			alone.AddEvidence(name, fmt.Sprintf("replication factor 1, %d brokers", len(bs)))
-			alone.Detail = append(alone.Detail.([]repair.Step), reassign(i.Cluster, i.Name, t, bs))
+		if t.weakest.Replicas == 1 && len(t.brokers()) > 1 {
+			single = append(single, t)
 		}
 	}
-	return cmp.Or(refused, alone)
-}
-
-func replicasOf(i flow.InternalTopic) []finding.SuggestedCommand {
-	return []finding.SuggestedCommand{repair.DescribeTopicCommand(i.Cluster, i.Name, "ReplicationFactor, Replicas, Isr")}
-}
-
-func moreReplicas(x check.MergedFinding) []repair.Fix {
-	text := "Reassign each of these topics to three replicas (or as many as there are brokers), and set the replication factor for topics created later: offset-syncs.topic.replication.factor, checkpoints.topic.replication.factor, heartbeats.topic.replication.factor, and for the worker's topics offset.storage.replication.factor, config.storage.replication.factor, status.storage.replication.factor."
-	if x.Finding.Kind == kindTooFewReplicas {
-		text = "The topic has fewer replicas than min.insync.replicas. Lower that setting to get writes going. Then: " + text
-	} else if x.Finding.Slug == slugs.MinISRNotMet {
-		text = "Start the brokers that host the missing replicas (compare Replicas with Isr in the command above). Only if they cannot be recovered: move the partition to other brokers, or lower min.insync.replicas."
+	switch {
+	case rejecting != nil:
+		return rejecting
+	case single != nil:
+		return single
 	}
-	return repair.KafkaFix(text, 120_000, x.Finding.Detail.([]repair.Step)...)
+	return nil
 }
 
-// reassign returns a kafka-reassign-partitions.sh step that keeps each leader and spreads up to three replicas across the brokers.
-func reassign(c *flow.Cluster, topic string, t *snapshot.Topic, bs []snapshot.Broker) repair.Step {
+func (t writtenTopic) brokers() []snapshot.Broker { return t.cluster.Brokers.OrZero() }
+func (t writtenTopic) hasTooFewReplicas() bool    { return t.weakest.Replicas < t.minISR }
+func (t writtenTopic) String() string             { return t.Name + " on " + t.cluster.Alias }
+
+func (t writtenTopic) describeCommand() finding.SuggestedCommand {
+	return repair.DescribeTopicCommand(t.cluster, t.Name, "ReplicationFactor, Replicas, Isr")
+}
+
+const (
+	replicaWaitMs = 120_000
+	addReplicas   = "Reassign each of these topics to three replicas (or as many as there are brokers), and set the " +
+		"replication factor for topics created later: offset-syncs.topic.replication.factor, " +
+		"checkpoints.topic.replication.factor, heartbeats.topic.replication.factor, and for the worker's topics " +
+		"offset.storage.replication.factor, config.storage.replication.factor, status.storage.replication.factor."
+)
+
+// belowMinISR lists the internal topics that reject writes with acks=all.
+type belowMinISR []writtenTopic
+
+func (topics belowMinISR) Finding() *finding.Finding {
+	fd := &finding.Finding{
+		Slug: slugs.MinISRNotMet,
+		Consequence: "The broker rejects writes with acks=all (NOT_ENOUGH_REPLICAS): offset syncs, checkpoints or " +
+			"commits are lost or delayed until enough replicas are back in sync.",
+	}
+	var causes []string
+	for _, t := range topics {
+		p := t.weakest
+		causes = append(causes, fmt.Sprintf("%s-%d on %s has %s in sync, and min.insync.replicas is %d",
+			t.Name, p.ID, t.cluster.Alias, finding.CountWithNoun(p.ISR, "replica"), t.minISR))
+		fd.AddEvidence(t.String(), fmt.Sprintf("%d in sync of %d, min.insync.replicas %d", p.ISR, p.Replicas, t.minISR))
+	}
+	fd.Cause = strings.Join(causes, "; ")
+	fd.Confirm(topics[0].describeCommand())
+	return fd
+}
+
+func (topics belowMinISR) Fixes(check.MergedFinding) []repair.Fix {
+	text := "Start the brokers that host the missing replicas (compare Replicas with Isr in the command above). " +
+		"Only if they cannot be recovered: move the partition to other brokers, or lower min.insync.replicas."
+	if slices.ContainsFunc(topics, writtenTopic.hasTooFewReplicas) {
+		text = "The topic has fewer replicas than min.insync.replicas. Lower that setting to get writes going. " +
+			"Then: " + addReplicas
+	}
+	var steps []repair.Step
+	for _, t := range topics {
+		lower := fmt.Sprintf("min.insync.replicas=%d", max(1, t.weakest.ISR))
+		steps = append(steps, repair.TopicStep{
+			Text:    "temporarily accept fewer in-sync replicas",
+			Command: repair.AlterTopicConfigCommand(t.cluster, t.Name, lower),
+			Undo:    fmt.Sprintf("set it back to %d", t.minISR),
+		})
+	}
+	return repair.KafkaFix(text, replicaWaitMs, steps...)
+}
+
+// singleReplica lists the internal topics with replication factor 1 on a cluster of several brokers.
+type singleReplica []writtenTopic
+
+func (topics singleReplica) Finding() *finding.Finding {
+	first := topics[0]
+	fd := &finding.Finding{
+		Slug:  slugs.ReplicationFactorLow,
+		Cause: fmt.Sprintf("%s has replication factor 1, and the cluster has %d brokers", first, len(first.brokers())),
+		Consequence: "While the only broker that hosts it is down, offset translation stops; if its disk is lost, " +
+			"all offset mappings are lost too.",
+	}
+	for _, t := range topics[1:] {
+		fd.Cause += ", " + t.String() + " too"
+	}
+	for _, t := range topics {
+		fd.AddEvidence(t.String(), fmt.Sprintf("replication factor 1, %d brokers", len(t.brokers())))
+	}
+	fd.Confirm(first.describeCommand())
+	return fd
+}
+
+func (topics singleReplica) Fixes(check.MergedFinding) []repair.Fix {
+	var steps []repair.Step
+	for _, t := range topics {
+		steps = append(steps, t.reassignStep())
+	}
+	return repair.KafkaFix(addReplicas, replicaWaitMs, steps...)
+}
+
+// reassignStep keeps each leader and spreads up to three replicas across the brokers.
+func (t writtenTopic) reassignStep() repair.Step {
+	brokers := t.brokers()
 	var parts []string
 	for _, p := range t.Partitions[:min(len(t.Partitions), 100)] {
 		ids := []string{fmt.Sprint(p.Leader)}
-		for k := range bs {
-			if b := bs[(k+int(p.ID))%len(bs)]; b.ID != p.Leader && len(ids) < 3 {
+		for k := range brokers {
+			if b := brokers[(k+int(p.ID))%len(brokers)]; b.ID != p.Leader && len(ids) < 3 {
 				ids = append(ids, fmt.Sprint(b.ID))
 			}
 		}
-		parts = append(parts, fmt.Sprintf(`{"topic":%q,"partition":%d,"replicas":[%s]}`, topic, p.ID, strings.Join(ids, ",")))
+		parts = append(parts,
+			fmt.Sprintf(`{"topic":%q,"partition":%d,"replicas":[%s]}`, t.Name, p.ID, strings.Join(ids, ",")))
 	}
-	return repair.ManualStep{Text: "add replicas to " + topic, Undo: "the command first prints the current assignment; execute that assignment",
-		Command: fmt.Sprintf("printf '%%s' '{\"version\":1,\"partitions\":[%s]}' > add-replicas.json && kafka-reassign-partitions.sh --bootstrap-server %s --reassignment-json-file add-replicas.json --execute", strings.Join(parts, ","), repair.BootstrapArgs(c))}
+	return repair.ManualStep{
+		Text: "add replicas to " + t.Name,
+		Command: fmt.Sprintf(`printf '%%s' '{"version":1,"partitions":[%s]}' > add-replicas.json && `+
+			"kafka-reassign-partitions.sh --bootstrap-server %s --reassignment-json-file add-replicas.json --execute",
+			strings.Join(parts, ","), repair.BootstrapArgs(t.cluster)),
+		Undo: "the command first prints the current assignment; execute that assignment",
+	}
 }

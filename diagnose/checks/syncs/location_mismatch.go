@@ -12,46 +12,57 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var location = check.Check{Code: codes.LocationMismatch, Granularity: finding.PerFlow, OptionalFacts: finding.OtherFlows | finding.InternalTopics,
-	SkipReason: syncsElsewhereUnread, Run: findLocation, Fixes: alignLocations}
+var location = check.Check{
+	Code:          codes.LocationMismatch,
+	OptionalFacts: finding.OtherFlows | finding.InternalTopics,
+	SkipReason:    syncsElsewhereUnread,
+}.OnFlow(findLocationMismatch)
 
-// syncsElsewhereUnread returns why a location mismatch cannot be ruled out, or nil: the offset-syncs topic is empty or missing, and its
-// counterpart on the other cluster could not be read.
-func syncsElsewhereUnread(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
-	f := s.Flow
-	src, chk := f.Setting(flow.SourceConnectorClass, flow.KeyOffsetSyncsLocation), f.Setting(flow.CheckpointConnectorClass, flow.KeyOffsetSyncsLocation)
-	if src.Known() && chk.Known() && src.ValueOr(snapshot.ConfigEntry{}).Value != chk.ValueOr(snapshot.ConfigEntry{}).Value {
-		return nil // the settings alone prove the mismatch
-	}
-	if here, st := f.Syncs().Get(); st == snapshot.Unknown || here.Records > 0 || !f.SyncsTopicOnWrongCluster().Unknown() || len(f.GroupPartitions) == 0 {
-		return nil
-	}
-	return cmp.Or(f.SyncsTopicOnWrongCluster().Reason(), &snapshot.UnknownReason{Code: "not-asked", Why: "not requested"})
+// locationMismatch is a source connector that writes offset syncs to one cluster, while the checkpoint connector reads
+// them from the other. Either their settings show it, or the topics do.
+type locationMismatch struct {
+	f              *flow.Flow
+	writer, reader snapshot.ConfigEntry    // offset-syncs.topic.location of the two connectors
+	written        *snapshot.TopicLocation // nil if the settings show it
 }
 
-// findLocation reports connectors that disagree on offset-syncs.topic.location, as shown by their settings or by offset syncs that exist
-// only on the other cluster.
-func findLocation(model *flow.Model, s flow.CheckSubject) *finding.Finding {
+func locationSettings(f *flow.Flow) (writer, reader snapshot.ConfigEntry, differ bool) {
+	writer, writerKnown := f.Setting(flow.SourceConnectorClass, flow.KeyOffsetSyncsLocation).Value()
+	reader, readerKnown := f.Setting(flow.CheckpointConnectorClass, flow.KeyOffsetSyncsLocation).Value()
+	return writer, reader, writerKnown && readerKnown && writer.Value != reader.Value
+}
+
+func isSyncsTopicEmptyOrAbsent(f *flow.Flow) bool {
+	return !f.Syncs().Unknown() && f.Syncs().OrZero().Records == 0
+}
+
+// syncsElsewhereUnread returns a reason if only the topic on the other cluster could show a mismatch, and is unknown.
+func syncsElsewhereUnread(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
-	src, sst := f.Setting(flow.SourceConnectorClass, flow.KeyOffsetSyncsLocation).Get()
-	chk, cst := f.Setting(flow.CheckpointConnectorClass, flow.KeyOffsetSyncsLocation).Get()
-	other, ost := f.SyncsTopicOnWrongCluster().Get()
-	if sst == snapshot.Known && cst == snapshot.Known && src.Value != chk.Value {
-		return locationFinding(f, fmt.Sprintf("MirrorSourceConnector writes offset syncs to the %s cluster (%s), but MirrorCheckpointConnector reads them from the %s cluster (%s)", src.Value, flow.ConfigOrigin(src), chk.Value, flow.ConfigOrigin(chk)),
-			finding.NamedValues{{Name: "source connector", Value: src.Value}, {Name: "checkpoint connector", Value: chk.Value}}, src.Value)
-	}
-	if ost != snapshot.Known || other.Records == 0 || f.Syncs().Unknown() {
+	if _, _, differ := locationSettings(f); differ || !isSyncsTopicEmptyOrAbsent(f) || len(f.GroupPartitions) == 0 {
 		return nil
 	}
-	here, _ := f.Syncs().Get()
-	if here.Records > 0 || reverseFlowWritesSyncsOn(f, other.Cluster) || runsWithExpectedLocation(f) {
+	if other := f.SyncsTopicOnWrongCluster(); other.Unknown() {
+		return cmp.Or(other.Reason(), snapshot.NotAsked("not requested"))
+	}
+	return nil
+}
+
+func findLocationMismatch(f *flow.Flow) check.Problem {
+	if writer, reader, differ := locationSettings(f); differ {
+		return locationMismatch{f: f, writer: writer, reader: reader}
+	}
+	other := f.SyncsTopicOnWrongCluster().OrZero()
+	if other.Records == 0 || !isSyncsTopicEmptyOrAbsent(f) {
 		return nil
 	}
-	if c, st := f.CheckpointTopicSummary().Get(); st == snapshot.Known && c.Records > 0 && c.LastRecordTime > here.LastRecordTime {
-		return nil // checkpoints are being written, so the running connectors agree; only the file has the wrong location
+	if reverseFlowWritesSyncsOn(f, other.Cluster) || runsWithExpectedLocation(f) {
+		return nil
 	}
-	return locationFinding(f, fmt.Sprintf("%s on %s contains %d offset syncs, but %s on %s, where they are expected, contains none", other.Topic, other.Cluster, other.Records, f.SyncsTopic, f.SyncsCluster),
-		finding.NamedValues{{Name: "written to", Value: other.Topic + " on " + other.Cluster}, {Name: "read from", Value: f.SyncsTopic + " on " + f.SyncsCluster}}, locationOf(f, other.Cluster))
+	if c := f.CheckpointTopicSummary().OrZero(); c.Records > 0 && c.LastRecordTime > syncsTopicOf(f).LastRecordTime {
+		return nil // checkpoints are being written, so the running connectors agree; only the file is wrong
+	}
+	return locationMismatch{f: f, written: &other}
 }
 
 func locationOf(f *flow.Flow, alias string) string {
@@ -61,40 +72,58 @@ func locationOf(f *flow.Flow, alias string) string {
 	return "source"
 }
 
-func locationFinding(f *flow.Flow, because string, o finding.NamedValues, want string) *finding.Finding {
-	return &finding.Finding{Cause: because, Observed: o, Detail: want,
-		Consequence: "Nothing can be translated: the checkpoint task reads an empty topic (which its own lookup may have just created) and logs no error.",
-		ConfirmCommands: []finding.SuggestedCommand{
-			repair.ListTopicsCommand(f.Src, "mm2-offset-syncs."+f.Target+".internal: location=source"),
-			repair.ListTopicsCommand(f.Dst, "mm2-offset-syncs."+f.Source+".internal: location=target")}}
-}
-
-// reverseFlowWritesSyncsOn reports whether the offset-syncs topic on a cluster belongs to the reverse flow. The topic name contains only the other
-// cluster's alias, so b->a with location=source and a->b with location=target use the same topic.
+// reverseFlowWritesSyncsOn reports whether the offset-syncs topic on a cluster belongs to the reverse flow. The topic
+// name contains only the other cluster's alias, so b->a with location=source and a->b with location=target share it.
 func reverseFlowWritesSyncsOn(f *flow.Flow, cluster string) bool {
 	if o := f.ReverseFlow(); o != nil {
 		return o.SyncsCluster == cluster
 	}
-	return cluster == f.Target && hasReverseFlow(f).ValueOr(false)
+	return cluster == f.Target && hasReverseFlow(f).OrZero()
 }
 
-// runsWithExpectedLocation reports whether the running source connector is explicitly set to the expected offset-syncs.topic.location.
+// runsWithExpectedLocation reports whether the running source connector is explicitly set to the expected location.
 func runsWithExpectedLocation(f *flow.Flow) bool {
-	e := flow.FindConfigEntry(flow.ConnectorConfig(f.Settings().Running, flow.SourceConnectorClass), flow.KeyOffsetSyncsLocation)
+	running := flow.ConnectorConfig(f.Settings().Running, flow.SourceConnectorClass)
+	e := flow.FindConfigEntry(running, flow.KeyOffsetSyncsLocation)
 	return e != nil && !e.Default && e.Value == locationOf(f, f.SyncsCluster)
 }
 
-func alignLocations(x check.MergedFinding) []repair.Fix {
-	f, written := x.Flow, x.Finding.Detail.(string)
-	wait := repair.NextCommitWaitMs(f) + f.OffsetFlushDeadlineMs()
+func (p locationMismatch) Finding() *finding.Finding {
+	f := p.f
+	fd := &finding.Finding{Consequence: "Nothing can be translated: the checkpoint task reads an empty topic " +
+		"(which its own lookup may have just created) and logs no error."}
+	fd.Confirm(repair.ListTopicsCommand(f.Src, "mm2-offset-syncs."+f.Target+".internal: location=source"))
+	fd.Confirm(repair.ListTopicsCommand(f.Dst, "mm2-offset-syncs."+f.Source+".internal: location=target"))
+	if t := p.written; t != nil {
+		fd.Cause = fmt.Sprintf("%s contains %d offset syncs, but %s, where they are expected, contains none",
+			place(*t), t.Records, place(syncsTopicOf(f)))
+		fd.AddEvidence("written to", place(*t))
+		fd.AddEvidence("read from", place(syncsTopicOf(f)))
+		return fd
+	}
+	fd.Cause = fmt.Sprintf("MirrorSourceConnector writes offset syncs to the %s cluster (%s), "+
+		"but MirrorCheckpointConnector reads them from the %s cluster (%s)",
+		p.writer.Value, flow.ConfigOrigin(p.writer), p.reader.Value, flow.ConfigOrigin(p.reader))
+	fd.AddEvidence("source connector", p.writer.Value)
+	fd.AddEvidence("checkpoint connector", p.reader.Value)
+	return fd
+}
+
+func (p locationMismatch) Fixes(check.MergedFinding) []repair.Fix {
+	f, written := p.f, p.writer.Value
+	if p.written != nil {
+		written = locationOf(f, p.written.Cluster)
+	}
 	on, free := f.Source, "target"
 	if written == "target" {
 		on, free = f.Target, "source"
 	}
+	wait := repair.NextCommitWaitMs(f) + f.OffsetFlushDeadlineMs()
 	if !reverseFlowWritesSyncsOn(f, on) {
-		return repair.MM2Fix("Give both connectors the same offset-syncs.topic.location.", wait, repair.SetConfigStep(f, flow.KeyOffsetSyncsLocation, written))
+		return repair.MM2Fix("Give both connectors the same offset-syncs.topic.location.", wait,
+			repair.SetConfigStep(f, flow.KeyOffsetSyncsLocation, written))
 	}
-	return repair.MM2Fix(fmt.Sprintf("Set offset-syncs.topic.location = %s on both connectors: the topic on %s belongs to the opposite flow. "+
-		"Then set the offsets by comparing records.", free, on), wait,
-		append([]repair.Step{repair.SetConfigStep(f, flow.KeyOffsetSyncsLocation, free)}, repair.SetExactOffsetsSteps(f, f.GroupPartitions)...)...)
+	text := fmt.Sprintf("Set offset-syncs.topic.location = %s on both connectors: the topic on %s belongs to the "+
+		"opposite flow. Then set the offsets by comparing records.", free, on)
+	return repair.MM2Fix(text, wait, thenSetExactOffsets(f, repair.SetConfigStep(f, flow.KeyOffsetSyncsLocation, free))...)
 }

@@ -12,64 +12,85 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var shared = check.Check{Code: codes.OffsetSyncsShared, Granularity: finding.PerFlow, RequiredFacts: finding.SyncsTopic,
-	Applies: flow.HasGroupPartitions, RequiredForVerdict: true, Run: findShared, Fixes: useSeparateTopic}
+var shared = check.Check{
+	Code:               codes.OffsetSyncsShared,
+	RequiredFacts:      finding.SyncsTopic,
+	Applies:            flow.HasGroupPartitions,
+	RequiredForVerdict: true,
+}.OnFlow(findSharedTopic)
 
-// MinRewindsIndicatingTwoWriters is how often a partition's downstream offset must go backwards in the offset syncs to indicate that two
-// deployments share the offset-syncs topic. Recreating a topic has the same effect, but rarely happens that often.
+// MinRewindsIndicatingTwoWriters is how often a partition's downstream offset must go backwards in the offset syncs to
+// indicate that two deployments share the topic. Recreating a topic has the same effect, but rarely that often.
 const MinRewindsIndicatingTwoWriters = 3
 
-// findShared reports two deployments that write to the same offset-syncs topic because they use the same target alias.
-func findShared(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f := s.Flow
-	sy, st := f.Syncs().Get()
-	if st != snapshot.Known {
+// sharedTopic is an offset-syncs topic that two deployments write to, because they use the same target alias.
+type sharedTopic struct {
+	f       *flow.Flow
+	rewound []snapshot.PartitionSyncs
+}
+
+func findSharedTopic(f *flow.Flow) check.Problem {
+	var rewound []snapshot.PartitionSyncs
+	for _, p := range f.Syncs().OrZero().Partitions {
+		if p.DownstreamRewinds >= MinRewindsIndicatingTwoWriters {
+			rewound = append(rewound, p)
+		}
+	}
+	if rewound == nil {
 		return nil
 	}
+	return sharedTopic{f, rewound}
+}
+
+func (s sharedTopic) Finding() *finding.Finding {
+	f, worst := s.f, s.rewound[0]
 	var names []string
-	var worst *snapshot.PartitionSyncs
-	steps := int64(0)
-	for i := range sy.Partitions {
-		p := &sy.Partitions[i]
-		if p.DownstreamRewinds < MinRewindsIndicatingTwoWriters {
-			continue
-		}
+	var rewinds int64
+	for _, p := range s.rewound {
 		names = append(names, fmt.Sprintf("%s-%d", p.Topic, p.Partition))
-		steps += p.DownstreamRewinds
-		if worst == nil || p.DownstreamRewinds > worst.DownstreamRewinds {
+		rewinds += p.DownstreamRewinds
+		if p.DownstreamRewinds > worst.DownstreamRewinds {
 			worst = p
 		}
 	}
-	if worst == nil {
-		return nil
+	fd := &finding.Finding{
+		Cause: fmt.Sprintf("in %s the downstream offsets of %s (%s) repeatedly go backwards, %d times in %s-%d alone: "+
+			"two MirrorMaker 2 setups that use the same target alias, %s, write to the same topic",
+			place(syncsTopicOf(f)), finding.CountWithNoun(len(names), "partition"), flow.JoinTruncated(names, 3),
+			worst.DownstreamRewinds, worst.Topic, worst.Partition, f.Target),
+		Consequence: "Offsets are translated using the offset syncs of whichever target wrote last; a group on " +
+			f.Target + " can be moved to records it never reached, skipping those in between.",
 	}
-	o := finding.NamedValues{{Name: "partitions", Value: len(names)}, {Name: "steps back of S.down", Value: steps}}
-	because := fmt.Sprintf("in %s on %s the downstream offsets of %s (%s) repeatedly go backwards, %d times in %s-%d alone: two MirrorMaker 2 setups that use the same target alias, %s, write to the same topic", f.SyncsTopic, f.OffsetSyncsCluster().Alias,
-		finding.CountWithNoun(len(names), "partition"), flow.JoinTruncated(names, 3), worst.DownstreamRewinds, worst.Topic, worst.Partition, f.Target)
+	fd.AddEvidence("partitions", len(names))
+	fd.AddEvidence("steps back of S.down", rewinds)
+	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f))
 	if r := worst.LastRewind; r != nil {
-		because += fmt.Sprintf(" (most recently from %d -> %d to %d -> %d)", r.Before.Upstream, r.Before.Downstream, r.After.Upstream, r.After.Downstream)
-		o = append(o, snapshot.NameValue{Name: "last step back", Value: flow.FormatOffsetSync(r.Before) + ", then " + flow.FormatOffsetSync(r.After)})
+		fd.Cause += fmt.Sprintf(" (most recently from %s to %s)", offsetPair(r.Before), offsetPair(r.After))
+		fd.AddEvidence("last step back", flow.FormatOffsetSync(r.Before)+", then "+flow.FormatOffsetSync(r.After))
 	}
-	return &finding.Finding{
-		Observed: o, Cause: because,
-		Consequence:     "Offsets are translated using the offset syncs of whichever target wrote last; a group on " + f.Target + " can be moved to records it never reached, skipping those in between.",
-		ConfirmCommands: []finding.SuggestedCommand{repair.ConsumeOffsetSyncsCommand(f)},
-	}
+	return fd
 }
 
-// useSeparateTopic returns a fix that gives the flow its own offset-syncs topic and deletes the wrong checkpoints, which 3.7.1+ reloads.
-func useSeparateTopic(x check.MergedFinding) []repair.Fix {
-	f := x.Flow
-	move := []repair.Step{repair.SetSourceConnectorConfigStep(f, flow.KeyOffsetSyncsLocation, "target")}
-	text := "Store the topic on the target (3.0.0 and later), or give each target a unique alias."
-	if o := f.ReverseFlow(); o != nil && o.SyncsCluster == f.SyncsCluster {
-		move = []repair.Step{repair.SetSourceConnectorConfigStep(f, flow.KeyOffsetSyncsLocation, locationOf(o, o.SyncsCluster))}
-		text = fmt.Sprintf("Give %s the offset-syncs.topic.location of %s, so that each direction has its own topic.", f.Name(), o.Name())
-	} else if reverseFlowWritesSyncsOn(f, f.Target) || f.SyncsCluster == f.Target {
-		return repair.MM2Fix("Give the clusters of the other setup unique aliases, then set the offsets by comparing records.", 0,
-			repair.SetExactOffsetsSteps(f, f.GroupPartitions, "--allow-rewind")...)
+// Fixes gives the flow its own offset-syncs topic and deletes the wrong checkpoints, which 3.7.1+ reloads.
+func (s sharedTopic) Fixes(check.MergedFinding) []repair.Fix {
+	f := s.f
+	setOffsets := repair.SetExactOffsetsSteps(f, f.GroupPartitions, "--allow-rewind")
+	location, text := "target", "Store the topic on the target (3.0.0 and later), or give each target a unique alias."
+	switch back := f.ReverseFlow(); {
+	case back != nil && back.SyncsCluster == f.SyncsCluster:
+		location = locationOf(back, back.SyncsCluster)
+		text = fmt.Sprintf("Give %s the offset-syncs.topic.location of %s, so that each direction has its own topic.",
+			f.Name(), back.Name())
+	case reverseFlowWritesSyncsOn(f, f.Target) || f.SyncsCluster == f.Target:
+		text = "Give the clusters of the other setup unique aliases, then set the offsets by comparing records."
+		return repair.MM2Fix(text, 0, setOffsets...)
 	}
-	return repair.MM2Fix(text+" Offsets translated from the shared topic are not corrected automatically: delete the checkpoints, and set the offsets by comparing records.",
-		f.OffsetFlushDeadlineMs()+repair.RestartToFirstCommitMs(f), slices.Concat(repair.AppendWaitAfterConfigChange(f, move...),
-			repair.WrapInStopAndStart([]string{flow.CheckpointConnectorClass}, repair.DeleteCheckpointsTopicStep(f)), repair.SetExactOffsetsSteps(f, f.GroupPartitions, "--allow-rewind"))...)
+	text += " Offsets translated from the shared topic are not corrected automatically: delete the checkpoints, and " +
+		"set the offsets by comparing records."
+	steps := slices.Concat(
+		repair.AppendWaitAfterConfigChange(f, repair.SetSourceConnectorConfigStep(f, flow.KeyOffsetSyncsLocation, location)),
+		repair.WrapInStopAndStart([]string{flow.CheckpointConnectorClass}, repair.DeleteCheckpointsTopicStep(f)),
+		setOffsets,
+	)
+	return repair.MM2Fix(text, f.OffsetFlushDeadlineMs()+repair.RestartToFirstCommitMs(f), steps...)
 }

@@ -13,10 +13,37 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var secondTopic = check.Check{Code: codes.OffsetSyncsTwice, Granularity: finding.PerFlow, RequiredFacts: finding.OtherSyncsTopics | finding.SyncsTopic, OptionalFacts: finding.OtherFlows | finding.InternalTopics,
-	Applies: flow.HasGroupPartitions, SkipReason: secondTopicUnknown, RequiredForVerdict: true, Run: findSecondTopic, Fixes: dropAbandoned}
+var secondTopic = check.Check{
+	Code:               codes.OffsetSyncsTwice,
+	RequiredFacts:      finding.OtherSyncsTopics | finding.SyncsTopic,
+	OptionalFacts:      finding.OtherFlows | finding.InternalTopics,
+	Applies:            flow.HasGroupPartitions,
+	SkipReason:         secondTopicUnknown,
+	RequiredForVerdict: true,
+}.OnFlow(findAbandonedTopic)
 
-// hasReverseFlow reports whether there is a flow from the target back to the source. The reverse flow's offset-syncs topic could be
+// abandonedTopic is a second offset-syncs topic of the flow. After a change of name or location, MirrorMaker 2 ignores
+// the offset syncs in the old one.
+type abandonedTopic struct {
+	f         *flow.Flow
+	topic     snapshot.TopicLocation
+	separator string
+}
+
+// wasRenamed reports whether the separator changed. Otherwise offset-syncs.topic.location did.
+func (a abandonedTopic) wasRenamed() bool { return a.topic.Cluster == a.f.SyncsCluster }
+
+// otherSyncsTopics returns the non-empty topics that the flow would use with another separator or location.
+func otherSyncsTopics(f *flow.Flow) (out []abandonedTopic) {
+	for _, t := range f.UnexpectedSyncsTopics().OrZero() {
+		if separator, ok := isSyncsTopicFor(t.Topic, otherAlias(f, t.Cluster)); ok && t.Records > 0 {
+			out = append(out, abandonedTopic{f, t, separator})
+		}
+	}
+	return out
+}
+
+// hasReverseFlow reports whether there is a flow from the target back to the source. Its offset-syncs topic could be
 // mistaken for a leftover of this flow, which would use the same topic with the other offset-syncs.topic.location.
 func hasReverseFlow(f *flow.Flow) snapshot.Fact[bool] {
 	if f.ReverseFlow() != nil {
@@ -32,65 +59,55 @@ func hasReverseFlow(f *flow.Flow) snapshot.Fact[bool] {
 	return snapshot.KnownFact(t.Known())
 }
 
-// abandonedTopic is a second offset-syncs topic of the flow, left over from a configuration change.
-type abandonedTopic struct {
-	ref     snapshot.TopicLocation
-	changed string // the setting that changed: "separator" or "location"
-	sep     string
-}
-
-func abandonedSyncs(f *flow.Flow) []abandonedTopic {
-	var out []abandonedTopic
-	for _, r := range f.UnexpectedSyncsTopics().ValueOr(nil) {
-		sep, ok := isSyncsTopicFor(r.Topic, otherAlias(f, r.Cluster))
-		switch {
-		case !ok || r.Records == 0 || r.Cluster != f.Source && r.Cluster != f.Target:
-		case r.Cluster == f.SyncsCluster && r.Topic != f.SyncsTopic:
-			out = append(out, abandonedTopic{r, "separator", sep})
-		case runsWithExpectedLocation(f) && r.LastRecordTime >= f.Syncs().ValueOr(snapshot.OffsetSyncSummary{}).FirstRecordTime:
-			// This topic was written while the flow was using its current one, so it belongs to another deployment.
-		case r.Cluster != f.SyncsCluster:
-			if rev, st := hasReverseFlow(f).Get(); st == snapshot.Known && !rev {
-				out = append(out, abandonedTopic{r, "location", sep})
-			}
-		}
-	}
-	return out
-}
-
-// secondTopicUnknown returns a reason if a second offset-syncs topic may belong to a reverse flow whose existence is unknown.
+// secondTopicUnknown returns a reason if a second topic may belong to a reverse flow whose existence is unknown.
 func secondTopicUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
 	if !f.Syncs().Known() {
 		return nil
 	}
-	for _, r := range f.UnexpectedSyncsTopics().ValueOr(nil) {
-		if _, ok := isSyncsTopicFor(r.Topic, otherAlias(f, r.Cluster)); !ok || r.Cluster == f.SyncsCluster || r.Records == 0 {
-			continue
-		}
-		if rev := hasReverseFlow(f); rev.Unknown() {
-			return cmp.Or(rev.Reason(), &snapshot.UnknownReason{Code: "not-asked", Why: "it was not checked whether there is a flow " + f.Target + "->" + f.Source + ", which may own " + r.Topic})
+	for _, a := range otherSyncsTopics(f) {
+		if reverse := hasReverseFlow(f); !a.wasRenamed() && reverse.Unknown() {
+			return cmp.Or(reverse.Reason(), snapshot.NotAsked(fmt.Sprintf(
+				"it was not checked whether there is a flow %s->%s, which may own %s", f.Target, f.Source, a.topic.Topic)))
 		}
 	}
 	return nil
 }
 
-// partitionsWithoutOldSyncs counts the partitions whose earliest records precede every sync in the offset-syncs topic in use. It also
-// returns the groups whose committed offset is among those records.
+func findAbandonedTopic(f *flow.Flow) check.Problem {
+	syncs := f.Syncs().OrZero()
+	if syncs.Records == 0 {
+		return nil // other checks report a missing or empty topic (MM2D-101, 102, 115)
+	}
+	for _, a := range otherSyncsTopics(f) {
+		switch t := a.topic; {
+		case t.Cluster != f.Source && t.Cluster != f.Target:
+		case a.wasRenamed() && t.Topic != f.SyncsTopic:
+			return a
+		case runsWithExpectedLocation(f) && t.LastRecordTime >= syncs.FirstRecordTime:
+			// This topic was written while the flow was using its current one, so it belongs to another deployment.
+		case !a.wasRenamed() && !hasReverseFlow(f).ValueOr(true):
+			return a
+		}
+	}
+	return nil
+}
+
+// partitionsWithoutOldSyncs counts the partitions whose earliest records precede every sync in the offset-syncs topic
+// in use. It also returns the groups whose committed offset is among those records.
 func partitionsWithoutOldSyncs(f *flow.Flow) (partitions int, groups []string) {
 	seen := map[string]bool{}
 	for _, s := range f.Model.CheckSubjects(finding.PerPartition) {
-		if s.Flow != f {
+		syncs, ok := s.Row.SyncSummary().Value()
+		if s.Flow != f || !ok || syncs.Oldest.Downstream == 0 {
 			continue
 		}
-		ps, st := s.Row.SyncSummary().Get()
-		src, pst := s.Row.SourcePartition().Get()
-		if st != snapshot.Known || ps.Oldest.Downstream == 0 || pst == snapshot.Known && src.Start.Known() && ps.Oldest.Upstream <= src.Start.ValueOr(0) {
+		if start, ok := s.Row.SourcePartition().OrZero().Start.Value(); ok && syncs.Oldest.Upstream <= start {
 			continue
 		}
 		partitions++
-		gs, _ := s.Row.GroupsCommittedBelow(ps.Oldest.Upstream)
-		for _, g := range gs {
+		below, _ := s.Row.GroupsCommittedBelow(syncs.Oldest.Upstream)
+		for _, g := range below {
 			if !seen[g] {
 				seen[g] = true
 				groups = append(groups, g)
@@ -100,75 +117,68 @@ func partitionsWithoutOldSyncs(f *flow.Flow) (partitions int, groups []string) {
 	return partitions, groups
 }
 
-// findSecondTopic reports a second offset-syncs topic. After a change of name or location, MirrorMaker 2 ignores the offset syncs in the old one.
-func findSecondTopic(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f := s.Flow
-	sy, st := f.Syncs().Get()
-	if st != snapshot.Known || sy.Records == 0 {
-		return nil // other checks report a missing or empty topic (MM2D-101, 102, 115)
+func describeTopic(f *flow.Flow, t snapshot.TopicLocation) string {
+	text := fmt.Sprintf("%s, %d records", place(t), t.Records)
+	if t.LastRecordTime > 0 {
+		text += ", newest " + finding.FormatAge(f.Model.SnapshotEndMs-t.LastRecordTime) + " old"
 	}
-	as := abandonedSyncs(f)
-	if len(as) == 0 {
-		return nil
-	}
-	a := as[0]
-	parts, groups := partitionsWithoutOldSyncs(f)
-	inUse := fmt.Sprintf("%s on %s, %d records", f.SyncsTopic, f.SyncsCluster, sy.Records)
-	if sy.LastRecordTime > 0 {
-		inUse += ", newest " + finding.FormatAge(f.Model.SnapshotEndMs-sy.LastRecordTime) + " old"
-	}
+	return text
+}
+
+func (a abandonedTopic) Finding() *finding.Finding {
+	f, inUse := a.f, syncsTopicOf(a.f)
+	partitions, groups := partitionsWithoutOldSyncs(f)
 	fd := &finding.Finding{
-		Observed: finding.NamedValues{{Name: "in use", Value: inUse}, {Name: "the other", Value: a.describe(f.Model.SnapshotEndMs)},
-			{Name: "partitions whose older positions have no mapping", Value: parts}, {Name: "groups before it", Value: len(groups)}},
-		Cause:       fmt.Sprintf("there are two offset-syncs topics of %s: %s on %s, which is in use, and %s", f.Name(), f.SyncsTopic, f.SyncsCluster, a.describe(f.Model.SnapshotEndMs)),
-		Consequence: fmt.Sprintf("Offset syncs from before the change exist only in the other topic and are not read: in %s, committed offsets below the first offset sync of the topic in use are not translated.", finding.CountWithNoun(parts, "partition")),
-		ConfirmCommands: []finding.SuggestedCommand{repair.ConsumeTopicCommand(f.OffsetSyncsCluster(), f.SyncsTopic, sy.Records, "OffsetSyncFormatter", "the offset syncs in use"),
-			repair.ConsumeTopicCommand(f.Model.Clusters[a.ref.Cluster], a.ref.Topic, a.ref.Records, "OffsetSyncFormatter", "the earlier offset syncs")},
+		Cause: fmt.Sprintf("there are two offset-syncs topics of %s: %s, which is in use, and %s",
+			f.Name(), place(inUse), describeTopic(f, a.topic)),
+		Consequence: "Offset syncs from before the change exist only in the other topic and are not read: in " +
+			finding.CountWithNoun(partitions, "partition") + ", committed offsets below the first offset sync of the " +
+			"topic in use are not translated.",
 	}
+	fd.AddEvidence("in use", describeTopic(f, inUse))
+	fd.AddEvidence("the other", describeTopic(f, a.topic))
+	fd.AddEvidence("partitions whose older positions have no mapping", partitions)
+	fd.AddEvidence("groups before it", len(groups))
+	fd.Confirm(consumeSyncs(f, inUse, "the offset syncs in use"), consumeSyncs(f, a.topic, "the earlier offset syncs"))
 	switch {
-	case a.isNewer(f):
-		fd.Cause += "; the other one is newer: MirrorMaker 2 now writes there, using a different configuration or version than mm2doctor was given"
+	case isNewer(f, a.topic):
+		fd.Cause += "; the other one is newer: MirrorMaker 2 now writes there, using a different configuration or " +
+			"version than mm2doctor was given"
 		fd.Consequence = "The results for this flow are based on a topic that is no longer written to."
-
-	case a.changed == "separator":
-		fd.Cause += fmt.Sprintf("; their separators differ (%q and %q): since 3.1.0 replication.policy.separator also applies to internal topic names", f.Policy.InternalSeparator, a.sep)
+	case a.wasRenamed():
+		fd.Cause += fmt.Sprintf("; their separators differ (%q and %q): since 3.1.0 replication.policy.separator "+
+			"also applies to internal topic names", f.Policy.InternalSeparator, a.separator)
 		fd.Bugs = []string{"KAFKA-10777"}
-
 	default:
 		fd.Cause += "; offset-syncs.topic.location was changed"
 	}
 	if len(groups) > 0 {
-		fd.Cause += fmt.Sprintf("; groups behind the first offset sync of the topic in use (%d): %s", len(groups), flow.JoinTruncated(groups, 5))
-	} else if parts == 0 && !a.isNewer(f) {
+		fd.Cause += fmt.Sprintf("; groups behind the first offset sync of the topic in use (%d): %s",
+			len(groups), flow.JoinTruncated(groups, 5))
+	} else if partitions == 0 && !isNewer(f, a.topic) {
 		fd.Severity = finding.Info
 		fd.Consequence = "The topic in use covers all that the source still holds; the other one is a leftover."
 	}
 	return fd
 }
 
-// isNewer reports whether the supposedly abandoned topic has newer records than the offset-syncs topic that the configuration implies.
-func (a abandonedTopic) isNewer(f *flow.Flow) bool {
-	return a.ref.LastRecordTime > f.Syncs().ValueOr(snapshot.OffsetSyncSummary{}).LastRecordTime+f.OffsetFlushDeadlineMs()
-}
-
-func dropAbandoned(x check.MergedFinding) []repair.Fix {
-	f := x.Flow
-	a := abandonedSyncs(f)[0]
-	if a.isNewer(f) {
-		return repair.KafkaFix("Give mm2doctor the effective configuration (and --mm2-version), or revert MirrorMaker 2 to its previous topic names.", repair.NextCommitWaitMs(f))
+func (a abandonedTopic) Fixes(check.MergedFinding) []repair.Fix {
+	f := a.f
+	if isNewer(f, a.topic) {
+		return repair.KafkaFix("Give mm2doctor the effective configuration (and --mm2-version), or revert "+
+			"MirrorMaker 2 to its previous topic names.", repair.NextCommitWaitMs(f))
 	}
-	text := fmt.Sprintf("Before a failover, let the groups on %s consume past the first offset sync of the topic in use; then delete the other topic.", f.Source)
-	if a.changed == "separator" {
-		text += " To return to the old names instead (3.5.2, or 3.6.0 and later): set replication.policy.internal.topic.separator.enabled=false and keep replication.policy.separator set, on all connectors and clients."
+	text := "Before a failover, let the groups on " + f.Source + " consume past the first offset sync of the topic " +
+		"in use; then delete the other topic."
+	if a.wasRenamed() {
+		text += " To return to the old names instead (3.5.2, or 3.6.0 and later): set " +
+			"replication.policy.internal.topic.separator.enabled=false and keep replication.policy.separator set, " +
+			"on all connectors and clients."
 	}
-	return repair.KafkaFix(text, repair.NextCommitWaitMs(f), repair.CaptureSnapshotStep(f),
-		repair.ManualStep{Text: "delete the abandoned topic once no group is behind the first offset sync of the topic in use", Command: repair.DeleteTopicCommand(f.Model.Clusters[a.ref.Cluster], a.ref.Topic), Destructive: true, Undo: "none: the old offset syncs are lost"})
-}
-
-func (a abandonedTopic) describe(now int64) string {
-	w := fmt.Sprintf("%s on %s, %d records", a.ref.Topic, a.ref.Cluster, a.ref.Records)
-	if a.ref.LastRecordTime > 0 {
-		w += ", newest " + finding.FormatAge(now-a.ref.LastRecordTime) + " old"
-	}
-	return w
+	return repair.KafkaFix(text, repair.NextCommitWaitMs(f), repair.CaptureSnapshotStep(f), repair.ManualStep{
+		Text:        "delete the abandoned topic once no group is behind the first offset sync of the topic in use",
+		Command:     repair.DeleteTopicCommand(f.Model.Clusters[a.topic.Cluster], a.topic.Topic),
+		Destructive: true,
+		Undo:        "none: the old offset syncs are lost",
+	})
 }

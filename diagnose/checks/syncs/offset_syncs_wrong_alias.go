@@ -12,59 +12,71 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var wrongAlias = check.Check{Code: codes.OffsetSyncsWrongAlias, Granularity: finding.PerFlow, RequiredFacts: finding.OtherSyncsTopics | finding.SyncsTopic,
-	Applies: flow.HasGroupPartitions, RequiredForVerdict: true, Run: findWrongAlias, Fixes: correctAlias}
+var wrongAlias = check.Check{
+	Code:               codes.OffsetSyncsWrongAlias,
+	RequiredFacts:      finding.OtherSyncsTopics | finding.SyncsTopic,
+	Applies:            flow.HasGroupPartitions,
+	RequiredForVerdict: true,
+}.OnFlow(findMisnamedTopic)
 
-// misnamedSyncsTopic finds an offset-syncs topic with the wrong alias in its name. For flow a->b, the topic on cluster a must be named
-// after "b", not after "a" or the default alias "target". key is the connector setting that supplied the wrong alias.
-func misnamedSyncsTopic(f *flow.Flow) (ref snapshot.TopicLocation, key string, ok bool) {
-	for _, r := range f.UnexpectedSyncsTopics().ValueOr(nil) {
-		if r.Records == 0 {
-			continue
-		}
-		wrong, key := f.Source, "target.cluster.alias"
-		if r.Cluster == f.Target {
-			wrong, key = f.Target, "source.cluster.alias"
-		}
-		if _, own := isSyncsTopicFor(r.Topic, wrong); own {
-			return r, key, true
-		}
-		if _, def := isSyncsTopicFor(r.Topic, "target"); def && r.Cluster == f.Source && f.Target != "target" && f.RunsOnConnect() && f.Mode != mm2.ModeStrimzi { // target.cluster.alias defaults to "target"
-			return r, key, true
-		}
-	}
-	return ref, "", false
+// misnamedTopic is an offset-syncs topic with the wrong alias in its name. For flow a->b, the topic on cluster a must
+// be named after "b", not after "a" or the default alias "target".
+type misnamedTopic struct {
+	f     *flow.Flow
+	topic snapshot.TopicLocation
+	key   string // the connector setting that supplied the wrong alias
 }
 
-// findWrongAlias reports a misnamed offset-syncs topic. The severity is info if the correctly named topic has records at least as recent.
-func findWrongAlias(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f := s.Flow
-	sy, st := f.Syncs().Get()
-	r, key, ok := misnamedSyncsTopic(f)
-	if !ok || st == snapshot.Unknown {
+func findMisnamedTopic(f *flow.Flow) check.Problem {
+	if f.Syncs().Unknown() {
 		return nil
 	}
-	have := "unknown"
-	if e, st := f.Setting(flow.SourceConnectorClass, key).Get(); st == snapshot.Known {
-		have = e.Value + " (" + flow.ConfigOrigin(e) + ")"
+	mayUseDefaultAlias := f.Target != "target" && f.RunsOnConnect() && f.Mode != mm2.ModeStrimzi
+	for _, t := range f.UnexpectedSyncsTopics().OrZero() {
+		wrong, key := f.Source, "target.cluster.alias"
+		if t.Cluster == f.Target {
+			wrong, key = f.Target, "source.cluster.alias"
+		}
+		_, hasOwnAlias := isSyncsTopicFor(t.Topic, wrong)
+		_, hasDefaultAlias := isSyncsTopicFor(t.Topic, "target")
+		hasDefaultAlias = hasDefaultAlias && mayUseDefaultAlias && t.Cluster == f.Source
+		if t.Records > 0 && (hasOwnAlias || hasDefaultAlias) {
+			return misnamedTopic{f, t, key}
+		}
+	}
+	return nil
+}
+
+func (p misnamedTopic) Finding() *finding.Finding {
+	f, t, expected := p.f, p.topic, syncsTopicOf(p.f)
+	alias := "unknown"
+	if e, ok := f.Setting(flow.SourceConnectorClass, p.key).Value(); ok {
+		alias = e.Value + " (" + flow.ConfigOrigin(e) + ")"
 	}
 	fd := &finding.Finding{
-		Observed:        finding.NamedValues{{Name: "found", Value: fmt.Sprintf("%s on %s, %d records", r.Topic, r.Cluster, r.Records)}, {Name: "expected", Value: f.SyncsTopic + " on " + f.SyncsCluster}, {Name: key + " of the source connector", Value: have}},
-		Cause:           fmt.Sprintf("%s is on %s itself: an offset-syncs topic is named after the other cluster's alias, so the source connector that writes to it has a wrong %s", r.Topic, r.Cluster, key),
-		Consequence:     fmt.Sprintf("MirrorCheckpointConnector reads %s on %s, where nothing new arrives: no offsets are translated.", f.SyncsTopic, f.SyncsCluster),
-		ConfirmCommands: []finding.SuggestedCommand{repair.ListTopicsCommand(f.Model.Clusters[r.Cluster], "both names"), repair.ConsumeTopicCommand(f.Model.Clusters[r.Cluster], r.Topic, r.Records, "OffsetSyncFormatter", "offset syncs for this flow's topics")},
+		Cause: fmt.Sprintf("%s is on %s itself: an offset-syncs topic is named after the other cluster's alias, so "+
+			"the source connector that writes to it has a wrong %s", t.Topic, t.Cluster, p.key),
+		Consequence: "MirrorCheckpointConnector reads " + place(expected) + ", where nothing new arrives: no offsets " +
+			"are translated.",
 	}
-	if st == snapshot.Known && sy.Records > 0 && (r.LastRecordTime == 0 || r.LastRecordTime <= sy.LastRecordTime+f.OffsetFlushDeadlineMs()) {
+	fd.AddEvidence("found", fmt.Sprintf("%s, %d records", place(t), t.Records))
+	fd.AddEvidence("expected", place(expected))
+	fd.AddEvidence(p.key+" of the source connector", alias)
+	fd.Confirm(repair.ListTopicsCommand(f.Model.Clusters[t.Cluster], "both names"))
+	fd.Confirm(consumeSyncs(f, t, "offset syncs for this flow's topics"))
+	if expected.Records > 0 && !isNewer(f, t) {
 		fd.Severity = finding.Info
-		fd.Consequence = fmt.Sprintf("The flow's own topic is still being written; the other one is from an earlier configuration, or from a setup that uses another alias for %s.", r.Cluster)
+		fd.Consequence = "The flow's own topic is still being written; the other one is from an earlier " +
+			"configuration, or from a setup that uses another alias for " + t.Cluster + "."
 	}
 	return fd
 }
 
-func correctAlias(x check.MergedFinding) []repair.Fix {
-	f := x.Flow
-	r, key, _ := misnamedSyncsTopic(f)
-	right := otherAlias(f, r.Cluster)
-	return repair.MM2Fix(fmt.Sprintf("Set %s=%s on the source connector, as on the other connectors. It then starts with a new topic; groups that are behind its first offset sync on %s are translated once they have consumed past it.", key, right, f.Source),
-		f.OffsetFlushDeadlineMs()+repair.RestartToFirstCommitMs(f), repair.SetSourceConnectorConfigStep(f, key, right))
+func (p misnamedTopic) Fixes(check.MergedFinding) []repair.Fix {
+	f, alias := p.f, otherAlias(p.f, p.topic.Cluster)
+	text := fmt.Sprintf("Set %s=%s on the source connector, as on the other connectors. It then starts with a new "+
+		"topic; groups that are behind its first offset sync on %s are translated once they have consumed past it.",
+		p.key, alias, f.Source)
+	return repair.MM2Fix(text, f.OffsetFlushDeadlineMs()+repair.RestartToFirstCommitMs(f),
+		repair.SetSourceConnectorConfigStep(f, p.key, alias))
 }

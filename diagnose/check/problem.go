@@ -1,0 +1,47 @@
+package check
+
+import (
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+)
+
+// A Problem is what a check found, as typed facts. The check decides; the Problem puts the result into words.
+type Problem interface {
+	Finding() *finding.Finding
+	// Fixes is called on the first of the problems that are merged into one finding.
+	Fixes(MergedFinding) []repair.Fix
+}
+
+// A Describer is a Problem that adds its text, evidence and commands only when they are shown. A report shows those of just one of
+// many merged findings, which matters to a check that can report every group partition of a healthy flow.
+type Describer interface {
+	Describe(*finding.Finding)
+}
+
+// An EvidenceMerger is a Problem that chooses the evidence for several merged findings. Otherwise that of the first is shown.
+type EvidenceMerger interface {
+	MergedEvidence(MergedFinding) finding.NamedValues
+}
+
+// NoFixes is embedded in a Problem that needs no action.
+type NoFixes struct{}
+
+func (NoFixes) Fixes(MergedFinding) []repair.Fix { return nil }
+
+// OnFlow completes a check that runs once per flow. detect returns nil if there is no problem.
+func (c Check) OnFlow(detect func(*flow.Flow) Problem) Check {
+	c.Granularity = finding.PerFlow
+	return c.OnSubject(func(_ *flow.Model, s flow.CheckSubject) Problem { return detect(s.Flow) })
+}
+
+// OnRow completes a check that runs once per partition or group partition, as set by Granularity.
+func (c Check) OnRow(detect func(flow.GroupPartition) Problem) Check {
+	return c.OnSubject(func(_ *flow.Model, s flow.CheckSubject) Problem { return detect(s.Row) })
+}
+
+// OnSubject completes a check of any Granularity.
+func (c Check) OnSubject(detect func(*flow.Model, flow.CheckSubject) Problem) Check {
+	c.Detect = detect
+	return c
+}
