@@ -64,3 +64,5 @@ require (
 	golang.org/x/text v0.45.0
 	golang.org/x/tools v0.54.0 // indirect
 )
+
+require golang.org/x/sync v0.25.0

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"sync"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/mm2doctor/mm2doctor/internal/kube"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/assemble"
@@ -76,16 +78,15 @@ func readLogs(ctx context.Context, r *kube.Resource, pods []kube.Pod) []assemble
 		list = append(list, p.Logs()...)
 	}
 	files := make([]assemble.LabeledFile, len(list))
-	slots := make(chan struct{}, maxParallelLogs)
-	var reading sync.WaitGroup
+	var readers errgroup.Group
+	readers.SetLimit(maxParallelLogs)
 	for i, l := range list {
-		reading.Go(func() {
-			slots <- struct{}{}
-			defer func() { <-slots }()
+		readers.Go(func() error {
 			files[i] = readLog(ctx, r, l)
+			return nil
 		})
 	}
-	reading.Wait()
+	_ = readers.Wait() // a log that cannot be read becomes a note in the snapshot
 	return files
 }
 

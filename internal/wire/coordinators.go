@@ -1,7 +1,6 @@
 package wire
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"maps"
@@ -9,6 +8,7 @@ import (
 	"sync"
 
 	"github.com/twmb/franz-go/pkg/kmsg"
+	"golang.org/x/sync/errgroup"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
@@ -220,20 +220,10 @@ func (c *Client) findCoordinators(ctx context.Context, n node, groups []string, 
 }
 
 func forEachParallel[K any](keys []K, f func(K) error) error {
-	var wg sync.WaitGroup
-	var mu sync.Mutex
-	var first error
-	slots := make(chan struct{}, maxParallel)
+	var workers errgroup.Group
+	workers.SetLimit(maxParallel)
 	for _, k := range keys {
-		slots <- struct{}{}
-		wg.Go(func() {
-			err := f(k)
-			<-slots
-			mu.Lock()
-			defer mu.Unlock()
-			first = cmp.Or(first, err)
-		})
+		workers.Go(func() error { return f(k) })
 	}
-	wg.Wait()
-	return first
+	return workers.Wait()
 }

@@ -6,6 +6,8 @@ import (
 	"slices"
 	"sync"
 
+	"golang.org/x/sync/errgroup"
+
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
@@ -60,8 +62,8 @@ func (c *Client) ReadPartitionsFrom(ctx context.Context, topic string, partition
 	if len(partitions) == 1 {
 		one = fn
 	}
-	var wg sync.WaitGroup
-	slots := make(chan struct{}, maxParallelPartitions)
+	var readers errgroup.Group
+	readers.SetLimit(maxParallelPartitions)
 	for i := range out {
 		l := &out[i]
 		first, deliver := max(l.Start, from[l.Partition]), one
@@ -72,9 +74,7 @@ func (c *Client) ReadPartitionsFrom(ctx context.Context, topic string, partition
 		if l.Err != nil || first >= l.End {
 			continue
 		}
-		slots <- struct{}{}
-		wg.Go(func() {
-			defer func() { <-slots }()
+		readers.Go(func() error {
 			r := c.newRead(topic, l.Partition, first, l.End, o, deliver)
 			r.prefetches = len(partitions) == 1 // concurrent partition reads already keep the network busy
 			if f, ok := ahead[l.Partition]; ok {
@@ -85,9 +85,10 @@ func (c *Client) ReadPartitionsFrom(ctx context.Context, topic string, partition
 			if l.Err = err; read.DeletedOffsets > 0 { // retention moved the log start offset before the first record was read
 				l.Start = min(read.LogStartOffset, l.End)
 			}
+			return nil
 		})
 	}
-	wg.Wait()
+	_ = readers.Wait() // each partition has its own error
 	return out
 }
 

@@ -39,14 +39,14 @@ const (
 
 // limits bounds the work in progress of a run. To rule out deadlock, a goroutine acquires them only in the order of the fields.
 type limits struct {
-	topics, lookups, samples, joins, walks, largePages, fetches *semaphore
+	topics, lookups, samples, joins, walks, largePages, fetches *capacity
 }
 
 func newLimits(rowsInMemory int) limits {
 	return limits{
-		topics: newSemaphore(maxStartedBytes), lookups: newSemaphore(maxLookups), samples: newSemaphore(maxSampledPartitions),
-		joins: newSemaphore(2 * int64(rowsInMemory)), walks: newSemaphore(maxWalkBytes), largePages: newSemaphore(maxLargePageBytes),
-		fetches: newSemaphore(maxFetchBytes),
+		topics: newCapacity(maxStartedBytes), lookups: newCapacity(maxLookups), samples: newCapacity(maxSampledPartitions),
+		joins: newCapacity(2 * int64(rowsInMemory)), walks: newCapacity(maxWalkBytes), largePages: newCapacity(maxLargePageBytes),
+		fetches: newCapacity(maxFetchBytes),
 	}
 }
 
@@ -114,7 +114,7 @@ func (a *pageAllowance) takeBuffer() *[]match.Record {
 // pageAllowance is the number of records that the source and the target page of one walk may each hold. The size of a fetch does not bound
 // that: a broker returns at least one whole batch, however well it is compressed.
 type pageAllowance struct {
-	largePages     *semaphore
+	largePages     *capacity
 	first, records int64
 	release        func()
 }

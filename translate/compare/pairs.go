@@ -61,7 +61,7 @@ func (t TopicSelection) ResolveTargetTopics(ctx context.Context, source, target 
 		}
 	}
 	const maxDescribes = 16 // each may need a connection of its own
-	inParallel(newSemaphore(maxDescribes), named, oneEach, func(p *TopicPair) { p.describe(ctx, source, target) })
+	inParallel(newCapacity(maxDescribes), named, oneEach, func(p *TopicPair) { p.describe(ctx, source, target) })
 	return pairs
 }
 

@@ -22,7 +22,7 @@ type partitionLog struct {
 type sharedCluster struct {
 	Cluster
 	ctx     context.Context
-	fetches *semaphore
+	fetches *capacity
 }
 
 func (c sharedCluster) Bounds(_ context.Context, p kafka.TopicPartition) (match.Bounds, error) {
