@@ -3,7 +3,6 @@ package cmd
 import (
 	"cmp"
 	"context"
-	"fmt"
 	"os"
 	"slices"
 	"strconv"
@@ -160,9 +159,9 @@ func (o *selectionFlags) options() (plan.Options, error) {
 	if _, err := flow.CompileNameMatcher(o.IgnoreTargetOnly); err != nil {
 		return out, usageError("--ignore-target-only: %v", err)
 	}
-	fallback, err := parseFallback(o.Fallback)
+	fallback, err := plan.ParseFallback(o.Fallback)
 	if err != nil {
-		return out, err
+		return out, usageError("%v", err)
 	}
 	mask, err := match.ParseFields(o.Match...)
 	if err != nil {
@@ -177,25 +176,6 @@ func (o *selectionFlags) options() (plan.Options, error) {
 		out.RetentionMs = d.Milliseconds()
 	}
 	return out, nil
-}
-
-// parseFallback validates --fallback and converts an RFC 3339 timestamp to epoch milliseconds.
-func parseFallback(s string) (string, error) {
-	ts, timed := strings.CutPrefix(s, "timestamp:")
-	switch {
-	case s == "" || s == "leave" || s == "earliest" || s == "latest":
-		return s, nil
-	case !timed:
-		return "", usageError("--fallback %s: must be one of leave, earliest, latest, timestamp:TIME", s)
-	}
-	if ms, err := strconv.ParseInt(ts, 10, 64); err == nil && ms >= 0 {
-		return s, nil
-	}
-	t, err := time.Parse(time.RFC3339, ts)
-	if err != nil {
-		return "", usageError("--fallback %s: TIME must be epoch milliseconds, or RFC 3339 such as 2026-01-31T08:00:00Z", s)
-	}
-	return fmt.Sprintf("timestamp:%d", t.UnixMilli()), nil
 }
 
 // parsePositiveDuration parses a positive duration, also accepting days ("30d").

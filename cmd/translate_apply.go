@@ -214,7 +214,7 @@ func (o *planFileOptions) refreshFunc(p *plan.Plan) (func(context.Context, []str
 	}
 	t := &translateOptions{commonOptions: o.commonOptions}
 	t.ReadBudget = defaultBudget
-	t.Flows, t.Reverse, t.Fallback = []string{p.Flow}, p.Direction == "reverse", p.Options.Fallback
+	t.Flows, t.Reverse, t.Fallback = []string{p.Flow}, p.Direction == "reverse", string(p.Options.Fallback)
 	t.RequireProof, t.MaxDuplicates, t.IgnoreTargetOnly = p.Options.RequireProof, p.Options.MaxDuplicates, p.Options.IgnoreTargetOnly
 	t.AllowRewind, t.AllowSkip, t.AllGroups, t.IncludeStreams = p.Options.AllowRewind, p.Options.AllowSkip, p.Options.AllGroups, p.Options.IncludeStreams
 	t.AllOrNothing, t.StampEpoch, t.TagMetadata = p.Options.AllOrNothing, p.Options.CommitLeaderEpoch, p.Options.TagMetadata

@@ -265,7 +265,7 @@ func (p *planner) lookupFor(g *groupDraft, w *rowDraft) TranslationRequest {
 	if c, st := w.checkpoint.Get(); st == snapshot.Known {
 		add(c.Downstream)
 	}
-	x.FallbackTimestamp, _ = fallbackTime(p.sel.Options.Fallback)
+	x.FallbackTimestamp, _ = p.sel.Options.Fallback.timestamp()
 	return x
 }
 

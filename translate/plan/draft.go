@@ -235,7 +235,7 @@ func (p *planner) resolveSelection(s *snapshot.Snapshot) error {
 		}
 		p.now = at.UnixMilli()
 	}
-	if err := checkFallback(p.sel.Options.Fallback); err != nil {
+	if _, err := ParseFallback(string(p.sel.Options.Fallback)); err != nil {
 		return err
 	}
 	if p.sel.SourceLost && p.sel.Reverse && len(p.sel.Overrides) == 0 && p.sel.State == nil && p.sel.SavedSnapshot == nil {

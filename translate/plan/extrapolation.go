@@ -86,7 +86,7 @@ func (d *Draft) fromExtrapolated(x *rowDraft, basis TranslationMethod, offset in
 	switch {
 	case o.AllowSkip:
 		d.unproved = append(d.unproved, x)
-	case o.Fallback == "earliest":
+	case o.Fallback == FallbackEarliest:
 		return nil
 	default:
 		c.refusal = d.maySkipRefusal(r, offset)

@@ -37,7 +37,7 @@ func (g *groupDraft) refuseIfRecordsMoved(answers []TranslationResult) {
 // nil if --fallback or --from-file decides instead, or if a read has failed.
 func (d *Draft) fromPossiblyMoved(x *rowDraft, t *TranslationResult) *choice {
 	r, found := x.row, t.RecordMatch
-	if t.Failure != nil || d.sel.Options.Fallback != "" || x.override != nil {
+	if t.Failure != nil || d.sel.Options.Fallback != NoFallback || x.override != nil {
 		return nil
 	}
 	if !d.sel.Options.AllowSkip {

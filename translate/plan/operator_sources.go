@@ -40,7 +40,7 @@ func fromOverride(x *rowDraft, t *TranslationResult, translated *choice) *choice
 // fromFallback applies --fallback to an offset that could not be translated. Without that flag the choice is a refusal. It returns
 // nil for --fallback leave.
 func (d *Draft) fromFallback(x *rowDraft, t *TranslationResult, why string) (*choice, *Refusal) {
-	r, name := x.row, d.sel.Options.Fallback
+	r, fallback := x.row, d.sel.Options.Fallback
 	unread := func(what, reason string) *Refusal {
 		return refusalForUnknown(codes.Untranslatable, what, &snapshot.UnknownReason{Code: "failed", Why: reason})
 	}
@@ -49,28 +49,28 @@ func (d *Draft) fromFallback(x *rowDraft, t *TranslationResult, why string) (*ch
 	}
 	take := func(offset int64) *choice {
 		c := uncheckedChoice(r, ByFallback, offset, "the group's translated offset is unknown")
-		c.evidence, c.sync = "--fallback "+name+": "+why, r.Sync
+		c.evidence, c.sync = "--fallback "+string(fallback)+": "+why, r.Sync
 		return c
 	}
 	hasFailed := t.Failure != nil && !t.Failure.Denied // a translation may exist, so do not fall back
-	switch ms, isTimestamp := fallbackTime(name); {
+	switch ms, isTimestamp := fallback.timestamp(); {
 	case hasFailed && r.SourceCommit != nil:
 		return nil, unread(translation(), t.Failure.Reason)
 	case hasFailed && x.topicOffsets != nil:
 		return nil, unread("the location of the unconsumed records of "+r.Topic+" on "+d.to.Alias, t.Failure.Reason)
-	case name == "earliest":
+	case fallback == FallbackEarliest:
 		c := take(r.TargetLogStart)
 		c.offset = proof.LogStart(r.targetLog())
 		return c, nil
-	case name == "latest":
+	case fallback == FallbackLatest:
 		return take(r.TargetLogEnd), nil
 	case isTimestamp && t.OffsetAtTimestamp != nil:
 		return take(*t.OffsetAtTimestamp), nil
 	case isTimestamp:
 		return nil, unread(fmt.Sprintf("the first offset of %s-%d at or after %s", r.TargetTopic, r.Partition, formatTime(ms)), cmp.Or(t.Reason, "no response"))
-	case name == "leave" && t.SourceUnreadReason != "" && r.SourceCommit != nil:
+	case fallback == FallbackLeave && t.SourceUnreadReason != "" && r.SourceCommit != nil:
 		return nil, unread(translation(), t.SourceUnreadReason)
-	case name == "leave":
+	case fallback == FallbackLeave:
 		return nil, nil
 	}
 	return nil, &Refusal{Code: codes.Untranslatable,

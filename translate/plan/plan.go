@@ -64,8 +64,8 @@ type Options struct {
 	AllOrNothing      bool     `json:"allOrNothing,omitempty"`
 	CommitLeaderEpoch bool     `json:"stampEpoch,omitempty"`
 	TagMetadata       bool     `json:"tagMetadata,omitempty"`
-	RetentionMs       int64    `json:"keepMs,omitempty"`    // retention of the commits; 0 uses the broker's default
-	Fallback          string   `json:"fallback,omitempty"`  // for untranslatable offsets: leave, earliest, latest or timestamp:MS
+	RetentionMs       int64    `json:"keepMs,omitempty"` // retention of the commits; 0 uses the broker's default
+	Fallback          Fallback `json:"fallback,omitempty"`
 	ByContent         bool     `json:"anyCopier,omitempty"` // translate by record content only
 	MatchFields       string   `json:"match,omitempty"`     // record fields that the replicator preserves
 }

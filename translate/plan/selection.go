@@ -1,10 +1,6 @@
 package plan
 
 import (
-	"fmt"
-	"strconv"
-	"strings"
-
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -57,24 +53,4 @@ type OffsetOverride struct {
 	Partition int32
 	Offset    int64
 	Line      int // 1-based
-}
-
-func checkFallback(text string) error {
-	switch text {
-	case "", "leave", "earliest", "latest":
-		return nil
-	}
-	if _, ok := fallbackTime(text); ok {
-		return nil
-	}
-	return fmt.Errorf("invalid --fallback %q: use leave, earliest, latest, or timestamp:MS (milliseconds since 1970)", text)
-}
-
-func fallbackTime(text string) (int64, bool) {
-	ms, ok := strings.CutPrefix(text, "timestamp:")
-	if !ok {
-		return 0, false
-	}
-	n, err := strconv.ParseInt(ms, 10, 64)
-	return n, err == nil && n > 0
 }

@@ -76,7 +76,7 @@ func (d *Draft) choose(x *rowDraft, t *TranslationResult) (_ *choice, whyNot str
 	if options.IsCostly(c.obstacle) && options.AllowSkip {
 		c = beyondObstacle(c)
 	}
-	if options.RequireProof && !c.assumesNothing() && options.Fallback == "earliest" {
+	if options.RequireProof && !c.assumesNothing() && options.Fallback == FallbackEarliest {
 		return nil, fmt.Sprintf("offset %d is %s, and --require-proof was given", c.offset.Value(), c.offset.Grade().Level)
 	}
 	return c, ""
@@ -192,7 +192,7 @@ func (d *Draft) checkSkipAndRewind(g *groupDraft, x *rowDraft) {
 // checkpoint, so it is taken to be MirrorMaker 2's commit.
 func (d *Draft) rewindsOnlyMM2Commit(x *rowDraft) bool {
 	c, st := x.checkpoint.Get()
-	return x.row.Basis == ByFallback && d.sel.Options.Fallback == "earliest" && st == snapshot.Known && x.row.CurrentCommit.Offset <= c.Downstream
+	return x.row.Basis == ByFallback && d.sel.Options.Fallback == FallbackEarliest && st == snapshot.Known && x.row.CurrentCommit.Offset <= c.Downstream
 }
 
 // isAlreadyCommitted reports whether the target group already has the planned offset, with a leader epoch that consumers will accept.

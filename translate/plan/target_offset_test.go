@@ -158,7 +158,7 @@ func TestTargetOffsetIsWithinLogAndNeverTooHigh(t *testing.T) {
 			low := rapid.Int64Range(0, 1200).Draw(rt, "low")
 			a.SyncBounds = &plan.SyncBounds{Low: low, High: low + rapid.Int64Range(0, 50).Draw(rt, "span")}
 		}
-		o := plan.Options{AllowRewind: rapid.Bool().Draw(rt, "rewind"), AllowSkip: rapid.Bool().Draw(rt, "skip"), Fallback: rapid.SampledFrom([]string{"", "leave", "earliest", "latest"}).Draw(rt, "fallback")}
+		o := plan.Options{AllowRewind: rapid.Bool().Draw(rt, "rewind"), AllowSkip: rapid.Bool().Draw(rt, "skip"), Fallback: rapid.SampledFrom([]plan.Fallback{"", "leave", "earliest", "latest"}).Draw(rt, "fallback")}
 		p := build(t, snapshotWith(), plan.Selection{Options: o}, only(a))
 		r := rowOf(t, p, "payments", 1)
 		if r.TargetOffset != nil && exact >= 0 && *r.TargetOffset > exact && *r.TargetOffset != start {

@@ -149,7 +149,7 @@ func (p *planner) routeUnmatched(topic string, all []SampledTargetTopic) route {
 	default:
 		r.Reason += fmt.Sprintf("%d of %d sampled records match in %s", c.MatchingRecords, c.TargetRecords, cmp.Or(p.sel.Options.MatchFields, "key,value"))
 	}
-	if p.sel.Options.Fallback != "" && len(all) == 1 {
+	if p.sel.Options.Fallback != NoFallback && len(all) == 1 {
 		p.unmatchedReasons[topic] = r.Reason
 		return route{target: c.Topic}
 	}
