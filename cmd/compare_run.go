@@ -15,8 +15,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
-	"github.com/mm2doctor/mm2doctor/translate/failover"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -99,7 +99,7 @@ func (o *compareOptions) compareClusters(ctx context.Context, sides *clusterPair
 // selectFlow sets the source and target from the session's flow, and fails if there are several. With just --source and --target, no flow
 // is required.
 func (c *clusterPair) selectFlow(s *session.Session, isConfigured bool) error {
-	flows, clusters := s.Flows(), failover.ClustersForFetch(s)
+	flows, clusters := s.Flows(), operations.ClustersForFetch(s)
 	switch {
 	case !s.IsLive():
 		return usageError("a snapshot contains no records; specify an mm2.properties, or --source and --target")

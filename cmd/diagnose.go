@@ -18,7 +18,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/term"
-	"github.com/mm2doctor/mm2doctor/translate/failover"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
 
 type diagnoseOptions struct {
@@ -179,7 +179,7 @@ func (o *diagnoseOptions) liveOptions(failOn finding.Severity) diagnose.Options 
 			if err != nil {
 				return err
 			}
-			return failover.AddRecordComparisons(ctx, s, snap, r, limit)
+			return operations.AddRecordComparisons(ctx, s, snap, r, limit)
 		}
 	}
 	return opts

@@ -11,8 +11,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
-	"github.com/mm2doctor/mm2doctor/translate/failover"
 	"github.com/mm2doctor/mm2doctor/translate/follow/journal"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
 
 func newFollowRollback(s *term.Streams) *cobra.Command {
@@ -80,7 +80,7 @@ func runFollowRollback(ctx context.Context, o *planFileOptions, dir, to string) 
 		return err
 	}
 	defer s.Close()
-	l, err := failover.ReadFollowJournalSince(ctx, s, old, p.To.Alias, moment)
+	l, err := operations.ReadFollowJournalSince(ctx, s, old, p.To.Alias, moment)
 	if err != nil {
 		return err
 	}

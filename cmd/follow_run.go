@@ -18,10 +18,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/term"
-	"github.com/mm2doctor/mm2doctor/translate/failover"
 	"github.com/mm2doctor/mm2doctor/translate/follow"
 	"github.com/mm2doctor/mm2doctor/translate/follow/journal"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 func runFollow(ctx context.Context, o *followOptions) error {
@@ -125,14 +125,14 @@ func (o *followOptions) config() (c follow.Config, err error) {
 	if c.FetchOptions.Budget, err = parseBudget(o.ReadBudget); err != nil || o.State == "" {
 		return c, err
 	}
-	c.SaveState = func(s *plan.State) error { return disk.WriteAtomic(o.State, s.Write) }
+	c.SaveState = func(s *statefile.State) error { return disk.WriteAtomic(o.State, s.Write) }
 	if info, err := os.Stat(o.State); err != nil || info.Size() == 0 {
 		return c, nil
 	}
 	file, err := os.Open(o.State)
 	if err == nil {
 		defer file.Close()
-		c.SavedState, err = plan.ReadState(file)
+		c.SavedState, err = statefile.Read(file)
 	}
 	if err != nil {
 		return c, usageError("--state %s: %v; the file was not changed: specify another file, or remove it", o.State, err)
@@ -144,7 +144,7 @@ func (o *followOptions) newFollower(ctx context.Context, s *session.Session, c f
 	if !s.IsLive() {
 		return nil, "", usageError("follow needs live clusters, but the input is a snapshot; specify the configuration, or --source and --target")
 	}
-	planner, err := failover.NewPlanner(ctx, s, o.plannerOptions(c.FetchOptions.Budget, nil))
+	planner, err := operations.NewPlanner(ctx, s, o.plannerOptions(c.FetchOptions.Budget, nil))
 	if err != nil {
 		return nil, "", err
 	}
@@ -161,7 +161,7 @@ func (o *followOptions) enableWrites(ctx context.Context, s *session.Session, f 
 	if err := o.confirm(ctx, o.streams, "This continuously commits offsets", to, s.KubernetesContextOf(to.Alias)); err != nil {
 		return nil, err
 	}
-	target, err := failover.OpenWritableTarget(s, to.Alias)
+	target, err := operations.OpenWritableTarget(s, to.Alias)
 	if err != nil {
 		return nil, err
 	}

@@ -20,6 +20,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/render"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // defaultBudget is the default --read-budget: how many bytes of records to read from the replicated topics, and for how long.
@@ -288,7 +289,7 @@ func (o *translateOptions) planSelection() (plan.Selection, error) {
 	return sel, nil
 }
 
-func (o *translateOptions) readState() (*plan.State, error) {
+func (o *translateOptions) readState() (*statefile.State, error) {
 	if o.StateIn == "" {
 		return nil, nil
 	}
@@ -297,7 +298,7 @@ func (o *translateOptions) readState() (*plan.State, error) {
 		return nil, usageError("--state: %v", err)
 	}
 	defer f.Close()
-	state, err := plan.ReadState(f)
+	state, err := statefile.Read(f)
 	if err != nil {
 		return nil, usageError("--state %s: %v", o.StateIn, err)
 	}

@@ -13,8 +13,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
-	"github.com/mm2doctor/mm2doctor/translate/failover"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/render"
 )
@@ -33,7 +33,7 @@ func (o *translateOptions) reportPlanFailure(ctx context.Context, m *planResult,
 	if ctx.Err() != nil || exitCodeOf(err) == exitUsage || !hasJSONOutput(outs) {
 		return err
 	}
-	t := failover.ToCodedError(err)
+	t := operations.ToCodedError(err)
 	p := &plan.Plan{SchemaVersion: plan.SchemaVersion, Tool: tool(), Command: "translate", CreatedAt: o.now().UTC().Format("2006-01-02T15:04:05Z"), Direction: "forward"}
 	if m != nil {
 		p.Flow = m.flowName
@@ -67,7 +67,7 @@ func (a *applyRun) reportNothingWritten(p *plan.Plan, command string, err error)
 	if exitCodeOf(err) == exitUsage || !hasJSONOutput(a.outs) {
 		return err
 	}
-	t := failover.ToCodedError(err)
+	t := operations.ToCodedError(err)
 	out := apply.OutcomeWithoutWrites(p, command, &apply.Refusal{Code: t.Code, Reason: t.Cause.Error(), Fix: t.Advice}, apply.Options{Tool: tool(), DryRun: a.DryRun, Now: a.now})
 	if werr := writeOutputs(jsonOutputs(a.outs), a.streams, func(to io.Writer, _ term.Screen, _ string) error { return render.WriteOutcomeJSON(to, out) }); werr != nil {
 		return werr

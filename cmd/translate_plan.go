@@ -16,10 +16,11 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/snapshotfile"
 	"github.com/mm2doctor/mm2doctor/internal/term"
-	"github.com/mm2doctor/mm2doctor/translate/failover"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/render"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // planFormats lists the -o formats of translate. JSON is the plan itself, brief and markdown are summaries for sharing, and csv and rpk are
@@ -43,7 +44,7 @@ func (o *translateOptions) buildPlan(ctx context.Context) (*planResult, error) {
 	if err != nil {
 		return nil, err
 	}
-	var state *plan.State
+	var state *statefile.State
 	if stopped := input.RunOrAbandon(ctx, func() { state, err = o.readState() }); stopped != nil { // may block on a pipe
 		return nil, stopped
 	}
@@ -55,7 +56,7 @@ func (o *translateOptions) buildPlan(ctx context.Context) (*planResult, error) {
 		return nil, err
 	}
 	m := &planResult{session: s}
-	planner, err := failover.NewPlanner(ctx, s, o.plannerOptions(limit, older))
+	planner, err := operations.NewPlanner(ctx, s, o.plannerOptions(limit, older))
 	if err != nil {
 		return m, err
 	}
@@ -72,8 +73,8 @@ func (o *translateOptions) buildPlan(ctx context.Context) (*planResult, error) {
 	return m, err
 }
 
-func (o *translateOptions) plannerOptions(limit fetch.ReadBudget, older *snapshot.Snapshot) failover.Options {
-	opts := failover.Options{Reverse: o.Reverse, SourceLost: o.SourceLost, NoRecords: o.NoRecords, ByContent: o.ByContent, MatchFields: o.Match,
+func (o *translateOptions) plannerOptions(limit fetch.ReadBudget, older *snapshot.Snapshot) operations.Options {
+	opts := operations.Options{Reverse: o.Reverse, SourceLost: o.SourceLost, NoRecords: o.NoRecords, ByContent: o.ByContent, MatchFields: o.Match,
 		Budget: limit, SavedSnapshot: older, Tool: tool()}
 	if len(o.Flows) == 1 {
 		opts.Flow = o.Flows[0]
@@ -108,7 +109,7 @@ func (o *translateOptions) extractSnapshotArg() (*snapshot.Snapshot, error) {
 }
 
 // openSession connects to the clusters. With --source-lost and no live target, it reads both clusters from the given snapshot instead.
-func (o *translateOptions) openSession(ctx context.Context, older *snapshot.Snapshot, state *plan.State) (*session.Session, error) {
+func (o *translateOptions) openSession(ctx context.Context, older *snapshot.Snapshot, state *statefile.State) (*session.Session, error) {
 	switch {
 	case older != nil && len(o.Files)+len(o.Target)+len(o.ConnectURL) == 0:
 		return &session.Session{StoredSnapshot: older, Progress: progressReporter(o.streams, o.Quiet)}, nil
@@ -125,7 +126,7 @@ func (o *translateOptions) openSession(ctx context.Context, older *snapshot.Snap
 }
 
 // openWithoutSource connects to the target only. If --flow is not set, the flow is taken from the state file.
-func (o *translateOptions) openWithoutSource(ctx context.Context, state *plan.State) (*session.Session, error) {
+func (o *translateOptions) openWithoutSource(ctx context.Context, state *statefile.State) (*session.Session, error) {
 	if o.Source = nil; state != nil && len(o.Flows) == 0 {
 		o.Flows = []string{input.FormatFlowFlag(state.Flow)}
 	}

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/offsetsfile"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/render"
 )
@@ -25,7 +26,7 @@ func (o *translateOptions) readUserOffsets() error {
 			texts = strings.Split(value, ",")
 		}
 		for _, text := range texts {
-			x, err := plan.ParseGrouplessOffset(text)
+			x, err := offsetsfile.ParseGrouplessOffset(text)
 			if err != nil {
 				return usageError("--position: %v", err)
 			}
@@ -42,7 +43,7 @@ func (o *translateOptions) readUserOffsets() error {
 	if err := o.parseOffsetsFile(text); err != nil {
 		return usageError("--from-file %s: %v", o.FromFile, err)
 	}
-	if lines := plan.SkippedTitleLines(text); len(lines) > 0 {
+	if lines := offsetsfile.SkippedTitleLines(text); len(lines) > 0 {
 		fmt.Fprintf(o.streams.Err, "WARNING: %s: skipped %s as a header, starting at line %d. If any is a data row, format it like the rows below it\n",
 			o.FromFile, finding.CountWithNoun(len(lines), "line"), lines[0])
 	}
@@ -65,8 +66,8 @@ func (o *translateOptions) readOffsetsFile() ([]byte, error) {
 // that group's offsets instead, as in kafka-consumer-groups.sh.
 func (o *translateOptions) parseOffsetsFile(text []byte) (err error) {
 	if len(o.Groups) == 0 {
-		loose, err := plan.ReadGrouplessOffsets(text)
-		if !errors.Is(err, plan.ErrNoGrouplessOffsets) {
+		loose, err := offsetsfile.ReadGrouplessOffsets(text)
+		if !errors.Is(err, offsetsfile.ErrNoGrouplessOffsets) {
 			o.externalPositions = append(o.externalPositions, loose...)
 			return err
 		}
@@ -78,7 +79,7 @@ func (o *translateOptions) parseOffsetsFile(text []byte) (err error) {
 	if names := session.NamesWithoutWildcards(o.Groups); len(o.Groups) == 1 && len(names) == 1 {
 		only = names[0]
 	}
-	o.overrides, err = plan.ReadOffsetOverrides(bytes.NewReader(text), only)
+	o.overrides, err = offsetsfile.ReadOverrides(bytes.NewReader(text), only)
 	return err
 }
 

@@ -15,7 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
-	"github.com/mm2doctor/mm2doctor/translate/failover"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/render"
 )
@@ -73,7 +73,7 @@ func runTranslateVerify(ctx context.Context, o *planFileOptions, file string) er
 	defer s.Close()
 	v, err := o.newApplyRun(s, outs).executor().Verify(ctx, p, o.After)
 	if problem.KindOf(err) == problem.Incomplete && hasJSONOutput(outs) {
-		t := failover.ToCodedError(err)
+		t := operations.ToCodedError(err)
 		v = &apply.Verification{SchemaVersion: apply.SchemaVersion, Tool: tool(), Command: "verify", Flow: p.Flow, Cluster: p.To, PlanDigest: p.Digest, VerifiedAt: o.now().UTC().Format(time.RFC3339Nano), Refusal: &apply.Refusal{Code: t.Code, Reason: t.Cause.Error(), Fix: t.Advice}, Groups: []apply.GroupVerification{}}
 		if werr := writeOutputs(jsonOutputs(outs), o.streams, func(to io.Writer, _ term.Screen, _ string) error { return render.WriteVerificationJSON(to, v) }); werr != nil {
 			return werr

@@ -20,7 +20,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
-	"github.com/mm2doctor/mm2doctor/translate/failover"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/render"
 )
@@ -151,7 +151,7 @@ type applyRun struct {
 	isFreshPlan bool // the plan was built in this run (--apply)
 }
 
-func (a *applyRun) executor() *failover.Executor {
+func (a *applyRun) executor() *operations.Executor {
 	idle := a.IdleCheck
 	if idle == 0 {
 		idle = -1
@@ -170,7 +170,7 @@ func (a *applyRun) executor() *failover.Executor {
 	confirm := func(ctx context.Context, what string, to plan.Cluster) error {
 		return a.confirm(ctx, a.streams, what, to, a.session.KubernetesContextOf(to.Alias))
 	}
-	return &failover.Executor{Options: o, Session: a.session, JournalPath: a.Journal, Confirm: confirm, BeforeWrite: ignoreClosedPipe}
+	return &operations.Executor{Options: o, Session: a.session, JournalPath: a.Journal, Confirm: confirm, BeforeWrite: ignoreClosedPipe}
 }
 
 func (a *applyRun) applyPlan(ctx context.Context, p *plan.Plan) error {
@@ -178,7 +178,7 @@ func (a *applyRun) applyPlan(ctx context.Context, p *plan.Plan) error {
 	return a.finish(ctx, p, "apply", result, err)
 }
 
-func (a *applyRun) finish(ctx context.Context, p *plan.Plan, command string, result *failover.Result, err error) error {
+func (a *applyRun) finish(ctx context.Context, p *plan.Plan, command string, result *operations.Result, err error) error {
 	if result == nil {
 		return a.reportNothingWritten(p, command, err)
 	}

@@ -17,6 +17,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/precision"
 )
 
 // Cluster holds the connection settings of a Kafka cluster.
@@ -107,7 +108,7 @@ func resultOf(p *plan.Plan) (Result, error) {
 			continue
 		}
 		result.Translations = append(result.Translations, Translation{Source: from, Target: Position{r.TargetTopic, r.Partition, *r.TargetOffset},
-			Exact: r.Verdict == plan.VerdictExact, EvidenceLevel: string(r.Level), Assumptions: plan.FormatAssumptions(r.Assumptions),
+			Exact: r.Verdict == precision.Exact, EvidenceLevel: string(r.Level), Assumptions: plan.FormatAssumptions(r.Assumptions),
 			ReReadUpTo: r.MaxDuplicates, NotCopied: r.Unreplicated, Gone: r.DeletedOnTarget, Reason: r.Evidence})
 	}
 	for _, f := range p.Findings {

@@ -14,7 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
-	"github.com/mm2doctor/mm2doctor/translate/failover"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -76,7 +76,7 @@ func Check(ctx context.Context, q Request) (*Readiness, error) {
 	if r == nil || ctx.Err() != nil || problem.KindOf(err) != problem.Incomplete {
 		return ready, err
 	}
-	cause := failover.ToCodedError(err)
+	cause := operations.ToCodedError(err)
 	ready = r.newReadiness()
 	ready.conclude([]Obstacle{{ID: cause.Code.String(), Title: "A cluster could not be read", Cause: cause.Cause.Error(),
 		Fix: advice("%s", cause.Advice), IsUnknown: true}}, nil)

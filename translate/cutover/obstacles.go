@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // Obstacle is a reason not to move a wave yet.
@@ -223,7 +224,7 @@ func unknownEndsObstacle(p *plan.Plan, sourceEnds map[string][]int64) []Obstacle
 
 // lostOffsetsObstacle names the groups that had offsets at the check which the final plan lacks. A broker may expire the old offsets of a
 // group on the new consumer protocol (KIP-848) as soon as it is empty.
-func lostOffsetsObstacle(saved *plan.State, savedPath string, p *plan.Plan) []Obstacle {
+func lostOffsetsObstacle(saved *statefile.State, savedPath string, p *plan.Plan) []Obstacle {
 	type key struct {
 		group, topic string
 		partition    int32

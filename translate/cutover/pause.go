@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // switchOffsets waits until everything stands still, and writes the offsets. Every attempt, also after a kill, starts with a new quiet
@@ -226,7 +227,7 @@ func (r *runner) checkFinalPlan(p *plan.Plan, o *observation) error {
 
 func (r *runner) lostOffsets(p *plan.Plan) ([]Obstacle, error) {
 	path := r.Store.movePath(r.wave, stateSuffix)
-	saved, err := readFile(path, plan.ReadState)
+	saved, err := readFile(path, statefile.Read)
 	if err != nil {
 		return nil, problem.Usagef("%s: %v; restore the file, or delete %s and start again", path, err, r.Store.WavePath(r.Name))
 	}

@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/translate/failover"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -30,7 +30,7 @@ func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obsta
 	}
 	s := r.Session.Fork()
 	defer s.Close()
-	f, err := failover.CheckReturnFlow(ctx, s, q)
+	f, err := operations.CheckReturnFlow(ctx, s, q)
 	if f == nil {
 		return nil, true, err
 	}
@@ -50,8 +50,8 @@ func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obsta
 
 // returnFlowQuery returns the topics to which producers write on the previous move's target, given their present log end offsets. A topic
 // with the same name on both clusters holds replicated records up to the recorded ends. A renamed one holds nothing else.
-func returnFlowQuery(w *Wave, previous *Move, ends map[string][]int64) (q failover.ReturnFlowQuery, hasNewRecords bool) {
-	q = failover.ReturnFlowQuery{From: previous.To.Alias, To: previous.From.Alias, StartOffsets: map[kafka.TopicPartition]int64{}}
+func returnFlowQuery(w *Wave, previous *Move, ends map[string][]int64) (q operations.ReturnFlowQuery, hasNewRecords bool) {
+	q = operations.ReturnFlowQuery{From: previous.To.Alias, To: previous.From.Alias, StartOffsets: map[kafka.TopicPartition]int64{}}
 	replicas := map[string]TopicMove{}
 	for _, t := range previous.Topics {
 		if !previous.IsReverse || t.Topic == t.TargetTopic || !isReplica(w, t.Topic) {

@@ -12,8 +12,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/failover"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // Request describes a move to check or to run.
@@ -24,9 +25,9 @@ type Request struct {
 	Accept    []string // IDs of obstacles
 
 	// Planning gives the flow, the direction and the read budget. A wave that has moved before chooses its flow itself.
-	Planning    failover.Options
+	Planning    operations.Options
 	PlanOptions plan.Options
-	State       *plan.State // what watch or follow kept of a lost source; may be nil
+	State       *statefile.State // what watch or follow kept of a lost source; may be nil
 	Diagnosis   diagnose.Options
 
 	Now   func() time.Time
@@ -89,7 +90,7 @@ func (r *route) selectFlow(ctx context.Context) (mm2.FlowID, error) {
 	if n := len(r.others); n > 0 {
 		o.Flow = cmp.Or(o.Flow, r.others[n-1].Flow)
 	}
-	p, err := failover.NewPlanner(ctx, s, o)
+	p, err := operations.NewPlanner(ctx, s, o)
 	if err != nil {
 		return mm2.FlowID{}, err
 	}
@@ -176,7 +177,7 @@ func (r *route) direction() mm2.FlowID {
 
 // planningOptions plans a move that reverses another as a failback of the flow that carried that one. Such a plan covers both the records
 // that the flow has replicated, and those produced since.
-func (r *route) planningOptions() failover.Options {
+func (r *route) planningOptions() operations.Options {
 	o := r.Planning
 	o.Flow, o.Reverse = r.direction().String(), false
 	wasCarried := func(m *Move) bool { return m.From.Alias == r.toInfo.Alias && (!m.IsReverse || m.UsesReturnFlow) }
@@ -199,7 +200,7 @@ func (r *route) planWith(ctx context.Context, s *session.Session, sel plan.Selec
 	if !o.Reverse {
 		keepOnlyFlow(s, o.Flow)
 	}
-	planner, err := failover.NewPlanner(ctx, s, o)
+	planner, err := operations.NewPlanner(ctx, s, o)
 	if err != nil {
 		return nil, err
 	}

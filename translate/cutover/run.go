@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // Run is a request to make, or to resume, the next move of a wave.
@@ -265,7 +266,7 @@ func (r *runner) useSavedOffsets() error {
 	if r.from != nil || r.State != nil || r.move == nil || r.move.IsWritten() {
 		return nil
 	}
-	state, err := readFile(r.Store.movePath(r.wave, stateSuffix), plan.ReadState)
+	state, err := readFile(r.Store.movePath(r.wave, stateSuffix), statefile.Read)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
 		return problem.Usagef("%s: %v; restore the file, or pass another with --state", r.Store.movePath(r.wave, stateSuffix), err)
 	}

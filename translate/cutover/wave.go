@@ -1,6 +1,6 @@
 // Package cutover moves a wave of consumer groups to the other cluster step by step, and records what happened.
 //
-// It has no judgement of its own: obstacles come from diagnose and from a plan, offsets are written by translate/failover, and records are
+// It has no judgement of its own: obstacles come from diagnose and from a plan, offsets are written by translate/operations, and records are
 // compared by translate/compare. It observes applications and never stops them. Sentences about its progress belong to cutover/render.
 package cutover
 

@@ -14,7 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
-	"github.com/mm2doctor/mm2doctor/translate/failover"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -59,10 +59,10 @@ func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, h *history) (
 }
 
 // apply writes a plan with a new journal, which it records in the move. Nothing is written if confirm returns an error.
-func (r *runner) apply(ctx context.Context, p *plan.Plan, confirm func(question string, to plan.Cluster) error) (*failover.Result, error) {
+func (r *runner) apply(ctx context.Context, p *plan.Plan, confirm func(question string, to plan.Cluster) error) (*operations.Result, error) {
 	s := r.sessionFor(r.move.groupIDs())
 	defer s.Close()
-	e := failover.Executor{Session: s, JournalPath: r.freeJournalPath(), BeforeWrite: r.BeforeWrite,
+	e := operations.Executor{Session: s, JournalPath: r.freeJournalPath(), BeforeWrite: r.BeforeWrite,
 		Options: apply.Options{Tool: r.Planning.Tool, IdleCheckDuration: -1, Now: r.Now, Sleep: r.Sleep, Progress: s.Progress}}
 	e.Confirm = func(_ context.Context, question string, to plan.Cluster) error {
 		if err := confirm(question, to); err != nil {

@@ -11,7 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
-	"github.com/mm2doctor/mm2doctor/translate/failover"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -21,7 +21,7 @@ func (r *runner) verify(ctx context.Context, p *plan.Plan, known []string) (*app
 	if changed, _ := r.changedOffsets(p, v, known); len(changed) > 0 { // only the checkpoints show whether MirrorMaker 2 did it
 		s := r.sessionFor(r.move.groupIDs())
 		defer s.Close()
-		v, err = (&failover.Executor{Session: s}).Verify(ctx, p, 0)
+		v, err = (&operations.Executor{Session: s}).Verify(ctx, p, 0)
 	}
 	switch {
 	case err != nil:

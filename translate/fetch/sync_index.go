@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/align"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // TopicTailer incrementally reads one of MirrorMaker 2's internal topics. The zero value starts at the beginning.
@@ -189,21 +190,21 @@ func (si *SyncIndex) assignSyncs(p *partitionPair, ps []plan.TranslationRequest)
 }
 
 // ExportState returns the index in state file form, or nil if the next run must read the topic from the beginning.
-func (si *SyncIndex) ExportState() *plan.StoredOffsetSyncs {
+func (si *SyncIndex) ExportState() *statefile.StoredOffsetSyncs {
 	if si.tail.TopicID == "" {
 		return nil
 	}
-	out := &plan.StoredOffsetSyncs{TopicID: si.tail.TopicID, Next: si.tail.NextOffset}
+	out := &statefile.StoredOffsetSyncs{TopicID: si.tail.TopicID, Next: si.tail.NextOffset}
 	for _, tp := range slices.SortedFunc(maps.Keys(si.parts), kafka.TopicPartition.Compare) {
 		if si.parts[tp].writers.detected() {
 			return nil
 		}
-		out.Partitions = append(out.Partitions, plan.PackSyncIndex(tp, &si.parts[tp].Index))
+		out.Partitions = append(out.Partitions, statefile.PackSyncIndex(tp, &si.parts[tp].Index))
 	}
 	return out
 }
 
-func (si *SyncIndex) RestoreState(s *plan.StoredOffsetSyncs) error {
+func (si *SyncIndex) RestoreState(s *statefile.StoredOffsetSyncs) error {
 	for _, p := range s.Partitions {
 		index, err := p.Unpack()
 		if err != nil {

@@ -11,7 +11,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/precision"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // retryInexact is the delay before an inexact translation is tried again.
@@ -134,7 +136,7 @@ func (f *Follower) translationOf(g *group, r *plan.Row, a *plan.TranslationResul
 	if t.isCurrent, t.isCommitted, t.distance = to != nil && isRead && isFound, false, unknownDistance; !t.isCurrent && isNotRewound && t.Target >= 0 {
 		return t // the translation failed, so keep the previous one
 	}
-	t.StoredTranslation = plan.StoredTranslation{Group: g.id, Topic: r.Topic, TargetTopic: r.TargetTopic, Partition: r.Partition, TopicID: r.TopicID,
+	t.Entry = statefile.Entry{Group: g.id, Topic: r.Topic, TargetTopic: r.TargetTopic, Partition: r.Partition, TopicID: r.TopicID,
 		TargetTopicID: r.TargetTopicID, Offset: r.SourceCommit.Offset, Metadata: r.SourceCommit.Metadata, Target: kafka.NoOffset, Time: now.UnixMilli()}
 	if a.ResumeAt != nil {
 		t.Offset, t.TruncatedCommit = *a.ResumeAt, r.SourceCommit.Offset
@@ -144,7 +146,7 @@ func (f *Follower) translationOf(g *group, r *plan.Row, a *plan.TranslationResul
 	}
 	t.targetEpoch = f.target.leaders[t.to()].epoch
 	if t.isCurrent {
-		t.SetTranslation(r)
+		r.StoreTranslation(&t.Entry)
 		if t.Target, t.safe = *to, found.Safe; found.Offset != *to { // an equivalent offset, past a transaction marker
 			t.safe = *cmp.Or(safeAt(a, *to), &found.Safe)
 		}
@@ -250,13 +252,13 @@ func translatedStatus(r *plan.Row, t *translation) GroupStatus {
 	switch {
 	case t.isExact():
 		return GroupStatus{State: StateExact}
-	case r.Verdict == plan.VerdictExactOnComparedFields:
+	case r.Verdict == precision.ExactOnComparedFields:
 		return GroupStatus{State: StateExactOnComparedFields}
-	case r.Verdict == plan.VerdictUnreplicated:
+	case r.Verdict == precision.Unreplicated:
 		return GroupStatus{State: StateWaitingForReplication}
 	}
 	cost := "up to " + finding.CountWithNoun(int(r.MaxDuplicates), "record") + " would be consumed again"
-	if r.Verdict == plan.VerdictDeletedOnTarget {
+	if r.Verdict == precision.DeletedOnTarget {
 		cost = "unconsumed records are not on the target: deleted there, or never replicated"
 	} else if t.isCommitted && r.CurrentCommit.Offset > t.Target {
 		cost = fmt.Sprintf("offset %d could not be verified and was not changed; only offsets up to %d are proved to skip nothing", r.CurrentCommit.Offset, t.Target)

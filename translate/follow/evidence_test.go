@@ -11,6 +11,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // halfAssumed commits offsets 150 and 200 for the group billing. The leader epoch of the first commit cannot be checked.
@@ -40,7 +41,7 @@ func TestEachPartitionHasItsEvidenceLevel(t *testing.T) {
 	w.a.commitWith(0, "", "billing", 140) // the second partition's result is cached
 	f.after(2 * time.Second)
 	want := []proof.Grade{{Level: proof.Assumed, Assumptions: proof.AssumeSourceNotTruncated}, {Level: proof.Proved}}
-	if got := w.readState().Positions; !slices.EqualFunc(got, want, func(p plan.StoredTranslation, g proof.Grade) bool { return p.Grade == g }) {
+	if got := w.readState().Positions; !slices.EqualFunc(got, want, func(p statefile.Entry, g proof.Grade) bool { return p.Grade == g }) {
 		t.Errorf("%s", w.state)
 	}
 }

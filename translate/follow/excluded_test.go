@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 func TestAnExcludedGroupIsStoredAndNeverWritten(t *testing.T) {
@@ -36,7 +37,7 @@ func TestStateHasLogEndsWhileGroupsAreIdle(t *testing.T) {
 	w.write(1, 50)
 	f.after(readEndsEvery)
 	now := w.now.UnixMilli()
-	want := []plan.StateLogEnds{{Topic: "orders", Source: 300, Target: 290, Time: now, TargetEpoch: new(int32(0))},
+	want := []statefile.LogEnds{{Topic: "orders", Source: 300, Target: 290, Time: now, TargetEpoch: new(int32(0))},
 		{Topic: "orders", Partition: 1, Source: 350, Target: 290, Time: now, TargetEpoch: new(int32(0))}}
 	if got := w.readState().LogEnds; !reflect.DeepEqual(got, want) {
 		t.Errorf("got %+v, want %+v", got, want)

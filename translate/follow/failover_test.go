@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 func TestLateReplicationDoesNotAdvanceFailedOverGroup(t *testing.T) {
@@ -90,7 +91,7 @@ func TestRunWithGroupFilterKeepsStateOfOtherGroups(t *testing.T) {
 	f, err := New(c)
 	must(t, err)
 	must(t, f.SyncOnce(t.Context()).Err)
-	if s, err := plan.ReadState(bytes.NewReader(w.state)); err != nil || len(s.Positions) != 3 || s.Positions[0].Target != 140 {
+	if s, err := statefile.Read(bytes.NewReader(w.state)); err != nil || len(s.Positions) != 3 || s.Positions[0].Target != 140 {
 		t.Errorf("%v\n%s", err, w.state)
 	}
 }

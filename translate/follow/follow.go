@@ -23,6 +23,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 const (
@@ -45,8 +46,8 @@ type Config struct {
 	Tool            finding.ToolInfo
 	Now             func() time.Time
 
-	SavedState *plan.State // state of an earlier run; may be nil
-	SaveState  func(*plan.State) error
+	SavedState *statefile.State // state of an earlier run; may be nil
+	SaveState  func(*statefile.State) error
 }
 
 // Journal records offset changes durably before they are committed.
@@ -65,11 +66,11 @@ type Follower struct {
 	sorted         []*group          // groups by id; nil after a group was added or removed
 	sourceTopics   map[string]string // source topic by target topic
 	// What the state file says about groups and topics that --group or --topic exclude. It is saved again.
-	unselected             plan.State
+	unselected             statefile.State
 	unselectedTranslations []translation
 
 	active  map[string]bool                            // groups with members on the target, by target group id
-	ends    map[kafka.TopicPartition]plan.StateLogEnds // last known log end offsets on both clusters, by source partition
+	ends    map[kafka.TopicPartition]statefile.LogEnds // last known log end offsets on both clusters, by source partition
 	notedAt map[noteKey]time.Time
 
 	isGroupNamed, isTopicNamed func(string) bool
@@ -92,7 +93,7 @@ func New(c Config) (*Follower, error) {
 	}
 	view := views[at]
 	f := &Follower{config: c, base: baseSnapshotOf(c.InitialSnapshot), mm2: mm2SyncOf(view), groups: map[string]*group{},
-		sourceTopics: map[string]string{}, ends: map[kafka.TopicPartition]plan.StateLogEnds{},
+		sourceTopics: map[string]string{}, ends: map[kafka.TopicPartition]statefile.LogEnds{},
 		notedAt: map[noteKey]time.Time{}, sampledAt: c.Now(), samplePause: minSamplePause,
 		source: newCluster(c.Source, c.InitialSnapshot, view.Source), target: newCluster(c.Target, c.InitialSnapshot, view.Target)}
 	f.config.InitialSnapshot, f.config.SavedState = nil, nil

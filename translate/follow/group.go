@@ -13,7 +13,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/precision"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 type group struct {
@@ -53,7 +55,7 @@ type group struct {
 
 // translation is a group's source offset in one partition, its translated offset, and whether the target group has that offset yet.
 type translation struct {
-	plan.StoredTranslation
+	statefile.Entry
 	safe        proof.Offset // Target as the checker has accepted it; unverified if the translation was restored from the state file
 	isCurrent   bool         // the translated offset belongs to the group's latest source offset
 	wasRewound  bool         // the group was rewound on the source, but not yet on the target
@@ -89,13 +91,13 @@ func (t *translation) commit() int64 { return cmp.Or(t.TruncatedCommit, t.Offset
 
 // isExactFor reports whether t exactly translates the given source offset. After a log truncation, the truncation point matches too.
 func (t *translation) isExactFor(commit int64) bool {
-	return (t.isExact() || t.Verdict == plan.VerdictExactOnComparedFields) && (t.commit() == commit || t.Offset == commit)
+	return (t.isExact() || t.Verdict == precision.ExactOnComparedFields) && (t.commit() == commit || t.Offset == commit)
 }
 
 // answer converts t, which must be exact, to a match.Translation, as if the records had just been compared.
 func (t *translation) answer() *match.Translation {
 	a := &match.Translation{Offset: t.Target, Low: t.Target, High: t.Target + t.MaxDuplicates, Verdict: match.Exact, Safe: t.safe, MaxDuplicates: t.MaxDuplicates}
-	if t.Verdict != plan.VerdictExact {
+	if t.Verdict != precision.Exact {
 		a.Verdict = match.ExactMayRepeat
 	}
 	return a

@@ -21,6 +21,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/follow/journal"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 const (
@@ -161,14 +162,14 @@ func (w *testFlow) config(o plan.Options) Config {
 	c := Config{Source: w.a.open(wire.ReadOnlyGuard()), Target: w.b.open(wire.ReadOnlyGuard()), Selection: plan.Selection{Flow: "a->b", Options: o}, Now: func() time.Time { return w.now }}
 	c.InitialSnapshot = collect.TakeSnapshot(w.t.Context(), collect.Request{Now: c.Now, MM2Version: "3.9.1", Flows: []snapshot.Flow{collect.FlowFromConfig(setup.EnabledFlows()[0], "mm2.properties")},
 		Clusters: []collect.Cluster{{Alias: "a", Client: c.Source}, {Alias: "b", Client: c.Target}}})
-	c.SaveState = func(s *plan.State) error {
+	c.SaveState = func(s *statefile.State) error {
 		var b bytes.Buffer
 		err := s.Write(&b)
 		w.state = b.Bytes()
 		return err
 	}
 	if w.state != nil {
-		c.SavedState, err = plan.ReadState(bytes.NewReader(w.state))
+		c.SavedState, err = statefile.Read(bytes.NewReader(w.state))
 		must(w.t, err)
 	}
 	return c

@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/match"
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 const (
@@ -51,7 +51,7 @@ func (f *Follower) checkLogBounds(ctx context.Context, now time.Time) {
 
 // noteEnds records a partition's log end offsets on both clusters. If the source is lost, they give the last known replication lag.
 func (f *Follower) noteEnds(from, to kafka.TopicPartition, source, target int64, now time.Time) {
-	ends := plan.StateLogEnds{Topic: from.Topic, Partition: from.Partition, Source: source, Target: target, Time: now.UnixMilli()}
+	ends := statefile.LogEnds{Topic: from.Topic, Partition: from.Partition, Source: source, Target: target, Time: now.UnixMilli()}
 	if leader, isKnown := f.target.leaders[to]; isKnown && leader.epoch >= 0 {
 		ends.TargetEpoch = &leader.epoch
 	}

@@ -12,7 +12,7 @@ import (
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
-	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // truncatable returns a flow of 500 records, all replicated, and a function that truncates the source at offset 300.
@@ -53,7 +53,7 @@ func (w *testFlow) regrow(from, to int64) {
 }
 
 // stored returns the state file's entry for the first partition of a group.
-func (w *testFlow) stored(group string) plan.StoredTranslation {
+func (w *testFlow) stored(group string) statefile.Entry {
 	w.t.Helper()
 	for _, p := range w.readState().Positions {
 		if p.Group == group {
@@ -61,11 +61,11 @@ func (w *testFlow) stored(group string) plan.StoredTranslation {
 		}
 	}
 	w.t.Fatalf("%s is not in the state:\n%s", group, w.state)
-	return plan.StoredTranslation{}
+	return statefile.Entry{}
 }
 
-func (w *testFlow) readState() *plan.State {
-	s, err := plan.ReadState(bytes.NewReader(w.state))
+func (w *testFlow) readState() *statefile.State {
+	s, err := statefile.Read(bytes.NewReader(w.state))
 	must(w.t, err)
 	return s
 }

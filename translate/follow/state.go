@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // storeIdleEvery is how often the state is saved while nothing changes, to keep its timestamps fresh.
@@ -20,7 +21,7 @@ const stateRetention = 7 * 24 * time.Hour
 
 // restore loads the state file saved by an earlier process. It refuses a file written for other clusters: that may be the only record of
 // their offsets, and would be overwritten.
-func (f *Follower) restore(s *plan.State) error {
+func (f *Follower) restore(s *statefile.State) error {
 	from, to := f.Clusters()
 	if s.Flow != f.config.Selection.Flow || s.SourceID != from.ID || s.TargetID != to.ID {
 		return &plan.Refusal{Code: codes.WrongCluster, Fix: "check the addresses, or use a different file with --state",
@@ -30,7 +31,7 @@ func (f *Follower) restore(s *plan.State) error {
 		f.ends[kafka.TopicPartition{Topic: e.Topic, Partition: e.Partition}] = e
 	}
 	for _, p := range s.Positions {
-		t := translation{StoredTranslation: p, distance: unknownDistance, targetEpoch: kafka.NoLeaderEpoch}
+		t := translation{Entry: p, distance: unknownDistance, targetEpoch: kafka.NoLeaderEpoch}
 		if epoch := f.ends[t.from()].TargetEpoch; epoch != nil {
 			t.targetEpoch = *epoch
 		}
@@ -73,8 +74,8 @@ func (f *Follower) store(now time.Time, changed bool) error {
 		return nil
 	}
 	from, to := f.Clusters()
-	s := &plan.State{Tool: f.config.Tool.Name + " " + f.config.Tool.Version, Flow: f.config.Selection.Flow, SourceID: from.ID, TargetID: to.ID,
-		WrittenAt: now.UnixMilli(), Syncs: f.syncs.ExportState(), PackedGroups: make([]plan.PackedGroupOffsets, 0, len(f.groups))}
+	s := &statefile.State{Tool: f.config.Tool.Name + " " + f.config.Tool.Version, Flow: f.config.Selection.Flow, SourceID: from.ID, TargetID: to.ID,
+		WrittenAt: now.UnixMilli(), Syncs: f.syncs.ExportState(), PackedGroups: make([]statefile.PackedGroupOffsets, 0, len(f.groups))}
 	for _, g := range f.sortedGroups() {
 		if g.usedOnTarget {
 			s.UsedOnTarget = append(s.UsedOnTarget, g.id)
@@ -89,7 +90,7 @@ func (f *Follower) store(now time.Time, changed bool) error {
 		f.appendTranslations(s, g.translations)
 	}
 	f.appendTranslations(s, f.unselectedTranslations)
-	maps.DeleteFunc(f.ends, func(tp kafka.TopicPartition, _ plan.StateLogEnds) bool { return !f.source.has(tp.Topic) })
+	maps.DeleteFunc(f.ends, func(tp kafka.TopicPartition, _ statefile.LogEnds) bool { return !f.source.has(tp.Topic) })
 	for _, tp := range slices.SortedFunc(maps.Keys(f.ends), kafka.TopicPartition.Compare) {
 		s.LogEnds = append(s.LogEnds, f.ends[tp])
 	}
@@ -104,10 +105,10 @@ func (f *Follower) store(now time.Time, changed bool) error {
 
 // appendTranslations adds entries to a state file. The file has one leader epoch for each target partition, which vouches for all of
 // its entries. So an entry that was made before the latest election loses its proof, until it is translated again.
-func (f *Follower) appendTranslations(s *plan.State, translations []translation) {
+func (f *Follower) appendTranslations(s *statefile.State, translations []translation) {
 	for i := range translations {
 		t := &translations[i]
-		entry := t.StoredTranslation
+		entry := t.Entry
 		if epoch := f.ends[t.from()].TargetEpoch; epoch != nil && *epoch != t.targetEpoch {
 			entry.Grade = entry.WithAssumptions(proof.AssumeTargetNotTruncated)
 		}

@@ -69,7 +69,7 @@ func (p *planner) reportExcluded() {
 	switch ids, state := p.exclusions[excludedWithoutStoredOffsets], p.sel.State; {
 	case len(ids) > 0:
 		p.addCaveat(CaveatUnknownGroups, groupSubjects(ids), "the state file has no offsets for %s, which a filter excluded: set them with --from-file", abbreviatedList(ids))
-	case p.sel.SourceLost && p.selectsAll() && p.sel.SavedSnapshot == nil && (state == nil || state.predatesExcluded()):
+	case p.sel.SourceLost && p.selectsAll() && p.sel.SavedSnapshot == nil && (state == nil || state.PredatesExcluded()):
 		p.addCaveat(CaveatUnknownGroups, nil, "groups that the group filter excluded (by default connect-*) are unknown, and not in this plan")
 	}
 	if len(p.dropped) == 0 || !p.selectsAll() || p.sel.TargetCandidates != nil {

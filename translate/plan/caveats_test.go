@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // wantCaveat checks the subjects of a caveat, as JSON, and returns its message.
@@ -46,7 +47,7 @@ func TestExcludedGroupSurvivesSourceLoss(t *testing.T) {
 
 func TestUnreplicatedRecordsAreUnknownWithoutTheSource(t *testing.T) {
 	state := plan.StateFromPlan(build(t, snapshotWith(), plan.Selection{}, nil))
-	state.LogEnds = []plan.StateLogEnds{{Topic: "orders", Partition: 1, Source: 526, Target: 500, Time: 1_699_999_990_000}}
+	state.LogEnds = []statefile.LogEnds{{Topic: "orders", Partition: 1, Source: 526, Target: 500, Time: 1_699_999_990_000}}
 	p := planFromState(t, snapshotWith(), state, plan.Options{})
 	because := wantCaveat(t, p, plan.CaveatUnknownDataLoss, `[{"topic":"orders","partitions":[1],"records":26,"estimated":true,"at":"2023-11-14T22:13:10Z"}]`)
 	if !strings.Contains(because, "in 1 of 2 partitions") || rowOf(t, p, "payments", 0).Unknown["notMirrored"] == "" {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/translate/account"
+	"github.com/mm2doctor/mm2doctor/translate/precision"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
@@ -18,7 +19,7 @@ type choice struct {
 	refusal *Refusal
 
 	basis       TranslationMethod
-	verdict     Verdict
+	verdict     precision.Verdict
 	evidence    string
 	notCompared string // why comparing records did not give the offset
 	bound       *[2]int64
@@ -34,7 +35,7 @@ type choice struct {
 // uncheckedChoice is an offset that rests on the operator's word, and may skip any record below it.
 func uncheckedChoice(r *Row, basis TranslationMethod, offset int64, doubt string) *choice {
 	at := r.clampToTargetLog(offset)
-	return &choice{offset: proof.Unchecked(at), proposed: offset, basis: basis, verdict: VerdictUnverified,
+	return &choice{offset: proof.Unchecked(at), proposed: offset, basis: basis, verdict: precision.Unverified,
 		skipped: at - r.TargetLogStart, skippedIsAtMost: doubt, maxDuplicates: r.TargetLogEnd - at}
 }
 

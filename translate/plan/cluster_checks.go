@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 func (p *planner) checkClusters() {
@@ -62,7 +63,7 @@ func (p *planner) noteTargetOnlyRecords(g *groupDraft) {
 	}
 }
 
-func (p *planner) checkStateClusters(s *State) *Refusal {
+func (p *planner) checkStateClusters(s *statefile.State) *Refusal {
 	f := p.flow
 	next := "use the state file of this flow"
 	switch id := p.to.ID.ValueOr(""); {
@@ -139,7 +140,7 @@ func (p *planner) checkDirection() *Refusal {
 	if len(against) > 0 {
 		return &Refusal{Code: codes.WrongDirection, Reason: fmt.Sprintf("found no trace of %s, but found %s: source and target are probably swapped", f.Name(), strings.Join(against, " and ")), Fix: "swap them, select the other flow (--flow), or use --reverse for a failback"}
 	}
-	hasPlace := func(x StoredTranslation) bool { return x.Target >= 0 }
+	hasPlace := func(x statefile.Entry) bool { return x.Target >= 0 }
 	if kept := p.sel.State; len(p.storedByPartition) > 0 || p.sel.SourceLost && kept != nil && slices.ContainsFunc(kept.Positions, hasPlace) {
 		return nil // the state file's translations prove the direction: they were made with both clusters reachable
 	}

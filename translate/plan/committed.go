@@ -123,7 +123,7 @@ func (p *planner) exclusionReason(g *snapshot.Group) (reason, unsure string) {
 	case named || p.sel.Options.AllGroups:
 		return "", ""
 	}
-	if s := p.sel.State; s != nil && s.lookUp().isExcluded[g.ID] { // the state file records which groups the filter excluded
+	if s := p.sel.State; s != nil && s.Index().IsExcluded[g.ID] { // the state file records which groups the filter excluded
 		return excludedByFilter, ""
 	}
 	rules := p.flow

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // Draft holds the groups and offsets selected for a plan, before they are translated.
@@ -32,8 +33,8 @@ type Draft struct {
 	excluded          []*snapshot.Group
 	partitionEnds     []partitionEnd
 	planRefusals      []*Refusal
-	now               int64                                         // ms
-	storedByPartition map[kafka.TopicPartition][]*StoredTranslation // reliable translations from the state file, by source partition
+	now               int64                                       // ms
+	storedByPartition map[kafka.TopicPartition][]*statefile.Entry // reliable translations from the state file, by source partition
 	// checkpointsByPartition holds the checkpoints of groupSyncFlow, by target partition.
 	checkpointsByPartition map[kafka.TopicPartition][]*snapshot.Checkpoint
 	unproved               []*rowDraft // accepted with --allow-skip although they may skip records

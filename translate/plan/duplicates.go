@@ -1,11 +1,16 @@
 package plan
 
-import "fmt"
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/translate/precision"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
+)
 
 // storedDuplicates returns the maximum number of duplicates for a translation from the state file. Older files lack this number. For them,
 // all records up to the target's log end count, unless the translation is exact.
-func storedDuplicates(s *StoredTranslation, targetEnd int64) int64 {
-	if s.Level == "" && !s.isExact() {
+func storedDuplicates(s *statefile.Entry, targetEnd int64) int64 {
+	if s.Level == "" && !s.IsExact() {
 		return targetEnd - s.Target
 	}
 	return s.MaxDuplicates
@@ -14,7 +19,7 @@ func storedDuplicates(s *StoredTranslation, targetEnd int64) int64 {
 // possibleRepeats returns how many duplicates to add to the estimate from offset syncs, in case records were replicated twice.
 func (d *Draft) possibleRepeats(r *Row, t *TranslationResult, c *choice) int64 {
 	switch b := t.SyncBounds; {
-	case b == nil || c.basis == ByState && c.verdict != VerdictLowerBound && !b.IsReplicatedAgain:
+	case b == nil || c.basis == ByState && c.verdict != precision.LowerBound && !b.IsReplicatedAgain:
 		return 0
 	case t.mayRepeatAboveRange():
 		return r.TargetLogEnd

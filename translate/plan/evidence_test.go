@@ -11,7 +11,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/account"
 	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/precision"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 var (
@@ -103,13 +105,13 @@ func TestRewindToLowerBoundReportsDuplicates(t *testing.T) {
 }
 
 // planFromState plans without the source, from a state that was written and read back.
-func planFromState(t *testing.T, s *snapshot.Snapshot, state *plan.State, o plan.Options) *plan.Plan {
+func planFromState(t *testing.T, s *snapshot.Snapshot, state *statefile.State, o plan.Options) *plan.Plan {
 	t.Helper()
 	var file bytes.Buffer
 	if err := state.Write(&file); err != nil {
 		t.Fatal(err)
 	}
-	state, err := plan.ReadState(&file)
+	state, err := statefile.Read(&file)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -145,21 +147,21 @@ func TestATruncatedSource(t *testing.T) {
 }
 
 func TestLevelsFromAStateFile(t *testing.T) {
-	const repeat, storedLevel = plan.VerdictExactMayRepeat, proof.AssumeStoredLevelRight
+	const repeat, storedLevel = precision.ExactMayRepeat, proof.AssumeStoredLevelRight
 	for name, c := range map[string]struct {
-		stored      plan.StoredTranslation
+		stored      statefile.Entry
 		level       proof.Level
 		assumptions proof.Assumptions
 		most        int64
 	}{
-		"the very offset":    {plan.StoredTranslation{Offset: 400, Verdict: "exact", Grade: proved, IsCertified: true}, proof.Proved, 0, 0},
-		"assumed":            {plan.StoredTranslation{Offset: 400, Verdict: repeat, Grade: sampled, IsCertified: true, MaxDuplicates: 9}, proof.Assumed, proof.AssumeInOrder, 9},
-		"no certificate":     {plan.StoredTranslation{Offset: 400, Verdict: "exact", Grade: proved}, proof.Assumed, storedLevel, 0},
-		"no level":           {plan.StoredTranslation{Offset: 400, Verdict: "exact"}, proof.Unverified, 0, 0},
-		"no level, a repeat": {plan.StoredTranslation{Offset: 400, Verdict: repeat}, proof.Unverified, 0, 110},
-		"below, proved":      {plan.StoredTranslation{Offset: 390, Verdict: "exact", Grade: proved, IsCertified: true}, proof.Bounded, 0, 110},
-		"below, uncertified": {plan.StoredTranslation{Offset: 390, Verdict: "exact", Grade: proved}, proof.Assumed, storedLevel, 110},
-		"below, assumed":     {plan.StoredTranslation{Offset: 390, Verdict: "exact", Grade: sampled, IsCertified: true}, proof.Assumed, proof.AssumeInOrder, 110},
+		"the very offset":    {statefile.Entry{Offset: 400, Verdict: "exact", Grade: proved, IsCertified: true}, proof.Proved, 0, 0},
+		"assumed":            {statefile.Entry{Offset: 400, Verdict: repeat, Grade: sampled, IsCertified: true, MaxDuplicates: 9}, proof.Assumed, proof.AssumeInOrder, 9},
+		"no certificate":     {statefile.Entry{Offset: 400, Verdict: "exact", Grade: proved}, proof.Assumed, storedLevel, 0},
+		"no level":           {statefile.Entry{Offset: 400, Verdict: "exact"}, proof.Unverified, 0, 0},
+		"no level, a repeat": {statefile.Entry{Offset: 400, Verdict: repeat}, proof.Unverified, 0, 110},
+		"below, proved":      {statefile.Entry{Offset: 390, Verdict: "exact", Grade: proved, IsCertified: true}, proof.Bounded, 0, 110},
+		"below, uncertified": {statefile.Entry{Offset: 390, Verdict: "exact", Grade: proved}, proof.Assumed, storedLevel, 110},
+		"below, assumed":     {statefile.Entry{Offset: 390, Verdict: "exact", Grade: sampled, IsCertified: true}, proof.Assumed, proof.AssumeInOrder, 110},
 	} {
 		x := c.stored
 		x.Group, x.Topic, x.TargetTopic, x.Partition, x.Target, x.Time = "payments", "orders", "a.orders", 1, 390, 1
@@ -175,27 +177,27 @@ func inEpoch4(change ...func(*snapshot.Snapshot)) *snapshot.Snapshot {
 	return snapshotWith(append(change, epoch)...)
 }
 
-func stateInEpoch(epoch int32, stored ...plan.StoredTranslation) *plan.State {
+func stateInEpoch(epoch int32, stored ...statefile.Entry) *statefile.State {
 	for i := range stored {
 		stored[i].TargetTopicID = "id"
 	}
-	return &plan.State{Flow: "a->b", Positions: stored, LogEnds: []plan.StateLogEnds{{Topic: "orders", Partition: 1, Target: 500, TargetEpoch: &epoch}}}
+	return &statefile.State{Flow: "a->b", Positions: stored, LogEnds: []statefile.LogEnds{{Topic: "orders", Partition: 1, Target: 500, TargetEpoch: &epoch}}}
 }
 
 func TestStoredOffsetsBesideOffsetSyncs(t *testing.T) {
 	for name, c := range map[string]struct {
-		stored  plan.StoredTranslation
+		stored  statefile.Entry
 		syncs   *plan.SyncBounds
-		verdict plan.Verdict
+		verdict precision.Verdict
 		most    int64
 	}{
-		"replicated again since":     {plan.StoredTranslation{Offset: 400, Target: 390, Verdict: "exact", Grade: proved}, &plan.SyncBounds{Low: 350, High: 480, IsReplicatedAgain: true}, plan.VerdictExactMayRepeat, 110},
-		"an assumed one is no limit": {plan.StoredTranslation{Offset: 410, Target: 360, Verdict: "exact", Grade: sampled}, &plan.SyncBounds{Low: 350, High: 480}, "bound", 130},
-		"deleted on both":            {plan.StoredTranslation{Offset: 400, Verdict: "gone", Grade: proved}, nil, "gone", 0},
+		"replicated again since":     {statefile.Entry{Offset: 400, Target: 390, Verdict: "exact", Grade: proved}, &plan.SyncBounds{Low: 350, High: 480, IsReplicatedAgain: true}, precision.ExactMayRepeat, 110},
+		"an assumed one is no limit": {statefile.Entry{Offset: 410, Target: 360, Verdict: "exact", Grade: sampled}, &plan.SyncBounds{Low: 350, High: 480}, "bound", 130},
+		"deleted on both":            {statefile.Entry{Offset: 400, Verdict: "gone", Grade: proved}, nil, "gone", 0},
 	} {
 		x := c.stored
 		x.Group, x.Topic, x.TargetTopic, x.Partition, x.Time = "other", "orders", "a.orders", 1, 1
-		sel := plan.Selection{SourceLost: true, Options: plan.Options{AllowRewind: true}, State: &plan.State{Flow: "a->b", Positions: []plan.StoredTranslation{x}}}
+		sel := plan.Selection{SourceLost: true, Options: plan.Options{AllowRewind: true}, State: &statefile.State{Flow: "a->b", Positions: []statefile.Entry{x}}}
 		r := rowOf(t, build(t, snapshotWith(), sel, only(plan.TranslationResult{Target: log500, SyncBounds: c.syncs})), "payments", 1)
 		if r.Verdict != c.verdict || r.MaxDuplicates != c.most {
 			t.Errorf("%s: %+v", name, r)
@@ -207,9 +209,9 @@ func TestATruncatedTarget(t *testing.T) {
 	if r := rowOf(t, build(t, snapshotWith(), plan.Selection{}, only(plan.TranslationResult{Target: log500, HasStaleSyncs: true})), "payments", 1); r.RefusalCode != codes.Untranslatable {
 		t.Errorf("MirrorMaker 2's offset was used: %+v", r)
 	}
-	stored := plan.StoredTranslation{Group: "payments", Topic: "orders", TargetTopic: "a.orders", Partition: 1, Offset: 400, Target: 390, Verdict: "exact", Grade: proved, Time: 1}
+	stored := statefile.Entry{Group: "payments", Topic: "orders", TargetTopic: "a.orders", Partition: 1, Offset: 400, Target: 390, Verdict: "exact", Grade: proved, Time: 1}
 	for storedEnd, isUsed := range map[int64]bool{500: true, 501: false} {
-		state := &plan.State{Flow: "a->b", Positions: []plan.StoredTranslation{stored}, LogEnds: []plan.StateLogEnds{{Topic: "orders", Partition: 1, Target: storedEnd, Time: -5}}}
+		state := &statefile.State{Flow: "a->b", Positions: []statefile.Entry{stored}, LogEnds: []statefile.LogEnds{{Topic: "orders", Partition: 1, Target: storedEnd, Time: -5}}}
 		if r := rowOf(t, planFromState(t, snapshotWith(), state, plan.Options{}), "payments", 1); (r.Basis == "state") != isUsed {
 			t.Errorf("the log ended at %d: %+v", storedEnd, r)
 		}
@@ -217,12 +219,12 @@ func TestATruncatedTarget(t *testing.T) {
 }
 
 func TestAnElectionSinceTheStateFile(t *testing.T) {
-	stored := plan.StoredTranslation{Group: "payments", Topic: "orders", TargetTopic: "a.orders", Partition: 1, Offset: 400, Target: 390,
+	stored := statefile.Entry{Group: "payments", Topic: "orders", TargetTopic: "a.orders", Partition: 1, Offset: 400, Target: 390,
 		Verdict: "exact", Grade: proved, IsCertified: true, Time: 1}
 	noEpoch := stateInEpoch(4, stored)
 	noEpoch.LogEnds[0].TargetEpoch = nil
 	for name, c := range map[string]struct {
-		state *plan.State
+		state *statefile.State
 		want  proof.Assumptions
 	}{
 		"the same epoch":   {stateInEpoch(4, stored), 0},

@@ -15,7 +15,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/offsetsfile"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 func written(t testing.TB, p *plan.Plan) []byte {
@@ -83,7 +85,7 @@ func TestEarlierFormats(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer f.Close()
-	if s, err := plan.ReadState(f); err != nil || len(s.Positions) != 9 || s.Positions[0].Target != 3163 {
+	if s, err := statefile.Read(f); err != nil || len(s.Positions) != 9 || s.Positions[0].Target != 3163 {
 		t.Errorf("%+v %v", s, err)
 	}
 	var b bytes.Buffer
@@ -99,29 +101,29 @@ func TestEarlierFormats(t *testing.T) {
 }
 
 func TestStateFile(t *testing.T) {
-	s := &plan.State{Tool: "t", Flow: "a->b", SourceID: "x", TargetID: "y", WrittenAt: 5, Positions: []plan.StoredTranslation{{Group: "z", Topic: "t", TargetTopic: "a.t", Partition: 2, Offset: 3, Target: -1, Time: 4}, {Group: "b", Topic: "t", TargetTopic: "a.t", Offset: 3, Target: 2, Verdict: "exact", Time: 4, Metadata: "m", TopicID: "i", TargetTopicID: "j"}}}
+	s := &statefile.State{Tool: "t", Flow: "a->b", SourceID: "x", TargetID: "y", WrittenAt: 5, Positions: []statefile.Entry{{Group: "z", Topic: "t", TargetTopic: "a.t", Partition: 2, Offset: 3, Target: -1, Time: 4}, {Group: "b", Topic: "t", TargetTopic: "a.t", Offset: 3, Target: 2, Verdict: "exact", Time: 4, Metadata: "m", TopicID: "i", TargetTopicID: "j"}}}
 	var b bytes.Buffer
 	if err := s.Write(&b); err != nil {
 		t.Fatal(err)
 	}
-	got, err := plan.ReadState(bytes.NewReader(b.Bytes()))
+	got, err := statefile.Read(bytes.NewReader(b.Bytes()))
 	if err != nil || got.SchemaVersion != 1 || got.Positions[0].Group != "b" || got.Positions[1] != s.Positions[0] || got.Positions[0] != s.Positions[1] {
 		t.Errorf("%+v %v", got, err)
 	}
 	for _, bad := range []string{"", "[]", "{}", `{"schemaVersion": 2}`, `{"schemaVersion": 1, "offsets": []}`, `{"schemaVersion": 1, "positions": [{"offset": "x"}]}`} {
-		if _, err := plan.ReadState(strings.NewReader(bad)); err == nil {
+		if _, err := statefile.Read(strings.NewReader(bad)); err == nil {
 			t.Errorf("%s is read", bad)
 		}
 	}
 }
 
 func TestReadOffsetOverrides(t *testing.T) {
-	got, err := plan.ReadOffsetOverrides(strings.NewReader("\ufeffg,t,0,5\r\n\n\"a,b\",t.x, 1 , 7\n"), "")
+	got, err := offsetsfile.ReadOverrides(strings.NewReader("\ufeffg,t,0,5\r\n\n\"a,b\",t.x, 1 , 7\n"), "")
 	want := []plan.OffsetOverride{{Group: "g", Topic: "t", Offset: 5, Line: 1}, {Group: "a,b", Topic: "t.x", Partition: 1, Offset: 7, Line: 3}}
 	if err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("%+v %v", got, err)
 	}
-	got, err = plan.ReadOffsetOverrides(strings.NewReader("t,0,5\nt,1,6"), "only")
+	got, err = offsetsfile.ReadOverrides(strings.NewReader("t,0,5\nt,1,6"), "only")
 	if err != nil || len(got) != 2 || got[1] != (plan.OffsetOverride{Group: "only", Topic: "t", Partition: 1, Offset: 6, Line: 2}) {
 		t.Errorf("%+v %v", got, err)
 	}
@@ -130,7 +132,7 @@ func TestReadOffsetOverrides(t *testing.T) {
 		{"g,t,0,5\ng,t,x,5", `line 2: invalid partition "x"`}, {"g,t,0,-1", `line 1: invalid offset "-1"`}, {"g,t,-1,1", "invalid partition"}, {"g,,0,1", "topic is empty"}, {",t,0,1", "group is empty"},
 		{"group,topic,partition,offset", "no row"}, {"\"g,t,0,1", "line 1: column"}, {strings.Repeat("x", 1<<17), "line 1 is longer"}, {"g,t,99999999999,1", "invalid partition"},
 	} {
-		if _, err := plan.ReadOffsetOverrides(strings.NewReader(c.text), ""); err == nil || !strings.Contains(err.Error(), c.want) {
+		if _, err := offsetsfile.ReadOverrides(strings.NewReader(c.text), ""); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%.20q: %v, want %s", c.text, err, c.want)
 		}
 	}
@@ -149,7 +151,7 @@ func TestOffsetOverridesAcceptCommonFileFormats(t *testing.T) {
 		"GROUP TOPIC PARTITION CURRENT-OFFSET LAG\ng t 0 5 1": "--describe",
 		"g,t,0,5\n#h,t,1,x": "line 2", "group,topic,new offset,partition\ng,t,5,0": "in that order", `{"t":{"0":5}}`: "--position", "t:0=5": "--position",
 	} {
-		all, err := plan.ReadOffsetOverrides(strings.NewReader(text), "")
+		all, err := offsetsfile.ReadOverrides(strings.NewReader(text), "")
 		got := ""
 		for _, w := range all {
 			got += fmt.Sprintf("%s %s %d %d,", w.Group, w.Topic, w.Partition, w.Offset)
@@ -162,7 +164,7 @@ func TestOffsetOverridesAcceptCommonFileFormats(t *testing.T) {
 
 func TestPlanWithOffsetOverrides(t *testing.T) {
 	wish := func(rows string, o plan.Options) *plan.Plan {
-		ws, err := plan.ReadOffsetOverrides(strings.NewReader(rows), "")
+		ws, err := offsetsfile.ReadOverrides(strings.NewReader(rows), "")
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -203,7 +205,7 @@ func FuzzReadWishes(f *testing.F) {
 		f.Add(s, "g")
 	}
 	f.Fuzz(func(t *testing.T, text, group string) {
-		ws, err := plan.ReadOffsetOverrides(strings.NewReader(text), group)
+		ws, err := offsetsfile.ReadOverrides(strings.NewReader(text), group)
 		if err != nil && len(ws) > 0 {
 			t.Error("rows beside an error")
 		}
@@ -227,7 +229,7 @@ func FuzzReadFiles(f *testing.F) {
 				t.Error(err)
 			}
 		}
-		if s, err := plan.ReadState(bytes.NewReader(b)); err == nil {
+		if s, err := statefile.Read(bytes.NewReader(b)); err == nil {
 			if _, err := json.Marshal(s); err != nil {
 				t.Error(err)
 			}
@@ -243,7 +245,7 @@ func TestWritingAndReadingShareALimit(t *testing.T) {
 		read  func(io.Reader) error
 	}{
 		{&limit.Plan, build(t, snapshotWith(), plan.Selection{}, nil).Write, func(r io.Reader) error { _, err := plan.Read(r); return err }},
-		{&limit.State, (&plan.State{Flow: "a->b"}).Write, func(r io.Reader) error { _, err := plan.ReadState(r); return err }},
+		{&limit.State, (&statefile.State{Flow: "a->b"}).Write, func(r io.Reader) error { _, err := statefile.Read(r); return err }},
 	} {
 		defer func(was limit.Size) { *file.size = was }(*file.size)
 		var text bytes.Buffer

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/translate/account"
+	"github.com/mm2doctor/mm2doctor/translate/precision"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
@@ -20,7 +21,7 @@ func (o Options) IsCostly(obstacle *account.Obstacle) bool {
 // beyondObstacle returns the offset that --allow-skip chooses instead of a costly safe one.
 func beyondObstacle(safe *choice) *choice {
 	c, o := *safe, safe.obstacle
-	c.offset, c.proposed, c.verdict, c.maxDuplicates = proof.Unchecked(o.Proposed), o.Proposed, VerdictUnverified, safe.maxDuplicates-o.Duplicates.Max
+	c.offset, c.proposed, c.verdict, c.maxDuplicates = proof.Unchecked(o.Proposed), o.Proposed, precision.Unverified, safe.maxDuplicates-o.Duplicates.Max
 	c.duplicates, c.evidence = 0, fmt.Sprintf("--allow-skip: the highest safe offset is %d, %s", safe.offset.Value(), safe.evidence)
 	if c.skipped = o.Skipped.Max; o.Skipped.Min < o.Skipped.Max {
 		c.skippedIsAtMost = "not every record in between was compared"

@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/account"
+	"github.com/mm2doctor/mm2doctor/translate/precision"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
@@ -203,7 +204,7 @@ type Row struct {
 	// Obstacle is set if the first record after the commit lies beyond records that the group has not consumed.
 	Obstacle          *account.Obstacle `json:"obstacle,omitempty"`
 	Basis             TranslationMethod `json:"basis,omitempty"`
-	Verdict           Verdict           `json:"verdict,omitempty"`
+	Verdict           precision.Verdict `json:"verdict,omitempty"`
 	Bound             *[2]int64         `json:"bound,omitempty"`
 	ClampNote         string            `json:"clamped,omitempty"` // how the offset was clamped to the target log's range
 	Evidence          string            `json:"evidence,omitempty"`
@@ -262,4 +263,8 @@ func (p *Plan) Rows() iter.Seq2[*Group, *Row] {
 			}
 		}
 	}
+}
+
+func (r *Row) HasAcceptedOffset() bool {
+	return r.TargetOffset != nil && (r.Action == ActionCommit || r.Action == ActionAlreadyCorrect)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // failback returns a snapshot after a failover: on b, the group has consumed further in a replicated topic and in a topic local to b.
@@ -134,24 +135,24 @@ func TestSourceLost(t *testing.T) {
 		t.Errorf("%+v", r)
 	}
 
-	state := func(change func(*plan.StoredTranslation)) *plan.State {
-		x := plan.StoredTranslation{Group: "payments", Topic: "orders", TargetTopic: "a.orders", TargetTopicID: "orders-on-b", Offset: 999000, Target: 899000, Verdict: "exact", Time: 1_700_000_000_500}
+	state := func(change func(*statefile.Entry)) *statefile.State {
+		x := statefile.Entry{Group: "payments", Topic: "orders", TargetTopic: "a.orders", TargetTopicID: "orders-on-b", Offset: 999000, Target: 899000, Verdict: "exact", Time: 1_700_000_000_500}
 		change(&x)
-		return &plan.State{Flow: "a->b", TargetID: "cluster-of-b", Positions: []plan.StoredTranslation{x}}
+		return &statefile.State{Flow: "a->b", TargetID: "cluster-of-b", Positions: []statefile.Entry{x}}
 	}
 	for _, c := range []struct {
 		name   string
-		change func(*plan.StoredTranslation)
+		change func(*statefile.Entry)
 		to     int64
 		from   int64
 		basis  string
 	}{
-		{"newer and exact", func(*plan.StoredTranslation) {}, 899000, 999000, "state"},
-		{"older than the checkpoint", func(x *plan.StoredTranslation) { x.Time = 1 }, 896901, 998400, "checkpoint"},
-		{"the copy was made anew", func(x *plan.StoredTranslation) { x.TargetTopicID = "before" }, -1, 999000, ""},
-		{"not proved", func(x *plan.StoredTranslation) { x.Verdict = "ambiguous" }, 896901, 999000, "checkpoint"},
-		{"beyond the end", func(x *plan.StoredTranslation) { x.Target = 900001 }, 896901, 999000, "checkpoint"},
-		{"rewound since the checkpoint", func(x *plan.StoredTranslation) { x.Offset, x.Target, x.Verdict = 100, -1, "" }, -1, 100, ""},
+		{"newer and exact", func(*statefile.Entry) {}, 899000, 999000, "state"},
+		{"older than the checkpoint", func(x *statefile.Entry) { x.Time = 1 }, 896901, 998400, "checkpoint"},
+		{"the copy was made anew", func(x *statefile.Entry) { x.TargetTopicID = "before" }, -1, 999000, ""},
+		{"not proved", func(x *statefile.Entry) { x.Verdict = "ambiguous" }, 896901, 999000, "checkpoint"},
+		{"beyond the end", func(x *statefile.Entry) { x.Target = 900001 }, 896901, 999000, "checkpoint"},
+		{"rewound since the checkpoint", func(x *statefile.Entry) { x.Offset, x.Target, x.Verdict = 100, -1, "" }, -1, 100, ""},
 	} {
 		p := build(t, snapshotWith(sourceLost), plan.Selection{SourceLost: true, State: state(c.change)}, none)
 		r := rowOf(t, p, "payments", 0)
@@ -159,7 +160,7 @@ func TestSourceLost(t *testing.T) {
 			t.Errorf("%s: %+v", c.name, r)
 		}
 	}
-	for name, s := range map[string]*plan.State{"flow": {Flow: "x->y"}, "target": {Flow: "a->b", TargetID: "other"}} {
+	for name, s := range map[string]*statefile.State{"flow": {Flow: "x->y"}, "target": {Flow: "a->b", TargetID: "other"}} {
 		if g := groupOf(t, build(t, snapshotWith(sourceLost), plan.Selection{SourceLost: true, State: s}, none), "payments"); g.RefusalCode != 703 {
 			t.Errorf("a state file of another %s: %+v", name, g)
 		}

@@ -118,7 +118,7 @@ func (p *planner) findRoute(topic string) route {
 // storedTargetTopic returns the target topic that the state file records for a source topic, or "".
 func (p *planner) storedTargetTopic(topic string) string {
 	if s := p.sel.State; s != nil {
-		return s.lookUp().targetTopics[topic]
+		return s.Index().TargetTopics[topic]
 	}
 	return ""
 }

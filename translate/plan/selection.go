@@ -2,6 +2,7 @@ package plan
 
 import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // Selection specifies which groups and topics to translate. The zero value selects those that pass the filters of the snapshot's only flow.
@@ -36,7 +37,7 @@ type Selection struct {
 	// SourceLost declares the source cluster lost, so its missing data causes no refusals. Source offsets then come from checkpoints, the
 	// state file or a saved snapshot of both clusters.
 	SourceLost    bool
-	State         *State
+	State         *statefile.State
 	SavedSnapshot *snapshot.Snapshot
 	Now           string // RFC 3339 reference time for ages; defaults to the snapshot's time
 }

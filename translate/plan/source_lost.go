@@ -12,7 +12,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/precision"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // lastKnownOffset is a committed offset of a lost source, recovered from a state file, a saved snapshot or a checkpoint.
@@ -33,7 +35,7 @@ func (p *planner) addLastKnownOffsets() {
 	}
 	f := p.flow
 	var foreignTopics []string
-	truncated := map[rowKey]*StoredTranslation{}
+	truncated := map[rowKey]*statefile.Entry{}
 	if s := p.sel.State; s != nil && !p.sel.Reverse {
 		for i := range s.Positions {
 			x := &s.Positions[i]
@@ -41,11 +43,11 @@ func (p *planner) addLastKnownOffsets() {
 			if x.TruncatedCommit > 0 {
 				truncated[rowKey{x.Group, x.Topic, x.Partition}] = x
 			}
-			isSafeBound := (x.Verdict == VerdictAmbiguous || x.Verdict == VerdictDeletedOnTarget) && (x.Level == proof.Proved || x.IsCertified) || x.Obstacle != ""
-			if x.Target >= 0 && (x.Verdict.FoundFirstUnconsumed() || x.Verdict == VerdictExactOnComparedFields || isSafeBound) {
+			isSafeBound := (x.Verdict == precision.Ambiguous || x.Verdict == precision.DeletedOnTarget) && (x.Level == proof.Proved || x.IsCertified) || x.Obstacle != ""
+			if x.Target >= 0 && (x.Verdict.FoundFirstUnconsumed() || x.Verdict == precision.ExactOnComparedFields || isSafeBound) {
 				tp := kafka.TopicPartition{Topic: x.Topic, Partition: x.Partition}
 				if p.storedByPartition == nil {
-					p.storedByPartition = map[kafka.TopicPartition][]*StoredTranslation{}
+					p.storedByPartition = map[kafka.TopicPartition][]*statefile.Entry{}
 				}
 				p.storedByPartition[tp] = append(p.storedByPartition[tp], x)
 			}
@@ -117,7 +119,7 @@ func (p *planner) addLastKnownOffsets() {
 			x.row.ResumeAt = &s.Offset
 		}
 	}
-	for _, id := range cmp.Or(p.sel.State, &State{}).ExcludedGroups {
+	for _, id := range cmp.Or(p.sel.State, &statefile.State{}).ExcludedGroups {
 		if !seen[id] && (len(p.sel.Groups) == 0 || p.isGroupNamed(id)) {
 			p.scope.TotalGroups++
 			p.exclude(excludedWithoutStoredOffsets, id)

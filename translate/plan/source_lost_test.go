@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 func lookupWithoutSource(p plan.TranslationRequest) plan.TranslationResult {
@@ -83,27 +84,27 @@ func TestSourceLostWithUnknownRelease(t *testing.T) {
 // TestSourceLostUsesOffsetsOfOtherGroups: the translation of an earlier source offset, from any group, is a lower bound for a later one.
 func TestSourceLostUsesOffsetsOfOtherGroups(t *testing.T) {
 	const checkpointed = 1_700_000_000_000 - 101_000
-	kept := func(change ...func(*plan.StoredTranslation)) *plan.State {
-		x := plan.StoredTranslation{Group: "other", Topic: "orders", TargetTopic: "a.orders", TargetTopicID: "orders-on-b", Offset: 998000, Target: 898000, Verdict: "exact", Time: checkpointed - 1}
+	kept := func(change ...func(*statefile.Entry)) *statefile.State {
+		x := statefile.Entry{Group: "other", Topic: "orders", TargetTopic: "a.orders", TargetTopicID: "orders-on-b", Offset: 998000, Target: 898000, Verdict: "exact", Time: checkpointed - 1}
 		for _, c := range change {
 			c(&x)
 		}
-		return &plan.State{Flow: "a->b", TargetID: "cluster-of-b", Positions: []plan.StoredTranslation{x}}
+		return &statefile.State{Flow: "a->b", TargetID: "cluster-of-b", Positions: []statefile.Entry{x}}
 	}
 	for _, c := range []struct {
 		name   string
-		change func(*plan.StoredTranslation)
+		change func(*statefile.Entry)
 		to     int64
 		basis  string
 		exact  bool
 	}{
-		{"below", func(*plan.StoredTranslation) {}, 898000, "state", false},
-		{"the very position", func(x *plan.StoredTranslation) { x.Offset, x.Target = 998400, 898400 }, 898400, "state", true},
-		{"above", func(x *plan.StoredTranslation) { x.Offset = 998401 }, 896901, "checkpoint", false},
-		{"younger than the position: the topic may have begun anew", func(x *plan.StoredTranslation) { x.Time = checkpointed + 200_000 }, 896901, "checkpoint", false},
-		{"of a copy before", func(x *plan.StoredTranslation) { x.TargetTopicID = "before" }, 896901, "checkpoint", false},
-		{"not proved", func(x *plan.StoredTranslation) { x.Verdict = "ambiguous" }, 896901, "checkpoint", false},
-		{"lower than the checkpoint", func(x *plan.StoredTranslation) { x.Offset, x.Target = 100100, 100 }, 896901, "checkpoint", false},
+		{"below", func(*statefile.Entry) {}, 898000, "state", false},
+		{"the very position", func(x *statefile.Entry) { x.Offset, x.Target = 998400, 898400 }, 898400, "state", true},
+		{"above", func(x *statefile.Entry) { x.Offset = 998401 }, 896901, "checkpoint", false},
+		{"younger than the position: the topic may have begun anew", func(x *statefile.Entry) { x.Time = checkpointed + 200_000 }, 896901, "checkpoint", false},
+		{"of a copy before", func(x *statefile.Entry) { x.TargetTopicID = "before" }, 896901, "checkpoint", false},
+		{"not proved", func(x *statefile.Entry) { x.Verdict = "ambiguous" }, 896901, "checkpoint", false},
+		{"lower than the checkpoint", func(x *statefile.Entry) { x.Offset, x.Target = 100100, 100 }, 896901, "checkpoint", false},
 	} {
 		p := build(t, snapshotWith(sourceLost), plan.Selection{SourceLost: true, State: kept(c.change), Groups: []string{"payments"}}, lookupWithoutSource)
 		r := rowOf(t, p, "payments", 0)
@@ -125,7 +126,7 @@ func TestSourceLostUsesOffsetsOfOtherGroups(t *testing.T) {
 	// A newer snapshot with the same committed offset keeps the proved target offset.
 	b := snapshotWith()
 	b.TakenAt += 10
-	p = build(t, snapshotWith(sourceLost), plan.Selection{SourceLost: true, SavedSnapshot: b, State: kept(func(x *plan.StoredTranslation) { x.Group, x.Offset, x.Target = "payments", 998400, 898400 })}, lookupWithoutSource)
+	p = build(t, snapshotWith(sourceLost), plan.Selection{SourceLost: true, SavedSnapshot: b, State: kept(func(x *statefile.Entry) { x.Group, x.Offset, x.Target = "payments", 998400, 898400 })}, lookupWithoutSource)
 	if r := rowOf(t, p, "payments", 0); *r.TargetOffset != 898400 || r.Basis != "state" || r.SourceOrigin != "bundle" {
 		t.Errorf("%+v", r)
 	}
@@ -178,7 +179,7 @@ func TestSourceLostRejectsUnrelatedSnapshot(t *testing.T) {
 			t.Errorf("%s: %+v", name, g)
 		}
 	}
-	s := &plan.State{Flow: "a->b", TargetID: "cluster-of-b", SourceID: "third"}
+	s := &statefile.State{Flow: "a->b", TargetID: "cluster-of-b", SourceID: "third"}
 	if g := groupOf(t, build(t, snapshotWith(sourceLost), plan.Selection{SourceLost: true, SavedSnapshot: snapshotWith(), State: s}, lookupWithoutSource), "payments"); g.RefusalCode != 703 {
 		t.Errorf("%+v", g)
 	}
@@ -190,8 +191,8 @@ func TestSourceLostIgnoresCheckpointOfDeletedTarget(t *testing.T) {
 		sel  plan.Selection
 		to   bool
 	}{
-		{"a state file of later knows another id", plan.Selection{State: &plan.State{Flow: "a->b", Positions: []plan.StoredTranslation{{Group: "x", Topic: "orders", TargetTopic: "a.orders", TargetTopicID: "before", Target: -1, Time: 1_700_000_000_000}}}}, false},
-		{"one of before the checkpoint says nothing", plan.Selection{State: &plan.State{Flow: "a->b", Positions: []plan.StoredTranslation{{Group: "x", Topic: "orders", TargetTopic: "a.orders", TargetTopicID: "before", Target: -1, Time: 1}}}}, true},
+		{"a state file of later knows another id", plan.Selection{State: &statefile.State{Flow: "a->b", Positions: []statefile.Entry{{Group: "x", Topic: "orders", TargetTopic: "a.orders", TargetTopicID: "before", Target: -1, Time: 1_700_000_000_000}}}}, false},
+		{"one of before the checkpoint says nothing", plan.Selection{State: &statefile.State{Flow: "a->b", Positions: []statefile.Entry{{Group: "x", Topic: "orders", TargetTopic: "a.orders", TargetTopicID: "before", Target: -1, Time: 1}}}}, true},
 		{"a captured snapshot of later", plan.Selection{SavedSnapshot: snapshotWith(func(s *snapshot.Snapshot) {
 			edit(&s.Clusters[1].Topics, func(ts *[]snapshot.Topic) {
 				for i := range *ts {
@@ -213,7 +214,7 @@ func TestSourceLostIgnoresCheckpointOfDeletedTarget(t *testing.T) {
 func TestSourceLostIgnoresSyncsOfDeletedTarget(t *testing.T) {
 	for id, isTaken := range map[string]bool{"": true, "before": false} {
 		old, now := snapshotWith(), snapshotWith(sourceLost)
-		state := &plan.State{Flow: "a->b", Positions: []plan.StoredTranslation{{Group: "x", Topic: "orders", TargetTopic: "a.orders", TargetTopicID: id, Target: -1, Time: old.TakenAt}}}
+		state := &statefile.State{Flow: "a->b", Positions: []statefile.Entry{{Group: "x", Topic: "orders", TargetTopic: "a.orders", TargetTopicID: id, Target: -1, Time: old.TakenAt}}}
 		w := draftOf(t, now, plan.Selection{SourceLost: true, SavedSnapshot: old, State: state, Groups: []string{"payments"}})
 		var as []plan.TranslationResult
 		for _, p := range w.OffsetsToTranslate() {

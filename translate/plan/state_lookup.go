@@ -4,14 +4,14 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // storedTranslation returns the state file's entry for x's source offset. Failing that, it returns any group's entry for the nearest lower
 // offset, a safe lower bound. It ignores entries saved after x's offset was read: the topic may have been recreated in between.
-func (d *Draft) storedTranslation(x *rowDraft) *StoredTranslation {
+func (d *Draft) storedTranslation(x *rowDraft) *statefile.Entry {
 	r := x.row
 	if d.sel.State == nil || x.Syncs.IsFailback || r.SourceCommit == nil {
 		return nil
@@ -27,7 +27,7 @@ func (d *Draft) storedTranslation(x *rowDraft) *StoredTranslation {
 			return s
 		}
 	}
-	var best *StoredTranslation
+	var best *statefile.Entry
 	for _, s := range slices.Backward(l.stored[:l.firstAbove(r.sourceOffset())]) {
 		if !d.isNewerThanRow(s, r) {
 			best = s
@@ -45,53 +45,14 @@ func (d *Draft) storedTranslation(x *rowDraft) *StoredTranslation {
 	return best
 }
 
-type stateLookup struct {
-	highWater map[kafka.TopicPartition][]*StoredTranslation // by source partition: how far replication had got
-	// seen[targetTopic][topicID] is the last time (ms) at which the topic had that id.
-	seen         map[string]map[string]int64
-	targetTopics map[string]string
-	isExcluded   map[string]bool
-	ends         map[kafka.TopicPartition]StateLogEnds // by source partition
-}
-
-func (s *State) lookUp() *stateLookup {
-	if s.lookup != nil {
-		return s.lookup
-	}
-	l := &stateLookup{highWater: map[kafka.TopicPartition][]*StoredTranslation{}, seen: map[string]map[string]int64{}, targetTopics: map[string]string{}}
-	l.isExcluded = make(map[string]bool, len(s.ExcludedGroups))
-	for _, id := range s.ExcludedGroups {
-		l.isExcluded[id] = true
-	}
-	l.ends = make(map[kafka.TopicPartition]StateLogEnds, len(s.LogEnds))
-	for _, end := range s.LogEnds {
-		l.ends[kafka.TopicPartition{Topic: end.Topic, Partition: end.Partition}] = end
-	}
-	for _, x := range s.Positions {
-		if l.targetTopics[x.Topic] == "" {
-			l.targetTopics[x.Topic] = x.TargetTopic
-		}
-		if l.seen[x.TargetTopic] == nil {
-			l.seen[x.TargetTopic] = map[string]int64{}
-		}
-		l.seen[x.TargetTopic][x.TargetTopicID] = max(l.seen[x.TargetTopic][x.TargetTopicID], x.Time)
-		if x.Unreplicated > 0 && x.Target >= 0 {
-			tp := kafka.TopicPartition{Topic: x.Topic, Partition: x.Partition}
-			l.highWater[tp] = append(l.highWater[tp], new(x))
-		}
-	}
-	s.lookup = l
-	return l
-}
-
 // isNewerThanRow reports whether the state file entry s was saved after r's source offset was read.
-func (d *Draft) isNewerThanRow(s *StoredTranslation, r *Row) bool {
+func (d *Draft) isNewerThanRow(s *statefile.Entry, r *Row) bool {
 	// Age 0 means that the offset was just read, so no entry is newer. d.now is too coarse (seconds) to show that.
 	return s.Time > d.now-r.SourceOffsetAgeMs && r.SourceOffsetAgeMs > 0
 }
 
 // matchesLogs reports whether a state file entry still applies: no topic was recreated, and the target log still reaches it.
-func (r *Row) matchesLogs(s *StoredTranslation) bool {
+func (r *Row) matchesLogs(s *statefile.Entry) bool {
 	return s.TargetTopic == r.TargetTopic && s.Target <= r.TargetLogEnd && !idsDiffer(s.TargetTopicID, r.TargetTopicID) && !idsDiffer(s.TopicID, r.TopicID)
 }
 
@@ -100,7 +61,7 @@ func idsDiffer(a, b string) bool { return a != "" && b != "" && a != b }
 // isRecreatedSince reports whether the target topic was recreated after the given time (ms), judging by its saved topic ids.
 func (d *Draft) isRecreatedSince(r *Row, at int64) bool {
 	if s := d.sel.State; s != nil {
-		for id, seen := range s.lookUp().seen[r.TargetTopic] {
+		for id, seen := range s.Index().Seen[r.TargetTopic] {
 			if seen >= at && idsDiffer(id, r.TargetTopicID) {
 				return true
 			}
@@ -119,7 +80,7 @@ func (d *Draft) hadElectionSinceStored(x *rowDraft) bool {
 		return false
 	}
 	if s := d.sel.State; s != nil {
-		if stored := s.lookUp().ends[x.From.TopicPartition].TargetEpoch; stored != nil {
+		if stored := s.Index().Ends[x.From.TopicPartition].TargetEpoch; stored != nil {
 			return *stored != *x.leaderEpoch
 		}
 	}

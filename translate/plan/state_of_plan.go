@@ -4,29 +4,38 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // StateFromPlan returns a plan's committed source offsets and their translations, to be saved in case the source is lost.
-func StateFromPlan(p *Plan) *State {
+func StateFromPlan(p *Plan) *statefile.State {
 	at := int64(0)
 	if t, err := time.Parse(time.RFC3339, p.CreatedAt); err == nil {
 		at = t.UnixMilli()
 	}
-	s := &State{Tool: p.Tool.Name + " " + p.Tool.Version, Flow: p.Flow, SourceID: p.From.ID, TargetID: p.To.ID, WrittenAt: at, Positions: []StoredTranslation{}}
+	s := &statefile.State{Tool: p.Tool.Name + " " + p.Tool.Version, Flow: p.Flow, SourceID: p.From.ID, TargetID: p.To.ID, WrittenAt: at, Positions: []statefile.Entry{}}
 	hasEnds := map[kafka.TopicPartition]bool{}
 	for _, g := range p.Groups {
 		for _, r := range g.Rows {
 			if r.SourceCommit == nil || r.SourceOrigin != FromCommit {
 				continue
 			}
-			x := StoredTranslation{Group: g.Group, Topic: r.Topic, TargetTopic: r.TargetTopic, Partition: r.Partition, TopicID: r.TopicID, TargetTopicID: r.TargetTopicID,
+			x := statefile.Entry{Group: g.Group, Topic: r.Topic, TargetTopic: r.TargetTopic, Partition: r.Partition, TopicID: r.TopicID, TargetTopicID: r.TargetTopicID,
 				Offset: r.sourceOffset(), Metadata: r.SourceCommit.Metadata, Target: -1, Time: at}
-			x.SetTranslation(&r)
+			r.StoreTranslation(&x)
 			if r.ResumeAt != nil {
 				x.TruncatedCommit = r.SourceCommit.Offset
 			}
 			if tp := (kafka.TopicPartition{Topic: r.Topic, Partition: r.Partition}); !hasEnds[tp] && r.SourceEnd >= 0 && r.TargetLogEnd >= 0 {
-				s.LogEnds, hasEnds[tp] = append(s.LogEnds, StateLogEnds{r.Topic, r.Partition, r.SourceEnd, r.TargetLogEnd, at, r.TargetLeaderEpoch}), true
+				s.LogEnds, hasEnds[tp] = append(s.LogEnds, statefile.LogEnds{
+					Topic:       r.Topic,
+					Partition:   r.Partition,
+					Source:      r.SourceEnd,
+					Target:      r.TargetLogEnd,
+					Time:        at,
+					TargetEpoch: r.TargetLeaderEpoch,
+				}), true
 			}
 			switch {
 			case r.TargetOffset != nil:
@@ -45,8 +54,19 @@ func StateFromPlan(p *Plan) *State {
 			continue
 		}
 		for _, o := range g.Offsets.ValueOr(nil) {
-			s.Positions = append(s.Positions, StoredTranslation{Group: g.ID, Topic: o.Topic, Partition: o.Partition, Offset: o.Offset, Metadata: o.Metadata, Target: -1, Time: at})
+			s.Positions = append(s.Positions, statefile.Entry{Group: g.ID, Topic: o.Topic, Partition: o.Partition, Offset: o.Offset, Metadata: o.Metadata, Target: -1, Time: at})
 		}
 	}
 	return s
+}
+
+// StoreTranslation copies what the row says about its translation into an entry for the state file.
+func (r *Row) StoreTranslation(p *statefile.Entry) {
+	p.Verdict, p.Unreplicated, p.MaxDuplicates = r.Verdict, r.Unreplicated, r.MaxDuplicates
+	// The assumed range differs for each partition, and would make up most of the file. Without it, all offsets below count as assumed.
+	p.Grade = proof.Grade{Level: r.Level, Assumptions: r.Assumptions, SampleSpacing: r.SampleSpacing}
+	p.IsCertified, p.Obstacle = r.WithDefaultLevel().Level != proof.Unverified, ""
+	if r.Obstacle != nil && p.IsCertified {
+		p.Obstacle = r.Obstacle.Kind
+	}
 }

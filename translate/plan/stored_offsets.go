@@ -7,18 +7,19 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // storedOffsets holds the state file's still valid translations for one partition, across all groups, sorted for binary search.
 type storedOffsets struct {
-	stored []*StoredTranslation // sorted by source offset, then by time
-	lowest []*StoredTranslation // lowest[i] is the exact entry with the lowest target offset in stored[i:], or nil
+	stored []*statefile.Entry // sorted by source offset, then by time
+	lowest []*statefile.Entry // lowest[i] is the exact entry with the lowest target offset in stored[i:], or nil
 	// highWater records how far replication had got, as saved for groups that had consumed unreplicated records. Each entry's Target is a
 	// lower bound for its own source offset and higher ones. It says nothing about lower ones: a second pass may not have reached them.
-	highWater []*StoredTranslation
-	byGroup   map[string][]*StoredTranslation // the entries of stored, in its order
-	held      []int64                         // the target offsets at which entries are held below target-only records, ascending
-	oldest    *StoredTranslation              // the entry of stored or highWater that was saved first; nil if both are empty
+	highWater []*statefile.Entry
+	byGroup   map[string][]*statefile.Entry // the entries of stored, in its order
+	held      []int64                       // the target offsets at which entries are held below target-only records, ascending
+	oldest    *statefile.Entry              // the entry of stored or highWater that was saved first; nil if both are empty
 }
 
 func (d *Draft) storedOffsetsOf(x *rowDraft) *storedOffsets {
@@ -26,8 +27,8 @@ func (d *Draft) storedOffsetsOf(x *rowDraft) *storedOffsets {
 		return x.stored
 	}
 	l := &storedOffsets{}
-	if s := d.sel.State; s != nil && x.row.TargetLogEnd < s.lookUp().ends[x.From.TopicPartition].Target { // the target log has shrunk since the state file was saved
-		l.lowest, x.stored = make([]*StoredTranslation, 1), l
+	if s := d.sel.State; s != nil && x.row.TargetLogEnd < s.Index().Ends[x.From.TopicPartition].Target { // the target log has shrunk since the state file was saved
+		l.lowest, x.stored = make([]*statefile.Entry, 1), l
 		return l
 	}
 	for _, s := range slices.Backward(d.storedByPartition[x.From.TopicPartition]) {
@@ -35,10 +36,10 @@ func (d *Draft) storedOffsetsOf(x *rowDraft) *storedOffsets {
 			l.stored = append(l.stored, s)
 		}
 	}
-	slices.SortStableFunc(l.stored, func(a, b *StoredTranslation) int {
+	slices.SortStableFunc(l.stored, func(a, b *statefile.Entry) int {
 		return cmp.Or(cmp.Compare(a.Offset, b.Offset), cmp.Compare(a.Time, b.Time))
 	})
-	l.byGroup = make(map[string][]*StoredTranslation, len(l.stored))
+	l.byGroup = make(map[string][]*statefile.Entry, len(l.stored))
 	for _, s := range l.stored {
 		l.byGroup[s.Group] = append(l.byGroup[s.Group], s)
 		if s.Obstacle == proof.Unaccounted {
@@ -47,23 +48,23 @@ func (d *Draft) storedOffsetsOf(x *rowDraft) *storedOffsets {
 	}
 	slices.Sort(l.held)
 	usable := slices.Clone(l.stored)
-	l.stored = slices.DeleteFunc(l.stored, (*StoredTranslation).isForItsGroupOnly)
-	l.lowest = make([]*StoredTranslation, len(l.stored)+1)
+	l.stored = slices.DeleteFunc(l.stored, (*statefile.Entry).IsForItsGroupOnly)
+	l.lowest = make([]*statefile.Entry, len(l.stored)+1)
 	for i, s := range slices.Backward(l.stored) {
-		if l.lowest[i] = l.lowest[i+1]; s.isExact() && s.Level != proof.Assumed && (l.lowest[i] == nil || s.Target < l.lowest[i].Target) {
+		if l.lowest[i] = l.lowest[i+1]; s.IsExact() && s.Level != proof.Assumed && (l.lowest[i] == nil || s.Target < l.lowest[i].Target) {
 			l.lowest[i] = s
 		}
 	}
 	if d.sel.State != nil {
 		isListed := map[[3]int64]bool{} // drops duplicates: many groups store the same offsets
-		for _, s := range d.sel.State.lookUp().highWater[x.From.TopicPartition] {
-			if key := [3]int64{s.Offset, s.Target, s.Time}; !isListed[key] && x.row.matchesLogs(s) && !s.isForItsGroupOnly() {
+		for _, s := range d.sel.State.Index().HighWater[x.From.TopicPartition] {
+			if key := [3]int64{s.Offset, s.Target, s.Time}; !isListed[key] && x.row.matchesLogs(s) && !s.IsForItsGroupOnly() {
 				l.highWater, isListed[key] = append(l.highWater, s), true
 			}
 		}
 	}
 	if all := slices.Concat(usable, l.highWater); len(all) > 0 {
-		l.oldest = slices.MinFunc(all, func(a, b *StoredTranslation) int { return cmp.Compare(a.Time, b.Time) })
+		l.oldest = slices.MinFunc(all, func(a, b *statefile.Entry) int { return cmp.Compare(a.Time, b.Time) })
 	}
 	x.stored = l
 	return l
@@ -77,24 +78,6 @@ func (d *Draft) hasNoUsableEntry(l *storedOffsets, r *Row) bool {
 
 func (l *storedOffsets) firstAbove(offset int64) int {
 	return sort.Search(len(l.stored), func(i int) bool { return l.stored[i].Offset > offset })
-}
-
-func (p *StoredTranslation) isExact() bool { return p.Verdict == VerdictExact }
-
-// isForItsGroupOnly reports whether the entry passes records that its group consumed before the source lost them. Another group at
-// the same source offset may never have seen those.
-func (p *StoredTranslation) isForItsGroupOnly() bool {
-	return p.TruncatedCommit > 0 || p.Assumptions&proof.AssumeConsumedEarlier != 0
-}
-
-// ConsumedOnTarget returns a target offset below which the entry shows its group to have consumed everything, or 0. An entry that
-// has assumed a range to hold only replicas shows nothing: it may have passed target-only records.
-func (p *StoredTranslation) ConsumedOnTarget() int64 {
-	const harmless = proof.AssumeConsumedEarlier | proof.AssumeSourceNotTruncated
-	if !p.IsCertified || p.Assumptions&^harmless != 0 {
-		return 0
-	}
-	return max(0, p.Target)
 }
 
 // checkpointFloor is a lower bound taken from a checkpoint: any source offset >= from translates to best.Downstream or higher.

@@ -6,17 +6,19 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/translate/account"
 	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/precision"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // isTranslationOf reports whether nothing can improve on a state file's entry for a commit. One that was stored while records were
 // still unreplicated, or that is only a bound, may have been overtaken since.
-func (s *StoredTranslation) isTranslationOf(commit int64, t *TranslationResult) bool {
-	isFinal := s.Verdict != VerdictAmbiguous || s.Level == proof.Proved || s.Obstacle != "" || isAtLeastSyncBound(t, s.Target)
+func isTranslationOf(s *statefile.Entry, commit int64, t *TranslationResult) bool {
+	isFinal := s.Verdict != precision.Ambiguous || s.Level == proof.Proved || s.Obstacle != "" || isAtLeastSyncBound(t, s.Target)
 	return s.Offset == commit && s.Unreplicated == 0 && isFinal
 }
 
-func (d *Draft) fromStoredOffset(x *rowDraft, t *TranslationResult, s *StoredTranslation) *choice {
+func (d *Draft) fromStoredOffset(x *rowDraft, t *TranslationResult, s *statefile.Entry) *choice {
 	r := x.row
 	c := &choice{offset: d.storedOffset(x, t, s), proposed: s.Target, basis: ByState, verdict: s.Verdict, sync: r.Sync,
 		evidence: fmt.Sprintf("translated %s ago, while both clusters were reachable", d.ageOf(s.Time)),
@@ -27,16 +29,16 @@ func (d *Draft) fromStoredOffset(x *rowDraft, t *TranslationResult, s *StoredTra
 	switch {
 	case s.Obstacle == proof.Unaccounted:
 		c.evidence = "before records that only the target has; " + c.evidence
-	case s.Verdict == VerdictAmbiguous:
+	case s.Verdict == precision.Ambiguous:
 		c.bound[1] = r.TargetLogEnd
 	}
-	if t.SyncBounds != nil && t.SyncBounds.IsReplicatedAgain && s.isExact() { // duplicates may be newer than the state file
-		c.verdict = VerdictExactMayRepeat
+	if t.SyncBounds != nil && t.SyncBounds.IsReplicatedAgain && s.IsExact() { // duplicates may be newer than the state file
+		c.verdict = precision.ExactMayRepeat
 	}
 	return c
 }
 
-func (d *Draft) fromStoredLowerBound(x *rowDraft, t *TranslationResult, s *StoredTranslation) *choice {
+func (d *Draft) fromStoredLowerBound(x *rowDraft, t *TranslationResult, s *statefile.Entry) *choice {
 	high := x.row.TargetLogEnd
 	if t.SyncBounds != nil {
 		high = max(s.Target, t.SyncBounds.High)
@@ -45,12 +47,12 @@ func (d *Draft) fromStoredLowerBound(x *rowDraft, t *TranslationResult, s *Store
 	if s.Unreplicated > 0 {
 		evidence = fmt.Sprintf("the state file shows how far replication had got %s ago", d.ageOf(s.Time))
 	}
-	return &choice{offset: d.storedOffset(x, t, s).AsLowerBound(), proposed: s.Target, basis: ByState, verdict: VerdictLowerBound,
+	return &choice{offset: d.storedOffset(x, t, s).AsLowerBound(), proposed: s.Target, basis: ByState, verdict: precision.LowerBound,
 		evidence: evidence, bound: &[2]int64{s.Target, high}, sync: x.row.Sync, maxDuplicates: max(0, high-s.Target)}
 }
 
 // storedOffset returns the offset of a state file's entry with the evidence level that it has now.
-func (d *Draft) storedOffset(x *rowDraft, t *TranslationResult, s *StoredTranslation) proof.Offset {
+func (d *Draft) storedOffset(x *rowDraft, t *TranslationResult, s *statefile.Entry) proof.Offset {
 	r := x.row
 	safe, isSafe := t.accountOr(r.targetLog()).Check(r.sourceOffset(), s.Target, d.storedProof(x, s))
 	if !isSafe { // the entry has no level, or one that this release does not know
@@ -61,7 +63,7 @@ func (d *Draft) storedOffset(x *rowDraft, t *TranslationResult, s *StoredTransla
 
 // storedProof returns what a state file's entry has established, and nothing if s is nil. Releases before the certificates
 // called offsets proved without accounting for the records below them, so their word is an assumption.
-func (d *Draft) storedProof(x *rowDraft, s *StoredTranslation) proof.Stored {
+func (d *Draft) storedProof(x *rowDraft, s *statefile.Entry) proof.Stored {
 	if s == nil {
 		return proof.Stored{}
 	}
@@ -80,11 +82,11 @@ func (d *Draft) storedProof(x *rowDraft, s *StoredTranslation) proof.Stored {
 
 // isTargetKnownIntact reports whether the target partition has the topic id (KIP-516) and the leader epoch (KIP-320) that the state
 // file records. A recreated topic starts at epoch 0 again, so the epoch alone shows nothing.
-func (d *Draft) isTargetKnownIntact(x *rowDraft, s *StoredTranslation) bool {
+func (d *Draft) isTargetKnownIntact(x *rowDraft, s *statefile.Entry) bool {
 	if s.TargetTopicID == "" || s.TargetTopicID != x.row.TargetTopicID {
 		return false
 	}
-	stored := d.sel.State.lookUp().ends[x.From.TopicPartition].TargetEpoch
+	stored := d.sel.State.Index().Ends[x.From.TopicPartition].TargetEpoch
 	return stored != nil && x.leaderEpoch != nil && *stored == *x.leaderEpoch
 }
 
@@ -130,7 +132,7 @@ func (d *Draft) belowStoredObstacle(x *rowDraft, c *choice) *choice {
 // lowerTo replaces the offset by a safe one below an obstacle.
 func (c *choice) lowerTo(safe proof.Offset, o *account.Obstacle) {
 	c.offset, c.proposed, c.obstacle = safe, safe.Value(), o
-	c.verdict, c.bound = VerdictLowerBound, &[2]int64{safe.Value(), c.bound[1]}
+	c.verdict, c.bound = precision.LowerBound, &[2]int64{safe.Value(), c.bound[1]}
 	c.duplicates, c.maxDuplicates = o.Duplicates.Min, c.maxDuplicates+o.Duplicates.Max
 	c.evidence = match.DescribeObstacle(o) + "; " + c.evidence
 }

@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/precision"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
@@ -12,7 +13,7 @@ import (
 // lower bound; stored translations of later offsets reduce the upper bound.
 func (d *Draft) tighten(x *rowDraft, t *TranslationResult, c *choice) *choice {
 	r := x.row
-	if c.bound[0] < c.bound[1] && c.verdict != VerdictUnverified && c.obstacle == nil {
+	if c.bound[0] < c.bound[1] && c.verdict != precision.Unverified && c.obstacle == nil {
 		if high, ok := d.storedUpperBound(x); ok && high >= c.proposed {
 			c.bound[1] = min(c.bound[1], high)
 		}
@@ -112,7 +113,7 @@ func (d *Draft) storedUpperBound(x *rowDraft) (int64, bool) {
 	}
 	high, ok := int64(0), false
 	for _, s := range l.stored[first:] { // lowest was saved after r's source offset was read, so look for an entry saved before
-		if s.isExact() && s.Level != proof.Assumed && !d.isNewerThanRow(s, r) && (!ok || s.Target < high) {
+		if s.IsExact() && s.Level != proof.Assumed && !d.isNewerThanRow(s, r) && (!ok || s.Target < high) {
 			high, ok = s.Target, true
 		}
 	}

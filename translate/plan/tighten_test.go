@@ -9,6 +9,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/precision"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // TestTighten: without a record match, checkpoints of a release that never skips give a lower bound, and proved translations of later
@@ -22,15 +24,15 @@ func TestTighten(t *testing.T) {
 			c.Newest = append([]snapshot.Checkpoint{{Group: "aaa", Topic: "a.orders", Upstream: up, Downstream: down, Time: checkpointed}}, c.Newest...)
 		})
 	}
-	later := func(verdict string) *plan.State {
-		return &plan.State{Flow: "a->b", TargetID: "cluster-of-b", Positions: []plan.StoredTranslation{{Group: "other", Topic: "orders", TargetTopic: "a.orders", TargetTopicID: "orders-on-b", Offset: 998450, Target: 898300, Verdict: plan.Verdict(verdict), Time: checkpointed - 1}}}
+	later := func(verdict string) *statefile.State {
+		return &statefile.State{Flow: "a->b", TargetID: "cluster-of-b", Positions: []statefile.Entry{{Group: "other", Topic: "orders", TargetTopic: "a.orders", TargetTopicID: "orders-on-b", Offset: 998450, Target: 898300, Verdict: precision.Verdict(verdict), Time: checkpointed - 1}}}
 	}
 	plain := plan.TranslationResult{SyncBounds: &plan.SyncBounds{Low: 896000, High: 898500}}
 	for _, c := range []struct {
 		name          string
 		change        func(*snapshot.Snapshot)
 		version       string
-		state         *plan.State
+		state         *statefile.State
 		answer        plan.TranslationResult
 		to, high      int64 // to is -1 if refused (704)
 		basis         string

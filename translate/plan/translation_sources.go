@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/precision"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
@@ -25,7 +26,7 @@ func (d *Draft) bestTranslation(x *rowDraft, t *TranslationResult) (_ *choice, w
 	}
 	var c *choice
 	switch stored := d.storedTranslation(x); {
-	case stored != nil && stored.isTranslationOf(x.row.sourceOffset(), t):
+	case stored != nil && isTranslationOf(stored, x.row.sourceOffset(), t):
 		c = d.fromStoredOffset(x, t, stored)
 	case stored != nil && isAtLeastSyncBound(t, stored.Target):
 		c = d.fromStoredLowerBound(x, t, stored)
@@ -69,10 +70,10 @@ func (d *Draft) fromRecords(x *rowDraft, t *TranslationResult) *choice {
 	case match.Exact, match.ExactMayRepeat:
 		const content = match.FieldKey | match.FieldValue
 		if keeps := x.Syncs.Replication.PreservedFields; keeps != 0 && keeps&content != content {
-			c.verdict, c.evidence = VerdictExactOnComparedFields, found.Reason+"; only "+keeps.String()+" compared"
+			c.verdict, c.evidence = precision.ExactOnComparedFields, found.Reason+"; only "+keeps.String()+" compared"
 		}
 		if isDeletedOnBoth := found.Missing > 0 && t.Source != nil && r.SourceCommit != nil && r.sourceOffset() < t.Source.Start; isDeletedOnBoth {
-			c.basis, c.verdict, c.deletedOnTarget = ByLogStart, VerdictDeletedOnTarget, found.Missing
+			c.basis, c.verdict, c.deletedOnTarget = ByLogStart, precision.DeletedOnTarget, found.Missing
 			c.missing, c.maxMissing = 0, c.maxMissing-found.Missing
 		}
 	case match.DeletedOnTarget:
@@ -92,7 +93,7 @@ func (d *Draft) fromRecords(x *rowDraft, t *TranslationResult) *choice {
 // committed past a transaction marker. That would be refused as a rewind.
 func (c *choice) keepEquivalentOffset(r *Row) {
 	now := r.CurrentImpact
-	if now == nil || now.Safe == nil || c.basis != ByRecords || c.verdict != VerdictExact || c.offset.Grade().Level == proof.Unverified {
+	if now == nil || now.Safe == nil || c.basis != ByRecords || c.verdict != precision.Exact || c.offset.Grade().Level == proof.Unverified {
 		return
 	}
 	if now.IsExact && now.Skipped == 0 && now.Duplicates == 0 && now.Offset > c.offset.Value() {
@@ -124,13 +125,13 @@ func (d *Draft) fromUnmatchedRecords(x *rowDraft, t *TranslationResult) (_ *choi
 
 func (d *Draft) fromSyncBounds(x *rowDraft, t *TranslationResult) *choice {
 	b := t.SyncBounds
-	c := &choice{proposed: b.Low, basis: BySyncs, verdict: VerdictLowerBound, bound: &[2]int64{b.Low, max(b.Low, b.High)}, sync: x.row.Sync,
+	c := &choice{proposed: b.Low, basis: BySyncs, verdict: precision.LowerBound, bound: &[2]int64{b.Low, max(b.Low, b.High)}, sync: x.row.Sync,
 		maxDuplicates: max(0, b.High-b.Low), evidence: "bounded by " + finding.CountWithNoun(b.SyncCount, "offset sync"), notCompared: t.Reason}
 	switch {
 	case b.Low == b.High && b.SnapshotTime > 0: // MirrorMaker 2 may have added duplicates since the snapshot
-		c.verdict = VerdictExactMayRepeat
+		c.verdict = precision.ExactMayRepeat
 	case b.Low == b.High:
-		c.verdict = VerdictExact
+		c.verdict = precision.Exact
 	}
 	if b.SnapshotTime > 0 {
 		c.evidence += fmt.Sprintf(" from the snapshot, %s old", d.ageOf(b.SnapshotTime))
@@ -176,7 +177,7 @@ func (d *Draft) fromMM2Offset(x *rowDraft, t *TranslationResult, basis Translati
 	if d.mayBeExtrapolated(written) && offset > r.TargetLogStart {
 		return d.fromExtrapolated(x, basis, offset, evidence)
 	}
-	return d.certified(x, t, &choice{proposed: offset, basis: basis, verdict: VerdictLowerBound, evidence: evidence, sync: r.Sync,
+	return d.certified(x, t, &choice{proposed: offset, basis: basis, verdict: precision.LowerBound, evidence: evidence, sync: r.Sync,
 		bound: &[2]int64{offset, max(offset, r.TargetLogEnd)}, maxDuplicates: max(0, r.TargetLogEnd-offset)})
 }
 

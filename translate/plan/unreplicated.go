@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
 // partitionEnd is a source partition that is checked for unreplicated records at the end of its log.
@@ -167,20 +168,20 @@ func (d *Draft) markUnreplicatedUnknown() {
 func (d *Draft) reportLastKnownLag() {
 	var subjects []CaveatSubject
 	var total int64
-	oldest, stored := d.now, d.sel.State.lags()
+	oldest, stored := d.now, d.sel.State.Lags()
 	captured := cmp.Or(d.sel.SavedSnapshot, &snapshot.Snapshot{})
 	source := flow.ClusterByAlias(captured, d.from.Alias)
 	for _, p := range d.partitionEnds {
 		last, isKnown := stored[p.From.TopicPartition]
-		if d.sel.SavedSnapshot != nil && captured.TakenAt > last.at {
+		if d.sel.SavedSnapshot != nil && captured.TakenAt > last.MeasuredAt {
 			sourceEnd, targetEnd := endOf(source, p.From.Topic, p.From.Partition), endOf(d.capturedTarget(), p.To.Topic, p.To.Partition)
 			if n, ok := lagIn(captured, p.Syncs, sourceEnd, targetEnd); ok {
-				last, isKnown = lag{n, captured.TakenAt}, true
+				last, isKnown = statefile.Lag{Offsets: n, MeasuredAt: captured.TakenAt}, true
 			}
 		}
-		if n := max(0, last.offsets); isKnown {
-			subjects = append(subjects, CaveatSubject{Topic: p.From.Topic, Partitions: []int32{p.From.Partition}, Records: &n, Estimated: true, MeasuredAt: formatTime(last.at)})
-			total, oldest = total+n, min(oldest, last.at)
+		if n := max(0, last.Offsets); isKnown {
+			subjects = append(subjects, CaveatSubject{Topic: p.From.Topic, Partitions: []int32{p.From.Partition}, Records: &n, Estimated: true, MeasuredAt: formatTime(last.MeasuredAt)})
+			total, oldest = total+n, min(oldest, last.MeasuredAt)
 		}
 	}
 	known := "no replication lag was recorded"
@@ -191,41 +192,4 @@ func (d *Draft) reportLastKnownLag() {
 		}
 	}
 	d.addCaveat(CaveatUnknownDataLoss, subjects, "how many records were lost with %s is unknown; %s", d.from.Alias, known)
-}
-
-// lag is a replication lag in offsets, and when it was measured (ms).
-type lag struct{ offsets, at int64 }
-
-// lags estimates each partition's replication lag from the stored log end offsets and the highest stored translation.
-func (s *State) lags() map[kafka.TopicPartition]lag {
-	if s == nil {
-		return nil
-	}
-	type anchor struct{ source, target int64 }
-	highest := map[kafka.TopicPartition]anchor{}
-	offer := func(topic string, partition int32, a anchor) {
-		tp := kafka.TopicPartition{Topic: topic, Partition: partition}
-		if old, ok := highest[tp]; !ok || a.source > old.source {
-			highest[tp] = a
-		}
-	}
-	for i := range s.Positions {
-		if x := &s.Positions[i]; x.Target >= 0 && (x.isExact() || x.Unreplicated > 0) {
-			offer(x.Topic, x.Partition, anchor{x.Offset - x.Unreplicated, x.Target})
-		}
-	}
-	for _, p := range cmp.Or(s.Syncs, &StoredOffsetSyncs{}).Partitions {
-		if index, err := p.Unpack(); err == nil && len(index.Runs()) > 0 {
-			last := index.Runs()[len(index.Runs())-1].Last
-			offer(p.Topic, p.Partition, anchor{last.Upstream, last.Downstream})
-		}
-	}
-	out := map[kafka.TopicPartition]lag{}
-	for _, end := range s.LogEnds {
-		tp := kafka.TopicPartition{Topic: end.Topic, Partition: end.Partition}
-		if a, ok := highest[tp]; ok {
-			out[tp] = lag{(end.Source - a.source) - (end.Target - a.target), end.Time}
-		}
-	}
-	return out
 }

@@ -1,32 +1,17 @@
 package plan
 
-import "github.com/mm2doctor/mm2doctor/translate/match"
-
-// Verdict says how precisely an offset was translated. The values are stored in plans and state files and must not change.
-type Verdict string
-
-// A partition whose offset was not translated has the empty Verdict.
-const (
-	VerdictExact                 Verdict = "exact"
-	VerdictExactMayRepeat        Verdict = "exact, a later repeat is not excluded"
-	VerdictExactOnComparedFields Verdict = "transformed" // like VerdictExact, but the key or value was not compared
-	VerdictAmbiguous             Verdict = "ambiguous"
-	VerdictUnreplicated          Verdict = "not yet mirrored"
-	VerdictDeletedOnTarget       Verdict = "gone"
-	VerdictLowerBound            Verdict = "bound" // only a lower bound is known; no records were compared
-	VerdictUnverified            Verdict = "unverified"
+import (
+	"github.com/mm2doctor/mm2doctor/translate/match"
+	"github.com/mm2doctor/mm2doctor/translate/precision"
 )
 
-// FoundFirstUnconsumed reports whether the first unconsumed record was found at the translated offset. Duplicates may still follow it.
-func (v Verdict) FoundFirstUnconsumed() bool { return v == VerdictExact || v == VerdictExactMayRepeat }
-
-var verdictsOfRecords = map[match.Verdict]Verdict{
-	match.Exact:           VerdictExact,
-	match.ExactMayRepeat:  VerdictExactMayRepeat,
-	match.Ambiguous:       VerdictAmbiguous,
-	match.NotReplicated:   VerdictUnreplicated,
-	match.DeletedOnTarget: VerdictDeletedOnTarget,
-	match.Unverified:      VerdictUnverified,
+var verdictsOfRecords = map[match.Verdict]precision.Verdict{
+	match.Exact:           precision.Exact,
+	match.ExactMayRepeat:  precision.ExactMayRepeat,
+	match.Ambiguous:       precision.Ambiguous,
+	match.NotReplicated:   precision.Unreplicated,
+	match.DeletedOnTarget: precision.DeletedOnTarget,
+	match.Unverified:      precision.Unverified,
 }
 
 // TranslationMethod is the method that produced a translated offset. The values are stored in plans and must not change.

@@ -11,7 +11,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/longjson"
+	"github.com/mm2doctor/mm2doctor/translate/offsetsfile"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/precision"
 )
 
 // WritePlanJSON writes the plan as one JSON object and a newline. Empty lists are written as [], not null.
@@ -41,7 +43,7 @@ func WritePlanCSV(w io.Writer, p *plan.Plan) error {
 		}
 		cells := []string{g.TargetGroup, r.TargetTopic, strconv.Itoa(int(r.Partition)), strconv.FormatInt(*r.TargetOffset, 10)}
 		// encoding/csv would not quote these names, and the line would be read as a comment, or by a GitHub runner as a command.
-		if plan.IsOffsetsFileComment(g.TargetGroup) || strings.HasPrefix(g.TargetGroup, "::") {
+		if offsetsfile.IsComment(g.TargetGroup) || strings.HasPrefix(g.TargetGroup, "::") {
 			text.WriteString(`"` + strings.ReplaceAll(g.TargetGroup, `"`, `""`) + `"`)
 			cells[0] = ""
 		}
@@ -62,7 +64,7 @@ func WritePlanWarnings(w io.Writer, p *plan.Plan, o Options) {
 	}
 	var inexact, gone int
 	for _, r := range p.Rows() {
-		if r.HasAcceptedOffset() && r.Verdict != plan.VerdictExact && r.Basis != plan.ByFile {
+		if r.HasAcceptedOffset() && r.Verdict != precision.Exact && r.Basis != plan.ByFile {
 			inexact, gone = inexact+1, gone+int(r.DeletedOnTarget)
 		}
 	}

@@ -5,14 +5,15 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/precision"
 )
 
 // valueLabels maps JSON values that are unclear to a reader, such as "gone", to the text shown instead. The JSON formats cannot change.
 var valueLabels = map[any]string{
-	plan.VerdictExactMayRepeat:        "exact, duplicates possible",
-	plan.VerdictUnreplicated:          "not yet replicated",
-	plan.VerdictDeletedOnTarget:       "deleted on target",
-	plan.VerdictLowerBound:            "lower bound",
+	precision.ExactMayRepeat:          "exact, duplicates possible",
+	precision.Unreplicated:            "not yet replicated",
+	precision.DeletedOnTarget:         "deleted on target",
+	precision.LowerBound:              "lower bound",
 	plan.ActionAlreadyCorrect:         "already correct",
 	plan.ActionLeaveUnchanged:         "left unchanged",
 	plan.FromState:                    "state file",

@@ -11,19 +11,20 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/precision"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // grouplessTranslation is the translation of an offset that belongs to no consumer group. The JSON field names are stable.
 type grouplessTranslation struct {
-	Topic        string       `json:"topic"`
-	Partition    int32        `json:"partition"`
-	Offset       *int64       `json:"offset"` // null if the partition exists only on the target
-	TargetTopic  string       `json:"targetTopic"`
-	TargetOffset *int64       `json:"targetOffset"`
-	Verdict      plan.Verdict `json:"verdict"`
-	Because      string       `json:"because"`
-	Refusal      finding.Code `json:"refusal,omitempty"`
+	Topic        string            `json:"topic"`
+	Partition    int32             `json:"partition"`
+	Offset       *int64            `json:"offset"` // null if the partition exists only on the target
+	TargetTopic  string            `json:"targetTopic"`
+	TargetOffset *int64            `json:"targetOffset"`
+	Verdict      precision.Verdict `json:"verdict"`
+	Because      string            `json:"because"`
+	Refusal      finding.Code      `json:"refusal,omitempty"`
 	*positionImpact
 }
 
@@ -109,7 +110,7 @@ func WriteGrouplessOffsetsText(w io.Writer, p *plan.Plan, o Options) error {
 				again = FormatRange(x.ReRead, x.ReReadUpTo+x.NotMirrored)
 			}
 			tab.Add(t.clean(x.Topic), strconv.Itoa(int(x.Partition)), numberOrDash(x.Offset), t.clean(cmp.Or(x.TargetTopic, "-")), numberOrDash(x.TargetOffset), again, labelOf(x.Verdict))
-			if x.Verdict != plan.VerdictExact && x.Refusal == 0 || o.Verbose {
+			if x.Verdict != precision.Exact && x.Refusal == 0 || o.Verbose {
 				reasons.add(x.Because, fmt.Sprintf("%s-%d", x.Topic, x.Partition))
 			}
 		}

@@ -15,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/plans"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/offsetsfile"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -186,7 +187,7 @@ func TestGroupNamedLikeCommentRoundTrips(t *testing.T) {
 	if err := WritePlanCSV(&b, p); err != nil {
 		t.Fatal(err)
 	}
-	if ws, err := plan.ReadOffsetOverrides(&b, ""); err != nil || len(ws) != 2 || ws[0] != (plan.OffsetOverride{Group: `# "x"`, Topic: "a.orders", Partition: 1, Offset: 500, Line: 1}) {
+	if ws, err := offsetsfile.ReadOverrides(&b, ""); err != nil || len(ws) != 2 || ws[0] != (plan.OffsetOverride{Group: `# "x"`, Topic: "a.orders", Partition: 1, Offset: 500, Line: 1}) {
 		t.Errorf("%+v %v", ws, err)
 	}
 }
@@ -210,7 +211,7 @@ func TestExportFormats(t *testing.T) {
 	if want := "\"bill,\"\"ing\"\"\",a.orders,1,500\npayments,a.orders,0,898400\n"; b.String() != want { // the refused partition is omitted
 		t.Errorf("%s", b.String())
 	}
-	ws, err := plan.ReadOffsetOverrides(bytes.NewReader(b.Bytes()), "")
+	ws, err := offsetsfile.ReadOverrides(bytes.NewReader(b.Bytes()), "")
 	if err != nil || len(ws) != 2 || ws[0].Group != `bill,"ing"` || ws[1].Offset != 898400 {
 		t.Errorf("what is written cannot be read: %+v %v", ws, err)
 	}

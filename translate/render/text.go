@@ -17,6 +17,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/precision"
 )
 
 type Options struct {
@@ -58,7 +59,7 @@ func PlanSummaryLine(p *plan.Plan) string {
 
 // upToPrefix returns "up to " if r.DeletedOnTarget may be too high because the translated offset is only a lower bound, and "" otherwise.
 func upToPrefix(r *plan.Row) string {
-	if r.Bound != nil && r.Bound[0] < r.Bound[1] && (r.Verdict == plan.VerdictLowerBound || r.Verdict == plan.VerdictUnverified || r.Verdict == plan.VerdictAmbiguous) {
+	if r.Bound != nil && r.Bound[0] < r.Bound[1] && (r.Verdict == precision.LowerBound || r.Verdict == precision.Unverified || r.Verdict == precision.Ambiguous) {
 		return "up to "
 	}
 	return ""

@@ -1,4 +1,6 @@
-package plan
+// Package statefile reads and writes the state file, which keeps translated offsets for the day that the source
+// cluster is lost. translate --state-out, follow --state and watch --state write it.
+package statefile
 
 import (
 	"cmp"
@@ -7,13 +9,15 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/translate/jsonfile"
+	"github.com/mm2doctor/mm2doctor/translate/precision"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // Schema versions of state files. Version 2 adds PackedGroups, which a version 1 reader would miss. Version 3 adds FailedOver; an older
 // release of the follow command would wrongly advance the offsets of those groups.
 const (
-	StateVersion           = 1
+	Version                = 1
 	packedStateVersion     = 2
 	failedOverStateVersion = 3
 )
@@ -21,13 +25,13 @@ const (
 // State is the content of a state file: each group's latest source offsets and their translations, saved while both clusters are reachable.
 // If the source is lost, it is more exact than MirrorMaker 2's last checkpoint. Writers replace the file atomically.
 type State struct {
-	SchemaVersion int                 `json:"schemaVersion"`
-	Tool          string              `json:"tool"`
-	Flow          string              `json:"flow"` // "a->b"
-	SourceID      string              `json:"sourceClusterId,omitempty"`
-	TargetID      string              `json:"targetClusterId,omitempty"`
-	WrittenAt     int64               `json:"written"` // ms
-	Positions     []StoredTranslation `json:"positions"`
+	SchemaVersion int     `json:"schemaVersion"`
+	Tool          string  `json:"tool"`
+	Flow          string  `json:"flow"` // "a->b"
+	SourceID      string  `json:"sourceClusterId,omitempty"`
+	TargetID      string  `json:"targetClusterId,omitempty"`
+	WrittenAt     int64   `json:"written"` // ms
+	Positions     []Entry `json:"positions"`
 	// PackedGroups holds more entries like those in Positions, in a compact form. ReadState moves them to Positions.
 	PackedGroups []PackedGroupOffsets `json:"groups,omitempty"`
 	Syncs        *StoredOffsetSyncs   `json:"syncs,omitempty"`
@@ -39,12 +43,12 @@ type State struct {
 	// (Target is -1), so that --all-groups can plan them if the source is lost.
 	ExcludedGroups []string `json:"excluded,omitempty"`
 	// LogEnds are the log end offsets on both clusters. If the source is lost, they give the last known replication lag.
-	LogEnds []StateLogEnds `json:"ends,omitempty"`
+	LogEnds []LogEnds `json:"ends,omitempty"`
 
-	lookup *stateLookup
+	index *Index
 }
 
-type StateLogEnds struct {
+type LogEnds struct {
 	Topic     string `json:"topic"` // on the source
 	Partition int32  `json:"partition"`
 	Source    int64  `json:"source"`
@@ -54,8 +58,8 @@ type StateLogEnds struct {
 	TargetEpoch *int32 `json:"targetEpoch,omitempty"`
 }
 
-// StoredTranslation is a group's source offset and its translation in one partition. The topic ids detect recreated topics.
-type StoredTranslation struct {
+// Entry is a group's source offset and its translation in one partition. The topic ids detect recreated topics.
+type Entry struct {
 	Group         string `json:"group"`
 	Topic         string `json:"topic"` // on the source
 	TargetTopic   string `json:"targetTopic"`
@@ -65,9 +69,9 @@ type StoredTranslation struct {
 	Offset        int64  `json:"offset"` // on the source
 	Metadata      string `json:"metadata,omitempty"`
 	// Target is the translated offset; -1 where none was found.
-	Target  int64   `json:"target"`
-	Verdict Verdict `json:"verdict,omitempty"`
-	Time    int64   `json:"time"` // ms, when it was read
+	Target  int64             `json:"target"`
+	Verdict precision.Verdict `json:"verdict,omitempty"`
+	Time    int64             `json:"time"` // ms, when it was read
 	// Unreplicated counts consumed records not yet replicated at Time. If there are any, Target is the target's log end offset at Time.
 	Unreplicated int64 `json:"uncopied,omitempty"`
 	// Grade is the evidence level of Target. It is zero in files written by older releases.
@@ -83,30 +87,19 @@ type StoredTranslation struct {
 	TruncatedCommit int64 `json:"truncatedCommit,omitempty"`
 }
 
-// SetTranslation stores what a plan's row says about the translation of the entry's source offset.
-func (p *StoredTranslation) SetTranslation(r *Row) {
-	p.Verdict, p.Unreplicated, p.MaxDuplicates = r.Verdict, r.Unreplicated, r.MaxDuplicates
-	// The assumed range differs for each partition, and would make up most of the file. Without it, all offsets below count as assumed.
-	p.Grade = proof.Grade{Level: r.Level, Assumptions: r.Assumptions, SampleSpacing: r.SampleSpacing}
-	p.IsCertified, p.Obstacle = r.WithDefaultLevel().Level != proof.Unverified, ""
-	if r.Obstacle != nil && p.IsCertified {
-		p.Obstacle = r.Obstacle.Kind
-	}
-}
+// PredatesExcluded reports whether the file comes from a release that recorded neither excluded groups nor log end offsets.
+func (s *State) PredatesExcluded() bool { return len(s.ExcludedGroups)+len(s.LogEnds) == 0 }
 
-// predatesExcluded reports whether the file comes from a release that recorded neither excluded groups nor log end offsets.
-func (s *State) predatesExcluded() bool { return len(s.ExcludedGroups)+len(s.LogEnds) == 0 }
-
-func (p StoredTranslation) compare(o StoredTranslation) int {
+func (p Entry) compare(o Entry) int {
 	return cmp.Or(cmp.Compare(p.Group, o.Group), cmp.Compare(p.Topic, o.Topic), cmp.Compare(p.Partition, o.Partition))
 }
 
 func (s *State) Write(w io.Writer) error {
 	c := *s
-	c.SchemaVersion = StateVersion
-	c.Positions = slices.SortedFunc(slices.Values(s.Positions), StoredTranslation.compare)
+	c.SchemaVersion = Version
+	c.Positions = slices.SortedFunc(slices.Values(s.Positions), Entry.compare)
 	if c.Positions == nil {
-		c.Positions = []StoredTranslation{}
+		c.Positions = []Entry{}
 	}
 	indent := " "
 	if len(c.PackedGroups) > 0 {
@@ -115,7 +108,7 @@ func (s *State) Write(w io.Writer) error {
 	if len(c.FailedOver) > 0 {
 		c.SchemaVersion = failedOverStateVersion
 	}
-	b, err := encode(&c, indent)
+	b, err := jsonfile.Encode(&c, indent)
 	if err != nil {
 		return err
 	}
@@ -123,18 +116,36 @@ func (s *State) Write(w io.Writer) error {
 	return err
 }
 
-func ReadState(r io.Reader) (*State, error) {
+func Read(r io.Reader) (*State, error) {
 	var s State
-	if err := decode(r, kindState, limit.State, failedOverStateVersion, &s); err != nil {
+	if err := jsonfile.Decode(r, jsonfile.KindState, limit.State, failedOverStateVersion, &s, s.tryDecode); err != nil {
 		return nil, err
 	}
 	if err := s.unpack(); err != nil {
 		return nil, err
 	}
-	slices.SortStableFunc(s.Positions, StoredTranslation.compare)
+	slices.SortStableFunc(s.Positions, Entry.compare)
 	return &s, nil
 }
 
 func (s *State) tryDecode(text []byte) bool {
 	return json.Unmarshal(text, s) == nil && s.Positions != nil && s.SchemaVersion >= 1 && s.SchemaVersion <= failedOverStateVersion
+}
+
+func (p *Entry) IsExact() bool { return p.Verdict == precision.Exact }
+
+// IsForItsGroupOnly reports whether the entry passes records that its group consumed before the source lost them. Another group at
+// the same source offset may never have seen those.
+func (p *Entry) IsForItsGroupOnly() bool {
+	return p.TruncatedCommit > 0 || p.Assumptions&proof.AssumeConsumedEarlier != 0
+}
+
+// ConsumedOnTarget returns a target offset below which the entry shows its group to have consumed everything, or 0. An entry that
+// has assumed a range to hold only replicas shows nothing: it may have passed target-only records.
+func (p *Entry) ConsumedOnTarget() int64 {
+	const harmless = proof.AssumeConsumedEarlier | proof.AssumeSourceNotTruncated
+	if !p.IsCertified || p.Assumptions&^harmless != 0 {
+		return 0
+	}
+	return max(0, p.Target)
 }

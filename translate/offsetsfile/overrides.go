@@ -1,4 +1,4 @@
-package plan
+package offsetsfile
 
 import (
 	"bytes"
@@ -8,15 +8,16 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 // maxLine is the longest line accepted in an offsets file: a group id and a topic name take about 32 KiB at most.
 const maxLine = 1 << 16
 
-// ReadOffsetOverrides parses an offsets file like kafka-consumer-groups.sh --reset-offsets --from-file: each line is "group,topic,partition,offset",
+// ReadOverrides parses an offsets file like kafka-consumer-groups.sh --reset-offsets --from-file: each line is "group,topic,partition,offset",
 // or "topic,partition,offset" for the given group. The columns and the separator are detected from the header or the first row. Title lines
 // and comments are skipped.
-func ReadOffsetOverrides(r io.Reader, group string) (out []OffsetOverride, err error) {
+func ReadOverrides(r io.Reader, group string) (out []plan.OffsetOverride, err error) {
 	text, err := limit.Offsets.ReadAll("", r)
 	if err != nil {
 		return nil, err
@@ -29,7 +30,7 @@ func ReadOffsetOverrides(r io.Reader, group string) (out []OffsetOverride, err e
 		if len(line) > maxLine {
 			return nil, fmt.Errorf("line %d is longer than %d bytes: this is not an offsets file", n+1, maxLine)
 		}
-		if IsOffsetsFileComment(line) || isFiller(line) {
+		if IsComment(line) || isFiller(line) {
 			continue
 		}
 		if table == nil {
@@ -81,8 +82,4 @@ func tableOfFirstRow(line string) (*offsetTable, error) {
 		return nil, err
 	}
 	return nil, checkTitle(cleanLine(line))
-}
-
-func (r *Row) HasAcceptedOffset() bool {
-	return r.TargetOffset != nil && (r.Action == ActionCommit || r.Action == ActionAlreadyCorrect)
 }

@@ -1,4 +1,4 @@
-package failover_test
+package operations_test
 
 import (
 	"fmt"
@@ -14,7 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/session"
-	"github.com/mm2doctor/mm2doctor/translate/failover"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
 
 const (
@@ -34,8 +34,8 @@ func open(t *testing.T, text string, flows ...string) *session.Session {
 }
 
 // wave asks for the topics from offset 700 in partition 0, and from the beginning in partition 1.
-func wave(from, to string, topics ...string) failover.ReturnFlowQuery {
-	q := failover.ReturnFlowQuery{From: from, To: to, Topics: topics, StartOffsets: map[kafka.TopicPartition]int64{}}
+func wave(from, to string, topics ...string) operations.ReturnFlowQuery {
+	q := operations.ReturnFlowQuery{From: from, To: to, Topics: topics, StartOffsets: map[kafka.TopicPartition]int64{}}
 	for _, topic := range topics {
 		q.StartOffsets[kafka.TopicPartition{Topic: topic}], q.StartOffsets[kafka.TopicPartition{Topic: topic, Partition: 1}] = 700, 0
 	}
@@ -69,7 +69,7 @@ func TestReturnFlowOfSeveralWaves(t *testing.T) {
 	const defaults = `mm2.*\\.internal, .*\\.replica, __.*`
 	file := oneWay + "a->b." + identity
 	for _, c := range []struct {
-		query failover.ReturnFlowQuery
+		query operations.ReturnFlowQuery
 		want  []string
 	}{
 		{wave("b", "a", "pay.eu", "app-store-changelog"), []string{
@@ -84,14 +84,14 @@ func TestReturnFlowOfSeveralWaves(t *testing.T) {
 			"a->b.topics.exclude = " + defaults + ", app-store-changelog, pay-eu\n"}},
 		{wave("b", "a", "pay.eu"), []string{`pay-eu, pay\\.eu` + "\n", "b->a.topics.exclude = " + defaults + "\n"}},
 	} {
-		found := must(failover.CheckReturnFlow(t.Context(), open(t, file, "a:b"), c.query))
+		found := must(operations.CheckReturnFlow(t.Context(), open(t, file, "a:b"), c.query))
 		steps, properties := script(found)
 		assertInOrder(t, found.CodeText+steps, append([]string{"MM2D-109"}, c.want...)...)
 		if strings.Contains(steps, `"partition":1`) {
 			t.Errorf("an offset is stored for a partition that starts at the beginning:\n%s", steps)
 		}
 		file += properties
-		if again := must(failover.CheckReturnFlow(t.Context(), open(t, file), c.query)); again != nil {
+		if again := must(operations.CheckReturnFlow(t.Context(), open(t, file), c.query)); again != nil {
 			t.Fatalf("%s after the fix:\n%s", again.Cause, file)
 		}
 		for _, f := range lint.Run([]lint.File{{Name: "mm2.properties", Bytes: []byte(file)}}, lint.Options{}) {
@@ -103,17 +103,17 @@ func TestReturnFlowOfSeveralWaves(t *testing.T) {
 }
 
 func TestReturnFlowChangesOnlyWhatIsNeeded(t *testing.T) {
-	loop := must(failover.CheckReturnFlow(t.Context(), open(t, oneWay+identity+"b->a.enabled = true\ntopics.exclude = tmp.*\n"), wave("b", "a", "orders")))
+	loop := must(operations.CheckReturnFlow(t.Context(), open(t, oneWay+identity+"b->a.enabled = true\ntopics.exclude = tmp.*\n"), wave("b", "a", "orders")))
 	if steps, properties := script(loop); loop.Code != 407 || properties != "a->b.topics.exclude = tmp.*, orders\n" || strings.Contains(steps, "699") {
 		t.Errorf("%d: %s", loop.Code, steps)
 	}
-	prefixed := must(failover.CheckReturnFlow(t.Context(), open(t, oneWay+"topics.exclude = ord.*\n"), wave("b", "a", "orders")))
+	prefixed := must(operations.CheckReturnFlow(t.Context(), open(t, oneWay+"topics.exclude = ord.*\n"), wave("b", "a", "orders")))
 	_, properties := script(prefixed)
 	if assertInOrder(t, properties, "b->a.topics = orders\nb->a.topics.exclude = (?!orders$)(?:ord.*)\n"); strings.Contains(properties, "a->b") {
 		t.Error(properties)
 	}
-	for _, q := range []failover.ReturnFlowQuery{wave("b", "a", "a.orders"), wave("b", "c", "orders")} {
-		if found, err := failover.CheckReturnFlow(t.Context(), open(t, oneWay), q); err == nil {
+	for _, q := range []operations.ReturnFlowQuery{wave("b", "a", "a.orders"), wave("b", "c", "orders")} {
+		if found, err := operations.CheckReturnFlow(t.Context(), open(t, oneWay), q); err == nil {
 			t.Errorf("%v: %+v", q, found)
 		}
 	}
@@ -124,11 +124,11 @@ func TestReturnFlowOnConnectAndStrimzi(t *testing.T) {
 	connector := `{"name": "there", "config": {"connector.class": "MirrorSourceConnector", "source.cluster.alias": "a",
 		"target.cluster.alias": "b", "source.cluster.bootstrap.servers": "127.0.0.1:1", "target.cluster.bootstrap.servers": "127.0.0.1:2",
 		"replication.policy.class": "` + mm2.IdentityPolicyClass + `"}}`
-	steps, _ := script(must(failover.CheckReturnFlow(t.Context(), open(t, connector), wave("b", "a", "orders"))))
+	steps, _ := script(must(operations.CheckReturnFlow(t.Context(), open(t, connector), wave("b", "a", "orders"))))
 	assertInOrder(t, steps, "__.*, orders", "/there/config", `{name: "there-return"`, "IdentityReplicationPolicy", `"topics":"__no-topic"`,
 		"/there-return/stop", offsets, "/there-return/offsets", `{"topics":"orders"}`, "/there-return/resume")
 
-	if found := must(failover.CheckReturnFlow(t.Context(), open(t, connector, "b:a"), wave("a", "b", "orders"))); found != nil {
+	if found := must(operations.CheckReturnFlow(t.Context(), open(t, connector, "b:a"), wave("a", "b", "orders"))); found != nil {
 		t.Errorf("the flow that is inferred for a failback counts as configured: %s", found.Cause)
 	}
 
@@ -140,7 +140,7 @@ spec:
   mirrors:
     - source: {alias: a, bootstrapServers: "127.0.0.1:1"}
       sourceConnector: {config: {replication.policy.class: ` + mm2.IdentityPolicyClass + "}}\n"
-	steps, _ = script(must(failover.CheckReturnFlow(t.Context(), open(t, resource), wave("b", "a", "orders"))))
+	steps, _ = script(must(operations.CheckReturnFlow(t.Context(), open(t, resource), wave("b", "a", "orders"))))
 	assertInOrder(t, steps, "topicsExcludePattern", `metadata: {name: "dr-return"}`, `"stopped"`, "b--a.MirrorSourceConnector.json="+offsets,
 		"alterOffsets", "connector-offsets=alter 'strimzi.io/mirrormaker-connector=b->a.MirrorSourceConnector'", "topicsPattern = orders", `"running"`)
 }
@@ -167,7 +167,7 @@ spec:
 		{"dedicated", oneWay, "b->a.topics", "remove enabled" + removeTheRest},
 		{"dedicated", oneWay + "b->a.enabled = false\n", "b->a.topics", `set enabled back to "false"` + removeTheRest},
 	} {
-		fix := must(failover.CheckReturnFlow(t.Context(), open(t, c.input), wave("b", "a", "orders"))).Fixes[0]
+		fix := must(operations.CheckReturnFlow(t.Context(), open(t, c.input), wave("b", "a", "orders"))).Fixes[0]
 		var undos []string
 		for _, step := range fix.Steps {
 			for _, p := range step.Properties {

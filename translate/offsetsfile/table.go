@@ -1,4 +1,6 @@
-package plan
+// Package offsetsfile parses offsets that a user supplies with --from-file or --position: the CSV files of
+// kafka-consumer-groups.sh, tables from spreadsheets, and the checkpoints of Spark.
+package offsetsfile
 
 import (
 	"encoding/csv"
@@ -9,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 // separators are tried in order. The comma is first because kafka-consumer-groups.sh writes it; the space means any white space.
@@ -38,8 +41,8 @@ func isFiller(line string) bool {
 	return strings.Trim(line, separators+"-+`\"") == "" || strings.Contains(line, " row") && countOfRows.MatchString(line)
 }
 
-// IsOffsetsFileComment reports whether a line of an offsets file is a comment. "#" must be followed by a space, since a group id may start with "#".
-func IsOffsetsFileComment(line string) bool {
+// IsComment reports whether a line of an offsets file is a comment. "#" must be followed by a space, since a group id may start with "#".
+func IsComment(line string) bool {
 	line = strings.TrimLeft(line, " \t")
 	return strings.HasPrefix(line, "# ") || strings.HasPrefix(line, "// ")
 }
@@ -49,7 +52,7 @@ func SkippedTitleLines(text []byte) (lines []int) {
 	for n, whole := range linesOf(string(text)) {
 		line := cleanLine(whole)
 		switch table, noTitle := tableOfFirstRow(whole); {
-		case IsOffsetsFileComment(whole), table == nil && isFiller(line):
+		case IsComment(whole), table == nil && isFiller(line):
 		case tableFromHeader(line) != nil, usualHeader.MatchString(strings.ToLower(line)):
 			return nil
 		case table != nil, noTitle != nil:
@@ -173,7 +176,7 @@ func tableFromRow(line string) (*offsetTable, error) {
 
 func (t *offsetTable) hasGroups() bool { return t.group >= 0 }
 
-func (t *offsetTable) row(line string) (w OffsetOverride, err error) {
+func (t *offsetTable) row(line string) (w plan.OffsetOverride, err error) {
 	if t.duplicateColumn != "" {
 		return w, fmt.Errorf("the header has the column %q twice: keep only one", t.duplicateColumn)
 	}
@@ -218,7 +221,7 @@ func (t *offsetTable) groupOf(line string, cells []string) string {
 }
 
 // read parses a row. It strips a trailing comment only if the row does not parse otherwise, since a group id may contain "#".
-func (t *offsetTable) read(line string) (OffsetOverride, error) {
+func (t *offsetTable) read(line string) (plan.OffsetOverride, error) {
 	if w, err := t.row(line); err == nil || isFiller(cleanLine(line)) {
 		return w, err
 	}

@@ -1,4 +1,4 @@
-package plan
+package offsetsfile
 
 import (
 	"bytes"
@@ -12,6 +12,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 var (
@@ -20,7 +21,7 @@ var (
 )
 
 // ParseGrouplessOffset parses an offset written as orders:0=1200, orders,0,1200 or, as in Kafka's logs, orders-0@1200.
-func ParseGrouplessOffset(text string) (GrouplessOffset, error) {
+func ParseGrouplessOffset(text string) (plan.GrouplessOffset, error) {
 	unquoted := strings.TrimSpace(strings.ReplaceAll(text, `"`, ""))
 	f := positionPattern.FindStringSubmatch(unquoted)
 	if f == nil {
@@ -30,10 +31,11 @@ func ParseGrouplessOffset(text string) (GrouplessOffset, error) {
 		part, partErr := strconv.ParseInt(f[2], 10, 32)
 		offset, offsetErr := strconv.ParseInt(f[3], 10, 64)
 		if partErr == nil && offsetErr == nil {
-			return GrouplessOffset{kafka.TopicPartition{Topic: f[1], Partition: int32(part)}, offset}, nil
+			partition := kafka.TopicPartition{Topic: f[1], Partition: int32(part)}
+			return plan.GrouplessOffset{TopicPartition: partition, Offset: offset}, nil
 		}
 	}
-	return GrouplessOffset{}, fmt.Errorf("invalid offset %.80q; expected TOPIC:PARTITION=OFFSET, such as orders:0=1200", text)
+	return plan.GrouplessOffset{}, fmt.Errorf("invalid offset %.80q; expected TOPIC:PARTITION=OFFSET, such as orders:0=1200", text)
 }
 
 // ErrNoGrouplessOffsets means that a file has no TOPIC:PARTITION=OFFSET entries. Perhaps it lists consumer group offsets instead.
@@ -41,9 +43,9 @@ var ErrNoGrouplessOffsets = errors.New("the file contains no offsets")
 
 // ReadGrouplessOffsets parses source offsets that belong to no consumer group. The text has one TOPIC:PARTITION=OFFSET or table row per
 // line, or is in Spark's JSON format. Titles and # comments are skipped.
-func ReadGrouplessOffsets(text []byte) ([]GrouplessOffset, error) {
+func ReadGrouplessOffsets(text []byte) ([]plan.GrouplessOffset, error) {
 	lines := linesOf(string(text))
-	var out []GrouplessOffset
+	var out []plan.GrouplessOffset
 	var table *offsetTable
 	for n, whole := range lines {
 		line := cleanLine(whole)
@@ -82,7 +84,7 @@ func readAboveRows(line string, asRow error) (*offsetTable, error) {
 	return nil, checkTitle(line)
 }
 
-func readPositionRow(table *offsetTable, line string) (GrouplessOffset, error) {
+func readPositionRow(table *offsetTable, line string) (plan.GrouplessOffset, error) {
 	if table == nil {
 		return ParseGrouplessOffset(cleanLine(line))
 	}
@@ -93,7 +95,7 @@ func readPositionRow(table *offsetTable, line string) (GrouplessOffset, error) {
 		}
 	}
 	if err != nil {
-		return GrouplessOffset{}, err
+		return plan.GrouplessOffset{}, err
 	}
 	return ParseGrouplessOffset(fmt.Sprintf("%s:%d=%d", w.Topic, w.Partition, w.Offset))
 }
@@ -109,7 +111,7 @@ func isGroupTable(line string) bool {
 func isEmptySparkSource(line string) bool { return line == "-" }
 
 // readSpark parses Spark offsets such as {"orders":{"0":1200}}, one object per source. It skips a checkpoint file's batch settings.
-func readSpark(text string) (out []GrouplessOffset, err error) {
+func readSpark(text string) (out []plan.GrouplessOffset, err error) {
 	for values := json.NewDecoder(strings.NewReader(text)); strings.TrimSpace(text[values.InputOffset():]) != ""; {
 		var raw json.RawMessage
 		var topics map[string]map[int32]json.Number

@@ -1,9 +1,9 @@
-// Package failover moves consumer groups from one cluster to the other: it plans, applies, resumes, rolls back and verifies offsets. Every
-// front end calls it, so that all run the same steps.
+// Package operations plans, applies, resumes, rolls back and verifies offsets on live clusters. translate, follow and
+// cutover all call it, so that they run the same steps.
 //
 // It only orders the steps and opens the clients that they need. Decisions belong to translate/plan and writes to translate/apply; flags,
 // prompts, output and exit codes belong to cmd.
-package failover
+package operations
 
 import (
 	"cmp"

@@ -1,4 +1,4 @@
-package failover_test
+package operations_test
 
 import (
 	"context"
@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/demo"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/session"
-	"github.com/mm2doctor/mm2doctor/translate/failover"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
@@ -24,7 +24,7 @@ func Example() {
 	finding := must(diagnose.Run(ctx, s, diagnose.Options{})).Report.Findings[0]
 	fmt.Println(finding.CodeText, finding.Slug)
 
-	planner := must(failover.NewPlanner(ctx, s, failover.Options{}))
+	planner := must(operations.NewPlanner(ctx, s, operations.Options{}))
 	p, _, err := planner.Plan(ctx, plan.Selection{Groups: []string{"app-*"}})
 	if err != nil {
 		panic(err)

@@ -1,4 +1,4 @@
-package failover
+package operations
 
 import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"

@@ -1,4 +1,4 @@
-package plan
+package statefile
 
 import (
 	"bytes"
@@ -16,7 +16,7 @@ func TestAStateOfFormat2IsRead(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	s, err := ReadState(bytes.NewReader(text))
+	s, err := Read(bytes.NewReader(text))
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -26,7 +26,7 @@ func TestAStateOfFormat2IsRead(t *testing.T) {
 	if x, err := s.Syncs.Partitions[0].Unpack(); err != nil || x.Runs()[0].Last.Upstream != 27789 {
 		t.Errorf("%+v, %v", x, err)
 	}
-	if _, err := ReadState(strings.NewReader(strings.Replace(string(text), "[854,", "[", 1))); err == nil {
+	if _, err := Read(strings.NewReader(strings.Replace(string(text), "[854,", "[", 1))); err == nil {
 		t.Error("columns of different lengths were read")
 	}
 }
@@ -36,13 +36,13 @@ func TestAStateOfFormat3IsRead(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	if s, err := ReadState(bytes.NewReader(text)); err != nil || !slices.Equal(s.FailedOver, []string{"billing"}) || s.Positions[1].Target != 190 {
+	if s, err := Read(bytes.NewReader(text)); err != nil || !slices.Equal(s.FailedOver, []string{"billing"}) || s.Positions[1].Target != 190 {
 		t.Errorf("%+v, %v", s, err)
 	}
 }
 
 func TestPackedPositionsRoundTrip(t *testing.T) {
-	want := []StoredTranslation{
+	want := []Entry{
 		{Group: "g", Topic: "t", Offset: 5, Target: 3, Verdict: "exact", Metadata: "\"\n", Time: 1},
 		{Group: "g", Topic: "t", Partition: 1, Offset: 9, Target: 4, Verdict: "not yet mirrored", Unreplicated: 2, Time: 1},
 		{Group: "g", Topic: "t", Partition: 2, Target: -1, Time: 2},
@@ -59,7 +59,7 @@ func TestPackedPositionsRoundTrip(t *testing.T) {
 	if err := s.Write(&b); err != nil {
 		t.Fatal(err)
 	}
-	if got, err := ReadState(&b); err != nil || !slices.Equal(got.Positions, want) {
+	if got, err := Read(&b); err != nil || !slices.Equal(got.Positions, want) {
 		t.Errorf("%+v, %v", got, err)
 	}
 }

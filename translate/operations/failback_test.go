@@ -1,4 +1,4 @@
-package failover_test
+package operations_test
 
 import (
 	"fmt"
@@ -14,8 +14,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/formatters"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
-	"github.com/mm2doctor/mm2doctor/translate/failover"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/precision"
 )
 
 // site is a fake cluster with the topic orders, which has one partition.
@@ -133,7 +134,7 @@ func TestFailbackUnderIdentityPolicy(t *testing.T) {
 			for input, text := range map[string]string{"excluded": file + "a->b.enabled = true\na->b.topics.exclude = orders\n",
 				"disabled": file, "undescribed": connector} {
 				for _, flows := range [][]string{nil, {"a:b"}} {
-					planner := must(failover.NewPlanner(t.Context(), open(t, text, flows...), failover.Options{Flow: "a:b", Reverse: true}))
+					planner := must(operations.NewPlanner(t.Context(), open(t, text, flows...), operations.Options{Flow: "a:b", Reverse: true}))
 					p, _, err := planner.Plan(t.Context(), plan.Selection{})
 					if err != nil || p.From.Alias != "b" || p.To.Alias != "a" || len(p.Groups) != len(c.offsets) {
 						t.Fatalf("%s %v: %+v, %v", input, flows, p, err)
@@ -141,7 +142,7 @@ func TestFailbackUnderIdentityPolicy(t *testing.T) {
 					for _, g := range p.Groups {
 						r := g.Rows[0]
 						want := c.offsets[r.SourceCommit.Offset]
-						isExact := r.TargetOffset != nil && *r.TargetOffset == want && r.Verdict == plan.VerdictExact
+						isExact := r.TargetOffset != nil && *r.TargetOffset == want && r.Verdict == precision.Exact
 						if !isExact && (want != refused || r.Action != plan.ActionRefused) || c.unreplicated == 0 && r.MaxMissing+int64(len(g.Remarks)) > 0 {
 							t.Errorf("%s %v: want %d: %+v %v", input, flows, want, r, g.Remarks)
 						}
@@ -173,12 +174,12 @@ func TestFailbackAlongFlowThatNeverRan(t *testing.T) {
 	a.commit("billing", 100)
 	file := fmt.Sprintf("clusters = a, b\na.bootstrap.servers = %s\nb.bootstrap.servers = %s\na->b.enabled = true\n%s",
 		a.address, b.address, identity)
-	planner := must(failover.NewPlanner(t.Context(), open(t, file), failover.Options{Flow: "b:a", Reverse: true}))
+	planner := must(operations.NewPlanner(t.Context(), open(t, file), operations.Options{Flow: "b:a", Reverse: true}))
 	p, _, err := planner.Plan(t.Context(), plan.Selection{})
 	if err != nil || p.Groups[0].RefusalCode != codes.WrongDirection || !strings.Contains(p.Groups[0].Fix, "--flow a:b --reverse") {
 		t.Errorf("%+v, %v", p, err)
 	}
-	if _, err := failover.NewPlanner(t.Context(), open(t, file), failover.Options{Flow: "b:a"}); err == nil {
+	if _, err := operations.NewPlanner(t.Context(), open(t, file), operations.Options{Flow: "b:a"}); err == nil {
 		t.Error("the only flow was taken for another one")
 	}
 }

@@ -1,4 +1,4 @@
-package plan
+package statefile
 
 import (
 	"fmt"
@@ -6,24 +6,25 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/ranges"
+	"github.com/mm2doctor/mm2doctor/translate/precision"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // PackedGroupOffsets holds one group's state file entries for one topic as parallel arrays. That is about 15 times smaller than StoredTranslation
 // entries, which matters for a file rewritten every few seconds. The maps are keyed by partition and omit default values.
 type PackedGroupOffsets struct {
-	Group         string            `json:"group"`
-	Topic         string            `json:"topic"`
-	TargetTopic   string            `json:"targetTopic"`
-	TopicID       string            `json:"topicId,omitempty"`
-	TargetTopicID string            `json:"targetTopicId,omitempty"`
-	Time          int64             `json:"time"`
-	Partitions    []int32           `json:"partitions"`
-	SourceOffsets []int64           `json:"offsets"`
-	TargetOffsets []int64           `json:"targets"`
-	Verdicts      map[int32]Verdict `json:"verdicts,omitempty"` // omits VerdictExact
-	Unreplicated  map[int32]int64   `json:"uncopied,omitempty"`
-	Metadata      map[int32]string  `json:"metadata,omitempty"`
+	Group         string                      `json:"group"`
+	Topic         string                      `json:"topic"`
+	TargetTopic   string                      `json:"targetTopic"`
+	TopicID       string                      `json:"topicId,omitempty"`
+	TargetTopicID string                      `json:"targetTopicId,omitempty"`
+	Time          int64                       `json:"time"`
+	Partitions    []int32                     `json:"partitions"`
+	SourceOffsets []int64                     `json:"offsets"`
+	TargetOffsets []int64                     `json:"targets"`
+	Verdicts      map[int32]precision.Verdict `json:"verdicts,omitempty"` // omits VerdictExact
+	Unreplicated  map[int32]int64             `json:"uncopied,omitempty"`
+	Metadata      map[int32]string            `json:"metadata,omitempty"`
 	// Grade is the default for partitions that are not in Grades.
 	proof.Grade
 	Grades           map[int32]proof.Grade        `json:"grades,omitempty"`
@@ -34,7 +35,7 @@ type PackedGroupOffsets struct {
 }
 
 // AppendPacked adds one partition's entry to PackedGroups. Entries of the same group and topic should be added consecutively.
-func (s *State) AppendPacked(p *StoredTranslation) {
+func (s *State) AppendPacked(p *Entry) {
 	if n := len(s.PackedGroups); n == 0 || !s.PackedGroups[n-1].accepts(p) {
 		width := 0
 		if n > 0 {
@@ -45,7 +46,7 @@ func (s *State) AppendPacked(p *StoredTranslation) {
 	}
 	g := &s.PackedGroups[len(s.PackedGroups)-1]
 	g.Partitions, g.SourceOffsets, g.TargetOffsets = append(g.Partitions, p.Partition), append(g.SourceOffsets, p.Offset), append(g.TargetOffsets, p.Target)
-	putUnlessDefault(&g.Verdicts, p.Partition, p.Verdict, VerdictExact)
+	putUnlessDefault(&g.Verdicts, p.Partition, p.Verdict, precision.Exact)
 	putUnlessDefault(&g.Unreplicated, p.Partition, p.Unreplicated, 0)
 	putUnlessDefault(&g.Metadata, p.Partition, p.Metadata, "")
 	putUnlessDefault(&g.Grades, p.Partition, p.Grade, g.Grade)
@@ -54,7 +55,7 @@ func (s *State) AppendPacked(p *StoredTranslation) {
 	putUnlessDefault(&g.TruncatedCommits, p.Partition, p.TruncatedCommit, 0)
 }
 
-func (g *PackedGroupOffsets) accepts(p *StoredTranslation) bool {
+func (g *PackedGroupOffsets) accepts(p *Entry) bool {
 	return g.Group == p.Group && g.Topic == p.Topic && g.Time == p.Time && g.IsCertified == p.IsCertified &&
 		g.TargetTopic == p.TargetTopic && g.TopicID == p.TopicID && g.TargetTopicID == p.TargetTopicID
 }
@@ -83,13 +84,13 @@ func (s *State) unpack() error {
 		for i, part := range g.Partitions {
 			verdict, isUnusual := g.Verdicts[part]
 			if !isUnusual {
-				verdict = VerdictExact
+				verdict = precision.Exact
 			}
 			grade, isUnusual := g.Grades[part]
 			if !isUnusual {
 				grade = g.Grade
 			}
-			s.Positions = append(s.Positions, StoredTranslation{Group: g.Group, Topic: g.Topic, TargetTopic: g.TargetTopic, Partition: part,
+			s.Positions = append(s.Positions, Entry{Group: g.Group, Topic: g.Topic, TargetTopic: g.TargetTopic, Partition: part,
 				TopicID: g.TopicID, TargetTopicID: g.TargetTopicID, Offset: g.SourceOffsets[i], Metadata: g.Metadata[part],
 				Target: g.TargetOffsets[i], Verdict: verdict, Unreplicated: g.Unreplicated[part], Time: g.Time,
 				Grade: grade, IsCertified: g.IsCertified, Obstacle: g.Obstacles[part], MaxDuplicates: g.MaxDuplicates[part], TruncatedCommit: g.TruncatedCommits[part]})

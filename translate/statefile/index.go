@@ -1,0 +1,88 @@
+package statefile
+
+import (
+	"cmp"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+)
+
+// Index finds the contents of a state file by topic, partition or group.
+type Index struct {
+	HighWater map[kafka.TopicPartition][]*Entry // by source partition: how far replication had got
+	// Seen[targetTopic][topicID] is the last time (ms) at which the topic had that id.
+	Seen         map[string]map[string]int64
+	TargetTopics map[string]string
+	IsExcluded   map[string]bool
+	Ends         map[kafka.TopicPartition]LogEnds // by source partition
+}
+
+// Index builds the index on first use. The state must not change afterwards.
+func (s *State) Index() *Index {
+	if s.index != nil {
+		return s.index
+	}
+	l := &Index{HighWater: map[kafka.TopicPartition][]*Entry{}, Seen: map[string]map[string]int64{}, TargetTopics: map[string]string{}}
+	l.IsExcluded = make(map[string]bool, len(s.ExcludedGroups))
+	for _, id := range s.ExcludedGroups {
+		l.IsExcluded[id] = true
+	}
+	l.Ends = make(map[kafka.TopicPartition]LogEnds, len(s.LogEnds))
+	for _, end := range s.LogEnds {
+		l.Ends[kafka.TopicPartition{Topic: end.Topic, Partition: end.Partition}] = end
+	}
+	for _, x := range s.Positions {
+		if l.TargetTopics[x.Topic] == "" {
+			l.TargetTopics[x.Topic] = x.TargetTopic
+		}
+		if l.Seen[x.TargetTopic] == nil {
+			l.Seen[x.TargetTopic] = map[string]int64{}
+		}
+		l.Seen[x.TargetTopic][x.TargetTopicID] = max(l.Seen[x.TargetTopic][x.TargetTopicID], x.Time)
+		if x.Unreplicated > 0 && x.Target >= 0 {
+			tp := kafka.TopicPartition{Topic: x.Topic, Partition: x.Partition}
+			l.HighWater[tp] = append(l.HighWater[tp], new(x))
+		}
+	}
+	s.index = l
+	return l
+}
+
+// Lag is the replication lag of a partition.
+type Lag struct {
+	Offsets    int64
+	MeasuredAt int64 // ms
+}
+
+// Lags estimates each partition's replication lag from the stored log end offsets and the highest stored translation.
+func (s *State) Lags() map[kafka.TopicPartition]Lag {
+	if s == nil {
+		return nil
+	}
+	type anchor struct{ source, target int64 }
+	highest := map[kafka.TopicPartition]anchor{}
+	offer := func(topic string, partition int32, a anchor) {
+		tp := kafka.TopicPartition{Topic: topic, Partition: partition}
+		if old, ok := highest[tp]; !ok || a.source > old.source {
+			highest[tp] = a
+		}
+	}
+	for i := range s.Positions {
+		if x := &s.Positions[i]; x.Target >= 0 && (x.IsExact() || x.Unreplicated > 0) {
+			offer(x.Topic, x.Partition, anchor{x.Offset - x.Unreplicated, x.Target})
+		}
+	}
+	for _, p := range cmp.Or(s.Syncs, &StoredOffsetSyncs{}).Partitions {
+		if index, err := p.Unpack(); err == nil && len(index.Runs()) > 0 {
+			last := index.Runs()[len(index.Runs())-1].Last
+			offer(p.Topic, p.Partition, anchor{last.Upstream, last.Downstream})
+		}
+	}
+	out := map[kafka.TopicPartition]Lag{}
+	for _, end := range s.LogEnds {
+		tp := kafka.TopicPartition{Topic: end.Topic, Partition: end.Partition}
+		if a, ok := highest[tp]; ok {
+			out[tp] = Lag{Offsets: (end.Source - a.source) - (end.Target - a.target), MeasuredAt: end.Time}
+		}
+	}
+	return out
+}
