@@ -1,7 +1,6 @@
 package worker
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -16,245 +15,188 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// ACLChecks detect ACLs that MirrorMaker 2 lacks for internal topics, replicated topics, groups and commits on the target. They need either
-// an authorization error in its log, or all of: the cluster's ACLs, its authorizer settings, and MirrorMaker 2's principal.
-var ACLChecks = []check.Check{
-	{Code: codes.ACLMissing, Granularity: finding.PerFlow, OptionalFacts: finding.AclRules | finding.BrokerSettings | finding.LogMessages | finding.InternalTopics, Applies: hasACLEvidence, SkipReason: aclsUnknown, Run: findInternalTopicRights, Fixes: grant(missingInternalTopicPermissions)},
-	{Code: codes.ACLMissing, Granularity: finding.PerTopic, OptionalFacts: finding.AclRules | finding.BrokerSettings | finding.LogMessages | finding.InternalTopics, Applies: canEvaluateACLs, Run: findTopicRights, Fixes: grant(missingTopicPermissions)},
-	{Code: codes.ACLMissing, Granularity: finding.PerGroup, OptionalFacts: finding.AclRules | finding.BrokerSettings | finding.LogMessages | finding.InternalTopics, Applies: canEvaluateACLs, Run: findGroupRights, Fixes: grant(missingGroupPermissions)},
-	{Code: codes.GroupOffsetCommitDenied, Granularity: finding.PerGroupPartition, RequiredFacts: flow.CheckpointAndTargetOffsetFacts | finding.TargetGroup, OptionalFacts: finding.AclRules | finding.BrokerSettings | finding.LogMessages | finding.InternalTopics, Applies: mayLackCommitRights, Run: findCommitRights, Fixes: grant(missingCommitPermissions)},
-}
+// ACLChecks detect ACLs that MirrorMaker 2 lacks for internal topics, replicated topics, groups and commits on the
+// target. They need either an authorization error in its log, or all of: the cluster's ACLs, its authorizer settings,
+// and MirrorMaker 2's principal.
+var ACLChecks = []check.Check{internalTopicACLs, topicACLs, groupACLs, commitACLs}
 
-const logKindACLDenied = "acl-denied"
+const aclFacts = finding.AclRules | finding.BrokerSettings | finding.LogMessages | finding.InternalTopics
 
-// recentWriteMaxAgeMs is how recent, in ms, a successful write by MirrorMaker 2 must be to overrule ACLs that appear to deny it.
-const recentWriteMaxAgeMs = 600_000
+var internalTopicACLs = check.Check{
+	Code:          codes.ACLMissing,
+	OptionalFacts: aclFacts,
+	Applies:       hasACLEvidence,
+	SkipReason:    aclsUnknown,
+}.OnFlow(findInternalTopicDenial)
 
-func principalOn(f *flow.Flow, c *flow.Cluster) string {
-	if c == f.Src || c.Alias == f.Source {
-		return f.Principal.Source
+// findInternalTopicDenial checks that MirrorMaker 2 may use its offset-syncs and checkpoints topics, and create them if
+// they do not exist.
+func findInternalTopicDenial(f *flow.Flow) check.Problem {
+	syncs, checkpoints := f.Syncs(), f.CheckpointTopicSummary()
+	d := denial{flow: f}
+	d.require(f.OffsetSyncsCluster(), onTopic("WRITE", f.SyncsTopic), onTopic("READ", f.SyncsTopic))
+	if syncs.Absent() {
+		d.require(f.OffsetSyncsCluster(), onTopic("CREATE", f.SyncsTopic))
 	}
-	return f.Principal.Target
-}
-
-func isDenied(f *flow.Flow, c *flow.Cluster, r flow.ACLOperation) bool {
-	p := principalOn(f, c)
-	if p == "" {
-		return false
+	d.require(f.Dst, onTopic("WRITE", f.CheckpointsTopic))
+	if v := f.PossibleReleases().Version; !v.IsZero() && !v.Before(3, 7, 1) {
+		// Since 3.7.1, a starting task reloads its checkpoints (KAFKA-15905).
+		d.require(f.Dst, onTopic("READ", f.CheckpointsTopic))
 	}
-	b, reason := f.Model.Authorizer(c)
-	return reason == nil && b.Authorize(p, r) == flow.ACLDenied
-}
-
-// deniedPermissions returns the permissions in rs that are denied. CREATE on the cluster implies CREATE on a topic.
-func deniedPermissions(f *flow.Flow, c *flow.Cluster, rs ...flow.ACLOperation) (out []flow.ACLOperation) {
-	for _, r := range rs {
-		if isDenied(f, c, r) && !(r.Operation == "CREATE" && !isDenied(f, c, flow.ACLOperation{Operation: "CREATE", Resource: "CLUSTER", Name: flow.ClusterResourceName})) {
-			out = append(out, r)
-		}
+	if checkpoints.Absent() {
+		d.require(f.Dst, onTopic("CREATE", f.CheckpointsTopic))
 	}
-	return out
-}
-
-// isPrincipalInDoubt reports whether the ACLs appear to deny a write that MirrorMaker 2 has just made. If so, mm2doctor is checking the
-// wrong principal (the broker may use mapping rules or a principal builder), and the ACLs prove nothing.
-func isPrincipalInDoubt(f *flow.Flow, c *flow.Cluster) bool {
-	young := func(at int64) bool { return at > 0 && f.Model.SnapshotEndMs-at < recentWriteMaxAgeMs }
-	if c == f.OffsetSyncsCluster() && young(f.Syncs().ValueOr(snapshot.OffsetSyncSummary{}).LastRecordTime) && isDenied(f, c, flow.ACLOperation{Operation: "WRITE", Resource: "TOPIC", Name: f.SyncsTopic}) {
-		return true
+	d.fallBackOnLog(isAboutTopics(f.SyncsTopic, f.CheckpointsTopic))
+	if d.isEmpty() {
+		return nil
 	}
-	return c == f.Dst && young(f.CheckpointTopicSummary().ValueOr(snapshot.CheckpointSummary{}).LastRecordTime) && isDenied(f, c, flow.ACLOperation{Operation: "WRITE", Resource: "TOPIC", Name: f.CheckpointsTopic})
+	hasNoSyncs := !syncs.Unknown() && syncs.OrZero().Records == 0
+	hasNoCheckpoints := !checkpoints.Unknown() && checkpoints.OrZero().Records == 0
+	d.hasSymptom = hasNoSyncs || hasNoCheckpoints
+	return d
 }
 
-func bothClusters(f *flow.Flow) []*flow.Cluster { return []*flow.Cluster{f.Src, f.Dst} }
+var topicACLs = check.Check{
+	Code:          codes.ACLMissing,
+	Granularity:   finding.PerTopic,
+	OptionalFacts: aclFacts,
+	Applies:       canEvaluateACLs,
+}.OnSubject(findTopicDenial)
 
-// hasACLEvidence reports whether mm2doctor tried to read the ACLs, or MirrorMaker 2's log has an authorization failure.
-func hasACLEvidence(model *flow.Model, s flow.CheckSubject) bool {
-	f := s.Flow
-	return len(f.LogMessages(logKindACLDenied)) > 0 || slices.ContainsFunc(bothClusters(f), func(c *flow.Cluster) bool {
-		return c.InitialConnectionFailure() == nil && (c.Acls().Known() || c.Acls().Unknown() && c.Acls().Reason() != nil)
-	})
+// findTopicDenial checks that the source connector may read a topic, and create and write its target topic.
+func findTopicDenial(_ *flow.Model, s flow.CheckSubject) check.Problem {
+	f, row := s.Flow, s.Row
+	if s.Topic == "" || !f.CheckpointTopicFilterDecision(s.Topic).Passes {
+		return nil
+	}
+	d := denial{flow: f, slug: slugs.ACLMissingTopic, subject: finding.Subject{Topic: s.Topic}}
+	d.require(f.Src, onTopic("READ", row.Topic))
+	d.require(f.Dst, onTopic("WRITE", row.TargetTopicName))
+	if row.TargetTopic().Absent() {
+		d.require(f.Dst, onTopic("CREATE", row.TargetTopicName))
+	}
+	d.fallBackOnLog(isAboutTopics(row.Topic, row.TargetTopicName))
+	if d.isEmpty() {
+		return nil
+	}
+	d.hasSymptom = row.SourceTopic().Known() && row.TargetTopic().Absent()
+	return d
 }
 
-func canEvaluateACLs(model *flow.Model, s flow.CheckSubject) bool {
-	return hasACLEvidence(model, s) && (aclsUnknown(model, s) == nil || len(s.Flow.LogMessages(logKindACLDenied)) > 0)
+var groupACLs = check.Check{
+	Code:          codes.ACLMissing,
+	Granularity:   finding.PerGroup,
+	OptionalFacts: aclFacts,
+	Applies:       canEvaluateACLs,
+}.OnSubject(findGroupDenial)
+
+// findGroupDenial checks that the checkpoint connector may describe a group on the source, which it needs to list the
+// group and fetch its offsets.
+func findGroupDenial(_ *flow.Model, s flow.CheckSubject) check.Problem {
+	f, group := s.Flow, s.Group
+	if isExcludedGroup(f, group) {
+		return nil
+	}
+	d := denial{flow: f, slug: slugs.ACLMissingGroup, subject: finding.Subject{Group: group}}
+	d.require(f.Src, onGroup("DESCRIBE", group))
+	d.fallBackOnLog(func(m snapshot.LogMessage) bool { return m.Group == group && !isCommitFailure(m) })
+	if d.isEmpty() {
+		return nil
+	}
+	checkpoints, known := f.CheckpointTopicSummary().Value()
+	isOfGroup := func(c snapshot.Checkpoint) bool { return c.Group == group }
+	d.hasSymptom = known && !slices.ContainsFunc(checkpoints.Newest, isOfGroup)
+	return d
 }
+
+var commitACLs = check.Check{
+	Code:          codes.GroupOffsetCommitDenied,
+	Granularity:   finding.PerGroupPartition,
+	RequiredFacts: flow.CheckpointAndTargetOffsetFacts | finding.TargetGroup,
+	OptionalFacts: aclFacts,
+	Applies:       mayLackCommitRights,
+}.OnRow(findCommitDenial)
 
 func mayLackCommitRights(model *flow.Model, s flow.CheckSubject) bool {
 	return flow.AwaitsGroupOffsetSync(model, s) && canEvaluateACLs(model, s)
 }
 
-func aclsUnknown(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
-	f := s.Flow
-	if len(f.LogMessages(logKindACLDenied)) > 0 {
+// findCommitDenial reports a pending checkpoint that cannot be committed for lack of READ on the group or the target
+// topic.
+func findCommitDenial(row flow.GroupPartition) check.Problem {
+	f := row.Flow
+	if f.IsGroupOffsetSyncOn() != flow.Yes {
+		return nil // MirrorMaker 2 does not try to commit
+	}
+	d := denial{flow: f, subject: row.FindingSubject(), hasSymptom: true}
+	d.require(f.Dst, onGroup("READ", row.Group), onTopic("READ", row.TargetTopicName))
+	d.fallBackOnLog(func(m snapshot.LogMessage) bool {
+		return m.Group == row.Group && isCommitFailure(m) && (m.Topic == "" || m.Topic == row.TargetTopicName)
+	})
+	if d.isEmpty() {
 		return nil
 	}
-	var why *snapshot.UnknownReason
-	for _, c := range bothClusters(f) {
-		_, reason := model.Authorizer(c)
-		switch {
-		case reason != nil && reason.Code == "none":
-			continue
-		case reason == nil && principalOn(f, c) == "":
-			reason = &snapshot.UnknownReason{Code: "undetermined", Cluster: c.Alias, Why: "MirrorMaker 2's principal is unknown, so its permissions cannot be derived from the ACLs"}
-		case reason == nil && isPrincipalInDoubt(f, c):
-			reason = &snapshot.UnknownReason{Code: "undetermined", Cluster: c.Alias, Why: fmt.Sprintf("the ACLs deny %s an operation that MirrorMaker 2 has just performed: the brokers know it as a different principal", principalOn(f, c))}
-		}
-		if reason != nil {
-			why = cmp.Or(why, reason)
-		} else {
-			return nil
-		}
-	}
-	return why
+	return commitDenial{denial: d, row: row}
 }
 
-type missingPermissions struct {
-	src, dst []flow.ACLOperation
-	log      *snapshot.LogMessage // authorization error in MirrorMaker 2's log, if the ACLs show no denial
-	failed   bool                 // the operation is visibly failing now
+// denial lists the permissions that MirrorMaker 2 needs and does not have.
+type denial struct {
+	flow               *flow.Flow
+	slug               finding.Slug
+	subject            finding.Subject
+	onSource, onTarget []flow.ACLOperation
+	log                *snapshot.LogMessage // authorization error in MirrorMaker 2's log, if the ACLs show no denial
+	hasSymptom         bool                 // the clusters show that the operation is failing now
 }
 
-func (m missingPermissions) none() bool { return len(m.src)+len(m.dst) == 0 && m.log == nil }
+func (d denial) isEmpty() bool { return len(d.onSource)+len(d.onTarget) == 0 && d.log == nil }
 
-func addDenied(f *flow.Flow, m *missingPermissions, c *flow.Cluster, rs ...flow.ACLOperation) {
-	if isPrincipalInDoubt(f, c) {
+// require adds those of the operations that the cluster's ACLs deny.
+func (d *denial) require(c *flow.Cluster, operations ...flow.ACLOperation) {
+	if isPrincipalInDoubt(d.flow, c) {
 		return
 	}
-	rs = deniedPermissions(f, c, rs...)
-	if c == f.Src {
-		m.src = append(m.src, rs...)
+	denied := deniedOperations(d.flow, c, operations)
+	if c == d.flow.Src {
+		d.onSource = append(d.onSource, denied...)
 	} else {
-		m.dst = append(m.dst, rs...)
+		d.onTarget = append(d.onTarget, denied...)
 	}
 }
 
-// findLoggedDenial returns the first matching authorization failure in MirrorMaker 2's log, or nil. It ignores outdated messages.
-func findLoggedDenial(f *flow.Flow, fits func(snapshot.LogMessage) bool) *snapshot.LogMessage {
-	for _, s := range f.LogMessages(logKindACLDenied) {
-		if fits(s) && !f.IsLogMessageStale(s) {
-			return &s
+// fallBackOnLog looks for a matching authorization failure in MirrorMaker 2's log, if the ACLs deny nothing. It ignores
+// outdated messages.
+func (d *denial) fallBackOnLog(matches func(snapshot.LogMessage) bool) {
+	if !d.isEmpty() {
+		return
+	}
+	for _, m := range d.flow.LogMessages(logKindACLDenied) {
+		if matches(m) && !d.flow.IsLogMessageStale(m) {
+			d.log = &m
+			return
 		}
 	}
-	return nil
 }
 
-type missingPermissionsFunc func(s flow.CheckSubject) missingPermissions
-
-func findInternalTopicRights(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	return aclFinding(s.Flow, missingInternalTopicPermissions(s), finding.Subject{})
-}
-
-func missingInternalTopicPermissions(s flow.CheckSubject) (m missingPermissions) {
-	f := s.Flow
-	syncs, checkpoints := f.Syncs(), f.CheckpointTopicSummary()
-	on := f.OffsetSyncsCluster()
-	addDenied(f, &m, on, flow.ACLOperation{Operation: "WRITE", Resource: "TOPIC", Name: f.SyncsTopic}, flow.ACLOperation{Operation: "READ", Resource: "TOPIC", Name: f.SyncsTopic})
-	if syncs.Absent() {
-		addDenied(f, &m, on, flow.ACLOperation{Operation: "CREATE", Resource: "TOPIC", Name: f.SyncsTopic})
+func (d denial) Finding() *finding.Finding {
+	f := d.flow
+	fd := &finding.Finding{
+		Slug:        d.slug,
+		Subject:     d.subject,
+		Consequence: "Operations that need the permission fail, in most versions without a clear log message.",
 	}
-	addDenied(f, &m, f.Dst, flow.ACLOperation{Operation: "WRITE", Resource: "TOPIC", Name: f.CheckpointsTopic})
-	if v := f.PossibleReleases().Version; !v.IsZero() && !v.Before(3, 7, 1) {
-		// Since 3.7.1, a starting task reloads its checkpoints (KAFKA-15905).
-		addDenied(f, &m, f.Dst, flow.ACLOperation{Operation: "READ", Resource: "TOPIC", Name: f.CheckpointsTopic})
+	var causes []string
+	if len(d.onSource) > 0 {
+		causes = append(causes, d.describeACLs(fd, f.Src, d.onSource))
 	}
-	if checkpoints.Absent() {
-		addDenied(f, &m, f.Dst, flow.ACLOperation{Operation: "CREATE", Resource: "TOPIC", Name: f.CheckpointsTopic})
+	if len(d.onTarget) > 0 {
+		causes = append(causes, d.describeACLs(fd, f.Dst, d.onTarget))
 	}
-	if m.none() {
-		m.log = findLoggedDenial(f, func(s snapshot.LogMessage) bool {
-			return s.Group == "" && (s.Topic == f.SyncsTopic || s.Topic == f.CheckpointsTopic)
-		})
+	if d.log != nil {
+		causes = append(causes, d.describeLog(fd))
 	}
-	m.failed = !syncs.Unknown() && syncs.ValueOr(snapshot.OffsetSyncSummary{}).Records == 0 || !checkpoints.Unknown() && checkpoints.ValueOr(snapshot.CheckpointSummary{}).Records == 0 || m.log != nil
-	return m
-}
-
-func findTopicRights(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	if s.Topic == "" || !s.Flow.CheckpointTopicFilterDecision(s.Topic).Passes {
-		return nil
-	}
-	fd := aclFinding(s.Flow, missingTopicPermissions(s), finding.Subject{Topic: s.Topic})
-	if fd != nil {
-		fd.Slug = slugs.ACLMissingTopic
-	}
-	return fd
-}
-
-func missingTopicPermissions(s flow.CheckSubject) (m missingPermissions) {
-	f, row := s.Flow, s.Row
-	here, copied := row.SourceTopic(), row.TargetTopic()
-	addDenied(f, &m, f.Src, flow.ACLOperation{Operation: "READ", Resource: "TOPIC", Name: row.Topic})
-	addDenied(f, &m, f.Dst, flow.ACLOperation{Operation: "WRITE", Resource: "TOPIC", Name: row.TargetTopicName})
-	if copied.Absent() {
-		addDenied(f, &m, f.Dst, flow.ACLOperation{Operation: "CREATE", Resource: "TOPIC", Name: row.TargetTopicName})
-	}
-	if m.none() {
-		m.log = findLoggedDenial(f, func(s snapshot.LogMessage) bool {
-			return s.Group == "" && (s.Topic == row.Topic || s.Topic == row.TargetTopicName)
-		})
-	}
-	m.failed = here.Known() && copied.Absent() || m.log != nil
-	return m
-}
-
-func findGroupRights(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	if d := s.Flow.GroupFilterDecision(s.Group); d.Known && !d.Passes {
-		return nil
-	}
-	fd := aclFinding(s.Flow, missingGroupPermissions(s), finding.Subject{Group: s.Group})
-	if fd != nil {
-		fd.Slug = slugs.ACLMissingGroup
-	}
-	return fd
-}
-
-func missingGroupPermissions(s flow.CheckSubject) (m missingPermissions) {
-	f := s.Flow
-	addDenied(f, &m, f.Src, flow.ACLOperation{Operation: "DESCRIBE", Resource: "GROUP", Name: s.Group})
-	if m.none() {
-		m.log = findLoggedDenial(f, func(l snapshot.LogMessage) bool { return l.Group == s.Group && !isCommitFailure(l) })
-	}
-	checkpointed := slices.ContainsFunc(f.CheckpointTopicSummary().ValueOr(snapshot.CheckpointSummary{}).Newest, func(c snapshot.Checkpoint) bool { return c.Group == s.Group })
-	m.failed = f.CheckpointTopicSummary().Known() && !checkpointed || m.log != nil
-	return m
-}
-
-// isCommitFailure reports whether a logged failure is about committing offsets on the target rather than reading them on the source.
-func isCommitFailure(s snapshot.LogMessage) bool {
-	text := strings.ToLower(s.Text)
-	return strings.Contains(text, "unable to sync offsets") || strings.Contains(text, "alter offsets") || strings.Contains(text, "altering consumer group offsets")
-}
-
-func aclFinding(f *flow.Flow, m missingPermissions, sub finding.Subject) *finding.Finding {
-	if m.none() {
-		return nil
-	}
-	fd := &finding.Finding{Subject: sub, Consequence: "Operations that need the permission fail, in most versions without a clear log message."}
-	var words []string
-	for _, x := range []struct {
-		c  *flow.Cluster
-		rs []flow.ACLOperation
-	}{{f.Src, m.src}, {f.Dst, m.dst}} {
-		if len(x.rs) == 0 {
-			continue
-		}
-		names := make([]string, len(x.rs))
-		for i, r := range x.rs {
-			names[i] = r.String()
-		}
-		who := principalOn(f, x.c)
-		words = append(words, fmt.Sprintf("the ACLs on %s do not grant %s %s", x.c.Alias, who, strings.Join(names, ", "))+hiddenExceptions(f, x.c, x.rs))
-		fd.Observed = append(fd.Observed, snapshot.NameValue{Name: "principal on " + x.c.Alias, Value: who}, snapshot.NameValue{Name: "missing on " + x.c.Alias, Value: strings.Join(names, ", ")})
-		fd.ConfirmCommands = append(fd.ConfirmCommands, finding.SuggestedCommand{Cluster: x.c.Alias, Command: "kafka-acls.sh --bootstrap-server " + repair.BootstrapArgs(x.c) + " --list --principal " + finding.ShellQuote(who), LookFor: "no ACL that allows it, or one that denies it"})
-	}
-	if m.log != nil {
-		words = append(words, fmt.Sprintf("MirrorMaker 2's log reports an authorization failure: %s (%s)", m.log.Text, finding.CountWithNoun(int(m.log.Count), "time")))
-		fd.Observed = append(fd.Observed, snapshot.NameValue{Name: "log", Value: m.log.Text}, snapshot.NameValue{Name: "times", Value: m.log.Count})
-		fd.ConfirmCommands = append(fd.ConfirmCommands, finding.SuggestedCommand{Cluster: f.Target, Command: "kafka-acls.sh --bootstrap-server " + repair.BootstrapArgs(f.Dst) + " --list", LookFor: "the ACLs of MirrorMaker 2's principal"})
-	}
-	fd.Cause = strings.Join(words, "; ")
-	if !m.failed {
+	fd.Cause = strings.Join(causes, "; ")
+	if !d.hasSymptom && d.log == nil {
 		fd.Severity = finding.Warning
 		fd.Cause += "; what was written earlier is still in place"
 		fd.Consequence = "Operations that need the permission will fail on their next attempt, or have already failed."
@@ -262,14 +204,50 @@ func aclFinding(f *flow.Flow, m missingPermissions, sub finding.Subject) *findin
 	return fd
 }
 
-// hiddenExceptions names the settings that may allow rs despite the ACLs, and whose values the brokers withhold.
-func hiddenExceptions(f *flow.Flow, c *flow.Cluster, rs []flow.ACLOperation) string {
+// describeACLs adds the evidence for the operations that one cluster denies, and returns the cause.
+func (d denial) describeACLs(fd *finding.Finding, c *flow.Cluster, denied []flow.ACLOperation) string {
+	var names []string
+	for _, operation := range denied {
+		names = append(names, operation.String())
+	}
+	principal, missing := principalOn(d.flow, c), strings.Join(names, ", ")
+	fd.AddEvidence("principal on "+c.Alias, principal)
+	fd.AddEvidence("missing on "+c.Alias, missing)
+	fd.Confirm(finding.SuggestedCommand{
+		Cluster: c.Alias,
+		Command: listACLsCommand(c) + " --principal " + finding.ShellQuote(principal),
+		LookFor: "no ACL that allows it, or one that denies it",
+	})
+	return fmt.Sprintf("the ACLs on %s do not grant %s %s", c.Alias, principal, missing) +
+		hiddenExceptions(d.flow, c, denied)
+}
+
+// describeLog adds the logged failure as evidence, and returns the cause.
+func (d denial) describeLog(fd *finding.Finding) string {
+	fd.AddEvidence("log", d.log.Text)
+	fd.AddEvidence("times", d.log.Count)
+	fd.Confirm(finding.SuggestedCommand{
+		Cluster: d.flow.Target,
+		Command: listACLsCommand(d.flow.Dst),
+		LookFor: "the ACLs of MirrorMaker 2's principal",
+	})
+	return fmt.Sprintf("MirrorMaker 2's log reports an authorization failure: %s (%s)",
+		d.log.Text, finding.CountWithNoun(int(d.log.Count), "time"))
+}
+
+func listACLsCommand(c *flow.Cluster) string {
+	return "kafka-acls.sh --bootstrap-server " + repair.BootstrapArgs(c) + " --list"
+}
+
+// hiddenExceptions names the settings that may allow the operations despite the ACLs, and whose values the brokers
+// withhold.
+func hiddenExceptions(f *flow.Flow, c *flow.Cluster, denied []flow.ACLOperation) string {
 	var exceptions []string
 	if c.HidesSetting(flow.KeySuperUsers) {
 		exceptions = append(exceptions, "it is in "+flow.KeySuperUsers)
 	}
 	authorizer, _ := f.Model.Authorizer(c)
-	if slices.ContainsFunc(rs, authorizer.MayAllowEveryone) {
+	if slices.ContainsFunc(denied, authorizer.MayAllowEveryone) {
 		exceptions = append(exceptions, flow.KeyAllowIfNoACL+" is true")
 	}
 	if len(exceptions) == 0 {
@@ -278,64 +256,77 @@ func hiddenExceptions(f *flow.Flow, c *flow.Cluster, rs []flow.ACLOperation) str
 	return " (no fault if " + strings.Join(exceptions, " or ") + ", which the brokers do not show)"
 }
 
-// grant returns a function that builds the fixes for an ACL finding. They grant, per cluster, all permissions that are missing.
-func grant(missing missingPermissionsFunc) func(check.MergedFinding) []repair.Fix {
-	return func(x check.MergedFinding) []repair.Fix {
-		f := x.Flow
-		var all missingPermissions
-		for _, s := range x.Subjects {
-			m := missing(s)
-			all.src, all.dst = append(all.src, m.src...), append(all.dst, m.dst...)
+// Fixes grants, per cluster, the permissions that any of the merged problems lacks.
+func (d denial) Fixes(m check.MergedFinding) []repair.Fix {
+	f := d.flow
+	var onSource, onTarget []flow.ACLOperation
+	for _, p := range m.Problems {
+		switch p := p.(type) {
+		case denial:
+			onSource, onTarget = append(onSource, p.onSource...), append(onTarget, p.onTarget...)
+		case commitDenial:
+			onSource, onTarget = append(onSource, p.onSource...), append(onTarget, p.onTarget...)
 		}
-		fixes := append(grantOn(f, f.Src, all.src), grantOn(f, f.Dst, all.dst)...)
-		if len(fixes) == 0 { // the only evidence is the log
-			return repair.KafkaFix("Grant MirrorMaker 2's principal access to the resource named in the log message, then restart "+repair.DeploymentPhrasesFor(f).WhatToRestartShort+". "+
-				"To commit offsets, it needs Read on the group and on its topics; mm2doctor acls --for mm2 prints all its ACLs.", repair.RestartToFirstCommitMs(f), repair.RestartStep{flow.CheckpointConnectorClass})
-		}
+	}
+	if fixes := append(grantOn(f, f.Src, onSource), grantOn(f, f.Dst, onTarget)...); len(fixes) > 0 {
 		return fixes
 	}
+	// The only evidence is the log.
+	text := "Grant MirrorMaker 2's principal access to the resource named in the log message, then restart " +
+		repair.DeploymentPhrasesFor(f).WhatToRestartShort + ". To commit offsets, it needs Read on the group and " +
+		"on its topics; mm2doctor acls --for mm2 prints all its ACLs."
+	return repair.KafkaFix(text, repair.RestartToFirstCommitMs(f), repair.RestartStep{flow.CheckpointConnectorClass})
 }
 
-func grantOn(f *flow.Flow, c *flow.Cluster, rs []flow.ACLOperation) []repair.Fix {
-	if len(rs) == 0 {
+func grantOn(f *flow.Flow, c *flow.Cluster, denied []flow.ACLOperation) []repair.Fix {
+	if len(denied) == 0 {
 		return nil
 	}
-	text := fmt.Sprintf("Grant MirrorMaker 2 the missing permissions on %s, using a principal that may alter ACLs; then restart it, because some operations are only attempted on startup.", c.Alias)
+	text := fmt.Sprintf("Grant MirrorMaker 2 the missing permissions on %s, using a principal that may alter ACLs; "+
+		"then restart it, because some operations are only attempted on startup.", c.Alias)
+	principal := principalOn(f, c)
 	authorizer, _ := f.Model.Authorizer(c)
-	rights, remove := repair.PlanACLChanges(c, authorizer.ByResource(), principalOn(f, c), rs, true)
-	if len(remove) > 0 {
+	toAllow, removeDenyACLs := repair.PlanACLChanges(c, authorizer.ByResource(), principal, denied, true)
+	if len(removeDenyACLs) > 0 {
 		text += " A DENY ACL overrides every ALLOW ACL and must be removed."
 	}
-	if slices.ContainsFunc(rs, authorizer.MayAllowEveryone) {
-		text += " First check that " + flow.KeyAllowIfNoACL + " is false: otherwise the first ACL of a resource locks all others out."
+	if slices.ContainsFunc(denied, authorizer.MayAllowEveryone) {
+		text += " First check that " + flow.KeyAllowIfNoACL + " is false: otherwise the first ACL of a resource " +
+			"locks all others out."
 	}
-	var place []repair.Step
-	if slices.ContainsFunc(rs, func(r flow.ACLOperation) bool { return r.Operation == "WRITE" && r.Name == f.SyncsTopic }) {
-		place = repair.SetExactOffsetsSteps(f, f.GroupPartitions)
+	var setOffsets []repair.Step
+	if slices.Contains(denied, onTopic("WRITE", f.SyncsTopic)) {
+		setOffsets = repair.SetExactOffsetsSteps(f, f.GroupPartitions)
 	}
-	if len(place) > 0 {
-		text += " Rejected offset syncs are not written again: set the groups' offsets using a principal that may read the topics and commit on " + f.Target + "."
+	if len(setOffsets) > 0 {
+		text += " Rejected offset syncs are not written again: set the groups' offsets using a principal that may " +
+			"read the topics and commit on " + f.Target + "."
 	}
+	restart := []repair.Step{connectorsToRestart(f, c, denied)}
 	var out []repair.Fix
-	for _, fix := range repair.GrantACLsFixes(c, principalOn(f, c), text, rights) {
-		if fix.Mode == mm2.ModeStrimzi && (len(rights) == 0 || f.Mode != mm2.ModeStrimzi) {
+	for _, fix := range repair.GrantACLsFixes(c, principal, text, toAllow) {
+		if fix.Mode == mm2.ModeStrimzi && (len(toAllow) == 0 || f.Mode != mm2.ModeStrimzi) {
 			continue // the fix that edits a KafkaUser only makes sense with Strimzi, and only for adding ACLs
 		}
-		fix.Steps = slices.Concat(remove, fix.Steps, []repair.Step{connectorsToRestart(f, c, rs)}, place)
+		fix.Steps = slices.Concat(removeDenyACLs, fix.Steps, restart, setOffsets)
 		fix.WaitMs = repair.RestartToFirstCommitMs(f)
 		out = append(out, fix)
 	}
 	return out
 }
 
-// connectorsToRestart returns the connectors to restart after granting rs. The source connector reads source topics and writes target topics and
-// offset syncs; all other permissions are the checkpoint connector's.
-func connectorsToRestart(f *flow.Flow, c *flow.Cluster, rs []flow.ACLOperation) repair.RestartStep {
-	sources := func(r flow.ACLOperation) bool {
-		return r.Resource == "TOPIC" && r.Name != f.CheckpointsTopic && !(r.Operation == "READ" && (c == f.Dst || r.Name == f.SyncsTopic))
+// connectorsToRestart returns the connectors to restart after granting the operations. The source connector reads
+// source topics and writes target topics and offset syncs; all other permissions are the checkpoint connector's.
+func connectorsToRestart(f *flow.Flow, c *flow.Cluster, granted []flow.ACLOperation) repair.RestartStep {
+	var source, checkpoint bool
+	for _, r := range granted {
+		readsTargetOrSyncs := r.Operation == "READ" && (c == f.Dst || r.Name == f.SyncsTopic)
+		if r.Resource == "TOPIC" && r.Name != f.CheckpointsTopic && !readsTargetOrSyncs {
+			source = true
+		} else {
+			checkpoint = true
+		}
 	}
-	source := slices.ContainsFunc(rs, sources)
-	checkpoint := slices.ContainsFunc(rs, func(r flow.ACLOperation) bool { return !sources(r) })
 	switch {
 	case source && checkpoint:
 		return flow.SourceAndCheckpointConnectors
@@ -345,33 +336,24 @@ func connectorsToRestart(f *flow.Flow, c *flow.Cluster, rs []flow.ACLOperation) 
 	return repair.RestartStep{flow.CheckpointConnectorClass}
 }
 
-// findCommitRights reports a pending checkpoint that cannot be committed for lack of READ on the group or the target topic.
-func findCommitRights(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	row, f := s.Row, s.Flow
-	c, t, has, _ := row.CompareTargetWithCheckpoint()
-	if f.IsGroupOffsetSyncOn() != flow.Yes {
-		return nil // MirrorMaker 2 does not try to commit
-	}
-	fd := aclFinding(f, missingCommitPermissions(s), row.FindingSubject())
-	if fd == nil {
-		return nil
-	}
-	fd.Severity = finding.Error
-	fd.Observed = append(fd.Observed, snapshot.NameValue{Name: "C", Value: f.Model.FormatCheckpoint(c)}, flow.TargetOffsetEvidence(t, has))
-	fd.Cause += fmt.Sprintf("; checkpoint offset %d of %s is pending, and its offset on %s is %s", c.Downstream, row.Group, f.Target, flow.FormatOffsetOrNone(t, has))
-	fd.Consequence = "The broker rejects every commit by MirrorMaker 2 (GROUP_ or TOPIC_AUTHORIZATION_FAILED): after a failover the group resumes too early, or according to auto.offset.reset. Before 3.4.0 nothing is logged."
-	fd.ConfirmCommands = append(fd.ConfirmCommands, repair.DescribeGroupCommand(f.Dst, row.Group))
-	return fd
+// commitDenial is a denial that keeps a checkpoint from being committed on the target.
+type commitDenial struct {
+	denial
+	row flow.GroupPartition
 }
 
-func missingCommitPermissions(s flow.CheckSubject) (m missingPermissions) {
-	f, row := s.Flow, s.Row
-	addDenied(f, &m, f.Dst, flow.ACLOperation{Operation: "READ", Resource: "GROUP", Name: row.Group}, flow.ACLOperation{Operation: "READ", Resource: "TOPIC", Name: row.TargetTopicName})
-	if m.none() {
-		m.log = findLoggedDenial(f, func(s snapshot.LogMessage) bool {
-			return s.Group == row.Group && isCommitFailure(s) && (s.Topic == "" || s.Topic == row.TargetTopicName)
-		})
-	}
-	m.failed = true
-	return m
+func (p commitDenial) Finding() *finding.Finding {
+	f, row := p.flow, p.row
+	checkpoint, targetOffset, hasOffset, _ := row.CompareTargetWithCheckpoint()
+	fd := p.denial.Finding()
+	fd.Severity = finding.Error
+	fd.Cause += fmt.Sprintf("; checkpoint offset %d of %s is pending, and its offset on %s is %s",
+		checkpoint.Downstream, row.Group, f.Target, flow.FormatOffsetOrNone(targetOffset, hasOffset))
+	fd.Consequence = "The broker rejects every commit by MirrorMaker 2 (GROUP_ or TOPIC_AUTHORIZATION_FAILED): " +
+		"after a failover the group resumes too early, or according to auto.offset.reset. Before 3.4.0 nothing is " +
+		"logged."
+	fd.AddEvidence("C", f.Model.FormatCheckpoint(checkpoint))
+	fd.Observed = append(fd.Observed, flow.TargetOffsetEvidence(targetOffset, hasOffset))
+	fd.Confirm(repair.DescribeGroupCommand(f.Dst, row.Group))
+	return fd
 }

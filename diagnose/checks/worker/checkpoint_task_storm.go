@@ -10,109 +10,165 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var storm = check.Check{Code: codes.CheckpointTaskStorm, Granularity: finding.PerFlow, RequiredFacts: finding.CheckpointTaskStartTimes, RequiredForVerdict: true,
-	Applies: startsRequested, Run: findStorm, Fixes: check.FixesFromDetail}
+var storm = check.Check{
+	Code:               codes.CheckpointTaskStorm,
+	RequiredFacts:      finding.CheckpointTaskStartTimes,
+	Applies:            startsRequested,
+	RequiredForVerdict: true,
+}.OnFlow(findStorm)
 
 func startsRequested(_ *flow.Model, s flow.CheckSubject) bool {
 	return wasRequested(s.Flow.CheckpointTaskStartTimes())
 }
 
-// Thresholds for reporting that the checkpoint tasks restart too often. Each group refresh that finds a change restarts all of them, within
-// seconds of each other.
+// Thresholds for reporting that the checkpoint tasks restart too often. Each group refresh that finds a change restarts
+// all of them, within seconds of each other.
 const (
 	sameStartWindow = 15_000   // ms; starts closer than this count as one
-	stormWindow     = 3600_000 // ms; starts are counted over this period, or over six group refresh intervals if that is longer
+	stormWindow     = 3600_000 // ms; starts are counted over this period, or over six group refreshes if that is longer
 	stormStarts     = 4        // minimum number of task starts in that period
 	stormMaxAge     = 2        // maximum age of the latest start, in multiples of refresh.groups.interval.seconds
 )
 
-// findStorm reports frequent checkpoint task restarts. It ignores task starts caused by a restart or move of the connector itself.
-func findStorm(model *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f := s.Flow
-	refresh := 1000 * f.SecondsSetting(flow.CheckpointConnectorClass, flow.KeyRefreshGroups, 600)
-	window := max(stormWindow, 6*refresh)
-	connector, isRunning := f.ConnectorStartTime(flow.CheckpointConnectorClass)
+// findStorm reports frequent checkpoint task restarts. It ignores task starts caused by a restart or move of the
+// connector itself.
+func findStorm(f *flow.Flow) check.Problem {
+	connectorStart, isRunning := f.ConnectorStartTime(flow.CheckpointConnectorClass)
 	if !isRunning { // without its start time, restarts of the whole process would count too
 		return nil
 	}
-	var starts []int64
-	newest := int64(0) // time of the latest task start, even one too close to the previous to be counted
-	for _, at := range f.CheckpointTaskStartTimes().ValueOr(nil) {
-		if at < model.SnapshotEndMs-window || at < connector+flow.StartupGraceMs {
+	now := f.Model.SnapshotEndMs
+	refreshMs := 1000 * f.SecondsSetting(flow.CheckpointConnectorClass, flow.KeyRefreshGroups, 600)
+	since := max(now-max(stormWindow, 6*refreshMs), connectorStart+flow.StartupGraceMs)
+	starts, latest := taskStartsSince(f, since)
+	isOver := now-latest > stormMaxAge*refreshMs+flow.DeadlineMarginMs
+	if len(starts) < stormStarts || isOver {
+		return nil
+	}
+	return taskStorm{flow: f, starts: starts, refreshMs: refreshMs, changedGroups: changedGroups(f)}
+}
+
+// taskStartsSince returns the separate starts of the checkpoint tasks, and the time of the latest start, even if that
+// is too close to the previous one to count.
+func taskStartsSince(f *flow.Flow, since int64) (starts []int64, latest int64) {
+	for _, at := range f.CheckpointTaskStartTimes().OrZero() {
+		if at < since {
 			continue
 		}
-		newest = at
+		latest = at
 		if len(starts) == 0 || at-starts[len(starts)-1] >= sameStartWindow {
 			starts = append(starts, at)
 		}
 	}
-	if len(starts) < stormStarts || model.SnapshotEndMs-newest > stormMaxAge*refresh+flow.DeadlineMarginMs {
-		return nil
-	}
-	var gaps []int64
-	for i := 1; i < len(starts); i++ {
-		gaps = append(gaps, starts[i]-starts[i-1])
-	}
-	slices.Sort(gaps)
-	gap := gaps[len(gaps)/2]
-	round := f.CheckpointDeadlineMs() + f.GroupSyncDeadlineMs()
-	a, ast := f.CheckpointTaskGroups().Get()
-	fd := &finding.Finding{
-		Observed:        finding.NamedValues{{Name: "starts", Value: fmt.Sprintf("%d in %s", len(starts), finding.FormatAge(model.SnapshotEndMs-starts[0]))}, {Name: "usual time between two", Value: finding.FormatAge(gap)}, {Name: flow.KeyRefreshGroups, Value: refresh / 1000}},
-		Cause:           fmt.Sprintf("the checkpoint tasks were started %d times in the last %s, about every %s, while the connector itself kept running", len(starts), finding.FormatAge(model.SnapshotEndMs-starts[0]), finding.FormatAge(gap)),
-		ConfirmCommands: []finding.SuggestedCommand{repair.CheckpointConnectorStatusCommand(f), repair.ShowAssignedGroupsCommand(f)},
-	}
-	churn := ast == snapshot.Known && a.Time > 0 && slices.ContainsFunc(starts, func(at int64) bool { return at >= a.Time-flow.DeadlineMarginMs && at-a.Time < flow.StartupGraceMs })
-	if ast == snapshot.Known {
-		fd.Observed = append(fd.Observed, snapshot.NameValue{Name: "groups of the tasks", Value: len(a.Groups)}, snapshot.NameValue{Name: "list last changed", Value: flow.FormatTimeAgo(model.SnapshotEndMs, a.Time)})
-	}
-	changed := changedGroups(f)
-	if len(changed) > 0 {
-		fd.AddEvidence("came or went", flow.JoinTruncated(changed, 5))
-	}
-	text := "Search for `Rebalance started` and `Found N consumer groups` in " + repair.DeploymentPhrasesFor(f).LogLocation + ": either the workers are rebalancing (a node keeps joining and leaving), or consumer groups keep appearing and disappearing."
-	if churn || len(changed) > 0 {
-		fd.Cause += "; the group list changed at that time: every refresh that finds an added or removed group restarts all checkpoint tasks"
-		text = "Exclude short-lived groups with groups.exclude (the value replaces the default, so include the default patterns), or refresh groups less often."
-	}
-	forgets := f.PossibleReleases().TranslationGenerations.Has(mm2.Gen341) || f.PossibleReleases().TranslationGenerations.Has(mm2.Gen352)
-	switch {
-	case gap < round:
-		fd.Consequence = fmt.Sprintf("A checkpoint and its commit need up to %s after a start: groups on %s get their offsets late or never.", finding.FormatAge(round), f.Target)
-	case forgets:
-		fd.Consequence = "From 3.4.1 to 3.7.0 each start discards all but the newest offset sync: lagging groups get no checkpoints until they pass it (KAFKA-15905)."
-	default:
-		fd.Severity = finding.Info
-		fd.Consequence = "Each start reads both topics again; offsets are synced slightly later."
-	}
-	if forgets {
-		fd.Bugs = []string{"KAFKA-15905"}
-	}
-	if v := f.PossibleReleases().Version; !v.IsZero() && v.Before(3, 4, 1) {
-		text += " Since 3.4.1, groups without an offset on a replicated topic are ignored (KAFKA-14837)."
-	}
-	fd.Detail = repair.MM2Fix(text, f.GroupDiscoveryDeadlineMs()+f.GroupSyncDeadlineMs(), repair.SetConfigStep(f, flow.KeyRefreshGroups, fmt.Sprint(max(3600, 6*refresh/1000))))
-	return fd
+	return starts, latest
 }
 
-func changedGroups(f *flow.Flow) []string {
-	if f.InPreviousSnapshot() == nil || !f.CheckpointTaskGroups().Known() || !f.InPreviousSnapshot().CheckpointTaskGroups().Known() {
+// changedGroups returns the groups that the checkpoint tasks gained or lost since the previous snapshot.
+func changedGroups(f *flow.Flow) (out []string) {
+	before := f.InPreviousSnapshot()
+	if before == nil || !f.CheckpointTaskGroups().Known() || !before.CheckpointTaskGroups().Known() {
 		return nil
 	}
-	var out []string
-	for _, g := range f.CheckpointTaskGroups().ValueOr(snapshot.AssignedGroups{}).Groups {
-		if !f.InPreviousSnapshot().CheckpointTaskHasGroup(g) {
+	for _, g := range f.CheckpointTaskGroups().OrZero().Groups {
+		if !before.CheckpointTaskHasGroup(g) {
 			out = append(out, g)
 		}
 	}
-	for _, g := range f.InPreviousSnapshot().CheckpointTaskGroups().ValueOr(snapshot.AssignedGroups{}).Groups {
+	for _, g := range before.CheckpointTaskGroups().OrZero().Groups {
 		if !f.CheckpointTaskHasGroup(g) {
 			out = append(out, g)
 		}
 	}
 	slices.Sort(out)
 	return out
+}
+
+// taskStorm is a series of checkpoint task restarts while the connector kept running.
+type taskStorm struct {
+	flow          *flow.Flow
+	starts        []int64 // Unix ms
+	refreshMs     int64   // refresh.groups.interval.seconds
+	changedGroups []string
+}
+
+func (p taskStorm) medianGapMs() int64 {
+	var gaps []int64
+	for i := 1; i < len(p.starts); i++ {
+		gaps = append(gaps, p.starts[i]-p.starts[i-1])
+	}
+	slices.Sort(gaps)
+	return gaps[len(gaps)/2]
+}
+
+// isCausedByGroupChanges reports whether groups came or went, or a start followed the last change of the group list.
+func (p taskStorm) isCausedByGroupChanges() bool {
+	changedAt := p.flow.CheckpointTaskGroups().OrZero().Time
+	followsChange := func(start int64) bool {
+		return start >= changedAt-flow.DeadlineMarginMs && start-changedAt < flow.StartupGraceMs
+	}
+	return len(p.changedGroups) > 0 || changedAt > 0 && slices.ContainsFunc(p.starts, followsChange)
+}
+
+func (p taskStorm) Finding() *finding.Finding {
+	f, now := p.flow, p.flow.Model.SnapshotEndMs
+	period, gap := finding.FormatAge(now-p.starts[0]), finding.FormatAge(p.medianGapMs())
+	fd := &finding.Finding{
+		Cause: fmt.Sprintf("the checkpoint tasks were started %d times in the last %s, about every %s, while the "+
+			"connector itself kept running", len(p.starts), period, gap),
+	}
+	if p.isCausedByGroupChanges() {
+		fd.Cause += "; the group list changed at that time: every refresh that finds an added or removed group " +
+			"restarts all checkpoint tasks"
+	}
+	p.describeConsequence(fd)
+	fd.AddEvidence("starts", fmt.Sprintf("%d in %s", len(p.starts), period))
+	fd.AddEvidence("usual time between two", gap)
+	fd.AddEvidence(flow.KeyRefreshGroups, p.refreshMs/1000)
+	if assigned, ok := f.CheckpointTaskGroups().Value(); ok {
+		fd.AddEvidence("groups of the tasks", len(assigned.Groups))
+		fd.AddEvidence("list last changed", flow.FormatTimeAgo(now, assigned.Time))
+	}
+	if len(p.changedGroups) > 0 {
+		fd.AddEvidence("came or went", flow.JoinTruncated(p.changedGroups, 5))
+	}
+	fd.Confirm(repair.CheckpointConnectorStatusCommand(f), repair.ShowAssignedGroupsCommand(f))
+	return fd
+}
+
+func (p taskStorm) describeConsequence(fd *finding.Finding) {
+	f := p.flow
+	generations := f.PossibleReleases().TranslationGenerations
+	discardsSyncs := generations.Has(mm2.Gen341) || generations.Has(mm2.Gen352)
+	if discardsSyncs {
+		fd.Bugs = []string{"KAFKA-15905"}
+	}
+	switch firstCommitMs := f.CheckpointDeadlineMs() + f.GroupSyncDeadlineMs(); {
+	case p.medianGapMs() < firstCommitMs:
+		fd.Consequence = fmt.Sprintf("A checkpoint and its commit need up to %s after a start: groups on %s get "+
+			"their offsets late or never.", finding.FormatAge(firstCommitMs), f.Target)
+	case discardsSyncs:
+		fd.Consequence = "From 3.4.1 to 3.7.0 each start discards all but the newest offset sync: lagging groups " +
+			"get no checkpoints until they pass it (KAFKA-15905)."
+	default:
+		fd.Severity = finding.Info
+		fd.Consequence = "Each start reads both topics again; offsets are synced slightly later."
+	}
+}
+
+func (p taskStorm) Fixes(check.MergedFinding) []repair.Fix {
+	f := p.flow
+	text := "Search for `Rebalance started` and `Found N consumer groups` in " +
+		repair.DeploymentPhrasesFor(f).LogLocation + ": either the workers are rebalancing (a node keeps joining " +
+		"and leaving), or consumer groups keep appearing and disappearing."
+	if p.isCausedByGroupChanges() {
+		text = "Exclude short-lived groups with groups.exclude (the value replaces the default, so include the " +
+			"default patterns), or refresh groups less often."
+	}
+	if v := f.PossibleReleases().Version; !v.IsZero() && v.Before(3, 4, 1) {
+		text += " Since 3.4.1, groups without an offset on a replicated topic are ignored (KAFKA-14837)."
+	}
+	refreshLessOften := repair.SetConfigStep(f, flow.KeyRefreshGroups, fmt.Sprint(max(3600, 6*p.refreshMs/1000)))
+	return repair.MM2Fix(text, f.GroupDiscoveryDeadlineMs()+f.GroupSyncDeadlineMs(), refreshLessOften)
 }

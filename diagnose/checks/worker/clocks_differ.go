@@ -10,52 +10,69 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var clocks = check.Check{Code: codes.ClocksDiffer, Granularity: finding.PerFlow, Run: findClocks, Fixes: setClocks}
+var clocks = check.Check{Code: codes.ClocksDiffer}.OnFlow(findClockSkew)
 
-// maxClockSkewMs is the tolerated clock skew in milliseconds. It allows for NTP error and the time taken to read the snapshot.
+// maxClockSkewMs is the tolerated clock skew. It allows for NTP error and the time taken to read the snapshot.
 const maxClockSkewMs = 5_000
 
-// findClocks reports timestamps in the future. A slow clock cannot be detected, because it looks like old records.
-func findClocks(model *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f := s.Flow
-	type reading struct {
-		what string
-		at   int64
+// findClockSkew reports timestamps in the future. A slow clock cannot be detected, because it looks like old records.
+func findClockSkew(f *flow.Flow) check.Problem {
+	timestamps := []timestamp{
+		{"newest offset sync", f.Syncs().OrZero().LastRecordTime},
+		{"newest checkpoint", f.CheckpointTopicSummary().OrZero().LastRecordTime},
+		{"newest heartbeat", f.LastHeartbeatTime().OrZero()},
 	}
-	ahead := []reading{}
-	add := func(what string, at int64) {
-		if at-model.SnapshotEndMs > maxClockSkewMs {
-			ahead = append(ahead, reading{what, at})
-		}
+	for _, task := range f.Tasks().OrZero() {
+		timestamps = append(timestamps, timestamp{"state of " + task.Connector, task.Time})
 	}
-	add("newest offset sync", f.Syncs().ValueOr(snapshot.OffsetSyncSummary{}).LastRecordTime)
-	add("newest checkpoint", f.CheckpointTopicSummary().ValueOr(snapshot.CheckpointSummary{}).LastRecordTime)
-	add("newest heartbeat", f.LastHeartbeatTime().ValueOr(0))
-	for _, t := range f.Tasks().ValueOr(nil) {
-		add("state of "+t.Connector, t.Time)
-	}
-	if len(ahead) == 0 {
+	latest := slices.MaxFunc(timestamps, func(a, b timestamp) int { return cmp.Compare(a.at, b.at) })
+	if latest.at-f.Model.SnapshotEndMs <= maxClockSkewMs {
 		return nil
 	}
-	slices.SortStableFunc(ahead, func(a, b reading) int { return cmp.Compare(b.at, a.at) })
-	first := ahead[0]
+	return clockSkew{flow: f, latest: latest}
+}
+
+// timestamp is the time that MirrorMaker 2 put on one of its records.
+type timestamp struct {
+	record string
+	at     int64 // Unix ms
+}
+
+// clockSkew is a record whose timestamp is later than the snapshot.
+type clockSkew struct {
+	flow   *flow.Flow
+	latest timestamp
+}
+
+func (p clockSkew) Finding() *finding.Finding {
+	f, now := p.flow, p.flow.Model.SnapshotEndMs
+	aheadMs := p.latest.at - now
 	fd := &finding.Finding{
-		Observed:    finding.NamedValues{{Name: "looked at", Value: flow.FormatTimestamp(model.SnapshotEndMs)}, {Name: first.what, Value: flow.FormatTimestamp(first.at)}, {Name: "seconds ahead", Value: (first.at - model.SnapshotEndMs) / 1000}},
-		Cause:       fmt.Sprintf("the %s of %s has a timestamp %s after this snapshot: MirrorMaker 2's clock is ahead, or this host's clock is behind", first.what, f.Name(), finding.FormatAge(first.at-model.SnapshotEndMs)),
-		Consequence: "Ages in this report are too low by that amount, so age-based checks may treat things as newer than they are. Translation itself does not use timestamps; retention and offset expiration do.",
+		Cause: fmt.Sprintf("the %s of %s has a timestamp %s after this snapshot: MirrorMaker 2's clock is ahead, or "+
+			"this host's clock is behind", p.latest.record, f.Name(), finding.FormatAge(aheadMs)),
+		Consequence: "Ages in this report are too low by that amount, so age-based checks may treat things as newer " +
+			"than they are. Translation itself does not use timestamps; retention and offset expiration do.",
 	}
-	if f.CheckpointTopicSummary().Known() {
-		fd.ConfirmCommands = append(fd.ConfirmCommands, finding.SuggestedCommand{Cluster: f.Target, LookFor: "CreateTime, compared with this host's clock (date -u +%s%3N)",
-			Command: "kafka-console-consumer.sh --bootstrap-server " + repair.BootstrapArgsWithConfigFlag(f.Dst, "--consumer.config") + " --topic " + finding.ShellQuote(f.CheckpointsTopic) + " --from-beginning --timeout-ms 10000 --property print.timestamp=true --property print.value=false"})
-	} else {
-		fd.ConfirmCommands = append(fd.ConfirmCommands, repair.ConsumeOffsetSyncsCommand(f))
+	fd.AddEvidence("looked at", flow.FormatTimestamp(now))
+	fd.AddEvidence(p.latest.record, flow.FormatTimestamp(p.latest.at))
+	fd.AddEvidence("seconds ahead", aheadMs/1000)
+	if !f.CheckpointTopicSummary().Known() {
+		fd.Confirm(repair.ConsumeOffsetSyncsCommand(f))
+		return fd
 	}
+	bootstrap := repair.BootstrapArgsWithConfigFlag(f.Dst, "--consumer.config")
+	fd.Confirm(finding.SuggestedCommand{
+		Cluster: f.Target,
+		Command: "kafka-console-consumer.sh --bootstrap-server " + bootstrap +
+			" --topic " + finding.ShellQuote(f.CheckpointsTopic) +
+			" --from-beginning --timeout-ms 10000 --property print.timestamp=true --property print.value=false",
+		LookFor: "CreateTime, compared with this host's clock (date -u +%s%3N)",
+	})
 	return fd
 }
 
-func setClocks(check.MergedFinding) []repair.Fix {
+func (clockSkew) Fixes(check.MergedFinding) []repair.Fix {
 	return repair.KafkaFix("Synchronize the clocks with NTP on the MirrorMaker 2 host, the brokers and this host.", 0)
 }

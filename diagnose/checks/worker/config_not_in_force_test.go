@@ -77,7 +77,9 @@ func TestConfigDriftIgnoresEquivalentValues(t *testing.T) {
 		model := flow.NewModel(s)
 		fd := (*finding.Finding)(nil)
 		if sub := (flow.CheckSubject{Flow: model.Flows[0]}); fileAndWorkerRead(model, sub) {
-			fd = findConfigDrift(model, sub)
+			if p := findConfigDrift(sub.Flow); p != nil {
+				fd = p.Finding()
+			}
 		}
 		var keys []string
 		if fd != nil {
@@ -143,8 +145,8 @@ func TestCheckpointTaskRestartStorm(t *testing.T) {
 		})
 		model := flow.NewModel(s)
 		got := finding.Severity(0)
-		if fd := findStorm(model, flow.CheckSubject{Flow: model.Flows[0]}); fd != nil {
-			if got = fd.Severity; got == 0 {
+		if p := findStorm(model.Flows[0]); p != nil {
+			if got = p.Finding().Severity; got == 0 {
 				got = finding.Warning
 			}
 		}

@@ -12,22 +12,29 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var coordinator = check.Check{Code: codes.GroupCoordinatorUnavailable, Granularity: finding.PerGroup, OptionalFacts: finding.InternalTopics | finding.PreviousSnapshot | finding.LogMessages, Run: findCoordinator, Fixes: check.FixesFromDetail}
+var coordinator = check.Check{
+	Code:          codes.GroupCoordinatorUnavailable,
+	Granularity:   finding.PerGroup,
+	OptionalFacts: finding.InternalTopics | finding.PreviousSnapshot | finding.LogMessages,
+}.OnSubject(findUnavailableCoordinator)
 
-// findCoordinator reports an unavailable group coordinator. Without it, neither mm2doctor nor MirrorMaker 2 can read the group's offsets.
-func findCoordinator(model *flow.Model, s flow.CheckSubject) *finding.Finding {
-	c, reason := withoutCoordinator(s.Flow, s.Group)
-	if reason == nil {
+// findUnavailableCoordinator reports a group without a coordinator. Neither mm2doctor nor MirrorMaker 2 can read its
+// offsets.
+func findUnavailableCoordinator(_ *flow.Model, s flow.CheckSubject) check.Problem {
+	cluster, failure := withoutCoordinator(s.Flow, s.Group)
+	if failure == nil {
 		return nil
 	}
-	fd := coordinatorFinding(model, c, s.Group, reason)
-	if !hasLasted(s.Flow, s.Group) {
-		fd.Kind = finding.KindTransient
-		fd.Cause += "; this is temporary during a broker restart; use --observe 1m to see whether it persists"
+	return unavailableCoordinator{
+		flow:      s.Flow,
+		cluster:   cluster,
+		group:     s.Group,
+		failure:   failure,
+		hasLasted: hasLasted(s.Flow, s.Group),
 	}
-	return fd
 }
 
+// withoutCoordinator returns the first cluster on which a request for the group found no coordinator, and that failure.
 func withoutCoordinator(f *flow.Flow, group string) (*flow.Cluster, *snapshot.UnknownReason) {
 	for _, c := range []*flow.Cluster{f.Src, f.Dst} {
 		g := c.Group(group)
@@ -43,6 +50,8 @@ func withoutCoordinator(f *flow.Flow, group string) (*flow.Cluster, *snapshot.Un
 	return nil, nil
 }
 
+// hasLasted reports whether the log or the previous snapshot shows that the coordinator has been gone for longer than a
+// broker restart takes.
 func hasLasted(f *flow.Flow, group string) bool {
 	for _, s := range f.LogMessages(mm2.LineOffsetFetchFailed) {
 		if s.Group == group && s.LastSeen-s.FirstSeen >= flow.MaxTransientStateMs && !f.IsLogMessageStale(s) {
@@ -56,21 +65,46 @@ func hasLasted(f *flow.Flow, group string) bool {
 	return before != nil
 }
 
-func coordinatorFinding(model *flow.Model, c *flow.Cluster, group string, reason *snapshot.UnknownReason) *finding.Finding {
-	leaderless := repair.TopicsCommand(c, "--describe --topic __consumer_offsets --unavailable-partitions")
+// unavailableCoordinator is a group whose coordinator does not answer on one cluster.
+type unavailableCoordinator struct {
+	flow      *flow.Flow
+	cluster   *flow.Cluster
+	group     string
+	failure   *snapshot.UnknownReason
+	hasLasted bool
+}
+
+func (p unavailableCoordinator) Finding() *finding.Finding {
+	c := p.cluster
 	fd := &finding.Finding{
-		Detail: repair.KafkaFix("Bring back the broker that hosts the group's __consumer_offsets partition. If it is up and still loading, wait for it to finish. If the group's offsets become readable but no checkpoint follows, restart the checkpoint connector.", 60_000,
-			repair.ManualStep{Text: "list the partitions without a leader and the brokers that host their replicas", Command: leaderless}),
-		Observed:    finding.NamedValues{{Name: "on", Value: c.Alias}, {Name: "asked", Value: reason.API}},
-		Cause:       fmt.Sprintf("the coordinator of group %s on %s is unavailable: %s", group, c.Alias, reason.Why),
-		Consequence: "The group's state and offsets are unknown; MirrorMaker 2 cannot read or commit them either (`Error querying offsets for consumer group`), and its consumers on that cluster are stalled.",
-		ConfirmCommands: []finding.SuggestedCommand{
-			{Cluster: c.Alias, Command: repair.ConsumerGroupsCommand(c, "--describe --group "+finding.ShellQuote(group)+" --state"), LookFor: "the coordinator, or the error"},
-			{Cluster: c.Alias, Command: leaderless, LookFor: "partitions of __consumer_offsets without a leader"}},
+		Cause: fmt.Sprintf("the coordinator of group %s on %s is unavailable: %s", p.group, c.Alias, p.failure.Why),
+		Consequence: "The group's state and offsets are unknown; MirrorMaker 2 cannot read or commit them either " +
+			"(`Error querying offsets for consumer group`), and its consumers on that cluster are stalled.",
 	}
-	part, leader := model.CoordinatorPartitionAndLeader(c, group)
+	fd.AddEvidence("on", c.Alias)
+	fd.AddEvidence("asked", p.failure.API)
+	p.describePartition(fd)
+	if !p.hasLasted {
+		fd.Kind = finding.KindTransient
+		fd.Cause += "; this is temporary during a broker restart; use --observe 1m to see whether it persists"
+	}
+	fd.Confirm(finding.SuggestedCommand{
+		Cluster: c.Alias,
+		Command: repair.ConsumerGroupsCommand(c, "--describe --group "+finding.ShellQuote(p.group)+" --state"),
+		LookFor: "the coordinator, or the error",
+	})
+	fd.Confirm(finding.SuggestedCommand{
+		Cluster: c.Alias,
+		Command: p.listLeaderlessCommand(),
+		LookFor: "partitions of __consumer_offsets without a leader",
+	})
+	return fd
+}
+
+func (p unavailableCoordinator) describePartition(fd *finding.Finding) {
+	part, leader := p.flow.Model.CoordinatorPartitionAndLeader(p.cluster, p.group)
 	if part < 0 {
-		return fd
+		return
 	}
 	fd.AddEvidence("its partition", fmt.Sprintf("__consumer_offsets-%d", part))
 	fd.Cause += fmt.Sprintf("; the group is stored in __consumer_offsets-%d", part)
@@ -80,5 +114,18 @@ func coordinatorFinding(model *flow.Model, c *flow.Cluster, group string, reason
 	case leader >= 0:
 		fd.Cause += fmt.Sprintf(", whose leader is broker %d", leader)
 	}
-	return fd
+}
+
+func (p unavailableCoordinator) listLeaderlessCommand() string {
+	return repair.TopicsCommand(p.cluster, "--describe --topic __consumer_offsets --unavailable-partitions")
+}
+
+func (p unavailableCoordinator) Fixes(check.MergedFinding) []repair.Fix {
+	text := "Bring back the broker that hosts the group's __consumer_offsets partition. If it is up and still " +
+		"loading, wait for it to finish. If the group's offsets become readable but no checkpoint follows, restart " +
+		"the checkpoint connector."
+	return repair.KafkaFix(text, 60_000, repair.ManualStep{
+		Text:    "list the partitions without a leader and the brokers that host their replicas",
+		Command: p.listLeaderlessCommand(),
+	})
 }

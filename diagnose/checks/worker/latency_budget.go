@@ -1,77 +1,125 @@
 package worker
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var latency = check.Check{Code: codes.LatencyBudget, Granularity: finding.PerFlow, RequiredFacts: finding.EffectiveSettings, Run: findLatency, Fixes: check.FixesFromDetail}
+var latency = check.Check{
+	Code:          codes.LatencyBudget,
+	RequiredFacts: finding.EffectiveSettings,
+}.OnFlow(findLongDelay)
 
-// longDelaySeconds is the longest delay from source commit to target commit that is not reported. The default intervals add up to 180.
+// longDelaySeconds is the longest delay from source commit to target commit that is not reported. The default intervals
+// add up to 180.
 const longDelaySeconds = 300
 
-// findLatency reports a long delay from source commit to target commit. It adds up the intervals of the source offset flush (which writes
-// offset syncs since 3.7.0, KAFKA-15906), of checkpoints and of group offset sync.
-func findLatency(model *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f := s.Flow
-	type part struct {
-		connector, key string
-		sec            int64
-	}
-	parts := []part{{flow.WorkerComponent, flow.KeyFlushInterval, flushSeconds(f)}, {flow.CheckpointConnectorClass, flow.KeyEmitCheckpointsInterval, f.SecondsSetting(flow.CheckpointConnectorClass, flow.KeyEmitCheckpointsInterval, flow.DefaultCheckpointIntervalSeconds)}}
-	if on, _, ok := f.BoolSetting(flow.CheckpointConnectorClass, flow.KeyEmitCheckpointsEnabled); ok && !on {
+// findLongDelay reports a long delay from source commit to target commit. It adds up the intervals of the source offset
+// flush (which writes offset syncs since 3.7.0, KAFKA-15906), of checkpoints and of group offset sync.
+func findLongDelay(f *flow.Flow) check.Problem {
+	if isDisabled(f, flow.CheckpointConnectorClass, flow.KeyEmitCheckpointsEnabled) {
 		return nil // disabled checkpoints have their own finding (MM2D-208)
 	}
-	on, _, ok := f.BoolSetting(flow.CheckpointConnectorClass, flow.KeySyncGroupOffsetsEnabled)
-	if !ok || on {
-		parts = append(parts, part{flow.CheckpointConnectorClass, flow.KeySyncGroupOffsetsInterval, f.SecondsSetting(flow.CheckpointConnectorClass, flow.KeySyncGroupOffsetsInterval, 60)})
+	d := delay{flow: f, syncsGroups: !isDisabled(f, flow.CheckpointConnectorClass, flow.KeySyncGroupOffsetsEnabled)}
+	d.intervals = []interval{
+		flushInterval(f),
+		checkpointInterval(f, flow.KeyEmitCheckpointsInterval, flow.DefaultCheckpointIntervalSeconds),
 	}
-	sum, most, least := int64(0), parts[0], parts[0]
-	o := finding.NamedValues{}
-	for _, p := range parts {
-		sum += p.sec
-		if p.sec > most.sec {
-			most = p
-		}
-		if p.sec < least.sec {
-			least = p
-		}
-		o = append(o, snapshot.NameValue{Name: p.key, Value: finding.FormatAge(1000 * p.sec)})
+	if d.syncsGroups {
+		d.intervals = append(d.intervals, checkpointInterval(f, flow.KeySyncGroupOffsetsInterval, 60))
 	}
-	// Whoever shortens one interval expects a short delay. A live run measures the delay, but pasted output cannot show it.
-	isUneven := model.IsFromPaste() && len(f.GroupPartitions) == 0 && least.sec > 0 && 2*least.sec <= min(most.sec, 60)
-	if sum <= longDelaySeconds && !isUneven {
-		return nil
+	// Whoever shortens one interval expects a short delay. A live run measures the delay, but pasted output cannot
+	// show it.
+	shortest := d.shortest().seconds
+	isOneShortened := shortest > 0 && 2*shortest <= min(d.longest().seconds, 60)
+	cannotBeMeasured := f.Model.IsFromPaste() && len(f.GroupPartitions) == 0
+	if d.isLong() || isOneShortened && cannotBeMeasured {
+		return d
 	}
-	what := "an offset on " + f.Target
-	if ok && !on {
-		what = "a checkpoint"
+	return nil
+}
+
+// interval is a setting that adds to the delay.
+type interval struct {
+	component, key string
+	seconds        int64
+}
+
+func flushInterval(f *flow.Flow) interval {
+	// The deadline is two intervals and a margin.
+	seconds := (f.OffsetFlushDeadlineMs() - flow.DeadlineMarginMs) / 2000
+	return interval{flow.WorkerComponent, flow.KeyFlushInterval, seconds}
+}
+
+func checkpointInterval(f *flow.Flow, key string, defaultSeconds int64) interval {
+	seconds := f.SecondsSetting(flow.CheckpointConnectorClass, key, defaultSeconds)
+	return interval{flow.CheckpointConnectorClass, key, seconds}
+}
+
+func compareIntervals(a, b interval) int { return cmp.Compare(a.seconds, b.seconds) }
+
+// delay is the time from a commit on the source to its translation on the target.
+type delay struct {
+	flow        *flow.Flow
+	intervals   []interval
+	syncsGroups bool // otherwise the delay ends with the checkpoint
+}
+
+func (d delay) shortest() interval { return slices.MinFunc(d.intervals, compareIntervals) }
+func (d delay) longest() interval  { return slices.MaxFunc(d.intervals, compareIntervals) }
+func (d delay) isLong() bool       { return d.seconds() > longDelaySeconds }
+
+func (d delay) seconds() (sum int64) {
+	for _, i := range d.intervals {
+		sum += i.seconds
 	}
-	fd := &finding.Finding{Observed: append(o, snapshot.NameValue{Name: "sum", Value: finding.FormatAge(1000 * sum)}),
-		Subject:         finding.Subject{Connector: f.ConnectorName(flow.CheckpointConnectorClass)},
-		Cause:           fmt.Sprintf("with these intervals, %s may be %s behind the group's committed offset on %s; %s (%s) contributes the most", what, finding.FormatAge(1000*sum), f.Source, most.key, finding.FormatAge(1000*most.sec)),
-		Consequence:     "After a failover, a group gets the records it consumed in that time as duplicates. A new group is further delayed by " + flow.KeyRefreshGroups + ".",
-		ConfirmCommands: []finding.SuggestedCommand{repair.ConsumeCheckpointsCommand(f)}}
-	if e, st := f.Setting(most.connector, most.key).Get(); st == snapshot.Known {
-		fd.Subject.File, fd.Subject.Line, fd.Subject.Key = e.File, e.Line, most.key
+	return sum
+}
+
+func (d delay) Finding() *finding.Finding {
+	f, longest, total := d.flow, d.longest(), finding.FormatAge(1000*d.seconds())
+	delayed := "a checkpoint"
+	if d.syncsGroups {
+		delayed = "an offset on " + f.Target
 	}
-	shorten := "If that delay is too long, reduce " + most.key
-	if sum <= longDelaySeconds {
-		fd.Detail = repair.MM2Fix("The intervals add up, so shortening "+least.key+" alone gains little. If that delay is too long, reduce the others too.", repair.NextCommitWaitMs(f))
-	} else if most.key == flow.KeyFlushInterval {
-		fd.Detail = repair.MM2Fix(shorten+" of the worker"+repair.DeploymentPhrasesFor(f).ApplyConfigHint+"; the default is 60 s.", f.OffsetFlushDeadlineMs()+repair.NextCommitWaitMs(f), repair.SetConfigStep(f, most.key, "60000"))
-	} else {
-		fd.Detail = repair.MM2Fix(shorten+"; the default is 60 s.", repair.NextCommitWaitMs(f), repair.SetConfigStep(f, most.key, "60"))
+	fd := &finding.Finding{
+		Subject: finding.Subject{Connector: f.ConnectorName(flow.CheckpointConnectorClass)},
+		Cause: fmt.Sprintf("with these intervals, %s may be %s behind the group's committed offset on %s; %s (%s) "+
+			"contributes the most", delayed, total, f.Source, longest.key, finding.FormatAge(1000*longest.seconds)),
+		Consequence: "After a failover, a group gets the records it consumed in that time as duplicates. A new " +
+			"group is further delayed by " + flow.KeyRefreshGroups + ".",
 	}
+	if e, ok := f.Setting(longest.component, longest.key).Value(); ok {
+		fd.Subject.File, fd.Subject.Line, fd.Subject.Key = e.File, e.Line, longest.key
+	}
+	for _, i := range d.intervals {
+		fd.AddEvidence(i.key, finding.FormatAge(1000*i.seconds))
+	}
+	fd.AddEvidence("sum", total)
+	fd.Confirm(repair.ConsumeCheckpointsCommand(f))
 	return fd
 }
 
-func flushSeconds(f *flow.Flow) int64 {
-	return (f.OffsetFlushDeadlineMs() - flow.DeadlineMarginMs) / 2000
+func (d delay) Fixes(check.MergedFinding) []repair.Fix {
+	f, key := d.flow, d.longest().key
+	wait := repair.NextCommitWaitMs(f)
+	if !d.isLong() {
+		text := "The intervals add up, so shortening " + d.shortest().key + " alone gains little. If that delay is " +
+			"too long, reduce the others too."
+		return repair.MM2Fix(text, wait)
+	}
+	text, value := "If that delay is too long, reduce "+key, "60"
+	if key == flow.KeyFlushInterval {
+		text += " of the worker" + repair.DeploymentPhrasesFor(f).ApplyConfigHint
+		wait += f.OffsetFlushDeadlineMs()
+		value = "60000"
+	}
+	return repair.MM2Fix(text+"; the default is 60 s.", wait, repair.SetConfigStep(f, key, value))
 }

@@ -12,7 +12,22 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var sourceConnector = check.Check{Code: codes.SourceConnectorNotWorking, Granularity: finding.PerFlow, SkipReason: LivenessUnknownReason, Run: findSourceConnector, Fixes: fixSourceConnector}
+var sourceConnector = check.Check{
+	Code:       codes.SourceConnectorNotWorking,
+	SkipReason: LivenessUnknownReason,
+}.OnFlow(findStoppedReplication)
+
+// findStoppedReplication reports a source connector that is down, or a MirrorMaker 2 that is not running at all. The
+// latter needs its own test, because a process that dies leaves RUNNING in the status topic.
+func findStoppedReplication(f *flow.Flow) check.Problem {
+	if why := f.ConnectorDownReason(flow.SourceConnectorClass); why != "" {
+		return stoppedSourceConnector{flow: f, why: why}
+	}
+	if liveness, why := f.Liveness(); liveness == flow.LivenessDown {
+		return stoppedProcess{flow: f, why: why}
+	}
+	return nil
+}
 
 // LivenessUnknownReason returns why heartbeats and task states do not show whether MirrorMaker 2 is running, or nil.
 func LivenessUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
@@ -20,53 +35,83 @@ func LivenessUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.Unknown
 	if f.ConnectorDownReason(flow.SourceConnectorClass) != "" {
 		return nil
 	}
-	if p, _ := f.Liveness(); p == flow.LivenessSuspect {
+	switch liveness, _ := f.Liveness(); liveness {
+	case flow.LivenessSuspect:
 		return f.MM2DownReason()
-	} else if p == flow.LivenessDown {
-		return nil // known to be down, which findSourceConnector reports
+	case flow.LivenessDown:
+		return nil
 	}
-	if on, _, ok := f.BoolSetting(flow.HeartbeatConnectorClass, flow.KeyEmitHeartbeatsEnabled); !f.RunsOnConnect() && !(ok && !on) && f.LastHeartbeatTime().Unknown() {
+	expectsHeartbeats := !f.RunsOnConnect() && !isDisabled(f, flow.HeartbeatConnectorClass, flow.KeyEmitHeartbeatsEnabled)
+	if expectsHeartbeats && f.LastHeartbeatTime().Unknown() {
 		return f.LastHeartbeatTime().Reason()
 	}
 	return nil
 }
 
-func findSourceConnector(model *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f := s.Flow
-	if why := f.ConnectorDownReason(flow.SourceConnectorClass); why != "" {
-		return &finding.Finding{Observed: f.TaskStateEvidence(flow.SourceConnectorClass), Cause: why, Subject: finding.Subject{Connector: f.ConnectorName(flow.SourceConnectorClass)},
-			Consequence:     "Records are no longer replicated, and no new offset syncs are written.",
-			ConfirmCommands: []finding.SuggestedCommand{repair.ConnectorStatusCommand(f, flow.SourceConnectorClass)}}
+// resumeWaitMs is the time from a start of the source connector to the first commit that is based on a new offset sync.
+func resumeWaitMs(f *flow.Flow) int64 {
+	return f.OffsetFlushDeadlineMs() + repair.RestartToFirstCommitMs(f)
+}
+
+// stoppedSourceConnector is a source connector that does not run, according to its status.
+type stoppedSourceConnector struct {
+	flow *flow.Flow
+	why  string
+}
+
+func (p stoppedSourceConnector) Finding() *finding.Finding {
+	f := p.flow
+	fd := &finding.Finding{
+		Subject:     finding.Subject{Connector: f.ConnectorName(flow.SourceConnectorClass)},
+		Cause:       p.why,
+		Consequence: "Records are no longer replicated, and no new offset syncs are written.",
+		Observed:    f.TaskStateEvidence(flow.SourceConnectorClass),
 	}
-	p, why := f.Liveness()
-	if p != flow.LivenessDown {
-		return nil
+	fd.Confirm(repair.ConnectorStatusCommand(f, flow.SourceConnectorClass))
+	return fd
+}
+
+func (p stoppedSourceConnector) Fixes(check.MergedFinding) []repair.Fix {
+	f := p.flow
+	if f.PausedOrStoppedState(flow.SourceConnectorClass) != "" {
+		return repair.MM2Fix("Resume the connector.", resumeWaitMs(f), repair.ResumeStep(flow.SourceConnectorClass))
 	}
-	fd := &finding.Finding{Slug: slugs.MM2NotRunning,
-		Cause:           why + ": it is not running",
-		Consequence:     "Neither records nor offsets are being replicated; the data on " + f.Target + " is stale.",
-		ConfirmCommands: []finding.SuggestedCommand{repair.ConnectorStatusCommand(f, flow.SourceConnectorClass)},
+	text := "Correct what made the connector fail (its log has the stack trace), then restart " +
+		repair.DeploymentPhrasesFor(f).WhatToRestart + "."
+	return repair.MM2Fix(text, resumeWaitMs(f), repair.RestartStep{flow.SourceConnectorClass})
+}
+
+// stoppedProcess is a MirrorMaker 2 that is not running.
+type stoppedProcess struct {
+	flow *flow.Flow
+	why  string
+}
+
+func (p stoppedProcess) Finding() *finding.Finding {
+	f := p.flow
+	fd := &finding.Finding{
+		Slug:        slugs.MM2NotRunning,
+		Cause:       p.why + ": it is not running",
+		Consequence: "Neither records nor offsets are being replicated; the data on " + f.Target + " is stale.",
 	}
-	if still, interval, ok := f.HeartbeatAgeAndIntervalMs(); ok {
-		fd.Observed = finding.NamedValues{{Name: "newest heartbeat", Value: finding.FormatAge(still) + " old"}, {Name: "heartbeat interval", Value: finding.FormatAge(interval)}}
-		fd.ConfirmCommands = []finding.SuggestedCommand{repair.ConsumeTopicCommand(f.Dst, f.HeartbeatsTopic, 0, "HeartbeatFormatter", "the timestamps of "+f.Name())}
+	if ageMs, intervalMs, ok := f.HeartbeatAgeAndIntervalMs(); ok {
+		fd.AddEvidence("newest heartbeat", finding.FormatAge(ageMs)+" old")
+		fd.AddEvidence("heartbeat interval", finding.FormatAge(intervalMs))
+		fd.Confirm(repair.ConsumeTopicCommand(f.Dst, f.HeartbeatsTopic, 0, "HeartbeatFormatter",
+			"the timestamps of "+f.Name()))
 	} else {
 		fd.Observed = f.TaskStateEvidence(flow.SourceConnectorClass)
+		fd.Confirm(repair.ConnectorStatusCommand(f, flow.SourceConnectorClass))
 	}
-	if n, parts := f.EstimateTotalReplicationLag(); n > 0 {
-		fd.AddEvidence("source offsets not mirrored, by the offset syncs", fmt.Sprintf("%d, in %s", n, finding.CountWithNoun(parts, "partition")))
+	if lag, partitions := f.EstimateTotalReplicationLag(); lag > 0 {
+		fd.AddEvidence("source offsets not mirrored, by the offset syncs",
+			fmt.Sprintf("%d, in %s", lag, finding.CountWithNoun(partitions, "partition")))
 	}
 	return fd
 }
 
-func fixSourceConnector(x check.MergedFinding) []repair.Fix {
-	f, it := x.Flow, repair.DeploymentPhrasesFor(x.Flow).WhatToRestart
-	wait := f.OffsetFlushDeadlineMs() + repair.RestartToFirstCommitMs(f)
-	switch {
-	case x.Finding.Slug == slugs.MM2NotRunning:
-		return repair.MM2Fix("Start "+it+" again, and check the end of its log for why it stopped.", wait, repair.RestartStep{flow.CheckpointConnectorClass})
-	case f.PausedOrStoppedState(flow.SourceConnectorClass) != "":
-		return repair.MM2Fix("Resume the connector.", wait, repair.ResumeStep(flow.SourceConnectorClass))
-	}
-	return repair.MM2Fix("Correct what made the connector fail (its log has the stack trace), then restart "+it+".", wait, repair.RestartStep{flow.SourceConnectorClass})
+func (p stoppedProcess) Fixes(check.MergedFinding) []repair.Fix {
+	text := "Start " + repair.DeploymentPhrasesFor(p.flow).WhatToRestart +
+		" again, and check the end of its log for why it stopped."
+	return repair.MM2Fix(text, resumeWaitMs(p.flow), repair.RestartStep{flow.CheckpointConnectorClass})
 }

@@ -13,88 +13,62 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var storeLoad = check.Check{Code: codes.StoreLoadFailed, Granularity: finding.PerFlow, RequiredFacts: finding.CheckpointsTopic, OptionalFacts: finding.LogMessages, Generations: mm2.GenerationsOf(mm2.Gen341, mm2.Gen352, mm2.Gen371), RequiredForVerdict: true, SkipReason: loadUnknown, Run: findStoreLoad, Fixes: reload}
+var storeLoad = check.Check{
+	Code:               codes.StoreLoadFailed,
+	RequiredFacts:      finding.CheckpointsTopic,
+	OptionalFacts:      finding.LogMessages,
+	Generations:        mm2.GenerationsOf(mm2.Gen341, mm2.Gen352, mm2.Gen371),
+	SkipReason:         loadUnknown,
+	RequiredForVerdict: true,
+}.OnFlow(findFailedLoad)
 
-// logKindStoreLoadFailed is the kind of the log message "caught exception in scheduled task: starting (checkpoint and) offset sync stores".
+// logKindStoreLoadFailed is the kind of the log message "caught exception in scheduled task: starting (checkpoint and)
+// offset sync stores".
 const logKindStoreLoadFailed = "store-load-failed"
 
-// firstTaskStart returns when the longest-running checkpoint task entered RUNNING, in Unix milliseconds.
-func firstTaskStart(f *flow.Flow) (int64, bool) {
-	var at int64
-	for _, t := range f.Tasks().ValueOr(nil) {
-		if t.Connector == flow.CheckpointConnectorClass && t.Task >= 0 && t.State == "RUNNING" && t.Time > 0 && (at == 0 || t.Time < at) {
-			at = t.Time
-		}
-	}
-	return at, at > 0
-}
-
-// findStoreLoad reports a checkpoint task that is RUNNING but idle, because loading the offset syncs or checkpoints at startup failed or
-// hangs (3.4.1+). The evidence is a log message, or that the task has written no checkpoint although at least two groups need one.
-func findStoreLoad(model *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f := s.Flow
-	c, st := f.CheckpointTopicSummary().Get()
-	if st != snapshot.Known || f.ConnectorDownReason(flow.CheckpointConnectorClass) != "" {
+// findFailedLoad reports a checkpoint task that is RUNNING but idle, because loading the offset syncs or checkpoints at
+// startup failed or hangs (3.4.1+). The evidence is a log message, or that the task has written no checkpoint although
+// at least two groups need one.
+func findFailedLoad(f *flow.Flow) check.Problem {
+	checkpoints, ok := f.CheckpointTopicSummary().Value()
+	if !ok || f.ConnectorDownReason(flow.CheckpointConnectorClass) != "" {
 		return nil
 	}
-	start, told := firstTaskStart(f)
-	fd := &finding.Finding{Subject: finding.Subject{Connector: f.ConnectorName(flow.CheckpointConnectorClass)}, Observed: f.TaskStateEvidence(flow.CheckpointConnectorClass),
-		Consequence:     "No offsets are translated or committed for any of the task's groups until it is restarted; its state stays RUNNING.",
-		ConfirmCommands: []finding.SuggestedCommand{repair.CheckpointConnectorStatusCommand(f), repair.ConsumeCheckpointsCommand(f)}}
-	fd.AddEvidence("newest checkpoint", flow.FormatTimeAgo(model.SnapshotEndMs, c.LastRecordTime))
-	for _, sign := range f.LogMessages(logKindStoreLoadFailed) {
-		// A later checkpoint or task start means that the failure is over.
-		if sign.LastSeen == 0 || c.LastRecordTime > sign.LastSeen || told && start > sign.LastSeen {
-			continue
+	task := idleTask{flow: f, start: firstTaskStart(f), lastCheckpoint: checkpoints.LastRecordTime}
+	for _, m := range f.LogMessages(logKindStoreLoadFailed) {
+		isOver := task.lastCheckpoint > m.LastSeen || task.start > m.LastSeen
+		if m.LastSeen != 0 && !isOver {
+			return loggedLoadFailure{idleTask: task, message: m}
 		}
-		fd.Cause = fmt.Sprintf("MirrorMaker 2 logged this %s ago: %s; no checkpoint has been written since", finding.FormatAge(model.SnapshotEndMs-sign.LastSeen), sign.Text)
-		fd.AddEvidence("log", sign.Text)
-		if !told {
-			fd.Severity = finding.Warning
-			fd.Cause += ". The task's last start time is unknown"
-		}
-		return fd
 	}
-	if !told || model.SnapshotStartMs-start < f.CheckpointDeadlineMs()+flow.StartupGraceMs || c.Records == 0 || c.LastRecordTime == 0 || c.LastRecordTime >= start {
+	if task.lastCheckpoint == 0 || !isSilentSince(f, checkpoints, task.start) {
 		return nil
 	}
-	var groups []string
-	var first *flow.GroupPartition
-	for i, row := range f.GroupPartitions {
-		if row.Part < 0 || !isCheckpointDueSince(row, start) {
-			continue
+	silent := silentTask{idleTask: task}
+	for _, row := range f.GroupPartitions {
+		if row.Part >= 0 && isCheckpointDueSince(row, task.start) {
+			silent.due = append(silent.due, row)
 		}
-		if first == nil {
-			first = &f.GroupPartitions[i]
-		}
-		groups = append(groups, row.Group)
 	}
-	if groups = slices.Compact(groups); len(groups) < 2 {
+	if len(silent.groups()) < 2 {
 		return nil // a single group may lack a checkpoint for reasons that other checks report (MM2D-207, MM2D-214)
 	}
-	t, _ := first.ExpectedCheckpoint(first.Checkpoint().ValueOr(snapshot.Checkpoint{}).Upstream)
-	fd.AddEvidence("groups that had to get one", flow.JoinTruncated(groups, 5))
-	fd.Cause = fmt.Sprintf("the checkpoint task has been running for %s without writing any checkpoint, although %s should have received one (%s, %s-%d: translates to %d): it did not load its offset syncs, or its poll loop is failing", finding.FormatAge(model.SnapshotEndMs-start), finding.CountWithNoun(len(groups), "group"), first.Group, first.Topic, first.Part, t.TargetOffset)
-	return fd
-}
-
-func reload(x check.MergedFinding) []repair.Fix {
-	return repair.MM2Fix("Search for `caught exception in scheduled task: starting` and `Error polling` in "+repair.DeploymentPhrasesFor(x.Flow).LogLocation+". Possible causes are a record that is not an offset sync, a failed topic lookup, or a missing Read ACL. Fix the problem, then restart the checkpoint task.",
-		repair.RestartToFirstCommitMs(x.Flow), repair.RestartStep{flow.CheckpointConnectorClass})
+	return silent
 }
 
 // loadUnknown returns why mm2doctor cannot tell whether the checkpoint task loaded its offset syncs, or nil if it can.
-func loadUnknown(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+func loadUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
 	if reason := f.Tasks().Reason(); reason.IsRequestFailure() {
 		return reason
 	}
-	start, told := firstTaskStart(f)
-	c, _ := f.CheckpointTopicSummary().Get()
-	if !told || c.Records == 0 || c.LastRecordTime >= start || model.SnapshotStartMs-start < f.CheckpointDeadlineMs()+flow.StartupGraceMs {
+	if !isSilentSince(f, f.CheckpointTopicSummary().OrZero(), firstTaskStart(f)) {
 		return nil
 	}
-	for _, reason := range []*snapshot.UnknownReason{f.CheckpointTaskGroups().Reason(), f.Syncs().Reason(), f.Settings().UnknownReason} {
+	reasons := []*snapshot.UnknownReason{
+		f.CheckpointTaskGroups().Reason(), f.Syncs().Reason(), f.Settings().UnknownReason,
+	}
+	for _, reason := range reasons {
 		if reason.IsRequestFailure() {
 			return reason
 		}
@@ -102,29 +76,128 @@ func loadUnknown(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason
 	return nil
 }
 
-// isCheckpointDueSince reports whether a healthy task that started at the given time would have checkpointed the group partition. Up to
-// 3.7.0, a new task checkpoints every translatable offset. Later versions skip unchanged offsets, so proof takes two snapshots.
+// firstTaskStart returns when the longest-running checkpoint task entered RUNNING, in Unix milliseconds, or 0 if that
+// is unknown.
+func firstTaskStart(f *flow.Flow) (at int64) {
+	for _, t := range f.Tasks().OrZero() {
+		isRunningTask := t.Connector == flow.CheckpointConnectorClass && t.Task >= 0 && t.State == "RUNNING"
+		if isRunningTask && t.Time > 0 && (at == 0 || t.Time < at) {
+			at = t.Time
+		}
+	}
+	return at
+}
+
+// isSilentSince reports whether all checkpoints predate a task start, although the task has had time to write one.
+func isSilentSince(f *flow.Flow, checkpoints snapshot.CheckpointSummary, start int64) bool {
+	return start > 0 && !isTooRecentForCheckpoint(f, start) && checkpoints.Records != 0 &&
+		checkpoints.LastRecordTime < start
+}
+
+// isTooRecentForCheckpoint reports whether a task that started, or got its groups, at the given time may still be about
+// to write its first checkpoint.
+func isTooRecentForCheckpoint(f *flow.Flow, at int64) bool {
+	return f.Model.SnapshotStartMs-at < f.CheckpointDeadlineMs()+flow.StartupGraceMs
+}
+
+// isCheckpointDueSince reports whether a healthy task that started at the given time would have checkpointed the group
+// partition. Up to 3.7.0, a new task checkpoints every translatable offset. Later versions skip unchanged offsets, so
+// proof takes two snapshots.
 func isCheckpointDueSince(row flow.GroupPartition, start int64) bool {
 	f := row.Flow
 	if !row.KnownToPassCheckpointFilters() {
 		return false
 	}
-	justAssigned := f.Model.SnapshotStartMs-f.CheckpointTaskGroups().ValueOr(snapshot.AssignedGroups{}).Time < f.CheckpointDeadlineMs()+flow.StartupGraceMs
-	if !row.IsAssignedToCheckpointTask().ValueOr(false) || justAssigned {
+	justAssigned := isTooRecentForCheckpoint(f, f.CheckpointTaskGroups().OrZero().Time)
+	if !row.IsAssignedToCheckpointTask().OrZero() || justAssigned {
 		return false
 	}
-	if t, _, _, due := row.OverdueCheckpoint(); due && t.Certain {
+	if expected, _, _, isOverdue := row.OverdueCheckpoint(); isOverdue && expected.Certain {
 		return true
 	}
-	if f.PossibleReleases().TranslationGenerations.Has(mm2.Gen371) || f.PossibleReleases().TranslationGenerations.Has(mm2.Gen24) || f.PossibleReleases().TranslationGenerations.Has(mm2.Gen33) {
+	generations := f.PossibleReleases().TranslationGenerations
+	if generations.Has(mm2.Gen371) || generations.Has(mm2.Gen24) || generations.Has(mm2.Gen33) {
 		return false
 	}
-	c, cst := row.Checkpoint().Get()
-	u, ust := row.SourceOffset().Get()
-	if cst != snapshot.Known || ust != snapshot.Known || c.Time >= start || u < c.Upstream {
+	checkpoint, hasCheckpoint := row.Checkpoint().Value()
+	sourceOffset, hasOffset := row.SourceOffset().Value()
+	if !hasCheckpoint || !hasOffset || checkpoint.Time >= start || sourceOffset < checkpoint.Upstream {
 		return false
 	}
-	// The restarted task must write checkpoint c again if it can translate c.Upstream with an offset sync written before the restart.
-	t, ok := row.ExpectedCheckpoint(c.Upstream)
-	return ok && t.Certain && t.Sync.Time <= start
+	// The restarted task must write the checkpoint again if it can translate its upstream offset with an offset sync
+	// written before the restart.
+	expected, ok := row.ExpectedCheckpoint(checkpoint.Upstream)
+	return ok && expected.Certain && expected.Sync.Time <= start
+}
+
+// idleTask is a checkpoint task that is RUNNING but writes nothing.
+type idleTask struct {
+	flow           *flow.Flow
+	start          int64 // Unix ms; 0 if unknown
+	lastCheckpoint int64 // Unix ms
+}
+
+func (t idleTask) findingWithCause(cause string) *finding.Finding {
+	f := t.flow
+	fd := &finding.Finding{
+		Subject: finding.Subject{Connector: f.ConnectorName(flow.CheckpointConnectorClass)},
+		Cause:   cause,
+		Consequence: "No offsets are translated or committed for any of the task's groups until it is restarted; " +
+			"its state stays RUNNING.",
+		Observed: f.TaskStateEvidence(flow.CheckpointConnectorClass),
+	}
+	fd.AddEvidence("newest checkpoint", flow.FormatTimeAgo(f.Model.SnapshotEndMs, t.lastCheckpoint))
+	fd.Confirm(repair.CheckpointConnectorStatusCommand(f), repair.ConsumeCheckpointsCommand(f))
+	return fd
+}
+
+func (t idleTask) Fixes(check.MergedFinding) []repair.Fix {
+	f := t.flow
+	text := "Search for `caught exception in scheduled task: starting` and `Error polling` in " +
+		repair.DeploymentPhrasesFor(f).LogLocation + ". Possible causes are a record that is not an offset sync, a " +
+		"failed topic lookup, or a missing Read ACL. Fix the problem, then restart the checkpoint task."
+	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), repair.RestartStep{flow.CheckpointConnectorClass})
+}
+
+// loggedLoadFailure is an idle task that has logged its failure.
+type loggedLoadFailure struct {
+	idleTask
+	message snapshot.LogMessage
+}
+
+func (p loggedLoadFailure) Finding() *finding.Finding {
+	age := finding.FormatAge(p.flow.Model.SnapshotEndMs - p.message.LastSeen)
+	fd := p.findingWithCause(fmt.Sprintf("MirrorMaker 2 logged this %s ago: %s; no checkpoint has been written since",
+		age, p.message.Text))
+	fd.AddEvidence("log", p.message.Text)
+	if p.start == 0 {
+		fd.Severity = finding.Warning
+		fd.Cause += ". The task's last start time is unknown"
+	}
+	return fd
+}
+
+// silentTask is an idle task that is known only from the checkpoints that it has not written.
+type silentTask struct {
+	idleTask
+	due []flow.GroupPartition
+}
+
+func (p silentTask) groups() (out []string) {
+	for _, row := range p.due {
+		out = append(out, row.Group)
+	}
+	return slices.Compact(out)
+}
+
+func (p silentTask) Finding() *finding.Finding {
+	first, groups := p.due[0], p.groups()
+	expected, _ := first.ExpectedCheckpoint(first.Checkpoint().OrZero().Upstream)
+	fd := p.findingWithCause(fmt.Sprintf("the checkpoint task has been running for %s without writing any "+
+		"checkpoint, although %s should have received one (%s, %s-%d: translates to %d): it did not load its offset "+
+		"syncs, or its poll loop is failing",
+		finding.FormatAge(p.flow.Model.SnapshotEndMs-p.start), finding.CountWithNoun(len(groups), "group"),
+		first.Group, first.Topic, first.Part, expected.TargetOffset))
+	fd.AddEvidence("groups that had to get one", flow.JoinTruncated(groups, 5))
+	return fd
 }

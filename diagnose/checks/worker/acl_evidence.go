@@ -1,0 +1,135 @@
+package worker
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+const logKindACLDenied = "acl-denied"
+
+// recentWriteMaxAgeMs is how recent a successful write by MirrorMaker 2 must be to overrule ACLs that appear to deny
+// it.
+const recentWriteMaxAgeMs = 600_000
+
+func onTopic(operation, topic string) flow.ACLOperation {
+	return flow.ACLOperation{Operation: operation, Resource: "TOPIC", Name: topic}
+}
+
+func onGroup(operation, group string) flow.ACLOperation {
+	return flow.ACLOperation{Operation: operation, Resource: "GROUP", Name: group}
+}
+
+func principalOn(f *flow.Flow, c *flow.Cluster) string {
+	if c == f.Src || c.Alias == f.Source {
+		return f.Principal.Source
+	}
+	return f.Principal.Target
+}
+
+func isDenied(f *flow.Flow, c *flow.Cluster, operation flow.ACLOperation) bool {
+	principal := principalOn(f, c)
+	if principal == "" {
+		return false
+	}
+	authorizer, reason := f.Model.Authorizer(c)
+	return reason == nil && authorizer.Authorize(principal, operation) == flow.ACLDenied
+}
+
+// deniedOperations returns those of the operations that are denied. CREATE on the cluster implies CREATE on a topic.
+func deniedOperations(f *flow.Flow, c *flow.Cluster, operations []flow.ACLOperation) (out []flow.ACLOperation) {
+	createAnyTopic := flow.ACLOperation{Operation: "CREATE", Resource: "CLUSTER", Name: flow.ClusterResourceName}
+	for _, r := range operations {
+		if isDenied(f, c, r) && (r.Operation != "CREATE" || isDenied(f, c, createAnyTopic)) {
+			out = append(out, r)
+		}
+	}
+	return out
+}
+
+// isPrincipalInDoubt reports whether the ACLs appear to deny a write that MirrorMaker 2 has just made. If so, mm2doctor
+// is checking the wrong principal (the broker may use mapping rules or a principal builder), and the ACLs prove
+// nothing.
+func isPrincipalInDoubt(f *flow.Flow, c *flow.Cluster) bool {
+	wasWrittenDespiteACLs := func(topic string, lastWrite int64) bool {
+		isRecent := lastWrite > 0 && f.Model.SnapshotEndMs-lastWrite < recentWriteMaxAgeMs
+		return isRecent && isDenied(f, c, onTopic("WRITE", topic))
+	}
+	if c == f.OffsetSyncsCluster() && wasWrittenDespiteACLs(f.SyncsTopic, f.Syncs().OrZero().LastRecordTime) {
+		return true
+	}
+	return c == f.Dst && wasWrittenDespiteACLs(f.CheckpointsTopic, f.CheckpointTopicSummary().OrZero().LastRecordTime)
+}
+
+func hasLoggedDenial(f *flow.Flow) bool { return len(f.LogMessages(logKindACLDenied)) > 0 }
+
+// hasACLEvidence reports whether mm2doctor tried to read the ACLs, or MirrorMaker 2's log has an authorization failure.
+func hasACLEvidence(_ *flow.Model, s flow.CheckSubject) bool {
+	return hasLoggedDenial(s.Flow) || wereACLsRequested(s.Flow.Src) || wereACLsRequested(s.Flow.Dst)
+}
+
+func wereACLsRequested(c *flow.Cluster) bool {
+	if c.InitialConnectionFailure() != nil {
+		return false
+	}
+	acls := c.Acls()
+	return acls.Known() || acls.Unknown() && acls.Reason() != nil
+}
+
+func canEvaluateACLs(model *flow.Model, s flow.CheckSubject) bool {
+	return hasACLEvidence(model, s) && aclsUnknown(model, s) == nil
+}
+
+// aclsUnknown returns a reason if neither the log nor the ACLs of either cluster show what MirrorMaker 2 may do.
+func aclsUnknown(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+	f := s.Flow
+	if hasLoggedDenial(f) {
+		return nil
+	}
+	var first *snapshot.UnknownReason
+	for _, c := range []*flow.Cluster{f.Src, f.Dst} {
+		_, reason := model.Authorizer(c)
+		if reason == nil {
+			reason = principalUnknown(f, c)
+		}
+		if reason == nil {
+			return nil
+		}
+		if reason.Code != "none" { // a cluster without an authorizer denies nothing
+			first = cmp.Or(first, reason)
+		}
+	}
+	return first
+}
+
+func principalUnknown(f *flow.Flow, c *flow.Cluster) *snapshot.UnknownReason {
+	var why string
+	switch principal := principalOn(f, c); {
+	case principal == "":
+		why = "MirrorMaker 2's principal is unknown, so its permissions cannot be derived from the ACLs"
+	case isPrincipalInDoubt(f, c):
+		why = fmt.Sprintf("the ACLs deny %s an operation that MirrorMaker 2 has just performed: the brokers know it "+
+			"as a different principal", principal)
+	default:
+		return nil
+	}
+	return &snapshot.UnknownReason{Code: "undetermined", Cluster: c.Alias, Why: why}
+}
+
+// isAboutTopics returns a test for logged failures that name one of the topics and no group.
+func isAboutTopics(topics ...string) func(snapshot.LogMessage) bool {
+	return func(m snapshot.LogMessage) bool { return m.Group == "" && slices.Contains(topics, m.Topic) }
+}
+
+// isCommitFailure reports whether a logged failure is about committing offsets on the target rather than reading them
+// on the source.
+func isCommitFailure(m snapshot.LogMessage) bool {
+	text := strings.ToLower(m.Text)
+	return strings.Contains(text, "unable to sync offsets") ||
+		strings.Contains(text, "alter offsets") ||
+		strings.Contains(text, "altering consumer group offsets")
+}
