@@ -11,10 +11,17 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var checkpointBehind = check.Check{Code: codes.CheckpointBehind, Granularity: finding.PerGroupPartition, RequiredFacts: finding.PartitionCheckpoint | finding.PartitionSyncs | finding.SourceOffset | finding.AssignedGroups | finding.EffectiveSettings, RequiredPreviousFacts: finding.SourceOffset | finding.PartitionCheckpoint | finding.PartitionSyncs | finding.AssignedGroups, RequiredForVerdict: true,
-	Applies: hasPendingTranslation, Run: findCheckpointBehind, Fixes: fixCheckpointBehind}
+var checkpointBehind = check.Check{
+	Code:                  codes.CheckpointBehind,
+	Granularity:           finding.PerGroupPartition,
+	RequiredFacts:         translationFacts | finding.EffectiveSettings,
+	RequiredPreviousFacts: translationFacts,
+	Applies:               hasPendingTranslation,
+	RequiredForVerdict:    true,
+}.OnRow(findOverdueCheckpoint)
 
-// hasPendingTranslation reports whether the group's source offset translates, or may translate, to a higher offset than its checkpoint has.
+// hasPendingTranslation reports whether the group's source offset translates, or may translate, to a higher offset than
+// its checkpoint has.
 func hasPendingTranslation(model *flow.Model, s flow.CheckSubject) bool {
 	if s.Flow.InPreviousSnapshot() == nil || !flow.MayPassCheckpointFilters(model, s) || s.Row.Checkpoint().Absent() {
 		return false // it takes two snapshots to prove that a checkpoint is overdue
@@ -27,44 +34,87 @@ func hasPendingTranslation(model *flow.Model, s flow.CheckSubject) bool {
 	return yes && ust == snapshot.Known
 }
 
-func findCheckpointBehind(model *flow.Model, s flow.CheckSubject) *finding.Finding {
-	row, f := s.Row, s.Flow
-	if f.ConnectorDownReason(flow.CheckpointConnectorClass) != "" {
+// findOverdueCheckpoint reports a checkpoint that does not advance. The task translates each group's offsets every
+// emit.checkpoints.interval.seconds, so an offset that was translatable in the previous snapshot should have one by
+// now.
+func findOverdueCheckpoint(row flow.GroupPartition) check.Problem {
+	if row.Flow.ConnectorDownReason(flow.CheckpointConnectorClass) != "" {
 		return nil // a checkpoint connector that is down has its own finding (MM2D-208)
 	}
-	translation, c, before, yes := row.OverdueCheckpoint()
-	if !yes {
+	expected, checkpoint, sourceOffsetBefore, isOverdue := row.OverdueCheckpoint()
+	if !isOverdue {
 		return nil
 	}
-	sourceOffset, _ := row.SourceOffset().Get()
-	fd := &finding.Finding{
-		Observed: finding.NamedValues{{Name: "U", Value: sourceOffset}, {Name: "U before", Value: before}, {Name: "translates to", Value: translation.TargetOffset}, {Name: "sync", Value: fmt.Sprintf("%d -> %d (offset %d)", translation.Sync.Upstream, translation.Sync.Downstream, translation.Sync.Offset)},
-			{Name: "C", Value: model.FormatCheckpoint(c)}, {Name: flow.KeyEmitCheckpointsInterval, Value: f.SecondsSetting(flow.CheckpointConnectorClass, flow.KeyEmitCheckpointsInterval, flow.DefaultCheckpointIntervalSeconds)}},
-		Cause: fmt.Sprintf("committed offset %d translates to %d using an offset sync that is %s old, but the checkpoint offset is still %d after %s, although the task emits checkpoints every %d s", before, translation.TargetOffset, finding.FormatAge(model.SnapshotEndMs-translation.Sync.Time), c.Downstream,
-			finding.FormatAge(f.MsSincePreviousSnapshot()), f.SecondsSetting(flow.CheckpointConnectorClass, flow.KeyEmitCheckpointsInterval, flow.DefaultCheckpointIntervalSeconds)),
-		Consequence:     fmt.Sprintf("The group's offset on %s is not advancing: after a failover it would consume %d offsets again, and more over time.", f.Target, translation.TargetOffset-c.Downstream),
-		ConfirmCommands: []finding.SuggestedCommand{repair.ConsumeCheckpointsCommand(f), repair.ConsumeOffsetSyncsCommand(f), repair.DescribeGroupCommand(f.Src, row.Group)},
+	return overdueCheckpoint{
+		row:                row,
+		checkpoint:         checkpoint,
+		sourceOffsetBefore: sourceOffsetBefore,
+		translated:         expected.TargetOffset,
+		sync:               expected.Sync,
+		taskHasSync:        expected.Certain,
 	}
-	if !translation.Certain {
+}
+
+// overdueCheckpoint is a checkpoint that stays below the translation of the group's source offset.
+type overdueCheckpoint struct {
+	row                flow.GroupPartition
+	checkpoint         snapshot.Checkpoint
+	sourceOffsetBefore int64         // in the previous snapshot
+	translated         int64         // the downstream offset that the checkpoint should have
+	sync               snapshot.Sync // the offset sync that gives this translation
+	taskHasSync        bool          // false if the task may not hold that offset sync
+}
+
+func (p overdueCheckpoint) Finding() *finding.Finding {
+	row, f := p.row, p.row.Flow
+	interval := f.SecondsSetting(flow.CheckpointConnectorClass, flow.KeyEmitCheckpointsInterval,
+		flow.DefaultCheckpointIntervalSeconds)
+	fd := &finding.Finding{
+		Cause: fmt.Sprintf("committed offset %d translates to %d using an offset sync that is %s old, but the "+
+			"checkpoint offset is still %d after %s, although the task emits checkpoints every %d s",
+			p.sourceOffsetBefore, p.translated, finding.FormatAge(f.Model.SnapshotEndMs-p.sync.Time),
+			p.checkpoint.Downstream, finding.FormatAge(f.MsSincePreviousSnapshot()), interval),
+		Consequence: fmt.Sprintf("The group's offset on %s is not advancing: after a failover it would consume %d "+
+			"offsets again, and more over time.", f.Target, p.translated-p.checkpoint.Downstream),
+	}
+	fd.AddEvidence("U", row.SourceOffset().OrZero())
+	fd.AddEvidence("U before", p.sourceOffsetBefore)
+	fd.AddEvidence("translates to", p.translated)
+	fd.AddEvidence("sync", syncText(p.sync))
+	fd.AddEvidence("C", f.Model.FormatCheckpoint(p.checkpoint))
+	fd.AddEvidence(flow.KeyEmitCheckpointsInterval, interval)
+	fd.Confirm(repair.ConsumeCheckpointsCommand(f))
+	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f))
+	fd.Confirm(repair.DescribeGroupCommand(f.Src, row.Group))
+	if !p.taskHasSync {
 		fd.Severity = finding.Warning
-		fd.Cause += "; a task that could not read its old checkpoints on startup (`Not authorized to access checkpoints topic` in its log) does not have that offset sync"
+		fd.Cause += "; a task that could not read its old checkpoints on startup (`Not authorized to access " +
+			"checkpoints topic` in its log) does not have that offset sync"
 	}
 	return fd
 }
 
-func fixCheckpointBehind(x check.MergedFinding) []repair.Fix {
-	if x.Flow.MM2DownReason() != nil {
-		return repair.StartMM2Fix(x.Flow)
+func (overdueCheckpoint) Fixes(m check.MergedFinding) []repair.Fix {
+	f := m.Flow
+	if f.MM2DownReason() != nil {
+		return repair.StartMM2Fix(f)
 	}
-	words := repair.DeploymentPhrasesFor(x.Flow)
-	text := fmt.Sprintf("Search %s for `Error querying offsets for consumer group` (affects one group: a missing Describe ACL, or an unreachable coordinator), `Failure polling consumer state for checkpoints` or `Unexpected exception in Thread[KafkaBasedLog` (affect all groups of the task). Fix the reported problem, then restart %s.", words.LogLocation, words.WhatToRestartShort)
-	switch version := x.Flow.PossibleReleases().Version; {
+	words := repair.DeploymentPhrasesFor(f)
+	text := fmt.Sprintf("Search %s for `Error querying offsets for consumer group` (affects one group: a missing "+
+		"Describe ACL, or an unreachable coordinator), `Failure polling consumer state for checkpoints` or "+
+		"`Unexpected exception in Thread[KafkaBasedLog` (affect all groups of the task). Fix the reported problem, "+
+		"then restart %s.",
+		words.LogLocation, words.WhatToRestartShort)
+	switch version := f.PossibleReleases().Version; {
 	case version.IsZero():
-		text += " From 3.4.1 to 3.7.0 a restart leaves lagging groups without new checkpoints until they pass the newest offset sync (KAFKA-15905)."
+		text += " From 3.4.1 to 3.7.0 a restart leaves lagging groups without new checkpoints until they pass the " +
+			"newest offset sync (KAFKA-15905)."
 	case version.Before(3, 4, 1):
-		text += " Up to 3.4.0, one group with a null committed offset blocks all groups of its task (KAFKA-14545): upgrade."
+		text += " Up to 3.4.0, one group with a null committed offset blocks all groups of its task " +
+			"(KAFKA-14545): upgrade."
 	case version.Before(3, 7, 1):
-		text += " In this version a restart leaves lagging groups without new checkpoints until they pass the newest offset sync (KAFKA-15905)."
+		text += " In this version a restart leaves lagging groups without new checkpoints until they pass the newest " +
+			"offset sync (KAFKA-15905)."
 	}
-	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(x.Flow), repair.RestartStep{flow.CheckpointConnectorClass})
+	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), restartConnector())
 }

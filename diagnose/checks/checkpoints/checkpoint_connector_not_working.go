@@ -15,52 +15,38 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var connector = check.Check{Code: codes.CheckpointConnectorNotWorking, Granularity: finding.PerFlow, OptionalFacts: finding.OtherFlows, Run: findConnector, Fixes: fixConnector}
+var connector = check.Check{
+	Code:          codes.CheckpointConnectorNotWorking,
+	OptionalFacts: finding.OtherFlows,
+}.OnFlow(findConnectorNotWorking)
 
-func findConnector(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f := s.Flow
-	fd := &finding.Finding{Slug: slugs.CheckpointConnectorFailed, Subject: finding.Subject{Connector: f.ConnectorName(flow.CheckpointConnectorClass)},
-		Consequence:     "No checkpoints are written and no group offsets are committed on " + f.Target + ", while data is still being replicated.",
-		ConfirmCommands: []finding.SuggestedCommand{repair.ConsumeCheckpointsCommand(f), repair.CheckpointConnectorStatusCommand(f)}}
-	on, e, told := f.BoolSetting(flow.CheckpointConnectorClass, flow.KeyEmitCheckpointsEnabled)
-	run, _ := f.RunningConnectorConfigs().Get()
-	since, idle := timeWithoutTasks(f)
-	switch {
-	case told && !on:
-		fd.Slug, fd.Cause = slugs.CheckpointsDisabled, fmt.Sprintf("emit.checkpoints.enabled is false (%s)", flow.ConfigOrigin(e))
-		fd.Observed = finding.NamedValues{{Name: flow.KeyEmitCheckpointsEnabled, Value: e.Value}, {Name: "set in", Value: flow.ConfigOrigin(e)}}
-		fd.Subject.File, fd.Subject.Line, fd.Subject.Key = e.File, e.Line, e.Key
-		if sync, se, ok := f.BoolSetting(flow.CheckpointConnectorClass, flow.KeySyncGroupOffsetsEnabled); ok && !sync && !e.Default && !se.Default {
-			fd.Severity = finding.Info // checkpoints and group offset sync are explicitly off: a data-only flow
-		} else if v := f.PossibleReleases().Version; sync && !v.IsZero() && v.AtLeast(3, 9, 0) {
-			fd.Cause += "; sync.group.offsets.enabled depends on checkpoints, and since 3.9.0 the connector is rejected altogether (KIP-1031)"
-		}
-	case len(run.Checkpoint) == 0 && len(run.Source) > 0 && !f.WritesCheckpointsSince(run.Time):
-		fd.Slug, fd.Cause = slugs.CheckpointConnectorMissing, missingConnectorText(f)
-		fd.Observed = finding.NamedValues{{Name: "connectors", Value: flow.SourceConnectorClass}}
-		if isReturnFlow(f) {
-			fd.Severity, fd.Notice = finding.Info, "no checkpoint connector, so group offsets on "+f.Target+" do not advance"
-			fd.Cause += "; group offsets are synced only in the opposite flow"
-		}
-	case f.Model.IsFromPaste() && f.RunningConnectorConfigs().Unknown() && f.Resource != nil && !slices.Contains(f.Resource.Sections, "checkpointConnector"):
-		fd.Slug, fd.Cause = slugs.CheckpointConnectorMissing, fmt.Sprintf("spec.mirrors[%d] of %s has no checkpointConnector", f.Resource.MirrorIndex, f.File)
-	case f.ConnectorDownReason(flow.CheckpointConnectorClass) != "":
-		fd.Cause, fd.Observed = f.ConnectorDownReason(flow.CheckpointConnectorClass), f.TaskStateEvidence(flow.CheckpointConnectorClass)
-		if f.PausedOrStoppedState(flow.CheckpointConnectorClass) == "PAUSED" {
-			fd.Consequence = "No new checkpoints are written. A paused task still commits its existing checkpoints from a separate thread, so group offsets on " + f.Target + " stay at those checkpoints."
-		}
-	case idle:
-		fd.Slug, fd.Bugs = slugs.NoCheckpointTasks, []string{"KAFKA-17232"}
-		fd.Cause = fmt.Sprintf("the connector has been RUNNING for %s without a task, although its filters match %s", finding.FormatAge(since), finding.CountWithNoun(countEligibleGroups(f), "group"))
-		fd.Observed = f.TaskStateEvidence(flow.CheckpointConnectorClass)
-	default:
-		return nil
+// findConnectorNotWorking reports why the checkpoint connector does no work. It is the only connector that translates
+// group offsets, and records are replicated without it, so its absence is easily missed.
+func findConnectorNotWorking(f *flow.Flow) check.Problem {
+	if isOn, setting, known := f.BoolSetting(flow.CheckpointConnectorClass, flow.KeyEmitCheckpointsEnabled); known && !isOn {
+		return disabledCheckpoints{f, setting}
 	}
-	return fd
+	running := f.RunningConnectorConfigs().OrZero()
+	hasOnlySourceConnector := len(running.Checkpoint) == 0 && len(running.Source) > 0
+	if hasOnlySourceConnector && !f.WritesCheckpointsSince(running.Time) {
+		return missingConnector{flow: f, isReturnFlow: isReturnFlow(f)}
+	}
+	hasOnlyPastedResource := f.Model.IsFromPaste() && f.RunningConnectorConfigs().Unknown() && f.Resource != nil
+	if hasOnlyPastedResource && !slices.Contains(f.Resource.Sections, "checkpointConnector") {
+		return missingConnectorSection{f}
+	}
+	if reason := f.ConnectorDownReason(flow.CheckpointConnectorClass); reason != "" {
+		return downConnector{f, reason}
+	}
+	if ms, isLong := timeWithoutTasks(f); isLong {
+		return connectorWithoutTasks{f, ms}
+	}
+	return nil
 }
 
-// isReturnFlow reports whether the flow only brings records back to the cluster that its groups came from. Group offset sync in one
-// direction only is the usual active/standby setup, as for MM2D-301, provided that every group has an offset to return to.
+// isReturnFlow reports whether the flow only brings records back to the cluster that its groups came from. Group offset
+// sync in one direction only is the usual active/standby setup, as for MM2D-301, provided that every group has an
+// offset to return to.
 func isReturnFlow(f *flow.Flow) bool {
 	opposite := f.ReverseFlow()
 	if !f.ReplicatesOnlyRecords() || opposite == nil || opposite.IsGroupOffsetSyncOn() != flow.Yes {
@@ -71,85 +57,230 @@ func isReturnFlow(f *flow.Flow) bool {
 	})
 }
 
-func missingConnectorText(f *flow.Flow) string {
-	switch {
-	case f.Mode == mm2.ModeStrimzi:
-		return fmt.Sprintf("%s on %s has a source connector for %s but no checkpoint connector", repair.WorkerStorageTopic(f, "config"), f.Target, f.Name())
-	case repair.DeploymentMode(f) == mm2.ModeDedicated:
-		return fmt.Sprintf("mm2-configs.%s.internal on %s has a source connector but no checkpoint connector", f.Source, f.Target)
-	case f.ConnectURL == "":
-		return fmt.Sprintf("the input has a MirrorSourceConnector for %s but no MirrorCheckpointConnector", f.Name())
-	}
-	return fmt.Sprintf("the Connect cluster at %s has a MirrorSourceConnector for %s but no MirrorCheckpointConnector", f.ConnectURL, f.Name())
-}
-
-func fixConnector(x check.MergedFinding) []repair.Fix {
-	f, words := x.Flow, repair.DeploymentPhrasesFor(x.Flow)
-	restart := repair.RestartStep{flow.CheckpointConnectorClass}
-	switch {
-	case x.Finding.Slug == slugs.CheckpointsDisabled:
-		return repair.MM2Fix("Enable checkpoints"+words.ApplyConfigHint+".", repair.RestartToFirstCommitMs(f), repair.SetConfigStep(f, flow.KeyEmitCheckpointsEnabled, "true"))
-	case x.Finding.Slug == slugs.CheckpointConnectorMissing:
-		return createConnector(f)
-	case x.Finding.Slug == slugs.NoCheckpointTasks:
-		return repair.MM2Fix("Restart "+words.WhatToRestart+": up to 3.8, the initial group load is never retried if it times out (KAFKA-17232).", repair.RestartToFirstCommitMs(f), restart)
-	case f.PausedOrStoppedState(flow.CheckpointConnectorClass) != "":
-		return repair.MM2Fix("Resume the connector.", repair.RestartToFirstCommitMs(f), repair.ResumeStep(flow.CheckpointConnectorClass))
-	}
-	return repair.MM2Fix("Correct what made the connector fail (its log has the stack trace), then restart "+words.WhatToRestart+".", repair.RestartToFirstCommitMs(f), restart)
-}
-
-// timeWithoutTasks returns how long, in ms, the checkpoint connector has had no task. long is true if it should have discovered groups by
-// now. If its start time is unknown (Connect REST API), two snapshots must both show it running with no task.
-func timeWithoutTasks(f *flow.Flow) (since int64, long bool) {
-	a, st := f.CheckpointTaskGroups().Get()
-	if st != snapshot.Known || a.Tasks > 0 || countEligibleGroups(f) == 0 || f.MsSincePreviousSnapshot() <= f.GroupDiscoveryDeadlineMs() {
+// timeWithoutTasks returns how long the checkpoint connector has had no task. isLong is true if it should have
+// discovered groups by now. If its start time is unknown (Connect REST API), two snapshots must both show it running
+// with no task.
+func timeWithoutTasks(f *flow.Flow) (ms int64, isLong bool) {
+	assigned, known := f.CheckpointTaskGroups().Value()
+	if !known || assigned.Tasks > 0 || countEligibleGroups(f) == 0 {
 		return 0, false
 	}
-	if f.WritesCheckpointsSince(a.Time) {
+	deadline := f.GroupDiscoveryDeadlineMs()
+	if f.MsSincePreviousSnapshot() <= deadline || f.WritesCheckpointsSince(assigned.Time) {
 		return 0, false
 	}
 	if start, known := f.ConnectorStartTime(flow.CheckpointConnectorClass); known {
-		return f.Model.SnapshotEndMs - start, min(f.Model.SnapshotEndMs-start, f.Model.SnapshotEndMs-a.Time) > f.GroupDiscoveryDeadlineMs()
+		now := f.Model.SnapshotEndMs
+		return now - start, min(now-start, now-assigned.Time) > deadline
 	}
-	if !isConnectorRunning(f, flow.CheckpointConnectorClass) || !isConnectorRunning(f.InPreviousSnapshot(), flow.CheckpointConnectorClass) {
+	if !isConnectorRunning(f) || !isConnectorRunning(f.InPreviousSnapshot()) {
 		return 0, false
 	}
-	before, st := f.InPreviousSnapshot().CheckpointTaskGroups().Get()
-	return f.MsSincePreviousSnapshot(), st == snapshot.Known && before.Tasks == 0
+	before, known := f.InPreviousSnapshot().CheckpointTaskGroups().Value()
+	return f.MsSincePreviousSnapshot(), known && before.Tasks == 0
 }
 
-func isConnectorRunning(f *flow.Flow, connector string) bool {
-	return slices.ContainsFunc(f.Tasks().ValueOr(nil), func(t snapshot.TaskStatus) bool {
-		return t.Connector == connector && t.Task < 0 && t.State == "RUNNING"
+func isConnectorRunning(f *flow.Flow) bool {
+	return slices.ContainsFunc(f.Tasks().OrZero(), func(t snapshot.TaskStatus) bool {
+		return t.Connector == flow.CheckpointConnectorClass && t.Task < 0 && t.State == "RUNNING"
 	})
 }
 
-// createConnector returns a fix that creates the checkpoint connector with the settings it must share with the source connector.
+// connectorFinding returns the parts of the finding that do not depend on why the connector does no work.
+func connectorFinding(f *flow.Flow, slug finding.Slug) *finding.Finding {
+	fd := &finding.Finding{
+		Slug:    slug,
+		Subject: connectorSubject(f),
+		Consequence: "No checkpoints are written and no group offsets are committed on " + f.Target +
+			", while data is still being replicated.",
+	}
+	fd.Confirm(repair.ConsumeCheckpointsCommand(f), repair.CheckpointConnectorStatusCommand(f))
+	return fd
+}
+
+// disabledCheckpoints is a flow with emit.checkpoints.enabled = false.
+type disabledCheckpoints struct {
+	flow    *flow.Flow
+	setting snapshot.ConfigEntry
+}
+
+func (p disabledCheckpoints) Finding() *finding.Finding {
+	f, setting := p.flow, p.setting
+	fd := connectorFinding(f, slugs.CheckpointsDisabled)
+	fd.Subject.File, fd.Subject.Line, fd.Subject.Key = setting.File, setting.Line, setting.Key
+	fd.Cause = fmt.Sprintf("emit.checkpoints.enabled is false (%s)", flow.ConfigOrigin(setting))
+	fd.AddEvidence(flow.KeyEmitCheckpointsEnabled, setting.Value)
+	fd.AddEvidence("set in", flow.ConfigOrigin(setting))
+
+	isSyncOn, syncSetting, known := f.BoolSetting(flow.CheckpointConnectorClass, flow.KeySyncGroupOffsetsEnabled)
+	switch version := f.PossibleReleases().Version; {
+	case known && !isSyncOn && !setting.Default && !syncSetting.Default:
+		fd.Severity = finding.Info // checkpoints and group offset sync are explicitly off: a data-only flow
+	case isSyncOn && !version.IsZero() && version.AtLeast(3, 9, 0):
+		fd.Cause += "; sync.group.offsets.enabled depends on checkpoints, and since 3.9.0 the connector is rejected " +
+			"altogether (KIP-1031)"
+	}
+	return fd
+}
+
+func (p disabledCheckpoints) Fixes(check.MergedFinding) []repair.Fix {
+	f := p.flow
+	text := "Enable checkpoints" + repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
+	enable := repair.SetConfigStep(f, flow.KeyEmitCheckpointsEnabled, "true")
+	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), enable)
+}
+
+// missingConnector is a flow that runs a source connector but no checkpoint connector.
+type missingConnector struct {
+	flow         *flow.Flow
+	isReturnFlow bool
+}
+
+func (p missingConnector) Finding() *finding.Finding {
+	fd := connectorFinding(p.flow, slugs.CheckpointConnectorMissing)
+	fd.Cause = p.cause()
+	fd.AddEvidence("connectors", flow.SourceConnectorClass)
+	if p.isReturnFlow {
+		fd.Severity = finding.Info
+		fd.Notice = "no checkpoint connector, so group offsets on " + p.flow.Target + " do not advance"
+		fd.Cause += "; group offsets are synced only in the opposite flow"
+	}
+	return fd
+}
+
+func (p missingConnector) cause() string {
+	f := p.flow
+	switch {
+	case f.Mode == mm2.ModeStrimzi:
+		return fmt.Sprintf("%s on %s has a source connector for %s but no checkpoint connector",
+			repair.WorkerStorageTopic(f, "config"), f.Target, f.Name())
+	case repair.DeploymentMode(f) == mm2.ModeDedicated:
+		return fmt.Sprintf("mm2-configs.%s.internal on %s has a source connector but no checkpoint connector",
+			f.Source, f.Target)
+	case f.ConnectURL == "":
+		return fmt.Sprintf("the input has a MirrorSourceConnector for %s but no MirrorCheckpointConnector", f.Name())
+	}
+	return fmt.Sprintf("the Connect cluster at %s has a MirrorSourceConnector for %s but no MirrorCheckpointConnector",
+		f.ConnectURL, f.Name())
+}
+
+func (p missingConnector) Fixes(check.MergedFinding) []repair.Fix { return createConnector(p.flow) }
+
+// missingConnectorSection is a mirror without a checkpointConnector in a pasted Strimzi resource.
+type missingConnectorSection struct{ flow *flow.Flow }
+
+func (p missingConnectorSection) Finding() *finding.Finding {
+	f := p.flow
+	fd := connectorFinding(f, slugs.CheckpointConnectorMissing)
+	fd.Cause = fmt.Sprintf("spec.mirrors[%d] of %s has no checkpointConnector", f.Resource.MirrorIndex, f.File)
+	return fd
+}
+
+func (p missingConnectorSection) Fixes(check.MergedFinding) []repair.Fix {
+	return createConnector(p.flow)
+}
+
+// downConnector is a checkpoint connector that has failed, or is paused or stopped.
+type downConnector struct {
+	flow   *flow.Flow
+	reason string
+}
+
+func (p downConnector) Finding() *finding.Finding {
+	f := p.flow
+	fd := connectorFinding(f, slugs.CheckpointConnectorFailed)
+	fd.Cause = p.reason
+	fd.Observed = f.TaskStateEvidence(flow.CheckpointConnectorClass)
+	if f.PausedOrStoppedState(flow.CheckpointConnectorClass) == "PAUSED" {
+		fd.Consequence = "No new checkpoints are written. A paused task still commits its existing checkpoints from " +
+			"a separate thread, so group offsets on " + f.Target + " stay at those checkpoints."
+	}
+	return fd
+}
+
+func (p downConnector) Fixes(check.MergedFinding) []repair.Fix {
+	f := p.flow
+	wait := repair.RestartToFirstCommitMs(f)
+	if f.PausedOrStoppedState(flow.CheckpointConnectorClass) != "" {
+		return repair.MM2Fix("Resume the connector.", wait, repair.ResumeStep(flow.CheckpointConnectorClass))
+	}
+	text := "Correct what made the connector fail (its log has the stack trace), then restart " +
+		repair.DeploymentPhrasesFor(f).WhatToRestart + "."
+	return repair.MM2Fix(text, wait, restartConnector())
+}
+
+// connectorWithoutTasks is a running checkpoint connector that has created no task, although there are groups for one.
+type connectorWithoutTasks struct {
+	flow       *flow.Flow
+	durationMs int64
+}
+
+func (p connectorWithoutTasks) Finding() *finding.Finding {
+	f := p.flow
+	fd := connectorFinding(f, slugs.NoCheckpointTasks)
+	fd.Cause = fmt.Sprintf("the connector has been RUNNING for %s without a task, although its filters match %s",
+		finding.FormatAge(p.durationMs), finding.CountWithNoun(countEligibleGroups(f), "group"))
+	fd.Observed = f.TaskStateEvidence(flow.CheckpointConnectorClass)
+	fd.Bugs = []string{"KAFKA-17232"}
+	return fd
+}
+
+func (p connectorWithoutTasks) Fixes(check.MergedFinding) []repair.Fix {
+	text := "Restart " + repair.DeploymentPhrasesFor(p.flow).WhatToRestart +
+		": up to 3.8, the initial group load is never retried if it times out (KAFKA-17232)."
+	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(p.flow), restartConnector())
+}
+
+// createConnector returns a fix that creates the checkpoint connector.
 func createConnector(f *flow.Flow) []repair.Fix {
 	switch repair.DeploymentMode(f) {
 	case mm2.ModeDedicated:
-		return repair.MM2Fix("Restart MirrorMaker 2 with a configuration that enables checkpoints; its log shows why the connector was not created.", repair.RestartToFirstCommitMs(f), repair.RestartStep{flow.CheckpointConnectorClass})
+		text := "Restart MirrorMaker 2 with a configuration that enables checkpoints; its log shows why the " +
+			"connector was not created."
+		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), restartConnector())
 	case mm2.ModeStrimzi:
 		return []repair.Fix{repair.AddCheckpointConnectorFix(f)}
 	}
-	props := finding.NamedValues{{Name: "connector.class", Value: "org.apache.kafka.connect.mirror." + flow.CheckpointConnectorClass}, {Name: flow.KeySourceAlias, Value: f.Source}, {Name: flow.KeyTargetAlias, Value: f.Target},
-		{Name: "source.cluster.bootstrap.servers", Value: strings.Join(f.Src.Bootstrap, ",")}, {Name: "target.cluster.bootstrap.servers", Value: strings.Join(f.Dst.Bootstrap, ",")},
-		{Name: flow.KeySyncGroupOffsetsEnabled, Value: "true"}}
-	props = append(props, repair.ByteArrayConverterSettings...)
-	for _, key := range []string{flow.KeyTopics, flow.KeyTopicsExclude, flow.KeyPolicyClass, flow.KeySeparator, flow.KeyInternalSeparator, flow.KeyOffsetSyncsLocation,
-		flow.KeyProducerOverrideBootstrap} {
-		if e, st := f.Setting(flow.SourceConnectorClass, key).Get(); st == snapshot.Known && !e.Default {
-			props = append(props, snapshot.NameValue{Name: key, Value: e.Value})
-		}
+	step := repair.ManualStep{
+		Text: "save these settings and the source.cluster.* and target.cluster.* client settings as JSON in " +
+			"checkpoint.json, then create the connector",
+		Properties: newConnectorSettings(f),
+		Command: "curl -fsS -X PUT -H 'Content-Type: application/json' --data @checkpoint.json " +
+			repair.ShellQuotedConnectorURL(f, flow.CheckpointConnectorClass, "/config"),
 	}
-	step := repair.ManualStep{Text: "save these settings and the source.cluster.* and target.cluster.* client settings as JSON in checkpoint.json, then create the connector", Properties: props,
-		Command: "curl -fsS -X PUT -H 'Content-Type: application/json' --data @checkpoint.json " + repair.ShellQuotedConnectorURL(f, flow.CheckpointConnectorClass, "/config")}
 	if f.Setting(flow.SourceConnectorClass, flow.KeyProducerOverrideBootstrap).Known() {
 		step.Text += "; it also needs the source connector's other producer.override.* settings"
 	}
 	if f.Mode == mm2.ModeMSKConnect {
-		step.Text, step.Command = "set it in the configuration of a new connector, with source.cluster.* and target.cluster.* client settings, on the target's kafkaCluster (aws kafkaconnect create-connector)", ""
+		step.Text = "set it in the configuration of a new connector, with source.cluster.* and target.cluster.* " +
+			"client settings, on the target's kafkaCluster (aws kafkaconnect create-connector)"
+		step.Command = ""
 	}
-	return repair.MM2Fix("Create the checkpoint connector, with the same aliases, topics, policy and offset-syncs location as the source connector, and with the same client settings for the two clusters.", repair.RestartToFirstCommitMs(f), step)
+	text := "Create the checkpoint connector, with the same aliases, topics, policy and offset-syncs location as the " +
+		"source connector, and with the same client settings for the two clusters."
+	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), step)
+}
+
+// newConnectorSettings returns the configuration of a checkpoint connector, including the settings that it must share
+// with the source connector.
+func newConnectorSettings(f *flow.Flow) finding.NamedValues {
+	settings := finding.NamedValues{
+		{Name: "connector.class", Value: "org.apache.kafka.connect.mirror." + flow.CheckpointConnectorClass},
+		{Name: flow.KeySourceAlias, Value: f.Source},
+		{Name: flow.KeyTargetAlias, Value: f.Target},
+		{Name: "source.cluster.bootstrap.servers", Value: strings.Join(f.Src.Bootstrap, ",")},
+		{Name: "target.cluster.bootstrap.servers", Value: strings.Join(f.Dst.Bootstrap, ",")},
+		{Name: flow.KeySyncGroupOffsetsEnabled, Value: "true"},
+	}
+	settings = append(settings, repair.ByteArrayConverterSettings...)
+	sharedKeys := []string{
+		flow.KeyTopics, flow.KeyTopicsExclude, flow.KeyPolicyClass, flow.KeySeparator, flow.KeyInternalSeparator,
+		flow.KeyOffsetSyncsLocation, flow.KeyProducerOverrideBootstrap,
+	}
+	for _, key := range sharedKeys {
+		if e, known := f.Setting(flow.SourceConnectorClass, key).Value(); known && !e.Default {
+			settings = append(settings, snapshot.NameValue{Name: key, Value: e.Value})
+		}
+	}
+	return settings
 }

@@ -13,10 +13,43 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var deletedTopic = check.Check{Code: codes.CheckpointForDeletedTopic, Granularity: finding.PerFlow, OptionalFacts: finding.OtherFlows | finding.LogMessages, SkipReason: deletionUnknown, RequiredForVerdict: true, Run: findDeletedTopic, Fixes: removeStaleCheckpoints}
+var deletedTopic = check.Check{
+	Code:               codes.CheckpointForDeletedTopic,
+	OptionalFacts:      finding.OtherFlows | finding.LogMessages,
+	SkipReason:         deletionUnknown,
+	RequiredForVerdict: true,
+}.OnFlow(findDeletedTopics)
 
-// deletionUnknown returns why it is unknown whether target topics were deleted, or nil. If pasted output shows one deleted topic, the full
-// topic list is not needed.
+// findDeletedTopics reports checkpoints for deleted target topics. They remain in the compacted topic and in task
+// memory (KAFKA-19107), and do harm only while the task keeps committing them.
+func findDeletedTopics(f *flow.Flow) check.Problem {
+	if _, isMisnamed := checkpointsMisnamed(f); isMisnamed {
+		return nil // a naming mismatch, reported as MM2D-209
+	}
+	missing := missingTopicsInScope(f)
+	if len(missing) == 0 {
+		return nil
+	}
+	for _, topic := range missing {
+		for _, c := range topic.checkpoints {
+			if isInLog := logShowsCommitAttempts(f, c.Group); isInLog || taskStillCommits(f, c) {
+				return staleCheckpoints{
+					flow:         f,
+					topics:       missing,
+					example:      c,
+					exampleTopic: topic.upstream,
+					isCommitted:  true,
+					isInLog:      isInLog,
+				}
+			}
+		}
+	}
+	first := missing[0]
+	return staleCheckpoints{flow: f, topics: missing, example: first.checkpoints[0], exampleTopic: first.upstream}
+}
+
+// deletionUnknown returns why it is unknown whether target topics were deleted, or nil. If pasted output shows one
+// deleted topic, the full topic list is not needed.
 func deletionUnknown(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	if model.IsFromPaste() && s.Flow.Settings().UnknownReason == nil && len(missingTopicsInScope(s.Flow)) > 0 {
 		return nil
@@ -24,87 +57,50 @@ func deletionUnknown(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownRe
 	return targetTopicsUnknown(model, s)
 }
 
-// missingTopicsInScope returns the topics that do not exist on the target although a group that matches --group has checkpoints for them.
+// missingTopicsInScope returns the topics that do not exist on the target although a group that matches --group has
+// checkpoints for them.
 func missingTopicsInScope(f *flow.Flow) []missingTopic {
 	all, _ := missingTopics(f)
+	isOutOfScope := func(c *snapshot.Checkpoint) bool { return !f.IsGroupSelected(c.Group) }
 	for i := range all {
-		all[i].checkpoints = slices.DeleteFunc(all[i].checkpoints, func(c *snapshot.Checkpoint) bool { return !f.IsGroupSelected(c.Group) })
+		all[i].checkpoints = slices.DeleteFunc(all[i].checkpoints, isOutOfScope)
 	}
-	return slices.DeleteFunc(all, func(s missingTopic) bool { return len(s.checkpoints) == 0 })
+	return slices.DeleteFunc(all, func(t missingTopic) bool { return len(t.checkpoints) == 0 })
 }
 
-// findDeletedTopic reports checkpoints for deleted target topics. They remain in the compacted topic and in task memory (KAFKA-19107).
-func findDeletedTopic(model *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f := s.Flow
-	if _, _, _, named := checkpointsMisnamed(f); named {
-		return nil // a naming mismatch, reported as MM2D-209
-	}
-	missing := missingTopicsInScope(f)
-	if len(missing) == 0 {
-		return nil
-	}
-	fd := &finding.Finding{Severity: finding.Info, Bugs: []string{"KAFKA-19107"}}
-	groups := map[string]bool{}
-	n, trying := 0, ""
-	for _, st := range missing {
-		for _, c := range st.checkpoints {
-			n++
-			if !groups[c.Group+"\x00"+st.upstream] {
-				fd.Subjects = append(fd.Subjects, finding.Subject{Group: c.Group, Topic: st.upstream})
-			}
-			groups[c.Group+"\x00"+st.upstream] = true
-			if why := stillCommitted(f, c); why != "" && trying == "" {
-				trying = why
-				fd.Subject = finding.Subject{Group: c.Group, Topic: st.upstream}
-				fd.Observed = finding.NamedValues{{Name: "C of " + c.Group, Value: fmt.Sprintf("%s-%d: %s", c.Topic, c.Partition, model.FormatCheckpoint(*c))}}
-				fd.Observed = append(fd.Observed, otherTargetOffset(f, c)...)
-			}
+func logShowsCommitAttempts(f *flow.Flow, group string) bool {
+	for _, message := range f.LogMessages("KAFKA-19107") {
+		if message.Group == group {
+			return true
 		}
 	}
-	first := missing[0].checkpoints[0]
-	if fd.Subject == (finding.Subject{}) {
-		fd.Subject = finding.Subject{Group: first.Group, Topic: missing[0].upstream}
-		fd.Observed = finding.NamedValues{{Name: "C of " + first.Group, Value: fmt.Sprintf("%s-%d: %s", first.Topic, first.Partition, model.FormatCheckpoint(*first))}}
-	}
-	fd.Observed = append(finding.NamedValues{{Name: "topics that are not on " + f.Target, Value: flow.JoinTruncated(topicsOf(missing), 3)}, {Name: "checkpoints of them", Value: n}}, fd.Observed...)
-	fd.Cause = fmt.Sprintf("%s contains %s for %s, no longer present on %s: the target topic was deleted, and MirrorMaker 2 never removes checkpoints", f.CheckpointsTopic, finding.CountWithNoun(n, "checkpoint"), flow.JoinTruncated(topicsOf(missing), 3), f.Target)
-	fd.ConfirmCommands = []finding.SuggestedCommand{repair.ConsumeCheckpointsCommand(f), repair.DescribeTopicCommand(f.Dst, missing[0].topic, "that the topic does not exist")}
-	if trying == "" {
-		fd.Kind, fd.Consequence = check.KindHarmless, "Tools that translate offsets from checkpoints still list these topics."
-		return fd
-	}
-	fd.Severity = finding.Warning
-	fd.Cause += "; " + trying
-	fd.Consequence = "On every group offset sync the broker rejects these partitions (UNKNOWN_TOPIC_OR_PARTITION) and commits the group's other partitions in the same request; since 3.4.0 MirrorMaker 2 logs `Unable to sync offsets for consumer group` for the whole group."
-	return fd
+	return false
 }
 
-// stillCommitted returns evidence that the checkpoint task keeps committing c on the target, or "". Up to 3.4.0, a task commits only the
-// checkpoints it last emitted. Up to 3.7.0, it commits all it has emitted. Since 3.7.1, it also commits those it reloaded at startup.
-func stillCommitted(f *flow.Flow, c *snapshot.Checkpoint) string {
-	for _, sign := range f.LogMessages("KAFKA-19107") {
-		if sign.Group == c.Group {
-			return "its log shows that it still tries to commit them for " + c.Group
-		}
+// taskStillCommits reports whether the checkpoint task keeps committing c on the target, in every version that it may
+// be running.
+func taskStillCommits(f *flow.Flow, c *snapshot.Checkpoint) bool {
+	if isOn, _, known := f.BoolSetting(flow.CheckpointConnectorClass, flow.KeySyncGroupOffsetsEnabled); !known || !isOn {
+		return false
 	}
-	if on, _, ok := f.BoolSetting(flow.CheckpointConnectorClass, flow.KeySyncGroupOffsetsEnabled); !ok || !on {
-		return ""
+	if justEmitted := f.Model.Snap.StartedAt-c.Time < f.CheckpointDeadlineMs(); justEmitted {
+		return true
 	}
-	old, since, all := f.PossibleReleases().TranslationGenerations.Has(mm2.Gen24) || f.PossibleReleases().TranslationGenerations.Has(mm2.Gen33), f.PossibleReleases().TranslationGenerations.Has(mm2.Gen341) || f.PossibleReleases().TranslationGenerations.Has(mm2.Gen352), f.PossibleReleases().TranslationGenerations.Has(mm2.Gen371)
-	recent := f.Model.Snap.StartedAt-c.Time < f.CheckpointDeadlineMs()
-	if old && !recent {
-		return ""
+	possible := f.PossibleReleases().TranslationGenerations
+	if possible.Has(mm2.Gen24) || possible.Has(mm2.Gen33) {
+		return false // up to 3.4.0, a task commits only the checkpoints that it last emitted
 	}
-	if start, ok := f.LastCheckpointTaskStartTime(); since && !recent && !(ok && c.Time > start) {
-		return ""
+	start, known := f.LastCheckpointTaskStartTime()
+	isOfThisTask := known && c.Time > start
+	if (possible.Has(mm2.Gen341) || possible.Has(mm2.Gen352)) && !isOfThisTask {
+		return false // up to 3.7.0, it commits all that it has emitted
 	}
-	if all && !recent && !isAssigned(f, c.Group) {
-		return ""
-	}
-	return "it still commits the checkpoint of " + c.Group
+	// Since 3.7.1, it also commits those that it reloaded for its groups at startup.
+	return !possible.Has(mm2.Gen371) || isAssigned(f, c.Group)
 }
 
-// isAssigned reports whether the group is assigned to a checkpoint task. If assignments are unknown, it checks the filters instead.
+// isAssigned reports whether the group is assigned to a checkpoint task. If assignments are unknown, it checks the
+// filters instead.
 func isAssigned(f *flow.Flow, group string) bool {
 	if f.CheckpointTaskGroups().Known() {
 		return f.CheckpointTaskHasGroup(group)
@@ -112,37 +108,104 @@ func isAssigned(f *flow.Flow, group string) bool {
 	return slices.ContainsFunc(f.PartitionsOfGroup(group), flow.GroupPartition.KnownToPassCheckpointFilters)
 }
 
-// otherTargetOffset returns the group's target offset on another topic, to show that its other commits succeed.
-func otherTargetOffset(f *flow.Flow, c *snapshot.Checkpoint) finding.NamedValues {
-	for _, row := range f.PartitionsOfGroup(c.Group) {
-		if row.TargetTopicName == c.Topic {
-			continue
-		}
-		t, tst := row.TargetOffset().Get()
-		if o, st := row.Checkpoint().Get(); st == snapshot.Known && tst == snapshot.Known {
-			return finding.NamedValues{{Name: fmt.Sprintf("%s-%d of the same group", row.TargetTopicName, row.Part), Value: fmt.Sprintf("%d, checkpoint %d -> %d", t, o.Upstream, o.Downstream)}}
-		}
-	}
-	return nil
+// staleCheckpoints are the checkpoints for topics that were deleted from the target.
+type staleCheckpoints struct {
+	flow         *flow.Flow
+	topics       []missingTopic
+	example      *snapshot.Checkpoint // if possible, one that the task still commits
+	exampleTopic string               // the name of its topic on the source
+	isCommitted  bool                 // the task still commits the example
+	isInLog      bool                 // and its log shows that
 }
 
-// removeStaleCheckpoints returns a fix that removes stale checkpoints. It avoids tombstones, because a null value breaks readers of the topic.
-func removeStaleCheckpoints(x check.MergedFinding) []repair.Fix {
-	f := x.Flow
-	missing, _ := missingTopics(f)
+func (p staleCheckpoints) Finding() *finding.Finding {
+	f, c := p.flow, p.example
+	subjects, count := p.subjects()
+	names := flow.JoinTruncated(topicsOf(p.topics), 3)
+	fd := &finding.Finding{
+		Subject:  finding.Subject{Group: c.Group, Topic: p.exampleTopic},
+		Subjects: subjects,
+		Cause: fmt.Sprintf("%s contains %s for %s, no longer present on %s: the target topic was deleted, and "+
+			"MirrorMaker 2 never removes checkpoints",
+			f.CheckpointsTopic, finding.CountWithNoun(count, "checkpoint"), names, f.Target),
+		Bugs: []string{"KAFKA-19107"},
+	}
+	fd.AddEvidence("topics that are not on "+f.Target, names)
+	fd.AddEvidence("checkpoints of them", count)
+	fd.AddEvidence("C of "+c.Group, fmt.Sprintf("%s-%d: %s", c.Topic, c.Partition, f.Model.FormatCheckpoint(*c)))
+	fd.Confirm(repair.ConsumeCheckpointsCommand(f))
+	fd.Confirm(repair.DescribeTopicCommand(f.Dst, p.topics[0].topic, "that the topic does not exist"))
+	if !p.isCommitted {
+		fd.Severity, fd.Kind = finding.Info, check.KindHarmless
+		fd.Consequence = "Tools that translate offsets from checkpoints still list these topics."
+		return fd
+	}
+	fd.Severity = finding.Warning
+	p.addOtherTargetOffset(fd)
+	if p.isInLog {
+		fd.Cause += "; its log shows that it still tries to commit them for " + c.Group
+	} else {
+		fd.Cause += "; it still commits the checkpoint of " + c.Group
+	}
+	fd.Consequence = "On every group offset sync the broker rejects these partitions (UNKNOWN_TOPIC_OR_PARTITION) " +
+		"and commits the group's other partitions in the same request; since 3.4.0 MirrorMaker 2 logs `Unable to " +
+		"sync offsets for consumer group` for the whole group."
+	return fd
+}
+
+// subjects returns the distinct pairs of group and source topic, and the number of checkpoints.
+func (p staleCheckpoints) subjects() (subjects []finding.Subject, checkpoints int) {
+	seen := map[finding.Subject]bool{}
+	for _, topic := range p.topics {
+		checkpoints += len(topic.checkpoints)
+		for _, c := range topic.checkpoints {
+			if s := (finding.Subject{Group: c.Group, Topic: topic.upstream}); !seen[s] {
+				seen[s] = true
+				subjects = append(subjects, s)
+			}
+		}
+	}
+	return subjects, checkpoints
+}
+
+// addOtherTargetOffset adds the group's target offset on another topic, to show that its other commits succeed.
+func (p staleCheckpoints) addOtherTargetOffset(fd *finding.Finding) {
+	for _, row := range p.flow.PartitionsOfGroup(p.example.Group) {
+		if row.TargetTopicName == p.example.Topic {
+			continue
+		}
+		targetOffset, hasOffset := row.TargetOffset().Value()
+		if c, hasCheckpoint := row.Checkpoint().Value(); hasCheckpoint && hasOffset {
+			fd.AddEvidence(fmt.Sprintf("%s-%d of the same group", row.TargetTopicName, row.Part),
+				fmt.Sprintf("%d, checkpoint %d -> %d", targetOffset, c.Upstream, c.Downstream))
+			return
+		}
+	}
+}
+
+// Fixes avoids tombstones, because a null value breaks readers of the checkpoints topic.
+func (p staleCheckpoints) Fixes(check.MergedFinding) []repair.Fix {
+	f := p.flow
+	missing, _ := missingTopics(f) // the fix affects all groups, including those that --group leaves out
 	var topics []string
-	for _, s := range missing {
-		if f.TargetTopicName(s.upstream) == s.topic {
-			topics = append(topics, s.upstream)
+	for _, t := range missing {
+		if f.TargetTopicName(t.upstream) == t.topic {
+			topics = append(topics, t.upstream)
 		}
 	}
 	if wanted := repair.SourcePartitionsWhere(f, topics, repair.WasReplicated); len(wanted) > 0 {
 		return []repair.Fix{repair.ReplicateFromStartFix(f, wanted)}
 	}
 	if v := f.PossibleReleases().Version; !v.IsZero() && v.Before(3, 7, 1) {
-		return repair.MM2Fix(fmt.Sprintf("Restart %s: up to 3.7.0 it does not reload old checkpoints. On 3.4.1 to 3.7.0, a restart temporarily leaves lagging groups of other topics without new checkpoints (KAFKA-15905). Never write a tombstone to %s.", repair.DeploymentPhrasesFor(f).WhatToRestart, f.CheckpointsTopic),
-			repair.RestartToFirstCommitMs(f), repair.RestartStep{flow.CheckpointConnectorClass})
+		text := fmt.Sprintf("Restart %s: up to 3.7.0 it does not reload old checkpoints. On 3.4.1 to 3.7.0, a "+
+			"restart temporarily leaves lagging groups of other topics without new checkpoints (KAFKA-15905). Never "+
+			"write a tombstone to %s.",
+			repair.DeploymentPhrasesFor(f).WhatToRestart, f.CheckpointsTopic)
+		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), restartConnector())
 	}
-	return repair.MM2Fix(fmt.Sprintf("Remove the checkpoints for %s: stop the checkpoint connector, delete the checkpoints topic, and start the connector again, which rewrites the topic. Never write a tombstone to it: that breaks its readers.", flow.JoinTruncated(topicsOf(missing), 3)),
-		repair.RestartToFirstCommitMs(f), repair.WrapInStopAndStart([]string{flow.CheckpointConnectorClass}, repair.DeleteCheckpointsTopicStep(f))...)
+	text := fmt.Sprintf("Remove the checkpoints for %s: stop the checkpoint connector, delete the checkpoints topic, "+
+		"and start the connector again, which rewrites the topic. Never write a tombstone to it: that breaks "+
+		"its readers.",
+		flow.JoinTruncated(topicsOf(missing), 3))
+	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), recreateCheckpointsTopicSteps(f)...)
 }

@@ -2,7 +2,6 @@ package checkpoints
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 
@@ -14,15 +13,53 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var orphaned = check.Check{Code: codes.CheckpointOrphaned, Granularity: finding.PerFlow, RequiredFacts: finding.SourceGroups | finding.CheckpointsTopic,
-	Applies: holdsCheckpoints, SkipReason: sourceGroupsIncomplete, Run: findOrphaned}
+var orphaned = check.Check{
+	Code:          codes.CheckpointOrphaned,
+	RequiredFacts: finding.SourceGroups | finding.CheckpointsTopic,
+	Applies:       holdsCheckpoints,
+	SkipReason:    sourceGroupsIncomplete,
+}.OnFlow(findOrphanedCheckpoints)
 
-func holdsCheckpoints(_ *flow.Model, s flow.CheckSubject) bool {
-	c, st := s.Flow.CheckpointTopicSummary().Get()
-	return st != snapshot.Known || len(c.Newest) > 0
+// findOrphanedCheckpoints reports checkpoints whose group or committed offset no longer exists on the source.
+// MirrorMaker 2 does not replicate deletions or expirations, and never removes a checkpoint.
+func findOrphanedCheckpoints(f *flow.Flow) check.Problem {
+	p := orphanedCheckpoints{flow: f}
+	all := f.CheckpointTopicSummary().OrZero().Newest
+	groupOnSource := snapshot.Unknown
+	for i := range all {
+		c := &all[i]
+		if !f.IsGroupSelected(c.Group) {
+			continue
+		}
+		if beginsGroup := i == 0 || c.Group != all[i-1].Group; beginsGroup {
+			groupOnSource = flow.LookupGroup(f.Src, c.Group).State()
+		}
+		topic, isOfFlow := f.SourceTopicOf(c.Topic)
+		switch {
+		case groupOnSource == snapshot.Absent:
+			p.count++
+			p.deletedGroups = append(p.deletedGroups, c.Group)
+		case groupOnSource == snapshot.Known && isOfFlow && f.Src.CommittedOffset(c.Group, topic, c.Partition).Absent():
+			p.count++
+			p.groupsWithoutOffset = append(p.groupsWithoutOffset, c.Group)
+			if f.Model.LookupTopic(f.Src, topic).Absent() {
+				p.deletedTopics = append(p.deletedTopics, topic)
+			}
+		}
+	}
+	if p.count == 0 {
+		return nil
+	}
+	return p
 }
 
-// sourceGroupsIncomplete returns a reason if a checkpointed group is missing from a source group list that may be incomplete.
+func holdsCheckpoints(_ *flow.Model, s flow.CheckSubject) bool {
+	summary, known := s.Flow.CheckpointTopicSummary().Value()
+	return !known || len(summary.Newest) > 0
+}
+
+// sourceGroupsIncomplete returns a reason if a checkpointed group is missing from a source group list that may be
+// incomplete.
 func sourceGroupsIncomplete(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
 	all := f.CheckpointTopicSummary().ValueOr(snapshot.CheckpointSummary{}).Newest
@@ -37,57 +74,51 @@ func sourceGroupsIncomplete(_ *flow.Model, s flow.CheckSubject) *snapshot.Unknow
 	return nil
 }
 
-// findOrphaned reports checkpoints whose group or committed offset no longer exists on the source.
-func findOrphaned(model *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f := s.Flow
-	var gone, topics []string
-	parts := map[string]int{} // number of partitions without a source offset, by group
-	c, _ := f.CheckpointTopicSummary().Get()
-	n, onSource := 0, snapshot.Unknown
-	for i := range c.Newest {
-		k := &c.Newest[i]
-		if !f.IsGroupSelected(k.Group) {
-			continue
-		}
-		if beginsGroup := i == 0 || k.Group != c.Newest[i-1].Group; beginsGroup {
-			onSource = flow.LookupGroup(f.Src, k.Group).State()
-		}
-		up, mine := f.SourceTopicOf(k.Topic)
-		switch {
-		case onSource == snapshot.Absent:
-			n++
-			gone = append(gone, k.Group)
-		case onSource == snapshot.Known && mine && f.Src.CommittedOffset(k.Group, up, k.Partition).Absent():
-			n++
-			parts[k.Group]++
-			if f.Model.LookupTopic(f.Src, up).Absent() {
-				topics = append(topics, up)
-			}
-		}
+// orphanedCheckpoints are checkpoints without a committed offset on the source. The lists have one name per checkpoint.
+type orphanedCheckpoints struct {
+	check.NoFixes
+	flow                *flow.Flow
+	count               int
+	deletedGroups       []string
+	groupsWithoutOffset []string // the group exists, but has no offset for the checkpoint's partition
+	deletedTopics       []string
+}
+
+func (p orphanedCheckpoints) Finding() *finding.Finding {
+	f := p.flow
+	deleted, withoutOffset := sortedSet(p.deletedGroups), sortedSet(p.groupsWithoutOffset)
+	subjects := check.SubjectsFromGroupIDs(slices.Concat(deleted, withoutOffset))
+	fd := &finding.Finding{
+		Subject:      subjects[0],
+		Subjects:     subjects,
+		SubjectCount: len(subjects),
+		Consequence: "These checkpoints are harmless. The group's offset on " + f.Target + " remains until it " +
+			"expires there; since 3.7.1 MirrorMaker 2 commits old checkpoints of groups that are still assigned " +
+			"to its tasks.",
 	}
-	if n == 0 {
-		return nil
+	fd.AddEvidence("checkpoints", p.count)
+	var owners []string
+	if len(deleted) > 0 {
+		fd.AddEvidence("groups not on "+f.Source, flow.JoinTruncated(deleted, 5))
+		owners = append(owners, fmt.Sprintf("%s no longer on %s (%s)",
+			finding.CountWithNoun(len(deleted), "group"), f.Source, flow.JoinTruncated(deleted, 5)))
 	}
-	slices.Sort(gone)
-	slices.Sort(topics)
-	gone, topics = slices.Compact(gone), slices.Compact(topics)
-	some := slices.Sorted(maps.Keys(parts))
-	fd := &finding.Finding{Observed: finding.NamedValues{{Name: "checkpoints", Value: n}}, Subjects: check.SubjectsFromGroupIDs(append(slices.Clone(gone), some...)), SubjectCount: len(gone) + len(some),
-		ConfirmCommands: []finding.SuggestedCommand{{Cluster: f.Source, Command: repair.ConsumerGroupsCommand(f.Src, "--list"), LookFor: "the groups that exist"}, repair.ConsumeCheckpointsCommand(f)}}
-	fd.Subject = fd.Subjects[0]
-	var why []string
-	if len(gone) > 0 {
-		fd.AddEvidence("groups not on "+f.Source, flow.JoinTruncated(gone, 5))
-		why = append(why, fmt.Sprintf("%s no longer on %s (%s)", finding.CountWithNoun(len(gone), "group"), f.Source, flow.JoinTruncated(gone, 5)))
+	if len(withoutOffset) > 0 {
+		fd.AddEvidence("groups without the partition's offset", flow.JoinTruncated(withoutOffset, 5))
+		owners = append(owners, fmt.Sprintf("partitions with no committed offset left for %s (%s)",
+			finding.CountWithNoun(len(withoutOffset), "group"), flow.JoinTruncated(withoutOffset, 5)))
 	}
-	if len(some) > 0 {
-		fd.AddEvidence("groups without the partition's offset", flow.JoinTruncated(some, 5))
-		why = append(why, fmt.Sprintf("partitions with no committed offset left for %s (%s)", finding.CountWithNoun(len(some), "group"), flow.JoinTruncated(some, 5)))
+	if len(p.deletedTopics) > 0 {
+		fd.AddEvidence("topics not on "+f.Source, flow.JoinTruncated(sortedSet(p.deletedTopics), 5))
 	}
-	if len(topics) > 0 {
-		fd.AddEvidence("topics not on "+f.Source, flow.JoinTruncated(topics, 5))
-	}
-	fd.Cause = fmt.Sprintf("%s contains %s for %s: deletions and expirations on %s are not replicated, and MirrorMaker 2 never removes checkpoints", f.CheckpointsTopic, finding.CountWithNoun(n, "checkpoint"), strings.Join(why, " and for "), f.Source)
-	fd.Consequence = "These checkpoints are harmless. The group's offset on " + f.Target + " remains until it expires there; since 3.7.1 MirrorMaker 2 commits old checkpoints of groups that are still assigned to its tasks."
+	fd.Cause = fmt.Sprintf("%s contains %s for %s: deletions and expirations on %s are not replicated, and "+
+		"MirrorMaker 2 never removes checkpoints",
+		f.CheckpointsTopic, finding.CountWithNoun(p.count, "checkpoint"), strings.Join(owners, " and for "), f.Source)
+	fd.Confirm(finding.SuggestedCommand{
+		Cluster: f.Source,
+		Command: repair.ConsumerGroupsCommand(f.Src, "--list"),
+		LookFor: "the groups that exist",
+	})
+	fd.Confirm(repair.ConsumeCheckpointsCommand(f))
 	return fd
 }

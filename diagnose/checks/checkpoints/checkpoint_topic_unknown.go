@@ -15,9 +15,31 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var topicUnknown = check.Check{Code: codes.CheckpointTopicUnknown, Granularity: finding.PerFlow, OptionalFacts: finding.OtherFlows, SkipReason: namesUnknown, RequiredForVerdict: true, Run: findTopicUnknown, Fixes: check.FixesFromDetail}
+var topicUnknown = check.Check{
+	Code:               codes.CheckpointTopicUnknown,
+	OptionalFacts:      finding.OtherFlows,
+	SkipReason:         namesUnknown,
+	RequiredForVerdict: true,
+}.OnFlow(findNameMismatch)
 
-// namesUnknown returns why the topic names in the checkpoints cannot be compared with the target's topics, or nil if they can.
+// findNameMismatch reports connectors that disagree on topic names. Each connector derives the names of target topics
+// and internal topics from its own aliases and replication policy, and nothing compares the two.
+func findNameMismatch(f *flow.Flow) check.Problem {
+	// Connectors with different aliases appear as two flows, each of which lacks one connector.
+	if other, lacks := f.FindFlowWithMismatchedAliases(); other != nil {
+		if lacks == flow.SourceConnectorClass {
+			return aliasMismatch{source: other, checkpoint: f}
+		}
+		return aliasMismatch{source: f, checkpoint: other}
+	}
+	if p, isMisnamed := checkpointsMisnamed(f); isMisnamed {
+		return p
+	}
+	return nil
+}
+
+// namesUnknown returns why the topic names in the checkpoints cannot be compared with the target's topics, or nil if
+// they can.
 func namesUnknown(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	if model.IsFromPaste() && namingMismatch(s.Flow).proved {
 		return nil
@@ -25,105 +47,194 @@ func namesUnknown(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReaso
 	return targetTopicsUnknown(model, s)
 }
 
-// aliasFinding reports connectors that use different cluster aliases, which are part of target and internal topic names.
-func aliasFinding(f *flow.Flow, o *flow.Flow, lacks string) *finding.Finding {
-	src, chk := f, o // src is the flow that has the source connector, chk the one that has the checkpoint connector
-	if lacks == flow.SourceConnectorClass {
-		src, chk = o, f
+// checkpointsMisnamed reports whether the checkpoints use the wrong names for the target topics, according to the
+// connectors' settings or the target's topic list.
+func checkpointsMisnamed(f *flow.Flow) (misnamedCheckpoints, bool) {
+	missing, existing := missingTopics(f)
+	p := misnamedCheckpoints{flow: f, conflict: namingMismatch(f), missing: missing}
+	for i := range missing {
+		if name, ok := findTargetUnderOtherPolicy(f, missing[i].upstream, missing[i].topic); ok {
+			missing[0], missing[i] = missing[i], missing[0] // the finding quotes the first topic
+			p.actualName = name
+			break
+		}
 	}
-	fd := &finding.Finding{Slug: slugs.AliasMismatch, Subject: finding.Subject{Connector: chk.ConnectorName(flow.CheckpointConnectorClass)},
-		Observed: finding.NamedValues{{Name: src.ConnectorName(flow.SourceConnectorClass), Value: src.Name()}, {Name: chk.ConnectorName(flow.CheckpointConnectorClass), Value: chk.Name()}},
-		Cause:    fmt.Sprintf("%s and %s run between the same two clusters under different aliases: %s and %s", src.ConnectorName(flow.SourceConnectorClass), chk.ConnectorName(flow.CheckpointConnectorClass), src.Name(), chk.Name())}
-	var broken []string
-	values := finding.NamedValues{}
+	switch {
+	case p.conflict.proved:
+		return p, true
+	case len(missing) == 0 || existing > 0:
+		return p, false // the names are right, at least for some topics
+	case p.conflict.maybe:
+		return p, true
+	}
+	// If both connectors are known to use the same policy, the target topics were deleted (MM2D-218).
+	_, hasSourcePolicy := policyOf(f, flow.SourceConnectorClass)
+	_, hasCheckpointPolicy := policyOf(f, flow.CheckpointConnectorClass)
+	sharePolicy := f.Mode == mm2.ModeDedicated || hasSourcePolicy && hasCheckpointPolicy
+	return p, p.actualName != "" && !sharePolicy && !f.Settings().UnknownReason.IsRequestFailure()
+}
+
+// aliasMismatch is a source connector and a checkpoint connector between the same clusters under different aliases.
+type aliasMismatch struct {
+	source     *flow.Flow // the flow that has the source connector
+	checkpoint *flow.Flow // the flow that has the checkpoint connector
+}
+
+func (p aliasMismatch) Finding() *finding.Finding {
+	src, chk := p.source, p.checkpoint
+	srcName, chkName := src.ConnectorName(flow.SourceConnectorClass), chk.ConnectorName(flow.CheckpointConnectorClass)
+	var effects []string
 	if src.Source != chk.Source {
-		broken = append(broken, fmt.Sprintf("target topics are named %s, but checkpoints and commits refer to %s", src.TargetTopicName("TOPIC"), chk.TargetTopicName("TOPIC")))
-		values = append(values, snapshot.NameValue{Name: flow.KeySourceAlias, Value: src.Source})
-	}
-	if src.Target != chk.Target {
-		values = append(values, snapshot.NameValue{Name: flow.KeyTargetAlias, Value: src.Target})
+		effects = append(effects, fmt.Sprintf("target topics are named %s, but checkpoints and commits refer to %s",
+			src.TargetTopicName("TOPIC"), chk.TargetTopicName("TOPIC")))
 	}
 	if src.SyncsTopic != chk.SyncsTopic {
-		broken = append(broken, fmt.Sprintf("offset syncs are written to %s but read from %s", src.SyncsTopic, chk.SyncsTopic))
+		effects = append(effects,
+			fmt.Sprintf("offset syncs are written to %s but read from %s", src.SyncsTopic, chk.SyncsTopic))
 	}
-	fd.Consequence = "No group gets an offset: " + strings.Join(broken, "; ") + "."
-	fd.ConfirmCommands = []finding.SuggestedCommand{repair.ShowConnectorConfigCommand(src, flow.SourceConnectorClass, flow.KeySourceAlias+" and "+flow.KeyTargetAlias), repair.ShowConnectorConfigCommand(chk, flow.CheckpointConnectorClass, flow.KeySourceAlias+" and "+flow.KeyTargetAlias)}
-	fd.Detail = []repair.Fix{aliasFix(src, chk, values)}
+	fd := &finding.Finding{
+		Slug:    slugs.AliasMismatch,
+		Subject: connectorSubject(chk),
+		Cause: fmt.Sprintf("%s and %s run between the same two clusters under different aliases: %s and %s",
+			srcName, chkName, src.Name(), chk.Name()),
+		Consequence: "No group gets an offset: " + strings.Join(effects, "; ") + ".",
+	}
+	fd.AddEvidence(srcName, src.Name())
+	fd.AddEvidence(chkName, chk.Name())
+	keys := flow.KeySourceAlias + " and " + flow.KeyTargetAlias
+	fd.Confirm(repair.ShowConnectorConfigCommand(src, flow.SourceConnectorClass, keys))
+	fd.Confirm(repair.ShowConnectorConfigCommand(chk, flow.CheckpointConnectorClass, keys))
 	return fd
 }
 
-// aliasFix gives the checkpoint connector the source connector's aliases. In Strimzi, that means moving it to the same spec.mirrors entry.
-func aliasFix(src, chk *flow.Flow, values finding.NamedValues) repair.Fix {
-	if chk.Mode != mm2.ModeStrimzi {
-		return repair.Fix{Flow: chk, Text: "Give the checkpoint connector the same aliases as the source connector; target.cluster.alias defaults to target.", WaitMs: repair.RestartToFirstCommitMs(chk),
-			Steps: []repair.Step{repair.ConfigStep{Connectors: []string{flow.CheckpointConnectorClass}, Values: values}}}
+func (p aliasMismatch) Fixes(check.MergedFinding) []repair.Fix {
+	src, chk := p.source, p.checkpoint
+	if chk.Mode == mm2.ModeStrimzi {
+		return []repair.Fix{p.moveToSameMirror()}
 	}
-	fix := repair.AddCheckpointConnectorFix(src)
-	fix.Text = "Define the checkpoint connector in the same mirror as the source connector: the operator takes the aliases from the mirror."
-	ch := repair.PatchOp{Op: "remove", Path: repair.StrimziMirrorJSONPointer(chk) + "/checkpointConnector"}
-	fix.Steps = append(fix.Steps, repair.ManualStep{Text: "remove it from the mirror " + chk.Name(), File: chk.File, Command: repair.KubectlPatchCommand(chk, ch), Interrupts: []string{chk.ConnectorName(flow.CheckpointConnectorClass)}, Undo: "restore the section"})
+	aliases := finding.NamedValues{}
+	if src.Source != chk.Source {
+		aliases = append(aliases, snapshot.NameValue{Name: flow.KeySourceAlias, Value: src.Source})
+	}
+	if src.Target != chk.Target {
+		aliases = append(aliases, snapshot.NameValue{Name: flow.KeyTargetAlias, Value: src.Target})
+	}
+	return []repair.Fix{{
+		Flow: chk,
+		Text: "Give the checkpoint connector the same aliases as the source connector; target.cluster.alias " +
+			"defaults to target.",
+		WaitMs: repair.RestartToFirstCommitMs(chk),
+		Steps:  []repair.Step{configureConnector(aliases)},
+	}}
+}
+
+// moveToSameMirror moves the checkpoint connector to the source connector's entry in Strimzi's spec.mirrors.
+func (p aliasMismatch) moveToSameMirror() repair.Fix {
+	chk := p.checkpoint
+	fix := repair.AddCheckpointConnectorFix(p.source)
+	fix.Text = "Define the checkpoint connector in the same mirror as the source connector: the operator takes the " +
+		"aliases from the mirror."
+	remove := repair.PatchOp{Op: "remove", Path: repair.StrimziMirrorJSONPointer(chk) + "/checkpointConnector"}
+	fix.Steps = append(fix.Steps, repair.ManualStep{
+		Text:       "remove it from the mirror " + chk.Name(),
+		File:       chk.File,
+		Command:    repair.KubectlPatchCommand(chk, remove),
+		Interrupts: []string{chk.ConnectorName(flow.CheckpointConnectorClass)},
+		Undo:       "restore the section",
+	})
 	return fix
 }
 
-func findTopicUnknown(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f := s.Flow
-	if o, lacks := f.FindFlowWithMismatchedAliases(); o != nil {
-		return aliasFinding(f, o, lacks)
+// misnamedCheckpoints describes a checkpoint connector that names topics differently from the source connector.
+type misnamedCheckpoints struct {
+	flow       *flow.Flow
+	conflict   namingConflict
+	missing    []missingTopic // named in checkpoints, but not on the target
+	actualName string         // the name that missing[0] really has on the target, or "" if it was not found
+}
+
+func (p misnamedCheckpoints) Finding() *finding.Finding {
+	f := p.flow
+	fd := &finding.Finding{
+		Subject:  connectorSubject(f),
+		Observed: slices.Clone(p.conflict.evidence),
+		Consequence: fmt.Sprintf("MirrorMaker 2 commits offsets for topics that do not exist on %s; the broker "+
+			"rejects them (UNKNOWN_TOPIC_OR_PARTITION), and up to 3.3 nothing is logged. No group gets offsets for "+
+			"its target topics.", f.Target),
 	}
-	n, missing, copied, ok := checkpointsMisnamed(f)
-	if !ok {
-		return nil
+	fd.Confirm(repair.ConsumeCheckpointsCommand(f))
+	fd.Confirm(repair.ListTopicsCommand(f.Dst, "the names of the target topics"))
+	if p.conflict.proved || p.conflict.maybe {
+		p.describePolicies(fd)
 	}
-	fd := &finding.Finding{Subject: finding.Subject{Connector: f.ConnectorName(flow.CheckpointConnectorClass)}, Observed: slices.Clone(n.evidence),
-		Consequence: fmt.Sprintf("MirrorMaker 2 commits offsets for topics that do not exist on %s; the broker rejects them (UNKNOWN_TOPIC_OR_PARTITION), and up to 3.3 nothing is logged. No group gets offsets for its target topics.", f.Target),
-		ConfirmCommands: []finding.SuggestedCommand{repair.ConsumeCheckpointsCommand(f),
-			repair.ListTopicsCommand(f.Dst, "the names of the target topics")}}
-	if n.proved || n.maybe {
-		fd.Slug, fd.Cause = slugs.PolicyMismatch, n.description
-		if f.RunsOnConnect() {
-			fd.ConfirmCommands = append(fd.ConfirmCommands, repair.ShowConnectorConfigCommand(f, flow.SourceConnectorClass, "replication.policy.class and replication.policy.separator"), repair.ShowConnectorConfigCommand(f, flow.CheckpointConnectorClass, "the same settings"))
-		}
-	}
-	if n.proved && !n.targetTopicsDiffer {
-		fd.Cause += fmt.Sprintf("; the target topic names match, but the offset-syncs topic name does not: it is written as %s and read as %s", mm2.OffsetSyncsTopic(f.Target, n.source.InternalSeparator), f.SyncsTopic)
-		fd.Consequence = "The checkpoint connector reads an offset-syncs topic that nothing writes to; nothing is translated."
-	}
-	if len(missing) > 0 {
-		fd.AddEvidence("checkpoints name", flow.JoinTruncated(topicsOf(missing), 3)+", not on "+f.Target)
+	if len(p.missing) > 0 {
+		fd.AddEvidence("checkpoints name", flow.JoinTruncated(topicsOf(p.missing), 3)+", not on "+f.Target)
 		if fd.Cause != "" {
 			fd.Cause += "; "
 		}
-		fd.Cause += fmt.Sprintf("the checkpoints refer to %s, which does not exist on %s", missing[0].topic, f.Target)
-	} else if shown := f.CheckpointTopicSummary().ValueOr(snapshot.CheckpointSummary{}).Newest; len(shown) > 0 && f.Model.IsFromPaste() {
+		fd.Cause += fmt.Sprintf("the checkpoints refer to %s, which does not exist on %s", p.missing[0].topic, f.Target)
+	} else if shown := f.CheckpointTopicSummary().OrZero().Newest; len(shown) > 0 && f.Model.IsFromPaste() {
 		fd.AddEvidence("a checkpoint names", shown[0].Topic)
 	}
-	if copied != "" {
-		fd.AddEvidence("mirrored as", copied)
-		fd.Cause += fmt.Sprintf("; %s is replicated to %s", missing[0].upstream, copied)
+	if p.actualName != "" {
+		fd.AddEvidence("mirrored as", p.actualName)
+		fd.Cause += fmt.Sprintf("; %s is replicated to %s", p.missing[0].upstream, p.actualName)
 	}
-	values := n.requiredSettings
-	if len(values) == 0 {
-		values = inferPolicy(f, append(missing, missingTopic{})[0].upstream, copied)
-	}
-	fd.Detail = alignPolicies(f, values)
 	return fd
 }
 
-// alignPolicies returns a fix that gives both connectors the same replication policy, then deletes the misnamed checkpoints, which 3.7.1+
-// would reload (KAFKA-19107). The policy is set before the connector is stopped: before Connect 3.5, stopping means deleting the connector.
-func alignPolicies(f *flow.Flow, values finding.NamedValues) []repair.Fix {
-	var set repair.Step = repair.ConfigStep{Connectors: []string{flow.CheckpointConnectorClass}, Values: values}
-	if repair.DeploymentMode(f) == mm2.ModeDedicated {
-		set = repair.ManualStep{Text: "set the policy once, without a flow prefix", File: repair.PropertiesFilePath(f), Properties: values}
+func (p misnamedCheckpoints) describePolicies(fd *finding.Finding) {
+	f := p.flow
+	fd.Slug, fd.Cause = slugs.PolicyMismatch, p.conflict.description
+	if f.RunsOnConnect() {
+		keys := "replication.policy.class and replication.policy.separator"
+		fd.Confirm(repair.ShowConnectorConfigCommand(f, flow.SourceConnectorClass, keys))
+		fd.Confirm(repair.ShowConnectorConfigCommand(f, flow.CheckpointConnectorClass, "the same settings"))
 	}
-	return repair.MM2Fix("Give both connectors the same replication.policy.class and replication.policy.separator, matching the names of the target topics, and remove the checkpoints that were written under the other names.",
-		repair.RestartToFirstCommitMs(f), append([]repair.Step{set}, repair.WrapInStopAndStart([]string{flow.CheckpointConnectorClass}, repair.DeleteCheckpointsTopicStep(f))...)...)
+	if p.conflict.proved && !p.conflict.targetTopicsDiffer {
+		fd.Cause += fmt.Sprintf("; the target topic names match, but the offset-syncs topic name does not: it is "+
+			"written as %s and read as %s",
+			mm2.OffsetSyncsTopic(f.Target, p.conflict.source.InternalSeparator), f.SyncsTopic)
+		fd.Consequence = "The checkpoint connector reads an offset-syncs topic that nothing writes to; nothing is " +
+			"translated."
+	}
 }
 
-// inferPolicy infers the replication policy settings from the names of a source topic and its target topic.
-func inferPolicy(f *flow.Flow, upstream, copied string) finding.NamedValues {
-	if sep, ok := strings.CutSuffix(strings.TrimPrefix(copied, f.Source), upstream); ok && copied != upstream {
-		return finding.NamedValues{{Name: flow.KeyPolicyClass, Value: mm2.DefaultPolicyClass}, {Name: flow.KeySeparator, Value: sep}}
+// Fixes gives both connectors the same replication policy, then deletes the misnamed checkpoints, which 3.7.1+ would
+// reload (KAFKA-19107). The policy is set before the connector is stopped: before Connect 3.5, stopping means deleting
+// the connector.
+func (p misnamedCheckpoints) Fixes(check.MergedFinding) []repair.Fix {
+	f := p.flow
+	settings := p.conflict.requiredSettings
+	if len(settings) == 0 {
+		settings = p.inferredPolicy()
+	}
+	setPolicy := configureConnector(settings)
+	if repair.DeploymentMode(f) == mm2.ModeDedicated {
+		setPolicy = repair.ManualStep{
+			Text:       "set the policy once, without a flow prefix",
+			File:       repair.PropertiesFilePath(f),
+			Properties: settings,
+		}
+	}
+	text := "Give both connectors the same replication.policy.class and replication.policy.separator, matching the " +
+		"names of the target topics, and remove the checkpoints that were written under the other names."
+	steps := append([]repair.Step{setPolicy}, recreateCheckpointsTopicSteps(f)...)
+	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), steps...)
+}
+
+// inferredPolicy infers the replication policy settings from the names of a source topic and its target topic.
+func (p misnamedCheckpoints) inferredPolicy() finding.NamedValues {
+	var upstream string
+	if len(p.missing) > 0 {
+		upstream = p.missing[0].upstream
+	}
+	separator, hasSuffix := strings.CutSuffix(strings.TrimPrefix(p.actualName, p.flow.Source), upstream)
+	if hasSuffix && p.actualName != upstream {
+		return finding.NamedValues{
+			{Name: flow.KeyPolicyClass, Value: mm2.DefaultPolicyClass},
+			{Name: flow.KeySeparator, Value: separator},
+		}
 	}
 	return finding.NamedValues{{Name: flow.KeyPolicyClass, Value: mm2.IdentityPolicyClass}}
 }

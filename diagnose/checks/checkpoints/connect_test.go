@@ -31,7 +31,8 @@ func TestFixPointsWorkerAtTargetInEachMode(t *testing.T) {
 				f.Resource = &snapshot.StrimziResource{APIVersion: "kafka.strimzi.io/" + tc.api, Name: "to-b"}
 			}
 		})
-		if fix := repair.RenderFixes(f, pointWorkerAtTarget(check.MergedFinding{Flow: f}))[0]; string(fix.Mode) != tc.fixMode || !strings.Contains(fix.Steps[0].Command, tc.want) {
+		fix := repair.RenderFixes(f, misplacedWorker{flow: f}.Fixes(check.MergedFinding{Flow: f}))[0]
+		if string(fix.Mode) != tc.fixMode || !strings.Contains(fix.Steps[0].Command, tc.want) {
 			t.Errorf("%s %s: %s: %s", tc.mode, tc.api, fix.Mode, fix.Steps[0].Command)
 		}
 	}

@@ -12,88 +12,168 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var groupFilter = check.Check{Code: codes.GroupFilteredOut, Granularity: finding.PerFlow, RequiredFacts: finding.SourceGroups, Run: findGroupFilter, Fixes: check.FixesFromDetail}
+var groupFilter = check.Check{
+	Code:          codes.GroupFilteredOut,
+	RequiredFacts: finding.SourceGroups,
+}.OnFlow(findFilteredGroups)
 
-func findGroupFilter(model *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f := s.Flow
+// findFilteredGroups reports groups that the group filter leaves out, so that they get no checkpoints. An exclusion
+// counts as intended, unless the user named the group, a pattern almost matches it, or it is due to the default of
+// groups.exclude.
+func findFilteredGroups(f *flow.Flow) check.Problem {
 	if f.SelectedByFlag.Groups {
-		return namedGroupFiltered(f)
+		return FindExcludedGroups(f, selectedGroups(f))
 	}
-	gs, _ := f.Src.Groups().Get()
-	var byDefault, odd []string
-	var why string
-	for i := range gs {
-		g := &gs[i]
-		if g.State.Absent() || g.ProtocolType != "" && g.ProtocolType != "consumer" || !consumesReplicatedTopic(f, g) {
+	var byDefault, almostMatched []string
+	groups := f.Src.Groups().OrZero()
+	for i := range groups {
+		g := &groups[i]
+		if g.State.Absent() || !usesConsumerProtocol(g) || !consumesReplicatedTopic(f, g) {
 			continue
 		}
-		d := f.GroupFilterDecision(g.ID)
-		if !d.Known || d.Passes {
+		switch d := f.GroupFilterDecision(g.ID); {
+		case !isExcluded(d):
 			continue
-		}
-		switch {
 		case d.Excluded && d.Entry.Default:
 			byDefault = append(byDefault, g.ID)
 		case !d.Excluded && flow.AlmostMatchesFilter(d.Entry.Value, g.ID):
-			odd = append(odd, g.ID)
-			why = d.ExclusionReason("group ID")
+			almostMatched = append(almostMatched, g.ID)
 		}
 	}
-	slices.Sort(byDefault)
-	slices.Sort(odd)
 	switch {
-	case len(odd) > 0:
-		e, _ := f.Setting(flow.CheckpointConnectorClass, flow.KeyGroups).Get()
-		return &finding.Finding{Severity: finding.Warning, Subject: finding.Subject{Group: odd[0], File: e.File, Line: e.Line, Key: flow.KeyGroups},
-			Observed: finding.NamedValues{{Name: "left out", Value: flow.JoinTruncated(odd, 5)}, {Name: flow.KeyGroups, Value: e.Value}},
-			Cause:    why + "; MirrorMaker 2 matches whole names and is case-sensitive",
-			Detail: repair.MM2Fix("If these groups should be included, list them by name or use a pattern that matches their whole names.", repair.RestartToFirstCommitMs(f),
-				repair.IncludeInFilterSteps(f, odd, f.GroupFilterDecision)...)}
+	case len(almostMatched) > 0:
+		last := f.GroupFilterDecision(almostMatched[len(almostMatched)-1])
+		slices.Sort(almostMatched)
+		return almostMatchedGroups{flow: f, ids: almostMatched, decision: last}
 	case len(byDefault) > 0:
-		e, _ := f.Setting(flow.CheckpointConnectorClass, flow.KeyGroupsExclude).Get()
-		return &finding.Finding{Severity: finding.Info, Subject: finding.Subject{Group: byDefault[0]}, Subjects: check.SubjectsFromGroupIDs(byDefault),
-			Observed: finding.NamedValues{{Name: "left out", Value: flow.JoinTruncated(byDefault, 5)}, {Name: flow.KeyGroupsExclude, Value: e.Value + " (" + flow.ConfigOrigin(e) + ")"}},
-			Cause:    fmt.Sprintf("the default of groups.exclude excludes %s: %s", finding.CountWithNoun(len(byDefault), "group"), flow.JoinTruncated(byDefault, 5)),
-			Detail: repair.MM2Fix("If any of them must fail over, set groups.exclude to only the groups that should be excluded; the value replaces the default.", f.GroupDiscoveryDeadlineMs(),
-				repair.SetConfigStep(f, flow.KeyGroupsExclude, "console-consumer-.*, __.*"))}
+		slices.Sort(byDefault)
+		return groupsExcludedByDefault{f, byDefault}
 	}
 	return nil
 }
 
-// namedGroupFiltered reports groups that were selected with --group but are excluded by the group filter.
-func namedGroupFiltered(f *flow.Flow) *finding.Finding {
+// FindExcludedGroups reports those of the groups, which the user has named, that the group filter leaves out.
+func FindExcludedGroups(f *flow.Flow, groups []string) check.Problem {
+	excluded := slices.DeleteFunc(slices.Clone(groups), func(group string) bool {
+		return !isExcluded(f.GroupFilterDecision(group))
+	})
+	if len(excluded) == 0 {
+		return nil
+	}
+	return ExcludedGroups{f, excluded}
+}
+
+// ExcludedGroupsFinding returns the result of FindExcludedGroups as a finding that has its fixes in Detail, or nil.
+func ExcludedGroupsFinding(f *flow.Flow, groups []string) *finding.Finding {
+	return findingWithFixes(f, FindExcludedGroups(f, groups))
+}
+
+func findingWithFixes(f *flow.Flow, p check.Problem) *finding.Finding {
+	if p == nil {
+		return nil
+	}
+	fd := p.Finding()
+	fd.Detail = p.Fixes(check.MergedFinding{Model: f.Model, Flow: f, Finding: fd})
+	return fd
+}
+
+func selectedGroups(f *flow.Flow) []string {
 	var groups []string
 	for _, row := range f.GroupPartitions {
 		groups = append(groups, row.Group)
 	}
-	return ExcludedGroupsFinding(f, slices.Compact(groups))
-}
-
-func ExcludedGroupsFinding(f *flow.Flow, groups []string) *finding.Finding {
-	groups = slices.DeleteFunc(slices.Clone(groups), func(g string) bool { d := f.GroupFilterDecision(g); return !d.Known || d.Passes })
-	if len(groups) == 0 {
-		return nil
-	}
-	d := f.GroupFilterDecision(groups[0])
-	fd := &finding.Finding{Severity: finding.Error, Subject: finding.Subject{Group: groups[0], File: d.Entry.File, Line: d.Entry.Line, Key: d.Entry.Key},
-		Observed:        finding.NamedValues{{Name: d.Entry.Key, Value: d.Entry.Value}, {Name: "set in", Value: flow.ConfigOrigin(d.Entry)}},
-		Cause:           d.ExclusionReason("group ID"),
-		Consequence:     "MirrorMaker 2 ignores the group: it gets no checkpoints and no offsets on " + f.Target + ", so a failover would not resume where it stopped.",
-		ConfirmCommands: []finding.SuggestedCommand{repair.ConsumeCheckpointsCommand(f)},
-		Detail:          repair.MM2Fix("Include the group in the filter"+repair.DeploymentPhrasesFor(f).ApplyConfigHint+".", repair.RestartToFirstCommitMs(f), repair.IncludeInFilterSteps(f, groups, f.GroupFilterDecision)...)}
-	if len(groups) > 1 {
-		fd.Subjects = check.SubjectsFromGroupIDs(groups)
-	}
-	return fd
+	return slices.Compact(groups)
 }
 
 func consumesReplicatedTopic(f *flow.Flow, g *snapshot.Group) bool {
-	os, st := g.Offsets.Get()
-	if st != snapshot.Known {
-		return false
-	}
-	return slices.ContainsFunc(os, func(o snapshot.CommittedOffset) bool {
-		d := f.CheckpointTopicFilterDecision(o.Topic)
-		return d.Known && d.Passes && !f.IsKafkaOrMM2InternalTopic(o.Topic) && !f.IsReplicatedFromTarget(o.Topic)
+	return slices.ContainsFunc(g.Offsets.OrZero(), func(o snapshot.CommittedOffset) bool {
+		return isIncluded(f.CheckpointTopicFilterDecision(o.Topic)) &&
+			!f.IsKafkaOrMM2InternalTopic(o.Topic) && !f.IsReplicatedFromTarget(o.Topic)
 	})
+}
+
+// ExcludedGroups are groups that the user has named and the group filter leaves out.
+type ExcludedGroups struct {
+	flow *flow.Flow
+	ids  []string
+}
+
+func (p ExcludedGroups) Finding() *finding.Finding {
+	f := p.flow
+	d := f.GroupFilterDecision(p.ids[0])
+	fd := &finding.Finding{
+		Severity: finding.Error,
+		Subject:  finding.Subject{Group: p.ids[0], File: d.Entry.File, Line: d.Entry.Line, Key: d.Entry.Key},
+		Cause:    d.ExclusionReason("group ID"),
+		Consequence: "MirrorMaker 2 ignores the group: it gets no checkpoints and no offsets on " + f.Target +
+			", so a failover would not resume where it stopped.",
+	}
+	if len(p.ids) > 1 {
+		fd.Subjects = check.SubjectsFromGroupIDs(p.ids)
+	}
+	fd.AddEvidence(d.Entry.Key, d.Entry.Value)
+	fd.AddEvidence("set in", flow.ConfigOrigin(d.Entry))
+	fd.Confirm(repair.ConsumeCheckpointsCommand(f))
+	return fd
+}
+
+func (p ExcludedGroups) Fixes(check.MergedFinding) []repair.Fix {
+	f := p.flow
+	text := "Include the group in the filter" + repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
+	steps := repair.IncludeInFilterSteps(f, p.ids, f.GroupFilterDecision)
+	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), steps...)
+}
+
+// almostMatchedGroups are groups that a pattern in `groups` matches only in part, or in another case.
+type almostMatchedGroups struct {
+	flow     *flow.Flow
+	ids      []string
+	decision flow.FilterDecision // for one of the groups
+}
+
+func (p almostMatchedGroups) Finding() *finding.Finding {
+	setting := p.flow.Setting(flow.CheckpointConnectorClass, flow.KeyGroups).OrZero()
+	fd := &finding.Finding{
+		Severity: finding.Warning,
+		Subject:  finding.Subject{Group: p.ids[0], File: setting.File, Line: setting.Line, Key: flow.KeyGroups},
+		Cause:    p.decision.ExclusionReason("group ID") + "; MirrorMaker 2 matches whole names and is case-sensitive",
+	}
+	fd.AddEvidence("left out", flow.JoinTruncated(p.ids, 5))
+	fd.AddEvidence(flow.KeyGroups, setting.Value)
+	return fd
+}
+
+func (p almostMatchedGroups) Fixes(check.MergedFinding) []repair.Fix {
+	f := p.flow
+	text := "If these groups should be included, list them by name or use a pattern that matches their whole names."
+	steps := repair.IncludeInFilterSteps(f, p.ids, f.GroupFilterDecision)
+	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), steps...)
+}
+
+// groupsExcludedByDefault are groups that match the default value of groups.exclude.
+type groupsExcludedByDefault struct {
+	flow *flow.Flow
+	ids  []string
+}
+
+func (p groupsExcludedByDefault) Finding() *finding.Finding {
+	setting := p.flow.Setting(flow.CheckpointConnectorClass, flow.KeyGroupsExclude).OrZero()
+	names := flow.JoinTruncated(p.ids, 5)
+	fd := &finding.Finding{
+		Severity: finding.Info,
+		Subject:  finding.Subject{Group: p.ids[0]},
+		Subjects: check.SubjectsFromGroupIDs(p.ids),
+		Cause: fmt.Sprintf("the default of groups.exclude excludes %s: %s",
+			finding.CountWithNoun(len(p.ids), "group"), names),
+	}
+	fd.AddEvidence("left out", names)
+	fd.AddEvidence(flow.KeyGroupsExclude, setting.Value+" ("+flow.ConfigOrigin(setting)+")")
+	return fd
+}
+
+func (p groupsExcludedByDefault) Fixes(check.MergedFinding) []repair.Fix {
+	text := "If any of them must fail over, set groups.exclude to only the groups that should be excluded; the value " +
+		"replaces the default."
+	step := repair.SetConfigStep(p.flow, flow.KeyGroupsExclude, "console-consumer-.*, __.*")
+	return repair.MM2Fix(text, p.flow.GroupDiscoveryDeadlineMs(), step)
 }

@@ -9,49 +9,33 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var notDiscovered = check.Check{Code: codes.GroupNotYetDiscovered, Granularity: finding.PerGroup, RequiredFacts: finding.AssignedGroups,
-	Applies: flow.AnyPartitionPassesFilters, Run: findNotDiscovered, Fixes: waitForRefresh}
+var notDiscovered = check.Check{
+	Code:          codes.GroupNotYetDiscovered,
+	Granularity:   finding.PerGroup,
+	RequiredFacts: finding.AssignedGroups,
+	Applies:       flow.AnyPartitionPassesFilters,
+}.OnSubject(findUndiscoveredGroup)
 
-// findNotDiscovered reports a group that passes the filters but is not yet assigned to a checkpoint task.
-func findNotDiscovered(model *flow.Model, s flow.CheckSubject) *finding.Finding {
+// findUndiscoveredGroup reports a group that passes the filters but is not yet assigned to a checkpoint task. The
+// connector lists the groups only at startup and every refresh.groups.interval.seconds.
+func findUndiscoveredGroup(_ *flow.Model, s flow.CheckSubject) check.Problem {
 	f := s.Flow
-	if flow.UnsupportedGroupIDReason(s.Group) != "" || f.CheckpointTaskHasGroup(s.Group) || f.ConnectorDownReason(flow.CheckpointConnectorClass) != "" {
+	if flow.UnsupportedGroupIDReason(s.Group) != "" || f.CheckpointTaskHasGroup(s.Group) {
 		return nil
+	}
+	if f.ConnectorDownReason(flow.CheckpointConnectorClass) != "" {
+		return nil // a checkpoint connector that is down has its own finding (MM2D-208)
 	}
 	if g := f.Src.Group(s.Group); g == nil || g.State.Absent() {
 		return nil
 	}
-	interval := f.SecondsSetting(flow.CheckpointConnectorClass, flow.KeyRefreshGroups, 600)
-	a := f.CheckpointTaskGroups().ValueOr(snapshot.AssignedGroups{})
-	fd := &finding.Finding{
-		Observed:    finding.NamedValues{{Name: flow.KeyRefreshGroups, Value: interval}, {Name: "groups given to tasks", Value: len(a.Groups)}, {Name: "list written", Value: flow.FormatTimeAgo(model.SnapshotEndMs, a.Time)}},
-		Cause:       fmt.Sprintf("the group passes the filters but is not among the %d assigned to checkpoint tasks", len(a.Groups)),
-		Consequence: "Until it is discovered, consumers of the group that fail over start according to auto.offset.reset.",
-
-		ConfirmCommands: []finding.SuggestedCommand{repair.ShowAssignedGroupsCommand(f)},
-	}
-	within := finding.FormatAge(interval*1000 + f.CheckpointDeadlineMs() + f.GroupSyncDeadlineMs())
-	switch p, why := f.Liveness(); {
-	case p >= flow.LivenessSuspect:
-		fd.Cause += "; MirrorMaker 2 discovers it when it refreshes groups, which is not happening at present: " + why
-		fd.Consequence = "Consumers of the group that fail over start according to auto.offset.reset."
-
-	case isDiscoveryOverdue(f, s.Group):
-		fd.Severity = finding.Error
-		fd.Cause += fmt.Sprintf("; it already had offsets %s ago, and MirrorMaker 2 should discover new groups every %d s", finding.FormatAge(f.MsSincePreviousSnapshot()), interval)
-	case p == flow.LivenessUnknown:
-		fd.Cause += fmt.Sprintf("; MirrorMaker 2 discovers new groups every %d s: if it is running, which is unknown%s, the group will appear on %s within %s", interval, f.LastActivityNote(), f.Target, within)
-	default:
-		fd.Cause += fmt.Sprintf("; MirrorMaker 2 discovers new groups every %d s: the group will appear on %s within %s", interval, f.Target, within)
-	}
-	return fd
+	return undiscoveredGroup{flow: f, isOverdue: isDiscoveryOverdue(f, s.Group)}
 }
 
-// isDiscoveryOverdue reports whether the group was already eligible in a previous snapshot that is older than a group refresh. No API tells
-// a group's age, so one snapshot cannot show this.
+// isDiscoveryOverdue reports whether the group was already eligible in a previous snapshot that is older than a group
+// refresh. No API tells a group's age, so one snapshot cannot show this.
 func isDiscoveryOverdue(f *flow.Flow, group string) bool {
 	if f.MsSincePreviousSnapshot() <= f.GroupDiscoveryDeadlineMs() || f.Settings().UnknownReason != nil {
 		return false
@@ -62,15 +46,61 @@ func isDiscoveryOverdue(f *flow.Flow, group string) bool {
 	})
 }
 
-func waitForRefresh(x check.MergedFinding) []repair.Fix {
-	f, it := x.Flow, repair.DeploymentPhrasesFor(x.Flow).WhatToRestart
-	if p, _ := f.Liveness(); p >= flow.LivenessSuspect {
-		return repair.MM2Fix("Start "+it+" again: it discovers groups on startup.", repair.RestartToFirstCommitMs(f), repair.RestartStep{flow.CheckpointConnectorClass})
+type undiscoveredGroup struct {
+	flow      *flow.Flow
+	isOverdue bool // a group refresh should have found it by now
+}
+
+func (p undiscoveredGroup) refreshSeconds() int64 {
+	return p.flow.SecondsSetting(flow.CheckpointConnectorClass, flow.KeyRefreshGroups, 600)
+}
+
+func (p undiscoveredGroup) Finding() *finding.Finding {
+	f, interval := p.flow, p.refreshSeconds()
+	assigned := f.CheckpointTaskGroups().OrZero()
+	fd := &finding.Finding{
+		Cause: fmt.Sprintf("the group passes the filters but is not among the %d assigned to checkpoint tasks",
+			len(assigned.Groups)),
+		Consequence: "Until it is discovered, consumers of the group that fail over start according to " +
+			"auto.offset.reset.",
 	}
-	if x.Finding.Severity == finding.Error {
-		return repair.MM2Fix("Restart "+it+": it discovers groups on startup. If the group is still missing then, its principal lacks the Describe ACL on the group.",
-			repair.RestartToFirstCommitMs(f), repair.RestartStep{flow.CheckpointConnectorClass})
+	fd.AddEvidence(flow.KeyRefreshGroups, interval)
+	fd.AddEvidence("groups given to tasks", len(assigned.Groups))
+	fd.AddEvidence("list written", flow.FormatTimeAgo(f.Model.SnapshotEndMs, assigned.Time))
+	fd.Confirm(repair.ShowAssignedGroupsCommand(f))
+
+	within := finding.FormatAge(interval*1000 + f.CheckpointDeadlineMs() + f.GroupSyncDeadlineMs())
+	switch liveness, why := f.Liveness(); {
+	case liveness >= flow.LivenessSuspect:
+		fd.Cause += "; MirrorMaker 2 discovers it when it refreshes groups, which is not happening at present: " + why
+		fd.Consequence = "Consumers of the group that fail over start according to auto.offset.reset."
+	case p.isOverdue:
+		fd.Severity = finding.Error
+		fd.Cause += fmt.Sprintf("; it already had offsets %s ago, and MirrorMaker 2 should discover new "+
+			"groups every %d s", finding.FormatAge(f.MsSincePreviousSnapshot()), interval)
+	case liveness == flow.LivenessUnknown:
+		fd.Cause += fmt.Sprintf("; MirrorMaker 2 discovers new groups every %d s: if it is running, which is "+
+			"unknown%s, the group will appear on %s within %s", interval, f.LastActivityNote(), f.Target, within)
+	default:
+		fd.Cause += fmt.Sprintf("; MirrorMaker 2 discovers new groups every %d s: the group will appear on "+
+			"%s within %s", interval, f.Target, within)
 	}
-	return repair.MM2Fix(fmt.Sprintf("Wait for one group refresh (%d s). If the group is older than that, restart %s: it discovers groups on startup.", f.SecondsSetting(flow.CheckpointConnectorClass, flow.KeyRefreshGroups, 600), it),
-		f.GroupDiscoveryDeadlineMs()+f.GroupSyncDeadlineMs())
+	return fd
+}
+
+func (p undiscoveredGroup) Fixes(m check.MergedFinding) []repair.Fix {
+	f, process := p.flow, repair.DeploymentPhrasesFor(p.flow).WhatToRestart
+	if liveness, _ := f.Liveness(); liveness >= flow.LivenessSuspect {
+		text := "Start " + process + " again: it discovers groups on startup."
+		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), restartConnector())
+	}
+	// The final severity counts, which a consequence of this finding or the user's configuration may have changed.
+	if m.Finding.Severity == finding.Error {
+		text := "Restart " + process + ": it discovers groups on startup. If the group is still missing then, its " +
+			"principal lacks the Describe ACL on the group."
+		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), restartConnector())
+	}
+	text := fmt.Sprintf("Wait for one group refresh (%d s). If the group is older than that, restart %s: it "+
+		"discovers groups on startup.", p.refreshSeconds(), process)
+	return repair.MM2Fix(text, f.GroupDiscoveryDeadlineMs()+f.GroupSyncDeadlineMs())
 }

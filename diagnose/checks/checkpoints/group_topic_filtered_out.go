@@ -8,73 +8,67 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var topicFilter = check.Check{Code: codes.GroupTopicFilteredOut, Granularity: finding.PerGroup, RequiredFacts: finding.EffectiveSettings, OptionalFacts: finding.OtherFlows, Run: findTopicFilter, Fixes: check.FixesFromDetail}
+var topicFilter = check.Check{
+	Code:          codes.GroupTopicFilteredOut,
+	Granularity:   finding.PerGroup,
+	RequiredFacts: finding.EffectiveSettings,
+	OptionalFacts: finding.OtherFlows,
+}.OnSubject(findFilteredTopics)
 
-// findTopicFilter reports a group whose offsets are not translated because of the topic filter. If only some of its topics are excluded,
-// that counts as intended, unless their records are replicated or the user passed --topic.
-func findTopicFilter(model *flow.Model, s flow.CheckSubject) *finding.Finding {
+// findFilteredTopics reports a group whose offsets are not translated because of the topic filter. If only some of its
+// topics are excluded, that counts as intended, unless their records are replicated or the user passed --topic.
+func findFilteredTopics(_ *flow.Model, s flow.CheckSubject) check.Problem {
 	f := s.Flow
-	if d := f.GroupFilterDecision(s.Group); !d.Known || !d.Passes {
+	if !isIncluded(f.GroupFilterDecision(s.Group)) {
 		return nil
 	}
-	var out []string
+	var excluded []string
 	var somePass bool
 	for _, row := range f.PartitionsOfGroup(s.Group) {
-		d := row.TopicFilterDecision()
-		if d.Known && !d.Passes {
-			out = append(out, row.Topic)
+		if d := row.TopicFilterDecision(); d.Known && !d.Passes {
+			excluded = append(excluded, row.Topic)
 		} else {
 			somePass = true
 		}
 	}
-	slices.Sort(out)
-	out = slices.Compact(out)
-	isPartly := somePass && !f.SelectedByFlag.Topics
-	if isPartly { // if neither records nor offsets of a topic are replicated, it is excluded on purpose
-		out = slices.DeleteFunc(out, func(topic string) bool { return !isReplicated(f, topic) })
+	excluded = sortedSet(excluded)
+	isPartial := somePass && !f.SelectedByFlag.Topics
+	if isPartial { // if neither records nor offsets of a topic are replicated, it is excluded on purpose
+		excluded = slices.DeleteFunc(excluded, func(topic string) bool { return !isReplicated(f, topic) })
 	}
-	if len(out) == 0 {
+	if len(excluded) == 0 {
 		return nil
 	}
-	first := f.CheckpointTopicFilterDecision(out[0])
-	fd := &finding.Finding{Severity: finding.Info, Subject: finding.Subject{Group: s.Group, Topic: out[0], File: first.Entry.File, Line: first.Entry.Line, Key: first.Entry.Key},
-		Observed:        finding.NamedValues{{Name: "topics left out", Value: flow.JoinTruncated(out, 5)}, {Name: first.Entry.Key, Value: first.Entry.Value}},
-		Cause:           first.ExclusionReason("topic name"),
-		Consequence:     "The group's offsets for " + flow.JoinTruncated(out, 5) + " are not translated in " + f.Name() + ": after a failover it cannot resume there.",
-		ConfirmCommands: []finding.SuggestedCommand{repair.DescribeGroupCommand(f.Src, s.Group)}}
-	switch {
-	case !slices.ContainsFunc(out, func(topic string) bool { return !wouldLoop(f, topic) }):
-		fd.Kind, fd.Notice = kindReplicatedBack, "not replicated to "+f.Target+", because "+f.ReverseFlow().Name()+" replicates the topic the other way"
-		fd.Cause += "; " + f.ReverseFlow().Name() + " replicates the topic under the same name, so this exclusion prevents a replication loop"
-	case isPartly:
-		fd.Severity = finding.Warning
-		fd.Cause += "; the source connector replicates the topic but the checkpoint connector excludes it, so only some of the group's offsets are translated"
-	case f.SelectedByFlag.Topics || f.SelectedByFlag.Groups:
-		fd.Severity = finding.Error
-	case f.SourceTopicFilterDecision(out[0]).Passes && f.CheckpointTaskGroups().ValueOr(snapshot.AssignedGroups{Tasks: 1}).Tasks == 0 && countEligibleGroups(f) == 0:
-		fd.Severity = finding.Error
-		fd.Cause += "; the source connector replicates the topic, but the checkpoint connector is left with no groups and no tasks"
-	case flow.AlmostMatchesFilter(first.Entry.Value, out[0]):
-		fd.Severity = finding.Warning
-	}
-	fd.Detail = includeTopics(f, out)
-	return fd
+	return filteredTopics{flow: f, group: s.Group, topics: excluded, isPartial: isPartial}
 }
 
-// isReplicated reports whether a topic passes the source connector's filter and its target topic is not known to be missing.
+// FindExcludedTopics reports those of the topics, which the user has named, that the checkpoint connector leaves out.
+func FindExcludedTopics(f *flow.Flow, topics []string) check.Problem {
+	excluded := slices.DeleteFunc(slices.Clone(topics), func(topic string) bool {
+		return !isExcluded(f.CheckpointTopicFilterDecision(topic))
+	})
+	if len(excluded) == 0 {
+		return nil
+	}
+	return ExcludedTopics{f, excluded}
+}
+
+// ExcludedTopicsFinding returns the result of FindExcludedTopics as a finding that has its fixes in Detail, or nil.
+func ExcludedTopicsFinding(f *flow.Flow, topics []string) *finding.Finding {
+	return findingWithFixes(f, FindExcludedTopics(f, topics))
+}
+
+// isReplicated reports whether a topic passes the source connector's filter and its target topic is not known to be
+// missing.
 func isReplicated(f *flow.Flow, topic string) bool {
 	d := f.SourceTopicFilterDecision(topic)
 	return d.Known && d.Passes && !f.Model.LookupTopic(f.Dst, f.TargetTopicName(topic)).Absent()
 }
 
-// kindReplicatedBack marks a topic that must stay excluded, because the reverse flow replicates it.
-const kindReplicatedBack = "replicated in the opposite direction"
-
-// wouldLoop reports whether including the topic would start a replication loop (MM2D-407): it keeps its name in both directions, and
-// only the reverse flow replicates it so far.
+// wouldLoop reports whether including the topic would start a replication loop (MM2D-407): it keeps its name in both
+// directions, and only the reverse flow replicates it so far.
 func wouldLoop(f *flow.Flow, topic string) bool {
 	reverse := f.ReverseFlow()
 	if reverse == nil || f.TargetTopicName(topic) != topic || reverse.TargetTopicName(topic) != topic {
@@ -84,27 +78,109 @@ func wouldLoop(f *flow.Flow, topic string) bool {
 	return back.Known && back.Passes && !f.SourceTopicFilterDecision(topic).Passes
 }
 
-func includeTopics(f *flow.Flow, topics []string) []repair.Fix {
-	safe := slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return wouldLoop(f, topic) })
-	if len(safe) == 0 {
-		return repair.KafkaFix("Keep the topic excluded while "+f.ReverseFlow().Name()+" replicates it. To reverse its direction, follow the failback steps in mm2doctor explain failover.", 0)
-	}
-	text := "If this topic should be replicated, include it in the filter" + repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
-	if f.TargetTopicName(safe[0]) == safe[0] && !f.SourceTopicFilterDecision(safe[0]).Passes {
-		text += " It keeps its name, so first make sure that nothing replicates it from " + f.Target + " to " + f.Source + ": that would be a loop."
-	}
-	return repair.MM2Fix(text, f.TopicDiscoveryDeadlineMs()+repair.NextCommitWaitMs(f), repair.IncludeInFilterSteps(f, safe, f.CheckpointTopicFilterDecision)...)
+// withoutLoops returns the topics that can be included without starting a replication loop.
+func withoutLoops(f *flow.Flow, topics []string) []string {
+	return slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return wouldLoop(f, topic) })
 }
 
-func ExcludedTopicsFinding(f *flow.Flow, topics []string) *finding.Finding {
-	topics = slices.DeleteFunc(slices.Clone(topics), func(t string) bool { d := f.CheckpointTopicFilterDecision(t); return !d.Known || d.Passes })
-	if len(topics) == 0 {
-		return nil
+// filteredTopics are the topics of a group that the checkpoint connector's topic filter leaves out.
+type filteredTopics struct {
+	flow      *flow.Flow
+	group     string
+	topics    []string
+	isPartial bool // the group's other topics pass the filter
+}
+
+// kindReplicatedBack marks a topic that must stay excluded, because the reverse flow replicates it.
+const kindReplicatedBack = "replicated in the opposite direction"
+
+func (p filteredTopics) Finding() *finding.Finding {
+	f, names := p.flow, flow.JoinTruncated(p.topics, 5)
+	d := f.CheckpointTopicFilterDecision(p.topics[0])
+	fd := &finding.Finding{
+		Severity: finding.Info,
+		Subject: finding.Subject{
+			Group: p.group,
+			Topic: p.topics[0],
+			File:  d.Entry.File,
+			Line:  d.Entry.Line,
+			Key:   d.Entry.Key,
+		},
+		Cause: d.ExclusionReason("topic name"),
+		Consequence: "The group's offsets for " + names + " are not translated in " + f.Name() +
+			": after a failover it cannot resume there.",
 	}
-	d := f.CheckpointTopicFilterDecision(topics[0])
-	return &finding.Finding{Severity: finding.Error, Subject: finding.Subject{Topic: topics[0], File: d.Entry.File, Line: d.Entry.Line, Key: d.Entry.Key},
-		Cause:           d.ExclusionReason("topic name"),
-		Consequence:     "No offset for " + flow.JoinTruncated(topics, 5) + " is translated in " + f.Name() + ".",
-		ConfirmCommands: []finding.SuggestedCommand{repair.ConsumeCheckpointsCommand(f)},
-		Detail:          includeTopics(f, topics)}
+	fd.AddEvidence("topics left out", names)
+	fd.AddEvidence(d.Entry.Key, d.Entry.Value)
+	fd.Confirm(repair.DescribeGroupCommand(f.Src, p.group))
+	switch {
+	case len(withoutLoops(f, p.topics)) == 0:
+		reverse := f.ReverseFlow().Name()
+		fd.Kind = kindReplicatedBack
+		fd.Notice = "not replicated to " + f.Target + ", because " + reverse + " replicates the topic the other way"
+		fd.Cause += "; " + reverse + " replicates the topic under the same name, so this exclusion prevents a " +
+			"replication loop"
+	case p.isPartial:
+		fd.Severity = finding.Warning
+		fd.Cause += "; the source connector replicates the topic but the checkpoint connector excludes it, so only " +
+			"some of the group's offsets are translated"
+	case f.SelectedByFlag.Topics || f.SelectedByFlag.Groups:
+		fd.Severity = finding.Error
+	case f.SourceTopicFilterDecision(p.topics[0]).Passes && hasNoGroupsOrTasks(f):
+		fd.Severity = finding.Error
+		fd.Cause += "; the source connector replicates the topic, but the checkpoint connector is left with no " +
+			"groups and no tasks"
+	case flow.AlmostMatchesFilter(d.Entry.Value, p.topics[0]):
+		fd.Severity = finding.Warning
+	}
+	return fd
+}
+
+func hasNoGroupsOrTasks(f *flow.Flow) bool {
+	assigned, known := f.CheckpointTaskGroups().Value()
+	return known && assigned.Tasks == 0 && countEligibleGroups(f) == 0
+}
+
+func (p filteredTopics) Fixes(check.MergedFinding) []repair.Fix {
+	return includeTopics(p.flow, p.topics)
+}
+
+// ExcludedTopics are topics that the user has named and the checkpoint connector's topic filter leaves out.
+type ExcludedTopics struct {
+	flow   *flow.Flow
+	topics []string
+}
+
+func (p ExcludedTopics) Finding() *finding.Finding {
+	f := p.flow
+	d := f.CheckpointTopicFilterDecision(p.topics[0])
+	fd := &finding.Finding{
+		Severity:    finding.Error,
+		Subject:     finding.Subject{Topic: p.topics[0], File: d.Entry.File, Line: d.Entry.Line, Key: d.Entry.Key},
+		Cause:       d.ExclusionReason("topic name"),
+		Consequence: "No offset for " + flow.JoinTruncated(p.topics, 5) + " is translated in " + f.Name() + ".",
+	}
+	fd.Confirm(repair.ConsumeCheckpointsCommand(f))
+	return fd
+}
+
+func (p ExcludedTopics) Fixes(check.MergedFinding) []repair.Fix {
+	return includeTopics(p.flow, p.topics)
+}
+
+func includeTopics(f *flow.Flow, topics []string) []repair.Fix {
+	safe := withoutLoops(f, topics)
+	if len(safe) == 0 {
+		text := "Keep the topic excluded while " + f.ReverseFlow().Name() + " replicates it. To reverse its " +
+			"direction, follow the failback steps in mm2doctor explain failover."
+		return repair.KafkaFix(text, 0)
+	}
+	text := "If this topic should be replicated, include it in the filter" +
+		repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
+	if f.TargetTopicName(safe[0]) == safe[0] && !f.SourceTopicFilterDecision(safe[0]).Passes {
+		text += " It keeps its name, so first make sure that nothing replicates it from " + f.Target + " to " +
+			f.Source + ": that would be a loop."
+	}
+	steps := repair.IncludeInFilterSteps(f, safe, f.CheckpointTopicFilterDecision)
+	return repair.MM2Fix(text, f.TopicDiscoveryDeadlineMs()+repair.NextCommitWaitMs(f), steps...)
 }

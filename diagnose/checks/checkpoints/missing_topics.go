@@ -4,7 +4,6 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -14,8 +13,9 @@ type missingTopic struct {
 	checkpoints []*snapshot.Checkpoint
 }
 
-// missingTopics returns the topics named in checkpoints that do not exist on the target; others counts those that do. Checkpoints written
-// while the snapshot was taken are ignored, because their topic may have been created after the topics were listed.
+// missingTopics returns the topics named in checkpoints that do not exist on the target; others counts those that do.
+// Checkpoints written while the snapshot was taken are ignored, because their topic may have been created after the
+// topics were listed.
 func missingTopics(f *flow.Flow) (out []missingTopic, others int) {
 	c, st := f.CheckpointTopicSummary().Get()
 	if st != snapshot.Known {
@@ -46,7 +46,8 @@ func missingTopics(f *flow.Flow) (out []missingTopic, others int) {
 // separators lists common values of replication.policy.separator, for parsing a topic name when the policy is unknown.
 var separators = []string{".", "_", "-"}
 
-// upstreamOf returns the source topic for a checkpoint's topic name, trying the common separators and then the flow's policy.
+// upstreamOf returns the source topic for a checkpoint's topic name, trying the common separators and then the flow's
+// policy.
 func upstreamOf(f *flow.Flow, topic string) string {
 	for _, sep := range separators {
 		if rest, ok := strings.CutPrefix(topic, f.Source+sep); ok && f.Src.Topic(rest) != nil {
@@ -59,41 +60,45 @@ func upstreamOf(f *flow.Flow, topic string) string {
 	return topic
 }
 
-// findTargetUnderOtherPolicy looks for a source topic's target topic under the names that other replication policies would give it. Since
-// the newest offset sync, a match may have grown at most about twice as much as the source, which allows for transaction markers.
-func findTargetUnderOtherPolicy(f *flow.Flow, upstream, not string) (string, bool) {
+// findTargetUnderOtherPolicy looks for a source topic's target topic under the names that other replication policies
+// would give it.
+func findTargetUnderOtherPolicy(f *flow.Flow, upstream, missingName string) (string, bool) {
 	names := []string{upstream}
 	for _, sep := range separators {
 		names = append(names, f.Source+sep+upstream)
 	}
 	for _, name := range names {
-		t := f.Dst.Topic(name)
-		if t == nil || name == not {
-			continue
-		}
-		fits, against := 0, 0
-		for _, p := range t.Partitions {
-			ps := f.PartitionSyncSummary(upstream, p.ID)
-			end, known := p.End.Get()
-			src, sst := flow.LookupPartition(f.Model.LookupTopic(f.Src, upstream), p.ID).Get()
-			srcEnd, est := src.End.Get()
-			if ps == nil || known != snapshot.Known || sst != snapshot.Known || est != snapshot.Known || ps.Newest.Downstream == 0 {
-				continue
-			}
-			if after := end - ps.Newest.Downstream; after > 0 && after <= 2*(srcEnd-ps.Newest.Upstream)+2 {
-				fits++
-			} else {
-				against++
-			}
-		}
-		if fits > 0 && against == 0 {
+		if t := f.Dst.Topic(name); t != nil && name != missingName && fitsOffsetSyncs(f, upstream, t) {
 			return name, true
 		}
 	}
 	return "", false
 }
 
-// targetTopicsUnknown returns a reason if the relevant settings could not be read, or a checkpointed topic's existence is unknown.
+// fitsOffsetSyncs reports whether the offset syncs of a source topic may refer to candidate. Since the newest offset
+// sync, each partition may have grown at most about twice as much as on the source, which allows for transaction
+// markers.
+func fitsOffsetSyncs(f *flow.Flow, upstream string, candidate *snapshot.Topic) bool {
+	fits := false
+	for _, p := range candidate.Partitions {
+		syncs := f.PartitionSyncSummary(upstream, p.ID)
+		source := flow.LookupPartition(f.Model.LookupTopic(f.Src, upstream), p.ID).OrZero()
+		sourceEnd, hasSourceEnd := source.End.Value()
+		end, hasEnd := p.End.Value()
+		if syncs == nil || !hasEnd || !hasSourceEnd || syncs.Newest.Downstream == 0 {
+			continue
+		}
+		growth, sourceGrowth := end-syncs.Newest.Downstream, sourceEnd-syncs.Newest.Upstream
+		if growth <= 0 || growth > 2*sourceGrowth+2 {
+			return false
+		}
+		fits = true
+	}
+	return fits
+}
+
+// targetTopicsUnknown returns a reason if the relevant settings could not be read, or a checkpointed topic's existence
+// is unknown.
 func targetTopicsUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
 	c, st := f.CheckpointTopicSummary().Get()
@@ -109,31 +114,6 @@ func targetTopicsUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownRe
 		}
 	}
 	return nil
-}
-
-// checkpointsMisnamed reports whether the checkpoints use the wrong names for the target topics, according to the connectors' settings or
-// the target's topic list. copied is the real name of one such topic, if it was found.
-func checkpointsMisnamed(f *flow.Flow) (n namingConflict, missing []missingTopic, copied string, yes bool) {
-	missing, others := missingTopics(f)
-	n = namingMismatch(f)
-	for i := range missing {
-		if name, ok := findTargetUnderOtherPolicy(f, missing[i].upstream, missing[i].topic); ok {
-			missing[0], missing[i], copied = missing[i], missing[0], name // move it to the front, because the finding quotes missing[0]
-			break
-		}
-	}
-	switch {
-	case n.proved:
-		return n, missing, copied, true
-	case len(missing) == 0 || others > 0:
-		return n, missing, copied, false // the names are right, at least for some topics
-	case n.maybe:
-		return n, missing, copied, true
-	}
-	// If both connectors are known to use the same policy, the target topics were deleted (MM2D-218).
-	_, src := policyOf(f, flow.SourceConnectorClass)
-	_, chk := policyOf(f, flow.CheckpointConnectorClass)
-	return n, missing, copied, copied != "" && f.Mode != mm2.ModeDedicated && !(src && chk) && !f.Settings().UnknownReason.IsRequestFailure()
 }
 
 func topicsOf(missing []missingTopic) []string {

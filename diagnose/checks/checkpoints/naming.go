@@ -4,19 +4,14 @@ import (
 	"fmt"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// WorkerOnWrongClusterChecks test whether the Connect worker writes to the target cluster.
-var WorkerOnWrongClusterChecks = []check.Check{
-	workerCluster,
-}
-
-// namingConflict describes how the source and checkpoint connectors disagree on topic names. The zero value means no known disagreement.
+// namingConflict describes how the source and checkpoint connectors disagree on topic names. The zero value means no
+// known disagreement.
 type namingConflict struct {
 	proved             bool // the two connectors are known to use different names
 	maybe              bool // the policy classes differ, and the naming scheme of one is unknown
@@ -28,45 +23,67 @@ type namingConflict struct {
 }
 
 func policyOf(f *flow.Flow, connector string) (mm2.Policy, bool) {
-	class, st := f.Setting(connector, flow.KeyPolicyClass).Get()
-	if st != snapshot.Known {
+	class, known := f.Setting(connector, flow.KeyPolicyClass).Value()
+	if !known {
 		return mm2.Policy{}, false
 	}
-	sep, sst := f.Setting(connector, flow.KeySeparator).Get()
-	flag, _, ok := f.BoolSetting(connector, flow.KeyInternalSeparator)
-	return mm2.NewPolicy(mm2.PolicyConfig{Class: class.Value, Separator: sep.Value, SeparatorSet: sst == snapshot.Known && !sep.Default, InternalSeparatorEnabled: !ok || flag, SourceAlias: f.Source}, f.PossibleReleases().Version), true
+	separator, hasSeparator := f.Setting(connector, flow.KeySeparator).Value()
+	inInternalNames, _, hasFlag := f.BoolSetting(connector, flow.KeyInternalSeparator)
+	config := mm2.PolicyConfig{
+		Class:                    class.Value,
+		Separator:                separator.Value,
+		SeparatorSet:             hasSeparator && !separator.Default,
+		InternalSeparatorEnabled: !hasFlag || inInternalNames,
+		SourceAlias:              f.Source,
+	}
+	return mm2.NewPolicy(config, f.PossibleReleases().Version), true
 }
 
+// namingMismatch compares the names that the two connectors' policies produce. Settings that differ only in spelling
+// are no conflict.
 func namingMismatch(f *flow.Flow) namingConflict {
-	src, sok := policyOf(f, flow.SourceConnectorClass)
-	chk, cok := policyOf(f, flow.CheckpointConnectorClass)
-	if !sok || !cok {
+	src, hasSourcePolicy := policyOf(f, flow.SourceConnectorClass)
+	chk, hasCheckpointPolicy := policyOf(f, flow.CheckpointConnectorClass)
+	if !hasSourcePolicy || !hasCheckpointPolicy {
 		return namingConflict{}
 	}
-	if run, st := f.RunningConnectorConfigs().Get(); st == snapshot.Known && run.Time > 0 && f.Model.SnapshotEndMs-run.Time < flow.StartupGraceMs {
+	configuredAt := f.RunningConnectorConfigs().OrZero().Time
+	if configuredAt > 0 && f.Model.SnapshotEndMs-configuredAt < flow.StartupGraceMs {
 		return namingConflict{} // a configuration change may have reached only one connector so far
 	}
 	n := namingConflict{source: src}
-	for _, key := range []string{flow.KeyPolicyClass, flow.KeySeparator, flow.KeyInternalSeparator} {
-		s, sst := f.Setting(flow.SourceConnectorClass, key).Get()
-		c, cst := f.Setting(flow.CheckpointConnectorClass, key).Get()
-		if sst != snapshot.Known || cst != snapshot.Known || strings.TrimSpace(s.Value) == strings.TrimSpace(c.Value) && s.Default == c.Default {
-			continue
-		}
-		n.evidence = append(n.evidence, snapshot.NameValue{Name: key, Value: fmt.Sprintf("%s: %q (%s), %s: %q (%s)", f.ConnectorName(flow.SourceConnectorClass), s.Value, flow.ConfigOrigin(s), f.ConnectorName(flow.CheckpointConnectorClass), c.Value, flow.ConfigOrigin(c))})
-		n.requiredSettings = append(n.requiredSettings, snapshot.NameValue{Name: key, Value: s.Value})
-	}
-	sName, sKnown := src.FormatRemoteTopic(f.Source, "orders")
-	cName, cKnown := chk.FormatRemoteTopic(f.Source, "orders")
-	switch {
-	case sKnown && cKnown:
-		n.targetTopicsDiffer = sName != cName
-		n.proved = n.targetTopicsDiffer || src.InternalSeparator != chk.InternalSeparator && syncsTopicDiffers(f, src, chk)
-	default:
+	sourceName, hasSourceName := src.FormatRemoteTopic(f.Source, "orders")
+	checkpointName, hasCheckpointName := chk.FormatRemoteTopic(f.Source, "orders")
+	if hasSourceName && hasCheckpointName {
+		n.targetTopicsDiffer = sourceName != checkpointName
+		n.proved = n.targetTopicsDiffer || syncsTopicDiffers(f, src, chk)
+	} else {
 		n.maybe = src.Class != chk.Class
 	}
-	n.description = fmt.Sprintf("MirrorSourceConnector names target topics using %s, but MirrorCheckpointConnector uses %s", describePolicy(src), describePolicy(chk))
+	n.evidence, n.requiredSettings = differingPolicySettings(f)
+	n.description = fmt.Sprintf("MirrorSourceConnector names target topics using %s, but "+
+		"MirrorCheckpointConnector uses %s", describePolicy(src), describePolicy(chk))
 	return n
+}
+
+// differingPolicySettings returns the policy settings in which the connectors differ, and the source connector's
+// values.
+func differingPolicySettings(f *flow.Flow) (evidence, sourceValues finding.NamedValues) {
+	describe := func(connector string, e snapshot.ConfigEntry) string {
+		return fmt.Sprintf("%s: %q (%s)", f.ConnectorName(connector), e.Value, flow.ConfigOrigin(e))
+	}
+	for _, key := range []string{flow.KeyPolicyClass, flow.KeySeparator, flow.KeyInternalSeparator} {
+		src, hasSource := f.Setting(flow.SourceConnectorClass, key).Value()
+		chk, hasCheckpoint := f.Setting(flow.CheckpointConnectorClass, key).Value()
+		isSame := strings.TrimSpace(src.Value) == strings.TrimSpace(chk.Value) && src.Default == chk.Default
+		if !hasSource || !hasCheckpoint || isSame {
+			continue
+		}
+		both := describe(flow.SourceConnectorClass, src) + ", " + describe(flow.CheckpointConnectorClass, chk)
+		evidence = append(evidence, snapshot.NameValue{Name: key, Value: both})
+		sourceValues = append(sourceValues, snapshot.NameValue{Name: key, Value: src.Value})
+	}
+	return evidence, sourceValues
 }
 
 func syncsTopicDiffers(f *flow.Flow, src, chk mm2.Policy) bool {

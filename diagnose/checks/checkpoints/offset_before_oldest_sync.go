@@ -13,73 +13,60 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var beforeOldest = check.Check{Code: codes.OffsetBeforeOldestSync, Granularity: finding.PerGroupPartition, RequiredFacts: finding.PartitionSyncs | finding.SourceOffset,
-	OptionalFacts: finding.TargetGroup | finding.OtherFlows, Applies: flow.MayPassCheckpointFilters, Run: findBeforeOldest, Fixes: setExactOffsets}
+var beforeOldest = check.Check{
+	Code:          codes.OffsetBeforeOldestSync,
+	Granularity:   finding.PerGroupPartition,
+	RequiredFacts: finding.PartitionSyncs | finding.SourceOffset,
+	OptionalFacts: finding.TargetGroup | finding.OtherFlows,
+	Applies:       flow.MayPassCheckpointFilters,
+}.OnRow(findUntranslatableOffset)
 
-// findBeforeOldest reports a source offset that cannot be translated because it precedes every offset sync in the OffsetSyncStore.
-func findBeforeOldest(model *flow.Model, s flow.CheckSubject) *finding.Finding {
-	row, f := s.Row, s.Flow
-	sourceOffset, _ := row.SourceOffset().Get()
-	ps, st := row.SyncSummary().Get()
-	if st != snapshot.Known || sourceOffset < 0 {
+// findUntranslatableOffset reports a source offset that cannot be translated because it precedes every offset sync in
+// the OffsetSyncStore.
+func findUntranslatableOffset(row flow.GroupPartition) check.Problem {
+	sourceOffset := row.SourceOffset().OrZero()
+	if !row.SyncSummary().Known() || sourceOffset < 0 {
 		return nil
 	}
 	translation, _, _ := row.SimulateTranslation(sourceOffset)
 	if !translation.Known || !translation.Untranslatable {
 		return nil
 	}
-	if p, st := row.SourcePartition().Get(); st == snapshot.Known && sourceOffset < p.Start.ValueOr(0) {
+	if sourceOffset < row.SourcePartition().OrZero().Start.OrZero() {
 		return nil // the offset is out of range on the source too, which is not MirrorMaker 2's fault
 	}
 	if row.HasMoved() || row.MayHaveMoved() {
 		return nil // it does not consume on the source any more, and a translation would rewind it
 	}
-	// It is no fault if the group has a safe offset anyway: from an earlier checkpoint, or set manually without skipping records.
-	targetOffset, tst := row.TargetOffset().Get()
-	c, cst := row.Checkpoint().Get()
-	wasTranslated := cst == snapshot.Known && c.Upstream <= sourceOffset
-	skipsNothing := tst == snapshot.Known && targetOffset >= 0 && (wasTranslated || targetOffset <= translation.MaxTargetOffset)
-	isServed := skipsNothing || wasTranslated && taskHoldsCheckpoint(f, c)
-	// Pasted output has no timestamps, so a checkpoint counts as outdated if it is more than --max-duplicates behind the source offset.
-	leftBehind := model.IsFromPaste() && wasTranslated && sourceOffset-c.Upstream > cmp.Or(model.Snap.Scope.MaxDuplicates, flow.DefaultMaxDuplicates)
-	if isServed && !leftBehind && !row.HasConsumedPastTargetOffset() {
+	// It is no fault if the group has a safe offset anyway: from an earlier checkpoint, or set manually without
+	// skipping records.
+	targetOffset := row.TargetOffset().ValueOr(-1)
+	checkpoint, hasCheckpoint := row.Checkpoint().Value()
+	wasTranslated := hasCheckpoint && checkpoint.Upstream <= sourceOffset
+	skipsNothing := targetOffset >= 0 && (wasTranslated || targetOffset <= translation.MaxTargetOffset)
+	hasSafeOffset := skipsNothing || wasTranslated && taskHoldsCheckpoint(row.Flow, checkpoint)
+	isFarBehind := wasTranslated && isOutdatedInPaste(row.Flow.Model, sourceOffset-checkpoint.Upstream)
+	if hasSafeOffset && !isFarBehind && !row.HasConsumedPastTargetOffset() {
 		return nil
 	}
-	fd := &finding.Finding{
-		Observed:        finding.NamedValues{{Name: "U", Value: sourceOffset}, {Name: "oldest usable sync", Value: flow.FormatOffsetSync(translation.OldestSync)}, {Name: "newest sync", Value: flow.FormatOffsetSync(ps.Newest)}, {Name: "records until translatable", Value: translation.OldestSync.Upstream - sourceOffset}},
-		Cause:           fmt.Sprintf("committed offset %d is below the oldest usable offset sync (source offset %d, target offset %d)", sourceOffset, translation.OldestSync.Upstream, translation.OldestSync.Downstream),
-		Consequence:     fmt.Sprintf("MirrorMaker 2 writes no checkpoint until the group has passed %d: %d records to go.", translation.OldestSync.Upstream, translation.OldestSync.Upstream-sourceOffset),
-		ConfirmCommands: []finding.SuggestedCommand{repair.ConsumeOffsetSyncsCommand(f), repair.DescribeGroupCommand(f.Src, row.Group)},
+	return untranslatableOffset{
+		row:           row,
+		sourceOffset:  sourceOffset,
+		oldestSync:    translation.OldestSync,
+		hasSafeOffset: hasSafeOffset,
+		isFarBehind:   isFarBehind,
 	}
-	if tst == snapshot.Unknown || tst == snapshot.Known && cst == snapshot.Unknown {
-		fd.Severity = finding.Warning
-		fd.Cause += fmt.Sprintf("; it is unknown whether the group still has a usable older offset on %s", f.Target)
-	}
-	if isServed {
-		fd.Severity, fd.Notice = finding.Info, "the offset on "+f.Target+" is frozen until the group passes the oldest usable offset sync"
-		fd.Cause += fmt.Sprintf("; its checkpoint is frozen at source offset %d, %d behind", c.Upstream, sourceOffset-c.Upstream)
-	}
-	if isServed && leftBehind {
-		fd.Severity = finding.Warning
-	}
-	if before, moves := row.PreviousSourceOffset(); moves {
-		fd.Severity = finding.Info // the group is consuming, so its offset will become translatable
-		fd.Cause += fmt.Sprintf("; the offset is changing (it was %d a moment ago)", before)
-	}
-	if possible := f.PossibleReleases().TranslationGenerations; possible&^mm2.GenerationsBetween(mm2.Gen341, mm2.Gen352) == 0 {
-		fd.Bugs = []string{"KAFKA-15905"}
-	}
-	return fd
 }
 
-func setExactOffsets(x check.MergedFinding) []repair.Fix {
-	f := x.Flow
-	return repair.KafkaFix(fmt.Sprintf("Set the offsets by comparing the records on both clusters, or let the group keep consuming: its offset is synced automatically "+
-		"once it has passed the oldest offset sync on %s. A restart does not restore lost offset syncs.", f.Source), 0, repair.SetExactOffsetsSteps(f, x.GroupPartitions())...)
+// isOutdatedInPaste judges a checkpoint in pasted output, which has no timestamps: it counts as outdated if it is more
+// than --max-duplicates behind the source offset.
+func isOutdatedInPaste(model *flow.Model, behind int64) bool {
+	return model.IsFromPaste() && behind > cmp.Or(model.Snap.Scope.MaxDuplicates, flow.DefaultMaxDuplicates)
 }
 
-// taskHoldsCheckpoint reports whether the checkpoint task has c in memory, because it wrote c or reloaded it at startup (3.7.1+). If the
-// task's start time is unknown, it assumes yes if the offset-syncs topic has lost records to compaction.
+// taskHoldsCheckpoint reports whether the checkpoint task has c in memory, because it wrote c or reloaded it at startup
+// (3.7.1+). If the task's start time is unknown, it assumes yes if the offset-syncs topic has lost records to
+// compaction.
 func taskHoldsCheckpoint(f *flow.Flow, c snapshot.Checkpoint) bool {
 	if g, one := f.PossibleReleases().TranslationGenerations.SingleMember(); one && g == mm2.Gen371 {
 		return true
@@ -89,4 +76,58 @@ func taskHoldsCheckpoint(f *flow.Flow, c snapshot.Checkpoint) bool {
 	}
 	sy, _ := f.Syncs().Get()
 	return sy.Records < sy.End-sy.Start
+}
+
+// untranslatableOffset is a committed offset on the source that is below the oldest usable offset sync.
+type untranslatableOffset struct {
+	row           flow.GroupPartition
+	sourceOffset  int64
+	oldestSync    snapshot.Sync
+	hasSafeOffset bool // the group has an older offset that skips no records
+	isFarBehind   bool // its checkpoint in pasted output is outdated
+}
+
+func (p untranslatableOffset) Finding() *finding.Finding {
+	row, f, oldest := p.row, p.row.Flow, p.oldestSync
+	remaining := oldest.Upstream - p.sourceOffset
+	fd := &finding.Finding{
+		Cause: fmt.Sprintf("committed offset %d is below the oldest usable offset sync (source offset %d, "+
+			"target offset %d)", p.sourceOffset, oldest.Upstream, oldest.Downstream),
+		Consequence: fmt.Sprintf("MirrorMaker 2 writes no checkpoint until the group has passed %d: %d records to go.",
+			oldest.Upstream, remaining),
+	}
+	fd.AddEvidence("U", p.sourceOffset)
+	fd.AddEvidence("oldest usable sync", flow.FormatOffsetSync(oldest))
+	fd.AddEvidence("newest sync", flow.FormatOffsetSync(row.SyncSummary().OrZero().Newest))
+	fd.AddEvidence("records until translatable", remaining)
+	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f), repair.DescribeGroupCommand(f.Src, row.Group))
+	if target := row.TargetOffset(); target.Unknown() || target.Known() && row.Checkpoint().Unknown() {
+		fd.Severity = finding.Warning
+		fd.Cause += fmt.Sprintf("; it is unknown whether the group still has a usable older offset on %s", f.Target)
+	}
+	if p.hasSafeOffset {
+		frozenAt := row.Checkpoint().OrZero().Upstream
+		fd.Severity = finding.Info
+		if p.isFarBehind {
+			fd.Severity = finding.Warning
+		}
+		fd.Notice = "the offset on " + f.Target + " is frozen until the group passes the oldest usable offset sync"
+		fd.Cause += fmt.Sprintf("; its checkpoint is frozen at source offset %d, %d behind",
+			frozenAt, p.sourceOffset-frozenAt)
+	}
+	if before, isConsuming := row.PreviousSourceOffset(); isConsuming {
+		fd.Severity = finding.Info // its offset will become translatable
+		fd.Cause += fmt.Sprintf("; the offset is changing (it was %d a moment ago)", before)
+	}
+	if f.PossibleReleases().TranslationGenerations&^mm2.GenerationsBetween(mm2.Gen341, mm2.Gen352) == 0 {
+		fd.Bugs = []string{"KAFKA-15905"}
+	}
+	return fd
+}
+
+func (untranslatableOffset) Fixes(m check.MergedFinding) []repair.Fix {
+	text := fmt.Sprintf("Set the offsets by comparing the records on both clusters, or let the group keep consuming: "+
+		"its offset is synced automatically once it has passed the oldest offset sync on %s. A restart does not "+
+		"restore lost offset syncs.", m.Flow.Source)
+	return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(m.Flow, m.GroupPartitions())...)
 }

@@ -12,50 +12,39 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// skippedPartition detects a missing checkpoint (MM2D-214) in pasted output, which has no task assignments and no second snapshot. A task
-// translates all partitions of a group at once. So if a group without members has a current checkpoint for one partition of a topic, the
-// other partitions should have one too.
-var skippedPartition = check.Check{Code: codes.GroupWithoutCheckpoint, Granularity: finding.PerGroupPartition, Applies: lacksOffsetInPaste, Run: findSkippedPartition, Fixes: fixSkippedPartition}
+// skippedPartition detects a missing checkpoint (MM2D-214) in pasted output, which has no task assignments and no
+// second snapshot.
+var skippedPartition = check.Check{
+	Code:        codes.GroupWithoutCheckpoint,
+	Granularity: finding.PerGroupPartition,
+	Applies:     lacksOffsetInPaste,
+}.OnRow(findPassedOverPartition)
 
-func lacksOffsetInPaste(model *flow.Model, s flow.CheckSubject) bool {
-	return model.IsFromPaste() && withoutCheckpoint(model, s) && s.Row.SyncSummary().Known() && s.Row.TargetOffset().Absent() && s.Row.IsIdleOnSource()
-}
-
-// maxExampleRows limits how many group partitions are searched for examples in which a missing checkpoint is normal.
-const maxExampleRows = 100
-
-func findSkippedPartition(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	row, f := s.Row, s.Flow
-	sourceOffset, syncs := row.SourceOffset().ValueOr(-1), row.SyncSummary().ValueOr(nil)
-	t, _, _ := row.SimulateTranslation(sourceOffset)
-	isUntranslatable := t.Known && t.Untranslatable || sourceOffset < syncs.Oldest.Upstream // left to the offset-before-oldest-sync check (MM2D-206)
-	isUpToDate := func(o flow.GroupPartition) bool {
-		return o.Topic == row.Topic && o.Checkpoint().ValueOr(snapshot.Checkpoint{Upstream: -1}).Upstream == o.SourceOffset().ValueOr(0)
+// findPassedOverPartition relies on a task translating all partitions of a group at once. If a group without members
+// has a current checkpoint for one partition of a topic, the other partitions should have one too.
+func findPassedOverPartition(row flow.GroupPartition) check.Problem {
+	sourceOffset := row.SourceOffset().ValueOr(-1)
+	translation, _, _ := row.SimulateTranslation(sourceOffset)
+	if translation.Known && translation.Untranslatable || sourceOffset < row.SyncSummary().OrZero().Oldest.Upstream {
+		return nil // an offset before the oldest offset sync has its own finding (MM2D-206)
 	}
-	rows := f.PartitionsOfGroup(row.Group)
-	if isUntranslatable || nothingToTranslate(row) != "" || !slices.ContainsFunc(rows, isUpToDate) {
+	isUpToDate := func(other flow.GroupPartition) bool {
+		if other.Topic != row.Topic {
+			return false
+		}
+		return other.Checkpoint().ValueOr(snapshot.Checkpoint{Upstream: -1}).Upstream == other.SourceOffset().OrZero()
+	}
+	if nothingToTranslate(row) != "" || !slices.ContainsFunc(row.Flow.PartitionsOfGroup(row.Group), isUpToDate) {
 		return nil
 	}
-	fd := &finding.Finding{
-		Observed: finding.NamedValues{{Name: "U", Value: sourceOffset}, {Name: "oldest sync", Value: flow.FormatOffsetSync(syncs.Oldest)}, {Name: "newest sync", Value: flow.FormatOffsetSync(syncs.Newest)}},
-		Cause: fmt.Sprintf("committed offset %d of %s-%d has an offset sync but no checkpoint, although the group has no members and its other partitions are up to date. "+
-			"Unless it was first committed or replicated within %s before the pasted output, the task is skipping it", sourceOffset, row.Topic, row.Part, finding.FormatAge(f.CheckpointDeadlineMs())),
-		Consequence:     "The group has no offset for this partition on " + f.Target + ".",
-		ConfirmCommands: []finding.SuggestedCommand{repair.ConsumeCheckpointsCommand(f), repair.DescribeGroupCommand(f.Src, row.Group)},
+	return passedOverPartition{row: row, sourceOffset: sourceOffset, isTranslationKnown: translation.Known}
+}
+
+func lacksOffsetInPaste(model *flow.Model, s flow.CheckSubject) bool {
+	if !model.IsFromPaste() || !withoutCheckpoint(model, s) {
+		return false
 	}
-	if !t.Known {
-		fd.Cause += "; up to 3.7.0 the task may hold only the newest offset sync (MM2D-206)"
-	}
-	var harmless []string
-	for _, o := range rows[:min(len(rows), maxExampleRows)] {
-		if why := nothingToTranslate(o); why != "" && o.Checkpoint().Absent() {
-			harmless = append(harmless, fmt.Sprintf("%s-%d %s", o.Topic, o.Part, why))
-		}
-	}
-	if len(harmless) > 0 {
-		fd.AddEvidence("rightly without a checkpoint", flow.JoinTruncated(harmless, 3))
-	}
-	return fd
+	return s.Row.SyncSummary().Known() && s.Row.TargetOffset().Absent() && s.Row.IsIdleOnSource()
 }
 
 // nothingToTranslate returns why the source offset points at no record, or "" if it may point at one.
@@ -69,7 +58,49 @@ func nothingToTranslate(row flow.GroupPartition) string {
 	return ""
 }
 
-func fixSkippedPartition(x check.MergedFinding) []repair.Fix {
-	return repair.KafkaFix("Print the checkpoints again. If the partition still has none, set its offset by comparing the records on both clusters.",
-		0, repair.SetExactOffsetsSteps(x.Flow, x.GroupPartitions())...)
+// passedOverPartition is a partition without a checkpoint, in a group whose other checkpoints are up to date.
+type passedOverPartition struct {
+	row                flow.GroupPartition
+	sourceOffset       int64
+	isTranslationKnown bool // false if it is unknown which offset syncs the task holds
+}
+
+// maxExampleRows limits how many group partitions are searched for examples in which a missing checkpoint is normal.
+const maxExampleRows = 100
+
+func (p passedOverPartition) Finding() *finding.Finding {
+	row, f := p.row, p.row.Flow
+	fd := &finding.Finding{
+		Cause: fmt.Sprintf("committed offset %d of %s-%d has an offset sync but no checkpoint, although the group "+
+			"has no members and its other partitions are up to date. Unless it was first committed or replicated "+
+			"within %s before the pasted output, the task is skipping it",
+			p.sourceOffset, row.Topic, row.Part, finding.FormatAge(f.CheckpointDeadlineMs())),
+		Consequence: "The group has no offset for this partition on " + f.Target + ".",
+	}
+	if !p.isTranslationKnown {
+		fd.Cause += "; up to 3.7.0 the task may hold only the newest offset sync (MM2D-206)"
+	}
+	syncs := row.SyncSummary().OrZero()
+	fd.AddEvidence("U", p.sourceOffset)
+	fd.AddEvidence("oldest sync", flow.FormatOffsetSync(syncs.Oldest))
+	fd.AddEvidence("newest sync", flow.FormatOffsetSync(syncs.Newest))
+	fd.Confirm(repair.ConsumeCheckpointsCommand(f), repair.DescribeGroupCommand(f.Src, row.Group))
+
+	var harmless []string
+	rows := f.PartitionsOfGroup(row.Group)
+	for _, other := range rows[:min(len(rows), maxExampleRows)] {
+		if why := nothingToTranslate(other); why != "" && other.Checkpoint().Absent() {
+			harmless = append(harmless, fmt.Sprintf("%s-%d %s", other.Topic, other.Part, why))
+		}
+	}
+	if len(harmless) > 0 {
+		fd.AddEvidence("rightly without a checkpoint", flow.JoinTruncated(harmless, 3))
+	}
+	return fd
+}
+
+func (passedOverPartition) Fixes(m check.MergedFinding) []repair.Fix {
+	text := "Print the checkpoints again. If the partition still has none, set its offset by comparing the records " +
+		"on both clusters."
+	return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(m.Flow, m.GroupPartitions())...)
 }

@@ -1,0 +1,64 @@
+package checkpoints
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+var typeNotTranslated = check.Check{
+	Code:          codes.GroupTypeNotTranslated,
+	RequiredFacts: finding.SourceGroups,
+}.OnFlow(findUnlistedGroups)
+
+// findUnlistedGroups reports share and streams groups. MirrorMaker 2 lists only consumer groups, so it never sees them.
+func findUnlistedGroups(f *flow.Flow) check.Problem {
+	var unlisted []*snapshot.Group
+	groups := f.Src.Groups().OrZero()
+	for i := range groups {
+		g := &groups[i]
+		if isShareOrStreams(g) && f.IsGroupSelected(g.ID) && !isExcluded(f.GroupFilterDecision(g.ID)) {
+			unlisted = append(unlisted, g)
+		}
+	}
+	if len(unlisted) == 0 {
+		return nil
+	}
+	return unlistedGroups{flow: f, groups: unlisted}
+}
+
+// unlistedGroups are the share and streams groups on the source that the group filter does not exclude.
+type unlistedGroups struct {
+	check.NoFixes
+	flow   *flow.Flow
+	groups []*snapshot.Group
+}
+
+func (p unlistedGroups) Finding() *finding.Finding {
+	var ids, idsWithType []string
+	for _, g := range p.groups {
+		ids = append(ids, g.ID)
+		idsWithType = append(idsWithType, g.ID+" ("+string(g.Type.OrZero())+")")
+	}
+	slices.Sort(ids)
+	slices.Sort(idsWithType)
+	names := flow.JoinTruncated(idsWithType, 5)
+	fd := &finding.Finding{
+		Subject:     finding.Subject{Group: ids[0]},
+		Subjects:    check.SubjectsFromGroupIDs(ids),
+		Cause:       "MirrorMaker 2 only lists consumer groups and does not see share or streams groups: " + names,
+		Consequence: "No version translates their offsets.",
+	}
+	fd.AddEvidence("groups", names)
+	fd.Confirm(finding.SuggestedCommand{
+		Cluster: p.flow.Source,
+		Command: "kafka-groups.sh --bootstrap-server " + repair.BootstrapArgs(p.flow.Src) + " --list",
+		LookFor: "the type of each group",
+	})
+	return fd
+}
