@@ -18,6 +18,13 @@ type FilterDecision struct {
 	why      string               // why the result is unknown
 }
 
+// IsIncluded reports whether the name is known to pass the filter. If the filter is unknown, so is the answer, and both
+// IsIncluded and IsExcluded are false.
+func (d FilterDecision) IsIncluded() bool { return d.Known && d.Passes }
+
+// IsExcluded reports whether the name is known not to pass the filter.
+func (d FilterDecision) IsExcluded() bool { return d.Known && !d.Passes }
+
 // ExclusionReason explains why the filter rejected a name. what is "group id" or "topic name".
 func (d FilterDecision) ExclusionReason(what string) string {
 	if d.Excluded {

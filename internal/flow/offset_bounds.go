@@ -162,7 +162,7 @@ func (d duplicateStats) noneBetween(below, above syncstore.Sync) bool {
 func (row GroupPartition) provenCheckpoint(sourceOffset int64) (snapshot.Checkpoint, bool) {
 	f := row.Flow
 	c, st := row.Checkpoint().Get()
-	mayExtrapolate := f.PossibleReleases().TranslationGenerations.Has(mm2.Gen24) || f.PossibleReleases().TranslationGenerations.Has(mm2.Gen33)
+	mayExtrapolate := f.MayExtrapolate()
 	if st != snapshot.Known || c.Downstream < 0 || c.Upstream > sourceOffset || mayExtrapolate {
 		return c, false
 	}

@@ -44,6 +44,12 @@ func (f *Flow) ExtrapolatesOffsets() (may, must bool) {
 	return may, may && !mayBeNewer
 }
 
+// MayExtrapolate reports whether the running release may be 3.4.0 or older (KAFKA-12468).
+func (f *Flow) MayExtrapolate() bool {
+	may, _ := f.ExtrapolatesOffsets()
+	return may
+}
+
 // GuessTargetTopic returns the target topic name for a source topic. Under an unknown replication policy it is a guess and sure is false.
 func (f *Flow) GuessTargetTopic(topic string) (name string, sure bool) {
 	_, known := f.EffectiveReplicationPolicy().FormatRemoteTopic(f.Source, topic)

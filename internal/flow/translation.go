@@ -29,6 +29,13 @@ func (row GroupPartition) SimulateTranslation(up int64) (SimulatedTranslation, s
 	return row.partition.translate(up)
 }
 
+// NextTranslation returns the target offset that MirrorMaker 2 would compute for a source offset now. ok is false if that
+// is unknown, or if it cannot translate the offset.
+func (row GroupPartition) NextTranslation(sourceOffset int64) (targetOffset int64, ok bool) {
+	translation, state, _ := row.SimulateTranslation(sourceOffset)
+	return translation.TargetOffset, state == snapshot.Known && translation.Known && !translation.Untranslatable
+}
+
 func (p *partitionData) translate(up int64) (SimulatedTranslation, snapshot.FactState, *snapshot.UnknownReason) {
 	f := p.flow
 	f.markRead(finding.PartitionSyncs)

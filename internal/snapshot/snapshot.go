@@ -213,6 +213,18 @@ func (g *Group) EffectiveType() (t kafka.GroupType, ok bool) {
 	return kafka.TypeClassic, g.Type.Reason() == nil
 }
 
+// UsesConsumerProtocol is false for groups of other clients, such as Connect workers. A group that never had members has
+// no protocol type.
+func (g *Group) UsesConsumerProtocol() bool {
+	return g.ProtocolType == "" || g.ProtocolType == "consumer"
+}
+
+// IsShareOrStreams reports whether the group has one of the types that MirrorMaker 2 does not list (KIP-932, KIP-1071).
+func (g *Group) IsShareOrStreams() bool {
+	t := g.Type.OrZero()
+	return t == kafka.TypeShare || t == kafka.TypeStreams
+}
+
 type SharePosition struct {
 	Topic               string `json:"topic"`
 	Partition           int32  `json:"partition"`
