@@ -1,46 +1,42 @@
 package check
 
 import (
-	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// Check detects one kind of MirrorMaker 2 problem and proposes a fix. It runs once per flow, topic, group etc., as set by Granularity.
+// Check detects one kind of MirrorMaker 2 problem. It runs once per flow, topic, group etc., as set by Granularity.
 type Check struct {
-	Code          finding.Code
-	Granularity   finding.Granularity
-	RequiredFacts finding.FactKindSet          // data that Run needs; if any is unknown, Run is skipped and listed as not checked
-	OptionalFacts finding.FactKindSet          // data that Run also reads; Run is not skipped if it is unknown
-	Generations   mm2.TranslationGenerationSet // MirrorMaker 2 version ranges that the check applies to; zero means all
+	Code        finding.Code
+	Granularity finding.Granularity
+	// RequiredFacts is the data that Detect needs. If any is unknown, the check is skipped and listed as not checked.
+	RequiredFacts finding.FactKindSet
+	// OptionalFacts is the data that Detect also reads. The check runs even if it is unknown.
+	OptionalFacts finding.FactKindSet
+	// Generations limits the check to some MirrorMaker 2 versions. Zero means all.
+	Generations mm2.TranslationGenerationSet
 	// Applies, if set, selects the flows, topics, groups or partitions to check. The report does not list the others as "not checked".
 	Applies func(model *flow.Model, s flow.CheckSubject) bool
-	// RequiredPreviousFacts is the data that Run needs from the previous snapshot. It is ignored if there is only one snapshot.
+	// RequiredPreviousFacts is the data that Detect needs from the previous snapshot. It is ignored if there is only one snapshot.
 	RequiredPreviousFacts finding.FactKindSet
 	// SkipReason returns why the check cannot run, for requirements that RequiredFacts cannot express. It returns nil if the check can run.
 	SkipReason func(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason
 	// RequiredForVerdict makes the report show the check's stage (such as checkpoints) as "unknown" if a failed request prevents the check.
 	RequiredForVerdict bool
-	// Detect returns nil if the subject has no problem. Set it with OnFlow, OnRow or OnSubject.
+	// Detect returns nil if the subject has no problem. Set it with OnFlow, OnGroup, OnRow or OnSubject.
 	Detect func(model *flow.Model, s flow.CheckSubject) Problem
-	Run    func(model *flow.Model, s flow.CheckSubject) *finding.Finding
-	// Describe, if set, adds the text, evidence and commands to a finding from Run. Of many merged findings, a report shows those of only
-	// one, so a check that can report every group partition of a healthy flow should not build them in Run.
-	Describe func(s flow.CheckSubject, fd *finding.Finding)
-
 	// SplitBy reports a separate finding per group (PerGroup) or topic (PerTopic) instead of merging them.
 	SplitBy finding.Granularity
-	// Fixes returns the fixes for a finding. It is nil if no action is needed.
-	Fixes func(m MergedFinding) []repair.Fix
-	// MergeObserved returns the evidence to show when several findings are merged into one. If nil, that of the first is shown.
-	MergeObserved func(m MergedFinding) finding.NamedValues
 }
 
 // ImplicitlyDeclaredFacts is the data that every check may read without listing it in RequiredFacts or OptionalFacts.
-const ImplicitlyDeclaredFacts = finding.FileConfig | finding.RunningConfig | finding.EffectiveSettings | finding.TaskStates | finding.AssignedGroups | finding.MM2VersionRange | finding.Heartbeats | finding.PreviousSnapshot | finding.InitialConnection |
-	finding.SyncsTopic | finding.PartitionSyncs | finding.MisplacedSyncsTopic | finding.ConnectorOffsets | finding.PartitionCheckpoint | finding.CheckpointsTopic |
+const ImplicitlyDeclaredFacts = finding.FileConfig | finding.RunningConfig | finding.EffectiveSettings |
+	finding.TaskStates | finding.AssignedGroups | finding.MM2VersionRange | finding.Heartbeats |
+	finding.PreviousSnapshot | finding.InitialConnection |
+	finding.SyncsTopic | finding.PartitionSyncs | finding.MisplacedSyncsTopic | finding.ConnectorOffsets |
+	finding.PartitionCheckpoint | finding.CheckpointsTopic |
 	finding.SourceTopic | finding.SourceLogOffsets | finding.SourceGroups | finding.SourceGroup | finding.SourceOffset |
 	finding.TargetTopic | finding.TargetLogOffsets | finding.TargetGroup | finding.TargetOffset
 
@@ -74,8 +70,20 @@ func SubjectsFromGroupIDs(ids []string) []finding.Subject {
 	return out
 }
 
-// FixesFromDetail is a Check.Fixes function that returns the fixes which Check.Run stored in the finding's Detail.
-func FixesFromDetail(m MergedFinding) []repair.Fix {
-	fixes, _ := m.Finding.Detail.([]repair.Fix)
-	return fixes
+func SubjectsFromRows(rows []flow.GroupPartition) []finding.Subject {
+	out := make([]finding.Subject, 0, len(rows))
+	for _, row := range rows {
+		out = append(out, row.FindingSubject())
+	}
+	return out
+}
+
+// RowsWhere returns the group partitions that satisfy keep, in a new slice.
+func RowsWhere(rows []flow.GroupPartition, keep func(flow.GroupPartition) bool) (out []flow.GroupPartition) {
+	for _, row := range rows {
+		if keep(row) {
+			out = append(out, row)
+		}
+	}
+	return out
 }

@@ -35,7 +35,13 @@ func (c Check) OnFlow(detect func(*flow.Flow) Problem) Check {
 	return c.OnSubject(func(_ *flow.Model, s flow.CheckSubject) Problem { return detect(s.Flow) })
 }
 
-// OnRow completes a check that runs once per partition or group partition, as set by Granularity.
+// OnGroup completes a check that runs once per group.
+func (c Check) OnGroup(detect func(f *flow.Flow, group string) Problem) Check {
+	c.Granularity = finding.PerGroup
+	return c.OnSubject(func(_ *flow.Model, s flow.CheckSubject) Problem { return detect(s.Flow, s.Group) })
+}
+
+// OnRow completes a check that runs once per topic, partition or group partition, as set by Granularity.
 func (c Check) OnRow(detect func(flow.GroupPartition) Problem) Check {
 	return c.OnSubject(func(_ *flow.Model, s flow.CheckSubject) Problem { return detect(s.Row) })
 }
@@ -44,4 +50,14 @@ func (c Check) OnRow(detect func(flow.GroupPartition) Problem) Check {
 func (c Check) OnSubject(detect func(*flow.Model, flow.CheckSubject) Problem) Check {
 	c.Detect = detect
 	return c
+}
+
+// ProblemsOfType returns those of the merged problems that have the type P.
+func ProblemsOfType[P Problem](m MergedFinding) (out []P) {
+	for _, problem := range m.Problems {
+		if p, ok := problem.(P); ok {
+			out = append(out, p)
+		}
+	}
+	return out
 }

@@ -69,9 +69,11 @@ func addBugID(f *finding.Finding, id string, least finding.Severity) bool {
 func (e *engine) addDisabledConnectorBug(f *flow.Flow, sign snapshot.LogMessage) bool {
 	for _, key := range []string{"enabled", flow.KeyEmitCheckpointsEnabled} {
 		on, _, known := f.BoolSetting(flow.CheckpointConnectorClass, key)
-		if fd := bugs.CandidateFinding(f, "KAFKA-18021"); known && !on && fd != nil {
-			fd.Cause, fd.Log = "nothing timed out: the checkpoint connector has "+key+"=false, which this release logs as a timeout (KAFKA-18021)", quoteLogMessage(f, sign)
-			e.add(logChecks[fd.Code], flow.CheckSubject{Flow: f}, fd)
+		if bug := bugs.FindLoggedBug(f, "KAFKA-18021"); known && !on && bug != nil {
+			fd := e.add(logChecks[codes.KnownBug], flow.CheckSubject{Flow: f}, bug).finding
+			fd.Log = quoteLogMessage(f, sign)
+			fd.Cause = "nothing timed out: the checkpoint connector has " + key + "=false, which this release logs as " +
+				"a timeout (KAFKA-18021)"
 			return true
 		}
 	}

@@ -2,6 +2,7 @@ package engine
 
 import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 )
@@ -57,7 +58,7 @@ func distinct(a, b string) []string {
 
 // candidate is a finding as a check returned it, before root causes are linked and similar findings are merged.
 type candidate struct {
-	problem check.Problem // nil for a finding that brings its own fixes
+	problem check.Problem // nil for a finding of package lint, which has its fixes already
 	finding *finding.Finding
 	subject flow.CheckSubject
 	check   *check.Check
@@ -68,13 +69,21 @@ type candidate struct {
 	severityOverridden bool
 }
 
-// described returns a copy of the finding, completed by its check's Describe.
+// wordedProblem is a problem whose finding and fixes have been made already.
+type wordedProblem struct {
+	finding *finding.Finding
+	fixes   []repair.Fix
+}
+
+func (p wordedProblem) Finding() *finding.Finding { return p.finding }
+
+func (p wordedProblem) Fixes(check.MergedFinding) []repair.Fix { return p.fixes }
+
+// described returns a copy of the finding, with the text that a check.Describer adds.
 func (c *candidate) described() finding.Finding {
 	f := *c.finding
 	if d, isDescriber := c.problem.(check.Describer); isDescriber {
 		d.Describe(&f)
-	} else if c.check.Describe != nil {
-		c.check.Describe(c.subject, &f)
 	}
 	return f
 }

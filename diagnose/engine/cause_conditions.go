@@ -154,7 +154,7 @@ func ofOneTopic(cause, effect *candidate) bool {
 // onlyAppearsRecreated reports whether a "topic was recreated" finding is a false alarm, caused by source and checkpoint connectors that
 // name the target topic differently. Connectors with different aliases do not count, because they form separate flows.
 func onlyAppearsRecreated(cause, effect *candidate) bool {
-	return cause.finding.Slug != slugs.AliasMismatch && effect.finding.Detail != accuracy.DetailTopicIDChanged
+	return cause.finding.Slug != slugs.AliasMismatch && !accuracy.IsProvenByTopicID(effect.problem)
 }
 
 func hasCheckpointButNoTargetOffset(row flow.GroupPartition) bool {

@@ -68,19 +68,18 @@ func (e *engine) runCheck(c *check.Check, s *flow.CheckSubject, known *finding.F
 	if reason := extraRequirementUnknown(c, e.model, s); reason != nil {
 		return nil, reason, true
 	}
-	if c.Detect == nil {
-		if f := c.Run(e.model, *s); f != nil {
-			found = &candidate{finding: f, subject: *s, check: c}
-		}
-	} else if p := c.Detect(e.model, *s); p != nil {
+	if p := c.Detect(e.model, *s); p != nil {
 		found = &candidate{problem: p, finding: p.Finding(), subject: *s, check: c}
 	}
 	return found, nil, false
 }
 
-func (e *engine) add(c *check.Check, s flow.CheckSubject, f *finding.Finding) {
-	fillDefaults(f, c, s)
-	e.candidates = append(e.candidates, &candidate{finding: f, subject: s, check: c})
+// add stores a problem that the engine has found itself, such as one in MirrorMaker 2's log.
+func (e *engine) add(c *check.Check, s flow.CheckSubject, p check.Problem) *candidate {
+	added := &candidate{problem: p, finding: p.Finding(), subject: s, check: c}
+	fillDefaults(added.finding, c, s)
+	e.candidates = append(e.candidates, added)
+	return added
 }
 
 // extraRequirementUnknown returns why a check cannot run because of its RequiredPreviousFacts or SkipReason, or nil if it can run.

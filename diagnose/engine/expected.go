@@ -27,13 +27,13 @@ func (e *engine) checkExpectations(want lint.Expectations, groups, topics []flow
 	for _, f := range from {
 		present := e.filterOnSource(f, from, filterByPatterns(expandPatterns(want.Groups, from, groupIDs), groups), groupIDs, e.checkGroupExists)
 		if len(groups) == 0 { // with --group, excluded groups have already been reported (MM2D-203)
-			e.addUnmetExpectation(codes.GroupFilteredOut, f, checkpoints.ExcludedGroupsFinding(f, present))
+			e.addUnmetExpectation(codes.GroupFilteredOut, f, checkpoints.FindExcludedGroups(f, present))
 		}
 		for _, group := range present {
 			e.checkExpectedGroup(f, group, want.ActiveCluster != "")
 		}
 		present = e.filterOnSource(f, from, filterByPatterns(expandPatterns(want.Topics, from, topicNames), topics), topicNames, e.checkTopicExists)
-		e.addUnmetExpectation(codes.GroupTopicFilteredOut, f, checkpoints.ExcludedTopicsFinding(f, present))
+		e.addUnmetExpectation(codes.GroupTopicFilteredOut, f, checkpoints.FindExcludedTopics(f, present))
 		for _, topic := range present {
 			e.checkExpectedTopic(f, topic)
 		}
@@ -95,14 +95,14 @@ func (e *engine) checkExpectedGroup(f *flow.Flow, group string, runsOnSource boo
 		fd.Cause = fmt.Sprintf("group %s has members on %s, but the active side is %s", group, f.Target, f.Source)
 		fd.Consequence = "MirrorMaker 2 does not commit offsets for a group that has members on the target."
 		fd.ConfirmCommands = []finding.SuggestedCommand{repair.DescribeGroupCommand(f.Dst, group)}
-		fd.Detail = repair.KafkaFix(fmt.Sprintf("Stop its consumers on %s. If it has failed over, set activeSide: %[1]s.", f.Target), repair.NextCommitWaitMs(f))
-		e.addUnmetExpectation(codes.GroupActiveOnTarget, f, fd)
+		text := fmt.Sprintf("Stop its consumers on %s. If it has failed over, set activeSide: %[1]s.", f.Target)
+		e.addUnmetExpectation(codes.GroupActiveOnTarget, f, wordedProblem{fd, repair.KafkaFix(text, repair.NextCommitWaitMs(f))})
 	case !followed && !f.SelectedByFlag.Topics:
 		fd.Cause = fmt.Sprintf("group %s has no committed offset on %s that MirrorMaker 2 translates", group, f.Source)
 		fd.Consequence = "On " + f.Target + ", auto.offset.reset decides where its consumers start."
 		fd.ConfirmCommands = []finding.SuggestedCommand{repair.DescribeGroupCommand(f.Src, group)}
-		fd.Detail = repair.KafkaFix("Make sure that it is a consumer group that commits offsets, and that its topics are replicated.", 0)
-		e.addUnmetExpectation(codes.GroupNeverCommitted, f, fd)
+		text := "Make sure that it is a consumer group that commits offsets, and that its topics are replicated."
+		e.addUnmetExpectation(codes.GroupNeverCommitted, f, wordedProblem{fd, repair.KafkaFix(text, 0)})
 	}
 }
 
@@ -117,11 +117,15 @@ func (e *engine) checkExpectedTopic(f *flow.Flow, topic string) {
 			&snapshot.UnknownReason{Code: "absent", Why: "MirrorMaker 2 has just started and has not replicated the expected topic " + topic + " yet"})
 		return
 	}
-	e.addUnmetExpectation(codes.TopicNotReplicated, f, &finding.Finding{Subject: finding.Subject{Topic: topic},
-		Cause:           fmt.Sprintf("%s has no target topic %s for topic %s", f.Target, f.TargetTopicName(topic), topic),
-		Consequence:     "Neither the records nor the offsets of this topic are on " + f.Target + ".",
-		ConfirmCommands: []finding.SuggestedCommand{repair.DescribeTopicCommand(f.Dst, f.TargetTopicName(topic), "that the target topic does not exist")},
-		Detail:          repair.MM2Fix("Wait for one topic refresh, then check "+repair.DeploymentPhrasesFor(f).LogLocation+" for errors about this topic.", f.TopicDiscoveryDeadlineMs())})
+	fd := &finding.Finding{
+		Subject:     finding.Subject{Topic: topic},
+		Cause:       fmt.Sprintf("%s has no target topic %s for topic %s", f.Target, f.TargetTopicName(topic), topic),
+		Consequence: "Neither the records nor the offsets of this topic are on " + f.Target + ".",
+	}
+	fd.Confirm(repair.DescribeTopicCommand(f.Dst, f.TargetTopicName(topic), "that the target topic does not exist"))
+	text := "Wait for one topic refresh, then check " + repair.DeploymentPhrasesFor(f).LogLocation +
+		" for errors about this topic."
+	e.addUnmetExpectation(codes.TopicNotReplicated, f, wordedProblem{fd, repair.MM2Fix(text, f.TopicDiscoveryDeadlineMs())})
 }
 
 // reportNoFlowFrom reports that no flow replicates from the cluster named in `expect.activeSide`. If that cluster is not a target either,
@@ -134,25 +138,36 @@ func (e *engine) reportNoFlowFrom(active string) {
 		return
 	}
 	f := e.model.Flows[i]
-	e.addUnmetExpectation(codes.FlowNotFound, f, &finding.Finding{Slug: slugs.FlowNotEnabled, Subject: finding.Subject{Cluster: active},
+	fd := &finding.Finding{
+		Slug:        slugs.FlowNotEnabled,
+		Subject:     finding.Subject{Cluster: active},
 		Cause:       fmt.Sprintf("`expect` names %s as the active side, but no flow in this run replicates from it", active),
 		Consequence: "The offsets of its groups are not on any other cluster.",
-		Detail:      repair.MM2Fix(fmt.Sprintf("Run a flow %s->%s, or correct activeSide.", active, f.Source), 0)})
+	}
+	text := fmt.Sprintf("Run a flow %s->%s, or correct activeSide.", active, f.Source)
+	e.addUnmetExpectation(codes.FlowNotFound, f, wordedProblem{fd, repair.MM2Fix(text, 0)})
 }
 
-// addUnmetExpectation adds an error about an entry under `expect` in .mm2doctor.yaml, unless a check has already reported that error.
-func (e *engine) addUnmetExpectation(code finding.Code, f *flow.Flow, fd *finding.Finding) {
-	if fd == nil || slices.ContainsFunc(e.candidates, func(c *candidate) bool {
-		sameSubject := c.finding.Subject.Group == fd.Subject.Group && (fd.Subject.Topic == "" || c.finding.Subject.Topic == fd.Subject.Topic)
-		return c.finding.Code == code && c.finding.Severity == finding.Error && c.subject.Flow == f && sameSubject
-	}) {
+// addUnmetExpectation adds an error about an entry under `expect` in .mm2doctor.yaml, unless p is nil or a check has
+// already reported that error.
+func (e *engine) addUnmetExpectation(code finding.Code, f *flow.Flow, p check.Problem) {
+	if p == nil {
 		return
 	}
-	fd.Severity, fd.Kind = finding.Error, "expected"
-	grain := finding.PerGroup
-	if fd.Subject.Group == "" {
-		grain = finding.PerTopic
+	subject := p.Finding().Subject
+	isSameError := func(c *candidate) bool {
+		other := c.finding.Subject
+		hasSameSubject := other.Group == subject.Group && (subject.Topic == "" || other.Topic == subject.Topic)
+		return c.finding.Code == code && c.finding.Severity == finding.Error && c.subject.Flow == f && hasSameSubject
 	}
-	e.add(&check.Check{Code: code, Granularity: grain, SplitBy: grain, Fixes: check.FixesFromDetail},
-		flow.CheckSubject{Flow: f, Group: fd.Subject.Group, Topic: fd.Subject.Topic}, fd)
+	if slices.ContainsFunc(e.candidates, isSameError) {
+		return
+	}
+	granularity := finding.PerGroup
+	if subject.Group == "" {
+		granularity = finding.PerTopic
+	}
+	c := &check.Check{Code: code, Granularity: granularity, SplitBy: granularity}
+	fd := e.add(c, flow.CheckSubject{Flow: f, Group: subject.Group, Topic: subject.Topic}, p).finding
+	fd.Severity, fd.Kind = finding.Error, "expected"
 }

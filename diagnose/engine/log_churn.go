@@ -3,6 +3,7 @@ package engine
 import (
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/checks/bugs"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -37,11 +38,29 @@ func (e *engine) reportChurn(f *flow.Flow) {
 		x.finding.Log = quoteLogMessage(f, longest)
 		return
 	}
-	fd := &finding.Finding{Slug: slugs.WorkerChurn, Log: quoteLogMessage(f, longest),
+	e.add(logChecks[codes.TroubleInLog], flow.CheckSubject{Flow: f}, workerChurn{f, longest})
+}
+
+// workerChurn is a series of rebalances or task starts in the log.
+type workerChurn struct {
+	flow   *flow.Flow
+	series snapshot.LogMessage
+}
+
+func (p workerChurn) Finding() *finding.Finding {
+	fd := &finding.Finding{
+		Slug:        slugs.WorkerChurn,
+		Log:         quoteLogMessage(p.flow, p.series),
 		Cause:       "MirrorMaker 2's log shows that its workers rebalance or restart tasks again and again",
 		Consequence: "Each restart interrupts replication, and can cause duplicates and delay group offsets.",
-		Detail: repair.MM2Fix("Unless workers were being restarted: check that all nodes run the same configuration and that no other deployment shares their group.id or config topic. "+
-			"Exclude short-lived topics and groups, since each change restarts the tasks. If workers drop out of the group, look for long GC pauses and raise session.timeout.ms.", repair.NextCommitWaitMs(f))}
-	bugs.AddCandidates(f, fd, bugs.CandidatesByCode[codes.CheckpointTaskStorm])
-	e.add(logChecks[codes.TroubleInLog], flow.CheckSubject{Flow: f}, fd)
+	}
+	bugs.AddCandidates(p.flow, fd, bugs.CandidatesByCode[codes.CheckpointTaskStorm])
+	return fd
+}
+
+func (p workerChurn) Fixes(check.MergedFinding) []repair.Fix {
+	text := "Unless workers were being restarted: check that all nodes run the same configuration and that no other " +
+		"deployment shares their group.id or config topic. Exclude short-lived topics and groups, since each change " +
+		"restarts the tasks. If workers drop out of the group, look for long GC pauses and raise session.timeout.ms."
+	return repair.MM2Fix(text, repair.NextCommitWaitMs(p.flow))
 }

@@ -119,14 +119,15 @@ func (e *engine) reportLogErrors(f *flow.Flow) {
 			}
 			continue
 		}
-		fd := g.finding(f)
+		p := g.problem(f)
+		fd := p.finding
 		if g.cause == nil && fd.Code == codes.TroubleInLog {
 			if unknown = append(unknown, fd); len(unknown) > maxUnknownErrors {
 				unknown[maxUnknownErrors-1].AddEvidence(fmt.Sprint("other error ", len(unknown)-maxUnknownErrors), fd.Log)
 				continue
 			}
 		}
-		e.add(logChecks[fd.Code], flow.CheckSubject{Flow: f}, fd)
+		e.add(logChecks[fd.Code], flow.CheckSubject{Flow: f}, p)
 	}
 }
 
@@ -153,9 +154,8 @@ func (e *engine) addFailureCause(f *flow.Flow, code finding.Code, cause *mm2.Fai
 	if x == nil {
 		return nil
 	}
-	specific := *x.check
-	specific.Fixes, x.check = check.FixesFromDetail, &specific
-	x.finding.Cause, x.finding.Kind, x.finding.Detail = cause.Meaning+"; "+x.finding.Cause, kindCauseKnown, fixAndRestart(f, code, cause.Fix)
+	x.finding.Cause, x.finding.Kind = cause.Meaning+"; "+x.finding.Cause, kindCauseKnown
+	x.problem = wordedProblem{x.finding, fixAndRestart(f, code, cause.Fix)}
 	addSettings(f, x.finding, cause)
 	return x
 }
@@ -194,8 +194,9 @@ func (g *errorGroup) quote(f *flow.Flow) string {
 	return quoteLogMessage(f, snapshot.LogMessage{Text: g.Text, Count: g.Count, FirstSeen: g.FirstSeen, LastSeen: g.LastSeen})
 }
 
-func (g *errorGroup) finding(f *flow.Flow) *finding.Finding {
-	fd := g.draft(f)
+func (g *errorGroup) problem(f *flow.Flow) wordedProblem {
+	p := g.draft(f)
+	fd := p.finding
 	fd.Log = g.quote(f)
 	if names := g.names(f); names != "" {
 		fd.Cause += " (" + names + ")"
@@ -208,11 +209,11 @@ func (g *errorGroup) finding(f *flow.Flow) *finding.Finding {
 	if g.isOver {
 		fd.Severity, fd.Kind, fd.Consequence = finding.Info, check.KindHarmless, "None now: the error is old, or superseded by newer data."
 	}
-	return fd
+	return p
 }
 
 // draft chooses the code, severity and advice. The log alone makes an error only if the failure is fatal or lasting, and nothing else is known.
-func (g *errorGroup) draft(f *flow.Flow) *finding.Finding {
+func (g *errorGroup) draft(f *flow.Flow) wordedProblem {
 	fd := &finding.Finding{Code: codes.TroubleInLog, Slug: slugs.UnknownErrorInLog, Severity: finding.Warning,
 		Cause:       "MirrorMaker 2's log shows " + cmp.Or(g.Exception, "a warning or error") + ", for which mm2doctor knows no cause",
 		Consequence: "While this lasts, records or group offsets may not reach " + f.Target + "."}
@@ -220,8 +221,8 @@ func (g *errorGroup) draft(f *flow.Flow) *finding.Finding {
 	if g.cause != nil {
 		fd.Slug, fd.Cause, fix = finding.Slug(g.cause.Family), "the log shows that "+g.cause.Meaning, g.cause.Fix
 		addSettings(f, fd, g.cause)
-	} else if bug := bugs.CandidateFinding(f, g.Bugs...); bug != nil && g.Stops == "" {
-		return bug
+	} else if bug := bugs.FindLoggedBug(f, g.Bugs...); bug != nil && g.Stops == "" {
+		return wordedProblem{bug.Finding(), bug.Fixes(check.MergedFinding{Flow: f})}
 	}
 	code := g.failureCode(f)
 	isDown := (g.Stops != "" || g.cause != nil && g.cause.Blocks) && code != 0 && isLogOnlyEvidence(f) && !g.isOver
@@ -250,11 +251,11 @@ func (g *errorGroup) draft(f *flow.Flow) *finding.Finding {
 			fd.Severity = finding.Error
 		}
 	}
-	fd.Kind, fd.Detail = kindCauseKnown, repair.MM2Fix(fix, repair.NextCommitWaitMs(f))
+	fd.Kind = kindCauseKnown
 	if g.Stops != "" || g.cause != nil && g.cause.Blocks || fd.Code == codes.ACLMissing {
-		fd.Detail = fixAndRestart(f, fd.Code, fix)
+		return wordedProblem{fd, fixAndRestart(f, fd.Code, fix)}
 	}
-	return fd
+	return wordedProblem{fd, repair.MM2Fix(fix, repair.NextCommitWaitMs(f))}
 }
 
 func consequenceOfFailure(f *flow.Flow, code finding.Code) string {

@@ -117,11 +117,11 @@ var logAdvice = map[string]struct{ what, fix string }{
 	mm2.LineTooFewReplicas:       {"a topic needs more replicas than the cluster has brokers", "Lower the replication factors in its configuration, then restart it."},
 }
 
-// logChecks are placeholder checks, without Run, for findings that are created from log messages.
+// logChecks are placeholder checks, without Detect, for findings that are created from log messages.
 var logChecks = func() map[finding.Code]*check.Check {
 	out := map[finding.Code]*check.Check{}
 	for _, code := range []finding.Code{codes.SourceConnectorNotWorking, codes.CheckpointConnectorNotWorking, codes.GroupActiveOnTarget, codes.GroupOffsetCommitDenied, codes.KnownBug, codes.ACLMissing, codes.StoreLoadFailed, codes.TroubleInLog} {
-		out[code] = &check.Check{Code: code, Granularity: finding.PerFlow, SplitBy: finding.PerGroup, Fixes: check.FixesFromDetail}
+		out[code] = &check.Check{Code: code, Granularity: finding.PerFlow, SplitBy: finding.PerGroup}
 	}
 	return out
 }()
@@ -170,7 +170,6 @@ func (e *engine) addLogFinding(f *flow.Flow, sign snapshot.LogMessage) {
 		Cause:           "MirrorMaker 2's log shows that " + means.what + ", and nothing newer shows that this is resolved",
 		Consequence:     "While this lasts, group offsets on " + f.Target + " may fall behind.",
 		ConfirmCommands: []finding.SuggestedCommand{repair.CheckpointConnectorStatusCommand(f)},
-		Detail:          repair.MM2Fix(means.fix, repair.NextCommitWaitMs(f)),
 	}
 	if code == codes.SourceConnectorNotWorking {
 		fd.Consequence = consequenceOfFailure(f, code)
@@ -178,5 +177,5 @@ func (e *engine) addLogFinding(f *flow.Flow, sign snapshot.LogMessage) {
 	if !sign.BlocksOffsetSync || code == codes.ACLMissing && !unopposed {
 		fd.Severity = finding.Warning
 	}
-	e.add(logChecks[code], flow.CheckSubject{Flow: f, Group: sign.Group}, fd)
+	e.add(logChecks[code], flow.CheckSubject{Flow: f, Group: sign.Group}, wordedProblem{fd, repair.MM2Fix(means.fix, repair.NextCommitWaitMs(f))})
 }

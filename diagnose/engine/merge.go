@@ -112,19 +112,12 @@ func (e *engine) merge(rs []*candidate) finding.Finding {
 	}
 	if merger, isMerger := first.problem.(check.EvidenceMerger); isMerger && len(rs) > 1 {
 		f.Observed = merger.MergedEvidence(x)
-	} else if first.check.MergeObserved != nil && len(rs) > 1 {
-		f.Observed = first.check.MergeObserved(x)
 	}
-	fixes := first.check.Fixes
-	if fixes == nil && first.problem != nil {
-		fixes = first.problem.Fixes
-	}
-	if fixes != nil && f.Kind != check.KindHarmless {
-		own := repair.RenderFixes(x.Flow, e.withoutHarmfulEdits(x.Flow, fixes(x)))
+	if first.problem != nil && f.Kind != check.KindHarmless {
+		own := repair.RenderFixes(x.Flow, e.withoutHarmfulEdits(x.Flow, first.problem.Fixes(x)))
 		f.Fixes = append(withTimingOf(f.Fixes, own), own...)
 	}
 	noteOtherSubjects(&f, others)
-	f.Detail = nil // it may refer to the model, which must not live as long as the report
 	return f
 }
 

@@ -113,12 +113,8 @@ func TestTouched(t *testing.T) {
 							return
 						}
 						if _, unknown := firstUnknownFact(&s, c.RequiredFacts); !unknown {
-							if c.Detect != nil {
-								if p := c.Detect(model, s); p != nil {
-									(&candidate{problem: p, finding: p.Finding(), check: c}).described()
-								}
-							} else if fd := c.Run(model, s); fd != nil && c.Describe != nil {
-								c.Describe(s, fd)
+							if p := c.Detect(model, s); p != nil {
+								(&candidate{problem: p, finding: p.Finding(), check: c}).described()
 							}
 						}
 					})

@@ -96,7 +96,7 @@ func (e *engine) checkGroupExists(f *flow.Flow, m flow.NamePattern) {
 	if known != snapshot.Known || !complete {
 		fd.Cause += "; the listing may be incomplete: " + f.Src.GroupsComplete.Reason().String()
 	}
-	e.add(&groupNotOnSource, flow.CheckSubject{Flow: f, Group: m.Text}, fd)
+	e.add(&groupNotOnSource, flow.CheckSubject{Flow: f, Group: m.Text}, wordedProblem{finding: fd})
 }
 
 func (e *engine) checkTopicExists(f *flow.Flow, m flow.NamePattern) {
@@ -123,5 +123,5 @@ func (e *engine) checkTopicExists(f *flow.Flow, m flow.NamePattern) {
 	if reason := f.Src.TopicsComplete.Reason(); reason != nil {
 		fd.Cause += "; the listing may be incomplete: " + reason.String()
 	}
-	e.add(&topicNotOnSource, flow.CheckSubject{Flow: f, Topic: m.Text}, fd)
+	e.add(&topicNotOnSource, flow.CheckSubject{Flow: f, Topic: m.Text}, wordedProblem{finding: fd})
 }

@@ -55,15 +55,29 @@ func (e *engine) unexplained(partition flow.GroupPartition, row *finding.Partiti
 		fd.Consequence = "After a failover, consumers would receive these records again as duplicates; none would be skipped."
 	}
 	s := flow.CheckSubject{Flow: f, Group: partition.Group, Topic: partition.Topic, Row: partition}
-	e.add(&unexplainedCheck, s, fd)
-	return e.candidates[len(e.candidates)-1]
+	return e.add(&unexplainedCheck, s, unexplainedOutcome{fd})
 }
 
-// unexplainedCheck has no Run function: its findings are derived from the failover outcomes.
-var unexplainedCheck = check.Check{Code: codes.NoKnownCause, Granularity: finding.PerGroupPartition, SplitBy: finding.PerGroup, Fixes: func(x check.MergedFinding) []repair.Fix {
-	return repair.KafkaFix("Set the exact offset, found by comparing the records of both clusters, while the group is empty on "+x.Flow.Target+". Keep a snapshot: it is needed to determine the cause.", 0,
-		repair.CaptureSnapshotStep(x.Flow), repair.ManualStep{Text: "review the plan; nothing is written", Command: repair.TranslateCommand(x.Flow, "--group", x.FirstGroupPartition().Group)})
-}}
+// unexplainedCheck has no Detect function: its findings are derived from the failover outcomes.
+var unexplainedCheck = check.Check{
+	Code:        codes.NoKnownCause,
+	Granularity: finding.PerGroupPartition,
+	SplitBy:     finding.PerGroup,
+}
+
+type unexplainedOutcome struct{ finding *finding.Finding }
+
+func (p unexplainedOutcome) Finding() *finding.Finding { return p.finding }
+
+func (unexplainedOutcome) Fixes(m check.MergedFinding) []repair.Fix {
+	text := "Set the exact offset, found by comparing the records of both clusters, while the group is empty on " +
+		m.Flow.Target + ". Keep a snapshot: it is needed to determine the cause."
+	review := repair.ManualStep{
+		Text:    "review the plan; nothing is written",
+		Command: repair.TranslateCommand(m.Flow, "--group", m.FirstGroupPartition().Group),
+	}
+	return repair.KafkaFix(text, 0, repair.CaptureSnapshotStep(m.Flow), review)
+}
 
 func consequence(row *finding.PartitionResult) string {
 	g := groupOutcomes([]finding.PartitionResult{*row})

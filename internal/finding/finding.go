@@ -107,7 +107,6 @@ type Finding struct {
 	// Notice, if set, is a phrase with which the short report names an info finding. Other info findings are only counted there.
 	Notice string `json:"-"`
 	Kind   string `json:"-"` // variant of the problem; findings of different kinds need different fixes and are not merged
-	Detail any    `json:"-"` // extra data needed to build the fix
 }
 
 func (f *Finding) AddEvidence(name string, value any) {

@@ -2,6 +2,7 @@ package accuracy
 
 import (
 	"fmt"
+	"net/url"
 	"slices"
 	"strings"
 
@@ -14,71 +15,89 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var replicationLoopCheck = check.Check{Code: codes.FailbackReinjects, Granularity: finding.PerFlow, OptionalFacts: finding.OtherFlows,
-	Applies: isIdentityPair, SkipReason: loopUnknown, Run: findReinjects, Fixes: fixByStoppingReverseFlow}
+var replicationLoop = check.Check{
+	Code:          codes.FailbackReinjects,
+	OptionalFacts: finding.OtherFlows,
+	Applies:       isIdentityPair,
+	SkipReason:    loopUnknown,
+}.OnFlow(findLoopingTopics)
 
-// isIdentityPair reports whether the flow and its reverse flow both use an identity replication policy, which has no cycle detection. It is
-// true for only one of the two, so that the loop is reported once.
+// isIdentityPair reports whether the flow and its reverse flow both use an identity replication policy, which has no
+// cycle detection. It is true for only one of the two, so that the loop is reported once.
 func isIdentityPair(_ *flow.Model, s flow.CheckSubject) bool {
-	f := s.Flow
-	b := f.ReverseFlow()
-	if b == nil || f.Name() > b.Name() {
+	reverse := s.Flow.ReverseFlow()
+	if reverse == nil || s.Flow.Name() > reverse.Name() {
 		return false
 	}
-	return usesIdentityPolicy(f) && usesIdentityPolicy(b)
+	return usesIdentityPolicy(s.Flow) && usesIdentityPolicy(reverse)
 }
 
 func usesIdentityPolicy(f *flow.Flow) bool {
-	k := f.EffectiveReplicationPolicy().Kind
-	return k == mm2.PolicyIdentity || k == mm2.PolicyLegacyIdentity
+	kind := f.EffectiveReplicationPolicy().Kind
+	return kind == mm2.PolicyIdentity || kind == mm2.PolicyLegacyIdentity
 }
 
-// loopUnknown returns why a replication loop cannot be proven: settings or topics are unknown, or a transform may drop returning records.
+// loopUnknown returns why a replication loop cannot be proven: settings or topics are unknown, or a transform may drop
+// returning records.
 func loopUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
-	f := s.Flow
-	b := f.ReverseFlow()
-	for _, x := range []*flow.Flow{f, b} {
-		if x.Settings().UnknownReason != nil {
-			return x.Settings().UnknownReason
+	for _, f := range []*flow.Flow{s.Flow, s.Flow.ReverseFlow()} {
+		if reason := f.Settings().UnknownReason; reason != nil {
+			return reason
 		}
-		if e, st := x.Setting(flow.SourceConnectorClass, "transforms").Get(); st == snapshot.Known && strings.TrimSpace(e.Value) != "" {
-			return &snapshot.UnknownReason{Code: "undetermined", Why: fmt.Sprintf("%s has transforms (%s), which may drop records replicated from the other cluster", x.Name(), e.Value)}
+		if transforms := f.Setting(flow.SourceConnectorClass, "transforms").OrZero().Value; strings.TrimSpace(transforms) != "" {
+			return snapshot.Undetermined(fmt.Sprintf("%s has transforms (%s), which may drop records replicated "+
+				"from the other cluster", f.Name(), transforms))
 		}
-		if x.Src.Topics().Unknown() {
-			return x.Src.Topics().Reason()
+		if f.Src.Topics().Unknown() {
+			return f.Src.Topics().Reason()
 		}
 	}
 	return nil
 }
 
-// findReinjects reports topics that both flows replicate under the same name, so that records loop forever.
-func findReinjects(model *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f := s.Flow
-	b := f.ReverseFlow()
-	var both []string
-	for _, t := range f.Src.Topics().ValueOr(nil) {
-		name := t.Name
-		if f.IsKafkaOrMM2InternalTopic(name) || f.IsNeverReplicatedTopic(name) || b.Src.Topic(name) == nil || strings.HasSuffix(name, mm2.HeartbeatsTopic) {
+// findLoopingTopics reports topics that both flows replicate under the same name, so that records loop forever.
+func findLoopingTopics(f *flow.Flow) check.Problem {
+	reverse := f.ReverseFlow()
+	var topics []string
+	for _, t := range f.Src.Topics().OrZero() {
+		isHeartbeats := strings.HasSuffix(t.Name, mm2.HeartbeatsTopic) // it gets a prefix under every policy
+		if isHeartbeats || f.IsKafkaOrMM2InternalTopic(t.Name) || f.IsNeverReplicatedTopic(t.Name) {
 			continue
 		}
-		if x, y := f.SourceTopicFilterDecision(name), b.SourceTopicFilterDecision(name); x.Known && x.Passes && y.Known && y.Passes {
-			both = append(both, name)
+		passesBothFilters := f.SourceTopicFilterDecision(t.Name).IsIncluded() &&
+			reverse.SourceTopicFilterDecision(t.Name).IsIncluded()
+		if passesBothFilters && reverse.Src.Topic(t.Name) != nil {
+			topics = append(topics, t.Name)
 		}
 	}
-	if len(both) == 0 {
+	if len(topics) == 0 {
 		return nil
 	}
-	slices.Sort(both)
+	slices.Sort(topics)
+	return loopingTopics{flow: f, topics: topics}
+}
+
+type loopingTopics struct {
+	flow   *flow.Flow
+	topics []string
+}
+
+func (p loopingTopics) Finding() *finding.Finding {
+	f, first, policy := p.flow, p.topics[0], mm2.ShortClass(p.flow.Policy.Class)
 	fd := &finding.Finding{
-		Observed:    finding.NamedValues{{Name: "policy of both", Value: mm2.ShortClass(f.Policy.Class)}, {Name: "topics in both", Value: flow.JoinTruncated(both, 5)}},
-		Cause:       fmt.Sprintf("%s and %s both replicate %s under the same name: %s has no cycle detection, so each flow treats the other's writes as new records", f.Name(), b.Name(), flow.JoinTruncated(both, 3), mm2.ShortClass(f.Policy.Class)),
-		Consequence: "Every record is replicated back to its origin in an endless loop; a reverse flow that starts from the beginning first re-injects the whole backlog. Group offsets on both clusters become meaningless.",
+		Cause: fmt.Sprintf("%s and %s both replicate %s under the same name: %s has no cycle detection, so each "+
+			"flow treats the other's writes as new records",
+			f.Name(), f.ReverseFlow().Name(), flow.JoinTruncated(p.topics, 3), policy),
+		Consequence: "Every record is replicated back to its origin in an endless loop; a reverse flow that starts " +
+			"from the beginning first re-injects the whole backlog. Group offsets on both clusters become meaningless.",
 	}
+	fd.AddEvidence("policy of both", policy)
+	fd.AddEvidence("topics in both", flow.JoinTruncated(p.topics, 5))
 	for _, c := range []*flow.Cluster{f.Src, f.Dst} {
-		fd.ConfirmCommands = append(fd.ConfirmCommands, repair.GetOffsetsCommand(c, both[0], "", "the log end offset of each partition"))
-		for _, p := range c.Topic(both[0]).Partitions {
-			if end, st := p.End.Get(); st == snapshot.Known {
-				fd.AddEvidence(fmt.Sprintf("end of %s-%d on %s", both[0], p.ID, c.Alias), end)
+		fd.Confirm(logEndsCommand(c, first))
+		for _, partition := range c.Topic(first).Partitions {
+			if end, ok := partition.End.Value(); ok {
+				fd.AddEvidence(fmt.Sprintf("end of %s-%d on %s", first, partition.ID, c.Alias), end)
 				break
 			}
 		}
@@ -86,12 +105,36 @@ func findReinjects(model *flow.Model, s flow.CheckSubject) *finding.Finding {
 	return fd
 }
 
-func fixByStoppingReverseFlow(x check.MergedFinding) []repair.Fix {
-	b := x.Flow.ReverseFlow()
+func (p loopingTopics) Fixes(check.MergedFinding) []repair.Fix {
+	reverse := p.flow.ReverseFlow()
 	steps := []repair.Step{repair.StopStep{flow.SourceConnectorClass}}
-	if repair.DeploymentMode(b) == mm2.ModeDedicated {
-		steps = []repair.Step{repair.ManualStep{Text: "disable the reverse flow until it is needed", File: repair.PropertiesFilePath(b), Properties: finding.NamedValues{{Name: b.Name() + ".enabled", Value: "false"}}, Undo: "set it back to true"}, repair.RestartStep{flow.CheckpointConnectorClass}}
+	if repair.DeploymentMode(reverse) == mm2.ModeDedicated {
+		disable := repair.ManualStep{
+			Text:       "disable the reverse flow until it is needed",
+			File:       repair.PropertiesFilePath(reverse),
+			Properties: finding.NamedValues{{Name: reverse.Name() + ".enabled", Value: "false"}},
+			Undo:       "set it back to true",
+		}
+		steps = []repair.Step{disable, repair.RestartStep{flow.CheckpointConnectorClass}}
 	}
-	return []repair.Fix{{Flow: b, Steps: steps,
-		Text: "Replicate a topic in only one direction at a time. For a failback: stop the forward flow, note the log end offsets of the topics on " + x.Flow.Target + ", set them as the offsets of the reverse flow's source connector while it is stopped" + alterOffsetsHint(b) + ", and only then start it. To replicate in both directions at once, use the default replication policy, which prefixes target topic names."}}
+	text := "Replicate a topic in only one direction at a time. For a failback: stop the forward flow, note the log " +
+		"end offsets of the topics on " + p.flow.Target + ", set them as the offsets of the reverse flow's source " +
+		"connector while it is stopped (" + howToAlterOffsets(reverse) + "), and only then start it. To replicate " +
+		"in both directions at once, use the default replication policy, which prefixes target topic names."
+	return []repair.Fix{{Flow: reverse, Text: text, Steps: steps}}
+}
+
+// howToAlterOffsets describes how to alter a stopped source connector's offsets (KIP-875, 3.6.0).
+func howToAlterOffsets(f *flow.Flow) string {
+	switch repair.DeploymentMode(f) {
+	case mm2.ModeStrimzi:
+		return "alterOffsets of the sourceConnector, Strimzi 0.44 or newer with Kafka 3.6 or newer"
+	case mm2.ModeMSKConnect:
+		return "not possible on MSK Connect; it requires a self-managed Connect cluster"
+	case mm2.ModeConnect:
+		connector := url.PathEscape(f.ConnectorName(flow.SourceConnectorClass))
+		return "PATCH /connectors/" + connector + "/offsets, Connect 3.6 or newer"
+	}
+	return "by writing records to " + repair.WorkerStorageTopic(f, "offset") +
+		" with the existing keys: dedicated mode has no REST API"
 }

@@ -9,76 +9,110 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var untranslated = check.Check{Code: codes.OffsetCopiedUntranslated, Granularity: finding.PerGroupPartition, RequiredFacts: finding.TargetOffset | finding.TargetLogOffsets | finding.PartitionSyncs,
-	Applies: flow.MayPassCheckpointFilters, SkipReason: flow.CheckpointUnknownReason, Run: findUntranslated, Fixes: lowerOrRecompute}
+var untranslated = check.Check{
+	Code:          codes.OffsetCopiedUntranslated,
+	Granularity:   finding.PerGroupPartition,
+	RequiredFacts: finding.TargetOffset | finding.TargetLogOffsets | finding.PartitionSyncs,
+	Applies:       flow.MayPassCheckpointFilters,
+	SkipReason:    flow.CheckpointUnknownReason,
+}.OnRow(findUntranslatedOffset)
 
-// untranslatedOffset returns a checkpoint or committed target offset that equals the source offset, and so may be untranslated.
-func untranslatedOffset(row flow.GroupPartition) (at int64, inCheckpoint, ok bool) {
-	c, cst := row.Checkpoint().Get()
-	t, tst := row.TargetOffset().Get()
-	sourceOffset, ust := row.SourceOffset().Get()
-	if cst == snapshot.Known && c.Upstream == c.Downstream && c.Upstream > 0 {
-		return c.Upstream, true, true
+// findUntranslatedOffset reports a checkpoint or target offset that equals the source offset and is too high. Equal
+// offsets alone are normal: they occur whenever a topic was replicated from offset 0 without gaps.
+func findUntranslatedOffset(row flow.GroupPartition) check.Problem {
+	checkpoint, hasCheckpoint := row.Checkpoint().Value()
+	if hasCheckpoint && checkpoint.Upstream == checkpoint.Downstream && checkpoint.Upstream > 0 {
+		limit, isTooHigh := exceededLimit(row, checkpoint.Downstream, checkpoint.Upstream)
+		if !isTooHigh || isCheckpointSuperseded(row) || syncsHaveEqualOffsets(row) {
+			return nil
+		}
+		return untranslatedCheckpoint{row, limit}
 	}
-	explained := cst == snapshot.Known && t == c.Downstream
-	return t, false, tst == snapshot.Known && ust == snapshot.Known && t == sourceOffset && sourceOffset > 0 && !explained
+
+	offset := row.TargetOffset().OrZero()
+	equalsSourceOffset := offset > 0 && offset == row.SourceOffset().OrZero()
+	isFromCheckpoint := hasCheckpoint && offset == checkpoint.Downstream
+	if !equalsSourceOffset || isFromCheckpoint {
+		return nil
+	}
+	limit, isTooHigh := exceededLimit(row, offset, offset)
+	if !isTooHigh || mayBeCoincidence(row, offset) {
+		return nil
+	}
+	return untranslatedCommit{row, limit}
 }
 
-func findUntranslated(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	row, f := s.Row, s.Flow
-	at, inCheckpoint, ok := untranslatedOffset(row)
+// syncsHaveEqualOffsets reports whether the offset syncs have equal upstream and downstream offsets. A checkpoint with
+// equal offsets may then be extrapolated (MM2D-405) rather than untranslated.
+func syncsHaveEqualOffsets(row flow.GroupPartition) bool {
+	syncs, ok := row.SyncSummary().Value()
+	return ok && syncs.Newest.Upstream == syncs.Newest.Downstream && syncs.Oldest.Upstream == syncs.Oldest.Downstream
+}
+
+// mayBeCoincidence reports whether the target offset may equal the source offset by chance, for example after the group
+// was rewound on the source (MM2D-303).
+func mayBeCoincidence(row flow.GroupPartition, targetOffset int64) bool {
+	end, ok := row.TargetLogEndOffset()
 	if !ok {
-		return nil
+		return true
 	}
-	proof, wrong := provenTooHigh(row, at, at)
-	if !wrong || inCheckpoint && (isCheckpointSuperseded(row) || syncsHaveEqualOffsets(row)) || !inCheckpoint && mayBeCoincidence(row, at) {
-		return nil
+	return targetOffset <= end && !row.Checkpoint().Unknown() && !mayLeaveUntranslated(row.Flow)
+}
+
+// mayLeaveUntranslated is true before 3.3.0, which uses the source offset if it has no offset sync (KAFKA-12635).
+func mayLeaveUntranslated(f *flow.Flow) bool {
+	return f.PossibleReleases().TranslationGenerations.Has(mm2.Gen24)
+}
+
+// describeUntranslated adds what the findings about a checkpoint and about a commit have in common.
+func describeUntranslated(fd *finding.Finding, what string, row flow.GroupPartition, limit upperLimit) {
+	f := row.Flow
+	fd.Cause = fmt.Sprintf("%s equals the untranslated source offset %d, but %s", what, limit.sourceOffset, limit)
+	fd.Consequence = "The offset refers to a different record on " + f.Target + ", or to none: consumers skip " +
+		"records or get duplicates."
+	addSourceOffset(fd, row)
+	addTargetOffsetAndLogEnd(fd, row)
+	if syncs := row.SyncSummary().OrZero(); syncs != nil && row.Checkpoint().Unknown() {
+		fd.AddEvidence("shift of the copy", syncs.Newest.Upstream-syncs.Newest.Downstream)
 	}
-	fd := &finding.Finding{
-		Consequence:     "The offset refers to a different record on " + f.Target + ", or to none: consumers skip records or get duplicates.",
-		ConfirmCommands: []finding.SuggestedCommand{repair.DescribeGroupCommand(f.Dst, row.Group), repair.ConsumeOffsetSyncsCommand(f), repair.ConsumeCheckpointsCommand(f)},
-	}
-	what := "the checkpoint"
-	if inCheckpoint {
-		fd.AddEvidence("C", finding.FormatOffsetPair(at, at)) // the checkpoint may predate the current source offset
-	} else {
-		what, fd.Kind = "the target offset", kindCommitOnly
-	}
-	fd.Cause = fmt.Sprintf("%s equals the untranslated source offset %d, but %s", what, at, proof)
-	if sourceOffset, st := row.SourceOffset().Get(); st == snapshot.Known {
-		fd.AddEvidence("U", sourceOffset)
-	}
-	observeTarget(fd, row)
-	if ps := row.SyncSummary().ValueOr(nil); ps != nil && row.Checkpoint().Unknown() {
-		fd.AddEvidence("shift of the copy", ps.Newest.Upstream-ps.Newest.Downstream)
-	}
-	if inCheckpoint && f.PossibleReleases().TranslationGenerations.Has(mm2.Gen24) {
+	fd.Confirm(repair.DescribeGroupCommand(f.Dst, row.Group))
+	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f), repair.ConsumeCheckpointsCommand(f))
+}
+
+type untranslatedCheckpoint struct {
+	row   flow.GroupPartition
+	limit upperLimit
+}
+
+func (p untranslatedCheckpoint) Finding() *finding.Finding {
+	fd := &finding.Finding{}
+	offset := p.limit.sourceOffset // the checkpoint may predate the current source offset
+	fd.AddEvidence("C", finding.FormatOffsetPair(offset, offset))
+	describeUntranslated(fd, "the checkpoint", p.row, p.limit)
+	if mayLeaveUntranslated(p.row.Flow) {
 		fd.Bugs = []string{"KAFKA-12635"}
-		fd.Cause += "; MirrorMaker 2 up to 3.2.3 does this if it has not read an offset sync for the partition yet (KAFKA-12635)"
+		fd.Cause += "; MirrorMaker 2 up to 3.2.3 does this if it has not read an offset sync for the partition yet " +
+			"(KAFKA-12635)"
 	}
 	return fd
 }
 
-// syncsHaveEqualOffsets reports whether the offset syncs have equal upstream and downstream offsets. A checkpoint with equal offsets may
-// then be extrapolated (MM2D-405) rather than untranslated.
-func syncsHaveEqualOffsets(row flow.GroupPartition) bool {
-	ps, st := row.SyncSummary().Get()
-	return st == snapshot.Known && ps.Newest.Upstream == ps.Newest.Downstream && ps.Oldest.Upstream == ps.Oldest.Downstream
+func (untranslatedCheckpoint) Fixes(m check.MergedFinding) []repair.Fix { return upgradeAndRebuild(m) }
+
+// untranslatedCommit is an untranslated target offset that is not in the checkpoint.
+type untranslatedCommit struct {
+	row   flow.GroupPartition
+	limit upperLimit
 }
 
-// mayBeCoincidence reports whether target offset t may equal the source offset by chance, for example after the group was rewound on the
-// source (MM2D-303). Only versions before 3.3.0 copy a source offset to the target untranslated.
-func mayBeCoincidence(row flow.GroupPartition, t int64) bool {
-	end, ok := row.TargetLogEndOffset()
-	return !ok || t <= end && !row.Checkpoint().Unknown() && !row.Flow.PossibleReleases().TranslationGenerations.Has(mm2.Gen24)
+func (p untranslatedCommit) Finding() *finding.Finding {
+	fd := &finding.Finding{Kind: kindCommitOnly}
+	describeUntranslated(fd, "the target offset", p.row, p.limit)
+	return fd
 }
 
-func lowerOrRecompute(x check.MergedFinding) []repair.Fix {
-	if x.Finding.Kind == kindCommitOnly {
-		return []repair.Fix{repair.DeleteTargetOffsetsFix(x.Flow, x.GroupPartitions())}
-	}
-	return upgradeAndRewrite(x)
+func (untranslatedCommit) Fixes(m check.MergedFinding) []repair.Fix {
+	return []repair.Fix{repair.DeleteTargetOffsetsFix(m.Flow, m.GroupPartitions())}
 }

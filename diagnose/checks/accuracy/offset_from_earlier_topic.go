@@ -2,7 +2,6 @@ package accuracy
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
@@ -13,219 +12,197 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var recreatedTopicCheck = check.Check{Code: codes.OffsetFromEarlierTopic, Granularity: finding.PerGroupPartition, RequiredFacts: finding.SourceOffset | finding.PartitionSyncs | finding.SourceLogOffsets | finding.TargetLogOffsets, OptionalFacts: finding.OtherFlows | finding.TopicConfigs,
-	Applies: flow.MayPassCheckpointFilters, Run: findRecreatedTopic, SplitBy: finding.PerTopic, Fixes: fixRecreatedTopic}
+var recreatedTopic = check.Check{
+	Code:          codes.OffsetFromEarlierTopic,
+	Granularity:   finding.PerGroupPartition,
+	RequiredFacts: finding.SourceOffset | finding.PartitionSyncs | finding.SourceLogOffsets | finding.TargetLogOffsets,
+	OptionalFacts: finding.OtherFlows | finding.TopicConfigs,
+	Applies:       flow.MayPassCheckpointFilters,
+	SplitBy:       finding.PerTopic,
+}.OnRow(findRecreatedTopic)
 
-// recreationEvidence is evidence that a topic was recreated or truncated after offset syncs or checkpoints were written.
-type recreationEvidence struct {
-	onSource, onTarget bool
-	byID               bool // proven by a changed topic ID, not only by offset syncs
-	because            []string
-	observed           finding.NamedValues
+// findRecreatedTopic reports a recreated topic. Offset syncs and checkpoints name topics without their ID, so
+// MirrorMaker 2 applies those of the deleted topic to the new one.
+func findRecreatedTopic(row flow.GroupPartition) check.Problem {
+	if !row.SyncSummary().Known() || hasSourceAliasMismatch(row.Flow) {
+		return nil
+	}
+	evidence := flow.CachePerPartition(row, "remade", detectRecreation)
+	if !evidence.isOfSource() && !evidence.isOfTarget() {
+		return nil
+	}
+	return partitionOfRecreatedTopic{
+		row:      row,
+		evidence: evidence,
+		stale:    findStaleOffsets(row, evidence),
+		resumes:  row.PredictFailover().Outcome == finding.OutcomeResumes,
+	}
 }
 
-// DetailTopicIDChanged is the Finding.Detail of a recreated-topic finding (MM2D-406) that is proven by a changed topic ID.
-const DetailTopicIDChanged = "by the topic's id"
-
-// hasOtherID reports whether the topic ID changed since the previous snapshot, and records that as evidence.
-func (r *recreationEvidence) hasOtherID(before, now snapshot.Fact[*snapshot.Topic], name, on string) bool {
-	was, is := topicID(before), topicID(now)
-	if was == "" || is == "" || was == is {
-		return false
-	}
-	r.byID = true
-	r.because = append(r.because, fmt.Sprintf("the ID of topic %s on %s has changed since the previous snapshot: it was deleted and recreated", name, on))
-	r.observed = append(r.observed, snapshot.NameValue{Name: "topic id on " + on, Value: was + ", now " + is})
-	return true
+// hasSourceAliasMismatch reports whether the source connector has a different source.cluster.alias than the checkpoint
+// connector. Its offset syncs then describe other target topics.
+func hasSourceAliasMismatch(f *flow.Flow) bool {
+	other, lacks := f.FindFlowWithMismatchedAliases()
+	return other != nil && lacks == flow.SourceConnectorClass && other.Source != f.Source
 }
 
-// detectRecreation collects evidence that a topic was recreated. mm2doctor reads log end offsets after the offset syncs, so a sync at or
-// beyond the log end must refer to a deleted topic. A committed offset beyond it proves nothing: a client can commit any value.
-func detectRecreation(row flow.GroupPartition, ps *snapshot.PartitionSyncs) (evidence recreationEvidence) {
-	f := row.Flow
-	if e, ok := row.InPreviousSnapshot(); ok {
-		evidence.onSource = evidence.hasOtherID(e.SourceTopic(), row.SourceTopic(), row.Topic, f.Source)
-		evidence.onTarget = evidence.hasOtherID(e.TargetTopic(), row.TargetTopic(), row.TargetTopicName, f.Target)
+// staleOffsets says which of a group's offsets must belong to the deleted topic.
+type staleOffsets struct {
+	sourceBeyondEnd      bool
+	targetBeyondEnd      bool
+	targetSkips          *snapshot.Sync // an offset sync of the new topic whose record the target offset skips
+	checkpointBeyondEnd  bool
+	translationBeyondEnd int64 // the offset that the next checkpoint would have; 0 if it is not beyond the end
+}
+
+func findStaleOffsets(row flow.GroupPartition, evidence recreation) (stale staleOffsets) {
+	sourceOffset, hasSourceOffset := row.SourceOffset().Value()
+	if end, ok := row.SourcePartition().OrZero().End.Value(); ok && hasSourceOffset && evidence.isOfSource() {
+		stale.sourceBeyondEnd = sourceOffset > end
 	}
-	up, down := highestSyncs(ps)
-	if src, st := row.SourcePartition().Get(); st == snapshot.Known {
-		if end, known := src.End.Get(); known == snapshot.Known && up.Upstream >= end {
-			evidence.onSource = true
-			evidence.because = append(evidence.because, fmt.Sprintf("an offset sync refers to record %d of %s-%d (offset %d), but the log end offset on %s is %d: the source topic was recreated or truncated", up.Upstream, row.Topic, row.Part, up.Offset, f.Source, end))
-			evidence.observed = append(evidence.observed, snapshot.NameValue{Name: "sync", Value: fmt.Sprintf("%d -> %d (offset %d)", up.Upstream, up.Downstream, up.Offset)}, snapshot.NameValue{Name: "end on " + f.Source, Value: end})
+	end, ok := row.TargetLogEndOffset()
+	if !ok || !evidence.isOfTarget() {
+		return stale
+	}
+
+	targetOffset, hasTargetOffset := row.TargetOffset().Value()
+	stale.targetBeyondEnd = hasTargetOffset && targetOffset > end
+	if hasSourceOffset && hasTargetOffset && !stale.targetBeyondEnd {
+		if skipped, skips := firstSkippedSync(row, targetOffset, sourceOffset); skips {
+			stale.targetSkips = &skipped
 		}
 	}
-	if end, ok := row.TargetLogEndOffset(); ok && down.Downstream >= end {
-		evidence.onTarget = true
-		evidence.because = append(evidence.because, fmt.Sprintf("an offset sync refers to record %d of %s-%d (offset %d), but the log end offset on %s is %d: the target topic was recreated or truncated", down.Downstream, row.TargetTopicName, row.Part, down.Offset, f.Target, end))
-		evidence.observed = append(evidence.observed, snapshot.NameValue{Name: "sync", Value: fmt.Sprintf("%d -> %d (offset %d)", down.Upstream, down.Downstream, down.Offset)}, snapshot.NameValue{Name: "end of the copy", Value: end})
+
+	checkpoint, hasCheckpoint := row.Checkpoint().Value()
+	stale.checkpointBeyondEnd = hasCheckpoint && checkpoint.Downstream > end
+	if hasSourceOffset && !stale.checkpointBeyondEnd {
+		if next, ok := row.NextTranslation(sourceOffset); ok && next > end {
+			stale.translationBeyondEnd = next
+		}
 	}
-	// Recreating a topic makes the offset syncs go backwards once. If that happens repeatedly, two targets share an alias (MM2D-117).
-	if r := ps.LastRewind; !evidence.onTarget && targetRewoundOnce(ps) {
-		evidence.onTarget = true
-		evidence.because = append(evidence.because, fmt.Sprintf("the upstream offset of the offset syncs advanced from %d to %d while the downstream offset dropped from %d to %d: the target topic was recreated or truncated in between", r.Before.Upstream, r.After.Upstream, r.Before.Downstream, r.After.Downstream))
-		evidence.observed = append(evidence.observed, snapshot.NameValue{Name: "syncs", Value: fmt.Sprintf("%d -> %d, then %d -> %d", r.Before.Upstream, r.Before.Downstream, r.After.Upstream, r.After.Downstream)})
-	}
-	if c, st := row.Checkpoint().Get(); st == snapshot.Known && !evidence.onTarget && predatesTargetTopic(c, ps) {
-		evidence.onTarget = true
-		evidence.because = append(evidence.because, fmt.Sprintf("the checkpoint %d -> %d was written before the first record of %s-%d (offset sync %d -> 0): the target topic has been recreated since",
-			c.Upstream, c.Downstream, row.TargetTopicName, row.Part, ps.Oldest.Upstream))
-	}
-	return evidence
+	return stale
 }
 
-// targetRewoundOnce reports whether the offset syncs went backwards exactly once, and only in the downstream offset. Two syncs with
-// downstream offset 0 also count: up to 3.4.0, a deleted target topic and its replacement may each have only that one sync.
-func targetRewoundOnce(ps *snapshot.PartitionSyncs) bool {
-	r := ps.LastRewind
-	once := ps.Rewinds == 1 || ps.DownstreamRewinds == 1
-	return r != nil && once && r.After.Upstream > r.Before.Upstream && r.After.Downstream <= r.Before.Downstream
+type partitionOfRecreatedTopic struct {
+	row      flow.GroupPartition
+	evidence recreation
+	stale    staleOffsets
+	resumes  bool // the group is known to resume correctly on the target
 }
 
-// predatesTargetTopic reports whether a checkpoint predates the first record of the current target partition. It is false if the upstream
-// and downstream offsets are equal: versions up to 3.2.3 write such checkpoints even if nothing was replicated (KAFKA-12635).
-func predatesTargetTopic(c snapshot.Checkpoint, ps *snapshot.PartitionSyncs) bool {
-	first := ps.Oldest
-	translated := c.Downstream > 0 && c.Downstream != c.Upstream
-	return translated && first.Downstream == 0 && c.Upstream <= first.Upstream && 0 < c.Time && c.Time < first.Time
+// IsProvenByTopicID reports whether p is a recreated topic whose ID has changed. Offset syncs alone can also look like
+// a recreated topic when they describe another one.
+func IsProvenByTopicID(p check.Problem) bool {
+	recreated, ok := p.(partitionOfRecreatedTopic)
+	return ok && (recreated.evidence.sourceID != nil || recreated.evidence.targetID != nil)
 }
 
-func topicID(t snapshot.Fact[*snapshot.Topic]) string {
-	if top, st := t.Get(); st == snapshot.Known {
-		return top.ID
+// Kinds of the finding. Each needs a different fix.
+const (
+	kindOldSource = "of the old source" // an offset refers to the deleted source topic
+	kindOldTarget = "of the old copy"   // an offset refers to the deleted target topic
+	// kindNotTranslated means that no offset provably belongs to the deleted topic, but the group is not known to
+	// resume correctly either.
+	kindNotTranslated = "not translated for the new topic"
+)
+
+func (p partitionOfRecreatedTopic) kind() string {
+	switch hasStaleOffset := p.stale != (staleOffsets{}); {
+	case hasStaleOffset && p.evidence.isOfTarget():
+		return kindOldTarget
+	case hasStaleOffset:
+		return kindOldSource
+	case !p.resumes:
+		return kindNotTranslated
 	}
 	return ""
 }
 
-func highestSyncs(ps *snapshot.PartitionSyncs) (up, down snapshot.Sync) {
-	up, down = ps.Newest, ps.Newest
-	add := func(s snapshot.Sync) {
-		if s.Upstream > up.Upstream {
-			up = s
-		}
-		if s.Downstream > down.Downstream {
-			down = s
-		}
-	}
-	add(ps.Oldest)
-	for _, spans := range [][]snapshot.SyncStoreSlotSpan{ps.TwoPointerSlots, ps.GreedySlots} {
-		for _, span := range spans {
-			add(span.Sync)
-		}
-	}
-	if ps.LastRewind != nil {
-		add(ps.LastRewind.Before)
-		add(ps.LastRewind.After)
-	}
-	return up, down
-}
-
-// findRecreatedTopic reports a recreated topic: an error if one of the group's offsets refers to the old topic, otherwise a warning.
-func findRecreatedTopic(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	row, f := s.Row, s.Flow
-	ps, st := row.SyncSummary().Get()
-	if st != snapshot.Known || hasSourceAliasMismatch(f) {
-		return nil
-	}
-	evidence := flow.CachePerPartition(row, "remade", func(row flow.GroupPartition) recreationEvidence { return detectRecreation(row, ps) })
-	if !evidence.onSource && !evidence.onTarget {
-		return nil
-	}
-	stale := staleOffsets(row, evidence)
-	fd := &finding.Finding{
-		Severity:        finding.Warning,
-		Observed:        slices.Clone(evidence.observed),
-		Cause:           strings.Join(evidence.because, "; "),
-		Consequence:     "The group's offsets for this partition already refer to the new topic. Offset syncs and checkpoints of the old topic still exist, and may be used to translate a group that arrives later.",
-		ConfirmCommands: []finding.SuggestedCommand{repair.ConsumeOffsetSyncsCommand(f), repair.GetOffsetsCommand(f.Src, row.Topic, "", "the log end offset of each partition"), repair.GetOffsetsCommand(f.Dst, row.TargetTopicName, "", "the log end offset of each partition"), repair.DescribeGroupCommand(f.Dst, row.Group)},
-	}
-	if evidence.byID {
-		fd.Detail = DetailTopicIDChanged
-	}
+func (p partitionOfRecreatedTopic) Finding() *finding.Finding {
+	row, f := p.row, p.row.Flow
+	fd := &finding.Finding{Severity: finding.Warning, Kind: p.kind()}
+	p.evidence.describe(fd, row)
 	fd.AddEvidence("U", row.SourceOffset().ValueOr(-1))
-	t, tst := row.TargetOffset().Get()
-	fd.Observed = append(fd.Observed, flow.TargetOffsetEvidence(t, tst == snapshot.Known))
-	if c, st := row.Checkpoint().Get(); st == snapshot.Known {
+	fd.Observed = append(fd.Observed, flow.TargetOffsetEvidence(row.TargetOffset().Value()))
+	if c, ok := row.Checkpoint().Value(); ok {
 		fd.AddEvidence("C", finding.FormatOffsetPair(c.Upstream, c.Downstream))
 	}
-	if outcome := row.PredictFailover().Outcome; outcome != finding.OutcomeResumes {
-		fd.Kind = kindNotTranslated
-		fd.Consequence = "The group's offset on " + f.Target + " is not known to refer to the new topic, so a failover may skip records or repeat them."
-	}
-	if len(stale) > 0 {
-		fd.Severity, fd.Kind = finding.Error, kindOldSource
-		fd.Cause += "; " + strings.Join(stale, ", ")
-		fd.Consequence = "These offsets refer to records that no longer exist: a consumer that starts there is out of range, or skips the records written until the log has grown past its offset."
-		if evidence.onTarget {
-			fd.Kind = kindOldTarget
-		}
+	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f))
+	fd.Confirm(logEndsCommand(f.Src, row.Topic), logEndsCommand(f.Dst, row.TargetTopicName))
+	fd.Confirm(repair.DescribeGroupCommand(f.Dst, row.Group))
+
+	switch fd.Kind {
+	case kindOldSource, kindOldTarget:
+		fd.Severity = finding.Error
+		fd.Cause += "; " + p.stale.describe(row)
+		fd.Consequence = "These offsets refer to records that no longer exist: a consumer that starts there is out " +
+			"of range, or skips the records written until the log has grown past its offset."
+	case kindNotTranslated:
+		fd.Consequence = "The group's offset on " + f.Target + " is not known to refer to the new topic, so a " +
+			"failover may skip records or repeat them."
+	default:
+		fd.Consequence = "The group's offsets for this partition already refer to the new topic. Offset syncs and " +
+			"checkpoints of the old topic still exist, and may be used to translate a group that arrives later."
 	}
 	return fd
 }
 
-// Kinds of the recreated-topic finding (MM2D-406): an offset refers to the deleted source topic or to the deleted target topic.
-const (
-	kindOldSource = "of the old source"
-	kindOldTarget = "of the old copy"
-	// kindNotTranslated means that no offset provably belongs to the deleted topic, but the group is not known to resume correctly either.
-	kindNotTranslated = "not translated for the new topic"
-)
-
-// hasSourceAliasMismatch reports whether the source connector has a different source.cluster.alias than the checkpoint connector. Its offset
-// syncs then describe other target topics.
-func hasSourceAliasMismatch(f *flow.Flow) bool {
-	o, lacks := f.FindFlowWithMismatchedAliases()
-	return o != nil && lacks == flow.SourceConnectorClass && o.Source != f.Source
+func (s staleOffsets) describe(row flow.GroupPartition) string {
+	f, sourceOffset, targetOffset := row.Flow, row.SourceOffset().OrZero(), row.TargetOffset().OrZero()
+	var parts []string
+	add := func(format string, args ...any) { parts = append(parts, fmt.Sprintf(format, args...)) }
+	if s.sourceBeyondEnd {
+		add("committed offset %d on %s belongs to the old source topic (the log end offset is %d)",
+			sourceOffset, f.Source, logEnd(row.SourcePartition()))
+	}
+	if s.targetBeyondEnd {
+		end, _ := row.TargetLogEndOffset()
+		add("offset %d on %s belongs to the old target topic (the log end offset is %d)", targetOffset, f.Target, end)
+	}
+	if s.targetSkips != nil {
+		add("offset %d on %s belongs to the old target topic: offset sync %s maps %d to at most %d",
+			targetOffset, f.Target, syncPair(*s.targetSkips), sourceOffset, s.targetSkips.Downstream)
+	}
+	if s.checkpointBeyondEnd {
+		add("checkpoint offset %d is beyond the log end offset of the target topic", row.Checkpoint().OrZero().Downstream)
+	}
+	if s.translationBeyondEnd != 0 {
+		add("MirrorMaker 2 translates source offset %d to %d, beyond the log end offset of the target topic",
+			sourceOffset, s.translationBeyondEnd)
+	}
+	return strings.Join(parts, ", ")
 }
 
-// staleOffsets describes each of the group's offsets that must belong to the deleted topic.
-func staleOffsets(row flow.GroupPartition, r recreationEvidence) (out []string) {
-	f := row.Flow
-	sourceOffset, ust := row.SourceOffset().Get()
-	src, _ := row.SourcePartition().Get()
-	if end, st := src.End.Get(); r.onSource && ust == snapshot.Known && st == snapshot.Known && sourceOffset > end {
-		out = append(out, fmt.Sprintf("committed offset %d on %s belongs to the old source topic (the log end offset is %d)", sourceOffset, f.Source, end))
-	}
-	end, ok := row.TargetLogEndOffset()
-	if !r.onTarget || !ok {
-		return out
-	}
-	targetOffset, tst := row.TargetOffset().Get()
-	if tst == snapshot.Known && targetOffset > end {
-		out = append(out, fmt.Sprintf("offset %d on %s belongs to the old target topic (the log end offset is %d)", targetOffset, f.Target, end))
-	} else if tst == snapshot.Known && ust == snapshot.Known {
-		if proof, skips := syncProvingSkip(row, targetOffset, sourceOffset); skips {
-			out = append(out, fmt.Sprintf("offset %d on %s belongs to the old target topic: offset sync %d -> %d maps %d to at most %d", targetOffset, f.Target, proof.Upstream, proof.Downstream, sourceOffset, proof.Downstream))
-		}
-	}
-	if c, st := row.Checkpoint().Get(); st == snapshot.Known && c.Downstream > end {
-		out = append(out, fmt.Sprintf("checkpoint offset %d is beyond the log end offset of the target topic", c.Downstream))
-	} else if tr, st, _ := row.SimulateTranslation(sourceOffset); ust == snapshot.Known && st == snapshot.Known && tr.Known && !tr.Untranslatable && tr.TargetOffset > end {
-		out = append(out, fmt.Sprintf("MirrorMaker 2 translates source offset %d to %d, beyond the log end offset of the target topic", sourceOffset, tr.TargetOffset))
-	}
-	return out
-}
-
-func fixRecreatedTopic(x check.MergedFinding) []repair.Fix {
-	f, row := x.Flow, x.FirstGroupPartition()
-	switch x.Finding.Kind {
+func (p partitionOfRecreatedTopic) Fixes(m check.MergedFinding) []repair.Fix {
+	f, rows := m.Flow, m.GroupPartitions()
+	switch p.kind() {
 	case kindOldSource:
-		return resetOnSource(f, x.GroupPartitions())
-	case kindNotTranslated:
-		return repair.KafkaFix(fmt.Sprintf("Do not fail over yet. Once the records of the new topic are on %s, set the group's offset by comparing the records on both clusters, while it is empty there.", f.Target),
-			0, repair.SetExactOffsetsSteps(f, x.GroupPartitions(), "--allow-rewind")...)
+		return resetOnSource(f, rows)
 	case kindOldTarget:
-		return []repair.Fix{repair.ReplicateFromStartFix(f, repair.RecreatedTargetPartitions(f, x.GroupPartitions()))}
+		return []repair.Fix{repair.ReplicateFromStartFix(f, repair.RecreatedTargetPartitions(f, rows))}
+	case kindNotTranslated:
+		text := fmt.Sprintf("Do not fail over yet. Once the records of the new topic are on %s, set the group's "+
+			"offset by comparing the records on both clusters, while it is empty there.", f.Target)
+		return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(f, rows, "--allow-rewind")...)
 	}
-	return repair.MM2Fix(fmt.Sprintf("Do not change this group. The finding clears once %s-%d has grown past the old offset syncs. Until then, make sure that any group that arrives later has its offset in the new topic on %s before it fails over.", row.Topic, row.Part, f.Source), 0)
+	text := fmt.Sprintf("Do not change this group. The finding clears once %s-%d has grown past the old offset "+
+		"syncs. Until then, make sure that any group that arrives later has its offset in the new topic on %s "+
+		"before it fails over.", p.row.Topic, p.row.Part, f.Source)
+	return repair.MM2Fix(text, 0)
 }
 
 func resetOnSource(f *flow.Flow, rows []flow.GroupPartition) []repair.Fix {
 	var steps []repair.Step
 	for _, row := range rows {
-		steps = append(steps, repair.ManualStep{Text: "reset the group to the start of the new topic on " + f.Source + "; the group must be empty there", Command: repair.ResetSourceOffsetCommand(row, "--to-earliest"), Destructive: true,
-			Undo: repair.ResetSourceOffsetCommand(row, repair.ToOffsetFlag(row.SourceOffset().ValueOr(0)))})
+		steps = append(steps, repair.ManualStep{
+			Text:        "reset the group to the start of the new topic on " + f.Source + "; the group must be empty there",
+			Command:     repair.ResetSourceOffsetCommand(row, "--to-earliest"),
+			Destructive: true,
+			Undo:        repair.ResetSourceOffsetCommand(row, repair.ToOffsetFlag(row.SourceOffset().OrZero())),
+		})
 	}
-	return repair.KafkaFix(fmt.Sprintf("Give the groups that are not consuming the new topic on %s an offset in it, and delete their old offsets on %s; MirrorMaker 2 then commits the translation of the new offsets.", f.Source, f.Target),
-		repair.NextCommitWaitMs(f), append(steps, repair.DeleteTargetOffsetsSteps(f, rows)...)...)
+	steps = append(steps, repair.DeleteTargetOffsetsSteps(f, rows)...)
+	text := fmt.Sprintf("Give the groups that are not consuming the new topic on %s an offset in it, and delete "+
+		"their old offsets on %s; MirrorMaker 2 then commits the translation of the new offsets.", f.Source, f.Target)
+	return repair.KafkaFix(text, repair.NextCommitWaitMs(f), steps...)
 }

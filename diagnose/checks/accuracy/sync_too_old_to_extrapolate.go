@@ -9,67 +9,91 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var extrapolated = check.Check{Code: codes.SyncTooOldToExtrapolate, Granularity: finding.PerGroupPartition, RequiredFacts: finding.PartitionCheckpoint | finding.PartitionSyncs | finding.TargetLogOffsets,
-	Applies: flow.MayPassCheckpointFilters, Run: findExtrapolated, Fixes: upgradeAndRewrite}
+var extrapolated = check.Check{
+	Code:          codes.SyncTooOldToExtrapolate,
+	Granularity:   finding.PerGroupPartition,
+	RequiredFacts: finding.PartitionCheckpoint | finding.PartitionSyncs | finding.TargetLogOffsets,
+	Applies:       flow.MayPassCheckpointFilters,
+}.OnRow(findWrongExtrapolation)
 
-// findExtrapolated reports a checkpoint that is too high because MirrorMaker 2 up to 3.4.0 extrapolated from a stale offset sync.
-func findExtrapolated(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	row, f := s.Row, s.Flow
-	checkpoint, cst := row.Checkpoint().Get()
-	ps, sst := row.SyncSummary().Get()
-	if cst != snapshot.Known || sst != snapshot.Known {
+// findWrongExtrapolation reports a checkpoint that is too high because MirrorMaker 2 up to 3.4.0 extrapolated from a
+// stale offset sync (KAFKA-12468).
+func findWrongExtrapolation(row flow.GroupPartition) check.Problem {
+	checkpoint, hasCheckpoint := row.Checkpoint().Value()
+	syncs, hasSyncs := row.SyncSummary().Value()
+	if !hasCheckpoint || !hasSyncs {
 		return nil
 	}
-	base, ok := extrapolationBase(ps, checkpoint)
+	base, ok := extrapolationBase(syncs, checkpoint)
 	if !ok {
 		return nil
 	}
-	if flow.MatchesPlusOneRule(ps, &checkpoint) {
-		return nil // not extrapolated: 3.4.1+ would write the same checkpoint, which is wrong only if the target was truncated or recreated
+	if flow.MatchesPlusOneRule(syncs, &checkpoint) {
+		return nil // 3.4.1+ would write the same checkpoint, which is wrong only if the target was truncated or recreated
 	}
-	if !f.PossibleReleases().TranslationGenerations.Has(mm2.Gen24) && !f.PossibleReleases().TranslationGenerations.Has(mm2.Gen33) && (ps.Rewinds > 0 || !drifted(ps, base)) {
-		return nil // 3.4.1+ does not extrapolate, and nothing proves that an older version wrote the checkpoint
+	if !row.Flow.MayExtrapolate() && (syncs.Rewinds > 0 || !hasDriftedSince(syncs, base)) {
+		return nil // nothing proves that an older version wrote the checkpoint
 	}
-	proof, wrong := provenTooHigh(row, checkpoint.Downstream, checkpoint.Upstream)
-	if !wrong || isCheckpointSuperseded(row) {
+	limit, isTooHigh := exceededLimit(row, checkpoint.Downstream, checkpoint.Upstream)
+	if !isTooHigh || isCheckpointSuperseded(row) {
 		return nil
 	}
-	fd := &finding.Finding{
-		Observed:        finding.NamedValues{{Name: "C", Value: finding.FormatOffsetPair(checkpoint.Upstream, checkpoint.Downstream)}, {Name: "counted on from", Value: fmt.Sprintf("%d -> %d (offset %d)", base.Upstream, base.Downstream, base.Offset)}, {Name: "distance", Value: checkpoint.Upstream - base.Upstream}},
-		Cause:           fmt.Sprintf("the checkpoint translates source offset %d to %d, by taking offset sync %d -> %d and adding %d to both, but %s: source and target offsets have drifted since that sync (compaction, transactions, lost offset syncs)", checkpoint.Upstream, checkpoint.Downstream, base.Upstream, base.Downstream, checkpoint.Upstream-base.Upstream, proof),
-		Consequence:     "Consumers that fail over skip records or are out of range (negative lag).",
-		Bugs:            []string{"KAFKA-12468"},
-		ConfirmCommands: []finding.SuggestedCommand{repair.ConsumeOffsetSyncsCommand(f), repair.ConsumeCheckpointsCommand(f), repair.DescribeGroupCommand(f.Dst, row.Group)},
-	}
-	observeTarget(fd, row)
-	return fd
+	return wrongExtrapolation{row: row, checkpoint: checkpoint, base: base, limit: limit}
 }
 
-// drifted reports whether a later offset sync has a different distance between its upstream and downstream offsets than base has.
-func drifted(ps *snapshot.PartitionSyncs, base snapshot.Sync) bool {
-	return slices.ContainsFunc(append([]snapshot.SyncStoreSlotSpan{{Sync: ps.Newest}}, ps.TwoPointerSlots...), func(r snapshot.SyncStoreSlotSpan) bool {
-		return r.Sync.Upstream > base.Upstream && r.Sync.Downstream-r.Sync.Upstream != base.Downstream-base.Upstream
-	})
-}
-
-func extrapolationBase(ps *snapshot.PartitionSyncs, c snapshot.Checkpoint) (snapshot.Sync, bool) {
-	explains := func(s *snapshot.Sync) bool {
-		return c.Upstream-s.Upstream > 1 && c.Downstream-s.Downstream == c.Upstream-s.Upstream
+// extrapolationBase returns an offset sync from which the checkpoint follows by adding the same number to both offsets.
+func extrapolationBase(syncs *snapshot.PartitionSyncs, c snapshot.Checkpoint) (snapshot.Sync, bool) {
+	isBase := func(s *snapshot.Sync) bool {
+		distance := c.Upstream - s.Upstream
+		return distance > 1 && c.Downstream-s.Downstream == distance // every version adds 1
 	}
-	if explains(&ps.Newest) {
-		return ps.Newest, true
+	if isBase(&syncs.Newest) {
+		return syncs.Newest, true
 	}
-	for i := range ps.TwoPointerSlots {
-		if s := &ps.TwoPointerSlots[i].Sync; explains(s) {
+	for i := range syncs.TwoPointerSlots {
+		if s := &syncs.TwoPointerSlots[i].Sync; isBase(s) {
 			return *s, true
 		}
 	}
-	if explains(&ps.Oldest) {
-		return ps.Oldest, true
-	}
-	return snapshot.Sync{}, false
+	return syncs.Oldest, isBase(&syncs.Oldest)
 }
+
+// hasDriftedSince reports whether a later offset sync has a different distance between its two offsets than base has.
+func hasDriftedSince(syncs *snapshot.PartitionSyncs, base snapshot.Sync) bool {
+	differs := func(s snapshot.Sync) bool {
+		return s.Upstream > base.Upstream && s.Downstream-s.Upstream != base.Downstream-base.Upstream
+	}
+	return differs(syncs.Newest) ||
+		slices.ContainsFunc(syncs.TwoPointerSlots, func(span snapshot.SyncStoreSlotSpan) bool { return differs(span.Sync) })
+}
+
+type wrongExtrapolation struct {
+	row        flow.GroupPartition
+	checkpoint snapshot.Checkpoint
+	base       snapshot.Sync
+	limit      upperLimit
+}
+
+func (p wrongExtrapolation) Finding() *finding.Finding {
+	f, c := p.row.Flow, p.checkpoint
+	distance := c.Upstream - p.base.Upstream
+	fd := &finding.Finding{
+		Cause: fmt.Sprintf("the checkpoint translates source offset %d to %d, by taking offset sync %s and adding "+
+			"%d to both, but %s: source and target offsets have drifted since that sync (compaction, transactions, "+
+			"lost offset syncs)", c.Upstream, c.Downstream, syncPair(p.base), distance, p.limit),
+		Consequence: "Consumers that fail over skip records or are out of range (negative lag).",
+		Bugs:        []string{"KAFKA-12468"},
+	}
+	fd.AddEvidence("C", finding.FormatOffsetPair(c.Upstream, c.Downstream))
+	fd.AddEvidence("counted on from", syncWithOffset(p.base))
+	fd.AddEvidence("distance", distance)
+	addTargetOffsetAndLogEnd(fd, p.row)
+	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f), repair.ConsumeCheckpointsCommand(f))
+	fd.Confirm(repair.DescribeGroupCommand(f.Dst, p.row.Group))
+	return fd
+}
+
+func (wrongExtrapolation) Fixes(m check.MergedFinding) []repair.Fix { return upgradeAndRebuild(m) }

@@ -10,103 +10,126 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var retention = check.Check{Code: codes.TargetRetentionShorter, Granularity: finding.PerGroupPartition, RequiredFacts: finding.SourceOffset | finding.PartitionSyncs | finding.TargetLogOffsets, OptionalFacts: finding.TopicConfigs,
-	Applies: flow.MayPassCheckpointFilters, Run: findRetention, Fixes: extendTargetRetention}
+var retention = check.Check{
+	Code:          codes.TargetRetentionShorter,
+	Granularity:   finding.PerGroupPartition,
+	RequiredFacts: finding.SourceOffset | finding.PartitionSyncs | finding.TargetLogOffsets,
+	OptionalFacts: finding.TopicConfigs,
+	Applies:       flow.MayPassCheckpointFilters,
+}.OnRow(findDeletedUnconsumedRecords)
 
-// isDeletedOnTarget reports whether the next record that the group would consume has been deleted from the target topic. It also returns
-// the record's highest possible target offset and the target's log start offset.
-func isDeletedOnTarget(row flow.GroupPartition) (high, start int64, lost bool) {
-	sourceOffset, ust := row.SourceOffset().Get()
-	ps, sst := row.SyncSummary().Get()
-	dst, dk := row.TargetPartition().Get()
-	if ust != snapshot.Known || sst != snapshot.Known || dk != snapshot.Known || sourceOffset < 0 {
-		return 0, 0, false
-	}
-	if src, st := row.SourcePartition().Get(); st == snapshot.Known && sourceOffset < src.Start.ValueOr(0) {
-		return 0, 0, false // deleted on the source too
-	}
-	start, st := dst.Start.Get()
-	_, high, _ = targetOffsetBounds(row, ps, sourceOffset)
-	return high, start, st == snapshot.Known && high < start
-}
-
-const (
-	keyRetentionMs    = "retention.ms"
-	keyRetentionBytes = "retention.bytes"
-)
-
-// findRetention reports unread records that were deleted on the target but not on the source, usually because of shorter retention.
-func findRetention(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	row, f := s.Row, s.Flow
-	high, start, lost := isDeletedOnTarget(row)
-	if !lost {
+// findDeletedUnconsumedRecords reports that the next record which the group would consume was deleted on the target but
+// not on the source, usually because of shorter retention.
+func findDeletedUnconsumedRecords(row flow.GroupPartition) check.Problem {
+	sourceOffset := row.SourceOffset().ValueOr(-1)
+	syncs, hasSyncs := row.SyncSummary().Value()
+	logStart, hasLogStart := row.TargetPartition().OrZero().Start.Value()
+	if sourceOffset < 0 || !hasSyncs || !hasLogStart {
 		return nil
 	}
-	sourceOffset := row.SourceOffset().ValueOr(0)
+	if sourceOffset < row.SourcePartition().OrZero().Start.OrZero() {
+		return nil // deleted on the source too
+	}
+	_, exactAtMost, _ := targetOffsetBounds(row, syncs, sourceOffset)
+	if exactAtMost >= logStart {
+		return nil
+	}
+	p := deletedUnconsumedRecords{row: row, exactAtMost: exactAtMost, logStart: logStart}
+	p.shorter, p.isRetentionKnown = compareRetention(row)
+	return p
+}
+
+// shorterRetention is a retention setting that is lower on the target.
+type shorterRetention struct{ key, onSource, onTarget string }
+
+// compareRetention returns nil if no setting is lower on the target. known is false if a setting could not be read.
+func compareRetention(row flow.GroupPartition) (_ *shorterRetention, known bool) {
+	f := row.Flow
+	known = true
+	for _, key := range []string{"retention.ms", "retention.bytes"} {
+		source, target := f.TopicSetting(f.Src, row.Topic, key), f.TopicSetting(f.Dst, row.TargetTopicName, key)
+		if onSource, onTarget := source.OrZero().Value, target.OrZero().Value; isShorter(onTarget, onSource) {
+			return &shorterRetention{key, onSource, onTarget}, true
+		}
+		known = known && !source.Unknown() && !target.Unknown()
+	}
+	return nil, known
+}
+
+// isShorter reports whether retention a is lower than b, where -1 means unlimited.
+func isShorter(a, b string) bool {
+	x, errA := strconv.ParseInt(strings.TrimSpace(a), 10, 64)
+	y, errB := strconv.ParseInt(strings.TrimSpace(b), 10, 64)
+	if errA != nil || errB != nil || x < 0 {
+		return false
+	}
+	return y < 0 || x < y
+}
+
+type deletedUnconsumedRecords struct {
+	row              flow.GroupPartition
+	exactAtMost      int64 // the upper bound of the exact target offset
+	logStart         int64 // on the target
+	shorter          *shorterRetention
+	isRetentionKnown bool
+}
+
+func (p deletedUnconsumedRecords) Finding() *finding.Finding {
+	row, f := p.row, p.row.Flow
 	fd := &finding.Finding{
-		Observed:    finding.NamedValues{{Name: "U", Value: sourceOffset}, {Name: "position at most", Value: high}, {Name: "log start of the copy", Value: start}},
-		Cause:       fmt.Sprintf("committed offset %d on %s corresponds to at most %d in %s-%d, whose log start offset is now %d", sourceOffset, f.Source, high, row.TargetTopicName, row.Part, start),
-		Consequence: fmt.Sprintf("At least %d offsets that the group has not consumed were deleted on %s: after a failover they are never consumed.", start-high, f.Target),
-		ConfirmCommands: []finding.SuggestedCommand{
-			repair.GetOffsetsCommand(f.Dst, row.TargetTopicName, " --time -2", "the log start offset of each partition"),
-			{Cluster: f.Target, Command: configsCommand(f.Dst, row.TargetTopicName), LookFor: "retention.ms and retention.bytes"},
-			{Cluster: f.Source, Command: configsCommand(f.Src, row.Topic), LookFor: "the same settings of the source topic"}},
+		Cause: fmt.Sprintf("committed offset %d on %s corresponds to at most %d in %s-%d, whose log start offset is "+
+			"now %d", row.SourceOffset().OrZero(), f.Source, p.exactAtMost, row.TargetTopicName, row.Part, p.logStart),
+		Consequence: fmt.Sprintf("At least %d offsets that the group has not consumed were deleted on %s: after a "+
+			"failover they are never consumed.", p.logStart-p.exactAtMost, f.Target),
 	}
-	if t, st := row.TargetOffset().Get(); st == snapshot.Known {
-		fd.AddEvidence("T", t)
+	addSourceOffset(fd, row)
+	fd.AddEvidence("position at most", p.exactAtMost)
+	fd.AddEvidence("log start of the copy", p.logStart)
+	if offset, ok := row.TargetOffset().Value(); ok {
+		fd.AddEvidence("T", offset)
 	}
-	key, there, here, known := shorterRetention(row)
-	switch {
-	case key != "":
-		fd.Cause += fmt.Sprintf(": %s is %s there and %s on %s", key, here, there, f.Source)
-		fd.AddEvidence(key+" on "+f.Source, there)
-		fd.AddEvidence(key+" on "+f.Target, here)
-	case known:
-		fd.Cause += fmt.Sprintf("; its retention is not shorter than on %s, so records were deleted manually or their timestamps differ", f.Source)
+	fd.Confirm(repair.GetOffsetsCommand(f.Dst, row.TargetTopicName, " --time -2", "the log start offset of each partition"))
+	fd.Confirm(topicConfigsCommand(f.Dst, row.TargetTopicName, "retention.ms and retention.bytes"))
+	fd.Confirm(topicConfigsCommand(f.Src, row.Topic, "the same settings of the source topic"))
+
+	switch s := p.shorter; {
+	case s != nil:
+		fd.Cause += fmt.Sprintf(": %s is %s there and %s on %s", s.key, s.onTarget, s.onSource, f.Source)
+		fd.AddEvidence(s.key+" on "+f.Source, s.onSource)
+		fd.AddEvidence(s.key+" on "+f.Target, s.onTarget)
+	case p.isRetentionKnown:
+		fd.Cause += "; its retention is not shorter than on " + f.Source + ", so records were deleted manually or " +
+			"their timestamps differ"
 	default:
 		fd.Cause += "; the retention of the two topics is unknown"
 	}
 	return fd
 }
 
-func extendTargetRetention(x check.MergedFinding) []repair.Fix {
-	row := x.FirstGroupPartition()
+func topicConfigsCommand(c *flow.Cluster, topic, lookFor string) finding.SuggestedCommand {
+	return finding.SuggestedCommand{
+		Cluster: c.Alias,
+		Command: "kafka-configs.sh --bootstrap-server " + repair.BootstrapArgs(c) +
+			" --describe --all --entity-type topics --entity-name " + finding.ShellQuote(topic),
+		LookFor: lookFor,
+	}
+}
+
+func (p deletedUnconsumedRecords) Fixes(m check.MergedFinding) []repair.Fix {
+	f := m.Flow
 	var steps []repair.Step
-	if key, there, here, _ := shorterRetention(row); key != "" {
-		steps = []repair.Step{repair.TopicStep{Text: "match the source topic's " + key, Command: repair.AlterTopicConfigCommand(x.Flow.Dst, row.TargetTopicName, key+"="+there), Undo: repair.AlterTopicConfigCommand(x.Flow.Dst, row.TargetTopicName, key+"="+here)}}
+	if s := p.shorter; s != nil {
+		steps = append(steps, repair.TopicStep{
+			Text:    "match the source topic's " + s.key,
+			Command: repair.AlterTopicConfigCommand(f.Dst, p.row.TargetTopicName, s.key+"="+s.onSource),
+			Undo:    repair.AlterTopicConfigCommand(f.Dst, p.row.TargetTopicName, s.key+"="+s.onTarget),
+		})
 	}
-	readOn := repair.KafkaFix(fmt.Sprintf("Before a failover, let the group consume past the deleted records on %s. Retain the target topic as long as the source topic, and do not delete its records manually.", x.Flow.Source), 0, steps...)
-	again := repair.ReplicateFromStartFix(x.Flow, repair.RecreatedTargetPartitions(x.Flow, x.GroupPartitions()), steps...)
-	again.Text = "If that is not possible: " + again.Text
-	return append(readOn, again)
-}
-
-// shorterRetention returns the retention setting that is lower on the target, followed by its source and target values. known is false if a
-// setting could not be read.
-func shorterRetention(row flow.GroupPartition) (key, sourceValue, targetValue string, known bool) {
-	f := row.Flow
-	known = true
-	for _, k := range []string{keyRetentionMs, keyRetentionBytes} {
-		a, b := f.TopicSetting(f.Src, row.Topic, k), f.TopicSetting(f.Dst, row.TargetTopicName, k)
-		known = known && !a.Unknown() && !b.Unknown()
-		sourceValue, targetValue = a.ValueOr(snapshot.ConfigEntry{}).Value, b.ValueOr(snapshot.ConfigEntry{}).Value
-		if shorter(targetValue, sourceValue) {
-			return k, sourceValue, targetValue, true
-		}
-	}
-	return "", "", "", known
-}
-
-// shorter reports whether retention a is lower than b, where -1 means unlimited.
-func shorter(a, b string) bool {
-	x, err1 := strconv.ParseInt(strings.TrimSpace(a), 10, 64)
-	y, err2 := strconv.ParseInt(strings.TrimSpace(b), 10, 64)
-	return err1 == nil && err2 == nil && x >= 0 && (y < 0 || x < y)
-}
-
-func configsCommand(c *flow.Cluster, topic string) string {
-	return "kafka-configs.sh --bootstrap-server " + repair.BootstrapArgs(c) + " --describe --all --entity-type topics --entity-name " + finding.ShellQuote(topic)
+	text := fmt.Sprintf("Before a failover, let the group consume past the deleted records on %s. Retain the target "+
+		"topic as long as the source topic, and do not delete its records manually.", f.Source)
+	replicateAgain := repair.ReplicateFromStartFix(f, repair.RecreatedTargetPartitions(f, m.GroupPartitions()), steps...)
+	replicateAgain.Text = "If that is not possible: " + replicateAgain.Text
+	return append(repair.KafkaFix(text, 0, steps...), replicateAgain)
 }

@@ -10,6 +10,21 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 )
 
+// findPassedObstacle reports an offset below which the target has records that the group has not consumed and will not
+// get again. MirrorMaker 2 commits such offsets itself: it looks only at the nearest offset sync.
+func findPassedObstacle(row flow.GroupPartition) check.Problem {
+	failover := row.PredictFailover()
+	if failover.Outcome != finding.OutcomeSkipsRecords || failover.Obstacle == nil || failover.Obstacle.Skipped.Min == 0 {
+		return nil
+	}
+	return passedObstacle{row, failover.Obstacle}
+}
+
+type passedObstacle struct {
+	row      flow.GroupPartition
+	obstacle *flow.Obstacle
+}
+
 // obstacleKinds keeps findings with different obstacles apart, because their fixes differ.
 var obstacleKinds = map[flow.ObstacleKind]string{
 	flow.UnfinishedPass:    "unfinished pass",
@@ -17,53 +32,43 @@ var obstacleKinds = map[flow.ObstacleKind]string{
 	flow.TargetOnlyRecords: "target-only records",
 }
 
-// findObstacle reports an offset below which the target has records that the group has not consumed and will not get again.
-// MirrorMaker 2 commits such offsets itself: it looks only at the nearest offset sync.
-func findObstacle(row flow.GroupPartition) *finding.Finding {
-	failover, f := row.PredictFailover(), row.Flow
-	o := failover.Obstacle
-	if o == nil || o.Skipped.Min == 0 || failover.Outcome != finding.OutcomeSkipsRecords {
-		return nil
+func (p passedObstacle) Finding() *finding.Finding {
+	row, f, obstacle := p.row, p.row.Flow, p.obstacle
+	who := "A consumer that fails over"
+	if obstacle.Kind == flow.UnfinishedPass {
+		who = fmt.Sprintf("If %s is lost before replication catches up, a consumer that fails over", f.Source)
 	}
-	fd := &finding.Finding{Kind: obstacleKinds[o.Kind], Cause: row.DescribeObstacle(o),
-		Observed: finding.NamedValues{{Name: "U", Value: row.SourceOffset().ValueOr(-1)},
-			{Name: "T", Value: row.TargetOffset().ValueOr(-1)}, {Name: "safe offset", Value: o.Safe}},
-		ConfirmCommands: []finding.SuggestedCommand{repair.ConsumeOffsetSyncsCommand(f),
-			repair.DescribeGroupCommand(f.Dst, row.Group), repair.DescribeGroupCommand(f.Src, row.Group)},
+	fd := &finding.Finding{
+		Kind:  obstacleKinds[obstacle.Kind],
+		Cause: row.DescribeObstacle(obstacle),
+		Consequence: fmt.Sprintf("%s skips %s records; they exist on %s but are never consumed.",
+			who, obstacle.Skipped, f.Target),
 	}
-	when := "A consumer that fails over"
-	if o.Kind == flow.UnfinishedPass {
-		when = fmt.Sprintf("If %s is lost before replication catches up, a consumer that fails over", f.Source)
-	}
-	fd.Consequence = fmt.Sprintf("%s skips %s records; they exist on %s but are never consumed.", when, o.Skipped, f.Target)
+	fd.AddEvidence("U", row.SourceOffset().ValueOr(-1))
+	fd.AddEvidence("T", row.TargetOffset().ValueOr(-1))
+	fd.AddEvidence("safe offset", obstacle.Safe)
+	confirmSkip(fd, row)
 	return fd
 }
 
-// fixObstacle returns the fixes for a finding of findObstacle. Deleting the checkpoints would not help: MirrorMaker 2 would
-// translate the same offsets again.
-func fixObstacle(f *flow.Flow, rows []flow.GroupPartition) (fixes []repair.Fix) {
-	o := rows[0].PredictFailover().Obstacle
+// Fixes does not delete the checkpoints, because MirrorMaker 2 would translate the same offsets again.
+func (p passedObstacle) Fixes(m check.MergedFinding) (fixes []repair.Fix) {
+	f, rows := m.Flow, m.GroupPartitions()
+	if p.obstacle.Kind == flow.UnfinishedPass {
+		wait := fmt.Sprintf("Keep MirrorMaker 2 running and the groups on %s until replication has caught up; "+
+			"this finding then disappears. To fail over sooner, use the next fix.", f.Source)
+		fixes = repair.KafkaFix(wait, 0)
+	}
+
 	text := fmt.Sprintf("Set offsets that skip nothing, while the groups are empty on %s. This causes duplicates.", f.Target)
-	if o.Kind == flow.TargetOnlyRecords {
+	if p.obstacle.Kind == flow.TargetOnlyRecords {
 		text += " If the groups do not need the records of other producers, leave the offsets and accept this finding."
 	}
 	steps := repair.SetExactOffsetsSteps(f, rows, "--allow-rewind")
-	if f.IsGroupOffsetSyncOn() != flow.No && slices.ContainsFunc(rows, flow.GroupPartition.IsRaisedPastObstacle) {
-		text = "Disable group offset sync, which would commit the wrong offsets again; mm2doctor follow can replace it. " + text
-		steps = slices.Insert(steps, 0, repair.Step(repair.SetConfigStep(f, flow.KeySyncGroupOffsetsEnabled, "false")))
-		fixes = repair.MM2Fix(text, 0, steps...)
-	} else {
-		fixes = repair.KafkaFix(text, 0, steps...)
+	if f.IsGroupOffsetSyncOn() == flow.No || !slices.ContainsFunc(rows, flow.GroupPartition.IsRaisedPastObstacle) {
+		return append(fixes, repair.KafkaFix(text, 0, steps...)...)
 	}
-	if o.Kind == flow.UnfinishedPass {
-		wait := fmt.Sprintf("Keep MirrorMaker 2 running and the groups on %s until replication has caught up; "+
-			"this finding then disappears. To fail over sooner, use the next fix.", f.Source)
-		fixes = append(repair.KafkaFix(wait, 0), fixes...)
-	}
-	return fixes
-}
-
-func hasObstacle(x check.MergedFinding) bool {
-	o := x.FirstGroupPartition().PredictFailover().Obstacle
-	return o != nil && x.Finding.Kind == obstacleKinds[o.Kind]
+	text = "Disable group offset sync, which would commit the wrong offsets again; mm2doctor follow can replace it. " + text
+	steps = append([]repair.Step{repair.SetConfigStep(f, flow.KeySyncGroupOffsetsEnabled, "false")}, steps...)
+	return append(fixes, repair.MM2Fix(text, 0, steps...)...)
 }

@@ -8,75 +8,136 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var wouldSkipRecordsCheck = check.Check{Code: codes.WouldSkipRecords, Granularity: finding.PerGroupPartition, RequiredFacts: finding.SourceOffset | finding.TargetOffset | finding.PartitionSyncs | finding.TargetLogOffsets | finding.TargetGroup | finding.PartitionCheckpoint,
-	OptionalFacts: finding.OtherFlows | finding.TopicConfigs, Applies: flow.MayPassCheckpointFilters, Run: findSkips, Fixes: rewindOffsets}
+var wouldSkipRecords = check.Check{
+	Code:        codes.WouldSkipRecords,
+	Granularity: finding.PerGroupPartition,
+	RequiredFacts: finding.SourceOffset | finding.TargetOffset | finding.PartitionSyncs | finding.TargetLogOffsets |
+		finding.TargetGroup | finding.PartitionCheckpoint,
+	OptionalFacts: finding.OtherFlows | finding.TopicConfigs,
+	Applies:       flow.MayPassCheckpointFilters,
+}.OnRow(findSkippedRecords)
 
-// findSkips reports a target offset that, according to an offset sync, is past a record the group has not consumed. Other checks cover
-// offsets above the checkpoint and rewound groups (MM2D-303), and offsets beyond the log end offset (MM2D-401).
-func findSkips(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	row, f := s.Row, s.Flow
-	sourceOffset, targetOffset, ps := row.SourceOffset().ValueOr(-1), row.TargetOffset().ValueOr(-1), row.SyncSummary().ValueOr(nil)
-	end, ok := row.TargetLogEndOffset()
-	if sourceOffset < 0 || !ok || targetOffset > end || row.ActiveOnTarget() {
+// findSkippedRecords reports a target offset that, according to an offset sync, is past a record that the group has not
+// consumed.
+func findSkippedRecords(row flow.GroupPartition) check.Problem {
+	sourceOffset, targetOffset := row.SourceOffset().ValueOr(-1), row.TargetOffset().ValueOr(-1)
+	if sourceOffset < 0 || row.ActiveOnTarget() {
 		return nil
 	}
-	if fd := findObstacle(row); fd != nil || ps == nil {
-		return fd
+	if end, ok := row.TargetLogEndOffset(); !ok || targetOffset > end {
+		return nil // an offset beyond the log end has its own finding (MM2D-401)
 	}
-	c, cst := row.Checkpoint().Get()
-	isOf303 := cst == snapshot.Known && (targetOffset > c.Downstream || sourceOffset < c.Upstream)
-	proof, skips := syncProvingSkip(row, targetOffset, sourceOffset)
-	if !skips || isOf303 || cst != snapshot.Known && row.MayHaveMoved() { // the group's outcome states that doubt
+	if p := findPassedObstacle(row); p != nil {
+		return p
+	}
+	if row.SyncSummary().OrZero() == nil {
 		return nil
 	}
-	fd := &finding.Finding{
-		Observed:        finding.NamedValues{{Name: "U", Value: sourceOffset}, {Name: "T", Value: targetOffset}, {Name: "sync", Value: flow.FormatOffsetSync(proof)}, {Name: "skipped at least", Value: targetOffset - proof.Downstream}},
-		Cause:           fmt.Sprintf("the offset on %s (%d) is past a record that the group has not consumed: offset sync %d -> %d maps its committed offset %d on %s to at most %d", f.Target, targetOffset, proof.Upstream, proof.Downstream, sourceOffset, f.Source, proof.Downstream),
-		Consequence:     fmt.Sprintf("A consumer that fails over skips at least %d offsets; they exist on %s but are never consumed.", targetOffset-proof.Downstream, f.Target),
-		ConfirmCommands: []finding.SuggestedCommand{repair.ConsumeOffsetSyncsCommand(f), repair.DescribeGroupCommand(f.Dst, row.Group), repair.DescribeGroupCommand(f.Src, row.Group)},
+	skipped, skips := firstSkippedSync(row, targetOffset, sourceOffset)
+	if !skips {
+		return nil
 	}
-	before, consumes := row.PreviousSourceOffset()
+
+	evidence := skippedRecord{row: row, sourceOffset: sourceOffset, targetOffset: targetOffset, sync: skipped}
+	checkpoint, hasCheckpoint := row.Checkpoint().Value()
 	switch {
-	case cst == snapshot.Known: // the checkpoint is too high as well, so the offset would be committed again
-		fd.AddEvidence("C", finding.FormatOffsetPair(c.Upstream, c.Downstream))
-		fd.Cause += fmt.Sprintf("; checkpoint %d -> %d is also too high, so MirrorMaker 2 committed the offset", c.Upstream, c.Downstream)
-		if mayExtrapolate(f) {
-			fd.Bugs = []string{"KAFKA-12468"}
-		}
-	case consumes:
-		fd.Kind = kindCommitOnly
-		fd.AddEvidence("U before", before)
-		fd.Cause += fmt.Sprintf("; the group is consuming on %s, so its offset there is the correct one", f.Source)
-	default:
-		fd.Severity, fd.Kind = finding.Warning, kindCommitOnly
-		fd.Cause += fmt.Sprintf("; no checkpoint explains it. Either it was set manually, by another tool or in a drill (and skips records), or the group has failed over to %s (and it is correct). Use --observe to see whether the group is still consuming on %s", f.Target, f.Source)
+	case !hasCheckpoint && row.MayHaveMoved():
+		return nil // the group's outcome states that doubt
+	case !hasCheckpoint:
+		return skippingCommit{evidence}
+	case targetOffset > checkpoint.Downstream || sourceOffset < checkpoint.Upstream:
+		return nil // an offset above the checkpoint, or a rewound group, has its own finding (MM2D-303)
+	}
+	return skippingCheckpoint{evidence, checkpoint}
+}
+
+// skippedRecord is the record of an offset sync that lies below the target offset, although the group has not consumed it.
+type skippedRecord struct {
+	row                        flow.GroupPartition
+	sourceOffset, targetOffset int64
+	sync                       snapshot.Sync
+}
+
+func (p skippedRecord) newFinding() *finding.Finding {
+	f, atLeast := p.row.Flow, p.targetOffset-p.sync.Downstream
+	fd := &finding.Finding{
+		Cause: fmt.Sprintf("the offset on %s (%d) is past a record that the group has not consumed: offset sync %s "+
+			"maps its committed offset %d on %s to at most %d",
+			f.Target, p.targetOffset, syncPair(p.sync), p.sourceOffset, f.Source, p.sync.Downstream),
+		Consequence: fmt.Sprintf("A consumer that fails over skips at least %d offsets; they exist on %s but are "+
+			"never consumed.", atLeast, f.Target),
+	}
+	fd.AddEvidence("U", p.sourceOffset)
+	fd.AddEvidence("T", p.targetOffset)
+	fd.AddEvidence("sync", flow.FormatOffsetSync(p.sync))
+	fd.AddEvidence("skipped at least", atLeast)
+	confirmSkip(fd, p.row)
+	return fd
+}
+
+func confirmSkip(fd *finding.Finding, row flow.GroupPartition) {
+	f := row.Flow
+	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f))
+	fd.Confirm(repair.DescribeGroupCommand(f.Dst, row.Group), repair.DescribeGroupCommand(f.Src, row.Group))
+}
+
+// skippingCheckpoint is a skip that is in the checkpoint too, so that the offset would be committed again.
+type skippingCheckpoint struct {
+	skippedRecord
+	checkpoint snapshot.Checkpoint
+}
+
+func (p skippingCheckpoint) Finding() *finding.Finding {
+	fd, c := p.newFinding(), p.checkpoint
+	fd.AddEvidence("C", finding.FormatOffsetPair(c.Upstream, c.Downstream))
+	fd.Cause += fmt.Sprintf("; checkpoint %d -> %d is also too high, so MirrorMaker 2 committed the offset",
+		c.Upstream, c.Downstream)
+	if p.row.Flow.MayExtrapolate() {
+		fd.Bugs = []string{"KAFKA-12468"}
 	}
 	return fd
 }
 
-func mayExtrapolate(f *flow.Flow) bool {
-	return f.PossibleReleases().TranslationGenerations.Has(mm2.Gen24) || f.PossibleReleases().TranslationGenerations.Has(mm2.Gen33)
+func (skippingCheckpoint) Fixes(m check.MergedFinding) []repair.Fix {
+	return []repair.Fix{repair.RebuildCheckpointsFix(m.Flow, m.GroupPartitions(), m.Flow.MayExtrapolate())}
 }
 
-func rewindOffsets(x check.MergedFinding) []repair.Fix {
-	f := x.Flow
-	if hasObstacle(x) {
-		return fixObstacle(f, x.GroupPartitions())
+// skippingCommit is a skip that no checkpoint explains.
+type skippingCommit struct{ skippedRecord }
+
+func (p skippingCommit) Finding() *finding.Finding {
+	fd, f := p.newFinding(), p.row.Flow
+	fd.Kind = kindCommitOnly
+	if before, isConsuming := p.row.PreviousSourceOffset(); isConsuming {
+		fd.AddEvidence("U before", before)
+		fd.Cause += fmt.Sprintf("; the group is consuming on %s, so its offset there is the correct one", f.Source)
+		return fd
 	}
-	if x.Finding.Kind != kindCommitOnly {
-		return []repair.Fix{repair.RebuildCheckpointsFix(f, x.GroupPartitions(), mayExtrapolate(f))}
-	}
+	fd.Severity = finding.Warning
+	fd.Cause += fmt.Sprintf("; no checkpoint explains it. Either it was set manually, by another tool or in a drill "+
+		"(and skips records), or the group has failed over to %s (and it is correct). Use --observe to see whether "+
+		"the group is still consuming on %s", f.Target, f.Source)
+	return fd
+}
+
+func (skippingCommit) Fixes(m check.MergedFinding) []repair.Fix {
 	var steps []repair.Step
-	for _, row := range x.GroupPartitions() {
+	for _, row := range m.GroupPartitions() {
 		to := "--to-earliest"
-		if below, ok := nearestBelow(row, row.SourceOffset().ValueOr(-1)); ok {
+		if below, ok := nearestSyncBelow(row, row.SourceOffset().ValueOr(-1)); ok {
 			to = repair.ToOffsetFlag(below.Downstream)
 		}
-		steps = append(steps, repair.ManualStep{Text: "rewind the offset", Command: repair.ResetTargetOffsetCommand(row, to), Destructive: true, Undo: repair.ResetTargetOffsetCommand(row, repair.ToOffsetFlag(row.TargetOffset().ValueOr(0)))})
+		steps = append(steps, repair.ManualStep{
+			Text:        "rewind the offset",
+			Command:     repair.ResetTargetOffsetCommand(row, to),
+			Destructive: true,
+			Undo:        repair.ResetTargetOffsetCommand(row, repair.ToOffsetFlag(row.TargetOffset().OrZero())),
+		})
 	}
-	return repair.KafkaFix(fmt.Sprintf("If the committed offset on %s is correct: rewind the group on %s to an offset that skips nothing, while the group is empty there. This causes some duplicates.", f.Source, f.Target), 0, steps...)
+	text := fmt.Sprintf("If the committed offset on %s is correct: rewind the group on %s to an offset that skips "+
+		"nothing, while the group is empty there. This causes some duplicates.", m.Flow.Source, m.Flow.Target)
+	return repair.KafkaFix(text, 0, steps...)
 }

@@ -1,11 +1,100 @@
 package bugs
 
 import (
+	"fmt"
+	"slices"
+	"strings"
 	"sync"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
 )
 
 var Checks = sync.OnceValue(func() []check.Check {
-	return append([]check.Check{versionMismatchCheck, outdatedSync, singleSync}, knownBugChecks()...)
+	return append([]check.Check{versionMismatch, outdatedSync, singleSync}, knownBugChecks()...)
 })
+
+func isFromPaste(model *flow.Model, _ flow.CheckSubject) bool { return model.IsFromPaste() }
+
+// mayBeAffected reports whether any release that the flow may be running has the bug.
+func mayBeAffected(f *flow.Flow, bug bugs.Bug) bool {
+	possible := f.PossibleReleases()
+	return slices.ContainsFunc(possible.Range.Releases(), func(v mm2.Version) bool {
+		return possible.TranslationGenerations.Has(v.TranslationGeneration()) && bug.AffectsVersion(v)
+	})
+}
+
+// newBugFinding starts the finding about one bug. Each bug has an ID of its own, so that it can be accepted alone.
+func newBugFinding(bugID string, severity finding.Severity) *finding.Finding {
+	return &finding.Finding{
+		Code:     codes.KnownBug,
+		ID:       codes.KnownBug.String() + "/" + bugID,
+		Severity: severity,
+		Bugs:     []string{bugID},
+	}
+}
+
+// FixVersionsText returns text such as "fixed in 3.7.1 and later release lines" for a bug ID such as KAFKA-15905.
+func FixVersionsText(id string) string {
+	if bug, ok := bugs.Lookup(id); ok && len(bug.FixVersions()) > 0 {
+		return "fixed in " + fixedReleasesText(bug)
+	}
+	return "has the details"
+}
+
+func fixedReleasesText(bug bugs.Bug) string {
+	var releases []string
+	for _, v := range bug.FixVersions() {
+		releases = append(releases, v.String())
+	}
+	if releases == nil {
+		return "no release"
+	}
+	text := strings.Join(releases, ", ") + " and later release lines"
+	if unfixed := bug.UnfixedMinorVersions(); len(unfixed) > 0 {
+		text += "; not fixed in " + strings.Join(unfixed, ", ")
+	}
+	return text
+}
+
+// workaroundAndUpgrade returns the fix for a bug: its workaround and, if a release fixes it, the upgrade.
+func workaroundAndUpgrade(f *flow.Flow, bug bugs.Bug) []repair.Fix {
+	wait, fixedIn := repair.RestartToFirstCommitMs(f), bug.FixVersions()
+	if len(fixedIn) == 0 {
+		return repair.MM2Fix(bug.Workaround, wait)
+	}
+	text := bug.Workaround + " The permanent fix is to upgrade; the first fixed releases are " +
+		fixedReleasesText(bug) + "."
+	return repair.MM2Fix(text, wait, repair.UpgradeStep(atLeast371(fixedIn[0])))
+}
+
+// atLeast371 returns v, or 3.7.1 if v is older. Kafka 3.7.1 is the first release with all offset translation fixes.
+func atLeast371(v mm2.Version) mm2.Version {
+	if v.Before(3, 7, 1) {
+		return mm2.V(3, 7, 1)
+	}
+	return v
+}
+
+// offsetsText lists the known offsets of a group partition, from the source to the target.
+func offsetsText(row flow.GroupPartition) string {
+	var parts []string
+	if offset, ok := row.SourceOffset().Value(); ok {
+		parts = append(parts, fmt.Sprintf("source offset %d", offset))
+	}
+	if syncs, ok := row.SyncSummary().Value(); ok {
+		parts = append(parts, fmt.Sprintf("newest offset sync %d -> %d", syncs.Newest.Upstream, syncs.Newest.Downstream))
+	}
+	if c, ok := row.Checkpoint().Value(); ok {
+		parts = append(parts, fmt.Sprintf("checkpoint %d -> %d", c.Upstream, c.Downstream))
+	}
+	if offset, ok := row.TargetOffset().Value(); ok {
+		parts = append(parts, fmt.Sprintf("target offset %d", offset))
+	}
+	return strings.Join(parts, ", ")
+}

@@ -2,7 +2,6 @@ package bugs
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
@@ -11,48 +10,34 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// translatesWhileLoading identifies a bug in versions up to 3.4.0: a starting task translates offsets before it has read all offset syncs.
-const translatesWhileLoading = "KAFKA-13659"
+// outdatedSync runs only on pasted output: on a live cluster, the next checkpoint corrects the offset.
+var outdatedSync = check.Check{
+	Code:          codes.KnownBug,
+	OptionalFacts: finding.LogMessages,
+	Applies:       isFromPaste,
+}.OnFlow(findEarlyTranslations)
 
-// outdatedSync detects a checkpoint translated before all offset syncs were loaded (KAFKA-13659). It runs only on pasted CLI output: on a
-// live cluster, the next checkpoint corrects the offset.
-var outdatedSync = check.Check{Code: codes.KnownBug, Granularity: finding.PerFlow, OptionalFacts: finding.LogMessages, Run: findOutdatedSync, Fixes: check.FixesFromDetail,
-	Applies: func(model *flow.Model, _ flow.CheckSubject) bool { return model.IsFromPaste() }}
-
-func findOutdatedSync(model *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f := s.Flow
-	b, _ := bugs.Lookup(translatesWhileLoading)
-	version, sinceStart := f.PossibleReleases().Version, model.SnapshotEndMs-lastStart(f)
-	if version.IsZero() || !b.AffectsVersion(version) || sinceStart > f.CheckpointDeadlineMs() {
+// findEarlyTranslations reports checkpoints that are too low because, up to 3.4.0, a starting task translates offsets
+// before it has read all offset syncs (KAFKA-13659).
+func findEarlyTranslations(f *flow.Flow) check.Problem {
+	bug, _ := bugs.Lookup("KAFKA-13659")
+	version, sinceStartMs := f.PossibleReleases().Version, f.Model.SnapshotEndMs-lastStart(f)
+	if version.IsZero() || !bug.AffectsVersion(version) || sinceStartMs > f.CheckpointDeadlineMs() {
 		return nil
 	}
-	rows := slices.DeleteFunc(slices.Clone(f.GroupPartitions), func(row flow.GroupPartition) bool { return !usesOutdatedSync(row) })
+	rows := check.RowsWhere(f.GroupPartitions, usesOutdatedSync)
 	if len(rows) == 0 {
 		return nil
 	}
-	c := rows[0].Checkpoint().ValueOr(snapshot.Checkpoint{})
-	right, _, _ := rows[0].SimulateTranslation(c.Upstream)
-	fd := &finding.Finding{ID: "MM2D-601/" + b.ID, Severity: finding.Warning, Bugs: []string{b.ID},
-		Observed: finding.NamedValues{{Name: "bug", Value: b.ID + ": " + b.Title}, {Name: "fixed in", Value: fixedReleasesText(b)}, {Name: "first", Value: offsetsText(rows[0])}},
-		Cause: fmt.Sprintf("checkpoint offset %d was translated from an outdated offset sync; the newest one gives %d. The task started %s before the pasted output, and %s translates "+
-			"while it is still loading offset syncs (%s). An offset sync written after the checkpoint would look the same", c.Downstream, right.TargetOffset, finding.FormatAge(sinceStart), version, b.ID),
-		Consequence:     fmt.Sprintf("Until the next checkpoint is committed, %d offsets would be consumed again after a failover.", right.TargetOffset-c.Downstream),
-		ConfirmCommands: []finding.SuggestedCommand{repair.ConsumeCheckpointsCommand(f)},
-		Detail:          upgrade(b)(check.MergedFinding{Flow: f}),
-	}
-	for _, row := range rows {
-		fd.Subjects = append(fd.Subjects, row.FindingSubject())
-	}
-	return fd
+	return earlyTranslations{bug: bug, rows: rows, sinceStartMs: sinceStartMs}
 }
 
 // lastStart returns the last start of the checkpoint task, from its status or the log, or 0 if unknown.
 func lastStart(f *flow.Flow) int64 {
 	at, _ := f.LastCheckpointTaskStartTime()
-	for _, e := range f.Log().ValueOr(snapshot.LogSummary{}).Events {
+	for _, e := range f.Log().OrZero().Events {
 		if e.Kind == mm2.LineGroupsFound {
 			at = max(at, e.LastSeen)
 		}
@@ -60,15 +45,47 @@ func lastStart(f *flow.Flow) int64 {
 	return at
 }
 
-// usesOutdatedSync reports whether the target offset comes from a checkpoint that is lower than the newest offset sync would give.
+// usesOutdatedSync reports whether the target offset comes from a checkpoint that is lower than the newest offset sync
+// would give.
 func usesOutdatedSync(row flow.GroupPartition) bool {
 	if row.Part < 0 || !row.KnownToPassCheckpointFilters() {
 		return false
 	}
-	_, c, isTooLow := row.PendingCheckpoint(row.Checkpoint().ValueOr(snapshot.Checkpoint{}).Upstream)
-	if !isTooLow || row.TargetOffset().ValueOr(-1) != c.Downstream {
+	_, checkpoint, isTooLow := row.PendingCheckpoint(row.Checkpoint().OrZero().Upstream)
+	if !isTooLow || row.TargetOffset().ValueOr(-1) != checkpoint.Downstream {
 		return false
 	}
-	ofLaterRelease := flow.MatchesPlusOneRule(row.SyncSummary().ValueOr(nil), &c)
-	return !ofLaterRelease
+	isOfLaterRelease := flow.MatchesPlusOneRule(row.SyncSummary().OrZero(), &checkpoint)
+	return !isOfLaterRelease
+}
+
+type earlyTranslations struct {
+	bug          bugs.Bug
+	rows         []flow.GroupPartition
+	sinceStartMs int64
+}
+
+func (p earlyTranslations) Finding() *finding.Finding {
+	first, f := p.rows[0], p.rows[0].Flow
+	checkpoint := first.Checkpoint().OrZero()
+	correct, _, _ := first.SimulateTranslation(checkpoint.Upstream)
+
+	fd := newBugFinding(p.bug.ID, finding.Warning)
+	fd.Subjects = check.SubjectsFromRows(p.rows)
+	fd.Cause = fmt.Sprintf("checkpoint offset %d was translated from an outdated offset sync; the newest one gives "+
+		"%d. The task started %s before the pasted output, and %s translates while it is still loading offset "+
+		"syncs (%s). An offset sync written after the checkpoint would look the same",
+		checkpoint.Downstream, correct.TargetOffset, finding.FormatAge(p.sinceStartMs), f.PossibleReleases().Version,
+		p.bug.ID)
+	fd.Consequence = fmt.Sprintf("Until the next checkpoint is committed, %d offsets would be consumed again after "+
+		"a failover.", correct.TargetOffset-checkpoint.Downstream)
+	fd.AddEvidence("bug", p.bug.ID+": "+p.bug.Title)
+	fd.AddEvidence("fixed in", fixedReleasesText(p.bug))
+	fd.AddEvidence("first", offsetsText(first))
+	fd.Confirm(repair.ConsumeCheckpointsCommand(f))
+	return fd
+}
+
+func (p earlyTranslations) Fixes(m check.MergedFinding) []repair.Fix {
+	return workaroundAndUpgrade(m.Flow, p.bug)
 }

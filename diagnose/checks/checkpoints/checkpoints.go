@@ -8,7 +8,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -37,20 +36,6 @@ func countEligibleGroups(f *flow.Flow) int {
 	}
 	return len(seen)
 }
-
-// usesConsumerProtocol is false for groups of other clients, such as Connect workers. A group that never had members
-// has no protocol type.
-func usesConsumerProtocol(g *snapshot.Group) bool {
-	return g.ProtocolType == "" || g.ProtocolType == "consumer"
-}
-
-func isShareOrStreams(g *snapshot.Group) bool {
-	t := g.Type.OrZero()
-	return t == kafka.TypeShare || t == kafka.TypeStreams
-}
-
-func isExcluded(d flow.FilterDecision) bool { return d.Known && !d.Passes }
-func isIncluded(d flow.FilterDecision) bool { return d.Known && d.Passes }
 
 func sortedSet(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }
 

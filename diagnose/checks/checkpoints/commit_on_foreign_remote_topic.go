@@ -26,13 +26,13 @@ func findCommitsOnRemoteTopics(f *flow.Flow) check.Problem {
 	groups := f.Src.Groups().OrZero()
 	for i := range groups {
 		g := &groups[i]
-		isConsumerGroup := !g.State.Absent() && usesConsumerProtocol(g)
-		if !isConsumerGroup || !f.IsGroupSelected(g.ID) || isExcluded(f.GroupFilterDecision(g.ID)) {
+		isConsumerGroup := !g.State.Absent() && g.UsesConsumerProtocol()
+		if !isConsumerGroup || !f.IsGroupSelected(g.ID) || f.GroupFilterDecision(g.ID).IsExcluded() {
 			continue
 		}
 		for _, o := range g.Offsets.OrZero() {
 			isRemote := f.IsReplicatedFromTarget(o.Topic) && !f.IsKafkaOrMM2InternalTopic(o.Topic)
-			if !isRemote || isExcluded(f.CheckpointTopicFilterDecision(o.Topic)) {
+			if !isRemote || f.CheckpointTopicFilterDecision(o.Topic).IsExcluded() {
 				continue
 			}
 			p.count++

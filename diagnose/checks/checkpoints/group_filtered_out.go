@@ -28,11 +28,11 @@ func findFilteredGroups(f *flow.Flow) check.Problem {
 	groups := f.Src.Groups().OrZero()
 	for i := range groups {
 		g := &groups[i]
-		if g.State.Absent() || !usesConsumerProtocol(g) || !consumesReplicatedTopic(f, g) {
+		if g.State.Absent() || !g.UsesConsumerProtocol() || !consumesReplicatedTopic(f, g) {
 			continue
 		}
 		switch d := f.GroupFilterDecision(g.ID); {
-		case !isExcluded(d):
+		case !d.IsExcluded():
 			continue
 		case d.Excluded && d.Entry.Default:
 			byDefault = append(byDefault, g.ID)
@@ -55,26 +55,12 @@ func findFilteredGroups(f *flow.Flow) check.Problem {
 // FindExcludedGroups reports those of the groups, which the user has named, that the group filter leaves out.
 func FindExcludedGroups(f *flow.Flow, groups []string) check.Problem {
 	excluded := slices.DeleteFunc(slices.Clone(groups), func(group string) bool {
-		return !isExcluded(f.GroupFilterDecision(group))
+		return !f.GroupFilterDecision(group).IsExcluded()
 	})
 	if len(excluded) == 0 {
 		return nil
 	}
-	return ExcludedGroups{f, excluded}
-}
-
-// ExcludedGroupsFinding returns the result of FindExcludedGroups as a finding that has its fixes in Detail, or nil.
-func ExcludedGroupsFinding(f *flow.Flow, groups []string) *finding.Finding {
-	return findingWithFixes(f, FindExcludedGroups(f, groups))
-}
-
-func findingWithFixes(f *flow.Flow, p check.Problem) *finding.Finding {
-	if p == nil {
-		return nil
-	}
-	fd := p.Finding()
-	fd.Detail = p.Fixes(check.MergedFinding{Model: f.Model, Flow: f, Finding: fd})
-	return fd
+	return excludedGroups{f, excluded}
 }
 
 func selectedGroups(f *flow.Flow) []string {
@@ -87,18 +73,18 @@ func selectedGroups(f *flow.Flow) []string {
 
 func consumesReplicatedTopic(f *flow.Flow, g *snapshot.Group) bool {
 	return slices.ContainsFunc(g.Offsets.OrZero(), func(o snapshot.CommittedOffset) bool {
-		return isIncluded(f.CheckpointTopicFilterDecision(o.Topic)) &&
+		return f.CheckpointTopicFilterDecision(o.Topic).IsIncluded() &&
 			!f.IsKafkaOrMM2InternalTopic(o.Topic) && !f.IsReplicatedFromTarget(o.Topic)
 	})
 }
 
-// ExcludedGroups are groups that the user has named and the group filter leaves out.
-type ExcludedGroups struct {
+// excludedGroups are groups that the user has named and the group filter leaves out.
+type excludedGroups struct {
 	flow *flow.Flow
 	ids  []string
 }
 
-func (p ExcludedGroups) Finding() *finding.Finding {
+func (p excludedGroups) Finding() *finding.Finding {
 	f := p.flow
 	d := f.GroupFilterDecision(p.ids[0])
 	fd := &finding.Finding{
@@ -117,7 +103,7 @@ func (p ExcludedGroups) Finding() *finding.Finding {
 	return fd
 }
 
-func (p ExcludedGroups) Fixes(check.MergedFinding) []repair.Fix {
+func (p excludedGroups) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	text := "Include the group in the filter" + repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
 	steps := repair.IncludeInFilterSteps(f, p.ids, f.GroupFilterDecision)

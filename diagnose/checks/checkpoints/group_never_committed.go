@@ -23,8 +23,8 @@ func findGroupsWithoutOffsets(f *flow.Flow) check.Problem {
 	groups := f.Src.Groups().OrZero()
 	for i := range groups {
 		g := &groups[i]
-		isConsumerGroup := usesConsumerProtocol(g) && !isShareOrStreams(g) && !flow.IsDeadGroupWithoutOffsets(g)
-		if !isConsumerGroup || !f.IsGroupSelected(g.ID) || !isIncluded(f.GroupFilterDecision(g.ID)) {
+		isConsumerGroup := g.UsesConsumerProtocol() && !g.IsShareOrStreams() && !flow.IsDeadGroupWithoutOffsets(g)
+		if !isConsumerGroup || !f.IsGroupSelected(g.ID) || !f.GroupFilterDecision(g.ID).IsIncluded() {
 			continue
 		}
 		if offsets, known := g.Offsets.Value(); known && len(offsets) == 0 {

@@ -21,7 +21,7 @@ var topicFilter = check.Check{
 // topics are excluded, that counts as intended, unless their records are replicated or the user passed --topic.
 func findFilteredTopics(_ *flow.Model, s flow.CheckSubject) check.Problem {
 	f := s.Flow
-	if !isIncluded(f.GroupFilterDecision(s.Group)) {
+	if !f.GroupFilterDecision(s.Group).IsIncluded() {
 		return nil
 	}
 	var excluded []string
@@ -47,17 +47,12 @@ func findFilteredTopics(_ *flow.Model, s flow.CheckSubject) check.Problem {
 // FindExcludedTopics reports those of the topics, which the user has named, that the checkpoint connector leaves out.
 func FindExcludedTopics(f *flow.Flow, topics []string) check.Problem {
 	excluded := slices.DeleteFunc(slices.Clone(topics), func(topic string) bool {
-		return !isExcluded(f.CheckpointTopicFilterDecision(topic))
+		return !f.CheckpointTopicFilterDecision(topic).IsExcluded()
 	})
 	if len(excluded) == 0 {
 		return nil
 	}
-	return ExcludedTopics{f, excluded}
-}
-
-// ExcludedTopicsFinding returns the result of FindExcludedTopics as a finding that has its fixes in Detail, or nil.
-func ExcludedTopicsFinding(f *flow.Flow, topics []string) *finding.Finding {
-	return findingWithFixes(f, FindExcludedTopics(f, topics))
+	return excludedTopics{f, excluded}
 }
 
 // isReplicated reports whether a topic passes the source connector's filter and its target topic is not known to be
@@ -145,13 +140,13 @@ func (p filteredTopics) Fixes(check.MergedFinding) []repair.Fix {
 	return includeTopics(p.flow, p.topics)
 }
 
-// ExcludedTopics are topics that the user has named and the checkpoint connector's topic filter leaves out.
-type ExcludedTopics struct {
+// excludedTopics are topics that the user has named and the checkpoint connector's topic filter leaves out.
+type excludedTopics struct {
 	flow   *flow.Flow
 	topics []string
 }
 
-func (p ExcludedTopics) Finding() *finding.Finding {
+func (p excludedTopics) Finding() *finding.Finding {
 	f := p.flow
 	d := f.CheckpointTopicFilterDecision(p.topics[0])
 	fd := &finding.Finding{
@@ -164,7 +159,7 @@ func (p ExcludedTopics) Finding() *finding.Finding {
 	return fd
 }
 
-func (p ExcludedTopics) Fixes(check.MergedFinding) []repair.Fix {
+func (p excludedTopics) Fixes(check.MergedFinding) []repair.Fix {
 	return includeTopics(p.flow, p.topics)
 }
 

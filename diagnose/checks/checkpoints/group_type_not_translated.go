@@ -22,7 +22,7 @@ func findUnlistedGroups(f *flow.Flow) check.Problem {
 	groups := f.Src.Groups().OrZero()
 	for i := range groups {
 		g := &groups[i]
-		if isShareOrStreams(g) && f.IsGroupSelected(g.ID) && !isExcluded(f.GroupFilterDecision(g.ID)) {
+		if g.IsShareOrStreams() && f.IsGroupSelected(g.ID) && !f.GroupFilterDecision(g.ID).IsExcluded() {
 			unlisted = append(unlisted, g)
 		}
 	}

@@ -12,80 +12,117 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var activeOnTarget = check.Check{Code: codes.GroupActiveOnTarget, Granularity: finding.PerGroupPartition, SplitBy: finding.PerGroup, RequiredFacts: finding.TargetGroup | finding.TargetOffset,
-	Applies: flow.MayPassCheckpointFilters, Run: findActive, Fixes: fixActiveOnTarget}
+var activeOnTarget = check.Check{
+	Code:          codes.GroupActiveOnTarget,
+	Granularity:   finding.PerGroupPartition,
+	SplitBy:       finding.PerGroup,
+	RequiredFacts: finding.TargetGroup | finding.TargetOffset,
+	Applies:       flow.MayPassCheckpointFilters,
+}.OnRow(findMembersOnTarget)
 
-func findActive(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	row, f := s.Row, s.Flow
+// findMembersOnTarget reports a group that has members on the target. The broker accepts commits for such a group only
+// from its members, so MirrorMaker 2 cannot update its offsets.
+func findMembersOnTarget(row flow.GroupPartition) check.Problem {
 	if !row.ActiveOnTarget() || row.HasMoved() {
 		return nil
 	}
-	g, _ := row.TargetGroup().Get()
-	targetOffset, known := row.TargetOffset().Get()
-	has := known == snapshot.Known
-	fd := &finding.Finding{
-		Observed:        finding.NamedValues{{Name: "state on " + f.Target, Value: string(g.State.ValueOr(""))}, {Name: "members", Value: len(g.Members.ValueOr(nil))}},
-		Cause:           fmt.Sprintf("group %s is %s on %s with %s", row.Group, g.State.ValueOr(""), f.Target, memberCount(g)),
-		ConfirmCommands: []finding.SuggestedCommand{membersCommand(f, row.Group), repair.DescribeGroupCommand(f.Dst, row.Group)},
+	p := membersOnTarget{row: row}
+	wanted, hasWanted := wantedOffset(row)
+	offset, hasOffset := row.TargetOffset().Value()
+	switch f := row.Flow; {
+	case f.IsGroupOffsetSyncOn() == flow.No:
+	case !hasWanted:
+		p.mayBlockCommit = row.Checkpoint().Unknown() && f.Model.IsFromPaste()
+	case !hasOffset || offset < wanted.offset:
+		p.blocked = &wanted
 	}
-	if sourceOffset, st := row.SourceOffset().Get(); st == snapshot.Known {
-		fd.AddEvidence("U", sourceOffset)
+	return p
+}
+
+// pendingCommit is an offset that MirrorMaker 2 would commit on the target.
+type pendingCommit struct {
+	offset         int64
+	isCheckpointed bool // otherwise it is the translation of the current source offset
+}
+
+// wantedOffset returns the checkpoint's downstream offset or, if higher, the translation of the current source offset.
+func wantedOffset(row flow.GroupPartition) (wanted pendingCommit, ok bool) {
+	if offset := checkpointOffset(row); offset >= 0 {
+		wanted, ok = pendingCommit{offset: offset, isCheckpointed: true}, true
 	}
-	if c, st := row.Checkpoint().Get(); st == snapshot.Known {
-		fd.AddEvidence("C", finding.FormatOffsetPair(c.Upstream, c.Downstream))
+	if sourceOffset, known := row.SourceOffset().Value(); known {
+		if next, known := row.NextTranslation(sourceOffset); known && next > wanted.offset {
+			return pendingCommit{offset: next}, true
+		}
 	}
-	fd.Observed = append(fd.Observed, flow.TargetOffsetEvidence(targetOffset, has))
-	want, name := pendingCommit(row)
-	if name == "" && row.Checkpoint().Unknown() && f.Model.IsFromPaste() && f.IsGroupOffsetSyncOn() != flow.No {
+	return wanted, ok
+}
+
+type membersOnTarget struct {
+	row            flow.GroupPartition
+	blocked        *pendingCommit // nil if no commit is known to be pending
+	mayBlockCommit bool           // the pasted output has no checkpoints, which would show a pending commit
+}
+
+func (p membersOnTarget) Finding() *finding.Finding {
+	row, f, group := p.row, p.row.Flow, p.row.TargetGroup().OrZero()
+	state, members := group.State.OrZero(), group.Members.OrZero()
+	count := "members that the broker does not list"
+	if len(members) > 0 {
+		count = finding.CountWithNoun(len(members), "member")
+	}
+	fd := &finding.Finding{Cause: fmt.Sprintf("group %s is %s on %s with %s", row.Group, state, f.Target, count)}
+	fd.AddEvidence("state on "+f.Target, string(state))
+	fd.AddEvidence("members", len(members))
+	if offset, ok := row.SourceOffset().Value(); ok {
+		fd.AddEvidence("U", offset)
+	}
+	addCheckpoint(fd, row)
+	addTargetOffset(fd, row)
+	fd.Confirm(membersCommand(f, row.Group), repair.DescribeGroupCommand(f.Dst, row.Group))
+
+	switch {
+	case p.blocked != nil:
+		p.describeBlockedCommit(fd)
+	case p.mayBlockCommit:
 		fd.Severity = finding.Warning
-		fd.Cause += "; the broker rejects MirrorMaker 2's commits while the group has members. Only its checkpoint can show whether a commit is pending"
-		fd.Consequence = "The group's offsets on " + f.Target + " are not synced from " + f.Source + ". This is expected after a failover."
-		return fd
-	}
-	if hasPendingCommit := name != "" && (!has || targetOffset < want); !hasPendingCommit || f.IsGroupOffsetSyncOn() == flow.No {
+		fd.Cause += "; the broker rejects MirrorMaker 2's commits while the group has members. Only its checkpoint " +
+			"can show whether a commit is pending"
+		fd.Consequence = "The group's offsets on " + f.Target + " are not synced from " + f.Source + ". This is " +
+			"expected after a failover."
+	default:
 		fd.Severity, fd.Kind = finding.Info, check.KindHarmless
 		fd.Cause += "; no commit is pending"
-		fd.Consequence = "MirrorMaker 2 does not change the offsets of a group that has members. This is expected after the group has failed over to " + f.Target + "; if it is also still consuming on " + f.Source + ", each record is processed twice: `--observe 20s` shows whether it commits on both clusters (MM2D-308)."
-		return fd
+		fd.Consequence = "MirrorMaker 2 does not change the offsets of a group that has members. This is expected " +
+			"after the group has failed over to " + f.Target + "; if it is also still consuming on " + f.Source +
+			", each record is processed twice: `--observe 20s` shows whether it commits on both clusters (MM2D-308)."
 	}
-	fd.AddEvidence("waiting", fmt.Sprintf("%s = %d", name, want))
-	fd.Cause += fmt.Sprintf("; the broker rejects MirrorMaker 2's commit while the group has members (UNKNOWN_MEMBER_ID), so its offset stays at %s instead of %d", flow.FormatOffsetOrNone(targetOffset, has), want)
-	fd.Consequence = "The group's offsets on " + f.Target + " no longer follow those on " + f.Source + ": after a failover it continues from wherever its members on " + f.Target + " are."
 	return fd
 }
 
-// pendingCommit returns the offset that MirrorMaker 2 would commit on the target: the checkpoint's downstream offset or, if higher, the
-// translation of the current source offset. name labels it in the finding's evidence, and is "" if neither exists.
-func pendingCommit(row flow.GroupPartition) (want int64, name string) {
-	if c, st := row.Checkpoint().Get(); st == snapshot.Known && c.Downstream >= 0 {
-		want, name = c.Downstream, "C"
+func (p membersOnTarget) describeBlockedCommit(fd *finding.Finding) {
+	f, origin := p.row.Flow, "translate(U)"
+	if p.blocked.isCheckpointed {
+		origin = "C"
 	}
-	sourceOffset, known := row.SourceOffset().Get()
-	if known != snapshot.Known {
-		return want, name
-	}
-	if tr, st, _ := row.SimulateTranslation(sourceOffset); st == snapshot.Known && tr.Known && !tr.Untranslatable && tr.TargetOffset > want {
-		return tr.TargetOffset, "translate(U)"
-	}
-	return want, name
+	fd.AddEvidence("waiting", fmt.Sprintf("%s = %d", origin, p.blocked.offset))
+	fd.Cause += fmt.Sprintf("; the broker rejects MirrorMaker 2's commit while the group has members "+
+		"(UNKNOWN_MEMBER_ID), so its offset stays at %s instead of %d", targetOffsetText(p.row), p.blocked.offset)
+	fd.Consequence = "The group's offsets on " + f.Target + " no longer follow those on " + f.Source + ": after a " +
+		"failover it continues from wherever its members on " + f.Target + " are."
 }
 
-func memberCount(g snapshot.Group) string {
-	if ms := g.Members.ValueOr(nil); len(ms) > 0 {
-		return finding.CountWithNoun(len(ms), "member")
+// Fixes offers to stop the consumers first: a group that had really failed over would be past the checkpoint.
+func (p membersOnTarget) Fixes(m check.MergedFinding) []repair.Fix {
+	f, group, members := m.Flow, p.row.Group, p.row.TargetGroup().OrZero().Members.OrZero()
+	closing := "MirrorMaker 2 commits the offset once the group is empty."
+	if slices.ContainsFunc(members, func(m snapshot.Member) bool { return m.InstanceID != "" }) {
+		closing += " A static member (group.instance.id) stays in the group until its session times out."
 	}
-	return "members that the broker does not list"
-}
-
-func fixActiveOnTarget(x check.MergedFinding) []repair.Fix {
-	g, _ := x.FirstGroupPartition().TargetGroup().Get()
-	ms := g.Members.ValueOr(nil)
-	then := "MirrorMaker 2 commits the offset once the group is empty."
-	if slices.ContainsFunc(ms, func(m snapshot.Member) bool { return m.InstanceID != "" }) {
-		then += " A static member (group.instance.id) stays in the group until its session times out."
+	ifMoved := fmt.Sprintf("If %s has taken over: MirrorMaker 2 may rewind %s there when its consumers restart "+
+		"(KAFKA-19794). Exclude it from %s", f.Target, group, f.Name())
+	return []repair.Fix{
+		stopConsumers(f, group, memberList(members), closing),
+		excludeGroups(f, m.GroupPartitions(), ifMoved),
 	}
-	f, group := x.Flow, x.FirstGroupPartition().Group
-	stop := stopConsumers(f, group, memberList(ms), then)
-	leave := excludeGroups(f, x.GroupPartitions(), fmt.Sprintf("If %s has taken over: MirrorMaker 2 may rewind %s there when its consumers restart (KAFKA-19794). Exclude it from %s", f.Target, group, f.Name()))
-	return []repair.Fix{stop, leave} // stop comes first: a group that had really failed over would be past the checkpoint
 }

@@ -13,73 +13,50 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var syncDisabled = check.Check{Code: codes.GroupOffsetSyncDisabled, Granularity: finding.PerGroupPartition, RequiredFacts: finding.TargetOffset | finding.EffectiveSettings, OptionalFacts: finding.OtherFlows,
-	Applies: flow.MayPassCheckpointFilters, SkipReason: offsetUnexplained, Run: findSyncDisabled, Fixes: switchSyncOn}
+var syncDisabled = check.Check{
+	Code:          codes.GroupOffsetSyncDisabled,
+	Granularity:   finding.PerGroupPartition,
+	RequiredFacts: finding.TargetOffset | finding.EffectiveSettings,
+	OptionalFacts: finding.OtherFlows,
+	Applies:       flow.MayPassCheckpointFilters,
+	SkipReason:    neededCheckpointUnknown,
+}.OnRow(findUnsyncedOffset)
 
-// offsetUnexplained returns why a checkpoint that the check needs is unknown, or nil. A group with a target offset always needs it: only
-// the checkpoint shows whether that offset is up to date.
-func offsetUnexplained(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+// findUnsyncedOffset reports a group that needs group offset sync, which is off by default (KIP-545).
+func findUnsyncedOffset(row flow.GroupPartition) check.Problem {
+	f := row.Flow
+	if f.IsGroupOffsetSyncOn() != flow.No && !predatesGroupOffsetSync(f) {
+		return nil
+	}
+	_, setting, _ := f.BoolSetting(flow.CheckpointConnectorClass, flow.KeySyncGroupOffsetsEnabled)
+	_, _, _, isBehind := row.CompareTargetWithCheckpoint()
+	isAffectedNow := isBehind || awaitsFirstCheckpoint(row)
+	// An explicit "false" means that something else may keep the offset current.
+	if isAffectedNow || setting.Default && willFallBehind(row) {
+		return unsyncedOffset{row: row, setting: setting, isAffectedNow: isAffectedNow}
+	}
+	return nil
+}
+
+// neededCheckpointUnknown returns why a checkpoint that the check needs is unknown, or nil. A group with a target offset
+// always needs it: only the checkpoint shows whether that offset is up to date.
+func neededCheckpointUnknown(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	if reason := s.Row.Checkpoint().Reason(); reason != nil && s.Row.TargetOffset().Known() {
 		return reason
 	}
 	return flow.CheckpointUnknownReason(model, s)
 }
 
-func findSyncDisabled(model *flow.Model, s flow.CheckSubject) *finding.Finding {
-	row, f := s.Row, s.Flow
-	c, t, has, behind := row.CompareTargetWithCheckpoint()
-	commitsNone := f.IsGroupOffsetSyncOn() == flow.No || predatesGroupOffsetSync(f)
-	if !commitsNone {
-		return nil
-	}
-	suffers := behind || awaitsFirstCheckpoint(row)
-	if !suffers && !willFallBehind(row) {
-		return nil
-	}
-	_, e, _ := f.BoolSetting(flow.CheckpointConnectorClass, flow.KeySyncGroupOffsetsEnabled)
-	checkpoint, written := "none", ""
-	if row.Checkpoint().Unknown() {
-		checkpoint = "not shown"
-	} else if row.Checkpoint().Known() {
-		checkpoint, written = model.FormatCheckpoint(c), "checkpoints are written but "
-	}
-	fd := &finding.Finding{
-		Subject:         row.FindingSubject(),
-		Observed:        finding.NamedValues{{Name: flow.KeySyncGroupOffsetsEnabled, Value: e.Value}, {Name: "set in", Value: flow.ConfigOrigin(e)}, {Name: "C", Value: checkpoint}, flow.TargetOffsetEvidence(t, has)},
-		Cause:           fmt.Sprintf("sync.group.offsets.enabled is false (%s), so %sno group offsets are committed on %s", flow.ConfigOrigin(e), written, f.Target),
-		Consequence:     "After a failover, consumers of these groups start according to auto.offset.reset, or from an older committed offset.",
-		ConfirmCommands: []finding.SuggestedCommand{repair.DescribeGroupCommand(f.Dst, row.Group), repair.ConsumeCheckpointsCommand(f)},
-	}
-	fd.Subject.File, fd.Subject.Line, fd.Subject.Key = e.File, e.Line, flow.KeySyncGroupOffsetsEnabled
-	switch {
-	case predatesGroupOffsetSync(f):
-		fd.Cause = "MirrorMaker 2 before 2.7.0 has no group offset sync (KIP-545)"
-	case f.ReverseFlow() != nil && f.ReverseFlow().IsGroupOffsetSyncOn() == flow.Yes:
-		// Group offset sync in one direction only is the usual active/standby setup. Warn only if the group has no target offset.
-		fd.Severity = finding.Info
-		if row.TargetOffset().Absent() {
-			fd.Severity = finding.Warning
-		}
-		fd.Cause += "; it is enabled in the opposite flow"
-	case !e.Default, !suffers:
-		fd.Severity = finding.Warning
-	}
-	return fd
-}
-
-// awaitsFirstCheckpoint reports whether a group is assigned to a checkpoint task, but has no known checkpoint and no target offset yet.
-// mm2doctor reports disabled group offset sync for such a group too, because its first checkpoint will not be committed.
+// awaitsFirstCheckpoint reports whether a group is assigned to a checkpoint task, but has no known checkpoint and no
+// target offset yet. Its first checkpoint will not be committed either.
 func awaitsFirstCheckpoint(row flow.GroupPartition) bool {
-	isOfTask := row.IsAssignedToCheckpointTask().ValueOr(row.Flow.Model.IsFromPaste())
-	return !row.Checkpoint().Known() && row.TargetOffset().Absent() && row.SourceOffset().ValueOr(-1) >= 0 && isOfTask
+	isAssigned := row.IsAssignedToCheckpointTask().ValueOr(row.Flow.Model.IsFromPaste())
+	return isAssigned && !row.Checkpoint().Known() && row.TargetOffset().Absent() && row.SourceOffset().ValueOr(-1) >= 0
 }
 
-// willFallBehind reports whether the group's target offset will become outdated: the group still consumes on the source, and
-// sync.group.offsets.enabled was left at its default, false.
+// willFallBehind reports whether the group has a target offset, and goes on consuming on the source.
 func willFallBehind(row flow.GroupPartition) bool {
-	f := row.Flow
-	_, e, _ := f.BoolSetting(flow.CheckpointConnectorClass, flow.KeySyncGroupOffsetsEnabled)
-	return e.Default && row.TargetOffset().Known() && f.Src.GroupHasMembers(row.Group) && !row.ActiveOnTarget()
+	return row.TargetOffset().Known() && row.Flow.Src.GroupHasMembers(row.Group) && !row.ActiveOnTarget()
 }
 
 func predatesGroupOffsetSync(f *flow.Flow) bool {
@@ -87,21 +64,68 @@ func predatesGroupOffsetSync(f *flow.Flow) bool {
 	return !v.IsZero() && v.Before(2, 7, 0)
 }
 
-func switchSyncOn(x check.MergedFinding) []repair.Fix {
-	f, words := x.Flow, repair.DeploymentPhrasesFor(x.Flow)
-	if slices.ContainsFunc(x.GroupPartitions(), flow.GroupPartition.CheckpointSkipsRecords) {
-		return repair.KafkaFix("Keep group offset sync disabled for now: it would commit checkpoints that skip records (MM2D-404). "+
-			"Set the offsets with mm2doctor translate, or keep them current with mm2doctor follow.", 0,
-			repair.SetExactOffsetsSteps(f, x.GroupPartitions())...)
+type unsyncedOffset struct {
+	row           flow.GroupPartition
+	setting       snapshot.ConfigEntry // sync.group.offsets.enabled
+	isAffectedNow bool                 // otherwise its target offset is current, for the moment
+}
+
+func (p unsyncedOffset) Finding() *finding.Finding {
+	row, f, origin := p.row, p.row.Flow, flow.ConfigOrigin(p.setting)
+	checkpoint, contrast := "none", ""
+	if c, ok := row.Checkpoint().Value(); ok {
+		checkpoint, contrast = f.Model.FormatCheckpoint(c), "checkpoints are written but "
+	} else if row.Checkpoint().Unknown() {
+		checkpoint = "not shown"
 	}
-	on := repair.SetConfigStep(f, flow.KeySyncGroupOffsetsEnabled, "true")
+	fd := &finding.Finding{
+		Subject: row.FindingSubject(),
+		Cause: fmt.Sprintf("sync.group.offsets.enabled is false (%s), so %sno group offsets are committed on %s",
+			origin, contrast, f.Target),
+		Consequence: "After a failover, consumers of these groups start according to auto.offset.reset, or from an " +
+			"older committed offset.",
+	}
+	fd.Subject.File, fd.Subject.Line, fd.Subject.Key = p.setting.File, p.setting.Line, flow.KeySyncGroupOffsetsEnabled
+	fd.AddEvidence(flow.KeySyncGroupOffsetsEnabled, p.setting.Value)
+	fd.AddEvidence("set in", origin)
+	fd.AddEvidence("C", checkpoint)
+	addTargetOffset(fd, row)
+	fd.Confirm(repair.DescribeGroupCommand(f.Dst, row.Group), repair.ConsumeCheckpointsCommand(f))
+
+	switch reverse := f.ReverseFlow(); {
+	case predatesGroupOffsetSync(f):
+		fd.Cause = "MirrorMaker 2 before 2.7.0 has no group offset sync (KIP-545)"
+	case reverse != nil && reverse.IsGroupOffsetSyncOn() == flow.Yes:
+		// Group offset sync in one direction only is the usual active/standby setup.
+		fd.Severity = finding.Info
+		if row.TargetOffset().Absent() {
+			fd.Severity = finding.Warning
+		}
+		fd.Cause += "; it is enabled in the opposite flow"
+	case !p.setting.Default || !p.isAffectedNow:
+		fd.Severity = finding.Warning
+	}
+	return fd
+}
+
+func (unsyncedOffset) Fixes(m check.MergedFinding) []repair.Fix {
+	f, rows, words := m.Flow, m.GroupPartitions(), repair.DeploymentPhrasesFor(m.Flow)
+	if slices.ContainsFunc(rows, flow.GroupPartition.CheckpointSkipsRecords) {
+		text := "Keep group offset sync disabled for now: it would commit checkpoints that skip records (MM2D-404). " +
+			"Set the offsets with mm2doctor translate, or keep them current with mm2doctor follow."
+		return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(f, rows)...)
+	}
+	enable, wait := repair.SetConfigStep(f, flow.KeySyncGroupOffsetsEnabled, "true"), repair.RestartToFirstCommitMs(f)
 	if predatesGroupOffsetSync(f) {
-		return repair.MM2Fix("Upgrade "+words.WhatToUpgrade+" to 3.7.1 or newer and set sync.group.offsets.enabled = true.", repair.RestartToFirstCommitMs(f),
-			repair.UpgradeStep(mm2.V(3, 7, 1)), on)
+		text := "Upgrade " + words.WhatToUpgrade + " to 3.7.1 or newer and set sync.group.offsets.enabled = true."
+		return repair.MM2Fix(text, wait, repair.UpgradeStep(mm2.V(3, 7, 1)), enable)
 	}
-	if o := f.ReverseFlow(); o != nil {
-		return repair.MM2Fix(fmt.Sprintf("If these groups run on %s: enable group offset sync%s. Keep it disabled for them in %s.",
-			f.Source, words.ApplyConfigHint, o.Name()), repair.RestartToFirstCommitMs(f), on)
+	if reverse := f.ReverseFlow(); reverse != nil {
+		text := fmt.Sprintf("If these groups run on %s: enable group offset sync%s. Keep it disabled for them in %s.",
+			f.Source, words.ApplyConfigHint, reverse.Name())
+		return repair.MM2Fix(text, wait, enable)
 	}
-	return repair.MM2Fix("Enable group offset sync"+words.ApplyConfigHint+". Groups that have members on "+f.Target+" are not changed.", repair.RestartToFirstCommitMs(f), on)
+	text := "Enable group offset sync" + words.ApplyConfigHint + ". Groups that have members on " + f.Target +
+		" are not changed."
+	return repair.MM2Fix(text, wait, enable)
 }

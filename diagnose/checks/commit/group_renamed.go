@@ -15,33 +15,61 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var renamed = check.Check{Code: codes.GroupRenamed, Granularity: finding.PerGroup, SplitBy: finding.PerGroup, RequiredFacts: bothGroups | finding.SourceGroups | finding.OtherTargetGroups,
-	Applies: maybeRenamed, SkipReason: candidatesUnknown, Run: findRenamed}
+var renamed = check.Check{
+	Code:          codes.GroupRenamed,
+	SplitBy:       finding.PerGroup,
+	RequiredFacts: bothGroups | finding.SourceGroups | finding.OtherTargetGroups,
+	Applies:       mayBeRenamed,
+	SkipReason:    targetOnlyGroupsUnknown,
+}.OnGroup(findRenamedGroup)
 
-// maybeRenamed reports whether a group has no members on the target, so that its application may use another group ID there.
-func maybeRenamed(model *flow.Model, s flow.CheckSubject) bool {
-	f := s.Flow
-	return flow.AnyPartitionPassesFilters(model, s) && !f.Dst.GroupHasMembers(s.Group) && f.Dst.Groups().Known()
+// findRenamedGroup reports an application that may use another group ID on the target: an active target-only group
+// consumes the same topics, and has a similar ID or is the only match for the only idle source group. MirrorMaker 2
+// commits offsets only under the source's group ID.
+func findRenamedGroup(f *flow.Flow, group string) check.Problem {
+	topics := targetTopicsOf(f, group)
+	if len(topics) == 0 || !f.Src.GroupsComplete.OrZero() {
+		return nil
+	}
+	index := flow.CachePerFlow(f, "readers by topics", indexGroupsByTopics)
+	candidates := index.targetOnly[topicsKey(topics)]
+	for _, candidate := range candidates {
+		if areSimilarIDs(f, group, candidate.ID) {
+			return renamedGroup{flow: f, group: group, onTarget: candidate, topics: topics}
+		}
+	}
+
+	// On a topic that keeps its name, a target group may be consuming locally produced records.
+	keepsName := func(row flow.GroupPartition) bool { return row.TargetTopicName == row.Topic }
+	isOnlyMatch := len(candidates) == 1 && index.idleOnSource[topicsKey(topics)] == 1
+	if !isOnlyMatch || f.Src.GroupHasMembers(group) || slices.ContainsFunc(f.PartitionsOfGroup(group), keepsName) {
+		return nil
+	}
+	return renamedGroup{flow: f, group: group, onTarget: candidates[0], topics: topics}
 }
 
-// candidatesUnknown returns why mm2doctor cannot look for a renamed group, or nil if it can. The search needs the state and offsets of the
-// groups that exist only on the target.
-func candidatesUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+// mayBeRenamed reports whether a group has no members on the target, so that its application may use another ID there.
+func mayBeRenamed(model *flow.Model, s flow.CheckSubject) bool {
+	target := s.Flow.Dst
+	return flow.AnyPartitionPassesFilters(model, s) && !target.GroupHasMembers(s.Group) && target.Groups().Known()
+}
+
+// targetOnlyGroupsUnknown returns a reason if the state or offsets of a group that exists only on the target are unknown.
+func targetOnlyGroupsUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	if s.Flow.Src.GroupHasMembers(s.Group) {
 		return nil // a group that still runs on the source is matched only against the groups that could be read
 	}
 	return flow.CachePerFlow(s.Flow, "names unread", func(f *flow.Flow) *snapshot.UnknownReason {
-		for _, g := range f.Dst.Groups().ValueOr(nil) {
+		for _, g := range f.Dst.Groups().OrZero() {
 			if f.Src.Group(g.ID) != nil || isToolGroup(g.ID) {
 				continue
 			}
-			active := g.State.ValueOr("").Active()
-			switch {
+			switch isActive := g.State.OrZero().Active(); {
 			case g.State.Unknown() && g.State.Reason() != nil:
 				return g.State.Reason()
-			case active && g.Offsets.Unknown() && g.Offsets.Reason() != nil:
+			case isActive && g.Offsets.Unknown() && g.Offsets.Reason() != nil:
 				return g.Offsets.Reason()
-			case active && !f.Src.GroupsComplete.ValueOr(false):
+			case isActive && !f.Src.GroupsComplete.OrZero():
 				return f.Src.GroupsComplete.Reason()
 			}
 		}
@@ -49,43 +77,16 @@ func candidatesUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReas
 	})
 }
 
+// isToolGroup recognises the groups of the console consumer, of Connect and of MirrorMaker 2's own workers.
 func isToolGroup(id string) bool {
-	return strings.HasPrefix(id, "console-consumer-") || strings.HasPrefix(id, "connect-") || strings.HasPrefix(id, "__") || strings.HasSuffix(id, "-mm2")
+	return strings.HasPrefix(id, "console-consumer-") ||
+		strings.HasPrefix(id, "connect-") ||
+		strings.HasPrefix(id, "__") ||
+		strings.HasSuffix(id, "-mm2")
 }
 
-// findRenamed reports an application that may use another group ID on the target: an active target-only group consumes the same topics,
-// and has a similar ID or is the only match for the only idle source group. The severity is info, because they may be two different applications.
-func findRenamed(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f := s.Flow
-	mine := targetTopicsOf(f, s.Group)
-	if len(mine) == 0 || !f.Src.GroupsComplete.ValueOr(false) {
-		return nil
-	}
-	readers := flow.CachePerFlow(f, "readers by topics", indexGroupsByTopics)
-	found := readers.targetOnly[topicsKey(mine)]
-	at := slices.IndexFunc(found, func(g *snapshot.Group) bool { return areSimilarIDs(f, s.Group, g.ID) })
-	if at < 0 {
-		// On a same-named topic, a target group may be consuming locally produced records.
-		keepsNames := slices.ContainsFunc(f.PartitionsOfGroup(s.Group), func(row flow.GroupPartition) bool { return row.TargetTopicName == row.Topic })
-		isOnlyMatch := len(found) == 1 && readers.idle[topicsKey(mine)] == 1
-		if keepsNames || !isOnlyMatch || f.Src.GroupHasMembers(s.Group) {
-			return nil
-		}
-		at = 0
-	}
-	other := found[at].ID
-	return &finding.Finding{
-		Notice:          "may run on " + f.Target + " under another group ID, which gets no translated offsets",
-		Subject:         finding.Subject{Group: s.Group},
-		Observed:        finding.NamedValues{{Name: "group on " + f.Target, Value: other}, {Name: "topics", Value: flow.JoinTruncated(mine, 5)}, {Name: "members there", Value: len(found[at].Members.ValueOr(nil))}},
-		Cause:           fmt.Sprintf("the group has no members on %[3]s, while %[1]s, which does not exist on %[2]s, is active on %[3]s and has offsets for the corresponding target topics: it may be the same application under another group ID", other, f.Source, f.Target),
-		Consequence:     fmt.Sprintf("If so, the translated offsets of %s are unused: %s started according to auto.offset.reset.", s.Group, other),
-		ConfirmCommands: []finding.SuggestedCommand{repair.DescribeGroupCommand(f.Dst, other), repair.DescribeGroupCommand(f.Src, s.Group)},
-	}
-}
-
-// areSimilarIDs reports whether one group ID is the other with words added at either end, as in billing and billing-dr, or whether they
-// differ only in a cluster alias.
+// areSimilarIDs reports whether one group ID is the other with words added at either end, as in billing and billing-dr,
+// or whether they differ only in a cluster alias.
 func areSimilarIDs(f *flow.Flow, a, b string) bool {
 	words := func(id string) string {
 		all := strings.FieldsFunc(id, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) })
@@ -96,52 +97,21 @@ func areSimilarIDs(f *flow.Flow, a, b string) bool {
 	return strings.Contains(a, b) || strings.Contains(b, a)
 }
 
-func isActiveConsumerGroup(g *snapshot.Group) bool {
-	consumers := g.ProtocolType == "" || g.ProtocolType == "consumer"
-	return consumers && g.State.ValueOr("").Active() && g.Type.ValueOr("") != kafka.TypeShare && !isToolGroup(g.ID)
-}
-
-// targetTopicsOf returns the sorted target topic names of a group's topics, or nil if one is missing.
-func targetTopicsOf(f *flow.Flow, group string) []string {
-	var out []string
-	for _, row := range f.PartitionsOfGroup(group) {
-		if !row.TargetTopic().Known() {
-			return nil
-		}
-		if len(out) == 0 || out[len(out)-1] != row.TargetTopicName {
-			out = append(out, row.TargetTopicName)
-		}
-	}
-	slices.Sort(out)
-	return slices.Compact(out)
-}
-
-func committedTopics(g *snapshot.Group) []string {
-	var out []string
-	for _, o := range g.Offsets.ValueOr(nil) {
-		if o.Offset >= 0 {
-			out = append(out, o.Topic)
-		}
-	}
-	slices.Sort(out)
-	return slices.Compact(out)
-}
-
 // groupsByTopics indexes groups by the set of target topics that they consume, or would consume after a failover.
 type groupsByTopics struct {
-	targetOnly map[string][]*snapshot.Group // active groups that exist only on the target
-	idle       map[string]int               // number of source groups without members
+	targetOnly   map[string][]*snapshot.Group // active groups that exist only on the target
+	idleOnSource map[string]int               // number of source groups without members
 }
 
 func topicsKey(topics []string) string { return strings.Join(topics, "\x00") }
 
 func indexGroupsByTopics(f *flow.Flow) groupsByTopics {
-	out := groupsByTopics{map[string][]*snapshot.Group{}, map[string]int{}}
-	gs := f.Dst.Groups().ValueOr(nil)
-	for i := range gs {
-		if g := &gs[i]; f.Src.Group(g.ID) == nil && isActiveConsumerGroup(g) {
+	index := groupsByTopics{targetOnly: map[string][]*snapshot.Group{}, idleOnSource: map[string]int{}}
+	groups := f.Dst.Groups().OrZero()
+	for i := range groups {
+		if g := &groups[i]; f.Src.Group(g.ID) == nil && isActiveApplication(g) {
 			key := topicsKey(committedTopics(g))
-			out.targetOnly[key] = append(out.targetOnly[key], g)
+			index.targetOnly[key] = append(index.targetOnly[key], g)
 		}
 	}
 	seen := map[string]bool{}
@@ -151,8 +121,65 @@ func indexGroupsByTopics(f *flow.Flow) groupsByTopics {
 		}
 		seen[row.Group] = true
 		if !f.Src.GroupHasMembers(row.Group) {
-			out.idle[topicsKey(targetTopicsOf(f, row.Group))]++
+			index.idleOnSource[topicsKey(targetTopicsOf(f, row.Group))]++
 		}
 	}
-	return out
+	return index
+}
+
+func isActiveApplication(g *snapshot.Group) bool {
+	isConsumerGroup := g.UsesConsumerProtocol() && g.Type.OrZero() != kafka.TypeShare
+	return isConsumerGroup && g.State.OrZero().Active() && !isToolGroup(g.ID)
+}
+
+// targetTopicsOf returns the sorted target topic names of a group's topics, or nil if one is missing.
+func targetTopicsOf(f *flow.Flow, group string) []string {
+	var topics []string
+	for _, row := range f.PartitionsOfGroup(group) {
+		if !row.TargetTopic().Known() {
+			return nil
+		}
+		if len(topics) == 0 || topics[len(topics)-1] != row.TargetTopicName {
+			topics = append(topics, row.TargetTopicName)
+		}
+	}
+	slices.Sort(topics)
+	return slices.Compact(topics)
+}
+
+func committedTopics(g *snapshot.Group) []string {
+	var topics []string
+	for _, o := range g.Offsets.OrZero() {
+		if o.Offset >= 0 {
+			topics = append(topics, o.Topic)
+		}
+	}
+	slices.Sort(topics)
+	return slices.Compact(topics)
+}
+
+// renamedGroup is only a possibility, hence an info: the two groups may be different applications.
+type renamedGroup struct {
+	check.NoFixes
+	flow     *flow.Flow
+	group    string
+	onTarget *snapshot.Group
+	topics   []string
+}
+
+func (p renamedGroup) Finding() *finding.Finding {
+	f, other := p.flow, p.onTarget.ID
+	fd := &finding.Finding{
+		Notice: "may run on " + f.Target + " under another group ID, which gets no translated offsets",
+		Cause: fmt.Sprintf("the group has no members on %s, while %s, which does not exist on %s, is active on %s "+
+			"and has offsets for the corresponding target topics: it may be the same application under another "+
+			"group ID", f.Target, other, f.Source, f.Target),
+		Consequence: fmt.Sprintf("If so, the translated offsets of %s are unused: %s started according to "+
+			"auto.offset.reset.", p.group, other),
+	}
+	fd.AddEvidence("group on "+f.Target, other)
+	fd.AddEvidence("topics", flow.JoinTruncated(p.topics, 5))
+	fd.AddEvidence("members there", len(p.onTarget.Members.OrZero()))
+	fd.Confirm(repair.DescribeGroupCommand(f.Dst, other), repair.DescribeGroupCommand(f.Src, p.group))
+	return fd
 }

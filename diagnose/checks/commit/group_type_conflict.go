@@ -1,7 +1,6 @@
 package commit
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -14,138 +13,182 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// Both checks detect a group ID that has an incompatible group type on the target. typeConflict covers consumer groups. otherTypeConflict
-// covers share and streams groups: MirrorMaker 2 ignores them (MM2D-219), but the conflict still breaks a failover.
-var (
-	typeConflict = check.Check{Code: codes.GroupTypeConflict, Granularity: finding.PerGroup, SplitBy: finding.PerGroup, RequiredFacts: finding.TargetGroup,
-		Applies: flow.AnyPartitionPassesFilters, SkipReason: GroupTypeUnknownReason, Run: findTypeConflict, Fixes: separateGroups}
-	otherTypeConflict = check.Check{Code: codes.GroupTypeConflict, Granularity: finding.PerFlow, SplitBy: finding.PerGroup, RequiredFacts: finding.SourceGroups, OptionalFacts: finding.OtherTargetGroups,
-		Applies: hasShareOrStreamsGroups, SkipReason: targetGroupsUnread, Run: findOtherTypeConflict, Fixes: separateGroups}
-)
+// typeConflict covers consumer groups.
+var typeConflict = check.Check{
+	Code:          codes.GroupTypeConflict,
+	SplitBy:       finding.PerGroup,
+	RequiredFacts: finding.TargetGroup,
+	Applies:       flow.AnyPartitionPassesFilters,
+	SkipReason:    GroupTypeUnknownReason,
+}.OnGroup(findTypeConflict)
 
-// GroupTypeUnknownReason returns why the target group's type is unknown, or nil. For a streams group, the source group's type counts too.
-func GroupTypeUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
-	b, st := s.Row.TargetGroup().Get()
-	if st != snapshot.Known {
-		return nil
-	}
-	dst, ok := b.EffectiveType()
-	if !ok {
-		return b.Type.Reason()
-	}
-	if a := s.Flow.Src.Group(s.Group); a != nil && dst == kafka.TypeStreams {
-		if _, ok := a.EffectiveType(); !ok {
-			return a.Type.Reason()
-		}
+// otherTypeConflict covers share and streams groups. MirrorMaker 2 ignores them (MM2D-219), but the conflict still
+// breaks a failover.
+var otherTypeConflict = check.Check{
+	Code:          codes.GroupTypeConflict,
+	SplitBy:       finding.PerGroup,
+	RequiredFacts: finding.SourceGroups,
+	OptionalFacts: finding.OtherTargetGroups,
+	Applies:       hasShareOrStreamsGroups,
+	SkipReason:    targetGroupsUnknown,
+}.OnFlow(findOtherTypeConflicts)
+
+func findTypeConflict(f *flow.Flow, group string) check.Problem {
+	if conflict, ok := conflictOf(f, f.Src.Group(group)); ok {
+		return consumerGroupConflict{conflict}
 	}
 	return nil
 }
 
-func findTypeConflict(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f := s.Flow
-	fd := conflictOf(f, f.Src.Group(s.Group))
-	if fd == nil {
+func findOtherTypeConflicts(f *flow.Flow) check.Problem {
+	var p unlistedGroupConflicts
+	for _, g := range shareAndStreamsGroups(f) {
+		switch conflict, ok := conflictOf(f, g); {
+		case ok && p.source == nil:
+			p.conflictingTypes = conflict
+		case ok:
+			p.others = append(p.others, g.ID)
+		}
+	}
+	if p.source == nil {
 		return nil
 	}
-	if f.IsGroupOffsetSyncOn() == flow.No {
-		fd.Severity = finding.Warning
-	} else if typeOnTarget(f, s.Group) == kafka.TypeShare {
-		fd.Cause += "; the broker rejects MirrorMaker 2's commit on every group offset sync (GROUP_ID_NOT_FOUND)"
-	}
-	return fd
+	return p
 }
 
-// conflictOf returns a finding if the target has a group with the same ID and an incompatible type.
-func conflictOf(f *flow.Flow, a *snapshot.Group) *finding.Finding {
-	if a == nil {
+// conflictOf reports whether the target has a group with the same ID and a type that the broker cannot convert. All
+// types of groups share one namespace of IDs.
+func conflictOf(f *flow.Flow, source *snapshot.Group) (conflictingTypes, bool) {
+	if source == nil {
+		return conflictingTypes{}, false
+	}
+	target, exists := flow.LookupGroup(f.Dst, source.ID).Value()
+	c := conflictingTypes{flow: f, source: source}
+	c.onSource, _ = source.EffectiveType()
+	c.onTarget, _ = target.EffectiveType()
+	return c, exists && flow.GroupTypesIncompatible(c.onSource, c.onTarget, f.Dst.Version.OrZero())
+}
+
+// GroupTypeUnknownReason returns why the target group's type is unknown, or nil. For a streams group, the source
+// group's type counts too.
+func GroupTypeUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+	target, exists := s.Row.TargetGroup().Value()
+	if !exists {
 		return nil
 	}
-	b, st := flow.LookupGroup(f.Dst, a.ID).Get()
-	src, _ := a.EffectiveType()
-	dst, _ := b.EffectiveType()
-	if st != snapshot.Known || !flow.GroupTypesIncompatible(src, dst, f.Dst.Version.ValueOr("")) {
-		return nil
+	targetType, known := target.EffectiveType()
+	if !known {
+		return target.Type.Reason()
 	}
-	return &finding.Finding{
-		Subject:         finding.Subject{Group: a.ID},
-		Observed:        finding.NamedValues{{Name: "type on " + f.Source, Value: string(src)}, {Name: "type on " + f.Target, Value: string(dst)}, {Name: "state on " + f.Target, Value: string(b.State.ValueOr(""))}},
-		Cause:           fmt.Sprintf("group %s is a %s group on %s and a %s group on %s, and these types cannot be converted", a.ID, src, f.Source, dst, f.Target),
-		Consequence:     fmt.Sprintf("The application cannot join the group on %s (GROUP_ID_NOT_FOUND or INCONSISTENT_GROUP_PROTOCOL), and its translated offsets are not used there.", f.Target),
-		ConfirmCommands: []finding.SuggestedCommand{typesCommand(f.Dst, a.ID), typesCommand(f.Src, a.ID)},
+	if source := s.Flow.Src.Group(s.Group); source != nil && targetType == kafka.TypeStreams {
+		if _, known := source.EffectiveType(); !known {
+			return source.Type.Reason()
+		}
 	}
-}
-
-func typeOnTarget(f *flow.Flow, group string) kafka.GroupType {
-	g, _ := flow.LookupGroup(f.Dst, group).Get()
-	kind, _ := g.EffectiveType()
-	return kind
-}
-
-func separateGroups(x check.MergedFinding) []repair.Fix {
-	f, group := x.Flow, x.Finding.Subject.Group
-	after := "; MirrorMaker 2 then recreates the group"
-	if isShareOrStreams(f.Src.Group(group)) {
-		after = ""
-	}
-	tool := map[kafka.GroupType]string{kafka.TypeShare: "kafka-share-groups.sh", kafka.TypeStreams: "kafka-streams-groups.sh"}[typeOnTarget(f, group)]
-	return repair.KafkaFix(fmt.Sprintf("If the group on %s belongs to another application, change the group ID of one of them. If it is a leftover of this application, stop its members and delete it there%s.", f.Target, after), repair.NextCommitWaitMs(f),
-		repair.ManualStep{Text: "stop the consumers of the group on " + f.Target + " and keep them stopped until the next step is done", Interrupts: []string{"consumers of " + group + " on " + f.Target}, Undo: "start them again"},
-		repair.ManualStep{Text: "delete the group and its offsets on " + f.Target, Destructive: true, Undo: "none: its offsets there are lost",
-			Command: cmp.Or(tool, "kafka-consumer-groups.sh") + " --bootstrap-server " + repair.BootstrapArgs(f.Dst) + " --delete --group " + finding.ShellQuote(group)})
-}
-
-func isShareOrStreams(g *snapshot.Group) bool {
-	t := g.Type.ValueOr("")
-	return t == kafka.TypeShare || t == kafka.TypeStreams
+	return nil
 }
 
 func hasShareOrStreamsGroups(_ *flow.Model, s flow.CheckSubject) bool {
 	return len(shareAndStreamsGroups(s.Flow)) > 0
 }
 
-// shareAndStreamsGroups returns the source's share and streams groups that pass the group filter. MirrorMaker 2 does not list such groups.
-func shareAndStreamsGroups(f *flow.Flow) []*snapshot.Group {
-	var out []*snapshot.Group
-	gs := f.Src.Groups().ValueOr(nil)
-	for i := range gs {
-		if d := f.GroupFilterDecision(gs[i].ID); isShareOrStreams(&gs[i]) && f.IsGroupSelected(gs[i].ID) && d.Known && d.Passes {
-			out = append(out, &gs[i])
+// shareAndStreamsGroups returns the source's share and streams groups that pass the group filter.
+func shareAndStreamsGroups(f *flow.Flow) (out []*snapshot.Group) {
+	groups := f.Src.Groups().OrZero()
+	for i := range groups {
+		g := &groups[i]
+		if g.IsShareOrStreams() && f.IsGroupSelected(g.ID) && f.GroupFilterDecision(g.ID).IsIncluded() {
+			out = append(out, g)
 		}
 	}
 	return out
 }
 
-func targetGroupsUnread(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+func targetGroupsUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
 	if f.Dst.Groups().Unknown() {
 		return orNotAsked(f.Dst.Groups().Reason())
 	}
 	for _, g := range shareAndStreamsGroups(f) {
-		if on := f.Dst.Group(g.ID); on != nil && on.Type.Unknown() {
-			return on.Type.Reason()
+		if target := f.Dst.Group(g.ID); target != nil && target.Type.Unknown() {
+			return target.Type.Reason()
 		}
 	}
 	return nil
 }
 
-func findOtherTypeConflict(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	var first *finding.Finding
-	var ids []string
-	for _, g := range shareAndStreamsGroups(s.Flow) {
-		if fd := conflictOf(s.Flow, g); fd != nil {
-			first = cmp.Or(first, fd)
-			ids = append(ids, g.ID)
-		}
+// conflictingTypes is a group ID with incompatible types on the two clusters.
+type conflictingTypes struct {
+	flow               *flow.Flow
+	source             *snapshot.Group
+	onSource, onTarget kafka.GroupType
+}
+
+func (c conflictingTypes) newFinding() *finding.Finding {
+	f, group := c.flow, c.source.ID
+	fd := &finding.Finding{
+		Subject: finding.Subject{Group: group},
+		Cause: fmt.Sprintf("group %s is a %s group on %s and a %s group on %s, and these types cannot be converted",
+			group, c.onSource, f.Source, c.onTarget, f.Target),
+		Consequence: fmt.Sprintf("The application cannot join the group on %s (GROUP_ID_NOT_FOUND or "+
+			"INCONSISTENT_GROUP_PROTOCOL), and its translated offsets are not used there.", f.Target),
 	}
-	if first == nil {
-		return nil
+	fd.AddEvidence("type on "+f.Source, string(c.onSource))
+	fd.AddEvidence("type on "+f.Target, string(c.onTarget))
+	addGroupState(fd, f.Dst, group)
+	fd.Confirm(typesCommand(f.Dst, group), typesCommand(f.Src, group))
+	return fd
+}
+
+func (c conflictingTypes) Fixes(check.MergedFinding) []repair.Fix {
+	f, group := c.flow, c.source.ID
+	text := "If the group on " + f.Target + " belongs to another application, change the group ID of one of them. " +
+		"If it is a leftover of this application, stop its members and delete it there"
+	if !c.source.IsShareOrStreams() {
+		text += "; MirrorMaker 2 then recreates the group"
 	}
-	first.Severity = finding.Warning
-	if len(ids) > 1 {
-		slices.Sort(ids)
-		first.Subjects = check.SubjectsFromGroupIDs(ids)
-		others := slices.DeleteFunc(ids, func(id string) bool { return id == first.Subject.Group })
-		first.Cause += fmt.Sprintf("; the same applies to %s", flow.JoinTruncated(others, 5))
+	tool := "kafka-consumer-groups.sh"
+	switch c.onTarget {
+	case kafka.TypeShare:
+		tool = "kafka-share-groups.sh"
+	case kafka.TypeStreams:
+		tool = "kafka-streams-groups.sh"
 	}
-	return first
+	stop := stopConsumersStep(f, group, " and keep them stopped until the next step is done")
+	deleteGroup := repair.ManualStep{
+		Text:        "delete the group and its offsets on " + f.Target,
+		Command:     tool + " --bootstrap-server " + repair.BootstrapArgs(f.Dst) + " --delete --group " + finding.ShellQuote(group),
+		Destructive: true,
+		Undo:        "none: its offsets there are lost",
+	}
+	return repair.KafkaFix(text+".", repair.NextCommitWaitMs(f), stop, deleteGroup)
+}
+
+type consumerGroupConflict struct{ conflictingTypes }
+
+func (p consumerGroupConflict) Finding() *finding.Finding {
+	fd := p.newFinding()
+	if p.flow.IsGroupOffsetSyncOn() == flow.No {
+		fd.Severity = finding.Warning
+	} else if p.onTarget == kafka.TypeShare {
+		fd.Cause += "; the broker rejects MirrorMaker 2's commit on every group offset sync (GROUP_ID_NOT_FOUND)"
+	}
+	return fd
+}
+
+// unlistedGroupConflicts is the first conflict of a share or streams group, and the IDs of the others.
+type unlistedGroupConflicts struct {
+	conflictingTypes
+	others []string
+}
+
+func (p unlistedGroupConflicts) Finding() *finding.Finding {
+	fd := p.newFinding()
+	fd.Severity = finding.Warning
+	if len(p.others) > 0 {
+		others := slices.Sorted(slices.Values(p.others))
+		fd.Cause += "; the same applies to " + flow.JoinTruncated(others, 5)
+		fd.Subjects = check.SubjectsFromGroupIDs(slices.Sorted(slices.Values(append(others, p.source.ID))))
+	}
+	return fd
 }

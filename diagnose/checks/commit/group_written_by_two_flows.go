@@ -1,6 +1,7 @@
 package commit
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
@@ -11,62 +12,88 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var twoFlows = check.Check{Code: codes.GroupWrittenByTwoFlows, Granularity: finding.PerGroupPartition, RequiredFacts: finding.PartitionCheckpoint | finding.EffectiveSettings, OptionalFacts: finding.OtherFlows,
-	Applies: translatedTwice, SkipReason: competingFlowUnknown, Run: findTwoFlows, Fixes: oneWriter}
+var twoFlows = check.Check{
+	Code:          codes.GroupWrittenByTwoFlows,
+	Granularity:   finding.PerGroupPartition,
+	RequiredFacts: finding.PartitionCheckpoint | finding.EffectiveSettings,
+	OptionalFacts: finding.OtherFlows,
+	Applies:       isTranslatedTwice,
+	SkipReason:    competingFlowUnknown,
+}.OnRow(findCompetingFlow)
 
-// OtherFlowCommittingSamePartition returns another flow into the same target that has a checkpoint for the same group and target partition, and that checkpoint.
+// findCompetingFlow reports two flows that commit offsets for the same group and target partition. The finding goes to
+// the flow with the lower checkpoint: its commits have no effect, because MirrorMaker 2 only ever raises a target offset.
+func findCompetingFlow(row flow.GroupPartition) check.Problem {
+	own, ok := row.Checkpoint().Value()
+	if !ok {
+		return nil
+	}
+	other, theirs := OtherFlowCommittingSamePartition(row)
+	order := cmp.Or(cmp.Compare(own.Downstream, theirs.Downstream), cmp.Compare(row.Flow.Name(), other.Name()))
+	if order > 0 || !stillCommits(row.Flow, row.Group) || !stillCommits(other, row.Group) {
+		return nil
+	}
+	return competingFlow{row: row, other: other, checkpoint: *theirs}
+}
+
+// stillCommits is false for a flow that now excludes the group, whose checkpoint is then a leftover.
+func stillCommits(f *flow.Flow, group string) bool {
+	return f.IsGroupOffsetSyncOn() == flow.Yes && !f.GroupFilterDecision(group).IsExcluded()
+}
+
+// OtherFlowCommittingSamePartition returns another flow into the same target that has a checkpoint for the same group
+// and target partition, and that checkpoint.
 func OtherFlowCommittingSamePartition(row flow.GroupPartition) (*flow.Flow, *snapshot.Checkpoint) {
-	for _, o := range row.Flow.OtherFlows() {
-		if o.Target != row.Flow.Target || o.Source == row.Flow.Source {
+	for _, other := range row.Flow.OtherFlows() {
+		if other.Target != row.Flow.Target || other.Source == row.Flow.Source {
 			continue
 		}
-		if c := o.CheckpointFor(row.Group, row.TargetTopicName, row.Part); c != nil {
-			return o, c
+		if c := other.CheckpointFor(row.Group, row.TargetTopicName, row.Part); c != nil {
+			return other, c
 		}
 	}
 	return nil, nil
 }
 
-func translatedTwice(model *flow.Model, s flow.CheckSubject) bool {
-	o, _ := OtherFlowCommittingSamePartition(s.Row)
-	return o != nil && flow.MayPassCheckpointFilters(model, s)
+func isTranslatedTwice(model *flow.Model, s flow.CheckSubject) bool {
+	other, _ := OtherFlowCommittingSamePartition(s.Row)
+	return other != nil && flow.MayPassCheckpointFilters(model, s)
 }
 
 func competingFlowUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
-	o, _ := OtherFlowCommittingSamePartition(s.Row)
-	return o.Settings().UnknownReason
+	other, _ := OtherFlowCommittingSamePartition(s.Row)
+	return other.Settings().UnknownReason
 }
 
-// findTwoFlows reports two flows that commit offsets for the same group and target partition. The finding goes to the flow with the lower
-// checkpoint: its commits have no effect, because MirrorMaker 2 only ever raises a target offset.
-func findTwoFlows(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	row, f := s.Row, s.Flow
-	c, st := row.Checkpoint().Get()
-	o, oc := OtherFlowCommittingSamePartition(row)
-	if st != snapshot.Known || c.Downstream > oc.Downstream || c.Downstream == oc.Downstream && f.Name() > o.Name() {
-		return nil
-	}
-	for _, x := range []*flow.Flow{f, o} {
-		d := x.GroupFilterDecision(row.Group)
-		leftOutSince := d.Known && !d.Passes // the flow now excludes the group, so its checkpoint is a leftover
-		if x.IsGroupOffsetSyncOn() != flow.Yes || leftOutSince {
-			return nil
-		}
-	}
+type competingFlow struct {
+	row        flow.GroupPartition
+	other      *flow.Flow
+	checkpoint snapshot.Checkpoint // of the other flow
+}
+
+func (p competingFlow) Finding() *finding.Finding {
+	row, f, own := p.row, p.row.Flow, p.row.Checkpoint().OrZero()
 	fd := &finding.Finding{
-		Observed:        finding.NamedValues{{Name: f.Name(), Value: finding.FormatOffsetPair(c.Upstream, c.Downstream)}, {Name: o.Name(), Value: finding.FormatOffsetPair(oc.Upstream, oc.Downstream)}},
-		Cause:           fmt.Sprintf("%s and %s both have checkpoints for the group on %s-%d and both commit them: %d and %d", f.Name(), o.Name(), row.TargetTopicName, row.Part, c.Downstream, oc.Downstream),
-		Consequence:     fmt.Sprintf("The higher offset wins: it reflects the group's progress on %s, which is unrelated to the group on %s, so consumers that fail over skip records or get duplicates. It stays after the fix, until translate sets it.", o.Source, f.Source),
-		ConfirmCommands: []finding.SuggestedCommand{repair.ConsumeCheckpointsCommand(f), repair.ConsumeCheckpointsCommand(o), repair.DescribeGroupCommand(f.Dst, row.Group)},
+		Cause: fmt.Sprintf("%s and %s both have checkpoints for the group on %s-%d and both commit them: %d and %d",
+			f.Name(), p.other.Name(), row.TargetTopicName, row.Part, own.Downstream, p.checkpoint.Downstream),
+		Consequence: fmt.Sprintf("The higher offset wins: it reflects the group's progress on %s, which is unrelated "+
+			"to the group on %s, so consumers that fail over skip records or get duplicates. It stays after the fix, "+
+			"until translate sets it.", p.other.Source, f.Source),
 	}
-	if t, tst := row.TargetOffset().Get(); tst == snapshot.Known {
-		fd.AddEvidence("T", t)
+	fd.AddEvidence(f.Name(), finding.FormatOffsetPair(own.Upstream, own.Downstream))
+	fd.AddEvidence(p.other.Name(), finding.FormatOffsetPair(p.checkpoint.Upstream, p.checkpoint.Downstream))
+	if offset, ok := row.TargetOffset().Value(); ok {
+		fd.AddEvidence("T", offset)
 	}
+	fd.Confirm(repair.ConsumeCheckpointsCommand(f), repair.ConsumeCheckpointsCommand(p.other))
+	fd.Confirm(repair.DescribeGroupCommand(f.Dst, row.Group))
 	return fd
 }
 
-func oneWriter(x check.MergedFinding) []repair.Fix {
-	f := x.Flow
-	o, _ := OtherFlowCommittingSamePartition(x.FirstGroupPartition())
-	return []repair.Fix{excludeGroups(o, x.GroupPartitions(), fmt.Sprintf("Let only one flow commit the group's offsets on %s. If its consumers run on %s, exclude it from %s (otherwise from %s), or give the two applications separate group IDs", f.Target, f.Source, o.Name(), f.Name()))}
+func (p competingFlow) Fixes(m check.MergedFinding) []repair.Fix {
+	f := m.Flow
+	text := fmt.Sprintf("Let only one flow commit the group's offsets on %s. If its consumers run on %s, exclude it "+
+		"from %s (otherwise from %s), or give the two applications separate group IDs",
+		f.Target, f.Source, p.other.Name(), f.Name())
+	return []repair.Fix{excludeGroups(p.other, m.GroupPartitions(), text)}
 }

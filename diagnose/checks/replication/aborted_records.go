@@ -11,50 +11,75 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var abortedRecords = check.Check{Code: codes.AbortedRecordsReplicated, Granularity: finding.PerPartition, OptionalFacts: finding.TopicConfigs,
-	Applies: flow.MayBeReplicatedPartition, SkipReason: abortedUnknown, RequiredForVerdict: true, Run: findAbortedRecords, Fixes: readCommitted}
+var abortedRecords = check.Check{
+	Code:               codes.AbortedRecordsReplicated,
+	Granularity:        finding.PerPartition,
+	OptionalFacts:      finding.TopicConfigs,
+	Applies:            flow.MayBeReplicatedPartition,
+	SkipReason:         markersUnknown,
+	RequiredForVerdict: true,
+}.OnRow(findUncommittedReads)
 
-// possibleMarkers counts the offsets of a partition that may be transaction markers, if it is replicated with read_uncommitted.
+// findUncommittedReads reports a partition with transaction markers that is replicated with the default
+// isolation.level, read_uncommitted. Markers show as offset gaps in a topic that is not compacted. Whether a transaction
+// was aborted shows only in the records.
+func findUncommittedReads(row flow.GroupPartition) check.Problem {
+	markers := possibleMarkers(row)
+	if markers == 0 || row.IsSourceCompacted() != flow.No {
+		return nil
+	}
+	if row.CountDroppedRecords(row.SourcePartition().OrZero().Start.OrZero()) != nil {
+		return nil // the gaps are lost records, which have their own finding
+	}
+	return uncommittedReads{row: row, markers: markers}
+}
+
+// possibleMarkers counts the offsets that may be transaction markers, if the partition is read with read_uncommitted.
 func possibleMarkers(row flow.GroupPartition) (markers int64) {
 	f := row.Flow
-	start, st := row.SourcePartition().ValueOr(snapshot.Partition{}).Start.Get()
+	start, hasStart := row.SourcePartition().OrZero().Start.Value()
 	transactions := f.Src.HasTransactions()
 	explainsGaps := transactions == flow.Yes || transactions == flow.Unknown && !f.MayDropRecords()
-	if st != snapshot.Known || !explainsGaps || f.UsesReadCommitted() || f.Settings().UnknownReason != nil {
+	if !hasStart || !explainsGaps || f.UsesReadCommitted() || f.Settings().UnknownReason != nil {
 		return 0
 	}
-	for _, g := range row.OffsetGapsFrom(start) {
-		if g.Before.Upstream >= start {
-			markers += g.Size()
+	for _, gap := range row.OffsetGapsFrom(start) {
+		if gap.Before.Upstream >= start {
+			markers += gap.Size()
 		}
 	}
 	return markers
 }
 
-func abortedUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+func markersUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	if possibleMarkers(s.Row) == 0 {
 		return nil
 	}
-	return compactionUnknown(s)
+	return compactionUnknown(s.Row)
 }
 
-// findAbortedRecords reports a partition with transaction markers that is replicated with the default isolation.level, read_uncommitted.
-// Markers show as offset gaps in a topic that is not compacted. Whether a transaction was aborted shows only in the records.
-func findAbortedRecords(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f, row := s.Flow, s.Row
-	markers := possibleMarkers(row)
-	if markers == 0 || row.IsSourceCompacted() != flow.No || row.CountDroppedRecords(row.SourcePartition().ValueOr(snapshot.Partition{}).Start.ValueOr(0)) != nil {
-		return nil
+type uncommittedReads struct {
+	row     flow.GroupPartition
+	markers int64
+}
+
+func (p uncommittedReads) Finding() *finding.Finding {
+	row, f := p.row, p.row.Flow
+	fd := &finding.Finding{
+		Cause: fmt.Sprintf("%s-%d has %s without a record, as transaction markers leave them, and MirrorMaker 2 reads "+
+			"it with isolation.level=read_uncommitted", row.Topic, row.Part, finding.CountWithNoun(int(p.markers), "offset")),
+		Consequence: "If a transaction is aborted, its records are ordinary records on " + f.Target + ", even for " +
+			"read_committed consumers. mm2doctor compare counts them.",
 	}
-	return &finding.Finding{
-		Observed: finding.NamedValues{{Name: "offsets without a record", Value: markers}, {Name: flow.KeyIsolation, Value: "read_uncommitted"}},
-		Cause: fmt.Sprintf("%s-%d has %s without a record, as transaction markers leave them, and MirrorMaker 2 reads it with isolation.level=read_uncommitted",
-			s.Topic, row.Part, finding.CountWithNoun(int(markers), "offset")),
-		Consequence:     "If a transaction is aborted, its records are ordinary records on " + f.Target + ", even for read_committed consumers. mm2doctor compare counts them.",
-		ConfirmCommands: []finding.SuggestedCommand{repair.CompareTopicCommand(f, s.Topic, "records of aborted transactions on the target")}}
+	fd.AddEvidence("offsets without a record", p.markers)
+	fd.AddEvidence(flow.KeyIsolation, "read_uncommitted")
+	fd.Confirm(repair.CompareTopicCommand(f, row.Topic, "records of aborted transactions on the target"))
+	return fd
 }
 
-func readCommitted(x check.MergedFinding) []repair.Fix {
-	return repair.MM2Fix("Replicate only committed records. Aborted records that are already on "+x.Flow.Target+" stay there, and an open transaction will delay its partition.",
-		x.Flow.TaskStartupMs(), repair.SetSourceConnectorConfigStep(x.Flow, "source.consumer."+flow.KeyIsolation, "read_committed"))
+func (uncommittedReads) Fixes(m check.MergedFinding) []repair.Fix {
+	text := "Replicate only committed records. Aborted records that are already on " + m.Flow.Target + " stay " +
+		"there, and an open transaction will delay its partition."
+	step := repair.SetSourceConnectorConfigStep(m.Flow, "source.consumer."+flow.KeyIsolation, "read_committed")
+	return repair.MM2Fix(text, m.Flow.TaskStartupMs(), step)
 }

@@ -13,65 +13,96 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var tooFewReplicas = check.Check{Code: codes.RecordsRejected, Granularity: finding.PerPartition, OptionalFacts: finding.InternalTopics,
-	Applies: flow.MayBeReplicatedPartition, Run: findTooFewReplicas, Fixes: fixTooFewReplicas}
+var tooFewReplicas = check.Check{
+	Code:          codes.RecordsRejected,
+	Granularity:   finding.PerPartition,
+	OptionalFacts: finding.InternalTopics,
+	Applies:       flow.MayBeReplicatedPartition,
+}.OnRow(findTooFewReplicas)
 
-// kindReplicationFactor marks a partition whose replicas are all in sync, but are too few.
-const kindReplicationFactor = "replication factor"
+// findTooFewReplicas reports a target partition that rejects writes with acks=all.
+func findTooFewReplicas(row flow.GroupPartition) check.Problem {
+	partition, ok := row.TargetPartition().Value()
+	if !ok {
+		return nil
+	}
+	minISR, isBelow := belowMinISR(row.Flow.Dst, row.TargetTopic().OrZero(), partition)
+	if !isBelow || !row.Flow.WaitsForAllReplicas() {
+		return nil
+	}
+	return partitionBelowMinISR{row: row, partition: partition, minISR: minISR}
+}
 
 // belowMinISR returns the min.insync.replicas that a partition with a leader does not meet.
-func belowMinISR(c *flow.Cluster, t *snapshot.Topic, p snapshot.Partition) (needed int, yes bool) {
+func belowMinISR(c *flow.Cluster, t *snapshot.Topic, p snapshot.Partition) (minISR int, isBelow bool) {
 	if t.Partial != nil || p.Leader < 0 {
 		return 0, false
 	}
-	needed, known := c.MinInSyncReplicas(t, p)
-	return needed, known && p.ISR < needed
+	minISR, known := c.MinInSyncReplicas(t, p)
+	return minISR, known && p.ISR < minISR
 }
 
-func findTooFewReplicas(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f := s.Flow
-	p, st := s.Row.TargetPartition().Get()
-	if st != snapshot.Known {
-		return nil
+type partitionBelowMinISR struct {
+	row       flow.GroupPartition
+	partition snapshot.Partition // on the target
+	minISR    int
+}
+
+// isPermanent reports whether the partition would have too few replicas even if all were in sync.
+func (p partitionBelowMinISR) isPermanent() bool { return p.partition.Replicas < p.minISR }
+
+func (p partitionBelowMinISR) Finding() *finding.Finding {
+	f, topic, partition := p.row.Flow, p.row.TargetTopicName, p.partition
+	fd := &finding.Finding{
+		Slug: slugs.NotEnoughReplicas,
+		Cause: fmt.Sprintf("%s-%d on %s has %d of %s in sync, and min.insync.replicas is %d",
+			topic, partition.ID, f.Target, partition.ISR, finding.CountWithNoun(partition.Replicas, "replica"), p.minISR),
+		Consequence: "The target rejects every record with NOT_ENOUGH_REPLICAS. The task keeps trying and reports " +
+			"RUNNING; once its buffer is full, its other partitions stop too.",
 	}
-	needed, below := belowMinISR(f.Dst, s.Row.TargetTopic().ValueOr(nil), p)
-	if !below || !f.WaitsForAllReplicas() {
-		return nil
+	if p.isPermanent() {
+		fd.Kind = "replication factor"
 	}
-	fd := &finding.Finding{Slug: slugs.NotEnoughReplicas,
-		Observed:        finding.NamedValues{{Name: "replicas", Value: p.Replicas}, {Name: "in sync", Value: p.ISR}, {Name: "min.insync.replicas", Value: needed}},
-		Cause:           fmt.Sprintf("%s-%d on %s has %d of %s in sync, and min.insync.replicas is %d", s.Row.TargetTopicName, p.ID, f.Target, p.ISR, finding.CountWithNoun(p.Replicas, "replica"), needed),
-		Consequence:     "The target rejects every record with NOT_ENOUGH_REPLICAS. The task keeps trying and reports RUNNING; once its buffer is full, its other partitions stop too.",
-		ConfirmCommands: []finding.SuggestedCommand{repair.DescribeTopicCommand(f.Dst, s.Row.TargetTopicName, "ReplicationFactor, Isr and min.insync.replicas")}}
-	if p.Replicas < needed {
-		fd.Kind = kindReplicationFactor
-	}
+	fd.AddEvidence("replicas", partition.Replicas)
+	fd.AddEvidence("in sync", partition.ISR)
+	fd.AddEvidence("min.insync.replicas", p.minISR)
+	fd.Confirm(repair.DescribeTopicCommand(f.Dst, topic, "ReplicationFactor, Isr and min.insync.replicas"))
 	return fd
 }
 
-// fixTooFewReplicas covers the data topics and the checkpoints topic at once, since they were created with the same mistake.
-func fixTooFewReplicas(x check.MergedFinding) []repair.Fix {
-	f := x.Flow
-	if x.Finding.Kind != kindReplicationFactor {
-		return repair.KafkaFix("Start the brokers of "+f.Target+" that host the missing replicas. Only if they cannot be recovered: move the partitions to other brokers, or lower min.insync.replicas.", stallTimeoutMs(f))
+func (p partitionBelowMinISR) Fixes(m check.MergedFinding) []repair.Fix {
+	f := m.Flow
+	if !p.isPermanent() {
+		text := "Start the brokers of " + f.Target + " that host the missing replicas. Only if they cannot be " +
+			"recovered: move the partitions to other brokers, or lower min.insync.replicas."
+		return repair.KafkaFix(text, stallTimeoutMs(f))
 	}
-	names := []string{f.CheckpointsTopic, f.HeartbeatsTopic}
-	for _, row := range x.GroupPartitions() {
-		names = append(names, row.TargetTopicName)
+	topics := []string{f.CheckpointsTopic, f.HeartbeatsTopic} // they were created with the same mistake
+	for _, row := range m.GroupPartitions() {
+		topics = append(topics, row.TargetTopicName)
 	}
-	slices.Sort(names)
-	var steps []repair.Step
-	for _, name := range slices.Compact(names) {
-		t := f.LookupInternalTopic(f.Dst, name).ValueOr(nil)
+	slices.Sort(topics)
+	text := "These topics were created with too few replicas. Lower min.insync.replicas to get replication going, " +
+		"then add replicas (kafka-reassign-partitions.sh), and raise replication.factor and " +
+		"checkpoints.topic.replication.factor for later topics. MirrorMaker 2 before 3.5 resets the first change " +
+		"unless sync.topic.configs.enabled is false."
+	return repair.KafkaFix(text, repair.NextCommitWaitMs(f), lowerMinISRSteps(f, slices.Compact(topics))...)
+}
+
+func lowerMinISRSteps(f *flow.Flow, topics []string) (steps []repair.Step) {
+	for _, name := range topics {
+		t := f.LookupInternalTopic(f.Dst, name).OrZero()
 		if t == nil || len(t.Partitions) == 0 || len(steps) == maxTopicSteps {
 			continue
 		}
-		if needed, below := belowMinISR(f.Dst, t, t.Partitions[0]); below {
-			steps = append(steps, repair.TopicStep{Text: "accept the replicas that " + name + " has", Undo: fmt.Sprintf("set it back to %d", needed),
-				Command: repair.AlterTopicConfigCommand(f.Dst, name, fmt.Sprintf("min.insync.replicas=%d", t.Partitions[0].Replicas))})
+		if minISR, isBelow := belowMinISR(f.Dst, t, t.Partitions[0]); isBelow {
+			setting := fmt.Sprintf("min.insync.replicas=%d", t.Partitions[0].Replicas)
+			steps = append(steps, repair.TopicStep{
+				Text:    "accept the replicas that " + name + " has",
+				Command: repair.AlterTopicConfigCommand(f.Dst, name, setting),
+				Undo:    fmt.Sprintf("set it back to %d", minISR),
+			})
 		}
 	}
-	return repair.KafkaFix("These topics were created with too few replicas. Lower min.insync.replicas to get replication going, then add replicas "+
-		"(kafka-reassign-partitions.sh), and raise replication.factor and checkpoints.topic.replication.factor for later topics. "+
-		"MirrorMaker 2 before 3.5 resets the first change unless sync.topic.configs.enabled is false.", repair.NextCommitWaitMs(f), steps...)
+	return steps
 }

@@ -12,63 +12,95 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var partitionCount = check.Check{Code: codes.PartitionCountDiffers, Granularity: finding.PerTopic, RequiredFacts: finding.SourceTopic | finding.TargetTopic,
-	Applies: flow.MayPassSourceTopicFilter, SkipReason: extraPartitionsAgeUnknown, Run: findPartitionCount, SplitBy: finding.PerTopic, Fixes: addPartitions}
+var partitionCount = check.Check{
+	Code:          codes.PartitionCountDiffers,
+	Granularity:   finding.PerTopic,
+	SplitBy:       finding.PerTopic,
+	RequiredFacts: finding.SourceTopic | finding.TargetTopic,
+	Applies:       flow.MayPassSourceTopicFilter,
+	SkipReason:    extraPartitionsAgeUnknown,
+}.OnRow(findPartitionCountDifference)
 
-// extraPartitionsAgeUnknown returns a reason if a partition list is incomplete, or the age of the source's extra partitions is unknown.
-func extraPartitionsAgeUnknown(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
-	src, sst := s.Row.SourceTopic().Get()
-	dst, dst2 := s.Row.TargetTopic().Get()
-	if sst == snapshot.Known && dst2 == snapshot.Known && cmp.Or(src.Partial, dst.Partial) != nil {
-		return cmp.Or(src.Partial, dst.Partial)
+// findPartitionCountDifference compares the two topics. MirrorMaker 2 adds partitions to the target at each topic
+// refresh, so a difference is a fault only if a missing partition has had records for longer than that.
+func findPartitionCountDifference(row flow.GroupPartition) check.Problem {
+	source := row.SourceTopic().OrZero()
+	target, exists := row.TargetTopic().Value()
+	if source == nil || !exists || len(source.Partitions) == len(target.Partitions) {
+		return nil
 	}
-	if sst != snapshot.Known || dst2 != snapshot.Known || len(src.Partitions) <= len(dst.Partitions) {
+	p := partitionCounts{row: row, onSource: len(source.Partitions), onTarget: len(target.Partitions)}
+	for _, partition := range source.Partitions {
+		firstRecordAt := partition.FirstRecordTime.OrZero()
+		isMissing := p.onSource > p.onTarget && int(partition.ID) >= p.onTarget
+		if isMissing && firstRecordAt > 0 && row.Flow.Model.SnapshotEndMs-firstRecordAt > row.Flow.TopicDiscoveryDeadlineMs() {
+			p.overdue = &partition
+			break
+		}
+	}
+	return p
+}
+
+// extraPartitionsAgeUnknown returns a reason if a partition list is incomplete, or the age of the source's extra
+// partitions is unknown.
+func extraPartitionsAgeUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+	source, hasSource := s.Row.SourceTopic().Value()
+	target, hasTarget := s.Row.TargetTopic().Value()
+	if !hasSource || !hasTarget {
+		return nil
+	}
+	if reason := cmp.Or(source.Partial, target.Partial); reason != nil {
+		return reason
+	}
+	if len(source.Partitions) <= len(target.Partitions) {
 		return nil
 	}
 	if reason := s.Flow.Settings().UnknownReason; reason != nil {
 		return reason // the deadline for adding partitions depends on the settings
 	}
-	return partitionAgeUnknown(model, s.Flow, src, len(dst.Partitions))
+	return partitionAgeUnknown(s.Flow, source, len(target.Partitions))
 }
 
-func findPartitionCount(model *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f := s.Flow
-	src, _ := s.Row.SourceTopic().Get()
-	dst, st := s.Row.TargetTopic().Get()
-	if st != snapshot.Known || src == nil || len(src.Partitions) == len(dst.Partitions) {
-		return nil
-	}
-	fd := &finding.Finding{
-		Severity: finding.Info, Kind: check.KindHarmless,
-		Observed: finding.NamedValues{{Name: "partitions on " + f.Source, Value: len(src.Partitions)}, {Name: "partitions on " + f.Target, Value: len(dst.Partitions)}},
-		ConfirmCommands: []finding.SuggestedCommand{
-			repair.DescribeTopicCommand(f.Src, s.Topic, "PartitionCount"),
-			repair.DescribeTopicCommand(f.Dst, s.Row.TargetTopicName, "PartitionCount")},
-	}
-	lacks := len(src.Partitions) - len(dst.Partitions)
-	refresh := f.SecondsSetting(flow.SourceConnectorClass, flow.KeyRefreshTopics, 600)
-	if lacks < 0 {
+type partitionCounts struct {
+	row                flow.GroupPartition
+	onSource, onTarget int
+	overdue            *snapshot.Partition // a source partition that the target should have by now, if any
+}
+
+func (p partitionCounts) Finding() *finding.Finding {
+	row, f := p.row, p.row.Flow
+	fd := &finding.Finding{Severity: finding.Info, Kind: check.KindHarmless}
+	fd.AddEvidence("partitions on "+f.Source, p.onSource)
+	fd.AddEvidence("partitions on "+f.Target, p.onTarget)
+	fd.Confirm(repair.DescribeTopicCommand(f.Src, row.Topic, "PartitionCount"))
+	fd.Confirm(repair.DescribeTopicCommand(f.Dst, row.TargetTopicName, "PartitionCount"))
+
+	switch missing := p.onSource - p.onTarget; {
+	case missing < 0:
 		fd.Cause = "the target topic has more partitions than the source topic; the extra partitions stay empty"
-		return fd
-	}
-	fd.Cause = fmt.Sprintf("the source topic has %d partitions that the target topic lacks; MirrorMaker 2 adds them at its next topic refresh (%d s)%s", lacks, refresh, f.MM2DownMessageSuffix())
-	for _, p := range src.Partitions {
-		ts, st := p.FirstRecordTime.Get()
-		if int(p.ID) >= len(dst.Partitions) && st == snapshot.Known && ts > 0 && model.SnapshotEndMs-ts > f.TopicDiscoveryDeadlineMs() {
-			fd.Severity, fd.Kind = finding.Error, ""
-			fd.Cause = fmt.Sprintf("the source topic has %d partitions that the target topic lacks, and partition %d has had records for %s, longer than the topic refresh interval (%d s)", lacks, p.ID, finding.FormatAge(model.SnapshotEndMs-ts), refresh)
-			fd.Consequence = "Records and offsets of these partitions are not on " + f.Target + "."
-			break
-		}
+	case p.overdue == nil:
+		fd.Cause = fmt.Sprintf("the source topic has %d partitions that the target topic lacks; MirrorMaker 2 adds "+
+			"them at its next topic refresh (%d s)%s", missing, topicRefreshSeconds(f), f.MM2DownMessageSuffix())
+	default:
+		age := finding.FormatAge(f.Model.SnapshotEndMs - p.overdue.FirstRecordTime.OrZero())
+		fd.Severity, fd.Kind = finding.Error, ""
+		fd.Cause = fmt.Sprintf("the source topic has %d partitions that the target topic lacks, and partition %d has "+
+			"had records for %s, longer than the topic refresh interval (%d s)",
+			missing, p.overdue.ID, age, topicRefreshSeconds(f))
+		fd.Consequence = "Records and offsets of these partitions are not on " + f.Target + "."
 	}
 	return fd
 }
 
-func addPartitions(x check.MergedFinding) []repair.Fix {
-	f, words := x.Flow, repair.DeploymentPhrasesFor(x.Flow)
-	src, _ := x.FirstGroupPartition().SourceTopic().Get()
-	return repair.MM2Fix(fmt.Sprintf("Check %s for errors about this topic (missing Alter ACL on the target topic), or add the partitions manually, then restart %s.", words.LogLocation, words.WhatToRestartShort), f.TopicDiscoveryDeadlineMs(),
-		repair.TopicStep{Text: "give the target topic as many partitions as the source topic", Undo: "none: partitions cannot be removed",
-			Command: repair.TopicsCommand(f.Dst, fmt.Sprintf("--alter --topic %s --partitions %d", repair.ShellQuotedTopicRegex(x.FirstGroupPartition().TargetTopicName), len(src.Partitions)))},
-		repair.RestartStep{flow.SourceConnectorClass})
+func (p partitionCounts) Fixes(m check.MergedFinding) []repair.Fix {
+	f, words := m.Flow, repair.DeploymentPhrasesFor(m.Flow)
+	text := fmt.Sprintf("Check %s for errors about this topic (missing Alter ACL on the target topic), or add the "+
+		"partitions manually, then restart %s.", words.LogLocation, words.WhatToRestartShort)
+	topic := repair.ShellQuotedTopicRegex(p.row.TargetTopicName)
+	addPartitions := repair.TopicStep{
+		Text:    "give the target topic as many partitions as the source topic",
+		Command: repair.TopicsCommand(f.Dst, fmt.Sprintf("--alter --topic %s --partitions %d", topic, p.onSource)),
+		Undo:    "none: partitions cannot be removed",
+	}
+	return repair.MM2Fix(text, f.TopicDiscoveryDeadlineMs(), addPartitions, restartConnector())
 }

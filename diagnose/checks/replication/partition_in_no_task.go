@@ -13,87 +13,150 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var unassigned = check.Check{Code: codes.PartitionInNoTask, Granularity: finding.PerPartition, OptionalFacts: finding.LogMessages | finding.TopicConfigs,
-	Applies: flow.MayBeReplicatedPartition, Run: findUnassigned, Fixes: fixAssignment}
+var unassigned = check.Check{
+	Code:          codes.PartitionInNoTask,
+	Granularity:   finding.PerPartition,
+	OptionalFacts: finding.LogMessages | finding.TopicConfigs,
+	Applies:       flow.MayBeReplicatedPartition,
+}.OnRow(findUnassignedPartition)
+var reconfigurationFails = check.Check{
+	Code:          codes.PartitionInNoTask,
+	OptionalFacts: finding.LogMessages | finding.TopicConfigs,
+}.OnFlow(findFailedReconfiguration)
 
-var reconfigurationFails = check.Check{Code: codes.PartitionInNoTask, Granularity: finding.PerFlow, OptionalFacts: finding.LogMessages | finding.TopicConfigs, Run: findFailedReconfiguration, Fixes: fixAssignment}
-
-const kindFollower = "follower"
-
-// followerError returns the log's error that a worker other than the leader could not publish new task configurations.
-func followerError(f *flow.Flow) (snapshot.LogError, bool) {
-	errors := f.SourceTaskErrors()
-	if i := slices.IndexFunc(errors, func(e snapshot.LogError) bool {
-		return mm2.IsFollowerUnableToReconfigure(e.Text) && (e.Task == "" || f.ConnectorOfTask(e.Task) != "" || f.Model.IsFromPaste())
-	}); i >= 0 {
-		return errors[i], true
-	}
-	return snapshot.LogError{}, false
-}
-
-const followerCause = "a connector runs on a worker that is not the leader and cannot reach the leader's REST server, so it cannot change its tasks"
-
-// findFailedReconfiguration reports that error of the log, unless findUnassigned reports it with the partitions that it affects.
-func findFailedReconfiguration(model *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f := s.Flow
-	e, failed := followerError(f)
-	if !failed {
+// findUnassignedPartition reports a partition with records that no source task has, although the connector has had time
+// to discover it, or has logged that it cannot change its tasks.
+func findUnassignedPartition(row flow.GroupPartition) check.Problem {
+	f := row.Flow
+	if row.IsInSourceTask().ValueOr(true) || !row.TargetPartition().Known() || !shouldBeReplicating(f) {
 		return nil
 	}
-	for _, partition := range model.CheckSubjects(finding.PerPartition) {
-		if partition.Flow == f && flow.MayBeReplicatedPartition(model, partition) && findUnassigned(model, partition) != nil {
-			return nil
+	backlog, hasBacklog := row.Backlog()
+	if !hasBacklog {
+		return nil
+	}
+	connectorStart, _ := f.ConnectorStartTime(flow.SourceConnectorClass)
+	waitingMs := f.Model.SnapshotEndMs - max(backlog.OldestTime, connectorStart)
+	logged := followerError(f)
+	if logged == nil && waitingMs < f.TopicDiscoveryDeadlineMs() {
+		return nil
+	}
+	return unassignedPartition{row: row, backlog: backlog, followerError: logged}
+}
+
+// findFailedReconfiguration reports the error in the log, unless it is reported with the partitions that it affects.
+func findFailedReconfiguration(f *flow.Flow) check.Problem {
+	logged := followerError(f)
+	isUnassigned := func(row flow.GroupPartition) bool { return findUnassignedPartition(row) != nil }
+	if logged == nil || slices.ContainsFunc(replicatedPartitions(f), isUnassigned) {
+		return nil
+	}
+	return failedReconfiguration{flow: f, logged: *logged}
+}
+
+// followerError returns the log's error that a worker other than the leader could not publish new task configurations
+// (KAFKA-10586), or nil.
+func followerError(f *flow.Flow) *snapshot.LogError {
+	for _, e := range f.SourceTaskErrors() {
+		mayBeOfFlow := e.Task == "" || f.ConnectorOfTask(e.Task) != "" || f.Model.IsFromPaste()
+		if mayBeOfFlow && mm2.IsFollowerUnableToReconfigure(e.Text) {
+			return &e
 		}
 	}
-	severity := finding.Warning // the worker retries, and no partition is seen to be affected
-	if model.IsFromPaste() && e.Count > 1 {
-		severity = finding.Error
-	}
-	return &finding.Finding{Severity: severity, Kind: kindFollower, Log: quoteError(e), Observed: finding.NamedValues{{Name: "exception", Value: e.Exception}},
-		Cause:           followerCause,
-		Consequence:     "While this lasts, new topics, partitions and groups are assigned to no task, so they are not replicated.",
-		ConfirmCommands: []finding.SuggestedCommand{repair.ShowAssignedPartitionsCommand(f)}}
+	return nil
 }
 
-// findUnassigned reports a partition with records that no source task has, although the connector has had time to discover it.
-func findUnassigned(model *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f := s.Flow
-	if s.Row.IsInSourceTask().ValueOr(true) || !s.Row.TargetPartition().Known() || f.SourceConnectorDownReason() != "" || f.MM2DownReason() != nil {
-		return nil
-	}
-	backlog, waits := s.Row.Backlog()
-	started, _ := f.ConnectorStartTime(flow.SourceConnectorClass)
-	age := model.SnapshotEndMs - max(backlog.OldestTime, started)
-	e, failed := followerError(f)
-	if !waits || age < f.TopicDiscoveryDeadlineMs() && !failed {
-		return nil
-	}
+const (
+	kindFollower  = "follower"
+	followerCause = "a connector runs on a worker that is not the leader and cannot reach the leader's REST server, " +
+		"so it cannot change its tasks"
+)
+
+type unassignedPartition struct {
+	row           flow.GroupPartition
+	backlog       flow.Backlog
+	followerError *snapshot.LogError // the cause, if the log shows it
+}
+
+func (p unassignedPartition) Finding() *finding.Finding {
+	row, f, now := p.row, p.row.Flow, p.row.Flow.Model.SnapshotEndMs
 	fd := &finding.Finding{
-		Observed: finding.NamedValues{{Name: "replication lag", Value: backlog.Records}, {Name: "oldest record", Value: finding.FormatAge(model.SnapshotEndMs - backlog.OldestTime)}},
-		Cause: fmt.Sprintf("%s-%d has %s to replicate, the oldest from %s, but it is in the task.assigned.partitions of no source task",
-			s.Topic, s.Row.Part, backlog.RecordsText(), flow.FormatTimeAgo(model.SnapshotEndMs, backlog.OldestTime)),
-		Consequence:     "The partition's records and group offsets do not reach " + f.Target + ".",
-		ConfirmCommands: []finding.SuggestedCommand{repair.ShowAssignedPartitionsCommand(f)}}
-	if failed {
-		fd.Kind, fd.Log, fd.Cause = kindFollower, quoteError(e), fd.Cause+": "+followerCause
+		Cause: fmt.Sprintf("%s-%d has %s to replicate, the oldest from %s, but it is in the task.assigned.partitions "+
+			"of no source task", row.Topic, row.Part, p.backlog.RecordsText(), flow.FormatTimeAgo(now, p.backlog.OldestTime)),
+		Consequence: "The partition's records and group offsets do not reach " + f.Target + ".",
+	}
+	fd.AddEvidence("replication lag", p.backlog.Records)
+	fd.AddEvidence("oldest record", finding.FormatAge(now-p.backlog.OldestTime))
+	fd.Confirm(repair.ShowAssignedPartitionsCommand(f))
+	if e := p.followerError; e != nil {
+		fd.Kind, fd.Log = kindFollower, quoteError(*e)
+		fd.Cause += ": " + followerCause
 		fd.AddEvidence("exception", e.Exception)
 	}
 	return fd
 }
 
-func fixAssignment(x check.MergedFinding) []repair.Fix {
-	f := x.Flow
-	wait := repair.RestartToFirstCommitMs(f)
-	restart := repair.RestartStep{flow.SourceConnectorClass}
-	refreshes, _, known := f.BoolSetting(flow.SourceConnectorClass, "refresh.topics.enabled")
-	switch v := f.PossibleReleases().Version; {
-	case known && !refreshes && x.Finding.Kind != kindFollower:
-		return repair.MM2Fix("Let the source connector discover new partitions.", wait, repair.SetSourceConnectorConfigStep(f, "refresh.topics.enabled", "true"))
-	case f.RunsOnConnect():
-		return repair.MM2Fix("Check that every worker reaches the others at their rest.advertised.host.name and port, then restart the connector.", wait, restart)
-	case !v.IsZero() && v.Before(3, 5, 0):
-		return repair.MM2Fix("Before 3.5 only the leader among several nodes can change tasks (KAFKA-10586). Stop all nodes and run only one, or upgrade and set dedicated.mode.enable.internal.rest = true.", wait, restart)
+func (p unassignedPartition) Fixes(m check.MergedFinding) []repair.Fix {
+	if p.followerError != nil {
+		return letWorkersReachLeader(m.Flow)
 	}
-	return repair.MM2Fix("With several nodes, each must reach the leader: turn on the internal REST server (3.5 or newer; port 8083 unless `listeners` is set) and restart all nodes. A single node only needs the restart.", wait,
-		repair.ManualStep{Text: "set it on every node", File: repair.PropertiesFilePath(f), Properties: finding.NamedValues{{Name: "dedicated.mode.enable.internal.rest", Value: "true"}}, Undo: "remove the setting"}, restart)
+	return assignNewPartitions(m.Flow)
+}
+
+type failedReconfiguration struct {
+	flow   *flow.Flow
+	logged snapshot.LogError
+}
+
+func (p failedReconfiguration) Finding() *finding.Finding {
+	fd := &finding.Finding{
+		Severity:    finding.Warning, // the worker retries, and no partition is seen to be affected
+		Kind:        kindFollower,
+		Log:         quoteError(p.logged),
+		Cause:       followerCause,
+		Consequence: "While this lasts, new topics, partitions and groups are assigned to no task, so they are not replicated.",
+	}
+	if p.flow.Model.IsFromPaste() && p.logged.Count > 1 {
+		fd.Severity = finding.Error
+	}
+	fd.AddEvidence("exception", p.logged.Exception)
+	fd.Confirm(repair.ShowAssignedPartitionsCommand(p.flow))
+	return fd
+}
+
+func (p failedReconfiguration) Fixes(check.MergedFinding) []repair.Fix {
+	return letWorkersReachLeader(p.flow)
+}
+
+// assignNewPartitions is the fix for a partition in no task if the log does not show why.
+func assignNewPartitions(f *flow.Flow) []repair.Fix {
+	const key = "refresh.topics.enabled"
+	if refreshes, _, known := f.BoolSetting(flow.SourceConnectorClass, key); known && !refreshes {
+		enable := repair.SetSourceConnectorConfigStep(f, key, "true")
+		return repair.MM2Fix("Let the source connector discover new partitions.", repair.RestartToFirstCommitMs(f), enable)
+	}
+	return letWorkersReachLeader(f)
+}
+
+func letWorkersReachLeader(f *flow.Flow) []repair.Fix {
+	wait := repair.RestartToFirstCommitMs(f)
+	if f.RunsOnConnect() {
+		text := "Check that every worker reaches the others at their rest.advertised.host.name and port, then " +
+			"restart the connector."
+		return repair.MM2Fix(text, wait, restartConnector())
+	}
+	if v := f.PossibleReleases().Version; !v.IsZero() && v.Before(3, 5, 0) {
+		text := "Before 3.5 only the leader among several nodes can change tasks (KAFKA-10586). Stop all nodes and " +
+			"run only one, or upgrade and set dedicated.mode.enable.internal.rest = true."
+		return repair.MM2Fix(text, wait, restartConnector())
+	}
+	text := "With several nodes, each must reach the leader: turn on the internal REST server (3.5 or newer; port " +
+		"8083 unless `listeners` is set) and restart all nodes. A single node only needs the restart."
+	enableREST := repair.ManualStep{
+		Text:       "set it on every node",
+		File:       repair.PropertiesFilePath(f),
+		Properties: finding.NamedValues{{Name: "dedicated.mode.enable.internal.rest", Value: "true"}},
+		Undo:       "remove the setting",
+	}
+	return repair.MM2Fix(text, wait, enableREST, restartConnector())
 }

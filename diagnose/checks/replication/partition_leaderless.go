@@ -3,6 +3,7 @@ package replication
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
@@ -12,130 +13,172 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var internalNoLeader = check.Check{Code: codes.PartitionLeaderless, Granularity: finding.PerFlow, OptionalFacts: finding.InternalTopics | finding.OtherTargetGroups,
-	Applies: flow.HasGroupPartitions, Run: findInternalNoLeader, Fixes: bringLeaderBack}
+var internalNoLeader = check.Check{
+	Code:          codes.PartitionLeaderless,
+	OptionalFacts: finding.InternalTopics | finding.OtherTargetGroups,
+	Applies:       flow.HasGroupPartitions,
+}.OnFlow(findLeaderlessInternalTopics)
+var noLeader = check.Check{
+	Code:        codes.PartitionLeaderless,
+	Granularity: finding.PerPartition,
+	Applies:     flow.ShouldBeReplicated,
+}.OnRow(findLeaderlessPartition)
 
-var noLeader = check.Check{Code: codes.PartitionLeaderless, Granularity: finding.PerPartition,
-	Applies: flow.ShouldBeReplicated, Run: findNoLeader, Fixes: bringLeaderBack}
+// findLeaderlessInternalTopics reports leaderless partitions that offset translation needs: partition 0 of MirrorMaker
+// 2's internal topics, which is the only one that it uses, and those of __consumer_offsets that hold the flow's groups.
+func findLeaderlessInternalTopics(f *flow.Flow) check.Problem {
+	p := leaderlessInternalTopics{flow: f}
+	for _, internal := range f.OffsetTranslationTopics() {
+		topic := leaderlessTopic{
+			cluster:    internal.Cluster,
+			name:       internal.Name,
+			partitions: leaderlessPartitions(f.LookupInternalTopic(internal.Cluster, internal.Name)),
+		}
+		isNeeded := slices.Contains(topic.partitions, 0)
+		if topic.name == flow.ConsumerOffsetsTopic && len(topic.partitions) > 0 {
+			topic.groups = groupsStoredIn(f, topic.cluster, topic.partitions)
+			isNeeded = len(topic.groups) > 0
+		}
+		if isNeeded {
+			p.topics = append(p.topics, topic)
+		}
+	}
+	if len(p.topics) == 0 {
+		return nil
+	}
+	return p
+}
 
-// coordinatedBy returns the flow's groups whose offsets are stored in the given __consumer_offsets partitions. It omits groups whose
-// coordinator is already reported as unavailable (MM2D-607).
-func coordinatedBy(f *flow.Flow, c *flow.Cluster, parts []int32) []string {
-	seen := map[string]bool{}
-	var out []string
+func findLeaderlessPartition(row flow.GroupPartition) check.Problem {
+	partitions := []int32{row.Part}
+	switch {
+	case slices.Contains(leaderlessPartitions(row.SourceTopic()), row.Part):
+		return leaderlessPartition{leaderlessTopic{cluster: row.Flow.Src, name: row.Topic, partitions: partitions}}
+	case slices.Contains(leaderlessPartitions(row.TargetTopic()), row.Part):
+		return leaderlessPartition{leaderlessTopic{cluster: row.Flow.Dst, name: row.TargetTopicName, partitions: partitions}}
+	}
+	return nil
+}
+
+func leaderlessPartitions(topic snapshot.Fact[*snapshot.Topic]) (ids []int32) {
+	t, ok := topic.Value()
+	if !ok {
+		return nil
+	}
+	for _, p := range t.Partitions {
+		if p.Leader < 0 {
+			ids = append(ids, p.ID)
+		}
+	}
+	return ids
+}
+
+// groupsStoredIn returns the flow's groups whose offsets are stored in the given partitions of __consumer_offsets. It
+// omits groups whose coordinator is already reported as unavailable (MM2D-607).
+func groupsStoredIn(f *flow.Flow, c *flow.Cluster, partitions []int32) (groups []string) {
 	if !c.Groups().Known() {
 		return nil
 	}
+	seen := map[string]bool{}
 	for _, row := range f.GroupPartitions {
 		if seen[row.Group] {
 			continue
 		}
 		seen[row.Group] = true
-		if g := c.Group(row.Group); g != nil && (isCoordinatorUnavailable(g.State.Reason()) || isCoordinatorUnavailable(g.Offsets.Reason())) {
+		if isCoordinatorUnavailable(c.Group(row.Group)) {
 			continue
 		}
-		if part, _ := f.Model.CoordinatorPartitionAndLeader(c, row.Group); slices.Contains(parts, part) {
-			out = append(out, row.Group)
+		if partition, _ := f.Model.CoordinatorPartitionAndLeader(c, row.Group); slices.Contains(partitions, partition) {
+			groups = append(groups, row.Group)
 		}
 	}
-	slices.Sort(out)
-	return out
+	slices.Sort(groups)
+	return groups
 }
 
-func isCoordinatorUnavailable(unknown *snapshot.UnknownReason) bool {
-	return unknown != nil && unknown.Code == flow.ReasonCoordinatorUnavailable
+func isCoordinatorUnavailable(g *snapshot.Group) bool {
+	isCause := func(r *snapshot.UnknownReason) bool { return r != nil && r.Code == flow.ReasonCoordinatorUnavailable }
+	return g != nil && (isCause(g.State.Reason()) || isCause(g.Offsets.Reason()))
 }
 
-func leaderlessPartitions(t *snapshot.Topic) []int32 {
-	var out []int32
-	for _, p := range t.Partitions {
-		if p.Leader < 0 {
-			out = append(out, p.ID)
-		}
+// leaderlessTopic lists the partitions of a topic that have no leader.
+type leaderlessTopic struct {
+	cluster    *flow.Cluster
+	name       string
+	partitions []int32
+	groups     []string // whose offsets they hold; only for __consumer_offsets
+}
+
+func (t leaderlessTopic) partitionsText() string {
+	if len(t.partitions) == 1 {
+		return fmt.Sprint("partition ", t.partitions[0])
 	}
-	return out
+	var ids []string
+	for _, id := range t.partitions {
+		ids = append(ids, fmt.Sprint(id))
+	}
+	return "partitions " + flow.JoinTruncated(ids, 10)
 }
 
-// findInternalNoLeader reports leaderless partitions of internal topics. In __consumer_offsets, only those holding the flow's groups count.
-func findInternalNoLeader(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f := s.Flow
-	var fd *finding.Finding
-	for _, i := range f.OffsetTranslationTopics() {
-		t, st := f.LookupInternalTopic(i.Cluster, i.Name).Get()
-		if st != snapshot.Known {
-			continue
-		}
-		parts := leaderlessPartitions(t)
-		what := "it cannot be read or written"
-		if i.Name == flow.ConsumerOffsetsTopic && len(parts) > 0 {
-			groups := coordinatedBy(f, i.Cluster, parts)
-			if len(groups) == 0 {
-				continue
-			}
-			what = "the offsets of " + flow.JoinTruncated(groups, 5) + " cannot be read or committed there"
-		} else if i.Name != flow.ConsumerOffsetsTopic && !slices.Contains(parts, 0) {
-			continue // MirrorMaker 2 uses only partition 0 of its internal topics
-		}
-		if len(parts) == 0 {
-			continue
-		}
-		because := fmt.Sprintf("%s of %s on %s has no leader: %s", partitionsText(parts), i.Name, i.Cluster.Alias, what)
-		if fd != nil {
-			fd.Cause += "; " + because
-			fd.AddEvidence(i.Name+" on "+i.Cluster.Alias, partitionsText(parts))
-			continue
-		}
-		fd = leaderFinding(i.Cluster, i.Name, because, parts)
-		fd.Consequence = "Offset translation for " + f.Name() + " is interrupted: offsets are not translated or not committed until the partition has a leader again."
-	}
+func (t leaderlessTopic) newFinding() *finding.Finding {
+	fd := &finding.Finding{}
+	fd.AddEvidence(t.name+" on "+t.cluster.Alias, t.partitionsText())
+	fd.AddEvidence("leader", "none")
+	fd.Confirm(finding.SuggestedCommand{
+		Cluster: t.cluster.Alias,
+		Command: repair.TopicsCommand(t.cluster, "--describe --unavailable-partitions"),
+		LookFor: "Leader: none, and the brokers that hold replicas",
+	})
 	return fd
 }
 
-func findNoLeader(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f := s.Flow
-	for _, side := range []struct {
-		c    *flow.Cluster
-		name string
-		t    snapshot.Fact[*snapshot.Topic]
-	}{{f.Src, s.Topic, s.Row.SourceTopic()}, {f.Dst, s.Row.TargetTopicName, s.Row.TargetTopic()}} {
-		t, st := side.t.Get()
-		if st != snapshot.Known || !slices.Contains(leaderlessPartitions(t), s.Row.Part) {
-			continue
+func (t leaderlessTopic) Fixes(check.MergedFinding) []repair.Fix {
+	text := "Start the brokers that host the partition's replicas (Replicas in the command above), beginning with " +
+		"the one that was last in sync; MirrorMaker 2 resumes automatically. Only if none of them can be recovered: " +
+		"elect an out-of-sync replica, which loses the records that it lacks."
+	return repair.KafkaFix(text, 60_000, repair.ManualStep{
+		Text: "last resort: elect an out-of-sync replica",
+		Command: fmt.Sprintf("kafka-leader-election.sh --bootstrap-server %s --election-type unclean --topic %s --partition %d",
+			repair.BootstrapArgsWithConfigFlag(t.cluster, "--admin.config"), finding.ShellQuote(t.name), t.partitions[0]),
+		Destructive: true,
+		Undo:        "none: records are lost",
+	})
+}
+
+// leaderlessPartition is one partition of a replicated topic.
+type leaderlessPartition struct{ leaderlessTopic }
+
+func (p leaderlessPartition) Finding() *finding.Finding {
+	fd := p.newFinding()
+	fd.Cause = fmt.Sprintf("%s-%d on %s has no leader: it cannot be read or written", p.name, p.partitions[0], p.cluster.Alias)
+	fd.Consequence = "The partition is not replicated, and its offsets cannot be compared, until it has a leader again."
+	return fd
+}
+
+type leaderlessInternalTopics struct {
+	flow   *flow.Flow
+	topics []leaderlessTopic
+}
+
+func (p leaderlessInternalTopics) Finding() *finding.Finding {
+	fd := p.topics[0].newFinding()
+	for _, t := range p.topics[1:] {
+		fd.AddEvidence(t.name+" on "+t.cluster.Alias, t.partitionsText())
+	}
+	var causes []string
+	for _, t := range p.topics {
+		effect := "it cannot be read or written"
+		if len(t.groups) > 0 {
+			effect = "the offsets of " + flow.JoinTruncated(t.groups, 5) + " cannot be read or committed there"
 		}
-		fd := leaderFinding(side.c, side.name, fmt.Sprintf("%s-%d on %s has no leader: it cannot be read or written", side.name, s.Row.Part, side.c.Alias), []int32{s.Row.Part})
-		fd.Consequence = "The partition is not replicated, and its offsets cannot be compared, until it has a leader again."
-		return fd
+		causes = append(causes, fmt.Sprintf("%s of %s on %s has no leader: %s", t.partitionsText(), t.name, t.cluster.Alias, effect))
 	}
-	return nil
+	fd.Cause = strings.Join(causes, "; ")
+	fd.Consequence = "Offset translation for " + p.flow.Name() + " is interrupted: offsets are not translated or not " +
+		"committed until the partition has a leader again."
+	return fd
 }
 
-func partitionsText(parts []int32) string {
-	names := make([]string, len(parts))
-	for i, p := range parts {
-		names[i] = fmt.Sprint(p)
-	}
-	if len(parts) == 1 {
-		return "partition " + names[0]
-	}
-	return "partitions " + flow.JoinTruncated(names, 10)
-}
-
-func leaderFinding(c *flow.Cluster, topic, because string, parts []int32) *finding.Finding {
-	return &finding.Finding{Detail: leaderlessPartition{c, topic, parts[0]},
-		Observed:        finding.NamedValues{{Name: topic + " on " + c.Alias, Value: partitionsText(parts)}, {Name: "leader", Value: "none"}},
-		Cause:           because,
-		ConfirmCommands: []finding.SuggestedCommand{{Cluster: c.Alias, Command: repair.TopicsCommand(c, "--describe --unavailable-partitions"), LookFor: "Leader: none, and the brokers that hold replicas"}},
-	}
-}
-
-type leaderlessPartition struct {
-	c     *flow.Cluster
-	topic string
-	part  int32
-}
-
-func bringLeaderBack(x check.MergedFinding) []repair.Fix {
-	l := x.Finding.Detail.(leaderlessPartition)
-	return repair.KafkaFix("Start the brokers that host the partition's replicas (Replicas in the command above), beginning with the one that was last in sync; MirrorMaker 2 resumes automatically. Only if none of them can be recovered: elect an out-of-sync replica, which loses the records that it lacks.", 60_000,
-		repair.ManualStep{Text: "last resort: elect an out-of-sync replica", Command: fmt.Sprintf("kafka-leader-election.sh --bootstrap-server %s --election-type unclean --topic %s --partition %d", repair.BootstrapArgsWithConfigFlag(l.c, "--admin.config"), finding.ShellQuote(l.topic), l.part), Destructive: true, Undo: "none: records are lost"})
+func (p leaderlessInternalTopics) Fixes(m check.MergedFinding) []repair.Fix {
+	return p.topics[0].Fixes(m)
 }

@@ -1,51 +1,100 @@
 package replication
 
 import (
+	"cmp"
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 var Checks = []check.Check{
-	notMirrored, listedTopics, partitionCount, emptyTarget, aliasLoop, stalled, startedMidLog, startedPastGroup, lagging, internalNoLeader, noLeader,
-	sameCluster, excludedByDefault, reconfigurationFails, unassigned, rejected, tooFewReplicas, overdue, longBacklog, dropped, abortedRecords, streamsState,
+	notReplicated, listedTopics, partitionCount, emptyTarget, aliasLoop, stalled, startedMidLog, startedPastGroup,
+	lagging, internalNoLeader, noLeader, sameCluster, excludedByDefault, reconfigurationFails, unassigned, rejected,
+	tooFewReplicas, overdue, longBacklog, dropped, abortedRecords, streamsState,
 }
 
-// partitionAgeUnknown returns why it is unknown whether MirrorMaker 2 has had time to discover a topic's partitions, starting at the given
-// partition ID. It returns nil if one of them has a record old enough for a topic refresh to have run since.
-func partitionAgeUnknown(model *flow.Model, f *flow.Flow, src *snapshot.Topic, from int) *snapshot.UnknownReason {
-	var reason *snapshot.UnknownReason
-	for _, p := range src.Partitions {
+// partitionAgeUnknown returns why it is unknown whether MirrorMaker 2 has had time to discover a topic's partitions,
+// starting at the given partition ID. It returns nil if one of them has a record old enough for a topic refresh to have
+// run since.
+func partitionAgeUnknown(f *flow.Flow, source *snapshot.Topic, from int) (reason *snapshot.UnknownReason) {
+	for _, p := range source.Partitions {
 		if int(p.ID) < from {
 			continue
 		}
-		at, st := p.FirstRecordTime.Get()
-		if st == snapshot.Known && at > 0 && model.SnapshotEndMs-at >= f.TopicDiscoveryDeadlineMs() {
+		if at := p.FirstRecordTime.OrZero(); at > 0 && f.Model.SnapshotEndMs-at >= f.TopicDiscoveryDeadlineMs() {
 			return nil
 		}
-		if end, est := p.End.Get(); st == snapshot.Unknown && (est != snapshot.Known || end > p.Start.ValueOr(0)) && reason == nil {
-			reason = &snapshot.UnknownReason{Code: "unknown-age", Why: fmt.Sprintf("the timestamp of the oldest record in %s-%d is unknown: %s", src.Name, p.ID, p.FirstRecordTime.Reason())}
+		mayHaveRecords := !p.End.Known() || p.End.OrZero() > p.Start.OrZero()
+		if reason == nil && p.FirstRecordTime.Unknown() && mayHaveRecords {
+			reason = &snapshot.UnknownReason{
+				Code: "unknown-age",
+				Why: fmt.Sprintf("the timestamp of the oldest record in %s-%d is unknown: %s",
+					source.Name, p.ID, p.FirstRecordTime.Reason()),
+			}
 		}
 	}
 	return reason
 }
 
-// stallTimeoutMs returns the milliseconds a healthy source connector may need to replicate a record and commit its offset, allowing for a
-// worker restart.
+// stallTimeoutMs returns how long a healthy source connector may need to replicate a record and commit its offset,
+// allowing for a worker restart.
 func stallTimeoutMs(f *flow.Flow) int64 { return max(f.OffsetFlushDeadlineMs(), 60_000) }
 
-// RechecksForSuspectedStall requests a third snapshot, to be compared with the first, if the target topics did not grow between the first
-// two. Two are not enough: the source records may have arrived just before the second.
-func RechecksForSuspectedStall(model *flow.Model) []flow.RecheckRequest {
-	for _, f := range model.Flows {
-		if f.InPreviousSnapshot() != nil && suspectedStallReason(f) != nil && !f.StallCheck.LagInFirstSnapshot {
-			return []flow.RecheckRequest{{Groups: []string{"*"}, AfterMs: stallRecheckDelayMs, CompareWithFirstSnapshot: true}}
-		}
-	}
-	return nil
+// shouldBeReplicating reports whether nothing is known to have stopped the source connector. If something has, that has
+// its own finding (MM2D-112).
+func shouldBeReplicating(f *flow.Flow) bool {
+	return f.SourceConnectorDownReason() == "" && f.MM2DownReason() == nil
 }
 
-// stallRecheckDelayMs is the wait, in ms, before rechecking a suspected stall. A healthy connector replicates a record faster.
-const stallRecheckDelayMs = 5_000
+func topicRefreshSeconds(f *flow.Flow) int64 {
+	return f.SecondsSetting(flow.SourceConnectorClass, flow.KeyRefreshTopics, 600)
+}
+
+// replicatedPartitions returns the flow's partitions that may pass its topic filter, one row for each.
+func replicatedPartitions(f *flow.Flow) (rows []flow.GroupPartition) {
+	for _, s := range f.Model.CheckSubjects(finding.PerPartition) {
+		if s.Flow == f && flow.MayBeReplicatedPartition(f.Model, s) {
+			rows = append(rows, s.Row)
+		}
+	}
+	return rows
+}
+
+// isSameSourceTopic is false if the source topic was recreated between the snapshots, so that offsets do not compare.
+func isSameSourceTopic(row, previous flow.GroupPartition) bool {
+	now, before := row.SourceTopic().OrZero(), previous.SourceTopic().OrZero()
+	return now != nil && before != nil && now.ID == before.ID
+}
+
+// storedOffset returns the last offset of the partition that the source connector has committed to Connect.
+func storedOffset(row flow.GroupPartition) (int64, bool) {
+	stored, ok := row.Flow.LastReplicatedOffset(row.Topic, row.Part).Value()
+	return stored.Offset, ok
+}
+
+// preferFailedRead replaces "the offset syncs do not tell" by the failure to read the connector's stored offsets, which
+// would have told.
+func preferFailedRead(f *flow.Flow, reason *snapshot.UnknownReason) *snapshot.UnknownReason {
+	if reason != nil && reason.Code == "undetermined" && f.SourceConnectorOffsets().Unknown() {
+		return cmp.Or(f.SourceConnectorOffsets().Reason(), reason)
+	}
+	return reason
+}
+
+func restartConnector() repair.Step { return repair.RestartStep{flow.SourceConnectorClass} }
+
+func startAtEarliestStep(f *flow.Flow) repair.Step {
+	return repair.SetSourceConnectorConfigStep(f, "source.consumer."+flow.KeyOffsetReset, "earliest")
+}
+
+func sourceOffsetsCommand(row flow.GroupPartition, lookFor string) finding.SuggestedCommand {
+	return repair.GetOffsetsCommand(row.Flow.Src, row.Topic, "", lookFor)
+}
+
+func targetOffsetsCommand(row flow.GroupPartition, lookFor string) finding.SuggestedCommand {
+	return repair.GetOffsetsCommand(row.Flow.Dst, row.TargetTopicName, "", lookFor)
+}

@@ -11,105 +11,141 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var lagging = check.Check{Code: codes.ReplicationLagging, Granularity: finding.PerPartition, RequiredFacts: finding.SourceLogOffsets | finding.TargetLogOffsets | finding.EffectiveSettings, RequiredPreviousFacts: finding.SourceLogOffsets | finding.TargetLogOffsets,
-	Applies: flow.MayBeReplicatedPartition, SkipReason: lagUnknown, RequiredForVerdict: true, Run: findLagging, Fixes: moreTasks}
+const logOffsets = finding.SourceLogOffsets | finding.TargetLogOffsets
 
-// unreplicatedBacklog counts the source offsets that already existed in the previous snapshot and are still not replicated, although the
-// target partition is growing. An offset only counts if neither the offset syncs nor the source connector's stored offset show it as
-// replicated. The stored offset trails by up to one offset.flush.interval.ms.
-func unreplicatedBacklog(s flow.CheckSubject) (before flow.GroupPartition, offsets int64, reason *snapshot.UnknownReason) {
-	f := s.Flow
-	if f.MsSincePreviousSnapshot() < stallTimeoutMs(f) || f.SourceConnectorDownReason() != "" {
-		return before, 0, nil
+var lagging = check.Check{
+	Code:                  codes.ReplicationLagging,
+	Granularity:           finding.PerPartition,
+	RequiredFacts:         logOffsets | finding.EffectiveSettings,
+	RequiredPreviousFacts: logOffsets,
+	Applies:               flow.MayBeReplicatedPartition,
+	SkipReason:            lagUnknown,
+	RequiredForVerdict:    true,
+}.OnRow(findLastingLag)
+
+// findLastingLag reports records that existed in the previous snapshot and are still not replicated, although the target
+// partition is growing.
+func findLastingLag(row flow.GroupPartition) check.Problem {
+	if isLagging, _ := hasOldUnreplicatedRecords(row); !isLagging {
+		return nil
 	}
-	before, _ = s.Row.InPreviousSnapshot()
-	end, ok := before.ReplicableEndOffset()
-	dst1, st1 := s.Row.TargetPartition().ValueOr(snapshot.Partition{}).End.Get()
-	dst0, st0 := before.TargetPartition().ValueOr(snapshot.Partition{}).End.Get()
-	if !ok || st1 != snapshot.Known || st0 != snapshot.Known || dst1 <= dst0 {
-		return before, 0, nil // a target that does not grow at all is reported as stalled (MM2D-110)
+	previous, _ := row.InPreviousSnapshot()
+	p := lastingLag{row: row, before: progressOf(previous), now: progressOf(row)}
+	if row.Flow.UsesReadCommitted() && p.isShrinking() {
+		return nil // the backlog may be only aborted records, which read_committed skips
 	}
-	if t, u := s.Row.SourceTopic().ValueOr(nil), before.SourceTopic().ValueOr(nil); t == nil || u == nil || t.ID != u.ID {
-		return before, 0, nil
-	}
-	p0, k0 := before.Flow.LastReplicatedOffset(s.Topic, s.Row.Part).Get()
-	p1, k1 := f.LastReplicatedOffset(s.Topic, s.Row.Part).Get()
-	stored := k0 == snapshot.Known && k1 == snapshot.Known && p1.Offset > p0.Offset && f.MsSincePreviousSnapshot() >= 2*stallTimeoutMs(f)
-	if k1 == snapshot.Known && p1.Offset+1 >= end {
-		return before, 0, nil
-	}
-	next, reason := s.Row.MaxNextOffsetToReplicate()
-	switch {
-	case reason == nil && stored:
-		next = max(next, p1.Offset+1)
-	case reason == nil:
-	case stored:
-		next, reason = p1.Offset+1, nil
-	default:
-		return before, 0, reason
-	}
-	if then, ok := nextToReplicate(before); ok && end-then <= s.Row.LagExplainableByOffsetGaps() {
-		return before, 0, nil
-	}
-	return before, max(0, end-next-s.Row.LagExplainableByOffsetGaps()), nil
+	return p
 }
 
-// nextToReplicate returns the next source offset to replicate, from the offset syncs or else the connector's stored offset.
+// hasOldUnreplicatedRecords counts an offset as unreplicated only if neither the offset syncs nor the source connector's
+// stored offset show it as replicated. The stored offset trails by up to one offset.flush.interval.ms.
+func hasOldUnreplicatedRecords(row flow.GroupPartition) (bool, *snapshot.UnknownReason) {
+	f := row.Flow
+	if f.MsSincePreviousSnapshot() < stallTimeoutMs(f) || f.SourceConnectorDownReason() != "" {
+		return false, nil
+	}
+	previous, _ := row.InPreviousSnapshot()
+	oldEnd, hasOldEnd := previous.ReplicableEndOffset()
+	targetEnd, hasTargetEnd := row.TargetPartition().OrZero().End.Value()
+	oldTargetEnd, hadTargetEnd := previous.TargetPartition().OrZero().End.Value()
+	hasTargetGrown := hasTargetEnd && hadTargetEnd && targetEnd > oldTargetEnd // if not, it is stalled (MM2D-110)
+	if !hasOldEnd || !hasTargetGrown || !isSameSourceTopic(row, previous) {
+		return false, nil
+	}
+
+	stored, isStored := storedOffset(row)
+	if isStored && stored+1 >= oldEnd {
+		return false, nil
+	}
+	oldStored, wasStored := storedOffset(previous)
+	isStoredCurrent := isStored && wasStored && stored > oldStored && f.MsSincePreviousSnapshot() >= 2*stallTimeoutMs(f)
+	next, reason := row.MaxNextOffsetToReplicate()
+	switch {
+	case isStoredCurrent && reason == nil:
+		next = max(next, stored+1)
+	case isStoredCurrent:
+		next = stored + 1
+	case reason != nil:
+		return false, reason
+	}
+
+	gaps := row.LagExplainableByOffsetGaps()
+	if oldNext, ok := nextToReplicate(previous); ok && oldEnd-oldNext <= gaps {
+		return false, nil
+	}
+	return oldEnd-next > gaps, nil
+}
+
+// nextToReplicate returns the next source offset to replicate, from the offset syncs or else the stored offset.
 func nextToReplicate(row flow.GroupPartition) (int64, bool) {
 	if next, reason := row.MaxNextOffsetToReplicate(); reason == nil {
 		return next, true
 	}
-	p, st := row.Flow.LastReplicatedOffset(row.Topic, row.Part).Get()
-	return p.Offset + 1, st == snapshot.Known
+	stored, ok := storedOffset(row)
+	return stored + 1, ok
 }
 
 func lagUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
-	_, _, reason := unreplicatedBacklog(s)
-	if reason == nil {
-		return nil
-	}
-	if reason.Code == "undetermined" && s.Flow.SourceConnectorOffsets().Unknown() && s.Flow.SourceConnectorOffsets().Reason() != nil {
-		return s.Flow.SourceConnectorOffsets().Reason()
-	}
-	return reason
+	_, reason := hasOldUnreplicatedRecords(s.Row)
+	return preferFailedRead(s.Flow, reason)
 }
 
-func findLagging(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f := s.Flow
-	before, offsets, reason := unreplicatedBacklog(s)
-	if reason != nil || offsets == 0 {
-		return nil
-	}
-	next, _ := nextToReplicate(s.Row)
-	end0, _ := before.ReplicableEndOffset()
-	end1, _ := s.Row.ReplicableEndOffset()
-	then, _ := nextToReplicate(before)
-	lag0, lag1 := end0-then, end1-next
-	if f.UsesReadCommitted() && lag1 < lag0 {
-		return nil // the lag is shrinking, and the backlog may be only aborted records, which read_committed skips
-	}
+// progress is how far a partition has been replicated, in source offsets.
+type progress struct{ next, end int64 }
+
+func progressOf(row flow.GroupPartition) (p progress) {
+	p.next, _ = nextToReplicate(row)
+	p.end, _ = row.ReplicableEndOffset()
+	return p
+}
+
+func (p progress) lag() int64 { return p.end - p.next }
+
+type lastingLag struct {
+	row         flow.GroupPartition
+	before, now progress
+}
+
+func (p lastingLag) isShrinking() bool { return p.now.lag() < p.before.lag() }
+
+func (p lastingLag) Finding() *finding.Finding {
+	row, f, duration := p.row, p.row.Flow, finding.FormatAge(p.row.Flow.MsSincePreviousSnapshot())
 	fd := &finding.Finding{
-		Observed:        finding.NamedValues{{Name: "source offsets not mirrored", Value: lag1}, {Name: "in the look before", Value: lag0}, {Name: "waiting for at least", Value: finding.FormatAge(f.MsSincePreviousSnapshot())}, {Name: "mirrored at most up to", Value: next - 1}, {Name: "source end", Value: end1}},
-		Cause:           fmt.Sprintf("%d offsets of %s-%d are not replicated yet, and records before offset %d have been pending for at least %s (lag in the previous snapshot: %d)", lag1, s.Topic, s.Row.Part, end0, finding.FormatAge(f.MsSincePreviousSnapshot()), lag0),
-		Consequence:     fmt.Sprintf("If you fail over now, they are missing on %s; a group that has consumed beyond source offset %d resumes within the replicated records and gets duplicates.", f.Target, next-1),
-		ConfirmCommands: []finding.SuggestedCommand{repair.GetOffsetsCommand(f.Src, s.Topic, "", "the log end offset"), repair.GetOffsetsCommand(f.Dst, s.Row.TargetTopicName, "", "the log end offset, which grows more slowly or later"), repair.CheckpointConnectorStatusCommand(f)},
+		Cause: fmt.Sprintf("%d offsets of %s-%d are not replicated yet, and records before offset %d have been "+
+			"pending for at least %s (lag in the previous snapshot: %d)",
+			p.now.lag(), row.Topic, row.Part, p.before.end, duration, p.before.lag()),
+		Consequence: fmt.Sprintf("If you fail over now, they are missing on %s; a group that has consumed beyond "+
+			"source offset %d resumes within the replicated records and gets duplicates.", f.Target, p.now.next-1),
 	}
-	if lag1 < lag0 {
+	fd.AddEvidence("source offsets not mirrored", p.now.lag())
+	fd.AddEvidence("in the look before", p.before.lag())
+	fd.AddEvidence("waiting for at least", duration)
+	fd.AddEvidence("mirrored at most up to", p.now.next-1)
+	fd.AddEvidence("source end", p.now.end)
+	fd.Confirm(sourceOffsetsCommand(row, "the log end offset"))
+	fd.Confirm(targetOffsetsCommand(row, "the log end offset, which grows more slowly or later"))
+	fd.Confirm(repair.CheckpointConnectorStatusCommand(f))
+	if p.isShrinking() {
 		fd.Cause += "; it is catching up"
 	}
 	noteRecentStart(f, fd)
 	return fd
 }
 
+func (lastingLag) Fixes(m check.MergedFinding) []repair.Fix { return raiseThroughput(m.Flow) }
+
 // noteRecentStart lowers a finding of replication lag to info if the source connector has only just started on its backlog.
 func noteRecentStart(f *flow.Flow, fd *finding.Finding) {
-	if start, known := f.LastSourceTaskStartTime(); known && f.Model.SnapshotEndMs-start < f.TopicDiscoveryDeadlineMs() {
+	start, known := f.LastSourceTaskStartTime()
+	if age := f.Model.SnapshotEndMs - start; known && age < f.TopicDiscoveryDeadlineMs() {
 		fd.Severity = finding.Info
-		fd.Cause += fmt.Sprintf("; the source connector started %s ago and is replicating the backlog", finding.FormatAge(f.Model.SnapshotEndMs-start))
+		fd.Cause += fmt.Sprintf("; the source connector started %s ago and is replicating the backlog", finding.FormatAge(age))
 	}
 }
 
-func moreTasks(x check.MergedFinding) []repair.Fix {
-	return repair.MM2Fix("If a backlog is being replicated, wait for it to finish. If the lag does not shrink: add tasks (tasks.max, up to the number of partitions; this fix sets eight), run MirrorMaker 2 closer to the target, or use larger producer batches (batch.size, linger.ms, compression.type) and larger fetches.",
-		stallTimeoutMs(x.Flow), repair.SetSourceConnectorConfigStep(x.Flow, flow.KeyTasksMax, "8"))
+func raiseThroughput(f *flow.Flow) []repair.Fix {
+	text := "If a backlog is being replicated, wait for it to finish. If the lag does not shrink: add tasks " +
+		"(tasks.max, up to the number of partitions; this fix sets eight), run MirrorMaker 2 closer to the target, " +
+		"or use larger producer batches (batch.size, linger.ms, compression.type) and larger fetches."
+	return repair.MM2Fix(text, stallTimeoutMs(f), repair.SetSourceConnectorConfigStep(f, flow.KeyTasksMax, "8"))
 }

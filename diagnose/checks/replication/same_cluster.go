@@ -13,7 +13,23 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var sameCluster = check.Check{Code: codes.SameCluster, Granularity: finding.PerFlow, SkipReason: clusterIDUnknown, RequiredForVerdict: true, Run: findSameCluster, Fixes: correctAddress}
+var sameCluster = check.Check{
+	Code:               codes.SameCluster,
+	SkipReason:         clusterIDUnknown,
+	RequiredForVerdict: true,
+}.OnFlow(findSingleCluster)
+
+// findSingleCluster reports a flow whose two addresses lead to one cluster. MirrorMaker 2 does not notice that.
+func findSingleCluster(f *flow.Flow) check.Problem {
+	if !isOneCluster(f) {
+		return nil
+	}
+	p := singleCluster{flow: f}
+	if !f.HasTransforms() { // a transform may rename or drop what comes round again
+		p.loopingTopic = shortestLoopingTopic(f)
+	}
+	return p
+}
 
 func clusterIDUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	for _, c := range []*flow.Cluster{s.Flow.Src, s.Flow.Dst} {
@@ -24,63 +40,73 @@ func clusterIDUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReaso
 	return nil
 }
 
-// isOneCluster reports whether source and target are one cluster. Equal cluster IDs are not enough: clusters that were started from the
-// same container image often share one. Topic IDs (KIP-516, 2.8) are random; without them, the lists of topics must be equal.
+// isOneCluster reports whether source and target are one cluster. Equal cluster IDs are not enough: clusters that were
+// started from the same container image often share one. Topic IDs (KIP-516, 2.8) are random; without them, the lists
+// of topics must be equal.
 func isOneCluster(f *flow.Flow) bool {
 	if !flow.SameCluster(f.Src, f.Dst) {
 		return false
 	}
-	topics := f.Src.Topics().ValueOr(nil)
+	topics := f.Src.Topics().OrZero()
 	for _, t := range topics {
 		if other := f.Dst.Topic(t.Name); other != nil && t.ID != "" && other.ID != "" {
 			return t.ID == other.ID
 		}
 	}
-	return len(topics) > 0 && slices.EqualFunc(topics, f.Dst.Topics().ValueOr(nil), func(a, b snapshot.Topic) bool { return a.Name == b.Name })
+	haveSameName := func(a, b snapshot.Topic) bool { return a.Name == b.Name }
+	return len(topics) > 0 && slices.EqualFunc(topics, f.Dst.Topics().OrZero(), haveSameName)
 }
 
-// replicatedAgain returns a source topic whose target topic passes the topic filter too, or "".
-func replicatedAgain(f *flow.Flow) string {
-	passes := func(topic string) bool {
-		return f.SourceTopicFilterDecision(topic).Passes && !f.IsKafkaOrMM2InternalTopic(topic) && !f.IsReplicatedFromTarget(topic)
+// shortestLoopingTopic returns a source topic whose target topic passes the topic filter too, or "".
+func shortestLoopingTopic(f *flow.Flow) (shortest string) {
+	isReplicated := func(topic string) bool {
+		return f.SourceTopicFilterDecision(topic).Passes && !f.IsKafkaOrMM2InternalTopic(topic) &&
+			!f.IsReplicatedFromTarget(topic)
 	}
-	shortest := ""
-	for _, t := range f.Src.Topics().ValueOr(nil) {
-		if (shortest == "" || len(t.Name) < len(shortest)) && passes(t.Name) && passes(f.TargetTopicName(t.Name)) {
+	for _, t := range f.Src.Topics().OrZero() {
+		isShorter := shortest == "" || len(t.Name) < len(shortest)
+		if isShorter && isReplicated(t.Name) && isReplicated(f.TargetTopicName(t.Name)) {
 			shortest = t.Name
 		}
 	}
 	return shortest
 }
 
-func findSameCluster(_ *flow.Model, s flow.CheckSubject) *finding.Finding {
-	f := s.Flow
-	if !isOneCluster(f) {
-		return nil
-	}
-	id := f.Src.ID.ValueOr("")
-	fd := &finding.Finding{Severity: finding.Warning,
-		Observed: finding.NamedValues{{Name: "cluster ID", Value: id}},
+type singleCluster struct {
+	flow         *flow.Flow
+	loopingTopic string // "" if no topic is known to be replicated endlessly
+}
+
+func (p singleCluster) Finding() *finding.Finding {
+	f, id := p.flow, p.flow.Src.ID.OrZero()
+	fd := &finding.Finding{
+		Severity: finding.Warning,
 		Cause: fmt.Sprintf("%s (%s) and %s (%s) are one cluster: both report the cluster ID %s and the same topics",
 			f.Source, strings.Join(f.Src.Bootstrap, ","), f.Target, strings.Join(f.Dst.Bootstrap, ","), id),
 		Consequence: "There is no second cluster to fail over to.",
 	}
-	for _, c := range []*flow.Cluster{f.Src, f.Dst} {
-		fd.ConfirmCommands = append(fd.ConfirmCommands, repair.ListTopicsCommand(c, "the same topics on both"))
-	}
-	if topic := replicatedAgain(f); topic != "" && !f.HasTransforms() {
+	fd.AddEvidence("cluster ID", id)
+	fd.Confirm(repair.ListTopicsCommand(f.Src, "the same topics on both"))
+	fd.Confirm(repair.ListTopicsCommand(f.Dst, "the same topics on both"))
+	if p.loopingTopic != "" {
 		fd.Severity = finding.Error
-		fd.Consequence += fmt.Sprintf(" What is replicated from %s into %s passes the topic filter again, so the cluster fills up.", topic, f.TargetTopicName(topic))
+		fd.Consequence += fmt.Sprintf(" What is replicated from %s into %s passes the topic filter again, so the "+
+			"cluster fills up.", p.loopingTopic, f.TargetTopicName(p.loopingTopic))
 	}
 	return fd
 }
 
-func correctAddress(x check.MergedFinding) []repair.Fix {
-	f := x.Flow
-	fixes := repair.MM2Fix(fmt.Sprintf("Correct the address that leads to the wrong cluster, then restart. Check the bootstrap.servers of %s and %s, "+
-		"the DNS names or load balancers behind them, and the brokers' advertised.listeners.", f.Source, f.Target), 0)
+func (p singleCluster) Fixes(check.MergedFinding) []repair.Fix {
+	f := p.flow
+	text := fmt.Sprintf("Correct the address that leads to the wrong cluster, then restart. Check the "+
+		"bootstrap.servers of %s and %s, the DNS names or load balancers behind them, and the brokers' "+
+		"advertised.listeners.", f.Source, f.Target)
+	fixes := repair.MM2Fix(text, 0)
 	if keepsNames := f.TargetTopicName("t") == "t"; keepsNames {
 		return fixes
 	}
-	return append(fixes, repair.Fix{Text: "If you replicate within one cluster on purpose, list only the original topics in `topics`, and accept the finding under ignore in .mm2doctor.yaml."})
+	return append(fixes, repair.Fix{
+		Text: "If you replicate within one cluster on purpose, list only the original topics in `topics`, and " +
+			"accept the finding under ignore in .mm2doctor.yaml.",
+	})
 }

@@ -1,0 +1,80 @@
+package accuracy
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/check"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+var negativeLag = check.Check{
+	Code:          codes.NegativeLag,
+	Granularity:   finding.PerGroupPartition,
+	RequiredFacts: finding.TargetOffset | finding.TargetLogOffsets,
+	Applies:       flow.MayPassCheckpointFilters,
+	SkipReason:    replicationPending,
+}.OnRow(findNegativeLag)
+
+// findNegativeLag reports a target offset beyond the log end. This is not a race: the log end is read after the offset,
+// and only grows.
+func findNegativeLag(row flow.GroupPartition) check.Problem {
+	if p, ok := beyondLogEnd(row); ok {
+		return p
+	}
+	return nil
+}
+
+func beyondLogEnd(row flow.GroupPartition) (offsetBeyondLogEnd, bool) {
+	offset, hasOffset := row.TargetOffset().Value()
+	end, hasEnd := row.TargetLogEndOffset()
+	return offsetBeyondLogEnd{row: row, offset: offset, end: end}, hasOffset && hasEnd && offset > end
+}
+
+func replicationPending(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+	return TargetOffsetAwaitsReplicationReason(s.Row)
+}
+
+// TargetOffsetAwaitsReplicationReason returns why the target offset cannot be judged yet: it is beyond the log end
+// offset, but replication may still catch up with it. Otherwise it returns nil.
+func TargetOffsetAwaitsReplicationReason(row flow.GroupPartition) *snapshot.UnknownReason {
+	p, isBeyond := beyondLogEnd(row)
+	if !isBeyond || isReplicatedUpTo(row, row.SourceOffset().ValueOr(flow.UnboundedOffset)) {
+		return nil
+	}
+	return &snapshot.UnknownReason{
+		Code:    "moving",
+		Cluster: row.Flow.Target,
+		Why: fmt.Sprintf("the offset on %s (%d) is beyond the log end offset of the target topic (%d), which is "+
+			"still growing: MirrorMaker 2 up to 3.4.0 extrapolates offsets before their records arrive; check again "+
+			"when the group or the producers are idle, or upgrade", row.Flow.Target, p.offset, p.end),
+	}
+}
+
+type offsetBeyondLogEnd struct {
+	row         flow.GroupPartition
+	offset, end int64 // on the target
+}
+
+func (p offsetBeyondLogEnd) Finding() *finding.Finding {
+	row, f := p.row, p.row.Flow
+	fd := &finding.Finding{
+		Cause: fmt.Sprintf("the offset on %s (%d) is %d beyond the log end offset of %s-%d (%d)",
+			f.Target, p.offset, p.offset-p.end, row.TargetTopicName, row.Part, p.end),
+		Consequence: "A consumer that starts there is out of range and falls back to auto.offset.reset: latest " +
+			"skips records, earliest causes duplicates. Once the target topic grows past the offset, records are " +
+			"skipped silently.",
+	}
+	addTargetOffsetAndLogEnd(fd, row)
+	fd.AddEvidence("lag", p.end-p.offset)
+	addSourceOffset(fd, row)
+	fd.Confirm(repair.DescribeGroupCommand(f.Dst, row.Group))
+	return fd
+}
+
+func (offsetBeyondLogEnd) Fixes(m check.MergedFinding) []repair.Fix {
+	return []repair.Fix{repair.RebuildCheckpointsFix(m.Flow, m.GroupPartitions(), false)}
+}

@@ -1,0 +1,160 @@
+package accuracy
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// recreation is the evidence that a topic was recreated or truncated after offset syncs or checkpoints were written.
+// A field is nil if its evidence was not found.
+type recreation struct {
+	sourceID, targetID                *changedTopicID
+	beyondSourceEnd, beyondTargetEnd  *syncBeyondLogEnd
+	downstreamRewind                  *rewind
+	checkpointBeforeFirstTargetRecord *snapshot.Checkpoint
+}
+
+type changedTopicID struct{ before, now string }
+
+type syncBeyondLogEnd struct {
+	sync snapshot.Sync
+	end  int64
+}
+
+type rewind struct{ before, after snapshot.Sync }
+
+func (r recreation) isOfSource() bool { return r.sourceID != nil || r.beyondSourceEnd != nil }
+
+func (r recreation) isOfTarget() bool {
+	return r.targetID != nil || r.beyondTargetEnd != nil || r.downstreamRewind != nil ||
+		r.checkpointBeforeFirstTargetRecord != nil
+}
+
+// detectRecreation collects evidence that a topic was recreated. mm2doctor reads log end offsets after the offset
+// syncs, so a sync at or beyond the log end must refer to a deleted topic. A committed offset beyond it proves nothing:
+// a client can commit any value.
+func detectRecreation(row flow.GroupPartition) (r recreation) {
+	if before, ok := row.InPreviousSnapshot(); ok {
+		r.sourceID = compareTopicIDs(before.SourceTopic(), row.SourceTopic())
+		r.targetID = compareTopicIDs(before.TargetTopic(), row.TargetTopic())
+	}
+	syncs := row.SyncSummary().OrZero()
+	highestUpstream, highestDownstream := highestSyncs(syncs)
+	if end, ok := row.SourcePartition().OrZero().End.Value(); ok && highestUpstream.Upstream >= end {
+		r.beyondSourceEnd = &syncBeyondLogEnd{highestUpstream, end}
+	}
+	if end, ok := row.TargetLogEndOffset(); ok && highestDownstream.Downstream >= end {
+		r.beyondTargetEnd = &syncBeyondLogEnd{highestDownstream, end}
+	}
+	if r.isOfTarget() {
+		return r
+	}
+	if wasTargetRewoundOnce(syncs) {
+		r.downstreamRewind = &rewind{syncs.LastRewind.Before, syncs.LastRewind.After}
+	} else if c, ok := row.Checkpoint().Value(); ok && predatesTargetTopic(c, syncs) {
+		r.checkpointBeforeFirstTargetRecord = new(c)
+	}
+	return r
+}
+
+func compareTopicIDs(before, now snapshot.Fact[*snapshot.Topic]) *changedTopicID {
+	a, b := topicID(before), topicID(now)
+	if a == "" || b == "" || a == b {
+		return nil
+	}
+	return &changedTopicID{before: a, now: b}
+}
+
+// topicID returns "" if the topic or its ID is unknown. Topics have IDs since Kafka 2.8 (KIP-516).
+func topicID(topic snapshot.Fact[*snapshot.Topic]) string {
+	if t, ok := topic.Value(); ok {
+		return t.ID
+	}
+	return ""
+}
+
+func highestSyncs(syncs *snapshot.PartitionSyncs) (byUpstream, byDownstream snapshot.Sync) {
+	byUpstream, byDownstream = syncs.Newest, syncs.Newest
+	visit := func(s snapshot.Sync) {
+		if s.Upstream > byUpstream.Upstream {
+			byUpstream = s
+		}
+		if s.Downstream > byDownstream.Downstream {
+			byDownstream = s
+		}
+	}
+	forEachSync(syncs, visit)
+	if syncs.LastRewind != nil {
+		visit(syncs.LastRewind.Before)
+		visit(syncs.LastRewind.After)
+	}
+	return byUpstream, byDownstream
+}
+
+// wasTargetRewoundOnce reports whether the offset syncs went backwards exactly once, and only in the downstream offset.
+// If that happens repeatedly, two targets share an alias (MM2D-117). Two syncs with downstream offset 0 also count: up
+// to 3.4.0, a deleted target topic and its replacement may each have only that one sync.
+func wasTargetRewoundOnce(syncs *snapshot.PartitionSyncs) bool {
+	r := syncs.LastRewind
+	isOnce := syncs.Rewinds == 1 || syncs.DownstreamRewinds == 1
+	return r != nil && isOnce && r.After.Upstream > r.Before.Upstream && r.After.Downstream <= r.Before.Downstream
+}
+
+// predatesTargetTopic reports whether a checkpoint predates the first record of the current target partition.
+func predatesTargetTopic(c snapshot.Checkpoint, syncs *snapshot.PartitionSyncs) bool {
+	if c.Downstream <= 0 || c.Downstream == c.Upstream {
+		return false // up to 3.2.3, equal offsets are written even if nothing was replicated (KAFKA-12635)
+	}
+	first := syncs.Oldest
+	isOlder := 0 < c.Time && c.Time < first.Time
+	return first.Downstream == 0 && c.Upstream <= first.Upstream && isOlder
+}
+
+// describe sets the finding's cause and evidence.
+func (r recreation) describe(fd *finding.Finding, row flow.GroupPartition) {
+	f := row.Flow
+	var causes []string
+	if r.sourceID != nil {
+		causes = append(causes, r.sourceID.describe(fd, row.Topic, f.Source))
+	}
+	if r.targetID != nil {
+		causes = append(causes, r.targetID.describe(fd, row.TargetTopicName, f.Target))
+	}
+	const beyondEnd = "an offset sync refers to record %d of %s-%d (offset %d), but the log end offset on %s is %d: " +
+		"the %s topic was recreated or truncated"
+	if b := r.beyondSourceEnd; b != nil {
+		causes = append(causes,
+			fmt.Sprintf(beyondEnd, b.sync.Upstream, row.Topic, row.Part, b.sync.Offset, f.Source, b.end, "source"))
+		fd.AddEvidence("sync", syncWithOffset(b.sync))
+		fd.AddEvidence("end on "+f.Source, b.end)
+	}
+	if b := r.beyondTargetEnd; b != nil {
+		causes = append(causes, fmt.Sprintf(beyondEnd,
+			b.sync.Downstream, row.TargetTopicName, row.Part, b.sync.Offset, f.Target, b.end, "target"))
+		fd.AddEvidence("sync", syncWithOffset(b.sync))
+		fd.AddEvidence("end of the copy", b.end)
+	}
+	if w := r.downstreamRewind; w != nil {
+		causes = append(causes, fmt.Sprintf("the upstream offset of the offset syncs advanced from %d to %d while "+
+			"the downstream offset dropped from %d to %d: the target topic was recreated or truncated in between",
+			w.before.Upstream, w.after.Upstream, w.before.Downstream, w.after.Downstream))
+		fd.AddEvidence("syncs", syncPair(w.before)+", then "+syncPair(w.after))
+	}
+	if c := r.checkpointBeforeFirstTargetRecord; c != nil {
+		causes = append(causes, fmt.Sprintf("the checkpoint %d -> %d was written before the first record of %s-%d "+
+			"(offset sync %d -> 0): the target topic has been recreated since",
+			c.Upstream, c.Downstream, row.TargetTopicName, row.Part, row.SyncSummary().OrZero().Oldest.Upstream))
+	}
+	fd.Cause = strings.Join(causes, "; ")
+}
+
+// describe adds the IDs as evidence, and returns the cause.
+func (c changedTopicID) describe(fd *finding.Finding, topic, cluster string) string {
+	fd.AddEvidence("topic id on "+cluster, c.before+", now "+c.now)
+	return fmt.Sprintf("the ID of topic %s on %s has changed since the previous snapshot: it was deleted and recreated",
+		topic, cluster)
+}

@@ -1,0 +1,81 @@
+package accuracy
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// upperLimit is the highest target offset that a source offset can correspond to.
+type upperLimit struct {
+	sourceOffset int64
+	logEnd       int64
+	sync         *snapshot.Sync // the offset sync that sets the limit; nil if the target's log end offset does
+}
+
+// exceededLimit returns the limit that proves targetOffset too high for sourceOffset: it is beyond the log end offset,
+// or it skips a record.
+func exceededLimit(row flow.GroupPartition, targetOffset, sourceOffset int64) (upperLimit, bool) {
+	if end, ok := row.TargetLogEndOffset(); ok && targetOffset > end && isReplicatedUpTo(row, sourceOffset) {
+		return upperLimit{sourceOffset: sourceOffset, logEnd: end}, true
+	}
+	syncs, ok := row.SyncSummary().Value()
+	if !ok {
+		return upperLimit{}, false
+	}
+	spans := append([]snapshot.SyncStoreSlotSpan{{Sync: syncs.Newest}, {Sync: syncs.Oldest}}, syncs.TwoPointerSlots...)
+	for _, span := range spans {
+		if isSkipped(span.Sync, targetOffset, sourceOffset) {
+			return upperLimit{sourceOffset: sourceOffset, sync: new(span.Sync)}, true
+		}
+	}
+	return upperLimit{}, false
+}
+
+func (l upperLimit) String() string {
+	if l.sync == nil {
+		return fmt.Sprintf("the log end offset of the target topic is %d", l.logEnd)
+	}
+	return fmt.Sprintf("offset sync %s maps source offset %d to at most %d",
+		syncPair(*l.sync), l.sourceOffset, l.sync.Downstream)
+}
+
+// isReplicatedUpTo reports whether all source records below the offset had been replicated when mm2doctor read the
+// target's log end. This matters only up to 3.4.0, where a correctly extrapolated offset is beyond the log end until
+// replication catches up. For newer versions it returns true.
+func isReplicatedUpTo(row flow.GroupPartition, sourceOffset int64) bool {
+	if !row.Flow.MayExtrapolate() {
+		return true
+	}
+	if last, ok := row.Flow.LastReplicatedOffset(row.Topic, row.Part).Value(); ok && sourceOffset <= last.Offset+1 {
+		return true
+	}
+	before, ok := row.InPreviousSnapshot()
+	if !ok {
+		return true // assume that replication has caught up; an error is rechecked with a second snapshot
+	}
+	return logEnd(before.SourcePartition()) == logEnd(row.SourcePartition()) &&
+		logEnd(before.TargetPartition()) == logEnd(row.TargetPartition())
+}
+
+// logEnd returns a partition's log end offset, or -1 if it is unknown.
+func logEnd(partition snapshot.Fact[snapshot.Partition]) int64 {
+	return partition.OrZero().End.ValueOr(-1)
+}
+
+// isCheckpointSuperseded reports whether a wrong checkpoint no longer matters: the group has since committed another
+// source offset, and its target offset is not too high. Versions up to 3.4.0 commit only newly emitted checkpoints, so
+// the old one will not be committed again.
+func isCheckpointSuperseded(row flow.GroupPartition) bool {
+	sourceOffset, ok := row.SourceOffset().Value()
+	if !ok || sourceOffset == row.Checkpoint().OrZero().Upstream {
+		return false
+	}
+	targetOffset, ok := row.TargetOffset().Value()
+	if !ok {
+		return row.TargetOffset().Absent()
+	}
+	_, isTooHigh := exceededLimit(row, targetOffset, sourceOffset)
+	return !isTooHigh
+}

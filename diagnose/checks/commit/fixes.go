@@ -1,0 +1,94 @@
+package commit
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+// stopConsumers returns a fix that stops the group's consumers on the target, so that MirrorMaker 2 can commit its
+// offsets. consumers lists them, and closing is the fix's last sentence.
+func stopConsumers(f *flow.Flow, group, consumers, closing string) repair.Fix {
+	return repair.Fix{
+		Mode:   mm2.ModeKafka,
+		WaitMs: repair.NextCommitWaitMs(f),
+		Text: fmt.Sprintf("If %s is the active cluster: stop the consumers of %s on %s (%s). %s",
+			f.Source, group, f.Target, consumers, closing),
+		Steps: []repair.Step{
+			stopConsumersStep(f, group, ": "+consumers),
+			repair.ManualStep{Text: "verify that the group is empty", Command: describeOnTarget(f, group, "--state")},
+		},
+	}
+}
+
+func stopConsumersStep(f *flow.Flow, group, textSuffix string) repair.Step {
+	return repair.ManualStep{
+		Text:       "stop the consumers of the group on " + f.Target + textSuffix,
+		Interrupts: []string{"consumers of " + group + " on " + f.Target},
+		Undo:       "start them again",
+	}
+}
+
+// excludeGroups returns a fix that adds the groups to groups.exclude. A value replaces the default, so the fix repeats
+// the current patterns or, if they are unknown, the default ones.
+func excludeGroups(f *flow.Flow, rows []flow.GroupPartition, text string) repair.Fix {
+	var patterns []string
+	if current, known := f.Setting(flow.CheckpointConnectorClass, flow.KeyGroupsExclude).Value(); !known {
+		patterns = append(patterns, mm2.DefaultGroupsExclude)
+		text += " (keep the existing entries of groups.exclude)"
+	} else if current.Value != "" {
+		patterns = append(patterns, current.Value)
+	}
+	for _, group := range slices.Sorted(slices.Values(groupsOf(rows))) {
+		patterns = append(patterns, regexp.QuoteMeta(group))
+	}
+	return repair.Fix{
+		Flow:   f,
+		Text:   text + repair.DeploymentPhrasesFor(f).ApplyConfigHint + ".",
+		WaitMs: repair.RestartToFirstCommitMs(f),
+		Steps:  []repair.Step{repair.SetConfigStep(f, flow.KeyGroupsExclude, strings.Join(patterns, ", "))},
+	}
+}
+
+// groupsOf returns each group once, in the order of the rows.
+func groupsOf(rows []flow.GroupPartition) (groups []string) {
+	seen := map[string]bool{}
+	for _, row := range rows {
+		if !seen[row.Group] {
+			seen[row.Group] = true
+			groups = append(groups, row.Group)
+		}
+	}
+	return groups
+}
+
+// failBack returns a fix that translates the groups' progress on the target back to the source.
+func failBack(f *flow.Flow, rows []flow.GroupPartition) repair.Fix {
+	fix := repair.Fix{
+		Mode: mm2.ModeKafka,
+		Text: fmt.Sprintf("Only if the group really processed those records on %s (a failover, not a drill): advance "+
+			"its offsets on %s to match, before it runs on that cluster again.", f.Target, f.Source),
+	}
+	for _, group := range groupsOf(rows) {
+		fix.Steps = append(fix.Steps, repair.ManualStep{
+			Text:    "review the plan; nothing is written",
+			Command: repair.TranslateCommand(f, "--group", flow.QuotePattern(group), "--reverse", ""),
+		})
+	}
+	return fix
+}
+
+// rewindToExactOffsets returns a fix that lowers the target offsets to the values found by comparing records.
+func rewindToExactOffsets(f *flow.Flow, rows []flow.GroupPartition) repair.Fix {
+	return repair.Fix{
+		Mode: mm2.ModeKafka,
+		Text: fmt.Sprintf("After a drill, or a rewind on %s: rewind the group on %s to the exact offset, while it is "+
+			"empty there. A journal saves the previous offset.", f.Source, f.Target),
+		Steps: repair.SetExactOffsetsSteps(f, rows, "--allow-rewind"),
+	}
+}

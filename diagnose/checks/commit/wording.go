@@ -1,0 +1,73 @@
+package commit
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// addGroupState adds the group's state on a cluster as evidence.
+func addGroupState(fd *finding.Finding, c *flow.Cluster, group string) {
+	text := "unknown"
+	switch g, state := flow.LookupGroup(c, group).Get(); state {
+	case snapshot.Absent:
+		text = "not there"
+	case snapshot.Known:
+		text = string(g.State.OrZero())
+	}
+	fd.AddEvidence("state on "+c.Alias, text)
+}
+
+func addCheckpoint(fd *finding.Finding, row flow.GroupPartition) {
+	if c, ok := row.Checkpoint().Value(); ok {
+		fd.AddEvidence("C", finding.FormatOffsetPair(c.Upstream, c.Downstream))
+	}
+}
+
+func addTargetOffset(fd *finding.Finding, row flow.GroupPartition) {
+	fd.Observed = append(fd.Observed, flow.TargetOffsetEvidence(row.TargetOffset().Value()))
+}
+
+func targetOffsetText(row flow.GroupPartition) string {
+	return flow.FormatOffsetOrNone(row.TargetOffset().Value())
+}
+
+func memberList(members []snapshot.Member) string {
+	if len(members) == 0 {
+		return "see --members"
+	}
+	var names []string
+	for _, m := range members {
+		name := m.ClientID
+		if m.Host != "" {
+			name += " at " + strings.TrimPrefix(m.Host, "/")
+		}
+		names = append(names, name)
+	}
+	slices.Sort(names)
+	return flow.JoinTruncated(slices.Compact(names), 3)
+}
+
+func describeOnTarget(f *flow.Flow, group, flag string) string {
+	return repair.ConsumerGroupsCommand(f.Dst, "--describe --group "+finding.ShellQuote(group)+" "+flag)
+}
+
+func membersCommand(f *flow.Flow, group string) finding.SuggestedCommand {
+	return finding.SuggestedCommand{
+		Cluster: f.Target,
+		Command: describeOnTarget(f, group, "--members"),
+		LookFor: "the group's members",
+	}
+}
+
+func typesCommand(c *flow.Cluster, group string) finding.SuggestedCommand {
+	return finding.SuggestedCommand{
+		Cluster: c.Alias,
+		Command: "kafka-groups.sh --bootstrap-server " + repair.BootstrapArgs(c) + " --list",
+		LookFor: "the type of " + group,
+	}
+}

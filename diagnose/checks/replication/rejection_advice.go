@@ -1,0 +1,237 @@
+package replication
+
+import (
+	"fmt"
+	"math"
+	"strconv"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// rejectionAdvice has the slug, the cause and the fix for each way in which a record is rejected.
+var rejectionAdvice = map[mm2.Rejection]struct {
+	slug  finding.Slug
+	cause string
+	fix   func(rejectedRecords) []repair.Fix
+}{
+	mm2.TooLarge: {
+		slug: slugs.RecordTooLarge,
+		cause: "a record is too large. Two limits apply: the producer's max.request.size and the target topic's " +
+			"max.message.bytes",
+		fix: raiseSizeLimits,
+	},
+	mm2.TimestampRejected: {
+		slug: slugs.TimestampRejected,
+		cause: "MirrorMaker 2 keeps each record's timestamp, and the target rejects those that are too far from its " +
+			"own clock",
+		fix: widenTimestampWindow,
+	},
+	mm2.KeyMissing: {
+		slug:  slugs.KeyMissing,
+		cause: "a source record has no key, and the target topic is compacted",
+		fix:   stopCompaction,
+	},
+	mm2.NotEnoughReplicas: {
+		slug:  slugs.NotEnoughReplicas,
+		cause: "a target partition has fewer in-sync replicas than its min.insync.replicas",
+		fix:   restoreReplicas,
+	},
+	mm2.FormatUnsupported: {
+		slug: slugs.FormatUnsupported,
+		cause: "the target's message format is too old for the records' headers, for idempotence or for the " +
+			"compression codec",
+		fix: upgradeFormat,
+	},
+	mm2.DeliveryTimedOut: {
+		slug: slugs.DeliveryTimedOut,
+		cause: "records expire in the producer: the target is unreachable, or takes them more slowly than the " +
+			"source delivers them",
+		fix: relieveProducer,
+	},
+	mm2.TopicRefused: {
+		slug: slugs.TopicRefused,
+		cause: "the target refuses to create a topic, because its name is too long, has an illegal character, or " +
+			"differs from another only in . and _",
+		fix: func(r rejectedRecords) []repair.Fix { return changeTopicName(r.flow) },
+	},
+	mm2.BatchInvalid: {
+		slug: slugs.RecordsRejected,
+		cause: "the target rejected a batch because of one record: it has no key and the topic is compacted, or its " +
+			"timestamp is out of range. Only the log says which",
+		fix: identifyInvalidRecord,
+	},
+}
+
+// maxTopicSteps limits the commands of a fix that changes each suspected topic.
+const maxTopicSteps = 10
+
+const keySyncTopicConfigs = "sync.topic.configs.enabled"
+
+// mayResetTopicSettings reports whether MirrorSourceConnector may reset the settings of target topics to those of the
+// source, which it does whenever it starts.
+func mayResetTopicSettings(f *flow.Flow) bool {
+	isOn, _, known := f.BoolSetting(flow.SourceConnectorClass, keySyncTopicConfigs)
+	return isOn || !known
+}
+
+// raiseTargetLimit returns steps that change a setting for the suspected topics on the target, or the brokers' default
+// if a topic setting would not last.
+func raiseTargetLimit(r rejectedRecords, topicSetting, brokerSetting string) (steps []repair.Step) {
+	const undo = "set it back, or delete the setting"
+	f := r.flow
+	if mayResetTopicSettings(f) || len(r.topics) == 0 || len(r.topics) > maxTopicSteps {
+		return []repair.Step{repair.ManualStep{
+			Text: "raise the default on " + f.Target + ", unless it is higher (MirrorMaker 2 resets topic settings)",
+			Command: "kafka-configs.sh --bootstrap-server " + repair.BootstrapArgs(f.Dst) +
+				" --alter --entity-type brokers --entity-default --add-config " + brokerSetting,
+			Undo: undo,
+		}}
+	}
+	for _, topic := range r.topics {
+		steps = append(steps, repair.TopicStep{
+			Text:    "change the target topic",
+			Command: repair.AlterTopicConfigCommand(f.Dst, f.TargetTopicName(topic), topicSetting),
+			Undo:    undo,
+		})
+	}
+	return steps
+}
+
+func fixThenRestart(f *flow.Flow, text string, steps ...repair.Step) []repair.Fix {
+	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), append(steps, restartConnector())...)
+}
+
+// overrideProducer returns steps that change the producer of the source tasks, which is the worker's.
+func overrideProducer(f *flow.Flow, values finding.NamedValues) (steps []repair.Step) {
+	if v := f.PossibleReleases().Version; f.Mode == mm2.ModeConnect && !v.IsZero() && v.Before(3, 0, 0) {
+		allow := finding.NamedValues{{Name: "connector.client.config.override.policy", Value: "All"}} // KIP-722
+		steps = append(steps, repair.ConfigStep{Connectors: []string{flow.WorkerComponent}, Values: allow})
+	}
+	for i := range values {
+		values[i].Name = "producer.override." + values[i].Name
+	}
+	return append(steps, repair.ConfigStep{Connectors: []string{flow.SourceConnectorClass}, Values: values})
+}
+
+// raiseSizeLimits raises the limits to what the source accepts, or higher: the source's limit is on compressed batches,
+// but the producer measures the record uncompressed, and by default sends it so. If a broker rejected the record, the
+// producer's limit is already higher, by an unknown amount, and is left alone.
+func raiseSizeLimits(r rejectedRecords) []repair.Fix {
+	f := r.flow
+	size, isByProducer := mm2.RejectedRecordSize(r.logged.Text)
+	limit := max(2*size, 2*mm2.DefaultMaxRequestSize)
+	for _, topic := range r.topics {
+		onTarget := maxMessageBytes(f, f.Dst, f.TargetTopicName(topic))
+		if !isByProducer {
+			onTarget *= 2
+		}
+		limit = max(limit, maxMessageBytes(f, f.Src, topic), onTarget)
+	}
+	limit = min(limit, math.MaxInt32)
+
+	steps := raiseTargetLimit(r, fmt.Sprint("max.message.bytes=", limit), fmt.Sprint("message.max.bytes=", limit))
+	if !isByProducer {
+		text := "Raise the target's limit to at least the producer's max.request.size, and both above the largest " +
+			"record; never lower one."
+		return fixThenRestart(f, text, steps...)
+	}
+	producer := finding.NamedValues{{Name: "max.request.size", Value: fmt.Sprint(limit)}}
+	if limit > mm2.DefaultBufferMemory {
+		producer = append(producer, snapshot.NameValue{Name: "buffer.memory", Value: fmt.Sprint(2 * limit)})
+	}
+	text := "Raise both limits before you restart: each retry replicates the later records again."
+	return fixThenRestart(f, text, append(steps, overrideProducer(f, producer)...)...)
+}
+
+// maxMessageBytes returns a topic's max.message.bytes, or 0 if it is unknown.
+func maxMessageBytes(f *flow.Flow, c *flow.Cluster, topic string) int64 {
+	n, _ := strconv.ParseInt(f.TopicSetting(c, topic, "max.message.bytes").OrZero().Value, 10, 32)
+	return n
+}
+
+func widenTimestampWindow(r rejectedRecords) []repair.Fix {
+	keys := []string{"message.timestamp.before.max.ms", "message.timestamp.after.max.ms"} // KIP-937, 3.6.0
+	if v := r.flow.Dst.BrokerRelease(); !v.IsZero() && v.Before(3, 6, 0) {
+		keys = []string{"message.timestamp.difference.max.ms"}
+	}
+	unlimited := func(prefix string) string {
+		var settings []string
+		for _, key := range keys {
+			settings = append(settings, fmt.Sprintf("%s%s=%d", prefix, key, int64(math.MaxInt64)))
+		}
+		return strings.Join(settings, ",")
+	}
+	text := "Let the target accept these timestamps, and check that its retention.ms keeps records of that age."
+	return fixThenRestart(r.flow, text, raiseTargetLimit(r, unlimited(""), unlimited("log."))...)
+}
+
+// stopCompaction changes only the topic that the error names: other compacted topics must stay so.
+func stopCompaction(r rejectedRecords) []repair.Fix {
+	var steps []repair.Step
+	if mayResetTopicSettings(r.flow) {
+		// A restarted worker first runs the connector with its stored configuration, which would make the topic
+		// compacted again.
+		wait := repair.ManualStep{
+			Text: "wait until the source task has failed again with the new setting; until then MirrorMaker 2 resets " +
+				"the target topic's settings",
+		}
+		steps = append(steps, repair.SetSourceConnectorConfigStep(r.flow, keySyncTopicConfigs, "false"), restartConnector(), wait)
+	}
+	const settings = "cleanup.policy=delete,retention.ms=-1,retention.bytes=-1"
+	if topic := mm2.TopicRequiringKey(r.logged.Text); topic != "" {
+		steps = append(steps, repair.TopicStep{
+			Text:    "stop compacting the target topic",
+			Command: repair.AlterTopicConfigCommand(r.flow.Dst, topic, settings),
+			Undo:    "set them back",
+		})
+	} else {
+		steps = append(steps, repair.ManualStep{
+			Text: "set " + settings + " on the target topic that the error names",
+			Undo: "set them back",
+		})
+	}
+	text := "Let the target topic accept records without a key. It then grows without limit, until you compact it " +
+		"again once the record is replicated."
+	return fixThenRestart(r.flow, text, steps...)
+}
+
+func identifyInvalidRecord(rejectedRecords) []repair.Fix {
+	text := "Run diagnose again with MirrorMaker 2's log, which has the error of the invalid record. Or compare " +
+		"cleanup.policy and the message.timestamp settings of the source and target topics."
+	return repair.MM2Fix(text, 0)
+}
+
+func restoreReplicas(r rejectedRecords) []repair.Fix {
+	text := "Compare ReplicationFactor, Isr and min.insync.replicas of the target topic. Start the brokers whose " +
+		"replicas are out of sync. If the topic has too few replicas, add some or lower min.insync.replicas, and " +
+		"raise replication.factor for later topics."
+	return repair.MM2Fix(text, stallTimeoutMs(r.flow))
+}
+
+func upgradeFormat(r rejectedRecords) []repair.Fix {
+	text := "Raise message.format.version of the target topic to 0.11 or newer (2.1 for zstd). If the source topic " +
+		"sets an old one, add message.format.version to config.properties.exclude."
+	step := "raise message.format.version of the target topic, once its consumers can read the newer format"
+	return fixThenRestart(r.flow, text, repair.ManualStep{Text: step})
+}
+
+func relieveProducer(r rejectedRecords) []repair.Fix {
+	text := "Check that MirrorMaker 2 reaches every broker of " + r.flow.Target + " at its advertised address, and " +
+		"that no quota throttles it. If you have lowered the producer's delivery.timeout.ms, raise it. On a slow " +
+		"link, raise its batch.size and linger.ms."
+	step := "remove what slows the producer down: an unreachable broker, a quota, or its own settings"
+	return fixThenRestart(r.flow, text, repair.ManualStep{Text: step})
+}
+
+func changeTopicName(f *flow.Flow) []repair.Fix {
+	text := "If the name collides with a topic on " + f.Target + " that was replicated under an earlier " +
+		"replication.policy.separator, restore that separator; if nobody needs that topic, delete it. Otherwise " +
+		"choose a separator and an alias that give a legal name, which renames every target topic."
+	return fixThenRestart(f, text, repair.ManualStep{Text: "make the name of the target topic available and legal"})
+}
