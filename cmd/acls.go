@@ -11,9 +11,9 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/mm2doctor/mm2doctor/diagnose"
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/internal/acl"
-	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/kube"
@@ -89,7 +89,7 @@ func runAcls(ctx context.Context, o *aclsOptions) error {
 	if on := writableClusters(sheet); len(on) > 1 && len(o.Flows) == 0 {
 		sheet.Notes = append(sheet.Notes, "These ACLs cover all flows, and allow setting offsets on "+strings.Join(on, " and ")+": for one direction, add --flow SOURCE:TARGET")
 	}
-	if slices.ContainsFunc(lint.Run(l.Configs, l.LintOptions()), func(f finding.Finding) bool { return f.Severity == finding.Error }) {
+	if slices.ContainsFunc(lint.Run(l.Configs, diagnose.LintOptions(l)), func(f finding.Finding) bool { return f.Severity == finding.Error }) {
 		sheet.Notes = append(sheet.Notes, "The configuration has errors, and other ACLs may be needed once they are fixed: run mm2doctor check")
 	}
 	var roles []kube.Role
@@ -149,7 +149,7 @@ func (o *aclsOptions) purposes() (uses []acl.Purpose, err error) {
 // a Connect worker that needs ACLs.
 func flowsForACLs(l *input.LoadedFiles) ([]*conf.Flow, error) {
 	if l.Deployment == nil {
-		l.Deployment = connectorSetup(l)
+		l.Deployment = l.ConnectDeployment()
 	}
 	if l.Deployment == nil {
 		return nil, usageError("ACLs are derived from a configuration: specify an mm2.properties, a KafkaMirrorMaker2 resource or connector JSON")
@@ -162,24 +162,6 @@ func flowsForACLs(l *input.LoadedFiles) ([]*conf.Flow, error) {
 		return l.Deployment.Flows, err
 	}
 	return flows, err
-}
-
-// connectorSetup resolves connector JSON together with the Connect worker's properties. It returns nil if there are no connectors.
-func connectorSetup(l *input.LoadedFiles) *conf.Deployment {
-	var connectors []conf.Connector
-	for _, text := range l.Configs {
-		docs, _ := confdoc.ParseJSONOrYAML(text.Name, text.Bytes) // fails for the worker's properties file, which is not JSON or YAML
-		connectors = append(connectors, conf.FindConnectors(docs)...)
-	}
-	if len(connectors) == 0 {
-		return nil
-	}
-	setup := conf.ResolveConnectors(connectors, l.Version)
-	if len(l.Workers) == 1 { // with several workers, it is unknown which one runs a flow
-		worker, _ := confdoc.ParseProperties(l.Workers[0].Name, l.Workers[0].Bytes)
-		setup.SetWorkerConfig(l.Workers[0].Name, worker)
-	}
-	return setup
 }
 
 func (o *aclsOptions) buildGrantPlan(setup *conf.Deployment, rights acl.Requirements) acl.GrantPlan {

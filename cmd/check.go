@@ -21,6 +21,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kube"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -137,16 +138,16 @@ func runCheck(ctx context.Context, o *checkOptions) error {
 	})
 }
 
-func lintFiles(texts []fix.File) []lint.File {
-	files := make([]lint.File, len(texts))
+func lintFiles(texts []fix.File) []loader.File {
+	files := make([]loader.File, len(texts))
 	for i, t := range texts {
-		files[i] = lint.File(t)
+		files[i] = loader.File(t)
 	}
 	return files
 }
 
 // readInterruptibly reads the input files but returns early on an interrupt, because reading a pipe can block forever.
-func (o *checkOptions) readInterruptibly(ctx context.Context) ([]lint.File, error) {
+func (o *checkOptions) readInterruptibly(ctx context.Context) ([]loader.File, error) {
 	if at := slices.IndexFunc(o.Files, kube.IsReference); at >= 0 && o.Fix && !o.Diff {
 		return nil, usageError("--fix: %s is in Kubernetes, where mm2doctor changes nothing; use --diff, or fix the file that it is "+
 			"applied from", o.Files[at])
@@ -155,29 +156,29 @@ func (o *checkOptions) readInterruptibly(ctx context.Context) ([]lint.File, erro
 	if err != nil {
 		return nil, err
 	}
-	var files []lint.File
+	var files []loader.File
 	if stopped := input.RunOrAbandon(ctx, func() { files, err = o.read(resources) }); stopped != nil {
 		return nil, stopped
 	}
 	return files, err
 }
 
-func (o *checkOptions) read(resources []*kube.Resource) ([]lint.File, error) {
+func (o *checkOptions) read(resources []*kube.Resource) ([]loader.File, error) {
 	if len(o.Files) == 0 {
 		return nil, usageError("nothing to check: specify an mm2.properties, connector JSON, a KafkaMirrorMaker2 " +
 			"resource, a directory, or - for standard input")
 	}
-	var files []lint.File
+	var files []loader.File
 	var others []error
 	seen := map[string]bool{}
 	for _, name := range o.Files {
-		var found []lint.File
+		var found []loader.File
 		var err error
 		if at := slices.IndexFunc(resources, func(r *kube.Resource) bool { return r.Reference == name }); at >= 0 {
-			found = []lint.File{{Name: name, Bytes: resources[at].YAML}}
+			found = []loader.File{{Name: name, Bytes: resources[at].YAML}}
 		} else if fi, serr := os.Stat(name); name != "-" && serr == nil && fi.IsDir() {
 			if found, err = readConfigDir(name, o.streams.Err); err == nil && !o.SkipOthers &&
-				!slices.ContainsFunc(found, func(f lint.File) bool { return lint.MentionsMM2Config(f.Bytes) }) {
+				!slices.ContainsFunc(found, func(f loader.File) bool { return loader.MentionsMM2Config(f.Bytes) }) {
 				err = usageError("%s: the directory contains no MirrorMaker 2 configuration", name)
 			}
 		} else {
@@ -209,14 +210,14 @@ func (o *checkOptions) read(resources []*kube.Resource) ([]lint.File, error) {
 	if len(files) == 0 {
 		return nil, nil
 	}
-	if !slices.ContainsFunc(files, func(f lint.File) bool { return !lint.IsConnectWorkerConfig(f.Bytes) }) {
+	if !slices.ContainsFunc(files, func(f loader.File) bool { return !loader.IsConnectWorkerConfig(f.Bytes) }) {
 		return nil, usageError("%s: a Connect worker configuration is checked together with its connectors; specify "+
 			"their JSON as well", files[0].Name)
 	}
 	return files, nil
 }
 
-func (o *checkOptions) readOne(name string) ([]lint.File, error) {
+func (o *checkOptions) readOne(name string) ([]loader.File, error) {
 	in := o.streams.In
 	if name != "-" {
 		f, err := os.Open(name)
@@ -232,12 +233,12 @@ func (o *checkOptions) readOne(name string) ([]lint.File, error) {
 	}
 	isOther := lint.IsParsableNonMM2File(b)
 	if o.SkipOthers {
-		isOther = !lint.MentionsMM2Config(b)
+		isOther = !loader.MentionsMM2Config(b)
 	}
-	if isOther && !lint.IsConnectWorkerConfig(b) {
+	if isOther && !loader.IsConnectWorkerConfig(b) {
 		return nil, &notConfigError{name}
 	}
-	return []lint.File{{Name: name, Bytes: b}}, nil
+	return []loader.File{{Name: name, Bytes: b}}, nil
 }
 
 // notConfigError means that a file is not a MirrorMaker 2 configuration. Such a file is skipped, because a pre-commit hook passes every
@@ -252,23 +253,23 @@ func (e *notConfigError) Error() string {
 
 // readConfigDir reads the configurations under root. A file above the size limit is an error if it begins like a configuration; any other
 // is named on warnings, since a repository may hold large data files.
-func readConfigDir(root string, warnings io.Writer) ([]lint.File, error) {
+func readConfigDir(root string, warnings io.Writer) ([]loader.File, error) {
 	paths, err := listCandidateFiles(root)
 	if err != nil {
 		return nil, usageError("%v; make it readable, or specify the files to check instead of the directory", err)
 	}
-	var out []lint.File
+	var out []loader.File
 	for _, path := range paths {
 		b, err := limit.Configuration.ReadFile(path)
-		if _, tooLarge := errors.AsType[*limit.Error](err); tooLarge && !fileHasFormat(path, lint.MentionsMM2Config) {
+		if _, tooLarge := errors.AsType[*limit.Error](err); tooLarge && !fileHasFormat(path, loader.MentionsMM2Config) {
 			fmt.Fprintf(warnings, "skipped: %s: larger than %s, the limit for a configuration\n", path, limit.Configuration)
 			continue
 		}
 		if err != nil {
 			return nil, input.ReadError(err, "make it readable, or specify the files to check instead of the directory")
 		}
-		if lint.MentionsMM2Config(b) || lint.IsConnectWorkerConfig(b) {
-			out = append(out, lint.File{Name: path, Bytes: b})
+		if loader.MentionsMM2Config(b) || loader.IsConnectWorkerConfig(b) {
+			out = append(out, loader.File{Name: path, Bytes: b})
 		}
 	}
 	return out, nil
@@ -336,7 +337,7 @@ var nonConfigExtensions = []string{".md", ".markdown", ".mdx", ".rst", ".adoc", 
 	".xml", ".svg", ".css", ".scss", ".csv", ".hcl", ".proto", ".ipynb", ".lock", ".sum", ".mod", ".diff",
 	".patch", ".sarif"}
 
-func (o *checkOptions) printEffective(files []lint.File, opts lint.Options, outs []output) error {
+func (o *checkOptions) printEffective(files []loader.File, opts lint.Options, outs []output) error {
 	flows := lint.EffectiveSettings(files, opts)
 	if len(flows) == 0 {
 		return usageError("no flow can be resolved: %s", "run check without --effective to see why")

@@ -10,12 +10,12 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/diagnose/lint/fix"
 	"github.com/mm2doctor/mm2doctor/diagnose/lint/suppress"
 	"github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -128,7 +128,7 @@ func (o *checkRun) run(ctx context.Context, texts []fix.File, look func([]fix.Fi
 }
 
 // checkOutputPaths rejects outputs that would overwrite the settings file or any of the checked files.
-func (o *checkRun) checkOutputPaths(files []lint.File, outs []output) error {
+func (o *checkRun) checkOutputPaths(files []loader.File, outs []output) error {
 	inputs := []string{cmp.Or(o.Settings, settingsFile)}
 	for _, f := range files {
 		inputs = append(inputs, f.Name)

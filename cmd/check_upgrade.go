@@ -8,11 +8,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
 // reportUpgrade prints what would change if the same configuration ran on the --upgrade-to version of MirrorMaker 2.
-func (o *checkOptions) reportUpgrade(files []lint.File, opts lint.Options) error {
+func (o *checkOptions) reportUpgrade(files []loader.File, opts lint.Options) error {
 	if o.Fix || o.Diff || o.Effective {
 		return usageError("--upgrade-to compares two versions; omit --fix, --diff and --effective")
 	}

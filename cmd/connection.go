@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	"github.com/mm2doctor/mm2doctor/diagnose"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/assemble"
@@ -61,6 +62,7 @@ func (cf *connectionFlags) flags(c *cobra.Command) {
 func (o *commonOptions) sessionConfig() session.Config {
 	c := o.Config
 	c.Stdin, c.Tool, c.Now, c.Progress = o.streams.In, "mm2doctor "+version, o.now, progressReporter(o.streams, o.Quiet)
+	c.Linter = diagnose.Linter{}
 	c.Note = func(text string) { fmt.Fprintln(o.streams.Err, "note: "+text) }
 	return c
 }

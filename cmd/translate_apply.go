@@ -9,9 +9,9 @@ import (
 
 	"github.com/spf13/cobra"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -79,7 +79,7 @@ func checkFirstArgument(command, file string) error {
 		return usageError("%s is a journal, not a plan; continue it with translate apply --resume, or undo it with translate rollback", file)
 	case command == "rollback" && fileHasFormat(file, plan.IsPlanFile) && !fileHasFormat(file, apply.IsJournal):
 		return usageError("%s is a plan; a rollback needs the .journal file that applying it wrote", file)
-	case strings.HasSuffix(file, ".properties") && fileHasFormat(file, lint.MentionsMM2Config):
+	case strings.HasSuffix(file, ".properties") && fileHasFormat(file, loader.MentionsMM2Config):
 		return usageError("%s is a configuration; the plan or journal comes first: mm2doctor translate %s FILE %[1]s", file, command)
 	}
 	return nil

@@ -6,13 +6,14 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
 // firstFixes returns each error and warning with its first fix, one per line.
 func firstFixes(o Options, texts ...string) string {
-	var files []File
+	var files []loader.File
 	for i, text := range texts {
-		files = append(files, File{fmt.Sprint(i), []byte(text)})
+		files = append(files, loader.File{fmt.Sprint(i), []byte(text)})
 	}
 	var lines []string
 	for _, f := range Run(files, o) {

@@ -100,3 +100,18 @@ func (l *linter) checkClustersKey(s *setup) (meantAt location, found bool) {
 	}
 	return at, !ok
 }
+
+// misreadNoBreakSpace is a no-break space in UTF-8, read as ISO 8859-1.
+const misreadNoBreakSpace = "Â\u00a0"
+
+// correctedAliases returns the corrected "clusters" value if it uses separators other than commas, else "".
+func correctedAliases(p *confdoc.Properties, value string) string {
+	for _, a := range mm2.SplitList(value) {
+		if !strings.ContainsAny(a, " \t;[]()") && !strings.Contains(a, misreadNoBreakSpace) || p.Value(a+".bootstrap.servers") != "" {
+			continue
+		}
+		value = strings.ReplaceAll(value, misreadNoBreakSpace, " ")
+		return strings.Join(strings.FieldsFunc(value, func(r rune) bool { return strings.ContainsRune(" \t,;[]()", r) }), ", ")
+	}
+	return ""
+}

@@ -11,11 +11,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
 // checkConnectorKeys checks the keys of a connector defined outside a KafkaMirrorMaker2 resource, such as in connector JSON.
 func (l *linter) checkConnectorKeys(c conf.Connector) {
-	s := &setup{mode: mm2.ModeConnect, file: c.File, version: l.opts.Version, partial: map[string]bool{c.File: l.templateMayExtend(c.File)}}
+	s := &setup{mode: mm2.ModeConnect, file: c.File, version: l.opts.Version, partial: map[string]bool{c.File: l.templateOf(c.File).MayAddSettings()}}
 	if c.Managed {
 		s.mode = mm2.ModeMSKConnect
 	}
@@ -35,13 +36,13 @@ func (l *linter) checkConfigKeys(s *setup, file string, config *confdoc.Node, pa
 	}
 	for _, f := range config.Fields {
 		at := location{file, f.Line, f.Column, path + f.Key}
-		if findPlaceholder(f.Key) != "" {
+		if loader.FindPlaceholder(f.Key) != "" {
 			l.recordPlaceholder(at)
 			continue
 		}
 		if f.Duplicate {
 			last := config.Field(f.Key)
-			if l.inExclusiveBranches(file, f.Line, last.Line) {
+			if l.templateOf(file).InExclusiveBranches(f.Line, last.Line) {
 				l.invalid[location{file, last.Line, last.Column, path + f.Key}] = f.Value.ScalarText() != last.Value.ScalarText()
 				continue // the effective value depends on a template condition
 			}
@@ -73,7 +74,7 @@ func (l *linter) checkConfigKeys(s *setup, file string, config *confdoc.Node, pa
 			bad = l.checkValue(s, at, v, value, nil)
 		case !v.typed && isSecretKey(f.Key) && isPlaintextSecret(f.Key, value):
 			l.secrets[file] = append(l.secrets[file], at)
-		case v.slug == "" && findPlaceholder(value) != "":
+		case v.slug == "" && loader.FindPlaceholder(value) != "":
 			l.recordPlaceholder(at)
 		}
 		v.autoFixable = v.autoFixable && !bad // do not rename the key automatically: that would make its invalid value take effect
@@ -176,7 +177,7 @@ func (l *linter) checkClusterConfig(s *setup, c *confdoc.Node, path string, work
 	}
 	for _, f := range c.AtPath("config").EffectiveFields() {
 		at := location{s.file, f.Line, f.Column, path + f.Key}
-		if findPlaceholder(f.Key) != "" {
+		if loader.FindPlaceholder(f.Key) != "" {
 			l.recordPlaceholder(at)
 			continue
 		}
@@ -224,7 +225,7 @@ var v1WorkerFields = map[string]string{"group.id": "spec.target.groupId",
 // producer and admin settings, but only those of the cluster it runs against.
 func intendedClient(key string, v keyVerdict) (kind, rest string, ok bool) {
 	for _, kind := range []string{"consumer", "producer", "admin"} {
-		if rest, ok := strings.CutPrefix(key, kind+"."); ok && !isMM2ConnectorKey(key) {
+		if rest, ok := strings.CutPrefix(key, kind+"."); ok && !conf.IsMirrorConnectorKey(key) {
 			return kind, rest, true
 		}
 	}
@@ -407,7 +408,7 @@ func (l *linter) checkUnknownFields(s *setup, n *confdoc.Node, path string, know
 		return
 	}
 	for _, f := range n.Fields {
-		if slices.Contains(known, f.Key) || findPlaceholder(f.Key) != "" || f.Key == "" {
+		if slices.Contains(known, f.Key) || loader.FindPlaceholder(f.Key) != "" || f.Key == "" {
 			continue
 		}
 		text := fmt.Sprintf("%s of KafkaMirrorMaker2 has no field %s%s.", api, path, f.Key)
@@ -458,4 +459,9 @@ func (l *linter) checkConnectCluster(s *setup) {
 				consequence: "Data and checkpoints go to the wrong cluster.", fixes: s.textOnlyFix("%s", sentence(n.Fix))})
 		}
 	}
+}
+
+func (l *linter) checkStandaloneConnector(c conf.Connector) {
+	s := &setup{mode: mm2.ModeConnect, file: c.File, version: l.opts.Version, standalone: true, partial: map[string]bool{}}
+	l.checkConfigKeys(s, c.File, c.Config, "", c.Component, nil)
 }

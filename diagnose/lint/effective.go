@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
 type ComponentSettings struct {
@@ -35,7 +36,7 @@ type FlowSettings struct {
 	Components []ComponentSettings `json:"readers"`
 }
 
-func EffectiveSettings(files []File, o Options) []FlowSettings {
+func EffectiveSettings(files []loader.File, o Options) []FlowSettings {
 	l := loadFiles(files, o)
 	var out []FlowSettings
 	for _, s := range l.setups {

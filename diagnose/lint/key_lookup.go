@@ -201,7 +201,7 @@ func classifyWorkerKey(key string, at keyContext) keyVerdict {
 	}
 	for _, p := range clientPrefixes[2:] {
 		if rest, ok := strings.CutPrefix(key, p.prefix); ok &&
-			(p.prefix == "consumer." || p.prefix == "producer." || p.prefix == "admin.") && !isMM2ConnectorKey(key) {
+			(p.prefix == "consumer." || p.prefix == "producer." || p.prefix == "admin.") && !conf.IsMirrorConnectorKey(key) {
 			v := classifyClientKey(rest, p.of, p.what, p.prefix, at)
 			before28 := !at.version.IsZero() && at.version.Before(2, 8, 0)
 			if v.slug == "" && p.of != conf.ForProducer && at.mode == mm2.ModeDedicated && before28 {
@@ -231,7 +231,7 @@ func classifyWorkerKey(key string, at keyContext) keyVerdict {
 		return knownKey(key, k.Type)
 	case known && k.ReadBy&conf.ForWorker != 0:
 		return knownKey(key, k.Type)
-	case isMM2ConnectorKey(key):
+	case conf.IsMirrorConnectorKey(key):
 		if source, target, _ := strings.Cut(at.flow, "->"); at.prefix == source+"." && key == "heartbeats.topic.replication.factor" {
 			at.flow = target + "->" + source // the reverse flow writes the heartbeats topic on the source, even if that flow is disabled
 		}
@@ -289,13 +289,6 @@ func ignoredWorkerKeySeverity(key string) finding.Severity {
 		return finding.Warning
 	}
 	return finding.Info
-}
-
-func isMM2ConnectorKey(key string) bool {
-	k, ok := conf.LookupMM2Key(key)
-	return ok && k.ReadBy&anyConnector != 0 &&
-		!slices.Contains([]string{"key.converter", "tasks.max", "security.protocol", "metric.reporters"}, key) ||
-		key == "tasks.max"
 }
 
 // isBrokerKey reports whether key is a broker setting that users commonly copy from server.properties.
@@ -433,7 +426,7 @@ func classifyUnknownKey(key string, at keyContext, names func() []string) keyVer
 		return v.withFinding(slugs.WrongPrefix, finding.Warning, key,
 			"connect-mirror-maker reads %s itself, and only without a prefix; it has no effect here.", key)
 	}
-	if prefix, rest, _ := strings.Cut(key, "."); strings.Count(rest, ".") > 1 && isMM2ConnectorKey(rest) && at.mode != mm2.ModeDedicated {
+	if prefix, rest, _ := strings.Cut(key, "."); strings.Count(rest, ".") > 1 && conf.IsMirrorConnectorKey(rest) && at.mode != mm2.ModeDedicated {
 		k, _ := conf.LookupMM2Key(rest)
 		if k.ReadBy&at.component == 0 {
 			v.advice = moveAdvice(k)

@@ -9,12 +9,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
-
-type File struct {
-	Name  string
-	Bytes []byte
-}
 
 type Options struct {
 	// Version is the MirrorMaker 2 release. If zero, lint uses a Strimzi resource's version, or else considers all releases since 2.7.0.
@@ -26,7 +22,7 @@ type Options struct {
 
 // Run lints all files together, since the connectors of a flow may be spread over several. Findings are sorted by input file order and
 // line. A syntax error is returned as a finding.
-func Run(files []File, o Options) []finding.Finding {
+func Run(files []loader.File, o Options) []finding.Finding {
 	l := loadFiles(files, o)
 	l.runRules()
 	l.assignFlows()
@@ -40,9 +36,9 @@ type linter struct {
 	setups       []*setup
 	findings     []finding.Finding
 	seen         map[string]bool
-	placeholders map[string][]location    // locations of template placeholders, by file
-	templates    map[string]*templateInfo // by file
-	secrets      map[string][]location    // plaintext secrets, by file
+	placeholders map[string][]location       // locations of template placeholders, by file
+	templates    map[string]*loader.Template // by file
+	secrets      map[string][]location       // plaintext secrets, by file
 	// invalid marks settings with an invalid value, which other rules then ignore.
 	invalid          map[location]bool
 	flowsByName      map[string][]*flow
@@ -54,21 +50,8 @@ type linter struct {
 
 func newLinter(o Options) *linter {
 	return &linter{opts: o, fileOrder: map[string]int{}, seen: map[string]bool{}, placeholders: map[string][]location{},
-		templates: map[string]*templateInfo{},
+		templates: map[string]*loader.Template{},
 		secrets:   map[string][]location{}, invalid: map[location]bool{}, filters: map[filterKey]compiledFilter{}}
-}
-
-func loadFiles(files []File, o Options) *linter {
-	l := newLinter(o)
-	var connectors []conf.Connector
-	for i, f := range files {
-		if _, again := l.fileOrder[f.Name]; !again {
-			l.fileOrder[f.Name] = i
-			connectors = append(connectors, l.loadFile(f)...)
-		}
-	}
-	l.addConnectSetups(connectors)
-	return l
 }
 
 // runRules runs the rules that involve more than one key.
@@ -122,4 +105,8 @@ func (l *linter) sortedFindings() []finding.Finding {
 			cmp.Compare(a.Subject.Key, b.Subject.Key))
 	})
 	return l.findings
+}
+
+func settingLocation(e conf.EffectiveSetting) location {
+	return location{e.File, e.Line, e.Column, e.OriginalKey}
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
 // summarize returns "line severity slug" for each finding.
@@ -24,7 +25,7 @@ func summarize(fs []finding.Finding) []string {
 }
 
 func check(name, text string, v mm2.Version) []string {
-	return summarize(Run([]File{{Name: name, Bytes: []byte(text)}}, Options{Version: v}))
+	return summarize(Run([]loader.File{{Name: name, Bytes: []byte(text)}}, Options{Version: v}))
 }
 
 const head = "clusters = east, west\neast.bootstrap.servers = east-1:9092\nwest.bootstrap.servers = west-1:9092\neast->west.enabled = true\nsync.group.offsets.enabled = true\n"
@@ -93,7 +94,7 @@ world->hello.enabled: true
 world->hello.sync.group.offsets.enabled: false
 `
 	for _, v := range []mm2.Version{{}, mm2.V(3, 7, 2), mm2.V(3, 9, 1), mm2.V(4, 3, 1)} {
-		for _, f := range Run([]File{{"mm2.properties", []byte(text)}}, Options{Version: v}) {
+		for _, f := range Run([]loader.File{{"mm2.properties", []byte(text)}}, Options{Version: v}) {
 			if f.Severity > finding.Info {
 				t.Errorf("%v: %d %s %s: %s", v, f.Subject.Line, f.Severity, f.Slug, f.Cause)
 			}
@@ -141,14 +142,14 @@ func TestInputForms(t *testing.T) {
 }
 
 func TestConnectorsInSeparateFilesAreCompared(t *testing.T) {
-	read := func(name, policy string) File {
+	read := func(name, policy string) loader.File {
 		class := strings.TrimSuffix(name, ".json")
-		return File{name, []byte(`{"connector.class":"org.apache.kafka.connect.mirror.` + class + `","source.cluster.alias":"a","target.cluster.alias":"b",` + "\n" + `"replication.policy.class":"org.apache.kafka.connect.mirror.` + policy + `",` + "\n" +
+		return loader.File{name, []byte(`{"connector.class":"org.apache.kafka.connect.mirror.` + class + `","source.cluster.alias":"a","target.cluster.alias":"b",` + "\n" + `"replication.policy.class":"org.apache.kafka.connect.mirror.` + policy + `",` + "\n" +
 			`"source.cluster.bootstrap.servers":"a:1","target.cluster.bootstrap.servers":"b:1","key.converter":"ByteArrayConverter","value.converter":"ByteArrayConverter","sync.group.offsets.enabled":"true"}`)}
 	}
 	source, check := read("MirrorSourceConnector.json", "IdentityReplicationPolicy"), read("MirrorCheckpointConnector.json", "DefaultReplicationPolicy")
 	var hit *finding.Finding
-	for _, f := range Run([]File{source, check}, Options{}) {
+	for _, f := range Run([]loader.File{source, check}, Options{}) {
 		if f.Slug == "policy-mismatch" {
 			hit = &f
 		}
@@ -158,9 +159,9 @@ func TestConnectorsInSeparateFilesAreCompared(t *testing.T) {
 	}
 }
 
-func fixtures(t testing.TB) []File {
+func fixtures(t testing.TB) []loader.File {
 	t.Helper()
-	var out []File
+	var out []loader.File
 	for _, pattern := range []string{"../../fixtures/lint/*/bad.*", "../../fixtures/lint/*/good.*", "../../internal/mm2/conf/testdata/*.properties", "../../internal/mm2/conf/testdata/strimzi/*.yaml"} {
 		names, err := filepath.Glob(pattern)
 		if err != nil {
@@ -174,7 +175,7 @@ func fixtures(t testing.TB) []File {
 			if err != nil {
 				t.Fatal(err)
 			}
-			out = append(out, File{n, b})
+			out = append(out, loader.File{n, b})
 		}
 	}
 	if len(out) < 100 {
@@ -192,9 +193,9 @@ func TestFindingsAreDeterministic(t *testing.T) {
 
 func BenchmarkThousand(b *testing.B) {
 	some := fixtures(b)
-	var files []File
+	var files []loader.File
 	for i := 0; len(files) < 1000; i++ {
-		files = append(files, File{fmt.Sprintf("%d/%s", i, some[i%len(some)].Name), some[i%len(some)].Bytes})
+		files = append(files, loader.File{fmt.Sprintf("%d/%s", i, some[i%len(some)].Name), some[i%len(some)].Bytes})
 	}
 	for b.Loop() {
 		Run(files, Options{})
@@ -228,7 +229,7 @@ func BenchmarkLarge(b *testing.B) {
 			if name == "flows" {
 				n /= 10 // n clusters give n² flows
 			}
-			files := []File{{Name: name, Bytes: []byte(shapes[name](n))}}
+			files := []loader.File{{Name: name, Bytes: []byte(shapes[name](n))}}
 			b.Run(fmt.Sprintf("%s/n=%d", name, n), func(b *testing.B) {
 				for b.Loop() {
 					Run(files, Options{})
@@ -245,13 +246,13 @@ func FuzzRun(f *testing.F) {
 	f.Fuzz(func(t *testing.T, b []byte) {
 		start := time.Now()
 		for _, v := range []mm2.Version{{}, mm2.V(2, 6, 0), mm2.V(3, 9, 1)} {
-			for _, x := range Run([]File{{"f", b}}, Options{Version: v}) {
+			for _, x := range Run([]loader.File{{"f", b}}, Options{Version: v}) {
 				if x.Slug == "" || x.Code == 0 || x.Subject.Line < 0 {
 					t.Errorf("%+v", x)
 				}
 			}
 		}
-		EffectiveSettings([]File{{"f", b}}, Options{})
+		EffectiveSettings([]loader.File{{"f", b}}, Options{})
 		IsParsableNonMM2File(b)
 		if took := time.Since(start); took > 20*time.Second {
 			t.Errorf("%s for %d bytes", took, len(b))

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
 // These mistakes were once missed, or reported with an incorrect cause or fix.
@@ -35,9 +36,9 @@ func TestMessageRegressions(t *testing.T) {
 		{"a negative interval", "malformed-value", "disables the job", "", "", mm2.Version{}, []string{pair + "sync.group.offsets.interval.seconds = -1\n"}},
 		{"checkpoints without a pause", "malformed-value", "emitted continuously", "", "", mm2.Version{}, []string{pair + "emit.checkpoints.interval.seconds = 0\n"}},
 	} {
-		var files []File
+		var files []loader.File
 		for i, text := range c.files {
-			files = append(files, File{string(rune('a' + i)), []byte(text)})
+			files = append(files, loader.File{string(rune('a' + i)), []byte(text)})
 		}
 		said, n := "", 0
 		for _, f := range Run(files, Options{Version: c.version}) {
@@ -55,7 +56,7 @@ func TestMessageRegressions(t *testing.T) {
 		}
 	}
 	for _, text := range []string{`{"tool": {"name": "mm2doctor"}, "findings": [{"code": "MM2D-507", "because": "MirrorSourceConnector"}]}`, `[{"check_name": "MM2D-507", "description": "MirrorSource"}]`} {
-		if MentionsMM2Config([]byte(text)) {
+		if loader.MentionsMM2Config([]byte(text)) {
 			t.Errorf("a report is a configuration: %s", text)
 		}
 	}
@@ -71,7 +72,7 @@ func TestSecretsAreNeverPrinted(t *testing.T) {
 		`a.sasl.jaas.config = org.X required username='u' passwd='hunter22';`, `a.schema.registry.url=http://u:hunter22@sr`, `a.bootstrap.servers=SASL_SSL://user:hunter22@ka:9092`, `config.providers.vault.param.token = hunter22`,
 		`a.api_key = hunter22`, `a.credential = hunter22`, `a.confluent.license=hunter22`, `a.sasl.mechanism = PLAIN username="u" password="hunter22"`, `a.sasl.jass.config = org.X required password=hunter22;`,
 	} {
-		files := []File{{"f", []byte(pair + line + "\n")}}
+		files := []loader.File{{"f", []byte(pair + line + "\n")}}
 		for _, f := range Run(files, Options{}) {
 			said := f.Cause + f.Consequence
 			for _, x := range f.Fixes {
@@ -105,11 +106,11 @@ func TestUTF16ConfigIsNotSkipped(t *testing.T) {
 		wide = append(wide, c, 0)
 	}
 	for name, b := range map[string][]byte{"UTF-16": append([]byte("\xFF\xFE"), wide...), "a stray NUL": []byte("clusters = a, b\n\x00a->b.enabled = true\n")} {
-		if fs := Run([]File{{"f", b}}, Options{}); !MentionsMM2Config(b) || len(fs) == 0 || fs[0].Slug != "syntax-error" {
-			t.Errorf("%s: %v, %+v", name, MentionsMM2Config(b), fs)
+		if fs := Run([]loader.File{{"f", b}}, Options{}); !loader.MentionsMM2Config(b) || len(fs) == 0 || fs[0].Slug != "syntax-error" {
+			t.Errorf("%s: %v, %+v", name, loader.MentionsMM2Config(b), fs)
 		}
 	}
-	if MentionsMM2Config([]byte("\x1f\x8b\x00a->b.enabled = true\n")) {
+	if loader.MentionsMM2Config([]byte("\x1f\x8b\x00a->b.enabled = true\n")) {
 		t.Error("a compressed file is a configuration")
 	}
 }

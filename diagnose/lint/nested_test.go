@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
 func indent(text string, n int) string {
@@ -121,7 +122,7 @@ func TestIsMM2Related(t *testing.T) {
 		{"XML with comments", "<project>\n<!-- a comment -->\n<x>1</x>\n</project>\n", false},
 		{"other settings", "log4j.rootLogger = INFO\nclusters.size = 3\n", false},
 	} {
-		if got := MentionsMM2Config([]byte(c.text)); got != c.want {
+		if got := loader.MentionsMM2Config([]byte(c.text)); got != c.want {
 			t.Errorf("%s: %v", c.name, got)
 		}
 	}

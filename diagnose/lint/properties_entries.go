@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
 func (l *linter) checkEntries(s *setup) {
@@ -25,10 +26,10 @@ func (l *linter) checkEntries(s *setup) {
 	byKey := map[string]confdoc.PropertyEntry{}
 	for _, e := range s.props.Entries {
 		at := location{s.file, e.Line, e.Column, e.Key}
-		if isTemplateEntry(e) || s.clustersInferred && e.Key == "clusters" {
+		if loader.IsTemplateEntry(e) || s.clustersInferred && e.Key == "clusters" {
 			continue
 		}
-		if findPlaceholder(e.Key) != "" {
+		if loader.FindPlaceholder(e.Key) != "" {
 			l.recordPlaceholder(at)
 			continue
 		}
@@ -38,7 +39,7 @@ func (l *linter) checkEntries(s *setup) {
 		if l.checkLineSyntax(s, e, at) || clustersMeant && at == wrongClusters {
 			continue
 		}
-		if first, again := byKey[e.Key]; again && l.inExclusiveBranches(s.file, first.Line, e.Line) {
+		if first, again := byKey[e.Key]; again && l.templateOf(s.file).InExclusiveBranches(first.Line, e.Line) {
 			l.invalid[at] = first.Value != e.Value // the value is unknown if the template's if/else branches disagree
 		} else if again {
 			l.reportDuplicate(s, first, e, at)

@@ -3,6 +3,7 @@ package lint
 import (
 	"fmt"
 	"strings"
+	"unicode"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -79,6 +80,10 @@ func (s *setup) changeValueFix(at location, value string) []finding.Fix {
 		Steps: []finding.FixStep{{Text: fmt.Sprintf("in %s set", at), Properties: props(at.key, value), File: at.file}}}}
 }
 
+func textFix(mode mm2.DeploymentMode, text string) []finding.Fix {
+	return []finding.Fix{{Mode: mode, Text: text}}
+}
+
 func (s *setup) textOnlyFix(format string, args ...any) []finding.Fix {
 	return []finding.Fix{{Mode: s.mode, Text: fmt.Sprintf(format, args...)}}
 }
@@ -131,4 +136,32 @@ func (s *setup) escapeValue(value string) string {
 		value = strings.ReplaceAll(value, `\`, `\\`)
 	}
 	return displayValue(value)
+}
+
+func printable(s string) string {
+	s = strings.Map(func(r rune) rune {
+		if !unicode.IsPrint(r) {
+			return '·'
+		}
+		return r
+	}, s)
+	s = finding.MaskSecrets(s)
+	if r := []rune(s); len(r) > 80 {
+		return string(r[:80]) + "…"
+	}
+	return s
+}
+
+// sentence capitalizes s, unless s starts with a field name, and adds a final period.
+func sentence(s string) string {
+	if s == "" {
+		return s
+	}
+	if first, _, _ := strings.Cut(s, " "); strings.ToLower(first) == first && !strings.Contains(first, ".") {
+		s = strings.ToUpper(s[:1]) + s[1:]
+	}
+	if !strings.HasSuffix(s, ".") {
+		s += "."
+	}
+	return s
 }

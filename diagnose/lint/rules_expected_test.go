@@ -3,6 +3,8 @@ package lint
 import (
 	"strings"
 	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
 func TestExpectationsAgainstFilters(t *testing.T) {
@@ -22,7 +24,7 @@ func TestExpectationsAgainstFilters(t *testing.T) {
 		{"internal in every release", "", Expectations{Topics: []string{"__stock"}}, "4 error topic-not-mirrored"},
 		{"internal up to 3.9", "", Expectations{Topics: []string{"stock.internal"}}, "4 warning topic-not-mirrored"},
 	} {
-		got := strings.Join(summarize(Run([]File{{Name: "f", Bytes: []byte(head + c.text)}}, Options{Expect: c.expect})), "; ")
+		got := strings.Join(summarize(Run([]loader.File{{Name: "f", Bytes: []byte(head + c.text)}}, Options{Expect: c.expect})), "; ")
 		if got != c.want {
 			t.Errorf("%s: %q, want %q", c.name, got, c.want)
 		}

@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
 // slugCase gives the findings with one slug that a file must have, as "LINE:SEVERITY", and text that their cause or fix must contain.
@@ -19,7 +20,7 @@ func (c slugCase) run(t *testing.T) {
 	t.Helper()
 	var got []string
 	var text strings.Builder
-	for _, f := range Run([]File{{Name: "f", Bytes: []byte(c.file)}}, Options{Version: c.version}) {
+	for _, f := range Run([]loader.File{{Name: "f", Bytes: []byte(c.file)}}, Options{Version: c.version}) {
 		if string(f.Slug) != c.slug {
 			continue
 		}

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
 type authSettings struct {
@@ -54,7 +55,7 @@ func (l *linter) checkCredentials(s *setup) {
 		in := authSettingsOf(x.f, x.r, x.prefix)
 		protocol := strings.ToUpper(strings.TrimSpace(in.protocol.Value))
 		mechanism := strings.ToUpper(strings.TrimSpace(in.mechanism.Value))
-		if isUnresolved(in.protocol.Value) || isUnresolved(in.mechanism.Value) || findPlaceholder(in.jaas.Value) != "" && protocol == "" {
+		if isUnresolved(in.protocol.Value) || isUnresolved(in.mechanism.Value) || loader.FindPlaceholder(in.jaas.Value) != "" && protocol == "" {
 			continue
 		}
 		report := func(e conf.EffectiveSetting, sev finding.Severity, because, key, value string) {

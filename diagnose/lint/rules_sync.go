@@ -96,7 +96,7 @@ func (l *linter) checkHasCheckpointConnector(f *flow) {
 	s := f.setup
 	mayBeAddedLater := s.partial[f.at[conf.SourceConnector].file]
 	if s.mode == mm2.ModeStrimzi {
-		mayBeAddedLater = s.overlay || l.templateOf(s.file).mayAddSiblings(f.at[0].line, f.at[0].col)
+		mayBeAddedLater = s.overlay || l.templateOf(s.file).MayAddSiblings(f.at[wholeMirror].line, f.at[wholeMirror].col)
 	}
 	if !f.runs() || f.HasComponent(conf.CheckpointConnector) || !f.HasComponent(conf.SourceConnector) || mayBeAddedLater {
 		return
@@ -106,7 +106,7 @@ func (l *linter) checkHasCheckpointConnector(f *flow) {
 		" was provided. Without a MirrorCheckpointConnector there are no checkpoints and no committed offsets on the target."
 	switch {
 	case s.mode == mm2.ModeStrimzi:
-		sev, at = finding.Warning, f.at[0]
+		sev, at = finding.Warning, f.at[wholeMirror]
 		text = "The mirror " + f.Name() +
 			" has no checkpointConnector, so there are no checkpoints and no committed offsets on the target."
 		if e, ok := f.SettingOrDefault(conf.SourceConnector, "groups"); ok && !e.IsDefault() {

@@ -8,11 +8,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
 // DiffEffectiveSettings describes, one per line, the effective settings that differ between two versions of the files. It omits settings that
 // MirrorMaker 2 ignores.
-func DiffEffectiveSettings(before, after []File, o Options) []string {
+func DiffEffectiveSettings(before, after []loader.File, o Options) []string {
 	return describeChanges(EffectiveSettings(before, o), EffectiveSettings(after, o))
 }
 

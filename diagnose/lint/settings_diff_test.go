@@ -3,10 +3,12 @@ package lint
 import (
 	"slices"
 	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
 func TestDiffSettingsComparesEffectiveValues(t *testing.T) {
-	text := func(s string) []File { return []File{{Name: "f", Bytes: []byte(head + s)}} }
+	text := func(s string) []loader.File { return []loader.File{{Name: "f", Bytes: []byte(head + s)}} }
 	for _, c := range []struct {
 		name, before, after string
 		want                []string

@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
 // setup is one MirrorMaker 2 deployment: an mm2.properties file, a Strimzi resource, or a set of Connect connectors.
@@ -97,7 +98,7 @@ func (l *linter) isValid(e conf.EffectiveSetting) bool {
 }
 
 func isUnresolved(value string) bool {
-	return len(conf.ConfigProviderRefs(value)) > 0 || findPlaceholder(value) != ""
+	return len(conf.ConfigProviderRefs(value)) > 0 || loader.FindPlaceholder(value) != ""
 }
 
 // atLeast reports whether the MirrorMaker 2 version is at least the given one, or unknown.

@@ -118,7 +118,7 @@ func flowAt(at finding.Subject, flows []*flow) string {
 				return f.Name()
 			}
 		case mm2.ModeStrimzi:
-			if mirror != nil && f.at[0].line <= at.Line && mirror[1] == strconv.Itoa(f.StrimziMirror.Index) {
+			if mirror != nil && f.at[wholeMirror].line <= at.Line && mirror[1] == strconv.Itoa(f.StrimziMirror.Index) {
 				name = f.Name() // a file may hold several resources; the last one that starts above the location wins
 			}
 		default:

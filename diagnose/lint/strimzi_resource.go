@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
 // strimziGroup is Strimzi's API group. Other vendors use the same schema in their own groups, and may extend it.
@@ -42,7 +43,7 @@ func (l *linter) checkFieldTypes(s *setup) {
 	// want reports a field of n that has the wrong type. It skips template placeholders, which may render to any type.
 	want := func(n *confdoc.Node, path, name string, kind confdoc.NodeKind) *confdoc.Field {
 		f := n.Field(name)
-		if f == nil || f.Value.IsKind(confdoc.NullNode) || f.Value.IsScalar() && findPlaceholder(f.Value.ScalarText()) != "" {
+		if f == nil || f.Value.IsKind(confdoc.NullNode) || f.Value.IsScalar() && loader.FindPlaceholder(f.Value.ScalarText()) != "" {
 			return nil
 		}
 		if v := f.Value; kind != confdoc.MapNode && v.IsKind(confdoc.MapNode) && len(v.Fields) == 1 &&

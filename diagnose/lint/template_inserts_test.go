@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
 func TestTemplateTextDisablesOnlyAffectedRules(t *testing.T) {
@@ -55,7 +56,7 @@ func TestConfigInTerraformScriptsAndCommentedJSON(t *testing.T) {
 		{"a comment within JSON", "{" + connector + " // \"x\"\n}", "1 " + off + "; 5 error syntax-error"},
 		{"an address is no comment", "{" + connector + ", \"source.cluster.sasl.oauthbearer.token.endpoint.url\": \"http://x/y\"}", "1 " + off},
 	} {
-		if got := strings.Join(check("f", c.text, mm2.Version{}), "; "); got != c.want || !MentionsMM2Config([]byte(c.text)) {
+		if got := strings.Join(check("f", c.text, mm2.Version{}), "; "); got != c.want || !loader.MentionsMM2Config([]byte(c.text)) {
 			t.Errorf("%s:\ngot  %s\nwant %s", c.name, got, c.want)
 		}
 	}

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
 type UpgradeReport struct {
@@ -28,7 +29,7 @@ type KnownBug struct {
 
 // CheckUpgrade reports what would change if MirrorMaker 2 were upgraded without changing the files. from.Version is the current release;
 // it defaults to the version in the first Strimzi resource.
-func CheckUpgrade(files []File, from Options, to mm2.Version) (UpgradeReport, error) {
+func CheckUpgrade(files []loader.File, from Options, to mm2.Version) (UpgradeReport, error) {
 	if from.Version.IsZero() {
 		from.Version = declaredVersion(files)
 	}
@@ -63,7 +64,7 @@ func CheckUpgrade(files []File, from Options, to mm2.Version) (UpgradeReport, er
 	return u, nil
 }
 
-func declaredVersion(files []File) mm2.Version {
+func declaredVersion(files []loader.File) mm2.Version {
 	for _, s := range loadFiles(files, Options{}).setups {
 		if !s.version.IsZero() {
 			return s.version

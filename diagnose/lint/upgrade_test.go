@@ -6,11 +6,12 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
 func TestCheckUpgrade(t *testing.T) {
 	text := head + "topics.blacklist = x\neast.producer.max.in.flight.requests.per.connection = 10\neast->west.topic = x\n"
-	files := []File{{Name: "f", Bytes: []byte(text)}}
+	files := []loader.File{{Name: "f", Bytes: []byte(text)}}
 	u, err := CheckUpgrade(files, Options{Version: mm2.V(3, 6, 2)}, mm2.V(4, 1, 1))
 	if err != nil {
 		t.Fatal(err)

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
 // enumSettings supplies the allowed values of case-insensitive enum settings that conf.ValueConstraints does not cover.
@@ -46,7 +47,7 @@ func (l *linter) checkValue(s *setup, at location, v keyVerdict, value string, e
 			"Kafka clients do not start with this JAAS entry: %s.", jaasError(value))
 	case len(conf.ConfigProviderRefs(value)) > 0:
 		return false
-	case findPlaceholder(value) != "":
+	case loader.FindPlaceholder(value) != "":
 		l.recordPlaceholder(at)
 		return false
 	case isSecretKey(v.name) || v.typ == conf.Password:
@@ -184,7 +185,7 @@ var commentAfterSecret = lazy.MustCompile(`\s#+\s*[A-Za-z]\S*(?:\s+\S+){2,}\s*$`
 func lacksSemicolon(entry string) bool {
 	entry = strings.TrimSpace(entry)
 	ended := strings.HasSuffix(entry, ";") || strings.HasSuffix(entry, "}")
-	return loginModule.MatchString(entry+" ") && !ended && findPlaceholder(lastWord(entry)) == ""
+	return loginModule.MatchString(entry+" ") && !ended && loader.FindPlaceholder(lastWord(entry)) == ""
 }
 
 // jaasError returns the reason why Kafka rejects a JAAS entry, or "" if the entry is valid or contains placeholders.

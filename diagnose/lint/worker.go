@@ -1,7 +1,6 @@
 package lint
 
 import (
-	"bytes"
 	"fmt"
 	"strings"
 
@@ -10,15 +9,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
-
-// IsConnectWorkerConfig reports whether b is a connect-distributed worker properties file. Such a file is checked only together with connectors.
-func IsConnectWorkerConfig(b []byte) bool {
-	if !bytes.Contains(b, []byte("config.storage.topic")) || detectFormat(b) != confdoc.FormatProperties || MentionsMM2Config(b) {
-		return false
-	}
-	p, _ := confdoc.ParseProperties("", b)
-	return p.Value("group.id") != "" && p.Value("config.storage.topic") != "" && p.Value("bootstrap.servers") != ""
-}
 
 type workerFile struct {
 	file  string

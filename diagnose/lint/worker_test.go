@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"strings"
 	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
 const worker = `bootstrap.servers=b:9092
@@ -23,7 +25,7 @@ func sourceJSON(more string) string {
 }
 
 // problemsIn returns "file:line slug severity" for each warning and error.
-func problemsIn(files ...File) string {
+func problemsIn(files ...loader.File) string {
 	var out []string
 	for _, f := range Run(files, Options{}) {
 		if f.Severity > 1 {
@@ -34,31 +36,31 @@ func problemsIn(files ...File) string {
 }
 
 func TestWorkerFileWithConnectorJSON(t *testing.T) {
-	file := func(text string) File { return File{"w", []byte(text)} }
-	json := func(more string) File { return File{"j", []byte(sourceJSON(more))} }
+	file := func(text string) loader.File { return loader.File{"w", []byte(text)} }
+	json := func(more string) loader.File { return loader.File{"j", []byte(sourceJSON(more))} }
 	own := `, "key.converter": "ByteArrayConverter", "value.converter": "org.apache.kafka.connect.converters.ByteArrayConverter"`
 	for _, tc := range []struct {
 		name  string
-		files []File
+		files []loader.File
 		want  string
 	}{
-		{"no worker", []File{json("")}, "j:2 converter-missing warning"},
-		{"converters of its own", []File{json(own), file(worker)}, ""},
-		{"the worker decides", []File{json(""), file(worker)}, "j:2 converter-missing error"},
-		{"the worker's are right", []File{json(""), file(strings.Replace(worker, "json.JsonConverter", "converters.ByteArrayConverter", 1))}, ""},
-		{"attached to the source", []File{json(own), file(strings.Replace(worker, "b:9092", "a:9092", 1))}, "w:1 connect-cluster-not-target error"},
-		{"and told where to write", []File{json(own + `, "producer.override.bootstrap.servers": "b:9092"`), file(strings.Replace(worker, "b:9092", "a:9092", 1))}, ""},
-		{"exactly once, not switched on", []File{json(own + `, "exactly.once.support": "required", "consumer.isolation.level": "read_committed"`), file(worker)}, "j:4 exactly-once-incomplete error"},
-		{"exactly once", []File{json(own + `, "exactly.once.support": "required", "source.consumer.isolation.level": "read_committed"`), file(worker + "exactly.once.source.support=enabled\n")}, ""},
-		{"one topic for two", []File{json(own), file(strings.Replace(worker, "connect-status", "connect-configs", 1))}, "w:7 worker-group-collision error"},
-		{"two groups, the same topics", []File{json(own), file(worker), {"v", []byte(strings.Replace(worker, "group.id=connect", "group.id=other", 1))}}, "v:5 worker-group-collision error; v:6 worker-group-collision error; v:7 worker-group-collision error"},
-		{"two workers of one group", []File{json(own), file(worker), {"v", []byte(worker)}}, ""},
+		{"no worker", []loader.File{json("")}, "j:2 converter-missing warning"},
+		{"converters of its own", []loader.File{json(own), file(worker)}, ""},
+		{"the worker decides", []loader.File{json(""), file(worker)}, "j:2 converter-missing error"},
+		{"the worker's are right", []loader.File{json(""), file(strings.Replace(worker, "json.JsonConverter", "converters.ByteArrayConverter", 1))}, ""},
+		{"attached to the source", []loader.File{json(own), file(strings.Replace(worker, "b:9092", "a:9092", 1))}, "w:1 connect-cluster-not-target error"},
+		{"and told where to write", []loader.File{json(own + `, "producer.override.bootstrap.servers": "b:9092"`), file(strings.Replace(worker, "b:9092", "a:9092", 1))}, ""},
+		{"exactly once, not switched on", []loader.File{json(own + `, "exactly.once.support": "required", "consumer.isolation.level": "read_committed"`), file(worker)}, "j:4 exactly-once-incomplete error"},
+		{"exactly once", []loader.File{json(own + `, "exactly.once.support": "required", "source.consumer.isolation.level": "read_committed"`), file(worker + "exactly.once.source.support=enabled\n")}, ""},
+		{"one topic for two", []loader.File{json(own), file(strings.Replace(worker, "connect-status", "connect-configs", 1))}, "w:7 worker-group-collision error"},
+		{"two groups, the same topics", []loader.File{json(own), file(worker), {"v", []byte(strings.Replace(worker, "group.id=connect", "group.id=other", 1))}}, "v:5 worker-group-collision error; v:6 worker-group-collision error; v:7 worker-group-collision error"},
+		{"two workers of one group", []loader.File{json(own), file(worker), {"v", []byte(worker)}}, ""},
 	} {
 		if got := problemsIn(tc.files...); got != tc.want {
 			t.Errorf("%s:\n%s\nwant\n%s", tc.name, got, tc.want)
 		}
 	}
-	if !IsConnectWorkerConfig([]byte(worker)) || IsConnectWorkerConfig([]byte("clusters=a,b\ngroup.id=x\nconfig.storage.topic=y\nbootstrap.servers=z\n")) || IsConnectWorkerConfig([]byte(sourceJSON(""))) {
+	if !loader.IsConnectWorkerConfig([]byte(worker)) || loader.IsConnectWorkerConfig([]byte("clusters=a,b\ngroup.id=x\nconfig.storage.topic=y\nbootstrap.servers=z\n")) || loader.IsConnectWorkerConfig([]byte(sourceJSON(""))) {
 		t.Error("what is a worker's file")
 	}
 }
@@ -69,16 +71,16 @@ func TestKafkaConnectors(t *testing.T) {
 		return "apiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaConnector\nmetadata:\n  name: " + name + "\nspec:\n  class: " + class + "\n  config:\n    source.cluster.alias: a\n    target.cluster.alias: b\n    source.cluster.bootstrap.servers: a:9092\n    target.cluster.bootstrap.servers: b:9092\n    key.converter: org.apache.kafka.connect.converters.ByteArrayConverter\n    value.converter: org.apache.kafka.connect.converters.ByteArrayConverter\n" + more
 	}
 	src, cp := one("org.apache.kafka.connect.mirror.MirrorSourceConnector", "s", "    replication.factor: 3\n"), one("MirrorCheckpointConnector", "c", "    groups: .*\n")
-	if got := problemsIn(File{"f", []byte(src + "---\n" + cp)}); got != "f:21 group-offset-sync-disabled error" {
+	if got := problemsIn(loader.File{"f", []byte(src + "---\n" + cp)}); got != "f:21 group-offset-sync-disabled error" {
 		t.Errorf("documents: %s", got)
 	}
 	indent := func(s string) string {
 		return "- " + strings.TrimSuffix(strings.ReplaceAll(s, "\n", "\n  "), "  ")
 	}
-	if got := problemsIn(File{"f", []byte("apiVersion: v1\nkind: List\nitems:\n" + indent(src) + indent(cp))}); got != "f:23 group-offset-sync-disabled error" {
+	if got := problemsIn(loader.File{"f", []byte("apiVersion: v1\nkind: List\nitems:\n" + indent(src) + indent(cp))}); got != "f:23 group-offset-sync-disabled error" {
 		t.Errorf("a list: %s", got)
 	}
-	if got := problemsIn(File{"f", []byte(src)}, File{"g", []byte(cp + "    sync.group.offsets.enabled: true\n")}); got != "" {
+	if got := problemsIn(loader.File{"f", []byte(src)}, loader.File{"g", []byte(cp + "    sync.group.offsets.enabled: true\n")}); got != "" {
 		t.Errorf("two files: %s", got)
 	}
 }

@@ -10,6 +10,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
 func TestLintReportsMatchTheSchema(t *testing.T) {
@@ -26,7 +27,7 @@ func TestLintReportsMatchTheSchema(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		r := &finding.Report{SchemaVersion: 1, Tool: finding.ToolInfo{Name: "mm2doctor", Version: "x"}, Command: "check", Findings: lint.Run([]lint.File{{Name: n, Bytes: b}}, lint.Options{})}
+		r := &finding.Report{SchemaVersion: 1, Tool: finding.ToolInfo{Name: "mm2doctor", Version: "x"}, Command: "check", Findings: lint.Run([]loader.File{{Name: n, Bytes: b}}, lint.Options{})}
 		r.Summary.Verdict, r.Summary.FirstBrokenStage = finding.VerdictDegraded, -1
 		var out bytes.Buffer
 		if err := WriteJSON(&out, r); err != nil {

@@ -49,7 +49,8 @@ func runRounds(t *testing.T, scenario string, before func(*trial), after ...func
 		Diagnose: diagnose.Options{ConfirmAfter: time.Millisecond,
 			LoadEngineOptions: func() (engine.Options, error) { return engine.Options{MeasureLag: true}, nil }},
 		Open: func(ctx context.Context) (*session.Session, error) {
-			return session.Open(ctx, session.Config{Options: input.Options{Files: []string{x.file}}, Timeout: 2 * time.Second})
+			return session.Open(ctx, session.Config{Options: input.Options{Files: []string{x.file}}, Timeout: 2 * time.Second,
+				Linter: diagnose.Linter{}})
 		},
 		Sleep: func(context.Context, time.Duration) error {
 			after[0](x)

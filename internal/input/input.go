@@ -11,13 +11,13 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/kube"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/assemble"
@@ -42,7 +42,7 @@ type LoadedFiles struct {
 	Snapshot     *snapshot.Snapshot
 	Deployment   *conf.Deployment          // from an mm2.properties
 	MainFileName string                    // name of the configuration or snapshot file, for error messages
-	Connectors   []collect.MirrorConnector // from connector JSON
+	Connectors   []collect.MirrorConnector // from connector JSON or Terraform
 	Strimzi      []*conf.Deployment        // from KafkaMirrorMaker2 resources; merged into Deployment after loading
 	Resources    []*kube.Resource          // those of Strimzi that were given as kmm2/NAME
 	MM2Version   string
@@ -50,13 +50,15 @@ type LoadedFiles struct {
 	Flows        []string    // --flow, as a->b
 	AddressMap   map[string]string
 	Pasted       []assemble.LabeledFile // logs, Kafka CLI output and saved Connect REST responses
-	unrecognized []lint.File
-	Configs      []lint.File // every configuration file, for the lint rules
-	Workers      []lint.File // Connect worker files; also in Configs
+	unrecognized []loader.File
+	Configs      []loader.File // every configuration file, for the lint rules
+	Workers      []loader.File // Connect worker files; also in Configs
 
 	ConfiguredByPaste          bool // the configuration was embedded in pasted CLI output or logs
 	offline                    bool
-	sourceAlias, sourceContext string // the cluster that --source-context applies to, and its value
+	connectorConfigs           []conf.Connector // the source of Connectors
+	worker                     *loader.Worker   // the last of Workers
+	sourceAlias, sourceContext string           // the cluster that --source-context applies to, and its value
 }
 
 // Load reads the files. It returns as soon as ctx is cancelled, even if a file is a pipe that nobody writes to.
@@ -216,18 +218,21 @@ func (l *LoadedFiles) addText(tag, name string, b []byte) error {
 	plain, _ := confdoc.DecodeUTF16(b)
 	kind := confdoc.DetectFormat(plain)
 	isTree := kind == confdoc.FormatJSON || kind == confdoc.FormatYAML
+	isPasted := tag != "" || paste.IsPastedOutput(plain[:min(len(plain), limit.HeadBytes)])
 	switch {
 	case isTree && configuresConnectors(plain):
 		if workerStatusPattern.Match(plain) {
 			l.Pasted = append(l.Pasted, workerStatusFile(name, plain))
 		}
 		return l.addConfiguration(name, b)
-	case tag != "", paste.IsPastedOutput(plain[:min(len(plain), limit.HeadBytes)]), workerStatusPattern.Match(plain), logs.IsLog(plain):
+	case !isPasted && loader.IsTerraformConfig(b):
+		return l.addConfiguration(name, b)
+	case isPasted, workerStatusPattern.Match(plain), logs.IsLog(plain):
 		l.addPaste(tag, name, b)
 	case kind == confdoc.FormatProperties && propertiesPattern.Match(plain):
 		return l.addConfiguration(name, b)
 	default:
-		l.unrecognized = append(l.unrecognized, lint.File{Name: name, Bytes: b})
+		l.unrecognized = append(l.unrecognized, loader.File{Name: name, Bytes: b})
 	}
 	return nil
 }
@@ -256,31 +261,4 @@ func (l *LoadedFiles) resolveRemainingFiles() error {
 	}
 	l.configureFromPastes()
 	return l.mergeStrimzi()
-}
-
-func (l *LoadedFiles) addConfiguration(name string, b []byte) (err error) {
-	l.Configs = append(l.Configs, lint.File{Name: name, Bytes: b})
-	if lint.IsConnectWorkerConfig(b) { // a Connect worker's properties define no flow; the connectors' JSON does
-		l.Workers = append(l.Workers, lint.File{Name: name, Bytes: b})
-		return nil
-	}
-	if k := confdoc.DetectFormat(b); k == confdoc.FormatJSON || k == confdoc.FormatYAML {
-		return l.addJSONOrYAML(name, b, k)
-	}
-	if l.Deployment != nil || l.Snapshot != nil || len(l.Strimzi) > 0 {
-		return problem.Usagef("%s: only one configuration or snapshot can be diagnosed at a time, and %s was already given; mm2doctor check takes several. If this is a log, its lines need a timestamp and a level, as log4j writes them", name, l.MainFileName)
-	}
-	if l.Deployment, err = conf.ParseMM2Properties(name, b, l.Version); l.Deployment == nil {
-		return problem.Wrap(problem.Usage, err)
-	}
-	l.MainFileName = name
-	return nil
-}
-
-func (l *LoadedFiles) LintOptions() lint.Options {
-	o := lint.Options{Version: l.Version}
-	if b, err := mm2.ParseVendorBuild(l.MM2Version); err == nil && l.MM2Version != "" {
-		o.VersionRange = b.Range
-	}
-	return o
 }

@@ -44,8 +44,8 @@ func (o *Config) fromConnect(ctx context.Context, s *Session, inputs *input.Load
 			return problem.Wrap(problem.Incomplete, err)
 		}
 	}
-	if len(inputs.Configs) == len(inputs.Workers) {
-		s.lintFindings = lintConnectors(ms, worker, inputs)
+	if o.Linter != nil && len(inputs.Configs) == len(inputs.Workers) {
+		s.lintFindings = snapshot.KnownFact(o.Linter.LintConnectors(ms, worker, inputs))
 	}
 	flows := connectFlows(inputs, ms, worker)
 	s.Request.UnselectedFlows = unselectedConnectFlows(inputs, ms, worker)

@@ -8,9 +8,9 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/internal/kube"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/collect"
 )
@@ -39,7 +39,7 @@ func (s *Session) HasConfigurationChanged(ctx context.Context) bool {
 			return err == nil && (now.Metadata != r.Metadata || !reflect.DeepEqual(now.Status, r.Status))
 		})
 	}
-	return slices.ContainsFunc(s.configFiles, func(f lint.File) bool {
+	return slices.ContainsFunc(s.configFiles, func(f loader.File) bool {
 		if info, err := os.Stat(f.Name); err != nil || !info.Mode().IsRegular() { // a pipe can be read only once
 			return false
 		}

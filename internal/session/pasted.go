@@ -56,7 +56,7 @@ func (o *Config) fromPasted(inputs *input.LoadedFiles) (*snapshot.Snapshot, erro
 	if f := &s.Flows[0]; inputs.Version.IsZero() {
 		inputs.Version = mm2.LowestApacheReleaseOf(cmp.Or(f.WorkerVersion, f.Log.ValueOr(snapshot.LogSummary{}).Version))
 	}
-	s.LintFindings = lintConfigs(inputs.Configs, inputs)
+	s.LintFindings = o.lintFiles(inputs)
 	return s, nil
 }
 

@@ -9,8 +9,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/security"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -34,6 +34,7 @@ type Config struct {
 	Deadline       time.Duration // time limit for all reads together; 0 for none
 	AllowPasted    bool          // accept pasted CLI output and anonymized snapshots instead of live clusters
 
+	Linter   Linter            // may be nil
 	Tool     string            // mm2doctor's name and version, recorded in each snapshot
 	Now      func() time.Time  // default: time.Now
 	Progress func(step string) // may be nil
@@ -52,7 +53,7 @@ type Session struct {
 	AddressesOnly bool
 	// ReadPodLogs makes each snapshot include the status and the pods' logs of a configuration given as kmm2/NAME.
 	ReadPodLogs     bool
-	configFiles     []lint.File
+	configFiles     []loader.File
 	lacksSecret     bool
 	isFork          bool                     // also if no client was borrowed, as from a session without flows
 	borrowedClients int                      // the first of Clients belong to the session that this one is a fork of
@@ -219,7 +220,7 @@ func (s *Session) orClose(err error) (*Session, error) {
 
 func (o *Config) prepare(ctx context.Context, s *Session, inputs *input.LoadedFiles) (err error) {
 	s.pasted, s.configFiles, s.ReadPodLogs = inputs.Pasted, inputs.Configs, o.AllowPasted
-	s.lintFindings = lintConfigs(inputs.Configs, inputs)
+	s.lintFindings = o.lintFiles(inputs)
 	s.Request = collect.Request{GroupFilter: s.Request.GroupFilter, Tool: o.Tool, Now: o.Now, Progress: s.Progress,
 		Scope: o.scope(inputs), NamedGroups: NamesWithoutWildcards(o.Groups)}
 	s.Request.MM2Version, s.Request.MM2VersionFrom = o.declaredVersion(inputs)

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
@@ -94,7 +95,7 @@ func TestReturnFlowOfSeveralWaves(t *testing.T) {
 		if again := must(operations.CheckReturnFlow(t.Context(), open(t, file), c.query)); again != nil {
 			t.Fatalf("%s after the fix:\n%s", again.Cause, file)
 		}
-		for _, f := range lint.Run([]lint.File{{Name: "mm2.properties", Bytes: []byte(file)}}, lint.Options{}) {
+		for _, f := range lint.Run([]loader.File{{Name: "mm2.properties", Bytes: []byte(file)}}, lint.Options{}) {
 			if f.Code == 407 {
 				t.Errorf("%s:\n%s", f.Cause, file)
 			}

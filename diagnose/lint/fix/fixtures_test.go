@@ -11,12 +11,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
 func lintWithEdits(texts []File) []finding.Finding {
-	files := make([]lint.File, len(texts))
+	files := make([]loader.File, len(texts))
 	for i, t := range texts {
-		files[i] = lint.File(t)
+		files[i] = loader.File(t)
 	}
 	return AttachSafeEdits(texts, lint.Run(files, lint.Options{}))
 }
@@ -24,7 +25,7 @@ func lintWithEdits(texts []File) []finding.Finding {
 // effectiveSettings returns all effective settings, keyed by "flow component key".
 func effectiveSettings(b []byte, name string) map[string]string {
 	out := map[string]string{}
-	for _, f := range lint.EffectiveSettings([]lint.File{{Name: name, Bytes: b}}, lint.Options{}) {
+	for _, f := range lint.EffectiveSettings([]loader.File{{Name: name, Bytes: b}}, lint.Options{}) {
 		for _, r := range f.Components {
 			for _, s := range r.Settings {
 				out[f.Flow+" "+r.Component+" "+s.Key] = s.Value

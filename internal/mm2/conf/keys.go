@@ -199,3 +199,13 @@ func CurrentKeyName(old string) string {
 	}
 	return ""
 }
+
+// IsMirrorConnectorKey reports whether key configures a MirrorMaker 2 connector, rather than the worker or a client.
+func IsMirrorConnectorKey(key string) bool {
+	if key == "tasks.max" {
+		return true
+	}
+	k, ok := LookupMM2Key(key)
+	isShared := key == "key.converter" || key == "security.protocol" || key == "metric.reporters"
+	return ok && k.ReadBy&(SourceConnector|CheckpointConnector|HeartbeatConnector) != 0 && !isShared
+}

@@ -56,6 +56,21 @@ func mirrorConnector(file string, config *confdoc.Node) (MirrorConnector, bool) 
 	if !ours {
 		return MirrorConnector{}, false
 	}
+	return newMirrorConnector(file, reader, config), true
+}
+
+// ConnectorsFromConfigs converts connectors that were found in a configuration file.
+func ConnectorsFromConfigs(configs []conf.Connector) []MirrorConnector {
+	var out []MirrorConnector
+	for _, c := range configs {
+		m := newMirrorConnector(c.File, c.Component, c.Config)
+		m.Name, m.IsMSKConnect = cmp.Or(c.Name, m.Class), c.Managed
+		out = append(out, m)
+	}
+	return out
+}
+
+func newMirrorConnector(file string, reader conf.Component, config *confdoc.Node) MirrorConnector {
 	m := MirrorConnector{Class: reader.String(), Properties: map[string]string{}, PropertyPositions: map[string]FilePosition{}}
 	for _, f := range config.EffectiveFields() {
 		if f.Value.IsScalar() {
@@ -64,7 +79,7 @@ func mirrorConnector(file string, config *confdoc.Node) (MirrorConnector, bool) 
 		}
 	}
 	m.Name = m.Properties["name"]
-	return m, true
+	return m
 }
 
 func (m MirrorConnector) withPositions(es []snapshot.ConfigEntry) []snapshot.ConfigEntry {

@@ -1,4 +1,4 @@
-package lint
+package loader
 
 import (
 	"bytes"
@@ -20,12 +20,14 @@ func terraformMentionsMM2(b []byte) bool {
 // nestingFields are the fields of a KafkaMirrorMaker2 resource that hold further settings.
 var nestingFields = []string{"spec", "clusters", "target", "mirrors", "source", "sourceConnector", "checkpointConnector", "config"}
 
-func (l *linter) loadTerraform(f File) []conf.Connector {
+// IsTerraformConfig reports whether b is a Terraform file that mentions a MirrorMaker 2 configuration.
+func IsTerraformConfig(b []byte) bool { return confdoc.IsTerraform(b) && terraformMentionsMM2(b) }
+
+func (l *loader) loadTerraform(f File) {
 	docs := confdoc.ParseTerraform(f.Name, f.Bytes)
-	template := l.templateOf(f.Name)
+	template := l.Templates[f.Name]
 	template.scan(nil, f.Bytes)
 	hasResource := bytes.Contains(f.Bytes, []byte("KafkaMirrorMaker2"))
-	var aivenConnectors []conf.Connector
 	docs[0].Root.Walk(func(_ []string, x confdoc.Field) {
 		for i := range x.Value.Fields {
 			if c := &x.Value.Fields[i]; c.Key == "connector_configuration" {
@@ -37,21 +39,18 @@ func (l *linter) loadTerraform(f File) []conf.Connector {
 			template.inserts = append(template.inserts, insertionPoint{x.Line, math.MaxInt})
 		}
 		if x.Key == "resource" {
-			aivenConnectors = append(aivenConnectors, conf.ConnectorsOfAivenFlow(f.Name, x.Value)...)
+			for _, c := range conf.ConnectorsOfAivenFlow(f.Name, x.Value) {
+				l.add(Connector{Connector: c})
+			}
 		}
 	})
-	return append(aivenConnectors, l.loadTerraformBlocks(f, docs[0].Root)...)
+	// Each block is loaded by itself: blocks of one type share a key, but do not override each other as fields would.
+	for _, block := range docs[0].Root.Fields {
+		l.loadObject(f, block.Value)
+	}
 }
 
 // isComputed reports whether Terraform computes a value, or may add fields to it.
 func isComputed(n *confdoc.Node) bool {
 	return strings.HasPrefix(n.ScalarText(), "${") || n.Field(confdoc.TerraformExpression) != nil
-}
-
-// loadTerraformBlocks loads each top-level block by itself: blocks of one type share a key, but do not override each other as fields would.
-func (l *linter) loadTerraformBlocks(f File, root *confdoc.Node) (connectors []conf.Connector) {
-	for _, block := range root.Fields {
-		connectors = append(connectors, l.loadObject(f, block.Value)...)
-	}
-	return connectors
 }

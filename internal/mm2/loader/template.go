@@ -1,4 +1,4 @@
-package lint
+package loader
 
 import (
 	"bytes"
@@ -7,24 +7,19 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
 // insertionPoint is a template directive that may add settings when rendered. indent is the indentation that they would have.
 type insertionPoint struct{ line, indent int }
 
-type templateInfo struct {
+// Template says where rendering a file may add or omit settings. It is empty for a file that is no template.
+type Template struct {
 	kind              confdoc.Format
 	inserts           []insertionPoint
 	indents           []int             // indentation per line; -1 for blank and comment lines
 	branches          [][]branch        // for each line, the if/else branches that enclose it; nil if the file has none
-	aliasPlaceholders map[string]string // maps each stand-in cluster alias, such as __src__, to the placeholder it replaced, such as {{src}}
-}
-
-func (l *linter) templateOf(file string) *templateInfo {
-	if l.templates[file] == nil {
-		l.templates[file] = &templateInfo{}
-	}
-	return l.templates[file]
+	AliasPlaceholders map[string]string // maps each stand-in cluster alias, such as __src__, to the placeholder it replaced, such as {{src}}
 }
 
 var (
@@ -54,7 +49,7 @@ func findInsertionPoint(line []byte, number int) (insertionPoint, bool) {
 }
 
 // scan records where the template may add settings, and each line's indentation. `readable` is the text with its placeholders masked.
-func (t *templateInfo) scan(text, readable []byte) {
+func (t *Template) scan(text, readable []byte) {
 	for i, line := range bytes.Split(text, []byte("\n")) {
 		if in, ok := findInsertionPoint(line, i+1); ok {
 			t.inserts = append(t.inserts, in)
@@ -69,10 +64,23 @@ func (t *templateInfo) scan(text, readable []byte) {
 	}
 }
 
-func (t *templateInfo) mayAddChildren(line, column int) bool { return t.mayInsert(line, column) }
+// MayAddSettings reports whether rendering the template may add settings anywhere.
+func (t *Template) MayAddSettings() bool { return len(t.inserts) > 0 }
 
-// mayAddSiblings reports whether rendering the template may add fields to the map whose first field is at the given position.
-func (t *templateInfo) mayAddSiblings(line, column int) bool {
+// MayExtendConnector reports whether rendering the template may add settings to the connector.
+func (t *Template) MayExtendConnector(c conf.Connector) bool {
+	isIndented := c.Config != nil && len(c.Config.Fields) > 0 && c.Config.Fields[0].Column > 1
+	if t.kind != confdoc.FormatYAML || !isIndented {
+		return t.MayAddSettings()
+	}
+	return t.MayAddSiblings(c.Config.Fields[0].Line, c.Config.Fields[0].Column)
+}
+
+// MayAddChildren reports whether rendering the template may add fields below the field at the given position.
+func (t *Template) MayAddChildren(line, column int) bool { return t.mayInsert(line, column) }
+
+// MayAddSiblings reports whether rendering the template may add fields to the map whose first field is at the given position.
+func (t *Template) MayAddSiblings(line, column int) bool {
 	first := line
 	for first > 1 && t.indent(first) >= column-1 && (t.indent(first-1) < 0 || t.indent(first-1) >= column-1) {
 		first--
@@ -81,7 +89,7 @@ func (t *templateInfo) mayAddSiblings(line, column int) bool {
 }
 
 // mayInsert reports whether the template may add lines to the YAML block that starts at line and is indented by at least indent.
-func (t *templateInfo) mayInsert(line, indent int) bool {
+func (t *Template) mayInsert(line, indent int) bool {
 	end := line + 1
 	for end <= len(t.indents) && (t.indent(end) < 0 || t.indent(end) >= indent) {
 		end++
@@ -94,7 +102,7 @@ func (t *templateInfo) mayInsert(line, indent int) bool {
 	return false
 }
 
-func (t *templateInfo) indent(line int) int {
+func (t *Template) indent(line int) int {
 	if line < 1 || line > len(t.indents) {
 		return -1
 	}
@@ -138,7 +146,7 @@ func branchesOf(text []byte) [][]branch {
 
 // separateResources starts a new YAML document at each "else" whose branch holds a whole Kubernetes resource. Otherwise that resource's
 // fields would override those of the branch before it. masked is the file without its template statements.
-func (t *templateInfo) separateResources(masked []byte) []byte {
+func (t *Template) separateResources(masked []byte) []byte {
 	lines := bytes.Split(masked, []byte("\n"))
 	starts, fieldCounts := map[branch]int{}, map[branch]int{}
 	for i, line := range lines[:min(len(lines), len(t.branches))] {
@@ -159,14 +167,9 @@ func (t *templateInfo) separateResources(masked []byte) []byte {
 	return bytes.Join(lines, []byte("\n"))
 }
 
-// neverRenderedTogether reports whether two flows are in different branches of one template.
-func (l *linter) neverRenderedTogether(f, o *flow) bool {
-	a, b := f.at[f.firstConnector()], o.at[o.firstConnector()]
-	return f.setup != o.setup && a.file == b.file && l.inExclusiveBranches(a.file, a.line, b.line)
-}
-
-func (l *linter) inExclusiveBranches(file string, a, b int) bool {
-	lines := l.templateOf(file).branches
+// InExclusiveBranches reports whether the lines a and b are in different branches of one if/else.
+func (t *Template) InExclusiveBranches(a, b int) bool {
+	lines := t.branches
 	if a < 1 || b < 1 || a > len(lines) || b > len(lines) {
 		return false
 	}

@@ -1,4 +1,4 @@
-package lint
+package loader
 
 import (
 	"bytes"
@@ -6,6 +6,8 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
 // MentionsMM2Config reports whether b is, contains or mentions a MirrorMaker 2 configuration. Other files are skipped when scanning a directory.
@@ -33,23 +35,6 @@ func MentionsMM2Config(b []byte) bool {
 	return false
 }
 
-// IsParsableNonMM2File reports whether b can be parsed but contains no MirrorMaker 2 configuration. It is false for a file that cannot be
-// parsed, so that a user who passes such a file sees the syntax error.
-func IsParsableNonMM2File(b []byte) bool {
-	b, _ = confdoc.DecodeUTF16(b)
-	if MentionsMM2Config(b) {
-		return hasNothingToCheck(b)
-	}
-	switch detectFormat(b) {
-	case confdoc.FormatEmpty, confdoc.FormatBinary:
-		return false
-	case confdoc.FormatProperties:
-		return true
-	}
-	_, err := confdoc.ParseJSONOrYAML("", b)
-	return err == nil
-}
-
 func mentionsMirrorConnector(b []byte) bool {
 	for _, c := range []string{"MirrorSource", "MirrorCheckpoint", "MirrorHeartbeat"} {
 		if bytes.Contains(b, []byte(c)) {
@@ -67,13 +52,13 @@ func isMM2Properties(b []byte) bool {
 	b, _ = maskTemplates(b, false)
 	p, _ := confdoc.ParseProperties("", b)
 	class, connector := p.Lookup("connector.class")
-	if connector && findPlaceholder(class.Value) == "" {
+	if connector && FindPlaceholder(class.Value) == "" {
 		return mentionsMirrorConnector([]byte(class.Value))
 	}
 	if _, ok := p.Lookup("clusters"); !ok && !slices.ContainsFunc(p.Entries, func(e confdoc.PropertyEntry) bool {
 		return flowKey.MatchString(e.Key) || strings.HasPrefix(strings.TrimSpace(e.Value), "->") &&
 			flowKey.MatchString(e.Key+strings.Join(strings.Fields(e.Value), "")) ||
-			mm2OnlyKey.MatchString(e.Key) && isMM2ConnectorKey(e.Key)
+			mm2OnlyKey.MatchString(e.Key) && conf.IsMirrorConnectorKey(e.Key)
 	}) {
 		return false
 	}
@@ -82,8 +67,8 @@ func isMM2Properties(b []byte) bool {
 		if strings.HasPrefix(strings.TrimSpace(e.Value), "->") {
 			settings++
 		} else if i := strings.Index(e.Raw, e.Key); i >= 0 && settingKey.MatchString(e.Key) &&
-			strings.IndexAny(strings.TrimLeft(e.Raw[i+len(e.Key):], " \t"), "=:") == 0 || isTemplateEntry(e) ||
-			findPlaceholder(e.Key) != "" {
+			strings.IndexAny(strings.TrimLeft(e.Raw[i+len(e.Key):], " \t"), "=:") == 0 || IsTemplateEntry(e) ||
+			FindPlaceholder(e.Key) != "" {
 			settings++
 		}
 	}
@@ -114,4 +99,46 @@ func detectFormat(b []byte) confdoc.Format {
 		return confdoc.DetectFormat(text)
 	}
 	return k
+}
+
+// ownReport matches mm2doctor's own JSON reports, which quote configurations but must not be linted. It looks for a finding code such
+// as "MM2D-302", which a JSON configuration does not contain.
+var ownReport = lazy.MustCompile(`^\s*[\[{](?s:.*)"MM2D-\d{3}"`)
+
+var (
+	flowKey    = lazy.MustCompile(`^[\w.{}$%¤Â-]+(?:->|→|=>)[\w.{}$%¤Â-]+`) // ¤ masks template placeholders; in ISO 8859-1 it reads as Â¤
+	settingKey = lazy.MustCompile(`^["']?[\w¤Â][\w.¤Â-]*(?:->[\w.¤Â-]+)?["']?$`)
+	mm2OnlyKey = lazy.MustCompile(`^(?:sync|refresh|emit)\.|^(?:offset-syncs|checkpoints|heartbeats)\.|^replication\.policy|^(?:topics|groups)\.|^offset\.lag\.max$`)
+)
+
+var (
+	resourceHead = lazy.MustCompile(`(?m)^apiVersion:[ \t]+\S`)
+	resourceKind = lazy.MustCompile(`(?m)^kind:[ \t]+\S`)
+)
+
+// IsConnectWorkerConfig reports whether b is a connect-distributed worker properties file. Such a file is checked only together with connectors.
+func IsConnectWorkerConfig(b []byte) bool {
+	if !bytes.Contains(b, []byte("config.storage.topic")) || detectFormat(b) != confdoc.FormatProperties || MentionsMM2Config(b) {
+		return false
+	}
+	p, _ := confdoc.ParseProperties("", b)
+	return p.Value("group.id") != "" && p.Value("config.storage.topic") != "" && p.Value("bootstrap.servers") != ""
+}
+
+// IsStructured reports whether b is JSON, YAML or Terraform, possibly with template placeholders.
+func IsStructured(b []byte) bool {
+	format := detectFormat(b)
+	return format == confdoc.FormatJSON || format == confdoc.FormatYAML || confdoc.IsTerraform(b)
+}
+
+// IsParsable reports whether b is properties, or valid JSON or YAML.
+func IsParsable(b []byte) bool {
+	switch detectFormat(b) {
+	case confdoc.FormatEmpty, confdoc.FormatBinary:
+		return false
+	case confdoc.FormatProperties:
+		return true
+	}
+	_, err := confdoc.ParseJSONOrYAML("", b)
+	return err == nil
 }

@@ -1,4 +1,4 @@
-package lint
+package loader
 
 import (
 	"bytes"
@@ -13,89 +13,113 @@ import (
 // planned changes in Terraform output.
 var skippedFields = map[string]bool{"annotations": true, "prior_state": true, "before": true, "resource_changes": true}
 
-// loadNested searches a document for nested resources and connectors (as in an Ansible playbook or Terraform JSON) and for files embedded as
-// strings (as in a ConfigMap).
-func (l *linter) loadNested(f File, n *confdoc.Node) []conf.Connector {
-	var out []conf.Connector
-	below := func(v *confdoc.Node) {
-		switch {
-		case v.IsKind(confdoc.MapNode) && conf.IsMirrorMaker2Resource(v) &&
-			!v.AtPath("spec").IsKind(confdoc.MapNode): // not a resource; for example, the names section of a CRD
-		case v.IsKind(confdoc.MapNode):
-			out = append(out, l.loadObject(f, v)...)
-		case v.IsKind(confdoc.ListNode):
-			out = append(out, l.loadNested(f, v)...)
-		case v.IsKind(confdoc.StringNode):
-			out = append(out, l.loadEmbedded(f, v)...)
-		}
-	}
-	for _, x := range n.EffectiveFields() {
-		if !skippedFields[x.Key] {
-			below(x.Value)
+// loadNested searches a document for nested resources and connectors (as in an Ansible playbook or Terraform JSON) and
+// for files embedded as strings (as in a ConfigMap).
+func (l *loader) loadNested(f File, n *confdoc.Node) {
+	for _, field := range n.EffectiveFields() {
+		if !skippedFields[field.Key] {
+			l.loadValue(f, field.Value)
 		}
 	}
 	for _, item := range n.ListItems() {
-		below(item)
+		l.loadValue(f, item)
 	}
-	return out
 }
 
-func (l *linter) loadEmbedded(f File, v *confdoc.Node) []conf.Connector {
+func (l *loader) loadValue(f File, v *confdoc.Node) {
+	switch {
+	case v.IsKind(confdoc.MapNode):
+		// The names section of a CRD, for example, has the kind of a resource but no spec.
+		onlyNamesKind := conf.IsMirrorMaker2Resource(v) && !v.AtPath("spec").IsKind(confdoc.MapNode)
+		if !onlyNamesKind {
+			l.loadObject(f, v)
+		}
+	case v.IsKind(confdoc.ListNode):
+		l.loadNested(f, v)
+	case v.IsKind(confdoc.StringNode):
+		l.loadEmbedded(f, v)
+	}
+}
+
+// loadEmbedded loads a file that is embedded in f as the string v.
+func (l *loader) loadEmbedded(f File, v *confdoc.Node) {
 	if strings.Count(v.Value, "\n") < 3 {
-		return nil
+		return
 	}
-	text, kind := []byte(v.Value), confdoc.DetectFormat([]byte(v.Value))
-	tree := kind == confdoc.FormatJSON && mentionsMirrorConnector(text) ||
-		kind == confdoc.FormatYAML && bytes.Contains(text, []byte("KafkaMirrorMaker2")) && resourceHead.Match(text)
-	if kind == confdoc.FormatProperties && mentionsMirrorConnector(text) && !isShellScript(text) {
-		padded, placed := alignWithFile(f.Bytes, v, text)
-		if c, ok := parseStandaloneConnector(File{f.Name, maskToASCII(padded)}); ok && placed {
-			l.checkStandaloneConnector(c)
-			return []conf.Connector{c}
+	text := []byte(v.Value)
+	format := confdoc.DetectFormat(text)
+	if format == confdoc.FormatProperties && mentionsMirrorConnector(text) && !isShellScript(text) {
+		padded, isAligned := alignWithFile(f.Bytes, v, text)
+		if c, ok := parseStandaloneConnector(File{f.Name, maskToASCII(padded)}); ok && isAligned {
+			l.add(Connector{Connector: c, IsStandalone: true})
+			return
 		}
 	}
-	if !tree && (!mentionsDedicatedConfig(text) || kind == confdoc.FormatJSON) {
-		return nil
+	isConnectorJSON := format == confdoc.FormatJSON && mentionsMirrorConnector(text)
+	isResource := format == confdoc.FormatYAML && bytes.Contains(text, []byte("KafkaMirrorMaker2")) &&
+		resourceHead.Match(text)
+	switch {
+	case isConnectorJSON, isResource:
+		l.loadEmbeddedTree(f, v)
+	case format != confdoc.FormatJSON && mentionsDedicatedConfig(text):
+		l.loadEmbeddedProperties(f, v)
 	}
-	if !tree {
-		if text = extractHeredocs(text); isShellScript(text) {
-			return nil
-		}
+}
+
+func (l *loader) loadEmbeddedProperties(f File, v *confdoc.Node) {
+	text := extractHeredocs([]byte(v.Value))
+	if isShellScript(text) {
+		return
 	}
-	padded, placed := alignWithFile(f.Bytes, v, text)
-	if placed {
+	padded, isAligned := alignWithFile(f.Bytes, v, text)
+	if isAligned {
 		text = padded
 	}
-	if !tree {
-		text = maskToASCII(text)
-		p, diags := confdoc.ParseProperties(f.Name, text)
-		if !placed {
-			p.SetAllLinesAndColumns(v.Line, v.Column)
-			for i := range diags {
-				diags[i].Line, diags[i].Column = v.Line, v.Column
+	p, diagnostics := confdoc.ParseProperties(f.Name, maskToASCII(text))
+	if !isAligned {
+		p.SetAllLinesAndColumns(v.Line, v.Column)
+		for i := range diagnostics {
+			diagnostics[i].Line, diagnostics[i].Column = v.Line, v.Column
+		}
+	}
+	template := l.Templates[f.Name]
+	l.addDedicated(Dedicated{
+		File:        f.Name,
+		Properties:  p,
+		Diagnostics: diagnostics,
+		IsPartial:   template.mayInsert(v.Line, template.indent(v.Line)+1),
+	})
+}
+
+func (l *loader) loadEmbeddedTree(f File, v *confdoc.Node) {
+	embedded := File{f.Name, []byte(v.Value)}
+	padded, isAligned := alignWithFile(f.Bytes, v, embedded.Bytes)
+	if isAligned {
+		embedded.Bytes = padded
+	}
+	docs, err := confdoc.ParseJSONOrYAML(f.Name, embedded.Bytes)
+	if err != nil {
+		if !isAligned {
+			err = &confdoc.SyntaxError{
+				File:    f.Name,
+				Line:    v.Line,
+				Column:  v.Column,
+				Summary: "the text cannot be parsed",
+				Reason:  err.Error(),
+				Fix:     "correct it",
 			}
 		}
-		template := l.templateOf(f.Name)
-		l.addDedicatedSetup(f.Name, p, diags, template.mayInsert(v.Line, template.indent(v.Line)+1))
-		return nil
+		e := newParseError(embedded, err)
+		e.IsEmbedded = true
+		l.add(e)
+		return
 	}
-	docs, err := confdoc.ParseJSONOrYAML(f.Name, text)
-	if err != nil {
-		if !placed {
-			err = &confdoc.SyntaxError{File: f.Name, Line: v.Line, Column: v.Column, Summary: "the text cannot be parsed",
-				Reason: err.Error(), Fix: "correct it"}
-		}
-		if len(l.placeholders[f.Name]) == 0 {
-			l.reportSyntaxError(File{f.Name, text}, err)
-		}
-		return nil
-	}
-	if !placed {
+	if !isAligned {
 		for _, d := range docs {
 			collapsePositions(d.Root, v)
 		}
 	}
-	return l.loadDocuments(File{f.Name, text}, docs)
+	l.loadDocuments(embedded, docs)
 }
 
 // collapsePositions gives n and all its descendants the position of at, the embedded string that they were parsed from.
@@ -187,11 +211,3 @@ func unwrapScript(b []byte) []byte {
 }
 
 func isShellScript(text []byte) bool { return shellCommand.Match(text) }
-
-func hasNothingToCheck(b []byte) bool {
-	if format := detectFormat(b); format != confdoc.FormatJSON && format != confdoc.FormatYAML && !confdoc.IsTerraform(b) {
-		return false
-	}
-	l := newLinter(Options{})
-	return len(l.loadFile(File{Bytes: b})) == 0 && len(l.setups) == 0 && len(l.findings) == 0 && len(l.placeholders) == 0
-}

@@ -1,10 +1,8 @@
-package lint
+package loader
 
 import (
 	"bytes"
-	"strings"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 )
 
@@ -51,37 +49,4 @@ func keyEnd(line []byte) int {
 		return i
 	}
 	return len(line)
-}
-
-func (l *linter) restoreAliasPlaceholders() {
-	for i := range l.findings {
-		f := &l.findings[i]
-		fill := l.templateOf(f.Subject.File).aliasPlaceholders
-		if len(fill) == 0 {
-			continue
-		}
-		var pairs []string
-		for name, text := range fill {
-			pairs = append(pairs, name, text)
-		}
-		again := strings.NewReplacer(pairs...).Replace
-		f.Flow, f.Cause, f.Consequence, f.Subject.Key = again(f.Flow), again(f.Cause), again(f.Consequence), again(f.Subject.Key)
-		for j := range f.Subjects {
-			f.Subjects[j].Key = again(f.Subjects[j].Key)
-		}
-		for j := range f.Fixes {
-			f.Fixes[j].Text = again(f.Fixes[j].Text)
-			restoreSteps(f.Fixes[j].Steps, again)
-		}
-	}
-}
-
-func restoreSteps(steps []finding.FixStep, again func(string) string) {
-	for i := range steps {
-		s := &steps[i]
-		s.Text, s.Rename = again(s.Text), again(s.Rename)
-		for j := range s.Properties {
-			s.Properties[j].Name = again(s.Properties[j].Name)
-		}
-	}
 }

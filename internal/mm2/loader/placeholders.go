@@ -1,17 +1,13 @@
-package lint
+package loader
 
 import (
 	"bytes"
-	"fmt"
+	"slices"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
-	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
 // maskChar is the character that replaces template placeholders so that a file can be parsed.
@@ -26,7 +22,8 @@ var (
 	statementLine = lazy.MustCompile(`^\s*(?:\{\{.*\}\}|\{[%#].*[%#]\}|<%.*%>|%\{.*\})\s*,?\s*$`)
 )
 
-func findPlaceholder(value string) string {
+// FindPlaceholder returns the first template placeholder in value, or "".
+func FindPlaceholder(value string) string {
 	if !strings.ContainsAny(value, "{%<@:$"+maskChar) {
 		return ""
 	}
@@ -146,42 +143,19 @@ func inString(b []byte, quoted bool) bool {
 	return quoted
 }
 
-func (l *linter) recordPlaceholder(at location) {
-	l.placeholders[at.file] = append(l.placeholders[at.file], at)
+// IsTemplateEntry reports whether an entry is a template statement or has a placeholder in its key, and so cannot be parsed as a property.
+func IsTemplateEntry(e confdoc.PropertyEntry) bool {
+	return slices.ContainsFunc([]string{"{%", "{{", "{#", "<%",
+		"%{"}, func(m string) bool { return strings.Contains(e.Key, m) })
 }
 
-func (l *linter) reportTemplates() {
-	for file, marks := range l.placeholders {
-		first := 0
-		for i, m := range marks {
-			if m.line < marks[first].line {
-				first = i
-			}
+// isNonASCIIOnlyMask reports whether the entry on the line is non-ASCII only because its template placeholders were replaced with ¤.
+func isNonASCIIOnlyMask(p *confdoc.Properties, line int) bool {
+	for _, e := range p.Entries {
+		if e.Line == line {
+			rest := strings.ReplaceAll(e.Raw, maskChar, "")
+			return strings.Contains(e.Raw, maskChar) && strings.IndexFunc(rest, func(r rune) bool { return r > '~' }) < 0
 		}
-		at := marks[first]
-		rest := append(append([]location(nil), marks[:first]...), marks[first+1:]...)
-		why := "This template placeholder is filled in before MirrorMaker 2 starts, so its value cannot be checked."
-		if len(rest) > 0 {
-			why = fmt.Sprintf("There are template placeholders here and in %s. They are filled in before MirrorMaker 2 starts, "+
-				"so their values cannot be checked.", finding.CountWithNoun(len(rest), "more place"))
-		}
-		l.add(draft{slug: slugs.PlaceholderUnresolved, severity: finding.Info, at: at, otherLocations: rest, cause: why,
-			fixes: []finding.Fix{{Mode: mm2.ModeDedicated,
-				Text: fmt.Sprintf("Render %s first (helm template, ansible, terraform, "+
-					"envsubst) and check the result.", file)}}})
 	}
-}
-
-func printable(s string) string {
-	s = strings.Map(func(r rune) rune {
-		if !unicode.IsPrint(r) {
-			return '·'
-		}
-		return r
-	}, s)
-	s = finding.MaskSecrets(s)
-	if r := []rune(s); len(r) > 80 {
-		return string(r[:80]) + "…"
-	}
-	return s
+	return false
 }

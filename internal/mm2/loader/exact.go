@@ -1,0 +1,85 @@
+package loader
+
+import (
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+)
+
+// Kind is the form of a configuration file that is taken as written.
+type Kind int
+
+const (
+	DedicatedFile Kind = iota // an mm2.properties; also anything unrecognized, for which loading says what is wrong
+	WorkerFile                // the properties of a Connect worker
+	StrimziFile               // KafkaMirrorMaker2 resources, as YAML or JSON
+	ConnectorFile             // any other JSON
+	TerraformFile
+)
+
+func KindOf(b []byte) Kind {
+	switch format := confdoc.DetectFormat(b); {
+	case IsTerraformConfig(b):
+		return TerraformFile
+	case IsConnectWorkerConfig(b):
+		return WorkerFile
+	case format == confdoc.FormatYAML:
+		return StrimziFile
+	case format != confdoc.FormatJSON:
+		return DedicatedFile
+	}
+	if docs, err := confdoc.ParseJSONOrYAML("", b); err == nil && conf.ContainsMirrorMaker2Resource(docs) {
+		return StrimziFile
+	}
+	return ConnectorFile
+}
+
+// Configuration is the content of one file that is taken as written.
+type Configuration struct {
+	Dedicated  *conf.Deployment
+	Strimzi    []*conf.Deployment
+	Connectors []conf.Connector
+	Documents  []confdoc.Doc // the parsed ConnectorFile, which may be a response of Connect's REST API
+	Worker     *Worker
+}
+
+// LoadExact reads one file by the rules of release v. Unlike Load, it renders no templates and tolerates no syntax
+// errors, since what it returns decides which clusters are contacted and which ACLs are granted.
+func LoadExact(f File, v mm2.Version) (c Configuration, err error) {
+	switch KindOf(f.Bytes) {
+	case TerraformFile:
+		return loadExactTerraform(f, v)
+	case WorkerFile:
+		worker := parseWorker(f)
+		c.Worker = &worker
+	case StrimziFile:
+		c.Strimzi, err = conf.ParseStrimzi(f.Name, f.Bytes, v)
+	case ConnectorFile:
+		c.Documents, err = confdoc.ParseJSONOrYAML(f.Name, f.Bytes)
+		c.Connectors = conf.FindConnectors(c.Documents)
+	case DedicatedFile:
+		if c.Dedicated, err = conf.ParseMM2Properties(f.Name, f.Bytes, v); c.Dedicated != nil {
+			err = nil // the deployment lists its problems, and can be diagnosed in spite of them
+		}
+	}
+	return c, err
+}
+
+func loadExactTerraform(f File, v mm2.Version) (Configuration, error) {
+	found := Load([]File{f}, v)
+	c := Configuration{Connectors: found.connectors()}
+	for _, item := range found.Items {
+		if resource, ok := item.(Strimzi); ok {
+			c.Strimzi = append(c.Strimzi, resource.Deployment)
+		}
+	}
+	if len(c.Connectors)+len(c.Strimzi) == 0 {
+		return c, &conf.Error{
+			File:    f.Name,
+			Summary: "no MirrorMaker 2 connector or KafkaMirrorMaker2 resource",
+			Reason:  "the Terraform file does not spell one out",
+			Fix:     "pass the connector's JSON, the resource or the mm2.properties as it is deployed",
+		}
+	}
+	return c, nil
+}

@@ -1,0 +1,158 @@
+// Package loader finds MirrorMaker 2 configurations in files of any supported format, and resolves them into
+// deployments with package conf. All commands read configurations through it. It does no I/O and judges no settings.
+//
+// Load finds as much as possible, also in templates and in files that embed a configuration. LoadExact is for
+// commands that act on a configuration, and accepts only what MirrorMaker 2, Connect, kubectl or Terraform would read.
+package loader
+
+import (
+	"bytes"
+
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+)
+
+type File struct {
+	Name  string
+	Bytes []byte
+}
+
+// Position is a place in a file. Line and Column start at 1.
+type Position struct {
+	File         string
+	Line, Column int
+}
+
+// Result is what Load found in a set of files.
+type Result struct {
+	// Items is the content of the files, in the order in which it was read.
+	Items []Item
+	// Connect groups the connectors among Items into deployments, since those of a flow may be in several files.
+	Connect   []Connect
+	Workers   []Worker
+	Templates map[string]*Template // by file name
+}
+
+// An Item is a Dedicated, Strimzi, Connector, Object, Placeholder or SyntaxError.
+type Item interface{ isItem() }
+
+// Dedicated is an mm2.properties, as a file of its own or embedded in another.
+type Dedicated struct {
+	File        string
+	Properties  *confdoc.Properties
+	Diagnostics []confdoc.PropertiesDiagnostic
+	Deployment  *conf.Deployment // nil if the "clusters" key is unusable
+	IsPartial   bool             // a template may add lines
+}
+
+// Strimzi is a KafkaMirrorMaker2 resource.
+type Strimzi struct {
+	File       string
+	Resource   *confdoc.Node
+	Deployment *conf.Deployment
+}
+
+// Connector is the configuration of one connector for Kafka Connect.
+type Connector struct {
+	conf.Connector
+	IsStandalone bool // written as properties, for connect-standalone
+}
+
+// Object is a JSON or YAML object that was searched for connectors. It may hold one whose class is misspelled.
+type Object struct {
+	File string
+	Node *confdoc.Node
+}
+
+// Placeholder is the position of a template placeholder that had to be masked or skipped to parse a file.
+type Placeholder Position
+
+func (Dedicated) isItem()   {}
+func (Strimzi) isItem()     {}
+func (Connector) isItem()   {}
+func (Object) isItem()      {}
+func (Placeholder) isItem() {}
+func (SyntaxError) isItem() {}
+
+// Connect is a set of connectors that could run on one Connect cluster.
+type Connect struct {
+	Connectors []conf.Connector
+	Deployment *conf.Deployment
+}
+
+// Worker is the properties file of a Connect worker.
+type Worker struct {
+	File       string
+	Properties *confdoc.Properties
+}
+
+// Load reads all files together, by the rules of release v. Of files with the same name, it reads only the first.
+func Load(files []File, v mm2.Version) *Result {
+	l := &loader{version: v, Result: Result{Templates: map[string]*Template{}}}
+	for _, f := range files {
+		if l.Templates[f.Name] == nil {
+			l.Templates[f.Name] = &Template{}
+			l.loadFile(f)
+		}
+	}
+	for _, set := range groupConnectors(l.connectors()) {
+		l.Connect = append(l.Connect, Connect{Connectors: set, Deployment: conf.ResolveConnectors(set, v)})
+	}
+	return &l.Result
+}
+
+func (r *Result) connectors() []conf.Connector {
+	var out []conf.Connector
+	for _, item := range r.Items {
+		if c, ok := item.(Connector); ok {
+			out = append(out, c.Connector)
+		}
+	}
+	return out
+}
+
+type loader struct {
+	Result
+	version mm2.Version
+}
+
+func (l *loader) add(item Item) { l.Items = append(l.Items, item) }
+
+func (l *loader) loadFile(f File) {
+	start := Position{f.Name, 1, 1}
+	if text, isUTF16 := confdoc.DecodeUTF16(f.Bytes); isUTF16 {
+		f.Bytes = text
+		l.add(SyntaxError{Kind: EncodedAsUTF16, At: start})
+	}
+	if text, isFenced := confdoc.StripMarkdownFence(f.Bytes); isFenced {
+		f.Bytes = text
+		l.add(SyntaxError{Kind: InMarkdownFence, At: start})
+	}
+	l.Templates[f.Name].branches = branchesOf(f.Bytes)
+	if confdoc.IsTerraform(f.Bytes) {
+		l.loadTerraform(f)
+		return
+	}
+
+	f.Bytes = unwrapScript(f.Bytes)
+	switch format := detectFormat(f.Bytes); format {
+	case confdoc.FormatJSON, confdoc.FormatYAML:
+		l.loadTree(f, format)
+	case confdoc.FormatBinary:
+		l.add(SyntaxError{Kind: NotText, At: start})
+	case confdoc.FormatEmpty:
+		if _, marks := maskTemplates(f.Bytes, false); len(marks) > 0 {
+			l.add(placeholderAt(f, marks[0])) // the file holds only template directives
+		} else {
+			l.add(SyntaxError{Kind: NoSettings, At: start})
+		}
+	default:
+		l.loadProperties(f)
+	}
+}
+
+func placeholderAt(f File, offset int) Placeholder {
+	before := f.Bytes[:offset]
+	return Placeholder{f.Name, 1 + bytes.Count(before, []byte("\n")), offset - bytes.LastIndexByte(before, '\n')}
+}
