@@ -3,6 +3,8 @@ package engine
 import (
 	"fmt"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/checks/accuracy"
 	"github.com/mm2doctor/mm2doctor/diagnose/checks/checkpoints"
 	"github.com/mm2doctor/mm2doctor/diagnose/checks/commit"
@@ -217,9 +219,9 @@ func assessCommit(row flow.GroupPartition, checkpoint snapshot.Checkpoint, trans
 		if row.IsCommitOverdue(checkpoint) {
 			return unknownAt(finding.StageCommit, "committed.target", &snapshot.UnknownReason{Code: "one-look", Why: "a checkpoint has been pending for more than two sync intervals; one snapshot cannot distinguish a group that has just become empty on " + f.Target + " from a group offset sync that is not running (304)"})
 		}
-		return assessment{stage: finding.StageCommit, status: statusPending, disposition: finding.DispositionExpected, note: fmt.Sprintf("checkpoint offset %d is waiting for the next group offset sync (every %d s)", checkpoint.Downstream, f.SecondsSetting(flow.CheckpointConnectorClass, flow.KeySyncGroupOffsetsInterval, 60))}
+		return assessment{stage: finding.StageCommit, status: statusPending, disposition: finding.DispositionExpected, note: fmt.Sprintf("checkpoint offset %d is waiting for the next group offset sync (every %d s)", checkpoint.Downstream, f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsInterval, 60))}
 	case tst == snapshot.Known && translation.Known && !translation.Untranslatable && translation.TargetOffset > checkpoint.Downstream:
-		return assessment{stage: finding.StageCheckpoints, status: statusPending, disposition: finding.DispositionExpected, note: fmt.Sprintf("translated offset %d is waiting for the next checkpoint (every %d s)", translation.TargetOffset, f.SecondsSetting(flow.CheckpointConnectorClass, flow.KeyEmitCheckpointsInterval, 60))}
+		return assessment{stage: finding.StageCheckpoints, status: statusPending, disposition: finding.DispositionExpected, note: fmt.Sprintf("translated offset %d is waiting for the next checkpoint (every %d s)", translation.TargetOffset, f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsInterval, 60))}
 	}
 	return assessment{stage: finding.StageNone, status: statusOK, disposition: finding.DispositionExpected}
 }

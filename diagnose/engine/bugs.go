@@ -3,6 +3,8 @@ package engine
 import (
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/checks/bugs"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -67,7 +69,7 @@ func addBugID(f *finding.Finding, id string, least finding.Severity) bool {
 // addDisabledConnectorBug reports KAFKA-18021 and returns true if the checkpoint connector is disabled. It then never loads the groups,
 // and logs that as a timeout.
 func (e *engine) addDisabledConnectorBug(f *flow.Flow, sign snapshot.LogMessage) bool {
-	for _, key := range []string{"enabled", flow.KeyEmitCheckpointsEnabled} {
+	for _, key := range []string{"enabled", mm2.KeyEmitCheckpointsEnabled} {
 		on, _, known := f.BoolSetting(flow.CheckpointConnectorClass, key)
 		if bug := bugs.FindLoggedBug(f, "KAFKA-18021"); known && !on && bug != nil {
 			fd := e.add(logChecks[codes.KnownBug], flow.CheckSubject{Flow: f}, bug).finding

@@ -132,7 +132,7 @@ func topicNamingDiffers(cause, _ *candidate) bool {
 
 // disabledByDifference reports whether checkpoints are disabled by a running setting that differs from the file.
 func disabledByDifference(cause, effect *candidate) bool {
-	return effect.finding.Slug == slugs.CheckpointsDisabled && differsIn(flow.KeyEmitCheckpointsEnabled)(cause, effect)
+	return effect.finding.Slug == slugs.CheckpointsDisabled && differsIn(mm2.KeyEmitCheckpointsEnabled)(cause, effect)
 }
 
 func committedByOtherFlow(row flow.GroupPartition) bool {

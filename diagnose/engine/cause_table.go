@@ -3,7 +3,7 @@ package engine
 import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
 // possibleCause is a finding that can explain another, provided that it covers its group, topic and partition.
@@ -237,7 +237,7 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.TopicNotReplicated, ofOneTopic},
 	},
 	codes.GroupOffsetSyncDisabled: {
-		{codes.ConfigNotInForce, differsIn(flow.KeySyncGroupOffsetsEnabled)},
+		{codes.ConfigNotInForce, differsIn(mm2.KeySyncGroupOffsetsEnabled)},
 	},
 	codes.GroupActiveOnTarget: {
 		{codes.GroupOffsetSyncDisabled, onlyInfo},

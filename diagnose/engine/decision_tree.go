@@ -3,6 +3,8 @@ package engine
 import (
 	"fmt"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -131,7 +133,7 @@ func hasTargetRecords(row flow.GroupPartition) flow.Tristate {
 
 func connectorRuns(row flow.GroupPartition) flow.Tristate {
 	f := row.Flow
-	if on, _, ok := f.BoolSetting(flow.CheckpointConnectorClass, flow.KeyEmitCheckpointsEnabled); ok && !on || f.ConnectorDownReason(flow.CheckpointConnectorClass) != "" || f.CheckpointTopicSummary().Absent() {
+	if on, _, ok := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsEnabled); ok && !on || f.ConnectorDownReason(flow.CheckpointConnectorClass) != "" || f.CheckpointTopicSummary().Absent() {
 		return flow.No
 	}
 	switch p, _ := f.Liveness(); {

@@ -5,9 +5,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -22,7 +23,7 @@ func TestDecisionTreeLeafMatchesPartitionResult(t *testing.T) {
 		{"translated once, left out by a filter since", func(s *snapshot.Snapshot) {
 			s.Scope.Groups = []string{"billing"}
 			for _, c := range []*snapshot.Fact[snapshot.ConnectorConfigs]{&s.Flows[0].FileConfig, &s.Flows[0].RunningConfig} {
-				flows.EditFact(c, func(c *snapshot.ConnectorConfigs) { flows.SetConfig(&c.Checkpoint, flow.KeyGroupsExclude, "billing") })
+				flows.EditFact(c, func(c *snapshot.ConnectorConfigs) { flows.SetConfig(&c.Checkpoint, mm2.KeyGroupsExclude, "billing") })
 			}
 		}, "excluded by a filter or by default: the offset is left over from before, or was committed by something else", finding.DispositionIntended},
 		{"MirrorMaker 2 is dead, and the group was never found", func(s *snapshot.Snapshot) {

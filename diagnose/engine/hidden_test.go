@@ -7,9 +7,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/snapshotfile"
@@ -100,7 +101,7 @@ func TestGroupsOnInternalTopicsAreSkipped(t *testing.T) {
 // If the running configuration names topics differently from the file, that difference is the first finding. Topics missing under the
 // file's names are not reported as further errors.
 func TestNamingDriftIsTheOnlyError(t *testing.T) {
-	for _, key := range []string{"", flow.KeySeparator} {
+	for _, key := range []string{"", mm2.KeySeparator} {
 		b, err := os.ReadFile("../../fixtures/codes/MM2D-608/near.json")
 		if err != nil {
 			t.Fatal(err)

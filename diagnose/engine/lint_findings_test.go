@@ -3,9 +3,10 @@ package engine
 import (
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -23,9 +24,9 @@ func TestLintFindingsAreMergedWithDiagnosis(t *testing.T) {
 	}{
 		{"the same fact", broken, snapshot.LintFinding{Code: 301, Slug: "group-offset-sync-disabled", Severity: "error", File: "m", Line: 7}, "", finding.VerdictBroken, "group-offset-sync-disabled error", 1, ""},
 		{"the same fact, accepted in the file", broken, snapshot.LintFinding{Code: 301, Slug: "group-offset-sync-disabled", Severity: "error", File: "m", Line: 7, SuppressionReason: "why not"}, "", finding.VerdictHealthy, "", 0, ""},
-		{"its cause", broken, snapshot.LintFinding{Code: 507, Slug: "misspelt-key", Severity: "error", File: "m", Line: 7, Key: "sync.group.offset.enabled", Setting: flow.KeySyncGroupOffsetsEnabled, Cause: "x"}, "", finding.VerdictBroken, "group-offset-sync-disabled error", 1, "misspelt-key"},
-		{"a cause that somebody accepts is none", broken, snapshot.LintFinding{Code: 507, Slug: "misspelt-key", Severity: "error", Setting: flow.KeySyncGroupOffsetsEnabled, SuppressionReason: "old"}, "", finding.VerdictBroken, "group-offset-sync-disabled error", 1, ""},
-		{"another flow's", broken, snapshot.LintFinding{Code: 507, Slug: "misspelt-key", Severity: "error", Setting: flow.KeySyncGroupOffsetsEnabled, Flow: "x->y"}, "", finding.VerdictBroken, "group-offset-sync-disabled error", 1, ""},
+		{"its cause", broken, snapshot.LintFinding{Code: 507, Slug: "misspelt-key", Severity: "error", File: "m", Line: 7, Key: "sync.group.offset.enabled", Setting: mm2.KeySyncGroupOffsetsEnabled, Cause: "x"}, "", finding.VerdictBroken, "group-offset-sync-disabled error", 1, "misspelt-key"},
+		{"a cause that somebody accepts is none", broken, snapshot.LintFinding{Code: 507, Slug: "misspelt-key", Severity: "error", Setting: mm2.KeySyncGroupOffsetsEnabled, SuppressionReason: "old"}, "", finding.VerdictBroken, "group-offset-sync-disabled error", 1, ""},
+		{"another flow's", broken, snapshot.LintFinding{Code: 507, Slug: "misspelt-key", Severity: "error", Setting: mm2.KeySyncGroupOffsetsEnabled, Flow: "x->y"}, "", finding.VerdictBroken, "group-offset-sync-disabled error", 1, ""},
 		{"an error without an effect, in trouble", broken, snapshot.LintFinding{Code: 504, Slug: "malformed-value", Severity: "error", Cause: "x"}, "", finding.VerdictBroken, "group-offset-sync-disabled error", 2, ""},
 		{"an error without an effect, all well", well, snapshot.LintFinding{Code: 504, Slug: "malformed-value", Severity: "error", Cause: "x"}, "", finding.VerdictHealthy, "malformed-value info", 1, ""},
 		{"a danger, all well", well, snapshot.LintFinding{Code: 515, Slug: "identity-fan-in", Severity: "warning", Cause: "x"}, "", finding.VerdictDegraded, "identity-fan-in warning", 1, ""},

@@ -4,9 +4,10 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -65,7 +66,7 @@ func TestLiveness(t *testing.T) {
 	off := func(s *snapshot.Snapshot) {
 		for _, c := range []*snapshot.Fact[snapshot.ConnectorConfigs]{&s.Flows[0].FileConfig, &s.Flows[0].RunningConfig} {
 			flows.EditFact(c, func(c *snapshot.ConnectorConfigs) {
-				flows.SetConfig(&c.Heartbeat, flow.KeyEmitHeartbeatsEnabled, "false")
+				flows.SetConfig(&c.Heartbeat, mm2.KeyEmitHeartbeatsEnabled, "false")
 			})
 		}
 	}
@@ -164,7 +165,7 @@ func TestPausedReplication(t *testing.T) {
 		{"the source task has just started", 20_000, 310, 400, 210, func(s *snapshot.Snapshot) { setTaskStates(s, "RUNNING", s.TakenAt-20_000) }, stalledEarly},
 		{"the source's consumer may wait for half a minute", 20_000, 310, 400, 210, func(s *snapshot.Snapshot) {
 			flows.EditFact(&s.Flows[0].RunningConfig, func(c *snapshot.ConnectorConfigs) {
-				flows.SetConfig(&c.Source, "source.consumer."+flow.KeyFetchMaxWait, "30000")
+				flows.SetConfig(&c.Source, "source.consumer."+mm2.KeyFetchMaxWait, "30000")
 			})
 		}, stalledEarly},
 		{"records are dropped on the way", 20_000, 310, 400, 210, func(s *snapshot.Snapshot) {
@@ -174,7 +175,7 @@ func TestPausedReplication(t *testing.T) {
 		{"an open transaction, and only what is committed is read", 20_000, 310, 400, 210, func(s *snapshot.Snapshot) {
 			for _, x := range []*snapshot.Snapshot{s, s.Previous} {
 				flows.EditFact(&x.Flows[0].RunningConfig, func(c *snapshot.ConnectorConfigs) {
-					flows.SetConfig(&c.Source, "source.consumer."+flow.KeyIsolation, "read_committed")
+					flows.SetConfig(&c.Source, "source.consumer."+mm2.KeyIsolation, "read_committed")
 				})
 				ts, _ := x.Clusters[0].Topics.Get()
 				ts[0].Partitions[0].LastStable = snapshot.KnownFact(int64(210))

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -34,7 +36,7 @@ func TestReturnFlow(t *testing.T) {
 	noOverride := func(_ *snapshot.Snapshot, back *snapshot.Flow) {
 		for _, configs := range []*snapshot.Fact[snapshot.ConnectorConfigs]{&back.RunningConfig, &back.FileConfig} {
 			flows.EditFact(configs, func(c *snapshot.ConnectorConfigs) {
-				c.Source = slices.DeleteFunc(c.Source, func(e snapshot.ConfigEntry) bool { return e.Key == flow.KeyProducerOverrideBootstrap })
+				c.Source = slices.DeleteFunc(c.Source, func(e snapshot.ConfigEntry) bool { return e.Key == mm2.KeyProducerOverrideBootstrap })
 			})
 		}
 	}
@@ -105,7 +107,7 @@ func TestIsolationLevelOfTheFileIsNotInEffect(t *testing.T) {
 		t.Fatal("b->a was started with read_committed")
 	}
 	flows.EditFact(&s.Flows[1].RunningConfig, func(c *snapshot.ConnectorConfigs) {
-		c.Source = slices.DeleteFunc(c.Source, func(e snapshot.ConfigEntry) bool { return strings.HasSuffix(e.Key, flow.KeyIsolation) })
+		c.Source = slices.DeleteFunc(c.Source, func(e snapshot.ConfigEntry) bool { return strings.HasSuffix(e.Key, mm2.KeyIsolation) })
 	})
 	if flow.NewModel(s).Flows[1].UsesReadCommitted() {
 		t.Error("only the file has read_committed")
@@ -116,7 +118,7 @@ func TestIsolationLevelOfTheFileIsNotInEffect(t *testing.T) {
 func TestCheckpointConnectorInheritsProducerOverride(t *testing.T) {
 	r, _ := Run(flows.ReadSnapshot(t, "fixtures/snapshots/failback/connect.json"), Options{})
 	settings := flows.FindingOf(r, "MM2D-208").Fixes[0].Steps[0].Properties
-	if !slices.ContainsFunc(settings, func(v snapshot.NameValue) bool { return v.Name == flow.KeyProducerOverrideBootstrap }) {
+	if !slices.ContainsFunc(settings, func(v snapshot.NameValue) bool { return v.Name == mm2.KeyProducerOverrideBootstrap }) {
 		t.Errorf("the connector's settings are %v", settings)
 	}
 }

@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -173,7 +175,7 @@ func TestStaleOffsetSync(t *testing.T) {
 		{name: "3.6.2 and 101 records", version: "3.6.2", before: long, change: behindSyncs(101), want: finding.Warning, inCause: "one every 101 records"},
 		{name: "3.9.1 owes one at each commit", before: long, change: behindSyncs(40), want: finding.Warning, inCause: "at each source offset commit"},
 		{name: "3.9.1, the looks too near", before: flows.Minute, change: behindSyncs(40)},
-		{name: "a larger offset.lag.max, 3.6.2", version: "3.6.2", before: long, change: func(s *snapshot.Snapshot) { behindSyncs(300)(s); setSourceKey(s, flow.KeyOffsetLagMax, "500") }},
+		{name: "a larger offset.lag.max, 3.6.2", version: "3.6.2", before: long, change: func(s *snapshot.Snapshot) { behindSyncs(300)(s); setSourceKey(s, mm2.KeyOffsetLagMax, "500") }},
 		{name: "a copy that rests owes nothing", before: long, change: func(s *snapshot.Snapshot) { behindSyncs(300)(s); setLog(s, "b", "a.orders", 0, 1000) }},
 		{name: "a newer sync has come", before: long, change: func(s *snapshot.Snapshot) {
 			behindSyncs(300)(s)
@@ -401,7 +403,7 @@ func TestOffsetSyncsTopicNotCompacted(t *testing.T) {
 }
 
 func TestOffsetSyncsDisabled(t *testing.T) {
-	off := func(s *snapshot.Snapshot) { setSourceKey(s, flow.KeyEmitOffsetSyncsEnabled, "false") }
+	off := func(s *snapshot.Snapshot) { setSourceKey(s, mm2.KeyEmitOffsetSyncsEnabled, "false") }
 	runCheckCases(t, 111, []checkCase{
 		{name: "on"},
 		{name: "off", change: off, want: finding.Error},
@@ -423,7 +425,7 @@ func TestOffsetSyncsDisabled(t *testing.T) {
 			for _, f := range []*snapshot.Fact[snapshot.ConnectorConfigs]{&s.Flows[0].RunningConfig, &s.Flows[0].FileConfig} {
 				c, _ := f.Get()
 				c.Checkpoint = slices.Clone(c.Checkpoint)
-				flow.FindConfigEntry(c.Checkpoint, flow.KeyEmitCheckpointsEnabled).Value = "false"
+				flow.FindConfigEntry(c.Checkpoint, mm2.KeyEmitCheckpointsEnabled).Value = "false"
 				*f = snapshot.KnownFact(c)
 			}
 		}},

@@ -13,7 +13,7 @@ import (
 func firstFixes(o Options, texts ...string) string {
 	var files []loader.File
 	for i, text := range texts {
-		files = append(files, loader.File{fmt.Sprint(i), []byte(text)})
+		files = append(files, loader.File{Name: fmt.Sprint(i), Bytes: []byte(text)})
 	}
 	var lines []string
 	for _, f := range Run(files, o) {

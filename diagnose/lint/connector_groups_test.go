@@ -12,7 +12,7 @@ import (
 // Connectors of several environments are all checked, but compared only with those in the same directory.
 func TestConnectorsAreComparedPerDirectory(t *testing.T) {
 	one := func(name, class, more string) loader.File {
-		return loader.File{name, []byte(`{"connector.class":"` + class + `","source.cluster.alias":"a","target.cluster.alias":"b","source.cluster.bootstrap.servers":"a:1","target.cluster.bootstrap.servers":"` + strings.SplitN(name, "/", 2)[0] + `:1","key.converter":"ByteArrayConverter","value.converter":"ByteArrayConverter"` + more + `}`)}
+		return loader.File{Name: name, Bytes: []byte(`{"connector.class":"` + class + `","source.cluster.alias":"a","target.cluster.alias":"b","source.cluster.bootstrap.servers":"a:1","target.cluster.bootstrap.servers":"` + strings.SplitN(name, "/", 2)[0] + `:1","key.converter":"ByteArrayConverter","value.converter":"ByteArrayConverter"` + more + `}`)}
 	}
 	const source, checkpoint, on, target = "MirrorSourceConnector", "MirrorCheckpointConnector", `,"sync.group.offsets.enabled":true`, `,"offset-syncs.topic.location":"target"`
 	for _, c := range []struct {
@@ -53,7 +53,7 @@ func TestSameServiceNameInOtherNamespace(t *testing.T) {
 		{"of two namespaces, with the whole name of the service", in("x", "one", "dr.z.svc:9092") + "---\n" + in("y", "two", "dr.z.svc:9092"), 4},
 	} {
 		got := 0
-		for _, f := range Run([]loader.File{{"f", []byte(c.text)}}, Options{Version: mm2.Version{}}) {
+		for _, f := range Run([]loader.File{{Name: "f", Bytes: []byte(c.text)}}, Options{Version: mm2.Version{}}) {
 			if f.Slug == "worker-group-collision" {
 				got++
 			}

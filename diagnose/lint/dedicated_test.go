@@ -164,7 +164,7 @@ func TestMessagesFitTheFile(t *testing.T) {
 		{"one replica more than brokers", head + "replication.factor = 1\n", "replication-factor-default", "one ERROR is logged", "", "does not start"},
 	} {
 		var hit *finding.Finding
-		for _, f := range Run([]loader.File{{"f", []byte(c.text)}}, Options{}) {
+		for _, f := range Run([]loader.File{{Name: "f", Bytes: []byte(c.text)}}, Options{}) {
 			if string(f.Slug) == c.slug && hit == nil {
 				hit = &f
 			}
@@ -193,7 +193,7 @@ func TestMaskedTemplateTextIsNotReportedAsNonASCII(t *testing.T) {
 // The UTF-8 encoding of ä ends in the byte that masks template text.
 func TestNonASCIILetterIsNotTemplateMask(t *testing.T) {
 	var got []string
-	for _, f := range Run([]loader.File{{"f", []byte("clusters = a, b\na.bootstrap.servers = a:9092\nb.bootstrap.servers = b:9092\na->b.enabled = true\na->b.sync.group.offsets.enabled = true\na->b.topics = orders.* # ä\n")}}, Options{}) {
+	for _, f := range Run([]loader.File{{Name: "f", Bytes: []byte("clusters = a, b\na.bootstrap.servers = a:9092\nb.bootstrap.servers = b:9092\na->b.enabled = true\na->b.sync.group.offsets.enabled = true\na->b.topics = orders.* # ä\n")}}, Options{}) {
 		got = append(got, string(f.Slug)+": "+f.Cause[:min(24, len(f.Cause))])
 	}
 	if want := []string{"comment-after-value", "malformed-line"}; len(got) != 2 || !strings.HasPrefix(got[0], want[0]) || got[1] != "malformed-line: The value of \"a->b.topic" {

@@ -94,7 +94,7 @@ world->hello.enabled: true
 world->hello.sync.group.offsets.enabled: false
 `
 	for _, v := range []mm2.Version{{}, mm2.V(3, 7, 2), mm2.V(3, 9, 1), mm2.V(4, 3, 1)} {
-		for _, f := range Run([]loader.File{{"mm2.properties", []byte(text)}}, Options{Version: v}) {
+		for _, f := range Run([]loader.File{{Name: "mm2.properties", Bytes: []byte(text)}}, Options{Version: v}) {
 			if f.Severity > finding.Info {
 				t.Errorf("%v: %d %s %s: %s", v, f.Subject.Line, f.Severity, f.Slug, f.Cause)
 			}
@@ -144,7 +144,7 @@ func TestInputForms(t *testing.T) {
 func TestConnectorsInSeparateFilesAreCompared(t *testing.T) {
 	read := func(name, policy string) loader.File {
 		class := strings.TrimSuffix(name, ".json")
-		return loader.File{name, []byte(`{"connector.class":"org.apache.kafka.connect.mirror.` + class + `","source.cluster.alias":"a","target.cluster.alias":"b",` + "\n" + `"replication.policy.class":"org.apache.kafka.connect.mirror.` + policy + `",` + "\n" +
+		return loader.File{Name: name, Bytes: []byte(`{"connector.class":"org.apache.kafka.connect.mirror.` + class + `","source.cluster.alias":"a","target.cluster.alias":"b",` + "\n" + `"replication.policy.class":"org.apache.kafka.connect.mirror.` + policy + `",` + "\n" +
 			`"source.cluster.bootstrap.servers":"a:1","target.cluster.bootstrap.servers":"b:1","key.converter":"ByteArrayConverter","value.converter":"ByteArrayConverter","sync.group.offsets.enabled":"true"}`)}
 	}
 	source, check := read("MirrorSourceConnector.json", "IdentityReplicationPolicy"), read("MirrorCheckpointConnector.json", "DefaultReplicationPolicy")
@@ -175,7 +175,7 @@ func fixtures(t testing.TB) []loader.File {
 			if err != nil {
 				t.Fatal(err)
 			}
-			out = append(out, loader.File{n, b})
+			out = append(out, loader.File{Name: n, Bytes: b})
 		}
 	}
 	if len(out) < 100 {
@@ -195,7 +195,7 @@ func BenchmarkThousand(b *testing.B) {
 	some := fixtures(b)
 	var files []loader.File
 	for i := 0; len(files) < 1000; i++ {
-		files = append(files, loader.File{fmt.Sprintf("%d/%s", i, some[i%len(some)].Name), some[i%len(some)].Bytes})
+		files = append(files, loader.File{Name: fmt.Sprintf("%d/%s", i, some[i%len(some)].Name), Bytes: some[i%len(some)].Bytes})
 	}
 	for b.Loop() {
 		Run(files, Options{})
@@ -246,13 +246,13 @@ func FuzzRun(f *testing.F) {
 	f.Fuzz(func(t *testing.T, b []byte) {
 		start := time.Now()
 		for _, v := range []mm2.Version{{}, mm2.V(2, 6, 0), mm2.V(3, 9, 1)} {
-			for _, x := range Run([]loader.File{{"f", b}}, Options{Version: v}) {
+			for _, x := range Run([]loader.File{{Name: "f", Bytes: b}}, Options{Version: v}) {
 				if x.Slug == "" || x.Code == 0 || x.Subject.Line < 0 {
 					t.Errorf("%+v", x)
 				}
 			}
 		}
-		EffectiveSettings([]loader.File{{"f", b}}, Options{})
+		EffectiveSettings([]loader.File{{Name: "f", Bytes: b}}, Options{})
 		IsParsableNonMM2File(b)
 		if took := time.Since(start); took > 20*time.Second {
 			t.Errorf("%s for %d bytes", took, len(b))

@@ -38,7 +38,7 @@ func TestMessageRegressions(t *testing.T) {
 	} {
 		var files []loader.File
 		for i, text := range c.files {
-			files = append(files, loader.File{string(rune('a' + i)), []byte(text)})
+			files = append(files, loader.File{Name: string(rune('a' + i)), Bytes: []byte(text)})
 		}
 		said, n := "", 0
 		for _, f := range Run(files, Options{Version: c.version}) {
@@ -72,7 +72,7 @@ func TestSecretsAreNeverPrinted(t *testing.T) {
 		`a.sasl.jaas.config = org.X required username='u' passwd='hunter22';`, `a.schema.registry.url=http://u:hunter22@sr`, `a.bootstrap.servers=SASL_SSL://user:hunter22@ka:9092`, `config.providers.vault.param.token = hunter22`,
 		`a.api_key = hunter22`, `a.credential = hunter22`, `a.confluent.license=hunter22`, `a.sasl.mechanism = PLAIN username="u" password="hunter22"`, `a.sasl.jass.config = org.X required password=hunter22;`,
 	} {
-		files := []loader.File{{"f", []byte(pair + line + "\n")}}
+		files := []loader.File{{Name: "f", Bytes: []byte(pair + line + "\n")}}
 		for _, f := range Run(files, Options{}) {
 			said := f.Cause + f.Consequence
 			for _, x := range f.Fixes {
@@ -106,7 +106,7 @@ func TestUTF16ConfigIsNotSkipped(t *testing.T) {
 		wide = append(wide, c, 0)
 	}
 	for name, b := range map[string][]byte{"UTF-16": append([]byte("\xFF\xFE"), wide...), "a stray NUL": []byte("clusters = a, b\n\x00a->b.enabled = true\n")} {
-		if fs := Run([]loader.File{{"f", b}}, Options{}); !loader.MentionsMM2Config(b) || len(fs) == 0 || fs[0].Slug != "syntax-error" {
+		if fs := Run([]loader.File{{Name: "f", Bytes: b}}, Options{}); !loader.MentionsMM2Config(b) || len(fs) == 0 || fs[0].Slug != "syntax-error" {
 			t.Errorf("%s: %v, %+v", name, loader.MentionsMM2Config(b), fs)
 		}
 	}

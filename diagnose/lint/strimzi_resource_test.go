@@ -73,7 +73,7 @@ spec:
 // checkWithColumns returns "line:column severity slug" for each finding.
 func checkWithColumns(name, text string, v mm2.Version) []string {
 	var out []string
-	for _, f := range Run([]loader.File{{name, []byte(text)}}, Options{Version: v}) {
+	for _, f := range Run([]loader.File{{Name: name, Bytes: []byte(text)}}, Options{Version: v}) {
 		out = append(out, fmt.Sprintf("%d:%d %s %s", f.Subject.Line, f.Subject.Column, f.Severity, f.Slug))
 	}
 	return out
@@ -176,7 +176,7 @@ func TestMessagesKeepFieldNames(t *testing.T) {
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			var got []string
-			for _, f := range Run([]loader.File{{"f", []byte(c.text)}}, Options{}) {
+			for _, f := range Run([]loader.File{{Name: "f", Bytes: []byte(c.text)}}, Options{}) {
 				got = append(got, f.Cause)
 			}
 			if len(got) == 0 || got[0] != c.want {

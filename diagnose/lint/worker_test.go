@@ -36,8 +36,8 @@ func problemsIn(files ...loader.File) string {
 }
 
 func TestWorkerFileWithConnectorJSON(t *testing.T) {
-	file := func(text string) loader.File { return loader.File{"w", []byte(text)} }
-	json := func(more string) loader.File { return loader.File{"j", []byte(sourceJSON(more))} }
+	file := func(text string) loader.File { return loader.File{Name: "w", Bytes: []byte(text)} }
+	json := func(more string) loader.File { return loader.File{Name: "j", Bytes: []byte(sourceJSON(more))} }
 	own := `, "key.converter": "ByteArrayConverter", "value.converter": "org.apache.kafka.connect.converters.ByteArrayConverter"`
 	for _, tc := range []struct {
 		name  string
@@ -53,8 +53,8 @@ func TestWorkerFileWithConnectorJSON(t *testing.T) {
 		{"exactly once, not switched on", []loader.File{json(own + `, "exactly.once.support": "required", "consumer.isolation.level": "read_committed"`), file(worker)}, "j:4 exactly-once-incomplete error"},
 		{"exactly once", []loader.File{json(own + `, "exactly.once.support": "required", "source.consumer.isolation.level": "read_committed"`), file(worker + "exactly.once.source.support=enabled\n")}, ""},
 		{"one topic for two", []loader.File{json(own), file(strings.Replace(worker, "connect-status", "connect-configs", 1))}, "w:7 worker-group-collision error"},
-		{"two groups, the same topics", []loader.File{json(own), file(worker), {"v", []byte(strings.Replace(worker, "group.id=connect", "group.id=other", 1))}}, "v:5 worker-group-collision error; v:6 worker-group-collision error; v:7 worker-group-collision error"},
-		{"two workers of one group", []loader.File{json(own), file(worker), {"v", []byte(worker)}}, ""},
+		{"two groups, the same topics", []loader.File{json(own), file(worker), {Name: "v", Bytes: []byte(strings.Replace(worker, "group.id=connect", "group.id=other", 1))}}, "v:5 worker-group-collision error; v:6 worker-group-collision error; v:7 worker-group-collision error"},
+		{"two workers of one group", []loader.File{json(own), file(worker), {Name: "v", Bytes: []byte(worker)}}, ""},
 	} {
 		if got := problemsIn(tc.files...); got != tc.want {
 			t.Errorf("%s:\n%s\nwant\n%s", tc.name, got, tc.want)
@@ -71,16 +71,16 @@ func TestKafkaConnectors(t *testing.T) {
 		return "apiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaConnector\nmetadata:\n  name: " + name + "\nspec:\n  class: " + class + "\n  config:\n    source.cluster.alias: a\n    target.cluster.alias: b\n    source.cluster.bootstrap.servers: a:9092\n    target.cluster.bootstrap.servers: b:9092\n    key.converter: org.apache.kafka.connect.converters.ByteArrayConverter\n    value.converter: org.apache.kafka.connect.converters.ByteArrayConverter\n" + more
 	}
 	src, cp := one("org.apache.kafka.connect.mirror.MirrorSourceConnector", "s", "    replication.factor: 3\n"), one("MirrorCheckpointConnector", "c", "    groups: .*\n")
-	if got := problemsIn(loader.File{"f", []byte(src + "---\n" + cp)}); got != "f:21 group-offset-sync-disabled error" {
+	if got := problemsIn(loader.File{Name: "f", Bytes: []byte(src + "---\n" + cp)}); got != "f:21 group-offset-sync-disabled error" {
 		t.Errorf("documents: %s", got)
 	}
 	indent := func(s string) string {
 		return "- " + strings.TrimSuffix(strings.ReplaceAll(s, "\n", "\n  "), "  ")
 	}
-	if got := problemsIn(loader.File{"f", []byte("apiVersion: v1\nkind: List\nitems:\n" + indent(src) + indent(cp))}); got != "f:23 group-offset-sync-disabled error" {
+	if got := problemsIn(loader.File{Name: "f", Bytes: []byte("apiVersion: v1\nkind: List\nitems:\n" + indent(src) + indent(cp))}); got != "f:23 group-offset-sync-disabled error" {
 		t.Errorf("a list: %s", got)
 	}
-	if got := problemsIn(loader.File{"f", []byte(src)}, loader.File{"g", []byte(cp + "    sync.group.offsets.enabled: true\n")}); got != "" {
+	if got := problemsIn(loader.File{Name: "f", Bytes: []byte(src)}, loader.File{Name: "g", Bytes: []byte(cp + "    sync.group.offsets.enabled: true\n")}); got != "" {
 		t.Errorf("two files: %s", got)
 	}
 }

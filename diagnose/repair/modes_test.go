@@ -33,16 +33,16 @@ func TestStrimziPatchForSetting(t *testing.T) {
 		key, val  string
 		want      string // the operations after the leading "test", as path=value
 	}{
-		{"config is there", "v1beta2", "checkpointConnector checkpointConnector.config", flow.KeySyncGroupOffsetsEnabled, "true", `/spec/mirrors/2/checkpointConnector/config/sync.group.offsets.enabled=true`},
-		{"no config yet", "v1beta2", "checkpointConnector", flow.KeyEmitCheckpointsInterval, "30", `/spec/mirrors/2/checkpointConnector/config={"emit.checkpoints.interval.seconds":30}`},
-		{"no section yet", "v1", "sourceConnector", flow.KeySyncGroupOffsetsEnabled, "true", `/spec/mirrors/2/checkpointConnector={"config":{"sync.group.offsets.enabled":true}}`},
-		{"read by both", "v1", "sourceConnector sourceConnector.config checkpointConnector", flow.KeyOffsetSyncsLocation, "target", `/spec/mirrors/2/sourceConnector/config/offset-syncs.topic.location="target" /spec/mirrors/2/checkpointConnector/config={"offset-syncs.topic.location":"target"}`},
-		{"pattern", "v1", "", flow.KeyGroups, "x.*", `/spec/mirrors/2/groupsPattern="x.*"`},
-		{"pattern that looks like a number", "v1", "", flow.KeyTopics, "7", `/spec/mirrors/2/topicsPattern="7"`},
-		{"exclude of today", "v1beta2", "", flow.KeyTopicsExclude, "x", `/spec/mirrors/2/topicsExcludePattern="x"`},
-		{"exclude of v1alpha1", "v1alpha1", "", flow.KeyGroupsExclude, "x", `/spec/mirrors/2/groupsBlacklistPattern="x"`},
-		{"the worker's", "v1beta2", "spec.clusters[1].config", flow.KeyFlushInterval, "10000", `/spec/clusters/1/config/offset.flush.interval.ms=10000`},
-		{"the worker's, no config yet", "v1beta2", "", flow.KeyFlushInterval, "10000", `/spec/clusters/1/config={"offset.flush.interval.ms":10000}`},
+		{"config is there", "v1beta2", "checkpointConnector checkpointConnector.config", mm2.KeySyncGroupOffsetsEnabled, "true", `/spec/mirrors/2/checkpointConnector/config/sync.group.offsets.enabled=true`},
+		{"no config yet", "v1beta2", "checkpointConnector", mm2.KeyEmitCheckpointsInterval, "30", `/spec/mirrors/2/checkpointConnector/config={"emit.checkpoints.interval.seconds":30}`},
+		{"no section yet", "v1", "sourceConnector", mm2.KeySyncGroupOffsetsEnabled, "true", `/spec/mirrors/2/checkpointConnector={"config":{"sync.group.offsets.enabled":true}}`},
+		{"read by both", "v1", "sourceConnector sourceConnector.config checkpointConnector", mm2.KeyOffsetSyncsLocation, "target", `/spec/mirrors/2/sourceConnector/config/offset-syncs.topic.location="target" /spec/mirrors/2/checkpointConnector/config={"offset-syncs.topic.location":"target"}`},
+		{"pattern", "v1", "", mm2.KeyGroups, "x.*", `/spec/mirrors/2/groupsPattern="x.*"`},
+		{"pattern that looks like a number", "v1", "", mm2.KeyTopics, "7", `/spec/mirrors/2/topicsPattern="7"`},
+		{"exclude of today", "v1beta2", "", mm2.KeyTopicsExclude, "x", `/spec/mirrors/2/topicsExcludePattern="x"`},
+		{"exclude of v1alpha1", "v1alpha1", "", mm2.KeyGroupsExclude, "x", `/spec/mirrors/2/groupsBlacklistPattern="x"`},
+		{"the worker's", "v1beta2", "spec.clusters[1].config", mm2.KeyFlushInterval, "10000", `/spec/clusters/1/config/offset.flush.interval.ms=10000`},
+		{"the worker's, no config yet", "v1beta2", "", mm2.KeyFlushInterval, "10000", `/spec/clusters/1/config={"offset.flush.interval.ms":10000}`},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			f := flowIn("strimzi", func(f *snapshot.Flow) {
@@ -94,8 +94,8 @@ func TestStepsByVersion(t *testing.T) {
 	}
 	one := []string{flow.CheckpointConnectorClass}
 	for _, tc := range []struct{ name, got, want string }{
-		{"set, 3.8", settingSteps(rest("3.8.0"), flow.KeySyncGroupOffsetsEnabled, "true")[0].Command, `curl -fsS -X PATCH -H 'Content-Type: application/json' -d '{"sync.group.offsets.enabled":"true"}' http://c:8083/connectors/cp/config`},
-		{"set, 3.7", settingSteps(rest("3.7.2"), flow.KeySyncGroupOffsetsEnabled, "true")[0].Command, `curl -fsS http://c:8083/connectors/cp/config | jq '. + {"sync.group.offsets.enabled":"true"}' | curl -fsS -X PUT -H 'Content-Type: application/json' -d @- http://c:8083/connectors/cp/config`},
+		{"set, 3.8", settingSteps(rest("3.8.0"), mm2.KeySyncGroupOffsetsEnabled, "true")[0].Command, `curl -fsS -X PATCH -H 'Content-Type: application/json' -d '{"sync.group.offsets.enabled":"true"}' http://c:8083/connectors/cp/config`},
+		{"set, 3.7", settingSteps(rest("3.7.2"), mm2.KeySyncGroupOffsetsEnabled, "true")[0].Command, `curl -fsS http://c:8083/connectors/cp/config | jq '. + {"sync.group.offsets.enabled":"true"}' | curl -fsS -X PUT -H 'Content-Type: application/json' -d @- http://c:8083/connectors/cp/config`},
 		{"stop, 3.5", RenderSteps(rest("3.5.0"), StopStep(one))[0].Command, "curl -fsS -X PUT http://c:8083/connectors/cp/stop" +
 			` && for i in $(seq 60); do sleep 1; curl -fsS http://c:8083/connectors/cp/status | grep -q '"tasks":\[]' && break; done`},
 		{"stop, 3.4", RenderSteps(rest("3.4.1"), StopStep(one))[0].Command, "curl -fsS http://c:8083/connectors/cp/config > MirrorCheckpointConnector.json && curl -fsS -X DELETE http://c:8083/connectors/cp"},
@@ -110,16 +110,16 @@ func TestStepsByVersion(t *testing.T) {
 		{"resume, dedicated", RenderSteps(flowIn("dedicated", nil), ResumeStep(flow.CheckpointConnectorClass))[0].Command,
 			`echo 'target-state-MirrorCheckpointConnector|{"state":"STARTED","state.v2":"STARTED"}' | kafka-console-producer.sh --bootstrap-server BOOTSTRAP --topic mm2-configs.a.internal --property parse.key=true --property 'key.separator=|'`},
 		{"several settings, 3.8", RenderSteps(rest("3.8.0"), ConfigStep{one, ByteArrayConverterSettings[:2]})[0].Command, `curl -fsS -X PATCH -H 'Content-Type: application/json' -d '{"key.converter":"org.apache.kafka.connect.converters.ByteArrayConverter","value.converter":"org.apache.kafka.connect.converters.ByteArrayConverter"}' http://c:8083/connectors/cp/config`},
-		{"several settings, no section yet", RenderSteps(resource("v1", "", "1"), ConfigStep{one, finding.NamedValues{{Name: flow.KeyPolicyClass, Value: "P"}, {Name: flow.KeyGroups, Value: "g"}}})[0].Command,
+		{"several settings, no section yet", RenderSteps(resource("v1", "", "1"), ConfigStep{one, finding.NamedValues{{Name: mm2.KeyPolicyClass, Value: "P"}, {Name: mm2.KeyGroups, Value: "g"}}})[0].Command,
 			`kubectl patch kafkamirrormaker2s.v1.kafka.strimzi.io to-b --type=json -p '[{"op":"test","path":"/spec/mirrors/0/source/alias","value":"a"},{"op":"add","path":"/spec/mirrors/0/groupsPattern","value":"g"},{"op":"add","path":"/spec/mirrors/0/checkpointConnector","value":{"config":{"replication.policy.class":"P"}}}]'`},
 		{"tasks, resource", RenderSteps(flowIn("strimzi", func(f *snapshot.Flow) {
 			f.Resource = &snapshot.StrimziResource{APIVersion: "kafka.strimzi.io/v1", Name: "to-b", Sections: []string{"sourceConnector", "sourceConnector.config"}}
-		}), ConfigStep{[]string{flow.SourceConnectorClass}, finding.NamedValues{{Name: flow.KeyTasksMax, Value: "8"}}})[0].Command,
+		}), ConfigStep{[]string{flow.SourceConnectorClass}, finding.NamedValues{{Name: mm2.KeyTasksMax, Value: "8"}}})[0].Command,
 			`kubectl patch kafkamirrormaker2s.v1.kafka.strimzi.io to-b --type=json -p '[{"op":"test","path":"/spec/mirrors/0/source/alias","value":"a"},{"op":"add","path":"/spec/mirrors/0/sourceConnector/tasksMax","value":8}]'`},
-		{"target's alias, v1", settingSteps(resource("v1", "", "1"), flow.KeyTargetAlias, "x")[0].Properties[0].Name, "spec.target.alias"},
-		{"source's alias, v1beta2", settingSteps(resource("v1beta2", "", "1"), flow.KeySourceAlias, "x")[0].Properties[1].Name, "spec.mirrors[0].sourceCluster"},
+		{"target's alias, v1", settingSteps(resource("v1", "", "1"), mm2.KeyTargetAlias, "x")[0].Properties[0].Name, "spec.target.alias"},
+		{"source's alias, v1beta2", settingSteps(resource("v1beta2", "", "1"), mm2.KeySourceAlias, "x")[0].Properties[1].Name, "spec.mirrors[0].sourceCluster"},
 		{"a client's, of the source connector", RenderSteps(rest("3.8.0"), SetSourceConnectorConfigStep(rest("3.8.0"), "source.consumer.auto.offset.reset", "earliest"))[0].Command, `curl -fsS -X PATCH -H 'Content-Type: application/json' -d '{"source.consumer.auto.offset.reset":"earliest"}' http://c:8083/connectors/MirrorSourceConnector/config`},
-		{"the worker's, dedicated", settingSteps(flowIn("dedicated", nil), flow.KeyFlushInterval, "1000")[0].Properties[0].Name, "b.offset.flush.interval.ms"},
+		{"the worker's, dedicated", settingSteps(flowIn("dedicated", nil), mm2.KeyFlushInterval, "1000")[0].Properties[0].Name, "b.offset.flush.interval.ms"},
 		{"another vendor's resource", KubectlCommand(flowIn("strimzi", func(f *snapshot.Flow) {
 			f.Resource = &snapshot.StrimziResource{APIVersion: "eventstreams.example.com/v1beta2", Name: "x"}
 		}), "get", "-o yaml"), "kubectl get kafkamirrormaker2s.v1beta2.eventstreams.example.com x -o yaml"},

@@ -39,7 +39,7 @@ func (r *ReturnFlow) createSteps() []finding.FixStep {
 		return r.createResourceSteps(settingsMap(settings))
 	}
 	settings = slices.Concat(finding.NamedValues{{Name: "connector.class", Value: "org.apache.kafka.connect.mirror." + flow.SourceConnectorClass},
-		{Name: flow.KeySourceAlias, Value: f.Source}, {Name: flow.KeyTargetAlias, Value: f.Target}, {Name: flow.KeyTopics, Value: noTopic}},
+		{Name: mm2.KeySourceAlias, Value: f.Source}, {Name: mm2.KeyTargetAlias, Value: f.Target}, {Name: mm2.KeyTopics, Value: noTopic}},
 		ByteArrayConverterSettings, settings)
 	name, oppositeName := f.ConnectorName(flow.SourceConnectorClass), r.Opposite.ConnectorName(flow.SourceConnectorClass)
 	if f.Mode == mm2.ModeMSKConnect {

@@ -183,12 +183,8 @@ func SetBrokerConfigStep(c *flow.Cluster, key string, was, value any) ManualStep
 }
 
 // ByteArrayConverterSettings sets the key, value and header converters to ByteArrayConverter. Dedicated mode does this automatically.
-var ByteArrayConverterSettings = finding.NamedValues{{Name: KeyConverterSetting, Value: ByteArrayConverterClass}, {Name: ValueConverterSetting, Value: ByteArrayConverterClass}, {Name: HeaderConverterSetting, Value: ByteArrayConverterClass}}
-
-// Connect converter settings. MirrorMaker 2's records are raw bytes, which only ByteArrayConverter leaves unchanged.
-const (
-	KeyConverterSetting     = "key.converter"
-	ValueConverterSetting   = "value.converter"
-	HeaderConverterSetting  = "header.converter"
-	ByteArrayConverterClass = "org.apache.kafka.connect.converters.ByteArrayConverter"
-)
+var ByteArrayConverterSettings = finding.NamedValues{
+	{Name: mm2.KeyKeyConverter, Value: mm2.ByteArrayConverterClass},
+	{Name: mm2.KeyValueConverter, Value: mm2.ByteArrayConverterClass},
+	{Name: mm2.KeyHeaderConverter, Value: mm2.ByteArrayConverterClass},
+}

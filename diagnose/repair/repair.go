@@ -133,7 +133,7 @@ func SetConfigStep(f *flow.Flow, key, value string) ConfigStep {
 // SetSourceConnectorConfigStep returns a step that sets key on the source connector and on any connector that must have the same value.
 func SetSourceConnectorConfigStep(f *flow.Flow, key, value string) ConfigStep {
 	s := SetConfigStep(f, key, value)
-	if !slices.Contains(s.Connectors, flow.SourceConnectorClass) || key == flow.KeyTasksMax {
+	if !slices.Contains(s.Connectors, flow.SourceConnectorClass) || key == mm2.KeyTasksMax {
 		s.Connectors = []string{flow.SourceConnectorClass}
 	}
 	return s

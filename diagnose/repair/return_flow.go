@@ -26,7 +26,7 @@ type ReturnFlow struct {
 func (r *ReturnFlow) AddTopic(topic string) error {
 	f, o := r.Flow, r.Opposite
 	policy := f.EffectiveReplicationPolicy()
-	if _, isInherited := r.inherited(flow.KeyPolicyClass); isInherited && !isEnabled(f) {
+	if _, isInherited := r.inherited(mm2.KeyPolicyClass); isInherited && !isEnabled(f) {
 		policy = o.EffectiveReplicationPolicy()
 		policy.SourceAlias = f.Source
 	}
@@ -59,8 +59,8 @@ func (r *ReturnFlow) Fix() finding.Fix {
 	var steps []finding.FixStep
 	var sentences []string
 	if len(r.Looping) > 0 {
-		excluded := slices.Concat(filterList(o, flow.KeyTopicsExclude), literalPatterns(r.Looping))
-		exclude := filterStep(o, finding.NamedValues{{Name: flow.KeyTopicsExclude, Value: strings.Join(excluded, ", ")}})
+		excluded := slices.Concat(filterList(o, mm2.KeyTopicsExclude), literalPatterns(r.Looping))
+		exclude := filterStep(o, finding.NamedValues{{Name: mm2.KeyTopicsExclude, Value: strings.Join(excluded, ", ")}})
 		if o.RunsOnConnect() {
 			steps = RenderSteps(o, AppendWaitAfterConfigChange(o, exclude)...)
 		} else {
@@ -106,14 +106,14 @@ func (r *ReturnFlow) replicationSteps() []finding.FixStep {
 	if !isEnabled(f) {
 		steps = r.createSteps()
 	}
-	if f.Mode == mm2.ModeConnect && (!isEnabled(f) || f.Setting(flow.SourceConnectorClass, flow.KeyProducerOverrideBootstrap).Known()) {
+	if f.Mode == mm2.ModeConnect && (!isEnabled(f) || f.Setting(flow.SourceConnectorClass, mm2.KeyProducerOverrideBootstrap).Known()) {
 		worker = f.Src
 	}
 	include := RenderSteps(f, filterStep(f, filters))
 	if !isEnabled(f) {
 		// The snapshot predates createSteps, which set the filter to noTopic. Removing it would select the default, .*,
 		// and loop every topic that the opposite flow replicates. The first step is that of the source connector.
-		field := flow.KeyTopics
+		field := mm2.KeyTopics
 		if f.Mode == mm2.ModeStrimzi {
 			field = patternFields[field]
 		}
@@ -138,14 +138,14 @@ func (r *ReturnFlow) replicationSteps() []finding.FixStep {
 func (r *ReturnFlow) filterSettings() finding.NamedValues {
 	var included []string
 	if isEnabled(r.Flow) {
-		included = filterList(r.Flow, flow.KeyTopics)
+		included = filterList(r.Flow, mm2.KeyTopics)
 	}
 	isIncluded := matcher(strings.Join(included, ", "))
 	included = append(included, literalPatterns(slices.DeleteFunc(slices.Clone(r.Missing), isIncluded))...)
-	values := finding.NamedValues{{Name: flow.KeyTopics, Value: strings.Join(included, ", ")}}
+	values := finding.NamedValues{{Name: mm2.KeyTopics, Value: strings.Join(included, ", ")}}
 
 	var excluded []string
-	before := filterList(r.Flow, flow.KeyTopicsExclude)
+	before := filterList(r.Flow, mm2.KeyTopicsExclude)
 	for _, pattern := range before {
 		isExcluded := matcher(pattern)
 		names := slices.DeleteFunc(slices.Clone(r.Missing), func(topic string) bool { return !isExcluded(topic) })
@@ -158,7 +158,7 @@ func (r *ReturnFlow) filterSettings() finding.NamedValues {
 	}
 	if !slices.Equal(excluded, before) {
 		list := cmp.Or(strings.Join(excluded, ", "), noTopic)
-		values = append(values, snapshot.NameValue{Name: flow.KeyTopicsExclude, Value: list})
+		values = append(values, snapshot.NameValue{Name: mm2.KeyTopicsExclude, Value: list})
 	}
 	return values
 }
@@ -167,7 +167,7 @@ func (r *ReturnFlow) filterSettings() finding.NamedValues {
 const noTopic = "__no-topic"
 
 // inheritedKeys are the settings that a new flow takes from the opposite one, unless it has its own.
-var inheritedKeys = []string{flow.KeyPolicyClass, flow.KeySeparator, flow.KeyInternalSeparator, flow.KeyOffsetSyncsLocation,
+var inheritedKeys = []string{mm2.KeyPolicyClass, mm2.KeySeparator, mm2.KeyInternalSeparator, mm2.KeyOffsetSyncsLocation,
 	"replication.factor", "offset-syncs.topic.replication.factor", "checkpoints.topic.replication.factor"}
 
 func (r *ReturnFlow) inherited(key string) (value string, isInherited bool) {
@@ -183,10 +183,10 @@ func (r *ReturnFlow) inherited(key string) (value string, isInherited bool) {
 // newFlowSettings returns the settings of a flow that only brings records back. It must not turn aborted records into committed ones, and
 // must leave the group offsets, topic configuration and ACLs of its target alone.
 func (r *ReturnFlow) newFlowSettings() finding.NamedValues {
-	values := finding.NamedValues{{Name: "consumer." + flow.KeyIsolation, Value: "read_committed"},
+	values := finding.NamedValues{{Name: "consumer." + mm2.KeyIsolation, Value: "read_committed"},
 		{Name: "sync.topic.configs.enabled", Value: "false"}, {Name: "sync.topic.acls.enabled", Value: "false"}}
 	if !r.Flow.RunsOnConnect() { // on Connect the new flow has no checkpoint connector
-		values = append(values, snapshot.NameValue{Name: flow.KeySyncGroupOffsetsEnabled, Value: "false"})
+		values = append(values, snapshot.NameValue{Name: mm2.KeySyncGroupOffsetsEnabled, Value: "false"})
 	}
 	for _, key := range inheritedKeys {
 		isRead := !r.Flow.RunsOnConnect() || slices.Contains(r.Flow.ConnectorsUsingKey(key), flow.SourceConnectorClass)
@@ -206,7 +206,7 @@ func isEnabled(f *flow.Flow) bool {
 
 // filterStep sets filters on the source connector, and on the checkpoint connector if there is one.
 func filterStep(f *flow.Flow, values finding.NamedValues) ConfigStep {
-	if f.Setting(flow.CheckpointConnectorClass, flow.KeyTopics).Known() {
+	if f.Setting(flow.CheckpointConnectorClass, mm2.KeyTopics).Known() {
 		return ConfigStep{Connectors: flow.SourceAndCheckpointConnectors, Values: values}
 	}
 	return ConfigStep{Connectors: []string{flow.SourceConnectorClass}, Values: values}

@@ -85,9 +85,9 @@ func yamlPath(pointer string) string {
 }
 
 // patternFields maps filter settings to the spec.mirrors fields that override them.
-var patternFields = map[string]string{flow.KeyTopics: "topicsPattern", flow.KeyGroups: "groupsPattern",
-	flow.KeyTopicsExclude: "topicsExcludePattern", "topics.blacklist": "topicsExcludePattern",
-	flow.KeyGroupsExclude: "groupsExcludePattern", "groups.blacklist": "groupsExcludePattern"}
+var patternFields = map[string]string{mm2.KeyTopics: "topicsPattern", mm2.KeyGroups: "groupsPattern",
+	mm2.KeyTopicsExclude: "topicsExcludePattern", "topics.blacklist": "topicsExcludePattern",
+	mm2.KeyGroupsExclude: "groupsExcludePattern", "groups.blacklist": "groupsExcludePattern"}
 
 func yamlValue(value string) any {
 	if b, err := strconv.ParseBool(value); err == nil && (value == "true" || value == "false") {
@@ -109,7 +109,7 @@ func setInResource(f *flow.Flow, connectors []string, values finding.NamedValues
 	}
 	var own finding.NamedValues // settings with no field of their own in spec.mirrors; they go under config
 	for _, v := range values {
-		if v.Name == flow.KeySourceAlias || v.Name == flow.KeyTargetAlias {
+		if v.Name == mm2.KeySourceAlias || v.Name == mm2.KeyTargetAlias {
 			return []finding.FixStep{aliasInResource(f, v.Name, v.Value)}
 		}
 		pattern := patternFields[v.Name]
@@ -139,7 +139,7 @@ func setInResource(f *flow.Flow, connectors []string, values finding.NamedValues
 		for _, v := range own {
 			all[v.Name] = yamlValue(fmt.Sprint(v.Value))
 		}
-		if tasks, ok := all[flow.KeyTasksMax]; ok { // tasksMax is a separate field and is not allowed under config
+		if tasks, ok := all[mm2.KeyTasksMax]; ok { // tasksMax is a separate field and is not allowed under config
 			if slices.Contains(r.Sections, section) {
 				add(base+"/tasksMax", tasks)
 				shown = append(shown, snapshot.NameValue{Name: yamlPath(base) + ".tasksMax", Value: fmt.Sprint(tasks)})
@@ -168,7 +168,7 @@ func setInResource(f *flow.Flow, connectors []string, values finding.NamedValues
 // aliasInResource renames a cluster in the resource, because Strimzi does not allow a connector to override its aliases.
 func aliasInResource(f *flow.Flow, key string, alias any) finding.FixStep {
 	st := finding.FixStep{Text: "change the cluster's alias everywhere in the resource; the operator recreates the connectors under the new name", File: f.File, Interrupts: connectorNames(f, flow.SourceAndCheckpointConnectors)}
-	which := map[string]string{flow.KeySourceAlias: "source", flow.KeyTargetAlias: "target"}[key]
+	which := map[string]string{mm2.KeySourceAlias: "source", mm2.KeyTargetAlias: "target"}[key]
 	paths := []string{"spec.clusters[].alias", yamlPath(StrimziMirrorJSONPointer(f)) + "." + which + "Cluster"}
 	switch {
 	case HasV1Layout(f) && which == "target":
@@ -297,8 +297,8 @@ func AddCheckpointConnectorFix(f *flow.Flow) Fix {
 	if slices.Contains(f.StrimziResource().Sections, "checkpointConnector") {
 		return KubectlApplyFix(f, "The resource has a checkpointConnector, but the operator has not created it: apply the resource and check its conditions.")
 	}
-	config, shown := map[string]any{flow.KeySyncGroupOffsetsEnabled: true}, finding.NamedValues{}
-	for _, key := range []string{flow.KeyPolicyClass, flow.KeySeparator, flow.KeyOffsetSyncsLocation} {
+	config, shown := map[string]any{mm2.KeySyncGroupOffsetsEnabled: true}, finding.NamedValues{}
+	for _, key := range []string{mm2.KeyPolicyClass, mm2.KeySeparator, mm2.KeyOffsetSyncsLocation} {
 		if e, st := f.Setting(flow.SourceConnectorClass, key).Get(); st == snapshot.Known && !e.Default {
 			config[key] = yamlValue(e.Value)
 		}

@@ -23,7 +23,7 @@ func (f *Flow) KnownBugInputs() bugs.FlowFacts {
 	case mm2.ModeConnect:
 		x.Dedicated = bugs.No
 	}
-	x.SyncGroupOffsets = f.boolSetting(CheckpointConnectorClass, KeySyncGroupOffsetsEnabled)
+	x.SyncGroupOffsets = f.boolSetting(CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)
 	x.ToleratesErrors = f.settingEquals(SourceConnectorClass, "errors.tolerance", "all")
 	x.ExactlyOnce = f.settingEquals(WorkerComponent, "exactly.once.source.support", "enabled")
 	x.NoRebalanceDelay = f.settingEquals(WorkerComponent, "scheduled.rebalance.max.delay.ms", "0")

@@ -99,17 +99,17 @@ func (f *Flow) compileFilter(connector, include, exclude string) *compiledFilter
 }
 
 func (f *Flow) GroupFilterDecision(group string) FilterDecision {
-	return f.applyFilter(CheckpointConnectorClass, KeyGroups, KeyGroupsExclude, group)
+	return f.applyFilter(CheckpointConnectorClass, mm2.KeyGroups, mm2.KeyGroupsExclude, group)
 }
 
 // CheckpointTopicFilterDecision applies the checkpoint connector's topics and topics.exclude settings. Internal topics and cycles are not considered.
 func (f *Flow) CheckpointTopicFilterDecision(topic string) FilterDecision {
-	return f.applyOlderDefaultExclude(topic, f.applyFilter(CheckpointConnectorClass, KeyTopics, KeyTopicsExclude, topic))
+	return f.applyOlderDefaultExclude(topic, f.applyFilter(CheckpointConnectorClass, mm2.KeyTopics, mm2.KeyTopicsExclude, topic))
 }
 
 // SourceTopicFilterDecision applies the source connector's topics and topics.exclude settings. Internal topics and cycles are not considered.
 func (f *Flow) SourceTopicFilterDecision(topic string) FilterDecision {
-	return f.applyOlderDefaultExclude(topic, f.applyFilter(SourceConnectorClass, KeyTopics, KeyTopicsExclude, topic))
+	return f.applyOlderDefaultExclude(topic, f.applyFilter(SourceConnectorClass, mm2.KeyTopics, mm2.KeyTopicsExclude, topic))
 }
 
 // IsExcludedUnintentionally reports whether `topics` includes an application's topic, but the default of topics.exclude keeps it off the
@@ -122,7 +122,7 @@ func (row GroupPartition) IsExcludedUnintentionally() bool {
 	if row.SourceTopic().Absent() || row.TargetTopic().Known() {
 		return false
 	}
-	included, err := mm2.NewFilter(f.Setting(SourceConnectorClass, KeyTopics).ValueOr(snapshot.ConfigEntry{}).Value, "", false)
+	included, err := mm2.NewFilter(f.Setting(SourceConnectorClass, mm2.KeyTopics).ValueOr(snapshot.ConfigEntry{}).Value, "", false)
 	return err == nil && included.Decide(topic).Passes()
 }
 
@@ -149,7 +149,7 @@ func (f *Flow) applyOlderDefaultExclude(topic string, d FilterDecision) FilterDe
 
 // olderDefaultExclusion returns the zero value unless the topic is missing on the target and the default up to 3.9 excludes it.
 func (f *Flow) olderDefaultExclusion(topic string) (d FilterDecision) {
-	exc, st := f.Settings().Get(CheckpointConnectorClass, KeyTopicsExclude).Get()
+	exc, st := f.Settings().Get(CheckpointConnectorClass, mm2.KeyTopicsExclude).Get()
 	if st != snapshot.Known || !exc.Default || f.Dst.Topic(f.TargetTopicName(topic)) != nil {
 		return d
 	}

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -15,7 +17,7 @@ func (f *Flow) readSyncEnabled() Tristate {
 	if f.ReplicatesOnlyRecords() {
 		return No
 	}
-	on, _, known := f.BoolSetting(CheckpointConnectorClass, KeySyncGroupOffsetsEnabled)
+	on, _, known := f.BoolSetting(CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)
 	if !known {
 		return Unknown
 	}

@@ -236,10 +236,10 @@ func (e *releaseEvidence) checkTopicNames(f *Flow, syncs, explains bool) {
 	kafkasPolicy := p.Class == "" || p.Class == mm2.DefaultPolicyClass || p.Class == mm2.IdentityPolicyClass
 	switch {
 	case syncs && separatorOfItsOwn && kafkasPolicy:
-		e.minVersion = mm2.V(3, 1, 0)
+		e.minVersion = mm2.SeparatorInInternalNames.Since
 		e.addEvidence("%s is named with the custom separator (3.1.0 or newer)", f.SyncsTopic)
 	case explains && f.SyncsCluster == f.Target && f.Source != f.Target:
-		e.minVersion = mm2.V(3, 0, 0)
+		e.minVersion = mm2.OffsetSyncsOnTarget.Since
 		e.addEvidence("the offset syncs are on the target (3.0.0 or newer)")
 	}
 }

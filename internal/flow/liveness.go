@@ -81,7 +81,7 @@ func (f *Flow) HeartbeatAgeAndIntervalMs() (elapsed, interval int64, ok bool) {
 	f.markRead(finding.Heartbeats | finding.PreviousSnapshot | finding.TaskStates | finding.EffectiveSettings)
 	interval = 1000 * f.SecondsSetting(HeartbeatConnectorClass, keyHeartbeatInterval, 1)
 	beat, st := f.LastHeartbeatTime().Get()
-	if on, _, told := f.BoolSetting(HeartbeatConnectorClass, KeyEmitHeartbeatsEnabled); st != snapshot.Known || f.RunsOnConnect() || told && !on {
+	if on, _, told := f.BoolSetting(HeartbeatConnectorClass, mm2.KeyEmitHeartbeatsEnabled); st != snapshot.Known || f.RunsOnConnect() || told && !on {
 		return 0, interval, false
 	}
 	elapsed = f.Model.SnapshotStartMs - max(beat, f.newestStart()) // count from MirrorMaker 2's last start if it has sent no heartbeat since

@@ -5,25 +5,23 @@ import (
 	"math"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // Settings with which the source connector may drop records.
-const (
-	KeyErrorsTolerance = "errors.tolerance"
-	KeyTransforms      = "transforms"
-)
 
 // ToleratesErrors reports whether the source connector drops the records that it cannot convert or produce.
 func (f *Flow) ToleratesErrors() bool {
-	return strings.EqualFold(strings.TrimSpace(f.Setting(SourceConnectorClass, KeyErrorsTolerance).ValueOr(snapshot.ConfigEntry{}).Value), "all")
+	return strings.EqualFold(strings.TrimSpace(f.Setting(SourceConnectorClass, mm2.KeyErrorsTolerance).ValueOr(snapshot.ConfigEntry{}).Value), "all")
 }
 
 // HasTransforms reports whether the source connector is known to have transforms, which may drop records or send them elsewhere.
 func (f *Flow) HasTransforms() bool {
-	return strings.TrimSpace(f.Setting(SourceConnectorClass, KeyTransforms).ValueOr(snapshot.ConfigEntry{}).Value) != ""
+	return strings.TrimSpace(f.Setting(SourceConnectorClass, mm2.KeyTransforms).ValueOr(snapshot.ConfigEntry{}).Value) != ""
 }
 
 // MayDropRecords reports whether the source connector may drop records, through a transform or errors.tolerance=all.

@@ -87,12 +87,12 @@ func (f *Flow) EmitsSyncEveryLagMax() (yes, known bool) {
 
 // MayUseExactlyOnce reports whether exactly.once.source.support (3.5.0) may be enabled, which adds transaction markers to target topics.
 func (f *Flow) MayUseExactlyOnce() bool {
-	e, st := f.Setting(WorkerComponent, KeyExactlyOnce).Get()
+	e, st := f.Setting(WorkerComponent, mm2.KeyExactlyOnce).Get()
 	return st == snapshot.Unknown || st == snapshot.Known && strings.TrimSpace(strings.ToLower(e.Value)) == "enabled"
 }
 
 func (f *Flow) IsKnownToUseExactlyOnce() bool {
-	return f.Setting(WorkerComponent, KeyExactlyOnce).Known() && f.MayUseExactlyOnce()
+	return f.Setting(WorkerComponent, mm2.KeyExactlyOnce).Known() && f.MayUseExactlyOnce()
 }
 
 // SourceConsumerSetting returns a setting of the source connector's consumer. The most specific prefix wins. Such settings are stored
@@ -115,7 +115,7 @@ func (f *Flow) SourceConsumerSetting(key string) snapshot.Fact[snapshot.ConfigEn
 // open transaction blocks replication.
 func (f *Flow) UsesReadCommitted() bool {
 	return *f.readsCommitted.get(f, func() bool {
-		e, st := f.SourceConsumerSetting(KeyIsolation).Get()
+		e, st := f.SourceConsumerSetting(mm2.KeyIsolation).Get()
 		return st == snapshot.Known && strings.TrimSpace(strings.ToLower(e.Value)) == "read_committed"
 	})
 }

@@ -13,25 +13,7 @@ import (
 )
 
 const (
-	KeyGroups                        = "groups"
-	KeyGroupsExclude                 = "groups.exclude"
-	KeyTopics                        = "topics"
-	KeyTopicsExclude                 = "topics.exclude"
-	KeyTasksMax                      = "tasks.max"
-	KeySyncGroupOffsetsEnabled       = "sync.group.offsets.enabled"
-	KeySyncGroupOffsetsInterval      = "sync.group.offsets.interval.seconds"
-	KeyEmitCheckpointsEnabled        = "emit.checkpoints.enabled"
-	KeyEmitCheckpointsInterval       = "emit.checkpoints.interval.seconds"
-	KeyRefreshGroups                 = "refresh.groups.interval.seconds"
-	KeyRefreshTopics                 = "refresh.topics.interval.seconds"
-	KeyOffsetSyncsLocation           = "offset-syncs.topic.location"
-	KeyFlushInterval                 = "offset.flush.interval.ms"
-	KeyEmitHeartbeatsEnabled         = "emit.heartbeats.enabled"
 	keyHeartbeatInterval             = "emit.heartbeats.interval.seconds"
-	KeyEmitOffsetSyncsEnabled        = "emit.offset-syncs.enabled"
-	KeyOffsetReset                   = "auto.offset.reset"
-	KeyIsolation                     = "isolation.level"
-	KeyFetchMaxWait                  = "fetch.max.wait.ms"
 	SourceConnectorClass             = "MirrorSourceConnector"
 	CheckpointConnectorClass         = "MirrorCheckpointConnector"
 	HeartbeatConnectorClass          = "MirrorHeartbeatConnector"
@@ -140,7 +122,7 @@ const DeadlineMarginMs = 5_000
 // CheckpointDeadlineMs returns the time in ms within which a healthy task emits a checkpoint: two emit intervals plus a margin.
 func (f *Flow) CheckpointDeadlineMs() int64 {
 	return *f.emitBudget.get(f, func() int64 {
-		return 2*1000*f.SecondsSetting(CheckpointConnectorClass, KeyEmitCheckpointsInterval, DefaultCheckpointIntervalSeconds) + DeadlineMarginMs
+		return 2*1000*f.SecondsSetting(CheckpointConnectorClass, mm2.KeyEmitCheckpointsInterval, DefaultCheckpointIntervalSeconds) + DeadlineMarginMs
 	})
 }
 
@@ -148,23 +130,23 @@ func (f *Flow) CheckpointDeadlineMs() int64 {
 // sync their offsets, plus a margin.
 func (f *Flow) GroupSyncDeadlineMs() int64 {
 	return *f.commitBudget.get(f, func() int64 {
-		return 2*1000*f.SecondsSetting(CheckpointConnectorClass, KeySyncGroupOffsetsInterval, 60) + DeadlineMarginMs
+		return 2*1000*f.SecondsSetting(CheckpointConnectorClass, mm2.KeySyncGroupOffsetsInterval, 60) + DeadlineMarginMs
 	})
 }
 
 // GroupDiscoveryDeadlineMs returns the time in ms within which a new group is discovered and gets its first checkpoint.
 func (f *Flow) GroupDiscoveryDeadlineMs() int64 {
-	return 1000*f.SecondsSetting(CheckpointConnectorClass, KeyRefreshGroups, 600) + f.CheckpointDeadlineMs()
+	return 1000*f.SecondsSetting(CheckpointConnectorClass, mm2.KeyRefreshGroups, 600) + f.CheckpointDeadlineMs()
 }
 
 // TopicDiscoveryDeadlineMs returns the time in ms within which a new topic or partition is discovered.
 func (f *Flow) TopicDiscoveryDeadlineMs() int64 {
-	return 1000*f.SecondsSetting(SourceConnectorClass, KeyRefreshTopics, 600) + 2*DeadlineMarginMs
+	return 1000*f.SecondsSetting(SourceConnectorClass, mm2.KeyRefreshTopics, 600) + 2*DeadlineMarginMs
 }
 
 // OffsetFlushDeadlineMs returns the time in ms within which a source task commits its offsets, and so sends any queued offset syncs.
 func (f *Flow) OffsetFlushDeadlineMs() int64 {
-	ms := cmp.Or(f.number(WorkerComponent, KeyFlushInterval, 0), 60_000)
+	ms := cmp.Or(f.number(WorkerComponent, mm2.KeyFlushInterval, 0), 60_000)
 	return 2*ms + DeadlineMarginMs
 }
 
@@ -182,30 +164,19 @@ func ConfigOrigin(e snapshot.ConfigEntry) string {
 }
 
 // Config keys that must be consistent between the connectors, or between a connector and its worker.
-const (
-	KeySourceAlias               = "source.cluster.alias"
-	KeyTargetAlias               = "target.cluster.alias"
-	KeyPolicyClass               = "replication.policy.class"
-	KeySeparator                 = "replication.policy.separator"
-	KeyInternalSeparator         = "replication.policy.internal.topic.separator.enabled"
-	KeyProducerOverrideBootstrap = "producer.override.bootstrap.servers"
-)
 
 const (
-	KeyOffsetLagMax = "offset.lag.max"
-	KeyExactlyOnce  = "exactly.once.source.support"
-
 	DefaultOffsetLagMax = syncstore.DefaultLagMax
 	// HugeOffsetLagMax is an offset.lag.max so large that a partition gets hardly any offset sync after its first one.
 	HugeOffsetLagMax = 1_000_000
 )
 
 func (f *Flow) OffsetLagMax() (n int64, e snapshot.ConfigEntry) {
-	return f.number(SourceConnectorClass, KeyOffsetLagMax, DefaultOffsetLagMax), f.Setting(SourceConnectorClass, KeyOffsetLagMax).ValueOr(e)
+	return f.number(SourceConnectorClass, mm2.KeyOffsetLagMax, DefaultOffsetLagMax), f.Setting(SourceConnectorClass, mm2.KeyOffsetLagMax).ValueOr(e)
 }
 
 // LegacyKeyNames maps a config key to its name before 2.7, which is accepted up to 3.9.
-var LegacyKeyNames = map[string]string{KeyTopicsExclude: "topics.blacklist", KeyGroupsExclude: "groups.blacklist"}
+var LegacyKeyNames = map[string]string{mm2.KeyTopicsExclude: "topics.blacklist", mm2.KeyGroupsExclude: "groups.blacklist"}
 
 // ConnectorName returns the connector's name on Kafka Connect, or its class in dedicated mode.
 func (f *Flow) ConnectorName(class string) string {

@@ -105,17 +105,17 @@ func (f *Flow) SimulateTranslation(topic string, part int32, up int64) Translati
 }
 
 func (f *Flow) ExplainGroupOffsetSyncEnabled() (on, known bool, why string) {
-	if v := f.PossibleReleases().Version; !v.IsZero() && v.Before(2, 7, 0) {
+	if f.PossibleReleases().Version.Lacks(mm2.GroupOffsetSync) {
 		return false, true, "MirrorMaker 2 before 2.7.0 does not commit group offsets"
 	}
-	on, e, ok := f.BoolSetting(CheckpointConnectorClass, KeySyncGroupOffsetsEnabled)
+	on, e, ok := f.BoolSetting(CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)
 	switch {
 	case ok:
-		return on, true, KeySyncGroupOffsetsEnabled + "=" + e.Value + " (" + ConfigOrigin(e) + ")"
+		return on, true, mm2.KeySyncGroupOffsetsEnabled + "=" + e.Value + " (" + ConfigOrigin(e) + ")"
 	case f.Settings().UnknownReason != nil:
 		return false, false, f.Settings().UnknownReason.String()
 	}
-	return false, false, KeySyncGroupOffsetsEnabled + " is unknown"
+	return false, false, mm2.KeySyncGroupOffsetsEnabled + " is unknown"
 }
 
 // CheckpointConnectorRunning reports whether the checkpoint connector is running, judging by task states, heartbeats and progress of the source offsets.
@@ -126,7 +126,7 @@ func (f *Flow) CheckpointConnectorRunning() (yes, known bool, why string) {
 	if beat, st := f.LastHeartbeatTime().Get(); st == snapshot.Known && beat > 0 {
 		if old := f.Model.SnapshotStartMs - beat; old < downAfterMs {
 			return true, true, fmt.Sprintf("its newest heartbeat is %s old", finding.FormatAge(max(0, old)))
-		} else if on, _, ok := f.BoolSetting(HeartbeatConnectorClass, KeyEmitHeartbeatsEnabled); ok && on && !f.RunsOnConnect() {
+		} else if on, _, ok := f.BoolSetting(HeartbeatConnectorClass, mm2.KeyEmitHeartbeatsEnabled); ok && on && !f.RunsOnConnect() {
 			return false, true, fmt.Sprintf("its newest heartbeat is %s old", finding.FormatAge(old))
 		}
 	}
@@ -146,5 +146,5 @@ func (f *Flow) CheckpointConnectorRunning() (yes, known bool, why string) {
 }
 
 func (f *Flow) GroupSyncIntervalSeconds() int64 {
-	return f.SecondsSetting(CheckpointConnectorClass, KeySyncGroupOffsetsInterval, 60)
+	return f.SecondsSetting(CheckpointConnectorClass, mm2.KeySyncGroupOffsetsInterval, 60)
 }

@@ -41,7 +41,7 @@ const (
 
 // DefaultTopicsExclude returns the default of topics.exclude in version v. A zero v means the newest version.
 func DefaultTopicsExclude(v Version) string {
-	if !v.IsZero() && v.Before(4, 0, 0) {
+	if v.Lacks(NarrowInternalNames) {
 		return defaultTopicsExcludeOld
 	}
 	return defaultTopicsExclude

@@ -36,9 +36,9 @@ func InternalTopicsOf(p Policy, source, target string, location OffsetSyncsLocat
 		ConnectOffsets:     "mm2-offsets." + source + ".internal",
 		ConnectStatus:      "mm2-status." + source + ".internal",
 		ConnectConfigs:     "mm2-configs." + source + ".internal",
-		Certain:            p.Kind != PolicyUnknown || !v.IsZero() && v.Before(3, 1, 0),
+		Certain:            p.Kind != PolicyUnknown || v.Lacks(SeparatorInInternalNames),
 	}
-	if location == OnTarget && (v.IsZero() || v.AtLeast(3, 0, 0)) {
+	if location == OnTarget && !v.Lacks(OffsetSyncsOnTarget) {
 		n.OffsetSyncs, n.OffsetSyncsCluster = OffsetSyncsTopic(source, p.InternalSeparator), target
 	}
 	return n
@@ -56,12 +56,12 @@ func CheckpointsTopic(source, internalSeparator string) string {
 // IsInternal reports whether a topic is internal and so never replicated. Since 4.0 (KIP-1074) only Kafka's and MirrorMaker 2's own topics
 // are internal; before, so was any name ending in ".internal" or "-internal". known is false for a custom policy on 3.1.0+.
 func (p Policy) IsInternal(topic string, v Version) (yes, known bool) {
-	known = p.Kind != PolicyUnknown || !v.IsZero() && v.Before(3, 1, 0)
+	known = p.Kind != PolicyUnknown || v.Lacks(SeparatorInInternalNames)
 	if strings.HasPrefix(topic, "__") || strings.HasPrefix(topic, ".") {
 		return true, known
 	}
 	suffix := p.InternalSeparator + "internal"
-	if v.IsZero() || v.AtLeast(4, 0, 0) {
+	if !v.Lacks(NarrowInternalNames) {
 		return strings.HasPrefix(topic, "mm2") && strings.HasSuffix(topic, suffix) ||
 			strings.HasSuffix(topic, p.InternalSeparator+"checkpoints"+suffix), known
 	}

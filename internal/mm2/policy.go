@@ -55,7 +55,7 @@ func NewPolicy(c PolicyConfig, v Version) Policy {
 		p.Kind = PolicyDefault
 	case IdentityPolicyClass:
 		p.Kind = PolicyIdentity
-		if !v.IsZero() && v.Before(3, 0, 0) {
+		if v.Lacks(IdentityPolicy) {
 			p.Kind = PolicyUnknown // the class does not exist before 3.0.0, so the connectors fail to start
 		}
 	case StrimziIdentityPolicyClass, AWSIdentityPolicyClass:
@@ -69,11 +69,11 @@ func NewPolicy(c PolicyConfig, v Version) Policy {
 // Since 3.5.2 and 3.6.0, replication.policy.internal.topic.separator.enabled=false restores "." (KIP-949).
 func internalSeparator(p Policy, c PolicyConfig, v Version) string {
 	switch {
-	case !v.IsZero() && v.Before(3, 1, 0), p.Kind == PolicyLegacyIdentity, p.Kind == PolicyUnknown:
+	case v.Lacks(SeparatorInInternalNames), p.Kind == PolicyLegacyIdentity, p.Kind == PolicyUnknown:
 		return DefaultSeparator
 	case !c.SeparatorSet:
 		return DefaultSeparator
-	case !c.InternalSeparatorEnabled && (v.IsZero() || v.AtLeast(3, 5, 2)):
+	case !c.InternalSeparatorEnabled && !v.Lacks(InternalSeparatorSwitch):
 		return DefaultSeparator
 	}
 	return p.Separator
@@ -172,3 +172,9 @@ func (p Policy) IsCycle(topic, target string) (yes, known bool) {
 func ShortClass(class string) string {
 	return strings.TrimSpace(class[strings.LastIndexByte(class, '.')+1:])
 }
+
+// KeepsNames reports whether a target topic has its source topic's name. Such a policy cannot detect a cycle (MM2D-407).
+func (p Policy) KeepsNames() bool { return p.Kind == PolicyIdentity || p.Kind == PolicyLegacyIdentity }
+
+// PrefixesNames reports whether a target topic's name shows its source, which is how MirrorMaker 2 detects a cycle.
+func (p Policy) PrefixesNames() bool { return p.Kind == PolicyDefault && p.Separator != "" }

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"unique"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/formatters"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
@@ -13,7 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 )
 
-const disableSyncHint = "set " + flow.KeySyncGroupOffsetsEnabled + " = false, then restart MirrorMaker 2 and follow"
+const disableSyncHint = "set " + mm2.KeySyncGroupOffsetsEnabled + " = false, then restart MirrorMaker 2 and follow"
 
 // mm2Sync holds MirrorMaker 2's group offset sync settings and checkpoints, which can conflict with follow's commits.
 type mm2Sync struct {

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -182,7 +184,7 @@ func (p *planner) syncsOf(r *flow.Flow, topic string, swapped, one bool) *Offset
 	if p.sel.SourceLost && s.Cluster == p.from.Alias {
 		s.Cluster = ""
 	}
-	if r.SourceConsumerSetting(flow.KeyIsolation).State() != snapshot.Unknown {
+	if r.SourceConsumerSetting(mm2.KeyIsolation).State() != snapshot.Unknown {
 		s.Isolation = align.ReadUncommitted
 		if r.UsesReadCommitted() {
 			s.Isolation = align.ReadCommitted

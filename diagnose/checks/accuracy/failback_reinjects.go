@@ -29,12 +29,7 @@ func isIdentityPair(_ *flow.Model, s flow.CheckSubject) bool {
 	if reverse == nil || s.Flow.Name() > reverse.Name() {
 		return false
 	}
-	return usesIdentityPolicy(s.Flow) && usesIdentityPolicy(reverse)
-}
-
-func usesIdentityPolicy(f *flow.Flow) bool {
-	kind := f.EffectiveReplicationPolicy().Kind
-	return kind == mm2.PolicyIdentity || kind == mm2.PolicyLegacyIdentity
+	return s.Flow.EffectiveReplicationPolicy().KeepsNames() && reverse.EffectiveReplicationPolicy().KeepsNames()
 }
 
 // loopUnknown returns why a replication loop cannot be proven: settings or topics are unknown, or a transform may drop
@@ -44,7 +39,7 @@ func loopUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 		if reason := f.Settings().UnknownReason; reason != nil {
 			return reason
 		}
-		if transforms := f.Setting(flow.SourceConnectorClass, "transforms").OrZero().Value; strings.TrimSpace(transforms) != "" {
+		if transforms := f.Setting(flow.SourceConnectorClass, mm2.KeyTransforms).OrZero().Value; strings.TrimSpace(transforms) != "" {
 			return snapshot.Undetermined(fmt.Sprintf("%s has transforms (%s), which may drop records replicated "+
 				"from the other cluster", f.Name(), transforms))
 		}

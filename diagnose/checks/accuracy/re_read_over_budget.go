@@ -124,7 +124,7 @@ func (p excessDuplicates) whyImprecise() (why string, bugs []string) {
 	switch {
 	case lagMax >= flow.HugeOffsetLagMax:
 		return fmt.Sprintf("with %s = %d, a partition gets hardly any offset syncs after its first record: every "+
-			"offset is translated to that record, which skips nothing but is useless", flow.KeyOffsetLagMax, lagMax), nil
+			"offset is translated to that record, which skips nothing but is useless", mm2.KeyOffsetLagMax, lagMax), nil
 	case behind > 0 && leavesLastRecordsUnsynced:
 		return fmt.Sprintf("the newest offset sync is %d records behind the committed offset, and before 3.7.0 the "+
 			"last records of an idle partition get no offset sync (KAFKA-15906)", behind), []string{"KAFKA-15906"}
@@ -142,8 +142,8 @@ func (excessDuplicates) Fixes(m check.MergedFinding) []repair.Fix {
 	if lagMax, setting := f.OffsetLagMax(); lagMax > flow.DefaultOffsetLagMax && !setting.Default {
 		text := fmt.Sprintf("Lower %s on the source connector to its default, %d. This only affects records "+
 			"replicated from then on; a group benefits once it has passed the first of them.",
-			flow.KeyOffsetLagMax, flow.DefaultOffsetLagMax)
-		lower := repair.SetSourceConnectorConfigStep(f, flow.KeyOffsetLagMax, strconv.Itoa(flow.DefaultOffsetLagMax))
+			mm2.KeyOffsetLagMax, flow.DefaultOffsetLagMax)
+		lower := repair.SetSourceConnectorConfigStep(f, mm2.KeyOffsetLagMax, strconv.Itoa(flow.DefaultOffsetLagMax))
 		return repair.MM2Fix(text, wait, lower)
 	}
 	if v := f.PossibleReleases().Version; !v.IsZero() && v.Before(3, 7, 1) {

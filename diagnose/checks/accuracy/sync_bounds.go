@@ -95,7 +95,7 @@ func hasOnlyReplicatedRecords(row flow.GroupPartition) bool {
 	if f.EffectiveReplicationPolicy().Kind != mm2.PolicyDefault {
 		return false
 	}
-	exactlyOnce := f.Setting(flow.WorkerComponent, flow.KeyExactlyOnce).OrZero().Value
+	exactlyOnce := f.Setting(flow.WorkerComponent, mm2.KeyExactlyOnce).OrZero().Value
 	return !strings.EqualFold(strings.TrimSpace(exactlyOnce), "enabled")
 }
 

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -69,6 +71,6 @@ func (p passedObstacle) Fixes(m check.MergedFinding) (fixes []repair.Fix) {
 		return append(fixes, repair.KafkaFix(text, 0, steps...)...)
 	}
 	text = "Disable group offset sync, which would commit the wrong offsets again; mm2doctor follow can replace it. " + text
-	steps = append([]repair.Step{repair.SetConfigStep(f, flow.KeySyncGroupOffsetsEnabled, "false")}, steps...)
+	steps = append([]repair.Step{repair.SetConfigStep(f, mm2.KeySyncGroupOffsetsEnabled, "false")}, steps...)
 	return append(fixes, repair.MM2Fix(text, 0, steps...)...)
 }

@@ -3,6 +3,8 @@ package bugs
 import (
 	"fmt"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -45,7 +47,7 @@ func (p partitionWithOneSync) Finding() *finding.Finding {
 		"partition without gaps gets one offset sync for each start of the task", p.row.Topic, p.row.Part)
 	fd.Consequence = "Offsets are extrapolated from that offset sync, which is exact only while the source " +
 		"partition has no gaps."
-	fd.AddEvidence(flow.KeyOffsetLagMax, p.lagMax)
+	fd.AddEvidence(mm2.KeyOffsetLagMax, p.lagMax)
 	fd.AddEvidence("first", offsetsText(p.row))
 	return fd
 }

@@ -3,6 +3,8 @@ package checkpoints
 import (
 	"fmt"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -67,7 +69,7 @@ type overdueCheckpoint struct {
 
 func (p overdueCheckpoint) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
-	interval := f.SecondsSetting(flow.CheckpointConnectorClass, flow.KeyEmitCheckpointsInterval,
+	interval := f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsInterval,
 		flow.DefaultCheckpointIntervalSeconds)
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("committed offset %d translates to %d using an offset sync that is %s old, but the "+
@@ -82,7 +84,7 @@ func (p overdueCheckpoint) Finding() *finding.Finding {
 	fd.AddEvidence("translates to", p.translated)
 	fd.AddEvidence("sync", syncText(p.sync))
 	fd.AddEvidence("C", f.Model.FormatCheckpoint(p.checkpoint))
-	fd.AddEvidence(flow.KeyEmitCheckpointsInterval, interval)
+	fd.AddEvidence(mm2.KeyEmitCheckpointsInterval, interval)
 	fd.Confirm(repair.ConsumeCheckpointsCommand(f))
 	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f))
 	fd.Confirm(repair.DescribeGroupCommand(f.Src, row.Group))

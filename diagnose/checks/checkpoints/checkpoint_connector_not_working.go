@@ -23,7 +23,7 @@ var connector = check.Check{
 // findConnectorNotWorking reports why the checkpoint connector does no work. It is the only connector that translates
 // group offsets, and records are replicated without it, so its absence is easily missed.
 func findConnectorNotWorking(f *flow.Flow) check.Problem {
-	if isOn, setting, known := f.BoolSetting(flow.CheckpointConnectorClass, flow.KeyEmitCheckpointsEnabled); known && !isOn {
+	if isOn, setting, known := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsEnabled); known && !isOn {
 		return disabledCheckpoints{f, setting}
 	}
 	running := f.RunningConnectorConfigs().OrZero()
@@ -109,14 +109,14 @@ func (p disabledCheckpoints) Finding() *finding.Finding {
 	fd := connectorFinding(f, slugs.CheckpointsDisabled)
 	fd.Subject.File, fd.Subject.Line, fd.Subject.Key = setting.File, setting.Line, setting.Key
 	fd.Cause = fmt.Sprintf("emit.checkpoints.enabled is false (%s)", flow.ConfigOrigin(setting))
-	fd.AddEvidence(flow.KeyEmitCheckpointsEnabled, setting.Value)
+	fd.AddEvidence(mm2.KeyEmitCheckpointsEnabled, setting.Value)
 	fd.AddEvidence("set in", flow.ConfigOrigin(setting))
 
-	isSyncOn, syncSetting, known := f.BoolSetting(flow.CheckpointConnectorClass, flow.KeySyncGroupOffsetsEnabled)
+	isSyncOn, syncSetting, known := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)
 	switch version := f.PossibleReleases().Version; {
 	case known && !isSyncOn && !setting.Default && !syncSetting.Default:
 		fd.Severity = finding.Info // checkpoints and group offset sync are explicitly off: a data-only flow
-	case isSyncOn && !version.IsZero() && version.AtLeast(3, 9, 0):
+	case isSyncOn && version.Has(mm2.OffsetSyncsSwitch):
 		fd.Cause += "; sync.group.offsets.enabled depends on checkpoints, and since 3.9.0 the connector is rejected " +
 			"altogether (KIP-1031)"
 	}
@@ -126,7 +126,7 @@ func (p disabledCheckpoints) Finding() *finding.Finding {
 func (p disabledCheckpoints) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	text := "Enable checkpoints" + repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
-	enable := repair.SetConfigStep(f, flow.KeyEmitCheckpointsEnabled, "true")
+	enable := repair.SetConfigStep(f, mm2.KeyEmitCheckpointsEnabled, "true")
 	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), enable)
 }
 
@@ -248,7 +248,7 @@ func createConnector(f *flow.Flow) []repair.Fix {
 		Command: "curl -fsS -X PUT -H 'Content-Type: application/json' --data @checkpoint.json " +
 			repair.ShellQuotedConnectorURL(f, flow.CheckpointConnectorClass, "/config"),
 	}
-	if f.Setting(flow.SourceConnectorClass, flow.KeyProducerOverrideBootstrap).Known() {
+	if f.Setting(flow.SourceConnectorClass, mm2.KeyProducerOverrideBootstrap).Known() {
 		step.Text += "; it also needs the source connector's other producer.override.* settings"
 	}
 	if f.Mode == mm2.ModeMSKConnect {
@@ -266,17 +266,15 @@ func createConnector(f *flow.Flow) []repair.Fix {
 func newConnectorSettings(f *flow.Flow) finding.NamedValues {
 	settings := finding.NamedValues{
 		{Name: "connector.class", Value: "org.apache.kafka.connect.mirror." + flow.CheckpointConnectorClass},
-		{Name: flow.KeySourceAlias, Value: f.Source},
-		{Name: flow.KeyTargetAlias, Value: f.Target},
+		{Name: mm2.KeySourceAlias, Value: f.Source},
+		{Name: mm2.KeyTargetAlias, Value: f.Target},
 		{Name: "source.cluster.bootstrap.servers", Value: strings.Join(f.Src.Bootstrap, ",")},
 		{Name: "target.cluster.bootstrap.servers", Value: strings.Join(f.Dst.Bootstrap, ",")},
-		{Name: flow.KeySyncGroupOffsetsEnabled, Value: "true"},
+		{Name: mm2.KeySyncGroupOffsetsEnabled, Value: "true"},
 	}
 	settings = append(settings, repair.ByteArrayConverterSettings...)
-	sharedKeys := []string{
-		flow.KeyTopics, flow.KeyTopicsExclude, flow.KeyPolicyClass, flow.KeySeparator, flow.KeyInternalSeparator,
-		flow.KeyOffsetSyncsLocation, flow.KeyProducerOverrideBootstrap,
-	}
+	sharedKeys := slices.Concat(
+		[]string{mm2.KeyTopics, mm2.KeyTopicsExclude}, mm2.NamingKeys, []string{mm2.KeyProducerOverrideBootstrap})
 	for _, key := range sharedKeys {
 		if e, known := f.Setting(flow.SourceConnectorClass, key).Value(); known && !e.Default {
 			settings = append(settings, snapshot.NameValue{Name: key, Value: e.Value})

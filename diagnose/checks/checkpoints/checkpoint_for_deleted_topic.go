@@ -80,7 +80,7 @@ func logShowsCommitAttempts(f *flow.Flow, group string) bool {
 // taskStillCommits reports whether the checkpoint task keeps committing c on the target, in every version that it may
 // be running.
 func taskStillCommits(f *flow.Flow, c *snapshot.Checkpoint) bool {
-	if isOn, _, known := f.BoolSetting(flow.CheckpointConnectorClass, flow.KeySyncGroupOffsetsEnabled); !known || !isOn {
+	if isOn, _, known := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled); !known || !isOn {
 		return false
 	}
 	if justEmitted := f.Model.Snap.StartedAt-c.Time < f.CheckpointDeadlineMs(); justEmitted {

@@ -101,7 +101,7 @@ func (p aliasMismatch) Finding() *finding.Finding {
 	}
 	fd.AddEvidence(srcName, src.Name())
 	fd.AddEvidence(chkName, chk.Name())
-	keys := flow.KeySourceAlias + " and " + flow.KeyTargetAlias
+	keys := mm2.KeySourceAlias + " and " + mm2.KeyTargetAlias
 	fd.Confirm(repair.ShowConnectorConfigCommand(src, flow.SourceConnectorClass, keys))
 	fd.Confirm(repair.ShowConnectorConfigCommand(chk, flow.CheckpointConnectorClass, keys))
 	return fd
@@ -114,10 +114,10 @@ func (p aliasMismatch) Fixes(check.MergedFinding) []repair.Fix {
 	}
 	aliases := finding.NamedValues{}
 	if src.Source != chk.Source {
-		aliases = append(aliases, snapshot.NameValue{Name: flow.KeySourceAlias, Value: src.Source})
+		aliases = append(aliases, snapshot.NameValue{Name: mm2.KeySourceAlias, Value: src.Source})
 	}
 	if src.Target != chk.Target {
-		aliases = append(aliases, snapshot.NameValue{Name: flow.KeyTargetAlias, Value: src.Target})
+		aliases = append(aliases, snapshot.NameValue{Name: mm2.KeyTargetAlias, Value: src.Target})
 	}
 	return []repair.Fix{{
 		Flow: chk,
@@ -232,9 +232,9 @@ func (p misnamedCheckpoints) inferredPolicy() finding.NamedValues {
 	separator, hasSuffix := strings.CutSuffix(strings.TrimPrefix(p.actualName, p.flow.Source), upstream)
 	if hasSuffix && p.actualName != upstream {
 		return finding.NamedValues{
-			{Name: flow.KeyPolicyClass, Value: mm2.DefaultPolicyClass},
-			{Name: flow.KeySeparator, Value: separator},
+			{Name: mm2.KeyPolicyClass, Value: mm2.DefaultPolicyClass},
+			{Name: mm2.KeySeparator, Value: separator},
 		}
 	}
-	return finding.NamedValues{{Name: flow.KeyPolicyClass, Value: mm2.IdentityPolicyClass}}
+	return finding.NamedValues{{Name: mm2.KeyPolicyClass, Value: mm2.IdentityPolicyClass}}
 }

@@ -33,7 +33,7 @@ func findMisplacedWorker(f *flow.Flow) check.Problem {
 	if f.ReplicatesOnlyRecords() {
 		writer = flow.SourceConnectorClass
 	}
-	if f.Setting(writer, flow.KeyProducerOverrideBootstrap).Known() {
+	if f.Setting(writer, mm2.KeyProducerOverrideBootstrap).Known() {
 		return nil // the connector overrides its producer's bootstrap servers, so the worker's do not matter
 	}
 	alias, isClusterKnown := workerClusterAlias(f)
@@ -240,7 +240,7 @@ func (p misplacedWorker) fixOnConnect(fix *repair.Fix) {
 		"the heartbeat connector's, with the target's security settings under the same prefix; before Connect 3.0 "+
 		"this requires connector.client.config.override.policy=All on the worker (KIP-722).",
 		f.Target, f.Target)
-	override := snapshot.NameValue{Name: flow.KeyProducerOverrideBootstrap, Value: strings.Join(f.Dst.Bootstrap, ",")}
+	override := snapshot.NameValue{Name: mm2.KeyProducerOverrideBootstrap, Value: strings.Join(f.Dst.Bootstrap, ",")}
 	fix.Steps = []repair.Step{
 		repair.ConfigStep{Connectors: flow.SourceAndCheckpointConnectors, Values: finding.NamedValues{override}},
 	}

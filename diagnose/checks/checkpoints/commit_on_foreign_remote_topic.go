@@ -103,7 +103,7 @@ func (p remoteTopicCommits) Fixes(check.MergedFinding) []repair.Fix {
 	f, words := p.flow, repair.DeploymentPhrasesFor(p.flow)
 	text := "Upgrade " + words.WhatToUpgrade + " to 3.7.1 or newer, or add these topics to the checkpoint " +
 		"connector's topics.exclude" + words.ApplyConfigHint + "."
-	key, version := flow.KeyTopicsExclude, f.PossibleReleases().Version
+	key, version := mm2.KeyTopicsExclude, f.PossibleReleases().Version
 	if !version.IsZero() && version.Before(2, 7, 0) {
 		key = flow.LegacyKeyNames[key]
 	}

@@ -5,10 +5,8 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
-	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -31,7 +29,7 @@ func TestWorkerOnWrongCluster(t *testing.T) {
 		{"attached to the source, with a producer of its own", func(f *snapshot.Flow) {
 			f.WorkerCluster = idOfA
 			flows.EditFact(&f.RunningConfig, func(c *snapshot.ConnectorConfigs) {
-				flows.SetConfig(&c.Checkpoint, flow.KeyProducerOverrideBootstrap, "b:9092")
+				flows.SetConfig(&c.Checkpoint, mm2.KeyProducerOverrideBootstrap, "b:9092")
 			})
 		}, ""},
 		{"not told, checkpoints on the source", func(f *snapshot.Flow) {
@@ -67,9 +65,9 @@ func TestConverterFindings(t *testing.T) {
 		connectorIsNotOwn bool
 	}{
 		{name: "nothing is known of converters"},
-		{name: "bytes", checkpoint: repair.ByteArrayConverterClass, src: repair.ByteArrayConverterClass, workers: json},
-		{name: "JSON on the checkpoint connector", checkpoint: json, src: repair.ByteArrayConverterClass, slug: "non-bytearray-converter", severity: "warning"},
-		{name: "JSON on the source connector", checkpoint: repair.ByteArrayConverterClass, src: json, slug: "non-bytearray-converter", severity: "error"},
+		{name: "bytes", checkpoint: mm2.ByteArrayConverterClass, src: mm2.ByteArrayConverterClass, workers: json},
+		{name: "JSON on the checkpoint connector", checkpoint: json, src: mm2.ByteArrayConverterClass, slug: "non-bytearray-converter", severity: "warning"},
+		{name: "JSON on the source connector", checkpoint: mm2.ByteArrayConverterClass, src: json, slug: "non-bytearray-converter", severity: "error"},
 		{name: "none, and JSON by the worker", workers: json, slug: "converter-missing", severity: "error"},
 		{name: "a class that nobody knows", checkpoint: own, src: own},
 	} {
@@ -81,13 +79,13 @@ func TestConverterFindings(t *testing.T) {
 				value string
 			}{{&cs.Checkpoint, c.checkpoint}, {&cs.Source, c.src}} {
 				if x.value != "" {
-					flows.SetConfig(x.es, repair.KeyConverterSetting, x.value)
-					flows.SetConfig(x.es, repair.ValueConverterSetting, x.value)
+					flows.SetConfig(x.es, mm2.KeyKeyConverter, x.value)
+					flows.SetConfig(x.es, mm2.KeyValueConverter, x.value)
 				}
 			}
 		})
 		if c.workers != "" {
-			f.FileConfig = snapshot.KnownFact(snapshot.ConnectorConfigs{Worker: []snapshot.ConfigEntry{{Key: repair.KeyConverterSetting, Value: c.workers, File: "worker.properties", Line: 4}, {Key: repair.ValueConverterSetting, Value: c.workers}}})
+			f.FileConfig = snapshot.KnownFact(snapshot.ConnectorConfigs{Worker: []snapshot.ConfigEntry{{Key: mm2.KeyKeyConverter, Value: c.workers, File: "worker.properties", Line: 4}, {Key: mm2.KeyValueConverter, Value: c.workers}}})
 		}
 		r, _ := engine.Run(s, engine.Options{})
 		slug, severity := "", ""
@@ -108,11 +106,11 @@ func TestNamingMismatch(t *testing.T) {
 		want, says string
 	}{
 		{"both default", nil, nil, "", ""},
-		{"the default, written out", map[string]string{flow.KeyPolicyClass: mm2.DefaultPolicyClass, flow.KeySeparator: "."}, nil, "", ""},
-		{"another separator", map[string]string{flow.KeySeparator: "_"}, nil, "policy-mismatch", `separator "_"`},
-		{"the same separator, other internal names", map[string]string{flow.KeySeparator: "_"}, map[string]string{flow.KeySeparator: "_", flow.KeyInternalSeparator: "false"}, "policy-mismatch", "mm2-offset-syncs_b_internal"},
-		{"identity on one", map[string]string{flow.KeyPolicyClass: mm2.IdentityPolicyClass}, nil, "policy-mismatch", "IdentityReplicationPolicy"},
-		{"a class that nobody knows, and its copies are where the checkpoints say", map[string]string{flow.KeyPolicyClass: "com.example.P"}, nil, "", ""},
+		{"the default, written out", map[string]string{mm2.KeyPolicyClass: mm2.DefaultPolicyClass, mm2.KeySeparator: "."}, nil, "", ""},
+		{"another separator", map[string]string{mm2.KeySeparator: "_"}, nil, "policy-mismatch", `separator "_"`},
+		{"the same separator, other internal names", map[string]string{mm2.KeySeparator: "_"}, map[string]string{mm2.KeySeparator: "_", mm2.KeyInternalSeparator: "false"}, "policy-mismatch", "mm2-offset-syncs_b_internal"},
+		{"identity on one", map[string]string{mm2.KeyPolicyClass: mm2.IdentityPolicyClass}, nil, "policy-mismatch", "IdentityReplicationPolicy"},
+		{"a class that nobody knows, and its copies are where the checkpoints say", map[string]string{mm2.KeyPolicyClass: "com.example.P"}, nil, "", ""},
 	} {
 		s := flows.OnConnect(t)
 		flows.EditFact(&s.Flows[0].RunningConfig, func(cs *snapshot.ConnectorConfigs) {
@@ -155,7 +153,7 @@ func TestAliasMismatch(t *testing.T) {
 		if f.Slug != "alias-mismatch" || !strings.Contains(f.Consequence, "mm2-offset-syncs.b.internal but read from mm2-offset-syncs.target.internal") {
 			t.Errorf("%s %s: %s", f.CodeText, f.Slug, f.Consequence)
 		}
-		if got := f.Fixes[0].Steps[0].Properties; len(got) != 1 || got[0].Name != flow.KeyTargetAlias || got[0].Value != "b" {
+		if got := f.Fixes[0].Steps[0].Properties; len(got) != 1 || got[0].Name != mm2.KeyTargetAlias || got[0].Value != "b" {
 			t.Errorf("repair %v", got)
 		}
 		n++
@@ -196,8 +194,8 @@ func TestEmptyTargetTopicWithOtherNaming(t *testing.T) {
 	}
 	s := empty()
 	flows.EditFact(&s.Flows[0].RunningConfig, func(cs *snapshot.ConnectorConfigs) {
-		flows.SetConfig(&cs.Source, flow.KeyPolicyClass, mm2.IdentityPolicyClass)
-		flows.SetConfig(&cs.Checkpoint, flow.KeyPolicyClass, mm2.DefaultPolicyClass)
+		flows.SetConfig(&cs.Source, mm2.KeyPolicyClass, mm2.IdentityPolicyClass)
+		flows.SetConfig(&cs.Checkpoint, mm2.KeyPolicyClass, mm2.DefaultPolicyClass)
 	})
 	if own, under := says(s); own || under != "policy-mismatch" {
 		t.Errorf("another policy: by itself %v, under %q", own, under)

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -118,14 +120,14 @@ type almostMatchedGroups struct {
 }
 
 func (p almostMatchedGroups) Finding() *finding.Finding {
-	setting := p.flow.Setting(flow.CheckpointConnectorClass, flow.KeyGroups).OrZero()
+	setting := p.flow.Setting(flow.CheckpointConnectorClass, mm2.KeyGroups).OrZero()
 	fd := &finding.Finding{
 		Severity: finding.Warning,
-		Subject:  finding.Subject{Group: p.ids[0], File: setting.File, Line: setting.Line, Key: flow.KeyGroups},
+		Subject:  finding.Subject{Group: p.ids[0], File: setting.File, Line: setting.Line, Key: mm2.KeyGroups},
 		Cause:    p.decision.ExclusionReason("group ID") + "; MirrorMaker 2 matches whole names and is case-sensitive",
 	}
 	fd.AddEvidence("left out", flow.JoinTruncated(p.ids, 5))
-	fd.AddEvidence(flow.KeyGroups, setting.Value)
+	fd.AddEvidence(mm2.KeyGroups, setting.Value)
 	return fd
 }
 
@@ -143,7 +145,7 @@ type groupsExcludedByDefault struct {
 }
 
 func (p groupsExcludedByDefault) Finding() *finding.Finding {
-	setting := p.flow.Setting(flow.CheckpointConnectorClass, flow.KeyGroupsExclude).OrZero()
+	setting := p.flow.Setting(flow.CheckpointConnectorClass, mm2.KeyGroupsExclude).OrZero()
 	names := flow.JoinTruncated(p.ids, 5)
 	fd := &finding.Finding{
 		Severity: finding.Info,
@@ -153,13 +155,13 @@ func (p groupsExcludedByDefault) Finding() *finding.Finding {
 			finding.CountWithNoun(len(p.ids), "group"), names),
 	}
 	fd.AddEvidence("left out", names)
-	fd.AddEvidence(flow.KeyGroupsExclude, setting.Value+" ("+flow.ConfigOrigin(setting)+")")
+	fd.AddEvidence(mm2.KeyGroupsExclude, setting.Value+" ("+flow.ConfigOrigin(setting)+")")
 	return fd
 }
 
 func (p groupsExcludedByDefault) Fixes(check.MergedFinding) []repair.Fix {
 	text := "If any of them must fail over, set groups.exclude to only the groups that should be excluded; the value " +
 		"replaces the default."
-	step := repair.SetConfigStep(p.flow, flow.KeyGroupsExclude, "console-consumer-.*, __.*")
+	step := repair.SetConfigStep(p.flow, mm2.KeyGroupsExclude, "console-consumer-.*, __.*")
 	return repair.MM2Fix(text, p.flow.GroupDiscoveryDeadlineMs(), step)
 }

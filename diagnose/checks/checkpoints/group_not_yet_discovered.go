@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -52,7 +54,7 @@ type undiscoveredGroup struct {
 }
 
 func (p undiscoveredGroup) refreshSeconds() int64 {
-	return p.flow.SecondsSetting(flow.CheckpointConnectorClass, flow.KeyRefreshGroups, 600)
+	return p.flow.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeyRefreshGroups, 600)
 }
 
 func (p undiscoveredGroup) Finding() *finding.Finding {
@@ -64,7 +66,7 @@ func (p undiscoveredGroup) Finding() *finding.Finding {
 		Consequence: "Until it is discovered, consumers of the group that fail over start according to " +
 			"auto.offset.reset.",
 	}
-	fd.AddEvidence(flow.KeyRefreshGroups, interval)
+	fd.AddEvidence(mm2.KeyRefreshGroups, interval)
 	fd.AddEvidence("groups given to tasks", len(assigned.Groups))
 	fd.AddEvidence("list written", flow.FormatTimeAgo(f.Model.SnapshotEndMs, assigned.Time))
 	fd.Confirm(repair.ShowAssignedGroupsCommand(f))

@@ -23,12 +23,12 @@ type namingConflict struct {
 }
 
 func policyOf(f *flow.Flow, connector string) (mm2.Policy, bool) {
-	class, known := f.Setting(connector, flow.KeyPolicyClass).Value()
+	class, known := f.Setting(connector, mm2.KeyPolicyClass).Value()
 	if !known {
 		return mm2.Policy{}, false
 	}
-	separator, hasSeparator := f.Setting(connector, flow.KeySeparator).Value()
-	inInternalNames, _, hasFlag := f.BoolSetting(connector, flow.KeyInternalSeparator)
+	separator, hasSeparator := f.Setting(connector, mm2.KeySeparator).Value()
+	inInternalNames, _, hasFlag := f.BoolSetting(connector, mm2.KeyInternalSeparator)
 	config := mm2.PolicyConfig{
 		Class:                    class.Value,
 		Separator:                separator.Value,
@@ -72,7 +72,7 @@ func differingPolicySettings(f *flow.Flow) (evidence, sourceValues finding.Named
 	describe := func(connector string, e snapshot.ConfigEntry) string {
 		return fmt.Sprintf("%s: %q (%s)", f.ConnectorName(connector), e.Value, flow.ConfigOrigin(e))
 	}
-	for _, key := range []string{flow.KeyPolicyClass, flow.KeySeparator, flow.KeyInternalSeparator} {
+	for _, key := range mm2.PolicyKeys {
 		src, hasSource := f.Setting(flow.SourceConnectorClass, key).Value()
 		chk, hasCheckpoint := f.Setting(flow.CheckpointConnectorClass, key).Value()
 		isSame := strings.TrimSpace(src.Value) == strings.TrimSpace(chk.Value) && src.Default == chk.Default

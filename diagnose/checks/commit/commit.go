@@ -3,6 +3,8 @@ package commit
 import (
 	"cmp"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -44,7 +46,7 @@ func taskJustStarted(f *flow.Flow, nowMs int64) bool {
 }
 
 func syncIntervalSeconds(f *flow.Flow) int64 {
-	return f.SecondsSetting(flow.CheckpointConnectorClass, flow.KeySyncGroupOffsetsInterval, 60)
+	return f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsInterval, 60)
 }
 
 func typeOnTarget(f *flow.Flow, group string) kafka.GroupType {

@@ -38,7 +38,7 @@ func stopConsumersStep(f *flow.Flow, group, textSuffix string) repair.Step {
 // the current patterns or, if they are unknown, the default ones.
 func excludeGroups(f *flow.Flow, rows []flow.GroupPartition, text string) repair.Fix {
 	var patterns []string
-	if current, known := f.Setting(flow.CheckpointConnectorClass, flow.KeyGroupsExclude).Value(); !known {
+	if current, known := f.Setting(flow.CheckpointConnectorClass, mm2.KeyGroupsExclude).Value(); !known {
 		patterns = append(patterns, mm2.DefaultGroupsExclude)
 		text += " (keep the existing entries of groups.exclude)"
 	} else if current.Value != "" {
@@ -51,7 +51,7 @@ func excludeGroups(f *flow.Flow, rows []flow.GroupPartition, text string) repair
 		Flow:   f,
 		Text:   text + repair.DeploymentPhrasesFor(f).ApplyConfigHint + ".",
 		WaitMs: repair.RestartToFirstCommitMs(f),
-		Steps:  []repair.Step{repair.SetConfigStep(f, flow.KeyGroupsExclude, strings.Join(patterns, ", "))},
+		Steps:  []repair.Step{repair.SetConfigStep(f, mm2.KeyGroupsExclude, strings.Join(patterns, ", "))},
 	}
 }
 

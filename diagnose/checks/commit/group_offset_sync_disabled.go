@@ -28,7 +28,7 @@ func findUnsyncedOffset(row flow.GroupPartition) check.Problem {
 	if f.IsGroupOffsetSyncOn() != flow.No && !predatesGroupOffsetSync(f) {
 		return nil
 	}
-	_, setting, _ := f.BoolSetting(flow.CheckpointConnectorClass, flow.KeySyncGroupOffsetsEnabled)
+	_, setting, _ := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)
 	_, _, _, isBehind := row.CompareTargetWithCheckpoint()
 	isAffectedNow := isBehind || awaitsFirstCheckpoint(row)
 	// An explicit "false" means that something else may keep the offset current.
@@ -60,8 +60,7 @@ func willFallBehind(row flow.GroupPartition) bool {
 }
 
 func predatesGroupOffsetSync(f *flow.Flow) bool {
-	v := f.PossibleReleases().Version
-	return !v.IsZero() && v.Before(2, 7, 0)
+	return f.PossibleReleases().Version.Lacks(mm2.GroupOffsetSync)
 }
 
 type unsyncedOffset struct {
@@ -85,8 +84,8 @@ func (p unsyncedOffset) Finding() *finding.Finding {
 		Consequence: "After a failover, consumers of these groups start according to auto.offset.reset, or from an " +
 			"older committed offset.",
 	}
-	fd.Subject.File, fd.Subject.Line, fd.Subject.Key = p.setting.File, p.setting.Line, flow.KeySyncGroupOffsetsEnabled
-	fd.AddEvidence(flow.KeySyncGroupOffsetsEnabled, p.setting.Value)
+	fd.Subject.File, fd.Subject.Line, fd.Subject.Key = p.setting.File, p.setting.Line, mm2.KeySyncGroupOffsetsEnabled
+	fd.AddEvidence(mm2.KeySyncGroupOffsetsEnabled, p.setting.Value)
 	fd.AddEvidence("set in", origin)
 	fd.AddEvidence("C", checkpoint)
 	addTargetOffset(fd, row)
@@ -115,7 +114,7 @@ func (unsyncedOffset) Fixes(m check.MergedFinding) []repair.Fix {
 			"Set the offsets with mm2doctor translate, or keep them current with mm2doctor follow."
 		return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(f, rows)...)
 	}
-	enable, wait := repair.SetConfigStep(f, flow.KeySyncGroupOffsetsEnabled, "true"), repair.RestartToFirstCommitMs(f)
+	enable, wait := repair.SetConfigStep(f, mm2.KeySyncGroupOffsetsEnabled, "true"), repair.RestartToFirstCommitMs(f)
 	if predatesGroupOffsetSync(f) {
 		text := "Upgrade " + words.WhatToUpgrade + " to 3.7.1 or newer and set sync.group.offsets.enabled = true."
 		return repair.MM2Fix(text, wait, repair.UpgradeStep(mm2.V(3, 7, 1)), enable)

@@ -3,6 +3,8 @@ package commit
 import (
 	"fmt"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -77,7 +79,7 @@ func (p overdueCommit) Finding() *finding.Finding {
 	}
 	fd.AddEvidence("C", f.Model.FormatCheckpoint(p.checkpoint))
 	addTargetOffset(fd, row)
-	fd.AddEvidence(flow.KeySyncGroupOffsetsInterval, syncIntervalSeconds(f))
+	fd.AddEvidence(mm2.KeySyncGroupOffsetsInterval, syncIntervalSeconds(f))
 	fd.Confirm(repair.DescribeGroupCommand(f.Dst, row.Group), repair.ConsumeCheckpointsCommand(f))
 	return fd
 }

@@ -40,7 +40,7 @@ func abortsGroupOffsetSync(f *flow.Flow) flow.Tristate {
 	}
 	if v := f.PossibleReleases().Version; !v.IsZero() {
 		isBeforeFix := v.Before(3, 5, 2) || v == mm2.V(3, 6, 0)
-		return flow.TristateOf(v.AtLeast(2, 7, 0) && isBeforeFix)
+		return flow.TristateOf(v.Has(mm2.GroupOffsetSync) && isBeforeFix)
 	}
 	switch generations := f.PossibleReleases().TranslationGenerations; {
 	case !generations.Has(mm2.Gen352) && !generations.Has(mm2.Gen371):

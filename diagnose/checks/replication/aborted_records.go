@@ -3,6 +3,8 @@ package replication
 import (
 	"fmt"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -72,7 +74,7 @@ func (p uncommittedReads) Finding() *finding.Finding {
 			"read_committed consumers. mm2doctor compare counts them.",
 	}
 	fd.AddEvidence("offsets without a record", p.markers)
-	fd.AddEvidence(flow.KeyIsolation, "read_uncommitted")
+	fd.AddEvidence(mm2.KeyIsolation, "read_uncommitted")
 	fd.Confirm(repair.CompareTopicCommand(f, row.Topic, "records of aborted transactions on the target"))
 	return fd
 }
@@ -80,6 +82,6 @@ func (p uncommittedReads) Finding() *finding.Finding {
 func (uncommittedReads) Fixes(m check.MergedFinding) []repair.Fix {
 	text := "Replicate only committed records. Aborted records that are already on " + m.Flow.Target + " stay " +
 		"there, and an open transaction will delay its partition."
-	step := repair.SetSourceConnectorConfigStep(m.Flow, "source.consumer."+flow.KeyIsolation, "read_committed")
+	step := repair.SetSourceConnectorConfigStep(m.Flow, "source.consumer."+mm2.KeyIsolation, "read_committed")
 	return repair.MM2Fix(text, m.Flow.TaskStartupMs(), step)
 }

@@ -62,7 +62,7 @@ func isRequested(f *flow.Flow, topic string) bool {
 	if isOfBrokers || isOfMirrorMaker || isExcludedOnPurpose {
 		return false
 	}
-	filter, err := mm2.NewFilter(f.Setting(flow.SourceConnectorClass, flow.KeyTopics).OrZero().Value, "", false)
+	filter, err := mm2.NewFilter(f.Setting(flow.SourceConnectorClass, mm2.KeyTopics).OrZero().Value, "", false)
 	return err == nil && !slices.Contains(filter.IncludePatterns(), ".*") && filter.Decide(topic).Passes()
 }
 
@@ -94,7 +94,7 @@ func (p unlistedTopics) Finding() *finding.Finding {
 }
 
 func (p unlistedTopics) Fixes(check.MergedFinding) []repair.Fix {
-	text := "A new topic is discovered within " + flow.KeyRefreshTopics + ". If it is older, check " +
+	text := "A new topic is discovered within " + mm2.KeyRefreshTopics + ". If it is older, check " +
 		repair.DeploymentPhrasesFor(p.flow).LogLocation + " for errors about it: most often a missing Describe or " +
 		"Create ACL, or a replication.factor above the number of brokers."
 	if len(p.withInternalName) > 0 {

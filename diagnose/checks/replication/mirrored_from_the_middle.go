@@ -72,7 +72,7 @@ func FirstReplicatedOffset(row flow.GroupPartition) (first, logStart int64, ok b
 // startsAtLatest returns the source consumer's auto.offset.reset, and whether "latest" is in effect. Up to 3.6.1 the
 // setting is ignored (KAFKA-13988).
 func startsAtLatest(f *flow.Flow) (snapshot.ConfigEntry, bool) {
-	setting := f.SourceConsumerSetting(flow.KeyOffsetReset).OrZero()
+	setting := f.SourceConsumerSetting(mm2.KeyOffsetReset).OrZero()
 	if strings.TrimSpace(strings.ToLower(setting.Value)) != "latest" {
 		return setting, false
 	}

@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -112,7 +114,7 @@ func (p droppedRecords) Fixes(m check.MergedFinding) []repair.Fix {
 		repair.ManualStep{Text: "list the missing records", Command: repair.CompareTopicCommand(f, p.row.Topic, "").Command},
 	}
 	if f.ToleratesErrors() {
-		steps = append(steps, repair.SetSourceConnectorConfigStep(f, flow.KeyErrorsTolerance, "none"))
+		steps = append(steps, repair.SetSourceConnectorConfigStep(f, mm2.KeyErrorsTolerance, "none"))
 	}
 	text := "Let the groups consume past the missing records on " + f.Source + " before a failover: MirrorMaker 2 " +
 		"does not go back for them. With errors.tolerance=none, the next rejected record fails the task and names " +

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -51,7 +53,7 @@ func shouldBeReplicating(f *flow.Flow) bool {
 }
 
 func topicRefreshSeconds(f *flow.Flow) int64 {
-	return f.SecondsSetting(flow.SourceConnectorClass, flow.KeyRefreshTopics, 600)
+	return f.SecondsSetting(flow.SourceConnectorClass, mm2.KeyRefreshTopics, 600)
 }
 
 // replicatedPartitions returns the flow's partitions that may pass its topic filter, one row for each.
@@ -88,7 +90,7 @@ func preferFailedRead(f *flow.Flow, reason *snapshot.UnknownReason) *snapshot.Un
 func restartConnector() repair.Step { return repair.RestartStep{flow.SourceConnectorClass} }
 
 func startAtEarliestStep(f *flow.Flow) repair.Step {
-	return repair.SetSourceConnectorConfigStep(f, "source.consumer."+flow.KeyOffsetReset, "earliest")
+	return repair.SetSourceConnectorConfigStep(f, "source.consumer."+mm2.KeyOffsetReset, "earliest")
 }
 
 func sourceOffsetsCommand(row flow.GroupPartition, lookFor string) finding.SuggestedCommand {

@@ -3,6 +3,8 @@ package replication
 import (
 	"fmt"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -147,5 +149,5 @@ func raiseThroughput(f *flow.Flow) []repair.Fix {
 	text := "If a backlog is being replicated, wait for it to finish. If the lag does not shrink: add tasks " +
 		"(tasks.max, up to the number of partitions; this fix sets eight), run MirrorMaker 2 closer to the target, " +
 		"or use larger producer batches (batch.size, linger.ms, compression.type) and larger fetches."
-	return repair.MM2Fix(text, stallTimeoutMs(f), repair.SetSourceConnectorConfigStep(f, flow.KeyTasksMax, "8"))
+	return repair.MM2Fix(text, stallTimeoutMs(f), repair.SetSourceConnectorConfigStep(f, mm2.KeyTasksMax, "8"))
 }

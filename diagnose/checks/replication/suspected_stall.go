@@ -6,6 +6,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -32,7 +34,7 @@ func RechecksForSuspectedStall(model *flow.Model) []flow.RecheckRequest {
 // replicates a record within a few seconds, plus fetch.max.wait.ms (500 by default).
 func suspectedStallMs(f *flow.Flow) int64 {
 	const fewSecondsMs = 15_000
-	setting := f.SourceConsumerSetting(flow.KeyFetchMaxWait).OrZero()
+	setting := f.SourceConsumerSetting(mm2.KeyFetchMaxWait).OrZero()
 	if fetchWaitMs, err := strconv.ParseInt(strings.TrimSpace(setting.Value), 10, 64); err == nil && fetchWaitMs > 0 {
 		return fewSecondsMs + fetchWaitMs
 	}

@@ -58,7 +58,7 @@ func (p unintendedExclusion) Fixes(m check.MergedFinding) []repair.Fix {
 func fixInternalName(f *flow.Flow) []repair.Fix {
 	text := "Upgrade: from 4.0 on (KIP-1074), only MirrorMaker 2's own topics are internal, not all whose names end " +
 		"in .internal or -internal."
-	upgrade := repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), repair.UpgradeStep(mm2.V(4, 0, 0)))
+	upgrade := repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), repair.UpgradeStep(mm2.NarrowInternalNames.Since))
 	return append(upgrade, repair.Fix{
 		Text: "Use a different topic name, or a replication policy of your own that overrides isInternalTopic " +
 			"together with a topics.exclude that lets the topic through.",

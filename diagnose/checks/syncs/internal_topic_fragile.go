@@ -197,7 +197,7 @@ func (t writtenTopic) reassignStep() repair.Step {
 	for _, p := range t.Partitions[:min(len(t.Partitions), 100)] {
 		ids := []string{fmt.Sprint(p.Leader)}
 		for k := range brokers {
-			if b := brokers[(k+int(p.ID))%len(brokers)]; b.ID != p.Leader && len(ids) < 3 {
+			if b := brokers[(k+int(p.ID))%len(brokers)]; b.ID != p.Leader && len(ids) < mm2.RecommendedReplicationFactor {
 				ids = append(ids, fmt.Sprint(b.ID))
 			}
 		}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -27,8 +29,8 @@ type locationMismatch struct {
 }
 
 func locationSettings(f *flow.Flow) (writer, reader snapshot.ConfigEntry, differ bool) {
-	writer, writerKnown := f.Setting(flow.SourceConnectorClass, flow.KeyOffsetSyncsLocation).Value()
-	reader, readerKnown := f.Setting(flow.CheckpointConnectorClass, flow.KeyOffsetSyncsLocation).Value()
+	writer, writerKnown := f.Setting(flow.SourceConnectorClass, mm2.KeyOffsetSyncsLocation).Value()
+	reader, readerKnown := f.Setting(flow.CheckpointConnectorClass, mm2.KeyOffsetSyncsLocation).Value()
 	return writer, reader, writerKnown && readerKnown && writer.Value != reader.Value
 }
 
@@ -84,7 +86,7 @@ func reverseFlowWritesSyncsOn(f *flow.Flow, cluster string) bool {
 // runsWithExpectedLocation reports whether the running source connector is explicitly set to the expected location.
 func runsWithExpectedLocation(f *flow.Flow) bool {
 	running := flow.ConnectorConfig(f.Settings().Running, flow.SourceConnectorClass)
-	e := flow.FindConfigEntry(running, flow.KeyOffsetSyncsLocation)
+	e := flow.FindConfigEntry(running, mm2.KeyOffsetSyncsLocation)
 	return e != nil && !e.Default && e.Value == locationOf(f, f.SyncsCluster)
 }
 
@@ -121,9 +123,9 @@ func (p locationMismatch) Fixes(check.MergedFinding) []repair.Fix {
 	wait := repair.NextCommitWaitMs(f) + f.OffsetFlushDeadlineMs()
 	if !reverseFlowWritesSyncsOn(f, on) {
 		return repair.MM2Fix("Give both connectors the same offset-syncs.topic.location.", wait,
-			repair.SetConfigStep(f, flow.KeyOffsetSyncsLocation, written))
+			repair.SetConfigStep(f, mm2.KeyOffsetSyncsLocation, written))
 	}
 	text := fmt.Sprintf("Set offset-syncs.topic.location = %s on both connectors: the topic on %s belongs to the "+
 		"opposite flow. Then set the offsets by comparing records.", free, on)
-	return repair.MM2Fix(text, wait, thenSetExactOffsets(f, repair.SetConfigStep(f, flow.KeyOffsetSyncsLocation, free))...)
+	return repair.MM2Fix(text, wait, thenSetExactOffsets(f, repair.SetConfigStep(f, mm2.KeyOffsetSyncsLocation, free))...)
 }

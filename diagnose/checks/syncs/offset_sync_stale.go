@@ -119,7 +119,7 @@ func (p overdueSync) Finding() *finding.Finding {
 	fd.AddEvidence("newest sync", flow.FormatOffsetSync(p.newest))
 	fd.AddEvidence("written", finding.FormatAge(f.Model.SnapshotEndMs-p.newest.Time)+" ago")
 	fd.AddEvidence("records of the copy behind it", p.behind)
-	fd.AddEvidence(flow.KeyOffsetLagMax, p.lagMax)
+	fd.AddEvidence(mm2.KeyOffsetLagMax, p.lagMax)
 	fd.AddEvidence("between the looks", interval)
 	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f))
 	fd.Confirm(repair.GetOffsetsCommand(f.Dst, row.TargetTopicName, "",

@@ -3,6 +3,8 @@ package syncs
 import (
 	"fmt"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -24,11 +26,11 @@ type disabledSyncs struct {
 }
 
 func findDisabledSyncs(f *flow.Flow) check.Problem {
-	on, setting, known := f.BoolSetting(flow.SourceConnectorClass, flow.KeyEmitOffsetSyncsEnabled)
+	on, setting, known := f.BoolSetting(flow.SourceConnectorClass, mm2.KeyEmitOffsetSyncsEnabled)
 	if !known || on || isKnownToBeBefore(f, 3, 9, 0) {
 		return nil
 	}
-	if on, _, known := f.BoolSetting(flow.CheckpointConnectorClass, flow.KeyEmitCheckpointsEnabled); known && !on {
+	if on, _, known := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsEnabled); known && !on {
 		return nil
 	}
 	return disabledSyncs{f, setting}
@@ -62,7 +64,7 @@ func (p disabledSyncs) Finding() *finding.Finding {
 			"(can't run without offset syncs).",
 		Bugs: []string{"KAFKA-16254"},
 	}
-	fd.AddEvidence(flow.KeyEmitOffsetSyncsEnabled, e.Value)
+	fd.AddEvidence(mm2.KeyEmitOffsetSyncsEnabled, e.Value)
 	fd.AddEvidence("set in", flow.ConfigOrigin(e))
 	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f), repair.CheckpointConnectorStatusCommand(f))
 	return fd
@@ -72,6 +74,6 @@ func (p disabledSyncs) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.f
 	text := "Enable offset syncs" + repair.DeploymentPhrasesFor(f).ApplyConfigHint + ". Records replicated in the " +
 		"meantime get no offset syncs: set those offsets by comparing records."
-	enable := repair.SetConfigStep(f, flow.KeyEmitOffsetSyncsEnabled, "true")
+	enable := repair.SetConfigStep(f, mm2.KeyEmitOffsetSyncsEnabled, "true")
 	return repair.MM2Fix(text, f.OffsetFlushDeadlineMs()+repair.RestartToFirstCommitMs(f), thenSetExactOffsets(f, enable)...)
 }

@@ -4,6 +4,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -88,7 +90,7 @@ func (s sharedTopic) Fixes(check.MergedFinding) []repair.Fix {
 	text += " Offsets translated from the shared topic are not corrected automatically: delete the checkpoints, and " +
 		"set the offsets by comparing records."
 	steps := slices.Concat(
-		repair.AppendWaitAfterConfigChange(f, repair.SetSourceConnectorConfigStep(f, flow.KeyOffsetSyncsLocation, location)),
+		repair.AppendWaitAfterConfigChange(f, repair.SetSourceConnectorConfigStep(f, mm2.KeyOffsetSyncsLocation, location)),
 		repair.WrapInStopAndStart([]string{flow.CheckpointConnectorClass}, repair.DeleteCheckpointsTopicStep(f)),
 		setOffsets,
 	)

@@ -40,7 +40,7 @@ func findStorm(f *flow.Flow) check.Problem {
 		return nil
 	}
 	now := f.Model.SnapshotEndMs
-	refreshMs := 1000 * f.SecondsSetting(flow.CheckpointConnectorClass, flow.KeyRefreshGroups, 600)
+	refreshMs := 1000 * f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeyRefreshGroups, 600)
 	since := max(now-max(stormWindow, 6*refreshMs), connectorStart+flow.StartupGraceMs)
 	starts, latest := taskStartsSince(f, since)
 	isOver := now-latest > stormMaxAge*refreshMs+flow.DeadlineMarginMs
@@ -125,7 +125,7 @@ func (p taskStorm) Finding() *finding.Finding {
 	p.describeConsequence(fd)
 	fd.AddEvidence("starts", fmt.Sprintf("%d in %s", len(p.starts), period))
 	fd.AddEvidence("usual time between two", gap)
-	fd.AddEvidence(flow.KeyRefreshGroups, p.refreshMs/1000)
+	fd.AddEvidence(mm2.KeyRefreshGroups, p.refreshMs/1000)
 	if assigned, ok := f.CheckpointTaskGroups().Value(); ok {
 		fd.AddEvidence("groups of the tasks", len(assigned.Groups))
 		fd.AddEvidence("list last changed", flow.FormatTimeAgo(now, assigned.Time))
@@ -169,6 +169,6 @@ func (p taskStorm) Fixes(check.MergedFinding) []repair.Fix {
 	if v := f.PossibleReleases().Version; !v.IsZero() && v.Before(3, 4, 1) {
 		text += " Since 3.4.1, groups without an offset on a replicated topic are ignored (KAFKA-14837)."
 	}
-	refreshLessOften := repair.SetConfigStep(f, flow.KeyRefreshGroups, fmt.Sprint(max(3600, 6*p.refreshMs/1000)))
+	refreshLessOften := repair.SetConfigStep(f, mm2.KeyRefreshGroups, fmt.Sprint(max(3600, 6*p.refreshMs/1000)))
 	return repair.MM2Fix(text, f.GroupDiscoveryDeadlineMs()+f.GroupSyncDeadlineMs(), refreshLessOften)
 }

@@ -35,13 +35,6 @@ func findUnreadableCheckpoints(f *flow.Flow) check.Problem {
 	return nil
 }
 
-// reencodingConverters lists, by simple class name, the converters known to alter raw bytes. Unknown converters are not
-// reported.
-var reencodingConverters = []string{
-	"JsonConverter", "StringConverter", "AvroConverter", "ProtobufConverter", "JsonSchemaConverter",
-	"SimpleHeaderConverter",
-}
-
 // converterFault is a converter setting that makes a connector's records unreadable.
 type converterFault struct {
 	connector, key string
@@ -62,13 +55,13 @@ func converterFaults(f *flow.Flow) (out []converterFault) {
 		if len(own) == 0 {
 			continue
 		}
-		for _, key := range []string{repair.KeyConverterSetting, repair.ValueConverterSetting} {
+		for _, key := range []string{mm2.KeyKeyConverter, mm2.KeyValueConverter} {
 			entry := flow.FindConfigEntry(own, key)
 			isInherited := entry == nil
 			if isInherited {
 				entry = flow.FindConfigEntry(worker, key)
 			}
-			if entry != nil && slices.Contains(reencodingConverters, mm2.ShortClass(entry.Value)) {
+			if entry != nil && mm2.EffectOfConverter(entry.Value) == mm2.ReencodesBytes {
 				out = append(out, converterFault{connector, key, *entry, isInherited})
 				break
 			}
@@ -226,5 +219,5 @@ func inheritsConverter(f *flow.Flow) bool {
 		return false
 	}
 	isUnset := func(key string) bool { return f.Setting(flow.CheckpointConnectorClass, key).OrZero().Value == "" }
-	return isUnset(repair.KeyConverterSetting) || isUnset(repair.ValueConverterSetting)
+	return isUnset(mm2.KeyKeyConverter) || isUnset(mm2.KeyValueConverter)
 }

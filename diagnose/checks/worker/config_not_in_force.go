@@ -57,37 +57,30 @@ var comparedSettings = []struct {
 	key    string
 	readBy []string
 }{
-	{flow.KeySourceAlias, bothConnectors},
-	{flow.KeyTargetAlias, bothConnectors},
-	{flow.KeyTopics, bothConnectors},
-	{flow.KeyTopicsExclude, bothConnectors},
-	{flow.KeyGroups, checkpointConnectorOnly},
-	{flow.KeyGroupsExclude, checkpointConnectorOnly},
-	{flow.KeyPolicyClass, bothConnectors},
-	{flow.KeySeparator, bothConnectors},
-	{flow.KeyInternalSeparator, bothConnectors},
-	{flow.KeyOffsetSyncsLocation, bothConnectors},
-	{"emit.offset-syncs.enabled", bothConnectors},
-	{"offset.lag.max", sourceConnectorOnly},
-	{flow.KeyEmitCheckpointsEnabled, checkpointConnectorOnly},
-	{flow.KeyEmitCheckpointsInterval, checkpointConnectorOnly},
-	{flow.KeySyncGroupOffsetsEnabled, checkpointConnectorOnly},
-	{flow.KeySyncGroupOffsetsInterval, checkpointConnectorOnly},
+	{mm2.KeySourceAlias, bothConnectors},
+	{mm2.KeyTargetAlias, bothConnectors},
+	{mm2.KeyTopics, bothConnectors},
+	{mm2.KeyTopicsExclude, bothConnectors},
+	{mm2.KeyGroups, checkpointConnectorOnly},
+	{mm2.KeyGroupsExclude, checkpointConnectorOnly},
+	{mm2.KeyPolicyClass, bothConnectors},
+	{mm2.KeySeparator, bothConnectors},
+	{mm2.KeyInternalSeparator, bothConnectors},
+	{mm2.KeyOffsetSyncsLocation, bothConnectors},
+	{mm2.KeyEmitOffsetSyncsEnabled, bothConnectors},
+	{mm2.KeyOffsetLagMax, sourceConnectorOnly},
+	{mm2.KeyEmitCheckpointsEnabled, checkpointConnectorOnly},
+	{mm2.KeyEmitCheckpointsInterval, checkpointConnectorOnly},
+	{mm2.KeySyncGroupOffsetsEnabled, checkpointConnectorOnly},
+	{mm2.KeySyncGroupOffsetsInterval, checkpointConnectorOnly},
 	{"refresh.groups.enabled", checkpointConnectorOnly},
-	{flow.KeyRefreshGroups, checkpointConnectorOnly},
+	{mm2.KeyRefreshGroups, checkpointConnectorOnly},
 	{"refresh.topics.enabled", sourceConnectorOnly},
-	{flow.KeyRefreshTopics, sourceConnectorOnly},
+	{mm2.KeyRefreshTopics, sourceConnectorOnly},
 }
 
 // TopicNamingKeys lists the settings that determine the names or the location of a flow's topics.
-var TopicNamingKeys = []string{
-	flow.KeySourceAlias,
-	flow.KeyTargetAlias,
-	flow.KeyPolicyClass,
-	flow.KeySeparator,
-	flow.KeyInternalSeparator,
-	flow.KeyOffsetSyncsLocation,
-}
+var TopicNamingKeys = append([]string{mm2.KeySourceAlias, mm2.KeyTargetAlias}, mm2.NamingKeys...)
 
 type settingDiff struct {
 	key, connector string

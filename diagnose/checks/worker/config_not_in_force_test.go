@@ -4,6 +4,8 @@ import (
 	"slices"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -41,16 +43,16 @@ func TestConfigDriftIgnoresEquivalentValues(t *testing.T) {
 	}{
 		{name: "as given", keys: nil},
 		{name: "group-offset sync runs off", run: func(c *snapshot.ConnectorConfigs) {
-			flows.SetConfig(&c.Checkpoint, flow.KeySyncGroupOffsetsEnabled, "false")
-		}, keys: []string{flow.KeySyncGroupOffsetsEnabled}},
-		{name: "the file was written out", file: func(c *snapshot.ConnectorConfigs) { flows.SetConfig(&c.Checkpoint, flow.KeyGroups, ".*,") }, keys: nil},
-		{name: "the older name of a list", run: func(c *snapshot.ConnectorConfigs) { flows.SetConfig(&c.Checkpoint, "groups.blacklist", "x") }, file: func(c *snapshot.ConnectorConfigs) { flows.SetConfig(&c.Checkpoint, flow.KeyGroupsExclude, "x") }, keys: nil},
-		{name: "a value from a provider", file: func(c *snapshot.ConnectorConfigs) { flows.SetConfig(&c.Checkpoint, flow.KeyGroups, "${file:/x:y}") }, keys: nil},
+			flows.SetConfig(&c.Checkpoint, mm2.KeySyncGroupOffsetsEnabled, "false")
+		}, keys: []string{mm2.KeySyncGroupOffsetsEnabled}},
+		{name: "the file was written out", file: func(c *snapshot.ConnectorConfigs) { flows.SetConfig(&c.Checkpoint, mm2.KeyGroups, ".*,") }, keys: nil},
+		{name: "the older name of a list", run: func(c *snapshot.ConnectorConfigs) { flows.SetConfig(&c.Checkpoint, "groups.blacklist", "x") }, file: func(c *snapshot.ConnectorConfigs) { flows.SetConfig(&c.Checkpoint, mm2.KeyGroupsExclude, "x") }, keys: nil},
+		{name: "a value from a provider", file: func(c *snapshot.ConnectorConfigs) { flows.SetConfig(&c.Checkpoint, mm2.KeyGroups, "${file:/x:y}") }, keys: nil},
 		{name: "the flow is off in the file", file: func(c *snapshot.ConnectorConfigs) { c.Enabled = false }, run: func(c *snapshot.ConnectorConfigs) {
-			flows.SetConfig(&c.Checkpoint, flow.KeySyncGroupOffsetsEnabled, "false")
+			flows.SetConfig(&c.Checkpoint, mm2.KeySyncGroupOffsetsEnabled, "false")
 		}, keys: nil},
 		{name: "started a moment ago", run: func(c *snapshot.ConnectorConfigs) {
-			flows.SetConfig(&c.Checkpoint, flow.KeySyncGroupOffsetsEnabled, "false")
+			flows.SetConfig(&c.Checkpoint, mm2.KeySyncGroupOffsetsEnabled, "false")
 		}, change: func(s *snapshot.Snapshot) {
 			flows.EditFact(&s.Flows[0].Tasks, func(ts *[]snapshot.TaskStatus) {
 				for i := range *ts {
@@ -59,9 +61,9 @@ func TestConfigDriftIgnoresEquivalentValues(t *testing.T) {
 			})
 		}, keys: nil},
 		{name: "topics on both connectors is one difference", run: func(c *snapshot.ConnectorConfigs) {
-			flows.SetConfig(&c.Source, flow.KeyTopics, "x")
-			flows.SetConfig(&c.Checkpoint, flow.KeyTopics, "x")
-		}, keys: []string{flow.KeyTopics}},
+			flows.SetConfig(&c.Source, mm2.KeyTopics, "x")
+			flows.SetConfig(&c.Checkpoint, mm2.KeyTopics, "x")
+		}, keys: []string{mm2.KeyTopics}},
 	} {
 		s := flows.ReadSnapshot(t, "fixtures/codes/MM2D-608/near.json")
 		f := &s.Flows[0]
@@ -130,10 +132,10 @@ func TestCheckpointTaskRestartStorm(t *testing.T) {
 		f := &s.Flows[0]
 		f.CheckpointTaskStarts = snapshot.KnownFact(c.taskStarts(s))
 		flows.EditFact(&f.FileConfig, func(cs *snapshot.ConnectorConfigs) {
-			flows.SetConfig(&cs.Checkpoint, flow.KeyEmitCheckpointsInterval, "60")
-			flows.SetConfig(&cs.Checkpoint, flow.KeySyncGroupOffsetsInterval, "60")
+			flows.SetConfig(&cs.Checkpoint, mm2.KeyEmitCheckpointsInterval, "60")
+			flows.SetConfig(&cs.Checkpoint, mm2.KeySyncGroupOffsetsInterval, "60")
 			if c.refresh != "" {
-				flows.SetConfig(&cs.Checkpoint, flow.KeyRefreshGroups, c.refresh)
+				flows.SetConfig(&cs.Checkpoint, mm2.KeyRefreshGroups, c.refresh)
 			}
 		})
 		flows.EditFact(&f.Tasks, func(ts *[]snapshot.TaskStatus) {

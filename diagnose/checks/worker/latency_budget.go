@@ -5,6 +5,8 @@ import (
 	"fmt"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -24,16 +26,16 @@ const longDelaySeconds = 300
 // findLongDelay reports a long delay from source commit to target commit. It adds up the intervals of the source offset
 // flush (which writes offset syncs since 3.7.0, KAFKA-15906), of checkpoints and of group offset sync.
 func findLongDelay(f *flow.Flow) check.Problem {
-	if isDisabled(f, flow.CheckpointConnectorClass, flow.KeyEmitCheckpointsEnabled) {
+	if isDisabled(f, flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsEnabled) {
 		return nil // disabled checkpoints have their own finding (MM2D-208)
 	}
-	d := delay{flow: f, syncsGroups: !isDisabled(f, flow.CheckpointConnectorClass, flow.KeySyncGroupOffsetsEnabled)}
+	d := delay{flow: f, syncsGroups: !isDisabled(f, flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)}
 	d.intervals = []interval{
 		flushInterval(f),
-		checkpointInterval(f, flow.KeyEmitCheckpointsInterval, flow.DefaultCheckpointIntervalSeconds),
+		checkpointInterval(f, mm2.KeyEmitCheckpointsInterval, flow.DefaultCheckpointIntervalSeconds),
 	}
 	if d.syncsGroups {
-		d.intervals = append(d.intervals, checkpointInterval(f, flow.KeySyncGroupOffsetsInterval, 60))
+		d.intervals = append(d.intervals, checkpointInterval(f, mm2.KeySyncGroupOffsetsInterval, 60))
 	}
 	// Whoever shortens one interval expects a short delay. A live run measures the delay, but pasted output cannot
 	// show it.
@@ -55,7 +57,7 @@ type interval struct {
 func flushInterval(f *flow.Flow) interval {
 	// The deadline is two intervals and a margin.
 	seconds := (f.OffsetFlushDeadlineMs() - flow.DeadlineMarginMs) / 2000
-	return interval{flow.WorkerComponent, flow.KeyFlushInterval, seconds}
+	return interval{flow.WorkerComponent, mm2.KeyFlushInterval, seconds}
 }
 
 func checkpointInterval(f *flow.Flow, key string, defaultSeconds int64) interval {
@@ -94,7 +96,7 @@ func (d delay) Finding() *finding.Finding {
 		Cause: fmt.Sprintf("with these intervals, %s may be %s behind the group's committed offset on %s; %s (%s) "+
 			"contributes the most", delayed, total, f.Source, longest.key, finding.FormatAge(1000*longest.seconds)),
 		Consequence: "After a failover, a group gets the records it consumed in that time as duplicates. A new " +
-			"group is further delayed by " + flow.KeyRefreshGroups + ".",
+			"group is further delayed by " + mm2.KeyRefreshGroups + ".",
 	}
 	if e, ok := f.Setting(longest.component, longest.key).Value(); ok {
 		fd.Subject.File, fd.Subject.Line, fd.Subject.Key = e.File, e.Line, longest.key
@@ -116,7 +118,7 @@ func (d delay) Fixes(check.MergedFinding) []repair.Fix {
 		return repair.MM2Fix(text, wait)
 	}
 	text, value := "If that delay is too long, reduce "+key, "60"
-	if key == flow.KeyFlushInterval {
+	if key == mm2.KeyFlushInterval {
 		text += " of the worker" + repair.DeploymentPhrasesFor(f).ApplyConfigHint
 		wait += f.OffsetFlushDeadlineMs()
 		value = "60000"

@@ -3,10 +3,11 @@ package worker_test
 import (
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -14,7 +15,7 @@ import (
 func TestConfigDriftExplainsDisabledSync(t *testing.T) {
 	s := flows.ReadSnapshot(t, "fixtures/codes/MM2D-608/near.json")
 	flows.EditFact(&s.Flows[0].RunningConfig, func(c *snapshot.ConnectorConfigs) {
-		flows.SetConfig(&c.Checkpoint, flow.KeySyncGroupOffsetsEnabled, "false")
+		flows.SetConfig(&c.Checkpoint, mm2.KeySyncGroupOffsetsEnabled, "false")
 	})
 	s.Clusters[1].Groups = snapshot.KnownFact([]snapshot.Group{})
 	r, _ := engine.Run(s, engine.Options{})

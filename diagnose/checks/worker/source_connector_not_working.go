@@ -3,6 +3,8 @@ package worker
 import (
 	"fmt"
 
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -41,7 +43,7 @@ func LivenessUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.Unknown
 	case flow.LivenessDown:
 		return nil
 	}
-	expectsHeartbeats := !f.RunsOnConnect() && !isDisabled(f, flow.HeartbeatConnectorClass, flow.KeyEmitHeartbeatsEnabled)
+	expectsHeartbeats := !f.RunsOnConnect() && !isDisabled(f, flow.HeartbeatConnectorClass, mm2.KeyEmitHeartbeatsEnabled)
 	if expectsHeartbeats && f.LastHeartbeatTime().Unknown() {
 		return f.LastHeartbeatTime().Reason()
 	}

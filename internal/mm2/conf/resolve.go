@@ -200,7 +200,7 @@ func (r *resolver) resolveWorkerSettings(f *Flow, b Cluster) {
 		f.worker.putIfAbsent(kind+".storage.topic", generatedValue("mm2-"+plural+"."+f.Source+".internal"))
 	}
 	for _, part := range []string{"key", "value", "header"} {
-		f.worker.putIfAbsent(part+".converter", generatedValue("org.apache.kafka.connect.converters.ByteArrayConverter"))
+		f.worker.putIfAbsent(part+".converter", generatedValue(mm2.ByteArrayConverterClass))
 	}
 }
 

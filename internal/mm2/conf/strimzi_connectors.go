@@ -144,7 +144,7 @@ var forbiddenWorkerPrefixes = []string{"ssl.", "sasl.", "security.", "listeners"
 func (r *resourceResolver) workerSettings(rc resourceCluster) settings {
 	s := settings{}
 	for _, part := range []string{"key", "value", "header"} {
-		s.put(part+".converter", operatorValue("org.apache.kafka.connect.converters.ByteArrayConverter"))
+		s.put(part+".converter", operatorValue(mm2.ByteArrayConverterClass))
 	}
 	if !isV1(r.baseMirror.APIVersion) {
 		for k, v := range map[string]string{"group.id": "mirrormaker2-cluster",

@@ -1,0 +1,41 @@
+package mm2
+
+// RecommendedRelease is the oldest release that any advice to upgrade names. 3.7.1 has the last fixes of offset
+// translation (KAFKA-15905), but in dedicated mode it does not pass config.providers to its workers (KAFKA-17192).
+var RecommendedRelease = V(3, 7, 2)
+
+// A Feature is behavior that MirrorMaker 2 has from one release on. Lint rules and checks on clusters both ask for it here.
+type Feature struct{ Since Version }
+
+var (
+	// GroupOffsetSync commits checkpoints on the target (KIP-545).
+	GroupOffsetSync = Feature{V(2, 7, 0)}
+	// OffsetSyncsOnTarget is offset-syncs.topic.location (KIP-716).
+	OffsetSyncsOnTarget = Feature{V(3, 0, 0)}
+	// IdentityPolicy is Kafka's own policy that keeps topic names (KAFKA-9726).
+	IdentityPolicy = Feature{V(3, 0, 0)}
+	// SeparatorInInternalNames makes the replication policy name MirrorMaker 2's own topics too (KIP-690).
+	SeparatorInInternalNames = Feature{V(3, 1, 0)}
+	// InternalSeparatorSwitch is the setting that turns SeparatorInInternalNames off (KIP-949).
+	InternalSeparatorSwitch = Feature{V(3, 5, 2)}
+	// OffsetSyncsSwitch is emit.offset-syncs.enabled. With it came a validation that rejects a checkpoint connector
+	// without offset syncs or checkpoints (KIP-1031).
+	OffsetSyncsSwitch = Feature{V(3, 9, 0)}
+	// NarrowInternalNames means that a topic is no longer internal just because its name ends in ".internal" or
+	// "-internal" (KIP-1074).
+	NarrowInternalNames = Feature{V(4, 0, 0)}
+)
+
+// Has reports whether v is known and has the feature.
+func (v Version) Has(f Feature) bool { return !v.IsZero() && v.Compare(f.Since) >= 0 }
+
+// Lacks reports whether v is known and predates the feature. An unknown version neither has nor lacks one.
+func (v Version) Lacks(f Feature) bool { return !v.IsZero() && v.Compare(f.Since) < 0 }
+
+// AtLeastRecommended returns v, or RecommendedRelease if v is older.
+func (v Version) AtLeastRecommended() Version {
+	if v.Compare(RecommendedRelease) < 0 {
+		return RecommendedRelease
+	}
+	return v
+}
