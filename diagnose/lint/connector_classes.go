@@ -11,24 +11,41 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
-var connectorClasses = []string{conf.SourceConnector.String(), conf.CheckpointConnector.String(), conf.HeartbeatConnector.String()}
+const mirrorPackage = "org.apache.kafka.connect.mirror."
 
-// checkConnectorClasses reports misspelled MirrorMaker 2 connector classes. Such connectors are not otherwise recognized.
-func (l *linter) checkConnectorClasses(file string, n *confdoc.Node) {
-	n.Walk(func(_ []string, x confdoc.Field) {
-		if x.Key != "connector.class" && x.Key != "class" || !x.Value.IsKind(confdoc.StringNode) {
-			return
-		}
-		class := strings.TrimSpace(x.Value.Value)
-		simple, own := strings.CutPrefix(class, "org.apache.kafka.connect.mirror.")
-		if strings.Contains(simple, ".") || !own && x.Key == "class" {
+var connectorClasses = []string{
+	conf.SourceConnector.String(), conf.CheckpointConnector.String(), conf.HeartbeatConnector.String(),
+}
+
+// findMisspeltConnectorClasses reports misspelled MirrorMaker 2 connector classes. Such connectors are not otherwise
+// recognized. Connect also accepts a class without its package, and without the word Connector.
+func findMisspeltConnectorClasses(file string, n *confdoc.Node) (found problems) {
+	n.Walk(func(_ []string, field confdoc.Field) {
+		class := strings.TrimSpace(field.Value.ScalarText())
+		simple, isInMirrorPackage := strings.CutPrefix(class, mirrorPackage)
+		namesConnector := field.Key == "connector.class" || field.Key == "class" && isInMirrorPackage
+		if !namesConnector || !field.Value.IsKind(confdoc.StringNode) || strings.Contains(simple, ".") {
 			return
 		}
 		if meant := suggestName(simple, connectorClasses); meant != "" && meant != simple && meant != class+"Connector" {
-			l.add(draft{slug: slugs.MalformedValue, severity: finding.Error, at: location{file, x.Line, x.Column, x.Key},
-				cause:       fmt.Sprintf("There is no class %s; did you mean %s?", printable(class), meant),
-				consequence: "Connect rejects the connector, and its other settings could not be checked.",
-				fixes:       []finding.Fix{{Mode: mm2.ModeConnect, Text: "Use org.apache.kafka.connect.mirror." + meant + "."}}})
+			found = append(found, misspeltClass{location{file, field.Line, field.Column, field.Key}, class, meant})
 		}
 	})
+	return found
+}
+
+type misspeltClass struct {
+	at           location
+	class, meant string
+}
+
+func (p misspeltClass) describe() draft {
+	return draft{
+		slug:        slugs.MalformedValue,
+		severity:    finding.Error,
+		at:          p.at,
+		cause:       fmt.Sprintf("There is no class %s; did you mean %s?", printable(p.class), p.meant),
+		consequence: "Connect rejects the connector, and its other settings could not be checked.",
+		fixes:       textFix(mm2.ModeConnect, "Use "+mirrorPackage+p.meant+"."),
+	}
 }

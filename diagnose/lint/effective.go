@@ -1,6 +1,7 @@
 package lint
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -36,34 +37,34 @@ type FlowSettings struct {
 	Components []ComponentSettings `json:"readers"`
 }
 
-func EffectiveSettings(files []loader.File, o Options) []FlowSettings {
-	l := loadFiles(files, o)
-	var out []FlowSettings
-	for _, s := range l.setups {
-		if s.Deployment == nil {
-			continue
-		}
-		version := "newest"
-		if !s.version.IsZero() {
-			version = s.version.String()
-		}
+// EffectiveSettings returns, for each flow, the settings that its connectors and its worker end up with.
+func EffectiveSettings(files []loader.File, o Options) (flows []FlowSettings) {
+	all, _ := loadFiles(files, o)
+	for _, s := range all.setups {
 		for _, f := range s.flows {
-			fs := FlowSettings{Flow: f.Name(), File: s.file, Mode: s.mode, Version: version, Enabled: f.Enabled}
-			for _, component := range []conf.Component{conf.SourceConnector, conf.CheckpointConnector, conf.HeartbeatConnector, conf.Worker} {
-				if !f.HasComponent(component) {
-					continue
-				}
-				known := component != conf.Worker || s.worker != nil || s.mode != mm2.ModeConnect && s.mode != mm2.ModeMSKConnect
-				part := ComponentSettings{Component: componentName(component), Known: known, Settings: []EffectiveSetting{}}
-				if known {
-					part.Settings = f.effectiveSettings(component)
-				}
-				fs.Components = append(fs.Components, part)
-			}
-			out = append(out, fs)
+			flows = append(flows, f.allSettings())
 		}
 	}
-	return out
+	return flows
+}
+
+func (f *flow) allSettings() FlowSettings {
+	s := f.setup
+	all := FlowSettings{Flow: f.Name(), File: s.file, Mode: s.mode, Version: "newest", Enabled: f.Enabled}
+	if !s.version.IsZero() {
+		all.Version = s.version.String()
+	}
+	for _, component := range allComponents {
+		if !f.HasComponent(component) {
+			continue
+		}
+		part := ComponentSettings{Component: componentName(component), Settings: []EffectiveSetting{}}
+		if component != conf.Worker || s.isWorkerKnown() {
+			part.Known, part.Settings = true, f.effectiveSettings(component)
+		}
+		all.Components = append(all.Components, part)
+	}
+	return all
 }
 
 func componentName(component conf.Component) string {
@@ -85,26 +86,29 @@ func (f *flow) effectiveSettings(component conf.Component) []EffectiveSetting {
 			continue
 		}
 		e, ok := f.SettingOrDefault(component, k.Name)
-		if old, given := f.ExplicitSetting(component, k.FormerName); given && !f.setup.version.IsZero() && conf.IsKeySupported(k.FormerName, f.setup.version) {
-			e, ok = old, true // the setting is given under its deprecated name, which this release still reads
+		readsOldName := !f.setup.version.IsZero() && conf.IsKeySupported(k.FormerName, f.setup.version)
+		if old, isGiven := f.ExplicitSetting(component, k.FormerName); isGiven && readsOldName {
+			e, ok = old, true
 			e.Key = k.Name
 		}
 		if ok {
 			out = append(out, redactedSetting(e))
 		}
 	}
-	slices.SortFunc(out, func(a, b EffectiveSetting) int {
-		if a.Key < b.Key {
-			return -1
-		}
-		return 1
-	})
+	slices.SortFunc(out, func(a, b EffectiveSetting) int { return cmp.Compare(a.Key, b.Key) })
 	return out
 }
 
 func redactedSetting(e conf.EffectiveSetting) EffectiveSetting {
-	s := EffectiveSetting{Key: e.Key, Value: e.Value, OriginalKey: e.OriginalKey, File: e.File, Line: e.Line, Rule: string(e.Rule),
-		Default: e.Rule == conf.RuleDefault}
+	s := EffectiveSetting{
+		Key:         e.Key,
+		Value:       e.Value,
+		OriginalKey: e.OriginalKey,
+		File:        e.File,
+		Line:        e.Line,
+		Rule:        string(e.Rule),
+		Default:     e.Rule == conf.RuleDefault,
+	}
 	if mustRedact(e.Key, e.Value) {
 		s.Value, s.Secret = "", true
 	}

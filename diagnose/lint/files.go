@@ -1,57 +1,84 @@
 package lint
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
-// loadFiles turns the files into setups, and checks each key and value by itself on the way.
-func loadFiles(files []loader.File, o Options) *linter {
-	l := newLinter(o)
-	for i, f := range slices.Backward(files) {
-		l.fileOrder[f.Name] = i
-	}
+// fileSet is all the files of one run, as the rules see them.
+type fileSet struct {
+	opts        Options
+	order       map[string]int              // position of each file among the inputs, by name
+	templates   map[string]*loader.Template // by file
+	workerFiles []workerFile
+	setups      []*setup
+	// invalid marks settings whose value was reported or cannot be known. Rules about effective values ignore them.
+	invalid     map[location]bool
+	flowsByName map[string][]*flow
+}
+
+func newFileSet(o Options) *fileSet {
+	return &fileSet{opts: o, order: map[string]int{}, invalid: map[location]bool{}, flowsByName: map[string][]*flow{}}
+}
+
+// loadFiles turns the files into setups. On the way it checks each key and value by itself, because the other rules need
+// to know which values are invalid.
+func loadFiles(files []loader.File, o Options) (*fileSet, *report) {
 	loaded := loader.Load(files, o.Version)
-	l.templates = loaded.Templates
-	for _, w := range loaded.Workers {
-		l.workerFiles = append(l.workerFiles, workerFile{w.File, w.Properties})
+	all := newFileSet(o)
+	all.templates = loaded.Templates
+	for i, f := range slices.Backward(files) {
+		all.order[f.Name] = i
 	}
+	for _, w := range loaded.Workers {
+		all.workerFiles = append(all.workerFiles, workerFile{w.File, w.Properties})
+	}
+
+	r := newReport(all)
 	for _, item := range loaded.Items {
-		l.addItem(item)
+		if e, ok := item.(loader.SyntaxError); ok && e.IsEmbedded && len(r.placeholders[e.At.File]) > 0 {
+			continue // a placeholder of the enclosing file may have broken the embedded text
+		}
+		r.add(all.addItem(item)...)
 	}
 	for _, c := range loaded.Connect {
-		l.addConnect(c)
+		all.addSetup(newConnectSetup(all, c))
 	}
-	return l
+	return all, r
 }
 
-func (l *linter) addItem(item loader.Item) {
+func (all *fileSet) addItem(item loader.Item) problems {
 	switch item := item.(type) {
 	case loader.Dedicated:
-		l.addDedicated(item)
+		return addDedicated(all, item)
 	case loader.Strimzi:
-		l.addStrimzi(item)
+		s := newStrimziSetup(all, item)
+		all.addSetup(s)
+		return slices.Concat(findSchemaViolations(s), checkResourceKeys(s))
 	case loader.Connector:
-		if item.IsStandalone {
-			l.checkStandaloneConnector(item.Connector)
-		} else if item.ProviderKeys == nil { // a provider's resource has arguments of its own instead of keys
-			l.checkConnectorKeys(item.Connector)
-		}
+		return checkConnectorKeys(all, item)
 	case loader.Object:
-		l.checkConnectorClasses(item.File, item.Node)
+		return findMisspeltConnectorClasses(item.File, item.Node)
 	case loader.Placeholder:
-		l.recordPlaceholder(locationOf(loader.Position(item)))
+		return problems{placeholder{at: locationOf(loader.Position(item))}}
 	case loader.SyntaxError:
-		if !item.IsEmbedded || len(l.placeholders[item.At.File]) == 0 {
-			l.add(syntaxError(item).describe())
-		}
+		return problems{syntaxError(item)}
+	}
+	return nil
+}
+
+func (all *fileSet) addSetup(s *setup) {
+	all.setups = append(all.setups, s)
+	for _, f := range s.flows {
+		all.flowsByName[f.Name()] = append(all.flowsByName[f.Name()], f)
 	}
 }
 
-func locationOf(p loader.Position) location {
-	return location{file: p.File, line: p.Line, col: p.Column}
+func (all *fileSet) templateOf(file string) *loader.Template {
+	return cmp.Or(all.templates[file], &loader.Template{})
 }
 
 // IsParsableNonMM2File reports whether b can be parsed but contains no MirrorMaker 2 configuration. It is false for a
@@ -64,6 +91,6 @@ func IsParsableNonMM2File(b []byte) bool {
 	if !loader.IsStructured(b) {
 		return false
 	}
-	l := loadFiles([]loader.File{{Bytes: b}}, Options{})
-	return len(l.setups) == 0 && len(l.findings) == 0 && len(l.placeholders) == 0
+	all, r := loadFiles([]loader.File{{Bytes: b}}, Options{})
+	return len(all.setups) == 0 && len(r.findings) == 0 && len(r.placeholders) == 0
 }

@@ -1,112 +1,118 @@
-// Package lint implements the rules of the `check` command. It takes the contents of MirrorMaker 2 configuration files in any supported
-// format, and returns findings with their locations or the effective settings. It does no I/O and does not read the clock.
+// Package lint implements the rules of the `check` command. It takes the contents of MirrorMaker 2 configuration files
+// in any supported format, and returns findings with their locations or the effective settings. It does no I/O and does
+// not read the clock.
+//
+// A rule is a function that returns typed problems. Each problem puts itself into words, and a report collects them.
 package lint
 
 import (
-	"cmp"
-	"slices"
-
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
-	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
 type Options struct {
-	// Version is the MirrorMaker 2 release. If zero, lint uses a Strimzi resource's version, or else considers all releases since 2.7.0.
+	// Version is the MirrorMaker 2 release. If zero, lint uses a Strimzi resource's version, or else considers all
+	// releases since 2.7.0.
 	Version mm2.Version
-	// VersionRange, if set, lists the Kafka releases that a vendor's build may be based on. Only bugs that all of them have are reported.
+	// VersionRange, if set, lists the Kafka releases that a vendor's build may be based on. Only bugs that all of them
+	// have are reported.
 	VersionRange mm2.VersionRange
 	Expect       Expectations
 }
 
-// Run lints all files together, since the connectors of a flow may be spread over several. Findings are sorted by input file order and
-// line. A syntax error is returned as a finding.
+// Run lints all files together, since the connectors of a flow may be spread over several. Findings are sorted by input
+// file order and line. A syntax error is returned as a finding.
 func Run(files []loader.File, o Options) []finding.Finding {
-	l := loadFiles(files, o)
-	l.runRules()
-	l.assignFlows()
-	l.mergeMisspeltSwitches()
-	return l.sortedFindings()
-}
-
-type linter struct {
-	opts         Options
-	fileOrder    map[string]int // position of each file among the inputs, by name
-	setups       []*setup
-	findings     []finding.Finding
-	seen         map[string]bool
-	placeholders map[string][]location       // locations of template placeholders, by file
-	templates    map[string]*loader.Template // by file
-	secrets      map[string][]location       // plaintext secrets, by file
-	// invalid marks settings with an invalid value, which other rules then ignore.
-	invalid          map[location]bool
-	flowsByName      map[string][]*flow
-	filters          map[filterKey]compiledFilter
-	fixDepth         int // recursion depth of refineFix, which checks the value that a fix suggests
-	misspeltSwitches []misspeltSwitch
-	workerFiles      []workerFile
-}
-
-func newLinter(o Options) *linter {
-	return &linter{opts: o, fileOrder: map[string]int{}, seen: map[string]bool{}, placeholders: map[string][]location{},
-		templates: map[string]*loader.Template{},
-		secrets:   map[string][]location{}, invalid: map[location]bool{}, filters: map[filterKey]compiledFilter{}}
-}
-
-// runRules runs the rules that involve more than one key.
-func (l *linter) runRules() {
-	for _, s := range l.setups {
+	all, r := loadFiles(files, o)
+	for _, s := range all.setups {
 		if s.Deployment == nil {
 			continue
 		}
 		for _, f := range s.flows {
 			for _, rule := range flowRules {
-				rule(l, f)
+				r.add(rule(f)...)
 			}
 		}
 		for _, rule := range setupRules {
-			rule(l, s)
+			r.add(rule(s)...)
 		}
 	}
-	l.runCrossFlowRules()
-	l.reportTemplates()
-	l.reportInlineSecrets()
+	for _, rule := range fileSetRules {
+		r.add(rule(all)...)
+	}
+	r.addSummaries()
+	r.assignFlows()
+	r.mergeMisspeltSwitches()
+	return r.sortedFindings()
 }
 
-// flowRules check one flow at a time; setupRules check all flows of one configuration.
-var (
-	flowRules = []func(*linter, *flow){(*linter).checkSameAlias, (*linter).checkSameAddress, (*linter).checkFlowEnabled,
-		(*linter).checkHasCheckpointConnector, (*linter).checkGroupOffsetSync, (*linter).checkConnectorStates, (*linter).checkRefreshEnabled,
-		(*linter).checkIntervals, (*linter).checkOffsetSyncsEnabled, (*linter).checkOffsetSyncsConflict,
-		(*linter).checkTopicNaming, (*linter).checkConnectorsAgree, (*linter).checkTopicFiltersAgree, (*linter).checkLostDefaultExcludes,
-		(*linter).checkListedInternalTopics, (*linter).checkIncludesNotExcluded,
-		(*linter).checkReplicationFactors, (*linter).checkConverters, (*linter).checkOverriddenSettings,
-		(*linter).checkWorkerConnection, (*linter).checkClientConflicts, (*linter).checkExpectations, (*linter).checkExactlyOnce,
-		(*linter).checkErrorTolerance, (*linter).checkTransforms, (*linter).checkAllGroupsExcluded}
-	setupRules = []func(*linter, *setup){(*linter).checkBootstrapServers, (*linter).checkCredentials, (*linter).checkSecurityOverwritten,
-		(*linter).checkKnownBugs, (*linter).checkConfigProvidersBug, (*linter).checkActiveSide, (*linter).checkWorkerCollisions}
-)
-
-// location is a position in a configuration file, with the key that a finding there is about.
-type location struct {
-	file      string
-	line, col int
-	key       string
+// A problem is what a rule found, as typed facts.
+type problem interface {
+	describe() draft
 }
 
-func (l *linter) sortedFindings() []finding.Finding {
-	l.restoreAliasPlaceholders()
-	slices.SortStableFunc(l.findings, func(a, b finding.Finding) int {
-		return cmp.Or(cmp.Compare(l.fileOrder[a.Subject.File], l.fileOrder[b.Subject.File]),
-			cmp.Compare(a.Subject.Line, b.Subject.Line),
-			cmp.Compare(b.Severity, a.Severity), cmp.Compare(a.Code, b.Code),
-			cmp.Compare(a.Subject.Column, b.Subject.Column), cmp.Compare(a.Slug, b.Slug),
-			cmp.Compare(a.Subject.Key, b.Subject.Key))
-	})
-	return l.findings
+type problems []problem
+
+// flowRules look at one flow. If two rules report the same slug on the same key, only the first counts.
+var flowRules = []func(*flow) problems{
+	findSameAlias,
+	whenRunning(findSameAddress),
+	findWorkerOnSource,
+	findFlowNotEnabled,
+	whenRunning(findMissingCheckpointConnector),
+	whenRunning(findDisabledCheckpoints),
+	whenRunning(findDisabledGroupOffsetSync),
+	findHaltedConnector,
+	whenRunning(findDisabledRefresh),
+	whenRunning(findUselessSyncInterval),
+	whenRunning(findDisabledOffsetSyncs),
+	whenRunning(findOffsetSyncsConflicts),
+	whenRunning(findNamingMistakes),
+	findDisagreeingConnectors,
+	findUnsharedTopicFilters,
+	whenRunning(findLostDefaultExcludes),
+	whenRunning(findListedInternalTopics),
+	whenRunning(findCancelledIncludes),
+	whenRunning(findSuspectReplicationFactors),
+	whenRunning(findWrongConverters),
+	whenRunning(findOutrankedSettings),
+	whenRunning(findSettingsMissingOnWorker),
+	whenRunning(findClientConflicts),
+	whenRunning(findUnmetExpectations),
+	whenRunning(findIncompleteExactlyOnce),
+	whenRunning(findToleratedErrors),
+	whenRunning(findTransforms),
+	whenRunning(findAllGroupsExcluded),
 }
 
-func settingLocation(e conf.EffectiveSetting) location {
-	return location{e.File, e.Line, e.Column, e.OriginalKey}
+// setupRules look at all flows of one configuration.
+var setupRules = []func(*setup) problems{
+	findDisagreeingAliases,
+	findWorkerFileCollisions,
+	findMissingBootstrapServers,
+	findUnusableCredentials,
+	findOverwrittenCredentials,
+	findTranslationBugs,
+	findConfigProvidersBug,
+	findUnusableActiveSide,
+	findDedicatedWorkerCollisions,
+}
+
+// fileSetRules compare flows with each other, which may be in different files.
+var fileSetRules = []func(*fileSet) problems{
+	findOppositeFlows,
+	findFanInsAndCycles,
+	findResourceWorkerCollisions,
+	findAliasLoops,
+}
+
+// whenRunning limits a rule to the flows that are enabled, or meant to be.
+func whenRunning(rule func(*flow) problems) func(*flow) problems {
+	return func(f *flow) problems {
+		if !f.runs() {
+			return nil
+		}
+		return rule(f)
+	}
 }

@@ -1,167 +1,141 @@
 package lint
 
 import (
-	"fmt"
-	"strings"
-	"unicode"
+	"cmp"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
-	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-func codeOf(slug finding.Slug) finding.Code {
-	if e := finding.LookupSlug(slug); e != nil {
-		return e.Code
-	}
-	return 0
-}
-
-// draft holds the parts of a finding that a lint rule supplies. linter.add fills in the rest.
+// draft holds the parts of a finding that a problem supplies. The report fills in the rest.
 type draft struct {
 	slug           finding.Slug
 	severity       finding.Severity
 	at             location
+	otherLocations []location // other locations of the same problem
 	flow           string
 	cause          string
 	consequence    string
 	observed       finding.NamedValues
 	bugs           []string
 	fixes          []finding.Fix
-	otherLocations []location // other locations of the same problem
+	// leadsTo is the slug of a finding that follows from this one, and is merged into it.
+	leadsTo finding.Slug
 }
 
-// add records a finding, unless one with the same slug, line and key already exists.
-func (l *linter) add(s draft) {
-	id := fmt.Sprintf("%s\x00%s\x00%d\x00%s", s.slug, s.at.file, s.at.line, s.at.key)
-	if l.seen[id] {
+// report collects the findings of one run.
+type report struct {
+	files    *fileSet
+	findings []finding.Finding
+	seen     map[findingKey]bool
+	// Placeholders and secrets are collected by file, which gets one finding for each kind.
+	placeholders, secrets map[string][]location
+	misspeltSwitches      []misspeltSwitch
+}
+
+// findingKey is equal for findings that say the same. Flows often share a line, which is reported once.
+type findingKey struct {
+	slug      finding.Slug
+	file, key string
+	line      int
+}
+
+func newReport(all *fileSet) *report {
+	return &report{
+		files:        all,
+		seen:         map[findingKey]bool{},
+		placeholders: map[string][]location{},
+		secrets:      map[string][]location{},
+	}
+}
+
+func (r *report) add(found ...problem) {
+	for _, p := range found {
+		switch p := p.(type) {
+		case placeholder:
+			r.placeholders[p.at.file] = append(r.placeholders[p.at.file], p.at)
+		case inlineSecret:
+			r.secrets[p.at.file] = append(r.secrets[p.at.file], p.at)
+		default:
+			r.addDraft(p.describe())
+		}
+	}
+}
+
+// addSummaries adds, for each file, one finding about its placeholders and one about its secrets.
+func (r *report) addSummaries() {
+	for _, all := range r.placeholders {
+		first := slices.Index(all, slices.MinFunc(all, compareLines))
+		r.addDraft(placeholder{at: all[first], others: slices.Concat(all[:first], all[first+1:])}.describe())
+	}
+	for _, all := range r.secrets {
+		slices.SortFunc(all, compareLines)
+		r.addDraft(inlineSecret{at: all[0], others: all[1:]}.describe())
+	}
+}
+
+// maxOtherLocations limits how many further locations a finding lists.
+const maxOtherLocations = 99
+
+func (r *report) addDraft(d draft) {
+	key := findingKey{slug: d.slug, file: d.at.file, key: d.at.key, line: d.at.line}
+	if r.seen[key] {
 		return
 	}
-	l.seen[id] = true
-	code := codeOf(s.slug)
-	f := finding.Finding{Code: code, ID: code.String(), CodeText: code.String(), Slug: s.slug, Severity: s.severity,
-		Stage: finding.StageNone, Flow: s.flow,
-		Subject: s.at.subject(), SubjectCount: 1 + len(s.otherLocations), Observed: s.observed, Cause: s.cause,
-		Consequence: s.consequence, Bugs: s.bugs, Fixes: s.fixes}
-	if e := finding.LookupCode(code); e != nil {
-		f.Stage = e.Stage
+	r.seen[key] = true
+
+	f := finding.Finding{
+		Slug:         d.slug,
+		Severity:     d.severity,
+		Stage:        finding.StageNone,
+		Flow:         d.flow,
+		Subject:      d.at.subject(),
+		SubjectCount: 1 + len(d.otherLocations),
+		Observed:     d.observed,
+		Cause:        d.cause,
+		Consequence:  d.consequence,
+		Bugs:         d.bugs,
+		Fixes:        d.fixes,
 	}
-	if len(s.otherLocations) > 0 {
+	if entry := finding.LookupSlug(d.slug); entry != nil {
+		f.Code, f.Stage = entry.Code, entry.Stage
+	}
+	f.ID, f.CodeText = f.Code.String(), f.Code.String()
+	if len(d.otherLocations) > 0 {
 		f.Subjects = []finding.Subject{f.Subject}
-		for _, p := range s.otherLocations[:min(len(s.otherLocations), 99)] {
-			f.Subjects = append(f.Subjects, p.subject())
+		for _, other := range d.otherLocations[:min(len(d.otherLocations), maxOtherLocations)] {
+			f.Subjects = append(f.Subjects, other.subject())
 		}
 	}
-	l.findings = append(l.findings, f)
-}
-
-func (l location) subject() finding.Subject {
-	return finding.Subject{File: l.file, Line: l.line, Column: l.col, Key: l.key}
-}
-
-func (l location) String() string {
-	if l.line == 0 {
-		return l.file
+	if d.leadsTo != "" {
+		r.misspeltSwitches = append(r.misspeltSwitches, misspeltSwitch{index: len(r.findings), effect: d.leadsTo})
 	}
-	return fmt.Sprintf("%s:%d", l.file, l.line)
+	r.findings = append(r.findings, f)
 }
 
-func props(pairs ...string) finding.NamedValues {
-	var out finding.NamedValues
-	for i := 0; i+1 < len(pairs); i += 2 {
-		out = append(out, snapshot.NameValue{Name: pairs[i], Value: pairs[i+1]})
+func (r *report) sortedFindings() []finding.Finding {
+	for i := range r.findings {
+		f := &r.findings[i]
+		restoreAliasPlaceholders(f, r.files.templateOf(f.Subject.File).AliasPlaceholders)
 	}
-	return out
+	slices.SortStableFunc(r.findings, func(a, b finding.Finding) int {
+		return cmp.Or(
+			cmp.Compare(r.files.order[a.Subject.File], r.files.order[b.Subject.File]),
+			cmp.Compare(a.Subject.Line, b.Subject.Line),
+			cmp.Compare(b.Severity, a.Severity),
+			cmp.Compare(a.Code, b.Code),
+			cmp.Compare(a.Subject.Column, b.Subject.Column),
+			cmp.Compare(a.Slug, b.Slug),
+			cmp.Compare(a.Subject.Key, b.Subject.Key),
+		)
+	})
+	return r.findings
 }
 
-func (s *setup) changeValueFix(at location, value string) []finding.Fix {
-	return []finding.Fix{{Mode: s.mode, Text: fmt.Sprintf("Set %s = %s", at.key, s.escapeValue(value)),
-		Steps: []finding.FixStep{{Text: fmt.Sprintf("in %s set", at), Properties: props(at.key, value), File: at.file}}}}
-}
-
-func textFix(mode mm2.DeploymentMode, text string) []finding.Fix {
-	return []finding.Fix{{Mode: mode, Text: text}}
-}
-
-func (s *setup) textOnlyFix(format string, args ...any) []finding.Fix {
-	return []finding.Fix{{Mode: s.mode, Text: fmt.Sprintf(format, args...)}}
-}
-
-// addSettingFix returns a fix that adds a setting to one connector of the flow, in the syntax of the deployment mode.
-func (f *flow) addSettingFix(component conf.Component, key, value string) []finding.Fix {
-	at := f.at[component]
-	if at.file == "" {
-		at = f.at[f.firstConnector()]
+// warningIf returns the severity of a problem that is an error unless something lessens it.
+func warningIf(isLessened bool) finding.Severity {
+	if isLessened {
+		return finding.Warning
 	}
-	step := finding.FixStep{File: at.file, Properties: props(key, value)}
-	switch f.setup.mode {
-	case mm2.ModeDedicated:
-		step.Properties = props(f.Name()+"."+key, value)
-		step.Text = "add to " + at.file
-		return []finding.Fix{{Mode: mm2.ModeDedicated,
-			Text:  fmt.Sprintf("Set %s.%s = %s and restart MirrorMaker 2.", f.Name(), key, f.setup.escapeValue(value)),
-			Steps: []finding.FixStep{step}}}
-	case mm2.ModeStrimzi:
-		step.Text = "under " + sectionOf(component) + ".config of the mirror"
-		return []finding.Fix{{Mode: mm2.ModeStrimzi,
-			Text: fmt.Sprintf("Set %s: %s under %s.config of the mirror %s.", key, displayValue(value), sectionOf(component),
-				f.Name()), Steps: []finding.FixStep{step}}}
-	}
-	step.Text = "in the configuration of " + component.String()
-	return []finding.Fix{{Mode: f.setup.mode, Text: fmt.Sprintf("Set %s = %s on the %s.", key, displayValue(value), component),
-		Steps: []finding.FixStep{step}}}
-}
-
-func sectionOf(component conf.Component) string {
-	switch component {
-	case conf.CheckpointConnector:
-		return "checkpointConnector"
-	case conf.HeartbeatConnector:
-		return "heartbeatConnector"
-	}
-	return "sourceConnector"
-}
-
-func displayValue(value string) string {
-	if value == "" {
-		return "(empty)"
-	}
-	return value
-}
-
-// escapeValue escapes value for the configuration file; properties files need doubled backslashes.
-func (s *setup) escapeValue(value string) string {
-	if s.mode == mm2.ModeDedicated || s.standalone {
-		value = strings.ReplaceAll(value, `\`, `\\`)
-	}
-	return displayValue(value)
-}
-
-func printable(s string) string {
-	s = strings.Map(func(r rune) rune {
-		if !unicode.IsPrint(r) {
-			return '·'
-		}
-		return r
-	}, s)
-	s = finding.MaskSecrets(s)
-	if r := []rune(s); len(r) > 80 {
-		return string(r[:80]) + "…"
-	}
-	return s
-}
-
-// sentence capitalizes s, unless s starts with a field name, and adds a final period.
-func sentence(s string) string {
-	if s == "" {
-		return s
-	}
-	if first, _, _ := strings.Cut(s, " "); strings.ToLower(first) == first && !strings.Contains(first, ".") {
-		s = strings.ToUpper(s[:1]) + s[1:]
-	}
-	if !strings.HasSuffix(s, ".") {
-		s += "."
-	}
-	return s
+	return finding.Error
 }

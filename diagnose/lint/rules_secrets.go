@@ -12,13 +12,13 @@ import (
 )
 
 func isSecretKey(name string) bool {
-	return strings.HasSuffix(name, "sasl.jaas.config") || strings.HasSuffix(name, ".password") ||
-		strings.HasSuffix(name, "client.secret") || strings.HasSuffix(name, "passphrase") ||
-		strings.HasSuffix(name, "ssl.keystore.key") || strings.HasSuffix(name, "basic.auth.user.info")
+	suffixes := []string{"sasl.jaas.config", ".password", "client.secret", "passphrase", "ssl.keystore.key", "basic.auth.user.info"}
+	return slices.ContainsFunc(suffixes, func(suffix string) bool { return strings.HasSuffix(name, suffix) })
 }
 
 // secretKeyPattern matches keys whose values must be redacted, including misspelled and third-party keys.
-var secretKeyPattern = lazy.MustCompile(`(?i)pass?w(?:or)?d|passphrase|secret|token$|credential|jaa?ss?\.|api[._-]?key|(?:access|private|account)[._-]?key|licen[sc]e|user\.info|keystore\.key|key\.pass$`)
+var secretKeyPattern = lazy.MustCompile(`(?i)pass?w(?:or)?d|passphrase|secret|token$|credential|` +
+	`jaa?ss?\.|api[._-]?key|(?:access|private|account)[._-]?key|licen[sc]e|user\.info|keystore\.key|key\.pass$`)
 
 // mustRedact reports whether a value must be redacted. Config provider references and example placeholders are not secrets.
 func mustRedact(key, value string) bool {
@@ -34,7 +34,8 @@ func mustRedact(key, value string) bool {
 var jaasSecret = lazy.MustCompile(`(?i)(?:password|secret|clientSecret|oauth\.client\.secret)\s*=\s*(?:"([^"]*)"|'([^']*)'|([^\s;"']+))`)
 
 // dummySecret matches the dummy secrets used in examples, such as "changeme".
-var dummySecret = lazy.MustCompile(`(?i)^\s*(?:\W*change[-_ ]?me\W*|[<\[].*|x{3,}|\*+|\.{3,}|…|your[-_ ].*|(?-i:[A-Z][A-Z0-9]*(?:_[A-Z0-9]+)*_(?:PASSWORD|SECRET|KEY)))\s*$`)
+var dummySecret = lazy.MustCompile(`(?i)^\s*(?:\W*change[-_ ]?me\W*|[<\[].*|x{3,}|\*+|\.{3,}|…|your[-_ ].*|` +
+	`(?-i:[A-Z][A-Z0-9]*(?:_[A-Z0-9]+)*_(?:PASSWORD|SECRET|KEY)))\s*$`)
 
 func isPlaintextSecret(name, value string) bool {
 	if isUnresolved(value) || strings.TrimSpace(value) == "" {
@@ -51,16 +52,25 @@ func isPlaintextSecret(name, value string) bool {
 	return false
 }
 
-func (l *linter) reportInlineSecrets() {
-	for file, at := range l.secrets {
-		slices.SortFunc(at, func(a, b location) int { return a.line - b.line })
-		text := "A secret is stored here in plain text."
-		if len(at) > 1 {
-			text = fmt.Sprintf("Secrets are stored in plain text here and in %s.", finding.CountWithNoun(len(at)-1, "more place"))
-		}
-		l.add(draft{slug: slugs.SecretsInline, severity: finding.Info, at: at[0], otherLocations: at[1:],
-			cause: text + " Up to 3.4, connect-mirror-maker also stores values from config providers in plain text in the mm2-configs topic.",
-			fixes: []finding.Fix{{Mode: mm2.ModeDedicated,
-				Text: fmt.Sprintf("Load the secrets in %s from a config provider: ${file:/path/secrets.properties:key}.", file)}}})
+// inlineSecret is a secret that is written in plain text.
+type inlineSecret struct {
+	at     location
+	others []location // in the same file
+}
+
+func (p inlineSecret) describe() draft {
+	cause := "A secret is stored here in plain text."
+	if len(p.others) > 0 {
+		cause = fmt.Sprintf("Secrets are stored in plain text here and in %s.", finding.CountWithNoun(len(p.others), "more place"))
+	}
+	return draft{
+		slug:           slugs.SecretsInline,
+		severity:       finding.Info,
+		at:             p.at,
+		otherLocations: p.others,
+		cause: cause + " Up to 3.4, connect-mirror-maker also stores values from config providers in plain text in the " +
+			"mm2-configs topic.",
+		fixes: textFix(mm2.ModeDedicated,
+			"Load the secrets in "+p.at.file+" from a config provider: ${file:/path/secrets.properties:key}."),
 	}
 }

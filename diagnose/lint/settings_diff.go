@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
@@ -88,8 +87,8 @@ func isUsedBy(key, reader string, mode mm2.DeploymentMode) bool {
 		if reader == componentName(component) {
 			v := classifyConnectorKey(key, keyContext{component: component, mode: mode})
 			// Settings such as producer.acks do not affect replicated records, but the offset sync producer uses them.
-			return v.slug == "" || v.slug == slugs.NoEffectKey && slices.Contains(producerTuningKeys, v.name)
+			return v.takesEffect() || v.fault == offsetSyncProducerOnly
 		}
 	}
-	return classifyWorkerKey(key, keyContext{component: conf.Worker, mode: mode}).slug == ""
+	return classifyWorkerKey(key, keyContext{component: conf.Worker, mode: mode}).takesEffect()
 }

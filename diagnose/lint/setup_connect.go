@@ -2,40 +2,61 @@ package lint
 
 import (
 	"slices"
+	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
-func (l *linter) addConnect(c loader.Connect) {
+func newConnectSetup(all *fileSet, c loader.Connect) *setup {
 	s := &setup{
 		Deployment: c.Deployment,
+		files:      all,
 		mode:       mm2.ModeConnect,
 		file:       c.Connectors[0].File,
-		version:    l.opts.Version,
+		version:    all.opts.Version,
 		partial:    map[string]bool{},
 	}
 	if c.Connectors[0].Managed {
 		s.mode = mm2.ModeMSKConnect
 	}
+	if len(all.workerFiles) == 1 { // with several, it is unknown which one runs these connectors
+		s.worker = &all.workerFiles[0]
+		s.SetWorkerConfig(s.worker.file, s.worker.props)
+	}
+
 	index := newConnectorIndex(c.Connectors)
 	for _, resolved := range s.Flows {
-		f := &flow{Flow: resolved, setup: s, at: map[conf.Component]location{}}
-		for _, connector := range index.connectorsOf(resolved) {
-			template := l.templateOf(connector.File)
+		f := newFlow(s, resolved)
+		f.connectors = index.connectorsOf(resolved)
+		for _, connector := range f.connectors {
+			template := all.templateOf(connector.File)
 			f.at[connector.Component] = location{connector.File, connector.Line, connector.Column, "connector.class"}
 			s.partial[connector.File] = template.MayAddSettings()
 			if connector.ProviderKeys != nil || template.MayExtendConnector(connector) {
 				f.templated |= connector.Component
 			}
-			l.checkManagedWorker(f, connector)
 		}
 		s.flows = append(s.flows, f)
 	}
-	l.setups = append(l.setups, s)
-	l.checkAliasesAgree(s)
-	l.checkWorkerFiles(s)
+	return s
+}
+
+// workerFile is the properties file of a Connect worker.
+type workerFile struct {
+	file  string
+	props *confdoc.Properties
+}
+
+func (w workerFile) value(key string) string { return strings.TrimSpace(w.props.Value(key)) }
+
+func (w workerFile) locationOf(key string) location {
+	if e, ok := w.props.Lookup(key); ok {
+		return location{w.file, e.Line, e.Column, e.Key}
+	}
+	return location{file: w.file, line: 1, col: 1, key: key}
 }
 
 // connectorIndex finds the connectors from which a flow was resolved.

@@ -10,38 +10,61 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
-func (l *linter) addDedicated(d loader.Dedicated) {
-	for _, diagnostic := range d.Diagnostics {
-		l.add(propertiesError{diagnostic, d.File}.describe())
-	}
+// addDedicated adds an mm2.properties to the set, and checks its lines.
+func addDedicated(all *fileSet, d loader.Dedicated) (found problems) {
 	s := &setup{
-		mode:    mm2.ModeDedicated,
-		file:    d.File,
-		version: l.opts.Version,
-		props:   d.Properties,
-		partial: map[string]bool{d.File: d.IsPartial},
+		files:            all,
+		mode:             mm2.ModeDedicated,
+		file:             d.File,
+		version:          all.opts.Version,
+		props:            d.Properties,
+		partial:          map[string]bool{d.File: d.IsPartial},
+		hasCustomClasses: slices.ContainsFunc(d.Properties.EffectiveEntries(), isCustomClassEntry),
 	}
 	if list := inferClusters(s.props); list != "" {
 		s.props, s.clustersInferred = s.props.WithEntry("clusters", list), true
 		d.Deployment, _ = conf.ResolveMM2Properties(s.props, s.version)
 	}
-	if err := conf.CheckClusterCount(s.props); err != nil {
-		l.add(tooManyClusters{d.File, err}.describe())
-		return
-	}
-	if d.Deployment != nil && !hasMalformedClusters(s.props) {
-		s.Deployment = d.Deployment
-		for _, f := range s.Flows {
-			at := map[conf.Component]location{}
-			for _, component := range allConnectors {
-				at[component] = s.flowLocation(f)
-			}
-			s.flows = append(s.flows, &flow{Flow: f, setup: s, at: at})
+	tooMany := conf.CheckClusterCount(s.props)
+
+	hiddenClusters, isHidden := clustersBehindByteOrderMark(s)
+	for _, diagnostic := range d.Diagnostics {
+		isAboutHiddenClusters := isHidden && !diagnostic.Fatal && diagnostic.Line == hiddenClusters.Line
+		if !isAboutHiddenClusters { // the finding about the missing key says more
+			found = append(found, propertiesError{diagnostic, d.File})
 		}
 	}
-	l.setups = append(l.setups, s)
-	l.checkEntries(s)
-	l.markIntendedFlows(s)
+	if tooMany != nil {
+		return append(found, tooManyClusters{d.File, tooMany})
+	}
+
+	if d.Deployment != nil && !hasMalformedClusters(s.props) {
+		s.Deployment = d.Deployment
+		for _, resolved := range s.Flows {
+			f := newFlow(s, resolved)
+			for _, component := range allConnectors {
+				f.at[component] = s.flowLocation(resolved)
+			}
+			s.flows = append(s.flows, f)
+		}
+	}
+	all.addSetup(s)
+	if wasRejected := len(s.props.Entries) == 0 && len(found) > 0; wasRejected {
+		return found
+	}
+	found = append(found, checkEntries(s)...)
+	markIntendedFlows(s)
+	return found
+}
+
+func isCustomClassEntry(e confdoc.PropertyEntry) bool {
+	return isCustomClass(e.Key, e.Value) && !strings.HasPrefix(e.Key, "config.providers.")
+}
+
+// isCustomClass reports whether a setting names a class that is not Kafka's and is given the whole configuration.
+func isCustomClass(key, value string) bool {
+	isKafkas := strings.HasPrefix(strings.TrimSpace(value), "org.apache.kafka.")
+	return strings.HasSuffix(key, ".class") && !isKafkas && !strings.Contains(key, "sasl.")
 }
 
 // hasMalformedClusters reports whether the value of "clusters" yields no usable aliases. It is reported as a value.
@@ -51,26 +74,32 @@ func hasMalformedClusters(p *confdoc.Properties) bool {
 }
 
 // markIntendedFlows finds the flows that are disabled only by mistake, so that their other settings are checked too.
-func (l *linter) markIntendedFlows(s *setup) {
-	noneEnabled := !slices.ContainsFunc(s.flows, func(f *flow) bool { return f.Enabled })
+func markIntendedFlows(s *setup) {
+	isNoneEnabled := !slices.ContainsFunc(s.flows, func(f *flow) bool { return f.Enabled })
 	for _, f := range s.flows {
-		e, _ := f.SettingOrDefault(conf.SourceConnector, "enabled")
-		isMalformed := l.invalid[settingLocation(e)] || strings.TrimSpace(e.Value) != e.Value
-		meansTrue := strings.Contains(strings.ToLower(e.Value), "true")
-		f.intendedEnabled = isMalformed && meansTrue || noneEnabled && l.lacksEnabledKey(f)
+		enabled := f.enabledSetting()
+		if enabled.IsDefault() {
+			f.intendedEnabled = isNoneEnabled && !s.isPartial() && f.hasOwnSettings()
+			continue
+		}
+		isMalformed := s.files.invalid[enabled.location()] || strings.TrimSpace(enabled.Value) != enabled.Value
+		f.intendedEnabled = isMalformed && strings.Contains(strings.ToLower(enabled.Value), "true")
 	}
 }
+
+// hasOwnSettings reports whether mm2.properties has a line with the flow's prefix, such as a->b.topics.
+func (f *flow) hasOwnSettings() bool { return len(f.setup.props.EntriesWithPrefix(f.Name()+".")) > 0 }
 
 // flowLocation returns the line that defines a flow: its "enabled" key, else its first setting, else the "clusters" key.
 func (s *setup) flowLocation(f *conf.Flow) location {
 	for _, key := range []string{f.Name() + ".enabled", "enabled"} {
 		if e, ok := s.props.Lookup(key); ok {
-			return location{s.file, e.Line, e.Column, e.Key}
+			return s.entryLocation(e)
 		}
 	}
-	for _, e := range s.props.EntriesWithPrefix(f.Name() + ".") {
-		return location{s.file, e.Line, e.Column, e.Key}
+	if own := s.props.EntriesWithPrefix(f.Name() + "."); len(own) > 0 {
+		return s.entryLocation(own[0])
 	}
 	e, _ := s.props.Lookup("clusters")
-	return location{s.file, e.Line, e.Column, e.Key}
+	return s.entryLocation(e)
 }

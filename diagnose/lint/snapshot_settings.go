@@ -2,7 +2,6 @@ package lint
 
 import (
 	"cmp"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -11,16 +10,52 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// RunOnSnapshot lints the connector settings in a snapshot when no configuration file is available, preferring the running settings to the
-// configured ones. Only rules about effective values apply, since the original text is unknown.
+// RunOnSnapshot lints the connector settings in a snapshot when no configuration file is available. Only rules about
+// effective values apply, since the original text is unknown.
 func RunOnSnapshot(flows []snapshot.Flow, v mm2.Version) []finding.Finding {
-	l := loadFiles(nil, Options{Version: v})
-	var cs []conf.Connector
-	mode := mm2.ModeConnect
+	connectors, mode := storedConnectors(flows)
+	if len(connectors) == 0 {
+		return nil
+	}
+	all := newFileSet(Options{Version: v})
+	s := &setup{Deployment: conf.ResolveConnectors(connectors, v), files: all, mode: mode, version: v}
+	for _, resolved := range s.Flows {
+		s.flows = append(s.flows, newFlow(s, resolved))
+	}
+	all.addSetup(s)
+
+	r := newReport(all)
+	for _, f := range s.flows {
+		r.add(whenRunning(findDisabledRefresh)(f)...)
+		r.add(whenRunning(findLostDefaultExcludes)(f)...)
+	}
+	for _, rule := range fileSetRules {
+		r.add(rule(all)...)
+	}
+	for i := range r.findings {
+		detachFromFiles(&r.findings[i])
+	}
+	return r.sortedFindings()
+}
+
+// detachFromFiles removes what refers to a file that the user does not have.
+func detachFromFiles(f *finding.Finding) {
+	if at := f.Subject; at.Line == 0 {
+		f.Subject = finding.Subject{Connector: at.File, Key: at.Key}
+	}
+	f.Subjects, f.SubjectCount = nil, 1
+	for i := range f.Fixes {
+		f.Fixes[i].Steps = nil
+	}
+}
+
+// storedConnectors prefers the running settings to the configured ones.
+func storedConnectors(flows []snapshot.Flow) (connectors []conf.Connector, mode mm2.DeploymentMode) {
+	mode = mm2.ModeConnect
 	for _, f := range flows {
-		run, st := f.RunningConfig.Get()
-		if st != snapshot.Known {
-			if run, st = f.FileConfig.Get(); st != snapshot.Known || !run.Enabled {
+		config, state := f.RunningConfig.Get()
+		if state != snapshot.Known {
+			if config, state = f.FileConfig.Get(); state != snapshot.Known || !config.Enabled {
 				continue
 			}
 		}
@@ -30,68 +65,32 @@ func RunOnSnapshot(flows []snapshot.Flow, v mm2.Version) []finding.Finding {
 		case mm2.ModeMSKConnect:
 			mode = mm2.ModeMSKConnect
 		}
-		for _, x := range []struct {
-			class string
-			of    []snapshot.ConfigEntry
-		}{{"MirrorSourceConnector", run.Source}, {"MirrorCheckpointConnector", run.Checkpoint}} {
-			if len(x.of) > 0 {
-				cs = append(cs, storedConnector(f, x.class, x.of))
-			}
+		if len(config.Source) > 0 {
+			connectors = append(connectors, storedConnector(f, conf.SourceConnector, f.SourceConnector, config.Source))
+		}
+		if len(config.Checkpoint) > 0 {
+			connectors = append(connectors, storedConnector(f, conf.CheckpointConnector, f.CheckpointConnector, config.Checkpoint))
 		}
 	}
-	if len(cs) == 0 {
-		return nil
-	}
-	s := &setup{Deployment: conf.ResolveConnectors(cs, v), mode: mode, version: v, partial: map[string]bool{}}
-	for _, f := range s.Flows {
-		s.flows = append(s.flows, &flow{Flow: f, setup: s, at: map[conf.Component]location{}})
-	}
-	l.setups = append(l.setups, s)
-	for _, f := range s.flows {
-		l.checkRefreshEnabled(f)
-		l.checkLostDefaultExcludes(f)
-	}
-	l.runCrossFlowRules()
-	for i := range l.findings {
-		f := &l.findings[i]
-		if at := &f.Subject; at.Line == 0 {
-			*at = finding.Subject{Connector: at.File, Key: at.Key}
-		}
-		f.Subjects, f.SubjectCount = nil, 1
-		for j := range f.Fixes {
-			f.Fixes[j].Steps = nil
-		}
-	}
-	return l.sortedFindings()
+	return connectors, mode
 }
 
-// storedConnector builds a connector from a snapshot's settings. The connector's name serves as the file name if none is recorded.
-func storedConnector(f snapshot.Flow, class string, entries []snapshot.ConfigEntry) conf.Connector {
-	name := map[string]string{"MirrorSourceConnector": f.SourceConnector,
-		"MirrorCheckpointConnector": f.CheckpointConnector}[class]
-	name = cmp.Or(name, class)
-	n := &confdoc.Node{Kind: confdoc.MapNode}
-	file := name
-	put := func(key, value string, e snapshot.ConfigEntry) {
-		if e.File != "" {
-			file = e.File
-		}
-		n.Fields = append(n.Fields,
-			confdoc.Field{Key: key, Line: e.Line, Column: e.Column,
-				Value: &confdoc.Node{Kind: confdoc.StringNode, Value: value}})
+// storedConnector builds a connector from a snapshot's settings. Its name serves as the file name if none is recorded.
+func storedConnector(f snapshot.Flow, component conf.Component, name string, entries []snapshot.ConfigEntry) conf.Connector {
+	name = cmp.Or(name, component.String())
+	c := conf.Connector{Component: component, Name: name, File: name, Config: &confdoc.Node{Kind: confdoc.MapNode}}
+	add := func(e snapshot.ConfigEntry) {
+		c.File = cmp.Or(e.File, c.File)
+		value := &confdoc.Node{Kind: confdoc.StringNode, Value: e.Value}
+		c.Config.Fields = append(c.Config.Fields, confdoc.Field{Key: e.Key, Line: e.Line, Column: e.Column, Value: value})
 	}
-	put("connector.class", "org.apache.kafka.connect.mirror."+class, snapshot.ConfigEntry{})
-	put("source.cluster.alias", f.Source, snapshot.ConfigEntry{})
-	put("target.cluster.alias", f.Target, snapshot.ConfigEntry{})
+	add(snapshot.ConfigEntry{Key: "connector.class", Value: mirrorPackage + component.String()})
+	add(snapshot.ConfigEntry{Key: mm2.KeySourceAlias, Value: f.Source})
+	add(snapshot.ConfigEntry{Key: mm2.KeyTargetAlias, Value: f.Target})
 	for _, e := range entries {
-		if !e.Default && !e.Hidden && !strings.HasPrefix(e.Key, "source.cluster.alias") &&
-			!strings.HasPrefix(e.Key, "target.cluster.alias") {
-			put(e.Key, e.Value, e)
+		if !e.Default && !e.Hidden && !hasAnyPrefix(e.Key, mm2.KeySourceAlias, mm2.KeyTargetAlias) {
+			add(e)
 		}
 	}
-	component := conf.SourceConnector
-	if class == "MirrorCheckpointConnector" {
-		component = conf.CheckpointConnector
-	}
-	return conf.Connector{Component: component, Name: name, File: file, Config: n}
+	return c
 }

@@ -65,7 +65,8 @@ func CheckUpgrade(files []loader.File, from Options, to mm2.Version) (UpgradeRep
 }
 
 func declaredVersion(files []loader.File) mm2.Version {
-	for _, s := range loadFiles(files, Options{}).setups {
+	all, _ := loadFiles(files, Options{})
+	for _, s := range all.setups {
 		if !s.version.IsZero() {
 			return s.version
 		}

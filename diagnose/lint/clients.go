@@ -1,0 +1,67 @@
+package lint
+
+import (
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+)
+
+// client is a Kafka client that a flow creates.
+type client struct {
+	flow      *flow
+	component conf.Component
+	kind      clientKind
+	side      string   // "source." or "target."; empty for a producer that the worker creates
+	prefixes  []string // under which its settings are looked up, in order
+}
+
+func clientsOf(f *flow) []client {
+	all := []client{
+		{flow: f, component: conf.SourceConnector, kind: producerClient, prefixes: []string{"producer.override."}},
+		{flow: f, component: conf.Worker, kind: producerClient, prefixes: []string{"producer."}},
+	}
+	for _, component := range mainConnectors {
+		for _, side := range []string{"source.", "target."} {
+			for _, kind := range allClients {
+				prefixes := []string{side + kind.prefix, kind.prefix, side + "cluster."}
+				all = append(all, client{flow: f, component: component, kind: kind, side: side, prefixes: prefixes})
+			}
+		}
+	}
+	return slices.DeleteFunc(all, func(c client) bool { return !f.HasComponent(c.component) })
+}
+
+func (c client) isOfWorker() bool { return c.side == "" }
+
+func (c client) writesOffsetSyncs() bool {
+	return c.kind == producerClient && !c.isOfWorker() && (c.side == "target.") == c.flow.hasSyncsOnTarget()
+}
+
+// isKnownToBeAtLeast4 reports whether the client has the defaults and checks of Kafka 4.0.
+func (c client) isKnownToBeAtLeast4() bool {
+	return !c.flow.setup.version.IsZero() && c.flow.setup.version.AtLeast(4, 0, 0)
+}
+
+// setting returns a client setting as written in a file.
+func (c client) setting(key string) setting {
+	for _, prefix := range c.prefixes {
+		if e, ok := c.flow.ExplicitSetting(c.component, prefix+key); ok && !e.IsDefault() {
+			return c.flow.newSetting(c.component, key, e)
+		}
+	}
+	return c.flow.newSetting(c.component, key, conf.EffectiveSetting{})
+}
+
+// has reports whether the setting is in a file, even with an invalid value.
+func (c client) has(key string) bool { return !c.setting(key).IsDefault() }
+
+func (c client) text(key string) string { return strings.TrimSpace(c.setting(key).Value) }
+
+func (c client) number(key string, byDefault int) int {
+	if n, err := strconv.Atoi(c.text(key)); err == nil {
+		return n
+	}
+	return byDefault
+}

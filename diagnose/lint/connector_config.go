@@ -1,0 +1,126 @@
+package lint
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
+)
+
+// connectorConfig is the configuration of one connector, in connector JSON or in a Strimzi resource.
+type connectorConfig struct {
+	setup     *setup
+	node      *confdoc.Node
+	path      string // of the configuration within a Strimzi resource
+	component conf.Component
+	mirror    *flow // nil outside a Strimzi resource
+}
+
+// checkConnectorKeys checks the keys and values of a connector that is defined outside a KafkaMirrorMaker2 resource.
+func checkConnectorKeys(all *fileSet, c loader.Connector) problems {
+	if c.ProviderKeys != nil {
+		return nil // the resource of a Terraform provider has arguments of its own instead of keys
+	}
+	s := &setup{files: all, mode: mm2.ModeConnect, file: c.File, version: all.opts.Version, standalone: c.IsStandalone}
+	if c.Managed {
+		s.mode = mm2.ModeMSKConnect
+	}
+	return connectorConfig{setup: s, node: c.Config, component: c.Component}.check()
+}
+
+func (c connectorConfig) check() (found problems) {
+	if c.node == nil {
+		return nil
+	}
+	context := keyContext{
+		component: c.component,
+		version:   c.setup.version,
+		mode:      c.setup.mode,
+		mirror:    c.mirror,
+		siblings:  func(key string) bool { return c.node.Field(key) != nil },
+		hasCustomClasses: slices.ContainsFunc(c.node.EffectiveFields(), func(f confdoc.Field) bool {
+			return f.Key != "connector.class" && isCustomClass(f.Key, f.Value.ScalarText())
+		}),
+	}
+	for _, f := range c.node.Fields {
+		at := c.setup.fieldLocation(&f, c.path+f.Key)
+		switch {
+		case loader.FindPlaceholder(f.Key) != "":
+			found = append(found, placeholder{at: at})
+		case f.Duplicate:
+			found = append(found, c.checkOverriddenField(f)...)
+		case f.Value.IsKind(confdoc.MapNode), f.Value.IsKind(confdoc.ListNode):
+			found = append(found, nestedSetting{c.setup, at, f})
+		default:
+			found = append(found, c.checkField(f, at, context)...)
+		}
+	}
+	return found
+}
+
+func (c connectorConfig) checkOverriddenField(f confdoc.Field) problems {
+	s, last := c.setup, c.node.Field(f.Key)
+	at := s.fieldLocation(last, c.path+f.Key)
+	if s.files.templateOf(s.file).InExclusiveBranches(f.Line, last.Line) {
+		s.files.invalid[at] = f.Value.ScalarText() != last.Value.ScalarText() // the value depends on a template condition
+		return nil
+	}
+	return problems{repeatedSetting{s, at, f}}
+}
+
+func (c connectorConfig) checkField(f confdoc.Field, at location, context keyContext) (found problems) {
+	value := conf.KubernetesScalarValue(f.Value)
+	context.value = value
+	verdict := classifyConnectorKey(f.Key, context)
+	if c.mirror != nil {
+		verdict = classifyOperatorKey(f.Key, verdict, c.component)
+	}
+	switch {
+	case verdict.isTyped && !f.Value.IsKind(confdoc.NullNode):
+		return checkKeyAndValue(writtenValue{setup: c.setup, at: at, raw: value}, verdict)
+	case !verdict.isTyped && isSecretKey(f.Key) && isPlaintextSecret(f.Key, value):
+		found = append(found, inlineSecret{at: at})
+	case verdict.takesEffect() && loader.FindPlaceholder(value) != "":
+		found = append(found, placeholder{at: at})
+	}
+	return append(found, verdict.problems(c.setup, at)...)
+}
+
+// nestedSetting is a map or list in a connector's configuration, which Connect takes as a flat map of strings.
+type nestedSetting struct {
+	setup *setup
+	at    location
+	field confdoc.Field
+}
+
+func (p nestedSetting) describe() draft {
+	return draft{
+		slug:     slugs.MalformedValue,
+		severity: finding.Error,
+		at:       p.at,
+		cause: fmt.Sprintf("%s is a %s; a connector setting must be a single string, number or boolean.",
+			p.field.Key, p.field.Value.Kind),
+		fixes: p.setup.textOnlyFix("Write lists as one comma-separated string, and nested keys with dots."),
+	}
+}
+
+type repeatedSetting struct {
+	setup *setup
+	at    location // of the last one, which is used
+	first confdoc.Field
+}
+
+func (p repeatedSetting) describe() draft {
+	return draft{
+		slug:     slugs.DuplicateKey,
+		severity: finding.Warning,
+		at:       p.at,
+		cause:    fmt.Sprintf("%s is already set on line %d; the last value is used.", p.first.Key, p.first.Line),
+		fixes:    p.setup.textOnlyFix("Remove the line that you do not want."),
+	}
+}

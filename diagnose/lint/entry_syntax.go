@@ -1,0 +1,122 @@
+package lint
+
+import (
+	"fmt"
+	"strings"
+	"unicode"
+
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+)
+
+// lineFault is a reason why Java parses a line of a properties file differently than intended. It rejects almost
+// nothing: any text is some key with some value.
+type lineFault int
+
+const (
+	wellFormedLine lineFault = iota
+	spaceAfterBackslash
+	spaceAroundArrow
+	wrongArrow
+	quotedKey
+	notASetting
+	foreignComment
+	noSeparator
+)
+
+var (
+	// wrongArrowPattern matches a flow name with a wrong arrow, as in "a=>b.enabled". Java reads that as the key "a".
+	wrongArrowPattern          = lazy.MustCompile(`^\s*[\w.-]+\s*(?:→|⇒|➔|=>|-&gt;|—>|–>)\s*[\w.-]+\.[\w.-]+`)
+	spaceAfterBackslashPattern = lazy.MustCompile(`(?:^|[^\\])(?:\\\\)*\\[ \t]+$`)
+)
+
+func findLineFault(e confdoc.PropertyEntry) lineFault {
+	value := strings.TrimLeft(e.Value, " \t")
+	hasWord := strings.ContainsFunc(e.Key, func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) })
+	isSectionHeading := strings.HasPrefix(e.Key, "[") && strings.HasSuffix(strings.TrimSpace(e.Raw), "]")
+	looksLikeKey := strings.ContainsAny(e.Key, ".>") || e.Key == "clusters" || conf.IsConnectorKey(e.Key, mm2.Version{})
+	switch {
+	case spaceAfterBackslashPattern.MatchString(e.Raw):
+		return spaceAfterBackslash
+	case strings.HasPrefix(value, "->"), strings.HasSuffix(e.Key, "->") && value != "":
+		return spaceAroundArrow
+	case wrongArrowPattern.MatchString(e.Raw):
+		return wrongArrow
+	case hasAnyPrefix(e.Key, `"`, "'"):
+		return quotedKey
+	case !hasWord, hasAnyPrefix(e.Key, "---", "<<<", ">>>"):
+		return notASetting
+	case hasAnyPrefix(e.Key, "//", ";", "- "), isSectionHeading, e.Key == "export":
+		return foreignComment
+	case !hasSeparator(e) && !looksLikeKey:
+		return noSeparator
+	}
+	return wellFormedLine
+}
+
+// hasSeparator reports whether an = or : follows the key, allowing for its escapes and a few spaces. Java also takes a
+// space alone for a separator, which makes a setting of any line of prose.
+func hasSeparator(e confdoc.PropertyEntry) bool {
+	const maxSpaces = 3
+	i := strings.IndexAny(e.Raw, "=:")
+	if i < 0 {
+		return false
+	}
+	indent := len(e.Raw) - len(strings.TrimLeft(e.Raw, " \t"))
+	return i <= indent+len(e.Key)+strings.Count(e.Raw[:i], `\`)+maxSpaces
+}
+
+type malformedLine struct {
+	setup *setup
+	entry confdoc.PropertyEntry
+	fault lineFault
+}
+
+func (p malformedLine) describe() draft {
+	e, key, value := p.entry, printable(p.entry.Key), strings.TrimLeft(p.entry.Value, " \t")
+	d := draft{
+		slug:        slugs.MalformedLine,
+		severity:    finding.Warning,
+		at:          p.setup.entryLocation(e),
+		consequence: "The intended setting keeps its default.",
+	}
+	var fix string
+	switch p.fault {
+	case spaceAfterBackslash:
+		d.severity = finding.Error
+		d.cause = "The backslash at the end of the line is followed by whitespace, so the value ends there and the " +
+			"next line is read as a separate key."
+		fix = "Remove the whitespace after the backslash."
+	case spaceAroundArrow:
+		d.slug, d.severity = slugs.MalformedFlowKey, finding.Error
+		d.cause = fmt.Sprintf("A space ends the key: Java reads the key %q with the value %q.", e.Key, printable(value))
+		joined := strings.TrimSuffix(e.Key, "->") + "->" + strings.TrimLeft(strings.TrimPrefix(value, "->"), " \t")
+		fix = "Write the flow without spaces around the arrow: " + printable(joined)
+	case wrongArrow:
+		d.slug, d.severity = slugs.MalformedFlowKey, finding.Error
+		d.cause = fmt.Sprintf("%q is not a flow: the arrow must be written as ->.",
+			printable(strings.TrimSpace(wrongArrowPattern.FindString(e.Raw))))
+		fix = "Write SOURCE->TARGET with a minus sign and a greater-than sign."
+	case quotedKey:
+		d.severity = finding.Error
+		d.cause = fmt.Sprintf("The quotes are part of the key: Java reads %s, which is not a known setting. The line "+
+			"looks like JSON.", key)
+		unquoted := strings.Trim(e.Key, `"'`) + " = " + strings.Trim(strings.TrimRight(value, ", "), `"'`)
+		fix = "Write it as a properties line: " + printable(unquoted)
+	case notASetting:
+		d.cause = fmt.Sprintf("The line is not a setting: Java reads the key %q.", key)
+		fix = "Remove the line, or begin it with #."
+	case foreignComment:
+		d.cause = fmt.Sprintf("Java does not treat this line as a comment; it reads the key %q.", key)
+		fix = "Begin comments with #, and write settings as key = value."
+	case noSeparator:
+		d.cause = fmt.Sprintf("The line has no = or :, so Java reads the key %q.", key)
+		fix = "Write key = value, or begin the line with #."
+	}
+	d.fixes = textFix(p.setup.mode, fix)
+	return d
+}

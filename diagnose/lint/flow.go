@@ -1,0 +1,143 @@
+package lint
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+)
+
+var (
+	allConnectors = []conf.Component{conf.SourceConnector, conf.CheckpointConnector, conf.HeartbeatConnector}
+	allComponents = append(slices.Clone(allConnectors), conf.Worker)
+	// mainConnectors are the two that replication and offset translation depend on.
+	mainConnectors = []conf.Component{conf.SourceConnector, conf.CheckpointConnector}
+)
+
+const anyConnector = conf.SourceConnector | conf.CheckpointConnector | conf.HeartbeatConnector
+
+// flow is a flow's effective settings, and where they are written.
+type flow struct {
+	*conf.Flow
+	setup *setup
+	// at holds each connector's file position. A finding about a missing setting points there.
+	at              map[conf.Component]location
+	templated       conf.Component   // connectors to which a template may add settings
+	intendedEnabled bool             // the "enabled" key is malformed or missing, clearly by mistake
+	connectors      []conf.Connector // as written; only on Connect
+	filters         map[filterKey]compiledFilter
+}
+
+func newFlow(s *setup, resolved *conf.Flow) *flow {
+	return &flow{Flow: resolved, setup: s, at: map[conf.Component]location{}}
+}
+
+// runs reports whether rules should treat the flow as enabled.
+func (f *flow) runs() bool { return f.Enabled || f.intendedEnabled }
+
+func (f *flow) hasMainConnectors() bool {
+	return f.HasComponent(conf.SourceConnector) && f.HasComponent(conf.CheckpointConnector)
+}
+
+func (f *flow) firstConnector() conf.Component {
+	for _, component := range allConnectors {
+		if f.HasComponent(component) {
+			return component
+		}
+	}
+	return conf.SourceConnector
+}
+
+// location returns where the flow is defined.
+func (f *flow) location() location { return f.at[f.firstConnector()] }
+
+// isComplete reports whether a connector's configuration is fully known, that is, no template or overlay can add to it.
+func (f *flow) isComplete(component conf.Component) bool {
+	isPartialFile := f.setup.overlay || f.setup.mode == mm2.ModeDedicated && f.setup.isPartial()
+	return f.templated&component == 0 && !isPartialFile
+}
+
+func (f *flow) enabledSetting() setting { return f.setting(conf.SourceConnector, "enabled") }
+
+func (f *flow) groupOffsetSync() setting {
+	return f.setting(conf.CheckpointConnector, mm2.KeySyncGroupOffsetsEnabled)
+}
+
+func (f *flow) emitCheckpoints() setting {
+	return f.setting(conf.CheckpointConnector, mm2.KeyEmitCheckpointsEnabled)
+}
+
+func (f *flow) policyLocation() location {
+	return f.setting(conf.SourceConnector, mm2.KeyPolicyClass).location()
+}
+
+func (f *flow) syncsGroupOffsets() bool {
+	return f.HasComponent(conf.CheckpointConnector) && f.groupOffsetSync().isOn()
+}
+
+func (f *flow) keepsTopicNames() bool {
+	return f.HasComponent(conf.SourceConnector) && f.Policy().KeepsNames()
+}
+
+func (f *flow) hasSyncsOnTarget() bool {
+	value, _ := f.StringSetting(conf.SourceConnector, mm2.KeyOffsetSyncsLocation)
+	return value == string(mm2.OnTarget)
+}
+
+// hasTransforms reports whether the source connector has transforms, which may drop or rename records.
+func (f *flow) hasTransforms() bool {
+	value, e := f.StringSetting(conf.SourceConnector, mm2.KeyTransforms)
+	return !e.IsDefault() && value != ""
+}
+
+// isSourceRunning is false if the configuration asks for a paused or stopped source connector.
+func (f *flow) isSourceRunning() bool {
+	state, isSet := f.RequestedState(conf.SourceConnector)
+	return !isSet || strings.EqualFold(state.Value, "running")
+}
+
+// maxSameNamedFlows limits comparisons between files. If more flows than this share a name, they are probably unrelated
+// environments.
+const maxSameNamedFlows = 4
+
+// reverseFlows returns the flows between the same clusters in the opposite direction, from any of the files.
+func (f *flow) reverseFlows() (reverse []*flow) {
+	if f.Source == f.Target {
+		return nil
+	}
+	byName := f.setup.files.flowsByName
+	candidates := byName[f.Target+"->"+f.Source]
+	comparesFiles := max(len(candidates), len(byName[f.Name()])) <= maxSameNamedFlows
+	for _, other := range candidates {
+		if other.setup == f.setup || comparesFiles && f.hasOppositeAddresses(other) && !f.isNeverRenderedWith(other) {
+			reverse = append(reverse, other)
+		}
+	}
+	return reverse
+}
+
+func (f *flow) hasOppositeAddresses(other *flow) bool {
+	return shareAddress(f.setup.bootstrapOf(f.Source), other.setup.bootstrapOf(other.Target)) &&
+		shareAddress(f.setup.bootstrapOf(f.Target), other.setup.bootstrapOf(other.Source))
+}
+
+// isNeverRenderedWith reports whether two flows are in different branches of one template.
+func (f *flow) isNeverRenderedWith(other *flow) bool {
+	a, b := f.location(), other.location()
+	return a.file == b.file && f.setup.files.templateOf(a.file).InExclusiveBranches(a.line, b.line)
+}
+
+// reverseFlowForGroups returns a reverse flow that could commit offsets for the same groups, or nil.
+func (f *flow) reverseFlowForGroups() *flow {
+	for _, other := range f.reverseFlows() {
+		if other.runs() && other.HasComponent(conf.CheckpointConnector) && shareGroups(f, other) {
+			return other
+		}
+	}
+	return nil
+}
+
+func (f *flow) reverseSyncsGroupOffsets() bool {
+	return slices.ContainsFunc(f.reverseFlows(), func(other *flow) bool { return other.runs() && other.syncsGroupOffsets() })
+}

@@ -1,0 +1,99 @@
+package lint
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+)
+
+// ineffectiveKey is a key that has no effect, or not the intended one.
+type ineffectiveKey struct {
+	keyVerdict
+	setup *setup
+	at    location
+}
+
+func (v keyVerdict) slug() finding.Slug { return keyWordings[v.fault].slug }
+
+func (p ineffectiveKey) describe() draft {
+	wording := keyWordings[p.fault]
+	d := draft{
+		slug:        wording.slug,
+		severity:    p.severity,
+		at:          p.at,
+		cause:       p.fillIn(wording.cause),
+		consequence: wording.consequence,
+		fixes:       p.fixes(),
+	}
+	if p.replacement != "" {
+		d.observed = property("meant", p.replacement)
+	}
+	if d.consequence == "" && p.severity > finding.Info {
+		d.consequence = "The default, or a value set elsewhere, applies instead."
+	}
+	if p.enablesFeature {
+		d.leadsTo = offByDefault[p.replacement]
+	}
+	return d
+}
+
+// fillIn puts the facts into a sentence of keyWordings.
+func (p ineffectiveKey) fillIn(text string) string {
+	readers := ownerOf(p.definition).String() + " only"
+	if both := conf.SourceConnector | conf.CheckpointConnector; p.definition.ReadBy&both == both {
+		readers = conf.SourceConnector.String() + " and the " + conf.CheckpointConnector.String()
+	}
+	return strings.NewReplacer(
+		"{key}", printable(p.key),
+		"{prefix}", printable(p.prefix),
+		"{similar}", p.similar,
+		"{client}", p.client.name,
+		"{client prefix}", p.client.prefix,
+		"{connector}", p.connector.String(),
+		"{readers}", readers,
+		"{version}", p.setup.version.String(),
+		"{since}", shortVersion(p.definition.Since),
+		"{deprecated}", shortVersion(p.definition.Deprecated),
+		"{removed}", shortVersion(p.definition.Removed),
+	).Replace(text)
+}
+
+func (p ineffectiveKey) fixes() []finding.Fix {
+	s, advice := p.setup, keyWordings[p.fault].advice
+	switch {
+	case p.belongsTo != 0:
+		return s.textOnlyFix("Move it to the %s, as %s.", p.belongsTo, cmp.Or(p.similar, p.key))
+	case advice != "":
+		return textFix(s.mode, p.fillIn(advice))
+	case p.replacement != "":
+		return p.replacementFix()
+	case p.slug() == slugs.RemovedKey:
+		return s.textOnlyFix("Remove the line once you run a version that no longer has the setting.")
+	case p.slug() == slugs.UnknownKey && p.severity == finding.Info:
+		return s.textOnlyFix("Keep the line if a custom class reads it; otherwise remove it.")
+	}
+	return s.textOnlyFix("Remove the line; it has no effect.")
+}
+
+func (p ineffectiveKey) replacementFix() []finding.Fix {
+	written, meant := printable(p.at.key), p.replacement
+	if !strings.HasPrefix(meant, p.scope) {
+		meant = p.scope + meant
+	}
+	fix := p.setup.textOnlyFix("Use %s instead of %s.", meant, written)
+	if p.newValue != "" {
+		fix = p.setup.textOnlyFix("Use %s = %s instead of %s: the new setting has a different unit.", meant, p.newValue, written)
+	}
+	if isRenaming := p.slug() == slugs.MisspeltKey || p.slug() == slugs.RemovedKey; isRenaming || p.canRename {
+		step := finding.FixStep{Text: fmt.Sprintf("in %s rename the key %s to %s", p.at, written, meant), File: p.at.file}
+		if p.canRename {
+			step.Rename = meant
+		}
+		fix[0].Steps = []finding.FixStep{step}
+	}
+	return fix
+}

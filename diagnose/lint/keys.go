@@ -1,0 +1,202 @@
+package lint
+
+import (
+	"cmp"
+	"strconv"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+)
+
+// keyVerdict is the classification of a configuration key: which setting it names, and whether it takes effect.
+type keyVerdict struct {
+	name    string // the setting's name without prefixes
+	typ     conf.Type
+	isTyped bool // typ is known, so the value can be checked
+
+	fault    keyFault // why the key has no effect, or not the intended one
+	severity finding.Severity
+	keyFacts
+}
+
+// keyFacts are the details of a fault. Each fault uses a few of them.
+type keyFacts struct {
+	key         string         // the part of the key that the fault is about
+	prefix      string         // the prefix before that part
+	client      clientKind     // the client that the key is given to
+	connector   conf.Component // the connector that the key is given to
+	similar     string         // the known setting that the key resembles
+	definition  conf.MM2Key
+	belongsTo   conf.Component // the connector to move the key to, if that is the fix
+	replacement string         // the key to use instead
+	scope       string         // a prefix, such as "a->b.", that the replacement must keep
+	newValue    string         // the converted value, if the replacement uses another unit
+	// canRename is true if the replacement is unambiguous, so that check --fix may apply it.
+	canRename      bool
+	enablesFeature bool // the replacement would enable a feature that is off by default
+}
+
+func typedKey(name string, typ conf.Type) keyVerdict {
+	return keyVerdict{name: name, typ: typ, isTyped: true}
+}
+
+func untypedKey(name string) keyVerdict { return keyVerdict{name: name} }
+
+func (v keyVerdict) takesEffect() bool { return v.fault == noKeyFault }
+
+// with adds a fault. The fault is about the setting's name, unless the facts name another key.
+func (v keyVerdict) with(fault keyFault, facts keyFacts) keyVerdict {
+	v.fault, v.severity, v.keyFacts = fault, keyWordings[fault].severity, facts
+	v.key = cmp.Or(facts.key, v.name)
+	return v
+}
+
+func (v keyVerdict) withFault(fault keyFault) keyVerdict { return v.with(fault, keyFacts{}) }
+
+func (v keyVerdict) withReplacement(fault keyFault, replacement string) keyVerdict {
+	return v.with(fault, keyFacts{replacement: replacement})
+}
+
+func (v keyVerdict) withSeverity(severity finding.Severity) keyVerdict {
+	v.severity = severity
+	return v
+}
+
+func (v keyVerdict) problems(s *setup, at location) problems {
+	if v.takesEffect() {
+		return nil
+	}
+	return problems{ineffectiveKey{v, s, at}}
+}
+
+// checkKeyAndValue reports the faults of both a key and its value.
+func checkKeyAndValue(written writtenValue, verdict keyVerdict) problems {
+	found, isInvalid := checkValue(written, verdict)
+	if isInvalid {
+		if verdict.severity == finding.Info {
+			return found
+		}
+		verdict.canRename = false // renaming the key would make its invalid value take effect
+	}
+	return append(found, verdict.problems(written.setup, written.at)...)
+}
+
+// keyContext is the place where a key is written.
+type keyContext struct {
+	component conf.Component // the connector whose configuration holds the key; anyConnector in dedicated mode
+	version   mm2.Version
+	mode      mm2.DeploymentMode
+	flow      string // "a->b" in dedicated mode
+	prefix    string // the key's prefix as written, for suggestions
+	value     string
+	// hasCustomClasses is true if custom classes are configured, which may read keys that Kafka does not know.
+	hasCustomClasses bool
+	// siblings reports whether the same configuration sets a key. It may be nil.
+	siblings func(key string) bool
+	// mirror is the flow of a Strimzi connector, whose other connectors are known. It may be nil.
+	mirror *flow
+}
+
+func (at keyContext) isDedicated() bool { return at.mode == mm2.ModeDedicated }
+
+func (at keyContext) alsoSets(key string) bool { return at.siblings != nil && at.siblings(key) }
+
+func (at keyContext) otherConnectorSets(component conf.Component, key string) bool {
+	if at.mirror == nil || !at.mirror.HasComponent(component) {
+		return false
+	}
+	e, ok := at.mirror.SettingOrDefault(component, key)
+	return ok && !e.IsDefault()
+}
+
+// dedicatedTarget returns the target alias of the flow in mm2.properties, or "" if it is unknown.
+func (at keyContext) dedicatedTarget() string {
+	if _, target, ok := strings.Cut(at.flow, "->"); ok && at.isDedicated() {
+		return target
+	}
+	return ""
+}
+
+// asConnectorKey returns the correct way to write a connector setting here, such as "a->b.topics" in mm2.properties.
+func (at keyContext) asConnectorKey(key string) string {
+	switch {
+	case at.mode == mm2.ModeStrimzi:
+		return key + " under the config of the connector"
+	case at.flow != "":
+		return at.flow + "." + key
+	}
+	return "SOURCE->TARGET." + key + ", or " + key + " for all flows"
+}
+
+// asWorkerKey returns the correct key for a worker setting that has a flow prefix, or "" outside dedicated mode.
+func (at keyContext) asWorkerKey(key string) string {
+	if target := at.dedicatedTarget(); target != "" {
+		return target + "." + key
+	}
+	return ""
+}
+
+// classifyUnknownKey looks for what was meant by a key that nothing reads. names lists the keys that are valid here.
+func classifyUnknownKey(key string, at keyContext, names func() []string) keyVerdict {
+	v := untypedKey(key)
+	if similar := suggestName(key, names()); similar != "" {
+		return classifyMisspeltKey(key, similar, at, names())
+	}
+	if k, ok := conf.LookupMM2Key(key); ok && k.ReadBy&conf.DedicatedLauncher != 0 && at.isDedicated() {
+		return v.withReplacement(launcherKeyWithPrefix, key)
+	}
+	prefix, rest, _ := strings.Cut(key, ".")
+	if !at.isDedicated() && strings.Count(rest, ".") > 1 && conf.IsMirrorConnectorKey(rest) {
+		facts := keyFacts{key: rest, prefix: prefix, replacement: rest}
+		if k, _ := conf.LookupMM2Key(rest); k.ReadBy&at.component == 0 {
+			facts.belongsTo = ownerOf(k)
+		}
+		return v.with(connectorKeyWithPrefix, facts)
+	}
+	if current := conf.CurrentKeyName(suggestName(key, oldNames())); current != "" {
+		return v.with(misspeltOldName, keyFacts{similar: current, replacement: current, scope: at.prefix})
+	}
+	if at.hasCustomClasses {
+		return v.withFault(keyOfCustomClass)
+	}
+	return v.withFault(unknownKey)
+}
+
+func classifyMisspeltKey(key, similar string, at keyContext, names []string) keyVerdict {
+	meant, _ := conf.LookupMM2Key(similar)
+	value := strings.TrimSpace(at.value)
+	isSwitchedOn := enablesFeature(similar, value)
+	facts := keyFacts{
+		similar:        similar,
+		replacement:    similar,
+		scope:          at.prefix,
+		enablesFeature: isSwitchedOn && meant.ReadBy&at.component != 0,
+		// A correction that enables a feature could, for example, make two opposite flows both commit group offsets.
+		canRename: isUnambiguous(key, similar, names) && !isSwitchedOn,
+	}
+	isOtherUnit := strings.HasSuffix(normalizeKey(key), ".ms") && strings.HasSuffix(similar, ".seconds")
+	if millis, err := strconv.Atoi(value); err == nil && isOtherUnit {
+		facts.canRename, facts.newValue = false, strconv.Itoa(max(millis/1000, 1))
+	}
+
+	v := untypedKey(key).with(misspeltKey, facts)
+	byDefault, _ := meant.Default(at.version)
+	isMainSwitch := meant.Type == conf.Boolean && meant.ReadBy&(conf.SourceConnector|conf.CheckpointConnector) != 0
+	if isMainSwitch && !strings.EqualFold(value, byDefault) {
+		return v.withSeverity(finding.Error) // the switch keeps its default, the opposite of what was meant
+	}
+	return v
+}
+
+// enablesFeature reports whether name=value enables a feature that is off by default.
+func enablesFeature(name, value string) bool {
+	k, isKnown := conf.LookupMM2Key(name)
+	if !isKnown || k.Type != conf.Boolean {
+		return false
+	}
+	byDefault, _ := k.Default(mm2.Version{})
+	isOff := name == "enabled" || byDefault != "true" // in dedicated mode, flows are disabled by default
+	return isOff && strings.EqualFold(value, "true")
+}

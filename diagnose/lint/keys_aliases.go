@@ -1,0 +1,128 @@
+package lint
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+)
+
+// reservedPrefixes are prefixes of settings that must not be taken for a cluster alias.
+var reservedPrefixes = []string{
+	"consumer.", "producer.", "admin.", "source.consumer.", "source.producer.", "source.admin.", "target.",
+	sourceSide, "transforms.", "predicates.",
+}
+
+// cutLikelyAlias splits a key that looks like a cluster alias followed by a cluster's setting.
+func cutLikelyAlias(key string) (alias, rest string, ok bool) {
+	if hasAnyPrefix(key, reservedPrefixes...) && !strings.HasSuffix(key, "bootstrap.servers") {
+		return "", "", false
+	}
+	for i := 1; i < len(key); i++ {
+		if key[i] == '.' && isLikelyClusterKey(key[:i], key[i+1:]) {
+			return key[:i], key[i+1:], true
+		}
+	}
+	return "", "", false
+}
+
+func isLikelyClusterKey(alias, key string) bool {
+	k, isKnown := conf.LookupKafkaKey(key)
+	switch {
+	case !isKnown || !strings.Contains(key, "."):
+		return false
+	case key == "bootstrap.servers":
+		return alias != "source.cluster" && alias != "target.cluster"
+	}
+	return conf.IsClusterConnectionKey(key, mm2.Version{}) || k.ReadBy == conf.ForWorker && key != "offset.storage.topic"
+}
+
+// unknownAlias is a cluster's setting whose alias is not listed in "clusters". connect-mirror-maker ignores it.
+type unknownAlias struct {
+	setup  *setup
+	at     location
+	alias  string
+	listed []string
+}
+
+func (p unknownAlias) describe() draft {
+	return draft{
+		slug:     slugs.UnknownAliasInFlow,
+		severity: finding.Warning,
+		at:       p.at,
+		cause: fmt.Sprintf("%q is not listed in clusters (%s), so the line is ignored%s.",
+			p.alias, strings.Join(p.listed, ", "), aliasHint(p.alias, p.listed)),
+		consequence: "The setting has no effect.",
+		fixes:       p.setup.textOnlyFix("Use an alias listed in clusters, or add %s to clusters.", p.alias),
+	}
+}
+
+func aliasHint(alias string, listed []string) string {
+	for _, other := range listed {
+		if strings.EqualFold(alias, other) && alias != other {
+			return "; aliases are case-sensitive: " + other + " is not " + alias
+		}
+	}
+	if similar := suggestName(alias, listed); similar != "" {
+		return "; you may have meant " + similar
+	}
+	return ""
+}
+
+// unknownFlow is a flow's setting whose prefix does not name two different listed clusters.
+type unknownFlow struct {
+	setup            *setup
+	at               location
+	source           string
+	listed, unlisted []string
+	// likelyFlow is the only enabled flow, if there is one. key is the setting after the prefix.
+	likelyFlow, key string
+	isUnknownKey    bool
+}
+
+func newUnknownFlow(s *setup, e confdoc.PropertyEntry, aliases []string) unknownFlow {
+	source, rest, _ := strings.Cut(e.Key, "->")
+	target, key, hasKey := strings.Cut(rest, ".")
+	p := unknownFlow{setup: s, at: s.entryLocation(e), source: source, listed: aliases, key: key}
+	if !slices.Contains(aliases, source) {
+		p.unlisted = append(p.unlisted, source)
+	}
+	if longestAliasPrefix(rest, aliases) == "" {
+		p.unlisted = append(p.unlisted, target)
+	}
+	if name := s.soleEnabledFlowName(); name != "" && hasKey {
+		p.likelyFlow = name
+		p.isUnknownKey = classifyConnectorKey(key, s.contextFor(e, name)).slug() == slugs.UnknownKey
+	}
+	return p
+}
+
+func (p unknownFlow) describe() draft {
+	d := draft{
+		slug:        slugs.UnknownAliasInFlow,
+		severity:    finding.Warning,
+		at:          p.at,
+		cause:       fmt.Sprintf("%s and %[1]s are the same cluster; a flow needs two.", p.source),
+		consequence: "The setting has no effect.",
+		fixes:       p.setup.textOnlyFix("Use the aliases listed in clusters."),
+	}
+	if strings.HasSuffix(p.at.key, ".enabled") {
+		d.severity = finding.Error
+	}
+	if len(p.unlisted) > 0 {
+		d.cause = fmt.Sprintf("The clusters setting lists %s but not %s, so the line is ignored%s.",
+			strings.Join(p.listed, ", "), strings.Join(p.unlisted, " and "), aliasHint(p.unlisted[0], p.listed))
+	}
+	switch {
+	case p.isUnknownKey:
+		d.fixes = p.setup.textOnlyFix("Remove the line: %s is not a flow setting.", printable(p.key))
+	case p.likelyFlow != "":
+		d.fixes = p.setup.textOnlyFix("If you meant %s, use %[1]s.%s.", p.likelyFlow, p.key)
+	}
+	return d
+}

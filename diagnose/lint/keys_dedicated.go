@@ -1,0 +1,200 @@
+package lint
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+)
+
+// classifyEntry classifies a key of mm2.properties by its prefix: a flow, a cluster alias, or none. If the prefix has an
+// alias that is not listed in "clusters", it returns that problem instead.
+func classifyEntry(s *setup, e confdoc.PropertyEntry) (keyVerdict, problem) {
+	aliases := slices.DeleteFunc(mm2.SplitList(s.props.Value("clusters")), func(alias string) bool { return alias == "" })
+	if source, rest, ok := strings.Cut(e.Key, "->"); ok {
+		target := longestAliasPrefix(rest, aliases)
+		if slices.Contains(aliases, source) && target != "" && source != target {
+			return classifyConnectorKey(strings.TrimPrefix(rest, target+"."), s.contextFor(e, source+"->"+target)), nil
+		}
+		return keyVerdict{}, newUnknownFlow(s, e, aliases)
+	}
+
+	at := s.contextFor(e, s.soleEnabledFlowName())
+	if v, ok := classifyUnprefixedKey(e.Key, at); ok {
+		return v, nil
+	}
+	if alias := longestAliasPrefix(e.Key, aliases); alias != "" {
+		at.prefix = alias + "."
+		return classifyWorkerKey(strings.TrimPrefix(e.Key, at.prefix), at), nil
+	}
+	if alias, rest, ok := cutLikelyAlias(e.Key); ok {
+		if s.Deployment == nil { // the list of aliases is itself at fault
+			return classifyWorkerKey(rest, at), nil
+		}
+		return keyVerdict{}, unknownAlias{setup: s, at: s.entryLocation(e), alias: alias, listed: aliases}
+	}
+	return classifyDroppedKey(e.Key, at), nil
+}
+
+// longestAliasPrefix returns the alias with which a key starts, or "". Aliases may contain dots.
+func longestAliasPrefix(key string, aliases []string) (longest string) {
+	for _, alias := range aliases {
+		if strings.HasPrefix(key, alias+".") && len(alias) > len(longest) {
+			longest = alias
+		}
+	}
+	return longest
+}
+
+func (s *setup) contextFor(e confdoc.PropertyEntry, flow string) keyContext {
+	at := keyContext{
+		component:        anyConnector,
+		version:          s.version,
+		mode:             s.mode,
+		flow:             flow,
+		value:            e.Value,
+		hasCustomClasses: s.hasCustomClasses,
+	}
+	if flow != "" && strings.HasPrefix(e.Key, flow+".") {
+		at.prefix = flow + "."
+	}
+	at.siblings = func(key string) bool {
+		_, ok := s.props.Lookup(at.prefix + key)
+		return ok
+	}
+	return at
+}
+
+func (s *setup) soleEnabledFlowName() (name string) {
+	for _, f := range s.flows {
+		if !f.Enabled {
+			continue
+		}
+		if name != "" {
+			return ""
+		}
+		name = f.Name()
+	}
+	return name
+}
+
+// The prefixes of the worker settings that connect-mirror-maker passes to every worker without a cluster prefix.
+var (
+	storagePrefixes    = []string{"offset.storage.", "config.storage.", "status.storage."}
+	converterPrefixes  = []string{"key.converter", "value.converter", "header.converter"}
+	restServerPrefixes = []string{"listeners", "rest.", "admin.listeners", "access.control.", "response.http."} // KIP-710
+)
+
+// classifyUnprefixedKey classifies a known setting that has no cluster or flow prefix. It returns false for other keys.
+func classifyUnprefixedKey(key string, at keyContext) (keyVerdict, bool) {
+	k, isKnown := conf.LookupKafkaKey(key)
+	if conf.IsClusterConnectionKey(key, at.version) { // without a prefix, it applies to all clusters
+		return typedKey(key, k.Type), true
+	}
+	if key == "connector.class" {
+		return classifyConnectorKey(key, at), true
+	}
+	if v, ok := classifyUnprefixedMM2Key(key, at); ok {
+		return v, true
+	}
+	isSharedByWorkers := hasAnyPrefix(key, storagePrefixes...) || hasAnyPrefix(key, converterPrefixes...) || hasAnyPrefix(key, "task.", "worker.")
+	switch {
+	case conf.IsConnectorKey(key, at.version):
+		return typedKey(key, k.Type), true
+	case strings.HasPrefix(key, "config.providers."):
+		return untypedKey(key), true
+	case isKnown && isSharedByWorkers:
+		return typedKey(key, k.Type), true
+	case hasAnyPrefix(key, "key.converter.", "value.converter.", "header.converter."):
+		return untypedKey(key), true
+	case k.ReadBy == conf.ForWorker && hasAnyPrefix(key, restServerPrefixes...),
+		hasAnyPrefix(key, "listeners.https.", "admin.listeners.https.", "rest."):
+		return typedKey(key, k.Type), true
+	}
+	return keyVerdict{}, false
+}
+
+func classifyUnprefixedMM2Key(key string, at keyContext) (keyVerdict, bool) {
+	k, ok := conf.LookupMM2Key(key)
+	if !ok {
+		return keyVerdict{}, false
+	}
+	isOfConnector := k.ReadBy&anyConnector != 0
+	_, afterSide, hasSide := cutSide(key)
+	switch {
+	case key == "clusters", k.ReadBy&conf.DedicatedLauncher != 0 && !isOfConnector:
+		return typedKey(key, k.Type), true
+	case hasSide && afterSide != "alias":
+		return untypedKey(key).withReplacement(addressUnderSide, "ALIAS.bootstrap.servers"), true
+	case isOfConnector:
+		v := classifyConnectorKey(key, at)
+		isPassedOn := conf.IsConnectorKey(key, at.version) || strings.HasPrefix(key, "replication.policy.")
+		if v.takesEffect() && !isPassedOn {
+			v = v.withReplacement(mirrorKeyWithoutFlow, at.asConnectorKey(key))
+		}
+		return v, true
+	case hasAnyPrefix(key, storagePrefixes...):
+		return typedKey(key, k.Type), true
+	}
+	return keyVerdict{}, false
+}
+
+// classifyDroppedKey classifies a key without a cluster or flow prefix that connect-mirror-maker passes to nothing.
+func classifyDroppedKey(key string, at keyContext) keyVerdict {
+	if v, ok := classifyDroppedClientKey(key, at); ok {
+		return v
+	}
+	v, forWorker := untypedKey(key), cmp.Or(at.dedicatedTarget(), "TARGET")+"."+key
+	k, isKnown := conf.LookupKafkaKey(key)
+	switch {
+	case hasAnyPrefix(key, "transforms.", "predicates.", "topic.creation."):
+		return v.withReplacement(pluginKeyWithoutFlow, at.asConnectorKey(key))
+	case key == mm2.KeyExactlyOnce:
+		return v.withReplacement(workerKeyNeedsAlias, forWorker).withSeverity(finding.Warning)
+	case sinkOnlyFault(key) != noKeyFault:
+		return v.withFault(sinkOnlyFault(key))
+	case strings.HasPrefix(key, "metrics.context."):
+		return v.withReplacement(workerKeyNeedsAlias, forWorker)
+	case key == "auto.include.jmx.reporter":
+		return v.withFault(jmxReporterSwitch)
+	case isWorkerKey(key):
+		return v.withReplacement(workerKeyWithoutAlias, forWorker)
+	case isGroupMembershipKey(key):
+		return v.withFault(groupMembershipKey)
+	case key == "client.id":
+		return v.withFault(clientIDWithoutPrefix)
+	case isKnown && k.ReadBy&anyClient != 0:
+		return typedKey(key, k.Type).withReplacement(clientKeyWithoutPrefix, "ALIAS."+clientOf(k).prefix+key)
+	case isBrokerKey(key):
+		return v.withFault(brokerKey)
+	}
+	return classifyUnknownKey(key, at, unprefixedNames)
+}
+
+// classifyDroppedClientKey classifies a client setting that is written as on a connector. It returns false for other keys.
+func classifyDroppedClientKey(key string, at keyContext) (keyVerdict, bool) {
+	if _, name, ok := cutConnectorClient(key); ok {
+		if k, isKnown := conf.LookupKafkaKey(name); isKnown {
+			fault := clientKeyWithoutAlias
+			if isGroupMembershipKey(name) {
+				fault = groupKeyWithoutAlias
+			}
+			return typedKey(name, k.Type).with(fault, keyFacts{key: key, replacement: "ALIAS." + key}), true
+		}
+	}
+	if _, _, ok := cutOverride(key); ok {
+		return untypedKey(key).withReplacement(overrideWithoutFlow, at.asConnectorKey(key)), true
+	}
+	if _, rest, ok := cutSide(key); ok {
+		_, name, isOfClient := cutClient(rest)
+		_, isKnown := conf.LookupKafkaKey(name)
+		if conf.IsClusterConnectionKey(rest, mm2.Version{}) || isOfClient && isKnown {
+			return untypedKey(rest).with(clusterKeyUnderSide, keyFacts{key: key, replacement: "ALIAS." + rest}), true
+		}
+	}
+	return keyVerdict{}, false
+}

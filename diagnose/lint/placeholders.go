@@ -1,0 +1,65 @@
+package lint
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+// placeholder is a place where a template fills something in.
+type placeholder struct {
+	at     location
+	others []location // in the same file
+}
+
+func (p placeholder) describe() draft {
+	cause := "This template placeholder is filled in before MirrorMaker 2 starts, so its value cannot be checked."
+	if len(p.others) > 0 {
+		cause = fmt.Sprintf("There are template placeholders here and in %s. They are filled in before MirrorMaker 2 "+
+			"starts, so their values cannot be checked.", finding.CountWithNoun(len(p.others), "more place"))
+	}
+	return draft{
+		slug:           slugs.PlaceholderUnresolved,
+		severity:       finding.Info,
+		at:             p.at,
+		otherLocations: p.others,
+		cause:          cause,
+		fixes: textFix(mm2.ModeDedicated,
+			"Render "+p.at.file+" first (helm template, ansible, terraform, envsubst) and check the result."),
+	}
+}
+
+// restoreAliasPlaceholders puts back the placeholders that the loader replaced with plain names to resolve the flows.
+func restoreAliasPlaceholders(f *finding.Finding, placeholderByName map[string]string) {
+	if len(placeholderByName) == 0 {
+		return
+	}
+	var pairs []string
+	for name, text := range placeholderByName {
+		pairs = append(pairs, name, text)
+	}
+	replacer := strings.NewReplacer(pairs...)
+	restore := func(texts ...*string) {
+		for _, text := range texts {
+			*text = replacer.Replace(*text)
+		}
+	}
+
+	restore(&f.Flow, &f.Cause, &f.Consequence, &f.Subject.Key)
+	for i := range f.Subjects {
+		restore(&f.Subjects[i].Key)
+	}
+	for i := range f.Fixes {
+		restore(&f.Fixes[i].Text)
+		for j := range f.Fixes[i].Steps {
+			step := &f.Fixes[i].Steps[j]
+			restore(&step.Text, &step.Rename)
+			for k := range step.Properties {
+				restore(&step.Properties[k].Name)
+			}
+		}
+	}
+}

@@ -1,0 +1,127 @@
+package lint
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+)
+
+// findMissingCheckpointConnector reports a flow that replicates records but has nothing that translates offsets.
+func findMissingCheckpointConnector(f *flow) problems {
+	if f.HasComponent(conf.CheckpointConnector) || !f.HasComponent(conf.SourceConnector) || f.mayGetConnectorLater() {
+		return nil
+	}
+	found := problems{missingCheckpointConnector{f}}
+	if f.setup.version.Lacks(mm2.GroupOffsetSync) {
+		found = append(found, groupOffsetSyncUnsupported{f})
+	}
+	return found
+}
+
+func (f *flow) mayGetConnectorLater() bool {
+	s := f.setup
+	if mirror := f.at[wholeMirror]; s.mode == mm2.ModeStrimzi {
+		return s.overlay || s.files.templateOf(s.file).MayAddSiblings(mirror.line, mirror.col)
+	}
+	return s.partial[f.at[conf.SourceConnector].file]
+}
+
+type missingCheckpointConnector struct{ flow *flow }
+
+func (p missingCheckpointConnector) describe() draft {
+	const effect = "there are no checkpoints and no committed offsets on the target."
+	f, s := p.flow, p.flow.setup
+	d := draft{
+		slug:        slugs.CheckpointConnectorMissing,
+		severity:    finding.Warning,
+		at:          f.location().withKey("checkpointConnector"),
+		flow:        f.Name(),
+		consequence: "After a failover, consumers fall back to auto.offset.reset.",
+		fixes: s.textOnlyFix("Add a MirrorCheckpointConnector for %s with sync.group.offsets.enabled = true and the same "+
+			"replication policy, separator and offset-syncs topic location as its source connector.", f.Name()),
+	}
+	if s.mode == mm2.ModeStrimzi {
+		d.at = f.at[wholeMirror].withKey(d.at.key)
+	}
+	switch {
+	case s.mode == mm2.ModeStrimzi && !f.setting(conf.SourceConnector, mm2.KeyGroups).IsDefault():
+		d.severity = finding.Error
+		d.cause = "The mirror " + f.Name() + " selects groups but has no checkpointConnector, so no group offsets are replicated."
+	case s.mode == mm2.ModeStrimzi:
+		d.cause = "The mirror " + f.Name() + " has no checkpointConnector, so " + effect
+	case len(s.flows) > 1 || f.HasComponent(conf.HeartbeatConnector):
+		d.cause = "Among the connectors provided, " + f.Name() + " has no MirrorCheckpointConnector, so " + effect
+	default:
+		d.severity = finding.Info // the user may have passed just one of several files
+		d.cause = "Only the source connector of " + f.Name() + " was provided. Without a MirrorCheckpointConnector " + effect
+	}
+	if s.version.Lacks(mm2.GroupOffsetSync) {
+		d.fixes = s.textOnlyFix("Upgrade to %s or later, and add a MirrorCheckpointConnector for %s.", mm2.RecommendedRelease, f.Name())
+	}
+	return d
+}
+
+// findDisabledCheckpoints reports emit.checkpoints.enabled=false. Group offsets are committed from checkpoints.
+func findDisabledCheckpoints(f *flow) problems {
+	if !f.HasComponent(conf.CheckpointConnector) || !f.emitCheckpoints().isOff() {
+		return nil
+	}
+	return problems{disabledCheckpoints{flow: f, reverseSyncs: f.reverseSyncsGroupOffsets()}}
+}
+
+type disabledCheckpoints struct {
+	flow         *flow
+	reverseSyncs bool // so this direction is probably disabled on purpose
+}
+
+func (p disabledCheckpoints) describe() draft {
+	emit := p.flow.emitCheckpoints()
+	d := draft{slug: slugs.CheckpointsDisabled, severity: finding.Error, at: emit.location(), flow: p.flow.Name()}
+	if p.reverseSyncs {
+		d.severity = finding.Info
+		d.cause = "emit.checkpoints.enabled is false, and the reverse flow syncs group offsets; no offsets are translated " +
+			"in this direction. From 3.9 on, the connector's configuration is rejected with an ERROR in the log, but " +
+			"replication continues."
+		return d
+	}
+	d.cause = "emit.checkpoints.enabled is false, so the checkpoint connector has no tasks (from 3.9 on, its " +
+		"configuration is rejected)."
+	d.consequence = "No group offsets are replicated."
+	d.fixes = emit.changeFix("true")
+	return d
+}
+
+// findUselessSyncInterval reports a group offset sync that runs more often than new checkpoints arrive.
+func findUselessSyncInterval(f *flow) problems {
+	emitSeconds, emit := f.intSetting(conf.CheckpointConnector, mm2.KeyEmitCheckpointsInterval)
+	syncSeconds, sync := f.intSetting(conf.CheckpointConnector, mm2.KeySyncGroupOffsetsInterval)
+	if !f.syncsGroupOffsets() || !emit.isValid || !sync.isValid || syncSeconds >= emitSeconds {
+		return nil
+	}
+	p := uselessSyncInterval{at: sync.location(), emit: emit, emitSeconds: emitSeconds, syncSeconds: syncSeconds}
+	if sync.IsDefault() {
+		p.at = emit.location()
+	}
+	return problems{p}
+}
+
+type uselessSyncInterval struct {
+	at                       location
+	emit                     setting
+	emitSeconds, syncSeconds int64
+}
+
+func (p uselessSyncInterval) describe() draft {
+	return draft{
+		slug:     slugs.IntervalsDisagree,
+		severity: finding.Info,
+		at:       p.at,
+		flow:     p.emit.flow.Name(),
+		cause: fmt.Sprintf("Group offsets are synced every %d s, but the checkpoints they come from are emitted every %d s, "+
+			"so the shorter interval has no benefit.", p.syncSeconds, p.emitSeconds),
+		fixes: p.emit.addFix(fmt.Sprint(p.syncSeconds)),
+	}
+}

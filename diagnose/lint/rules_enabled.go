@@ -1,0 +1,168 @@
+package lint
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+)
+
+// findFlowNotEnabled reports a flow of mm2.properties that is configured but does not run. Flows are disabled by default
+// there. An explicit enabled=false is taken as intentional.
+func findFlowNotEnabled(f *flow) problems {
+	s, enabled := f.setup, f.enabledSetting()
+	if s.mode != mm2.ModeDedicated || f.Enabled || s.isPartial() || !enabled.isValid {
+		return nil
+	}
+	if !enabled.IsDefault() {
+		// connect-mirror-maker reads "true " as false, and starts no worker if the flow's heartbeats are off too.
+		if strings.EqualFold(strings.TrimSpace(enabled.Value), "true") {
+			return problems{untrimmedEnabled{enabled}}
+		}
+		return nil
+	}
+	// A file that mentions no flow at all is reported once, on its first flow.
+	if !f.hasOwnSettings() && (s.flows[0] != f || s.mentionsFlows()) {
+		return nil
+	}
+	isAnotherEnabled := slices.ContainsFunc(s.flows, func(other *flow) bool { return other.Enabled })
+	if isAnotherEnabled && !f.hasActiveSettings() {
+		return nil
+	}
+	return problems{flowNotEnabled{flow: f, isAnotherEnabled: isAnotherEnabled}}
+}
+
+func (s *setup) mentionsFlows() bool {
+	hasFlowPrefix := func(e confdoc.PropertyEntry) bool { return strings.Contains(e.Key, "->") }
+	isSwitched := func(f *flow) bool { return !f.enabledSetting().IsDefault() }
+	return slices.ContainsFunc(s.props.EffectiveEntries(), hasFlowPrefix) || slices.ContainsFunc(s.flows, isSwitched)
+}
+
+// hasActiveSettings reports whether a flow has settings of its own that do more than disable or exclude something.
+func (f *flow) hasActiveSettings() bool {
+	prefix := f.Name() + "."
+	return slices.ContainsFunc(f.setup.props.EntriesWithPrefix(prefix), func(e confdoc.PropertyEntry) bool {
+		switch key, value := strings.TrimPrefix(e.Key, prefix), strings.TrimSpace(e.Value); {
+		case key == mm2.KeyEmitHeartbeatsEnabled, key == mm2.KeyEmitCheckpointsEnabled:
+			return false // both default to true, so setting them does not show that the flow is in use
+		case strings.HasSuffix(key, ".enabled"):
+			return !strings.EqualFold(value, "false")
+		case strings.HasSuffix(key, ".exclude"):
+			return value != ".*"
+		case key == mm2.KeyTopics, key == mm2.KeyGroups:
+			return value != ""
+		}
+		return true
+	})
+}
+
+type untrimmedEnabled struct{ enabled setting }
+
+func (p untrimmedEnabled) describe() draft {
+	name := p.enabled.flow.Name()
+	return draft{
+		slug:     slugs.FlowNotEnabled,
+		severity: finding.Error,
+		at:       p.enabled.location(),
+		flow:     name,
+		cause: fmt.Sprintf("The value is %q. connect-mirror-maker does not trim it when deciding whether the flow needs a "+
+			"worker, and heartbeats are disabled, so %s does not run at all.", p.enabled.Value, name),
+		consequence: "Nothing is replicated.",
+		fixes:       p.enabled.addFix("true"),
+	}
+}
+
+type flowNotEnabled struct {
+	flow             *flow
+	isAnotherEnabled bool
+}
+
+func (p flowNotEnabled) describe() draft {
+	f, key := p.flow, p.flow.Name()+".enabled"
+	return draft{
+		slug:        slugs.FlowNotEnabled,
+		severity:    warningIf(p.isAnotherEnabled),
+		at:          f.location().withKey(key),
+		flow:        f.Name(),
+		cause:       fmt.Sprintf("%s does not set %s = true. In dedicated mode, flows are disabled by default.", f.setup.file, key),
+		consequence: "Nothing is replicated for " + f.Name() + ".",
+		fixes:       f.enabledSetting().addFix("true"),
+	}
+}
+
+// findHaltedConnector reports a flow in which only one of the source and checkpoint connectors is paused or stopped.
+func findHaltedConnector(f *flow) problems {
+	if !f.hasMainConnectors() {
+		return nil
+	}
+	source, isSourceHalted := f.haltedState(conf.SourceConnector)
+	checkpoint, isCheckpointHalted := f.haltedState(conf.CheckpointConnector)
+	switch {
+	case isSourceHalted && !isCheckpointHalted && f.syncsGroupOffsets():
+		return problems{haltedConnector{source}}
+	case isCheckpointHalted && !isSourceHalted:
+		return problems{haltedConnector{checkpoint}}
+	}
+	return nil
+}
+
+func (f *flow) haltedState(component conf.Component) (state setting, isHalted bool) {
+	e, isSet := f.RequestedState(component)
+	isHalted = strings.EqualFold(e.Value, "stopped") || strings.EqualFold(e.Value, "paused")
+	return f.newSetting(component, "state", e), isSet && isHalted
+}
+
+type haltedConnector struct{ state setting }
+
+func (p haltedConnector) describe() draft {
+	f := p.state.flow
+	d := draft{slug: slugs.StateMismatch, severity: finding.Warning, at: p.state.location(), flow: f.Name()}
+	if p.state.component == conf.SourceConnector {
+		d.cause = fmt.Sprintf("The source connector is %s, but the checkpoint connector of the same flow is still "+
+			"running and keeps committing translations of old offsets on %s.", p.state.Value, f.Target)
+		d.consequence = "If groups run on " + f.Target + ", being briefly inactive is enough for them to be rewound."
+		d.fixes = f.setup.textOnlyFix("Stop the checkpoint connector as well, or run both.")
+		return d
+	}
+	d.cause = fmt.Sprintf("The checkpoint connector is %s while the source connector is replicating, "+
+		"so no checkpoints are emitted.", p.state.Value)
+	d.consequence = "Offsets on " + f.Target + " become stale."
+	d.fixes = f.setup.textOnlyFix("Resume the checkpoint connector.")
+	return d
+}
+
+// findDisabledRefresh reports a connector that looks for topics or groups only when it starts.
+func findDisabledRefresh(f *flow) (found problems) {
+	for _, refresh := range []setting{
+		f.setting(conf.SourceConnector, "refresh.topics.enabled"),
+		f.setting(conf.CheckpointConnector, "refresh.groups.enabled"),
+	} {
+		if f.HasComponent(refresh.component) && refresh.isOff() {
+			found = append(found, disabledRefresh{refresh})
+		}
+	}
+	return found
+}
+
+type disabledRefresh struct{ refresh setting }
+
+func (p disabledRefresh) describe() draft {
+	what := "groups"
+	if p.refresh.component == conf.SourceConnector {
+		what = "topics and partitions"
+	}
+	return draft{
+		slug:        slugs.RefreshDisabled,
+		severity:    finding.Warning,
+		at:          p.refresh.location(),
+		flow:        p.refresh.flow.Name(),
+		cause:       fmt.Sprintf("%s is false: %s created after startup are not discovered until the next restart.", p.refresh.key, what),
+		consequence: "They are missing on the target.",
+		fixes:       p.refresh.changeFix("true"),
+	}
+}

@@ -1,0 +1,123 @@
+package lint
+
+import (
+	"cmp"
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+)
+
+// findDisabledGroupOffsetSync reports a flow that emits checkpoints but commits no offsets on the target, which is the
+// default (KIP-545).
+func findDisabledGroupOffsetSync(f *flow) problems {
+	switch {
+	case !f.HasComponent(conf.CheckpointConnector):
+		return nil
+	case f.setup.version.Lacks(mm2.GroupOffsetSync):
+		return problems{groupOffsetSyncUnsupported{f}}
+	case !f.isGroupOffsetSyncKnownOff():
+		return nil
+	}
+	// Of two opposite flows only one should sync, because syncing both ways can rewind groups (KAFKA-18995).
+	p := disabledGroupOffsetSync{flow: f, reverse: f.reverseFlowForGroups(), reverseSyncs: f.reverseSyncsGroupOffsets()}
+	if p.reverse != nil {
+		p.belongsToReverse = f.shouldLeaveSyncTo(p.reverse)
+		if p.belongsToReverse && p.reverse.isGroupOffsetSyncKnownOff() {
+			return nil // one cause, which is reported for the flow that should sync
+		}
+	}
+	return problems{p}
+}
+
+func (f *flow) isGroupOffsetSyncKnownOff() bool {
+	sync := f.groupOffsetSync()
+	return sync.isOff() && !sync.mayBeSetLater()
+}
+
+// shouldLeaveSyncTo reports whether the reverse flow rather than f should sync group offsets. It prefers the flow from
+// the cluster where consumers run (`expect.activeSide` in .mm2doctor.yaml), or else the flow defined first.
+func (f *flow) shouldLeaveSyncTo(reverse *flow) bool {
+	all := f.setup.files
+	switch all.opts.Expect.ActiveCluster {
+	case f.Target:
+		return true
+	case f.Source:
+		return false
+	}
+	here, there := f.at[conf.CheckpointConnector], reverse.at[conf.CheckpointConnector]
+	return cmp.Or(
+		cmp.Compare(all.order[here.file], all.order[there.file]),
+		cmp.Compare(here.line, there.line),
+		cmp.Compare(f.Name(), reverse.Name()),
+	) >= 0
+}
+
+type disabledGroupOffsetSync struct {
+	flow             *flow
+	reverse          *flow // for the same groups; nil if there is none
+	reverseSyncs     bool
+	belongsToReverse bool
+}
+
+func (p disabledGroupOffsetSync) describe() draft {
+	f, sync := p.flow, p.flow.groupOffsetSync()
+	d := draft{
+		slug:        slugs.GroupOffsetSyncDisabled,
+		severity:    warningIf(!sync.IsDefault()),
+		at:          sync.location(),
+		flow:        f.Name(),
+		consequence: "After a failover, consumers fall back to auto.offset.reset.",
+		fixes:       p.fixes(),
+	}
+	switch lacksCheckpoints := f.emitCheckpoints().isOff(); {
+	case p.reverseSyncs:
+		d.severity = finding.Info
+		d.cause = fmt.Sprintf("Only the reverse flow syncs group offsets. That is correct as long as the groups run on %s; "+
+			"before they move to %s permanently, swap the setting between the two flows.", f.Target, f.Source)
+	case lacksCheckpoints && sync.IsDefault():
+		d.cause = "sync.group.offsets.enabled is not set and defaults to false; it also needs checkpoints, which are " +
+			"disabled here. No offsets are committed on the target."
+	case lacksCheckpoints:
+		d.cause = "sync.group.offsets.enabled is false and checkpoints are disabled: no offsets are committed on the target."
+	case sync.IsDefault():
+		d.cause = "sync.group.offsets.enabled is not set and defaults to false: checkpoints are emitted, but no offsets " +
+			"are committed on the target."
+	default:
+		d.cause = "sync.group.offsets.enabled is false: checkpoints are emitted, but no offsets are committed on the target."
+	}
+	return d
+}
+
+func (p disabledGroupOffsetSync) fixes() []finding.Fix {
+	f, sync := p.flow, p.flow.groupOffsetSync()
+	switch {
+	case p.reverse == nil && sync.IsDefault():
+		return sync.addFix("true")
+	case p.reverse == nil:
+		return sync.changeFix("true")
+	case p.reverseSyncs || p.belongsToReverse:
+		return f.setup.textOnlyFix("Leave it disabled while the groups run on %s: only %s should sync group offsets then. "+
+			"If they run on %s, enable it for %s instead.", f.Target, p.reverse.Name(), f.Source, f.Name())
+	}
+	fix := sync.addFix("true")
+	fix[0].Text += fmt.Sprintf(" This applies to groups that run on %s; leave it disabled for %s.", f.Source, p.reverse.Name())
+	return fix
+}
+
+type groupOffsetSyncUnsupported struct{ flow *flow }
+
+func (p groupOffsetSyncUnsupported) describe() draft {
+	s := p.flow.setup
+	return draft{
+		slug:        slugs.GroupOffsetSyncUnsupported,
+		severity:    finding.Error,
+		at:          cmp.Or(s.versionAt, p.flow.location()),
+		flow:        p.flow.Name(),
+		cause:       fmt.Sprintf("MirrorMaker 2 %s only emits checkpoints; group offset sync was added in 2.7 (KIP-545).", s.version),
+		consequence: "Consumers that fail over must translate their offsets themselves.",
+		fixes:       s.upgradeFix(),
+	}
+}

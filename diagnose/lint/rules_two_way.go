@@ -1,0 +1,224 @@
+package lint
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+)
+
+// findOppositeFlows checks each pair of flows that replicate between the same clusters in opposite directions.
+func findOppositeFlows(all *fileSet) (found problems) {
+	isChecked := map[flowPair]bool{}
+	for _, s := range all.setups {
+		for _, f := range s.flows {
+			for _, reverse := range f.reverseFlows() {
+				pair := flowPair{first: f, second: reverse}
+				if !f.runs() || !reverse.runs() || isChecked[pair.swapped()] {
+					continue
+				}
+				isChecked[pair] = true
+				found = slices.Concat(found, findTwoWayGroupSync(pair), findSharedOffsetSyncsTopic(pair), findTwoWayLoop(pair))
+			}
+		}
+	}
+	return found
+}
+
+type flowPair struct{ first, second *flow }
+
+func (p flowPair) swapped() flowPair { return flowPair{first: p.second, second: p.first} }
+
+func (p flowPair) both(is func(*flow) bool) bool { return is(p.first) && is(p.second) }
+
+func (p flowPair) either(is func(*flow) bool) bool { return is(p.first) || is(p.second) }
+
+// findTwoWayGroupSync reports opposite flows that both sync offsets for the same groups. MirrorMaker 2 does not know
+// which cluster is ahead, so it can rewind them (KAFKA-18995).
+func findTwoWayGroupSync(pair flowPair) problems {
+	if !pair.both((*flow).syncsGroupOffsets) || !pair.either((*flow).isSourceRunning) || !shareGroups(pair.first, pair.second) {
+		return nil
+	}
+	return problems{twoWayGroupSync{pair}}
+}
+
+type twoWayGroupSync struct{ flowPair }
+
+func (p twoWayGroupSync) describe() draft {
+	at, other := p.first.groupOffsetSync().location(), p.second.groupOffsetSync().location()
+	if p.first.setup == p.second.setup && other.line < at.line {
+		at, other = other, at
+	}
+	return draft{
+		slug:           slugs.TwoWayGroupSync,
+		severity:       finding.Warning,
+		at:             at,
+		otherLocations: []location{other},
+		flow:           p.first.Name(),
+		bugs:           []string{"KAFKA-18995"},
+		cause: fmt.Sprintf("%s and %s sync the offsets of the same groups. MirrorMaker 2 does not know which cluster is ahead "+
+			"(KAFKA-18995, open), so the flow into the cluster where a group runs commits translations of older offsets.",
+			p.first.Name(), p.second.Name()),
+		consequence: "A group that is briefly inactive can be rewound on the cluster where it runs.",
+		fixes: p.second.setup.textOnlyFix("Sync group offsets in one direction only: set %s = false on the flow into the "+
+			"active cluster, until the groups have failed over.", mm2.KeySyncGroupOffsetsEnabled),
+	}
+}
+
+// findSharedOffsetSyncsTopic reports opposite flows that write to one offset-syncs topic, because only the first keeps
+// it on its target. An offset sync's key names no cluster, so syncs get mixed up if both have a topic of the same name.
+func findSharedOffsetSyncsTopic(pair flowPair) problems {
+	if pair.second.hasSyncsOnTarget() {
+		pair = pair.swapped()
+	}
+	onTarget, onSource := pair.first, pair.second
+	if !onTarget.hasSyncsOnTarget() || onSource.hasSyncsOnTarget() || !pair.both((*flow).isReplicating) {
+		return nil
+	}
+	isKnown := onSource.setting(conf.SourceConnector, mm2.KeyOffsetSyncsLocation).isValid && onSource.isComplete(conf.SourceConnector)
+	isSameName := onTarget.Policy().InternalSeparator == onSource.Policy().InternalSeparator
+	if !isKnown || !isSameName || !shareTopics(onTarget, onSource) {
+		return nil
+	}
+	return problems{sharedOffsetSyncsTopic{pair}}
+}
+
+func (f *flow) isReplicating() bool {
+	return f.runs() && f.HasComponent(conf.SourceConnector) && f.isSourceRunning()
+}
+
+type sharedOffsetSyncsTopic struct{ flowPair }
+
+func (p sharedOffsetSyncsTopic) describe() draft {
+	f := p.first
+	return draft{
+		slug:     slugs.OffsetSyncsShared,
+		severity: finding.Warning,
+		at:       f.setting(conf.SourceConnector, mm2.KeyOffsetSyncsLocation).location(),
+		flow:     f.Name(),
+		cause: fmt.Sprintf("%s writes its offset syncs to the target and %s to the source, so both write to %s on %s.",
+			f.Name(), p.second.Name(), mm2.OffsetSyncsTopic(f.Source, f.Policy().InternalSeparator), f.Target),
+		consequence: "If both clusters have a topic with the same name, its offsets are translated with the offset syncs of " +
+			"the other direction.",
+		fixes: f.setup.textOnlyFix("Use the same %s in both directions, or make them replicate topics with different names.",
+			mm2.KeyOffsetSyncsLocation),
+	}
+}
+
+// findTwoWayLoop reports opposite flows that replicate each other's records. Only the alias in a topic's name tells
+// MirrorMaker 2 where a record came from. If there is no loop, it says what prevents one.
+func findTwoWayLoop(pair flowPair) problems {
+	if pair.both((*flow).keepsTopicNames) && shareTopics(pair.first, pair.second) {
+		return problems{identityLoop{pair}}
+	}
+	for _, p := range []flowPair{pair, pair.swapped()} {
+		if topic := findGrowingTopic(p.first, p.second); topic != "" {
+			return problems{mixedPolicyLoop{keeping: p.first, prefixing: p.second, topic: topic}}
+		}
+	}
+	if pair.first.setup != pair.second.setup && !pair.both((*flow).isSourceRunning) {
+		return nil // a deployment that is kept ready for failback
+	}
+	return problems{twoWayFlows{pair}}
+}
+
+// findGrowingTopic returns a topic that loops between a flow that keeps topic names and one that prefixes them, or "".
+// The topic orders becomes b.orders, is replicated back unchanged, becomes b.b.orders, and so on.
+func findGrowingTopic(keeping, prefixing *flow) string {
+	if !keeping.keepsTopicNames() || !prefixing.HasComponent(conf.SourceConnector) || !prefixing.Policy().PrefixesNames() {
+		return ""
+	}
+	back, forth := keeping.topicFilter(conf.SourceConnector), prefixing.topicFilter(conf.SourceConnector)
+	if keeping.hasTransforms() || prefixing.hasTransforms() || !back.isCompiled() || !forth.isCompiled() {
+		return ""
+	}
+	topics, isPlain := includedNames(forth.Filter)
+	if !isPlain {
+		topics = []string{"x"}
+	}
+	for _, topic := range topics {
+		remote := prefixing.topicPrefix() + topic
+		if forth.Decide(topic).Passes() && back.Decide(remote).Passes() && forth.Decide(remote).Passes() {
+			return topic
+		}
+	}
+	return ""
+}
+
+func (f *flow) topicPrefix() string { return f.Source + f.Policy().Separator }
+
+type identityLoop struct{ flowPair }
+
+func (p identityLoop) describe() draft {
+	const blindPolicy = "IdentityReplicationPolicy cannot detect that a record came from the other cluster."
+	severity, detail := finding.Error, ". "+blindPolicy
+	switch {
+	case p.either((*flow).hasTransforms):
+		severity, detail = finding.Info, ". Only their transforms can prevent a replication loop, by dropping records."
+	case !p.both((*flow).isSourceRunning):
+		severity, detail = finding.Warning, "; one of them is paused or stopped. Once both run, records loop: "+blindPolicy
+	}
+	return draft{
+		slug:           slugs.IdentityLoop,
+		severity:       severity,
+		at:             p.second.policyLocation(),
+		otherLocations: []location{p.first.location()},
+		flow:           p.second.Name(),
+		cause:          fmt.Sprintf("%s and %s both keep topic names, and their topic filters overlap%s", p.first.Name(), p.second.Name(), detail),
+		consequence:    "Each record is replicated back and forth forever.",
+		fixes:          p.second.setup.textOnlyFix("Replicate each topic in one direction only, or use DefaultReplicationPolicy."),
+	}
+}
+
+type mixedPolicyLoop struct {
+	keeping, prefixing *flow
+	topic              string
+}
+
+func (p mixedPolicyLoop) describe() draft {
+	prefix := p.prefixing.topicPrefix()
+	return draft{
+		slug:           slugs.IdentityLoop,
+		severity:       finding.Error,
+		at:             p.keeping.policyLocation(),
+		otherLocations: []location{p.prefixing.location()},
+		flow:           p.keeping.Name(),
+		cause: fmt.Sprintf("%s keeps topic names, and %s adds the prefix %s. The prefixed topics come back through %s under "+
+			"their new names and are replicated again: %s, %s, and so on.",
+			p.keeping.Name(), p.prefixing.Name(), prefix, p.keeping.Name(), prefix+p.topic, prefix+prefix+p.topic),
+		consequence: "Each record is replicated back and forth forever, into more and more topics.",
+		fixes: p.keeping.setup.textOnlyFix("Use the same replication policy for both flows; with IdentityReplicationPolicy, " +
+			"replicate each topic in one direction only."),
+	}
+}
+
+type twoWayFlows struct{ flowPair }
+
+func (p twoWayFlows) describe() draft {
+	prefixesNames := func(f *flow) bool { return f.Policy().PrefixesNames() }
+	keepsNames := func(f *flow) bool { return f.Policy().KeepsNames() }
+	protection := "Whether records loop depends on how the replication policy names topics"
+	switch {
+	case p.both(prefixesNames):
+		protection = "DefaultReplicationPolicy prevents replication loops"
+	case p.both(keepsNames):
+		protection = "Only their topic filters prevent a replication loop"
+	case p.either(keepsNames):
+		protection = "Their replication policies differ, and only their topic filters prevent a replication loop"
+	}
+	at := p.second.location()
+	if p.second.setup.mode == mm2.ModeDedicated {
+		at = p.second.enabledSetting().location()
+	}
+	return draft{
+		slug:     slugs.TwoWayFlows,
+		severity: finding.Info,
+		at:       at,
+		flow:     p.second.Name(),
+		cause: fmt.Sprintf("%s and %s are both enabled. %s; for failback, offsets on target topics are translated only by "+
+			"tools (MM2D-216).", p.first.Name(), p.second.Name(), protection),
+	}
+}

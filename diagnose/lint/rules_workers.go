@@ -1,0 +1,247 @@
+package lint
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+)
+
+var (
+	storageTopicKeys = []string{"offset.storage.topic", "config.storage.topic", "status.storage.topic"}
+	// workerIdentityKeys identify a Connect cluster. Two Connect clusters on one Kafka cluster need different values.
+	workerIdentityKeys = append([]string{"group.id"}, storageTopicKeys...)
+)
+
+const workersMerged = "They act as members of one Connect cluster and overwrite each other's connectors."
+
+// findWorkerOnSource reports a Connect worker that is attached to the flow's source. A worker writes its connectors'
+// records to its own cluster.
+func findWorkerOnSource(f *flow) (found problems) {
+	for _, c := range f.connectors {
+		// MSK Connect names the worker's cluster in each connector. Two equal Terraform references are the same cluster.
+		field := c.WorkerBootstrap
+		if field == nil || c.Component == conf.HeartbeatConnector || field.Value.ScalarText() == confdoc.TerraformExpression {
+			continue
+		}
+		if f.writesToSource(c.Component, field.Value.ScalarText()) {
+			found = append(found, workerOnSource{f, location{c.File, field.Line, field.Column, field.Key}})
+		}
+	}
+	if w := f.setup.worker; w != nil {
+		if address := w.value("bootstrap.servers"); !isUnresolved(address) && f.writesToSource(conf.SourceConnector, address) {
+			found = append(found, workerOnSource{f, w.locationOf("bootstrap.servers")})
+		}
+	}
+	return found
+}
+
+func (f *flow) writesToSource(component conf.Component, workerAddress string) bool {
+	if _, isRedirected := f.ExplicitSetting(component, mm2.KeyProducerOverrideBootstrap); isRedirected {
+		return false
+	}
+	return shareAddress(workerAddress, f.setup.bootstrapOf(f.Source)) && !shareAddress(workerAddress, f.setup.bootstrapOf(f.Target))
+}
+
+type workerOnSource struct {
+	flow *flow
+	at   location
+}
+
+func (p workerOnSource) describe() draft {
+	f := p.flow
+	return draft{
+		slug:     slugs.ConnectClusterNotTarget,
+		severity: finding.Error,
+		at:       p.at,
+		flow:     f.Name(),
+		cause: fmt.Sprintf("The worker is connected to %s, the source of %s, and a worker writes its connectors' records "+
+			"to its own cluster.", f.Source, f.Name()),
+		consequence: "Data and checkpoints go to the wrong cluster.",
+		fixes:       f.setup.textOnlyFix("Run the connectors on a worker that is connected to %s.", f.Target),
+	}
+}
+
+// findWorkerFileCollisions reports a storage topic that is used twice: by one worker, or by two Connect clusters.
+func findWorkerFileCollisions(s *setup) (found problems) {
+	if !s.isOnConnect() {
+		return nil
+	}
+	for i, w := range s.files.workerFiles {
+		for j, key := range storageTopicKeys {
+			topic := w.value(key)
+			if topic == "" {
+				continue
+			}
+			for _, otherKey := range storageTopicKeys[:j] {
+				if topic == w.value(otherKey) {
+					found = append(found, reusedStorageTopic{s, topic, w.locationOf(key), w.locationOf(otherKey)})
+				}
+			}
+			for _, other := range s.files.workerFiles[:i] {
+				if topic == other.value(key) && areRivals(w, other) {
+					found = append(found, sharedStorageTopic{s, topic, w.locationOf(key), other.locationOf(key)})
+				}
+			}
+		}
+	}
+	return found
+}
+
+// areRivals reports whether two workers belong to different Connect clusters on one Kafka cluster.
+func areRivals(a, b workerFile) bool {
+	return shareAddress(a.value("bootstrap.servers"), b.value("bootstrap.servers")) && a.value("group.id") != b.value("group.id")
+}
+
+type reusedStorageTopic struct {
+	setup     *setup
+	topic     string
+	at, other location
+}
+
+func (p reusedStorageTopic) describe() draft {
+	return draft{
+		slug:           slugs.WorkerGroupCollision,
+		severity:       finding.Error,
+		at:             p.at,
+		otherLocations: []location{p.other},
+		cause: fmt.Sprintf("%s and %s are the same topic, %s, so the worker treats its own records as invalid.",
+			p.other.key, p.at.key, p.topic),
+		consequence: "The worker does not start, or loses connectors and offsets.",
+		fixes:       p.setup.textOnlyFix("Use a separate topic for each of the three."),
+	}
+}
+
+type sharedStorageTopic reusedStorageTopic
+
+func (p sharedStorageTopic) describe() draft {
+	return draft{
+		slug:           slugs.WorkerGroupCollision,
+		severity:       finding.Error,
+		at:             p.at,
+		otherLocations: []location{p.other},
+		cause:          fmt.Sprintf("Workers of two different groups on one cluster share %s = %s.", p.at.key, p.topic),
+		consequence:    "They overwrite each other's connectors and offsets.",
+		fixes:          p.setup.textOnlyFix("Give each Connect cluster its own topics."),
+	}
+}
+
+// findDedicatedWorkerCollisions reports flows into one cluster whose workers share a group.id or a storage topic.
+// connect-mirror-maker starts a Connect cluster for each flow, also for a disabled one that emits heartbeats.
+func findDedicatedWorkerCollisions(s *setup) (found problems) {
+	if s.mode != mm2.ModeDedicated {
+		return nil
+	}
+	type use struct{ cluster, value string }
+	for _, key := range workerIdentityKeys {
+		firstUser := map[use]*flow{}
+		for _, f := range s.flows {
+			shared := f.setting(conf.Worker, key)
+			if hasWorker := f.HasHerder || f.intendedEnabled; !hasWorker || !shared.isGiven() {
+				continue
+			}
+			id := use{f.Target, strings.TrimSpace(shared.Value)}
+			other := firstUser[id]
+			if other != nil && (other.runs() || f.runs()) {
+				found = append(found, dedicatedWorkerCollision{shared, other})
+			}
+			if other == nil || !other.runs() {
+				firstUser[id] = f
+			}
+		}
+	}
+	return found
+}
+
+type dedicatedWorkerCollision struct {
+	shared setting
+	other  *flow
+}
+
+func (p dedicatedWorkerCollision) describe() draft {
+	f := p.shared.flow
+	d := draft{
+		slug:     slugs.WorkerGroupCollision,
+		severity: finding.Error,
+		at:       p.shared.location(),
+		flow:     f.Name(),
+		cause: fmt.Sprintf("The workers of %s and %s both connect to %s and have the same %s, %s.",
+			p.other.Name(), f.Name(), f.Target, p.shared.key, p.shared.Value),
+		consequence: workersMerged,
+		fixes:       f.setup.textOnlyFix("Remove %s: by default it is different for each source.", p.shared.OriginalKey),
+	}
+	for _, idle := range []*flow{p.other, f} {
+		if !idle.runs() {
+			d.severity = finding.Warning
+			d.cause += fmt.Sprintf(" %s is disabled but still has a worker for heartbeats; %[1]s.emit.heartbeats.enabled = false "+
+				"removes it.", idle.Name())
+		}
+	}
+	return d
+}
+
+// findResourceWorkerCollisions reports Strimzi resources whose workers share a group.id or storage topic on one cluster.
+func findResourceWorkerCollisions(all *fileSet) (found problems) {
+	type use struct{ key, value, address, namespace string }
+	firstUser := map[use]setting{}
+	for _, s := range all.setups {
+		if s.mode != mm2.ModeStrimzi || len(s.flows) == 0 {
+			continue
+		}
+		f := s.flows[0] // all flows of a resource share its workers
+		address := strings.TrimSpace(s.bootstrapOf(f.StrimziMirror.ConnectClusterAlias))
+		if address == "" || isUnresolved(address) {
+			continue
+		}
+		for _, key := range workerIdentityKeys {
+			e, ok := f.SettingOrDefault(conf.Worker, key)
+			if !ok || isUnresolved(e.Value) {
+				continue
+			}
+			id, own := use{key, e.Value, address, namespaceOf(address, f.StrimziMirror)}, f.newSetting(conf.Worker, key, e)
+			if other, isTaken := firstUser[id]; !isTaken {
+				firstUser[id] = own
+			} else if !isSameResource(other.flow.StrimziMirror, f.StrimziMirror) {
+				found = append(found, resourceWorkerCollision{own: own, other: other})
+			}
+		}
+	}
+	return found
+}
+
+func isSameResource(a, b *conf.StrimziMirror) bool {
+	return a.Name == b.Name && a.Namespace == b.Namespace
+}
+
+// namespaceOf returns the resource's namespace if address is an unqualified Kubernetes service name, else "".
+func namespaceOf(address string, m *conf.StrimziMirror) string {
+	if host, _, _ := strings.Cut(address, ":"); strings.Contains(host, ".") {
+		return ""
+	}
+	return m.Namespace
+}
+
+type resourceWorkerCollision struct{ own, other setting }
+
+func (p resourceWorkerCollision) describe() draft {
+	locate := func(s setting) location {
+		if s.IsDefault() {
+			return s.flow.setup.nodeLocation(s.flow.setup.resource, s.key)
+		}
+		return s.location()
+	}
+	return draft{
+		slug:           slugs.WorkerGroupCollision,
+		severity:       finding.Error,
+		at:             locate(p.own),
+		otherLocations: []location{locate(p.other)},
+		cause: fmt.Sprintf("The workers of %s and %s connect to the same cluster with the same %s, %s.",
+			p.other.flow.StrimziMirror.Name, p.own.flow.StrimziMirror.Name, p.own.key, p.own.Value),
+		consequence: workersMerged,
+		fixes:       textFix(mm2.ModeStrimzi, "Give each resource its own group.id and storage topics."),
+	}
+}

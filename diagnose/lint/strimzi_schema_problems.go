@@ -1,0 +1,150 @@
+package lint
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+)
+
+type missingSpec struct{ setup *setup }
+
+func (p missingSpec) describe() draft {
+	return draft{
+		slug:     slugs.StrimziMissingField,
+		severity: finding.Error,
+		at:       p.setup.nodeLocation(p.setup.resource, "spec"),
+		cause:    "The resource has no spec.",
+		fixes:    p.setup.textOnlyFix("Add spec."),
+	}
+}
+
+type unknownAPIVersion struct {
+	setup *setup
+	api   string
+}
+
+func (p unknownAPIVersion) describe() draft {
+	return draft{
+		slug:     slugs.StrimziUnknownField,
+		severity: finding.Error,
+		at:       p.setup.fieldLocation(p.setup.resource.Field("apiVersion"), "apiVersion"),
+		cause: fmt.Sprintf("KafkaMirrorMaker2 has no API version %s: Strimzi serves v1alpha1 up to 0.22, "+
+			"v1beta2 from 0.23 to 0.51, and v1 from 0.49 on.", printable(p.api)),
+		consequence: "Kubernetes does not recognize the resource.",
+		fixes:       p.setup.textOnlyFix("Use apiVersion: kafka.strimzi.io/v1beta2, or v1 with its fields."),
+	}
+}
+
+type likelyPatch struct {
+	setup *setup
+	at    location
+}
+
+func (p likelyPatch) describe() draft {
+	return draft{
+		slug:     slugs.StrimziMissingField,
+		severity: finding.Info,
+		at:       p.at,
+		cause: "The resource has no clusters or no mirrors, so it may be a patch for another file. " +
+			"The missing parts are not checked; on its own, the operator would reject it.",
+		fixes: p.setup.textOnlyFix("Pass the complete resource: kustomize build, or " +
+			"kubectl get kafkamirrormaker2s.v1beta2.kafka.strimzi.io -o yaml (v1 from Strimzi 1.0 on)."),
+	}
+}
+
+type missingFields struct {
+	setup *setup
+	at    location // of their parent
+	paths []string
+}
+
+func (p missingFields) describe() draft {
+	paths := strings.Join(p.paths, ", ")
+	return draft{
+		slug:        slugs.StrimziMissingField,
+		severity:    finding.Error,
+		at:          p.at.withKey(p.paths[0]),
+		cause:       fmt.Sprintf("%s of the resource requires %s.", p.setup.schema().api, paths),
+		consequence: "Kubernetes or the operator rejects the resource.",
+		fixes:       p.setup.textOnlyFix("Add %s.", paths),
+	}
+}
+
+type repeatedField struct {
+	setup *setup
+	at    location
+	name  string
+}
+
+func (p repeatedField) describe() draft {
+	return draft{
+		slug:     slugs.DuplicateKey,
+		severity: finding.Warning,
+		at:       p.at,
+		cause:    p.name + " is set again further down; unless kubectl rejects the duplicate, the last one is used.",
+		fixes:    p.setup.textOnlyFix("Merge the two."),
+	}
+}
+
+type unknownField struct {
+	setup *setup
+	field confdoc.Field
+	path  string   // of its parent
+	known []string // the fields that the parent may have
+}
+
+func (p unknownField) describe() draft {
+	hint, fixes := p.guessIntent()
+	cause := fmt.Sprintf("%s of KafkaMirrorMaker2 has no field %s%s. %s", p.setup.schema().api, p.path, p.field.Key, hint)
+	return draft{
+		slug:        slugs.StrimziUnknownField,
+		severity:    finding.Error,
+		at:          p.setup.fieldLocation(&p.field, p.path+p.field.Key),
+		cause:       strings.TrimSpace(cause),
+		consequence: "Kubernetes drops the field or rejects the resource.",
+		fixes:       fixes,
+	}
+}
+
+func (p unknownField) guessIntent() (hint string, fixes []finding.Fix) {
+	s, name := p.setup, p.field.Key
+	similar, filter := suggestName(name, p.known), cmp.Or(patternFields[name], name+"Pattern")
+	switch {
+	case similar == "" && slices.Contains(p.known, filter):
+		return "The filter is called " + filter + ".",
+			s.textOnlyFix("Use %s instead of %s, with one string of comma-separated patterns.", filter, name)
+	case strings.HasSuffix(name, "BlacklistPattern"):
+		current := strings.Replace(name, "Blacklist", "Exclude", 1)
+		return "Its new name is " + current + ".", p.renameFix(current, true)
+	case similar != "":
+		return "Did you mean " + similar + "?", p.renameFix(similar, isUnambiguous(name, similar, p.known))
+	case name == "pause":
+		return "", s.textOnlyFix("Set state: paused.")
+	case name == "trustedCertificates":
+		return "It belongs under tls.", s.textOnlyFix("Move %s under tls.", name)
+	case strings.Contains(name, "."):
+		return "Kafka settings belong under config.", s.textOnlyFix("Move %s under config.", name)
+	case name == "heartbeatConnector" && s.isV1():
+		hint = "It was removed in v1; nothing depends on heartbeats."
+	case slices.Contains([]string{"connectCluster", "clusters", "sourceCluster", "targetCluster"}, name):
+		hint = "v1 uses spec.target, and a source in each mirror."
+	}
+	return hint, s.textOnlyFix("Remove the field.")
+}
+
+func (p unknownField) renameFix(name string, isAutomatic bool) []finding.Fix {
+	fix := p.setup.textOnlyFix("Use %s instead of %s.", name, p.field.Key)
+	if isAutomatic {
+		fix[0].Steps = []finding.FixStep{{
+			Text:   fmt.Sprintf("rename %s to %s", p.path+p.field.Key, p.path+name),
+			File:   p.setup.file,
+			Rename: p.path + name,
+		}}
+	}
+	return fix
+}

@@ -1,0 +1,71 @@
+package lint
+
+import (
+	"cmp"
+	"fmt"
+	"strings"
+	"unicode"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+func displayValue(value string) string { return cmp.Or(value, "(empty)") }
+
+// maxQuotedRunes limits how much of a user's text a finding repeats.
+const maxQuotedRunes = 80
+
+// printable makes a user's text safe to show: without control characters or secrets, and not too long.
+func printable(s string) string {
+	s = strings.Map(func(r rune) rune {
+		if !unicode.IsPrint(r) {
+			return '·'
+		}
+		return r
+	}, s)
+	s = finding.MaskSecrets(s)
+	if r := []rune(s); len(r) > maxQuotedRunes {
+		return string(r[:maxQuotedRunes]) + "…"
+	}
+	return s
+}
+
+// sentence capitalizes s, unless s starts with a field name, and adds a final period.
+func sentence(s string) string {
+	if s == "" {
+		return s
+	}
+	if first, _, _ := strings.Cut(s, " "); strings.ToLower(first) == first && !strings.Contains(first, ".") {
+		s = strings.ToUpper(s[:1]) + s[1:]
+	}
+	if !strings.HasSuffix(s, ".") {
+		s += "."
+	}
+	return s
+}
+
+// shortName returns a class without its package. Other values, such as the separator ".", stay as they are.
+func shortName(value string) string {
+	switch {
+	case value == "":
+		return "nothing"
+	case strings.HasSuffix(value, "."):
+		return value
+	}
+	return value[strings.LastIndexByte(value, '.')+1:]
+}
+
+func shortVersion(v mm2.Version) string {
+	if v.Patch == 0 {
+		return fmt.Sprintf("%d.%d", v.Major, v.Minor)
+	}
+	return v.String()
+}
+
+func quotedList(list []string) string {
+	var quoted []string
+	for _, element := range list {
+		quoted = append(quoted, "`"+printable(element)+"`")
+	}
+	return strings.Join(quoted, " and ")
+}

@@ -1,0 +1,132 @@
+package lint
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+// invalidValue is a value that Kafka rejects, or reads differently than intended.
+type invalidValue struct {
+	value
+	fault valueFault
+	valueFacts
+}
+
+// valueFacts are the details of a fault. Each fault uses a few of them.
+type valueFacts struct {
+	correction *string // the value that was meant; nil if that is unknown
+	element    string  // the part of a list that is at fault
+	number     int64
+	expected   string      // what the setting accepts, such as "an integer"
+	reason     string      // why a parser rejects the value
+	since      mm2.Version // the first release that rejects the value
+	// isOnlyPossible lowers an error to a warning, because the value may work, for example on an older release.
+	isOnlyPossible bool
+}
+
+func (v value) invalid(fault valueFault, facts valueFacts) problems {
+	return problems{invalidValue{v, fault, facts}}
+}
+
+func (v value) correctable(fault valueFault, correction string) problems {
+	return v.invalid(fault, valueFacts{correction: &correction})
+}
+
+func invalidValueIn(found problems) (invalidValue, bool) {
+	for _, p := range found {
+		if invalid, ok := p.(invalidValue); ok {
+			return invalid, true
+		}
+	}
+	return invalidValue{}, false
+}
+
+func (p invalidValue) describe() draft {
+	wording := valueWordings[p.fault]
+	d := draft{
+		slug:     wording.slug,
+		severity: wording.severity,
+		at:       p.at,
+		cause:    p.fillIn(wording.cause),
+		fixes:    p.lastFault().fixes(),
+	}
+	if p.isOnlyPossible {
+		d.severity = finding.Warning
+	}
+	if d.severity == finding.Error {
+		d.consequence = "The setting does not work as intended, or MirrorMaker 2 does not start."
+	}
+	return d
+}
+
+// lastFault checks the corrected value in turn, because it may be invalid too. For example, removing quotes may leave a
+// pattern that Java rejects. It returns the fault whose fix should be suggested.
+func (p invalidValue) lastFault() invalidValue {
+	const maxCorrections = 4
+	for range maxCorrections {
+		if p.correction == nil || *p.correction == p.raw {
+			break
+		}
+		corrected := p.withText(*p.correction)
+		corrected.entry = nil
+		next, isInvalid := invalidValueIn(corrected.check())
+		if !isInvalid {
+			break
+		}
+		p = next
+	}
+	return p
+}
+
+func (p invalidValue) fixes() []finding.Fix {
+	if p.correction != nil {
+		return p.setup.changeValueFix(p.at, *p.correction)
+	}
+	if advice := valueWordings[p.fault].advice; advice != "" {
+		return textFix(p.setup.mode, p.fillIn(advice))
+	}
+	return nil
+}
+
+// fillIn puts the facts into a sentence of valueWordings.
+func (p invalidValue) fillIn(text string) string {
+	correction := ""
+	if p.correction != nil {
+		correction = *p.correction
+	}
+	return strings.NewReplacer(
+		"{key}", p.at.key,
+		"{name}", p.name,
+		`"{value}"`, strconv.Quote(printable(p.text)),
+		"{value}", printable(p.text),
+		"{class}", p.text,
+		`"{raw}"`, strconv.Quote(printable(p.raw)),
+		"{list}", quotedList(mm2.SplitList(p.text)),
+		`"{element}"`, strconv.Quote(printable(p.element)),
+		"{element}", printable(p.element),
+		"{stem}", strings.TrimSuffix(p.element, "*"),
+		"{filtered}", strings.TrimSuffix(p.filtered(), "s"),
+		"{correction}", correction,
+		"{number}", strconv.FormatInt(p.number, 10),
+		"{duration}", formatSeconds(p.number),
+		"{expected}", p.expected,
+		"{reason}", p.reason,
+		"{since}", shortVersion(p.since),
+		"{version}", p.setup.version.String(),
+		"{recommended}", mm2.RecommendedRelease.String(),
+	).Replace(text)
+}
+
+func formatSeconds(n int64) string {
+	switch {
+	case n >= 2*day:
+		return fmt.Sprintf("%.1f days", float64(n)/day)
+	case n >= 2*hour:
+		return fmt.Sprintf("%.1f hours", float64(n)/hour)
+	}
+	return fmt.Sprintf("%d minutes", n/60)
+}
