@@ -14,7 +14,12 @@ import (
 // classifyEntry classifies a key of mm2.properties by its prefix: a flow, a cluster alias, or none. If the prefix has an
 // alias that is not listed in "clusters", it returns that problem instead.
 func classifyEntry(s *setup, e confdoc.PropertyEntry) (keyVerdict, problem) {
-	aliases := slices.DeleteFunc(mm2.SplitList(s.props.Value("clusters")), func(alias string) bool { return alias == "" })
+	var aliases []string
+	if s.Deployment != nil {
+		for _, c := range s.Clusters {
+			aliases = append(aliases, c.Alias)
+		}
+	}
 	if source, rest, ok := strings.Cut(e.Key, "->"); ok {
 		target := longestAliasPrefix(rest, aliases)
 		if slices.Contains(aliases, source) && target != "" && source != target {

@@ -147,10 +147,11 @@ func (excessDuplicates) Fixes(m check.MergedFinding) []repair.Fix {
 		return repair.MM2Fix(text, wait, lower)
 	}
 	if v := f.PossibleReleases().Version; !v.IsZero() && v.Before(3, 7, 1) {
-		text := "Upgrade " + repair.DeploymentPhrasesFor(f).WhatToUpgrade + " to 3.7.1 or newer: it emits an offset " +
+		text := "Upgrade " + repair.DeploymentPhrasesFor(f).WhatToUpgrade + " to " + mm2.RecommendedRelease.String() +
+			" or newer: it emits an offset " +
 			"sync for the last record of an idle partition (KAFKA-15906) and keeps its offset syncs across restarts " +
 			"(KAFKA-15905)."
-		return repair.MM2Fix(text, wait, repair.UpgradeStep(mm2.V(3, 7, 1)))
+		return repair.MM2Fix(text, wait, repair.UpgradeStep(mm2.RecommendedRelease))
 	}
 	text := "The offset on " + f.Target + " becomes more accurate as the group catches up on " + f.Source + ". If " +
 		"you cannot wait, set exact offsets by comparing the records on both clusters."

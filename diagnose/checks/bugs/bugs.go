@@ -70,15 +70,7 @@ func workaroundAndUpgrade(f *flow.Flow, bug bugs.Bug) []repair.Fix {
 	}
 	text := bug.Workaround + " The permanent fix is to upgrade; the first fixed releases are " +
 		fixedReleasesText(bug) + "."
-	return repair.MM2Fix(text, wait, repair.UpgradeStep(atLeast371(fixedIn[0])))
-}
-
-// atLeast371 returns v, or 3.7.1 if v is older. Kafka 3.7.1 is the first release with all offset translation fixes.
-func atLeast371(v mm2.Version) mm2.Version {
-	if v.Before(3, 7, 1) {
-		return mm2.V(3, 7, 1)
-	}
-	return v
+	return repair.MM2Fix(text, wait, repair.UpgradeStep(fixedIn[0].AtLeastRecommended()))
 }
 
 // offsetsText lists the known offsets of a group partition, from the source to the target.

@@ -101,7 +101,8 @@ func (p remoteTopicCommits) Finding() *finding.Finding {
 // replaces its default, so the fix repeats the current patterns.
 func (p remoteTopicCommits) Fixes(check.MergedFinding) []repair.Fix {
 	f, words := p.flow, repair.DeploymentPhrasesFor(p.flow)
-	text := "Upgrade " + words.WhatToUpgrade + " to 3.7.1 or newer, or add these topics to the checkpoint " +
+	text := "Upgrade " + words.WhatToUpgrade + " to " + mm2.RecommendedRelease.String() +
+		" or newer, or add these topics to the checkpoint " +
 		"connector's topics.exclude" + words.ApplyConfigHint + "."
 	key, version := mm2.KeyTopicsExclude, f.PossibleReleases().Version
 	if !version.IsZero() && version.Before(2, 7, 0) {

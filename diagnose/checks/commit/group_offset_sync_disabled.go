@@ -116,8 +116,9 @@ func (unsyncedOffset) Fixes(m check.MergedFinding) []repair.Fix {
 	}
 	enable, wait := repair.SetConfigStep(f, mm2.KeySyncGroupOffsetsEnabled, "true"), repair.RestartToFirstCommitMs(f)
 	if predatesGroupOffsetSync(f) {
-		text := "Upgrade " + words.WhatToUpgrade + " to 3.7.1 or newer and set sync.group.offsets.enabled = true."
-		return repair.MM2Fix(text, wait, repair.UpgradeStep(mm2.V(3, 7, 1)), enable)
+		text := "Upgrade " + words.WhatToUpgrade + " to " + mm2.RecommendedRelease.String() +
+			" or newer and set sync.group.offsets.enabled = true."
+		return repair.MM2Fix(text, wait, repair.UpgradeStep(mm2.RecommendedRelease), enable)
 	}
 	if reverse := f.ReverseFlow(); reverse != nil {
 		text := fmt.Sprintf("If these groups run on %s: enable group offset sync%s. Keep it disabled for them in %s.",

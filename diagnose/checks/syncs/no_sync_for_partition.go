@@ -150,7 +150,7 @@ func (p missingSync) Fixes(m check.MergedFinding) []repair.Fix {
 	}
 	return append(fixes, repair.MM2Fix("Upgrade: up to 3.4.0 an offset sync can be lost in a burst of records "+
 		"(KAFKA-12558), and another one may never be emitted.",
-		repair.RestartToFirstCommitMs(f), repair.UpgradeStep(mm2.V(3, 7, 1)))...)
+		repair.RestartToFirstCommitMs(f), repair.UpgradeStep(mm2.RecommendedRelease))...)
 }
 
 func isKnownToBeBefore(f *flow.Flow, major, minor, patch int) bool {

@@ -1,5 +1,7 @@
 package bugs
 
+import "github.com/mm2doctor/mm2doctor/internal/mm2"
+
 func connectRuntime() []Bug {
 	return []Bug{
 		{
@@ -71,7 +73,7 @@ func connectRuntime() []Bug {
 			ID: "KAFKA-16838", Component: ComponentConnectRuntime, Status: Fixed, Impact: StaleOffset, Affects: spans("2.4.0..3.7.1"),
 			Title:      "Resolved settings are compared, so tasks restart endlessly or keep old settings",
 			Effect:     "With config providers, tasks may be reconfigured constantly; a recreated connector may start with the settings of the deleted one.",
-			Workaround: "Use a new name for the connector; upgrade to 3.7.1 or later.",
+			Workaround: "Use a new name for the connector; upgrade to " + mm2.RecommendedRelease.String() + " or later.",
 		},
 		{
 			ID: "KAFKA-17105", Component: ComponentConnectRuntime, Status: Fixed, Impact: Cosmetic, Affects: spans("3.7.1..3.9.0"),

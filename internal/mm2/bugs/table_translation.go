@@ -49,7 +49,7 @@ func translation() []Bug {
 			Effect:     "A committed offset below the newest offset sync gets no checkpoint and no target offset. This affects slow or paused groups and, on a busy topic, every group after a restart.",
 			Conditions: []Condition{behindNewestSync},
 			Symptoms:   []Symptom{sign("the group has no checkpoint, or its checkpoint no longer advances", (*FlowFacts).checkpointMissingOrStuck)},
-			Workaround: "Let the group pass the upstream offset of the newest offset sync, do not restart the checkpoint task before a failover, and upgrade to 3.7.1 or later.",
+			Workaround: "Let the group pass the upstream offset of the newest offset sync, do not restart the checkpoint task before a failover, and upgrade to " + mm2.RecommendedRelease.String() + " or later.",
 		},
 		{
 			ID: "KAFKA-14797", Component: ComponentTranslation, Status: NeverReleased, Impact: StaleOffset, Since: mm2.V(3, 5, 0), UnreleasedFixBranches: []string{"3.3"},
@@ -66,7 +66,7 @@ func translation() []Bug {
 				when("uneven spacing makes the store evict an offset sync that later releases keep", (*FlowFacts).greedyStoreLosesSync),
 			},
 			Symptoms:   []Symptom{sign("the checkpoint offset matches the older store's result, and later releases would give a higher one", (*FlowFacts).greedyCheckpoint)},
-			Workaround: "Upgrade to 3.7.1 or later, or lower offset.lag.max so that offset syncs are spaced evenly.",
+			Workaround: "Upgrade to " + mm2.RecommendedRelease.String() + " or later, or lower offset.lag.max so that offset syncs are spaced evenly.",
 		},
 		{
 			ID: "KAFKA-15905", Component: ComponentTranslation, Status: Fixed, Impact: MissingOffset, Affects: spans("3.4.1..3.7.1"), TriggeredByRestart: true,
@@ -78,7 +78,7 @@ func translation() []Bug {
 				line("DEBUG", `translateDownstream\(.*\): Skipped \(OffsetSync\{.*\} is ahead of upstream consumer group .*\)`, "").
 					note("the group is behind the oldest offset sync that the task holds; fixed releases also log this for groups behind the topic's oldest offset sync"),
 			},
-			Workaround: "Avoid restarts and rebalances, let the group catch up, or upgrade to 3.7.1 or later; its checkpoint task also reads the checkpoints topic and needs READ on it.",
+			Workaround: "Avoid restarts and rebalances, let the group catch up, or upgrade to " + mm2.RecommendedRelease.String() + " or later; its checkpoint task also reads the checkpoints topic and needs READ on it.",
 		},
 		{
 			ID: "KAFKA-16622", Component: ComponentTranslation, Status: Fixed, Impact: MissingOffset, Affects: spans("3.4.1..3.7.1"),
