@@ -13,7 +13,7 @@ import (
 
 // WriteBrief writes a plain-text summary of at most ten lines, for a chat, ticket or email.
 func WriteBrief(w io.Writer, r *finding.Report, o Options) error {
-	p := &printer{screen: o.Screen, opts: o, report: r}
+	p := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o, report: r}
 	text := p.briefHeading() + "\n"
 	for _, l := range p.briefLines() {
 		text += l.label + ": " + l.text + "\n"
@@ -33,7 +33,7 @@ func (p *printer) briefHeading() string {
 	for i := range p.report.Flows {
 		flows = append(flows, p.clean(p.report.Flows[i].Name))
 	}
-	return fmt.Sprintf("%s: %s (%s)", strings.TrimSpace("Kafka replication "+joinFirst(p.screen, flows, 3)), word, when)
+	return fmt.Sprintf("%s: %s (%s)", strings.TrimSpace("Kafka replication "+joinFirst(p.Screen, flows, 3)), word, when)
 }
 
 type briefLine struct{ label, text string }
@@ -95,11 +95,11 @@ func (p *printer) affected(f *finding.Finding) string {
 	if len(names) == 0 {
 		return p.subjectsOf(f)
 	}
-	return fmt.Sprintf("%d of %s (%s)", len(names), finding.CountWithNoun(max(p.report.Summary.ExpectedGroups, len(names)), "group"), joinFirst(p.screen, names, 8))
+	return fmt.Sprintf("%d of %s (%s)", len(names), finding.CountWithNoun(max(p.report.Summary.ExpectedGroups, len(names)), "group"), joinFirst(p.Screen, names, 8))
 }
 
 func briefMarkdown(r *finding.Report) string {
-	p := &printer{screen: term.Screen{Unicode: true}, report: r}
+	p := &printer{Printer: term.Printer{Screen: term.Screen{Unicode: true}}, report: r}
 	var b strings.Builder
 	fmt.Fprintf(&b, "\n**%s**\n\n", escapeMarkdown(p.briefHeading()))
 	for _, l := range p.briefLines() {

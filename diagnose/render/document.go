@@ -91,12 +91,14 @@ func WriteDocumentMarkdown(w io.Writer, d *Document) error {
 // FieldWriter lays out labelled text and fixes for a terminal, as the details of a finding are.
 type FieldWriter struct{ p printer }
 
-func NewFieldWriter(screen term.Screen) *FieldWriter { return &FieldWriter{printer{screen: screen}} }
+func NewFieldWriter(screen term.Screen) *FieldWriter {
+	return &FieldWriter{printer{Printer: term.Printer{Screen: screen}}}
+}
 
 // Headline wraps text to the right of a word, such as a verdict.
 func (f *FieldWriter) Headline(word string, style term.Style, text string) {
 	width := max(labelWidth, term.DisplayWidth(word)+2)
-	f.p.hangingIndent(f.p.screen.ApplyStyle(style, term.PadRight(f.p.clean(word), width)), width, f.p.prose(text))
+	f.p.HangingIndent(f.p.Screen.ApplyStyle(style, term.PadRight(f.p.clean(word), width)), width, f.p.prose(text))
 }
 
 func (f *FieldWriter) Field(x Field) {
@@ -106,14 +108,14 @@ func (f *FieldWriter) Field(x Field) {
 
 func (f *FieldWriter) Fix(x *finding.Fix) { f.p.fix("fix", x, false) }
 
-func (f *FieldWriter) Blank() { f.p.blank() }
+func (f *FieldWriter) Blank() { f.p.Blank() }
 
-func (f *FieldWriter) Table(t *term.Table) error { return t.Render(&f.p.buf, f.p.screen) }
+func (f *FieldWriter) Table(t *term.Table) error { return t.Render(&f.p.Buffer, f.p.Screen) }
 
 // IsLong reports whether the first line has left a terminal of standard height.
-func (f *FieldWriter) IsLong() bool { return f.p.rows() > screenRows }
+func (f *FieldWriter) IsLong() bool { return f.p.rows() > term.StandardRows }
 
 func (f *FieldWriter) Flush(w io.Writer) error {
-	_, err := f.p.buf.WriteTo(w)
+	_, err := f.p.WriteTo(w)
 	return err
 }

@@ -48,19 +48,19 @@ var offsetRelatedKeys = map[string]bool{"sync.group.offsets.enabled": true, "syn
 
 // WriteEffectiveSettings writes the effective settings as "key = value", each followed by its origin and the precedence rule that applied.
 func WriteEffectiveSettings(w io.Writer, flows []lint.FlowSettings, o Options) error {
-	p := &printer{screen: o.Screen, opts: o}
+	p := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o}
 	for _, f := range visibleSettings(flows, o.Verbose) {
-		p.blank()
+		p.Blank()
 		state := "enabled"
 		if !f.Enabled {
 			state = "not enabled"
 		}
-		p.line(p.screen.ApplyStyle(term.StyleBold, p.clean(f.Flow)) + "  " + p.clean(fmt.Sprintf("%s, %s, rules of version %s, %s", state, f.Mode, f.Version, f.File)))
+		p.Line(p.Screen.ApplyStyle(term.StyleBold, p.clean(f.Flow)) + "  " + p.clean(fmt.Sprintf("%s, %s, rules of version %s, %s", state, f.Mode, f.Version, f.File)))
 		for _, r := range f.Components {
-			p.line("")
-			p.line("  " + p.clean(r.Component))
+			p.Line("")
+			p.Line("  " + p.clean(r.Component))
 			if !r.Known {
-				p.line("    (it uses the Connect worker's configuration, which is not in the given files)")
+				p.Line("    (it uses the Connect worker's configuration, which is not in the given files)")
 			}
 			for _, s := range r.Settings {
 				value := p.clean(s.Value)
@@ -75,10 +75,10 @@ func WriteEffectiveSettings(w io.Writer, flows []lint.FlowSettings, o Options) e
 					}
 					origin += ", " + s.Rule
 				}
-				p.line("    " + p.clean(s.Key) + " = " + value + "  " + p.screen.ApplyStyle(term.StyleFaint, "# "+p.clean(origin)))
+				p.Line("    " + p.clean(s.Key) + " = " + value + "  " + p.Screen.ApplyStyle(term.StyleFaint, "# "+p.clean(origin)))
 			}
 		}
 	}
-	_, err := w.Write(p.buf.Bytes())
+	_, err := w.Write(p.Bytes())
 	return err
 }

@@ -39,9 +39,9 @@ func severityStyle(s finding.Severity) (term.Style, term.Symbol) {
 func (p *printer) title(f *finding.Finding) (head string, width int, text string) {
 	style, mark := severityStyle(f.Severity)
 	words := f.Severity.String() + " " + p.clean(codeOf(f)) + " " + p.clean(string(f.Slug))
-	head = p.screen.RenderSymbol(mark) + " " + p.screen.ApplyStyle(style, words) + "  "
-	width = p.screen.SymbolWidth() + 1 + term.DisplayWidth(words) + 2
-	text = describeSubjects(p.screen, f.Subject, f.Subjects, f.SubjectCount)
+	head = p.Screen.RenderSymbol(mark) + " " + p.Screen.ApplyStyle(style, words) + "  "
+	width = p.Screen.SymbolWidth() + 1 + term.DisplayWidth(words) + 2
+	text = describeSubjects(p.Screen, f.Subject, f.Subjects, f.SubjectCount)
 	if len(p.report.Flows) > 1 && f.Flow != "" {
 		text = strings.TrimSuffix(p.clean(f.Flow)+": "+text, ": ")
 	}
@@ -51,19 +51,19 @@ func (p *printer) title(f *finding.Finding) (head string, width int, text string
 // titleLines prints a finding's heading. The affected groups and topics go on separate lines if they do not fit.
 func (p *printer) titleLines(f *finding.Finding) {
 	head, width, text := p.title(f)
-	if width+term.DisplayWidth(text) <= p.screen.TextWidth() {
-		p.line(head + text)
+	if width+term.DisplayWidth(text) <= p.Screen.TextWidth() {
+		p.Line(head + text)
 		return
 	}
-	p.line(head)
-	p.hangingIndent("    ", 4, text)
+	p.Line(head)
+	p.HangingIndent("    ", 4, text)
 }
 
 func (p *printer) label(name, text string) {
 	if text == "" {
 		return
 	}
-	p.hangingIndent("  "+p.screen.ApplyStyle(term.StyleFaint, term.PadRight(name, labelWidth-2)), labelWidth, text)
+	p.HangingIndent("  "+p.Screen.ApplyStyle(term.StyleFaint, term.PadRight(name, labelWidth-2)), labelWidth, text)
 }
 
 func (p *printer) describeCause(c *finding.RelatedFinding) string {
@@ -79,9 +79,9 @@ func (p *printer) describeCause(c *finding.RelatedFinding) string {
 }
 
 func (p *printer) finding(f *finding.Finding) {
-	p.blank()
+	p.Blank()
 	p.titleLines(f)
-	if lines := subjectLines(p.screen, f.Subjects); len(lines) > 1 {
+	if lines := subjectLines(p.Screen, f.Subjects); len(lines) > 1 {
 		for i, s := range lines {
 			if i > 0 {
 				p.label("", s)
@@ -90,10 +90,10 @@ func (p *printer) finding(f *finding.Finding) {
 			}
 		}
 		if more := f.SubjectCount - len(f.Subjects); more > 0 {
-			p.label("", fmt.Sprintf("%s %s more (-o json)", p.screen.Ellipsis(), p.screen.FormatInt(int64(more))))
+			p.label("", fmt.Sprintf("%s %s more (-o json)", p.Screen.Ellipsis(), p.Screen.FormatInt(int64(more))))
 		}
 	}
-	p.label("observed", formatObserved(p.screen, f.Observed))
+	p.label("observed", formatObserved(p.Screen, f.Observed))
 	p.label("log", p.prose(f.Log))
 	p.label("cause", p.prose(f.Cause))
 	for i := range f.CausedBy {
@@ -104,12 +104,12 @@ func (p *printer) finding(f *finding.Finding) {
 		e := &f.Consequences[i]
 		text := p.clean(e.Code) + " " + p.clean(string(e.Slug))
 		if len(e.Subjects) > 0 {
-			if who := describeSubjects(p.screen, e.Subjects[0], e.Subjects, e.Count); who != "" {
+			if who := describeSubjects(p.Screen, e.Subjects[0], e.Subjects, e.Count); who != "" {
 				text += ": " + who
 			}
 		}
 		if e.Cause != "" {
-			text += " " + p.screen.Dash() + " " + p.prose(e.Cause)
+			text += " " + p.Screen.Dash() + " " + p.prose(e.Cause)
 		}
 		p.label("explains", text)
 	}

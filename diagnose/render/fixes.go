@@ -89,18 +89,18 @@ func (p *printer) step(n int, st *finding.FixStep, several bool) {
 		number := fmt.Sprintf("%d. ", n)
 		head, indent = head+number, indent+len(number)
 	}
-	p.hangingIndent(head, indent, p.describeStep(st))
+	p.HangingIndent(head, indent, p.describeStep(st))
 	p.command(indent, st.Command)
 	for _, l := range p.settingLines(st) {
-		p.line(strings.Repeat(" ", indent) + l)
+		p.Line(strings.Repeat(" ", indent) + l)
 	}
 	switch {
 	case st.Undo == "":
 	case isUndoCommand(st): // keep it on one line for pasting
-		p.line(strings.Repeat(" ", indent) + "undo:")
+		p.Line(strings.Repeat(" ", indent) + "undo:")
 		p.command(indent, st.Undo)
 	default:
-		p.hangingIndent(strings.Repeat(" ", indent)+"undo: ", indent+6, p.prose(st.Undo))
+		p.HangingIndent(strings.Repeat(" ", indent)+"undo: ", indent+6, p.prose(st.Undo))
 	}
 }
 
@@ -109,11 +109,11 @@ func (p *printer) command(indent int, cmd string) {
 	if cmd == "" {
 		return
 	}
-	shown := p.screen.SanitizeLines(cmd)
+	shown := p.Screen.SanitizeLines(cmd)
 	for l := range strings.Lines(shown) {
-		p.line(strings.Repeat(" ", indent) + p.screen.ApplyStyle(term.StyleBold, strings.TrimRight(l, "\n")))
+		p.Line(strings.Repeat(" ", indent) + p.Screen.ApplyStyle(term.StyleBold, strings.TrimRight(l, "\n")))
 	}
 	if shown != cmd {
-		p.line(strings.Repeat(" ", indent) + "(characters that this terminal cannot show are escaped; -o json has the exact command)")
+		p.Line(strings.Repeat(" ", indent) + "(characters that this terminal cannot show are escaped; -o json has the exact command)")
 	}
 }

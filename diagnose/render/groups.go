@@ -39,11 +39,11 @@ func (p *printer) groups() error {
 			cells = append(cells, p.clean(g.Flow))
 		}
 		t.Add(append(cells, outcomeLabel(g)+problems[[2]string{g.Flow, g.Group}], strconv.Itoa(g.Partitions),
-			formatCount(p.screen, g.Unreplicated), formatCount(p.screen, g.Duplicates), formatCount(p.screen, g.Skipped))...)
+			formatCount(p.Screen, g.Unreplicated), formatCount(p.Screen, g.Duplicates), formatCount(p.Screen, g.Skipped))...)
 	}
-	p.blank()
-	p.line("Groups, if you fail over now: " + strconv.Itoa(t.Len()) + " (without those that a filter excludes)")
-	return t.Render(&p.buf, p.screen)
+	p.Blank()
+	p.Line("Groups, if you fail over now: " + strconv.Itoa(t.Len()) + " (without those that a filter excludes)")
+	return t.Render(&p.Buffer, p.Screen)
 }
 
 // groupProblems maps {flow, group} to the code of a finding about the group, in parentheses. It is shown whatever the failover outcome.

@@ -14,10 +14,10 @@ import (
 // WriteLintText writes configuration findings as text: file:line:column, the underlined source line, the cause and the fix, then a summary line.
 // Verbose adds the impact, alternative fixes and commands to confirm each finding.
 func WriteLintText(w io.Writer, fwf *FindingsWithFiles, o Options) error {
-	p := &printer{screen: o.Screen, opts: o, report: &finding.Report{Tool: fwf.Tool, Command: fwf.Command, Findings: fwf.Findings}}
+	p := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o, report: &finding.Report{Tool: fwf.Tool, Command: fwf.Command, Findings: fwf.Findings}}
 	for i := range fwf.Findings {
 		f := &fwf.Findings[i]
-		p.blank()
+		p.Blank()
 		places := fwf.locations(f)
 		p.lintHeading(f, places[0])
 		for n, s := range places {
@@ -26,13 +26,13 @@ func WriteLintText(w io.Writer, fwf *FindingsWithFiles, o Options) error {
 			}
 			p.excerpt(s)
 			if n >= maxExtraLocations && !o.Verbose && n+1 < len(places) {
-				p.label("", fmt.Sprintf("%s %d more (-v)", p.screen.Ellipsis(), len(places)-n-1))
+				p.label("", fmt.Sprintf("%s %d more (-v)", p.Screen.Ellipsis(), len(places)-n-1))
 				break
 			}
 		}
 		p.label("cause", p.prose(f.Cause))
 		if o.Verbose {
-			p.label("observed", formatObserved(p.screen, f.Observed))
+			p.label("observed", formatObserved(p.Screen, f.Observed))
 			p.label("impact", p.prose(f.Consequence))
 		}
 		switch {
@@ -51,9 +51,9 @@ func WriteLintText(w io.Writer, fwf *FindingsWithFiles, o Options) error {
 			p.label("docs", "mm2doctor explain "+f.Code.String())
 		}
 	}
-	p.blank()
-	p.line(fwf.lintVerdict(p))
-	_, err := w.Write(p.buf.Bytes())
+	p.Blank()
+	p.Line(fwf.lintVerdict(p))
+	_, err := w.Write(p.Bytes())
 	return err
 }
 
@@ -66,11 +66,11 @@ func (p *printer) lintHeading(f *finding.Finding, s location) {
 	at := finding.Subject{File: s.File, Line: s.Line, Column: s.column()}
 	style, _ := severityStyle(f.Severity)
 	words := f.Severity.String() + " " + p.clean(codeOf(f)) + " " + p.clean(string(f.Slug))
-	head := fileLocation(p.screen, at) + ": " + p.screen.ApplyStyle(style, words)
+	head := fileLocation(p.Screen, at) + ": " + p.Screen.ApplyStyle(style, words)
 	if key := p.clean(s.Key); key != "" {
 		head += "  " + key
 	}
-	p.line(head)
+	p.Line(head)
 }
 
 // WriteLintJSON writes configuration findings in the JSON report schema. Columns are in UTF-16 units, as in the other formats.
@@ -105,7 +105,7 @@ func WriteLintJSON(w io.Writer, fwf *FindingsWithFiles) error {
 }
 
 func WriteLintVerdictLine(w io.Writer, fwf *FindingsWithFiles, o Options) error {
-	p := &printer{screen: o.Screen, opts: o, report: &finding.Report{}}
+	p := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o, report: &finding.Report{}}
 	_, err := fmt.Fprintln(w, fwf.lintVerdict(p))
 	return err
 }
@@ -122,12 +122,12 @@ func (fwf *FindingsWithFiles) lintVerdict(p *printer) string {
 	case finding.Warning:
 		word, style = "WARNINGS", term.StyleWarning
 	}
-	text := p.screen.ApplyStyle(style, word) + ": " + fwf.findingCounts()
+	text := p.Screen.ApplyStyle(style, word) + ": " + fwf.findingCounts()
 	if n := fwf.countFixable(); n > 0 {
 		text += fmt.Sprintf("; --fix can fix %d", n)
 	}
 	if p.opts.ExitCode >= 0 {
-		text += fmt.Sprintf(" %s exit %d", p.screen.Dash(), p.opts.ExitCode)
+		text += fmt.Sprintf(" %s exit %d", p.Screen.Dash(), p.opts.ExitCode)
 	}
 	return text
 }
@@ -152,8 +152,8 @@ func (p *printer) excerpt(s location) {
 		ok = false
 	}
 	number := fmt.Sprintf("%6d", s.Line)
-	bar := p.screen.UnicodeOrASCII("│", "|")
-	room := max(p.screen.TextWidth()-len(number)-3, 20)
+	bar := p.Screen.UnicodeOrASCII("│", "|")
+	room := max(p.Screen.TextWidth()-len(number)-3, 20)
 	before, word, after := shown, "", ""
 	if ok {
 		before, word, after = shown[:start], shown[start:min(end, len(shown))], shown[min(end, len(shown)):]
@@ -169,20 +169,20 @@ func (p *printer) excerpt(s location) {
 	}
 	before, word, after = show(before), show(word), show(after)
 	if from > 0 {
-		before = p.screen.Ellipsis() + before
+		before = p.Screen.Ellipsis() + before
 	}
 	if to < len(shown) {
-		after += p.screen.Ellipsis()
+		after += p.Screen.Ellipsis()
 	}
 	if over := term.DisplayWidth(before) + term.DisplayWidth(word) - room; ok && over > 0 {
-		before = p.screen.Ellipsis() + term.DropLeadingColumns(before, over+term.DisplayWidth(p.screen.Ellipsis()))
+		before = p.Screen.Ellipsis() + term.DropLeadingColumns(before, over+term.DisplayWidth(p.Screen.Ellipsis()))
 	}
 	text := before + word + after
 	if term.DisplayWidth(text) > room {
-		text = term.TruncateToWidth(text, room-term.DisplayWidth(p.screen.Ellipsis())) + p.screen.Ellipsis()
+		text = term.TruncateToWidth(text, room-term.DisplayWidth(p.Screen.Ellipsis())) + p.Screen.Ellipsis()
 	}
-	p.line(p.screen.ApplyStyle(term.StyleFaint, number+" "+bar) + " " + text)
+	p.Line(p.Screen.ApplyStyle(term.StyleFaint, number+" "+bar) + " " + text)
 	if ok {
-		p.line(p.screen.ApplyStyle(term.StyleFaint, strings.Repeat(" ", len(number))+" "+bar) + " " + strings.Repeat(" ", term.DisplayWidth(before)) + p.screen.ApplyStyle(term.StyleError, strings.Repeat("^", min(max(term.DisplayWidth(word), 1), room))))
+		p.Line(p.Screen.ApplyStyle(term.StyleFaint, strings.Repeat(" ", len(number))+" "+bar) + " " + strings.Repeat(" ", term.DisplayWidth(before)) + p.Screen.ApplyStyle(term.StyleError, strings.Repeat("^", min(max(term.DisplayWidth(word), 1), room))))
 	}
 }

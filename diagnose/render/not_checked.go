@@ -19,10 +19,10 @@ func (p *printer) notChecked() {
 	const head = "not checked: "
 	for i, text := range p.describeNotChecked() {
 		if i == 0 {
-			p.blank()
+			p.Blank()
 		}
-		label := p.screen.RenderSymbol(term.SymbolUnknown) + " " + p.screen.ApplyStyle(term.StyleUnknown, head)
-		p.hangingIndent(label, p.screen.SymbolWidth()+1+len(head), text)
+		label := p.Screen.RenderSymbol(term.SymbolUnknown) + " " + p.Screen.ApplyStyle(term.StyleUnknown, head)
+		p.HangingIndent(label, p.Screen.SymbolWidth()+1+len(head), text)
 	}
 }
 
@@ -45,9 +45,9 @@ func (p *printer) describeNotChecked() (texts []string) {
 		}
 	}
 	for _, m := range list {
-		text := joinFirst(p.screen, m.checks, 4) + " " + p.screen.Dash() + " "
+		text := joinFirst(p.Screen, m.checks, 4) + " " + p.Screen.Dash() + " "
 		if m.subject != nil {
-			text += describeSubjects(p.screen, *m.subject, nil, 1)
+			text += describeSubjects(p.Screen, *m.subject, nil, 1)
 			if m.count > 1 {
 				text += fmt.Sprintf(" and %d more", m.count-1)
 			}
@@ -75,9 +75,9 @@ func (p *printer) excludedGroups() {
 		parts[i] = p.describeExcludedGroups(&p.report.SkippedGroups[i])
 	}
 	if len(p.report.NotChecked) == 0 {
-		p.blank()
+		p.Blank()
 	}
-	p.hangingIndent(p.screen.RenderSymbol(term.SymbolNone)+" excluded: ", p.screen.SymbolWidth()+11, strings.Join(parts, "; "))
+	p.HangingIndent(p.Screen.RenderSymbol(term.SymbolNone)+" excluded: ", p.Screen.SymbolWidth()+11, strings.Join(parts, "; "))
 }
 
 func (p *printer) describeExcludedGroups(g *finding.SkippedGroups) string {
@@ -93,7 +93,7 @@ func (p *printer) describeExcludedGroups(g *finding.SkippedGroups) string {
 		names[i] = p.clean(n)
 	}
 	if g.Count > len(names) {
-		names = append(names, p.screen.Ellipsis())
+		names = append(names, p.Screen.Ellipsis())
 	}
 	return text + " (" + strings.Join(names, ", ") + ")"
 }

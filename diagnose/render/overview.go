@@ -11,7 +11,6 @@ import (
 // Layout of the overview at the top of a report. Its verdict, cause, impact and fix must fit a 24-line terminal without scrolling.
 const (
 	overviewRows       = 16 // maximum height of the overview
-	screenRows         = 24 // a report with more lines repeats its headline at the end
 	overviewLabelWidth = 9  // width of the label column
 	maxOtherFindings   = 4  // additional findings listed, one line each
 )
@@ -37,17 +36,17 @@ func (p *printer) overview() {
 	}
 	p.field("Cause", p.prose(f.Cause), why)
 	if finding.IsConnectionCode(f.Code) {
-		p.field("Observed", strings.ReplaceAll(formatObserved(p.screen, f.Observed), "\u00a0", " "), 2)
+		p.field("Observed", strings.ReplaceAll(formatObserved(p.Screen, f.Observed), "\u00a0", " "), 2)
 	}
 	p.field("Log", p.prose(f.Log), 6)
 	p.cause(f)
 	p.field("Impact", p.prose(p.impact(f)), 3)
 	p.workaround()
-	below := &printer{screen: p.screen, report: p.report, opts: p.opts}
+	below := &printer{Printer: term.Printer{Screen: p.Screen}, report: p.report, opts: p.opts}
 	below.alternativeFix(f)
 	below.commandField("Verify", p.verifyCommand(f))
 	p.firstFix(f, overviewRows-p.rows()-below.rows())
-	p.buf.Write(below.buf.Bytes())
+	p.Write(below.Bytes())
 }
 
 func (p *printer) workaround() {
@@ -55,7 +54,7 @@ func (p *printer) workaround() {
 		p.commandField("Confirm", again)
 	} else if n := p.report.Workaround; n != nil {
 		p.field("For now", p.prose(n.Text), 2)
-		p.line(strings.Repeat(" ", overviewLabelWidth) + p.screen.ApplyStyle(term.StyleBold, p.clean(n.Command)))
+		p.Line(strings.Repeat(" ", overviewLabelWidth) + p.Screen.ApplyStyle(term.StyleBold, p.clean(n.Command)))
 	}
 }
 
@@ -68,7 +67,7 @@ func (p *printer) primaryFinding() *finding.Finding {
 }
 
 func (p *printer) subjectsOf(f *finding.Finding) string {
-	return describeSubjects(p.screen, f.Subject, f.Subjects, f.SubjectCount)
+	return describeSubjects(p.Screen, f.Subject, f.Subjects, f.SubjectCount)
 }
 
 // impact describes what a failover would cause now. If every group would resume correctly, it returns the finding's consequence instead.
@@ -95,7 +94,7 @@ func (p *printer) allGroupsResume() bool {
 func (p *printer) cause(f *finding.Finding) {
 	for _, c := range f.CausedBy {
 		if len(c.Subjects) > 0 && c.Subjects[0].File != "" {
-			p.field("Config", fileLocation(p.screen, c.Subjects[0])+": "+p.prose(c.Cause), 2)
+			p.field("Config", fileLocation(p.Screen, c.Subjects[0])+": "+p.prose(c.Cause), 2)
 			return
 		}
 	}

@@ -21,7 +21,7 @@ func (p *printer) alternativeFix(f *finding.Finding) {
 	}
 	p.field("Or", p.prose(x.Text), 2)
 	if len(x.Steps) > 0 && strings.HasPrefix(x.Steps[0].Command, "mm2doctor translate") {
-		p.line(strings.Repeat(" ", overviewLabelWidth) + p.screen.ApplyStyle(term.StyleBold, p.clean(x.Steps[0].Command)))
+		p.Line(strings.Repeat(" ", overviewLabelWidth) + p.Screen.ApplyStyle(term.StyleBold, p.clean(x.Steps[0].Command)))
 	}
 }
 
@@ -55,14 +55,14 @@ func (p *printer) firstFix(f *finding.Finding, room int) {
 		left := room - (p.rows() - before)
 		if more := len(x.Steps) - i; height > left || height == left && more > 1 {
 			if i == 0 && isOneSetting(x) {
-				p.line(strings.Repeat(" ", overviewLabelWidth) + strings.TrimLeft(lines[len(lines)-1], " "))
+				p.Line(strings.Repeat(" ", overviewLabelWidth) + strings.TrimLeft(lines[len(lines)-1], " "))
 				return
 			}
-			p.line(strings.Repeat(" ", overviewLabelWidth) + fmt.Sprintf("%s %d more %s: -v", p.screen.Ellipsis(), more, plural("step", more)))
+			p.Line(strings.Repeat(" ", overviewLabelWidth) + fmt.Sprintf("%s %d more %s: -v", p.Screen.Ellipsis(), more, plural("step", more)))
 			return
 		}
 		for _, l := range lines {
-			p.line(l)
+			p.Line(l)
 		}
 	}
 }
@@ -83,7 +83,7 @@ func (p *printer) stepLines(n int, st *finding.FixStep, several bool) []string {
 		text += " (destroys data)"
 	}
 	var out []string
-	for i, l := range term.WrapText(text, p.screen.TextWidth()-len(head)) {
+	for i, l := range term.WrapText(text, p.Screen.TextWidth()-len(head)) {
 		if text == "" {
 			break
 		}
@@ -93,15 +93,15 @@ func (p *printer) stepLines(n int, st *finding.FixStep, several bool) []string {
 		out = append(out, head+strings.ReplaceAll(l, "\u00a0", " "))
 	}
 	indent = strings.Repeat(" ", len(head))
-	shown := p.screen.SanitizeLines(st.Command)
+	shown := p.Screen.SanitizeLines(st.Command)
 	for l := range strings.Lines(shown) {
-		out = append(out, indent+p.screen.ApplyStyle(term.StyleBold, strings.TrimRight(l, "\n")))
+		out = append(out, indent+p.Screen.ApplyStyle(term.StyleBold, strings.TrimRight(l, "\n")))
 	}
 	if shown != st.Command {
 		out = append(out, indent+"(escaped for this terminal; -o json has the exact command)")
 	}
 	for _, kv := range st.Properties {
-		out = append(out, indent+p.screen.ApplyStyle(term.StyleBold, p.clean(kv.Name)+" = "+p.clean(fmt.Sprint(kv.Value))))
+		out = append(out, indent+p.Screen.ApplyStyle(term.StyleBold, p.clean(kv.Name)+" = "+p.clean(fmt.Sprint(kv.Value))))
 	}
 	return out
 }

@@ -41,7 +41,7 @@ func (p *printer) otherFindings() {
 		more, told = append(more, finding.CountWithNoun(n, "more finding")), told[:maxOtherFindings]
 	}
 	if len(told)+len(notices)+remarks+len(p.report.NotChecked)+len(p.report.SkippedGroups) > 0 {
-		p.blank()
+		p.Blank()
 	}
 	for _, f := range told {
 		style, _ := severityStyle(f.Severity)
@@ -55,7 +55,7 @@ func (p *printer) otherFindings() {
 		if len(p.report.Flows) > 1 && f.Flow != "" {
 			text = p.clean(f.Flow) + ": " + text
 		}
-		p.hangingIndent(p.screen.ApplyStyle(style, term.PadRight(f.Severity.String(), overviewLabelWidth)), overviewLabelWidth, text)
+		p.HangingIndent(p.Screen.ApplyStyle(style, term.PadRight(f.Severity.String(), overviewLabelWidth)), overviewLabelWidth, text)
 	}
 	for _, f := range notices {
 		p.field("info", p.clean(f.ID)+" "+p.subjectsOf(f)+": "+p.prose(f.Notice), 3)
@@ -70,7 +70,7 @@ func (p *printer) otherFindings() {
 		p.field("excluded", p.describeExcludedGroups(&p.report.SkippedGroups[i]), 2)
 	}
 	if len(more) > 0 {
-		p.line(term.PadRight("more", overviewLabelWidth) + strings.Join(more, ", ") + ": -v")
+		p.Line(term.PadRight("more", overviewLabelWidth) + strings.Join(more, ", ") + ": -v")
 	}
 }
 
@@ -103,9 +103,9 @@ func (p *printer) footer() {
 	if p.opts.ExitCode >= 0 {
 		parts = append(parts, fmt.Sprintf("exit %d", p.opts.ExitCode))
 	}
-	p.blank()
+	p.Blank()
 	if p.opts.FeedbackHint != "" && p.report.Summary.Verdict != finding.VerdictHealthy {
-		p.hangingIndent("", 0, p.opts.FeedbackHint)
+		p.HangingIndent("", 0, p.opts.FeedbackHint)
 	}
-	p.hangingIndent("", 0, joinUnbreakable(parts, " "+p.screen.DotSeparator()+" "))
+	p.HangingIndent("", 0, joinUnbreakable(parts, " "+p.Screen.DotSeparator()+" "))
 }

@@ -17,8 +17,8 @@ func (p *printer) isPending() bool {
 func (p *printer) heading(f *finding.Finding) (detail string) {
 	word, style := p.verdictLabel()
 	indent := max(overviewLabelWidth, len(word)+1)
-	text, detail := p.headingText(f, p.screen.TextWidth()-indent)
-	p.hangingIndent(p.screen.ApplyStyle(style, term.PadRight(word, overviewLabelWidth)), indent, text)
+	text, detail := p.headingText(f, p.Screen.TextWidth()-indent)
+	p.HangingIndent(p.Screen.ApplyStyle(style, term.PadRight(word, overviewLabelWidth)), indent, text)
 	return detail
 }
 

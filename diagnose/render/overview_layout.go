@@ -9,14 +9,14 @@ import (
 // rows returns the number of terminal rows printed so far, counting wrapped lines.
 func (p *printer) rows() int {
 	n := 0
-	for l := range strings.Lines(p.buf.String()) {
+	for l := range strings.Lines(p.String()) {
 		n += p.height(strings.TrimRight(l, "\n"))
 	}
 	return n
 }
 
 func (p *printer) height(line string) int {
-	return 1 + max(0, term.DisplayWidth(stripColors(line))-1)/p.screen.TextWidth()
+	return 1 + max(0, term.DisplayWidth(stripColors(line))-1)/p.Screen.TextWidth()
 }
 
 func stripColors(line string) string {
@@ -38,11 +38,11 @@ func (p *printer) field(label, text string, most int) {
 		return
 	}
 	width := max(overviewLabelWidth, len(label)+1)
-	lines := term.WrapText(text, p.screen.TextWidth()-width)
+	lines := term.WrapText(text, p.Screen.TextWidth()-width)
 	if len(lines) > most {
-		text = cutAtClause(strings.Join(lines[:most], " "), p.screen.Ellipsis())
+		text = cutAtClause(strings.Join(lines[:most], " "), p.Screen.Ellipsis())
 	}
-	p.hangingIndent(p.screen.ApplyStyle(term.StyleBold, term.PadRight(label, width)), width, text)
+	p.HangingIndent(p.Screen.ApplyStyle(term.StyleBold, term.PadRight(label, width)), width, text)
 }
 
 // cutAtClause truncates text after its last complete clause or, if that would drop more than half, at the last space.
@@ -58,7 +58,7 @@ func cutAtClause(text, dots string) string {
 
 func (p *printer) commandField(label, cmd string) {
 	if cmd != "" {
-		p.line(p.screen.ApplyStyle(term.StyleBold, term.PadRight(label, overviewLabelWidth)) + p.clean(cmd))
+		p.Line(p.Screen.ApplyStyle(term.StyleBold, term.PadRight(label, overviewLabelWidth)) + p.clean(cmd))
 	}
 }
 

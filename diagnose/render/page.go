@@ -140,7 +140,7 @@ func pageStyle() (_ template.CSS, hash string) {
 }
 
 func newPage(r *finding.Report, o PageOptions) *page {
-	p := &printer{screen: term.Screen{Unicode: true}, report: r}
+	p := &printer{Printer: term.Printer{Screen: term.Screen{Unicode: true}}, report: r}
 	p.opts = Options{RerunCommand: o.RerunCommand, HasComparedRecords: o.HasComparedRecords}
 	style, styleHash := pageStyle()
 	notChecked := p.describeNotChecked()
@@ -166,7 +166,7 @@ func newPage(r *finding.Report, o PageOptions) *page {
 
 // pageName makes a name visible and bounds its length. Both ends stay, because names can differ at either.
 func (p *printer) pageName(name string) string {
-	return truncate(p.screen.TruncateMiddle(p.clean(name), longName), 2*longName) // combining marks have no width
+	return truncate(p.Screen.TruncateMiddle(p.clean(name), longName), 2*longName) // combining marks have no width
 }
 
 func (p *printer) pageVerdict() pageVerdict {

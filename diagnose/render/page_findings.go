@@ -28,7 +28,7 @@ type pageField struct {
 type pageCode struct{ Note, Text string }
 
 func (p *printer) pageCode(text string) []pageCode {
-	switch shown := p.screen.SanitizeLines(text); {
+	switch shown := p.Screen.SanitizeLines(text); {
 	case text == "":
 		return nil
 	case len(shown) > maxPageCodeBytes:
@@ -51,7 +51,7 @@ func (p *printer) pageFinding(f *finding.Finding) pageFinding {
 	}
 	add("Cause", p.prose(f.Cause))
 	if finding.IsConnectionCode(f.Code) || p.report.PastedInputs.IsOffline() {
-		add("Observed", formatObserved(p.screen, f.Observed))
+		add("Observed", formatObserved(p.Screen, f.Observed))
 	}
 	add("Log", p.prose(f.Log))
 	for i := range min(len(f.CausedBy), maxOtherFindings) {

@@ -58,7 +58,7 @@ func (p *printer) groupRows() excerpt[groupRow] {
 		if isUnknownCount(c) {
 			return "unknown"
 		}
-		return formatCount(p.screen, c)
+		return formatCount(p.Screen, c)
 	}
 	// The report sorts by outcome alone, and a group that resumes correctly can still have a finding.
 	var notable, rest []finding.GroupOutcome

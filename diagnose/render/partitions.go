@@ -68,13 +68,13 @@ func (p *printer) partitions() error {
 		if several {
 			cells = append(cells, p.clean(x.Flow))
 		}
-		cells = append(cells, p.clean(x.Group), p.clean(x.Topic), strconv.Itoa(int(x.Partition)), formatOffset(p.screen, x.Committed.Source),
-			formatOffset(p.screen, checkpointOffset(x.Checkpoint)), formatOffset(p.screen, x.Committed.Target))
+		cells = append(cells, p.clean(x.Group), p.clean(x.Topic), strconv.Itoa(int(x.Partition)), formatOffset(p.Screen, x.Committed.Source),
+			formatOffset(p.Screen, checkpointOffset(x.Checkpoint)), formatOffset(p.Screen, x.Committed.Target))
 		if p.opts.Verbose {
-			cells = append(cells, formatOffset(p.screen, x.MM2Expected))
+			cells = append(cells, formatOffset(p.Screen, x.MM2Expected))
 		}
 		if reRead {
-			cells = append(cells, formatOffset(p.screen, x.Duplicates))
+			cells = append(cells, formatOffset(p.Screen, x.Duplicates))
 		}
 		cells = append(cells, p.clean(statusLabel(x.Status)))
 		if notes {
@@ -91,13 +91,13 @@ func (p *printer) partitions() error {
 	case unsure > 0:
 		title = "Partitions with a problem or not checked: "
 	}
-	p.blank()
-	p.hangingIndent("", 0, title+p.screen.FormatInt(int64(len(rows)))+" of "+p.screen.FormatInt(int64(max(p.report.Summary.Partitions, len(p.report.Partitions)))))
-	if err := t.Render(&p.buf, p.screen); err != nil {
+	p.Blank()
+	p.HangingIndent("", 0, title+p.Screen.FormatInt(int64(len(rows)))+" of "+p.Screen.FormatInt(int64(max(p.report.Summary.Partitions, len(p.report.Partitions)))))
+	if err := t.Render(&p.Buffer, p.Screen); err != nil {
 		return err
 	}
 	if n := len(rows) - len(shown); n > 0 {
-		p.line("  " + p.screen.Ellipsis() + " " + p.screen.FormatInt(int64(n)) + " more (-v)")
+		p.Line("  " + p.Screen.Ellipsis() + " " + p.Screen.FormatInt(int64(n)) + " more (-v)")
 	}
 	return nil
 }

@@ -22,15 +22,15 @@ func (p *printer) pastedEvidence() {
 	}
 	for i := range p.report.Findings[:min(len(p.report.Findings), maxOtherFindings)] {
 		f := &p.report.Findings[i]
-		p.blank()
+		p.Blank()
 		text := p.prose(f.Cause)
 		if who := p.subjectsOf(f); who != "" {
 			text = who + ": " + text
 		}
 		p.field(f.CodeText, text, generousLineLimit)
-		p.field("", strings.ReplaceAll(formatObserved(p.screen, f.Observed), "\u00a0", " "), generousLineLimit)
+		p.field("", strings.ReplaceAll(formatObserved(p.Screen, f.Observed), "\u00a0", " "), generousLineLimit)
 		for _, effect := range f.Consequences {
-			p.field("", "leads to "+p.clean(effect.Code)+" "+strings.ReplaceAll(formatObserved(p.screen, effect.Observed), "\u00a0", " "), generousLineLimit)
+			p.field("", "leads to "+p.clean(effect.Code)+" "+strings.ReplaceAll(formatObserved(p.Screen, effect.Observed), "\u00a0", " "), generousLineLimit)
 		}
 		if f != p.primaryFinding() {
 			p.field("", p.prose(f.Log), generousLineLimit)
@@ -43,7 +43,7 @@ func (p *printer) pastedEvidence() {
 
 // isCutInOverview reports whether the overview has too few lines for the text of a fix that has steps.
 func (p *printer) isCutInOverview(fix *finding.Fix) bool {
-	return len(fix.Steps) > 0 && len(term.WrapText(p.prose(fix.Text), p.screen.TextWidth()-overviewLabelWidth)) > 3
+	return len(fix.Steps) > 0 && len(term.WrapText(p.prose(fix.Text), p.Screen.TextWidth()-overviewLabelWidth)) > 3
 }
 
 // pastedInputs prints how many lines of the user's pasted tool output mm2doctor used, and which command's output would help most next.
@@ -51,7 +51,7 @@ func (p *printer) pastedInputs() {
 	if p.report.PastedInputs == nil {
 		return
 	}
-	p.blank()
+	p.Blank()
 	var used, idle, lost int64
 	var doubts, notes []string
 	for _, t := range p.report.PastedInputs.Files {
@@ -80,7 +80,7 @@ func (p *printer) pastedInputs() {
 	}
 	if c := p.report.NextCommand; c != nil {
 		p.field("Next", p.describeNextCommand(c), generousLineLimit)
-		p.line(strings.Repeat(" ", overviewLabelWidth) + p.screen.ApplyStyle(term.StyleBold, p.clean(c.Command)))
+		p.Line(strings.Repeat(" ", overviewLabelWidth) + p.Screen.ApplyStyle(term.StyleBold, p.clean(c.Command)))
 	}
 }
 

@@ -173,9 +173,9 @@ func TestTreeGolden(t *testing.T) {
 	for name, s := range map[string]term.Screen{"unicode": {Unicode: true}, "ascii": {}} {
 		for file, verbose := range map[string]bool{".tree": false, ".whole.tree": true} {
 			r := broken()
-			p := &printer{screen: s, opts: Options{Screen: s, Verbose: verbose}, report: r}
+			p := &printer{Printer: term.Printer{Screen: s}, opts: Options{Screen: s, Verbose: verbose}, report: r}
 			p.trees()
-			golden(t, "broken."+name+file, bytes.TrimLeft(p.buf.Bytes(), "\n"))
+			golden(t, "broken."+name+file, bytes.TrimLeft(p.Bytes(), "\n"))
 		}
 	}
 }

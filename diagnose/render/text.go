@@ -1,7 +1,6 @@
 package render
 
 import (
-	"bytes"
 	"fmt"
 	"io"
 	"strings"
@@ -27,10 +26,10 @@ type Options struct {
 // WriteText writes the human-readable report: the verdict with its cause and fix, one line per replication stage, and the problem partitions.
 // Verbose adds all details. Only write errors are returned.
 func WriteText(w io.Writer, r *finding.Report, o Options) error {
-	p := &printer{screen: o.Screen, opts: o, report: r}
+	p := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o, report: r}
 	p.overview()
 	if o.Verbose {
-		p.blank()
+		p.Blank()
 		p.head()
 		p.stageDetails()
 		p.findings()
@@ -52,15 +51,15 @@ func WriteText(w io.Writer, r *finding.Report, o Options) error {
 	}
 	p.pastedInputs()
 	p.footer()
-	if p.rows() > screenRows {
+	if p.rows() > term.StandardRows {
 		p.heading(p.primaryFinding())
 	}
-	_, err := w.Write(p.buf.Bytes())
+	_, err := w.Write(p.Bytes())
 	return err
 }
 
 func WriteVerdictLine(w io.Writer, r *finding.Report, o Options) error {
-	p := &printer{screen: o.Screen, opts: o, report: r}
+	p := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o, report: r}
 	if _, err := fmt.Fprintln(w, p.verdict()); err != nil {
 		return fmt.Errorf("writing the verdict: %w", err)
 	}
@@ -69,44 +68,20 @@ func WriteVerdictLine(w io.Writer, r *finding.Report, o Options) error {
 
 // printer buffers a text report. Strings from clusters or files may hold control characters: pass them through clean or prose.
 type printer struct {
-	buf    bytes.Buffer
-	screen term.Screen
+	term.Printer
 	opts   Options
 	report *finding.Report
 }
 
-func (p *printer) line(text string) {
-	p.buf.WriteString(strings.TrimRight(text, " "))
-	p.buf.WriteByte('\n')
-}
-
-func (p *printer) blank() {
-	if p.buf.Len() > 0 && !bytes.HasSuffix(p.buf.Bytes(), []byte("\n\n")) {
-		p.buf.WriteByte('\n')
-	}
-}
-
-// hangingIndent prints head, which is already colored and headWidth columns wide, followed by the sanitized text. Wrapped lines are
-// indented by headWidth.
-func (p *printer) hangingIndent(head string, headWidth int, text string) {
-	for i, l := range term.WrapText(text, p.screen.TextWidth()-headWidth) {
-		if i > 0 {
-			head = strings.Repeat(" ", headWidth)
-		}
-		// No-break spaces only control wrapping; print them as normal spaces.
-		p.line(head + strings.ReplaceAll(l, "\u00a0", " "))
-	}
-}
-
-func (p *printer) clean(text string) string { return p.screen.Sanitize(text) }
+func (p *printer) clean(text string) string { return p.Screen.Sanitize(text) }
 
 // prose sanitizes text for the terminal and replaces line breaks and tabs with spaces.
 func (p *printer) prose(text string) string {
-	return p.screen.Sanitize(strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r == '\n' || r == '\r' || r == '\t' }), " "))
+	return p.Screen.Sanitize(strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r == '\n' || r == '\r' || r == '\t' }), " "))
 }
 
 func (p *printer) head() {
-	p.hangingIndent(p.screen.ApplyStyle(term.StyleBold, p.clean(p.report.Tool.Name+" "+p.report.Command))+"  ", term.DisplayWidth(p.clean(p.report.Tool.Name+" "+p.report.Command))+2, p.collectionTime())
+	p.HangingIndent(p.Screen.ApplyStyle(term.StyleBold, p.clean(p.report.Tool.Name+" "+p.report.Command))+"  ", term.DisplayWidth(p.clean(p.report.Tool.Name+" "+p.report.Command))+2, p.collectionTime())
 	if len(p.report.Flows) == 1 {
 		p.flow(&p.report.Flows[0])
 	}
@@ -142,12 +117,12 @@ func (p *printer) flow(f *finding.FlowInfo) {
 	for i := range parts {
 		parts[i] = nbsp(parts[i])
 	}
-	p.hangingIndent("", 0, strings.Join(parts, " "+p.screen.DotSeparator()+" "))
+	p.HangingIndent("", 0, strings.Join(parts, " "+p.Screen.DotSeparator()+" "))
 	if f.MM2.Basis != "" {
-		p.hangingIndent("version from: ", 14, p.prose(f.MM2.Basis))
+		p.HangingIndent("version from: ", 14, p.prose(f.MM2.Basis))
 		if !f.MM2.BasisHasEvidence {
 			for _, e := range f.MM2.Evidence {
-				p.hangingIndent("version hint: ", 14, p.prose(e))
+				p.HangingIndent("version hint: ", 14, p.prose(e))
 			}
 		}
 	}
@@ -195,7 +170,7 @@ func (p *printer) stageDetails() {
 		name, status = max(name, term.DisplayWidth(p.clean(l.Name))), max(status, len(statusLabel(l.Status)))
 	}
 	flow := ""
-	p.blank()
+	p.Blank()
 	for _, l := range p.report.Stages {
 		if len(p.report.Flows) > 1 && l.Flow != flow {
 			flow = l.Flow
@@ -204,21 +179,21 @@ func (p *printer) stageDetails() {
 		style, mark := statusStyle(l.Status)
 		fixed := fmt.Sprintf(" %d %s  ", l.Stage, term.PadRight(p.clean(l.Name), name))
 		word := term.PadRight(statusLabel(l.Status), status)
-		head := p.screen.RenderSymbol(mark) + fixed + p.screen.ApplyStyle(style, word) + "  "
+		head := p.Screen.RenderSymbol(mark) + fixed + p.Screen.ApplyStyle(style, word) + "  "
 		text := p.prose(l.Text)
 		if text == "" {
-			text = formatObserved(p.screen, l.Facts)
+			text = formatObserved(p.Screen, l.Facts)
 		}
 		if len(l.Codes) > 0 {
 			text = strings.TrimSpace(text + "  " + nbsp("["+p.clean(strings.Join(l.Codes, ", "))+"]"))
 		}
-		p.hangingIndent(head, p.screen.SymbolWidth()+term.DisplayWidth(fixed)+len(word)+2, text)
+		p.HangingIndent(head, p.Screen.SymbolWidth()+term.DisplayWidth(fixed)+len(word)+2, text)
 	}
 }
 
 func (p *printer) flowHead(name string) {
-	p.blank()
-	p.line(p.screen.ApplyStyle(term.StyleBold, p.clean(name)))
+	p.Blank()
+	p.Line(p.Screen.ApplyStyle(term.StyleBold, p.clean(name)))
 	for i := range p.report.Flows {
 		if p.report.Flows[i].Name == name {
 			p.flow(&p.report.Flows[i])
@@ -249,7 +224,7 @@ func statusStyle(status string) (term.Style, term.Symbol) {
 
 func (p *printer) verdict() string {
 	word, style := p.verdictLabel()
-	text := p.screen.ApplyStyle(style, word) + " " + p.flowPrefix()
+	text := p.Screen.ApplyStyle(style, word) + " " + p.flowPrefix()
 	if f := p.primaryFinding(); f != nil {
 		if text += p.clean(f.ID) + " " + title(f); p.subjectsOf(f) != "" {
 			text += ": " + p.subjectsOf(f)
@@ -270,7 +245,7 @@ func (p *printer) verdict() string {
 	}
 	text = strings.TrimSuffix(text, "; ")
 	if p.opts.ExitCode >= 0 {
-		text += fmt.Sprintf(" %s exit %d", p.screen.Dash(), p.opts.ExitCode)
+		text += fmt.Sprintf(" %s exit %d", p.Screen.Dash(), p.opts.ExitCode)
 	}
 	return text
 }

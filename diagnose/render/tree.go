@@ -13,12 +13,12 @@ import (
 func (p *printer) trees() {
 	for i := range p.report.Trees {
 		t := &p.report.Trees[i]
-		p.blank()
+		p.Blank()
 		title := p.clean(t.Flow)
 		if t.Group != "" {
 			title += ", group " + p.clean(t.Group)
 		}
-		p.line(p.screen.ApplyStyle(term.StyleBold, title))
+		p.Line(p.Screen.ApplyStyle(term.StyleBold, title))
 		switch {
 		case t.Root == nil:
 		case p.opts.Verbose:
@@ -38,9 +38,9 @@ func (p *printer) path(n *finding.DecisionNode) {
 		next := n.Children[i]
 		answer := p.clean(next.Answer)
 		if len(next.Children) == 0 {
-			answer += " " + p.screen.UnicodeOrASCII("→", "->") + " " + p.clean(strings.Join(append(slices.Clone(next.Codes), next.Text), " "))
+			answer += " " + p.Screen.UnicodeOrASCII("→", "->") + " " + p.clean(strings.Join(append(slices.Clone(next.Codes), next.Text), " "))
 		}
-		p.hangingIndent("  ", 2, p.prose(n.Text)+"  "+p.screen.ApplyStyle(term.StyleBold, nbsp(answer)))
+		p.HangingIndent("  ", 2, p.prose(n.Text)+"  "+p.Screen.ApplyStyle(term.StyleBold, nbsp(answer)))
 		n = next
 	}
 }
@@ -78,15 +78,15 @@ func (p *printer) node(n *finding.DecisionNode, depth int) {
 }
 
 func (p *printer) branch(depth int, taken bool, answer, text string, codes []string) {
-	tick, style := p.screen.UnicodeOrASCII("·", "[ ]"), term.StyleFaint
+	tick, style := p.Screen.UnicodeOrASCII("·", "[ ]"), term.StyleFaint
 	if taken {
-		tick, style = p.screen.UnicodeOrASCII("✔", "[x]"), term.StyleSuccess
+		tick, style = p.Screen.UnicodeOrASCII("✔", "[x]"), term.StyleSuccess
 	}
 	indent := strings.Repeat("    ", depth)
 	body := p.prose(text)
 	if len(codes) > 0 {
 		body = strings.TrimSpace(body + "  " + nbsp("["+p.clean(strings.Join(codes, ", "))+"]"))
 	}
-	head := p.screen.ApplyStyle(style, tick) + " " + indent + answer
-	p.hangingIndent(head, term.DisplayWidth(tick)+1+len(indent)+term.DisplayWidth(answer), body)
+	head := p.Screen.ApplyStyle(style, tick) + " " + indent + answer
+	p.HangingIndent(head, term.DisplayWidth(tick)+1+len(indent)+term.DisplayWidth(answer), body)
 }

@@ -13,7 +13,7 @@ import (
 // WriteDryRunText writes what an apply or rollback would do: the totals, the refusals and the offsets that would change (all offsets with
 // Verbose). It returns only errors from w.
 func WriteDryRunText(w io.Writer, out *apply.Outcome, o Options) error {
-	t := &printer{screen: o.Screen, opts: o}
+	t := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o}
 	p := out.Summary.Partitions
 	mark := resultMarks[out.Result]
 	others := labeledCounts{{p.Removed, "would be deleted"}, {p.AlreadyCorrect, "already correct"}, {p.Refused, "refused"},
@@ -52,7 +52,7 @@ func (t *printer) dryRunRows(out *apply.Outcome) error {
 		}
 	}
 	if table.Len() > 0 {
-		t.blank()
+		t.Blank()
 	}
-	return table.Render(&t.buf, t.screen)
+	return table.Render(&t.Buffer, t.Screen)
 }

@@ -73,7 +73,7 @@ func TestLongOutputRepeatsItsVerdict(t *testing.T) {
 		p := &printer{}
 		p.writeHeadline("OK ", "verdict")
 		for range n - 1 {
-			p.line("x")
+			p.Line("x")
 		}
 		if err := p.flush(&b); err != nil || b.String() != "OK verdict\n"+strings.Repeat("x\n", n-1)+want {
 			t.Errorf("%d lines: %q, %v", n, &b, err)
@@ -84,7 +84,7 @@ func TestLongOutputRepeatsItsVerdict(t *testing.T) {
 	dryRun := *applied
 	dryRun.DryRun = true
 	for _, value := range []any{many(t), applied, &dryRun, verified(0, make([]int64, 30)...)} {
-		if lines := textOf(t, value, true); len(lines) <= screenLines || lines[len(lines)-1] != lines[0] {
+		if lines := textOf(t, value, true); len(lines) <= term.StandardRows || lines[len(lines)-1] != lines[0] {
 			t.Errorf("the verdict is not repeated:\n%s", strings.Join(lines, "\n"))
 		}
 	}

@@ -16,7 +16,7 @@ import (
 // WriteOutcomeText writes the result of an apply or rollback: the totals, the failures with advice, the partitions that are not as planned (all
 // with Verbose), and the resume and rollback commands. It returns only errors from w.
 func WriteOutcomeText(w io.Writer, out *apply.Outcome, o Options) error {
-	t := &printer{screen: o.Screen, opts: o}
+	t := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o}
 	mark := resultMarks[out.Result]
 	if mark == term.SymbolOK && (out.Caveat != "" || out.AlreadyCompleted && movedSince(out) > 0) {
 		mark = term.SymbolWarning
@@ -26,25 +26,25 @@ func WriteOutcomeText(w io.Writer, out *apply.Outcome, o Options) error {
 		return err
 	}
 	if out.Journal != "" {
-		t.blank()
-		t.line("journal:   " + t.clean(out.Journal))
+		t.Blank()
+		t.Line("journal:   " + t.clean(out.Journal))
 	}
 	for _, c := range out.ResumeCommands {
-		t.line("resume:    " + t.clean(c))
+		t.Line("resume:    " + t.clean(c))
 	}
 	undoLabel := "roll back: "
 	if out.Command == "rollback" {
 		undoLabel = "undo this: "
 	}
 	for _, c := range out.RollbackCommands {
-		t.line(undoLabel + t.clean(c))
+		t.Line(undoLabel + t.clean(c))
 	}
 	return t.flush(w)
 }
 
 func (t *printer) writeOutcomeHeadline(mark term.Symbol, verdict, totals string) {
-	t.writeHeadline(t.screen.RenderSymbol(mark)+" ", verdict)
-	indent := t.screen.SymbolWidth() + 1
+	t.writeHeadline(t.Screen.RenderSymbol(mark)+" ", verdict)
+	indent := t.Screen.SymbolWidth() + 1
 	t.writeWrapped(strings.Repeat(" ", indent), indent, totals)
 }
 
@@ -52,8 +52,8 @@ var resultMarks = map[string]term.Symbol{apply.ResultDone: term.SymbolOK, apply.
 
 func (t *printer) outcomeDetails(out *apply.Outcome, table func(*apply.Outcome) error) error {
 	if r := out.Refusal; r != nil {
-		t.blank()
-		t.line(t.screen.ApplyStyle(term.StyleBold, r.Code.String()) + " " + slug(r.Code))
+		t.Blank()
+		t.Line(t.Screen.ApplyStyle(term.StyleBold, r.Code.String()) + " " + slug(r.Code))
 		t.writeWrapped("  cause    ", 11, r.Reason)
 		if r.Fix != "" {
 			t.writeWrapped("  fix      ", 11, r.Fix)
@@ -175,9 +175,9 @@ func (t *printer) outcomeRows(out *apply.Outcome) error {
 	if tab.Len() == 0 {
 		return nil
 	}
-	t.blank()
-	t.line("Partitions:")
-	return tab.Render(&t.buf, t.screen)
+	t.Blank()
+	t.Line("Partitions:")
+	return tab.Render(&t.Buffer, t.Screen)
 }
 
 func (t *printer) outcomeRemarks(out *apply.Outcome) {

@@ -23,8 +23,8 @@ const (
 // partition with its evidence. It returns only errors from w.
 func WritePlanText(w io.Writer, p *plan.Plan, o Options) error {
 	wide := o.Screen
-	t := &printer{plan: p, screen: o.Screen, opts: o}
-	t.screen.Width = min(t.screen.TextWidth(), maxWidth)
+	t := &printer{plan: p, Printer: term.Printer{Screen: o.Screen}, opts: o}
+	t.Screen.Width = min(t.Screen.TextWidth(), maxWidth)
 	d := summarize(p, o.NextCommands)
 	if o.IsBeingApplied && d.active != "" && p.Summary.ToCommit > 0 { // the headline "NOT READY" would suggest that --apply was refused
 		d.status, d.text = "WARNING", "applying the plan with "+d.activeCount+"."
@@ -45,11 +45,11 @@ func WritePlanText(w io.Writer, p *plan.Plan, o Options) error {
 			return err
 		}
 	}
-	t.blank()
+	t.Blank()
 	t.writeWrapped("", 0, totalsText(p))
 	t.writeSteps(&d)
 	if o.Verbose {
-		t.screen = wide
+		t.Screen = wide
 		if err := t.writeDetails(); err != nil {
 			return err
 		}
@@ -58,7 +58,7 @@ func WritePlanText(w io.Writer, p *plan.Plan, o Options) error {
 }
 
 func (t *printer) writeDetails() error {
-	t.blank()
+	t.Blank()
 	t.writeScope()
 	if err := t.writePartitionTable(); err != nil {
 		return err
@@ -70,11 +70,11 @@ func (t *printer) writeDetails() error {
 	t.writeOverwriteRisk()
 	t.writeRemarks()
 	t.writeExcluded()
-	t.blank()
+	t.Blank()
 	if now := ImpactWithoutPlanLine(t.plan); now != "" {
-		t.line(t.clean(now))
+		t.Line(t.clean(now))
 	}
-	t.line(PlanSummaryLine(t.plan))
+	t.Line(PlanSummaryLine(t.plan))
 	return nil
 }
 
@@ -83,7 +83,7 @@ func (t *printer) label(word string, style term.Style, x string) {
 }
 
 func (t *printer) labelColumn(word string, style term.Style) string {
-	return t.screen.ApplyStyle(style, term.PadRight(word, labelWidth-1)) + " "
+	return t.Screen.ApplyStyle(style, term.PadRight(word, labelWidth-1)) + " "
 }
 
 const maxReasons = 3
@@ -94,7 +94,7 @@ func (t *printer) writeRefusals(rs []refusalGroup) {
 			t.label("", term.StylePlain, fmt.Sprintf("%d more reasons: -v", len(rs)-i))
 			break
 		}
-		t.blank()
+		t.Blank()
 		t.label("Refused", term.StyleError, fmt.Sprintf("%s (%s)", formatIDs(r.groups), r.code))
 		because := r.because
 		if r.more > 0 {
@@ -118,14 +118,14 @@ func (t *printer) writePlanFindings() {
 func (t *printer) writeCaveats() {
 	for i, c := range t.plan.Caveats {
 		if i == 0 {
-			t.blank()
+			t.Blank()
 		}
 		t.label(caveatLabels[c.Kind], term.StyleWarning, c.Message)
 	}
 }
 
 func (t *printer) writeFinding(f *finding.Finding) {
-	t.blank()
+	t.Blank()
 	word, style := "Missing", term.StyleError
 	if f.Severity < finding.Error {
 		word, style = "Warning", term.StyleWarning
@@ -183,12 +183,12 @@ func (t *printer) writeGroupTable() error {
 		}
 		tab.Add(cells...)
 	}
-	t.blank()
-	if err := tab.Render(&t.buf, t.screen); err != nil {
+	t.Blank()
+	if err := tab.Render(&t.Buffer, t.Screen); err != nil {
 		return err
 	}
 	if more := len(rows) - maxListed; more > 0 && !t.opts.Verbose {
-		t.line(fmt.Sprintf("%s %d more groups: -v", t.screen.Ellipsis(), more))
+		t.Line(fmt.Sprintf("%s %d more groups: -v", t.Screen.Ellipsis(), more))
 	}
 	return nil
 }
@@ -207,12 +207,12 @@ func (t *printer) writeProblemTable() error {
 	if n == 0 {
 		return nil
 	}
-	t.blank()
-	if err := tab.Render(&t.buf, t.screen); err != nil {
+	t.Blank()
+	if err := tab.Render(&t.Buffer, t.Screen); err != nil {
 		return err
 	}
 	if n > maxListed {
-		t.line(fmt.Sprintf("%s %d more partitions: -v", t.screen.Ellipsis(), n-maxListed))
+		t.Line(fmt.Sprintf("%s %d more partitions: -v", t.Screen.Ellipsis(), n-maxListed))
 	}
 	return nil
 }
@@ -306,23 +306,23 @@ func (t *printer) writeSteps(d *planSummary) {
 	if len(d.steps) == 0 {
 		return
 	}
-	t.blank()
+	t.Blank()
 	if d.why != "" {
 		t.label("Warning", term.StyleWarning, fmt.Sprintf("a running MirrorMaker 2 would overwrite these offsets: %s (%s)", d.why, codes.WillBeOverwritten))
 	}
 	head := t.labelColumn("Next", term.StyleBold)
 	if len(d.steps) == 1 && d.steps[0].text == "" {
-		t.line(head + t.clean(d.steps[0].lines[0]))
+		t.Line(head + t.clean(d.steps[0].lines[0]))
 		return
 	}
 	for i, x := range d.steps {
 		mark := fmt.Sprintf("%d. ", i+1)
 		if x.text == "" {
-			t.line(head + mark + t.clean(x.lines[0]))
+			t.Line(head + mark + t.clean(x.lines[0]))
 		} else {
 			t.writeWrapped(head+mark, labelWidth+len(mark), x.text)
 			for _, l := range x.lines {
-				t.line(strings.Repeat(" ", labelWidth+5) + t.clean(l))
+				t.Line(strings.Repeat(" ", labelWidth+5) + t.clean(l))
 			}
 		}
 		head = strings.Repeat(" ", labelWidth)

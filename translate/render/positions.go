@@ -83,8 +83,8 @@ func WriteGrouplessOffsetsCSV(w io.Writer, p *plan.Plan) error {
 }
 
 func WriteGrouplessOffsetsText(w io.Writer, p *plan.Plan, o Options) error {
-	t := &printer{plan: p, screen: o.Screen, opts: o}
-	t.screen.Width = min(t.screen.TextWidth(), maxWidth)
+	t := &printer{plan: p, Printer: term.Printer{Screen: o.Screen}, opts: o}
+	t.Screen.Width = min(t.Screen.TextWidth(), maxWidth)
 	all := positionsOf(p)
 	word, style := "FOUND", term.StyleSuccess
 	switch {
@@ -114,13 +114,13 @@ func WriteGrouplessOffsetsText(w io.Writer, p *plan.Plan, o Options) error {
 				reasons.add(x.Because, fmt.Sprintf("%s-%d", x.Topic, x.Partition))
 			}
 		}
-		t.blank()
-		if err := tab.Render(&t.buf, o.Screen); err != nil {
+		t.Blank()
+		if err := tab.Render(&t.Buffer, o.Screen); err != nil {
 			return err
 		}
 	}
 	if p.Summary.ToCommit > 0 {
-		t.blank()
+		t.Blank()
 		t.writeWrapped("", 0, "Skipped: "+evidenceOf(p).skippedSentence(p, planImpact(p).skipped)+absentRecords(p)+".")
 	}
 	t.section("Details:", append(reasons.lines(), p.Groups[0].Remarks...))

@@ -44,7 +44,7 @@ func idOf(g *plan.Group) string { return cmp.Or(g.TargetGroup, g.Group) }
 
 func (t *printer) section(title string, lines []string) {
 	if len(lines) > 0 {
-		t.blank()
+		t.Blank()
 		t.writeWrapped("", 0, title)
 	}
 	for _, l := range lines {
@@ -87,8 +87,8 @@ func (t *printer) writeReasons(title string, x *groupsByKey[reason]) {
 	if len(x.order) == 0 {
 		return
 	}
-	t.blank()
-	t.line(title)
+	t.Blank()
+	t.Line(title)
 	var causes []reason
 	alike := map[reason][]reason{}
 	for _, r := range x.order {
@@ -116,7 +116,7 @@ func (t *printer) writeReason(rs []reason, x *groupsByKey[reason]) {
 		ids = append(ids, x.ids[r]...)
 	}
 	what := strings.TrimSpace(rs[0].action + "  " + rs[0].code.String() + " " + slug(rs[0].code))
-	t.line("  " + t.screen.RenderSymbol(term.SymbolError) + " " + t.screen.ApplyStyle(term.StyleBold, t.clean(formatIDs(ids))) + "  " + what)
+	t.Line("  " + t.Screen.RenderSymbol(term.SymbolError) + " " + t.Screen.ApplyStyle(term.StyleBold, t.clean(formatIDs(ids))) + "  " + what)
 	if !t.opts.Verbose && len(rs) > 1 {
 		rs = []reason{{because: fmt.Sprintf("%s (%d more like it: -v)", rs[0].because, len(rs)-1), next: rs[0].next}}
 	}

@@ -46,26 +46,82 @@ func (t *printer) writePartitionTable() error {
 	slices.SortStableFunc(rows, func(a, b tableRow) int {
 		return cmp.Or(cmp.Compare(a.rank(), b.rank()), cmp.Compare(b.r.MaxDuplicates, a.r.MaxDuplicates))
 	})
-	tab := term.Table{Indent: 2, MoreHint: "(-o csv)", Columns: []term.Column{{Title: "group", Shrinkable: true}, {Title: "topic", Shrinkable: true}, {Title: "part", IsNumeric: true},
-		{Title: "from", IsNumeric: true}, {Title: "to", IsNumeric: true}, {Title: "now", IsNumeric: true}, {Title: "method"}, {Title: "duplicates", IsNumeric: true}, {Title: "skipped", IsNumeric: true}, {Title: "action"},
-		{Title: "MM2 offset", IsNumeric: true}, {Title: "evidence"}, {Title: "details"}}}
-	would := ""
-	for _, e := range rows {
-		r := e.r
-		cells := []string{t.clean(e.g.TargetGroup), t.clean(cmp.Or(r.TargetTopic, r.Topic)), strconv.Itoa(int(r.Partition)), formatCommit(r.SourceCommit), numberOrDash(r.TargetOffset), unlessUnknown(r, "before", formatCommit(r.CurrentCommit)), t.clean(formatBasis(r)), "-", "-", t.clean(formatAction(r))}
-		if r.TargetOffset != nil || r.RefusedOffset != nil {
-			cells[7], cells[8] = FormatRange(r.Duplicates, r.MaxDuplicates), FormatRange(r.SkippedRange())
-		}
-		if r.RefusedOffset != nil {
-			cells[4] = "(" + numberOrDash(r.RefusedOffset) + ")"
-			would = "; in parentheses: the offset that was refused"
-		}
-		cells = append(cells, unlessUnknown(r, "mm2Expected", numberOrNone(r.MM2Offset)), t.clean(cmp.Or(string(r.Level), "-")), t.clean(strings.Join(nonEmpty(r.Reason, r.ClampNote, r.Evidence, formatAssumed(r), r.NoMM2OffsetReason), "; ")))
-		tab.Add(cells...)
+	table := term.Table{Indent: 2, MoreHint: "(-o csv)"}
+	for _, column := range partitionColumns {
+		table.Columns = append(table.Columns, column.Column)
 	}
-	t.blank()
-	t.writeWrapped("", 0, fmt.Sprintf("Partitions (names and offsets on %s; from: the committed offset on %s, now: the committed offset on %s%s):", t.plan.To.Alias, t.plan.From.Alias, t.plan.To.Alias, would))
-	return tab.Render(&t.buf, t.screen)
+	legend := fmt.Sprintf("names and offsets on %[1]s; from: the committed offset on %[2]s, now: the committed offset on %[1]s",
+		t.plan.To.Alias, t.plan.From.Alias)
+	if slices.ContainsFunc(rows, func(row tableRow) bool { return row.r.RefusedOffset != nil }) {
+		legend += "; in parentheses: the offset that was refused"
+	}
+	for _, row := range rows {
+		cells := make([]string, len(partitionColumns))
+		for i, column := range partitionColumns {
+			cells[i] = t.clean(column.cell(row.g, row.r))
+		}
+		table.Add(cells...)
+	}
+	t.Blank()
+	t.writeWrapped("", 0, "Partitions ("+legend+"):")
+	return table.Render(&t.Buffer, t.Screen)
+}
+
+// partitionColumns are the columns of the table of translate -v, from left to right.
+var partitionColumns = []struct {
+	term.Column
+	cell func(*plan.Group, *plan.Row) string
+}{
+	{term.Column{Title: "group", Shrinkable: true}, func(g *plan.Group, _ *plan.Row) string {
+		return g.TargetGroup
+	}},
+	{term.Column{Title: "topic", Shrinkable: true}, func(_ *plan.Group, r *plan.Row) string {
+		return cmp.Or(r.TargetTopic, r.Topic)
+	}},
+	{term.Column{Title: "part", IsNumeric: true}, func(_ *plan.Group, r *plan.Row) string {
+		return strconv.Itoa(int(r.Partition))
+	}},
+	{term.Column{Title: "from", IsNumeric: true}, func(_ *plan.Group, r *plan.Row) string {
+		return formatCommit(r.SourceCommit)
+	}},
+	{term.Column{Title: "to", IsNumeric: true}, func(_ *plan.Group, r *plan.Row) string {
+		if r.RefusedOffset != nil {
+			return "(" + numberOrDash(r.RefusedOffset) + ")"
+		}
+		return numberOrDash(r.TargetOffset)
+	}},
+	{term.Column{Title: "now", IsNumeric: true}, func(_ *plan.Group, r *plan.Row) string {
+		return unlessUnknown(r, "before", formatCommit(r.CurrentCommit))
+	}},
+	{term.Column{Title: "method"}, func(_ *plan.Group, r *plan.Row) string {
+		return formatBasis(r)
+	}},
+	{term.Column{Title: "duplicates", IsNumeric: true}, func(_ *plan.Group, r *plan.Row) string {
+		return ifTranslated(r, FormatRange(r.Duplicates, r.MaxDuplicates))
+	}},
+	{term.Column{Title: "skipped", IsNumeric: true}, func(_ *plan.Group, r *plan.Row) string {
+		return ifTranslated(r, FormatRange(r.SkippedRange()))
+	}},
+	{term.Column{Title: "action"}, func(_ *plan.Group, r *plan.Row) string {
+		return formatAction(r)
+	}},
+	{term.Column{Title: "MM2 offset", IsNumeric: true}, func(_ *plan.Group, r *plan.Row) string {
+		return unlessUnknown(r, "mm2Expected", numberOrNone(r.MM2Offset))
+	}},
+	{term.Column{Title: "evidence"}, func(_ *plan.Group, r *plan.Row) string {
+		return cmp.Or(string(r.Level), "-")
+	}},
+	{term.Column{Title: "details"}, func(_ *plan.Group, r *plan.Row) string {
+		return strings.Join(nonEmpty(r.Reason, r.ClampNote, r.Evidence, formatAssumed(r), r.NoMM2OffsetReason), "; ")
+	}},
+}
+
+// ifTranslated returns the cost of the row's offset, or "-" if it has none: 0 would claim that it costs nothing.
+func ifTranslated(r *plan.Row, cost string) string {
+	if r.TargetOffset == nil && r.RefusedOffset == nil {
+		return "-"
+	}
+	return cost
 }
 
 func nonEmpty(parts ...string) []string {

@@ -5,7 +5,6 @@
 package render
 
 import (
-	"bytes"
 	"cmp"
 	"fmt"
 	"io"
@@ -121,49 +120,31 @@ func FormatRange(low, high int64) string {
 }
 
 type printer struct {
-	buf     bytes.Buffer
+	term.Printer
 	plan    *plan.Plan
-	screen  term.Screen
 	opts    Options
 	verdict string // the headline, kept to repeat it after long output
 }
 
-// screenLines is the height of a standard terminal. Longer output repeats the headline at the end.
-const screenLines = 24
-
 func (t *printer) writeHeadline(head, x string) {
 	t.verdict = head + t.clean(strings.Join(strings.Fields(x), " "))
-	t.line(t.verdict)
+	t.Line(t.verdict)
 }
 
 func (t *printer) flush(w io.Writer) error {
-	if bytes.Count(t.buf.Bytes(), []byte("\n")) > screenLines {
-		t.blank()
-		t.line(t.verdict)
+	if t.LineCount() > term.StandardRows {
+		t.Blank()
+		t.Line(t.verdict)
 	}
-	_, err := w.Write(t.buf.Bytes())
+	_, err := w.Write(t.Bytes())
 	return err
 }
 
-func (t *printer) line(x string) { t.buf.WriteString(strings.TrimRight(x, " ") + "\n") }
-
-func (t *printer) blank() {
-	if t.buf.Len() > 0 && !bytes.HasSuffix(t.buf.Bytes(), []byte("\n\n")) {
-		t.buf.WriteByte('\n')
-	}
-}
-
 func (t *printer) writeWrapped(head string, width int, x string) {
-	x = t.clean(strings.Join(strings.Fields(x), " "))
-	for i, l := range term.WrapText(x, t.screen.TextWidth()-width) {
-		if i > 0 {
-			head = strings.Repeat(" ", width)
-		}
-		t.line(head + l)
-	}
+	t.HangingIndent(head, width, t.clean(strings.Join(strings.Fields(x), " ")))
 }
 
-func (t *printer) clean(x string) string { return t.screen.Sanitize(x) }
+func (t *printer) clean(x string) string { return t.Screen.Sanitize(x) }
 
 func (t *printer) writeScope() {
 	p := t.plan
@@ -203,14 +184,14 @@ func (t *printer) writeFindingDetails() {
 			continue
 		}
 		if first {
-			t.blank()
+			t.Blank()
 			first = false
 		}
 		mark := term.SymbolError
 		if f.Severity < finding.Error {
 			mark = term.SymbolWarning
 		}
-		t.writeWrapped(t.screen.RenderSymbol(mark)+" "+f.CodeText+"  ", t.screen.SymbolWidth()+3+len(f.CodeText), f.Cause)
+		t.writeWrapped(t.Screen.RenderSymbol(mark)+" "+f.CodeText+"  ", t.Screen.SymbolWidth()+3+len(f.CodeText), f.Cause)
 		for _, x := range f.Fixes {
 			t.writeWrapped("      fix      ", 15, x.Text)
 		}
@@ -233,13 +214,13 @@ func (t *printer) writeNotCompared() {
 	}
 	for i, key := range order {
 		if i == 0 {
-			t.blank()
+			t.Blank()
 		}
 		if i == 3 {
-			t.line(fmt.Sprintf("%d more reasons: -v", len(order)-i))
+			t.Line(fmt.Sprintf("%d more reasons: -v", len(order)-i))
 			break
 		}
-		t.line(fmt.Sprintf("Records could not be used to translate %s:", finding.CountWithNoun(at[key], "partition")))
+		t.Line(fmt.Sprintf("Records could not be used to translate %s:", finding.CountWithNoun(at[key], "partition")))
 		t.writeWrapped("  ", 2, first[key])
 	}
 }
@@ -263,8 +244,8 @@ func (t *printer) writeOverwriteRisk() {
 		return
 	}
 	slices.SortStableFunc(kinds.order, func(a, b string) int { return cmp.Compare(overwriteRank(first[a]), overwriteRank(first[b])) })
-	t.blank()
-	t.line("While MirrorMaker 2 runs:")
+	t.Blank()
+	t.Line("While MirrorMaker 2 runs:")
 	for _, key := range kinds.order {
 		g := first[key]
 		word := map[string]string{"holds": "kept", "raised": "kept, advanced later", "overwritten": codes.WillBeOverwritten.String() + " will be overwritten", "unknown": codes.WillBeOverwritten.String() + " unknown"}[g.Persistence.Status]
@@ -272,10 +253,10 @@ func (t *printer) writeOverwriteRisk() {
 		for i, s := range g.Persistence.Steps {
 			t.writeWrapped(fmt.Sprintf("    %d. ", i+1), 7, s.Text)
 			if s.Command != "" {
-				t.line("       " + t.clean(s.Command))
+				t.Line("       " + t.clean(s.Command))
 			}
 			for _, p := range s.Properties {
-				t.line("       " + t.clean(fmt.Sprintf("%s = %v", p.Name, p.Value)))
+				t.Line("       " + t.clean(fmt.Sprintf("%s = %v", p.Name, p.Value)))
 			}
 		}
 	}
@@ -306,7 +287,7 @@ func (t *printer) writeRemarks() {
 func (t *printer) writeExcluded() {
 	var lines []string
 	for _, l := range t.plan.Scope.Exclusions {
-		lines = append(lines, fmt.Sprintf("%s: %s%s", l.Reason, strings.Join(l.Examples[:min(3, len(l.Examples))], ", "), andMore(l.Count-3, t.screen)))
+		lines = append(lines, fmt.Sprintf("%s: %s%s", l.Reason, strings.Join(l.Examples[:min(3, len(l.Examples))], ", "), andMore(l.Count-3, t.Screen)))
 	}
 	t.section("Excluded:", lines)
 }

@@ -13,7 +13,7 @@ func (t *printer) writeTopicPairs() {
 	word := "Topics"
 	for i, c := range t.plan.TopicPairs {
 		if i == 0 {
-			t.blank()
+			t.Blank()
 		}
 		if i == maxTopicPairs && !t.opts.Verbose {
 			t.label("", term.StylePlain, fmt.Sprintf("%d more topics: -v", len(t.plan.TopicPairs)-i))

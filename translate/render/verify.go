@@ -68,8 +68,8 @@ func (v *VerificationWithPlan) areAllPastPlan() bool {
 // WriteVerificationText writes the verification's status, the offsets that the plan refused, and the partitions that differ from the plan (all
 // with Verbose), worst first. It returns only errors from w.
 func WriteVerificationText(w io.Writer, v *VerificationWithPlan, o Options) error {
-	t := &printer{plan: v.SourcePlan, screen: o.Screen, opts: o}
-	t.screen.Width = min(t.screen.TextWidth(), maxWidth)
+	t := &printer{plan: v.SourcePlan, Printer: term.Printer{Screen: o.Screen}, opts: o}
+	t.Screen.Width = min(t.Screen.TextWidth(), maxWidth)
 	word, style, text := v.headline()
 	t.writeHeadline(t.labelColumn(word, style), text)
 	if r := v.Refusal; r != nil {
@@ -90,7 +90,7 @@ func WriteVerificationText(w io.Writer, v *VerificationWithPlan, o Options) erro
 func (t *printer) writeNeverSet(v *VerificationWithPlan) {
 	rs := groupRefusals(v.SourcePlan)
 	for _, r := range rs {
-		t.blank()
+		t.Blank()
 		t.label("Never set", term.StyleError, formatNeverSet(v.SourcePlan, &r))
 		t.label("  Cause", term.StylePlain, fmt.Sprintf("%s (%s)", r.because, r.code))
 		if r.next != "" {
@@ -98,7 +98,7 @@ func (t *printer) writeNeverSet(v *VerificationWithPlan) {
 		}
 	}
 	if len(rs) > 0 && v.SetRefusedCommand != "" {
-		t.line(strings.Repeat(" ", labelWidth) + t.clean(v.SetRefusedCommand))
+		t.Line(strings.Repeat(" ", labelWidth) + t.clean(v.SetRefusedCommand))
 	}
 }
 
@@ -145,16 +145,16 @@ func (t *printer) writeVerdictTable(v *VerificationWithPlan) error {
 	if tab.Len() == 0 {
 		return nil
 	}
-	t.blank()
-	if err := tab.Render(&t.buf, t.screen); err != nil {
+	t.Blank()
+	if err := tab.Render(&t.Buffer, t.Screen); err != nil {
 		return err
 	}
 	if len(reasons) > 0 {
-		t.blank()
+		t.Blank()
 	}
 	for i, r := range reasons {
 		if i == maxListed && !t.opts.Verbose {
-			t.line(fmt.Sprintf("%s %d more (-v)", t.screen.Ellipsis(), len(reasons)-i))
+			t.Line(fmt.Sprintf("%s %d more (-v)", t.Screen.Ellipsis(), len(reasons)-i))
 			break
 		}
 		t.writeWrapped("", 0, r)

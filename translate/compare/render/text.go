@@ -29,18 +29,15 @@ const (
 	maxRanges = 5
 )
 
-// screenLines is the height of a standard terminal. Longer output repeats the verdict at the end.
-const screenLines = 24
-
 type printer struct {
 	Options
 	*compare.Report
-	strings.Builder
+	out term.Printer
 }
 
 // WriteText writes the report, or only its first line if Quiet is set.
 func WriteText(w io.Writer, r *compare.Report, o Options) error {
-	p := &printer{Options: o, Report: r}
+	p := &printer{Options: o, Report: r, out: term.Printer{Screen: o.Screen}}
 	if p.writeVerdict(); !o.Quiet {
 		worstFirst := slices.SortedStableFunc(slices.Values(r.Topics), func(a, b compare.TopicResult) int { return b.Verdict.Rank() - a.Verdict.Rank() })
 		p.writeAdvice()
@@ -48,23 +45,17 @@ func WriteText(w io.Writer, r *compare.Report, o Options) error {
 			return err
 		}
 		p.writeDetails(worstFirst)
-		if strings.Count(p.String(), "\n") > screenLines {
-			fmt.Fprintln(p)
+		if p.out.LineCount() > term.StandardRows {
+			fmt.Fprintln(&p.out)
 			p.writeVerdict()
 		}
 	}
-	_, err := io.WriteString(w, p.String())
+	_, err := p.out.WriteTo(w)
 	return err
 }
 
 func (p *printer) writeWrapped(head string, style term.Style, text string) {
-	for i, line := range term.WrapText(p.Screen.Sanitize(text), max(p.Screen.TextWidth()-len(head), 20)) {
-		if i == 0 {
-			fmt.Fprintln(p, p.Screen.ApplyStyle(style, head)+line)
-		} else {
-			fmt.Fprintln(p, strings.Repeat(" ", len(head))+line)
-		}
-	}
+	p.out.HangingIndent(p.Screen.ApplyStyle(style, head), len(head), p.Screen.Sanitize(text))
 }
 
 func (p *printer) writeVerdict() {
@@ -73,7 +64,7 @@ func (p *printer) writeVerdict() {
 		scope += ", shard " + p.Shard.String() + " only"
 	}
 	head, text := strings.ToUpper(string(p.Verdict))+"  ", scope+": "+p.summary()
-	fmt.Fprintln(p, p.Screen.ApplyStyle(styleOf(p.Verdict), head)+p.Screen.Sanitize(text))
+	fmt.Fprintln(&p.out, p.Screen.ApplyStyle(styleOf(p.Verdict), head)+p.Screen.Sanitize(text))
 }
 
 func (p *printer) summary() string {
@@ -154,9 +145,9 @@ func (p *printer) writeTable(topics []compare.TopicResult) error {
 			recordsRead(t, func(p compare.PartitionResult) *compare.ScannedRange { return p.Source }), recordsRead(t, func(p compare.PartitionResult) *compare.ScannedRange { return p.Target }), string(t.Verdict))
 	}
 	if table.Len() > 0 {
-		fmt.Fprintln(p)
+		fmt.Fprintln(&p.out)
 	}
-	err := table.Render(p, p.Screen)
+	err := table.Render(&p.out, p.Screen)
 	if hasMargins := !p.Since.IsZero() || slices.ContainsFunc(topics, isSampled); hasMargins && table.Len() > 0 {
 		p.writeWrapped("  ", term.StylePlain, "More records are read on the target, some twice, to find the matching ones. They are not duplicates.")
 	}
@@ -177,8 +168,8 @@ func recordsRead(t compare.TopicResult, side func(compare.PartitionResult) *comp
 func (p *printer) writeDetails(topics []compare.TopicResult) {
 	topics = slices.DeleteFunc(topics, func(t compare.TopicResult) bool { return t.Verdict == compare.VerdictComplete && len(t.Notes) == 0 })
 	for i, t := range topics {
-		if fmt.Fprintln(p); i == maxTopics && !p.Verbose {
-			fmt.Fprintf(p, "and %s (-v)\n", plural(int64(len(topics)-i), "more topic"))
+		if fmt.Fprintln(&p.out); i == maxTopics && !p.Verbose {
+			fmt.Fprintf(&p.out, "and %s (-v)\n", plural(int64(len(topics)-i), "more topic"))
 			return
 		}
 		p.writeWrapped(p.Screen.Sanitize(t.Topic), term.StyleBold, "")
@@ -284,7 +275,7 @@ func (p *printer) writeAdvice() {
 	title := "\n" + p.Screen.ApplyStyle(term.StyleBold, "What to do") + "\n"
 	for _, kind := range slices.Concat(compare.DifferenceStatuses, compare.InconclusiveStatuses, compare.RetentionOrCompactionStatuses) {
 		if text := p.adviceFor(kind); text != "" && p.Counts[kind] > 0 && !slices.Contains(p.Allowed, kind) {
-			p.WriteString(title)
+			p.out.WriteString(title)
 			title = ""
 			p.line(statusLabel(kind), term.StylePlain, text)
 		}
