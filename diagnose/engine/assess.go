@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // Values of PartitionResult.Status for a group partition that has no finding.
@@ -204,12 +205,12 @@ func assessCommit(row flow.GroupPartition, checkpoint snapshot.Checkpoint, trans
 		return unknownAt(finding.StageAccuracy, "exact", reason)
 	}
 	switch {
-	case f.IsGroupOffsetSyncOn() == flow.No && (ts == snapshot.Absent || targetOffset < checkpoint.Downstream):
+	case f.IsGroupOffsetSyncOn() == tristate.No && (ts == snapshot.Absent || targetOffset < checkpoint.Downstream):
 		return assessment{stage: finding.StageCommit, status: statusBlocked, disposition: finding.DispositionExpected, note: "group offset sync is disabled"}
 	case row.ActiveOnTarget():
 		return assessment{stage: finding.StageCommit, status: statusOK, disposition: finding.DispositionExpected, note: "active on " + f.Target}
 	case ts == snapshot.Absent, targetOffset < checkpoint.Downstream:
-		if f.IsGroupOffsetSyncOn() == flow.Unknown {
+		if f.IsGroupOffsetSyncOn() == tristate.Unknown {
 			return unknownAt(finding.StageCommit, "settings", f.Settings().UnknownReason)
 		}
 		if checkpoint.Time == 0 {

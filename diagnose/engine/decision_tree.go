@@ -9,11 +9,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 type question struct {
 	text    string
-	ask     func(flow.GroupPartition) flow.Tristate
+	ask     func(flow.GroupPartition) tristate.Value
 	yes, no any // *question or leaf
 }
 
@@ -57,116 +58,116 @@ var notOnTarget = &question{"Is there a checkpoint for it?", hasCheckpoint,
 			leaf{"not replicated, or nothing to translate yet", []finding.Code{codes.TopicNotReplicated, codes.PartitionCountDiffers}}},
 		leaf{"excluded by a filter or by default", []finding.Code{codes.GroupFilteredOut, codes.GroupTopicFilteredOut}}}}
 
-func hasTargetOffset(row flow.GroupPartition) flow.Tristate {
+func hasTargetOffset(row flow.GroupPartition) tristate.Value {
 	return tristateOfState(row.TargetOffset().State())
 }
 
-func hasCheckpoint(row flow.GroupPartition) flow.Tristate {
+func hasCheckpoint(row flow.GroupPartition) tristate.Value {
 	return tristateOfState(row.Checkpoint().State())
 }
 
-func hasSyncs(row flow.GroupPartition) flow.Tristate {
+func hasSyncs(row flow.GroupPartition) tristate.Value {
 	return tristateOfState(row.SyncSummary().State())
 }
 
-func tristateOfState(s snapshot.FactState) flow.Tristate {
+func tristateOfState(s snapshot.FactState) tristate.Value {
 	switch s {
 	case snapshot.Known:
-		return flow.Yes
+		return tristate.Yes
 	case snapshot.Absent:
-		return flow.No
+		return tristate.No
 	}
-	return flow.Unknown
+	return tristate.Unknown
 }
 
-func isBeyondLogEnd(row flow.GroupPartition) flow.Tristate {
+func isBeyondLogEnd(row flow.GroupPartition) tristate.Value {
 	t, st := row.TargetOffset().Get()
 	end, ok := row.TargetLogEndOffset()
 	if st != snapshot.Known || !ok {
-		return flow.Unknown
+		return tristate.Unknown
 	}
-	return flow.TristateOf(t > end)
+	return tristate.Of(t > end)
 }
 
-func isBelowCheckpoint(row flow.GroupPartition) flow.Tristate {
+func isBelowCheckpoint(row flow.GroupPartition) tristate.Value {
 	return againstCheckpoint(row, func(t, down int64) bool { return t < down })
 }
 
-func isAboveCheckpoint(row flow.GroupPartition) flow.Tristate {
+func isAboveCheckpoint(row flow.GroupPartition) tristate.Value {
 	return againstCheckpoint(row, func(t, down int64) bool { return t > down })
 }
 
 // againstCheckpoint compares the committed target offset with the checkpoint's downstream offset. It returns No if there is no checkpoint.
-func againstCheckpoint(row flow.GroupPartition, holds func(t, down int64) bool) flow.Tristate {
+func againstCheckpoint(row flow.GroupPartition, holds func(t, down int64) bool) tristate.Value {
 	c, st := row.Checkpoint().Get()
 	t, tst := row.TargetOffset().Get()
 	if st == snapshot.Absent {
-		return flow.No
+		return tristate.No
 	}
 	if st != snapshot.Known || tst != snapshot.Known {
-		return flow.Unknown
+		return tristate.Unknown
 	}
-	return flow.TristateOf(holds(t, c.Downstream))
+	return tristate.Of(holds(t, c.Downstream))
 }
 
-func syncOn(row flow.GroupPartition) flow.Tristate { return row.Flow.IsGroupOffsetSyncOn() }
+func syncOn(row flow.GroupPartition) tristate.Value { return row.Flow.IsGroupOffsetSyncOn() }
 
-func isActive(row flow.GroupPartition) flow.Tristate {
+func isActive(row flow.GroupPartition) tristate.Value {
 	g, st := row.TargetGroup().Get()
 	if st == snapshot.Unknown {
-		return flow.Unknown
+		return tristate.Unknown
 	}
-	return flow.TristateOf(st == snapshot.Known && g.State.ValueOr("").Active())
+	return tristate.Of(st == snapshot.Known && g.State.ValueOr("").Active())
 }
 
-func filtersAdmit(row flow.GroupPartition) flow.Tristate {
+func filtersAdmit(row flow.GroupPartition) tristate.Value {
 	return tristateOfFact(row.PassesCheckpointFilters())
 }
 
-func hasTargetRecords(row flow.GroupPartition) flow.Tristate {
+func hasTargetRecords(row flow.GroupPartition) tristate.Value {
 	p, st := row.TargetPartition().Get()
 	if st != snapshot.Known {
 		return tristateOfState(st)
 	}
-	return flow.TristateOf(p.End.ValueOr(0) > 0)
+	return tristate.Of(p.End.ValueOr(0) > 0)
 }
 
-func connectorRuns(row flow.GroupPartition) flow.Tristate {
+func connectorRuns(row flow.GroupPartition) tristate.Value {
 	f := row.Flow
 	if on, _, ok := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsEnabled); ok && !on || f.ConnectorDownReason(flow.CheckpointConnectorClass) != "" || f.CheckpointTopicSummary().Absent() {
-		return flow.No
+		return tristate.No
 	}
 	switch p, _ := f.Liveness(); {
 	case p == flow.LivenessDown:
-		return flow.No
+		return tristate.No
 	case p == flow.LivenessSuspect || !f.Tasks().Known():
-		return flow.Unknown
+		return tristate.Unknown
 	}
-	return flow.Yes
+	return tristate.Yes
 }
 
-func isAssignedToTask(row flow.GroupPartition) flow.Tristate {
+func isAssignedToTask(row flow.GroupPartition) tristate.Value {
 	return tristateOfFact(row.IsAssignedToCheckpointTask())
 }
 
-func tristateOfFact(fact snapshot.Fact[bool]) flow.Tristate {
+func tristateOfFact(fact snapshot.Fact[bool]) tristate.Value {
 	a, st := fact.Get()
 	if st != snapshot.Known {
-		return flow.Unknown
+		return tristate.Unknown
 	}
-	return flow.TristateOf(a)
+	return tristate.Of(a)
 }
 
-func isAfterOldestSync(row flow.GroupPartition) flow.Tristate {
+func isAfterOldestSync(row flow.GroupPartition) tristate.Value {
 	sourceOffset, st := row.SourceOffset().Get()
 	if st != snapshot.Known {
-		return flow.Unknown
+		return tristate.Unknown
 	}
 	t, tst, _ := row.SimulateTranslation(sourceOffset)
 	if tst != snapshot.Known || !t.Known {
-		return flow.Unknown
+		return tristate.Unknown
 	}
-	return flow.TristateOf(!t.Untranslatable)
+	return tristate.Of(!t.Untranslatable)
 }
 
 // tree returns the decision tree, marking the path for the flow's worst group partition, if it has any.
@@ -211,20 +212,20 @@ func node(x any, how string, row *flow.GroupPartition) *finding.DecisionNode {
 		return n
 	case *question:
 		n := &finding.DecisionNode{Text: x.text, Answer: how, Taken: row != nil}
-		a := flow.Unknown
+		a := tristate.Unknown
 		if row != nil {
 			a = x.ask(*row)
-			if a == flow.Unknown {
+			if a == tristate.Unknown {
 				n.Text += " (unknown)"
 			}
 		}
-		pick := func(want flow.Tristate) *flow.GroupPartition {
+		pick := func(want tristate.Value) *flow.GroupPartition {
 			if a == want {
 				return row
 			}
 			return nil
 		}
-		n.Children = []*finding.DecisionNode{node(x.yes, "yes", pick(flow.Yes)), node(x.no, "no", pick(flow.No))}
+		n.Children = []*finding.DecisionNode{node(x.yes, "yes", pick(tristate.Yes)), node(x.no, "no", pick(tristate.No))}
 		return n
 	}
 	return &finding.DecisionNode{}

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 func maxDuplicates(s *snapshot.Snapshot) int64 {
@@ -34,7 +35,7 @@ func outcomeOf(row flow.GroupPartition, status, note string, cause *candidate, b
 	pending := func(why string) (finding.FailoverOutcome, *finding.ResumePoint) {
 		start.Why = cmp.Or(why, start.Why)
 		still := offsetIsDue && !row.IsGroupOffsetSyncProgressing() || row.IsReplicationStalled()
-		start.Stalled = refuted || still || start.Unreplicated == nil || row.Flow.IsMM2Active(waits) != flow.Yes
+		start.Stalled = refuted || still || start.Unreplicated == nil || row.Flow.IsMM2Active(waits) != tristate.Yes
 		if offsetIsDue {
 			start.DueSeconds = offsetDueSeconds(row)
 		}
@@ -387,7 +388,7 @@ func progressRechecks(model *flow.Model, r *finding.Report) []flow.RecheckReques
 		if !stands || f.InPreviousSnapshot() != nil {
 			continue
 		}
-		if f.IsMM2Active(slices.ContainsFunc(f.GroupPartitions, hasReplicationLag)) == flow.Yes && !slices.ContainsFunc(f.GroupPartitions, flow.GroupPartition.IsReplicationStalled) {
+		if f.IsMM2Active(slices.ContainsFunc(f.GroupPartitions, hasReplicationLag)) == tristate.Yes && !slices.ContainsFunc(f.GroupPartitions, flow.GroupPartition.IsReplicationStalled) {
 			continue // replication is progressing, and waiting for the next checkpoint and commit would take too long
 		}
 		if after, ok := f.LivenessRecheckDelayMs(); ok {

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // skippedCheck lists the flows, topics, groups or partitions on which one check could not run.
@@ -27,7 +28,7 @@ type skip struct {
 // skippedSubject is a flow, topic, group or partition on which checks could not run. All checks that skipped it share one instance.
 type skippedSubject struct {
 	flow.CheckSubject
-	coveredByError flow.Tristate // caches isCoveredByError; Unknown until the first call
+	coveredByError tristate.Value // caches isCoveredByError; Unknown until the first call
 }
 
 func (e *engine) skip(c *check.Check, s flow.CheckSubject, reason *snapshot.UnknownReason) {
@@ -112,7 +113,7 @@ func (s skip) notChecked(code finding.Code) finding.NotChecked {
 }
 
 func (s *skippedSubject) isCoveredByError(grain finding.Granularity, proved map[subjectKey][]*candidate) bool {
-	if s.coveredByError == flow.Unknown {
+	if s.coveredByError == tristate.Unknown {
 		at := subjectKey{s.Flow.Name(), s.Group, s.Topic, -1}
 		switch grain {
 		case finding.PerGroup:
@@ -120,9 +121,9 @@ func (s *skippedSubject) isCoveredByError(grain finding.Granularity, proved map[
 		case finding.PerGroupPartition, finding.PerPartition:
 			at.part = s.Row.Part
 		}
-		s.coveredByError = flow.TristateOf(len(covering(proved, at)) > 0)
+		s.coveredByError = tristate.Of(len(covering(proved, at)) > 0)
 	}
-	return s.coveredByError == flow.Yes
+	return s.coveredByError == tristate.Yes
 }
 
 // countNotChecked adds n to the "not checked" list, or increments an entry with the same check, flow and reason. It returns the entry.

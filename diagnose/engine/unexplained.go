@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // dataLossCodes lists the warnings that become errors if they leave a group's unread records missing from the target.
@@ -87,7 +88,7 @@ func consequence(row *finding.PartitionResult) string {
 func ruledOutCauses(row flow.GroupPartition) string {
 	f := row.Flow
 	var out []string
-	if f.IsMM2Active(false) == flow.Yes {
+	if f.IsMM2Active(false) == tristate.Yes {
 		out = append(out, "MirrorMaker 2 is running")
 	}
 	if row.KnownToPassCheckpointFilters() {

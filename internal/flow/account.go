@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 	"github.com/mm2doctor/mm2doctor/translate/account"
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
@@ -111,7 +112,7 @@ func (row GroupPartition) assessTargetOffset(b *OffsetBounds, offset, due int64)
 	now := row.assess(b, offset)
 	end, _ := row.TargetLogEndOffset()
 	isCertain := now.obstacle != nil && now.obstacle.Skipped.Min > 0
-	if isCertain || due <= offset || due > end || row.Flow.IsGroupOffsetSyncOn() == No {
+	if isCertain || due <= offset || due > end || row.Flow.IsGroupOffsetSyncOn() == tristate.No {
 		return now
 	}
 	if next := row.assess(b, due).obstacle; next != nil && (now.obstacle == nil || next.Skipped.Min > 0) {
@@ -241,7 +242,7 @@ func (row GroupPartition) describeLogs(source, target proof.Range, syncs []syncs
 	f := row.Flow
 	policy := f.TopicSetting(f.Dst, row.TargetTopicName, "cleanup.policy").ValueOr(snapshot.ConfigEntry{})
 	p := account.Partitions{Source: account.Log{Range: source}, Target: account.Log{Range: target},
-		IsCompacted:  row.IsSourceCompacted() == Yes || strings.Contains(policy.Value, "compact"),
+		IsCompacted:  row.IsSourceCompacted() == tristate.Yes || strings.Contains(policy.Value, "compact"),
 		HasMarkers:   f.IsKnownToUseExactlyOnce(),
 		MayHaveHoles: f.HasTransforms() || f.ToleratesErrors()}
 	for _, s := range syncs {

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // KnownBugInputs returns the flow's version, settings, task states and log messages, which decide whether a known Kafka bug applies.
@@ -19,9 +20,9 @@ func (f *Flow) KnownBugInputs() bugs.FlowFacts {
 	x := bugs.FlowFacts{MM2: f.PossibleReleases().Range}
 	switch f.Mode {
 	case mm2.ModeDedicated:
-		x.Dedicated = bugs.Yes
+		x.Dedicated = tristate.Yes
 	case mm2.ModeConnect:
-		x.Dedicated = bugs.No
+		x.Dedicated = tristate.No
 	}
 	x.SyncGroupOffsets = f.boolSetting(CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)
 	x.ToleratesErrors = f.settingEquals(SourceConnectorClass, "errors.tolerance", "all")
@@ -38,7 +39,7 @@ func (f *Flow) KnownBugInputs() bugs.FlowFacts {
 	x.SourceTask, x.SourceTrace = f.worstTask(SourceConnectorClass)
 	x.CheckpointTask, x.CheckpointTrace = f.worstTask(CheckpointConnectorClass)
 	if sy, st := f.Syncs().Get(); st == snapshot.Known {
-		x.BadSyncRecord = bugs.TristateOf(sy.BadCount > 0)
+		x.BadSyncRecord = tristate.Of(sy.BadCount > 0)
 	}
 	f.markRead(finding.SyncsTopic | finding.TaskStates)
 	x.SourceNullOffset = f.hasNegativeCommit(f.Src)
@@ -55,27 +56,27 @@ func (f *Flow) KnownBugInputs() bugs.FlowFacts {
 
 func (s Settings) isUnknown() bool { return s.UnknownReason != nil }
 
-func (f *Flow) boolSetting(connector, key string) bugs.Tristate {
+func (f *Flow) boolSetting(connector, key string) tristate.Value {
 	on, _, ok := f.BoolSetting(connector, key)
 	if !ok {
-		return bugs.Unknown
+		return tristate.Unknown
 	}
-	return bugs.TristateOf(on)
+	return tristate.Of(on)
 }
 
 // settingEquals reports whether a setting has the given value, ignoring case. It returns No for an unset setting.
-func (f *Flow) settingEquals(connector, key, value string) bugs.Tristate {
+func (f *Flow) settingEquals(connector, key, value string) tristate.Value {
 	if connector == WorkerComponent && len(ConnectorConfig(f.Settings().Running, WorkerComponent))+len(ConnectorConfig(f.Settings().Configured, WorkerComponent)) == 0 {
-		return bugs.Unknown // the Connect REST API does not expose worker settings
+		return tristate.Unknown // the Connect REST API does not expose worker settings
 	}
 	e, st := f.Setting(connector, key).Get()
 	switch st {
 	case snapshot.Known:
-		return bugs.TristateOf(strings.EqualFold(strings.TrimSpace(e.Value), value))
+		return tristate.Of(strings.EqualFold(strings.TrimSpace(e.Value), value))
 	case snapshot.Absent:
-		return bugs.No
+		return tristate.No
 	}
-	return bugs.Unknown
+	return tristate.Unknown
 }
 
 func (f *Flow) stringSetting(connector, key string) bugs.Fact[string] {
@@ -108,10 +109,10 @@ func (f *Flow) addConfigKeyFacts(x *bugs.FlowFacts) {
 				}
 				keys = append(keys, e.Key)
 				if strings.HasSuffix(e.Key, "security.protocol") && e.Value != strings.ToUpper(e.Value) && !strings.Contains(e.Value, "$") {
-					x.LowerCaseProtocol = bugs.Yes
+					x.LowerCaseProtocol = tristate.Yes
 				}
 				if e.Key == "config.providers" && strings.TrimSpace(e.Value) != "" {
-					x.ConfigProviders = bugs.Yes
+					x.ConfigProviders = tristate.Yes
 				}
 			}
 		}
@@ -139,15 +140,15 @@ func (f *Flow) worstTask(connector string) (state, trace bugs.Fact[string]) {
 }
 
 // hasNegativeCommit reports whether any group assigned to the checkpoint tasks has a negative committed offset on the cluster.
-func (f *Flow) hasNegativeCommit(c *Cluster) bugs.Tristate {
+func (f *Flow) hasNegativeCommit(c *Cluster) tristate.Value {
 	f.markRead(finding.AssignedGroups | finding.SourceOffset | finding.TargetOffset)
 	gs, st := c.Groups().Get()
 	if st != snapshot.Known {
-		return bugs.Unknown
+		return tristate.Unknown
 	}
-	out := bugs.No
+	out := tristate.No
 	if f.Model.IsFromPaste() {
-		out = bugs.Unknown // kafka-consumer-groups prints a negative offset like a missing one
+		out = tristate.Unknown // kafka-consumer-groups prints a negative offset like a missing one
 	}
 	for i := range gs {
 		if f.CheckpointTaskGroups().Known() && !f.CheckpointTaskHasGroup(gs[i].ID) {
@@ -155,14 +156,14 @@ func (f *Flow) hasNegativeCommit(c *Cluster) bugs.Tristate {
 		}
 		os, st := gs[i].Offsets.Get()
 		if st == snapshot.Unknown {
-			out = bugs.Unknown
+			out = tristate.Unknown
 		}
 		for _, o := range os {
 			if o.Offset < 0 {
 				if f.CheckpointTaskGroups().Known() {
-					return bugs.Yes
+					return tristate.Yes
 				}
-				out = bugs.Unknown // the negative offset matters only if a checkpoint task handles this group, which is unknown
+				out = tristate.Unknown // the negative offset matters only if a checkpoint task handles this group, which is unknown
 			}
 		}
 	}
@@ -173,7 +174,7 @@ func (f *Flow) hasNegativeCommit(c *Cluster) bugs.Tristate {
 func (row GroupPartition) KnownBugInputs(x bugs.FlowFacts) bugs.FlowFacts {
 	x.Topic = bugs.Known(row.Topic)
 	if policy, st := row.Flow.TopicSetting(row.Flow.Src, row.Topic, "cleanup.policy").Get(); st == snapshot.Known {
-		x.Compacted = bugs.TristateOf(strings.Contains(policy.Value, "compact"))
+		x.Compacted = tristate.Of(strings.Contains(policy.Value, "compact"))
 	}
 	x.PassesFilters = factToAnswer(row.PassesCheckpointFilters())
 	x.Committed, x.TargetCommitted = valueOf(row.SourceOffset()), valueOf(row.TargetOffset())
@@ -184,7 +185,7 @@ func (row GroupPartition) KnownBugInputs(x bugs.FlowFacts) bugs.FlowFacts {
 	if ps := row.SyncSummary(); ps.Known() {
 		p, _ := ps.Get()
 		x.NewestSync = bugs.Known(bugs.OffsetPair{Upstream: p.Newest.Upstream, Downstream: p.Newest.Downstream})
-		x.SyncCount, x.SyncsRewound = bugs.Known(p.Count), bugs.TristateOf(p.Rewinds > 0)
+		x.SyncCount, x.SyncsRewound = bugs.Known(p.Count), tristate.Of(p.Rewinds > 0)
 		if u, st := row.SourceOffset().Get(); st == snapshot.Known {
 			x.GreedyTranslation = translationValue(newTranslator(mm2.Gen341, p.GreedySlots).translate(u))
 			x.TwoPointerTranslation = translationValue(newTranslator(mm2.Gen371, p.TwoPointerSlots).translate(u))
@@ -194,7 +195,7 @@ func (row GroupPartition) KnownBugInputs(x bugs.FlowFacts) bugs.FlowFacts {
 	}
 	x.SourceEnd, x.TargetEnd = valueOf(logEnd(row.SourcePartition())), valueOf(logEnd(row.TargetPartition()))
 	if g, st := row.TargetGroup().Get(); st == snapshot.Known && g.State.ValueOr("").Active() {
-		x.RanOnTarget = bugs.Yes
+		x.RanOnTarget = tristate.Yes
 	}
 	row.addChangeFacts(&x)
 	return x
@@ -227,12 +228,12 @@ func (row GroupPartition) addChangeFacts(x *bugs.FlowFacts) {
 		x.UnchangedFor = bugs.Known(time.Duration(row.Flow.Model.SnapshotEndMs-row.Flow.InPreviousSnapshot().Model.SnapshotEndMs) * time.Millisecond)
 	}
 	if g, st := previous.TargetGroup().Get(); st == snapshot.Known && g.State.ValueOr("").Active() {
-		x.RanOnTarget = bugs.Yes
+		x.RanOnTarget = tristate.Yes
 		// Consumers only commit forward. So if the target offset dropped to exactly the checkpoint's offset, MirrorMaker 2 rewound it.
 		t, now := row.TargetOffset().Get()
 		before, then := previous.TargetOffset().Get()
 		if now == snapshot.Known && then == snapshot.Known && c.Known() {
-			x.TargetRewound = bugs.TristateOf(t < before && t == cv.Downstream)
+			x.TargetRewound = tristate.Of(t < before && t == cv.Downstream)
 		}
 	}
 }
@@ -266,10 +267,10 @@ func mapFact[T, U any](f snapshot.Fact[T], to func(T) U) bugs.Fact[U] {
 	return bugs.Fact[U]{}
 }
 
-func factToAnswer(f snapshot.Fact[bool]) bugs.Tristate {
+func factToAnswer(f snapshot.Fact[bool]) tristate.Value {
 	v, st := f.Get()
 	if st != snapshot.Known {
-		return bugs.Unknown
+		return tristate.Unknown
 	}
-	return bugs.TristateOf(v)
+	return tristate.Of(v)
 }

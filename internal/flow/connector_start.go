@@ -6,6 +6,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // ReplicatesOnlyRecords reports whether the flow has a source connector and has never had a checkpoint connector. One that ran on any
@@ -73,7 +74,7 @@ func (row GroupPartition) checkRecordsBeforeStart(b *OffsetBounds) (missing *fin
 	}
 	why += fmt.Sprintf("; %s has no record for %d of them", f.Target, gap.Size())
 	least := gap.Size() - f.maxTransactionOffsets(gap)
-	if least <= 0 || row.IsSourceCompacted() != No || f.HasTransforms() {
+	if least <= 0 || row.IsSourceCompacted() != tristate.No || f.HasTransforms() {
 		return nil, why + ", which transactions, compaction or a transform may explain"
 	}
 	return finding.CountBetween(least, gap.Size()), why

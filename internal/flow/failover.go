@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // FailoverPrediction predicts what a group's consumer would see in one partition if it failed over at the time of the snapshot. A record
@@ -238,7 +239,7 @@ func (row GroupPartition) pendingCommit(sourceOffset int64) int64 {
 // isLeftUncommitted reports whether nothing commits the group's offset on the target: group offset sync is disabled, and two snapshots
 // show that no other writer, such as follow, moves the offset.
 func (row GroupPartition) isLeftUncommitted(targetOffset int64) bool {
-	if row.Flow.IsGroupOffsetSyncOn() != No {
+	if row.Flow.IsGroupOffsetSyncOn() != tristate.No {
 		return false
 	}
 	earlier, exists := row.InPreviousSnapshot()

@@ -8,20 +8,23 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // IsGroupOffsetSyncOn reports whether sync.group.offsets.enabled is true.
-func (f *Flow) IsGroupOffsetSyncOn() Tristate { return *f.commitsGroups.get(f, f.readSyncEnabled) }
+func (f *Flow) IsGroupOffsetSyncOn() tristate.Value {
+	return *f.commitsGroups.get(f, f.readSyncEnabled)
+}
 
-func (f *Flow) readSyncEnabled() Tristate {
+func (f *Flow) readSyncEnabled() tristate.Value {
 	if f.ReplicatesOnlyRecords() {
-		return No
+		return tristate.No
 	}
 	on, _, known := f.BoolSetting(CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)
 	if !known {
-		return Unknown
+		return tristate.Unknown
 	}
-	return TristateOf(on)
+	return tristate.Of(on)
 }
 
 func (c *Cluster) GroupHasMembers(group string) bool {

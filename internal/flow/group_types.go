@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // GroupTypesIncompatible reports whether consumers of group type src cannot join an existing target group of type dst. Brokers convert an
@@ -28,19 +29,19 @@ func GroupTypesIncompatible(src, dst kafka.GroupType, targetVersion string) bool
 
 // CannotDescribeGroupType reports whether MirrorMaker 2's admin client fails on groups of type t: always on streams groups, and before
 // 3.8.0 on new-protocol consumer groups (KIP-848). While such a target group is empty, its offsets are committed again at every interval.
-func (f *Flow) CannotDescribeGroupType(t kafka.GroupType) Tristate {
+func (f *Flow) CannotDescribeGroupType(t kafka.GroupType) tristate.Value {
 	f.markRead(finding.MM2VersionRange)
 	switch {
 	case t == kafka.TypeStreams:
-		return Yes
+		return tristate.Yes
 	case t != kafka.TypeConsumer:
-		return No
+		return tristate.No
 	case !f.PossibleReleases().Version.IsZero():
-		return TristateOf(f.PossibleReleases().Version.Before(3, 8, 0))
+		return tristate.Of(f.PossibleReleases().Version.Before(3, 8, 0))
 	case !f.PossibleReleases().TranslationGenerations.Has(mm2.Gen371): // every possible release is older than 3.7.1
-		return Yes
+		return tristate.Yes
 	}
-	return Unknown
+	return tristate.Unknown
 }
 
 // IsStreamsApplication reports whether its commits or members show that a source group is a Kafka Streams application.

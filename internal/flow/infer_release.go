@@ -6,8 +6,8 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
-	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // releaseEvidence is what the newest offset syncs and checkpoints reveal about the MirrorMaker 2 release that wrote them. Every release
@@ -152,7 +152,7 @@ func (e *releaseEvidence) checkCommitSyncs(f *Flow, r *snapshot.SyncSpacing) {
 // targetHasOnlyReplicas reports whether exactly-once and IdentityReplicationPolicy are both off. Either can put extra offsets on the
 // target, which can hide a source offset gap. The offset sync for that gap would then look like one that only 3.7.0 and later emit.
 func (f *Flow) targetHasOnlyReplicas() bool {
-	return f.settingEquals(WorkerComponent, "exactly.once.source.support", "enabled") == bugs.No && f.Policy.Class != mm2.IdentityPolicyClass
+	return f.settingEquals(WorkerComponent, "exactly.once.source.support", "enabled") == tristate.No && f.Policy.Class != mm2.IdentityPolicyClass
 }
 
 func formatExampleSyncs(s *snapshot.OffsetSyncExample) string {

@@ -6,6 +6,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // Model indexes a snapshot for the diagnostic checks. It also records which kinds of data (finding.FactSet) are read, so that a test can
@@ -33,7 +34,7 @@ type Flow struct {
 	assignedGroups     map[string]bool
 	settings           Settings
 	filters            filters
-	commitsGroups      lazy[Tristate]
+	commitsGroups      lazy[tristate.Value]
 	readsCommitted     lazy[bool]
 	mayDropRecords     lazy[bool]
 	emissionRules      lazy[[]mm2.SyncEmissionRule]

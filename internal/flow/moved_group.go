@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // HasMoved reports whether the group has left the source and continued this partition on the target. Its target offset is then its own
@@ -47,7 +48,7 @@ func (row GroupPartition) MayHaveMoved() bool {
 // mayHaveFailedBack reports whether the target offset may be the group's own progress in a flow that brings records back. No checkpoint
 // can show that, because such a flow syncs no group offsets; nor can a leader epoch, which Kafka Streams does not commit.
 func (row GroupPartition) mayHaveFailedBack() bool {
-	if row.Flow.IsGroupOffsetSyncOn() != No || row.Flow.ReverseFlow() == nil || !row.SourceOffset().Known() {
+	if row.Flow.IsGroupOffsetSyncOn() != tristate.No || row.Flow.ReverseFlow() == nil || !row.SourceOffset().Known() {
 		return false
 	}
 	end, known := row.TargetLogEndOffset()
@@ -117,7 +118,7 @@ func (row GroupPartition) consumedAfterLastCheckpoint() bool {
 func (row GroupPartition) continuedFromCheckpoint() bool {
 	checkpoint, state := row.Checkpoint().Get()
 	syncs := row.SyncSummary().ValueOr(nil)
-	if state != snapshot.Known || syncs == nil || syncs.DownstreamRewinds > 0 || row.Flow.IsGroupOffsetSyncOn() != Yes {
+	if state != snapshot.Known || syncs == nil || syncs.DownstreamRewinds > 0 || row.Flow.IsGroupOffsetSyncOn() != tristate.Yes {
 		return false
 	}
 	return row.TargetOffset().ValueOr(-1) > checkpoint.Downstream && checkpoint.Upstream <= row.SourceOffset().ValueOr(-1)

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // Settings with which the source connector may drop records.
@@ -31,14 +32,14 @@ func (f *Flow) MayDropRecords() bool {
 
 // HasTransactions reports whether a transactional producer has ever used the cluster: the first one makes Kafka create
 // __transaction_state. An authorizer may hide that topic, and so may a service that hides __consumer_offsets.
-func (c *Cluster) HasTransactions() Tristate {
+func (c *Cluster) HasTransactions() tristate.Value {
 	switch {
 	case c.Topic("__transaction_state") != nil:
-		return Yes
+		return tristate.Yes
 	case c.Topic(ConsumerOffsetsTopic) != nil && c.snapshotCluster.Acls.Absent():
-		return No
+		return tristate.No
 	}
-	return Unknown
+	return tristate.Unknown
 }
 
 // OffsetGap is a range between two replicated records in which the source has more offsets than the target. The extra offsets are
@@ -107,19 +108,19 @@ func (row GroupPartition) wasReplicatedEarlier(g OffsetGap) bool {
 }
 
 // IsSourceCompacted reports whether the source topic's cleanup.policy includes compact.
-func (row GroupPartition) IsSourceCompacted() Tristate {
+func (row GroupPartition) IsSourceCompacted() tristate.Value {
 	e, st := row.Flow.TopicSetting(row.Flow.Src, row.Topic, "cleanup.policy").Get()
 	if st != snapshot.Known {
-		return Unknown
+		return tristate.Unknown
 	}
-	return TristateOf(strings.Contains(e.Value, "compact"))
+	return tristate.Of(strings.Contains(e.Value, "compact"))
 }
 
 // CountDroppedRecords counts the records at or after a source offset that the source connector passed without replicating them. It
 // returns nil unless compaction and transactions are ruled out for at least one. Records that a transform drops do not count.
 func (row GroupPartition) CountDroppedRecords(offset int64) *finding.CountRange {
 	gaps := row.OffsetGapsFrom(offset)
-	if len(gaps) == 0 || row.IsSourceCompacted() != No || row.Flow.HasTransforms() {
+	if len(gaps) == 0 || row.IsSourceCompacted() != tristate.No || row.Flow.HasTransforms() {
 		return nil
 	}
 	var least, most int64
@@ -137,7 +138,7 @@ func (row GroupPartition) CountDroppedRecords(offset int64) *finding.CountRange 
 // record. The allowance is for transactions that began before the gap, and for those that added the partition but wrote nothing to it.
 func (f *Flow) maxTransactionOffsets(g OffsetGap) int64 {
 	switch {
-	case f.Src.HasTransactions() == No:
+	case f.Src.HasTransactions() == tristate.No:
 		return 0
 	case f.UsesReadCommitted() || f.Settings().UnknownReason != nil:
 		return g.Size() // an aborted transaction can be of any size

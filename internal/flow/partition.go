@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // GroupsOnPartition returns one GroupPartition for each selected group that has a committed offset in the source partition.
@@ -250,5 +251,5 @@ func FormatOffsetOrNone(t int64, has bool) string {
 // It is false if the filters or sync.group.offsets.enabled are known to prevent the commit.
 func AwaitsGroupOffsetSync(model *Model, s CheckSubject) bool {
 	_, _, _, behind := s.Row.CompareTargetWithCheckpoint()
-	return behind && MayPassCheckpointFilters(model, s) && s.Flow.IsGroupOffsetSyncOn() != No && !s.Row.ActiveOnTarget()
+	return behind && MayPassCheckpointFilters(model, s) && s.Flow.IsGroupOffsetSyncOn() != tristate.No && !s.Row.ActiveOnTarget()
 }

@@ -3,6 +3,7 @@ package flow
 import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // isReplicatedTopic reports whether the source connector is known to replicate a topic of the user's.
@@ -88,7 +89,7 @@ func (row GroupPartition) trailingGapAllowance() int64 {
 	switch {
 	case row.Flow.MayDropRecords():
 		return DefaultOffsetGapAllowance
-	case row.Flow.Src.HasTransactions() == No:
+	case row.Flow.Src.HasTransactions() == tristate.No:
 		return 0
 	case syncs != nil && hasConstantDelta(syncs) && !row.Flow.MayUseExactlyOnce():
 		return firstMarker

@@ -5,6 +5,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // ReplicationLag returns the partition's replication lag as a range of records, or nil if it is unknown.
@@ -106,47 +107,47 @@ func (row GroupPartition) syncedToEmptyTarget() (passed int64, yes bool) {
 
 // SourceMayHaveOffsetGaps reports whether the source partition may have offsets with no record to replicate, due to compaction or aborted transactions.
 func (row GroupPartition) SourceMayHaveOffsetGaps() bool {
-	return row.Flow.UsesReadCommitted() || row.IsSourceCompacted() != No
+	return row.Flow.UsesReadCommitted() || row.IsSourceCompacted() != tristate.No
 }
 
 // IsMM2Active reports whether MirrorMaker 2 is active, judging by heartbeats, other recent writes or changes between two snapshots.
 // Pass true if records await replication. If no new heartbeat has arrived, a target partition must then have grown.
-func (f *Flow) IsMM2Active(records bool) Tristate {
+func (f *Flow) IsMM2Active(records bool) tristate.Value {
 	p, _ := f.Liveness()
 	if p >= LivenessSuspect || f.ConnectorDownReason(SourceConnectorClass) != "" {
-		return No
+		return tristate.No
 	}
 	if elapsed, interval, ok := f.HeartbeatAgeAndIntervalMs(); ok {
 		sameBeat := f.InPreviousSnapshot() != nil && f.InPreviousSnapshot().LastHeartbeatTime().ValueOr(0) == f.LastHeartbeatTime().ValueOr(0)
 		missedOne := elapsed > interval+heartbeatJitterMs
 		switch {
 		case records && missedOne && f.InPreviousSnapshot() == nil:
-			return Unknown // a heartbeat is overdue, so MirrorMaker 2 may have just stopped
+			return tristate.Unknown // a heartbeat is overdue, so MirrorMaker 2 may have just stopped
 		case records && sameBeat && f.MsSincePreviousSnapshot() >= min(2*interval, maxReplicationDelayMs):
-			return TristateOf(f.targetGrew())
+			return tristate.Of(f.targetGrew())
 		case elapsed <= missedHeartbeatLimit*interval+1000:
-			return Yes
+			return tristate.Yes
 		case f.InPreviousSnapshot() == nil || f.MsSincePreviousSnapshot() < 2*interval:
-			return Unknown
+			return tristate.Unknown
 		}
-		return No
+		return tristate.No
 	}
 	if f.InPreviousSnapshot() != nil && records {
-		return TristateOf(f.targetGrew())
+		return tristate.Of(f.targetGrew())
 	}
 	newest, ok := f.LastActivity()
 	toldByConnect := f.RunsOnConnect() && p == LivenessRunning
 	if records && !toldByConnect && f.Model.SnapshotStartMs-newest.At > 1000+heartbeatJitterMs {
-		return Unknown
+		return tristate.Unknown
 	}
 	if p == LivenessRunning {
-		return Yes
+		return tristate.Yes
 	}
 	at := max(newest.At, f.CheckpointTaskGroups().ValueOr(snapshot.AssignedGroups{}).Time)
 	if ok && f.Model.SnapshotStartMs-at < f.CheckpointDeadlineMs() {
-		return Yes
+		return tristate.Yes
 	}
-	return Unknown
+	return tristate.Unknown
 }
 
 // MayHaveUndetectedLag reports whether the partition may have replication lag that mm2doctor cannot confirm, because it knows neither the

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 )
@@ -38,7 +39,7 @@ func mm2SyncOf(v *flow.Flow) mm2Sync {
 		m.syncsOn, m.syncsTopic = s.Cluster, s.Topic
 	}
 	for _, t := range []kafka.GroupType{kafka.TypeConsumer, kafka.TypeStreams} {
-		m.cannotDescribe[t] = v.CannotDescribeGroupType(t) == flow.Yes
+		m.cannotDescribe[t] = v.CannotDescribeGroupType(t) == tristate.Yes
 	}
 	switch {
 	case !known:

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // Values of OverwriteForecast.Status: what a running MirrorMaker 2 will do to the offsets that a plan commits.
@@ -61,7 +62,7 @@ func (d *Draft) compareWithCheckpoints(g *groupDraft) OverwriteForecast {
 	blind, blindKnown := false, true
 	if kind != "" {
 		a := d.groupSyncFlow.CannotDescribeGroupType(kind)
-		blind, blindKnown = a == flow.Yes, a != flow.Unknown
+		blind, blindKnown = a == tristate.Yes, a != tristate.Unknown
 	}
 	overwritten, wrong, unread, higher, wouldRecur, hasCheckpoint := "", "", "", "", false, false
 	for _, x := range g.rows {

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // findPassedObstacle reports an offset below which the target has records that the group has not consumed and will not
@@ -67,7 +68,7 @@ func (p passedObstacle) Fixes(m check.MergedFinding) (fixes []repair.Fix) {
 		text += " If the groups do not need the records of other producers, leave the offsets and accept this finding."
 	}
 	steps := repair.SetExactOffsetsSteps(f, rows, "--allow-rewind")
-	if f.IsGroupOffsetSyncOn() == flow.No || !slices.ContainsFunc(rows, flow.GroupPartition.IsRaisedPastObstacle) {
+	if f.IsGroupOffsetSyncOn() == tristate.No || !slices.ContainsFunc(rows, flow.GroupPartition.IsRaisedPastObstacle) {
 		return append(fixes, repair.KafkaFix(text, 0, steps...)...)
 	}
 	text = "Disable group offset sync, which would commit the wrong offsets again; mm2doctor follow can replace it. " + text

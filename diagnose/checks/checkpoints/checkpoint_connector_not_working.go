@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 var connector = check.Check{
@@ -49,7 +50,7 @@ func findConnectorNotWorking(f *flow.Flow) check.Problem {
 // offset to return to.
 func isReturnFlow(f *flow.Flow) bool {
 	opposite := f.ReverseFlow()
-	if !f.ReplicatesOnlyRecords() || opposite == nil || opposite.IsGroupOffsetSyncOn() != flow.Yes {
+	if !f.ReplicatesOnlyRecords() || opposite == nil || opposite.IsGroupOffsetSyncOn() != tristate.Yes {
 		return false
 	}
 	return !slices.ContainsFunc(f.GroupPartitions, func(row flow.GroupPartition) bool {

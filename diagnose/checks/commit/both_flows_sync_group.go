@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 var bothFlows = check.Check{
@@ -22,7 +23,7 @@ var bothFlows = check.Check{
 // two flows gets the finding: preferably the one that commits on the cluster where the group has members.
 func findSyncInBothDirections(f *flow.Flow, group string) check.Problem {
 	reverse := f.ReverseFlow()
-	if syncsGroup(f, group) != flow.Yes || syncsGroup(reverse, group) != flow.Yes {
+	if syncsGroup(f, group) != tristate.Yes || syncsGroup(reverse, group) != tristate.Yes {
 		return nil
 	}
 	runsOnTarget, runsOnSource := f.Dst.GroupHasMembers(group), reverse.Dst.GroupHasMembers(group)
@@ -65,7 +66,7 @@ func translatedRow(f *flow.Flow, group string) (flow.GroupPartition, bool) {
 
 func eitherSyncUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	for _, f := range []*flow.Flow{s.Flow, s.Flow.ReverseFlow()} {
-		if syncsGroup(f, s.Group) == flow.Unknown {
+		if syncsGroup(f, s.Group) == tristate.Unknown {
 			return orNotAsked(f.Settings().UnknownReason)
 		}
 	}
@@ -74,18 +75,18 @@ func eitherSyncUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReas
 
 // syncsGroup reports whether the flow commits the group's offsets on the target. If sync.group.offsets.enabled is
 // unknown, a target offset that equals its checkpoint counts as yes.
-func syncsGroup(f *flow.Flow, group string) flow.Tristate {
-	if isOn := f.IsGroupOffsetSyncOn(); isOn != flow.Unknown {
+func syncsGroup(f *flow.Flow, group string) tristate.Value {
+	if isOn := f.IsGroupOffsetSyncOn(); isOn != tristate.Unknown {
 		return isOn
 	}
 	for _, row := range f.PartitionsOfGroup(group) {
 		checkpoint, hasCheckpoint := row.Checkpoint().Value()
 		offset, hasOffset := row.TargetOffset().Value()
 		if hasCheckpoint && hasOffset && offset == checkpoint.Downstream {
-			return flow.Yes
+			return tristate.Yes
 		}
 	}
-	return flow.Unknown
+	return tristate.Unknown
 }
 
 type syncInBothDirections struct {

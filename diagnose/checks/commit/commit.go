@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 var Checks = []check.Check{
@@ -36,7 +37,7 @@ func isIdleWithOffset(model *flow.Model, s flow.CheckSubject) bool {
 
 // wouldBeRecommitted reports whether the next group offset sync would restore a missing target offset.
 func wouldBeRecommitted(row flow.GroupPartition) bool {
-	return row.Checkpoint().Known() && row.Flow.IsGroupOffsetSyncOn() == flow.Yes
+	return row.Checkpoint().Known() && row.Flow.IsGroupOffsetSyncOn() == tristate.Yes
 }
 
 // taskJustStarted reports whether, at the given time, the checkpoint task was too new to have made its first commit.

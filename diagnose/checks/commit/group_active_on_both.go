@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // activeOnBoth is reported as the cause of MM2D-302 (members on the target).
@@ -46,7 +47,7 @@ func findConsumptionOnBoth(f *flow.Flow, group string) check.Problem {
 // On the target, commits that MirrorMaker 2 did not make count as well.
 func mayBeActiveOnBoth(model *flow.Model, s flow.CheckSubject) bool {
 	f := s.Flow
-	if f.IsGroupOffsetSyncOn() == flow.No || !flow.AnyPartitionPassesFilters(model, s) {
+	if f.IsGroupOffsetSyncOn() == tristate.No || !flow.AnyPartitionPassesFilters(model, s) {
 		return false
 	}
 	onSource, onTarget := flow.LookupGroup(f.Src, s.Group), flow.LookupGroup(f.Dst, s.Group)

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 var activeOnTarget = check.Check{
@@ -30,7 +31,7 @@ func findMembersOnTarget(row flow.GroupPartition) check.Problem {
 	wanted, hasWanted := wantedOffset(row)
 	offset, hasOffset := row.TargetOffset().Value()
 	switch f := row.Flow; {
-	case f.IsGroupOffsetSyncOn() == flow.No:
+	case f.IsGroupOffsetSyncOn() == tristate.No:
 	case !hasWanted:
 		p.mayBlockCommit = row.Checkpoint().Unknown() && f.Model.IsFromPaste()
 	case !hasOffset || offset < wanted.offset:

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // A group that has moved has members on the target (MM2D-302) or, once they have stopped, an offset above its
@@ -34,7 +35,7 @@ func hasMoved(model *flow.Model, s flow.CheckSubject) bool {
 }
 
 func describeMove(row flow.GroupPartition) check.Problem {
-	return movedGroup{row: row, isStillSynced: row.Checkpoint().Known() && row.Flow.IsGroupOffsetSyncOn() != flow.No}
+	return movedGroup{row: row, isStillSynced: row.Checkpoint().Known() && row.Flow.IsGroupOffsetSyncOn() != tristate.No}
 }
 
 type movedGroup struct {

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 var syncDisabled = check.Check{
@@ -25,7 +26,7 @@ var syncDisabled = check.Check{
 // findUnsyncedOffset reports a group that needs group offset sync, which is off by default (KIP-545).
 func findUnsyncedOffset(row flow.GroupPartition) check.Problem {
 	f := row.Flow
-	if f.IsGroupOffsetSyncOn() != flow.No && !predatesGroupOffsetSync(f) {
+	if f.IsGroupOffsetSyncOn() != tristate.No && !predatesGroupOffsetSync(f) {
 		return nil
 	}
 	_, setting, _ := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)
@@ -94,7 +95,7 @@ func (p unsyncedOffset) Finding() *finding.Finding {
 	switch reverse := f.ReverseFlow(); {
 	case predatesGroupOffsetSync(f):
 		fd.Cause = "MirrorMaker 2 before 2.7.0 has no group offset sync (KIP-545)"
-	case reverse != nil && reverse.IsGroupOffsetSyncOn() == flow.Yes:
+	case reverse != nil && reverse.IsGroupOffsetSyncOn() == tristate.Yes:
 		// Group offset sync in one direction only is the usual active/standby setup.
 		fd.Severity = finding.Info
 		if row.TargetOffset().Absent() {

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // typeConflict covers consumer groups.
@@ -168,7 +169,7 @@ type consumerGroupConflict struct{ conflictingTypes }
 
 func (p consumerGroupConflict) Finding() *finding.Finding {
 	fd := p.newFinding()
-	if p.flow.IsGroupOffsetSyncOn() == flow.No {
+	if p.flow.IsGroupOffsetSyncOn() == tristate.No {
 		fd.Severity = finding.Warning
 	} else if p.onTarget == kafka.TypeShare {
 		fd.Cause += "; the broker rejects MirrorMaker 2's commit on every group offset sync (GROUP_ID_NOT_FOUND)"

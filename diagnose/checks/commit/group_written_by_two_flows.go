@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 var twoFlows = check.Check{
@@ -38,7 +39,7 @@ func findCompetingFlow(row flow.GroupPartition) check.Problem {
 
 // stillCommits is false for a flow that now excludes the group, whose checkpoint is then a leftover.
 func stillCommits(f *flow.Flow, group string) bool {
-	return f.IsGroupOffsetSyncOn() == flow.Yes && !f.GroupFilterDecision(group).IsExcluded()
+	return f.IsGroupOffsetSyncOn() == tristate.Yes && !f.GroupFilterDecision(group).IsExcluded()
 }
 
 // OtherFlowCommittingSamePartition returns another flow into the same target that has a checkpoint for the same group

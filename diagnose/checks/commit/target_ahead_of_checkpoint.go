@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 var aheadOfCheckpoint = check.Check{
@@ -91,7 +92,7 @@ func upperBound(row flow.GroupPartition, targetOffset int64) int64 {
 func isOffsetFrozen(row flow.GroupPartition) bool {
 	g, exists := row.TargetGroup().Value()
 	groupType, _ := g.EffectiveType()
-	return exists && !g.State.OrZero().Active() && row.Flow.CannotDescribeGroupType(groupType) != flow.Yes
+	return exists && !g.State.OrZero().Active() && row.Flow.CannotDescribeGroupType(groupType) != tristate.Yes
 }
 
 type offsetAhead struct {

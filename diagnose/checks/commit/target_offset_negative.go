@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 var negativeOffset = check.Check{
@@ -26,7 +27,7 @@ func hasNegativeOffset(model *flow.Model, s flow.CheckSubject) bool {
 // nothing if MirrorMaker 2 will overwrite the offset.
 func findNegativeOffset(row flow.GroupPartition) check.Problem {
 	abortsSync := abortsGroupOffsetSync(row.Flow)
-	if abortsSync == flow.No && wouldBeRecommitted(row) {
+	if abortsSync == tristate.No && wouldBeRecommitted(row) {
 		return nil
 	}
 	return negativeCommit{row: row, abortsSync: abortsSync}
@@ -34,26 +35,26 @@ func findNegativeOffset(row flow.GroupPartition) check.Problem {
 
 // abortsGroupOffsetSync reports whether a negative offset aborts this flow's group offset sync (KAFKA-15607, fixed in
 // 3.5.2, 3.6.1 and 3.7.0).
-func abortsGroupOffsetSync(f *flow.Flow) flow.Tristate {
-	if f.IsGroupOffsetSyncOn() != flow.Yes {
-		return flow.No
+func abortsGroupOffsetSync(f *flow.Flow) tristate.Value {
+	if f.IsGroupOffsetSyncOn() != tristate.Yes {
+		return tristate.No
 	}
 	if v := f.PossibleReleases().Version; !v.IsZero() {
 		isBeforeFix := v.Before(3, 5, 2) || v == mm2.V(3, 6, 0)
-		return flow.TristateOf(v.Has(mm2.GroupOffsetSync) && isBeforeFix)
+		return tristate.Of(v.Has(mm2.GroupOffsetSync) && isBeforeFix)
 	}
 	switch generations := f.PossibleReleases().TranslationGenerations; {
 	case !generations.Has(mm2.Gen352) && !generations.Has(mm2.Gen371):
-		return flow.Yes // group offset sync is enabled, so the version is at least 2.7.0
+		return tristate.Yes // group offset sync is enabled, so the version is at least 2.7.0
 	case generations == mm2.GenerationsOf(mm2.Gen371):
-		return flow.No
+		return tristate.No
 	}
-	return flow.Unknown
+	return tristate.Unknown
 }
 
 type negativeCommit struct {
 	row        flow.GroupPartition
-	abortsSync flow.Tristate
+	abortsSync tristate.Value
 }
 
 func (p negativeCommit) Finding() *finding.Finding {
@@ -67,12 +68,12 @@ func (p negativeCommit) Finding() *finding.Finding {
 	addCheckpoint(fd, row)
 	fd.Confirm(repair.DescribeGroupCommand(row.Flow.Dst, row.Group))
 	switch p.abortsSync {
-	case flow.Yes:
+	case tristate.Yes:
 		fd.Bugs = []string{"KAFKA-15607"}
 		fd.Cause += "; it aborts every group offset sync with a NullPointerException (KAFKA-15607, fixed in 3.5.2, " +
 			"3.6.1 and 3.7.0)"
 		fd.Consequence += " Groups that come after it in the same checkpoint task are not committed at all."
-	case flow.Unknown:
+	case tristate.Unknown:
 		fd.Cause += "; in MirrorMaker 2 up to 3.5.1, and in 3.6.0, it aborts every group offset sync with a " +
 			"NullPointerException (KAFKA-15607), and the running version is unknown"
 	}
@@ -89,7 +90,7 @@ func (p negativeCommit) Fixes(m check.MergedFinding) []repair.Fix {
 			steps[i] = deletion
 		}
 	}
-	if p.abortsSync == flow.No {
+	if p.abortsSync == tristate.No {
 		return repair.KafkaFix(text, repair.NextCommitWaitMs(f), steps...)
 	}
 	text += " Then restart " + repair.DeploymentPhrasesFor(f).WhatToRestart + ": until then, the failed sync keeps " +

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 var outOfRange = check.Check{
@@ -28,7 +29,7 @@ func findOffsetBelowLogStart(row flow.GroupPartition) check.Problem {
 		return nil
 	}
 	if c, ok := row.Checkpoint().Value(); ok && c.Downstream >= start {
-		if row.Flow.IsGroupOffsetSyncOn() != flow.No && !row.IsCommitOverdue(c) {
+		if row.Flow.IsGroupOffsetSyncOn() != tristate.No && !row.IsCommitOverdue(c) {
 			return nil
 		}
 	}

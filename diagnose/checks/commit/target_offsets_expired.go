@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 const (
@@ -159,7 +160,7 @@ type expiringOffset struct {
 func (p expiringOffset) Finding() *finding.Finding {
 	f, offset, remaining := p.row.Flow, p.row.TargetOffset().OrZero(), finding.FormatAge(p.remainingMs)
 	why := "it has no checkpoint"
-	if f.IsGroupOffsetSyncOn() != flow.Yes {
+	if f.IsGroupOffsetSyncOn() != tristate.Yes {
 		why = "group offset sync is disabled"
 	}
 	fd := &finding.Finding{

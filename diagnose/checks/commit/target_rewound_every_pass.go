@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 var rewound = check.Check{
@@ -25,7 +26,7 @@ var rewound = check.Check{
 // findRepeatedRewind reports a target offset that every group offset sync moves back to the checkpoint. MirrorMaker 2
 // cannot describe some types of groups, and commits for them without comparing with their current offset.
 func findRepeatedRewind(row flow.GroupPartition) check.Problem {
-	if row.Flow.IsGroupOffsetSyncOn() == flow.No {
+	if row.Flow.IsGroupOffsetSyncOn() == tristate.No {
 		return nil
 	}
 	if before, hasDropped := droppedToCheckpoint(row); hasDropped {
@@ -45,7 +46,7 @@ func MayMM2LowerTargetOffset(model *flow.Model, s flow.CheckSubject) bool {
 	if !flow.MayPassCheckpointFilters(model, s) || g.State.OrZero() != kafka.StateEmpty {
 		return false
 	}
-	if groupType, known := g.EffectiveType(); known && s.Flow.CannotDescribeGroupType(groupType) == flow.No {
+	if groupType, known := g.EffectiveType(); known && s.Flow.CannotDescribeGroupType(groupType) == tristate.No {
 		return false
 	}
 	checkpoint, hasCheckpoint := row.Checkpoint().Value()
@@ -83,7 +84,7 @@ func OverwriteRiskUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.Un
 	if !known {
 		return g.Type.Reason()
 	}
-	if s.Flow.CannotDescribeGroupType(groupType) == flow.Unknown {
+	if s.Flow.CannotDescribeGroupType(groupType) == tristate.Unknown {
 		return snapshot.Undetermined("MirrorMaker 2 before 3.8.0 overwrites the offsets of an empty KIP-848 group on " +
 			"every sync, later versions do not, and the version is unknown: pass --mm2-version to decide")
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 var abortedRecords = check.Check{
@@ -27,7 +28,7 @@ var abortedRecords = check.Check{
 // was aborted shows only in the records.
 func findUncommittedReads(row flow.GroupPartition) check.Problem {
 	markers := possibleMarkers(row)
-	if markers == 0 || row.IsSourceCompacted() != flow.No {
+	if markers == 0 || row.IsSourceCompacted() != tristate.No {
 		return nil
 	}
 	if row.CountDroppedRecords(row.SourcePartition().OrZero().Start.OrZero()) != nil {
@@ -41,7 +42,7 @@ func possibleMarkers(row flow.GroupPartition) (markers int64) {
 	f := row.Flow
 	start, hasStart := row.SourcePartition().OrZero().Start.Value()
 	transactions := f.Src.HasTransactions()
-	explainsGaps := transactions == flow.Yes || transactions == flow.Unknown && !f.MayDropRecords()
+	explainsGaps := transactions == tristate.Yes || transactions == tristate.Unknown && !f.MayDropRecords()
 	if !hasStart || !explainsGaps || f.UsesReadCommitted() || f.Settings().UnknownReason != nil {
 		return 0
 	}

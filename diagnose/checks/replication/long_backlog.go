@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 var longBacklog = check.Check{
@@ -50,7 +51,7 @@ func backlogUnknown(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownRea
 	if !ok || model.SnapshotEndMs-backlog.OldestTime < stallTimeoutMs(f) {
 		return nil
 	}
-	maySkipAborted := f.UsesReadCommitted() && f.Src.HasTransactions() != flow.No
+	maySkipAborted := f.UsesReadCommitted() && f.Src.HasTransactions() != tristate.No
 	if !maySkipAborted && !f.MayDropRecords() {
 		return nil
 	}

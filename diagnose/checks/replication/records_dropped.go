@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 var dropped = check.Check{
@@ -29,7 +30,7 @@ var dropped = check.Check{
 // transaction markers, it reports them only for a connector that can drop records.
 func findDroppedRecords(row flow.GroupPartition) check.Problem {
 	gaps, from := unconsumedGaps(row)
-	if len(gaps) == 0 || row.IsSourceCompacted() != flow.No {
+	if len(gaps) == 0 || row.IsSourceCompacted() != tristate.No {
 		return nil
 	}
 	lost := row.CountDroppedRecords(from)
@@ -63,7 +64,7 @@ func droppedUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason 
 // have gaps and deny DescribeConfigs, so a denial is not passed on as a failed request, which would make the verdict
 // unknown.
 func compactionUnknown(row flow.GroupPartition) *snapshot.UnknownReason {
-	if row.IsSourceCompacted() != flow.Unknown {
+	if row.IsSourceCompacted() != tristate.Unknown {
 		return nil
 	}
 	if reason := isSourceCompacted(row).Reason(); reason.IsRequestFailure() && reason.Code != "denied" {

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // ACLChecks detect ACLs that MirrorMaker 2 lacks for internal topics, replicated topics, groups and commits on the
@@ -125,7 +126,7 @@ func mayLackCommitRights(model *flow.Model, s flow.CheckSubject) bool {
 // topic.
 func findCommitDenial(row flow.GroupPartition) check.Problem {
 	f := row.Flow
-	if f.IsGroupOffsetSyncOn() != flow.Yes {
+	if f.IsGroupOffsetSyncOn() != tristate.Yes {
 		return nil // MirrorMaker 2 does not try to commit
 	}
 	d := denial{flow: f, subject: row.FindingSubject(), hasSymptom: true}

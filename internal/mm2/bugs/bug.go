@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 type Component string
@@ -61,13 +62,13 @@ func (i Impact) Rank() int {
 // Condition is something besides the version that must hold for a bug to apply. Test is nil if mm2doctor cannot observe it.
 type Condition struct {
 	Text string
-	Test func(*FlowFacts) Tristate
+	Test func(*FlowFacts) tristate.Value
 }
 
 // Symptom is a visible effect of a bug. Test is nil if mm2doctor cannot observe it.
 type Symptom struct {
 	Text       string
-	Test       func(*FlowFacts) Tristate
+	Test       func(*FlowFacts) tristate.Value
 	Conclusive bool // the symptom proves the bug, even if some conditions cannot be observed
 }
 
@@ -128,12 +129,12 @@ func Lookup(id string) (Bug, bool) {
 	return Bug{}, false
 }
 
-func when(text string, test func(*FlowFacts) Tristate) Condition { return Condition{text, test} }
-func unobservable(text string) Condition                         { return Condition{Text: text} }
-func sign(text string, test func(*FlowFacts) Tristate) Symptom {
+func when(text string, test func(*FlowFacts) tristate.Value) Condition { return Condition{text, test} }
+func unobservable(text string) Condition                               { return Condition{Text: text} }
+func sign(text string, test func(*FlowFacts) tristate.Value) Symptom {
 	return Symptom{Text: text, Test: test}
 }
-func proof(text string, test func(*FlowFacts) Tristate) Symptom {
+func proof(text string, test func(*FlowFacts) tristate.Value) Symptom {
 	return Symptom{Text: text, Test: test, Conclusive: true}
 }
 

@@ -5,6 +5,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 type Applicability uint8
@@ -35,21 +36,21 @@ type Assessment struct {
 // Assess determines whether and why the bug affects the flow described by f. It checks MirrorMaker 2's version, not the brokers'.
 func (b Bug) Assess(f FlowFacts) Assessment {
 	version, words := b.checkVersion(f.MM2)
-	if version == No {
+	if version == tristate.No {
 		return Assessment{Reason: words}
 	}
-	holds, texts := Yes, []string(nil)
+	holds, texts := tristate.Yes, []string(nil)
 	for _, c := range b.Conditions {
 		if c.Test == nil {
 			continue
 		}
 		switch c.Test(&f) {
-		case No:
+		case tristate.No:
 			return Assessment{Reason: "condition not met: " + c.Text}
-		case Yes:
+		case tristate.Yes:
 			texts = append(texts, c.Text)
 		default:
-			holds = Unknown
+			holds = tristate.Unknown
 		}
 	}
 	shown, _ := b.observedSymptoms(&f)
@@ -63,24 +64,24 @@ func (b Bug) Assess(f FlowFacts) Assessment {
 // checked only once, so do not use the function for another flow. isAffected is false if the version allows at most MayApply.
 func (b Bug) ApplicabilityFunc(flow FlowFacts) (_ func(*FlowFacts) Applicability, isAffected bool) {
 	version := b.inRange(flow.MM2)
-	return func(f *FlowFacts) Applicability { return b.rank(version, f) }, version == Yes
+	return func(f *FlowFacts) Applicability { return b.rank(version, f) }, version == tristate.Yes
 }
 
-func (b *Bug) rank(version Tristate, f *FlowFacts) Applicability {
-	if version == No {
+func (b *Bug) rank(version tristate.Value, f *FlowFacts) Applicability {
+	if version == tristate.No {
 		return DoesNotApply
 	}
-	holds, unseen := version == Yes, false
+	holds, unseen := version == tristate.Yes, false
 	for _, c := range b.Conditions {
 		if c.Test == nil {
 			unseen = true
 			continue
 		}
 		answer := c.Test(f)
-		if answer == No {
+		if answer == tristate.No {
 			return DoesNotApply
 		}
-		holds = holds && answer == Yes
+		holds = holds && answer == tristate.Yes
 	}
 	shown, proved := b.observedSymptoms(f)
 	switch certain := holds && (!unseen || proved); {
@@ -98,7 +99,7 @@ func (b *Bug) rank(version Tristate, f *FlowFacts) Applicability {
 
 func (b *Bug) observedSymptoms(f *FlowFacts) (texts []string, proved bool) {
 	for _, s := range b.Symptoms {
-		if s.Test != nil && s.Test(f) == Yes {
+		if s.Test != nil && s.Test(f) == tristate.Yes {
 			texts = append(texts, s.Text)
 			proved = proved || s.Conclusive
 		}
@@ -112,19 +113,19 @@ func (b *Bug) observedSymptoms(f *FlowFacts) (texts []string, proved bool) {
 	return texts, proved
 }
 
-func (b Bug) checkVersion(r mm2.VersionRange) (Tristate, string) {
+func (b Bug) checkVersion(r mm2.VersionRange) (tristate.Value, string) {
 	switch b.inRange(r) {
-	case Yes:
-		return Yes, fmt.Sprintf("MirrorMaker 2 (%v) is in the affected range: %s", r, b.affectedText())
-	case No:
-		return No, fmt.Sprintf("not affected: MirrorMaker 2 (%v); affected range: %s", r, b.affectedText())
+	case tristate.Yes:
+		return tristate.Yes, fmt.Sprintf("MirrorMaker 2 (%v) is in the affected range: %s", r, b.affectedText())
+	case tristate.No:
+		return tristate.No, fmt.Sprintf("not affected: MirrorMaker 2 (%v); affected range: %s", r, b.affectedText())
 	}
-	return Unknown, fmt.Sprintf("the version of MirrorMaker 2 (%v); affected range: %s", r, b.affectedText())
+	return tristate.Unknown, fmt.Sprintf("the version of MirrorMaker 2 (%v); affected range: %s", r, b.affectedText())
 }
 
-func because(rank Applicability, version, holds Tristate, words string, conditions, shown []string) string {
+func because(rank Applicability, version, holds tristate.Value, words string, conditions, shown []string) string {
 	parts := []string{}
-	if version == Yes {
+	if version == tristate.Yes {
 		parts = append(parts, words)
 	} else {
 		parts = append(parts, "unknown: "+words)
@@ -136,11 +137,11 @@ func because(rank Applicability, version, holds Tristate, words string, conditio
 		parts = append(parts, "observed: "+strings.Join(shown, ", "))
 	}
 	switch {
-	case rank == MayApply && version == Yes && len(conditions) == 0 && len(shown) == 0:
+	case rank == MayApply && version == tristate.Yes && len(conditions) == 0 && len(shown) == 0:
 		parts = append(parts, "only the version suggests it; no evidence was found")
-	case rank == MayApply && len(shown) > 0 && version == Unknown:
+	case rank == MayApply && len(shown) > 0 && version == tristate.Unknown:
 		parts = append(parts, "it depends on the version")
-	case rank == MayApply && len(shown) > 0 && holds == Unknown:
+	case rank == MayApply && len(shown) > 0 && holds == tristate.Unknown:
 		parts = append(parts, "it is unknown whether all its conditions are met")
 	case rank == MayApply && len(shown) > 0:
 		parts = append(parts, "other causes have the same symptoms")

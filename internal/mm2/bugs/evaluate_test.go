@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 type factSetter func(*FlowFacts)
@@ -30,16 +31,16 @@ func unchangedForMinutes(f *FlowFacts) {
 func belowNewestSync(f *FlowFacts) { f.Committed, f.NewestSync = Known[int64](100), p(500, 500) }
 func atNewestSync(f *FlowFacts)    { f.Committed, f.NewestSync = Known[int64](500), p(500, 500) }
 func checkpointMissing(f *FlowFacts) {
-	f.PassesFilters, f.Checkpoint, f.CheckpointTask = Yes, Absent[OffsetPair](), Known("RUNNING")
+	f.PassesFilters, f.Checkpoint, f.CheckpointTask = tristate.Yes, Absent[OffsetPair](), Known("RUNNING")
 }
 func checkpointNotCommitted(f *FlowFacts) {
 	unchangedForMinutes(f)
 	f.Checkpoint, f.TargetCommitted = p(50, 50), Known[int64](40)
 }
 func rewoundToCheckpoint(f *FlowFacts) {
-	f.TargetRewound, f.TargetCommitted, f.Checkpoint = Yes, Known[int64](4), p(4, 4)
+	f.TargetRewound, f.TargetCommitted, f.Checkpoint = tristate.Yes, Known[int64](4), p(4, 4)
 }
-func syncIs(t Tristate) factSetter { return func(f *FlowFacts) { f.SyncGroupOffsets = t } }
+func syncIs(t tristate.Value) factSetter { return func(f *FlowFacts) { f.SyncGroupOffsets = t } }
 func partitionWithoutSync(f *FlowFacts) {
 	f.Committed, f.NewestSync = Known[int64](10), Absent[OffsetPair]()
 }
@@ -52,17 +53,19 @@ func allOf(sets ...factSetter) factSetter {
 	}
 }
 func logged(text string) factSetter { return func(f *FlowFacts) { f.Logs = MatchLog(text) } }
-func dedicatedIs(t Tristate) factSetter {
+func dedicatedIs(t tristate.Value) factSetter {
 	return func(f *FlowFacts) { f.Dedicated = t }
 }
-func rewoundSyncs(f *FlowFacts) { f.SyncsRewound = Yes }
+func rewoundSyncs(f *FlowFacts) { f.SyncsRewound = tristate.Yes }
 func unassignedTask(f *FlowFacts) {
 	f.SourceTask, f.CheckpointTask = Known("RUNNING"), Known("UNASSIGNED")
 }
 
 var evidences = []evidence{
 	{id: "KAFKA-12635", yes: partitionWithoutSync, no: func(f *FlowFacts) { f.Committed, f.NewestSync = Known[int64](10), p(0, 0) }, show: func(f *FlowFacts) { f.Checkpoint = p(10, 10) }, bare: AppliesWithoutSymptoms, withSign: DoesDamageNow, noteCause: "MirrorMaker 2 (2.4.0) is in the affected range: 2.4.0 up to but not including 3.3.0; conditions met: the partition has a committed offset but no offset sync; observed: the checkpoint's upstream and downstream offsets are equal"},
-	{id: "KAFKA-12468", yes: func(f *FlowFacts) { f.Committed, f.NewestSync, f.Compacted = Known[int64](900), p(500, 400), Yes }, no: belowNewestSync, show: func(f *FlowFacts) { f.Checkpoint, f.TargetEnd = p(900, 800), Known[int64](700) }, bare: AppliesWithoutSymptoms, withSign: DoesDamageNow},
+	{id: "KAFKA-12468", yes: func(f *FlowFacts) {
+		f.Committed, f.NewestSync, f.Compacted = Known[int64](900), p(500, 400), tristate.Yes
+	}, no: belowNewestSync, show: func(f *FlowFacts) { f.Checkpoint, f.TargetEnd = p(900, 800), Known[int64](700) }, bare: AppliesWithoutSymptoms, withSign: DoesDamageNow},
 	{id: "KAFKA-14666", yes: belowNewestSync, no: atNewestSync, show: checkpointMissing, bare: DamageOnRestart, withSign: DoesDamageNow},
 	{id: "KAFKA-15202", yes: allOf(belowNewestSync, func(f *FlowFacts) { f.GreedyTranslation, f.TwoPointerTranslation = Known[int64](1), Known[int64](51) }), no: func(f *FlowFacts) { f.GreedyTranslation, f.TwoPointerTranslation = Known[int64](51), Known[int64](51) }, show: func(f *FlowFacts) { f.Checkpoint = p(100, 1) }, bare: AppliesWithoutSymptoms, withSign: DoesDamageNow},
 	{id: "KAFKA-15905", yes: belowNewestSync, no: atNewestSync, bare: DamageOnRestart},
@@ -76,14 +79,14 @@ var evidences = []evidence{
 	}), bare: AppliesWithoutSymptoms, withSign: DoesDamageNow},
 	{id: "KAFKA-15144", yes: func(f *FlowFacts) { f.SyncCount, f.NewestSync = Known[int64](1), p(0, 0) }, no: func(f *FlowFacts) { f.SyncCount, f.NewestSync = Known[int64](2), p(101, 101) }, show: allOf(unchangedForMinutes, func(f *FlowFacts) { f.Checkpoint, f.Committed = p(60, 1), Known[int64](60) }), bare: AppliesWithoutSymptoms, withSign: DoesDamageNow},
 
-	{id: "KAFKA-14079", yes: func(f *FlowFacts) { f.ToleratesErrors = Yes }, no: func(f *FlowFacts) { f.ToleratesErrors = No }, show: rewoundSyncs, bare: DamageOnRestart, withSign: DoesDamageNow},
+	{id: "KAFKA-14079", yes: func(f *FlowFacts) { f.ToleratesErrors = tristate.Yes }, no: func(f *FlowFacts) { f.ToleratesErrors = tristate.No }, show: rewoundSyncs, bare: DamageOnRestart, withSign: DoesDamageNow},
 
-	{id: "KAFKA-14545", yes: func(f *FlowFacts) { f.SourceNullOffset = Yes }, no: func(f *FlowFacts) { f.SourceNullOffset = No }, show: checkpointMissing, bare: AppliesWithoutSymptoms, withSign: DoesDamageNow},
-	{id: "KAFKA-14401", show: allOf(checkpointMissing, func(f *FlowFacts) { f.BadSyncRecord = Yes }), bare: MayApply, withSign: MayApply},
-	{id: "BEHAVIOUR-store-start-failure", yes: func(f *FlowFacts) { f.BadSyncRecord = Yes }, no: func(f *FlowFacts) { f.BadSyncRecord = No }, bare: DamageOnRestart},
+	{id: "KAFKA-14545", yes: func(f *FlowFacts) { f.SourceNullOffset = tristate.Yes }, no: func(f *FlowFacts) { f.SourceNullOffset = tristate.No }, show: checkpointMissing, bare: AppliesWithoutSymptoms, withSign: DoesDamageNow},
+	{id: "KAFKA-14401", show: allOf(checkpointMissing, func(f *FlowFacts) { f.BadSyncRecord = tristate.Yes }), bare: MayApply, withSign: MayApply},
+	{id: "BEHAVIOUR-store-start-failure", yes: func(f *FlowFacts) { f.BadSyncRecord = tristate.Yes }, no: func(f *FlowFacts) { f.BadSyncRecord = tristate.No }, bare: DamageOnRestart},
 
-	{id: "KAFKA-15607", yes: allOf(syncIs(Yes), func(f *FlowFacts) { f.TargetNullOffset = Yes }), no: func(f *FlowFacts) { f.TargetNullOffset = No }, show: checkpointNotCommitted, bare: AppliesWithoutSymptoms, withSign: DoesDamageNow},
-	{id: "KAFKA-19794", yes: allOf(syncIs(Yes), func(f *FlowFacts) { f.RanOnTarget = Yes }), no: func(f *FlowFacts) { f.RanOnTarget = No }, show: rewoundToCheckpoint, bare: AppliesWithoutSymptoms, withSign: DoesDamageNow},
+	{id: "KAFKA-15607", yes: allOf(syncIs(tristate.Yes), func(f *FlowFacts) { f.TargetNullOffset = tristate.Yes }), no: func(f *FlowFacts) { f.TargetNullOffset = tristate.No }, show: checkpointNotCommitted, bare: AppliesWithoutSymptoms, withSign: DoesDamageNow},
+	{id: "KAFKA-19794", yes: allOf(syncIs(tristate.Yes), func(f *FlowFacts) { f.RanOnTarget = tristate.Yes }), no: func(f *FlowFacts) { f.RanOnTarget = tristate.No }, show: rewoundToCheckpoint, bare: AppliesWithoutSymptoms, withSign: DoesDamageNow},
 	{id: "KAFKA-13856", show: logged("ERROR caught exception in scheduled task: sync idle consumer group offset from source to target\njava.util.ConcurrentModificationException"), bare: MayApply, withSign: DoesDamageNow, noteCause: "the log contains"},
 
 	{id: "KAFKA-17529", yes: keys("topics.blacklist"), no: keys("groups.exclude"), bare: AppliesWithoutSymptoms},
@@ -92,11 +95,11 @@ var evidences = []evidence{
 		f.PolicyClass, f.Topic = Known(mm2.IdentityPolicyClass), Known("device-heartbeats")
 	}, no: func(f *FlowFacts) { f.PolicyClass, f.Topic = Known(mm2.DefaultPolicyClass), Known("device-heartbeats") }, bare: AppliesWithoutSymptoms},
 
-	{id: "KAFKA-15053", yes: func(f *FlowFacts) { f.LowerCaseProtocol = Yes }, no: func(f *FlowFacts) { f.LowerCaseProtocol = No }, show: logged("ERROR Invalid value sasl_ssl for configuration security.protocol: String must be one of: SSL\norg.apache.kafka.common.config.ConfigException: x"), bare: AppliesWithoutSymptoms, withSign: DoesDamageNow},
-	{id: "KAFKA-17192", yes: allOf(dedicatedIs(Yes), func(f *FlowFacts) { f.ConfigProviders = Yes }), no: func(f *FlowFacts) { f.ConfigProviders = No }, bare: AppliesWithoutSymptoms},
-	{id: "KAFKA-15086", yes: dedicatedIs(Yes), no: dedicatedIs(No), show: checkpointMissing, bare: MayApply, withSign: MayApply},
+	{id: "KAFKA-15053", yes: func(f *FlowFacts) { f.LowerCaseProtocol = tristate.Yes }, no: func(f *FlowFacts) { f.LowerCaseProtocol = tristate.No }, show: logged("ERROR Invalid value sasl_ssl for configuration security.protocol: String must be one of: SSL\norg.apache.kafka.common.config.ConfigException: x"), bare: AppliesWithoutSymptoms, withSign: DoesDamageNow},
+	{id: "KAFKA-17192", yes: allOf(dedicatedIs(tristate.Yes), func(f *FlowFacts) { f.ConfigProviders = tristate.Yes }), no: func(f *FlowFacts) { f.ConfigProviders = tristate.No }, bare: AppliesWithoutSymptoms},
+	{id: "KAFKA-15086", yes: dedicatedIs(tristate.Yes), no: dedicatedIs(tristate.No), show: checkpointMissing, bare: MayApply, withSign: MayApply},
 
-	{id: "KAFKA-15693", yes: func(f *FlowFacts) { f.NoRebalanceDelay = Yes }, no: func(f *FlowFacts) { f.NoRebalanceDelay = No }, show: unassignedTask, bare: AppliesWithoutSymptoms, withSign: DoesDamageNow},
+	{id: "KAFKA-15693", yes: func(f *FlowFacts) { f.NoRebalanceDelay = tristate.Yes }, no: func(f *FlowFacts) { f.NoRebalanceDelay = tristate.No }, show: unassignedTask, bare: AppliesWithoutSymptoms, withSign: DoesDamageNow},
 	{id: "KAFKA-15575", show: func(f *FlowFacts) { f.SourceTask, f.SourceTrace = Known("FAILED"), Known("TooManyTasksException: x") }, bare: MayApply, withSign: DoesDamageNow},
 }
 
@@ -143,7 +146,7 @@ func TestRankFollowsEvidence(t *testing.T) {
 					e.yes(&f)
 				}
 				e.show(&f)
-				if a := b.Assess(f); b.inRange(mm2.VersionRange{}) == Unknown && (a.Applicability != MayApply || !strings.HasPrefix(a.Reason, "unknown: the version of ")) {
+				if a := b.Assess(f); b.inRange(mm2.VersionRange{}) == tristate.Unknown && (a.Applicability != MayApply || !strings.HasPrefix(a.Reason, "unknown: the version of ")) {
 					t.Errorf("version unknown: %v, %q", a.Applicability, a.Reason)
 				}
 			}

@@ -4,6 +4,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 type OffsetPair struct{ Upstream, Downstream int64 }
@@ -14,13 +15,13 @@ type FlowFacts struct {
 	// MM2 is the range of possible MirrorMaker 2 versions. The zero value means unknown.
 	MM2 mm2.VersionRange
 
-	Dedicated         Tristate // runs as connect-mirror-maker, not on a Connect cluster
-	ExactlyOnce       Tristate // exactly.once.source.support=enabled
-	SyncGroupOffsets  Tristate // sync.group.offsets.enabled of this flow
-	ToleratesErrors   Tristate // errors.tolerance=all
-	ConfigProviders   Tristate
-	LowerCaseProtocol Tristate
-	NoRebalanceDelay  Tristate // scheduled.rebalance.max.delay.ms=0
+	Dedicated         tristate.Value // runs as connect-mirror-maker, not on a Connect cluster
+	ExactlyOnce       tristate.Value // exactly.once.source.support=enabled
+	SyncGroupOffsets  tristate.Value // sync.group.offsets.enabled of this flow
+	ToleratesErrors   tristate.Value // errors.tolerance=all
+	ConfigProviders   tristate.Value
+	LowerCaseProtocol tristate.Value
+	NoRebalanceDelay  tristate.Value // scheduled.rebalance.max.delay.ms=0
 	ConfigKeys        Fact[[]string]
 	PolicyClass       Fact[string]
 	OffsetLagMax      Fact[int64]
@@ -32,25 +33,25 @@ type FlowFacts struct {
 	SourceTask, CheckpointTask   Fact[string]
 	SourceTrace, CheckpointTrace Fact[string]
 
-	BadSyncRecord Tristate // offset-syncs holds a null or malformed record
+	BadSyncRecord tristate.Value // offset-syncs holds a null or malformed record
 
 	Topic         Fact[string]
-	Compacted     Tristate
-	PassesFilters Tristate // group and topic pass the filters, and the group has committed on the topic
+	Compacted     tristate.Value
+	PassesFilters tristate.Value // group and topic pass the filters, and the group has committed on the topic
 
 	// The state of one partition. A Fact is absent if the commit, checkpoint or offset sync does not exist.
 	Committed, TargetCommitted               Fact[int64] // committed offsets on the source and the target
 	Checkpoint                               Fact[OffsetPair]
 	NewestSync                               Fact[OffsetPair]
 	SyncCount                                Fact[int64]
-	SyncsRewound                             Tristate    // an offset sync has a lower upstream offset than the one before it
-	GreedyTranslation, TwoPointerTranslation Fact[int64] // the source offset as translated by 3.4.1 - 3.5.1, and by 3.5.2+
+	SyncsRewound                             tristate.Value // an offset sync has a lower upstream offset than the one before it
+	GreedyTranslation, TwoPointerTranslation Fact[int64]    // the source offset as translated by 3.4.1 - 3.5.1, and by 3.5.2+
 	SourceEnd                                Fact[int64]
 	TargetEnd                                Fact[int64]
-	SourceNullOffset                         Tristate // a group assigned to a checkpoint task has a negative committed offset on the source
-	TargetNullOffset                         Tristate // a group assigned to a checkpoint task has a negative offset on the target
-	TargetRewound                            Tristate // the group's target offset fell between two snapshots, without a manual reset
+	SourceNullOffset                         tristate.Value // a group assigned to a checkpoint task has a negative committed offset on the source
+	TargetNullOffset                         tristate.Value // a group assigned to a checkpoint task has a negative offset on the target
+	TargetRewound                            tristate.Value // the group's target offset fell between two snapshots, without a manual reset
 
-	RanOnTarget Tristate   // the group has, or recently had, members on the target
-	Logs        []LogMatch // log messages that match known bugs; an empty list rules out no bug
+	RanOnTarget tristate.Value // the group has, or recently had, members on the target
+	Logs        []LogMatch     // log messages that match known bugs; an empty list rules out no bug
 }

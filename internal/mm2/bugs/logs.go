@@ -5,18 +5,19 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 type LogMatch struct {
 	ID      string
 	Pattern LogPattern
 	// CauseMatches says whether the stack trace has the exception and frame that Pattern requires; Unknown if the trace is missing.
-	CauseMatches Tristate
+	CauseMatches tristate.Value
 }
 
 // IsConclusive reports whether the match proves the bug, rather than being a hint or normal behaviour.
 func (logMatch LogMatch) IsConclusive() bool {
-	return logMatch.Pattern.Conclusive && !logMatch.Pattern.Benign && logMatch.CauseMatches == Yes
+	return logMatch.Pattern.Conclusive && !logMatch.Pattern.Benign && logMatch.CauseMatches == tristate.Yes
 }
 
 // MatchLog returns the bugs whose patterns match one log event, in catalogue order. text is a log4j line or a bare message, optionally
@@ -36,12 +37,12 @@ func MatchLog(text string) []LogMatch {
 			if !strings.Contains(message, p.literal()) || !p.Match.MatchString(message) {
 				continue
 			}
-			cause := TristateOf(strings.Contains(text, p.Cause) && strings.Contains(text, p.Frame))
-			if cause == No && !hasTrace {
-				cause = Unknown
+			cause := tristate.Of(strings.Contains(text, p.Cause) && strings.Contains(text, p.Frame))
+			if cause == tristate.No && !hasTrace {
+				cause = tristate.Unknown
 			}
 			// If the stack trace is missing, reject patterns that require a Frame or are too short to be distinctive.
-			if cause == No || cause == Unknown && (p.Frame != "" || len(p.literal()) < minLiteral) {
+			if cause == tristate.No || cause == tristate.Unknown && (p.Frame != "" || len(p.literal()) < minLiteral) {
 				continue
 			}
 			out = append(out, LogMatch{ID: b.ID, Pattern: p, CauseMatches: cause})
@@ -64,7 +65,7 @@ func LogMatchFromBugID(id string) (logMatch LogMatch, ok bool) {
 	}
 	for _, p := range b.Logs {
 		if p.Conclusive && !p.Benign {
-			return LogMatch{ID: b.ID, Pattern: p, CauseMatches: Yes}, true
+			return LogMatch{ID: b.ID, Pattern: p, CauseMatches: tristate.Yes}, true
 		}
 	}
 	return LogMatch{}, false

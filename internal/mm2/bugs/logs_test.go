@@ -10,13 +10,15 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 func ids(hits []LogMatch) string {
 	var out []string
 	for _, logMatch := range hits {
 		word := logMatch.ID
-		if logMatch.CauseMatches == Unknown {
+		if logMatch.CauseMatches == tristate.Unknown {
 			word += "?"
 		}
 		if logMatch.IsConclusive() {
@@ -153,10 +155,10 @@ func FuzzMatchLog(f *testing.F) {
 			if !logMatch.Pattern.Match.MatchString(first) && !logMatch.Pattern.Match.MatchString(strings.TrimSpace(first)) && !strings.HasSuffix(logMatch.Pattern.Match.String(), "$") {
 				t.Errorf("%s: %v does not match %q", logMatch.ID, logMatch.Pattern.Match, first)
 			}
-			if logMatch.CauseMatches == Yes && !strings.Contains(text, logMatch.Pattern.Cause) {
+			if logMatch.CauseMatches == tristate.Yes && !strings.Contains(text, logMatch.Pattern.Cause) {
 				t.Errorf("%s: cause not in %q", logMatch.ID, text)
 			}
-			if logMatch.CauseMatches == No {
+			if logMatch.CauseMatches == tristate.No {
 				t.Errorf("%s: a hit without its cause", logMatch.ID)
 			}
 		}

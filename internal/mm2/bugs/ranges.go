@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // VersionSpan is the half-open version range [From, Before). A zero Before means that the newest release is still affected.
@@ -61,12 +62,12 @@ func (b Bug) affectedText() string {
 }
 
 // inRange returns Yes if every release in r is affected, No if none is, and Unknown otherwise.
-func (b Bug) inRange(r mm2.VersionRange) Tristate {
+func (b Bug) inRange(r mm2.VersionRange) tristate.Value {
 	if len(b.Affects) == 0 {
-		return No
+		return tristate.No
 	}
 	if !r.From.IsZero() && r.From.Compare(r.To) == 0 { // a single version: test it directly, as r.Releases may not list it
-		return TristateOf(b.AffectsVersion(r.From))
+		return tristate.Of(b.AffectsVersion(r.From))
 	}
 	in, out := 0, 0
 	for _, v := range r.Releases() {
@@ -78,11 +79,11 @@ func (b Bug) inRange(r mm2.VersionRange) Tristate {
 	}
 	switch {
 	case in > 0 && out == 0 && (!r.To.IsZero() || b.isUnfixed()):
-		return Yes
+		return tristate.Yes
 	case in == 0 && out > 0:
-		return No
+		return tristate.No
 	}
-	return Unknown
+	return tristate.Unknown
 }
 
 func (b Bug) isUnfixed() bool {

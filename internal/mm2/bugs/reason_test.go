@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 func TestAssessmentReasonText(t *testing.T) {
@@ -46,38 +47,40 @@ func TestAssessmentReasonText(t *testing.T) {
 func TestPredicateBoundaries(t *testing.T) {
 	for _, tc := range []struct {
 		name string
-		ask  func(*FlowFacts) Tristate
+		ask  func(*FlowFacts) tristate.Value
 		set  factSetter
-		want Tristate
+		want tristate.Value
 	}{
-		{"copied: nothing at 0", (*FlowFacts).checkpointUntranslated, allOf(partitionWithoutSync, func(f *FlowFacts) { f.Checkpoint = p(0, 0) }), No},
-		{"copied: a sync exists", (*FlowFacts).checkpointUntranslated, func(f *FlowFacts) { f.Committed, f.NewestSync, f.Checkpoint = Known[int64](9), p(0, 0), p(9, 9) }, No},
-		{"overshot: one past the sync is right by both rules", (*FlowFacts).extrapolatedTooFar, func(f *FlowFacts) { f.NewestSync, f.Checkpoint, f.TargetEnd = p(10, 10), p(11, 11), Known[int64](5) }, No},
+		{"copied: nothing at 0", (*FlowFacts).checkpointUntranslated, allOf(partitionWithoutSync, func(f *FlowFacts) { f.Checkpoint = p(0, 0) }), tristate.No},
+		{"copied: a sync exists", (*FlowFacts).checkpointUntranslated, func(f *FlowFacts) { f.Committed, f.NewestSync, f.Checkpoint = Known[int64](9), p(0, 0), p(9, 9) }, tristate.No},
+		{"overshot: one past the sync is right by both rules", (*FlowFacts).extrapolatedTooFar, func(f *FlowFacts) { f.NewestSync, f.Checkpoint, f.TargetEnd = p(10, 10), p(11, 11), Known[int64](5) }, tristate.No},
 		{"overshot: at the end is no overshoot", (*FlowFacts).extrapolatedTooFar, func(f *FlowFacts) {
 			f.NewestSync, f.Checkpoint, f.TargetEnd = p(10, 10), p(20, 20), Known[int64](20)
-		}, No},
-		{"overshot: past the end", (*FlowFacts).extrapolatedTooFar, func(f *FlowFacts) { f.NewestSync, f.Checkpoint, f.TargetEnd = p(10, 10), p(20, 20), Known[int64](19) }, Yes},
-		{"overshot: end unknown", (*FlowFacts).extrapolatedTooFar, func(f *FlowFacts) { f.NewestSync, f.Checkpoint = p(10, 10), p(20, 20) }, Unknown},
+		}, tristate.No},
+		{"overshot: past the end", (*FlowFacts).extrapolatedTooFar, func(f *FlowFacts) { f.NewestSync, f.Checkpoint, f.TargetEnd = p(10, 10), p(20, 20), Known[int64](19) }, tristate.Yes},
+		{"overshot: end unknown", (*FlowFacts).extrapolatedTooFar, func(f *FlowFacts) { f.NewestSync, f.Checkpoint = p(10, 10), p(20, 20) }, tristate.Unknown},
 		{"few: offset.lag.max + 1 are few", (*FlowFacts).fewRecordsSinceSync, func(f *FlowFacts) {
 			f.NewestSync, f.TargetEnd, f.OffsetLagMax = p(0, 0), Known[int64](101), Known[int64](100)
-		}, Yes},
+		}, tristate.Yes},
 		{"few: nothing since", (*FlowFacts).fewRecordsSinceSync, func(f *FlowFacts) {
 			f.NewestSync, f.TargetEnd, f.OffsetLagMax = p(0, 5), Known[int64](5), Known[int64](100)
-		}, No},
+		}, tristate.No},
 		{"short of the end: a marker with exactly-once", (*FlowFacts).stuckBeforeEnd, allOf(unchangedForMinutes, func(f *FlowFacts) {
-			f.ExactlyOnce, f.Committed, f.SourceEnd, f.TargetCommitted, f.NewestSync, f.TargetEnd = Yes, Known[int64](9), Known[int64](9), Known[int64](9), p(8, 8), Known[int64](10)
-		}), No},
+			f.ExactlyOnce, f.Committed, f.SourceEnd, f.TargetCommitted, f.NewestSync, f.TargetEnd = tristate.Yes, Known[int64](9), Known[int64](9), Known[int64](9), p(8, 8), Known[int64](10)
+		}), tristate.No},
 		{"short of the end: a record without", (*FlowFacts).stuckBeforeEnd, allOf(unchangedForMinutes, func(f *FlowFacts) {
-			f.ExactlyOnce, f.Committed, f.SourceEnd, f.TargetCommitted, f.NewestSync, f.TargetEnd = No, Known[int64](9), Known[int64](9), Known[int64](9), p(8, 8), Known[int64](10)
-		}), Yes},
-		{"settled: the three intervals are not over", (*FlowFacts).isSettled, allOf(unchangedForMinutes, func(f *FlowFacts) { f.UnchangedFor = Known(3 * time.Minute) }), No},
-		{"settled: intervals not known", (*FlowFacts).isSettled, func(f *FlowFacts) { f.UnchangedFor = Known(time.Hour) }, Unknown},
-		{"null upstream: somebody else's policy", (*FlowFacts).nullUpstream, func(f *FlowFacts) { f.PolicyClass, f.Topic = Known("x.Policy"), Known("t") }, Unknown},
-		{"null upstream: no policy set", (*FlowFacts).nullUpstream, func(f *FlowFacts) { f.PolicyClass = Absent[string]() }, No},
+			f.ExactlyOnce, f.Committed, f.SourceEnd, f.TargetCommitted, f.NewestSync, f.TargetEnd = tristate.No, Known[int64](9), Known[int64](9), Known[int64](9), p(8, 8), Known[int64](10)
+		}), tristate.Yes},
+		{"settled: the three intervals are not over", (*FlowFacts).isSettled, allOf(unchangedForMinutes, func(f *FlowFacts) { f.UnchangedFor = Known(3 * time.Minute) }), tristate.No},
+		{"settled: intervals not known", (*FlowFacts).isSettled, func(f *FlowFacts) { f.UnchangedFor = Known(time.Hour) }, tristate.Unknown},
+		{"null upstream: somebody else's policy", (*FlowFacts).nullUpstream, func(f *FlowFacts) { f.PolicyClass, f.Topic = Known("x.Policy"), Known("t") }, tristate.Unknown},
+		{"null upstream: no policy set", (*FlowFacts).nullUpstream, func(f *FlowFacts) { f.PolicyClass = Absent[string]() }, tristate.No},
 		{"untranslated: nothing shows that the task works", (*FlowFacts).checkpointMissingOrStuck, func(f *FlowFacts) {
-			f.PassesFilters, f.Checkpoint = Yes, Absent[OffsetPair]()
-		}, Unknown},
-		{"untranslated: the checkpoint follows", (*FlowFacts).checkpointMissingOrStuck, allOf(unchangedForMinutes, func(f *FlowFacts) { f.PassesFilters, f.Checkpoint, f.Committed = Yes, p(9, 9), Known[int64](9) }), No},
+			f.PassesFilters, f.Checkpoint = tristate.Yes, Absent[OffsetPair]()
+		}, tristate.Unknown},
+		{"untranslated: the checkpoint follows", (*FlowFacts).checkpointMissingOrStuck, allOf(unchangedForMinutes, func(f *FlowFacts) {
+			f.PassesFilters, f.Checkpoint, f.Committed = tristate.Yes, p(9, 9), Known[int64](9)
+		}), tristate.No},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			var f FlowFacts

@@ -1,12 +1,14 @@
 package bugs
 
+import "github.com/mm2doctor/mm2doctor/internal/tristate"
+
 func checkpoints() []Bug {
 	return []Bug{
 		{
 			ID: "KAFKA-14545", Component: ComponentCheckpointTask, Status: Fixed, Impact: MissingOffset, Affects: spans("2.4.0..3.4.1"), UnreleasedFixBranches: []string{"3.3"},
 			Title:      "One null committed offset stops checkpoints for all groups of a task",
 			Effect:     "A group with a null offset on one partition makes every poll of its task fail. None of the task's groups get checkpoints, and the task reports RUNNING.",
-			Conditions: []Condition{when("a group of the task has a null committed offset on the source", func(f *FlowFacts) Tristate { return f.SourceNullOffset })},
+			Conditions: []Condition{when("a group of the task has a null committed offset on the source", func(f *FlowFacts) tristate.Value { return f.SourceNullOffset })},
 			Symptoms:   []Symptom{signSilentTask},
 			Logs:       []LogPattern{line("WARN", `Failure polling consumer state for checkpoints\.`, npe).proves()},
 			Workaround: "Exclude that group, or commit a real offset on the partition; upgrade to 3.4.1 or later.",
@@ -23,7 +25,7 @@ func checkpoints() []Bug {
 			Title:      "The thread that reads offset-syncs dies while the task keeps running",
 			Effect:     "An exception in the reader, such as a malformed or null record arriving while MirrorMaker 2 is running, freezes the offset sync store: translations stay at the last offset sync read. Since 3.9.0 the thread survives and only the rest of that batch is lost.",
 			Conditions: []Condition{unobservable("an exception in the thread that reads offset-syncs")},
-			Symptoms:   []Symptom{sign("offset-syncs contains a null or malformed record, and checkpoints no longer advance", func(f *FlowFacts) Tristate { return all(f.BadSyncRecord, f.checkpointMissingOrStuck()) })},
+			Symptoms:   []Symptom{sign("offset-syncs contains a null or malformed record, and checkpoints no longer advance", func(f *FlowFacts) tristate.Value { return all(f.BadSyncRecord, f.checkpointMissingOrStuck()) })},
 			Logs:       []LogPattern{line("ERROR", `Unexpected exception in Thread\[KafkaBasedLog Work Thread - mm2-offset-syncs\..*`, "").proves()},
 			Workaround: "Restart the checkpoint task. If the topic contains a bad record, recreate the topic; it is only refilled as new records are replicated.",
 		},
@@ -72,7 +74,7 @@ func checkpoints() []Bug {
 			ID: "BEHAVIOUR-store-start-failure", Component: ComponentCheckpointTask, Status: ByDesign, Impact: MissingOffset, Affects: spans("3.4.1.."), TriggeredByRestart: true,
 			Title:      "A checkpoint task whose store did not load stays RUNNING and does nothing",
 			Effect:     "If offset-syncs cannot be read when the task starts (missing topic, access denied, a malformed or null record), one error is logged. After that, nothing is translated or committed.",
-			Conditions: []Condition{when("offset-syncs contains a null or malformed record", func(f *FlowFacts) Tristate { return f.BadSyncRecord })},
+			Conditions: []Condition{when("offset-syncs contains a null or malformed record", func(f *FlowFacts) tristate.Value { return f.BadSyncRecord })},
 			Symptoms:   []Symptom{sign("the task is RUNNING, but an eligible group has had no checkpoint since the restart", nil)},
 			Logs: []LogPattern{
 				line("ERROR", `Scheduler for MirrorCheckpointTask.* caught exception in scheduled task: starting (checkpoint and )?offset sync stores?`, "").proves(),

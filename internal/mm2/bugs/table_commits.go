@@ -1,12 +1,14 @@
 package bugs
 
+import "github.com/mm2doctor/mm2doctor/internal/tristate"
+
 func commits() []Bug {
 	return []Bug{
 		{
 			ID: "KAFKA-15607", Component: ComponentGroupOffsetSync, Status: Fixed, Impact: StaleOffset, Affects: spans("2.7.0..3.5.2", "3.6.0..3.6.1"),
 			Title:      "An offset of -1 on the target stops all commits of a task",
 			Effect:     "Non-Java clients can commit -1 on the target. Every group offset sync then fails with a NullPointerException, and no offsets are committed for the task's groups. Up to 3.2, groups that were not yet examined are committed without checking their target offset.",
-			Conditions: []Condition{syncOn, when("a group has offset -1 on the target", func(f *FlowFacts) Tristate { return f.TargetNullOffset })},
+			Conditions: []Condition{syncOn, when("a group has offset -1 on the target", func(f *FlowFacts) tristate.Value { return f.TargetNullOffset })},
 			Symptoms:   []Symptom{sign("checkpoints are pending and the target offset does not advance", (*FlowFacts).checkpointNotCommitted)},
 			Logs: []LogPattern{
 				line("ERROR", `caught exception in scheduled task: sync idle consumer group offset from source to target`, npe).proves(),
@@ -32,7 +34,7 @@ func commits() []Bug {
 			Effect: "A group that was not EMPTY when last checked is treated as new, and all its checkpoints are committed without checking the target offset. Unless the broker rejects the commit, the target offset is rewound, or set to an offset that is no longer retained.",
 			Conditions: []Condition{
 				syncOn,
-				when("the group is active on the target, or was a moment ago", func(f *FlowFacts) Tristate { return f.RanOnTarget }),
+				when("the group is active on the target, or was a moment ago", func(f *FlowFacts) tristate.Value { return f.RanOnTarget }),
 			},
 			Symptoms: []Symptom{signTargetRewound},
 			Logs: []LogPattern{

@@ -1,5 +1,7 @@
 package bugs
 
+import "github.com/mm2doctor/mm2doctor/internal/tristate"
+
 var invalidProtocol = line("ERROR", `Invalid value \S+ for configuration security\.protocol: String must be one of: .*`, "org.apache.kafka.common.config.ConfigException").proves()
 
 func configuration() []Bug {
@@ -55,7 +57,7 @@ func configuration() []Bug {
 			Effect: "In dedicated mode the worker has no config providers, so clients receive the unresolved placeholder: authentication fails, or addresses do not resolve. Top-level converter settings are lost in the same way.",
 			Conditions: []Condition{
 				dedicated,
-				when("config providers are used", func(f *FlowFacts) Tristate { return f.ConfigProviders }),
+				when("config providers are used", func(f *FlowFacts) tristate.Value { return f.ConfigProviders }),
 			},
 			Symptoms:   []Symptom{sign("clients show the unresolved placeholder", nil)},
 			Workaround: "Also set the provider per cluster (B.config.providers), or substitute the values before startup; upgrade.",

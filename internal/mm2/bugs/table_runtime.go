@@ -1,6 +1,9 @@
 package bugs
 
-import "github.com/mm2doctor/mm2doctor/internal/mm2"
+import (
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
 
 func connectRuntime() []Bug {
 	return []Bug{
@@ -38,7 +41,7 @@ func connectRuntime() []Bug {
 			ID: "KAFKA-15693", Component: ComponentConnectRuntime, Status: Fixed, Impact: StaleOffset, Affects: spans("3.4.0..3.5.2", "3.6.0..3.6.1"),
 			Title:      "Lost tasks stay unassigned without a rebalance delay",
 			Effect:     "With scheduled.rebalance.max.delay.ms=0 lost tasks may not be reassigned.",
-			Conditions: []Condition{when("scheduled.rebalance.max.delay.ms=0", func(f *FlowFacts) Tristate { return f.NoRebalanceDelay })},
+			Conditions: []Condition{when("scheduled.rebalance.max.delay.ms=0", func(f *FlowFacts) tristate.Value { return f.NoRebalanceDelay })},
 			Symptoms:   []Symptom{signUnassign},
 			Workaround: "Set a delay above zero; upgrade.",
 		},
@@ -59,7 +62,7 @@ func connectRuntime() []Bug {
 			Title:      "tasks.max is enforced",
 			Effect:     "A connector that creates more tasks than tasks.max fails. MirrorMaker 2's own connectors respect the limit; forks may not.",
 			Conditions: []Condition{unobservable("a connector creates more tasks than tasks.max")},
-			Symptoms:   []Symptom{proof("a task FAILED with TooManyTasksException", func(f *FlowFacts) Tristate { return f.failedWith("TooManyTasksException") })},
+			Symptoms:   []Symptom{proof("a task FAILED with TooManyTasksException", func(f *FlowFacts) tristate.Value { return f.failedWith("TooManyTasksException") })},
 			Logs:       []LogPattern{line("ERROR", `TooManyTasksException`, "").proves()},
 			Workaround: "Set tasks.max.enforce=false.",
 		},

@@ -7,6 +7,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // before returns the release preceding v, across release lines, or false for the first release.
@@ -67,18 +68,18 @@ func TestVersionRanges(t *testing.T) {
 	b, _ := Lookup("KAFKA-15607") // 2.7.0 - 3.5.1, 3.6.0
 	for _, tc := range []struct {
 		from, to string
-		want     Tristate
+		want     tristate.Value
 	}{
-		{"", "", Unknown},
-		{"2.7.0", "3.5.1", Yes},
-		{"3.3.1", "3.5.1", Yes},
-		{"3.3.1", "3.5.2", Unknown},
-		{"3.5.1", "3.6.0", Unknown}, // includes 3.5.2
-		{"3.6.1", "3.9.0", No},
-		{"3.6.1", "", No},
-		{"3.6.0", "", Unknown},
-		{"", "2.6.3", No},
-		{"", "2.7.0", Unknown},
+		{"", "", tristate.Unknown},
+		{"2.7.0", "3.5.1", tristate.Yes},
+		{"3.3.1", "3.5.1", tristate.Yes},
+		{"3.3.1", "3.5.2", tristate.Unknown},
+		{"3.5.1", "3.6.0", tristate.Unknown}, // includes 3.5.2
+		{"3.6.1", "3.9.0", tristate.No},
+		{"3.6.1", "", tristate.No},
+		{"3.6.0", "", tristate.Unknown},
+		{"", "2.6.3", tristate.No},
+		{"", "2.7.0", tristate.Unknown},
 	} {
 		var r mm2.VersionRange
 		if tc.from != "" {
@@ -92,11 +93,11 @@ func TestVersionRanges(t *testing.T) {
 		}
 	}
 	open, _ := Lookup("BEHAVIOUR-comma-group") // every release
-	if got := open.inRange(mm2.VersionRange{}); got != Yes {
+	if got := open.inRange(mm2.VersionRange{}); got != tristate.Yes {
 		t.Errorf("every release is affected, yet any version gives %v", got)
 	}
 	young, _ := Lookup("KAFKA-19794") // 2.7.0 and later
-	if got := young.inRange(mm2.VersionRange{From: mm2.V(3, 0, 0)}); got != Yes {
+	if got := young.inRange(mm2.VersionRange{From: mm2.V(3, 0, 0)}); got != tristate.Yes {
 		t.Errorf("3.0.0 and later: %v", got)
 	}
 }
@@ -173,31 +174,31 @@ func TestUnknownFactNeverRaisesRank(t *testing.T) {
 }
 
 func TestThreeValuedLogic(t *testing.T) {
-	answers := []Tristate{Unknown, No, Yes}
+	answers := []tristate.Value{tristate.Unknown, tristate.No, tristate.Yes}
 	for _, a := range answers {
 		for _, b := range answers {
-			and, or := Unknown, Unknown
+			and, or := tristate.Unknown, tristate.Unknown
 			switch {
-			case a == No || b == No:
-				and = No
-			case a == Yes && b == Yes:
-				and = Yes
+			case a == tristate.No || b == tristate.No:
+				and = tristate.No
+			case a == tristate.Yes && b == tristate.Yes:
+				and = tristate.Yes
 			}
 			switch {
-			case a == Yes || b == Yes:
-				or = Yes
-			case a == No && b == No:
-				or = No
+			case a == tristate.Yes || b == tristate.Yes:
+				or = tristate.Yes
+			case a == tristate.No && b == tristate.No:
+				or = tristate.No
 			}
 			if all(a, b) != and || either(a, b) != or || either(a, b).Not() != all(a.Not(), b.Not()) {
 				t.Errorf("%v, %v: all %v, either %v", a, b, all(a, b), either(a, b))
 			}
 		}
 	}
-	if less(Known(1), Known(2)) != Yes || less(Known(2), Known(2)) != No || less(Absent[int](), Known(2)) != No || less(Known(1), Fact[int]{}) != Unknown {
+	if less(Known(1), Known(2)) != tristate.Yes || less(Known(2), Known(2)) != tristate.No || less(Absent[int](), Known(2)) != tristate.No || less(Known(1), Fact[int]{}) != tristate.Unknown {
 		t.Error("less")
 	}
-	if v, ok := Known(3).Get(); v != 3 || !ok || Absent[int]().Absent() != Yes || (Fact[int]{}).HasValue() != Unknown {
+	if v, ok := Known(3).Get(); v != 3 || !ok || Absent[int]().Absent() != tristate.Yes || (Fact[int]{}).HasValue() != tristate.Unknown {
 		t.Error("Value")
 	}
 }

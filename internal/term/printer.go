@@ -1,0 +1,44 @@
+package term
+
+import (
+	"bytes"
+	"strings"
+)
+
+// StandardRows is the height of a standard terminal. A longer report repeats its verdict at the end, where the reader
+// looks first.
+const StandardRows = 24
+
+// A Printer collects the lines of a text report. It does not sanitize: pass text from clusters and files through
+// Screen.Sanitize first, because it may hold control characters.
+type Printer struct {
+	bytes.Buffer
+	Screen Screen
+}
+
+// Line adds a line, without its trailing spaces.
+func (p *Printer) Line(text string) {
+	p.WriteString(strings.TrimRight(text, " "))
+	p.WriteByte('\n')
+}
+
+// Blank adds an empty line, unless it would be the first line or follow another empty one.
+func (p *Printer) Blank() {
+	if p.Len() > 0 && !bytes.HasSuffix(p.Bytes(), []byte("\n\n")) {
+		p.WriteByte('\n')
+	}
+}
+
+// HangingIndent adds head, which may be colored and is headWidth columns wide, followed by the wrapped text. Further
+// lines are indented by headWidth. A no-break space prevents wrapping, and is printed as a space.
+func (p *Printer) HangingIndent(head string, headWidth int, text string) {
+	for i, line := range WrapText(text, p.Screen.TextWidth()-headWidth) {
+		if i > 0 {
+			head = strings.Repeat(" ", headWidth)
+		}
+		p.Line(head + strings.ReplaceAll(line, "\u00a0", " "))
+	}
+}
+
+// LineCount returns the number of lines so far.
+func (p *Printer) LineCount() int { return bytes.Count(p.Bytes(), []byte("\n")) }
