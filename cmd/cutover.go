@@ -69,12 +69,10 @@ func (o *cutoverOptions) waveFlags(c *cobra.Command) {
 	f.StringArrayVar(&o.ExcludedGroups, "exclude-group", nil, "leave out this group: a name, glob, or /java regex/; repeatable")
 	f.StringSliceVar(&o.Accept, "accept", nil, "move despite the obstacle with this ID; repeatable")
 	f.StringVar(&o.Settings, "settings", "", "settings file with ignored findings (default ./"+settingsFile+", if it exists)")
-	f.StringVar(&o.Fallback, "fallback", "", "as for translate: the offset for partitions that cannot be translated")
-	f.BoolVar(&o.AllowRewind, "allow-rewind", false, "allow offsets lower than the currently committed ones")
-	f.BoolVar(&o.AllowSkip, "allow-skip", false, "allow offsets that skip records")
-	f.BoolVar(&o.RequireProof, "require-proof", false, "refuse offsets that are assumed or unverified")
-	o.obstacleFlags(c)
-	f.StringVar(&o.ReadBudget, "read-budget", defaultBudget, "as for translate: how much each plan may read")
+	o.planFlags().only("fallback", "allow-rewind", "allow-skip", "require-proof", "max-duplicates", "ignore-target-only", "read-budget").addTo(c)
+	f.Lookup("fallback").Usage = "as for translate: the offset for partitions that cannot be translated"
+	f.Lookup("require-proof").Usage = "refuse offsets that are assumed or unverified"
+	f.Lookup("read-budget").Usage = "as for translate: how much each plan may read"
 	f.BoolVarP(&o.Verbose, "verbose", "v", false, "list all groups and topics")
 }
 
@@ -140,8 +138,7 @@ func (o *cutoverOptions) waveArgs() (args []string) {
 	add("--topic", o.Topics...)
 	add("--accept", o.Accept...)
 	add("--settings", o.Settings)
-	add("--fallback", o.Fallback)
-	return append(args, o.switches()...)
+	return append(args, o.planFlags().args()...)
 }
 
 func newCutoverCheck(s *term.Streams) *cobra.Command {

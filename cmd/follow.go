@@ -68,8 +68,9 @@ EVIDENCE is the same as for translate.`,
 	f.StringVar(&o.JournalSize, "journal-size", "256MB", "discard the oldest journal entries above this size")
 	f.StringVar(&o.Listen, "listen", "", "serve /metrics, /healthz and the page of watch on this [HOST]:PORT; default: no port is opened")
 	f.StringVar(&o.ReadBudget, "read-budget", followBudget, "start no new fetch after this many bytes of records in a round, or after this long"+autoBudgetUsage)
-	f.BoolVar(&o.AllowRewind, "allow-rewind", false, "rewind groups that are ahead of their translated offset, unless they were last used on the target")
-	o.pairingFlags(c)
+	o.planFlags().only("allow-rewind", "all-groups", "include-streams", "require-proof", "max-duplicates", "ignore-target-only",
+		"group-map", "topic-map", "by-content", "match").addTo(c)
+	f.Lookup("allow-rewind").Usage = "rewind groups that are ahead of their translated offset, unless they were last used on the target"
 	f.StringVarP(&o.Format, "output", "o", "text", "log format: text, json (one object per line)")
 	f.BoolVarP(&o.Verbose, "verbose", "v", false, "log every write")
 	f.BoolVarP(&o.Quiet, "quiet", "q", false, "log only group status changes and failures")
@@ -87,7 +88,7 @@ func (o *followOptions) validate() (err error) {
 		return usageError("-o %s: follow writes its log to standard output, as text or json", o.Format)
 	case o.Deadline != 0:
 		return usageError("--deadline: follow runs until it is stopped; use --once to exit after one round, or --timeout to limit the wait for a broker")
-	case o.Once && o.AllowRewind:
+	case o.Once && o.PlanOptions.AllowRewind:
 		return usageError("one round is not enough to decide whether a group may be rewound: omit --once, or use mm2doctor translate --allow-rewind")
 	case !o.DryRun && o.checkCanConfirm(o.streams) != nil:
 		return usageError("follow writes to the target, and cannot ask for confirmation without a terminal: add --yes, or preview with --dry-run")

@@ -52,7 +52,7 @@ func TestOnlyCurrentFlagNamesArePrinted(t *testing.T) {
 		t.Errorf("a former name is suggested: %s", errs)
 	}
 	o, c := &translateOptions{ReadBudget: defaultBudget}, &cobra.Command{}
-	o.pairingFlags(c)
+	o.planFlags().addTo(c)
 	if err := c.ParseFlags([]string{"--any-copier"}); err != nil {
 		t.Fatal(err)
 	}

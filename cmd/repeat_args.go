@@ -1,7 +1,6 @@
 package cmd
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -28,36 +27,7 @@ func (o *translateOptions) repeatArgs(p *plan.Plan) []string {
 	}
 	add("--group", o.Groups...)
 	add("--topic", o.Topics...)
-	args = append(args, o.switches()...)
-	add("--fallback", o.Fallback)
-	add("--keep", o.Keep)
-	add("--position", o.Positions...)
-	add("--from-file", o.FromFile)
-	add("--group-map", o.GroupMap...)
-	add("--topic-map", o.TopicMap...)
-	add("--match", o.Match...)
-	add("--state", o.StateIn)
-	if o.ReadBudget != defaultBudget {
-		args = append(args, "--read-budget", o.ReadBudget)
-	}
-	return args
-}
-
-// switches returns the flags that decide which offsets a plan accepts, as far as they are set.
-func (o *translateOptions) switches() (args []string) {
-	for _, b := range []struct {
-		flag string
-		on   bool
-	}{{"--reverse", o.Reverse}, {"--source-lost", o.SourceLost}, {"--no-records", o.NoRecords}, {"--allow-rewind", o.AllowRewind}, {"--allow-skip", o.AllowSkip}, {"--all-groups", o.AllGroups},
-		{"--require-proof", o.RequireProof}, {"--by-content", o.ByContent}, {"--include-streams", o.IncludeStreams}, {"--all-or-nothing", o.AllOrNothing}, {"--stamp-epoch", o.StampEpoch}, {"--tag-metadata", o.TagMetadata}} {
-		if b.on {
-			args = append(args, b.flag)
-		}
-	}
-	if o.MaxDuplicates > 0 {
-		args = append(args, "--max-duplicates", fmt.Sprint(o.MaxDuplicates))
-	}
-	return appendFlag(args, "--ignore-target-only", o.IgnoreTargetOnly...)
+	return append(args, o.planFlags().args()...)
 }
 
 func (cf *connectionFlags) connectionArgs() []string {

@@ -48,26 +48,20 @@ type translateOptions struct {
 	externalPositions []plan.GrouplessOffset
 }
 
+// selectionFlags holds the values of the flags that planFlags declares.
 type selectionFlags struct {
-	Reverse          bool
-	SourceLost       bool
-	Fallback         string
-	FromFile         string
-	GroupMap         []string
-	TopicMap         []string
-	ByContent        bool
-	Match            []string
-	AllowRewind      bool
-	AllowSkip        bool
-	RequireProof     bool
-	MaxDuplicates    int64
-	IgnoreTargetOnly []string
-	AllGroups        bool
-	IncludeStreams   bool
-	AllOrNothing     bool
-	StampEpoch       bool
-	TagMetadata      bool
-	Keep             string
+	// PlanOptions has the options that a flag sets directly. The options method adds those that must be parsed.
+	PlanOptions plan.Options
+
+	Reverse    bool
+	SourceLost bool
+	Fallback   string
+	FromFile   string
+	GroupMap   []string
+	TopicMap   []string
+	ByContent  bool
+	Match      []string
+	Keep       string
 }
 
 func newTranslate(s *term.Streams) *cobra.Command {
@@ -109,14 +103,10 @@ Topics replicated by a tool other than MirrorMaker 2 need only --source and --ta
 	addOutputFlag(c, &o.Output, planFormats...)
 	f.BoolVarP(&o.Verbose, "verbose", "v", false, "show the evidence for each row, every reason, and read statistics")
 	f.BoolVarP(&o.Quiet, "quiet", "q", false, "print only the summary line, without progress")
-	f.StringArrayVar(&o.Positions, "position", nil, "TOPIC:PARTITION=OFFSET: translate this source offset instead of the groups' committed offsets; with --group, plan the translated offset for that group; repeatable")
-	f.BoolVar(&o.NoRecords, "no-records", false, "do not read records from user topics; use only the bounds from offset syncs")
-	f.StringVar(&o.ReadBudget, "read-budget", defaultBudget, "start no new fetch after this many bytes of records from both clusters combined, or after this long; the remaining offsets use the bounds from offset syncs"+autoBudgetUsage)
 	f.StringVar(&o.PlanOut, "plan-out", "", "write the plan to this file, for translate apply")
-	f.StringVar(&o.StateIn, "state", "", "with --source-lost: state file written by --state-out or follow --state")
 	f.StringVar(&o.StateOut, "state-out", "", "save the offsets to this state file, for use if the source is lost")
 	f.BoolVar(&o.Apply, "apply", false, "apply the plan")
-	o.selectionFlags.flags(c)
+	o.planFlags().addTo(c)
 	o.applyFlags.flags(c)
 	c.AddCommand(newTranslateApply(s), newTranslateVerify(s), newTranslateRollback(s))
 	return c
@@ -132,32 +122,15 @@ func (cf *connectionFlags) extendUsage(c *cobra.Command) {
 	}
 }
 
-func (o *selectionFlags) flags(c *cobra.Command) {
-	f := c.Flags()
-	f.BoolVar(&o.Reverse, "reverse", false, "failback: translate offsets from the flow's target to its source")
-	f.BoolVar(&o.SourceLost, "source-lost", false, "assume that the source is lost, and do not contact it")
-	f.StringVar(&o.Fallback, "fallback", "", "offset for partitions that cannot be translated: leave, earliest, latest, timestamp:TIME (RFC 3339 or epoch milliseconds); default: refuse them")
-	f.StringVar(&o.FromFile, "from-file", "", "check, explain and apply the offsets in this CSV file (group,topic,partition,offset) instead of the translated ones; rows without a group are source offsets, as for --position")
-	o.pairingFlags(c)
-	f.BoolVar(&o.AllowRewind, "allow-rewind", false, "allow offsets lower than the currently committed ones")
-	f.BoolVar(&o.AllowSkip, "allow-skip", false, "allow offsets that skip records")
-	f.BoolVar(&o.AllOrNothing, "all-or-nothing", false, "write nothing if anything is refused")
-	f.BoolVar(&o.StampEpoch, "stamp-epoch", false, "commit the leader epoch with the offset, if it is proved")
-	f.BoolVar(&o.TagMetadata, "tag-metadata", false, "record the writer in the commit metadata, if the source's metadata is empty")
-	f.StringVar(&o.Keep, "keep", "", "retention for the committed offsets (such as 30d or 12h), instead of the broker's setting")
-}
-
 // matchesByContent reports whether the flags request translation by record content alone, without offset syncs.
 func (o *selectionFlags) matchesByContent() bool { return o.ByContent || len(o.Match) > 0 }
 
 func (o *selectionFlags) options() (plan.Options, error) {
-	out := plan.Options{AllowRewind: o.AllowRewind, AllowSkip: o.AllowSkip, AllGroups: o.AllGroups, IncludeStreams: o.IncludeStreams,
-		RequireProof: o.RequireProof, AllOrNothing: o.AllOrNothing, CommitLeaderEpoch: o.StampEpoch, TagMetadata: o.TagMetadata,
-		MaxDuplicates: o.MaxDuplicates, IgnoreTargetOnly: o.IgnoreTargetOnly}
-	if slices.ContainsFunc(o.IgnoreTargetOnly, func(topic string) bool { return topic == "" || strings.HasPrefix(topic, "--") }) {
+	out := o.PlanOptions
+	if slices.ContainsFunc(out.IgnoreTargetOnly, func(topic string) bool { return topic == "" || strings.HasPrefix(topic, "--") }) {
 		return out, usageError("--ignore-target-only needs the name of a topic")
 	}
-	if _, err := flow.CompileNameMatcher(o.IgnoreTargetOnly); err != nil {
+	if _, err := flow.CompileNameMatcher(out.IgnoreTargetOnly); err != nil {
 		return out, usageError("--ignore-target-only: %v", err)
 	}
 	fallback, err := plan.ParseFallback(o.Fallback)

@@ -2,7 +2,6 @@ package cmd
 
 import (
 	"context"
-	"fmt"
 	"os"
 	"strings"
 	"time"
@@ -212,16 +211,9 @@ func (o *planFileOptions) refreshFunc(p *plan.Plan) (func(context.Context, []str
 	if o.SourceLost {
 		return nil, usageError("--refresh replans groups whose source offsets have changed; it cannot be used with --source-lost")
 	}
-	t := &translateOptions{commonOptions: o.commonOptions}
-	t.ReadBudget = defaultBudget
-	t.Flows, t.Reverse, t.Fallback = []string{p.Flow}, p.Direction == "reverse", string(p.Options.Fallback)
-	t.RequireProof, t.MaxDuplicates, t.IgnoreTargetOnly = p.Options.RequireProof, p.Options.MaxDuplicates, p.Options.IgnoreTargetOnly
-	t.AllowRewind, t.AllowSkip, t.AllGroups, t.IncludeStreams = p.Options.AllowRewind, p.Options.AllowSkip, p.Options.AllGroups, p.Options.IncludeStreams
-	t.AllOrNothing, t.StampEpoch, t.TagMetadata = p.Options.AllOrNothing, p.Options.CommitLeaderEpoch, p.Options.TagMetadata
-	t.ByContent, t.Match = p.Options.ByContent, strings.Fields(p.Options.MatchFields)
-	if p.Options.RetentionMs > 0 {
-		t.Keep = fmt.Sprintf("%dms", p.Options.RetentionMs)
-	}
+	t := optionsOfPlan(p)
+	t.commonOptions = o.commonOptions
+	t.Flows = []string{p.Flow}
 	topics := map[string]bool{}
 	for _, g := range p.Groups {
 		if g.TargetGroup != g.Group {

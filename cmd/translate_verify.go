@@ -132,9 +132,7 @@ func (o *planFileOptions) retryRefusedCommand(p *plan.Plan) string {
 		return ""
 	}
 	args = append(args, "--flow", input.FormatFlowFlag(p.Flow))
-	if p.Direction == "reverse" {
-		args = append(args, "--reverse")
-	}
+	args = append(args, optionsOfPlan(p).planFlags().args()...)
 	last := "--apply"
 	for _, g := range p.Groups {
 		if g.Action == plan.ActionRefused {
