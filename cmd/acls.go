@@ -165,7 +165,13 @@ func flowsForACLs(l *input.LoadedFiles) ([]*conf.Flow, error) {
 }
 
 func (o *aclsOptions) buildGrantPlan(setup *conf.Deployment, rights acl.Requirements) acl.GrantPlan {
-	sheet := acl.GrantPlan{SchemaVersion: 1, Command: "acls", Clusters: map[string]acl.ClusterAccess{}, Requirements: rights.Items, Notes: rights.Notes}
+	sheet := acl.GrantPlan{
+		SchemaVersion: 1,
+		Command:       "acls",
+		Clusters:      map[string]acl.ClusterAccess{},
+		Requirements:  rights.Items,
+		Notes:         rights.Notes,
+	}
 	var unnamed []string
 	for _, need := range rights.Items {
 		on := o.clusterAccess(setup, need.Cluster)

@@ -104,8 +104,15 @@ func (o *checkRun) run(ctx context.Context, texts []fix.File, look func([]fix.Fi
 	if err := ctx.Err(); err != nil {
 		return err
 	}
-	r := &render.FindingsWithFiles{Tool: finding.ToolInfo{Name: "mm2doctor", Version: version}, Command: "check",
-		Findings: last.Findings, SuppressedCount: len(last.Suppressed), BelowMinSeverityCount: last.BelowMinSeverityCount, FailOn: failOn, ExitCode: exitOK}
+	r := &render.FindingsWithFiles{
+		Tool:                  finding.ToolInfo{Name: "mm2doctor", Version: version},
+		Command:               "check",
+		Findings:              last.Findings,
+		SuppressedCount:       len(last.Suppressed),
+		BelowMinSeverityCount: last.BelowMinSeverityCount,
+		FailOn:                failOn,
+		ExitCode:              exitOK,
+	}
 	root := repositoryRoot(o.streams.Env)
 	for _, t := range texts {
 		r.Files = append(r.Files, render.ConfigFile{Name: t.Name, Path: relativePath(root, t.Name), Text: t.Bytes})

@@ -73,8 +73,15 @@ func (o *compareOptions) compareClusters(ctx context.Context, sides *clusterPair
 	}
 	choice.FindTargetsByContent = func(topics []string) (plan.TargetCandidates, error) {
 		limit, _ := parseBudget(defaultBudget)
-		copies, _, err := fetch.FindTargetTopics(ctx, fetch.TargetTopicQuery{From: sides.source, To: sides.target, Topics: topics, TopicMap: mapped, PreservedFields: options.Fields, Budget: limit,
-			Progress: s.Progress})
+		copies, _, err := fetch.FindTargetTopics(ctx, fetch.TargetTopicQuery{
+			From:            sides.source,
+			To:              sides.target,
+			Topics:          topics,
+			TopicMap:        mapped,
+			PreservedFields: options.Fields,
+			Budget:          limit,
+			Progress:        s.Progress,
+		})
 		return copies, err
 	}
 	options.Progress = s.Progress

@@ -164,7 +164,14 @@ func (o *diagnoseOptions) measureLagFor(outs []output, s *session.Session) {
 }
 
 func (o *diagnoseOptions) liveOptions(failOn finding.Severity) diagnose.Options {
-	opts := diagnose.Options{ObserveInterval: o.Observe, ConfirmAfter: o.confirmAfter, WaitTimeout: o.Wait, ValidateSnapshot: o.checkNamesExist, Now: o.now, Sleep: o.sleep}
+	opts := diagnose.Options{
+		ObserveInterval:  o.Observe,
+		ConfirmAfter:     o.confirmAfter,
+		WaitTimeout:      o.Wait,
+		ValidateSnapshot: o.checkNamesExist,
+		Now:              o.now,
+		Sleep:            o.sleep,
+	}
 	opts.IsAcceptable = func(r *finding.Report) bool {
 		return exitCode(r, failOn) == exitOK && r.Summary.GroupsAwaitingOffset == 0
 	}
@@ -258,7 +265,15 @@ func (o *diagnoseOptions) printOne(w io.Writer, screen term.Screen, r *finding.R
 		}
 		return render.WriteCIFormat(w, format, render.FindingsFromReport(r, failOn, code), render.Options{Screen: screen})
 	}
-	opts := render.Options{Screen: screen, Verbose: o.Verbose || o.Partitions == "all", ExitCode: code, RerunCommand: o.repeatCommand(), ShowDecisionTree: o.Tree, HasComparedRecords: o.Records, ShowGroups: o.ShowGroups}
+	opts := render.Options{
+		Screen:             screen,
+		Verbose:            o.Verbose || o.Partitions == "all",
+		ExitCode:           code,
+		RerunCommand:       o.repeatCommand(),
+		ShowDecisionTree:   o.Tree,
+		HasComparedRecords: o.Records,
+		ShowGroups:         o.ShowGroups,
+	}
 	if o.AllowPasted {
 		opts.FeedbackHint = feedbackHint
 	}

@@ -71,8 +71,13 @@ func (o *followOptions) serveAndWatch(ctx context.Context, s *session.Session, m
 		s.Progress, s.Request.Progress = func(string) {}, func(string) {}
 		// follow's offsets are ahead of what offset syncs can prove, and it has the permission to read the records that do.
 		d := &diagnoseOptions{commonOptions: o.commonOptions, Records: true, ReadBudget: o.ReadBudget}
-		server.Watcher = watch.New(watch.Config{Interval: watch.DefaultInterval, Diagnose: d.watchedOptions(), Now: o.now, Sleep: session.Sleep,
-			Open: func(context.Context) (*session.Session, error) { return s, nil }})
+		server.Watcher = watch.New(watch.Config{
+			Interval: watch.DefaultInterval,
+			Diagnose: d.watchedOptions(),
+			Now:      o.now,
+			Sleep:    session.Sleep,
+			Open:     func(context.Context) (*session.Session, error) { return s, nil },
+		})
 	}
 	stopServing, err := serve(o.Listen, server, func(addr net.Addr) { o.logf("%s", describePaths(server, addr)) })
 	if err != nil || server.Watcher == nil {

@@ -29,7 +29,11 @@ type recordsOptions struct {
 	Topic  string
 }
 
-var recordKinds = map[string]formatters.Kind{"offset-syncs": formatters.OffsetSync, "checkpoints": formatters.Checkpoint, "heartbeats": formatters.Heartbeat}
+var recordKinds = map[string]formatters.Kind{
+	"offset-syncs": formatters.OffsetSync,
+	"checkpoints":  formatters.Checkpoint,
+	"heartbeats":   formatters.Heartbeat,
+}
 
 func newRecords(s *term.Streams) *cobra.Command {
 	o := &recordsOptions{commonOptions: newCommonOptions(s)}
@@ -82,7 +86,14 @@ func runRecords(ctx context.Context, o *recordsOptions) error {
 	if err != nil {
 		return err
 	}
-	out := &recordPrinter{group: group, topic: topic, w: bufio.NewWriterSize(o.streams.MachineReadableOut(), 64<<10), errs: o.streams.Err, json: o.Format == "json", version: v}
+	out := &recordPrinter{
+		group:   group,
+		topic:   topic,
+		w:       bufio.NewWriterSize(o.streams.MachineReadableOut(), 64<<10),
+		errs:    o.streams.Err,
+		json:    o.Format == "json",
+		version: v,
+	}
 	files, configs, err := splitRecordAndConfigFiles(o.Files)
 	if err != nil {
 		return err

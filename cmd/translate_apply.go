@@ -140,7 +140,12 @@ func (o *planFileOptions) connectForPlan(ctx context.Context, p *plan.Plan) (*se
 	source := mm2.ParseFlowID(p.Flow).Source
 	var ends []session.ClusterEndpoint
 	for _, c := range []plan.Cluster{p.From, p.To} {
-		ends = append(ends, session.ClusterEndpoint{Alias: c.Alias, Bootstrap: c.Bootstrap, IsSource: c.Alias == source, Lost: c.Alias == p.From.Alias && o.isSourceLost(p)})
+		ends = append(ends, session.ClusterEndpoint{
+			Alias:     c.Alias,
+			Bootstrap: c.Bootstrap,
+			IsSource:  c.Alias == source,
+			Lost:      c.Alias == p.From.Alias && o.isSourceLost(p),
+		})
 	}
 	return session.OpenEndpoints(ctx, o.sessionConfig(), ends)
 }
@@ -171,7 +176,14 @@ func (o *planFileOptions) prepareWrite(file string) ([]output, error) {
 }
 
 func (o *planFileOptions) newApplyRun(s *session.Session, outs []output) *applyRun {
-	return &applyRun{commonOptions: &o.commonOptions, applyFlags: &o.applyFlags, session: s, connectionArgs: o.connectionArgs(), outs: outs, sourceLost: o.SourceLost}
+	return &applyRun{
+		commonOptions:  &o.commonOptions,
+		applyFlags:     &o.applyFlags,
+		session:        s,
+		connectionArgs: o.connectionArgs(),
+		outs:           outs,
+		sourceLost:     o.SourceLost,
+	}
 }
 
 func runTranslateApply(ctx context.Context, o *planFileOptions, file string) error {

@@ -34,7 +34,13 @@ func (o *translateOptions) reportPlanFailure(ctx context.Context, m *planResult,
 		return err
 	}
 	t := operations.ToCodedError(err)
-	p := &plan.Plan{SchemaVersion: plan.SchemaVersion, Tool: tool(), Command: "translate", CreatedAt: o.now().UTC().Format("2006-01-02T15:04:05Z"), Direction: "forward"}
+	p := &plan.Plan{
+		SchemaVersion: plan.SchemaVersion,
+		Tool:          tool(),
+		Command:       "translate",
+		CreatedAt:     o.now().UTC().Format("2006-01-02T15:04:05Z"),
+		Direction:     "forward",
+	}
 	if m != nil {
 		p.Flow = m.flowName
 	}
@@ -43,7 +49,17 @@ func (o *translateOptions) reportPlanFailure(ctx context.Context, m *planResult,
 		p.Direction, direction = "reverse", direction.Reversed()
 	}
 	p.From, p.To = plan.Cluster{Alias: direction.Source, Lost: o.SourceLost}, plan.Cluster{Alias: direction.Target}
-	f := finding.Finding{Code: t.Code, ID: t.Code.String(), CodeText: t.Code.String(), Severity: finding.Error, Stage: finding.StageNone, Flow: p.Flow, Cause: t.Cause.Error(), Docs: "docs/codes/" + t.Code.String() + ".md", SubjectCount: 1}
+	f := finding.Finding{
+		Code:         t.Code,
+		ID:           t.Code.String(),
+		CodeText:     t.Code.String(),
+		Severity:     finding.Error,
+		Stage:        finding.StageNone,
+		Flow:         p.Flow,
+		Cause:        t.Cause.Error(),
+		Docs:         "docs/codes/" + t.Code.String() + ".md",
+		SubjectCount: 1,
+	}
 	if e := finding.LookupCode(t.Code); e != nil {
 		f.Slug = e.Slug
 	}

@@ -74,8 +74,16 @@ func (o *translateOptions) buildPlan(ctx context.Context) (*planResult, error) {
 }
 
 func (o *translateOptions) plannerOptions(limit fetch.ReadBudget, older *snapshot.Snapshot) operations.Options {
-	opts := operations.Options{Reverse: o.Reverse, SourceLost: o.SourceLost, NoRecords: o.NoRecords, ByContent: o.ByContent, MatchFields: o.Match,
-		Budget: limit, SavedSnapshot: older, Tool: tool()}
+	opts := operations.Options{
+		Reverse:       o.Reverse,
+		SourceLost:    o.SourceLost,
+		NoRecords:     o.NoRecords,
+		ByContent:     o.ByContent,
+		MatchFields:   o.Match,
+		Budget:        limit,
+		SavedSnapshot: older,
+		Tool:          tool(),
+	}
 	if len(o.Flows) == 1 {
 		opts.Flow = o.Flows[0]
 	}

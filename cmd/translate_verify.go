@@ -74,7 +74,17 @@ func runTranslateVerify(ctx context.Context, o *planFileOptions, file string) er
 	v, err := o.newApplyRun(s, outs).executor().Verify(ctx, p, o.After)
 	if problem.KindOf(err) == problem.Incomplete && hasJSONOutput(outs) {
 		t := operations.ToCodedError(err)
-		v = &apply.Verification{SchemaVersion: apply.SchemaVersion, Tool: tool(), Command: "verify", Flow: p.Flow, Cluster: p.To, PlanDigest: p.Digest, VerifiedAt: o.now().UTC().Format(time.RFC3339Nano), Refusal: &apply.Refusal{Code: t.Code, Reason: t.Cause.Error(), Fix: t.Advice}, Groups: []apply.GroupVerification{}}
+		v = &apply.Verification{
+			SchemaVersion: apply.SchemaVersion,
+			Tool:          tool(),
+			Command:       "verify",
+			Flow:          p.Flow,
+			Cluster:       p.To,
+			PlanDigest:    p.Digest,
+			VerifiedAt:    o.now().UTC().Format(time.RFC3339Nano),
+			Refusal:       &apply.Refusal{Code: t.Code, Reason: t.Cause.Error(), Fix: t.Advice},
+			Groups:        []apply.GroupVerification{},
+		}
 		if werr := writeOutputs(jsonOutputs(outs), o.streams, func(to io.Writer, _ term.Screen, _ string) error { return render.WriteVerificationJSON(to, v) }); werr != nil {
 			return werr
 		}

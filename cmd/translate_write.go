@@ -115,7 +115,14 @@ func (o *translateOptions) applyNow(ctx context.Context, m *planResult, outs []o
 		}
 		fmt.Fprintln(shown)
 	}
-	a := &applyRun{commonOptions: &o.commonOptions, applyFlags: &o.applyFlags, session: m.session, connectionArgs: o.connectionArgs(), outs: rest, isFreshPlan: true}
+	a := &applyRun{
+		commonOptions:  &o.commonOptions,
+		applyFlags:     &o.applyFlags,
+		session:        m.session,
+		connectionArgs: o.connectionArgs(),
+		outs:           rest,
+		isFreshPlan:    true,
+	}
 	if o.Refresh {
 		a.refresh = o.replan
 	}
@@ -156,7 +163,16 @@ func (a *applyRun) executor() *operations.Executor {
 	if idle == 0 {
 		idle = -1
 	}
-	o := apply.Options{Tool: tool(), DryRun: a.DryRun, IdleCheckDuration: idle, SourceLost: a.sourceLost, Replan: a.refresh, Progress: writeProgressReporter(a.streams, a.Quiet, a.session.Progress), Now: a.now, Sleep: a.sleep}
+	o := apply.Options{
+		Tool:              tool(),
+		DryRun:            a.DryRun,
+		IdleCheckDuration: idle,
+		SourceLost:        a.sourceLost,
+		Replan:            a.refresh,
+		Progress:          writeProgressReporter(a.streams, a.Quiet, a.session.Progress),
+		Now:               a.now,
+		Sleep:             a.sleep,
+	}
 	o.FollowUpCommands = func(journal string) (string, string) {
 		line := func(args ...string) string {
 			return shellLine(append(append([]string{"mm2doctor", "translate"}, args...), a.connectionArgs...))

@@ -40,8 +40,14 @@ func (m Mirror) plan(ctx context.Context, positions []Position) (*plan.Plan, err
 	defer target.Client.Close()
 
 	snap, budget := readTopics(ctx, source, target), cmp.Or(max(m.MaxBytes, 0), defaultMaxBytes)
-	copies, rest, err := fetch.FindTargetTopics(ctx, fetch.TargetTopicQuery{From: source, To: target, Topics: plan.TopicsNeedingTargetTopic(snap, source.Alias, sel),
-		TopicMap: m.Topics, PreservedFields: fields, Budget: fetch.ReadBudget{Bytes: budget}})
+	copies, rest, err := fetch.FindTargetTopics(ctx, fetch.TargetTopicQuery{
+		From:            source,
+		To:              target,
+		Topics:          plan.TopicsNeedingTargetTopic(snap, source.Alias, sel),
+		TopicMap:        m.Topics,
+		PreservedFields: fields,
+		Budget:          fetch.ReadBudget{Bytes: budget},
+	})
 	if err != nil {
 		return nil, err
 	}
@@ -83,6 +89,10 @@ func (m Mirror) connect(ctx context.Context, alias string, c Cluster) (fetch.Clu
 
 // readTopics takes a snapshot of both clusters' topics, without groups. Its Flow only says which cluster is the source.
 func readTopics(ctx context.Context, source, target fetch.Cluster) *snapshot.Snapshot {
-	return collect.TakeSnapshot(ctx, collect.Request{Flows: []snapshot.Flow{collect.NonMM2Flow(source.Alias, target.Alias)}, Now: time.Now, GroupFilter: func(string) bool { return false },
-		Clusters: []collect.Cluster{{Alias: source.Alias, Client: source.Client}, {Alias: target.Alias, Client: target.Client}}})
+	return collect.TakeSnapshot(ctx, collect.Request{
+		Flows:       []snapshot.Flow{collect.NonMM2Flow(source.Alias, target.Alias)},
+		Now:         time.Now,
+		GroupFilter: func(string) bool { return false },
+		Clusters:    []collect.Cluster{{Alias: source.Alias, Client: source.Client}, {Alias: target.Alias, Client: target.Client}},
+	})
 }

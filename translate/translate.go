@@ -107,9 +107,17 @@ func resultOf(p *plan.Plan) (Result, error) {
 			failed = append(failed, fmt.Errorf("%s is %w: %s", from, ErrNotTranslated, cmp.Or(r.Reason, r.Evidence)))
 			continue
 		}
-		result.Translations = append(result.Translations, Translation{Source: from, Target: Position{r.TargetTopic, r.Partition, *r.TargetOffset},
-			Exact: r.Verdict == precision.Exact, EvidenceLevel: string(r.Level), Assumptions: plan.FormatAssumptions(r.Assumptions),
-			ReReadUpTo: r.MaxDuplicates, NotCopied: r.Unreplicated, Gone: r.DeletedOnTarget, Reason: r.Evidence})
+		result.Translations = append(result.Translations, Translation{
+			Source:        from,
+			Target:        Position{r.TargetTopic, r.Partition, *r.TargetOffset},
+			Exact:         r.Verdict == precision.Exact,
+			EvidenceLevel: string(r.Level),
+			Assumptions:   plan.FormatAssumptions(r.Assumptions),
+			ReReadUpTo:    r.MaxDuplicates,
+			NotCopied:     r.Unreplicated,
+			Gone:          r.DeletedOnTarget,
+			Reason:        r.Evidence,
+		})
 	}
 	for _, f := range p.Findings {
 		if f.Severity == finding.Error {

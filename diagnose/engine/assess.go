@@ -33,7 +33,14 @@ type assessment struct {
 }
 
 func unknownAt(l finding.Stage, missing string, reason *snapshot.UnknownReason) assessment {
-	return assessment{stage: l, status: statusUnknown, disposition: finding.DispositionUnknown, unknownKey: missing, unknownReason: reason, note: flow.FactLabel(missing) + " unknown: " + reason.String()}
+	return assessment{
+		stage:         l,
+		status:        statusUnknown,
+		disposition:   finding.DispositionUnknown,
+		unknownKey:    missing,
+		unknownReason: reason,
+		note:          flow.FactLabel(missing) + " unknown: " + reason.String(),
+	}
 }
 
 func expectedAt(l finding.Stage, note string) assessment {
@@ -66,7 +73,12 @@ func assessStages(row flow.GroupPartition) assessment {
 	}
 	if t := row.TopicFilterDecision(); t.Known && !t.Passes {
 		if row.IsExcludedUnintentionally() {
-			return assessment{stage: finding.StageReplication, status: statusBlocked, disposition: finding.DispositionExpected, note: t.ExclusionReason("topic name")}
+			return assessment{
+				stage:       finding.StageReplication,
+				status:      statusBlocked,
+				disposition: finding.DispositionExpected,
+				note:        t.ExclusionReason("topic name"),
+			}
 		}
 		return assessment{status: statusOK, disposition: finding.DispositionIntended, note: t.ExclusionReason("topic name")}
 	}
@@ -81,7 +93,12 @@ func assessStages(row flow.GroupPartition) assessment {
 		return a
 	}
 	if f.ReplicatesOnlyRecords() {
-		return assessment{stage: finding.StageCheckpoints, status: statusBlocked, disposition: finding.DispositionExpected, note: "no checkpoint connector"}
+		return assessment{
+			stage:       finding.StageCheckpoints,
+			status:      statusBlocked,
+			disposition: finding.DispositionExpected,
+			note:        "no checkpoint connector",
+		}
 	}
 	e := row.PassesCheckpointFilters()
 	if e.Unknown() {
@@ -110,7 +127,12 @@ func assessReplication(row flow.GroupPartition) (assessment, bool) {
 	case snapshot.Unknown:
 		return unknownAt(finding.StageReplication, "targetTopic", row.TargetPartition().Reason()), true
 	case snapshot.Absent:
-		return assessment{stage: finding.StageReplication, status: statusBlocked, disposition: finding.DispositionExpected, note: "no target topic or partition on " + f.Target}, true
+		return assessment{
+			stage:       finding.StageReplication,
+			status:      statusBlocked,
+			disposition: finding.DispositionExpected,
+			note:        "no target topic or partition on " + f.Target,
+		}, true
 	}
 	s := row.SyncSummary()
 	switch s.State() {
@@ -127,9 +149,19 @@ func assessReplication(row flow.GroupPartition) (assessment, bool) {
 			if sst == snapshot.Known && src.End.ValueOr(0) == src.Start.ValueOr(0) {
 				return expectedAt(finding.StageOffsetSyncs, "the partition is empty: nothing to translate"), true
 			}
-			return assessment{stage: finding.StageReplication, status: statusPending, disposition: finding.DispositionExpected, note: "nothing replicated yet"}, true
+			return assessment{
+				stage:       finding.StageReplication,
+				status:      statusPending,
+				disposition: finding.DispositionExpected,
+				note:        "nothing replicated yet",
+			}, true
 		}
-		return assessment{stage: finding.StageOffsetSyncs, status: statusBlocked, disposition: finding.DispositionExpected, note: "no offset sync"}, true
+		return assessment{
+			stage:       finding.StageOffsetSyncs,
+			status:      statusBlocked,
+			disposition: finding.DispositionExpected,
+			note:        "no offset sync",
+		}, true
 	}
 	return assessment{}, false
 }
@@ -151,14 +183,29 @@ func assessNoCheckpoint(row flow.GroupPartition, sourceOffset int64, translation
 		}
 		return expectedAt(finding.StageCheckpoints, note)
 	case tst == snapshot.Known && translation.Known && translation.Untranslatable:
-		return assessment{stage: finding.StageCheckpoints, status: statusBlocked, disposition: finding.DispositionExpected, note: "older than the oldest usable offset sync"}
+		return assessment{
+			stage:       finding.StageCheckpoints,
+			status:      statusBlocked,
+			disposition: finding.DispositionExpected,
+			note:        "older than the oldest usable offset sync",
+		}
 	case ast == snapshot.Known && !a:
-		return assessment{stage: finding.StageCheckpoints, status: statusBlocked, disposition: finding.DispositionExpected, note: "not yet assigned to a checkpoint task"}
+		return assessment{
+			stage:       finding.StageCheckpoints,
+			status:      statusBlocked,
+			disposition: finding.DispositionExpected,
+			note:        "not yet assigned to a checkpoint task",
+		}
 	case ast == snapshot.Known && f.Settings().UnknownReason != nil:
 		return unknownAt(finding.StageCheckpoints, "settings", f.Settings().UnknownReason) // the deadline for a first checkpoint depends on the settings
 	case ast == snapshot.Known && f.CheckpointTaskJustStarted():
 		// In any version, a task that has just started has not written checkpoints yet.
-		return assessment{stage: finding.StageCheckpoints, status: statusPending, disposition: finding.DispositionExpected, note: "no checkpoint yet: the task has just started"}
+		return assessment{
+			stage:       finding.StageCheckpoints,
+			status:      statusPending,
+			disposition: finding.DispositionExpected,
+			note:        "no checkpoint yet: the task has just started",
+		}
 	case !translation.Known:
 		return unknownAt(finding.StageCheckpoints, "mm2Expected", &snapshot.UnknownReason{Code: "undetermined", Why: "no checkpoint; possible causes: the committed offset is older than the offset syncs that the task still holds (206), or the task does not write one (214): " + translation.Why})
 	case ast == snapshot.Unknown:
@@ -170,7 +217,12 @@ func assessNoCheckpoint(row flow.GroupPartition, sourceOffset int64, translation
 	if checkpoints.IsFirstCheckpointOverdue(row, false) {
 		return unknownAt(finding.StageCheckpoints, "checkpoint", &snapshot.UnknownReason{Code: "one-look", Why: "the group is assigned to a checkpoint task and its committed offset is translatable, but it has no checkpoint; one snapshot cannot distinguish a very recent first commit from a task that writes no checkpoint (214)"})
 	}
-	return assessment{stage: finding.StageCheckpoints, status: statusPending, disposition: finding.DispositionExpected, note: "the first checkpoint is pending"}
+	return assessment{
+		stage:       finding.StageCheckpoints,
+		status:      statusPending,
+		disposition: finding.DispositionExpected,
+		note:        "the first checkpoint is pending",
+	}
 }
 
 func assessCommit(row flow.GroupPartition, checkpoint snapshot.Checkpoint, translation flow.SimulatedTranslation, tst snapshot.FactState) assessment {
@@ -206,9 +258,19 @@ func assessCommit(row flow.GroupPartition, checkpoint snapshot.Checkpoint, trans
 	}
 	switch {
 	case f.IsGroupOffsetSyncOn() == tristate.No && (ts == snapshot.Absent || targetOffset < checkpoint.Downstream):
-		return assessment{stage: finding.StageCommit, status: statusBlocked, disposition: finding.DispositionExpected, note: "group offset sync is disabled"}
+		return assessment{
+			stage:       finding.StageCommit,
+			status:      statusBlocked,
+			disposition: finding.DispositionExpected,
+			note:        "group offset sync is disabled",
+		}
 	case row.ActiveOnTarget():
-		return assessment{stage: finding.StageCommit, status: statusOK, disposition: finding.DispositionExpected, note: "active on " + f.Target}
+		return assessment{
+			stage:       finding.StageCommit,
+			status:      statusOK,
+			disposition: finding.DispositionExpected,
+			note:        "active on " + f.Target,
+		}
 	case ts == snapshot.Absent, targetOffset < checkpoint.Downstream:
 		if f.IsGroupOffsetSyncOn() == tristate.Unknown {
 			return unknownAt(finding.StageCommit, "settings", f.Settings().UnknownReason)
@@ -220,9 +282,19 @@ func assessCommit(row flow.GroupPartition, checkpoint snapshot.Checkpoint, trans
 		if row.IsCommitOverdue(checkpoint) {
 			return unknownAt(finding.StageCommit, "committed.target", &snapshot.UnknownReason{Code: "one-look", Why: "a checkpoint has been pending for more than two sync intervals; one snapshot cannot distinguish a group that has just become empty on " + f.Target + " from a group offset sync that is not running (304)"})
 		}
-		return assessment{stage: finding.StageCommit, status: statusPending, disposition: finding.DispositionExpected, note: fmt.Sprintf("checkpoint offset %d is waiting for the next group offset sync (every %d s)", checkpoint.Downstream, f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsInterval, 60))}
+		return assessment{
+			stage:       finding.StageCommit,
+			status:      statusPending,
+			disposition: finding.DispositionExpected,
+			note:        fmt.Sprintf("checkpoint offset %d is waiting for the next group offset sync (every %d s)", checkpoint.Downstream, f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsInterval, 60)),
+		}
 	case tst == snapshot.Known && translation.Known && !translation.Untranslatable && translation.TargetOffset > checkpoint.Downstream:
-		return assessment{stage: finding.StageCheckpoints, status: statusPending, disposition: finding.DispositionExpected, note: fmt.Sprintf("translated offset %d is waiting for the next checkpoint (every %d s)", translation.TargetOffset, f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsInterval, 60))}
+		return assessment{
+			stage:       finding.StageCheckpoints,
+			status:      statusPending,
+			disposition: finding.DispositionExpected,
+			note:        fmt.Sprintf("translated offset %d is waiting for the next checkpoint (every %d s)", translation.TargetOffset, f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsInterval, 60)),
+		}
 	}
 	return assessment{stage: finding.StageNone, status: statusOK, disposition: finding.DispositionExpected}
 }

@@ -25,7 +25,11 @@ func (e *engine) withoutHarmfulEdits(f *flow.Flow, fixes []repair.Fix) []repair.
 		before := e.lintErrors(e.model.Snap.Flows)
 		for _, after := range e.lintErrors(edited) {
 			if !slices.ContainsFunc(before, func(b finding.Finding) bool { return b.Slug == after.Slug && b.Flow == after.Flow }) {
-				fixes[i] = repair.Fix{Mode: fix.Mode, Flow: fix.Flow, Text: fmt.Sprintf("Changing only this flow's settings would cause %s: %s", after.Code, after.Cause)}
+				fixes[i] = repair.Fix{
+					Mode: fix.Mode,
+					Flow: fix.Flow,
+					Text: fmt.Sprintf("Changing only this flow's settings would cause %s: %s", after.Code, after.Cause),
+				}
 				break
 			}
 		}

@@ -38,9 +38,18 @@ var codesBySetting = map[string][]finding.Code{
 
 // codesByLintRule maps a lint rule that involves several settings to the problems (as finding codes) that a violation can cause.
 var codesByLintRule = map[finding.Slug][]finding.Code{
-	slugs.MalformedFlowKey: {codes.FlowNotFound}, slugs.UnknownAliasInFlow: {codes.FlowNotFound}, slugs.ClustersMissing: {codes.FlowNotFound}, slugs.BlankAlias: {codes.OffsetSyncsTwice, codes.OffsetSyncsMissing}, slugs.AliasOverride: {codes.LocationMismatch, codes.OffsetSyncsWrongAlias, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.OffsetSyncsTwice, codes.CheckpointsMissing},
-	slugs.GroupOffsetSyncUnsupported: {codes.GroupOffsetSyncDisabled}, slugs.LegacyPolicyClass: {codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice}, slugs.SeparatorMismatch: {codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.CheckpointsMissing}, slugs.PolicyMismatch: {codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.CheckpointsMissing},
-	slugs.IdentityLoop: {codes.FailbackReinjects}, slugs.IdentityFanIn: {codes.GroupWrittenByTwoFlows}, slugs.OffsetSyncsConflict: {codes.SourceConnectorNotWorking, codes.CheckpointConnectorNotWorking, codes.TopicNotReplicated, codes.OffsetSyncsMissing, codes.CheckpointsMissing},
+	slugs.MalformedFlowKey:           {codes.FlowNotFound},
+	slugs.UnknownAliasInFlow:         {codes.FlowNotFound},
+	slugs.ClustersMissing:            {codes.FlowNotFound},
+	slugs.BlankAlias:                 {codes.OffsetSyncsTwice, codes.OffsetSyncsMissing},
+	slugs.AliasOverride:              {codes.LocationMismatch, codes.OffsetSyncsWrongAlias, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.OffsetSyncsTwice, codes.CheckpointsMissing},
+	slugs.GroupOffsetSyncUnsupported: {codes.GroupOffsetSyncDisabled},
+	slugs.LegacyPolicyClass:          {codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice},
+	slugs.SeparatorMismatch:          {codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.CheckpointsMissing},
+	slugs.PolicyMismatch:             {codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.CheckpointsMissing},
+	slugs.IdentityLoop:               {codes.FailbackReinjects},
+	slugs.IdentityFanIn:              {codes.GroupWrittenByTwoFlows},
+	slugs.OffsetSyncsConflict:        {codes.SourceConnectorNotWorking, codes.CheckpointConnectorNotWorking, codes.TopicNotReplicated, codes.OffsetSyncsMissing, codes.CheckpointsMissing},
 }
 
 // fixFirstRules lists lint rules about a value that MirrorMaker 2 misreads or rejects. Their fix is listed first, because the other fixes
@@ -86,8 +95,21 @@ func (e *engine) mergeLintFindings() {
 
 func (e *engine) candidateOf(r snapshot.LintFinding) *candidate {
 	code := finding.Code(r.Code)
-	f := &finding.Finding{Code: code, ID: code.String(), CodeText: code.String(), Slug: r.Slug, Severity: severityNamed(r.Severity), Stage: finding.StageNone, Flow: r.Flow, SubjectCount: 1,
-		Subject: finding.Subject{File: r.File, Line: r.Line, Column: r.Column, Key: r.Key, Connector: r.Connector}, Cause: r.Cause, Consequence: r.Consequence, Bugs: r.Bugs, Docs: "docs/codes/" + code.String() + ".md"}
+	f := &finding.Finding{
+		Code:         code,
+		ID:           code.String(),
+		CodeText:     code.String(),
+		Slug:         r.Slug,
+		Severity:     severityNamed(r.Severity),
+		Stage:        finding.StageNone,
+		Flow:         r.Flow,
+		SubjectCount: 1,
+		Subject:      finding.Subject{File: r.File, Line: r.Line, Column: r.Column, Key: r.Key, Connector: r.Connector},
+		Cause:        r.Cause,
+		Consequence:  r.Consequence,
+		Bugs:         r.Bugs,
+		Docs:         "docs/codes/" + code.String() + ".md",
+	}
 	for _, x := range r.Fixes {
 		fix := finding.Fix{Mode: x.Mode, Text: x.Text}
 		if x.Where != "" {
@@ -151,7 +173,14 @@ func (e *engine) addAsCause(m *lintFinding, chain []*candidate) {
 		}
 		m.used = true
 		c := m.candidate.finding
-		x.finding.CausedBy = append(x.finding.CausedBy, finding.RelatedFinding{Code: c.CodeText, Slug: c.Slug, Severity: c.Severity, Subjects: []finding.Subject{c.Subject}, Count: 1, Cause: c.Cause})
+		x.finding.CausedBy = append(x.finding.CausedBy, finding.RelatedFinding{
+			Code:     c.CodeText,
+			Slug:     c.Slug,
+			Severity: c.Severity,
+			Subjects: []finding.Subject{c.Subject},
+			Count:    1,
+			Cause:    c.Cause,
+		})
 		if s := &x.finding.Subject; s.File == "" {
 			s.File, s.Line, s.Column, s.Key = m.original.File, m.original.Line, m.original.Column, cmp.Or(s.Key, m.original.Key)
 		}
@@ -209,7 +238,11 @@ func (e *engine) canHaveCaused(m *lintFinding, x *candidate) bool {
 func readersOf(setting string) []string {
 	var out []string
 	k, _ := conf.LookupMM2Key(setting)
-	for name, component := range map[string]conf.Component{flow.SourceConnectorClass: conf.SourceConnector, flow.CheckpointConnectorClass: conf.CheckpointConnector, flow.HeartbeatConnectorClass: conf.HeartbeatConnector} {
+	for name, component := range map[string]conf.Component{
+		flow.SourceConnectorClass:     conf.SourceConnector,
+		flow.CheckpointConnectorClass: conf.CheckpointConnector,
+		flow.HeartbeatConnectorClass:  conf.HeartbeatConnector,
+	} {
 		if k.ReadBy&component != 0 {
 			out = append(out, name)
 		}

@@ -165,7 +165,10 @@ func (e *engine) addLogFinding(f *flow.Flow, sign snapshot.LogMessage) {
 	if sign.Kind == mm2.LineGroupLoadTimedOut && (hasRunningTask(f, flow.CheckpointConnectorClass) || f.WritesCheckpointsSince(0)) {
 		code, means.what = codes.TroubleInLog, "loading the groups takes longer than admin.timeout.ms (60 s by default), so the running checkpoint tasks get no new groups"
 	}
-	fd := &finding.Finding{Subject: finding.Subject{Group: sign.Group, Topic: sign.Topic}, Log: quoteLogMessage(f, sign), Kind: sign.Kind,
+	fd := &finding.Finding{
+		Subject:         finding.Subject{Group: sign.Group, Topic: sign.Topic},
+		Log:             quoteLogMessage(f, sign),
+		Kind:            sign.Kind,
 		Observed:        finding.NamedValues{{Name: "log files", Value: flow.JoinTruncated(f.Log().ValueOr(snapshot.LogSummary{}).Files, 3)}},
 		Cause:           "MirrorMaker 2's log shows that " + means.what + ", and nothing newer shows that this is resolved",
 		Consequence:     "While this lasts, group offsets on " + f.Target + " may fall behind.",

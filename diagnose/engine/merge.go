@@ -132,7 +132,15 @@ func addEffect(f *finding.Finding, effect *candidate) {
 		}
 	}
 	ef = new(effect.described())
-	f.Consequences = append(f.Consequences, finding.RelatedFinding{Code: ef.CodeText, Slug: ef.Slug, Severity: ef.Severity, Subjects: []finding.Subject{ef.Subject}, Count: 1, Observed: ef.Observed, Cause: ef.Cause})
+	f.Consequences = append(f.Consequences, finding.RelatedFinding{
+		Code:     ef.CodeText,
+		Slug:     ef.Slug,
+		Severity: ef.Severity,
+		Subjects: []finding.Subject{ef.Subject},
+		Count:    1,
+		Observed: ef.Observed,
+		Cause:    ef.Cause,
+	})
 }
 
 func appendCauseIfNew(all []finding.RelatedFinding, c finding.RelatedFinding) []finding.RelatedFinding {

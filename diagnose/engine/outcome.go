@@ -26,7 +26,11 @@ func outcomeOf(row flow.GroupPartition, status, note string, cause *candidate, b
 		return finding.OutcomeExcluded, &finding.ResumePoint{Why: acceptedPrefix + cause.acceptReason}
 	}
 	if why := missingRecordsReason(row, failover.Outcome, cause); why != "" {
-		return finding.OutcomeRecordsMissing, &finding.ResumePoint{Why: why, Unreplicated: start.Unreplicated, LacksState: cause.finding.Code == codes.StreamsStateMissing}
+		return finding.OutcomeRecordsMissing, &finding.ResumePoint{
+			Why:          why,
+			Unreplicated: start.Unreplicated,
+			LacksState:   cause.finding.Code == codes.StreamsStateMissing,
+		}
 	}
 	refuted := cause != nil && cause.finding.Severity == finding.Error // after an error finding, do not expect pending checkpoints or commits
 	waits := hasReplicationLag(row)
@@ -112,7 +116,17 @@ func exactValue(s *finding.CountRange) snapshot.Fact[int64] {
 const acceptedPrefix = "accepted: "
 
 // outcomeRank ranks failover outcomes; higher is worse. An unknown outcome ranks below a proven loss.
-var outcomeRank = map[finding.FailoverOutcome]int{finding.OutcomeExcluded: 0, finding.OutcomeResumes: 1, finding.OutcomePending: 2, finding.OutcomeDuplicates: 3, finding.OutcomeUnknown: 4, finding.OutcomeNoOffset: 5, finding.OutcomeSkipsRecords: 6, finding.OutcomeWrongTopic: 7, finding.OutcomeRecordsMissing: 8}
+var outcomeRank = map[finding.FailoverOutcome]int{
+	finding.OutcomeExcluded:       0,
+	finding.OutcomeResumes:        1,
+	finding.OutcomePending:        2,
+	finding.OutcomeDuplicates:     3,
+	finding.OutcomeUnknown:        4,
+	finding.OutcomeNoOffset:       5,
+	finding.OutcomeSkipsRecords:   6,
+	finding.OutcomeWrongTopic:     7,
+	finding.OutcomeRecordsMissing: 8,
+}
 
 func groupOutcomes(rows []finding.PartitionResult) []finding.GroupOutcome {
 	type id struct{ flow, group string }
@@ -130,7 +144,15 @@ func groupOutcomes(rows []finding.PartitionResult) []finding.GroupOutcome {
 			n = len(out)
 			at[k] = n
 			zero := func() *finding.CountRange { return finding.CountBetween(0, 0) }
-			out, worst = append(out, finding.GroupOutcome{Flow: r.Flow, Group: r.Group, Outcome: r.Outcome, Duplicates: zero(), Skipped: zero(), Unreplicated: zero(), Missing: zero()}), append(worst, r)
+			out, worst = append(out, finding.GroupOutcome{
+				Flow:         r.Flow,
+				Group:        r.Group,
+				Outcome:      r.Outcome,
+				Duplicates:   zero(),
+				Skipped:      zero(),
+				Unreplicated: zero(),
+				Missing:      zero(),
+			}), append(worst, r)
 		}
 		g := &out[n]
 		g.Partitions++

@@ -18,8 +18,15 @@ import (
 )
 
 func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
-	r := &finding.Report{SchemaVersion: 1, Tool: o.Tool, Command: o.Command, Collected: finding.CollectionPeriod{From: flow.FormatTimestamp(model.Snap.StartedAt), To: flow.FormatTimestamp(model.Snap.TakenAt)},
-		Flows: []finding.FlowInfo{}, Stages: []finding.StageStatus{}, NotChecked: []finding.NotChecked{}}
+	r := &finding.Report{
+		SchemaVersion: 1,
+		Tool:          o.Tool,
+		Command:       o.Command,
+		Collected:     finding.CollectionPeriod{From: flow.FormatTimestamp(model.Snap.StartedAt), To: flow.FormatTimestamp(model.Snap.TakenAt)},
+		Flows:         []finding.FlowInfo{},
+		Stages:        []finding.StageStatus{},
+		NotChecked:    []finding.NotChecked{},
+	}
 	groups, rowCount := 0, 0
 	for _, f := range model.Flows {
 		rowCount += len(f.GroupPartitions)
@@ -213,8 +220,17 @@ const notCompared = "records were not compared"
 // baseRow builds a PartitionResult from the snapshot, ignoring findings. To save memory, many results share one map as their Unknown field,
 // so clone that field before modifying it.
 func baseRow(f *flow.Flow, partition flow.GroupPartition, a assessment, usual map[string]string) finding.PartitionResult {
-	row := finding.PartitionResult{Flow: f.Name(), Group: partition.Group, Topic: partition.Topic, TargetTopic: partition.TargetTopicName, TargetGroup: partition.Group, Partition: partition.Part,
-		Disposition: a.disposition, Status: a.status, Note: a.note}
+	row := finding.PartitionResult{
+		Flow:        f.Name(),
+		Group:       partition.Group,
+		Topic:       partition.Topic,
+		TargetTopic: partition.TargetTopicName,
+		TargetGroup: partition.Group,
+		Partition:   partition.Part,
+		Disposition: a.disposition,
+		Status:      a.status,
+		Note:        a.note,
+	}
 	unknown := map[string]string{}
 	row.Committed.Source = reportFact(partition.SourceOffset(), "committed.source", unknown)
 	row.Committed.Target = reportFact(partition.TargetOffset(), "committed.target", unknown)
@@ -276,11 +292,24 @@ func recast[T, F any](f snapshot.Fact[F]) snapshot.Fact[T] {
 }
 
 // notCheckedCodeByStage gives the finding code to list under "not checked" when a group partition's status is unknown at a stage.
-var notCheckedCodeByStage = map[finding.Stage]finding.Code{finding.StageReplication: codes.TopicNotReplicated, finding.StageOffsetSyncs: codes.NoSyncForPartition, finding.StageCheckpoints: codes.GroupWithoutCheckpoint, finding.StageCommit: codes.TargetBehindCheckpoint, finding.StageAccuracy: codes.NegativeLag}
+var notCheckedCodeByStage = map[finding.Stage]finding.Code{
+	finding.StageReplication: codes.TopicNotReplicated,
+	finding.StageOffsetSyncs: codes.NoSyncForPartition,
+	finding.StageCheckpoints: codes.GroupWithoutCheckpoint,
+	finding.StageCommit:      codes.TargetBehindCheckpoint,
+	finding.StageAccuracy:    codes.NegativeLag,
+}
 
 func (e *engine) recordUnknownRow(f *flow.Flow, row flow.GroupPartition, a assessment) {
 	s := finding.Subject{Group: row.Group, Topic: row.Topic}
-	n := finding.NotChecked{Check: notCheckedCodeByStage[max(a.stage, 0)].String(), Flow: f.Name(), Subject: &s, Count: 1, Why: a.unknownReason.String(), Needs: decidedBy(f, a)}
+	n := finding.NotChecked{
+		Check:   notCheckedCodeByStage[max(a.stage, 0)].String(),
+		Flow:    f.Name(),
+		Subject: &s,
+		Count:   1,
+		Why:     a.unknownReason.String(),
+		Needs:   decidedBy(f, a),
+	}
 	if o := e.countNotChecked(n); o.Subject == nil {
 		o.Subject, o.Needs = n.Subject, n.Needs
 	}
@@ -306,22 +335,49 @@ func decidedBy(f *flow.Flow, a assessment) string {
 
 func flowInfo(f *flow.Flow) finding.FlowInfo {
 	ci := func(c *flow.Cluster) finding.ClusterInfo {
-		return finding.ClusterInfo{Alias: c.Alias, ClusterID: reportFact(c.ID, "", map[string]string{}), Bootstrap: append([]string{}, c.Bootstrap...), Version: c.Version.ValueOr("")}
+		return finding.ClusterInfo{
+			Alias:     c.Alias,
+			ClusterID: reportFact(c.ID, "", map[string]string{}),
+			Bootstrap: append([]string{}, c.Bootstrap...),
+			Version:   c.Version.ValueOr(""),
+		}
 	}
-	out := finding.FlowInfo{Name: f.Name(), Source: ci(f.Src), Target: ci(f.Dst), Mode: f.Mode, File: f.File, MM2: releaseInfo(f.PossibleReleases())}
+	out := finding.FlowInfo{
+		Name:   f.Name(),
+		Source: ci(f.Src),
+		Target: ci(f.Dst),
+		Mode:   f.Mode,
+		File:   f.File,
+		MM2:    releaseInfo(f.PossibleReleases()),
+	}
 	p, _ := f.Liveness()
-	out.Running = [...]string{flow.LivenessUnknown: "untold", flow.LivenessRunning: "yes", flow.LivenessSuspect: "unknown", flow.LivenessDown: "no"}[p]
+	out.Running = [...]string{
+		flow.LivenessUnknown: "untold",
+		flow.LivenessRunning: "yes",
+		flow.LivenessSuspect: "unknown",
+		flow.LivenessDown:    "no",
+	}[p]
 	if f.ConnectorDownReason(flow.SourceConnectorClass) != "" {
 		out.Running = "no"
 	}
 	if s, ok := f.LastActivity(); ok {
-		out.LastActivity = &finding.MM2Activity{What: s.What, At: flow.FormatTimestamp(s.At), AgeSeconds: max(0, f.Model.SnapshotEndMs-s.At) / 1000}
+		out.LastActivity = &finding.MM2Activity{
+			What:       s.What,
+			At:         flow.FormatTimestamp(s.At),
+			AgeSeconds: max(0, f.Model.SnapshotEndMs-s.At) / 1000,
+		}
 	}
 	return out
 }
 
 func releaseInfo(g *flow.PossibleReleases) finding.MM2VersionInfo {
-	out := finding.MM2VersionInfo{Claimed: g.UserGivenVersion, Generations: []string{}, Basis: g.Basis, Evidence: g.Evidence, BasisHasEvidence: g.BasisHasEvidence}
+	out := finding.MM2VersionInfo{
+		Claimed:          g.UserGivenVersion,
+		Generations:      []string{},
+		Basis:            g.Basis,
+		Evidence:         g.Evidence,
+		BasisHasEvidence: g.BasisHasEvidence,
+	}
 	for _, x := range g.TranslationGenerations.All() {
 		out.Generations = append(out.Generations, x.String())
 	}

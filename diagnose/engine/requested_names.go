@@ -75,9 +75,16 @@ func (e *engine) checkGroupExists(f *flow.Flow, m flow.NamePattern) {
 		e.skip(&check.Check{Code: codes.GroupNotOnSource}, flow.CheckSubject{Flow: f}, f.Src.GroupsComplete.Reason())
 		return
 	}
-	fd := &finding.Finding{Subject: finding.Subject{Group: m.Text}, Cause: fmt.Sprintf("no group on %s matches `%s`", f.Source, m.Text),
-		Consequence:     "Without a group on the source there is nothing to translate; on " + f.Target + ", auto.offset.reset decides where its consumers start.",
-		ConfirmCommands: []finding.SuggestedCommand{{Cluster: f.Source, Command: repair.ConsumerGroupsCommand(f.Src, "--list"), LookFor: "the groups that exist"}}}
+	fd := &finding.Finding{
+		Subject:     finding.Subject{Group: m.Text},
+		Cause:       fmt.Sprintf("no group on %s matches `%s`", f.Source, m.Text),
+		Consequence: "Without a group on the source there is nothing to translate; on " + f.Target + ", auto.offset.reset decides where its consumers start.",
+		ConfirmCommands: []finding.SuggestedCommand{{
+			Cluster: f.Source,
+			Command: repair.ConsumerGroupsCommand(f.Src, "--list"),
+			LookFor: "the groups that exist",
+		}},
+	}
 	near := finding.SimilarNames(ids, m.Text)
 	fd.Observed = finding.NamedValues{{Name: "groups on " + f.Source, Value: len(ids)}}
 	if len(near) > 0 {
@@ -112,9 +119,13 @@ func (e *engine) checkTopicExists(f *flow.Flow, m flow.NamePattern) {
 		e.skip(&check.Check{Code: codes.GroupNotOnSource}, flow.CheckSubject{Flow: f}, reason)
 		return
 	}
-	fd := &finding.Finding{Slug: slugs.TopicNotOnSource, Subject: finding.Subject{Topic: m.Text}, Cause: fmt.Sprintf("no topic on %s matches `%s`", f.Source, m.Text),
+	fd := &finding.Finding{
+		Slug:            slugs.TopicNotOnSource,
+		Subject:         finding.Subject{Topic: m.Text},
+		Cause:           fmt.Sprintf("no topic on %s matches `%s`", f.Source, m.Text),
 		Observed:        finding.NamedValues{{Name: "topics on " + f.Source, Value: len(names)}},
-		ConfirmCommands: []finding.SuggestedCommand{repair.ListTopicsCommand(f.Src, "the topics that exist (source names, without the alias)")}}
+		ConfirmCommands: []finding.SuggestedCommand{repair.ListTopicsCommand(f.Src, "the topics that exist (source names, without the alias)")},
+	}
 	if up, ok := f.SourceTopicOf(m.Text); ok && slices.Contains(names, up) {
 		fd.Cause += "; that is the target topic's name, use the source topic's: " + up
 	} else if near := finding.SimilarNames(names, m.Text); len(near) > 0 {

@@ -264,7 +264,11 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 	if beyond > 0 {
 		out[3].Text += fmt.Sprintf(", %d of them out of range", beyond)
 	}
-	for stage, done := range map[finding.Stage]int{finding.StageReplication: len(copies), finding.StageCheckpoints: withCheckpoint, finding.StageCommit: withTargetOffset} {
+	for stage, done := range map[finding.Stage]int{
+		finding.StageReplication: len(copies),
+		finding.StageCheckpoints: withCheckpoint,
+		finding.StageCommit:      withTargetOffset,
+	} {
 		if s := &out[stage]; s.Status == "ok" && done == 0 {
 			s.Label = "-"
 			if slices.ContainsFunc(rows, func(j assessedPartition) bool { return j.result.Outcome == finding.OutcomePending }) {

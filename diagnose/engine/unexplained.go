@@ -46,7 +46,8 @@ func (e *engine) unexplained(partition flow.GroupPartition, row *finding.Partiti
 	f := partition.Flow
 	sourceOffset := partition.SourceOffset().ValueOr(-1)
 	t, st := partition.TargetOffset().Get()
-	fd := &finding.Finding{Severity: severity,
+	fd := &finding.Finding{
+		Severity:        severity,
 		Observed:        finding.NamedValues{{Name: "U", Value: sourceOffset}, flow.TargetOffsetEvidence(t, st == snapshot.Known), {Name: "position in the copy", Value: "between " + partition.OffsetBounds(sourceOffset).String()}},
 		Cause:           fmt.Sprintf("the group %s, and no known cause explains it. Checked: %s", consequence(row), ruledOutCauses(partition)),
 		Consequence:     "This group would not resume correctly after a failover now.",

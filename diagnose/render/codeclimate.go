@@ -30,7 +30,13 @@ func WriteCodeClimate(w io.Writer, fwf *FindingsWithFiles, _ Options) error {
 	for i := range fwf.Findings {
 		f := &fwf.Findings[i]
 		for _, s := range fwf.locations(f) {
-			x := codeClimateIssue{Type: "issue", CheckName: f.ID + "/" + string(f.Slug), Description: headline(f) + ": " + message(f, " "), Categories: []string{"Bug Risk"}, Fingerprint: fingerprint(seen, f, s)}
+			x := codeClimateIssue{
+				Type:        "issue",
+				CheckName:   f.ID + "/" + string(f.Slug),
+				Description: headline(f) + ": " + message(f, " "),
+				Categories:  []string{"Bug Risk"},
+				Fingerprint: fingerprint(seen, f, s),
+			}
 			switch f.Severity {
 			case finding.Error:
 				x.Severity = "critical"

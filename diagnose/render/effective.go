@@ -42,9 +42,25 @@ func visibleSettings(flows []lint.FlowSettings, defaults bool) []lint.FlowSettin
 }
 
 // offsetRelatedKeys lists the settings whose defaults affect offset replication and are therefore always shown.
-var offsetRelatedKeys = map[string]bool{"sync.group.offsets.enabled": true, "sync.group.offsets.interval.seconds": true, "emit.checkpoints.enabled": true, "emit.checkpoints.interval.seconds": true, "groups": true, "groups.exclude": true,
-	"topics": true, "topics.exclude": true, "offset-syncs.topic.location": true, "offset.lag.max": true, "replication.policy.class": true, "replication.policy.separator": true, "refresh.groups.interval.seconds": true,
-	"refresh.topics.interval.seconds": true, "offset.flush.interval.ms": true, "checkpoints.topic.replication.factor": true, "offset-syncs.topic.replication.factor": true}
+var offsetRelatedKeys = map[string]bool{
+	"sync.group.offsets.enabled":            true,
+	"sync.group.offsets.interval.seconds":   true,
+	"emit.checkpoints.enabled":              true,
+	"emit.checkpoints.interval.seconds":     true,
+	"groups":                                true,
+	"groups.exclude":                        true,
+	"topics":                                true,
+	"topics.exclude":                        true,
+	"offset-syncs.topic.location":           true,
+	"offset.lag.max":                        true,
+	"replication.policy.class":              true,
+	"replication.policy.separator":          true,
+	"refresh.groups.interval.seconds":       true,
+	"refresh.topics.interval.seconds":       true,
+	"offset.flush.interval.ms":              true,
+	"checkpoints.topic.replication.factor":  true,
+	"offset-syncs.topic.replication.factor": true,
+}
 
 // WriteEffectiveSettings writes the effective settings as "key = value", each followed by its origin and the precedence rule that applied.
 func WriteEffectiveSettings(w io.Writer, flows []lint.FlowSettings, o Options) error {

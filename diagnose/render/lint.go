@@ -14,7 +14,11 @@ import (
 // WriteLintText writes configuration findings as text: file:line:column, the underlined source line, the cause and the fix, then a summary line.
 // Verbose adds the impact, alternative fixes and commands to confirm each finding.
 func WriteLintText(w io.Writer, fwf *FindingsWithFiles, o Options) error {
-	p := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o, report: &finding.Report{Tool: fwf.Tool, Command: fwf.Command, Findings: fwf.Findings}}
+	p := &printer{
+		Printer: term.Printer{Screen: o.Screen},
+		opts:    o,
+		report:  &finding.Report{Tool: fwf.Tool, Command: fwf.Command, Findings: fwf.Findings},
+	}
 	for i := range fwf.Findings {
 		f := &fwf.Findings[i]
 		p.Blank()
@@ -75,7 +79,13 @@ func (p *printer) lintHeading(f *finding.Finding, s location) {
 
 // WriteLintJSON writes configuration findings in the JSON report schema. Columns are in UTF-16 units, as in the other formats.
 func WriteLintJSON(w io.Writer, fwf *FindingsWithFiles) error {
-	out := &finding.Report{SchemaVersion: 1, Tool: fwf.Tool, Command: fwf.Command, Findings: slices.Clone(fwf.Findings), NotChecked: fwf.NotChecked}
+	out := &finding.Report{
+		SchemaVersion: 1,
+		Tool:          fwf.Tool,
+		Command:       fwf.Command,
+		Findings:      slices.Clone(fwf.Findings),
+		NotChecked:    fwf.NotChecked,
+	}
 	for i := range out.Findings {
 		f := &out.Findings[i]
 		f.Subject.Column = fwf.locate(f.Subject).adjustFor(f).column()

@@ -37,7 +37,15 @@ type ConfigFile struct {
 }
 
 func FindingsFromReport(r *finding.Report, failOn finding.Severity, exit int) *FindingsWithFiles {
-	return &FindingsWithFiles{Tool: r.Tool, Command: r.Command, Findings: r.Findings, NotChecked: r.NotChecked, FailOn: failOn, ExitCode: exit, report: r}
+	return &FindingsWithFiles{
+		Tool:       r.Tool,
+		Command:    r.Command,
+		Findings:   r.Findings,
+		NotChecked: r.NotChecked,
+		FailOn:     failOn,
+		ExitCode:   exit,
+		report:     r,
+	}
 }
 
 var formats = []struct {

@@ -174,7 +174,13 @@ func (fwf *FindingsWithFiles) invocation() sarifInvocation {
 }
 
 func rule(id string, f *finding.Finding) sarifRule {
-	x := sarifRule{ID: id, Name: string(f.Slug), ShortDescription: sarifText{Text: string(f.Slug)}, HelpURI: projectURL + "/blob/main/docs/codes/" + id + ".md", Default: sarifDefault{level(f.Severity)}}
+	x := sarifRule{
+		ID:               id,
+		Name:             string(f.Slug),
+		ShortDescription: sarifText{Text: string(f.Slug)},
+		HelpURI:          projectURL + "/blob/main/docs/codes/" + id + ".md",
+		Default:          sarifDefault{level(f.Severity)},
+	}
 	if e := finding.LookupCode(f.Code); e != nil {
 		x.Name, x.ShortDescription.Text, x.Default.Level = string(e.Slug), e.Title, level(e.Severity)
 	}
@@ -197,7 +203,12 @@ func level(s finding.Severity) string {
 func (fwf *FindingsWithFiles) sarifResult(f *finding.Finding, rules []sarifRule, seen map[string]int) sarifResult {
 	id := codeOf(f)
 	top, _, _ := strings.Cut(id, "/")
-	out := sarifResult{RuleID: id, Level: level(f.Severity), Message: sarifText{Text: message(f, "\n")}, Properties: map[string]any{"slug": f.Slug}}
+	out := sarifResult{
+		RuleID:     id,
+		Level:      level(f.Severity),
+		Message:    sarifText{Text: message(f, "\n")},
+		Properties: map[string]any{"slug": f.Slug},
+	}
 	out.RuleIndex = slices.IndexFunc(rules, func(x sarifRule) bool { return x.ID == top })
 	if f.Flow != "" {
 		out.Properties["flow"] = f.Flow

@@ -118,7 +118,12 @@ func WriteJUnit(w io.Writer, fwf *FindingsWithFiles, _ Options) error {
 	for _, n := range fwf.NotChecked {
 		name := cmp.Or(n.Flow, fwf.Command)
 		in := suite(name)
-		in.Cases = append(in.Cases, junitCase{Name: n.Check + " not checked", Class: "mm2doctor." + fwf.Command, Time: "0", Skipped: &junitText{Message: oneLine(n.Why)}})
+		in.Cases = append(in.Cases, junitCase{
+			Name:    n.Check + " not checked",
+			Class:   "mm2doctor." + fwf.Command,
+			Time:    "0",
+			Skipped: &junitText{Message: oneLine(n.Why)},
+		})
 		in.Skipped++
 	}
 	type report struct {

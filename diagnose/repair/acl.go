@@ -70,6 +70,9 @@ func GrantACLsFixes(c *flow.Cluster, principal, text string, rs []flow.ACLOperat
 		steps = append(steps, ACLStep{Text: "on " + c.Alias, Command: cmd, Undo: strings.Replace(cmd, " --add ", " --remove --force ", 1)})
 	}
 	return []Fix{{Mode: mm2.ModeKafka, Text: text, Steps: steps},
-		{Mode: mm2.ModeStrimzi, Text: "With the Strimzi User Operator on " + c.Alias + ": add these ACLs to spec.authorization.acls of the KafkaUser; the operator removes ACLs that kafka-acls.sh created for its users.",
-			Steps: []Step{ManualStep{Text: "KafkaUser " + acl.KafkaUserName(principal), Command: acl.KafkaUserYAML(principal, "", gs)}}}}
+		{
+			Mode:  mm2.ModeStrimzi,
+			Text:  "With the Strimzi User Operator on " + c.Alias + ": add these ACLs to spec.authorization.acls of the KafkaUser; the operator removes ACLs that kafka-acls.sh created for its users.",
+			Steps: []Step{ManualStep{Text: "KafkaUser " + acl.KafkaUserName(principal), Command: acl.KafkaUserYAML(principal, "", gs)}},
+		}}
 }

@@ -83,7 +83,11 @@ func ConsumerGroupsCommand(c *flow.Cluster, args string) string {
 }
 
 func DescribeGroupCommand(c *flow.Cluster, group string) finding.SuggestedCommand {
-	return finding.SuggestedCommand{Cluster: c.Alias, Command: ConsumerGroupsCommand(c, "--describe --group "+finding.ShellQuote(group)), LookFor: "CURRENT-OFFSET and LOG-END-OFFSET"}
+	return finding.SuggestedCommand{
+		Cluster: c.Alias,
+		Command: ConsumerGroupsCommand(c, "--describe --group "+finding.ShellQuote(group)),
+		LookFor: "CURRENT-OFFSET and LOG-END-OFFSET",
+	}
 }
 
 const formatters = "org.apache.kafka.connect.mirror.formatters."
@@ -137,9 +141,17 @@ func ConnectorStatusCommand(f *flow.Flow, connector string) finding.SuggestedCom
 	case mm2.ModeConnect:
 		return restCommand(f, connector, "/status", "state and trace of the connector and its tasks")
 	case mm2.ModeStrimzi:
-		return finding.SuggestedCommand{Cluster: f.Target, LookFor: "state and trace of " + f.ConnectorName(connector) + " and its tasks", Command: KubectlCommand(f, "get", "-o jsonpath='{.status.connectors}'")}
+		return finding.SuggestedCommand{
+			Cluster: f.Target,
+			LookFor: "state and trace of " + f.ConnectorName(connector) + " and its tasks",
+			Command: KubectlCommand(f, "get", "-o jsonpath='{.status.connectors}'"),
+		}
 	case mm2.ModeMSKConnect:
-		return finding.SuggestedCommand{Cluster: f.Target, LookFor: "connectorState", Command: "aws kafkaconnect describe-connector " + MSKConnectorARNFlag(f, connector)}
+		return finding.SuggestedCommand{
+			Cluster: f.Target,
+			LookFor: "connectorState",
+			Command: "aws kafkaconnect describe-connector " + MSKConnectorARNFlag(f, connector),
+		}
 	}
 	return ConsumeTopicCommand(f.Dst, WorkerStorageTopic(f, "status"), 0, "", "state and trace of connectors and tasks, newest last")
 }
@@ -167,8 +179,11 @@ func ShowAssignedPartitionsCommand(f *flow.Flow) finding.SuggestedCommand {
 }
 
 func CompareTopicCommand(f *flow.Flow, topic, shows string) finding.SuggestedCommand {
-	return finding.SuggestedCommand{Cluster: f.Target, LookFor: shows,
-		Command: fmt.Sprintf("mm2doctor compare %s --flow %s --topic %s", MM2DoctorInputArgs(f), finding.ShellQuote(f.Source+":"+f.Target), finding.ShellQuote(topic))}
+	return finding.SuggestedCommand{
+		Cluster: f.Target,
+		LookFor: shows,
+		Command: fmt.Sprintf("mm2doctor compare %s --flow %s --topic %s", MM2DoctorInputArgs(f), finding.ShellQuote(f.Source+":"+f.Target), finding.ShellQuote(topic)),
+	}
 }
 
 func ShowConnectorConfigCommand(f *flow.Flow, connector, shows string) finding.SuggestedCommand {
@@ -176,7 +191,11 @@ func ShowConnectorConfigCommand(f *flow.Flow, connector, shows string) finding.S
 	case mm2.ModeConnect:
 		return restCommand(f, connector, "/config", shows)
 	case mm2.ModeMSKConnect:
-		return finding.SuggestedCommand{Cluster: f.Target, LookFor: shows, Command: "aws kafkaconnect describe-connector " + MSKConnectorARNFlag(f, connector) + " --query connectorConfiguration"}
+		return finding.SuggestedCommand{
+			Cluster: f.Target,
+			LookFor: shows,
+			Command: "aws kafkaconnect describe-connector " + MSKConnectorARNFlag(f, connector) + " --query connectorConfiguration",
+		}
 	}
 	name := connector
 	if f.Mode == mm2.ModeStrimzi {
@@ -217,15 +236,27 @@ func ListTopicsCommand(c *flow.Cluster, shows string) finding.SuggestedCommand {
 }
 
 func DescribeTopicCommand(c *flow.Cluster, topic, shows string) finding.SuggestedCommand {
-	return finding.SuggestedCommand{Cluster: c.Alias, Command: TopicsCommand(c, "--describe --topic "+finding.ShellQuote(topic)), LookFor: shows}
+	return finding.SuggestedCommand{
+		Cluster: c.Alias,
+		Command: TopicsCommand(c, "--describe --topic "+finding.ShellQuote(topic)),
+		LookFor: shows,
+	}
 }
 
 // GetOffsetsCommand returns a command that prints a topic's log end offsets, or its log start offsets if args is " --time -2".
 func GetOffsetsCommand(c *flow.Cluster, topic, args, shows string) finding.SuggestedCommand {
-	return finding.SuggestedCommand{Cluster: c.Alias, Command: "kafka-get-offsets.sh --bootstrap-server " + BootstrapArgs(c) + " --topic " + finding.ShellQuote(topic) + args, LookFor: shows}
+	return finding.SuggestedCommand{
+		Cluster: c.Alias,
+		Command: "kafka-get-offsets.sh --bootstrap-server " + BootstrapArgs(c) + " --topic " + finding.ShellQuote(topic) + args,
+		LookFor: shows,
+	}
 }
 
 // DescribeBrokerConfigsCommand returns a command that shows the brokers' configuration. key is the setting that the user should look for.
 func DescribeBrokerConfigsCommand(c *flow.Cluster, key string) finding.SuggestedCommand {
-	return finding.SuggestedCommand{Cluster: c.Alias, Command: "kafka-configs.sh --bootstrap-server " + BootstrapArgs(c) + " --entity-type brokers --describe --all", LookFor: key}
+	return finding.SuggestedCommand{
+		Cluster: c.Alias,
+		Command: "kafka-configs.sh --bootstrap-server " + BootstrapArgs(c) + " --entity-type brokers --describe --all",
+		LookFor: key,
+	}
 }

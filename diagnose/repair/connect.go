@@ -38,7 +38,11 @@ func stepPerConnector(connectors []string, step func(connector string) finding.F
 // restartByREST restarts connectors with their tasks: in one call since Connect 3.0 (KIP-745), task by task before that.
 func restartByREST(f *flow.Flow, connectors []string) []finding.FixStep {
 	return stepPerConnector(connectors, func(c string) finding.FixStep {
-		st := finding.FixStep{Text: "restart the connector and its tasks", Interrupts: connectorNames(f, []string{c}), Command: "curl -fsS -X POST " + ShellQuotedConnectorURL(f, c, "/restart?includeTasks=true")}
+		st := finding.FixStep{
+			Text:       "restart the connector and its tasks",
+			Interrupts: connectorNames(f, []string{c}),
+			Command:    "curl -fsS -X POST " + ShellQuotedConnectorURL(f, c, "/restart?includeTasks=true"),
+		}
 		if yes, known := workerAtLeast(f, 3, 0); yes || !known {
 			return st
 		}
@@ -56,7 +60,12 @@ func restartByREST(f *flow.Flow, connectors []string) []finding.FixStep {
 // paused checkpoint task keeps committing group offsets.
 func stopByREST(f *flow.Flow, connectors []string) []finding.FixStep {
 	return stepPerConnector(connectors, func(c string) finding.FixStep {
-		st := finding.FixStep{Text: "stop the connector and wait until its status is STOPPED", Interrupts: connectorNames(f, []string{c}), Undo: "resume it", Command: "curl -fsS -X PUT " + ShellQuotedConnectorURL(f, c, "/stop")}
+		st := finding.FixStep{
+			Text:       "stop the connector and wait until its status is STOPPED",
+			Interrupts: connectorNames(f, []string{c}),
+			Undo:       "resume it",
+			Command:    "curl -fsS -X PUT " + ShellQuotedConnectorURL(f, c, "/stop"),
+		}
 		yes, known := workerAtLeast(f, 3, 5)
 		switch {
 		case !known:
@@ -100,10 +109,20 @@ func setByREST(f *flow.Flow, on []string, values finding.NamedValues) []finding.
 	change := finding.JSONText(asMap)
 	return stepPerConnector(on, func(c string) finding.FixStep {
 		if c == flow.WorkerComponent {
-			return finding.FixStep{Text: "set it in the properties file of every Connect worker, then restart the workers one at a time", File: "properties file of each worker", Properties: values,
-				Interrupts: []string{"each worker's tasks while it restarts"}, Undo: undoText(f, c, values)}
+			return finding.FixStep{
+				Text:       "set it in the properties file of every Connect worker, then restart the workers one at a time",
+				File:       "properties file of each worker",
+				Properties: values,
+				Interrupts: []string{"each worker's tasks while it restarts"},
+				Undo:       undoText(f, c, values),
+			}
 		}
-		st := finding.FixStep{Text: "set it in the configuration of " + f.ConnectorName(c), Properties: values, Interrupts: []string{"the connector while it restarts automatically"}, Undo: undoText(f, c, values)}
+		st := finding.FixStep{
+			Text:       "set it in the configuration of " + f.ConnectorName(c),
+			Properties: values,
+			Interrupts: []string{"the connector while it restarts automatically"},
+			Undo:       undoText(f, c, values),
+		}
 		if st.File = fileOf(f, c); st.File != "" {
 			st.Text += ", and in its file"
 		}
@@ -133,7 +152,11 @@ func MSKConnectorARNFlag(f *flow.Flow, connector string) string {
 
 func restartByMSK(f *flow.Flow, connectors []string) []finding.FixStep {
 	return stepPerConnector(connectors, func(c string) finding.FixStep {
-		return finding.FixStep{Text: "restart the connector and its tasks", Interrupts: connectorNames(f, []string{c}), Command: "aws kafkaconnect restart-connector " + MSKConnectorARNFlag(f, c)}
+		return finding.FixStep{
+			Text:       "restart the connector and its tasks",
+			Interrupts: connectorNames(f, []string{c}),
+			Command:    "aws kafkaconnect restart-connector " + MSKConnectorARNFlag(f, c),
+		}
 	})
 }
 
@@ -143,8 +166,12 @@ func resumeByMSK(f *flow.Flow, connector string) []finding.FixStep {
 
 func stopByMSK(f *flow.Flow, connectors []string) []finding.FixStep {
 	return stepPerConnector(connectors, func(c string) finding.FixStep {
-		return finding.FixStep{Text: "save the connector's description, then delete the connector: MSK Connect cannot stop connectors", Interrupts: connectorNames(f, []string{c}), Undo: "recreate it from " + backupFile(c),
-			Command: "aws kafkaconnect describe-connector " + MSKConnectorARNFlag(f, c) + " > " + backupFile(c) + " && aws kafkaconnect delete-connector " + MSKConnectorARNFlag(f, c)}
+		return finding.FixStep{
+			Text:       "save the connector's description, then delete the connector: MSK Connect cannot stop connectors",
+			Interrupts: connectorNames(f, []string{c}),
+			Undo:       "recreate it from " + backupFile(c),
+			Command:    "aws kafkaconnect describe-connector " + MSKConnectorARNFlag(f, c) + " > " + backupFile(c) + " && aws kafkaconnect delete-connector " + MSKConnectorARNFlag(f, c),
+		}
 	})
 }
 

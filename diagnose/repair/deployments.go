@@ -35,7 +35,12 @@ type DeploymentPhrases struct {
 }
 
 func connectorPhrases(log string) DeploymentPhrases {
-	return DeploymentPhrases{LogLocation: log, WhatToRestart: "the connector", WhatToRestartShort: "the connector", WhatToUpgrade: "the Connect workers"}
+	return DeploymentPhrases{
+		LogLocation:        log,
+		WhatToRestart:      "the connector",
+		WhatToRestartShort: "the connector",
+		WhatToUpgrade:      "the Connect workers",
+	}
 }
 
 func DeploymentPhrasesFor(f *flow.Flow) DeploymentPhrases { return deploymentOf(f).DeploymentPhrases }
@@ -43,16 +48,54 @@ func DeploymentPhrasesFor(f *flow.Flow) DeploymentPhrases { return deploymentOf(
 func (w DeploymentPhrases) appliesByItself() bool { return w.ApplyConfigHint == "" }
 
 var deployments = map[mm2.DeploymentMode]*deployment{
-	mm2.ModeDedicated: {DeploymentPhrases: DeploymentPhrases{LogLocation: "MirrorMaker 2's log", WhatToRestart: "MirrorMaker 2", WhatToRestartShort: "it", WhatToUpgrade: "MirrorMaker 2", ApplyConfigHint: ", then restart MirrorMaker 2"},
-		set: setInFile, restart: restartProcess, stop: stopProcess, start: startProcess, resume: resumeProcess, upgrade: upgradeProcess, deleteSourceOffsets: deleteOffsetsByTombstone},
-	mm2.ModeConnect: {DeploymentPhrases: connectorPhrases("the workers' log"),
-		set: setByREST, restart: restartByREST, stop: stopByREST, start: startByREST, resume: resumeByREST, upgrade: upgradeWorkers, deleteSourceOffsets: deleteOffsetsByREST},
-	mm2.ModeMSKConnect: {DeploymentPhrases: connectorPhrases("the connector's log"),
-		set: setByMSK, restart: restartByMSK, stop: stopByMSK, start: startByMSK, resume: resumeByMSK, upgrade: upgradeByMSK, deleteSourceOffsets: deleteOffsetsByTombstone},
-	mm2.ModeStrimzi: {DeploymentPhrases: connectorPhrases("the pod logs"),
-		set: setInResource, restart: restartByOperator, stop: stopByOperator, start: startByOperator, resume: resumeByOperator, upgrade: upgradeInResource, deleteSourceOffsets: deleteOffsetsByTombstone,
-		aclNote:   " If the principal is a KafkaUser, add the ACL to its spec.authorization.acls instead: the User Operator removes ACLs that it does not manage.",
-		topicNote: " If the topic is a KafkaTopic, change that resource instead: the Topic Operator reverts other changes."},
+	mm2.ModeDedicated: {
+		DeploymentPhrases: DeploymentPhrases{
+			LogLocation:        "MirrorMaker 2's log",
+			WhatToRestart:      "MirrorMaker 2",
+			WhatToRestartShort: "it",
+			WhatToUpgrade:      "MirrorMaker 2",
+			ApplyConfigHint:    ", then restart MirrorMaker 2",
+		},
+		set:                 setInFile,
+		restart:             restartProcess,
+		stop:                stopProcess,
+		start:               startProcess,
+		resume:              resumeProcess,
+		upgrade:             upgradeProcess,
+		deleteSourceOffsets: deleteOffsetsByTombstone,
+	},
+	mm2.ModeConnect: {
+		DeploymentPhrases:   connectorPhrases("the workers' log"),
+		set:                 setByREST,
+		restart:             restartByREST,
+		stop:                stopByREST,
+		start:               startByREST,
+		resume:              resumeByREST,
+		upgrade:             upgradeWorkers,
+		deleteSourceOffsets: deleteOffsetsByREST,
+	},
+	mm2.ModeMSKConnect: {
+		DeploymentPhrases:   connectorPhrases("the connector's log"),
+		set:                 setByMSK,
+		restart:             restartByMSK,
+		stop:                stopByMSK,
+		start:               startByMSK,
+		resume:              resumeByMSK,
+		upgrade:             upgradeByMSK,
+		deleteSourceOffsets: deleteOffsetsByTombstone,
+	},
+	mm2.ModeStrimzi: {
+		DeploymentPhrases:   connectorPhrases("the pod logs"),
+		set:                 setInResource,
+		restart:             restartByOperator,
+		stop:                stopByOperator,
+		start:               startByOperator,
+		resume:              resumeByOperator,
+		upgrade:             upgradeInResource,
+		deleteSourceOffsets: deleteOffsetsByTombstone,
+		aclNote:             " If the principal is a KafkaUser, add the ACL to its spec.authorization.acls instead: the User Operator removes ACLs that it does not manage.",
+		topicNote:           " If the topic is a KafkaTopic, change that resource instead: the Topic Operator reverts other changes.",
+	},
 }
 
 // DeploymentMode returns the flow's deployment mode. It assumes dedicated mode if mm2doctor was given only bootstrap servers.
@@ -107,7 +150,11 @@ func restartProcess(*flow.Flow, []string) []finding.FixStep {
 }
 
 func stopProcess(*flow.Flow, []string) []finding.FixStep {
-	return []finding.FixStep{{Text: "stop MirrorMaker 2", Interrupts: []string{"replication of all flows in that process"}, Undo: "start it again"}}
+	return []finding.FixStep{{
+		Text:       "stop MirrorMaker 2",
+		Interrupts: []string{"replication of all flows in that process"},
+		Undo:       "start it again",
+	}}
 }
 
 func startProcess(*flow.Flow, []string) []finding.FixStep {
@@ -122,8 +169,11 @@ func upgradeProcess(_ *flow.Flow, to mm2.Version) finding.FixStep {
 // not clear a pause stored there. state.v2 was added in 3.5 (KIP-875).
 func resumeProcess(f *flow.Flow, connector string) []finding.FixStep {
 	record := "target-state-" + connector + `|{"state":"STARTED","state.v2":"STARTED"}`
-	return []finding.FixStep{{Text: "resume the connector by writing a record to the worker's config topic, because dedicated mode has no REST API; a restart alone does not resume it", Undo: "write the same record with PAUSED instead of STARTED",
-		Command: "echo " + finding.ShellQuote(record) + " | kafka-console-producer.sh --bootstrap-server " + BootstrapArgsWithConfigFlag(f.Dst, "--producer.config") + " --topic " + finding.ShellQuote(WorkerStorageTopic(f, "config")) + " --property parse.key=true --property 'key.separator=|'"}}
+	return []finding.FixStep{{
+		Text:    "resume the connector by writing a record to the worker's config topic, because dedicated mode has no REST API; a restart alone does not resume it",
+		Undo:    "write the same record with PAUSED instead of STARTED",
+		Command: "echo " + finding.ShellQuote(record) + " | kafka-console-producer.sh --bootstrap-server " + BootstrapArgsWithConfigFlag(f.Dst, "--producer.config") + " --topic " + finding.ShellQuote(WorkerStorageTopic(f, "config")) + " --property parse.key=true --property 'key.separator=|'",
+	}}
 }
 
 // setInFile returns a step that adds settings to mm2.properties. Connector settings get the prefix "source->target.", which has the highest

@@ -18,8 +18,13 @@ func NewReturnFlow(f, opposite snapshot.Flow) snapshot.Flow {
 	switch {
 	case opposite.Resource != nil:
 		f.SourceConnector = f.Name() + "." + flow.SourceConnectorClass
-		f.Resource = &snapshot.StrimziResource{APIVersion: opposite.Resource.APIVersion, Namespace: opposite.Resource.Namespace,
-			Name: opposite.Resource.Name + "-return", Live: opposite.Resource.Live, Sections: []string{"sourceConnector", "sourceConnector.config"}}
+		f.Resource = &snapshot.StrimziResource{
+			APIVersion: opposite.Resource.APIVersion,
+			Namespace:  opposite.Resource.Namespace,
+			Name:       opposite.Resource.Name + "-return",
+			Live:       opposite.Resource.Live,
+			Sections:   []string{"sourceConnector", "sourceConnector.config"},
+		}
 		if opposite.Resource.WorkerPath == "spec.target" { // the new resource gets the same layout
 			f.Resource.WorkerPath = opposite.Resource.WorkerPath
 		}
@@ -54,10 +59,13 @@ func (r *ReturnFlow) createSteps() []finding.FixStep {
 		`{name: ` + finding.JSONText(name) + `, ` + state + `config: (moved("source.cluster."; "target.cluster.") + ` +
 		`moved("target.cluster."; "source.cluster.") + moved("source.cluster."; "producer.override.") + ` +
 		finding.JSONText(settingsMap(settings)) + `)}`
-	return []finding.FixStep{{Text: text, Undo: "delete the connector",
+	return []finding.FixStep{{
+		Text: text,
+		Undo: "delete the connector",
 		Command: "curl -fsS " + ShellQuotedConnectorURL(r.Opposite, flow.SourceConnectorClass, "/config") + " | jq " + finding.ShellQuote(program) +
 			" | curl -fsS -o /dev/null -X POST -H 'Content-Type: application/json' -d @- " +
-			finding.ShellQuote(cmp.Or(f.ConnectURL, "http://CONNECT:8083")+"/connectors")}}
+			finding.ShellQuote(cmp.Or(f.ConnectURL, "http://CONNECT:8083")+"/connectors"),
+	}}
 }
 
 // createResourceSteps create a second KafkaMirrorMaker2, because all mirrors of a resource write to the cluster of its workers.
@@ -82,9 +90,11 @@ func (r *ReturnFlow) createResourceSteps(config map[string]any) []finding.FixSte
 	}
 	program := fmt.Sprintf(`{apiVersion, kind, metadata: {name: %s}, spec: (.spec | %s)}`, quote(name), spec)
 	return []finding.FixStep{
-		{Text: "create the KafkaMirrorMaker2 " + name + " for the opposite direction; from now on, give mm2doctor both resources",
+		{
+			Text:    "create the KafkaMirrorMaker2 " + name + " for the opposite direction; from now on, give mm2doctor both resources",
 			Command: KubectlCommand(r.Opposite, "get", "-o json") + " | jq " + finding.ShellQuote(program) + " | kubectl create" + NamespaceFlag(f) + " -f -",
-			Undo:    "delete the resource"},
+			Undo:    "delete the resource",
+		},
 		{Text: "wait until it is ready", Command: KubectlCommand(f, "wait", "--for=condition=Ready --timeout=10m")}}
 }
 

@@ -23,12 +23,22 @@ func CaptureSnapshotStep(f *flow.Flow) ManualStep {
 
 // DeleteCheckpointsTopicStep returns a step that deletes the checkpoints topic. The checkpoint connector must be stopped.
 func DeleteCheckpointsTopicStep(f *flow.Flow) ManualStep {
-	return ManualStep{Text: "delete the checkpoints topic; it is recreated on startup", Command: DeleteTopicCommand(f.Dst, f.CheckpointsTopic), Destructive: true, Undo: "none needed: MirrorMaker 2 rewrites it"}
+	return ManualStep{
+		Text:        "delete the checkpoints topic; it is recreated on startup",
+		Command:     DeleteTopicCommand(f.Dst, f.CheckpointsTopic),
+		Destructive: true,
+		Undo:        "none needed: MirrorMaker 2 rewrites it",
+	}
 }
 
 // DeleteOffsetSyncsTopicStep returns a step that deletes the offset-syncs topic. The connectors must be stopped.
 func DeleteOffsetSyncsTopicStep(f *flow.Flow) ManualStep {
-	return ManualStep{Text: "delete the offset-syncs topic; it is recreated on startup", Command: DeleteTopicCommand(f.OffsetSyncsCluster(), f.SyncsTopic), Destructive: true, Undo: "none: the old offset syncs are lost"}
+	return ManualStep{
+		Text:        "delete the offset-syncs topic; it is recreated on startup",
+		Command:     DeleteTopicCommand(f.OffsetSyncsCluster(), f.SyncsTopic),
+		Destructive: true,
+		Undo:        "none: the old offset syncs are lost",
+	}
 }
 
 func DeleteTopicCommand(c *flow.Cluster, topic string) string {
@@ -55,8 +65,12 @@ func RebuildCheckpointsFix(f *flow.Flow, rows []flow.GroupPartition, needsUpgrad
 
 // DeleteTargetOffsetsFix returns a fix that deletes target offsets so that MirrorMaker 2 recommits them; it never lowers existing ones.
 func DeleteTargetOffsetsFix(f *flow.Flow, rows []flow.GroupPartition) Fix {
-	return Fix{Mode: mm2.ModeKafka, Text: fmt.Sprintf("If the committed offset on %s is correct: delete the group's offsets for the target topic while the group is empty on %s; MirrorMaker 2 then commits its checkpoint. Do not stop anything else.", f.Source, f.Target),
-		Steps: DeleteTargetOffsetsSteps(f, rows), WaitMs: NextCommitWaitMs(f)}
+	return Fix{
+		Mode:   mm2.ModeKafka,
+		Text:   fmt.Sprintf("If the committed offset on %s is correct: delete the group's offsets for the target topic while the group is empty on %s; MirrorMaker 2 then commits its checkpoint. Do not stop anything else.", f.Source, f.Target),
+		Steps:  DeleteTargetOffsetsSteps(f, rows),
+		WaitMs: NextCommitWaitMs(f),
+	}
 }
 
 // DeleteTargetOffsetsSteps returns one step per group and topic that deletes the target offsets of the given partitions only.
@@ -64,8 +78,12 @@ func DeleteTargetOffsetsSteps(f *flow.Flow, rows []flow.GroupPartition) []Step {
 	var out []Step
 	for _, ofTopic := range groupBy(rows, func(row flow.GroupPartition) [2]string { return [2]string{row.Group, row.TargetTopicName} }) {
 		if ofTopic = slices.DeleteFunc(ofTopic, func(row flow.GroupPartition) bool { return row.TargetOffset().Absent() }); len(ofTopic) > 0 {
-			out = append(out, ManualStep{Text: "delete the group's offsets for the target topic on " + f.Target + "; the group must be empty there",
-				Destructive: true, Command: deleteCommand(ofTopic...), Undo: restoreCommand(ofTopic...)})
+			out = append(out, ManualStep{
+				Text:        "delete the group's offsets for the target topic on " + f.Target + "; the group must be empty there",
+				Destructive: true,
+				Command:     deleteCommand(ofTopic...),
+				Undo:        restoreCommand(ofTopic...),
+			})
 		}
 	}
 	return out
@@ -170,7 +188,11 @@ func ResetToEarliestSteps(rows []flow.GroupPartition, text string) []Step {
 
 // RecommitOffsetStep returns a step that commits a group's current target offset again, unchanged.
 func RecommitOffsetStep(row flow.GroupPartition, offset int64) ManualStep {
-	return ManualStep{Text: "commit the offset again on " + row.Flow.Target, Command: ResetTargetOffsetCommand(row, ToOffsetFlag(offset)), Undo: "none needed: the offset is unchanged"}
+	return ManualStep{
+		Text:    "commit the offset again on " + row.Flow.Target,
+		Command: ResetTargetOffsetCommand(row, ToOffsetFlag(offset)),
+		Undo:    "none needed: the offset is unchanged",
+	}
 }
 
 func AlterTopicConfigCommand(c *flow.Cluster, topic, setting string) string {
@@ -179,8 +201,13 @@ func AlterTopicConfigCommand(c *flow.Cluster, topic, setting string) string {
 
 // SetBrokerConfigStep returns a step that changes a read-only broker setting, which requires a rolling restart.
 func SetBrokerConfigStep(c *flow.Cluster, key string, was, value any) ManualStep {
-	return ManualStep{Text: fmt.Sprintf("set it on every broker of %s and restart them one at a time: it is not a dynamic config. If an operator manages the brokers, set it in that operator's resource (Strimzi: spec.kafka.config of the Kafka resource)", c.Alias),
-		File: "server.properties of each broker", Properties: finding.NamedValues{{Name: key, Value: fmt.Sprint(value)}}, Interrupts: []string{"one broker of " + c.Alias + " at a time"}, Undo: fmt.Sprintf("set it back to %v and restart the brokers one at a time", was)}
+	return ManualStep{
+		Text:       fmt.Sprintf("set it on every broker of %s and restart them one at a time: it is not a dynamic config. If an operator manages the brokers, set it in that operator's resource (Strimzi: spec.kafka.config of the Kafka resource)", c.Alias),
+		File:       "server.properties of each broker",
+		Properties: finding.NamedValues{{Name: key, Value: fmt.Sprint(value)}},
+		Interrupts: []string{"one broker of " + c.Alias + " at a time"},
+		Undo:       fmt.Sprintf("set it back to %v and restart the brokers one at a time", was),
+	}
 }
 
 // ByteArrayConverterSettings sets the key, value and header converters to ByteArrayConverter. Dedicated mode does this automatically.

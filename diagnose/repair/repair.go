@@ -82,7 +82,12 @@ func (fix Fix) render(f *flow.Flow) finding.Fix {
 	if f != nil && slices.ContainsFunc(fix.Steps, d.startsMM2) {
 		fix.WaitMs = max(fix.WaitMs, RestartToFirstCommitMs(f))
 	}
-	out := finding.Fix{Mode: cmp.Or(fix.Mode, DeploymentMode(f)), Text: fix.Text, Steps: d.renderSteps(f, fix.Steps), WaitSeconds: int(fix.WaitMs / 1000)}
+	out := finding.Fix{
+		Mode:        cmp.Or(fix.Mode, DeploymentMode(f)),
+		Text:        fix.Text,
+		Steps:       d.renderSteps(f, fix.Steps),
+		WaitSeconds: int(fix.WaitMs / 1000),
+	}
 	if fix.WaitMs > 0 && f != nil && f.MM2DownReason() != nil && !slices.ContainsFunc(fix.Steps, d.startsMM2) {
 		out.Text += " The result will be visible once MirrorMaker 2 is running again."
 	}

@@ -73,7 +73,12 @@ func (r *ReturnFlow) Fix() finding.Fix {
 		sentences = append(sentences, fmt.Sprintf("Let %s replicate %s, without the records that %q already has. Keep the order of the steps.",
 			f.Name(), flow.JoinTruncated(r.Missing, 3), f.Target))
 	}
-	return finding.Fix{Mode: DeploymentMode(f), Text: strings.Join(sentences, " "), Steps: steps, WaitSeconds: int(f.TaskStartupMs() / 1000)}
+	return finding.Fix{
+		Mode:        DeploymentMode(f),
+		Text:        strings.Join(sentences, " "),
+		Steps:       steps,
+		WaitSeconds: int(f.TaskStartupMs() / 1000),
+	}
 }
 
 // awaitUnassignedStep polls the worker's config topic, where a commit record completes each set of task configurations. No fixed delay

@@ -162,12 +162,22 @@ func setInResource(f *flow.Flow, connectors []string, values finding.NamedValues
 			shown = append(shown, snapshot.NameValue{Name: yamlPath(base+"/config") + "." + v.Name, Value: fmt.Sprint(v.Value)})
 		}
 	}
-	return []finding.FixStep{{Text: "set it in the resource; the operator applies it and the connector restarts automatically", File: f.File, Properties: shown, Command: KubectlPatchCommand(f, changes...), Undo: undo}}
+	return []finding.FixStep{{
+		Text:       "set it in the resource; the operator applies it and the connector restarts automatically",
+		File:       f.File,
+		Properties: shown,
+		Command:    KubectlPatchCommand(f, changes...),
+		Undo:       undo,
+	}}
 }
 
 // aliasInResource renames a cluster in the resource, because Strimzi does not allow a connector to override its aliases.
 func aliasInResource(f *flow.Flow, key string, alias any) finding.FixStep {
-	st := finding.FixStep{Text: "change the cluster's alias everywhere in the resource; the operator recreates the connectors under the new name", File: f.File, Interrupts: connectorNames(f, flow.SourceAndCheckpointConnectors)}
+	st := finding.FixStep{
+		Text:       "change the cluster's alias everywhere in the resource; the operator recreates the connectors under the new name",
+		File:       f.File,
+		Interrupts: connectorNames(f, flow.SourceAndCheckpointConnectors),
+	}
 	which := map[string]string{mm2.KeySourceAlias: "source", mm2.KeyTargetAlias: "target"}[key]
 	paths := []string{"spec.clusters[].alias", yamlPath(StrimziMirrorJSONPointer(f)) + "." + which + "Cluster"}
 	switch {
@@ -257,8 +267,12 @@ func stopByOperator(f *flow.Flow, connectors []string) []finding.FixStep {
 		changes = append(changes, PatchOp{Op: "remove", Path: StrimziMirrorJSONPointer(f) + "/" + flow.StrimziConnectorField(c)})
 		save += KubectlCommand(f, "get", fmt.Sprintf("-o jsonpath='{.spec.mirrors[%d].%s}' > %s && ", f.StrimziResource().MirrorIndex, flow.StrimziConnectorField(c), backupFile(flow.StrimziConnectorField(c))))
 	}
-	return []finding.FixStep{{Text: "save the connector sections, then remove them from the resource: the operator deletes the connectors (before Strimzi 0.38 it cannot stop them, and a paused task keeps committing group offsets)",
-		Interrupts: connectorNames(f, connectors), Undo: "restore the sections", Command: save + KubectlPatchCommand(f, changes...)}}
+	return []finding.FixStep{{
+		Text:       "save the connector sections, then remove them from the resource: the operator deletes the connectors (before Strimzi 0.38 it cannot stop them, and a paused task keeps committing group offsets)",
+		Interrupts: connectorNames(f, connectors),
+		Undo:       "restore the sections",
+		Command:    save + KubectlPatchCommand(f, changes...),
+	}}
 }
 
 func startByOperator(f *flow.Flow, connectors []string) []finding.FixStep {
@@ -277,7 +291,12 @@ func startByOperator(f *flow.Flow, connectors []string) []finding.FixStep {
 func resumeByOperator(f *flow.Flow, connector string) []finding.FixStep {
 	if slices.Contains(f.StrimziResource().Sections, flow.StrimziConnectorField(connector)+".pause") {
 		ch := PatchOp{Op: "add", Path: StrimziMirrorJSONPointer(f) + "/" + flow.StrimziConnectorField(connector) + "/pause", Value: false}
-		return []finding.FixStep{{Text: "unpause the connector in the resource", File: f.File, Properties: finding.NamedValues{{Name: yamlPath(ch.Path), Value: "false"}}, Command: KubectlPatchCommand(f, ch)}}
+		return []finding.FixStep{{
+			Text:       "unpause the connector in the resource",
+			File:       f.File,
+			Properties: finding.NamedValues{{Name: yamlPath(ch.Path), Value: "false"}},
+			Command:    KubectlPatchCommand(f, ch),
+		}}
 	}
 	return stateSteps(f, []string{connector}, "set the connector's state to running in the resource", "running", "")
 }
@@ -307,11 +326,24 @@ func AddCheckpointConnectorFix(f *flow.Flow) Fix {
 	for _, key := range slices.Sorted(maps.Keys(config)) {
 		shown = append(shown, snapshot.NameValue{Name: yamlPath(path+"/config") + "." + key, Value: fmt.Sprint(config[key])})
 	}
-	return Fix{WaitMs: RestartToFirstCommitMs(f), Text: "Add a checkpointConnector to the mirror, with the same replication policy and offset-syncs.topic.location as the sourceConnector.",
-		Steps: []Step{ManualStep{Text: "add it to the resource", File: f.File, Properties: shown, Command: KubectlPatchCommand(f, PatchOp{Op: "add", Path: path, Value: map[string]any{"config": config}}), Undo: "remove the section"}}}
+	return Fix{
+		WaitMs: RestartToFirstCommitMs(f),
+		Text:   "Add a checkpointConnector to the mirror, with the same replication policy and offset-syncs.topic.location as the sourceConnector.",
+		Steps: []Step{ManualStep{
+			Text:       "add it to the resource",
+			File:       f.File,
+			Properties: shown,
+			Command:    KubectlPatchCommand(f, PatchOp{Op: "add", Path: path, Value: map[string]any{"config": config}}),
+			Undo:       "remove the section",
+		}},
+	}
 }
 
 func upgradeInResource(f *flow.Flow, to mm2.Version) finding.FixStep {
-	return finding.FixStep{Text: "set a version that the operator supports in the resource; an older operator must be upgraded first", File: f.File,
-		Properties: finding.NamedValues{{Name: "spec.version", Value: to.String() + " or newer"}}, Interrupts: []string{"replication of all mirrors in the resource, one pod at a time"}}
+	return finding.FixStep{
+		Text:       "set a version that the operator supports in the resource; an older operator must be upgraded first",
+		File:       f.File,
+		Properties: finding.NamedValues{{Name: "spec.version", Value: to.String() + " or newer"}},
+		Interrupts: []string{"replication of all mirrors in the resource, one pod at a time"},
+	}
 }

@@ -54,7 +54,12 @@ func (model *Model) Authorizer(c *Cluster) (Authorizer, *snapshot.UnknownReason)
 		return Authorizer{}, cmp.Or(c.Acls().Reason(), notAsked)
 	}
 	if !c.Settings().Known() {
-		notAsked := &snapshot.UnknownReason{Code: "not-asked", Cluster: c.Alias, API: "DescribeConfigs broker", Why: "the authorizer's settings were not requested"}
+		notAsked := &snapshot.UnknownReason{
+			Code:    "not-asked",
+			Cluster: c.Alias,
+			API:     "DescribeConfigs broker",
+			Why:     "the authorizer's settings were not requested",
+		}
 		return Authorizer{}, cmp.Or(c.Settings().Reason(), notAsked)
 	}
 	setting := func(key string) string {
@@ -65,7 +70,11 @@ func (model *Model) Authorizer(c *Cluster) (Authorizer, *snapshot.UnknownReason)
 		return Authorizer{}, &snapshot.UnknownReason{Code: "none", Why: "the cluster has no authorizer"}
 	}
 	if !slices.Contains(authorizers, name) {
-		return Authorizer{}, &snapshot.UnknownReason{Code: "undetermined", Cluster: c.Alias, Why: fmt.Sprintf("the authorizer %q applies its own rules", name)}
+		return Authorizer{}, &snapshot.UnknownReason{
+			Code:    "undetermined",
+			Cluster: c.Alias,
+			Why:     fmt.Sprintf("the authorizer %q applies its own rules", name),
+		}
 	}
 	authorizer := Authorizer{rules: rules, allowIfNoACL: strings.EqualFold(setting(KeyAllowIfNoACL), "true"),
 		hidesAllowIfNoACL: c.HidesSetting(KeyAllowIfNoACL)}

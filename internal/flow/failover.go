@@ -122,7 +122,11 @@ func (row GroupPartition) checkTargetOffset(sourceOffset int64, target snapshot.
 	case st == snapshot.Unknown:
 		return unknownFailover("committed.target", t.Reason())
 	case st == snapshot.Absent, targetOffset < 0, targetOffset > end, targetOffset < start && target.Start.Known():
-		out := FailoverPrediction{Outcome: finding.OutcomeNoOffset, ResumePoint: finding.ResumePoint{Unreplicated: waiting, SkippedIfLatest: bounds.UnconsumedCountRange(end), DuplicatesIfEarliest: bounds.duplicatesIfResumedAt(start)}}
+		out := FailoverPrediction{Outcome: finding.OutcomeNoOffset, ResumePoint: finding.ResumePoint{
+			Unreplicated:         waiting,
+			SkippedIfLatest:      bounds.UnconsumedCountRange(end),
+			DuplicatesIfEarliest: bounds.duplicatesIfResumedAt(start),
+		}}
 		if deletedOnTarget {
 			out.ResumePoint.Missing = finding.CountAtLeast(1)
 		}
@@ -135,7 +139,13 @@ func (row GroupPartition) checkTargetOffset(sourceOffset int64, target snapshot.
 		}
 		return out
 	}
-	out := FailoverPrediction{ResumePoint: finding.ResumePoint{TargetOffset: new(targetOffset), Duplicates: bounds.duplicatesIfResumedAt(targetOffset), Skipped: bounds.skippedIfResumedAt(targetOffset), Unreplicated: waiting, Why: bounds.DescribeEvidence()}}
+	out := FailoverPrediction{ResumePoint: finding.ResumePoint{
+		TargetOffset: new(targetOffset),
+		Duplicates:   bounds.duplicatesIfResumedAt(targetOffset),
+		Skipped:      bounds.skippedIfResumedAt(targetOffset),
+		Unreplicated: waiting,
+		Why:          bounds.DescribeEvidence(),
+	}}
 	if deletedOnTarget {
 		out.Outcome, out.ResumePoint.Missing = finding.OutcomeRecordsMissing, finding.CountAtLeast(1)
 		out.Why = fmt.Sprintf("the group's translated offset is at most %d in %s-%d, whose log start offset is %d", bounds.provenHigh, row.TargetTopicName, row.Part, start)
@@ -251,7 +261,11 @@ func (row GroupPartition) failoverOfActiveGroup() FailoverPrediction {
 	stored, st := row.TargetCommit().Get()
 	end, known := row.TargetLogEndOffset()
 	if name, yes := row.UnprefixedTopicConsumed(); yes {
-		out := FailoverPrediction{Outcome: finding.OutcomeWrongTopic, ResumePoint: finding.ResumePoint{ConsumedTopic: name, Unreplicated: row.ReplicationLag(), Why: fmt.Sprintf("the group's consumers on %s commit offsets for %s, and nothing consumes the target topic %s", f.Target, name, row.TargetTopicName)}}
+		out := FailoverPrediction{Outcome: finding.OutcomeWrongTopic, ResumePoint: finding.ResumePoint{
+			ConsumedTopic: name,
+			Unreplicated:  row.ReplicationLag(),
+			Why:           fmt.Sprintf("the group's consumers on %s commit offsets for %s, and nothing consumes the target topic %s", f.Target, name, row.TargetTopicName),
+		}}
 		if u, st := row.SourceOffset().Get(); known && st == snapshot.Known {
 			out.Skipped = row.OffsetBounds(u).UnconsumedCountRange(end)
 		}
@@ -260,7 +274,12 @@ func (row GroupPartition) failoverOfActiveGroup() FailoverPrediction {
 	if st == snapshot.Unknown {
 		return unknownFailover("committed.target", row.TargetCommit().Reason())
 	}
-	out := FailoverPrediction{Outcome: finding.OutcomeResumes, ResumePoint: finding.ResumePoint{Unreplicated: row.ReplicationLag(), Duplicates: finding.CountBetween(0, 0), Skipped: finding.CountBetween(0, 0), Why: "its consumers are active on " + f.Target}}
+	out := FailoverPrediction{Outcome: finding.OutcomeResumes, ResumePoint: finding.ResumePoint{
+		Unreplicated: row.ReplicationLag(),
+		Duplicates:   finding.CountBetween(0, 0),
+		Skipped:      finding.CountBetween(0, 0),
+		Why:          "its consumers are active on " + f.Target,
+	}}
 	switch {
 	case st == snapshot.Known && known && stored.Offset > end:
 		out.Outcome, out.Duplicates, out.Skipped, out.Why = finding.OutcomeNoOffset, nil, nil, fmt.Sprintf("offset %d is beyond the log end offset %d of %s-%d", stored.Offset, end, row.TargetTopicName, row.Part)
@@ -337,7 +356,12 @@ func unknownFailover(missing string, reason *snapshot.UnknownReason) FailoverPre
 	if reason.Code != snapshot.ReasonNotPasted {
 		why = FactLabel(missing) + ": " + why
 	}
-	return FailoverPrediction{Outcome: finding.OutcomeUnknown, MissingField: missing, UnknownReason: reason, ResumePoint: finding.ResumePoint{Why: why}}
+	return FailoverPrediction{
+		Outcome:       finding.OutcomeUnknown,
+		MissingField:  missing,
+		UnknownReason: reason,
+		ResumePoint:   finding.ResumePoint{Why: why},
+	}
 }
 
 // IsIdleOnSource reports whether the group is Empty or nonexistent on the source.

@@ -86,7 +86,11 @@ func (f *Flow) compileFilter(connector, include, exclude string) *compiledFilter
 	if exc.Absent() {
 		exc = f.Settings().Get(connector, LegacyKeyNames[exclude])
 	}
-	c := &compiledFilter{include: inc.ValueOr(snapshot.ConfigEntry{}), exclude: exc.ValueOr(snapshot.ConfigEntry{}), decisions: map[string]FilterDecision{}}
+	c := &compiledFilter{
+		include:   inc.ValueOr(snapshot.ConfigEntry{}),
+		exclude:   exc.ValueOr(snapshot.ConfigEntry{}),
+		decisions: map[string]FilterDecision{},
+	}
 	if !inc.Known() || !exc.Known() {
 		c.why = inc.Reason().String()
 		return c

@@ -46,7 +46,12 @@ func (model *Model) BrokerConfigInt(c *Cluster, key string) snapshot.Fact[int64]
 	}
 	n, err := strconv.ParseInt(strings.TrimSpace(x.Value), 10, 64)
 	if err != nil {
-		return snapshot.UnknownFact[int64](&snapshot.UnknownReason{Code: "unreadable", Cluster: c.Alias, API: "DescribeConfigs broker", Why: key + " is not a number: " + x.Value})
+		return snapshot.UnknownFact[int64](&snapshot.UnknownReason{
+			Code:    "unreadable",
+			Cluster: c.Alias,
+			API:     "DescribeConfigs broker",
+			Why:     key + " is not a number: " + x.Value,
+		})
 	}
 	return snapshot.KnownFact(n)
 }

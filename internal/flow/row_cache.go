@@ -97,7 +97,12 @@ func (f *Flow) resolveTopic(topic string) *topicData {
 func (f *Flow) resolveGroup(id string) *groupData {
 	g := f.groups[id]
 	if g == nil {
-		g = &groupData{source: f.Src.groupByID[id], target: f.Dst.groupByID[id], checkpoints: f.checkpointsByGroup[id], onTarget: f.Dst.findGroup(id)}
+		g = &groupData{
+			source:      f.Src.groupByID[id],
+			target:      f.Dst.groupByID[id],
+			checkpoints: f.checkpointsByGroup[id],
+			onTarget:    f.Dst.findGroup(id),
+		}
 		g.activeOnTarget = g.onTarget.ValueOr(snapshot.Group{}).State.ValueOr("").Active()
 		f.groups[id] = g
 	}

@@ -30,7 +30,11 @@ func NewOffsetSyncLocator(ps *snapshot.PartitionSyncs) (_ ranges.OffsetLocator, 
 	}
 	var dropped ranges.EvictedRuns
 	if ps.Evicted != nil {
-		dropped = ranges.EvictedRuns{Count: ps.Evicted.Count, MaxUpstream: ps.Evicted.MaxUpstream, MaxRecordsAfterLastSync: ps.Evicted.MaxRecordsAfterLastSync}
+		dropped = ranges.EvictedRuns{
+			Count:                   ps.Evicted.Count,
+			MaxUpstream:             ps.Evicted.MaxUpstream,
+			MaxRecordsAfterLastSync: ps.Evicted.MaxRecordsAfterLastSync,
+		}
 	}
 	index, err := ranges.IndexFromRanges(runs, dropped)
 	if err != nil {

@@ -99,9 +99,18 @@ func (f *Flow) SimulateTranslation(topic string, part int32, up int64) Translati
 	case !t.Known:
 		return Translation{Why: t.Why}
 	case t.Untranslatable:
-		return Translation{Known: true, Untranslatable: true, Why: "the committed offset is older than the oldest offset sync that MirrorMaker 2 holds"}
+		return Translation{
+			Known:          true,
+			Untranslatable: true,
+			Why:            "the committed offset is older than the oldest offset sync that MirrorMaker 2 holds",
+		}
 	}
-	return Translation{Known: true, Offset: t.TargetOffset, Sync: finding.OffsetSyncRecord{Upstream: t.Sync.Upstream, Downstream: t.Sync.Downstream, Offset: t.Sync.Offset}, SyncTimeMs: t.Sync.Time}
+	return Translation{
+		Known:      true,
+		Offset:     t.TargetOffset,
+		Sync:       finding.OffsetSyncRecord{Upstream: t.Sync.Upstream, Downstream: t.Sync.Downstream, Offset: t.Sync.Offset},
+		SyncTimeMs: t.Sync.Time,
+	}
 }
 
 func (f *Flow) ExplainGroupOffsetSyncEnabled() (on, known bool, why string) {

@@ -42,7 +42,12 @@ func (l *LoadedFiles) SelectedFlows() ([]*conf.Flow, *snapshot.UnresolvedFlow, e
 	if len(l.Flows) == 0 {
 		flows := l.Deployment.EnabledFlows()
 		if len(flows) == 0 {
-			out := &snapshot.UnresolvedFlow{Code: int(codes.FlowNotFound), Slug: slugs.FlowNotEnabled, Cause: "no flow is enabled in " + l.MainFileName, Fix: "Enable the flow: " + anyFlow(l.Deployment) + ".enabled = true"}
+			out := &snapshot.UnresolvedFlow{
+				Code:  int(codes.FlowNotFound),
+				Slug:  slugs.FlowNotEnabled,
+				Cause: "no flow is enabled in " + l.MainFileName,
+				Fix:   "Enable the flow: " + anyFlow(l.Deployment) + ".enabled = true",
+			}
 			if len(l.Strimzi) > 0 {
 				out.Mode, out.Fix = mm2.ModeStrimzi, "Add a mirror with a sourceConnector and a checkpointConnector to spec.mirrors."
 			}
@@ -66,13 +71,29 @@ func (l *LoadedFiles) SelectedFlows() ([]*conf.Flow, *snapshot.UnresolvedFlow, e
 			return nil, nil, NewUnknownFlowError(name, l.MainFileName, all)
 		case !f.Enabled && f.StrimziMirror != nil:
 			at := fmt.Sprintf("spec.mirrors[%d]", f.StrimziMirror.Index)
-			return nil, &snapshot.UnresolvedFlow{Code: int(codes.FlowNotFound), Slug: slugs.FlowNotEnabled, Mode: mm2.ModeStrimzi, Flow: name, Cause: fmt.Sprintf("%s of %s has neither a sourceConnector nor a checkpointConnector, so flow %s does not run", at, l.MainFileName, name), Fix: "Add sourceConnector and checkpointConnector to " + at + "."}, nil
+			return nil, &snapshot.UnresolvedFlow{
+				Code:  int(codes.FlowNotFound),
+				Slug:  slugs.FlowNotEnabled,
+				Mode:  mm2.ModeStrimzi,
+				Flow:  name,
+				Cause: fmt.Sprintf("%s of %s has neither a sourceConnector nor a checkpointConnector, so flow %s does not run", at, l.MainFileName, name),
+				Fix:   "Add sourceConnector and checkpointConnector to " + at + ".",
+			}, nil
 		case !f.Enabled:
 			hint := ""
 			if slices.ContainsFunc(l.Deployment.Flows, func(o *conf.Flow) bool { return o.Enabled && o.Source == f.Target && o.Target == f.Source }) {
 				hint = ". Did you mean the enabled flow, --flow " + f.Target + ":" + f.Source + "?"
 			}
-			return nil, &snapshot.UnresolvedFlow{Code: int(codes.FlowNotFound), Slug: slugs.FlowNotEnabled, Flow: name, Cause: fmt.Sprintf("%s is not enabled in %s; in dedicated mode a flow runs only with %s.enabled = true%s", name, l.MainFileName, name, hint), Fix: name + ".enabled = true", File: l.MainFileName, Key: name + ".enabled", Value: "true"}, nil
+			return nil, &snapshot.UnresolvedFlow{
+				Code:  int(codes.FlowNotFound),
+				Slug:  slugs.FlowNotEnabled,
+				Flow:  name,
+				Cause: fmt.Sprintf("%s is not enabled in %s; in dedicated mode a flow runs only with %s.enabled = true%s", name, l.MainFileName, name, hint),
+				Fix:   name + ".enabled = true",
+				File:  l.MainFileName,
+				Key:   name + ".enabled",
+				Value: "true",
+			}, nil
 		}
 		out = append(out, f)
 	}

@@ -228,5 +228,9 @@ func (f *Filter) Decide(name string) FilterDecision {
 }
 
 func unknownPattern(which, pattern string) FilterDecision {
-	return FilterDecision{Verdict: Unknown, Pattern: pattern, Why: fmt.Sprintf("the %s pattern %q can only be evaluated for this name by Java's regex engine", which, pattern)}
+	return FilterDecision{
+		Verdict: Unknown,
+		Pattern: pattern,
+		Why:     fmt.Sprintf("the %s pattern %q can only be evaluated for this name by Java's regex engine", which, pattern),
+	}
 }

@@ -68,7 +68,11 @@ func (l loginModule) awsSource() (aws.CredentialsProvider, error) {
 		}
 		return fromProfile(o["awsProfileName"]), nil
 	case o["awsRoleAccessKeyId"] != "" && o["awsRoleSecretAccessKey"] != "":
-		base = aws.StaticProvider(aws.Credentials{AccessKey: o["awsRoleAccessKeyId"], SecretKey: o["awsRoleSecretAccessKey"], SessionToken: o["awsRoleSessionToken"]})
+		base = aws.StaticProvider(aws.Credentials{
+			AccessKey:    o["awsRoleAccessKeyId"],
+			SecretKey:    o["awsRoleSecretAccessKey"],
+			SessionToken: o["awsRoleSessionToken"],
+		})
 	case l.p.options.AllowInstanceMetadata:
 		base = w.FromInstanceMetadata
 	default:
@@ -78,5 +82,10 @@ func (l loginModule) awsSource() (aws.CredentialsProvider, error) {
 	if o["awsRoleArn"] == "" {
 		return base, nil
 	}
-	return w.AssumeRole(aws.Role{ARN: o["awsRoleArn"], SessionName: o["awsRoleSessionName"], ExternalID: o["awsRoleExternalId"], Region: o["awsStsRegion"]}, base), nil
+	return w.AssumeRole(aws.Role{
+		ARN:         o["awsRoleArn"],
+		SessionName: o["awsRoleSessionName"],
+		ExternalID:  o["awsRoleExternalId"],
+		Region:      o["awsStsRegion"],
+	}, base), nil
 }

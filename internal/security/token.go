@@ -123,7 +123,11 @@ func (l loginModule) httpClient(prefix string) (*http.Client, error) {
 	p.noteIgnored("ssl.")
 	t := http.DefaultTransport.(*http.Transport).Clone()
 	t.TLSClientConfig = cfg
-	return &http.Client{Transport: t, Timeout: 15 * time.Second, CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse }}, nil
+	return &http.Client{
+		Transport:     t,
+		Timeout:       15 * time.Second,
+		CheckRedirect: func(*http.Request, []*http.Request) error { return http.ErrUseLastResponse },
+	}, nil
 }
 
 func (t tokenEndpoint) fetch(ctx context.Context) (string, error) {

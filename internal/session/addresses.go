@@ -137,7 +137,14 @@ func OpenWithoutSource(ctx context.Context, o Config) (*Session, error) {
 	if err != nil {
 		return nil, problem.Usagef("--flow %s: %v", o.Flows[0], err)
 	}
-	inputs := &input.LoadedFiles{Deployment: setup, MainFileName: "--flow " + o.Flows[0], Flows: []string{name}, AddressMap: map[string]string{}, MM2Version: strings.TrimSpace(o.MM2Version), Version: version}
+	inputs := &input.LoadedFiles{
+		Deployment:   setup,
+		MainFileName: "--flow " + o.Flows[0],
+		Flows:        []string{name},
+		AddressMap:   map[string]string{},
+		MM2Version:   strings.TrimSpace(o.MM2Version),
+		Version:      version,
+	}
 	s, err := o.start()
 	if err != nil {
 		return nil, err

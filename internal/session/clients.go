@@ -72,8 +72,19 @@ func (o *Config) open(s *Session, inputs *input.LoadedFiles, alias string, addrs
 			o.Note("cluster " + alias + ": " + note)
 		}
 	}
-	cfg := wire.Config{Bootstrap: addrs, TLS: set.TLS, SASL: set.SASL, Timeout: o.Timeout, Alias: alias, AddressMap: inputs.AddressMap, SettingOrigins: set.Origins, AuthFailureHint: set.AuthFailureHint,
-		Progress: s.Progress, Dial: s.dialers[alias], Credentials: renewer.Current}
+	cfg := wire.Config{
+		Bootstrap:       addrs,
+		TLS:             set.TLS,
+		SASL:            set.SASL,
+		Timeout:         o.Timeout,
+		Alias:           alias,
+		AddressMap:      inputs.AddressMap,
+		SettingOrigins:  set.Origins,
+		AuthFailureHint: set.AuthFailureHint,
+		Progress:        s.Progress,
+		Dial:            s.dialers[alias],
+		Credentials:     renewer.Current,
+	}
 	if s.KubernetesContextOf(alias) != "" {
 		cfg.TimeoutHint = "check the broker and, if its port is forwarded, the Kubernetes API server and the broker's node; or increase --timeout"
 	}

@@ -146,7 +146,13 @@ func explainMissingFlows(inputs *input.LoadedFiles, ms []collect.MirrorConnector
 		where = "the Connect cluster at " + w.URL
 	}
 	if len(ms) == 0 || len(inputs.Flows) == 0 {
-		return snapshot.UnresolvedFlow{Code: int(codes.FlowNotFound), Slug: slugs.FlowNotFound, Mode: mm2.ModeConnect, Cause: where + " has no MirrorMaker 2 connector", Fix: "Specify the Connect cluster that runs MirrorSourceConnector and MirrorCheckpointConnector."}, nil
+		return snapshot.UnresolvedFlow{
+			Code:  int(codes.FlowNotFound),
+			Slug:  slugs.FlowNotFound,
+			Mode:  mm2.ModeConnect,
+			Cause: where + " has no MirrorMaker 2 connector",
+			Fix:   "Specify the Connect cluster that runs MirrorSourceConnector and MirrorCheckpointConnector.",
+		}, nil
 	}
 	var names []string
 	for _, m := range ms {

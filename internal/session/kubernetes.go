@@ -44,8 +44,11 @@ func (o *Config) useKubernetes(ctx context.Context, s *Session, inputs *input.Lo
 	o.Secrets.ReadSecret = func(namespace, name string) (map[string][]byte, error) {
 		// Whoever edits the resource also chooses the broker that gets the password, and may have fewer permissions than this user.
 		if namespace != "" && namespace != home.Namespace && !o.Secrets.ResolveProviders {
-			return nil, &kube.Error{Action: "reading Secret " + namespace + "/" + name, Fix: "add --resolve-secrets if you trust the resource",
-				Message: "it is outside the resource's namespace " + home.Namespace}
+			return nil, &kube.Error{
+				Action:  "reading Secret " + namespace + "/" + name,
+				Fix:     "add --resolve-secrets if you trust the resource",
+				Message: "it is outside the resource's namespace " + home.Namespace,
+			}
 		}
 		return k.secrets.Read(ctx, namespace, name)
 	}

@@ -109,7 +109,11 @@ func (s *Session) MarkClusterLost(alias string) {
 		c := &s.Request.Clusters[i]
 		if c.Alias == alias {
 			c.Client = nil
-			c.ConnectFailure = &snapshot.ConnectionFailure{Summary: "cluster " + alias, Why: "assumed lost (--source-lost) and not contacted", Advice: "omit --source-lost when the cluster is reachable again"}
+			c.ConnectFailure = &snapshot.ConnectionFailure{
+				Summary: "cluster " + alias,
+				Why:     "assumed lost (--source-lost) and not contacted",
+				Advice:  "omit --source-lost when the cluster is reachable again",
+			}
 		}
 	}
 }

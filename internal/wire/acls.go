@@ -40,8 +40,15 @@ func (c *Client) DescribeAcls(ctx context.Context) ([]Acl, error) {
 		out = []Acl{}
 		for _, res := range resp.Resources {
 			for _, a := range res.ACLs {
-				out = append(out, Acl{Principal: a.Principal, Host: a.Host, Resource: res.ResourceType.String(), Name: res.ResourceName, Pattern: res.ResourcePatternType.String(),
-					Operation: a.Operation.String(), Permission: a.PermissionType.String()})
+				out = append(out, Acl{
+					Principal:  a.Principal,
+					Host:       a.Host,
+					Resource:   res.ResourceType.String(),
+					Name:       res.ResourceName,
+					Pattern:    res.ResourcePatternType.String(),
+					Operation:  a.Operation.String(),
+					Permission: a.PermissionType.String(),
+				})
 			}
 		}
 		return nil

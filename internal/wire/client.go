@@ -119,11 +119,22 @@ type Client struct {
 func NewClient(cfg Config) (*Client, error) {
 	cfg.AddressMap = maps.Clone(cfg.AddressMap) // background dials read the map, and the caller may modify its own copy
 	c := &Client{
-		cfg: cfg, alias: cfg.Alias, timeout: cfg.Timeout, unknownTopicWindow: defaultUnknownTopicWindow, offsetsPartitions: defaultOffsetsPartitions,
-		versions: map[string]map[int16][2]int16{}, versionLocks: map[string]*sync.Mutex{}, brokers: map[int32]string{},
-		leaders: map[kafka.TopicPartition]int32{}, coordinatorIDs: map[string]int32{}, internalTopics: map[string]bool{}, shareEpochs: map[sharePartition]int32{},
-		firstDials: map[string]*firstDial{}, health: map[string]health{}, connectErrors: map[string]*InitialConnectionError{},
-		logins: map[string]loginState{},
+		cfg:                cfg,
+		alias:              cfg.Alias,
+		timeout:            cfg.Timeout,
+		unknownTopicWindow: defaultUnknownTopicWindow,
+		offsetsPartitions:  defaultOffsetsPartitions,
+		versions:           map[string]map[int16][2]int16{},
+		versionLocks:       map[string]*sync.Mutex{},
+		brokers:            map[int32]string{},
+		leaders:            map[kafka.TopicPartition]int32{},
+		coordinatorIDs:     map[string]int32{},
+		internalTopics:     map[string]bool{},
+		shareEpochs:        map[sharePartition]int32{},
+		firstDials:         map[string]*firstDial{},
+		health:             map[string]health{},
+		connectErrors:      map[string]*InitialConnectionError{},
+		logins:             map[string]loginState{},
 	}
 	if c.cfg.ClientID == "" {
 		c.cfg.ClientID = "mm2doctor"
@@ -140,16 +151,34 @@ func NewClient(cfg Config) (*Client, error) {
 	c.retryWindow = min(c.timeout, defaultRetryWindow)
 	boots := slices.Clone(cfg.Bootstrap)
 	if len(boots) == 0 {
-		return nil, &RequestError{Alias: c.alias, API: "bootstrap", Broker: -1, Err: errors.New("no bootstrap address"), Hint: "specify one as HOST:PORT"}
+		return nil, &RequestError{
+			Alias:  c.alias,
+			API:    "bootstrap",
+			Broker: -1,
+			Err:    errors.New("no bootstrap address"),
+			Hint:   "specify one as HOST:PORT",
+		}
 	}
 	for i, b := range boots {
 		b = strings.TrimSpace(b)
 		if scheme, _, ok := strings.Cut(b, "://"); ok {
-			return nil, &RequestError{Alias: c.alias, API: "bootstrap", Broker: -1, Err: fmt.Errorf("%q starts with %s://", b, scheme), Hint: "use only HOST:PORT; encryption and authentication are set by security.protocol"}
+			return nil, &RequestError{
+				Alias:  c.alias,
+				API:    "bootstrap",
+				Broker: -1,
+				Err:    fmt.Errorf("%q starts with %s://", b, scheme),
+				Hint:   "use only HOST:PORT; encryption and authentication are set by security.protocol",
+			}
 		}
 		host, port, err := net.SplitHostPort(b)
 		if err != nil || host == "" || port == "" {
-			return nil, &RequestError{Alias: c.alias, API: "bootstrap", Broker: -1, Err: fmt.Errorf("%q is not HOST:PORT", b), Hint: "specify host and port, for example kafka-1.example.com:9092 or [::1]:9092"}
+			return nil, &RequestError{
+				Alias:  c.alias,
+				API:    "bootstrap",
+				Broker: -1,
+				Err:    fmt.Errorf("%q is not HOST:PORT", b),
+				Hint:   "specify host and port, for example kafka-1.example.com:9092 or [::1]:9092",
+			}
 		}
 		boots[i] = b
 	}

@@ -62,7 +62,14 @@ func (c *Client) Connect(ctx context.Context) error {
 			return nil
 		}
 		if ctx.Err() != nil && !errors.Is(err, errNoProgress) {
-			return &InitialConnectionError{Alias: c.alias, Code: ConnectUnreachable, Summary: c.connectFailureSummary(addr), Cause: c.ownDeadlineError(context.Cause(ctx)).Error(), Fix: "check the address and that the broker is running, or allow more time", Err: err}
+			return &InitialConnectionError{
+				Alias:   c.alias,
+				Code:    ConnectUnreachable,
+				Summary: c.connectFailureSummary(addr),
+				Cause:   c.ownDeadlineError(context.Cause(ctx)).Error(),
+				Fix:     "check the address and that the broker is running, or allow more time",
+				Err:     err,
+			}
 		}
 		ce := c.lastConnectError(addr)
 		if ce == nil || !errors.Is(err, errUnresponsive) {
@@ -185,12 +192,22 @@ func (c *Client) checkAdvertised(ctx context.Context, home string) error {
 	}
 	if own, ok := errors.AsType[adviser](f.err); ok {
 		why, next := own.CauseAndFix()
-		return &InitialConnectionError{Alias: c.alias, Code: ConnectUnreachable, Summary: what, Cause: who + ": " + why, Fix: next, Err: f.err}
+		return &InitialConnectionError{
+			Alias:   c.alias,
+			Code:    ConnectUnreachable,
+			Summary: what,
+			Cause:   who + ": " + why,
+			Fix:     next,
+			Err:     f.err,
+		}
 	}
 	return &InitialConnectionError{
-		Alias: c.alias, Code: ConnectUnreachable, Summary: what,
-		Cause: fmt.Sprintf("the bootstrap address works, but %s: %v (%s)", who, f.err, explainDialError(f.err)),
-		Fix:   fmt.Sprintf("use a listener whose advertised addresses are reachable from here, or map them: --resolve %s=HOST:PORT", f.n.addr), Err: f.err,
+		Alias:   c.alias,
+		Code:    ConnectUnreachable,
+		Summary: what,
+		Cause:   fmt.Sprintf("the bootstrap address works, but %s: %v (%s)", who, f.err, explainDialError(f.err)),
+		Fix:     fmt.Sprintf("use a listener whose advertised addresses are reachable from here, or map them: --resolve %s=HOST:PORT", f.n.addr),
+		Err:     f.err,
 	}
 }
 
@@ -292,7 +309,12 @@ func formatDate(t time.Time) string { return t.UTC().Format(time.DateOnly) }
 
 func (c *Client) diagnoseListener(e *InitialConnectionError, l listenerProbeResult) {
 	wantTLS, wantSASL := c.cfg.TLS != nil, c.cfg.SASL != nil
-	protocol := map[[2]bool]string{{false, false}: "PLAINTEXT", {true, false}: "SSL", {false, true}: "SASL_PLAINTEXT", {true, true}: "SASL_SSL"}
+	protocol := map[[2]bool]string{
+		{false, false}: "PLAINTEXT",
+		{true, false}:  "SSL",
+		{false, true}:  "SASL_PLAINTEXT",
+		{true, true}:   "SASL_SSL",
+	}
 	e.Code = ConnectAuthFailed
 	switch {
 	case l.tls && !wantTLS && !l.controller && !l.http:

@@ -23,7 +23,13 @@ func (p *partitionData) endsBefore(offset int64) bool {
 type abortedTxn struct{ producer, first int64 }
 
 func fetchRequest(topic string, partition int32, offset int64, maxBytes int32, committed bool) *kmsg.FetchRequest {
-	return multiFetchRequest([]PageQuery{{Topic: topic, Partition: partition, From: offset, MaxBytes: maxBytes, ReadCommitted: committed}}, []int{0}, 500)
+	return multiFetchRequest([]PageQuery{{
+		Topic:         topic,
+		Partition:     partition,
+		From:          offset,
+		MaxBytes:      maxBytes,
+		ReadCommitted: committed,
+	}}, []int{0}, 500)
 }
 
 // multiFetchRequest builds a Fetch for the queries indexed by part, which must have distinct partitions and the same isolation level. wait

@@ -97,8 +97,14 @@ func (c *Client) leaderlessGroups(md *Metadata) error {
 	}
 	for _, p := range t.Partitions {
 		if p.Leader < 0 {
-			return &RequestError{Alias: c.alias, API: "ListGroups", Broker: -1, Resource: fmt.Sprintf("%s-%d", offsetsTopic, p.ID), Code: kafka.LeaderNotAvailable,
-				Hint: "bring its replicas back online: until then its groups are not listed and cannot commit"}
+			return &RequestError{
+				Alias:    c.alias,
+				API:      "ListGroups",
+				Broker:   -1,
+				Resource: fmt.Sprintf("%s-%d", offsetsTopic, p.ID),
+				Code:     kafka.LeaderNotAvailable,
+				Hint:     "bring its replicas back online: until then its groups are not listed and cannot commit",
+			}
 		}
 	}
 	return nil
@@ -154,7 +160,13 @@ func (c *Client) listOnce(ctx context.Context, brokers []node, found map[string]
 				// While a coordinator moves, two brokers list its groups. Keep the first entry.
 				if !seen[g.Group] {
 					seen[g.Group] = true
-					found[g.Group] = ListedGroup{ID: g.Group, State: kafka.GroupState(g.GroupState), Type: kafka.GroupType(g.GroupType), ProtocolType: g.ProtocolType, Broker: n.id}
+					found[g.Group] = ListedGroup{
+						ID:           g.Group,
+						State:        kafka.GroupState(g.GroupState),
+						Type:         kafka.GroupType(g.GroupType),
+						ProtocolType: g.ProtocolType,
+						Broker:       n.id,
+					}
 				}
 			}
 		})

@@ -133,7 +133,14 @@ func (c *Client) convertTopic(n node, t kmsg.MetadataResponseTopic) Topic {
 		if err != nil {
 			err = withResource(err, fmt.Sprintf("%s-%d", *t.Topic, p.Partition))
 		}
-		out.Partitions = append(out.Partitions, Partition{ID: p.Partition, Leader: p.Leader, Epoch: p.LeaderEpoch, Replicas: p.Replicas, ISR: p.ISR, Err: err})
+		out.Partitions = append(out.Partitions, Partition{
+			ID:       p.Partition,
+			Leader:   p.Leader,
+			Epoch:    p.LeaderEpoch,
+			Replicas: p.Replicas,
+			ISR:      p.ISR,
+			Err:      err,
+		})
 	}
 	slices.SortFunc(out.Partitions, func(a, b Partition) int { return cmp.Compare(a.ID, b.ID) })
 	return out

@@ -90,7 +90,14 @@ func (c *Client) shareOffsets(n node, g kmsg.DescribeShareGroupOffsetsResponseGr
 	for _, t := range g.Topics {
 		for _, p := range t.Partitions {
 			tp := kafka.TopicPartition{Topic: t.Topic, Partition: p.Partition}
-			o := ShareOffset{Topic: t.Topic, TopicID: uuid(t.TopicID), Partition: p.Partition, StartOffset: p.StartOffset, Epoch: p.LeaderEpoch, Lag: p.Lag}
+			o := ShareOffset{
+				Topic:       t.Topic,
+				TopicID:     uuid(t.TopicID),
+				Partition:   p.Partition,
+				StartOffset: p.StartOffset,
+				Epoch:       p.LeaderEpoch,
+				Lag:         p.Lag,
+			}
 			if o.Err = withResource(c.codeError("DescribeShareGroupOffsets", n, p.ErrorCode, p.ErrorMessage), "group "+g.GroupID+", "+tp.String()); o.Err == nil {
 				c.shareEpochs[sharePartition{g.GroupID, t.TopicID, p.Partition}] = p.LeaderEpoch
 			}
@@ -121,7 +128,14 @@ func (c *Client) shareTopicExists(ctx context.Context) (topicExistence, error) {
 	case code == kafka.UnknownTopicOrPartition:
 		return absent, nil
 	case code == kafka.TopicAuthorizationFailed:
-		return hidden, &RequestError{Alias: c.alias, API: "DescribeShareGroupOffsets", Broker: -1, Code: code, Err: errors.New("an ACL hides whether " + shareTopic + " exists, and a further request might create it"), Hint: "grant Describe on topic " + shareTopic}
+		return hidden, &RequestError{
+			Alias:  c.alias,
+			API:    "DescribeShareGroupOffsets",
+			Broker: -1,
+			Code:   code,
+			Err:    errors.New("an ACL hides whether " + shareTopic + " exists, and a further request might create it"),
+			Hint:   "grant Describe on topic " + shareTopic,
+		}
 	case code.Retriable(): // the topic exists but is unavailable
 		return present, c.markTopicExists(shareTopic)
 	}
@@ -185,7 +199,13 @@ func (c *Client) AlterShareOffsets(ctx context.Context, group string, starts []S
 		}
 		bad := a.failures()
 		if len(resp.Topics) == 0 && len(bad) > 0 {
-			return failAll(part, error(&RequestError{Alias: c.alias, API: api, Broker: n.id, Err: errors.New("the broker returned no error and no partitions, as Kafka 4.1 does when it changes nothing"), Hint: "use Kafka 4.2 or later to translate share groups"}))
+			return failAll(part, error(&RequestError{
+				Alias:  c.alias,
+				API:    api,
+				Broker: n.id,
+				Err:    errors.New("the broker returned no error and no partitions, as Kafka 4.1 does when it changes nothing"),
+				Hint:   "use Kafka 4.2 or later to translate share groups",
+			}))
 		}
 		return bad
 	})

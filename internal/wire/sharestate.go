@@ -83,7 +83,13 @@ func (c *Client) ReadShareState(ctx context.Context, group string, parts []Share
 		b, err := base64.RawURLEncoding.DecodeString(p.TopicID)
 		switch {
 		case err != nil || len(b) != 16:
-			out[i].Err = &RequestError{Alias: c.alias, API: api, Broker: -1, Resource: shareResourceName(group, p), Err: fmt.Errorf("%q is not a valid Kafka topic ID", p.TopicID)}
+			out[i].Err = &RequestError{
+				Alias:    c.alias,
+				API:      api,
+				Broker:   -1,
+				Resource: shareResourceName(group, p),
+				Err:      fmt.Errorf("%q is not a valid Kafka topic ID", p.TopicID),
+			}
 		case p.StartOffset < 0:
 			out[i].UnknownReason = "the group has not started consuming " + p.Topic
 		default:

@@ -175,7 +175,14 @@ func (c *Client) checkWrite(req kmsg.Request, group string, tps []kafka.TopicPar
 	named := make(map[kafka.TopicPartition]bool, len(tps))
 	for _, tp := range tps {
 		if named[tp] {
-			return &RequestError{Alias: c.alias, API: kmsg.NameForKey(req.Key()), Broker: -1, Resource: "group " + group, Err: fmt.Errorf("%s is listed twice; nothing was sent", tp), Hint: "list each partition once"}
+			return &RequestError{
+				Alias:    c.alias,
+				API:      kmsg.NameForKey(req.Key()),
+				Broker:   -1,
+				Resource: "group " + group,
+				Err:      fmt.Errorf("%s is listed twice; nothing was sent", tp),
+				Hint:     "list each partition once",
+			}
 		}
 		named[tp] = true
 	}

@@ -139,7 +139,12 @@ func (s *Survey) claimsFor(g gap, checker *proof.Checker) []proof.Claim {
 			if !g.isHead {
 				origins = s.nextOrigins(g, alike.Len())
 			}
-			claims = append(claims, proof.Claim{Target: alike, Source: origins, Reason: proof.AnyOrder, Assumptions: proof.AssumeReplicatedOnce})
+			claims = append(claims, proof.Claim{
+				Target:      alike,
+				Source:      origins,
+				Reason:      proof.AnyOrder,
+				Assumptions: proof.AssumeReplicatedOnce,
+			})
 		}
 	}
 	return append(claims, proof.Claim{Reason: proof.Empty, Target: proof.Range{Start: g.End, End: g.withEdges.End}})

@@ -68,7 +68,11 @@ func (s *Survey) pairingClaims(checker *proof.Checker) []proof.Claim {
 
 	claims := make([]proof.Claim, len(starts))
 	for i, p := range starts {
-		claims[i] = proof.Claim{Reason: proof.Paired, Source: proof.Range{Start: p.Source}, Target: proof.Range{Start: p.Target, End: s.Target.End}}
+		claims[i] = proof.Claim{
+			Reason: proof.Paired,
+			Source: proof.Range{Start: p.Source},
+			Target: proof.Range{Start: p.Target, End: s.Target.End},
+		}
 	}
 	return claims
 }

@@ -76,8 +76,12 @@ type guess struct{ source, target proof.Range }
 
 func NewSurvey(p Partitions) *Survey {
 	p.Syncs, p.MayHaveHoles = usableSyncs(p), p.MayHaveHoles || p.IsCompacted || p.HasMarkers
-	return &Survey{Partitions: p, source: readLog{Log: proof.Log{Range: p.Source.Range}}, target: readLog{Log: proof.Log{Range: p.Target.Range}},
-		searched: map[int64]bool{}}
+	return &Survey{
+		Partitions: p,
+		source:     readLog{Log: proof.Log{Range: p.Source.Range}},
+		target:     readLog{Log: proof.Log{Range: p.Target.Range}},
+		searched:   map[int64]bool{},
+	}
 }
 
 // FromSyncs returns what offset syncs alone account for.

@@ -91,7 +91,13 @@ func (a *alignment) lowerBound(offset int64, r Result) Result {
 	if offset <= a.Target.Start {
 		offset, r.Confidence = a.Target.Start, Confidence{}
 	}
-	return Result{Offset: offset, Confidence: r.Confidence, High: a.Target.End, MaxDuplicates: a.Target.End - offset, TimestampToLookUp: r.TimestampToLookUp}
+	return Result{
+		Offset:            offset,
+		Confidence:        r.Confidence,
+		High:              a.Target.End,
+		MaxDuplicates:     a.Target.End - offset,
+		TimestampToLookUp: r.TimestampToLookUp,
+	}
 }
 
 // resume returns the target offset at which a consumer must start, and its index j in a.target. It uses only compared records and syncs.

@@ -23,7 +23,12 @@ func CommitWithoutVerifying(ctx context.Context, p *plan.Plan, t Target, note fu
 	// Commit concurrently: a coordinator delays each commit a few milliseconds for batching, and serves one request per connection at a
 	// time. The follow command reuses its connections, so it can afford more of them than the apply command.
 	const groupsEach, most = 4, 50
-	e := &engine{plan: p, target: t, opts: Options{ExplainMM2Commit: overtaken, Parallel: min(1+len(p.Groups)/groupsEach, most)}, jobs: newJobs(p, nil)}
+	e := &engine{
+		plan:   p,
+		target: t,
+		opts:   Options{ExplainMM2Commit: overtaken, Parallel: min(1+len(p.Groups)/groupsEach, most)},
+		jobs:   newJobs(p, nil),
+	}
 	var intended []GroupOffsetChange
 	sent, err := e.send(ctx, e.jobs, func(js []*groupJob) error {
 		if len(js) == 0 {

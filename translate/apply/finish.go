@@ -31,7 +31,14 @@ func (e *engine) summary() *Summary {
 }
 
 func (j *groupJob) outcome() GroupOutcome {
-	out := GroupOutcome{Group: j.plan.Group, TargetGroup: j.group, Type: j.plan.Type, State: StateUntouched, Remarks: slices.Concat(j.plan.Remarks, j.remarks), Partitions: make([]PartitionOutcome, 0, len(j.rows))}
+	out := GroupOutcome{
+		Group:       j.plan.Group,
+		TargetGroup: j.group,
+		Type:        j.plan.Type,
+		State:       StateUntouched,
+		Remarks:     slices.Concat(j.plan.Remarks, j.remarks),
+		Partitions:  make([]PartitionOutcome, 0, len(j.rows)),
+	}
 	grave := func(s State) {
 		if severity[s] > severity[out.State] {
 			out.State = s
@@ -39,7 +46,18 @@ func (j *groupJob) outcome() GroupOutcome {
 	}
 	done, undone := false, false
 	for _, r := range j.rows {
-		p := PartitionOutcome{Topic: r.tp.Topic, Partition: r.tp.Partition, State: r.state, Before: r.before, To: r.want, Found: r.found, Code: r.code, Reason: r.why, ChangedSinceWrite: r.moved, Remark: r.remark}
+		p := PartitionOutcome{
+			Topic:             r.tp.Topic,
+			Partition:         r.tp.Partition,
+			State:             r.state,
+			Before:            r.before,
+			To:                r.want,
+			Found:             r.found,
+			Code:              r.code,
+			Reason:            r.why,
+			ChangedSinceWrite: r.moved,
+			Remark:            r.remark,
+		}
 		if j.refusal != nil && r.planned() && r.state == StateUntouched {
 			p.State = StateRefused
 		}

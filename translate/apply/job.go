@@ -141,7 +141,12 @@ func newJobs(p *plan.Plan, l *JournalContents) []*groupJob {
 		j.rows = make([]*partitionJob, 0, len(rows))
 		for k := range g.Rows {
 			pr, r := &g.Rows[k], &rows[k]
-			*r = partitionJob{plan: pr, tp: kafka.TopicPartition{Topic: pr.TargetTopic, Partition: pr.Partition}, before: pr.CurrentCommit, state: StateUntouched}
+			*r = partitionJob{
+				plan:   pr,
+				tp:     kafka.TopicPartition{Topic: pr.TargetTopic, Partition: pr.Partition},
+				before: pr.CurrentCommit,
+				state:  StateUntouched,
+			}
 			switch pr.Action {
 			case plan.ActionCommit, ActionDeleteOffset, plan.ActionAlreadyCorrect:
 				r.want = plannedCommit(p, g, pr)

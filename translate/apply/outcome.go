@@ -110,7 +110,17 @@ const (
 	StateUntouched       State = "left"    // no write was planned, or a rollback skipped an offset that someone else had changed
 )
 
-var severity = map[State]int{StateUntouched: 0, StateAlreadyCorrect: 1, StateOffsetDeleted: 2, StateWritten: 3, StateRefused: 4, StateFailed: 5, StatePartlyWritten: 6, StateUnknown: 7, StateReadBackDiffers: 8}
+var severity = map[State]int{
+	StateUntouched:       0,
+	StateAlreadyCorrect:  1,
+	StateOffsetDeleted:   2,
+	StateWritten:         3,
+	StateRefused:         4,
+	StateFailed:          5,
+	StatePartlyWritten:   6,
+	StateUnknown:         7,
+	StateReadBackDiffers: 8,
+}
 
 type GroupOutcome struct {
 	Group       string             `json:"group"`

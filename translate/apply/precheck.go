@@ -21,7 +21,11 @@ func (e *engine) checkPlan(ctx context.Context) (*Refusal, error) {
 	seen := map[string]bool{}
 	for _, j := range newJobs(p, nil) {
 		if seen[j.group] {
-			return &Refusal{Code: codes.PlanStale, Reason: fmt.Sprintf("the plan lists target group %s twice", j.group), Fix: nextReplan}, nil
+			return &Refusal{
+				Code:   codes.PlanStale,
+				Reason: fmt.Sprintf("the plan lists target group %s twice", j.group),
+				Fix:    nextReplan,
+			}, nil
 		}
 		seen[j.group] = true
 	}

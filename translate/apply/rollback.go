@@ -18,7 +18,21 @@ import (
 func Rollback(ctx context.Context, l *JournalContents, t Target, j Journal, o Options) (*Outcome, error) {
 	o.setDefaults()
 	p, gone := rollbackPlan(l, findUnjournaledWrites(cmp.Or(o.ReadContext, ctx), l, t), o)
-	e := &engine{plan: p, target: t, journal: j, opts: o, isRollback: true, header: JournalHeader{SchemaVersion: JournalVersion, Command: rollbackCommand, Tool: o.Tool, PlanDigest: p.Digest, UndoesJournal: l.Path, DeleteGroups: gone}}
+	e := &engine{
+		plan:       p,
+		target:     t,
+		journal:    j,
+		opts:       o,
+		isRollback: true,
+		header: JournalHeader{
+			SchemaVersion: JournalVersion,
+			Command:       rollbackCommand,
+			Tool:          o.Tool,
+			PlanDigest:    p.Digest,
+			UndoesJournal: l.Path,
+			DeleteGroups:  gone,
+		},
+	}
 	return e.run(ctx, rollbackCommand)
 }
 
@@ -62,8 +76,18 @@ func rollbackPlan(j *JournalContents, doubts map[string]suspectGroup, o Options)
 		for _, tp := range tr.order {
 			t, r := tr.rows[tp], rows[tp]
 			n := plan.Row{
-				Topic: r.Topic, TargetTopic: tp.Topic, Partition: tp.Partition, TopicID: r.TopicID, TargetTopicID: r.TargetTopicID,
-				Action: plan.ActionCommit, SourceCommit: t.before, SourceOrigin: "journal", CurrentCommit: t.to, CommitEpoch: kafka.NoLeaderEpoch, Basis: plan.ByJournal, SourceEnd: -1,
+				Topic:         r.Topic,
+				TargetTopic:   tp.Topic,
+				Partition:     tp.Partition,
+				TopicID:       r.TopicID,
+				TargetTopicID: r.TargetTopicID,
+				Action:        plan.ActionCommit,
+				SourceCommit:  t.before,
+				SourceOrigin:  "journal",
+				CurrentCommit: t.to,
+				CommitEpoch:   kafka.NoLeaderEpoch,
+				Basis:         plan.ByJournal,
+				SourceEnd:     -1,
 			}
 			if t.before == nil {
 				n.Action = ActionDeleteOffset

@@ -33,7 +33,14 @@ type engine struct {
 // Run commits a plan's offsets on the target. Refusals are reported in the outcome. An error means that a cluster was unreachable or the
 // context ended before anything was written. The journal stays empty until just before the first write.
 func Run(ctx context.Context, p *plan.Plan, t Target, s Source, j Journal, o Options) (*Outcome, error) {
-	e := &engine{plan: clonePlan(p), target: t, source: s, journal: j, opts: o, header: JournalHeader{SchemaVersion: JournalVersion, Command: "apply", Tool: o.Tool, PlanDigest: p.Digest}}
+	e := &engine{
+		plan:    clonePlan(p),
+		target:  t,
+		source:  s,
+		journal: j,
+		opts:    o,
+		header:  JournalHeader{SchemaVersion: JournalVersion, Command: "apply", Tool: o.Tool, PlanDigest: p.Digest},
+	}
 	return e.run(ctx, "apply")
 }
 
@@ -41,14 +48,32 @@ func Run(ctx context.Context, p *plan.Plan, t Target, s Source, j Journal, o Opt
 // result for a commit, Resume reads the offset on the target. The new offset means that the commit succeeded, and the old one that it must
 // be sent again. Any other offset leaves the group unchanged, with an error.
 func Resume(ctx context.Context, l *JournalContents, t Target, s Source, j Journal, o Options) (*Outcome, error) {
-	e := &engine{plan: clonePlan(l.Header.Plan), target: t, source: s, journal: j, opts: o, resumed: l, header: l.Header, isRollback: l.Header.Command == rollbackCommand}
+	e := &engine{
+		plan:       clonePlan(l.Header.Plan),
+		target:     t,
+		source:     s,
+		journal:    j,
+		opts:       o,
+		resumed:    l,
+		header:     l.Header,
+		isRollback: l.Header.Command == rollbackCommand,
+	}
 	return e.run(ctx, "resume")
 }
 
 func (e *engine) run(ctx context.Context, command string) (*Outcome, error) {
 	e.opts.setDefaults()
 	p := e.plan
-	e.out = &Outcome{SchemaVersion: SchemaVersion, Tool: e.opts.Tool, Command: command, Flow: p.Flow, Direction: p.Direction, Cluster: p.To, PlanDigest: cmp.Or(e.header.PlanDigest, p.Digest), Started: e.opts.timestamp()}
+	e.out = &Outcome{
+		SchemaVersion: SchemaVersion,
+		Tool:          e.opts.Tool,
+		Command:       command,
+		Flow:          p.Flow,
+		Direction:     p.Direction,
+		Cluster:       p.To,
+		PlanDigest:    cmp.Or(e.header.PlanDigest, p.Digest),
+		Started:       e.opts.timestamp(),
+	}
 	reading := cmp.Or(e.opts.ReadContext, ctx)
 	ref, err := e.checkPlan(reading)
 	if err != nil {
@@ -260,7 +285,13 @@ func (e *engine) newRefusalEntries() (out []JournalEntry) {
 func (e *engine) journalIntents(js []*groupJob) error {
 	es := e.newRefusalEntries()
 	for _, j := range js {
-		es = append(es, JournalEntry{Kind: KindIntent, Group: j.group, Existed: j.existed, DeleteGroup: j.shouldDelete, Partitions: j.plannedWrites()})
+		es = append(es, JournalEntry{
+			Kind:        KindIntent,
+			Group:       j.group,
+			Existed:     j.existed,
+			DeleteGroup: j.shouldDelete,
+			Partitions:  j.plannedWrites(),
+		})
 	}
 	if e.appendJournal(es...); e.journalFailure != nil {
 		return errors.New(e.journalFailure.Reason)

@@ -41,11 +41,13 @@ func findUnjournaledWrites(ctx context.Context, l *JournalContents, t Target) ma
 // checkUnjournaled reports whether mm2doctor may have committed for the group: an offset has changed to the planned one, or is unreadable.
 func (j *groupJob) checkUnjournaled(now LiveGroup) (d suspectGroup, found bool) {
 	d.planned = &groupHistory{existed: true, rows: map[kafka.TopicPartition]*partitionHistory{}}
-	d.Refusal = Refusal{Code: codes.PartlyApplied,
+	d.Refusal = Refusal{
+		Code: codes.PartlyApplied,
 		Reason: "the group has the planned offsets, but the journal has no record of writing them: " +
 			"the journal was truncated, or another run or MirrorMaker 2 wrote the same offsets",
 		Fix: "roll back with the complete journal, or with that of the other run; without one, -v shows under \"to\" the offsets that the " +
-			"group had when the plan was created: set those with translate --from-file"}
+			"group had when the plan was created: set those with translate --from-file",
+	}
 	for _, p := range j.rows {
 		if p.plan.Action != plan.ActionCommit && p.plan.Action != ActionDeleteOffset {
 			continue

@@ -75,7 +75,16 @@ type PartitionVerification struct {
 // or was made for another cluster.
 func Verify(ctx context.Context, p *plan.Plan, t Target, o Options) (*Verification, error) {
 	o.setDefaults()
-	v := &Verification{SchemaVersion: SchemaVersion, Tool: o.Tool, Command: "verify", Flow: p.Flow, Cluster: p.To, PlanDigest: p.Digest, VerifiedAt: o.timestamp(), Groups: []GroupVerification{}}
+	v := &Verification{
+		SchemaVersion: SchemaVersion,
+		Tool:          o.Tool,
+		Command:       "verify",
+		Flow:          p.Flow,
+		Cluster:       p.To,
+		PlanDigest:    p.Digest,
+		VerifiedAt:    o.timestamp(),
+		Groups:        []GroupVerification{},
+	}
 	e := &engine{plan: clonePlan(p), target: t, opts: o, isRollback: p.Command == rollbackCommand}
 	e.opts.MaxPlanAge = 1<<63 - 1
 	ref, err := e.checkPlan(ctx)
@@ -102,7 +111,14 @@ func Verify(ctx context.Context, p *plan.Plan, t Target, o Options) (*Verificati
 	ends := e.fetchEpochEnds(ctx, js, now)
 	for _, j := range js {
 		g := now[j.group]
-		out := GroupVerification{Group: j.plan.Group, TargetGroup: j.group, State: g.State, Type: g.Type, Members: g.Members, Partitions: []PartitionVerification{}}
+		out := GroupVerification{
+			Group:       j.plan.Group,
+			TargetGroup: j.group,
+			State:       g.State,
+			Type:        g.Type,
+			Members:     g.Members,
+			Partitions:  []PartitionVerification{},
+		}
 		for _, r := range j.rows {
 			if !r.planned() {
 				v.Summary.NotSet++

@@ -54,7 +54,11 @@ func (w wireCluster) Groups(ctx context.Context, ids []string) map[string]LiveGr
 			g.Err = cmp.Or(g.Err, starts[id].Err)
 			g.Offsets = map[kafka.TopicPartition]LiveOffset{}
 			for _, o := range starts[id].Offsets {
-				g.Offsets[kafka.TopicPartition{Topic: o.Topic, Partition: o.Partition}] = LiveOffset{CommittedOffset: plan.CommittedOffset{Offset: o.StartOffset, LeaderEpoch: kafka.NoLeaderEpoch}, Err: o.Err, Lag: lagOf(o)}
+				g.Offsets[kafka.TopicPartition{Topic: o.Topic, Partition: o.Partition}] = LiveOffset{
+					CommittedOffset: plan.CommittedOffset{Offset: o.StartOffset, LeaderEpoch: kafka.NoLeaderEpoch},
+					Err:             o.Err,
+					Lag:             lagOf(o),
+				}
 			}
 		} else {
 			g.Err = cmp.Or(g.Err, offsets[id].Err)
@@ -158,7 +162,13 @@ func (w wireCluster) Epochs(ctx context.Context, queries []EpochQuery) []EpochEn
 func (w wireCluster) Commit(ctx context.Context, group string, values []PartitionCommit, keepMs int64) WriteResult {
 	cs := make([]wire.OffsetCommit, 0, len(values))
 	for _, v := range values {
-		cs = append(cs, wire.OffsetCommit{Topic: v.Topic, Partition: v.Partition, Offset: v.Offset, Epoch: v.LeaderEpoch, Metadata: v.Metadata})
+		cs = append(cs, wire.OffsetCommit{
+			Topic:     v.Topic,
+			Partition: v.Partition,
+			Offset:    v.Offset,
+			Epoch:     v.LeaderEpoch,
+			Metadata:  v.Metadata,
+		})
 	}
 	rs, err := w.c.CommitOffsets(ctx, group, cs, wire.CommitOptions{RetentionMs: keepMs})
 	a := WriteResult{Err: err, PartitionErrors: map[kafka.TopicPartition]error{}}

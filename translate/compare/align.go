@@ -33,7 +33,14 @@ func (o *offsetRange) include(first, last int64) {
 func (o offsetRange) isEmpty() bool { return o.last == none }
 
 func newPartitionWalk(p *partition, source, target *stream) *partitionWalk {
-	w := &partitionWalk{partition: p, source: source, target: target, sourceEnd: min(p.sourceEnd, source.limit), last: offsetPair{none, none}, counts: RecordCounts{}}
+	w := &partitionWalk{
+		partition: p,
+		source:    source,
+		target:    target,
+		sourceEnd: min(p.sourceEnd, source.limit),
+		last:      offsetPair{none, none},
+		counts:    RecordCounts{},
+	}
 	w.paired.source, w.paired.target = offsetRange{math.MaxInt64, none}, offsetRange{math.MaxInt64, none}
 	return w
 }

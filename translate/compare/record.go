@@ -101,10 +101,23 @@ func parseRow(b []byte) unpairedRecord {
 	long := func(i int) uint64 { return binary.LittleEndian.Uint64(b[8*i:]) }
 	short := func(i int) uint32 { return binary.LittleEndian.Uint32(b[72+4*i:]) }
 	return unpairedRecord{
-		Record:  match.Record{Offset: int64(long(0)), Time: int64(long(1)), Key: long(2), Value: long(3), Headers: long(4), Flags: match.RecordFlags(b[84])},
-		sortKey: long(5), after: offsetPair{int64(long(6)), int64(long(7))}, otherOffset: int64(long(8)),
-		partition: int32(short(0)), otherPartition: int32(short(1)), seq: short(2),
-		changed: match.RecordFields(b[85]), hasIdentical: b[86] == 1, onTarget: b[87] == 1,
+		Record: match.Record{
+			Offset:  int64(long(0)),
+			Time:    int64(long(1)),
+			Key:     long(2),
+			Value:   long(3),
+			Headers: long(4),
+			Flags:   match.RecordFlags(b[84]),
+		},
+		sortKey:        long(5),
+		after:          offsetPair{int64(long(6)), int64(long(7))},
+		otherOffset:    int64(long(8)),
+		partition:      int32(short(0)),
+		otherPartition: int32(short(1)),
+		seq:            short(2),
+		changed:        match.RecordFields(b[85]),
+		hasIdentical:   b[86] == 1,
+		onTarget:       b[87] == 1,
 	}
 }
 

@@ -50,7 +50,17 @@ const (
 
 func newStream(l partitionLog, b match.Bounds, parts match.RecordFields, from, limit int64) *stream {
 	from = max(from, b.Start)
-	return &stream{partitionLog: l, Bounds: b, fields: parts, from: from, next: from, limit: limit, lastHole: none, oldest: math.MaxInt64, newest: math.MinInt64}
+	return &stream{
+		partitionLog: l,
+		Bounds:       b,
+		fields:       parts,
+		from:         from,
+		next:         from,
+		limit:        limit,
+		lastHole:     none,
+		oldest:       math.MaxInt64,
+		newest:       math.MinInt64,
+	}
 }
 
 func (s *stream) end() int64 { return min(s.limit, s.LastStable) }

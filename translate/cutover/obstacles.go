@@ -78,9 +78,14 @@ func diagnosisObstacles(r *finding.Report, ranAllChecks bool) (obstacles []Obsta
 	}
 	for _, s := range r.Stages {
 		if ranAllChecks && s.Stage == finding.StageReplication && s.Status == "unknown" && len(obstacles) == 0 {
-			obstacles = append(obstacles, Obstacle{ID: UnknownReplication, Title: "Replication could not be checked",
-				Cause: "it is unknown whether all records are being replicated, although " + s.Text,
-				Fix:   advice("If MirrorMaker 2 has just started, try again in a minute. Otherwise mm2doctor diagnose -v shows what is unknown."), IsAcceptable: true, IsUnknown: true})
+			obstacles = append(obstacles, Obstacle{
+				ID:           UnknownReplication,
+				Title:        "Replication could not be checked",
+				Cause:        "it is unknown whether all records are being replicated, although " + s.Text,
+				Fix:          advice("If MirrorMaker 2 has just started, try again in a minute. Otherwise mm2doctor diagnose -v shows what is unknown."),
+				IsAcceptable: true,
+				IsUnknown:    true,
+			})
 		}
 	}
 	return obstacles, notes
@@ -155,9 +160,13 @@ func uncommittedObstacle(p *plan.Plan, c plan.Caveat) []Obstacle {
 	for _, e := range p.LogEnds {
 		isEmpty[e.From] = e.IsEmpty
 	}
-	o := Obstacle{ID: NoCommittedOffset, Title: "A group has no committed offset in a partition with records", Cause: c.Message,
+	o := Obstacle{
+		ID:           NoCommittedOffset,
+		Title:        "A group has no committed offset in a partition with records",
+		Cause:        c.Message,
 		IsAcceptable: true,
-		Fix:          advice("Let the group commit in these partitions on %s, or set its offsets there with kafka-consumer-groups.sh.", p.From.Alias)}
+		Fix:          advice("Let the group commit in these partitions on %s, or set its offsets there with kafka-consumer-groups.sh.", p.From.Alias),
+	}
 	for _, s := range c.Subjects {
 		if slices.ContainsFunc(s.Partitions, func(id int32) bool { return !isEmpty[kafka.TopicPartition{Topic: s.Topic, Partition: id}] }) {
 			o.Groups, o.Topics = append(o.Groups, s.Group), append(o.Topics, s.Topic)
@@ -216,10 +225,15 @@ func unknownEndsObstacle(p *plan.Plan, sourceEnds map[string][]int64) []Obstacle
 		return nil
 	}
 	topics = sortedSet(topics)
-	return []Obstacle{{ID: UnknownReplication, Title: "It is unknown whether the last records are replicated", Topics: topics,
-		IsAcceptable: true, IsUnknown: true,
-		Cause: fmt.Sprintf("neither offset syncs nor records show where %s end on %q", flow.JoinTruncated(sortedSet(partitions), 5), p.To.Alias),
-		Fix:   advice("mm2doctor compare --topic %s shows whether records are missing.", topics[0])}}
+	return []Obstacle{{
+		ID:           UnknownReplication,
+		Title:        "It is unknown whether the last records are replicated",
+		Topics:       topics,
+		IsAcceptable: true,
+		IsUnknown:    true,
+		Cause:        fmt.Sprintf("neither offset syncs nor records show where %s end on %q", flow.JoinTruncated(sortedSet(partitions), 5), p.To.Alias),
+		Fix:          advice("mm2doctor compare --topic %s shows whether records are missing.", topics[0]),
+	}}
 }
 
 // lostOffsetsObstacle names the groups that had offsets at the check which the final plan lacks. A broker may expire the old offsets of a
@@ -242,11 +256,16 @@ func lostOffsetsObstacle(saved *statefile.State, savedPath string, p *plan.Plan)
 	if groups = sortedSet(groups); len(groups) == 0 {
 		return nil
 	}
-	return []Obstacle{{ID: LostOffsets, Title: "Groups have lost committed offsets since the check", Groups: groups, IsAcceptable: true,
-		Cause: fmt.Sprintf("their offsets on %q have expired or were deleted", p.From.Alias),
+	return []Obstacle{{
+		ID:           LostOffsets,
+		Title:        "Groups have lost committed offsets since the check",
+		Groups:       groups,
+		IsAcceptable: true,
+		Cause:        fmt.Sprintf("their offsets on %q have expired or were deleted", p.From.Alias),
 		Fix: advice("Set the offsets that were saved at the check with mm2doctor translate --source-lost --state %s --group GROUP --apply, "+
 			"then accept this.",
-			finding.ShellQuote(savedPath))}}
+			finding.ShellQuote(savedPath)),
+	}}
 }
 
 // topicMoves returns the plan's topics that have a target topic.

@@ -219,8 +219,16 @@ func (r *runner) begin(ctx context.Context) error {
 			return err
 		}
 	}
-	m := &Move{IsReverse: r.Planning.Reverse, From: r.fromInfo, To: r.toInfo, Topics: topicMoves(x.plan), Accepted: x.Accepted, Notes: x.Notes,
-		UsesReturnFlow: x.usesReturnFlow, Times: Times{Started: started, Checked: r.Now().UTC()}}
+	m := &Move{
+		IsReverse:      r.Planning.Reverse,
+		From:           r.fromInfo,
+		To:             r.toInfo,
+		Topics:         topicMoves(x.plan),
+		Accepted:       x.Accepted,
+		Notes:          x.Notes,
+		UsesReturnFlow: x.usesReturnFlow,
+		Times:          Times{Started: started, Checked: r.Now().UTC()},
+	}
 	for _, id := range x.Groups {
 		m.Groups = append(m.Groups, GroupMove{ID: id})
 	}

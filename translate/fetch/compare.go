@@ -155,7 +155,12 @@ func (l *locator) comparePendingPartitions(ctx context.Context, todo []*partitio
 	l.budget.spare.Store(0)
 	cacheSize := maxCachedRecords / (2 * min(maxDeepSearches, len(todo)))
 	l.runSearches("comparing records in", "partitions", len(todo), func(i int, memory *lease) {
-		a := &allowance{budget: l.budget, memory: memory, left: max(share, minShareBytes, todo[i].neededBytes), borrowable: maxBorrowedBytes}
+		a := &allowance{
+			budget:     l.budget,
+			memory:     memory,
+			left:       max(share, minShareBytes, todo[i].neededBytes),
+			borrowable: maxBorrowedBytes,
+		}
 		l.compare(ctx, todo[i], cacheSize, a)
 		borrowed := maxBorrowedBytes - a.borrowable
 		l.budget.spare.Add(min(share+borrowed-a.spent, maxBorrowedBytes)) // negative if the search exceeded its share
@@ -320,11 +325,17 @@ func (l *locator) newReader(ctx context.Context, at plan.ClusterPartition, cache
 	f := l.fetchers[at.Cluster]
 	c := newCache(at.TopicPartition, f, l.opts.PageBytes, cacheSize)
 	c.stable = b.LastStable
-	return &partitionReader{ctx: ctx, cache: c, bounds: b, allowance: m, offsetForTime: func(ctx context.Context, ms int64) (int64, bool, error) {
-		f.used.times.Add(1)
-		a := f.client.ListOffsetsBatched(ctx, wire.ListOffsetsQuery{Topic: at.Topic, Partition: at.Partition, Timestamp: ms})[0]
-		return a.Offset, a.Err == nil && a.Offset >= 0, a.Err
-	}}
+	return &partitionReader{
+		ctx:       ctx,
+		cache:     c,
+		bounds:    b,
+		allowance: m,
+		offsetForTime: func(ctx context.Context, ms int64) (int64, bool, error) {
+			f.used.times.Add(1)
+			a := f.client.ListOffsetsBatched(ctx, wire.ListOffsetsQuery{Topic: at.Topic, Partition: at.Partition, Timestamp: ms})[0]
+			return a.Offset, a.Err == nil && a.Offset >= 0, a.Err
+		},
+	}
 }
 
 // markFailed records one read error for all the given offsets, so that a dead broker costs only one timeout per partition.
@@ -349,7 +360,11 @@ func countDifferences(finder *match.Locator, proposal *match.Proposal, a *plan.T
 	for _, offset := range also {
 		c, err := finder.ImpactOfResumingAt(found, offset)
 		if at := a.Target.Clamp(offset); err != nil {
-			c = match.OffsetImpact{Offset: offset, Duplicates: max(0, found.Offset-at) + found.MaxDuplicates, Skipped: max(0, at-found.Offset)}
+			c = match.OffsetImpact{
+				Offset:     offset,
+				Duplicates: max(0, found.Offset-at) + found.MaxDuplicates,
+				Skipped:    max(0, at-found.Offset),
+			}
 		}
 		impact := plan.OffsetImpact{Offset: c.Offset, Duplicates: c.Duplicates, Skipped: c.Skipped, IsExact: c.IsExact}
 		if c.Skipped == 0 && offset > found.Offset {

@@ -36,8 +36,15 @@ type sampler struct {
 // FindTargetTopics finds each source topic's target topic, for any replicator. It searches by name, then by record content, and confirms
 // every candidate by sampling records. It returns the remaining budget, and fails only if it cannot list a cluster's topics or ctx ends.
 func FindTargetTopics(ctx context.Context, q TargetTopicQuery) (plan.TargetCandidates, ReadBudget, error) {
-	s := &sampler{TargetTopicQuery: q, partitions: map[string]map[string]int{},
-		locator: &locator{opts: Options{Progress: func(string) {}, PageBytes: samplePage, Budget: q.Budget}, clusters: map[string]Cluster{}, fetchers: map[string]*fetcher{}}}
+	s := &sampler{
+		TargetTopicQuery: q,
+		partitions:       map[string]map[string]int{},
+		locator: &locator{
+			opts:     Options{Progress: func(string) {}, PageBytes: samplePage, Budget: q.Budget},
+			clusters: map[string]Cluster{},
+			fetchers: map[string]*fetcher{},
+		},
+	}
 	if q.Progress != nil {
 		s.opts.Progress = q.Progress
 	}

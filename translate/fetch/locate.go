@@ -62,8 +62,14 @@ type locator struct {
 // newLocator groups the offsets to translate by partition. It first lowers any offset that a log truncation has invalidated, because all
 // later steps need the final offsets.
 func newLocator(ctx context.Context, clusters []Cluster, ps []plan.TranslationRequest, o Options) *locator {
-	l := &locator{opts: o, positions: ps, answers: make([]plan.TranslationResult, len(ps)), clusters: map[string]Cluster{}, fetchers: map[string]*fetcher{},
-		consumedLost: map[int]int64{}}
+	l := &locator{
+		opts:         o,
+		positions:    ps,
+		answers:      make([]plan.TranslationResult, len(ps)),
+		clusters:     map[string]Cluster{},
+		fetchers:     map[string]*fetcher{},
+		consumedLost: map[int]int64{},
+	}
 	var mu sync.Mutex
 	l.opts.Progress = func(s string) {
 		if o.Progress != nil {

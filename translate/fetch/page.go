@@ -80,7 +80,14 @@ func fingerprint(r *kafka.Record, flags match.RecordFlags) match.Record {
 	if r.Value == nil {
 		flags |= match.NullValue
 	}
-	return match.Record{Offset: r.Offset, Time: r.Timestamp, Key: maphash.Bytes(seed, r.Key), Value: maphash.Bytes(seed, r.Value), Headers: hashHeaders(r.Headers), Flags: flags}
+	return match.Record{
+		Offset:  r.Offset,
+		Time:    r.Timestamp,
+		Key:     maphash.Bytes(seed, r.Key),
+		Value:   maphash.Bytes(seed, r.Value),
+		Headers: hashHeaders(r.Headers),
+		Flags:   flags,
+	}
 }
 
 // ignoredHeaders lists header keys excluded from fingerprints. It is empty except in test builds with the labtruth tag.

@@ -30,12 +30,25 @@ type cluster struct {
 }
 
 func newCluster(client *wire.Client, survey *snapshot.Snapshot, alias string) *cluster {
-	c := &cluster{client: client, topics: map[string]snapshot.Topic{}, inUse: map[string]bool{}, changed: map[string]bool{}, elected: map[kafka.TopicPartition]bool{}}
+	c := &cluster{
+		client:  client,
+		topics:  map[string]snapshot.Topic{},
+		inUse:   map[string]bool{},
+		changed: map[string]bool{},
+		elected: map[kafka.TopicPartition]bool{},
+	}
 	for _, x := range survey.Clusters {
 		if x.Alias != alias {
 			continue
 		}
-		c.base = snapshot.Cluster{Alias: alias, Bootstrap: x.Bootstrap, ID: x.ID, Version: x.Version, TopicsComplete: x.TopicsComplete, GroupsComplete: x.GroupsComplete}
+		c.base = snapshot.Cluster{
+			Alias:          alias,
+			Bootstrap:      x.Bootstrap,
+			ID:             x.ID,
+			Version:        x.Version,
+			TopicsComplete: x.TopicsComplete,
+			GroupsComplete: x.GroupsComplete,
+		}
 		for _, t := range x.Topics.ValueOr(nil) {
 			c.topics[t.Name] = t
 		}
@@ -67,8 +80,11 @@ func (c *cluster) readTopics(ctx context.Context, now time.Time) (changed bool, 
 		return false, err
 	}
 	if id := c.base.ID.ValueOr(""); md.ClusterID != id {
-		return false, &plan.Refusal{Code: codes.WrongCluster, Reason: fmt.Sprintf("the address of %s led to cluster %s, and now leads to %s", c.base.Alias, id, md.ClusterID),
-			Fix: "correct the address; nothing is written until then"}
+		return false, &plan.Refusal{
+			Code:   codes.WrongCluster,
+			Reason: fmt.Sprintf("the address of %s led to cluster %s, and now leads to %s", c.base.Alias, id, md.ClusterID),
+			Fix:    "correct the address; nothing is written until then",
+		}
 	}
 	if names == nil {
 		c.listed = now

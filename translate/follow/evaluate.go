@@ -136,8 +136,18 @@ func (f *Follower) translationOf(g *group, r *plan.Row, a *plan.TranslationResul
 	if t.isCurrent, t.isCommitted, t.distance = to != nil && isRead && isFound, false, unknownDistance; !t.isCurrent && isNotRewound && t.Target >= 0 {
 		return t // the translation failed, so keep the previous one
 	}
-	t.Entry = statefile.Entry{Group: g.id, Topic: r.Topic, TargetTopic: r.TargetTopic, Partition: r.Partition, TopicID: r.TopicID,
-		TargetTopicID: r.TargetTopicID, Offset: r.SourceCommit.Offset, Metadata: r.SourceCommit.Metadata, Target: kafka.NoOffset, Time: now.UnixMilli()}
+	t.Entry = statefile.Entry{
+		Group:         g.id,
+		Topic:         r.Topic,
+		TargetTopic:   r.TargetTopic,
+		Partition:     r.Partition,
+		TopicID:       r.TopicID,
+		TargetTopicID: r.TargetTopicID,
+		Offset:        r.SourceCommit.Offset,
+		Metadata:      r.SourceCommit.Metadata,
+		Target:        kafka.NoOffset,
+		Time:          now.UnixMilli(),
+	}
 	if a.ResumeAt != nil {
 		t.Offset, t.TruncatedCommit = *a.ResumeAt, r.SourceCommit.Offset
 	}
@@ -263,7 +273,11 @@ func translatedStatus(r *plan.Row, t *translation) GroupStatus {
 	} else if t.isCommitted && r.CurrentCommit.Offset > t.Target {
 		cost = fmt.Sprintf("offset %d could not be verified and was not changed; only offsets up to %d are proved to skip nothing", r.CurrentCommit.Offset, t.Target)
 	}
-	return GroupStatus{State: StateInexact, Reason: fmt.Sprintf("%s-%d: %s (%s)", r.TargetTopic, r.Partition, cost, r.Evidence), Fix: "mm2doctor translate -v shows each partition"}
+	return GroupStatus{
+		State:  StateInexact,
+		Reason: fmt.Sprintf("%s-%d: %s (%s)", r.TargetTopic, r.Partition, cost, r.Evidence),
+		Fix:    "mm2doctor translate -v shows each partition",
+	}
 }
 
 func unprovedStatus(r *plan.Row, t *translation, wouldWrite bool) GroupStatus {

@@ -96,7 +96,14 @@ func (t *translation) isExactFor(commit int64) bool {
 
 // answer converts t, which must be exact, to a match.Translation, as if the records had just been compared.
 func (t *translation) answer() *match.Translation {
-	a := &match.Translation{Offset: t.Target, Low: t.Target, High: t.Target + t.MaxDuplicates, Verdict: match.Exact, Safe: t.safe, MaxDuplicates: t.MaxDuplicates}
+	a := &match.Translation{
+		Offset:        t.Target,
+		Low:           t.Target,
+		High:          t.Target + t.MaxDuplicates,
+		Verdict:       match.Exact,
+		Safe:          t.safe,
+		MaxDuplicates: t.MaxDuplicates,
+	}
 	if t.Verdict != precision.Exact {
 		a.Verdict = match.ExactMayRepeat
 	}
@@ -246,7 +253,13 @@ func (g *group) isPending() bool { return g.planned > 0 }
 func (g *group) markCommitted(rows []plan.Row, now time.Time) {
 	for i := range rows {
 		r := &rows[i]
-		value := wire.CommittedOffset{Topic: r.TargetTopic, Partition: r.Partition, Offset: *r.TargetOffset, Epoch: kafka.NoLeaderEpoch, Metadata: r.SourceCommit.Metadata}
+		value := wire.CommittedOffset{
+			Topic:     r.TargetTopic,
+			Partition: r.Partition,
+			Offset:    *r.TargetOffset,
+			Epoch:     kafka.NoLeaderEpoch,
+			Metadata:  r.SourceCommit.Metadata,
+		}
 		if at, found := findCommitted(g.target, r.TargetTopic, r.Partition); found {
 			g.target[at] = value
 		} else {

@@ -87,7 +87,12 @@ func (f *Follower) locate(ctx context.Context, positions []plan.TranslationReque
 func (f *Follower) logIdentity(source, target kafka.TopicPartition) fetch.LogIdentity {
 	from, hasSource := f.source.leaders[source]
 	to, hasTarget := f.target.leaders[target]
-	id := fetch.LogIdentity{SourceTopicID: f.source.topicID(source.Topic), TargetTopicID: f.target.topicID(target.Topic), SourceEpoch: from.epoch, TargetEpoch: to.epoch}
+	id := fetch.LogIdentity{
+		SourceTopicID: f.source.topicID(source.Topic),
+		TargetTopicID: f.target.topicID(target.Topic),
+		SourceEpoch:   from.epoch,
+		TargetEpoch:   to.epoch,
+	}
 	if !hasSource || !hasTarget || min(from.epoch, to.epoch) < 0 || id.SourceTopicID == "" || id.TargetTopicID == "" {
 		return fetch.LogIdentity{}
 	}

@@ -211,4 +211,8 @@ func (l *EventLog) line(r *Report, e event, text string) {
 	l.Err = cmp.Or(l.Err, enc.Encode(e))
 }
 
-var levelMeanings = map[proof.Level]string{proof.Bounded: "an earlier offset is used, which is safe but may cause duplicates", proof.Assumed: "safe if the logged assumption holds", proof.Unverified: "may skip records"}
+var levelMeanings = map[proof.Level]string{
+	proof.Bounded:    "an earlier offset is used, which is safe but may cause duplicates",
+	proof.Assumed:    "safe if the logged assumption holds",
+	proof.Unverified: "may skip records",
+}

@@ -33,8 +33,14 @@ type mm2Sync struct {
 
 func mm2SyncOf(v *flow.Flow) mm2Sync {
 	on, known, why := v.ExplainGroupOffsetSyncEnabled()
-	m := mm2Sync{syncsOn: v.SyncsCluster, syncsTopic: v.SyncsTopic, checkpointsTopic: v.CheckpointsTopic, mayCommit: on || !known, cannotDescribe: map[kafka.GroupType]bool{},
-		checkpoints: map[string]map[kafka.TopicPartition]int64{}}
+	m := mm2Sync{
+		syncsOn:          v.SyncsCluster,
+		syncsTopic:       v.SyncsTopic,
+		checkpointsTopic: v.CheckpointsTopic,
+		mayCommit:        on || !known,
+		cannotDescribe:   map[kafka.GroupType]bool{},
+		checkpoints:      map[string]map[kafka.TopicPartition]int64{},
+	}
 	if s, st := v.Syncs().Get(); st == snapshot.Known {
 		m.syncsOn, m.syncsTopic = s.Cluster, s.Topic
 	}

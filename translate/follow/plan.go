@@ -60,9 +60,20 @@ func (f *Follower) draft(sel plan.Selection, groups []*group, now time.Time) (*p
 func snapshotGroup(id string, d wire.GroupDescription, offsets []wire.CommittedOffset) snapshot.Group {
 	os := make([]snapshot.CommittedOffset, len(offsets))
 	for i, o := range offsets {
-		os[i] = snapshot.CommittedOffset{Topic: o.Topic, Partition: o.Partition, Offset: o.Offset, LeaderEpoch: o.Epoch, Metadata: o.Metadata}
+		os[i] = snapshot.CommittedOffset{
+			Topic:       o.Topic,
+			Partition:   o.Partition,
+			Offset:      o.Offset,
+			LeaderEpoch: o.Epoch,
+			Metadata:    o.Metadata,
+		}
 	}
-	g := snapshot.Group{ID: id, ProtocolType: d.ProtocolType, Offsets: snapshot.KnownFact(os), State: snapshot.AbsentFact[kafka.GroupState]()}
+	g := snapshot.Group{
+		ID:           id,
+		ProtocolType: d.ProtocolType,
+		Offsets:      snapshot.KnownFact(os),
+		State:        snapshot.AbsentFact[kafka.GroupState](),
+	}
 	if d.Exists {
 		var members []snapshot.Member
 		for _, m := range d.Members {

@@ -183,8 +183,11 @@ func (g *group) report(now time.Time) GroupReport {
 		out.worsen(GroupStatus{State: StateCommitPending})
 	}
 	if out.State == StateWaitingForReplication && slices.ContainsFunc(g.translations, func(t translation) bool { return !t.awaitedAt.IsZero() && now.Sub(t.awaitedAt) > maxReplicationWait }) {
-		out.GroupStatus = GroupStatus{State: StateReplicationLagging, Reason: fmt.Sprintf("records that it consumed more than %s ago are still not on the target", maxReplicationWait),
-			Fix: "mm2doctor diagnose shows why replication is lagging"}
+		out.GroupStatus = GroupStatus{
+			State:  StateReplicationLagging,
+			Reason: fmt.Sprintf("records that it consumed more than %s ago are still not on the target", maxReplicationWait),
+			Fix:    "mm2doctor diagnose shows why replication is lagging",
+		}
 	}
 	return out
 }

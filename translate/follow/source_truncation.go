@@ -43,9 +43,16 @@ func (f *Follower) keepEarlierTranslation(x *plan.TranslationRequest, a *plan.Tr
 	if ceiling = a.Target.Clamp(ceiling); ceiling >= found.Offset {
 		return
 	}
-	lowered := &match.Translation{Offset: ceiling, Low: ceiling, High: found.High, Verdict: match.Ambiguous, Safe: found.Safe.AtMost(ceiling),
-		Obstacle: found.Obstacle, MaxDuplicates: found.MaxDuplicates + found.Offset - ceiling,
-		Reason: "not advanced, because the source log may have been truncated"}
+	lowered := &match.Translation{
+		Offset:        ceiling,
+		Low:           ceiling,
+		High:          found.High,
+		Verdict:       match.Ambiguous,
+		Safe:          found.Safe.AtMost(ceiling),
+		Obstacle:      found.Obstacle,
+		MaxDuplicates: found.MaxDuplicates + found.Offset - ceiling,
+		Reason:        "not advanced, because the source log may have been truncated",
+	}
 	if a.ResumeAt != nil {
 		lowered.Reason = "not advanced, because the source log was truncated below the committed offset"
 	}

@@ -24,8 +24,11 @@ const stateRetention = 7 * 24 * time.Hour
 func (f *Follower) restore(s *statefile.State) error {
 	from, to := f.Clusters()
 	if s.Flow != f.config.Selection.Flow || s.SourceID != from.ID || s.TargetID != to.ID {
-		return &plan.Refusal{Code: codes.WrongCluster, Fix: "check the addresses, or use a different file with --state",
-			Reason: fmt.Sprintf("the state file is for flow %s from cluster %s to %s, but this is %s from %s to %s", s.Flow, s.SourceID, s.TargetID, f.config.Selection.Flow, from.ID, to.ID)}
+		return &plan.Refusal{
+			Code:   codes.WrongCluster,
+			Fix:    "check the addresses, or use a different file with --state",
+			Reason: fmt.Sprintf("the state file is for flow %s from cluster %s to %s, but this is %s from %s to %s", s.Flow, s.SourceID, s.TargetID, f.config.Selection.Flow, from.ID, to.ID),
+		}
 	}
 	for _, e := range s.LogEnds {
 		f.ends[kafka.TopicPartition{Topic: e.Topic, Partition: e.Partition}] = e
@@ -74,8 +77,15 @@ func (f *Follower) store(now time.Time, changed bool) error {
 		return nil
 	}
 	from, to := f.Clusters()
-	s := &statefile.State{Tool: f.config.Tool.Name + " " + f.config.Tool.Version, Flow: f.config.Selection.Flow, SourceID: from.ID, TargetID: to.ID,
-		WrittenAt: now.UnixMilli(), Syncs: f.syncs.ExportState(), PackedGroups: make([]statefile.PackedGroupOffsets, 0, len(f.groups))}
+	s := &statefile.State{
+		Tool:         f.config.Tool.Name + " " + f.config.Tool.Version,
+		Flow:         f.config.Selection.Flow,
+		SourceID:     from.ID,
+		TargetID:     to.ID,
+		WrittenAt:    now.UnixMilli(),
+		Syncs:        f.syncs.ExportState(),
+		PackedGroups: make([]statefile.PackedGroupOffsets, 0, len(f.groups)),
+	}
 	for _, g := range f.sortedGroups() {
 		if g.usedOnTarget {
 			s.UsedOnTarget = append(s.UsedOnTarget, g.id)

@@ -40,7 +40,14 @@ func (f *Follower) refreshTopicPairs(ctx context.Context, now time.Time) error {
 		return nil
 	}
 	mask, _ := match.ParseFields(sel.Options.MatchFields) // 0 without --match
-	found, _, err := fetch.FindTargetTopics(ctx, fetch.TargetTopicQuery{From: f.source.reader(), To: f.target.reader(), Topics: topics, TopicMap: sel.TopicMap, PreservedFields: mask, Budget: f.config.FetchOptions.Budget})
+	found, _, err := fetch.FindTargetTopics(ctx, fetch.TargetTopicQuery{
+		From:            f.source.reader(),
+		To:              f.target.reader(),
+		Topics:          topics,
+		TopicMap:        sel.TopicMap,
+		PreservedFields: mask,
+		Budget:          f.config.FetchOptions.Budget,
+	})
 	if err != nil {
 		return err
 	}

@@ -82,8 +82,12 @@ func NewLocator(from, to PartitionReader, syncs []syncstore.Sync, o Options) *Lo
 	}
 	s, t := l.source.Bounds(), l.target.Bounds()
 	// The target range ends at the last stable offset, because records of an open transaction may still be aborted.
-	l.partition = align.PartitionPair{Source: align.LogBounds{Start: s.Start, End: s.End}, Target: align.LogBounds{Start: t.Start, End: t.LastStable},
-		Isolation: o.Isolation, HasOtherProducers: o.HasOtherProducers || o.Replication.PreservedFields != 0}
+	l.partition = align.PartitionPair{
+		Source:            align.LogBounds{Start: s.Start, End: s.End},
+		Target:            align.LogBounds{Start: t.Start, End: t.LastStable},
+		Isolation:         o.Isolation,
+		HasOtherProducers: o.HasOtherProducers || o.Replication.PreservedFields != 0,
+	}
 	l.useSyncs(currentSyncs(syncs, s, t))
 	return l
 }

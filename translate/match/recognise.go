@@ -281,7 +281,12 @@ func compareSamplesBy(sources, targets *sample, mask RecordFields) TopicMatch {
 	l.DistinctMatches, l.IsTargetOlder = len(distinct), 2*older > pairs
 	possible := min(len(known), len(mask.equalRecords(targets.records)))
 	if l.DistinctMatches > 0 && l.DistinctMatches >= min(minAgreeing, (possible+1)/2) && 10*l.MatchingRecords >= min(l.SourceRecords, l.TargetRecords) {
-		l.ReplicationTraits = ReplicationTraits{PreservedFields: mask, IsRepartitioned: moved > 0, PreservesOffsets: shifted == 0 && mask&defaultFields == defaultFields, HasEarlierTimestamps: backdated > 0 && younger == 0}
+		l.ReplicationTraits = ReplicationTraits{
+			PreservedFields:      mask,
+			IsRepartitioned:      moved > 0,
+			PreservesOffsets:     shifted == 0 && mask&defaultFields == defaultFields,
+			HasEarlierTimestamps: backdated > 0 && younger == 0,
+		}
 	}
 	l.IsTargetAhead = l.IsTargetAhead && !l.IsRepartitioned
 	return l

@@ -115,8 +115,14 @@ func (t *repartitionedTopic) readSources(src []PartitionReader) error {
 			}
 			id := t.mask.id(r)
 			_, hasEqual := t.last[id]
-			t.sources = append(t.sources, sourceRecord{offset: r.Offset, time: r.Time, part: int32(p), before: t.otherPartition(id, int32(p)),
-				isUnread: r.Offset >= lowest && committed(r), hasEqual: hasEqual})
+			t.sources = append(t.sources, sourceRecord{
+				offset:   r.Offset,
+				time:     r.Time,
+				part:     int32(p),
+				before:   t.otherPartition(id, int32(p)),
+				isUnread: r.Offset >= lowest && committed(r),
+				hasEqual: hasEqual,
+			})
 			t.last[id], t.hasEquals = int32(len(t.sources)-1), t.hasEquals || hasEqual
 		})
 		if err != nil {

@@ -125,7 +125,14 @@ func (l *Locator) newAnswer(r align.Result) Translation {
 
 // inEmptyLog translates an offset into a partition without records. The only valid offset there, the log start, skips nothing.
 func (l *Locator) inEmptyLog(committed int64, from, to Bounds) Translation {
-	a := Translation{Offset: to.Start, Low: to.Start, High: to.Start, Verdict: Exact, Safe: proof.LogStart(to.stableRange()), Reason: "the target partition contains no records"}
+	a := Translation{
+		Offset:  to.Start,
+		Low:     to.Start,
+		High:    to.Start,
+		Verdict: Exact,
+		Safe:    proof.LogStart(to.stableRange()),
+		Reason:  "the target partition contains no records",
+	}
 	switch keepsOffsets := l.options.Replication.PreservesOffsets; {
 	case keepsOffsets && committed > a.Offset:
 		a.Verdict, a.Unreplicated = NotReplicated, committed-a.Offset
@@ -143,7 +150,14 @@ func (l *Locator) inEmptyLog(committed int64, from, to Bounds) Translation {
 }
 
 func unverified(log Bounds, why string) Translation {
-	return Translation{Offset: log.Start, Safe: proof.Unchecked(log.Start), Low: log.Start, High: log.End, MaxDuplicates: log.End - log.Start, Reason: why}
+	return Translation{
+		Offset:        log.Start,
+		Safe:          proof.Unchecked(log.Start),
+		Low:           log.Start,
+		High:          log.End,
+		MaxDuplicates: log.End - log.Start,
+		Reason:        why,
+	}
 }
 
 func notReplicatedYet(records int64) string {

@@ -59,8 +59,15 @@ func (p *Planner) selectOffsets(ctx context.Context, sel *plan.Selection, limit 
 	p.session.Progress("samples of the source and target topics")
 	reading, cancel := p.session.ContextWithDeadline(ctx)
 	defer cancel()
-	copies, rest, err := fetch.FindTargetTopics(reading, fetch.TargetTopicQuery{From: reader(from), To: reader(to), Topics: plan.TopicsNeedingTargetTopic(p.snap, from, *sel),
-		TopicMap: sel.TopicMap, PreservedFields: mask, Budget: *limit, Progress: p.session.Progress})
+	copies, rest, err := fetch.FindTargetTopics(reading, fetch.TargetTopicQuery{
+		From:            reader(from),
+		To:              reader(to),
+		Topics:          plan.TopicsNeedingTargetTopic(p.snap, from, *sel),
+		TopicMap:        sel.TopicMap,
+		PreservedFields: mask,
+		Budget:          *limit,
+		Progress:        p.session.Progress,
+	})
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
 		return nil, noPlanInTime(err)

@@ -122,7 +122,12 @@ func (p *Planner) takeSnapshot(ctx context.Context) (err error) {
 
 // diagnose runs only those checks on the snapshot whose findings affect a plan.
 func (p *Planner) diagnose() *finding.Report {
-	r, _ := engine.Run(p.snap, engine.Options{Command: "translate", Tool: p.opts.Tool, OnlyCodes: plan.RecreatedTopicCheckCodes, FindingsOnly: true})
+	r, _ := engine.Run(p.snap, engine.Options{
+		Command:      "translate",
+		Tool:         p.opts.Tool,
+		OnlyCodes:    plan.RecreatedTopicCheckCodes,
+		FindingsOnly: true,
+	})
 	return r
 }
 

@@ -18,7 +18,12 @@ func AddRecordComparisons(ctx context.Context, s *session.Session, snap *snapsho
 	defer cancel()
 	for i := range snap.Flows {
 		f := &snap.Flows[i]
-		all := plan.Selection{Flow: f.Name(), Groups: snap.Scope.Groups, Topics: snap.Scope.Topics, Options: plan.Options{IncludeStreams: true}}
+		all := plan.Selection{
+			Flow:    f.Name(),
+			Groups:  snap.Scope.Groups,
+			Topics:  snap.Scope.Topics,
+			Options: plan.Options{IncludeStreams: true},
+		}
 		wants, err := plan.NewDraft(snap, func() *finding.Report { return r }, all)
 		if errors.As(err, &plan.ClusterReadError{}) {
 			continue // the diagnosis already reports the cluster that could not be read

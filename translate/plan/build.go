@@ -12,8 +12,20 @@ import (
 // Build turns a Draft and the translations of its offsets into a Plan. answers must be in the order of Draft.OffsetsToTranslate; a missing
 // one counts as not found. The plan has no digest yet, and only generic MirrorMaker 2 instructions. Build a Draft only once.
 func Build(draft *Draft, answers []TranslationResult, tool finding.ToolInfo) *Plan {
-	p := &Plan{SchemaVersion: SchemaVersion, Tool: tool, Command: "translate", CreatedAt: formatTime(draft.snap.TakenAt), Flow: draft.flow.Name(), Direction: "forward",
-		From: clusterInfo(draft.from, draft.sel.SourceLost), To: clusterInfo(draft.to, false), Options: draft.sel.Options, Scope: draft.scope, TopicPairs: draft.topicPairs, Groups: make([]Group, 0, len(draft.groups))}
+	p := &Plan{
+		SchemaVersion: SchemaVersion,
+		Tool:          tool,
+		Command:       "translate",
+		CreatedAt:     formatTime(draft.snap.TakenAt),
+		Flow:          draft.flow.Name(),
+		Direction:     "forward",
+		From:          clusterInfo(draft.from, draft.sel.SourceLost),
+		To:            clusterInfo(draft.to, false),
+		Options:       draft.sel.Options,
+		Scope:         draft.scope,
+		TopicPairs:    draft.topicPairs,
+		Groups:        make([]Group, 0, len(draft.groups)),
+	}
 	p.IsCertified = true
 	draft.positions = nil // frees memory for a large plan
 	if draft.sel.Reverse {
@@ -180,7 +192,11 @@ func (d *Draft) allOrNothing() {
 		if g.group.Action == ActionRefused {
 			continue
 		}
-		r := &Refusal{Code: first.Code, Reason: "--all-or-nothing was given, and group " + id + " is refused: " + first.Reason, Fix: "fix that group, or omit --all-or-nothing"}
+		r := &Refusal{
+			Code:   first.Code,
+			Reason: "--all-or-nothing was given, and group " + id + " is refused: " + first.Reason,
+			Fix:    "fix that group, or omit --all-or-nothing",
+		}
 		g.refuse(r)
 		for _, x := range g.rows {
 			if x.row.Action == ActionCommit || x.row.Action == ActionAlreadyCorrect {

@@ -18,7 +18,11 @@ import (
 
 func (p *planner) checkClusters() {
 	if a, b := p.from.ID.ValueOr(""), p.to.ID.ValueOr(""); a != "" && a == b {
-		p.planRefusals = append(p.planRefusals, &Refusal{Code: codes.WrongCluster, Reason: fmt.Sprintf("%s and %s are the same cluster: both addresses lead to cluster id %s", p.from.Alias, p.to.Alias, a), Fix: "correct the address of one of them"})
+		p.planRefusals = append(p.planRefusals, &Refusal{
+			Code:   codes.WrongCluster,
+			Reason: fmt.Sprintf("%s and %s are the same cluster: both addresses lead to cluster id %s", p.from.Alias, p.to.Alias, a),
+			Fix:    "correct the address of one of them",
+		})
 	}
 	if s := p.sel.State; s != nil && p.sel.SourceLost {
 		if r := p.checkStateClusters(s); r != nil {
@@ -36,13 +40,21 @@ func (p *planner) checkClusters() {
 		p.planRefusals = append(p.planRefusals, r)
 	}
 	if p.to.ID.ValueOr("") == "" {
-		f := p.finding(&Refusal{Code: codes.WrongCluster, Reason: fmt.Sprintf("the cluster id of %s is unknown (%s): apply will refuse this plan, because it cannot confirm that it writes to the intended cluster", p.to.Alias, cmp.Or(p.to.ID.Reason(), notAsked)), Fix: "plan again with a connection to " + p.to.Alias})
+		f := p.finding(&Refusal{
+			Code:   codes.WrongCluster,
+			Reason: fmt.Sprintf("the cluster id of %s is unknown (%s): apply will refuse this plan, because it cannot confirm that it writes to the intended cluster", p.to.Alias, cmp.Or(p.to.ID.Reason(), notAsked)),
+			Fix:    "plan again with a connection to " + p.to.Alias,
+		})
 		f.Severity = finding.Warning
 		p.findings = append(p.findings, f)
 	}
 	limit := MaxAge.Milliseconds()
 	if old := p.now - p.snap.TakenAt; old > limit {
-		f := p.finding(&Refusal{Code: codes.PlanStale, Reason: fmt.Sprintf("this plan is based on data read %s ago, and the limit is %s: apply will refuse it", finding.FormatAge(old), finding.FormatAge(limit)), Fix: "plan again with a connection to the clusters"})
+		f := p.finding(&Refusal{
+			Code:   codes.PlanStale,
+			Reason: fmt.Sprintf("this plan is based on data read %s ago, and the limit is %s: apply will refuse it", finding.FormatAge(old), finding.FormatAge(limit)),
+			Fix:    "plan again with a connection to the clusters",
+		})
 		f.Severity = finding.Warning
 		p.findings = append(p.findings, f)
 	}
@@ -70,7 +82,11 @@ func (p *planner) checkStateClusters(s *statefile.State) *Refusal {
 	case s.Flow != f.Name():
 		return &Refusal{Code: codes.WrongCluster, Reason: fmt.Sprintf("the state file is for flow %s, not %s", s.Flow, f.Name()), Fix: next}
 	case id != "" && s.TargetID != "" && id != s.TargetID:
-		return &Refusal{Code: codes.WrongCluster, Reason: fmt.Sprintf("the state file is for target cluster %s, but %s is %s", s.TargetID, p.to.Alias, id), Fix: next}
+		return &Refusal{
+			Code:   codes.WrongCluster,
+			Reason: fmt.Sprintf("the state file is for target cluster %s, but %s is %s", s.TargetID, p.to.Alias, id),
+			Fix:    next,
+		}
 	}
 	return nil
 }
@@ -82,11 +98,19 @@ func (p *planner) checkCapturedClusters(b *snapshot.Snapshot) *Refusal {
 	case p.capturedFlow() == nil:
 		return &Refusal{Code: codes.WrongCluster, Reason: fmt.Sprintf("the snapshot does not contain flow %s", p.flow.Name()), Fix: next}
 	case id != "" && old != "" && id != old:
-		return &Refusal{Code: codes.WrongCluster, Reason: fmt.Sprintf("the snapshot is for target cluster %s, but %s is %s", old, p.to.Alias, id), Fix: next}
+		return &Refusal{
+			Code:   codes.WrongCluster,
+			Reason: fmt.Sprintf("the snapshot is for target cluster %s, but %s is %s", old, p.to.Alias, id),
+			Fix:    next,
+		}
 	}
 	if s := p.sel.State; s != nil {
 		if src := flow.ClusterByAlias(b, p.from.Alias).ID.ValueOr(""); src != "" && s.SourceID != "" && src != s.SourceID {
-			return &Refusal{Code: codes.WrongCluster, Reason: fmt.Sprintf("the snapshot is for source cluster %s, but the state file is for %s", src, s.SourceID), Fix: "omit the one that does not belong to this flow"}
+			return &Refusal{
+				Code:   codes.WrongCluster,
+				Reason: fmt.Sprintf("the snapshot is for source cluster %s, but the state file is for %s", src, s.SourceID),
+				Fix:    "omit the one that does not belong to this flow",
+			}
 		}
 	}
 	return nil
@@ -117,7 +141,11 @@ func (p *planner) checkDirection() *Refusal {
 		return nil
 	}
 	if x, ok := f.CheckpointsTopicOnSource().Get(); ok == snapshot.Known {
-		return &Refusal{Code: codes.WrongDirection, Reason: fmt.Sprintf("the checkpoints of %s are stored on %s (%s), which should be their source cluster", f.Name(), x.Cluster, x.Topic), Fix: "the clusters are probably swapped, or the worker is attached to the source: check with mm2doctor diagnose (MM2D-211)"}
+		return &Refusal{
+			Code:   codes.WrongDirection,
+			Reason: fmt.Sprintf("the checkpoints of %s are stored on %s (%s), which should be their source cluster", f.Name(), x.Cluster, x.Topic),
+			Fix:    "the clusters are probably swapped, or the worker is attached to the source: check with mm2doctor diagnose (MM2D-211)",
+		}
 	}
 	var against []string
 	if p.reverseFlow != nil {
@@ -130,15 +158,22 @@ func (p *planner) checkDirection() *Refusal {
 		}
 	}
 	if file, isKnown := f.FileConfig.Get(); isKnown == snapshot.Known && !file.Enabled && p.sel.Reverse {
-		return &Refusal{Code: codes.WrongDirection, Reason: fmt.Sprintf("%s is not enabled, and no offset syncs show that it ever ran", f.Name()),
+		return &Refusal{
+			Code:   codes.WrongDirection,
+			Reason: fmt.Sprintf("%s is not enabled, and no offset syncs show that it ever ran", f.Name()),
 			Fix: fmt.Sprintf("with --reverse, name the flow that the consumers failed over along; to fail back to %s, use --flow %s:%s --reverse",
-				f.Target, f.Target, f.Source)}
+				f.Target, f.Target, f.Source),
+		}
 	}
 	if len(against) > 0 && p.sel.Reverse {
 		return nil // a failback can follow the reverse flow alone
 	}
 	if len(against) > 0 {
-		return &Refusal{Code: codes.WrongDirection, Reason: fmt.Sprintf("found no trace of %s, but found %s: source and target are probably swapped", f.Name(), strings.Join(against, " and ")), Fix: "swap them, select the other flow (--flow), or use --reverse for a failback"}
+		return &Refusal{
+			Code:   codes.WrongDirection,
+			Reason: fmt.Sprintf("found no trace of %s, but found %s: source and target are probably swapped", f.Name(), strings.Join(against, " and ")),
+			Fix:    "swap them, select the other flow (--flow), or use --reverse for a failback",
+		}
 	}
 	hasPlace := func(x statefile.Entry) bool { return x.Target >= 0 }
 	if kept := p.sel.State; len(p.storedByPartition) > 0 || p.sel.SourceLost && kept != nil && slices.ContainsFunc(kept.Positions, hasPlace) {
@@ -159,8 +194,11 @@ func (p *planner) checkDirection() *Refusal {
 		}
 		return "there are no " + name
 	}
-	return &Refusal{Code: codes.WrongDirection, Reason: fmt.Sprintf("there is no proof that %s is replicated to %s: %s, and %s", f.Source, f.Target, why("offset syncs", st, f.Syncs().Reason()), why("checkpoints", cst, f.CheckpointTopicSummary().Reason())),
-		Fix: fmt.Sprintf("an offset sync is proof, and MirrorMaker 2 writes one for the first record it replicates after starting: leave it running, produce a record to a replicated topic on %s, and plan again; a plan saved earlier (--plan-out) can be applied as it is; mm2doctor diagnose shows which flows exist and why they cannot be read", f.Source)}
+	return &Refusal{
+		Code:   codes.WrongDirection,
+		Reason: fmt.Sprintf("there is no proof that %s is replicated to %s: %s, and %s", f.Source, f.Target, why("offset syncs", st, f.Syncs().Reason()), why("checkpoints", cst, f.CheckpointTopicSummary().Reason())),
+		Fix:    fmt.Sprintf("an offset sync is proof, and MirrorMaker 2 writes one for the first record it replicates after starting: leave it running, produce a record to a replicated topic on %s, and plan again; a plan saved earlier (--plan-out) can be applied as it is; mm2doctor diagnose shows which flows exist and why they cannot be read", f.Source),
+	}
 }
 
 // checkSwappedClusters refuses the plan if offset syncs fit the log end offsets only with the clusters swapped. A recreated topic
@@ -238,7 +276,12 @@ func findCheckpoint(cs []snapshot.Checkpoint, group, topic string, part int32) (
 
 func (p *planner) lookupFor(g *groupDraft, w *rowDraft) TranslationRequest {
 	r := w.row
-	x := TranslationRequest{PartitionPair: &w.PartitionPair, Group: g.group.Group, Offset: kafka.NoOffset, AllPartitionOffsets: w.topicOffsets}
+	x := TranslationRequest{
+		PartitionPair:       &w.PartitionPair,
+		Group:               g.group.Group,
+		Offset:              kafka.NoOffset,
+		AllPartitionOffsets: w.topicOffsets,
+	}
 	if r.SourceCommit != nil && w.topicOffsets == nil && p.unmatchedReasons[r.Topic] == "" {
 		x.Offset = r.sourceOffset()
 		x.PartitionPair = p.pairAt(w.partitionMapping, x.Offset)
@@ -272,7 +315,17 @@ func (p *planner) lookupFor(g *groupDraft, w *rowDraft) TranslationRequest {
 
 func (d *Draft) finding(r *Refusal) finding.Finding {
 	e := finding.LookupCode(r.Code)
-	f := finding.Finding{Code: r.Code, ID: r.Code.String(), CodeText: r.Code.String(), Severity: finding.Error, Stage: finding.StageNone, Flow: d.flow.Name(), Cause: r.Reason, Docs: "docs/codes/" + r.Code.String() + ".md", SubjectCount: 1}
+	f := finding.Finding{
+		Code:         r.Code,
+		ID:           r.Code.String(),
+		CodeText:     r.Code.String(),
+		Severity:     finding.Error,
+		Stage:        finding.StageNone,
+		Flow:         d.flow.Name(),
+		Cause:        r.Reason,
+		Docs:         "docs/codes/" + r.Code.String() + ".md",
+		SubjectCount: 1,
+	}
 	if e != nil {
 		f.Slug, f.Severity, f.Stage = e.Slug, e.Severity, e.Stage
 	}

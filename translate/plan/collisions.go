@@ -25,8 +25,12 @@ func (p *planner) refuseCollisions() {
 				places[tp] = x
 				continue
 			}
-			g.refusals = append(g.refusals, &Refusal{Code: codes.Untranslatable, Slug: slugs.TwoInOne, Reason: fmt.Sprintf("the offsets of group %s in %s-%d and in %s-%d both map to %s on %s", g.group.Group, first.row.Topic, first.row.Partition, x.row.Topic, x.row.Partition, tp, p.to.Alias),
-				Fix: "correct --topic-map, or use --topic to select only one of the topics"})
+			g.refusals = append(g.refusals, &Refusal{
+				Code:   codes.Untranslatable,
+				Slug:   slugs.TwoInOne,
+				Reason: fmt.Sprintf("the offsets of group %s in %s-%d and in %s-%d both map to %s on %s", g.group.Group, first.row.Topic, first.row.Partition, x.row.Topic, x.row.Partition, tp, p.to.Alias),
+				Fix:    "correct --topic-map, or use --topic to select only one of the topics",
+			})
 			break
 		}
 	}
@@ -40,8 +44,12 @@ func (p *planner) refuseCollisions() {
 		}
 		slices.Sort(names)
 		for _, g := range gs {
-			g.refusals = append(g.refusals, &Refusal{Code: codes.Untranslatable, Slug: slugs.TwoInOne, Reason: fmt.Sprintf("groups %s of %s would both be written to group %s on %s", strings.Join(names, " and "), p.from.Alias, id, p.to.Alias),
-				Fix: "map one to a different id with --group-map, or select only one with --group"})
+			g.refusals = append(g.refusals, &Refusal{
+				Code:   codes.Untranslatable,
+				Slug:   slugs.TwoInOne,
+				Reason: fmt.Sprintf("groups %s of %s would both be written to group %s on %s", strings.Join(names, " and "), p.from.Alias, id, p.to.Alias),
+				Fix:    "map one to a different id with --group-map, or select only one with --group",
+			})
 		}
 	}
 }
@@ -61,7 +69,11 @@ func (p *planner) reportUnusedMaps() {
 			if used[old] || flag == "--group-map" && p.from.Group(old) != nil && len(p.sel.Groups) > 0 {
 				continue
 			}
-			f := p.finding(&Refusal{Code: codes.GroupNotOnSource, Reason: fmt.Sprintf("%s %s=%s: %s", flag, old, now, fmt.Sprintf(what, old, p.from.Alias)), Fix: "use the name as it appears on " + p.from.Alias})
+			f := p.finding(&Refusal{
+				Code:   codes.GroupNotOnSource,
+				Reason: fmt.Sprintf("%s %s=%s: %s", flag, old, now, fmt.Sprintf(what, old, p.from.Alias)),
+				Fix:    "use the name as it appears on " + p.from.Alias,
+			})
 			f.Subject.Group = old
 			p.findings = append(p.findings, f)
 		}

@@ -104,7 +104,11 @@ func (p *planner) reportNoSuchGroup(pattern string) {
 	if strings.Contains(pattern, ",") {
 		meant += "repeat --group for each group, or "
 	}
-	f := p.finding(&Refusal{Code: codes.GroupNotOnSource, Reason: because, Fix: meant + "check the name: diagnose -v, with the same input, lists the groups"})
+	f := p.finding(&Refusal{
+		Code:   codes.GroupNotOnSource,
+		Reason: because,
+		Fix:    meant + "check the name: diagnose -v, with the same input, lists the groups",
+	})
 	f.Subject.Group = pattern
 	p.findings = append(p.findings, f)
 }

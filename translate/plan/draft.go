@@ -132,8 +132,13 @@ type rowKey struct {
 //
 // diagnose returns the diagnosis of the snapshot. It is called at most once, and only if an offset depends on a checkpoint.
 func NewDraft(s *snapshot.Snapshot, diagnose func() *finding.Report, sel Selection) (*Draft, error) {
-	p := &planner{Draft: &Draft{sel: sel, snap: s, diagnose: diagnose, now: s.TakenAt, unmatchedReasons: map[string]string{}}, exclusions: map[string][]string{},
-		dropped: map[string][]string{}, routes: map[string]route{}, mappings: map[mappingKey]*partitionMapping{}}
+	p := &planner{
+		Draft:      &Draft{sel: sel, snap: s, diagnose: diagnose, now: s.TakenAt, unmatchedReasons: map[string]string{}},
+		exclusions: map[string][]string{},
+		dropped:    map[string][]string{},
+		routes:     map[string]route{},
+		mappings:   map[mappingKey]*partitionMapping{},
+	}
 	if err := p.resolveSelection(s); err != nil {
 		return nil, err
 	}

@@ -38,7 +38,11 @@ func (p *planner) addGrouplessOffsets() error {
 		given[x.TopicPartition] = x.Offset
 		from := &CommittedOffset{Offset: x.Offset, LeaderEpoch: kafka.NoLeaderEpoch}
 		if p.route(x.Topic).exclusion != "" {
-			no := &Refusal{Code: codes.Untranslatable, Reason: p.whyNotReplicated(x.Topic), Fix: "if it has a target topic, specify it: --topic-map " + x.Topic + "=NAME" + p.anyCopierHint()}
+			no := &Refusal{
+				Code:   codes.Untranslatable,
+				Reason: p.whyNotReplicated(x.Topic),
+				Fix:    "if it has a target topic, specify it: --topic-map " + x.Topic + "=NAME" + p.anyCopierHint(),
+			}
 			p.addRoutedRow(route{refusal: no}, g, x.Topic, x.Partition, from, FromFile, 0)
 		} else {
 			p.addRow(g, x.Topic, x.Partition, from, FromFile, 0)

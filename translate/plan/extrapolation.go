@@ -127,8 +127,12 @@ func (d *Draft) unprovedWarning() *finding.Finding {
 	if n == 0 {
 		return nil
 	}
-	f := d.finding(&Refusal{Code: codes.PlanWouldSkip, Slug: slugs.MaySkip, Reason: fmt.Sprintf("for %s in this plan, the only evidence is MirrorMaker 2's own translation, which may skip unconsumed records: accepted because of --allow-skip", finding.CountWithNoun(n, "offset")),
-		Fix: "--fallback earliest instead of --allow-skip reprocesses those partitions and skips nothing"})
+	f := d.finding(&Refusal{
+		Code:   codes.PlanWouldSkip,
+		Slug:   slugs.MaySkip,
+		Reason: fmt.Sprintf("for %s in this plan, the only evidence is MirrorMaker 2's own translation, which may skip unconsumed records: accepted because of --allow-skip", finding.CountWithNoun(n, "offset")),
+		Fix:    "--fallback earliest instead of --allow-skip reprocesses those partitions and skips nothing",
+	})
 	f.Severity, f.SubjectCount = finding.Warning, n
 	return &f
 }

@@ -43,7 +43,11 @@ func (d *Draft) forecastOverwrite(g *groupDraft) OverwriteForecast {
 		return h
 	}
 	if !known {
-		return OverwriteForecast{Status: statusUnknown, Reason: "it is unknown whether MirrorMaker 2 syncs group offsets to this cluster: " + why, Actions: whileStopped}
+		return OverwriteForecast{
+			Status:  statusUnknown,
+			Reason:  "it is unknown whether MirrorMaker 2 syncs group offsets to this cluster: " + why,
+			Actions: whileStopped,
+		}
 	}
 	works, told, state := d.groupSyncFlow.CheckpointConnectorRunning()
 	switch {
@@ -109,9 +113,17 @@ func (d *Draft) compareWithCheckpoints(g *groupDraft) OverwriteForecast {
 	case wrong != "" && wouldRecur && !d.hasRecreatedTopic(g) && mayExtrapolate: // 3.4.0 or earlier would write the wrong checkpoint again
 		todo := d.purgeActions(g)
 		applied := slices.Index(todo, ApplySavedPlan) + 1
-		return OverwriteForecast{Status: statusOverwritten, Reason: wrong + "; this version extrapolates offsets and would compute it again", Actions: slices.Insert(todo, applied, UpgradeMM2OrKeepStopped)}
+		return OverwriteForecast{
+			Status:  statusOverwritten,
+			Reason:  wrong + "; this version extrapolates offsets and would compute it again",
+			Actions: slices.Insert(todo, applied, UpgradeMM2OrKeepStopped),
+		}
 	case wrong != "" && wouldRecur && !d.hasRecreatedTopic(g):
-		return OverwriteForecast{Status: statusOverwritten, Reason: wrong + "; MirrorMaker 2 also translates the committed offset to a value above the planned one", Actions: whileStopped}
+		return OverwriteForecast{
+			Status:  statusOverwritten,
+			Reason:  wrong + "; MirrorMaker 2 also translates the committed offset to a value above the planned one",
+			Actions: whileStopped,
+		}
 	case wrong != "":
 		return OverwriteForecast{Status: statusOverwritten, Reason: wrong, Actions: d.purgeActions(g)}
 	case overwritten != "" || higher != "":
@@ -119,7 +131,11 @@ func (d *Draft) compareWithCheckpoints(g *groupDraft) OverwriteForecast {
 	case unread != "":
 		return OverwriteForecast{Status: statusUnknown, Reason: unread, Actions: whileStopped}
 	case d.hasBlockingNegativeOffset(g):
-		return OverwriteForecast{Status: statusRaised, Reason: "a negative offset in this group blocks MirrorMaker 2's commits (up to 3.5.1) until MirrorMaker 2 is restarted; after that it advances the group's offsets, and never rewinds them", Actions: []MM2Action{ApplyPlan, RestartGroupOffsetSync}}
+		return OverwriteForecast{
+			Status:  statusRaised,
+			Reason:  "a negative offset in this group blocks MirrorMaker 2's commits (up to 3.5.1) until MirrorMaker 2 is restarted; after that it advances the group's offsets, and never rewinds them",
+			Actions: []MM2Action{ApplyPlan, RestartGroupOffsetSync},
+		}
 	case hasCheckpoint:
 		return OverwriteForecast{Status: statusRaised, Reason: "MirrorMaker 2 advances the offset when its checkpoint passes it, and never rewinds it unless a sync is under way during the write; once the group has members, it no longer changes it"}
 	}

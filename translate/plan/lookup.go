@@ -124,7 +124,14 @@ func (t *TranslationResult) BestTranslation(commit int64) (_ match.Translation, 
 	}
 	settled := t.settle(proof.Range{Start: t.Target.Start, End: t.Target.End}, *cmp.Or(t.ResumeAt, &commit), s.Low, proof.Stored{})
 	low := settled.Safe.Value()
-	found := match.Translation{Offset: low, Safe: settled.Safe, Obstacle: settled.Obstacle, Low: low, High: max(low, s.High), MaxDuplicates: max(0, s.High-low)}
+	found := match.Translation{
+		Offset:        low,
+		Safe:          settled.Safe,
+		Obstacle:      settled.Obstacle,
+		Low:           low,
+		High:          max(low, s.High),
+		MaxDuplicates: max(0, s.High-low),
+	}
 	if t.mayRepeatAboveRange() {
 		found.MaxDuplicates = t.Target.End - low
 	}

@@ -26,9 +26,13 @@ func (g *groupDraft) refuseIfRecordsMoved(answers []TranslationResult) {
 	}
 	for _, x := range g.rows {
 		if hasStrays[x.row.Topic] && x.refusal == nil && x.override == nil && x.misplacement(answers) != match.FoundInOtherPartition {
-			x.refusal = &Refusal{Code: codes.Untranslatable, Slug: slugs.RecordsMoved, topics: []string{x.row.Topic},
+			x.refusal = &Refusal{
+				Code:   codes.Untranslatable,
+				Slug:   slugs.RecordsMoved,
+				topics: []string{x.row.Topic},
 				Reason: fmt.Sprintf("unconsumed records of %s were replicated to a different partition, and may be skipped in %s-%d", x.row.Topic, x.row.TargetTopic, x.row.Partition),
-				Fix:    "migrate the group with mm2doctor translate, which translates all partitions together"}
+				Fix:    "migrate the group with mm2doctor translate, which translates all partitions together",
+			}
 		}
 	}
 }
@@ -41,8 +45,12 @@ func (d *Draft) fromPossiblyMoved(x *rowDraft, t *TranslationResult) *choice {
 		return nil
 	}
 	if !d.sel.Options.AllowSkip {
-		return &choice{refusal: &Refusal{Code: codes.Untranslatable, Slug: slugs.RecordsMayHaveMoved, Reason: fmt.Sprintf("%s-%d: %s", r.Topic, r.Partition, found.Reason),
-			Fix: "if mm2doctor compare finds no moved records, --allow-skip accepts the offsets that were found; --fallback earliest reprocesses the whole partition"}}
+		return &choice{refusal: &Refusal{
+			Code:   codes.Untranslatable,
+			Slug:   slugs.RecordsMayHaveMoved,
+			Reason: fmt.Sprintf("%s-%d: %s", r.Topic, r.Partition, found.Reason),
+			Fix:    "if mm2doctor compare finds no moved records, --allow-skip accepts the offsets that were found; --fallback earliest reprocesses the whole partition",
+		}}
 	}
 	c := uncheckedChoice(r, ByRecords, found.Offset, "records may have been replicated to a different partition")
 	c.evidence, c.bound, c.maxDuplicates = found.Reason, &[2]int64{r.TargetLogStart, found.High}, found.MaxDuplicates

@@ -46,8 +46,12 @@ func (p *planner) reportNoSuchTopics() {
 		if err != nil || slices.ContainsFunc(ts, func(t snapshot.Topic) bool { return m(t.Name) }) {
 			continue
 		}
-		f := p.finding(&Refusal{Code: codes.GroupNotOnSource, Slug: slugs.TopicNotOnSource, Reason: fmt.Sprintf("--topic %s matches no topic on %s", pattern, p.from.Alias),
-			Fix: didYouMean(ts, func(t snapshot.Topic) string { return t.Name }, pattern) + "use the name as it appears on " + p.from.Alias + "; mm2doctor diagnose --topic shows the command that lists the topics"})
+		f := p.finding(&Refusal{
+			Code:   codes.GroupNotOnSource,
+			Slug:   slugs.TopicNotOnSource,
+			Reason: fmt.Sprintf("--topic %s matches no topic on %s", pattern, p.from.Alias),
+			Fix:    didYouMean(ts, func(t snapshot.Topic) string { return t.Name }, pattern) + "use the name as it appears on " + p.from.Alias + "; mm2doctor diagnose --topic shows the command that lists the topics",
+		})
 		f.Subject.Topic = pattern
 		p.findings = append(p.findings, f)
 	}

@@ -100,7 +100,12 @@ func (d *Draft) reportObstacles() {
 		if slug == slugs.SkipsRecords {
 			what, fix = "accepted because of --allow-skip", "raise --max-duplicates instead, and no record is skipped"
 		}
-		d.warn(&Refusal{Code: codes.PlanWouldSkip, Slug: slug, topics: topics, Fix: fix,
-			Reason: fmt.Sprintf("%s %s. For group %s, %s", count, what, first.owner.group.Group, first.row.DescribeObstacle(first.row.Bound[0]))})
+		d.warn(&Refusal{
+			Code:   codes.PlanWouldSkip,
+			Slug:   slug,
+			topics: topics,
+			Fix:    fix,
+			Reason: fmt.Sprintf("%s %s. For group %s, %s", count, what, first.owner.group.Group, first.row.DescribeObstacle(first.row.Bound[0])),
+		})
 	}
 }

@@ -37,7 +37,11 @@ func TranslateOffline(s *snapshot.Snapshot, ps []TranslationRequest) []Translati
 }
 
 func answerFrom(s *snapshot.Snapshot, from, to *flow.Cluster, p TranslationRequest, rangers map[*snapshot.PartitionSyncs]BoundsFunc) TranslationResult {
-	t := TranslationResult{Source: boundsOf(from, p.From.TopicPartition), Target: boundsOf(to, p.To.TopicPartition), EpochUnchecked: p.LeaderEpoch != nil}
+	t := TranslationResult{
+		Source:         boundsOf(from, p.From.TopicPartition),
+		Target:         boundsOf(to, p.To.TopicPartition),
+		EpochUnchecked: p.LeaderEpoch != nil,
+	}
 	switch {
 	case t.Target == nil:
 		t.Reason = fmt.Sprintf("the snapshot does not contain the log start and end offsets of %s on %s", p.To.TopicPartition, p.To.Cluster)
@@ -70,7 +74,11 @@ func answerFrom(s *snapshot.Snapshot, from, to *flow.Cluster, p TranslationReque
 // EstimateImpacts returns upper bounds on duplicates and skipped records for each start offset in at, from offset differences alone.
 func (s *SyncBounds) EstimateImpacts(log match.Bounds, at []int64) (out []OffsetImpact) {
 	for _, o := range at {
-		out = append(out, OffsetImpact{Offset: o, Duplicates: max(0, log.Clamp(s.High)-log.Clamp(o)), Skipped: max(0, log.Clamp(o)-log.Clamp(s.Low))})
+		out = append(out, OffsetImpact{
+			Offset:     o,
+			Duplicates: max(0, log.Clamp(s.High)-log.Clamp(o)),
+			Skipped:    max(0, log.Clamp(o)-log.Clamp(s.Low)),
+		})
 	}
 	return out
 }

@@ -73,7 +73,9 @@ func (d *Draft) fromFallback(x *rowDraft, t *TranslationResult, why string) (*ch
 	case fallback == FallbackLeave:
 		return nil, nil
 	}
-	return nil, &Refusal{Code: codes.Untranslatable,
+	return nil, &Refusal{
+		Code:   codes.Untranslatable,
 		Reason: fmt.Sprintf("the offset in %s-%d cannot be translated to %s-%d: %s", r.Topic, r.Partition, r.TargetTopic, r.Partition, why),
-		Fix:    "--fallback earliest reprocesses the whole partition; latest and timestamp:TIME skip all earlier records; leave writes nothing, so that auto.offset.reset applies"}
+		Fix:    "--fallback earliest reprocesses the whole partition; latest and timestamp:TIME skip all earlier records; leave writes nothing, so that auto.offset.reset applies",
+	}
 }

@@ -129,15 +129,36 @@ func (p *planner) addOverrideRow(g *groupDraft, topic string, x *OffsetOverride,
 	// No source partition maps to this target partition, so there is no translation to compare the given offset with.
 	g.rows = g.rows[:n]
 	c := p.mappingFor(route{target: x.Topic}, topic, x.Partition)
-	w = &rowDraft{lookupIndex: 0, partitionMapping: c, owner: g, override: &offset, row: g.storeRow(Row{Topic: topic, TargetTopic: x.Topic, Partition: x.Partition, TargetTopicID: c.targetTopicID,
-		SourceOrigin: FromFile, CommitEpoch: kafka.NoLeaderEpoch, SourceEnd: -1, TargetLogStart: -1, TargetLastStable: -1, TargetLogEnd: -1, NoMM2OffsetReason: "no flow replicates to this topic"})}
+	w = &rowDraft{
+		lookupIndex:      0,
+		partitionMapping: c,
+		owner:            g,
+		override:         &offset,
+		row: g.storeRow(Row{
+			Topic:             topic,
+			TargetTopic:       x.Topic,
+			Partition:         x.Partition,
+			TargetTopicID:     c.targetTopicID,
+			SourceOrigin:      FromFile,
+			CommitEpoch:       kafka.NoLeaderEpoch,
+			SourceEnd:         -1,
+			TargetLogStart:    -1,
+			TargetLastStable:  -1,
+			TargetLogEnd:      -1,
+			NoMM2OffsetReason: "no flow replicates to this topic",
+		}),
+	}
 	w.checkpoint = p.checkpointOf(g.group.TargetGroup, x.Topic, x.Partition)
 	g.rows = append(g.rows, w)
 	switch at, st := w.target.Get(); st {
 	case snapshot.Unknown:
 		w.lookupIndex, w.refusal = -1, refusalForUnknown(codes.Untranslatable, fmt.Sprintf("line %d: whether %s-%d exists on %s", x.Line, x.Topic, x.Partition, p.to.Alias), w.target.Reason())
 	case snapshot.Absent:
-		w.lookupIndex, w.refusal = -1, &Refusal{Code: codes.Untranslatable, Reason: fmt.Sprintf("line %d: there is no %s-%d on %s", x.Line, x.Topic, x.Partition, p.to.Alias), Fix: "the file must use the topic names on " + p.to.Alias + ": correct it, or use --topic-map"}
+		w.lookupIndex, w.refusal = -1, &Refusal{
+			Code:   codes.Untranslatable,
+			Reason: fmt.Sprintf("line %d: there is no %s-%d on %s", x.Line, x.Topic, x.Partition, p.to.Alias),
+			Fix:    "the file must use the topic names on " + p.to.Alias + ": correct it, or use --topic-map",
+		}
 	default:
 		w.row.TargetLogStart, w.row.TargetLogEnd = at.Start.ValueOr(-1), at.End.ValueOr(-1)
 		w.row.TargetLastStable = at.LastStable.ValueOr(w.row.TargetLogEnd)

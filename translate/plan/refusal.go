@@ -37,8 +37,11 @@ func refusalForUnknown(code finding.Code, what string, reason *snapshot.UnknownR
 // ActiveGroupRefusal returns the refusal for a group that has members on the target. The broker would reject the commit (UNKNOWN_MEMBER_ID), and
 // running consumers would not pick it up.
 func ActiveGroupRefusal(cluster, group, state string, members []snapshot.Member) *Refusal {
-	return &Refusal{Code: codes.RefusedActiveGroup, Reason: fmt.Sprintf("group %s is %s on %s, not Empty: %s", group, state, cluster, describeMembers(members)),
-		Fix: fmt.Sprintf("stop the consumers of %s on %s, wait until the group is Empty (a static or crashed member stays until its session times out), then plan again", group, cluster)}
+	return &Refusal{
+		Code:   codes.RefusedActiveGroup,
+		Reason: fmt.Sprintf("group %s is %s on %s, not Empty: %s", group, state, cluster, describeMembers(members)),
+		Fix:    fmt.Sprintf("stop the consumers of %s on %s, wait until the group is Empty (a static or crashed member stays until its session times out), then plan again", group, cluster),
+	}
 }
 
 func describeMembers(members []snapshot.Member) string {
@@ -74,9 +77,17 @@ func (p *Plan) CheckAge(now time.Time, limit time.Duration) *Refusal {
 	case err != nil:
 		return &Refusal{Code: codes.PlanStale, Reason: "the plan's creation time is invalid: " + p.CreatedAt, Fix: next}
 	case old > limit:
-		return &Refusal{Code: codes.PlanStale, Reason: fmt.Sprintf("the plan is based on data read %s ago, and the limit is %s", finding.FormatAge(old.Milliseconds()), finding.FormatAge(limit.Milliseconds())), Fix: next}
+		return &Refusal{
+			Code:   codes.PlanStale,
+			Reason: fmt.Sprintf("the plan is based on data read %s ago, and the limit is %s", finding.FormatAge(old.Milliseconds()), finding.FormatAge(limit.Milliseconds())),
+			Fix:    next,
+		}
 	case old < -limit:
-		return &Refusal{Code: codes.PlanStale, Reason: fmt.Sprintf("the plan is based on data read at %s, which is %s in the future according to this host's clock", p.CreatedAt, finding.FormatAge(-old.Milliseconds())), Fix: "correct the clock, or create a new plan on this host"}
+		return &Refusal{
+			Code:   codes.PlanStale,
+			Reason: fmt.Sprintf("the plan is based on data read at %s, which is %s in the future according to this host's clock", p.CreatedAt, finding.FormatAge(-old.Milliseconds())),
+			Fix:    "correct the clock, or create a new plan on this host",
+		}
 	}
 	return nil
 }
@@ -88,11 +99,23 @@ func (p *Plan) CheckClusterID(id string) *Refusal {
 	next := fmt.Sprintf("check the address given for %s, or create a new plan for the intended cluster", p.To.Alias)
 	switch {
 	case p.To.ID == "":
-		return &Refusal{Code: codes.WrongCluster, Reason: fmt.Sprintf("the plan does not contain the cluster id of %s, so there is no proof that this is the cluster it was created for", p.To.Alias), Fix: "create a new plan with a connection to " + p.To.Alias}
+		return &Refusal{
+			Code:   codes.WrongCluster,
+			Reason: fmt.Sprintf("the plan does not contain the cluster id of %s, so there is no proof that this is the cluster it was created for", p.To.Alias),
+			Fix:    "create a new plan with a connection to " + p.To.Alias,
+		}
 	case id == "":
-		return &Refusal{Code: codes.WrongCluster, Reason: fmt.Sprintf("the cluster at the address of %s does not report its id", p.To.Alias), Fix: next}
+		return &Refusal{
+			Code:   codes.WrongCluster,
+			Reason: fmt.Sprintf("the cluster at the address of %s does not report its id", p.To.Alias),
+			Fix:    next,
+		}
 	case id != p.To.ID:
-		return &Refusal{Code: codes.WrongCluster, Reason: fmt.Sprintf("the plan is for cluster %s (%s), but the given address leads to %s", p.To.ID, p.To.Alias, id), Fix: next}
+		return &Refusal{
+			Code:   codes.WrongCluster,
+			Reason: fmt.Sprintf("the plan is for cluster %s (%s), but the given address leads to %s", p.To.ID, p.To.Alias, id),
+			Fix:    next,
+		}
 	}
 	return nil
 }

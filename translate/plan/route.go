@@ -107,7 +107,11 @@ func (p *planner) findRoute(topic string) route {
 	}
 	mapped := p.sel.TopicMap[topic] != ""
 	if !sure && !mapped && p.to.LookupTopic(name).State() != snapshot.Known {
-		return route{refusal: &Refusal{Code: codes.Untranslatable, Reason: fmt.Sprintf("the name of the target topic for %s is unknown: the replication policy is a custom one", topic), Fix: "specify it: --topic-map " + topic + "=NAME"}}
+		return route{refusal: &Refusal{
+			Code:   codes.Untranslatable,
+			Reason: fmt.Sprintf("the name of the target topic for %s is unknown: the replication policy is a custom one", topic),
+			Fix:    "specify it: --topic-map " + topic + "=NAME",
+		}}
 	}
 	if d := f.ExplainCheckpointTopicFilter(topic); d.Known && !d.Passes && !mapped && !slices.Contains(p.sel.Topics, topic) && !(p.sel.Options.AllGroups && p.to.LookupTopic(name).Known()) {
 		return route{exclusion: "topics that the filters exclude from replication"}
@@ -146,7 +150,11 @@ func (p *planner) failbackRoute(topic string) route {
 	if to := p.sel.TopicMap[topic]; to != "" {
 		return route{target: to, syncs: p.syncsOf(f, topic, true, to == topic)}
 	}
-	return route{refusal: &Refusal{Code: codes.Untranslatable, Reason: fmt.Sprintf("%s is a local topic of %s, and no flow replicates it back to %s", topic, p.from.Alias, p.to.Alias), Fix: fmt.Sprintf("replicate it (with a flow %s->%s) before the application fails back, or %s", p.from.Alias, p.to.Alias, p.excludeTopicHint())}}
+	return route{refusal: &Refusal{
+		Code:   codes.Untranslatable,
+		Reason: fmt.Sprintf("%s is a local topic of %s, and no flow replicates it back to %s", topic, p.from.Alias, p.to.Alias),
+		Fix:    fmt.Sprintf("replicate it (with a flow %s->%s) before the application fails back, or %s", p.from.Alias, p.to.Alias, p.excludeTopicHint()),
+	}}
 }
 
 // returnSyncs returns the offset syncs of the reverse flow if that writes topic to target, the topic that it was replicated from. It
@@ -174,7 +182,14 @@ func (p *planner) originFlow(topic string) string {
 
 func (p *planner) syncsOf(r *flow.Flow, topic string, swapped, one bool) *OffsetSyncsRef {
 	f := r
-	s := &OffsetSyncsRef{Flow: f.Name(), Cluster: f.SyncsCluster, Topic: f.SyncsTopic, SyncedPartition: kafka.TopicPartition{Topic: topic}, IsFailback: swapped, HasSameTopicName: one}
+	s := &OffsetSyncsRef{
+		Flow:             f.Name(),
+		Cluster:          f.SyncsCluster,
+		Topic:            f.SyncsTopic,
+		SyncedPartition:  kafka.TopicPartition{Topic: topic},
+		IsFailback:       swapped,
+		HasSameTopicName: one,
+	}
 	switch v, st := f.Syncs().Get(); st {
 	case snapshot.Known:
 		s.Cluster, s.Topic = v.Cluster, v.Topic
@@ -217,7 +232,26 @@ func (p *planner) addRow(g *groupDraft, topic string, part int32, from *Committe
 
 func (p *planner) addRoutedRow(r route, g *groupDraft, topic string, part int32, from *CommittedOffset, basis SourceOffsetOrigin, age int64) *rowDraft {
 	c := p.mappingFor(r, topic, part)
-	w := &rowDraft{lookupIndex: -1, partitionMapping: c, owner: g, row: g.storeRow(Row{Topic: topic, TargetTopic: r.target, Partition: part, TopicID: c.topicID, TargetTopicID: c.targetTopicID, SourceCommit: from, SourceOrigin: basis, SourceOffsetAgeMs: age, CommitEpoch: kafka.NoLeaderEpoch, SourceEnd: -1, TargetLogStart: -1, TargetLastStable: -1, TargetLogEnd: -1})}
+	w := &rowDraft{
+		lookupIndex:      -1,
+		partitionMapping: c,
+		owner:            g,
+		row: g.storeRow(Row{
+			Topic:             topic,
+			TargetTopic:       r.target,
+			Partition:         part,
+			TopicID:           c.topicID,
+			TargetTopicID:     c.targetTopicID,
+			SourceCommit:      from,
+			SourceOrigin:      basis,
+			SourceOffsetAgeMs: age,
+			CommitEpoch:       kafka.NoLeaderEpoch,
+			SourceEnd:         -1,
+			TargetLogStart:    -1,
+			TargetLastStable:  -1,
+			TargetLogEnd:      -1,
+		}),
+	}
 	w.checkpoint = snapshot.UnknownFact[*snapshot.Checkpoint](notAsked)
 	g.rows = append(g.rows, w)
 	if r.refusal != nil {
@@ -229,7 +263,11 @@ func (p *planner) addRoutedRow(r route, g *groupDraft, topic string, part int32,
 		w.refusal = refusalForUnknown(codes.Untranslatable, fmt.Sprintf("whether %s-%d exists on %s", r.target, part, p.to.Alias), w.target.Reason())
 		return w
 	case snapshot.Absent:
-		w.refusal = &Refusal{Code: codes.Untranslatable, Reason: fmt.Sprintf("%s-%d has no target partition on %s: %s", topic, part, p.to.Alias, p.whyNoTargetPartition(r.target)), Fix: p.unreplicatedTopicHint(topic) + "; or " + p.excludeTopicHint()}
+		w.refusal = &Refusal{
+			Code:   codes.Untranslatable,
+			Reason: fmt.Sprintf("%s-%d has no target partition on %s: %s", topic, part, p.to.Alias, p.whyNoTargetPartition(r.target)),
+			Fix:    p.unreplicatedTopicHint(topic) + "; or " + p.excludeTopicHint(),
+		}
 		if p.sel.TargetCandidates != nil {
 			w.refusal.Fix = "add the partition to the target topic and let the replicator fill it; or " + p.excludeTopicHint()
 		}

@@ -25,7 +25,14 @@ func rangeBy(l ranges.OffsetLocator, ps *snapshot.PartitionSyncs, sourceOffset i
 	b, ok := l.Locate(sourceOffset, ends)
 	switch {
 	case ok:
-		return &SyncBounds{Low: b.Low, High: b.High, IsOpenEnded: b.IsOpenEnded, IsReplicatedAgain: b.IsReplicatedAgain, SyncBelow: b.SyncBelow, SyncCount: int(ps.Count)}, ""
+		return &SyncBounds{
+			Low:               b.Low,
+			High:              b.High,
+			IsOpenEnded:       b.IsOpenEnded,
+			IsReplicatedAgain: b.IsReplicatedAgain,
+			SyncBelow:         b.SyncBelow,
+			SyncCount:         int(ps.Count),
+		}, ""
 	case ps.Rewinds > 1 && ps.SyncRuns == nil:
 		return nil, fmt.Sprintf("the offset syncs went backwards %d times, and the snapshot describes only the last time: an earlier replication run may have reached further than the latest", ps.Rewinds)
 	case ps.Evicted != nil:

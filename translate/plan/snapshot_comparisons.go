@@ -11,7 +11,13 @@ func ToRecordComparisons(positions []TranslationRequest, answers []TranslationRe
 	out := make([]snapshot.RecordComparison, len(positions))
 	for i, p := range positions {
 		t := &answers[i]
-		c := snapshot.RecordComparison{Group: p.Group, Topic: p.From.Topic, Partition: p.From.Partition, SourceOffset: p.Offset, InexactReason: t.Reason}
+		c := snapshot.RecordComparison{
+			Group:         p.Group,
+			Topic:         p.From.Topic,
+			Partition:     p.From.Partition,
+			SourceOffset:  p.Offset,
+			InexactReason: t.Reason,
+		}
 		switch found := t.RecordMatch; {
 		case t.Failure != nil:
 			c.InexactReason = t.Failure.Reason

@@ -39,7 +39,11 @@ func (p *planner) addLastKnownOffsets() {
 	if s := p.sel.State; s != nil && !p.sel.Reverse {
 		for i := range s.Positions {
 			x := &s.Positions[i]
-			take(rowKey{x.Group, x.Topic, x.Partition}, lastKnownOffset{at: x.Time, basis: FromState, from: CommittedOffset{Offset: cmp.Or(x.TruncatedCommit, x.Offset), LeaderEpoch: kafka.NoLeaderEpoch, Metadata: x.Metadata}})
+			take(rowKey{x.Group, x.Topic, x.Partition}, lastKnownOffset{
+				at:    x.Time,
+				basis: FromState,
+				from:  CommittedOffset{Offset: cmp.Or(x.TruncatedCommit, x.Offset), LeaderEpoch: kafka.NoLeaderEpoch, Metadata: x.Metadata},
+			})
 			if x.TruncatedCommit > 0 {
 				truncated[rowKey{x.Group, x.Topic, x.Partition}] = x
 			}
@@ -63,7 +67,11 @@ func (p *planner) addLastKnownOffsets() {
 				continue
 			}
 			for _, o := range g.Offsets.ValueOr(nil) {
-				take(rowKey{g.ID, o.Topic, o.Partition}, lastKnownOffset{at: b.TakenAt, basis: FromSnapshot, from: CommittedOffset{Offset: o.Offset, LeaderEpoch: o.LeaderEpoch, Metadata: o.Metadata}})
+				take(rowKey{g.ID, o.Topic, o.Partition}, lastKnownOffset{
+					at:    b.TakenAt,
+					basis: FromSnapshot,
+					from:  CommittedOffset{Offset: o.Offset, LeaderEpoch: o.LeaderEpoch, Metadata: o.Metadata},
+				})
 			}
 		}
 	}
@@ -78,7 +86,11 @@ func (p *planner) addLastKnownOffsets() {
 				}
 				topic = x.Topic
 			}
-			take(rowKey{x.Group, topic, x.Partition}, lastKnownOffset{at: x.Time, basis: FromCheckpoint, from: CommittedOffset{Offset: x.Upstream, LeaderEpoch: kafka.NoLeaderEpoch, Metadata: x.Metadata}})
+			take(rowKey{x.Group, topic, x.Partition}, lastKnownOffset{
+				at:    x.Time,
+				basis: FromCheckpoint,
+				from:  CommittedOffset{Offset: x.Upstream, LeaderEpoch: kafka.NoLeaderEpoch, Metadata: x.Metadata},
+			})
 		}
 	}
 	keys := slices.SortedFunc(maps.Keys(best), func(a, b rowKey) int {
@@ -141,7 +153,12 @@ func (p *planner) addLastKnownOffsets() {
 		}
 	}
 	if len(p.groups) == 0 && len(p.findings) == 0 { // an empty plan must not look like success
-		r := &Refusal{Code: codes.Untranslatable, Slug: slugs.NothingRemembered, Reason: fmt.Sprintf("no saved offsets from %s were found in the checkpoints of %s, a state file or a snapshot", p.from.Alias, f.Name()), Fix: "provide what was saved while " + p.from.Alias + " was reachable (--state FILE, a snapshot), or set your own offsets with --from-file"}
+		r := &Refusal{
+			Code:   codes.Untranslatable,
+			Slug:   slugs.NothingRemembered,
+			Reason: fmt.Sprintf("no saved offsets from %s were found in the checkpoints of %s, a state file or a snapshot", p.from.Alias, f.Name()),
+			Fix:    "provide what was saved while " + p.from.Alias + " was reachable (--state FILE, a snapshot), or set your own offsets with --from-file",
+		}
 		switch {
 		case len(foreignTopics) > 0:
 			r.Reason = fmt.Sprintf("the checkpoints of %s are for topics such as %s, whose names do not match this flow's replication policy: they were written under a different policy", f.Name(), foreignTopics[0])

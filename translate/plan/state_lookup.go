@@ -100,7 +100,15 @@ func isAtLeastSyncBound(t *TranslationResult, at int64) bool {
 
 // NewSyncBounds converts b, which was derived from the given number of offset syncs. end is the target's log end offset, and caps High.
 func NewSyncBounds(b ranges.TargetOffsetBounds, syncs int, snapshotTime, end int64) *SyncBounds {
-	s := &SyncBounds{Low: b.Low, High: max(b.Low, min(b.High, end)), IsOpenEnded: b.IsOpenEnded, IsReplicatedAgain: b.IsReplicatedAgain, SyncBelow: b.SyncBelow, SyncCount: syncs, SnapshotTime: snapshotTime}
+	s := &SyncBounds{
+		Low:               b.Low,
+		High:              max(b.Low, min(b.High, end)),
+		IsOpenEnded:       b.IsOpenEnded,
+		IsReplicatedAgain: b.IsReplicatedAgain,
+		SyncBelow:         b.SyncBelow,
+		SyncCount:         syncs,
+		SnapshotTime:      snapshotTime,
+	}
 	if s.IsOpenEnded {
 		s.High = end
 	}

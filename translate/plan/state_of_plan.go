@@ -14,15 +14,32 @@ func StateFromPlan(p *Plan) *statefile.State {
 	if t, err := time.Parse(time.RFC3339, p.CreatedAt); err == nil {
 		at = t.UnixMilli()
 	}
-	s := &statefile.State{Tool: p.Tool.Name + " " + p.Tool.Version, Flow: p.Flow, SourceID: p.From.ID, TargetID: p.To.ID, WrittenAt: at, Positions: []statefile.Entry{}}
+	s := &statefile.State{
+		Tool:      p.Tool.Name + " " + p.Tool.Version,
+		Flow:      p.Flow,
+		SourceID:  p.From.ID,
+		TargetID:  p.To.ID,
+		WrittenAt: at,
+		Positions: []statefile.Entry{},
+	}
 	hasEnds := map[kafka.TopicPartition]bool{}
 	for _, g := range p.Groups {
 		for _, r := range g.Rows {
 			if r.SourceCommit == nil || r.SourceOrigin != FromCommit {
 				continue
 			}
-			x := statefile.Entry{Group: g.Group, Topic: r.Topic, TargetTopic: r.TargetTopic, Partition: r.Partition, TopicID: r.TopicID, TargetTopicID: r.TargetTopicID,
-				Offset: r.sourceOffset(), Metadata: r.SourceCommit.Metadata, Target: -1, Time: at}
+			x := statefile.Entry{
+				Group:         g.Group,
+				Topic:         r.Topic,
+				TargetTopic:   r.TargetTopic,
+				Partition:     r.Partition,
+				TopicID:       r.TopicID,
+				TargetTopicID: r.TargetTopicID,
+				Offset:        r.sourceOffset(),
+				Metadata:      r.SourceCommit.Metadata,
+				Target:        -1,
+				Time:          at,
+			}
 			r.StoreTranslation(&x)
 			if r.ResumeAt != nil {
 				x.TruncatedCommit = r.SourceCommit.Offset
@@ -54,7 +71,15 @@ func StateFromPlan(p *Plan) *statefile.State {
 			continue
 		}
 		for _, o := range g.Offsets.ValueOr(nil) {
-			s.Positions = append(s.Positions, statefile.Entry{Group: g.ID, Topic: o.Topic, Partition: o.Partition, Offset: o.Offset, Metadata: o.Metadata, Target: -1, Time: at})
+			s.Positions = append(s.Positions, statefile.Entry{
+				Group:     g.ID,
+				Topic:     o.Topic,
+				Partition: o.Partition,
+				Offset:    o.Offset,
+				Metadata:  o.Metadata,
+				Target:    -1,
+				Time:      at,
+			})
 		}
 	}
 	return s

@@ -99,8 +99,11 @@ func (p *planner) checkOutsideCommits(g *snapshot.Group) *Refusal {
 			if !ok || b == o.Offset || p.isCommittedByMM2(g.ID, o) {
 				continue
 			}
-			return &Refusal{Code: codes.CommitsWithoutMembers, Reason: fmt.Sprintf("group %s has no members on %s, but its offset in %s moved from %d to %d between two checks, and not by MirrorMaker 2: consumers that use assign(), or a tool, are committing to it", g.ID, p.to.Alias, tp, b, o.Offset),
-				Fix: "find and stop whatever commits to it (a stream processor, a connector that stores its offsets in Kafka, a job without subscribe()), then plan again"}
+			return &Refusal{
+				Code:   codes.CommitsWithoutMembers,
+				Reason: fmt.Sprintf("group %s has no members on %s, but its offset in %s moved from %d to %d between two checks, and not by MirrorMaker 2: consumers that use assign(), or a tool, are committing to it", g.ID, p.to.Alias, tp, b, o.Offset),
+				Fix:    "find and stop whatever commits to it (a stream processor, a connector that stores its offsets in Kafka, a job without subscribe()), then plan again",
+			}
 		}
 	}
 	return nil

@@ -111,8 +111,11 @@ func (d *Draft) logBoundsRefusal(x *rowDraft, t *TranslationResult) *Refusal {
 	switch row := x.row; {
 	case x.refusal != nil:
 	case len(d.sel.GrouplessOffsets) > 0 && x.topicOffsets == nil && row.SourceEnd >= 0 && row.SourceCommit.Offset > row.SourceEnd:
-		return &Refusal{Code: codes.Untranslatable, Fix: "specify the offset of the next record to consume on " + d.from.Alias,
-			Reason: fmt.Sprintf("%s-%d ends at %d on %s, below the given offset %d", row.Topic, row.Partition, row.SourceEnd, d.from.Alias, row.SourceCommit.Offset)}
+		return &Refusal{
+			Code:   codes.Untranslatable,
+			Fix:    "specify the offset of the next record to consume on " + d.from.Alias,
+			Reason: fmt.Sprintf("%s-%d ends at %d on %s, below the given offset %d", row.Topic, row.Partition, row.SourceEnd, d.from.Alias, row.SourceCommit.Offset),
+		}
 	case row.TargetLogStart < 0 || row.TargetLogEnd < row.TargetLogStart:
 		log, _ := x.target.Get()
 		reason := cmp.Or(x.target.Reason(), log.End.Reason(), log.Start.Reason(), notAsked)
@@ -152,7 +155,11 @@ func (d *Draft) checkSkipAndRewind(g *groupDraft, x *rowDraft) {
 		if x.override != nil {
 			next = fmt.Sprintf("offsets in the file are not translated: if they are offsets on %s, pass them with --position; otherwise %s", d.from.Alias, next)
 		}
-		x.refusal = &Refusal{Code: codes.PlanWouldSkip, Reason: fmt.Sprintf("group %s would skip %s of %s-%d before offset %d (%s)", g.group.TargetGroup, what, row.TargetTopic, row.Partition, to, row.Basis.Label()), Fix: next}
+		x.refusal = &Refusal{
+			Code:   codes.PlanWouldSkip,
+			Reason: fmt.Sprintf("group %s would skip %s of %s-%d before offset %d (%s)", g.group.TargetGroup, what, row.TargetTopic, row.Partition, to, row.Basis.Label()),
+			Fix:    next,
+		}
 		return
 	}
 	if b := row.CurrentCommit; b != nil && to < b.Offset && to < row.TargetLogEnd && !o.AllowRewind && !d.rewindsOnlyMM2Commit(x) {
@@ -176,11 +183,20 @@ func (d *Draft) checkSkipAndRewind(g *groupDraft, x *rowDraft) {
 				next = fmt.Sprintf("%d is MirrorMaker 2's own checkpoint, and the version that wrote it is unknown: specify it (--mm2-version 3.9.1), because from 3.4.1 on a checkpoint is used as a lower bound unless the logs contradict it; ", b.Offset) + next
 			}
 		}
-		x.refusal = &Refusal{Code: codes.PlanWouldRewind, Reason: fmt.Sprintf("group %s would be rewound in %s-%d from %d to %d, and consume %s there (possibly again)", g.group.TargetGroup, row.TargetTopic, row.Partition, b.Offset, to, duplicates) + beyond, Fix: next + x.rewindCost(), isSeparable: true}
+		x.refusal = &Refusal{
+			Code:        codes.PlanWouldRewind,
+			Reason:      fmt.Sprintf("group %s would be rewound in %s-%d from %d to %d, and consume %s there (possibly again)", g.group.TargetGroup, row.TargetTopic, row.Partition, b.Offset, to, duplicates) + beyond,
+			Fix:         next + x.rewindCost(),
+			isSeparable: true,
+		}
 		return
 	}
 	if x.shareProgress != nil && to < *x.shareProgress && !o.AllowRewind {
-		x.refusal = &Refusal{Code: codes.PlanWouldRewind, Reason: fmt.Sprintf("share group %s has reached offset %d in %s-%d, and setting its start offset to %d redelivers what it has processed since then, up to %s", g.group.TargetGroup, *x.shareProgress, row.TargetTopic, row.Partition, to, finding.CountWithNoun(int(*x.shareProgress-to), "record")), Fix: fmt.Sprintf("if the processing on %s does not count (a drill), use --allow-rewind; otherwise leave it: other groups are not affected", d.to.Alias)}
+		x.refusal = &Refusal{
+			Code:   codes.PlanWouldRewind,
+			Reason: fmt.Sprintf("share group %s has reached offset %d in %s-%d, and setting its start offset to %d redelivers what it has processed since then, up to %s", g.group.TargetGroup, *x.shareProgress, row.TargetTopic, row.Partition, to, finding.CountWithNoun(int(*x.shareProgress-to), "record")),
+			Fix:    fmt.Sprintf("if the processing on %s does not count (a drill), use --allow-rewind; otherwise leave it: other groups are not affected", d.to.Alias),
+		}
 		return
 	}
 	row.Action = ActionCommit

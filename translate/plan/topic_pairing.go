@@ -97,17 +97,22 @@ func (p *planner) routeByContent(topic string) route {
 	c := proved[0]
 	switch {
 	case c.isExcerpt():
-		return route{refusal: &Refusal{Code: codes.Untranslatable, Slug: slugs.SparseTarget,
+		return route{refusal: &Refusal{
+			Code:   codes.Untranslatable,
+			Slug:   slugs.SparseTarget,
 			Reason: fmt.Sprintf("%s on %s contains only a few of the records of %s, like a retry or dead-letter topic", c.Topic, p.to.Alias, topic),
-			Fix:    fmt.Sprintf("if consumers should read it anyway, use --topic-map %s=%s; otherwise %s", topic, c.Topic, p.excludeTopicHint())}}
+			Fix:    fmt.Sprintf("if consumers should read it anyway, use --topic-map %s=%s; otherwise %s", topic, c.Topic, p.excludeTopicHint()),
+		}}
 	case len(proved) > 1:
 		return route{refusal: &Refusal{Code: codes.Untranslatable, Slug: slugs.SeveralTargetTopics,
 			Reason: fmt.Sprintf("both %s and %s on %s contain the records of %s", c.Topic, proved[1].Topic, p.to.Alias, topic),
 			Fix:    fmt.Sprintf("specify the one that consumers will read: --topic-map %s=%s", topic, c.Topic)}}
 	case c.IsTargetOlder && p.sel.Options.MatchFields == "":
-		return route{refusal: &Refusal{Code: codes.WrongDirection,
+		return route{refusal: &Refusal{
+			Code:   codes.WrongDirection,
 			Reason: fmt.Sprintf("the records of %s on %s are older than the same records of %s on %s: source and target are probably swapped", c.Topic, p.to.Alias, topic, p.from.Alias),
-			Fix:    "swap --source and --target; for a failback, or if the timestamps are not meaningful, use --match " + c.PreservedFields.String()}}
+			Fix:    "swap --source and --target; for a failback, or if the timestamps are not meaningful, use --match " + c.PreservedFields.String(),
+		}}
 	case c.IsTargetAhead:
 		p.ahead = append(p.ahead, c.Topic)
 	}
@@ -135,8 +140,12 @@ func (p *planner) routeUnmatched(topic string, all []SampledTargetTopic) route {
 	if isOnlyPlace := c.SourceRecords+c.TargetRecords == 0 && len(all) == 1; isOnlyPlace {
 		return route{target: c.Topic, syncs: &OffsetSyncsRef{Replication: match.ReplicationTraits{PreservedFields: match.FieldKey | match.FieldValue}}}
 	}
-	r := &Refusal{Code: codes.WrongDirection, Slug: slugs.NotAReplica, Reason: fmt.Sprintf("there is no proof that %s on %s is replicated from %s on %s: ", c.Topic, p.to.Alias, topic, p.from.Alias),
-		Fix: fmt.Sprintf("specify the target topic with --topic-map %s=NAME, %s, or reprocess the whole topic with --fallback earliest", topic, p.excludeTopicHint())}
+	r := &Refusal{
+		Code:   codes.WrongDirection,
+		Slug:   slugs.NotAReplica,
+		Reason: fmt.Sprintf("there is no proof that %s on %s is replicated from %s on %s: ", c.Topic, p.to.Alias, topic, p.from.Alias),
+		Fix:    fmt.Sprintf("specify the target topic with --topic-map %s=NAME, %s, or reprocess the whole topic with --fallback earliest", topic, p.excludeTopicHint()),
+	}
 	switch {
 	case c.MatchingFields != 0:
 		r.Code, r.Slug, r.Reason = codes.Untranslatable, slugs.RecordsChanged, r.Reason+"the records match only in "+c.MatchingFields.String()

@@ -49,9 +49,19 @@ func (d *Draft) bestTranslation(x *rowDraft, t *TranslationResult) (_ *choice, w
 
 func (d *Draft) fromRecords(x *rowDraft, t *TranslationResult) *choice {
 	r, found := x.row, t.RecordMatch
-	c := &choice{offset: found.Safe, proposed: found.Offset, obstacle: found.Obstacle,
-		basis: ByRecords, verdict: verdictsOfRecords[found.Verdict], evidence: found.Reason, bound: &[2]int64{found.Low, found.High}, sync: r.Sync,
-		maxDuplicates: found.MaxDuplicates, missing: found.Missing, maxMissing: max(found.Missing, found.MaxMissing)}
+	c := &choice{
+		offset:        found.Safe,
+		proposed:      found.Offset,
+		obstacle:      found.Obstacle,
+		basis:         ByRecords,
+		verdict:       verdictsOfRecords[found.Verdict],
+		evidence:      found.Reason,
+		bound:         &[2]int64{found.Low, found.High},
+		sync:          r.Sync,
+		maxDuplicates: found.MaxDuplicates,
+		missing:       found.Missing,
+		maxMissing:    max(found.Missing, found.MaxMissing),
+	}
 	if s := found.AnchorSync; s != nil {
 		c.sync = &SyncRef{s.Upstream, s.Downstream, s.Offset}
 	}
@@ -108,8 +118,12 @@ func (d *Draft) notReplicatedBackRefusal(x *rowDraft, found *match.Translation) 
 	if x.Syncs.IsFailback {
 		reason = fmt.Sprintf("%s, whether or not group %s has consumed them, are not on %s: %s", records, group, d.to.Alias, found.Reason)
 	}
-	return &Refusal{Code: codes.Untranslatable, Slug: slugs.NotReplicatedBack, Reason: reason,
-		Fix: fmt.Sprintf("wait until they are replicated back, then plan again; records produced on %s to a topic that no flow replicates back will never arrive", d.from.Alias)}
+	return &Refusal{
+		Code:   codes.Untranslatable,
+		Slug:   slugs.NotReplicatedBack,
+		Reason: reason,
+		Fix:    fmt.Sprintf("wait until they are replicated back, then plan again; records produced on %s to a topic that no flow replicates back will never arrive", d.from.Alias),
+	}
 }
 
 func (d *Draft) fromUnmatchedRecords(x *rowDraft, t *TranslationResult) (_ *choice, whyNot string) {
@@ -125,8 +139,16 @@ func (d *Draft) fromUnmatchedRecords(x *rowDraft, t *TranslationResult) (_ *choi
 
 func (d *Draft) fromSyncBounds(x *rowDraft, t *TranslationResult) *choice {
 	b := t.SyncBounds
-	c := &choice{proposed: b.Low, basis: BySyncs, verdict: precision.LowerBound, bound: &[2]int64{b.Low, max(b.Low, b.High)}, sync: x.row.Sync,
-		maxDuplicates: max(0, b.High-b.Low), evidence: "bounded by " + finding.CountWithNoun(b.SyncCount, "offset sync"), notCompared: t.Reason}
+	c := &choice{
+		proposed:      b.Low,
+		basis:         BySyncs,
+		verdict:       precision.LowerBound,
+		bound:         &[2]int64{b.Low, max(b.Low, b.High)},
+		sync:          x.row.Sync,
+		maxDuplicates: max(0, b.High-b.Low),
+		evidence:      "bounded by " + finding.CountWithNoun(b.SyncCount, "offset sync"),
+		notCompared:   t.Reason,
+	}
 	switch {
 	case b.Low == b.High && b.SnapshotTime > 0: // MirrorMaker 2 may have added duplicates since the snapshot
 		c.verdict = precision.ExactMayRepeat

@@ -26,7 +26,12 @@ func (p *planner) reportUnlistedGroups() {
 			because += fmt.Sprintf(" (and for %d more)", len(some)-5)
 		}
 	}
-	f := p.finding(&Refusal{Code: codes.ClusterUnreachable, Slug: slugs.GroupsNotListed, Reason: because, Fix: "plan again when that broker is reachable, or specify the groups: --group NAME looks up each one directly"})
+	f := p.finding(&Refusal{
+		Code:   codes.ClusterUnreachable,
+		Slug:   slugs.GroupsNotListed,
+		Reason: because,
+		Fix:    "plan again when that broker is reachable, or specify the groups: --group NAME looks up each one directly",
+	})
 	f.Severity = finding.Error
 	p.findings = append(p.findings, f)
 }

@@ -135,7 +135,12 @@ func (d *Draft) reportUnreplicated(ends []LogEnd) {
 		if e.IsEstimate {
 			about = "about "
 		}
-		subjects = append(subjects, CaveatSubject{Topic: e.From.Topic, Partitions: []int32{e.From.Partition}, Records: &e.Unreplicated, Estimated: e.IsEstimate})
+		subjects = append(subjects, CaveatSubject{
+			Topic:      e.From.Topic,
+			Partitions: []int32{e.From.Partition},
+			Records:    &e.Unreplicated,
+			Estimated:  e.IsEstimate,
+		})
 		names, total = append(names, e.From.String()), total+e.Unreplicated
 	}
 	format := "%s%s at the end of %s only on %s: consumers on %s get them if replication catches up"
@@ -180,7 +185,13 @@ func (d *Draft) reportLastKnownLag() {
 			}
 		}
 		if n := max(0, last.Offsets); isKnown {
-			subjects = append(subjects, CaveatSubject{Topic: p.From.Topic, Partitions: []int32{p.From.Partition}, Records: &n, Estimated: true, MeasuredAt: formatTime(last.MeasuredAt)})
+			subjects = append(subjects, CaveatSubject{
+				Topic:      p.From.Topic,
+				Partitions: []int32{p.From.Partition},
+				Records:    &n,
+				Estimated:  true,
+				MeasuredAt: formatTime(last.MeasuredAt),
+			})
 			total, oldest = total+n, min(oldest, last.MeasuredAt)
 		}
 	}

@@ -16,15 +16,24 @@ import (
 func (p *planner) reportContentMatching() {
 	slices.SortFunc(p.topicPairs, func(a, b TopicPair) int { return cmp.Compare(a.Topic, b.Topic) })
 	if len(p.ahead) > 0 {
-		p.warn(&Refusal{Code: codes.WrongDirection, Slug: slugs.TargetGoesOn, topics: p.ahead,
+		p.warn(&Refusal{
+			Code:   codes.WrongDirection,
+			Slug:   slugs.TargetGoesOn,
+			topics: p.ahead,
 			Reason: fmt.Sprintf("%s has newer records than %s in %s: producers already write there, or source and target are swapped", p.to.Alias, p.from.Alias, abbreviatedList(p.ahead)),
-			Fix:    "if the consumers are moving to " + p.to.Alias + ", continue: they will consume these records; otherwise swap --source and --target"})
+			Fix:    "if the consumers are moving to " + p.to.Alias + ", continue: they will consume these records; otherwise swap --source and --target",
+		})
 	}
 	if len(p.unpaired) == 0 {
 		return
 	}
-	r := &Refusal{Code: codes.Untranslatable, Slug: slugs.NoTargetTopic, topics: p.unpaired, Reason: fmt.Sprintf("no target topic for %s was found on %s, by name or by content: those offsets are not translated", abbreviatedList(p.unpaired), p.to.Alias),
-		Fix: fmt.Sprintf("if there is one, specify it: --topic-map %s=NAME", p.unpaired[0])}
+	r := &Refusal{
+		Code:   codes.Untranslatable,
+		Slug:   slugs.NoTargetTopic,
+		topics: p.unpaired,
+		Reason: fmt.Sprintf("no target topic for %s was found on %s, by name or by content: those offsets are not translated", abbreviatedList(p.unpaired), p.to.Alias),
+		Fix:    fmt.Sprintf("if there is one, specify it: --topic-map %s=NAME", p.unpaired[0]),
+	}
 	if len(p.unsearched) > 0 {
 		r.Reason += "; the search could not read " + abbreviatedList(p.unsearched)
 	}
@@ -62,9 +71,12 @@ func (d *Draft) reportUnprovedMaps() {
 		}
 	}
 	for _, topic := range slices.Sorted(maps.Keys(unconfirmed)) {
-		d.warn(&Refusal{Code: codes.Untranslatable, Slug: slugs.MapUnproved,
+		d.warn(&Refusal{
+			Code:   codes.Untranslatable,
+			Slug:   slugs.MapUnproved,
 			Reason: fmt.Sprintf("there is no proof that %s is replicated from %s: no offset was matched exactly there, and MirrorMaker 2's own target topic has a different name", unconfirmed[topic], topic),
-			Fix:    "check --topic-map " + topic + "=" + unconfirmed[topic] + "; with --by-content, a sample of the records confirms or rejects the mapping"})
+			Fix:    "check --topic-map " + topic + "=" + unconfirmed[topic] + "; with --by-content, a sample of the records confirms or rejects the mapping",
+		})
 	}
 }
 
@@ -78,9 +90,12 @@ func (d *Draft) reportTruncated() {
 		}
 	}
 	if len(names) > 0 {
-		d.warn(&Refusal{Code: codes.PlanWouldSkip, Slug: slugs.SourceTruncated,
+		d.warn(&Refusal{
+			Code:   codes.PlanWouldSkip,
+			Slug:   slugs.SourceTruncated,
 			Reason: fmt.Sprintf("the log on %s was truncated below the committed offset of %s: the offset at which a consumer would resume there was translated instead", d.from.Alias, abbreviatedList(names)),
-			Fix:    "use these offsets: MirrorMaker 2 translates the committed offset, and its checkpoint may skip the records written after the truncation"})
+			Fix:    "use these offsets: MirrorMaker 2 translates the committed offset, and its checkpoint may skip the records written after the truncation",
+		})
 	}
 }
 
@@ -102,10 +117,13 @@ func (d *Draft) reportRewoundConsumers() {
 		}
 	}
 	if len(groups) > 0 {
-		d.warn(&Refusal{Code: codes.PlanWouldRewind, Slug: slugs.RewindsConsumers,
+		d.warn(&Refusal{
+			Code: codes.PlanWouldRewind,
+			Slug: slugs.RewindsConsumers,
 			Reason: fmt.Sprintf("consumers of %s have run on %s, and the plan rewinds them: if they processed those records there, they get up to %s "+
 				"that it does not count", abbreviatedList(groups), d.to.Alias, finding.CountWithNoun(int(distance), "duplicate")),
-			Fix: fmt.Sprintf("apply it only if that was a drill; if the groups last ran on %s, leave their offsets as they are", d.to.Alias)})
+			Fix: fmt.Sprintf("apply it only if that was a drill; if the groups last ran on %s, leave their offsets as they are", d.to.Alias),
+		})
 	}
 }
 
@@ -142,11 +160,14 @@ func (d *Draft) reportLosses(answers []TranslationResult) {
 		}
 	}
 	if len(behind) > 0 {
-		d.warn(&Refusal{Code: codes.Untranslatable, Slug: slugs.ReplicationBehind,
+		d.warn(&Refusal{
+			Code: codes.Untranslatable,
+			Slug: slugs.ReplicationBehind,
 			Reason: fmt.Sprintf("the target log of %s ends below the committed offset, so the log end offset is used: %s consumed on %s would be consumed again if replication catches up. "+
 				"The unchanged offset is out of range: auto.offset.reset=earliest would reprocess up to %s, and latest would skip whatever is written before the consumer starts",
 				abbreviatedList(behind), finding.CountWithNoun(int(uncopied), "record"), d.from.Alias, finding.CountWithNoun(int(all), "record")),
-			Fix: "let replication catch up and plan again; if it has stopped permanently, use these offsets"})
+			Fix: "let replication catch up and plan again; if it has stopped permanently, use these offsets",
+		})
 	}
 	if len(lacking) > 0 {
 		verb, count := "are", fmt.Sprintf("%d found at one committed offset", missing)
@@ -160,19 +181,31 @@ func (d *Draft) reportLosses(answers []TranslationResult) {
 		if d.sel.Reverse {
 			cause = "they exist only on " + d.from.Alias
 		}
-		d.warn(&Refusal{Code: codes.Untranslatable, Slug: slugs.RecordsMissing, topics: lackingTopics,
+		d.warn(&Refusal{
+			Code:   codes.Untranslatable,
+			Slug:   slugs.RecordsMissing,
+			topics: lackingTopics,
 			Reason: fmt.Sprintf("unconsumed records of %s %s missing at the expected offsets on %s (%s): %s", abbreviatedList(lacking), verb, d.to.Alias, count, cause),
-			Fix:    "if consumers need them, identify them with mm2doctor compare"})
+			Fix:    "if consumers need them, identify them with mm2doctor compare",
+		})
 	}
 	if len(moved) > 0 {
-		d.warn(&Refusal{Code: codes.Untranslatable, Slug: slugs.RecordsMoved, topics: moved,
+		d.warn(&Refusal{
+			Code:   codes.Untranslatable,
+			Slug:   slugs.RecordsMoved,
+			topics: moved,
 			Reason: fmt.Sprintf("unconsumed records of %s are in different partitions on %s: each offset is before the first unconsumed record from any source partition", abbreviatedList(moved), d.to.Alias),
-			Fix:    "consume target partitions that get no offset here from the beginning; to reduce duplicates, let the consumers catch up first"})
+			Fix:    "consume target partitions that get no offset here from the beginning; to reduce duplicates, let the consumers catch up first",
+		})
 	}
 	if len(mixed) > 0 {
-		d.warn(&Refusal{Code: codes.PlanWouldSkip, Slug: slugs.ForeignRecords, topics: mixed,
+		d.warn(&Refusal{
+			Code:   codes.PlanWouldSkip,
+			Slug:   slugs.ForeignRecords,
+			topics: mixed,
 			Reason: fmt.Sprintf("there are target-only records below the offsets in %s (%d found below one offset): they were there before replication began, "+
 				"and consumers will not read them", abbreviatedList(mixed), targetOnly),
-			Fix: "if they must be consumed, set lower offsets with --from-file"})
+			Fix: "if they must be consumed, set lower offsets with --from-file",
+		})
 	}
 }

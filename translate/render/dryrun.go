@@ -30,8 +30,12 @@ func WriteDryRunText(w io.Writer, out *apply.Outcome, o Options) error {
 }
 
 func (t *printer) dryRunRows(out *apply.Outcome) error {
-	table := term.Table{Indent: 2, MoreHint: "(-o json)", Columns: []term.Column{{Title: "group", Shrinkable: true}, {Title: "topic", Shrinkable: true},
-		{Title: "part", IsNumeric: true}, {Title: "now", IsNumeric: true}, {Title: "to", IsNumeric: true}, {Title: "action"}}}
+	table := term.Table{
+		Indent:   2,
+		MoreHint: "(-o json)",
+		Columns: []term.Column{{Title: "group", Shrinkable: true}, {Title: "topic", Shrinkable: true},
+			{Title: "part", IsNumeric: true}, {Title: "now", IsNumeric: true}, {Title: "to", IsNumeric: true}, {Title: "action"}},
+	}
 	for _, g := range out.Groups {
 		for _, p := range g.Partitions {
 			action, changes := map[apply.State]string{apply.StateWritten: "would write", apply.StateOffsetDeleted: "would delete"}[p.State]

@@ -48,7 +48,11 @@ func (t *printer) writeOutcomeHeadline(mark term.Symbol, verdict, totals string)
 	t.writeWrapped(strings.Repeat(" ", indent), indent, totals)
 }
 
-var resultMarks = map[string]term.Symbol{apply.ResultDone: term.SymbolOK, apply.ResultPartial: term.SymbolWarning, apply.ResultRefused: term.SymbolError}
+var resultMarks = map[string]term.Symbol{
+	apply.ResultDone:    term.SymbolOK,
+	apply.ResultPartial: term.SymbolWarning,
+	apply.ResultRefused: term.SymbolError,
+}
 
 func (t *printer) outcomeDetails(out *apply.Outcome, table func(*apply.Outcome) error) error {
 	if r := out.Refusal; r != nil {
@@ -150,8 +154,12 @@ func (t *printer) writeFailedGroups(out *apply.Outcome) {
 }
 
 func (t *printer) outcomeRows(out *apply.Outcome) error {
-	tab := term.Table{Indent: 2, MoreHint: "(-o json)", Columns: []term.Column{{Title: "group", Shrinkable: true}, {Title: "topic", Shrinkable: true}, {Title: "part", IsNumeric: true},
-		{Title: "before", IsNumeric: true}, {Title: "to", IsNumeric: true}, {Title: "found", IsNumeric: true}, {Title: "result"}}}
+	tab := term.Table{
+		Indent:   2,
+		MoreHint: "(-o json)",
+		Columns: []term.Column{{Title: "group", Shrinkable: true}, {Title: "topic", Shrinkable: true}, {Title: "part", IsNumeric: true},
+			{Title: "before", IsNumeric: true}, {Title: "to", IsNumeric: true}, {Title: "found", IsNumeric: true}, {Title: "result"}},
+	}
 	for _, bad := range []bool{true, false} {
 		for _, g := range out.Groups {
 			for _, p := range g.Partitions {

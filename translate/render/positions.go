@@ -40,7 +40,14 @@ type positionImpact struct {
 func positionsOf(p *plan.Plan) []grouplessTranslation {
 	out := []grouplessTranslation{}
 	for _, r := range p.Rows() {
-		x := grouplessTranslation{Topic: r.Topic, Partition: r.Partition, TargetTopic: r.TargetTopic, Verdict: "not found", Because: r.Reason, Refusal: r.RefusalCode}
+		x := grouplessTranslation{
+			Topic:       r.Topic,
+			Partition:   r.Partition,
+			TargetTopic: r.TargetTopic,
+			Verdict:     "not found",
+			Because:     r.Reason,
+			Refusal:     r.RefusalCode,
+		}
 		if r.SourceCommit != nil {
 			x.Offset = &r.SourceCommit.Offset
 		}

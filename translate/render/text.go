@@ -248,7 +248,12 @@ func (t *printer) writeOverwriteRisk() {
 	t.Line("While MirrorMaker 2 runs:")
 	for _, key := range kinds.order {
 		g := first[key]
-		word := map[string]string{"holds": "kept", "raised": "kept, advanced later", "overwritten": codes.WillBeOverwritten.String() + " will be overwritten", "unknown": codes.WillBeOverwritten.String() + " unknown"}[g.Persistence.Status]
+		word := map[string]string{
+			"holds":       "kept",
+			"raised":      "kept, advanced later",
+			"overwritten": codes.WillBeOverwritten.String() + " will be overwritten",
+			"unknown":     codes.WillBeOverwritten.String() + " unknown",
+		}[g.Persistence.Status]
 		t.writeWrapped("  ", 2, fmt.Sprintf("%s (%s): %s", word, formatIDs(kinds.ids[key]), g.Persistence.Reason))
 		for i, s := range g.Persistence.Steps {
 			t.writeWrapped(fmt.Sprintf("    %d. ", i+1), 7, s.Text)

@@ -41,8 +41,19 @@ func (s *State) AppendPacked(p *Entry) {
 		if n > 0 {
 			width = len(s.PackedGroups[n-1].Partitions)
 		}
-		s.PackedGroups = append(s.PackedGroups, PackedGroupOffsets{Group: p.Group, Topic: p.Topic, TargetTopic: p.TargetTopic, TopicID: p.TopicID, TargetTopicID: p.TargetTopicID,
-			Time: p.Time, Grade: p.Grade, IsCertified: p.IsCertified, Partitions: make([]int32, 0, width), SourceOffsets: make([]int64, 0, width), TargetOffsets: make([]int64, 0, width)})
+		s.PackedGroups = append(s.PackedGroups, PackedGroupOffsets{
+			Group:         p.Group,
+			Topic:         p.Topic,
+			TargetTopic:   p.TargetTopic,
+			TopicID:       p.TopicID,
+			TargetTopicID: p.TargetTopicID,
+			Time:          p.Time,
+			Grade:         p.Grade,
+			IsCertified:   p.IsCertified,
+			Partitions:    make([]int32, 0, width),
+			SourceOffsets: make([]int64, 0, width),
+			TargetOffsets: make([]int64, 0, width),
+		})
 	}
 	g := &s.PackedGroups[len(s.PackedGroups)-1]
 	g.Partitions, g.SourceOffsets, g.TargetOffsets = append(g.Partitions, p.Partition), append(g.SourceOffsets, p.Offset), append(g.TargetOffsets, p.Target)
@@ -90,10 +101,25 @@ func (s *State) unpack() error {
 			if !isUnusual {
 				grade = g.Grade
 			}
-			s.Positions = append(s.Positions, Entry{Group: g.Group, Topic: g.Topic, TargetTopic: g.TargetTopic, Partition: part,
-				TopicID: g.TopicID, TargetTopicID: g.TargetTopicID, Offset: g.SourceOffsets[i], Metadata: g.Metadata[part],
-				Target: g.TargetOffsets[i], Verdict: verdict, Unreplicated: g.Unreplicated[part], Time: g.Time,
-				Grade: grade, IsCertified: g.IsCertified, Obstacle: g.Obstacles[part], MaxDuplicates: g.MaxDuplicates[part], TruncatedCommit: g.TruncatedCommits[part]})
+			s.Positions = append(s.Positions, Entry{
+				Group:           g.Group,
+				Topic:           g.Topic,
+				TargetTopic:     g.TargetTopic,
+				Partition:       part,
+				TopicID:         g.TopicID,
+				TargetTopicID:   g.TargetTopicID,
+				Offset:          g.SourceOffsets[i],
+				Metadata:        g.Metadata[part],
+				Target:          g.TargetOffsets[i],
+				Verdict:         verdict,
+				Unreplicated:    g.Unreplicated[part],
+				Time:            g.Time,
+				Grade:           grade,
+				IsCertified:     g.IsCertified,
+				Obstacle:        g.Obstacles[part],
+				MaxDuplicates:   g.MaxDuplicates[part],
+				TruncatedCommit: g.TruncatedCommits[part],
+			})
 		}
 	}
 	s.PackedGroups = nil
@@ -117,7 +143,11 @@ type PackedSyncIndex struct {
 
 func PackSyncIndex(tp kafka.TopicPartition, x *ranges.SyncIndex) PackedSyncIndex {
 	lost := x.Evicted()
-	out := PackedSyncIndex{Topic: tp.Topic, Partition: tp.Partition, Evicted: [3]int64{int64(lost.Count), lost.MaxUpstream, lost.MaxRecordsAfterLastSync}}
+	out := PackedSyncIndex{
+		Topic:     tp.Topic,
+		Partition: tp.Partition,
+		Evicted:   [3]int64{int64(lost.Count), lost.MaxUpstream, lost.MaxRecordsAfterLastSync},
+	}
 	for _, e := range x.Runs() {
 		var rs [][4]int64
 		for _, r := range e.Ranges() {
@@ -135,5 +165,9 @@ func (s PackedSyncIndex) Unpack() (*ranges.SyncIndex, error) {
 			epochs[i] = append(epochs[i], ranges.Range{Up: r[0], Down: r[1], Span: r[2], Gap: r[3]})
 		}
 	}
-	return ranges.IndexFromRanges(epochs, ranges.EvictedRuns{Count: int(s.Evicted[0]), MaxUpstream: s.Evicted[1], MaxRecordsAfterLastSync: s.Evicted[2]})
+	return ranges.IndexFromRanges(epochs, ranges.EvictedRuns{
+		Count:                   int(s.Evicted[0]),
+		MaxUpstream:             s.Evicted[1],
+		MaxRecordsAfterLastSync: s.Evicted[2],
+	})
 }

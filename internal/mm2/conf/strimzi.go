@@ -133,9 +133,17 @@ type resourceResolver struct {
 // ResolveStrimziResource resolves a KafkaMirrorMaker2 resource as the Strimzi operator does. If v is zero, the resource's own version is used.
 func ResolveStrimziResource(file string, n *confdoc.Node, v mm2.Version) *Deployment {
 	spec := n.AtPath("spec")
-	r := &resourceResolver{file: file, spec: spec, version: v, setup: &Deployment{File: file, DeclaredVersion: declaredVersion(spec)},
-		baseMirror: StrimziMirror{APIVersion: n.AtPath("apiVersion").ScalarText(), Namespace: n.AtPath("metadata", "namespace").ScalarText(),
-			Name: n.AtPath("metadata", "name").ScalarText()}}
+	r := &resourceResolver{
+		file:    file,
+		spec:    spec,
+		version: v,
+		setup:   &Deployment{File: file, DeclaredVersion: declaredVersion(spec)},
+		baseMirror: StrimziMirror{
+			APIVersion: n.AtPath("apiVersion").ScalarText(),
+			Namespace:  n.AtPath("metadata", "namespace").ScalarText(),
+			Name:       n.AtPath("metadata", "name").ScalarText(),
+		},
+	}
 	if r.version.IsZero() {
 		r.version, _ = mm2.ParseVersion(r.setup.DeclaredVersion)
 	}
@@ -288,7 +296,14 @@ func (r *resourceResolver) nodeValue(n *confdoc.Node, path string, rule Preceden
 
 // fieldValue returns the value of f as a setting, with the line and column of its key.
 func (r *resourceResolver) fieldValue(f confdoc.Field, path string, rule PrecedenceRule) EffectiveSetting {
-	return EffectiveSetting{Value: KubernetesScalarValue(f.Value), OriginalKey: path, File: r.file, Line: f.Line, Column: f.Column, Rule: rule}
+	return EffectiveSetting{
+		Value:       KubernetesScalarValue(f.Value),
+		OriginalKey: path,
+		File:        r.file,
+		Line:        f.Line,
+		Column:      f.Column,
+		Rule:        rule,
+	}
 }
 
 // KubernetesScalarValue returns the value of a scalar as Kubernetes reads it. That is YAML 1.1, in which unquoted yes, no, on, off, y and n are booleans.

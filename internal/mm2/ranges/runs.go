@@ -102,7 +102,16 @@ func locate[E run](runs []E, sourceOffset int64, ends LogEnds) (TargetOffsetBoun
 			if runs[o].first().Upstream <= sourceOffset {
 				older = runs[o].bound(sourceOffset, ends)
 			}
-			b = TargetOffsetBounds{Low: older.Low, High: b.High, RunIndex: o, newest: i, IsOpenEnded: b.IsOpenEnded, IsReplicatedAgain: true, SyncBelow: older.SyncBelow, SyncAbove: older.SyncAbove}
+			b = TargetOffsetBounds{
+				Low:               older.Low,
+				High:              b.High,
+				RunIndex:          o,
+				newest:            i,
+				IsOpenEnded:       b.IsOpenEnded,
+				IsReplicatedAgain: true,
+				SyncBelow:         older.SyncBelow,
+				SyncAbove:         older.SyncAbove,
+			}
 		}
 		return b, true
 	}

@@ -33,7 +33,12 @@ func (l CredentialsLoader) profile(ctx context.Context, name string, instance bo
 		return Credentials{}, err
 	}
 	own := Credentials{AccessKey: p["aws_access_key_id"], SecretKey: p["aws_secret_access_key"], SessionToken: p["aws_session_token"]}
-	role := Role{ARN: p["role_arn"], SessionName: p["role_session_name"], ExternalID: p["external_id"], Region: cmp.Or(p["region"], l.env("AWS_REGION"))}
+	role := Role{
+		ARN:         p["role_arn"],
+		SessionName: p["role_session_name"],
+		ExternalID:  p["external_id"],
+		Region:      cmp.Or(p["region"], l.env("AWS_REGION")),
+	}
 	var base CredentialsProvider
 	switch {
 	case role.ARN == "" && own.AccessKey != "" && own.SecretKey != "":

@@ -50,7 +50,11 @@ func StaticProvider(c Credentials) CredentialsProvider {
 }
 
 func (l CredentialsLoader) FromEnvironment(context.Context) (Credentials, error) {
-	c := Credentials{AccessKey: l.env("AWS_ACCESS_KEY_ID"), SecretKey: l.env("AWS_SECRET_ACCESS_KEY"), SessionToken: l.env("AWS_SESSION_TOKEN")}
+	c := Credentials{
+		AccessKey:    l.env("AWS_ACCESS_KEY_ID"),
+		SecretKey:    l.env("AWS_SECRET_ACCESS_KEY"),
+		SessionToken: l.env("AWS_SESSION_TOKEN"),
+	}
 	if c.AccessKey == "" || c.SecretKey == "" {
 		return Credentials{}, errors.New("AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY are not both set in the environment")
 	}

@@ -28,7 +28,12 @@ type group struct {
 }
 
 func newCluster(into *snapshot.Cluster, all []*toolOutput) *cluster {
-	c := &cluster{Cluster: into, groups: map[string]*group{}, topics: map[string]*paste.Topic{}, endFrom: map[kafka.TopicPartition]*toolOutput{}}
+	c := &cluster{
+		Cluster: into,
+		groups:  map[string]*group{},
+		topics:  map[string]*paste.Topic{},
+		endFrom: map[kafka.TopicPartition]*toolOutput{},
+	}
 	for _, o := range all {
 		if o.cluster == c.Alias {
 			c.add(o)

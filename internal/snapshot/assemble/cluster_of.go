@@ -106,7 +106,13 @@ func (a *attributor) assign(p *toolOutput, cluster string) {
 }
 
 func (a *attributor) undecided(p *toolOutput, why string) error {
-	u := &AmbiguousClusterError{File: p.text.File, Line: p.Line, Why: why, ValidLabels: []string{"source", "target"}, MultipleOutputs: len(p.text.Outputs) > 1}
+	u := &AmbiguousClusterError{
+		File:            p.text.File,
+		Line:            p.Line,
+		Why:             why,
+		ValidLabels:     []string{"source", "target"},
+		MultipleOutputs: len(p.text.Outputs) > 1,
+	}
 	if len(a.Flows) > 1 {
 		u.ValidLabels = nil
 		for _, c := range a.Clusters {

@@ -42,7 +42,12 @@ func (c *collector) readFirstUnreplicated(ctx context.Context, f *snapshot.Flow)
 	var out []snapshot.RecordTime
 	for _, first := range src.Client.ListOffsets(ctx, queries) {
 		if first.Err == nil && first.Offset >= 0 {
-			out = append(out, snapshot.RecordTime{Topic: first.Topic, Partition: first.Partition, Offset: first.Offset, Time: first.Timestamp})
+			out = append(out, snapshot.RecordTime{
+				Topic:     first.Topic,
+				Partition: first.Partition,
+				Offset:    first.Offset,
+				Time:      first.Timestamp,
+			})
 		}
 	}
 	return out

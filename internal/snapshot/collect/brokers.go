@@ -62,7 +62,15 @@ func (cl *cluster) readACLs(ctx context.Context, names aclResources) {
 	out := []snapshot.Acl{}
 	for _, a := range as {
 		if names.concerns(a) {
-			out = append(out, snapshot.Acl{Principal: a.Principal, Host: a.Host, Resource: a.Resource, Name: a.Name, Pattern: a.Pattern, Operation: a.Operation, Permission: a.Permission})
+			out = append(out, snapshot.Acl{
+				Principal:  a.Principal,
+				Host:       a.Host,
+				Resource:   a.Resource,
+				Name:       a.Name,
+				Pattern:    a.Pattern,
+				Operation:  a.Operation,
+				Permission: a.Permission,
+			})
 		}
 	}
 	slices.SortFunc(out, func(a, b snapshot.Acl) int {

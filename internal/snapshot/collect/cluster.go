@@ -32,7 +32,12 @@ func (c *collector) contact(ctx context.Context, cl *cluster) {
 			fail(&snapshot.ConnectionFailure{Code: ce.Code, Summary: ce.Summary, Why: ce.Cause, Advice: ce.Fix, Listener: ce.ProbeResult})
 			return
 		}
-		fail(&snapshot.ConnectionFailure{Code: int(codes.ClusterUnreachable), Summary: "connecting to " + cl.Alias, Why: err.Error(), Advice: "check the address and the network"})
+		fail(&snapshot.ConnectionFailure{
+			Code:    int(codes.ClusterUnreachable),
+			Summary: "connecting to " + cl.Alias,
+			Why:     err.Error(),
+			Advice:  "check the address and the network",
+		})
 		return
 	}
 	cl.readMetadata(ctx, c)
@@ -44,20 +49,35 @@ func (c *collector) contact(ctx context.Context, cl *cluster) {
 	}
 	cl.out.Version = snapshot.KnownFact(cl.Client.InferBrokerVersion())
 	if cl.out.Version.ValueOr("") == "" {
-		cl.out.Version = snapshot.UnknownFact[string](&snapshot.UnknownReason{Code: "unknown", Cluster: cl.Alias, API: "ApiVersions", Why: "the supported APIs do not match any known release"})
+		cl.out.Version = snapshot.UnknownFact[string](&snapshot.UnknownReason{
+			Code:    "unknown",
+			Cluster: cl.Alias,
+			API:     "ApiVersions",
+			Why:     "the supported APIs do not match any known release",
+		})
 	}
 	ops, known, err := cl.Client.AuthorizedClusterOperations(ctx)
 	switch {
 	case err != nil:
 		cl.out.GroupsComplete = snapshot.UnknownFact[bool](unknownReason(cl.Alias, "DescribeCluster", "", err))
 	case !known:
-		cl.out.GroupsComplete = snapshot.UnknownFact[bool](&snapshot.UnknownReason{Code: "unsupported", Cluster: cl.Alias, API: "DescribeCluster", Why: "the broker does not report whether all " +
-			"groups are visible"})
+		cl.out.GroupsComplete = snapshot.UnknownFact[bool](&snapshot.UnknownReason{
+			Code:    "unsupported",
+			Cluster: cl.Alias,
+			API:     "DescribeCluster",
+			Why: "the broker does not report whether all " +
+				"groups are visible",
+		})
 	case ops.Has(wire.ACLOperationDescribe):
 		cl.out.GroupsComplete = snapshot.KnownFact(true)
 	default:
-		cl.out.GroupsComplete = snapshot.UnknownFact[bool](&snapshot.UnknownReason{Code: "denied", Cluster: cl.Alias, API: "ListGroups cluster", Why: "without Describe on the cluster, " +
-			"groups are silently omitted from the list"})
+		cl.out.GroupsComplete = snapshot.UnknownFact[bool](&snapshot.UnknownReason{
+			Code:    "denied",
+			Cluster: cl.Alias,
+			API:     "ListGroups cluster",
+			Why: "without Describe on the cluster, " +
+				"groups are silently omitted from the list",
+		})
 	}
 }
 
@@ -134,9 +154,20 @@ func (cl *cluster) addTopic(t *wire.Topic) {
 	for _, p := range t.Partitions {
 		epoch := snapshot.KnownFact(p.Epoch)
 		if p.Epoch < 0 {
-			epoch = snapshot.UnknownFact[int32](&snapshot.UnknownReason{Code: "unsupported", Cluster: cl.Alias, API: "Metadata", Why: "the broker does not report the leader epoch"})
+			epoch = snapshot.UnknownFact[int32](&snapshot.UnknownReason{
+				Code:    "unsupported",
+				Cluster: cl.Alias,
+				API:     "Metadata",
+				Why:     "the broker does not report the leader epoch",
+			})
 		}
-		out.Partitions = append(out.Partitions, snapshot.Partition{ID: p.ID, Leader: p.Leader, Replicas: len(p.Replicas), ISR: len(p.ISR), LeaderEpoch: epoch})
+		out.Partitions = append(out.Partitions, snapshot.Partition{
+			ID:          p.ID,
+			Leader:      p.Leader,
+			Replicas:    len(p.Replicas),
+			ISR:         len(p.ISR),
+			LeaderEpoch: epoch,
+		})
 	}
 	cl.topics[t.Name] = out
 }

@@ -85,7 +85,15 @@ func newCluster(c Cluster) *cluster {
 // TakeSnapshot takes one snapshot. It never fails: anything that could not be read is recorded as unknown.
 func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 	c := &collector{Request: r, byAlias: map[string]*cluster{}, failedReads: slices.Clone(r.UnknownReasons)}
-	s := &snapshot.Snapshot{SchemaVersion: snapshot.SchemaVersion, Tool: r.Tool, StartedAt: r.Now().UnixMilli(), MM2Version: r.MM2Version, MM2VersionFrom: r.MM2VersionFrom, Scope: r.Scope, UnresolvedFlows: r.UnresolvedFlows}
+	s := &snapshot.Snapshot{
+		SchemaVersion:   snapshot.SchemaVersion,
+		Tool:            r.Tool,
+		StartedAt:       r.Now().UnixMilli(),
+		MM2Version:      r.MM2Version,
+		MM2VersionFrom:  r.MM2VersionFrom,
+		Scope:           r.Scope,
+		UnresolvedFlows: r.UnresolvedFlows,
+	}
 	r.Cache.beginSnapshot(time.UnixMilli(s.StartedAt))
 	for _, rc := range r.Clusters {
 		cl := newCluster(rc)

@@ -54,7 +54,13 @@ func (cl *cluster) readCommitTimes(ctx context.Context, cache *Cache, groups map
 		}
 		if g == nil {
 			if len(log.removed) > 0 {
-				cl.deletedGroups = append(cl.deletedGroups, snapshot.Group{ID: id, State: snapshot.AbsentFact[kafka.GroupState](), Members: snapshot.AbsentFact[[]snapshot.Member](), Offsets: snapshot.KnownFact([]snapshot.CommittedOffset{}), RemovedOffsets: snapshot.KnownFact(log.sortedRemoved())})
+				cl.deletedGroups = append(cl.deletedGroups, snapshot.Group{
+					ID:             id,
+					State:          snapshot.AbsentFact[kafka.GroupState](),
+					Members:        snapshot.AbsentFact[[]snapshot.Member](),
+					Offsets:        snapshot.KnownFact([]snapshot.CommittedOffset{}),
+					RemovedOffsets: snapshot.KnownFact(log.sortedRemoved()),
+				})
 			}
 			continue
 		}
@@ -62,8 +68,13 @@ func (cl *cluster) readCommitTimes(ctx context.Context, cache *Cache, groups map
 			g.StateSince = e.Time
 		}
 		if len(log.offsets) > 0 && !log.seen {
-			g.RemovedOffsets = snapshot.UnknownFact[[]snapshot.OffsetTombstone](&snapshot.UnknownReason{Code: "failed", Cluster: cl.Alias, API: "Fetch __consumer_offsets", Why: "the partition that should hold the " +
-				"group's commits contains none of them"})
+			g.RemovedOffsets = snapshot.UnknownFact[[]snapshot.OffsetTombstone](&snapshot.UnknownReason{
+				Code:    "failed",
+				Cluster: cl.Alias,
+				API:     "Fetch __consumer_offsets",
+				Why: "the partition that should hold the " +
+					"group's commits contains none of them",
+			})
 			continue
 		}
 		g.RemovedOffsets = snapshot.KnownFact(log.sortedRemoved())

@@ -64,11 +64,26 @@ func ConnectorConfigsFromFile(f *conf.Flow) snapshot.ConnectorConfigs {
 		var out []snapshot.ConfigEntry
 		for _, k := range slices.Concat(keys, explicitOnlyKeys) {
 			if e, ok := f.SettingOrDefault(component, k); ok && (e.File != "" || !slices.Contains(explicitOnlyKeys, k)) {
-				out = append(out, snapshot.ConfigEntry{Key: k, Value: e.Value, Default: e.IsDefault(), File: e.File, Line: e.Line, Column: e.Column, Rule: string(e.Rule)})
+				out = append(out, snapshot.ConfigEntry{
+					Key:     k,
+					Value:   e.Value,
+					Default: e.IsDefault(),
+					File:    e.File,
+					Line:    e.Line,
+					Column:  e.Column,
+					Rule:    string(e.Rule),
+				})
 			}
 		}
 		if e, ok := f.RequestedState(component); ok {
-			out = append(out, snapshot.ConfigEntry{Key: stateKey, Value: e.Value, File: e.File, Line: e.Line, Column: e.Column, Rule: string(e.Rule)})
+			out = append(out, snapshot.ConfigEntry{
+				Key:    stateKey,
+				Value:  e.Value,
+				File:   e.File,
+				Line:   e.Line,
+				Column: e.Column,
+				Rule:   string(e.Rule),
+			})
 		}
 		slices.SortFunc(out, func(a, b snapshot.ConfigEntry) int { return cmp.Compare(a.Key, b.Key) })
 		return out
@@ -77,7 +92,13 @@ func ConnectorConfigsFromFile(f *conf.Flow) snapshot.ConnectorConfigs {
 		own := slices.DeleteFunc(slices.Clone(perConnectorKeys), func(k string) bool { return !readBy(k, component) })
 		return pick(component, slices.Concat(translationKeys, own))
 	}
-	return snapshot.ConnectorConfigs{Enabled: f.Enabled, Source: connector(conf.SourceConnector), Checkpoint: connector(conf.CheckpointConnector), Heartbeat: connector(conf.HeartbeatConnector), Worker: pick(conf.Worker, workerKeys)}
+	return snapshot.ConnectorConfigs{
+		Enabled:    f.Enabled,
+		Source:     connector(conf.SourceConnector),
+		Checkpoint: connector(conf.CheckpointConnector),
+		Heartbeat:  connector(conf.HeartbeatConnector),
+		Worker:     pick(conf.Worker, workerKeys),
+	}
 }
 
 // stateKey is not a Kafka setting. Snapshots use it to store the connector state, such as paused, that a Strimzi resource requests.
@@ -87,7 +108,15 @@ func FlowFromConfig(f *conf.Flow, file string) snapshot.Flow {
 	out := fromConf(f, file)
 	if m := f.StrimziMirror; m != nil {
 		out.Mode = mm2.ModeStrimzi
-		out.Resource = &snapshot.StrimziResource{APIVersion: m.APIVersion, Namespace: m.Namespace, Name: m.Name, MirrorIndex: m.Index, Sections: m.ExistingPaths, WorkerCluster: m.ConnectClusterAlias, WorkerPath: m.ConnectClusterPath}
+		out.Resource = &snapshot.StrimziResource{
+			APIVersion:    m.APIVersion,
+			Namespace:     m.Namespace,
+			Name:          m.Name,
+			MirrorIndex:   m.Index,
+			Sections:      m.ExistingPaths,
+			WorkerCluster: m.ConnectClusterAlias,
+			WorkerPath:    m.ConnectClusterPath,
+		}
 		out.SourceConnector, out.CheckpointConnector = storedName(&out, "MirrorSourceConnector"), storedName(&out, "MirrorCheckpointConnector")
 	}
 	return out
@@ -95,9 +124,18 @@ func FlowFromConfig(f *conf.Flow, file string) snapshot.Flow {
 
 func fromConf(f *conf.Flow, file string) snapshot.Flow {
 	p, n := f.Policy(), f.InternalTopicNames()
-	return snapshot.Flow{Source: f.Source, Target: f.Target, Mode: mm2.ModeDedicated, File: file, FileConfig: snapshot.KnownFact(ConnectorConfigsFromFile(f)),
-		SyncsTopic: n.OffsetSyncs, SyncsCluster: n.OffsetSyncsCluster, CheckpointsTopic: n.Checkpoints, HeartbeatsTopic: n.Heartbeats,
-		Policy: snapshot.Policy{Class: p.Class, Separator: p.Separator, InternalSeparator: p.InternalSeparator}}
+	return snapshot.Flow{
+		Source:           f.Source,
+		Target:           f.Target,
+		Mode:             mm2.ModeDedicated,
+		File:             file,
+		FileConfig:       snapshot.KnownFact(ConnectorConfigsFromFile(f)),
+		SyncsTopic:       n.OffsetSyncs,
+		SyncsCluster:     n.OffsetSyncsCluster,
+		CheckpointsTopic: n.Checkpoints,
+		HeartbeatsTopic:  n.Heartbeats,
+		Policy:           snapshot.Policy{Class: p.Class, Separator: p.Separator, InternalSeparator: p.InternalSeparator},
+	}
 }
 
 // WorkerSettings returns the settings that snapshots store from a Connect worker file (connect-distributed.properties).

@@ -354,7 +354,14 @@ func restFailure(err error) *snapshot.UnknownReason {
 }
 
 func taskStatus(class string, task int, s restState) snapshot.TaskStatus {
-	return snapshot.TaskStatus{Connector: class, Task: task, State: s.State, Worker: s.WorkerID, Version: s.Version, Trace: shortTrace(s.Trace)}
+	return snapshot.TaskStatus{
+		Connector: class,
+		Task:      task,
+		State:     s.State,
+		Worker:    s.WorkerID,
+		Version:   s.Version,
+		Trace:     shortTrace(s.Trace),
+	}
 }
 
 // FlowFromConnectors builds a flow from the connectors with the given aliases. It does not check that their settings agree.
@@ -394,7 +401,13 @@ func FlowFromConnectors(source, target string, ms []MirrorConnector, v mm2.Versi
 			cs.Heartbeat = es
 		}
 	}
-	s := TopicNamingSettings{Source: source, Target: target, PolicyClass: props["replication.policy.class"], OffsetSyncsLocation: props["offset-syncs.topic.location"], Version: v}
+	s := TopicNamingSettings{
+		Source:              source,
+		Target:              target,
+		PolicyClass:         props["replication.policy.class"],
+		OffsetSyncsLocation: props["offset-syncs.topic.location"],
+		Version:             v,
+	}
 	s.Separator, s.SeparatorSet = props["replication.policy.separator"]
 	s.InternalSeparatorEnabled = true
 	if b, err := strconv.ParseBool(props["replication.policy.internal.topic.separator.enabled"]); err == nil {

@@ -237,8 +237,13 @@ func (c *collector) setOtherSyncTopics(f *snapshot.Flow) {
 		default:
 			out = append(out, cl.stray.ValueOr(nil)...)
 			if w := cl.out.GroupsComplete.Reason(); w != nil && w.Code == "denied" && reason == nil {
-				reason = &snapshot.UnknownReason{Code: "incomplete", Cluster: alias, API: "Metadata", Why: "without Describe on the cluster, " +
-					"topics may be silently omitted from the list"}
+				reason = &snapshot.UnknownReason{
+					Code:    "incomplete",
+					Cluster: alias,
+					API:     "Metadata",
+					Why: "without Describe on the cluster, " +
+						"topics may be silently omitted from the list",
+				}
 			}
 		}
 	}

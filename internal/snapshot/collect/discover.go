@@ -118,9 +118,13 @@ func DiscoverFlows(ctx context.Context, p ClusterPair) (DiscoveryResult, error) 
 // unknownTargetAliasProblem builds the finding that asks the user for the target's alias, which could not be inferred.
 func unknownTargetAliasProblem(sources []string, src topicIndex) snapshot.UnresolvedFlow {
 	targets := slices.Sorted(maps.Keys(src.syncs))
-	pr := snapshot.UnresolvedFlow{Code: int(codes.FlowNotFound), Slug: slugs.AliasUnknown, Cause: fmt.Sprintf("MirrorMaker 2 replicates to the target from "+
-		"%s, but the target's alias is unknown: the flow has no heartbeats, and the source has offset syncs for %s", commaList(sources), cmp.Or(commaList(targets), "no target")),
-		Fix: "Specify the target: --target ALIAS=HOST:PORT, with the alias that MirrorMaker 2 uses (target.cluster.alias)"}
+	pr := snapshot.UnresolvedFlow{
+		Code: int(codes.FlowNotFound),
+		Slug: slugs.AliasUnknown,
+		Cause: fmt.Sprintf("MirrorMaker 2 replicates to the target from "+
+			"%s, but the target's alias is unknown: the flow has no heartbeats, and the source has offset syncs for %s", commaList(sources), cmp.Or(commaList(targets), "no target")),
+		Fix: "Specify the target: --target ALIAS=HOST:PORT, with the alias that MirrorMaker 2 uses (target.cluster.alias)",
+	}
 	if len(targets) > 0 {
 		pr.Fix = fmt.Sprintf("Specify the target: --target %s=HOST:PORT, or another of these aliases", targets[0])
 	}
@@ -133,8 +137,13 @@ func hiddenTopics(ctx context.Context, c *wire.Client, alias string) []snapshot.
 	if err != nil || known && ops.Has(wire.ACLOperationDescribe) || !known {
 		return nil
 	}
-	return []snapshot.UnknownReason{{Code: "denied", Cluster: alias, API: "DescribeCluster cluster", Why: "topics that this principal cannot " +
-		"describe are silently omitted from the list, so MirrorMaker 2's topics may be either hidden or missing"}}
+	return []snapshot.UnknownReason{{
+		Code:    "denied",
+		Cluster: alias,
+		API:     "DescribeCluster cluster",
+		Why: "topics that this principal cannot " +
+			"describe are silently omitted from the list, so MirrorMaker 2's topics may be either hidden or missing",
+	}}
 }
 
 // resolveAliases sets SourceAlias and TargetAlias. If several flows match and the user gave no source alias, it reports a problem instead.
@@ -144,9 +153,13 @@ func (d *DiscoveryResult) resolveAliases() {
 		for _, fl := range d.Flows {
 			as = append(as, fl.Source)
 		}
-		d.Problems = append(d.Problems, snapshot.UnresolvedFlow{Code: int(codes.FlowNotFound), Slug: slugs.FlowNotFound, Cause: "the target has topics from several " +
-			"sources, and the addresses do not show which one you specified: " + strings.Join(as, ", "),
-			Fix: "Specify the source: --source " + as[0] + "=HOST:PORT"})
+		d.Problems = append(d.Problems, snapshot.UnresolvedFlow{
+			Code: int(codes.FlowNotFound),
+			Slug: slugs.FlowNotFound,
+			Cause: "the target has topics from several " +
+				"sources, and the addresses do not show which one you specified: " + strings.Join(as, ", "),
+			Fix: "Specify the source: --source " + as[0] + "=HOST:PORT",
+		})
 		d.Flows = nil
 	}
 	if len(d.Flows) > 0 {
@@ -238,7 +251,13 @@ func discoveredFlow(src, dst topicIndex, a, b string, props map[string]map[strin
 	if chk == nil {
 		chk = props["MirrorSourceConnector"]
 	}
-	s := TopicNamingSettings{Source: a, Target: b, InternalSeparatorEnabled: chk["replication.policy.internal.topic.separator.enabled"] != "false", OffsetSyncsLocation: chk["offset-syncs.topic.location"], PolicyClass: chk["replication.policy.class"]}
+	s := TopicNamingSettings{
+		Source:                   a,
+		Target:                   b,
+		InternalSeparatorEnabled: chk["replication.policy.internal.topic.separator.enabled"] != "false",
+		OffsetSyncsLocation:      chk["offset-syncs.topic.location"],
+		PolicyClass:              chk["replication.policy.class"],
+	}
 	s.Separator, s.SeparatorSet = chk["replication.policy.separator"]
 	if chk == nil {
 		if sep, ok := dst.checkpoints[a]; ok && sep != mm2.DefaultSeparator {

@@ -17,12 +17,25 @@ type TopicNamingSettings struct {
 }
 
 func NewFlow(s TopicNamingSettings) snapshot.Flow {
-	p := mm2.NewPolicy(mm2.PolicyConfig{Class: s.PolicyClass, Separator: s.Separator, SeparatorSet: s.SeparatorSet, InternalSeparatorEnabled: s.InternalSeparatorEnabled, SourceAlias: s.Source}, s.Version)
+	p := mm2.NewPolicy(mm2.PolicyConfig{
+		Class:                    s.PolicyClass,
+		Separator:                s.Separator,
+		SeparatorSet:             s.SeparatorSet,
+		InternalSeparatorEnabled: s.InternalSeparatorEnabled,
+		SourceAlias:              s.Source,
+	}, s.Version)
 	loc := mm2.OnSource
 	if s.OffsetSyncsLocation == string(mm2.OnTarget) {
 		loc = mm2.OnTarget
 	}
 	n := mm2.InternalTopicsOf(p, s.Source, s.Target, loc, s.Version)
-	return snapshot.Flow{Source: s.Source, Target: s.Target, SyncsTopic: n.OffsetSyncs, SyncsCluster: n.OffsetSyncsCluster, CheckpointsTopic: n.Checkpoints, HeartbeatsTopic: n.Heartbeats,
-		Policy: snapshot.Policy{Class: p.Class, Separator: p.Separator, InternalSeparator: p.InternalSeparator}}
+	return snapshot.Flow{
+		Source:           s.Source,
+		Target:           s.Target,
+		SyncsTopic:       n.OffsetSyncs,
+		SyncsCluster:     n.OffsetSyncsCluster,
+		CheckpointsTopic: n.Checkpoints,
+		HeartbeatsTopic:  n.Heartbeats,
+		Policy:           snapshot.Policy{Class: p.Class, Separator: p.Separator, InternalSeparator: p.InternalSeparator},
+	}
 }

@@ -141,8 +141,19 @@ type partitionSummarizer struct {
 // NewOffsetSyncSummarizer returns an empty summary of the flow's offset-syncs topic. The flow's checkpoints must be read first: they are compared with
 // the offset syncs to detect MirrorMaker 2's translation rule.
 func NewOffsetSyncSummarizer(cluster string, f *snapshot.Flow) *OffsetSyncSummarizer {
-	return &OffsetSyncSummarizer{folds: map[string]*partitionSummarizer{}, out: snapshot.OffsetSyncSummary{Cluster: cluster, Topic: f.SyncsTopic, History: "fold", TaskStart: taskStart(f), Partitions: []snapshot.PartitionSyncs{}},
-		rules: newRuleDetector(f), spacing: newSpacingTracker(f), queue: storeQueue{taskStart: taskStart(f)}}
+	return &OffsetSyncSummarizer{
+		folds: map[string]*partitionSummarizer{},
+		out: snapshot.OffsetSyncSummary{
+			Cluster:    cluster,
+			Topic:      f.SyncsTopic,
+			History:    "fold",
+			TaskStart:  taskStart(f),
+			Partitions: []snapshot.PartitionSyncs{},
+		},
+		rules:   newRuleDetector(f),
+		spacing: newSpacingTracker(f),
+		queue:   storeQueue{taskStart: taskStart(f)},
+	}
 }
 
 // KeepFullHistory also retains all offset syncs, as merged ranges. Call it before Add.
@@ -163,8 +174,11 @@ func (o *OffsetSyncSummarizer) Add(r *kafka.Record) {
 			return
 		}
 		if up, down = s.Upstream, s.Downstream; p == nil {
-			p = &partitionSummarizer{out: snapshot.PartitionSyncs{Topic: s.Topic, Partition: s.Partition}, checkpoints: o.rules[s.TopicPartition()],
-				pending: syncBatch{stores: newPartitionStores()}}
+			p = &partitionSummarizer{
+				out:         snapshot.PartitionSyncs{Topic: s.Topic, Partition: s.Partition},
+				checkpoints: o.rules[s.TopicPartition()],
+				pending:     syncBatch{stores: newPartitionStores()},
+			}
 			o.folds[string(r.Key)] = p
 		}
 	}
@@ -264,7 +278,12 @@ func runs(s *syncstore.Slots) []snapshot.SyncStoreSlotSpan {
 	all := s.Spans()
 	out := slices.Grow([]snapshot.SyncStoreSlotSpan(nil), len(all))
 	for _, r := range all {
-		out = append(out, snapshot.SyncStoreSlotSpan{Slot: r.Slot, Sync: snapshot.Sync{Upstream: r.Sync.Upstream, Downstream: r.Sync.Downstream, Offset: r.Sync.Offset, Time: r.Sync.Time}})
+		out = append(out, snapshot.SyncStoreSlotSpan{Slot: r.Slot, Sync: snapshot.Sync{
+			Upstream:   r.Sync.Upstream,
+			Downstream: r.Sync.Downstream,
+			Offset:     r.Sync.Offset,
+			Time:       r.Sync.Time,
+		}})
 	}
 	return out
 }

@@ -26,8 +26,12 @@ func (cl *cluster) mayOmitGroups() bool {
 func (cl *cluster) noteOmitted(unlisted []string, offsets map[string]wire.GroupOffsetsResult) {
 	i := slices.IndexFunc(unlisted, func(id string) bool { return len(offsets[id].Offsets) > 0 })
 	if i >= 0 && cl.topics[offsetsTopic] == nil {
-		cl.out.GroupsComplete = snapshot.UnknownFact[bool](&snapshot.UnknownReason{Code: "failed", Cluster: cl.Alias, API: snapshot.ListGroupsOfBrokerPrefix + "s",
-			Why: "group " + unlisted[i] + " has offsets but is not listed; this cluster may list only groups with members"})
+		cl.out.GroupsComplete = snapshot.UnknownFact[bool](&snapshot.UnknownReason{
+			Code:    "failed",
+			Cluster: cl.Alias,
+			API:     snapshot.ListGroupsOfBrokerPrefix + "s",
+			Why:     "group " + unlisted[i] + " has offsets but is not listed; this cluster may list only groups with members",
+		})
 	}
 }
 
@@ -127,7 +131,12 @@ func (c *collector) readGroups(ctx context.Context, cl *cluster, also []string) 
 	if c.GroupFilter != nil { // keep the groups that --group excludes, without details, for "did you mean" suggestions
 		for _, g := range l.Groups {
 			if _, ok := listed[g.ID]; !ok {
-				out = append(out, snapshot.Group{ID: g.ID, ProtocolType: g.ProtocolType, State: knownIfSet(g.State), Type: knownIfSet(g.Type)})
+				out = append(out, snapshot.Group{
+					ID:           g.ID,
+					ProtocolType: g.ProtocolType,
+					State:        knownIfSet(g.State),
+					Type:         knownIfSet(g.Type),
+				})
 			}
 		}
 	}
@@ -191,7 +200,13 @@ func snapshotGroup(alias, id string, g wire.ListedGroup, d wire.GroupDescription
 				out.Offsets = snapshot.UnknownFact[[]snapshot.CommittedOffset](unknownReason(alias, "OffsetFetch", id, x.Err))
 				return out
 			}
-			cs = append(cs, snapshot.CommittedOffset{Topic: x.Topic, Partition: x.Partition, Offset: x.Offset, LeaderEpoch: x.Epoch, Metadata: x.Metadata})
+			cs = append(cs, snapshot.CommittedOffset{
+				Topic:       x.Topic,
+				Partition:   x.Partition,
+				Offset:      x.Offset,
+				LeaderEpoch: x.Epoch,
+				Metadata:    x.Metadata,
+			})
 		}
 		out.Offsets = snapshot.KnownFact(cs)
 	}

@@ -12,7 +12,12 @@ import (
 // setting has changed, as the summary of every older sync depends on those.
 func (o *OffsetSyncSummarizer) resume(f *snapshot.Flow) bool {
 	was := o.spacing.out
-	settings := snapshot.SyncSpacing{Step: was.Step, StepKnown: was.StepKnown, DelayThreshold: was.DelayThreshold, SourceTaskStart: was.SourceTaskStart}
+	settings := snapshot.SyncSpacing{
+		Step:            was.Step,
+		StepKnown:       was.StepKnown,
+		DelayThreshold:  was.DelayThreshold,
+		SourceTaskStart: was.SourceTaskStart,
+	}
 	if taskStart(f) != o.out.TaskStart || newSpacingTracker(f).out != settings {
 		return false
 	}

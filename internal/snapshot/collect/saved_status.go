@@ -80,7 +80,12 @@ func applyStatus(f *snapshot.Flow, n *confdoc.Node) bool {
 	adoptConnector(f, field(n, "name").ScalarText())
 	class := classNamed(f, field(n, "name").ScalarText())
 	stateOf := func(n *confdoc.Node) restState {
-		return restState{State: field(n, "state").ScalarText(), WorkerID: n.AtPath("worker_id").ScalarText(), Trace: field(n, "trace").ScalarText(), Version: n.AtPath("version").ScalarText()}
+		return restState{
+			State:    field(n, "state").ScalarText(),
+			WorkerID: n.AtPath("worker_id").ScalarText(),
+			Trace:    field(n, "trace").ScalarText(),
+			Version:  n.AtPath("version").ScalarText(),
+		}
 	}
 	tasks := field(n, "tasks")
 	for _, t := range tasks.ListItems() {

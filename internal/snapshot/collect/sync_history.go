@@ -72,7 +72,11 @@ func (h *syncHistory) result(p *partitionSummarizer) {
 	}
 	p.out.Thinned = k.thinned
 	if l := k.Evicted(); l.Count > 0 {
-		p.out.Evicted = &snapshot.EvictedSyncRuns{Count: l.Count, MaxUpstream: l.MaxUpstream, MaxRecordsAfterLastSync: l.MaxRecordsAfterLastSync}
+		p.out.Evicted = &snapshot.EvictedSyncRuns{
+			Count:                   l.Count,
+			MaxUpstream:             l.MaxUpstream,
+			MaxRecordsAfterLastSync: l.MaxRecordsAfterLastSync,
+		}
 	}
 	p.out.SyncRuns = nil
 	for _, e := range k.Runs() {

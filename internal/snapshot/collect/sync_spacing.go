@@ -170,7 +170,12 @@ func (r *spacingTracker) result() *snapshot.SyncSpacing {
 	out := r.out
 	out.FullStepExample, out.DelayedStepExample, out.CommitExample = r.step.export(), r.waited.export(), r.commit.export()
 	out.CommitInterval = r.commits.shortest()
-	if out == (snapshot.SyncSpacing{Step: out.Step, StepKnown: out.StepKnown, DelayThreshold: out.DelayThreshold, SourceTaskStart: out.SourceTaskStart}) {
+	if out == (snapshot.SyncSpacing{
+		Step:            out.Step,
+		StepKnown:       out.StepKnown,
+		DelayThreshold:  out.DelayThreshold,
+		SourceTaskStart: out.SourceTaskStart,
+	}) {
 		return nil
 	}
 	return &out

@@ -48,7 +48,11 @@ func (cl *cluster) unreachable() *snapshot.UnknownReason {
 	if c := cl.out.ConnectionFailure; c != nil && c.Code == 0 { // deliberately not contacted (--source-lost)
 		return &snapshot.UnknownReason{Code: "given-up", Cluster: cl.Alias, Why: c.Why}
 	}
-	return &snapshot.UnknownReason{Code: "unreachable", Cluster: cl.Alias, Why: "the cluster is unreachable: see " + contactCode(cl.out.ConnectionFailure)}
+	return &snapshot.UnknownReason{
+		Code:    "unreachable",
+		Cluster: cl.Alias,
+		Why:     "the cluster is unreachable: see " + contactCode(cl.out.ConnectionFailure),
+	}
 }
 
 func contactCode(c *snapshot.ConnectionFailure) string {

@@ -101,8 +101,13 @@ func readWorkerTopic[S any](ctx context.Context, c *collector, f *snapshot.Flow,
 	st, reason := c.topicState(ctx, cl, topic)
 	switch st {
 	case snapshot.Absent:
-		return state, &snapshot.UnknownReason{Code: "absent", Cluster: cl.Alias, API: "Metadata " + topic, Why: "the topic does not exist: " +
-			"MirrorMaker 2 has not run this flow in dedicated mode, or its worker uses different topic names"}
+		return state, &snapshot.UnknownReason{
+			Code:    "absent",
+			Cluster: cl.Alias,
+			API:     "Metadata " + topic,
+			Why: "the topic does not exist: " +
+				"MirrorMaker 2 has not run this flow in dedicated mode, or its worker uses different topic names",
+		}
 	case snapshot.Unknown:
 		return state, reason
 	}
@@ -176,7 +181,11 @@ func runningConfig(recs map[string]configRecord, v mm2.Version) snapshot.Fact[sn
 	return snapshot.KnownFact(out)
 }
 
-var readers = map[string]conf.Component{"MirrorSourceConnector": conf.SourceConnector, "MirrorCheckpointConnector": conf.CheckpointConnector, "MirrorHeartbeatConnector": conf.HeartbeatConnector}
+var readers = map[string]conf.Component{
+	"MirrorSourceConnector":     conf.SourceConnector,
+	"MirrorCheckpointConnector": conf.CheckpointConnector,
+	"MirrorHeartbeatConnector":  conf.HeartbeatConnector,
+}
 
 // NonSecretSettings returns the allowlisted connector settings, with defaults filled in. Other settings may contain secrets and are dropped.
 func NonSecretSettings(class string, props map[string]string, v mm2.Version) []snapshot.ConfigEntry {

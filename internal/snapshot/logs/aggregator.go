@@ -38,8 +38,15 @@ const (
 )
 
 func newAggregator() *aggregator {
-	return &aggregator{seed: maphash.MakeSeed(), flows: map[string]bool{}, problems: map[messageKey]*Message{}, routine: map[messageKey]*Message{}, cache: map[uint64][]*Message{},
-		errors: map[errorKey]*FlowError{}, errorCache: map[uint64]*FlowError{}}
+	return &aggregator{
+		seed:       maphash.MakeSeed(),
+		flows:      map[string]bool{},
+		problems:   map[messageKey]*Message{},
+		routine:    map[messageKey]*Message{},
+		cache:      map[uint64][]*Message{},
+		errors:     map[errorKey]*FlowError{},
+		errorCache: map[uint64]*FlowError{},
+	}
 }
 
 func (a *aggregator) add(e *event) {

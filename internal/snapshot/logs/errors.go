@@ -110,8 +110,14 @@ func describeError(e *event, message, connector string) (snapshot.LogError, bool
 	}
 	exception, text, cause := rootCause(message, e.trace)
 	whole := mm2.WithoutRecordData(message) + "\n" + strings.Join(exceptionLines(e.trace), "\n")
-	out := snapshot.LogError{Exception: strings.Clone(exception), Text: shorten(text), Bugs: bugsOf(e), Stops: mm2.ComponentStoppedBy(cmp.Or(message, e.trace)),
-		Group: strings.TrimRight(firstMatch(deniedGroup, whole), "."), Task: cmp.Or(firstMatch(taskName, message), strings.Clone(connector))}
+	out := snapshot.LogError{
+		Exception: strings.Clone(exception),
+		Text:      shorten(text),
+		Bugs:      bugsOf(e),
+		Stops:     mm2.ComponentStoppedBy(cmp.Or(message, e.trace)),
+		Group:     strings.TrimRight(firstMatch(deniedGroup, whole), "."),
+		Task:      cmp.Or(firstMatch(taskName, message), strings.Clone(connector)),
+	}
 	if mm2.ContainsAny(whole, brokerWords) {
 		out.Broker = firstMatch(brokerName, whole)
 	}

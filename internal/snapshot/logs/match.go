@@ -37,7 +37,14 @@ func matchProblems(e *event, message string) (out []snapshot.LogMessage) {
 		return out
 	}
 	exception, text, cause := rootCause(message, e.trace)
-	sign := snapshot.LogMessage{Kind: line.Kind, Group: group, Text: text, Exception: exception, Codes: line.Codes, BlocksOffsetSync: line.BlocksOffsetSync}
+	sign := snapshot.LogMessage{
+		Kind:             line.Kind,
+		Group:            group,
+		Text:             text,
+		Exception:        exception,
+		Codes:            line.Codes,
+		BlocksOffsetSync: line.BlocksOffsetSync,
+	}
 	if cause != nil && group == "" {
 		sign.Cause = cause.ID
 	}

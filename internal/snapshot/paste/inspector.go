@@ -46,8 +46,14 @@ func (r *reader) inspectorRow(cells []string) lineResult {
 // under the source topic's name, so they are wrong if the target topic is renamed. Such offsets are dropped, and misnamed is true.
 func (o *CommandOutput) SplitByCluster(flow string, isOnly bool, copyOf func(topic string) string) (source, target *CommandOutput, misnamed bool) {
 	side := func() *CommandOutput {
-		return &CommandOutput{Line: o.Line, PrintedAt: o.PrintedAt, Command: Command{Tool: ToolConsumerGroups}, Groups: map[string]*Group{}, Topics: map[string]*Topic{},
-			IncompleteReason: cmp.Or(o.IncompleteReason, "the inspector prints only a subset of groups and partitions")}
+		return &CommandOutput{
+			Line:             o.Line,
+			PrintedAt:        o.PrintedAt,
+			Command:          Command{Tool: ToolConsumerGroups},
+			Groups:           map[string]*Group{},
+			Topics:           map[string]*Topic{},
+			IncompleteReason: cmp.Or(o.IncompleteReason, "the inspector prints only a subset of groups and partitions"),
+		}
 	}
 	source, target = side(), side()
 	for _, row := range o.InspectorRows {

@@ -86,7 +86,12 @@ func (o *CommandOutput) printsKind(kind string) bool {
 	if formatter := o.Option("formatter"); strings.HasSuffix(formatter, "Formatter") {
 		return kind != "" && strings.HasSuffix(formatter, kind+"Formatter")
 	}
-	shown := map[string]int{"OffsetSync": len(o.Syncs), "Checkpoint": len(o.Checkpoints), "Heartbeat": len(o.Heartbeats), "": len(o.JSONRecords)}
+	shown := map[string]int{
+		"OffsetSync": len(o.Syncs),
+		"Checkpoint": len(o.Checkpoints),
+		"Heartbeat":  len(o.Heartbeats),
+		"":           len(o.JSONRecords),
+	}
 	return shown[kind] == o.InternalRecordCount()
 }
 

@@ -138,8 +138,12 @@ func (p *printer) formatCounts(c compare.RecordCounts) (parts []string) {
 }
 
 func (p *printer) writeTable(topics []compare.TopicResult) error {
-	table := term.Table{Indent: 2, MoreHint: "(-o json)", Columns: []term.Column{{Title: "topic", Shrinkable: true}, {Title: "target topic", Shrinkable: true, Optional: true},
-		{Title: "read on\nsource", IsNumeric: true}, {Title: "read on\ntarget", IsNumeric: true}, {Title: "verdict"}}}
+	table := term.Table{
+		Indent:   2,
+		MoreHint: "(-o json)",
+		Columns: []term.Column{{Title: "topic", Shrinkable: true}, {Title: "target topic", Shrinkable: true, Optional: true},
+			{Title: "read on\nsource", IsNumeric: true}, {Title: "read on\ntarget", IsNumeric: true}, {Title: "verdict"}},
+	}
 	for _, t := range topics {
 		table.Add(p.Screen.Sanitize(t.Topic), p.Screen.Sanitize(cmp.Or(t.TargetTopic, "?")),
 			recordsRead(t, func(p compare.PartitionResult) *compare.ScannedRange { return p.Source }), recordsRead(t, func(p compare.PartitionResult) *compare.ScannedRange { return p.Target }), string(t.Verdict))

@@ -244,9 +244,13 @@ func (r *Report) nextFields(w *cutover.Wave) (fields []layout.Field) {
 	}
 	keepsName := func(t cutover.TopicMove) bool { return t.Topic == t.TargetTopic }
 	if m.UsesReturnFlow && slices.ContainsFunc(m.Topics, keepsName) { // both directions at once would be a loop
-		return append(fields, layout.Field{Label: "standby", Command: r.RunCommand(w.Name, append(opposite, "--dry-run")...), Text: fmt.Sprintf(
-			"These topics are no longer replicated to %q, since that would be a loop. Once producers have written on %q, this prints "+
-				"the steps to turn the flow around; without --dry-run it then moves the wave:", m.From.Alias, m.To.Alias)})
+		return append(fields, layout.Field{
+			Label:   "standby",
+			Command: r.RunCommand(w.Name, append(opposite, "--dry-run")...),
+			Text: fmt.Sprintf(
+				"These topics are no longer replicated to %q, since that would be a loop. Once producers have written on %q, this prints "+
+					"the steps to turn the flow around; without --dry-run it then moves the wave:", m.From.Alias, m.To.Alias),
+		})
 	}
 	return append(fields, layout.Field{Label: "way back", Command: r.RunCommand(w.Name, opposite...),
 		Text: fmt.Sprintf("to %q, with what was produced on %q since:", m.From.Alias, m.To.Alias)})

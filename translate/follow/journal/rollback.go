@@ -73,7 +73,11 @@ func mergeRound(ctx context.Context, groups map[string]*history, r round, read G
 	var unread []string
 	for _, w := range r.Writes {
 		if groups[w.Group] == nil {
-			groups[w.Group] = &history{created: w.Created, rows: map[kafka.TopicPartition]*apply.JournalPartition{}, topicIDs: map[string]string{}}
+			groups[w.Group] = &history{
+				created:  w.Created,
+				rows:     map[kafka.TopicPartition]*apply.JournalPartition{},
+				topicIDs: map[string]string{},
+			}
 			unread = append(unread, w.Group)
 		}
 	}
@@ -119,7 +123,12 @@ func (j *Journal) logOf(groups map[string]*history) (*apply.JournalContents, err
 		h := groups[id]
 		g, c := plan.Group{Group: id, TargetGroup: id, Type: string(kafka.TypeClassic)}, apply.GroupOffsetChange{Group: id, Existed: !h.created}
 		for _, tp := range slices.SortedFunc(maps.Keys(h.rows), kafka.TopicPartition.Compare) {
-			g.Rows = append(g.Rows, plan.Row{Topic: tp.Topic, TargetTopic: tp.Topic, Partition: tp.Partition, TargetTopicID: h.topicIDs[tp.Topic]})
+			g.Rows = append(g.Rows, plan.Row{
+				Topic:         tp.Topic,
+				TargetTopic:   tp.Topic,
+				Partition:     tp.Partition,
+				TargetTopicID: h.topicIDs[tp.Topic],
+			})
 			c.Partitions = append(c.Partitions, *h.rows[tp])
 		}
 		p.Groups, changes = append(p.Groups, g), append(changes, c)

@@ -31,7 +31,12 @@ func roundOf(at time.Time, changes []apply.GroupOffsetChange, topicID func(strin
 	for _, c := range changes {
 		for i, r := range c.Partitions {
 			if i == 0 || r.Topic != c.Partitions[i-1].Topic {
-				out.Writes = append(out.Writes, topicWrite{Group: c.Group, Created: !c.Existed, Topic: r.Topic, Moves: make([][3]int64, 0, min(len(c.Partitions)-i, usualWidth))})
+				out.Writes = append(out.Writes, topicWrite{
+					Group:   c.Group,
+					Created: !c.Existed,
+					Topic:   r.Topic,
+					Moves:   make([][3]int64, 0, min(len(c.Partitions)-i, usualWidth)),
+				})
 				out.TopicIDs[r.Topic] = topicID(r.Topic)
 			}
 			if w := &out.Writes[len(out.Writes)-1]; isOffsetOnly(r.Before) && isOffsetOnly(r.To) {
