@@ -104,7 +104,7 @@ func (s *stream) isStderr() bool { return io.Writer(s.file) == s.line.err }
 // Fd exposes the file descriptor for terminal detection.
 func (s *stream) Fd() uintptr { return s.file.Fd() }
 
-// ShowProgress names the current step on stderr, which must be a terminal. A step that lasts also shows for how long.
+// ShowProgress names the current step on stderr, which must be a terminal. For a slow step, it also shows the time elapsed.
 func (s *Streams) ShowProgress(text string) {
 	e, ok := s.Err.(*stream)
 	if !ok {

@@ -43,8 +43,8 @@ type Config struct {
 	AuthFailureHint string            // optional; replaces the default hint for a rejected password
 }
 
-// CredentialsFunc is called before each new connection. It returns the TLS configuration to use in place of Config.TLS, and a number that
-// changes whenever that or the credentials of Config.SASL are renewed. renewalErr is why they are out of date, or nil.
+// CredentialsFunc is called before each new connection. config replaces Config.TLS. generation changes whenever the TLS
+// configuration or the SASL credentials are renewed. renewalErr is the error of a failed renewal, or nil.
 type CredentialsFunc func() (config *tls.Config, generation int, renewalErr error)
 
 // DialFunc opens a connection to a broker's HOST:PORT. It must give up when ctx ends.

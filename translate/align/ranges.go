@@ -150,8 +150,9 @@ func (v *Ranges) Observe(s Sync) {
 	v.ranges = slices.DeleteFunc(v.ranges, func(r verifiedRange) bool { return r.hasDriftedFrom(s) })
 }
 
-// hasDriftedFrom reports whether a later offset sync suggests something that only a search can report. If the target has grown more than
-// the source, records may have been repeated by a restart whose own sync was replaced (KAFKA-12558). If less, they may have been dropped.
+// hasDriftedFrom reports whether the two partitions have grown by different amounts between the end of the range and a
+// later offset sync, so that the records in between must be searched. If the target has grown more, a restart whose own
+// sync was replaced may have repeated records (KAFKA-12558). If it has grown less, records may have been dropped.
 func (r *verifiedRange) hasDriftedFrom(s Sync) bool {
 	surplus := (s.Target - r.to.Target) - (s.Source - r.to.Source)
 	return s.Target >= r.to.Target && (surplus > 0 || surplus < 0 && !r.hasSourceGaps)

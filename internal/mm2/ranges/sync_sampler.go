@@ -82,7 +82,8 @@ func NewSyncSelector(sourceOffsets []int64) *SyncSelector {
 // Add adds the next offset sync, in topic order. If s repeats the previous sync's offsets, Add only increments Count.
 func (ss *SyncSelector) Add(s syncstore.Sync) { ss.add(s, math.MaxInt64) }
 
-// add adds the next offset sync. If the caller skipped syncs before s, widest must be at least the largest distance between them.
+// add adds the next offset sync. If the caller skipped syncs before s, widest must be at least the largest
+// distance in offsets between two neighboring ones among them.
 func (ss *SyncSelector) add(s syncstore.Sync, widest int64) {
 	ss.count++
 	ss.split = nil
