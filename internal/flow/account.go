@@ -151,13 +151,13 @@ func (a *syncAccount) rewindObstacle(p account.Proposal, settled account.Settlem
 	if a.jump != nil && p.Commit < a.jump.After.Upstream {
 		o.Kind, o.Jump = AbandonedPass, *a.jump
 		isFinal := a.last.After.Downstream < a.jump.After.Downstream // no later pass can hold the records
-		if isFinal && p.Offset <= a.jump.After.Downstream && a.beforeJump.IsKnownToSkip(p) {
+		if isFinal && p.Offset <= a.jump.After.Downstream && a.beforeJump.IsKnownToSkipRecords(p) {
 			settled = a.beforeJump.Settle(p)
 		}
 	}
 	// Whatever lies between two offset syncs, the last one before the rewind names a record.
 	skipped, reached := settled.Obstacle.Skipped, a.furthest.Before.Upstream
-	if skipped.Min == 0 && p.Commit <= reached && a.IsKnownToSkip(account.Proposal{Commit: reached, Offset: p.Offset}) {
+	if skipped.Min == 0 && p.Commit <= reached && a.IsKnownToSkipRecords(account.Proposal{Commit: reached, Offset: p.Offset}) {
 		skipped.Min = 1
 	}
 	if o.Kind == UnfinishedPass && a.hasCaughtUp {

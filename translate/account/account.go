@@ -184,15 +184,15 @@ func (a *Account) describe(p Proposal, safe int64, kind proof.ObstacleKind) *Obs
 	records := between.Len() - empty
 	o := &Obstacle{Kind: kind, Proposed: p.Offset,
 		Skipped: Count{Max: records - consumed}, Duplicates: Count{certainlyConsumed, records - targetOnly}}
-	if kind != proof.BeyondLogEnd && a.IsKnownToSkip(p) {
+	if kind != proof.BeyondLogEnd && a.IsKnownToSkipRecords(p) {
 		o.Skipped.Min = min(max(1, targetOnly), o.Skipped.Max)
 	}
 	return o
 }
 
-// IsKnownToSkip reports whether a group that starts at an offset would certainly miss a record. That is more than a refusal
+// IsKnownToSkipRecords reports whether a group that starts at an offset would certainly miss a record. That is more than a refusal
 // by the checker, which needs only a doubt.
-func (a *Account) IsKnownToSkip(p Proposal) bool {
+func (a *Account) IsKnownToSkipRecords(p Proposal) bool {
 	commit, offset := p.Commit, min(p.Offset, a.target.End)
 	_, obstacle := a.ledger.Certify(proof.Certificate{Commit: commit, Offset: offset, IsLocated: true, Before: p.Before})
 	if obstacle == nil || obstacle.Kind == proof.BeyondLogEnd {
@@ -222,7 +222,7 @@ func (a *Account) IsKnownToSkip(p Proposal) bool {
 func (a *Account) HighestPossible(commit int64, safe proof.Offset, high int64) int64 {
 	low := safe.Value()
 	skips := func(offset int64) bool {
-		return a.IsKnownToSkip(Proposal{Commit: commit, Offset: offset, Before: safe.Stored()})
+		return a.IsKnownToSkipRecords(Proposal{Commit: commit, Offset: offset, Before: safe.Stored()})
 	}
 	if high <= low || !skips(high) {
 		return high

@@ -21,8 +21,8 @@ func (p *Planner) canSample() bool {
 	return p.session.IsLive() && !p.opts.NoRecords && !p.opts.SourceLost && !p.opts.Reverse
 }
 
-// assumeFlow adds a source-to-target flow, and returns true, if the user gave only two addresses and no MirrorMaker 2 was found.
-func (p *Planner) assumeFlow() bool {
+// addFlowIfNoneFound adds a source-to-target flow, and returns true, if the user gave only two addresses and no MirrorMaker 2 was found.
+func (p *Planner) addFlowIfNoneFound() bool {
 	s := p.session
 	r, unresolved := &s.Request, s.FirstUnresolvedFlow()
 	hasAddressesOnly := s.AddressesOnly && len(r.Clusters) == 2

@@ -54,7 +54,7 @@ type Planner struct {
 // NewPlanner selects the flow. The caller still closes the session.
 func NewPlanner(ctx context.Context, s *session.Session, o Options) (*Planner, error) {
 	p := &Planner{session: s, opts: o}
-	p.noMirrorMaker = p.assumeFlow()
+	p.noMirrorMaker = p.addFlowIfNoneFound()
 	name, err := p.selectFlow(ctx)
 	if err != nil {
 		return nil, err

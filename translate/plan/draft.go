@@ -164,7 +164,7 @@ func NewDraft(s *snapshot.Snapshot, diagnose func() *finding.Report, sel Selecti
 	}
 	p.refuseCollisions()
 	p.reportNoSuchTopics()
-	p.reportUncovered()
+	p.reportMatchesOutsidePlan()
 	p.reportUnusedMaps()
 	p.checkClusters()
 	slices.SortFunc(p.groups, func(a, b *groupDraft) int { return cmp.Compare(a.group.Group, b.group.Group) })

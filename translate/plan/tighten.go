@@ -30,7 +30,8 @@ func (d *Draft) tighten(x *rowDraft, t *TranslationResult, c *choice) *choice {
 	return c
 }
 
-// raisedByCheckpoint returns c with the offset of a checkpoint, if that is higher and nothing speaks against it.
+// raisedByCheckpoint returns c with the offset of a checkpoint, if that is higher, within the bounds and skips no record.
+// An offset that rests on an assumption is not taken with --require-proof, or beyond what the target is known to store.
 func (d *Draft) raisedByCheckpoint(x *rowDraft, t *TranslationResult, c *choice) *choice {
 	checkpoint := d.lowerBoundCheckpoint(x, t)
 	if checkpoint == nil || checkpoint.Downstream <= c.proposed || checkpoint.Downstream > c.bound[1] {

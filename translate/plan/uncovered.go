@@ -25,9 +25,9 @@ func (p *planner) anyCopierHint() string {
 	return "; if another tool replicates it, use --by-content"
 }
 
-// reportUncovered warns of topics and groups that match --topic or --group but are not in the plan. It reports an error instead if the plan
+// reportMatchesOutsidePlan warns of topics and groups that match --topic or --group but are not in the plan. It reports an error instead if the plan
 // has none of the committed offsets that a pattern matches.
-func (p *planner) reportUncovered() {
+func (p *planner) reportMatchesOutsidePlan() {
 	if len(p.sel.Topics)+len(p.sel.Groups) == 0 || len(p.sel.Overrides)+len(p.sel.GrouplessOffsets) > 0 {
 		return
 	}

@@ -19,7 +19,7 @@ var abortedRecords = check.Check{
 	Granularity:        finding.PerPartition,
 	OptionalFacts:      finding.TopicConfigs,
 	Applies:            flow.MayBeReplicatedPartition,
-	SkipReason:         markersUnknown,
+	SkipReason:         whyMarkersAreUnknown,
 	RequiredForVerdict: true,
 }.OnRow(findUncommittedReads)
 
@@ -54,7 +54,7 @@ func possibleMarkers(row flow.GroupPartition) (markers int64) {
 	return markers
 }
 
-func markersUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+func whyMarkersAreUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	if possibleMarkers(s.Row) == 0 {
 		return nil
 	}
