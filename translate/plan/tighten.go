@@ -31,7 +31,7 @@ func (d *Draft) tighten(x *rowDraft, t *TranslationResult, c *choice) *choice {
 }
 
 // raisedByCheckpoint returns c with the offset of a checkpoint, if that is higher, within the bounds and skips no record.
-// An offset that rests on an assumption is not taken with --require-proof, or beyond what the target is known to store.
+// An offset that rests on an assumption is not taken with --require-proof, or if outrunsStored holds for it.
 func (d *Draft) raisedByCheckpoint(x *rowDraft, t *TranslationResult, c *choice) *choice {
 	checkpoint := d.lowerBoundCheckpoint(x, t)
 	if checkpoint == nil || checkpoint.Downstream <= c.proposed || checkpoint.Downstream > c.bound[1] {
