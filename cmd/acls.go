@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+
 	"github.com/spf13/cobra"
 
 	"github.com/mm2doctor/mm2doctor/diagnose"
@@ -59,8 +61,7 @@ resource in Kubernetes, it also prints the Roles that mm2doctor needs there.`,
 	f.StringVar(&o.CommandConfig, "command-config", "", "admin client properties file for the printed commands (default: admin-ALIAS.properties if TLS or authentication is used)")
 	f.StringArrayVar(&o.Flows, "flow", nil, "flow a:b (or 'a->b'), repeatable; default: all")
 	f.StringVar(&o.MM2Version, "mm2-version", "", "MirrorMaker 2 version: 3.9.1")
-	kubernetesFlags(c, &o.Kubernetes)
-	sourceContextFlag(c, &o.Kubernetes)
+	kubernetesFlags(&o.Kubernetes).addTo(c)
 	addOutputFlag(c, &o.Output, "text", "yaml", "json")
 	return c
 }
@@ -137,10 +138,10 @@ func (o *aclsOptions) purposes() (uses []acl.Purpose, err error) {
 		uses = append(uses, acl.Purpose(strings.ToLower(strings.TrimSpace(name))))
 	}
 	if len(uses) == 0 || slices.ContainsFunc(uses, func(use acl.Purpose) bool { return !slices.Contains(acl.AllPurposes, use) }) {
-		return nil, usageError("--for %s: must be one of diagnose, translate, apply, failback, follow, compare, mm2", strings.Join(o.For, ","))
+		return nil, problem.Usagef("--for %s: must be one of diagnose, translate, apply, failback, follow, compare, mm2", strings.Join(o.For, ","))
 	}
 	if o.Principal == "" {
-		return nil, usageError("--principal: specify a principal, such as User:oncall")
+		return nil, problem.Usagef("--principal: specify a principal, such as User:oncall")
 	}
 	return uses, nil
 }
@@ -152,7 +153,7 @@ func flowsForACLs(l *input.LoadedFiles) ([]*conf.Flow, error) {
 		l.Deployment = l.ConnectDeployment()
 	}
 	if l.Deployment == nil {
-		return nil, usageError("ACLs are derived from a configuration: specify an mm2.properties, a KafkaMirrorMaker2 resource or connector JSON")
+		return nil, problem.Usagef("ACLs are derived from a configuration: specify an mm2.properties, a KafkaMirrorMaker2 resource or connector JSON")
 	}
 	flows, unresolved, err := l.SelectedFlows()
 	switch {

@@ -60,13 +60,14 @@ an existing snapshot.`,
 	f.BoolVar(&o.Anonymize, "anonymize", false, "replace names with hashes; the same name gets the same hash")
 	f.StringVar(&o.Names, "names", "", "with --anonymize: write the original name for each hash to this file, which you keep private")
 	f.StringArrayVarP(&o.Output, "output", "o", nil, "also print the diagnose report for this run: FORMAT or FORMAT=FILE; repeatable")
+	completeFlag(c, "output", diagnoseFormats...)
 	return c
 }
 
 func minArgs(n int, text string) cobra.PositionalArgs {
 	return func(_ *cobra.Command, args []string) error {
 		if len(args) < n {
-			return usageError("%s", text)
+			return problem.Usagef("%s", text)
 		}
 		return nil
 	}
@@ -80,26 +81,26 @@ func checkOverwritable(file string) error {
 		return nil // nothing to overwrite; a bad path fails later, on writing
 	}
 	if !fi.Mode().IsRegular() {
-		return usageError("%s is not a regular file; specify an output file: mm2doctor capture snapshot.json mm2.properties", file)
+		return problem.Usagef("%s is not a regular file; specify an output file: mm2doctor capture snapshot.json mm2.properties", file)
 	}
 	if head, err := readHead(file); err != nil || snapshotfile.IsSnapshotFile(head) {
 		return nil
 	}
-	return usageError("%s exists and is not a snapshot, and would be overwritten; specify the output file first: mm2doctor capture snapshot.json mm2.properties", file)
+	return problem.Usagef("%s exists and is not a snapshot, and would be overwritten; specify the output file first: mm2doctor capture snapshot.json mm2.properties", file)
 }
 
 func (o *captureOptions) outputs(file string) (outs []output, err error) {
 	if kube.IsReference(file) {
-		return nil, usageError("specify the output file first, then the resource: mm2doctor capture snapshot.json %s", file)
+		return nil, problem.Usagef("specify the output file first, then the resource: mm2doctor capture snapshot.json %s", file)
 	}
 	if o.Names != "" && !o.Anonymize {
-		return nil, usageError("--names requires --anonymize")
+		return nil, problem.Usagef("--names requires --anonymize")
 	}
 	if o.Anonymize && len(o.Files)+len(o.Source)+len(o.ConnectURL) == 0 && fileHasFormat(file, snapshotfile.IsSnapshotFile) {
-		return nil, usageError("specify the output file first, then the snapshot: %s", shellLine([]string{"mm2doctor", "capture", "public.tar.gz", file, "--anonymize"}))
+		return nil, problem.Usagef("specify the output file first, then the snapshot: %s", shellLine([]string{"mm2doctor", "capture", "public.tar.gz", file, "--anonymize"}))
 	}
 	if o.Anonymize && len(o.Output) > 0 {
-		return nil, usageError("-o would print the report with the real names; omit it, and run mm2doctor diagnose %s for an anonymized report", file)
+		return nil, problem.Usagef("-o would print the report with the real names; omit it, and run mm2doctor diagnose %s for an anonymized report", file)
 	}
 	if len(o.Output) > 0 {
 		outs, err = parseOutputs(o.Output, diagnoseFormats...)
@@ -118,7 +119,7 @@ func runCapture(ctx context.Context, o *captureOptions, file string) error {
 	}
 	defer s.Close()
 	if !s.IsLive() && !s.StoredSnapshot.PastedInputs.IsOffline() && !o.Anonymize {
-		return usageError("the input is already a snapshot; use --anonymize to create an anonymized version of it")
+		return problem.Usagef("the input is already a snapshot; use --anonymize to create an anonymized version of it")
 	}
 	s.Request.KeepSyncRanges = true
 	o.measureLagFor(outs, s)
@@ -190,10 +191,10 @@ func verdictAndCodes(snap *snapshot.Snapshot) string {
 func writePrivate(file string, write func(io.Writer) error) error {
 	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {
-		return usageError("%v; specify a writable file", err)
+		return problem.Usagef("%v; specify a writable file", err)
 	}
 	if err := errors.Join(write(f), f.Close()); err != nil {
-		return usageError("%s: %v", file, err)
+		return problem.Usagef("%s: %v", file, err)
 	}
 	return nil
 }

@@ -11,6 +11,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+
 	"github.com/spf13/cobra"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
@@ -70,7 +72,7 @@ If neither --mm2-version nor a resource gives the version, version-dependent rul
 		},
 	}
 	o.flags(c)
-	kubernetesFlags(c, &o.Kubernetes)
+	kubernetesFlags(&o.Kubernetes).only("namespace", "context").addTo(c)
 	f := c.Flags()
 	f.StringVar(&o.MM2Version, "mm2-version", "",
 		"MirrorMaker 2 version: 3.9.1, a vendor build (7.6.1-ccs, 3.7.0.redhat-00007), or an "+
@@ -115,7 +117,7 @@ func runCheck(ctx context.Context, o *checkOptions) error {
 	}
 	if o.Effective {
 		if o.Fix || o.Diff {
-			return usageError("--effective only shows settings; omit --fix and --diff")
+			return problem.Usagef("--effective only shows settings; omit --fix and --diff")
 		}
 		outs, err := parseOutputs(o.Output, "text", "json")
 		if err == nil {
@@ -149,7 +151,7 @@ func lintFiles(texts []fix.File) []loader.File {
 // readInterruptibly reads the input files but returns early on an interrupt, because reading a pipe can block forever.
 func (o *checkOptions) readInterruptibly(ctx context.Context) ([]loader.File, error) {
 	if at := slices.IndexFunc(o.Files, kube.IsReference); at >= 0 && o.Fix && !o.Diff {
-		return nil, usageError("--fix: %s is in Kubernetes, where mm2doctor changes nothing; use --diff, or fix the file that it is "+
+		return nil, problem.Usagef("--fix: %s is in Kubernetes, where mm2doctor changes nothing; use --diff, or fix the file that it is "+
 			"applied from", o.Files[at])
 	}
 	resources, err := o.Kubernetes.ReadResources(ctx, o.Files)
@@ -165,7 +167,7 @@ func (o *checkOptions) readInterruptibly(ctx context.Context) ([]loader.File, er
 
 func (o *checkOptions) read(resources []*kube.Resource) ([]loader.File, error) {
 	if len(o.Files) == 0 {
-		return nil, usageError("nothing to check: specify an mm2.properties, connector JSON, a KafkaMirrorMaker2 " +
+		return nil, problem.Usagef("nothing to check: specify an mm2.properties, connector JSON, a KafkaMirrorMaker2 " +
 			"resource, a directory, or - for standard input")
 	}
 	var files []loader.File
@@ -179,7 +181,7 @@ func (o *checkOptions) read(resources []*kube.Resource) ([]loader.File, error) {
 		} else if fi, serr := os.Stat(name); name != "-" && serr == nil && fi.IsDir() {
 			if found, err = readConfigDir(name, o.streams.Err); err == nil && !o.SkipOthers &&
 				!slices.ContainsFunc(found, func(f loader.File) bool { return loader.MentionsMM2Config(f.Bytes) }) {
-				err = usageError("%s: the directory contains no MirrorMaker 2 configuration", name)
+				err = problem.Usagef("%s: the directory contains no MirrorMaker 2 configuration", name)
 			}
 		} else {
 			found, err = o.readOne(name)
@@ -200,7 +202,7 @@ func (o *checkOptions) read(resources []*kube.Resource) ([]loader.File, error) {
 		}
 	}
 	if len(files) == 0 && !o.SkipOthers {
-		return nil, usageError("%v", others[0])
+		return nil, problem.Usagef("%v", others[0])
 	}
 	if !o.Quiet {
 		for _, other := range others {
@@ -211,7 +213,7 @@ func (o *checkOptions) read(resources []*kube.Resource) ([]loader.File, error) {
 		return nil, nil
 	}
 	if !slices.ContainsFunc(files, func(f loader.File) bool { return !loader.IsConnectWorkerConfig(f.Bytes) }) {
-		return nil, usageError("%s: a Connect worker configuration is checked together with its connectors; specify "+
+		return nil, problem.Usagef("%s: a Connect worker configuration is checked together with its connectors; specify "+
 			"their JSON as well", files[0].Name)
 	}
 	return files, nil
@@ -222,7 +224,7 @@ func (o *checkOptions) readOne(name string) ([]loader.File, error) {
 	if name != "-" {
 		f, err := os.Open(name)
 		if err != nil {
-			return nil, usageError("%v; specify a readable MirrorMaker 2 configuration", err)
+			return nil, problem.Usagef("%v; specify a readable MirrorMaker 2 configuration", err)
 		}
 		defer f.Close()
 		in = f
@@ -256,7 +258,7 @@ func (e *notConfigError) Error() string {
 func readConfigDir(root string, warnings io.Writer) ([]loader.File, error) {
 	paths, err := listCandidateFiles(root)
 	if err != nil {
-		return nil, usageError("%v; make it readable, or specify the files to check instead of the directory", err)
+		return nil, problem.Usagef("%v; make it readable, or specify the files to check instead of the directory", err)
 	}
 	var out []loader.File
 	for _, path := range paths {
@@ -340,7 +342,7 @@ var nonConfigExtensions = []string{".md", ".markdown", ".mdx", ".rst", ".adoc", 
 func (o *checkOptions) printEffective(files []loader.File, opts lint.Options, outs []output) error {
 	flows := lint.EffectiveSettings(files, opts)
 	if len(flows) == 0 {
-		return usageError("no flow can be resolved: %s", "run check without --effective to see why")
+		return problem.Usagef("no flow can be resolved: %s", "run check without --effective to see why")
 	}
 	return writeOutputs(outs, o.streams, func(w io.Writer, screen term.Screen, format string) error {
 		if format == "json" {

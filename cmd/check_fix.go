@@ -22,7 +22,7 @@ import (
 // --diff nothing is written, even together with --fix, and the original contents are returned.
 func (o *checkRun) applyFixes(ctx context.Context, texts []fix.File, judge func([]fix.File) []finding.Finding) ([]fix.File, error) {
 	if o.Fix && !o.Diff && slices.ContainsFunc(texts, func(t fix.File) bool { return t.Name == "-" }) {
-		return nil, usageError("--fix: standard input cannot be modified; use --diff")
+		return nil, problem.Usagef("--fix: standard input cannot be modified; use --diff")
 	}
 	r, err := fix.ApplySafeFixes(texts, judge)
 	if err != nil {
@@ -38,7 +38,7 @@ func (o *checkRun) applyFixes(ctx context.Context, texts []fix.File, judge func(
 			d = "# Effective settings after this change, by flow:\n#   " + strings.Join(changes, "\n#   ") + "\n" + d
 		}
 		if _, err := io.WriteString(o.streams.Out, d); err != nil {
-			return nil, usageError("writing the diff: %w", err)
+			return nil, problem.Usagef("writing the diff: %w", err)
 		}
 	}
 	if !o.Fix || o.Diff {
@@ -54,7 +54,7 @@ func (o *checkRun) applyFixes(ctx context.Context, texts []fix.File, judge func(
 			continue
 		}
 		if err := replaceFile(t.Name, texts[i].Bytes, t.Bytes); err != nil {
-			return nil, usageError("--fix: %s cannot be replaced: %w; make the file and its directory writable, or get "+
+			return nil, problem.Usagef("--fix: %s cannot be replaced: %w; make the file and its directory writable, or get "+
 				"the fixes from --diff", t.Name, err)
 		}
 		if !o.Quiet {

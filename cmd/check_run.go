@@ -8,6 +8,8 @@ import (
 	"slices"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+
 	"github.com/spf13/cobra"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/lint/fix"
@@ -149,7 +151,7 @@ func (o *checkRun) outputs() ([]output, error) {
 	}
 	outs, err := parseOutputs(o.Output, reportFormats...)
 	if o.Diff && slices.ContainsFunc(outs, func(x output) bool { return x.file == "" }) {
-		return nil, usageError("--diff writes to standard output; send -o to a file, such as -o json=report.json")
+		return nil, problem.Usagef("--diff writes to standard output; send -o to a file, such as -o json=report.json")
 	}
 	return outs, err
 }

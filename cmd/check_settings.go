@@ -9,6 +9,8 @@ import (
 	"path/filepath"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/diagnose/lint/fix"
@@ -27,7 +29,7 @@ func (o *checkRun) suppressOptions(texts []fix.File) (suppress.Options, error) {
 	}
 	if o.MinSeverity != "" {
 		if s.MinSeverity, err = parseSeverity(o.MinSeverity); err != nil || s.MinSeverity == 0 {
-			return s, usageError("--min-severity %s: must be one of error, warning, info", o.MinSeverity)
+			return s, problem.Usagef("--min-severity %s: must be one of error, warning, info", o.MinSeverity)
 		}
 	}
 	for _, t := range texts {
@@ -46,11 +48,11 @@ func readSettings(given string) (*suppress.ProjectConfig, error) {
 	case err == nil:
 		s, err := suppress.ParseProjectConfig(name, b)
 		if err != nil {
-			return nil, usageError("%v", err)
+			return nil, problem.Usagef("%v", err)
 		}
 		return s, nil
 	case given != "" || !errors.Is(err, fs.ErrNotExist):
-		return nil, usageError("--settings: %v; specify a readable settings file", err)
+		return nil, problem.Usagef("--settings: %v; specify a readable settings file", err)
 	}
 	return nil, nil
 }

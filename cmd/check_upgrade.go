@@ -5,6 +5,8 @@ import (
 	"io"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/input"
@@ -15,7 +17,7 @@ import (
 // reportUpgrade prints what would change if the same configuration ran on the --upgrade-to version of MirrorMaker 2.
 func (o *checkOptions) reportUpgrade(files []loader.File, opts lint.Options) error {
 	if o.Fix || o.Diff || o.Effective {
-		return usageError("--upgrade-to compares two versions; omit --fix, --diff and --effective")
+		return problem.Usagef("--upgrade-to compares two versions; omit --fix, --diff and --effective")
 	}
 	failOn, err := parseSeverity(o.FailOn)
 	if err != nil {
@@ -35,7 +37,7 @@ func (o *checkOptions) reportUpgrade(files []loader.File, opts lint.Options) err
 	warnIfVersionIsNewer(o.streams.Err, "--upgrade-to", o.UpgradeTo)
 	u, err := lint.CheckUpgrade(files, opts, to)
 	if err != nil {
-		return usageError("%v; specify it with --mm2-version", err)
+		return problem.Usagef("%v; specify it with --mm2-version", err)
 	}
 	err = writeOutputs(outs, o.streams, func(w io.Writer, _ term.Screen, format string) error {
 		if format == "json" {
@@ -47,7 +49,7 @@ func (o *checkOptions) reportUpgrade(files []loader.File, opts lint.Options) err
 		return err
 	}
 	if slices.ContainsFunc(u.NewFindings, func(f finding.Finding) bool { return failOn > 0 && f.Severity >= failOn }) {
-		return &exitError{code: exitFinding}
+		return exitWith(exitFinding)
 	}
 	return nil
 }

@@ -12,6 +12,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -59,10 +61,10 @@ With --export, 1 also means that unreplicated records were saved.`,
   mm2doctor compare --source kafka-a:9092 --target kafka-b:9092 --topic orders`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if o.Files = args; c.Flags().Changed("shard") && o.Shard == "" {
-				return usageError("--shard is empty; specify I/N, such as 0/4")
+				return problem.Usagef("--shard is empty; specify I/N, such as 0/4")
 			}
 			if c.Flags().Changed("export") && o.Export == "" {
-				return usageError("--export is empty; specify a file, such as lost.jsonl")
+				return problem.Usagef("--export is empty; specify a file, such as lost.jsonl")
 			}
 			return runCompare(c.Context(), o)
 		},
@@ -86,6 +88,7 @@ With --export, 1 also means that unreplicated records were saved.`,
 	f.StringVar(&o.Shard, "shard", "", "I/N: compare only share I of N of the partitions, with I from 0; join the results with compare merge")
 	f.StringVar(&o.Export, "export", "", "write the unreplicated and missing records, with keys and values, to this JSON lines file")
 	c.AddCommand(newCompareMerge(s))
+	setShortHelp(c, "topic", "since", "sample", "match", "allow", "output")
 	return c
 }
 
@@ -153,9 +156,9 @@ func compareExit(v compare.Verdict) error {
 	case compare.VerdictComplete, compare.VerdictDifferencesExplained, compare.VerdictSampleMatches:
 		return nil
 	case compare.VerdictDifferent:
-		return &exitError{code: exitFinding}
+		return exitWith(exitFinding)
 	}
-	return &exitError{code: exitIncomplete}
+	return exitWith(exitIncomplete)
 }
 
 const maxSamples = 100_000
@@ -163,16 +166,16 @@ const maxSamples = 100_000
 func (o *compareOptions) options() (out compare.Options, err error) {
 	out = compare.Options{SampleBlocks: o.Sample, Seed: rand.Uint64(), Wait: o.Wait}
 	if o.Sample < 0 || o.Sample > maxSamples {
-		return out, usageError("--sample %d: must be a number of blocks from 1 to %d, such as 300", o.Sample, maxSamples)
+		return out, problem.Usagef("--sample %d: must be a number of blocks from 1 to %d, such as 300", o.Sample, maxSamples)
 	}
 	if o.Wait < 0 {
-		return out, usageError("--wait %s: must not be negative", o.Wait)
+		return out, problem.Usagef("--wait %s: must not be negative", o.Wait)
 	}
 	if out.Fields, err = match.ParseFields(o.Match...); err != nil {
-		return out, usageError("--match: %v", err)
+		return out, problem.Usagef("--match: %v", err)
 	}
 	if out.MaxTempBytes, err = parseSize(o.TempSpace); err != nil {
-		return out, usageError("--temp-space %s: must be a size such as 500MB or 20GB", o.TempSpace)
+		return out, problem.Usagef("--temp-space %s: must be a size such as 500MB or 20GB", o.TempSpace)
 	}
 	if out.Allow, err = allowedKinds(o.Allow); err != nil {
 		return out, err
@@ -181,10 +184,10 @@ func (o *compareOptions) options() (out compare.Options, err error) {
 		return out, err
 	}
 	if out.Shard, err = compare.ParseShard(o.Shard); err != nil {
-		return out, usageError("--shard %s: %v", o.Shard, err)
+		return out, problem.Usagef("--shard %s: %v", o.Shard, err)
 	}
 	if _, err := parsePositiveDuration(strings.TrimSpace(o.Since)); err == nil {
-		return out, usageError("--since %s would be a different time for each shard; specify a time, such as %s", o.Since,
+		return out, problem.Usagef("--since %s would be a different time for each shard; specify a time, such as %s", o.Since,
 			time.UnixMilli(out.Since).UTC().Format(time.RFC3339))
 	}
 	return out, nil
@@ -212,7 +215,7 @@ func allowedKinds(words []string) (kinds []compare.RecordStatus, err error) {
 		word = strings.ToLower(strings.TrimSpace(word))
 		i := slices.Index(known, compare.RecordStatus(word).Label()) // also accepts the status names used in the JSON report
 		if i < 0 {
-			return nil, usageError("--allow %s: must be one or more of %s", word, strings.Join(known, ", "))
+			return nil, problem.Usagef("--allow %s: must be one or more of %s", word, strings.Join(known, ", "))
 		}
 		kinds = append(kinds, compare.DifferenceStatuses[i])
 	}
@@ -238,9 +241,9 @@ func sinceTime(text string, now time.Time) (int64, error) {
 	case text == "":
 		return 0, nil
 	case at.IsZero():
-		return 0, usageError("--since %s: must be an age such as 2h or 7d, a time such as 2026-01-31T08:00:00Z, or epoch milliseconds", text)
+		return 0, problem.Usagef("--since %s: must be an age such as 2h or 7d, a time such as 2026-01-31T08:00:00Z, or epoch milliseconds", text)
 	case at.After(now):
-		return 0, usageError("--since %s is in the future; the current time is %s", text, now.UTC().Format(time.RFC3339))
+		return 0, problem.Usagef("--since %s is in the future; the current time is %s", text, now.UTC().Format(time.RFC3339))
 	}
 	return max(at.UnixMilli(), 0), nil
 }

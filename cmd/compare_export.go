@@ -24,15 +24,15 @@ func (o *compareOptions) checkExport(outs []output) error {
 	case o.Export == "":
 		return nil
 	case o.Sample > 0 || o.Shard != "":
-		return usageError("--export needs a comparison of all records; remove --sample and --shard")
+		return problem.Usagef("--export needs a comparison of all records; remove --sample and --shard")
 	case o.Export == "-", err == nil && !info.Mode().IsRegular():
-		return usageError("--export %s: must be a regular file, so that it is written completely or not at all", o.Export)
+		return problem.Usagef("--export %s: must be a regular file, so that it is written completely or not at all", o.Export)
 	}
 	if err := checkOutputPaths(o.inputs(), outs, o.Export); err != nil {
 		return err
 	}
 	if err := checkWritable(o.Export); err != nil {
-		return usageError("--export %s: %v; specify a writable file", o.Export, err)
+		return problem.Usagef("--export %s: %v; specify a writable file", o.Export, err)
 	}
 	return nil
 }

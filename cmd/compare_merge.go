@@ -3,6 +3,8 @@ package cmd
 import (
 	"os"
 
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+
 	"github.com/spf13/cobra"
 	"golang.org/x/text/encoding/unicode"
 	"golang.org/x/text/transform"
@@ -32,7 +34,7 @@ differ in clusters, options or the number of shards.`,
 
 func runCompareMerge(o *compareOptions, names []string) error {
 	if len(names) == 0 {
-		return usageError("specify the JSON result of each shard: mm2doctor compare merge shard-0.json shard-1.json")
+		return problem.Usagef("specify the JSON result of each shard: mm2doctor compare merge shard-0.json shard-1.json")
 	}
 	outs, err := o.reportOutputs(names)
 	if err != nil {
@@ -48,7 +50,7 @@ func runCompareMerge(o *compareOptions, names []string) error {
 	}
 	report, err := compare.Merge(files)
 	if err != nil {
-		return usageError("%v", err)
+		return problem.Usagef("%v", err)
 	}
 	return o.writeReport(outs, report)
 }
@@ -56,13 +58,13 @@ func runCompareMerge(o *compareOptions, names []string) error {
 func readShardReport(name string) (*compare.Report, error) {
 	file, err := os.Open(name)
 	if err != nil {
-		return nil, usageError("%v; specify the files that the shards wrote with -o json=FILE", err)
+		return nil, problem.Usagef("%v; specify the files that the shards wrote with -o json=FILE", err)
 	}
 	defer file.Close()
 	text := transform.NewReader(file, unicode.BOMOverride(transform.Nop)) // PowerShell's > writes UTF-16
 	report, err := compare.ReadShardReport(limit.WithSize(text, limit.SizeOf(file)))
 	if err != nil {
-		return nil, usageError("%s cannot be merged: %v", name, err)
+		return nil, problem.Usagef("%s cannot be merged: %v", name, err)
 	}
 	return report, nil
 }

@@ -109,18 +109,18 @@ func (c *clusterPair) selectFlow(s *session.Session, isConfigured bool) error {
 	flows, clusters := s.Flows(), operations.ClustersForFetch(s)
 	switch {
 	case !s.IsLive():
-		return usageError("a snapshot contains no records; specify an mm2.properties, or --source and --target")
+		return problem.Usagef("a snapshot contains no records; specify an mm2.properties, or --source and --target")
 	case len(flows) > 1:
 		var flags []string
 		for _, f := range flows {
 			flags = append(flags, "--flow "+input.FormatFlowFlag(f.Name()))
 		}
-		return usageError("compare takes one flow at a time, but there are %d; choose one: %s", len(flows), strings.Join(flags, ", "))
+		return problem.Usagef("compare takes one flow at a time, but there are %d; choose one: %s", len(flows), strings.Join(flags, ", "))
 	case len(flows) == 0 && !isConfigured:
 		c.source, c.target = clusters[0], clusters[1]
 		return nil
 	case len(flows) == 0 && s.FirstUnresolvedFlow() != nil:
-		return usageError("%s; to compare any two clusters, use --source and --target without a configuration", s.FirstUnresolvedFlow().Cause)
+		return problem.Usagef("%s; to compare any two clusters, use --source and --target without a configuration", s.FirstUnresolvedFlow().Cause)
 	case len(flows) == 1:
 		c.flow = &flows[0]
 		for _, cluster := range clusters {
@@ -144,7 +144,7 @@ func checkTopicsExist(ctx context.Context, source *fetch.LogReader, choice compa
 			continue
 		}
 		if _, partitions, err := source.Describe(ctx, name); err == nil && partitions == 0 {
-			return usageError("the source has no topic %s. %s", name, suggestName("topic", choice.SourceTopics, name))
+			return problem.Usagef("the source has no topic %s. %s", name, suggestName("topic", choice.SourceTopics, name))
 		}
 	}
 	return nil

@@ -5,6 +5,8 @@ import (
 	"io"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+
 	"github.com/spf13/cobra"
 
 	"github.com/mm2doctor/mm2doctor/internal/input"
@@ -18,7 +20,7 @@ const defaultWaveDir = "mm2doctor-cutover"
 
 // cutoverOptions holds the flags that the subcommands of cutover share. Those for planning are the same as for translate.
 type cutoverOptions struct {
-	translateOptions
+	planningOptions
 	Dir            string
 	ExcludedGroups []string
 	Accept         []string
@@ -26,7 +28,7 @@ type cutoverOptions struct {
 }
 
 func newCutoverOptions(s *term.Streams) *cutoverOptions {
-	return &cutoverOptions{translateOptions: translateOptions{commonOptions: newCommonOptions(s), ReadBudget: defaultBudget}}
+	return &cutoverOptions{planningOptions: planningOptions{commonOptions: newCommonOptions(s), ReadBudget: defaultBudget}}
 }
 
 func newCutover(s *term.Streams) *cobra.Command {
@@ -44,13 +46,13 @@ cutover never stops an application or changes MirrorMaker 2. It writes only grou
   mm2doctor demo cutover`,
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) > 0 {
-				return usageError("cutover %s: use check, run, status or report; begin with mm2doctor cutover check mm2.properties", args[0])
+				return problem.Usagef("cutover %s: use check, run, status or report; begin with mm2doctor cutover check mm2.properties", args[0])
 			}
 			return nil
 		},
 		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
 	}
-	c.AddCommand(newCutoverCheck(s), newCutoverRun(s), newCutoverStatus(s), newCutoverReport(s))
+	c.AddCommand(newCutoverCheck(s), newCutoverRun(s, nil), newCutoverStatus(s), newCutoverReport(s))
 	return c
 }
 
@@ -83,7 +85,7 @@ func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err er
 	for _, text := range o.Accept {
 		id, err := cutover.ParseObstacleID(text)
 		if err != nil {
-			return q, usageError("--accept %s: %v", text, err)
+			return q, problem.Usagef("--accept %s: %v", text, err)
 		}
 		q.Accept = append(q.Accept, id)
 	}
@@ -95,7 +97,7 @@ func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err er
 		return q, err
 	}
 	if len(o.Flows) > 1 {
-		return q, usageError("--flow: a wave moves along one flow")
+		return q, problem.Usagef("--flow: a wave moves along one flow")
 	}
 	if stopped := input.RunOrAbandon(ctx, func() { q.State, err = o.readState() }); stopped != nil { // may block on a pipe
 		return q, stopped
@@ -112,7 +114,7 @@ func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err er
 }
 
 func (o *cutoverOptions) openForWave(ctx context.Context, q cutover.Request) (*session.Session, error) {
-	t := o.translateOptions
+	t := o.planningOptions
 	t.Groups, t.Topics = nil, nil
 	return t.openSession(ctx, nil, q.State)
 }
@@ -158,6 +160,7 @@ Exit code 0 means READY, 1 NOT READY, and 3 UNKNOWN.`,
 	}
 	o.waveFlags(c)
 	addOutputFlag(c, &o.Output, "text", "json")
+	setShortHelp(c, "group", "exclude-group", "topic", "accept", "output", "verbose")
 	return c
 }
 
@@ -168,7 +171,7 @@ func (o *cutoverOptions) outputs(formats ...string) ([]output, error) {
 	}
 	for _, out := range outs {
 		if cutover.IsStoredFile(out.file) {
-			return nil, usageError("-o %s=%s: that name is kept for the files of a wave; choose another", out.format, out.file)
+			return nil, problem.Usagef("-o %s=%s: that name is kept for the files of a wave; choose another", out.format, out.file)
 		}
 	}
 	return outs, checkOutputPaths(o.inputs(o.StateIn, o.Settings), outs)

@@ -5,6 +5,8 @@ import (
 	"io"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+
 	"github.com/spf13/cobra"
 
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
@@ -30,6 +32,7 @@ group runs where it does not belong, and 3 that a cluster could not be read.`,
 	o.dirFlag(c)
 	c.Flags().Lookup("topic").Hidden, c.Flags().Lookup("group").Hidden = true, true
 	addOutputFlag(c, &o.Output, "text", "json")
+	setShortHelp(c, "dir", "output")
 	return c
 }
 
@@ -39,7 +42,7 @@ func (o *cutoverOptions) status(ctx context.Context) error {
 		return err
 	}
 	if len(o.Groups)+len(o.Topics) > 0 {
-		return usageError("status lists all groups: omit --group and --topic")
+		return problem.Usagef("status lists all groups: omit --group and --topic")
 	}
 	q := cutover.Request{Store: cutover.Store{Dir: o.Dir}}
 	if q.Planning.Tool = tool(); len(o.connectionArgs()) > 0 {
@@ -73,7 +76,7 @@ func (o *cutoverOptions) status(ctx context.Context) error {
 }
 
 func (o *cutoverOptions) noWaves() error {
-	return usageError("there is no wave in %s; name the directory with --dir, or begin with mm2doctor cutover check CONFIG", o.Dir)
+	return problem.Usagef("there is no wave in %s; name the directory with --dir, or begin with mm2doctor cutover check CONFIG", o.Dir)
 }
 
 var waveReportFormats = []string{"text", "html", "markdown", "json"}
@@ -113,7 +116,7 @@ func (o *cutoverOptions) report(names []string) error {
 	}
 	for _, name := range names {
 		if !slices.ContainsFunc(waves, func(w *cutover.Wave) bool { return w.Name == name }) {
-			return usageError("there is no wave %s in %s; report takes only the names of waves, which cutover status lists", name, o.Dir)
+			return problem.Usagef("there is no wave %s in %s; report takes only the names of waves, which cutover status lists", name, o.Dir)
 		}
 	}
 	report := o.newReport(slices.DeleteFunc(waves, func(w *cutover.Wave) bool { return len(names) > 0 && !slices.Contains(names, w.Name) })...)

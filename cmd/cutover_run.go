@@ -23,6 +23,7 @@ import (
 
 type cutoverRunOptions struct {
 	*cutoverOptions
+	confirmation
 	QuietPeriod  time.Duration
 	NoWait       bool
 	NoComparison bool
@@ -30,11 +31,9 @@ type cutoverRunOptions struct {
 	afterEvent func(cutover.Event) // lets the demo play the applications; may be nil
 }
 
-func newCutoverRun(s *term.Streams) *cobra.Command {
-	return (&cutoverRunOptions{cutoverOptions: newCutoverOptions(s)}).command()
-}
-
-func (o *cutoverRunOptions) command() *cobra.Command {
+// newCutoverRun returns the command cutover run. It calls afterEvent, unless that is nil, after it has printed an event.
+func newCutoverRun(s *term.Streams, afterEvent func(cutover.Event)) *cobra.Command {
+	o := &cutoverRunOptions{cutoverOptions: newCutoverOptions(s), afterEvent: afterEvent}
 	c := &cobra.Command{
 		Use:   "run NAME CONFIG...",
 		Short: "Move one wave, as a checklist that says what it waits for and who must act",
@@ -53,7 +52,7 @@ deadline passed, 4 refused with nothing written, and 5 partly written, or interr
   mm2doctor cutover run web mm2.properties --yes --no-wait --deadline 10m`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
-				return usageError("name the wave and the configuration: mm2doctor cutover run wave-1 mm2.properties")
+				return problem.Usagef("name the wave and the configuration: mm2doctor cutover run wave-1 mm2.properties")
 			}
 			o.Files = args[1:]
 			return o.run(c.Context(), args[0])
@@ -62,9 +61,10 @@ deadline passed, 4 refused with nothing written, and 5 partly written, or interr
 	o.waveFlags(c)
 	f := c.Flags()
 	f.Lookup("deadline").Usage = "stop waiting after this long; a write is never cut short, and the same command goes on; default: no limit"
-	f.BoolVar(&o.Reverse, "reverse", false, "move the wave back to the cluster that it came from")
-	f.BoolVar(&o.SourceLost, "source-lost", false, "unplanned failover: do not contact the source")
-	f.StringVar(&o.StateIn, "state", "", "with --source-lost: the state file of watch or follow")
+	o.planFlags().only("reverse", "source-lost", "state").addTo(c)
+	f.Lookup("reverse").Usage = "move the wave back to the cluster that it came from"
+	f.Lookup("source-lost").Usage = "unplanned failover: do not contact the source"
+	f.Lookup("state").Usage = "with --source-lost: the state file of watch or follow"
 	f.DurationVar(&o.QuietPeriod, "quiet-period", 10*time.Second, "how long nothing may be produced or committed before the offsets are set; "+
 		"choose more than the longest pause of a producer")
 	f.BoolVar(&o.DryRun, "dry-run", false, "check, and show what the move would wait for; write no offset and no file")
@@ -73,19 +73,20 @@ deadline passed, 4 refused with nothing written, and 5 partly written, or interr
 	f.BoolVar(&o.NoComparison, "no-compare", false, "do not compare the records of both clusters for the report")
 	addOutputFlag(c, &o.Output, "text", "json")
 	f.Lookup("output").Usage = "text, or json for one event on each line"
+	setShortHelp(c, "group", "accept", "reverse", "source-lost", "quiet-period", "dry-run", "no-wait")
 	return c
 }
 
 func (o *cutoverRunOptions) checkFlags(name string) error {
 	switch {
 	case len(o.Output) > 1 || len(o.Output) == 1 && o.Output[0] != "text" && o.Output[0] != "json":
-		return usageError("-o: must be text or json, without a file; cutover report writes files")
+		return problem.Usagef("-o: must be text or json, without a file; cutover report writes files")
 	case o.QuietPeriod <= 0:
-		return usageError("--quiet-period %s: must be greater than zero", o.QuietPeriod)
+		return problem.Usagef("--quiet-period %s: must be greater than zero", o.QuietPeriod)
 	case o.StateIn != "" && !o.SourceLost:
-		return usageError("--state is for a lost source: add --source-lost")
+		return problem.Usagef("--state is for a lost source: add --source-lost")
 	case o.Reverse && o.SourceLost:
-		return usageError("--reverse reads both clusters; if the one that the wave runs on is lost, " +
+		return problem.Usagef("--reverse reads both clusters; if the one that the wave runs on is lost, " +
 			"use translate --source-lost with the opposite flow")
 	}
 	return cmp.Or(cutover.CheckName(name), o.checkCanConfirm(o.streams))
@@ -155,7 +156,7 @@ func runExit(ctx context.Context, wave *cutover.Wave, err error) error {
 	case err == nil:
 		return nil
 	case hasWritten && (ctx.Err() != nil || problem.KindOf(err) == problem.WriteRefused):
-		return &exitError{exitPartial, err}
+		return &exitError{code: exitPartial, err: err}
 	case errors.Is(err, cutover.ErrNotReady), errors.Is(err, cutover.ErrUnknown), ctx.Err() != nil:
 		return exitWith(exitCodeOf(err))
 	}

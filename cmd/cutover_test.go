@@ -48,7 +48,7 @@ func consumer(ts *testscript.TestScript, _ bool, args []string) {
 
 func runWave(ctx context.Context, out *bytes.Buffer, args []string, afterEvent func(cutover.Event)) error {
 	streams := &term.Streams{In: &bytes.Buffer{}, Out: out, Err: &bytes.Buffer{}}
-	c := (&cutoverRunOptions{cutoverOptions: newCutoverOptions(streams), afterEvent: afterEvent}).command()
+	c := newCutoverRun(streams, afterEvent)
 	c.SilenceErrors, c.SilenceUsage = true, true
 	c.SetArgs(slices.Concat(args, []string{"--yes", "--quiet-period", "40ms"}))
 	return c.ExecuteContext(ctx)

@@ -42,14 +42,14 @@ demo cutover instead moves a wave of consumers between two healthy clusters, and
 			"  mm2doctor demo negative-lag --fixed\n  mm2doctor demo negative-lag --keep\n  mm2doctor demo cutover",
 		Args: func(_ *cobra.Command, args []string) error {
 			if len(args) > 1 {
-				return usageError("demo takes one scenario; see mm2doctor demo --list")
+				return problem.Usagef("demo takes one scenario; see mm2doctor demo --list")
 			}
 			return nil
 		},
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 1 {
 				if o.Name = args[0]; o.Name == "" {
-					return usageError("the scenario name is empty; see mm2doctor demo --list")
+					return problem.Usagef("the scenario name is empty; see mm2doctor demo --list")
 				}
 			}
 			for _, v := range output {
@@ -61,7 +61,7 @@ demo cutover instead moves a wave of consumers between two healthy clusters, and
 				}
 			}
 			if o.Keep && len(o.Args) > 0 {
-				return usageError("--keep does not run diagnose; pass %s when you run diagnose on the clusters", o.Args[0])
+				return problem.Usagef("--keep does not run diagnose; pass %s when you run diagnose on the clusters", o.Args[0])
 			}
 			return runDemo(c.Context(), o)
 		},
@@ -75,6 +75,12 @@ demo cutover instead moves a wave of consumers between two healthy clusters, and
 	f.Bool("show-groups", false, "as for diagnose")
 	f.BoolP("verbose", "v", false, "as for diagnose")
 	f.BoolP("quiet", "q", false, "as for diagnose")
+	c.ValidArgsFunction = completeFrom(func() (out []string) {
+		for _, s := range demo.Scenarios() {
+			out = append(out, s.Name+"\t"+s.Title)
+		}
+		return out
+	})
 	return c
 }
 
@@ -101,7 +107,7 @@ func runDemo(ctx context.Context, o *demoOptions) error {
 	name := cmp.Or(o.Name, demo.DefaultScenarioName)
 	s, ok := demo.FindScenario(name)
 	if !ok {
-		return usageError("unknown scenario %q; see mm2doctor demo --list", name)
+		return problem.Usagef("unknown scenario %q; see mm2doctor demo --list", name)
 	}
 	p, err := demo.StartScenario(ctx, name, o.Fixed)
 	if err != nil {
@@ -127,12 +133,11 @@ func runDemo(ctx context.Context, o *demoOptions) error {
 		if o.Name != "" {
 			return runDiagnose(ctx, d)
 		}
-		r, outs, failOn, err := d.diagnose(ctx)
+		r, outs, _, err := buildReport(ctx, d) // the demo's exit code shows only whether the fault was detected
 		if err != nil {
 			return err
 		}
 		recognised = len(r.Findings) > 0 && r.Findings[0].CodeText == s.ExpectedFindingCode
-		_ = failOn // the demo's exit code depends only on whether the fault was detected
 		return d.print(r, outs, -1)
 	})
 	c.SilenceErrors, c.SilenceUsage = true, true

@@ -22,7 +22,7 @@ const (
 // cutover moves all groups of the healthy demo clusters in one wave.
 func (o *demoOptions) cutover(ctx context.Context) error {
 	if o.Fixed || o.Keep || len(o.Args) > 0 {
-		return usageError("demo cutover takes no flags; to try cutover yourself, start the clusters with mm2doctor demo healthy --keep")
+		return problem.Usagef("demo cutover takes no flags; to try cutover yourself, start the clusters with mm2doctor demo healthy --keep")
 	}
 	p, err := demo.StartScenario(ctx, healthyScenario, false)
 	if err != nil {
@@ -61,7 +61,7 @@ func (o *demoOptions) moveWave(ctx context.Context, p *demo.ClusterPair, file st
 		}
 	}
 	var stopped []string
-	run := &cutoverRunOptions{cutoverOptions: newCutoverOptions(o.streams), afterEvent: func(e cutover.Event) {
+	run := newCutoverRun(o.streams, func(e cutover.Event) {
 		if i := slices.IndexFunc(e.Waits, func(w cutover.Wait) bool { return w.Kind == cutover.WaitConsumers }); i >= 0 {
 			stopped = append(stopped, e.Waits[i].Names...)
 			play(p.StopConsumers, demo.Source, e.Waits[i].Names)
@@ -69,8 +69,8 @@ func (o *demoOptions) moveWave(ctx context.Context, p *demo.ClusterPair, file st
 		if e.Kind == cutover.EventWritten {
 			play(p.StartConsumer, demo.Target, stopped)
 		}
-	}}
-	err := o.show(ctx, "Move them.", "cutover run", run.command(), "wave-1", file, "--yes", "--quiet-period", "1s")
+	})
+	err := o.show(ctx, "Move them.", "cutover run", run, "wave-1", file, "--yes", "--quiet-period", "1s")
 	if failure != nil {
 		return problem.Wrap(problem.Incomplete, failure)
 	}

@@ -9,6 +9,8 @@ import (
 	"strings"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+
 	"github.com/spf13/cobra"
 
 	"github.com/mm2doctor/mm2doctor/diagnose"
@@ -40,6 +42,7 @@ type diagnoseOptions struct {
 	confirmAfter time.Duration // delay before a second snapshot confirms the findings; 0 uses the default
 }
 
+// newDiagnose returns the command diagnose. If run is not nil, it is called with the parsed flags in place of runDiagnose.
 func newDiagnose(s *term.Streams, run func(context.Context, *diagnoseOptions) error) *cobra.Command {
 	o := &diagnoseOptions{commonOptions: newCommonOptions(s)}
 	o.AllowPasted = true
@@ -78,7 +81,7 @@ source:FILE or target:FILE if the output does not show which cluster it came fro
   mm2doctor diagnose --source kafka-a:9092 --target kafka-b:9092 -o json`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if c.Flags().Changed("max-duplicates") && o.MaxDuplicates == 0 { // the old flag --max-reread still accepts 0, meaning the default
-				return usageError("--max-duplicates 0: must be 1 or more")
+				return problem.Usagef("--max-duplicates 0: must be 1 or more")
 			}
 			o.Files = args
 			return run(c.Context(), o)
@@ -100,6 +103,8 @@ source:FILE or target:FILE if the output does not show which cluster it came fro
 	f.StringVar(&o.Partitions, "partitions", "", "partitions to list: all, problems, none (default: all in json, problems in text)")
 	f.BoolVar(&o.Offline, "offline", false, "do not connect; use only pasted output and logs")
 	f.StringVar(&o.Settings, "settings", "", "file of accepted findings and severity overrides (default: "+settingsFile+" if it exists)")
+	setShortHelp(c, "group", "topic", "flow", "records", "show-groups", "output", "verbose")
+	completeFlag(c, "output", diagnoseFormats...)
 	return c
 }
 
@@ -109,7 +114,7 @@ func (o *diagnoseOptions) recordFlags(c *cobra.Command) {
 }
 
 func runDiagnose(ctx context.Context, o *diagnoseOptions) error {
-	r, outs, failOn, err := o.diagnose(ctx)
+	r, outs, failOn, err := buildReport(ctx, o)
 	if err != nil {
 		return err
 	}
@@ -120,7 +125,8 @@ func runDiagnose(ctx context.Context, o *diagnoseOptions) error {
 	return exitWith(code)
 }
 
-func (o *diagnoseOptions) diagnose(ctx context.Context) (*finding.Report, []output, finding.Severity, error) {
+// buildReport checks the flags and runs the diagnosis. It also returns the parsed -o and --fail-on.
+func buildReport(ctx context.Context, o *diagnoseOptions) (*finding.Report, []output, finding.Severity, error) {
 	failOn, err := parseSeverity(o.FailOn)
 	if err != nil {
 		return nil, nil, 0, err
@@ -133,16 +139,16 @@ func (o *diagnoseOptions) diagnose(ctx context.Context) (*finding.Report, []outp
 		return nil, nil, 0, err
 	}
 	if o.Partitions != "" && !slices.Contains([]string{"all", "problems", "none"}, o.Partitions) {
-		return nil, nil, 0, usageError("--partitions %s: must be one of all, problems, none", o.Partitions)
+		return nil, nil, 0, problem.Usagef("--partitions %s: must be one of all, problems, none", o.Partitions)
 	}
 	if err := o.checkObserve(); err != nil {
 		return nil, nil, 0, err
 	}
 	if o.MaxDuplicates < 0 {
-		return nil, nil, 0, usageError("--max-duplicates %d: must not be negative", o.MaxDuplicates)
+		return nil, nil, 0, problem.Usagef("--max-duplicates %d: must not be negative", o.MaxDuplicates)
 	}
 	if o.Wait < 0 {
-		return nil, nil, 0, usageError("--wait %s: must not be negative", o.Wait)
+		return nil, nil, 0, problem.Usagef("--wait %s: must not be negative", o.Wait)
 	}
 	s, err := o.open(ctx)
 	if err != nil {
@@ -203,7 +209,7 @@ func (o *diagnoseOptions) open(ctx context.Context) (*session.Session, error) {
 
 func (o *diagnoseOptions) checkObserve() error {
 	if o.Observe < 0 {
-		return usageError("--observe %s: must not be negative", o.Observe)
+		return problem.Usagef("--observe %s: must not be negative", o.Observe)
 	}
 	return nil
 }
@@ -229,7 +235,7 @@ func parseSeverity(s string) (finding.Severity, error) {
 	case "never":
 		return 0, nil
 	}
-	return 0, usageError("--fail-on %s: must be one of error, warning, info, never", s)
+	return 0, problem.Usagef("--fail-on %s: must be one of error, warning, info, never", s)
 }
 
 // reportFormats lists the -o formats. JSON contains the full report; the formats other than text and JSON contain the findings.
@@ -300,9 +306,7 @@ func (o *diagnoseOptions) repeatCommand() string {
 	if o.MaxDuplicates > 0 {
 		args = append(args, "--max-duplicates", fmt.Sprint(o.MaxDuplicates))
 	}
-	args = appendFlag(args, "--flow", o.Flows...)
-	args = appendFlag(args, "--group", o.Groups...)
-	return shellLine(appendFlag(args, "--topic", o.Topics...))
+	return shellLine(append(args, o.selectionArgs()...))
 }
 
 func filterPartitionResults(rows []finding.PartitionResult, which string) []finding.PartitionResult {

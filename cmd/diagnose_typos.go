@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
@@ -30,7 +32,7 @@ func (o *diagnoseOptions) checkNamesExist(s *snapshot.Snapshot) error {
 	for i := range s.Flows {
 		for _, t := range o.Topics {
 			if up, ok := sourceTopicOf(s, &s.Flows[i], t); ok {
-				return usageError("%s is the target topic on %s; use the topic's name on %s: --topic %s", t, s.Flows[i].Target, s.Flows[i].Source, finding.ShellQuote(up))
+				return problem.Usagef("%s is the target topic on %s; use the topic's name on %s: --topic %s", t, s.Flows[i].Target, s.Flows[i].Source, finding.ShellQuote(up))
 			}
 		}
 	}
@@ -61,7 +63,7 @@ func checkNames(kind string, typed []string, sources, targets []*snapshot.Cluste
 	}
 	for _, name := range typed {
 		if !slices.Contains(elsewhere, name) {
-			return usageError("there is no %s %q on %s. %s", kind, name, strings.Join(aliases, " or "), term.Screen{Unicode: true}.Sanitize(suggestName(kind, known, name)))
+			return problem.Usagef("there is no %s %q on %s. %s", kind, name, strings.Join(aliases, " or "), term.Screen{Unicode: true}.Sanitize(suggestName(kind, known, name)))
 		}
 	}
 	return nil

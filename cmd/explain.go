@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+
 	"github.com/spf13/cobra"
 
 	"github.com/mm2doctor/mm2doctor/docs"
@@ -30,7 +32,7 @@ WORDS may be a symptom, a term from a report, or a log line with its exception; 
 			if words == "-" {
 				b, err := io.ReadAll(io.LimitReader(s.In, limit.HeadBytes))
 				if words = strings.TrimSpace(string(b)); err != nil {
-					return usageError("reading standard input: %v; pass the line as an argument", err)
+					return problem.Usagef("reading standard input: %v; pass the line as an argument", err)
 				}
 			}
 			return explain(s, words, full)
@@ -38,6 +40,12 @@ WORDS may be a symptom, a term from a report, or a log line with its exception; 
 	}
 	c.Flags().BoolVar(&list, "list", false, "list all codes, one per line")
 	c.Flags().BoolVar(&full, "full", false, "print the whole page, as Markdown")
+	c.ValidArgsFunction = completeFrom(func() (out []string) {
+		for _, e := range finding.Codes {
+			out = append(out, e.Code.String()+"\t"+e.Title)
+		}
+		return out
+	})
 	return c
 }
 
@@ -68,7 +76,7 @@ func explain(s *term.Streams, words string, full bool) error {
 		}
 	}
 	if len(names) == 0 {
-		return usageError("no page about %.200q; see mm2doctor explain --list", words)
+		return problem.Usagef("no page about %.200q; see mm2doctor explain --list", words)
 	}
 	page, isCode := docs.FindingPage(names[0])
 	if !isCode {

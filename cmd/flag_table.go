@@ -11,9 +11,9 @@ type flagTable []tableFlag
 
 type tableFlag struct {
 	name       string
+	shorthand  string
 	formerName string // still accepted, because it was released
-	value      any    // *bool, *string, *[]string or *positiveCount
-	byDefault  string // of a *string
+	value      flagValue
 	usage      string
 }
 
@@ -24,16 +24,7 @@ func (t flagTable) only(names ...string) flagTable {
 
 func (t flagTable) addTo(c *cobra.Command) {
 	for _, f := range t {
-		switch value := f.value.(type) {
-		case *bool:
-			c.Flags().BoolVar(value, f.name, false, f.usage)
-		case *string:
-			c.Flags().StringVar(value, f.name, f.byDefault, f.usage)
-		case *[]string:
-			c.Flags().StringArrayVar(value, f.name, nil, f.usage)
-		case *positiveCount:
-			c.Flags().Var(value, f.name, f.usage)
-		}
+		f.value.declare(c.Flags(), f)
 		if f.formerName != "" {
 			addFormerFlagName(c, f.formerName, f.name)
 		}
@@ -44,22 +35,17 @@ func (t flagTable) addTo(c *cobra.Command) {
 func (t flagTable) args() (args []string) {
 	for _, f := range t {
 		flag := "--" + f.name
-		switch value := f.value.(type) {
-		case *bool:
-			if *value {
-				args = append(args, flag)
-			}
-		case *string:
-			if *value != f.byDefault {
-				args = appendFlag(args, flag, *value)
-			}
-		case *[]string:
-			args = appendFlag(args, flag, *value...)
-		case *positiveCount:
-			if *value > 0 {
-				args = append(args, flag, value.String())
-			}
+		if f.shorthand != "" {
+			flag = "-" + f.shorthand
 		}
+		args = append(args, f.value.repeat(flag)...)
 	}
 	return args
+}
+
+// setDefault gives a shared flag another default in one command.
+func setDefault(c *cobra.Command, name, value string) {
+	f := c.Flags().Lookup(name)
+	_ = f.Value.Set(value) // a constant, which the generated command reference shows
+	f.DefValue = f.Value.String()
 }

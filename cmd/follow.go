@@ -3,6 +3,8 @@ package cmd
 import (
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+
 	"github.com/spf13/cobra"
 
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -13,15 +15,15 @@ const (
 	followTimeout = 10 * time.Second
 	// followInterval keeps target offsets at most 5 seconds old, if a polling round over all groups takes at most 1.5 seconds.
 	followInterval  = 3500 * time.Millisecond
-	followBudget    = "auto,30s"
 	minInterval     = 100 * time.Millisecond
 	minJournalBytes = 64 << 10
 )
 
 type followOptions struct {
-	translateOptions
+	planningOptions
+	confirmation
 
-	DryRun      bool
+	Journal     string
 	Once        bool
 	Interval    time.Duration
 	State       string
@@ -56,7 +58,7 @@ EVIDENCE is the same as for translate.`,
 	}
 	o.connectionFlags.flags(c)
 	f := c.Flags()
-	o.Timeout, f.Lookup("timeout").DefValue = followTimeout, followTimeout.String()
+	setDefault(c, "timeout", followTimeout.String())
 	f.Lookup("flow").Usage += singleFlowUsage
 	f.Lookup("deadline").Hidden = true
 	f.BoolVar(&o.DryRun, "dry-run", false, "show what would be written; write nothing to Kafka")
@@ -67,34 +69,37 @@ EVIDENCE is the same as for translate.`,
 	f.StringVar(&o.Journal, "journal", "", "directory that records the previous offsets of each write (default ./mm2doctor-FLOW-follow)")
 	f.StringVar(&o.JournalSize, "journal-size", "256MB", "discard the oldest journal entries above this size")
 	f.StringVar(&o.Listen, "listen", "", "serve /metrics, /healthz and the page of watch on this [HOST]:PORT; default: no port is opened")
-	f.StringVar(&o.ReadBudget, "read-budget", followBudget, "start no new fetch after this many bytes of records in a round, or after this long"+autoBudgetUsage)
 	o.planFlags().only("allow-rewind", "all-groups", "include-streams", "require-proof", "max-duplicates", "ignore-target-only",
-		"group-map", "topic-map", "by-content", "match").addTo(c)
+		"group-map", "topic-map", "by-content", "match", "read-budget").addTo(c)
+	setDefault(c, "read-budget", followBudget)
+	f.Lookup("read-budget").Usage = "start no new fetch after this many bytes of records in a round, or after this long" + autoBudgetUsage
 	f.Lookup("allow-rewind").Usage = "rewind groups that are ahead of their translated offset, unless they were last used on the target"
 	f.StringVarP(&o.Format, "output", "o", "text", "log format: text, json (one object per line)")
 	f.BoolVarP(&o.Verbose, "verbose", "v", false, "log every write")
 	f.BoolVarP(&o.Quiet, "quiet", "q", false, "log only group status changes and failures")
 	c.AddCommand(newFollowRollback(s))
+	setShortHelp(c, "dry-run", "yes", "state", "listen", "group", "allow-rewind")
+	completeFlag(c, "output", "text", "json")
 	return c
 }
 
 func (o *followOptions) validate() (err error) {
 	switch o.journalBytes, err = parseSize(o.JournalSize); {
 	case err != nil || o.journalBytes < minJournalBytes:
-		return usageError("--journal-size %s: must be a size of at least 64KB, such as 256MB", o.JournalSize)
+		return problem.Usagef("--journal-size %s: must be a size of at least 64KB, such as 256MB", o.JournalSize)
 	case o.Interval < minInterval:
-		return usageError("--interval %s: must be at least %s", o.Interval, minInterval)
+		return problem.Usagef("--interval %s: must be at least %s", o.Interval, minInterval)
 	case o.Format != "text" && o.Format != "json":
-		return usageError("-o %s: follow writes its log to standard output, as text or json", o.Format)
+		return problem.Usagef("-o %s: follow writes its log to standard output, as text or json", o.Format)
 	case o.Deadline != 0:
-		return usageError("--deadline: follow runs until it is stopped; use --once to exit after one round, or --timeout to limit the wait for a broker")
+		return problem.Usagef("--deadline: follow runs until it is stopped; use --once to exit after one round, or --timeout to limit the wait for a broker")
 	case o.Once && o.PlanOptions.AllowRewind:
-		return usageError("one round is not enough to decide whether a group may be rewound: omit --once, or use mm2doctor translate --allow-rewind")
+		return problem.Usagef("one round is not enough to decide whether a group may be rewound: omit --once, or use mm2doctor translate --allow-rewind")
 	case !o.DryRun && o.checkCanConfirm(o.streams) != nil:
-		return usageError("follow writes to the target, and cannot ask for confirmation without a terminal: add --yes, or preview with --dry-run")
+		return problem.Usagef("follow writes to the target, and cannot ask for confirmation without a terminal: add --yes, or preview with --dry-run")
 	}
 	if err := checkWritable(o.State); err != nil {
-		return usageError("--state: %v; specify a writable file", err)
+		return problem.Usagef("--state: %v; specify a writable file", err)
 	}
 	return checkOutputPaths(o.inputs(o.Journal), nil, o.State)
 }

@@ -47,9 +47,9 @@ func parseRollbackTime(text string, now time.Time) (time.Time, error) {
 	at, err := time.Parse(time.RFC3339, text)
 	switch {
 	case err != nil:
-		return at, usageError("--to %q: must be a time with a zone (2026-01-31T08:00:00Z), a duration ago (10m), or start", text)
+		return at, problem.Usagef("--to %q: must be a time with a zone (2026-01-31T08:00:00Z), a duration ago (10m), or start", text)
 	case at.After(now):
-		return at, usageError("--to %s is in the future; the current time is %s", text, now.UTC().Format(time.RFC3339))
+		return at, problem.Usagef("--to %s is in the future; the current time is %s", text, now.UTC().Format(time.RFC3339))
 	}
 	return at, nil
 }

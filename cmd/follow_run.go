@@ -33,7 +33,7 @@ func runFollow(ctx context.Context, o *followOptions) error {
 		return err
 	}
 	defer unlock()
-	config, err := o.config()
+	config, err := o.followerConfig(o.State)
 	if err != nil {
 		return err
 	}
@@ -114,7 +114,7 @@ func lockState(flag, path string) (unlock func(), err error) {
 	}
 	f, err := os.OpenFile(lockPath(path), os.O_RDWR|os.O_CREATE, 0o600)
 	if err != nil {
-		return nil, usageError("%s: %v; specify a file in a writable directory", flag, err)
+		return nil, problem.Usagef("%s: %v; specify a file in a writable directory", flag, err)
 	}
 	if disk.Lock(f) != nil {
 		f.Close()
@@ -123,31 +123,34 @@ func lockState(flag, path string) (unlock func(), err error) {
 	return func() { f.Close() }, nil
 }
 
-// config builds the follower configuration from the flags and the state file. An invalid state file is an error, so that an unrelated file
+// followBudget is the default --read-budget for one round of follow.
+const followBudget = "auto,30s"
+
+// followerConfig builds the follower configuration from the flags and the state file. An invalid state file is an error, so that an unrelated file
 // is never overwritten.
-func (o *followOptions) config() (c follow.Config, err error) {
+func (o *planningOptions) followerConfig(stateFile string) (c follow.Config, err error) {
 	c = follow.Config{Tool: tool(), Now: o.now}
-	if c.FetchOptions.Budget, err = parseBudget(o.ReadBudget); err != nil || o.State == "" {
+	if c.FetchOptions.Budget, err = parseBudget(o.ReadBudget); err != nil || stateFile == "" {
 		return c, err
 	}
-	c.SaveState = func(s *statefile.State) error { return disk.WriteAtomic(o.State, s.Write) }
-	if info, err := os.Stat(o.State); err != nil || info.Size() == 0 {
+	c.SaveState = func(s *statefile.State) error { return disk.WriteAtomic(stateFile, s.Write) }
+	if info, err := os.Stat(stateFile); err != nil || info.Size() == 0 {
 		return c, nil
 	}
-	file, err := os.Open(o.State)
+	file, err := os.Open(stateFile)
 	if err == nil {
 		defer file.Close()
 		c.SavedState, err = statefile.Read(file)
 	}
 	if err != nil {
-		return c, usageError("--state %s: %v; the file was not changed: specify another file, or remove it", o.State, err)
+		return c, problem.Usagef("--state %s: %v; the file was not changed: specify another file, or remove it", stateFile, err)
 	}
 	return c, nil
 }
 
-func (o *followOptions) newFollower(ctx context.Context, s *session.Session, c follow.Config) (*follow.Follower, string, error) {
+func (o *planningOptions) newFollower(ctx context.Context, s *session.Session, c follow.Config) (*follow.Follower, string, error) {
 	if !s.IsLive() {
-		return nil, "", usageError("follow needs live clusters, but the input is a snapshot; specify the configuration, or --source and --target")
+		return nil, "", problem.Usagef("follow needs live clusters, but the input is a snapshot; specify the configuration, or --source and --target")
 	}
 	planner, err := operations.NewPlanner(ctx, s, o.plannerOptions(c.FetchOptions.Budget, nil))
 	if err != nil {
@@ -215,9 +218,9 @@ func onceExitError(r *follow.Report) error {
 	case r.Err == nil && allWell && !r.HasUnmatchedName:
 		return nil
 	case !r.DryRun && len(r.Changes) > 0:
-		return &exitError{code: exitPartial}
+		return exitWith(exitPartial)
 	case r.Err != nil || r.CountGroupsInState(follow.StateReadOrCommitFailed) > 0:
-		return &exitError{code: exitIncomplete}
+		return exitWith(exitIncomplete)
 	}
-	return &exitError{code: exitFinding}
+	return exitWith(exitFinding)
 }

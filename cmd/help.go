@@ -8,26 +8,17 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	"github.com/mm2doctor/mm2doctor/internal/demo"
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
 const helpAll = "--help-all"
 
-// shortHelpFlags lists the flags that --help shows for each command; --help-all shows all flags.
-var shortHelpFlags = map[string][]string{
-	"mm2doctor diagnose":           {"group", "topic", "flow", "records", "show-groups", "output", "verbose"},
-	"mm2doctor translate apply":    {"yes", "dry-run", "journal", "resume", "refresh", "source-lost"},
-	"mm2doctor translate verify":   {"after", "output", "verbose"},
-	"mm2doctor translate rollback": {"yes", "dry-run", "journal", "verbose"},
-	"mm2doctor translate":          {"group", "flow", "apply", "plan-out", "reverse", "source-lost"},
-	"mm2doctor cutover check":      {"group", "exclude-group", "topic", "accept", "output", "verbose"},
-	"mm2doctor cutover run":        {"group", "accept", "reverse", "source-lost", "quiet-period", "dry-run", "no-wait"},
-	"mm2doctor cutover status":     {"dir", "output"},
-	"mm2doctor follow":             {"dry-run", "yes", "state", "listen", "group", "allow-rewind"},
-	"mm2doctor watch":              {"listen", "interval", "records", "state", "flow", "output"},
-	"mm2doctor compare":            {"topic", "since", "sample", "match", "allow", "output"},
+// shortHelp is the key of the annotation that lists the flags of a command's short help.
+const shortHelp = "short-help"
+
+// setShortHelp names the flags that --help shows for a command. --help-all shows all of them.
+func setShortHelp(c *cobra.Command, flags ...string) {
+	c.Annotations = map[string]string{shortHelp: strings.Join(flags, " ")}
 }
 
 const formerName = "former-name"
@@ -43,14 +34,14 @@ func addFormerFlagName(c *cobra.Command, former, current string) {
 func installShortHelp(root *cobra.Command) {
 	whole := root.HelpFunc()
 	root.SetHelpFunc(func(c *cobra.Command, args []string) {
-		names, short := shortHelpFlags[c.CommandPath()]
+		names, short := c.Annotations[shortHelp]
 		if !short || slices.Contains(args, helpAll) {
 			whole(c, args)
 			return
 		}
 		few := pflag.NewFlagSet("", pflag.ContinueOnError)
 		few.SortFlags = false
-		for _, n := range names {
+		for _, n := range strings.Fields(names) {
 			if f := c.Flags().Lookup(n); f != nil {
 				few.AddFlag(f)
 			}
@@ -82,29 +73,10 @@ func handleHelpAll(root *cobra.Command, args []string) bool {
 	return true
 }
 
+// registerCompletions completes the values of flags that several commands have.
 func registerCompletions(root *cobra.Command) {
 	for _, c := range root.Commands() {
 		registerCompletions(c)
-		switch c.CommandPath() {
-		case "mm2doctor demo":
-			c.ValidArgsFunction = completeFrom(func() (out []string) {
-				for _, s := range demo.Scenarios() {
-					out = append(out, s.Name+"\t"+s.Title)
-				}
-				return out
-			})
-		case "mm2doctor explain":
-			c.ValidArgsFunction = completeFrom(func() (out []string) {
-				for _, e := range finding.Codes {
-					out = append(out, e.Code.String()+"\t"+e.Title)
-				}
-				return out
-			})
-		case "mm2doctor diagnose", "mm2doctor capture":
-			completeFlag(c, "output", diagnoseFormats...)
-		case "mm2doctor follow", "mm2doctor watch":
-			completeFlag(c, "output", "text", "json")
-		}
 		completeFlag(c, "fail-on", "error", "warning", "info", "never")
 		completeFlag(c, "partitions", "all", "problems", "none")
 	}

@@ -51,7 +51,7 @@ func TestOnlyCurrentFlagNamesArePrinted(t *testing.T) {
 	if _, _, errs := run("translate", "--idle-proo"); strings.Contains(errs, "--idle-proof") {
 		t.Errorf("a former name is suggested: %s", errs)
 	}
-	o, c := &translateOptions{ReadBudget: defaultBudget}, &cobra.Command{}
+	o, c := &planningOptions{ReadBudget: defaultBudget}, &cobra.Command{}
 	o.planFlags().addTo(c)
 	if err := c.ParseFlags([]string{"--any-copier"}); err != nil {
 		t.Fatal(err)
@@ -67,6 +67,7 @@ func TestShortHelpSkipsMissingFlags(t *testing.T) {
 	root.AddCommand(c)
 	root.SetOut(&out)
 	c.Flags().String("group", "", "the only flag")
+	setShortHelp(c, "group", "topic")
 	installShortHelp(root)
 	if err := c.Help(); err != nil || !strings.Contains(out.String(), "the only flag") {
 		t.Errorf("%v\n%s", err, &out)

@@ -8,24 +8,30 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/spf13/cobra"
-
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 )
 
-// kubernetesFlags registers the flags that locate a kmm2/NAME argument. They are named as in kubectl.
-func kubernetesFlags(c *cobra.Command, o *input.KubernetesOptions) {
-	c.Flags().StringVarP(&o.Namespace, "namespace", "n", "", "namespace of kmm2/NAME (default: that of the context)")
-	c.Flags().StringVar(&o.Context, "context", "", "kubectl context of kmm2/NAME (default: the current one)")
-}
-
-func sourceContextFlag(c *cobra.Command, o *input.KubernetesOptions) {
-	c.Flags().StringVar(&o.SourceContext, "source-context", "", "kubectl context in which the source's brokers run (default: --context)")
-}
-
-func kubernetesArgs(o input.KubernetesOptions) []string {
-	return appendFlag(appendFlag(appendFlag(nil, "-n", o.Namespace), "--context", o.Context), "--source-context", o.SourceContext)
+// kubernetesFlags declares the flags that locate a kmm2/NAME argument. They are named as in kubectl.
+func kubernetesFlags(o *input.KubernetesOptions) flagTable {
+	return flagTable{
+		{
+			name:      "namespace",
+			shorthand: "n",
+			value:     stringValue(&o.Namespace, ""),
+			usage:     "namespace of kmm2/NAME (default: that of the context)",
+		},
+		{
+			name:  "context",
+			value: stringValue(&o.Context, ""),
+			usage: "kubectl context of kmm2/NAME (default: the current one)",
+		},
+		{
+			name:  "source-context",
+			value: stringValue(&o.SourceContext, ""),
+			usage: "kubectl context in which the source's brokers run (default: --context)",
+		},
+	}
 }
 
 // noteKubernetes makes printed commands name the context and namespace that were used, and arranges for the Job to be printed if it is
@@ -40,7 +46,7 @@ func (o *commonOptions) noteKubernetes(ctx context.Context, s *session.Session) 
 	if !ok || o.Quiet {
 		return
 	}
-	args := appendFlag(appendFlag(appendFlag(nil, "--flow", o.Flows...), "--group", o.Groups...), "--topic", o.Topics...)
+	args := o.selectionArgs()
 	*last = func(w io.Writer) {
 		if script := s.JobScript(image(), "diagnose", args); script != "" {
 			fmt.Fprint(w, "\n# If only pods can reach the brokers, this runs the diagnosis in one. For another command, change args.\n"+script)

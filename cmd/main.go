@@ -61,8 +61,6 @@ func exitWith(code int) error {
 	return &exitError{code: code}
 }
 
-func usageError(format string, args ...any) error { return problem.Usagef(format, args...) }
-
 // exitCodeOf maps an error to its exit code. Errors without a problem.Kind come from command-line parsing.
 func exitCodeOf(err error) int {
 	if e, ok := errors.AsType[*exitError](err); ok {
@@ -101,7 +99,7 @@ func Main(args []string, s *term.Streams) (code int) {
 	root.SetArgs(args)
 	err := execute(ctx, root, args)
 	if lost := s.FirstWriteError(); err == nil && lost != nil {
-		err = usageError("the command finished, but its output is incomplete: %v; redirect the output to a writable destination", lost)
+		err = problem.Usagef("the command finished, but its output is incomplete: %v; redirect the output to a writable destination", lost)
 	}
 	if err == nil {
 		return exitOK

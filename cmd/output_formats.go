@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+
 	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
@@ -23,22 +25,22 @@ func parseOutputs(in []string, known ...string) ([]output, error) {
 	for _, v := range in {
 		format, file, named := strings.Cut(v, "=")
 		if !slices.Contains(known, format) {
-			return nil, usageError("-o %s: must be one of %s", v, strings.Join(known, ", "))
+			return nil, problem.Usagef("-o %s: must be one of %s", v, strings.Join(known, ", "))
 		}
 		if named && file == "" {
-			return nil, usageError("-o %s: the file name is missing; use -o %s=FILE, or -o %s for standard output", v, format, format)
+			return nil, problem.Usagef("-o %s: the file name is missing; use -o %s=FILE, or -o %s for standard output", v, format, format)
 		}
 		if file == "" {
 			stdout++
 		} else if slices.ContainsFunc(out, func(o output) bool { return o.file == file }) {
-			return nil, usageError("-o %s: %s is used twice; each format needs its own file", v, file)
+			return nil, problem.Usagef("-o %s: %s is used twice; each format needs its own file", v, file)
 		}
 		out = append(out, output{format, file})
 	}
 	// Write files before stdout: if a file is unwritable, mm2doctor exits with code 2 and must leave stdout empty.
 	slices.SortStableFunc(out, func(a, b output) int { return cmp.Compare(b.file, a.file) })
 	if stdout > 1 {
-		return nil, usageError("-o: only one format can go to standard output; write the others to files, such as -o json=report.json")
+		return nil, problem.Usagef("-o: only one format can go to standard output; write the others to files, such as -o json=report.json")
 	}
 	return out, nil
 }
@@ -57,7 +59,7 @@ func writeOutputs(outs []output, streams *term.Streams, write func(io.Writer, te
 			if err := disk.ReplaceAtomically(out.file, func(f *os.File) error {
 				return cmp.Or(f.Chmod(0o644), write(f, screen, out.format))
 			}); err != nil {
-				return usageError("-o %s=%s: %v; specify a file in a writable directory", out.format, out.file, err)
+				return problem.Usagef("-o %s=%s: %v; specify a file in a writable directory", out.format, out.file, err)
 			}
 			continue
 		}
@@ -65,7 +67,7 @@ func writeOutputs(outs []output, streams *term.Streams, write func(io.Writer, te
 		if out.file != "" {
 			var err error
 			if file, err = os.Create(out.file); err != nil {
-				return usageError("-o %s=%s: %v; specify a writable file", out.format, out.file, err)
+				return problem.Usagef("-o %s=%s: %v; specify a writable file", out.format, out.file, err)
 			}
 			w, screen = file, term.NewScreen(file, streams.Env)
 		}
@@ -76,10 +78,10 @@ func writeOutputs(outs []output, streams *term.Streams, write func(io.Writer, te
 			}
 		}
 		if err != nil && file != nil {
-			return usageError("writing the report: %v; do not use %s, it is incomplete", err, out.file)
+			return problem.Usagef("writing the report: %v; do not use %s, it is incomplete", err, out.file)
 		}
 		if err != nil {
-			return usageError("writing the report: %w; write elsewhere with -o %s=FILE", err, out.format)
+			return problem.Usagef("writing the report: %w; write elsewhere with -o %s=FILE", err, out.format)
 		}
 	}
 	return nil

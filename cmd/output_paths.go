@@ -5,6 +5,8 @@ import (
 	"os"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 )
 
@@ -21,16 +23,16 @@ func checkOutputPaths(inputs []string, outs []output, more ...string) error {
 		switch {
 		case file == "", err == nil && !info.Mode().IsRegular(): // writing to a device such as /dev/null overwrites nothing
 		case slices.ContainsFunc(files[:i], isIt):
-			return usageError("%s is used for two outputs, and the second would overwrite the first; use a separate file for each", file)
+			return problem.Usagef("%s is used for two outputs, and the second would overwrite the first; use a separate file for each", file)
 		case fileHasFormat(file, apply.IsJournal):
-			return usageError("%s is a journal, the only way to roll back what was written to Kafka; specify another output file", file)
+			return problem.Usagef("%s is a journal, the only way to roll back what was written to Kafka; specify another output file", file)
 		case slices.ContainsFunc(inputs, isIt):
-			return usageError("%s is needed by this command, and would be overwritten by its output; specify another output file", file)
+			return problem.Usagef("%s is needed by this command, and would be overwritten by its output; specify another output file", file)
 		}
 	}
 	for _, out := range outs {
 		if err := checkWritable(out.file); err != nil {
-			return usageError("-o %s=%s: %v; nothing was changed; specify a writable file", out.format, out.file, err)
+			return problem.Usagef("-o %s=%s: %v; nothing was changed; specify a writable file", out.format, out.file, err)
 		}
 	}
 	return nil

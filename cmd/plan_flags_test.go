@@ -10,7 +10,7 @@ import (
 )
 
 func TestEveryPlanFlagIsRepeatedAsGiven(t *testing.T) {
-	o, c := &translateOptions{}, &cobra.Command{}
+	o, c := &planningOptions{}, &cobra.Command{}
 	o.planFlags().addTo(c)
 	if got := o.planFlags().args(); len(got) > 0 {
 		t.Errorf("the defaults are repeated as %q", got)
@@ -19,7 +19,7 @@ func TestEveryPlanFlagIsRepeatedAsGiven(t *testing.T) {
 	var given []string
 	for _, f := range o.planFlags() {
 		given = append(given, "--"+f.name)
-		if _, isSwitch := f.value.(*bool); !isSwitch {
+		if c.Flags().Lookup(f.name).Value.Type() != "bool" {
 			given = append(given, "7")
 		}
 	}
@@ -41,7 +41,7 @@ func TestRetryOfRefusedGroupsKeepsThePlansOptions(t *testing.T) {
 	o := &planFileOptions{}
 	o.Files = []string{"mm2.properties"}
 	want := "mm2doctor translate mm2.properties --flow a:b --require-proof --max-duplicates 5 --group billing --apply"
-	if got := o.retryRefusedCommand(p); got != want {
+	if got := retryRefusedCommand(o, p); got != want {
 		t.Errorf("got  %s\nwant %s", got, want)
 	}
 }

@@ -53,7 +53,7 @@ A record that cannot be decoded is reported with its offset and the reason, on s
 		RunE: func(c *cobra.Command, args []string) error {
 			kind, ok := recordKinds[args[0]]
 			if !ok {
-				return usageError("records %s: must be one of offset-syncs, checkpoints, heartbeats", args[0])
+				return problem.Usagef("records %s: must be one of offset-syncs, checkpoints, heartbeats", args[0])
 			}
 			o.Kind, o.Files = kind, args[1:]
 			return runRecords(c.Context(), o)
@@ -67,7 +67,7 @@ A record that cannot be decoded is reported with its offset and the reason, on s
 
 func runRecords(ctx context.Context, o *recordsOptions) error {
 	if o.Format != "text" && o.Format != "json" {
-		return usageError("-o %s: must be text or json", o.Format)
+		return problem.Usagef("-o %s: must be text or json", o.Format)
 	}
 	v, err := input.ParseMM2Version(o.MM2Version)
 	if err != nil {
@@ -75,7 +75,7 @@ func runRecords(ctx context.Context, o *recordsOptions) error {
 	}
 	for _, v := range append(o.Groups, o.Topics...) {
 		if v == "" {
-			return usageError("an empty --group or --topic matches nothing; specify a name, a glob, or /java regex/")
+			return problem.Usagef("an empty --group or --topic matches nothing; specify a name, a glob, or /java regex/")
 		}
 	}
 	group, err := session.CompileNameFilter("--group", o.Groups)
@@ -100,9 +100,9 @@ func runRecords(ctx context.Context, o *recordsOptions) error {
 	}
 	switch {
 	case len(files) > 0 && (len(configs) > 0 || len(o.Source)+len(o.Target) > 0):
-		return usageError("records are read from files or from clusters, not both; specify only one")
+		return problem.Usagef("records are read from files or from clusters, not both; specify only one")
 	case len(files) > 0 && len(o.Flows) > 0:
-		return usageError("--flow applies only to clusters; records from files have no flow")
+		return problem.Usagef("--flow applies only to clusters; records from files have no flow")
 	case len(files) > 0:
 		err = out.printFiles(files, &interruptibleReader{ctx: ctx, r: o.streams.In}, o.Kind)
 	default:
@@ -110,7 +110,7 @@ func runRecords(ctx context.Context, o *recordsOptions) error {
 		err = out.printLive(ctx, o)
 	}
 	if ferr := out.w.Flush(); err == nil && ferr != nil {
-		err = usageError("writing the records: %w", ferr)
+		err = problem.Usagef("writing the records: %w", ferr)
 	}
 	if err == nil && out.undecodableCount > 0 {
 		return problem.Errorf(problem.CheckFailed, "%d of %d records could not be decoded", out.undecodableCount, out.undecodableCount+out.decodedCount)
@@ -132,12 +132,12 @@ func splitRecordAndConfigFiles(names []string) (records, configs []string, err e
 		}
 		f, err := os.Open(n)
 		if err != nil {
-			return nil, nil, usageError("%v; specify a file of records or an mm2.properties", err)
+			return nil, nil, problem.Usagef("%v; specify a file of records or an mm2.properties", err)
 		}
 		head, err := io.ReadAll(io.LimitReader(f, limit.HeadBytes))
 		f.Close()
 		if err != nil {
-			return nil, nil, usageError("%s: %v", n, err)
+			return nil, nil, problem.Usagef("%s: %v", n, err)
 		}
 		if snapshotfile.IsSnapshotJSON(head) || confdoc.DetectFormat(head) == confdoc.FormatProperties && !holdsRecords(head) {
 			configs = append(configs, n)
@@ -221,7 +221,7 @@ func (p *recordPrinter) printFiles(names []string, stdin io.Reader, kind formatt
 		if n != "-" {
 			f, err := os.Open(n)
 			if err != nil {
-				return usageError("%v", err)
+				return problem.Usagef("%v", err)
 			}
 			defer f.Close()
 			r = f
@@ -230,7 +230,7 @@ func (p *recordPrinter) printFiles(names []string, stdin io.Reader, kind formatt
 		}
 		for e, err := range formatters.Read(flushingReader{p.w, r}, kind) {
 			if err != nil {
-				return usageError("%s: %v", n, err)
+				return problem.Usagef("%s: %v", n, err)
 			}
 			p.print(&e, func() string { return fmt.Sprintf("%s:%d", n, e.Line) })
 		}

@@ -1,7 +1,6 @@
 package cmd
 
 import (
-	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -11,7 +10,7 @@ import (
 )
 
 // repeatArgs returns the command-line arguments that would produce the same plan again.
-func (o *translateOptions) repeatArgs(p *plan.Plan) []string {
+func (o *planningOptions) repeatArgs(p *plan.Plan) []string {
 	args := o.connectionArgs()
 	if o.snapshotFile != "" {
 		args = append(args, o.snapshotFile)
@@ -30,24 +29,7 @@ func (o *translateOptions) repeatArgs(p *plan.Plan) []string {
 	return append(args, o.planFlags().args()...)
 }
 
-func (cf *connectionFlags) connectionArgs() []string {
-	args := slices.Concat(cf.Files, kubernetesArgs(cf.Kubernetes))
-	add := func(flag string, values ...string) { args = appendFlag(args, flag, values...) }
-	add("--source", cf.Source...)
-	add("--target", cf.Target...)
-	add("--source-config", cf.SourceConfig)
-	add("--target-config", cf.TargetConfig)
-	add("--connect-url", cf.ConnectURL...)
-	add("--connect-config", cf.ConnectTLSFile)
-	add("--resolve", cf.AddressMappings...)
-	add("--mm2-version", cf.MM2Version)
-	args = append(args, secretArgs(cf.Secrets)...)
-	if cf.Timeout > 0 && cf.Timeout != defaultTimeout {
-		args = append(args, "--timeout", cf.Timeout.String())
-	}
-	return args
-}
-
+// appendFlag appends the flag once for each value that is not empty.
 func appendFlag(args []string, flag string, values ...string) []string {
 	for _, v := range values {
 		if v != "" {

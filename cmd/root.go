@@ -5,6 +5,8 @@ import (
 	"runtime/debug"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+
 	"github.com/spf13/cobra"
 
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -43,7 +45,7 @@ func rejectUnknownArgs(root *cobra.Command) {
 		case "help":
 			c.Args = func(_ *cobra.Command, args []string) error {
 				if _, _, err := root.Find(args); err != nil {
-					return usageError("%v; see mm2doctor help", err)
+					return problem.Usagef("%v; see mm2doctor help", err)
 				}
 				return nil
 			}

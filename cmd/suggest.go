@@ -6,6 +6,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
@@ -70,18 +72,18 @@ func suggestCommand(root *cobra.Command, args []string) error {
 		if f == nil || root.Flags().Lookup(f.Name) != nil {
 			return nil // the flag is not specific to diagnose, so there is no command to suggest
 		}
-		return usageError("missing command; try: %s", whole)
+		return problem.Usagef("missing command; try: %s", whole)
 	}
 	if input.IsHostPortList(first) {
-		return usageError("%s is an address: mm2doctor diagnose --source %s --target HOST:PORT", first, first)
+		return problem.Usagef("%s is an address: mm2doctor diagnose --source %s --target HOST:PORT", first, first)
 	}
 	if _, err := os.Stat(first); err == nil || strings.ContainsAny(first, "/.") {
-		return usageError("missing command; try: %s", whole)
+		return problem.Usagef("missing command; try: %s", whole)
 	}
 	rest := args[1:]
 	for _, c := range slices.Backward(root.Commands()) { // backward, so that "rollback" suggests translate rollback, not follow rollback
 		if sub, _, err := c.Find([]string{first}); err == nil && sub != c {
-			return usageError("missing parent command; try: %s", shellLine(append(strings.Fields(sub.CommandPath()), rest...)))
+			return problem.Usagef("missing parent command; try: %s", shellLine(append(strings.Fields(sub.CommandPath()), rest...)))
 		}
 		if slices.Contains(commandSynonyms[c.Name()], strings.ToLower(first)) {
 			if len(rest) == 0 && c.Name() != "explain" {
@@ -90,11 +92,11 @@ func suggestCommand(root *cobra.Command, args []string) error {
 			if strings.EqualFold(first, "failback") && !slices.Contains(rest, "--reverse") { // without --reverse, the suggested command would write to the wrong cluster
 				rest = append(slices.Clone(rest), "--reverse")
 			}
-			return usageError("unknown command %s. Use %s: %s", first, c.Name(), shellLine(append([]string{"mm2doctor", c.Name()}, rest...)))
+			return problem.Usagef("unknown command %s. Use %s: %s", first, c.Name(), shellLine(append([]string{"mm2doctor", c.Name()}, rest...)))
 		}
 	}
 	if _, ok := docs.FindingPage(first); ok {
-		return usageError("missing command; try: mm2doctor explain %s", finding.ShellQuote(first))
+		return problem.Usagef("missing command; try: mm2doctor explain %s", finding.ShellQuote(first))
 	}
 	var all []string
 	for _, c := range root.Commands() {
@@ -103,15 +105,15 @@ func suggestCommand(root *cobra.Command, args []string) error {
 		}
 	}
 	if near := finding.SimilarNames(all, first); len(near) > 0 {
-		return usageError("unknown command %s. Did you mean %s?", first, strings.Join(near, " or "))
+		return problem.Usagef("unknown command %s. Did you mean %s?", first, strings.Join(near, " or "))
 	}
-	return usageError("unknown command %s. The commands are %s", first, strings.Join(all, ", "))
+	return problem.Usagef("unknown command %s. The commands are %s", first, strings.Join(all, ", "))
 }
 
 func suggestFlag(c *cobra.Command, err error) error {
 	var unknown *pflag.NotExistError
 	if !errors.As(err, &unknown) {
-		return usageError("%v\nSee '%s --help'", err, c.CommandPath())
+		return problem.Usagef("%v\nSee '%s --help'", err, c.CommandPath())
 	}
 	typed := unknown.GetSpecifiedName()
 	shown := "--" + typed
@@ -131,7 +133,7 @@ func suggestFlag(c *cobra.Command, err error) error {
 	} else if near := finding.SimilarNames(all, typed); len(near) > 0 && len(typed) > 1 {
 		hint = "Did you mean --" + strings.Join(near, " or --") + "?\n" + hint
 	}
-	return usageError("unknown flag %s. %s", shown, hint)
+	return problem.Usagef("unknown flag %s. %s", shown, hint)
 }
 
 func addJSONFlag(root *cobra.Command) {

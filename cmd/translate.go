@@ -10,6 +10,8 @@ import (
 	"time"
 	"unicode/utf8"
 
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+
 	"github.com/spf13/cobra"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -30,42 +32,45 @@ const (
 )
 
 type translateOptions struct {
-	commonOptions
-	selectionFlags
-
-	Positions  []string
-	NoRecords  bool
-	ReadBudget string
-	StateIn    string
-	StateOut   string
-	PlanOut    string
-
-	Apply bool
+	planningOptions
 	applyFlags
 
-	snapshotFile      string // snapshot file used in place of a lost source cluster
-	overrides         []plan.OffsetOverride
-	externalPositions []plan.GrouplessOffset
+	Apply    bool
+	PlanOut  string
+	StateOut string
 }
 
-// selectionFlags holds the values of the flags that planFlags declares.
-type selectionFlags struct {
-	// PlanOptions has the options that a flag sets directly. The options method adds those that must be parsed.
+// planningOptions holds what the commands that build a plan have in common. planFlags declares the flags.
+type planningOptions struct {
+	commonOptions
+
+	// PlanOptions has the options that a flag sets directly. ParsePlanOptions adds those that must be parsed.
 	PlanOptions plan.Options
 
 	Reverse    bool
 	SourceLost bool
+	NoRecords  bool
+	ByContent  bool
 	Fallback   string
+	Keep       string
 	FromFile   string
+	StateIn    string
+	ReadBudget string
 	GroupMap   []string
 	TopicMap   []string
-	ByContent  bool
 	Match      []string
-	Keep       string
+	Positions  []string
+
+	// The offsets that the user gave with --from-file and --position, once they are read.
+	overrides         []plan.OffsetOverride
+	externalPositions []plan.GrouplessOffset
+
+	snapshotFile string // stands in for a lost source cluster
 }
 
 func newTranslate(s *term.Streams) *cobra.Command {
-	o := &translateOptions{commonOptions: newCommonOptions(s)}
+	o := &translateOptions{}
+	o.commonOptions = newCommonOptions(s)
 	c := &cobra.Command{
 		Use:   "translate [EVIDENCE...]",
 		Short: "Translate consumer offsets to the other cluster, and optionally apply them",
@@ -98,7 +103,7 @@ Topics replicated by a tool other than MirrorMaker 2 need only --source and --ta
 		},
 	}
 	o.connectionFlags.flags(c)
-	o.connectionFlags.extendUsage(c)
+	extendSelectionUsage(c)
 	f := c.Flags()
 	addOutputFlag(c, &o.Output, planFormats...)
 	f.BoolVarP(&o.Verbose, "verbose", "v", false, "show the evidence for each row, every reason, and read statistics")
@@ -109,10 +114,12 @@ Topics replicated by a tool other than MirrorMaker 2 need only --source and --ta
 	o.planFlags().addTo(c)
 	o.applyFlags.flags(c)
 	c.AddCommand(newTranslateApply(s), newTranslateVerify(s), newTranslateRollback(s))
+	setShortHelp(c, "group", "flow", "apply", "plan-out", "reverse", "source-lost")
 	return c
 }
 
-func (cf *connectionFlags) extendUsage(c *cobra.Command) {
+// extendSelectionUsage adds to the help of the shared flags what holds for translate only.
+func extendSelectionUsage(c *cobra.Command) {
 	for name, more := range map[string]string{
 		"flow":  singleFlowUsage,
 		"group": "; matches the ID on the cluster translated from; default: groups that match the flow's filters",
@@ -123,23 +130,23 @@ func (cf *connectionFlags) extendUsage(c *cobra.Command) {
 }
 
 // matchesByContent reports whether the flags request translation by record content alone, without offset syncs.
-func (o *selectionFlags) matchesByContent() bool { return o.ByContent || len(o.Match) > 0 }
+func (o *planningOptions) matchesByContent() bool { return o.ByContent || len(o.Match) > 0 }
 
-func (o *selectionFlags) options() (plan.Options, error) {
+func (o *planningOptions) options() (plan.Options, error) {
 	out := o.PlanOptions
 	if slices.ContainsFunc(out.IgnoreTargetOnly, func(topic string) bool { return topic == "" || strings.HasPrefix(topic, "--") }) {
-		return out, usageError("--ignore-target-only needs the name of a topic")
+		return out, problem.Usagef("--ignore-target-only needs the name of a topic")
 	}
 	if _, err := flow.CompileNameMatcher(out.IgnoreTargetOnly); err != nil {
-		return out, usageError("--ignore-target-only: %v", err)
+		return out, problem.Usagef("--ignore-target-only: %v", err)
 	}
 	fallback, err := plan.ParseFallback(o.Fallback)
 	if err != nil {
-		return out, usageError("%v", err)
+		return out, problem.Usagef("%v", err)
 	}
 	mask, err := match.ParseFields(o.Match...)
 	if err != nil {
-		return out, usageError("--match: %v", err)
+		return out, problem.Usagef("--match: %v", err)
 	}
 	out.Fallback, out.MatchFields = fallback, mask.String()
 	if o.Keep != "" {
@@ -162,7 +169,7 @@ func parsePositiveDuration(s string) (time.Duration, error) {
 	} else if d, err := time.ParseDuration(s); err == nil && d > 0 {
 		return d, nil
 	}
-	return 0, usageError("--keep %s: must be a duration such as 30d, 12h or 90m", s)
+	return 0, problem.Usagef("--keep %s: must be a duration such as 30d, 12h or 90m", s)
 }
 
 func parseRenames(flag string, values []string) (map[string]string, error) {
@@ -170,16 +177,16 @@ func parseRenames(flag string, values []string) (map[string]string, error) {
 	for _, v := range values {
 		old, now, ok := strings.Cut(v, "=")
 		if !utf8.ValidString(v) {
-			return nil, usageError("%s %q: not valid UTF-8, which Kafka requires for names; check the encoding of your terminal or script", flag, v)
+			return nil, problem.Usagef("%s %q: not valid UTF-8, which Kafka requires for names; check the encoding of your terminal or script", flag, v)
 		}
 		if !ok || old == "" || now == "" {
-			return nil, usageError("%s %s: must be OLD=NEW", flag, v)
+			return nil, problem.Usagef("%s %s: must be OLD=NEW", flag, v)
 		}
 		if before, twice := out[old]; twice && before != now {
-			return nil, usageError("%s: %s is mapped to two names, %s and %s", flag, old, before, now)
+			return nil, problem.Usagef("%s: %s is mapped to two names, %s and %s", flag, old, before, now)
 		}
 		if other, twice := olds[now]; twice && other != old {
-			return nil, usageError("%s: %s and %s would both become %s; their offsets would overwrite each other", flag, min(old, other), max(old, other), now)
+			return nil, problem.Usagef("%s: %s and %s would both become %s; their offsets would overwrite each other", flag, min(old, other), max(old, other), now)
 		}
 		out[old], olds[now] = now, old
 	}
@@ -191,7 +198,7 @@ func parseRenames(flag string, values []string) (map[string]string, error) {
 func parseTopicMap(values []string) (map[string]string, error) {
 	for _, v := range values {
 		if old, now, _ := strings.Cut(v, "="); old != "" && strings.ContainsAny(now, ",=") {
-			return nil, usageError("--topic-map %s: specify one pair, and repeat the flag for more", v)
+			return nil, problem.Usagef("--topic-map %s: specify one pair, and repeat the flag for more", v)
 		}
 	}
 	return parseRenames("--topic-map", values)
@@ -218,7 +225,7 @@ func parseBudget(s string) (fetch.ReadBudget, error) {
 	if d = strings.TrimSpace(d); d != "" {
 		t, err := time.ParseDuration(d)
 		if err != nil || t <= 0 {
-			return b, usageError("--read-budget %s: %q is not a duration such as 60s or 5m", s, d)
+			return b, problem.Usagef("--read-budget %s: %q is not a duration such as 60s or 5m", s, d)
 		}
 		b.Time = t
 	}
@@ -243,10 +250,10 @@ func parseSize(s string) (int64, error) {
 		}
 		return int64(v * float64(int64(1)<<u.shift)), nil
 	}
-	return 0, usageError("--read-budget: %q is not a size such as 256MB or 1GB", s)
+	return 0, problem.Usagef("--read-budget: %q is not a size such as 256MB or 1GB", s)
 }
 
-func (o *translateOptions) planSelection() (plan.Selection, error) {
+func (o *planningOptions) planSelection() (plan.Selection, error) {
 	sel := plan.Selection{Groups: o.Groups, Topics: o.Topics, Now: o.now().UTC().Format(time.RFC3339)}
 	var err error
 	if sel.Options, err = o.options(); err != nil {
@@ -262,18 +269,18 @@ func (o *translateOptions) planSelection() (plan.Selection, error) {
 	return sel, nil
 }
 
-func (o *translateOptions) readState() (*statefile.State, error) {
+func (o *planningOptions) readState() (*statefile.State, error) {
 	if o.StateIn == "" {
 		return nil, nil
 	}
 	f, err := os.Open(o.StateIn)
 	if err != nil {
-		return nil, usageError("--state: %v", err)
+		return nil, problem.Usagef("--state: %v", err)
 	}
 	defer f.Close()
 	state, err := statefile.Read(f)
 	if err != nil {
-		return nil, usageError("--state %s: %v", o.StateIn, err)
+		return nil, problem.Usagef("--state %s: %v", o.StateIn, err)
 	}
 	return state, nil
 }
@@ -284,10 +291,10 @@ func (o *translateOptions) checkFlags() error {
 	}
 	for _, file := range o.Files {
 		if _, err := os.Stat(file); err != nil && file == "plan" {
-			return usageError("translate makes a plan by default; omit the word plan")
+			return problem.Usagef("translate makes a plan by default; omit the word plan")
 		}
 		if fileHasFormat(file, plan.IsPlanFile) {
-			return usageError("%s is a plan or its journal; use translate apply, verify or rollback", file)
+			return problem.Usagef("%s is a plan or its journal; use translate apply, verify or rollback", file)
 		}
 	}
 	if o.SourceLost && o.StateIn != "" { // the --state file already holds the results of --by-content and --match
@@ -296,25 +303,25 @@ func (o *translateOptions) checkFlags() error {
 	o.NoRecords = o.NoRecords && !o.SourceLost // --source-lost compares no records anyway
 	switch {
 	case o.matchesByContent() && (o.NoRecords || o.SourceLost):
-		return usageError("--by-content and --match compare the records of both clusters; omit them with --no-records or --source-lost")
+		return problem.Usagef("--by-content and --match compare the records of both clusters; omit them with --no-records or --source-lost")
 	case o.matchesByContent() && o.Reverse:
-		return usageError("--reverse needs a MirrorMaker 2 flow; with --by-content or --match, swap --source and --target instead")
+		return problem.Usagef("--reverse needs a MirrorMaker 2 flow; with --by-content or --match, swap --source and --target instead")
 	case o.StateIn != "" && !o.SourceLost:
-		return usageError("--state is for a lost source: add --source-lost; to save offsets, use --state-out")
+		return problem.Usagef("--state is for a lost source: add --source-lost; to save offsets, use --state-out")
 	case o.StateOut != "" && (o.Reverse || o.SourceLost):
-		return usageError("--state-out saves the offsets of the flow's source while it is reachable; omit it with --reverse or --source-lost")
+		return problem.Usagef("--state-out saves the offsets of the flow's source while it is reachable; omit it with --reverse or --source-lost")
 	case o.Reverse && o.SourceLost:
-		return usageError("--reverse reads both clusters; failback is not possible with --source-lost")
+		return problem.Usagef("--reverse reads both clusters; failback is not possible with --source-lost")
 	case o.Yes && !o.Apply:
-		return usageError("--yes requires --apply")
+		return problem.Usagef("--yes requires --apply")
 	case o.Journal != "" && !o.Apply:
-		return usageError("--journal requires --apply")
+		return problem.Usagef("--journal requires --apply")
 	case o.Refresh && !o.Apply:
-		return usageError("--refresh requires --apply")
+		return problem.Usagef("--refresh requires --apply")
 	case o.Refresh && (o.FromFile != "" || o.SourceLost):
-		return usageError("--refresh replans groups whose source offsets have changed; it cannot be used with %s", map[bool]string{true: "--source-lost", false: "--from-file"}[o.SourceLost])
+		return problem.Usagef("--refresh replans groups whose source offsets have changed; it cannot be used with %s", map[bool]string{true: "--source-lost", false: "--from-file"}[o.SourceLost])
 	case o.FromFile == "-" && slices.Contains(o.Files, "-"):
-		return usageError("--from-file - and the argument - would both read standard input; use a file for one of them")
+		return problem.Usagef("--from-file - and the argument - would both read standard input; use a file for one of them")
 	}
 	return nil
 }
@@ -347,12 +354,12 @@ func runTranslate(ctx context.Context, o *translateOptions) error {
 		return err
 	}
 	if o.Apply {
-		if err := o.checkCanConfirm(o.streams); err != nil {
+		if err := o.applyFlags.validate(o.streams); err != nil {
 			return err
 		}
 		for _, out := range outs {
 			if out.file == "" && out.format != "text" && out.format != "json" {
-				return usageError("-o %s: --apply prints its result as text or json; write the plan's %s to a file: -o %s=FILE", out.format, out.format, out.format)
+				return problem.Usagef("-o %s: --apply prints its result as text or json; write the plan's %s to a file: -o %s=FILE", out.format, out.format, out.format)
 			}
 		}
 	}

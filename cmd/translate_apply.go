@@ -36,10 +36,10 @@ func newPlanFileOptions(s *term.Streams) *planFileOptions {
 func (o *planFileOptions) command(c *cobra.Command, run func(context.Context, *planFileOptions, string) error, missing string) *cobra.Command {
 	c.Args = func(_ *cobra.Command, args []string) error {
 		if len(args) == 0 && o.Resume == "" {
-			return usageError("%s", missing)
+			return problem.Usagef("%s", missing)
 		}
 		if len(o.Groups)+len(o.Topics) > 0 {
-			return usageError("--group and --topic apply when the plan is created: mm2doctor translate --group NAME --plan-out plan.json")
+			return problem.Usagef("--group and --topic apply when the plan is created: mm2doctor translate --group NAME --plan-out plan.json")
 		}
 		return nil
 	}
@@ -71,15 +71,15 @@ func checkFirstArgument(command, file string) error {
 	info, err := os.Stat(file)
 	switch {
 	case err != nil && command != "rollback":
-		return usageError("%v; specify a plan written by translate --plan-out", err)
+		return problem.Usagef("%v; specify a plan written by translate --plan-out", err)
 	case err == nil && info.IsDir() && command == "rollback":
-		return usageError("%s is a directory; for the journal of follow, use: mm2doctor follow rollback %s --to TIME", file, finding.ShellQuote(file))
+		return problem.Usagef("%s is a directory; for the journal of follow, use: mm2doctor follow rollback %s --to TIME", file, finding.ShellQuote(file))
 	case command == "apply" && fileHasFormat(file, apply.IsJournal):
-		return usageError("%s is a journal, not a plan; continue it with translate apply --resume, or undo it with translate rollback", file)
+		return problem.Usagef("%s is a journal, not a plan; continue it with translate apply --resume, or undo it with translate rollback", file)
 	case command == "rollback" && fileHasFormat(file, plan.IsPlanFile) && !fileHasFormat(file, apply.IsJournal):
-		return usageError("%s is a plan; a rollback needs the .journal file that applying it wrote", file)
+		return problem.Usagef("%s is a plan; a rollback needs the .journal file that applying it wrote", file)
 	case strings.HasSuffix(file, ".properties") && fileHasFormat(file, loader.MentionsMM2Config):
-		return usageError("%s is a configuration; the plan or journal comes first: mm2doctor translate %s FILE %[1]s", file, command)
+		return problem.Usagef("%s is a configuration; the plan or journal comes first: mm2doctor translate %s FILE %[1]s", file, command)
 	}
 	return nil
 }
@@ -103,6 +103,7 @@ The plan contains no credentials. They come from EVIDENCE (the same mm2.properti
 	o.applyFlags.flags(c)
 	c.Flags().StringVar(&o.Resume, "resume", "", "resume the run recorded in this journal")
 	c.Flags().BoolVar(&o.SourceLost, "source-lost", false, "assume that the cluster translated from is lost, and use the source offsets stored in the plan")
+	setShortHelp(c, "yes", "dry-run", "journal", "resume", "refresh", "source-lost")
 	return c
 }
 
@@ -118,6 +119,7 @@ writes its own journal.`,
 	}, runTranslateRollback, "specify the journal: mm2doctor translate rollback mm2doctor-a-b-TIME.journal mm2.properties")
 	o.applyFlags.flags(c)
 	c.Flags().Lookup("refresh").Hidden = true
+	setShortHelp(c, "yes", "dry-run", "journal", "verbose")
 	return c
 }
 
@@ -153,12 +155,12 @@ func (o *planFileOptions) connectForPlan(ctx context.Context, p *plan.Plan) (*se
 func readPlan(name string) (*plan.Plan, error) {
 	f, err := os.Open(name)
 	if err != nil {
-		return nil, usageError("%v; specify a plan written by translate --plan-out", err)
+		return nil, problem.Usagef("%v; specify a plan written by translate --plan-out", err)
 	}
 	defer f.Close()
 	p, err := plan.Read(f)
 	if err != nil {
-		return nil, usageError("%s: %v", name, err)
+		return nil, problem.Usagef("%s: %v", name, err)
 	}
 	return p, nil
 }
@@ -167,7 +169,7 @@ func readPlan(name string) (*plan.Plan, error) {
 func (o *planFileOptions) prepareWrite(file string) ([]output, error) {
 	outs, err := parseOutputs(o.Output, o.formats...)
 	if err == nil {
-		err = o.checkCanConfirm(o.streams)
+		err = o.applyFlags.validate(o.streams)
 	}
 	if err == nil {
 		err = checkOutputPaths(o.inputs(file, o.Journal), outs)
@@ -192,7 +194,7 @@ func runTranslateApply(ctx context.Context, o *planFileOptions, file string) err
 		return err
 	}
 	if o.Resume != "" {
-		return o.resume(ctx, file, outs)
+		return resume(ctx, o, file, outs)
 	}
 	p, err := readPlan(file)
 	if err != nil {
@@ -201,7 +203,7 @@ func runTranslateApply(ctx context.Context, o *planFileOptions, file string) err
 	if err := lowerUncertifiedLevels(p); err != nil {
 		return err
 	}
-	refresh, err := o.refreshFunc(p)
+	refresh, err := refreshFunc(o, p)
 	if err != nil {
 		return err
 	}
@@ -216,12 +218,12 @@ func runTranslateApply(ctx context.Context, o *planFileOptions, file string) err
 }
 
 // refreshFunc returns a function that replans groups with the options of p. It returns nil without --refresh.
-func (o *planFileOptions) refreshFunc(p *plan.Plan) (func(context.Context, []string) ([]plan.Group, error), error) {
+func refreshFunc(o *planFileOptions, p *plan.Plan) (func(context.Context, []string) ([]plan.Group, error), error) {
 	if !o.Refresh {
 		return nil, nil
 	}
 	if o.SourceLost {
-		return nil, usageError("--refresh replans groups whose source offsets have changed; it cannot be used with --source-lost")
+		return nil, problem.Usagef("--refresh replans groups whose source offsets have changed; it cannot be used with --source-lost")
 	}
 	t := optionsOfPlan(p)
 	t.commonOptions = o.commonOptions
@@ -233,7 +235,7 @@ func (o *planFileOptions) refreshFunc(p *plan.Plan) (func(context.Context, []str
 		}
 		for _, r := range g.Rows {
 			if r.SourceOrigin == "file" || p.From.Lost {
-				return nil, usageError("--refresh replans groups whose source offsets have changed, but this plan's offsets were not read from the source; create the plan again")
+				return nil, problem.Usagef("--refresh replans groups whose source offsets have changed, but this plan's offsets were not read from the source; create the plan again")
 			}
 			if r.TargetTopic != "" && !topics[r.Topic] {
 				topics[r.Topic] = true
@@ -259,10 +261,10 @@ func (o *planFileOptions) refreshFunc(p *plan.Plan) (func(context.Context, []str
 }
 
 // resume continues the interrupted apply that the --resume journal records. If file is set, it must hold the same plan as the journal.
-func (o *planFileOptions) resume(ctx context.Context, file string, outs []output) error {
+func resume(ctx context.Context, o *planFileOptions, file string, outs []output) error {
 	j, l, err := apply.OpenJournal(o.Resume)
 	if err != nil {
-		return usageError("--resume: %v", err)
+		return problem.Usagef("--resume: %v", err)
 	}
 	defer j.Close()
 	p := l.Header.Plan
@@ -272,7 +274,7 @@ func (o *planFileOptions) resume(ctx context.Context, file string, outs []output
 			return err
 		}
 		if !l.BelongsToPlan(given) {
-			return usageError("--resume %s: the journal belongs to a different plan than %s", o.Resume, file)
+			return problem.Usagef("--resume %s: the journal belongs to a different plan than %s", o.Resume, file)
 		}
 	}
 	if err := lowerUncertifiedLevels(p); err != nil {
@@ -306,7 +308,7 @@ func runTranslateRollback(ctx context.Context, o *planFileOptions, file string) 
 	}
 	old, l, err := apply.OpenJournal(file)
 	if err != nil {
-		return usageError("%v", err)
+		return problem.Usagef("%v", err)
 	}
 	defer old.Close()
 	p := l.Header.Plan

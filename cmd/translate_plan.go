@@ -35,7 +35,7 @@ type planResult struct {
 }
 
 // buildPlan opens a session and builds the plan. If the result is not nil, the caller must close its session, even on error.
-func (o *translateOptions) buildPlan(ctx context.Context) (*planResult, error) {
+func (o *planningOptions) buildPlan(ctx context.Context) (*planResult, error) {
 	limit, err := parseBudget(o.ReadBudget)
 	if err != nil {
 		return nil, err
@@ -68,12 +68,12 @@ func (o *translateOptions) buildPlan(ctx context.Context) (*planResult, error) {
 	sel.State = state
 	m.plan, m.stats, err = planner.Plan(ctx, sel)
 	if errors.As(err, new(*plan.OffsetsFileLineError)) {
-		return m, usageError("--from-file %s: %v", o.FromFile, err)
+		return m, problem.Usagef("--from-file %s: %v", o.FromFile, err)
 	}
 	return m, err
 }
 
-func (o *translateOptions) plannerOptions(limit fetch.ReadBudget, older *snapshot.Snapshot) operations.Options {
+func (o *planningOptions) plannerOptions(limit fetch.ReadBudget, older *snapshot.Snapshot) operations.Options {
 	opts := operations.Options{
 		Reverse:       o.Reverse,
 		SourceLost:    o.SourceLost,
@@ -94,7 +94,7 @@ func tool() finding.ToolInfo { return finding.ToolInfo{Name: "mm2doctor", Versio
 
 // extractSnapshotArg removes a snapshot file from the arguments of translate --source-lost and loads it. The snapshot replaces only the
 // lost source cluster: mm2doctor still connects to the target if the other arguments name one.
-func (o *translateOptions) extractSnapshotArg() (*snapshot.Snapshot, error) {
+func (o *planningOptions) extractSnapshotArg() (*snapshot.Snapshot, error) {
 	isSnapshot := func(file string) bool { return o.SourceLost && fileHasFormat(file, snapshotfile.IsSnapshotFile) }
 	i := slices.IndexFunc(o.Files, isSnapshot)
 	if i < 0 {
@@ -102,11 +102,11 @@ func (o *translateOptions) extractSnapshotArg() (*snapshot.Snapshot, error) {
 	}
 	o.snapshotFile, o.Files = o.Files[i], slices.Concat(o.Files[:i], o.Files[i+1:])
 	if second := slices.IndexFunc(o.Files, isSnapshot); second >= 0 {
-		return nil, usageError("%s: only one snapshot can be used in place of the source; specify the newest", o.Files[second])
+		return nil, problem.Usagef("%s: only one snapshot can be used in place of the source; specify the newest", o.Files[second])
 	}
 	f, err := os.Open(o.snapshotFile)
 	if err != nil {
-		return nil, usageError("%v", err)
+		return nil, problem.Usagef("%v", err)
 	}
 	defer f.Close()
 	s, err := snapshotfile.ReadJSONOrArchive(o.snapshotFile, f)
@@ -117,7 +117,7 @@ func (o *translateOptions) extractSnapshotArg() (*snapshot.Snapshot, error) {
 }
 
 // openSession connects to the clusters. With --source-lost and no live target, it reads both clusters from the given snapshot instead.
-func (o *translateOptions) openSession(ctx context.Context, older *snapshot.Snapshot, state *statefile.State) (*session.Session, error) {
+func (o *planningOptions) openSession(ctx context.Context, older *snapshot.Snapshot, state *statefile.State) (*session.Session, error) {
 	switch {
 	case older != nil && len(o.Files)+len(o.Target)+len(o.ConnectURL) == 0:
 		return &session.Session{StoredSnapshot: older, Progress: progressReporter(o.streams, o.Quiet)}, nil
@@ -134,7 +134,7 @@ func (o *translateOptions) openSession(ctx context.Context, older *snapshot.Snap
 }
 
 // openWithoutSource connects to the target only. If --flow is not set, the flow is taken from the state file.
-func (o *translateOptions) openWithoutSource(ctx context.Context, state *statefile.State) (*session.Session, error) {
+func (o *planningOptions) openWithoutSource(ctx context.Context, state *statefile.State) (*session.Session, error) {
 	if o.Source = nil; state != nil && len(o.Flows) == 0 {
 		o.Flows = []string{input.FormatFlowFlag(state.Flow)}
 	}
@@ -180,7 +180,7 @@ func (o *translateOptions) writeRpk(w io.Writer, p *plan.Plan) error {
 func (o *translateOptions) saveFiles(m *planResult) error {
 	if o.PlanOut != "" {
 		if err := disk.WriteAtomic(o.PlanOut, m.plan.Write); err != nil {
-			return usageError("--plan-out: %v", err)
+			return problem.Usagef("--plan-out: %v", err)
 		}
 		if !o.Quiet {
 			fmt.Fprintf(o.streams.Err, "saved the plan in %s; it can be applied for 60 minutes\n", o.PlanOut)
@@ -191,7 +191,7 @@ func (o *translateOptions) saveFiles(m *planResult) error {
 		fmt.Fprintf(o.streams.Err, "%s was not updated, because some data could not be read; specify a new file to save the partial state\n", o.StateOut)
 	} else if o.StateOut != "" {
 		if err := disk.WriteAtomic(o.StateOut, plan.StateFromPlan(m.plan).Write); err != nil {
-			return usageError("--state-out: %v", err)
+			return problem.Usagef("--state-out: %v", err)
 		}
 		if !o.Quiet {
 			fmt.Fprintf(o.streams.Err, "wrote %s; store it where it survives the loss of %s, for translate --source-lost --state\n", o.StateOut, m.plan.From.Alias)

@@ -8,6 +8,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
@@ -28,7 +30,7 @@ func (o *translateOptions) readUserOffsets() error {
 		for _, text := range texts {
 			x, err := offsetsfile.ParseGrouplessOffset(text)
 			if err != nil {
-				return usageError("--position: %v", err)
+				return problem.Usagef("--position: %v", err)
 			}
 			o.externalPositions = append(o.externalPositions, x)
 		}
@@ -38,10 +40,10 @@ func (o *translateOptions) readUserOffsets() error {
 	}
 	text, err := o.readOffsetsFile()
 	if err != nil {
-		return usageError("--from-file: %v", err)
+		return problem.Usagef("--from-file: %v", err)
 	}
 	if err := o.parseOffsetsFile(text); err != nil {
-		return usageError("--from-file %s: %v", o.FromFile, err)
+		return problem.Usagef("--from-file %s: %v", o.FromFile, err)
 	}
 	if lines := offsetsfile.SkippedTitleLines(text); len(lines) > 0 {
 		fmt.Fprintf(o.streams.Err, "WARNING: %s: skipped %s as a header, starting at line %d. If any is a data row, format it like the rows below it\n",
@@ -88,16 +90,16 @@ func (o *translateOptions) checkPositionFlags(outs []output) error {
 	switch {
 	case len(o.externalPositions) == 0:
 	case len(o.GroupMap)+len(o.Topics)+len(o.overrides) > 0:
-		return usageError("explicit source offsets include their topic and belong to no group: omit --topic, --group-map and files with group offsets")
+		return problem.Usagef("explicit source offsets include their topic and belong to no group: omit --topic, --group-map and files with group offsets")
 	case o.StateOut != "" || o.Refresh:
-		return usageError("--state-out and --refresh apply to committed offsets of groups: omit them with explicit source offsets")
+		return problem.Usagef("--state-out and --refresh apply to committed offsets of groups: omit them with explicit source offsets")
 	case len(o.Groups) > 1 || len(session.NamesWithoutWildcards(o.Groups)) < len(o.Groups):
-		return usageError("--position sets offsets for one group: specify a single --group, without a pattern")
+		return problem.Usagef("--position sets offsets for one group: specify a single --group, without a pattern")
 	case len(o.Groups) == 1:
 	case o.Apply || o.PlanOut != "":
-		return usageError("offsets without a group can only be printed: omit --apply and --plan-out, or assign them to a group with --position TOPIC:PARTITION=OFFSET --group NAME")
+		return problem.Usagef("offsets without a group can only be printed: omit --apply and --plan-out, or assign them to a group with --position TOPIC:PARTITION=OFFSET --group NAME")
 	case slices.ContainsFunc(outs, func(out output) bool { return !slices.Contains([]string{"text", "json", "csv"}, out.format) }):
-		return usageError("-o: offsets without a group can only be printed as text, json or csv")
+		return problem.Usagef("-o: offsets without a group can only be printed as text, json or csv")
 	}
 	return nil
 }
@@ -113,7 +115,7 @@ func (o *translateOptions) printExternalOffsets(p *plan.Plan, outs []output) err
 		return render.WriteGrouplessOffsetsText(w, p, render.Options{Screen: screen, Verbose: o.Verbose})
 	})
 	if code := planExit(p); err == nil && code != exitOK {
-		return &exitError{code: code}
+		return exitWith(code)
 	}
 	return err
 }

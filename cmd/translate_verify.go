@@ -32,6 +32,7 @@ is written.`,
 		Example: "  mm2doctor translate verify plan.json mm2.properties --after 2m",
 	}, runTranslateVerify, "specify the plan or journal: mm2doctor translate verify plan.json mm2.properties")
 	c.Flags().DurationVar(&o.After, "after", 0, "wait this long before verifying")
+	setShortHelp(c, "after", "output", "verbose")
 	return c
 }
 
@@ -41,12 +42,12 @@ func readPlanOrJournal(name string) (*plan.Plan, error) {
 	}
 	f, err := os.Open(name)
 	if err != nil {
-		return nil, usageError("%v", err)
+		return nil, problem.Usagef("%v", err)
 	}
 	defer f.Close()
 	l, err := apply.ReadJournal(f)
 	if err != nil {
-		return nil, usageError("reading the journal %s: %v", name, err)
+		return nil, problem.Usagef("reading the journal %s: %v", name, err)
 	}
 	return l.Header.Plan, nil
 }
@@ -60,7 +61,7 @@ func runTranslateVerify(ctx context.Context, o *planFileOptions, file string) er
 		return err
 	}
 	if o.After < 0 {
-		return usageError("--after %s: must not be negative", o.After)
+		return problem.Usagef("--after %s: must not be negative", o.After)
 	}
 	p, err := readPlanOrJournal(file)
 	if err != nil {
@@ -92,7 +93,7 @@ func runTranslateVerify(ctx context.Context, o *planFileOptions, file string) er
 	if err != nil {
 		return err
 	}
-	full := &render.VerificationWithPlan{Verification: v, SourcePlan: p, SetRefusedCommand: o.retryRefusedCommand(p)}
+	full := &render.VerificationWithPlan{Verification: v, SourcePlan: p, SetRefusedCommand: retryRefusedCommand(o, p)}
 	if err := writeOutputs(outs, o.streams, func(to io.Writer, screen term.Screen, format string) error {
 		opts := render.Options{Screen: screen, Verbose: o.Verbose}
 		switch format {
@@ -108,19 +109,19 @@ func runTranslateVerify(ctx context.Context, o *planFileOptions, file string) er
 		return err
 	}
 	if v.Refusal != nil {
-		return &exitError{code: exitRefused}
+		return exitWith(exitRefused)
 	}
 	if v.Summary.Unreadable > 0 {
-		return &exitError{code: exitIncomplete}
+		return exitWith(exitIncomplete)
 	}
 	if !v.Summary.AllOK() {
-		return &exitError{code: exitFinding}
+		return exitWith(exitFinding)
 	}
 	if refused := refusedGroups(p); len(refused) > 0 { // the applied offsets are correct, but some groups were never applied
 		if hasJSONOutput(outs) {
 			fmt.Fprintf(o.streams.Err, "refused when the plan was created, and not applied: %s\n", strings.Join(refused, ", "))
 		}
-		return &exitError{code: exitFinding}
+		return exitWith(exitFinding)
 	}
 	return nil
 }
@@ -135,7 +136,7 @@ func refusedGroups(p *plan.Plan) (out []string) {
 }
 
 // retryRefusedCommand returns a command that retries the groups that failed the plan's safety checks, or "" if it cannot be built.
-func (o *planFileOptions) retryRefusedCommand(p *plan.Plan) string {
+func retryRefusedCommand(o *planFileOptions, p *plan.Plan) string {
 	args := []string{"mm2doctor", "translate"}
 	args = append(args, o.connectionArgs()...)
 	if len(o.Files)+len(o.ConnectURL) == 0 || p.From.Lost {

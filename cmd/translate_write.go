@@ -25,9 +25,16 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/render"
 )
 
+// confirmation holds the flags that decide whether the user is asked before offsets are written.
+type confirmation struct {
+	DryRun bool
+	Yes    bool
+}
+
+// applyFlags holds the flags of the commands that write a plan's offsets, or restore the previous ones.
 type applyFlags struct {
-	DryRun    bool
-	Yes       bool
+	confirmation
+
 	Journal   string
 	IdleCheck time.Duration
 	Refresh   bool
@@ -43,19 +50,26 @@ func (a *applyFlags) flags(c *cobra.Command) {
 	f.BoolVar(&a.Refresh, "refresh", false, "replan groups whose source offsets have changed since the plan was created, instead of refusing them")
 }
 
-// checkCanConfirm fails early if the run would need a confirmation prompt but cannot show one. It also validates --idle-check.
-func (a *applyFlags) checkCanConfirm(s *term.Streams) error {
-	if !a.Yes && !a.DryRun && !s.CanPrompt() {
-		return usageError("cannot ask for confirmation without a terminal: add --yes")
+func (a *applyFlags) validate(s *term.Streams) error {
+	if err := a.checkCanConfirm(s); err != nil {
+		return err
 	}
 	if a.IdleCheck < 0 {
-		return usageError("--idle-check %s: must not be negative", a.IdleCheck)
+		return problem.Usagef("--idle-check %s: must not be negative", a.IdleCheck)
+	}
+	return nil
+}
+
+// checkCanConfirm fails before any work is done if the run would need to ask, but has no terminal.
+func (a *confirmation) checkCanConfirm(s *term.Streams) error {
+	if !a.Yes && !a.DryRun && !s.CanPrompt() {
+		return problem.Usagef("cannot ask for confirmation without a terminal: add --yes")
 	}
 	return nil
 }
 
 // confirm prompts the user to type the alias of the cluster that will be written to.
-func (a *applyFlags) confirm(ctx context.Context, s *term.Streams, what string, to plan.Cluster, kubeContext string) error {
+func (a *confirmation) confirm(ctx context.Context, s *term.Streams, what string, to plan.Cluster, kubeContext string) error {
 	if a.Yes || a.DryRun {
 		return ctx.Err()
 	}
@@ -85,7 +99,7 @@ func ignoreClosedPipe() { signal.Ignore(syscall.SIGPIPE) }
 
 func (o *translateOptions) applyNow(ctx context.Context, m *planResult, outs []output) error {
 	if !m.session.IsLive() {
-		return usageError("--apply needs a cluster to write to, but the input is a snapshot; add --target HOST:PORT and --source-lost")
+		return problem.Usagef("--apply needs a cluster to write to, but the input is a snapshot; add --target HOST:PORT and --source-lost")
 	}
 	shown := o.streams.Out
 	var files, rest []output
@@ -129,7 +143,7 @@ func (o *translateOptions) applyNow(ctx context.Context, m *planResult, outs []o
 	return a.applyPlan(ctx, m.plan)
 }
 
-func (o *translateOptions) replan(ctx context.Context, groups []string) ([]plan.Group, error) {
+func (o *planningOptions) replan(ctx context.Context, groups []string) ([]plan.Group, error) {
 	again := *o
 	again.Groups = groups
 	fresh, err := again.buildPlan(ctx)
@@ -229,7 +243,7 @@ func (a *applyRun) finish(ctx context.Context, p *plan.Plan, command string, res
 	}
 	code := outcomeExit(out)
 	if err != nil {
-		return &exitError{cmp.Or(code, exitPartial), err}
+		return &exitError{code: cmp.Or(code, exitPartial), err: err}
 	}
 	return exitWith(code)
 }

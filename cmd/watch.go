@@ -9,6 +9,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+
 	"github.com/spf13/cobra"
 
 	"github.com/mm2doctor/mm2doctor/diagnose"
@@ -60,7 +62,7 @@ EVIDENCE is the same as for diagnose, except for snapshots and pasted output.`,
 	o.connectionFlags.flags(c)
 	o.recordFlags(c)
 	f := c.Flags()
-	o.Timeout, f.Lookup("timeout").DefValue = watchTimeout, watchTimeout.String()
+	setDefault(c, "timeout", watchTimeout.String())
 	f.Lookup("deadline").Hidden = true
 	f.DurationVar(&o.Interval, "interval", watch.DefaultInterval, "interval between diagnoses")
 	f.StringVar(&o.Listen, "listen", "", "serve the page, /metrics and /healthz on this [HOST]:PORT; default: no port is opened")
@@ -68,25 +70,27 @@ EVIDENCE is the same as for diagnose, except for snapshots and pasted output.`,
 	f.Int64Var(&o.MaxDuplicates, "max-duplicates", 0, "duplicates allowed per partition after a failover (default 1000)")
 	f.StringVar(&o.Settings, "settings", "", "file of accepted findings and severity overrides (default: "+settingsFile+" if it exists)")
 	f.StringVarP(&o.Format, "output", "o", "text", "log format: text, json (one object per line)")
+	setShortHelp(c, "listen", "interval", "records", "state", "flow", "output")
+	completeFlag(c, "output", "text", "json")
 	return c
 }
 
 func (o *watchOptions) validate() error {
 	switch {
 	case o.Interval < minWatchInterval:
-		return usageError("--interval %s: must be at least %s", o.Interval, minWatchInterval)
+		return problem.Usagef("--interval %s: must be at least %s", o.Interval, minWatchInterval)
 	case o.Format != "text" && o.Format != "json":
-		return usageError("-o %s: watch writes its log to standard output, as text or json; for a report in a file, use diagnose -o html=FILE", o.Format)
+		return problem.Usagef("-o %s: watch writes its log to standard output, as text or json; for a report in a file, use diagnose -o html=FILE", o.Format)
 	case o.Deadline != 0:
-		return usageError("--deadline: watch runs until it is stopped; use diagnose for one run, or --timeout to limit the wait for a broker")
+		return problem.Usagef("--deadline: watch runs until it is stopped; use diagnose for one run, or --timeout to limit the wait for a broker")
 	case o.MaxDuplicates < 0:
-		return usageError("--max-duplicates %d: must not be negative", o.MaxDuplicates)
+		return problem.Usagef("--max-duplicates %d: must not be negative", o.MaxDuplicates)
 	}
 	if _, err := parseBudget(o.ReadBudget); err != nil {
 		return err
 	}
 	if err := checkWritable(o.State); err != nil {
-		return usageError("--state: %v; specify a writable file", err)
+		return problem.Usagef("--state: %v; specify a writable file", err)
 	}
 	return checkOutputPaths(o.inputs(), nil, o.State)
 }
@@ -173,7 +177,7 @@ func serve(listen string, server *watch.Server, announce func(net.Addr)) (stop f
 	}
 	l, err := net.Listen("tcp", listen)
 	if err != nil {
-		return nil, usageError("--listen %s: %v; specify a free [HOST]:PORT, such as 127.0.0.1:9464", listen, err)
+		return nil, problem.Usagef("--listen %s: %v; specify a free [HOST]:PORT, such as 127.0.0.1:9464", listen, err)
 	}
 	announce(l.Addr())
 	return server.Start(l), nil

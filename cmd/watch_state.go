@@ -7,6 +7,8 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+
 	"github.com/mm2doctor/mm2doctor/diagnose/watch"
 	"github.com/mm2doctor/mm2doctor/internal/prometheus"
 	"github.com/mm2doctor/mm2doctor/internal/session"
@@ -14,9 +16,9 @@ import (
 
 // stateKeeper keeps the file of watch --state: it runs the rounds of follow without their writes.
 type stateKeeper struct {
-	watch  *watchOptions
-	follow *followOptions
-	log    *watch.Log
+	watch    *watchOptions
+	planning *planningOptions
+	log      *watch.Log
 
 	status atomic.Pointer[stateStatus] // nil until the first round has ended
 }
@@ -28,17 +30,20 @@ type stateStatus struct {
 }
 
 func newStateKeeper(o *watchOptions, log *watch.Log) (*stateKeeper, error) {
-	f := &followOptions{State: o.State}
-	f.commonOptions, f.ReadBudget = o.commonOptions, followBudget
-	_, err := f.config() // refuse a foreign file at once
-	return &stateKeeper{watch: o, follow: f, log: log}, err
+	k := &stateKeeper{
+		watch:    o,
+		planning: &planningOptions{commonOptions: o.commonOptions, ReadBudget: followBudget},
+		log:      log,
+	}
+	_, err := k.planning.followerConfig(o.State) // refuse at once a file that is no state file
+	return k, err
 }
 
 func (k *stateKeeper) open(ctx context.Context) (*session.Session, error) {
 	s, err := k.watch.open(ctx)
 	if err == nil && len(s.Flows()) > 1 {
 		s.Close()
-		return nil, usageError("--state keeps the offsets of one flow, and there are %d; add --flow, and run watch once for each", len(s.Flows()))
+		return nil, problem.Usagef("--state keeps the offsets of one flow, and there are %d; add --flow, and run watch once for each", len(s.Flows()))
 	}
 	return s, err
 }
@@ -54,13 +59,13 @@ func (k *stateKeeper) run(ctx context.Context, s *session.Session) {
 
 // runRounds saves translated offsets at every interval until ctx ends. It returns early only if it cannot begin.
 func (k *stateKeeper) runRounds(ctx context.Context, s *session.Session) error {
-	config, err := k.follow.config()
+	config, err := k.planning.followerConfig(k.watch.State)
 	if err != nil {
 		return err
 	}
 	s = s.Fork() // planning changes a session's flows
 	defer s.Close()
-	f, _, err := k.follow.newFollower(ctx, s, config)
+	f, _, err := k.planning.newFollower(ctx, s, config)
 	if err != nil {
 		return err
 	}
