@@ -19,7 +19,7 @@ builds:
     goarch: [amd64, arm64]
     flags: [-trimpath, -buildvcs=true]
     ldflags:
-      - -s -w -X github.com/mm2doctor/mm2doctor/cmd.version={{ .Version }}
+      - -s -w -X github.com/mm2doctor/mm2doctor/cmd/internal/cli.Version={{ .Version }}
     # Here and below, the commit's time and a fixed owner and mode: the same commit gives the same bytes.
     mod_timestamp: "{{ .CommitTimestamp }}"
 

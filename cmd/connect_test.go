@@ -10,13 +10,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/internal/demo"
 )
 
 func TestInvalidConnectURLIsUsageError(t *testing.T) {
 	for _, u := range []string{"", "127.0.0.1:8083", "connect:8083", "foo://127.0.0.1:8083", "http://", "http://%zz"} {
-		if exit, _, errs := run("diagnose", "--connect-url", u); exit != exitUsage || !strings.Contains(errs, "use http://HOST:8083") {
-			t.Errorf("%q: exit %d, %s", u, exit, errs)
+		if exitCode, _, errs := run("diagnose", "--connect-url", u); exitCode != exit.Usage || !strings.Contains(errs, "use http://HOST:8083") {
+			t.Errorf("%q: exit %d, %s", u, exitCode, errs)
 		}
 	}
 }
@@ -25,35 +26,20 @@ func TestInvalidConnectURLIsUsageError(t *testing.T) {
 func TestScopeFlagsAreValidatedForSnapshots(t *testing.T) {
 	bundle := filepath.Join("..", "fixtures", "codes", "MM2D-302", "near.json")
 	for _, tt := range []struct {
-		args []string
-		exit int
-		want string
+		args     []string
+		exitCode int
+		want     string
 	}{
-		{[]string{"--flow", "a:b"}, exitOK, "HEALTHY"},
-		{[]string{"--flow", "x:y"}, exitUsage, "there is no flow x:y"},
-		{[]string{"--flow", "x:y", "--flow", "a:b"}, exitUsage, "Use --flow a:b"},
-		{[]string{"--group", "/(/"}, exitUsage, "--group: "},
-		{[]string{"--topic", "/(/"}, exitUsage, "--topic: "},
-		{[]string{"--group", ""}, exitUsage, "matches nothing"},
+		{[]string{"--flow", "a:b"}, exit.OK, "HEALTHY"},
+		{[]string{"--flow", "x:y"}, exit.Usage, "there is no flow x:y"},
+		{[]string{"--flow", "x:y", "--flow", "a:b"}, exit.Usage, "Use --flow a:b"},
+		{[]string{"--group", "/(/"}, exit.Usage, "--group: "},
+		{[]string{"--topic", "/(/"}, exit.Usage, "--topic: "},
+		{[]string{"--group", ""}, exit.Usage, "matches nothing"},
 	} {
-		exit, out, errs := run(append([]string{"diagnose", bundle}, tt.args...)...)
-		if text := strings.Join(strings.Fields(out+errs), " "); exit != tt.exit || !strings.Contains(text, tt.want) {
-			t.Errorf("%q: exit %d, %s", tt.args, exit, text)
-		}
-	}
-}
-
-func TestShellLineReplacesPasswords(t *testing.T) {
-	const variable = `"${CONNECT_PASSWORD:?}"`
-	for arg, want := range map[string]string{
-		"http://admin:hunter2@c:8083":               "http://admin:" + variable + "@c:8083",
-		"HTTPS://me@corp:a@b:c%2F@[::1]:8443/path":  "HTTPS://me@corp:" + variable + "'@[::1]:8443/path'",
-		"--connect-url=http://admin:hunter2@c:8083": "--connect-url=http://admin:" + variable + "@c:8083",
-		"http://admin@c:8083":                       "http://admin@c:8083",
-		"http://c:8083":                             "http://c:8083",
-	} {
-		if got := shellLine([]string{arg}); got != want {
-			t.Errorf("%s: got %s, want %s", arg, got, want)
+		exitCode, out, errs := run(append([]string{"diagnose", bundle}, tt.args...)...)
+		if text := strings.Join(strings.Fields(out+errs), " "); exitCode != tt.exitCode || !strings.Contains(text, tt.want) {
+			t.Errorf("%q: exit %d, %s", tt.args, exitCode, text)
 		}
 	}
 }

@@ -14,6 +14,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kgo"
 	"github.com/twmb/franz-go/pkg/kmsg"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cutovercmd"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/internal/demo"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
@@ -48,7 +50,7 @@ func consumer(ts *testscript.TestScript, _ bool, args []string) {
 
 func runWave(ctx context.Context, out *bytes.Buffer, args []string, afterEvent func(cutover.Event)) error {
 	streams := &term.Streams{In: &bytes.Buffer{}, Out: out, Err: &bytes.Buffer{}}
-	c := newCutoverRun(streams, afterEvent)
+	c := cutovercmd.NewRun(streams, afterEvent)
 	c.SilenceErrors, c.SilenceUsage = true, true
 	c.SetArgs(slices.Concat(args, []string{"--yes", "--quiet-period", "40ms"}))
 	return c.ExecuteContext(ctx)
@@ -82,7 +84,7 @@ func afterWrite(ts *testscript.TestScript, _ bool, args []string) {
 		}
 	})
 	if fmt.Fprint(ts.Stdout(), out.String()); err != nil {
-		fmt.Fprintf(ts.Stdout(), "exit %d\n", exitCodeOf(err))
+		fmt.Fprintf(ts.Stdout(), "exit %d\n", exit.CodeOf(err))
 	}
 }
 
@@ -99,7 +101,7 @@ func lateTopic(ts *testscript.TestScript, _ bool, args []string) {
 			ts.Check(cmp.Or(err, client.ProduceSync(s.ctx, &kgo.Record{Topic: args[0], Value: []byte("new")}).FirstErr()))
 		}
 	})
-	if exitCodeOf(err) != 4 {
+	if exit.CodeOf(err) != 4 {
 		ts.Fatalf("the run ended with %v, want a refusal\n%s", err, &out)
 	}
 	_, err = out.WriteTo(ts.Stdout())
@@ -125,7 +127,7 @@ func stalls(ts *testscript.TestScript, _ bool, args []string) {
 				ts.Check(producer.ProduceSync(s.ctx, &kgo.Record{Topic: name, Value: []byte("late")}).FirstErr())
 			}
 		})
-		if exitCodeOf(err) != exitIncomplete {
+		if exit.CodeOf(err) != exit.Incomplete {
 			ts.Fatalf("the run ended with %v, want exit 3\n%s", err, &out)
 		}
 		if observations >= enoughObservations {

@@ -11,6 +11,9 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/diagnosing"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/snapshotfile"
@@ -21,10 +24,10 @@ import (
 var formats = []string{"", "text", "json", "markdown", "sarif", "junit", "github", "codeclimate", "checkstyle", "brief", "prometheus", "html"}
 
 // run runs mm2doctor in the test process.
-func run(args ...string) (exit int, out, errs string) {
+func run(args ...string) (exitCode int, out, errs string) {
 	var o, e bytes.Buffer
-	exit = Main(args, &term.Streams{In: strings.NewReader(""), Out: &o, Err: &e, Env: func(string) string { return "" }})
-	return exit, o.String(), e.String()
+	exitCode = Main(args, &term.Streams{In: strings.NewReader(""), Out: &o, Err: &e, Env: func(string) string { return "" }})
+	return exitCode, o.String(), e.String()
 }
 
 // A finding at or above --fail-on takes precedence over an unknown status.
@@ -58,11 +61,11 @@ func TestExitCodePrecedence(t *testing.T) {
 			flag string
 			want int
 		}{{"never", tt.never}, {"error", tt.errors}, {"warning", tt.warns}, {"info", tt.infos}} {
-			s, err := parseSeverity(f.flag)
+			s, err := cmdline.ParseSeverity(f.flag)
 			if err != nil {
 				t.Fatal(err)
 			}
-			if got := exitCode(tt.r, s); got != f.want {
+			if got := diagnosing.ExitCode(tt.r, s); got != f.want {
 				t.Errorf("%s --fail-on %s: exit %d, want %d", tt.name, f.flag, got, f.want)
 			}
 		}
@@ -120,7 +123,7 @@ func TestExitCodeInEveryFormat(t *testing.T) {
 				t.Errorf("%q: exit %d, want %d\n%s", args, got, tt.want, errs)
 			}
 			switch {
-			case tt.want == exitUsage:
+			case tt.want == exit.Usage:
 				if out != "" || !strings.HasPrefix(errs, "mm2doctor: ") {
 					t.Errorf("%q: standard output %q, standard error %q", args, out, errs)
 				}
@@ -137,11 +140,11 @@ func TestExitCodeInEveryFormat(t *testing.T) {
 			case !strings.HasSuffix(out, fmt.Sprintf("exit %d\n", tt.want)):
 				t.Errorf("%q: the last line does not tell exit %d\n%s", args, tt.want, out)
 			}
-			if tt.want != exitUsage && errs != "" {
+			if tt.want != exit.Usage && errs != "" {
 				t.Errorf("%q: standard error %q", args, errs)
 			}
 		}
-		if tt.want == exitUsage {
+		if tt.want == exit.Usage {
 			continue
 		}
 		for _, f := range formats[1:] { // to a file

@@ -8,33 +8,17 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
 const helpAll = "--help-all"
 
-// shortHelp is the key of the annotation that lists the flags of a command's short help.
-const shortHelp = "short-help"
-
-// setShortHelp names the flags that --help shows for a command. --help-all shows all of them.
-func setShortHelp(c *cobra.Command, flags ...string) {
-	c.Annotations = map[string]string{shortHelp: strings.Join(flags, " ")}
-}
-
-const formerName = "former-name"
-
-// addFormerFlagName keeps the former name of a renamed flag working. The name stays visible, so that --help-all lists every released flag.
-func addFormerFlagName(c *cobra.Command, former, current string) {
-	f := *c.Flags().Lookup(current)
-	f.Name, f.Shorthand, f.Usage, f.Annotations = former, "", "former name of --"+current, map[string][]string{formerName: {current}}
-	c.Flags().AddFlag(&f)
-}
-
 // installShortHelp shortens the --help of commands with many flags so that it fits a small terminal.
 func installShortHelp(root *cobra.Command) {
 	whole := root.HelpFunc()
 	root.SetHelpFunc(func(c *cobra.Command, args []string) {
-		names, short := c.Annotations[shortHelp]
+		names, short := c.Annotations[cmdline.ShortHelpAnnotation]
 		if !short || slices.Contains(args, helpAll) {
 			whole(c, args)
 			return
@@ -77,22 +61,7 @@ func handleHelpAll(root *cobra.Command, args []string) bool {
 func registerCompletions(root *cobra.Command) {
 	for _, c := range root.Commands() {
 		registerCompletions(c)
-		completeFlag(c, "fail-on", "error", "warning", "info", "never")
-		completeFlag(c, "partitions", "all", "problems", "none")
-	}
-}
-
-func addOutputFlag(c *cobra.Command, to *[]string, formats ...string) {
-	c.Flags().StringArrayVarP(to, "output", "o", nil, "FORMAT or FORMAT=FILE: "+strings.Join(formats, ", ")+"; repeatable")
-	completeFlag(c, "output", formats...)
-}
-
-func completeFlag(c *cobra.Command, name string, values ...string) {
-	_ = c.RegisterFlagCompletionFunc(name, completeFrom(func() []string { return values }))
-}
-
-func completeFrom(list func() []string) func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
-	return func(_ *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {
-		return slices.DeleteFunc(slices.Clone(list()), func(s string) bool { return !strings.HasPrefix(strings.ToLower(s), strings.ToLower(typed)) }), cobra.ShellCompDirectiveNoFileComp
+		cmdline.CompleteFlag(c, "fail-on", "error", "warning", "info", "never")
+		cmdline.CompleteFlag(c, "partitions", "all", "problems", "none")
 	}
 }

@@ -6,8 +6,15 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
+
 	"github.com/spf13/cobra"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/diagnosing"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/planning"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/translatecmd"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -44,19 +51,19 @@ func TestFormerFlagNames(t *testing.T) {
 
 func TestOnlyCurrentFlagNamesArePrinted(t *testing.T) {
 	for _, command := range []string{"diagnose", "translate", "follow", "compare"} {
-		if exit, help, _ := run(command, "--help"); exit != exitOK || regexp.MustCompile(`any-copier|idle-proof|max-reread`).MatchString(help) {
-			t.Errorf("%s --help: exit %d\n%s", command, exit, help)
+		if exitCode, help, _ := run(command, "--help"); exitCode != exit.OK || regexp.MustCompile(`any-copier|idle-proof|max-reread`).MatchString(help) {
+			t.Errorf("%s --help: exit %d\n%s", command, exitCode, help)
 		}
 	}
 	if _, _, errs := run("translate", "--idle-proo"); strings.Contains(errs, "--idle-proof") {
 		t.Errorf("a former name is suggested: %s", errs)
 	}
-	o, c := &planningOptions{ReadBudget: defaultBudget}, &cobra.Command{}
-	o.planFlags().addTo(c)
+	o, c := &planning.Options{ReadBudget: cmdline.DefaultBudget}, &cobra.Command{}
+	o.PlanFlags().AddTo(c)
 	if err := c.ParseFlags([]string{"--any-copier"}); err != nil {
 		t.Fatal(err)
 	}
-	if got := o.repeatArgs(&plan.Plan{}); !slices.Equal(got, []string{"--by-content"}) {
+	if got := o.RepeatArgs(&plan.Plan{}); !slices.Equal(got, []string{"--by-content"}) {
 		t.Errorf("--any-copier is repeated as %q", got)
 	}
 }
@@ -67,7 +74,7 @@ func TestShortHelpSkipsMissingFlags(t *testing.T) {
 	root.AddCommand(c)
 	root.SetOut(&out)
 	c.Flags().String("group", "", "the only flag")
-	setShortHelp(c, "group", "topic")
+	cmdline.SetShortHelp(c, "group", "topic")
 	installShortHelp(root)
 	if err := c.Help(); err != nil || !strings.Contains(out.String(), "the only flag") {
 		t.Errorf("%v\n%s", err, &out)
@@ -76,10 +83,10 @@ func TestShortHelpSkipsMissingFlags(t *testing.T) {
 
 func TestOutputFormatsAreCompleted(t *testing.T) {
 	for command, want := range map[string][]string{
-		"diagnose":         diagnoseFormats,
-		"capture":          diagnoseFormats,
-		"check":            reportFormats,
-		"translate":        planFormats,
+		"diagnose":         diagnosing.Formats,
+		"capture":          diagnosing.Formats,
+		"check":            output.FindingFormats,
+		"translate":        translatecmd.PlanFormats,
 		"translate apply":  {"text", "json"},
 		"translate verify": {"text", "json", "brief", "markdown"},
 		"follow":           {"text", "json"},

@@ -11,6 +11,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
+	"github.com/mm2doctor/mm2doctor/fixtures/testfiles"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
@@ -42,10 +44,10 @@ func TestOversizedInputsAreRefused(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	chdirWithFiles(t, map[string]string{"mm2.properties": minimalConfig, "dir/other.properties": minimalConfig,
+	testfiles.ChdirWithFiles(t, map[string]string{"mm2.properties": testfiles.MinimalConfig, "dir/other.properties": testfiles.MinimalConfig,
 		"snapshot.tgz": tarHeaderOnly("snapshot.json", 3<<30), "other.tgz": tarHeaderOnly("dump", 3<<30)})
-	writeSparse(t, "big.properties", minimalConfig, 5<<30)
-	writeSparse(t, "dir/big.properties", minimalConfig, 5<<30)
+	writeSparse(t, "big.properties", testfiles.MinimalConfig, 5<<30)
+	writeSparse(t, "dir/big.properties", testfiles.MinimalConfig, 5<<30)
 	writeSparse(t, "big.json", `{"schemaVersion":2,"taken":1,`, 5<<30)
 	writeSparse(t, "sorted.json", `{"clusters":[`, 5<<30)
 	for line, size := range map[string]limit.Size{
@@ -74,19 +76,19 @@ func TestOversizedInputsAreRefused(t *testing.T) {
 			args[1] = snapshot
 		}
 		var out, errs bytes.Buffer
-		exit := Main(args, &term.Streams{In: endlessReader{}, Out: &out, Err: &errs, Env: func(string) string { return "" }})
-		if want := (&limit.Error{Limit: size}).Error(); exit != exitUsage || !strings.Contains(errs.String(), want) || out.Len() > 0 {
-			t.Errorf("%s: exit %d, %q; want %q", line, exit, errs.String(), want)
+		exitCode := Main(args, &term.Streams{In: testfiles.EndlessReader{}, Out: &out, Err: &errs, Env: func(string) string { return "" }})
+		if want := (&limit.Error{Limit: size}).Error(); exitCode != exit.Usage || !strings.Contains(errs.String(), want) || out.Len() > 0 {
+			t.Errorf("%s: exit %d, %q; want %q", line, exitCode, errs.String(), want)
 		}
 	}
 }
 
 func TestCheckNamesAnOversizedDataFile(t *testing.T) {
-	chdirWithFiles(t, map[string]string{"mm2.properties": minimalConfig})
+	testfiles.ChdirWithFiles(t, map[string]string{"mm2.properties": testfiles.MinimalConfig})
 	writeSparse(t, "data.bin", "", 5<<30)
-	exit, _, errs := run("check", ".", "--fail-on", "never", "-q")
-	if want := "skipped: data.bin: larger than 16 MiB, the limit for a configuration\n"; exit != exitOK || errs != want {
-		t.Errorf("exit %d, %q; want %q", exit, errs, want)
+	exitCode, _, errs := run("check", ".", "--fail-on", "never", "-q")
+	if want := "skipped: data.bin: larger than 16 MiB, the limit for a configuration\n"; exitCode != exit.OK || errs != want {
+		t.Errorf("exit %d, %q; want %q", exitCode, errs, want)
 	}
 }
 
@@ -95,16 +97,16 @@ func TestTooManyClustersAreRefused(t *testing.T) {
 	for i := range limit.Clusters {
 		text += fmt.Sprint(",c", i)
 	}
-	chdirWithFiles(t, map[string]string{"mm2.properties": text + "\na.bootstrap.servers = 127.0.0.1:1\n"})
-	for want, args := range map[int][]string{exitFinding: {"check", "mm2.properties"}, exitUsage: {"diagnose", "--offline", "mm2.properties"}} {
-		if exit, out, errs := run(args...); exit != want || !strings.Contains(out+errs, "lists 251 clusters") {
-			t.Errorf("%v: exit %d, %s%s", args, exit, out, errs)
+	testfiles.ChdirWithFiles(t, map[string]string{"mm2.properties": text + "\na.bootstrap.servers = 127.0.0.1:1\n"})
+	for want, args := range map[int][]string{exit.Finding: {"check", "mm2.properties"}, exit.Usage: {"diagnose", "--offline", "mm2.properties"}} {
+		if exitCode, out, errs := run(args...); exitCode != want || !strings.Contains(out+errs, "lists 251 clusters") {
+			t.Errorf("%v: exit %d, %s%s", args, exitCode, out, errs)
 		}
 	}
 }
 
 func TestCheckWarnsOfAVersionNewerThanItsRules(t *testing.T) {
-	chdirWithFiles(t, map[string]string{"mm2.properties": minimalConfig})
+	testfiles.ChdirWithFiles(t, map[string]string{"mm2.properties": testfiles.MinimalConfig})
 	for version, want := range map[string]bool{"5.0.0": true, "4.99.0": true, "4.99": true, "9.9.0-ccs": true,
 		"4.3.99": false, "3.9": false, "7.6.1-ccs": false} {
 		_, _, errs := run("check", "mm2.properties", "--mm2-version", version)

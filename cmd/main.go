@@ -1,89 +1,36 @@
-// Package cmd implements the mm2doctor command line. Each cobra command parses its flags, calls a library package and passes the result to
-// a renderer. Exit codes are defined only here; diagnosis logic and Kafka access belong in other packages.
+// Package cmd is the mm2doctor command line. It puts the commands together, runs one, and turns its error into a message and
+// an exit code. Each command is a package in cmd/internal: it parses its flags, calls a use case and passes the result to a
+// renderer. Diagnosis logic and Kafka access belong in other packages.
 package cmd
 
 import (
 	"bytes"
 	"context"
-	"errors"
 	"fmt"
-	"io"
 	"os"
+	"os/exec"
 	"os/signal"
+	"path/filepath"
 	"runtime/debug"
 	"syscall"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
-// version is set by the release build.
-var version = "dev"
-
-// Exit codes, the same for every output format.
-const (
-	exitOK      = 0 // the status of every stage (replication, offset syncs, checkpoints, ...) is known, and no finding reaches --fail-on
-	exitFinding = 1 // a finding at or above --fail-on
-	exitUsage   = 2 // bad usage, or unreadable or insufficient input
-	// A stage could not be checked, or mm2doctor could not connect. Connection findings (MM2D-001 to 003) do not show that replication is
-	// broken, so they never cause exit code 1.
-	exitIncomplete  = 3
-	exitRefused     = 4   // a safety check refused to write; nothing was changed
-	exitPartial     = 5   // some changes were made, but others were refused, failed or did not verify
-	exitInterrupted = 130 // interrupted with nothing written
-)
-
-// exitError sets the exit code for a result that was already printed. If err is nil, no further message is printed.
-type exitError struct {
-	code int
-	err  error
-}
-
-func (e *exitError) Error() string {
-	if e.err == nil {
-		return ""
-	}
-	return e.err.Error()
-}
-
-func (e *exitError) Unwrap() error { return e.err }
-
-// exitWith ends a command whose result was printed.
-func exitWith(code int) error {
-	if code == exitOK {
-		return nil
-	}
-	return &exitError{code: code}
-}
-
-// exitCodeOf maps an error to its exit code. Errors without a problem.Kind come from command-line parsing.
-func exitCodeOf(err error) int {
-	if e, ok := errors.AsType[*exitError](err); ok {
-		return e.code
-	}
-	switch problem.KindOf(err) {
-	case problem.CheckFailed:
-		return exitFinding
-	case problem.Incomplete:
-		return exitIncomplete
-	case problem.WriteRefused:
-		return exitRefused
-	case problem.PartialWrite:
-		return exitPartial
-	}
-	return exitUsage
-}
-
 func Main(args []string, s *term.Streams) (code int) {
 	defer func() {
 		if p := recover(); p != nil {
 			fmt.Fprintln(s.Err, "mm2doctor: "+panicMessage(p, debug.Stack()))
-			code = exitIncomplete
+			code = exit.Incomplete
 		}
 	}()
 	ctx, stop := interruptibleContext()
@@ -91,9 +38,8 @@ func Main(args []string, s *term.Streams) (code int) {
 	if s.CanPrompt() {
 		fmt.Fprint(s.Err, pluginAdvice(os.Args[0]))
 	}
-	var last epilogue = func(io.Writer) {}
-	ctx = context.WithValue(ctx, epilogueKey{}, &last)
-	defer func() { last(s.Err) }()
+	ctx, printEpilogue := cli.WithEpilogue(ctx)
+	defer printEpilogue(s.Err)
 	defer s.EndProgress()
 	root := newRoot(s)
 	root.SetArgs(args)
@@ -102,13 +48,13 @@ func Main(args []string, s *term.Streams) (code int) {
 		err = problem.Usagef("the command finished, but its output is incomplete: %v; redirect the output to a writable destination", lost)
 	}
 	if err == nil {
-		return exitOK
+		return exit.OK
 	}
-	code = exitCodeOf(err)
+	code = exit.CodeOf(err)
 	if ctx.Err() != nil {
 		fmt.Fprintln(s.Err, "interrupted")
-		if code != exitPartial { // exitInterrupted promises that nothing was written, so a partial write keeps exitPartial
-			return exitInterrupted
+		if code != exit.Partial { // exit.Interrupted promises that nothing was written, so a partial write keeps exit.Partial
+			return exit.Interrupted
 		}
 	}
 	if text := err.Error(); text != "" {
@@ -152,4 +98,14 @@ func panicMessage(p any, stack []byte) string {
 		}
 	}
 	return fmt.Sprintf("the command ended early because of a bug in mm2doctor (%v, at %s), not a problem in your clusters; if it was writing, its journal shows what was written; run it again, and report this line with %s", p, at, versionText())
+}
+
+// pluginAdvice tells a user who has only the kubectl plugin how to make printed commands work. program is the path that was started.
+func pluginAdvice(program string) string {
+	dir, name := filepath.Split(program)
+	if _, err := exec.LookPath("mm2doctor"); err == nil || name != "kubectl-mm2doctor" {
+		return ""
+	}
+	return "note: printed commands call mm2doctor, which is not on the PATH; add it: " +
+		cmdline.ShellLine([]string{"ln", "-s", name, filepath.Join(dir, "mm2doctor")}) + "\n"
 }

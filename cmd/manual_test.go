@@ -17,6 +17,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/txtar"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/internal/demo"
 )
 
@@ -38,7 +39,7 @@ var setupCommands = map[string][]string{
 
 // nonZeroExits maps a substring of a command to its exit code, for commands that do not exit with 0 on healthy clusters.
 var nonZeroExits = map[string]int{
-	"--offline": exitIncomplete, // the pasted output contains no checkpoints
+	"--offline": exit.Incomplete, // the pasted output contains no checkpoints
 }
 
 // The commands of each page run in order in a shell, against a separate pair of healthy clusters per page.
@@ -57,7 +58,7 @@ func TestManualCommandsRun(t *testing.T) {
 			t.Parallel()
 			d := newWorkspace(t)
 			for _, line := range append(setupCommands[filepath.Base(page)], lines...) {
-				want := exitOK
+				want := exit.OK
 				for part, code := range nonZeroExits {
 					if strings.Contains(line, part) {
 						want = code
@@ -96,7 +97,7 @@ func TestCodePageCommandsRun(t *testing.T) {
 	}
 	d := newWorkspace(t)
 	for _, line := range lines {
-		if got, screen := d.run(t, line); got != exitOK {
+		if got, screen := d.run(t, line); got != exit.OK {
 			t.Errorf("%s\nexit %d\n%s", line, got, screen)
 		}
 	}
@@ -173,7 +174,7 @@ func connectWorker(dir string) http.Handler {
 }
 
 // run runs a command from the manual, with confirmation prompts skipped and waits shortened.
-func (d *workspace) run(t *testing.T, line string) (exit int, screen string) {
+func (d *workspace) run(t *testing.T, line string) (exitCode int, screen string) {
 	line = longWait.ReplaceAllString(d.names.Replace(line), "$1 1s")
 	if host := namedHost.FindString(line); host != "" {
 		t.Fatalf("%s: write kafka-a:9092 or kafka-b:9092 instead of %s", line, host)

@@ -5,10 +5,22 @@ import (
 	"runtime/debug"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/internal/problem"
-
 	"github.com/spf13/cobra"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/aclscmd"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/capturecmd"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/checkcmd"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/comparecmd"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cutovercmd"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/democmd"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/diagnosecmd"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/explaincmd"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/followcmd"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/recordscmd"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/translatecmd"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/watchcmd"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -26,7 +38,7 @@ __consumer_offsets on the target. It reports the first stage that fails, with th
 	c.SetErr(s.Err)
 	versionFlag(c, s)
 	c.SetFlagErrorFunc(suggestFlag)
-	c.AddCommand(newDiagnose(s, nil), newWatch(s), newCutover(s), newTranslate(s), newFollow(s), newCompare(s), newDemo(s), newCheck(s), newRecords(s), newCapture(s), newAcls(s), newExplain(s), newVersion(s))
+	c.AddCommand(diagnosecmd.New(s, nil), watchcmd.New(s), cutovercmd.New(s), translatecmd.New(s), followcmd.New(s), comparecmd.New(s), democmd.New(s), checkcmd.New(s), recordscmd.New(s), capturecmd.New(s), aclscmd.New(s), explaincmd.New(s), newVersion(s))
 	c.CompletionOptions.HiddenDefaultCmd = true
 	rejectUnknownArgs(c)
 	addJSONFlag(c)
@@ -75,7 +87,7 @@ func newVersion(s *term.Streams) *cobra.Command {
 }
 
 func versionText() string {
-	v := version
+	v := cli.Version
 	if bi, ok := debug.ReadBuildInfo(); ok {
 		if v == "dev" && strings.HasPrefix(bi.Main.Version, "v") && !strings.Contains(bi.Main.Version, "+dirty") {
 			v = bi.Main.Version

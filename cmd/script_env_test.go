@@ -21,6 +21,7 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 	"github.com/twmb/franz-go/pkg/kfake"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/internal/demo"
 )
 
@@ -124,7 +125,7 @@ func interrupted(ts *testscript.TestScript, _ bool, args []string) {
 	if took := time.Since(at); took > 5*time.Second {
 		ts.Fatalf("ended %v after the interrupt", took)
 	}
-	if got := c.ProcessState.ExitCode(); got != exitInterrupted || out.Len() > 0 || !strings.Contains(errs.String(), "interrupted") {
+	if got := c.ProcessState.ExitCode(); got != exit.Interrupted || out.Len() > 0 || !strings.Contains(errs.String(), "interrupted") {
 		ts.Fatalf("exit %d\n%s\n%s", got, out.String(), errs.String())
 	}
 }
@@ -150,7 +151,7 @@ func interruptedPipe(ts *testscript.TestScript, path string, args []string) {
 		c.Process.Kill()
 		ts.Fatalf("%v goes on reading the pipe after an interrupt", args)
 	}
-	if got := c.ProcessState.ExitCode(); got != exitInterrupted || !strings.Contains(errs.String(), "interrupted") {
+	if got := c.ProcessState.ExitCode(); got != exit.Interrupted || !strings.Contains(errs.String(), "interrupted") {
 		ts.Fatalf("exit %d\n%s", got, errs.String())
 	}
 }

@@ -14,6 +14,7 @@ import (
 
 	"github.com/rogpeppe/go-internal/testscript"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -84,7 +85,7 @@ func exits(ts *testscript.TestScript, neg bool, args []string) {
 	if got != want {
 		ts.Fatalf("exit %d, want %d\n%s\n%s", got, want, out, errs)
 	}
-	if want == exitUsage && (out != "" || !strings.HasPrefix(errs, "mm2doctor: ") && !strings.Contains(errs, "\nmm2doctor: ")) {
+	if want == exit.Usage && (out != "" || !strings.HasPrefix(errs, "mm2doctor: ") && !strings.Contains(errs, "\nmm2doctor: ")) {
 		ts.Fatalf("exit 2 with standard output %q and standard error %q", out, errs)
 	}
 }

@@ -8,12 +8,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
 func TestAStateFileHasOneWriter(t *testing.T) {
 	state := filepath.Join(t.TempDir(), "state.json")
-	unlock, err := lockState("--state", state)
+	unlock, err := cli.LockState("--state", state)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -25,7 +27,7 @@ func TestAStateFileHasOneWriter(t *testing.T) {
 	for _, args := range [][]string{{"follow", "--yes", "--state", state}, {"translate", "--state-out", state}, {"translate", "--state-out", link}, {"translate", "--plan-out", state}} {
 		var out, errs bytes.Buffer
 		code := Main(append(args, "mm2.properties"), &term.Streams{Out: &out, Err: &errs, Env: os.Getenv})
-		if code != exitRefused || !strings.Contains(errs.String(), "another mm2doctor process is using "+state) {
+		if code != exit.Refused || !strings.Contains(errs.String(), "another mm2doctor process is using "+state) {
 			t.Errorf("%s: exit %d, %s", args, code, &errs)
 		}
 	}

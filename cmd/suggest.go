@@ -6,14 +6,14 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/internal/problem"
-
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/docs"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
 )
 
 var commandSynonyms = map[string][]string{
@@ -61,7 +61,7 @@ func suggestCommand(root *cobra.Command, args []string) error {
 		return nil
 	}
 	first := args[0]
-	whole := shellLine(append([]string{"mm2doctor", "diagnose"}, args...))
+	whole := cmdline.ShellLine(append([]string{"mm2doctor", "diagnose"}, args...))
 	if strings.HasPrefix(first, "-") {
 		name, _, _ := strings.Cut(strings.TrimLeft(first, "-"), "=")
 		c, _, _ := root.Find([]string{"diagnose"})
@@ -83,7 +83,7 @@ func suggestCommand(root *cobra.Command, args []string) error {
 	rest := args[1:]
 	for _, c := range slices.Backward(root.Commands()) { // backward, so that "rollback" suggests translate rollback, not follow rollback
 		if sub, _, err := c.Find([]string{first}); err == nil && sub != c {
-			return problem.Usagef("missing parent command; try: %s", shellLine(append(strings.Fields(sub.CommandPath()), rest...)))
+			return problem.Usagef("missing parent command; try: %s", cmdline.ShellLine(append(strings.Fields(sub.CommandPath()), rest...)))
 		}
 		if slices.Contains(commandSynonyms[c.Name()], strings.ToLower(first)) {
 			if len(rest) == 0 && c.Name() != "explain" {
@@ -92,7 +92,7 @@ func suggestCommand(root *cobra.Command, args []string) error {
 			if strings.EqualFold(first, "failback") && !slices.Contains(rest, "--reverse") { // without --reverse, the suggested command would write to the wrong cluster
 				rest = append(slices.Clone(rest), "--reverse")
 			}
-			return problem.Usagef("unknown command %s. Use %s: %s", first, c.Name(), shellLine(append([]string{"mm2doctor", c.Name()}, rest...)))
+			return problem.Usagef("unknown command %s. Use %s: %s", first, c.Name(), cmdline.ShellLine(append([]string{"mm2doctor", c.Name()}, rest...)))
 		}
 	}
 	if _, ok := docs.FindingPage(first); ok {
@@ -123,7 +123,7 @@ func suggestFlag(c *cobra.Command, err error) error {
 	var all []string
 	c.Flags().VisitAll(func(f *pflag.Flag) {
 		isOpposite := typed == "no-"+f.Name // never suggest --allow-skip for --no-allow-skip
-		if !f.Hidden && !isOpposite && f.Annotations[formerName] == nil {
+		if !f.Hidden && !isOpposite && f.Annotations[cmdline.FormerNameAnnotation] == nil {
 			all = append(all, f.Name)
 		}
 	})

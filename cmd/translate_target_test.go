@@ -5,6 +5,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
+
 	"github.com/twmb/franz-go/pkg/kadm"
 	"github.com/twmb/franz-go/pkg/kfake"
 	"github.com/twmb/franz-go/pkg/kgo"
@@ -43,8 +45,8 @@ func TestKeepIsRefusedWithoutAnOldOffsetCommitVersion(t *testing.T) {
 	t.Chdir(t.TempDir())
 	target, clusters := startPairWithGroup(t, "billing")
 	translate := append([]string{"translate", "--by-content"}, clusters...)
-	if exit, out, errs := run(append(translate, "--keep", "30d", "--plan-out", "plan.json")...); exit != exitOK {
-		t.Fatalf("with all versions: exit %d, %s%s", exit, out, errs)
+	if exitCode, out, errs := run(append(translate, "--keep", "30d", "--plan-out", "plan.json")...); exitCode != exit.OK {
+		t.Fatalf("with all versions: exit %d, %s%s", exitCode, out, errs)
 	}
 	client, err := kgo.NewClient(kgo.SeedBrokers(target.ListenAddrs()...))
 	if err != nil {
@@ -67,15 +69,15 @@ func TestKeepIsRefusedWithoutAnOldOffsetCommitVersion(t *testing.T) {
 		return &resp, nil, true
 	})
 	for _, args := range [][]string{{"translate", "apply", "plan.json", "--yes"}, append(translate, "--keep", "30d")} {
-		if exit, _, errs := run(args...); exit != exitRefused || !strings.Contains(errs, "plan again without --keep") {
-			t.Errorf("%v: exit %d, %s", args, exit, errs)
+		if exitCode, _, errs := run(args...); exitCode != exit.Refused || !strings.Contains(errs, "plan again without --keep") {
+			t.Errorf("%v: exit %d, %s", args, exitCode, errs)
 		}
 	}
 	if files, _ := filepath.Glob("*"); len(files) != 1 {
 		t.Errorf("a journal was begun: %v", files)
 	}
-	if exit, out, errs := run(translate...); exit != exitOK {
-		t.Errorf("without --keep: exit %d, %s%s", exit, out, errs)
+	if exitCode, out, errs := run(translate...); exitCode != exit.OK {
+		t.Errorf("without --keep: exit %d, %s%s", exitCode, out, errs)
 	}
 }
 

@@ -1,0 +1,218 @@
+// Package aclscmd implements mm2doctor acls.
+package aclscmd
+
+import (
+	"cmp"
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
+	"github.com/mm2doctor/mm2doctor/diagnose"
+	"github.com/mm2doctor/mm2doctor/diagnose/lint"
+	"github.com/mm2doctor/mm2doctor/internal/acl"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/kube"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/security"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+)
+
+type aclsOptions struct {
+	input.Options
+	Output        []string
+	For           []string
+	Principal     string
+	MM2Principal  string
+	CommandConfig string
+
+	streams *term.Streams
+}
+
+func New(s *term.Streams) *cobra.Command {
+	o := &aclsOptions{Options: input.Options{Stdin: s.In}, streams: s}
+	c := &cobra.Command{
+		Use:   "acls FILE...",
+		Short: "Print the minimum ACLs for mm2doctor and MirrorMaker 2",
+		Long: `Derives the required ACLs from the configuration, including its topic and group names, and prints them as kafka-acls.sh
+commands or Strimzi KafkaUser resources. It does not connect to Kafka or grant anything.
+
+FILE is an mm2.properties, a KafkaMirrorMaker2 resource, or connector JSON with its worker's properties. For kmm2/NAME, a
+resource in Kubernetes, it also prints the Roles that mm2doctor needs there.`,
+		Example: `  mm2doctor acls mm2.properties --for diagnose --principal User:oncall
+  mm2doctor acls mirror.yaml --for mm2 -o yaml
+  mm2doctor acls kmm2/to-b -n kafka --for diagnose`,
+		Args: cmdline.MinArgs(1, "specify the MirrorMaker 2 configuration: mm2doctor acls mm2.properties"),
+		RunE: func(c *cobra.Command, args []string) error {
+			o.Files = args
+			return runAcls(c.Context(), o)
+		},
+	}
+	f := c.Flags()
+	f.StringSliceVar(&o.For, "for", []string{"apply", "mm2"}, "diagnose, translate, apply, failback (each includes the previous ones), follow (same as apply), compare, mm2; repeatable")
+	f.StringVar(&o.Principal, "principal", "User:mm2doctor", "principal that mm2doctor authenticates as")
+	f.StringVar(&o.MM2Principal, "mm2-principal", "", "principal that MirrorMaker 2 authenticates as (default: derived from its configuration)")
+	f.StringVar(&o.CommandConfig, "command-config", "", "admin client properties file for the printed commands (default: admin-ALIAS.properties if TLS or authentication is used)")
+	f.StringArrayVar(&o.Flows, "flow", nil, "flow a:b (or 'a->b'), repeatable; default: all")
+	f.StringVar(&o.MM2Version, "mm2-version", "", "MirrorMaker 2 version: 3.9.1")
+	cli.KubernetesFlags(&o.Kubernetes).AddTo(c)
+	output.AddFlag(c, &o.Output, "text", "yaml", "json")
+	return c
+}
+
+func runAcls(ctx context.Context, o *aclsOptions) error {
+	outs, err := output.Parse(o.Output, "text", "yaml", "json")
+	if err != nil {
+		return err
+	}
+	if err := output.CheckPaths(o.Files, outs); err != nil {
+		return err
+	}
+	uses, err := o.purposes()
+	if err != nil {
+		return err
+	}
+	l, err := input.Load(ctx, o.Options)
+	if err != nil {
+		return err
+	}
+	flows, err := flowsForACLs(l)
+	if err != nil {
+		return err
+	}
+	sheet := o.buildGrantPlan(l.Deployment, acl.ComputeRequirements(l.Deployment, flows, uses))
+	if on := writableClusters(sheet); len(on) > 1 && len(o.Flows) == 0 {
+		sheet.Notes = append(sheet.Notes, "These ACLs cover all flows, and allow setting offsets on "+strings.Join(on, " and ")+": for one direction, add --flow SOURCE:TARGET")
+	}
+	if slices.ContainsFunc(lint.Run(l.Configs, diagnose.LintOptions(l)), func(f finding.Finding) bool { return f.Severity == finding.Error }) {
+		sheet.Notes = append(sheet.Notes, "The configuration has errors, and other ACLs may be needed once they are fixed: run mm2doctor check")
+	}
+	var roles []kube.Role
+	if len(l.Resources) > 0 && slices.ContainsFunc(uses, func(use acl.Purpose) bool { return use != acl.PurposeMirrorMaker }) {
+		roles = l.KubernetesRoles(flows)
+	}
+	return output.Write(outs, o.streams, func(w io.Writer, _ term.Screen, format string) error {
+		var text string
+		switch format {
+		case "json":
+			encoder := json.NewEncoder(w)
+			encoder.SetEscapeHTML(false)
+			encoder.SetIndent("", "  ")
+			return encoder.Encode(struct {
+				acl.GrantPlan
+				Roles []kube.Role `json:"roles,omitempty"`
+			}{sheet, roles})
+		case "yaml":
+			text = sheet.KafkaUsersYAML(cmp.Or(flows[0].StrimziMirror, &conf.StrimziMirror{}).APIVersion)
+			for _, role := range roles {
+				text += "---\n" + role.YAML()
+			}
+		default:
+			text = sheet.ShellScript()
+			for _, role := range roles {
+				text += "\n# == mm2doctor needs in Kubernetes ==\n" + role.Script()
+			}
+		}
+		_, err := io.WriteString(w, text)
+		return err
+	})
+}
+
+func writableClusters(sheet acl.GrantPlan) (aliases []string) {
+	for _, need := range sheet.Requirements {
+		if need.Purpose == acl.PurposeApply {
+			aliases = append(aliases, need.Cluster)
+		}
+	}
+	return slices.Compact(aliases)
+}
+
+func (o *aclsOptions) purposes() (uses []acl.Purpose, err error) {
+	for _, name := range o.For {
+		uses = append(uses, acl.Purpose(strings.ToLower(strings.TrimSpace(name))))
+	}
+	if len(uses) == 0 || slices.ContainsFunc(uses, func(use acl.Purpose) bool { return !slices.Contains(acl.AllPurposes, use) }) {
+		return nil, problem.Usagef("--for %s: must be one of diagnose, translate, apply, failback, follow, compare, mm2", strings.Join(o.For, ","))
+	}
+	if o.Principal == "" {
+		return nil, problem.Usagef("--principal: specify a principal, such as User:oncall")
+	}
+	return uses, nil
+}
+
+// flowsForACLs returns the flows selected by --flow, or else all flows. Disabled flows are included, because a disabled flow may still run
+// a Connect worker that needs ACLs.
+func flowsForACLs(l *input.LoadedFiles) ([]*conf.Flow, error) {
+	if l.Deployment == nil {
+		l.Deployment = l.ConnectDeployment()
+	}
+	if l.Deployment == nil {
+		return nil, problem.Usagef("ACLs are derived from a configuration: specify an mm2.properties, a KafkaMirrorMaker2 resource or connector JSON")
+	}
+	flows, unresolved, err := l.SelectedFlows()
+	switch {
+	case unresolved != nil:
+		return nil, input.NewUnresolvedFlowError(unresolved)
+	case len(l.Flows) == 0:
+		return l.Deployment.Flows, err
+	}
+	return flows, err
+}
+
+func (o *aclsOptions) buildGrantPlan(setup *conf.Deployment, rights acl.Requirements) acl.GrantPlan {
+	sheet := acl.GrantPlan{
+		SchemaVersion: 1,
+		Command:       "acls",
+		Clusters:      map[string]acl.ClusterAccess{},
+		Requirements:  rights.Items,
+		Notes:         rights.Notes,
+	}
+	var unnamed []string
+	for _, need := range rights.Items {
+		on := o.clusterAccess(setup, need.Cluster)
+		if on.MirrorMakerPrincipal == "" && need.Purpose == acl.PurposeMirrorMaker {
+			on.MirrorMakerPrincipal, unnamed = "User:mm2", append(unnamed, need.Cluster)
+		}
+		sheet.Clusters[need.Cluster] = on
+	}
+	if len(unnamed) > 0 {
+		sheet.Notes = append(sheet.Notes, fmt.Sprintf("User:mm2 is a guess: the configuration does not show MirrorMaker 2's principal on %s; set it with --mm2-principal",
+			strings.Join(slices.Compact(unnamed), " and ")))
+	}
+	return sheet
+}
+
+func (o *aclsOptions) clusterAccess(setup *conf.Deployment, alias string) acl.ClusterAccess {
+	on := acl.ClusterAccess{Bootstrap: "HOST:PORT", CommandConfig: o.CommandConfig, DoctorPrincipal: toPrincipal(o.Principal)}
+	settings, _ := setup.AdminClientSettings(alias)
+	entries := input.StrimziSecretProperties(setup, alias)
+	for _, e := range settings {
+		entries = append(entries, security.Property{Key: e.Key, Value: e.Value})
+	}
+	for _, e := range entries {
+		switch value := strings.TrimSpace(e.Value); {
+		case e.Key == "bootstrap.servers":
+			on.Bootstrap = finding.MaskURLPasswords(strings.Join(strings.Fields(value), ""))
+		case e.Key == "security.protocol" && !strings.EqualFold(value, "PLAINTEXT"):
+			on.CommandConfig = cmp.Or(on.CommandConfig, "admin-"+alias+".properties")
+		}
+	}
+	on.MirrorMakerPrincipal = cmp.Or(toPrincipal(o.MM2Principal), security.PrincipalOf(entries))
+	return on
+}
+
+func toPrincipal(name string) string {
+	if name == "" || strings.Contains(name, ":") {
+		return name
+	}
+	return "User:" + name
+}

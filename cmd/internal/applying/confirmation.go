@@ -1,0 +1,55 @@
+package applying
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// Confirmation holds the flags that decide whether the user is asked before offsets are written.
+type Confirmation struct {
+	DryRun bool
+	Yes    bool
+}
+
+// CheckCanConfirm fails before any work is done if the run would need to ask, but has no terminal.
+func (a *Confirmation) CheckCanConfirm(s *term.Streams) error {
+	if !a.Yes && !a.DryRun && !s.CanPrompt() {
+		return problem.Usagef("cannot ask for confirmation without a terminal: add --yes")
+	}
+	return nil
+}
+
+// Confirm prompts the user to type the alias of the cluster that will be written to.
+func (a *Confirmation) Confirm(ctx context.Context, s *term.Streams, what string, to plan.Cluster, kubeContext string) error {
+	if a.Yes || a.DryRun {
+		return ctx.Err()
+	}
+	where := strings.Join(to.Bootstrap, ",")
+	if kubeContext != "" { // the address may be the same at both sites
+		where += ", context " + kubeContext
+	}
+	fmt.Fprintf(s.Err, "%s on cluster %s (%s).\nTo confirm, type the alias of the cluster to write to: ", what, to.Alias, where)
+	var line []byte
+	var err error
+	if stopped := input.RunOrAbandon(ctx, func() { line, err = bufio.NewReader(s.In).ReadSlice('\n') }); stopped != nil {
+		fmt.Fprintln(s.Err) // end the prompt line after an interrupt
+		return stopped
+	}
+	if err != nil && !errors.Is(err, io.EOF) {
+		return problem.Errorf(problem.WriteRefused, "reading the confirmation: %w; nothing was changed", err)
+	}
+	if got := strings.TrimSpace(string(line)); got != to.Alias {
+		return problem.New(problem.WriteRefused, codes.WrongCluster, fmt.Sprintf("%q does not match %s: nothing was changed", got, to.Alias), "type the alias as shown in the plan, or choose another flow")
+	}
+	return nil
+}

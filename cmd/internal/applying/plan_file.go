@@ -1,0 +1,139 @@
+package applying
+
+import (
+	"context"
+	"os"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// PlanFileOptions holds the flags of the commands that take a plan or journal file: apply, verify and rollback.
+type PlanFileOptions struct {
+	cli.CommonOptions
+	Flags
+	Resume     string
+	After      time.Duration
+	SourceLost bool
+
+	Formats []string
+}
+
+func NewPlanFileOptions(s *term.Streams) *PlanFileOptions {
+	return &PlanFileOptions{CommonOptions: cli.NewCommonOptions(s), Formats: []string{"text", "json"}}
+}
+
+func (o *PlanFileOptions) Command(c *cobra.Command, run func(context.Context, *PlanFileOptions, string) error, missing string) *cobra.Command {
+	c.Args = func(_ *cobra.Command, args []string) error {
+		if len(args) == 0 && o.Resume == "" {
+			return problem.Usagef("%s", missing)
+		}
+		if len(o.Groups)+len(o.Topics) > 0 {
+			return problem.Usagef("--group and --topic apply when the plan is created: mm2doctor translate --group NAME --plan-out plan.json")
+		}
+		return nil
+	}
+	c.RunE = func(c *cobra.Command, args []string) error {
+		o.Files = args
+		if o.Resume != "" && (len(args) == 0 || !output.FileHasFormat(args[0], plan.IsPlanFile)) { // --resume needs no PLAN argument: the journal contains the plan
+			return run(c.Context(), o, "")
+		}
+		o.Files = args[1:]
+		if err := checkFirstArgument(c.Name(), args[0]); err != nil && c.Parent().Name() == "translate" {
+			return err
+		}
+		return run(c.Context(), o, args[0])
+	}
+	o.ConnectionFlags.AddConnectionFlags(c)
+	f := c.Flags()
+	f.Lookup("flow").Usage += cli.SingleFlowUsage + "; here the default is the plan's flow"
+	for _, name := range []string{"group", "topic"} {
+		f.Lookup(name).Hidden = true
+	}
+	output.AddFlag(c, &o.Output, o.Formats...)
+	f.BoolVarP(&o.Verbose, "verbose", "v", false, "show every partition")
+	f.BoolVarP(&o.Quiet, "quiet", "q", false, "do not show progress")
+	return c
+}
+
+// checkFirstArgument explains the usual mix-ups of plans, journals and configuration files for translate apply, verify and rollback.
+func checkFirstArgument(command, file string) error {
+	info, err := os.Stat(file)
+	switch {
+	case err != nil && command != "rollback":
+		return problem.Usagef("%v; specify a plan written by translate --plan-out", err)
+	case err == nil && info.IsDir() && command == "rollback":
+		return problem.Usagef("%s is a directory; for the journal of follow, use: mm2doctor follow rollback %s --to TIME", file, finding.ShellQuote(file))
+	case command == "apply" && output.FileHasFormat(file, apply.IsJournal):
+		return problem.Usagef("%s is a journal, not a plan; continue it with translate apply --resume, or undo it with translate rollback", file)
+	case command == "rollback" && output.FileHasFormat(file, plan.IsPlanFile) && !output.FileHasFormat(file, apply.IsJournal):
+		return problem.Usagef("%s is a plan; a rollback needs the .journal file that applying it wrote", file)
+	case strings.HasSuffix(file, ".properties") && output.FileHasFormat(file, loader.MentionsMM2Config):
+		return problem.Usagef("%s is a configuration; the plan or journal comes first: mm2doctor translate %s FILE %[1]s", file, command)
+	}
+	return nil
+}
+
+func (o *PlanFileOptions) isSourceLost(p *plan.Plan) bool { return p.From.Lost || o.SourceLost }
+
+// ConnectForPlan connects to the plan's clusters, using the configuration on the command line or else the bootstrap servers stored in the
+// plan.
+func (o *PlanFileOptions) ConnectForPlan(ctx context.Context, p *plan.Plan) (*session.Session, error) {
+	if len(o.Flows) == 0 {
+		o.Flows = []string{p.Flow}
+	}
+	if len(o.Files)+len(o.ConnectURL) > 0 {
+		o.IsFailback = p.Direction == "reverse"
+		s, err := o.Connect(ctx)
+		if err == nil && o.isSourceLost(p) {
+			s.MarkClusterLost(p.From.Alias)
+		}
+		return s, err
+	}
+	source := mm2.ParseFlowID(p.Flow).Source
+	var ends []session.ClusterEndpoint
+	for _, c := range []plan.Cluster{p.From, p.To} {
+		ends = append(ends, session.ClusterEndpoint{
+			Alias:     c.Alias,
+			Bootstrap: c.Bootstrap,
+			IsSource:  c.Alias == source,
+			Lost:      c.Alias == p.From.Alias && o.isSourceLost(p),
+		})
+	}
+	return session.OpenEndpoints(ctx, o.SessionConfig(), ends)
+}
+
+// PrepareWrite parses -o and checks, before anything is read, that the outputs are writable and that confirmation is possible.
+func (o *PlanFileOptions) PrepareWrite(file string) ([]output.Destination, error) {
+	outs, err := output.Parse(o.Output, o.Formats...)
+	if err == nil {
+		err = o.Flags.CheckApplyFlags(o.Streams)
+	}
+	if err == nil {
+		err = output.CheckPaths(o.InputFiles(file, o.Journal), outs)
+	}
+	return outs, err
+}
+
+func (o *PlanFileOptions) NewApplyRun(s *session.Session, outs []output.Destination) *Run {
+	return &Run{
+		CommonOptions: &o.CommonOptions,
+		Flags:         &o.Flags,
+		Session:       s,
+		ClusterArgs:   o.ConnectionArgs(),
+		Outputs:       outs,
+		sourceLost:    o.SourceLost,
+	}
+}

@@ -1,0 +1,148 @@
+// Package applying has the flags, the confirmation prompt and the reporting of the commands that write offsets.
+package applying
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/render"
+)
+
+// Run holds the options and connections for one invocation of translate apply (also with --resume), verify or rollback.
+type Run struct {
+	*cli.CommonOptions
+	*Flags
+	Session     *session.Session
+	ClusterArgs []string // command-line arguments that reach the same clusters, for the commands that are suggested
+	Outputs     []output.Destination
+	Replan      func(context.Context, []string) ([]plan.Group, error)
+	// sourceLost means that the source is not contacted; the source offsets stored in the plan or journal are used instead.
+	sourceLost  bool
+	IsFreshPlan bool // the plan was built in this run (--apply)
+}
+
+func (a *Run) Executor() *operations.Executor {
+	idle := a.IdleCheck
+	if idle == 0 {
+		idle = -1
+	}
+	o := apply.Options{
+		Tool:              cli.Tool(),
+		DryRun:            a.DryRun,
+		IdleCheckDuration: idle,
+		SourceLost:        a.sourceLost,
+		Replan:            a.Replan,
+		Progress:          cli.WriteProgressReporter(a.Streams, a.Quiet, a.Session.Progress),
+		Now:               a.Now,
+		Sleep:             a.Sleep,
+	}
+	o.FollowUpCommands = func(journal string) (string, string) {
+		line := func(args ...string) string {
+			return cmdline.ShellLine(append(append([]string{"mm2doctor", "translate"}, args...), a.ClusterArgs...))
+		}
+		resume := []string{"apply", "--resume", journal}
+		if a.sourceLost {
+			resume = append(resume, "--source-lost")
+		}
+		return line(resume...), line("rollback", journal)
+	}
+	confirm := func(ctx context.Context, what string, to plan.Cluster) error {
+		return a.Confirm(ctx, a.Streams, what, to, a.Session.KubernetesContextOf(to.Alias))
+	}
+	return &operations.Executor{Options: o, Session: a.Session, JournalPath: a.Journal, Confirm: confirm, BeforeWrite: cli.IgnoreClosedPipe}
+}
+
+func (a *Run) ApplyPlan(ctx context.Context, p *plan.Plan) error {
+	result, err := a.Executor().Apply(ctx, p)
+	return a.Finish(ctx, p, "apply", result, err)
+}
+
+func (a *Run) Finish(ctx context.Context, p *plan.Plan, command string, result *operations.Result, err error) error {
+	if result == nil {
+		return a.ReportNothingWritten(p, command, err)
+	}
+	out := result.Outcome
+	u, unreached := errors.AsType[*apply.SourceUnreachableError](err)
+	switch {
+	case ctx.Err() != nil && (out == nil || !out.Wrote && out.Result != apply.ResultDone):
+		return ctx.Err()
+	case out == nil && unreached:
+		next := "restore the connection to " + u.Cluster
+		if a.IsFreshPlan {
+			next += ", or, if that cluster is lost, translate from the remaining data with --source-lost"
+		} else {
+			next += fmt.Sprintf(", or, if that cluster is lost, add --source-lost: the source offsets in the plan are then used, and records consumed there since then will be duplicates on %s", p.To.Alias)
+		}
+		return a.ReportNothingWritten(p, command, problem.New(problem.Incomplete, codes.ClusterUnreachable, u.Error()+"; nothing was changed", next))
+	case out == nil:
+		return a.ReportNothingWritten(p, command, problem.Errorf(problem.Incomplete, "%w; nothing was changed", err))
+	}
+	if perr := output.Write(a.Outputs, a.Streams, func(to io.Writer, screen term.Screen, format string) error {
+		if format == "json" {
+			return render.WriteOutcomeJSON(to, out)
+		}
+		if out.DryRun {
+			return render.WriteDryRunText(to, out, render.Options{Screen: screen, Verbose: a.Verbose})
+		}
+		return render.WriteOutcomeText(to, out, render.Options{Screen: screen, Verbose: a.Verbose})
+	}); perr != nil && !out.Wrote {
+		return perr
+	} else if perr != nil {
+		return problem.Errorf(problem.PartialWrite, "%w; the changes are recorded in %s", perr, result.JournalPath)
+	}
+	code := outcomeExit(out)
+	if err != nil {
+		return &exit.Error{Code: cmp.Or(code, exit.Partial), Err: err}
+	}
+	return exit.With(code)
+}
+
+// outcomeExit returns the exit code for the result of a write. A dry run never gives exit.Partial, because it changes nothing.
+func outcomeExit(out *apply.Outcome) int {
+	switch out.Result {
+	case apply.ResultDone:
+		return exit.OK
+	case apply.ResultRefused:
+		if !out.Wrote {
+			return exit.Refused
+		}
+	}
+	if out.DryRun {
+		return exit.Finding
+	}
+	return exit.Partial
+}
+
+// RollBack asks for confirmation and undoes the writes in a journal. remarks are extra notes, printed only if the rollback wrote something.
+func (a *Run) RollBack(ctx context.Context, l *apply.JournalContents, question string, remarks ...string) error {
+	result, err := a.Executor().Rollback(ctx, l, question, remarks...)
+	return a.Finish(ctx, l.Header.Plan, "rollback", result, err)
+}
+
+// ReportNothingWritten handles an error that occurred before any offset was written. It reports the error to the -o json outputs and
+// returns it.
+func (a *Run) ReportNothingWritten(p *plan.Plan, command string, err error) error {
+	if exit.CodeOf(err) == exit.Usage || !output.HasJSON(a.Outputs) {
+		return err
+	}
+	t := operations.ToCodedError(err)
+	out := apply.OutcomeWithoutWrites(p, command, &apply.Refusal{Code: t.Code, Reason: t.Cause.Error(), Fix: t.Advice}, apply.Options{Tool: cli.Tool(), DryRun: a.DryRun, Now: a.Now})
+	if werr := output.Write(output.OnlyJSON(a.Outputs), a.Streams, func(to io.Writer, _ term.Screen, _ string) error { return render.WriteOutcomeJSON(to, out) }); werr != nil {
+		return werr
+	}
+	return err
+}

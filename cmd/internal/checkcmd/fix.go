@@ -1,0 +1,113 @@
+package checkcmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
+	"github.com/mm2doctor/mm2doctor/diagnose/lint/fix"
+	"github.com/mm2doctor/mm2doctor/internal/disk"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+)
+
+// applyFixes writes the safe fixes to the files (--fix) or prints them as a diff (--diff), and returns the file contents to report on. With
+// --diff nothing is written, even together with --fix, and the original contents are returned.
+func (o *checkRun) applyFixes(ctx context.Context, texts []fix.File, judge func([]fix.File) []finding.Finding) ([]fix.File, error) {
+	if o.Fix && !o.Diff && slices.ContainsFunc(texts, func(t fix.File) bool { return t.Name == "-" }) {
+		return nil, problem.Usagef("--fix: standard input cannot be modified; use --diff")
+	}
+	r, err := fix.ApplySafeFixes(texts, judge)
+	if err != nil {
+		return nil, problem.Wrap(problem.Usage, err)
+	}
+	if err := ctx.Err(); err != nil {
+		return nil, err
+	}
+	changes := o.settingChanges(texts, r.Files)
+	if o.Diff {
+		d := fix.Diff(withRelativeNames(texts), withRelativeNames(r.Files), finding.ContainsSecret)
+		if d != "" && len(changes) > 0 { // the diff stays valid: patch and git apply ignore text before its header
+			d = "# Effective settings after this change, by flow:\n#   " + strings.Join(changes, "\n#   ") + "\n" + d
+		}
+		if _, err := io.WriteString(o.streams.Out, d); err != nil {
+			return nil, problem.Usagef("writing the diff: %w", err)
+		}
+	}
+	if !o.Fix || o.Diff {
+		judge(texts)
+		return texts, nil
+	}
+	made := map[string]int{}
+	for _, f := range r.Fixed {
+		made[f.Subject.File]++
+	}
+	for i, t := range r.Files {
+		if string(t.Bytes) == string(texts[i].Bytes) {
+			continue
+		}
+		if err := replaceFile(t.Name, texts[i].Bytes, t.Bytes); err != nil {
+			return nil, problem.Usagef("--fix: %s cannot be replaced: %w; make the file and its directory writable, or get "+
+				"the fixes from --diff", t.Name, err)
+		}
+		if !o.Quiet {
+			fmt.Fprintf(o.streams.Err, "%s: fixes applied: %d\n", t.Name, max(made[t.Name], 1))
+		}
+	}
+	if !o.Quiet {
+		for _, c := range changes {
+			fmt.Fprintf(o.streams.Err, "effective: %s\n", c)
+		}
+	}
+	return r.Files, nil
+}
+
+func (o *checkRun) settingChanges(before, after []fix.File) []string {
+	if o.effectiveChanges == nil {
+		return nil
+	}
+	return o.effectiveChanges(before, after)
+}
+
+// withRelativeNames makes file names relative to the working directory where possible, as patch and git apply expect.
+func withRelativeNames(texts []fix.File) []fix.File {
+	out := slices.Clone(texts)
+	for i, t := range out {
+		if filepath.IsAbs(t.Name) {
+			out[i].Name = output.RelativePath(".", t.Name)
+		}
+	}
+	return out
+}
+
+// replaceFile atomically replaces a file's contents, preserving symlinks, mode and owner. It fails if the file has changed since it was
+// read.
+func replaceFile(name string, before, after []byte) error {
+	info, err := os.Stat(name)
+	if err != nil {
+		return err
+	}
+	now, err := limit.Configuration.ReadFile(name)
+	if err != nil {
+		return err
+	}
+	if string(now) != string(before) {
+		return errors.New("it changed while it was being checked (run again)")
+	}
+	return disk.ReplaceAtomically(name, func(f *os.File) error {
+		// Set owner and mode before writing, because the contents may include secrets.
+		if err := cmp.Or(copyOwner(f, info), f.Chmod(info.Mode().Perm())); err != nil {
+			return err
+		}
+		_, err := f.Write(after)
+		return err
+	})
+}

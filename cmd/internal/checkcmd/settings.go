@@ -1,0 +1,36 @@
+package checkcmd
+
+import (
+	"cmp"
+	"path/filepath"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
+	"github.com/mm2doctor/mm2doctor/diagnose/lint/fix"
+	"github.com/mm2doctor/mm2doctor/diagnose/lint/suppress"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+)
+
+func (o *checkRun) suppressOptions(texts []fix.File) (suppress.Options, error) {
+	s := suppress.Options{Today: o.now().UTC().Format(time.DateOnly), SortByLocation: true}
+	var err error
+	if s.Settings, err = cli.ReadSettings(o.Settings); err != nil {
+		return s, err
+	}
+	if s.Settings != nil {
+		s.MinSeverity = s.Settings.MinSeverity
+	}
+	if o.MinSeverity != "" {
+		if s.MinSeverity, err = cmdline.ParseSeverity(o.MinSeverity); err != nil || s.MinSeverity == 0 {
+			return s, problem.Usagef("--min-severity %s: must be one of error, warning, info", o.MinSeverity)
+		}
+	}
+	for _, t := range texts {
+		s.Sources = append(s.Sources,
+			suppress.LintedFile{Name: t.Name, Path: output.RelativePath(filepath.Dir(cmp.Or(o.Settings, cli.SettingsFile)), t.Name),
+				Text: t.Bytes})
+	}
+	return s, nil
+}

@@ -1,0 +1,56 @@
+// Package cli has what the commands share: the flags that reach the clusters, the session that they open, progress
+// messages, the settings file and the version.
+package cli
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/diagnose"
+	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/assemble"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+)
+
+type CommonOptions struct {
+	ConnectionFlags
+	Output  []string
+	Verbose bool
+	Quiet   bool
+
+	IsFailback bool // --flow may name a flow that no longer runs
+
+	Streams *term.Streams
+	Now     func() time.Time
+	Sleep   func(context.Context, time.Duration) error
+}
+
+func NewCommonOptions(s *term.Streams) CommonOptions {
+	return CommonOptions{Streams: s, Now: time.Now, Sleep: session.Sleep}
+}
+
+func (o *CommonOptions) SessionConfig() session.Config {
+	c := o.Config
+	c.Stdin, c.Tool, c.Now, c.Progress = o.Streams.In, "mm2doctor "+Version, o.Now, ProgressReporter(o.Streams, o.Quiet)
+	c.Linter = diagnose.Linter{}
+	c.Note = func(text string) { fmt.Fprintln(o.Streams.Err, "note: "+text) }
+	return c
+}
+
+func (o *CommonOptions) Connect(ctx context.Context) (*session.Session, error) {
+	WarnIfVersionIsNewer(o.Streams.Err, "--mm2-version", o.MM2Version)
+	open := session.Open
+	if o.IsFailback {
+		open = session.OpenForFailback
+	}
+	s, err := open(ctx, o.SessionConfig())
+	if u, ok := errors.AsType[*assemble.AmbiguousClusterError](err); ok {
+		return nil, o.ambiguousClusterError(u)
+	}
+	if err == nil {
+		o.noteKubernetes(ctx, s)
+	}
+	return s, err
+}

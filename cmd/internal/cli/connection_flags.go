@@ -1,0 +1,113 @@
+package cli
+
+import (
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/internal/session"
+)
+
+type ConnectionFlags struct{ session.Config }
+
+const DefaultTimeout = 60 * time.Second
+
+const SingleFlowUsage = "; this command takes one flow, so specify it if there are several"
+
+// AddConnectionFlags adds the connection flags to a command.
+func (cf *ConnectionFlags) AddConnectionFlags(c *cobra.Command) {
+	slices.Concat(cf.accessFlags(), cf.selectionFlags()).AddTo(c)
+	c.Flags().DurationVar(&cf.Deadline, "deadline", 0,
+		"stop reading after this long and report what was read so far; default: no limit while there is progress")
+}
+
+// ConnectionArgs returns the arguments with which a suggested command reaches the same clusters.
+func (cf *ConnectionFlags) ConnectionArgs() []string {
+	return slices.Concat(cf.Files, cf.accessFlags().Args())
+}
+
+// SelectionArgs returns the arguments with which a suggested command selects the same flows, groups and topics.
+func (cf *ConnectionFlags) SelectionArgs() []string {
+	return cf.selectionFlags().Args()
+}
+
+// accessFlags declares the flags that say where the clusters are and how to log in.
+func (cf *ConnectionFlags) accessFlags() cmdline.FlagTable {
+	clusters := cmdline.FlagTable{
+		{
+			Name:  "source",
+			Value: cmdline.ListValue(&cf.Source),
+			Usage: "source cluster: [ALIAS=]HOST:PORT, repeatable",
+		},
+		{
+			Name:  "target",
+			Value: cmdline.ListValue(&cf.Target),
+			Usage: "target cluster: [ALIAS=]HOST:PORT, repeatable",
+		},
+		{
+			Name:  "source-config",
+			Value: cmdline.StringValue(&cf.SourceConfig, ""),
+			Usage: "Kafka client properties file for the source, like --command-config in Kafka's tools",
+		},
+		{
+			Name:  "target-config",
+			Value: cmdline.StringValue(&cf.TargetConfig, ""),
+			Usage: "Kafka client properties file for the target",
+		},
+		{
+			Name:  "connect-url",
+			Value: cmdline.ListValue(&cf.ConnectURL),
+			Usage: "REST URL of a Connect worker that runs MirrorMaker 2: http[s]://[USER:PASSWORD@]HOST:8083; " +
+				"repeatable, tried in order",
+		},
+		{
+			Name:  "connect-config",
+			Value: cmdline.StringValue(&cf.ConnectTLSFile, ""),
+			Usage: "TLS properties file for the Connect workers: ssl.truststore.*, ssl.keystore.*, " +
+				"ssl.endpoint.identification.algorithm",
+		},
+		{
+			Name:  "resolve",
+			Value: cmdline.ListValue(&cf.AddressMappings),
+			Usage: "HOST:PORT=HOST:PORT: connect to the second address when brokers advertise the first; repeatable",
+		},
+		{
+			Name:  "mm2-version",
+			Value: cmdline.StringValue(&cf.MM2Version, ""),
+			Usage: "MirrorMaker 2 version: 3.9.1, a vendor build (7.6.1-ccs, 3.7.0.redhat-00007), " +
+				"or an image (strimzi/kafka:0.45.0-kafka-3.9.0)",
+		},
+	}
+	timeout := cmdline.FlagTable{{
+		Name:  "timeout",
+		Value: cmdline.DurationValue(&cf.Timeout, DefaultTimeout),
+		Usage: "give up after this long without progress",
+	}}
+	return slices.Concat(KubernetesFlags(&cf.Kubernetes), clusters, secretFlags(&cf.Secrets), timeout)
+}
+
+func (cf *ConnectionFlags) selectionFlags() cmdline.FlagTable {
+	return cmdline.FlagTable{
+		{
+			Name:  "flow",
+			Value: cmdline.ListValue(&cf.Flows),
+			Usage: "flow a:b (or 'a->b'), repeatable; default: all enabled flows",
+		},
+		{
+			Name:  "group",
+			Value: cmdline.ListValue(&cf.Groups),
+			Usage: "group name, glob, or /java regex/; repeatable",
+		},
+		{
+			Name:  "topic",
+			Value: cmdline.ListValue(&cf.Topics),
+			Usage: "source topic name, glob, or /java regex/; repeatable",
+		},
+	}
+}
+
+func (cf *ConnectionFlags) InputFiles(more ...string) []string {
+	return slices.Concat(cf.Files, []string{cf.SourceConfig, cf.TargetConfig, cf.ConnectTLSFile}, more)
+}

@@ -1,0 +1,41 @@
+package cli
+
+import (
+	"cmp"
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/lint"
+	"github.com/mm2doctor/mm2doctor/diagnose/lint/suppress"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+)
+
+const SettingsFile = ".mm2doctor.yaml"
+
+// ReadSettings reads the given settings file, or .mm2doctor.yaml by default. It returns nil if the default file does not exist.
+func ReadSettings(given string) (*suppress.ProjectConfig, error) {
+	name := cmp.Or(given, SettingsFile)
+	b, err := limit.Credentials.ReadFile(name)
+	switch {
+	case err == nil:
+		s, err := suppress.ParseProjectConfig(name, b)
+		if err != nil {
+			return nil, problem.Usagef("%v", err)
+		}
+		return s, nil
+	case given != "" || !errors.Is(err, fs.ErrNotExist):
+		return nil, problem.Usagef("--settings: %v; specify a readable settings file", err)
+	}
+	return nil, nil
+}
+
+// Expectations returns the expect section of the settings file, and prints a warning for each entry that was not understood.
+func Expectations(s *suppress.ProjectConfig, stderr io.Writer) lint.Expectations {
+	for _, note := range s.Warnings {
+		fmt.Fprintln(stderr, note)
+	}
+	return lint.Expectations(s.Expect)
+}

@@ -1,0 +1,90 @@
+package cmdline
+
+import (
+	"errors"
+	"strconv"
+	"time"
+
+	"github.com/spf13/pflag"
+)
+
+// flagValue ties a flag to the variable that holds its value.
+type flagValue struct {
+	declare func(*pflag.FlagSet, Flag)
+	repeat  func(flag string) []string // the arguments that set the current value; none for the default
+}
+
+// BoolValue is a flag that is off by default.
+func BoolValue(p *bool) flagValue {
+	return flagValue{
+		declare: func(set *pflag.FlagSet, f Flag) { set.BoolVarP(p, f.Name, f.Shorthand, false, f.Usage) },
+		repeat: func(flag string) []string {
+			if !*p {
+				return nil
+			}
+			return []string{flag}
+		},
+	}
+}
+
+func StringValue(p *string, byDefault string) flagValue {
+	return flagValue{
+		declare: func(set *pflag.FlagSet, f Flag) { set.StringVarP(p, f.Name, f.Shorthand, byDefault, f.Usage) },
+		repeat: func(flag string) []string {
+			if *p == byDefault {
+				return nil
+			}
+			return AppendFlag(nil, flag, *p)
+		},
+	}
+}
+
+// ListValue is a flag that can be repeated. Commas do not separate values, because group IDs may contain them.
+func ListValue(p *[]string) flagValue {
+	return flagValue{
+		declare: func(set *pflag.FlagSet, f Flag) { set.StringArrayVarP(p, f.Name, f.Shorthand, nil, f.Usage) },
+		repeat:  func(flag string) []string { return AppendFlag(nil, flag, *p...) },
+	}
+}
+
+func DurationValue(p *time.Duration, byDefault time.Duration) flagValue {
+	return flagValue{
+		declare: func(set *pflag.FlagSet, f Flag) { set.DurationVarP(p, f.Name, f.Shorthand, byDefault, f.Usage) },
+		repeat: func(flag string) []string {
+			if *p <= 0 || *p == byDefault {
+				return nil
+			}
+			return []string{flag, p.String()}
+		},
+	}
+}
+
+// CountValue is a flag for a number of 1 or more. The variable stays 0 if the flag is not given.
+func CountValue(p *int64) flagValue {
+	count := (*positiveCount)(p)
+	return flagValue{
+		declare: func(set *pflag.FlagSet, f Flag) { set.VarP(count, f.Name, f.Shorthand, f.Usage) },
+		repeat: func(flag string) []string {
+			if *count == 0 {
+				return nil
+			}
+			return []string{flag, count.String()}
+		},
+	}
+}
+
+// positiveCount is the value of a flag for which 0 stands for the default, and so cannot be given.
+type positiveCount int64
+
+func (c *positiveCount) String() string { return strconv.FormatInt(int64(*c), 10) }
+
+func (c *positiveCount) Type() string { return "int" }
+
+func (c *positiveCount) Set(text string) error {
+	n, err := strconv.ParseInt(text, 10, 64)
+	if err != nil || n < 1 {
+		return errors.New("must be a whole number, 1 or more")
+	}
+	*c = positiveCount(n)
+	return nil
+}

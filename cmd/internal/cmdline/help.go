@@ -1,0 +1,35 @@
+package cmdline
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+)
+
+// ShortHelpAnnotation is the key of the annotation that lists the flags of a command's short help.
+const ShortHelpAnnotation = "short-help"
+
+// SetShortHelp names the flags that --help shows for a command. --help-all shows all of them.
+func SetShortHelp(c *cobra.Command, flags ...string) {
+	c.Annotations = map[string]string{ShortHelpAnnotation: strings.Join(flags, " ")}
+}
+
+const FormerNameAnnotation = "former-name"
+
+// AddFormerFlagName keeps the former name of a renamed flag working. The name stays visible, so that --help-all lists every released flag.
+func AddFormerFlagName(c *cobra.Command, former, current string) {
+	f := *c.Flags().Lookup(current)
+	f.Name, f.Shorthand, f.Usage, f.Annotations = former, "", "former name of --"+current, map[string][]string{FormerNameAnnotation: {current}}
+	c.Flags().AddFlag(&f)
+}
+
+func CompleteFlag(c *cobra.Command, name string, values ...string) {
+	_ = c.RegisterFlagCompletionFunc(name, CompleteFrom(func() []string { return values }))
+}
+
+func CompleteFrom(list func() []string) func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
+	return func(_ *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {
+		return slices.DeleteFunc(slices.Clone(list()), func(s string) bool { return !strings.HasPrefix(strings.ToLower(s), strings.ToLower(typed)) }), cobra.ShellCompDirectiveNoFileComp
+	}
+}

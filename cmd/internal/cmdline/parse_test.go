@@ -1,0 +1,21 @@
+package cmdline
+
+import (
+	"testing"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/translate/fetch"
+)
+
+func TestParseBudget(t *testing.T) {
+	for text, want := range map[string]fetch.ReadBudget{
+		DefaultBudget: {Bytes: 1 << 30, BytesPerPartition: 1 << 20, Time: 5 * time.Minute},
+		"1GB,5m":      {Bytes: 1 << 30, Time: 5 * time.Minute},
+		"300ms":       {Bytes: 1 << 30, BytesPerPartition: 1 << 20, Time: 300 * time.Millisecond},
+		"5m":          {Bytes: 5 << 20},
+	} {
+		if got, err := ParseBudget(text); err != nil || got != want {
+			t.Errorf("%s: %+v, %v", text, got, err)
+		}
+	}
+}

@@ -1,0 +1,70 @@
+package comparecmd
+
+import (
+	"os"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/text/encoding/unicode"
+	"golang.org/x/text/transform"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/compare"
+)
+
+func newMerge(s *term.Streams) *cobra.Command {
+	o := &compareOptions{CommonOptions: cli.NewCommonOptions(s)}
+	c := &cobra.Command{
+		Use:   "merge FILE...",
+		Short: "Join the results of compare --shard into one report",
+		Long: `Joins the JSON results of all shards into one report, with one verdict. It contacts no cluster. A topic or partition that
+no shard covered makes the verdict unknown.
+
+The exit code is that of compare. It is 2 if a file is unreadable, a shard is missing or given twice, or the results
+differ in clusters, options or the number of shards.`,
+		Example: `  mm2doctor compare merge shard-0.json shard-1.json
+  mm2doctor compare merge shard-0.json shard-1.json -o json`,
+		RunE: func(_ *cobra.Command, files []string) error { return runMerge(o, files) },
+	}
+	o.reportFlags(c)
+	return c
+}
+
+func runMerge(o *compareOptions, names []string) error {
+	if len(names) == 0 {
+		return problem.Usagef("specify the JSON result of each shard: mm2doctor compare merge shard-0.json shard-1.json")
+	}
+	outs, err := o.reportOutputs(names)
+	if err != nil {
+		return err
+	}
+	var files []compare.ShardFile
+	for _, name := range names {
+		report, err := readShardReport(name)
+		if err != nil {
+			return err
+		}
+		files = append(files, compare.ShardFile{Name: name, Report: report})
+	}
+	report, err := compare.Merge(files)
+	if err != nil {
+		return problem.Usagef("%v", err)
+	}
+	return o.writeReport(outs, report)
+}
+
+func readShardReport(name string) (*compare.Report, error) {
+	file, err := os.Open(name)
+	if err != nil {
+		return nil, problem.Usagef("%v; specify the files that the shards wrote with -o json=FILE", err)
+	}
+	defer file.Close()
+	text := transform.NewReader(file, unicode.BOMOverride(transform.Nop)) // PowerShell's > writes UTF-16
+	report, err := compare.ReadShardReport(limit.WithSize(text, limit.SizeOf(file)))
+	if err != nil {
+		return nil, problem.Usagef("%s cannot be merged: %v", name, err)
+	}
+	return report, nil
+}

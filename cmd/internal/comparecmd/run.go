@@ -1,0 +1,153 @@
+package comparecmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/compare"
+	"github.com/mm2doctor/mm2doctor/translate/fetch"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+type clusterPair struct {
+	source, target fetch.Cluster
+	flow           *snapshot.Flow
+}
+
+// compare runs the comparison. It returns only usage errors; other failures, such as an unreachable cluster, go into the report.
+func (o *compareOptions) compare(ctx context.Context, options compare.Options) (*compare.Report, error) {
+	sides := clusterPair{source: fetch.Cluster{Alias: "source"}, target: fetch.Cluster{Alias: "target"}}
+	report, err := o.compareClusters(ctx, &sides, options)
+	if problem.KindOf(err) == problem.Usage {
+		return nil, err
+	} else if err != nil {
+		report = compare.FailedReport(finding.MaskURLPasswords(err.Error()))
+	}
+	report.Tool, report.Source, report.Target = cli.Tool(), sides.source.Alias, sides.target.Alias
+	if options.Shard.Count > 0 {
+		report.Shard = cmp.Or(report.Shard, &compare.ShardInfo{Shard: options.Shard})
+		report.Shard.Options = o.shardOptions(options)
+	}
+	return report, nil
+}
+
+func (o *compareOptions) compareClusters(ctx context.Context, sides *clusterPair, options compare.Options) (*compare.Report, error) {
+	mapped, err := cmdline.ParseTopicMap(o.TopicMap)
+	if err != nil {
+		return nil, err
+	}
+	s, err := o.Connect(ctx)
+	if err != nil {
+		return nil, err
+	}
+	defer s.Close()
+	if err := sides.selectFlow(s, len(o.Files)+len(o.ConnectURL) > 0); err != nil {
+		return nil, err
+	}
+	ctx, cancel := s.ContextWithDeadline(ctx)
+	defer cancel()
+	source, target := &fetch.LogReader{Client: sides.source.Client}, &fetch.LogReader{Client: sides.target.Client}
+	choice := compare.TopicSelection{Flow: sides.flow, ExplicitTopics: session.NamesWithoutWildcards(o.Topics), TopicMap: mapped}
+	if choice.TopicFilter, err = session.CompileNameFilter("--topic", o.Topics); err != nil {
+		return nil, err
+	}
+	if choice.SourceTopics, err = source.Topics(ctx); err != nil {
+		return nil, err
+	}
+	if choice.TargetTopics, err = target.Topics(ctx); err != nil {
+		return nil, err
+	}
+	if err := checkTopicsExist(ctx, source, choice); err != nil {
+		return nil, err
+	}
+	choice.FindTargetsByContent = func(topics []string) (plan.TargetCandidates, error) {
+		limit, _ := cmdline.ParseBudget(cmdline.DefaultBudget)
+		copies, _, err := fetch.FindTargetTopics(ctx, fetch.TargetTopicQuery{
+			From:            sides.source,
+			To:              sides.target,
+			Topics:          topics,
+			TopicMap:        mapped,
+			PreservedFields: options.Fields,
+			Budget:          limit,
+			Progress:        s.Progress,
+		})
+		return copies, err
+	}
+	options.Progress = s.Progress
+	report := compare.Run(ctx, source, target, choice.ResolveTargetTopics(ctx, source, target), options)
+	if report.Shard != nil {
+		report.Shard.SourceClusterID, report.Shard.TargetClusterID = source.ClusterID(), target.ClusterID()
+	}
+	for _, pattern := range o.Topics {
+		if fits, _ := session.CompileNameFilter("--topic", []string{pattern}); !flow.IsLiteralPattern(pattern) && !slices.ContainsFunc(choice.SourceTopics, fits) {
+			report.MarkInconclusive("--topic " + pattern + " matches no source topic; correct or remove it")
+		}
+	}
+	if namesAll := len(o.Topics) > 0 && len(choice.ExplicitTopics) == len(o.Topics); !namesAll && source.MayHideTopics(ctx) {
+		report.MarkInconclusive("ACLs may hide source topics from this user; specify each with --topic, or grant the ACLs printed by mm2doctor acls --for compare")
+	}
+	if o.Export != "" {
+		o.exported = o.export(ctx, report, source, target)
+	}
+	return report, nil
+}
+
+// selectFlow sets the source and target from the session's flow, and fails if there are several. With just --source and --target, no flow
+// is required.
+func (c *clusterPair) selectFlow(s *session.Session, isConfigured bool) error {
+	flows, clusters := s.Flows(), operations.ClustersForFetch(s)
+	switch {
+	case !s.IsLive():
+		return problem.Usagef("a snapshot contains no records; specify an mm2.properties, or --source and --target")
+	case len(flows) > 1:
+		var flags []string
+		for _, f := range flows {
+			flags = append(flags, "--flow "+input.FormatFlowFlag(f.Name()))
+		}
+		return problem.Usagef("compare takes one flow at a time, but there are %d; choose one: %s", len(flows), strings.Join(flags, ", "))
+	case len(flows) == 0 && !isConfigured:
+		c.source, c.target = clusters[0], clusters[1]
+		return nil
+	case len(flows) == 0 && s.FirstUnresolvedFlow() != nil:
+		return problem.Usagef("%s; to compare any two clusters, use --source and --target without a configuration", s.FirstUnresolvedFlow().Cause)
+	case len(flows) == 1:
+		c.flow = &flows[0]
+		for _, cluster := range clusters {
+			if cluster.Alias == c.flow.Source {
+				c.source = cluster
+			}
+			if cluster.Alias == c.flow.Target {
+				c.target = cluster
+			}
+		}
+	}
+	if c.source.Client == nil || c.target.Client == nil {
+		return errors.New("could not find both clusters of a flow; specify --source and --target, or run mm2doctor diagnose to see why")
+	}
+	return nil
+}
+
+func checkTopicsExist(ctx context.Context, source *fetch.LogReader, choice compare.TopicSelection) error {
+	for _, name := range slices.Concat(choice.ExplicitTopics, slices.Sorted(maps.Keys(choice.TopicMap))) {
+		if slices.Contains(choice.SourceTopics, name) {
+			continue
+		}
+		if _, partitions, err := source.Describe(ctx, name); err == nil && partitions == 0 {
+			return problem.Usagef("the source has no topic %s. %s", name, cmdline.SuggestName("topic", choice.SourceTopics, name))
+		}
+	}
+	return nil
+}

@@ -1,0 +1,74 @@
+package cutovercmd
+
+import (
+	"context"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/cutover/render"
+)
+
+// waveArgs returns the flags that select and plan the same wave again.
+func (o *cutoverOptions) waveArgs() (args []string) {
+	add := func(flag string, values ...string) { args = cmdline.AppendFlag(args, flag, values...) }
+	add("--group", o.Groups...)
+	add("--exclude-group", o.ExcludedGroups...)
+	add("--topic", o.Topics...)
+	add("--accept", o.Accept...)
+	add("--settings", o.Settings)
+	return append(args, o.PlanFlags().Args()...)
+}
+
+func NewCheck(s *term.Streams) *cobra.Command {
+	o := newCutoverOptions(s)
+	c := &cobra.Command{
+		Use:   "check CONFIG...",
+		Short: "Say whether groups are ready to move, and list every obstacle with its fix",
+		Long: `Reads both clusters while everything runs, and writes nothing. Running applications are no obstacle. It also shows which groups
+belong together because they share topics, and what losing the source right now would cost.
+
+Exit code 0 means READY, 1 NOT READY, and 3 UNKNOWN.`,
+		Example: "  mm2doctor cutover check mm2.properties\n  mm2doctor cutover check mm2.properties --group 'app-*'",
+		RunE: func(c *cobra.Command, args []string) error {
+			o.Files = args
+			return o.check(c.Context())
+		},
+	}
+	o.waveFlags(c)
+	output.AddFlag(c, &o.Output, "text", "json")
+	cmdline.SetShortHelp(c, "group", "exclude-group", "topic", "accept", "output", "verbose")
+	return c
+}
+
+func (o *cutoverOptions) check(ctx context.Context) error {
+	outs, err := o.outputs("text", "json")
+	if err != nil {
+		return err
+	}
+	q, err := o.request(ctx)
+	if err != nil {
+		return err
+	}
+	defer q.Session.Close()
+	x, err := cutover.Check(ctx, q)
+	if err != nil {
+		return err
+	}
+	if err := output.Write(outs, o.Streams, func(w io.Writer, screen term.Screen, format string) error {
+		if format == "json" {
+			return term.WriteIndentedJSON(w, x)
+		}
+		options := o.renderOptions(screen)
+		options.Next = o.runCommand(x.FreeName, o.waveArgs()...)
+		return render.WriteReadiness(w, x, options)
+	}); err != nil {
+		return err
+	}
+	return exit.With(map[cutover.Verdict]int{cutover.NotReady: exit.Finding, cutover.Unknown: exit.Incomplete}[x.Verdict])
+}

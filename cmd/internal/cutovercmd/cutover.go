@@ -1,0 +1,162 @@
+// Package cutovercmd implements mm2doctor cutover and its subcommands.
+package cutovercmd
+
+import (
+	"context"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/diagnosing"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/planning"
+	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/cutover/render"
+)
+
+const DefaultWaveDir = "mm2doctor-cutover"
+
+// cutoverOptions holds the flags that the subcommands of cutover share. Those for planning are the same as for translate.
+type cutoverOptions struct {
+	planning.Options
+	Dir            string
+	ExcludedGroups []string
+	Accept         []string
+	Settings       string
+}
+
+func newCutoverOptions(s *term.Streams) *cutoverOptions {
+	return &cutoverOptions{Options: planning.Options{CommonOptions: cli.NewCommonOptions(s), ReadBudget: cmdline.DefaultBudget}}
+}
+
+func New(s *term.Streams) *cobra.Command {
+	c := &cobra.Command{
+		Use:   "cutover",
+		Short: "Move consumers to the other cluster in guided, resumable waves, and back",
+		Long: `A wave is a set of consumer groups that move together with their topics. check says whether it is ready. run says when to stop
+and start its applications, and sets its offsets in between. status and report show what has happened.
+
+cutover never stops an application or changes MirrorMaker 2. It writes only group offsets, with a journal.`,
+		Example: `  mm2doctor cutover check mm2.properties
+  mm2doctor cutover run web mm2.properties --group 'web-*'
+  mm2doctor cutover status mm2.properties
+  mm2doctor cutover run web mm2.properties --reverse
+  mm2doctor demo cutover`,
+		Args: func(_ *cobra.Command, args []string) error {
+			if len(args) > 0 {
+				return problem.Usagef("cutover %s: use check, run, status or report; begin with mm2doctor cutover check mm2.properties", args[0])
+			}
+			return nil
+		},
+		RunE: func(c *cobra.Command, _ []string) error { return c.Help() },
+	}
+	c.AddCommand(NewCheck(s), NewRun(s, nil), NewStatus(s), newReportCommand(s))
+	return c
+}
+
+func (o *cutoverOptions) dirFlag(c *cobra.Command) {
+	c.Flags().StringVar(&o.Dir, "dir", DefaultWaveDir, "directory with the state, journals and reports of all waves")
+}
+
+// waveFlags adds the flags that select and plan a wave.
+func (o *cutoverOptions) waveFlags(c *cobra.Command) {
+	o.ConnectionFlags.AddConnectionFlags(c)
+	o.dirFlag(c)
+	f := c.Flags()
+	f.Lookup("flow").Usage += cli.SingleFlowUsage
+	f.Lookup("group").Usage += "; default: all groups that are in no other wave"
+	f.Lookup("topic").Usage += "; added to those that the groups consume; without --group, it also selects the groups that consume it"
+	f.StringArrayVar(&o.ExcludedGroups, "exclude-group", nil, "leave out this group: a name, glob, or /java regex/; repeatable")
+	f.StringSliceVar(&o.Accept, "accept", nil, "move despite the obstacle with this ID; repeatable")
+	f.StringVar(&o.Settings, "settings", "", "settings file with ignored findings (default ./"+cli.SettingsFile+", if it exists)")
+	o.PlanFlags().Only("fallback", "allow-rewind", "allow-skip", "require-proof", "max-duplicates", "ignore-target-only", "read-budget").AddTo(c)
+	f.Lookup("fallback").Usage = "as for translate: the offset for partitions that cannot be translated"
+	f.Lookup("require-proof").Usage = "refuse offsets that are assumed or unverified"
+	f.Lookup("read-budget").Usage = "as for translate: how much each plan may read"
+	f.BoolVarP(&o.Verbose, "verbose", "v", false, "list all groups and topics")
+}
+
+// request opens the session, which the caller closes. It reads all groups, since those outside the wave may share its topics.
+func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err error) {
+	q = cutover.Request{Store: cutover.Store{Dir: o.Dir}, Now: o.Now, Sleep: o.Sleep,
+		Selection: cutover.Selection{Groups: o.Groups, ExcludedGroups: o.ExcludedGroups, Topics: o.Topics}}
+	for _, text := range o.Accept {
+		id, err := cutover.ParseObstacleID(text)
+		if err != nil {
+			return q, problem.Usagef("--accept %s: %v", text, err)
+		}
+		q.Accept = append(q.Accept, id)
+	}
+	budget, err := cmdline.ParseBudget(o.ReadBudget)
+	if err != nil {
+		return q, err
+	}
+	if q.PlanOptions, err = o.ParsePlanOptions(); err != nil {
+		return q, err
+	}
+	if len(o.Flows) > 1 {
+		return q, problem.Usagef("--flow: a wave moves along one flow")
+	}
+	if stopped := input.RunOrAbandon(ctx, func() { q.State, err = o.ReadState() }); stopped != nil { // may block on a pipe
+		return q, stopped
+	}
+	if err != nil {
+		return q, err
+	}
+	q.Planning = o.PlannerOptions(budget, nil)
+	d := &diagnosing.Options{CommonOptions: o.CommonOptions, Settings: o.Settings}
+	q.Diagnosis = d.LiveOptions(0)
+	q.Diagnosis.ValidateSnapshot = nil
+	q.Session, err = o.openForWave(ctx, q)
+	return q, err
+}
+
+func (o *cutoverOptions) openForWave(ctx context.Context, q cutover.Request) (*session.Session, error) {
+	t := o.Options
+	t.Groups, t.Topics = nil, nil
+	return t.OpenSession(ctx, nil, q.State)
+}
+
+func (o *cutoverOptions) renderOptions(screen term.Screen) render.Options {
+	return render.Options{Screen: screen, Verbose: o.Verbose}
+}
+
+// runCommand returns a command line for cutover run on the same clusters.
+func (o *cutoverOptions) runCommand(wave string, flags ...string) string {
+	args := cmdline.AppendFlag(slices.Concat([]string{"mm2doctor", "cutover", "run", wave}, o.inputArgs()), "--flow", o.Flows...)
+	if o.Dir != DefaultWaveDir {
+		args = append(args, "--dir", o.Dir)
+	}
+	return cmdline.ShellLine(append(args, flags...))
+}
+
+func (o *cutoverOptions) outputs(formats ...string) ([]output.Destination, error) {
+	outs, err := output.Parse(o.Output, formats...)
+	if err != nil {
+		return nil, err
+	}
+	for _, out := range outs {
+		if cutover.IsStoredFile(out.File) {
+			return nil, problem.Usagef("-o %s=%s: that name is kept for the files of a wave; choose another", out.Format, out.File)
+		}
+	}
+	return outs, output.CheckPaths(o.InputFiles(o.StateIn, o.Settings), outs)
+}
+
+func (o *cutoverOptions) compareCommand(flags ...string) string {
+	return cmdline.ShellLine(slices.Concat([]string{"mm2doctor", "compare"}, o.inputArgs(), flags))
+}
+
+// inputArgs has a placeholder if the command, like cutover report, was given no configuration.
+func (o *cutoverOptions) inputArgs() []string {
+	if args := o.ConnectionArgs(); len(args) > 0 {
+		return args
+	}
+	return []string{"CONFIG"}
+}

@@ -1,0 +1,74 @@
+package cutovercmd
+
+import (
+	"io"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
+	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/cutover/render"
+)
+
+func (o *cutoverOptions) noWaves() error {
+	return problem.Usagef("there is no wave in %s; name the directory with --dir, or begin with mm2doctor cutover check CONFIG", o.Dir)
+}
+
+var waveReportFormats = []string{"text", "html", "markdown", "json"}
+
+func newReportCommand(s *term.Streams) *cobra.Command {
+	o := newCutoverOptions(s)
+	c := &cobra.Command{
+		Use:   "report [NAME...]",
+		Short: "Write the record of all waves, or of some, for an auditor",
+		Long: `Shows who moved which groups when, between which clusters, with each step's time, the downtime, the RPO, duplicates and skipped
+records with their evidence, the comparison of the records, and how to go back. It reads only the files of the waves.
+The text format is a summary.`,
+		Example: "  mm2doctor cutover report -o html=migration.html\n  mm2doctor cutover report web -o markdown",
+		RunE:    func(_ *cobra.Command, names []string) error { return o.report(names) },
+	}
+	o.dirFlag(c)
+	output.AddFlag(c, &o.Output, waveReportFormats...)
+	return c
+}
+
+func (o *cutoverOptions) newReport(waves ...*cutover.Wave) *render.Report {
+	return &render.Report{SchemaVersion: cutover.SchemaVersion, Tool: cli.Tool(), Command: "cutover report", Waves: waves,
+		MissingFiles: cutover.Store{Dir: o.Dir}.MissingFiles(waves), RunCommand: o.runCommand, CompareCommand: o.compareCommand}
+}
+
+func (o *cutoverOptions) report(names []string) error {
+	outs, err := o.outputs(waveReportFormats...)
+	if err != nil {
+		return err
+	}
+	waves, err := cutover.Store{Dir: o.Dir}.Waves()
+	if err != nil {
+		return err
+	}
+	if len(waves) == 0 {
+		return o.noWaves()
+	}
+	for _, name := range names {
+		if !slices.ContainsFunc(waves, func(w *cutover.Wave) bool { return w.Name == name }) {
+			return problem.Usagef("there is no wave %s in %s; report takes only the names of waves, which cutover status lists", name, o.Dir)
+		}
+	}
+	report := o.newReport(slices.DeleteFunc(waves, func(w *cutover.Wave) bool { return len(names) > 0 && !slices.Contains(names, w.Name) })...)
+	return output.Write(outs, o.Streams, func(w io.Writer, screen term.Screen, format string) error {
+		switch format {
+		case "html":
+			return layout.WriteDocumentPage(w, report.Document())
+		case "markdown":
+			return layout.WriteDocumentMarkdown(w, report.Document())
+		case "json":
+			return term.WriteIndentedJSON(w, report)
+		}
+		return report.WriteSummary(w, o.renderOptions(screen))
+	})
+}

@@ -1,0 +1,178 @@
+package cutovercmd
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"os"
+	"os/user"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/applying"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
+	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/internal/disk"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/cutover/render"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+type cutoverRunOptions struct {
+	*cutoverOptions
+	applying.Confirmation
+	QuietPeriod  time.Duration
+	NoWait       bool
+	NoComparison bool
+
+	afterEvent func(cutover.Event) // lets the demo play the applications; may be nil
+}
+
+// NewRun returns the command cutover run. It calls afterEvent, unless that is nil, after it has printed an event.
+func NewRun(s *term.Streams, afterEvent func(cutover.Event)) *cobra.Command {
+	o := &cutoverRunOptions{cutoverOptions: newCutoverOptions(s), afterEvent: afterEvent}
+	c := &cobra.Command{
+		Use:   "run NAME CONFIG...",
+		Short: "Move one wave, as a checklist that says what it waits for and who must act",
+		Long: `Start it while the applications still run. It checks the wave and saves its offsets, then waits until you have stopped the
+producers and consumers and the last records are replicated. After one quiet period it asks for confirmation, sets the
+offsets, and tells you to start the consumers. It watches them resume, compares the records, and writes a report.
+
+If it is interrupted or killed, the same command goes on. --reverse moves the wave back, and prints the flow that this
+needs. --source-lost is an unplanned failover.
+
+Exit code 0 means moved (with --no-wait: offsets set), 1 moved with a warning, 3 a cluster could not be read or the
+deadline passed, 4 refused with nothing written, and 5 partly written, or interrupted after the write.`,
+		Example: `  mm2doctor cutover run web mm2.properties --group 'web-*'
+  mm2doctor cutover run web mm2.properties --reverse
+  mm2doctor cutover run all mm2.properties --source-lost --state state.json
+  mm2doctor cutover run web mm2.properties --yes --no-wait --deadline 10m`,
+		RunE: func(c *cobra.Command, args []string) error {
+			if len(args) == 0 {
+				return problem.Usagef("name the wave and the configuration: mm2doctor cutover run wave-1 mm2.properties")
+			}
+			o.Files = args[1:]
+			return o.run(c.Context(), args[0])
+		},
+	}
+	o.waveFlags(c)
+	f := c.Flags()
+	f.Lookup("deadline").Usage = "stop waiting after this long; a write is never cut short, and the same command goes on; default: no limit"
+	o.PlanFlags().Only("reverse", "source-lost", "state").AddTo(c)
+	f.Lookup("reverse").Usage = "move the wave back to the cluster that it came from"
+	f.Lookup("source-lost").Usage = "unplanned failover: do not contact the source"
+	f.Lookup("state").Usage = "with --source-lost: the state file of watch or follow"
+	f.DurationVar(&o.QuietPeriod, "quiet-period", 10*time.Second, "how long nothing may be produced or committed before the offsets are set; "+
+		"choose more than the longest pause of a producer")
+	f.BoolVar(&o.DryRun, "dry-run", false, "check, and show what the move would wait for; write no offset and no file")
+	f.BoolVarP(&o.Yes, "yes", "y", false, "do not ask for confirmation")
+	f.BoolVar(&o.NoWait, "no-wait", false, "exit once the offsets are set; run it again after starting the consumers")
+	f.BoolVar(&o.NoComparison, "no-compare", false, "do not compare the records of both clusters for the report")
+	output.AddFlag(c, &o.Output, "text", "json")
+	f.Lookup("output").Usage = "text, or json for one event on each line"
+	cmdline.SetShortHelp(c, "group", "accept", "reverse", "source-lost", "quiet-period", "dry-run", "no-wait")
+	return c
+}
+
+func (o *cutoverRunOptions) checkFlags(name string) error {
+	switch {
+	case len(o.Output) > 1 || len(o.Output) == 1 && o.Output[0] != "text" && o.Output[0] != "json":
+		return problem.Usagef("-o: must be text or json, without a file; cutover report writes files")
+	case o.QuietPeriod <= 0:
+		return problem.Usagef("--quiet-period %s: must be greater than zero", o.QuietPeriod)
+	case o.StateIn != "" && !o.SourceLost:
+		return problem.Usagef("--state is for a lost source: add --source-lost")
+	case o.Reverse && o.SourceLost:
+		return problem.Usagef("--reverse reads both clusters; if the one that the wave runs on is lost, " +
+			"use translate --source-lost with the opposite flow")
+	}
+	return cmp.Or(cutover.CheckName(name), o.CheckCanConfirm(o.Streams))
+}
+
+func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
+	if err := o.checkFlags(name); err != nil {
+		return err
+	}
+	q, err := o.request(ctx)
+	if err != nil {
+		return err
+	}
+	defer q.Session.Close()
+	list := &render.Checklist{Options: o.renderOptions(o.Streams.OutScreen()), Out: term.NewWorkflowCommandGuard(o.Streams.Out),
+		Quiet: o.QuietPeriod, IsDryRun: o.DryRun, Progress: q.Session.Progress}
+	if list.IsJSON = len(o.Output) == 1 && o.Output[0] == "json"; list.IsJSON {
+		list.Out = o.Streams.MachineReadableOut()
+	}
+	run := cutover.Run{Request: q, Name: name, Operator: operatorName(), Quiet: o.QuietPeriod, Poll: min(time.Second, o.QuietPeriod/4),
+		DryRun: o.DryRun, NoWait: o.NoWait, NoComparison: o.NoComparison, BeforeWrite: cli.IgnoreClosedPipe}
+	run.Report = func(e cutover.Event) {
+		if list.Print(e); o.afterEvent != nil {
+			o.afterEvent(e)
+		}
+	}
+	if !o.Yes {
+		run.Confirm = func(ctx context.Context, question string, to plan.Cluster) error {
+			return o.Confirm(ctx, o.Streams, question, to, q.Session.KubernetesContextOf(to.Alias))
+		}
+	}
+	wave, err := run.Execute(ctx)
+	if wave != nil {
+		o.summarize(wave, q.Store, list)
+	} else if o.DryRun && err == nil && !list.IsJSON {
+		fmt.Fprintln(list.Out, "\nDry run: nothing was written. Without --dry-run, it goes on from here.")
+	}
+	return runExit(ctx, wave, err)
+}
+
+// summarize prints the wave's verdict and saves its page. The offsets matter more than either, so a failure here is only a warning.
+func (o *cutoverRunOptions) summarize(wave *cutover.Wave, store cutover.Store, list *render.Checklist) {
+	report := o.newReport(wave)
+	if !list.IsJSON {
+		fmt.Fprintln(list.Out)
+		_ = report.WriteSummary(list.Out, list.Options) // Main reports a failed write
+	}
+	if !wave.LastMove().IsWritten() {
+		return
+	}
+	path := store.ReportPath(wave.Name)
+	if err := disk.WriteAtomic(path, func(w io.Writer) error { return layout.WriteDocumentPage(w, report.Document()) }); err != nil {
+		fmt.Fprintf(o.Streams.Err, "warning: the report was not saved: %v; write it with mm2doctor cutover report\n", err)
+	} else if !list.IsJSON {
+		out := layout.NewFieldWriter(list.Screen)
+		out.Field(layout.Field{Label: "report", Text: path})
+		_ = out.Flush(list.Out)
+	}
+}
+
+// runExit keeps the promise of exit.Interrupted and exit.Refused that nothing was written.
+func runExit(ctx context.Context, wave *cutover.Wave, err error) error {
+	hasWritten := wave != nil && (wave.LastMove().IsWritten() || len(wave.LastMove().Journals) > 0)
+	switch {
+	case err == nil && wave != nil && wave.LastMove().HasTrouble():
+		return exit.With(exit.Finding)
+	case err == nil:
+		return nil
+	case hasWritten && (ctx.Err() != nil || problem.KindOf(err) == problem.WriteRefused):
+		return &exit.Error{Code: exit.Partial, Err: err}
+	case errors.Is(err, cutover.ErrNotReady), errors.Is(err, cutover.ErrUnknown), ctx.Err() != nil:
+		return exit.With(exit.CodeOf(err))
+	}
+	return err
+}
+
+func operatorName() string {
+	name := cmp.Or(os.Getenv("USER"), os.Getenv("USERNAME"), "unknown")
+	if u, err := user.Current(); err == nil {
+		name = u.Username
+	}
+	host, _ := os.Hostname() // empty if it fails
+	return name + "@" + cmp.Or(host, "unknown")
+}

@@ -1,0 +1,77 @@
+package cutovercmd
+
+import (
+	"context"
+	"io"
+
+	"github.com/spf13/cobra"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/cutover"
+	"github.com/mm2doctor/mm2doctor/translate/cutover/render"
+)
+
+func NewStatus(s *term.Streams) *cobra.Command {
+	o := newCutoverOptions(s)
+	c := &cobra.Command{
+		Use:   "status [CONFIG...]",
+		Short: "List all waves and groups: on the source, moved, rolled back, or active on both",
+		Long: `Reads the files of the waves and, with a configuration, the members of each group on both clusters. Exit code 1 means that a
+group runs where it does not belong, and 3 that a cluster could not be read.`,
+		Example: "  mm2doctor cutover status mm2.properties",
+		RunE: func(c *cobra.Command, args []string) error {
+			o.Files = args
+			return o.status(c.Context())
+		},
+	}
+	o.ConnectionFlags.AddConnectionFlags(c)
+	o.dirFlag(c)
+	c.Flags().Lookup("topic").Hidden, c.Flags().Lookup("group").Hidden = true, true
+	output.AddFlag(c, &o.Output, "text", "json")
+	cmdline.SetShortHelp(c, "dir", "output")
+	return c
+}
+
+func (o *cutoverOptions) status(ctx context.Context) error {
+	outs, err := o.outputs("text", "json")
+	if err != nil {
+		return err
+	}
+	if len(o.Groups)+len(o.Topics) > 0 {
+		return problem.Usagef("status lists all groups: omit --group and --topic")
+	}
+	q := cutover.Request{Store: cutover.Store{Dir: o.Dir}}
+	if q.Planning.Tool = cli.Tool(); len(o.ConnectionArgs()) > 0 {
+		if q, err = o.request(ctx); err != nil {
+			return err
+		}
+		defer q.Session.Close()
+	}
+	status, err := cutover.ReadStatus(ctx, q)
+	if err != nil {
+		return err
+	}
+	if !status.IsLive && len(status.Groups) == 0 {
+		return o.noWaves()
+	}
+	err = output.Write(outs, o.Streams, func(w io.Writer, screen term.Screen, format string) error {
+		if format == "json" {
+			return term.WriteIndentedJSON(w, status)
+		}
+		return render.WriteStatus(w, status, o.renderOptions(screen))
+	})
+	switch {
+	case err != nil:
+		return err
+	case status.HasMisplacedGroup():
+		return exit.With(exit.Finding)
+	case len(status.ReadErrors) > 0:
+		return exit.With(exit.Incomplete)
+	}
+	return nil
+}

@@ -1,0 +1,117 @@
+package democmd
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cutovercmd"
+	"github.com/mm2doctor/mm2doctor/internal/demo"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/translate/cutover"
+)
+
+const (
+	cutoverDemoName = "cutover"
+	healthyScenario = "healthy"
+)
+
+// cutover moves all groups of the healthy demo clusters in one wave.
+func (o *demoOptions) cutover(ctx context.Context) error {
+	if o.Fixed || o.Keep || len(o.Args) > 0 {
+		return problem.Usagef("demo cutover takes no flags; to try cutover yourself, start the clusters with mm2doctor demo healthy --keep")
+	}
+	p, err := demo.StartScenario(ctx, healthyScenario, false)
+	if err != nil {
+		return problem.Errorf(problem.Incomplete, "starting the embedded brokers: %w", err)
+	}
+	defer p.Close()
+	// The wave's files go next to mm2.properties, and are removed with it.
+	if err := cmp.Or(os.Chdir(filepath.Dir(p.PropertiesPath)), p.StartConsumer(ctx, demo.Source, "app-00")); err != nil {
+		return problem.Wrap(problem.Incomplete, err)
+	}
+	file := filepath.Base(p.PropertiesPath)
+	fmt.Fprintln(o.streams.Err, "demo cutover: consumers move from cluster a to cluster b; the demo stops and starts them when it is asked to")
+	if err := o.show(ctx, "Are the groups ready to move?", "cutover check", cutovercmd.NewCheck(o.streams), file); err != nil {
+		return err
+	}
+	if err := o.moveWave(ctx, p, file); err != nil {
+		return err
+	}
+	if err := o.show(ctx, "Where does each group run now?", "cutover status", cutovercmd.NewStatus(o.streams), file); err != nil {
+		return err
+	}
+	fmt.Fprintln(o.streams.Err, "\nThe demo clusters and the wave's files are gone. To try it yourself: mm2doctor demo healthy --keep")
+	return nil
+}
+
+// moveWave runs the wave, and does what its checklist asks of the applications.
+func (o *demoOptions) moveWave(ctx context.Context, p *demo.ClusterPair, file string) error {
+	ctx, cancel := context.WithCancel(ctx)
+	defer cancel()
+	var failure error
+	play := func(action func(context.Context, demo.Side, string) error, side demo.Side, groups []string) {
+		for _, id := range groups {
+			if failure = cmp.Or(failure, action(ctx, side, id)); failure != nil {
+				cancel() // the run would wait for this group forever
+			}
+		}
+	}
+	var stopped []string
+	run := cutovercmd.NewRun(o.streams, func(e cutover.Event) {
+		if i := slices.IndexFunc(e.Waits, func(w cutover.Wait) bool { return w.Kind == cutover.WaitConsumers }); i >= 0 {
+			stopped = append(stopped, e.Waits[i].Names...)
+			play(p.StopConsumers, demo.Source, e.Waits[i].Names)
+		}
+		if e.Kind == cutover.EventWritten {
+			play(p.StartConsumer, demo.Target, stopped)
+		}
+	})
+	err := o.show(ctx, "Move them.", "cutover run", run, "wave-1", file, "--yes", "--quiet-period", "1s")
+	if failure != nil {
+		return problem.Wrap(problem.Incomplete, failure)
+	}
+	return err
+}
+
+// playConsumers follows the files of the waves until ctx ends. The demo's consumers are no processes that a user could stop or start, so
+// a wave would wait for them forever.
+func (o *demoOptions) playConsumers(ctx context.Context, p *demo.ClusterPair) error {
+	store := cutover.Store{Dir: filepath.Join(filepath.Dir(p.PropertiesPath), cutovercmd.DefaultWaveDir)}
+	isStopped := map[string]bool{}
+	play := func(m *cutover.Move, id string) error {
+		if m.IsWritten() {
+			if !isStopped[id] {
+				return nil
+			}
+			delete(isStopped, id)
+			fmt.Fprintf(o.streams.Out, "Starting the consumer of %s on %q.\n", id, m.To.Alias)
+			return p.StartConsumer(ctx, demo.SideOf(m.To.Alias), id)
+		}
+		if isRunning, err := p.HasConsumers(ctx, demo.SideOf(m.From.Alias), id); !isRunning {
+			return err
+		}
+		isStopped[id] = true
+		fmt.Fprintf(o.streams.Out, "Stopping the consumer of %s on %q.\n", id, m.From.Alias)
+		return p.StopConsumers(ctx, demo.SideOf(m.From.Alias), id)
+	}
+	for {
+		select {
+		case <-ctx.Done():
+			return nil
+		case <-time.After(2 * time.Second):
+		}
+		waves, _ := store.Waves() // cutover itself reports a file that it cannot read
+		for _, w := range waves {
+			for _, g := range w.LastMove().Groups {
+				if err := play(w.LastMove(), g.ID); err != nil && ctx.Err() == nil {
+					return problem.Wrap(problem.Incomplete, err)
+				}
+			}
+		}
+	}
+}

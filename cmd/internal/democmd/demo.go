@@ -1,0 +1,224 @@
+// Package democmd implements mm2doctor demo.
+package democmd
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/diagnosecmd"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/diagnosing"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/translatecmd"
+	"github.com/mm2doctor/mm2doctor/internal/demo"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+)
+
+type demoOptions struct {
+	streams *term.Streams
+	Name    string
+	List    bool
+	Fixed   bool
+	Keep    bool
+	Args    []string
+}
+
+func New(s *term.Streams) *cobra.Command {
+	o := &demoOptions{streams: s}
+	var output []string
+	c := &cobra.Command{
+		Use:   "demo [SCENARIO]",
+		Short: "Diagnose two deliberately broken embedded clusters; needs no Kafka or Java",
+		Long: `Starts two brokers inside this process, loads records written by a real MirrorMaker 2, breaks offset replication in one of
+many ways, and runs diagnose against them over TCP. Without arguments, demo shows one scenario and its translate plan, and
+exits 0 if the problem was detected. demo SCENARIO exits with the exit code of diagnose. --keep skips the diagnosis, keeps
+the clusters running for up to an hour, and prints commands to try on them.
+
+demo cutover instead moves a wave of consumers between two healthy clusters, and plays their applications.`,
+		Example: "  mm2doctor demo\n  mm2doctor demo --list\n  mm2doctor demo negative-lag --tree\n" +
+			"  mm2doctor demo negative-lag --fixed\n  mm2doctor demo negative-lag --keep\n  mm2doctor demo cutover",
+		Args: func(_ *cobra.Command, args []string) error {
+			if len(args) > 1 {
+				return problem.Usagef("demo takes one scenario; see mm2doctor demo --list")
+			}
+			return nil
+		},
+		RunE: func(c *cobra.Command, args []string) error {
+			if len(args) == 1 {
+				if o.Name = args[0]; o.Name == "" {
+					return problem.Usagef("the scenario name is empty; see mm2doctor demo --list")
+				}
+			}
+			for _, v := range output {
+				o.Args = append(o.Args, "-o", absoluteOutput(v))
+			}
+			for _, name := range []string{"tree", "show-groups", "verbose", "quiet"} {
+				if isSet, _ := c.Flags().GetBool(name); isSet {
+					o.Args = append(o.Args, "--"+name)
+				}
+			}
+			if o.Keep && len(o.Args) > 0 {
+				return problem.Usagef("--keep does not run diagnose; pass %s when you run diagnose on the clusters", o.Args[0])
+			}
+			return runDemo(c.Context(), o)
+		},
+	}
+	f := c.Flags()
+	f.BoolVar(&o.Keep, "keep", false, "keep the clusters running until Ctrl+C, and print commands to try on them")
+	f.BoolVar(&o.List, "list", false, "list all scenarios, one per line")
+	f.BoolVar(&o.Fixed, "fixed", false, "run the scenario with the printed fix applied")
+	f.StringArrayVarP(&output, "output", "o", nil, "FORMAT or FORMAT=FILE, as for diagnose")
+	f.Bool("tree", false, "as for diagnose")
+	f.Bool("show-groups", false, "as for diagnose")
+	f.BoolP("verbose", "v", false, "as for diagnose")
+	f.BoolP("quiet", "q", false, "as for diagnose")
+	c.ValidArgsFunction = cmdline.CompleteFrom(func() (out []string) {
+		for _, s := range demo.Scenarios() {
+			out = append(out, s.Name+"\t"+s.Title)
+		}
+		return out
+	})
+	return c
+}
+
+// absoluteOutput makes the file in FORMAT=FILE absolute, because the demo changes the working directory.
+func absoluteOutput(v string) string {
+	format, file, ok := strings.Cut(v, "=")
+	if abs, err := filepath.Abs(file); ok && file != "" && err == nil {
+		return format + "=" + abs
+	}
+	return v
+}
+
+func runDemo(ctx context.Context, o *demoOptions) error {
+	if o.List {
+		for _, s := range demo.Scenarios() {
+			code := cmp.Or(s.ExpectedFindingCode, "-")
+			fmt.Fprintf(o.streams.Out, "%-30s %-9s %s\n", s.Name, code, s.Title)
+		}
+		return nil
+	}
+	if o.Name == cutoverDemoName {
+		return o.cutover(ctx)
+	}
+	name := cmp.Or(o.Name, demo.DefaultScenarioName)
+	s, ok := demo.FindScenario(name)
+	if !ok {
+		return problem.Usagef("unknown scenario %q; see mm2doctor demo --list", name)
+	}
+	p, err := demo.StartScenario(ctx, name, o.Fixed)
+	if err != nil {
+		return problem.Errorf(problem.Incomplete, "starting the embedded brokers: %w", err)
+	}
+	defer p.Close()
+	if o.Keep {
+		return keepRunning(ctx, o, s, p)
+	}
+	// Change directory so that the report shows a plain "mm2.properties" instead of a temporary path.
+	if err := os.Chdir(filepath.Dir(p.PropertiesPath)); err != nil {
+		return problem.Wrap(problem.Incomplete, err)
+	}
+	args := append([]string{filepath.Base(p.PropertiesPath)}, s.DiagnoseArgs(o.Fixed)...)
+	symptom := s.Symptom
+	if o.Fixed {
+		symptom = "after the fix"
+	}
+	fmt.Fprintf(o.streams.Err, "demo %s: %s\n$ mm2doctor diagnose %s\n", s.Name, symptom, strings.Join(args, " "))
+	recognised := false
+	c := diagnosecmd.New(o.streams, func(ctx context.Context, d *diagnosing.Options) error {
+		d.ConfirmAfter = 100 * time.Millisecond
+		if o.Name != "" {
+			return diagnosecmd.Run(ctx, d)
+		}
+		r, outs, _, err := diagnosecmd.BuildReport(ctx, d) // the demo's exit code shows only whether the fault was detected
+		if err != nil {
+			return err
+		}
+		recognised = len(r.Findings) > 0 && r.Findings[0].CodeText == s.ExpectedFindingCode
+		return d.Print(r, outs, -1)
+	})
+	c.SilenceErrors, c.SilenceUsage = true, true
+	c.SetArgs(append(args, o.Args...))
+	if err := c.ExecuteContext(ctx); err != nil {
+		return err
+	}
+	if o.Name == "" && !recognised && !o.Fixed {
+		return problem.Errorf(problem.CheckFailed, "the demo's problem (%s) was not detected", s.ExpectedFindingCode)
+	}
+	if o.Name != "" || len(o.Args) > 0 {
+		return nil
+	}
+	if err := o.translate(ctx, filepath.Base(p.PropertiesPath)); err != nil {
+		return err
+	}
+	fmt.Fprintln(o.streams.Err, "\nThe demo clusters have stopped. To try the commands yourself: mm2doctor demo --keep")
+	return nil
+}
+
+// translate runs the translate command on the demo clusters to show where consumers would resume after a failover.
+func (o *demoOptions) translate(ctx context.Context, file string) error {
+	return o.show(ctx, "What would a failover do now?", "translate", translatecmd.New(o.streams), file, "--group", "app-*")
+}
+
+// show prints a remark and a command line, and runs the command.
+func (o *demoOptions) show(ctx context.Context, remark, name string, c *cobra.Command, args ...string) error {
+	fmt.Fprintf(o.streams.Err, "\n%s\n$ mm2doctor %s %s\n", remark, name, cmdline.ShellLine(args))
+	c.SilenceErrors, c.SilenceUsage = true, true
+	c.SetArgs(args)
+	return c.ExecuteContext(ctx)
+}
+
+const keepRunningLimit = time.Hour
+
+// keepRunning prints commands to try and keeps the demo clusters running. An interrupt is the normal way to stop, not an error.
+func keepRunning(ctx context.Context, o *demoOptions, s demo.Scenario, p *demo.ClusterPair) error {
+	ctx, stop := context.WithTimeout(ctx, keepRunningLimit)
+	defer stop()
+	file := filepath.Base(p.PropertiesPath)
+	line := func(args ...string) { fmt.Fprintln(o.streams.Out, "  "+cmdline.ShellLine(args)) }
+	fmt.Fprintf(o.streams.Out, "Two demo clusters are running until you press Ctrl+C, for up to an hour.\n%s: %s.\n\nIn another terminal:\n",
+		s.Name, s.Symptom)
+	me := executableName()
+	line("cd", filepath.Dir(p.PropertiesPath))
+	line(append([]string{me, "diagnose", file}, s.DiagnoseArgs(o.Fixed)...)...)
+	line(me, "watch", file, "--listen", "127.0.0.1:9464")
+	line(me, "translate", file)
+	line(me, "records", "checkpoints", file)
+	if !o.Fixed && s.ExpectedFindingCode != "" {
+		line(me, "explain", s.ExpectedFindingCode)
+	}
+	if s.Name == healthyScenario {
+		line(me, "cutover", "check", file)
+		fmt.Fprintln(o.streams.Out, "\nWhen cutover run in that directory asks you to stop or start consumers, the demo does it for you.")
+	} else { // a fault may be an obstacle that nobody can remove from these clusters
+		fmt.Fprintln(o.streams.Out, "\nTo try cutover, start healthy clusters instead:", cmdline.ShellLine([]string{me}), "demo healthy --keep")
+	}
+	played := make(chan error, 1)
+	go func() {
+		defer stop()
+		played <- o.playConsumers(ctx, p)
+	}()
+	err := p.EmitHeartbeats(ctx)
+	stop()
+	return cmp.Or(<-played, err)
+}
+
+// executableName returns "mm2doctor" if that is on the PATH, and otherwise the path of the running binary.
+func executableName() string {
+	const name = "mm2doctor"
+	if _, err := exec.LookPath(name); err == nil {
+		return name
+	}
+	if path, err := os.Executable(); err == nil {
+		return path
+	}
+	return name
+}

@@ -1,0 +1,137 @@
+// Package diagnosecmd implements mm2doctor diagnose.
+package diagnosecmd
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/diagnosing"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
+	"github.com/mm2doctor/mm2doctor/diagnose"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+)
+
+// New returns the command diagnose. If run is not nil, it is called with the parsed flags in place of Run.
+func New(s *term.Streams, run func(context.Context, *diagnosing.Options) error) *cobra.Command {
+	o := &diagnosing.Options{CommonOptions: cli.NewCommonOptions(s)}
+	o.AllowPasted = true
+	if run == nil {
+		run = Run
+	}
+	c := &cobra.Command{
+		Use:   "diagnose [EVIDENCE...]",
+		Short: "Find the first broken stage of offset translation, with evidence and a fix",
+		Long: `Reads both clusters (it never writes) and checks every group, topic and partition at each stage:
+
+  source topic -> target topic                 stage 0  replication
+       \-> offset-syncs                        stage 1  MirrorSourceConnector
+  source group + offset-syncs -> checkpoints   stage 2  MirrorCheckpointConnector
+  checkpoints -> __consumer_offsets            stage 3  group offset sync, on the target
+  committed offset -> first record consumed    stage 4  accuracy
+
+EVIDENCE is one of the following, plus any number of MirrorMaker 2 log files (plain, gzipped, JSON, or from kubectl logs):
+
+  - an mm2.properties file (dedicated mode)
+  - kmm2/NAME: a Strimzi KafkaMirrorMaker2 resource in Kubernetes; kubectl reads it with its Secrets and logs, and
+    forwards ports to the brokers
+  - such a resource as a file (YAML, or kubectl output)
+  - connector JSON (files or Connect REST responses), together with the Connect worker's properties file
+  - a captured snapshot
+
+--connect-url queries a Connect worker. --source-config and --target-config replace MirrorMaker 2's credentials. With only
+--source and --target, flows, aliases and topics are discovered from the clusters.
+
+Without a connection, pass --offline and any mix of saved or pasted output from Kafka's command-line tools. Use
+source:FILE or target:FILE if the output does not show which cluster it came from. See mm2doctor explain pasted.`,
+		Example: `  mm2doctor diagnose mm2.properties
+  mm2doctor diagnose mm2.properties --flow a:b --group billing --tree
+  mm2doctor diagnose kmm2/to-b -n kafka
+  mm2doctor diagnose --offline mm2.properties ticket.txt mm2.log
+  mm2doctor diagnose --source kafka-a:9092 --target kafka-b:9092 -o json`,
+		RunE: func(c *cobra.Command, args []string) error {
+			if c.Flags().Changed("max-duplicates") && o.MaxDuplicates == 0 { // the old flag --max-reread still accepts 0, meaning the default
+				return problem.Usagef("--max-duplicates 0: must be 1 or more")
+			}
+			o.Files = args
+			return run(c.Context(), o)
+		},
+	}
+	o.ConnectionFlags.AddConnectionFlags(c)
+	f := c.Flags()
+	f.StringArrayVarP(&o.Output, "output", "o", nil, "FORMAT or FORMAT=FILE: "+strings.Join(diagnosing.Formats, ", ")+"; repeatable")
+	f.StringVar(&o.FailOn, "fail-on", "error", "exit 1 at this severity or above: error, warning, info, never")
+	f.DurationVar(&o.Observe, "observe", 0, "take two snapshots this far apart, to see what is making progress")
+	f.DurationVar(&o.Wait, "wait", 0, "start new checks for this long, until the exit code is 0 and no group awaits its first offset; --deadline also ends a check that hangs")
+	o.AddRecordFlags(c)
+	f.Int64Var(&o.MaxDuplicates, "max-duplicates", 0, "duplicates allowed per partition after a failover, 1 or more (default 1000)")
+	cmdline.AddFormerFlagName(c, "max-reread", "max-duplicates")
+	f.BoolVar(&o.ShowGroups, "show-groups", false, "add a table of groups and their failover outcomes, worst first")
+	f.BoolVar(&o.Tree, "tree", false, "print the path through the decision tree after the report; with -v the whole tree")
+	f.BoolVarP(&o.Verbose, "verbose", "v", false, "show every subject, confirmation command, group and partition")
+	f.BoolVarP(&o.Quiet, "quiet", "q", false, "print only the verdict line, without progress messages")
+	f.StringVar(&o.Partitions, "partitions", "", "partitions to list: all, problems, none (default: all in json, problems in text)")
+	f.BoolVar(&o.Offline, "offline", false, "do not connect; use only pasted output and logs")
+	f.StringVar(&o.Settings, "settings", "", "file of accepted findings and severity overrides (default: "+cli.SettingsFile+" if it exists)")
+	cmdline.SetShortHelp(c, "group", "topic", "flow", "records", "show-groups", "output", "verbose")
+	cmdline.CompleteFlag(c, "output", diagnosing.Formats...)
+	return c
+}
+
+func Run(ctx context.Context, o *diagnosing.Options) error {
+	r, outs, failOn, err := BuildReport(ctx, o)
+	if err != nil {
+		return err
+	}
+	code := diagnosing.ExitCode(r, failOn)
+	if err := o.Print(r, outs, code); err != nil {
+		return err
+	}
+	return exit.With(code)
+}
+
+// BuildReport checks the flags and runs the diagnosis. It also returns the parsed -o and --fail-on.
+func BuildReport(ctx context.Context, o *diagnosing.Options) (*finding.Report, []output.Destination, finding.Severity, error) {
+	failOn, err := cmdline.ParseSeverity(o.FailOn)
+	if err != nil {
+		return nil, nil, 0, err
+	}
+	outs, err := output.Parse(o.Output, diagnosing.Formats...)
+	if err != nil {
+		return nil, nil, 0, err
+	}
+	if err := output.CheckPaths(o.InputFiles(cmp.Or(o.Settings, cli.SettingsFile)), outs); err != nil {
+		return nil, nil, 0, err
+	}
+	if o.Partitions != "" && !slices.Contains([]string{"all", "problems", "none"}, o.Partitions) {
+		return nil, nil, 0, problem.Usagef("--partitions %s: must be one of all, problems, none", o.Partitions)
+	}
+	if err := o.CheckObserve(); err != nil {
+		return nil, nil, 0, err
+	}
+	if o.MaxDuplicates < 0 {
+		return nil, nil, 0, problem.Usagef("--max-duplicates %d: must not be negative", o.MaxDuplicates)
+	}
+	if o.Wait < 0 {
+		return nil, nil, 0, problem.Usagef("--wait %s: must not be negative", o.Wait)
+	}
+	s, err := o.Open(ctx)
+	if err != nil {
+		return nil, nil, 0, err
+	}
+	defer s.Close()
+	o.MeasureLagFor(outs, s)
+	result, err := diagnose.Run(ctx, s, o.LiveOptions(failOn))
+	if err != nil {
+		return nil, nil, 0, err
+	}
+	return result.Report, outs, failOn, nil
+}

@@ -1,0 +1,124 @@
+// Package diagnosing has the flags and the output of a diagnosis. diagnose, capture, watch, follow and cutover run one.
+package diagnosing
+
+import (
+	"cmp"
+	"context"
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
+	"github.com/mm2doctor/mm2doctor/diagnose"
+	"github.com/mm2doctor/mm2doctor/diagnose/engine"
+	"github.com/mm2doctor/mm2doctor/diagnose/lint/suppress"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
+)
+
+func (o *Options) applySettings(opts *engine.Options) error {
+	s, err := cli.ReadSettings(o.Settings)
+	if err != nil || s == nil {
+		return err
+	}
+	x := suppress.Options{Settings: s, Today: o.Now().UTC().Format(time.DateOnly)}
+	for _, name := range o.Files {
+		x.Sources = append(x.Sources, suppress.LintedFile{Name: name, Path: output.RelativePath(filepath.Dir(cmp.Or(o.Settings, cli.SettingsFile)), name)})
+	}
+	opts.AcceptReason, opts.SeverityOverride = suppress.SuppressionReasonFunc(x), s.SeverityOverrideFunc()
+	opts.Expect = cli.Expectations(s, o.Streams.Err)
+	return nil
+}
+
+type Options struct {
+	cli.CommonOptions
+	FailOn     string
+	Observe    time.Duration
+	Wait       time.Duration
+	Records    bool
+	ReadBudget string
+	Tree       bool
+	ShowGroups bool
+	Partitions string
+	Settings   string
+
+	captureCommand string // the diagnose command line stored in the input snapshot, if any
+	fromFile       bool   // the input is a snapshot or pasted output, not live clusters
+
+	measuresLag  bool
+	ConfirmAfter time.Duration // delay before a second snapshot confirms the findings; 0 uses the default
+}
+
+func (o *Options) AddRecordFlags(c *cobra.Command) {
+	c.Flags().BoolVar(&o.Records, "records", false, "compare the records of both clusters to count skipped records and duplicates exactly; needs Read on the topics")
+	c.Flags().StringVar(&o.ReadBudget, "read-budget", cmdline.DefaultBudget, "with --records: start no more fetches after this many bytes of records per flow, or after this long"+cmdline.AutoBudgetUsage)
+}
+
+// MeasureLagFor makes the diagnosis include the replication lag of all topics, if one of the formats shows it.
+func (o *Options) MeasureLagFor(outs []output.Destination, s *session.Session) {
+	o.measuresLag = slices.ContainsFunc(outs, func(out output.Destination) bool { return out.Format == "prometheus" || out.Format == "html" })
+	s.Request.AllReplicatedTopics = o.measuresLag
+}
+
+func (o *Options) LiveOptions(failOn finding.Severity) diagnose.Options {
+	opts := diagnose.Options{
+		ObserveInterval:  o.Observe,
+		ConfirmAfter:     o.ConfirmAfter,
+		WaitTimeout:      o.Wait,
+		ValidateSnapshot: o.checkNamesExist,
+		Now:              o.Now,
+		Sleep:            o.Sleep,
+	}
+	opts.IsAcceptable = func(r *finding.Report) bool {
+		return ExitCode(r, failOn) == exit.OK && r.Summary.GroupsAwaitingOffset == 0
+	}
+	opts.LoadEngineOptions = func() (engine.Options, error) {
+		settings := engine.Options{Command: "diagnose", Tool: cli.Tool(), MeasureLag: o.measuresLag}
+		err := o.applySettings(&settings)
+		return settings, err
+	}
+	if o.Records {
+		opts.CompareRecords = func(ctx context.Context, s *session.Session, snap *snapshot.Snapshot, r *finding.Report) error {
+			limit, err := cmdline.ParseBudget(o.ReadBudget)
+			if err != nil {
+				return err
+			}
+			return operations.AddRecordComparisons(ctx, s, snap, r, limit)
+		}
+	}
+	return opts
+}
+
+// Open opens the session. For offline input, it also saves the command line stored in the snapshot, which the report must show.
+func (o *Options) Open(ctx context.Context) (*session.Session, error) {
+	s, err := o.Connect(ctx)
+	if err == nil && !s.IsLive() {
+		o.fromFile, o.captureCommand = true, s.StoredSnapshot.RerunCommand
+	}
+	return s, err
+}
+
+func (o *Options) CheckObserve() error {
+	if o.Observe < 0 {
+		return problem.Usagef("--observe %s: must not be negative", o.Observe)
+	}
+	return nil
+}
+
+func ExitCode(r *finding.Report, failOn finding.Severity) int {
+	switch {
+	case failOn > 0 && r.MaxSeverity() >= failOn:
+		return exit.Finding
+	case r.IsInconclusive():
+		return exit.Incomplete
+	}
+	return exit.OK
+}

@@ -1,0 +1,94 @@
+package diagnosing
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
+	"github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+)
+
+const feedbackHint = "Wrong result? Send a snapshot (mm2doctor capture --anonymize) to https://github.com/mm2doctor/mm2doctor/issues"
+
+// Formats lists the -o formats of diagnose. "brief" is a ten-line summary for a chat, ticket or email.
+var Formats = append(slices.Clone(output.FindingFormats), "brief", "prometheus", "html")
+
+func (o *Options) Print(r *finding.Report, outs []output.Destination, code int) error {
+	return output.Write(outs, o.Streams, func(w io.Writer, screen term.Screen, format string) error {
+		return o.printOne(w, screen, r, format, code)
+	})
+}
+
+func (o *Options) printOne(w io.Writer, screen term.Screen, r *finding.Report, format string, code int) error {
+	view := *r
+	if o.Partitions == "none" || o.Partitions == "problems" {
+		view.Partitions = filterPartitionResults(r.Partitions, o.Partitions)
+	}
+	if format == "json" {
+		return render.WriteJSON(w, &view)
+	}
+	if format == "html" {
+		return render.WritePage(w, r, render.PageOptions{RerunCommand: o.RepeatCommand(), HasComparedRecords: o.Records})
+	}
+	if format == "prometheus" {
+		return render.WriteMetrics(w, r, nil)
+	}
+	if slices.Contains(render.CIFormatNames(), format) {
+		failOn, err := cmdline.ParseSeverity(o.FailOn)
+		if err != nil {
+			return err
+		}
+		return render.WriteCIFormat(w, format, render.FindingsFromReport(r, failOn, code), render.Options{Screen: screen})
+	}
+	opts := render.Options{
+		Screen:             screen,
+		Verbose:            o.Verbose || o.Partitions == "all",
+		ExitCode:           code,
+		RerunCommand:       o.RepeatCommand(),
+		ShowDecisionTree:   o.Tree,
+		HasComparedRecords: o.Records,
+		ShowGroups:         o.ShowGroups,
+	}
+	if o.AllowPasted {
+		opts.FeedbackHint = feedbackHint
+	}
+	if format == "brief" {
+		return render.WriteBrief(w, &view, opts)
+	}
+	if o.Quiet {
+		return render.WriteVerdictLine(w, &view, opts)
+	}
+	return render.WriteText(w, &view, opts)
+}
+
+// RepeatCommand returns the command line that repeats this run or, for a snapshot, the run that captured it. Connect URLs with credentials
+// are never included.
+func (o *Options) RepeatCommand() string {
+	secret := func(u string) bool { return strings.Contains(u, "@") }
+	if o.fromFile || slices.Contains(o.Files, "-") || slices.ContainsFunc(o.ConnectURL, secret) {
+		return o.captureCommand
+	}
+	args := append([]string{"mm2doctor", "diagnose"}, o.ConnectionArgs()...)
+	if o.Records {
+		args = append(args, "--records")
+	}
+	if o.MaxDuplicates > 0 {
+		args = append(args, "--max-duplicates", fmt.Sprint(o.MaxDuplicates))
+	}
+	return cmdline.ShellLine(append(args, o.SelectionArgs()...))
+}
+
+func filterPartitionResults(rows []finding.PartitionResult, which string) []finding.PartitionResult {
+	out := []finding.PartitionResult{}
+	for _, r := range rows {
+		if which == "problems" && (r.Disposition == finding.DispositionFaulty || r.Disposition == finding.DispositionUnknown) {
+			out = append(out, r)
+		}
+	}
+	return out
+}

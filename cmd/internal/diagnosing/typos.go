@@ -1,0 +1,111 @@
+package diagnosing
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+)
+
+// checkNamesExist returns a usage error for a literal --group or --topic that exists on neither cluster: that is a typo, not a replication
+// problem. Names that ACLs may hide, or that exist only on the target, are left to finding MM2D-217.
+func (o *Options) checkNamesExist(s *snapshot.Snapshot) error {
+	var sources, targets []*snapshot.Cluster
+	for i := range s.Flows {
+		sources, targets = appendCluster(sources, s, s.Flows[i].Source), appendCluster(targets, s, s.Flows[i].Target)
+	}
+	if len(sources) == 0 {
+		return nil
+	}
+	if err := checkNames("group", o.Groups, sources, targets, groupsOf); err != nil {
+		return err
+	}
+	for i := range s.Flows {
+		for _, t := range o.Topics {
+			if up, ok := sourceTopicOf(s, &s.Flows[i], t); ok {
+				return problem.Usagef("%s is the target topic on %s; use the topic's name on %s: --topic %s", t, s.Flows[i].Target, s.Flows[i].Source, finding.ShellQuote(up))
+			}
+		}
+	}
+	return checkNames("topic", o.Topics, sources, targets, topicsOf)
+}
+
+// checkNames returns a usage error for the first literal name that no cluster lists. It skips the check if any listing may be incomplete.
+func checkNames(kind string, typed []string, sources, targets []*snapshot.Cluster, list func(*snapshot.Cluster) ([]string, bool)) error {
+	typed = session.NamesWithoutWildcards(typed)
+	if len(typed) == 0 {
+		return nil
+	}
+	var known, aliases []string
+	for _, c := range sources {
+		names, whole := list(c)
+		if !whole {
+			return nil
+		}
+		known, aliases = append(known, names...), append(aliases, c.Alias)
+	}
+	elsewhere := known
+	for _, c := range targets {
+		names, whole := list(c)
+		if !whole {
+			return nil
+		}
+		elsewhere = append(elsewhere[:len(elsewhere):len(elsewhere)], names...)
+	}
+	for _, name := range typed {
+		if !slices.Contains(elsewhere, name) {
+			return problem.Usagef("there is no %s %q on %s. %s", kind, name, strings.Join(aliases, " or "), term.Screen{Unicode: true}.Sanitize(cmdline.SuggestName(kind, known, name)))
+		}
+	}
+	return nil
+}
+
+func appendCluster(list []*snapshot.Cluster, s *snapshot.Snapshot, alias string) []*snapshot.Cluster {
+	for i := range s.Clusters {
+		if c := &s.Clusters[i]; c.Alias == alias && !slices.Contains(list, c) {
+			return append(list, c)
+		}
+	}
+	return list
+}
+
+// groupsOf returns a cluster's group IDs and whether the list is known to be complete.
+func groupsOf(c *snapshot.Cluster) ([]string, bool) {
+	gs, st := c.Groups.Get()
+	var out []string
+	for i := range gs {
+		if !flow.IsDeadGroupWithoutOffsets(&gs[i]) {
+			out = append(out, gs[i].ID)
+		}
+	}
+	return out, st == snapshot.Known && c.GroupsComplete.ValueOr(false)
+}
+
+func topicsOf(c *snapshot.Cluster) ([]string, bool) {
+	ts, st := c.Topics.Get()
+	var out []string
+	for i := range ts {
+		out = append(out, ts[i].Name)
+	}
+	return out, st == snapshot.Known && c.TopicsComplete.ValueOr(false)
+}
+
+// sourceTopicOf reports whether name is a replicated topic that exists only on the target, and returns its source topic.
+func sourceTopicOf(s *snapshot.Snapshot, f *snapshot.Flow, name string) (string, bool) {
+	src, dst := appendCluster(nil, s, f.Source), appendCluster(nil, s, f.Target)
+	if len(src)+len(dst) < 2 || !flow.IsLiteralPattern(name) {
+		return "", false
+	}
+	there, _ := topicsOf(src[0])
+	copies, _ := topicsOf(dst[0])
+	up, ok := strings.CutPrefix(name, f.Source+cmp.Or(f.Policy.Separator, mm2.DefaultSeparator))
+	return up, ok && !slices.Contains(there, name) && slices.Contains(copies, name) && slices.Contains(there, up)
+}

@@ -1,0 +1,63 @@
+package diagnosing
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
+	"github.com/mm2doctor/mm2doctor/diagnose"
+	"github.com/mm2doctor/mm2doctor/diagnose/engine"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+)
+
+// WatchedOptions returns the options of a diagnosis that is repeated for a long time.
+func (o *Options) WatchedOptions() diagnose.Options {
+	o.measuresLag = true
+	opts := o.LiveOptions(finding.Error)
+	opts.ValidateSnapshot = nil // a group that --group names may come and go
+	opts.LoadEngineOptions = o.keepLastGood(opts.LoadEngineOptions)
+	if compare := opts.CompareRecords; compare != nil {
+		opts.CompareRecords = func(ctx context.Context, s *session.Session, snap *snapshot.Snapshot, r *finding.Report) error {
+			isUnsettled := func(g finding.GroupOutcome) bool {
+				return g.Outcome == finding.OutcomeUnknown || g.Outcome == finding.OutcomeSkipsRecords ||
+					g.Outcome == finding.OutcomeDuplicates || g.AssumesRepeats
+			}
+			if !r.Summary.NeedsRecords && !slices.ContainsFunc(r.Groups, isUnsettled) {
+				return nil
+			}
+			return compare(ctx, s, snap, r)
+		}
+	}
+	return opts
+}
+
+// keepLastGood calls load only if the settings file or the date has changed, so that its warnings are not repeated. A mistake in the file
+// is an error only at first; later, the previous settings stay in use.
+func (o *Options) keepLastGood(load func() (engine.Options, error)) func() (engine.Options, error) {
+	var good *engine.Options
+	var loadedFrom string
+	return func() (engine.Options, error) {
+		text, err := limit.Configuration.ReadFile(cmp.Or(o.Settings, cli.SettingsFile))
+		from := fmt.Sprint(o.Now().UTC().Format(time.DateOnly), err, string(text)) // acceptances expire by date
+		if good != nil && from == loadedFrom {
+			return *good, nil
+		}
+		loadedFrom = from
+		switch loaded, err := load(); {
+		case err == nil:
+			good = &loaded
+		case good == nil:
+			return loaded, err
+		default:
+			fmt.Fprintf(term.NewEscapingWriter(o.Streams.Err), "the previous settings stay in use: %v\n", err)
+		}
+		return *good, nil
+	}
+}

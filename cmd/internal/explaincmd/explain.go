@@ -1,0 +1,214 @@
+// Package explaincmd implements mm2doctor explain.
+package explaincmd
+
+import (
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/docs"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+)
+
+func New(s *term.Streams) *cobra.Command {
+	list, full := false, false
+	c := &cobra.Command{
+		Use:   "explain [CODE|WORDS...]",
+		Short: "Explain a finding code, term or symptom, and what to do; offline",
+		Long: `Shows the fix first, on one screen. --full shows the whole page: causes, evidence and other possible explanations.
+WORDS may be a symptom, a term from a report, or a log line with its exception; - reads them from standard input.`,
+		Example: "  mm2doctor explain 302\n  mm2doctor explain group does not exist on target\n  mm2doctor explain checkpoint\n  mm2doctor explain --list",
+		RunE: func(_ *cobra.Command, args []string) error {
+			if list || len(args) == 0 {
+				return listCodes(s.Out)
+			}
+			words := strings.Join(args, " ")
+			if words == "-" {
+				b, err := io.ReadAll(io.LimitReader(s.In, limit.HeadBytes))
+				if words = strings.TrimSpace(string(b)); err != nil {
+					return problem.Usagef("reading standard input: %v; pass the line as an argument", err)
+				}
+			}
+			return explain(s, words, full)
+		},
+	}
+	c.Flags().BoolVar(&list, "list", false, "list all codes, one per line")
+	c.Flags().BoolVar(&full, "full", false, "print the whole page, as Markdown")
+	c.ValidArgsFunction = cmdline.CompleteFrom(func() (out []string) {
+		for _, e := range finding.Codes {
+			out = append(out, e.Code.String()+"\t"+e.Title)
+		}
+		return out
+	})
+	return c
+}
+
+func listCodes(w io.Writer) error {
+	for _, e := range finding.Codes {
+		if _, err := fmt.Fprintf(w, "%s  %-7s  %-34s %s\n", e.Code, e.Severity, e.Slug, e.Title); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func explain(s *term.Streams, words string, full bool) error {
+	if page, ok := docs.FindingPage(words); ok {
+		return showCode(s, page, nil, full)
+	}
+	if text := docs.GlossaryEntry(words); text != "" {
+		return explainWord(s, words, text, full)
+	}
+	if guide, ok := docs.Guide(words); ok {
+		_, err := io.WriteString(s.Out, guide)
+		return err
+	}
+	names, notes := pagesForLogLine(words)
+	for _, name := range docs.NewIndex(codeTitles()).Search(words) {
+		if !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	if len(names) == 0 {
+		return problem.Usagef("no page about %.200q; see mm2doctor explain --list", words)
+	}
+	page, isCode := docs.FindingPage(names[0])
+	if !isCode {
+		return showGuide(s, names[0], names[1:], full)
+	}
+	below := &markdownPrinter{screen: s.OutScreen()}
+	for _, note := range notes {
+		below.hangingIndent("", note)
+	}
+	defer fmt.Fprint(s.Out, below.String())
+	return showCode(s, page, names[1:], full)
+}
+
+func codeTitles() map[string]string {
+	titles := map[string]string{}
+	for _, e := range finding.Codes {
+		titles[e.Code.String()] = e.Title
+	}
+	return titles
+}
+
+func showCode(s *term.Streams, page string, others []string, full bool) error {
+	switch {
+	case full:
+		_, err := io.WriteString(s.Out, page)
+		return err
+	case len(others) == 0:
+		explainCode(s, page, screenLines)
+	default:
+		explainCode(s, page, screenLines-maxOtherPages-2)
+		printOtherPages(s, others)
+	}
+	return nil
+}
+
+// showGuide prints the start of a guide that a search found, because a whole guide does not fit on one screen.
+func showGuide(s *term.Streams, name string, others []string, full bool) error {
+	guide, _ := docs.Guide(name)
+	switch {
+	case full:
+		_, err := io.WriteString(s.Out, guide)
+		return err
+	case name == docs.TranslateGuideName:
+		fmt.Fprint(s.Out, failoverSummary)
+	default:
+		p := &markdownPrinter{screen: s.OutScreen()}
+		p.line(p.screen.ApplyStyle(term.StyleBold, docs.Heading(guide)))
+		p.text(docs.FirstParagraph(guide), 0)
+		fmt.Fprintf(s.Out, "%s\nFull guide:  mm2doctor explain %s\n", p.String(), name)
+	}
+	printOtherPages(s, others)
+	return nil
+}
+
+// printOtherPages names the next best results of a search, each by the argument that opens it.
+func printOtherPages(s *term.Streams, names []string) {
+	if len(names) == 0 {
+		return
+	}
+	p, titles := &markdownPrinter{screen: s.OutScreen()}, codeTitles()
+	p.line("No match?  mm2doctor diagnose mm2.properties --group GROUP  finds the cause. See:")
+	for _, name := range names[:min(maxOtherPages, len(names))] {
+		if guide, ok := docs.Guide(name); ok {
+			titles[name] = docs.Heading(guide)
+		}
+		p.hangingIndent(fmt.Sprintf("  %-8s  ", name), titles[name])
+	}
+	fmt.Fprint(s.Out, p.String())
+}
+
+func explainWord(s *term.Streams, word, text string, full bool) error {
+	if full {
+		page, _ := docs.Guide("glossary")
+		_, err := io.WriteString(s.Out, page)
+		return err
+	}
+	p := &markdownPrinter{screen: s.OutScreen()}
+	p.text(text, 0)
+	fmt.Fprintf(s.Out, "%s\n\n%s\nAll terms:  mm2doctor explain glossary\n", p.screen.ApplyStyle(term.StyleBold, strings.ToLower(word)), p.String())
+	return nil
+}
+
+const failoverSummary = `Failover, failback, migration: where does each consumer group resume?
+
+  mm2doctor translate mm2.properties                 show the plan; writes nothing
+  mm2doctor translate mm2.properties --apply         confirm, then set the offsets
+  mm2doctor translate mm2.properties --source-lost   if the source is lost
+  mm2doctor translate mm2.properties --reverse       failback
+
+Step by step:     mm2doctor explain failover
+Full guide:       mm2doctor explain translate
+
+`
+
+const (
+	screenLines   = 22 // a 24-line terminal minus the prompt and the command
+	maxOtherPages = 2
+)
+
+// explainCode prints a finding's title, its fix and one command to confirm it, truncated to a maximum number of lines.
+func explainCode(s *term.Streams, text string, most int) {
+	screen := s.OutScreen()
+	code, slug, _ := strings.Cut(docs.Heading(text), " ")
+	below := &markdownPrinter{screen: screen}
+	below.line("")
+	below.line(screen.ApplyStyle(term.StyleBold, "Verify"))
+	if c := firstCommand(docs.MarkdownSection(text, "Confirm by hand")); c == "" {
+		below.lines = nil
+	} else {
+		below.block("```\n"+c, 0)
+	}
+	below.line("")
+	below.line("Causes and other explanations:  mm2doctor explain " + strings.TrimPrefix(code, "MM2D-") + " --full")
+	p := &markdownPrinter{screen: screen}
+	p.line(screen.ApplyStyle(term.StyleBold, code) + "  " + slug)
+	p.text(docs.FirstParagraph(text), 0)
+	p.line("")
+	p.line(screen.ApplyStyle(term.StyleBold, "What to do"))
+	p.excerpt(docs.MarkdownSection(text, "Fix"), 2, most-p.terminalRows()-below.terminalRows())
+	fmt.Fprint(s.Out, p.String()+below.String())
+}
+
+func firstCommand(section string) string {
+	_, rest, _ := strings.Cut(section, "```\n")
+	body, _, _ := strings.Cut(rest, "```")
+	var out []string
+	for l := range strings.Lines(body) {
+		out = append(out, strings.TrimRight(l, "\n"))
+		if !strings.HasSuffix(out[len(out)-1], "\\") {
+			break
+		}
+	}
+	return strings.Join(out, "\n")
+}

@@ -1,0 +1,30 @@
+package planning
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/spf13/cobra"
+)
+
+func TestEveryPlanFlagIsRepeatedAsGiven(t *testing.T) {
+	o, c := &Options{}, &cobra.Command{}
+	o.PlanFlags().AddTo(c)
+	if got := o.PlanFlags().Args(); len(got) > 0 {
+		t.Errorf("the defaults are repeated as %q", got)
+	}
+
+	var given []string
+	for _, f := range o.PlanFlags() {
+		given = append(given, "--"+f.Name)
+		if c.Flags().Lookup(f.Name).Value.Type() != "bool" {
+			given = append(given, "7")
+		}
+	}
+	if err := c.ParseFlags(given); err != nil {
+		t.Fatal(err)
+	}
+	if got := o.PlanFlags().Args(); !slices.Equal(got, given) {
+		t.Errorf("got  %q\nwant %q", got, given)
+	}
+}

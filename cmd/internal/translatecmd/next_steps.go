@@ -1,0 +1,43 @@
+package translatecmd
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/planning"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/render"
+)
+
+func (o *translateOptions) renderOptions(m *planning.Result, screen term.Screen) render.Options {
+	return render.Options{Screen: screen, Verbose: o.Verbose, NextCommands: o.nextCommands(m.Plan, m.Session.IsLive())}
+}
+
+// nextCommands returns the commands to suggest after a plan. A plan built from a snapshot can be applied only via its --plan-out file.
+func (o *translateOptions) nextCommands(p *plan.Plan, live bool) *render.NextCommands {
+	apply := func(file string, evidence ...string) string {
+		return cmdline.ShellLine(append([]string{"mm2doctor", "translate", "apply", file}, evidence...))
+	}
+	if !live {
+		if o.PlanOut == "" {
+			return &render.NextCommands{}
+		}
+		kept := apply(o.PlanOut) // needs no connection flags: the plan stores the bootstrap servers
+		return &render.NextCommands{Apply: kept, ReplanAndApply: kept, ApplySaved: kept}
+	}
+	args := append([]string{"mm2doctor", "translate"}, o.RepeatArgs(p)...)
+	keep := func(file string) string { return cmdline.ShellLine(append(slices.Clone(args), "--plan-out", file)) }
+	replan := append(slices.Clone(args), "--apply")
+	if o.FromFile == "-" || slices.Contains(o.Files, "-") { // the input came from stdin, so no confirmation can be read from it
+		replan = append(replan, "--yes")
+	}
+	n := &render.NextCommands{ReplanAndApply: cmdline.ShellLine(replan)}
+	if o.PlanOut != "" {
+		n.Apply = apply(o.PlanOut, o.ConnectionArgs()...)
+		n.ApplySaved = n.Apply
+		return n
+	}
+	n.Apply, n.SaveBeforeStop, n.SavePlan, n.ApplySaved = n.ReplanAndApply, keep("before.json"), keep("plan.json"), apply("plan.json", o.ConnectionArgs()...)
+	return n
+}

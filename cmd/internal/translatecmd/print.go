@@ -1,0 +1,78 @@
+package translatecmd
+
+import (
+	"fmt"
+	"io"
+	"os"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/planning"
+	"github.com/mm2doctor/mm2doctor/internal/disk"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/render"
+)
+
+// PlanFormats lists the -o formats of translate. JSON is the plan itself, brief and markdown are summaries for sharing, and csv and rpk are
+// input files for other tools.
+var PlanFormats = []string{"text", "json", "brief", "markdown", "csv", "rpk"}
+
+func (o *translateOptions) printPlan(m *planning.Result, outs []output.Destination) error {
+	return output.Write(outs, o.Streams, func(w io.Writer, screen term.Screen, format string) error {
+		switch format {
+		case "json":
+			return render.WritePlanJSON(w, m.Plan)
+		case "csv":
+			return render.WritePlanCSV(w, m.Plan)
+		case "rpk":
+			return o.writeRpk(w, m.Plan)
+		case "brief":
+			return render.WritePlanBrief(w, m.Plan, o.renderOptions(m, screen))
+		case "markdown":
+			return render.WritePlanMarkdown(w, m.Plan, o.renderOptions(m, screen))
+		}
+		if o.Quiet {
+			_, err := fmt.Fprintln(w, render.PlanSummaryLine(m.Plan))
+			return err
+		}
+		return render.WritePlanText(w, m.Plan, o.renderOptions(m, screen))
+	})
+}
+
+// writeRpk writes the offsets file for rpk group seek, which takes one group at a time. It fails unless exactly one group has offsets.
+func (o *translateOptions) writeRpk(w io.Writer, p *plan.Plan) error {
+	var ids []string
+	for _, g := range p.Groups {
+		if g.Action == plan.ActionCommit || g.Action == plan.ActionAlreadyCorrect {
+			ids = append(ids, g.TargetGroup)
+		}
+	}
+	if len(ids) != 1 {
+		return fmt.Errorf("rpk group seek takes one group, but the plan has %d; choose one with --group", len(ids))
+	}
+	return render.WriteRpkSeekFile(w, p, ids[0])
+}
+
+func (o *translateOptions) saveFiles(m *planning.Result) error {
+	if o.PlanOut != "" {
+		if err := disk.WriteAtomic(o.PlanOut, m.Plan.Write); err != nil {
+			return problem.Usagef("--plan-out: %v", err)
+		}
+		if !o.Quiet {
+			fmt.Fprintf(o.Streams.Err, "saved the plan in %s; it can be applied for 60 minutes\n", o.PlanOut)
+		}
+	}
+	if kept, err := os.Stat(o.StateOut); err == nil && kept.Size() > 0 && m.Plan.HasConnectionErrors() {
+		// Do not overwrite a complete state file with a partial one: it is needed most when the source is failing.
+		fmt.Fprintf(o.Streams.Err, "%s was not updated, because some data could not be read; specify a new file to save the partial state\n", o.StateOut)
+	} else if o.StateOut != "" {
+		if err := disk.WriteAtomic(o.StateOut, plan.StateFromPlan(m.Plan).Write); err != nil {
+			return problem.Usagef("--state-out: %v", err)
+		}
+		if !o.Quiet {
+			fmt.Fprintf(o.Streams.Err, "wrote %s; store it where it survives the loss of %s, for translate --source-lost --state\n", o.StateOut, m.Plan.From.Alias)
+		}
+	}
+	return nil
+}

@@ -1,0 +1,122 @@
+// Package watchcmd implements mm2doctor watch.
+package watchcmd
+
+import (
+	"context"
+	"fmt"
+	"net"
+	"sync"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/diagnosing"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
+	"github.com/mm2doctor/mm2doctor/diagnose/watch"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+)
+
+const (
+	// watchTimeout lets a round with a silent cluster end within about one interval.
+	watchTimeout     = 15 * time.Second
+	minWatchInterval = time.Second
+)
+
+type watchOptions struct {
+	diagnosing.Options
+	Interval time.Duration
+	Listen   string
+	State    string
+	Format   string
+
+	printed sync.Map // the messages that opening a session has printed
+}
+
+func New(s *term.Streams) *cobra.Command {
+	o := &watchOptions{}
+	o.CommonOptions = cli.NewCommonOptions(s)
+	c := &cobra.Command{
+		Use:   "watch [EVIDENCE...]",
+		Short: "Diagnose continuously, with metrics for alerts and a page to look at",
+		Long: `Diagnoses all flows at every interval until it is stopped, and logs what changes. It never writes to Kafka. It measures
+replication lag in records and seconds, survives the absence of either cluster, and reads a changed configuration again.
+
+With --listen it serves a page at /, Prometheus metrics at /metrics, and /healthz. See mm2doctor explain watch.
+
+EVIDENCE is the same as for diagnose, except for snapshots and pasted output.`,
+		Example: `  mm2doctor watch mm2.properties --listen 127.0.0.1:9464
+  mm2doctor watch kmm2/to-b -n kafka -o json
+  mm2doctor watch mm2.properties --listen :9464 --records --state state.json`,
+		RunE: func(c *cobra.Command, args []string) error {
+			o.Files = args
+			return runWatch(c.Context(), o)
+		},
+	}
+	o.ConnectionFlags.AddConnectionFlags(c)
+	o.AddRecordFlags(c)
+	f := c.Flags()
+	cmdline.SetDefault(c, "timeout", watchTimeout.String())
+	f.Lookup("deadline").Hidden = true
+	f.DurationVar(&o.Interval, "interval", watch.DefaultInterval, "interval between diagnoses")
+	f.StringVar(&o.Listen, "listen", "", "serve the page, /metrics and /healthz on this [HOST]:PORT; default: no port is opened")
+	f.StringVar(&o.State, "state", "", "keep translated offsets and the last known lag in this file, for translate --source-lost --state; needs Read on the topics")
+	f.Int64Var(&o.MaxDuplicates, "max-duplicates", 0, "duplicates allowed per partition after a failover (default 1000)")
+	f.StringVar(&o.Settings, "settings", "", "file of accepted findings and severity overrides (default: "+cli.SettingsFile+" if it exists)")
+	f.StringVarP(&o.Format, "output", "o", "text", "log format: text, json (one object per line)")
+	cmdline.SetShortHelp(c, "listen", "interval", "records", "state", "flow", "output")
+	cmdline.CompleteFlag(c, "output", "text", "json")
+	return c
+}
+
+func (o *watchOptions) validate() error {
+	switch {
+	case o.Interval < minWatchInterval:
+		return problem.Usagef("--interval %s: must be at least %s", o.Interval, minWatchInterval)
+	case o.Format != "text" && o.Format != "json":
+		return problem.Usagef("-o %s: watch writes its log to standard output, as text or json; for a report in a file, use diagnose -o html=FILE", o.Format)
+	case o.Deadline != 0:
+		return problem.Usagef("--deadline: watch runs until it is stopped; use diagnose for one run, or --timeout to limit the wait for a broker")
+	case o.MaxDuplicates < 0:
+		return problem.Usagef("--max-duplicates %d: must not be negative", o.MaxDuplicates)
+	}
+	if _, err := cmdline.ParseBudget(o.ReadBudget); err != nil {
+		return err
+	}
+	if err := output.CheckWritable(o.State); err != nil {
+		return problem.Usagef("--state: %v; specify a writable file", err)
+	}
+	return output.CheckPaths(o.InputFiles(), nil, o.State)
+}
+
+func runWatch(ctx context.Context, o *watchOptions) error {
+	if err := o.validate(); err != nil {
+		return err
+	}
+	unlock, err := cli.LockState("--state", o.State)
+	if err != nil {
+		return err
+	}
+	defer unlock()
+	o.Quiet = true // progress lines would come between the lines of the log
+	cli.IgnoreClosedPipe()
+	log := &watch.Log{Writer: term.NewEscapingWriter(term.NewWorkflowCommandGuard(o.Streams.Out)), JSON: o.Format == "json"}
+	config := watch.Config{Interval: o.Interval, Diagnose: o.WatchedOptions(), Log: log, Now: o.Now, Sleep: o.Sleep, Open: o.open}
+	server := &watch.Server{}
+	if o.State != "" {
+		keeper, err := newStateKeeper(o, log)
+		if err != nil {
+			return err
+		}
+		config.Open, config.Beside, server.WriteOwnMetrics = keeper.open, keeper.run, keeper.writeMetrics
+	}
+	server.Watcher = watch.New(config)
+	stop, err := diagnosing.Serve(o.Listen, server, func(addr net.Addr) { fmt.Fprintln(o.Streams.Err, diagnosing.DescribePaths(server, addr)) })
+	if err != nil {
+		return err
+	}
+	defer stop()
+	return server.Watcher.Run(ctx)
+}
