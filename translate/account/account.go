@@ -7,27 +7,30 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
-// Account is what a survey has established about a target log. It holds no records, and does not change.
+// Account says where the ranges of a target log were replicated from, as far as a Survey has established that. It holds
+// no records, and does not change.
 type Account struct {
 	ledger         *proof.Ledger
 	gaps           []gap
 	source, target proof.Range
-	// mayHaveLostEquals is set if the source repeats records and is compacted, so that a pair may have had another origin.
+	// mayHaveLostEquals is set if the source is compacted and has records with equal content. A target record may then
+	// be the replica of a record that compaction has removed, and not of the equal one that it was paired with.
 	mayHaveLostEquals bool
 }
 
 // Proposal is a target offset at which a group might resume.
 type Proposal struct {
 	Commit, Offset int64
-	// Before is an earlier result for the same logs. It may be empty.
+	// Before is the result of an earlier check of the same two logs. It may be empty.
 	Before proof.Stored
 	// ConsumedLost is the number of offsets beyond Commit that the group had consumed before the source lost them.
 	ConsumedLost int64
-	// ConsumedOnTarget is a target offset below which the group has consumed everything, although the logs may not show that any
-	// more: it has read there itself, or the source has since lost those records.
+	// ConsumedOnTarget is a target offset below which the group has consumed everything, although the logs may no
+	// longer show that. Either the group has consumed on the target itself, or the source has since lost those records.
 	ConsumedOnTarget int64
 }
 
+// firstUnproved returns the target offset from which the log must still be checked. p.Before covers what lies below.
 func (p Proposal) firstUnproved() int64 {
 	if p.Before.Commit <= p.Commit {
 		return p.Before.Offset
@@ -35,7 +38,7 @@ func (p Proposal) firstUnproved() int64 {
 	return 0
 }
 
-// Settlement is the answer to a Proposal.
+// Settlement is the offset at which a group can safely resume, as Account.Settle has found it for a Proposal.
 type Settlement struct {
 	Safe proof.Offset // the proposed offset or, if there is an obstacle, the highest one below it that is safe
 	// Obstacle is nil unless the proposed offset had to be lowered.
@@ -44,21 +47,23 @@ type Settlement struct {
 
 // Obstacle says why a group cannot start at the proposed offset, and what each of the two offsets would cost.
 type Obstacle struct {
-	Kind     proof.ObstacleKind `json:"kind"`
-	Proposed int64              `json:"beyond"` // the offset that passes the records in question
-	// Skipped is how many records a group that starts there would never get.
+	Kind proof.ObstacleKind `json:"kind"`
+	// Proposed is the offset that was refused. The records that might be skipped lie below it.
+	Proposed int64 `json:"beyond"`
+	// Skipped is how many records a group that starts at Proposed would never get.
 	Skipped Count `json:"skipped"`
-	// Duplicates is how many more consumed records a group gets if it starts at the safe offset.
+	// Duplicates is how many more duplicates a group gets if it starts at the safe offset instead of at Proposed.
 	Duplicates Count `json:"duplicates"`
 }
 
-// Count is a range that contains a number of records.
+// Count is a number of records that is only known to lie between Min and Max, both inclusive.
 type Count struct {
 	Min int64 `json:"min"`
 	Max int64 `json:"max"`
 }
 
-// Settle checks a proposal. If the checker refuses it, the result is the highest lower offset that it accepts.
+// Settle has translate/proof check that the proposed offset skips no record. If it might, the result is the highest
+// lower offset that passes the check, together with the reason.
 func (a *Account) Settle(p Proposal) Settlement {
 	p.Offset = min(p.Offset, a.target.End)
 	certificate := proof.Certificate{Commit: p.Commit, Offset: p.Offset, IsLocated: true, Before: p.Before}
@@ -81,7 +86,8 @@ func (a *Account) Settle(p Proposal) Settlement {
 	return Settlement{safe, a.describe(p, safe.Value(), obstacle.Kind)}
 }
 
-// Check returns an offset that nobody has located, if the checker accepts it.
+// Check reports whether a target offset skips no record for a committed offset, and returns it with its evidence level.
+// Unlike Settle, it does not take the two offsets to correspond, and does not look for a lower one.
 func (a *Account) Check(commit, offset int64, before proof.Stored) (_ proof.Offset, isSafe bool) {
 	safe, obstacle := a.ledger.Certify(proof.Certificate{Commit: commit, Offset: offset, Before: before})
 	return safe, obstacle == nil
@@ -90,8 +96,9 @@ func (a *Account) Check(commit, offset int64, before proof.Stored) (_ proof.Offs
 func (a *Account) LogStart() int64 { return a.target.Start }
 func (a *Account) LogEnd() int64   { return a.target.End }
 
-// highestSafe searches between the first offset that the checker has refused and the proposed one. With a lower offset more
-// records come again, so it may lie above the refused one.
+// highestSafe returns the highest offset up to c.Offset that passes the check, by binary search. refused is the offset
+// of the first obstacle. The result may lie above it: a consumer that starts below c.Offset reads more records, and
+// these may include second replicas of the ones that it would have skipped.
 func (a *Account) highestSafe(c proof.Certificate, refused int64) proof.Offset {
 	c.IsLocated = false
 	proposed, low := c.Offset, a.target.Start
@@ -120,8 +127,9 @@ func (a *Account) passLostRecords(p Proposal, safe proof.Offset) (_ proof.Stored
 	return safe.Stored().AssumingUpTo(min(g.End, g.Start+p.ConsumedLost), proof.AssumeConsumedEarlier), true
 }
 
-// settleBeyondLogEnd handles a commit that the source does not have. The log was truncated, and may have grown again from any
-// offset. The first target-only records show which, if they are enough to be the ones that the source has lost.
+// settleBeyondLogEnd handles a committed offset above the source's log end offset. The source log was truncated at an
+// unknown offset, and may have grown again since. The first target-only records are taken to mark that offset, if there
+// are enough of them to reach beyond the source's present log end.
 func (a *Account) settleBeyondLogEnd(p Proposal) Settlement {
 	safe := proof.LogStart(a.target)
 	if i := slices.IndexFunc(a.gaps, func(g gap) bool { return g.isRefused }); i >= 0 {
@@ -137,12 +145,14 @@ func (a *Account) settleBeyondLogEnd(p Proposal) Settlement {
 		return Settlement{Safe: safe}
 	}
 	obstacle := a.describe(p, safe.Value(), proof.BeyondLogEnd)
-	if p.Commit > a.source.End { // any record may be a new one
+	// The offset of the truncation is unknown, so any record may have been produced after it, and be unconsumed.
+	if p.Commit > a.source.End {
 		obstacle.Skipped, obstacle.Duplicates.Min = Count{Max: p.Offset - safe.Value()}, 0
 	}
 	return Settlement{safe, obstacle}
 }
 
+// refusedGapAt returns the unpaired target range that contains an offset, if no claim about that range was accepted.
 func (a *Account) refusedGapAt(offset int64) (gap, bool) {
 	i := sort.Search(len(a.gaps), func(i int) bool { return a.gaps[i].End > offset })
 	if i == len(a.gaps) || !a.gaps[i].isRefused || a.gaps[i].Start > offset {
@@ -151,7 +161,8 @@ func (a *Account) refusedGapAt(offset int64) (gap, bool) {
 	return a.gaps[i], true
 }
 
-// describe counts the records between the safe offset and the proposed one.
+// describe builds the Obstacle for a refused proposal, by counting the records between the safe offset and the proposed
+// one.
 func (a *Account) describe(p Proposal, safe int64, kind proof.ObstacleKind) *Obstacle {
 	between := proof.Range{Start: safe, End: p.Offset}
 	var (
@@ -190,8 +201,8 @@ func (a *Account) describe(p Proposal, safe int64, kind proof.ObstacleKind) *Obs
 	return o
 }
 
-// IsKnownToSkipRecords reports whether a group that starts at an offset would certainly miss a record. That is more than a refusal
-// by the checker, which needs only a doubt.
+// IsKnownToSkipRecords reports whether a group that starts at the proposed offset would certainly miss a record. That
+// is stricter than a refusal by translate/proof, which already refuses an offset that might skip one.
 func (a *Account) IsKnownToSkipRecords(p Proposal) bool {
 	commit, offset := p.Commit, min(p.Offset, a.target.End)
 	_, obstacle := a.ledger.Certify(proof.Certificate{Commit: commit, Offset: offset, IsLocated: true, Before: p.Before})
@@ -207,7 +218,8 @@ func (a *Account) IsKnownToSkipRecords(p Proposal) bool {
 			return false // it may be the replica of an equal record that the group has consumed
 		}
 	}
-	// Any later gap may hide a restart, and so the record, unless replication had not got that far by its end.
+	// The replicator may have restarted in any unpaired range above the offset, and replicated the record again there.
+	// That is ruled out only if the range cannot hold the record's source offset.
 	return !slices.ContainsFunc(a.gaps, func(g gap) bool {
 		reach := max(g.origins.End, g.origins.Start+g.Len())
 		if g.isTail {
@@ -230,8 +242,8 @@ func (a *Account) HighestPossible(commit int64, safe proof.Offset, high int64) i
 	return low + int64(sort.Search(int(high-low), func(n int) bool { return skips(low + 1 + int64(n)) }))
 }
 
-// EndOfDuplicates returns the target offset after the last record that was seen to be, or may be, a replica of a consumed one. It
-// does not rely on the order of replication, as the search does.
+// EndOfDuplicates returns the target offset after the last record that was seen to be, or may be, a replica of a
+// consumed one. Unlike the search in translate/match, it does not assume that records were replicated in order.
 func (a *Account) EndOfDuplicates(commit int64) (end int64) {
 	for _, e := range a.ledger.Entries() {
 		if e.IsIdentified() && e.Source.Start < commit {
@@ -246,8 +258,8 @@ func (a *Account) EndOfDuplicates(commit int64) (end int64) {
 	return end
 }
 
-// passesUnconsumed reports whether records that the group has not consumed may lie below a proposed offset.
-func (a *Account) passesUnconsumed(p Proposal) bool {
+// mayHaveUnconsumedBelow reports whether records that the group has not consumed may lie below a proposed offset.
+func (a *Account) mayHaveUnconsumedBelow(p Proposal) bool {
 	for _, e := range a.ledger.Entries() {
 		part := e.Target.Intersect(proof.Range{Start: p.firstUnproved(), End: p.Offset})
 		reach := e.Source.End
@@ -263,7 +275,8 @@ func (a *Account) passesUnconsumed(p Proposal) bool {
 	return false
 }
 
-// TargetOnlyBelow returns how many records below an offset were seen to be on the target only, and are passed on an assumption.
+// TargetOnlyBelow counts the target-only records below an offset that a group would never read, and is assumed not to
+// need.
 func (a *Account) TargetOnlyBelow(offset int64) (records int64) {
 	for _, g := range a.gaps {
 		if g.End <= offset && g.reason == proof.Excused && !g.isTransformed {
@@ -273,7 +286,8 @@ func (a *Account) TargetOnlyBelow(offset int64) (records int64) {
 	return records
 }
 
-// Lasting returns the pairs that are worth keeping for a later survey of the same logs.
+// Lasting returns the ledger entries that are worth keeping for a later Survey of the same logs: the newest ones whose
+// records are identified without any assumption.
 func (a *Account) Lasting() *proof.Ledger {
 	const most = 128
 	entries, from := a.ledger.Entries(), a.target.Start
@@ -285,7 +299,8 @@ func (a *Account) Lasting() *proof.Ledger {
 	})
 }
 
-// Assume returns an offset for which nothing can be checked, because the target partition has no single source partition.
+// Assume returns an offset that is safe only on the assumptions a. It is for a target partition with records from
+// several source partitions, where nothing can be checked.
 func Assume(target proof.Range, offset int64, a proof.Assumptions) proof.Offset {
 	before := proof.LogStart(target).Stored().AssumingUpTo(offset, a)
 	nothing := FromSyncs(Partitions{Source: Log{Range: UnknownLog}, Target: Log{Range: target}})

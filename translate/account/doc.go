@@ -1,10 +1,11 @@
-// Package account writes the certificate for a proposed offset: it finds a reason to pass each range of the target log, and has
-// translate/proof check it. It may use any heuristic, since a wrong claim is rejected.
+// Package account explains where each range of the target log below a proposed offset was replicated from, and has
+// translate/proof (the "checker") verify that. It may use any heuristic, since the checker rejects a wrong claim.
 //
-// A Survey works in rounds. It pairs the records that it has (pairs.go), looks at the gaps between the pairs (gaps.go), and reads
-// where a gap is small or suspicious (explore.go, locate.go). The result is an Account, which settles any number of offsets
-// (account.go). Without readers it does the same with offset syncs alone.
+// A Survey works in rounds. It pairs the source and target records that it has read (pairs.go), looks at the target
+// ranges that remain unpaired, called gaps (gaps.go), and reads more where a gap is small or suspicious (explore.go,
+// locate.go). The result is an Account, which finds the highest safe offset for any number of proposals (account.go).
+// If no records can be read, a Survey does the same with offset syncs alone.
 //
-// "Source" is the log that the group leaves and "target" the one in which it resumes, also in a failback.
-// The package does no I/O of its own.
+// "Source" is the log that the group leaves and "target" the one in which it resumes, also in a failback. The "origin"
+// of a target record is the source offset that holds the same record. The package does no I/O of its own.
 package account

@@ -9,20 +9,26 @@ import (
 
 // Sizes of reads, in offsets.
 const (
-	probeWidth = 32      // enough to find where a part of the target comes from
-	leafWidth  = 1 << 11 // a suspicious range of this size is read instead of halved
-	smallLog   = 1 << 13 // this much is compared even after target-only records were found, to count them
-	samples    = 4       // probes in the ranges that are too large to compare
+	probeWidth = 32 // enough to find where a part of the target comes from
+	// leafWidth is the size at which bisection stops, and the whole range is read.
+	leafWidth = 1 << 11
+	// smallLog is how many offsets are compared even after target-only records were found, in order to count them.
+	smallLog = 1 << 13
+	// samples is the number of short reads that are spread over the ranges that are too large to compare.
+	samples = 4
 )
 
-// explore makes one round of reads for the gaps in a range of the target log.
+// explore makes one round of reads for the unpaired ranges (gaps) within a range of the target log. It tries its steps
+// in order, and stops after the first that has read anything.
 func (s *Survey) explore(needed proof.Range) {
 	gaps := slices.DeleteFunc(slices.Clone(s.account.gaps), func(g gap) bool {
 		isNeeded := g.Intersect(needed).Len() > 0 || g.Len() == 0 && needed.Start <= g.Start && g.Start < needed.End
-		castsDoubt := g.isRewind() && g.Start >= needed.End && g.origins.End < s.highestCommit // on the offset syncs before it
+		// A later gap matters too if replication went back there to below a committed offset. The source may have been
+		// truncated, which would make the earlier offset syncs wrong.
+		castsDoubt := g.isRewind() && g.Start >= needed.End && g.origins.End < s.highestCommit
 		return !isNeeded && !castsDoubt
 	})
-	steps := []func([]gap, proof.Range){s.compareIfSmall, s.narrowSuspicious, s.anchorHead, s.compareIfAffordable, s.sample, s.identify}
+	steps := []func([]gap, proof.Range){s.compareIfSmall, s.narrowSuspicious, s.findPairAtLogStart, s.compareIfAffordable, s.sample, s.identify}
 	for _, step := range steps {
 		if step(gaps, needed); s.hasReadMore || s.err != nil {
 			return
@@ -46,12 +52,13 @@ func (s *Survey) compareIfAffordable(gaps []gap, needed proof.Range) {
 	}
 }
 
-// compare reads the gaps and their origins, if that takes at most limit offsets of each log.
+// compare reads the given gaps of the target log and the source ranges that they should come from, if that takes at
+// most limit offsets of each log.
 func (s *Survey) compare(gaps []gap, needed proof.Range, limit int64) {
 	if s.Source.Reader == nil {
 		return
 	}
-	var reads []guess
+	var reads []expectedMatch
 	var onSource, onTarget int64
 	for _, g := range gaps {
 		read, isUseful := s.comparisonOf(g, needed)
@@ -68,42 +75,44 @@ func (s *Survey) compare(gaps []gap, needed proof.Range, limit int64) {
 	}
 }
 
-// comparisonOf returns what to read in order to pair the records of a gap. That includes the pairs on both sides of it, which
-// may be offset syncs that no record has confirmed yet.
-func (s *Survey) comparisonOf(g gap, needed proof.Range) (_ guess, isUseful bool) {
+// comparisonOf returns the ranges of both logs to read in order to pair the records of a gap. They include the paired
+// record on each side of the gap, which may be known only from an offset sync so far.
+func (s *Survey) comparisonOf(g gap, needed proof.Range) (_ expectedMatch, isUseful bool) {
 	target, source := proof.Range{Start: g.withEdges.Start - 1, End: g.withEdges.End + 1}, proof.Range{Start: g.origins.Start - 1, End: g.origins.End + 1}
 	if g.isRewind() || source.End <= s.Source.Start+1 && !g.isHead || g.isHead && g.origins.End <= s.Source.Start {
-		return guess{}, false
+		return expectedMatch{}, false
 	}
 	if beyond := target.End - needed.End; beyond > leafWidth {
 		target.End = needed.End + probeWidth
-		source.End = min(source.End, s.nextUnreadEnd(source.Start, target.Len()))
+		source.End = min(source.End, s.furthestSourceOffset(source.Start, target.Len()))
 	} else if g.isTail {
-		source.End = min(source.End, s.nextUnreadEnd(source.Start, target.Len()))
+		source.End = min(source.End, s.furthestSourceOffset(source.Start, target.Len()))
 	}
 	if g.isHead { // the target may have deleted more than the source, or replication began in the middle of the log
 		source.Start = max(source.Start, g.origins.End-4*g.Len()-probeWidth)
 	}
-	return guess{source, target}, true
+	return expectedMatch{source, target}, true
 }
 
-// nextUnreadEnd returns a source offset up to which a number of target offsets may reach, allowing for markers and aborted records.
-func (s *Survey) nextUnreadEnd(from, targetOffsets int64) int64 {
+// furthestSourceOffset estimates how far into the source log a number of target offsets can reach, starting at the
+// source offset from. It leaves room for transaction markers and aborted records.
+func (s *Survey) furthestSourceOffset(from, targetOffsets int64) int64 {
 	return max(from, s.Source.Start) + 2*targetOffsets + probeWidth
 }
 
-func (s *Survey) readBoth(read guess) {
+func (s *Survey) readBoth(read expectedMatch) {
 	s.guesses = append(s.guesses, read)
 	s.readTarget(read.target)
 	s.readSource(read.source)
 }
 
 func (s *Survey) readPair(p proof.OffsetPair) {
-	s.readBoth(guess{proof.Range{Start: p.Source, End: p.Source + 1}, proof.Range{Start: p.Target, End: p.Target + 1}})
+	s.readBoth(expectedMatch{proof.Range{Start: p.Source, End: p.Source + 1}, proof.Range{Start: p.Target, End: p.Target + 1}})
 }
 
-// narrowSuspicious works on the gaps that replication in order cannot explain, up to the first one with target-only records.
-// Usually they hold a restart's repeat.
+// narrowSuspicious reads more of the gaps that cannot be the result of replicating each record once and in order.
+// Usually such a gap holds the duplicates from a restart of the replicator. It stops after the first gap with
+// target-only records.
 func (s *Survey) narrowSuspicious(gaps []gap, _ proof.Range) {
 	const mostPerRound = 32
 	narrowed := 0
@@ -118,7 +127,8 @@ func (s *Survey) narrowSuspicious(gaps []gap, _ proof.Range) {
 	}
 }
 
-// hasDoubtfulRecords reports whether the checker has refused to take a gap for replication in order, for want of origins.
+// hasDoubtfulRecords reports whether a gap could only be accepted as replicas in unknown order, although the replicator
+// is not known to have jumped ahead there. Such a gap may hold records of other producers.
 func (s *Survey) hasDoubtfulRecords(g gap) bool {
 	return g.reason == proof.AnyOrder && !g.isJump && !s.IgnoresTargetOnly
 }
@@ -141,7 +151,8 @@ func (s *Survey) narrow(g gap) bool {
 	switch {
 	case s.hasReadMore:
 	case g.isHead && s.Source.Start > 0 && g.origins.End <= s.Source.Start:
-		// The source has deleted the origins. Only the end of the gap can show an earlier pass over records that it still has.
+		// The source has deleted the records that this gap comes from. Only the end of the gap can show whether the
+		// replicator had also replicated records that the source still has, before it restarted.
 		s.probe(g, proof.Range{Start: g.End - probeWidth, End: g.End})
 	case !s.hasRepeatedOrigins(g) && !g.isHead && (s.Source.Reader == nil || g.origins.End <= s.Source.Start):
 		if whole := g.surroundings(); !g.isRewind() && s.affords(proof.Range{}, whole) {
@@ -149,7 +160,7 @@ func (s *Survey) narrow(g gap) bool {
 		}
 	case len(unread) > 0:
 		first, last := unread[0], unread[len(unread)-1]
-		// Unread parts between two unmatched ones are left alone: they cannot move an edge of the gap.
+		// Only an unread part at the start or the end of the gap is read, since only that can make the gap smaller.
 		if first.Start == g.Start {
 			s.bisect(g, first)
 		}
@@ -160,6 +171,7 @@ func (s *Survey) narrow(g gap) bool {
 	return s.hasReadMore
 }
 
+// bisect probes the middle of an unread part of a gap, or all of it if it is small.
 func (s *Survey) bisect(g gap, r proof.Range) {
 	if r.Len() > leafWidth {
 		r = around(r.Start+r.Len()/2, probeWidth/2)
@@ -178,8 +190,9 @@ func around(offset, width int64) proof.Range {
 	return proof.Range{Start: offset - width, End: offset + width}
 }
 
-// anchorHead looks for an anchor at the start of the logs, where offset syncs are usually compacted away.
-func (s *Survey) anchorHead(gaps []gap, _ proof.Range) {
+// findPairAtLogStart looks for a record that is near the start of both logs. Compaction has usually removed the offset
+// syncs for that part.
+func (s *Survey) findPairAtLogStart(gaps []gap, _ proof.Range) {
 	if len(gaps) == 0 || !gaps[0].isHead || s.Source.Reader == nil || gaps[0].origins.End <= s.Source.Start {
 		return
 	}
@@ -204,11 +217,12 @@ func (s *Survey) anchorHead(gaps []gap, _ proof.Range) {
 		}
 	}
 	if g.Contains(expected) {
-		s.readBoth(guess{head, around(expected, 2*probeWidth)})
+		s.readBoth(expectedMatch{head, around(expected, 2*probeWidth)})
 	}
 }
 
-// sample looks for evidence of harm in the ranges that are too large to compare. Only timestamps can locate a record there.
+// sample reads a few records from the gaps that are too large to compare, and looks for them on the source, to detect
+// target-only records. That needs preserved timestamps: nothing else can locate a record in so large a range.
 func (s *Survey) sample(gaps []gap, needed proof.Range) {
 	if s.isSampled || s.Effort == Quick || !s.KeepsTimestamps || s.Source.Reader == nil {
 		return
@@ -224,8 +238,9 @@ func (s *Survey) sample(gaps []gap, needed proof.Range) {
 	}
 }
 
-// identify reads more of the log that records were produced to, if that may show a pair to be an anchor: the records with the
-// same timestamp, or without timestamps all of them.
+// identify reads more of the log that the records were produced to, in order to show that a paired record has no
+// duplicate there. If timestamps are preserved, it reads the surroundings, where records with the same timestamp would
+// be. Otherwise it must read the whole log.
 func (s *Survey) identify(_ []gap, needed proof.Range) {
 	log, read := &s.source, s.readSource
 	if s.IsFailback {

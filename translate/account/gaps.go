@@ -7,32 +7,40 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
-// gap is a range of the target log between two paired ranges.
+// gap is a range of the target log whose records are not paired with source records. It lies between two paired ranges,
+// or at an end of the log.
 type gap struct {
 	proof.Range
-	// origins reaches from the end of the pairs before the gap to the start of those after it, or to an end of the source log.
-	// After a rewind it ends before it starts.
-	origins        proof.Range
-	isHead, isTail bool // there are no pairs before it, or after it
-	// isJump is set if replication, having rewound, goes on much further than the gap has room for.
+	// origins is the source range between the paired ranges on both sides of the gap. Where there is none, it reaches
+	// to that end of the source log. If the replicator went back to a lower source offset, End is below Start.
+	origins proof.Range
+	// isHead is set if no paired range precedes the gap, and isTail if none follows it.
+	isHead, isTail bool
+	// isJump is set if the replicator had gone back to a lower source offset, and then advanced here by more source
+	// records than the gap has room for.
 	isJump bool
-	// withEdges includes the markers and emptied offsets at both ends, which Range leaves out.
+	// withEdges is Range plus the offsets at both ends that hold nothing for a consumer: transaction markers, aborted
+	// records and offsets that compaction has emptied.
 	withEdges proof.Range
 
-	isRefused      bool         // the checker accepted no claim: there are target-only records
-	reason         proof.Reason // of the claim that it accepted
+	// isRefused is set if translate/proof accepted no claim about the whole gap, so it may hold target-only records.
+	isRefused bool
+	// reason is that of the accepted claim about the gap.
+	reason         proof.Reason
 	isTransformed  bool
 	targetOnly     int64         // how many of its records are known to be on the target only
 	unmatchedEdges []proof.Range // where to begin looking for the origins of unmatched records
 	hasLateReplica bool          // see Survey.hasLateReplica
 }
 
+// isRewind reports whether the replicator went back to a lower source offset within the gap, as it does after a
+// restart.
 func (g gap) isRewind() bool { return g.origins.End < g.origins.Start }
 
 // surplus returns how many more offsets the target has than the source.
 func (g gap) surplus() int64 { return g.Len() - (g.origins.End - g.origins.Start) }
 
-// findGaps returns the gaps before, between and after the pairs. Some are empty.
+// findGaps returns the target ranges before, between and after the paired ones. Some are empty.
 func (s *Survey) findGaps(paired *proof.Ledger) []gap {
 	var gaps []gap
 	var progress replicationProgress
@@ -73,8 +81,9 @@ func (p *replicationProgress) advanceTo(e proof.Entry) {
 	p.last, p.reach = end, max(p.reach, end.Source)
 }
 
-// isJump reports whether a gap has too few offsets to hold source records that were replicated before. Transactions and
-// compaction also make the source advance more than the target, but then they did so the first time too.
+// isJump reports whether a gap is too short to hold its source records, although these were replicated before. The
+// replicator must then have jumped ahead. Transactions and compaction also make a target range shorter than its source
+// range, so the gap is measured against the ratio of the first replication.
 func (p *replicationProgress) isJump(g gap) bool {
 	if g.origins.Start >= p.reach || g.surplus() >= 0 {
 		return false
@@ -101,7 +110,8 @@ func (s *Survey) withoutEmptyEdges(r proof.Range) proof.Range {
 	return r
 }
 
-// claimsFor returns what may be claimed about a gap, in the order of the log, and the strongest claim first.
+// claimsFor returns the possible explanations of a gap for translate/proof to verify. They are in the order of the
+// target log. Of several claims about the same range, the strongest comes first.
 func (s *Survey) claimsFor(g gap, checker *proof.Checker) []proof.Claim {
 	claims := []proof.Claim{{Reason: proof.Empty, Target: proof.Range{Start: g.withEdges.Start, End: g.Start}}}
 	add := func(reason proof.Reason, source proof.Range, a proof.Assumptions) {
@@ -113,16 +123,16 @@ func (s *Survey) claimsFor(g gap, checker *proof.Checker) []proof.Claim {
 	if len(s.unmatched(g.Range, checker, 1)) > 0 && s.isTransformed(g) {
 		add(proof.Excused, g.origins, proof.AssumeTransformed)
 	}
-	if !s.hasStranger(g) {
-		isExamined, hasRoom := s.isExamined(g, checker), !s.hasUnexplainedSurplus(g)
-		if !g.isRewind() && (hasRoom || isExamined) {
+	if !s.hasTargetOnlyRecord(g) {
+		isRestartRuledOut, hasRoom := s.isRestartRuledOut(g, checker), !s.hasUnexplainedSurplus(g)
+		if !g.isRewind() && (hasRoom || isRestartRuledOut) {
 			reason := proof.InOrder
 			if g.isJump || !hasRoom {
 				reason = proof.AnyOrder
 			}
 			add(reason, s.plausibleOrigins(g), s.assumptionFor(g, checker))
 		}
-		if g.isRewind() || !isExamined {
+		if g.isRewind() || !isRestartRuledOut {
 			add(proof.AnyOrder, s.possibleOrigins(g), s.assumptionFor(g, checker))
 		}
 	}
@@ -132,7 +142,8 @@ func (s *Survey) claimsFor(g gap, checker *proof.Checker) []proof.Claim {
 	if s.IgnoresTargetOnly {
 		add(proof.Excused, proof.Range{}, proof.AssumeOtherProducersNotNeeded)
 	}
-	// If all that is refused, the records before the first unmatched one may still be replicas that look alike.
+	// If the claims above are all refused, the records before the first unmatched one may still be replicas. Each of
+	// them equals some source record, even if it could not be paired with a particular one.
 	if first := s.unmatched(g.Range, checker, 1); len(first) > 0 && !g.isRewind() {
 		if alike := (proof.Range{Start: g.Start, End: first[0].Offset}); s.target.IsRead(alike) {
 			origins := g.origins
@@ -150,7 +161,8 @@ func (s *Survey) claimsFor(g gap, checker *proof.Checker) []proof.Claim {
 	return append(claims, proof.Claim{Reason: proof.Empty, Target: proof.Range{Start: g.End, End: g.withEdges.End}})
 }
 
-// predatesReplication reports whether no replica can lie before or among the records of a gap.
+// predatesReplication reports whether a gap at the start of the target log can be taken for records that were there
+// before replication began. No replica may lie before or among them.
 func (s *Survey) predatesReplication(g gap, checker *proof.Checker) bool {
 	mayFollowDeletedReplicas := s.Target.Start > 0 && g.origins.End > s.Source.Start
 	if !g.isHead || g.isTail || mayFollowDeletedReplicas {
@@ -167,8 +179,8 @@ func (s *Survey) predatesReplication(g gap, checker *proof.Checker) bool {
 	return true
 }
 
-// hasUnexplainedSurplus reports whether the target has more offsets than the source, and markers cannot be the reason. With
-// exactly-once support (KIP-618) there is at most one for each record.
+// hasUnexplainedSurplus reports whether a gap has more offsets than its source range, and transaction markers cannot be
+// the reason. With exactly-once support (KIP-618) the target has at most one marker for each record.
 func (s *Survey) hasUnexplainedSurplus(g gap) bool {
 	switch {
 	case g.surplus() <= 0:
@@ -187,7 +199,8 @@ func (s *Survey) plausibleOrigins(g gap) proof.Range {
 	return g.origins
 }
 
-// nextOrigins returns the source offsets of the first so many records after the pairs before a gap.
+// nextOrigins returns the source range that holds the given number of records, counted from the start of g.origins.
+// Each offset that was not read counts as one record.
 func (s *Survey) nextOrigins(g gap, records int64) proof.Range {
 	end := g.origins.Start
 	if parts := s.source.ReadFrom(end); len(parts) > 0 && parts[0].From <= end {
@@ -211,7 +224,8 @@ func (s *Survey) possibleOrigins(g gap) proof.Range {
 	return r
 }
 
-// assumptionFor names why the records of a gap could not be paired.
+// assumptionFor returns what must be assumed to accept a gap as replicas. That depends on why its records could not be
+// paired.
 func (s *Survey) assumptionFor(g gap, checker *proof.Checker) proof.Assumptions {
 	switch {
 	case !g.isHead && g.origins.Start < s.Source.Start && !s.hasUnexplainedSurplus(g),
@@ -229,7 +243,8 @@ func (s *Survey) assumptionFor(g gap, checker *proof.Checker) proof.Assumptions 
 	return proof.AssumeOnlyReplicas
 }
 
-// unmatched returns up to limit records in r that were read, and equal no source record that was.
+// unmatched returns up to limit target records in r that equal none of the source records read so far. A negative limit
+// means all.
 func (s *Survey) unmatched(r proof.Range, checker *proof.Checker, limit int) (records []proof.Record) {
 	for record := range s.target.Records(r) {
 		if record.Kind == proof.Committed && checker.InSource.Occurrences(record).Len() == 0 {
@@ -241,14 +256,16 @@ func (s *Survey) unmatched(r proof.Range, checker *proof.Checker, limit int) (re
 	return records
 }
 
-// hasStranger reports whether a gap has a record that was looked for wherever the source could have it.
-func (s *Survey) hasStranger(g gap) bool {
-	i := sort.Search(len(s.strangers), func(i int) bool { return s.strangers[i] >= g.Start })
-	return i < len(s.strangers) && s.strangers[i] < g.End
+// hasTargetOnlyRecord reports whether a gap has a record that was searched for on the source, and certainly is not
+// there.
+func (s *Survey) hasTargetOnlyRecord(g gap) bool {
+	i := sort.Search(len(s.targetOnlyOffsets), func(i int) bool { return s.targetOnlyOffsets[i] >= g.Start })
+	return i < len(s.targetOnlyOffsets) && s.targetOnlyOffsets[i] < g.End
 }
 
-// isExamined reports whether enough was read to rule out that the unmatched records of a gap are a restart's repeat.
-func (s *Survey) isExamined(g gap, checker *proof.Checker) bool {
+// isRestartRuledOut reports whether a gap has records that match no source record, and enough was read to be sure that
+// they are not duplicates from a restart of the replicator.
+func (s *Survey) isRestartRuledOut(g gap, checker *proof.Checker) bool {
 	first := s.unmatched(g.Range, checker, 1)
 	if len(first) == 0 {
 		return false
@@ -262,7 +279,8 @@ func (s *Survey) isExamined(g gap, checker *proof.Checker) bool {
 	if s.hasRepeatedOrigins(g) {
 		return g.isTail || s.target.IsRead(proof.Range{Start: g.End - 1, End: g.End})
 	}
-	// The source cannot show a repeat, but the target then has the other replicas just before the gap or after it.
+	// The source no longer has the records, or cannot be read. But if they are duplicates, the target has their other
+	// replicas just before the gap or after it.
 	surroundings := g.surroundings()
 	return surroundings.Start >= s.Target.Start && s.target.IsRead(surroundings.Intersect(s.Target.Range)) && !s.targetIsCompacted
 }
@@ -272,13 +290,16 @@ func (s *Survey) hasRepeatedOrigins(g gap) bool {
 	return s.Source.Reader != nil && (s.Source.Start == 0 || min(g.origins.Start, g.origins.End) > s.Source.Start)
 }
 
+// surroundings returns the gap, widened on both sides by its surplus. If the surplus consists of duplicates, their
+// other replicas lie in this range.
 func (g gap) surroundings() proof.Range {
 	surplus := max(0, g.surplus())
 	return proof.Range{Start: max(0, g.Start-surplus), End: g.End + surplus}
 }
 
-// isTransformed reports whether a gap has one record for each source record that it lacks, with the same timestamp if those are
-// preserved. A transform with a predicate (KIP-585) changes only some records.
+// isTransformed reports whether a gap looks like the output of a transform: it has as many records as its source range,
+// with the same timestamps if those are preserved. A transform with a predicate (KIP-585) changes only some records,
+// which leaves such gaps between records that match.
 func (s *Survey) isTransformed(g gap) bool {
 	if g.isRewind() || !s.target.IsRead(g.Range) || !s.KeepsTimestamps && (g.isTail || g.isHead) {
 		return false
@@ -295,7 +316,8 @@ func (s *Survey) isTransformed(g gap) bool {
 	return s.source.IsRead(origins) && slices.Equal(onSource, onTarget)
 }
 
-// timestamps returns those of the committed records in r. They are all 0 if the replicator does not preserve them.
+// timestamps returns the timestamps of the committed records in r. They are all 0 if the replicator does not preserve
+// them.
 func (s *Survey) timestamps(log *readLog, r proof.Range) (times []int64) {
 	for record := range log.Records(r) {
 		if record.Kind == proof.Committed && s.KeepsTimestamps {
@@ -307,7 +329,7 @@ func (s *Survey) timestamps(log *readLog, r proof.Range) (times []int64) {
 	return times
 }
 
-// describe notes what the checker made of a gap.
+// describe fills in the fields of a gap that depend on which claim about it the ledger has accepted.
 func (s *Survey) describe(g *gap, ledger *proof.Ledger, checker *proof.Checker) {
 	entries := ledger.Entries()
 	i := sort.Search(len(entries), func(i int) bool { return entries[i].Target.End > g.Start })
@@ -318,7 +340,7 @@ func (s *Survey) describe(g *gap, ledger *proof.Ledger, checker *proof.Checker) 
 	hasAllOrigins := s.Source.Start == 0 && s.source.IsRead(s.Source.Range) && !s.sourceIsCompacted
 	if g.isRefused && hasAllOrigins || g.reason == proof.Excused {
 		g.targetOnly = int64(len(s.unmatched(g.Range, checker, -1)))
-	} else if g.isRefused && s.hasStranger(*g) {
+	} else if g.isRefused && s.hasTargetOnlyRecord(*g) {
 		g.targetOnly = 1
 	}
 	if g.reason != proof.InOrder {
@@ -327,8 +349,9 @@ func (s *Survey) describe(g *gap, ledger *proof.Ledger, checker *proof.Checker) 
 	g.hasLateReplica = s.hasLateReplica(*g, checker)
 }
 
-// hasLateReplica reports whether a gap has a record that seems to come from before the source records that were compared with the
-// pairs before the gap. Replication then went back further than the search has looked.
+// hasLateReplica reports whether a gap has an unmatched record that seems to come from below the source range that was
+// read just before g.origins. The replicator then went back further than the search has looked, so the gap may hold
+// duplicates.
 func (s *Survey) hasLateReplica(g gap, checker *proof.Checker) bool {
 	parts := s.source.ReadFrom(g.origins.Start - 1)
 	if g.isHead || len(parts) == 0 || len(parts[0].Records) == 0 {

@@ -6,14 +6,15 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
-// locateEdges looks on the source for the unmatched records at both ends of a gap, and in the middle where it was read.
+// locateEdges looks on the source for the first and the last unmatched records that were read in a gap.
 func (s *Survey) locateEdges(g gap) {
 	for _, edge := range g.unmatchedEdges {
 		s.locate(g, edge)
 	}
 }
 
-// locate reads the places of the source where the records in a part of a gap may come from, until it finds the first of them.
+// locate looks on the source for the records in the part r of a gap. It notes that the first of them was searched for,
+// and whether it is certainly target-only.
 func (s *Survey) locate(g gap, r proof.Range) {
 	var records []proof.Record
 	for record := range s.target.Records(r) {
@@ -34,16 +35,17 @@ func (s *Survey) locate(g gap, r proof.Range) {
 	}
 	s.searched[first.Offset], s.hasReadMore = true, true
 	if isConclusive {
-		i, _ := slices.BinarySearch(s.strangers, first.Offset)
-		s.strangers = slices.Insert(s.strangers, i, first.Offset)
+		i, _ := slices.BinarySearch(s.targetOnlyOffsets, first.Offset)
+		s.targetOnlyOffsets = slices.Insert(s.targetOnlyOffsets, i, first.Offset)
 	}
 }
 
-// search reports whether the source certainly has none of the records.
+// search reads the source ranges that the target records may come from, until it finds the first record. It reports
+// whether the source certainly has none of them.
 func (s *Survey) search(g gap, r proof.Range, records []proof.Record) (isAbsent bool) {
 	first := records[0]
 	isFoundIn := func(source proof.Range) bool {
-		s.readBoth(guess{source, r})
+		s.readBoth(expectedMatch{source, r})
 		for candidate := range s.source.Records(source) {
 			if candidate.Fingerprint == first.Fingerprint {
 				return true
@@ -60,7 +62,7 @@ func (s *Survey) search(g gap, r proof.Range, records []proof.Record) (isAbsent 
 			return false
 		}
 	}
-	// The record may continue the pairs before the gap, or lead up to those after it.
+	// Guess the record's source offset by counting forward from the start of the gap, and back from its end.
 	afterLeft, beforeRight := g.origins.Start+first.Offset-g.Start, g.origins.End-(g.End-first.Offset)
 	if !g.isHead && isFoundIn(at(afterLeft)) || isFoundIn(at(beforeRight)) || g.isHead && isFoundIn(at(first.Offset)) {
 		return false
@@ -68,7 +70,8 @@ func (s *Survey) search(g gap, r proof.Range, records []proof.Record) (isAbsent 
 	if isAbsent {
 		return !s.hasAnyOf(records)
 	}
-	// Between the two lie the origins after any number of restarts. A pass that was given up can come from anywhere.
+	// If the replicator restarted within the gap, the source offset lies between these two guesses. If it also
+	// abandoned a range that it was replicating again, the record can come from anywhere in the source log.
 	for _, wide := range []proof.Range{{Start: at(min(afterLeft, beforeRight)).Start, End: at(max(afterLeft, beforeRight)).End}, s.Source.Range} {
 		if s.affords(wide, proof.Range{}) && isFoundIn(wide) {
 			break
@@ -77,8 +80,9 @@ func (s *Survey) search(g gap, r proof.Range, records []proof.Record) (isAbsent 
 	return false
 }
 
-// searchByTime reads the source from the first record with the wanted timestamp until later ones prevail. The record is
-// certainly absent only if the source has lost nothing there.
+// searchByTime reads the source from the first offset with the wanted record's timestamp, until it finds the record or
+// the timestamps are clearly later. The record is certainly absent only if neither compaction nor retention can have
+// removed it.
 func (s *Survey) searchByTime(wanted proof.Record, length int64, isFoundIn func(proof.Range) bool) (isFound, isAbsent bool) {
 	var from int64
 	if from, s.err = s.Source.Reader.OffsetAt(wanted.Time); s.err != nil {
@@ -89,7 +93,7 @@ func (s *Survey) searchByTime(wanted proof.Record, length int64, isFoundIn func(
 		if isFoundIn(r) {
 			return true, false
 		}
-		if disorder := s.disorderIn(r); s.hasPassed(r, wanted.Time+disorder) {
+		if disorder := s.disorderIn(r); s.reachesBeyondTime(r, wanted.Time+disorder) {
 			return false, !s.IsCompacted && !s.source.isCompacted() && !s.mayHaveDeleted(wanted.Time-2*disorder)
 		}
 		if s.Effort == Quick {
@@ -99,7 +103,8 @@ func (s *Survey) searchByTime(wanted proof.Record, length int64, isFoundIn func(
 	return false, false
 }
 
-// disorderIn returns by how much, in ms, a record in a source range is older than one before it.
+// disorderIn returns how far the timestamps in a source range are out of order: the most, in ms, by which a record is
+// older than one before it.
 func (s *Survey) disorderIn(r proof.Range) (disorder int64) {
 	var latest int64
 	for record := range s.source.Records(r) {
@@ -110,8 +115,9 @@ func (s *Survey) disorderIn(r proof.Range) (disorder int64) {
 	return disorder
 }
 
-// hasPassed reports whether a source range ends at the log end, or its second half is all later than a time.
-func (s *Survey) hasPassed(r proof.Range, time int64) bool {
+// reachesBeyondTime reports whether a source range ends at the log end, or all records in its second half are later
+// than a time.
+func (s *Survey) reachesBeyondTime(r proof.Range, time int64) bool {
 	if r.End == s.Source.End {
 		return true
 	}
@@ -123,7 +129,8 @@ func (s *Survey) hasPassed(r proof.Range, time int64) bool {
 	return true
 }
 
-// mayHaveDeleted reports whether retention may have removed source records of a time: the source has no older one.
+// mayHaveDeleted reports whether retention may have removed source records with this timestamp. That is possible if the
+// source has deleted records, and has none left that is older.
 func (s *Survey) mayHaveDeleted(time int64) bool {
 	if s.Source.Start == 0 {
 		return false
@@ -133,6 +140,7 @@ func (s *Survey) mayHaveDeleted(time int64) bool {
 	return s.err != nil || first <= s.Source.Start+probeWidth // a few older offsets may be just markers
 }
 
+// hasAnyOf reports whether any source record that was read equals one of the given records.
 func (s *Survey) hasAnyOf(records []proof.Record) bool {
 	wanted := make(map[uint64]bool, len(records))
 	for _, r := range records {
@@ -146,7 +154,8 @@ func (s *Survey) hasAnyOf(records []proof.Record) bool {
 	return false
 }
 
-// unmatchedEdges returns the first and the last few parts of a gap that were read and have records without an equal.
+// unmatchedEdges returns up to two short ranges of a gap: those with the first and the last records that were read and
+// equal no source record.
 func (s *Survey) unmatchedEdges(g gap, checker *proof.Checker) (edges []proof.Range) {
 	for _, part := range s.target.ReadFrom(g.Start) {
 		if part.From >= g.End {

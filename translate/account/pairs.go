@@ -7,7 +7,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
-// verifyPairs returns a checker for the present evidence, and the pairs of records that it accepts.
+// verifyPairs returns a checker for the records read so far, and a ledger with the ranges of source and target records
+// that it accepts as paired one to one.
 func (s *Survey) verifyPairs() (*proof.Checker, *proof.Ledger) {
 	checker := proof.NewChecker(proof.Evidence{Source: s.source.Log, Target: s.target.Log, Syncs: s.Syncs, IsFailback: s.IsFailback,
 		KeepsTimestamps: s.KeepsTimestamps, SkipsAborted: s.SkipsAborted, MayHaveHoles: s.MayHaveHoles})
@@ -16,7 +17,9 @@ func (s *Survey) verifyPairs() (*proof.Checker, *proof.Ledger) {
 	}
 	paired := checker.Verify(s.Earlier, s.pairingClaims(checker))
 	if !checker.HasHoles() && lacksSourceRecords(paired) {
-		s.MayHaveHoles = true // a filter or a loss: what has balanced so far may hide more of that
+		// Some source records have no replica, because they were filtered out or lost. Ranges that were paired only by
+		// their equal length may hide more such records, so start again without trusting lengths.
+		s.MayHaveHoles = true
 		return s.verifyPairs()
 	}
 	return checker, paired
@@ -32,7 +35,8 @@ func (s *Survey) hasReplicaOfAborted(checker *proof.Checker) bool {
 	return false
 }
 
-// lacksSourceRecords reports whether the source advances more than the target between two anchors.
+// lacksSourceRecords reports whether the source log advances more than the target log between two ranges whose records
+// are identified on both sides.
 func lacksSourceRecords(paired *proof.Ledger) bool {
 	var last *proof.Entry
 	for _, e := range paired.Entries() {
@@ -47,7 +51,8 @@ func lacksSourceRecords(paired *proof.Ledger) bool {
 	return false
 }
 
-// pairingClaims proposes every place at which the two logs may begin to be in step. The checker ignores the surplus ones.
+// pairingClaims returns a claim for every pair of offsets from which the two logs may hold the same sequence of
+// records. The checker ignores those that begin within a range that it has already accepted.
 func (s *Survey) pairingClaims(checker *proof.Checker) []proof.Claim {
 	starts := slices.Concat(s.Syncs, []proof.OffsetPair{{}, {Source: s.Source.Start, Target: s.Target.Start}})
 	for _, e := range s.Earlier.Entries() {
@@ -94,7 +99,7 @@ func (s *Survey) counterpart(r proof.Record, checker *proof.Checker) (_ proof.Of
 		return pair, true
 	}
 	// Payloads often repeat. Without timestamps, an equal record in a distant part of the source is probably another one.
-	return pair, slices.ContainsFunc(s.guesses, func(g guess) bool { return g.target.Contains(pair.Target) && g.source.Contains(pair.Source) })
+	return pair, slices.ContainsFunc(s.guesses, func(g expectedMatch) bool { return g.target.Contains(pair.Target) && g.source.Contains(pair.Source) })
 }
 
 // hasEqualNeighbour reports whether the records before (-1) or after (+1) a pair are equal too, or cannot be compared.

@@ -24,7 +24,7 @@ type Log struct {
 // UnknownLog stands for a source whose log offsets could not be read.
 var UnknownLog = proof.Range{End: math.MaxInt64 / 4}
 
-// Effort is the most offsets that are compared only to replace an assumption by a proof.
+// Effort is the most offsets that a Survey may compare for the sole purpose of replacing an assumption by a proof.
 type Effort int64
 
 const (
@@ -43,7 +43,8 @@ type Partitions struct {
 	MayHaveHoles bool
 	// IsCompacted is set if either topic's cleanup.policy includes compact, and HasMarkers if the replicator may use transactions.
 	IsCompacted, HasMarkers bool
-	// IgnoresTargetOnly is the operator's word that the groups do not need the records of other producers.
+	// IgnoresTargetOnly is set if the operator has declared that the groups do not need the records of other producers
+	// (--ignore-target-only).
 	IgnoresTargetOnly bool
 
 	Effort Effort
@@ -53,15 +54,17 @@ type Partitions struct {
 	Earlier *proof.Ledger
 }
 
-// Survey collects evidence about two logs. It is not safe for concurrent use.
+// Survey reads parts of a source log and its target log, to find out where the target's records come from. It is not
+// safe for concurrent use.
 type Survey struct {
 	Partitions
 	source, target readLog
 	// guesses are ranges of the two logs that were read because they were expected to correspond.
-	guesses []guess
-	// searched has the target offsets whose record was looked for on the source. Those of strangers certainly are not there.
-	searched  map[int64]bool
-	strangers []int64 // ascending
+	guesses []expectedMatch
+	// searched has the target offsets whose record was looked for on the source. targetOnlyOffsets lists those whose
+	// record certainly is not there.
+	searched          map[int64]bool
+	targetOnlyOffsets []int64 // ascending
 
 	targetHasMarkers, targetIsCompacted, sourceIsCompacted bool
 	isSampled, hasProbedTargetStart, hasProbedSourceStart  bool
@@ -72,7 +75,8 @@ type Survey struct {
 	account                     *Account // nil if the evidence has grown since it was made
 }
 
-type guess struct{ source, target proof.Range }
+// expectedMatch is a source range and the target range that is expected to hold its replicas.
+type expectedMatch struct{ source, target proof.Range }
 
 func NewSurvey(p Partitions) *Survey {
 	p.Syncs, p.MayHaveHoles = usableSyncs(p), p.MayHaveHoles || p.IsCompacted || p.HasMarkers
@@ -84,7 +88,7 @@ func NewSurvey(p Partitions) *Survey {
 	}
 }
 
-// FromSyncs returns what offset syncs alone account for.
+// FromSyncs returns an Account that is based on offset syncs and log offsets alone. It reads no records.
 func FromSyncs(p Partitions) *Account {
 	p.Source.Reader, p.Target.Reader = nil, nil
 	account, _ := NewSurvey(p).Cover(nil) // only reads can fail
@@ -99,8 +103,9 @@ func usableSyncs(p Partitions) []proof.OffsetPair {
 			continue
 		}
 		if n := len(syncs); n > 0 && s.Target <= syncs[n-1].Target {
-			// In a failback these are records that were replicated again, and the group met the first replica first.
-			// Otherwise the target topic was recreated or truncated, and the earlier syncs describe a log that is gone.
+			// The target offset did not increase. In a failback that means that records were replicated again, and the
+			// earlier sync is kept, because the group read the first replica first. Otherwise the target topic was
+			// recreated or truncated, and the earlier syncs describe a log that is gone.
 			if p.IsFailback || s == syncs[n-1] {
 				continue
 			}
@@ -119,7 +124,7 @@ func (s *Survey) ReplaceSyncs(syncs []proof.OffsetPair) {
 
 // Add gives the survey a range of each log that the caller has read, and expects to correspond.
 func (s *Survey) Add(source, target proof.RecordRange) {
-	g := guess{proof.Range{Start: source.From, End: source.To}, proof.Range{Start: target.From, End: target.To}}
+	g := expectedMatch{proof.Range{Start: source.From, End: source.To}, proof.Range{Start: target.From, End: target.To}}
 	if n := len(s.guesses); n > 0 && s.guesses[n-1] == g {
 		return
 	}
@@ -130,11 +135,12 @@ func (s *Survey) Add(source, target proof.RecordRange) {
 	}
 }
 
-// maxRounds ends a survey whose reads keep raising new questions. A bisection of 2^40 offsets takes fewer.
+// maxRounds limits the rounds of reads, since each round may find new ranges to read. Bisecting 2^40 offsets takes
+// fewer.
 const maxRounds = 64
 
-// Cover reads what is needed to settle the proposals, and returns the account. If a read fails, it returns the error together
-// with the account so far, which is as valid as any other.
+// Cover reads the records that are needed to check the proposed offsets, and returns the resulting Account. If a read
+// fails, it returns the error together with an Account of what was read so far, which is still valid.
 func (s *Survey) Cover(proposals []Proposal) (*Account, error) {
 	s.err, s.lowestCommit, s.highestCommit = nil, s.Source.End, 0
 	needed := proof.Range{Start: s.Target.End}
@@ -143,14 +149,15 @@ func (s *Survey) Cover(proposals []Proposal) (*Account, error) {
 		s.lowestCommit, s.highestCommit = min(s.lowestCommit, p.Commit), max(s.highestCommit, p.Commit)
 	}
 	s.coverRange(needed)
-	// Unconsumed records below an offset must come again, so the log above it matters too.
-	if slices.ContainsFunc(proposals, s.account.passesUnconsumed) {
+	// An offset with unconsumed records below it is safe only if they were replicated again above it. So the rest of
+	// the log must be examined too.
+	if slices.ContainsFunc(proposals, s.account.mayHaveUnconsumedBelow) {
 		s.coverRange(proof.Range{Start: needed.Start, End: s.Target.End})
 	}
 	return s.account, s.err
 }
 
-// Account returns what the evidence so far accounts for.
+// Account returns the Account for the records read so far. It reads nothing.
 func (s *Survey) Account() *Account {
 	if s.account == nil {
 		s.account = s.assess()
@@ -172,7 +179,8 @@ func (s *Survey) coverRange(needed proof.Range) {
 	s.account = s.assess()
 }
 
-// assess has the checker verify the pairs, and then what can be claimed about the gaps between them.
+// assess builds the Account. The checker first verifies which records are paired, and then the claims about the gaps
+// between them.
 func (s *Survey) assess() *Account {
 	s.targetHasMarkers, s.targetIsCompacted = s.HasMarkers || s.target.hasMarkers(), s.IsCompacted || s.target.isCompacted()
 	s.sourceIsCompacted = s.IsCompacted || s.source.isCompacted()
@@ -199,7 +207,8 @@ type readLog struct {
 	records int
 }
 
-// maxHeldRecords limits a readLog to about 100 MB. What it forgets can be read again, or is assumed.
+// maxHeldRecords limits a readLog to about 100 MB. Above that it discards all its records. They are then read again, or
+// their ranges are covered by an assumption.
 const maxHeldRecords = 3 << 20
 
 // add reports whether w has offsets that were not read before.

@@ -15,10 +15,12 @@ type Comparison struct {
 	StaleSyncCount int
 
 	sourceWindow, targetWindow proof.RecordRange
-	source                     []proof.Record   // the records that the replicator reads
-	target                     []proof.Record   // the records that consumers see
-	lastAborted                map[uint64]int64 // by fingerprint: source offset of the last aborted record; filled only for IsolationUnknown
-	holes                      []int32          // holes[j] counts the offsets in targetWindow before target[j] that were compacted away
+	source                     []proof.Record // the records that the replicator reads
+	target                     []proof.Record // the records that consumers see
+	// lastAborted has the source offset of the last aborted record with each fingerprint. It is filled only if the
+	// replicator's isolation level is unknown.
+	lastAborted map[uint64]int64
+	holes       []int32 // holes[j] counts the offsets in targetWindow before target[j] that were compacted away
 
 	// Source records with the same fingerprint form a class. members[first[class]:first[class+1]] are their indexes in source.
 	classes        map[uint64]int32
@@ -59,6 +61,7 @@ func (c *Comparison) Windows() (source, target proof.RecordRange) {
 	return c.sourceWindow, c.targetWindow
 }
 
+// contradicts reports whether the compared records show that an offset sync is wrong.
 func (c *Comparison) contradicts(s Sync) bool {
 	source, target := recordAt(c.sourceWindow, s.Source), recordAt(c.targetWindow, s.Target)
 	switch {
@@ -94,6 +97,7 @@ func recordAt(w proof.RecordRange, offset int64) *proof.Record {
 	return nil
 }
 
+// visible returns the records that a read_committed consumer gets: no transaction markers and no aborted records.
 func visible(records []proof.Record) []proof.Record {
 	return without(records, func(r proof.Record) bool { return r.Kind != proof.Committed })
 }
@@ -151,6 +155,7 @@ func (c *Comparison) replicatesAborted() bool {
 	return false
 }
 
+// classify groups the source records into classes of identical ones, and finds the class of each target record.
 func (c *Comparison) classify() {
 	c.classes = make(map[uint64]int32, len(c.source))
 	classOfSource, ends := make([]int32, len(c.source)), make([]int32, 0, len(c.source)+1)
@@ -217,8 +222,8 @@ func (c *Comparison) intactBelow() int64 {
 	return n
 }
 
-// absent counts the source offsets strictly between after and before whose records were deleted, compacted away or not read.
-func (c *Comparison) absent(after, before int64) int64 {
+// countAbsent counts the source offsets strictly between after and before whose records were deleted, compacted away or not read.
+func (c *Comparison) countAbsent(after, before int64) int64 {
 	records := c.sourceWindow.Records
 	return before - after - 1 - int64(firstFrom(records, before)-firstFrom(records, after+1))
 }

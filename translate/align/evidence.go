@@ -48,11 +48,11 @@ type EvidenceOutsideRange struct {
 	Samples []proof.RecordRange
 }
 
-// Confidence says how sure the alignment is of its own result, so that the search knows whether to read more.
+// Confidence says how sure this package is of a Result. translate/match uses it to decide whether to read more records.
 type Confidence struct {
 	// IsCompared is set if the offset comes from compared records, and is not just a lower bound from the offset syncs.
 	IsCompared bool
-	// Doubts are what records outside the windows could refute.
+	// Doubts are the assumptions behind the offset, which records outside the compared ranges could refute.
 	Doubts proof.Assumptions
 	// MayMatchByChance is set if there are so few records that those of a recreated topic could match them.
 	MayMatchByChance bool

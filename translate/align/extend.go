@@ -6,9 +6,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
-// Extend compares the records of a Gap, and extends the range below it to the end of the target log or merges it with the next range.
-// Towards the log ends, source may stop short. If the records are not the same sequence, or too alike to tell, Extend forgets all ranges
-// and returns false: the cause may be a repeat that affects them too.
+// Extend grows a verified range. source and target hold the records of the offsets that Gap has returned. The range
+// then reaches the end of the target log, or merges with the next range. If there is no next range, source may end
+// before the source's log end.
+//
+// If the records are not the same sequence, or too alike to tell, Extend forgets all ranges and returns false. The
+// replicator may have replicated records again, which would affect the other ranges too.
 func (v *Ranges) Extend(p *PartitionPair, source, target proof.RecordRange) bool {
 	ok := v.extend(p, source, target)
 	if !ok {
@@ -63,6 +66,7 @@ func replicatedRecords(source proof.RecordRange, isolation Isolation) (_ []proof
 
 func hasEveryOffset(w proof.RecordRange) bool { return int64(len(w.Records)) == w.To-w.From }
 
+// areDistinct reports whether the records all differ from each other, and from the last records of the range.
 func (r *verifiedRange) areDistinct(records []proof.Record) bool {
 	all := append(make([]uint64, 0, 2*fewRecords), r.recent...)
 	for _, x := range records {

@@ -7,6 +7,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
+// sourceOffsetBounds is the range of source offsets, both inclusive, that one target record may have been replicated
+// from.
 type sourceOffsetBounds struct {
 	min, max int64
 	index    int32 // index in Comparison.source if the exact source record is known and still exists; else -1
@@ -46,7 +48,7 @@ func (c *Comparison) align(m method) *alignment {
 	if c.alignments[m] == nil {
 		a := &alignment{Comparison: c, method: m}
 		a.boundMatched()
-		a.pinEnclosed()
+		a.matchEnclosedByPosition()
 		if m == byCount {
 			a.countBack()
 		}
@@ -73,11 +75,11 @@ const fewRecords = 8
 func (a *alignment) boundMatched() {
 	// For each target record: the highest and the lowest index in a.source that it can come from. The lowest is stored negated.
 	contentUpper, contentLower := a.boundByContent(forward), a.boundByContent(backward)
-	upper := a.walk(forward, contentUpper)
+	upper := a.boundByOrder(forward, contentUpper)
 	if last := len(a.target) - 1; a.isCaughtUp(upper) {
 		contentLower[last] = -upper[last]
 	}
-	lower := a.walk(backward, contentLower)
+	lower := a.boundByOrder(backward, contentLower)
 	a.origins = make([]sourceOffsetBounds, len(a.target))
 	isAfterDescent := false
 	for j := range a.origins {
@@ -104,15 +106,16 @@ func (a *alignment) boundMatched() {
 	// records just before the two also match.
 	for j := 1; j < len(a.origins) && a.isOrdered(); j++ {
 		before, equals := a.origins[j-1].index, a.equals(a.classOf[j])
-		if before >= 0 && len(equals) == 1 && equals[0] == before+1 && upper[j] == before+1 && a.absent(a.source[before].Offset, a.source[before+1].Offset) == 0 {
+		if before >= 0 && len(equals) == 1 && equals[0] == before+1 && upper[j] == before+1 && a.countAbsent(a.source[before].Offset, a.source[before+1].Offset) == 0 {
 			a.origins[j] = a.originBetween(upper[j], upper[j])
 		}
 	}
 }
 
-// pinEnclosed matches identical records by position if they lie between two exactly matched records. Both logs must have the same sequence
-// there, and the identical records must not occur outside it. Swapping two would not matter: consumers cannot tell them apart.
-func (a *alignment) pinEnclosed() {
+// matchEnclosedByPosition matches identical records by position if they lie between two exactly matched records. Both
+// logs must have the same sequence there, and the identical records must not occur outside it. Swapping two would not
+// matter: consumers cannot tell them apart.
+func (a *alignment) matchEnclosedByPosition() {
 	before := -1
 	for j, after := range a.origins {
 		if after.index < 0 {
@@ -128,6 +131,8 @@ func (a *alignment) pinEnclosed() {
 	}
 }
 
+// isEnclosed reports whether the target records between the indexes before and after equal, one for one, the source
+// records between the origins of those two, and cannot come from anywhere else.
 func (a *alignment) isEnclosed(before, after int) bool {
 	first, last := a.origins[before], a.origins[after]
 	for n := before + 1; n < after; n++ {
@@ -168,7 +173,7 @@ func (a *alignment) originAt(offset int64) sourceOffsetBounds {
 // record of a key, so it removes a later identical record only if that one was aborted.)
 func (a *alignment) boundByContent(direction int32) []int32 {
 	bounds, intactBelow := make([]int32, len(a.target)), a.intactBelow()
-	earliest, latest := a.innerTimes()
+	earliest, latest := a.edgeTimestamps()
 	hasAbortedEqual, mayHaveLostAborted := map[int32]bool{}, false
 	for _, r := range a.sourceWindow.Records {
 		mayHaveLostAborted = mayHaveLostAborted || r.Kind != proof.Committed && a.Isolation != ReadCommitted
@@ -183,7 +188,7 @@ func (a *alignment) boundByContent(direction int32) []int32 {
 			continue
 		}
 		first, last, time := equals[0], equals[len(equals)-1], a.target[j].Time
-		isLast := a.hasSourceEnd() && !(mayHaveLostAborted && a.absent(a.source[last].Offset, a.Source.End) > 0)
+		isLast := a.hasSourceEnd() && !(mayHaveLostAborted && a.countAbsent(a.source[last].Offset, a.Source.End) > 0)
 		if direction == forward && (isLast || time < latest && a.fitsNeighbours(j)) {
 			bounds[j] = last
 		}
@@ -210,9 +215,9 @@ func (a *alignment) fitsNeighbours(j int) bool {
 	return fits(forward, first, 0) || fits(backward, last, 0) || fits(forward, first, fewRecords) && fits(backward, last, fewRecords)
 }
 
-// innerTimes returns the timestamps at the start and end of the compared source range. Records before the range are assumed to be no newer
+// edgeTimestamps returns the timestamps at the start and end of the compared source range. Records before the range are assumed to be no newer
 // than earliest, and those after it no older than latest. Each value comes from several records, since timestamps are only roughly ordered.
-func (a *alignment) innerTimes() (earliest, latest int64) {
+func (a *alignment) edgeTimestamps() (earliest, latest int64) {
 	if a.method < byTimestamp || !a.KeepsTimestamps || len(a.source) == 0 {
 		return math.MaxInt64, math.MinInt64
 	}
@@ -232,11 +237,11 @@ func (a *alignment) isCaughtUp(upper []int32) bool {
 	}
 	isUnique := len(a.equals(a.classOf[j])) == 1
 	if !a.isOrdered() {
-		return isUnique && len(a.classes) >= fewRecords && a.hasTargetStart() && a.absent(a.Source.Start-1, a.Source.End) == 0
+		return isUnique && len(a.classes) >= fewRecords && a.hasTargetStart() && a.countAbsent(a.Source.Start-1, a.Source.End) == 0
 	}
 	newest := a.Syncs[len(a.Syncs)-1]
 	isCounted := j > 0 && upper[j-1] == i-1 && newest.Target >= a.targetWindow.From
-	return (isUnique || isCounted) && a.absent(newest.Source, a.Source.End) == 0
+	return (isUnique || isCounted) && a.countAbsent(newest.Source, a.Source.End) == 0
 }
 
 // walk returns, for each target record, the highest index of a source record that it can be a replica of (backward: the lowest, negated).
@@ -245,7 +250,7 @@ func (a *alignment) isCaughtUp(upper []int32) bool {
 // Each target record advances the bound by one source record, plus one for each offset compacted away on the target. If none of those
 // source records is identical, the replicator dropped them, and the next identical one is the bound. A restart only moves back in the
 // source log, so upper bounds stay valid.
-func (a *alignment) walk(direction int32, byContent []int32) []int32 {
+func (a *alignment) boundByOrder(direction int32, byContent []int32) []int32 {
 	bounds, step := make([]int32, len(a.target)), int64(direction)
 	lastIndex, isLogEdge := int32(len(a.source)-1), a.hasSourceEnd()
 	if direction == backward {
@@ -287,6 +292,7 @@ func (a *alignment) walk(direction int32, byContent []int32) []int32 {
 	return bounds
 }
 
+// nth returns the index of the n-th element of a slice that is scanned in the given direction.
 func nth(n, length int, direction int32) int {
 	if direction == backward {
 		return length - 1 - n
@@ -315,6 +321,7 @@ func nextEqual(equals []int32, previous int32, reach int64, direction int32) int
 	return noBound
 }
 
+// findReplicaOrder fills a.inOrderFrom and a.hasReplica.
 func (a *alignment) findReplicaOrder() {
 	lastCopy, previousCopy := make([]int32, len(a.source)), make([]int32, len(a.target)+1) // both hold 1-based target indexes; 0 means none
 	for j, o := range a.origins {

@@ -8,8 +8,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
-// checkEarlierRecords looks for unconsumed records that a consumer starting at target record j would skip, in the part of the log that was
-// not compared. If it finds one, it returns a lower offset to start at. If it cannot tell, it adds AssumeInOrder to r.
+// checkEarlierRecords looks for unconsumed records that a consumer starting at target record j would skip, in the part
+// of the target log that the comparison does not explain. If there may be one, it returns a lower offset to start at.
+// If it cannot tell, it adds the doubt AssumeInOrder to r.
 func (a *alignment) checkEarlierRecords(r *Result, committed int64, j int, outside EvidenceOutsideRange) (floor int64, isRefuted bool) {
 	unexplained := a.unexplainedBelow(j, r.Offset)
 	if unexplained <= a.Target.Start || committed >= a.Source.End {
@@ -29,12 +30,12 @@ func (a *alignment) checkEarlierRecords(r *Result, committed int64, j int, outsi
 			return a.Target.Start, true
 		}
 		isOrderKnown = earlier <= compared
-		if isOrderKnown && a.leavesNoRoom(unexplained, reach, furthest) {
+		if isOrderKnown && a.syncsRuleOutReplicaBeyond(unexplained, reach, furthest) {
 			return 0, false
 		}
 		pending = reach + 1
 	}
-	if isOrderKnown && furthest.holdsAllFrom(pending) && furthest.areAbsentBelow(r, pending, unexplained, outside.OffsetsByTimestamp) {
+	if isOrderKnown && furthest.hasSourceRecordsFrom(pending) && furthest.areAbsentBelow(r, pending, unexplained, outside.OffsetsByTimestamp) {
 		return 0, false
 	}
 	// Scattered missing records were probably filtered out. A missing block, however, may lie earlier in the target log, out of order.
@@ -45,7 +46,9 @@ func (a *alignment) checkEarlierRecords(r *Result, committed int64, j int, outsi
 	return furthest.checkSamples(r, pending, unexplained, outside.Samples)
 }
 
-// unexplainedBelow returns the target offset below which records may come from beyond the compared source range. It looks before index j.
+// unexplainedBelow returns the target offset at which the explained part of the log before target record j begins. The
+// records below it were not compared, or may come from beyond the compared source range, so they could be unconsumed.
+// offset is the proposed translation.
 func (a *alignment) unexplainedBelow(j int, offset int64) int64 {
 	for n, o := range slices.Backward(a.origins[:j]) {
 		if o.isUnexplained {
@@ -55,6 +58,7 @@ func (a *alignment) unexplainedBelow(j int, offset int64) int64 {
 	return min(offset, a.targetWindow.From)
 }
 
+// highestSync returns the highest source offset of the offset syncs with a target offset in [from, to), or -1.
 func (a *alignment) highestSync(from, to int64) int64 {
 	highest := int64(-1)
 	for _, s := range a.Syncs {
@@ -65,13 +69,16 @@ func (a *alignment) highestSync(from, to int64) int64 {
 	return highest
 }
 
-func (a *alignment) holdsAllFrom(offset int64) bool {
+// hasSourceRecordsFrom reports whether the compared source range reaches from an offset to the log end. Without offset
+// syncs, it is enough that the range has every record that the source still has.
+func (a *alignment) hasSourceRecordsFrom(offset int64) bool {
 	return a.hasSourceEnd() && (a.sourceWindow.From <= offset || !a.isOrdered() && a.hasSourceStart())
 }
 
-// leavesNoRoom reports whether the offset syncs are too close together to hide a replica with source offset > reach at a target
-// offset < below. It counts records, since transaction markers and aborted records inflate offset differences.
-func (a *alignment) leavesNoRoom(below, reach int64, tail *alignment) bool {
+// syncsRuleOutReplicaBeyond reports whether no target offset under below can hold a record from a source offset above
+// reach. That is so if the offset syncs are too close together for the replicator to have got that far between two of
+// them. It counts records, since transaction markers and aborted records inflate offset differences.
+func (a *alignment) syncsRuleOutReplicaBeyond(below, reach int64, tail *alignment) bool {
 	if a.Syncs[0].Target > a.Target.Start {
 		return false // it is unknown what was replicated before the oldest offset sync
 	}
@@ -91,6 +98,7 @@ func (a *alignment) leavesNoRoom(below, reach int64, tail *alignment) bool {
 	return true
 }
 
+// countReplicated counts the compared source records in [from, to) that have a replica. It stops counting at enough.
 func (a *alignment) countReplicated(from, to, enough int64) (n int64) {
 	for i := firstFrom(a.source, from); i < len(a.source) && a.source[i].Offset < to && n < enough; i++ {
 		if a.hasReplica[i] {
@@ -117,6 +125,8 @@ func (a *alignment) areAbsentBelow(r *Result, pending, offset int64, firstAt map
 	return oldest == math.MaxInt64 || a.isAbsentByTime(r, oldest, offset, firstAt)
 }
 
+// isAbsentByTime reports whether ListOffsets shows that every target record below offset is older than time. firstAt
+// has the results so far. If it lacks this one, r is marked so that the caller looks it up.
 func (a *alignment) isAbsentByTime(r *Result, time, offset int64, firstAt map[int64]int64) bool {
 	first, isKnown := firstAt[time]
 	if !isKnown && a.KeepsTimestamps {
@@ -143,7 +153,7 @@ func oldestOf(records []proof.Record) int64 {
 // checkSamples searches the samples for a record that a consumer would skip: one with target offset < below and source offset >= pending.
 // If it finds one, it returns the end of the previous sample as the offset to start at instead.
 func (a *alignment) checkSamples(r *Result, pending, below int64, samples []proof.RecordRange) (floor int64, isRefuted bool) {
-	_, latest := a.align(byTimestamp).innerTimes()
+	_, latest := a.align(byTimestamp).edgeTimestamps()
 	isPending := func(x proof.Record) bool {
 		equals := a.equals(a.class(x))
 		return len(equals) > 0 && a.source[equals[0]].Offset >= pending && !a.hasReplica[equals[0]]

@@ -19,9 +19,10 @@ const maxUnsyncedOffsets = 128
 
 // Ranges is an interval index of the source offsets of one partition whose exact translation is proved. The zero value is empty.
 //
-// A range begins as one offset that TranslateOffset proved exact, and grows by an unbroken comparison. Each step from an offset that skips
-// nothing, over a record that is equal on both sides, leads to another that skips nothing. The offsets are exact as well if the comparison
-// ends at another exact offset or at the end of the target log, since no consumed record can then follow.
+// A range begins as one offset that Comparison.TranslateOffset proved exact, and grows as the following records are
+// compared. If an offset skips nothing and the next record is equal in both logs, then the offset after that record
+// skips nothing either. These offsets are also exact if the comparison ends at another exact offset or at the end of
+// the target log, since no consumed record can then follow.
 //
 // Ranges cannot see what later happens to the logs. Call Clear after a truncation or recreation, and Observe for every new offset sync.
 // Until the sync of a restart arrives, an offset inside a range still skips nothing, but may have become a cause of duplicates.
@@ -34,8 +35,9 @@ type Ranges struct {
 type verifiedRange struct {
 	from, to proof.OffsetPair
 	runs     []run
-	// The source offsets from to.Source up to unreplicatedTo hold records that had no replica when the logs ended at sourceEnd and
-	// to.Target. A longer source log may end in a marker that aborts them.
+	// The source records from to.Source up to unreplicatedTo were not replicated yet when the source log ended at
+	// sourceEnd and the target log at to.Target. That count is valid only while the source ends there: a later
+	// transaction marker may abort them.
 	unreplicatedTo, sourceEnd int64
 	hasSourceGaps             bool // the source has transaction markers, so that its offsets advance faster than the target's
 	// recent has the fingerprints of the source records just below to.Source. An equal record could be one of them, replicated again.
@@ -62,7 +64,8 @@ func (v *Ranges) TranslateOffset(p *PartitionPair, committed int64) (_ Result, i
 	if n := len(v.ranges); n > 0 && (v.ranges[n-1].to.Source > p.Source.End || v.ranges[n-1].to.Target > p.Target.End) {
 		v.Clear() // a log was truncated
 	}
-	for _, s := range slices.Backward(p.Syncs[max(0, len(p.Syncs)-fewRecords):]) { // these may be older than a range, and still be news to it
+	// Check the newest offset syncs again: a range that was added after they arrived has not been checked against them.
+	for _, s := range slices.Backward(p.Syncs[max(0, len(p.Syncs)-fewRecords):]) {
 		v.Observe(s)
 	}
 	i := v.indexAtOrBelow(committed)
@@ -118,6 +121,7 @@ func (v *Ranges) Add(c *Comparison, committed int64, r Result) {
 	}
 }
 
+// remember keeps the fingerprints of the last few of the given source records in r.recent.
 func (r *verifiedRange) remember(source []proof.Record) {
 	for _, x := range source[max(0, len(source)-fewRecords):] {
 		if len(r.recent) == fewRecords {
@@ -139,7 +143,8 @@ func (v *Ranges) Gap(p *PartitionPair, committed int64) (from, to proof.OffsetPa
 	}
 }
 
-// Observe forgets all ranges if an offset sync contradicts one, and otherwise those after which the logs have grown unequally.
+// Observe checks the ranges against a new offset sync. If the sync contradicts one, it forgets all of them. Otherwise
+// it forgets each range after which the source and target logs have grown by different amounts.
 func (v *Ranges) Observe(s Sync) {
 	for i := range v.ranges {
 		if v.ranges[i].isRefutedBy(s) {

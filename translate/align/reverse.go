@@ -28,11 +28,13 @@ func (c *Comparison) TranslateOffsetBack(committed int64, outside EvidenceOutsid
 	return r
 }
 
+// verifyReverse translates a committed target offset back to the source, with the assumptions of this alignment's
+// method.
 func (a *alignment) verifyReverse(committed int64, outside EvidenceOutsideRange) Result {
 	r := Result{Offset: a.Source.Start, High: a.Source.End, MaxDuplicates: a.Source.End - a.Source.Start, TimestampToLookUp: -1}
 	j := firstFrom(a.target, committed)
 	// Fall back to the source's log start. The source may still have records that the target has deleted.
-	if committed < a.targetWindow.From || j == len(a.target) && !a.hasTargetEnd() || a.isFeatureless(j) {
+	if committed < a.targetWindow.From || j == len(a.target) && !a.hasTargetEnd() || a.isTooRepetitive(j) {
 		return r
 	}
 	previous, next := a.replicatedAround(j)
@@ -64,7 +66,7 @@ func (a *alignment) verifyReverse(committed int64, outside EvidenceOutsideRange)
 	if isUncompared && a.isOrdered() {
 		r.Confidence = r.withDoubt(proof.AssumeSyncsCurrent)
 	}
-	if !a.isDated() && len(a.source) < fewRecords { // too few records: a recreated topic could match by chance
+	if !a.hasUsefulTimestamps() && len(a.source) < fewRecords { // too few records: a recreated topic could match by chance
 		r.Confidence = r.withDoubt(proof.AssumeUniqueRecords)
 		r.MayMatchByChance = true
 	}
@@ -107,12 +109,12 @@ func (a *alignment) lowestSync() int64 {
 	return slices.MinFunc(a.Syncs, func(x, y Sync) int { return cmp.Compare(x.Source, y.Source) }).Source
 }
 
-// isFeatureless reports whether the records around target record j are so repetitive that a recreated source topic would match them too.
-func (a *alignment) isFeatureless(j int) bool {
-	return !a.isDated() && 2*len(a.classes) <= len(a.source) && !a.isInIrregularSequence(min(j, len(a.origins)-1))
+// isTooRepetitive reports whether the records around target record j are so repetitive that a recreated source topic would match them too.
+func (a *alignment) isTooRepetitive(j int) bool {
+	return !a.hasUsefulTimestamps() && 2*len(a.classes) <= len(a.source) && !a.isInIrregularSequence(min(j, len(a.origins)-1))
 }
 
-func (a *alignment) isDated() bool {
+func (a *alignment) hasUsefulTimestamps() bool {
 	return a.KeepsTimestamps && len(a.source) > 0 && a.source[0].Time != a.source[len(a.source)-1].Time
 }
 
@@ -173,5 +175,5 @@ func (a *alignment) resumesWithoutDuplicates(r *Result, j int, outside EvidenceO
 	case !a.isOrdered() || a.highestSync(0, unexplained) >= r.Offset:
 		return false
 	}
-	return a.leavesNoRoom(unexplained, r.Offset-1, a) || a.hasSourceEnd() && a.areAbsentBelow(r, r.Offset, unexplained, outside.OffsetsByTimestamp)
+	return a.syncsRuleOutReplicaBeyond(unexplained, r.Offset-1, a) || a.hasSourceEnd() && a.areAbsentBelow(r, r.Offset, unexplained, outside.OffsetsByTimestamp)
 }

@@ -50,7 +50,7 @@ func (a *alignment) boundUnmatchedRange(from, to int, isSourceIntact bool) {
 	if from == 0 && a.hasTargetStart() {
 		below = -1
 	}
-	isTargetOnly := below < after.max && (after.max != unbounded || to == len(a.origins)) && !a.hasFreeOffset(below, min(after.max, a.Source.End), a.target[from])
+	isTargetOnly := below < after.max && (after.max != unbounded || to == len(a.origins)) && !a.hasPossibleOriginBetween(below, min(after.max, a.Source.End), a.target[from])
 	isTargetOnly = isTargetOnly && (isBetweenAscending || a.hasSourceEnd()) // otherwise the source records may simply not have been read
 	isNewer := a.method >= byTimestamp && a.KeepsTimestamps && before.index >= 0 && (isBetweenAscending || to == len(a.origins)) &&
 		!slices.ContainsFunc(a.target[from:to], func(r proof.Record) bool { return r.Time <= a.target[from-1].Time })
@@ -75,11 +75,11 @@ func (a *alignment) boundUnmatchedRange(from, to int, isSourceIntact bool) {
 	}
 }
 
-// hasFreeOffset reports whether the unmatched target record r could come from a source offset in (after, before). That takes a source
+// hasPossibleOriginBetween reports whether the unmatched target record r could come from a source offset in (after, before). That takes a source
 // record that was deleted, was not read, or is aborted and identical to r.
-func (a *alignment) hasFreeOffset(after, before int64, r proof.Record) bool {
+func (a *alignment) hasPossibleOriginBetween(after, before int64, r proof.Record) bool {
 	aborted, hasAborted := a.lastAborted[r.Fingerprint]
-	return a.absent(after, before) > 0 || hasAborted && aborted > after
+	return a.countAbsent(after, before) > 0 || hasAborted && aborted > after
 }
 
 // possibleOriginBelow returns the highest source offset below offset that may have been replicated, skipping transaction markers.
@@ -119,6 +119,8 @@ func (a *alignment) countBack() {
 	}
 }
 
+// countBackFrom matches records by position, going back from a pair of offsets to the previous offset sync. See
+// countBack.
 func (a *alignment) countBackFrom(sourceOffset, targetOffset int64, previous Sync) {
 	from, to, i := firstFrom(a.target, previous.Target+1), firstFrom(a.target, targetOffset), firstFrom(a.source, sourceOffset)
 	var offsets []int64

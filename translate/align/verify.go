@@ -12,7 +12,7 @@ func (c *Comparison) TranslateOffset(committed int64, outside EvidenceOutsideRan
 	if c.KeepsTimestamps && (!best.IsExact() || best.Doubts != 0) {
 		// If best depends on assumptions, prefer the result that uses timestamps even if it is lower: timestamps can refute them.
 		if r := c.align(byTimestamp).verify(committed, outside); r.Offset >= best.Offset || best.Doubts != 0 {
-			best = c.regrade(best, r, proof.AssumeUniqueRecords)
+			best = c.addDoubtIfNeeded(best, r, proof.AssumeUniqueRecords)
 		}
 	}
 	if best.FoundFirstUnconsumed {
@@ -25,11 +25,12 @@ func (c *Comparison) TranslateOffset(committed int64, outside EvidenceOutsideRan
 	r.HasDuplicates = r.HasDuplicates || !c.isOrdered() && slices.ContainsFunc(c.classOf, c.hasSurplus)
 	// r was found by assuming that there are no duplicates, so its upper bounds must come from best, which did not assume that.
 	r.High, r.MaxDuplicates = max(best.High, r.Offset), min(best.MaxDuplicates, c.Target.End-r.Offset)
-	return c.regrade(best, r, proof.AssumeReplicatedOnce)
+	return c.addDoubtIfNeeded(best, r, proof.AssumeReplicatedOnce)
 }
 
-// regrade marks r as depending on the assumption premise, unless the earlier result reached the same offset without that assumption.
-func (c *Comparison) regrade(earlier, r Result, premise proof.Assumptions) Result {
+// addDoubtIfNeeded marks r as depending on the assumption premise, unless the earlier result reached the same offset
+// without that assumption.
+func (c *Comparison) addDoubtIfNeeded(earlier, r Result, premise proof.Assumptions) Result {
 	r.TimestampToLookUp = max(r.TimestampToLookUp, earlier.TimestampToLookUp)
 	switch {
 	case r.Offset == earlier.Offset && earlier.Doubts&^r.Doubts == 0:
@@ -40,8 +41,9 @@ func (c *Comparison) regrade(earlier, r Result, premise proof.Assumptions) Resul
 	return r
 }
 
+// verify translates a committed source offset, with the assumptions of this alignment's method.
 func (a *alignment) verify(committed int64, outside EvidenceOutsideRange) Result {
-	j, offset, isCompared := a.resume(committed)
+	j, offset, isCompared := a.resumeOffset(committed)
 	r := Result{Offset: offset, Confidence: Confidence{IsCompared: isCompared}, TimestampToLookUp: -1}
 	if offset > a.Target.Start {
 		if floor, isRefuted := a.checkEarlierRecords(&r, committed, j, outside); isRefuted {
@@ -59,7 +61,7 @@ func (a *alignment) verify(committed int64, outside EvidenceOutsideRange) Result
 	if a.isOrdered() && isUncompared && offset > a.Target.Start && !a.confirmsSync() && !outside.Tail.confirmsSync() {
 		r.Confidence = r.withDoubt(proof.AssumeSyncsCurrent)
 	}
-	if r.MaxDuplicates > 0 && a.outrunsSource(j) {
+	if r.MaxDuplicates > 0 && a.hasExcessRecordsAtEnd(j) {
 		r.HasDuplicates = true
 		return r
 	}
@@ -78,9 +80,9 @@ func (a *alignment) reliesOnUnsyncedRestart(j int, committed int64) bool {
 	return false
 }
 
-// outrunsSource reports whether the target ends in more identical records, from index j on, than the source has. Either some were
+// hasExcessRecordsAtEnd reports whether the target ends in more identical records, from index j on, than the source has. Either some were
 // replicated twice, or the offset syncs belong to another flow.
-func (a *alignment) outrunsSource(j int) bool {
+func (a *alignment) hasExcessRecordsAtEnd(j int) bool {
 	n := len(a.origins) - 1
 	return n > j && a.holes[n] == a.holes[j] && len(a.equals(a.classOf[n])) > 1 && a.origins[n].max != unbounded && a.origins[n].max == a.origins[n-1].max &&
 		int64(n-j) > a.origins[n].max-a.origins[j].max
@@ -100,8 +102,8 @@ func (a *alignment) lowerBound(offset int64, r Result) Result {
 	}
 }
 
-// resume returns the target offset at which a consumer must start, and its index j in a.target. It uses only compared records and syncs.
-func (a *alignment) resume(committed int64) (j int, offset int64, isCompared bool) {
+// resumeOffset returns the target offset at which a consumer must start, and its index j in a.target. It uses only compared records and syncs.
+func (a *alignment) resumeOffset(committed int64) (j int, offset int64, isCompared bool) {
 	if committed >= a.sourceWindow.From || a.hasSourceStart() {
 		j = a.firstNeeded(committed)
 	}
@@ -135,9 +137,12 @@ func (a *alignment) isConsumed(j int, committed int64) bool {
 	return (o.max < committed || committed >= a.Source.End) && !(o.isTargetOnly && a.HasOtherProducers)
 }
 
-// firstOfOtherProducers returns the index at which the unmatched records before target[j] begin, if other producers may have written
-// some of them, and else j. They pass for replicas of consumed records only if the source has had enough records since the last known
-// replica, or, where none is known, has lost the last record that the group consumed.
+// firstOfOtherProducers returns the index at which the unmatched records just before target[j] begin, if other
+// producers may have written some of them. Otherwise it returns j.
+//
+// Unmatched records may also be replicas of consumed records that the source has deleted. They count as such only if
+// the source has had enough offsets since the last known replica. If the unmatched records begin before the compared
+// range, the source must also have lost the last record that the group consumed.
 func (a *alignment) firstOfOtherProducers(j int, committed int64) int {
 	if !a.HasOtherProducers {
 		return j
@@ -160,7 +165,7 @@ func (a *alignment) firstOfOtherProducers(j int, committed int64) int {
 	}
 	records := int64(j-from) + max(0, a.targetWindow.From-known.Target-1) // any unread offset may hold one
 	i := firstFrom(a.source, committed)
-	hasLastConsumed := i > 0 && a.absent(a.source[i-1].Offset, committed) == 0
+	hasLastConsumed := i > 0 && a.countAbsent(a.source[i-1].Offset, committed) == 0
 	if hasKnown && records > committed-known.Source-1 || from == 0 && !a.hasTargetStart() && hasLastConsumed {
 		return from
 	}
@@ -190,6 +195,7 @@ func (a *alignment) firstNeeded(committed int64) int {
 	return needed
 }
 
+// highestOrigin returns the highest source offset that a target record from index j on is known to come from, or -1.
 func (a *alignment) highestOrigin(j int) int64 {
 	highest := int64(-1)
 	for _, o := range a.origins[j:] {
@@ -250,6 +256,7 @@ func (a *alignment) beginsUnconsumed(j int, committed int64) bool {
 	return o.min >= committed || o.max >= committed && o.max != unbounded && len(a.equals(a.classOf[j])) == 1
 }
 
+// countLosses sets r.Unreplicated and r.BeforeTargetStart for a consumer starting at target record j.
 func (a *alignment) countLosses(r *Result, committed int64, j int) {
 	i, replicated := firstFrom(a.source, committed), int64(-1)
 	for _, o := range a.origins[:j] {

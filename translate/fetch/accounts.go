@@ -7,8 +7,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/match"
 )
 
-// certify has the offsets that a search has proposed checked, and stores them. at has their indexes in l.positions. An offset whose
-// check fails for a read error is not stored.
+// certify checks that the proposed target offsets skip no record, lowers those that might, and stores the results in
+// l.answers. at has their indexes in l.positions. If a read fails during the check, nothing is stored.
 func (l *locator) certify(finder *match.Locator, at []int, proposals []*match.Proposal) error {
 	var offered []*match.Proposal
 	for n, i := range at {
@@ -28,8 +28,9 @@ func (l *locator) certify(finder *match.Locator, at []int, proposals []*match.Pr
 	return nil
 }
 
-// accountForBounds gives the offsets that records did not locate an account from those records that were read. Their bounds
-// from the offset syncs must not pass what the records show.
+// accountForBounds handles the offsets that comparing records did not translate, and that will get a lower bound from
+// the offset syncs instead. It gives them an account.Account of the records that were read, so that the plan can check
+// whether that bound skips any.
 func (l *locator) accountForBounds(finder *match.Locator, at []int) {
 	var unlocated []int
 	for _, i := range at {
@@ -45,8 +46,9 @@ func (l *locator) accountForBounds(finder *match.Locator, at []int) {
 	}
 }
 
-// accountByTarget reads the target where it has more offsets than a source that cannot be read. That shows whether the surplus is a
-// restart's repeat, or the records of other producers.
+// accountByTarget builds the account.Account for a partition whose source cannot be read. It reads the target where
+// that has grown more than the source between two offset syncs. The records show whether the surplus is duplicates from
+// a restart of the replicator, or comes from other producers.
 func (l *locator) accountByTarget(p *partitionPair, dst *partitionReader) {
 	partitions := l.partitionsOf(p)
 	partitions.Target.Reader = match.TargetReader(dst)
@@ -55,7 +57,8 @@ func (l *locator) accountByTarget(p *partitionPair, dst *partitionReader) {
 	l.setAccount(p.indexes, found)
 }
 
-// accountBySyncs gives every offset that has neither a translation nor an account yet one from the offset syncs alone.
+// accountBySyncs builds an account.Account from the offset syncs alone, for every offset that has neither a translation
+// nor an Account yet. The plan needs one to check that an offset skips no record.
 func (l *locator) accountBySyncs() {
 	for _, p := range l.pairs {
 		var found *account.Account
@@ -81,6 +84,7 @@ func (l *locator) partitionsOf(p *partitionPair) account.Partitions {
 	return p.syncs.Partitions(source, p.dst.Bounds, p.locator())
 }
 
+// boundProposals proposes, for each of the given indexes in l.positions, the lower bound from the offset syncs.
 func (l *locator) boundProposals(at []int) (proposals []account.Proposal) {
 	for _, i := range at {
 		if b := l.answers[i].SyncBounds; b != nil && !l.positions[i].IsLogEnd {

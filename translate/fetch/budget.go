@@ -27,7 +27,7 @@ type budgetTracker struct {
 	timedOut atomic.Bool
 }
 
-// newTracker starts the budget's time, for a job with this many source partitions.
+// newTracker starts the clock of the read budget, for a job with this many source partitions.
 func (b ReadBudget) newTracker(partitions int) *budgetTracker {
 	b.Bytes = max(b.Bytes, b.BytesPerPartition*int64(partitions))
 	x := &budgetTracker{limits: b, begun: time.Now()}

@@ -18,9 +18,10 @@ const (
 	// usually truncated and discarded, so a fetch should hold several.
 	batchesPerPage = 4
 	maxPageBytes   = 8 << 20
-	// maxCachedRecords limits the records in the caches of all deep searches together, to about 100 MB.
+	// maxCachedRecords limits the memory of the searches that are exempt from maxSharedRecords (see maxDeepSearches).
+	// Together their caches hold about 100 MB.
 	maxCachedRecords = 2 << 20
-	// maxRecordsPerCache is the share of one cache: each deep search has one for the source and one for the target.
+	// maxRecordsPerCache is the share of one cache. Each search has one for the source and one for the target.
 	maxRecordsPerCache = maxCachedRecords / (2 * maxDeepSearches)
 )
 

@@ -23,12 +23,15 @@ const (
 	// minShareFetches and minShareBytes are guaranteed to each offset while the overall budget lasts: two fetches from each cluster.
 	minShareFetches = 4
 	minShareBytes   = minShareFetches * firstPageBytes
-	// maxBorrowedBytes is how far a search may exceed its share, with what others left over. That saves the round trips of a retry.
+	// maxBorrowedBytes is how far a search may exceed its share of the read budget, using bytes that other searches
+	// have left over. That saves the round trips of a retry.
 	maxBorrowedBytes = 4 << 20
 	progressEvery    = 100 * time.Millisecond
 )
 
-func (l *locator) byRecords(ctx context.Context) {
+// translateByRecords translates the offsets by comparing source and target records. Partitions that need more than
+// their share of the read budget are retried with what the others have left.
+func (l *locator) translateByRecords(ctx context.Context) {
 	defer l.accountBySyncs()
 	if !l.opts.CompareRecords {
 		for i := range l.answers {
@@ -68,7 +71,7 @@ func (l *locator) byRecords(ctx context.Context) {
 			}
 		}
 		if len(moved) > 0 && b.exhausted() == "" {
-			l.readExtents(bctx, moved)
+			l.readLogOffsets(bctx, moved)
 			for _, p := range moved {
 				p.needsRefresh, p.wasRefreshed = false, true
 				if l.rejectIfUnreadable(p) {
@@ -128,7 +131,7 @@ func (l *locator) beginReading(ctx context.Context, partitions int) (context.Con
 // offset to be translated between them.
 func (l *locator) rejectIfUnreadable(p *partitionPair) bool {
 	for _, x := range []struct {
-		of   logExtent
+		of   logOffsets
 		at   plan.ClusterPartition
 		what string
 	}{{p.src, p.from, "records cannot be compared without reading the source"}, {p.dst, p.to, "the target log could not be read"}} {
@@ -167,7 +170,8 @@ func (l *locator) comparePendingPartitions(ctx context.Context, todo []*partitio
 	})
 }
 
-// runSearches runs n searches and reports their progress. A small read budget allows fewer at once, or all would spend it and none finish.
+// runSearches calls do for 0 to n-1, concurrently, and reports the progress. With a small read budget it runs fewer
+// searches at once. Otherwise they would use up the budget together, and none would finish.
 func (l *locator) runSearches(activity, unit string, n int, do func(i int, memory *lease)) {
 	const bytesPerSearch = 4 * minShareBytes
 	limit := cmp.Or(l.opts.Parallelism, int(min(max(l.budget.left()/bytesPerSearch, maxDeepSearches), maxSearches)))
@@ -207,7 +211,7 @@ func (l *locator) compare(ctx context.Context, p *partitionPair, cacheSize int, 
 	o.WantsProof = l.opts.WantsProof
 	o.BeforeLargeRead = func() {
 		if !isLarge {
-			m.memory.makeDeep()
+			m.memory.exemptFromSharedLimit()
 			largeReads.Lock()
 			isLarge = true
 		}
@@ -220,7 +224,7 @@ func (l *locator) compare(ctx context.Context, p *partitionPair, cacheSize int, 
 	if p.nearbySyncs != nil {
 		o.MaxSyncGap = p.nearbySyncs.MaxSyncGap
 	}
-	finder := match.NewLocator(src, dst, p.anchors(), o)
+	finder := match.NewLocator(src, dst, p.usableSyncs(), o)
 	found := l.propose(p, finder, m, dst)
 	m.refused = false
 	m.grantMinShare()
@@ -247,7 +251,8 @@ type proposedOffsets struct {
 	wasRefused []bool // the search wanted more than its share of the read budget
 }
 
-// propose searches for the pending offsets of a partition. It leaves those in p.todo that need another attempt.
+// propose searches the target for the pending offsets of a partition. The results are not yet checked for skipped
+// records. Offsets that need another attempt stay in p.todo.
 func (l *locator) propose(p *partitionPair, finder *match.Locator, m *allowance, dst *partitionReader) (found proposedOffsets) {
 	var again []int
 	add := func(i int, proposal *match.Proposal, wasRefused bool) {
@@ -308,9 +313,9 @@ func (l *locator) failOnPanic(p *partitionPair, pending *[]int, begun []int) {
 // largeReads limits memory use by letting only one partition at a time read large offset ranges.
 var largeReads sync.Mutex
 
-// anchors returns the offset syncs that a record comparison may start from. It returns nil if a sync that was dropped to save memory had a
+// usableSyncs returns the offset syncs that a record comparison may start from. It returns nil if a sync that was dropped to save memory had a
 // higher source offset than all remaining ones, because those are then unreliable.
-func (p *partitionPair) anchors() []syncstore.Sync {
+func (p *partitionPair) usableSyncs() []syncstore.Sync {
 	if p.nearbySyncs == nil {
 		return nil
 	}

@@ -27,6 +27,7 @@ type TargetTopicQuery struct {
 // samplePage is the initial fetch size for sampling. Most samples are just the last few records of a partition.
 const samplePage = 16 << 10
 
+// sampler finds target topics by comparing samples of their records with those of the source topics.
 type sampler struct {
 	*locator
 	TargetTopicQuery
@@ -106,7 +107,7 @@ func (l *locator) topicReaders(ctx context.Context, alias, topic string, partiti
 		places[p] = plan.ClusterPartition{Cluster: alias, TopicPartition: kafka.TopicPartition{Topic: topic, Partition: int32(p)}}
 	}
 	var sides []match.PartitionReader
-	for p, x := range l.extentsOf(ctx, alias, places) {
+	for p, x := range l.logOffsetsOn(ctx, alias, places) {
 		if x.err != nil {
 			return nil, x.err
 		}
@@ -146,6 +147,8 @@ func (s *sampler) sampleFingerprints(ctx context.Context, c Cluster, topic strin
 	return match.SampleFingerprints(sides, cmp.Or(s.PreservedFields, match.FieldValue))
 }
 
+// unclaimedTopics holds samples of the target topics whose names match no source topic. Only their content can pair
+// them.
 type unclaimedTopics struct {
 	seenIn map[uint64][]string // topic names by record fingerprint
 	unread []string

@@ -45,6 +45,7 @@ type Stats struct {
 	ReadSyncsDuration, ListOffsetsDuration, CompareDuration time.Duration
 }
 
+// locator holds the state of one call that translates offsets. answers[i] is the result for positions[i].
 type locator struct {
 	opts      Options
 	clusters  map[string]Cluster
@@ -55,7 +56,8 @@ type locator struct {
 	budget    *budgetTracker
 	pool      recordPool
 	stats     Stats
-	// consumedLost has, by index into positions, how far a commit lies beyond the offset at which the source was truncated.
+	// consumedLost has, by index into positions, the number of offsets that a group had consumed and the source then
+	// lost in a log truncation.
 	consumedLost map[int]int64
 }
 
@@ -108,20 +110,20 @@ func TranslateOffsets(ctx context.Context, clusters []Cluster, ps []plan.Transla
 	l.readSyncs(ctx)
 	l.stats.ReadSyncsDuration = time.Since(begun)
 	begun = time.Now()
-	l.readExtents(ctx, l.pairs)
+	l.readLogOffsets(ctx, l.pairs)
 	l.stats.ListOffsetsDuration = time.Since(begun)
 	if err := cmp.Or(context.Cause(ctx), l.unreachableError()); err != nil {
 		return nil, l.stats, err
 	}
-	l.byRanges()
-	l.byTimes(ctx)
+	l.boundByOffsetSyncs()
+	l.lookUpFallbackTimestamps(ctx)
 	begun = time.Now()
-	l.byRecords(ctx)
+	l.translateByRecords(ctx)
 	l.stats.CompareDuration = time.Since(begun)
 	if err := context.Cause(ctx); err != nil && wire.AsDeadlineError(err) == nil { // after --deadline, return the partial results
 		return nil, l.stats, err
 	}
-	l.boundCounts()
+	l.estimateMissingImpacts()
 	return l.answers, l.stats, nil
 }
 
@@ -142,8 +144,8 @@ func (l *locator) unreachableError() error {
 	return nil
 }
 
-// byRanges fills in, for each offset to translate, both partitions' log offsets and the target offset range that the offset syncs imply.
-func (l *locator) byRanges() {
+// boundByOffsetSyncs fills in, for each offset to translate, both partitions' log offsets and the target offset range that the offset syncs imply.
+func (l *locator) boundByOffsetSyncs() {
 	for _, p := range l.pairs {
 		source, target := p.src.Bounds, p.dst.Bounds
 		ends := ranges.LogEnds{Source: -1, Target: -1}
@@ -205,9 +207,9 @@ func addReason(a *plan.TranslationResult, why string) {
 	}
 }
 
-// boundCounts estimates duplicates and skipped records for results that have no exact counts. It assumes that the correct offset lies
+// estimateMissingImpacts estimates duplicates and skipped records for results that have no exact counts. It assumes that the correct offset lies
 // within SyncBounds or, without those, anywhere in the target log.
-func (l *locator) boundCounts() {
+func (l *locator) estimateMissingImpacts() {
 	for i := range l.answers {
 		a := &l.answers[i]
 		if a.Impacts != nil {

@@ -12,14 +12,15 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-type logExtent struct {
+// logOffsets holds a partition's log start, last stable and log end offsets, or the error from listing them.
+type logOffsets struct {
 	match.Bounds
 	err error
 }
 
-// readExtents lists the log start, last stable and log end offsets of each source and target partition. It reads the cluster that
+// readLogOffsets lists the log start, last stable and log end offsets of each source and target partition. It reads the cluster that
 // MirrorMaker 2 writes to first, so that every replicated record is also within the offsets read from the other cluster.
-func (l *locator) readExtents(ctx context.Context, ps []*partitionPair) {
+func (l *locator) readLogOffsets(ctx context.Context, ps []*partitionPair) {
 	copies, originals := map[string][]plan.ClusterPartition{}, map[string][]plan.ClusterPartition{}
 	for _, p := range ps {
 		c, o := p.to, p.from
@@ -29,8 +30,8 @@ func (l *locator) readExtents(ctx context.Context, ps []*partitionPair) {
 		copies[c.Cluster] = append(copies[c.Cluster], c)
 		originals[o.Cluster] = append(originals[o.Cluster], o)
 	}
-	cs := l.extents(ctx, copies)
-	os := l.extents(ctx, originals)
+	cs := l.logOffsetsByPartition(ctx, copies)
+	os := l.logOffsetsByPartition(ctx, originals)
 	for _, p := range ps {
 		p.src, p.dst = os[p.from], cs[p.to]
 		if p.syncs.IsFailback {
@@ -39,8 +40,8 @@ func (l *locator) readExtents(ctx context.Context, ps []*partitionPair) {
 	}
 }
 
-func (l *locator) extents(ctx context.Context, by map[string][]plan.ClusterPartition) map[plan.ClusterPartition]logExtent {
-	out := map[plan.ClusterPartition]logExtent{}
+func (l *locator) logOffsetsByPartition(ctx context.Context, by map[string][]plan.ClusterPartition) map[plan.ClusterPartition]logOffsets {
+	out := map[plan.ClusterPartition]logOffsets{}
 	var mu sync.Mutex
 	var wg sync.WaitGroup
 	for alias, places := range by {
@@ -48,7 +49,7 @@ func (l *locator) extents(ctx context.Context, by map[string][]plan.ClusterParti
 		places = slices.Compact(places)
 		l.opts.Progress(fmt.Sprintf("log offsets of %d partitions on %s", len(places), alias))
 		wg.Go(func() {
-			es := l.extentsOf(ctx, alias, places)
+			es := l.logOffsetsOn(ctx, alias, places)
 			mu.Lock()
 			defer mu.Unlock()
 			for i, p := range places {
@@ -60,8 +61,8 @@ func (l *locator) extents(ctx context.Context, by map[string][]plan.ClusterParti
 	return out
 }
 
-func (l *locator) extentsOf(ctx context.Context, alias string, places []plan.ClusterPartition) []logExtent {
-	out := make([]logExtent, len(places))
+func (l *locator) logOffsetsOn(ctx context.Context, alias string, places []plan.ClusterPartition) []logOffsets {
+	out := make([]logOffsets, len(places))
 	cl := l.clusters[alias]
 	if cl.Client == nil {
 		for i := range out {

@@ -61,6 +61,7 @@ func (l *locator) narrow(p *partitionPair, a *plan.TranslationResult, sourceOffs
 	}
 }
 
+// targetRecords holds the offsets of the records in a range of the target log, so that they can be counted.
 type targetRecords struct {
 	from, to        int64
 	offsets         []int64 // offsets of non-aborted data records

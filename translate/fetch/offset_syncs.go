@@ -24,7 +24,8 @@ type SyncStats struct {
 	Err                  error
 }
 
-// syncRecipients lists the partition pairs that need one source partition's offset syncs. The swapped field holds those of a failback.
+// syncRecipients lists the partition pairs that need the offset syncs of one replicated partition. While the
+// offset-syncs topic is read, each sync for that partition is passed on to all of them.
 type syncRecipients struct {
 	count   int
 	writers dualWriterDetector
@@ -32,6 +33,7 @@ type syncRecipients struct {
 	swapped []*partitionPair
 }
 
+// syncTopic is an offset-syncs topic to read, with the partitions whose syncs are needed.
 type syncTopic struct {
 	cluster, topic string
 	parts          map[kafka.TopicPartition]*syncRecipients

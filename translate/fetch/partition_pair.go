@@ -23,7 +23,7 @@ type partitionPair struct {
 	syncCount     int
 	noSyncsReason string
 	syncsErr      error
-	src, dst      logExtent
+	src, dst      logOffsets
 	verified      *match.VerifiedRanges // nil unless offsets are translated round after round
 
 	readErr error                  // a failed read, which is not worth repeating in this round

@@ -9,23 +9,27 @@ import (
 
 // allowance is the share of the read budget for one source partition and its target partition together.
 type allowance struct {
-	budget     *budgetTracker
-	memory     *lease
-	left       int64 // unspent bytes
-	spent      int64
-	fetches    int   // how many more are allowed even if no bytes are left
+	budget *budgetTracker
+	memory *lease
+	left   int64 // unspent bytes
+	spent  int64
+	// fetches is how many more fetches are allowed even if no bytes are left.
+	fetches    int
 	borrowable int64 // bytes that may still be taken from the shares that finished searches left over
-	refused    bool
-	wanted     int64 // bytes to reserve for a retry, after a read was too large for this allowance
-	failure    error // last read error; the comparison may continue with a less exact result
+	// refused is set once a read was denied for lack of budget.
+	refused bool
+	wanted  int64 // bytes to reserve for a retry, after a read was too large for this allowance
+	failure error // last read error; the comparison may continue with a less exact result
 }
 
-// grantMinShare allows one more offset its first reads. They are also counted in fetches, because a broker returns a whole record batch
-// however few bytes are asked for (KIP-74, 0.10.1). With large batches, searches would otherwise be abandoned one after another just before
-// their end, and spend the whole budget without a result.
+// grantMinShare tops up the allowance, so that the search for one more offset can make its first reads. It grants a
+// number of fetches as well as bytes, because a broker returns a whole record batch however few bytes are asked for
+// (KIP-74, 0.10.1). With large batches, one search after another would otherwise be abandoned just before its end, and
+// the whole budget would be spent without a result.
 func (a *allowance) grantMinShare() { a.left, a.fetches = max(a.left, minShareBytes), minShareFetches }
 
-// borrow raises the allowance to wanted bytes if it has fewer than needed, and if that much is to spare.
+// borrow raises the allowance to wanted bytes if it has fewer than needed. It takes them from what finished searches
+// have left over, and does nothing if that is too little.
 func (a *allowance) borrow(wanted, needed int64) {
 	more := wanted - a.left
 	if a.left >= needed || more > a.borrowable {

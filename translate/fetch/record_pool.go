@@ -7,20 +7,21 @@ import (
 )
 
 const (
-	// maxSearches is the most searches that run at once. Their fetches share requests, so that a distant cluster costs round trips for
-	// the depth of a search and not for the number of partitions.
+	// maxSearches is the most partitions that are searched at once. Their fetches are combined into shared requests.
+	// The round trips to a distant cluster then depend on the steps of one search, and not on the number of partitions.
 	maxSearches = 1024
 	// maxSharedRecords limits the records that these searches hold or await together: about 36 MB, and twice that in comparisons.
 	maxSharedRecords = 768 << 10
-	// maxDeepSearches is how many searches may read on beyond that limit, each within its own cache size. So one can always finish.
+	// maxDeepSearches is how many searches may exceed maxSharedRecords. These "deep" searches are limited only by the
+	// size of their own caches, so that some search can always finish.
 	maxDeepSearches = 8
 	// denseRecordBytes is the size of a well compressed record, which is assumed until pages have been read.
 	denseRecordBytes = 16
 	minKeptRecords   = 2048
 )
 
-// recordPool bounds the memory of concurrent searches. A search that would exceed the bound waits, and the oldest goes on first. The zero
-// value is ready to use.
+// recordPool limits the number of records that concurrent searches hold in memory. A search that would exceed the limit
+// waits, and the oldest waiting search continues first. The zero value is ready to use.
 type recordPool struct {
 	mu      sync.Mutex
 	held    int // records cached or awaited by all searches
@@ -100,8 +101,8 @@ func (p *recordPool) expectedRecords(bytes int) int {
 	return int(float64(bytes) * float64(p.fetchedRecords) / float64(p.requestedBytes))
 }
 
-// makeDeep waits until the search is exempt from the shared limit. Call it before taking a lock that other searches may wait for.
-func (l *lease) makeDeep() {
+// exemptFromSharedLimit waits until the search is exempt from the shared limit. Call it before taking a lock that other searches may wait for.
+func (l *lease) exemptFromSharedLimit() {
 	const tooMany = maxSharedRecords + 1
 	if l != nil {
 		l.await(tooMany)
@@ -112,6 +113,8 @@ func (l *lease) makeDeep() {
 	}
 }
 
+// await blocks until the pool has room for this many more records. It reports whether the search was already exempt
+// from the shared limit, and so did not have to wait.
 func (l *lease) await(records int) (isDeep bool) {
 	p := l.pool
 	p.mu.Lock()

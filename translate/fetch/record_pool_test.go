@@ -19,7 +19,7 @@ func TestSearchesStayWithinTheirMemory(t *testing.T) {
 	pool.run(searches, maxSearches, func(i int, memory *lease) {
 		for page := range pages {
 			if i%50 == 0 && page == 2 {
-				memory.makeDeep()
+				memory.exemptFromSharedLimit()
 			}
 			_, settle := memory.reserve(pageRecords * denseRecordBytes)
 			for now, before := held.Add(pageRecords), peak.Load(); now > before && !peak.CompareAndSwap(before, now); {

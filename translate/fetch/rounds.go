@@ -13,7 +13,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// RoundOptions are the options of a caller that translates offsets round after round.
+// RoundOptions are the options of SyncIndex.TranslateOffsets, for a caller that translates offsets repeatedly, such as
+// the follow command. Each call is one round.
 type RoundOptions struct {
 	Options
 	LogIdentity func(source, target kafka.TopicPartition) LogIdentity
@@ -50,10 +51,11 @@ func (si *SyncIndex) verifiedRanges(p *partitionPair, logs LogIdentity) *match.V
 
 var errHalfTime = errors.New("half of the read budget's time has passed")
 
-// byVerifiedRanges translates the offsets that need no search, and removes them from their pairs. In most rounds those are nearly all, and
-// selecting offset syncs for them would take longer than translating them. It leaves half of the read budget to the other offsets, which
-// would otherwise never get their turn.
-func (l *locator) byVerifiedRanges(ctx context.Context, si *SyncIndex) {
+// translateByVerifiedRanges translates the offsets that lie in or just above a range that an earlier round has
+// verified, and removes them from their partition pairs. In most rounds those are nearly all offsets, and selecting
+// offset syncs for them would take longer than translating them. It leaves half of the read budget to the other
+// offsets, which would otherwise never get their turn.
+func (l *locator) translateByVerifiedRanges(ctx context.Context, si *SyncIndex) {
 	reading, cancel := l.beginReading(ctx, len(l.pairs))
 	defer cancel()
 	if limit := l.budget.limits.Time; limit > 0 {
@@ -86,7 +88,8 @@ func (l *locator) translateVerified(ctx context.Context, p *partitionPair, syncs
 			}
 		}
 	}
-	// With only the newest offset syncs an account may be worse than it need be, so such an offset is left to a search.
+	// This check has only the newest offset syncs, so it may need assumptions that a full search would not. In that
+	// case the offsets stay in p.indexes, and are searched for later.
 	if finder.CertifyIfVerified(proposals) {
 		source, target := p.src.Bounds, p.dst.Bounds
 		for n, i := range at {
@@ -124,6 +127,7 @@ func (si *SyncIndex) beginRound(pairs []*partitionPair, positions []plan.Transla
 	})
 }
 
+// endRound notes the partitions that the read budget did not reach, so that the next round starts with them.
 func (si *SyncIndex) endRound(pairs []*partitionPair, answers []plan.TranslationResult) {
 	if si.waitingSince == nil {
 		si.waitingSince = map[kafka.TopicPartition]int{}

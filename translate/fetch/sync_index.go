@@ -73,7 +73,8 @@ type SyncIndex struct {
 	parts map[kafka.TopicPartition]*partitionSyncs
 	// verified has the offset ranges that earlier translations proved, by source partition. They are not saved: the logs may change unseen.
 	verified map[kafka.TopicPartition]*verifiedPartition
-	// waitingSince has the round in which the read budget first failed to reach a source partition that has not been served since.
+	// waitingSince has the source partitions that were skipped because the read budget ran out, each with the round
+	// since which it has been waiting.
 	waitingSince map[kafka.TopicPartition]int
 	round        int
 	err          error // from the last read; if set, the index is incomplete and must not be used
@@ -86,12 +87,16 @@ type partitionSyncs struct {
 
 // Repeats is what new offset syncs say about records that MirrorMaker 2 has replicated a second time.
 type Repeats struct {
-	Topics map[string]bool // source topics in which it has begun to do so, or has caught up again
+	// Topics has the source topics in which MirrorMaker 2 has begun to replicate records again, or has caught up after
+	// that.
+	Topics map[string]bool
 	// PossibleFrom has, by source partition, the lowest offset that may have been repeated although the syncs kept ascending. MirrorMaker 2
 	// restarts at its stored offset, which can lie above its last sync; the target then grows more than the source between two syncs.
 	PossibleFrom map[kafka.TopicPartition]int64
 }
 
+// noteSurplus updates r.PossibleFrom if the target log has grown more than the source log between the last of the
+// earlier offset syncs and s.
 func (r Repeats) noteSurplus(tp kafka.TopicPartition, earlier []syncstore.Sync, s syncstore.Sync) {
 	if len(earlier) == 0 {
 		return
@@ -130,7 +135,9 @@ func (si *SyncIndex) ReadNewSyncs(ctx context.Context, c *wire.Client, topic str
 }
 
 func (si *SyncIndex) forgetSyncs() {
-	if si.parts != nil { // syncs that vanish may have announced a repeat
+	// The offset-syncs topic was deleted or recreated. Its unread syncs may have shown that records were replicated
+	// again, so the verified ranges are dropped too.
+	if si.parts != nil {
 		si.parts, si.verified = nil, nil
 	}
 }
@@ -155,16 +162,16 @@ func (si *SyncIndex) TranslateOffsets(ctx context.Context, clusters []Cluster, p
 	}
 	si.beginRound(l.pairs, l.positions)
 	defer si.endRound(slices.Clone(l.pairs), l.answers)
-	l.readExtents(ctx, l.pairs)
+	l.readLogOffsets(ctx, l.pairs)
 	if err := cmp.Or(context.Cause(ctx), l.unreachableError()); err != nil {
 		return nil, err
 	}
-	l.byVerifiedRanges(ctx, si)
+	l.translateByVerifiedRanges(ctx, si)
 	for _, p := range l.pairs {
 		si.assignSyncs(p, l.positions)
 	}
-	l.byRanges()
-	l.byRecords(ctx)
+	l.boundByOffsetSyncs()
+	l.translateByRecords(ctx)
 	return l.answers, context.Cause(ctx)
 }
 

@@ -6,8 +6,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
-// byTimes serves --fallback timestamp:MS. It finds the first target offset at or after that timestamp, or else the log end offset.
-func (l *locator) byTimes(ctx context.Context) {
+// lookUpFallbackTimestamps serves --fallback timestamp:MS. It finds the first target offset at or after that timestamp, or else the log end offset.
+func (l *locator) lookUpFallbackTimestamps(ctx context.Context) {
 	type question struct {
 		i int
 		q wire.ListOffsetsQuery

@@ -12,6 +12,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 )
 
+// UnsupportedFormat returns the error for a file whose schema version (has) this release cannot read. knows is the
+// highest supported version, and tool the release that wrote the file, if known.
 func UnsupportedFormat(what string, has, knows int, tool string) error {
 	by := "a newer mm2doctor"
 	if tool != "" {
@@ -67,6 +69,7 @@ const (
 	kindSnapshot = "captured snapshot"
 )
 
+// header has the top-level fields that show which kind of mm2doctor file a JSON text is.
 type header struct {
 	SchemaVersion *int            `json:"schemaVersion"`
 	Tool          json.RawMessage `json:"tool"` // either "name version" or an object with both

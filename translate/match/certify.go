@@ -19,7 +19,8 @@ type TopicFacts struct {
 	IgnoresTargetOnly bool // --ignore-target-only
 }
 
-// Partitions describes two logs to package account, as far as that needs no records. Upstream offsets belong to source.
+// Partitions describes a source log and its target log to package account, without any records. The upstream offset of
+// each sync must be an offset of source.
 func (t TopicFacts) Partitions(source, target proof.Range, syncs []syncstore.Sync) account.Partitions {
 	p := account.Partitions{Source: account.Log{Range: source}, Target: account.Log{Range: target}, Effort: account.Normal,
 		IsCompacted: t.IsCompacted, HasMarkers: t.HasMarkers, MayHaveHoles: t.IsFiltered, IgnoresTargetOnly: t.IgnoresTargetOnly}
@@ -29,7 +30,8 @@ func (t TopicFacts) Partitions(source, target proof.Range, syncs []syncstore.Syn
 	return p
 }
 
-// Proposal is the result of a search. Its Translation is not safe before Certify has checked it.
+// Proposal is a translation that was found by comparing records. It may skip records until Locator.Certify has checked
+// it.
 type Proposal struct {
 	Translation
 	// ConsumedLost is the number of offsets beyond the commit that the group had consumed before the source lost them.
@@ -42,8 +44,9 @@ type Proposal struct {
 	isSettled  bool
 }
 
-// Certify accounts for all target records below the proposed offsets, and lowers each offset that would skip one. It is cheaper
-// with all proposals of a partition at once. If the read budget runs out, what remains unread is assumed.
+// Certify checks where all target records below the proposed offsets come from, and lowers each offset that might skip
+// one. It is cheaper with all proposals of a partition at once. If the read budget runs out, the ranges that remain
+// unread are covered by an assumption, which lowers the evidence level.
 func (l *Locator) Certify(proposals ...*Proposal) error {
 	proposals = slices.DeleteFunc(slices.Clone(proposals), func(p *Proposal) bool { return p.isSettled || p.Verdict == Unverified })
 	if len(proposals) == 0 {
@@ -76,8 +79,9 @@ func (l *Locator) Certify(proposals ...*Proposal) error {
 	return nil
 }
 
-// CertifyIfVerified is Certify without reads, for proposals from verified ranges. It certifies none of them, and returns false, unless
-// earlier proofs and the records just compared account for all without a new assumption.
+// CertifyIfVerified is Certify for proposals from ProposeIfVerified. It first checks, without reading, that earlier
+// proofs and the records just compared show every proposal to be safe without a new assumption. If not, it certifies
+// none of them and returns false.
 func (l *Locator) CertifyIfVerified(proposals []*Proposal) bool {
 	if len(proposals) == 0 {
 		return false
@@ -93,7 +97,8 @@ func (l *Locator) CertifyIfVerified(proposals []*Proposal) bool {
 	return l.Certify(proposals...) == nil
 }
 
-// AccountFor reads what is needed to settle offsets. After ErrOverBudget the account is still valid.
+// AccountFor reads the records that are needed to check whether the proposed offsets skip any. If the error is
+// ErrOverBudget, the returned Account is still valid.
 func (l *Locator) AccountFor(proposals []account.Proposal) (_ *account.Account, err error) {
 	if err := l.prepare(); err != nil {
 		return nil, err
@@ -110,7 +115,8 @@ func (l *Locator) accountProposal(p *Proposal) account.Proposal {
 	return asked
 }
 
-// settle replaces the proposed offset by the one that the checker accepts.
+// settle replaces the proposed offset by the highest one that translate/proof accepts as safe, and updates the verdict
+// and the counts to match.
 func (p *Proposal) settle(found *account.Account, asked account.Proposal) {
 	settled := found.Settle(asked)
 	p.Safe, p.Obstacle, p.isSettled = settled.Safe, settled.Obstacle, true
@@ -131,7 +137,8 @@ func (p *Proposal) settle(found *account.Account, asked account.Proposal) {
 		p.Offset, p.Low, p.Verdict, p.Reason = p.Safe.Value(), p.Safe.Value(), Ambiguous, DescribeObstacle(o)
 		p.MaxDuplicates += o.Duplicates.Max
 	}
-	// A duplicate where the search expected none shows that replication was not in order, so its count is worthless.
+	// A duplicate beyond the range in which the search expected any shows that records were not replicated in order.
+	// The search's count of duplicates is then unreliable, so every record up to the log end counts.
 	if found.EndOfDuplicates(asked.Commit) > max(p.High, p.Offset+p.MaxDuplicates) {
 		p.High, p.MaxDuplicates = found.LogEnd(), found.LogEnd()-p.Offset
 		if p.Verdict == Exact {
@@ -141,7 +148,7 @@ func (p *Proposal) settle(found *account.Account, asked account.Proposal) {
 	p.High, p.TargetOnly = found.HighestPossible(asked.Commit, p.Safe, p.High), found.TargetOnlyBelow(p.Offset)
 }
 
-// DescribeObstacle says why an offset is lower than the first record after the commit.
+// DescribeObstacle says why a translated offset was lowered to below the replica of the first unconsumed record.
 func DescribeObstacle(o *account.Obstacle) string {
 	switch o.Kind {
 	case proof.Unconsumed:
@@ -152,7 +159,8 @@ func DescribeObstacle(o *account.Obstacle) string {
 	return "before records that only the target has"
 }
 
-// OffsetIfSafe returns another offset for a certified proposal's commit, if the checker accepts it without further reads.
+// OffsetIfSafe reports whether a different target offset would also skip no record for the committed offset of p, which
+// must be certified. If so, it returns that offset with its evidence level. It reads no records.
 func (l *Locator) OffsetIfSafe(p *Proposal, offset int64) (_ proof.Offset, isSafe bool) {
 	if l.account == nil || p.Verdict == Unverified {
 		return proof.Offset{}, false
@@ -161,7 +169,8 @@ func (l *Locator) OffsetIfSafe(p *Proposal, offset int64) (_ proof.Offset, isSaf
 	return safe, isSafe && safe.Value() == offset
 }
 
-// addEvidence passes on two ranges that were compared, given as the replicator's source and target.
+// addEvidence hands two compared ranges to the account.Survey, so that it need not read them again. source and target
+// are meant in the direction of replication, even in a failback.
 func (l *Locator) addEvidence(source, target proof.RecordRange) {
 	if l.options.Reverse {
 		source, target = target, source
@@ -198,7 +207,8 @@ func (l *Locator) openSurvey() *account.Survey {
 	return l.survey
 }
 
-// syncPairs returns the offset syncs from the point of view of the moving groups.
+// syncPairs returns the offset syncs with Source in the log that the groups leave, and Target in the one where they
+// resume. In a failback that swaps upstream and downstream.
 func (l *Locator) syncPairs() []proof.OffsetPair {
 	pairs := make([]proof.OffsetPair, len(l.syncs))
 	for i, s := range l.syncs {
@@ -230,13 +240,14 @@ func (r fingerprintReader) Read(offsets proof.Range) (proof.RecordRange, error) 
 
 func (r fingerprintReader) OffsetAt(ms int64) (int64, error) { return offsetAt(r.partition, ms) }
 
-// earlierProofs spares a caller that translates again and again from accounting for the whole log each time.
+// earlierProofs keeps the results of earlier checks of one partition. A caller that translates repeatedly then need not
+// check the whole target log each time.
 type earlierProofs struct {
 	ledger  *proof.Ledger
 	results []proof.Stored // ascending by commit
 }
 
-// best returns the result for the highest offset that a commit can build on.
+// best returns the stored result with the highest target offset, among those for this committed offset or a lower one.
 func (e *earlierProofs) best(commit int64) (best proof.Stored) {
 	for _, s := range e.results {
 		if s.Commit <= commit && s.Offset >= best.Offset {
@@ -246,8 +257,8 @@ func (e *earlierProofs) best(commit int64) (best proof.Stored) {
 	return best
 }
 
-// remember adds a result. When there are too many it forgets the one that is closest to its neighbour, so that groups with any
-// lag keep one near them.
+// remember adds a result. If there are too many, it drops the one whose committed offset is closest to the previous
+// one. The rest stay spread out, so that a group with any lag finds one near its own offset.
 func (e *earlierProofs) remember(s proof.Stored) {
 	const most = 16
 	i, isKnown := slices.BinarySearchFunc(e.results, s.Commit, func(x proof.Stored, commit int64) int { return int(x.Commit - commit) })

@@ -24,7 +24,7 @@ func (r rangePair) size() offsetPair {
 // offset.lag.max (100) records, and less often during a burst.
 const nearSync = 2048
 
-func (l *Locator) whole() rangePair {
+func (l *Locator) wholeLogs() rangePair {
 	s, t := l.partition.Source, l.partition.Target
 	return rangePair{offsetPair{s.Start, t.Start}, offsetPair{s.End, t.End}}
 }
@@ -74,7 +74,7 @@ func (l *Locator) fromSync(i int, distance, width int64) rangePair {
 
 // tail returns the offset ranges to compare at the end of the target log. They show how far MirrorMaker 2 has replicated.
 func (l *Locator) tail(width int64) rangePair {
-	i, end := len(l.partition.Syncs)-1, l.whole().to
+	i, end := len(l.partition.Syncs)-1, l.wholeLogs().to
 	distance := end.target - l.partition.Syncs[i].Target
 	if distance > nearSync+4*width {
 		return l.around(end, width)
@@ -87,7 +87,7 @@ func (l *Locator) tail(width int64) rangePair {
 // tryGuesses calls try with offset ranges that may contain a source record and its replica, likeliest first, until try returns true.
 func (l *Locator) tryGuesses(offset, width int64, try func(rangePair) bool) error {
 	const passes = 3
-	syncs, whole := l.partition.Syncs, l.whole()
+	syncs, whole := l.partition.Syncs, l.wholeLogs()
 	var pairs []offsetPair
 	for i := len(syncs) - 1; i >= 0 && len(pairs) < passes; i-- {
 		isLastBelow := syncs[i].Source <= offset && (i+1 == len(syncs) || syncs[i+1].Source > offset || syncs[i+1].Source <= syncs[i].Source)
@@ -133,6 +133,7 @@ func (l *Locator) tryGuesses(offset, width int64, try func(rangePair) bool) erro
 	return err
 }
 
+// timeAt returns the oldest timestamp among a few records at an offset, or -1 if there are none.
 func timeAt(side PartitionReader, offset int64) (int64, error) {
 	log := side.Bounds()
 	offset = min(log.Clamp(offset), log.LastStable-sampleWidth)
@@ -148,7 +149,7 @@ func (l *Locator) byTime(offset, width int64) (p offsetPair, err error) {
 	p.source = offset
 	time, err := timeAt(l.source, offset)
 	if err == nil {
-		p.target, err = l.firstAt(time)
+		p.target, err = l.targetOffsetAtTime(time)
 	}
 	log := l.partition.Target
 	if deleted := l.partition.Source.Start - offset; deleted > 0 {
@@ -185,7 +186,7 @@ func (l *Locator) byBisection(offset, width int64) (offsetPair, error) {
 
 // tryReverseGuesses calls try with offset ranges that may contain a target record and its source record, until try returns true.
 func (l *Locator) tryReverseGuesses(offset, width int64, try func(rangePair) bool) error {
-	syncs, whole := l.partition.Syncs, l.whole()
+	syncs, whole := l.partition.Syncs, l.wholeLogs()
 	shift, above := int64(0), whole.to
 	i := slices.IndexFunc(syncs, func(s align.Sync) bool { return s.Target > offset })
 	if i >= 0 {

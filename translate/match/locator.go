@@ -14,8 +14,8 @@ import (
 // Options configures a Locator. Its callbacks may be nil.
 type Options struct {
 	Isolation align.Isolation
-	// HasOtherProducers is set if other producers are likely to write to the target topic too (identity policy). It only guides
-	// the search: the certificate finds their records in any topic.
+	// HasOtherProducers is set if other producers are likely to write to the target topic too (identity policy). It
+	// only guides the search: Certify looks for target-only records in any topic.
 	HasOtherProducers bool
 	// Reverse is set for a failback. NewLocator's from is then the remote partition, and each sync's Upstream must be an offset in it.
 	Reverse bool
@@ -26,7 +26,8 @@ type Options struct {
 	MaxSyncGap func(from, to syncstore.Sync) int64
 	// LimitReadsOnceFound makes the Locator read less, at the cost of looser bounds. It is for callers that poll every few seconds.
 	LimitReadsOnceFound bool
-	// Verified, unless nil, has what earlier Locators proved about the same two logs, and gains what this one proves. Not for a failback.
+	// Verified, unless nil, has what earlier Locators proved about the same two logs. This Locator adds its own
+	// results. It must be nil in a failback.
 	Verified *VerifiedRanges
 	// FitsBudget reports whether the read budget allows reading this many offsets of the source (from) and of the target (to).
 	FitsBudget func(from, to int64) bool
@@ -56,8 +57,9 @@ type Locator struct {
 	options        Options
 	syncs          []syncstore.Sync // the offset syncs in use; partition.Syncs has them converted for package align
 	partition      align.PartitionPair
-	fields         RecordFields // fields to compare; 0 until the first call of Translate
-	counter        counter
+	// fields are the record fields to compare. They are 0 until the first offset is translated.
+	fields  RecordFields
+	counter counter
 
 	comparisons             map[rangePair]*align.Comparison // cache: nearby committed offsets need the same ranges
 	last                    rangePair                       // the ranges that gave the previous result
@@ -68,7 +70,8 @@ type Locator struct {
 	account                 *account.Account // of the last call of Certify
 	newestTime              int64
 
-	isOverBudget, hasSeenMatch bool // per Translate call; a match is a target record equal to a source record
+	// These two are reset for each search. hasSeenMatch is set once a target record has equalled a source record.
+	isOverBudget, hasSeenMatch bool
 }
 
 // NewLocator returns a Locator for two partitions, without reading any records. syncs must be in the order of the offset-syncs topic.
@@ -110,7 +113,7 @@ func (l *Locator) search(committed int64) (*Proposal, error) {
 		return &Proposal{Translation: unverified(to.Bounds(), "the committed offset is beyond the source's log end offset")}, nil
 	}
 	if log := to.Bounds(); log.Start == log.LastStable {
-		return &Proposal{Translation: l.inEmptyLog(committed, from.Bounds(), log), isSettled: true}, nil
+		return &Proposal{Translation: l.translateIntoEmptyLog(committed, from.Bounds(), log), isSettled: true}, nil
 	}
 	if err := l.prepare(); err != nil {
 		return nil, err
@@ -137,7 +140,7 @@ func (l *Locator) search(committed int64) (*Proposal, error) {
 		l.keepVerified(s.committed, best)
 	}
 	p.IsOverBudget = l.isOverBudget && (!best.IsExact() || best.Doubts != 0)
-	p.AnchorSync, p.AreSyncsRefuted, p.LastSourceTimestamp = l.anchor(best), l.isRefuted, l.newestTime
+	p.AnchorSync, p.AreSyncsRefuted, p.LastSourceTimestamp = l.anchorSync(best), l.isRefuted, l.newestTime
 	return p, nil
 }
 
@@ -149,6 +152,7 @@ func (l *Locator) sides() (from, to PartitionReader) {
 	return l.source, l.target
 }
 
+// prepare decides which record fields to compare, unless that is already known.
 func (l *Locator) prepare() error {
 	fields := cmp.Or(l.fields, l.options.Replication.PreservedFields)
 	if fields == 0 {
@@ -167,8 +171,8 @@ func (l *Locator) useFields(fields RecordFields) {
 	l.partition.KeepsTimestamps = l.fields&FieldTimestamp != 0
 }
 
-// anchor returns the last offset sync that lies in c's compared target range and not above c's translated offset, or nil.
-func (l *Locator) anchor(c candidate) *syncstore.Sync {
+// anchorSync returns the last offset sync that lies in c's compared target range and not above c's translated offset, or nil.
+func (l *Locator) anchorSync(c candidate) *syncstore.Sync {
 	for _, s := range slices.Backward(l.syncs) {
 		isCompared := c.span.from.target <= s.Downstream && s.Downstream < c.span.to.target
 		if l.options.Reverse {
@@ -181,7 +185,8 @@ func (l *Locator) anchor(c candidate) *syncstore.Sync {
 	return nil
 }
 
-// MissingRecords returns the unconsumed records that the last call of Translate found to be missing from the target partition.
+// MissingRecords returns the unconsumed records that the last call of Propose found to be missing from the target
+// partition.
 func (l *Locator) MissingRecords(committed int64) []proof.Record {
 	if c := l.comparisons[l.last]; c != nil {
 		return c.MissingOnTarget(committed)
@@ -249,6 +254,7 @@ func (l *Locator) evictComparisons() {
 	}
 }
 
+// window reads the records in [from, to), each reduced to a fingerprint of the fields f.
 func (f RecordFields) window(side PartitionReader, from, to int64) (proof.RecordRange, error) {
 	w := proof.RecordRange{From: from, To: to, Records: make([]proof.Record, 0, to-from)}
 	err := scan(side, from, to, func(r Record) {
@@ -263,7 +269,7 @@ func (f RecordFields) window(side PartitionReader, from, to int64) (proof.Record
 	return w, err
 }
 
-func (l *Locator) firstAt(time int64) (int64, error) {
+func (l *Locator) targetOffsetAtTime(time int64) (int64, error) {
 	offset, isKnown := l.targetOffsetByTimestamp[time]
 	if !isKnown {
 		var err error

@@ -46,7 +46,7 @@ func HasRecordsInOtherPartition(dst []PartitionReader, mask RecordFields, reader
 	for p, side := range dst {
 		var spans [][2]int64
 		for n, r := range readers {
-			span, err := searchRange(side, mask, allBut(oldest[n], p), r.TargetOffsets[p])
+			span, err := searchRange(side, mask, valuesOfOtherPartitions(oldest[n], p), r.TargetOffsets[p])
 			if err != nil {
 				return false, err
 			}
@@ -68,7 +68,7 @@ func HasRecordsInOtherPartition(dst []PartitionReader, mask RecordFields, reader
 	return false, nil
 }
 
-func allBut(byPartition map[int]int64, partition int) (out []int64) {
+func valuesOfOtherPartitions(byPartition map[int]int64, partition int) (out []int64) {
 	for p, value := range byPartition {
 		if p != partition {
 			out = append(out, value)

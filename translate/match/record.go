@@ -53,6 +53,7 @@ type fingerprint struct {
 	flags               RecordFlags
 }
 
+// of returns the fingerprint of r: its fields that are in f.
 func (f RecordFields) of(r Record) fingerprint {
 	var p fingerprint
 	if f&FieldKey != 0 {

@@ -83,6 +83,8 @@ func TranslateRepartitioned(src, dst []PartitionReader, mask RecordFields, reade
 	return out, nil
 }
 
+// mayLieEarlier reports whether an unconsumed record may have its replica before the target offsets that were read: it
+// was not found in them, or an identical record may have been found in its place.
 func (s sourceRecord) mayLieEarlier() bool { return s.isUnread && (!s.isFound || s.hasEqual) }
 
 func whyNotLocatable(src []PartitionReader, positions []int64) string {

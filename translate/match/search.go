@@ -16,6 +16,7 @@ type candidate struct {
 	shortfall  int64
 }
 
+// search holds the state of the search for one committed offset.
 type search struct {
 	*Locator
 	committed int64
@@ -32,10 +33,10 @@ func (s *search) run() (candidate, error) {
 	if s.options.Reverse {
 		from, to = s.last.from.target, s.last.to.target
 	}
-	if s.comparisons[s.last] != nil && (from <= s.committed && s.committed <= to || s.last == s.whole()) {
+	if s.comparisons[s.last] != nil && (from <= s.committed && s.committed <= to || s.last == s.wholeLogs()) {
 		s.try(s.last)
 	}
-	for n := 0; n < len(widths) && !s.isSettled(); n++ {
+	for n := 0; n < len(widths) && !s.isFinished(); n++ {
 		s.width = widths[n]
 		switch best := s.best(); {
 		case (!best.FoundFirstUnconsumed || n == 0) && s.options.Reverse:
@@ -48,9 +49,9 @@ func (s *search) run() (candidate, error) {
 			s.try(s.clip(rangePair{offsetPair{from.source - s.width, from.target - s.width}, offsetPair{to.source + s.width, to.target + s.width}}, s.width))
 		}
 	}
-	whole := s.whole()
-	for _, wide := range []func() rangePair{s.rest, func() rangePair { return whole }} {
-		if !s.isSettled() && !(s.options.LimitReadsOnceFound && s.best().FoundFirstUnconsumed) {
+	whole := s.wholeLogs()
+	for _, wide := range []func() rangePair{s.rangesToLogEnds, func() rangePair { return whole }} {
+		if !s.isFinished() && !(s.options.LimitReadsOnceFound && s.best().FoundFirstUnconsumed) {
 			s.try(wide())
 		}
 	}
@@ -69,8 +70,9 @@ func (s *search) run() (candidate, error) {
 	return s.best(), s.err
 }
 
-func (s *search) rest() rangePair {
-	rest, best := s.whole(), s.best()
+// rangesToLogEnds returns offset ranges that reach from about the committed offset to the ends of both logs.
+func (s *search) rangesToLogEnds() rangePair {
+	rest, best := s.wholeLogs(), s.best()
 	if best.FoundFirstUnconsumed {
 		rest.from = best.span.from
 	} else if !s.options.Reverse {
@@ -93,7 +95,7 @@ func (s *search) try(at rangePair) bool {
 	}
 	c := candidate{span: at}
 	var err error
-	if n := len(s.syncs); n > 0 && !s.options.Reverse && !(at.to == s.whole().to && at.from.target <= s.syncs[n-1].Downstream) {
+	if n := len(s.syncs); n > 0 && !s.options.Reverse && !(at.to == s.wholeLogs().to && at.from.target <= s.syncs[n-1].Downstream) {
 		c.tail, err = s.compare(s.Locator.tail(min(s.width, widths[2])))
 	}
 	if err == nil || errors.Is(err, errTooLarge) {
@@ -108,7 +110,7 @@ func (s *search) try(at rangePair) bool {
 	if c.tail == nil {
 		c.tail = c.comparison
 	}
-	c.Result, c.shortfall = s.verify(c), s.shortfall(c)
+	c.Result, c.shortfall = s.verify(c), s.estimateDroppedRecords(c)
 	s.hasSeenMatch = s.hasSeenMatch || c.comparison.HasMatchingRecords()
 	s.keep(c)
 	return c.FoundFirstUnconsumed
@@ -125,11 +127,12 @@ func (s *search) verify(c candidate) align.Result {
 		if r.TimestampToLookUp < 0 || s.err != nil {
 			return r
 		}
-		_, err := s.firstAt(r.TimestampToLookUp)
+		_, err := s.targetOffsetAtTime(r.TimestampToLookUp)
 		s.fail(err)
 	}
 }
 
+// keep stores c if it is better than the best candidate so far. Candidates with and without assumptions are kept apart.
 func (s *search) keep(c candidate) {
 	if old := s.assumed; old.comparison != nil && c.span.contains(old.span) {
 		s.assumed = candidate{} // c's ranges contain those of the earlier candidate, so c supersedes it
@@ -150,19 +153,21 @@ func (s *search) best() candidate {
 	return s.safe
 }
 
-func (s *search) isSettled() bool {
+// isFinished reports whether the search should stop: it has failed, has compared the whole logs, or has a result that
+// more records cannot improve.
+func (s *search) isFinished() bool {
 	best := s.best()
-	if s.err != nil || best.span == s.whole() && best.comparison != nil {
+	if s.err != nil || best.span == s.wholeLogs() && best.comparison != nil {
 		return true
 	}
 	isDeletedOnSource := !s.options.Reverse && s.committed < s.partition.Source.Start
-	isAsCloseAsItGets := best.IsExact() || best.FoundFirstUnconsumed && best.HasDuplicates && best.span.to == s.whole().to || isDeletedOnSource && best.IsCertain() && best.High < best.span.to.target && s.width > widths[0]
+	isAsCloseAsItGets := best.IsExact() || best.FoundFirstUnconsumed && best.HasDuplicates && best.span.to == s.wholeLogs().to || isDeletedOnSource && best.IsCertain() && best.High < best.span.to.target && s.width > widths[0]
 	return best.Doubts == 0 && isAsCloseAsItGets && best.shortfall == 0
 }
 
 // shortfall estimates how many records MirrorMaker 2 dropped beyond the ranges that c compared. Drops make the offset syncs advance further
 // on the source than on the target. So do transaction markers and compaction, so it returns 0 if c's source range shows either.
-func (s *search) shortfall(c candidate) (n int64) {
+func (s *search) estimateDroppedRecords(c candidate) (n int64) {
 	syncs := s.partition.Syncs
 	for i := 1; i < len(syncs) && !s.options.Reverse && c.comparison.SourceHasNoOffsetGaps(); i++ {
 		if from, to := syncs[i-1], syncs[i]; to.Target >= c.span.to.target && from.Target >= c.span.from.target && from.Source >= s.partition.Source.Start {

@@ -5,6 +5,7 @@ import (
 	"hash/maphash"
 )
 
+// segment holds the records that were read from the offset range [from, to) of a partition.
 type segment struct {
 	from, to int64
 	records  []Record
@@ -61,6 +62,7 @@ func countCommitted(rs []Record) (n int64) {
 
 var idSeed = maphash.MakeSeed()
 
+// id returns a hash of the fields f of a record. Two records match if their ids are equal.
 func (f RecordFields) id(r Record) uint64 {
 	p := f.of(r)
 	return maphash.Comparable(idSeed, [...]uint64{p.key, p.value, p.headers, uint64(p.time), uint64(p.flags)})

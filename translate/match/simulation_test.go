@@ -458,11 +458,11 @@ func TestSabotage(t *testing.T) {
 		for _, offset := range offsets {
 			var c candidate
 			c.comparison, c.span = shifted(offsetPair{offset, s.truth.inOrder.of(offset, s.target.bounds.End)})
-			c.tail, _ = shifted(l.whole().to)
+			c.tail, _ = shifted(l.wholeLogs().to)
 			r := (&search{Locator: l, committed: offset}).verify(c)
 			l.addEvidence(c.comparison.Windows())
 			l.addEvidence(c.tail.Windows())
-			p := &Proposal{Translation: l.newAnswer(r), commit: offset, confidence: r.Confidence}
+			p := &Proposal{Translation: l.newTranslation(r), commit: offset, confidence: r.Confidence}
 			if err := l.Certify(p); err != nil {
 				t.Fatal(err)
 			}

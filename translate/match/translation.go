@@ -43,9 +43,11 @@ func (v Verdict) String() string { return verdictWords[v] }
 type Translation struct {
 	Offset  int64
 	Verdict Verdict
-	// Safe is Offset as the checker has accepted it, with its evidence level. It is unverified until Certify has run.
+	// Safe is Offset with its evidence level, which says how certain it is to skip no record. It is unverified until
+	// Certify has run.
 	Safe proof.Offset
-	// Obstacle is set if the checker refused the offset that the search had found. Offset is then the highest safe one below.
+	// Obstacle is set if the offset that the search had found might skip records. Offset is then the highest safe one
+	// below it.
 	Obstacle *account.Obstacle
 	// AreSyncsRefuted is set if records contradict the partition's offset syncs, so that the syncs alone must not be trusted.
 	AreSyncsRefuted bool
@@ -61,7 +63,7 @@ type Translation struct {
 	DeletedOnTarget int64
 	// MaxDuplicates is the maximum number of duplicates, among the records replicated so far, for a consumer starting at Offset.
 	MaxDuplicates int64
-	// TargetOnly counts the records below Offset that were seen to be on the target only, and are passed on an assumption.
+	// TargetOnly counts the target-only records that were seen below Offset. The group is assumed not to need them.
 	TargetOnly int64
 	// Missing counts unconsumed records that the target lacks although it has later ones. In a range that the source has deleted, it counts
 	// one record per offset.
@@ -76,7 +78,7 @@ type Translation struct {
 }
 
 func (l *Locator) forwardTranslation(committed int64, r align.Result, c *align.Comparison) Translation {
-	a := l.newAnswer(r)
+	a := l.newTranslation(r)
 	if a.Missing = int64(len(c.MissingOnTarget(committed))); !r.FoundFirstUnconsumed && r.Offset <= l.partition.Target.Start && (!l.hasSeenMatch || len(l.syncs) == 0) {
 		return unverified(l.target.Bounds(), "no record near the committed offset could be identified on the target")
 	}
@@ -93,7 +95,7 @@ func (l *Locator) forwardTranslation(committed int64, r align.Result, c *align.C
 
 // reverseTranslation builds the translation for a failback from r, the result of TranslateOffsetBack.
 func (l *Locator) reverseTranslation(r align.Result) Translation {
-	a := l.newAnswer(r)
+	a := l.newTranslation(r)
 	switch a.Missing = r.TargetOnly; {
 	case r.IsLowerBound():
 		return unverified(l.source.Bounds(), "the records at the committed offset could not be matched")
@@ -106,7 +108,7 @@ func (l *Locator) reverseTranslation(r align.Result) Translation {
 
 const reasonMayRepeat = "the first unconsumed record; consumed ones may have been replicated again after it"
 
-func (l *Locator) newAnswer(r align.Result) Translation {
+func (l *Locator) newTranslation(r align.Result) Translation {
 	a := Translation{Offset: r.Offset, Low: r.Offset, High: r.High, MaxDuplicates: r.MaxDuplicates, AreSyncsRefuted: l.isRefuted}
 	switch {
 	case r.IsExact():
@@ -123,8 +125,8 @@ func (l *Locator) newAnswer(r align.Result) Translation {
 	return a
 }
 
-// inEmptyLog translates an offset into a partition without records. The only valid offset there, the log start, skips nothing.
-func (l *Locator) inEmptyLog(committed int64, from, to Bounds) Translation {
+// translateIntoEmptyLog translates an offset into a partition without records. The only valid offset there, the log start, skips nothing.
+func (l *Locator) translateIntoEmptyLog(committed int64, from, to Bounds) Translation {
 	a := Translation{
 		Offset:  to.Start,
 		Low:     to.Start,

@@ -11,7 +11,8 @@ const (
 	maxExtension = 1024
 	// lookAhead is how far above a lagging group's offset a second offset is proved, so that its next commits lie between the two.
 	lookAhead = maxExtension / 2
-	// searchesAfterFailure is how many searches pass before an extension is tried again. What made it fail, such as compaction, tends to last.
+	// searchesAfterFailure is how many searches must run after a verified range could not be extended, before that is
+	// tried again. The cause, such as compaction, tends to last.
 	searchesAfterFailure = 16
 )
 
@@ -42,14 +43,15 @@ func (l *Locator) ProposeIfVerified(committed int64) (*Proposal, error) {
 	}
 	l.last = rangePair{}
 	l.useFields(v.fields)
-	p := &Proposal{Translation: l.newAnswer(r), commit: committed, confidence: r.Confidence}
+	p := &Proposal{Translation: l.newTranslation(r), commit: committed, confidence: r.Confidence}
 	if r.Unreplicated > 0 {
 		p.Verdict, p.Unreplicated, p.Reason = NotReplicated, r.Unreplicated, notReplicatedYet(r.Unreplicated)
 	}
 	return p, nil
 }
 
-// gapAt returns the unverified offsets around a committed offset, if it is near enough to the range below to extend that.
+// gapAt returns the unverified offsets around a committed offset, from the end of the verified range below it. isNear
+// is set if that range is close enough to be extended.
 func (l *Locator) gapAt(committed int64) (from, to proof.OffsetPair, isNear bool) {
 	v, p := l.options.Verified, &l.partition
 	if v == nil || v.pause > 0 {
@@ -59,8 +61,9 @@ func (l *Locator) gapAt(committed int64) (from, to proof.OffsetPair, isNear bool
 	return from, to, hasRange && committed-from.Source < lookAhead && from.Source >= p.Source.Start && from.Target >= p.Target.Start
 }
 
-// proposeByRanges is ProposeIfVerified, but also serves a group that advances slowly, far from the log end. For that it proves a higher
-// offset, and verifies the range up to it.
+// proposeByRanges is ProposeIfVerified, but also serves a group that advances slowly, far from the log end. For such a
+// group it first translates a higher offset by a search. It then verifies the range up to that offset, in which the
+// group's next commits will lie.
 func (l *Locator) proposeByRanges(committed int64) (*Proposal, error) {
 	if a, err := l.ProposeIfVerified(committed); a != nil || err != nil {
 		return a, err

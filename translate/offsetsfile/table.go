@@ -176,6 +176,7 @@ func tableFromRow(line string) (*offsetTable, error) {
 
 func (t *offsetTable) hasGroups() bool { return t.group >= 0 }
 
+// row parses one line as a data row of the table.
 func (t *offsetTable) row(line string) (w plan.OffsetOverride, err error) {
 	if t.duplicateColumn != "" {
 		return w, fmt.Errorf("the header has the column %q twice: keep only one", t.duplicateColumn)

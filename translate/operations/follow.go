@@ -21,7 +21,7 @@ func (p *Planner) NewFollower(ctx context.Context, c follow.Config) (*follow.Fol
 		return nil, err
 	}
 	c.InitialSnapshot, c.FetchOptions.Progress = p.snap, p.session.Progress
-	p.complete(&c.Selection)
+	p.fillSelection(&c.Selection)
 	if _, err := p.selectOffsets(ctx, &c.Selection, new(p.opts.Budget)); errors.As(err, new(plan.ClusterReadError)) {
 		return nil, problem.Wrap(problem.Incomplete, err)
 	} else if err != nil {

@@ -67,7 +67,7 @@ func NewPlanner(ctx context.Context, s *session.Session, o Options) (*Planner, e
 // sel.Flow, sel.Reverse and sel.SourceLost.
 func (p *Planner) Plan(ctx context.Context, sel plan.Selection) (*plan.Plan, fetch.Stats, error) {
 	s, limit := p.session, p.opts.Budget
-	p.complete(&sel)
+	p.fillSelection(&sel)
 	sel.CountUnreplicated = true
 	if sel.HasOffsetsWithoutGroup() {
 		s.Request.GroupFilter = func(string) bool { return false }
@@ -109,7 +109,7 @@ func (p *Planner) Plan(ctx context.Context, sel plan.Selection) (*plan.Plan, fet
 	return result, p.stats, nil
 }
 
-func (p *Planner) complete(sel *plan.Selection) {
+func (p *Planner) fillSelection(sel *plan.Selection) {
 	sel.Flow, sel.Reverse, sel.SourceLost, sel.NoMirrorMaker = p.Flow.String(), p.opts.Reverse, p.opts.SourceLost, p.noMirrorMaker
 }
 

@@ -9,8 +9,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// checkRetention refuses --keep if the cluster to be written to cannot take a retention time. Otherwise every commit would fail, and only
-// after the consumers were stopped. A cluster that cannot be asked is reported by the steps that need it.
+// checkRetention refuses --keep if the brokers to be written to support no OffsetCommit version with a retention time.
+// Otherwise every commit would fail, and only after the consumers were stopped. An unreachable cluster is no error
+// here: the later steps report it.
 func checkRetention(ctx context.Context, s *session.Session, alias string, o plan.Options) error {
 	if o.RetentionMs <= 0 || !s.IsLive() {
 		return nil

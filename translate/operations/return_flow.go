@@ -56,7 +56,8 @@ func CheckReturnFlow(ctx context.Context, s *session.Session, q ReturnFlowQuery)
 		Fixes: []finding.Fix{change.Fix()}}, nil
 }
 
-// returnFlowOf models both flows between two clusters. One that the input does not describe is inferred from the other, as disabled.
+// returnFlowOf returns the flow id together with the flow in the opposite direction. If the input describes only one of
+// them, the other is inferred from it and taken to be disabled.
 func returnFlowOf(ctx context.Context, s *session.Session, id mm2.FlowID) (*repair.ReturnFlow, error) {
 	back, hasBack := s.FindFlow(id)
 	opposite, hasOpposite := s.FindFlow(id.Reversed())

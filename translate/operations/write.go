@@ -67,7 +67,7 @@ func (e *Executor) Apply(ctx context.Context, p *plan.Plan) (*Result, error) {
 	defer j.Close()
 	opts, cancel := e.writeOptions(ctx)
 	defer cancel()
-	opts.ExplainMM2Commit = e.movedByMM2(ctx, p)
+	opts.ExplainMM2Commit = e.mm2CommitExplainer(ctx, p)
 	out, err := apply.Run(ctx, p, t, src, j, opts)
 	if out != nil {
 		if out.ChangesOffsets() {
@@ -101,7 +101,7 @@ func (e *Executor) Resume(ctx context.Context, j *apply.FileJournal, l *apply.Jo
 	}
 	opts, cancel := e.writeOptions(ctx)
 	defer cancel()
-	opts.ExplainMM2Commit = e.movedByMM2(ctx, p)
+	opts.ExplainMM2Commit = e.mm2CommitExplainer(ctx, p)
 	out, err := apply.Resume(ctx, l, t, src, j, opts)
 	return &Result{out, j.Path()}, err
 }
@@ -149,7 +149,7 @@ func (e *Executor) Verify(ctx context.Context, p *plan.Plan, after time.Duration
 			return nil, err
 		}
 	}
-	opts.ExplainMM2Commit = e.movedByMM2(ctx, p)
+	opts.ExplainMM2Commit = e.mm2CommitExplainer(ctx, p)
 	reading, cancel := s.ContextWithDeadline(ctx)
 	defer cancel()
 	v, err := apply.Verify(reading, p, apply.NewTarget(c), opts)
@@ -264,8 +264,8 @@ func countGroupsToCommit(p *plan.Plan) int {
 	return n
 }
 
-// movedByMM2 returns a function that recognizes commits made by MirrorMaker 2, by comparing them with its checkpoints.
-func (e *Executor) movedByMM2(ctx context.Context, p *plan.Plan) func(string, plan.Row, plan.CommittedOffset) string {
+// mm2CommitExplainer returns a function that recognizes commits made by MirrorMaker 2, by comparing them with its checkpoints.
+func (e *Executor) mm2CommitExplainer(ctx context.Context, p *plan.Plan) func(string, plan.Row, plan.CommittedOffset) string {
 	if !e.Session.IsLive() || len(e.Session.Request.Flows) == 0 || p.Direction == "reverse" {
 		return nil
 	}

@@ -53,7 +53,7 @@ func Build(draft *Draft, answers []TranslationResult, tool finding.ToolInfo) *Pl
 			t := answer(x)
 			draft.resolveRow(g, x, &t)
 		}
-		draft.decide(g)
+		draft.decideGroupAction(g)
 	}
 	if draft.sel.Options.AllOrNothing {
 		draft.allOrNothing()
@@ -109,11 +109,14 @@ func Build(draft *Draft, answers []TranslationResult, tool finding.ToolInfo) *Pl
 	return p
 }
 
+// refusesGroup reports whether the refusal of one partition applies to its whole group.
 func (d *Draft) refusesGroup(r *Refusal) bool {
 	return r.Code != codes.Untranslatable && !(d.sel.RefusePerPartition && r.isSeparable)
 }
 
-func (d *Draft) decide(g *groupDraft) {
+// decideGroupAction sets a group's action from those of its partitions. If the plan or the group is refused, it refuses
+// the partitions too.
+func (d *Draft) decideGroupAction(g *groupDraft) {
 	var r *Refusal
 	for _, x := range slices.Concat(d.planRefusals, g.refusals) {
 		r = cmp.Or(r, x)
@@ -172,6 +175,7 @@ func (x *rowDraft) refuse(c finding.Code, because string) {
 	x.row.TargetOffset = nil
 }
 
+// allOrNothing implements --all-or-nothing: if any group or partition is refused, it refuses all groups.
 func (d *Draft) allOrNothing() {
 	var first *Refusal
 	id := ""

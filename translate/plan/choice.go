@@ -8,14 +8,16 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
-// choice is what one source of evidence says about a group's offset in a partition. Each source returns one, and Row.fill
-// copies the chosen one into the plan.
+// choice is a candidate for a group's target offset in one partition, with its evidence and its record counts. Each way
+// of finding an offset (records, offset syncs, state file, checkpoint, fallback) returns one, and Row.fill copies the
+// chosen one into the plan.
 type choice struct {
 	offset proof.Offset
 	// proposed is the offset before it was clamped to the target log.
 	proposed int64
-	obstacle *account.Obstacle // why offset is below the first record after the commit; nil if it is not
-	// refusal is set if the source knows why no offset may be committed. The other fields then only describe the case.
+	// obstacle is set if offset was lowered so that no record is skipped, and says why.
+	obstacle *account.Obstacle
+	// refusal is set if no offset may be committed. The other fields then only describe the case.
 	refusal *Refusal
 
 	basis       TranslationMethod
@@ -32,13 +34,15 @@ type choice struct {
 	missing, maxMissing           int64
 }
 
-// uncheckedChoice is an offset that rests on the operator's word, and may skip any record below it.
+// uncheckedChoice returns a choice for an offset that was not checked, so that it may skip any record below it. doubt
+// says why the number of skipped records is only an upper bound.
 func uncheckedChoice(r *Row, basis TranslationMethod, offset int64, doubt string) *choice {
 	at := r.clampToTargetLog(offset)
 	return &choice{offset: proof.Unchecked(at), proposed: offset, basis: basis, verdict: precision.Unverified,
 		skipped: at - r.TargetLogStart, skippedIsAtMost: doubt, maxDuplicates: r.TargetLogEnd - at}
 }
 
+// assumesNothing reports whether the offset is known to skip no record: its evidence level is proved or bounded.
 func (c *choice) assumesNothing() bool { return !c.offset.Grade().IsAssumedOrUnverified() }
 
 // fill copies a choice into the row. The row gets no offset if the choice has a refusal.

@@ -16,6 +16,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
+// checkClusters refuses the plan if the clusters, the saved files or the direction of replication are not the intended
+// ones. It also warns of a plan that apply would refuse, and adds remarks to the groups.
 func (p *planner) checkClusters() {
 	if a, b := p.from.ID.ValueOr(""), p.to.ID.ValueOr(""); a != "" && a == b {
 		p.planRefusals = append(p.planRefusals, &Refusal{
@@ -201,15 +203,16 @@ func (p *planner) checkDirection() *Refusal {
 	}
 }
 
-// checkSwappedClusters refuses the plan if offset syncs fit the log end offsets only with the clusters swapped. A recreated topic
-// can look the same, in all its partitions, so topics are counted, and weighed against the other signs of the direction.
+// checkSwappedClusters refuses the plan if the offset syncs fit the log end offsets only with source and target
+// swapped. The syncs of a recreated topic can look the same, in all its partitions. So it counts topics, not
+// partitions, and also considers the other evidence of the direction.
 func (p *planner) checkSwappedClusters(src, dst *flow.Cluster) *Refusal {
 	f := p.flow
 	compared, swapped := map[string]bool{}, map[string]bool{}
 	partitions, shown := 0, ""
 	for _, x := range f.Syncs().ValueOr(snapshot.OffsetSyncSummary{}).Partitions {
 		name, _ := f.GuessTargetTopic(x.Topic)
-		a, b := endOf(src, x.Topic, x.Partition), endOf(dst, name, x.Partition)
+		a, b := logEndOffset(src, x.Topic, x.Partition), logEndOffset(dst, name, x.Partition)
 		if a < 0 || b < 0 {
 			continue
 		}
@@ -248,7 +251,7 @@ func (p *planner) checkSwappedClusters(src, dst *flow.Cluster) *Refusal {
 func (p *planner) hasPrefixedRemoteTopic(src, dst *flow.Cluster) bool {
 	return slices.ContainsFunc(src.Topics().ValueOr(nil), func(t snapshot.Topic) bool {
 		name, sure := p.flow.GuessTargetTopic(t.Name)
-		return sure && name != t.Name && !p.flow.IsKafkaOrMM2InternalTopic(t.Name) && !p.flow.IsReplicatedFromTarget(t.Name) && slices.ContainsFunc(t.Partitions, func(x snapshot.Partition) bool { return endOf(dst, name, x.ID) > 0 })
+		return sure && name != t.Name && !p.flow.IsKafkaOrMM2InternalTopic(t.Name) && !p.flow.IsReplicatedFromTarget(t.Name) && slices.ContainsFunc(t.Partitions, func(x snapshot.Partition) bool { return logEndOffset(dst, name, x.ID) > 0 })
 	})
 }
 
@@ -260,7 +263,8 @@ func (p *planner) hasHeartbeats() bool {
 	return known == snapshot.Known && sure
 }
 
-func endOf(s *flow.Cluster, topic string, part int32) int64 {
+// logEndOffset returns a partition's log end offset in the snapshot, or -1 if that is unknown.
+func logEndOffset(s *flow.Cluster, topic string, part int32) int64 {
 	x, st := s.Partition(topic, part).Get()
 	if st != snapshot.Known {
 		return -1
@@ -274,7 +278,7 @@ func findCheckpoint(cs []snapshot.Checkpoint, group, topic string, part int32) (
 	})
 }
 
-func (p *planner) lookupFor(g *groupDraft, w *rowDraft) TranslationRequest {
+func (p *planner) translationRequestFor(g *groupDraft, w *rowDraft) TranslationRequest {
 	r := w.row
 	x := TranslationRequest{
 		PartitionPair:       &w.PartitionPair,
@@ -313,6 +317,7 @@ func (p *planner) lookupFor(g *groupDraft, w *rowDraft) TranslationRequest {
 	return x
 }
 
+// finding converts a refusal to a finding of this plan's flow.
 func (d *Draft) finding(r *Refusal) finding.Finding {
 	e := finding.LookupCode(r.Code)
 	f := finding.Finding{

@@ -48,6 +48,7 @@ type Draft struct {
 	confirmedMaps map[string]bool
 }
 
+// groupDraft is a group of the plan while its offsets are being translated.
 type groupDraft struct {
 	group         Group
 	refusals      []*Refusal
@@ -88,6 +89,7 @@ func (g *groupDraft) finalRows() []Row {
 	return rows
 }
 
+// rowDraft is one group's offset in one partition while it is being translated.
 type rowDraft struct {
 	*partitionMapping
 	row           *Row
@@ -104,6 +106,7 @@ type rowDraft struct {
 	isMM2Outdated bool // MirrorMaker 2's translation uses a sync from before the target topic was recreated
 }
 
+// planner holds what NewDraft needs only while it selects the groups and offsets.
 type planner struct {
 	*Draft
 	reverseFlow       *flow.Flow // the flow in the opposite direction; nil if none
@@ -116,9 +119,13 @@ type planner struct {
 	dropped           map[string][]string // groups by source topic, for topics that are not replicated
 	inboundFlows      []*flow.Flow        // flows from third clusters into the source
 
-	unpaired, unsearched, ahead []string // source topics without a target topic; unreadable target topics; target topics ahead of their source
+	// With --by-content, unpaired lists the source topics without a target topic, unsearched the target topics that
+	// could not be read, and ahead the target topics with newer records than their source topic.
+	unpaired, unsearched, ahead []string
 
-	first, earlier *flow.Cluster  // earlier reads of the target: before its checkpoints, and in the previous snapshot; may be nil
+	// first and earlier are older reads of the target cluster, and may be nil. first has its groups as read before the
+	// checkpoints, and earlier comes from the previous snapshot.
+	first, earlier *flow.Cluster
 	earlierWriter  *snapshot.Flow // groupSyncFlow as recorded in the previous snapshot
 }
 
@@ -174,7 +181,7 @@ func NewDraft(s *snapshot.Snapshot, diagnose func() *finding.Report, sel Selecti
 		})
 	}
 	p.indexLookups()
-	p.findTails()
+	p.addPartitionEnds()
 	p.reportExcluded()
 	p.reportUncommitted()
 	p.reportStreamsState()
@@ -272,6 +279,7 @@ func (p *planner) summariseExclusions() {
 	p.scope.Groups = len(p.groups)
 }
 
+// indexLookups creates the translation request of each offset, and stores its index in rowDraft.lookupIndex.
 func (p *planner) indexLookups() {
 	rows := 0
 	for _, g := range p.groups {
@@ -284,7 +292,7 @@ func (p *planner) indexLookups() {
 				continue
 			}
 			w.lookupIndex = len(p.positions)
-			p.positions = append(p.positions, p.lookupFor(g, w))
+			p.positions = append(p.positions, p.translationRequestFor(g, w))
 		}
 	}
 	p.rowPositions = len(p.positions)

@@ -24,7 +24,7 @@ func (d *Draft) possibleRepeats(r *Row, t *TranslationResult, c *choice) int64 {
 	case t.mayRepeatAboveRange():
 		return r.TargetLogEnd
 	case b.SnapshotTime > 0 && d.sel.SavedSnapshot != nil: // records appended after the saved snapshot are unknown
-		return max(0, r.TargetLogEnd-max(0, endOf(d.capturedTarget(), r.TargetTopic, r.Partition)))
+		return max(0, r.TargetLogEnd-max(0, logEndOffset(d.capturedTarget(), r.TargetTopic, r.Partition)))
 	}
 	return 0
 }
@@ -40,6 +40,8 @@ func (x *rowDraft) rewindCost() string {
 	return fmt.Sprintf(". %d is only a lower bound: rewinding causes %d to %d duplicates in this partition%s", *r.TargetOffset, r.Duplicates, r.MaxDuplicates, x.owner.replayWarning())
 }
 
+// replayWarning returns a clause, to append to a message about duplicates, on their effect on a Kafka Streams
+// application. It returns "" for other groups.
 func (g *groupDraft) replayWarning() string {
 	if !g.isStreams {
 		return ""

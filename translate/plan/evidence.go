@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
+// EvidenceCounts counts offsets by evidence level, that is, by how certain it is that they skip no record.
 type EvidenceCounts struct {
 	Proved     int `json:"proved"`
 	Bounded    int `json:"bounded"`
@@ -32,7 +33,8 @@ func (e *EvidenceCounts) Add(level proof.Level) {
 // FormatAssumptions formats assumptions as a clause that can follow "if" in a message.
 func FormatAssumptions(a proof.Assumptions) string { return strings.Join(a.Descriptions(), ", and ") }
 
-// FormatAssumedRange says, in brackets, which target offsets are passed on an assumption. It returns "" if the grade names none.
+// FormatAssumedRange says, in parentheses, which target offsets the grade's assumptions concern. It returns "" if the
+// grade names none.
 func FormatAssumedRange(g proof.Grade) string {
 	if g.AssumedOffsets == 0 {
 		return ""

@@ -19,7 +19,7 @@ func (p *planner) addGrouplessOffsets() error {
 	g := &groupDraft{group: Group{Rows: []Row{}}, isUnnamed: true}
 	if !p.sel.HasOffsetsWithoutGroup() {
 		id := p.sel.Groups[0]
-		g = p.newGroup(id, p.typeFor(id, id))
+		g = p.newGroup(id, p.groupTypeFor(id, id))
 		p.scope.TotalGroups, p.scope.Rule = 1, "only the offsets given with --position"
 	}
 	given := map[kafka.TopicPartition]int64{}
@@ -41,7 +41,7 @@ func (p *planner) addGrouplessOffsets() error {
 			no := &Refusal{
 				Code:   codes.Untranslatable,
 				Reason: p.whyNotReplicated(x.Topic),
-				Fix:    "if it has a target topic, specify it: --topic-map " + x.Topic + "=NAME" + p.anyCopierHint(),
+				Fix:    "if it has a target topic, specify it: --topic-map " + x.Topic + "=NAME" + p.byContentHint(),
 			}
 			p.addRoutedRow(route{refusal: no}, g, x.Topic, x.Partition, from, FromFile, 0)
 		} else {

@@ -67,7 +67,7 @@ func (d *Draft) newestOvershoot() overshoot {
 		c := &newest[i]
 		end, read := ends[kafka.TopicPartition{Topic: c.Topic, Partition: c.Partition}]
 		if !read {
-			end = endOf(d.to, c.Topic, c.Partition)
+			end = logEndOffset(d.to, c.Topic, c.Partition)
 		}
 		if end < 0 || c.Downstream <= end || d.overshoot.checkpoint != nil && c.Time <= d.overshoot.checkpoint.Time {
 			continue
@@ -117,6 +117,8 @@ func (d *Draft) maySkipRefusal(r *Row, at int64) *Refusal {
 	return &Refusal{Code: codes.PlanWouldSkip, Reason: because, Fix: next}
 }
 
+// unprovedWarning returns a warning about the offsets from MirrorMaker 2 that were accepted only because of
+// --allow-skip, or nil if there are none.
 func (d *Draft) unprovedWarning() *finding.Finding {
 	n := 0
 	for _, x := range d.unproved {

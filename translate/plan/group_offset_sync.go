@@ -46,7 +46,7 @@ func (d *Draft) forecastOverwrite(g *groupDraft) OverwriteForecast {
 		return OverwriteForecast{
 			Status:  statusUnknown,
 			Reason:  "it is unknown whether MirrorMaker 2 syncs group offsets to this cluster: " + why,
-			Actions: whileStopped,
+			Actions: applyWhileStopped,
 		}
 	}
 	works, told, state := d.groupSyncFlow.CheckpointConnectorRunning()
@@ -61,6 +61,7 @@ func (d *Draft) forecastOverwrite(g *groupDraft) OverwriteForecast {
 	return h
 }
 
+// compareWithCheckpoints predicts what group offset sync does to a group's planned offsets, given that it is enabled.
 func (d *Draft) compareWithCheckpoints(g *groupDraft) OverwriteForecast {
 	kind := kafka.GroupType(g.group.TargetType)
 	blind, blindKnown := false, true
@@ -122,14 +123,14 @@ func (d *Draft) compareWithCheckpoints(g *groupDraft) OverwriteForecast {
 		return OverwriteForecast{
 			Status:  statusOverwritten,
 			Reason:  wrong + "; MirrorMaker 2 also translates the committed offset to a value above the planned one",
-			Actions: whileStopped,
+			Actions: applyWhileStopped,
 		}
 	case wrong != "":
 		return OverwriteForecast{Status: statusOverwritten, Reason: wrong, Actions: d.purgeActions(g)}
 	case overwritten != "" || higher != "":
-		return OverwriteForecast{Status: statusOverwritten, Reason: cmp.Or(overwritten, higher), Actions: whileStopped}
+		return OverwriteForecast{Status: statusOverwritten, Reason: cmp.Or(overwritten, higher), Actions: applyWhileStopped}
 	case unread != "":
-		return OverwriteForecast{Status: statusUnknown, Reason: unread, Actions: whileStopped}
+		return OverwriteForecast{Status: statusUnknown, Reason: unread, Actions: applyWhileStopped}
 	case d.hasBlockingNegativeOffset(g):
 		return OverwriteForecast{
 			Status:  statusRaised,
@@ -182,8 +183,8 @@ func (d *Draft) hasBlockingNegativeOffset(g *groupDraft) bool {
 	return false
 }
 
-// whileStopped is the procedure that keeps MirrorMaker 2 from overwriting a plan's offsets: stop group offset sync, apply, leave it off.
-var whileStopped = []MM2Action{StopGroupOffsetSync, ApplyPlan, KeepMM2Stopped}
+// applyWhileStopped is the procedure that keeps MirrorMaker 2 from overwriting a plan's offsets: stop group offset sync, apply, leave it off.
+var applyWhileStopped = []MM2Action{StopGroupOffsetSync, ApplyPlan, KeepMM2Stopped}
 
 // purgeActions returns the actions that delete wrong checkpoints while MirrorMaker 2, which caches them, is stopped. If a topic was
 // recreated, the offset syncs are deleted too.

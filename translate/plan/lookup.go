@@ -60,8 +60,8 @@ type TranslationRequest struct {
 	Group       string
 	Offset      int64
 	LeaderEpoch *int32
-	// ConsumedOnTarget is a target offset below which the group is known to have consumed everything: in a failback, the one that
-	// its consumers had committed there.
+	// ConsumedOnTarget is a target offset below which the group is known to have consumed everything. It is set in a
+	// failback, to the offset that the group's consumers had committed on that cluster before they left it.
 	ConsumedOnTarget int64
 	// IsLogEnd is set if Offset is the source's log end offset, translated only to count unreplicated records.
 	IsLogEnd bool
@@ -90,7 +90,8 @@ type TranslationResult struct {
 	SyncBounds *SyncBounds
 	// RecordMatch is the result of comparing records; nil if none were compared.
 	RecordMatch *match.Translation
-	// Account is what is established about the target log, for offsets that do not come from RecordMatch. It may be nil.
+	// Account says where the ranges of the target log were replicated from. It is used to check that an offset which
+	// does not come from RecordMatch skips no record. It may be nil.
 	Account *account.Account
 	// Impacts has the duplicates and skipped records for each of the request's CompareOffsets.
 	Impacts []OffsetImpact
@@ -138,11 +139,13 @@ func (t *TranslationResult) BestTranslation(commit int64) (_ match.Translation, 
 	return found, true
 }
 
-// settle has the checker decide on an offset that does not come from compared records.
+// settle checks a target offset that does not come from compared records, and lowers it if it might skip any. before is
+// the result of an earlier check, and may be empty.
 func (t *TranslationResult) settle(target proof.Range, commit, offset int64, before proof.Stored) account.Settlement {
 	found := t.accountOr(target)
 	settled := found.Settle(account.Proposal{Commit: commit, Offset: offset, Before: before})
-	if before.Level == proof.Assumed { // the offset syncs may account for what the earlier result has assumed
+	// The offset syncs alone may prove what the earlier result only assumed, so also try without that result.
+	if before.Level == proof.Assumed {
 		if own := found.Settle(account.Proposal{Commit: commit, Offset: offset}); !own.Safe.Grade().IsAssumedOrUnverified() && own.Obstacle == nil {
 			settled = own
 		}
@@ -153,7 +156,7 @@ func (t *TranslationResult) settle(target proof.Range, commit, offset int64, bef
 	return settled
 }
 
-// accountOr returns the result's account, or else one that knows only the log offsets.
+// accountOr returns t.Account. If there is none, it first creates one that knows only the log start and end offsets.
 func (t *TranslationResult) accountOr(target proof.Range) *account.Account {
 	if t.Account == nil {
 		t.Account = account.FromSyncs(OffsetSyncsRef{}.Partitions(t.Source, match.Bounds{Start: target.Start, End: target.End}, nil))
@@ -188,8 +191,8 @@ func (t *TranslationResult) withEpochCheck(o proof.Offset) proof.Offset {
 	return o
 }
 
-// SyncBounds bounds a translated offset by offset syncs: the exact offset is in [Low, High], if the syncs tell the whole story. Low is
-// only a proposal.
+// SyncBounds is the range [Low, High] in which the offset syncs place a translated offset. Offset syncs do not show
+// everything, such as the records of other producers, so Low must still be checked for skipped records.
 type SyncBounds struct {
 	Low, High   int64
 	IsOpenEnded bool // no sync at or above the source offset: High is just the log end
@@ -211,7 +214,8 @@ type OffsetImpact struct {
 	Duplicates int64 `json:"reRead"`
 	Skipped    int64 `json:"skipped"`
 	IsExact    bool  `json:"known"`
-	// Safe is Offset as the checker has accepted it. It is set only for an offset above the translated one that skips no record.
+	// Safe is Offset with its evidence level. It is set only if Offset is above the translated offset and was checked
+	// to skip no record.
 	Safe *proof.Offset `json:"-"`
 }
 

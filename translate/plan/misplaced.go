@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/match"
 )
 
+// misplacement says whether records that are missing from x's target partition were found in another partition.
 func (x *rowDraft) misplacement(answers []TranslationResult) match.OtherPartitionSearchResult {
 	if x.lookupIndex < 0 || x.lookupIndex >= len(answers) || answers[x.lookupIndex].RecordMatch == nil {
 		return match.NotFoundInOtherPartition

@@ -13,12 +13,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
-// IsCostly reports whether starting below an obstacle may cause more duplicates than the operator has allowed.
+// IsCostly reports whether lowering an offset, so that it skips no record, may cause more duplicates than
+// --max-duplicates allows. obstacle says why the offset was lowered, and is nil if it was not.
 func (o Options) IsCostly(obstacle *account.Obstacle) bool {
 	return obstacle != nil && obstacle.Duplicates.Max > cmp.Or(o.MaxDuplicates, flow.DefaultMaxDuplicates)
 }
 
-// beyondObstacle returns the offset that --allow-skip chooses instead of a costly safe one.
+// beyondObstacle undoes the lowering of an offset: it returns the offset that was first proposed, which may skip
+// records. --allow-skip chooses it if the safe offset would cause too many duplicates.
 func beyondObstacle(safe *choice) *choice {
 	c, o := *safe, safe.obstacle
 	c.offset, c.proposed, c.verdict, c.maxDuplicates = proof.Unchecked(o.Proposed), o.Proposed, precision.Unverified, safe.maxDuplicates-o.Duplicates.Max
@@ -29,7 +31,8 @@ func beyondObstacle(safe *choice) *choice {
 	return &c
 }
 
-// DescribeObstacle returns the cause of a row's obstacle, with both offsets and what each costs.
+// DescribeObstacle says why the row's offset had to be lowered to safe. It also gives the duplicates at that offset,
+// and the skipped records at the one that was first proposed.
 func (r *Row) DescribeObstacle(safe int64) string {
 	o := r.Obstacle
 	cause := fmt.Sprintf("%s-%d has records that the source does not have, as when producers write to both clusters or the source was truncated", r.TargetTopic, r.Partition)
@@ -62,6 +65,7 @@ func (r *Row) IgnoreTargetOnlyHint() string {
 	return "; if the groups do not need the records of other producers, pass --ignore-target-only " + finding.ShellQuote(r.TargetTopic)
 }
 
+// costlyRefusal returns the refusal for a safe offset that may cause more duplicates than --max-duplicates allows.
 func costlyRefusal(x *rowDraft) *Refusal {
 	r, safe := x.row, *x.row.TargetOffset
 	reason, flags := r.DescribeObstacle(safe), fmt.Sprint("--max-duplicates ", r.Obstacle.Duplicates.Max)
@@ -73,7 +77,8 @@ func costlyRefusal(x *rowDraft) *Refusal {
 			flags, safe, x.owner.replayWarning(), r.Obstacle.Proposed, r.IgnoreTargetOnlyHint())}
 }
 
-// reportObstacles warns of the accepted offsets that start before an obstacle, and of those that --allow-skip has put beyond one.
+// reportObstacles warns of the accepted offsets that were lowered so that they skip no record, and of those that
+// --allow-skip has kept from being lowered.
 func (d *Draft) reportObstacles() {
 	rows := map[finding.Slug][]*rowDraft{}
 	for _, g := range d.groups {

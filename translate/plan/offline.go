@@ -25,7 +25,7 @@ func TranslateOffline(s *snapshot.Snapshot, ps []TranslationRequest) []Translati
 	out := make([]TranslationResult, len(ps))
 	rangers, accounts := map[*snapshot.PartitionSyncs]BoundsFunc{}, map[*PartitionPair]*account.Account{}
 	for i, p := range ps {
-		out[i] = answerFrom(s, of(p.From.Cluster), of(p.To.Cluster), p, rangers)
+		out[i] = translateFromSnapshot(s, of(p.From.Cluster), of(p.To.Cluster), p, rangers)
 		t := &out[i]
 		if syncs, lack := syncsIn(s, p.Syncs); t.Target != nil && lack == "" && !p.Syncs.IsFailback && accounts[p.PartitionPair] == nil {
 			locator, _ := flow.NewOffsetSyncLocator(syncs)
@@ -36,7 +36,7 @@ func TranslateOffline(s *snapshot.Snapshot, ps []TranslationRequest) []Translati
 	return out
 }
 
-func answerFrom(s *snapshot.Snapshot, from, to *flow.Cluster, p TranslationRequest, rangers map[*snapshot.PartitionSyncs]BoundsFunc) TranslationResult {
+func translateFromSnapshot(s *snapshot.Snapshot, from, to *flow.Cluster, p TranslationRequest, rangers map[*snapshot.PartitionSyncs]BoundsFunc) TranslationResult {
 	t := TranslationResult{
 		Source:         boundsOf(from, p.From.TopicPartition),
 		Target:         boundsOf(to, p.To.TopicPartition),

@@ -37,8 +37,8 @@ func fromOverride(x *rowDraft, t *TranslationResult, translated *choice) *choice
 	return c
 }
 
-// fromFallback applies --fallback to an offset that could not be translated. Without that flag the choice is a refusal. It returns
-// nil for --fallback leave.
+// fromFallback applies --fallback to an offset that could not be translated. It returns a refusal without that flag, or
+// if a failed read may have hidden the translation. For --fallback leave, both results are nil.
 func (d *Draft) fromFallback(x *rowDraft, t *TranslationResult, why string) (*choice, *Refusal) {
 	r, fallback := x.row, d.sel.Options.Fallback
 	unread := func(what, reason string) *Refusal {

@@ -50,7 +50,7 @@ func (p *planner) addOverrides() error {
 				return &OffsetsFileLineError{x.Line, fmt.Sprintf("group %q has spaces around its id and is not known on either cluster: "+
 					"remove the spaces, or confirm the id with --group", x.Group)}
 			}
-			kind := p.typeFor(id, x.Group)
+			kind := p.groupTypeFor(id, x.Group)
 			group = p.newGroup(id, kind)
 			if group.group.TargetGroup != x.Group {
 				group = p.newGroup(x.Group, kind)
@@ -86,8 +86,8 @@ func (p *planner) hasStraySpaces(id, targetID string) bool {
 	return !isKnown && strings.TrimSpace(targetID) != targetID
 }
 
-// typeFor returns the type of a group whose offsets the user supplies. A group that is on neither cluster is classic.
-func (p *planner) typeFor(id, targetID string) string {
+// groupTypeFor returns the type of a group whose offsets the user supplies. A group that is on neither cluster is classic.
+func (p *planner) groupTypeFor(id, targetID string) string {
 	kind := kafka.TypeClassic
 	if g := cmp.Or(p.from.Group(id), p.to.Group(targetID)); g != nil {
 		kind, _ = g.EffectiveType()

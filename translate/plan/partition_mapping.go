@@ -55,8 +55,8 @@ func (p *planner) mappingFor(r route, topic string, part int32) *partitionMappin
 	return c
 }
 
-// chooseSyncs decides which flow links the ends of a partition in a failback. c has the syncs of the forward flow, and back those of the
-// reverse flow.
+// chooseSyncs decides, in a failback, which flow's offset syncs apply at the end of a partition's log. c has the syncs
+// of the forward flow, and back those of the reverse flow.
 func (p *planner) chooseSyncs(c *partitionMapping, back OffsetSyncsRef) {
 	back.SyncedPartition = c.From.TopicPartition
 	forwardSyncs, _ := syncsIn(p.snap, c.Syncs)

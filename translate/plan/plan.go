@@ -30,7 +30,8 @@ type Plan struct {
 	Findings      []finding.Finding `json:"findings"` // about the plan and its groups; mostly codes 7xx
 	Caveats       []Caveat          `json:"caveats,omitempty"`
 	TopicPairs    []TopicPair       `json:"copies,omitempty"` // set if topics were paired by content
-	// IsCertified is set if the evidence levels come from certificates. Earlier releases did not account for all records below an offset.
+	// IsCertified is set if the evidence levels come from translate/proof, which checks all records below an offset.
+	// Earlier releases did not check them all, and their plans lack this field.
 	IsCertified bool    `json:"certified,omitempty"`
 	Groups      []Group `json:"groups"` // sorted by id; must directly precede Digest (see Plan.digest)
 	Digest      string  `json:"digest"` // SHA-256 of the other fields; must be the last field
@@ -56,7 +57,8 @@ type Options struct {
 	AllowRewind  bool `json:"allowRewind,omitempty"`
 	AllowSkip    bool `json:"allowSkip,omitempty"`
 	RequireProof bool `json:"requireProof,omitempty"` // refuse offsets that are assumed or unverified
-	// MaxDuplicates is how many duplicates a partition may cost in order to start below an obstacle; 0 selects the default.
+	// MaxDuplicates is how many duplicates are accepted in a partition whose offset must be lowered so that no record
+	// is skipped. 0 selects the default.
 	MaxDuplicates int64 `json:"maxDuplicates,omitempty"`
 	// IgnoreTargetOnly has the patterns of target topics in which the groups do not need the records of other producers.
 	IgnoreTargetOnly  []string `json:"ignoreTargetOnly,omitempty"`
@@ -201,7 +203,8 @@ type Row struct {
 	// NotComparedReason says why comparing records did not give the offset. Plan files include it in Evidence.
 	NotComparedReason string `json:"-"`
 	proof.Grade
-	// Obstacle is set if the first record after the commit lies beyond records that the group has not consumed.
+	// Obstacle is set if the replica of the first unconsumed source record lies above target records that the group may
+	// not have consumed, such as those of other producers.
 	Obstacle          *account.Obstacle `json:"obstacle,omitempty"`
 	Basis             TranslationMethod `json:"basis,omitempty"`
 	Verdict           precision.Verdict `json:"verdict,omitempty"`

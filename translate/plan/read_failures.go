@@ -42,6 +42,7 @@ func (d *Draft) readFailureFindings(answers []TranslationResult) (out []finding.
 	return out
 }
 
+// unreachableFinding returns a finding if a failed or timed-out request has caused any refusal, and nil otherwise.
 func (d *Draft) unreachableFinding() *finding.Finding {
 	var refusals []*Refusal
 	for _, g := range d.groups {

@@ -18,6 +18,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/match"
 )
 
+// route says which target topic a source topic is replicated to, and which offset syncs link the two. If there is no
+// such topic, it has an exclusion or a refusal instead.
 type route struct {
 	target     string
 	syncs      *OffsetSyncsRef
@@ -25,7 +27,8 @@ type route struct {
 	flow       *flow.Flow // the flow that translates offsets in this direction; nil if none
 	exclusion  string     // why the topic is not planned, phrased as "topics that ..."; "" if it is planned
 	refusal    *Refusal   // why the topic has no usable target
-	// returnSyncs is set in a failback if the reverse flow keeps the topic's name too. Each offset then uses these syncs or the others.
+	// returnSyncs is set in a failback if both flows replicate the topic under the same name. It refers to the offset
+	// syncs of the reverse flow. planner.pairAt decides for each offset whether these or syncs apply.
 	returnSyncs *OffsetSyncsRef
 }
 
@@ -40,7 +43,7 @@ func (p *planner) route(topic string) route {
 				r.returnSyncs = nil
 			}
 			r.target, r.syncs.HasSameTopicName = to, to == topic
-			if r.isRemapped = p.isMappedAway(r.flow, topic, to); r.isRemapped {
+			if r.isRemapped = p.isMappedToOtherTopic(r.flow, topic, to); r.isRemapped {
 				r.syncs.Flow, r.syncs.Cluster = "", "" // the offset syncs describe a different target topic
 			}
 		}
@@ -53,7 +56,8 @@ func (p *planner) route(topic string) route {
 	return r
 }
 
-// topicFacts returns what the configuration is known to say about two topics. What is unknown is left to their logs to show.
+// topicFacts returns what the configuration says about a source topic and its target topic. A fact that is unknown is
+// false here, and may still be detected when the records are read.
 func (p *planner) topicFacts(topic, target string) match.TopicFacts {
 	facts := match.TopicFacts{IsCompacted: isCompacted(p.from, topic) || isCompacted(p.to, target),
 		IgnoresTargetOnly: len(p.sel.Options.IgnoreTargetOnly) > 0 && (p.ignoresTargetOnly(target) || p.ignoresTargetOnly(topic))}
@@ -69,7 +73,9 @@ func isCompacted(c *flow.Cluster, topic string) bool {
 	return t != nil && strings.Contains(flow.LookupConfigEntry(t.Config, "cleanup.policy").ValueOr(snapshot.ConfigEntry{}).Value, "compact")
 }
 
-func (p *planner) isMappedAway(rules *flow.Flow, topic, to string) bool {
+// isMappedToOtherTopic reports whether --topic-map names a target topic, to, other than the one that MirrorMaker 2
+// replicates the topic to.
+func (p *planner) isMappedToOtherTopic(rules *flow.Flow, topic, to string) bool {
 	if rules == nil {
 		return false
 	}
@@ -180,6 +186,8 @@ func (p *planner) originFlow(topic string) string {
 	return ""
 }
 
+// syncsOf refers to the offset syncs that flow r writes for a topic. swapped is set if offsets are translated against
+// the direction of that flow, and one if the topic has the same name on both clusters.
 func (p *planner) syncsOf(r *flow.Flow, topic string, swapped, one bool) *OffsetSyncsRef {
 	f := r
 	s := &OffsetSyncsRef{

@@ -17,11 +17,11 @@ func BoundsFuncFromSyncs(ps *snapshot.PartitionSyncs) BoundsFunc {
 		if l == nil {
 			return nil, why
 		}
-		return rangeBy(l, ps, sourceOffset, ends)
+		return boundsFromSnapshot(l, ps, sourceOffset, ends)
 	}
 }
 
-func rangeBy(l ranges.OffsetLocator, ps *snapshot.PartitionSyncs, sourceOffset int64, ends ranges.LogEnds) (*SyncBounds, string) {
+func boundsFromSnapshot(l ranges.OffsetLocator, ps *snapshot.PartitionSyncs, sourceOffset int64, ends ranges.LogEnds) (*SyncBounds, string) {
 	b, ok := l.Locate(sourceOffset, ends)
 	switch {
 	case ok:

@@ -14,12 +14,15 @@ import (
 type storedOffsets struct {
 	stored []*statefile.Entry // sorted by source offset, then by time
 	lowest []*statefile.Entry // lowest[i] is the exact entry with the lowest target offset in stored[i:], or nil
-	// highWater records how far replication had got, as saved for groups that had consumed unreplicated records. Each entry's Target is a
-	// lower bound for its own source offset and higher ones. It says nothing about lower ones: a second pass may not have reached them.
+	// highWater records how far replication had got, as saved for groups that had consumed unreplicated records. Each
+	// entry's Target is a lower bound for its own source offset and higher ones. It says nothing about lower source
+	// offsets: the replicator may have restarted, and not have reached them again yet.
 	highWater []*statefile.Entry
 	byGroup   map[string][]*statefile.Entry // the entries of stored, in its order
-	held      []int64                       // the target offsets at which entries are held below target-only records, ascending
-	oldest    *statefile.Entry              // the entry of stored or highWater that was saved first; nil if both are empty
+	// held has, in ascending order, the target offsets of the entries that were lowered to stay below target-only
+	// records.
+	held   []int64
+	oldest *statefile.Entry // the entry of stored or highWater that was saved first; nil if both are empty
 }
 
 func (d *Draft) storedOffsetsOf(x *rowDraft) *storedOffsets {

@@ -11,13 +11,15 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
-// isTranslationOf reports whether nothing can improve on a state file's entry for a commit. One that was stored while records were
-// still unreplicated, or that is only a bound, may have been overtaken since.
-func isTranslationOf(s *statefile.Entry, commit int64, t *TranslationResult) bool {
+// isFinalTranslationOf reports whether a state file entry translates exactly this committed offset, and no other
+// evidence can improve on it. If records were still unreplicated when it was saved, or it is only a lower bound, newer
+// offset syncs may give a higher offset.
+func isFinalTranslationOf(s *statefile.Entry, commit int64, t *TranslationResult) bool {
 	isFinal := s.Verdict != precision.Ambiguous || s.Level == proof.Proved || s.Obstacle != "" || isAtLeastSyncBound(t, s.Target)
 	return s.Offset == commit && s.Unreplicated == 0 && isFinal
 }
 
+// fromStoredOffset returns the choice for a state file entry that translates the group's own source offset.
 func (d *Draft) fromStoredOffset(x *rowDraft, t *TranslationResult, s *statefile.Entry) *choice {
 	r := x.row
 	c := &choice{offset: d.storedOffset(x, t, s), proposed: s.Target, basis: ByState, verdict: s.Verdict, sync: r.Sync,
@@ -38,6 +40,8 @@ func (d *Draft) fromStoredOffset(x *rowDraft, t *TranslationResult, s *statefile
 	return c
 }
 
+// fromStoredLowerBound returns the choice for a state file entry that is only a lower bound, such as the translation of
+// an earlier source offset.
 func (d *Draft) fromStoredLowerBound(x *rowDraft, t *TranslationResult, s *statefile.Entry) *choice {
 	high := x.row.TargetLogEnd
 	if t.SyncBounds != nil {
@@ -61,13 +65,15 @@ func (d *Draft) storedOffset(x *rowDraft, t *TranslationResult, s *statefile.Ent
 	return safe
 }
 
-// storedProof returns what a state file's entry has established, and nothing if s is nil. Releases before the certificates
-// called offsets proved without accounting for the records below them, so their word is an assumption.
+// storedProof converts a state file entry to the result of an earlier check, with the assumptions that reusing it
+// takes. The result is empty if s is nil. Older releases called offsets proved without checking all records below them,
+// so the level of an entry without IsCertified is itself an assumption.
 func (d *Draft) storedProof(x *rowDraft, s *statefile.Entry) proof.Stored {
 	if s == nil {
 		return proof.Stored{}
 	}
-	grade := s.WithAssumptions(s.Assumptions) // even if an edit has raised the level
+	// An entry with assumptions counts as assumed, even if its level was raised by editing the file.
+	grade := s.WithAssumptions(s.Assumptions)
 	if hasNamedAssumptions := s.Level != proof.Assumed || s.Assumptions != 0; !s.IsCertified || !hasNamedAssumptions {
 		grade = grade.WithAssumptions(proof.AssumeStoredLevelRight)
 	}
@@ -90,23 +96,25 @@ func (d *Draft) isTargetKnownIntact(x *rowDraft, s *statefile.Entry) bool {
 	return stored != nil && x.leaderEpoch != nil && *stored == *x.leaderEpoch
 }
 
-// outrunsStored reports whether a target offset has advanced further since a stored translation than the commit has on the
-// source. Records were then replicated again, or others write to the topic, and nothing shows which records lie in between.
-func (d *Draft) outrunsStored(x *rowDraft, offset int64) bool {
+// advancesBeyondStored reports whether a target offset lies further above the state file's translation than the
+// committed offset has advanced on the source since then. Records were then replicated again, or other producers write
+// to the topic, and nothing shows which records lie in between.
+func (d *Draft) advancesBeyondStored(x *rowDraft, offset int64) bool {
 	s := d.storedTranslation(x)
 	return s != nil && offset-s.Target > x.row.sourceOffset()-s.Offset+s.Unreplicated
 }
 
-// unlessStoredStands returns c, or the stored translation if c outruns that without a proof of its own.
-func (d *Draft) unlessStoredStands(x *rowDraft, t *TranslationResult, c *choice) *choice {
-	if !c.assumesNothing() && d.outrunsStored(x, c.offset.Value()) {
+// preferStoredIfSafer returns the state file's translation instead of c if c is not proved, and has advanced further on
+// the target than the group has on the source. Otherwise it returns c.
+func (d *Draft) preferStoredIfSafer(x *rowDraft, t *TranslationResult, c *choice) *choice {
+	if !c.assumesNothing() && d.advancesBeyondStored(x, c.offset.Value()) {
 		return d.fromStoredLowerBound(x, t, d.storedTranslation(x))
 	}
 	return c
 }
 
-// belowStoredObstacle keeps an offset below the target-only records that were found while the source was reachable. Without the
-// source they cannot be told from replicas any more.
+// belowStoredObstacle lowers c so that it does not skip target-only records that the state file knows of. They were
+// found while the source was reachable, and without the source they look like replicas.
 func (d *Draft) belowStoredObstacle(x *rowDraft, c *choice) *choice {
 	if d.sel.State == nil || x.Syncs.Topics.IgnoresTargetOnly {
 		return c
@@ -129,7 +137,8 @@ func (d *Draft) belowStoredObstacle(x *rowDraft, c *choice) *choice {
 	return c
 }
 
-// lowerTo replaces the offset by a safe one below an obstacle.
+// lowerTo replaces the offset by a lower one that skips no record. o gives the reason, and the duplicates that this
+// adds.
 func (c *choice) lowerTo(safe proof.Offset, o *account.Obstacle) {
 	c.offset, c.proposed, c.obstacle = safe, safe.Value(), o
 	c.verdict, c.bound = precision.LowerBound, &[2]int64{safe.Value(), c.bound[1]}

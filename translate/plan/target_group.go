@@ -52,7 +52,7 @@ func (p *planner) checkTargetGroup(w *groupDraft) {
 func (p *planner) checkTargetType(w *groupDraft, dst kafka.GroupType) {
 	src, to := kafka.GroupType(w.group.Type), p.to.Alias
 	version, known := p.to.Version.Get()
-	old, read := before42(version)
+	old, read := isBeforeKafka42(version)
 	told := known == snapshot.Known && read
 	refuse := func(because, next string) {
 		w.refusals = append(w.refusals, &Refusal{Code: codes.RefusedGroupType, Reason: because, Fix: next})
@@ -71,7 +71,7 @@ func (p *planner) checkTargetType(w *groupDraft, dst kafka.GroupType) {
 	}
 }
 
-func before42(version string) (old, ok bool) {
+func isBeforeKafka42(version string) (old, ok bool) {
 	var major, minor int
 	if _, err := fmt.Sscanf(version, "%d.%d", &major, &minor); err != nil {
 		return false, false

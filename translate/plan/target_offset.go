@@ -83,7 +83,8 @@ func (d *Draft) choose(x *rowDraft, t *TranslationResult) (_ *choice, whyNot str
 	return c, ""
 }
 
-// addCaveatsOfEvidence adds what is uncertain about the commit and the logs, whichever source the translation came from.
+// addCaveatsOfEvidence adds to c the assumptions and notes that apply however the offset was translated, such as a
+// possible truncation of either log.
 func (d *Draft) addCaveatsOfEvidence(x *rowDraft, t *TranslationResult, c *choice) {
 	row := x.row
 	if c.notCompared != "" {
@@ -94,7 +95,8 @@ func (d *Draft) addCaveatsOfEvidence(x *rowDraft, t *TranslationResult, c *choic
 	if c.offset.Value() > row.TargetLogStart && d.hadElectionSinceStored(x) {
 		c.offset = c.offset.Assuming(proof.AssumeTargetNotTruncated)
 	}
-	// Nothing shows what happened to a lost source between a snapshot and a later checkpoint.
+	// The offset syncs come from a snapshot, and the source offset from a later checkpoint. The source is lost, so
+	// nothing shows whether its log was truncated in between.
 	if c.basis == BySyncs && t.SyncBounds.SnapshotTime > 0 && row.SourceOrigin == FromCheckpoint && c.offset.Value() > row.TargetLogStart {
 		c.offset = c.offset.Assuming(proof.AssumeSourceNotTruncated)
 	}

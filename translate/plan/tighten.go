@@ -30,8 +30,9 @@ func (d *Draft) tighten(x *rowDraft, t *TranslationResult, c *choice) *choice {
 	return c
 }
 
-// raisedByCheckpoint returns c with the offset of a checkpoint, if that is higher, within the bounds and skips no record.
-// An offset that rests on an assumption is not taken with --require-proof, or if outrunsStored holds for it.
+// raisedByCheckpoint returns c with the offset of a checkpoint, if that is higher, within c's bounds and skips no
+// record. If that is only assumed, the checkpoint is ignored with --require-proof, and also if it has advanced further
+// beyond the state file's translation than the group has on the source.
 func (d *Draft) raisedByCheckpoint(x *rowDraft, t *TranslationResult, c *choice) *choice {
 	checkpoint := d.lowerBoundCheckpoint(x, t)
 	if checkpoint == nil || checkpoint.Downstream <= c.proposed || checkpoint.Downstream > c.bound[1] {
@@ -39,8 +40,8 @@ func (d *Draft) raisedByCheckpoint(x *rowDraft, t *TranslationResult, c *choice)
 	}
 	raised := *c
 	raised.proposed, raised.basis, raised.bound = checkpoint.Downstream, ByCheckpoint, &[2]int64{checkpoint.Downstream, c.bound[1]}
-	d.certified(x, t, &raised)
-	if raised.obstacle != nil || !raised.assumesNothing() && (d.outrunsStored(x, raised.proposed) || d.sel.Options.RequireProof) {
+	d.withCheckedOffset(x, t, &raised)
+	if raised.obstacle != nil || !raised.assumesNothing() && (d.advancesBeyondStored(x, raised.proposed) || d.sel.Options.RequireProof) {
 		return c
 	}
 	raised.evidence += "; " + d.describeCheckpoint(checkpoint) + ", gives a tighter bound"

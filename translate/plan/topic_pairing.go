@@ -28,6 +28,7 @@ func (c SampledTargetTopic) isExcerpt() bool {
 	return c.LacksMostSourceRecords && c.PairedBy != match.PairedByTopicMap && c.PairedBy != match.PairedBySameName
 }
 
+// TargetCandidates lists the possible target topics by source topic.
 type TargetCandidates map[string][]SampledTargetTopic
 
 // TopicPair is a source topic and the target topic that sampled records show to be replicated from it.

@@ -21,17 +21,18 @@ func (d *Draft) bestTranslation(x *rowDraft, t *TranslationResult) (_ *choice, w
 		return nil, t.Reason
 	case t.hasRecordMatch():
 		return d.fromRecords(x, t), ""
-	case d.sel.TargetCandidates != nil: // any replicator: there is nothing but the records
+	// With --by-content, compared records are the only evidence.
+	case d.sel.TargetCandidates != nil:
 		return d.fromUnmatchedRecords(x, t)
 	}
 	var c *choice
 	switch stored := d.storedTranslation(x); {
-	case stored != nil && isTranslationOf(stored, x.row.sourceOffset(), t):
+	case stored != nil && isFinalTranslationOf(stored, x.row.sourceOffset(), t):
 		c = d.fromStoredOffset(x, t, stored)
 	case stored != nil && isAtLeastSyncBound(t, stored.Target):
 		c = d.fromStoredLowerBound(x, t, stored)
 	case t.SyncBounds != nil:
-		c = d.unlessStoredStands(x, t, d.fromSyncBounds(x, t))
+		c = d.preferStoredIfSafer(x, t, d.fromSyncBounds(x, t))
 	case t.refutesSyncs():
 		return nil, cmp.Or(t.Reason, "records contradict this partition's offset syncs, on which MirrorMaker 2's own translation is also based: "+t.RecordMatch.Reason)
 	case t.HasStaleSyncs && !x.Syncs.IsFailback:
@@ -47,6 +48,7 @@ func (d *Draft) bestTranslation(x *rowDraft, t *TranslationResult) (_ *choice, w
 	return c, ""
 }
 
+// fromRecords returns the choice for an offset that was found by comparing source and target records.
 func (d *Draft) fromRecords(x *rowDraft, t *TranslationResult) *choice {
 	r, found := x.row, t.RecordMatch
 	c := &choice{
@@ -67,7 +69,9 @@ func (d *Draft) fromRecords(x *rowDraft, t *TranslationResult) *choice {
 	}
 	if found.Obstacle != nil {
 		c.duplicates = found.Obstacle.Duplicates.Min
-		if t.EpochUnchecked { // the group may have consumed the obstacle before the source lost it
+		// The source log may have been truncated. The group may then have consumed the records that caused the lower
+		// offset, before the source lost them.
+		if t.EpochUnchecked {
 			c.bound[1] = max(found.High, found.Obstacle.Proposed)
 		}
 	}
@@ -99,8 +103,8 @@ func (d *Draft) fromRecords(x *rowDraft, t *TranslationResult) *choice {
 	return c
 }
 
-// keepEquivalentOffset takes the group's current offset instead of a lower one that leads to the same record, as when a consumer has
-// committed past a transaction marker. That would be refused as a rewind.
+// keepEquivalentOffset takes the group's current target offset instead of a lower one that leads to the same record, as
+// when a consumer has committed past a transaction marker. The lower offset would be refused as a rewind.
 func (c *choice) keepEquivalentOffset(r *Row) {
 	now := r.CurrentImpact
 	if now == nil || now.Safe == nil || c.basis != ByRecords || c.verdict != precision.Exact || c.offset.Grade().Level == proof.Unverified {
@@ -126,6 +130,8 @@ func (d *Draft) notReplicatedBackRefusal(x *rowDraft, found *match.Translation) 
 	}
 }
 
+// fromUnmatchedRecords handles an offset for which comparing records gave no verified result, and no other evidence may
+// be used. It returns a choice only if records may have moved to another partition.
 func (d *Draft) fromUnmatchedRecords(x *rowDraft, t *TranslationResult) (_ *choice, whyNot string) {
 	switch found := t.RecordMatch; {
 	case found == nil:
@@ -137,6 +143,7 @@ func (d *Draft) fromUnmatchedRecords(x *rowDraft, t *TranslationResult) (_ *choi
 	}
 }
 
+// fromSyncBounds returns the choice for the lower bound that the offset syncs give.
 func (d *Draft) fromSyncBounds(x *rowDraft, t *TranslationResult) *choice {
 	b := t.SyncBounds
 	c := &choice{
@@ -167,7 +174,7 @@ func (d *Draft) fromSyncBounds(x *rowDraft, t *TranslationResult) *choice {
 	if t.RecordMatch != nil {
 		c.notCompared = t.RecordMatch.Reason
 	}
-	return d.certified(x, t, c)
+	return d.withCheckedOffset(x, t, c)
 }
 
 // fromMM2 falls back to MirrorMaker 2's own translation of this or an earlier offset. It returns nil if there is none.
@@ -199,7 +206,7 @@ func (d *Draft) fromMM2Offset(x *rowDraft, t *TranslationResult, basis Translati
 	if d.mayBeExtrapolated(written) && offset > r.TargetLogStart {
 		return d.fromExtrapolated(x, basis, offset, evidence)
 	}
-	return d.certified(x, t, &choice{proposed: offset, basis: basis, verdict: precision.LowerBound, evidence: evidence, sync: r.Sync,
+	return d.withCheckedOffset(x, t, &choice{proposed: offset, basis: basis, verdict: precision.LowerBound, evidence: evidence, sync: r.Sync,
 		bound: &[2]int64{offset, max(offset, r.TargetLogEnd)}, maxDuplicates: max(0, r.TargetLogEnd-offset)})
 }
 
@@ -209,8 +216,9 @@ func (d *Draft) describeCheckpoint(c *snapshot.Checkpoint) string {
 
 func (d *Draft) ageOf(ms int64) string { return finding.FormatAge(max(0, d.now-ms)) }
 
-// certified has the checker settle the offset that c proposes, on what is known without comparing records.
-func (d *Draft) certified(x *rowDraft, t *TranslationResult, c *choice) *choice {
+// withCheckedOffset sets c.offset to c.proposed with its evidence level, or to a lower offset if c.proposed might skip
+// records. It reads no records itself.
+func (d *Draft) withCheckedOffset(x *rowDraft, t *TranslationResult, c *choice) *choice {
 	settled := t.settle(x.row.targetLog(), x.row.sourceOffset(), c.proposed, d.storedProof(x, d.storedTranslation(x)))
 	if c.offset = settled.Safe; c.basis != BySyncs {
 		c.offset = c.offset.FromCheckpoint()

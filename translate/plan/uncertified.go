@@ -6,8 +6,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
-// LowerUncertifiedLevels corrects a plan from a release before the certificates, which called offsets proved or bounded without
-// accounting for the records below them. The offsets stay, as assumed. If the plan was made with --require-proof, it returns a refusal.
+// LowerUncertifiedLevels corrects a plan without IsCertified. The release that wrote it called offsets proved or
+// bounded without checking all records below them. The offsets are kept, but their evidence level becomes assumed. If
+// that affects a plan that was made with --require-proof, it returns a refusal.
 func (p *Plan) LowerUncertifiedLevels() *Refusal {
 	if p.IsCertified {
 		return nil

@@ -18,7 +18,7 @@ const (
 	excludedWithoutTarget        = "topics without a target topic on "
 )
 
-func (p *planner) anyCopierHint() string {
+func (p *planner) byContentHint() string {
 	if p.sel.TargetCandidates != nil || p.sel.SourceLost || p.sel.Reverse {
 		return ""
 	}
@@ -42,7 +42,8 @@ func (p *planner) reportMatchesOutsidePlan() {
 		p.reportUncoveredTopics(pattern, topics)
 	}
 	for _, pattern := range p.sel.Groups {
-		if !groups[pattern] || len(p.dropped) > 0 { // a wave names thousands of groups
+		// Skip the check where it can find nothing, since --group may be given for thousands of groups.
+		if !groups[pattern] || len(p.dropped) > 0 {
 			p.reportUncoveredGroups(pattern, groups)
 		}
 	}
@@ -78,7 +79,7 @@ func (p *planner) reportUncoveredTopics(pattern string, planned map[string]bool)
 	if len(unread) == 0 {
 		return
 	}
-	if groups := p.filteredReaders(unread); len(groups) > 0 {
+	if groups := p.filteredGroupsConsuming(unread); len(groups) > 0 {
 		p.addUncoveredFinding(getsNothing, fmt.Sprintf("--topic %s: offsets in %s are not translated: the group filter of %s excludes %s", pattern, abbreviatedList(unread), p.flow.Name(), abbreviatedList(groups)),
 			"select the groups with --group, or use --all-groups")
 	} else if getsNothing {
@@ -87,8 +88,8 @@ func (p *planner) reportUncoveredTopics(pattern string, planned map[string]bool)
 	}
 }
 
-// filteredReaders returns the groups excluded by MirrorMaker 2's group filter that may have committed offsets in the topics.
-func (p *planner) filteredReaders(topics []string) []string {
+// filteredGroupsConsuming returns the groups excluded by MirrorMaker 2's group filter that may have committed offsets in the topics.
+func (p *planner) filteredGroupsConsuming(topics []string) []string {
 	isAsked := map[string]bool{}
 	for _, topic := range topics {
 		isAsked[topic] = true
@@ -144,5 +145,5 @@ func (p *planner) unreplicatedTopicHint(topic string) string {
 	if p.sel.TargetCandidates != nil {
 		return "if it has a target topic, specify it: --topic-map " + topic + "=NAME"
 	}
-	return "mm2doctor diagnose --topic " + topic + " shows why it is not replicated" + p.anyCopierHint()
+	return "mm2doctor diagnose --topic " + topic + " shows why it is not replicated" + p.byContentHint()
 }

@@ -20,7 +20,7 @@ func (p *planner) reportUnlistedGroups() {
 		return
 	}
 	because := fmt.Sprintf("not all groups on %s are in this plan: a broker did not list the groups it coordinates (%s)", p.from.Alias, listErr)
-	if some := p.checkpointedOnly(); len(some) > 0 {
+	if some := p.unlistedGroupsWithCheckpoints(); len(some) > 0 {
 		because += fmt.Sprintf("; MirrorMaker 2 has checkpoints for %s, which were not listed", strings.Join(some[:min(5, len(some))], ", "))
 		if len(some) > 5 {
 			because += fmt.Sprintf(" (and for %d more)", len(some)-5)
@@ -36,7 +36,7 @@ func (p *planner) reportUnlistedGroups() {
 	p.findings = append(p.findings, f)
 }
 
-func (p *planner) checkpointedOnly() []string {
+func (p *planner) unlistedGroupsWithCheckpoints() []string {
 	if p.groupSyncFlow == nil || p.sel.Reverse {
 		return nil
 	}

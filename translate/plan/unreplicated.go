@@ -24,10 +24,10 @@ func (p partitionEnd) targetEnd() int64 {
 	return p.target.ValueOr(snapshot.Partition{}).End.ValueOr(-1)
 }
 
-// findTails fills p.partitionEnds with all partitions of the plan's topics, even those without commits. For a partition that may lag, it
+// addPartitionEnds fills p.partitionEnds with all partitions of the plan's topics, even those without commits. For a partition that may lag, it
 // requests a translation of the source's log end offset. That gives the number of unreplicated records, whereas a difference of offsets
 // would include transaction markers.
-func (p *planner) findTails() {
+func (p *planner) addPartitionEnds() {
 	if !p.sel.CountUnreplicated {
 		return
 	}
@@ -38,7 +38,7 @@ func (p *planner) findTails() {
 		}
 		seen[c] = true
 		t := partitionEnd{c, -1}
-		lag, isKnown := lagIn(p.snap, c.Syncs, c.sourceEnd, t.targetEnd())
+		lag, isKnown := estimateReplicationLag(p.snap, c.Syncs, c.sourceEnd, t.targetEnd())
 		if addsUp := isKnown && lag == 0; !addsUp && c.sourceEnd > 0 {
 			t.lookupIndex = len(p.positions)
 			p.positions = append(p.positions, TranslationRequest{PartitionPair: &c.PartitionPair, Offset: c.sourceEnd, IsLogEnd: true})
@@ -76,8 +76,8 @@ func (p *planner) findTails() {
 	})
 }
 
-// lagIn estimates the replication lag: how many more offsets the source log has grown than the target log since the latest offset sync.
-func lagIn(s *snapshot.Snapshot, ref OffsetSyncsRef, fromEnd, toEnd int64) (lag int64, isKnown bool) {
+// estimateReplicationLag estimates the replication lag: how many more offsets the source log has grown than the target log since the latest offset sync.
+func estimateReplicationLag(s *snapshot.Snapshot, ref OffsetSyncsRef, fromEnd, toEnd int64) (lag int64, isKnown bool) {
 	syncs, _ := syncsIn(s, ref)
 	if syncs == nil || fromEnd < 0 || toEnd < 0 {
 		return 0, false
@@ -105,7 +105,7 @@ func (d *Draft) logEnds(answers []TranslationResult) []LogEnd {
 		e := LogEnd{From: p.From.TopicPartition, To: p.To.TopicPartition}
 		start := d.from.Partition(e.From.Topic, e.From.Partition).ValueOr(snapshot.Partition{}).Start.ValueOr(0)
 		e.IsEmpty = p.sourceEnd == start
-		lag, hasSyncs := lagIn(d.snap, p.Syncs, p.sourceEnd, p.targetEnd())
+		lag, hasSyncs := estimateReplicationLag(d.snap, p.Syncs, p.sourceEnd, p.targetEnd())
 		var m *match.Translation
 		if p.lookupIndex >= 0 && p.lookupIndex < len(answers) {
 			m = answers[p.lookupIndex].RecordMatch
@@ -179,8 +179,8 @@ func (d *Draft) reportLastKnownLag() {
 	for _, p := range d.partitionEnds {
 		last, isKnown := stored[p.From.TopicPartition]
 		if d.sel.SavedSnapshot != nil && captured.TakenAt > last.MeasuredAt {
-			sourceEnd, targetEnd := endOf(source, p.From.Topic, p.From.Partition), endOf(d.capturedTarget(), p.To.Topic, p.To.Partition)
-			if n, ok := lagIn(captured, p.Syncs, sourceEnd, targetEnd); ok {
+			sourceEnd, targetEnd := logEndOffset(source, p.From.Topic, p.From.Partition), logEndOffset(d.capturedTarget(), p.To.Topic, p.To.Partition)
+			if n, ok := estimateReplicationLag(captured, p.Syncs, sourceEnd, targetEnd); ok {
 				last, isKnown = statefile.Lag{Offsets: n, MeasuredAt: captured.TakenAt}, true
 			}
 		}

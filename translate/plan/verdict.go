@@ -5,6 +5,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/precision"
 )
 
+// verdictsOfRecords maps the result of comparing records to the verdict that is stored in a plan.
 var verdictsOfRecords = map[match.Verdict]precision.Verdict{
 	match.Exact:           precision.Exact,
 	match.ExactMayRepeat:  precision.ExactMayRepeat,

@@ -13,6 +13,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/match"
 )
 
+// reportContentMatching reports the problems of pairing topics by content: source topics without a target topic, and
+// target topics with newer records than their source topic.
 func (p *planner) reportContentMatching() {
 	slices.SortFunc(p.topicPairs, func(a, b TopicPair) int { return cmp.Compare(a.Topic, b.Topic) })
 	if len(p.ahead) > 0 {

@@ -7,9 +7,10 @@ type Verdict string
 
 // A partition whose offset was not translated has the empty Verdict.
 const (
-	Exact                 Verdict = "exact"
-	ExactMayRepeat        Verdict = "exact, a later repeat is not excluded"
-	ExactOnComparedFields Verdict = "transformed" // like VerdictExact, but the key or value was not compared
+	Exact          Verdict = "exact"
+	ExactMayRepeat Verdict = "exact, a later repeat is not excluded"
+	// ExactOnComparedFields is like Exact, but the key or the value was not compared.
+	ExactOnComparedFields Verdict = "transformed"
 	Ambiguous             Verdict = "ambiguous"
 	Unreplicated          Verdict = "not yet mirrored"
 	DeletedOnTarget       Verdict = "gone"

@@ -31,11 +31,15 @@ func newIndex(log *Log) Index {
 // Occurrences returns the range from the first to the last record that equals r. Its length is 1 if there is only one.
 func (x Index) Occurrences(r Record) Range { return x.occurrences[r.Fingerprint] }
 
-// Values of Entry.UnreadBelow besides an offset.
+// Special values of Entry.UnreadBelow, which is otherwise a source offset. They say how certain it is that a source
+// record and a target record with equal content are the same record. A lower value is more certain.
 const (
-	identified = 0                 // no equal record is hidden anywhere: the pair is an anchor
-	anywhere   = math.MaxInt64 - 1 // an equal record may be hidden anywhere
-	ambiguous  = math.MaxInt64     // an equal record was read
+	// identified means that no other record can have the same content, so the two are certainly the same record.
+	identified = 0
+	// anywhere means that a record with the same content may be in any part of the log that was not read.
+	anywhere = math.MaxInt64 - 1
+	// ambiguous means that content does not identify the record: another one equals it, or it was not read.
+	ambiguous = math.MaxInt64
 )
 
 // originLog is the log that the records were produced to. Equal records in it are different records, whereas equal records in
@@ -43,7 +47,8 @@ const (
 type originLog struct {
 	*Log
 	Index
-	// completeFrom is the offset from which every record up to the log end was read, or anywhere.
+	// completeFrom is the offset from which every record up to the log end was read. If the end of the log was not
+	// read, it is the constant anywhere.
 	completeFrom int64
 	// compactedBelow is the offset after the last one that compaction has emptied, among those read.
 	compactedBelow int64
@@ -69,7 +74,8 @@ func (c *Checker) newOriginLog() originLog {
 	return o
 }
 
-// unreadBelow says how well the content of two equal records shows that they are the same record.
+// unreadBelow returns Entry.UnreadBelow for a source record and a target record with equal content. That is the offset
+// below which another record with this content may exist unseen, or one of identified, anywhere and ambiguous.
 func (c *Checker) unreadBelow(source, target Record) int64 {
 	r := source
 	if c.IsFailback {
@@ -90,18 +96,21 @@ func (c *Checker) unreadBelow(source, target Record) int64 {
 			}
 		}
 	}
-	// Compaction removes the earlier of two equal records, so a hole may have held one, unless an older record lies in between.
+	// Compaction removes the earlier of two equal records, so any offset that it has emptied below r may have held a
+	// record equal to r. That is ruled out if the record just before r has an older timestamp.
 	if previous, _ := c.origin.At(r.Offset - 1); !c.KeepsTimestamps || previous == nil || previous.Time >= r.Time {
 		below = max(below, min(c.origin.compactedBelow, r.Offset))
 	}
 	if c.IsFailback && below != identified {
-		return anywhere // the group's commit is not an offset of this log, and says nothing about what is hidden in it
+		// In a failback the records were produced to the target. The group's committed offset is a source offset, so it
+		// does not show which of the unread target records the group has consumed.
+		return anywhere
 	}
 	return below
 }
 
-// doubtsAbout returns what must be assumed to trust an offset sync whose two records were not compared.
-func (c *Checker) doubtsAbout(sync OffsetPair, isTargetRead bool) (a Assumptions) {
+// assumptionsToTrustSync returns what must be assumed to trust an offset sync whose two records were not compared.
+func (c *Checker) assumptionsToTrustSync(sync OffsetPair, isTargetRead bool) (a Assumptions) {
 	if c.hasHoles && !isTargetRead {
 		a |= AssumeOnlyReplicas // the record may have been aborted, or compacted away since
 	}
@@ -113,8 +122,10 @@ func (c *Checker) doubtsAbout(sync OffsetPair, isTargetRead bool) (a Assumptions
 	return a
 }
 
-// findUnconfirmedRewinds returns the offset syncs at which replication went back, unless the records of the sync before are
-// equal. Only they tell a restart from a source that was truncated or recreated, and no longer has what was replicated.
+// findUnconfirmedRewinds returns the offset syncs whose source offset is not above that of the previous sync. That
+// happens when the replicator restarts, but also when the source was truncated or recreated and no longer has what was
+// replicated. A sync is left out if both records of the previous sync were read and are equal, which shows that it was
+// a restart.
 func (c *Checker) findUnconfirmedRewinds() (rewinds []OffsetPair) {
 	for i := 1; i < len(c.Syncs); i++ {
 		before := c.Syncs[i-1]

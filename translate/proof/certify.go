@@ -5,37 +5,42 @@ import (
 	"slices"
 )
 
-// Certificate proposes an offset for a group's commit. A Ledger has the reasons why the records below it may be passed.
+// Certificate proposes a target offset as the translation of a group's committed offset. Ledger.Certify checks it.
 type Certificate struct {
 	Commit int64 // on the source
 	Offset int64 // on the target
-	// IsLocated is set if the proposer has placed the commit at Offset. A range whose origins are only assumed, and that
-	// reaches up to Offset, is then assumed to be consumed.
+	// IsLocated is set if the caller has found that the committed offset corresponds to Offset. If the source offsets
+	// of the range just below Offset are only assumed, that range then counts as consumed.
 	IsLocated bool
 	// Before is an earlier result for the same two logs, neither of which was truncated since (KIP-320). It may be empty.
 	Before Stored
 }
 
-// Obstacle is the first range below a proposed offset that cannot be passed.
+// Obstacle is the first place below a proposed target offset at which a group might skip a record.
 type Obstacle struct {
 	Kind   ObstacleKind
 	Offset int64 // on the target
-	Origin int64 // for Unconsumed: the source offset that does not come again
+	// Origin is set for Unconsumed. It is the source offset of the record that the group would skip.
+	Origin int64
 }
 
-// ObstacleKind values are stored in plans and state files.
+// ObstacleKind says why a proposed offset might skip a record. The values are stored in plans and state files.
 type ObstacleKind string
 
 const (
-	// Unaccounted offsets are not in the ledger. If every possible claim was made, they hold target-only records.
+	// Unaccounted means that no accepted claim covers these target offsets. If every possible claim was made, they hold
+	// target-only records.
 	Unaccounted ObstacleKind = "target-only"
-	// Unconsumed records come from the commit or above, and do not come again.
+	// Unconsumed means that the records come from the committed offset or above, and have no second replica at or after
+	// the proposed offset.
 	Unconsumed ObstacleKind = "not-repeated"
-	// BeyondLogEnd is a commit that the source does not have: it was truncated or recreated, at an unknown offset.
+	// BeyondLogEnd means that the committed offset is above the source's log end offset. The source log was truncated
+	// at an unknown offset, or recreated.
 	BeyondLogEnd ObstacleKind = "commit-beyond-log-end"
 )
 
-// Certify returns the proposed offset with its evidence level, or what prevents that.
+// Certify checks that a group skips no record if it starts at the proposed offset. It returns that offset with its
+// evidence level, or else the first obstacle.
 func (l *Ledger) Certify(c Certificate) (Offset, *Obstacle) {
 	grade, next := Grade{Level: Proved}, l.target.Start
 	switch {
@@ -45,10 +50,11 @@ func (l *Ledger) Certify(c Certificate) (Offset, *Obstacle) {
 		return Offset{}, &Obstacle{Kind: BeyondLogEnd, Offset: l.target.Start}
 	case c.Before.appliesTo(c.Commit, l.target):
 		next = min(c.Before.Offset, c.Offset)
-		grade = grade.including(c.Before, Range{l.target.Start, next})
+		grade = grade.withAssumptionsOf(c.Before, Range{l.target.Start, next})
 	}
 
-	var later []Entry // what the consumer will read, sorted by origin; built when it is first needed
+	// later has the entries that the consumer will read, sorted by source offset. It is built when first needed.
+	var later []Entry
 	for _, e := range l.entriesFrom(next) {
 		if next == c.Offset || e.Target.Start > next {
 			break
@@ -56,7 +62,8 @@ func (l *Ledger) Certify(c Certificate) (Offset, *Obstacle) {
 		passed := e.from(next).below(c.Offset)
 		next = passed.Target.End
 		assumptions := passed.AssumptionsFor(c.Commit)
-		if c.Commit < l.source.Start { // no record is left to show where the consumed ones end
+		// The source has deleted the record at the committed offset, so no record shows where the consumed ones end.
+		if c.Commit < l.source.Start {
 			assumptions |= AssumeDeletedOriginsConsumed
 		}
 		grade = grade.assuming(assumptions, passed.Target)
@@ -66,9 +73,9 @@ func (l *Ledger) Certify(c Certificate) (Offset, *Obstacle) {
 			continue
 		}
 		if later == nil {
-			later = l.readLater(c)
+			later = l.entriesReadAfterResuming(c)
 		}
-		ofRepeats, missing := comesAgain(needed, later, c.Commit)
+		ofRepeats, missing := firstNotReplicatedAgain(needed, later, c.Commit)
 		if missing < needed.End {
 			return Offset{}, &Obstacle{Unconsumed, passed.firstPossibleOffsetOf(missing), missing}
 		}
@@ -120,6 +127,7 @@ func (l *Ledger) isEmpty(r Range) bool {
 	return r.Len() == 0 || len(entries) > 0 && entries[0].Reason == Empty && entries[0].Target.Intersect(r) == r
 }
 
+// firstPossibleOffsetOf returns the lowest target offset at which the entry may hold the replica of a source offset.
 func (e Entry) firstPossibleOffsetOf(origin int64) int64 {
 	if e.Reason == Paired {
 		return e.Target.Start + origin - e.Source.Start
@@ -127,9 +135,10 @@ func (e Entry) firstPossibleOffsetOf(origin int64) int64 {
 	return e.Target.Start
 }
 
-// readLater returns the entries from the proposed offset on that hold all of their origins, in the order of those origins. Of an
-// assumed range that the offset cuts in two, only a proposer that has located the commit there can say which origins are left.
-func (l *Ledger) readLater(c Certificate) []Entry {
+// entriesReadAfterResuming returns the entries at or above the proposed offset that hold a replica of every record in
+// their source range, sorted by source offset. An InOrder entry that begins below the proposed offset counts only if
+// c.IsLocated is set. Otherwise it is unknown which of its records lie above that offset.
+func (l *Ledger) entriesReadAfterResuming(c Certificate) []Entry {
 	later := []Entry{}
 	for _, e := range l.entriesFrom(c.Offset) {
 		if e.Reason == Paired || e.Reason == InOrder && (e.Target.Start >= c.Offset || c.IsLocated) {
@@ -140,8 +149,9 @@ func (l *Ledger) readLater(c Certificate) []Entry {
 	return later
 }
 
-// comesAgain returns the first of the needed source offsets that no later entry holds, or their end, and what it has assumed.
-func comesAgain(needed Range, later []Entry, commit int64) (assumptions Assumptions, missing int64) {
+// firstNotReplicatedAgain returns the first of the needed source offsets that has no replica in the later entries. If
+// all have one, missing is at least needed.End. It also returns the assumptions of the entries that it has relied on.
+func firstNotReplicatedAgain(needed Range, later []Entry, commit int64) (assumptions Assumptions, missing int64) {
 	missing = needed.Start
 	for _, e := range later {
 		if missing >= needed.End || e.Source.Start > missing {

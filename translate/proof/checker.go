@@ -10,8 +10,9 @@ import (
 type Reason uint8
 
 const (
-	// Paired: the records are, one to one and in order, the counterparts of the source's records. They are compared where both
-	// were read. Elsewhere the range must balance.
+	// Paired: the records are, one to one and in order, the counterparts of the source's records. They are compared
+	// where both logs were read. Elsewhere, both logs must advance by the same number of offsets between two pairs of
+	// records that are known to be the same.
 	Paired Reason = iota
 	// Empty: the range holds only transaction markers, aborted records and offsets that compaction has emptied.
 	Empty
@@ -19,7 +20,7 @@ const (
 	InOrder
 	// AnyOrder: it is assumed that the range holds counterparts of some of the source records, and nothing else.
 	AnyOrder
-	// Excused: the records need not be on the source. It is assumed that the group does not need them.
+	// Excused: the records may be target-only, but it is assumed that the group does not need them.
 	Excused
 )
 
@@ -35,15 +36,18 @@ type Claim struct {
 // offsets of Source; any further ones are markers and aborted records.
 type Entry struct {
 	Claim
-	// UnreadBelow is a source offset below which an equal record may be hidden. A group that has not reached it may still need
-	// that record, so the pairing is only an assumption for such a group.
+	// UnreadBelow is a source offset below which an unread record may have the same content as one of the entry's
+	// records. The target record could then be the replica of that one. A group whose committed offset is lower may not
+	// have consumed it, so for such a group the entry is only an assumption.
 	UnreadBelow int64
 }
 
-// IsIdentified reports whether the entry's records are paired with their origins, and no equal record can be hidden anywhere.
+// IsIdentified reports whether the entry's target records are certainly the replicas of its source records: they are
+// paired one to one, and no unread record could be mistaken for them.
 func (e Entry) IsIdentified() bool { return e.Reason == Paired && e.UnreadBelow == identified }
 
-// Ledger is what is established about a target log. It holds no records and does not change.
+// Ledger lists the verified claims about where the ranges of a target log come from. It holds no records and does not
+// change.
 type Ledger struct {
 	source, target Range
 	entries        []Entry // ascending and disjoint in Target
@@ -87,7 +91,8 @@ func NewChecker(e Evidence) *Checker {
 	return c
 }
 
-// HasHoles reports whether either log shows a sign of transactions, compaction or a filter. No range balances then.
+// HasHoles reports whether either log shows a sign of transactions, compaction or a filter. Offsets then do not count
+// records, so an unread range cannot be paired just because it is equally long in both logs.
 func (c *Checker) HasHoles() bool { return c.hasHoles }
 
 // Verify returns a ledger with the entries of known, and with whatever holds of the claims, which must be in the order of the
@@ -168,8 +173,8 @@ func (c *Checker) holds(claim Claim) bool {
 	return claim.Reason == Excused || !c.syncRefutes(claim) && !c.recordsRefute(claim)
 }
 
-// syncRefutes reports whether an offset sync shows a record in the claimed range that comes from elsewhere. A record that was
-// read speaks for itself.
+// syncRefutes reports whether an offset sync maps a target offset of the claim to a source offset outside the claim. A
+// sync is ignored if its target record was read, since recordsRefute checks that record itself.
 func (c *Checker) syncRefutes(claim Claim) bool {
 	for _, sync := range c.syncsFrom(claim.Target.Start) {
 		if sync.Target >= claim.Target.End {
@@ -182,8 +187,9 @@ func (c *Checker) syncRefutes(claim Claim) bool {
 	return false
 }
 
-// recordsRefute reports whether the claimed range has more distinct records than its origins can explain. A record that equals
-// none of them, and is on the target only once, needs a source offset whose record is unknown: deleted, compacted or not read.
+// recordsRefute reports whether the claim's target range has more distinct records than its source range can explain. A
+// target record that equals no record of the source range, and is not a duplicate, must come from a source offset whose
+// record was deleted, compacted away or not read. There must be enough such offsets.
 func (c *Checker) recordsRefute(claim Claim) bool {
 	unknownOrigins := claim.Source.Len()
 	for range c.Source.Records(claim.Source) {

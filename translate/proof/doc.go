@@ -1,13 +1,17 @@
 // Package proof checks that a translated offset skips no record. docs/proof.md has the argument and a worked example.
 //
-// A consumer that starts at a target offset never reads what lies below it. So the offset is safe if every record below it
-// was consumed by the group, or comes again at or after it. Other packages propose offsets, with a certificate: claims about
-// ranges of the target log. This package trusts none of them, and works in two steps:
+// A consumer that starts at a target offset never reads what lies below it. So the offset is safe if the group has
+// consumed every record below it, or the record has a second replica at or after it. Other packages propose offsets,
+// together with claims about where each range of the target log was replicated from. This package trusts none of them,
+// and works in two steps:
 //
 //  1. A Checker verifies each Claim against offsets and fingerprints, and enters what holds in a Ledger (checker.go, pairing.go).
 //  2. Ledger.Certify goes through the ledger from the log start to the proposed offset, and makes an Offset if it can pass every
 //     range (certify.go). Nothing else makes an Offset with an evidence level.
 //
-// "Source" is the log that the group leaves and "target" the one in which it resumes, also in a failback.
+// "Source" is the log that the group leaves and "target" the one in which it resumes, also in a failback. The "origin"
+// of a target record is the source offset that holds the same record. An "anchor" is a source offset and a target
+// offset that are known to hold the same record.
+//
 // The package does not search, has no thresholds, does no I/O and does not read the clock.
 package proof

@@ -4,7 +4,7 @@ package proof
 // Unverified, and its methods can only weaken it.
 type Offset struct{ stored Stored }
 
-// Unchecked returns an offset that rests on the operator's word.
+// Unchecked returns an offset with the evidence level Unverified, such as one that the operator has supplied.
 func Unchecked(offset int64) Offset {
 	return Offset{Stored{Offset: offset, Grade: Grade{Level: Unverified}}}
 }
@@ -41,7 +41,8 @@ func (o Offset) Assuming(a Assumptions) Offset {
 	return o
 }
 
-// FromCheckpoint notes that MirrorMaker 2 has proposed the offset, so that any assumed range rests on its word.
+// FromCheckpoint notes that the offset is MirrorMaker 2's own translation. If the offset is only assumed to be safe, it
+// adds the assumption that this translation is right.
 func (o Offset) FromCheckpoint() Offset {
 	if o.stored.Level == Assumed {
 		o.stored.Assumptions |= AssumeCheckpointRight
@@ -55,13 +56,14 @@ func (o Offset) WithSampleSpacing(offsets int64) Offset {
 	return o
 }
 
-// Stored says that a target offset skips no record for a commit, and so for any higher one.
+// Stored is the result of a check, kept for later ones. It says that a target offset skips no record for a committed
+// offset, and therefore for any higher one.
 type Stored struct {
 	Commit, Offset int64
 	Grade
 }
 
-// AssumingUpTo extends s to a higher target offset on nothing but assumptions.
+// AssumingUpTo raises s to a higher target offset without a check. The added range is marked with the assumptions a.
 func (s Stored) AssumingUpTo(offset int64, a Assumptions) Stored {
 	if offset <= s.Offset {
 		return s
@@ -74,8 +76,9 @@ func (s Stored) appliesTo(commit int64, target Range) bool {
 	return wasChecked && s.Commit <= commit && target.Start < s.Offset && s.Offset <= target.End
 }
 
-// including adds what an earlier result has assumed about a range. One that names no range concerns all of it.
-func (g Grade) including(s Stored, r Range) Grade {
+// withAssumptionsOf adds to g the assumptions that an earlier result s has made about the target range r. If s does not
+// say which offsets its assumptions concern, they concern all of r.
+func (g Grade) withAssumptionsOf(s Stored, r Range) Grade {
 	if s.Level != Assumed {
 		return g
 	}

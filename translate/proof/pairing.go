@@ -1,12 +1,15 @@
 package proof
 
-// verifyPaired returns the parts of a Paired claim that hold. A pair of records counts if it lies between two anchors, or if
-// its own content identifies it. Equal records, and those that were not read, are only counted, so they need both anchors.
+// verifyPaired returns the parts of a Paired claim that hold. An anchor is a source offset and a target offset that are
+// known to hold the same record, from an offset sync or from unique content. A pair of records is accepted if it is an
+// anchor, or lies between two. Records that have duplicates or were not read can only be counted, so they need an
+// anchor on each side.
 func (c *Checker) verifyPaired(known *Ledger, claim Claim) []Entry {
 	start := OffsetPair{claim.Source.Start, claim.Target.Start}
-	steps, end := c.walk(start, claim.Target.End)
+	steps, end := c.pairInStep(start, claim.Target.End)
 
-	// closedBy[i] is the best anchor at or after step i, and openedBy the best one at or before it.
+	// closedBy[i] is the lowest, and so most certain, UnreadBelow at or after step i. openedBy is the same for the
+	// steps up to i.
 	closedBy := make([]int64, len(steps)+1)
 	closedBy[len(steps)] = ambiguous
 	if end == (OffsetPair{c.Source.End, c.Target.End}) && c.wasCompared(end) || isAnchor(known, end) {
@@ -16,7 +19,7 @@ func (c *Checker) verifyPaired(known *Ledger, claim Claim) []Entry {
 		closedBy[i] = min(closedBy[i+1], steps[i].UnreadBelow)
 	}
 	openedBy := int64(ambiguous)
-	if c.isBeginning(start) || isAnchor(known, OffsetPair{start.Source - 1, start.Target - 1}) {
+	if c.isStartOfBothLogs(start) || isAnchor(known, OffsetPair{start.Source - 1, start.Target - 1}) {
 		openedBy = identified
 	}
 
@@ -33,7 +36,8 @@ func (c *Checker) verifyPaired(known *Ledger, claim Claim) []Entry {
 		}
 		entries = appendEntry(entries, step)
 	}
-	// Offset syncs outlive a source topic. Unless they lead up to a record that the source still has, they may be about another.
+	// Offset syncs remain when a source topic is deleted. Unless the pairs lead up to a record that the source still
+	// has, the syncs may describe an earlier topic of the same name.
 	if n := len(entries); n > 0 && c.Source.hasLost(entries[n-1].Source.Start+entries[n-1].Target.Len()-1) {
 		for i := range entries {
 			entries[i].Assumptions |= AssumeDeletedOriginsConsumed
@@ -42,13 +46,14 @@ func (c *Checker) verifyPaired(known *Ledger, claim Claim) []Entry {
 	return entries
 }
 
+// hasLost reports whether retention or compaction is known to have removed the record at an offset.
 func (l *Log) hasLost(offset int64) bool {
 	record, wasRead := l.At(offset)
 	return offset < l.Start || wasRead && record == nil
 }
 
-// isBeginning reports whether both logs begin at a pair of offsets, or began there before retention deleted records.
-func (c *Checker) isBeginning(p OffsetPair) bool {
+// isStartOfBothLogs reports whether both logs begin at a pair of offsets, or began there before retention deleted records.
+func (c *Checker) isStartOfBothLogs(p OffsetPair) bool {
 	return p == OffsetPair{} || p == OffsetPair{c.Source.Start, c.Target.Start}
 }
 
@@ -58,6 +63,7 @@ func (c *Checker) wasCompared(end OffsetPair) bool {
 	return c.Source.IsRead(Range{end.Source - 1, end.Source}) && c.Target.IsRead(Range{end.Target - 1, end.Target})
 }
 
+// isAnchor reports whether the ledger shows that the two offsets of p certainly hold the same record.
 func isAnchor(known *Ledger, p OffsetPair) bool {
 	entries := known.entriesFrom(p.Target)
 	if len(entries) == 0 {
@@ -67,9 +73,10 @@ func isAnchor(known *Ledger, p OffsetPair) bool {
 	return e.IsIdentified() && e.Target.Contains(p.Target) && e.Source.Start+p.Target-e.Target.Start == p.Source
 }
 
-// walk advances through both logs in step, up to a target offset, until something speaks against that. It returns the pairs
-// that it has passed, each with what it shows by itself, and where it stopped.
-func (c *Checker) walk(at OffsetPair, limit int64) (steps []Entry, end OffsetPair) {
+// pairInStep pairs the records of both logs one by one, from the offsets at up to the target offset limit. It stops
+// earlier where records differ, an offset sync disagrees, or offsets cannot be counted. It returns the pairs and the
+// offsets at which it stopped. Each pair's UnreadBelow reflects only that pair, not its neighbours.
+func (c *Checker) pairInStep(at OffsetPair, limit int64) (steps []Entry, end OffsetPair) {
 	pair := func(n int64, unreadBelow int64, assumptions Assumptions) {
 		claim := Claim{Target: Range{at.Target, at.Target + n}, Source: Range{at.Source, at.Source + n}, Assumptions: assumptions}
 		steps = appendEntry(steps, Entry{claim, unreadBelow})
@@ -100,12 +107,14 @@ func (c *Checker) walk(at OffsetPair, limit int64) (steps []Entry, end OffsetPai
 		case hasSync && areEqual:
 			pair(1, identified, 0)
 		case hasSync:
-			pair(1, identified, c.doubtsAbout(at, isTargetRead))
+			pair(1, identified, c.assumptionsToTrustSync(at, isTargetRead))
 		case areEqual:
 			pair(1, c.unreadBelow(*source, *target), 0)
 		case c.hasHoles:
 			return steps, at
-		default: // The range balances if it ends at an anchor. Go on to the next offset at which more is known.
+		// The records cannot be compared here, so they are paired by counting, up to the next offset sync or the next
+		// offset that was read. verifyPaired accepts them only between records that are identified.
+		default:
 			n := limit - at.Target
 			n = min(n, c.Source.End-at.Source, max(c.Source.distanceToRead(at.Source), c.Target.distanceToRead(at.Target)))
 			if len(syncs) > 0 {

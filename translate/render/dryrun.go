@@ -19,7 +19,7 @@ func WriteDryRunText(w io.Writer, out *apply.Outcome, o Options) error {
 	others := labeledCounts{{p.Removed, "would be deleted"}, {p.AlreadyCorrect, "already correct"}, {p.Refused, "refused"},
 		{p.Unknown, "unknown"}, {p.Differs, "different"}, {p.Untouched, "left unchanged"}}
 	sum := fmt.Sprintf("%s would be written%s", finding.CountWithNoun(p.Written, "offset"), others)
-	if moved := movedSince(out); moved > 0 {
+	if moved := countChangedSinceWrite(out); moved > 0 {
 		mark, sum = term.SymbolWarning, fmt.Sprintf("%s at the time of the run; %d changed since (translate verify shows how)", sum, moved)
 	}
 	t.writeOutcomeHeadline(mark, "dry run: nothing was written on "+formatCluster(out.Cluster), sum)

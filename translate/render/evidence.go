@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
+// evidence sums up how certain it is that a set of offsets skips no record: their evidence levels and assumptions.
 type evidence struct {
 	plan.EvidenceCounts
 	assumptions    proof.Assumptions
@@ -53,6 +54,7 @@ func (e evidence) skippedCell(skipped countRange) string {
 	return "0"
 }
 
+// skippedSentence formats the number of skipped records together with the evidence for it, to follow "Skipped: ".
 func (e evidence) skippedSentence(p *plan.Plan, skipped countRange) string {
 	out := skipped.String()
 	switch {

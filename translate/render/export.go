@@ -28,9 +28,9 @@ func WritePlanJSON(w io.Writer, p *plan.Plan) error {
 	return longjson.Write(limit.Plan.Writer("", w), &out, longjson.Options{Indent: 2})
 }
 
-// WritePlanCSV writes "group,topic,partition,offset" for each partition with a translated offset, without a header, as input for
-// kafka-consumer-groups.sh --reset-offsets --from-file (2.6 and later). That tool reads line by line, so if a name contains a newline, PlanCSV
-// returns an error and writes nothing.
+// WritePlanCSV writes "group,topic,partition,offset" for each partition with a translated offset, without a header, as
+// input for kafka-consumer-groups.sh --reset-offsets --from-file (2.6 and later). That tool reads line by line, so if a
+// name contains a newline, WritePlanCSV returns an error and writes nothing.
 func WritePlanCSV(w io.Writer, p *plan.Plan) error {
 	var text bytes.Buffer
 	rows := csv.NewWriter(&text)

@@ -102,6 +102,7 @@ func planImpact(p *plan.Plan) impact {
 	return all
 }
 
+// labeledCounts is a list of counts that prints as ", 3 refused, 1 unknown". Counts of 0 are omitted.
 type labeledCounts []struct {
 	n    int
 	what string

@@ -18,7 +18,7 @@ import (
 func WriteOutcomeText(w io.Writer, out *apply.Outcome, o Options) error {
 	t := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o}
 	mark := resultMarks[out.Result]
-	if mark == term.SymbolOK && (out.Caveat != "" || out.AlreadyCompleted && movedSince(out) > 0) {
+	if mark == term.SymbolOK && (out.Caveat != "" || out.AlreadyCompleted && countChangedSinceWrite(out) > 0) {
 		mark = term.SymbolWarning
 	}
 	t.writeOutcomeHeadline(mark, OutcomeSummaryLine(out), partitionTotals(out))
@@ -77,7 +77,7 @@ func partitionTotals(out *apply.Outcome) string {
 	counts := labeledCounts{{p.Written, "written"}, {p.Removed, "deleted"}, {p.AlreadyCorrect, "already correct"},
 		{p.Refused, "refused"}, {p.Failed, "failed"}, {p.Unknown, "unknown"}, {p.Differs, "different"}, {p.Untouched, "left unchanged"}}.String()
 	sum := "partitions: " + cmp.Or(strings.TrimPrefix(counts, ", "), "none to write")
-	if moved := movedSince(out); moved > 0 {
+	if moved := countChangedSinceWrite(out); moved > 0 {
 		sum += fmt.Sprintf("; %d of them changed since", moved)
 	}
 	return sum
@@ -118,7 +118,7 @@ func OutcomeSummaryLine(out *apply.Outcome) string {
 	return groupsAre(len(out.Groups)) + " as planned " + where
 }
 
-func movedSince(out *apply.Outcome) (partitions int) {
+func countChangedSinceWrite(out *apply.Outcome) (partitions int) {
 	for _, g := range out.Groups {
 		for _, p := range g.Partitions {
 			if p.ChangedSinceWrite {

@@ -24,6 +24,7 @@ type planSummary struct {
 	why         string // why a running MirrorMaker 2 would overwrite the offsets, if it would
 }
 
+// refusalGroup merges all refusals with the same finding code. because and next are the cause and the fix of the first.
 type refusalGroup struct {
 	code          finding.Code
 	groups        []string
@@ -31,6 +32,7 @@ type refusalGroup struct {
 	more          int // how many other reasons with this code are not shown
 }
 
+// step is one thing for the operator to do next: a description, and the commands or settings for it.
 type step struct {
 	text  string
 	lines []string

@@ -17,6 +17,7 @@ type tableRow struct {
 	r *plan.Row
 }
 
+// rank returns the sort key of a row in the partition table. The worst problems have the lowest rank.
 func (t tableRow) rank() int {
 	switch {
 	case t.r.Action == plan.ActionRefused:
@@ -116,7 +117,8 @@ var partitionColumns = []struct {
 	}},
 }
 
-// ifTranslated returns the cost of the row's offset, or "-" if it has none: 0 would claim that it costs nothing.
+// ifTranslated returns cost, a formatted count of duplicates or skipped records, or "-" if the row has no offset. A 0
+// would wrongly suggest that there are none.
 func ifTranslated(r *plan.Row, cost string) string {
 	if r.TargetOffset == nil && r.RefusedOffset == nil {
 		return "-"

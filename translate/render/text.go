@@ -144,6 +144,7 @@ func (t *printer) writeWrapped(head string, width int, x string) {
 	t.HangingIndent(head, width, t.clean(strings.Join(strings.Fields(x), " ")))
 }
 
+// clean makes text that comes from a cluster or a file safe to print on the terminal.
 func (t *printer) clean(x string) string { return t.Screen.Sanitize(x) }
 
 func (t *printer) writeScope() {
@@ -171,6 +172,8 @@ func formatCluster(c plan.Cluster) string {
 	return out
 }
 
+// isPlanFinding reports whether a finding needs its own entry in the output. Refusals of groups and the risk of being
+// overwritten are shown elsewhere.
 func isPlanFinding(p *plan.Plan, f *finding.Finding) bool {
 	ofGroup := f.Subject.Group != "" && f.Code != codes.GroupNotOnSource
 	return f.Code != codes.WillBeOverwritten && !ofGroup && !slices.ContainsFunc(p.Groups, func(g plan.Group) bool { return g.Reason == f.Cause })
@@ -275,6 +278,8 @@ func stepTexts(steps []finding.FixStep) []string {
 	return out
 }
 
+// overwriteRank orders groups by the risk that MirrorMaker 2 overwrites their offsets: 0 if it will, 1 if that is
+// unknown, and higher if it will not.
 func overwriteRank(g *plan.Group) int {
 	return slices.Index([]string{"overwritten", "unknown", "raised", "holds"}, g.Persistence.Status)
 }

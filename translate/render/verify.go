@@ -87,6 +87,7 @@ func WriteVerificationText(w io.Writer, v *VerificationWithPlan, o Options) erro
 	return t.flush(w)
 }
 
+// writeNeverSet lists the groups whose offsets the plan refused, and which were therefore never committed.
 func (t *printer) writeNeverSet(v *VerificationWithPlan) {
 	rs := groupRefusals(v.SourcePlan)
 	for _, r := range rs {

@@ -8,7 +8,9 @@ import (
 
 // Index finds the contents of a state file by topic, partition or group.
 type Index struct {
-	HighWater map[kafka.TopicPartition][]*Entry // by source partition: how far replication had got
+	// HighWater has, by source partition, the entries of groups that had consumed unreplicated records. Their Target
+	// shows how far replication had got.
+	HighWater map[kafka.TopicPartition][]*Entry
 	// Seen[targetTopic][topicID] is the last time (ms) at which the topic had that id.
 	Seen         map[string]map[string]int64
 	TargetTopics map[string]string

@@ -10,21 +10,23 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
-// PackedGroupOffsets holds one group's state file entries for one topic as parallel arrays. That is about 15 times smaller than StoredTranslation
-// entries, which matters for a file rewritten every few seconds. The maps are keyed by partition and omit default values.
+// PackedGroupOffsets holds one group's state file entries for one topic as parallel arrays. That is about 15 times
+// smaller than a list of Entry values, which matters for a file rewritten every few seconds. The maps are keyed by
+// partition and omit default values.
 type PackedGroupOffsets struct {
-	Group         string                      `json:"group"`
-	Topic         string                      `json:"topic"`
-	TargetTopic   string                      `json:"targetTopic"`
-	TopicID       string                      `json:"topicId,omitempty"`
-	TargetTopicID string                      `json:"targetTopicId,omitempty"`
-	Time          int64                       `json:"time"`
-	Partitions    []int32                     `json:"partitions"`
-	SourceOffsets []int64                     `json:"offsets"`
-	TargetOffsets []int64                     `json:"targets"`
-	Verdicts      map[int32]precision.Verdict `json:"verdicts,omitempty"` // omits VerdictExact
-	Unreplicated  map[int32]int64             `json:"uncopied,omitempty"`
-	Metadata      map[int32]string            `json:"metadata,omitempty"`
+	Group         string  `json:"group"`
+	Topic         string  `json:"topic"`
+	TargetTopic   string  `json:"targetTopic"`
+	TopicID       string  `json:"topicId,omitempty"`
+	TargetTopicID string  `json:"targetTopicId,omitempty"`
+	Time          int64   `json:"time"`
+	Partitions    []int32 `json:"partitions"`
+	SourceOffsets []int64 `json:"offsets"`
+	TargetOffsets []int64 `json:"targets"`
+	// Verdicts omits the partitions with precision.Exact.
+	Verdicts     map[int32]precision.Verdict `json:"verdicts,omitempty"`
+	Unreplicated map[int32]int64             `json:"uncopied,omitempty"`
+	Metadata     map[int32]string            `json:"metadata,omitempty"`
 	// Grade is the default for partitions that are not in Grades.
 	proof.Grade
 	Grades           map[int32]proof.Grade        `json:"grades,omitempty"`
@@ -66,6 +68,7 @@ func (s *State) AppendPacked(p *Entry) {
 	putUnlessDefault(&g.TruncatedCommits, p.Partition, p.TruncatedCommit, 0)
 }
 
+// accepts reports whether an entry has the same values as g in the fields that all partitions of g must share.
 func (g *PackedGroupOffsets) accepts(p *Entry) bool {
 	return g.Group == p.Group && g.Topic == p.Topic && g.Time == p.Time && g.IsCertified == p.IsCertified &&
 		g.TargetTopic == p.TargetTopic && g.TopicID == p.TopicID && g.TargetTopicID == p.TargetTopicID
@@ -135,10 +138,13 @@ type StoredOffsetSyncs struct {
 
 // PackedSyncIndex holds the offset syncs of one source partition as they are saved in a state file, merged into offset ranges.
 type PackedSyncIndex struct {
-	Topic     string       `json:"topic"`
-	Partition int32        `json:"partition"`
-	Runs      [][][4]int64 `json:"epochs"`        // ranges of {source start, target start, length, widest sync gap}, split at each rewind
-	Evicted   [3]int64     `json:"lost,omitzero"` // ranges.EvictedRuns: a summary of the syncs dropped to save memory
+	Topic     string `json:"topic"`
+	Partition int32  `json:"partition"`
+	// Runs has one list of offset ranges for each time that replication went back to a lower source offset and began
+	// again, and one for the first pass. A range is {source start, target start, length, widest gap between offset
+	// syncs}.
+	Runs    [][][4]int64 `json:"epochs"`
+	Evicted [3]int64     `json:"lost,omitzero"` // ranges.EvictedRuns: a summary of the syncs dropped to save memory
 }
 
 func PackSyncIndex(tp kafka.TopicPartition, x *ranges.SyncIndex) PackedSyncIndex {

@@ -32,7 +32,7 @@ type State struct {
 	TargetID      string  `json:"targetClusterId,omitempty"`
 	WrittenAt     int64   `json:"written"` // ms
 	Positions     []Entry `json:"positions"`
-	// PackedGroups holds more entries like those in Positions, in a compact form. ReadState moves them to Positions.
+	// PackedGroups holds more entries like those in Positions, in a compact form. Read moves them to Positions.
 	PackedGroups []PackedGroupOffsets `json:"groups,omitempty"`
 	Syncs        *StoredOffsetSyncs   `json:"syncs,omitempty"`
 	// UsedOnTarget lists the groups that were last active on the target.
@@ -76,9 +76,10 @@ type Entry struct {
 	Unreplicated int64 `json:"uncopied,omitempty"`
 	// Grade is the evidence level of Target. It is zero in files written by older releases.
 	proof.Grade
-	// IsCertified is set if Grade is the result of a certificate for Offset and Target. See Plan.IsCertified.
+	// IsCertified is set if Grade comes from translate/proof, which checks all records below Target. Older releases did
+	// not check them all.
 	IsCertified bool `json:"certified,omitempty"`
-	// Obstacle is set if Target is lower than the first record after Offset, because of what follows it.
+	// Obstacle is set if Target was lowered so that no record is skipped, and says why.
 	Obstacle proof.ObstacleKind `json:"obstacle,omitempty"`
 	// MaxDuplicates is the maximum number of duplicates for a consumer starting at Target. It is valid only if Grade is set.
 	MaxDuplicates int64 `json:"reReadUpTo,omitempty"`
@@ -134,14 +135,15 @@ func (s *State) tryDecode(text []byte) bool {
 
 func (p *Entry) IsExact() bool { return p.Verdict == precision.Exact }
 
-// IsForItsGroupOnly reports whether the entry passes records that its group consumed before the source lost them. Another group at
-// the same source offset may never have seen those.
+// IsForItsGroupOnly reports whether Target lies above records that the entry's group consumed before the source lost
+// them. Another group with the same source offset may never have seen those records, and would skip them.
 func (p *Entry) IsForItsGroupOnly() bool {
 	return p.TruncatedCommit > 0 || p.Assumptions&proof.AssumeConsumedEarlier != 0
 }
 
-// ConsumedOnTarget returns a target offset below which the entry shows its group to have consumed everything, or 0. An entry that
-// has assumed a range to hold only replicas shows nothing: it may have passed target-only records.
+// ConsumedOnTarget returns a target offset below which the entry's group has certainly consumed everything, or 0. It is
+// 0 if the entry rests on assumptions about the target's records, since there may then be target-only records below
+// Target.
 func (p *Entry) ConsumedOnTarget() int64 {
 	const harmless = proof.AssumeConsumedEarlier | proof.AssumeSourceNotTruncated
 	if !p.IsCertified || p.Assumptions&^harmless != 0 {
