@@ -31,6 +31,7 @@ func adjustGCPercent() {
 	afterNextGC(adjustGCPercent)
 }
 
+// afterNextGC calls do once, after a garbage collection has freed an object that is allocated only for this purpose.
 func afterNextGC(do func()) {
 	runtime.AddCleanup(new(*byte), func(do func()) { do() }, do)
 }

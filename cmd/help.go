@@ -57,7 +57,7 @@ func handleHelpAll(root *cobra.Command, args []string) bool {
 	return true
 }
 
-// registerCompletions completes the values of flags that several commands have.
+// registerCompletions sets up shell completion for the values of flags that several commands have.
 func registerCompletions(root *cobra.Command) {
 	for _, c := range root.Commands() {
 		registerCompletions(c)

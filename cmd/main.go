@@ -26,6 +26,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
+// Main runs the command that args name, prints its error if there is one, and returns the exit code.
 func Main(args []string, s *term.Streams) (code int) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -63,13 +64,15 @@ func Main(args []string, s *term.Streams) (code int) {
 	return code
 }
 
-// secondSignalAfter passes over a signal that arrives twice, as from timeout(1), which sends it to the process and to its group.
+// secondSignalAfter is how long further signals are ignored after the first. One signal may arrive twice: timeout(1)
+// sends it to the process and to its process group.
 const secondSignalAfter = 2 * time.Second
 
-// interruptibleContext ends at the first signal. A later one kills the process, in case it is stuck in a read that cannot be cancelled.
+// interruptibleContext returns a context that is cancelled by the first signal. A later signal kills the process, in
+// case it is stuck in a read that cannot be cancelled.
 func interruptibleContext() (context.Context, context.CancelFunc) {
 	signals := []os.Signal{os.Interrupt, syscall.SIGTERM}
-	if !signal.Ignored(syscall.SIGHUP) { // asking for it would undo nohup
+	if !signal.Ignored(syscall.SIGHUP) { // nohup ignores SIGHUP, and subscribing to the signal would undo that
 		signals = append(signals, syscall.SIGHUP)
 	}
 	ctx, stop := signal.NotifyContext(context.Background(), signals...)
@@ -87,6 +90,7 @@ func execute(ctx context.Context, root *cobra.Command, args []string) error {
 	return root.ExecuteContext(ctx)
 }
 
+// ownStackFrame matches a stack frame of mm2doctor's own code, and captures its file and line.
 var ownStackFrame = lazy.MustCompile(`mm2doctor/mm2doctor/[^\n]*\n\t[^\n]*/((?:cmd|diagnose|formatters|internal|translate)/[\w./-]+\.go:\d+)`)
 
 // panicMessage formats a panic as a one-line bug report with the innermost mm2doctor source line in the stack.

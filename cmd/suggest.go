@@ -16,6 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 )
 
+// commandSynonyms lists, for each command, the words that users may type in its place.
 var commandSynonyms = map[string][]string{
 	"cutover":   {"switchover", "migrate", "move", "wave"},
 	"translate": {"failover", "failback", "fallback", "sync", "offsets", "reset", "reset-offsets", "plan"},
@@ -110,6 +111,8 @@ func suggestCommand(root *cobra.Command, args []string) error {
 	return problem.Usagef("unknown command %s. The commands are %s", first, strings.Join(all, ", "))
 }
 
+// suggestFlag turns an error of flag parsing into a usage error. For an unknown flag, it suggests the one that was
+// probably meant.
 func suggestFlag(c *cobra.Command, err error) error {
 	var unknown *pflag.NotExistError
 	if !errors.As(err, &unknown) {
@@ -146,6 +149,7 @@ func addJSONFlag(root *cobra.Command) {
 	}
 }
 
+// jsonFlag is the value of the hidden flag --json, which sets -o json.
 type jsonFlag struct{ output *pflag.Flag }
 
 func (jsonFlag) String() string { return "" }

@@ -31,11 +31,11 @@ func FindingPage(code string) (string, bool) {
 	if n, err := strconv.ParseUint(number, 10, 16); err == nil {
 		return read(fmt.Sprintf("%s%s%03d.md", dir, prefix, n))
 	}
-	return bySlug(strings.ToLower(want))
+	return findPageBySlug(strings.ToLower(want))
 }
 
-// bySlug finds the page for a slug. Titles are searched first, because related pages may mention the slug too.
-func bySlug(slug string) (string, bool) {
+// findPageBySlug finds the page for a slug. Titles are searched first, because related pages may mention the slug too.
+func findPageBySlug(slug string) (string, bool) {
 	if slug == "" {
 		return "", false
 	}
@@ -106,12 +106,14 @@ func AnonymizeAllowlistText() string {
 	return all.String()
 }
 
+// MarkdownSection returns the text under a second-level heading of a page, or "" if there is no such heading.
 func MarkdownSection(page, heading string) string {
 	_, body, _ := strings.Cut(page, "\n## "+heading+"\n")
 	body, _, _ = strings.Cut(body, "\n## ")
 	return strings.Trim(body, "\n")
 }
 
+// FirstParagraph returns the paragraph that follows a page's title, on one line.
 func FirstParagraph(page string) string {
 	_, rest, _ := strings.Cut(page, "\n\n")
 	first, _, _ := strings.Cut(rest, "\n\n")

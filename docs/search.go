@@ -9,7 +9,7 @@ import (
 	"strings"
 )
 
-// The fields of a page.
+// The parts of a page that the search index weights separately.
 const (
 	titleField    = iota // the slug, the title and the first paragraph
 	symptomsField        // the lines of symptoms.txt, and "What you see"
@@ -19,11 +19,11 @@ const (
 
 var fieldWeights = [fieldCount]float64{titleField: 1.2, symptomsField: 1, textField: 0.3}
 
-// These values were chosen by searching for symptoms that had been left out of the index.
+// The parameters of the ranking. They were tuned with symptom descriptions that had been kept out of the index as queries.
 const (
 	saturation   = 2.0  // BM25's k1
 	lengthEffect = 0.6  // BM25's b
-	lineWeight   = 0.25 // of the most similar single line, beside the score of the whole page
+	lineWeight   = 0.25 // the weight of the most similar title or symptom, which is added to the page's score
 	sameWording  = 0.95 // the similarity above which a query repeats a title or symptom, whose page then comes first
 	guideWeight  = 0.85 // a guide mentions many problems in passing, so a code with the same score is the better answer
 )
@@ -88,7 +88,7 @@ func (x *Index) add(name string, weight float64, texts [fieldCount][]string) {
 		}
 	}
 	for term, share := range presence {
-		x.pagesWithTerm[term] += share // a word that many pages use in passing still identifies the few that are about it
+		x.pagesWithTerm[term] += share // a passing mention counts less, so the word still singles out the pages about it
 	}
 	x.pages = append(x.pages, p)
 }
@@ -114,8 +114,9 @@ func (x *Index) Search(query string) []string {
 	return slices.SortedFunc(maps.Keys(scores), func(a, b string) int { return cmp.Or(cmp.Compare(scores[b], scores[a]), cmp.Compare(a, b)) })
 }
 
-// hasAnswer reports whether some page has enough of a query's words for the match to be more than chance. Words that no page has may be the
-// user's own names, so they only raise the number that must be in one page's title and symptoms.
+// hasAnswer reports whether some page has enough of a query's words for the match to be more than chance. Words that no
+// page has may be the user's own topic or group names, so they do not rule out a match. If they are half of the query
+// or more, a page's title and symptoms may have to contain three of its words instead of two.
 func (x *Index) hasAnswer(words []string) bool {
 	needed := 2
 	if unknown := count(words, func(word string) bool { return x.pagesWithTerm[word] == 0 }); 2*unknown >= len(words) {
@@ -169,6 +170,7 @@ func (x *Index) bestLineScore(p *indexedPage, query termWeights) float64 {
 	return best
 }
 
+// product is the dot product of two texts' term vectors, from which bestLineScore computes the cosine similarity.
 func (x *Index) product(a, b termWeights) (sum float64) {
 	for _, term := range a.sorted() {
 		if b[term] > 0 {
@@ -183,5 +185,6 @@ func (x *Index) weight(text termWeights, term string) float64 {
 	return min(text[term], 1) * x.rarity(term)
 }
 
-// sorted fixes the order in which scores are summed, so that rounding cannot reorder two pages from one run to the next.
+// sorted returns the terms in alphabetical order. Summing scores in a fixed order keeps floating-point rounding from
+// ranking two pages differently from one search to the next.
 func (t termWeights) sorted() []string { return slices.Sorted(maps.Keys(t)) }

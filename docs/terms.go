@@ -134,7 +134,8 @@ func (a *analyzer) analyze(text string) (terms termWeights, words []string) {
 	return terms, words
 }
 
-// leadingWord returns the word that stands for the longest synonym at the start of stems, or else the first stem, and the number of stems used.
+// leadingWord finds the longest phrase at the start of stems that has a synonym. It returns that synonym and the number
+// of stems in the phrase. If there is no such phrase, it returns the first stem and 1.
 func (a *analyzer) leadingWord(stems []string) (word string, length int) {
 	for length = min(longestSynonym, len(stems)); length > 0; length-- {
 		if word, ok := a.synonyms[strings.Join(stems[:length], " ")]; ok {

@@ -71,6 +71,8 @@ func (f *fieldReader) string(name string) string {
 	return string(b)
 }
 
+// failForeign records, unless there is an error already, that the record was probably written by a program other than
+// MirrorMaker 2.
 func (f *fieldReader) failForeign(format string, args ...any) {
 	if f.err == nil {
 		f.err = &RecordError{f.kind, Foreign, f.part, fmt.Sprintf(format, args...)}

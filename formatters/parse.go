@@ -44,7 +44,7 @@ func ParseCheckpoint(line string) (CheckpointRecord, error) {
 		if i < 0 {
 			return CheckpointRecord{}, failure
 		}
-		c, err := checkpointAt(t.rest, at+i, len(sep))
+		c, err := parseCheckpointAt(t.rest, at+i, len(sep))
 		if err == nil {
 			return c, nil
 		}
@@ -53,8 +53,8 @@ func ParseCheckpoint(line string) (CheckpointRecord, error) {
 	}
 }
 
-// checkpointAt parses s, the text between a checkpoint's braces, assuming that the real ", upstreamOffset=" starts at index i.
-func checkpointAt(s string, i, sepLen int) (CheckpointRecord, error) {
+// parseCheckpointAt parses s, the text between a checkpoint's braces, assuming that the real ", upstreamOffset=" starts at index i.
+func parseCheckpointAt(s string, i, sepLen int) (CheckpointRecord, error) {
 	t := textParser{kind: Checkpoint}
 	var c CheckpointRecord
 	head, tail := s[:i], s[i+sepLen:]
@@ -67,7 +67,7 @@ func checkpointAt(s string, i, sepLen int) (CheckpointRecord, error) {
 		return c, t.fail("there is no field metadata after downstreamOffset")
 	}
 	word, metadata, ok := strings.Cut(tail, "=")
-	if !ok || word != "metadata" && word != misspelt {
+	if !ok || word != "metadata" && word != misspeltMetadata {
 		return c, t.fail("there is no field metadata after downstreamOffset")
 	}
 	c.Metadata = metadata

@@ -37,12 +37,12 @@ func HeartbeatText(h HeartbeatRecord) string {
 // metadataWord returns the label of the metadata field, which Kafka misspelled until 3.5.1 and 3.6.0.
 func metadataWord(v Release) string {
 	if v != (Release{}) && slices.Compare([]int{v.Major, v.Minor, v.Patch}, []int{3, 5, 1}) < 0 {
-		return misspelt
+		return misspeltMetadata
 	}
 	return "metadata"
 }
 
-const misspelt = "metatadata"
+const misspeltMetadata = "metatadata"
 
 func appendPartition(b []byte, topic string, partition int32) []byte {
 	b = append(append(b, topic...), '-')

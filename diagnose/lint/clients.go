@@ -14,7 +14,7 @@ type client struct {
 	component conf.Component
 	kind      clientKind
 	side      string   // "source." or "target."; empty for a producer that the worker creates
-	prefixes  []string // under which its settings are looked up, in order
+	prefixes  []string // the key prefixes under which its settings are looked up, in order
 }
 
 func clientsOf(f *flow) []client {
@@ -33,6 +33,7 @@ func clientsOf(f *flow) []client {
 	return slices.DeleteFunc(all, func(c client) bool { return !f.HasComponent(c.component) })
 }
 
+// isOfWorker reports whether the Connect worker creates the client, rather than a MirrorMaker 2 connector.
 func (c client) isOfWorker() bool { return c.side == "" }
 
 func (c client) writesOffsetSyncs() bool {

@@ -16,7 +16,7 @@ import (
 type connectorConfig struct {
 	setup     *setup
 	node      *confdoc.Node
-	path      string // of the configuration within a Strimzi resource
+	path      string // where the configuration is within a Strimzi resource
 	component conf.Component
 	mirror    *flow // nil outside a Strimzi resource
 }
@@ -63,6 +63,8 @@ func (c connectorConfig) check() (found problems) {
 	return found
 }
 
+// checkOverriddenField reports a field whose key is set again further down, unless the two are in template branches
+// that exclude each other.
 func (c connectorConfig) checkOverriddenField(f confdoc.Field) problems {
 	s, last := c.setup, c.node.Field(f.Key)
 	at := s.fieldLocation(last, c.path+f.Key)
@@ -111,7 +113,7 @@ func (p nestedSetting) describe() draft {
 
 type repeatedSetting struct {
 	setup *setup
-	at    location // of the last one, which is used
+	at    location // of the last occurrence, whose value is used
 	first confdoc.Field
 }
 

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
+// ComponentSettings holds the effective settings of one connector of a flow, or of its Connect worker.
 type ComponentSettings struct {
 	Component string `json:"reader"`
 	// Known is false for a worker whose configuration is not in any of the files.
@@ -28,6 +29,7 @@ type EffectiveSetting struct {
 	Secret      bool   `json:"secret,omitempty"`
 }
 
+// FlowSettings holds the effective settings of a flow's connectors and of its Connect worker.
 type FlowSettings struct {
 	Flow       string              `json:"flow"`
 	File       string              `json:"file"`

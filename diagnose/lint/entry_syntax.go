@@ -13,8 +13,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
-// lineFault is a reason why Java parses a line of a properties file differently than intended. It rejects almost
-// nothing: any text is some key with some value.
+// lineFault is a reason why Java parses a line of a properties file differently than intended. Java rejects almost
+// nothing: it reads any text as some key with some value.
 type lineFault int
 
 const (
@@ -58,8 +58,8 @@ func findLineFault(e confdoc.PropertyEntry) lineFault {
 	return wellFormedLine
 }
 
-// hasSeparator reports whether an = or : follows the key, allowing for its escapes and a few spaces. Java also takes a
-// space alone for a separator, which makes a setting of any line of prose.
+// hasSeparator reports whether an = or : follows the key, allowing for escapes in the key and a few spaces. Java also
+// accepts a space alone as the separator, so it reads any line of prose as a setting.
 func hasSeparator(e confdoc.PropertyEntry) bool {
 	const maxSpaces = 3
 	i := strings.IndexAny(e.Raw, "=:")

@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
-// fileSet is all the files of one run, as the rules see them.
+// fileSet holds all the files that are linted together, and the MirrorMaker 2 deployments that they define.
 type fileSet struct {
 	opts        Options
 	order       map[string]int              // position of each file among the inputs, by name
@@ -24,8 +24,8 @@ func newFileSet(o Options) *fileSet {
 	return &fileSet{opts: o, order: map[string]int{}, invalid: map[location]bool{}, flowsByName: map[string][]*flow{}}
 }
 
-// loadFiles turns the files into setups. On the way it checks each key and value by itself, because the other rules need
-// to know which values are invalid.
+// loadFiles parses the files into MirrorMaker 2 deployments (setups). It also checks each key and value by itself,
+// because the other rules need to know which values are invalid, and returns those findings in the report.
 func loadFiles(files []loader.File, o Options) (*fileSet, *report) {
 	loaded := loader.Load(files, o.Version)
 	all := newFileSet(o)

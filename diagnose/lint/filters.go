@@ -26,7 +26,7 @@ func (k nameKind) filteredOutSlug() finding.Slug {
 	return slugs.GroupTopicFilteredOut
 }
 
-// nameFilter is a connector's include and exclude lists, and what they compile to.
+// nameFilter holds a connector's include and exclude lists for topics or groups, and the filter compiled from them.
 type nameFilter struct {
 	compiledFilter
 	kind             nameKind
@@ -81,15 +81,15 @@ func (c compiledFilter) isCompiled() bool { return c.err == nil && c.Filter != n
 // isKnown reports whether the filter can be applied to a name, and neither list has a placeholder or a reported mistake.
 func (n nameFilter) isKnown() bool { return n.isCompiled() && n.include.isValid && n.exclude.isValid }
 
-// shareTopics reports whether some topic may pass the filters of both flows. It is false if a filter is invalid.
-func shareTopics(a, b *flow) bool {
+// mayShareTopics reports whether some topic may pass the filters of both flows. It is false if a filter is invalid.
+func mayShareTopics(a, b *flow) bool {
 	return mayOverlap(a.topicFilter(conf.SourceConnector), b.topicFilter(conf.SourceConnector))
 }
 
-func shareGroups(a, b *flow) bool { return mayOverlap(a.groupFilter(), b.groupFilter()) }
+func mayShareGroups(a, b *flow) bool { return mayOverlap(a.groupFilter(), b.groupFilter()) }
 
-// mayOverlap is false only if two filters clearly accept no common name: one lists plain names that the other rejects,
-// or their patterns start differently, as "orders.*" and "audit.*" do.
+// mayOverlap reports whether some name may pass both filters. It is false if a filter is invalid, if one lists plain
+// names that the other rejects, or if their patterns start differently, as "orders.*" and "audit.*" do.
 func mayOverlap(a, b nameFilter) bool {
 	if a.err != nil || b.err != nil {
 		return false
@@ -117,7 +117,7 @@ func mayPassBoth(names []string, own, other *mm2.Filter) bool {
 	return slices.ContainsFunc(names, func(name string) bool { return own.Decide(name).Passes() && !isRejected(other, name) })
 }
 
-// isRejected is false if the filter passes the name, or if that cannot be decided.
+// isRejected reports whether the filter is known to reject the name. It is false if that cannot be decided.
 func isRejected(filter *mm2.Filter, name string) bool {
 	decision := filter.Decide(name)
 	return !decision.Passes() && decision.Verdict != mm2.Unknown

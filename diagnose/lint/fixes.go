@@ -55,7 +55,7 @@ func (f *flow) addSettingFix(component conf.Component, key, value string) []find
 	fix := s.textOnlyFix("Set %s = %s on the %s.", key, displayValue(value), component)
 	place := "in the configuration of " + component.String()
 	if s.mode == mm2.ModeStrimzi {
-		place = "under " + sectionOf(component) + ".config of the mirror"
+		place = "under " + strimziSectionOf(component) + ".config of the mirror"
 		fix = s.textOnlyFix("Set %s: %s %s %s.", key, displayValue(value), place, f.Name())
 	}
 	fix[0].Steps = []finding.FixStep{{Text: place, File: file, Properties: property(key, value)}}

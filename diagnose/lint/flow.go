@@ -15,9 +15,10 @@ var (
 	mainConnectors = []conf.Component{conf.SourceConnector, conf.CheckpointConnector}
 )
 
+// anyConnector is the bit mask of all three connectors.
 const anyConnector = conf.SourceConnector | conf.CheckpointConnector | conf.HeartbeatConnector
 
-// flow is a flow's effective settings, and where they are written.
+// flow is one replication direction, such as a->b, with its effective settings and their positions in the files.
 type flow struct {
 	*conf.Flow
 	setup *setup
@@ -25,7 +26,7 @@ type flow struct {
 	at              map[conf.Component]location
 	templated       conf.Component   // connectors to which a template may add settings
 	intendedEnabled bool             // the "enabled" key is malformed or missing, clearly by mistake
-	connectors      []conf.Connector // as written; only on Connect
+	connectors      []conf.Connector // the connector definitions in the files; set only in Connect mode
 	filters         map[filterKey]compiledFilter
 }
 
@@ -36,6 +37,7 @@ func newFlow(s *setup, resolved *conf.Flow) *flow {
 // runs reports whether rules should treat the flow as enabled.
 func (f *flow) runs() bool { return f.Enabled || f.intendedEnabled }
 
+// hasMainConnectors reports whether the flow has both a source connector and a checkpoint connector.
 func (f *flow) hasMainConnectors() bool {
 	return f.HasComponent(conf.SourceConnector) && f.HasComponent(conf.CheckpointConnector)
 }
@@ -80,6 +82,7 @@ func (f *flow) keepsTopicNames() bool {
 	return f.HasComponent(conf.SourceConnector) && f.Policy().KeepsNames()
 }
 
+// hasSyncsOnTarget reports whether offset-syncs.topic.location puts the offset-syncs topic on the target cluster.
 func (f *flow) hasSyncsOnTarget() bool {
 	value, _ := f.StringSetting(conf.SourceConnector, mm2.KeyOffsetSyncsLocation)
 	return value == string(mm2.OnTarget)
@@ -91,7 +94,8 @@ func (f *flow) hasTransforms() bool {
 	return !e.IsDefault() && value != ""
 }
 
-// isSourceRunning is false if the configuration asks for a paused or stopped source connector.
+// isSourceRunning reports whether the source connector is meant to run, that is, is not configured as paused or
+// stopped.
 func (f *flow) isSourceRunning() bool {
 	state, isSet := f.RequestedState(conf.SourceConnector)
 	return !isSet || strings.EqualFold(state.Value, "running")
@@ -131,7 +135,7 @@ func (f *flow) isNeverRenderedWith(other *flow) bool {
 // reverseFlowForGroups returns a reverse flow that could commit offsets for the same groups, or nil.
 func (f *flow) reverseFlowForGroups() *flow {
 	for _, other := range f.reverseFlows() {
-		if other.runs() && other.HasComponent(conf.CheckpointConnector) && shareGroups(f, other) {
+		if other.runs() && other.HasComponent(conf.CheckpointConnector) && mayShareGroups(f, other) {
 			return other
 		}
 	}

@@ -41,7 +41,7 @@ func (p ineffectiveKey) describe() draft {
 	return d
 }
 
-// fillIn puts the facts into a sentence of keyWordings.
+// fillIn replaces the names in braces, such as {key}, in a text of keyWordings with this problem's facts.
 func (p ineffectiveKey) fillIn(text string) string {
 	readers := ownerOf(p.definition).String() + " only"
 	if both := conf.SourceConnector | conf.CheckpointConnector; p.definition.ReadBy&both == both {

@@ -8,7 +8,7 @@ import (
 // keyWording is what a finding says about a keyFault. ineffectiveKey.fillIn replaces the names in braces with facts.
 type keyWording struct {
 	slug        finding.Slug
-	severity    finding.Severity // unless the rule gives another
+	severity    finding.Severity // the default; a rule may override it
 	cause       string
 	advice      string // empty if the fix is to replace or remove the key
 	consequence string // empty if the only consequence is that the default applies

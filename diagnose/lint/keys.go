@@ -38,15 +38,17 @@ type keyFacts struct {
 	enablesFeature bool // the replacement would enable a feature that is off by default
 }
 
+// typedKey returns the verdict for a key that takes effect, and whose value can be checked against a type.
 func typedKey(name string, typ conf.Type) keyVerdict {
 	return keyVerdict{name: name, typ: typ, isTyped: true}
 }
 
+// untypedKey returns the verdict for a key that takes effect, but whose type is unknown.
 func untypedKey(name string) keyVerdict { return keyVerdict{name: name} }
 
 func (v keyVerdict) takesEffect() bool { return v.fault == noKeyFault }
 
-// with adds a fault. The fault is about the setting's name, unless the facts name another key.
+// with returns the verdict with a fault added. The finding names facts.key, or the setting's name if that is empty.
 func (v keyVerdict) with(fault keyFault, facts keyFacts) keyVerdict {
 	v.fault, v.severity, v.keyFacts = fault, keyWordings[fault].severity, facts
 	v.key = cmp.Or(facts.key, v.name)
@@ -83,7 +85,7 @@ func checkKeyAndValue(written writtenValue, verdict keyVerdict) problems {
 	return append(found, verdict.problems(written.setup, written.at)...)
 }
 
-// keyContext is the place where a key is written.
+// keyContext describes where a key is written: in which deployment mode, release, connector and flow.
 type keyContext struct {
 	component conf.Component // the connector whose configuration holds the key; anyConnector in dedicated mode
 	version   mm2.Version
@@ -185,7 +187,7 @@ func classifyMisspeltKey(key, similar string, at keyContext, names []string) key
 	byDefault, _ := meant.Default(at.version)
 	isMainSwitch := meant.Type == conf.Boolean && meant.ReadBy&(conf.SourceConnector|conf.CheckpointConnector) != 0
 	if isMainSwitch && !strings.EqualFold(value, byDefault) {
-		return v.withSeverity(finding.Error) // the switch keeps its default, the opposite of what was meant
+		return v.withSeverity(finding.Error) // the boolean setting keeps its default, the opposite of what was meant
 	}
 	return v
 }

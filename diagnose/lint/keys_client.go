@@ -11,7 +11,7 @@ import (
 
 // clientKind is one of Kafka's three clients.
 type clientKind struct {
-	prefix string // of its settings
+	prefix string // the prefix of its settings, such as "consumer."
 	name   string
 	reads  conf.KafkaComponentSet
 }

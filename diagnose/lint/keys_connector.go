@@ -48,7 +48,7 @@ func classifyConnectorKey(key string, at keyContext) keyVerdict {
 		return typedKey(key, k.Type).withReplacement(connectionKeyWithoutSide, sourceSide+key+" and "+targetSide+key)
 	case key == "group.id":
 		return untypedKey(key).withFault(groupOnConnector)
-	case key == mm2.KeyExactlyOnce: // users rely on it, unlike other worker settings
+	case key == mm2.KeyExactlyOnce: // a warning instead of info, because users rely on this setting
 		return untypedKey(key).withReplacement(workerKeyOnConnector, at.asWorkerKey(key)).withSeverity(finding.Warning)
 	case isWorkerKey(key):
 		return untypedKey(key).withReplacement(workerKeyOnConnector, at.asWorkerKey(key))
@@ -77,8 +77,9 @@ func classifyMirrorKey(k conf.MM2Key, at keyContext) keyVerdict {
 	return v
 }
 
-// isMisplacedCheckpointKey reports whether a setting of the checkpoint connector is lost because it is on the source
-// connector. Nothing is lost if both connectors have it, or if it is a group filter with its default value.
+// isMisplacedCheckpointKey reports whether a setting of the checkpoint connector fails to take effect because it is
+// written on the source connector. That does no harm if both connectors have it, or if it is a group filter with its
+// default value.
 func isMisplacedCheckpointKey(k conf.MM2Key, at keyContext) bool {
 	if ownerOf(k) != conf.CheckpointConnector || at.component != conf.SourceConnector {
 		return false

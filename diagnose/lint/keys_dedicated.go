@@ -37,7 +37,7 @@ func classifyEntry(s *setup, e confdoc.PropertyEntry) (keyVerdict, problem) {
 		return classifyWorkerKey(strings.TrimPrefix(e.Key, at.prefix), at), nil
 	}
 	if alias, rest, ok := cutLikelyAlias(e.Key); ok {
-		if s.Deployment == nil { // the list of aliases is itself at fault
+		if s.Deployment == nil { // "clusters" is missing or invalid, so the alias cannot be checked
 			return classifyWorkerKey(rest, at), nil
 		}
 		return keyVerdict{}, unknownAlias{setup: s, at: s.entryLocation(e), alias: alias, listed: aliases}
@@ -55,6 +55,8 @@ func longestAliasPrefix(key string, aliases []string) (longest string) {
 	return longest
 }
 
+// contextFor returns the keyContext of a line of mm2.properties. flow is the flow that the line is taken to be for, or
+// "".
 func (s *setup) contextFor(e confdoc.PropertyEntry, flow string) keyContext {
 	at := keyContext{
 		component:        anyConnector,

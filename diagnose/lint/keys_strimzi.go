@@ -32,7 +32,7 @@ var (
 		"ssl.", "sasl.", "security.", "listeners", "plugin.path", "rest.", "bootstrap.servers",
 		"consumer.interceptor.classes", "producer.interceptor.classes",
 	}
-	allowedAnyway = []string{"ssl.endpoint.identification.algorithm", "ssl.cipher.suites", "ssl.protocol", "ssl.enabled.protocols"}
+	forbiddenPrefixExceptions = []string{"ssl.endpoint.identification.algorithm", "ssl.cipher.suites", "ssl.protocol", "ssl.enabled.protocols"}
 )
 
 // checkResourceKeys checks the Kafka settings in a KafkaMirrorMaker2 resource.
@@ -43,7 +43,7 @@ func checkResourceKeys(s *setup) (found problems) {
 			if !f.HasComponent(component) {
 				continue // the mirror has no such connector, or defines it in a field that Kubernetes drops
 			}
-			section := sectionOf(component)
+			section := strimziSectionOf(component)
 			config := connectorConfig{
 				setup:     s,
 				node:      mirror.AtPath(section, "config"),
@@ -75,9 +75,9 @@ func classifyOperatorKey(key string, v keyVerdict, component conf.Component) key
 	case key == "name", key == "connector.class":
 		return v.with(setByOperator, keyFacts{key: key})
 	case key == "tasks.max":
-		return v.with(setByOperator, keyFacts{key: key, replacement: sectionOf(component) + ".tasksMax"})
+		return v.with(setByOperator, keyFacts{key: key, replacement: strimziSectionOf(component) + ".tasksMax"})
 	case key == "connector.plugin.version":
-		return v.with(setFromConnectorVersion, keyFacts{key: key, replacement: sectionOf(component) + ".version"})
+		return v.with(setFromConnectorVersion, keyFacts{key: key, replacement: strimziSectionOf(component) + ".version"})
 	case hasSide && slices.Contains([]string{"alias", "bootstrap.servers", "security.protocol"}, afterSide):
 		return v.with(setFromClusterSection, keyFacts{key: key})
 	case patternFields[key] != "" && v.takesEffect():
@@ -151,7 +151,7 @@ func classifyClusterConfigKey(s *setup, f confdoc.Field, isOfWorker bool) keyVer
 	switch {
 	case isOfWorker && s.isV1() && v1WorkerFields[key] != "":
 		return v.with(replacedByField, keyFacts{key: key, similar: v1WorkerFields[key], replacement: v1WorkerFields[key]})
-	case isOfWorker && isForbidden && !slices.Contains(allowedAnyway, key):
+	case isOfWorker && isForbidden && !slices.Contains(forbiddenPrefixExceptions, key):
 		return v.with(forbiddenByOperator, keyFacts{key: key})
 	case !isOfWorker && v.takesEffect() && isOnlyOfWorker:
 		return v.with(workerKeyOnOtherCluster, keyFacts{key: key})
@@ -159,7 +159,8 @@ func classifyClusterConfigKey(s *setup, f confdoc.Field, isOfWorker bool) keyVer
 	return v
 }
 
-// strimziPlaceOf names the config in which each client's settings take effect.
+// strimziPlaceOf names, for each kind of client, the section of a KafkaMirrorMaker2 resource in which its settings take
+// effect.
 var strimziPlaceOf = map[clientKind]string{
 	consumerClient: "sourceConnector.config",
 	producerClient: "the config of the target cluster",

@@ -15,7 +15,8 @@ var workerPluginPrefixes = []string{
 	"confluent.",
 }
 
-// isWorkerKey reports whether only the Connect worker reads a setting. Its group.id is not the consumer's.
+// isWorkerKey reports whether only the Connect worker reads a setting. group.id counts as one, because it names the
+// workers' group; MirrorMaker 2's consumers join no group.
 func isWorkerKey(key string) bool {
 	if k, ok := conf.LookupKafkaKey(key); ok && k.ReadBy&conf.ForWorker != 0 && !isOfProducerOrConsumer(k) {
 		return true

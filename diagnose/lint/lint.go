@@ -47,7 +47,7 @@ func Run(files []loader.File, o Options) []finding.Finding {
 	return r.sortedFindings()
 }
 
-// A problem is what a rule found, as typed facts.
+// A problem is what a rule found, as typed facts. Its describe method turns them into the text of a finding.
 type problem interface {
 	describe() draft
 }

@@ -7,7 +7,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
 
-// draft holds the parts of a finding that a problem supplies. The report fills in the rest.
+// draft is an incomplete finding: the parts that a problem supplies. report.addDraft adds the code, the stage and the
+// subjects.
 type draft struct {
 	slug           finding.Slug
 	severity       finding.Severity
@@ -23,7 +24,7 @@ type draft struct {
 	leadsTo finding.Slug
 }
 
-// report collects the findings of one run.
+// report collects the findings for all files that are linted together.
 type report struct {
 	files    *fileSet
 	findings []finding.Finding
@@ -33,7 +34,8 @@ type report struct {
 	misspeltSwitches      []misspeltSwitch
 }
 
-// findingKey is equal for findings that say the same. Flows often share a line, which is reported once.
+// findingKey identifies a finding, so that duplicates are dropped. A line that applies to several flows is thus
+// reported once.
 type findingKey struct {
 	slug      finding.Slug
 	file, key string
@@ -132,7 +134,7 @@ func (r *report) sortedFindings() []finding.Finding {
 	return r.findings
 }
 
-// warningIf returns the severity of a problem that is an error unless something lessens it.
+// warningIf returns finding.Warning if isLessened is true, and otherwise finding.Error.
 func warningIf(isLessened bool) finding.Severity {
 	if isLessened {
 		return finding.Warning

@@ -13,7 +13,7 @@ import (
 // misspeltSwitch is a finding about a misspelled key that was meant to enable a feature.
 type misspeltSwitch struct {
 	index  int          // into the report's findings
-	effect finding.Slug // of the finding that the feature is off
+	effect finding.Slug // the slug of the finding which reports that the feature is off
 }
 
 // offByDefault maps settings that are off by default to the slug of the finding that reports them as unset.
@@ -32,7 +32,7 @@ func (r *report) mergeMisspeltSwitches() {
 			isEffect := effect.Slug == s.effect && effect.Severity == finding.Error && isOfSameFlow
 			if isEffect && !isMerged[i] {
 				isMerged[i] = true
-				r.absorbEffect(cause, effect)
+				r.mergeAsConsequence(cause, effect)
 			}
 		}
 	}
@@ -45,7 +45,7 @@ func (r *report) mergeMisspeltSwitches() {
 	r.findings = kept
 }
 
-func (r *report) absorbEffect(cause *finding.Finding, effect finding.Finding) {
+func (r *report) mergeAsConsequence(cause *finding.Finding, effect finding.Finding) {
 	cause.Consequences = append(cause.Consequences, finding.RelatedFinding{
 		Code:     effect.CodeText,
 		Slug:     effect.Slug,

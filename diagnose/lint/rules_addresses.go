@@ -31,7 +31,7 @@ func findMissingBootstrapServers(s *setup) (found problems) {
 			continue
 		}
 		entry, at := s.findCluster(c.Alias)
-		if !s.isPartial() && !hasWrongType(entry.AtPath("bootstrapServers"), confdoc.StringNode) { // that has its own finding
+		if !s.isPartial() && !hasWrongType(entry.AtPath("bootstrapServers"), confdoc.StringNode) { // a wrong type is reported separately
 			found = append(found, clusterWithoutAddress{at, c.Alias})
 		}
 	}

@@ -11,13 +11,15 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
-// namingFeatures gives, for those of mm2.NamingKeys that not every release has, the feature that added them.
+// namingFeatures maps the topic naming settings (mm2.NamingKeys) that older releases lack to the feature that added
+// each.
 var namingFeatures = map[string]mm2.Feature{
 	mm2.KeyOffsetSyncsLocation: mm2.OffsetSyncsOnTarget,
 	mm2.KeyInternalSeparator:   mm2.InternalSeparatorSwitch,
 }
 
-// hasSeparateConfigs reports whether the two main connectors are configured apart. In dedicated mode they cannot disagree.
+// hasSeparateConfigs reports whether the flow has a source and a checkpoint connector, each with its own configuration.
+// In dedicated mode they share one, so they cannot disagree.
 func (f *flow) hasSeparateConfigs() bool {
 	return f.hasMainConnectors() && f.setup.mode != mm2.ModeDedicated
 }
@@ -202,7 +204,7 @@ func findDisagreeingAliases(s *setup) (found problems) {
 	return found
 }
 
-// onlyFlowWith returns nil if no flow has the connector, or several do.
+// onlyFlowWith returns the one flow that has the connector. It returns nil if no flow has it, or several do.
 func (s *setup) onlyFlowWith(component conf.Component) (only *flow) {
 	for _, f := range s.flows {
 		if !f.HasComponent(component) {

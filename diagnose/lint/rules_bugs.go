@@ -14,7 +14,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
-// findTranslationBugs reports the bugs of the release that lose or falsify offsets, and that an upgrade would mend.
+// findTranslationBugs reports the known bugs of the MirrorMaker 2 release that cause missing or wrong offsets, and that
+// a later release fixes.
 func findTranslationBugs(s *setup) problems {
 	at, isKnown := s.versionLocation()
 	if !isKnown {
@@ -23,7 +24,7 @@ func findTranslationBugs(s *setup) problems {
 	p := translationBugs{setup: s, at: at}
 	for _, b := range bugs.All() {
 		isSerious := b.Component == bugs.ComponentTranslation && b.Impact.Rank() >= bugs.MissingOffset.Rank()
-		if isSerious && b.Status == bugs.Fixed && s.surelyHas(b) {
+		if isSerious && b.Status == bugs.Fixed && s.certainlyHasBug(b) {
 			p.bugs = append(p.bugs, b)
 		}
 	}
@@ -33,7 +34,8 @@ func findTranslationBugs(s *setup) problems {
 	return problems{p}
 }
 
-// versionLocation returns the place for a finding about the release, and false if the release is unknown.
+// versionLocation returns the file position at which a finding about the MirrorMaker 2 release is reported. It returns
+// false if the release is unknown or there is no such position.
 func (s *setup) versionLocation() (location, bool) {
 	isFromFlag := !s.files.opts.Version.IsZero()
 	switch {
@@ -45,8 +47,8 @@ func (s *setup) versionLocation() (location, bool) {
 	return s.versionAt, s.versionAt.file != ""
 }
 
-// surelyHas reports whether the bug is in every Kafka release that a vendor's build may be based on.
-func (s *setup) surelyHas(b bugs.Bug) bool {
+// certainlyHasBug reports whether the bug is in every Kafka release that a vendor's build may be based on.
+func (s *setup) certainlyHasBug(b bugs.Bug) bool {
 	possible := s.files.opts.VersionRange
 	if build, err := mm2.ParseVendorBuild(s.DeclaredVersion); err == nil && s.files.opts.Version.IsZero() {
 		possible = build.Range

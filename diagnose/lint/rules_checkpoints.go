@@ -21,6 +21,8 @@ func findMissingCheckpointConnector(f *flow) problems {
 	return found
 }
 
+// mayGetConnectorLater reports whether a template or a Kustomize overlay may add a connector that the files do not
+// show.
 func (f *flow) mayGetConnectorLater() bool {
 	s := f.setup
 	if mirror := f.at[wholeMirror]; s.mode == mm2.ModeStrimzi {
@@ -74,7 +76,7 @@ func findDisabledCheckpoints(f *flow) problems {
 
 type disabledCheckpoints struct {
 	flow         *flow
-	reverseSyncs bool // so this direction is probably disabled on purpose
+	reverseSyncs bool // the reverse flow syncs group offsets, so this direction is probably off on purpose
 }
 
 func (p disabledCheckpoints) describe() draft {

@@ -24,7 +24,8 @@ const (
 	maxIdempotentInFlight   = 5
 )
 
-// clientRules were verified on 2.8.2, 3.4.0, 3.9.1 and 4.3.1.
+// clientRules lists, for each kind of client, the combinations of settings that it rejects. They were verified on Kafka
+// 2.8.2, 3.4.0, 3.9.1 and 4.3.1.
 var clientRules = map[clientKind][]clientRule{
 	producerClient: {
 		{
@@ -79,7 +80,8 @@ func findClientConflicts(f *flow) (found problems) {
 				found = append(found, clientConflict{s, rule})
 			}
 		}
-		// Since 4.0 a JVM property must allow the URL (CVE-2025-27817), and the files do not show that property.
+		// Since Kafka 4.0, the token endpoint URL must be listed in a JVM property (CVE-2025-27817). The files do not
+		// show that property, so the user only gets a reminder.
 		if url := c.setting("sasl.oauthbearer.token.endpoint.url"); !url.IsDefault() && c.isKnownToBeAtLeast4() {
 			found = append(found, tokenURLReminder{url})
 		}

@@ -26,14 +26,15 @@ func findMissingClustersKey(s *setup) (p missingClusters, ok bool) {
 	if exists {
 		p.at = s.entryLocation(entry)
 	} else if _, p.isBehindByteOrderMark = clustersBehindByteOrderMark(s); !p.isBehindByteOrderMark {
-		if p.misspelt = misspeltClusters(s.props); p.misspelt != nil {
+		if p.misspelt = findMisspeltClustersKey(s.props); p.misspelt != nil {
 			p.at = s.entryLocation(*p.misspelt)
 		}
 	}
 	return p, true
 }
 
-// clustersBehindByteOrderMark returns the "clusters" line if Java takes a byte order mark for a part of its key.
+// clustersBehindByteOrderMark returns the "clusters" line if a byte order mark precedes it. Java reads the mark as part
+// of the key, and so does not find the setting.
 func clustersBehindByteOrderMark(s *setup) (confdoc.PropertyEntry, bool) {
 	if _, exists := s.props.Lookup("clusters"); exists && !s.clustersInferred {
 		return confdoc.PropertyEntry{}, false
@@ -41,7 +42,7 @@ func clustersBehindByteOrderMark(s *setup) (confdoc.PropertyEntry, bool) {
 	return s.props.Lookup(conf.ByteOrderMarkAsLatin1 + "clusters")
 }
 
-func misspeltClusters(p *confdoc.Properties) *confdoc.PropertyEntry {
+func findMisspeltClustersKey(p *confdoc.Properties) *confdoc.PropertyEntry {
 	for _, e := range p.EffectiveEntries() {
 		if e.Key == "clusters" {
 			continue
@@ -72,7 +73,7 @@ func inferClusters(p *confdoc.Properties) string {
 		return ""
 	}
 	aliases := aliasesWithBootstrap(p)
-	if e := misspeltClusters(p); e != nil && len(mm2.SplitList(e.Value)) > 1 {
+	if e := findMisspeltClustersKey(p); e != nil && len(mm2.SplitList(e.Value)) > 1 {
 		aliases = mm2.SplitList(e.Value)
 	}
 	if len(aliases) < 2 || slices.ContainsFunc(aliases, isUnresolved) {

@@ -32,8 +32,8 @@ func findWrongConverters(f *flow) (found problems) {
 	return found
 }
 
-// findInheritedConverters reports a connector that leaves a converter to its worker. Only connect-mirror-maker and
-// Strimzi make ByteArrayConverter the default.
+// findInheritedConverters reports a connector that sets no key or value converter, and so gets its worker's, unless
+// that is known to keep the bytes. Only connect-mirror-maker and Strimzi make ByteArrayConverter the default.
 func findInheritedConverters(f *flow, component conf.Component) (found problems) {
 	worker := f.setup.worker
 	for _, key := range []string{mm2.KeyKeyConverter, mm2.KeyValueConverter} {

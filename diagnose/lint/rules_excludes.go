@@ -87,8 +87,9 @@ func (p lostDefaultExcludes) describe() draft {
 	}
 }
 
-// findAllGroupsExcluded reports group offset sync that no group can reach. If another flow syncs groups, excluding all
-// of them is a way to sync in only some flows.
+// findAllGroupsExcluded reports a flow that enables group offset sync, but whose groups.exclude matches every group. It
+// reports nothing if another flow lets groups through, because excluding all groups is then a way to sync offsets in
+// only some flows.
 func findAllGroupsExcluded(f *flow) problems {
 	if !f.groupOffsetSync().isOn() || !f.excludesAllGroups() {
 		return nil
@@ -124,18 +125,18 @@ func (p allGroupsExcluded) describe() draft {
 // findCancelledIncludes reports names and patterns in an include list that the exclude list cancels.
 func findCancelledIncludes(f *flow) (found problems) {
 	for _, filter := range []nameFilter{f.groupFilter(), f.topicFilter(conf.SourceConnector)} {
-		if filter.isListed() {
+		if filter.hasExplicitIncludeList() {
 			found = slices.Concat(found, findCancelledPattern(filter), findCancelledName(filter))
 		}
 	}
-	if filter := f.topicFilter(conf.CheckpointConnector); filter.isListed() {
+	if filter := f.topicFilter(conf.CheckpointConnector); filter.hasExplicitIncludeList() {
 		found = append(found, findCancelledName(filter)...)
 	}
 	return found
 }
 
-// isListed reports whether the filter's connector exists and has a known include list of its own.
-func (n nameFilter) isListed() bool {
+// hasExplicitIncludeList reports whether the filter's connector exists and has a known include list of its own.
+func (n nameFilter) hasExplicitIncludeList() bool {
 	return n.include.flow.HasComponent(n.include.component) && !n.include.IsDefault() && n.isKnown()
 }
 

@@ -26,7 +26,7 @@ func findUnmetExpectations(f *flow) (found problems) {
 	}
 	if f.HasComponent(conf.CheckpointConnector) {
 		for _, group := range withoutGlobs(expect.Groups) {
-			found = append(found, checkPasses(f.groupFilter(), group)...)
+			found = append(found, checkPassesFilter(f.groupFilter(), group)...)
 		}
 	}
 	if !f.HasComponent(conf.SourceConnector) {
@@ -41,7 +41,7 @@ func findUnmetExpectations(f *flow) (found problems) {
 		if version.IsZero() && f.isInternalIn(topic, lastWithWideInternalNames) {
 			found = append(found, expectedInternalTopic{include: filter.include, topic: topic})
 		}
-		found = append(found, checkPasses(filter, topic)...)
+		found = append(found, checkPassesFilter(filter, topic)...)
 	}
 	return found
 }
@@ -51,14 +51,15 @@ func withoutGlobs(names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return strings.ContainsAny(name, "*?") })
 }
 
-func checkPasses(filter nameFilter, name string) problems {
+func checkPassesFilter(filter nameFilter, name string) problems {
 	if !filter.isKnown() || !isRejected(filter.Filter, name) {
 		return nil
 	}
 	return problems{expectedButFiltered{filter, name, filter.Decide(name)}}
 }
 
-// locationFor adds a topic or group to the key, because findings with the same line and key count as duplicates.
+// locationFor returns the setting's location with a topic or group name appended to its key. Findings with the same
+// line and key count as duplicates, so only one name would be reported otherwise.
 func (s setting) locationFor(name string) location {
 	at := s.location()
 	return at.withKey(at.key + " (" + name + ")")

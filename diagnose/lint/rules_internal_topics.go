@@ -11,15 +11,18 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
-// lastWithWideInternalNames is the last release without mm2.NarrowInternalNames.
+// lastWithWideInternalNames is the last release that treats every topic whose name ends in ".internal" or "-internal"
+// as internal, and so never replicates it. Kafka 4.0 narrowed that rule (KIP-1074).
 var lastWithWideInternalNames = mm2.V(3, 9, 1)
 
+// isInternalIn reports whether the flow's replication policy is known to treat the topic as internal in release v.
 func (f *flow) isInternalIn(topic string, v mm2.Version) bool {
 	isInternal, isKnown := f.Policy().IsInternal(topic, v)
 	return isInternal && isKnown
 }
 
-// isAlwaysInternal reports whether a topic is internal in every release. Not even a custom policy is meant to replicate it.
+// isAlwaysInternal reports whether a topic is internal in every release. That holds with a custom replication policy
+// too, which is not meant to replicate such topics either.
 func (f *flow) isAlwaysInternal(topic string) bool {
 	isInternal, _ := f.Policy().IsInternal(topic, mm2.Version{})
 	return isInternal

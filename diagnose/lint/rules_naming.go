@@ -25,7 +25,8 @@ func findNamingMistakes(f *flow) (found problems) {
 	return found
 }
 
-// checkAliasSetting skips Strimzi resources, where the operator sets the aliases.
+// checkAliasSetting reports a source.cluster.alias or target.cluster.alias that is empty or, in dedicated mode, differs
+// from the alias in the flow's name. It skips Strimzi resources, where the operator sets the aliases.
 func checkAliasSetting(f *flow, component conf.Component, key, aliasOfFlow string) problems {
 	value, alias := f.stringSetting(component, key)
 	switch {
@@ -52,7 +53,8 @@ func checkSeparator(f *flow, component conf.Component) problems {
 		}
 		return problems{p}
 	}
-	// DefaultReplicationPolicy cuts a topic's name at the first separator, so it cannot find such an alias again.
+	// DefaultReplicationPolicy finds a topic's source alias by cutting the topic's name at the first separator, so it
+	// cannot recognize an alias that contains the separator.
 	isInAlias := strings.Contains(f.Source, value) && !isUnresolved(f.Source)
 	if isInAlias && !keepsNames && component == conf.SourceConnector {
 		return problems{separatorInAlias{separator: separator, value: value, hasReverse: len(f.reverseFlows()) > 0}}
@@ -158,7 +160,7 @@ func (p blankSeparator) describe() draft {
 type separatorInAlias struct {
 	separator  setting
 	value      string
-	hasReverse bool // it matters only if something replicates back, which another file may configure
+	hasReverse bool // a reverse flow is known; only with one does the mistake cause a loop
 }
 
 func (p separatorInAlias) describe() draft {

@@ -20,7 +20,8 @@ func findOutrankedSettings(f *flow) problems {
 	return slices.Concat(findOutrankedClientSettings(f), findOutrankedStorageSettings(f))
 }
 
-// findOutrankedClientSettings checks the lines with a flow prefix. Since 2.8.0, a.sasl.mechanism is copied to source.consumer.sasl.mechanism, and so overrides
+// findOutrankedClientSettings reports client settings with a flow prefix that a cluster's setting overrides. Since
+// 2.8.0, connect-mirror-maker copies a.sasl.mechanism to source.consumer.sasl.mechanism, which takes precedence over
 // a->b.consumer.sasl.mechanism.
 func findOutrankedClientSettings(f *flow) (found problems) {
 	s, prefix := f.setup, f.Name()+"."
@@ -40,8 +41,8 @@ func findOutrankedClientSettings(f *flow) (found problems) {
 	return found
 }
 
-// findOutrankedStorageSettings checks the lines with a cluster prefix.
-// connect-mirror-maker applies offset.storage.topic after b.offset.storage.topic.
+// findOutrankedStorageSettings reports worker storage settings with a cluster prefix that the same key without a prefix
+// overrides. connect-mirror-maker applies offset.storage.topic after b.offset.storage.topic, so the former wins.
 func findOutrankedStorageSettings(f *flow) (found problems) {
 	prefix := f.Target + "."
 	for _, e := range f.setup.props.EntriesWithPrefix(prefix) {
@@ -80,6 +81,7 @@ func findSettingsMissingOnWorker(f *flow) (found problems) {
 	return found
 }
 
+// outrankedLine is a line of mm2.properties that has no effect, because the setting in winner takes precedence.
 type outrankedLine struct {
 	flow   *flow
 	entry  confdoc.PropertyEntry

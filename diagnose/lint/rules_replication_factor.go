@@ -16,7 +16,7 @@ import (
 // createdTopic is a kind of topic that MirrorMaker 2 creates.
 type createdTopic struct {
 	creator conf.Component
-	key     string // of its replication factor
+	key     string // the setting for its replication factor
 	role    topicRole
 }
 
@@ -56,7 +56,8 @@ type replicationFactor struct {
 // brokers, so a factor counts as too high only if other factors or the bootstrap addresses suggest a smaller cluster.
 func findSuspectReplicationFactors(f *flow) (found problems) {
 	factors := f.replicationFactors()
-	// The offset-syncs topic is the only one on the source, and its factor says nothing about the target.
+	// Only a factor that is set for a topic on the target hints at the target's size. The offset-syncs topic is on the
+	// source by default, so its factor may not count.
 	hintsAtTarget := slices.ContainsFunc(factors, func(r replicationFactor) bool { return !r.IsDefault() && r.cluster == f.Target })
 	for _, r := range factors {
 		isOnTarget := r.cluster == f.Target
@@ -65,7 +66,7 @@ func findSuspectReplicationFactors(f *flow) (found problems) {
 			if r.exceedsExplicitFactors() && !r.mayBeSetLater() && (!isOnTarget || hintsAtTarget) {
 				found = append(found, highDefaultFactor{r})
 			}
-		case r.isNeedlesslySingle():
+		case r.hasNeedlessSingleReplica():
 			found = append(found, lowFactor{r})
 		case r.exceedsBrokers():
 			found = append(found, highFactor{r})
@@ -148,8 +149,8 @@ func (r replicationFactor) exceedsExplicitFactors() bool {
 	return matters && r.highestInFlow > 0 && r.replicas > max(r.highestInFlow, r.addresses)
 }
 
-// isNeedlesslySingle reports whether an important topic has one replica although the cluster seems to have several brokers.
-func (r replicationFactor) isNeedlesslySingle() bool {
+// hasNeedlessSingleReplica reports whether an important topic has one replica although the cluster seems to have several brokers.
+func (r replicationFactor) hasNeedlessSingleReplica() bool {
 	if r.replicas != 1 || r.role == otherTopic {
 		return false
 	}
@@ -157,14 +158,19 @@ func (r replicationFactor) isNeedlesslySingle() bool {
 	return r.addresses > 1 || othersAreHigher && r.role != dataTopic
 }
 
+// exceedsBrokers reports whether the factor seems higher than the number of brokers, as judged by the bootstrap
+// addresses.
 func (r replicationFactor) exceedsBrokers() bool {
 	if r.component == conf.Worker || r.addresses == 0 || r.replicas <= r.addresses {
 		return false
 	}
-	// One or two addresses may be a load balancer or a sample, so they need another hint.
+	// One or two bootstrap addresses may be a load balancer or only some of the brokers. The factor then counts as too
+	// high only if the other factors on that cluster are lower.
 	return r.addresses >= 3 || r.exceedsOthers()
 }
 
+// exceedsOthers reports whether the factor is higher than every factor that is set with its cluster's alias as the
+// prefix.
 func (r replicationFactor) exceedsOthers() bool {
 	return r.highestOnCluster > 0 && r.highestOnCluster < r.replicas
 }

@@ -72,7 +72,7 @@ type securityFault int
 const (
 	noSecurityFault securityFault = iota
 	missingJAAS
-	missingJAASEverywhere // so the JVM's JAAS file may be in use
+	missingJAASEverywhere // no connection has sasl.jaas.config, so the JVM's JAAS file may be in use
 	missingMechanism
 	saslWithoutProtocol
 	tlsWithoutProtocol
@@ -84,7 +84,9 @@ var loginModule = lazy.MustCompile(`^\s*[\w.$]+LoginModule\s`)
 
 func upperValue(e conf.EffectiveSetting) string { return strings.ToUpper(strings.TrimSpace(e.Value)) }
 
-// findFault returns the fault and the setting to report. Kafka's defaults are PLAINTEXT and, for SASL, GSSAPI (Kerberos).
+// findFault returns the mistake in the connection's security settings, if any, and the setting at which to report it.
+// anyHasJAAS says whether any connection has sasl.jaas.config. Kafka's defaults are PLAINTEXT and, for SASL, GSSAPI
+// (Kerberos).
 func (c connection) findFault(anyHasJAAS bool) (securityFault, conf.EffectiveSetting) {
 	protocol, mechanism, jaas := c.setting("security.protocol"), c.setting("sasl.mechanism"), c.setting("sasl.jaas.config")
 	if isUnresolved(protocol.Value) || isUnresolved(mechanism.Value) {

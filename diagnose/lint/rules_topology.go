@@ -10,7 +10,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
-// findFanInsAndCycles checks the flows of each configuration that keep topic names.
+// findFanInsAndCycles checks, in each deployment, the flows that keep topic names: several of them must not write to
+// the same target topics, and they must not form a cycle.
 func findFanInsAndCycles(all *fileSet) (found problems) {
 	for _, s := range all.setups {
 		found = slices.Concat(found, findFanIns(s), findCycles(s))
@@ -27,7 +28,7 @@ func findFanIns(s *setup) (found problems) {
 		}
 		if first := firstInto[f.Target]; first == nil {
 			firstInto[f.Target] = f
-		} else if shareTopics(first, f) {
+		} else if mayShareTopics(first, f) {
 			found = append(found, fanIn{flowPair{first, f}})
 		}
 	}
@@ -70,7 +71,7 @@ func findCycles(s *setup) (found problems) {
 		for _, f := range leaving[cluster] {
 			longer := append(slices.Clone(path), f)
 			isVisited := slices.ContainsFunc(path, func(earlier *flow) bool { return earlier.Target == f.Target })
-			if f.Target == start && len(longer) > 2 && allShareTopics(longer) {
+			if f.Target == start && len(longer) > 2 && allMayShareTopics(longer) {
 				found = append(found, identityCycle{longer})
 			} else if f.Target > start && !isVisited {
 				extend(start, f.Target, longer)
@@ -83,9 +84,9 @@ func findCycles(s *setup) (found problems) {
 	return found
 }
 
-func allShareTopics(flows []*flow) bool {
+func allMayShareTopics(flows []*flow) bool {
 	for i, f := range flows {
-		if slices.ContainsFunc(flows[:i], func(other *flow) bool { return !shareTopics(f, other) }) {
+		if slices.ContainsFunc(flows[:i], func(other *flow) bool { return !mayShareTopics(f, other) }) {
 			return false
 		}
 	}

@@ -39,7 +39,7 @@ func (p flowPair) either(is func(*flow) bool) bool { return is(p.first) || is(p.
 // findTwoWayGroupSync reports opposite flows that both sync offsets for the same groups. MirrorMaker 2 does not know
 // which cluster is ahead, so it can rewind them (KAFKA-18995).
 func findTwoWayGroupSync(pair flowPair) problems {
-	if !pair.both((*flow).syncsGroupOffsets) || !pair.either((*flow).isSourceRunning) || !shareGroups(pair.first, pair.second) {
+	if !pair.both((*flow).syncsGroupOffsets) || !pair.either((*flow).isSourceRunning) || !mayShareGroups(pair.first, pair.second) {
 		return nil
 	}
 	return problems{twoWayGroupSync{pair}}
@@ -68,8 +68,9 @@ func (p twoWayGroupSync) describe() draft {
 	}
 }
 
-// findSharedOffsetSyncsTopic reports opposite flows that write to one offset-syncs topic, because only the first keeps
-// it on its target. An offset sync's key names no cluster, so syncs get mixed up if both have a topic of the same name.
+// findSharedOffsetSyncsTopic reports opposite flows that write to the same offset-syncs topic. That happens if one has
+// offset-syncs.topic.location=target and the other has source. The key of an offset sync names no cluster, so the two
+// flows' syncs get mixed up if both clusters have a topic of the same name.
 func findSharedOffsetSyncsTopic(pair flowPair) problems {
 	if pair.second.hasSyncsOnTarget() {
 		pair = pair.swapped()
@@ -80,7 +81,7 @@ func findSharedOffsetSyncsTopic(pair flowPair) problems {
 	}
 	isKnown := onSource.setting(conf.SourceConnector, mm2.KeyOffsetSyncsLocation).isValid && onSource.isComplete(conf.SourceConnector)
 	isSameName := onTarget.Policy().InternalSeparator == onSource.Policy().InternalSeparator
-	if !isKnown || !isSameName || !shareTopics(onTarget, onSource) {
+	if !isKnown || !isSameName || !mayShareTopics(onTarget, onSource) {
 		return nil
 	}
 	return problems{sharedOffsetSyncsTopic{pair}}
@@ -109,9 +110,10 @@ func (p sharedOffsetSyncsTopic) describe() draft {
 }
 
 // findTwoWayLoop reports opposite flows that replicate each other's records. Only the alias in a topic's name tells
-// MirrorMaker 2 where a record came from. If there is no loop, it says what prevents one.
+// MirrorMaker 2 where a record came from. If there is no loop, the result is an info finding that says what prevents
+// one.
 func findTwoWayLoop(pair flowPair) problems {
-	if pair.both((*flow).keepsTopicNames) && shareTopics(pair.first, pair.second) {
+	if pair.both((*flow).keepsTopicNames) && mayShareTopics(pair.first, pair.second) {
 		return problems{identityLoop{pair}}
 	}
 	for _, p := range []flowPair{pair, pair.swapped()} {

@@ -17,7 +17,7 @@ var (
 	workerIdentityKeys = append([]string{"group.id"}, storageTopicKeys...)
 )
 
-const workersMerged = "They act as members of one Connect cluster and overwrite each other's connectors."
+const workerCollisionConsequence = "They act as members of one Connect cluster and overwrite each other's connectors."
 
 // findWorkerOnSource reports a Connect worker that is attached to the flow's source. A worker writes its connectors'
 // records to its own cluster.
@@ -83,7 +83,7 @@ func findWorkerFileCollisions(s *setup) (found problems) {
 				}
 			}
 			for _, other := range s.files.workerFiles[:i] {
-				if topic == other.value(key) && areRivals(w, other) {
+				if topic == other.value(key) && areSeparateConnectClusters(w, other) {
 					found = append(found, sharedStorageTopic{s, topic, w.locationOf(key), other.locationOf(key)})
 				}
 			}
@@ -92,8 +92,8 @@ func findWorkerFileCollisions(s *setup) (found problems) {
 	return found
 }
 
-// areRivals reports whether two workers belong to different Connect clusters on one Kafka cluster.
-func areRivals(a, b workerFile) bool {
+// areSeparateConnectClusters reports whether two workers belong to different Connect clusters on one Kafka cluster.
+func areSeparateConnectClusters(a, b workerFile) bool {
 	return shareAddress(a.value("bootstrap.servers"), b.value("bootstrap.servers")) && a.value("group.id") != b.value("group.id")
 }
 
@@ -171,7 +171,7 @@ func (p dedicatedWorkerCollision) describe() draft {
 		flow:     f.Name(),
 		cause: fmt.Sprintf("The workers of %s and %s both connect to %s and have the same %s, %s.",
 			p.other.Name(), f.Name(), f.Target, p.shared.key, p.shared.Value),
-		consequence: workersMerged,
+		consequence: workerCollisionConsequence,
 		fixes:       f.setup.textOnlyFix("Remove %s: by default it is different for each source.", p.shared.OriginalKey),
 	}
 	for _, idle := range []*flow{p.other, f} {
@@ -241,7 +241,7 @@ func (p resourceWorkerCollision) describe() draft {
 		otherLocations: []location{locate(p.other)},
 		cause: fmt.Sprintf("The workers of %s and %s connect to the same cluster with the same %s, %s.",
 			p.other.flow.StrimziMirror.Name, p.own.flow.StrimziMirror.Name, p.own.key, p.own.Value),
-		consequence: workersMerged,
+		consequence: workerCollisionConsequence,
 		fixes:       textFix(mm2.ModeStrimzi, "Give each resource its own group.id and storage topics."),
 	}
 }

@@ -82,6 +82,7 @@ func (s EffectiveSetting) describe() string {
 	return displayValue(s.Value)
 }
 
+// isUsedBy reports whether a key takes effect in reader, which is the name of a connector or "worker".
 func isUsedBy(key, reader string, mode mm2.DeploymentMode) bool {
 	for _, component := range allConnectors {
 		if reader == componentName(component) {

@@ -43,7 +43,8 @@ func (s *setup) isOnConnect() bool { return s.mode == mm2.ModeConnect || s.mode 
 // isWorkerKnown is false for connectors whose worker's properties file was not provided.
 func (s *setup) isWorkerKnown() bool { return !s.isOnConnect() || s.worker != nil }
 
-// isProperties reports whether the settings are written as Java properties, whose syntax has traps of its own.
+// isProperties reports whether the settings are written as Java properties, where backslashes and comments need checks
+// of their own.
 func (s *setup) isProperties() bool { return s.mode == mm2.ModeDedicated || s.standalone }
 
 // mayBeAtLeast reports whether the MirrorMaker 2 version is at least the given one, or unknown.
@@ -79,7 +80,8 @@ func isUnresolved(value string) bool {
 	return len(conf.ConfigProviderRefs(value)) > 0 || loader.FindPlaceholder(value) != ""
 }
 
-// shareAddress reports whether two lists of bootstrap servers lead to one cluster. Equal aliases alone prove nothing.
+// shareAddress reports whether two lists of bootstrap servers have an address in common, and so lead to the same
+// cluster. Equal aliases would not prove that.
 func shareAddress(a, b string) bool {
 	for x := range strings.SplitSeq(a, ",") {
 		for y := range strings.SplitSeq(b, ",") {

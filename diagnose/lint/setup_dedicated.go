@@ -30,7 +30,7 @@ func addDedicated(all *fileSet, d loader.Dedicated) (found problems) {
 	hiddenClusters, isHidden := clustersBehindByteOrderMark(s)
 	for _, diagnostic := range d.Diagnostics {
 		isAboutHiddenClusters := isHidden && !diagnostic.Fatal && diagnostic.Line == hiddenClusters.Line
-		if !isAboutHiddenClusters { // the finding about the missing key says more
+		if !isAboutHiddenClusters { // the finding about the missing "clusters" key explains it better
 			found = append(found, propertiesError{diagnostic, d.File})
 		}
 	}
@@ -67,7 +67,8 @@ func isCustomClass(key, value string) bool {
 	return strings.HasSuffix(key, ".class") && !isKafkas && !strings.Contains(key, "sasl.")
 }
 
-// hasMalformedClusters reports whether the value of "clusters" yields no usable aliases. It is reported as a value.
+// hasMalformedClusters reports whether the value of "clusters" yields no usable aliases. The checks of values report
+// the reason.
 func hasMalformedClusters(p *confdoc.Properties) bool {
 	value := p.Value("clusters")
 	return isUnresolved(value) || strings.ContainsAny(value, `="'#`) || correctedAliases(p, value) != ""

@@ -26,7 +26,7 @@ func newStrimziSetup(all *fileSet, r loader.Strimzi) *setup {
 	s.overlay = !isTemplate && r.Resource.Field("spec") != nil && s.looksLikePatch()
 	s.partial = map[string]bool{r.File: isTemplate || s.overlay}
 
-	// An image decides which Kafka runs, whatever the version field says.
+	// spec.image determines the Kafka version, regardless of spec.version.
 	if image := s.spec().Field("image"); image != nil {
 		s.versionAt = s.fieldLocation(image, "image")
 	} else if version := s.spec().Field("version"); version != nil {
@@ -42,11 +42,11 @@ func newStrimziFlow(s *setup, resolved *conf.Flow) *flow {
 	f, mirror := newFlow(s, resolved), s.mirrors()[resolved.StrimziMirror.Index]
 	f.at[wholeMirror] = s.nodeLocation(mirror, "mirrors")
 	for _, component := range allConnectors {
-		section := mirror.Field(sectionOf(component))
+		section := mirror.Field(strimziSectionOf(component))
 		if section == nil {
 			continue
 		}
-		f.at[component] = s.fieldLocation(section, sectionOf(component))
+		f.at[component] = s.fieldLocation(section, strimziSectionOf(component))
 		isPlaceholder := section.Value.IsScalar() || section.Value.AtPath("config").IsScalar()
 		if isPlaceholder || s.files.templateOf(s.file).MayAddChildren(section.Line, section.Column) {
 			f.templated |= component
@@ -77,8 +77,8 @@ func (s *setup) looksLikePatch() bool {
 // isSet reports whether a field is set. Kubernetes treats a null field as absent.
 func isSet(n *confdoc.Node) bool { return n != nil && !n.IsKind(confdoc.NullNode) }
 
-// sectionOf returns the field of a mirror that defines the connector.
-func sectionOf(component conf.Component) string {
+// strimziSectionOf returns the field of a mirror that defines the connector.
+func strimziSectionOf(component conf.Component) string {
 	switch component {
 	case conf.CheckpointConnector:
 		return "checkpointConnector"

@@ -38,7 +38,8 @@ func RunOnSnapshot(flows []snapshot.Flow, v mm2.Version) []finding.Finding {
 	return r.sortedFindings()
 }
 
-// detachFromFiles removes what refers to a file that the user does not have.
+// detachFromFiles removes the locations and fix steps that refer to files, which the user may not have when linting a
+// snapshot. A finding without a line number names the connector instead.
 func detachFromFiles(f *finding.Finding) {
 	if at := f.Subject; at.Line == 0 {
 		f.Subject = finding.Subject{Connector: at.File, Key: at.Key}
@@ -49,7 +50,8 @@ func detachFromFiles(f *finding.Finding) {
 	}
 }
 
-// storedConnectors prefers the running settings to the configured ones.
+// storedConnectors builds the connectors of a snapshot's flows. It uses the settings of the running connectors if the
+// snapshot has them, and otherwise those from the configuration file.
 func storedConnectors(flows []snapshot.Flow) (connectors []conf.Connector, mode mm2.DeploymentMode) {
 	mode = mm2.ModeConnect
 	for _, f := range flows {

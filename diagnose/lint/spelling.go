@@ -57,6 +57,7 @@ func sortedUnique(names []string) []string {
 	return slices.Compact(out)
 }
 
+// suggestName returns the entry of names of which name is probably a misspelling or a variant, or "" if there is none.
 func suggestName(name string, names []string) string {
 	plain := normalizeKey(name)
 	if len(plain) < 4 || len(name) > 80 {

@@ -21,9 +21,9 @@ func findUnappliedResource(s *setup) (found problems) {
 		message := strings.Join(strings.Fields(condition.AtPath("message").ScalarText()), " ")
 		switch kind := condition.AtPath("type").ScalarText(); {
 		case kind == "NotReady" && message != "":
-			found = append(found, notReady{at, message})
+			found = append(found, resourceNotReady{at, message})
 		case kind == "ReconciliationPaused":
-			return append(found, reconciliationPaused{at}) // which also explains an old observedGeneration
+			return append(found, reconciliationPaused{at}) // a pause also explains an old observedGeneration
 		}
 	}
 	observed, current := s.resource.AtPath("status", "observedGeneration"), s.resource.AtPath("metadata", "generation")
@@ -63,12 +63,12 @@ func firstColumnOn(resource *confdoc.Node, line int) (column int) {
 	return max(column, 1)
 }
 
-type notReady struct {
+type resourceNotReady struct {
 	at      location
 	message string
 }
 
-func (p notReady) describe() draft {
+func (p resourceNotReady) describe() draft {
 	return draft{
 		slug:        slugs.StrimziNotReady,
 		severity:    finding.Warning,

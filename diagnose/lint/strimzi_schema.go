@@ -114,7 +114,7 @@ func findUnknownFields(s *setup) (found problems) {
 			check(mirror.AtPath("source"), path+"source.", clusterFields)
 		}
 		for _, component := range allConnectors {
-			check(mirror.AtPath(sectionOf(component)), path+sectionOf(component)+".", schema.connector)
+			check(mirror.AtPath(strimziSectionOf(component)), path+strimziSectionOf(component)+".", schema.connector)
 		}
 	}
 	return found
@@ -189,7 +189,8 @@ func findMissingClusterFields(s *setup, cluster *confdoc.Node, path string) prob
 	return append(found, s.requireFields(auth.Value, s.fieldLocation(auth, ""), path+"authentication.", required...)...)
 }
 
-// findRepeatedFields skips the connectors' sections, whose settings are checked with their values.
+// findRepeatedFields reports fields of the resource that are set twice. It skips the connectors' sections, because
+// connectorConfig.check reports repeated settings there.
 func findRepeatedFields(s *setup) (found problems) {
 	isConnector := func(name string) bool { return strings.HasSuffix(name, "Connector") }
 	s.spec().Walk(func(path []string, f confdoc.Field) {

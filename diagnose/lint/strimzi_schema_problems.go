@@ -59,7 +59,7 @@ func (p likelyPatch) describe() draft {
 
 type missingFields struct {
 	setup *setup
-	at    location // of their parent
+	at    location // of the object that lacks the fields
 	paths []string
 }
 
@@ -94,7 +94,7 @@ func (p repeatedField) describe() draft {
 type unknownField struct {
 	setup *setup
 	field confdoc.Field
-	path  string   // of its parent
+	path  string   // of the object that contains the field
 	known []string // the fields that the parent may have
 }
 

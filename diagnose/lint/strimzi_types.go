@@ -65,7 +65,7 @@ func findWrongTypes(s *setup) problems {
 		found = append(found, checkFieldTypes(s, mirror, path, mirrorTypes)...)
 		found = append(found, checkClusterTypes(s, mirror.AtPath("source"), path+"source.")...)
 		for _, component := range allConnectors {
-			found = append(found, checkConnectorTypes(s, mirror.AtPath(sectionOf(component)), path+sectionOf(component)+".")...)
+			found = append(found, checkConnectorTypes(s, mirror.AtPath(strimziSectionOf(component)), path+strimziSectionOf(component)+".")...)
 		}
 	}
 	return found
@@ -85,7 +85,8 @@ func checkFieldTypes(s *setup, parent *confdoc.Node, path string, types fieldTyp
 	return found
 }
 
-// hasWrongType is false for a template placeholder, which may render to any type.
+// hasWrongType reports whether a field is set to a value of another type than want. It is false for a template
+// placeholder, which may render to any type.
 func hasWrongType(n *confdoc.Node, want confdoc.NodeKind) bool {
 	return isLiteral(n) && !n.IsKind(want) && !isBracePlaceholder(n)
 }

@@ -44,7 +44,8 @@ func sentence(s string) string {
 	return s
 }
 
-// shortName returns a class without its package. Other values, such as the separator ".", stay as they are.
+// shortName returns a class name without its package, or "nothing" for an empty value. A value that ends in a dot, such
+// as the separator ".", is returned unchanged.
 func shortName(value string) string {
 	switch {
 	case value == "":

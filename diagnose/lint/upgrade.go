@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
+// UpgradeReport describes what changes if the same configuration runs on another release of MirrorMaker 2.
 type UpgradeReport struct {
 	From        string            `json:"from"`
 	To          string            `json:"to"`

@@ -32,6 +32,7 @@ func (v value) invalid(fault valueFault, facts valueFacts) problems {
 	return problems{invalidValue{v, fault, facts}}
 }
 
+// correctable returns the problem of an invalid value for which the intended value is known.
 func (v value) correctable(fault valueFault, correction string) problems {
 	return v.invalid(fault, valueFacts{correction: &correction})
 }
@@ -52,7 +53,7 @@ func (p invalidValue) describe() draft {
 		severity: wording.severity,
 		at:       p.at,
 		cause:    p.fillIn(wording.cause),
-		fixes:    p.lastFault().fixes(),
+		fixes:    p.faultToFix().fixes(),
 	}
 	if p.isOnlyPossible {
 		d.severity = finding.Warning
@@ -63,9 +64,9 @@ func (p invalidValue) describe() draft {
 	return d
 }
 
-// lastFault checks the corrected value in turn, because it may be invalid too. For example, removing quotes may leave a
-// pattern that Java rejects. It returns the fault whose fix should be suggested.
-func (p invalidValue) lastFault() invalidValue {
+// faultToFix returns the fault whose fix should be suggested. That is not always p, because p's corrected value may be
+// invalid too. For example, removing quotes may leave a pattern that Java rejects.
+func (p invalidValue) faultToFix() invalidValue {
 	const maxCorrections = 4
 	for range maxCorrections {
 		if p.correction == nil || *p.correction == p.raw {
@@ -92,7 +93,7 @@ func (p invalidValue) fixes() []finding.Fix {
 	return nil
 }
 
-// fillIn puts the facts into a sentence of valueWordings.
+// fillIn replaces the names in braces, such as {value}, in a text of valueWordings with this problem's facts.
 func (p invalidValue) fillIn(text string) string {
 	correction := ""
 	if p.correction != nil {

@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
-// writtenValue is a setting's value where it is written.
+// writtenValue is a setting's value exactly as it is written, with its position in a file.
 type writtenValue struct {
 	setup *setup
 	at    location
@@ -42,7 +42,7 @@ func checkValue(written writtenValue, key keyVerdict) (found problems, isInvalid
 	return found, isInvalid
 }
 
-// check returns at most one invalidValue, after any remarks that leave the value usable.
+// check returns the value's problems: any that leave it usable, followed by at most one invalidValue.
 func (v value) check() (found problems) {
 	if !conf.IsKeySupported(v.name, v.setup.version) {
 		return nil

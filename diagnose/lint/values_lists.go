@@ -47,7 +47,8 @@ func (v value) checkList() problems {
 
 // checkElements finds the empty and repeated elements that are rejected since 4.2.0 (KIP-1161).
 func (v value) checkElements(elements []string) problems {
-	// Every release takes an empty element of "clusters" for an alias without bootstrap servers.
+	// In "clusters", an empty element is an error in every release: it is read as an alias that has no bootstrap
+	// servers.
 	isAlwaysStrict := v.name == "clusters"
 	isStrict := isAlwaysStrict || slices.Contains(noEmptyElementKeys, v.name) && v.setup.mayBeAtLeast(4, 2, 0)
 	if !isStrict || len(elements) == 0 {

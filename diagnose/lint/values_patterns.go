@@ -51,7 +51,7 @@ func (v value) checkPatterns(patterns []string) (found problems) {
 			return append(found, invalid...)
 		}
 		if isInclude && wordOnlyPattern.MatchString(pattern) {
-			found = append(found, wordsOnly{v, pattern})
+			found = append(found, wordCharsOnlyPattern{v, pattern})
 		}
 	}
 	return found
@@ -164,13 +164,13 @@ func (p commaInBrackets) describe() draft {
 	}
 }
 
-// wordsOnly is a pattern such as \w+, which was probably meant to match everything.
-type wordsOnly struct {
+// wordCharsOnlyPattern is a pattern such as \w+, which was probably meant to match everything.
+type wordCharsOnlyPattern struct {
 	value
 	pattern string
 }
 
-func (p wordsOnly) describe() draft {
+func (p wordCharsOnlyPattern) describe() draft {
 	return draft{
 		slug:     slugs.FilterTooNarrow,
 		severity: finding.Info,

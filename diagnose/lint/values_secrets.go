@@ -24,7 +24,7 @@ func (v value) checkSecret() problems {
 	return nil
 }
 
-// checkJAAS checks the syntax of sasl.jaas.config, which can often be judged despite placeholders.
+// checkJAAS checks the syntax of sasl.jaas.config. Some mistakes can be found even if the value contains placeholders.
 func (v value) checkJAAS() problems {
 	if !isJAASKey(v.name) {
 		return nil

@@ -18,7 +18,8 @@ var (
 	escapeSequence  = lazy.MustCompile(`\\(.)`)
 )
 
-// checkSyntax finds habits from other file formats. In Java properties, everything after the first separator is the value.
+// checkSyntax reports syntax that works in other file formats but not here: a doubled =, a comment after the value, and
+// quotes. In Java properties, everything after the first separator is the value.
 func (v value) checkSyntax() problems {
 	switch {
 	case v.setup.isProperties() && strings.HasPrefix(v.text, "="):
@@ -35,7 +36,8 @@ func (v value) checkSyntax() problems {
 
 func (v value) isText() bool { return v.typ == conf.String || v.typ == conf.List }
 
-// hasTrailingComment reports whether the value ends in a comment. In text only " #" counts, as "//" and ";" may be data.
+// hasTrailingComment reports whether the value ends in a comment. In a string or list setting only " #" starts one,
+// because "//" and ";" may be part of the value.
 func (v value) hasTrailingComment() bool {
 	hasNumberSign := strings.Contains(v.raw, " #") || strings.Contains(v.raw, "\t#")
 	return trailingComment.MatchString(v.raw) && (hasNumberSign || !v.isText())

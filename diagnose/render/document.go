@@ -12,7 +12,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
-// Document is a report other than a diagnosis, in a form that can be written as a page or as Markdown. All of its strings are plain text.
+// Document is a report other than a diagnosis, such as that of a cutover, in a form that can be written as HTML or as
+// Markdown. All of its strings are plain text.
 type Document struct {
 	Word     string // the verdict
 	Style    term.Style
@@ -21,6 +22,7 @@ type Document struct {
 	Footer   string
 }
 
+// Section is a titled part of a Document, with labelled fields and optionally a table.
 type Section struct {
 	Title   string
 	Fields  []Field
@@ -28,6 +30,7 @@ type Section struct {
 	Rows    [][]string
 }
 
+// Field is a labelled text, optionally followed by a command to copy.
 type Field struct{ Label, Text, Command string }
 
 //go:embed document.html
@@ -35,7 +38,7 @@ var documentHTML string
 
 var documentTemplate = sync.OnceValues(func() (*template.Template, error) {
 	screen := term.Screen{Unicode: true}
-	t, err := template.New("page").Funcs(template.FuncMap{"text": screen.Sanitize}).Parse(pageHTML) // for its symbols
+	t, err := template.New("page").Funcs(template.FuncMap{"text": screen.Sanitize}).Parse(pageHTML) // document.html uses the symbols that page.html defines
 	if err != nil {
 		return nil, err
 	}
@@ -88,14 +91,15 @@ func WriteDocumentMarkdown(w io.Writer, d *Document) error {
 	return err
 }
 
-// FieldWriter lays out labelled text and fixes for a terminal, as the details of a finding are.
+// FieldWriter lays out labelled text and fixes for a terminal, in the same layout as the details of a finding. It
+// buffers its output until Flush.
 type FieldWriter struct{ p printer }
 
 func NewFieldWriter(screen term.Screen) *FieldWriter {
 	return &FieldWriter{printer{Printer: term.Printer{Screen: screen}}}
 }
 
-// Headline wraps text to the right of a word, such as a verdict.
+// Headline prints a styled word, such as a verdict, and wraps text to the right of it.
 func (f *FieldWriter) Headline(word string, style term.Style, text string) {
 	width := max(labelWidth, term.DisplayWidth(word)+2)
 	f.p.HangingIndent(f.p.Screen.ApplyStyle(style, term.PadRight(f.p.clean(word), width)), width, f.p.prose(text))
@@ -106,13 +110,14 @@ func (f *FieldWriter) Field(x Field) {
 	f.p.command(labelWidth, x.Command)
 }
 
-func (f *FieldWriter) Fix(x *finding.Fix) { f.p.fix("fix", x, false) }
+func (f *FieldWriter) Fix(x *finding.Fix) { f.p.printFix("fix", x, false) }
 
 func (f *FieldWriter) Blank() { f.p.Blank() }
 
 func (f *FieldWriter) Table(t *term.Table) error { return t.Render(&f.p.Buffer, f.p.Screen) }
 
-// IsLong reports whether the first line has left a terminal of standard height.
+// IsLong reports whether the output so far is taller than a standard terminal, so that its first line would scroll out
+// of view.
 func (f *FieldWriter) IsLong() bool { return f.p.rows() > term.StandardRows }
 
 func (f *FieldWriter) Flush(w io.Writer) error {

@@ -13,10 +13,10 @@ const (
 	labelWidth        = 12
 )
 
-func (p *printer) findings() {
+func (p *printer) printFindings() {
 	for i := range p.report.Findings {
 		f := &p.report.Findings[i]
-		p.finding(f)
+		p.printFinding(f)
 		// Print the docs hint once per code, after its last finding.
 		last := i+1 == len(p.report.Findings)
 		if f.Code > 0 && (last || p.report.Findings[i+1].Code != f.Code) {
@@ -35,8 +35,10 @@ func severityStyle(s finding.Severity) (term.Style, term.Symbol) {
 	return term.StylePlain, term.SymbolInfo
 }
 
-// title returns the parts of a heading such as "✖ error MM2D-302 group-active-on-target group billing, topic orders, partitions 0-2".
-func (p *printer) title(f *finding.Finding) (head string, width int, text string) {
+// findingHeadingParts returns the parts of a heading such as "✖ error MM2D-302 group-active-on-target group billing,
+// topic orders, partitions 0-2". head is the styled part up to the slug, width is its display width, and text is the
+// rest.
+func (p *printer) findingHeadingParts(f *finding.Finding) (head string, width int, text string) {
 	style, mark := severityStyle(f.Severity)
 	words := f.Severity.String() + " " + p.clean(codeOf(f)) + " " + p.clean(string(f.Slug))
 	head = p.Screen.RenderSymbol(mark) + " " + p.Screen.ApplyStyle(style, words) + "  "
@@ -48,9 +50,10 @@ func (p *printer) title(f *finding.Finding) (head string, width int, text string
 	return head, width, text
 }
 
-// titleLines prints a finding's heading. The affected groups and topics go on separate lines if they do not fit.
-func (p *printer) titleLines(f *finding.Finding) {
-	head, width, text := p.title(f)
+// printFindingHeading prints a finding's heading. The affected groups and topics go on separate lines if they do not
+// fit.
+func (p *printer) printFindingHeading(f *finding.Finding) {
+	head, width, text := p.findingHeadingParts(f)
 	if width+term.DisplayWidth(text) <= p.Screen.TextWidth() {
 		p.Line(head + text)
 		return
@@ -59,6 +62,8 @@ func (p *printer) titleLines(f *finding.Finding) {
 	p.HangingIndent("    ", 4, text)
 }
 
+// label prints one detail of a finding: its name in the label column, and the wrapped text. It prints nothing if text
+// is empty.
 func (p *printer) label(name, text string) {
 	if text == "" {
 		return
@@ -78,9 +83,9 @@ func (p *printer) describeCause(c *finding.RelatedFinding) string {
 	return text + p.clean(c.Code) + " " + p.clean(string(c.Slug)) + ": " + p.prose(c.Cause)
 }
 
-func (p *printer) finding(f *finding.Finding) {
+func (p *printer) printFinding(f *finding.Finding) {
 	p.Blank()
-	p.titleLines(f)
+	p.printFindingHeading(f)
 	if lines := subjectLines(p.Screen, f.Subjects); len(lines) > 1 {
 		for i, s := range lines {
 			if i > 0 {
@@ -116,13 +121,13 @@ func (p *printer) finding(f *finding.Finding) {
 	if len(f.Bugs) > 0 {
 		p.label("known bug", p.clean(strings.Join(f.Bugs, ", ")))
 	}
-	p.fixes(f)
+	p.printFixes(f)
 	for _, c := range f.ConfirmCommands {
-		p.confirm(&c)
+		p.printConfirmCommand(&c)
 	}
 }
 
-func (p *printer) confirm(c *finding.SuggestedCommand) {
+func (p *printer) printConfirmCommand(c *finding.SuggestedCommand) {
 	text := ""
 	if c.Cluster != "" { // empty for a command that inspects a file
 		text = "on " + p.clean(c.Cluster) + ", "

@@ -30,18 +30,18 @@ func (p *printer) applicableFixes(f *finding.Finding) (show, other []int) {
 	return show, other
 }
 
-func (p *printer) fixes(f *finding.Finding) {
+func (p *printer) printFixes(f *finding.Finding) {
 	label := "fix"
 	for i := range f.Fixes {
-		p.fix(label, &f.Fixes[i], len(f.Fixes) > 1)
+		p.printFix(label, &f.Fixes[i], len(f.Fixes) > 1)
 		label = "or"
 	}
 }
 
-func (p *printer) fix(label string, x *finding.Fix, several bool) {
+func (p *printer) printFix(label string, x *finding.Fix, several bool) {
 	p.label(label, p.describeFix(x, several))
 	for i := range x.Steps {
-		p.step(i+1, &x.Steps[i], len(x.Steps) > 1)
+		p.printStep(i+1, &x.Steps[i], len(x.Steps) > 1)
 	}
 }
 
@@ -82,7 +82,7 @@ func isUndoCommand(st *finding.FixStep) bool {
 	return strings.Contains(st.Undo, " --bootstrap-server ")
 }
 
-func (p *printer) step(n int, st *finding.FixStep, several bool) {
+func (p *printer) printStep(n int, st *finding.FixStep, several bool) {
 	indent := labelWidth
 	head := strings.Repeat(" ", indent)
 	if several {

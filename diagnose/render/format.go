@@ -104,6 +104,8 @@ func formatOffset(s term.Screen, f snapshot.Fact[int64]) string {
 	return "?"
 }
 
+// joinFirst joins the first n items with commas and counts the rest, as in "a, b and 3 more". A single extra item is
+// listed instead of counted.
 func joinFirst(s term.Screen, list []string, n int) string {
 	if len(list) <= n+1 {
 		return strings.Join(list, ", ")

@@ -18,7 +18,7 @@ var outcomeLabels = map[finding.FailoverOutcome]string{
 	finding.OutcomeWrongTopic:     "wrong topic",
 }
 
-func (p *printer) groups() error {
+func (p *printer) printGroupTable() error {
 	asked := p.opts.ShowGroups || p.opts.Verbose && len(p.report.Groups) > 0
 	if !asked {
 		return nil

@@ -41,13 +41,13 @@ func WriteLintText(w io.Writer, fwf *FindingsWithFiles, o Options) error {
 		}
 		switch {
 		case o.Verbose:
-			p.fixes(f)
+			p.printFixes(f)
 		case f.Severity > finding.Info && len(f.Fixes) > 0:
 			p.label("fix", p.prose(truncate(f.Fixes[0].Text, longText)))
 		}
 		for n := range f.ConfirmCommands {
 			if o.Verbose {
-				p.confirm(&f.ConfirmCommands[n])
+				p.printConfirmCommand(&f.ConfirmCommands[n])
 			}
 		}
 		last := i+1 == len(fwf.Findings) || fwf.Findings[i+1].Code != f.Code
@@ -64,7 +64,7 @@ func WriteLintText(w io.Writer, fwf *FindingsWithFiles, o Options) error {
 // lintHeading prints a finding's heading, starting with file:line:column if possible, which editors and CI systems recognize.
 func (p *printer) lintHeading(f *finding.Finding, s location) {
 	if s.File == "" {
-		p.titleLines(f)
+		p.printFindingHeading(f)
 		return
 	}
 	at := finding.Subject{File: s.File, Line: s.Line, Column: s.column()}
@@ -114,6 +114,7 @@ func WriteLintJSON(w io.Writer, fwf *FindingsWithFiles) error {
 	return WriteJSON(w, out)
 }
 
+// WriteLintVerdictLine writes only the summary line of WriteLintText, for --quiet.
 func WriteLintVerdictLine(w io.Writer, fwf *FindingsWithFiles, o Options) error {
 	p := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o, report: &finding.Report{}}
 	_, err := fmt.Fprintln(w, fwf.lintVerdict(p))

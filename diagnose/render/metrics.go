@@ -14,13 +14,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// The worst topics and groups of all flows get series of their own, which keeps the total below 3,000.
+// Only the worst topics and groups, counted over all flows, get Prometheus series of their own. That keeps the number
+// of series below 3,000.
 const (
 	maxTopicsWithSeries = 1000
 	maxGroupsWithSeries = 100
 )
 
-// outcomeLabelValues names the values of the label outcome, from best to worst.
+// outcomeLabelValues maps each failover outcome to its value for the Prometheus label "outcome", from best to worst.
 var outcomeLabelValues = []struct {
 	outcome finding.FailoverOutcome
 	label   string
@@ -30,8 +31,9 @@ var outcomeLabelValues = []struct {
 	{finding.OutcomeWrongTopic, "wrong_topic"}, {finding.OutcomeExcluded, "excluded"}, {finding.OutcomeUnknown, "unknown"},
 }
 
-// WriteMetrics writes a report in Prometheus' text format. lastSuccess holds, by flow, when both clusters were last read; if it is nil,
-// that is the time of the report. What is unknown has no series.
+// WriteMetrics writes a report in Prometheus' text format. lastSuccess holds, by flow, when both clusters were last
+// read; if it is nil, the time of the report is used for the flows that could be read. A value that is unknown gets no
+// series.
 func WriteMetrics(to io.Writer, r *finding.Report, lastSuccess map[string]time.Time) error {
 	w := bufio.NewWriter(to)
 	var readable []string
@@ -119,7 +121,8 @@ func writeGroupMetrics(w io.Writer, r *finding.Report, readable []string) {
 		r.Groups, func(g finding.GroupOutcome) *finding.CountRange { return g.Skipped })
 }
 
-// writeWorstGroups writes both bounds of a count, for the groups with the highest. An unknown upper bound has no series.
+// writeWorstGroups writes the lower and upper bound of a record count, such as duplicates, for the groups whose count
+// is highest. An unknown upper bound gets no series.
 func writeWorstGroups(family *prometheus.Family, groups []finding.GroupOutcome, count func(finding.GroupOutcome) *finding.CountRange) {
 	upper := func(c *finding.CountRange) int64 { return *cmp.Or(c.Max, &c.Min) }
 	groups = slices.DeleteFunc(slices.Clone(groups), func(g finding.GroupOutcome) bool { return count(g) == nil })

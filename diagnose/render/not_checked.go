@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
+// notCheckedGroup collects the checks that could not run for the same reason.
 type notCheckedGroup struct {
 	checks     []string
 	subject    *finding.Subject
@@ -15,7 +16,7 @@ type notCheckedGroup struct {
 	why, needs string
 }
 
-func (p *printer) notChecked() {
+func (p *printer) printNotChecked() {
 	const head = "not checked: "
 	for i, text := range p.describeNotChecked() {
 		if i == 0 {
@@ -66,7 +67,7 @@ func sameSubject(a, b *finding.Subject) bool {
 	return a.Group == b.Group && a.Topic == b.Topic && a.Connector == b.Connector && a.Cluster == b.Cluster && a.File == b.File && a.Key == b.Key
 }
 
-func (p *printer) excludedGroups() {
+func (p *printer) printExcludedGroups() {
 	if len(p.report.SkippedGroups) == 0 {
 		return
 	}

@@ -17,12 +17,12 @@ const (
 
 const pendingImpact = "Do not fail over yet: MirrorMaker 2 still has work to do."
 
-func (p *printer) overview() {
+func (p *printer) printOverview() {
 	f := p.primaryFinding()
 	p.field("Detail", p.heading(f), generousLineLimit)
 	if f == nil {
 		p.field("Evidence", p.prose(p.lastActivity()), 2)
-		p.workaround()
+		p.printWorkaround()
 		if again := p.waitCommand(); again != "" {
 			p.field("Impact", pendingImpact, 2)
 			p.commandField("Wait", again)
@@ -39,9 +39,9 @@ func (p *printer) overview() {
 		p.field("Observed", strings.ReplaceAll(formatObserved(p.Screen, f.Observed), "\u00a0", " "), 2)
 	}
 	p.field("Log", p.prose(f.Log), 6)
-	p.cause(f)
+	p.printConfigCause(f)
 	p.field("Impact", p.prose(p.impact(f)), 3)
-	p.workaround()
+	p.printWorkaround()
 	below := &printer{Printer: term.Printer{Screen: p.Screen}, report: p.report, opts: p.opts}
 	below.alternativeFix(f)
 	below.commandField("Verify", p.verifyCommand(f))
@@ -49,7 +49,9 @@ func (p *printer) overview() {
 	p.Write(below.Bytes())
 }
 
-func (p *printer) workaround() {
+// printWorkaround prints the command that confirms the offsets by comparing records or, if none is needed, the report's
+// workaround.
+func (p *printer) printWorkaround() {
 	if again := p.recordsCommand(); again != "" {
 		p.commandField("Confirm", again)
 	} else if n := p.report.Workaround; n != nil {
@@ -76,7 +78,8 @@ func (p *printer) impact(f *finding.Finding) string {
 	if s := p.report.Summary; s.NeedsRecords && s.Outcome == finding.OutcomeUnknown && f.Severity == finding.Error && f.Consequence != "" {
 		return f.Consequence + " Separately: " + s.Headline + "."
 	}
-	if s := p.report.Summary; s.Outcome == finding.OutcomePending && f.Code == codes.AbortedRecordsReplicated { // a risk to the records' content has no bearing on what is pending
+	// Replicated records of aborted transactions are a separate problem from pending offsets, so both are stated.
+	if s := p.report.Summary; s.Outcome == finding.OutcomePending && f.Code == codes.AbortedRecordsReplicated {
 		return f.Consequence + " Separately: " + s.Headline + "."
 	}
 	if text := p.failoverSummary(); text != "" && !p.allGroupsResume() {
@@ -91,7 +94,7 @@ func (p *printer) allGroupsResume() bool {
 	return p.report.Summary.ResumingGroups == p.report.Summary.ExpectedGroups
 }
 
-func (p *printer) cause(f *finding.Finding) {
+func (p *printer) printConfigCause(f *finding.Finding) {
 	for _, c := range f.CausedBy {
 		if len(c.Subjects) > 0 && c.Subjects[0].File != "" {
 			p.field("Config", fileLocation(p.Screen, c.Subjects[0])+": "+p.prose(c.Cause), 2)

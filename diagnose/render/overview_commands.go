@@ -9,8 +9,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
 
-// waitCommand returns the mm2doctor command to rerun if the verdict is unknown or pending because MirrorMaker 2 is still catching up, or
-// "". It waits until every pending offset is due. Replication lag has no such deadline, and gets defaultWaitMinutes.
+// waitCommand returns the mm2doctor command to rerun if the verdict is unknown or pending because MirrorMaker 2 is
+// still catching up, or "". The command waits until the last pending offset is due to be committed. If no such time is
+// known, as with replication lag, it waits for defaultWaitMinutes.
 func (p *printer) waitCommand() string {
 	s := p.report.Summary
 	isOpen := s.Verdict == finding.VerdictUnknown || p.isPending()
@@ -34,6 +35,7 @@ func (p *printer) recordsCommand() string {
 	return p.opts.RerunCommand + " --records"
 }
 
+// verifyCommand returns the command with which the user checks that the finding's first fix has worked, or "".
 func (p *printer) verifyCommand(f *finding.Finding) string {
 	show, _ := p.applicableFixes(f)
 	if p.opts.RerunCommand == "" || len(show) == 0 {

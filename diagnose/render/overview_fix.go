@@ -54,7 +54,7 @@ func (p *printer) firstFix(f *finding.Finding, room int) {
 		}
 		left := room - (p.rows() - before)
 		if more := len(x.Steps) - i; height > left || height == left && more > 1 {
-			if i == 0 && isOneSetting(x) {
+			if i == 0 && changesOnlyOneSetting(x) {
 				p.Line(strings.Repeat(" ", overviewLabelWidth) + strings.TrimLeft(lines[len(lines)-1], " "))
 				return
 			}
@@ -67,7 +67,9 @@ func (p *printer) firstFix(f *finding.Finding, room int) {
 	}
 }
 
-func isOneSetting(x *finding.Fix) bool {
+// changesOnlyOneSetting reports whether a fix consists of one setting, followed by at most one step that has no command
+// or settings.
+func changesOnlyOneSetting(x *finding.Fix) bool {
 	toCopy := func(st finding.FixStep) bool { return st.Command != "" || len(st.Properties) > 0 }
 	return len(x.Steps[0].Properties) == 1 && x.Steps[0].Command == "" && len(x.Steps) <= 2 && !slices.ContainsFunc(x.Steps[1:], toCopy)
 }

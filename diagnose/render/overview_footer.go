@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
-func (p *printer) otherFindings() {
+func (p *printer) printOtherFindings() {
 	rest := p.report.Findings
 	if p.primaryFinding() != nil {
 		rest = rest[1:]
@@ -89,7 +89,7 @@ func (p *printer) collectedAt() (at time.Time, isKnown bool) {
 	return at, err == nil && (p.report.PastedInputs == nil || !p.report.PastedInputs.Undated)
 }
 
-func (p *printer) footer() {
+func (p *printer) printFooter() {
 	var parts []string
 	if to, isKnown := p.collectedAt(); isKnown {
 		parts = append(parts, "Collected at "+to.UTC().Format("2006-01-02 15:04:05Z"))

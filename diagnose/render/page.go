@@ -133,6 +133,7 @@ type pageStage struct {
 	Name, Status, Text string
 }
 
+// pageStyle returns the style sheet and its SHA-256 hash, which the page's content security policy needs.
 func pageStyle() (_ template.CSS, hash string) {
 	style := strings.ReplaceAll(pageCSS, "\r", "") // a browser drops carriage returns before it hashes
 	sum := sha256.Sum256([]byte(style))
@@ -164,7 +165,8 @@ func newPage(r *finding.Report, o PageOptions) *page {
 	}
 }
 
-// pageName makes a name visible and bounds its length. Both ends stay, because names can differ at either.
+// pageName escapes invisible characters in a name and shortens it in the middle. Both ends are kept, because similar
+// names can differ at either end.
 func (p *printer) pageName(name string) string {
 	return truncate(p.Screen.TruncateMiddle(p.clean(name), longName), 2*longName) // combining marks have no width
 }
@@ -203,7 +205,8 @@ func (p *printer) pageVerdict() pageVerdict {
 	return v
 }
 
-// pageFlows returns the flows, worst first. An empty report has none, but their history is still of use.
+// pageFlows returns the flows, worst first. If the report is empty, it returns the flows that have lag samples or an
+// earlier successful diagnosis, so that their history is still shown.
 func (p *printer) pageFlows(o PageOptions) (flows []pageFlow) {
 	infos := p.report.Flows
 	if len(infos) == 0 {
@@ -236,6 +239,7 @@ func (p *printer) pageFlows(o PageOptions) (flows []pageFlow) {
 	return flows
 }
 
+// rank returns the position of the flow's worst stage in statesWorstFirst, for sorting.
 func (f *pageFlow) rank() int {
 	return slices.IndexFunc(statesWorstFirst, func(state pageState) bool {
 		return slices.ContainsFunc(f.Stages, func(s pageStage) bool { return s.State == state })
@@ -250,7 +254,7 @@ func (p *printer) pageStage(l *finding.StageStatus) pageStage {
 		return f.Flow == l.Flow && f.Stage == l.Stage && f.Severity == finding.Error
 	}
 	if i := slices.IndexFunc(p.report.Findings, isCause); i >= 0 && pageState(s.Status) == stateBroken {
-		s.Text = p.clean(title(&p.report.Findings[i])) // the stage's own text counts what works
+		s.Text = p.clean(title(&p.report.Findings[i])) // the stage's own text would only count what works
 	}
 	switch state := pageState(s.Status); {
 	case slices.Contains(statesWorstFirst, state):

@@ -6,7 +6,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
 
-// maxPageCodeBytes bounds a command or a block of settings. A longer one is not shown at all, because a part of it would do harm.
+// maxPageCodeBytes limits the size of a command or a block of settings on the HTML page. A longer one is not shown at
+// all, because running or pasting only a part of it could do harm.
 const maxPageCodeBytes = 16 << 10
 
 type pageFinding struct {
@@ -43,7 +44,7 @@ func (p *printer) pageFinding(f *finding.Finding) pageFinding {
 	style, _ := severityStyle(f.Severity)
 	out := pageFinding{State: stateOfStyle[style], Severity: f.Severity.String(), ID: p.clean(f.ID), Title: p.clean(title(f))}
 	out.IsOpen = f.Severity > finding.Info || f == p.primaryFinding()
-	_, _, out.Where = p.title(f)
+	_, _, out.Where = p.findingHeadingParts(f)
 	add := func(label, text string) {
 		if text != "" {
 			out.Fields = append(out.Fields, pageField{Label: label, Text: text})

@@ -107,7 +107,8 @@ func formatAxisValue(n float64) string {
 	return fmt.Sprintf("%g%s", n, suffixes[0])
 }
 
-// timeAxisStep returns the distance and the layout of time labels, of which four fit a phone.
+// timeAxisStep returns the interval between the labels of the time axis, and their time format. It aims at four labels,
+// which fit on a phone's screen.
 func timeAxisStep(span time.Duration) (stepMs int64, layout string) {
 	const labels = 4
 	for _, seconds := range []time.Duration{1, 5, 10, 15, 30} {

@@ -23,7 +23,7 @@ type topicRow struct {
 	Records, Age       string
 }
 
-// outcomeCount covers all groups, also those that the table leaves out.
+// outcomeCount is the number of groups with one failover outcome, including the groups that do not fit in the table.
 type outcomeCount struct {
 	State  pageState
 	Label  string
@@ -60,7 +60,8 @@ func (p *printer) groupRows() excerpt[groupRow] {
 		}
 		return formatCount(p.Screen, c)
 	}
-	// The report sorts by outcome alone, and a group that resumes correctly can still have a finding.
+	// List the groups with a problem first. The report sorts groups by failover outcome alone, but a group that resumes
+	// correctly can still have a finding.
 	var notable, rest []finding.GroupOutcome
 	for _, g := range p.report.Groups {
 		if g.Outcome != finding.OutcomeResumes || problems[[2]string{g.Flow, g.Group}] != "" {

@@ -10,8 +10,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
-// partitions prints a table of the partitions that are faulty or could not be checked. With -v it prints all partitions.
-func (p *printer) partitions() error {
+// printPartitionTable prints a table of the partitions that are faulty or could not be checked. With -v it prints all
+// partitions.
+func (p *printer) printPartitionTable() error {
 	var rows []*finding.PartitionResult
 	faulty, unsure := 0, 0
 	for i := range p.report.Partitions {

@@ -36,6 +36,7 @@ type ConfigFile struct {
 	maskedLines map[int]string // cache by line number: long lines with their secrets masked
 }
 
+// FindingsFromReport converts a diagnosis to the input of the CI formats. exit is the exit code that they show.
 func FindingsFromReport(r *finding.Report, failOn finding.Severity, exit int) *FindingsWithFiles {
 	return &FindingsWithFiles{
 		Tool:       r.Tool,
@@ -118,7 +119,8 @@ func (fwf *FindingsWithFiles) locate(s finding.Subject) location {
 	return out
 }
 
-// fallbackPath returns the file on whose first line a finding about a cluster is put, in formats that require a file.
+// fallbackPath returns the file to which a finding about a cluster is attached, at line 1, in formats that require a
+// file for every finding.
 func (fwf *FindingsWithFiles) fallbackPath() string {
 	if len(fwf.Files) == 0 {
 		return "mm2doctor"
@@ -133,6 +135,7 @@ func slashPath(name string) string {
 	return path.Clean(strings.ReplaceAll(name, "\\", "/"))
 }
 
+// message joins a finding's cause, consequence and first fix with sep, for the CI formats.
 func message(f *finding.Finding, sep string) string {
 	var parts []string
 	for _, p := range []string{f.Cause, f.Consequence, fixText(f)} {

@@ -147,7 +147,7 @@ func WriteSARIF(w io.Writer, fwf *FindingsWithFiles, _ Options) error {
 		id := codeOf(&fwf.Findings[i])
 		id, _, _ = strings.Cut(id, "/")
 		if !slices.ContainsFunc(d.Rules, func(x sarifRule) bool { return x.ID == id }) {
-			d.Rules = append(d.Rules, rule(id, &fwf.Findings[i]))
+			d.Rules = append(d.Rules, newSARIFRule(id, &fwf.Findings[i]))
 		}
 	}
 	slices.SortFunc(d.Rules, func(a, b sarifRule) int { return strings.Compare(a.ID, b.ID) })
@@ -173,16 +173,16 @@ func (fwf *FindingsWithFiles) invocation() sarifInvocation {
 	return in
 }
 
-func rule(id string, f *finding.Finding) sarifRule {
+func newSARIFRule(id string, f *finding.Finding) sarifRule {
 	x := sarifRule{
 		ID:               id,
 		Name:             string(f.Slug),
 		ShortDescription: sarifText{Text: string(f.Slug)},
 		HelpURI:          projectURL + "/blob/main/docs/codes/" + id + ".md",
-		Default:          sarifDefault{level(f.Severity)},
+		Default:          sarifDefault{sarifLevel(f.Severity)},
 	}
 	if e := finding.LookupCode(f.Code); e != nil {
-		x.Name, x.ShortDescription.Text, x.Default.Level = string(e.Slug), e.Title, level(e.Severity)
+		x.Name, x.ShortDescription.Text, x.Default.Level = string(e.Slug), e.Title, sarifLevel(e.Severity)
 	}
 	x.FullDescription = x.ShortDescription
 	if page, ok := docs.FindingPage(id); ok {
@@ -193,7 +193,7 @@ func rule(id string, f *finding.Finding) sarifRule {
 	return x
 }
 
-func level(s finding.Severity) string {
+func sarifLevel(s finding.Severity) string {
 	if s <= finding.Info {
 		return "note"
 	}
@@ -205,7 +205,7 @@ func (fwf *FindingsWithFiles) sarifResult(f *finding.Finding, rules []sarifRule,
 	top, _, _ := strings.Cut(id, "/")
 	out := sarifResult{
 		RuleID:     id,
-		Level:      level(f.Severity),
+		Level:      sarifLevel(f.Severity),
 		Message:    sarifText{Text: message(f, "\n")},
 		Properties: map[string]any{"slug": f.Slug},
 	}

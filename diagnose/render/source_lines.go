@@ -51,8 +51,8 @@ func (s location) maskedLine() string {
 	return text
 }
 
-// valueRules lists the lint rules that concern a setting's value rather than its key.
-var valueRules = []finding.Slug{slugs.MalformedValue, slugs.QuotedValue, slugs.CommentAfterValue, slugs.TrailingWhitespace, slugs.IntervalUnitSuspect,
+// valueSlugs lists the lint rules that concern a setting's value rather than its key.
+var valueSlugs = []finding.Slug{slugs.MalformedValue, slugs.QuotedValue, slugs.CommentAfterValue, slugs.TrailingWhitespace, slugs.IntervalUnitSuspect,
 	slugs.RegexComma, slugs.FilterTooNarrow, slugs.BackslashLost, slugs.BootstrapPortMissing, slugs.NonBytearrayConverter, slugs.LegacyPolicyClass,
 	slugs.ReplicationFactorLow, slugs.ReplicationFactorTooHigh}
 
@@ -61,7 +61,7 @@ var separator = lazy.MustCompile(`^[ \t]*[=: \t][ \t]*`)
 // adjustFor moves the location from the key to the value if the finding concerns the value and both are on the same line.
 func (s location) adjustFor(f *finding.Finding) location {
 	line, start, end, ok := s.span()
-	if !ok || !slices.Contains(valueRules, f.Slug) || !strings.HasSuffix(s.Key, strings.Trim(line[start:end], `"'`)) {
+	if !ok || !slices.Contains(valueSlugs, f.Slug) || !strings.HasSuffix(s.Key, strings.Trim(line[start:end], `"'`)) {
 		return s
 	}
 	if between := separator.FindString(line[end:]); between != "" && end+len(between) < len(line) {

@@ -10,7 +10,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
-// describeSubjects says what a finding affects, such as "group billing, topic orders". total also counts subjects cut from list.
+// describeSubjects says what a finding affects, such as "group billing, topic orders". first is used if list is empty.
+// total is the number of subjects, including those that were cut from list.
 func describeSubjects(s term.Screen, first finding.Subject, list []finding.Subject, total int) string {
 	if len(list) == 0 {
 		list = []finding.Subject{first}

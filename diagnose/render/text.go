@@ -27,30 +27,30 @@ type Options struct {
 // Verbose adds all details. Only write errors are returned.
 func WriteText(w io.Writer, r *finding.Report, o Options) error {
 	p := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o, report: r}
-	p.overview()
+	p.printOverview()
 	if o.Verbose {
 		p.Blank()
-		p.head()
-		p.stageDetails()
-		p.findings()
-		p.notChecked()
-		p.excludedGroups()
+		p.printVerboseHeader()
+		p.printStageDetails()
+		p.printFindings()
+		p.printNotChecked()
+		p.printExcludedGroups()
 	} else {
 		p.stageSummaries()
-		p.otherFindings()
+		p.printOtherFindings()
 	}
 	p.pastedEvidence()
-	if err := p.groups(); err != nil {
+	if err := p.printGroupTable(); err != nil {
 		return err
 	}
-	if err := p.partitions(); err != nil {
+	if err := p.printPartitionTable(); err != nil {
 		return err
 	}
 	if o.ShowDecisionTree {
-		p.trees()
+		p.printDecisionTrees()
 	}
 	p.pastedInputs()
-	p.footer()
+	p.printFooter()
 	if p.rows() > term.StandardRows {
 		p.heading(p.primaryFinding())
 	}
@@ -58,9 +58,10 @@ func WriteText(w io.Writer, r *finding.Report, o Options) error {
 	return err
 }
 
+// WriteVerdictLine writes only the one-line verdict of a diagnosis, for --quiet.
 func WriteVerdictLine(w io.Writer, r *finding.Report, o Options) error {
 	p := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o, report: r}
-	if _, err := fmt.Fprintln(w, p.verdict()); err != nil {
+	if _, err := fmt.Fprintln(w, p.verdictLine()); err != nil {
 		return fmt.Errorf("writing the verdict: %w", err)
 	}
 	return nil
@@ -73,6 +74,7 @@ type printer struct {
 	report *finding.Report
 }
 
+// clean escapes the characters of text that the terminal cannot show safely.
 func (p *printer) clean(text string) string { return p.Screen.Sanitize(text) }
 
 // prose sanitizes text for the terminal and replaces line breaks and tabs with spaces.
@@ -80,10 +82,10 @@ func (p *printer) prose(text string) string {
 	return p.Screen.Sanitize(strings.Join(strings.FieldsFunc(text, func(r rune) bool { return r == '\n' || r == '\r' || r == '\t' }), " "))
 }
 
-func (p *printer) head() {
+func (p *printer) printVerboseHeader() {
 	p.HangingIndent(p.Screen.ApplyStyle(term.StyleBold, p.clean(p.report.Tool.Name+" "+p.report.Command))+"  ", term.DisplayWidth(p.clean(p.report.Tool.Name+" "+p.report.Command))+2, p.collectionTime())
 	if len(p.report.Flows) == 1 {
-		p.flow(&p.report.Flows[0])
+		p.printFlowInfo(&p.report.Flows[0])
 	}
 }
 
@@ -109,8 +111,8 @@ func (p *printer) collectionTime() string {
 // nbsp replaces spaces with no-break spaces so that s is not wrapped.
 func nbsp(s string) string { return strings.ReplaceAll(s, " ", "\u00a0") }
 
-func (p *printer) flow(f *finding.FlowInfo) {
-	parts := []string{describeVersion(p, &f.MM2), p.cluster("source", &f.Source), p.cluster("target", &f.Target)}
+func (p *printer) printFlowInfo(f *finding.FlowInfo) {
+	parts := []string{describeVersion(p, &f.MM2), p.describeCluster("source", &f.Source), p.describeCluster("target", &f.Target)}
 	if f.File != "" {
 		parts = append(parts, p.clean(f.File))
 	}
@@ -128,7 +130,7 @@ func (p *printer) flow(f *finding.FlowInfo) {
 	}
 }
 
-func (p *printer) cluster(role string, c *finding.ClusterInfo) string {
+func (p *printer) describeCluster(role string, c *finding.ClusterInfo) string {
 	text := role + " " + p.clean(c.Alias)
 	if len(c.Bootstrap) > 0 {
 		text += " " + p.clean(strings.Join(c.Bootstrap, ","))
@@ -161,7 +163,7 @@ func describeVersion(p *printer, m *finding.MM2VersionInfo) string {
 	return "MirrorMaker 2 " + text
 }
 
-func (p *printer) stageDetails() {
+func (p *printer) printStageDetails() {
 	if len(p.report.Stages) == 0 {
 		return
 	}
@@ -174,7 +176,7 @@ func (p *printer) stageDetails() {
 	for _, l := range p.report.Stages {
 		if len(p.report.Flows) > 1 && l.Flow != flow {
 			flow = l.Flow
-			p.flowHead(flow)
+			p.printFlowHeading(flow)
 		}
 		style, mark := statusStyle(l.Status)
 		fixed := fmt.Sprintf(" %d %s  ", l.Stage, term.PadRight(p.clean(l.Name), name))
@@ -191,12 +193,12 @@ func (p *printer) stageDetails() {
 	}
 }
 
-func (p *printer) flowHead(name string) {
+func (p *printer) printFlowHeading(name string) {
 	p.Blank()
 	p.Line(p.Screen.ApplyStyle(term.StyleBold, p.clean(name)))
 	for i := range p.report.Flows {
 		if p.report.Flows[i].Name == name {
-			p.flow(&p.report.Flows[i])
+			p.printFlowInfo(&p.report.Flows[i])
 		}
 	}
 }
@@ -222,7 +224,7 @@ func statusStyle(status string) (term.Style, term.Symbol) {
 	return term.StyleUnknown, term.SymbolUnknown
 }
 
-func (p *printer) verdict() string {
+func (p *printer) verdictLine() string {
 	word, style := p.verdictLabel()
 	text := p.Screen.ApplyStyle(style, word) + " " + p.flowPrefix()
 	if f := p.primaryFinding(); f != nil {

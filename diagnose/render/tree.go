@@ -8,9 +8,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
-// trees prints the path that the diagnosis took through each flow's decision tree, or with Verbose the whole tree. If a question has only
-// one follow-up question, both get the same indentation, so that a long chain reads as a list.
-func (p *printer) trees() {
+// printDecisionTrees prints the path that the diagnosis took through each flow's decision tree, or with Verbose the
+// whole tree. If a question has only one follow-up question, both get the same indentation, so that a long chain reads
+// as a list.
+func (p *printer) printDecisionTrees() {
 	for i := range p.report.Trees {
 		t := &p.report.Trees[i]
 		p.Blank()
@@ -22,14 +23,14 @@ func (p *printer) trees() {
 		switch {
 		case t.Root == nil:
 		case p.opts.Verbose:
-			p.node(t.Root, 0)
+			p.printSubtree(t.Root, 0)
 		default:
-			p.path(t.Root)
+			p.printTakenPath(t.Root)
 		}
 	}
 }
 
-func (p *printer) path(n *finding.DecisionNode) {
+func (p *printer) printTakenPath(n *finding.DecisionNode) {
 	for n != nil {
 		i := slices.IndexFunc(n.Children, func(c *finding.DecisionNode) bool { return c.Taken })
 		if i < 0 {
@@ -45,8 +46,8 @@ func (p *printer) path(n *finding.DecisionNode) {
 	}
 }
 
-func (p *printer) node(n *finding.DecisionNode, depth int) {
-	p.branch(depth, n.Taken, "", n.Text, n.Codes)
+func (p *printer) printSubtree(n *finding.DecisionNode, depth int) {
+	p.printTreeLine(depth, n.Taken, "", n.Text, n.Codes)
 	width, deeper := 0, 0
 	for _, c := range n.Children {
 		width = max(width, term.DisplayWidth(p.clean(c.Answer)))
@@ -63,21 +64,21 @@ func (p *printer) node(n *finding.DecisionNode, depth int) {
 			if c.Taken {
 				text += " <- this run"
 			}
-			p.branch(depth+1, c.Taken, answer, text, c.Codes)
+			p.printTreeLine(depth+1, c.Taken, answer, text, c.Codes)
 		case deeper == 1:
 			next = c
-			p.branch(depth+1, c.Taken, answer, "continue", nil)
+			p.printTreeLine(depth+1, c.Taken, answer, "continue", nil)
 		default:
-			p.branch(depth+1, c.Taken, answer, "", nil)
-			p.node(c, depth+2)
+			p.printTreeLine(depth+1, c.Taken, answer, "", nil)
+			p.printSubtree(c, depth+2)
 		}
 	}
 	if next != nil {
-		p.node(next, depth)
+		p.printSubtree(next, depth)
 	}
 }
 
-func (p *printer) branch(depth int, taken bool, answer, text string, codes []string) {
+func (p *printer) printTreeLine(depth int, taken bool, answer, text string, codes []string) {
 	tick, style := p.Screen.UnicodeOrASCII("·", "[ ]"), term.StyleFaint
 	if taken {
 		tick, style = p.Screen.UnicodeOrASCII("✔", "[x]"), term.StyleSuccess

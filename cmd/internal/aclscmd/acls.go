@@ -127,6 +127,7 @@ func runAcls(ctx context.Context, o *aclsOptions) error {
 	})
 }
 
+// writableClusters returns the aliases of the clusters on which the ACLs allow mm2doctor to commit offsets.
 func writableClusters(sheet acl.GrantPlan) (aliases []string) {
 	for _, need := range sheet.Requirements {
 		if need.Purpose == acl.PurposeApply {
@@ -136,6 +137,7 @@ func writableClusters(sheet acl.GrantPlan) (aliases []string) {
 	return slices.Compact(aliases)
 }
 
+// purposes parses --for, and checks that --principal is not empty.
 func (o *aclsOptions) purposes() (uses []acl.Purpose, err error) {
 	for _, name := range o.For {
 		uses = append(uses, acl.Purpose(strings.ToLower(strings.TrimSpace(name))))
@@ -191,6 +193,8 @@ func (o *aclsOptions) buildGrantPlan(setup *conf.Deployment, rights acl.Requirem
 	return sheet
 }
 
+// clusterAccess returns the bootstrap servers, admin client file and principals that the printed commands use for a
+// cluster.
 func (o *aclsOptions) clusterAccess(setup *conf.Deployment, alias string) acl.ClusterAccess {
 	on := acl.ClusterAccess{Bootstrap: "HOST:PORT", CommandConfig: o.CommandConfig, DoctorPrincipal: toPrincipal(o.Principal)}
 	settings, _ := setup.AdminClientSettings(alias)

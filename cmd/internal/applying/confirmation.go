@@ -21,7 +21,8 @@ type Confirmation struct {
 	Yes    bool
 }
 
-// CheckCanConfirm fails before any work is done if the run would need to ask, but has no terminal.
+// CheckCanConfirm returns a usage error if the command would have to ask for confirmation but has no terminal. Commands
+// call it before they do any work.
 func (a *Confirmation) CheckCanConfirm(s *term.Streams) error {
 	if !a.Yes && !a.DryRun && !s.CanPrompt() {
 		return problem.Usagef("cannot ask for confirmation without a terminal: add --yes")
@@ -35,7 +36,7 @@ func (a *Confirmation) Confirm(ctx context.Context, s *term.Streams, what string
 		return ctx.Err()
 	}
 	where := strings.Join(to.Bootstrap, ",")
-	if kubeContext != "" { // the address may be the same at both sites
+	if kubeContext != "" { // two Kubernetes clusters may use the same bootstrap address
 		where += ", context " + kubeContext
 	}
 	fmt.Fprintf(s.Err, "%s on cluster %s (%s).\nTo confirm, type the alias of the cluster to write to: ", what, to.Alias, where)

@@ -29,6 +29,8 @@ func (a *Flags) AddApplyFlags(c *cobra.Command) {
 	f.BoolVar(&a.Refresh, "refresh", false, "replan groups whose source offsets have changed since the plan was created, instead of refusing them")
 }
 
+// CheckApplyFlags validates the flags that AddApplyFlags adds, and checks that confirmation is possible if it is
+// needed.
 func (a *Flags) CheckApplyFlags(s *term.Streams) error {
 	if err := a.CheckCanConfirm(s); err != nil {
 		return err

@@ -29,12 +29,14 @@ type Run struct {
 	Session     *session.Session
 	ClusterArgs []string // command-line arguments that reach the same clusters, for the commands that are suggested
 	Outputs     []output.Destination
-	Replan      func(context.Context, []string) ([]plan.Group, error)
+	// Replan plans the named groups again from their current source offsets. It is nil without --refresh.
+	Replan func(context.Context, []string) ([]plan.Group, error)
 	// sourceLost means that the source is not contacted; the source offsets stored in the plan or journal are used instead.
 	sourceLost  bool
 	IsFreshPlan bool // the plan was built in this run (--apply)
 }
 
+// Executor returns the object that applies, resumes, verifies or rolls back a plan, configured from the flags.
 func (a *Run) Executor() *operations.Executor {
 	idle := a.IdleCheck
 	if idle == 0 {
@@ -66,11 +68,14 @@ func (a *Run) Executor() *operations.Executor {
 	return &operations.Executor{Options: o, Session: a.Session, JournalPath: a.Journal, Confirm: confirm, BeforeWrite: cli.IgnoreClosedPipe}
 }
 
+// ApplyPlan asks for confirmation, commits the plan's offsets and prints the outcome.
 func (a *Run) ApplyPlan(ctx context.Context, p *plan.Plan) error {
 	result, err := a.Executor().Apply(ctx, p)
 	return a.Finish(ctx, p, "apply", result, err)
 }
 
+// Finish prints the outcome of an apply, resume or rollback, and returns an error that carries the exit code. result
+// and err are what the Executor returned.
 func (a *Run) Finish(ctx context.Context, p *plan.Plan, command string, result *operations.Result, err error) error {
 	if result == nil {
 		return a.ReportNothingWritten(p, command, err)
@@ -104,15 +109,15 @@ func (a *Run) Finish(ctx context.Context, p *plan.Plan, command string, result *
 	} else if perr != nil {
 		return problem.Errorf(problem.PartialWrite, "%w; the changes are recorded in %s", perr, result.JournalPath)
 	}
-	code := outcomeExit(out)
+	code := outcomeExitCode(out)
 	if err != nil {
 		return &exit.Error{Code: cmp.Or(code, exit.Partial), Err: err}
 	}
 	return exit.With(code)
 }
 
-// outcomeExit returns the exit code for the result of a write. A dry run never gives exit.Partial, because it changes nothing.
-func outcomeExit(out *apply.Outcome) int {
+// outcomeExitCode returns the exit code for the result of a write. A dry run never gives exit.Partial, because it changes nothing.
+func outcomeExitCode(out *apply.Outcome) int {
 	switch out.Result {
 	case apply.ResultDone:
 		return exit.OK

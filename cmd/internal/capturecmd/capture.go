@@ -83,6 +83,7 @@ func checkOverwritable(file string) error {
 	return problem.Usagef("%s exists and is not a snapshot, and would be overwritten; specify the output file first: mm2doctor capture snapshot.json mm2.properties", file)
 }
 
+// outputs validates the flags and the name of the snapshot file, and returns the parsed -o flags.
 func (o *captureOptions) outputs(file string) (outs []output.Destination, err error) {
 	if kube.IsReference(file) {
 		return nil, problem.Usagef("specify the output file first, then the resource: mm2doctor capture snapshot.json %s", file)
@@ -182,6 +183,7 @@ func verdictAndCodes(snap *snapshot.Snapshot) string {
 	return fmt.Sprint(r.Summary.Verdict, " ", slices.Compact(codes))
 }
 
+// writePrivate writes a file. If it creates the file, only the owner may read it.
 func writePrivate(file string, write func(io.Writer) error) error {
 	f, err := os.OpenFile(file, os.O_WRONLY|os.O_CREATE|os.O_TRUNC, 0o600)
 	if err != nil {

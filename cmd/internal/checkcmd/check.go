@@ -73,7 +73,7 @@ If neither --mm2-version nor a resource gives the version, version-dependent rul
 			return runCheck(c.Context(), o)
 		},
 	}
-	o.flags(c)
+	o.addFlags(c)
 	cli.KubernetesFlags(&o.Kubernetes).Only("namespace", "context").AddTo(c)
 	f := c.Flags()
 	f.StringVar(&o.MM2Version, "mm2-version", "",
@@ -135,14 +135,14 @@ func runCheck(ctx context.Context, o *checkOptions) error {
 		texts[i] = fix.File(f)
 	}
 	o.effectiveChanges = func(before, after []fix.File) []string {
-		return lint.DiffEffectiveSettings(lintFiles(before), lintFiles(after), opts)
+		return lint.DiffEffectiveSettings(toLoaderFiles(before), toLoaderFiles(after), opts)
 	}
 	return o.run(ctx, texts, func(texts []fix.File) []finding.Finding {
-		return fix.AttachSafeEdits(texts, lint.Run(lintFiles(texts), opts))
+		return fix.AttachSafeEdits(texts, lint.Run(toLoaderFiles(texts), opts))
 	})
 }
 
-func lintFiles(texts []fix.File) []loader.File {
+func toLoaderFiles(texts []fix.File) []loader.File {
 	files := make([]loader.File, len(texts))
 	for i, t := range texts {
 		files[i] = loader.File(t)
@@ -167,6 +167,8 @@ func (o *checkOptions) readInterruptibly(ctx context.Context) ([]loader.File, er
 	return files, err
 }
 
+// read returns the configurations that the arguments name, each once. resources holds the kmm2/NAME arguments, which
+// were already read from Kubernetes.
 func (o *checkOptions) read(resources []*kube.Resource) ([]loader.File, error) {
 	if len(o.Files) == 0 {
 		return nil, problem.Usagef("nothing to check: specify an mm2.properties, connector JSON, a KafkaMirrorMaker2 " +
@@ -255,8 +257,8 @@ func (e *notConfigError) Error() string {
 		"no KafkaMirrorMaker2)"
 }
 
-// readConfigDir reads the configurations under root. A file above the size limit is an error if it begins like a configuration; any other
-// is named on warnings, since a repository may hold large data files.
+// readConfigDir reads the configurations under root. A file above the size limit is an error if it begins like a
+// configuration. Other such files are skipped with a message to warnings, since a repository may hold large data files.
 func readConfigDir(root string, warnings io.Writer) ([]loader.File, error) {
 	paths, err := listCandidateFiles(root)
 	if err != nil {

@@ -45,7 +45,7 @@ func newCheckRun(s *term.Streams) *checkRun {
 	return &checkRun{streams: s, now: time.Now}
 }
 
-func (o *checkRun) flags(c *cobra.Command) {
+func (o *checkRun) addFlags(c *cobra.Command) {
 	f := c.Flags()
 	output.AddFlag(c, &o.Output, output.FindingFormats...)
 	f.StringVar(&o.FailOn, "fail-on", "error", "exit 1 at this severity or above: error, warning, info, never")
@@ -72,7 +72,7 @@ func (o *checkRun) run(ctx context.Context, texts []fix.File, look func([]fix.Fi
 	if err != nil {
 		return err
 	}
-	if err := o.checkOutputPaths(lintFiles(texts), outs); err != nil {
+	if err := o.checkOutputPaths(toLoaderFiles(texts), outs); err != nil {
 		return err
 	}
 	s, err := o.suppressOptions(texts)

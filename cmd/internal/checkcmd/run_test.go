@@ -65,7 +65,7 @@ func runStubCheck(t *testing.T, args ...string) (exitCode int, out, errs string)
 		}
 		return run.run(c.Context(), texts, stubLinter)
 	}}
-	run.flags(c)
+	run.addFlags(c)
 	c.SetArgs(args)
 	if err := c.ExecuteContext(t.Context()); err != nil {
 		if !errors.As(err, new(*exit.Error)) && problem.KindOf(err) == 0 {

@@ -1,4 +1,4 @@
-// Package cli has what the commands share: the flags that reach the clusters, the session that they open, progress
+// Package cli has what the commands share: the connection flags, the opening of a session with the clusters, progress
 // messages, the settings file and the version.
 package cli
 
@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
+// CommonOptions holds the flags and the environment (streams and clock) of every command that reads clusters.
 type CommonOptions struct {
 	ConnectionFlags
 	Output  []string
@@ -31,6 +32,8 @@ func NewCommonOptions(s *term.Streams) CommonOptions {
 	return CommonOptions{Streams: s, Now: time.Now, Sleep: session.Sleep}
 }
 
+// SessionConfig returns the connection flags together with what else a session needs: standard input, the clock, the
+// linter, and the callbacks that print progress and notes.
 func (o *CommonOptions) SessionConfig() session.Config {
 	c := o.Config
 	c.Stdin, c.Tool, c.Now, c.Progress = o.Streams.In, "mm2doctor "+Version, o.Now, ProgressReporter(o.Streams, o.Quiet)
@@ -39,6 +42,8 @@ func (o *CommonOptions) SessionConfig() session.Config {
 	return c
 }
 
+// Connect opens a session on the input that the command line names: live clusters, a snapshot or pasted output. The
+// caller must close it.
 func (o *CommonOptions) Connect(ctx context.Context) (*session.Session, error) {
 	WarnIfVersionIsNewer(o.Streams.Err, "--mm2-version", o.MM2Version)
 	open := session.Open
@@ -50,7 +55,7 @@ func (o *CommonOptions) Connect(ctx context.Context) (*session.Session, error) {
 		return nil, o.ambiguousClusterError(u)
 	}
 	if err == nil {
-		o.noteKubernetes(ctx, s)
+		o.rememberKubernetesScope(ctx, s)
 	}
 	return s, err
 }

@@ -10,10 +10,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/session"
 )
 
+// ConnectionFlags holds the flags that locate the clusters, give the credentials, and select flows, groups and topics.
 type ConnectionFlags struct{ session.Config }
 
+// DefaultTimeout is the default of --timeout: how long a command waits without progress.
 const DefaultTimeout = 60 * time.Second
 
+// SingleFlowUsage is appended to the help of --flow by the commands that work on one flow only.
 const SingleFlowUsage = "; this command takes one flow, so specify it if there are several"
 
 // AddConnectionFlags adds the connection flags to a command.
@@ -108,6 +111,8 @@ func (cf *ConnectionFlags) selectionFlags() cmdline.FlagTable {
 	}
 }
 
+// InputFiles returns the files that the connection flags and arguments name, followed by more. No output may overwrite
+// them.
 func (cf *ConnectionFlags) InputFiles(more ...string) []string {
 	return slices.Concat(cf.Files, []string{cf.SourceConfig, cf.TargetConfig, cf.ConnectTLSFile}, more)
 }

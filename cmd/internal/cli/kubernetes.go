@@ -33,9 +33,10 @@ func KubernetesFlags(o *input.KubernetesOptions) cmdline.FlagTable {
 	}
 }
 
-// noteKubernetes makes printed commands name the context and namespace that were used, and arranges for the Job to be printed if it is
-// needed.
-func (o *CommonOptions) noteKubernetes(ctx context.Context, s *session.Session) {
+// rememberKubernetesScope stores the kubectl context and namespace that the session used, so that suggested commands
+// name them. It also arranges that, if a broker is unreachable from here, the command ends by printing a Kubernetes Job
+// that runs the diagnosis in a pod.
+func (o *CommonOptions) rememberKubernetesScope(ctx context.Context, s *session.Session) {
 	scope := s.KubernetesScope()
 	if scope.Namespace == "" {
 		return
@@ -47,7 +48,7 @@ func (o *CommonOptions) noteKubernetes(ctx context.Context, s *session.Session) 
 	}
 	args := o.SelectionArgs()
 	*last = func(w io.Writer) {
-		if script := s.JobScript(image(), "diagnose", args); script != "" {
+		if script := s.JobScript(containerImage(), "diagnose", args); script != "" {
 			fmt.Fprint(w, "\n# If only pods can reach the brokers, this runs the diagnosis in one. For another command, change args.\n"+script)
 		}
 	}
@@ -64,7 +65,7 @@ func WithEpilogue(ctx context.Context) (context.Context, func(io.Writer)) {
 	return context.WithValue(ctx, epilogueKey{}, &last), func(w io.Writer) { last(w) }
 }
 
-func image() string {
+func containerImage() string {
 	tag := strings.TrimPrefix(Version, "v")
 	if tag == "dev" {
 		tag = "latest"

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 )
 
+// SettingsFile is the default of --settings: the file with a project's accepted findings and severity overrides.
 const SettingsFile = ".mm2doctor.yaml"
 
 // ReadSettings reads the given settings file, or .mm2doctor.yaml by default. It returns nil if the default file does not exist.

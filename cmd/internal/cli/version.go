@@ -8,7 +8,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
-// WarnIfVersionIsNewer tells the user that the rules end before the version that a flag names. The caller reports an invalid version.
+// WarnIfVersionIsNewer warns if a flag names a Kafka version that may be newer than any that mm2doctor knows. It
+// ignores an invalid version, which the caller reports.
 func WarnIfVersionIsNewer(w io.Writer, flag, version string) {
 	if build, err := mm2.ParseVendorBuild(version); err == nil && build.MayBeNewerThanKnown() {
 		newest := mm2.NewestRelease()
@@ -20,4 +21,5 @@ func WarnIfVersionIsNewer(w io.Writer, flag, version string) {
 // Version is set by the release build.
 var Version = "dev"
 
+// Tool returns the name and version of mm2doctor, as recorded in reports, plans and journals.
 func Tool() finding.ToolInfo { return finding.ToolInfo{Name: "mm2doctor", Version: Version} }

@@ -11,10 +11,11 @@ import (
 // FlagTable declares flags once, both for parsing them and for writing them into a suggested command.
 type FlagTable []Flag
 
+// Flag is one entry of a FlagTable.
 type Flag struct {
 	Name       string
 	Shorthand  string
-	FormerName string // still accepted, because it was released
+	FormerName string // the flag's name in earlier releases, which is still accepted
 	Value      flagValue
 	Usage      string
 }
@@ -45,9 +46,9 @@ func (t FlagTable) Args() (args []string) {
 	return args
 }
 
-// SetDefault gives a shared flag another default in one command.
+// SetDefault changes the default of a flag in command c only, for a flag that several commands share.
 func SetDefault(c *cobra.Command, name, value string) {
 	f := c.Flags().Lookup(name)
-	_ = f.Value.Set(value) // a constant, which the generated command reference shows
+	_ = f.Value.Set(value) // callers pass a constant, and a wrong one would show in the command reference
 	f.DefValue = f.Value.String()
 }

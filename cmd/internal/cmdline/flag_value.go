@@ -27,6 +27,7 @@ func BoolValue(p *bool) flagValue {
 	}
 }
 
+// StringValue is a flag that takes one string.
 func StringValue(p *string, byDefault string) flagValue {
 	return flagValue{
 		declare: func(set *pflag.FlagSet, f Flag) { set.StringVarP(p, f.Name, f.Shorthand, byDefault, f.Usage) },
@@ -47,6 +48,7 @@ func ListValue(p *[]string) flagValue {
 	}
 }
 
+// DurationValue is a flag that takes a duration such as 30s.
 func DurationValue(p *time.Duration, byDefault time.Duration) flagValue {
 	return flagValue{
 		declare: func(set *pflag.FlagSet, f Flag) { set.DurationVarP(p, f.Name, f.Shorthand, byDefault, f.Usage) },

@@ -15,6 +15,7 @@ func SetShortHelp(c *cobra.Command, flags ...string) {
 	c.Annotations = map[string]string{ShortHelpAnnotation: strings.Join(flags, " ")}
 }
 
+// FormerNameAnnotation is the key of the annotation that marks a flag as the former name of another flag.
 const FormerNameAnnotation = "former-name"
 
 // AddFormerFlagName keeps the former name of a renamed flag working. The name stays visible, so that --help-all lists every released flag.
@@ -24,10 +25,13 @@ func AddFormerFlagName(c *cobra.Command, former, current string) {
 	c.Flags().AddFlag(&f)
 }
 
+// CompleteFlag makes shell completion offer the given values for a flag.
 func CompleteFlag(c *cobra.Command, name string, values ...string) {
 	_ = c.RegisterFlagCompletionFunc(name, CompleteFrom(func() []string { return values }))
 }
 
+// CompleteFrom returns a shell completion function that offers the entries of list that begin with the typed text,
+// ignoring case.
 func CompleteFrom(list func() []string) func(*cobra.Command, []string, string) ([]string, cobra.ShellCompDirective) {
 	return func(_ *cobra.Command, _ []string, typed string) ([]string, cobra.ShellCompDirective) {
 		return slices.DeleteFunc(slices.Clone(list()), func(s string) bool { return !strings.HasPrefix(strings.ToLower(s), strings.ToLower(typed)) }), cobra.ShellCompDirectiveNoFileComp

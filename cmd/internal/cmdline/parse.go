@@ -15,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 )
 
+// MinArgs requires at least n positional arguments. With fewer, text is the usage error.
 func MinArgs(n int, text string) cobra.PositionalArgs {
 	return func(_ *cobra.Command, args []string) error {
 		if len(args) < n {
@@ -24,6 +25,7 @@ func MinArgs(n int, text string) cobra.PositionalArgs {
 	}
 }
 
+// ParseSeverity parses --fail-on. It returns 0 for "never".
 func ParseSeverity(s string) (finding.Severity, error) {
 	switch s {
 	case "error":
@@ -38,6 +40,8 @@ func ParseSeverity(s string) (finding.Severity, error) {
 	return 0, problem.Usagef("--fail-on %s: must be one of error, warning, info, never", s)
 }
 
+// SuggestName returns a sentence for a user who typed an unknown name. It offers similar names or, if there are none,
+// lists some of the known ones. kind is a noun such as "topic" or "group".
 func SuggestName(kind string, known []string, typed string) string {
 	if near := finding.SimilarNames(known, typed); len(near) > 0 {
 		return "Did you mean " + strings.Join(near, " or ") + "?"
@@ -72,6 +76,8 @@ func ParsePositiveDuration(s string) (time.Duration, error) {
 	return 0, problem.Usagef("--keep %s: must be a duration such as 30d, 12h or 90m", s)
 }
 
+// ParseRenames parses the OLD=NEW values of a flag into a map. It rejects two new names for one old name, and one new
+// name for two old names.
 func ParseRenames(flag string, values []string) (map[string]string, error) {
 	out, olds := map[string]string{}, map[string]string{}
 	for _, v := range values {
@@ -108,7 +114,7 @@ func ParseTopicMap(values []string) (map[string]string, error) {
 func ParseBudget(s string) (fetch.ReadBudget, error) {
 	var b fetch.ReadBudget
 	bytes, d, _ := strings.Cut(s, ",")
-	if _, err := ParseSize(bytes); err != nil && d == "" { // 5m is a size
+	if _, err := ParseSize(bytes); err != nil && d == "" { // sizes are tried first, so "5m" alone means 5 MB
 		if _, err := time.ParseDuration(bytes); err == nil {
 			bytes, d = "auto", bytes
 		}

@@ -81,7 +81,7 @@ With --export, 1 also means that unreplicated records were saved.`,
 		}
 	})
 	f.Lookup("flow").Usage += cli.SingleFlowUsage
-	o.reportFlags(c)
+	o.addReportFlags(c)
 	f.StringArrayVar(&o.TopicMap, "topic-map", nil, "SOURCE_TOPIC=TARGET_TOPIC: name of the target topic; repeatable")
 	f.StringArrayVar(&o.Match, "match", nil, "record fields that the replicator preserves, comma-separated: key, value, headers, timestamp; default: all")
 	f.StringSliceVar(&o.Allow, "allow", nil, "differences to report without exit code 1, such as duplicates,target-only")
@@ -96,7 +96,7 @@ With --export, 1 also means that unreplicated records were saved.`,
 	return c
 }
 
-func (o *compareOptions) reportFlags(c *cobra.Command) {
+func (o *compareOptions) addReportFlags(c *cobra.Command) {
 	output.AddFlag(c, &o.Output, "text", "json")
 	c.Flags().BoolVarP(&o.Verbose, "verbose", "v", false, "show every topic and every listed offset range")
 	c.Flags().BoolVarP(&o.Quiet, "quiet", "q", false, "print only the verdict line, without progress")
@@ -149,13 +149,14 @@ func (o *compareOptions) writeReport(outs []output.Destination, report *compare.
 		return render.WriteText(w, report, render.Options{Screen: screen, Verbose: o.Verbose, Quiet: o.Quiet, Now: o.Now(),
 			IsExported: o.exported.isWritten})
 	})
-	if o.exported.isWritten && report.Verdict == compare.VerdictLagging { // exit.Incomplete would say that the file was not written
+	// Replication lag normally gives exit.Incomplete, but with --export that code means that the file was not written.
+	if o.exported.isWritten && report.Verdict == compare.VerdictLagging {
 		return cmp.Or(err, exit.With(exit.Finding))
 	}
-	return cmp.Or(err, compareExit(report.Verdict))
+	return cmp.Or(err, verdictExitError(report.Verdict))
 }
 
-func compareExit(v compare.Verdict) error {
+func verdictExitError(v compare.Verdict) error {
 	switch v {
 	case compare.VerdictComplete, compare.VerdictDifferencesExplained, compare.VerdictSampleMatches:
 		return nil
@@ -167,6 +168,7 @@ func compareExit(v compare.Verdict) error {
 
 const maxSamples = 100_000
 
+// options validates the flags and converts them to the options of package compare.
 func (o *compareOptions) options() (out compare.Options, err error) {
 	out = compare.Options{SampleBlocks: o.Sample, Seed: rand.Uint64(), Wait: o.Wait}
 	if o.Sample < 0 || o.Sample > maxSamples {
@@ -181,10 +183,10 @@ func (o *compareOptions) options() (out compare.Options, err error) {
 	if out.MaxTempBytes, err = cmdline.ParseSize(o.TempSpace); err != nil {
 		return out, problem.Usagef("--temp-space %s: must be a size such as 500MB or 20GB", o.TempSpace)
 	}
-	if out.Allow, err = allowedKinds(o.Allow); err != nil {
+	if out.Allow, err = parseAllowedStatuses(o.Allow); err != nil {
 		return out, err
 	}
-	if out.Since, err = sinceTime(strings.TrimSpace(o.Since), o.Now()); err != nil || o.Shard == "" {
+	if out.Since, err = parseSince(strings.TrimSpace(o.Since), o.Now()); err != nil || o.Shard == "" {
 		return out, err
 	}
 	if out.Shard, err = compare.ParseShard(o.Shard); err != nil {
@@ -210,7 +212,7 @@ func (o *compareOptions) shardOptions(options compare.Options) map[string]string
 		"match": options.Fields.String(), "since": strconv.FormatInt(options.Since, 10), "sample": strconv.Itoa(o.Sample)}
 }
 
-func allowedKinds(words []string) (kinds []compare.RecordStatus, err error) {
+func parseAllowedStatuses(words []string) (kinds []compare.RecordStatus, err error) {
 	var known []string
 	for _, kind := range compare.DifferenceStatuses {
 		known = append(known, kind.Label())
@@ -226,8 +228,8 @@ func allowedKinds(words []string) (kinds []compare.RecordStatus, err error) {
 	return kinds, nil
 }
 
-// sinceTime parses --since into epoch milliseconds, or 0 if it is empty. A time without a zone is UTC.
-func sinceTime(text string, now time.Time) (int64, error) {
+// parseSince parses --since into epoch milliseconds, or 0 if it is empty. A time without a zone is UTC.
+func parseSince(text string, now time.Time) (int64, error) {
 	const leastMs = 1e11 // a date in 1973; a smaller number is probably epoch seconds, or a duration without its unit
 	var at time.Time
 	if age, err := cmdline.ParsePositiveDuration(text); err == nil {

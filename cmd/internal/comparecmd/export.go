@@ -13,7 +13,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/fetch"
 )
 
-// exportResult is the outcome of --export. It is printed after the report, which is needed most when the export has failed.
+// exportResult is the outcome of --export. It is printed after the report, so that a failed export does not keep the
+// user from seeing the report.
 type exportResult struct {
 	isWritten bool
 	err       error
@@ -38,6 +39,8 @@ func (o *compareOptions) checkExport(outs []output.Destination) error {
 	return nil
 }
 
+// export writes the unreplicated and missing records to the --export file. The result warns about changed records,
+// which are not exported, and about compacted target topics.
 func (o *compareOptions) export(ctx context.Context, report *compare.Report, source, target *fetch.LogReader) exportResult {
 	if err := disk.ReplaceAtomically(o.Export, func(f *os.File) error { return report.Export(ctx, source, f) }); err != nil {
 		return exportResult{err: err}

@@ -28,7 +28,7 @@ differ in clusters, options or the number of shards.`,
   mm2doctor compare merge shard-0.json shard-1.json -o json`,
 		RunE: func(_ *cobra.Command, files []string) error { return runMerge(o, files) },
 	}
-	o.reportFlags(c)
+	o.addReportFlags(c)
 	return c
 }
 

@@ -14,7 +14,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/cutover/render"
 )
 
-// waveArgs returns the flags that select and plan the same wave again.
+// waveArgs returns the flags with which a suggested command selects the same groups and topics, and plans them in the
+// same way.
 func (o *cutoverOptions) waveArgs() (args []string) {
 	add := func(flag string, values ...string) { args = cmdline.AppendFlag(args, flag, values...) }
 	add("--group", o.Groups...)
@@ -25,6 +26,7 @@ func (o *cutoverOptions) waveArgs() (args []string) {
 	return append(args, o.PlanFlags().Args()...)
 }
 
+// NewCheck returns the command cutover check.
 func NewCheck(s *term.Streams) *cobra.Command {
 	o := newCutoverOptions(s)
 	c := &cobra.Command{
@@ -40,7 +42,7 @@ Exit code 0 means READY, 1 NOT READY, and 3 UNKNOWN.`,
 			return o.check(c.Context())
 		},
 	}
-	o.waveFlags(c)
+	o.addWaveFlags(c)
 	output.AddFlag(c, &o.Output, "text", "json")
 	cmdline.SetShortHelp(c, "group", "exclude-group", "topic", "accept", "output", "verbose")
 	return c
@@ -65,7 +67,7 @@ func (o *cutoverOptions) check(ctx context.Context) error {
 			return term.WriteIndentedJSON(w, x)
 		}
 		options := o.renderOptions(screen)
-		options.Next = o.runCommand(x.FreeName, o.waveArgs()...)
+		options.Next = o.runCommandLine(x.FreeName, o.waveArgs()...)
 		return render.WriteReadiness(w, x, options)
 	}); err != nil {
 		return err

@@ -20,6 +20,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/cutover/render"
 )
 
+// DefaultWaveDir is the default of --dir: the directory with the state, journals and reports of all waves. A wave is a
+// set of consumer groups that move to the other cluster together.
 const DefaultWaveDir = "mm2doctor-cutover"
 
 // cutoverOptions holds the flags that the subcommands of cutover share. Those for planning are the same as for translate.
@@ -60,14 +62,14 @@ cutover never stops an application or changes MirrorMaker 2. It writes only grou
 	return c
 }
 
-func (o *cutoverOptions) dirFlag(c *cobra.Command) {
+func (o *cutoverOptions) addDirFlag(c *cobra.Command) {
 	c.Flags().StringVar(&o.Dir, "dir", DefaultWaveDir, "directory with the state, journals and reports of all waves")
 }
 
-// waveFlags adds the flags that select and plan a wave.
-func (o *cutoverOptions) waveFlags(c *cobra.Command) {
+// addWaveFlags adds the flags that select and plan a wave.
+func (o *cutoverOptions) addWaveFlags(c *cobra.Command) {
 	o.ConnectionFlags.AddConnectionFlags(c)
-	o.dirFlag(c)
+	o.addDirFlag(c)
 	f := c.Flags()
 	f.Lookup("flow").Usage += cli.SingleFlowUsage
 	f.Lookup("group").Usage += "; default: all groups that are in no other wave"
@@ -82,7 +84,7 @@ func (o *cutoverOptions) waveFlags(c *cobra.Command) {
 	f.BoolVarP(&o.Verbose, "verbose", "v", false, "list all groups and topics")
 }
 
-// request opens the session, which the caller closes. It reads all groups, since those outside the wave may share its topics.
+// request converts the flags to a cutover.Request and opens its session, which the caller must close.
 func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err error) {
 	q = cutover.Request{Store: cutover.Store{Dir: o.Dir}, Now: o.Now, Sleep: o.Sleep,
 		Selection: cutover.Selection{Groups: o.Groups, ExcludedGroups: o.ExcludedGroups, Topics: o.Topics}}
@@ -117,6 +119,8 @@ func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err er
 	return q, err
 }
 
+// openForWave opens a session that reads all groups and topics, regardless of --group and --topic, because groups
+// outside the wave may consume the wave's topics.
 func (o *cutoverOptions) openForWave(ctx context.Context, q cutover.Request) (*session.Session, error) {
 	t := o.Options
 	t.Groups, t.Topics = nil, nil
@@ -127,8 +131,8 @@ func (o *cutoverOptions) renderOptions(screen term.Screen) render.Options {
 	return render.Options{Screen: screen, Verbose: o.Verbose}
 }
 
-// runCommand returns a command line for cutover run on the same clusters.
-func (o *cutoverOptions) runCommand(wave string, flags ...string) string {
+// runCommandLine returns a command line for cutover run on the same clusters.
+func (o *cutoverOptions) runCommandLine(wave string, flags ...string) string {
 	args := cmdline.AppendFlag(slices.Concat([]string{"mm2doctor", "cutover", "run", wave}, o.inputArgs()), "--flow", o.Flows...)
 	if o.Dir != DefaultWaveDir {
 		args = append(args, "--dir", o.Dir)
@@ -149,11 +153,12 @@ func (o *cutoverOptions) outputs(formats ...string) ([]output.Destination, error
 	return outs, output.CheckPaths(o.InputFiles(o.StateIn, o.Settings), outs)
 }
 
-func (o *cutoverOptions) compareCommand(flags ...string) string {
+func (o *cutoverOptions) compareCommandLine(flags ...string) string {
 	return cmdline.ShellLine(slices.Concat([]string{"mm2doctor", "compare"}, o.inputArgs(), flags))
 }
 
-// inputArgs has a placeholder if the command, like cutover report, was given no configuration.
+// inputArgs returns the arguments with which a suggested command reaches the same clusters. It returns the placeholder
+// CONFIG if there are none, as in cutover report.
 func (o *cutoverOptions) inputArgs() []string {
 	if args := o.ConnectionArgs(); len(args) > 0 {
 		return args

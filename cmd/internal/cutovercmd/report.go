@@ -15,7 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/cutover/render"
 )
 
-func (o *cutoverOptions) noWaves() error {
+func (o *cutoverOptions) noWavesError() error {
 	return problem.Usagef("there is no wave in %s; name the directory with --dir, or begin with mm2doctor cutover check CONFIG", o.Dir)
 }
 
@@ -32,14 +32,14 @@ The text format is a summary.`,
 		Example: "  mm2doctor cutover report -o html=migration.html\n  mm2doctor cutover report web -o markdown",
 		RunE:    func(_ *cobra.Command, names []string) error { return o.report(names) },
 	}
-	o.dirFlag(c)
+	o.addDirFlag(c)
 	output.AddFlag(c, &o.Output, waveReportFormats...)
 	return c
 }
 
 func (o *cutoverOptions) newReport(waves ...*cutover.Wave) *render.Report {
 	return &render.Report{SchemaVersion: cutover.SchemaVersion, Tool: cli.Tool(), Command: "cutover report", Waves: waves,
-		MissingFiles: cutover.Store{Dir: o.Dir}.MissingFiles(waves), RunCommand: o.runCommand, CompareCommand: o.compareCommand}
+		MissingFiles: cutover.Store{Dir: o.Dir}.MissingFiles(waves), RunCommand: o.runCommandLine, CompareCommand: o.compareCommandLine}
 }
 
 func (o *cutoverOptions) report(names []string) error {
@@ -52,7 +52,7 @@ func (o *cutoverOptions) report(names []string) error {
 		return err
 	}
 	if len(waves) == 0 {
-		return o.noWaves()
+		return o.noWavesError()
 	}
 	for _, name := range names {
 		if !slices.ContainsFunc(waves, func(w *cutover.Wave) bool { return w.Name == name }) {

@@ -33,7 +33,7 @@ type cutoverRunOptions struct {
 	NoWait       bool
 	NoComparison bool
 
-	afterEvent func(cutover.Event) // lets the demo play the applications; may be nil
+	afterEvent func(cutover.Event) // lets the demo stop and start its simulated consumers; may be nil
 }
 
 // NewRun returns the command cutover run. It calls afterEvent, unless that is nil, after it has printed an event.
@@ -63,7 +63,7 @@ deadline passed, 4 refused with nothing written, and 5 partly written, or interr
 			return o.run(c.Context(), args[0])
 		},
 	}
-	o.waveFlags(c)
+	o.addWaveFlags(c)
 	f := c.Flags()
 	f.Lookup("deadline").Usage = "stop waiting after this long; a write is never cut short, and the same command goes on; default: no limit"
 	o.PlanFlags().Only("reverse", "source-lost", "state").AddTo(c)
@@ -129,10 +129,11 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 	} else if o.DryRun && err == nil && !list.IsJSON {
 		fmt.Fprintln(list.Out, "\nDry run: nothing was written. Without --dry-run, it goes on from here.")
 	}
-	return runExit(ctx, wave, err)
+	return runExitError(ctx, wave, err)
 }
 
-// summarize prints the wave's verdict and saves its page. The offsets matter more than either, so a failure here is only a warning.
+// summarize prints the wave's verdict and, if offsets were written, saves its HTML report. A failure to save is only a
+// warning, because the exit code must tell what happened to the offsets.
 func (o *cutoverRunOptions) summarize(wave *cutover.Wave, store cutover.Store, list *render.Checklist) {
 	report := o.newReport(wave)
 	if !list.IsJSON {
@@ -152,8 +153,9 @@ func (o *cutoverRunOptions) summarize(wave *cutover.Wave, store cutover.Store, l
 	}
 }
 
-// runExit keeps the promise of exit.Interrupted and exit.Refused that nothing was written.
-func runExit(ctx context.Context, wave *cutover.Wave, err error) error {
+// runExitError returns the error that sets the exit code of cutover run. exit.Interrupted and exit.Refused mean that
+// nothing was written, so an interrupt or a refusal after a write gives exit.Partial.
+func runExitError(ctx context.Context, wave *cutover.Wave, err error) error {
 	hasWritten := wave != nil && (wave.LastMove().IsWritten() || len(wave.LastMove().Journals) > 0)
 	switch {
 	case err == nil && wave != nil && wave.LastMove().HasTrouble():
@@ -168,6 +170,7 @@ func runExit(ctx context.Context, wave *cutover.Wave, err error) error {
 	return err
 }
 
+// operatorName returns USER@HOST, which the wave's report shows as the person who moved the groups.
 func operatorName() string {
 	name := cmp.Or(os.Getenv("USER"), os.Getenv("USERNAME"), "unknown")
 	if u, err := user.Current(); err == nil {

@@ -16,6 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/cutover/render"
 )
 
+// NewStatus returns the command cutover status.
 func NewStatus(s *term.Streams) *cobra.Command {
 	o := newCutoverOptions(s)
 	c := &cobra.Command{
@@ -30,7 +31,7 @@ group runs where it does not belong, and 3 that a cluster could not be read.`,
 		},
 	}
 	o.ConnectionFlags.AddConnectionFlags(c)
-	o.dirFlag(c)
+	o.addDirFlag(c)
 	c.Flags().Lookup("topic").Hidden, c.Flags().Lookup("group").Hidden = true, true
 	output.AddFlag(c, &o.Output, "text", "json")
 	cmdline.SetShortHelp(c, "dir", "output")
@@ -57,7 +58,7 @@ func (o *cutoverOptions) status(ctx context.Context) error {
 		return err
 	}
 	if !status.IsLive && len(status.Groups) == 0 {
-		return o.noWaves()
+		return o.noWavesError()
 	}
 	err = output.Write(outs, o.Streams, func(w io.Writer, screen term.Screen, format string) error {
 		if format == "json" {

@@ -20,7 +20,7 @@ const (
 	healthyScenario = "healthy"
 )
 
-// cutover moves all groups of the healthy demo clusters in one wave.
+// cutover runs demo cutover: it starts two healthy demo clusters and moves all consumer groups from one to the other.
 func (o *demoOptions) cutover(ctx context.Context) error {
 	if o.Fixed || o.Keep || len(o.Args) > 0 {
 		return problem.Usagef("demo cutover takes no flags; to try cutover yourself, start the clusters with mm2doctor demo healthy --keep")
@@ -49,7 +49,8 @@ func (o *demoOptions) cutover(ctx context.Context) error {
 	return nil
 }
 
-// moveWave runs the wave, and does what its checklist asks of the applications.
+// moveWave runs cutover run on the demo clusters, and stops and starts the demo's consumers when that command asks for
+// it.
 func (o *demoOptions) moveWave(ctx context.Context, p *demo.ClusterPair, file string) error {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -78,9 +79,10 @@ func (o *demoOptions) moveWave(ctx context.Context, p *demo.ClusterPair, file st
 	return err
 }
 
-// playConsumers follows the files of the waves until ctx ends. The demo's consumers are no processes that a user could stop or start, so
-// a wave would wait for them forever.
-func (o *demoOptions) playConsumers(ctx context.Context, p *demo.ClusterPair) error {
+// simulateConsumers polls the files that cutover run writes, and stops and starts the demo's consumers as each wave
+// requires, until ctx ends. Those consumers run inside this process, where the user cannot stop or start them, so
+// cutover run would otherwise wait forever.
+func (o *demoOptions) simulateConsumers(ctx context.Context, p *demo.ClusterPair) error {
 	store := cutover.Store{Dir: filepath.Join(filepath.Dir(p.PropertiesPath), cutovercmd.DefaultWaveDir)}
 	isStopped := map[string]bool{}
 	play := func(m *cutover.Move, id string) error {

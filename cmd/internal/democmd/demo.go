@@ -198,13 +198,13 @@ func keepRunning(ctx context.Context, o *demoOptions, s demo.Scenario, p *demo.C
 	if s.Name == healthyScenario {
 		line(me, "cutover", "check", file)
 		fmt.Fprintln(o.streams.Out, "\nWhen cutover run in that directory asks you to stop or start consumers, the demo does it for you.")
-	} else { // a fault may be an obstacle that nobody can remove from these clusters
+	} else { // the scenario's fault may block a cutover, and the user cannot fix it on the demo clusters
 		fmt.Fprintln(o.streams.Out, "\nTo try cutover, start healthy clusters instead:", cmdline.ShellLine([]string{me}), "demo healthy --keep")
 	}
 	played := make(chan error, 1)
 	go func() {
 		defer stop()
-		played <- o.playConsumers(ctx, p)
+		played <- o.simulateConsumers(ctx, p)
 	}()
 	err := p.EmitHeartbeats(ctx)
 	stop()

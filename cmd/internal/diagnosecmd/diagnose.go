@@ -86,6 +86,7 @@ source:FILE or target:FILE if the output does not show which cluster it came fro
 	return c
 }
 
+// Run runs the diagnosis, prints the report, and returns an error that carries the exit code.
 func Run(ctx context.Context, o *diagnosing.Options) error {
 	r, outs, failOn, err := BuildReport(ctx, o)
 	if err != nil {

@@ -1,4 +1,5 @@
-// Package diagnosing has the flags and the output of a diagnosis. diagnose, capture, watch, follow and cutover run one.
+// Package diagnosing has the flags and the output of a diagnosis. The commands diagnose, capture, watch, follow and
+// cutover use it.
 package diagnosing
 
 import (
@@ -24,6 +25,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
 
+// applySettings reads the settings file, and copies its accepted findings, severity overrides and expectations into
+// opts.
 func (o *Options) applySettings(opts *engine.Options) error {
 	s, err := cli.ReadSettings(o.Settings)
 	if err != nil || s == nil {
@@ -38,6 +41,7 @@ func (o *Options) applySettings(opts *engine.Options) error {
 	return nil
 }
 
+// Options holds the flags of the commands that run a diagnosis.
 type Options struct {
 	cli.CommonOptions
 	FailOn     string
@@ -57,6 +61,7 @@ type Options struct {
 	ConfirmAfter time.Duration // delay before a second snapshot confirms the findings; 0 uses the default
 }
 
+// AddRecordFlags adds --records and --read-budget, which control the comparison of source and target records.
 func (o *Options) AddRecordFlags(c *cobra.Command) {
 	c.Flags().BoolVar(&o.Records, "records", false, "compare the records of both clusters to count skipped records and duplicates exactly; needs Read on the topics")
 	c.Flags().StringVar(&o.ReadBudget, "read-budget", cmdline.DefaultBudget, "with --records: start no more fetches after this many bytes of records per flow, or after this long"+cmdline.AutoBudgetUsage)
@@ -68,6 +73,8 @@ func (o *Options) MeasureLagFor(outs []output.Destination, s *session.Session) {
 	s.Request.AllReplicatedTopics = o.measuresLag
 }
 
+// LiveOptions converts the flags to the options of diagnose.Run. failOn is the lowest severity that keeps --wait
+// waiting.
 func (o *Options) LiveOptions(failOn finding.Severity) diagnose.Options {
 	opts := diagnose.Options{
 		ObserveInterval:  o.Observe,
@@ -106,6 +113,7 @@ func (o *Options) Open(ctx context.Context) (*session.Session, error) {
 	return s, err
 }
 
+// CheckObserve rejects a negative --observe.
 func (o *Options) CheckObserve() error {
 	if o.Observe < 0 {
 		return problem.Usagef("--observe %s: must not be negative", o.Observe)
@@ -113,6 +121,8 @@ func (o *Options) CheckObserve() error {
 	return nil
 }
 
+// ExitCode returns the exit code for a report. failOn is the lowest severity that gives exit.Finding; 0 means that none
+// does.
 func ExitCode(r *finding.Report, failOn finding.Severity) int {
 	switch {
 	case failOn > 0 && r.MaxSeverity() >= failOn:

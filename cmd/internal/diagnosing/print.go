@@ -18,6 +18,7 @@ const feedbackHint = "Wrong result? Send a snapshot (mm2doctor capture --anonymi
 // Formats lists the -o formats of diagnose. "brief" is a ten-line summary for a chat, ticket or email.
 var Formats = append(slices.Clone(output.FindingFormats), "brief", "prometheus", "html")
 
+// Print writes the report to each -o destination. code is the exit code, which some formats show.
 func (o *Options) Print(r *finding.Report, outs []output.Destination, code int) error {
 	return output.Write(outs, o.Streams, func(w io.Writer, screen term.Screen, format string) error {
 		return o.printOne(w, screen, r, format, code)

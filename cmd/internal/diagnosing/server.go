@@ -8,7 +8,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 )
 
-// Serve starts the server if --listen names an address.
+// Serve starts the HTTP server on the --listen address, and calls announce with the address that it has bound. It does
+// nothing if listen is empty.
 func Serve(listen string, server *watch.Server, announce func(net.Addr)) (stop func(), err error) {
 	if listen == "" {
 		return func() {}, nil
@@ -21,7 +22,8 @@ func Serve(listen string, server *watch.Server, announce func(net.Addr)) (stop f
 	return server.Start(l), nil
 }
 
-// DescribePaths says what the server offers. Without a diagnosis it has no page.
+// DescribePaths returns a line that lists the server's URLs. A server without a Watcher runs no diagnosis, and so has
+// no HTML page.
 func DescribePaths(server *watch.Server, addr net.Addr) string {
 	if server.Watcher == nil {
 		return fmt.Sprintf("metrics at http://%s/metrics, health at /healthz", addr)

@@ -17,19 +17,20 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
-// WatchedOptions returns the options of a diagnosis that is repeated for a long time.
+// WatchedOptions returns the options for the diagnosis that watch and follow repeat at every interval. With --records,
+// they compare records only in rounds whose report needs that evidence.
 func (o *Options) WatchedOptions() diagnose.Options {
 	o.measuresLag = true
 	opts := o.LiveOptions(finding.Error)
 	opts.ValidateSnapshot = nil // a group that --group names may come and go
-	opts.LoadEngineOptions = o.keepLastGood(opts.LoadEngineOptions)
+	opts.LoadEngineOptions = o.keepLastValidSettings(opts.LoadEngineOptions)
 	if compare := opts.CompareRecords; compare != nil {
 		opts.CompareRecords = func(ctx context.Context, s *session.Session, snap *snapshot.Snapshot, r *finding.Report) error {
-			isUnsettled := func(g finding.GroupOutcome) bool {
+			needsComparison := func(g finding.GroupOutcome) bool {
 				return g.Outcome == finding.OutcomeUnknown || g.Outcome == finding.OutcomeSkipsRecords ||
 					g.Outcome == finding.OutcomeDuplicates || g.AssumesRepeats
 			}
-			if !r.Summary.NeedsRecords && !slices.ContainsFunc(r.Groups, isUnsettled) {
+			if !r.Summary.NeedsRecords && !slices.ContainsFunc(r.Groups, needsComparison) {
 				return nil
 			}
 			return compare(ctx, s, snap, r)
@@ -38,14 +39,15 @@ func (o *Options) WatchedOptions() diagnose.Options {
 	return opts
 }
 
-// keepLastGood calls load only if the settings file or the date has changed, so that its warnings are not repeated. A mistake in the file
-// is an error only at first; later, the previous settings stay in use.
-func (o *Options) keepLastGood(load func() (engine.Options, error)) func() (engine.Options, error) {
+// keepLastValidSettings wraps load, which reads the settings file. The result calls load only if the file or the date
+// has changed, so that warnings about the file are not repeated. An invalid file is an error only on the first call;
+// later, the previous settings stay in use.
+func (o *Options) keepLastValidSettings(load func() (engine.Options, error)) func() (engine.Options, error) {
 	var good *engine.Options
 	var loadedFrom string
 	return func() (engine.Options, error) {
 		text, err := limit.Configuration.ReadFile(cmp.Or(o.Settings, cli.SettingsFile))
-		from := fmt.Sprint(o.Now().UTC().Format(time.DateOnly), err, string(text)) // acceptances expire by date
+		from := fmt.Sprint(o.Now().UTC().Format(time.DateOnly), err, string(text)) // an accepted finding can have an expiry date
 		if good != nil && from == loadedFrom {
 			return *good, nil
 		}

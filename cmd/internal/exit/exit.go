@@ -20,7 +20,7 @@ const (
 	Interrupted = 130 // interrupted with nothing written
 )
 
-// Error sets the exit code for a result that was already printed. If err is nil, no further message is printed.
+// Error sets the exit code for a result that was already printed. If Err is nil, no further message is printed.
 type Error struct {
 	Code int
 	Err  error
@@ -35,7 +35,8 @@ func (e *Error) Error() string {
 
 func (e *Error) Unwrap() error { return e.Err }
 
-// With ends a command whose result was printed.
+// With returns an error that only sets the exit code, for a command that has already printed its result. It returns nil
+// for OK.
 func With(code int) error {
 	if code == OK {
 		return nil

@@ -64,7 +64,7 @@ func explain(s *term.Streams, words string, full bool) error {
 		return showCode(s, page, nil, full)
 	}
 	if text := docs.GlossaryEntry(words); text != "" {
-		return explainWord(s, words, text, full)
+		return explainGlossaryTerm(s, words, text, full)
 	}
 	if guide, ok := docs.Guide(words); ok {
 		_, err := io.WriteString(s.Out, guide)
@@ -99,6 +99,8 @@ func codeTitles() map[string]string {
 	return titles
 }
 
+// showCode prints the page of a finding code: all of it if full is set, otherwise a summary for one screen. others
+// names the next best results of the search.
 func showCode(s *term.Streams, page string, others []string, full bool) error {
 	switch {
 	case full:
@@ -148,7 +150,7 @@ func printOtherPages(s *term.Streams, names []string) {
 	fmt.Fprint(s.Out, p.String())
 }
 
-func explainWord(s *term.Streams, word, text string, full bool) error {
+func explainGlossaryTerm(s *term.Streams, word, text string, full bool) error {
 	if full {
 		page, _ := docs.Guide("glossary")
 		_, err := io.WriteString(s.Out, page)
@@ -200,6 +202,8 @@ func explainCode(s *term.Streams, text string, most int) {
 	fmt.Fprint(s.Out, p.String()+below.String())
 }
 
+// firstCommand returns the first shell command, with its continuation lines, in the first code block of a Markdown
+// section.
 func firstCommand(section string) string {
 	_, rest, _ := strings.Cut(section, "```\n")
 	body, _, _ := strings.Cut(rest, "```")

@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
+// markdownPrinter collects lines of plain text for a terminal, converted from Markdown.
 type markdownPrinter struct {
 	screen term.Screen
 	lines  []string
@@ -16,6 +17,7 @@ func (p *markdownPrinter) String() string { return strings.Join(p.lines, "\n") +
 
 func (p *markdownPrinter) line(text string) { p.lines = append(p.lines, text) }
 
+// terminalRows returns how many rows the collected lines take on the screen, where long lines wrap.
 func (p *markdownPrinter) terminalRows() int {
 	n := 0
 	for _, l := range p.lines {
@@ -24,6 +26,8 @@ func (p *markdownPrinter) terminalRows() int {
 	return n
 }
 
+// excerpt adds as many whole blocks of the Markdown as fit in most terminal rows. If even the first block is too long,
+// it is cut off.
 func (p *markdownPrinter) excerpt(markdown string, indent, most int) {
 	room := p.terminalRows() + most
 	for i, b := range splitBlocks(markdown) {
@@ -80,6 +84,7 @@ func isListItem(l string) bool {
 	return ok && (head == "-" || strings.HasSuffix(head, ".") && strings.Trim(head, "0123456789") == ".")
 }
 
+// block adds one paragraph, list item or code block, without its Markdown markup.
 func (p *markdownPrinter) block(b string, indent int) {
 	if code, ok := strings.CutPrefix(b, "```"); ok {
 		for l := range strings.SplitSeq(strings.Trim(code, "\n"), "\n") {
@@ -100,6 +105,7 @@ func (p *markdownPrinter) block(b string, indent int) {
 // emphasis matches Markdown *emphasis*, but not regular expressions such as ".*".
 var emphasis = lazy.MustCompile(`(^|[ (])\*([A-Za-z][^*` + "`" + `]*)\*`)
 
+// hangingIndent adds wrapped text. The first line begins with head, and the others are indented by the same width.
 func (p *markdownPrinter) hangingIndent(head, text string) {
 	for _, l := range term.WrapText(p.screen.Sanitize(text), p.screen.TextWidth()-len(head)) {
 		p.line(head + l)

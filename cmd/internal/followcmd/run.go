@@ -64,12 +64,14 @@ func runFollow(ctx context.Context, o *followOptions) error {
 	return o.runRounds(ctx, s, f, monitor)
 }
 
-// serveAndWatch serves follow's metrics if --listen is set, and beside them those of watch for the session's flows.
+// serveAndWatch serves follow's metrics if --listen is set. Unless --once is set, it then also diagnoses the session's
+// flows in the background, and serves the metrics and the page that the watch command would.
 func (o *followOptions) serveAndWatch(ctx context.Context, s *session.Session, monitor *follow.Monitor) (stop func(), err error) {
 	server := &watch.Server{WriteOwnMetrics: monitor.WriteMetrics, Health: monitor.Health}
 	if o.Listen != "" && !o.Once && len(s.Flows()) > 0 {
 		s.Progress, s.Request.Progress = func(string) {}, func(string) {}
-		// follow's offsets are ahead of what offset syncs can prove, and it has the permission to read the records that do.
+		// The offsets that follow commits are more exact than offset syncs can prove, so the diagnosis compares
+		// records. follow already needs the ACLs to read them.
 		d := &diagnosing.Options{CommonOptions: o.CommonOptions, Records: true, ReadBudget: o.ReadBudget}
 		server.Watcher = watch.New(watch.Config{
 			Interval: watch.DefaultInterval,

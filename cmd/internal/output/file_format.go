@@ -15,6 +15,7 @@ func FileHasFormat(file string, format func(head []byte) bool) bool {
 	return format(head)
 }
 
+// ReadHead returns the first 4 KB of a file, which is enough to recognize its format.
 func ReadHead(file string) ([]byte, error) {
 	f, err := os.Open(file)
 	if err != nil {

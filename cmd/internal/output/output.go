@@ -21,6 +21,8 @@ import (
 // Destination is one parsed -o FORMAT[=FILE] flag.
 type Destination struct{ Format, File string }
 
+// Parse parses the values of -o. known lists the valid formats, of which the first is the default. In the result, files
+// come before standard output.
 func Parse(in []string, known ...string) ([]Destination, error) {
 	if len(in) == 0 {
 		in = []string{known[0]}
@@ -50,6 +52,7 @@ func Parse(in []string, known ...string) ([]Destination, error) {
 	return out, nil
 }
 
+// Write opens each destination in turn, and calls write with its writer, its screen properties and its format.
 func Write(outs []Destination, streams *term.Streams, write func(io.Writer, term.Screen, string) error) error {
 	for _, out := range outs {
 		w, screen := io.Writer(streams.Out), streams.OutScreen()
@@ -95,6 +98,7 @@ func Write(outs []Destination, streams *term.Streams, write func(io.Writer, term
 // FindingFormats lists the -o formats. JSON contains the full report; the formats other than text and JSON contain the findings.
 var FindingFormats = append([]string{"text", "json"}, render.CIFormatNames()...)
 
+// AddFlag adds the flag -o, which accepts the given formats, to a command.
 func AddFlag(c *cobra.Command, to *[]string, formats ...string) {
 	c.Flags().StringArrayVarP(to, "output", "o", nil, "FORMAT or FORMAT=FILE: "+strings.Join(formats, ", ")+"; repeatable")
 	cmdline.CompleteFlag(c, "output", formats...)

@@ -20,6 +20,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
+// Result is a plan together with the open session from which it was built, and statistics on what was read.
 type Result struct {
 	Session  *session.Session
 	FlowName string
@@ -115,6 +116,7 @@ func (o *Options) openWithoutSource(ctx context.Context, state *statefile.State)
 	return session.OpenWithoutSource(ctx, o.SessionConfig())
 }
 
+// Replan builds a new plan for the given groups from their current source offsets, for --refresh.
 func (o *Options) Replan(ctx context.Context, groups []string) ([]plan.Group, error) {
 	again := *o
 	again.Groups = groups

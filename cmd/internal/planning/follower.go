@@ -39,6 +39,7 @@ func (o *Options) FollowerConfig(stateFile string) (c follow.Config, err error) 
 	return c, nil
 }
 
+// NewFollower returns the follower, which syncs group offsets to the target in rounds, and the name of its flow.
 func (o *Options) NewFollower(ctx context.Context, s *session.Session, c follow.Config) (*follow.Follower, string, error) {
 	if !s.IsLive() {
 		return nil, "", problem.Usagef("follow needs live clusters, but the input is a snapshot; specify the configuration, or --source and --target")

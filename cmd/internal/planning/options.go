@@ -72,6 +72,7 @@ type Options struct {
 // MatchesByContent reports whether the flags request translation by record content alone, without offset syncs.
 func (o *Options) MatchesByContent() bool { return o.ByContent || len(o.Match) > 0 }
 
+// ParsePlanOptions validates the flags, and returns PlanOptions with the parsed --fallback, --match and --keep added.
 func (o *Options) ParsePlanOptions() (plan.Options, error) {
 	out := o.PlanOptions
 	if slices.ContainsFunc(out.IgnoreTargetOnly, func(topic string) bool { return topic == "" || strings.HasPrefix(topic, "--") }) {
@@ -115,6 +116,8 @@ func (o *Options) planSelection() (plan.Selection, error) {
 	return sel, nil
 }
 
+// ReadState reads the --state file, which holds the offsets that were saved while the source was reachable. It returns
+// nil if the flag is not set.
 func (o *Options) ReadState() (*statefile.State, error) {
 	if o.StateIn == "" {
 		return nil, nil
@@ -131,6 +134,8 @@ func (o *Options) ReadState() (*statefile.State, error) {
 	return state, nil
 }
 
+// PlannerOptions converts the flags to the options of operations.NewPlanner. older is a snapshot that stands in for a
+// lost source cluster, or nil.
 func (o *Options) PlannerOptions(limit fetch.ReadBudget, older *snapshot.Snapshot) operations.Options {
 	opts := operations.Options{
 		Reverse:       o.Reverse,

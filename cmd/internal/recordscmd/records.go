@@ -151,6 +151,7 @@ func splitRecordAndConfigFiles(names []string) (records, configs []string, err e
 	return records, configs, nil
 }
 
+// holdsRecords reports whether the start of a file contains a MirrorMaker 2 record, in Kafka's text format or as JSON.
 func holdsRecords(head []byte) bool {
 	text, _ := confdoc.DecodeUTF16(head)
 	for line := range strings.Lines(string(confdoc.StripBOM(text))) {

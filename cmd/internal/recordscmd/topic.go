@@ -34,6 +34,8 @@ func (t *topicPrinter) add(r *kafka.Record) {
 	}
 }
 
+// printInFull decodes and prints a record for which no line template is cached, such as the first one with its key. It
+// then caches a template, so that later records with that key can be formatted in batches.
 func (t *topicPrinter) printInFull(r *kafka.Record, place formatters.Place) {
 	t.flush()
 	e := formatters.Entry{Kind: t.kind, Place: &place}

@@ -155,7 +155,9 @@ func resume(ctx context.Context, o *applying.PlanFileOptions, file string, outs 
 	return a.Finish(ctx, p, "resume", result, err)
 }
 
-// lowerUncertifiedLevels corrects the evidence levels in a plan of an earlier release, and fails if the plan demands proofs.
+// lowerUncertifiedLevels handles a plan from an earlier release of mm2doctor, which called offsets proved or bounded
+// without accounting for the records below them. It marks those offsets as assumed, and returns an error if the plan
+// was created with --require-proof.
 func lowerUncertifiedLevels(p *plan.Plan) error {
 	refusal := p.LowerUncertifiedLevels()
 	if refusal == nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/render"
 )
 
+// applyNow implements --apply: it prints the plan that was just built, and then applies it.
 func (o *translateOptions) applyNow(ctx context.Context, m *planning.Result, outs []output.Destination) error {
 	if !m.Session.IsLive() {
 		return problem.Usagef("--apply needs a cluster to write to, but the input is a snapshot; add --target HOST:PORT and --source-lost")

@@ -28,6 +28,7 @@ func (o *translateOptions) printWrittenFiles(m *planning.Result, outs []output.D
 	}
 }
 
+// describeWrittenFile returns the lines that tell the user what an -o file contains, and which command applies it.
 func (o *translateOptions) describeWrittenFile(m *planning.Result, out output.Destination) []string {
 	p := m.Plan
 	rows, takes, others := 0, []string(nil), []string(nil)

@@ -107,7 +107,7 @@ func (o *translateOptions) checkPositionFlags(outs []output.Destination) error {
 	return nil
 }
 
-func (o *translateOptions) printExternalOffsets(p *plan.Plan, outs []output.Destination) error {
+func (o *translateOptions) printGrouplessOffsets(p *plan.Plan, outs []output.Destination) error {
 	err := output.Write(outs, o.Streams, func(w io.Writer, screen term.Screen, format string) error {
 		switch format {
 		case "json":
@@ -117,7 +117,7 @@ func (o *translateOptions) printExternalOffsets(p *plan.Plan, outs []output.Dest
 		}
 		return render.WriteGrouplessOffsetsText(w, p, render.Options{Screen: screen, Verbose: o.Verbose})
 	})
-	if code := planExit(p); err == nil && code != exit.OK {
+	if code := planExitCode(p); err == nil && code != exit.OK {
 		return exit.With(code)
 	}
 	return err

@@ -54,6 +54,7 @@ func (o *translateOptions) writeRpk(w io.Writer, p *plan.Plan) error {
 	return render.WriteRpkSeekFile(w, p, ids[0])
 }
 
+// saveFiles writes the files of --plan-out and --state-out.
 func (o *translateOptions) saveFiles(m *planning.Result) error {
 	if o.PlanOut != "" {
 		if err := disk.WriteAtomic(o.PlanOut, m.Plan.Write); err != nil {

@@ -82,7 +82,7 @@ Topics replicated by a tool other than MirrorMaker 2 need only --source and --ta
 	return c
 }
 
-// extendSelectionUsage adds to the help of the shared flags what holds for translate only.
+// extendSelectionUsage appends to the help of --flow, --group and --topic the details that apply only to translate.
 func extendSelectionUsage(c *cobra.Command) {
 	for name, more := range map[string]string{
 		"flow":  cli.SingleFlowUsage,
@@ -179,15 +179,16 @@ func runTranslate(ctx context.Context, o *translateOptions) error {
 		return o.reportPlanFailure(ctx, m, outs, err)
 	}
 	o.printReadStats(m)
-	hasWords := func(out output.Destination) bool { return out.Format != "csv" && out.Format != "rpk" }
-	if !o.Apply && !slices.ContainsFunc(outs, hasWords) {
+	showsWarnings := func(out output.Destination) bool { return out.Format != "csv" && out.Format != "rpk" }
+	if !o.Apply && !slices.ContainsFunc(outs, showsWarnings) {
 		render.WritePlanWarnings(o.Streams.Err, m.Plan, render.Options{Screen: o.Streams.OutScreen()})
 	}
 	if len(o.ExternalPositions) > 0 && len(o.Groups) == 0 {
-		return o.printExternalOffsets(m.Plan, outs)
+		return o.printGrouplessOffsets(m.Plan, outs)
 	}
 	asJSON := slices.ContainsFunc(outs, func(out output.Destination) bool { return out.Format == "json" })
-	if mayBeCarriedOut := o.Apply || o.PlanOut != "" || asJSON; mayBeCarriedOut { // only a plan that may be applied needs a digest, and hashing a large plan is slow
+	// Only a plan that may be applied needs a digest, and hashing a large plan is slow.
+	if mayBeCarriedOut := o.Apply || o.PlanOut != "" || asJSON; mayBeCarriedOut {
 		m.Plan.SetDigest()
 	}
 	if err := o.saveFiles(m); err != nil {
@@ -200,12 +201,12 @@ func runTranslate(ctx context.Context, o *translateOptions) error {
 		return err
 	}
 	o.printWrittenFiles(m, outs)
-	return exit.With(planExit(m.Plan))
+	return exit.With(planExitCode(m.Plan))
 }
 
-// planExit returns the exit code for a plan that is printed, not applied: exit.Refused if all its offsets fail the safety checks,
+// planExitCode returns the exit code for a plan that is printed, not applied: exit.Refused if all its offsets fail the safety checks,
 // exit.Finding if only some do. A connection error gives exit.Incomplete instead, because it may be the only reason that they fail.
-func planExit(p *plan.Plan) int {
+func planExitCode(p *plan.Plan) int {
 	refused := p.Summary.Refused+p.Summary.RefusedGroups > 0
 	wrong := slices.ContainsFunc(p.Findings, func(f finding.Finding) bool { return f.Severity == finding.Error })
 	switch {

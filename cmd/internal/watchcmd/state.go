@@ -14,7 +14,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/session"
 )
 
-// stateKeeper keeps the file of watch --state: it runs the rounds of follow without their writes.
+// stateKeeper keeps the file of watch --state up to date. It translates the group offsets at every interval, as the
+// follow command does, but commits nothing.
 type stateKeeper struct {
 	watch    *watchOptions
 	planning *planning.Options
@@ -35,7 +36,7 @@ func newStateKeeper(o *watchOptions, log *watch.Log) (*stateKeeper, error) {
 		planning: &planning.Options{CommonOptions: o.CommonOptions, ReadBudget: planning.FollowBudget},
 		log:      log,
 	}
-	_, err := k.planning.FollowerConfig(o.State) // refuse at once a file that is no state file
+	_, err := k.planning.FollowerConfig(o.State) // fail at startup if the file exists but is not a state file
 	return k, err
 }
 
@@ -57,7 +58,8 @@ func (k *stateKeeper) run(ctx context.Context, s *session.Session) {
 	}
 }
 
-// runRounds saves translated offsets at every interval until ctx ends. It returns early only if it cannot begin.
+// runRounds saves translated offsets at every interval until ctx ends. It returns earlier only if the state file cannot
+// be read or the follower cannot be created.
 func (k *stateKeeper) runRounds(ctx context.Context, s *session.Session) error {
 	config, err := k.planning.FollowerConfig(k.watch.State)
 	if err != nil {

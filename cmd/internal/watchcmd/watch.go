@@ -20,7 +20,7 @@ import (
 )
 
 const (
-	// watchTimeout lets a round with a silent cluster end within about one interval.
+	// watchTimeout is short, so that a diagnosis ends within about one interval even if a cluster does not respond.
 	watchTimeout     = 15 * time.Second
 	minWatchInterval = time.Second
 )

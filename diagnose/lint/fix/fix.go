@@ -15,6 +15,7 @@ type File struct {
 	Bytes []byte
 }
 
+// ApplyResult holds the edited files, the findings that were fixed, and those that remain.
 type ApplyResult struct {
 	Files     []File
 	Fixed     []finding.Finding

@@ -19,7 +19,7 @@ var (
 		slugs.QuotedValue: setProperty, slugs.MalformedValue: setProperty,
 		slugs.DuplicateKey: removeEqualDuplicate, slugs.MisspeltKey: renameProperty, slugs.RemovedKey: renameProperty,
 		slugs.WrongPrefix: renameProperty}
-	treeEditors = map[finding.Slug]editor{slugs.QuotedValue: setField, slugs.MalformedValue: setField,
+	jsonOrYAMLEditors = map[finding.Slug]editor{slugs.QuotedValue: setField, slugs.MalformedValue: setField,
 		slugs.MisspeltKey: renameField, slugs.RemovedKey: renameField, slugs.StrimziUnknownField: renameField}
 )
 
@@ -184,7 +184,7 @@ func AttachSafeEdits(texts []File, found []finding.Finding) []finding.Finding {
 		f := &out[i]
 		t, ok := at[f.Subject.File]
 		inMixedBlock := f.Slug == slugs.DuplicateKey && mixed[f.Subject.File+"\x00"+f.Subject.Key]
-		hasEditor := propertiesEditors[f.Slug] != nil || treeEditors[f.Slug] != nil
+		hasEditor := propertiesEditors[f.Slug] != nil || jsonOrYAMLEditors[f.Slug] != nil
 		if !ok || inMixedBlock || len(f.Fixes) == 0 || !hasEditor {
 			continue
 		}
@@ -193,7 +193,7 @@ func AttachSafeEdits(texts []File, found []finding.Finding) []finding.Finding {
 			kind = confdoc.DetectFormat(texts[t].Bytes)
 			kinds[t] = kind
 		}
-		edit := treeEditors[f.Slug]
+		edit := jsonOrYAMLEditors[f.Slug]
 		if kind == confdoc.FormatProperties {
 			edit = propertiesEditors[f.Slug]
 		}

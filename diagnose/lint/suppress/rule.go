@@ -89,6 +89,7 @@ func (e *IgnoreEntry) covers(f *finding.Finding, at finding.Subject, o Options) 
 	return e.Flow == "" || matchGlob(normalizeFlow(e.Flow), normalizeFlow(f.Flow), false)
 }
 
+// isGlobal reports whether the entry applies to every file and key.
 func (e *IgnoreEntry) isGlobal() bool { return e.Path == "" && e.Key == "" }
 
 // normalizeFlow converts the flow name a:b to a->b.

@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
 
+// LintedFile is a configuration file, whose comments may suppress findings.
 type LintedFile struct {
 	Name string // the name by which findings refer to the file (finding.Subject.File)
 	Path string // slash-separated, relative to the directory of .mm2doctor.yaml; defaults to Name
