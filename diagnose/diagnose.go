@@ -56,6 +56,7 @@ func (o *Options) setDefaults() {
 	}
 }
 
+// Result is the report of a diagnosis and the snapshot that it is based on.
 type Result struct {
 	Report   *finding.Report
 	Snapshot *snapshot.Snapshot
@@ -86,12 +87,13 @@ func Run(ctx context.Context, s *session.Session, o Options) (*Result, error) {
 	if err != nil || r.Snapshot == first || o.IsAcceptable(r.Report) || r.Report.MaxSeverity() == finding.Error {
 		return r, err
 	}
-	return o.findOverdue(r, first)
+	return o.addOverdueErrors(r, first)
 }
 
-// findOverdue compares a result's snapshot with a much earlier one. Only snapshots that far apart can show that pending work has missed
-// its deadline. The result is kept as it is unless that turns up a further error.
-func (o *Options) findOverdue(last *Result, first *snapshot.Snapshot) (*Result, error) {
+// addOverdueErrors runs the checks again, comparing the snapshot of last with the much earlier snapshot first. Only
+// snapshots that far apart can show that pending work, such as a checkpoint or commit, has missed its deadline. It
+// returns the new result if that has a further error, and otherwise last.
+func (o *Options) addOverdueErrors(last *Result, first *snapshot.Snapshot) (*Result, error) {
 	opts, err := o.LoadEngineOptions()
 	if err != nil {
 		return nil, err
@@ -104,14 +106,15 @@ func (o *Options) findOverdue(last *Result, first *snapshot.Snapshot) (*Result, 
 	return last, nil
 }
 
-// maxRounds is the maximum number of snapshots taken to confirm errors.
-const maxRounds = 3
+// maxConfirmSnapshots is the maximum number of snapshots taken to confirm errors.
+const maxConfirmSnapshots = 3
 
 // defaultConfirmAfter is the default pause before a confirming snapshot, long enough for a running flow to make progress.
 const defaultConfirmAfter = 1500 * time.Millisecond
 
-// diagnoseOnce runs the checks, and takes further snapshots while errors need confirmation. previous, if not nil, is an earlier
-// diagnosis: every snapshot is compared with its snapshot, and errors that it has already confirmed need no further one.
+// diagnoseOnce runs the checks, and takes further snapshots while errors need confirmation. If previous is not nil, it
+// is an earlier diagnosis: new snapshots are compared with previous.Snapshot, and errors that previous already reported
+// need no further confirmation.
 func (o *Options) diagnoseOnce(ctx context.Context, s *session.Session, previous *Result) (*Result, error) {
 	if !s.IsLive() && (o.CompareRecords != nil || o.WaitTimeout > 0) {
 		return nil, problem.Usagef("--records and --wait need a connection to the clusters, but this input is read offline; remove these flags")
@@ -160,7 +163,7 @@ func (o *Options) diagnoseOnce(ctx context.Context, s *session.Session, previous
 		}
 		r, rechecks = engine.Run(snap, opts)
 	}
-	for round := 1; round < maxRounds && len(rechecks) > 0 && s.IsLive() && (o.ObserveInterval == 0 || round > 1); round++ {
+	for round := 1; round < maxConfirmSnapshots && len(rechecks) > 0 && s.IsLive() && (o.ObserveInterval == 0 || round > 1); round++ {
 		s.Progress("taking a second snapshot to confirm the result")
 		if err := o.Sleep(ctx, s.CapToDeadline(o.confirmDelay(rechecks))); err != nil {
 			return nil, err

@@ -19,7 +19,7 @@ func TestWaitEndsWithFindingAfterDeadline(t *testing.T) {
 		if o.IsAcceptable(pending) || pending.Summary.DueSeconds != 20 {
 			t.Fatalf("the wait would end: %+v", pending.Summary)
 		}
-		got, err := o.findOverdue(&Result{pending, last}, first)
+		got, err := o.addOverdueErrors(&Result{pending, last}, first)
 		if err != nil {
 			t.Fatal(err)
 		}

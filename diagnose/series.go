@@ -10,8 +10,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// Series diagnoses the same clusters again and again. Each diagnosis is compared with the one before, and now and then with one that is
-// old enough to show that pending work has missed its deadline.
+// Series diagnoses the same clusters repeatedly. Each snapshot is compared with the one before. From time to time it is
+// also compared with a much older one, to show whether pending checkpoints or commits have missed their deadline.
 type Series struct {
 	options   Options
 	last      *Result // nil if no flow could be read
@@ -19,12 +19,15 @@ type Series struct {
 	readable  []string // the flows that the last diagnosis could read
 }
 
-// baseline is an earlier snapshot that shows what has been pending for longer than one of MirrorMaker 2's deadlines.
+// baseline keeps an earlier snapshot until one of MirrorMaker 2's deadlines has passed. Work that was pending in that
+// snapshot and is still pending then is overdue.
 type baseline struct {
 	deadlineOf func(*flow.Flow) int64
-	deadlineMs int64              // the longest of all flows
+	deadlineMs int64              // the highest value of deadlineOf among the flows
 	snapshot   *snapshot.Snapshot // nil until a diagnosis could read a flow
-	successor  *snapshot.Snapshot // set while the comparison shows an error, which one event in the past must not keep up for ever
+	// successor is set while the comparison with snapshot shows an error. It replaces snapshot once it is old enough,
+	// so that a single event in the past is not reported for ever.
+	successor *snapshot.Snapshot
 }
 
 func NewSeries(o Options) *Series {
@@ -45,8 +48,9 @@ func (s *Series) Next(ctx context.Context, from *session.Session) (*Result, erro
 	return s.add(r)
 }
 
-// add starts over whenever a flow's cluster goes or returns, since MirrorMaker 2 may not have reached it either. While one stays away,
-// the other flows are still compared.
+// add records a diagnosis and returns it, with further errors if pending work is overdue. It discards the earlier
+// snapshots whenever a flow becomes unreadable or readable again, because MirrorMaker 2 may not have reached that
+// cluster in the meantime either. While one flow stays unreadable, the other flows are still compared.
 func (s *Series) add(r *Result) (*Result, error) {
 	var readable []string
 	for _, f := range r.Report.Flows {
@@ -81,6 +85,8 @@ func (s *Series) compareWithBaselines(r *Result) (_ *Result, err error) {
 	return r, nil
 }
 
+// compare returns r unchanged until the baseline's deadline has passed. It then returns a result with further errors if
+// work is overdue. If none is, the snapshot of r becomes the new baseline.
 func (b *baseline) compare(o *Options, r *Result) (*Result, error) {
 	now := r.Snapshot.WithoutPrevious()
 	isDue := func(earlier *snapshot.Snapshot) bool { return now.StartedAt-earlier.TakenAt >= b.deadlineMs }
@@ -91,7 +97,7 @@ func (b *baseline) compare(o *Options, r *Result) (*Result, error) {
 		if !isDue(b.snapshot) {
 			return r, nil
 		}
-		if overdue, err := o.findOverdue(r, b.snapshot); overdue != r {
+		if overdue, err := o.addOverdueErrors(r, b.snapshot); overdue != r {
 			b.successor = cmp.Or(b.successor, now)
 			return overdue, err
 		}

@@ -70,6 +70,8 @@ func SubjectsFromGroupIDs(ids []string) []finding.Subject {
 	return out
 }
 
+// SubjectsFromRows returns the group, topic and partition of each row, in the form in which a finding lists what it
+// affects.
 func SubjectsFromRows(rows []flow.GroupPartition) []finding.Subject {
 	out := make([]finding.Subject, 0, len(rows))
 	for _, row := range rows {

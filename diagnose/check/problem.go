@@ -6,20 +6,23 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 )
 
-// A Problem is what a check found, as typed facts. The check decides; the Problem puts the result into words.
+// A Problem holds what a check found as typed values, without any wording. Its methods turn those values into the text
+// of a finding and its fixes.
 type Problem interface {
 	Finding() *finding.Finding
 	// Fixes is called on the first of the problems that are merged into one finding.
 	Fixes(MergedFinding) []repair.Fix
 }
 
-// A Describer is a Problem that adds its text, evidence and commands only when they are shown. A report shows those of just one of
-// many merged findings, which matters to a check that can report every group partition of a healthy flow.
+// A Describer is a Problem whose text, evidence and commands are built only when they are shown. When many findings are
+// merged, the report shows those of the first only. Deferring the work saves time in a check that can report every
+// group partition of a healthy flow.
 type Describer interface {
 	Describe(*finding.Finding)
 }
 
-// An EvidenceMerger is a Problem that chooses the evidence for several merged findings. Otherwise that of the first is shown.
+// An EvidenceMerger is a Problem that chooses the evidence to show when several findings are merged into one. For other
+// Problems, the report shows the evidence of the first finding.
 type EvidenceMerger interface {
 	MergedEvidence(MergedFinding) finding.NamedValues
 }
@@ -29,24 +32,26 @@ type NoFixes struct{}
 
 func (NoFixes) Fixes(MergedFinding) []repair.Fix { return nil }
 
-// OnFlow completes a check that runs once per flow. detect returns nil if there is no problem.
+// OnFlow returns the check with detect as its Detect function, to be run once per flow. detect returns nil if there is
+// no problem.
 func (c Check) OnFlow(detect func(*flow.Flow) Problem) Check {
 	c.Granularity = finding.PerFlow
 	return c.OnSubject(func(_ *flow.Model, s flow.CheckSubject) Problem { return detect(s.Flow) })
 }
 
-// OnGroup completes a check that runs once per group.
+// OnGroup returns the check with detect as its Detect function, to be run once per consumer group.
 func (c Check) OnGroup(detect func(f *flow.Flow, group string) Problem) Check {
 	c.Granularity = finding.PerGroup
 	return c.OnSubject(func(_ *flow.Model, s flow.CheckSubject) Problem { return detect(s.Flow, s.Group) })
 }
 
-// OnRow completes a check that runs once per topic, partition or group partition, as set by Granularity.
+// OnRow returns the check with detect as its Detect function, to be run once per topic, partition or group partition,
+// as set by Granularity.
 func (c Check) OnRow(detect func(flow.GroupPartition) Problem) Check {
 	return c.OnSubject(func(_ *flow.Model, s flow.CheckSubject) Problem { return detect(s.Row) })
 }
 
-// OnSubject completes a check of any Granularity.
+// OnSubject returns the check with detect as its Detect function. It leaves Granularity unchanged.
 func (c Check) OnSubject(detect func(*flow.Model, flow.CheckSubject) Problem) Check {
 	c.Detect = detect
 	return c

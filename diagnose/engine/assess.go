@@ -240,7 +240,7 @@ func assessCommit(row flow.GroupPartition, checkpoint snapshot.Checkpoint, trans
 		return unknownAt(finding.StageCommit, "sync", row.SyncSummary().Reason()) // only offset syncs show whether the target offset is too high
 	}
 	if end := row.TargetPartition(); ts == snapshot.Known {
-		if st, reason := endState(end); st == snapshot.Unknown {
+		if st, reason := logEndState(end); st == snapshot.Unknown {
 			return unknownAt(finding.StageAccuracy, "target.end", reason)
 		}
 		if p, st := end.Get(); st == snapshot.Known && p.Start.Unknown() && p.Start.Reason() != nil {

@@ -12,20 +12,23 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// foldKnownBugs avoids reporting a problem twice. If other findings already describe the symptoms of a known bug, they get its KAFKA-
+// mergeKnownBugsIntoSymptoms avoids reporting a problem twice. If other findings already describe the symptoms of a known bug, they get its KAFKA-
 // number, and the known-bug finding (MM2D-601) is dropped.
-func (e *engine) foldKnownBugs() {
-	index := e.index()
+func (e *engine) mergeKnownBugsIntoSymptoms() {
+	index := e.indexCandidates()
 	var kept []*candidate
 	for _, c := range e.candidates {
-		if c.finding.Code != codes.KnownBug || !e.foldIntoSymptoms(index, c) {
+		if c.finding.Code != codes.KnownBug || !e.mergeBugIntoSymptoms(index, c) {
 			kept = append(kept, c)
 		}
 	}
 	e.candidates = kept
 }
 
-func (e *engine) foldIntoSymptoms(index candidateIndex, r *candidate) bool {
+// mergeBugIntoSymptoms adds the ID of the known bug r to the findings that are its symptoms. It returns true if they
+// cover all that r reports, so that r can be dropped. For a per-partition bug, r keeps the partitions that have no such
+// finding.
+func (e *engine) mergeBugIntoSymptoms(index candidateIndex, r *candidate) bool {
 	i := slices.IndexFunc(bugs.ReportingRules, func(x bugs.ReportingRule) bool { return "MM2D-601/"+x.ID == r.finding.ID })
 	if i < 0 {
 		return false
@@ -66,14 +69,15 @@ func addBugID(f *finding.Finding, id string, least finding.Severity) bool {
 	return true
 }
 
-// addDisabledConnectorBug reports KAFKA-18021 and returns true if the checkpoint connector is disabled. It then never loads the groups,
-// and logs that as a timeout.
-func (e *engine) addDisabledConnectorBug(f *flow.Flow, sign snapshot.LogMessage) bool {
+// addDisabledConnectorBug handles a logged timeout while loading the groups. If the checkpoint connector is disabled,
+// it reports KAFKA-18021 and returns true: a disabled connector never loads the groups, and affected releases log that
+// as a timeout.
+func (e *engine) addDisabledConnectorBug(f *flow.Flow, message snapshot.LogMessage) bool {
 	for _, key := range []string{"enabled", mm2.KeyEmitCheckpointsEnabled} {
 		on, _, known := f.BoolSetting(flow.CheckpointConnectorClass, key)
 		if bug := bugs.FindLoggedBug(f, "KAFKA-18021"); known && !on && bug != nil {
 			fd := e.add(logChecks[codes.KnownBug], flow.CheckSubject{Flow: f}, bug).finding
-			fd.Log = quoteLogMessage(f, sign)
+			fd.Log = quoteLogMessage(f, message)
 			fd.Cause = "nothing timed out: the checkpoint connector has " + key + "=false, which this release logs as " +
 				"a timeout (KAFKA-18021)"
 			return true

@@ -69,18 +69,18 @@ type candidate struct {
 	severityOverridden bool
 }
 
-// wordedProblem is a problem whose finding and fixes have been made already.
-type wordedProblem struct {
+// prebuiltProblem is a check.Problem whose finding and fixes are already written, and are returned unchanged.
+type prebuiltProblem struct {
 	finding *finding.Finding
 	fixes   []repair.Fix
 }
 
-func (p wordedProblem) Finding() *finding.Finding { return p.finding }
+func (p prebuiltProblem) Finding() *finding.Finding { return p.finding }
 
-func (p wordedProblem) Fixes(check.MergedFinding) []repair.Fix { return p.fixes }
+func (p prebuiltProblem) Fixes(check.MergedFinding) []repair.Fix { return p.fixes }
 
-// described returns a copy of the finding, with the text that a check.Describer adds.
-func (c *candidate) described() finding.Finding {
+// describedFinding returns a copy of the finding, with the text that a check.Describer adds.
+func (c *candidate) describedFinding() finding.Finding {
 	f := *c.finding
 	if d, isDescriber := c.problem.(check.Describer); isDescriber {
 		d.Describe(&f)

@@ -33,26 +33,26 @@ func hasTwoSyncWriters(row flow.GroupPartition) bool {
 	return st == snapshot.Known && ps.DownstreamRewinds >= syncs.MinRewindsIndicatingTwoWriters
 }
 
-func syncsDeleted(cause, _ *candidate) bool {
+func wereSyncsDeleted(cause, _ *candidate) bool {
 	return cause.subject.Flow.Syncs().ValueOr(snapshot.OffsetSyncSummary{}).Start > 0
 }
 
-// beforeFirstSync reports whether the source offset precedes the oldest remaining offset sync, and earlier records were replicated.
-func beforeFirstSync(row flow.GroupPartition) bool {
+// isBeforeOldestSync reports whether the source offset precedes the oldest remaining offset sync, and earlier records were replicated.
+func isBeforeOldestSync(row flow.GroupPartition) bool {
 	ps, st := row.SyncSummary().Get()
 	return st == snapshot.Known && ps.Oldest.Downstream > 0 && row.SourceOffset().ValueOr(flow.UnboundedOffset) < ps.Oldest.Upstream
 }
 
-func neededSyncsDeleted(cause, effect *candidate) bool {
-	return syncsDeleted(cause, effect) && whenPartition(beforeFirstSync)(cause, effect)
+func wereNeededSyncsDeleted(cause, effect *candidate) bool {
+	return wereSyncsDeleted(cause, effect) && whenPartition(isBeforeOldestSync)(cause, effect)
 }
 
-func pastNewestSync(row flow.GroupPartition) bool {
+func isPastNewestSync(row flow.GroupPartition) bool {
 	ps, st := row.SyncSummary().Get()
 	return st == snapshot.Known && row.SourceOffset().ValueOr(-1) > ps.Newest.Upstream
 }
 
-func syncsRewound(row flow.GroupPartition) bool {
+func haveSyncsRewound(row flow.GroupPartition) bool {
 	_, ok := syncs.LastSyncRewind(row)
 	return ok
 }
@@ -63,30 +63,30 @@ func lostSyncsInRewind(row flow.GroupPartition) bool {
 	return ok && b.UpstreamDecreased && row.SourceOffset().ValueOr(flow.UnboundedOffset) < b.After.Upstream
 }
 
-func refersToOldTarget(row flow.GroupPartition) bool {
+func refersToDeletedTargetTopic(row flow.GroupPartition) bool {
 	b, ok := syncs.LastSyncRewind(row)
 	return ok && b.DownstreamDecreased && syncs.IsGroupAffectedBySyncRewind(row, b)
 }
 
-func beforeFirstRecord(row flow.GroupPartition) bool {
+func isBeforeFirstReplicatedRecord(row flow.GroupPartition) bool {
 	first, _, ok := replication.FirstReplicatedOffset(row)
 	return ok && row.SourceOffset().ValueOr(flow.UnboundedOffset) < first
 }
 
-// coordinatorGone reports whether the group's __consumer_offsets partition has no leader on either of the clusters.
-func coordinatorGone(_, effect *candidate) bool {
+// isCoordinatorLeaderless reports whether the group's __consumer_offsets partition has no leader on either of the clusters.
+func isCoordinatorLeaderless(_, effect *candidate) bool {
 	f := effect.subject.Flow
 	_, onTarget := f.Model.CoordinatorPartitionAndLeader(f.Dst, effect.subject.Group)
 	_, onSource := f.Model.CoordinatorPartitionAndLeader(f.Src, effect.subject.Group)
 	return onTarget == -1 || onSource == -1
 }
 
-func syncsBelowMinISR(cause, _ *candidate) bool {
+func isSyncsTopicBelowMinISR(cause, _ *candidate) bool {
 	f := cause.subject.Flow
 	return syncs.IsInternalPartitionBelowMinISR(f, f.OffsetSyncsCluster(), f.SyncsTopic, 0)
 }
 
-func commitsBelowMinISR(_, effect *candidate) bool {
+func isConsumerOffsetsBelowMinISR(_, effect *candidate) bool {
 	f := effect.subject.Flow
 	part, _ := f.Model.CoordinatorPartitionAndLeader(f.Dst, effect.subject.Group)
 	return syncs.IsInternalPartitionBelowMinISR(f, f.Dst, flow.ConsumerOffsetsTopic, part)
@@ -100,7 +100,7 @@ func isGroupACL(cause, _ *candidate) bool { return cause.check.Granularity == fi
 
 func isNotGroupACL(cause, _ *candidate) bool { return cause.check.Granularity != finding.PerGroup }
 
-func isError(cause, _ *candidate) bool { return cause.finding.Severity == finding.Error }
+func isCauseAnError(cause, _ *candidate) bool { return cause.finding.Severity == finding.Error }
 
 // failedOnRejection reports whether a source task failed because a record was rejected. If the task states are unknown, the log decides.
 func failedOnRejection(cause, effect *candidate) bool {
@@ -110,7 +110,7 @@ func failedOnRejection(cause, effect *candidate) bool {
 	})
 }
 
-func onlyInfo(_, effect *candidate) bool { return effect.finding.Severity == finding.Info }
+func isEffectOnlyInfo(_, effect *candidate) bool { return effect.finding.Severity == finding.Info }
 
 // bugExplains reports whether the cause is a known Kafka bug that is listed as producing the effect's finding code.
 func bugExplains(cause, effect *candidate) bool {
@@ -118,8 +118,8 @@ func bugExplains(cause, effect *candidate) bool {
 	return i >= 0 && cause.finding.Severity >= finding.Warning && slices.Contains(bugs.ReportingRules[i].ConsequenceCodes, effect.finding.Code)
 }
 
-// differsIn returns a condition that holds if the cause lists key among the running settings that differ from the file.
-func differsIn(key string) func(cause, effect *candidate) bool {
+// whenSettingDiffers returns a condition that holds if the cause lists key among the running settings that differ from the file.
+func whenSettingDiffers(key string) func(cause, effect *candidate) bool {
 	return func(cause, _ *candidate) bool {
 		return slices.ContainsFunc(cause.finding.Observed, func(n snapshot.NameValue) bool { return n.Name == key })
 	}
@@ -127,12 +127,12 @@ func differsIn(key string) func(cause, effect *candidate) bool {
 
 // topicNamingDiffers reports whether the running configuration names topics differently from the file, which makes them appear to be missing.
 func topicNamingDiffers(cause, _ *candidate) bool {
-	return slices.ContainsFunc(worker.TopicNamingKeys, func(key string) bool { return differsIn(key)(cause, nil) })
+	return slices.ContainsFunc(worker.TopicNamingKeys, func(key string) bool { return whenSettingDiffers(key)(cause, nil) })
 }
 
-// disabledByDifference reports whether checkpoints are disabled by a running setting that differs from the file.
-func disabledByDifference(cause, effect *candidate) bool {
-	return effect.finding.Slug == slugs.CheckpointsDisabled && differsIn(mm2.KeyEmitCheckpointsEnabled)(cause, effect)
+// isDisabledByRunningConfig reports whether checkpoints are disabled by a running setting that differs from the file.
+func isDisabledByRunningConfig(cause, effect *candidate) bool {
+	return effect.finding.Slug == slugs.CheckpointsDisabled && whenSettingDiffers(mm2.KeyEmitCheckpointsEnabled)(cause, effect)
 }
 
 func committedByOtherFlow(row flow.GroupPartition) bool {
@@ -146,8 +146,8 @@ func losesSyncsOnRestart(cause, _ *candidate) bool {
 	return slices.Contains(cause.finding.Bugs, "KAFKA-15905")
 }
 
-// ofOneTopic reports whether the effect concerns only the cause's topic. An effect that also concerns other topics must stay separate.
-func ofOneTopic(cause, effect *candidate) bool {
+// concernsOnlyCauseTopic reports whether the effect concerns only the cause's topic. An effect that also concerns other topics must stay separate.
+func concernsOnlyCauseTopic(cause, effect *candidate) bool {
 	return !slices.ContainsFunc(effect.finding.Subjects, func(s finding.Subject) bool { return s.Topic != cause.finding.Subject.Topic })
 }
 

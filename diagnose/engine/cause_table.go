@@ -6,7 +6,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
-// possibleCause is a finding that can explain another, provided that it covers its group, topic and partition.
+// possibleCause is a finding code that can explain another finding. A finding with that code counts as the cause only
+// if it concerns the same group, topic and partition, or something that includes them.
 type possibleCause struct {
 	code finding.Code
 	when func(cause, effect *candidate) bool // a further condition, or nil
@@ -15,7 +16,7 @@ type possibleCause struct {
 // causesOf lists the possible causes of each finding. The first that is present wins.
 var causesOf = map[finding.Code][]possibleCause{
 	codes.FlowNotFound: {
-		{codes.PodNotRunning, isError},
+		{codes.PodNotRunning, isCauseAnError},
 	},
 	codes.OffsetSyncsMissing: {
 		{codes.FlowNotFound, nil},
@@ -37,10 +38,10 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.SourceConnectorNotWorking, nil},
 		{codes.OffsetSyncsDisabled, nil},
 		{codes.OffsetSyncsWrongAlias, nil},
-		{codes.OffsetSyncsNotCompacted, syncsDeleted},
+		{codes.OffsetSyncsNotCompacted, wereSyncsDeleted},
 		{codes.OffsetSyncsTwice, nil},
 		{codes.PartitionLeaderless, nil},
-		{codes.InternalTopicFragile, syncsBelowMinISR},
+		{codes.InternalTopicFragile, isSyncsTopicBelowMinISR},
 		{codes.CheckpointsOnWrongCluster, nil},
 		{codes.CheckpointTopicUnknown, nil},
 		{codes.ConfigNotInForce, topicNamingDiffers},
@@ -62,7 +63,7 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.ACLMissing, isInternalTopicACL},
 		{codes.SourceConnectorNotWorking, nil},
 		{codes.PartitionLeaderless, nil},
-		{codes.InternalTopicFragile, syncsBelowMinISR},
+		{codes.InternalTopicFragile, isSyncsTopicBelowMinISR},
 	},
 	codes.OffsetSyncsNotCompacted: {
 		{codes.LocationMismatch, nil},
@@ -167,10 +168,10 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.FlowNotFound, nil},
 		{codes.OffsetSyncsWrongAlias, nil},
 		{codes.OffsetSyncsShared, whenPartition(hasTwoSyncWriters)},
-		{codes.OffsetSyncsNotCompacted, neededSyncsDeleted},
-		{codes.OffsetSyncsTwice, whenPartition(beforeFirstSync)},
+		{codes.OffsetSyncsNotCompacted, wereNeededSyncsDeleted},
+		{codes.OffsetSyncsTwice, whenPartition(isBeforeOldestSync)},
 		{codes.OffsetSyncRewound, whenPartition(lostSyncsInRewind)},
-		{codes.ReplicatedFromTheMiddle, whenPartition(beforeFirstRecord)},
+		{codes.ReplicatedFromTheMiddle, whenPartition(isBeforeFirstReplicatedRecord)},
 		{codes.CheckpointTopicUnknown, nil},
 		{codes.CheckpointTaskStorm, losesSyncsOnRestart},
 		{codes.OffsetSyncsUnreadable, nil},
@@ -196,7 +197,7 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.SourceConnectorNotWorking, nil},
 		{codes.OffsetSyncsDisabled, isConnectorMissing},
 		{codes.CheckpointTopicUnknown, nil},
-		{codes.ConfigNotInForce, disabledByDifference},
+		{codes.ConfigNotInForce, isDisabledByRunningConfig},
 		{codes.ACLMissing, isInternalTopicACL},
 	},
 	codes.CheckpointOrphaned: {
@@ -234,20 +235,20 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.FlowNotFound, nil},
 	},
 	codes.CheckpointForDeletedTopic: {
-		{codes.TopicNotReplicated, ofOneTopic},
+		{codes.TopicNotReplicated, concernsOnlyCauseTopic},
 	},
 	codes.GroupOffsetSyncDisabled: {
-		{codes.ConfigNotInForce, differsIn(mm2.KeySyncGroupOffsetsEnabled)},
+		{codes.ConfigNotInForce, whenSettingDiffers(mm2.KeySyncGroupOffsetsEnabled)},
 	},
 	codes.GroupActiveOnTarget: {
-		{codes.GroupOffsetSyncDisabled, onlyInfo},
+		{codes.GroupOffsetSyncDisabled, isEffectOnlyInfo},
 		{codes.GroupTypeConflict, nil},
 		{codes.GroupActiveOnBoth, nil},
 		{codes.ReadsAnotherTopic, nil},
 	},
 	codes.TargetAheadOfCheckpoint: {
 		{codes.OffsetSyncsShared, whenPartition(hasTwoSyncWriters)},
-		{codes.OffsetSyncRewound, whenPartition(refersToOldTarget)},
+		{codes.OffsetSyncRewound, whenPartition(refersToDeletedTargetTopic)},
 		{codes.CheckpointsOnWrongCluster, nil},
 		{codes.OffsetCopiedUntranslated, nil},
 		{codes.SyncTooOldToExtrapolate, nil},
@@ -258,8 +259,8 @@ var causesOf = map[finding.Code][]possibleCause{
 	},
 	codes.TargetBehindCheckpoint: {
 		{codes.SourceConnectorNotWorking, nil},
-		{codes.PartitionLeaderless, coordinatorGone},
-		{codes.InternalTopicFragile, commitsBelowMinISR},
+		{codes.PartitionLeaderless, isCoordinatorLeaderless},
+		{codes.InternalTopicFragile, isConsumerOffsetsBelowMinISR},
 		{codes.CheckpointsOnWrongCluster, nil},
 		{codes.CheckpointTopicUnknown, nil},
 		{codes.StoreLoadFailed, nil},
@@ -310,7 +311,7 @@ var causesOf = map[finding.Code][]possibleCause{
 	},
 	codes.NegativeLag: {
 		{codes.OffsetSyncsShared, whenPartition(hasTwoSyncWriters)},
-		{codes.OffsetSyncRewound, whenPartition(refersToOldTarget)},
+		{codes.OffsetSyncRewound, whenPartition(refersToDeletedTargetTopic)},
 		{codes.CheckpointsOnWrongCluster, nil},
 		{codes.OffsetCopiedUntranslated, nil},
 		{codes.SyncTooOldToExtrapolate, nil},
@@ -318,7 +319,7 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.OffsetFromEarlierTopic, nil},
 	},
 	codes.TooManyDuplicates: {
-		{codes.OffsetSyncStale, whenPartition(pastNewestSync)},
+		{codes.OffsetSyncStale, whenPartition(isPastNewestSync)},
 		{codes.OffsetFromEarlierTopic, nil},
 		{codes.OffsetBeforeOldestSync, nil},
 		{codes.CheckpointConnectorNotWorking, nil},
@@ -351,7 +352,7 @@ var causesOf = map[finding.Code][]possibleCause{
 	codes.OffsetFromEarlierTopic: {
 		{codes.CheckpointsOnWrongCluster, nil},
 		{codes.OffsetSyncsShared, whenPartition(hasTwoSyncWriters)},
-		{codes.OffsetSyncRewound, whenPartition(syncsRewound)},
+		{codes.OffsetSyncRewound, whenPartition(haveSyncsRewound)},
 		{codes.ConfigNotInForce, topicNamingDiffers},
 		{codes.CheckpointTopicUnknown, onlyAppearsRecreated},
 	},

@@ -13,11 +13,13 @@ type causeRule struct {
 
 var causeRules = listCauseRules()
 
-// listCauseRules flattens causesOf. A flow that loops within one cluster is the first cause of all that its records and offsets show.
+// listCauseRules turns causesOf into a list of rules. For each finding that belongs to a stage, such as replication or
+// commit, it puts one more rule first: an error that source and target are the same cluster explains every such
+// finding.
 func listCauseRules() (out []causeRule) {
 	for _, effect := range finding.Codes {
 		if effect.Stage != finding.StageNone && effect.Code != codes.SameCluster {
-			out = append(out, causeRule{codes.SameCluster, effect.Code, isError})
+			out = append(out, causeRule{codes.SameCluster, effect.Code, isCauseAnError})
 		}
 		for _, cause := range causesOf[effect.Code] {
 			out = append(out, causeRule{cause.code, effect.Code, cause.when})
@@ -28,7 +30,7 @@ func listCauseRules() (out []causeRule) {
 
 // linkCauses applies causeRules to find the cause of each finding. Indirect consequences are listed under the root cause.
 func (e *engine) linkCauses() {
-	index := e.index()
+	index := e.indexCandidates()
 	for _, ed := range causeRules {
 		for _, effect := range index.byCode[ed.Effect] {
 			if effect.cause != nil {
@@ -69,8 +71,8 @@ func (e *engine) crossGroupCauses(ed causeRule, i candidateIndex) []*candidate {
 	return out
 }
 
-// isBackground reports whether a finding describes configuration, a past event or a version's known risk rather than a current impact.
-func isBackground(f *finding.Finding) bool {
+// isBackgroundFinding reports whether a finding describes configuration, a past event or a version's known risk rather than a current impact.
+func isBackgroundFinding(f *finding.Finding) bool {
 	isRisk := f.Severity == finding.Warning && (f.Code == codes.OffsetSyncRewound || f.Code == codes.KnownBug || f.Code == codes.AbortedRecordsReplicated)
 	isFromFile := f.Stage == finding.StageNone && finding.LookupCode(f.Code).Stage != finding.StageNone // only the linter leaves out a code's stage
 	return isRisk || isFromFile || f.Code.IsLintCode() || f.Code == codes.ConfigNotInForce

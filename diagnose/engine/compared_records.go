@@ -37,9 +37,10 @@ func (e *engine) addComparedOffsets(rows []assessedPartition) {
 	}
 }
 
-// addAssumedRepeats lists as not checked the offsets that are correct only if no other producer wrote below them. That is no
-// finding, because every unclean restart of MirrorMaker 2 leaves the same trace in the offset syncs.
-func (e *engine) addAssumedRepeats(rows []assessedPartition) {
+// addAssumedDuplicates adds a "not checked" entry for each target offset that is correct only if the extra records
+// below it are duplicates, and not records of another producer. This is not reported as a finding, because every
+// unclean restart of MirrorMaker 2 causes duplicates that look the same in the offset syncs.
+func (e *engine) addAssumedDuplicates(rows []assessedPartition) {
 	for i := range rows {
 		if row := rows[i].result; row.Resume != nil && row.Resume.AssumesRepeats {
 			why := "the target has more offsets than the source: records replicated twice, or those of other producers, which a failover skips"

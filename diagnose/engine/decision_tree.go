@@ -12,51 +12,52 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-type question struct {
+// treeQuestion is an inner node of the troubleshooting decision tree: a yes/no question about a group partition.
+type treeQuestion struct {
 	text    string
 	ask     func(flow.GroupPartition) tristate.Value
-	yes, no any // *question or leaf
+	yes, no any // *treeQuestion or treeLeaf
 }
 
-type leaf struct {
+type treeLeaf struct {
 	text  string
 	codes []finding.Code
 }
 
 // decisionTree is the first question of the troubleshooting decision tree. Each leaf lists the finding codes that match its answers.
-var decisionTree = &question{"Does the group have an offset for this partition on the target?", hasTargetOffset, onTarget, notOnTarget}
+var decisionTree = &treeQuestion{"Does the group have an offset for this partition on the target?", hasTargetOffset, onTarget, notOnTarget}
 
-var notCommitted = &question{"Is group offset sync enabled?", syncOn,
-	&question{"Does the group have members on the target?", isActive,
-		leaf{"consumers are running on the target: the broker returns UNKNOWN_MEMBER_ID", []finding.Code{codes.GroupActiveOnTarget}},
-		leaf{"the next group offset sync is pending, or the sync job has stopped", []finding.Code{codes.TargetBehindCheckpoint}}},
-	leaf{"group offset sync is disabled", []finding.Code{codes.GroupOffsetSyncDisabled}}}
+var notCommitted = &treeQuestion{"Is group offset sync enabled?", isGroupOffsetSyncOn,
+	&treeQuestion{"Does the group have members on the target?", hasMembersOnTarget,
+		treeLeaf{"consumers are running on the target: the broker returns UNKNOWN_MEMBER_ID", []finding.Code{codes.GroupActiveOnTarget}},
+		treeLeaf{"the next group offset sync is pending, or the sync job has stopped", []finding.Code{codes.TargetBehindCheckpoint}}},
+	treeLeaf{"group offset sync is disabled", []finding.Code{codes.GroupOffsetSyncDisabled}}}
 
-var onTarget = &question{"Is the offset beyond the target's log end offset (negative lag)?", isBeyondLogEnd,
-	leaf{"untranslated or extrapolated offsets from an old version, or a recreated target topic", []finding.Code{codes.NegativeLag, codes.OffsetCopiedUntranslated, codes.SyncTooOldToExtrapolate}},
-	&question{"Do the filters include the group and the topic?", filtersAdmit,
-		&question{"Is the offset stuck below the checkpoint?", isBelowCheckpoint,
+var onTarget = &treeQuestion{"Is the offset beyond the target's log end offset (negative lag)?", isBeyondLogEnd,
+	treeLeaf{"untranslated or extrapolated offsets from an old version, or a recreated target topic", []finding.Code{codes.NegativeLag, codes.OffsetCopiedUntranslated, codes.SyncTooOldToExtrapolate}},
+	&treeQuestion{"Do the filters include the group and the topic?", passesFilters,
+		&treeQuestion{"Is the offset stuck below the checkpoint?", isBelowCheckpoint,
 			notCommitted,
-			&question{"Is the offset above the checkpoint?", isAboveCheckpoint,
-				leaf{"MirrorMaker 2 never lowers it: a rewind, an old test, or commits on the target", []finding.Code{codes.TargetAheadOfCheckpoint}},
-				leaf{"every stage works", nil}}},
-		leaf{"excluded by a filter or by default: the offset is left over from before, or was committed by something else", []finding.Code{codes.GroupFilteredOut, codes.GroupTopicFilteredOut}}}}
+			&treeQuestion{"Is the offset above the checkpoint?", isAboveCheckpoint,
+				treeLeaf{"MirrorMaker 2 never lowers it: a rewind, an old test, or commits on the target", []finding.Code{codes.TargetAheadOfCheckpoint}},
+				treeLeaf{"every stage works", nil}}},
+		treeLeaf{"excluded by a filter or by default: the offset is left over from before, or was committed by something else", []finding.Code{codes.GroupFilteredOut, codes.GroupTopicFilteredOut}}}}
 
-var notOnTarget = &question{"Is there a checkpoint for it?", hasCheckpoint,
+var notOnTarget = &treeQuestion{"Is there a checkpoint for it?", hasCheckpoint,
 	notCommitted,
-	&question{"Do the filters include the group and the topic?", filtersAdmit,
-		&question{"Does the target topic exist and have records?", hasTargetRecords,
-			&question{"Are there offset syncs for the partition?", hasSyncs,
-				&question{"Is the checkpoint connector running?", connectorRuns,
-					&question{"Is the group assigned to a checkpoint task?", isAssignedToTask,
-						&question{"Is the committed offset at or after the oldest usable offset sync?", isAfterOldestSync,
-							leaf{"the first checkpoint is pending, or the task does not write it", []finding.Code{codes.CheckpointsEmpty, codes.GroupWithoutCheckpoint}},
-							leaf{"the committed offset is older than every usable offset sync", []finding.Code{codes.OffsetBeforeOldestSync}}},
-						leaf{"not discovered yet: wait for refresh.groups.interval", []finding.Code{codes.GroupNotYetDiscovered}}},
-					leaf{"the checkpoint connector is missing, disabled, failed or has no tasks, or MirrorMaker 2 is not running", []finding.Code{codes.CheckpointConnectorNotWorking, codes.CheckpointsMissing, codes.SourceConnectorNotWorking}}},
-				leaf{"no offset syncs: location set on only one connector, topic missing, or syncs lost", []finding.Code{codes.OffsetSyncsMissing, codes.LocationMismatch, codes.NoSyncForPartition}}},
-			leaf{"not replicated, or nothing to translate yet", []finding.Code{codes.TopicNotReplicated, codes.PartitionCountDiffers}}},
-		leaf{"excluded by a filter or by default", []finding.Code{codes.GroupFilteredOut, codes.GroupTopicFilteredOut}}}}
+	&treeQuestion{"Do the filters include the group and the topic?", passesFilters,
+		&treeQuestion{"Does the target topic exist and have records?", hasTargetRecords,
+			&treeQuestion{"Are there offset syncs for the partition?", hasSyncs,
+				&treeQuestion{"Is the checkpoint connector running?", isCheckpointConnectorRunning,
+					&treeQuestion{"Is the group assigned to a checkpoint task?", isAssignedToTask,
+						&treeQuestion{"Is the committed offset at or after the oldest usable offset sync?", isAfterOldestSync,
+							treeLeaf{"the first checkpoint is pending, or the task does not write it", []finding.Code{codes.CheckpointsEmpty, codes.GroupWithoutCheckpoint}},
+							treeLeaf{"the committed offset is older than every usable offset sync", []finding.Code{codes.OffsetBeforeOldestSync}}},
+						treeLeaf{"not discovered yet: wait for refresh.groups.interval", []finding.Code{codes.GroupNotYetDiscovered}}},
+					treeLeaf{"the checkpoint connector is missing, disabled, failed or has no tasks, or MirrorMaker 2 is not running", []finding.Code{codes.CheckpointConnectorNotWorking, codes.CheckpointsMissing, codes.SourceConnectorNotWorking}}},
+				treeLeaf{"no offset syncs: location set on only one connector, topic missing, or syncs lost", []finding.Code{codes.OffsetSyncsMissing, codes.LocationMismatch, codes.NoSyncForPartition}}},
+			treeLeaf{"not replicated, or nothing to translate yet", []finding.Code{codes.TopicNotReplicated, codes.PartitionCountDiffers}}},
+		treeLeaf{"excluded by a filter or by default", []finding.Code{codes.GroupFilteredOut, codes.GroupTopicFilteredOut}}}}
 
 func hasTargetOffset(row flow.GroupPartition) tristate.Value {
 	return tristateOfState(row.TargetOffset().State())
@@ -90,15 +91,15 @@ func isBeyondLogEnd(row flow.GroupPartition) tristate.Value {
 }
 
 func isBelowCheckpoint(row flow.GroupPartition) tristate.Value {
-	return againstCheckpoint(row, func(t, down int64) bool { return t < down })
+	return compareWithCheckpoint(row, func(t, down int64) bool { return t < down })
 }
 
 func isAboveCheckpoint(row flow.GroupPartition) tristate.Value {
-	return againstCheckpoint(row, func(t, down int64) bool { return t > down })
+	return compareWithCheckpoint(row, func(t, down int64) bool { return t > down })
 }
 
-// againstCheckpoint compares the committed target offset with the checkpoint's downstream offset. It returns No if there is no checkpoint.
-func againstCheckpoint(row flow.GroupPartition, holds func(t, down int64) bool) tristate.Value {
+// compareWithCheckpoint compares the committed target offset with the checkpoint's downstream offset. It returns No if there is no checkpoint.
+func compareWithCheckpoint(row flow.GroupPartition, holds func(t, down int64) bool) tristate.Value {
 	c, st := row.Checkpoint().Get()
 	t, tst := row.TargetOffset().Get()
 	if st == snapshot.Absent {
@@ -110,9 +111,11 @@ func againstCheckpoint(row flow.GroupPartition, holds func(t, down int64) bool) 
 	return tristate.Of(holds(t, c.Downstream))
 }
 
-func syncOn(row flow.GroupPartition) tristate.Value { return row.Flow.IsGroupOffsetSyncOn() }
+func isGroupOffsetSyncOn(row flow.GroupPartition) tristate.Value {
+	return row.Flow.IsGroupOffsetSyncOn()
+}
 
-func isActive(row flow.GroupPartition) tristate.Value {
+func hasMembersOnTarget(row flow.GroupPartition) tristate.Value {
 	g, st := row.TargetGroup().Get()
 	if st == snapshot.Unknown {
 		return tristate.Unknown
@@ -120,7 +123,7 @@ func isActive(row flow.GroupPartition) tristate.Value {
 	return tristate.Of(st == snapshot.Known && g.State.ValueOr("").Active())
 }
 
-func filtersAdmit(row flow.GroupPartition) tristate.Value {
+func passesFilters(row flow.GroupPartition) tristate.Value {
 	return tristateOfFact(row.PassesCheckpointFilters())
 }
 
@@ -132,7 +135,7 @@ func hasTargetRecords(row flow.GroupPartition) tristate.Value {
 	return tristate.Of(p.End.ValueOr(0) > 0)
 }
 
-func connectorRuns(row flow.GroupPartition) tristate.Value {
+func isCheckpointConnectorRunning(row flow.GroupPartition) tristate.Value {
 	f := row.Flow
 	if on, _, ok := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsEnabled); ok && !on || f.ConnectorDownReason(flow.CheckpointConnectorClass) != "" || f.CheckpointTopicSummary().Absent() {
 		return tristate.No
@@ -170,12 +173,12 @@ func isAfterOldestSync(row flow.GroupPartition) tristate.Value {
 	return tristate.Of(!t.Untranslatable)
 }
 
-// tree returns the decision tree, marking the path for the flow's worst group partition, if it has any.
-func tree(f *flow.Flow, rows []assessedPartition) finding.DecisionTree {
+// buildDecisionTree returns the decision tree, marking the path for the flow's worst group partition, if it has any.
+func buildDecisionTree(f *flow.Flow, rows []assessedPartition) finding.DecisionTree {
 	t := finding.DecisionTree{Flow: f.Name()}
 	var worst *assessedPartition
 	for i := range rows {
-		if worst == nil || badness(&rows[i]) > badness(worst) {
+		if worst == nil || problemRank(&rows[i]) > problemRank(worst) {
 			worst = &rows[i]
 		}
 	}
@@ -184,11 +187,12 @@ func tree(f *flow.Flow, rows []assessedPartition) finding.DecisionTree {
 		row = &worst.partition
 		t.Group = fmt.Sprintf("%s, %s-%d", row.Group, row.Topic, row.Part)
 	}
-	t.Root = node(decisionTree, "", row)
+	t.Root = buildDecisionNode(decisionTree, "", row)
 	return t
 }
 
-func badness(j *assessedPartition) int {
+// problemRank ranks group partitions by how serious their status is; higher is worse.
+func problemRank(j *assessedPartition) int {
 	switch {
 	case j.result.Disposition == finding.DispositionFaulty:
 		return 4
@@ -202,15 +206,17 @@ func badness(j *assessedPartition) int {
 	return 0
 }
 
-func node(x any, how string, row *flow.GroupPartition) *finding.DecisionNode {
+// buildDecisionNode converts x, a *treeQuestion or treeLeaf, and its subtree to the form used in the report. how is the
+// answer that leads to x. row is the group partition whose path is marked, or nil if x is not on that path.
+func buildDecisionNode(x any, how string, row *flow.GroupPartition) *finding.DecisionNode {
 	switch x := x.(type) {
-	case leaf:
+	case treeLeaf:
 		n := &finding.DecisionNode{Text: x.text, Answer: how, Taken: row != nil}
 		for _, c := range x.codes {
 			n.Codes = append(n.Codes, c.String())
 		}
 		return n
-	case *question:
+	case *treeQuestion:
 		n := &finding.DecisionNode{Text: x.text, Answer: how, Taken: row != nil}
 		a := tristate.Unknown
 		if row != nil {
@@ -225,7 +231,7 @@ func node(x any, how string, row *flow.GroupPartition) *finding.DecisionNode {
 			}
 			return nil
 		}
-		n.Children = []*finding.DecisionNode{node(x.yes, "yes", pick(tristate.Yes)), node(x.no, "no", pick(tristate.No))}
+		n.Children = []*finding.DecisionNode{buildDecisionNode(x.yes, "yes", pick(tristate.Yes)), buildDecisionNode(x.no, "no", pick(tristate.No))}
 		return n
 	}
 	return &finding.DecisionNode{}

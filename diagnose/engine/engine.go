@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
+// engine holds the state of one diagnosis: the findings so far, and the checks that could not run.
 type engine struct {
 	model        *flow.Model
 	candidates   []*candidate
@@ -65,7 +66,7 @@ func (e *engine) runCheck(c *check.Check, s *flow.CheckSubject, known *finding.F
 		return nil, reason, true
 	}
 	*known |= c.RequiredFacts
-	if reason := extraRequirementUnknown(c, e.model, s); reason != nil {
+	if reason := unmetRequirementReason(c, e.model, s); reason != nil {
 		return nil, reason, true
 	}
 	if p := c.Detect(e.model, *s); p != nil {
@@ -82,8 +83,8 @@ func (e *engine) add(c *check.Check, s flow.CheckSubject, p check.Problem) *cand
 	return added
 }
 
-// extraRequirementUnknown returns why a check cannot run because of its RequiredPreviousFacts or SkipReason, or nil if it can run.
-func extraRequirementUnknown(c *check.Check, model *flow.Model, s *flow.CheckSubject) *snapshot.UnknownReason {
+// unmetRequirementReason returns why a check cannot run because of its RequiredPreviousFacts or SkipReason, or nil if it can run.
+func unmetRequirementReason(c *check.Check, model *flow.Model, s *flow.CheckSubject) *snapshot.UnknownReason {
 	if c.RequiredPreviousFacts != 0 && s.Flow.InPreviousSnapshot() != nil {
 		before := *s
 		before.Flow = s.Flow.InPreviousSnapshot()
@@ -149,9 +150,9 @@ func factState(s *flow.CheckSubject, k finding.FactKindSet) (snapshot.FactState,
 	case finding.TargetTopic:
 		return stateOf(s.Row.TargetTopic())
 	case finding.SourceLogOffsets:
-		return endState(s.Row.SourcePartition())
+		return logEndState(s.Row.SourcePartition())
 	case finding.TargetLogOffsets:
-		return endState(s.Row.TargetPartition())
+		return logEndState(s.Row.TargetPartition())
 	case finding.TargetGroup:
 		return stateOf(s.Row.TargetGroup())
 	case finding.SourceGroup:
@@ -200,7 +201,9 @@ func stateOf[T any](f snapshot.Fact[T]) (snapshot.FactState, *snapshot.UnknownRe
 	return f.State(), f.Reason()
 }
 
-func endState(f snapshot.Fact[snapshot.Partition]) (snapshot.FactState, *snapshot.UnknownReason) {
+// logEndState returns whether a partition's log end offset is known, absent or unknown, and the reason if it is
+// unknown.
+func logEndState(f snapshot.Fact[snapshot.Partition]) (snapshot.FactState, *snapshot.UnknownReason) {
 	p, st := f.Get()
 	if st != snapshot.Known {
 		return st, f.Reason()
@@ -214,7 +217,7 @@ func sortFindings(fs []finding.Finding) {
 		if f.Code == codes.FailbackReinjects {
 			return -1 // a replication loop sorts first: fixing another finding before it could start the endless duplication
 		}
-		if f.Kind == finding.KindTransient || isBackground(&f) && len(f.Consequences) == 0 {
+		if f.Kind == finding.KindTransient || isBackgroundFinding(&f) && len(f.Consequences) == 0 {
 			return 1
 		}
 		return 0
@@ -225,7 +228,7 @@ func sortFindings(fs []finding.Finding) {
 	})
 }
 
-func (e *engine) index() candidateIndex {
+func (e *engine) indexCandidates() candidateIndex {
 	i := candidateIndex{map[finding.Code][]*candidate{}, map[finding.Code]map[subjectKey][]*candidate{}}
 	for _, r := range e.candidates {
 		c := r.finding.Code

@@ -96,13 +96,13 @@ func (e *engine) checkExpectedGroup(f *flow.Flow, group string, runsOnSource boo
 		fd.Consequence = "MirrorMaker 2 does not commit offsets for a group that has members on the target."
 		fd.ConfirmCommands = []finding.SuggestedCommand{repair.DescribeGroupCommand(f.Dst, group)}
 		text := fmt.Sprintf("Stop its consumers on %s. If it has failed over, set activeSide: %[1]s.", f.Target)
-		e.addUnmetExpectation(codes.GroupActiveOnTarget, f, wordedProblem{fd, repair.KafkaFix(text, repair.NextCommitWaitMs(f))})
+		e.addUnmetExpectation(codes.GroupActiveOnTarget, f, prebuiltProblem{fd, repair.KafkaFix(text, repair.NextCommitWaitMs(f))})
 	case !followed && !f.SelectedByFlag.Topics:
 		fd.Cause = fmt.Sprintf("group %s has no committed offset on %s that MirrorMaker 2 translates", group, f.Source)
 		fd.Consequence = "On " + f.Target + ", auto.offset.reset decides where its consumers start."
 		fd.ConfirmCommands = []finding.SuggestedCommand{repair.DescribeGroupCommand(f.Src, group)}
 		text := "Make sure that it is a consumer group that commits offsets, and that its topics are replicated."
-		e.addUnmetExpectation(codes.GroupNeverCommitted, f, wordedProblem{fd, repair.KafkaFix(text, 0)})
+		e.addUnmetExpectation(codes.GroupNeverCommitted, f, prebuiltProblem{fd, repair.KafkaFix(text, 0)})
 	}
 }
 
@@ -125,7 +125,7 @@ func (e *engine) checkExpectedTopic(f *flow.Flow, topic string) {
 	fd.Confirm(repair.DescribeTopicCommand(f.Dst, f.TargetTopicName(topic), "that the target topic does not exist"))
 	text := "Wait for one topic refresh, then check " + repair.DeploymentPhrasesFor(f).LogLocation +
 		" for errors about this topic."
-	e.addUnmetExpectation(codes.TopicNotReplicated, f, wordedProblem{fd, repair.MM2Fix(text, f.TopicDiscoveryDeadlineMs())})
+	e.addUnmetExpectation(codes.TopicNotReplicated, f, prebuiltProblem{fd, repair.MM2Fix(text, f.TopicDiscoveryDeadlineMs())})
 }
 
 // reportNoFlowFrom reports that no flow replicates from the cluster named in `expect.activeSide`. If that cluster is not a target either,
@@ -145,7 +145,7 @@ func (e *engine) reportNoFlowFrom(active string) {
 		Consequence: "The offsets of its groups are not on any other cluster.",
 	}
 	text := fmt.Sprintf("Run a flow %s->%s, or correct activeSide.", active, f.Source)
-	e.addUnmetExpectation(codes.FlowNotFound, f, wordedProblem{fd, repair.MM2Fix(text, 0)})
+	e.addUnmetExpectation(codes.FlowNotFound, f, prebuiltProblem{fd, repair.MM2Fix(text, 0)})
 }
 
 // addUnmetExpectation adds an error about an entry under `expect` in .mm2doctor.yaml, unless p is nil or a check has

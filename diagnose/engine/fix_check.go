@@ -13,8 +13,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// withoutHarmfulEdits lints the settings as each fix would leave them. A fix that would cause a new error, such as a replication loop, loses
-// its steps and says why.
+// withoutHarmfulEdits lints the settings as each fix would leave them. If a fix would cause a new error, such as a
+// replication loop, it is replaced by one that has no steps and whose text names that error.
 func (e *engine) withoutHarmfulEdits(f *flow.Flow, fixes []repair.Fix) []repair.Fix {
 	fixes = slices.Clone(fixes)
 	for i, fix := range fixes {

@@ -75,7 +75,7 @@ func (e *engine) mergeLintFindings() {
 	var all []*lintFinding
 	for _, r := range rs {
 		if r.Flow == "" || slices.ContainsFunc(e.model.Flows, func(f *flow.Flow) bool { return f.Name() == r.Flow }) || slices.ContainsFunc(e.candidates, func(x *candidate) bool { return x.finding.Flow == r.Flow }) {
-			all = append(all, &lintFinding{original: r, candidate: e.candidateOf(r)})
+			all = append(all, &lintFinding{original: r, candidate: e.candidateFromLintFinding(r)})
 		}
 	}
 	chain := e.candidates
@@ -87,13 +87,13 @@ func (e *engine) mergeLintFindings() {
 	}
 	for _, m := range all {
 		if !m.used && m.original.SuppressionReason == "" && e.shouldList(m, chain) {
-			m.candidate.finding.Fixes = withRestart(m.candidate.finding.Fixes, m.candidate.subject.Flow)
+			m.candidate.finding.Fixes = withRestartStep(m.candidate.finding.Fixes, m.candidate.subject.Flow)
 			e.candidates = append(e.candidates, m.candidate)
 		}
 	}
 }
 
-func (e *engine) candidateOf(r snapshot.LintFinding) *candidate {
+func (e *engine) candidateFromLintFinding(r snapshot.LintFinding) *candidate {
 	code := finding.Code(r.Code)
 	f := &finding.Finding{
 		Code:         code,
@@ -164,11 +164,11 @@ func (e *engine) addAsCause(m *lintFinding, chain []*candidate) {
 		effects = slices.Concat(effects, codesBySetting[m.original.Setting])
 	}
 	refusesValue := m.candidate.finding.Severity == finding.Error && slices.Contains(fixFirstRules, m.original.Slug)
-	if refusesValue && slices.Contains(readersOf(m.original.Setting), flow.CheckpointConnectorClass) {
+	if refusesValue && slices.Contains(connectorsReading(m.original.Setting), flow.CheckpointConnectorClass) {
 		effects = slices.Concat(effects, []finding.Code{codes.CheckpointConnectorNotWorking})
 	}
 	for _, x := range chain {
-		if !slices.Contains(effects, x.finding.Code) || m.original.Flow != "" && x.finding.Flow != "" && x.finding.Flow != m.original.Flow || !e.canHaveCaused(m, x) {
+		if !slices.Contains(effects, x.finding.Code) || m.original.Flow != "" && x.finding.Flow != "" && x.finding.Flow != m.original.Flow || !e.canLintFindingHaveCaused(m, x) {
 			continue
 		}
 		m.used = true
@@ -188,13 +188,13 @@ func (e *engine) addAsCause(m *lintFinding, chain []*candidate) {
 		// Outside dedicated mode, a lint fix goes before the existing fixes only if it has steps.
 		inOneFile := repair.DeploymentMode(x.subject.Flow) == mm2.ModeDedicated
 		if (c.Code == codes.UnknownKey || c.Code == codes.NoEffectKey || slices.Contains(fixFirstRules, c.Slug)) && (hasSteps || inOneFile) {
-			x.finding.Fixes = slices.Concat(withRestart(c.Fixes, x.subject.Flow), x.finding.Fixes)
+			x.finding.Fixes = slices.Concat(withRestartStep(c.Fixes, x.subject.Flow), x.finding.Fixes)
 		}
 	}
 }
 
-// withRestart appends a restart to fixes that edit the properties file of a dedicated MirrorMaker 2.
-func withRestart(fixes []finding.Fix, f *flow.Flow) []finding.Fix {
+// withRestartStep appends a restart to fixes that edit the properties file of a dedicated MirrorMaker 2.
+func withRestartStep(fixes []finding.Fix, f *flow.Flow) []finding.Fix {
 	out := slices.Clone(fixes)
 	for i := range out {
 		if len(out[i].Steps) > 0 && f != nil && f.Mode == mm2.ModeDedicated {
@@ -210,8 +210,8 @@ func withRestart(fixes []finding.Fix, f *flow.Flow) []finding.Fix {
 	return out
 }
 
-// withTimingOf returns a copy of lintFixes with Mode and WaitSeconds taken from checkFixes[0].
-func withTimingOf(lintFixes, checkFixes []finding.Fix) []finding.Fix {
+// withModeAndWaitOf returns a copy of lintFixes with Mode and WaitSeconds taken from checkFixes[0].
+func withModeAndWaitOf(lintFixes, checkFixes []finding.Fix) []finding.Fix {
 	out := slices.Clone(lintFixes)
 	for i := range out {
 		if len(checkFixes) > 0 {
@@ -221,12 +221,12 @@ func withTimingOf(lintFixes, checkFixes []finding.Fix) []finding.Fix {
 	return out
 }
 
-// canHaveCaused reports whether lint finding m can have caused x. It is false if the connector takes m's setting from another place.
-func (e *engine) canHaveCaused(m *lintFinding, x *candidate) bool {
+// canLintFindingHaveCaused reports whether lint finding m can have caused x. It is false if the connector takes m's setting from another place.
+func (e *engine) canLintFindingHaveCaused(m *lintFinding, x *candidate) bool {
 	if m.original.Setting == "" || x.subject.Flow == nil {
 		return true
 	}
-	for _, c := range readersOf(m.original.Setting) {
+	for _, c := range connectorsReading(m.original.Setting) {
 		v, st := x.subject.Flow.Settings().Get(c, m.original.Setting).Get()
 		if st == snapshot.Known && !v.Default && (v.File != m.original.File || v.Line != m.original.Line) && v.File != "" {
 			return false
@@ -235,7 +235,7 @@ func (e *engine) canHaveCaused(m *lintFinding, x *candidate) bool {
 	return true
 }
 
-func readersOf(setting string) []string {
+func connectorsReading(setting string) []string {
 	var out []string
 	k, _ := conf.LookupMM2Key(setting)
 	for name, component := range map[string]conf.Component{
@@ -256,7 +256,7 @@ func (e *engine) runsWithSetting(m *lintFinding) bool {
 	if m.original.Setting == "" || f == nil || m.original.File == "" {
 		return true
 	}
-	for _, c := range readersOf(m.original.Setting) {
+	for _, c := range connectorsReading(m.original.Setting) {
 		if v, st := f.Settings().Get(c, m.original.Setting).Get(); st == snapshot.Known && v.File != m.original.File {
 			return false // the running connector takes this setting from elsewhere
 		}

@@ -14,7 +14,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// Thresholds for a series of rebalances or task starts. A rolling restart also causes a few, so a flow that is seen to work needs more.
+// Thresholds for reporting repeated rebalances or task starts in the log. If the log is the only evidence,
+// churnInExcerpt of them are enough. Otherwise it takes churnCount, spread over at least churnSpanMs, because a rolling
+// restart also causes a few.
 const (
 	churnInExcerpt = 4
 	churnCount     = 10

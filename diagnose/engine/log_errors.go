@@ -22,15 +22,16 @@ const maxUnknownErrors = 6
 
 // errorGroup holds the logged errors of one flow that have the same root cause.
 type errorGroup struct {
-	snapshot.LogError                   // the gravest entry, with the count and times of all
+	snapshot.LogError                   // the most severe entry, with the count and times of all entries
 	cause             *mm2.FailureCause // nil if unknown
 	entries           []snapshot.LogError
 	isOver            bool
-	isTextVague       bool // Text does not show the cause, which another entry tells
+	// isTextVague is true if Text does not show the cause, which was inferred from another error in the log.
+	isTextVague bool
 }
 
-// gravity ranks an error: fatal ones first, then by log level.
-func gravity(x snapshot.LogError) int {
+// logErrorRank ranks an error: fatal ones first, then by log level.
+func logErrorRank(x snapshot.LogError) int {
 	switch {
 	case x.Stops == mm2.StoppedWorker:
 		return 3
@@ -42,7 +43,8 @@ func gravity(x snapshot.LogError) int {
 	return 0
 }
 
-// groupLogErrors groups the flow's errors by root cause, the gravest first. It leaves out those that applyLogMessages handles.
+// groupLogErrors groups the errors in the flow's log by root cause, the most severe first. It leaves out those that
+// applyLogMessages handles.
 func (e *engine) groupLogErrors(f *flow.Flow) (groups []*errorGroup) {
 	all := f.Log().ValueOr(snapshot.LogSummary{}).Errors
 	for _, x := range all {
@@ -57,7 +59,7 @@ func (e *engine) groupLogErrors(f *flow.Flow) (groups []*errorGroup) {
 			x.Cause = cause.ID
 		}
 		ofOtherConnector := x.Task != "" && f.ConnectorOfTask(x.Task) == "" && f.FileConnectorConfigs().Known()
-		if ofOtherConnector || x.Kind != "" && (cause == nil || isOver) || cause == nil && e.explainsException(f, x.Exception) {
+		if ofOtherConnector || x.Kind != "" && (cause == nil || isOver) || cause == nil && e.isExceptionReported(f, x.Exception) {
 			continue
 		}
 		at := slices.IndexFunc(groups, func(g *errorGroup) bool {
@@ -68,7 +70,7 @@ func (e *engine) groupLogErrors(f *flow.Flow) (groups []*errorGroup) {
 			continue
 		}
 		g := groups[at]
-		isGraver := gravity(x) > gravity(g.LogError)
+		isGraver := logErrorRank(x) > logErrorRank(g.LogError)
 		if g.isTextVague && !isVague || isGraver && g.isTextVague == isVague {
 			g.Text, g.Exception, g.isTextVague = x.Text, x.Exception, isVague
 		}
@@ -77,7 +79,7 @@ func (e *engine) groupLogErrors(f *flow.Flow) (groups []*errorGroup) {
 		}
 		g.Count, g.FirstSeen, g.LastSeen, g.entries = g.Count+x.Count, min(g.FirstSeen, x.FirstSeen), max(g.LastSeen, x.LastSeen), append(g.entries, x)
 	}
-	slices.SortStableFunc(groups, func(a, b *errorGroup) int { return cmp.Compare(gravity(b.LogError), gravity(a.LogError)) })
+	slices.SortStableFunc(groups, func(a, b *errorGroup) int { return cmp.Compare(logErrorRank(b.LogError), logErrorRank(a.LogError)) })
 	return groups
 }
 
@@ -88,8 +90,9 @@ func (e *engine) findCandidate(f *flow.Flow, fits func(*finding.Finding) bool) *
 	return nil
 }
 
-// explainsException reports whether a check has made a finding of this exception, which it tells by an observed value named "exception".
-func (e *engine) explainsException(f *flow.Flow, exception string) bool {
+// isExceptionReported reports whether a check has already reported this Java exception. Such a finding has it as
+// evidence under the name "exception".
+func (e *engine) isExceptionReported(f *flow.Flow, exception string) bool {
 	return exception != "" && e.findCandidate(f, func(fd *finding.Finding) bool { return observedException(fd) == exception }) != nil
 }
 
@@ -131,7 +134,8 @@ func (e *engine) reportLogErrors(f *flow.Flow) {
 	}
 }
 
-// explainFailedTasks gives the findings about failed connectors the cause that the traces in their status name. It returns them by cause.
+// explainFailedTasks looks for a known cause in the stack trace of each failed task, and adds it to the finding about
+// that task's connector. It returns the changed findings by the ID of their cause.
 func (e *engine) explainFailedTasks(f *flow.Flow) map[string]*candidate {
 	out := map[string]*candidate{}
 	for _, t := range f.Tasks().ValueOr(nil) {
@@ -144,8 +148,8 @@ func (e *engine) explainFailedTasks(f *flow.Flow) map[string]*candidate {
 	return out
 }
 
-// addFailureCause replaces the general advice of the flow's finding with this code by that for the cause. It returns nil if there is no such
-// finding, or if it already has a cause.
+// addFailureCause finds the flow's finding with the given code, adds the cause to its text, and replaces its general
+// fix with the one for that cause. It returns nil if there is no such finding, or if it already has a cause.
 func (e *engine) addFailureCause(f *flow.Flow, code finding.Code, cause *mm2.FailureCause) *candidate {
 	x := e.findCandidate(f, func(fd *finding.Finding) bool {
 		isFailure := fd.Code != codes.CheckpointConnectorNotWorking || fd.Slug == slugs.CheckpointConnectorFailed
@@ -155,14 +159,14 @@ func (e *engine) addFailureCause(f *flow.Flow, code finding.Code, cause *mm2.Fai
 		return nil
 	}
 	x.finding.Cause, x.finding.Kind = cause.Meaning+"; "+x.finding.Cause, kindCauseKnown
-	x.problem = wordedProblem{x.finding, fixAndRestart(f, code, cause.Fix)}
-	addSettings(f, x.finding, cause)
+	x.problem = prebuiltProblem{x.finding, fixAndRestart(f, code, cause.Fix)}
+	addRelevantSettings(f, x.finding, cause)
 	return x
 }
 
 const kindCauseKnown = "cause-known"
 
-// findingExplainedBy returns the existing finding that the errors are the reason for, or nil.
+// findingExplainedBy returns the existing finding that the logged errors in g explain, or nil.
 func (e *engine) findingExplainedBy(f *flow.Flow, g *errorGroup) *candidate {
 	isDenial := g.Cause == mm2.CauseAclDenied && g.Stops != mm2.StoppedWorker
 	x := e.findCandidate(f, func(fd *finding.Finding) bool {
@@ -176,13 +180,15 @@ func (e *engine) findingExplainedBy(f *flow.Flow, g *errorGroup) *candidate {
 		return x
 	case g.Kind == mm2.LineSyncStoreLoadFailed:
 		return e.addFailureCause(f, codes.StoreLoadFailed, g.cause)
-	case g.Stops != "" || g.cause.Blocks && isLogOnlyEvidence(f): // a pasted trace may be apart from the line that reports the failure
+	// In a pasted log, the stack trace may be separate from the line that says that the task has stopped.
+	case g.Stops != "" || g.cause.Blocks && isLogOnlyEvidence(f):
 		return e.addFailureCause(f, g.failureCode(f), g.cause)
 	}
 	return nil
 }
 
-// failureCode returns the code for the component that logged the errors being down, or 0 if only heartbeats depend on it.
+// failureCode returns the finding code to report if the worker or connector that logged the errors is down. It returns
+// 0 for the heartbeat connector, on which only heartbeats depend.
 func (g *errorGroup) failureCode(f *flow.Flow) finding.Code {
 	if g.Stops == mm2.StoppedWorker {
 		return codes.SourceConnectorNotWorking
@@ -194,8 +200,8 @@ func (g *errorGroup) quote(f *flow.Flow) string {
 	return quoteLogMessage(f, snapshot.LogMessage{Text: g.Text, Count: g.Count, FirstSeen: g.FirstSeen, LastSeen: g.LastSeen})
 }
 
-func (g *errorGroup) problem(f *flow.Flow) wordedProblem {
-	p := g.draft(f)
+func (g *errorGroup) problem(f *flow.Flow) prebuiltProblem {
+	p := g.baseProblem(f)
 	fd := p.finding
 	fd.Log = g.quote(f)
 	if names := g.names(f); names != "" {
@@ -212,17 +218,18 @@ func (g *errorGroup) problem(f *flow.Flow) wordedProblem {
 	return p
 }
 
-// draft chooses the code, severity and advice. The log alone makes an error only if the failure is fatal or lasting, and nothing else is known.
-func (g *errorGroup) draft(f *flow.Flow) wordedProblem {
+// baseProblem returns a finding and fixes for the logged errors, without the quotation from the log. The finding is an
+// error only if the failure is fatal or lasting, and the state of the clusters is unknown.
+func (g *errorGroup) baseProblem(f *flow.Flow) prebuiltProblem {
 	fd := &finding.Finding{Code: codes.TroubleInLog, Slug: slugs.UnknownErrorInLog, Severity: finding.Warning,
 		Cause:       "MirrorMaker 2's log shows " + cmp.Or(g.Exception, "a warning or error") + ", for which mm2doctor knows no cause",
 		Consequence: "While this lasts, records or group offsets may not reach " + f.Target + "."}
 	fix := "Read the first occurrence in the log, with its stack trace and the lines before it, and correct what it names."
 	if g.cause != nil {
 		fd.Slug, fd.Cause, fix = finding.Slug(g.cause.Family), "the log shows that "+g.cause.Meaning, g.cause.Fix
-		addSettings(f, fd, g.cause)
+		addRelevantSettings(f, fd, g.cause)
 	} else if bug := bugs.FindLoggedBug(f, g.Bugs...); bug != nil && g.Stops == "" {
-		return wordedProblem{bug.Finding(), bug.Fixes(check.MergedFinding{Flow: f})}
+		return prebuiltProblem{bug.Finding(), bug.Fixes(check.MergedFinding{Flow: f})}
 	}
 	code := g.failureCode(f)
 	isDown := (g.Stops != "" || g.cause != nil && g.cause.Blocks) && code != 0 && isLogOnlyEvidence(f) && !g.isOver
@@ -235,7 +242,7 @@ func (g *errorGroup) draft(f *flow.Flow) wordedProblem {
 			fd.Severity = finding.Info
 		}
 	case g.cause != nil && g.cause.ID != mm2.CausePositionLost && g.Count == 1 && g.Level == "WARN" && g.LastSeen > 0 && g.LogEndTime-g.LastSeen > flow.StartupGraceMs:
-		fd.Severity = finding.Info // the client retries, and the log goes on without it
+		fd.Severity = finding.Info // the client retries, and the warning does not recur later in the log
 	case g.cause == nil && g.Level == "WARN" && (g.Exception == "" || !isLogOnlyEvidence(f)):
 		fd.Severity = finding.Info
 	}
@@ -247,15 +254,15 @@ func (g *errorGroup) draft(f *flow.Flow) wordedProblem {
 	}
 	if g.Cause == mm2.CauseAclDenied {
 		fd.Code, fd.Slug = codes.ACLMissing, ""
-		if gravity(g.LogError) > 0 && isLogOnlyEvidence(f) {
+		if logErrorRank(g.LogError) > 0 && isLogOnlyEvidence(f) {
 			fd.Severity = finding.Error
 		}
 	}
 	fd.Kind = kindCauseKnown
 	if g.Stops != "" || g.cause != nil && g.cause.Blocks || fd.Code == codes.ACLMissing {
-		return wordedProblem{fd, fixAndRestart(f, fd.Code, fix)}
+		return prebuiltProblem{fd, fixAndRestart(f, fd.Code, fix)}
 	}
-	return wordedProblem{fd, repair.MM2Fix(fix, repair.NextCommitWaitMs(f))}
+	return prebuiltProblem{fd, repair.MM2Fix(fix, repair.NextCommitWaitMs(f))}
 }
 
 func consequenceOfFailure(f *flow.Flow, code finding.Code) string {
@@ -279,7 +286,7 @@ func (g *errorGroup) names(f *flow.Flow) string {
 	for i, noun := range []string{"broker", "topic", "group", "logged by"} {
 		var names []string
 		for _, x := range g.entries {
-			name := [...]string{withCluster(f, x.Broker), x.Topic, x.Group, x.Task}[i]
+			name := [...]string{brokerWithClusterText(f, x.Broker), x.Topic, x.Group, x.Task}[i]
 			if name != "" && !slices.Contains(names, name) {
 				names = append(names, name)
 			}
@@ -291,8 +298,8 @@ func (g *errorGroup) names(f *flow.Flow) string {
 	return strings.Join(out, "; ")
 }
 
-// withCluster adds to a broker's address the cluster that has it as a bootstrap server.
-func withCluster(f *flow.Flow, broker string) string {
+// brokerWithClusterText adds to a broker's address the cluster that has it as a bootstrap server.
+func brokerWithClusterText(f *flow.Flow, broker string) string {
 	for _, c := range []*flow.Cluster{f.Src, f.Dst} {
 		if slices.Contains(c.Bootstrap, broker) {
 			return fmt.Sprintf("%s of %q", broker, c.Alias)
@@ -301,8 +308,8 @@ func withCluster(f *flow.Flow, broker string) string {
 	return broker
 }
 
-// addSettings adds the settings that bear on the cause, so that the reader sees which client lacks one.
-func addSettings(f *flow.Flow, fd *finding.Finding, cause *mm2.FailureCause) {
+// addRelevantSettings adds the settings that bear on the cause, so that the reader sees which client lacks one.
+func addRelevantSettings(f *flow.Flow, fd *finding.Finding, cause *mm2.FailureCause) {
 	configs := cmp.Or(f.Settings().Running, f.Settings().Configured, &snapshot.ConnectorConfigs{})
 	seen := map[string]bool{}
 	for _, entry := range slices.Concat(configs.Source, configs.Checkpoint, configs.Worker) {

@@ -21,12 +21,12 @@ import (
 func (e *engine) applyLogMessages() {
 	for _, f := range e.model.Flows {
 		log := f.Log().ValueOr(snapshot.LogSummary{})
-		for i, sign := range slices.Concat(log.Problems, log.Events) {
-			if !concerns(f, sign) || f.IsLogMessageStale(sign) {
+		for i, message := range slices.Concat(log.Problems, log.Events) {
+			if !isLogMessageRelevant(f, message) || f.IsLogMessageStale(message) {
 				continue
 			}
-			if isOwnTrouble := i < len(log.Problems); !e.corroborate(f, sign) && isOwnTrouble {
-				e.addLogFinding(f, sign)
+			if isOwnTrouble := i < len(log.Problems); !e.attachLogMessage(f, message) && isOwnTrouble {
+				e.addLogFinding(f, message)
 			}
 		}
 		e.reportLogErrors(f)
@@ -43,7 +43,9 @@ func describePastedInputs(model *flow.Model) *snapshot.PastedInputs {
 	texts.Files = slices.Clone(texts.Files)
 	for _, f := range model.Flows {
 		log := f.Log().ValueOr(snapshot.LogSummary{})
-		over := slices.DeleteFunc(slices.Clone(log.Problems), func(sign snapshot.LogMessage) bool { return !concerns(f, sign) || !f.IsLogMessageStale(sign) })
+		over := slices.DeleteFunc(slices.Clone(log.Problems), func(message snapshot.LogMessage) bool {
+			return !isLogMessageRelevant(f, message) || !f.IsLogMessageStale(message)
+		})
 		at := slices.IndexFunc(texts.Files, func(t snapshot.InputFile) bool { return slices.Contains(log.Files, t.File) })
 		if len(over) == 0 || at < 0 {
 			continue
@@ -61,18 +63,20 @@ func describePastedInputs(model *flow.Model) *snapshot.PastedInputs {
 	return &texts
 }
 
-func concerns(f *flow.Flow, sign snapshot.LogMessage) bool {
-	return len(sign.Codes) > 0 && (sign.Group == "" || f.IsGroupSelected(sign.Group))
+func isLogMessageRelevant(f *flow.Flow, message snapshot.LogMessage) bool {
+	return len(message.Codes) > 0 && (message.Group == "" || f.IsGroupSelected(message.Group))
 }
 
-func (e *engine) corroborate(f *flow.Flow, sign snapshot.LogMessage) (heard bool) {
+// attachLogMessage quotes a log message in each finding that it confirms, unless the finding already quotes one. It
+// reports whether the message confirms any finding.
+func (e *engine) attachLogMessage(f *flow.Flow, message snapshot.LogMessage) (heard bool) {
 	for _, x := range e.candidates {
 		agree := func(a, b string) bool { return a == "" || b == "" || a == b || a == f.TargetTopicName(b) }
-		if x.subject.Flow != f || !slices.Contains(sign.Codes, int(x.finding.Code)) || !agree(sign.Group, x.finding.Subject.Group) || !agree(sign.Topic, x.finding.Subject.Topic) {
+		if x.subject.Flow != f || !slices.Contains(message.Codes, int(x.finding.Code)) || !agree(message.Group, x.finding.Subject.Group) || !agree(message.Topic, x.finding.Subject.Topic) {
 			continue
 		}
 		if heard = true; x.finding.Log == "" {
-			x.finding.Log = quoteLogMessage(f, sign)
+			x.finding.Log = quoteLogMessage(f, message)
 		}
 	}
 	return heard
@@ -80,19 +84,19 @@ func (e *engine) corroborate(f *flow.Flow, sign snapshot.LogMessage) (heard bool
 
 var javaPackage = lazy.MustCompile(`\b(?:org|java)(?:\.[a-z]+)+\.`)
 
-func quoteLogMessage(f *flow.Flow, sign snapshot.LogMessage) string {
-	text := fmt.Sprintf(`"%s", %s`, javaPackage.ReplaceAllString(sign.Text, ""), finding.CountWithNoun(sign.Count, "time"))
+func quoteLogMessage(f *flow.Flow, message snapshot.LogMessage) string {
+	text := fmt.Sprintf(`"%s", %s`, javaPackage.ReplaceAllString(message.Text, ""), finding.CountWithNoun(message.Count, "time"))
 	when := func(at int64) string {
 		if f.Model.IsFromPaste() || at > f.Model.SnapshotEndMs { // print the time, because "5 min ago" would be meaningless
 			return "at " + strings.Replace(flow.FormatTimestamp(at)[:len("2006-01-02T15:04:05")], "T", " ", 1)
 		}
 		return flow.FormatTimeAgo(f.Model.SnapshotEndMs, at)
 	}
-	if 0 < sign.FirstSeen && sign.FirstSeen < sign.LastSeen {
-		text += ", first " + when(sign.FirstSeen)
+	if 0 < message.FirstSeen && message.FirstSeen < message.LastSeen {
+		text += ", first " + when(message.FirstSeen)
 	}
-	if sign.LastSeen > 0 {
-		text += ", last " + when(sign.LastSeen)
+	if message.LastSeen > 0 {
+		text += ", last " + when(message.LastSeen)
 	}
 	return text
 }
@@ -126,8 +130,9 @@ var logChecks = func() map[finding.Code]*check.Check {
 	return out
 }()
 
-// isLogOnlyEvidence reports whether the state of the clusters is unknown. Otherwise the checks have looked for the effects of a logged
-// failure, and the log alone makes no error.
+// isLogOnlyEvidence reports whether the input is pasted output that lacks checkpoints or group offsets, so that only
+// the log can show a failure. In all other cases the checks have looked for the effects of a logged failure, and a log
+// message alone is not reported as an error.
 func isLogOnlyEvidence(f *flow.Flow) bool {
 	return f.Model.IsFromPaste() && (f.CheckpointTopicSummary().Unknown() || len(f.GroupPartitions) == 0)
 }
@@ -138,37 +143,37 @@ func hasRunningTask(f *flow.Flow, connector string) bool {
 	})
 }
 
-func (e *engine) addLogFinding(f *flow.Flow, sign snapshot.LogMessage) {
-	if sign.Cause != "" && sign.Kind != mm2.LineSyncStoreLoadFailed || e.explainsException(f, sign.Exception) {
+func (e *engine) addLogFinding(f *flow.Flow, message snapshot.LogMessage) {
+	if message.Cause != "" && message.Kind != mm2.LineSyncStoreLoadFailed || e.isExceptionReported(f, message.Exception) {
 		return // reportLogErrors or a check names the specific cause
 	}
-	if sign.Kind == mm2.LineGroupLoadTimedOut && e.addDisabledConnectorBug(f, sign) {
+	if message.Kind == mm2.LineGroupLoadTimedOut && e.addDisabledConnectorBug(f, message) {
 		return
 	}
-	code := finding.Code(sign.Codes[0])
-	unopposed := isLogOnlyEvidence(f) || e.model.IsFromPaste() && sign.Group != "" && flow.LookupGroup(f.Dst, sign.Group).Unknown()
-	ofOtherConnector := sign.Kind == mm2.LineTaskFailed && strings.Contains(sign.Text, "{id=") &&
-		!strings.Contains(sign.Text, f.ConnectorName(flow.SourceConnectorClass)) && !strings.Contains(sign.Text, f.ConnectorName(flow.CheckpointConnectorClass))
-	if isFailure := sign.BlocksOffsetSync || sign.Kind == mm2.LineTargetGroupActive; !isFailure && !unopposed || ofOtherConnector && f.FileConnectorConfigs().Known() {
+	code := finding.Code(message.Codes[0])
+	unopposed := isLogOnlyEvidence(f) || e.model.IsFromPaste() && message.Group != "" && flow.LookupGroup(f.Dst, message.Group).Unknown()
+	ofOtherConnector := message.Kind == mm2.LineTaskFailed && strings.Contains(message.Text, "{id=") &&
+		!strings.Contains(message.Text, f.ConnectorName(flow.SourceConnectorClass)) && !strings.Contains(message.Text, f.ConnectorName(flow.CheckpointConnectorClass))
+	if isFailure := message.BlocksOffsetSync || message.Kind == mm2.LineTargetGroupActive; !isFailure && !unopposed || ofOtherConnector && f.FileConnectorConfigs().Known() {
 		return
 	}
-	if sign.Kind == mm2.LineTaskFailed && strings.Contains(sign.Text, f.ConnectorName(flow.CheckpointConnectorClass)) {
+	if message.Kind == mm2.LineTaskFailed && strings.Contains(message.Text, f.ConnectorName(flow.CheckpointConnectorClass)) {
 		code = codes.CheckpointConnectorNotWorking
 	}
-	if !unopposed || ofOtherConnector || logChecks[code] == nil || sign.Kind == mm2.LineCommitRefused {
+	if !unopposed || ofOtherConnector || logChecks[code] == nil || message.Kind == mm2.LineCommitRefused {
 		code = codes.TroubleInLog
 	}
-	if code == codes.TroubleInLog && sign.Kind == mm2.LineAclDenied && !ofOtherConnector {
+	if code == codes.TroubleInLog && message.Kind == mm2.LineAclDenied && !ofOtherConnector {
 		code = codes.ACLMissing
 	}
-	means := logAdvice[sign.Kind]
-	if sign.Kind == mm2.LineGroupLoadTimedOut && (hasRunningTask(f, flow.CheckpointConnectorClass) || f.WritesCheckpointsSince(0)) {
+	means := logAdvice[message.Kind]
+	if message.Kind == mm2.LineGroupLoadTimedOut && (hasRunningTask(f, flow.CheckpointConnectorClass) || f.WritesCheckpointsSince(0)) {
 		code, means.what = codes.TroubleInLog, "loading the groups takes longer than admin.timeout.ms (60 s by default), so the running checkpoint tasks get no new groups"
 	}
 	fd := &finding.Finding{
-		Subject:         finding.Subject{Group: sign.Group, Topic: sign.Topic},
-		Log:             quoteLogMessage(f, sign),
-		Kind:            sign.Kind,
+		Subject:         finding.Subject{Group: message.Group, Topic: message.Topic},
+		Log:             quoteLogMessage(f, message),
+		Kind:            message.Kind,
 		Observed:        finding.NamedValues{{Name: "log files", Value: flow.JoinTruncated(f.Log().ValueOr(snapshot.LogSummary{}).Files, 3)}},
 		Cause:           "MirrorMaker 2's log shows that " + means.what + ", and nothing newer shows that this is resolved",
 		Consequence:     "While this lasts, group offsets on " + f.Target + " may fall behind.",
@@ -177,8 +182,8 @@ func (e *engine) addLogFinding(f *flow.Flow, sign snapshot.LogMessage) {
 	if code == codes.SourceConnectorNotWorking {
 		fd.Consequence = consequenceOfFailure(f, code)
 	}
-	if !sign.BlocksOffsetSync || code == codes.ACLMissing && !unopposed {
+	if !message.BlocksOffsetSync || code == codes.ACLMissing && !unopposed {
 		fd.Severity = finding.Warning
 	}
-	e.add(logChecks[code], flow.CheckSubject{Flow: f, Group: sign.Group}, wordedProblem{fd, repair.MM2Fix(means.fix, repair.NextCommitWaitMs(f))})
+	e.add(logChecks[code], flow.CheckSubject{Flow: f, Group: message.Group}, prebuiltProblem{fd, repair.MM2Fix(means.fix, repair.NextCommitWaitMs(f))})
 }

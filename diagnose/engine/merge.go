@@ -80,9 +80,10 @@ func (e *engine) groupsWithProblems() map[mergeKey]bool {
 	return out
 }
 
+// merge combines findings with the same cause into one finding for the report, with their consequences and fixes.
 func (e *engine) merge(rs []*candidate) finding.Finding {
 	first := rs[0]
-	f := first.described()
+	f := first.describedFinding()
 	f.SubjectCount = max(len(rs), f.SubjectCount)
 	if first.check.Granularity > finding.PerFlow {
 		for _, r := range rs {
@@ -91,7 +92,7 @@ func (e *engine) merge(rs []*candidate) finding.Finding {
 	}
 	for _, r := range rs {
 		for _, ef := range r.effects {
-			addEffect(&f, ef)
+			addConsequence(&f, ef)
 			for _, c := range ef.finding.CausedBy {
 				f.CausedBy = appendCauseIfNew(f.CausedBy, c)
 			}
@@ -115,13 +116,13 @@ func (e *engine) merge(rs []*candidate) finding.Finding {
 	}
 	if first.problem != nil && f.Kind != check.KindHarmless {
 		own := repair.RenderFixes(x.Flow, e.withoutHarmfulEdits(x.Flow, first.problem.Fixes(x)))
-		f.Fixes = append(withTimingOf(f.Fixes, own), own...)
+		f.Fixes = append(withModeAndWaitOf(f.Fixes, own), own...)
 	}
 	noteOtherSubjects(&f, others)
 	return f
 }
 
-func addEffect(f *finding.Finding, effect *candidate) {
+func addConsequence(f *finding.Finding, effect *candidate) {
 	ef := effect.finding
 	for i := range f.Consequences {
 		if x := &f.Consequences[i]; x.Code == ef.CodeText && x.Slug == ef.Slug {
@@ -131,7 +132,7 @@ func addEffect(f *finding.Finding, effect *candidate) {
 			return
 		}
 	}
-	ef = new(effect.described())
+	ef = new(effect.describedFinding())
 	f.Consequences = append(f.Consequences, finding.RelatedFinding{
 		Code:     ef.CodeText,
 		Slug:     ef.Slug,

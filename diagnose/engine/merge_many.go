@@ -15,7 +15,8 @@ func (k mergeKey) withoutSubject() mergeKey {
 	return k
 }
 
-// mergeByCause splits findings into lists, each reported as one. If many groups or topics have the same problem, they share a list.
+// mergeByCause returns lists of findings, each of which is reported as one finding. Each key of byKey normally gets its
+// own list. If more than maxSeparateFindings groups or topics have the same problem, they share a list.
 func mergeByCause(order []mergeKey, byKey map[mergeKey][]*candidate) [][]*candidate {
 	ofCause := map[mergeKey][]mergeKey{}
 	for _, k := range order {

@@ -114,7 +114,7 @@ func TestTouched(t *testing.T) {
 						}
 						if _, unknown := firstUnknownFact(&s, c.RequiredFacts); !unknown {
 							if p := c.Detect(model, s); p != nil {
-								(&candidate{problem: p, finding: p.Finding(), check: c}).described()
+								(&candidate{problem: p, finding: p.Finding(), check: c}).describedFinding()
 							}
 						}
 					})

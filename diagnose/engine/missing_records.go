@@ -9,13 +9,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 )
 
-// isRiskToRecords reports whether a finding only warns that records or state may be wrong. It explains nothing about an offset.
+// isRiskToRecords reports whether a finding only warns that replicated records or Kafka Streams state may be wrong.
+// Such a finding never explains a wrong or missing offset.
 func isRiskToRecords(f *finding.Finding) bool {
 	return f.Severity == finding.Warning && slices.Contains([]finding.Code{codes.AbortedRecordsReplicated, codes.StreamsStateMissing, codes.SameCluster, codes.RecordsDropped}, f.Code)
 }
 
-// missingState returns the error that a Kafka Streams application lacks its changelogs, among the findings on a group.
-func (e *engine) missingState(onGroup []int) *candidate {
+// missingStreamsState returns the error that a Kafka Streams application lacks its changelogs, among the findings on a group.
+func (e *engine) missingStreamsState(onGroup []int) *candidate {
 	for _, n := range onGroup {
 		if c := e.candidates[n]; c.finding.Code == codes.StreamsStateMissing && c.finding.Severity == finding.Error && c.acceptReason == "" {
 			return c
@@ -24,8 +25,9 @@ func (e *engine) missingState(onGroup []int) *candidate {
 	return nil
 }
 
-// missingRecordsReason returns which records a group would not find on the target, if that is a greater loss than its offset shows. cause
-// is the finding that explains the partition's status, or nil.
+// missingRecordsReason returns text that says which records the group would not find on the target: its Kafka Streams
+// changelogs, or a partition of which nothing was replicated. Otherwise it returns "". cause is the finding that
+// explains the partition's status, or nil.
 func missingRecordsReason(row flow.GroupPartition, outcome finding.FailoverOutcome, cause *candidate) string {
 	if cause == nil || cause.finding.Severity != finding.Error || cause.acceptReason != "" {
 		return ""

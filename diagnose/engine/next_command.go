@@ -26,7 +26,7 @@ func nextCommand(model *flow.Model) *finding.SuggestedCommand {
 	return nil
 }
 
-func firstRow(f *flow.Flow, lacks func(flow.GroupPartition) bool) (flow.GroupPartition, bool) {
+func firstPartitionWhere(f *flow.Flow, lacks func(flow.GroupPartition) bool) (flow.GroupPartition, bool) {
 	at := slices.IndexFunc(f.GroupPartitions, func(row flow.GroupPartition) bool {
 		return row.Part >= 0 && row.PassesCheckpointFilters().ValueOr(true) && lacks(row)
 	})
@@ -36,7 +36,7 @@ func firstRow(f *flow.Flow, lacks func(flow.GroupPartition) bool) (flow.GroupPar
 	return f.GroupPartitions[at], true
 }
 
-func describeAllGroups(c *flow.Cluster, shows string) *finding.SuggestedCommand {
+func describeAllGroupsCommand(c *flow.Cluster, shows string) *finding.SuggestedCommand {
 	return &finding.SuggestedCommand{Cluster: c.Alias, Command: repair.ConsumerGroupsCommand(c, "--describe --all-groups"), LookFor: shows}
 }
 
@@ -46,18 +46,18 @@ func suggestSourceGroups(f *flow.Flow) *finding.SuggestedCommand {
 	if (hasRows || len(f.GroupPartitions) == 0 && len(f.SkippedGroups) > 0) && (!isCut || f.CheckpointTopicSummary().Unknown()) {
 		return nil
 	}
-	return describeAllGroups(f.Src, "the groups' committed offsets on "+f.Source)
+	return describeAllGroupsCommand(f.Src, "the groups' committed offsets on "+f.Source)
 }
 
 func suggestTargetGroups(f *flow.Flow) *finding.SuggestedCommand {
-	if _, lacks := firstRow(f, func(row flow.GroupPartition) bool { return row.TargetOffset().Unknown() || row.TargetGroup().Unknown() }); !lacks {
+	if _, lacks := firstPartitionWhere(f, func(row flow.GroupPartition) bool { return row.TargetOffset().Unknown() || row.TargetGroup().Unknown() }); !lacks {
 		return nil
 	}
-	return describeAllGroups(f.Dst, "the groups' offsets on the target, and whether consumers are active there")
+	return describeAllGroupsCommand(f.Dst, "the groups' offsets on the target, and whether consumers are active there")
 }
 
 func suggestCheckpoints(f *flow.Flow) *finding.SuggestedCommand {
-	if _, lacks := firstRow(f, func(row flow.GroupPartition) bool { return row.Checkpoint().Unknown() }); !lacks {
+	if _, lacks := firstPartitionWhere(f, func(row flow.GroupPartition) bool { return row.Checkpoint().Unknown() }); !lacks {
 		return nil
 	}
 	return suggestRecords(f, f.Dst, f.CheckpointsTopic, "CheckpointFormatter", "the checkpoints. A group without one is excluded by a filter, not discovered yet, "+
@@ -66,7 +66,7 @@ func suggestCheckpoints(f *flow.Flow) *finding.SuggestedCommand {
 
 func suggestOffsetSyncs(f *flow.Flow) *finding.SuggestedCommand {
 	isPart := f.Syncs().ValueOr(snapshot.OffsetSyncSummary{}).Partial != nil
-	if _, lacks := firstRow(f, func(row flow.GroupPartition) bool {
+	if _, lacks := firstPartitionWhere(f, func(row flow.GroupPartition) bool {
 		return row.SyncSummary().Unknown() || isPart && row.SourceOffset().ValueOr(0) < row.SyncSummary().ValueOr(&snapshot.PartitionSyncs{}).Oldest.Upstream
 	}); !lacks {
 		return nil
@@ -87,33 +87,33 @@ func suggestRecords(f *flow.Flow, on *flow.Cluster, topic, formatter, shows stri
 }
 
 func suggestLogEnds(f *flow.Flow) *finding.SuggestedCommand {
-	endUnknown := func(p snapshot.Fact[snapshot.Partition]) bool { st, _ := endState(p); return st == snapshot.Unknown }
-	if _, lacks := firstRow(f, func(row flow.GroupPartition) bool { return row.TargetTopic().Unknown() }); lacks {
+	endUnknown := func(p snapshot.Fact[snapshot.Partition]) bool { st, _ := logEndState(p); return st == snapshot.Unknown }
+	if _, lacks := firstPartitionWhere(f, func(row flow.GroupPartition) bool { return row.TargetTopic().Unknown() }); lacks {
 		return new(repair.ListTopicsCommand(f.Dst, "whether the target topics exist"))
 	}
-	if row, lacks := firstRow(f, func(row flow.GroupPartition) bool { return endUnknown(row.TargetPartition()) }); lacks {
+	if row, lacks := firstPartitionWhere(f, func(row flow.GroupPartition) bool { return endUnknown(row.TargetPartition()) }); lacks {
 		return new(repair.GetOffsetsCommand(f.Dst, row.TargetTopicName, "", "the log end offsets of the target topic"))
 	}
-	if row, lacks := firstRow(f, func(row flow.GroupPartition) bool { return endUnknown(row.SourcePartition()) }); lacks {
+	if row, lacks := firstPartitionWhere(f, func(row flow.GroupPartition) bool { return endUnknown(row.SourcePartition()) }); lacks {
 		return new(repair.GetOffsetsCommand(f.Src, row.Topic, "", "the log end offsets of the source topic"))
 	}
 	if slices.ContainsFunc(f.GroupPartitions, func(row flow.GroupPartition) bool { return row.Part < 0 }) {
-		return describeAllGroups(f.Src, "the offsets of the groups that are listed only by name")
+		return describeAllGroupsCommand(f.Src, "the offsets of the groups that are listed only by name")
 	}
 	return nil
 }
 
-// propagationDelay returns how long, in ms, a commit on the source may take to reach the target: the sum of the offset flush, checkpoint
+// propagationDelayMs returns how long, in ms, a commit on the source may take to reach the target: the sum of the offset flush, checkpoint
 // and group offset sync intervals. Each DeadlineMs method returns 2 * interval + DeadlineMarginMs; the formula undoes that.
-func propagationDelay(f *flow.Flow) int64 {
+func propagationDelayMs(f *flow.Flow) int64 {
 	return (f.OffsetFlushDeadlineMs() + f.CheckpointDeadlineMs() + f.GroupSyncDeadlineMs() - 3*flow.DeadlineMarginMs) / 2
 }
 
 func suggestWorkerState(f *flow.Flow) *finding.SuggestedCommand {
-	_, unassigned := firstRow(f, func(row flow.GroupPartition) bool {
+	_, unassigned := firstPartitionWhere(f, func(row flow.GroupPartition) bool {
 		return row.Checkpoint().Absent() && row.IsAssignedToCheckpointTask().Unknown()
 	})
-	behind, waits := firstRow(f, func(row flow.GroupPartition) bool {
+	behind, waits := firstPartitionWhere(f, func(row flow.GroupPartition) bool {
 		return flow.AwaitsGroupOffsetSync(f.Model, flow.CheckSubject{Flow: f, Row: row})
 	})
 	switch {
@@ -123,7 +123,7 @@ func suggestWorkerState(f *flow.Flow) *finding.SuggestedCommand {
 		return new(repair.ShowAssignedGroupsCommand(f))
 	case waits:
 		c := repair.DescribeGroupCommand(f.Dst, behind.Group)
-		c.LookFor = "whether the checkpoint has been committed, if you wait " + finding.FormatAge(propagationDelay(f)) + " before you run it again (the flush, emit and sync intervals). " +
+		c.LookFor = "whether the checkpoint has been committed, if you wait " + finding.FormatAge(propagationDelayMs(f)) + " before you run it again (the flush, emit and sync intervals). " +
 			"If it has not, add MirrorMaker 2's log (MM2D-304)"
 		return &c
 	case f.Tasks().Unknown():

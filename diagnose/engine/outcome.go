@@ -72,7 +72,7 @@ func outcomeOf(row flow.GroupPartition, status, note string, cause *candidate, b
 		return failover.Outcome, new(start)
 	case finding.OutcomeResumes:
 		switch {
-		case tooManyDuplicates && (refuted || !catchesUp(failover.DuplicatesAfterSync, waits, budget)):
+		case tooManyDuplicates && (refuted || !willDuplicatesFitLimit(failover.DuplicatesAfterSync, waits, budget)):
 			return finding.OutcomeDuplicates, &failover.ResumePoint
 		case waits && start.Unreplicated.Min == 0 && row.Flow.Model.IsFromPaste():
 			start.Why = "no records are skipped, but the pasted output does not show whether the newest records are replicated; from 3.4.1 on, offset syncs show that (--mm2-version)"
@@ -86,7 +86,8 @@ func outcomeOf(row flow.GroupPartition, status, note string, cause *candidate, b
 	return failover.Outcome, &failover.ResumePoint
 }
 
-// lagTimeText gives the replication lag in time, if the brokers told the timestamp of the oldest unreplicated record.
+// lagTimeText returns text such as " and 5 min" for the age of the oldest unreplicated record, or "" if its timestamp
+// is unknown or in the future.
 func lagTimeText(row flow.GroupPartition) string {
 	backlog, ok := row.Backlog()
 	if !ok || backlog.OldestTime > row.Flow.Model.SnapshotEndMs {
@@ -100,9 +101,10 @@ func hasReplicationLag(row flow.GroupPartition) bool {
 	return waiting != nil && waiting.Min > 0 || row.MayHaveUndetectedLag(waiting)
 }
 
-// catchesUp reports whether duplicates will be within the budget once pending checkpoints are committed. The first argument is the range
-// of duplicates at that point. While replication lags, only its minimum counts, because new offset syncs will narrow the range.
-func catchesUp(later *finding.CountRange, waits bool, budget int64) bool {
+// willDuplicatesFitLimit reports whether the number of duplicates will be at most budget (--max-duplicates) once the
+// pending checkpoints are committed. later is the range of duplicates at that point. While replication lags (waits is
+// true), only the minimum of that range counts, because new offset syncs will narrow it.
+func willDuplicatesFitLimit(later *finding.CountRange, waits bool, budget int64) bool {
 	return later.IsAtMost(budget) || waits && later != nil && later.Min <= budget
 }
 
@@ -164,7 +166,7 @@ func groupOutcomes(rows []finding.PartitionResult) []finding.GroupOutcome {
 		}
 		if r.Outcome == g.Outcome {
 			if g.Affected++; g.Affected > 1 {
-				worst[n] = mergeRows(worst[n], r)
+				worst[n] = mergePartitionResults(worst[n], r)
 			}
 		}
 		g.Duplicates.Add(r.Resume.Duplicates)
@@ -194,8 +196,8 @@ func pendingRank(stalled, awaitsOffset bool) (rank int) {
 	return rank
 }
 
-// mergeRows combines two partitions of a group that have the same failover outcome into one result, from which groupText is written.
-func mergeRows(a, b *finding.PartitionResult) *finding.PartitionResult {
+// mergePartitionResults combines two partitions of a group that have the same failover outcome into one result, from which groupText is written.
+func mergePartitionResults(a, b *finding.PartitionResult) *finding.PartitionResult {
 	if a.Outcome == finding.OutcomePending && pendingRank(b.Resume.Stalled, awaitsFirstOffset(b)) > pendingRank(a.Resume.Stalled, awaitsFirstOffset(a)) {
 		return b
 	}
@@ -220,7 +222,7 @@ func groupText(g *finding.GroupOutcome, worst *finding.PartitionResult) string {
 		if g.Moved {
 			return "has moved to " + target
 		}
-		return "would resume correctly: " + resumeCounts(g.Duplicates, g.AssumesRepeats)
+		return "would resume correctly: " + resumeCountsText(g.Duplicates, g.AssumesRepeats)
 	case finding.OutcomePending:
 		if w.Duplicates == nil {
 			return "has no offset on " + target + " yet: " + w.Why + dueText(w)
@@ -292,7 +294,7 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 	worst := r.Groups[0]
 	s.Outcome = worst.Outcome
 	resume := "would resume correctly on " + targetOf(r.Groups)
-	counts := resumeCounts(s.Duplicates, slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.AssumesRepeats }))
+	counts := resumeCountsText(s.Duplicates, slices.ContainsFunc(r.Groups, func(g finding.GroupOutcome) bool { return g.AssumesRepeats }))
 	switch {
 	case s.ExpectedGroups == 1 && s.ResumingGroups == 1 && worst.Moved:
 		setSummaryText(s, "group "+worst.Group+" "+worst.Text, "", "")
@@ -366,7 +368,7 @@ func isProvenHealthy(r *finding.Report) bool {
 	})
 }
 
-func resumeCounts(duplicates *finding.CountRange, assumesRepeats bool) string {
+func resumeCountsText(duplicates *finding.CountRange, assumesRepeats bool) string {
 	if assumesRepeats {
 		return "0 skipped unless the target has other producers, " + countText(duplicates, "duplicate")
 	}

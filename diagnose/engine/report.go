@@ -43,13 +43,13 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 		r.SkippedGroups = append(r.SkippedGroups, f.SkippedGroups...)
 		rows := all[i]
 		if r.Workaround == nil {
-			r.Workaround = workaround(rows)
+			r.Workaround = translateWorkaround(rows)
 		}
-		r.Summary.NeedsRecords = r.Summary.NeedsRecords || slices.ContainsFunc(rows, needsRecords)
+		r.Summary.NeedsRecords = r.Summary.NeedsRecords || slices.ContainsFunc(rows, needsRecordComparison)
 		e.addComparedOffsets(rows)
-		e.addAssumedRepeats(rows)
+		e.addAssumedDuplicates(rows)
 		r.Stages = append(r.Stages, stageStatuses(f, r, rows)...)
-		r.Trees = append(r.Trees, tree(f, rows))
+		r.Trees = append(r.Trees, buildDecisionTree(f, rows))
 		for n := range rows {
 			if beginsGroup := n == 0 || rows[n].result.Group != rows[n-1].result.Group; beginsGroup {
 				groups++
@@ -60,19 +60,21 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	r.NotChecked = append(r.NotChecked, e.notChecked...)
 	r.Groups = groupOutcomes(r.Partitions)
 	addFixedReleases(model, r.Findings)
-	leadWithWorstLoss(r)
+	moveWorstLossFirst(r)
 	r.PastedInputs, r.NextCommand = describePastedInputs(model), nextCommand(model)
 	if len(r.Partitions) == 0 && len(r.Findings) > 0 && r.Findings[0].Log != "" && r.Findings[0].Severity == finding.Error {
 		r.NextCommand = nil // the log has named the fault, and the groups' offsets would add nothing
 	}
 	summarizeOutcomes(r, maxDuplicates(model.Snap))
-	summarise(r, groups)
+	summarizeVerdict(r, groups)
 	return r
 }
 
-// leadWithWorstLoss moves the finding behind the worst loss to the front, if the first finding is no more severe and explains no loss.
-// Findings about replication, a connector or mm2doctor's own connection stay first, because the other fixes depend on them.
-func leadWithWorstLoss(r *finding.Report) {
+// moveWorstLossFirst moves the finding that explains the worst failover outcome, such as skipped records, to the front
+// of the report. It does so only if the first finding has the same severity and explains no such outcome itself.
+// Findings about replication, a connector or mm2doctor's own connection stay first, because the other fixes depend on
+// them.
+func moveWorstLossFirst(r *finding.Report) {
 	if len(r.Findings) < 2 || r.Findings[0].Stage <= finding.StageReplication || r.Findings[0].Subject.Connector != "" {
 		return
 	}
@@ -121,7 +123,7 @@ func buildRows(f *flow.Flow, e *engine, into []finding.PartitionResult) []assess
 		*row = baseRow(f, partition, a, usual)
 		top := e.statusFinding(partition, a, own[subjectKey{f.Name(), partition.Group, partition.Topic, partition.Part}], wide)
 		if a.disposition != finding.DispositionIntended && (top == nil || top.finding.Severity < finding.Error) {
-			top = cmp.Or(e.missingState(wide[subjectKey{f.Name(), partition.Group, "", -1}]), top)
+			top = cmp.Or(e.missingStreamsState(wide[subjectKey{f.Name(), partition.Group, "", -1}]), top)
 		}
 		if top != nil && top.acceptReason != "" {
 			row.Status, row.Disposition, row.Note = top.finding.CodeText, finding.DispositionIntended, acceptedPrefix+top.acceptReason
@@ -142,14 +144,14 @@ func buildRows(f *flow.Flow, e *engine, into []finding.PartitionResult) []assess
 			row.Status = statusUnknown
 			row.Disposition = finding.DispositionUnknown
 			a.unknownReason = &snapshot.UnknownReason{Code: "undetermined", Why: a.note + ", and no cause was found"}
-			if reason := startupUnknown(f, e, partition, a.stage); reason != nil {
+			if reason := startupUnknownReason(f, e, partition, a.stage); reason != nil {
 				a.unknownReason = reason
 			} else if a.stage == finding.StageOffsetSyncs || a.stage == finding.StageReplication {
 				row.Status, row.Disposition = statusPending, finding.DispositionExpected // no check found a fault, so assume that the flow has just started
 			}
 		}
 		row.Outcome, row.Resume = outcomeOf(partition, row.Status, cmp.Or(row.Note, a.note), top, maxDuplicates(e.model.Snap))
-		if c := e.unexplained(partition, row, top); c != nil {
+		if c := e.reportUnexplainedOutcome(partition, row, top); c != nil {
 			row.Status, row.Disposition = c.finding.CodeText, finding.DispositionFaulty
 		}
 		row.Duplicates, row.SkippedRecords, row.Unreplicated = exactValue(row.Resume.Duplicates), exactValue(row.Resume.Skipped), exactValue(row.Resume.Unreplicated)
@@ -164,8 +166,8 @@ func buildRows(f *flow.Flow, e *engine, into []finding.PartitionResult) []assess
 	return out
 }
 
-// startupUnknown returns why it is unknown whether a flow is broken or has only just started. It returns nil if that is known.
-func startupUnknown(f *flow.Flow, e *engine, row flow.GroupPartition, l finding.Stage) *snapshot.UnknownReason {
+// startupUnknownReason returns why it is unknown whether a flow is broken or has only just started. It returns nil if that is known.
+func startupUnknownReason(f *flow.Flow, e *engine, row flow.GroupPartition, l finding.Stage) *snapshot.UnknownReason {
 	switch {
 	case l != finding.StageOffsetSyncs && l != finding.StageReplication:
 		return nil
@@ -238,7 +240,7 @@ func baseRow(f *flow.Flow, partition flow.GroupPartition, a assessment, usual ma
 	if cv, st := c.Get(); st == snapshot.Known {
 		row.Checkpoint = snapshot.KnownFact(finding.OffsetPair{Upstream: cv.Upstream, Downstream: cv.Downstream})
 	} else {
-		row.Checkpoint = reportFact(recast[finding.OffsetPair](c), "checkpoint", unknown)
+		row.Checkpoint = reportFact(convertMissingFact[finding.OffsetPair](c), "checkpoint", unknown)
 	}
 	if sourceOffset, st := partition.SourceOffset().Get(); st == snapshot.Known && sourceOffset >= 0 {
 		fillTranslation(partition, sourceOffset, &row, unknown)
@@ -284,7 +286,8 @@ func reportFact[T any](f snapshot.Fact[T], name string, unknown map[string]strin
 	return f
 }
 
-func recast[T, F any](f snapshot.Fact[F]) snapshot.Fact[T] {
+// convertMissingFact converts an absent or unknown Fact to one of another type, keeping its state and reason.
+func convertMissingFact[T, F any](f snapshot.Fact[F]) snapshot.Fact[T] {
 	if f.Absent() {
 		return snapshot.AbsentFact[T]()
 	}
@@ -308,14 +311,16 @@ func (e *engine) recordUnknownRow(f *flow.Flow, row flow.GroupPartition, a asses
 		Subject: &s,
 		Count:   1,
 		Why:     a.unknownReason.String(),
-		Needs:   decidedBy(f, a),
+		Needs:   neededToDecideText(f, a),
 	}
 	if o := e.countNotChecked(n); o.Subject == nil {
 		o.Subject, o.Needs = n.Subject, n.Needs
 	}
 }
 
-func decidedBy(f *flow.Flow, a assessment) string {
+// neededToDecideText returns what the user must supply or check so that the unknown status of a group partition can be
+// determined, or "".
+func neededToDecideText(f *flow.Flow, a assessment) string {
 	switch {
 	case a.unknownReason != nil && a.unknownReason.Code == "denied":
 		return "the ACL named in MM2D-003"
@@ -438,7 +443,8 @@ func sortRows(rows []finding.PartitionResult) {
 	})
 }
 
-func summarise(r *finding.Report, groups int) {
+// summarizeVerdict counts the report's findings, and sets its verdict and first broken stage.
+func summarizeVerdict(r *finding.Report, groups int) {
 	s := &r.Summary
 	s.FirstBrokenStage, s.Groups, s.Partitions, s.NotChecked = finding.StageNone, groups, len(r.Partitions), len(r.NotChecked)
 	first := finding.Stage(99)

@@ -103,7 +103,7 @@ func (e *engine) checkGroupExists(f *flow.Flow, m flow.NamePattern) {
 	if known != snapshot.Known || !complete {
 		fd.Cause += "; the listing may be incomplete: " + f.Src.GroupsComplete.Reason().String()
 	}
-	e.add(&groupNotOnSource, flow.CheckSubject{Flow: f, Group: m.Text}, wordedProblem{finding: fd})
+	e.add(&groupNotOnSource, flow.CheckSubject{Flow: f, Group: m.Text}, prebuiltProblem{finding: fd})
 }
 
 func (e *engine) checkTopicExists(f *flow.Flow, m flow.NamePattern) {
@@ -134,5 +134,5 @@ func (e *engine) checkTopicExists(f *flow.Flow, m flow.NamePattern) {
 	if reason := f.Src.TopicsComplete.Reason(); reason != nil {
 		fd.Cause += "; the listing may be incomplete: " + reason.String()
 	}
-	e.add(&topicNotOnSource, flow.CheckSubject{Flow: f, Topic: m.Text}, wordedProblem{finding: fd})
+	e.add(&topicNotOnSource, flow.CheckSubject{Flow: f, Topic: m.Text}, prebuiltProblem{finding: fd})
 }

@@ -36,7 +36,7 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 	e.run(slices.DeleteFunc(allChecks(), func(c check.Check) bool { return o.OnlyCodes != nil && !slices.Contains(o.OnlyCodes, c.Code) }))
 	e.checkRequestedNames(groups, topics)
 	e.checkExpectations(o.Expect, groups, topics)
-	e.foldKnownBugs()
+	e.mergeKnownBugsIntoSymptoms()
 	e.linkCauses()
 	e.mergeLintFindings()
 	e.applyUserOverrides(o)

@@ -23,7 +23,7 @@ func stageStatuses(f *flow.Flow, r *finding.Report, rows []assessedPartition) []
 	for i := range out {
 		l := finding.Stage(i)
 		out[i] = finding.StageStatus{Flow: f.Name(), Stage: l, Name: stageNames[i], Status: stageStatus(f, l, r, rows)}
-		if code := blockedBy(l, rows, r); out[i].Status != "broken" && code != "" {
+		if code := blockingErrorCode(l, rows, r); out[i].Status != "broken" && code != "" {
 			out[i].Status, out[i].Codes = "broken", []string{code}
 		}
 		for _, fd := range r.Findings {
@@ -55,8 +55,8 @@ func causesErrorAtStage(fd finding.Finding, l finding.Stage) bool {
 	})
 }
 
-// blockedBy returns the code of an error at an earlier pipeline stage that blocks a checkpoint or commit, or "" if there is none.
-func blockedBy(l finding.Stage, rows []assessedPartition, r *finding.Report) string {
+// blockingErrorCode returns the code of an error at an earlier pipeline stage that blocks a checkpoint or commit, or "" if there is none.
+func blockingErrorCode(l finding.Stage, rows []assessedPartition, r *finding.Report) string {
 	if l != finding.StageCheckpoints && l != finding.StageCommit {
 		return ""
 	}
@@ -349,6 +349,8 @@ func newestAgeText(ms, now int64) string {
 	return ", last change " + finding.FormatAge(now-ms) + " ago"
 }
 
+// isChecked reports whether a group partition counts in the summary of a stage: it is neither excluded on purpose nor a
+// placeholder for a group whose offsets are unknown.
 func isChecked(j assessedPartition) bool {
 	return j.result.Disposition != finding.DispositionIntended && j.partition.Part >= 0
 }

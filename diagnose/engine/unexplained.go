@@ -16,9 +16,9 @@ import (
 // dataLossCodes lists the warnings that become errors if they leave a group's unread records missing from the target.
 var dataLossCodes = []finding.Code{codes.OffsetSyncRewound, codes.ReplicatedFromTheMiddle, codes.OffsetFromEarlierTopic, codes.TargetRetentionShorter}
 
-// unexplained reports a bad failover outcome that no warning or error explains. It raises the partition's existing finding to a warning,
-// or else adds a new finding. It returns the raised or added finding, or nil.
-func (e *engine) unexplained(partition flow.GroupPartition, row *finding.PartitionResult, cause *candidate) *candidate {
+// reportUnexplainedOutcome reports a bad failover outcome that no warning or error explains. It raises the partition's
+// existing finding to a warning, or else adds a new finding. It returns the raised or added finding, or nil.
+func (e *engine) reportUnexplainedOutcome(partition flow.GroupPartition, row *finding.PartitionResult, cause *candidate) *candidate {
 	if cause != nil && cause.finding.Severity >= finding.Warning {
 		if row.Resume.Missing != nil && !cause.severityOverridden && slices.Contains(dataLossCodes, cause.finding.Code) {
 			cause.finding.Severity = finding.Error
@@ -49,7 +49,7 @@ func (e *engine) unexplained(partition flow.GroupPartition, row *finding.Partiti
 	fd := &finding.Finding{
 		Severity:        severity,
 		Observed:        finding.NamedValues{{Name: "U", Value: sourceOffset}, flow.TargetOffsetEvidence(t, st == snapshot.Known), {Name: "position in the copy", Value: "between " + partition.OffsetBounds(sourceOffset).String()}},
-		Cause:           fmt.Sprintf("the group %s, and no known cause explains it. Checked: %s", consequence(row), ruledOutCauses(partition)),
+		Cause:           fmt.Sprintf("the group %s, and no known cause explains it. Checked: %s", outcomeText(row), ruledOutCauses(partition)),
 		Consequence:     "This group would not resume correctly after a failover now.",
 		ConfirmCommands: []finding.SuggestedCommand{repair.DescribeGroupCommand(f.Src, partition.Group), repair.DescribeGroupCommand(f.Dst, partition.Group), repair.ConsumeOffsetSyncsCommand(f), repair.ConsumeCheckpointsCommand(f)},
 	}
@@ -81,7 +81,7 @@ func (unexplainedOutcome) Fixes(m check.MergedFinding) []repair.Fix {
 	return repair.KafkaFix(text, 0, repair.CaptureSnapshotStep(m.Flow), review)
 }
 
-func consequence(row *finding.PartitionResult) string {
+func outcomeText(row *finding.PartitionResult) string {
 	g := groupOutcomes([]finding.PartitionResult{*row})
 	return g[0].Text
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// workaround returns a `translate` command that sets exact target offsets by comparing records, or nil if it would help no group.
-func workaround(rows []assessedPartition) *finding.FixStep {
+// translateWorkaround returns a `translate` command that sets exact target offsets by comparing records, or nil if it would help no group.
+func translateWorkaround(rows []assessedPartition) *finding.FixStep {
 	var f *flow.Flow
 	var groups []string
 	others, lowers, mayUndoProgress := false, false, false
@@ -40,7 +40,8 @@ func workaround(rows []assessedPartition) *finding.FixStep {
 	if len(groups) > maxGroupFlags {
 		args = nil // without --group, translate covers all groups; it leaves correct offsets unchanged
 	}
-	// Never let the command rewind groups that may have consumed on the target. Without the flag, translate explains the choice.
+	// Do not add --allow-rewind if the command would rewind groups that may have consumed on the target. Without that
+	// flag, translate explains the choice to the user.
 	if touchesOthers := others && args == nil; lowers && !touchesOthers && !mayUndoProgress {
 		args = append(args, "--allow-rewind", "")
 	}
@@ -74,17 +75,17 @@ func translateHelps(j *assessedPartition) bool {
 	switch j.result.Outcome {
 	case finding.OutcomeNoOffset, finding.OutcomeSkipsRecords, finding.OutcomeDuplicates:
 	default:
-		// An unconfirmed offset that MirrorMaker 2 did not commit may come from translate or follow: --records confirms it, not another
-		// translate.
+		// A target offset above the checkpoint may already have been set by mm2doctor translate or follow. Running
+		// translate again would not help; diagnose --records can confirm the offset.
 		checkpoint := j.partition.Checkpoint().ValueOr(snapshot.Checkpoint{Downstream: -1})
-		if !needsRecords(*j) || j.partition.TargetOffset().ValueOr(-1) > checkpoint.Downstream {
+		if !needsRecordComparison(*j) || j.partition.TargetOffset().ValueOr(-1) > checkpoint.Downstream {
 			return false
 		}
 	}
 	return !slices.ContainsFunc(codesWithoutWorkaround, func(c finding.Code) bool { return j.result.Status == c.String() })
 }
 
-// needsRecords reports whether the offset syncs leave it open whether the target offset is correct, and comparing records would settle it.
-func needsRecords(j assessedPartition) bool {
+// needsRecordComparison reports whether the offset syncs leave it open whether the target offset is correct, and comparing records would settle it.
+func needsRecordComparison(j assessedPartition) bool {
 	return j.result.Outcome == finding.OutcomeUnknown && j.partition.PredictFailover().MissingField == "exact" && !j.partition.Flow.Model.IsFromPaste()
 }

@@ -26,13 +26,14 @@ type Event struct {
 	Message  string    `json:"message"`
 }
 
-// Log writes what has changed from round to round, as text or as one JSON object per line. A nil *Log writes nothing.
+// Log writes what has changed from one diagnosis to the next, as text or as one JSON object per line. A nil *Log writes
+// nothing.
 type Log struct {
 	Writer io.Writer
 	JSON   bool
 
 	mu       sync.Mutex
-	verdict  string // with the outcome
+	verdict  string // the verdict and failover outcome of the last diagnosis
 	failure  string
 	findings map[string]Event // the errors and warnings that were logged and have not cleared
 	stalled  map[string]bool  // by flow
@@ -47,7 +48,7 @@ func (l *Log) Write(e Event) {
 	defer l.mu.Unlock()
 	e.Time, e.Message = e.Time.UTC().Truncate(time.Second), finding.MaskURLPasswords(e.Message)
 	if l.JSON {
-		_ = json.NewEncoder(l.Writer).Encode(e) // the metrics go on without the log
+		_ = json.NewEncoder(l.Writer).Encode(e) // a failure to log must not stop the metrics
 		return
 	}
 	head := strings.ToUpper(cmp.Or(e.Verdict, e.Kind))
@@ -80,7 +81,8 @@ func (l *Log) failureChanges(s *Status) []Event {
 func (l *Log) verdictChanges(r *finding.Report) []Event {
 	before := l.verdict
 	outcome := r.Summary.Outcome
-	if outcome == finding.OutcomePending { // a busy flow goes back and forth between these two
+	// A healthy, busy flow alternates between the outcomes "pending" and "resumes", which is not worth logging.
+	if outcome == finding.OutcomePending {
 		outcome = finding.OutcomeResumes
 	}
 	if l.verdict = fmt.Sprint(r.Summary.Verdict, outcome); l.verdict == before || r.Summary.Verdict == "" {
@@ -97,7 +99,8 @@ func (l *Log) verdictChanges(r *finding.Report) []Event {
 	return []Event{{Kind: "verdict", Verdict: string(r.Summary.Verdict), Message: cmp.Or(message, "no consumer group to check")}}
 }
 
-// findingChanges calls a finding cleared only if its flow could be read: it also vanishes from the report if a cluster is down.
+// findingChanges returns an event for each error or warning that is new or has cleared. A finding counts as cleared
+// only if its flow could be read, because it also vanishes from the report while a cluster is down.
 func (l *Log) findingChanges(r *finding.Report) (events []Event) {
 	current := map[string]Event{}
 	for _, f := range r.Findings {

@@ -13,10 +13,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/prometheus"
 )
 
-// Server answers from the latest round alone: no request reaches Kafka.
+// Server serves the result of the latest diagnosis over HTTP: a page, metrics and a health check. An HTTP request never
+// causes a request to Kafka.
 type Server struct {
 	Watcher *Watcher // nil if nothing is diagnosed
-	// WriteOwnMetrics and Health belong to a command that does more than watch. Health replaces the default; both may be nil.
+	// WriteOwnMetrics and Health are for a command that does other work besides watching. WriteOwnMetrics adds that
+	// command's metrics to /metrics, and Health replaces the default check behind /healthz. Both may be nil.
 	WriteOwnMetrics func(io.Writer)
 	Health          func() (text string, isHealthy bool)
 }
@@ -46,14 +48,14 @@ func (s *Server) serveMetrics(w http.ResponseWriter, _ *http.Request) {
 		s.WriteOwnMetrics(w)
 	}
 	if status := s.status(); status != nil {
-		_ = render.WriteMetrics(w, status.Report, status.LastSuccess) // the client has gone
+		_ = render.WriteMetrics(w, status.Report, status.LastSuccess) // fails only if the HTTP client has gone
 	}
 }
 
 func (s *Server) serveHealth(w http.ResponseWriter, _ *http.Request) {
 	health := s.Health
 	if health == nil {
-		health = s.roundsHealth
+		health = s.defaultHealth
 	}
 	text, isHealthy := health()
 	if !isHealthy {
@@ -63,17 +65,19 @@ func (s *Server) serveHealth(w http.ResponseWriter, _ *http.Request) {
 	fmt.Fprintln(w, text)
 }
 
-// longestRound allows for several requests that wait for their timeout.
-const longestRound = 10 * time.Minute
+// maxDiagnosisDuration is how long one diagnosis may take before /healthz reports a failure. It allows for several
+// Kafka requests that time out.
+const maxDiagnosisDuration = 10 * time.Minute
 
-// roundsHealth says whether rounds keep finishing, whatever they find: restarting the process would not bring a cluster back.
-func (s *Server) roundsHealth() (text string, isHealthy bool) {
+// defaultHealth reports the process as healthy as long as diagnoses keep finishing, whatever they find. A failed health
+// check gets the process restarted, which would not repair a Kafka cluster.
+func (s *Server) defaultHealth() (text string, isHealthy bool) {
 	status, config := s.status(), s.Watcher.config
 	if status == nil {
 		return "the first round has not finished", false
 	}
 	age := config.Now().Sub(status.FinishedAt)
-	return fmt.Sprintf("the last round finished %s ago", age.Round(time.Second)), age < config.Interval+longestRound
+	return fmt.Sprintf("the last round finished %s ago", age.Round(time.Second)), age < config.Interval+maxDiagnosisDuration
 }
 
 func (s *Server) servePage(w http.ResponseWriter, _ *http.Request) {
@@ -93,5 +97,5 @@ func (s *Server) servePage(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	w.Header().Set("Cache-Control", "no-store")
 	w.Header().Set("X-Content-Type-Options", "nosniff")
-	_, _ = page.WriteTo(w) // the client has gone
+	_, _ = page.WriteTo(w) // fails only if the HTTP client has gone
 }

@@ -1,5 +1,6 @@
-// Package watch diagnoses flows at an interval for as long as it runs. It keeps what only shows over time, logs what changes, and serves
-// the latest result as metrics and as a page. It never writes to a cluster.
+// Package watch diagnoses flows at an interval for as long as it runs. It tracks what a single snapshot cannot show,
+// such as stalled replication, logs what changes, and serves the latest result as metrics and as a page. It never
+// writes to a cluster.
 package watch
 
 import (
@@ -18,7 +19,7 @@ import (
 const DefaultInterval = 30 * time.Second
 
 type Config struct {
-	Interval time.Duration // from the start of one round to the start of the next
+	Interval time.Duration // from the start of one diagnosis to the start of the next
 	Diagnose diagnose.Options
 	Log      *Log // may be nil
 	Now      func() time.Time
@@ -26,11 +27,13 @@ type Config struct {
 
 	// Open opens a session, at the start and whenever the configuration has changed. The Watcher closes it.
 	Open func(context.Context) (*session.Session, error)
-	// Beside, if not nil, runs alongside the rounds with its own copy of each session, until its context ends.
+	// Beside, if not nil, runs in its own goroutine while the Watcher diagnoses. It is started again for each new
+	// session, gets its own copy of that session, and must return when its context ends.
 	Beside func(context.Context, *session.Session)
 }
 
-// Status is the outcome of the latest round. It is never modified, so that requests can read it while the next round runs.
+// Status is the result of the latest diagnosis. It is never modified, so that HTTP handlers can read it while the next
+// diagnosis runs.
 type Status struct {
 	Report      *finding.Report // without partitions; without flows if Err is set
 	Err         error           // why there is no diagnosis
@@ -51,7 +54,7 @@ func (s *Status) failure() string {
 	return ""
 }
 
-// Watcher runs the rounds. Only Status may be called while Run runs.
+// Watcher diagnoses the flows at an interval. While Run is running, Status is the only method that may be called.
 type Watcher struct {
 	config Config
 	status atomic.Pointer[Status]
@@ -64,16 +67,16 @@ type Watcher struct {
 
 func New(c Config) *Watcher { return &Watcher{config: c, lag: lagHistory{}} }
 
-// Status returns nil until the first round has finished.
+// Status returns the result of the latest diagnosis, or nil until the first one has finished.
 func (w *Watcher) Status() *Status { return w.status.Load() }
 
-// Run runs rounds until ctx ends, which is not an error. It fails only if the first round shows that the input is wrong; a cluster that is
-// absent is reported and tried again.
+// Run diagnoses repeatedly until ctx ends, and then returns nil. It returns an error only if the first diagnosis shows
+// that the input is wrong. An unreachable cluster is reported and tried again.
 func (w *Watcher) Run(ctx context.Context) error {
 	defer w.closeSession()
 	for {
 		start := w.config.Now()
-		status := w.round(ctx)
+		status := w.diagnoseOnce(ctx)
 		if ctx.Err() != nil {
 			return nil
 		}
@@ -93,28 +96,30 @@ func (w *Watcher) Run(ctx context.Context) error {
 	}
 }
 
-func (w *Watcher) round(ctx context.Context) *Status {
+func (w *Watcher) diagnoseOnce(ctx context.Context) *Status {
 	status := &Status{Report: &finding.Report{}}
-	if err := w.openIfDue(ctx); w.session == nil {
+	if err := w.openSessionIfNeeded(ctx); w.session == nil {
 		status.Err = err
 	} else {
 		status.ReloadErr = err
 		var result *diagnose.Result
 		if result, status.Err = w.series.Next(ctx, w.session); status.Err == nil {
 			status.Report = result.Report
-			status.Report.Partitions = nil // nothing that is served shows them, and they take most of a report's memory
+			// Neither the page nor the metrics show the partitions, and they take most of a report's memory.
+			status.Report.Partitions = nil
 			w.lag.refine(status.Report.Lag, result.Snapshot.TakenAt)
-			w.session.ReadPodLogs = status.Report.Summary.Verdict != finding.VerdictHealthy // they only explain faults, and are large
+			// Pod logs are large and only serve to explain problems, so do not read them while the flows are healthy.
+			w.session.ReadPodLogs = status.Report.Summary.Verdict != finding.VerdictHealthy
 		}
 	}
 	status.FinishedAt = w.config.Now()
-	status.carryOver(w.Status())
+	status.continueHistory(w.Status())
 	return status
 }
 
-// openIfDue opens a session if there is none, if the configuration has changed, or if it lacks flows or a Secret. After a failure
-// the old session stays in use.
-func (w *Watcher) openIfDue(ctx context.Context) error {
+// openSessionIfNeeded opens a session if there is none, if the configuration has changed, or if the current session
+// lacks flows or a Kubernetes Secret. If opening fails, the old session stays in use.
+func (w *Watcher) openSessionIfNeeded(ctx context.Context) error {
 	hasChanged := w.session != nil && w.session.HasConfigurationChanged(ctx)
 	if w.session != nil && !hasChanged && !w.session.IsIncomplete() {
 		return nil
@@ -166,8 +171,9 @@ const (
 	sampleStep = 10 * time.Second
 )
 
-// carryOver continues the history of the previous status, which may be nil. A flow that is no longer configured loses its history.
-func (s *Status) carryOver(previous *Status) {
+// continueHistory copies LastSuccess and Samples from the previous status, which may be nil, and adds the values of
+// this diagnosis. It drops the history of a flow that is no longer configured.
+func (s *Status) continueHistory(previous *Status) {
 	s.LastSuccess, s.Samples = map[string]time.Time{}, map[string][]finding.LagSample{}
 	if previous != nil {
 		maps.Copy(s.LastSuccess, previous.LastSuccess)

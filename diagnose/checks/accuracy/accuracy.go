@@ -19,8 +19,9 @@ var Checks = []check.Check{
 // manual correction.
 const kindCommitOnly = "in the group"
 
-// upgradeAndRebuild is the fix for a wrong offset that versions before 3.4.1 would compute again.
-func upgradeAndRebuild(m check.MergedFinding) []repair.Fix {
+// upgradeAndRebuildCheckpointsFix returns a fix that upgrades MirrorMaker 2 and rebuilds the checkpoints. Without the
+// upgrade, a version before 3.4.1 would compute the same wrong offset again.
+func upgradeAndRebuildCheckpointsFix(m check.MergedFinding) []repair.Fix {
 	return []repair.Fix{repair.RebuildCheckpointsFix(m.Flow, m.GroupPartitions(), true)}
 }
 
@@ -39,9 +40,9 @@ func addTargetOffsetAndLogEnd(fd *finding.Finding, row flow.GroupPartition) {
 	}
 }
 
-func syncPair(s snapshot.Sync) string { return fmt.Sprintf("%d -> %d", s.Upstream, s.Downstream) }
-func syncWithOffset(s snapshot.Sync) string {
-	return fmt.Sprintf("%s (offset %d)", syncPair(s), s.Offset)
+func formatSync(s snapshot.Sync) string { return fmt.Sprintf("%d -> %d", s.Upstream, s.Downstream) }
+func formatSyncWithOffset(s snapshot.Sync) string {
+	return fmt.Sprintf("%s (offset %d)", formatSync(s), s.Offset)
 }
 
 func logEndsCommand(c *flow.Cluster, topic string) finding.SuggestedCommand {

@@ -19,7 +19,7 @@ var replicationLoop = check.Check{
 	Code:          codes.FailbackReinjects,
 	OptionalFacts: finding.OtherFlows,
 	Applies:       isIdentityPair,
-	SkipReason:    loopUnknown,
+	SkipReason:    loopUnknownReason,
 }.OnFlow(findLoopingTopics)
 
 // isIdentityPair reports whether the flow and its reverse flow both use an identity replication policy, which has no
@@ -32,9 +32,9 @@ func isIdentityPair(_ *flow.Model, s flow.CheckSubject) bool {
 	return s.Flow.EffectiveReplicationPolicy().KeepsNames() && reverse.EffectiveReplicationPolicy().KeepsNames()
 }
 
-// loopUnknown returns why a replication loop cannot be proven: settings or topics are unknown, or a transform may drop
+// loopUnknownReason returns why a replication loop cannot be proven: settings or topics are unknown, or a transform may drop
 // returning records.
-func loopUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+func loopUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	for _, f := range []*flow.Flow{s.Flow, s.Flow.ReverseFlow()} {
 		if reason := f.Settings().UnknownReason; reason != nil {
 			return reason

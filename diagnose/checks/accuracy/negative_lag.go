@@ -16,32 +16,34 @@ var negativeLag = check.Check{
 	Granularity:   finding.PerGroupPartition,
 	RequiredFacts: finding.TargetOffset | finding.TargetLogOffsets,
 	Applies:       flow.MayPassCheckpointFilters,
-	SkipReason:    replicationPending,
+	SkipReason:    replicationPendingReason,
 }.OnRow(findNegativeLag)
 
 // findNegativeLag reports a target offset beyond the log end. This is not a race: the log end is read after the offset,
 // and only grows.
 func findNegativeLag(row flow.GroupPartition) check.Problem {
-	if p, ok := beyondLogEnd(row); ok {
+	if p, ok := checkBeyondLogEnd(row); ok {
 		return p
 	}
 	return nil
 }
 
-func beyondLogEnd(row flow.GroupPartition) (offsetBeyondLogEnd, bool) {
+// checkBeyondLogEnd returns the group's committed offset on the target and the target's log end offset. The boolean is
+// true if both are known and the committed offset is the higher one.
+func checkBeyondLogEnd(row flow.GroupPartition) (offsetBeyondLogEnd, bool) {
 	offset, hasOffset := row.TargetOffset().Value()
 	end, hasEnd := row.TargetLogEndOffset()
 	return offsetBeyondLogEnd{row: row, offset: offset, end: end}, hasOffset && hasEnd && offset > end
 }
 
-func replicationPending(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+func replicationPendingReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	return TargetOffsetAwaitsReplicationReason(s.Row)
 }
 
 // TargetOffsetAwaitsReplicationReason returns why the target offset cannot be judged yet: it is beyond the log end
 // offset, but replication may still catch up with it. Otherwise it returns nil.
 func TargetOffsetAwaitsReplicationReason(row flow.GroupPartition) *snapshot.UnknownReason {
-	p, isBeyond := beyondLogEnd(row)
+	p, isBeyond := checkBeyondLogEnd(row)
 	if !isBeyond || isReplicatedUpTo(row, row.SourceOffset().ValueOr(flow.UnboundedOffset)) {
 		return nil
 	}

@@ -66,8 +66,9 @@ func mayLeaveUntranslated(f *flow.Flow) bool {
 	return f.PossibleReleases().TranslationGenerations.Has(mm2.Gen24)
 }
 
-// describeUntranslated adds what the findings about a checkpoint and about a commit have in common.
-func describeUntranslated(fd *finding.Finding, what string, row flow.GroupPartition, limit upperLimit) {
+// describeUntranslated fills in the cause, consequence, evidence and commands of a finding about an offset that was not
+// translated. what says which offset that is: "the checkpoint" or "the target offset".
+func describeUntranslated(fd *finding.Finding, what string, row flow.GroupPartition, limit targetOffsetLimit) {
 	f := row.Flow
 	fd.Cause = fmt.Sprintf("%s equals the untranslated source offset %d, but %s", what, limit.sourceOffset, limit)
 	fd.Consequence = "The offset refers to a different record on " + f.Target + ", or to none: consumers skip " +
@@ -83,7 +84,7 @@ func describeUntranslated(fd *finding.Finding, what string, row flow.GroupPartit
 
 type untranslatedCheckpoint struct {
 	row   flow.GroupPartition
-	limit upperLimit
+	limit targetOffsetLimit
 }
 
 func (p untranslatedCheckpoint) Finding() *finding.Finding {
@@ -99,12 +100,15 @@ func (p untranslatedCheckpoint) Finding() *finding.Finding {
 	return fd
 }
 
-func (untranslatedCheckpoint) Fixes(m check.MergedFinding) []repair.Fix { return upgradeAndRebuild(m) }
+func (untranslatedCheckpoint) Fixes(m check.MergedFinding) []repair.Fix {
+	return upgradeAndRebuildCheckpointsFix(m)
+}
 
-// untranslatedCommit is an untranslated target offset that is not in the checkpoint.
+// untranslatedCommit is a committed offset on the target that equals the source offset and did not come from a
+// checkpoint.
 type untranslatedCommit struct {
 	row   flow.GroupPartition
-	limit upperLimit
+	limit targetOffsetLimit
 }
 
 func (p untranslatedCommit) Finding() *finding.Finding {

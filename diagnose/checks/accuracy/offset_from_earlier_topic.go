@@ -28,7 +28,7 @@ func findRecreatedTopic(row flow.GroupPartition) check.Problem {
 		return nil
 	}
 	evidence := flow.CachePerPartition(row, "remade", detectRecreation)
-	if !evidence.isOfSource() && !evidence.isOfTarget() {
+	if !evidence.showsSourceRecreated() && !evidence.showsTargetRecreated() {
 		return nil
 	}
 	return partitionOfRecreatedTopic{
@@ -46,7 +46,7 @@ func hasSourceAliasMismatch(f *flow.Flow) bool {
 	return other != nil && lacks == flow.SourceConnectorClass && other.Source != f.Source
 }
 
-// staleOffsets says which of a group's offsets must belong to the deleted topic.
+// staleOffsets says which of a group's offsets provably refer to the earlier, deleted version of a recreated topic.
 type staleOffsets struct {
 	sourceBeyondEnd      bool
 	targetBeyondEnd      bool
@@ -55,13 +55,13 @@ type staleOffsets struct {
 	translationBeyondEnd int64 // the offset that the next checkpoint would have; 0 if it is not beyond the end
 }
 
-func findStaleOffsets(row flow.GroupPartition, evidence recreation) (stale staleOffsets) {
+func findStaleOffsets(row flow.GroupPartition, evidence recreationEvidence) (stale staleOffsets) {
 	sourceOffset, hasSourceOffset := row.SourceOffset().Value()
-	if end, ok := row.SourcePartition().OrZero().End.Value(); ok && hasSourceOffset && evidence.isOfSource() {
+	if end, ok := row.SourcePartition().OrZero().End.Value(); ok && hasSourceOffset && evidence.showsSourceRecreated() {
 		stale.sourceBeyondEnd = sourceOffset > end
 	}
 	end, ok := row.TargetLogEndOffset()
-	if !ok || !evidence.isOfTarget() {
+	if !ok || !evidence.showsTargetRecreated() {
 		return stale
 	}
 
@@ -85,19 +85,19 @@ func findStaleOffsets(row flow.GroupPartition, evidence recreation) (stale stale
 
 type partitionOfRecreatedTopic struct {
 	row      flow.GroupPartition
-	evidence recreation
+	evidence recreationEvidence
 	stale    staleOffsets
 	resumes  bool // the group is known to resume correctly on the target
 }
 
-// IsProvenByTopicID reports whether p is a recreated topic whose ID has changed. Offset syncs alone can also look like
-// a recreated topic when they describe another one.
+// IsProvenByTopicID reports whether p is a finding about a recreated topic that a changed topic ID proves. Evidence
+// from offset syncs is weaker: syncs that describe a different topic look the same as those of a deleted one.
 func IsProvenByTopicID(p check.Problem) bool {
 	recreated, ok := p.(partitionOfRecreatedTopic)
 	return ok && (recreated.evidence.sourceID != nil || recreated.evidence.targetID != nil)
 }
 
-// Kinds of the finding. Each needs a different fix.
+// Kinds of the finding about a recreated topic. Each kind needs a different fix.
 const (
 	kindOldSource = "of the old source" // an offset refers to the deleted source topic
 	kindOldTarget = "of the old copy"   // an offset refers to the deleted target topic
@@ -108,7 +108,7 @@ const (
 
 func (p partitionOfRecreatedTopic) kind() string {
 	switch hasStaleOffset := p.stale != (staleOffsets{}); {
-	case hasStaleOffset && p.evidence.isOfTarget():
+	case hasStaleOffset && p.evidence.showsTargetRecreated():
 		return kindOldTarget
 	case hasStaleOffset:
 		return kindOldSource
@@ -161,7 +161,7 @@ func (s staleOffsets) describe(row flow.GroupPartition) string {
 	}
 	if s.targetSkips != nil {
 		add("offset %d on %s belongs to the old target topic: offset sync %s maps %d to at most %d",
-			targetOffset, f.Target, syncPair(*s.targetSkips), sourceOffset, s.targetSkips.Downstream)
+			targetOffset, f.Target, formatSync(*s.targetSkips), sourceOffset, s.targetSkips.Downstream)
 	}
 	if s.checkpointBeyondEnd {
 		add("checkpoint offset %d is beyond the log end offset of the target topic", row.Checkpoint().OrZero().Downstream)
@@ -177,7 +177,7 @@ func (p partitionOfRecreatedTopic) Fixes(m check.MergedFinding) []repair.Fix {
 	f, rows := m.Flow, m.GroupPartitions()
 	switch p.kind() {
 	case kindOldSource:
-		return resetOnSource(f, rows)
+		return resetOnSourceFix(f, rows)
 	case kindOldTarget:
 		return []repair.Fix{repair.ReplicateFromStartFix(f, repair.RecreatedTargetPartitions(f, rows))}
 	case kindNotTranslated:
@@ -191,7 +191,7 @@ func (p partitionOfRecreatedTopic) Fixes(m check.MergedFinding) []repair.Fix {
 	return repair.MM2Fix(text, 0)
 }
 
-func resetOnSource(f *flow.Flow, rows []flow.GroupPartition) []repair.Fix {
+func resetOnSourceFix(f *flow.Flow, rows []flow.GroupPartition) []repair.Fix {
 	var steps []repair.Step
 	for _, row := range rows {
 		steps = append(steps, repair.ManualStep{

@@ -9,12 +9,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// recreation is the evidence that a topic was recreated or truncated after offset syncs or checkpoints were written.
+// recreationEvidence is the evidence that a topic was recreated or truncated after offset syncs or checkpoints were written.
 // A field is nil if its evidence was not found.
-type recreation struct {
+type recreationEvidence struct {
 	sourceID, targetID                *changedTopicID
 	beyondSourceEnd, beyondTargetEnd  *syncBeyondLogEnd
-	downstreamRewind                  *rewind
+	downstreamRewind                  *syncRewind
 	checkpointBeforeFirstTargetRecord *snapshot.Checkpoint
 }
 
@@ -25,19 +25,21 @@ type syncBeyondLogEnd struct {
 	end  int64
 }
 
-type rewind struct{ before, after snapshot.Sync }
+type syncRewind struct{ before, after snapshot.Sync }
 
-func (r recreation) isOfSource() bool { return r.sourceID != nil || r.beyondSourceEnd != nil }
+func (r recreationEvidence) showsSourceRecreated() bool {
+	return r.sourceID != nil || r.beyondSourceEnd != nil
+}
 
-func (r recreation) isOfTarget() bool {
+func (r recreationEvidence) showsTargetRecreated() bool {
 	return r.targetID != nil || r.beyondTargetEnd != nil || r.downstreamRewind != nil ||
 		r.checkpointBeforeFirstTargetRecord != nil
 }
 
-// detectRecreation collects evidence that a topic was recreated. mm2doctor reads log end offsets after the offset
-// syncs, so a sync at or beyond the log end must refer to a deleted topic. A committed offset beyond it proves nothing:
-// a client can commit any value.
-func detectRecreation(row flow.GroupPartition) (r recreation) {
+// detectRecreation collects evidence that a topic was recreated. mm2doctor reads the log end offsets after the offset
+// syncs, so a sync at or beyond the log end offset must refer to a deleted topic. A committed offset beyond the log end
+// offset proves nothing, because a client can commit any value.
+func detectRecreation(row flow.GroupPartition) (r recreationEvidence) {
 	if before, ok := row.InPreviousSnapshot(); ok {
 		r.sourceID = compareTopicIDs(before.SourceTopic(), row.SourceTopic())
 		r.targetID = compareTopicIDs(before.TargetTopic(), row.TargetTopic())
@@ -50,11 +52,11 @@ func detectRecreation(row flow.GroupPartition) (r recreation) {
 	if end, ok := row.TargetLogEndOffset(); ok && highestDownstream.Downstream >= end {
 		r.beyondTargetEnd = &syncBeyondLogEnd{highestDownstream, end}
 	}
-	if r.isOfTarget() {
+	if r.showsTargetRecreated() {
 		return r
 	}
 	if wasTargetRewoundOnce(syncs) {
-		r.downstreamRewind = &rewind{syncs.LastRewind.Before, syncs.LastRewind.After}
+		r.downstreamRewind = &syncRewind{syncs.LastRewind.Before, syncs.LastRewind.After}
 	} else if c, ok := row.Checkpoint().Value(); ok && predatesTargetTopic(c, syncs) {
 		r.checkpointBeforeFirstTargetRecord = new(c)
 	}
@@ -96,8 +98,9 @@ func highestSyncs(syncs *snapshot.PartitionSyncs) (byUpstream, byDownstream snap
 }
 
 // wasTargetRewoundOnce reports whether the offset syncs went backwards exactly once, and only in the downstream offset.
-// If that happens repeatedly, two targets share an alias (MM2D-117). Two syncs with downstream offset 0 also count: up
-// to 3.4.0, a deleted target topic and its replacement may each have only that one sync.
+// That indicates a recreated target topic; if it happens repeatedly, two target clusters share an alias instead
+// (MM2D-117). Two consecutive syncs with downstream offset 0 also count as going backwards: up to 3.4.0, a deleted
+// target topic and its replacement may each have only that one sync.
 func wasTargetRewoundOnce(syncs *snapshot.PartitionSyncs) bool {
 	r := syncs.LastRewind
 	isOnce := syncs.Rewinds == 1 || syncs.DownstreamRewinds == 1
@@ -115,7 +118,7 @@ func predatesTargetTopic(c snapshot.Checkpoint, syncs *snapshot.PartitionSyncs) 
 }
 
 // describe sets the finding's cause and evidence.
-func (r recreation) describe(fd *finding.Finding, row flow.GroupPartition) {
+func (r recreationEvidence) describe(fd *finding.Finding, row flow.GroupPartition) {
 	f := row.Flow
 	var causes []string
 	if r.sourceID != nil {
@@ -129,20 +132,20 @@ func (r recreation) describe(fd *finding.Finding, row flow.GroupPartition) {
 	if b := r.beyondSourceEnd; b != nil {
 		causes = append(causes,
 			fmt.Sprintf(beyondEnd, b.sync.Upstream, row.Topic, row.Part, b.sync.Offset, f.Source, b.end, "source"))
-		fd.AddEvidence("sync", syncWithOffset(b.sync))
+		fd.AddEvidence("sync", formatSyncWithOffset(b.sync))
 		fd.AddEvidence("end on "+f.Source, b.end)
 	}
 	if b := r.beyondTargetEnd; b != nil {
 		causes = append(causes, fmt.Sprintf(beyondEnd,
 			b.sync.Downstream, row.TargetTopicName, row.Part, b.sync.Offset, f.Target, b.end, "target"))
-		fd.AddEvidence("sync", syncWithOffset(b.sync))
+		fd.AddEvidence("sync", formatSyncWithOffset(b.sync))
 		fd.AddEvidence("end of the copy", b.end)
 	}
 	if w := r.downstreamRewind; w != nil {
 		causes = append(causes, fmt.Sprintf("the upstream offset of the offset syncs advanced from %d to %d while "+
 			"the downstream offset dropped from %d to %d: the target topic was recreated or truncated in between",
 			w.before.Upstream, w.after.Upstream, w.before.Downstream, w.after.Downstream))
-		fd.AddEvidence("syncs", syncPair(w.before)+", then "+syncPair(w.after))
+		fd.AddEvidence("syncs", formatSync(w.before)+", then "+formatSync(w.after))
 	}
 	if c := r.checkpointBeforeFirstTargetRecord; c != nil {
 		causes = append(causes, fmt.Sprintf("the checkpoint %d -> %d was written before the first record of %s-%d "+
@@ -152,7 +155,7 @@ func (r recreation) describe(fd *finding.Finding, row flow.GroupPartition) {
 	fd.Cause = strings.Join(causes, "; ")
 }
 
-// describe adds the IDs as evidence, and returns the cause.
+// describe adds the old and the new topic ID to the finding's evidence, and returns the text for its cause.
 func (c changedTopicID) describe(fd *finding.Finding, topic, cluster string) string {
 	fd.AddEvidence("topic id on "+cluster, c.before+", now "+c.now)
 	return fmt.Sprintf("the ID of topic %s on %s has changed since the previous snapshot: it was deleted and recreated",

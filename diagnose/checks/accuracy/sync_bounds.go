@@ -33,8 +33,9 @@ func findSyncsSinceRewind(row flow.GroupPartition) []snapshot.Sync {
 	return out
 }
 
-// forEachSync visits the offset syncs that a snapshot keeps for a partition: the newest, the oldest, and those in the
-// OffsetSyncStore of either algorithm. It may visit one several times.
+// forEachSync visits the offset syncs that a snapshot keeps for a partition: the newest, the oldest, and those that
+// MirrorMaker 2's OffsetSyncStore would hold, both in 3.4.1 to 3.5.1 and in 3.5.2 and later. It may visit a sync
+// several times.
 func forEachSync(syncs *snapshot.PartitionSyncs, visit func(snapshot.Sync)) {
 	visit(syncs.Newest)
 	visit(syncs.Oldest)
@@ -72,8 +73,9 @@ func targetOffsetBounds(row flow.GroupPartition, syncs *snapshot.PartitionSyncs,
 	return min(low, high), high, true
 }
 
-// lowerBoundFromLaterRecords counts back from later offset syncs and from the log ends. If the target holds only
-// replicated records, two records are never more offsets apart on the target than on the source.
+// lowerBoundFromLaterRecords returns a lower bound for the target offset that corresponds to sourceOffset. It counts
+// back from later offset syncs and from the log end offsets. The bound is valid if the target holds only replicated
+// records, because two records are then never more offsets apart on the target than on the source.
 func lowerBoundFromLaterRecords(row flow.GroupPartition, syncs *snapshot.PartitionSyncs, sourceOffset int64) (low int64) {
 	for _, s := range syncsSinceRewind(row) {
 		if s.Upstream > sourceOffset {

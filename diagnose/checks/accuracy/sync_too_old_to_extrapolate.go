@@ -48,7 +48,7 @@ func findWrongExtrapolation(row flow.GroupPartition) check.Problem {
 func extrapolationBase(syncs *snapshot.PartitionSyncs, c snapshot.Checkpoint) (snapshot.Sync, bool) {
 	isBase := func(s *snapshot.Sync) bool {
 		distance := c.Upstream - s.Upstream
-		return distance > 1 && c.Downstream-s.Downstream == distance // every version adds 1
+		return distance > 1 && c.Downstream-s.Downstream == distance // a distance of 1 also fits 3.4.1+
 	}
 	if isBase(&syncs.Newest) {
 		return syncs.Newest, true
@@ -74,7 +74,7 @@ type wrongExtrapolation struct {
 	row        flow.GroupPartition
 	checkpoint snapshot.Checkpoint
 	base       snapshot.Sync
-	limit      upperLimit
+	limit      targetOffsetLimit
 }
 
 func (p wrongExtrapolation) Finding() *finding.Finding {
@@ -83,12 +83,12 @@ func (p wrongExtrapolation) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("the checkpoint translates source offset %d to %d, by taking offset sync %s and adding "+
 			"%d to both, but %s: source and target offsets have drifted since that sync (compaction, transactions, "+
-			"lost offset syncs)", c.Upstream, c.Downstream, syncPair(p.base), distance, p.limit),
+			"lost offset syncs)", c.Upstream, c.Downstream, formatSync(p.base), distance, p.limit),
 		Consequence: "Consumers that fail over skip records or are out of range (negative lag).",
 		Bugs:        []string{"KAFKA-12468"},
 	}
 	fd.AddEvidence("C", finding.FormatOffsetPair(c.Upstream, c.Downstream))
-	fd.AddEvidence("counted on from", syncWithOffset(p.base))
+	fd.AddEvidence("counted on from", formatSyncWithOffset(p.base))
 	fd.AddEvidence("distance", distance)
 	addTargetOffsetAndLogEnd(fd, p.row)
 	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f), repair.ConsumeCheckpointsCommand(f))
@@ -96,4 +96,6 @@ func (p wrongExtrapolation) Finding() *finding.Finding {
 	return fd
 }
 
-func (wrongExtrapolation) Fixes(m check.MergedFinding) []repair.Fix { return upgradeAndRebuild(m) }
+func (wrongExtrapolation) Fixes(m check.MergedFinding) []repair.Fix {
+	return upgradeAndRebuildCheckpointsFix(m)
+}

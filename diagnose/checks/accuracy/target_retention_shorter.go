@@ -50,7 +50,7 @@ func compareRetention(row flow.GroupPartition) (_ *shorterRetention, known bool)
 	known = true
 	for _, key := range []string{"retention.ms", "retention.bytes"} {
 		source, target := f.TopicSetting(f.Src, row.Topic, key), f.TopicSetting(f.Dst, row.TargetTopicName, key)
-		if onSource, onTarget := source.OrZero().Value, target.OrZero().Value; isShorter(onTarget, onSource) {
+		if onSource, onTarget := source.OrZero().Value, target.OrZero().Value; isShorterRetention(onTarget, onSource) {
 			return &shorterRetention{key, onSource, onTarget}, true
 		}
 		known = known && !source.Unknown() && !target.Unknown()
@@ -58,8 +58,8 @@ func compareRetention(row flow.GroupPartition) (_ *shorterRetention, known bool)
 	return nil, known
 }
 
-// isShorter reports whether retention a is lower than b, where -1 means unlimited.
-func isShorter(a, b string) bool {
+// isShorterRetention reports whether retention a is lower than b, where -1 means unlimited.
+func isShorterRetention(a, b string) bool {
 	x, errA := strconv.ParseInt(strings.TrimSpace(a), 10, 64)
 	y, errB := strconv.ParseInt(strings.TrimSpace(b), 10, 64)
 	if errA != nil || errB != nil || x < 0 {

@@ -7,38 +7,39 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// upperLimit is the highest target offset that a source offset can correspond to.
-type upperLimit struct {
+// targetOffsetLimit is the highest target offset that a source offset can correspond to.
+type targetOffsetLimit struct {
 	sourceOffset int64
 	logEnd       int64
 	sync         *snapshot.Sync // the offset sync that sets the limit; nil if the target's log end offset does
 }
 
-// exceededLimit returns the limit that proves targetOffset too high for sourceOffset: it is beyond the log end offset,
-// or it skips a record.
-func exceededLimit(row flow.GroupPartition, targetOffset, sourceOffset int64) (upperLimit, bool) {
+// exceededLimit reports whether targetOffset is provably too high for sourceOffset, and returns the limit that it
+// exceeds. The limit is either the target's log end offset, or an offset sync whose record the group has not consumed
+// and would skip.
+func exceededLimit(row flow.GroupPartition, targetOffset, sourceOffset int64) (targetOffsetLimit, bool) {
 	if end, ok := row.TargetLogEndOffset(); ok && targetOffset > end && isReplicatedUpTo(row, sourceOffset) {
-		return upperLimit{sourceOffset: sourceOffset, logEnd: end}, true
+		return targetOffsetLimit{sourceOffset: sourceOffset, logEnd: end}, true
 	}
 	syncs, ok := row.SyncSummary().Value()
 	if !ok {
-		return upperLimit{}, false
+		return targetOffsetLimit{}, false
 	}
 	spans := append([]snapshot.SyncStoreSlotSpan{{Sync: syncs.Newest}, {Sync: syncs.Oldest}}, syncs.TwoPointerSlots...)
 	for _, span := range spans {
 		if isSkipped(span.Sync, targetOffset, sourceOffset) {
-			return upperLimit{sourceOffset: sourceOffset, sync: new(span.Sync)}, true
+			return targetOffsetLimit{sourceOffset: sourceOffset, sync: new(span.Sync)}, true
 		}
 	}
-	return upperLimit{}, false
+	return targetOffsetLimit{}, false
 }
 
-func (l upperLimit) String() string {
+func (l targetOffsetLimit) String() string {
 	if l.sync == nil {
 		return fmt.Sprintf("the log end offset of the target topic is %d", l.logEnd)
 	}
 	return fmt.Sprintf("offset sync %s maps source offset %d to at most %d",
-		syncPair(*l.sync), l.sourceOffset, l.sync.Downstream)
+		formatSync(*l.sync), l.sourceOffset, l.sync.Downstream)
 }
 
 // isReplicatedUpTo reports whether all source records below the offset had been replicated when mm2doctor read the

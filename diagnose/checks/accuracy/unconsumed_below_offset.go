@@ -13,29 +13,32 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-// findPassedObstacle reports an offset below which the target has records that the group has not consumed and will not
-// get again. MirrorMaker 2 commits such offsets itself: it looks only at the nearest offset sync.
-func findPassedObstacle(row flow.GroupPartition) check.Problem {
+// findUnconsumedBelowOffset reports a target offset below which there are records that the group has not consumed, and
+// that do not appear again at a higher offset. MirrorMaker 2 commits such offsets itself, because it looks only at the
+// nearest offset sync.
+func findUnconsumedBelowOffset(row flow.GroupPartition) check.Problem {
 	failover := row.PredictFailover()
 	if failover.Outcome != finding.OutcomeSkipsRecords || failover.Obstacle == nil || failover.Obstacle.Skipped.Min == 0 {
 		return nil
 	}
-	return passedObstacle{row, failover.Obstacle}
+	return unconsumedBelowOffset{row, failover.Obstacle}
 }
 
-type passedObstacle struct {
+type unconsumedBelowOffset struct {
 	row      flow.GroupPartition
 	obstacle *flow.Obstacle
 }
 
-// obstacleKinds keeps findings with different obstacles apart, because their fixes differ.
+// obstacleKinds gives the finding's Kind for each reason why unconsumed records lie below a target offset. Findings of
+// different kinds are not merged, because their fixes differ. A "pass" is a repeated replication of the same source
+// records.
 var obstacleKinds = map[flow.ObstacleKind]string{
 	flow.UnfinishedPass:    "unfinished pass",
 	flow.AbandonedPass:     "abandoned pass",
 	flow.TargetOnlyRecords: "target-only records",
 }
 
-func (p passedObstacle) Finding() *finding.Finding {
+func (p unconsumedBelowOffset) Finding() *finding.Finding {
 	row, f, obstacle := p.row, p.row.Flow, p.obstacle
 	who := "A consumer that fails over"
 	if obstacle.Kind == flow.UnfinishedPass {
@@ -50,12 +53,12 @@ func (p passedObstacle) Finding() *finding.Finding {
 	fd.AddEvidence("U", row.SourceOffset().ValueOr(-1))
 	fd.AddEvidence("T", row.TargetOffset().ValueOr(-1))
 	fd.AddEvidence("safe offset", obstacle.Safe)
-	confirmSkip(fd, row)
+	addSkipConfirmCommands(fd, row)
 	return fd
 }
 
 // Fixes does not delete the checkpoints, because MirrorMaker 2 would translate the same offsets again.
-func (p passedObstacle) Fixes(m check.MergedFinding) (fixes []repair.Fix) {
+func (p unconsumedBelowOffset) Fixes(m check.MergedFinding) (fixes []repair.Fix) {
 	f, rows := m.Flow, m.GroupPartitions()
 	if p.obstacle.Kind == flow.UnfinishedPass {
 		wait := fmt.Sprintf("Keep MirrorMaker 2 running and the groups on %s until replication has caught up; "+

@@ -30,7 +30,7 @@ func findSkippedRecords(row flow.GroupPartition) check.Problem {
 	if end, ok := row.TargetLogEndOffset(); !ok || targetOffset > end {
 		return nil // an offset beyond the log end has its own finding (MM2D-401)
 	}
-	if p := findPassedObstacle(row); p != nil {
+	if p := findUnconsumedBelowOffset(row); p != nil {
 		return p
 	}
 	if row.SyncSummary().OrZero() == nil {
@@ -45,7 +45,7 @@ func findSkippedRecords(row flow.GroupPartition) check.Problem {
 	checkpoint, hasCheckpoint := row.Checkpoint().Value()
 	switch {
 	case !hasCheckpoint && row.MayHaveMoved():
-		return nil // the group's outcome states that doubt
+		return nil // the group may have failed over to the target, which its failover outcome already says
 	case !hasCheckpoint:
 		return skippingCommit{evidence}
 	case targetOffset > checkpoint.Downstream || sourceOffset < checkpoint.Upstream:
@@ -66,7 +66,7 @@ func (p skippedRecord) newFinding() *finding.Finding {
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("the offset on %s (%d) is past a record that the group has not consumed: offset sync %s "+
 			"maps its committed offset %d on %s to at most %d",
-			f.Target, p.targetOffset, syncPair(p.sync), p.sourceOffset, f.Source, p.sync.Downstream),
+			f.Target, p.targetOffset, formatSync(p.sync), p.sourceOffset, f.Source, p.sync.Downstream),
 		Consequence: fmt.Sprintf("A consumer that fails over skips at least %d offsets; they exist on %s but are "+
 			"never consumed.", atLeast, f.Target),
 	}
@@ -74,17 +74,18 @@ func (p skippedRecord) newFinding() *finding.Finding {
 	fd.AddEvidence("T", p.targetOffset)
 	fd.AddEvidence("sync", flow.FormatOffsetSync(p.sync))
 	fd.AddEvidence("skipped at least", atLeast)
-	confirmSkip(fd, p.row)
+	addSkipConfirmCommands(fd, p.row)
 	return fd
 }
 
-func confirmSkip(fd *finding.Finding, row flow.GroupPartition) {
+func addSkipConfirmCommands(fd *finding.Finding, row flow.GroupPartition) {
 	f := row.Flow
 	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f))
 	fd.Confirm(repair.DescribeGroupCommand(f.Dst, row.Group), repair.DescribeGroupCommand(f.Src, row.Group))
 }
 
-// skippingCheckpoint is a skip that is in the checkpoint too, so that the offset would be committed again.
+// skippingCheckpoint is a target offset that skips records and whose checkpoint skips them too. If only the offset were
+// corrected, MirrorMaker 2 would commit the checkpoint again.
 type skippingCheckpoint struct {
 	skippedRecord
 	checkpoint snapshot.Checkpoint
@@ -105,7 +106,7 @@ func (skippingCheckpoint) Fixes(m check.MergedFinding) []repair.Fix {
 	return []repair.Fix{repair.RebuildCheckpointsFix(m.Flow, m.GroupPartitions(), m.Flow.MayExtrapolate())}
 }
 
-// skippingCommit is a skip that no checkpoint explains.
+// skippingCommit is a target offset that skips records, for a group partition that has no checkpoint.
 type skippingCommit struct{ skippedRecord }
 
 func (p skippingCommit) Finding() *finding.Finding {

@@ -29,7 +29,8 @@ func mayBeAffected(f *flow.Flow, bug bugs.Bug) bool {
 	})
 }
 
-// newBugFinding starts the finding about one bug. Each bug has an ID of its own, so that it can be accepted alone.
+// newBugFinding returns a finding about one known bug, without any text yet. The finding's ID includes the bug's ID, so
+// that the user can ignore one bug without ignoring the others.
 func newBugFinding(bugID string, severity finding.Severity) *finding.Finding {
 	return &finding.Finding{
 		Code:     codes.KnownBug,
@@ -62,8 +63,8 @@ func fixedReleasesText(bug bugs.Bug) string {
 	return text
 }
 
-// workaroundAndUpgrade returns the fix for a bug: its workaround and, if a release fixes it, the upgrade.
-func workaroundAndUpgrade(f *flow.Flow, bug bugs.Bug) []repair.Fix {
+// workaroundAndUpgradeFix returns the fix for a bug: its workaround and, if a release fixes it, the upgrade.
+func workaroundAndUpgradeFix(f *flow.Flow, bug bugs.Bug) []repair.Fix {
 	wait, fixedIn := repair.RestartToFirstCommitMs(f), bug.FixVersions()
 	if len(fixedIn) == 0 {
 		return repair.MM2Fix(bug.Workaround, wait)

@@ -26,7 +26,8 @@ var CandidatesByCode = map[finding.Code][]string{
 	codes.CheckpointTaskStorm:    {"KAFKA-14837", "KAFKA-16838"},
 }
 
-// AddCandidates adds to a finding's evidence those of the bugs that the flow's release has, unless a fact rules them out.
+// AddCandidates adds bugs to a finding's evidence as possible causes. Of the given bug IDs, it adds those that affect
+// the flow's MirrorMaker 2 release and that nothing in the snapshot rules out.
 func AddCandidates(f *flow.Flow, fd *finding.Finding, ids []string) {
 	if f.PossibleReleases().Version.IsZero() {
 		return
@@ -42,8 +43,8 @@ func isRuledOut(f *flow.Flow, bug bugs.Bug) bool {
 	return bug.Assess(f.KnownBugInputs()).Applicability == bugs.DoesNotApply
 }
 
-// FindLoggedBug reports the first of the bugs that the flow may have, given that its log has a message that fits them.
-// It returns nil if the release or a fact rules them all out.
+// FindLoggedBug is called with the IDs of the bugs that could have caused a message in MirrorMaker 2's log. It reports
+// the first of them that the flow may have, or returns nil if the release or the snapshot rules them all out.
 func FindLoggedBug(f *flow.Flow, ids ...string) check.Problem {
 	for _, id := range ids {
 		if bug, ok := bugs.Lookup(id); ok && mayBeAffected(f, bug) && !isRuledOut(f, bug) {
@@ -68,5 +69,5 @@ func (p loggedBug) Finding() *finding.Finding {
 }
 
 func (p loggedBug) Fixes(check.MergedFinding) []repair.Fix {
-	return workaroundAndUpgrade(p.flow, p.bug)
+	return workaroundAndUpgradeFix(p.flow, p.bug)
 }

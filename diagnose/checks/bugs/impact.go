@@ -18,15 +18,16 @@ func assessBug(f *flow.Flow, rule ReportingRule, bug bugs.Bug) bugImpact {
 	return flow.CachePerFlow(f, "partition bugs", assessPartitionBugs)[bug.ID]
 }
 
-// assessPartitionBugs returns, by ID, the impact of the per-partition bugs that the flow's release certainly has. It
-// rates them all in one pass, because gathering a group partition's facts takes far longer than rating them.
+// assessPartitionBugs returns, by bug ID, the impact of the per-partition bugs that the flow's release certainly has.
+// It assesses all bugs in one loop over the group partitions, because gathering the data of a group partition takes far
+// longer than testing it against a bug.
 func assessPartitionBugs(f *flow.Flow) map[string]bugImpact {
-	var ratings []*rating
+	var ratings []*impactCollector
 	flowFacts := f.KnownBugInputs()
 	for _, rule := range ReportingRules {
 		bug, _ := bugs.Lookup(rule.ID)
 		if rankOf, isAffected := bug.ApplicabilityFunc(flowFacts); rule.PerPartition && isAffected {
-			ratings = append(ratings, &rating{bug: bug, rankOf: rankOf})
+			ratings = append(ratings, &impactCollector{bug: bug, rankOf: rankOf})
 		}
 	}
 	if ratings == nil {
@@ -50,14 +51,14 @@ func assessPartitionBugs(f *flow.Flow) map[string]bugImpact {
 	return impacts
 }
 
-// rating collects the group partitions on which one bug has its worst effect.
-type rating struct {
+// impactCollector collects the group partitions on which one bug has its worst effect.
+type impactCollector struct {
 	bug    bugs.Bug
 	rankOf func(*bugs.FlowFacts) bugs.Applicability
 	worst  bugImpact
 }
 
-func (r *rating) add(row flow.GroupPartition, facts *bugs.FlowFacts) {
+func (r *impactCollector) add(row flow.GroupPartition, facts *bugs.FlowFacts) {
 	rank, worstRank := r.rankOf(facts), r.worst.assessment.Applicability
 	if rank < bugs.AppliesWithoutSymptoms || rank < worstRank {
 		return

@@ -38,7 +38,7 @@ func findKnownBug(f *flow.Flow, rule ReportingRule, bug bugs.Bug) check.Problem 
 	doesDamage := rank == bugs.DoesDamageNow
 	isTriggeredBySettings := rank >= bugs.AppliesWithoutSymptoms && rule.triggeredBySettings && !rule.PerPartition
 	isTriggeredByRestarts := rank == bugs.DamageOnRestart && rule.PerPartition &&
-		startsWithinADay(f) >= flow.FrequentRestartsPerDay
+		countTaskStartsInLastDay(f) >= flow.FrequentRestartsPerDay
 
 	var severity finding.Severity
 	switch {
@@ -84,7 +84,7 @@ func staysAtNewestSync(row flow.GroupPartition) bool {
 // several times.
 const minStartIntervalMs = 10 * 60_000
 
-func startsWithinADay(f *flow.Flow) int {
+func countTaskStartsInLastDay(f *flow.Flow) int {
 	n, last := 0, int64(0)
 	for _, at := range f.CheckpointTaskStartTimes().OrZero() {
 		if f.Model.SnapshotEndMs-at < flow.DayMs && at-last >= minStartIntervalMs {
@@ -114,7 +114,7 @@ func (p knownBug) Finding() *finding.Finding {
 	if len(p.rows) > 0 {
 		p.describeRows(fd)
 	}
-	if n := startsWithinADay(f); rank == bugs.DamageOnRestart && n > 0 {
+	if n := countTaskStartsInLastDay(f); rank == bugs.DamageOnRestart && n > 0 {
 		fd.AddEvidence("starts of the checkpoint task within a day", n)
 	}
 	if messages := f.LogMessages(bug.ID); len(messages) > 0 {
@@ -136,4 +136,6 @@ func (p knownBug) describeRows(fd *finding.Finding) {
 	fd.Confirm(repair.DescribeGroupCommand(f.Src, first.Group), repair.ConsumeOffsetSyncsCommand(f))
 }
 
-func (p knownBug) Fixes(check.MergedFinding) []repair.Fix { return workaroundAndUpgrade(p.flow, p.bug) }
+func (p knownBug) Fixes(check.MergedFinding) []repair.Fix {
+	return workaroundAndUpgradeFix(p.flow, p.bug)
+}

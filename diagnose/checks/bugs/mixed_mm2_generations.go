@@ -18,7 +18,7 @@ import (
 var versionMismatch = check.Check{
 	Code:          codes.MixedMM2Generations,
 	OptionalFacts: finding.LogMessages,
-	SkipReason:    contradictionUnknown,
+	SkipReason:    contradictionUnknownReason,
 }.OnFlow(findVersionMismatch)
 
 // findVersionMismatch reports evidence of more than one MirrorMaker 2 version. Releases translate offsets by different
@@ -80,7 +80,7 @@ func lastTaskStart(f *flow.Flow) (int64, bool) {
 	return max(checkpointStart, sourceStart), hasCheckpointStart && hasSourceStart
 }
 
-func contradictionUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+func contradictionUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	if _, ok := findContradictingRecords(s.Flow); !ok {
 		return nil
 	}
@@ -91,9 +91,10 @@ func contradictionUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownR
 		"unknown whether they were written before MirrorMaker 2 last started"))
 }
 
-// findConflictingVersion reports a running MirrorMaker 2 whose version behaves differently from the one the user gave.
+// findConflictingVersion reports that the running MirrorMaker 2 reports a version that behaves differently from the
+// version that the user specified.
 func findConflictingVersion(f *flow.Flow) check.Problem {
-	reported := f.ReportedVersions() // the user's comes first
+	reported := f.ReportedVersions() // the first is the version that the user specified
 	if f.Model.Snap.MM2Version == "" || len(reported) < 2 {
 		return nil
 	}
@@ -155,9 +156,12 @@ func (p contradictingRecords) Finding() *finding.Finding {
 	return fd
 }
 
-func (p contradictingRecords) Fixes(check.MergedFinding) []repair.Fix { return identifyVersion(p.flow) }
+func (p contradictingRecords) Fixes(check.MergedFinding) []repair.Fix {
+	return identifyVersionFix(p.flow)
+}
 
-// conflictingVersion is the version that the running MirrorMaker 2 reports, against the user's.
+// conflictingVersion is a version that the running MirrorMaker 2 reports and that differs from the one the user
+// specified.
 type conflictingVersion struct {
 	flow    *flow.Flow
 	running string
@@ -178,9 +182,12 @@ func (p conflictingVersion) Finding() *finding.Finding {
 	return fd
 }
 
-func (p conflictingVersion) Fixes(check.MergedFinding) []repair.Fix { return identifyVersion(p.flow) }
+func (p conflictingVersion) Fixes(check.MergedFinding) []repair.Fix {
+	return identifyVersionFix(p.flow)
+}
 
-// upgradeAcross341 is a flow whose older checkpoints are extrapolated and whose newer ones are not.
+// upgradeAcross341 is a flow that was upgraded from 3.4.0 or older to 3.4.1 or newer. This shows in its checkpoints:
+// the older ones are extrapolated from an offset sync, and the newer ones are not.
 type upgradeAcross341 struct {
 	check.NoFixes
 	flow *flow.Flow
@@ -204,7 +211,7 @@ func (p upgradeAcross341) Finding() *finding.Finding {
 	return fd
 }
 
-func identifyVersion(f *flow.Flow) []repair.Fix {
+func identifyVersionFix(f *flow.Flow) []repair.Fix {
 	var step repair.ManualStep
 	switch f.Mode {
 	case mm2.ModeConnect:

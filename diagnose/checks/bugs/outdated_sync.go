@@ -12,7 +12,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
 )
 
-// outdatedSync runs only on pasted output: on a live cluster, the next checkpoint corrects the offset.
+// outdatedSync is a check that runs only on pasted output of Kafka's command-line tools. On a live cluster, the next
+// checkpoint corrects an offset that was translated from an outdated offset sync.
 var outdatedSync = check.Check{
 	Code:          codes.KnownBug,
 	OptionalFacts: finding.LogMessages,
@@ -23,7 +24,7 @@ var outdatedSync = check.Check{
 // before it has read all offset syncs (KAFKA-13659).
 func findEarlyTranslations(f *flow.Flow) check.Problem {
 	bug, _ := bugs.Lookup("KAFKA-13659")
-	version, sinceStartMs := f.PossibleReleases().Version, f.Model.SnapshotEndMs-lastStart(f)
+	version, sinceStartMs := f.PossibleReleases().Version, f.Model.SnapshotEndMs-lastCheckpointTaskStart(f)
 	if version.IsZero() || !bug.AffectsVersion(version) || sinceStartMs > f.CheckpointDeadlineMs() {
 		return nil
 	}
@@ -34,8 +35,8 @@ func findEarlyTranslations(f *flow.Flow) check.Problem {
 	return earlyTranslations{bug: bug, rows: rows, sinceStartMs: sinceStartMs}
 }
 
-// lastStart returns the last start of the checkpoint task, from its status or the log, or 0 if unknown.
-func lastStart(f *flow.Flow) int64 {
+// lastCheckpointTaskStart returns the last start of the checkpoint task, from its status or the log, or 0 if unknown.
+func lastCheckpointTaskStart(f *flow.Flow) int64 {
 	at, _ := f.LastCheckpointTaskStartTime()
 	for _, e := range f.Log().OrZero().Events {
 		if e.Kind == mm2.LineGroupsFound {
@@ -87,5 +88,5 @@ func (p earlyTranslations) Finding() *finding.Finding {
 }
 
 func (p earlyTranslations) Fixes(m check.MergedFinding) []repair.Fix {
-	return workaroundAndUpgrade(m.Flow, p.bug)
+	return workaroundAndUpgradeFix(m.Flow, p.bug)
 }

@@ -15,14 +15,15 @@ type ReportingRule struct {
 	triggeredBySettings bool
 	// infoOnly marks a limitation that only causes duplicates. Its finding always has info severity.
 	infoOnly bool
-	// SymptomCodes lists the findings that are symptoms of the bug. They get its ID and replace MM2D-601.
+	// SymptomCodes lists the findings that are symptoms of the bug. If one of them is reported, the bug's ID is added
+	// to it, and the bug gets no finding of its own (MM2D-601).
 	SymptomCodes []finding.Code
 	// ConsequenceCodes lists the findings that the bug causes. The report lists them under it.
 	ConsequenceCodes []finding.Code
 }
 
 var (
-	// noCheckpoints is what follows when a checkpoint task does no work.
+	// noCheckpoints lists the findings that result when a checkpoint task does no work.
 	noCheckpoints = []finding.Code{codes.CheckpointsEmpty, codes.GroupWithoutCheckpoint, codes.TargetBehindCheckpoint}
 	// discardedSyncs are the symptoms of a task that holds only the newest offset sync.
 	discardedSyncs = []finding.Code{codes.OffsetBeforeOldestSync, codes.GroupWithoutCheckpoint, codes.CheckpointTaskStorm}

@@ -12,8 +12,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 )
 
-// singleSync runs only on pasted output, whose reader has looked at the offset-syncs topic and may wonder why it is
-// nearly empty.
+// singleSync is a check that runs only on pasted output of Kafka's command-line tools. A user who has printed the
+// offset-syncs topic may wonder why it is nearly empty.
 var singleSync = check.Check{Code: codes.KnownBug, Applies: isFromPaste}.OnFlow(findSingleSync)
 
 // findSingleSync reports a partition with many consumed records and one offset sync. Before 3.4.1, offset.lag.max

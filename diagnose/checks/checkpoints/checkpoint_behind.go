@@ -36,9 +36,9 @@ func hasPendingTranslation(model *flow.Model, s flow.CheckSubject) bool {
 	return yes && ust == snapshot.Known
 }
 
-// findOverdueCheckpoint reports a checkpoint that does not advance. The task translates each group's offsets every
-// emit.checkpoints.interval.seconds, so an offset that was translatable in the previous snapshot should have one by
-// now.
+// findOverdueCheckpoint reports a checkpoint that does not advance. The checkpoint task translates each group's offsets
+// every emit.checkpoints.interval.seconds, so an offset that was translatable in the previous snapshot should have a
+// checkpoint by now.
 func findOverdueCheckpoint(row flow.GroupPartition) check.Problem {
 	if row.Flow.ConnectorDownReason(flow.CheckpointConnectorClass) != "" {
 		return nil // a checkpoint connector that is down has its own finding (MM2D-208)
@@ -118,5 +118,5 @@ func (overdueCheckpoint) Fixes(m check.MergedFinding) []repair.Fix {
 		text += " In this version a restart leaves lagging groups without new checkpoints until they pass the newest " +
 			"offset sync (KAFKA-15905)."
 	}
-	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), restartConnector())
+	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), restartConnectorStep())
 }

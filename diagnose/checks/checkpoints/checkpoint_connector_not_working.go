@@ -45,9 +45,9 @@ func findConnectorNotWorking(f *flow.Flow) check.Problem {
 	return nil
 }
 
-// isReturnFlow reports whether the flow only brings records back to the cluster that its groups came from. Group offset
-// sync in one direction only is the usual active/standby setup, as for MM2D-301, provided that every group has an
-// offset to return to.
+// isReturnFlow reports whether the flow is the standby-to-active direction of an active/standby setup: it replicates
+// only records, while the opposite flow syncs group offsets. Such a flow needs no checkpoint connector (MM2D-301 makes
+// the same exception), provided that every group already has an offset on its target to fail back to.
 func isReturnFlow(f *flow.Flow) bool {
 	opposite := f.ReverseFlow()
 	if !f.ReplicatesOnlyRecords() || opposite == nil || opposite.IsGroupOffsetSyncOn() != tristate.Yes {
@@ -59,8 +59,8 @@ func isReturnFlow(f *flow.Flow) bool {
 }
 
 // timeWithoutTasks returns how long the checkpoint connector has had no task. isLong is true if it should have
-// discovered groups by now. If its start time is unknown (Connect REST API), two snapshots must both show it running
-// with no task.
+// discovered groups by now. The Connect REST API does not report when a connector started; in that case, two snapshots
+// must both show the connector running with no task.
 func timeWithoutTasks(f *flow.Flow) (ms int64, isLong bool) {
 	assigned, known := f.CheckpointTaskGroups().Value()
 	if !known || assigned.Tasks > 0 || countEligibleGroups(f) == 0 {
@@ -87,7 +87,7 @@ func isConnectorRunning(f *flow.Flow) bool {
 	})
 }
 
-// connectorFinding returns the parts of the finding that do not depend on why the connector does no work.
+// connectorFinding returns a finding about a checkpoint connector that does no work. The caller adds the cause.
 func connectorFinding(f *flow.Flow, slug finding.Slug) *finding.Finding {
 	fd := &finding.Finding{
 		Slug:    slug,
@@ -165,9 +165,10 @@ func (p missingConnector) cause() string {
 		f.ConnectURL, f.Name())
 }
 
-func (p missingConnector) Fixes(check.MergedFinding) []repair.Fix { return createConnector(p.flow) }
+func (p missingConnector) Fixes(check.MergedFinding) []repair.Fix { return createConnectorFix(p.flow) }
 
-// missingConnectorSection is a mirror without a checkpointConnector in a pasted Strimzi resource.
+// missingConnectorSection is an entry of spec.mirrors, in a pasted Strimzi resource, that has no checkpointConnector
+// section.
 type missingConnectorSection struct{ flow *flow.Flow }
 
 func (p missingConnectorSection) Finding() *finding.Finding {
@@ -178,7 +179,7 @@ func (p missingConnectorSection) Finding() *finding.Finding {
 }
 
 func (p missingConnectorSection) Fixes(check.MergedFinding) []repair.Fix {
-	return createConnector(p.flow)
+	return createConnectorFix(p.flow)
 }
 
 // downConnector is a checkpoint connector that has failed, or is paused or stopped.
@@ -207,10 +208,11 @@ func (p downConnector) Fixes(check.MergedFinding) []repair.Fix {
 	}
 	text := "Correct what made the connector fail (its log has the stack trace), then restart " +
 		repair.DeploymentPhrasesFor(f).WhatToRestart + "."
-	return repair.MM2Fix(text, wait, restartConnector())
+	return repair.MM2Fix(text, wait, restartConnectorStep())
 }
 
-// connectorWithoutTasks is a running checkpoint connector that has created no task, although there are groups for one.
+// connectorWithoutTasks is a running checkpoint connector that has created no task, although some groups pass its
+// filters.
 type connectorWithoutTasks struct {
 	flow       *flow.Flow
 	durationMs int64
@@ -229,16 +231,16 @@ func (p connectorWithoutTasks) Finding() *finding.Finding {
 func (p connectorWithoutTasks) Fixes(check.MergedFinding) []repair.Fix {
 	text := "Restart " + repair.DeploymentPhrasesFor(p.flow).WhatToRestart +
 		": up to 3.8, the initial group load is never retried if it times out (KAFKA-17232)."
-	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(p.flow), restartConnector())
+	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(p.flow), restartConnectorStep())
 }
 
-// createConnector returns a fix that creates the checkpoint connector.
-func createConnector(f *flow.Flow) []repair.Fix {
+// createConnectorFix returns a fix that creates the checkpoint connector.
+func createConnectorFix(f *flow.Flow) []repair.Fix {
 	switch repair.DeploymentMode(f) {
 	case mm2.ModeDedicated:
 		text := "Restart MirrorMaker 2 with a configuration that enables checkpoints; its log shows why the " +
 			"connector was not created."
-		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), restartConnector())
+		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), restartConnectorStep())
 	case mm2.ModeStrimzi:
 		return []repair.Fix{repair.AddCheckpointConnectorFix(f)}
 	}

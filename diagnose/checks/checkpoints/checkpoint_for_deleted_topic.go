@@ -16,7 +16,7 @@ import (
 var deletedTopic = check.Check{
 	Code:               codes.CheckpointForDeletedTopic,
 	OptionalFacts:      finding.OtherFlows | finding.LogMessages,
-	SkipReason:         deletionUnknown,
+	SkipReason:         deletionUnknownReason,
 	RequiredForVerdict: true,
 }.OnFlow(findDeletedTopics)
 
@@ -48,13 +48,13 @@ func findDeletedTopics(f *flow.Flow) check.Problem {
 	return staleCheckpoints{flow: f, topics: missing, example: first.checkpoints[0], exampleTopic: first.upstream}
 }
 
-// deletionUnknown returns why it is unknown whether target topics were deleted, or nil. If pasted output shows one
+// deletionUnknownReason returns why it is unknown whether target topics were deleted, or nil. If pasted output shows one
 // deleted topic, the full topic list is not needed.
-func deletionUnknown(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+func deletionUnknownReason(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	if model.IsFromPaste() && s.Flow.Settings().UnknownReason == nil && len(missingTopicsInScope(s.Flow)) > 0 {
 		return nil
 	}
-	return targetTopicsUnknown(model, s)
+	return targetTopicsUnknownReason(model, s)
 }
 
 // missingTopicsInScope returns the topics that do not exist on the target although a group that matches --group has
@@ -93,9 +93,9 @@ func taskStillCommits(f *flow.Flow, c *snapshot.Checkpoint) bool {
 	start, known := f.LastCheckpointTaskStartTime()
 	isOfThisTask := known && c.Time > start
 	if (possible.Has(mm2.Gen341) || possible.Has(mm2.Gen352)) && !isOfThisTask {
-		return false // up to 3.7.0, it commits all that it has emitted
+		return false // from 3.4.1 to 3.7.0, a task commits only checkpoints that it has emitted since it started
 	}
-	// Since 3.7.1, it also commits those that it reloaded for its groups at startup.
+	// Since 3.7.1, a task also commits the checkpoints that it reloaded at startup for its assigned groups.
 	return !possible.Has(mm2.Gen371) || isAssigned(f, c.Group)
 }
 
@@ -115,7 +115,7 @@ type staleCheckpoints struct {
 	example      *snapshot.Checkpoint // if possible, one that the task still commits
 	exampleTopic string               // the name of its topic on the source
 	isCommitted  bool                 // the task still commits the example
-	isInLog      bool                 // and its log shows that
+	isInLog      bool                 // the task's log shows attempts to commit the example
 }
 
 func (p staleCheckpoints) Finding() *finding.Finding {
@@ -201,7 +201,7 @@ func (p staleCheckpoints) Fixes(check.MergedFinding) []repair.Fix {
 			"restart temporarily leaves lagging groups of other topics without new checkpoints (KAFKA-15905). Never "+
 			"write a tombstone to %s.",
 			repair.DeploymentPhrasesFor(f).WhatToRestart, f.CheckpointsTopic)
-		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), restartConnector())
+		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), restartConnectorStep())
 	}
 	text := fmt.Sprintf("Remove the checkpoints for %s: stop the checkpoint connector, delete the checkpoints topic, "+
 		"and start the connector again, which rewrites the topic. Never write a tombstone to it: that breaks "+

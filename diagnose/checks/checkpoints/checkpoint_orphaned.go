@@ -17,7 +17,7 @@ var orphaned = check.Check{
 	Code:          codes.CheckpointOrphaned,
 	RequiredFacts: finding.SourceGroups | finding.CheckpointsTopic,
 	Applies:       holdsCheckpoints,
-	SkipReason:    sourceGroupsIncomplete,
+	SkipReason:    incompleteGroupListReason,
 }.OnFlow(findOrphanedCheckpoints)
 
 // findOrphanedCheckpoints reports checkpoints whose group or committed offset no longer exists on the source.
@@ -58,9 +58,9 @@ func holdsCheckpoints(_ *flow.Model, s flow.CheckSubject) bool {
 	return !known || len(summary.Newest) > 0
 }
 
-// sourceGroupsIncomplete returns a reason if a checkpointed group is missing from a source group list that may be
+// incompleteGroupListReason returns a reason if a checkpointed group is missing from a source group list that may be
 // incomplete.
-func sourceGroupsIncomplete(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+func incompleteGroupListReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
 	all := f.CheckpointTopicSummary().ValueOr(snapshot.CheckpointSummary{}).Newest
 	for i, c := range all {
@@ -74,7 +74,8 @@ func sourceGroupsIncomplete(_ *flow.Model, s flow.CheckSubject) *snapshot.Unknow
 	return nil
 }
 
-// orphanedCheckpoints are checkpoints without a committed offset on the source. The lists have one name per checkpoint.
+// orphanedCheckpoints are checkpoints whose group has no committed offset for that partition on the source. Its lists
+// of groups and topics get an entry for each checkpoint, so they may contain duplicates.
 type orphanedCheckpoints struct {
 	check.NoFixes
 	flow                *flow.Flow

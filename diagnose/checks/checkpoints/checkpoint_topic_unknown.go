@@ -18,7 +18,7 @@ import (
 var topicUnknown = check.Check{
 	Code:               codes.CheckpointTopicUnknown,
 	OptionalFacts:      finding.OtherFlows,
-	SkipReason:         namesUnknown,
+	SkipReason:         namesUnknownReason,
 	RequiredForVerdict: true,
 }.OnFlow(findNameMismatch)
 
@@ -38,13 +38,13 @@ func findNameMismatch(f *flow.Flow) check.Problem {
 	return nil
 }
 
-// namesUnknown returns why the topic names in the checkpoints cannot be compared with the target's topics, or nil if
+// namesUnknownReason returns why the topic names in the checkpoints cannot be compared with the target's topics, or nil if
 // they can.
-func namesUnknown(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+func namesUnknownReason(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	if model.IsFromPaste() && namingMismatch(s.Flow).proved {
 		return nil
 	}
-	return targetTopicsUnknown(model, s)
+	return targetTopicsUnknownReason(model, s)
 }
 
 // checkpointsMisnamed reports whether the checkpoints use the wrong names for the target topics, according to the
@@ -68,8 +68,8 @@ func checkpointsMisnamed(f *flow.Flow) (misnamedCheckpoints, bool) {
 		return p, true
 	}
 	// If both connectors are known to use the same policy, the target topics were deleted (MM2D-218).
-	_, hasSourcePolicy := policyOf(f, flow.SourceConnectorClass)
-	_, hasCheckpointPolicy := policyOf(f, flow.CheckpointConnectorClass)
+	_, hasSourcePolicy := replicationPolicyOf(f, flow.SourceConnectorClass)
+	_, hasCheckpointPolicy := replicationPolicyOf(f, flow.CheckpointConnectorClass)
 	sharePolicy := f.Mode == mm2.ModeDedicated || hasSourcePolicy && hasCheckpointPolicy
 	return p, p.actualName != "" && !sharePolicy && !f.Settings().UnknownReason.IsRequestFailure()
 }
@@ -110,7 +110,7 @@ func (p aliasMismatch) Finding() *finding.Finding {
 func (p aliasMismatch) Fixes(check.MergedFinding) []repair.Fix {
 	src, chk := p.source, p.checkpoint
 	if chk.Mode == mm2.ModeStrimzi {
-		return []repair.Fix{p.moveToSameMirror()}
+		return []repair.Fix{p.moveToSameMirrorFix()}
 	}
 	aliases := finding.NamedValues{}
 	if src.Source != chk.Source {
@@ -124,12 +124,12 @@ func (p aliasMismatch) Fixes(check.MergedFinding) []repair.Fix {
 		Text: "Give the checkpoint connector the same aliases as the source connector; target.cluster.alias " +
 			"defaults to target.",
 		WaitMs: repair.RestartToFirstCommitMs(chk),
-		Steps:  []repair.Step{configureConnector(aliases)},
+		Steps:  []repair.Step{configureConnectorStep(aliases)},
 	}}
 }
 
-// moveToSameMirror moves the checkpoint connector to the source connector's entry in Strimzi's spec.mirrors.
-func (p aliasMismatch) moveToSameMirror() repair.Fix {
+// moveToSameMirrorFix moves the checkpoint connector to the source connector's entry in Strimzi's spec.mirrors.
+func (p aliasMismatch) moveToSameMirrorFix() repair.Fix {
 	chk := p.checkpoint
 	fix := repair.AddCheckpointConnectorFix(p.source)
 	fix.Text = "Define the checkpoint connector in the same mirror as the source connector: the operator takes the " +
@@ -209,7 +209,7 @@ func (p misnamedCheckpoints) Fixes(check.MergedFinding) []repair.Fix {
 	if len(settings) == 0 {
 		settings = p.inferredPolicy()
 	}
-	setPolicy := configureConnector(settings)
+	setPolicy := configureConnectorStep(settings)
 	if repair.DeploymentMode(f) == mm2.ModeDedicated {
 		setPolicy = repair.ManualStep{
 			Text:       "set the policy once, without a flow prefix",

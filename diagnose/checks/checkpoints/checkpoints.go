@@ -47,9 +47,9 @@ func connectorSubject(f *flow.Flow) finding.Subject {
 	return finding.Subject{Connector: f.ConnectorName(flow.CheckpointConnectorClass)}
 }
 
-func restartConnector() repair.Step { return repair.RestartStep{flow.CheckpointConnectorClass} }
+func restartConnectorStep() repair.Step { return repair.RestartStep{flow.CheckpointConnectorClass} }
 
-func configureConnector(settings finding.NamedValues) repair.Step {
+func configureConnectorStep(settings finding.NamedValues) repair.Step {
 	return repair.ConfigStep{Connectors: []string{flow.CheckpointConnectorClass}, Values: settings}
 }
 

@@ -54,5 +54,5 @@ func (p emptyCheckpointsTopic) Finding() *finding.Finding {
 func (p emptyCheckpointsTopic) Fixes(check.MergedFinding) []repair.Fix {
 	text := "The checkpoint task is RUNNING but not working: search its log for `caught exception in scheduled " +
 		"task`, then restart " + repair.DeploymentPhrasesFor(p.flow).WhatToRestart + "."
-	return repair.MM2Fix(text, repair.NextCommitWaitMs(p.flow), restartConnector())
+	return repair.MM2Fix(text, repair.NextCommitWaitMs(p.flow), restartConnectorStep())
 }

@@ -17,7 +17,7 @@ var topicMissing = check.Check{
 	Code:          codes.CheckpointsMissing,
 	RequiredFacts: finding.CheckpointsTopic,
 	Applies:       flow.HasGroupPartitions,
-	SkipReason:    startUnknown,
+	SkipReason:    startTimeUnknownReason,
 }.OnFlow(findMissingCheckpointsTopic)
 
 // findMissingCheckpointsTopic reports a target without the checkpoints topic. The checkpoint connector creates the
@@ -32,8 +32,8 @@ func findMissingCheckpointsTopic(f *flow.Flow) check.Problem {
 	return missingCheckpointsTopic{f}
 }
 
-// startUnknown returns a reason if the checkpoints topic is missing but MirrorMaker 2 may have only just started.
-func startUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+// startTimeUnknownReason returns a reason if the checkpoints topic is missing but MirrorMaker 2 may have only just started.
+func startTimeUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
 	_, hasStartTime := f.ConnectorStartTime(flow.CheckpointConnectorClass)
 	isAgeUnknown := !hasStartTime && f.RunningConnectorConfigs().Unknown() && f.Syncs().Unknown()
@@ -83,5 +83,5 @@ func (p missingCheckpointsTopic) Fixes(check.MergedFinding) []repair.Fix {
 		text += " (the worker must use the target as its Kafka cluster)"
 	}
 	text += ", then restart " + repair.DeploymentPhrasesFor(f).WhatToRestart + "."
-	return repair.MM2Fix(text, repair.NextCommitWaitMs(f), restartConnector())
+	return repair.MM2Fix(text, repair.NextCommitWaitMs(f), restartConnectorStep())
 }

@@ -17,8 +17,8 @@ import (
 var workerCluster = check.Check{
 	Code:               codes.CheckpointsOnWrongCluster,
 	OptionalFacts:      finding.MisplacedCheckpointsTopic,
-	Applies:            notDedicated,
-	SkipReason:         workerClusterUnknown,
+	Applies:            isNotDedicatedMode,
+	SkipReason:         workerClusterUnknownReason,
 	RequiredForVerdict: true,
 }.OnFlow(findMisplacedWorker)
 
@@ -50,8 +50,10 @@ func findMisplacedWorker(f *flow.Flow) check.Problem {
 	return misplacedWorker{flow: f, isClusterKnown: isClusterKnown, alias: alias, checkpointsOnSource: onSource}
 }
 
-// notDedicated excludes dedicated mode from the check, because its workers always use the target cluster.
-func notDedicated(_ *flow.Model, s flow.CheckSubject) bool { return s.Flow.Mode != mm2.ModeDedicated }
+// isNotDedicatedMode excludes dedicated mode from the check, because its workers always use the target cluster.
+func isNotDedicatedMode(_ *flow.Model, s flow.CheckSubject) bool {
+	return s.Flow.Mode != mm2.ModeDedicated
+}
 
 // workerClusterAlias returns the alias of the Connect worker's Kafka cluster, or "" for a cluster outside the flow. ok
 // is false if unknown.
@@ -91,9 +93,9 @@ func workerClusterFromResource(f *flow.Flow, alias string) (string, bool) {
 
 func targetHasCheckpoints(f *flow.Flow) bool { return f.CheckpointTopicSummary().OrZero().Records > 0 }
 
-// workerClusterUnknown returns why the worker's cluster cannot be identified: a cluster ID or a checkpoints topic could
+// workerClusterUnknownReason returns why the worker's cluster cannot be identified: a cluster ID or a checkpoints topic could
 // not be read.
-func workerClusterUnknown(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+func workerClusterUnknownReason(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
 	if targetHasCheckpoints(f) {
 		return nil
@@ -211,7 +213,7 @@ func (p misplacedWorker) Fixes(check.MergedFinding) []repair.Fix {
 
 func (p misplacedWorker) fixOnStrimzi(fix *repair.Fix) {
 	f := p.flow
-	if other := siblingWithOtherTarget(f); other != nil {
+	if other := mirrorWithOtherTarget(f); other != nil {
 		fix.Text = fmt.Sprintf("Move the mirror %s to a separate resource with connectCluster: %s. The workers of a "+
 			"resource write to one cluster, and %s needs them on %s.", f.Name(), f.Target, other.Name(), other.Target)
 		return
@@ -269,7 +271,8 @@ func setConnectClusterStep(f *flow.Flow) repair.ManualStep {
 	return step
 }
 
-func siblingWithOtherTarget(f *flow.Flow) *flow.Flow {
+// mirrorWithOtherTarget returns a flow of the same Strimzi resource that has a different target cluster, or nil.
+func mirrorWithOtherTarget(f *flow.Flow) *flow.Flow {
 	for _, o := range f.Model.Flows {
 		if o.Mode == f.Mode && o.StrimziResource().Name == f.StrimziResource().Name && o.Target != f.Target {
 			return o
@@ -278,8 +281,8 @@ func siblingWithOtherTarget(f *flow.Flow) *flow.Flow {
 	return nil
 }
 
-// syncedTopics returns the source topics that have offset syncs, except those that a worker on the wrong cluster
-// replicated to the source.
+// syncedTopics returns the source topics that have offset syncs. It leaves out internal topics, and topics with the
+// source's own alias as a prefix: a worker that is connected to the wrong cluster has created those on the source.
 func syncedTopics(f *flow.Flow) (topics []string) {
 	for _, p := range f.Syncs().ValueOr(snapshot.OffsetSyncSummary{}).Partitions {
 		if !f.IsKafkaOrMM2InternalTopic(p.Topic) && !strings.HasPrefix(p.Topic, f.Source+f.Policy.Separator) {

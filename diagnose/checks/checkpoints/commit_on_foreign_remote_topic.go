@@ -47,8 +47,9 @@ func findCommitsOnRemoteTopics(f *flow.Flow) check.Problem {
 	return p
 }
 
-// untranslatedCheckpoint returns the checkpoint with which MirrorMaker 2 up to 3.2 applies an offset of a remote topic
-// unchanged to the original topic (KAFKA-12635), or nil.
+// untranslatedCheckpoint returns the checkpoint in which MirrorMaker 2 up to 3.2 has applied the committed offset o,
+// unchanged, to a different topic (KAFKA-12635). o is an offset for a topic that was replicated from the target, and
+// the checkpoint is for the original of that topic. It returns nil if there is no such checkpoint.
 func untranslatedCheckpoint(f *flow.Flow, group string, o snapshot.CommittedOffset) *snapshot.Checkpoint {
 	original, _, _ := f.EffectiveReplicationPolicy().UpstreamTopic(o.Topic)
 	c := f.CheckpointFor(group, original, o.Partition)
@@ -115,6 +116,6 @@ func (p remoteTopicCommits) Fixes(check.MergedFinding) []repair.Fix {
 	} else if current.Value != "" {
 		patterns = current.Value + ", " + patterns
 	}
-	exclude := configureConnector(finding.NamedValues{{Name: key, Value: patterns}})
+	exclude := configureConnectorStep(finding.NamedValues{{Name: key, Value: patterns}})
 	return repair.MM2Fix(text, f.TaskStartupMs()+f.CheckpointDeadlineMs(), exclude)
 }

@@ -54,7 +54,8 @@ func findFilteredGroups(f *flow.Flow) check.Problem {
 	return nil
 }
 
-// FindExcludedGroups reports those of the groups, which the user has named, that the group filter leaves out.
+// FindExcludedGroups takes groups that the user has asked for by name, and reports those that the flow's group filter
+// excludes.
 func FindExcludedGroups(f *flow.Flow, groups []string) check.Problem {
 	excluded := slices.DeleteFunc(slices.Clone(groups), func(group string) bool {
 		return !f.GroupFilterDecision(group).IsExcluded()
@@ -112,7 +113,8 @@ func (p excludedGroups) Fixes(check.MergedFinding) []repair.Fix {
 	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), steps...)
 }
 
-// almostMatchedGroups are groups that a pattern in `groups` matches only in part, or in another case.
+// almostMatchedGroups are excluded groups for which a pattern in `groups` differs from the group ID only in case, or is
+// a prefix of it.
 type almostMatchedGroups struct {
 	flow     *flow.Flow
 	ids      []string

@@ -36,8 +36,9 @@ func findUndiscoveredGroup(_ *flow.Model, s flow.CheckSubject) check.Problem {
 	return undiscoveredGroup{flow: f, isOverdue: isDiscoveryOverdue(f, s.Group)}
 }
 
-// isDiscoveryOverdue reports whether the group was already eligible in a previous snapshot that is older than a group
-// refresh. No API tells a group's age, so one snapshot cannot show this.
+// isDiscoveryOverdue reports whether the checkpoint connector should have discovered the group by now. That is so if
+// the group already had a committed offset in the previous snapshot, and the connector has had time to refresh its
+// groups since. Kafka does not report the age of a group, so one snapshot cannot show this.
 func isDiscoveryOverdue(f *flow.Flow, group string) bool {
 	if f.MsSincePreviousSnapshot() <= f.GroupDiscoveryDeadlineMs() || f.Settings().UnknownReason != nil {
 		return false
@@ -94,13 +95,14 @@ func (p undiscoveredGroup) Fixes(m check.MergedFinding) []repair.Fix {
 	f, process := p.flow, repair.DeploymentPhrasesFor(p.flow).WhatToRestart
 	if liveness, _ := f.Liveness(); liveness >= flow.LivenessSuspect {
 		text := "Start " + process + " again: it discovers groups on startup."
-		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), restartConnector())
+		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), restartConnectorStep())
 	}
-	// The final severity counts, which a consequence of this finding or the user's configuration may have changed.
+	// Test the severity of the merged finding, not p.isOverdue: a consequence of this finding, or the user's
+	// configuration, may have changed it.
 	if m.Finding.Severity == finding.Error {
 		text := "Restart " + process + ": it discovers groups on startup. If the group is still missing then, its " +
 			"principal lacks the Describe ACL on the group."
-		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), restartConnector())
+		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), restartConnectorStep())
 	}
 	text := fmt.Sprintf("Wait for one group refresh (%d s). If the group is older than that, restart %s: it "+
 		"discovers groups on startup.", p.refreshSeconds(), process)

@@ -44,7 +44,8 @@ func findFilteredTopics(_ *flow.Model, s flow.CheckSubject) check.Problem {
 	return filteredTopics{flow: f, group: s.Group, topics: excluded, isPartial: isPartial}
 }
 
-// FindExcludedTopics reports those of the topics, which the user has named, that the checkpoint connector leaves out.
+// FindExcludedTopics takes topics that the user has asked for by name, and reports those that the checkpoint
+// connector's topic filter excludes.
 func FindExcludedTopics(f *flow.Flow, topics []string) check.Problem {
 	excluded := slices.DeleteFunc(slices.Clone(topics), func(topic string) bool {
 		return !f.CheckpointTopicFilterDecision(topic).IsExcluded()
@@ -73,8 +74,8 @@ func wouldLoop(f *flow.Flow, topic string) bool {
 	return back.Known && back.Passes && !f.SourceTopicFilterDecision(topic).Passes
 }
 
-// withoutLoops returns the topics that can be included without starting a replication loop.
-func withoutLoops(f *flow.Flow, topics []string) []string {
+// topicsSafeFromLoops returns the topics that can be included without starting a replication loop.
+func topicsSafeFromLoops(f *flow.Flow, topics []string) []string {
 	return slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return wouldLoop(f, topic) })
 }
 
@@ -109,7 +110,7 @@ func (p filteredTopics) Finding() *finding.Finding {
 	fd.AddEvidence(d.Entry.Key, d.Entry.Value)
 	fd.Confirm(repair.DescribeGroupCommand(f.Src, p.group))
 	switch {
-	case len(withoutLoops(f, p.topics)) == 0:
+	case len(topicsSafeFromLoops(f, p.topics)) == 0:
 		reverse := f.ReverseFlow().Name()
 		fd.Kind = kindReplicatedBack
 		fd.Notice = "not replicated to " + f.Target + ", because " + reverse + " replicates the topic the other way"
@@ -137,7 +138,7 @@ func hasNoGroupsOrTasks(f *flow.Flow) bool {
 }
 
 func (p filteredTopics) Fixes(check.MergedFinding) []repair.Fix {
-	return includeTopics(p.flow, p.topics)
+	return includeTopicsFix(p.flow, p.topics)
 }
 
 // excludedTopics are topics that the user has named and the checkpoint connector's topic filter leaves out.
@@ -160,11 +161,11 @@ func (p excludedTopics) Finding() *finding.Finding {
 }
 
 func (p excludedTopics) Fixes(check.MergedFinding) []repair.Fix {
-	return includeTopics(p.flow, p.topics)
+	return includeTopicsFix(p.flow, p.topics)
 }
 
-func includeTopics(f *flow.Flow, topics []string) []repair.Fix {
-	safe := withoutLoops(f, topics)
+func includeTopicsFix(f *flow.Flow, topics []string) []repair.Fix {
+	safe := topicsSafeFromLoops(f, topics)
 	if len(safe) == 0 {
 		text := "Keep the topic excluded while " + f.ReverseFlow().Name() + " replicates it. To reverse its " +
 			"direction, follow the failback steps in mm2doctor explain failover."

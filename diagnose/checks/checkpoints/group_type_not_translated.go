@@ -14,10 +14,10 @@ import (
 var typeNotTranslated = check.Check{
 	Code:          codes.GroupTypeNotTranslated,
 	RequiredFacts: finding.SourceGroups,
-}.OnFlow(findUnlistedGroups)
+}.OnFlow(findShareAndStreamsGroups)
 
-// findUnlistedGroups reports share and streams groups. MirrorMaker 2 lists only consumer groups, so it never sees them.
-func findUnlistedGroups(f *flow.Flow) check.Problem {
+// findShareAndStreamsGroups reports share and streams groups. MirrorMaker 2 lists only consumer groups, so it never sees them.
+func findShareAndStreamsGroups(f *flow.Flow) check.Problem {
 	var unlisted []*snapshot.Group
 	groups := f.Src.Groups().OrZero()
 	for i := range groups {
@@ -29,17 +29,17 @@ func findUnlistedGroups(f *flow.Flow) check.Problem {
 	if len(unlisted) == 0 {
 		return nil
 	}
-	return unlistedGroups{flow: f, groups: unlisted}
+	return shareAndStreamsGroups{flow: f, groups: unlisted}
 }
 
-// unlistedGroups are the share and streams groups on the source that the group filter does not exclude.
-type unlistedGroups struct {
+// shareAndStreamsGroups are the share and streams groups on the source that the group filter does not exclude.
+type shareAndStreamsGroups struct {
 	check.NoFixes
 	flow   *flow.Flow
 	groups []*snapshot.Group
 }
 
-func (p unlistedGroups) Finding() *finding.Finding {
+func (p shareAndStreamsGroups) Finding() *finding.Finding {
 	var ids, idsWithType []string
 	for _, g := range p.groups {
 		ids = append(ids, g.ID)

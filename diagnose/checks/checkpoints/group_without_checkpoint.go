@@ -16,7 +16,7 @@ var groupWithoutCheckpoint = check.Check{
 	Granularity:           finding.PerGroupPartition,
 	RequiredFacts:         translationFacts | finding.EffectiveSettings,
 	RequiredPreviousFacts: finding.SourceOffset,
-	Applies:               withoutCheckpoint,
+	Applies:               lacksCheckpoint,
 }.OnRow(findMissingCheckpoint)
 
 func findMissingCheckpoint(row flow.GroupPartition) check.Problem {
@@ -46,7 +46,7 @@ func IsFirstCheckpointOverdue(row flow.GroupPartition, needTwoSnapshots bool) bo
 	if state != snapshot.Known || !translation.Known || translation.Untranslatable || translation.TargetOffset < 0 {
 		return false
 	}
-	if !taskHadTime(f, translation.Sync) {
+	if !taskHadTimeToCheckpoint(f, translation.Sync) {
 		return false
 	}
 	hasAssignmentTime := f.CheckpointTaskGroups().OrZero().Time != 0 // the Connect REST API does not report it
@@ -62,8 +62,9 @@ func IsFirstCheckpointOverdue(row flow.GroupPartition, needTwoSnapshots bool) bo
 	return previous.SourceOffset().ValueOr(-1) == sourceOffset
 }
 
-// taskHadTime reports whether the task's start, its group assignment and sync are all old enough for a checkpoint.
-func taskHadTime(f *flow.Flow, sync snapshot.Sync) bool {
+// taskHadTimeToCheckpoint reports whether the checkpoint task has had time to write a checkpoint from the given offset
+// sync. The task's start, the assignment of its groups, and the sync must all be old enough.
+func taskHadTimeToCheckpoint(f *flow.Flow, sync snapshot.Sync) bool {
 	cutoff := f.Model.SnapshotStartMs - f.CheckpointDeadlineMs()
 	if start, known := f.LastCheckpointTaskStartTime(); known && start > cutoff {
 		return false
@@ -71,9 +72,9 @@ func taskHadTime(f *flow.Flow, sync snapshot.Sync) bool {
 	return f.CheckpointTaskGroups().OrZero().Time < cutoff && sync.Time < cutoff
 }
 
-// withoutCheckpoint reports whether a group partition may pass the filters but has no checkpoint, although the
+// lacksCheckpoint reports whether a group partition may pass the filters but has no checkpoint, although the
 // checkpoints topic exists.
-func withoutCheckpoint(model *flow.Model, s flow.CheckSubject) bool {
+func lacksCheckpoint(model *flow.Model, s flow.CheckSubject) bool {
 	if !flow.MayPassCheckpointFilters(model, s) || !s.Row.Checkpoint().Absent() {
 		return false
 	}
@@ -103,5 +104,5 @@ func (missingCheckpoint) Fixes(m check.MergedFinding) []repair.Fix {
 	words := repair.DeploymentPhrasesFor(m.Flow)
 	text := fmt.Sprintf("Search for `Error querying offsets for consumer group` in %s (most often a missing Describe "+
 		"ACL on the group), then restart %s.", words.LogLocation, words.WhatToRestartShort)
-	return repair.MM2Fix(text, repair.NextCommitWaitMs(m.Flow), restartConnector())
+	return repair.MM2Fix(text, repair.NextCommitWaitMs(m.Flow), restartConnectorStep())
 }

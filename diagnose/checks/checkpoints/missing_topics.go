@@ -7,6 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
+// missingTopic is a topic that checkpoints refer to, but that does not exist on the target.
 type missingTopic struct {
 	topic       string // name in the checkpoints
 	upstream    string // name on the source
@@ -30,7 +31,7 @@ func missingTopics(f *flow.Flow) (out []missingTopic, others int) {
 			switch t := f.Model.LookupTopic(f.Dst, n.Topic); {
 			case t.Absent() && n.Time < f.Model.Snap.StartedAt-flow.DeadlineMarginMs:
 				j = len(out)
-				out = append(out, missingTopic{topic: n.Topic, upstream: upstreamOf(f, n.Topic)})
+				out = append(out, missingTopic{topic: n.Topic, upstream: guessSourceTopic(f, n.Topic)})
 			case t.Known():
 				others++
 			}
@@ -46,9 +47,9 @@ func missingTopics(f *flow.Flow) (out []missingTopic, others int) {
 // separators lists common values of replication.policy.separator, for parsing a topic name when the policy is unknown.
 var separators = []string{".", "_", "-"}
 
-// upstreamOf returns the source topic for a checkpoint's topic name, trying the common separators and then the flow's
+// guessSourceTopic returns the source topic for a checkpoint's topic name, trying the common separators and then the flow's
 // policy.
-func upstreamOf(f *flow.Flow, topic string) string {
+func guessSourceTopic(f *flow.Flow, topic string) string {
 	for _, sep := range separators {
 		if rest, ok := strings.CutPrefix(topic, f.Source+sep); ok && f.Src.Topic(rest) != nil {
 			return rest
@@ -97,9 +98,9 @@ func fitsOffsetSyncs(f *flow.Flow, upstream string, candidate *snapshot.Topic) b
 	return fits
 }
 
-// targetTopicsUnknown returns a reason if the relevant settings could not be read, or a checkpointed topic's existence
+// targetTopicsUnknownReason returns a reason if the relevant settings could not be read, or a checkpointed topic's existence
 // is unknown.
-func targetTopicsUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+func targetTopicsUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
 	c, st := f.CheckpointTopicSummary().Get()
 	if st != snapshot.Known {

@@ -22,7 +22,7 @@ type namingConflict struct {
 	requiredSettings   finding.NamedValues // the settings that the checkpoint connector needs
 }
 
-func policyOf(f *flow.Flow, connector string) (mm2.Policy, bool) {
+func replicationPolicyOf(f *flow.Flow, connector string) (mm2.Policy, bool) {
 	class, known := f.Setting(connector, mm2.KeyPolicyClass).Value()
 	if !known {
 		return mm2.Policy{}, false
@@ -42,8 +42,8 @@ func policyOf(f *flow.Flow, connector string) (mm2.Policy, bool) {
 // namingMismatch compares the names that the two connectors' policies produce. Settings that differ only in spelling
 // are no conflict.
 func namingMismatch(f *flow.Flow) namingConflict {
-	src, hasSourcePolicy := policyOf(f, flow.SourceConnectorClass)
-	chk, hasCheckpointPolicy := policyOf(f, flow.CheckpointConnectorClass)
+	src, hasSourcePolicy := replicationPolicyOf(f, flow.SourceConnectorClass)
+	chk, hasCheckpointPolicy := replicationPolicyOf(f, flow.CheckpointConnectorClass)
 	if !hasSourcePolicy || !hasCheckpointPolicy {
 		return namingConflict{}
 	}

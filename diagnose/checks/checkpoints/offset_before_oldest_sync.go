@@ -36,10 +36,10 @@ func findUntranslatableOffset(row flow.GroupPartition) check.Problem {
 		return nil // the offset is out of range on the source too, which is not MirrorMaker 2's fault
 	}
 	if row.HasMoved() || row.MayHaveMoved() {
-		return nil // it does not consume on the source any more, and a translation would rewind it
+		return nil // the group has, or may have, failed over; a translated offset would rewind it on the target
 	}
-	// It is no fault if the group has a safe offset anyway: from an earlier checkpoint, or set manually without
-	// skipping records.
+	// An untranslatable offset does no harm if the group already has a target offset that skips no records, either from
+	// an earlier checkpoint or set manually.
 	targetOffset := row.TargetOffset().ValueOr(-1)
 	checkpoint, hasCheckpoint := row.Checkpoint().Value()
 	wasTranslated := hasCheckpoint && checkpoint.Upstream <= sourceOffset
@@ -58,8 +58,8 @@ func findUntranslatableOffset(row flow.GroupPartition) check.Problem {
 	}
 }
 
-// isOutdatedInPaste judges a checkpoint in pasted output, which has no timestamps: it counts as outdated if it is more
-// than --max-duplicates behind the source offset.
+// isOutdatedInPaste reports whether a checkpoint in pasted output of Kafka's tools is outdated. Such output has no
+// timestamps, so a checkpoint counts as outdated if it is more than --max-duplicates behind the source offset.
 func isOutdatedInPaste(model *flow.Model, behind int64) bool {
 	return model.IsFromPaste() && behind > cmp.Or(model.Snap.Scope.MaxDuplicates, flow.DefaultMaxDuplicates)
 }

@@ -20,8 +20,9 @@ var skippedPartition = check.Check{
 	Applies:     lacksOffsetInPaste,
 }.OnRow(findPassedOverPartition)
 
-// findPassedOverPartition relies on a task translating all partitions of a group at once. If a group without members
-// has a current checkpoint for one partition of a topic, the other partitions should have one too.
+// findPassedOverPartition reports a partition that has no checkpoint, although another partition of the same group and
+// topic has a current one. A checkpoint task translates all partitions of a group at once, so if the group has no
+// members, all of them should have a checkpoint.
 func findPassedOverPartition(row flow.GroupPartition) check.Problem {
 	sourceOffset := row.SourceOffset().ValueOr(-1)
 	translation, _, _ := row.SimulateTranslation(sourceOffset)
@@ -34,21 +35,21 @@ func findPassedOverPartition(row flow.GroupPartition) check.Problem {
 		}
 		return other.Checkpoint().ValueOr(snapshot.Checkpoint{Upstream: -1}).Upstream == other.SourceOffset().OrZero()
 	}
-	if nothingToTranslate(row) != "" || !slices.ContainsFunc(row.Flow.PartitionsOfGroup(row.Group), isUpToDate) {
+	if nothingToTranslateReason(row) != "" || !slices.ContainsFunc(row.Flow.PartitionsOfGroup(row.Group), isUpToDate) {
 		return nil
 	}
 	return passedOverPartition{row: row, sourceOffset: sourceOffset, isTranslationKnown: translation.Known}
 }
 
 func lacksOffsetInPaste(model *flow.Model, s flow.CheckSubject) bool {
-	if !model.IsFromPaste() || !withoutCheckpoint(model, s) {
+	if !model.IsFromPaste() || !lacksCheckpoint(model, s) {
 		return false
 	}
 	return s.Row.SyncSummary().Known() && s.Row.TargetOffset().Absent() && s.Row.IsIdleOnSource()
 }
 
-// nothingToTranslate returns why the source offset points at no record, or "" if it may point at one.
-func nothingToTranslate(row flow.GroupPartition) string {
+// nothingToTranslateReason returns why the source offset points at no record, or "" if it may point at one.
+func nothingToTranslateReason(row flow.GroupPartition) string {
 	switch p := row.SourcePartition().ValueOr(snapshot.Partition{}); {
 	case p.End.ValueOr(-1) == p.Start.ValueOr(0):
 		return "is empty"
@@ -89,7 +90,7 @@ func (p passedOverPartition) Finding() *finding.Finding {
 	var harmless []string
 	rows := f.PartitionsOfGroup(row.Group)
 	for _, other := range rows[:min(len(rows), maxExampleRows)] {
-		if why := nothingToTranslate(other); why != "" && other.Checkpoint().Absent() {
+		if why := nothingToTranslateReason(other); why != "" && other.Checkpoint().Absent() {
 			harmless = append(harmless, fmt.Sprintf("%s-%d %s", other.Topic, other.Part, why))
 		}
 	}

@@ -16,7 +16,7 @@ var bothFlows = check.Check{
 	Code:          codes.BothFlowsSyncGroup,
 	OptionalFacts: finding.OtherFlows,
 	Applies:       isTranslatedBothWays,
-	SkipReason:    eitherSyncUnknown,
+	SkipReason:    eitherSyncUnknownReason,
 }.OnGroup(findSyncInBothDirections)
 
 // findSyncInBothDirections reports a group whose offsets are synced in both directions (KAFKA-18995). Only one of the
@@ -45,13 +45,13 @@ func isTranslatedBothWays(_ *flow.Model, s flow.CheckSubject) bool {
 	if reverse == nil {
 		return false
 	}
-	_, isTranslatedForward := translatedRow(s.Flow, s.Group)
-	_, isTranslatedBack := translatedRow(reverse, s.Group)
+	_, isTranslatedForward := firstTranslatedPartition(s.Flow, s.Group)
+	_, isTranslatedBack := firstTranslatedPartition(reverse, s.Group)
 	return isTranslatedForward && isTranslatedBack
 }
 
-// translatedRow returns a partition of the group that has a checkpoint in this flow and offsets on both clusters.
-func translatedRow(f *flow.Flow, group string) (flow.GroupPartition, bool) {
+// firstTranslatedPartition returns a partition of the group that has a checkpoint in this flow and offsets on both clusters.
+func firstTranslatedPartition(f *flow.Flow, group string) (flow.GroupPartition, bool) {
 	for _, row := range f.PartitionsOfGroup(group) {
 		if !row.Checkpoint().Known() {
 			continue
@@ -64,10 +64,10 @@ func translatedRow(f *flow.Flow, group string) (flow.GroupPartition, bool) {
 	return flow.GroupPartition{}, false
 }
 
-func eitherSyncUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+func eitherSyncUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	for _, f := range []*flow.Flow{s.Flow, s.Flow.ReverseFlow()} {
 		if syncsGroup(f, s.Group) == tristate.Unknown {
-			return orNotAsked(f.Settings().UnknownReason)
+			return reasonOrNotRequested(f.Settings().UnknownReason)
 		}
 	}
 	return nil
@@ -109,17 +109,17 @@ func (p syncInBothDirections) Finding() *finding.Finding {
 	}
 	fd.Cause += ": it has checkpoints from both flows and offsets on both clusters, and MirrorMaker 2 does not know " +
 		"which cluster is ahead"
-	fd.AddEvidence(f.Name(), p.offsetsIn(f))
-	fd.AddEvidence(reverse.Name(), p.offsetsIn(reverse))
-	addGroupState(fd, f.Dst, p.group)
-	addGroupState(fd, reverse.Dst, p.group)
+	fd.AddEvidence(f.Name(), p.offsetsText(f))
+	fd.AddEvidence(reverse.Name(), p.offsetsText(reverse))
+	addGroupStateEvidence(fd, f.Dst, p.group)
+	addGroupStateEvidence(fd, reverse.Dst, p.group)
 	fd.Confirm(repair.DescribeGroupCommand(f.Dst, p.group), repair.DescribeGroupCommand(reverse.Dst, p.group))
 	fd.Confirm(repair.ConsumeCheckpointsCommand(f), repair.ConsumeCheckpointsCommand(reverse))
 	return fd
 }
 
-func (p syncInBothDirections) offsetsIn(f *flow.Flow) string {
-	row, _ := translatedRow(f, p.group)
+func (p syncInBothDirections) offsetsText(f *flow.Flow) string {
+	row, _ := firstTranslatedPartition(f, p.group)
 	c := row.Checkpoint().OrZero()
 	return fmt.Sprintf("%s-%d at %d, checkpoint %d -> %d, %s-%d at %d", row.Topic, row.Part, row.SourceOffset().OrZero(),
 		c.Upstream, c.Downstream, row.TargetTopicName, row.Part, row.TargetOffset().OrZero())
@@ -128,5 +128,5 @@ func (p syncInBothDirections) offsetsIn(f *flow.Flow) string {
 func (syncInBothDirections) Fixes(m check.MergedFinding) []repair.Fix {
 	text := fmt.Sprintf("Sync group offsets only from the active to the standby cluster. If the group runs on %s, "+
 		"exclude it from %s until it fails back", m.Flow.Target, m.Flow.Name())
-	return []repair.Fix{excludeGroups(m.Flow, m.GroupPartitions(), text)}
+	return []repair.Fix{excludeGroupsFix(m.Flow, m.GroupPartitions(), text)}
 }

@@ -50,12 +50,12 @@ func syncIntervalSeconds(f *flow.Flow) int64 {
 	return f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsInterval, 60)
 }
 
-func typeOnTarget(f *flow.Flow, group string) kafka.GroupType {
+func groupTypeOnTarget(f *flow.Flow, group string) kafka.GroupType {
 	g := flow.LookupGroup(f.Dst, group).OrZero()
 	groupType, _ := g.EffectiveType()
 	return groupType
 }
 
-func orNotAsked(reason *snapshot.UnknownReason) *snapshot.UnknownReason {
+func reasonOrNotRequested(reason *snapshot.UnknownReason) *snapshot.UnknownReason {
 	return cmp.Or(reason, snapshot.NotAsked("not requested"))
 }

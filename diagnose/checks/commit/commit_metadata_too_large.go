@@ -60,9 +60,10 @@ func metadataLimit(f *flow.Flow, c *flow.Cluster) snapshot.Fact[int64] {
 	return f.Model.BrokerConfigInt(c, keyMetadataMax)
 }
 
+// MetadataLimitUnknownReason returns why the target's offset.metadata.max.bytes is unknown, or nil if it is known.
 func MetadataLimitUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	if limit := metadataLimit(s.Flow, s.Flow.Dst); !limit.Known() {
-		return orNotAsked(limit.Reason())
+		return reasonOrNotRequested(limit.Reason())
 	}
 	return nil
 }
@@ -88,7 +89,7 @@ func (p oversizedMetadata) Finding() *finding.Finding {
 	}
 	fd.AddEvidence("length of the metadata", p.length)
 	fd.AddEvidence(keyMetadataMax+" on "+f.Target, p.limit)
-	addCheckpoint(fd, row)
+	addCheckpointEvidence(fd, row)
 	addTargetOffset(fd, row)
 	fd.Confirm(repair.DescribeGroupCommand(f.Dst, row.Group), repair.ConsumeCheckpointsCommand(f))
 	fd.Confirm(repair.DescribeBrokerConfigsCommand(f.Dst, keyMetadataMax))

@@ -11,9 +11,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
-// stopConsumers returns a fix that stops the group's consumers on the target, so that MirrorMaker 2 can commit its
+// stopConsumersFix returns a fix that stops the group's consumers on the target, so that MirrorMaker 2 can commit its
 // offsets. consumers lists them, and closing is the fix's last sentence.
-func stopConsumers(f *flow.Flow, group, consumers, closing string) repair.Fix {
+func stopConsumersFix(f *flow.Flow, group, consumers, closing string) repair.Fix {
 	return repair.Fix{
 		Mode:   mm2.ModeKafka,
 		WaitMs: repair.NextCommitWaitMs(f),
@@ -21,7 +21,7 @@ func stopConsumers(f *flow.Flow, group, consumers, closing string) repair.Fix {
 			f.Source, group, f.Target, consumers, closing),
 		Steps: []repair.Step{
 			stopConsumersStep(f, group, ": "+consumers),
-			repair.ManualStep{Text: "verify that the group is empty", Command: describeOnTarget(f, group, "--state")},
+			repair.ManualStep{Text: "verify that the group is empty", Command: describeGroupOnTargetCommand(f, group, "--state")},
 		},
 	}
 }
@@ -34,9 +34,9 @@ func stopConsumersStep(f *flow.Flow, group, textSuffix string) repair.Step {
 	}
 }
 
-// excludeGroups returns a fix that adds the groups to groups.exclude. A value replaces the default, so the fix repeats
-// the current patterns or, if they are unknown, the default ones.
-func excludeGroups(f *flow.Flow, rows []flow.GroupPartition, text string) repair.Fix {
+// excludeGroupsFix returns a fix that adds the groups to groups.exclude. Setting that key replaces its default, so the
+// fix repeats the current patterns or, if they are unknown, the default ones.
+func excludeGroupsFix(f *flow.Flow, rows []flow.GroupPartition, text string) repair.Fix {
 	var patterns []string
 	if current, known := f.Setting(flow.CheckpointConnectorClass, mm2.KeyGroupsExclude).Value(); !known {
 		patterns = append(patterns, mm2.DefaultGroupsExclude)
@@ -67,8 +67,8 @@ func groupsOf(rows []flow.GroupPartition) (groups []string) {
 	return groups
 }
 
-// failBack returns a fix that translates the groups' progress on the target back to the source.
-func failBack(f *flow.Flow, rows []flow.GroupPartition) repair.Fix {
+// failBackFix returns a fix that translates the groups' progress on the target back to the source.
+func failBackFix(f *flow.Flow, rows []flow.GroupPartition) repair.Fix {
 	fix := repair.Fix{
 		Mode: mm2.ModeKafka,
 		Text: fmt.Sprintf("Only if the group really processed those records on %s (a failover, not a drill): advance "+
@@ -83,8 +83,8 @@ func failBack(f *flow.Flow, rows []flow.GroupPartition) repair.Fix {
 	return fix
 }
 
-// rewindToExactOffsets returns a fix that lowers the target offsets to the values found by comparing records.
-func rewindToExactOffsets(f *flow.Flow, rows []flow.GroupPartition) repair.Fix {
+// rewindToExactOffsetsFix returns a fix that lowers the target offsets to the values found by comparing records.
+func rewindToExactOffsetsFix(f *flow.Flow, rows []flow.GroupPartition) repair.Fix {
 	return repair.Fix{
 		Mode: mm2.ModeKafka,
 		Text: fmt.Sprintf("After a drill, or a rewind on %s: rewind the group on %s to the exact offset, while it is "+

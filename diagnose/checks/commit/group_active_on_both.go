@@ -13,7 +13,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-// activeOnBoth is reported as the cause of MM2D-302 (members on the target).
+// activeOnBoth checks for a group that consumes on both clusters. The report shows its finding as the cause of the one
+// about a group with members on the target (MM2D-302).
 var activeOnBoth = check.Check{
 	Code:                  codes.GroupActiveOnBoth,
 	SplitBy:               finding.PerGroup,
@@ -68,7 +69,7 @@ func mayHaveMembers(g snapshot.Fact[snapshot.Group]) bool {
 	return g.Unknown() || g.OrZero().State.OrZero().Active()
 }
 
-// offsetChange is a committed offset in two snapshots.
+// offsetChange holds a group's committed offset for one partition in the previous snapshot and in the current one.
 type offsetChange struct {
 	row         flow.GroupPartition
 	before, now int64
@@ -91,7 +92,8 @@ func firstExternalCommit(f *flow.Flow, group string, hasTargetMembers bool) (off
 		if now < 0 || now == before || isFromCheckpoint(change, previous) {
 			continue
 		}
-		// Without members there is less evidence of a consumer, so every other explanation is ruled out first.
+		// If the group has no members on the target, a changed offset is weaker evidence of a consumer. It then counts
+		// only if neither an unseen checkpoint nor a translation tool can explain it.
 		if !hasTargetMembers && (mayBeFromUnseenCheckpoint(change, previous) || row.MayBeTranslatedByTool()) {
 			continue
 		}
@@ -102,8 +104,9 @@ func firstExternalCommit(f *flow.Flow, group string, hasTargetMembers bool) (off
 	return first, first.row.IsSet()
 }
 
-// isFromCheckpoint reports whether the new offset is that of a checkpoint in either snapshot, or of one between them
-// that MirrorMaker 2 committed while the group was briefly empty.
+// isFromCheckpoint reports whether MirrorMaker 2 may have committed the changed target offset. That is so if the offset
+// equals the checkpoint in either snapshot. It is also so if it fits a checkpoint written between the snapshots, which
+// MirrorMaker 2 may have committed while the group was briefly empty.
 func isFromCheckpoint(change offsetChange, previous flow.GroupPartition) bool {
 	row, offset := change.row, change.now
 	if offset == checkpointOffset(row) || offset == checkpointOffset(previous) {
@@ -113,7 +116,8 @@ func isFromCheckpoint(change offsetChange, previous flow.GroupPartition) bool {
 	return isBetween && !row.Flow.MayExtrapolate() && matchesOffsetSync(row, offset)
 }
 
-// mayBeFromUnseenCheckpoint reports whether any checkpoint that neither snapshot saw could have had the new offset.
+// mayBeFromUnseenCheckpoint reports whether the changed target offset could come from a checkpoint that was written and
+// replaced between the two snapshots.
 func mayBeFromUnseenCheckpoint(change offsetChange, previous flow.GroupPartition) bool {
 	row, offset := change.row, change.now
 	old, hadCheckpoint := previous.Checkpoint().Value()
@@ -157,8 +161,8 @@ func (p consumptionOnBoth) Finding() *finding.Finding {
 	fd.AddEvidence(fmt.Sprintf("U of %s-%d", source.row.Topic, source.row.Part), source.String())
 	fd.AddEvidence(fmt.Sprintf("T of %s-%d", target.row.TargetTopicName, target.row.Part), target.String())
 	fd.AddEvidence("looks apart", finding.FormatAge(f.Model.SnapshotEndMs-f.InPreviousSnapshot().Model.SnapshotEndMs))
-	addGroupState(fd, f.Src, group)
-	addGroupState(fd, f.Dst, group)
+	addGroupStateEvidence(fd, f.Src, group)
+	addGroupStateEvidence(fd, f.Dst, group)
 	fd.Confirm(repair.DescribeGroupCommand(f.Src, group), repair.DescribeGroupCommand(f.Dst, group), membersCommand(f, group))
 
 	checkpoint := checkpointOffset(target.row)
@@ -191,5 +195,5 @@ func (p consumptionOnBoth) Fixes(m check.MergedFinding) []repair.Fix {
 	ifBoth := fmt.Sprintf("If both should consume: give the consumers on %s their own group ID.", f.Target)
 	ifMoved := fmt.Sprintf("If it has moved to %s: stop its consumers on %s and exclude it from %s",
 		f.Target, f.Source, f.Name())
-	return []repair.Fix{stopConsumers(f, group, consumers, ifBoth), excludeGroups(f, m.GroupPartitions(), ifMoved)}
+	return []repair.Fix{stopConsumersFix(f, group, consumers, ifBoth), excludeGroupsFix(f, m.GroupPartitions(), ifMoved)}
 }

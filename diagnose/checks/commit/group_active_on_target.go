@@ -28,7 +28,7 @@ func findMembersOnTarget(row flow.GroupPartition) check.Problem {
 		return nil
 	}
 	p := membersOnTarget{row: row}
-	wanted, hasWanted := wantedOffset(row)
+	wanted, hasWanted := offsetMM2WouldCommit(row)
 	offset, hasOffset := row.TargetOffset().Value()
 	switch f := row.Flow; {
 	case f.IsGroupOffsetSyncOn() == tristate.No:
@@ -46,8 +46,8 @@ type pendingCommit struct {
 	isCheckpointed bool // otherwise it is the translation of the current source offset
 }
 
-// wantedOffset returns the checkpoint's downstream offset or, if higher, the translation of the current source offset.
-func wantedOffset(row flow.GroupPartition) (wanted pendingCommit, ok bool) {
+// offsetMM2WouldCommit returns the checkpoint's downstream offset or, if higher, the translation of the current source offset.
+func offsetMM2WouldCommit(row flow.GroupPartition) (wanted pendingCommit, ok bool) {
 	if offset := checkpointOffset(row); offset >= 0 {
 		wanted, ok = pendingCommit{offset: offset, isCheckpointed: true}, true
 	}
@@ -78,7 +78,7 @@ func (p membersOnTarget) Finding() *finding.Finding {
 	if offset, ok := row.SourceOffset().Value(); ok {
 		fd.AddEvidence("U", offset)
 	}
-	addCheckpoint(fd, row)
+	addCheckpointEvidence(fd, row)
 	addTargetOffset(fd, row)
 	fd.Confirm(membersCommand(f, row.Group), repair.DescribeGroupCommand(f.Dst, row.Group))
 
@@ -123,7 +123,7 @@ func (p membersOnTarget) Fixes(m check.MergedFinding) []repair.Fix {
 	ifMoved := fmt.Sprintf("If %s has taken over: MirrorMaker 2 may rewind %s there when its consumers restart "+
 		"(KAFKA-19794). Exclude it from %s", f.Target, group, f.Name())
 	return []repair.Fix{
-		stopConsumers(f, group, memberList(members), closing),
-		excludeGroups(f, m.GroupPartitions(), ifMoved),
+		stopConsumersFix(f, group, memberList(members), closing),
+		excludeGroupsFix(f, m.GroupPartitions(), ifMoved),
 	}
 }

@@ -11,15 +11,15 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-// A group that has moved has members on the target (MM2D-302) or, once they have stopped, an offset above its
-// checkpoint (MM2D-303). Neither is a fault then. All such groups share a finding, because one value of groups.exclude
-// must list them all.
+// These checks report a group that has moved from the source to the target. Such a group has members on the target
+// (MM2D-302) or, once they have stopped, an offset above its checkpoint (MM2D-303). After a move, both are expected.
+// All moved groups share one finding, because its fix sets groups.exclude to a single value that lists them all.
 var (
 	movedAndRunning = check.Check{
 		Code:        codes.GroupActiveOnTarget,
 		Granularity: finding.PerGroupPartition,
 		Applies:     func(model *flow.Model, s flow.CheckSubject) bool { return s.Row.ActiveOnTarget() && hasMoved(model, s) },
-	}.OnRow(describeMove)
+	}.OnRow(newMovedGroup)
 
 	movedAndStopped = check.Check{
 		Code:        codes.TargetAheadOfCheckpoint,
@@ -27,14 +27,14 @@ var (
 		Applies: func(model *flow.Model, s flow.CheckSubject) bool {
 			return !s.Row.ActiveOnTarget() && hasMoved(model, s)
 		},
-	}.OnRow(describeMove)
+	}.OnRow(newMovedGroup)
 )
 
 func hasMoved(model *flow.Model, s flow.CheckSubject) bool {
 	return flow.MayPassCheckpointFilters(model, s) && s.Row.HasMoved()
 }
 
-func describeMove(row flow.GroupPartition) check.Problem {
+func newMovedGroup(row flow.GroupPartition) check.Problem {
 	return movedGroup{row: row, isStillSynced: row.Checkpoint().Known() && row.Flow.IsGroupOffsetSyncOn() != tristate.No}
 }
 
@@ -61,7 +61,7 @@ func (p movedGroup) Finding() *finding.Finding {
 		Consequence: fmt.Sprintf("It continues from its own offsets on %s, which do not show where its consumers "+
 			"started. If this was a drill, a failover skips what the drill consumed.", f.Target),
 	}
-	addGroupState(fd, f.Dst, row.Group)
+	addGroupStateEvidence(fd, f.Dst, row.Group)
 	fd.AddEvidence("U", sourceOffset)
 	fd.AddEvidence("T", targetOffset)
 	fd.Confirm(repair.DescribeGroupCommand(f.Dst, row.Group), repair.DescribeGroupCommand(f.Src, row.Group))
@@ -77,7 +77,7 @@ func (p movedGroup) Finding() *finding.Finding {
 	if p.isStillSynced {
 		fd.Kind, fd.Bugs = kindStillSynced, []string{"KAFKA-19794"}
 		fd.Notice += "; MirrorMaker 2 may rewind it until it is in groups.exclude"
-		addCheckpoint(fd, row)
+		addCheckpointEvidence(fd, row)
 	}
 	return fd
 }
@@ -87,11 +87,11 @@ func (p movedGroup) Fixes(m check.MergedFinding) (fixes []repair.Fix) {
 	if p.isStillSynced {
 		text := fmt.Sprintf("MirrorMaker 2 may rewind the group to its last checkpoint whenever its consumers on %s "+
 			"stop (KAFKA-19794). Add it to groups.exclude of %s", f.Target, f.Name())
-		fixes = append(fixes, excludeGroups(f, rows, text))
+		fixes = append(fixes, excludeGroupsFix(f, rows, text))
 	}
-	fixes = append(fixes, failBack(f, rows))
+	fixes = append(fixes, failBackFix(f, rows))
 	if !p.row.ActiveOnTarget() {
-		fixes = append(fixes, rewindToExactOffsets(f, rows))
+		fixes = append(fixes, rewindToExactOffsetsFix(f, rows))
 	}
 	return fixes
 }

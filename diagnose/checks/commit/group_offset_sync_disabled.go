@@ -20,7 +20,7 @@ var syncDisabled = check.Check{
 	RequiredFacts: finding.TargetOffset | finding.EffectiveSettings,
 	OptionalFacts: finding.OtherFlows,
 	Applies:       flow.MayPassCheckpointFilters,
-	SkipReason:    neededCheckpointUnknown,
+	SkipReason:    neededCheckpointUnknownReason,
 }.OnRow(findUnsyncedOffset)
 
 // findUnsyncedOffset reports a group that needs group offset sync, which is off by default (KIP-545).
@@ -32,16 +32,18 @@ func findUnsyncedOffset(row flow.GroupPartition) check.Problem {
 	_, setting, _ := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)
 	_, _, _, isBehind := row.CompareTargetWithCheckpoint()
 	isAffectedNow := isBehind || awaitsFirstCheckpoint(row)
-	// An explicit "false" means that something else may keep the offset current.
+	// Warn about an offset that is still current only if sync.group.offsets.enabled was left at its default. A user who
+	// has set it to false explicitly may keep the offset current with another tool.
 	if isAffectedNow || setting.Default && willFallBehind(row) {
 		return unsyncedOffset{row: row, setting: setting, isAffectedNow: isAffectedNow}
 	}
 	return nil
 }
 
-// neededCheckpointUnknown returns why a checkpoint that the check needs is unknown, or nil. A group with a target offset
-// always needs it: only the checkpoint shows whether that offset is up to date.
-func neededCheckpointUnknown(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+// neededCheckpointUnknownReason returns why the group partition's checkpoint is unknown, or nil if it is known or not
+// needed. It is always needed if the group has a target offset, because only the checkpoint shows whether that offset
+// is up to date.
+func neededCheckpointUnknownReason(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	if reason := s.Row.Checkpoint().Reason(); reason != nil && s.Row.TargetOffset().Known() {
 		return reason
 	}
@@ -49,7 +51,7 @@ func neededCheckpointUnknown(model *flow.Model, s flow.CheckSubject) *snapshot.U
 }
 
 // awaitsFirstCheckpoint reports whether a group is assigned to a checkpoint task, but has no known checkpoint and no
-// target offset yet. Its first checkpoint will not be committed either.
+// target offset yet. While group offset sync is disabled, such a group will not get a target offset.
 func awaitsFirstCheckpoint(row flow.GroupPartition) bool {
 	isAssigned := row.IsAssignedToCheckpointTask().ValueOr(row.Flow.Model.IsFromPaste())
 	return isAssigned && !row.Checkpoint().Known() && row.TargetOffset().Absent() && row.SourceOffset().ValueOr(-1) >= 0

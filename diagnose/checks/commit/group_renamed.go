@@ -20,12 +20,13 @@ var renamed = check.Check{
 	SplitBy:       finding.PerGroup,
 	RequiredFacts: bothGroups | finding.SourceGroups | finding.OtherTargetGroups,
 	Applies:       mayBeRenamed,
-	SkipReason:    targetOnlyGroupsUnknown,
+	SkipReason:    targetOnlyGroupsUnknownReason,
 }.OnGroup(findRenamedGroup)
 
-// findRenamedGroup reports an application that may use another group ID on the target: an active target-only group
-// consumes the same topics, and has a similar ID or is the only match for the only idle source group. MirrorMaker 2
-// commits offsets only under the source's group ID.
+// findRenamedGroup reports an application that may use another group ID on the target, and so misses its translated
+// offsets: MirrorMaker 2 commits them only under the source's group ID. The sign is an active group that exists only on
+// the target and consumes the same topics. It must have a similar ID, or else be the only such group while the source
+// group is the only idle one on those topics.
 func findRenamedGroup(f *flow.Flow, group string) check.Problem {
 	topics := targetTopicsOf(f, group)
 	if len(topics) == 0 || !f.Src.GroupsComplete.OrZero() {
@@ -54,8 +55,8 @@ func mayBeRenamed(model *flow.Model, s flow.CheckSubject) bool {
 	return flow.AnyPartitionPassesFilters(model, s) && !target.GroupHasMembers(s.Group) && target.Groups().Known()
 }
 
-// targetOnlyGroupsUnknown returns a reason if the state or offsets of a group that exists only on the target are unknown.
-func targetOnlyGroupsUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+// targetOnlyGroupsUnknownReason returns a reason if the state or offsets of a group that exists only on the target are unknown.
+func targetOnlyGroupsUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	if s.Flow.Src.GroupHasMembers(s.Group) {
 		return nil // a group that still runs on the source is matched only against the groups that could be read
 	}
@@ -158,7 +159,8 @@ func committedTopics(g *snapshot.Group) []string {
 	return slices.Compact(topics)
 }
 
-// renamedGroup is only a possibility, hence an info: the two groups may be different applications.
+// renamedGroup is a source group that may run on the target under another group ID. Its finding has only info severity,
+// because the two groups may be different applications.
 type renamedGroup struct {
 	check.NoFixes
 	flow     *flow.Flow

@@ -14,7 +14,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-// typeConflict covers consumer groups.
+// typeConflict checks for a consumer group on the source whose ID belongs to a group of an incompatible type on the
+// target.
 var typeConflict = check.Check{
 	Code:          codes.GroupTypeConflict,
 	SplitBy:       finding.PerGroup,
@@ -23,28 +24,29 @@ var typeConflict = check.Check{
 	SkipReason:    GroupTypeUnknownReason,
 }.OnGroup(findTypeConflict)
 
-// otherTypeConflict covers share and streams groups. MirrorMaker 2 ignores them (MM2D-219), but the conflict still
-// breaks a failover.
+// otherTypeConflict checks for a share or streams group on the source whose ID belongs to a group of an incompatible
+// type on the target. MirrorMaker 2 ignores share and streams groups (MM2D-219), but the conflict still breaks a
+// failover.
 var otherTypeConflict = check.Check{
 	Code:          codes.GroupTypeConflict,
 	SplitBy:       finding.PerGroup,
 	RequiredFacts: finding.SourceGroups,
 	OptionalFacts: finding.OtherTargetGroups,
 	Applies:       hasShareOrStreamsGroups,
-	SkipReason:    targetGroupsUnknown,
-}.OnFlow(findOtherTypeConflicts)
+	SkipReason:    targetGroupsUnknownReason,
+}.OnFlow(findShareOrStreamsConflicts)
 
 func findTypeConflict(f *flow.Flow, group string) check.Problem {
-	if conflict, ok := conflictOf(f, f.Src.Group(group)); ok {
+	if conflict, ok := typeConflictOf(f, f.Src.Group(group)); ok {
 		return consumerGroupConflict{conflict}
 	}
 	return nil
 }
 
-func findOtherTypeConflicts(f *flow.Flow) check.Problem {
-	var p unlistedGroupConflicts
+func findShareOrStreamsConflicts(f *flow.Flow) check.Problem {
+	var p shareOrStreamsConflicts
 	for _, g := range shareAndStreamsGroups(f) {
-		switch conflict, ok := conflictOf(f, g); {
+		switch conflict, ok := typeConflictOf(f, g); {
 		case ok && p.source == nil:
 			p.conflictingTypes = conflict
 		case ok:
@@ -57,9 +59,9 @@ func findOtherTypeConflicts(f *flow.Flow) check.Problem {
 	return p
 }
 
-// conflictOf reports whether the target has a group with the same ID and a type that the broker cannot convert. All
+// typeConflictOf reports whether the target has a group with the same ID and a type that the broker cannot convert. All
 // types of groups share one namespace of IDs.
-func conflictOf(f *flow.Flow, source *snapshot.Group) (conflictingTypes, bool) {
+func typeConflictOf(f *flow.Flow, source *snapshot.Group) (conflictingTypes, bool) {
 	if source == nil {
 		return conflictingTypes{}, false
 	}
@@ -70,8 +72,8 @@ func conflictOf(f *flow.Flow, source *snapshot.Group) (conflictingTypes, bool) {
 	return c, exists && flow.GroupTypesIncompatible(c.onSource, c.onTarget, f.Dst.Version.OrZero())
 }
 
-// GroupTypeUnknownReason returns why the target group's type is unknown, or nil. For a streams group, the source
-// group's type counts too.
+// GroupTypeUnknownReason returns why the type of the group on the target is unknown, or nil if it is known. If that
+// group is a streams group, the type of the group on the source must be known too.
 func GroupTypeUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	target, exists := s.Row.TargetGroup().Value()
 	if !exists {
@@ -105,10 +107,10 @@ func shareAndStreamsGroups(f *flow.Flow) (out []*snapshot.Group) {
 	return out
 }
 
-func targetGroupsUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+func targetGroupsUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
 	if f.Dst.Groups().Unknown() {
-		return orNotAsked(f.Dst.Groups().Reason())
+		return reasonOrNotRequested(f.Dst.Groups().Reason())
 	}
 	for _, g := range shareAndStreamsGroups(f) {
 		if target := f.Dst.Group(g.ID); target != nil && target.Type.Unknown() {
@@ -136,8 +138,8 @@ func (c conflictingTypes) newFinding() *finding.Finding {
 	}
 	fd.AddEvidence("type on "+f.Source, string(c.onSource))
 	fd.AddEvidence("type on "+f.Target, string(c.onTarget))
-	addGroupState(fd, f.Dst, group)
-	fd.Confirm(typesCommand(f.Dst, group), typesCommand(f.Src, group))
+	addGroupStateEvidence(fd, f.Dst, group)
+	fd.Confirm(listGroupTypesCommand(f.Dst, group), listGroupTypesCommand(f.Src, group))
 	return fd
 }
 
@@ -177,13 +179,13 @@ func (p consumerGroupConflict) Finding() *finding.Finding {
 	return fd
 }
 
-// unlistedGroupConflicts is the first conflict of a share or streams group, and the IDs of the others.
-type unlistedGroupConflicts struct {
+// shareOrStreamsConflicts is the first conflict of a share or streams group, and the IDs of the others.
+type shareOrStreamsConflicts struct {
 	conflictingTypes
 	others []string
 }
 
-func (p unlistedGroupConflicts) Finding() *finding.Finding {
+func (p shareOrStreamsConflicts) Finding() *finding.Finding {
 	fd := p.newFinding()
 	fd.Severity = finding.Warning
 	if len(p.others) > 0 {

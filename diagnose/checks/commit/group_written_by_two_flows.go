@@ -19,7 +19,7 @@ var twoFlows = check.Check{
 	RequiredFacts: finding.PartitionCheckpoint | finding.EffectiveSettings,
 	OptionalFacts: finding.OtherFlows,
 	Applies:       isTranslatedTwice,
-	SkipReason:    competingFlowUnknown,
+	SkipReason:    competingFlowUnknownReason,
 }.OnRow(findCompetingFlow)
 
 // findCompetingFlow reports two flows that commit offsets for the same group and target partition. The finding goes to
@@ -37,7 +37,8 @@ func findCompetingFlow(row flow.GroupPartition) check.Problem {
 	return competingFlow{row: row, other: other, checkpoint: *theirs}
 }
 
-// stillCommits is false for a flow that now excludes the group, whose checkpoint is then a leftover.
+// stillCommits reports whether the flow currently commits the group's offsets. A flow that now excludes the group does
+// not, even if it still has an old checkpoint for it.
 func stillCommits(f *flow.Flow, group string) bool {
 	return f.IsGroupOffsetSyncOn() == tristate.Yes && !f.GroupFilterDecision(group).IsExcluded()
 }
@@ -61,7 +62,7 @@ func isTranslatedTwice(model *flow.Model, s flow.CheckSubject) bool {
 	return other != nil && flow.MayPassCheckpointFilters(model, s)
 }
 
-func competingFlowUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+func competingFlowUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	other, _ := OtherFlowCommittingSamePartition(s.Row)
 	return other.Settings().UnknownReason
 }
@@ -96,5 +97,5 @@ func (p competingFlow) Fixes(m check.MergedFinding) []repair.Fix {
 	text := fmt.Sprintf("Let only one flow commit the group's offsets on %s. If its consumers run on %s, exclude it "+
 		"from %s (otherwise from %s), or give the two applications separate group IDs",
 		f.Target, f.Source, p.other.Name(), f.Name())
-	return []repair.Fix{excludeGroups(p.other, m.GroupPartitions(), text)}
+	return []repair.Fix{excludeGroupsFix(p.other, m.GroupPartitions(), text)}
 }

@@ -42,7 +42,7 @@ func findOffsetAhead(row flow.GroupPartition) check.Problem {
 	p := offsetAhead{
 		row:            row,
 		offset:         offset,
-		exactAtMost:    upperBound(row, offset),
+		exactAtMost:    maxExactTargetOffset(row, offset),
 		logEnd:         flow.UnboundedOffset,
 		predatesRewind: !isAbove,
 	}
@@ -65,8 +65,9 @@ func predatesRewind(row flow.GroupPartition, targetOffset int64, checkpoint snap
 	return !known || targetOffset > translated
 }
 
-// upperBound returns the highest value that the exact target offset can have, by offset syncs and compared records.
-func upperBound(row flow.GroupPartition, targetOffset int64) int64 {
+// maxExactTargetOffset returns the highest target offset that can correspond to the group's source offset, according to
+// the offset syncs and, if available, a comparison of records.
+func maxExactTargetOffset(row flow.GroupPartition, targetOffset int64) int64 {
 	bound := int64(flow.UnboundedOffset)
 	if sourceOffset, ok := row.SourceOffset().Value(); ok {
 		if translation, state, _ := row.SimulateTranslation(sourceOffset); state == snapshot.Known {
@@ -78,7 +79,9 @@ func upperBound(row flow.GroupPartition, targetOffset int64) int64 {
 	}
 	failover := row.PredictFailover()
 	if failover.Obstacle != nil {
-		return bound // the skipped records lie far below the offset, and are no sign of a drill (MM2D-404)
+		// The group would skip records, but they lie far below its target offset. They do not show that it consumed on
+		// the target, as in a failover drill, and have their own finding (MM2D-404).
+		return bound
 	}
 	maySkip := failover.Outcome == finding.OutcomeSkipsRecords || row.MayHaveMoved()
 	if maySkip && failover.Skipped != nil && failover.Skipped.Min > 0 {
@@ -87,14 +90,17 @@ func upperBound(row flow.GroupPartition, targetOffset int64) int64 {
 	return bound
 }
 
-// isOffsetFrozen reports whether the group has no members on the target, and MirrorMaker 2 will not lower its offset
-// either, as it does for types of groups that it cannot describe (MM2D-316).
+// isOffsetFrozen reports whether nothing will lower the group's target offset. The group must have no members on the
+// target, and be of a type that MirrorMaker 2 can describe: for other types, MirrorMaker 2 commits its checkpoint even
+// if that is lower (MM2D-316).
 func isOffsetFrozen(row flow.GroupPartition) bool {
 	g, exists := row.TargetGroup().Value()
 	groupType, _ := g.EffectiveType()
 	return exists && !g.State.OrZero().Active() && row.Flow.CannotDescribeGroupType(groupType) != tristate.Yes
 }
 
+// offsetAhead is a committed offset on the target that is above the checkpoint, or that was translated before the group
+// was rewound on the source.
 type offsetAhead struct {
 	row                 flow.GroupPartition
 	offset              int64 // committed on the target
@@ -104,23 +110,23 @@ type offsetAhead struct {
 	isConsumingOnSource bool
 }
 
-// isPastEnd reports whether the target offset is beyond the log end, where no consumer can have committed it.
-func (p offsetAhead) isPastEnd() bool { return p.offset > p.logEnd }
+// isBeyondLogEnd reports whether the target offset is beyond the log end, where no consumer can have committed it.
+func (p offsetAhead) isBeyondLogEnd() bool { return p.offset > p.logEnd }
 
 // mayBeRight reports whether the target offset may be correct although it is above the checkpoint. It may come from an
 // earlier, higher checkpoint: checkpoints can decrease when the checkpoint task evicts old offset syncs from memory.
-func (p offsetAhead) mayBeRight() bool { return p.offset <= p.exactAtMost && !p.isPastEnd() }
+func (p offsetAhead) mayBeRight() bool { return p.offset <= p.exactAtMost && !p.isBeyondLogEnd() }
 
 // mayHaveFailedOver reports whether the group may have consumed on the target, so that only the target has its progress.
 func (p offsetAhead) mayHaveFailedOver() bool {
-	return p.offset > p.exactAtMost && !p.isPastEnd() && !p.isConsumingOnSource && p.row.IsIdleOnSource()
+	return p.offset > p.exactAtMost && !p.isBeyondLogEnd() && !p.isConsumingOnSource && p.row.IsIdleOnSource()
 }
 
 func (p offsetAhead) Finding() *finding.Finding {
 	switch {
 	case p.mayBeRight():
 		return &finding.Finding{Severity: finding.Info, Kind: check.KindHarmless}
-	case p.isConsumingOnSource && !p.isPastEnd():
+	case p.isConsumingOnSource && !p.isBeyondLogEnd():
 		return &finding.Finding{Severity: finding.Error}
 	}
 	return &finding.Finding{Severity: finding.Warning}
@@ -160,11 +166,11 @@ func (p offsetAhead) Describe(fd *finding.Finding) {
 	}
 }
 
-// likelyReason returns why the target offset is above the checkpoint. If there are two reasons, it says how to tell
-// them apart.
+// likelyReason returns text that explains why the target offset is above the checkpoint. If two explanations are
+// possible, the text says how to tell them apart.
 func (p offsetAhead) likelyReason() string {
 	row, f := p.row, p.row.Flow
-	isOwnCommit := row.WasConsumedOnTarget() && !p.isPastEnd()
+	isOwnCommit := row.WasConsumedOnTarget() && !p.isBeyondLogEnd()
 	switch {
 	case isOwnCommit && (p.isConsumingOnSource || f.Src.GroupHasMembers(row.Group)):
 		return fmt.Sprintf("its own consumers committed that offset and it now runs on %s, as after a failback or a "+
@@ -175,7 +181,7 @@ func (p offsetAhead) likelyReason() string {
 			f.Source, f.Target, p.offset)
 	case p.mayBeRight():
 		return p.whyItMayBeRight()
-	case p.isPastEnd():
+	case p.isBeyondLogEnd():
 		return fmt.Sprintf("it is beyond the log end offset of the target topic (%d), so no consumer on %s committed "+
 			"it: it is left over from an earlier checkpoint that was too high, or from a target topic that was longer",
 			p.logEnd, f.Target)
@@ -208,8 +214,9 @@ func (p offsetAhead) whyItMayBeRight() string {
 		"than the previous one"
 }
 
-// otherWriterHint names the checkpoints topic of another flow into the target, which may have committed the offset.
-// That takes a topic that keeps its name, because the offsets of two flows are otherwise for different topics.
+// otherWriterHint returns text that names the checkpoints topic of another flow into the target, which may have
+// committed the offset, or "". This is possible only if the topic keeps its name on the target. Otherwise each flow
+// commits offsets for topics with its own prefix.
 func otherWriterHint(row flow.GroupPartition) string {
 	if row.TargetTopicName != row.Topic || row.WasConsumedOnTarget() {
 		return ""
@@ -231,7 +238,7 @@ func otherWriterHint(row flow.GroupPartition) string {
 func (offsetAhead) Fixes(m check.MergedFinding) (fixes []repair.Fix) {
 	problems := check.ProblemsOfType[offsetAhead](m)
 	if slices.ContainsFunc(problems, offsetAhead.mayHaveFailedOver) {
-		fixes = append(fixes, failBack(m.Flow, m.GroupPartitions()))
+		fixes = append(fixes, failBackFix(m.Flow, m.GroupPartitions()))
 	}
 	var aboveCheckpoint []flow.GroupPartition
 	for _, p := range problems {
@@ -240,7 +247,7 @@ func (offsetAhead) Fixes(m check.MergedFinding) (fixes []repair.Fix) {
 		}
 	}
 	if len(aboveCheckpoint) > 0 {
-		fixes = append(fixes, rewindToExactOffsets(m.Flow, aboveCheckpoint))
+		fixes = append(fixes, rewindToExactOffsetsFix(m.Flow, aboveCheckpoint))
 	}
 	return append(fixes, repair.DeleteTargetOffsetsFix(m.Flow, m.GroupPartitions()))
 }

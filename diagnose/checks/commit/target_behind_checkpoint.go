@@ -55,8 +55,9 @@ func wasIdleAndBehind(row flow.GroupPartition) bool {
 	return wasBehind && isUnchanged && oldCheckpoint.Downstream <= checkpoint.Downstream
 }
 
-// hasLongBeenIdle reports whether one snapshot is enough to show that the commit is overdue: for longer than a commit
-// may take, nothing on the target has blocked or undone it.
+// hasLongBeenIdle reports whether __consumer_offsets shows that the group has been untouched on the target for longer
+// than MirrorMaker 2 needs to commit a checkpoint. Then nothing can have blocked or undone the commit, and one snapshot
+// is enough to show that it is overdue.
 func hasLongBeenIdle(row flow.GroupPartition) bool {
 	checkpoint := row.Checkpoint().OrZero()
 	since, known := row.UntouchedOnTargetSince()

@@ -42,6 +42,8 @@ func HasTargetCommitWithLeaderEpoch(model *flow.Model, s flow.CheckSubject) bool
 	return ok && commit.LeaderEpoch >= 0 && isIdleWithOffset(model, s)
 }
 
+// LeaderEpochEndUnknownReason returns why it is unknown at which offset the leader epoch of the group's commit on the
+// target ends, or nil if that is known.
 func LeaderEpochEndUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	_, reason := lookUpCommittedEpoch(s.Row)
 	return reason
@@ -65,9 +67,9 @@ func lookUpCommittedEpoch(row flow.GroupPartition) (committedEpoch, *snapshot.Un
 	case !hasPartition || !hasCommit:
 		return epoch, nil
 	case !partition.LeaderEpoch.Known():
-		return epoch, orNotAsked(partition.LeaderEpoch.Reason())
+		return epoch, reasonOrNotRequested(partition.LeaderEpoch.Reason())
 	case !partition.EpochEnds.Known():
-		return epoch, orNotAsked(partition.EpochEnds.Reason())
+		return epoch, reasonOrNotRequested(partition.EpochEnds.Reason())
 	}
 
 	reason := snapshot.NotAsked(fmt.Sprintf("the end offset of epoch %d was not requested", commit.LeaderEpoch))
@@ -94,7 +96,7 @@ func (p committedEpoch) Finding() *finding.Finding {
 	fd.AddEvidence("current epoch", p.current)
 	fd.Confirm(finding.SuggestedCommand{
 		Cluster: f.Target,
-		Command: describeOnTarget(f, row.Group, "--verbose"),
+		Command: describeGroupOnTargetCommand(f, row.Group, "--verbose"),
 		LookFor: "CURRENT-OFFSET, and LEADER-EPOCH (tools of 4.0 and later)",
 	})
 	fd.Confirm(repair.DescribeTopicCommand(f.Dst, row.TargetTopicName,

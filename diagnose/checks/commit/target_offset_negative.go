@@ -65,7 +65,7 @@ func (p negativeCommit) Finding() *finding.Finding {
 		Consequence: "Consumers that start there find no offset and fall back to auto.offset.reset.",
 	}
 	fd.AddEvidence("T", offset)
-	addCheckpoint(fd, row)
+	addCheckpointEvidence(fd, row)
 	fd.Confirm(repair.DescribeGroupCommand(row.Flow.Dst, row.Group))
 	switch p.abortsSync {
 	case tristate.Yes:

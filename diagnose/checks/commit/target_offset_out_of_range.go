@@ -17,7 +17,7 @@ var outOfRange = check.Check{
 	Granularity:   finding.PerGroupPartition,
 	RequiredFacts: commitFacts | finding.TargetLogOffsets,
 	Applies:       isIdleWithOffset,
-	SkipReason:    logStartUnknown,
+	SkipReason:    logStartUnknownReason,
 }.OnRow(findOffsetBelowLogStart)
 
 // findOffsetBelowLogStart reports a target offset below the log start offset, where a consumer falls back to
@@ -36,10 +36,10 @@ func findOffsetBelowLogStart(row flow.GroupPartition) check.Problem {
 	return offsetBelowLogStart{row: row, offset: offset, start: start, end: partition.End.OrZero()}
 }
 
-func logStartUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+func logStartUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	partition, ok := s.Row.TargetPartition().Value()
 	if ok && partition.Start.Unknown() && s.Row.TargetOffset().OrZero() > 0 {
-		return orNotAsked(partition.Start.Reason())
+		return reasonOrNotRequested(partition.Start.Reason())
 	}
 	return nil
 }
@@ -98,11 +98,11 @@ func (p offsetBelowLogStart) describeLoss(fd *finding.Finding) {
 		fd.Consequence = fmt.Sprintf("A consumer that starts there is out of range and falls back to "+
 			"auto.offset.reset: earliest starts at %d%s; latest starts at %d and skips what the group has not "+
 			"consumed, %d offsets on %s; none throws an error.",
-			p.start, p.costOfEarliest(sourceOffset), p.end, unconsumed, f.Source)
+			p.start, p.resetToEarliestCostText(sourceOffset), p.end, unconsumed, f.Source)
 	}
 }
 
-func (p offsetBelowLogStart) costOfEarliest(sourceOffset int64) string {
+func (p offsetBelowLogStart) resetToEarliestCostText(sourceOffset int64) string {
 	translation, state, _ := p.row.SimulateTranslation(sourceOffset)
 	if state != snapshot.Known {
 		return ""

@@ -26,10 +26,10 @@ var expired = check.Check{
 	RequiredFacts: commitFacts | finding.EffectiveSettings,
 	OptionalFacts: finding.BrokerSettings,
 	Applies:       mayExpire,
-	SkipReason:    expiryUnknown,
+	SkipReason:    expiryUnknownReason,
 }.OnRow(findExpiry)
 
-// findExpiry reports a target offset that has expired, or that is in the last tenth of its retention.
+// findExpiry reports a target offset that has expired, or that has less than a tenth of offsets.retention.minutes left.
 func findExpiry(row flow.GroupPartition) check.Problem {
 	retentionMs, _ := offsetsRetentionMs(row.Flow)
 	if row.TargetOffset().Absent() {
@@ -60,7 +60,8 @@ func findExpiredOffset(row flow.GroupPartition, retentionMs int64) check.Problem
 	return expiredOffset{row: row, retentionMs: retentionMs, removed: removed, isRecommitOverdue: isOverdue}
 }
 
-// mayExpire reports whether an empty group's target offset has expired, or could without being committed again.
+// mayExpire reports whether a group without members on the target has lost its offset there, or has an offset that
+// MirrorMaker 2 would not commit again after it expires.
 func mayExpire(model *flow.Model, s flow.CheckSubject) bool {
 	row := s.Row
 	if !flow.MayPassCheckpointFilters(model, s) || row.ActiveOnTarget() || row.TargetPartition().Absent() {
@@ -74,24 +75,24 @@ func mayExpire(model *flow.Model, s flow.CheckSubject) bool {
 	return row.TargetOffset().ValueOr(-1) >= 0 && isSyncKnown && !wouldBeRecommitted(row)
 }
 
-// removal is the time at which a target offset was removed.
-type removal struct {
+// offsetRemoval is the time at which a target offset was removed.
+type offsetRemoval struct {
 	at      int64 // Unix ms
 	isExact bool  // read from the tombstone in __consumer_offsets; otherwise the first snapshot without the offset
 }
 
-func findRemoval(row flow.GroupPartition) (removal, bool) {
+func findRemoval(row flow.GroupPartition) (offsetRemoval, bool) {
 	if g := row.Flow.Dst.Group(row.Group); g != nil {
 		for _, tombstone := range g.RemovedOffsets.OrZero() {
 			if tombstone.Topic == row.TargetTopicName && tombstone.Partition == row.Part {
-				return removal{at: tombstone.Time, isExact: true}, true
+				return offsetRemoval{at: tombstone.Time, isExact: true}, true
 			}
 		}
 	}
 	if previous, ok := row.InPreviousSnapshot(); ok && previous.TargetOffset().Known() && row.TargetOffset().Absent() {
-		return removal{at: row.Flow.Model.SnapshotEndMs}, true
+		return offsetRemoval{at: row.Flow.Model.SnapshotEndMs}, true
 	}
-	return removal{}, false
+	return offsetRemoval{}, false
 }
 
 // offsetsRetentionMs returns the target's offsets.retention.minutes in milliseconds.
@@ -100,7 +101,7 @@ func offsetsRetentionMs(f *flow.Flow) (int64, *snapshot.UnknownReason) {
 	if minutes, ok := setting.Value(); ok {
 		return minutes * minuteMs, nil
 	}
-	return 0, orNotAsked(setting.Reason())
+	return 0, reasonOrNotRequested(setting.Reason())
 }
 
 // expiryTime returns when the broker expires the target offset.
@@ -110,7 +111,7 @@ func expiryTime(row flow.GroupPartition, retentionMs int64) (int64, *snapshot.Un
 		return commit.Expires, nil // clients before 2.1 commit with a retention time of their own
 	}
 	since, what := commit.Time, "the commit timestamp"
-	if countsFromEmpty(row) {
+	if retentionCountsFromEmpty(row) {
 		since, what = row.TargetGroup().OrZero().StateSince, "the time when the group became empty"
 	}
 	if since == 0 {
@@ -124,15 +125,16 @@ func expiryTime(row flow.GroupPartition, retentionMs int64) (int64, *snapshot.Un
 	return since + retentionMs, nil
 }
 
-// countsFromEmpty reports whether retention counts from when the group became empty, even if an admin client commits
-// later. It does for a classic group that has had members (KIP-211).
-func countsFromEmpty(row flow.GroupPartition) bool {
+// retentionCountsFromEmpty reports whether the broker counts offsets.retention.minutes from the time when the group
+// became empty, even if an admin client commits later. The broker does so for a classic group that has had members
+// (KIP-211).
+func retentionCountsFromEmpty(row flow.GroupPartition) bool {
 	g, exists := row.TargetGroup().Value()
 	groupType, _ := g.EffectiveType()
 	return exists && groupType == kafka.TypeClassic && g.ProtocolType != ""
 }
 
-func expiryUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+func expiryUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	retentionMs, reason := offsetsRetentionMs(s.Flow)
 	if reason == nil && !s.Row.TargetOffset().Absent() {
 		_, reason = expiryTime(s.Row, retentionMs)
@@ -140,13 +142,13 @@ func expiryUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	return reason
 }
 
-// Kinds of the finding.
+// Kinds of the finding about a target offset that expires.
 const (
 	kindExpiring = "goes soon"
 	kindExpired  = "is gone"
 )
 
-func addRetention(fd *finding.Finding, row flow.GroupPartition, retentionMs int64) {
+func addRetentionEvidence(fd *finding.Finding, row flow.GroupPartition, retentionMs int64) {
 	target := row.Flow.Dst
 	fd.AddEvidence(keyOffsetsRetention+" on "+row.Flow.Target, retentionMs/minuteMs)
 	fd.Confirm(repair.DescribeGroupCommand(target, row.Group), repair.DescribeBrokerConfigsCommand(target, keyOffsetsRetention))
@@ -171,7 +173,7 @@ func (p expiringOffset) Finding() *finding.Finding {
 	}
 	fd.AddEvidence("T", offset)
 	fd.AddEvidence("goes in", remaining)
-	addRetention(fd, p.row, p.retentionMs)
+	addRetentionEvidence(fd, p.row, p.retentionMs)
 	return fd
 }
 
@@ -179,7 +181,7 @@ func (p expiringOffset) Fixes(m check.MergedFinding) []repair.Fix {
 	var steps []repair.Step
 	needsLongerRetention := false
 	for _, row := range m.GroupPartitions() {
-		if countsFromEmpty(row) {
+		if retentionCountsFromEmpty(row) {
 			needsLongerRetention = true // committing again would not extend it
 		} else {
 			steps = append(steps, repair.RecommitOffsetStep(row, row.TargetOffset().OrZero()))
@@ -197,7 +199,7 @@ func (p expiringOffset) Fixes(m check.MergedFinding) []repair.Fix {
 type expiredOffset struct {
 	row               flow.GroupPartition
 	retentionMs       int64
-	removed           removal
+	removed           offsetRemoval
 	isRecommitOverdue bool
 }
 
@@ -213,7 +215,7 @@ func (p expiredOffset) Finding() *finding.Finding {
 	}
 	fd.AddEvidence("T", nil)
 	fd.AddEvidence("C", f.Model.FormatCheckpoint(checkpoint))
-	addRetention(fd, p.row, p.retentionMs)
+	addRetentionEvidence(fd, p.row, p.retentionMs)
 	if p.removed.isExact {
 		fd.AddEvidence("removed", finding.FormatAge(now-p.removed.at)+" ago")
 	}

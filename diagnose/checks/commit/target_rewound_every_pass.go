@@ -95,14 +95,16 @@ func OverwriteRiskUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.Un
 }
 
 type repeatedRewind struct {
-	row         flow.GroupPartition
-	from        int64 // the target offset before the rewind
-	hasHappened bool  // between the two snapshots; otherwise it is about to
+	row  flow.GroupPartition
+	from int64 // the target offset before the rewind
+	// hasHappened is true if the offset was rewound between the two snapshots, and false if the next group offset sync
+	// will rewind it.
+	hasHappened bool
 }
 
 func (p repeatedRewind) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
-	groupType, to := typeOnTarget(f, row.Group), row.Checkpoint().OrZero().Downstream
+	groupType, to := groupTypeOnTarget(f, row.Group), row.Checkpoint().OrZero().Downstream
 	why := fmt.Sprintf("the group is an empty %s group on %s, which this MirrorMaker 2 version cannot describe, so "+
 		"it commits its checkpoint there unconditionally on every sync (every %d s)",
 		groupType, f.Target, syncIntervalSeconds(f))
@@ -114,10 +116,10 @@ func (p repeatedRewind) Finding() *finding.Finding {
 	}
 	fd.AddEvidence("type on "+f.Target, string(groupType))
 	fd.AddEvidence("T", row.TargetOffset().OrZero())
-	addCheckpoint(fd, row)
-	addGroupState(fd, f.Src, row.Group)
+	addCheckpointEvidence(fd, row)
+	addGroupStateEvidence(fd, f.Src, row.Group)
 	fd.Confirm(repair.DescribeGroupCommand(f.Dst, row.Group), repair.ConsumeCheckpointsCommand(f))
-	fd.Confirm(typesCommand(f.Dst, row.Group))
+	fd.Confirm(listGroupTypesCommand(f.Dst, row.Group))
 	if p.hasHappened {
 		fd.AddEvidence("T before", p.from)
 		fd.Cause = fmt.Sprintf("the offset on %s was rewound from %d to the checkpoint offset %d: %s", f.Target, p.from, to, why)
@@ -137,9 +139,9 @@ func (p repeatedRewind) Finding() *finding.Finding {
 // Fixes excludes the groups before restoring their offsets, which would otherwise be overwritten again.
 func (repeatedRewind) Fixes(m check.MergedFinding) []repair.Fix {
 	f, rows := m.Flow, m.GroupPartitions()
-	fix := excludeGroups(f, rows, fmt.Sprintf("If the group has moved to %s, exclude it from %s", f.Target, f.Name()))
+	fix := excludeGroupsFix(f, rows, fmt.Sprintf("If the group has moved to %s, exclude it from %s", f.Target, f.Name()))
 	fix.Text += " Only then set its offset there: an offset that is set earlier is overwritten again."
-	usesKIP848 := func(row flow.GroupPartition) bool { return typeOnTarget(f, row.Group) == kafka.TypeConsumer }
+	usesKIP848 := func(row flow.GroupPartition) bool { return groupTypeOnTarget(f, row.Group) == kafka.TypeConsumer }
 	if slices.ContainsFunc(rows, usesKIP848) {
 		fix.Text += " Since 3.8.0, MirrorMaker 2 also checks the current offset of KIP-848 groups before committing."
 	}
@@ -154,7 +156,7 @@ func (repeatedRewind) Fixes(m check.MergedFinding) []repair.Fix {
 
 func (p repeatedRewind) restoreCommand() string {
 	row, f := p.row, p.row.Flow
-	if typeOnTarget(f, row.Group) != kafka.TypeStreams {
+	if groupTypeOnTarget(f, row.Group) != kafka.TypeStreams {
 		return repair.ResetTargetOffsetCommand(row, repair.ToOffsetFlag(p.from))
 	}
 	partition := fmt.Sprintf("%s:%d", row.TargetTopicName, row.Part)

@@ -10,8 +10,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// addGroupState adds the group's state on a cluster as evidence.
-func addGroupState(fd *finding.Finding, c *flow.Cluster, group string) {
+// addGroupStateEvidence adds the group's state on a cluster as evidence.
+func addGroupStateEvidence(fd *finding.Finding, c *flow.Cluster, group string) {
 	text := "unknown"
 	switch g, state := flow.LookupGroup(c, group).Get(); state {
 	case snapshot.Absent:
@@ -22,7 +22,7 @@ func addGroupState(fd *finding.Finding, c *flow.Cluster, group string) {
 	fd.AddEvidence("state on "+c.Alias, text)
 }
 
-func addCheckpoint(fd *finding.Finding, row flow.GroupPartition) {
+func addCheckpointEvidence(fd *finding.Finding, row flow.GroupPartition) {
 	if c, ok := row.Checkpoint().Value(); ok {
 		fd.AddEvidence("C", finding.FormatOffsetPair(c.Upstream, c.Downstream))
 	}
@@ -52,19 +52,19 @@ func memberList(members []snapshot.Member) string {
 	return flow.JoinTruncated(slices.Compact(names), 3)
 }
 
-func describeOnTarget(f *flow.Flow, group, flag string) string {
+func describeGroupOnTargetCommand(f *flow.Flow, group, flag string) string {
 	return repair.ConsumerGroupsCommand(f.Dst, "--describe --group "+finding.ShellQuote(group)+" "+flag)
 }
 
 func membersCommand(f *flow.Flow, group string) finding.SuggestedCommand {
 	return finding.SuggestedCommand{
 		Cluster: f.Target,
-		Command: describeOnTarget(f, group, "--members"),
+		Command: describeGroupOnTargetCommand(f, group, "--members"),
 		LookFor: "the group's members",
 	}
 }
 
-func typesCommand(c *flow.Cluster, group string) finding.SuggestedCommand {
+func listGroupTypesCommand(c *flow.Cluster, group string) finding.SuggestedCommand {
 	return finding.SuggestedCommand{
 		Cluster: c.Alias,
 		Command: "kafka-groups.sh --bootstrap-server " + repair.BootstrapArgs(c) + " --list",

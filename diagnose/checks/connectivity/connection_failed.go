@@ -15,7 +15,8 @@ var unreachable = connectionCheck(codes.ClusterUnreachable)
 
 var authenticationFailed = connectionCheck(codes.AuthenticationFailed)
 
-// connectionCheck returns the check for those of mm2doctor's own connection failures that have the given code.
+// connectionCheck returns a check that reports mm2doctor's own failure to connect to a cluster, if that failure has the
+// given finding code.
 func connectionCheck(code finding.Code) check.Check {
 	return check.Check{
 		Code:          code,
@@ -34,7 +35,7 @@ func findFailedConnection(c *flow.Cluster, code finding.Code) check.Problem {
 // failedConnection is a cluster that mm2doctor could not use at all.
 type failedConnection struct {
 	cluster   *flow.Cluster
-	mayBeLost bool // no broker answered, which is also how a disaster looks
+	mayBeLost bool // no broker was reachable, so the whole cluster may be lost
 }
 
 func (p failedConnection) Finding() *finding.Finding {
@@ -78,7 +79,8 @@ func sourceLostSteps(model *flow.Model, lost *flow.Cluster) []repair.Step {
 	return steps
 }
 
-// sourceLostStepsWithoutFlow is for a run that was given only bootstrap servers. Discovering a flow needs both clusters.
+// sourceLostStepsWithoutFlow returns a translate --source-lost step for a user who specified only the bootstrap servers
+// of two clusters. No flow is known then, because discovering one needs both clusters to be reachable.
 func sourceLostStepsWithoutFlow(model *flow.Model, lost *flow.Cluster) []repair.Step {
 	sourceAlias, flowFlag := "source", "SOURCE:TARGET"
 	hint := "; SOURCE and TARGET are the aliases that MirrorMaker 2 uses for the two clusters"

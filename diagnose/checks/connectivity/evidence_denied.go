@@ -80,7 +80,8 @@ func (p deniedReads) Fixes(check.MergedFinding) []repair.Fix {
 	return repair.GrantACLsFixes(p.cluster, principal, text, withWildcards(permissions))
 }
 
-// permissionsFor returns what a denied request needs. Its API field is the request's name followed by the resource's.
+// permissionsFor returns the ACL operations that a denied request needs. request.API holds the name of the request, a
+// space, and the name of the group or topic.
 func permissionsFor(request *snapshot.UnknownReason) []flow.ACLOperation {
 	api, name, ok := strings.Cut(request.API, " ")
 	if !ok {

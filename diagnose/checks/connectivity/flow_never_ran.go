@@ -19,7 +19,7 @@ var flowNeverRan = check.Check{
 	Code:          codes.FlowNotFound,
 	RequiredFacts: finding.CheckpointsTopic | finding.SyncsTopic,
 	Applies:       isReachableDedicatedOrStrimzi,
-}.OnFlow(findNeverRan)
+}.OnFlow(findFlowThatNeverRan)
 
 func isReachableDedicatedOrStrimzi(_ *flow.Model, s flow.CheckSubject) bool {
 	f := s.Flow
@@ -28,8 +28,8 @@ func isReachableDedicatedOrStrimzi(_ *flow.Model, s flow.CheckSubject) bool {
 	return isReachable && hasKnownTopicNames && f.FileConnectorConfigs().Known()
 }
 
-// findNeverRan reports that none of the topics which MirrorMaker 2 creates at startup exists.
-func findNeverRan(f *flow.Flow) check.Problem {
+// findFlowThatNeverRan reports that none of the topics which MirrorMaker 2 creates at startup exists.
+func findFlowThatNeverRan(f *flow.Flow) check.Problem {
 	reason := f.RunningConnectorConfigs().Reason()
 	lacksConfigTopic := reason != nil && reason.Code == "absent"
 	lacksSyncsTopic := f.Syncs().Absent() && !f.SyncsTopicOnWrongCluster().Known()
@@ -80,7 +80,7 @@ func (p swappedClusters) Fixes(check.MergedFinding) []repair.Fix {
 	return repair.MM2Fix(fmt.Sprintf("Swap the addresses of %s and %s.", f.Source, f.Target), 0, swap)
 }
 
-// flowWithoutTopics is a configured flow that has left no trace on the clusters.
+// flowWithoutTopics is a configured flow for which none of MirrorMaker 2's internal topics exists.
 type flowWithoutTopics struct {
 	flow          *flow.Flow
 	mayBeStarting bool

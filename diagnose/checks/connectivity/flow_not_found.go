@@ -25,7 +25,8 @@ func findUnresolvedFlow(model *flow.Model, _ flow.CheckSubject) check.Problem {
 	return unresolvedFlow{model.Snap.UnresolvedFlows[0]}
 }
 
-// unresolvedFlow has its cause and fix in the snapshot, because only the search for the flow knows them.
+// unresolvedFlow is a flow that the user asked for and that was not found. The texts of its cause and fix are stored in
+// the snapshot, because only the code that searched for the flow knows them.
 type unresolvedFlow struct{ stored snapshot.UnresolvedFlow }
 
 func (p unresolvedFlow) Finding() *finding.Finding {

@@ -18,10 +18,10 @@ import (
 var notMM2 = check.Check{
 	Code:        codes.NotMM2,
 	Granularity: finding.PerSnapshot,
-	SkipReason:  topicsUnlisted,
+	SkipReason:  topicListUnknownReason,
 }.OnSubject(findOtherReplicators)
 
-// replicator is a product other than MirrorMaker 2 that a topic gives away.
+// replicator is a replication product other than MirrorMaker 2, and the internal topic by which it can be recognised.
 type replicator struct {
 	topic, name string
 	offsets     string // how it treats group offsets
@@ -66,7 +66,7 @@ func foundNoFlow(model *flow.Model) bool {
 	})
 }
 
-func topicsUnlisted(model *flow.Model, _ flow.CheckSubject) *snapshot.UnknownReason {
+func topicListUnknownReason(model *flow.Model, _ flow.CheckSubject) *snapshot.UnknownReason {
 	if !foundNoFlow(model) {
 		return nil
 	}

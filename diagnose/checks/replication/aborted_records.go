@@ -19,15 +19,16 @@ var abortedRecords = check.Check{
 	Granularity:        finding.PerPartition,
 	OptionalFacts:      finding.TopicConfigs,
 	Applies:            flow.MayBeReplicatedPartition,
-	SkipReason:         whyMarkersAreUnknown,
+	SkipReason:         markersUnknownReason,
 	RequiredForVerdict: true,
 }.OnRow(findUncommittedReads)
 
 // findUncommittedReads reports a partition with transaction markers that is replicated with the default
-// isolation.level, read_uncommitted. Markers show as offset gaps in a topic that is not compacted. Whether a transaction
-// was aborted shows only in the records.
+// isolation.level, read_uncommitted, so that aborted records would be replicated too. In a topic that is not compacted,
+// the markers show as offset gaps. Whether any transaction was really aborted cannot be told without reading the
+// records.
 func findUncommittedReads(row flow.GroupPartition) check.Problem {
-	markers := possibleMarkers(row)
+	markers := countPossibleTxnMarkers(row)
 	if markers == 0 || row.IsSourceCompacted() != tristate.No {
 		return nil
 	}
@@ -37,8 +38,8 @@ func findUncommittedReads(row flow.GroupPartition) check.Problem {
 	return uncommittedReads{row: row, markers: markers}
 }
 
-// possibleMarkers counts the offsets that may be transaction markers, if the partition is read with read_uncommitted.
-func possibleMarkers(row flow.GroupPartition) (markers int64) {
+// countPossibleTxnMarkers counts the offsets that may be transaction markers, if the partition is read with read_uncommitted.
+func countPossibleTxnMarkers(row flow.GroupPartition) (markers int64) {
 	f := row.Flow
 	start, hasStart := row.SourcePartition().OrZero().Start.Value()
 	transactions := f.Src.HasTransactions()
@@ -54,11 +55,11 @@ func possibleMarkers(row flow.GroupPartition) (markers int64) {
 	return markers
 }
 
-func whyMarkersAreUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
-	if possibleMarkers(s.Row) == 0 {
+func markersUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+	if countPossibleTxnMarkers(s.Row) == 0 {
 		return nil
 	}
-	return compactionUnknown(s.Row)
+	return compactionUnknownReason(s.Row)
 }
 
 type uncommittedReads struct {

@@ -16,7 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-var aliasLoop = check.Check{Code: codes.FailbackReinjects, SkipReason: topicsUnlisted}.OnFlow(findAliasLoop)
+var aliasLoop = check.Check{Code: codes.FailbackReinjects, SkipReason: topicListUnknownReason}.OnFlow(findAliasLoop)
 
 // findAliasLoop reports topics that were replicated back to the cluster they came from. MirrorMaker 2 detects a cycle by
 // finding the target's alias in a topic name. That fails if two deployments each call their own cluster "target" and the
@@ -40,8 +40,9 @@ func findAliasLoop(f *flow.Flow) check.Problem {
 	return returnedTopics{flow: f, names: returned}
 }
 
-// findNestedPrefixes reports a topic whose name begins with the source's alias three times, from the list of either
-// cluster alone. Twice is not enough: an application may name its topics after its cluster.
+// findNestedPrefixes reports a topic whose name begins with the source's alias three times, such as a.a.a.orders. It
+// needs the topic list of only one cluster. Two repetitions are not enough, because an application may name its topics
+// after its cluster.
 func findNestedPrefixes(f *flow.Flow) check.Problem {
 	prefix := strings.TrimSuffix(f.TargetTopicName("x"), "x")
 	if prefix == "" {
@@ -58,7 +59,7 @@ func findNestedPrefixes(f *flow.Flow) check.Problem {
 	return nil
 }
 
-func topicsUnlisted(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+func topicListUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	for _, c := range []*flow.Cluster{s.Flow.Src, s.Flow.Dst} {
 		if c.Topics().Unknown() && findNestedPrefixes(s.Flow) == nil {
 			return cmp.Or(c.Topics().Reason(), &snapshot.UnknownReason{
@@ -69,7 +70,7 @@ func topicsUnlisted(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason 
 	return nil
 }
 
-// returnedTopics are topics on the source that are replicas of its own topics' replicas.
+// returnedTopics are topics that were replicated from the source to the target, and from there back to the source.
 type returnedTopics struct {
 	flow  *flow.Flow
 	names []string // the shortest first

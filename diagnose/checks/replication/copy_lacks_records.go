@@ -41,7 +41,7 @@ type emptiedTarget struct {
 
 func (p emptiedTarget) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
-	stored, _ := storedOffset(row)
+	stored, _ := storedConnectorOffset(row)
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("the source connector's stored offset shows that %s-%d was replicated up to offset %d, but "+
 			"%s-%d on %s is empty: the target topic was deleted and recreated",

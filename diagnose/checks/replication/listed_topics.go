@@ -14,24 +14,24 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// listedTopics compares pasted lists of topics when no group is shown. The other checks on topics start from the groups
-// that consume them.
-var listedTopics = check.Check{Code: codes.TopicNotReplicated, Applies: isPasteWithoutGroups}.OnFlow(findUnlistedTopics)
+// listedTopics is a check that compares the pasted topic lists of the two clusters if the pasted output shows no group.
+// The other checks on topics would find nothing then, because they start from the groups that consume a topic.
+var listedTopics = check.Check{Code: codes.TopicNotReplicated, Applies: isPasteWithoutGroups}.OnFlow(findTopicsMissingOnTarget)
 
 func isPasteWithoutGroups(model *flow.Model, s flow.CheckSubject) bool {
 	return model.IsFromPaste() && len(s.Flow.GroupPartitions) == 0
 }
 
-// findUnlistedTopics reports source topics that `topics` selects and the target's list lacks.
-func findUnlistedTopics(f *flow.Flow) check.Problem {
-	p := unlistedTopics{flow: f}
+// findTopicsMissingOnTarget reports source topics that match the `topics` setting but have no target topic.
+func findTopicsMissingOnTarget(f *flow.Flow) check.Problem {
+	p := topicsMissingOnTarget{flow: f}
 	for _, t := range f.Src.Topics().OrZero() {
 		target := f.Dst.LookupTopic(f.TargetTopicName(t.Name))
 		if target.Known() || f.IsReplicatedFromTarget(t.Name) {
 			continue
 		}
 		if f.IsNeverReplicatedTopic(t.Name) {
-			if isRequested(f, t.Name) {
+			if isExplicitlySelected(f, t.Name) {
 				p.withInternalName = append(p.withInternalName, t.Name)
 			}
 			continue
@@ -53,8 +53,9 @@ func mayHaveOtherName(f *flow.Flow, topic string) bool {
 	return slices.ContainsFunc(f.Dst.Topics().OrZero(), func(t snapshot.Topic) bool { return strings.HasSuffix(t.Name, topic) })
 }
 
-// isRequested reports whether `topics` selects an application's topic by a pattern other than the catch-all.
-func isRequested(f *flow.Flow, topic string) bool {
+// isExplicitlySelected reports whether the `topics` setting selects the topic and does not contain the pattern ".*". It
+// is false for the internal topics of the brokers and of MirrorMaker 2, and for a topic that the user has excluded.
+func isExplicitlySelected(f *flow.Flow, topic string) bool {
 	isOfBrokers := topic == "__consumer_offsets" || topic == "__transaction_state"
 	isOfMirrorMaker := !strings.HasPrefix(topic, "__") && f.IsKafkaOrMM2InternalTopic(topic)
 	decision := f.SourceTopicFilterDecision(topic)
@@ -69,13 +70,15 @@ func isRequested(f *flow.Flow, topic string) bool {
 // KindInternalName is the Kind of a finding about a topic that is never replicated because of its name.
 const KindInternalName = "internal-name"
 
-type unlistedTopics struct {
-	flow             *flow.Flow
-	withInternalName []string // never replicated; the finding is about these if there are any
+type topicsMissingOnTarget struct {
+	flow *flow.Flow
+	// withInternalName lists topics that are never replicated, because their names look internal. If there are any, the
+	// finding describes them instead of those in missing.
+	withInternalName []string
 	missing          []string // perhaps only not yet discovered
 }
 
-func (p unlistedTopics) Finding() *finding.Finding {
+func (p topicsMissingOnTarget) Finding() *finding.Finding {
 	target := p.flow.Target
 	fd := &finding.Finding{Consequence: "Neither the records nor the group offsets of these topics are on " + target + "."}
 	if len(p.missing) > 0 {
@@ -93,7 +96,7 @@ func (p unlistedTopics) Finding() *finding.Finding {
 	return fd
 }
 
-func (p unlistedTopics) Fixes(check.MergedFinding) []repair.Fix {
+func (p topicsMissingOnTarget) Fixes(check.MergedFinding) []repair.Fix {
 	text := "A new topic is discovered within " + mm2.KeyRefreshTopics + ". If it is older, check " +
 		repair.DeploymentPhrasesFor(p.flow).LogLocation + " for errors about it: most often a missing Describe or " +
 		"Create ACL, or a replication.factor above the number of brokers."

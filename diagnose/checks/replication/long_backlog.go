@@ -17,7 +17,7 @@ var longBacklog = check.Check{
 	Granularity:   finding.PerPartition,
 	OptionalFacts: finding.TopicConfigs,
 	Applies:       flow.MayBeReplicatedPartition,
-	SkipReason:    backlogUnknown,
+	SkipReason:    backlogUnknownReason,
 }.OnRow(findLongBacklog)
 
 // findLongBacklog reports, from one snapshot, a partition that is being replicated but is far behind. Producers may
@@ -37,15 +37,16 @@ func findLongBacklog(row flow.GroupPartition) check.Problem {
 	return slowBacklog{row: row, backlog: backlog, neededMs: neededMs}
 }
 
-// waitingBacklog returns a backlog that a running source connector should replicate.
+// waitingBacklog returns the partition's unreplicated records. The boolean is false if none are known, if the input is
+// pasted output, or if the source connector is known to be down.
 func waitingBacklog(row flow.GroupPartition) (flow.Backlog, bool) {
 	backlog, ok := row.Backlog()
 	return backlog, ok && !row.Flow.Model.IsFromPaste() && shouldBeReplicating(row.Flow)
 }
 
-// backlogUnknown returns why a backlog may not be one: a connector that drops records, or skips aborted ones, passes
-// them without a trace.
-func backlogUnknown(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+// backlogUnknownReason returns a reason if old records that appear to be unreplicated may have been left out on
+// purpose. A connector that drops records, or skips aborted ones, leaves no sign on the target that it has read them.
+func backlogUnknownReason(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
 	backlog, ok := waitingBacklog(s.Row)
 	if !ok || model.SnapshotEndMs-backlog.OldestTime < stallTimeoutMs(f) {
@@ -85,4 +86,4 @@ func (p slowBacklog) Finding() *finding.Finding {
 	return fd
 }
 
-func (slowBacklog) Fixes(m check.MergedFinding) []repair.Fix { return raiseThroughput(m.Flow) }
+func (slowBacklog) Fixes(m check.MergedFinding) []repair.Fix { return raiseThroughputFix(m.Flow) }

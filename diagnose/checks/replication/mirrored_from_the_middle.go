@@ -20,11 +20,12 @@ var startedMidLog = check.Check{
 	RequiredFacts:      finding.PartitionSyncs | finding.SourceLogOffsets,
 	OptionalFacts:      finding.TopicConfigs,
 	Applies:            flow.MayBeReplicatedPartition,
-	SkipReason:         lateStartUnknown,
+	SkipReason:         lateStartUnknownReason,
 	RequiredForVerdict: true,
 }.OnRow(findLateStart)
 
-// startedPastGroup covers a target that had records before replication began, so that offset syncs alone show no loss.
+// startedPastGroup checks whether replication began after a group's committed offset. It covers a target topic that had
+// records before replication began, where the offset syncs alone do not show that source records were left out.
 var startedPastGroup = check.Check{
 	Code:          codes.ReplicatedFromTheMiddle,
 	Granularity:   finding.PerGroupPartition,
@@ -91,8 +92,8 @@ func isSourceCompacted(row flow.GroupPartition) snapshot.Fact[bool] {
 	return snapshot.KnownFact(strings.Contains(policy.OrZero().Value, "compact"))
 }
 
-// lateStartUnknown returns a reason if the source's log start offset or cleanup.policy is needed but unknown.
-func lateStartUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+// lateStartUnknownReason returns a reason if the source's log start offset or cleanup.policy is needed but unknown.
+func lateStartUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
 	if partition, ok := s.Row.SourcePartition().Value(); ok && partition.Start.Unknown() {
 		return partition.Start.Reason()

@@ -33,7 +33,8 @@ func findTooFewReplicas(row flow.GroupPartition) check.Problem {
 	return partitionBelowMinISR{row: row, partition: partition, minISR: minISR}
 }
 
-// belowMinISR returns the min.insync.replicas that a partition with a leader does not meet.
+// belowMinISR returns a partition's min.insync.replicas, and whether it has fewer in-sync replicas than that. isBelow
+// is false for a partition without a leader.
 func belowMinISR(c *flow.Cluster, t *snapshot.Topic, p snapshot.Partition) (minISR int, isBelow bool) {
 	if t.Partial != nil || p.Leader < 0 {
 		return 0, false
@@ -77,7 +78,7 @@ func (p partitionBelowMinISR) Fixes(m check.MergedFinding) []repair.Fix {
 			"recovered: move the partitions to other brokers, or lower min.insync.replicas."
 		return repair.KafkaFix(text, stallTimeoutMs(f))
 	}
-	topics := []string{f.CheckpointsTopic, f.HeartbeatsTopic} // they were created with the same mistake
+	topics := []string{f.CheckpointsTopic, f.HeartbeatsTopic} // these may have too few replicas as well
 	for _, row := range m.GroupPartitions() {
 		topics = append(topics, row.TargetTopicName)
 	}

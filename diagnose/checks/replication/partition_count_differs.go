@@ -18,11 +18,12 @@ var partitionCount = check.Check{
 	SplitBy:       finding.PerTopic,
 	RequiredFacts: finding.SourceTopic | finding.TargetTopic,
 	Applies:       flow.MayPassSourceTopicFilter,
-	SkipReason:    extraPartitionsAgeUnknown,
+	SkipReason:    extraPartitionsAgeUnknownReason,
 }.OnRow(findPartitionCountDifference)
 
-// findPartitionCountDifference compares the two topics. MirrorMaker 2 adds partitions to the target at each topic
-// refresh, so a difference is a fault only if a missing partition has had records for longer than that.
+// findPartitionCountDifference reports source and target topics with different numbers of partitions. MirrorMaker 2
+// adds partitions to the target at each topic refresh, so a difference is an error only if a missing partition has had
+// records for longer than the refresh interval.
 func findPartitionCountDifference(row flow.GroupPartition) check.Problem {
 	source := row.SourceTopic().OrZero()
 	target, exists := row.TargetTopic().Value()
@@ -41,9 +42,9 @@ func findPartitionCountDifference(row flow.GroupPartition) check.Problem {
 	return p
 }
 
-// extraPartitionsAgeUnknown returns a reason if a partition list is incomplete, or the age of the source's extra
+// extraPartitionsAgeUnknownReason returns a reason if a partition list is incomplete, or the age of the source's extra
 // partitions is unknown.
-func extraPartitionsAgeUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+func extraPartitionsAgeUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	source, hasSource := s.Row.SourceTopic().Value()
 	target, hasTarget := s.Row.TargetTopic().Value()
 	if !hasSource || !hasTarget {
@@ -58,7 +59,7 @@ func extraPartitionsAgeUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.Unk
 	if reason := s.Flow.Settings().UnknownReason; reason != nil {
 		return reason // the deadline for adding partitions depends on the settings
 	}
-	return partitionAgeUnknown(s.Flow, source, len(target.Partitions))
+	return partitionAgeUnknownReason(s.Flow, source, len(target.Partitions))
 }
 
 type partitionCounts struct {
@@ -102,5 +103,5 @@ func (p partitionCounts) Fixes(m check.MergedFinding) []repair.Fix {
 		Command: repair.TopicsCommand(f.Dst, fmt.Sprintf("--alter --topic %s --partitions %d", topic, p.onSource)),
 		Undo:    "none: partitions cannot be removed",
 	}
-	return repair.MM2Fix(text, f.TopicDiscoveryDeadlineMs(), addPartitions, restartConnector())
+	return repair.MM2Fix(text, f.TopicDiscoveryDeadlineMs(), addPartitions, restartConnectorStep())
 }

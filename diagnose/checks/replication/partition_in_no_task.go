@@ -24,8 +24,8 @@ var reconfigurationFails = check.Check{
 	OptionalFacts: finding.LogMessages | finding.TopicConfigs,
 }.OnFlow(findFailedReconfiguration)
 
-// findUnassignedPartition reports a partition with records that no source task has, although the connector has had time
-// to discover it, or has logged that it cannot change its tasks.
+// findUnassignedPartition reports a partition that has unreplicated records and is assigned to no source task. The
+// connector must have had time to discover the partition, or have logged that it cannot reconfigure its tasks.
 func findUnassignedPartition(row flow.GroupPartition) check.Problem {
 	f := row.Flow
 	if row.IsInSourceTask().ValueOr(true) || !row.TargetPartition().Known() || !shouldBeReplicating(f) {
@@ -44,7 +44,8 @@ func findUnassignedPartition(row flow.GroupPartition) check.Problem {
 	return unassignedPartition{row: row, backlog: backlog, followerError: logged}
 }
 
-// findFailedReconfiguration reports the error in the log, unless it is reported with the partitions that it affects.
+// findFailedReconfiguration reports a logged error that a worker could not reconfigure the connector's tasks. It
+// reports nothing if a partition is unassigned, because the finding about that partition already quotes the error.
 func findFailedReconfiguration(f *flow.Flow) check.Problem {
 	logged := followerError(f)
 	isUnassigned := func(row flow.GroupPartition) bool { return findUnassignedPartition(row) != nil }
@@ -98,9 +99,9 @@ func (p unassignedPartition) Finding() *finding.Finding {
 
 func (p unassignedPartition) Fixes(m check.MergedFinding) []repair.Fix {
 	if p.followerError != nil {
-		return letWorkersReachLeader(m.Flow)
+		return letWorkersReachLeaderFix(m.Flow)
 	}
-	return assignNewPartitions(m.Flow)
+	return assignNewPartitionsFix(m.Flow)
 }
 
 type failedReconfiguration struct {
@@ -125,30 +126,31 @@ func (p failedReconfiguration) Finding() *finding.Finding {
 }
 
 func (p failedReconfiguration) Fixes(check.MergedFinding) []repair.Fix {
-	return letWorkersReachLeader(p.flow)
+	return letWorkersReachLeaderFix(p.flow)
 }
 
-// assignNewPartitions is the fix for a partition in no task if the log does not show why.
-func assignNewPartitions(f *flow.Flow) []repair.Fix {
+// assignNewPartitionsFix returns the fix for a partition that is assigned to no task, for use when the log does not
+// show why.
+func assignNewPartitionsFix(f *flow.Flow) []repair.Fix {
 	const key = "refresh.topics.enabled"
 	if refreshes, _, known := f.BoolSetting(flow.SourceConnectorClass, key); known && !refreshes {
 		enable := repair.SetSourceConnectorConfigStep(f, key, "true")
 		return repair.MM2Fix("Let the source connector discover new partitions.", repair.RestartToFirstCommitMs(f), enable)
 	}
-	return letWorkersReachLeader(f)
+	return letWorkersReachLeaderFix(f)
 }
 
-func letWorkersReachLeader(f *flow.Flow) []repair.Fix {
+func letWorkersReachLeaderFix(f *flow.Flow) []repair.Fix {
 	wait := repair.RestartToFirstCommitMs(f)
 	if f.RunsOnConnect() {
 		text := "Check that every worker reaches the others at their rest.advertised.host.name and port, then " +
 			"restart the connector."
-		return repair.MM2Fix(text, wait, restartConnector())
+		return repair.MM2Fix(text, wait, restartConnectorStep())
 	}
 	if v := f.PossibleReleases().Version; !v.IsZero() && v.Before(3, 5, 0) {
 		text := "Before 3.5 only the leader among several nodes can change tasks (KAFKA-10586). Stop all nodes and " +
 			"run only one, or upgrade and set dedicated.mode.enable.internal.rest = true."
-		return repair.MM2Fix(text, wait, restartConnector())
+		return repair.MM2Fix(text, wait, restartConnectorStep())
 	}
 	text := "With several nodes, each must reach the leader: turn on the internal REST server (3.5 or newer; port " +
 		"8083 unless `listeners` is set) and restart all nodes. A single node only needs the restart."
@@ -158,5 +160,5 @@ func letWorkersReachLeader(f *flow.Flow) []repair.Fix {
 		Properties: finding.NamedValues{{Name: "dedicated.mode.enable.internal.rest", Value: "true"}},
 		Undo:       "remove the setting",
 	}
-	return repair.MM2Fix(text, wait, enableREST, restartConnector())
+	return repair.MM2Fix(text, wait, enableREST, restartConnectorStep())
 }

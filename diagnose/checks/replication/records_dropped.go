@@ -22,7 +22,7 @@ var dropped = check.Check{
 	SplitBy:            finding.PerTopic,
 	OptionalFacts:      finding.TopicConfigs,
 	Applies:            flow.MayPassCheckpointFilters,
-	SkipReason:         droppedUnknown,
+	SkipReason:         droppedUnknownReason,
 	RequiredForVerdict: true,
 }.OnRow(findDroppedRecords)
 
@@ -53,17 +53,17 @@ func unconsumedGaps(row flow.GroupPartition) (gaps []flow.OffsetGap, from int64)
 	return row.OffsetGapsFrom(from), from
 }
 
-func droppedUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+func droppedUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	if gaps, _ := unconsumedGaps(s.Row); len(gaps) == 0 {
 		return nil
 	}
-	return compactionUnknown(s.Row)
+	return compactionUnknownReason(s.Row)
 }
 
-// compactionUnknown returns why it is unknown whether compaction explains a partition's offset gaps. Many healthy flows
-// have gaps and deny DescribeConfigs, so a denial is not passed on as a failed request, which would make the verdict
-// unknown.
-func compactionUnknown(row flow.GroupPartition) *snapshot.UnknownReason {
+// compactionUnknownReason returns why it is unknown whether compaction explains a partition's offset gaps, or nil if
+// that is known. A denied DescribeConfigs request is not returned as a failed request, because that would make the
+// whole verdict unknown, and many healthy flows have both offset gaps and such a denial.
+func compactionUnknownReason(row flow.GroupPartition) *snapshot.UnknownReason {
 	if row.IsSourceCompacted() != tristate.Unknown {
 		return nil
 	}

@@ -19,7 +19,8 @@ var rejected = check.Check{
 	OptionalFacts: finding.LogMessages | finding.TopicConfigs,
 }.OnFlow(findRejectedRecords)
 
-// findRejectedRecords reports the first rejection in the trace of a failed source task or in the log.
+// findRejectedRecords reports the first error that says that a replicated record was rejected. It looks in the stack
+// traces of failed source tasks and in MirrorMaker 2's log.
 func findRejectedRecords(f *flow.Flow) check.Problem {
 	for _, e := range specificErrorsFirst(f.SourceTaskErrors()) {
 		rejection := rejectionOf(e)
@@ -29,16 +30,16 @@ func findRejectedRecords(f *flow.Flow) check.Problem {
 		if e.Task != "" && f.ConnectorOfTask(e.Task) != flow.SourceConnectorClass && f.FileConnectorConfigs().Known() {
 			continue // the error is of another connector on the same worker
 		}
-		if f.Model.IsFromPaste() || stillHolds(f, e) {
+		if f.Model.IsFromPaste() || isRejectionCurrent(f, e) {
 			return rejectedRecords{flow: f, rejection: rejection, logged: e, topics: suspectedTopics(f, e)}
 		}
 	}
 	return nil
 }
 
-// stillHolds reports whether the state of the clusters fits the rejection. Otherwise the error is left to the report on
-// the log.
-func stillHolds(f *flow.Flow, e snapshot.LogError) bool {
+// isRejectionCurrent reports whether the current state of the clusters is consistent with a logged rejection of
+// records. If it is not, the error is reported only as one of the errors in the log.
+func isRejectionCurrent(f *flow.Flow, e snapshot.LogError) bool {
 	switch rejection := rejectionOf(e); {
 	case rejection == mm2.NotEnoughReplicas:
 		return false // the target's metadata is newer than the log, and findTooFewReplicas checks it
@@ -46,15 +47,16 @@ func stillHolds(f *flow.Flow, e snapshot.LogError) bool {
 		return f.Dst.Topic(e.Topic) == nil
 	}
 	hasStopped := e.Stops != "" || f.SourceConnectorDownReason() != ""
-	return hasStopped || f.ToleratesErrors() || len(laggingTopics(f, isCertain)) > 0
+	return hasStopped || f.ToleratesErrors() || len(laggingTopics(f, isLagCertain)) > 0
 }
 
 func rejectionOf(e snapshot.LogError) mm2.Rejection {
 	return mm2.RejectionIn(e.Exception + " " + e.Text)
 }
 
-// specificErrorsFirst moves the errors of valid records in a rejected batch to the end. A task fails with the error of
-// the batch's first record, while the log also has that of the invalid one.
+// specificErrorsFirst sorts errors that only say that a batch was invalid to the end. When one record makes the broker
+// reject a batch, the task fails with the error of the batch's first record, which may be valid itself. The log also
+// has the error of the invalid record, and that one names the cause.
 func specificErrorsFirst(all []snapshot.LogError) []snapshot.LogError {
 	var specific, vague []snapshot.LogError
 	for _, e := range all {
@@ -72,16 +74,17 @@ func suspectedTopics(f *flow.Flow, e snapshot.LogError) []string {
 	if topic, isReplicated := f.SourceTopicOf(e.Topic); isReplicated && topic != "" {
 		return []string{topic}
 	}
-	if certain := laggingTopics(f, isCertain); len(certain) > 0 {
+	if certain := laggingTopics(f, isLagCertain); len(certain) > 0 {
 		return certain
 	}
-	return laggingTopics(f, isPossible) // the rejected record may be the partition's last, and look like a transaction marker
+	return laggingTopics(f, isLagPossible) // the rejected record may be the partition's last, and look like a transaction marker
 }
 
-func isCertain(lag *finding.CountRange) bool  { return lag.Min > 0 }
-func isPossible(lag *finding.CountRange) bool { return !lag.IsZeroCount() }
+func isLagCertain(lag *finding.CountRange) bool  { return lag.Min > 0 }
+func isLagPossible(lag *finding.CountRange) bool { return !lag.IsZeroCount() }
 
-// laggingTopics returns the topics with a partition of which nothing was replicated, or whose replication lag counts.
+// laggingTopics returns the topics that have a partition with a known backlog, or with a replication lag for which
+// counts returns true.
 func laggingTopics(f *flow.Flow, counts func(*finding.CountRange) bool) []string {
 	var topics []string
 	for _, s := range f.Model.CheckSubjects(finding.PerPartition) {

@@ -24,47 +24,47 @@ var rejectionAdvice = map[mm2.Rejection]struct {
 		slug: slugs.RecordTooLarge,
 		cause: "a record is too large. Two limits apply: the producer's max.request.size and the target topic's " +
 			"max.message.bytes",
-		fix: raiseSizeLimits,
+		fix: raiseSizeLimitsFix,
 	},
 	mm2.TimestampRejected: {
 		slug: slugs.TimestampRejected,
 		cause: "MirrorMaker 2 keeps each record's timestamp, and the target rejects those that are too far from its " +
 			"own clock",
-		fix: widenTimestampWindow,
+		fix: widenTimestampWindowFix,
 	},
 	mm2.KeyMissing: {
 		slug:  slugs.KeyMissing,
 		cause: "a source record has no key, and the target topic is compacted",
-		fix:   stopCompaction,
+		fix:   stopCompactionFix,
 	},
 	mm2.NotEnoughReplicas: {
 		slug:  slugs.NotEnoughReplicas,
 		cause: "a target partition has fewer in-sync replicas than its min.insync.replicas",
-		fix:   restoreReplicas,
+		fix:   restoreReplicasFix,
 	},
 	mm2.FormatUnsupported: {
 		slug: slugs.FormatUnsupported,
 		cause: "the target's message format is too old for the records' headers, for idempotence or for the " +
 			"compression codec",
-		fix: upgradeFormat,
+		fix: upgradeMessageFormatFix,
 	},
 	mm2.DeliveryTimedOut: {
 		slug: slugs.DeliveryTimedOut,
 		cause: "records expire in the producer: the target is unreachable, or takes them more slowly than the " +
 			"source delivers them",
-		fix: relieveProducer,
+		fix: deliveryTimeoutFix,
 	},
 	mm2.TopicRefused: {
 		slug: slugs.TopicRefused,
 		cause: "the target refuses to create a topic, because its name is too long, has an illegal character, or " +
 			"differs from another only in . and _",
-		fix: func(r rejectedRecords) []repair.Fix { return changeTopicName(r.flow) },
+		fix: func(r rejectedRecords) []repair.Fix { return changeTopicNameFix(r.flow) },
 	},
 	mm2.BatchInvalid: {
 		slug: slugs.RecordsRejected,
 		cause: "the target rejected a batch because of one record: it has no key and the topic is compacted, or its " +
 			"timestamp is out of range. Only the log says which",
-		fix: identifyInvalidRecord,
+		fix: identifyInvalidRecordFix,
 	},
 }
 
@@ -80,9 +80,9 @@ func mayResetTopicSettings(f *flow.Flow) bool {
 	return isOn || !known
 }
 
-// raiseTargetLimit returns steps that change a setting for the suspected topics on the target, or the brokers' default
+// raiseTargetLimitSteps returns steps that change a setting for the suspected topics on the target, or the brokers' default
 // if a topic setting would not last.
-func raiseTargetLimit(r rejectedRecords, topicSetting, brokerSetting string) (steps []repair.Step) {
+func raiseTargetLimitSteps(r rejectedRecords, topicSetting, brokerSetting string) (steps []repair.Step) {
 	const undo = "set it back, or delete the setting"
 	f := r.flow
 	if mayResetTopicSettings(f) || len(r.topics) == 0 || len(r.topics) > maxTopicSteps {
@@ -104,11 +104,12 @@ func raiseTargetLimit(r rejectedRecords, topicSetting, brokerSetting string) (st
 }
 
 func fixThenRestart(f *flow.Flow, text string, steps ...repair.Step) []repair.Fix {
-	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), append(steps, restartConnector())...)
+	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), append(steps, restartConnectorStep())...)
 }
 
-// overrideProducer returns steps that change the producer of the source tasks, which is the worker's.
-func overrideProducer(f *flow.Flow, values finding.NamedValues) (steps []repair.Step) {
+// overrideProducerSteps returns steps that change settings of the source tasks' producer. The Connect worker creates
+// that producer, so the settings need the prefix producer.override.
+func overrideProducerSteps(f *flow.Flow, values finding.NamedValues) (steps []repair.Step) {
 	if v := f.PossibleReleases().Version; f.Mode == mm2.ModeConnect && !v.IsZero() && v.Before(3, 0, 0) {
 		allow := finding.NamedValues{{Name: "connector.client.config.override.policy", Value: "All"}} // KIP-722
 		steps = append(steps, repair.ConfigStep{Connectors: []string{flow.WorkerComponent}, Values: allow})
@@ -119,10 +120,11 @@ func overrideProducer(f *flow.Flow, values finding.NamedValues) (steps []repair.
 	return append(steps, repair.ConfigStep{Connectors: []string{flow.SourceConnectorClass}, Values: values})
 }
 
-// raiseSizeLimits raises the limits to what the source accepts, or higher: the source's limit is on compressed batches,
-// but the producer measures the record uncompressed, and by default sends it so. If a broker rejected the record, the
-// producer's limit is already higher, by an unknown amount, and is left alone.
-func raiseSizeLimits(r rejectedRecords) []repair.Fix {
+// raiseSizeLimitsFix returns a fix that raises the target's max.message.bytes and the producer's max.request.size. The
+// new limit may be above the source's, which applies to compressed batches: the producer measures a record
+// uncompressed, and by default sends it uncompressed. If it was a broker that rejected the record, the producer's limit
+// is already high enough for it, and is left unchanged.
+func raiseSizeLimitsFix(r rejectedRecords) []repair.Fix {
 	f := r.flow
 	size, isByProducer := mm2.RejectedRecordSize(r.logged.Text)
 	limit := max(2*size, 2*mm2.DefaultMaxRequestSize)
@@ -135,7 +137,7 @@ func raiseSizeLimits(r rejectedRecords) []repair.Fix {
 	}
 	limit = min(limit, math.MaxInt32)
 
-	steps := raiseTargetLimit(r, fmt.Sprint("max.message.bytes=", limit), fmt.Sprint("message.max.bytes=", limit))
+	steps := raiseTargetLimitSteps(r, fmt.Sprint("max.message.bytes=", limit), fmt.Sprint("message.max.bytes=", limit))
 	if !isByProducer {
 		text := "Raise the target's limit to at least the producer's max.request.size, and both above the largest " +
 			"record; never lower one."
@@ -146,7 +148,7 @@ func raiseSizeLimits(r rejectedRecords) []repair.Fix {
 		producer = append(producer, snapshot.NameValue{Name: "buffer.memory", Value: fmt.Sprint(2 * limit)})
 	}
 	text := "Raise both limits before you restart: each retry replicates the later records again."
-	return fixThenRestart(f, text, append(steps, overrideProducer(f, producer)...)...)
+	return fixThenRestart(f, text, append(steps, overrideProducerSteps(f, producer)...)...)
 }
 
 // maxMessageBytes returns a topic's max.message.bytes, or 0 if it is unknown.
@@ -155,7 +157,7 @@ func maxMessageBytes(f *flow.Flow, c *flow.Cluster, topic string) int64 {
 	return n
 }
 
-func widenTimestampWindow(r rejectedRecords) []repair.Fix {
+func widenTimestampWindowFix(r rejectedRecords) []repair.Fix {
 	keys := []string{"message.timestamp.before.max.ms", "message.timestamp.after.max.ms"} // KIP-937, 3.6.0
 	if v := r.flow.Dst.BrokerRelease(); !v.IsZero() && v.Before(3, 6, 0) {
 		keys = []string{"message.timestamp.difference.max.ms"}
@@ -168,11 +170,12 @@ func widenTimestampWindow(r rejectedRecords) []repair.Fix {
 		return strings.Join(settings, ",")
 	}
 	text := "Let the target accept these timestamps, and check that its retention.ms keeps records of that age."
-	return fixThenRestart(r.flow, text, raiseTargetLimit(r, unlimited(""), unlimited("log."))...)
+	return fixThenRestart(r.flow, text, raiseTargetLimitSteps(r, unlimited(""), unlimited("log."))...)
 }
 
-// stopCompaction changes only the topic that the error names: other compacted topics must stay so.
-func stopCompaction(r rejectedRecords) []repair.Fix {
+// stopCompactionFix returns a fix that turns off compaction for the target topic that rejected a record without a key.
+// It changes only the topic that the error names, because other topics must stay compacted.
+func stopCompactionFix(r rejectedRecords) []repair.Fix {
 	var steps []repair.Step
 	if mayResetTopicSettings(r.flow) {
 		// A restarted worker first runs the connector with its stored configuration, which would make the topic
@@ -181,7 +184,7 @@ func stopCompaction(r rejectedRecords) []repair.Fix {
 			Text: "wait until the source task has failed again with the new setting; until then MirrorMaker 2 resets " +
 				"the target topic's settings",
 		}
-		steps = append(steps, repair.SetSourceConnectorConfigStep(r.flow, keySyncTopicConfigs, "false"), restartConnector(), wait)
+		steps = append(steps, repair.SetSourceConnectorConfigStep(r.flow, keySyncTopicConfigs, "false"), restartConnectorStep(), wait)
 	}
 	const settings = "cleanup.policy=delete,retention.ms=-1,retention.bytes=-1"
 	if topic := mm2.TopicRequiringKey(r.logged.Text); topic != "" {
@@ -201,27 +204,27 @@ func stopCompaction(r rejectedRecords) []repair.Fix {
 	return fixThenRestart(r.flow, text, steps...)
 }
 
-func identifyInvalidRecord(rejectedRecords) []repair.Fix {
+func identifyInvalidRecordFix(rejectedRecords) []repair.Fix {
 	text := "Run diagnose again with MirrorMaker 2's log, which has the error of the invalid record. Or compare " +
 		"cleanup.policy and the message.timestamp settings of the source and target topics."
 	return repair.MM2Fix(text, 0)
 }
 
-func restoreReplicas(r rejectedRecords) []repair.Fix {
+func restoreReplicasFix(r rejectedRecords) []repair.Fix {
 	text := "Compare ReplicationFactor, Isr and min.insync.replicas of the target topic. Start the brokers whose " +
 		"replicas are out of sync. If the topic has too few replicas, add some or lower min.insync.replicas, and " +
 		"raise replication.factor for later topics."
 	return repair.MM2Fix(text, stallTimeoutMs(r.flow))
 }
 
-func upgradeFormat(r rejectedRecords) []repair.Fix {
+func upgradeMessageFormatFix(r rejectedRecords) []repair.Fix {
 	text := "Raise message.format.version of the target topic to 0.11 or newer (2.1 for zstd). If the source topic " +
 		"sets an old one, add message.format.version to config.properties.exclude."
 	step := "raise message.format.version of the target topic, once its consumers can read the newer format"
 	return fixThenRestart(r.flow, text, repair.ManualStep{Text: step})
 }
 
-func relieveProducer(r rejectedRecords) []repair.Fix {
+func deliveryTimeoutFix(r rejectedRecords) []repair.Fix {
 	text := "Check that MirrorMaker 2 reaches every broker of " + r.flow.Target + " at its advertised address, and " +
 		"that no quota throttles it. If you have lowered the producer's delivery.timeout.ms, raise it. On a slow " +
 		"link, raise its batch.size and linger.ms."
@@ -229,7 +232,7 @@ func relieveProducer(r rejectedRecords) []repair.Fix {
 	return fixThenRestart(r.flow, text, repair.ManualStep{Text: step})
 }
 
-func changeTopicName(f *flow.Flow) []repair.Fix {
+func changeTopicNameFix(f *flow.Flow) []repair.Fix {
 	text := "If the name collides with a topic on " + f.Target + " that was replicated under an earlier " +
 		"replication.policy.separator, restore that separator; if nobody needs that topic, delete it. Otherwise " +
 		"choose a separator and an alias that give a legal name, which renames every target topic."

@@ -19,10 +19,10 @@ var Checks = []check.Check{
 	tooFewReplicas, overdue, longBacklog, dropped, abortedRecords, streamsState,
 }
 
-// partitionAgeUnknown returns why it is unknown whether MirrorMaker 2 has had time to discover a topic's partitions,
+// partitionAgeUnknownReason returns why it is unknown whether MirrorMaker 2 has had time to discover a topic's partitions,
 // starting at the given partition ID. It returns nil if one of them has a record old enough for a topic refresh to have
 // run since.
-func partitionAgeUnknown(f *flow.Flow, source *snapshot.Topic, from int) (reason *snapshot.UnknownReason) {
+func partitionAgeUnknownReason(f *flow.Flow, source *snapshot.Topic, from int) (reason *snapshot.UnknownReason) {
 	for _, p := range source.Partitions {
 		if int(p.ID) < from {
 			continue
@@ -66,20 +66,22 @@ func replicatedPartitions(f *flow.Flow) (rows []flow.GroupPartition) {
 	return rows
 }
 
-// isSameSourceTopic is false if the source topic was recreated between the snapshots, so that offsets do not compare.
+// isSameSourceTopic reports whether the source topic has the same ID in both snapshots. If it was recreated in between,
+// its offsets in the two snapshots cannot be compared.
 func isSameSourceTopic(row, previous flow.GroupPartition) bool {
 	now, before := row.SourceTopic().OrZero(), previous.SourceTopic().OrZero()
 	return now != nil && before != nil && now.ID == before.ID
 }
 
-// storedOffset returns the last offset of the partition that the source connector has committed to Connect.
-func storedOffset(row flow.GroupPartition) (int64, bool) {
+// storedConnectorOffset returns the last offset of the partition that the source connector has committed to Connect.
+func storedConnectorOffset(row flow.GroupPartition) (int64, bool) {
 	stored, ok := row.Flow.LastReplicatedOffset(row.Topic, row.Part).Value()
 	return stored.Offset, ok
 }
 
-// preferFailedRead replaces "the offset syncs do not tell" by the failure to read the connector's stored offsets, which
-// would have told.
+// preferFailedRead returns the most useful reason why replication progress is unknown. If reason only says that the
+// offset syncs are inconclusive, and the source connector's stored offsets could not be read, it returns why they could
+// not: they would have shown the progress.
 func preferFailedRead(f *flow.Flow, reason *snapshot.UnknownReason) *snapshot.UnknownReason {
 	if reason != nil && reason.Code == "undetermined" && f.SourceConnectorOffsets().Unknown() {
 		return cmp.Or(f.SourceConnectorOffsets().Reason(), reason)
@@ -87,7 +89,7 @@ func preferFailedRead(f *flow.Flow, reason *snapshot.UnknownReason) *snapshot.Un
 	return reason
 }
 
-func restartConnector() repair.Step { return repair.RestartStep{flow.SourceConnectorClass} }
+func restartConnectorStep() repair.Step { return repair.RestartStep{flow.SourceConnectorClass} }
 
 func startAtEarliestStep(f *flow.Flow) repair.Step {
 	return repair.SetSourceConnectorConfigStep(f, "source.consumer."+mm2.KeyOffsetReset, "earliest")

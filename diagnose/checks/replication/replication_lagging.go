@@ -21,7 +21,7 @@ var lagging = check.Check{
 	RequiredFacts:         logOffsets | finding.EffectiveSettings,
 	RequiredPreviousFacts: logOffsets,
 	Applies:               flow.MayBeReplicatedPartition,
-	SkipReason:            lagUnknown,
+	SkipReason:            lagUnknownReason,
 	RequiredForVerdict:    true,
 }.OnRow(findLastingLag)
 
@@ -39,8 +39,10 @@ func findLastingLag(row flow.GroupPartition) check.Problem {
 	return p
 }
 
-// hasOldUnreplicatedRecords counts an offset as unreplicated only if neither the offset syncs nor the source connector's
-// stored offset show it as replicated. The stored offset trails by up to one offset.flush.interval.ms.
+// hasOldUnreplicatedRecords reports whether records that existed in the previous snapshot are still not replicated,
+// although the target partition has grown. It returns a reason if that is unknown. An offset counts as unreplicated
+// only if neither the offset syncs nor the source connector's stored offset show it as replicated. The stored offset
+// trails by up to one offset.flush.interval.ms.
 func hasOldUnreplicatedRecords(row flow.GroupPartition) (bool, *snapshot.UnknownReason) {
 	f := row.Flow
 	if f.MsSincePreviousSnapshot() < stallTimeoutMs(f) || f.SourceConnectorDownReason() != "" {
@@ -55,11 +57,11 @@ func hasOldUnreplicatedRecords(row flow.GroupPartition) (bool, *snapshot.Unknown
 		return false, nil
 	}
 
-	stored, isStored := storedOffset(row)
+	stored, isStored := storedConnectorOffset(row)
 	if isStored && stored+1 >= oldEnd {
 		return false, nil
 	}
-	oldStored, wasStored := storedOffset(previous)
+	oldStored, wasStored := storedConnectorOffset(previous)
 	isStoredCurrent := isStored && wasStored && stored > oldStored && f.MsSincePreviousSnapshot() >= 2*stallTimeoutMs(f)
 	next, reason := row.MaxNextOffsetToReplicate()
 	switch {
@@ -83,29 +85,29 @@ func nextToReplicate(row flow.GroupPartition) (int64, bool) {
 	if next, reason := row.MaxNextOffsetToReplicate(); reason == nil {
 		return next, true
 	}
-	stored, ok := storedOffset(row)
+	stored, ok := storedConnectorOffset(row)
 	return stored + 1, ok
 }
 
-func lagUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+func lagUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	_, reason := hasOldUnreplicatedRecords(s.Row)
 	return preferFailedRead(s.Flow, reason)
 }
 
-// progress is how far a partition has been replicated, in source offsets.
-type progress struct{ next, end int64 }
+// replicationProgress is how far a partition has been replicated, in source offsets.
+type replicationProgress struct{ next, end int64 }
 
-func progressOf(row flow.GroupPartition) (p progress) {
+func progressOf(row flow.GroupPartition) (p replicationProgress) {
 	p.next, _ = nextToReplicate(row)
 	p.end, _ = row.ReplicableEndOffset()
 	return p
 }
 
-func (p progress) lag() int64 { return p.end - p.next }
+func (p replicationProgress) lag() int64 { return p.end - p.next }
 
 type lastingLag struct {
 	row         flow.GroupPartition
-	before, now progress
+	before, now replicationProgress
 }
 
 func (p lastingLag) isShrinking() bool { return p.now.lag() < p.before.lag() }
@@ -134,7 +136,7 @@ func (p lastingLag) Finding() *finding.Finding {
 	return fd
 }
 
-func (lastingLag) Fixes(m check.MergedFinding) []repair.Fix { return raiseThroughput(m.Flow) }
+func (lastingLag) Fixes(m check.MergedFinding) []repair.Fix { return raiseThroughputFix(m.Flow) }
 
 // noteRecentStart lowers a finding of replication lag to info if the source connector has only just started on its backlog.
 func noteRecentStart(f *flow.Flow, fd *finding.Finding) {
@@ -145,7 +147,7 @@ func noteRecentStart(f *flow.Flow, fd *finding.Finding) {
 	}
 }
 
-func raiseThroughput(f *flow.Flow) []repair.Fix {
+func raiseThroughputFix(f *flow.Flow) []repair.Fix {
 	text := "If a backlog is being replicated, wait for it to finish. If the lag does not shrink: add tasks " +
 		"(tasks.max, up to the number of partitions; this fix sets eight), run MirrorMaker 2 closer to the target, " +
 		"or use larger producer batches (batch.size, linger.ms, compression.type) and larger fetches."

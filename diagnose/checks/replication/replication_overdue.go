@@ -17,11 +17,11 @@ var overdue = check.Check{
 	Granularity:   finding.PerPartition,
 	OptionalFacts: finding.AclRules | finding.TopicConfigs,
 	Applies:       flow.MayBeReplicatedPartition,
-	SkipReason:    backlogUnknown,
+	SkipReason:    backlogUnknownReason,
 }.OnRow(findOverdueBacklog)
 
-// findOverdueBacklog reports, from one snapshot, a partition whose backlog has outlived the time for discovering and
-// replicating it.
+// findOverdueBacklog reports a partition whose unreplicated records have waited for longer than MirrorMaker 2 needs to
+// discover the partition and replicate them. It needs only one snapshot.
 func findOverdueBacklog(row flow.GroupPartition) check.Problem {
 	f := row.Flow
 	backlog, ok := waitingBacklog(row)
@@ -55,8 +55,9 @@ func findOverdueBacklog(row flow.GroupPartition) check.Problem {
 // longestTurnMs is how long a partition may wait while the source connector is seen to replicate others.
 const longestTurnMs = 10 * 60_000
 
-// mayAwaitItsTurn reports whether a partition may be idle only because others come first. A consumer fetches its
-// partitions in turn, and a round over thousands of backlogs takes minutes.
+// mayAwaitItsTurn reports whether a partition may be idle only because the source connector is busy with other
+// partitions. A consumer fetches its partitions in turn, and if thousands of them have a backlog, it takes minutes to
+// reach each one.
 func mayAwaitItsTurn(f *flow.Flow, idleMs int64) bool {
 	isRecent := func(ms int64) bool { return f.Model.SnapshotStartMs-ms < stallTimeoutMs(f) }
 	if idleMs < longestTurnMs {
@@ -151,7 +152,7 @@ func (p overdueBacklog) Fixes(m check.MergedFinding) []repair.Fix {
 	f := m.Flow
 	switch p.cause {
 	case causeProbablyUnassigned:
-		return assignNewPartitions(f)
+		return assignNewPartitionsFix(f)
 	case causeStartsAtLatest:
 		text := "If " + f.Target + " needs the existing records, start at the beginning. This affects only " +
 			"partitions of which nothing was replicated yet."
@@ -163,5 +164,5 @@ func (p overdueBacklog) Fixes(m check.MergedFinding) []repair.Fix {
 		Text:    "diagnose with the log",
 		Command: "mm2doctor diagnose " + repair.MM2DoctorFlowArgs(f) + " mm2.log",
 	}
-	return repair.MM2Fix(text, f.TaskStartupMs()+stallTimeoutMs(f), withLog, restartConnector())
+	return repair.MM2Fix(text, f.TaskStartupMs()+stallTimeoutMs(f), withLog, restartConnectorStep())
 }

@@ -17,44 +17,44 @@ var stalled = check.Check{
 	RequiredFacts:         logOffsets | finding.EffectiveSettings,
 	RequiredPreviousFacts: logOffsets,
 	Applies:               flow.MayBeReplicatedPartition,
-	SkipReason:            stallUnknown,
+	SkipReason:            stallUnknownReason,
 	RequiredForVerdict:    true,
 }.OnRow(findStall)
 
 // findStall reports a growing source partition whose backlog was not replicated at all between two snapshots.
 func findStall(row flow.GroupPartition) check.Problem {
-	p, ok := observeStandstill(row)
+	p, ok := observeStall(row)
 	if !ok || p.nextUnknown != nil || p.isDropping || p.mayBeAborted() || !p.hadBacklog() {
 		return nil
 	}
 	return p
 }
 
-// standstill is a target partition that did not grow between two snapshots, while the source partition did.
-type standstill struct {
+// stalledPartition is a target partition that did not grow between two snapshots, while the source partition did.
+type stalledPartition struct {
 	row         flow.GroupPartition
 	oldEnd      int64 // the source's log end offset in the previous snapshot
 	next        int64 // the next source offset to replicate
 	nextUnknown *snapshot.UnknownReason
-	isDropping  bool  // the connector's stored offset moved, so it passes records without writing them
+	isDropping  bool  // the connector's stored offset advanced, so it reads records but drops them
 	blockedAt   int64 // where an open transaction blocks a read_committed connector; -1 if none does
 }
 
-// observeStandstill reports whether only the source partition grew, for longer than a healthy connector would allow.
-func observeStandstill(row flow.GroupPartition) (standstill, bool) {
+// observeStall reports whether only the source partition grew, for longer than a healthy connector would allow.
+func observeStall(row flow.GroupPartition) (stalledPartition, bool) {
 	previous, ok := previousIfTargetUnchanged(row, stallTimeoutMs(row.Flow))
 	if !ok {
-		return standstill{}, false
+		return stalledPartition{}, false
 	}
 	oldEnd, hadEnd := previous.SourcePartition().OrZero().End.Value()
 	end, hasEnd := row.SourcePartition().OrZero().End.Value()
 	if !hadEnd || !hasEnd || end <= oldEnd {
-		return standstill{}, false
+		return stalledPartition{}, false
 	}
 
-	p := standstill{row: row, oldEnd: oldEnd, blockedAt: openTransactionStart(row, previous)}
-	oldStored, wasStored := storedOffset(previous)
-	if stored, isStored := storedOffset(row); isStored && wasStored {
+	p := stalledPartition{row: row, oldEnd: oldEnd, blockedAt: openTransactionStart(row, previous)}
+	oldStored, wasStored := storedConnectorOffset(previous)
+	if stored, isStored := storedConnectorOffset(row); isStored && wasStored {
 		p.next, p.isDropping = stored+1, stored != oldStored
 		return p, true
 	}
@@ -64,13 +64,17 @@ func observeStandstill(row flow.GroupPartition) (standstill, bool) {
 }
 
 // hadBacklog reports whether records, not just offset gaps, were waiting in the previous snapshot.
-func (p standstill) hadBacklog() bool { return p.oldEnd-p.next > p.row.LagExplainableByOffsetGaps() }
+func (p stalledPartition) hadBacklog() bool {
+	return p.oldEnd-p.next > p.row.LagExplainableByOffsetGaps()
+}
 
 // mayBeAborted reports whether the waiting records may all belong to aborted transactions, which read_committed skips.
-func (p standstill) mayBeAborted() bool { return p.row.Flow.UsesReadCommitted() && p.blockedAt < 0 }
+func (p stalledPartition) mayBeAborted() bool {
+	return p.row.Flow.UsesReadCommitted() && p.blockedAt < 0
+}
 
-// openTransactionStart returns the last stable offset if it held a read_committed connector back in both snapshots,
-// or -1.
+// openTransactionStart returns the source partition's last stable offset, where an open transaction begins, if it
+// blocked a read_committed connector in both snapshots. Otherwise it returns -1.
 func openTransactionStart(row, previous flow.GroupPartition) int64 {
 	old := previous.SourcePartition().OrZero()
 	oldStable, wasKnown := old.LastStable.Value()
@@ -82,8 +86,9 @@ func openTransactionStart(row, previous flow.GroupPartition) int64 {
 	return stable
 }
 
-// previousIfTargetUnchanged returns the row in the previous snapshot if that is at least minAgeMs old, and a source
-// connector that should have been working has written nothing to the target partition since.
+// previousIfTargetUnchanged returns the same partition in the previous snapshot. ok is true if that snapshot is at
+// least minAgeMs old, and the target partition has not grown since, although the source connector should have been
+// working.
 func previousIfTargetUnchanged(row flow.GroupPartition, minAgeMs int64) (previous flow.GroupPartition, ok bool) {
 	f := row.Flow
 	if f.MsSincePreviousSnapshot() < minAgeMs {
@@ -103,9 +108,10 @@ func previousIfTargetUnchanged(row flow.GroupPartition, minAgeMs int64) (previou
 	return previous, hadEnd && hasEnd && end == oldEnd
 }
 
-// stallUnknown returns why a partition shows signs of a stall that prove nothing yet.
-func stallUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
-	p, isStandstill := observeStandstill(s.Row)
+// stallUnknownReason returns a reason if the partition may be stalled but the snapshots cannot prove it. Otherwise it
+// returns nil.
+func stallUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+	p, isStandstill := observeStall(s.Row)
 	if isStandstill && p.nextUnknown == nil {
 		if p.hadBacklog() && p.mayBeAborted() {
 			return snapshot.Undetermined("the source is consumed with isolation.level=read_committed: the records " +
@@ -124,7 +130,7 @@ func stallUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	return oldStoredOffsetReason(s.Row)
 }
 
-func (p standstill) Finding() *finding.Finding {
+func (p stalledPartition) Finding() *finding.Finding {
 	row, f, duration := p.row, p.row.Flow, finding.FormatAge(p.row.Flow.MsSincePreviousSnapshot())
 	sourceEnd, targetEnd := row.SourcePartition().OrZero().End.OrZero(), row.TargetPartition().OrZero().End.OrZero()
 	fd := &finding.Finding{
@@ -150,18 +156,18 @@ func (p standstill) Finding() *finding.Finding {
 	return fd
 }
 
-func (p standstill) Fixes(check.MergedFinding) []repair.Fix {
+func (p stalledPartition) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.row.Flow
 	if p.blockedAt >= 0 {
-		return p.abortTransaction()
+		return p.abortTransactionFix()
 	}
 	text := "Check " + repair.DeploymentPhrasesFor(f).LogLocation + " for errors about this topic (a record larger " +
 		"than the target accepts, a rejected write, a task that is not assigned to a worker), fix the problem, then " +
 		"restart the source connector."
-	return repair.MM2Fix(text, f.TaskStartupMs()+stallTimeoutMs(f), restartConnector())
+	return repair.MM2Fix(text, f.TaskStartupMs()+stallTimeoutMs(f), restartConnectorStep())
 }
 
-func (p standstill) abortTransaction() []repair.Fix {
+func (p stalledPartition) abortTransactionFix() []repair.Fix {
 	f := p.row.Flow
 	command := func(verb string) string {
 		return fmt.Sprintf("kafka-transactions.sh --bootstrap-server %s %s --topic %s --partition %d",

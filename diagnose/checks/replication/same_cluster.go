@@ -15,7 +15,7 @@ import (
 
 var sameCluster = check.Check{
 	Code:               codes.SameCluster,
-	SkipReason:         clusterIDUnknown,
+	SkipReason:         clusterIDUnknownReason,
 	RequiredForVerdict: true,
 }.OnFlow(findSingleCluster)
 
@@ -25,13 +25,13 @@ func findSingleCluster(f *flow.Flow) check.Problem {
 		return nil
 	}
 	p := singleCluster{flow: f}
-	if !f.HasTransforms() { // a transform may rename or drop what comes round again
+	if !f.HasTransforms() { // a transform may rename or drop the records, and so break the loop
 		p.loopingTopic = shortestLoopingTopic(f)
 	}
 	return p
 }
 
-func clusterIDUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+func clusterIDUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	for _, c := range []*flow.Cluster{s.Flow.Src, s.Flow.Dst} {
 		if c.ID.Reason().IsRequestFailure() {
 			return c.ID.Reason()

@@ -15,16 +15,16 @@ var streamsState = check.Check{
 	Code:    codes.StreamsStateMissing,
 	SplitBy: finding.PerGroup,
 	Applies: flow.AnyPartitionPassesFilters,
-}.OnGroup(findMissingState)
+}.OnGroup(findMissingStreamsState)
 
-// findMissingState reports a Kafka Streams application that would resume on the target without the state that belongs
+// findMissingStreamsState reports a Kafka Streams application that would resume on the target without the state that belongs
 // to its offsets. It restores its state stores from changelog topics whose names follow from its application.id.
-func findMissingState(f *flow.Flow, group string) check.Problem {
+func findMissingStreamsState(f *flow.Flow, group string) check.Problem {
 	changelogs := flow.CachePerFlow(f, "changelogs", changelogsByGroup)[group]
 	if len(changelogs) == 0 || f.Dst.GroupHasMembers(group) {
 		return nil
 	}
-	p := missingState{flow: f, group: group}
+	p := missingStreamsState{flow: f, group: group}
 	for _, topic := range changelogs {
 		switch {
 		case f.SourceTopicFilterDecision(topic).IsExcluded():
@@ -50,15 +50,17 @@ func changelogsByGroup(f *flow.Flow) map[string][]string {
 	return changelogs
 }
 
-// missingState lists the changelog topics that an application would not find on the target.
-type missingState struct {
-	flow     *flow.Flow
-	group    string
-	excluded []string // not replicated; the finding is about these if there are any
+// missingStreamsState lists the changelog topics that an application would not find on the target.
+type missingStreamsState struct {
+	flow  *flow.Flow
+	group string
+	// excluded lists changelogs that are not replicated. If there are any, the finding describes them instead of those
+	// in renamed.
+	excluded []string
 	renamed  []string // replicated under another name
 }
 
-func (p missingState) Finding() *finding.Finding {
+func (p missingStreamsState) Finding() *finding.Finding {
 	f := p.flow
 	fd := &finding.Finding{
 		Consequence: "On " + f.Target + " it would resume at its offsets with empty state stores, so its aggregates " +
@@ -77,12 +79,14 @@ func (p missingState) Finding() *finding.Finding {
 	fd.Cause = fmt.Sprintf("the application's offsets are synced, but its changelog %s is not replicated: %s",
 		first, f.SourceTopicFilterDecision(first).ExclusionReason("topic name"))
 	if !f.Model.LookupTopic(f.Dst, first).Absent() || !f.IsStreamsApplication(p.group) {
-		fd.Severity = finding.Warning // something else may fill it, or the name is a coincidence
+		// The changelog may exist on the target and be filled by something else, or the group may not be a Kafka
+		// Streams application at all.
+		fd.Severity = finding.Warning
 	}
 	return fd
 }
 
-func (p missingState) Fixes(check.MergedFinding) []repair.Fix {
+func (p missingStreamsState) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	replicate := repair.Fix{
 		Text: "Replicate the application's changelog and repartition topics under their own names, in a flow with " +

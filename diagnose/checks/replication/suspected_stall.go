@@ -52,8 +52,8 @@ func backlogDuringPause(row flow.GroupPartition) (offsets int64, wasThereBefore 
 	}
 	oldEnd, hadEnd := previous.ReplicableEndOffset()
 	end, hasEnd := row.ReplicableEndOffset()
-	oldStored, wasStored := storedOffset(previous)
-	stored, isStored := storedOffset(row)
+	oldStored, wasStored := storedConnectorOffset(previous)
+	stored, isStored := storedConnectorOffset(row)
 	isDropping := wasStored && isStored && stored != oldStored
 	if !hadEnd || !hasEnd || isDropping {
 		return 0, false
@@ -90,7 +90,7 @@ func suspectedStallReason(f *flow.Flow) *snapshot.UnknownReason {
 		return f.StallCheck.Reason
 	}
 	f.StallCheck = &flow.StallCheckResult{}
-	var p pause
+	var p pausedPartitions
 	for _, row := range replicatedPartitions(f) {
 		if offsets, wasThereBefore := backlogDuringPause(row); offsets > 0 {
 			p.partitions = append(p.partitions, row)
@@ -105,14 +105,14 @@ func suspectedStallReason(f *flow.Flow) *snapshot.UnknownReason {
 	return f.StallCheck.Reason
 }
 
-// pause lists the partitions that have unreplicated records and made no progress between two snapshots.
-type pause struct {
+// pausedPartitions lists the partitions that have unreplicated records and made no progress between two snapshots.
+type pausedPartitions struct {
 	partitions []flow.GroupPartition
 	offsets    int64 // unreplicated, in all of them
 	hadBacklog bool  // in the first snapshot
 }
 
-func (p pause) describe(f *flow.Flow) string {
+func (p pausedPartitions) describe(f *flow.Flow) string {
 	history := "arrived on the source in that time"
 	if p.hadBacklog {
 		history = "on the source remained unreplicated according to the offset syncs, some since the first snapshot"
@@ -128,8 +128,9 @@ func (p pause) describe(f *flow.Flow) string {
 		first.Topic, first.Part, finding.CountWithNoun(int(p.offsets), "offset"), history, advice)
 }
 
-// oldStoredOffsetReason returns a reason if the only snapshot shows that the connector stored its offset long ago, and
-// that the source has records beyond it. They may have just arrived.
+// oldStoredOffsetReason returns a reason if a stall is possible but there is only one snapshot: the source connector
+// stored its offset long ago, and the source has records beyond that offset. This proves no stall, because those
+// records may have just arrived.
 func oldStoredOffsetReason(row flow.GroupPartition) *snapshot.UnknownReason {
 	f := row.Flow
 	if f.InPreviousSnapshot() != nil || f.SourceConnectorDownReason() != "" {

@@ -48,14 +48,14 @@ func (p unintendedExclusion) Finding() *finding.Finding {
 func (p unintendedExclusion) Fixes(m check.MergedFinding) []repair.Fix {
 	f := m.Flow
 	if f.IsNeverReplicatedTopic(p.row.Topic) {
-		return fixInternalName(f)
+		return internalNameFix(f)
 	}
 	steps := repair.IncludeInFilterSteps(f, []string{p.row.Topic}, f.SourceTopicFilterDecision)
 	return repair.MM2Fix("Let this topic through.", f.TopicDiscoveryDeadlineMs(), steps...)
 }
 
-// fixInternalName is the fix for an application's topic that the replication policy takes for an internal one.
-func fixInternalName(f *flow.Flow) []repair.Fix {
+// internalNameFix is the fix for an application's topic that the replication policy takes for an internal one.
+func internalNameFix(f *flow.Flow) []repair.Fix {
 	text := "Upgrade: from 4.0 on (KIP-1074), only MirrorMaker 2's own topics are internal, not all whose names end " +
 		"in .internal or -internal."
 	upgrade := repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), repair.UpgradeStep(mm2.NarrowInternalNames.Since))

@@ -18,7 +18,7 @@ var notReplicated = check.Check{
 	SplitBy:       finding.PerTopic,
 	RequiredFacts: finding.SourceTopic | finding.TargetTopic | finding.EffectiveSettings,
 	Applies:       mayLackTargetTopic,
-	SkipReason:    topicAgeUnknown,
+	SkipReason:    topicAgeUnknownReason,
 }.OnRow(findMissingTargetTopic)
 
 func mayLackTargetTopic(model *flow.Model, s flow.CheckSubject) bool {
@@ -66,14 +66,14 @@ func collidingTopic(row flow.GroupPartition) string {
 	return byUnifiedName[unify(row.TargetTopicName)]
 }
 
-// topicAgeUnknown returns why it is unknown whether MirrorMaker 2 has had time to discover the topic, or nil.
-func topicAgeUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+// topicAgeUnknownReason returns why it is unknown whether MirrorMaker 2 has had time to discover the topic, or nil.
+func topicAgeUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
 	source, exists := s.Row.SourceTopic().Value()
 	if !exists || f.IsNeverReplicatedTopic(s.Topic) || f.SourceConnectorDownReason() != "" {
 		return nil
 	}
-	return partitionAgeUnknown(f, source, 0)
+	return partitionAgeUnknownReason(f, source, 0)
 }
 
 // oldestRecordTime returns the earliest timestamp of the partitions' first records, in Unix milliseconds.
@@ -139,12 +139,12 @@ func (p missingTargetTopic) Fixes(m check.MergedFinding) []repair.Fix {
 	f, words := m.Flow, repair.DeploymentPhrasesFor(m.Flow)
 	switch p.cause {
 	case internalName:
-		return fixInternalName(f)
+		return internalNameFix(f)
 	case nameCollision:
-		return changeTopicName(f)
+		return changeTopicNameFix(f)
 	case connectorDown:
 		text := "Correct what made the connector fail (its log has the stack trace), then restart " + words.WhatToRestart + "."
-		return repair.MM2Fix(text, f.TopicDiscoveryDeadlineMs(), restartConnector())
+		return repair.MM2Fix(text, f.TopicDiscoveryDeadlineMs(), restartConnectorStep())
 	}
 	if partitions := repair.SourcePartitionsWhere(f, []string{p.row.Topic}, repair.WasReplicated); len(partitions) > 0 {
 		// A restart would recreate the target topic without its old records.
@@ -155,5 +155,5 @@ func (p missingTargetTopic) Fixes(m check.MergedFinding) []repair.Fix {
 	}
 	text := fmt.Sprintf("Check %s for errors about this topic (most often a missing Create or Describe ACL), then "+
 		"restart %s.", words.LogLocation, words.WhatToRestartShort)
-	return repair.MM2Fix(text, f.TopicDiscoveryDeadlineMs(), restartConnector())
+	return repair.MM2Fix(text, f.TopicDiscoveryDeadlineMs(), restartConnectorStep())
 }

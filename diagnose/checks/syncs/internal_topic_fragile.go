@@ -20,27 +20,27 @@ var fragile = check.Check{
 	Code:               codes.InternalTopicFragile,
 	OptionalFacts:      finding.InternalTopics | finding.BrokerSettings,
 	Applies:            flow.HasGroupPartitions,
-	SkipReason:         replicationUnknown,
+	SkipReason:         replicationFactorUnknownReason,
 	RequiredForVerdict: true,
 }.OnFlow(findFragileTopics)
 
-// writtenTopic is an internal topic that MirrorMaker 2 writes to.
-type writtenTopic struct {
+// internalTopic is an internal topic that MirrorMaker 2 writes to.
+type internalTopic struct {
 	*snapshot.Topic
 	cluster *flow.Cluster
 	weakest snapshot.Partition // the partition with the fewest in-sync replicas
 	minISR  int                // 0 if unknown
 }
 
-// writtenTopics returns the known internal topics, including the worker's storage topics in dedicated mode.
-func writtenTopics(f *flow.Flow) (out []writtenTopic) {
+// internalTopics returns the known internal topics, including the worker's storage topics in dedicated mode.
+func internalTopics(f *flow.Flow) (out []internalTopic) {
 	add := func(c *flow.Cluster, name string) {
 		t, ok := f.LookupInternalTopic(c, name).Value()
 		if !ok || len(t.Partitions) == 0 {
 			return
 		}
 		weakest := slices.MinFunc(t.Partitions, func(a, b snapshot.Partition) int { return a.ISR - b.ISR })
-		out = append(out, writtenTopic{t, c, weakest, minISR(c, t, weakest)})
+		out = append(out, internalTopic{t, c, weakest, minISR(c, t, weakest)})
 	}
 	add(f.OffsetSyncsCluster(), f.SyncsTopic)
 	add(f.Dst, f.CheckpointsTopic)
@@ -60,6 +60,8 @@ func minISR(c *flow.Cluster, t *snapshot.Topic, p snapshot.Partition) int {
 	return 0
 }
 
+// IsInternalPartitionBelowMinISR reports whether a partition of an internal topic has fewer in-sync replicas than
+// min.insync.replicas, so that it rejects writes with acks=all.
 func IsInternalPartitionBelowMinISR(f *flow.Flow, c *flow.Cluster, topic string, part int32) bool {
 	t := f.LookupInternalTopic(c, topic).OrZero()
 	return t != nil && slices.ContainsFunc(t.Partitions, func(p snapshot.Partition) bool {
@@ -67,25 +69,25 @@ func IsInternalPartitionBelowMinISR(f *flow.Flow, c *flow.Cluster, topic string,
 	})
 }
 
-// replicationUnknown returns a reason if the broker count or min.insync.replicas is needed but unknown.
-func replicationUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
-	for _, t := range writtenTopics(s.Flow) {
+// replicationFactorUnknownReason returns a reason if the broker count or min.insync.replicas is needed but unknown.
+func replicationFactorUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+	for _, t := range internalTopics(s.Flow) {
 		switch p := t.weakest; {
 		case p.Replicas == 1 && t.cluster.Brokers.Unknown():
 			return cmp.Or(t.cluster.Brokers.Reason(), &snapshot.UnknownReason{
 				Code: "not-asked", Cluster: t.cluster.Alias, API: "Metadata", Why: "the broker count was not requested",
 			})
 		case p.Replicas > 1 && p.ISR < p.Replicas && t.Config.Unknown():
-			return cmp.Or(t.Config.Reason(), settingsNotAsked(t.cluster.Alias, t.Name))
+			return cmp.Or(t.Config.Reason(), topicConfigNotRequestedReason(t.cluster.Alias, t.Name))
 		}
 	}
 	return nil
 }
 
 func findFragileTopics(f *flow.Flow) check.Problem {
-	var rejecting belowMinISR
-	var single singleReplica
-	for _, t := range writtenTopics(f) {
+	var rejecting topicsBelowMinISR
+	var single singleReplicaTopics
+	for _, t := range internalTopics(f) {
 		if t.weakest.Leader < 0 || t.Partial != nil {
 			continue // a leaderless partition has its own finding (MM2D-611)
 		}
@@ -105,11 +107,11 @@ func findFragileTopics(f *flow.Flow) check.Problem {
 	return nil
 }
 
-func (t writtenTopic) brokers() []snapshot.Broker { return t.cluster.Brokers.OrZero() }
-func (t writtenTopic) hasTooFewReplicas() bool    { return t.weakest.Replicas < t.minISR }
-func (t writtenTopic) String() string             { return t.Name + " on " + t.cluster.Alias }
+func (t internalTopic) brokers() []snapshot.Broker { return t.cluster.Brokers.OrZero() }
+func (t internalTopic) hasTooFewReplicas() bool    { return t.weakest.Replicas < t.minISR }
+func (t internalTopic) String() string             { return t.Name + " on " + t.cluster.Alias }
 
-func (t writtenTopic) describeCommand() finding.SuggestedCommand {
+func (t internalTopic) describeCommand() finding.SuggestedCommand {
 	return repair.DescribeTopicCommand(t.cluster, t.Name, "ReplicationFactor, Replicas, Isr")
 }
 
@@ -121,10 +123,10 @@ const (
 		"offset.storage.replication.factor, config.storage.replication.factor, status.storage.replication.factor."
 )
 
-// belowMinISR lists the internal topics that reject writes with acks=all.
-type belowMinISR []writtenTopic
+// topicsBelowMinISR lists the internal topics that reject writes with acks=all.
+type topicsBelowMinISR []internalTopic
 
-func (topics belowMinISR) Finding() *finding.Finding {
+func (topics topicsBelowMinISR) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Slug: slugs.MinISRNotMet,
 		Consequence: "The broker rejects writes with acks=all (NOT_ENOUGH_REPLICAS): offset syncs, checkpoints or " +
@@ -142,10 +144,10 @@ func (topics belowMinISR) Finding() *finding.Finding {
 	return fd
 }
 
-func (topics belowMinISR) Fixes(check.MergedFinding) []repair.Fix {
+func (topics topicsBelowMinISR) Fixes(check.MergedFinding) []repair.Fix {
 	text := "Start the brokers that host the missing replicas (compare Replicas with Isr in the command above). " +
 		"Only if they cannot be recovered: move the partition to other brokers, or lower min.insync.replicas."
-	if slices.ContainsFunc(topics, writtenTopic.hasTooFewReplicas) {
+	if slices.ContainsFunc(topics, internalTopic.hasTooFewReplicas) {
 		text = "The topic has fewer replicas than min.insync.replicas. Lower that setting to get writes going. " +
 			"Then: " + addReplicas
 	}
@@ -161,10 +163,10 @@ func (topics belowMinISR) Fixes(check.MergedFinding) []repair.Fix {
 	return repair.KafkaFix(text, replicaWaitMs, steps...)
 }
 
-// singleReplica lists the internal topics with replication factor 1 on a cluster of several brokers.
-type singleReplica []writtenTopic
+// singleReplicaTopics lists the internal topics with replication factor 1 on a cluster of several brokers.
+type singleReplicaTopics []internalTopic
 
-func (topics singleReplica) Finding() *finding.Finding {
+func (topics singleReplicaTopics) Finding() *finding.Finding {
 	first := topics[0]
 	fd := &finding.Finding{
 		Slug:  slugs.ReplicationFactorLow,
@@ -182,7 +184,7 @@ func (topics singleReplica) Finding() *finding.Finding {
 	return fd
 }
 
-func (topics singleReplica) Fixes(check.MergedFinding) []repair.Fix {
+func (topics singleReplicaTopics) Fixes(check.MergedFinding) []repair.Fix {
 	var steps []repair.Step
 	for _, t := range topics {
 		steps = append(steps, t.reassignStep())
@@ -190,8 +192,9 @@ func (topics singleReplica) Fixes(check.MergedFinding) []repair.Fix {
 	return repair.KafkaFix(addReplicas, replicaWaitMs, steps...)
 }
 
-// reassignStep keeps each leader and spreads up to three replicas across the brokers.
-func (t writtenTopic) reassignStep() repair.Step {
+// reassignStep returns a step that reassigns the topic's partitions. Each partition keeps its leader and gets up to
+// three replicas, spread across the brokers.
+func (t internalTopic) reassignStep() repair.Step {
 	brokers := t.brokers()
 	var parts []string
 	for _, p := range t.Partitions[:min(len(t.Partitions), 100)] {

@@ -17,7 +17,7 @@ import (
 var location = check.Check{
 	Code:          codes.LocationMismatch,
 	OptionalFacts: finding.OtherFlows | finding.InternalTopics,
-	SkipReason:    syncsElsewhereUnread,
+	SkipReason:    otherLocationUnknownReason,
 }.OnFlow(findLocationMismatch)
 
 // locationMismatch is a source connector that writes offset syncs to one cluster, while the checkpoint connector reads
@@ -38,8 +38,10 @@ func isSyncsTopicEmptyOrAbsent(f *flow.Flow) bool {
 	return !f.Syncs().Unknown() && f.Syncs().OrZero().Records == 0
 }
 
-// syncsElsewhereUnread returns a reason if only the topic on the other cluster could show a mismatch, and is unknown.
-func syncsElsewhereUnread(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+// otherLocationUnknownReason returns a reason if the expected offset-syncs topic is empty or missing, and it is unknown
+// whether the other cluster has one instead. It returns nil if the connectors' settings already show that they use
+// different locations.
+func otherLocationUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
 	if _, _, differ := locationSettings(f); differ || !isSyncsTopicEmptyOrAbsent(f) || len(f.GroupPartitions) == 0 {
 		return nil
@@ -67,7 +69,8 @@ func findLocationMismatch(f *flow.Flow) check.Problem {
 	return locationMismatch{f: f, written: &other}
 }
 
-func locationOf(f *flow.Flow, alias string) string {
+// locationSettingFor returns the value of offset-syncs.topic.location that selects the cluster with the given alias.
+func locationSettingFor(f *flow.Flow, alias string) string {
 	if alias == f.Target {
 		return "target"
 	}
@@ -87,7 +90,7 @@ func reverseFlowWritesSyncsOn(f *flow.Flow, cluster string) bool {
 func runsWithExpectedLocation(f *flow.Flow) bool {
 	running := flow.ConnectorConfig(f.Settings().Running, flow.SourceConnectorClass)
 	e := flow.FindConfigEntry(running, mm2.KeyOffsetSyncsLocation)
-	return e != nil && !e.Default && e.Value == locationOf(f, f.SyncsCluster)
+	return e != nil && !e.Default && e.Value == locationSettingFor(f, f.SyncsCluster)
 }
 
 func (p locationMismatch) Finding() *finding.Finding {
@@ -98,9 +101,9 @@ func (p locationMismatch) Finding() *finding.Finding {
 	fd.Confirm(repair.ListTopicsCommand(f.Dst, "mm2-offset-syncs."+f.Source+".internal: location=target"))
 	if t := p.written; t != nil {
 		fd.Cause = fmt.Sprintf("%s contains %d offset syncs, but %s, where they are expected, contains none",
-			place(*t), t.Records, place(syncsTopicOf(f)))
-		fd.AddEvidence("written to", place(*t))
-		fd.AddEvidence("read from", place(syncsTopicOf(f)))
+			topicOnClusterText(*t), t.Records, topicOnClusterText(syncsTopicOf(f)))
+		fd.AddEvidence("written to", topicOnClusterText(*t))
+		fd.AddEvidence("read from", topicOnClusterText(syncsTopicOf(f)))
 		return fd
 	}
 	fd.Cause = fmt.Sprintf("MirrorSourceConnector writes offset syncs to the %s cluster (%s), "+
@@ -114,7 +117,7 @@ func (p locationMismatch) Finding() *finding.Finding {
 func (p locationMismatch) Fixes(check.MergedFinding) []repair.Fix {
 	f, written := p.f, p.writer.Value
 	if p.written != nil {
-		written = locationOf(f, p.written.Cluster)
+		written = locationSettingFor(f, p.written.Cluster)
 	}
 	on, free := f.Source, "target"
 	if written == "target" {

@@ -74,10 +74,10 @@ func replicationJustBegan(row flow.GroupPartition) bool {
 	return !ok || f.MsSincePreviousSnapshot() < f.OffsetFlushDeadlineMs() || !hasTargetRecords(before)
 }
 
-// maySyncBeQueued reports whether the partition's first offset sync may still be in the source task's queue, however
-// old the task and the records are. In an initial replication, a task reaches some partitions only after minutes. It
-// queues the syncs that exceed maxSyncsInFlight (KAFKA-12558, 3.4.1), and once no more records arrive, it sends only
-// that many at each offset commit.
+// maySyncBeQueued reports whether the partition's first offset sync may still be in the source task's queue. That is
+// possible even if the task and the records are old, because in an initial replication a task reaches some partitions
+// only after minutes. A task queues the syncs that exceed maxSyncsInFlight (KAFKA-12558, 3.4.1). Once no more records
+// arrive, it sends only maxSyncsInFlight of them at each offset commit.
 func maySyncBeQueued(row flow.GroupPartition) bool {
 	f := row.Flow
 	if before, ok := row.InPreviousSnapshot(); ok && f.MsSincePreviousSnapshot() < f.OffsetFlushDeadlineMs() {
@@ -93,9 +93,9 @@ func maySyncBeQueued(row flow.GroupPartition) bool {
 	return flow.CachePerFlow(f, "first syncs arrive", areFirstSyncsArriving)
 }
 
-// areFirstSyncsArriving reports whether some partition got its first offset sync within the last two offset commits.
-// Once the offset-syncs topic has lost records or was recreated, a partition's oldest sync counts as its first only
-// at target offset 0.
+// areFirstSyncsArriving reports whether some partition got its first offset sync within the last two offset commits of
+// the source connector. If the offset-syncs topic has lost records or was recreated, a partition's oldest sync may not
+// be its first. It then counts as the first only if its downstream offset is 0.
 func areFirstSyncsArriving(f *flow.Flow) bool {
 	syncs := f.Syncs().OrZero()
 	firstCheckpoint := f.CheckpointTopicSummary().OrZero().FirstRecordTime

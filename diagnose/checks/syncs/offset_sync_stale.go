@@ -19,7 +19,7 @@ var stale = check.Check{
 	RequiredFacts:         finding.PartitionSyncs | finding.TargetLogOffsets | finding.EffectiveSettings,
 	RequiredPreviousFacts: finding.PartitionSyncs | finding.TargetLogOffsets,
 	Applies:               flow.MayBeReplicatedPartition,
-	SkipReason:            staleUnknown,
+	SkipReason:            overdueSyncUnknownReason,
 	RequiredForVerdict:    true,
 }.OnRow(findOverdueSync)
 
@@ -36,17 +36,19 @@ type overdueSync struct {
 	dueAtFlush bool // offset.lag.max is not exceeded, but 3.7.0+ writes a sync at each offset flush
 }
 
-func staleUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
-	_, reason := judgeNewestSync(s.Row)
+func overdueSyncUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+	_, reason := checkSyncOverdue(s.Row)
 	return reason
 }
 
 func findOverdueSync(row flow.GroupPartition) check.Problem {
-	p, _ := judgeNewestSync(row)
+	p, _ := checkSyncOverdue(row)
 	return p
 }
 
-func judgeNewestSync(row flow.GroupPartition) (check.Problem, *snapshot.UnknownReason) {
+// checkSyncOverdue returns a problem if a newer offset sync should have been written for the partition, or a reason if
+// that is unknown. Both are nil if no sync is due.
+func checkSyncOverdue(row flow.GroupPartition) (check.Problem, *snapshot.UnknownReason) {
 	f := row.Flow
 	newest, behind, reason := recordsWithoutSync(row)
 	if behind <= 0 {
@@ -64,7 +66,9 @@ func judgeNewestSync(row flow.GroupPartition) (check.Problem, *snapshot.UnknownR
 	return nil, nil
 }
 
-// emitsSyncAtFlush is false with exactly-once replication, whose transaction markers take up offsets but get no sync.
+// emitsSyncAtFlush reports whether the source task is known to write an offset sync for its last record at each offset
+// flush, as 3.7.0 and later do. It returns false with exactly-once replication, whose transaction markers take up
+// target offsets but get no sync.
 func emitsSyncAtFlush(f *flow.Flow) bool {
 	rules := f.SyncEmissionRules()
 	return len(rules) == 1 && rules[0] == mm2.Emission37 && !f.MayUseExactlyOnce()
@@ -112,7 +116,7 @@ func (p overdueSync) Finding() *finding.Finding {
 		Cause: fmt.Sprintf("%d records of %s-%d had been replicated after the newest offset sync (%s) as of %s ago, "+
 			"and replication continues, but no newer offset sync was written; this version writes one every %d "+
 			"records (offset.lag.max %d)",
-			p.behind, row.Topic, row.Part, offsetPair(p.newest), interval, p.lagMax+1, p.lagMax),
+			p.behind, row.Topic, row.Part, formatSync(p.newest), interval, p.lagMax+1, p.lagMax),
 		Consequence: fmt.Sprintf("Every committed offset above %d is translated to %d: after a failover, everything "+
 			"consumed since then is consumed again.", p.newest.Upstream, p.newest.Downstream+1),
 	}

@@ -16,7 +16,7 @@ import (
 var syncsDisabled = check.Check{
 	Code:       codes.OffsetSyncsDisabled,
 	Applies:    flow.HasGroupPartitions,
-	SkipReason: versionOfSwitchUnknown,
+	SkipReason: settingSupportUnknownReason,
 }.OnFlow(findDisabledSyncs)
 
 // disabledSyncs is emit.offset-syncs.enabled=false (KIP-1031, 3.9.0) in a flow that emits checkpoints.
@@ -36,7 +36,9 @@ func findDisabledSyncs(f *flow.Flow) check.Problem {
 	return disabledSyncs{f, setting}
 }
 
-func versionOfSwitchUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+// settingSupportUnknownReason returns a reason if emit.offset-syncs.enabled is false, but it is unknown whether the
+// running version supports that setting (3.9.0 and later).
+func settingSupportUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
 	if findDisabledSyncs(f) == nil || !f.PossibleReleases().Version.IsZero() || disablingTookEffect(f) {
 		return nil

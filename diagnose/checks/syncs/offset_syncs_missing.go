@@ -58,8 +58,8 @@ func (p missingTopic) Finding() *finding.Finding {
 			"the cluster that MirrorMaker 2 replicates from", f.CheckpointsTopic, f.Target, f.Name(), absent, f.Source)
 	}
 	if t := p.elsewhere; t != nil {
-		fd.Cause += fmt.Sprintf("; %s contains %d offset syncs", place(*t), t.Records)
-		fd.AddEvidence("found", place(*t))
+		fd.Cause += fmt.Sprintf("; %s contains %d offset syncs", topicOnClusterText(*t), t.Records)
+		fd.AddEvidence("found", topicOnClusterText(*t))
 	}
 	return fd
 }

@@ -18,7 +18,7 @@ var notCompacted = check.Check{
 	RequiredFacts:      finding.SyncsTopic,
 	OptionalFacts:      finding.InternalTopics,
 	Applies:            flow.HasGroupPartitions,
-	SkipReason:         cleanupPolicyUnknown,
+	SkipReason:         cleanupPolicyUnknownReason,
 	RequiredForVerdict: true,
 }.OnFlow(findExpiringSyncs)
 
@@ -33,15 +33,15 @@ func syncsTopicSetting(f *flow.Flow, key string) snapshot.Fact[snapshot.ConfigEn
 	return flow.TopicConfigEntry(f.LookupInternalTopic(f.OffsetSyncsCluster(), f.SyncsTopic), key)
 }
 
-func cleanupPolicyUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+func cleanupPolicyUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
 	if policy := syncsTopicSetting(f, "cleanup.policy"); f.Syncs().Known() && policy.Unknown() {
-		return cmp.Or(policy.Reason(), settingsNotAsked(f.SyncsCluster, f.SyncsTopic))
+		return cmp.Or(policy.Reason(), topicConfigNotRequestedReason(f.SyncsCluster, f.SyncsTopic))
 	}
 	return nil
 }
 
-func settingsNotAsked(cluster, topic string) *snapshot.UnknownReason {
+func topicConfigNotRequestedReason(cluster, topic string) *snapshot.UnknownReason {
 	reason := snapshot.NotAsked("the settings of " + topic + " were not requested")
 	reason.Cluster, reason.API = cluster, "DescribeConfigs topic"
 	return reason

@@ -58,7 +58,7 @@ func (s sharedTopic) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("in %s the downstream offsets of %s (%s) repeatedly go backwards, %d times in %s-%d alone: "+
 			"two MirrorMaker 2 setups that use the same target alias, %s, write to the same topic",
-			place(syncsTopicOf(f)), finding.CountWithNoun(len(names), "partition"), flow.JoinTruncated(names, 3),
+			topicOnClusterText(syncsTopicOf(f)), finding.CountWithNoun(len(names), "partition"), flow.JoinTruncated(names, 3),
 			worst.DownstreamRewinds, worst.Topic, worst.Partition, f.Target),
 		Consequence: "Offsets are translated using the offset syncs of whichever target wrote last; a group on " +
 			f.Target + " can be moved to records it never reached, skipping those in between.",
@@ -67,7 +67,7 @@ func (s sharedTopic) Finding() *finding.Finding {
 	fd.AddEvidence("steps back of S.down", rewinds)
 	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f))
 	if r := worst.LastRewind; r != nil {
-		fd.Cause += fmt.Sprintf(" (most recently from %s to %s)", offsetPair(r.Before), offsetPair(r.After))
+		fd.Cause += fmt.Sprintf(" (most recently from %s to %s)", formatSync(r.Before), formatSync(r.After))
 		fd.AddEvidence("last step back", flow.FormatOffsetSync(r.Before)+", then "+flow.FormatOffsetSync(r.After))
 	}
 	return fd
@@ -80,7 +80,7 @@ func (s sharedTopic) Fixes(check.MergedFinding) []repair.Fix {
 	location, text := "target", "Store the topic on the target (3.0.0 and later), or give each target a unique alias."
 	switch back := f.ReverseFlow(); {
 	case back != nil && back.SyncsCluster == f.SyncsCluster:
-		location = locationOf(back, back.SyncsCluster)
+		location = locationSettingFor(back, back.SyncsCluster)
 		text = fmt.Sprintf("Give %s the offset-syncs.topic.location of %s, so that each direction has its own topic.",
 			f.Name(), back.Name())
 	case reverseFlowWritesSyncsOn(f, f.Target) || f.SyncsCluster == f.Target:

@@ -18,7 +18,7 @@ var secondTopic = check.Check{
 	RequiredFacts:      finding.OtherSyncsTopics | finding.SyncsTopic,
 	OptionalFacts:      finding.OtherFlows | finding.InternalTopics,
 	Applies:            flow.HasGroupPartitions,
-	SkipReason:         secondTopicUnknown,
+	SkipReason:         secondTopicUnknownReason,
 	RequiredForVerdict: true,
 }.OnFlow(findAbandonedTopic)
 
@@ -30,7 +30,8 @@ type abandonedTopic struct {
 	separator string
 }
 
-// wasRenamed reports whether the separator changed. Otherwise offset-syncs.topic.location did.
+// wasRenamed reports whether the topic was abandoned because the separator in its name changed. If not, it was
+// abandoned because offset-syncs.topic.location changed.
 func (a abandonedTopic) wasRenamed() bool { return a.topic.Cluster == a.f.SyncsCluster }
 
 // otherSyncsTopics returns the non-empty topics that the flow would use with another separator or location.
@@ -59,8 +60,8 @@ func hasReverseFlow(f *flow.Flow) snapshot.Fact[bool] {
 	return snapshot.KnownFact(t.Known())
 }
 
-// secondTopicUnknown returns a reason if a second topic may belong to a reverse flow whose existence is unknown.
-func secondTopicUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+// secondTopicUnknownReason returns a reason if a second topic may belong to a reverse flow whose existence is unknown.
+func secondTopicUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
 	if !f.Syncs().Known() {
 		return nil
@@ -117,8 +118,8 @@ func partitionsWithoutOldSyncs(f *flow.Flow) (partitions int, groups []string) {
 	return partitions, groups
 }
 
-func describeTopic(f *flow.Flow, t snapshot.TopicLocation) string {
-	text := fmt.Sprintf("%s, %d records", place(t), t.Records)
+func topicSummaryText(f *flow.Flow, t snapshot.TopicLocation) string {
+	text := fmt.Sprintf("%s, %d records", topicOnClusterText(t), t.Records)
 	if t.LastRecordTime > 0 {
 		text += ", newest " + finding.FormatAge(f.Model.SnapshotEndMs-t.LastRecordTime) + " old"
 	}
@@ -130,18 +131,18 @@ func (a abandonedTopic) Finding() *finding.Finding {
 	partitions, groups := partitionsWithoutOldSyncs(f)
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("there are two offset-syncs topics of %s: %s, which is in use, and %s",
-			f.Name(), place(inUse), describeTopic(f, a.topic)),
+			f.Name(), topicOnClusterText(inUse), topicSummaryText(f, a.topic)),
 		Consequence: "Offset syncs from before the change exist only in the other topic and are not read: in " +
 			finding.CountWithNoun(partitions, "partition") + ", committed offsets below the first offset sync of the " +
 			"topic in use are not translated.",
 	}
-	fd.AddEvidence("in use", describeTopic(f, inUse))
-	fd.AddEvidence("the other", describeTopic(f, a.topic))
+	fd.AddEvidence("in use", topicSummaryText(f, inUse))
+	fd.AddEvidence("the other", topicSummaryText(f, a.topic))
 	fd.AddEvidence("partitions whose older positions have no mapping", partitions)
 	fd.AddEvidence("groups before it", len(groups))
-	fd.Confirm(consumeSyncs(f, inUse, "the offset syncs in use"), consumeSyncs(f, a.topic, "the earlier offset syncs"))
+	fd.Confirm(consumeSyncsCommand(f, inUse, "the offset syncs in use"), consumeSyncsCommand(f, a.topic, "the earlier offset syncs"))
 	switch {
-	case isNewer(f, a.topic):
+	case isNewerThanSyncsTopic(f, a.topic):
 		fd.Cause += "; the other one is newer: MirrorMaker 2 now writes there, using a different configuration or " +
 			"version than mm2doctor was given"
 		fd.Consequence = "The results for this flow are based on a topic that is no longer written to."
@@ -155,7 +156,7 @@ func (a abandonedTopic) Finding() *finding.Finding {
 	if len(groups) > 0 {
 		fd.Cause += fmt.Sprintf("; groups behind the first offset sync of the topic in use (%d): %s",
 			len(groups), flow.JoinTruncated(groups, 5))
-	} else if partitions == 0 && !isNewer(f, a.topic) {
+	} else if partitions == 0 && !isNewerThanSyncsTopic(f, a.topic) {
 		fd.Severity = finding.Info
 		fd.Consequence = "The topic in use covers all that the source still holds; the other one is a leftover."
 	}
@@ -164,7 +165,7 @@ func (a abandonedTopic) Finding() *finding.Finding {
 
 func (a abandonedTopic) Fixes(check.MergedFinding) []repair.Fix {
 	f := a.f
-	if isNewer(f, a.topic) {
+	if isNewerThanSyncsTopic(f, a.topic) {
 		return repair.KafkaFix("Give mm2doctor the effective configuration (and --mm2-version), or revert "+
 			"MirrorMaker 2 to its previous topic names.", repair.NextCommitWaitMs(f))
 	}

@@ -56,15 +56,15 @@ func (p misnamedTopic) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("%s is on %s itself: an offset-syncs topic is named after the other cluster's alias, so "+
 			"the source connector that writes to it has a wrong %s", t.Topic, t.Cluster, p.key),
-		Consequence: "MirrorCheckpointConnector reads " + place(expected) + ", where nothing new arrives: no offsets " +
+		Consequence: "MirrorCheckpointConnector reads " + topicOnClusterText(expected) + ", where nothing new arrives: no offsets " +
 			"are translated.",
 	}
-	fd.AddEvidence("found", fmt.Sprintf("%s, %d records", place(t), t.Records))
-	fd.AddEvidence("expected", place(expected))
+	fd.AddEvidence("found", fmt.Sprintf("%s, %d records", topicOnClusterText(t), t.Records))
+	fd.AddEvidence("expected", topicOnClusterText(expected))
 	fd.AddEvidence(p.key+" of the source connector", alias)
 	fd.Confirm(repair.ListTopicsCommand(f.Model.Clusters[t.Cluster], "both names"))
-	fd.Confirm(consumeSyncs(f, t, "offset syncs for this flow's topics"))
-	if expected.Records > 0 && !isNewer(f, t) {
+	fd.Confirm(consumeSyncsCommand(f, t, "offset syncs for this flow's topics"))
+	if expected.Records > 0 && !isNewerThanSyncsTopic(f, t) {
 		fd.Severity = finding.Info
 		fd.Consequence = "The flow's own topic is still being written; the other one is from an earlier " +
 			"configuration, or from a setup that uses another alias for " + t.Cluster + "."

@@ -28,8 +28,8 @@ func isSyncsTopicFor(topic, alias string) (separator string, ok bool) {
 	return sep, mid == sep+alias+sep
 }
 
-// otherAlias returns the flow's source alias if cluster is its target, and vice versa. An offset-syncs topic on
-// cluster is named after it.
+// otherAlias returns the flow's source alias if cluster is its target, and vice versa. An offset-syncs topic has the
+// alias of the other cluster in its name.
 func otherAlias(f *flow.Flow, cluster string) string {
 	if cluster == f.Target {
 		return f.Source
@@ -45,8 +45,8 @@ func syncsTopicOf(f *flow.Flow) snapshot.TopicLocation {
 	}
 }
 
-// isNewer reports whether a topic was written to later than the flow's offset-syncs topic.
-func isNewer(f *flow.Flow, t snapshot.TopicLocation) bool {
+// isNewerThanSyncsTopic reports whether a topic was written to later than the flow's offset-syncs topic.
+func isNewerThanSyncsTopic(f *flow.Flow, t snapshot.TopicLocation) bool {
 	return t.LastRecordTime > syncsTopicOf(f).LastRecordTime+f.OffsetFlushDeadlineMs()
 }
 
@@ -62,10 +62,10 @@ func thenSetExactOffsets(f *flow.Flow, step repair.Step) []repair.Step {
 	return append([]repair.Step{step}, repair.SetExactOffsetsSteps(f, f.GroupPartitions)...)
 }
 
-func place(t snapshot.TopicLocation) string { return t.Topic + " on " + t.Cluster }
+func topicOnClusterText(t snapshot.TopicLocation) string { return t.Topic + " on " + t.Cluster }
 
-func offsetPair(s snapshot.Sync) string { return fmt.Sprintf("%d -> %d", s.Upstream, s.Downstream) }
+func formatSync(s snapshot.Sync) string { return fmt.Sprintf("%d -> %d", s.Upstream, s.Downstream) }
 
-func consumeSyncs(f *flow.Flow, t snapshot.TopicLocation, shows string) finding.SuggestedCommand {
+func consumeSyncsCommand(f *flow.Flow, t snapshot.TopicLocation, shows string) finding.SuggestedCommand {
 	return repair.ConsumeTopicCommand(f.Model.Clusters[t.Cluster], t.Topic, t.Records, "OffsetSyncFormatter", shows)
 }

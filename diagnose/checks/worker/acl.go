@@ -27,25 +27,25 @@ var internalTopicACLs = check.Check{
 	Code:          codes.ACLMissing,
 	OptionalFacts: aclFacts,
 	Applies:       hasACLEvidence,
-	SkipReason:    aclsUnknown,
+	SkipReason:    aclsUnknownReason,
 }.OnFlow(findInternalTopicDenial)
 
 // findInternalTopicDenial checks that MirrorMaker 2 may use its offset-syncs and checkpoints topics, and create them if
 // they do not exist.
 func findInternalTopicDenial(f *flow.Flow) check.Problem {
 	syncs, checkpoints := f.Syncs(), f.CheckpointTopicSummary()
-	d := denial{flow: f}
-	d.require(f.OffsetSyncsCluster(), onTopic("WRITE", f.SyncsTopic), onTopic("READ", f.SyncsTopic))
+	d := aclDenial{flow: f}
+	d.addIfDenied(f.OffsetSyncsCluster(), topicOperation("WRITE", f.SyncsTopic), topicOperation("READ", f.SyncsTopic))
 	if syncs.Absent() {
-		d.require(f.OffsetSyncsCluster(), onTopic("CREATE", f.SyncsTopic))
+		d.addIfDenied(f.OffsetSyncsCluster(), topicOperation("CREATE", f.SyncsTopic))
 	}
-	d.require(f.Dst, onTopic("WRITE", f.CheckpointsTopic))
+	d.addIfDenied(f.Dst, topicOperation("WRITE", f.CheckpointsTopic))
 	if v := f.PossibleReleases().Version; !v.IsZero() && !v.Before(3, 7, 1) {
 		// Since 3.7.1, a starting task reloads its checkpoints (KAFKA-15905).
-		d.require(f.Dst, onTopic("READ", f.CheckpointsTopic))
+		d.addIfDenied(f.Dst, topicOperation("READ", f.CheckpointsTopic))
 	}
 	if checkpoints.Absent() {
-		d.require(f.Dst, onTopic("CREATE", f.CheckpointsTopic))
+		d.addIfDenied(f.Dst, topicOperation("CREATE", f.CheckpointsTopic))
 	}
 	d.fallBackOnLog(isAboutTopics(f.SyncsTopic, f.CheckpointsTopic))
 	if d.isEmpty() {
@@ -70,11 +70,11 @@ func findTopicDenial(_ *flow.Model, s flow.CheckSubject) check.Problem {
 	if s.Topic == "" || !f.CheckpointTopicFilterDecision(s.Topic).Passes {
 		return nil
 	}
-	d := denial{flow: f, slug: slugs.ACLMissingTopic, subject: finding.Subject{Topic: s.Topic}}
-	d.require(f.Src, onTopic("READ", row.Topic))
-	d.require(f.Dst, onTopic("WRITE", row.TargetTopicName))
+	d := aclDenial{flow: f, slug: slugs.ACLMissingTopic, subject: finding.Subject{Topic: s.Topic}}
+	d.addIfDenied(f.Src, topicOperation("READ", row.Topic))
+	d.addIfDenied(f.Dst, topicOperation("WRITE", row.TargetTopicName))
 	if row.TargetTopic().Absent() {
-		d.require(f.Dst, onTopic("CREATE", row.TargetTopicName))
+		d.addIfDenied(f.Dst, topicOperation("CREATE", row.TargetTopicName))
 	}
 	d.fallBackOnLog(isAboutTopics(row.Topic, row.TargetTopicName))
 	if d.isEmpty() {
@@ -98,8 +98,8 @@ func findGroupDenial(_ *flow.Model, s flow.CheckSubject) check.Problem {
 	if isExcludedGroup(f, group) {
 		return nil
 	}
-	d := denial{flow: f, slug: slugs.ACLMissingGroup, subject: finding.Subject{Group: group}}
-	d.require(f.Src, onGroup("DESCRIBE", group))
+	d := aclDenial{flow: f, slug: slugs.ACLMissingGroup, subject: finding.Subject{Group: group}}
+	d.addIfDenied(f.Src, groupOperation("DESCRIBE", group))
 	d.fallBackOnLog(func(m snapshot.LogMessage) bool { return m.Group == group && !isCommitFailure(m) })
 	if d.isEmpty() {
 		return nil
@@ -115,10 +115,10 @@ var commitACLs = check.Check{
 	Granularity:   finding.PerGroupPartition,
 	RequiredFacts: flow.CheckpointAndTargetOffsetFacts | finding.TargetGroup,
 	OptionalFacts: aclFacts,
-	Applies:       mayLackCommitRights,
+	Applies:       mayLackCommitACLs,
 }.OnRow(findCommitDenial)
 
-func mayLackCommitRights(model *flow.Model, s flow.CheckSubject) bool {
+func mayLackCommitACLs(model *flow.Model, s flow.CheckSubject) bool {
 	return flow.AwaitsGroupOffsetSync(model, s) && canEvaluateACLs(model, s)
 }
 
@@ -129,19 +129,19 @@ func findCommitDenial(row flow.GroupPartition) check.Problem {
 	if f.IsGroupOffsetSyncOn() != tristate.Yes {
 		return nil // MirrorMaker 2 does not try to commit
 	}
-	d := denial{flow: f, subject: row.FindingSubject(), hasSymptom: true}
-	d.require(f.Dst, onGroup("READ", row.Group), onTopic("READ", row.TargetTopicName))
+	d := aclDenial{flow: f, subject: row.FindingSubject(), hasSymptom: true}
+	d.addIfDenied(f.Dst, groupOperation("READ", row.Group), topicOperation("READ", row.TargetTopicName))
 	d.fallBackOnLog(func(m snapshot.LogMessage) bool {
 		return m.Group == row.Group && isCommitFailure(m) && (m.Topic == "" || m.Topic == row.TargetTopicName)
 	})
 	if d.isEmpty() {
 		return nil
 	}
-	return commitDenial{denial: d, row: row}
+	return commitDenial{aclDenial: d, row: row}
 }
 
-// denial lists the permissions that MirrorMaker 2 needs and does not have.
-type denial struct {
+// aclDenial lists the permissions that MirrorMaker 2 needs and does not have.
+type aclDenial struct {
 	flow               *flow.Flow
 	slug               finding.Slug
 	subject            finding.Subject
@@ -150,10 +150,10 @@ type denial struct {
 	hasSymptom         bool                 // the clusters show that the operation is failing now
 }
 
-func (d denial) isEmpty() bool { return len(d.onSource)+len(d.onTarget) == 0 && d.log == nil }
+func (d aclDenial) isEmpty() bool { return len(d.onSource)+len(d.onTarget) == 0 && d.log == nil }
 
-// require adds those of the operations that the cluster's ACLs deny.
-func (d *denial) require(c *flow.Cluster, operations ...flow.ACLOperation) {
+// addIfDenied records each of the operations that the cluster's ACLs deny to MirrorMaker 2.
+func (d *aclDenial) addIfDenied(c *flow.Cluster, operations ...flow.ACLOperation) {
 	if isPrincipalInDoubt(d.flow, c) {
 		return
 	}
@@ -167,7 +167,7 @@ func (d *denial) require(c *flow.Cluster, operations ...flow.ACLOperation) {
 
 // fallBackOnLog looks for a matching authorization failure in MirrorMaker 2's log, if the ACLs deny nothing. It ignores
 // outdated messages.
-func (d *denial) fallBackOnLog(matches func(snapshot.LogMessage) bool) {
+func (d *aclDenial) fallBackOnLog(matches func(snapshot.LogMessage) bool) {
 	if !d.isEmpty() {
 		return
 	}
@@ -179,7 +179,7 @@ func (d *denial) fallBackOnLog(matches func(snapshot.LogMessage) bool) {
 	}
 }
 
-func (d denial) Finding() *finding.Finding {
+func (d aclDenial) Finding() *finding.Finding {
 	f := d.flow
 	fd := &finding.Finding{
 		Slug:        d.slug,
@@ -206,7 +206,7 @@ func (d denial) Finding() *finding.Finding {
 }
 
 // describeACLs adds the evidence for the operations that one cluster denies, and returns the cause.
-func (d denial) describeACLs(fd *finding.Finding, c *flow.Cluster, denied []flow.ACLOperation) string {
+func (d aclDenial) describeACLs(fd *finding.Finding, c *flow.Cluster, denied []flow.ACLOperation) string {
 	var names []string
 	for _, operation := range denied {
 		names = append(names, operation.String())
@@ -220,11 +220,11 @@ func (d denial) describeACLs(fd *finding.Finding, c *flow.Cluster, denied []flow
 		LookFor: "no ACL that allows it, or one that denies it",
 	})
 	return fmt.Sprintf("the ACLs on %s do not grant %s %s", c.Alias, principal, missing) +
-		hiddenExceptions(d.flow, c, denied)
+		hiddenExceptionsText(d.flow, c, denied)
 }
 
 // describeLog adds the logged failure as evidence, and returns the cause.
-func (d denial) describeLog(fd *finding.Finding) string {
+func (d aclDenial) describeLog(fd *finding.Finding) string {
 	fd.AddEvidence("log", d.log.Text)
 	fd.AddEvidence("times", d.log.Count)
 	fd.Confirm(finding.SuggestedCommand{
@@ -240,9 +240,10 @@ func listACLsCommand(c *flow.Cluster) string {
 	return "kafka-acls.sh --bootstrap-server " + repair.BootstrapArgs(c) + " --list"
 }
 
-// hiddenExceptions names the settings that may allow the operations despite the ACLs, and whose values the brokers
-// withhold.
-func hiddenExceptions(f *flow.Flow, c *flow.Cluster, denied []flow.ACLOperation) string {
+// hiddenExceptionsText returns text that names the broker settings that could allow the denied operations despite the
+// ACLs, such as super.users. It names only those whose values the brokers do not report, and returns "" if there are
+// none.
+func hiddenExceptionsText(f *flow.Flow, c *flow.Cluster, denied []flow.ACLOperation) string {
 	var exceptions []string
 	if c.HidesSetting(flow.KeySuperUsers) {
 		exceptions = append(exceptions, "it is in "+flow.KeySuperUsers)
@@ -258,18 +259,18 @@ func hiddenExceptions(f *flow.Flow, c *flow.Cluster, denied []flow.ACLOperation)
 }
 
 // Fixes grants, per cluster, the permissions that any of the merged problems lacks.
-func (d denial) Fixes(m check.MergedFinding) []repair.Fix {
+func (d aclDenial) Fixes(m check.MergedFinding) []repair.Fix {
 	f := d.flow
 	var onSource, onTarget []flow.ACLOperation
 	for _, p := range m.Problems {
 		switch p := p.(type) {
-		case denial:
+		case aclDenial:
 			onSource, onTarget = append(onSource, p.onSource...), append(onTarget, p.onTarget...)
 		case commitDenial:
 			onSource, onTarget = append(onSource, p.onSource...), append(onTarget, p.onTarget...)
 		}
 	}
-	if fixes := append(grantOn(f, f.Src, onSource), grantOn(f, f.Dst, onTarget)...); len(fixes) > 0 {
+	if fixes := append(grantACLsFixes(f, f.Src, onSource), grantACLsFixes(f, f.Dst, onTarget)...); len(fixes) > 0 {
 		return fixes
 	}
 	// The only evidence is the log.
@@ -279,7 +280,7 @@ func (d denial) Fixes(m check.MergedFinding) []repair.Fix {
 	return repair.KafkaFix(text, repair.RestartToFirstCommitMs(f), repair.RestartStep{flow.CheckpointConnectorClass})
 }
 
-func grantOn(f *flow.Flow, c *flow.Cluster, denied []flow.ACLOperation) []repair.Fix {
+func grantACLsFixes(f *flow.Flow, c *flow.Cluster, denied []flow.ACLOperation) []repair.Fix {
 	if len(denied) == 0 {
 		return nil
 	}
@@ -296,7 +297,7 @@ func grantOn(f *flow.Flow, c *flow.Cluster, denied []flow.ACLOperation) []repair
 			"locks all others out."
 	}
 	var setOffsets []repair.Step
-	if slices.Contains(denied, onTopic("WRITE", f.SyncsTopic)) {
+	if slices.Contains(denied, topicOperation("WRITE", f.SyncsTopic)) {
 		setOffsets = repair.SetExactOffsetsSteps(f, f.GroupPartitions)
 	}
 	if len(setOffsets) > 0 {
@@ -337,16 +338,16 @@ func connectorsToRestart(f *flow.Flow, c *flow.Cluster, granted []flow.ACLOperat
 	return repair.RestartStep{flow.CheckpointConnectorClass}
 }
 
-// commitDenial is a denial that keeps a checkpoint from being committed on the target.
+// commitDenial is a missing ACL that keeps a checkpoint from being committed on the target.
 type commitDenial struct {
-	denial
+	aclDenial
 	row flow.GroupPartition
 }
 
 func (p commitDenial) Finding() *finding.Finding {
 	f, row := p.flow, p.row
 	checkpoint, targetOffset, hasOffset, _ := row.CompareTargetWithCheckpoint()
-	fd := p.denial.Finding()
+	fd := p.aclDenial.Finding()
 	fd.Severity = finding.Error
 	fd.Cause += fmt.Sprintf("; checkpoint offset %d of %s is pending, and its offset on %s is %s",
 		checkpoint.Downstream, row.Group, f.Target, flow.FormatOffsetOrNone(targetOffset, hasOffset))

@@ -16,11 +16,11 @@ const logKindACLDenied = "acl-denied"
 // it.
 const recentWriteMaxAgeMs = 600_000
 
-func onTopic(operation, topic string) flow.ACLOperation {
+func topicOperation(operation, topic string) flow.ACLOperation {
 	return flow.ACLOperation{Operation: operation, Resource: "TOPIC", Name: topic}
 }
 
-func onGroup(operation, group string) flow.ACLOperation {
+func groupOperation(operation, group string) flow.ACLOperation {
 	return flow.ACLOperation{Operation: operation, Resource: "GROUP", Name: group}
 }
 
@@ -57,7 +57,7 @@ func deniedOperations(f *flow.Flow, c *flow.Cluster, operations []flow.ACLOperat
 func isPrincipalInDoubt(f *flow.Flow, c *flow.Cluster) bool {
 	wasWrittenDespiteACLs := func(topic string, lastWrite int64) bool {
 		isRecent := lastWrite > 0 && f.Model.SnapshotEndMs-lastWrite < recentWriteMaxAgeMs
-		return isRecent && isDenied(f, c, onTopic("WRITE", topic))
+		return isRecent && isDenied(f, c, topicOperation("WRITE", topic))
 	}
 	if c == f.OffsetSyncsCluster() && wasWrittenDespiteACLs(f.SyncsTopic, f.Syncs().OrZero().LastRecordTime) {
 		return true
@@ -81,11 +81,11 @@ func wereACLsRequested(c *flow.Cluster) bool {
 }
 
 func canEvaluateACLs(model *flow.Model, s flow.CheckSubject) bool {
-	return hasACLEvidence(model, s) && aclsUnknown(model, s) == nil
+	return hasACLEvidence(model, s) && aclsUnknownReason(model, s) == nil
 }
 
-// aclsUnknown returns a reason if neither the log nor the ACLs of either cluster show what MirrorMaker 2 may do.
-func aclsUnknown(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+// aclsUnknownReason returns a reason if neither the log nor the ACLs of either cluster show what MirrorMaker 2 may do.
+func aclsUnknownReason(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
 	if hasLoggedDenial(f) {
 		return nil
@@ -94,7 +94,7 @@ func aclsUnknown(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason
 	for _, c := range []*flow.Cluster{f.Src, f.Dst} {
 		_, reason := model.Authorizer(c)
 		if reason == nil {
-			reason = principalUnknown(f, c)
+			reason = principalUnknownReason(f, c)
 		}
 		if reason == nil {
 			return nil
@@ -106,7 +106,7 @@ func aclsUnknown(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason
 	return first
 }
 
-func principalUnknown(f *flow.Flow, c *flow.Cluster) *snapshot.UnknownReason {
+func principalUnknownReason(f *flow.Flow, c *flow.Cluster) *snapshot.UnknownReason {
 	var why string
 	switch principal := principalOn(f, c); {
 	case principal == "":
@@ -120,7 +120,7 @@ func principalUnknown(f *flow.Flow, c *flow.Cluster) *snapshot.UnknownReason {
 	return &snapshot.UnknownReason{Code: "undetermined", Cluster: c.Alias, Why: why}
 }
 
-// isAboutTopics returns a test for logged failures that name one of the topics and no group.
+// isAboutTopics returns a function that reports whether a logged failure names one of the topics and no group.
 func isAboutTopics(topics ...string) func(snapshot.LogMessage) bool {
 	return func(m snapshot.LogMessage) bool { return m.Group == "" && slices.Contains(topics, m.Topic) }
 }

@@ -15,11 +15,11 @@ import (
 var storm = check.Check{
 	Code:               codes.CheckpointTaskStorm,
 	RequiredFacts:      finding.CheckpointTaskStartTimes,
-	Applies:            startsRequested,
+	Applies:            wereTaskStartsRequested,
 	RequiredForVerdict: true,
-}.OnFlow(findStorm)
+}.OnFlow(findFrequentTaskRestarts)
 
-func startsRequested(_ *flow.Model, s flow.CheckSubject) bool {
+func wereTaskStartsRequested(_ *flow.Model, s flow.CheckSubject) bool {
 	return wasRequested(s.Flow.CheckpointTaskStartTimes())
 }
 
@@ -32,9 +32,9 @@ const (
 	stormMaxAge     = 2        // maximum age of the latest start, in multiples of refresh.groups.interval.seconds
 )
 
-// findStorm reports frequent checkpoint task restarts. It ignores task starts caused by a restart or move of the
+// findFrequentTaskRestarts reports frequent checkpoint task restarts. It ignores task starts caused by a restart or move of the
 // connector itself.
-func findStorm(f *flow.Flow) check.Problem {
+func findFrequentTaskRestarts(f *flow.Flow) check.Problem {
 	connectorStart, isRunning := f.ConnectorStartTime(flow.CheckpointConnectorClass)
 	if !isRunning { // without its start time, restarts of the whole process would count too
 		return nil
@@ -47,7 +47,7 @@ func findStorm(f *flow.Flow) check.Problem {
 	if len(starts) < stormStarts || isOver {
 		return nil
 	}
-	return taskStorm{flow: f, starts: starts, refreshMs: refreshMs, changedGroups: changedGroups(f)}
+	return frequentTaskRestarts{flow: f, starts: starts, refreshMs: refreshMs, changedGroups: changedGroups(f)}
 }
 
 // taskStartsSince returns the separate starts of the checkpoint tasks, and the time of the latest start, even if that
@@ -85,15 +85,15 @@ func changedGroups(f *flow.Flow) (out []string) {
 	return out
 }
 
-// taskStorm is a series of checkpoint task restarts while the connector kept running.
-type taskStorm struct {
+// frequentTaskRestarts is a series of checkpoint task restarts while the connector kept running.
+type frequentTaskRestarts struct {
 	flow          *flow.Flow
 	starts        []int64 // Unix ms
 	refreshMs     int64   // refresh.groups.interval.seconds
 	changedGroups []string
 }
 
-func (p taskStorm) medianGapMs() int64 {
+func (p frequentTaskRestarts) medianGapMs() int64 {
 	var gaps []int64
 	for i := 1; i < len(p.starts); i++ {
 		gaps = append(gaps, p.starts[i]-p.starts[i-1])
@@ -103,7 +103,7 @@ func (p taskStorm) medianGapMs() int64 {
 }
 
 // isCausedByGroupChanges reports whether groups came or went, or a start followed the last change of the group list.
-func (p taskStorm) isCausedByGroupChanges() bool {
+func (p frequentTaskRestarts) isCausedByGroupChanges() bool {
 	changedAt := p.flow.CheckpointTaskGroups().OrZero().Time
 	followsChange := func(start int64) bool {
 		return start >= changedAt-flow.DeadlineMarginMs && start-changedAt < flow.StartupGraceMs
@@ -111,7 +111,7 @@ func (p taskStorm) isCausedByGroupChanges() bool {
 	return len(p.changedGroups) > 0 || changedAt > 0 && slices.ContainsFunc(p.starts, followsChange)
 }
 
-func (p taskStorm) Finding() *finding.Finding {
+func (p frequentTaskRestarts) Finding() *finding.Finding {
 	f, now := p.flow, p.flow.Model.SnapshotEndMs
 	period, gap := finding.FormatAge(now-p.starts[0]), finding.FormatAge(p.medianGapMs())
 	fd := &finding.Finding{
@@ -137,7 +137,7 @@ func (p taskStorm) Finding() *finding.Finding {
 	return fd
 }
 
-func (p taskStorm) describeConsequence(fd *finding.Finding) {
+func (p frequentTaskRestarts) describeConsequence(fd *finding.Finding) {
 	f := p.flow
 	generations := f.PossibleReleases().TranslationGenerations
 	discardsSyncs := generations.Has(mm2.Gen341) || generations.Has(mm2.Gen352)
@@ -157,7 +157,7 @@ func (p taskStorm) describeConsequence(fd *finding.Finding) {
 	}
 }
 
-func (p taskStorm) Fixes(check.MergedFinding) []repair.Fix {
+func (p frequentTaskRestarts) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	text := "Search for `Rebalance started` and `Found N consumer groups` in " +
 		repair.DeploymentPhrasesFor(f).LogLocation + ": either the workers are rebalancing (a node keeps joining " +

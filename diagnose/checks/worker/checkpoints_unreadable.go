@@ -23,14 +23,14 @@ func findUnreadableCheckpoints(f *flow.Flow) check.Problem {
 	checkpoints := f.CheckpointTopicSummary().OrZero()
 	hasBadRecords := checkpoints.BadCount > 0
 	faults := converterFaults(f)
-	// In dedicated mode, a bad converter in the file may be harmless: some releases ignore it if unprefixed
-	// (KAFKA-17192).
+	// In dedicated mode, a wrong converter in the file may be harmless: some releases ignore the setting if its key has
+	// no prefix (KAFKA-17192).
 	mayBeIgnored := f.Mode == mm2.ModeDedicated && f.Settings().Running == nil
 	switch {
 	case len(faults) > 0 && (hasBadRecords || !mayBeIgnored):
 		return wrongConverters{flow: f, checkpoints: checkpoints, faults: faults}
 	case hasBadRecords:
-		return foreignRecords{flow: f, checkpoints: checkpoints, areOld: badRecordsAreOld(checkpoints)}
+		return undecodableRecords{flow: f, checkpoints: checkpoints, areOld: badRecordsAreOld(checkpoints)}
 	}
 	return nil
 }
@@ -42,8 +42,8 @@ type converterFault struct {
 	isInherited    bool // the connector has no such setting, and entry is the worker's
 }
 
-// converterFaults returns at most one fault per connector, the checkpoint connector's first. It prefers the running
-// settings to the file.
+// converterFaults returns the converter settings that make records unreadable: at most one per connector, beginning
+// with the checkpoint connector. It examines the running settings if they are known, and otherwise those in the file.
 func converterFaults(f *flow.Flow) (out []converterFault) {
 	settings := f.Settings().Running
 	if settings == nil {
@@ -83,7 +83,8 @@ func badRecordsAreOld(c snapshot.CheckpointSummary) bool {
 	return slices.ContainsFunc(c.Newest, func(n snapshot.Checkpoint) bool { return n.Offset > lastBad })
 }
 
-// unreadableCheckpointsFinding returns the parts of the finding that do not depend on the cause.
+// unreadableCheckpointsFinding returns a finding about undecodable records in the checkpoints topic. The caller adds
+// the cause.
 func unreadableCheckpointsFinding(f *flow.Flow, c snapshot.CheckpointSummary) *finding.Finding {
 	fd := &finding.Finding{
 		Consequence: "MirrorMaker 2 3.7.1 and newer skips such records on startup; a record with a null value makes " +
@@ -150,31 +151,31 @@ func (p wrongConverters) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	wait := repair.RestartToFirstCommitMs(f)
 	if repair.DeploymentMode(f) == mm2.ModeDedicated {
-		edit := repair.RenderSteps(f, useByteArrayConverters(flow.SourceAndCheckpointConnectors...))[0]
+		edit := repair.RenderSteps(f, byteArrayConvertersStep(flow.SourceAndCheckpointConnectors...))[0]
 		edit.Text = "remove key.converter, value.converter and header.converter, or set them to this for the flow"
 		text := "Remove the converters from the file: MirrorMaker 2 sets ByteArrayConverter itself. Then restart it."
 		return repair.MM2Fix(text, wait, repair.ManualStep(edit), repair.RestartStep{flow.CheckpointConnectorClass})
 	}
 	var steps []repair.Step
 	for _, fault := range p.faults {
-		steps = append(steps, useByteArrayConverters(fault.connector))
+		steps = append(steps, byteArrayConvertersStep(fault.connector))
 	}
 	text := "Set the three converters. Checkpoints are rewritten; records that were already replicated do not change."
 	return repair.MM2Fix(text, wait, steps...)
 }
 
-func useByteArrayConverters(connectors ...string) repair.ConfigStep {
+func byteArrayConvertersStep(connectors ...string) repair.ConfigStep {
 	return repair.ConfigStep{Connectors: connectors, Values: repair.ByteArrayConverterSettings}
 }
 
-// foreignRecords are undecodable records in the checkpoints topic that no known converter setting explains.
-type foreignRecords struct {
+// undecodableRecords are undecodable records in the checkpoints topic that no known converter setting explains.
+type undecodableRecords struct {
 	flow        *flow.Flow
 	checkpoints snapshot.CheckpointSummary
 	areOld      bool
 }
 
-func (p foreignRecords) Finding() *finding.Finding {
+func (p undecodableRecords) Finding() *finding.Finding {
 	f, c := p.flow, p.checkpoints
 	fd := unreadableCheckpointsFinding(f, c)
 	if p.areOld {
@@ -189,7 +190,7 @@ func (p foreignRecords) Finding() *finding.Finding {
 	return fd
 }
 
-func (p foreignRecords) Fixes(check.MergedFinding) []repair.Fix {
+func (p undecodableRecords) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	wait := repair.RestartToFirstCommitMs(f)
 	steps := []repair.Step{repair.ManualStep{
@@ -205,7 +206,7 @@ func (p foreignRecords) Fixes(check.MergedFinding) []repair.Fix {
 		return stopProducer
 	}
 	text := "Set converters on the checkpoint connector: it inherits the worker's, which may write JSON."
-	setConverters := repair.MM2Fix(text, wait, useByteArrayConverters(flow.CheckpointConnectorClass))
+	setConverters := repair.MM2Fix(text, wait, byteArrayConvertersStep(flow.CheckpointConnectorClass))
 	if len(p.checkpoints.Newest) > 0 {
 		// Valid checkpoints exist, so another producer is likelier than a wrong converter.
 		return append(stopProducer, setConverters...)

@@ -19,23 +19,23 @@ const maxClockSkewMs = 5_000
 
 // findClockSkew reports timestamps in the future. A slow clock cannot be detected, because it looks like old records.
 func findClockSkew(f *flow.Flow) check.Problem {
-	timestamps := []timestamp{
+	timestamps := []recordTimestamp{
 		{"newest offset sync", f.Syncs().OrZero().LastRecordTime},
 		{"newest checkpoint", f.CheckpointTopicSummary().OrZero().LastRecordTime},
 		{"newest heartbeat", f.LastHeartbeatTime().OrZero()},
 	}
 	for _, task := range f.Tasks().OrZero() {
-		timestamps = append(timestamps, timestamp{"state of " + task.Connector, task.Time})
+		timestamps = append(timestamps, recordTimestamp{"state of " + task.Connector, task.Time})
 	}
-	latest := slices.MaxFunc(timestamps, func(a, b timestamp) int { return cmp.Compare(a.at, b.at) })
+	latest := slices.MaxFunc(timestamps, func(a, b recordTimestamp) int { return cmp.Compare(a.at, b.at) })
 	if latest.at-f.Model.SnapshotEndMs <= maxClockSkewMs {
 		return nil
 	}
 	return clockSkew{flow: f, latest: latest}
 }
 
-// timestamp is the time that MirrorMaker 2 put on one of its records.
-type timestamp struct {
+// recordTimestamp is the time that MirrorMaker 2 put on one of its records.
+type recordTimestamp struct {
 	record string
 	at     int64 // Unix ms
 }
@@ -43,7 +43,7 @@ type timestamp struct {
 // clockSkew is a record whose timestamp is later than the snapshot.
 type clockSkew struct {
 	flow   *flow.Flow
-	latest timestamp
+	latest recordTimestamp
 }
 
 func (p clockSkew) Finding() *finding.Finding {

@@ -19,13 +19,13 @@ var configDrift = check.Check{
 	Code:               codes.ConfigNotInForce,
 	RequiredFacts:      finding.RunningConfig | finding.FileConfig,
 	OptionalFacts:      finding.LogMessages,
-	Applies:            fileAndWorkerRead,
+	Applies:            wereBothConfigsRequested,
 	RequiredForVerdict: true,
 }.OnFlow(findConfigDrift)
 
-// fileAndWorkerRead reports whether mm2doctor tried to read both a configuration file and the running configuration of
+// wereBothConfigsRequested reports whether mm2doctor tried to read both a configuration file and the running configuration of
 // the flow.
-func fileAndWorkerRead(_ *flow.Model, s flow.CheckSubject) bool {
+func wereBothConfigsRequested(_ *flow.Model, s flow.CheckSubject) bool {
 	file := s.Flow.FileConnectorConfigs()
 	mayBeEnabled := file.Unknown() || file.OrZero().Enabled
 	return wasRequested(file) && wasRequested(s.Flow.RunningConnectorConfigs()) && mayBeEnabled
@@ -34,7 +34,7 @@ func fileAndWorkerRead(_ *flow.Model, s flow.CheckSubject) bool {
 // findConfigDrift reports running settings that differ from the file. It ignores the first minute after a start,
 // because the previously stored configuration runs until the leader submits the new one.
 func findConfigDrift(f *flow.Flow) check.Problem {
-	diffs := differences(f)
+	diffs := settingDiffs(f)
 	if !f.RunningConnectorConfigs().Known() || len(diffs) == 0 {
 		return nil
 	}
@@ -87,9 +87,9 @@ type settingDiff struct {
 	file, running  snapshot.ConfigEntry
 }
 
-// differences compares the running settings with the file. Values are parsed as ConfigDef does, list order is ignored,
+// settingDiffs compares the running settings with the file. Values are parsed as ConfigDef does, list order is ignored,
 // and two defaults are always equal.
-func differences(f *flow.Flow) (out []settingDiff) {
+func settingDiffs(f *flow.Flow) (out []settingDiff) {
 	for _, setting := range comparedSettings {
 		key := setting.key
 		definition, ok := conf.LookupMM2Key(key)
@@ -250,15 +250,15 @@ func (p driftedConfig) describeDedicated(fd *finding.Finding) {
 func (p driftedConfig) Fixes(check.MergedFinding) []repair.Fix {
 	switch repair.DeploymentMode(p.flow) {
 	case mm2.ModeConnect, mm2.ModeMSKConnect:
-		return p.submitToConnect()
+		return p.submitToConnectFix()
 	case mm2.ModeStrimzi:
 		text := "If the file is correct: apply it and check the resource's conditions. Otherwise correct the file."
 		return []repair.Fix{repair.KubectlApplyFix(p.flow, text)}
 	}
-	return p.restartDedicated()
+	return p.restartDedicatedFix()
 }
 
-func (p driftedConfig) submitToConnect() []repair.Fix {
+func (p driftedConfig) submitToConnectFix() []repair.Fix {
 	var steps []repair.Step
 	for _, connector := range bothConnectors {
 		var values finding.NamedValues
@@ -276,7 +276,7 @@ func (p driftedConfig) submitToConnect() []repair.Fix {
 	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(p.flow), steps...)
 }
 
-func (p driftedConfig) restartDedicated() []repair.Fix {
+func (p driftedConfig) restartDedicatedFix() []repair.Fix {
 	version := p.flow.PossibleReleases().Version
 	text := "If the file is correct: make sure that every node has it, restart MirrorMaker 2, and search the " +
 		"leader's log for `Failed to configure`."

@@ -78,7 +78,7 @@ func TestConfigDriftIgnoresEquivalentValues(t *testing.T) {
 		}
 		model := flow.NewModel(s)
 		fd := (*finding.Finding)(nil)
-		if sub := (flow.CheckSubject{Flow: model.Flows[0]}); fileAndWorkerRead(model, sub) {
+		if sub := (flow.CheckSubject{Flow: model.Flows[0]}); wereBothConfigsRequested(model, sub) {
 			if p := findConfigDrift(sub.Flow); p != nil {
 				fd = p.Finding()
 			}
@@ -147,7 +147,7 @@ func TestCheckpointTaskRestartStorm(t *testing.T) {
 		})
 		model := flow.NewModel(s)
 		got := finding.Severity(0)
-		if p := findStorm(model.Flows[0]); p != nil {
+		if p := findFrequentTaskRestarts(model.Flows[0]); p != nil {
 			if got = p.Finding().Severity; got == 0 {
 				got = finding.Warning
 			}

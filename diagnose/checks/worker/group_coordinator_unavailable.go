@@ -21,7 +21,7 @@ var coordinator = check.Check{
 // findUnavailableCoordinator reports a group without a coordinator. Neither mm2doctor nor MirrorMaker 2 can read its
 // offsets.
 func findUnavailableCoordinator(_ *flow.Model, s flow.CheckSubject) check.Problem {
-	cluster, failure := withoutCoordinator(s.Flow, s.Group)
+	cluster, failure := clusterWithoutCoordinator(s.Flow, s.Group)
 	if failure == nil {
 		return nil
 	}
@@ -30,12 +30,12 @@ func findUnavailableCoordinator(_ *flow.Model, s flow.CheckSubject) check.Proble
 		cluster:   cluster,
 		group:     s.Group,
 		failure:   failure,
-		hasLasted: hasLasted(s.Flow, s.Group),
+		hasLasted: isCoordinatorOutageLasting(s.Flow, s.Group),
 	}
 }
 
-// withoutCoordinator returns the first cluster on which a request for the group found no coordinator, and that failure.
-func withoutCoordinator(f *flow.Flow, group string) (*flow.Cluster, *snapshot.UnknownReason) {
+// clusterWithoutCoordinator returns the first cluster on which a request for the group found no coordinator, and that failure.
+func clusterWithoutCoordinator(f *flow.Flow, group string) (*flow.Cluster, *snapshot.UnknownReason) {
 	for _, c := range []*flow.Cluster{f.Src, f.Dst} {
 		g := c.Group(group)
 		if g == nil {
@@ -50,9 +50,9 @@ func withoutCoordinator(f *flow.Flow, group string) (*flow.Cluster, *snapshot.Un
 	return nil, nil
 }
 
-// hasLasted reports whether the log or the previous snapshot shows that the coordinator has been gone for longer than a
+// isCoordinatorOutageLasting reports whether the log or the previous snapshot shows that the coordinator has been gone for longer than a
 // broker restart takes.
-func hasLasted(f *flow.Flow, group string) bool {
+func isCoordinatorOutageLasting(f *flow.Flow, group string) bool {
 	for _, s := range f.LogMessages(mm2.LineOffsetFetchFailed) {
 		if s.Group == group && s.LastSeen-s.FirstSeen >= flow.MaxTransientStateMs && !f.IsLogMessageStale(s) {
 			return true
@@ -61,7 +61,7 @@ func hasLasted(f *flow.Flow, group string) bool {
 	if !f.SnapshotsRuleOutTransientState() {
 		return false
 	}
-	_, before := withoutCoordinator(f.InPreviousSnapshot(), group)
+	_, before := clusterWithoutCoordinator(f.InPreviousSnapshot(), group)
 	return before != nil
 }
 

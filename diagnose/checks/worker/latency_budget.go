@@ -29,16 +29,16 @@ func findLongDelay(f *flow.Flow) check.Problem {
 	if isDisabled(f, flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsEnabled) {
 		return nil // disabled checkpoints have their own finding (MM2D-208)
 	}
-	d := delay{flow: f, syncsGroups: !isDisabled(f, flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)}
-	d.intervals = []interval{
+	d := commitDelay{flow: f, syncsGroups: !isDisabled(f, flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)}
+	d.intervals = []intervalSetting{
 		flushInterval(f),
 		checkpointInterval(f, mm2.KeyEmitCheckpointsInterval, flow.DefaultCheckpointIntervalSeconds),
 	}
 	if d.syncsGroups {
 		d.intervals = append(d.intervals, checkpointInterval(f, mm2.KeySyncGroupOffsetsInterval, 60))
 	}
-	// Whoever shortens one interval expects a short delay. A live run measures the delay, but pasted output cannot
-	// show it.
+	// A user who has shortened one interval probably expects a short delay, and should be told that the intervals add
+	// up. This is reported only for pasted output, because on live clusters mm2doctor measures the delay.
 	shortest := d.shortest().seconds
 	isOneShortened := shortest > 0 && 2*shortest <= min(d.longest().seconds, 60)
 	cannotBeMeasured := f.Model.IsFromPaste() && len(f.GroupPartitions) == 0
@@ -48,44 +48,44 @@ func findLongDelay(f *flow.Flow) check.Problem {
 	return nil
 }
 
-// interval is a setting that adds to the delay.
-type interval struct {
+// intervalSetting is a setting that adds to the delay.
+type intervalSetting struct {
 	component, key string
 	seconds        int64
 }
 
-func flushInterval(f *flow.Flow) interval {
-	// The deadline is two intervals and a margin.
+func flushInterval(f *flow.Flow) intervalSetting {
+	// OffsetFlushDeadlineMs is twice offset.flush.interval.ms plus a margin; recover the interval from it.
 	seconds := (f.OffsetFlushDeadlineMs() - flow.DeadlineMarginMs) / 2000
-	return interval{flow.WorkerComponent, mm2.KeyFlushInterval, seconds}
+	return intervalSetting{flow.WorkerComponent, mm2.KeyFlushInterval, seconds}
 }
 
-func checkpointInterval(f *flow.Flow, key string, defaultSeconds int64) interval {
+func checkpointInterval(f *flow.Flow, key string, defaultSeconds int64) intervalSetting {
 	seconds := f.SecondsSetting(flow.CheckpointConnectorClass, key, defaultSeconds)
-	return interval{flow.CheckpointConnectorClass, key, seconds}
+	return intervalSetting{flow.CheckpointConnectorClass, key, seconds}
 }
 
-func compareIntervals(a, b interval) int { return cmp.Compare(a.seconds, b.seconds) }
+func compareIntervals(a, b intervalSetting) int { return cmp.Compare(a.seconds, b.seconds) }
 
-// delay is the time from a commit on the source to its translation on the target.
-type delay struct {
+// commitDelay is the time from a commit on the source until the translated offset is committed on the target.
+type commitDelay struct {
 	flow        *flow.Flow
-	intervals   []interval
+	intervals   []intervalSetting
 	syncsGroups bool // otherwise the delay ends with the checkpoint
 }
 
-func (d delay) shortest() interval { return slices.MinFunc(d.intervals, compareIntervals) }
-func (d delay) longest() interval  { return slices.MaxFunc(d.intervals, compareIntervals) }
-func (d delay) isLong() bool       { return d.seconds() > longDelaySeconds }
+func (d commitDelay) shortest() intervalSetting { return slices.MinFunc(d.intervals, compareIntervals) }
+func (d commitDelay) longest() intervalSetting  { return slices.MaxFunc(d.intervals, compareIntervals) }
+func (d commitDelay) isLong() bool              { return d.seconds() > longDelaySeconds }
 
-func (d delay) seconds() (sum int64) {
+func (d commitDelay) seconds() (sum int64) {
 	for _, i := range d.intervals {
 		sum += i.seconds
 	}
 	return sum
 }
 
-func (d delay) Finding() *finding.Finding {
+func (d commitDelay) Finding() *finding.Finding {
 	f, longest, total := d.flow, d.longest(), finding.FormatAge(1000*d.seconds())
 	delayed := "a checkpoint"
 	if d.syncsGroups {
@@ -109,7 +109,7 @@ func (d delay) Finding() *finding.Finding {
 	return fd
 }
 
-func (d delay) Fixes(check.MergedFinding) []repair.Fix {
+func (d commitDelay) Fixes(check.MergedFinding) []repair.Fix {
 	f, key := d.flow, d.longest().key
 	wait := repair.NextCommitWaitMs(f)
 	if !d.isLong() {

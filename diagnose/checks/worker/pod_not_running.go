@@ -19,8 +19,8 @@ var podNotRunning = check.Check{
 	OptionalFacts: finding.LogMessages,
 }.OnFlow(findFailedPods)
 
-// findFailedPods reports what Kubernetes says about the workers. A worker that is killed for its memory logs nothing,
-// and the status topic keeps saying RUNNING.
+// findFailedPods reports worker pods that Kubernetes says are not running. Other checks can miss this: a worker that is
+// killed for exceeding its memory limit logs nothing, and the status topic keeps saying RUNNING.
 func findFailedPods(f *flow.Flow) check.Problem {
 	live := f.StrimziResource().Live
 	if live == nil || f.Mode != mm2.ModeStrimzi {

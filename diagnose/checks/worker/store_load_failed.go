@@ -18,18 +18,18 @@ var storeLoad = check.Check{
 	RequiredFacts:      finding.CheckpointsTopic,
 	OptionalFacts:      finding.LogMessages,
 	Generations:        mm2.GenerationsOf(mm2.Gen341, mm2.Gen352, mm2.Gen371),
-	SkipReason:         loadUnknown,
+	SkipReason:         storeLoadUnknownReason,
 	RequiredForVerdict: true,
-}.OnFlow(findFailedLoad)
+}.OnFlow(findFailedStoreLoad)
 
 // logKindStoreLoadFailed is the kind of the log message "caught exception in scheduled task: starting (checkpoint and)
 // offset sync stores".
 const logKindStoreLoadFailed = "store-load-failed"
 
-// findFailedLoad reports a checkpoint task that is RUNNING but idle, because loading the offset syncs or checkpoints at
+// findFailedStoreLoad reports a checkpoint task that is RUNNING but idle, because loading the offset syncs or checkpoints at
 // startup failed or hangs (3.4.1+). The evidence is a log message, or that the task has written no checkpoint although
 // at least two groups need one.
-func findFailedLoad(f *flow.Flow) check.Problem {
+func findFailedStoreLoad(f *flow.Flow) check.Problem {
 	checkpoints, ok := f.CheckpointTopicSummary().Value()
 	if !ok || f.ConnectorDownReason(flow.CheckpointConnectorClass) != "" {
 		return nil
@@ -41,7 +41,7 @@ func findFailedLoad(f *flow.Flow) check.Problem {
 			return loggedLoadFailure{idleTask: task, message: m}
 		}
 	}
-	if task.lastCheckpoint == 0 || !isSilentSince(f, checkpoints, task.start) {
+	if task.lastCheckpoint == 0 || !hasNoCheckpointSince(f, checkpoints, task.start) {
 		return nil
 	}
 	silent := silentTask{idleTask: task}
@@ -56,13 +56,13 @@ func findFailedLoad(f *flow.Flow) check.Problem {
 	return silent
 }
 
-// loadUnknown returns why mm2doctor cannot tell whether the checkpoint task loaded its offset syncs, or nil if it can.
-func loadUnknown(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
+// storeLoadUnknownReason returns why mm2doctor cannot tell whether the checkpoint task loaded its offset syncs, or nil if it can.
+func storeLoadUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
 	if reason := f.Tasks().Reason(); reason.IsRequestFailure() {
 		return reason
 	}
-	if !isSilentSince(f, f.CheckpointTopicSummary().OrZero(), firstTaskStart(f)) {
+	if !hasNoCheckpointSince(f, f.CheckpointTopicSummary().OrZero(), firstTaskStart(f)) {
 		return nil
 	}
 	reasons := []*snapshot.UnknownReason{
@@ -88,8 +88,8 @@ func firstTaskStart(f *flow.Flow) (at int64) {
 	return at
 }
 
-// isSilentSince reports whether all checkpoints predate a task start, although the task has had time to write one.
-func isSilentSince(f *flow.Flow, checkpoints snapshot.CheckpointSummary, start int64) bool {
+// hasNoCheckpointSince reports whether all checkpoints predate a task start, although the task has had time to write one.
+func hasNoCheckpointSince(f *flow.Flow, checkpoints snapshot.CheckpointSummary, start int64) bool {
 	return start > 0 && !isTooRecentForCheckpoint(f, start) && checkpoints.Records != 0 &&
 		checkpoints.LastRecordTime < start
 }
@@ -177,7 +177,8 @@ func (p loggedLoadFailure) Finding() *finding.Finding {
 	return fd
 }
 
-// silentTask is an idle task that is known only from the checkpoints that it has not written.
+// silentTask is a checkpoint task that is RUNNING and has logged no failure, but has not written the checkpoints that
+// are due.
 type silentTask struct {
 	idleTask
 	due []flow.GroupPartition
