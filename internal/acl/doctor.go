@@ -1,8 +1,9 @@
 package acl
 
+// addMM2Doctor adds the ACLs that mm2doctor's own principal needs for b.purpose.
 func (b builder) addMM2Doctor() {
 	const setOffsets = "commit offsets; Delete is for a rollback, which deletes offsets that did not exist before"
-	topics := b.topics()
+	topics := b.replicatedTopics()
 	switch b.purpose {
 	case PurposeDiagnose:
 		b.addDiagnose()
@@ -14,26 +15,26 @@ func (b builder) addMM2Doctor() {
 		b.add(b.Source, "read the source topics", topics, read)
 		b.add(b.Target, "read the target topics", b.remoteTopics(topics), read)
 	case PurposeApply:
-		b.add(b.Target, setOffsets, b.groups(), read, remove)
+		b.add(b.Target, setOffsets, b.replicatedGroups(), read, remove)
 	case PurposeFailback:
-		b.add(b.Source, setOffsets, b.groups(), read, remove)
+		b.add(b.Source, setOffsets, b.replicatedGroups(), read, remove)
 	}
 }
 
 func (b builder) addDiagnose() {
 	for _, cluster := range []string{b.Source, b.Target} {
 		b.add(cluster, "list all groups; read broker configs and ACLs", wholeCluster, describe, describeConfigs)
-		b.add(cluster, "describe group members and offsets", literals(kindGroup, wildcard), describe)
+		b.add(cluster, "describe group members and offsets", literalResources(kindGroup, wildcard), describe)
 		b.add(cluster, "log end offsets and topic configs, no records. Needed on all topics: "+
 			"brokers silently hide committed offsets on the others",
-			literals(kindTopic, wildcard), describe, describeConfigs)
+			literalResources(kindTopic, wildcard), describe, describeConfigs)
 	}
-	b.add(b.names.OffsetSyncsCluster, "offset syncs", literals(kindTopic, b.names.OffsetSyncs), read)
-	b.add(b.Target, "checkpoints and heartbeats", literals(kindTopic, b.names.Checkpoints, b.names.Heartbeats), read)
+	b.add(b.names.OffsetSyncsCluster, "offset syncs", literalResources(kindTopic, b.names.OffsetSyncs), read)
+	b.add(b.Target, "checkpoints and heartbeats", literalResources(kindTopic, b.names.Checkpoints, b.names.Heartbeats), read)
 	b.add(b.workerCluster(), "task status and progress",
-		literals(kindTopic, b.names.ConnectStatus, b.names.ConnectOffsets), read)
+		literalResources(kindTopic, b.names.ConnectStatus, b.names.ConnectOffsets), read)
 	b.addRisky(b.workerCluster(), "the effective settings; without it mm2doctor relies on your file", "this topic contains MirrorMaker 2's "+
 		"passwords, unless they come from a config provider",
-		literals(kindTopic, b.names.ConnectConfigs), read)
-	b.add(b.Target, "when offsets were committed, and which have expired", literals(kindTopic, "__consumer_offsets"), read)
+		literalResources(kindTopic, b.names.ConnectConfigs), read)
+	b.add(b.Target, "when offsets were committed, and which have expired", literalResources(kindTopic, "__consumer_offsets"), read)
 }

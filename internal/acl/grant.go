@@ -30,6 +30,7 @@ type Resource struct {
 	Prefixed bool   `json:"prefixed,omitempty"` // prefixed pattern type (KIP-290, Kafka 2.0+)
 }
 
+// Grant is a set of operations that are allowed on one resource.
 type Grant struct {
 	Resource
 	Operations []string `json:"operations"`
@@ -93,6 +94,7 @@ func camelCase(word string) string {
 	return b.String()
 }
 
+// KafkaUserName returns the name of the Strimzi KafkaUser that has the given principal: "mm2" for "User:CN=mm2".
 func KafkaUserName(principal string) string {
 	name := strings.TrimPrefix(principal, "User:")
 	if common, ok := strings.CutPrefix(name, "CN="); ok { // with mutual TLS, Strimzi uses the KafkaUser name as the common name

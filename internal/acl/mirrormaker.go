@@ -7,15 +7,16 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
+// addMirrorMaker adds the ACLs that MirrorMaker 2's principal needs for the flow's worker and connectors.
 func (b builder) addMirrorMaker() {
-	if isBarePair := b.HasComponent(conf.SourceConnector) && !b.Enabled && !b.HasHerder; isBarePair {
+	if runsNothing := b.HasComponent(conf.SourceConnector) && !b.Enabled && !b.HasHerder; runsNothing {
 		return
 	}
 	b.addWorker()
 	if b.isEnabled(conf.HeartbeatConnector, "emit.heartbeats.enabled") {
-		b.add(b.Target, "heartbeats", literals(kindTopic, b.names.Heartbeats), create, write)
+		b.add(b.Target, "heartbeats", literalResources(kindTopic, b.names.Heartbeats), create, write)
 	} else if b.HasComponent(conf.HeartbeatConnector) {
-		b.add(b.Target, "the heartbeats topic is created even if no heartbeats are emitted", literals(kindTopic, b.names.Heartbeats), create)
+		b.add(b.Target, "the heartbeats topic is created even if no heartbeats are emitted", literalResources(kindTopic, b.names.Heartbeats), create)
 	}
 	if b.Enabled && b.HasComponent(conf.SourceConnector) {
 		b.addSourceConnector()
@@ -28,16 +29,16 @@ func (b builder) addMirrorMaker() {
 func (b builder) addWorker() {
 	group, _ := b.StringSetting(conf.Worker, "group.id")
 	if group == "" {
-		b.note("the ACLs for the Connect worker itself are not included: also pass its properties file")
+		b.addNote("the ACLs for the Connect worker itself are not included: also pass its properties file")
 		return
 	}
 	worker := "the worker of " + b.Name()
 	if !b.Enabled {
 		worker += ", which runs only for heartbeats"
 	}
-	storage := literals(kindTopic, b.names.ConnectConfigs, b.names.ConnectStatus, b.names.ConnectOffsets)
+	storage := literalResources(kindTopic, b.names.ConnectConfigs, b.names.ConnectStatus, b.names.ConnectOffsets)
 	b.add(b.workerCluster(), "topics of "+worker, storage, create, read, write, describeConfigs)
-	b.add(b.workerCluster(), "group of "+worker, literals(kindGroup, group), read)
+	b.add(b.workerCluster(), "group of "+worker, literalResources(kindGroup, group), read)
 	// Exactly-once (KIP-618, 3.3) uses the transactional IDs connect-cluster-GROUP (leader worker) and GROUP-CONNECTOR-TASK (each task).
 	if support, _ := b.StringSetting(conf.Worker, "exactly.once.source.support"); support != "" && !strings.EqualFold(support, "disabled") {
 		ids := []Resource{{kindTransaction, "connect-cluster-" + group, false}, {kindTransaction, group + "-", true}}
@@ -54,18 +55,18 @@ func (b builder) heartbeatTopics() []Resource {
 			names = append(names, copied)
 		}
 	}
-	return literals(kindTopic, names...)
+	return literalResources(kindTopic, names...)
 }
 
 func (b builder) addSourceConnector() {
-	topics := append(b.topics(), b.heartbeatTopics()...)
+	topics := append(b.replicatedTopics(), b.heartbeatTopics()...)
 	b.add(b.Source, "read the topics and their configs", topics, read, describeConfigs)
 	onCopies := []string{create, write, alter}
 	if b.isEnabled(conf.SourceConnector, "sync.topic.configs.enabled") {
 		onCopies = append(onCopies, alterConfigs)
 	}
 	b.add(b.Target, "create and write the target topics; Alter adds partitions", b.remoteTopics(topics), onCopies...)
-	b.add(b.names.OffsetSyncsCluster, "offset syncs", literals(kindTopic, b.names.OffsetSyncs), create, write, read)
+	b.add(b.names.OffsetSyncsCluster, "offset syncs", literalResources(kindTopic, b.names.OffsetSyncs), create, write, read)
 	if b.isEnabled(conf.SourceConnector, "sync.topic.acls.enabled") {
 		b.add(b.Source, "read the ACLs to replicate", wholeCluster, describe)
 		b.addRisky(b.Target, "replicate ACLs", "a principal with this permission can grant any other; not needed with sync.topic.acls.enabled = false",
@@ -74,16 +75,16 @@ func (b builder) addSourceConnector() {
 }
 
 func (b builder) addCheckpointConnector() {
-	seen := b.groups()
+	seen := b.replicatedGroups()
 	if !b.HasComponent(conf.SourceConnector) {
-		seen = append(seen, b.topics()...)
+		seen = append(seen, b.replicatedTopics()...)
 	}
 	b.add(b.Source, "read the groups' committed offsets", seen, describe)
-	b.add(b.names.OffsetSyncsCluster, "offset syncs", literals(kindTopic, b.names.OffsetSyncs), read)
+	b.add(b.names.OffsetSyncsCluster, "offset syncs", literalResources(kindTopic, b.names.OffsetSyncs), read)
 	// Since 3.7.1, a task reads the checkpoints topic at startup (KAFKA-15905).
-	b.add(b.Target, "checkpoints", literals(kindTopic, b.names.Checkpoints), create, write, read)
+	b.add(b.Target, "checkpoints", literalResources(kindTopic, b.names.Checkpoints), create, write, read)
 	if b.isEnabled(conf.CheckpointConnector, "sync.group.offsets.enabled") {
 		b.add(b.Target, "commit translated offsets: Kafka requires Read on both the group and the topic",
-			slices.Concat(b.groups(), b.remoteTopics(b.topics())), read)
+			slices.Concat(b.replicatedGroups(), b.remoteTopics(b.replicatedTopics())), read)
 	}
 }

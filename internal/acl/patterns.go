@@ -46,13 +46,13 @@ func expandPattern(names []Resource, part *syntax.Regexp) []Resource {
 		return names
 	case syntax.OpLiteral:
 		if part.Flags&syntax.FoldCase == 0 {
-			return followedBy(names, string(part.Rune))
+			return appendToLiterals(names, string(part.Rune))
 		}
 	case syntax.OpCapture, syntax.OpConcat:
 		for i, sub := range part.Sub {
 			beforeLetter := i+1 < len(part.Sub) && part.Sub[i+1].Op == syntax.OpLiteral
 			if sub.Op == syntax.OpAnyCharNotNL && beforeLetter {
-				names = followedBy(names, ".")
+				names = appendToLiterals(names, ".")
 			} else {
 				names = expandPattern(names, sub)
 			}
@@ -67,7 +67,7 @@ func expandPattern(names []Resource, part *syntax.Regexp) []Resource {
 	case syntax.OpCharClass:
 		for span := range slices.Chunk(part.Rune, 2) {
 			for letter := span[0]; letter <= span[1] && len(out) <= maxExpandedNames; letter++ {
-				out = append(out, followedBy(names, string(letter))...)
+				out = append(out, appendToLiterals(names, string(letter))...)
 			}
 		}
 	}
@@ -81,7 +81,8 @@ func expandPattern(names []Resource, part *syntax.Regexp) []Resource {
 	return out
 }
 
-func followedBy(names []Resource, text string) []Resource {
+// appendToLiterals appends text to each literal name. It leaves prefixed names as they are.
+func appendToLiterals(names []Resource, text string) []Resource {
 	out := slices.Clone(names)
 	for i := range out {
 		if !out[i].Prefixed {

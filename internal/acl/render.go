@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 )
 
+// ClusterAccess says how an administrator reaches a cluster, and which principals are to get ACLs there.
 type ClusterAccess struct {
 	Bootstrap            string `json:"bootstrap"`
 	CommandConfig        string `json:"-"` // the administrator's client properties file, if needed
@@ -25,6 +26,7 @@ func (c ClusterAccess) principal(use Purpose) string {
 	return c.DoctorPrincipal
 }
 
+// GrantPlan lists the ACLs to grant on each cluster. It can be rendered as a shell script or as Strimzi resources.
 type GrantPlan struct {
 	SchemaVersion int                      `json:"schemaVersion"`
 	Command       string                   `json:"command"`
@@ -33,7 +35,7 @@ type GrantPlan struct {
 	Notes         []string                 `json:"remarks,omitempty"`
 }
 
-var titles = map[Purpose]string{
+var purposeTitles = map[Purpose]string{
 	PurposeDiagnose:    "diagnose, capture, records, translate and follow need",
 	PurposeTranslate:   "translate, follow --dry-run and diagnose --records also need",
 	PurposeApply:       "translate apply, rollback and follow also need",
@@ -42,8 +44,8 @@ var titles = map[Purpose]string{
 	PurposeMirrorMaker: "MirrorMaker 2 itself needs",
 }
 
-// comment writes a "#" comment, escaping newlines so that the text cannot inject a command.
-func comment(b *strings.Builder, format string, args ...any) {
+// writeComment writes a "#" comment, escaping newlines so that the text cannot inject a command.
+func writeComment(b *strings.Builder, format string, args ...any) {
 	quoted := strconv.QuoteToGraphic(fmt.Sprintf(format, args...))
 	b.WriteString("# " + quoted[1:len(quoted)-1] + "\n")
 }
@@ -52,17 +54,17 @@ func comment(b *strings.Builder, format string, args ...any) {
 func (g GrantPlan) ShellScript() string {
 	var b strings.Builder
 	for _, remark := range g.Notes {
-		comment(&b, "%s.", remark)
+		writeComment(&b, "%s.", remark)
 	}
 	var last Requirement
 	for _, need := range g.Requirements {
 		on := g.Clusters[need.Cluster]
 		if need.Purpose != last.Purpose || need.Cluster != last.Cluster {
 			b.WriteString("\n")
-			comment(&b, "== %s on %s ==", titles[need.Purpose], need.Cluster)
+			writeComment(&b, "== %s on %s ==", purposeTitles[need.Purpose], need.Cluster)
 		}
 		last = need
-		comment(&b, "%s", need.Why)
+		writeComment(&b, "%s", need.Why)
 		for _, prefixed := range []bool{false, true} {
 			alike := slices.DeleteFunc(slices.Clone(need.Resources), func(r Resource) bool { return r.Prefixed != prefixed })
 			if len(alike) > 0 {
@@ -76,14 +78,14 @@ func (g GrantPlan) ShellScript() string {
 // KafkaUsersYAML returns YAML with one Strimzi KafkaUser per cluster and principal. apiVersion defaults to v1beta2.
 func (g GrantPlan) KafkaUsersYAML(apiVersion string) string {
 	var b strings.Builder
-	comment(&b, "Each KafkaUser belongs with its own Kafka resource. Add spec.authentication, or copy the acls into your existing user.")
+	writeComment(&b, "Each KafkaUser belongs with its own Kafka resource. Add spec.authentication, or copy the acls into your existing user.")
 	for _, remark := range g.Notes {
-		comment(&b, "%s.", remark)
+		writeComment(&b, "%s.", remark)
 	}
 	for _, alias := range slices.Sorted(maps.Keys(g.Clusters)) {
 		on := g.Clusters[alias]
 		for _, principal := range slices.Compact([]string{on.DoctorPrincipal, on.MirrorMakerPrincipal}) {
-			g.kafkaUser(&b, cmp.Or(apiVersion, "kafka.strimzi.io/v1beta2"), alias, principal)
+			g.writeKafkaUser(&b, cmp.Or(apiVersion, "kafka.strimzi.io/v1beta2"), alias, principal)
 		}
 	}
 	return b.String()
@@ -92,7 +94,7 @@ func (g GrantPlan) KafkaUsersYAML(apiVersion string) string {
 // strimziPrincipal matches the principals that a KafkaUser can have: its resource name, with or without "CN=".
 var strimziPrincipal = lazy.MustCompile(`^User:(CN=)?[a-z0-9]([a-z0-9.-]*[a-z0-9])?$`)
 
-func (g GrantPlan) kafkaUser(b *strings.Builder, apiVersion, alias, principal string) {
+func (g GrantPlan) writeKafkaUser(b *strings.Builder, apiVersion, alias, principal string) {
 	on := g.Clusters[alias]
 	var grants []Grant
 	var uses, warnings []string
@@ -119,9 +121,9 @@ func (g GrantPlan) kafkaUser(b *strings.Builder, apiVersion, alias, principal st
 		kafka = alias
 	}
 	b.WriteString("---\n")
-	comment(b, "on %s (%s), for %s", alias, on.Bootstrap, strings.Join(slices.Compact(uses), ", "))
+	writeComment(b, "on %s (%s), for %s", alias, on.Bootstrap, strings.Join(slices.Compact(uses), ", "))
 	for _, warning := range warnings {
-		comment(b, "%s", warning)
+		writeComment(b, "%s", warning)
 	}
 	fmt.Fprintf(b, "apiVersion: %s\n%s\n", yamlScalar(apiVersion), KafkaUserYAML(principal, kafka, MergeGrants(grants)))
 }

@@ -12,7 +12,8 @@ import (
 // Purpose says what a set of ACLs is needed for: an mm2doctor command, or MirrorMaker 2 itself.
 type Purpose string
 
-// Of diagnose, translate, apply and failback, each also needs the ACLs of those before it. PurposeFollow needs the ACLs of PurposeApply.
+// The first four purposes build on each other: translate also needs the ACLs of diagnose, apply those of translate, and
+// failback those of apply. PurposeFollow needs the same ACLs as PurposeApply.
 const (
 	PurposeDiagnose    Purpose = "diagnose"
 	PurposeTranslate   Purpose = "translate"
@@ -85,6 +86,7 @@ func ComputeRequirements(setup *conf.Deployment, flows []*conf.Flow, uses []Purp
 	return all
 }
 
+// builder adds the ACLs that one flow needs for one purpose to a shared list of requirements.
 type builder struct {
 	*conf.Flow
 	names   mm2.InternalTopics
@@ -123,6 +125,7 @@ func (b builder) addRisky(cluster, why, risk string, resources []Resource, opera
 	}
 }
 
+// isCovered reports whether the set has r itself, a prefix of its name, or the wildcard for its resource type.
 func isCovered(r Resource, by map[Resource]bool) bool {
 	for length := range len(r.Name) {
 		if by[Resource{r.Kind, r.Name[:length+1], true}] {
@@ -132,7 +135,7 @@ func isCovered(r Resource, by map[Resource]bool) bool {
 	return by[r] || by[Resource{Kind: r.Kind, Name: wildcard}]
 }
 
-func (b builder) note(format string, args ...any) {
+func (b builder) addNote(format string, args ...any) {
 	if text := b.Name() + ": " + fmt.Sprintf(format, args...); !slices.Contains(b.all.Notes, text) {
 		b.all.Notes = append(b.all.Notes, text)
 	}
@@ -140,7 +143,7 @@ func (b builder) note(format string, args ...any) {
 
 var wholeCluster = []Resource{{Kind: kindCluster}}
 
-func literals(kind string, names ...string) (out []Resource) {
+func literalResources(kind string, names ...string) (out []Resource) {
 	for _, name := range names {
 		if name != "" {
 			out = append(out, Resource{Kind: kind, Name: name})
@@ -158,18 +161,18 @@ func (b builder) isEnabled(connector conf.Component, key string) bool {
 // ${...} placeholder makes the names unknown.
 func (b builder) includedResources(kind string, include conf.EffectiveSetting, filter *mm2.Filter) []Resource {
 	if filter == nil || strings.Contains(include.Value, "${") {
-		b.note("the settings do not show which %ss are replicated, so the ACLs cover all of them", strings.ToLower(kind))
-		return literals(kind, wildcard)
+		b.addNote("the settings do not show which %ss are replicated, so the ACLs cover all of them", strings.ToLower(kind))
+		return literalResources(kind, wildcard)
 	}
 	for _, pattern := range mm2.SplitList(include.Value) {
 		if aclsExceedPattern(pattern) {
-			b.note("ACLs support only names and prefixes, so they cover more %ss than %s matches", strings.ToLower(kind), pattern)
+			b.addNote("ACLs support only names and prefixes, so they cover more %ss than %s matches", strings.ToLower(kind), pattern)
 		}
 	}
 	return resourcesFor(kind, include.Value)
 }
 
-func (b builder) topics() []Resource {
+func (b builder) replicatedTopics() []Resource {
 	for _, connector := range []conf.Component{conf.SourceConnector, conf.CheckpointConnector} {
 		if b.HasComponent(connector) {
 			filter, _ := b.TopicFilter(connector)
@@ -179,7 +182,7 @@ func (b builder) topics() []Resource {
 	return nil
 }
 
-func (b builder) groups() []Resource {
+func (b builder) replicatedGroups() []Resource {
 	filter, _ := b.GroupFilter()
 	return b.includedResources(kindGroup, b.GroupFilterSettings().Include, filter)
 }
@@ -192,16 +195,17 @@ func (b builder) remoteTopics(topics []Resource) (out []Resource) {
 		}
 		name, known := policy.FormatRemoteTopic(b.Source, topic.Name)
 		if !known {
-			b.note("the settings do not show how %s names target topics, so the ACLs cover all topics on %s", policy.ShortClass(), b.Target)
+			b.addNote("the settings do not show how %s names target topics, so the ACLs cover all topics on %s", policy.ShortClass(), b.Target)
 		}
 		if !known || name == "" {
-			return literals(kindTopic, wildcard)
+			return literalResources(kindTopic, wildcard)
 		}
 		out = append(out, Resource{kindTopic, name, topic.Prefixed})
 	}
 	return out
 }
 
+// workerCluster returns the alias of the cluster that holds the Connect worker's group and storage topics.
 func (b builder) workerCluster() string {
 	if b.StrimziMirror != nil && b.StrimziMirror.ConnectClusterAlias != "" {
 		return b.StrimziMirror.ConnectClusterAlias

@@ -5,7 +5,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 )
 
-// translateCodes are the codes for the refusals of translate (7xx).
+// translateCodes are the codes for the reasons why the translate command refuses to commit offsets (7xx).
 var translateCodes = []CodeInfo{
 	{
 		Code:     codes.RefusedActiveGroup,

@@ -104,7 +104,8 @@ type Finding struct {
 	Fixes           []Fix              `json:"fixes,omitempty"`
 	Docs            string             `json:"docs,omitempty"`
 
-	// Notice, if set, is a phrase with which the short report names an info finding. Other info findings are only counted there.
+	// Notice is an optional phrase for a finding of severity Info. The short report prints the phrase, whereas it only
+	// counts the info findings that have none.
 	Notice string `json:"-"`
 	Kind   string `json:"-"` // variant of the problem; findings of different kinds need different fixes and are not merged
 }

@@ -7,6 +7,7 @@ import (
 	"unicode"
 )
 
+// CountWithNoun formats a count with a regular English noun, as in "1 record" or "3 records".
 func CountWithNoun(n int, thing string) string {
 	if n == 1 {
 		return "1 " + thing
@@ -58,7 +59,8 @@ func FormatAge(ms int64) string {
 	return fmt.Sprintf("%d days", s/86400)
 }
 
-// JSONText returns strings, and maps and slices of them, as one line of JSON for a printed command or manifest. YAML reads it too.
+// JSONText encodes v as one line of JSON, for use in a printed command or manifest. The result is also valid YAML. v
+// must be a string, or a map or slice of strings.
 func JSONText(v any) string {
 	var text strings.Builder
 	encoder := json.NewEncoder(&text)

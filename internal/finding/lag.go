@@ -14,17 +14,19 @@ type PartitionLag struct {
 
 	IsKnown              bool  // if false, the fields below are not set
 	SourceEnd, TargetEnd int64 // log end offsets; TargetEnd is 0 for a partition that does not exist
-	// Offsets counts the source offsets that replication has not passed. They may be transaction markers or aborted records.
+	// Offsets counts the source offsets that replication has not reached yet. Some of them may hold transaction markers
+	// or aborted records.
 	Offsets int64
 	// MayBeFiltered is set if the connector may drop any record, as a transform does.
 	MayBeFiltered bool
 	// DiscoveryMs is how long the connector may need to find a new partition.
 	DiscoveryMs int64
-	// Records equals Offsets, or is 0 if so few may all be without a record to replicate.
+	// Records is the number of unreplicated records. It equals Offsets, except that it is 0 if Offsets is so small that
+	// all of those offsets may hold nothing to replicate, such as transaction markers.
 	Records int64
-	// AgeMs is how long the oldest of these records has waited. It is 0 if there is none.
+	// AgeMs is how long the oldest unreplicated record has waited. It is 0 if there is none.
 	AgeMs     snapshot.Fact[int64]
-	IsStalled bool // records wait, and replication does not advance
+	IsStalled bool // there are unreplicated records, and replication does not advance
 }
 
 // TopicLag sums up the partitions of a source topic, or of a whole flow.
@@ -33,11 +35,12 @@ type TopicLag struct {
 	Partitions               int
 	UnknownPartitions        int
 	StalledPartitions        int
-	// Records is the sum and AgeMs the maximum. If some partitions are unknown, each is a lower bound, and unknown instead of 0.
+	// Records is the sum over all partitions, and AgeMs is the maximum. If the value of some partition is unknown, the
+	// result is a lower bound; a lower bound of 0 is reported as unknown.
 	Records, AgeMs snapshot.Fact[int64]
 }
 
-// SumLag adds up partitions. The result has the names of the first.
+// SumLag adds up the lag of the given partitions. It takes the flow and topic names from the first partition.
 func SumLag(partitions []PartitionLag) TopicLag {
 	first := partitions[0]
 	sum := TopicLag{Flow: first.Flow, Topic: first.Topic, TargetTopic: first.TargetTopic, Partitions: len(partitions)}
@@ -80,6 +83,7 @@ func (r *Report) LagByFlow() []TopicLag {
 	return flows
 }
 
+// sumLagBy returns one sum for each series of adjacent partitions in r.Lag that belong together.
 func (r *Report) sumLagBy(belongTogether func(a, b *PartitionLag) bool) (sums []TopicLag) {
 	from := 0
 	for i := range r.Lag {

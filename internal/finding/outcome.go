@@ -83,8 +83,9 @@ type ResumePoint struct {
 	Duplicates *CountRange `json:"readAgain,omitempty"`
 	// Skipped counts replicated records that the group would never consume.
 	Skipped *CountRange `json:"skipped,omitempty"`
-	// AssumesRepeats means that the target has more offsets than the source below TargetOffset. Skipped takes them for records
-	// that were replicated twice, but other producers may have written them.
+	// AssumesRepeats is set if the target has more offsets below TargetOffset than the source has. The Skipped count
+	// then assumes that the extra offsets hold records that were replicated twice, although other producers may have
+	// written them.
 	AssumesRepeats bool `json:"assumesRepeats,omitempty"`
 	// Unreplicated counts source records that have not been replicated yet.
 	Unreplicated *CountRange `json:"waiting,omitempty"`
@@ -95,9 +96,10 @@ type ResumePoint struct {
 	DuplicatesIfEarliest *CountRange `json:"earliestRepeats,omitempty"`
 	// Stalled means that the partition is waiting for replication or a group offset sync, and MirrorMaker 2 shows no progress.
 	Stalled bool `json:"stands,omitempty"`
-	// LacksState means that the missing records are a Kafka Streams application's changelogs.
+	// LacksState means that the missing records belong to the changelog topics of a Kafka Streams application.
 	LacksState bool `json:"-"`
-	// DueSeconds is set for a pending offset: a working MirrorMaker 2 commits it within this time after the snapshot.
+	// DueSeconds is set if the commit of the offset on the target is pending. A working MirrorMaker 2 commits it within
+	// this time after the snapshot.
 	DueSeconds int64 `json:"dueSeconds,omitempty"`
 	// Moved means that the group has left the source, and the target offset is its own progress on the target.
 	Moved bool `json:"moved,omitempty"`
@@ -120,10 +122,11 @@ type GroupOutcome struct {
 	Missing      *CountRange     `json:"missing,omitempty"`
 	Text         string          `json:"text"` // one-sentence summary
 	Stalled      bool            `json:"-"`    // a partition is waiting for MirrorMaker 2, which shows no progress
-	// AssumesRepeats is set if it is for any partition (see ResumePoint).
+	// AssumesRepeats is set if ResumePoint.AssumesRepeats is set for any partition of the group.
 	AssumesRepeats bool `json:"assumesRepeats,omitempty"`
 	// Moved means that the group has left the source and continued on the target.
 	Moved bool `json:"moved,omitempty"`
-	// AwaitsOffset means that a partition is pending and has no offset on the target yet.
+	// AwaitsOffset means that a partition has no committed offset on the target yet, and MirrorMaker 2 is expected to
+	// commit one.
 	AwaitsOffset bool `json:"awaitsOffset,omitempty"`
 }

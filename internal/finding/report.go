@@ -70,6 +70,7 @@ type MM2Activity struct {
 // ActivityConnectorOffset is the MM2Activity.What of a record in the Connect offsets topic.
 const ActivityConnectorOffset = "stored position"
 
+// MM2ActivityLabel returns the words with which messages refer to a value of MM2Activity.What.
 func MM2ActivityLabel(what string) string {
 	if what == ActivityConnectorOffset {
 		return "connector offset"
@@ -127,7 +128,8 @@ type Summary struct {
 	Unreplicated   *CountRange     `json:"waiting,omitempty"`   // total unreplicated records
 	MaxDuplicates  int64           `json:"maxReread,omitempty"` // duplicates allowed per partition
 
-	// MovedGroups have already continued on the target. GroupsAwaitingOffset lack an offset there that is still pending.
+	// MovedGroups counts the groups that have already left the source and continued on the target. GroupsAwaitingOffset
+	// counts those for which MirrorMaker 2 has yet to commit a first offset in some target partition.
 	MovedGroups          int `json:"moved,omitempty"`
 	GroupsAwaitingOffset int `json:"awaitingOffset,omitempty"`
 	// DueSeconds is the time after the snapshot within which a working MirrorMaker 2 commits every pending offset.
@@ -154,6 +156,8 @@ type StageStatus struct {
 	Label string `json:"-"`
 }
 
+// SetText sets Text to "prefix: text" and ShortText to text. If prefix is empty, it sets Text to text and clears
+// ShortText.
 func (s *StageStatus) SetText(prefix, text string) {
 	s.Text, s.ShortText = text, ""
 	if prefix != "" {
@@ -226,6 +230,7 @@ type OffsetSyncRecord struct {
 	Offset     int64 `json:"offset"`
 }
 
+// SkippedGroups counts the groups of a flow that were left out of the diagnosis for one reason.
 type SkippedGroups struct {
 	Flow     string   `json:"flow"`
 	Reason   string   `json:"reason"`

@@ -6,7 +6,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 )
 
-// Patterns for sensitive settings, including those on continuation lines of a JAAS config, and for passwords in addresses.
+// These patterns match sensitive settings (also on the continuation lines of a JAAS configuration) and passwords in
+// addresses.
 var (
 	secret            = lazy.MustCompile(`(?i)(?:pass?w(?:or)?d|passphrase|secret|token|credential|jaa?ss?\.\w+|user\.info|(?:api|access|private|account)[._-]?key|keystore\.key|key\.pass|licen[sc]e)[\w.-]*["']?(?:\s+\w+)?[\s\x{a0}]*[=:]\s*["']?`)
 	urlPassword       = lazy.MustCompile(`(://)[^\s/:@]*:\S+@|(^|[\s"'=,])[\w.%-]+:[^\s/]\S*@([\w.\[\]:-]+:\d+\b)`)

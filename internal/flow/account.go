@@ -14,28 +14,31 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
-// Obstacle is a reason why a plan would not accept a target offset, although the offset may well be at the record that follows
-// the group's commit: records that the group has not consumed lie below it.
+// Obstacle is a reason why resuming at a target offset may skip records: records that the group has not consumed lie
+// below that offset. This is possible even if the offset points at the very record that the group would consume next on
+// the source. The translate command would not accept such an offset.
 type Obstacle struct {
 	Kind    ObstacleKind
-	Offset  int64               // on the target
-	Safe    int64               // the highest offset below it that is known to skip nothing
+	Offset  int64               // the target offset in question
+	Safe    int64               // the highest offset below Offset that is known to skip nothing
 	Skipped *finding.CountRange // Min is 0 if it is not certain that a record is skipped
 	// IsPending is set if the group does not have Offset yet, and MirrorMaker 2 is about to commit it.
 	IsPending bool
-	Rewind    snapshot.OffsetSyncRewind // for UnfinishedPass and AbandonedPass
-	Jump      OffsetGap                 // for AbandonedPass
+	Rewind    snapshot.OffsetSyncRewind // where replication rewound; for UnfinishedPass and AbandonedPass
+	Jump      OffsetGap                 // the source offsets that replication jumped over; for AbandonedPass
 }
 
+// ObstacleKind says why unconsumed records lie below a target offset. A "pass" is a period in which replication reads a
+// source partition without rewinding, so each rewind begins a new pass.
 type ObstacleKind int
 
 const (
-	UnfinishedPass    ObstacleKind = iota // replication went back, and has not yet got as far as it was
-	AbandonedPass                         // it went back, and then jumped forward
+	UnfinishedPass    ObstacleKind = iota // replication rewound, and has not yet caught up with the earlier pass
+	AbandonedPass                         // replication rewound, and then jumped forward over source offsets
 	TargetOnlyRecords                     // compared records show that another producer wrote to the target
 )
 
-// DescribeObstacle says which records lie below the offset, and why.
+// DescribeObstacle returns a sentence that says which unconsumed records lie below the obstacle's offset, and why.
 func (row GroupPartition) DescribeObstacle(o *Obstacle) string {
 	f := row.Flow
 	subject := fmt.Sprintf("offset %d on %s", o.Offset, f.Target)
@@ -59,40 +62,44 @@ func (row GroupPartition) DescribeObstacle(o *Obstacle) string {
 		subject, verb, row.Topic, row.Part, o.Rewind.Before.Upstream, o.Rewind.After.Upstream, then)
 }
 
-// assessment is what the accounting of a plan says about a target offset.
-type assessment struct {
+// offsetAssessment says whether unconsumed records lie below a target offset. It comes from package account, which the
+// translate command uses for the same question.
+type offsetAssessment struct {
 	obstacle *Obstacle
-	// assumesRepeats is set if the target has more offsets than the source below the offset. Only records tell a restart's
-	// repeat from the records of other producers.
+	// assumesRepeats is set if the target has more offsets than the source below the assessed offset, and the extra
+	// ones are assumed to be duplicates from a restart of replication. Only comparing records could tell such
+	// duplicates from the records of other producers.
 	assumesRepeats bool
 }
 
-// assess accounts for the target log below an offset: with compared records where there are any, and else with offset syncs.
-func (row GroupPartition) assess(b *OffsetBounds, offset int64) assessment {
+// assessOffset checks whether unconsumed records lie below a target offset. It uses the result of comparing records
+// (--records) if there is one, and otherwise the offset syncs.
+func (row GroupPartition) assessOffset(b *OffsetBounds, offset int64) offsetAssessment {
 	if c := row.RecordComparison(); c != nil && c.TargetOffset != nil && c.SourceOffset == b.sourceOffset {
 		impact, isCounted := b.comparedImpactAt(offset)
 		switch {
 		case offset <= *c.TargetOffset, isCounted && impact.Skipped == 0:
-			return assessment{}
+			return offsetAssessment{}
 		case c.TargetOnly != nil:
-			return assessment{obstacle: targetOnlyObstacle(c, offset)}
+			return offsetAssessment{obstacle: targetOnlyObstacle(c, offset)}
 		}
 	}
 	a := CachePerPartition(row, "account", GroupPartition.newSyncAccount)
 	if a == nil {
-		return assessment{}
+		return offsetAssessment{}
 	}
 	proposal := account.Proposal{Commit: b.sourceOffset, Offset: offset}
 	settled := a.Settle(proposal)
 	if settled.Obstacle == nil {
-		return assessment{assumesRepeats: settled.Safe.Grade().Assumptions&proof.AssumeSurplusIsRepeat != 0}
+		return offsetAssessment{assumesRepeats: settled.Safe.Grade().Assumptions&proof.AssumeSurplusIsRepeat != 0}
 	}
-	// The bounds already show an offset that is simply too high, and no rewind is to blame for that.
+	// Report only an obstacle that a rewind has caused. An offset that is simply too high is above b.High, so the
+	// bounds already reveal it.
 	isFromRewind := a.last != nil && settled.Safe.Value() < a.last.After.Downstream && offset <= b.High
 	if settled.Obstacle.Kind != proof.Unconsumed || !isFromRewind {
-		return assessment{}
+		return offsetAssessment{}
 	}
-	return assessment{obstacle: a.rewindObstacle(proposal, settled)}
+	return offsetAssessment{obstacle: a.rewindObstacle(proposal, settled)}
 }
 
 func targetOnlyObstacle(c *snapshot.RecordComparison, offset int64) *Obstacle {
@@ -106,69 +113,78 @@ func targetOnlyObstacle(c *snapshot.RecordComparison, offset int64) *Obstacle {
 	return &Obstacle{Kind: TargetOnlyRecords, Offset: offset, Safe: safe, Skipped: skipped}
 }
 
-// assessTargetOffset assesses the group's offset on the target and, unless that is known to skip records, the higher one that
-// MirrorMaker 2 is about to replace it with. due is that offset, or -1.
-func (row GroupPartition) assessTargetOffset(b *OffsetBounds, offset, due int64) assessment {
-	now := row.assess(b, offset)
+// assessTargetOffset assesses the group's committed offset on the target. Unless that offset is known to skip records,
+// it also assesses due, the higher offset that MirrorMaker 2 is about to commit. due is -1 if there is none.
+func (row GroupPartition) assessTargetOffset(b *OffsetBounds, offset, due int64) offsetAssessment {
+	now := row.assessOffset(b, offset)
 	end, _ := row.TargetLogEndOffset()
 	isCertain := now.obstacle != nil && now.obstacle.Skipped.Min > 0
 	if isCertain || due <= offset || due > end || row.Flow.IsGroupOffsetSyncOn() == tristate.No {
 		return now
 	}
-	if next := row.assess(b, due).obstacle; next != nil && (now.obstacle == nil || next.Skipped.Min > 0) {
+	if next := row.assessOffset(b, due).obstacle; next != nil && (now.obstacle == nil || next.Skipped.Min > 0) {
 		next.IsPending, now.obstacle = true, next
 	}
 	return now
 }
 
-// CheckpointSkipsRecords reports whether an obstacle is known to lie below the offset that group offset sync would commit,
-// whether or not that is enabled.
+// CheckpointSkipsRecords reports whether unconsumed records are known to lie below the offset that group offset sync
+// would commit next. It does not matter whether group offset sync is enabled.
 func (row GroupPartition) CheckpointSkipsRecords() bool {
 	sourceOffset := row.SourceOffset().ValueOr(-1)
 	if sourceOffset < 0 || row.Part < 0 {
 		return false
 	}
-	o := row.assess(row.OffsetBounds(sourceOffset), row.pendingCommit(sourceOffset)).obstacle
+	o := row.assessOffset(row.OffsetBounds(sourceOffset), row.pendingCommit(sourceOffset)).obstacle
 	return o != nil && o.Skipped.Min > 0
 }
 
-// syncAccount is the account of a target partition from offset syncs and log offsets alone.
+// syncAccount holds what the offset syncs and log offsets alone, without reading records, show about the origin of the
+// records in a target partition. It adds the rewinds of replication, which are needed to describe an Obstacle.
 type syncAccount struct {
 	*account.Account
 	// last is the newest rewind, and furthest the one from the highest source offset. Both are nil if there was none.
 	last, furthest *snapshot.OffsetSyncRewind
-	hasCaughtUp    bool // the newest offset sync is at or beyond the last one before the furthest rewind
-	// jump is the largest step after the furthest rewind that leaves out source offsets which were replicated before it.
+	hasCaughtUp    bool // replication has again reached the last offset sync before the furthest rewind
+	// jump is the largest gap between two offset syncs after the furthest rewind in which replication left out source
+	// offsets that it had replicated before that rewind. It is nil if there is none.
 	jump *OffsetGap
-	// beforeJump accounts for the target log up to the jump. The checker takes a jump for a sign of transactions or
-	// compaction, and then pairs nothing between two offset syncs, not even in the first pass.
+	// beforeJump covers only the target log up to the jump. It is needed because package proof takes a jump for a sign
+	// of transactions or compaction, and then no longer matches source to target offsets between any two offset syncs,
+	// not even those before the rewind.
 	beforeJump *account.Account
 }
 
-// rewindObstacle describes a refusal. Where the account has only a doubt, it is asked two narrower questions.
+// rewindObstacle returns the Obstacle for a proposed offset that the account has rejected because of a rewind. The
+// account also rejects an offset that only might skip records, so this function makes two narrower checks to find out
+// whether records are skipped for certain.
 func (a *syncAccount) rewindObstacle(p account.Proposal, settled account.Settlement) *Obstacle {
 	o := &Obstacle{Kind: UnfinishedPass, Offset: p.Offset, Rewind: *a.furthest}
 	if a.jump != nil && p.Commit < a.jump.After.Upstream {
 		o.Kind, o.Jump = AbandonedPass, *a.jump
-		isFinal := a.last.After.Downstream < a.jump.After.Downstream // no later pass can hold the records
+		isFinal := a.last.After.Downstream < a.jump.After.Downstream // no rewind follows the jump
 		if isFinal && p.Offset <= a.jump.After.Downstream && a.beforeJump.IsKnownToSkipRecords(p) {
 			settled = a.beforeJump.Settle(p)
 		}
 	}
-	// Whatever lies between two offset syncs, the last one before the rewind names a record.
+	// The offsets between two offset syncs may hold no records, but an offset sync always refers to a real record. So
+	// check whether the group would skip the record of the last offset sync before the rewind.
 	skipped, reached := settled.Obstacle.Skipped, a.furthest.Before.Upstream
 	if skipped.Min == 0 && p.Commit <= reached && a.IsKnownToSkipRecords(account.Proposal{Commit: reached, Offset: p.Offset}) {
 		skipped.Min = 1
 	}
 	if o.Kind == UnfinishedPass && a.hasCaughtUp {
-		skipped.Min = 0 // only the records after the first pass's last offset sync can be missing from the second
+		// Replication has passed the last offset sync before the rewind again. Only the records after that sync can
+		// still be unreplicated since the rewind, and there may be none.
+		skipped.Min = 0
 	}
 	o.Safe, o.Skipped = settled.Safe.Value(), finding.CountBetween(skipped.Min, max(1, skipped.Max))
 	return o
 }
 
-// newSyncAccount returns nil for most partitions: if the target never advanced more than the source, an account would accept
-// exactly the offsets that OffsetBounds does.
+// newSyncAccount builds the partition's syncAccount. It returns nil if the offset syncs or log offsets are unknown. It
+// also returns nil in the usual case that the target never advanced more than the source, because OffsetBounds alone
+// then gives the same answers.
 func (row GroupPartition) newSyncAccount() *syncAccount {
 	source, isSourceKnown := logRange(row.SourcePartition())
 	target, isTargetKnown := logRange(row.TargetPartition())
@@ -199,8 +215,10 @@ func (row GroupPartition) newSyncAccount() *syncAccount {
 	return a
 }
 
-// isJump reports whether a step of a second pass leaves out source offsets below the one that the first pass had reached. While
-// the pass is still catching up, one transaction marker for each record is no sign of that.
+// isJump reports whether replication, after a rewind, left out source offsets between the two offset syncs of g.
+// reached is the source offset that it had reached before the rewind, and only gaps that begin below it count. If the
+// gap also ends at or below reached, up to one extra source offset per record is allowed, as it may be a transaction
+// marker.
 func isJump(g OffsetGap, reached int64) bool {
 	markers := g.After.Downstream - g.Before.Downstream
 	return g.Before.Upstream < reached && g.Size() > 0 && (g.After.Upstream > reached || g.Size() > markers)
@@ -220,7 +238,8 @@ func mayHaveSurplus(ps *snapshot.PartitionSyncs, source, target proof.Range) boo
 		target.End-ps.Newest.Downstream > source.End-ps.Newest.Upstream
 }
 
-// currentSyncs returns the offset syncs of the present topics that the snapshot has, in the order in which they were written.
+// currentSyncs returns a partition's offset syncs from the snapshot, in the order in which they were written. It omits
+// those that predate the recreation of the source or target topic.
 func currentSyncs(ps *snapshot.PartitionSyncs, ends ranges.LogEnds) []syncstore.Sync {
 	locator, _ := NewOffsetSyncLocator(ps)
 	if locator == nil {
@@ -237,7 +256,8 @@ func currentSyncs(ps *snapshot.PartitionSyncs, ends ranges.LogEnds) []syncstore.
 	return syncs
 }
 
-// describeLogs gives package account what a plan gives it. Settings that are unknown are left to the logs to show.
+// describeLogs describes the source and target partitions to package account, as the translate command does. An unknown
+// setting, such as cleanup.policy, counts as off; package account then has to infer its effect from the logs.
 func (row GroupPartition) describeLogs(source, target proof.Range, syncs []syncstore.Sync) account.Partitions {
 	f := row.Flow
 	policy := f.TopicSetting(f.Dst, row.TargetTopicName, "cleanup.policy").ValueOr(snapshot.ConfigEntry{})

@@ -34,10 +34,11 @@ var authorizers = []string{
 	"kafka.security.auth.SimpleAclAuthorizer",
 }
 
+// Authorizer evaluates a cluster's ACLs by the rules of Kafka's built-in authorizers.
 type Authorizer struct {
 	rules             []snapshot.Acl
 	allowIfNoACL      bool     // allow.everyone.if.no.acl.found
-	hidesAllowIfNoACL bool     // it is set, but brokers withhold its value
+	hidesAllowIfNoACL bool     // allow.everyone.if.no.acl.found is set, but the brokers withhold its value
 	superUsers        []string // super.users
 }
 
@@ -144,7 +145,8 @@ func (authorizer Authorizer) Authorize(principal string, r ACLOperation) aclVerd
 	return ACLDenied
 }
 
-// Grants reports whether an ACL allows the operation, on some host at least. Being a super user or finding no ACL does not count.
+// Grants reports whether an ACL allows the operation from at least one host. Unlike Authorize, it ignores super.users
+// and allow.everyone.if.no.acl.found.
 func (authorizer Authorizer) Grants(principal string, r ACLOperation) bool {
 	return Authorizer{rules: authorizer.rules}.Authorize(principal, r) != ACLDenied
 }

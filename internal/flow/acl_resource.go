@@ -6,8 +6,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// ByResource returns a function that gives an authorizer with only the ACLs that match an operation's resource. For that resource it
-// decides the same, without going through all ACLs of the cluster.
+// ByResource returns a function that narrows the authorizer to the ACLs that match an operation's resource. For that
+// resource, the narrowed authorizer makes the same decisions, but need not search all ACLs of the cluster.
 func (authorizer Authorizer) ByResource() func(ACLOperation) Authorizer {
 	byName := map[string][]snapshot.Acl{}
 	for _, a := range authorizer.rules {
@@ -34,13 +34,14 @@ func (authorizer Authorizer) ByResource() func(ACLOperation) Authorizer {
 
 func (authorizer Authorizer) ACLs() []snapshot.Acl { return authorizer.rules }
 
-// MayAllowEveryone reports whether no ACL at all matches the operation's resource, so that allow.everyone.if.no.acl.found decides, and the
-// brokers hide that setting's value.
+// MayAllowEveryone reports whether the operation may be allowed although no ACL grants it. That is the case if no ACL
+// matches its resource, so that allow.everyone.if.no.acl.found decides, and the brokers hide the value of that setting.
 func (authorizer Authorizer) MayAllowEveryone(r ACLOperation) bool {
 	return authorizer.hidesAllowIfNoACL && !slices.ContainsFunc(authorizer.rules, func(a snapshot.Acl) bool { return matchesResource(a, r) })
 }
 
-// DependsOnHost reports whether an ACL for one host keeps Authorize from deciding.
+// DependsOnHost reports whether the decision depends on the client's host, because a matching ACL applies to one host
+// only.
 func (authorizer Authorizer) DependsOnHost(principal string, r ACLOperation) bool {
 	return authorizer.Authorize(principal, r) == aclUndecided
 }

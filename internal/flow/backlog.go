@@ -12,7 +12,8 @@ type Backlog struct {
 	Records int64
 	// isUpperBound is set if Records may include offsets of compacted or aborted records. Otherwise there are at least that many.
 	isUpperBound bool
-	// OldestTime is the timestamp (ms) of the oldest of them. Its producer chose it, so the record may have arrived later.
+	// OldestTime is the timestamp (ms) of the oldest unreplicated record. The producer sets that timestamp, so the
+	// record may have reached the broker later.
 	OldestTime int64
 	// LastProgress is when (ms) the source connector last wrote an offset sync or stored an offset for the partition; 0 if it never did.
 	LastProgress int64
@@ -50,8 +51,9 @@ func (row GroupPartition) Backlog() (b Backlog, ok bool) {
 	return Backlog{Records: lag.Min, OldestTime: first.Time, LastProgress: progress}, true
 }
 
-// firstUnreplicated returns the first source record that is newer than every record on the target, or nil. If the offset syncs show that
-// record as replicated, timestamps are not kept or not in order, and prove nothing.
+// firstUnreplicated returns the first source record that is newer than every record on the target, or nil. It also
+// returns nil if the offset syncs show that this record was replicated. Timestamps are then either changed by
+// replication or out of order, and prove nothing.
 func (row GroupPartition) firstUnreplicated() *snapshot.RecordTime {
 	first := findPartition(row.Flow.FirstUnreplicated, row.Topic, row.Part, func(r *snapshot.RecordTime) (string, int32) { return r.Topic, r.Partition })
 	if first == nil {
@@ -63,10 +65,10 @@ func (row GroupPartition) firstUnreplicated() *snapshot.RecordTime {
 	return first
 }
 
-// MsToReplicate estimates how long the source connector needs for a number of records, from the time that the latest ones took it. ok is
-// false if the offset syncs do not show that.
+// MsToReplicate estimates how long the source connector needs to replicate a number of records. It derives the rate
+// from the timestamps of the newest offset syncs. ok is false if the offset syncs do not show a rate.
 func (row GroupPartition) MsToReplicate(records int64) (ms int64, ok bool) {
-	syncs := row.passOf(UnboundedOffset).syncs
+	syncs := row.passCovering(UnboundedOffset).syncs
 	if len(syncs) < 2 {
 		return 0, false
 	}

@@ -176,8 +176,8 @@ func (row GroupPartition) KnownBugInputs(x bugs.FlowFacts) bugs.FlowFacts {
 	if policy, st := row.Flow.TopicSetting(row.Flow.Src, row.Topic, "cleanup.policy").Get(); st == snapshot.Known {
 		x.Compacted = tristate.Of(strings.Contains(policy.Value, "compact"))
 	}
-	x.PassesFilters = factToAnswer(row.PassesCheckpointFilters())
-	x.Committed, x.TargetCommitted = valueOf(row.SourceOffset()), valueOf(row.TargetOffset())
+	x.PassesFilters = factToTristate(row.PassesCheckpointFilters())
+	x.Committed, x.TargetCommitted = asBugFact(row.SourceOffset()), asBugFact(row.TargetOffset())
 	c := row.Checkpoint()
 	x.Checkpoint = mapFact(c, func(c snapshot.Checkpoint) bugs.OffsetPair {
 		return bugs.OffsetPair{Upstream: c.Upstream, Downstream: c.Downstream}
@@ -187,13 +187,13 @@ func (row GroupPartition) KnownBugInputs(x bugs.FlowFacts) bugs.FlowFacts {
 		x.NewestSync = bugs.Known(bugs.OffsetPair{Upstream: p.Newest.Upstream, Downstream: p.Newest.Downstream})
 		x.SyncCount, x.SyncsRewound = bugs.Known(p.Count), tristate.Of(p.Rewinds > 0)
 		if u, st := row.SourceOffset().Get(); st == snapshot.Known {
-			x.GreedyTranslation = translationValue(newTranslator(mm2.Gen341, p.GreedySlots).translate(u))
-			x.TwoPointerTranslation = translationValue(newTranslator(mm2.Gen371, p.TwoPointerSlots).translate(u))
+			x.GreedyTranslation = translationAsBugFact(newTranslator(mm2.Gen341, p.GreedySlots).translate(u))
+			x.TwoPointerTranslation = translationAsBugFact(newTranslator(mm2.Gen371, p.TwoPointerSlots).translate(u))
 		}
 	} else if ps.Absent() {
 		x.NewestSync, x.SyncCount = bugs.Absent[bugs.OffsetPair](), bugs.Known(int64(0))
 	}
-	x.SourceEnd, x.TargetEnd = valueOf(logEnd(row.SourcePartition())), valueOf(logEnd(row.TargetPartition()))
+	x.SourceEnd, x.TargetEnd = asBugFact(logEnd(row.SourcePartition())), asBugFact(logEnd(row.TargetPartition()))
 	if g, st := row.TargetGroup().Get(); st == snapshot.Known && g.State.ValueOr("").Active() {
 		x.RanOnTarget = tristate.Yes
 	}
@@ -238,7 +238,7 @@ func (row GroupPartition) addChangeFacts(x *bugs.FlowFacts) {
 	}
 }
 
-func translationValue(a SimulatedTranslation) bugs.Fact[int64] {
+func translationAsBugFact(a SimulatedTranslation) bugs.Fact[int64] {
 	switch {
 	case !a.Known:
 		return bugs.Fact[int64]{}
@@ -252,7 +252,7 @@ func logEnd(p snapshot.Fact[snapshot.Partition]) snapshot.Fact[int64] {
 	return p.ValueOr(snapshot.Partition{}).End
 }
 
-func valueOf[T any](f snapshot.Fact[T]) bugs.Fact[T] {
+func asBugFact[T any](f snapshot.Fact[T]) bugs.Fact[T] {
 	return mapFact(f, func(v T) T { return v })
 }
 
@@ -267,7 +267,7 @@ func mapFact[T, U any](f snapshot.Fact[T], to func(T) U) bugs.Fact[U] {
 	return bugs.Fact[U]{}
 }
 
-func factToAnswer(f snapshot.Fact[bool]) tristate.Value {
+func factToTristate(f snapshot.Fact[bool]) tristate.Value {
 	v, st := f.Get()
 	if st != snapshot.Known {
 		return tristate.Unknown

@@ -49,12 +49,15 @@ func (f *Flow) hasSyncedAnyGroup() bool {
 // MaxTransientStateMs is how long, in ms, a transient state may last, such as MirrorMaker 2 starting or a coordinator loading.
 const MaxTransientStateMs = 60_000
 
+// SnapshotsRuleOutTransientState reports whether the two snapshots are so far apart that a state seen in both is not
+// transient.
 func (f *Flow) SnapshotsRuleOutTransientState() bool {
 	return f.MsSincePreviousSnapshot() >= MaxTransientStateMs
 }
 
-// WritesCheckpointsSince reports whether a checkpoint task is at work although its connector was recorded as missing or without tasks at
-// the given time (Unix ms, or 0 if unknown). Another Connect cluster may be running it.
+// WritesCheckpointsSince reports whether checkpoints were written after the given time (Unix ms) and are still being
+// written. If at is 0, it uses the time of the previous snapshot. Checkpoints can appear although the checkpoint
+// connector was seen to be missing or without tasks, because another Connect cluster may be running it.
 func (f *Flow) WritesCheckpointsSince(at int64) bool {
 	last := f.CheckpointTopicSummary().ValueOr(snapshot.CheckpointSummary{}).LastRecordTime
 	if at == 0 && f.InPreviousSnapshot() != nil {

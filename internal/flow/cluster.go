@@ -47,12 +47,12 @@ func (c *Cluster) withRole(r role, model *Model, alias string) *Cluster {
 }
 
 func (c *Cluster) CommittedOffset(group, topic string, part int32) snapshot.Fact[snapshot.CommittedOffset] {
-	return deref(c.committed(c.groupByID[group], topic, part))
+	return deref(c.lookupCommit(c.groupByID[group], topic, part))
 }
 
-func (c *Cluster) committed(g *snapshot.Group, topic string, part int32) snapshot.Fact[*snapshot.CommittedOffset] {
+func (c *Cluster) lookupCommit(g *snapshot.Group, topic string, part int32) snapshot.Fact[*snapshot.CommittedOffset] {
 	if g == nil {
-		return missingFrom[*snapshot.CommittedOffset](c.groups, c.GroupsComplete)
+		return absentIfListComplete[*snapshot.CommittedOffset](c.groups, c.GroupsComplete)
 	}
 	switch o := findCommit(g, topic, part); {
 	case o != nil:
@@ -99,12 +99,14 @@ func effectiveGroup(g *snapshot.Group) snapshot.Fact[snapshot.Group] {
 	return snapshot.AbsentFact[snapshot.Group]()
 }
 
+// IsDeadGroupWithoutOffsets reports whether a listed group does not really exist: it is Dead or absent, and has no
+// committed offsets.
 func IsDeadGroupWithoutOffsets(g *snapshot.Group) bool {
 	return len(g.Offsets.ValueOr(nil)) == 0 && effectiveGroup(g).Absent()
 }
 
-// missingFrom returns the result for a topic or group that is not in list: absent if the list is complete, unknown otherwise.
-func missingFrom[T, L any](list snapshot.Fact[L], complete snapshot.Fact[bool]) snapshot.Fact[T] {
+// absentIfListComplete returns the result for a topic or group that is not in list: absent if the list is complete, unknown otherwise.
+func absentIfListComplete[T, L any](list snapshot.Fact[L], complete snapshot.Fact[bool]) snapshot.Fact[T] {
 	if !list.Known() {
 		return snapshot.UnknownFact[T](list.Reason())
 	}
@@ -126,7 +128,7 @@ func (c *Cluster) findTopic(topic string) snapshot.Fact[*snapshot.Topic] {
 	case t == nil && slices.Contains(c.AbsentTopics, topic):
 		return snapshot.AbsentFact[*snapshot.Topic]()
 	case t == nil:
-		return missingFrom[*snapshot.Topic](c.snapshotCluster.Topics, c.TopicsComplete)
+		return absentIfListComplete[*snapshot.Topic](c.snapshotCluster.Topics, c.TopicsComplete)
 	case t.UnknownReason != nil && len(t.Partitions) == 0:
 		return snapshot.UnknownFact[*snapshot.Topic](t.UnknownReason)
 	}
@@ -170,7 +172,7 @@ func LookupGroup(c *Cluster, id string) snapshot.Fact[snapshot.Group] {
 func (c *Cluster) findGroup(id string) snapshot.Fact[snapshot.Group] {
 	g := c.groupByID[id]
 	if g == nil {
-		return missingFrom[snapshot.Group](c.groups, c.GroupsComplete)
+		return absentIfListComplete[snapshot.Group](c.groups, c.GroupsComplete)
 	}
 	return effectiveGroup(g)
 }

@@ -32,9 +32,9 @@ func (b *OffsetBounds) applyRecordComparison(c *snapshot.RecordComparison, end i
 	if c == nil || c.TargetOffset == nil || c.SourceOffset != b.sourceOffset {
 		return
 	}
-	why := basis{what: "the records of both clusters"}
+	why := boundEvidence{what: "the records of both clusters"}
 	if c.AssumptionsText != "" {
-		why = basis{what: "the records of both clusters, if " + c.AssumptionsText}
+		why = boundEvidence{what: "the records of both clusters, if " + c.AssumptionsText}
 	}
 	at := min(*c.TargetOffset, end)
 	b.comparedImpacts = c.Impacts

@@ -9,8 +9,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-// ReplicatesOnlyRecords reports whether the flow has a source connector and has never had a checkpoint connector. One that ran on any
-// worker would have created the checkpoints topic on the target.
+// ReplicatesOnlyRecords reports whether the flow has a source connector and has never had a checkpoint connector. A
+// checkpoint connector that had run on any worker would have created the checkpoints topic on the target.
 func (f *Flow) ReplicatesOnlyRecords() bool {
 	running := f.Settings().Running
 	if running == nil || len(running.Source) == 0 || len(running.Checkpoint) > 0 {
@@ -31,9 +31,12 @@ func (f *Flow) IsBeingEnabled() bool {
 	return f.Tasks().Known() && !isRunning || f.ConnectorJustStarted(SourceConnectorClass)
 }
 
-// replicationStart returns the offsets on both clusters at which the source connector began, if the target had records by then. A task
-// emits an offset sync for the first record that it replicates; until then, its stored offset is the one that it was given. A recreated
-// offset-syncs topic looks like a later start.
+// replicationStart returns the source and target offsets at which the source connector began to replicate the
+// partition. ok is false unless the target partition already had records at that time.
+//
+// A task emits an offset sync for the first record that it replicates, so the oldest offset sync marks the start.
+// Without any offset sync, the connector's stored offset is still the start offset that it was given. If the
+// offset-syncs topic was recreated, the result is later than the real start.
 func (row GroupPartition) replicationStart() (start syncstore.Sync, ok bool) {
 	f := row.Flow
 	all, state := f.Syncs().Get()
@@ -48,9 +51,13 @@ func (row GroupPartition) replicationStart() (start syncstore.Sync, ok bool) {
 	return syncstore.Sync{Upstream: stored.Offset + 1, Downstream: end}, state == snapshot.Known && end > 0
 }
 
-// checkRecordsBeforeStart judges the unconsumed records that precede replicationStart. The target may have them already, as in a failback,
-// or lack them. why is empty if there are none, or if the target has room for them all after the group's exact offset. missing is set
-// only if neither compaction nor transactions explain the shortfall.
+// checkRecordsBeforeStart checks the source records that the group has yet to consume, but that lie before the offset
+// at which replication began (see replicationStart). The target may already have them, as in a failback, or it may lack
+// them.
+//
+// why describes the problem. It is empty if there are no such records, or if the target has enough offsets for all of
+// them after the group's exactly translated offset. missing is set only if the target has too few offsets, and
+// compaction, transactions and transforms cannot explain that.
 func (row GroupPartition) checkRecordsBeforeStart(b *OffsetBounds) (missing *finding.CountRange, why string) {
 	f := row.Flow
 	from := max(b.sourceOffset, row.SourcePartition().ValueOr(snapshot.Partition{}).Start.ValueOr(0))
@@ -91,8 +98,9 @@ func (row GroupPartition) MissingBeforeStart() (start int64, yes bool) {
 	return first.Upstream, missing != nil
 }
 
-// hasConsumedAll reports whether the group is at the source's log end offset. Then no offset within the target's log can skip a record,
-// because the source's log end is read after the target's. Pasted output has no such order.
+// hasConsumedAll reports whether the group is at the source's log end offset. No offset within the target's log can
+// then skip a record, because mm2doctor reads the source's log end offset after the target's. It returns false for
+// pasted CLI output, which may have been taken in any order.
 func (row GroupPartition) hasConsumedAll(sourceOffset int64) bool {
 	end, state := row.SourcePartition().ValueOr(snapshot.Partition{}).End.Get()
 	return state == snapshot.Known && sourceOffset == end && !row.Flow.Model.IsFromPaste()

@@ -20,7 +20,8 @@ type FailoverPrediction struct {
 	MissingField  string
 	// DuplicatesAfterSync is the number of duplicates after the next group offset sync. It equals Duplicates if no commit is pending.
 	DuplicatesAfterSync *finding.CountRange
-	// Obstacle is set if a plan would not accept the group's offset on the target, or the one that MirrorMaker 2 commits next.
+	// Obstacle is set if unconsumed records may lie below the group's offset on the target, or below the offset that
+	// MirrorMaker 2 commits next.
 	Obstacle *Obstacle
 }
 
@@ -70,7 +71,7 @@ func (row GroupPartition) failover() FailoverPrediction {
 		return unknownFailover("committed.source", &snapshot.UnknownReason{Code: "undetermined", Cluster: row.Flow.Source, Why: why})
 	}
 	if sourceOffset > end && out.Skipped.IsZeroCount() {
-		out.Skipped = nil // the source has lost records, and may have newer ones below the commit
+		out.Skipped = nil // the source has lost records, and may since have written new ones below the committed offset
 	}
 	return out
 }
@@ -114,7 +115,7 @@ func (row GroupPartition) checkTargetOffset(sourceOffset int64, target snapshot.
 	f := row.Flow
 	end, start := target.End.ValueOr(0), target.Start.ValueOr(0)
 	bounds := row.OffsetBounds(sourceOffset)
-	deletedOnTarget := bounds.provenHigh < start && bounds.dense && row.sourceRetains(sourceOffset)
+	deletedOnTarget := bounds.provenHigh < start && bounds.dense && row.sourceStillHasOffset(sourceOffset)
 	waiting := row.ReplicationLag()
 	t := row.TargetOffset()
 	targetOffset, st := t.Get()
@@ -207,18 +208,20 @@ func (row GroupPartition) checkTargetOffset(sourceOffset int64, target snapshot.
 	return out
 }
 
-// addAssessment adds what lies below the target offset to a prediction that so far rests on the offset's bounds.
-func (row GroupPartition) addAssessment(out *FailoverPrediction, a assessment) {
+// addAssessment adds the unconsumed records that lie below the target offset to a prediction that so far is based only
+// on the OffsetBounds.
+func (row GroupPartition) addAssessment(out *FailoverPrediction, a offsetAssessment) {
 	out.AssumesRepeats = a.assumesRepeats
 	o := a.obstacle
 	if o == nil || out.Skipped.Min > 0 && (o.IsPending || o.Skipped.Min == 0) {
-		return // the bounds have the graver finding
+		return // the bounds already prove that records are skipped now, which is worse
 	}
 	out.Obstacle, out.Why = o, row.DescribeObstacle(o)
 	out.Skipped = finding.CountBetween(max(out.Skipped.Min, o.Skipped.Min), max(*out.Skipped.Max, *o.Skipped.Max))
 }
 
-// IsRaisedPastObstacle reports whether group offset sync, if it is enabled, would undo a rewind to the obstacle's safe offset.
+// IsRaisedPastObstacle reports whether the offset that MirrorMaker 2 would commit next is above Obstacle.Safe. If group
+// offset sync is enabled, it would then undo a rewind of the group to that safe offset.
 func (row GroupPartition) IsRaisedPastObstacle() bool {
 	o := row.PredictFailover().Obstacle
 	return o != nil && row.pendingCommit(row.SourceOffset().ValueOr(-1)) > o.Safe
@@ -230,7 +233,7 @@ func (row GroupPartition) syncsPredateSourceTopic() bool {
 	return syncs != nil && syncs.Newest.Upstream >= row.SourcePartition().ValueOr(snapshot.Partition{}).End.ValueOr(UnboundedOffset)
 }
 
-func (row GroupPartition) sourceRetains(sourceOffset int64) bool {
+func (row GroupPartition) sourceStillHasOffset(sourceOffset int64) bool {
 	return row.SourcePartition().ValueOr(snapshot.Partition{}).Start.ValueOr(UnboundedOffset) <= sourceOffset
 }
 
@@ -246,8 +249,8 @@ func (row GroupPartition) pendingCommit(sourceOffset int64) int64 {
 	return at
 }
 
-// isLeftUncommitted reports whether nothing commits the group's offset on the target: group offset sync is disabled, and two snapshots
-// show that no other writer, such as follow, moves the offset.
+// isLeftUncommitted reports whether nothing updates the group's offset on the target: group offset sync is disabled,
+// and the offset is the same in two snapshots, so no other writer (such as mm2doctor follow) changes it either.
 func (row GroupPartition) isLeftUncommitted(targetOffset int64) bool {
 	if row.Flow.IsGroupOffsetSyncOn() != tristate.No {
 		return false
@@ -347,7 +350,8 @@ var factLabels = map[string]string{
 	"targetTopic":      "target topic",
 }
 
-// FactLabel returns the words for such a key, or the key if that is a word itself.
+// FactLabel returns the name that messages use for the value with the given JSON key. A key without a label is returned
+// as is.
 func FactLabel(key string) string { return cmp.Or(factLabels[key], key) }
 
 func unknownFailover(missing string, reason *snapshot.UnknownReason) FailoverPrediction {

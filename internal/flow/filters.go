@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
+// FilterDecision says whether a topic or group name passes a connector's include and exclude lists, and why.
 type FilterDecision struct {
 	Known    bool
 	Passes   bool
@@ -151,7 +152,8 @@ func (f *Flow) applyOlderDefaultExclude(topic string, d FilterDecision) FilterDe
 	return d
 }
 
-// olderDefaultExclusion returns the zero value unless the topic is missing on the target and the default up to 3.9 excludes it.
+// olderDefaultExclusion returns an "excluded" decision if the topic is missing on the target, and matches the default
+// that topics.exclude had up to 3.9. Otherwise it returns the zero value.
 func (f *Flow) olderDefaultExclusion(topic string) (d FilterDecision) {
 	exc, st := f.Settings().Get(CheckpointConnectorClass, mm2.KeyTopicsExclude).Get()
 	if st != snapshot.Known || !exc.Default || f.Dst.Topic(f.TargetTopicName(topic)) != nil {
@@ -176,11 +178,11 @@ func AlmostMatchesFilter(list, name string) bool {
 			continue
 		}
 		p = strings.TrimSuffix(p, "*") // "bill*" was probably meant as a glob
-		if strings.EqualFold(p, name) || len(p) > 2 && strings.HasPrefix(name, p) && isPlain(p) {
+		if strings.EqualFold(p, name) || len(p) > 2 && strings.HasPrefix(name, p) && hasNoRegexSyntax(p) {
 			return true
 		}
 	}
 	return false
 }
 
-func isPlain(p string) bool { return !strings.ContainsAny(p, `*+?()[]{}|^$\`) }
+func hasNoRegexSyntax(p string) bool { return !strings.ContainsAny(p, `*+?()[]{}|^$\`) }

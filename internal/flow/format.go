@@ -16,6 +16,7 @@ func FormatTimeAgo(now, at int64) string {
 	return finding.FormatAge(now-at) + " ago"
 }
 
+// JoinTruncated joins the first n names with commas and counts the rest, as in "a, b and 3 more".
 func JoinTruncated(names []string, n int) string {
 	if len(names) <= n {
 		return strings.Join(names, ", ")

@@ -103,6 +103,8 @@ type reportedVersion struct {
 	reporter string // who reported the version, such as "the Connect worker at URL"
 }
 
+// ReportedVersions returns every MirrorMaker 2 version that the user, a worker or the log has reported, most trusted
+// first.
 func (f *Flow) ReportedVersions() []reportedVersion {
 	var out []reportedVersion
 	if s := f.Model.Snap.MM2Version; s != "" {

@@ -55,8 +55,9 @@ func (model *Model) FormatCheckpoint(c snapshot.Checkpoint) string {
 	return fmt.Sprintf("%s, written %s ago", finding.FormatOffsetPair(c.Upstream, c.Downstream), finding.FormatAge(model.SnapshotEndMs-c.Time))
 }
 
-// UntouchedOnTargetSince returns since when (Unix ms) the group has had no members on the target, and its offset for this partition has
-// not been committed. known is false unless __consumer_offsets shows that, and if the offset has expired or was deleted.
+// UntouchedOnTargetSince returns the time (Unix ms) since which the group has had no members on the target and no
+// commit there for this partition. known is false if __consumer_offsets does not show that time, or if the offset has
+// expired or was deleted.
 func (row GroupPartition) UntouchedOnTargetSince() (since int64, known bool) {
 	group := row.TargetGroup().ValueOr(snapshot.Group{})
 	removed, state := group.RemovedOffsets.Get()

@@ -44,7 +44,8 @@ func (f *Flow) CannotDescribeGroupType(t kafka.GroupType) tristate.Value {
 	return tristate.Unknown
 }
 
-// IsStreamsApplication reports whether its commits or members show that a source group is a Kafka Streams application.
+// IsStreamsApplication reports whether a source group is a Kafka Streams application, judging by its committed offsets
+// and its members' client IDs.
 func (f *Flow) IsStreamsApplication(id string) bool {
 	group := f.Src.Group(id)
 	if group == nil {

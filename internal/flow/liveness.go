@@ -10,7 +10,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// A killed MirrorMaker 2 process leaves RUNNING in its status topic, so only recent writes prove that it is running.
+// liveness says whether MirrorMaker 2 is running. A killed process leaves RUNNING in its status topic, so only recent
+// writes prove that it is running.
 
 type liveness int
 
@@ -84,7 +85,7 @@ func (f *Flow) HeartbeatAgeAndIntervalMs() (elapsed, interval int64, ok bool) {
 	if on, _, told := f.BoolSetting(HeartbeatConnectorClass, mm2.KeyEmitHeartbeatsEnabled); st != snapshot.Known || f.RunsOnConnect() || told && !on {
 		return 0, interval, false
 	}
-	elapsed = f.Model.SnapshotStartMs - max(beat, f.newestStart()) // count from MirrorMaker 2's last start if it has sent no heartbeat since
+	elapsed = f.Model.SnapshotStartMs - max(beat, f.lastStartTime()) // count from MirrorMaker 2's last start if it has sent no heartbeat since
 	if f.InPreviousSnapshot() == nil {
 		return elapsed, interval, true
 	}
@@ -99,8 +100,8 @@ func (f *Flow) HeartbeatAgeAndIntervalMs() (elapsed, interval int64, ok bool) {
 	return elapsed, interval, true
 }
 
-// newestStart returns when any connector or task last entered RUNNING, in Unix ms, or 0 if unknown.
-func (f *Flow) newestStart() (at int64) {
+// lastStartTime returns when any connector or task last entered RUNNING, in Unix ms, or 0 if unknown.
+func (f *Flow) lastStartTime() (at int64) {
 	for _, t := range f.Tasks().ValueOr(nil) {
 		if t.State == "RUNNING" {
 			at = max(at, t.Time)
@@ -131,7 +132,7 @@ func (f *Flow) heartbeatStalled(interval int64) bool {
 	}
 	before, st := f.InPreviousSnapshot().LastHeartbeatTime().Get()
 	// Right after MirrorMaker 2 starts, its first heartbeat is not due yet.
-	began := before >= f.newestStart() || f.InPreviousSnapshot().Model.SnapshotStartMs-f.newestStart() >= suspectAfterMs
+	began := before >= f.lastStartTime() || f.InPreviousSnapshot().Model.SnapshotStartMs-f.lastStartTime() >= suspectAfterMs
 	return st == snapshot.Known && before == f.LastHeartbeatTime().ValueOr(0) && began
 }
 
@@ -259,6 +260,7 @@ func (f *Flow) ConnectorDownReason(name string) string {
 	return why
 }
 
+// PausedOrStoppedState returns "PAUSED" or "STOPPED" if the named connector is in that state, and otherwise "".
 func (f *Flow) PausedOrStoppedState(name string) string {
 	state, _ := f.connectorDown(name)
 	return state
@@ -271,7 +273,7 @@ func (f *Flow) connectorDown(name string) (atRest, why string) {
 	ts, st := f.Tasks().Get()
 	e, asked := f.strimziPauses(name)
 	if st != snapshot.Known {
-		if asked && !f.stillWrites(name) {
+		if asked && !f.wroteRecently(name) {
 			state := strings.ToUpper(e.Value)
 			return state, fmt.Sprintf("the resource sets the connector to %s (%s)", state, ConfigOrigin(e))
 		}
@@ -310,8 +312,8 @@ type RecheckRequest struct {
 // keyState is a pseudo-setting for the connector state requested in a Strimzi resource (state, or pause up to v1beta2).
 const keyState = "state"
 
-// strimziPauses reports whether the Strimzi resource pauses or stops the connector. With Kafka before 3.5 the operator is older than 0.38,
-// and supports only the pause field, not state.
+// strimziPauses reports whether the Strimzi resource pauses or stops the connector. Kafka before 3.5 implies an
+// operator older than 0.38, which supports only the pause field and not the state field.
 func (f *Flow) strimziPauses(connector string) (snapshot.ConfigEntry, bool) {
 	if f.Mode != mm2.ModeStrimzi {
 		return snapshot.ConfigEntry{}, false
@@ -328,9 +330,9 @@ func (f *Flow) strimziPauses(connector string) (snapshot.ConfigEntry, bool) {
 	return *e, true
 }
 
-// stillWrites reports whether the connector recently wrote an offset sync or checkpoint. If so, a Strimzi resource that pauses the
+// wroteRecently reports whether the connector recently wrote an offset sync or checkpoint. If so, a Strimzi resource that pauses the
 // connector cannot be the one that is deployed.
-func (f *Flow) stillWrites(connector string) bool {
+func (f *Flow) wroteRecently(connector string) bool {
 	var last int64
 	if connector == SourceConnectorClass {
 		f.markRead(finding.SyncsTopic)

@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-// Model indexes a snapshot for the diagnostic checks. It also records which kinds of data (finding.FactSet) are read, so that a test can
+// Model indexes a snapshot for the diagnostic checks. It also records which kinds of data (finding.FactKindSet) are read, so that a test can
 // verify that each check reads only what it declares.
 type Model struct {
 	Snap            *snapshot.Snapshot
@@ -40,7 +40,7 @@ type Flow struct {
 	emissionRules      lazy[[]mm2.SyncEmissionRule]
 	emitBudget         lazy[int64]
 	commitBudget       lazy[int64]
-	upstreams          map[string]upstream // source topic by target topic name
+	upstreams          map[string]sourceTopicName // source topic by target topic name
 	naming             *mm2.Policy
 	generations        PossibleReleases
 	earlier            *Flow
@@ -116,6 +116,6 @@ func (model *Model) newFlow(f *snapshot.Flow, src, dst *Cluster) *Flow {
 	fv.filters = newFilters()
 	fv.generations = inferPossibleReleases(fv)
 	fv.naming = new(f.ReplicationPolicy(fv.generations.Version))
-	fv.upstreams = map[string]upstream{}
+	fv.upstreams = map[string]sourceTopicName{}
 	return fv
 }

@@ -7,8 +7,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-// HasMoved reports whether the group has left the source and continued this partition on the target. Its target offset is then its own
-// progress, and is no translation of its source offset.
+// HasMoved reports whether the group has left the source and continued to consume this partition on the target. Its
+// offset on the target then reflects its own progress there, and is not a translation of its source offset.
 func (row GroupPartition) HasMoved() bool {
 	if !row.ActiveOnTarget() && !row.WasConsumedOnTarget() {
 		return false
@@ -26,8 +26,9 @@ func (row GroupPartition) HasMoved() bool {
 	return row.consumedAfterLastCheckpoint()
 }
 
-// MayHaveMoved reports whether a group looks as if it had moved and stopped, but nothing shows on which cluster it consumed last. That takes
-// the time of its commit on the target, and a release that writes a checkpoint only when it changes (3.4.1 and newer).
+// MayHaveMoved reports whether the group may have moved to the target and then stopped, while nothing shows on which
+// cluster it consumed last. To decide that, mm2doctor needs the time of the group's commit on the target, and a release
+// that writes a checkpoint only when it changes (3.4.1 and later).
 func (row GroupPartition) MayHaveMoved() bool {
 	if row.ActiveOnTarget() || !row.HasRunOnTarget() || !row.IsIdleOnSource() || row.HasMoved() {
 		return false
@@ -45,8 +46,9 @@ func (row GroupPartition) MayHaveMoved() bool {
 	return repeatsCheckpoints || row.TargetCommit().ValueOr(snapshot.CommittedOffset{}).Time == 0
 }
 
-// mayHaveFailedBack reports whether the target offset may be the group's own progress in a flow that brings records back. No checkpoint
-// can show that, because such a flow syncs no group offsets; nor can a leader epoch, which Kafka Streams does not commit.
+// mayHaveFailedBack reports whether this flow may be the failback direction, and the target offset the group's own
+// progress after failing back. The usual evidence is not available there: such a flow does not sync group offsets, so
+// checkpoints show nothing, and Kafka Streams commits no leader epoch.
 func (row GroupPartition) mayHaveFailedBack() bool {
 	if row.Flow.IsGroupOffsetSyncOn() != tristate.No || row.Flow.ReverseFlow() == nil || !row.SourceOffset().Known() {
 		return false
@@ -61,8 +63,9 @@ func (row GroupPartition) HasRunOnTarget() bool {
 	return row.TargetGroup().ValueOr(snapshot.Group{}).ProtocolType != ""
 }
 
-// groupsBlockingCommit returns the groups that have members on the target but are behind their translated offset in some partition. They
-// did not take over from where the source left off.
+// groupsBlockingCommit returns the groups that have members on the target but are behind their translated offset in
+// some partition. Such a group did not resume where it left off on the source, and its members keep MirrorMaker 2 from
+// committing the translated offset.
 func groupsBlockingCommit(f *Flow) map[string]bool {
 	blocking := map[string]bool{}
 	for _, row := range f.GroupPartitions {
@@ -76,8 +79,9 @@ func groupsBlockingCommit(f *Flow) map[string]bool {
 	return blocking
 }
 
-// WasConsumedOnTarget reports whether a member of the group committed its offset on the target. A leader epoch alone does not show that,
-// because a tool can commit one too; but a tool commits only while the group is empty, and gives it no protocol type.
+// WasConsumedOnTarget reports whether a member of the group committed its offset on the target. A leader epoch in the
+// commit is not enough, because an admin tool can commit one too. However, a tool can commit only while the group is
+// empty, and its commit does not give the group a protocol type.
 func (row GroupPartition) WasConsumedOnTarget() bool {
 	stored, state := row.TargetCommit().Get()
 	if state != snapshot.Known || !committedByConsumer(stored) {
@@ -88,8 +92,9 @@ func (row GroupPartition) WasConsumedOnTarget() bool {
 	return group.ProtocolType != "" && !committedWhileEmpty
 }
 
-// MayBeTranslatedByTool reports whether the target offset looks like one that follow or translate commits: it has no leader epoch, and
-// is not above the translation of the source offset. Such offsets move between checkpoints although nobody consumes on the target.
+// MayBeTranslatedByTool reports whether the target offset looks like one that mm2doctor's follow or translate command
+// committed: it has no leader epoch, and is not above the translation of the source offset. Such offsets change between
+// checkpoints although nobody consumes on the target.
 func (row GroupPartition) MayBeTranslatedByTool() bool {
 	stored, state := row.TargetCommit().Get()
 	if state != snapshot.Known || committedByConsumer(stored) || !row.SourceOffset().Known() {
@@ -98,7 +103,9 @@ func (row GroupPartition) MayBeTranslatedByTool() bool {
 	bounds := row.OffsetBounds(row.SourceOffset().ValueOr(0))
 	highest := bounds.High
 	for _, sync := range slices.Backward(bounds.syncs) {
-		if sync.Upstream <= bounds.sourceOffset && !row.Flow.MayUseExactlyOnce() { // after it, the target gains at most what the source does
+		// After this offset sync, the target gains at most as many offsets as the source, unless exactly-once adds
+		// transaction markers.
+		if sync.Upstream <= bounds.sourceOffset && !row.Flow.MayUseExactlyOnce() {
 			highest = min(highest, sync.Downstream+bounds.sourceOffset-sync.Upstream)
 			break
 		}

@@ -28,6 +28,7 @@ func (f *Flow) TargetTopicName(topic string) string {
 	return cmp.Or(name, topic)
 }
 
+// SourceTopicOf returns the source topic name for a target topic, and false if this flow does not produce such a name.
 func (f *Flow) SourceTopicOf(topic string) (string, bool) {
 	release := f.PossibleReleases().Version
 	u, asked := f.upstreams[topic]
@@ -40,7 +41,8 @@ func (f *Flow) SourceTopicOf(topic string) (string, bool) {
 	return u.topic, u.isReplicated
 }
 
-type upstream struct {
+// sourceTopicName is a cached result of Flow.SourceTopicOf.
+type sourceTopicName struct {
 	topic        string
 	isReplicated bool
 }
@@ -70,7 +72,7 @@ func CompilePatterns(texts []string) ([]NamePattern, []finding.NotChecked) {
 	var bad []finding.NotChecked
 	for _, t := range texts {
 		if IsLiteralPattern(t) || !strings.HasPrefix(t, "/") {
-			out = append(out, NamePattern{t, func(s string) bool { return s == t || glob(t, s) }})
+			out = append(out, NamePattern{t, func(s string) bool { return s == t || matchesGlob(t, s) }})
 			continue
 		}
 		re, err := javaregex.Compile(t[1 : len(t)-1])
@@ -132,6 +134,7 @@ func (f *Flow) ConnectorJustStarted(connector string) bool {
 	return st == snapshot.Known && s.FirstRecordTime > 0 && f.Model.SnapshotEndMs-s.FirstRecordTime < StartupGraceMs
 }
 
+// TaskStateEvidence returns the states of a connector and its tasks, as evidence for a finding.
 func (f *Flow) TaskStateEvidence(connector string) finding.NamedValues {
 	ts, _ := f.Tasks().Get()
 	var o finding.NamedValues
@@ -216,6 +219,8 @@ type InternalTopic struct {
 	Name    string
 }
 
+// OffsetTranslationTopics returns the internal topics that offset translation depends on: offset syncs, checkpoints,
+// and __consumer_offsets of both clusters.
 func (f *Flow) OffsetTranslationTopics() []InternalTopic {
 	return []InternalTopic{{f.OffsetSyncsCluster(), f.SyncsTopic}, {f.Dst, f.CheckpointsTopic}, {f.Src, ConsumerOffsetsTopic}, {f.Dst, ConsumerOffsetsTopic}}
 }

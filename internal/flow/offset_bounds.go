@@ -22,7 +22,7 @@ const DefaultMaxDuplicates = 1000
 // and is narrowed by interpolation, the group's checkpoint and any compared records.
 type OffsetBounds struct {
 	Low, High int64
-	basis     basis
+	basis     boundEvidence
 	// provenHigh is the upper bound without interpolation. Use it, not High, to report skipped records: interpolation is wrong
 	// if an offset gap on the source and duplicates on the target cancel out.
 	provenHigh      int64
@@ -35,8 +35,9 @@ type OffsetBounds struct {
 	comparedImpacts []snapshot.ResumeImpact
 }
 
-// basis is the evidence for OffsetBounds.Low, such as an offset sync or a checkpoint. To save work, only DescribeEvidence formats it.
-type basis struct {
+// boundEvidence is the evidence for OffsetBounds.Low, such as an offset sync or a checkpoint. To save work, only
+// DescribeEvidence formats it.
+type boundEvidence struct {
 	what string
 	at   *syncstore.Sync // set only if the evidence is an offset sync or a checkpoint
 }
@@ -59,9 +60,9 @@ func (b *OffsetBounds) String() string {
 // OffsetBounds returns the range that contains the correct target offset for sourceOffset.
 func (row GroupPartition) OffsetBounds(sourceOffset int64) *OffsetBounds {
 	target := row.TargetPartition().ValueOr(snapshot.Partition{})
-	end, pass := target.End.ValueOr(UnboundedOffset), row.passOf(sourceOffset)
+	end, pass := target.End.ValueOr(UnboundedOffset), row.passCovering(sourceOffset)
 	b := &OffsetBounds{High: end, sourceOffset: sourceOffset, syncs: pass.syncs, logStart: target.Start.ValueOr(0),
-		dense: row.targetOffsetsAreDense(), repeats: row.repeats()}
+		dense: row.targetOffsetsAreDense(), repeats: row.duplicateStats()}
 	row.boundBySyncs(b, pass)
 	b.provenHigh = b.High
 	if ps := row.SyncSummary().ValueOr(nil); ps != nil && ps.LastRewind != nil && isSourceReread(ps.LastRewind) && sourceOffset < ps.LastRewind.After.Upstream {
@@ -71,8 +72,8 @@ func (row GroupPartition) OffsetBounds(sourceOffset int64) *OffsetBounds {
 	if b.dense {
 		row.narrowByInterpolation(b)
 	}
-	if c, ok := row.provenCheckpoint(sourceOffset); ok {
-		b.raiseLow(c.Downstream, basis{"checkpoint", &syncstore.Sync{Upstream: c.Upstream, Downstream: c.Downstream}})
+	if c, ok := row.safeCheckpoint(sourceOffset); ok {
+		b.raiseLow(c.Downstream, boundEvidence{"checkpoint", &syncstore.Sync{Upstream: c.Upstream, Downstream: c.Downstream}})
 	}
 	b.Low = min(b.Low, b.High)
 	b.applyRecordComparison(row.RecordComparison(), end)
@@ -82,24 +83,24 @@ func (row GroupPartition) OffsetBounds(sourceOffset int64) *OffsetBounds {
 func (row GroupPartition) boundBySyncs(b *OffsetBounds, pass replicationPass) {
 	bound, ok := row.BoundFromOffsetSyncs(b.sourceOffset)
 	if !ok || bound.IsReplicatedAgain {
-		// Locate the source offset in the newest pass that covers it, as MirrorMaker 2 does. Whether a group may pass the
-		// earlier ones is for the account to say (see assess).
+		// Use only the offset syncs of the newest replication pass that covers the source offset, as MirrorMaker 2
+		// does. assessOffset checks separately whether the group would then skip records of an earlier pass.
 		bound, ok = ranges.NewLocator(pass.syncs, ranges.EvictedRuns{}).Locate(b.sourceOffset, ranges.LogEnds{Source: -1, Target: -1})
 	}
 	switch {
 	case ok:
 		b.High = min(b.High, bound.High)
-		b.raiseLow(bound.Low, basis{"offset sync", bound.SyncBelow})
+		b.raiseLow(bound.Low, boundEvidence{"offset sync", bound.SyncBelow})
 	case len(pass.syncs) > 0:
 		first := &pass.syncs[0]
-		b.High, b.basis = first.Downstream, basis{"offset sync", first}
+		b.High, b.basis = first.Downstream, boundEvidence{"offset sync", first}
 		if first.Downstream <= pass.start {
-			b.raiseLow(first.Downstream, basis{what: "the target topic starts after the committed offset"})
+			b.raiseLow(first.Downstream, boundEvidence{what: "the target topic starts after the committed offset"})
 		}
 	}
 }
 
-func (b *OffsetBounds) raiseLow(low int64, why basis) {
+func (b *OffsetBounds) raiseLow(low int64, why boundEvidence) {
 	if !b.lowKnown || low > b.Low {
 		b.Low, b.lowKnown, b.basis = low, true, why
 	}
@@ -131,7 +132,7 @@ func (row GroupPartition) narrowByInterpolation(b *OffsetBounds) {
 	}
 	b.High = min(b.High, below.Downstream+b.sourceOffset-below.Upstream)
 	if low := above.Downstream - (above.Upstream - b.sourceOffset); low >= 0 {
-		b.raiseLow(low, basis{"records counted back from", &above})
+		b.raiseLow(low, boundEvidence{"records counted back from", &above})
 	}
 }
 
@@ -142,7 +143,7 @@ type duplicateStats struct {
 	last    snapshot.OffsetSyncRewind // the offset syncs just before and after the latest rewind that caused duplicates
 }
 
-func (row GroupPartition) repeats() duplicateStats {
+func (row GroupPartition) duplicateStats() duplicateStats {
 	switch ps := row.SyncSummary().ValueOr(nil); {
 	case ps == nil:
 	case ps.LastDuplicateEvent != nil:
@@ -153,13 +154,14 @@ func (row GroupPartition) repeats() duplicateStats {
 	return duplicateStats{}
 }
 
+// noneBetween reports whether it is certain that no duplicates lie between two offset syncs on the target.
 func (d duplicateStats) noneBetween(below, above syncstore.Sync) bool {
 	return d.times == 0 || below.Downstream >= d.last.After.Downstream || d.times == 1 && above.Downstream <= d.last.Before.Downstream
 }
 
-// provenCheckpoint returns the group's checkpoint if resuming there skips no records, which only 3.4.1 and later guarantee (KAFKA-12468). A
+// safeCheckpoint returns the group's checkpoint if resuming there skips no records, which only 3.4.1 and later guarantee (KAFKA-12468). A
 // checkpoint can narrow the bounds when compaction has removed the offset sync that it was translated from.
-func (row GroupPartition) provenCheckpoint(sourceOffset int64) (snapshot.Checkpoint, bool) {
+func (row GroupPartition) safeCheckpoint(sourceOffset int64) (snapshot.Checkpoint, bool) {
 	f := row.Flow
 	c, st := row.Checkpoint().Get()
 	mayExtrapolate := f.MayExtrapolate()

@@ -13,8 +13,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-// Settings with which the source connector may drop records.
-
 // ToleratesErrors reports whether the source connector drops the records that it cannot convert or produce.
 func (f *Flow) ToleratesErrors() bool {
 	return strings.EqualFold(strings.TrimSpace(f.Setting(SourceConnectorClass, mm2.KeyErrorsTolerance).ValueOr(snapshot.ConfigEntry{}).Value), "all")
@@ -64,18 +62,20 @@ func (row GroupPartition) OffsetGapsFrom(offset int64) []OffsetGap {
 	return row.findOffsetGaps(offset)
 }
 
-// hasNoOffsetGaps is true for most partitions. It is false after a rewind, since the gaps then depend on the offset.
+// hasNoOffsetGaps reports whether the partition is known to have no OffsetGap at all, as is true for most. It returns
+// false after a rewind of replication, because the gaps then depend on the source offset in question.
 func (row GroupPartition) hasNoOffsetGaps() bool {
 	syncs := row.SyncSummary().ValueOr(nil)
 	return syncs == nil || syncs.Rewinds == 0 && len(row.findOffsetGaps(math.MinInt64)) == 0
 }
 
 func (row GroupPartition) findOffsetGaps(offset int64) []OffsetGap {
-	points := row.passOf(offset).syncs
+	points := row.passCovering(offset).syncs
 	if len(points) == 0 {
 		return nil
 	}
-	// The stored offset was read before the target's log end, so all that was replicated up to it is below that log end.
+	// The connector's stored offset was read before the target's log end offset. So every record up to the stored
+	// offset that was replicated lies below that log end offset.
 	stored, st := row.Flow.LastReplicatedOffset(row.Topic, row.Part).Get()
 	end, known := row.TargetLogEndOffset()
 	sourceEnd := row.SourcePartition().ValueOr(snapshot.Partition{}).End.ValueOr(0)
@@ -94,8 +94,8 @@ func (row GroupPartition) findOffsetGaps(offset int64) []OffsetGap {
 	return out
 }
 
-// wasReplicatedEarlier reports whether a gap in a second pass can consist of records that the first pass has replicated. The
-// target then does not lack them, although a group may skip them (see Obstacle).
+// wasReplicatedEarlier reports whether a gap that follows a rewind may consist of records that were already replicated
+// before the rewind. The target then has those records, although a group may skip them (see Obstacle).
 func (row GroupPartition) wasReplicatedEarlier(g OffsetGap) bool {
 	syncs := row.SyncSummary().ValueOr(nil)
 	r := cmp.Or(syncs.FurthestRewind, syncs.LastRewind)
@@ -116,8 +116,9 @@ func (row GroupPartition) IsSourceCompacted() tristate.Value {
 	return tristate.Of(strings.Contains(e.Value, "compact"))
 }
 
-// CountDroppedRecords counts the records at or after a source offset that the source connector passed without replicating them. It
-// returns nil unless compaction and transactions are ruled out for at least one. Records that a transform drops do not count.
+// CountDroppedRecords counts the records at or after a source offset that the source connector passed without
+// replicating them. It returns nil if compaction or transactions could explain all the gaps, or if the connector has
+// transforms, which may drop records on purpose.
 func (row GroupPartition) CountDroppedRecords(offset int64) *finding.CountRange {
 	gaps := row.OffsetGapsFrom(offset)
 	if len(gaps) == 0 || row.IsSourceCompacted() != tristate.No || row.Flow.HasTransforms() {
@@ -134,8 +135,9 @@ func (row GroupPartition) CountDroppedRecords(offset int64) *finding.CountRange 
 	return finding.CountBetween(least, most)
 }
 
-// maxTransactionOffsets returns how many offsets of a gap transactions can explain. Each transaction writes one marker after at least one
-// record. The allowance is for transactions that began before the gap, and for those that added the partition but wrote nothing to it.
+// maxTransactionOffsets returns how many offsets of a gap transactions can explain. Each transaction writes one marker
+// after at least one record, so there is at most one marker per replicated record. DefaultOffsetGapAllowance is added
+// for transactions that began before the gap, and for those that added the partition but wrote nothing to it.
 func (f *Flow) maxTransactionOffsets(g OffsetGap) int64 {
 	switch {
 	case f.Src.HasTransactions() == tristate.No:

@@ -96,8 +96,9 @@ func (f *Flow) IsKnownToUseExactlyOnce() bool {
 	return f.Setting(WorkerComponent, mm2.KeyExactlyOnce).Known() && f.MayUseExactlyOnce()
 }
 
-// SourceConsumerSetting returns a setting of the source connector's consumer. The most specific prefix wins. Such settings are stored
-// without defaults, so one that only the file has is not in effect.
+// SourceConsumerSetting returns a setting of the source connector's consumer. The most specific prefix wins. The
+// running configuration has no defaults for these settings, so a setting that appears only in the user's file is not in
+// effect.
 func (f *Flow) SourceConsumerSetting(key string) snapshot.Fact[snapshot.ConfigEntry] {
 	running := ConnectorConfig(f.Settings().Running, SourceConnectorClass)
 	var last snapshot.Fact[snapshot.ConfigEntry]
@@ -138,21 +139,21 @@ func (row GroupPartition) ReplicableEndOffset() (int64, bool) {
 // compacted records take up offsets but are never replicated.
 const DefaultOffsetGapAllowance = 100
 
-// firstMarker allows for one transaction marker at the end of a source partition that has had no offset gaps so far.
-const firstMarker = 1
+// oneTrailingMarker allows for one transaction marker at the end of a source partition that has had no offset gaps so far.
+const oneTrailingMarker = 1
 
 // LagExplainableByOffsetGaps returns how much replication lag could be just source offsets without records. The result is 1 if the offset
 // syncs rule out such gaps. They cannot under exactly-once, where transaction markers on the target can mask the gaps.
 func (row GroupPartition) LagExplainableByOffsetGaps() int64 {
 	ps, st := row.SyncSummary().Get()
-	if st == snapshot.Known && !row.Flow.UsesReadCommitted() && !row.Flow.MayUseExactlyOnce() && hasConstantDelta(ps) {
-		return firstMarker
+	if st == snapshot.Known && !row.Flow.UsesReadCommitted() && !row.Flow.MayUseExactlyOnce() && advancedEqually(ps) {
+		return oneTrailingMarker
 	}
 	return DefaultOffsetGapAllowance
 }
 
-// hasConstantDelta reports whether source and target advanced equally, by at least 100 offsets, from the oldest to the newest offset sync.
-func hasConstantDelta(ps *snapshot.PartitionSyncs) bool {
+// advancedEqually reports whether source and target advanced equally, by at least 100 offsets, from the oldest to the newest offset sync.
+func advancedEqually(ps *snapshot.PartitionSyncs) bool {
 	up, down := ps.Newest.Upstream-ps.Oldest.Upstream, ps.Newest.Downstream-ps.Oldest.Downstream
 	return ps.Rewinds == 0 && up >= syncstore.DefaultLagMax && up == down
 }
@@ -233,6 +234,8 @@ func (row GroupPartition) CompareTargetWithCheckpoint() (checkpoint snapshot.Che
 	return checkpoint, -1, false, false
 }
 
+// TargetOffsetEvidence returns the committed offset on the target as evidence for a finding. Its value is nil if has is
+// false.
 func TargetOffsetEvidence(t int64, has bool) snapshot.NameValue {
 	if !has {
 		return snapshot.NameValue{Name: "T", Value: nil}

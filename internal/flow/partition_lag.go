@@ -6,7 +6,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-// isReplicatedTopic reports whether the source connector is known to replicate a topic of the user's.
+// isReplicatedTopic reports whether the source connector is known to replicate the topic. It is false for internal
+// topics.
 func (f *Flow) isReplicatedTopic(topic string) bool {
 	if f.IsKafkaOrMM2InternalTopic(topic) || f.IsNeverReplicatedTopic(topic) || f.IsReplicatedFromTarget(topic) {
 		return false
@@ -17,8 +18,8 @@ func (f *Flow) isReplicatedTopic(topic string) bool {
 	return f.ResolveGroupPartition("", topic, 0).SyncSummary().Known()
 }
 
-// MeasureLag returns the replication lag of every partition that the flow replicates and topics selects, whether or not a group consumes
-// it. The partitions of a topic are adjacent.
+// MeasureLag returns the replication lag of every partition that the flow replicates, whether or not a group consumes
+// it. If topics is not empty, only matching topics are measured. The partitions of a topic are adjacent in the result.
 func (f *Flow) MeasureLag(topics []NamePattern) (out []finding.PartitionLag) {
 	for _, t := range f.Src.snapshotCluster.Topics.ValueOr(nil) {
 		if len(topics) > 0 && !anyMatch(topics, t.Name) || !f.isReplicatedTopic(t.Name) {
@@ -74,7 +75,7 @@ func (row GroupPartition) nextOffsetToReplicate(end int64) (next int64, ok bool)
 	// The connector stores its offset only about once a minute, so it shows the lag only once there is none.
 	stored, st := row.Flow.LastReplicatedOffset(row.Topic, row.Part).Get()
 	left := end - stored.Offset - 1
-	return stored.Offset + 1, st == snapshot.Known && left >= 0 && left <= firstMarker
+	return stored.Offset + 1, st == snapshot.Known && left >= 0 && left <= oneTrailingMarker
 }
 
 // isTargetEmpty reports whether no record of the partition is on the target. A transform may send records to another topic.
@@ -91,8 +92,8 @@ func (row GroupPartition) trailingGapAllowance() int64 {
 		return DefaultOffsetGapAllowance
 	case row.Flow.Src.HasTransactions() == tristate.No:
 		return 0
-	case syncs != nil && hasConstantDelta(syncs) && !row.Flow.MayUseExactlyOnce():
-		return firstMarker
+	case syncs != nil && advancedEqually(syncs) && !row.Flow.MayUseExactlyOnce():
+		return oneTrailingMarker
 	case !row.Flow.UsesReadCommitted(): // aborted records are replicated too
 		return MaxTrailingTxnMarkers
 	}

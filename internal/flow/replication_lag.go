@@ -50,8 +50,10 @@ func (row GroupPartition) computeReplicationLag() *finding.CountRange {
 	return finding.CountBetween(max(0, least), end-next)
 }
 
-// LostRecordsIfTargetEmpty reports whether the target's end offset is 0 although the source connector has stored an offset for the partition.
-// lost counts the missing records still on the source. A concurrent first write cannot cause this: the stored offset is read first.
+// LostRecordsIfTargetEmpty reports whether the target's log end offset is 0 although the source connector has stored an
+// offset for the partition. lost counts the missing records that the source still has. A first record that is
+// replicated during the snapshot cannot cause a false result, because the stored offset is read before the log end
+// offset.
 func (row GroupPartition) LostRecordsIfTargetEmpty() (lost int64, yes bool) {
 	if end, ok := row.TargetLogEndOffset(); !ok || end > 0 {
 		return 0, false
@@ -80,7 +82,7 @@ func (row GroupPartition) CountMissingOnTarget(sourceOffset int64) *finding.Coun
 		return finding.CountBetween(1, src.End.ValueOr(0)-from)
 	}
 	// Check whether replication began after the group's committed offset.
-	pass := row.passOf(from)
+	pass := row.passCovering(from)
 	if len(pass.syncs) == 0 || pass.start < 0 || pass.syncs[0].Downstream > 0 || pass.syncs[0].Upstream <= from {
 		return row.CountDroppedRecords(from)
 	}
@@ -110,8 +112,9 @@ func (row GroupPartition) SourceMayHaveOffsetGaps() bool {
 	return row.Flow.UsesReadCommitted() || row.IsSourceCompacted() != tristate.No
 }
 
-// IsMM2Active reports whether MirrorMaker 2 is active, judging by heartbeats, other recent writes or changes between two snapshots.
-// Pass true if records await replication. If no new heartbeat has arrived, a target partition must then have grown.
+// IsMM2Active reports whether MirrorMaker 2 is active, judging by heartbeats, other recent writes or changes between
+// two snapshots. Set records if there are unreplicated records. Without a new heartbeat, MirrorMaker 2 then counts as
+// active only if a target partition has grown.
 func (f *Flow) IsMM2Active(records bool) tristate.Value {
 	p, _ := f.Liveness()
 	if p >= LivenessSuspect || f.ConnectorDownReason(SourceConnectorClass) != "" {

@@ -6,7 +6,7 @@ import (
 )
 
 // GroupPartition holds the offsets, checkpoint and offset syncs of one consumer group in one source partition. Copies share their data, so
-// do not modify the fields. Exists is the only method that may be called on the zero value.
+// do not modify the fields. IsSet is the only method that may be called on the zero value.
 type GroupPartition struct{ *rowData }
 
 func (row GroupPartition) IsSet() bool { return row.rowData != nil }
@@ -28,27 +28,28 @@ func (row GroupPartition) TargetOffset() snapshot.Fact[int64] {
 
 func (row GroupPartition) TargetCommit() snapshot.Fact[snapshot.CommittedOffset] {
 	row.Flow.markRead(finding.TargetOffset)
-	return row.target.stored()
+	return row.target.fact()
 }
 
 func (row GroupPartition) SourceCommit() snapshot.Fact[snapshot.CommittedOffset] {
 	row.Flow.markRead(finding.SourceOffset)
-	return row.source.stored()
+	return row.source.fact()
 }
 
+// commit is a group's committed offset in one partition of one cluster.
 type commit struct {
 	offset snapshot.Fact[int64]
 	record *snapshot.CommittedOffset // nil unless the offset is known
 }
 
-func commitOf(c snapshot.Fact[*snapshot.CommittedOffset]) commit {
+func newCommit(c snapshot.Fact[*snapshot.CommittedOffset]) commit {
 	if v, st := c.Get(); st == snapshot.Known {
 		return commit{snapshot.KnownFact(v.Offset), v}
 	}
 	return commit{offset: snapshot.ConvertMissingFact[int64](c)}
 }
 
-func (c *commit) stored() snapshot.Fact[snapshot.CommittedOffset] {
+func (c *commit) fact() snapshot.Fact[snapshot.CommittedOffset] {
 	if c.record == nil {
 		return snapshot.ConvertMissingFact[snapshot.CommittedOffset](c.offset)
 	}

@@ -9,8 +9,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// About thirty checks query each GroupPartition, so its data is looked up once and cached. GroupPartitions with the same group or partition
-// share that data, so treat it as read-only. A Model is not safe for concurrent use.
+// rowData is the data of a GroupPartition. About thirty checks query each GroupPartition, so its data is looked up once
+// and cached. GroupPartitions with the same group or partition share that data, so treat it as read-only. A Model is
+// not safe for concurrent use.
 
 type rowData struct {
 	Flow            *Flow
@@ -62,8 +63,8 @@ func (f *Flow) ResolveGroupPartition(group, topic string, part int32) GroupParti
 	p, g := f.resolvePartition(topic, part), f.resolveGroup(group)
 	return GroupPartition{&rowData{
 		Flow: f, Group: group, Topic: topic, Part: part, TargetTopicName: p.remote, partition: p, group: g,
-		source:     commitOf(f.Src.committed(g.source, topic, part)),
-		target:     commitOf(f.Dst.committed(g.target, p.remote, part)),
+		source:     newCommit(f.Src.lookupCommit(g.source, topic, part)),
+		target:     newCommit(f.Dst.lookupCommit(g.target, p.remote, part)),
 		checkpoint: findCheckpoint(g.checkpoints, p.remote, part),
 	}}
 }

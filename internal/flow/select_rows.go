@@ -95,10 +95,10 @@ func (f *Flow) SelectGroupPartitions(groups, topics []NamePattern) {
 // PassesCheckpointFilters reports whether the group and topic pass the checkpoint connector's filters. If the filters are unknown, it accepts
 // indirect evidence, such as an existing checkpoint.
 func (row GroupPartition) PassesCheckpointFilters() snapshot.Fact[bool] {
-	return *row.cache.eligible.get(row.Flow, row.eligible)
+	return *row.cache.eligible.get(row.Flow, row.evaluateCheckpointFilters)
 }
 
-func (row GroupPartition) eligible() snapshot.Fact[bool] {
+func (row GroupPartition) evaluateCheckpointFilters() snapshot.Fact[bool] {
 	g, t := row.GroupFilterDecision(), row.TopicFilterDecision()
 	if g.Known && !g.Passes || t.Known && !t.Passes {
 		return snapshot.KnownFact(false)
@@ -133,7 +133,7 @@ func anyMatch(ms []NamePattern, s string) bool {
 	return slices.ContainsFunc(ms, func(m NamePattern) bool { return m.Matches(s) })
 }
 
-func glob(pattern, s string) bool {
+func matchesGlob(pattern, s string) bool {
 	var star, mark = -1, 0
 	p, i := 0, 0
 	for i < len(s) {
@@ -191,6 +191,7 @@ func MayPassSourceTopicFilter(_ *Model, s CheckSubject) bool {
 	return !d.Known || d.Passes
 }
 
+// HasGroupPartitions reports whether any group and partition of the subject's flow was selected for the diagnosis.
 func HasGroupPartitions(_ *Model, s CheckSubject) bool { return len(s.Flow.GroupPartitions) > 0 }
 
 // MayPassCheckpointFilters is true unless the checkpoint connector's filters are known to reject the group or the topic.

@@ -104,10 +104,11 @@ func (f *Flow) BoolSetting(connector, key string) (value bool, e snapshot.Config
 
 // SecondsSetting returns an interval setting, or def if it is unknown or invalid.
 func (f *Flow) SecondsSetting(connector, key string, def int64) int64 {
-	return f.number(connector, key, def)
+	return f.nonNegativeSetting(connector, key, def)
 }
 
-func (f *Flow) number(connector, key string, def int64) int64 {
+// nonNegativeSetting returns an integer setting, or def if it is unknown, invalid or negative.
+func (f *Flow) nonNegativeSetting(connector, key string, def int64) int64 {
 	e, st := f.Setting(connector, key).Get()
 	n, err := strconv.ParseInt(strings.TrimSpace(e.Value), 10, 64)
 	if st != snapshot.Known || err != nil || n < 0 {
@@ -146,7 +147,7 @@ func (f *Flow) TopicDiscoveryDeadlineMs() int64 {
 
 // OffsetFlushDeadlineMs returns the time in ms within which a source task commits its offsets, and so sends any queued offset syncs.
 func (f *Flow) OffsetFlushDeadlineMs() int64 {
-	ms := cmp.Or(f.number(WorkerComponent, mm2.KeyFlushInterval, 0), 60_000)
+	ms := cmp.Or(f.nonNegativeSetting(WorkerComponent, mm2.KeyFlushInterval, 0), 60_000)
 	return 2*ms + DeadlineMarginMs
 }
 
@@ -163,7 +164,7 @@ func ConfigOrigin(e snapshot.ConfigEntry) string {
 	return "running configuration"
 }
 
-// Config keys that must be consistent between the connectors, or between a connector and its worker.
+// Values of offset.lag.max.
 
 const (
 	DefaultOffsetLagMax = syncstore.DefaultLagMax
@@ -172,7 +173,7 @@ const (
 )
 
 func (f *Flow) OffsetLagMax() (n int64, e snapshot.ConfigEntry) {
-	return f.number(SourceConnectorClass, mm2.KeyOffsetLagMax, DefaultOffsetLagMax), f.Setting(SourceConnectorClass, mm2.KeyOffsetLagMax).ValueOr(e)
+	return f.nonNegativeSetting(SourceConnectorClass, mm2.KeyOffsetLagMax, DefaultOffsetLagMax), f.Setting(SourceConnectorClass, mm2.KeyOffsetLagMax).ValueOr(e)
 }
 
 // LegacyKeyNames maps a config key to its name before 2.7, which is accepted up to 3.9.

@@ -20,6 +20,7 @@ const (
 var fatalLogKinds = []string{mm2.LineTaskFailed, mm2.LineSyncStoreLoadFailed, mm2.LineConfigRejected, mm2.LineGroupLoadTimedOut, mm2.LineFollowerKeptOldConfig,
 	mm2.LineNoGroups}
 
+// IsLogMessageStale reports whether the problem that a log message describes appears to be over.
 func (f *Flow) IsLogMessageStale(s snapshot.LogMessage) bool {
 	age := f.Model.SnapshotEndMs - s.LastSeen
 	switch {
@@ -34,7 +35,7 @@ func (f *Flow) IsLogMessageStale(s snapshot.LogMessage) bool {
 	case s.Group != "":
 		return f.isGroupSynced(s.Group)
 	}
-	return f.lastWritten(s.Topic) > f.latestTimeOf(s)
+	return f.lastWriteTime(s.Topic) > f.lastSeenInUTC(s)
 }
 
 // IsLogErrorStale reports whether something newer shows that a logged error is over.
@@ -64,8 +65,8 @@ func (f *Flow) logEndTime(s snapshot.LogMessage) int64 {
 	return cmp.Or(s.LogEndTime, f.Log().ValueOr(snapshot.LogSummary{}).LastTime)
 }
 
-// latestTimeOf converts s.LastSeen to UTC. It guesses the log's time zone by assuming that the log ends when the snapshot was taken.
-func (f *Flow) latestTimeOf(s snapshot.LogMessage) int64 {
+// lastSeenInUTC converts s.LastSeen to UTC. It guesses the log's time zone by assuming that the log ends when the snapshot was taken.
+func (f *Flow) lastSeenInUTC(s snapshot.LogMessage) int64 {
 	const zoneStep = 30 * 60_000
 	behind := min(max(0, f.Model.SnapshotEndMs-f.logEndTime(s)+DeadlineMarginMs), maxZoneOffsetMs)
 	return s.LastSeen + behind - behind%zoneStep
@@ -73,9 +74,9 @@ func (f *Flow) latestTimeOf(s snapshot.LogMessage) int64 {
 
 // recoveredSince reports whether the connector that a log message is about has restarted or made progress since.
 func (f *Flow) recoveredSince(s snapshot.LogMessage) bool {
-	connector, started, written := CheckpointConnectorClass, mm2.LineGroupsFound, f.lastWritten(f.CheckpointsTopic)
+	connector, started, written := CheckpointConnectorClass, mm2.LineGroupsFound, f.lastWriteTime(f.CheckpointsTopic)
 	if slices.Contains(s.Codes, 112) {
-		connector, started, written = SourceConnectorClass, mm2.LineReplicating, f.lastWritten(f.SyncsTopic)
+		connector, started, written = SourceConnectorClass, mm2.LineReplicating, f.lastWriteTime(f.SyncsTopic)
 	}
 	start, _ := f.LastTaskStartTime(connector)
 	for _, e := range f.Log().ValueOr(snapshot.LogSummary{}).Events {
@@ -84,7 +85,7 @@ func (f *Flow) recoveredSince(s snapshot.LogMessage) bool {
 		}
 	}
 	runsNow := s.Kind == mm2.LineTaskFailed && !f.Model.IsFromPaste() && f.Tasks().Known() && f.ConnectorDownReason(connector) == ""
-	return max(start, written) > f.latestTimeOf(s)+DeadlineMarginMs || runsNow && f.Model.SnapshotEndMs-s.LastSeen > f.GroupSyncDeadlineMs()
+	return max(start, written) > f.lastSeenInUTC(s)+DeadlineMarginMs || runsNow && f.Model.SnapshotEndMs-s.LastSeen > f.GroupSyncDeadlineMs()
 }
 
 // isGroupSynced reports whether the group's checkpoints are up to date and committed on the target, for all topics that pass the filters.
@@ -97,9 +98,9 @@ func (f *Flow) isGroupSynced(group string) bool {
 	})
 }
 
-// lastWritten returns when MirrorMaker 2 last wrote to the topic, in Unix ms. For a replicated topic, it uses the time of that topic's
+// lastWriteTime returns when MirrorMaker 2 last wrote to the topic, in Unix ms. For a replicated topic, it uses the time of that topic's
 // newest offset sync. An empty name means the offset-syncs topic.
-func (f *Flow) lastWritten(topic string) (at int64) {
+func (f *Flow) lastWriteTime(topic string) (at int64) {
 	syncs, checkpoints := f.Syncs().ValueOr(snapshot.OffsetSyncSummary{}), f.CheckpointTopicSummary().ValueOr(snapshot.CheckpointSummary{})
 	switch topic {
 	case "", f.SyncsTopic:

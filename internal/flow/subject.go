@@ -19,7 +19,7 @@ type CheckSubject struct {
 // CheckSubjects iterates over all clusters, flows, topics, groups or partitions, as selected by g. The index starts at 0.
 func (model *Model) CheckSubjects(g finding.Granularity) iter.Seq2[int, CheckSubject] {
 	if g == finding.PerGroupPartition {
-		return model.rows // iterate lazily: there are too many group partitions to copy into a slice
+		return model.groupPartitionSubjects // iterate lazily: there are too many group partitions to copy into a slice
 	}
 	list, ok := model.subjects[g]
 	if !ok {
@@ -32,7 +32,7 @@ func (model *Model) CheckSubjects(g finding.Granularity) iter.Seq2[int, CheckSub
 	return slices.All(list)
 }
 
-func (model *Model) rows(yield func(int, CheckSubject) bool) {
+func (model *Model) groupPartitionSubjects(yield func(int, CheckSubject) bool) {
 	n := 0
 	for _, f := range model.Flows {
 		for _, row := range f.GroupPartitions {
@@ -86,14 +86,14 @@ func (model *Model) listSubjects(g finding.Granularity) []CheckSubject {
 		}
 	}
 	for _, f := range model.Flows {
-		out = append(out, f.unconsumedSubjects(g)...)
+		out = append(out, f.subjectsWithoutGroups(g)...)
 	}
 	return out
 }
 
-// unconsumedSubjects returns the replicated topics or partitions of a flow that has no group to check, so that its replication is still
-// diagnosed. It leaves out those whose log offsets were not read.
-func (f *Flow) unconsumedSubjects(g finding.Granularity) (out []CheckSubject) {
+// subjectsWithoutGroups returns the replicated topics or partitions of a flow that has no group to check, so that its
+// replication is still diagnosed. It omits the partitions whose log offsets were not read.
+func (f *Flow) subjectsWithoutGroups(g finding.Granularity) (out []CheckSubject) {
 	isSelected := f.SelectedByFlag.Groups || f.SelectedByFlag.Topics
 	if len(f.GroupPartitions) > 0 || isSelected || f.Model.IsFromPaste() || g != finding.PerTopic && g != finding.PerPartition {
 		return nil

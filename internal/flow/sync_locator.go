@@ -11,16 +11,17 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// NewOffsetSyncLocator returns a locator for a partition's offset syncs in a snapshot, or nil and the reason.
+// NewOffsetSyncLocator returns a locator, which bounds the translation of a source offset, for a partition's offset
+// syncs in a snapshot. If there can be none, it returns nil and the reason.
 //
-// If ps.SyncRuns is nil, the snapshot has only some offset syncs, so the bounds are wider but still correct. After several rewinds,
-// such a subset yields bounds only if the last rewind shows a recreated target topic.
+// If ps.SyncRuns is nil, the snapshot has only some of the offset syncs, so the bounds are wider but still correct.
+// After several rewinds, such a subset yields bounds only if the last rewind shows a recreated target topic.
 func NewOffsetSyncLocator(ps *snapshot.PartitionSyncs) (_ ranges.OffsetLocator, whyNot string) {
 	if ps == nil || ps.Count == 0 {
 		return nil, "the offset-syncs topic has no record for this partition"
 	}
 	if ps.SyncRuns == nil {
-		return subsetLocator(ps), ""
+		return locatorFromStoredSyncs(ps), ""
 	}
 	runs := make([][]ranges.Range, len(ps.SyncRuns))
 	for i, run := range ps.SyncRuns {
@@ -40,7 +41,7 @@ func NewOffsetSyncLocator(ps *snapshot.PartitionSyncs) (_ ranges.OffsetLocator, 
 	if err != nil {
 		return nil, fmt.Sprintf("the offset syncs in the snapshot are inconsistent (%v); capture it again", err)
 	}
-	return &refinedIndex{index, ranges.NewLocator(newestRun(ps), ranges.EvictedRuns{})}, ""
+	return &refinedIndex{index, ranges.NewLocator(syncsSinceLastRewind(ps), ranges.EvictedRuns{})}, ""
 }
 
 // refinedIndex takes the bounds from a ranges.SyncIndex, and narrows them with the offset syncs that the snapshot stores individually.
@@ -72,7 +73,7 @@ func (r *refinedIndex) CurrentSyncs(ends ranges.LogEnds) []syncstore.Sync {
 	return slices.CompactFunc(all, func(a, b syncstore.Sync) bool { return a.Downstream == b.Downstream })
 }
 
-func subsetLocator(ps *snapshot.PartitionSyncs) ranges.OffsetLocator {
+func locatorFromStoredSyncs(ps *snapshot.PartitionSyncs) ranges.OffsetLocator {
 	switch r := ps.LastRewind; {
 	case ps.Rewinds == 0:
 		return ranges.NewLocator(storedSyncs(ps, math.MinInt64, math.MaxInt64), ranges.EvictedRuns{})
@@ -80,14 +81,14 @@ func subsetLocator(ps *snapshot.PartitionSyncs) ranges.OffsetLocator {
 		return ranges.NewLocator(nil, ranges.EvictedRuns{})
 	case ps.Rewinds == 1:
 		older := storedSyncs(ps, math.MinInt64, r.Before.Offset)
-		return ranges.NewLocator(append(older, newestRun(ps)...), ranges.EvictedRuns{})
+		return ranges.NewLocator(append(older, syncsSinceLastRewind(ps)...), ranges.EvictedRuns{})
 	default:
-		all := append([]syncstore.Sync{asStoreSync(r.Before)}, newestRun(ps)...)
+		all := append([]syncstore.Sync{asStoreSync(r.Before)}, syncsSinceLastRewind(ps)...)
 		return ranges.NewLocator(all, ranges.EvictedRuns{Count: int(min(ps.Rewinds, math.MaxInt32)) - 1, MaxUpstream: math.MaxInt64})
 	}
 }
 
-func newestRun(ps *snapshot.PartitionSyncs) []syncstore.Sync {
+func syncsSinceLastRewind(ps *snapshot.PartitionSyncs) []syncstore.Sync {
 	if ps.LastRewind == nil {
 		return storedSyncs(ps, math.MinInt64, math.MaxInt64)
 	}
@@ -96,7 +97,9 @@ func newestRun(ps *snapshot.PartitionSyncs) []syncstore.Sync {
 
 // storedSyncs returns the offset syncs that ps stores individually, from offset from to offset to (inclusive) of the offset-syncs topic.
 func storedSyncs(ps *snapshot.PartitionSyncs, from, to int64) []syncstore.Sync {
-	out := make([]syncstore.Sync, 0, 128) // on the stack: the stores hold mostly the same syncs, so the result is much shorter
+	// This buffer stays on the stack. The slot lists below hold mostly the same syncs, so the copy that is returned is
+	// much shorter.
+	out := make([]syncstore.Sync, 0, 128)
 	add := func(s snapshot.Sync) {
 		if from <= s.Offset && s.Offset <= to && !slices.Contains(out, asStoreSync(s)) {
 			out = append(out, asStoreSync(s))
@@ -146,9 +149,9 @@ type replicationPass struct {
 	start int64            // lower bound for the first target offset written in this period; -1 if unknown
 }
 
-// passOf returns the newest replicationPass that covers sourceOffset. Older offset syncs describe records that have since been replicated
+// passCovering returns the newest replicationPass that covers sourceOffset. Older offset syncs describe records that have since been replicated
 // again, or a topic that has since been recreated.
-func (row GroupPartition) passOf(sourceOffset int64) replicationPass {
+func (row GroupPartition) passCovering(sourceOffset int64) replicationPass {
 	if ps := row.SyncSummary().ValueOr(nil); ps != nil && ps.Rewinds > 0 {
 		return row.findPass(sourceOffset)
 	}
@@ -165,9 +168,9 @@ func (row GroupPartition) findPass(sourceOffset int64) replicationPass {
 	case ps.Rewinds == 0:
 		p.syncs = storedSyncs(ps, math.MinInt64, math.MaxInt64)
 	case !isSourceReread(r):
-		p.syncs = newestRun(ps)
+		p.syncs = syncsSinceLastRewind(ps)
 	case sourceOffset >= r.After.Upstream:
-		p = replicationPass{newestRun(ps), -1}
+		p = replicationPass{syncsSinceLastRewind(ps), -1}
 	case ps.Rewinds == 1:
 		p.syncs = storedSyncs(ps, math.MinInt64, r.Before.Offset)
 	default:

@@ -13,6 +13,7 @@ type (
 	snapshotCluster = snapshot.Cluster
 )
 
+// markRead records that the given kinds of snapshot data were read (see TrackFactsRead).
 func (model *Model) markRead(k finding.FactKindSet) { model.read |= k }
 
 // TrackFactsRead calls run and returns the kinds of snapshot data that it read, such as finding.TaskStates.

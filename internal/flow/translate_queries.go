@@ -113,6 +113,8 @@ func (f *Flow) SimulateTranslation(topic string, part int32, up int64) Translati
 	}
 }
 
+// ExplainGroupOffsetSyncEnabled reports whether MirrorMaker 2 commits group offsets on the target. why names the
+// setting or release that decides this, or says why it is unknown.
 func (f *Flow) ExplainGroupOffsetSyncEnabled() (on, known bool, why string) {
 	if f.PossibleReleases().Version.Lacks(mm2.GroupOffsetSync) {
 		return false, true, "MirrorMaker 2 before 2.7.0 does not commit group offsets"

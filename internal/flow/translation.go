@@ -9,6 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
+// SimulatedTranslation is the target offset that MirrorMaker 2's checkpoint task would compute for a source offset.
 type SimulatedTranslation struct {
 	Known          bool // every release that MirrorMaker 2 may be running gives the same result
 	Untranslatable bool // the source offset is below the oldest usable offset sync
@@ -22,6 +23,7 @@ type SimulatedTranslation struct {
 	OldestSync snapshot.Sync
 }
 
+// UnboundedOffset stands for "no upper bound". It is higher than any real offset.
 const UnboundedOffset = int64(1) << 62
 
 // SimulateTranslation translates a source offset as each possible MirrorMaker 2 release would, and combines the results.
@@ -53,11 +55,11 @@ func (p *partitionData) translateWithEachGeneration(ps *snapshot.PartitionSyncs,
 	f := p.flow
 	translators := *p.translators.get(f, func() (out []translator) {
 		for _, g := range f.PossibleReleases().TranslationGenerations.All() {
-			out = append(out, translatorOf(f, g, ps))
+			out = append(out, translatorForGeneration(f, g, ps))
 		}
 		return out
 	})
-	t := SimulatedTranslation{MaxTargetOffset: upperBound(ps, up)}
+	t := SimulatedTranslation{MaxTargetOffset: maxTargetOffset(ps, up)}
 	if up < ps.Newest.Upstream && f.Model.IsFromPaste() {
 		// The user pasted only part of the offset-syncs topic, which is not enough to simulate the OffsetSyncStore.
 		if lacks := f.snapshotFlow.Syncs.ValueOr(snapshot.OffsetSyncSummary{}).Partial; lacks != nil {
@@ -86,7 +88,7 @@ func (p *partitionData) translateWithEachGeneration(ps *snapshot.PartitionSyncs,
 	return t
 }
 
-func upperBound(ps *snapshot.PartitionSyncs, up int64) int64 {
+func maxTargetOffset(ps *snapshot.PartitionSyncs, up int64) int64 {
 	most := UnboundedOffset
 	for _, r := range ps.TwoPointerSlots {
 		if r.Sync.Upstream >= up && r.Sync.Downstream < most {
@@ -105,7 +107,7 @@ type translator struct {
 	sureFrom *int64
 }
 
-func translatorOf(f *Flow, g mm2.TranslationGeneration, ps *snapshot.PartitionSyncs) translator {
+func translatorForGeneration(f *Flow, g mm2.TranslationGeneration, ps *snapshot.PartitionSyncs) translator {
 	if g <= mm2.Gen33 {
 		return newTranslator(g, []snapshot.SyncStoreSlotSpan{{Sync: ps.Newest}})
 	}

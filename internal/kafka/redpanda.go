@@ -2,6 +2,6 @@ package kafka
 
 import "strings"
 
-// HashesGroupsLikeKafka reports whether ConsumerOffsetsPartitionFor holds for a cluster. Redpanda, which begins every cluster ID with its
-// name, assigns groups to partitions by xxHash instead.
+// HashesGroupsLikeKafka reports whether a cluster assigns groups to __consumer_offsets partitions as
+// ConsumerOffsetsPartitionFor does. Redpanda, whose cluster IDs begin with "redpanda.", uses xxHash instead.
 func HashesGroupsLikeKafka(clusterID string) bool { return !strings.HasPrefix(clusterID, "redpanda.") }

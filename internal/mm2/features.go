@@ -1,10 +1,12 @@
 package mm2
 
-// RecommendedRelease is the oldest release that any advice to upgrade names. 3.7.1 has the last fixes of offset
-// translation (KAFKA-15905), but in dedicated mode it does not pass config.providers to its workers (KAFKA-17192).
+// RecommendedRelease is the oldest release to which mm2doctor advises upgrading. The last fixes of offset translation
+// are already in 3.7.1 (KAFKA-15905), but in dedicated mode 3.7.1 does not pass config.providers to its workers
+// (KAFKA-17192).
 var RecommendedRelease = V(3, 7, 2)
 
-// A Feature is behavior that MirrorMaker 2 has from one release on. Lint rules and checks on clusters both ask for it here.
+// A Feature is behavior that MirrorMaker 2 has from a certain release on. The lint rules and the checks on clusters
+// share these definitions.
 type Feature struct{ Since Version }
 
 var (

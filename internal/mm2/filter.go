@@ -63,7 +63,7 @@ func SplitList(s string) []string {
 type patternList struct {
 	patterns []string
 	joined   *javaregex.Regexp // nil for an empty list
-	single   *alternatives
+	single   *patternFinder
 }
 
 func compileList(s string, exclude bool) (patternList, error) {
@@ -76,7 +76,7 @@ func compileList(s string, exclude bool) (patternList, error) {
 		syntax, _ := errors.AsType[*javaregex.SyntaxError](err) // Compile returns no other error type
 		return l, &FilterError{Exclude: exclude, List: s, Err: syntax}
 	}
-	l.single = &alternatives{patterns: l.patterns}
+	l.single = &patternFinder{patterns: l.patterns}
 	return l, nil
 }
 
@@ -87,7 +87,7 @@ func (l patternList) match(name string) (matched, known bool, pattern string) {
 	if matched, known = l.joined.MatchWhole(name); known && !matched {
 		return false, true, ""
 	}
-	i, sure := l.single.first(name)
+	i, sure := l.single.firstMatch(name)
 	if i >= 0 && (sure || !known) {
 		pattern = l.patterns[i]
 	}
@@ -98,9 +98,9 @@ func (l patternList) match(name string) (matched, known bool, pattern string) {
 	return sure && i >= 0, sure, pattern
 }
 
-// alternatives finds which pattern of a list matches a name. It compiles the patterns on first use, as there can be thousands. If a pattern
+// patternFinder finds which pattern of a list matches a name. It compiles the patterns on first use, as there can be thousands. If a pattern
 // can affect later ones, as (?i) does, compiled[i] is patterns 0 to i joined with "|".
-type alternatives struct {
+type patternFinder struct {
 	patterns    []string
 	once        sync.Once
 	compiled    []*javaregex.Regexp // nil for entries that do not compile
@@ -117,9 +117,9 @@ const maxDependentPatterns = 100
 // literalPattern matches a pattern that is just a topic or group name, possibly with escaped dots and dashes.
 var literalPattern = lazy.MustCompile(`^(?:[\w.-]|\\[.-])+$`)
 
-// first returns the index of the pattern that matches name, or -1. A literal name wins over earlier patterns. sure is false if a pattern
+// firstMatch returns the index of the pattern that matches name, or -1. A literal name wins over earlier patterns. sure is false if a pattern
 // could not be evaluated; i is then that pattern's index, or -1.
-func (a *alternatives) first(name string) (i int, sure bool) {
+func (a *patternFinder) firstMatch(name string) (i int, sure bool) {
 	a.once.Do(a.compile)
 	if i, ok := a.names[name]; ok {
 		return i, true
@@ -135,7 +135,7 @@ func (a *alternatives) first(name string) (i int, sure bool) {
 	return -1, a.independent
 }
 
-func (a *alternatives) compile() {
+func (a *patternFinder) compile() {
 	for _, p := range a.patterns {
 		re, err := javaregex.Compile(p)
 		if err != nil || crossPatternSyntax.MatchString(p) { // the joined list compiles, so err means that p is a fragment, such as "a{1" from "a{1,2}"
@@ -155,7 +155,9 @@ func (a *alternatives) compile() {
 	}
 }
 
-func (a *alternatives) compilePrefixes() {
+// compilePrefixes compiles the first pattern, the first two joined with "|", and so on, for a list whose patterns
+// cannot be compiled one by one.
+func (a *patternFinder) compilePrefixes() {
 	if len(a.patterns) > maxDependentPatterns {
 		return
 	}

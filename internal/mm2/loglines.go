@@ -148,7 +148,7 @@ var logLines = []KnownLogMessage{
 	{Kind: LineTaskStarted, Routine: true, phrases: []string{"Creating task "}},
 }
 
-// What a fatal error stops.
+// The components that a fatal error can stop (see ComponentStoppedBy).
 const (
 	StoppedWorker = "worker"
 	StoppedTask   = "task" // a task or a connector
@@ -158,9 +158,11 @@ var (
 	workerEnded = []string{"Uncaught exception in herder work thread", "Stopping due to error", "Failed to start MirrorMaker", "Failed to start Connect"}
 	startFailed = []string{"Failed to start task", "Failed to start connector", "Error while starting connector", "Error initializing connector", "Connector raised an error",
 		"Task failed initialization", "Couldn't instantiate task", "Failed to configure Mirror"}
-	// fatalExceptions end a task, which a stack trace shows even without its log line.
+	// fatalExceptions are the exceptions that end a task. They show in a stack trace even if the log line that reports
+	// the end of the task is missing.
 	fatalExceptions = []string{"Unrecoverable exception from producer send callback", "Unrecoverable exception trying to send", "Tolerance exceeded in error handler"}
-	// harmless lists what a healthy worker logs at WARN or ERROR when it starts or stops, and echoes of errors that MirrorMaker 2 logs itself.
+	// harmless lists the messages that a healthy worker logs at WARN or ERROR when it starts or stops, and those that
+	// only repeat an error that MirrorMaker 2 logs itself.
 	harmless = []string{"supplied but isn't a known config", "supplied but are not used yet", "could not get type for name", "could not create Dir", "could not create Vfs.Dir",
 		"ServiceLoader manifests", "Variables cannot be used in the 'plugin.path'", "Error registering AppInfo mbean", "registered in SERVER runtime", "Close timed out with",
 		"Catching up to assignment's config offset", "deprecated", "Ignoring stop request", "Ignoring await stop request", "during shutdown", "scheduled for shutdown",
@@ -183,14 +185,15 @@ func ComponentStoppedBy(message string) string {
 	return ""
 }
 
-// IsFailureBelowWarn reports whether a message tells of a failed connection or a lost position, although Kafka's clients log it at INFO.
+// IsFailureBelowWarn reports whether a message describes a failed connection or an out-of-range fetch position. Kafka's
+// clients log these failures only at INFO.
 func IsFailureBelowWarn(message string) bool {
 	return ContainsAny(message, []string{"] Failed authentication with ", "] Cancelled in-flight API_VERSIONS ", " is out of range for partition "})
 }
 
 // IsHarmlessLog reports whether a warning or error needs no attention of its own.
 func IsHarmlessLog(message string, hasTrace bool) bool {
-	// 4.1.1 also logs this warning, without an exception, when it has altered the configuration.
+	// 4.1.1 logs the warning "Could not alter configuration of topic" even on success, but then without an exception.
 	return ContainsAny(message, harmless) || !hasTrace && strings.HasPrefix(message, "Could not alter configuration of topic")
 }
 
@@ -198,13 +201,15 @@ var taskEnded = []string{"Task threw an uncaught and unrecoverable exception", "
 
 // MatchWarnOrErrorLog returns the entry that matches a warning or error, or nil.
 func MatchWarnOrErrorLog(message, trace string) *KnownLogMessage {
-	return findLine(false, message, trace)
+	return findKnownLogMessage(false, message, trace)
 }
 
 // MatchBelowWarnLog returns the entry that matches a message below WARN level, or nil.
-func MatchBelowWarnLog(message string) *KnownLogMessage { return findLine(true, message, "") }
+func MatchBelowWarnLog(message string) *KnownLogMessage {
+	return findKnownLogMessage(true, message, "")
+}
 
-func findLine(routine bool, message, trace string) *KnownLogMessage {
+func findKnownLogMessage(routine bool, message, trace string) *KnownLogMessage {
 	inMessage := func(words string) bool { // the first Contains is only a speed-up: a search that starts with a space is slow
 		return strings.Contains(message, strings.TrimPrefix(words, " ")) && strings.Contains(message, words)
 	}

@@ -29,11 +29,12 @@ type FailureCause struct {
 	Blocks bool
 	// SideTask is set if only the synchronization of topic ACLs or topic configurations fails, so that records and offsets still arrive.
 	SideTask bool
-	// Vague is set if the message is also logged for other connection failures, which then tell more.
+	// Vague is set if several kinds of connection failure produce this message. Another message in the log may then
+	// name the specific cause (see Refine).
 	Vague    bool
 	Meaning  string
 	Fix      string
-	Settings []string // suffixes of the settings that bear on it
+	Settings []string // suffixes of the names of the settings that are relevant to this cause
 
 	phrases []string // the message or one of its exceptions contains one of these
 }
@@ -205,7 +206,7 @@ var failureCauses = []FailureCause{
 		Meaning:  "a policy of the cluster rejects a topic or its settings",
 		Fix:      "Set what the message demands (often replication.factor=3; the default is 2), add a forbidden setting to config.properties.exclude, or create the topic manually.",
 	},
-	// Connect verifies this since 2.6.0 (KAFKA-9216).
+	// Connect verifies the cleanup.policy and partition count of its own topics since 2.6.0 (KAFKA-9216).
 	{
 		ID:       "worker-topic",
 		Family:   FamilySetup,
@@ -436,7 +437,9 @@ func LookupFailureCause(id string) *FailureCause {
 	return findCause(func(c FailureCause) bool { return c.ID == id })
 }
 
-// Refine returns the most specific connection failure for which isLogged holds, if c is vague. Otherwise it returns c, which may be nil.
+// Refine replaces a Vague cause by the most specific connection failure that the log also shows. isLogged reports
+// whether the log shows the cause with a given ID. If there is no such failure, or c is nil or not Vague, Refine
+// returns c.
 func (c *FailureCause) Refine(isLogged func(id string) bool) *FailureCause {
 	if c == nil || !c.Vague {
 		return c

@@ -90,26 +90,26 @@ func (p Policy) ShortClass() string {
 // FormatRemoteTopic returns the target name of a topic replicated from source. known is false if the policy's naming rule is unknown.
 func (p Policy) FormatRemoteTopic(source, topic string) (name string, known bool) {
 	switch {
-	case p.Kind == PolicyDefault, p.Kind == PolicyIdentity && heartbeatLike(topic):
+	case p.Kind == PolicyDefault, p.Kind == PolicyIdentity && isNamedLikeHeartbeats(topic):
 		return source + p.Separator + topic, true
-	case p.Kind == PolicyIdentity, p.Kind == PolicyLegacyIdentity && !heartbeatLike(topic):
+	case p.Kind == PolicyIdentity, p.Kind == PolicyLegacyIdentity && !isNamedLikeHeartbeats(topic):
 		return topic, true
 	}
 	return "", false
 }
 
-// heartbeatLike reports whether IdentityReplicationPolicy takes the topic for a heartbeats topic, and so adds the source alias to its name.
+// isNamedLikeHeartbeats reports whether IdentityReplicationPolicy takes the topic for a heartbeats topic, and so adds the source alias to its name.
 // This also affects user topics such as "device-heartbeats".
-func heartbeatLike(topic string) bool { return strings.HasSuffix(topic, HeartbeatsTopic) }
+func isNamedLikeHeartbeats(topic string) bool { return strings.HasSuffix(topic, HeartbeatsTopic) }
 
 // TopicSource returns the alias of the cluster that a remote topic was replicated from. The default policy treats anything before the first
 // separator as an alias, even in "orders.eu".
 func (p Policy) TopicSource(topic string) (alias string, remote, known bool) {
 	switch {
-	case p.Kind == PolicyDefault, p.Kind == PolicyIdentity && heartbeatLike(topic):
+	case p.Kind == PolicyDefault, p.Kind == PolicyIdentity && isNamedLikeHeartbeats(topic):
 		alias, remote = splitAlias(topic, p.Separator)
 		return alias, remote, true
-	case p.Kind == PolicyIdentity, p.Kind == PolicyLegacyIdentity && !heartbeatLike(topic):
+	case p.Kind == PolicyIdentity, p.Kind == PolicyLegacyIdentity && !isNamedLikeHeartbeats(topic):
 		return p.SourceAlias, p.SourceAlias != "", true
 	}
 	return "", false, false
@@ -135,13 +135,13 @@ func splitAlias(topic, separator string) (alias string, remote bool) {
 // UpstreamTopic returns the name of a remote topic on the cluster that it was replicated from.
 func (p Policy) UpstreamTopic(topic string) (name string, remote, known bool) {
 	switch {
-	case p.Kind == PolicyDefault, p.Kind == PolicyIdentity && heartbeatLike(topic):
+	case p.Kind == PolicyDefault, p.Kind == PolicyIdentity && isNamedLikeHeartbeats(topic):
 		alias, remote := splitAlias(topic, p.Separator)
 		if !remote {
 			return "", false, true
 		}
 		return topic[len(alias)+len(p.Separator):], true, true
-	case p.Kind == PolicyIdentity, p.Kind == PolicyLegacyIdentity && !heartbeatLike(topic):
+	case p.Kind == PolicyIdentity, p.Kind == PolicyLegacyIdentity && !isNamedLikeHeartbeats(topic):
 		return topic, true, true
 	}
 	return "", false, false
@@ -169,6 +169,7 @@ func (p Policy) IsCycle(topic, target string) (yes, known bool) {
 	}
 }
 
+// ShortClass returns a Java class name without its package.
 func ShortClass(class string) string {
 	return strings.TrimSpace(class[strings.LastIndexByte(class, '.')+1:])
 }

@@ -33,7 +33,8 @@ func WithoutRecordData(s string) string {
 	return s
 }
 
-// ExceptionWithoutRecordData returns one exception of a stack trace ("class: message") without what may quote a record.
+// ExceptionWithoutRecordData takes one exception of a stack trace ("class: message"), and removes the part of its
+// message that may quote a record.
 func ExceptionWithoutRecordData(exception, trace string) string {
 	if !IsRecordHandlingFailure(trace) {
 		return exception

@@ -53,7 +53,8 @@ func RejectionIn(text string) Rejection {
 
 var serializedSize = lazy.MustCompile(`The message is (\d{1,10}) bytes when serialized`)
 
-// RejectedRecordSize returns the uncompressed size that the producer's RecordTooLargeException names. A broker's names none.
+// RejectedRecordSize returns the uncompressed record size from the text of a RecordTooLargeException. Only the
+// producer's exception has a size; the broker's does not.
 func RejectedRecordSize(text string) (bytes int64, ok bool) {
 	m := serializedSize.FindStringSubmatch(text)
 	if m == nil {

@@ -26,9 +26,10 @@ func ParseVersion(s string) (Version, error) {
 	if m == nil {
 		return Version{}, fmt.Errorf("%q is not a Kafka version: expected numbers such as 3.9.1", s)
 	}
-	return Version{number(m[1]), number(m[2]), number(m[3]), m[4] + m[5] + m[6]}, nil
+	return Version{atoiOrZero(m[1]), atoiOrZero(m[2]), atoiOrZero(m[3]), m[4] + m[5] + m[6]}, nil
 }
 
+// V returns the version major.minor.patch.
 func V(major, minor, patch int) Version { return Version{Major: major, Minor: minor, Patch: patch} }
 
 // IsZero reports whether the version is unknown.

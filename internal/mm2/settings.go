@@ -56,8 +56,9 @@ const (
 // PolicyKeys are the settings of the replication policy.
 var PolicyKeys = []string{KeyPolicyClass, KeySeparator, KeyInternalSeparator}
 
-// NamingKeys must be equal on the source and checkpoint connectors of a flow, besides the aliases. Each connector reads
-// its own configuration, and nothing compares the two (MM2D-102, MM2D-209).
+// NamingKeys are the settings that, like the cluster aliases, must be equal on a flow's source and checkpoint
+// connectors. Each connector reads its own configuration, and MirrorMaker 2 does not compare the two (MM2D-102,
+// MM2D-209).
 var NamingKeys = []string{KeyPolicyClass, KeySeparator, KeyInternalSeparator, KeyOffsetSyncsLocation}
 
 // RecommendedReplicationFactor is the advice for internal topics, if the cluster has that many brokers (MM2D-116).

@@ -85,13 +85,13 @@ func ParseVendorBuild(text string) (VendorBuild, error) {
 	if m := strimziTag.FindStringSubmatch(s); m != nil {
 		v, err := ParseVersion(m[1])
 		b.Range, b.Vendor, b.Why = ExactVersionRange(v), "Strimzi", "Strimzi images contain unmodified Apache Kafka"
-		return b.check(v, err)
+		return b.validate(v, err)
 	}
 	image := ""
 	if m := imageTag.FindStringSubmatch(s); m != nil {
 		image, s = m[1], m[2]
 		if m := amqStreams.FindStringSubmatch(image); m != nil {
-			return vendorBuild(b, "Red Hat", number(m[1]), number(m[2]), 0, "the image is named after the release line")
+			return withPatchRange(b, "Red Hat", atoiOrZero(m[1]), atoiOrZero(m[2]), 0, "the image is named after the release line")
 		}
 	}
 	if m := scalaPrefix.FindStringSubmatch(s); m != nil {
@@ -101,42 +101,42 @@ func ParseVendorBuild(text string) (VendorBuild, error) {
 	if m == nil {
 		return b, fmt.Errorf("%q is not a Kafka version: expected a version such as 3.9.1, a vendor version such as 7.6.1-ccs, or an image such as strimzi/kafka:0.45.0-kafka-3.9.0", text)
 	}
-	major, minor, rest := number(m[1]), number(m[2]), m[4]
-	patch := number(m[3])
+	major, minor, rest := atoiOrZero(m[1]), atoiOrZero(m[2]), m[4]
+	patch := atoiOrZero(m[3])
 	if line, ok := confluentToApache[fmt.Sprintf("%d.%d", major, minor)]; ok {
-		return vendorBuild(b, "Confluent", line[0], line[1], 0, fmt.Sprintf("Confluent %d.%d is built from Apache Kafka %d.%d", major, minor, line[0], line[1]))
+		return withPatchRange(b, "Confluent", line[0], line[1], 0, fmt.Sprintf("Confluent %d.%d is built from Apache Kafka %d.%d", major, minor, line[0], line[1]))
 	}
 	if major > NewestRelease().Major || confluentTag.MatchString(image) {
 		return VendorBuild{b.Text, VersionRange{From: V(2, 4, 0)}, "unknown", fmt.Sprintf("%d.%d matches neither Apache's version numbering nor that of a known vendor", major, minor)}, nil
 	}
 	switch {
 	case m[3] == "" && rest == "", m[3] == "x" && rest == "":
-		return vendorBuild(b, "", major, minor, 0, "only the release line is specified")
+		return withPatchRange(b, "", major, minor, 0, "only the release line is specified")
 	case m[3] == "x" && amazonSuffix.MatchString(rest):
-		return vendorBuild(b, "Amazon MSK", major, minor, 0, "Amazon MSK chooses the patch version")
+		return withPatchRange(b, "Amazon MSK", major, minor, 0, "Amazon MSK chooses the patch version")
 	case rest == "" || packaging.MatchString(rest) && image != "":
 		v := V(major, minor, patch)
 		b.Range = ExactVersionRange(v)
-		return b.check(v, nil)
+		return b.validate(v, nil)
 	case redhatSuffix.MatchString(rest):
-		return vendorBuild(b, "Red Hat", major, minor, patch, "Red Hat builds Apache Kafka with backports from later releases")
+		return withPatchRange(b, "Red Hat", major, minor, patch, "Red Hat builds Apache Kafka with backports from later releases")
 	case clouderaSuffix.MatchString(rest):
-		return vendorBuild(b, "Cloudera", major, minor, patch, "Cloudera builds Apache Kafka with backports from later releases")
+		return withPatchRange(b, "Cloudera", major, minor, patch, "Cloudera builds Apache Kafka with backports from later releases")
 	case amazonSuffix.MatchString(rest):
-		return vendorBuild(b, "Amazon", major, minor, patch, "Amazon builds Apache Kafka with its own changes")
+		return withPatchRange(b, "Amazon", major, minor, patch, "Amazon builds Apache Kafka with its own changes")
 	case strings.HasPrefix(rest, "-ccs"), strings.HasPrefix(rest, "-ce"):
-		return vendorBuild(b, "Confluent", major, minor, patch, "the suffix is Confluent's, but the version number is not")
+		return withPatchRange(b, "Confluent", major, minor, patch, "the suffix is Confluent's, but the version number is not")
 	case len(rest) > 1 && strings.ContainsRune(".-+_", rune(rest[0])):
-		return vendorBuild(b, "unknown", major, minor, patch, fmt.Sprintf("the suffix %q is not recognized", rest[1:]))
+		return withPatchRange(b, "unknown", major, minor, patch, fmt.Sprintf("the suffix %q is not recognized", rest[1:]))
 	}
 	return b, fmt.Errorf("%q is not a Kafka version: expected numbers such as 3.9.1", text)
 }
 
-// vendorBuild returns a build that may behave like the given patch release or any later one of the same minor version.
-func vendorBuild(b VendorBuild, vendor string, major, minor, patch int, why string) (VendorBuild, error) {
+// withPatchRange returns a build that may behave like the given patch release or any later one of the same minor version.
+func withPatchRange(b VendorBuild, vendor string, major, minor, patch int, why string) (VendorBuild, error) {
 	from := V(major, minor, patch)
 	b.Vendor, b.Why, b.Range = vendor, why, VersionRange{from, latestEquivalent(from, vendor != "")}
-	return b.check(from, nil)
+	return b.validate(from, nil)
 }
 
 // latestEquivalent returns the newest Apache release that a build based on the given release may behave like. For a vendor's 3.3 or 3.4
@@ -154,8 +154,8 @@ func latestEquivalent(from Version, ownBuild bool) Version {
 	return last
 }
 
-// check rejects versions that predate MirrorMaker 2.
-func (b VendorBuild) check(v Version, err error) (VendorBuild, error) {
+// validate rejects versions that predate MirrorMaker 2.
+func (b VendorBuild) validate(v Version, err error) (VendorBuild, error) {
 	switch {
 	case err != nil:
 		return b, err
@@ -165,7 +165,7 @@ func (b VendorBuild) check(v Version, err error) (VendorBuild, error) {
 	return b, nil
 }
 
-func number(s string) int { n, _ := strconv.Atoi(s); return n }
+func atoiOrZero(s string) int { n, _ := strconv.Atoi(s); return n }
 
 func (r VersionRange) Releases() []Version {
 	return slices.DeleteFunc(Releases(), func(v Version) bool { return !r.Contains(v) })

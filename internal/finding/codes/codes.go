@@ -152,7 +152,7 @@ const (
 	PodNotRunning               Code = 614
 )
 
-// Plans, and writing them.
+// Planning translated offsets, and committing them.
 const (
 	RefusedActiveGroup    Code = 701
 	PlanStale             Code = 702

@@ -204,7 +204,7 @@ const (
 	PodNotRunning               Slug = "pod-not-running"
 )
 
-// Plans, and writing them.
+// Planning translated offsets, and committing them.
 const (
 	RefusedActiveGroup      Slug = "refused-active-group"
 	PlanStale               Slug = "plan-stale"
@@ -223,7 +223,8 @@ const (
 	DirectionContradicts    Slug = "direction-contradicts"
 )
 
-// Causes that a plan or a log names within a code, and that have no entry in the table of codes.
+// Slugs with which a translation plan or a log names a more specific cause of a finding. Unlike the slugs above, they
+// are not listed in finding.Codes.
 const (
 	Assumed             Slug = "assumed"
 	ForeignRecords      Slug = "foreign-records"

@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
+// Component is the part of MirrorMaker 2 or Kafka that has a bug.
 type Component string
 
 const (
@@ -104,10 +105,11 @@ type Bug struct {
 	Workaround            string
 }
 
-var catalogue = sync.OnceValue(build)
+var catalogue = sync.OnceValue(buildCatalogue)
 
-func build() []Bug {
-	out := slices.Concat(translation(), emission(), checkpoints(), commits(), discovery(), internalTopics(), configuration(), connectRuntime(), brokers())
+func buildCatalogue() []Bug {
+	out := slices.Concat(translationBugs(), syncEmissionBugs(), checkpointTaskBugs(), groupOffsetSyncBugs(),
+		groupDiscoveryBugs(), internalTopicBugs(), configurationBugs(), connectRuntimeBugs(), brokerBugs())
 	for i := range out {
 		b := &out[i]
 		if b.RunsOn == nil {
@@ -129,20 +131,22 @@ func Lookup(id string) (Bug, bool) {
 	return Bug{}, false
 }
 
+// when returns a Condition that mm2doctor can test.
 func when(text string, test func(*FlowFacts) tristate.Value) Condition { return Condition{text, test} }
 func unobservable(text string) Condition                               { return Condition{Text: text} }
-func sign(text string, test func(*FlowFacts) tristate.Value) Symptom {
+func symptom(text string, test func(*FlowFacts) tristate.Value) Symptom {
 	return Symptom{Text: text, Test: test}
 }
-func proof(text string, test func(*FlowFacts) tristate.Value) Symptom {
+func conclusiveSymptom(text string, test func(*FlowFacts) tristate.Value) Symptom {
 	return Symptom{Text: text, Test: test, Conclusive: true}
 }
 
-func line(level, match, cause string) LogPattern {
+func logPattern(level, match, cause string) LogPattern {
 	return LogPattern{Level: level, Match: lazy.MustCompile(match), Cause: cause,
 		literal: sync.OnceValue(func() string { return longestLiteral(match) })}
 }
 
+// proves marks the pattern as conclusive: a matching message proves the bug.
 func (p LogPattern) proves() LogPattern            { p.Conclusive = true; return p }
 func (p LogPattern) benign(note string) LogPattern { p.Benign, p.Note = true, note; return p }
 func (p LogPattern) note(note string) LogPattern   { p.Note = note; return p }

@@ -68,7 +68,7 @@ func TestCatalogueMatchesReferenceList(t *testing.T) {
 			}
 			var want []mm2.Version
 			for _, text := range k.Fixed {
-				want = append(want, version(text))
+				want = append(want, mustParseVersion(text))
 			}
 			slices.SortFunc(want, mm2.Version.Compare)
 			if !slices.Equal(b.FixVersions(), want) {

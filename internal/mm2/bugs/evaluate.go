@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
+// Applicability says how strong the evidence is that a bug affects a flow.
 type Applicability uint8
 
 const (
@@ -56,7 +57,7 @@ func (b Bug) Assess(f FlowFacts) Assessment {
 	shown, _ := b.observedSymptoms(&f)
 	var a Assessment
 	a.Applicability = b.rank(version, &f)
-	a.Reason = because(a.Applicability, version, holds, words, texts, shown)
+	a.Reason = explainApplicability(a.Applicability, version, holds, words, texts, shown)
 	return a
 }
 
@@ -106,7 +107,7 @@ func (b *Bug) observedSymptoms(f *FlowFacts) (texts []string, proved bool) {
 	}
 	for _, logMatch := range f.Logs {
 		if logMatch.ID == b.ID && logMatch.IsConclusive() {
-			texts = append(texts, fmt.Sprintf("the log contains %q", logMatch.Pattern.readable()))
+			texts = append(texts, fmt.Sprintf("the log contains %q", logMatch.Pattern.displayText()))
 			proved = true
 		}
 	}
@@ -123,7 +124,7 @@ func (b Bug) checkVersion(r mm2.VersionRange) (tristate.Value, string) {
 	return tristate.Unknown, fmt.Sprintf("the version of MirrorMaker 2 (%v); affected range: %s", r, b.affectedText())
 }
 
-func because(rank Applicability, version, holds tristate.Value, words string, conditions, shown []string) string {
+func explainApplicability(rank Applicability, version, holds tristate.Value, words string, conditions, shown []string) string {
 	parts := []string{}
 	if version == tristate.Yes {
 		parts = append(parts, words)

@@ -6,8 +6,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-// all is a three-valued AND: No if any argument is No, otherwise Unknown if any is Unknown.
-func all(as ...tristate.Value) tristate.Value {
+// allHold is a three-valued AND: No if any argument is No, otherwise Unknown if any is Unknown.
+func allHold(as ...tristate.Value) tristate.Value {
 	out := tristate.Yes
 	for _, t := range as {
 		if t == tristate.No {
@@ -20,8 +20,8 @@ func all(as ...tristate.Value) tristate.Value {
 	return out
 }
 
-// either is a three-valued OR: Yes if any argument is Yes, otherwise Unknown if any is Unknown.
-func either(as ...tristate.Value) tristate.Value {
+// anyHolds is a three-valued OR: Yes if any argument is Yes, otherwise Unknown if any is Unknown.
+func anyHolds(as ...tristate.Value) tristate.Value {
 	out := tristate.No
 	for _, t := range as {
 		if t == tristate.Yes {
@@ -65,11 +65,11 @@ func is[T comparable](v Fact[T], want T) tristate.Value {
 
 // less evaluates a < b. It returns No if either value is absent.
 func less[T cmp.Ordered](a, b Fact[T]) tristate.Value {
-	return test2(a, b, func(x, y T) bool { return x < y })
+	return testBoth(a, b, func(x, y T) bool { return x < y })
 }
 
-func test2[A, B any](a Fact[A], b Fact[B], ask func(A, B) bool) tristate.Value {
-	if known := all(a.present, b.present); known != tristate.Yes {
+func testBoth[A, B any](a Fact[A], b Fact[B], ask func(A, B) bool) tristate.Value {
+	if known := allHold(a.present, b.present); known != tristate.Yes {
 		return known
 	}
 	return tristate.Of(ask(a.value, b.value))

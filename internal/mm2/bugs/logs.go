@@ -51,8 +51,8 @@ func MatchLog(text string) []LogMatch {
 	return out
 }
 
-// readable returns the pattern for display, without escapes and with "…" for wildcards.
-func (p LogPattern) readable() string {
+// displayText returns the pattern for display, without escapes and with "…" for wildcards.
+func (p LogPattern) displayText() string {
 	return strings.NewReplacer(`\d+`, "N", `\S+`, "…", `\..*`, "…", ".*", "…", `\`, "").Replace(p.Match.String())
 }
 
@@ -71,6 +71,7 @@ func LogMatchFromBugID(id string) (logMatch LogMatch, ok bool) {
 	return LogMatch{}, false
 }
 
+// minLiteral is the length of literal text that a pattern needs to be distinctive without a stack trace.
 const minLiteral = 12
 
 var (

@@ -12,10 +12,10 @@ var (
 )
 
 var (
-	signSyncsRewound  = sign("the upstream offset of the offset syncs went backwards", func(f *FlowFacts) tristate.Value { return f.SyncsRewound })
-	signSilentTask    = sign("the checkpoint task is RUNNING but an eligible group has no checkpoint", (*FlowFacts).silentTask)
-	signUnassign      = sign("tasks are UNASSIGNED", (*FlowFacts).unassigned)
-	signTargetRewound = sign("the target offset was rewound to the checkpoint offset", (*FlowFacts).rewoundToCheckpoint)
+	signSyncsRewound  = symptom("the upstream offset of the offset syncs went backwards", func(f *FlowFacts) tristate.Value { return f.SyncsRewound })
+	signSilentTask    = symptom("the checkpoint task is RUNNING but an eligible group has no checkpoint", (*FlowFacts).runsWithoutCheckpoint)
+	signUnassign      = symptom("tasks are UNASSIGNED", (*FlowFacts).unassigned)
+	signTargetRewound = symptom("the target offset was rewound to the checkpoint offset", (*FlowFacts).rewoundToCheckpoint)
 )
 
 const (

@@ -29,16 +29,16 @@ func spans(texts ...string) []VersionSpan {
 	var out []VersionSpan
 	for _, t := range texts {
 		from, before, _ := strings.Cut(t, "..")
-		s := VersionSpan{From: version(from)}
+		s := VersionSpan{From: mustParseVersion(from)}
 		if before != "" {
-			s.Before = version(before)
+			s.Before = mustParseVersion(before)
 		}
 		out = append(out, s)
 	}
 	return out
 }
 
-func version(s string) mm2.Version {
+func mustParseVersion(s string) mm2.Version {
 	v, err := mm2.ParseVersion(s)
 	if err != nil {
 		panic(err)

@@ -30,7 +30,7 @@ func TestAssessmentReasonText(t *testing.T) {
 	} {
 		f := FlowFacts{}
 		if tc.mm2 != "" {
-			f.MM2 = mm2.ExactVersionRange(version(tc.mm2))
+			f.MM2 = mm2.ExactVersionRange(mustParseVersion(tc.mm2))
 		}
 		for _, s := range tc.sets {
 			s(&f)
@@ -71,10 +71,10 @@ func TestPredicateBoundaries(t *testing.T) {
 		{"short of the end: a record without", (*FlowFacts).stuckBeforeEnd, allOf(unchangedForMinutes, func(f *FlowFacts) {
 			f.ExactlyOnce, f.Committed, f.SourceEnd, f.TargetCommitted, f.NewestSync, f.TargetEnd = tristate.No, Known[int64](9), Known[int64](9), Known[int64](9), p(8, 8), Known[int64](10)
 		}), tristate.Yes},
-		{"settled: the three intervals are not over", (*FlowFacts).isSettled, allOf(unchangedForMinutes, func(f *FlowFacts) { f.UnchangedFor = Known(3 * time.Minute) }), tristate.No},
-		{"settled: intervals not known", (*FlowFacts).isSettled, func(f *FlowFacts) { f.UnchangedFor = Known(time.Hour) }, tristate.Unknown},
-		{"null upstream: somebody else's policy", (*FlowFacts).nullUpstream, func(f *FlowFacts) { f.PolicyClass, f.Topic = Known("x.Policy"), Known("t") }, tristate.Unknown},
-		{"null upstream: no policy set", (*FlowFacts).nullUpstream, func(f *FlowFacts) { f.PolicyClass = Absent[string]() }, tristate.No},
+		{"settled: the three intervals are not over", (*FlowFacts).hasNoPendingUpdate, allOf(unchangedForMinutes, func(f *FlowFacts) { f.UnchangedFor = Known(3 * time.Minute) }), tristate.No},
+		{"settled: intervals not known", (*FlowFacts).hasNoPendingUpdate, func(f *FlowFacts) { f.UnchangedFor = Known(time.Hour) }, tristate.Unknown},
+		{"null upstream: somebody else's policy", (*FlowFacts).policyReturnsNullUpstream, func(f *FlowFacts) { f.PolicyClass, f.Topic = Known("x.Policy"), Known("t") }, tristate.Unknown},
+		{"null upstream: no policy set", (*FlowFacts).policyReturnsNullUpstream, func(f *FlowFacts) { f.PolicyClass = Absent[string]() }, tristate.No},
 		{"untranslated: nothing shows that the task works", (*FlowFacts).checkpointMissingOrStuck, func(f *FlowFacts) {
 			f.PassesFilters, f.Checkpoint = tristate.Yes, Absent[OffsetPair]()
 		}, tristate.Unknown},

@@ -2,7 +2,7 @@ package bugs
 
 var bothBrokers = []AffectedProcess{OnSourceBroker, OnTargetBroker}
 
-func brokers() []Bug {
+func brokerBugs() []Bug {
 	return []Bug{
 		{
 			ID:         "KAFKA-13636",
@@ -24,7 +24,7 @@ func brokers() []Bug {
 			Affects:    spans("4.0.0.."),
 			Title:      "Describing a nonexistent group returns an error instead of the state Dead",
 			Effect:     "Since 4.0, describing a missing group returns GROUP_ID_NOT_FOUND. MirrorMaker 2 4.0 treats it as a new group; older tools expect Dead.",
-			Logs:       []LogPattern{line("ERROR", `Error querying for consumer group .* on cluster .*\.`, commonErrors+"GroupIdNotFoundException").proves()},
+			Logs:       []LogPattern{logPattern("ERROR", `Error querying for consumer group .* on cluster .*\.`, commonErrors+"GroupIdNotFoundException").proves()},
 			Workaround: "None needed.",
 		},
 		{
@@ -36,7 +36,7 @@ func brokers() []Bug {
 			Affects:    spans("2.4.0..3.7.1"),
 			Title:      "A commit rejected for its metadata stays pending",
 			Effect:     "MirrorMaker 2 passes on the commit's metadata. A target with a lower limit rejects these partitions and, without the fix, keeps a pending commit.",
-			Logs:       []LogPattern{line("ERROR", unableToSync, commonErrors+"OffsetMetadataTooLarge").proves()},
+			Logs:       []LogPattern{logPattern("ERROR", unableToSync, commonErrors+"OffsetMetadataTooLarge").proves()},
 			Workaround: "Use the same offset.metadata.max.bytes on both clusters.",
 		},
 		{

@@ -2,7 +2,7 @@ package bugs
 
 import "github.com/mm2doctor/mm2doctor/internal/tristate"
 
-func checkpoints() []Bug {
+func checkpointTaskBugs() []Bug {
 	return []Bug{
 		{
 			ID:                    "KAFKA-14545",
@@ -15,14 +15,14 @@ func checkpoints() []Bug {
 			Effect:                "A group with a null offset on one partition makes every poll of its task fail. None of the task's groups get checkpoints, and the task reports RUNNING.",
 			Conditions:            []Condition{when("a group of the task has a null committed offset on the source", func(f *FlowFacts) tristate.Value { return f.SourceNullOffset })},
 			Symptoms:              []Symptom{signSilentTask},
-			Logs:                  []LogPattern{line("WARN", `Failure polling consumer state for checkpoints\.`, npe).proves()},
+			Logs:                  []LogPattern{logPattern("WARN", `Failure polling consumer state for checkpoints\.`, npe).proves()},
 			Workaround:            "Exclude that group, or commit a real offset on the partition; upgrade to 3.4.1 or later.",
 		},
 		{
 			ID: "KAFKA-14072", Component: ComponentCheckpointTask, Status: Fixed, Impact: MissingOffset, Affects: spans("2.4.0..3.4.1"),
 			Title:      "A checkpoint connector that does nothing is reported as running",
 			Effect:     "The visible symptom of KAFKA-14545: the state is RUNNING, but there are no checkpoints.",
-			Logs:       []LogPattern{line("WARN", `Failure polling consumer state for checkpoints\.`, npe).proves()},
+			Logs:       []LogPattern{logPattern("WARN", `Failure polling consumer state for checkpoints\.`, npe).proves()},
 			Workaround: "See KAFKA-14545.",
 		},
 		{
@@ -34,8 +34,8 @@ func checkpoints() []Bug {
 			Title:      "The thread that reads offset-syncs dies while the task keeps running",
 			Effect:     "An exception in the reader, such as a malformed or null record arriving while MirrorMaker 2 is running, freezes the offset sync store: translations stay at the last offset sync read. Since 3.9.0 the thread survives and only the rest of that batch is lost.",
 			Conditions: []Condition{unobservable("an exception in the thread that reads offset-syncs")},
-			Symptoms:   []Symptom{sign("offset-syncs contains a null or malformed record, and checkpoints no longer advance", func(f *FlowFacts) tristate.Value { return all(f.BadSyncRecord, f.checkpointMissingOrStuck()) })},
-			Logs:       []LogPattern{line("ERROR", `Unexpected exception in Thread\[KafkaBasedLog Work Thread - mm2-offset-syncs\..*`, "").proves()},
+			Symptoms:   []Symptom{symptom("offset-syncs contains a null or malformed record, and checkpoints no longer advance", func(f *FlowFacts) tristate.Value { return allHold(f.BadSyncRecord, f.checkpointMissingOrStuck()) })},
+			Logs:       []LogPattern{logPattern("ERROR", `Unexpected exception in Thread\[KafkaBasedLog Work Thread - mm2-offset-syncs\..*`, "").proves()},
 			Workaround: "Restart the checkpoint task. If the topic contains a bad record, recreate the topic; it is only refilled as new records are replicated.",
 		},
 		{
@@ -46,7 +46,7 @@ func checkpoints() []Bug {
 			Affects:    spans("3.4.1..3.9.0"),
 			Title:      "A timeout is reported although loading continues",
 			Effect:     "Loading the stores takes longer than admin.timeout.ms and is logged as timed out, but it continues.",
-			Logs:       []LogPattern{line("ERROR", `Scheduler for MirrorCheckpointTask.* timed out running task: starting (checkpoint and )?offset sync stores?`, "").proves()},
+			Logs:       []LogPattern{logPattern("ERROR", `Scheduler for MirrorCheckpointTask.* timed out running task: starting (checkpoint and )?offset sync stores?`, "").proves()},
 			Workaround: "Ignore it, or raise admin.timeout.ms.",
 		},
 		{
@@ -66,7 +66,7 @@ func checkpoints() []Bug {
 			Title:  "Errors do not name the missing permission",
 			Effect: "Up to 3.7, a missing ACL only shows up as a generic failure.",
 			Logs: []LogPattern{
-				line("ERROR", `(TopicAuthorization|ClusterAuthorization|GroupAuthorization)Exception occurred while trying to .*`, "").
+				logPattern("ERROR", `(TopicAuthorization|ClusterAuthorization|GroupAuthorization)Exception occurred while trying to .*`, "").
 					benign("fixed releases name the permission that is missing"),
 			},
 			Workaround: "Search the log for GroupAuthorizationException and TopicAuthorizationException.",
@@ -101,10 +101,10 @@ func checkpoints() []Bug {
 			Title:              "A checkpoint task whose store did not load stays RUNNING and does nothing",
 			Effect:             "If offset-syncs cannot be read when the task starts (missing topic, access denied, a malformed or null record), one error is logged. After that, nothing is translated or committed.",
 			Conditions:         []Condition{when("offset-syncs contains a null or malformed record", func(f *FlowFacts) tristate.Value { return f.BadSyncRecord })},
-			Symptoms:           []Symptom{sign("the task is RUNNING, but an eligible group has had no checkpoint since the restart", nil)},
+			Symptoms:           []Symptom{symptom("the task is RUNNING, but an eligible group has had no checkpoint since the restart", nil)},
 			Logs: []LogPattern{
-				line("ERROR", `Scheduler for MirrorCheckpointTask.* caught exception in scheduled task: starting (checkpoint and )?offset sync stores?`, "").proves(),
-				line("ERROR", `Could not look up partition metadata for topic 'mm2-offset-syncs.*' in the allotted period`, "").proves(),
+				logPattern("ERROR", `Scheduler for MirrorCheckpointTask.* caught exception in scheduled task: starting (checkpoint and )?offset sync stores?`, "").proves(),
+				logPattern("ERROR", `Could not look up partition metadata for topic 'mm2-offset-syncs.*' in the allotted period`, "").proves(),
 			},
 			Workaround: "Repair or recreate the topic, then restart the task; restarting the connector alone does not help.",
 		},

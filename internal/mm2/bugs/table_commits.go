@@ -2,7 +2,7 @@ package bugs
 
 import "github.com/mm2doctor/mm2doctor/internal/tristate"
 
-func commits() []Bug {
+func groupOffsetSyncBugs() []Bug {
 	return []Bug{
 		{
 			ID:         "KAFKA-15607",
@@ -13,10 +13,10 @@ func commits() []Bug {
 			Title:      "An offset of -1 on the target stops all commits of a task",
 			Effect:     "Non-Java clients can commit -1 on the target. Every group offset sync then fails with a NullPointerException, and no offsets are committed for the task's groups. Up to 3.2, groups that were not yet examined are committed without checking their target offset.",
 			Conditions: []Condition{syncOn, when("a group has offset -1 on the target", func(f *FlowFacts) tristate.Value { return f.TargetNullOffset })},
-			Symptoms:   []Symptom{sign("checkpoints are pending and the target offset does not advance", (*FlowFacts).checkpointNotCommitted)},
+			Symptoms:   []Symptom{symptom("checkpoints are pending and the target offset does not advance", (*FlowFacts).checkpointNotCommitted)},
 			Logs: []LogPattern{
-				line("ERROR", `caught exception in scheduled task: sync idle consumer group offset from source to target`, npe).proves(),
-				line("WARN", `Group .* offset for partition .* may has been reset to a negative offset, just sync the offset to target\.`, "").
+				logPattern("ERROR", `caught exception in scheduled task: sync idle consumer group offset from source to target`, npe).proves(),
+				logPattern("WARN", `Group .* offset for partition .* may has been reset to a negative offset, just sync the offset to target\.`, "").
 					benign("a fixed release found such an offset and overwrote it"),
 			},
 			Workaround: "Delete the -1 on the target while the group is empty (kafka-consumer-groups --delete-offsets); upgrade.",
@@ -30,9 +30,9 @@ func commits() []Bug {
 			Title:     "Failed commits on the target are not logged",
 			Effect:    "Commit failures (active members, missing topic, missing permission) are not logged; a TRACE message even reports success.",
 			Logs: []LogPattern{
-				line("WARN", unableToSync+` This is likely caused by consumers currently using this group in the target cluster\.`, "").
+				logPattern("WARN", unableToSync+` This is likely caused by consumers currently using this group in the target cluster\.`, "").
 					benign("fixed releases log this when the group has members on the target"),
-				line("ERROR", unableToSync+`$`, "").benign("fixed releases log this; the cause is in the stack trace"),
+				logPattern("ERROR", unableToSync+`$`, "").benign("fixed releases log this; the cause is in the stack trace"),
 			},
 			Workaround: "Check the group's state, the topic and the ACLs on the target manually.",
 		},
@@ -50,8 +50,8 @@ func commits() []Bug {
 			},
 			Symptoms: []Symptom{signTargetRewound},
 			Logs: []LogPattern{
-				line("ERROR", `Error querying for consumer group .* on cluster .*\.`, "").note("the group could not be described, so it is treated as new"),
-				line("WARN", `Unable to sync offsets for consumer group .*likely caused by consumers currently using this group`, "").
+				logPattern("ERROR", `Error querying for consumer group .* on cluster .*\.`, "").note("the group could not be described, so it is treated as new"),
+				logPattern("WARN", `Unable to sync offsets for consumer group .*likely caused by consumers currently using this group`, "").
 					benign("the broker rejected the commit, so nothing changed this time"),
 			},
 			Workaround: "Exclude groups from the flow (groups.exclude) as soon as they run on the target.",
@@ -64,7 +64,7 @@ func commits() []Bug {
 			Affects:    spans("2.7.0.."),
 			Title:      "Two threads share the checkpoints of a task",
 			Effect:     "Occasionally a group offset sync fails partway through; the next one normally succeeds.",
-			Logs:       []LogPattern{line("ERROR", `caught exception in scheduled task: sync idle consumer group offset from source to target`, cme).proves()},
+			Logs:       []LogPattern{logPattern("ERROR", `caught exception in scheduled task: sync idle consumer group offset from source to target`, cme).proves()},
 			Workaround: "None needed; give the two intervals different values.",
 		},
 		{
@@ -85,7 +85,7 @@ func commits() []Bug {
 			Affects:    spans("2.7.0.."),
 			Title:      "Checkpoints of deleted target topics are kept forever",
 			Effect:     "The task keeps the checkpoint, and since 3.7.1 reloads it on every start, so every group offset sync reports an error for the group. Its other partitions are committed.",
-			Logs:       []LogPattern{line("ERROR", unableToSync, commonErrors+"UnknownTopicOrPartitionException").note("3.4.0 and later; silent before").proves()},
+			Logs:       []LogPattern{logPattern("ERROR", unableToSync, commonErrors+"UnknownTopicOrPartitionException").note("3.4.0 and later; silent before").proves()},
 			Workaround: "Recreate the topic, or stop MirrorMaker 2, delete the checkpoints topic (it is rebuilt), and start MirrorMaker 2 again. Never write a tombstone: readers fail on it.",
 		},
 		{
@@ -126,7 +126,7 @@ func commits() []Bug {
 			Affects:    spans("2.7.0.."),
 			Title:      "Commits for a topic that does not exist on the target are rejected",
 			Effect:     "Every commit for these partitions is rejected, silently before 3.4.0. Usually the connectors have different replication policies, or the topic was deleted.",
-			Logs:       []LogPattern{line("ERROR", unableToSync, commonErrors+"UnknownTopicOrPartitionException").note("3.4.0 and later; silent before").proves()},
+			Logs:       []LogPattern{logPattern("ERROR", unableToSync, commonErrors+"UnknownTopicOrPartitionException").note("3.4.0 and later; silent before").proves()},
 			Workaround: "Give the source and the checkpoint connector the same replication.policy settings.",
 		},
 		{

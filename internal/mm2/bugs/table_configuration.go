@@ -2,9 +2,9 @@ package bugs
 
 import "github.com/mm2doctor/mm2doctor/internal/tristate"
 
-var invalidProtocol = line("ERROR", `Invalid value \S+ for configuration security\.protocol: String must be one of: .*`, "org.apache.kafka.common.config.ConfigException").proves()
+var invalidProtocol = logPattern("ERROR", `Invalid value \S+ for configuration security\.protocol: String must be one of: .*`, "org.apache.kafka.common.config.ConfigException").proves()
 
-func configuration() []Bug {
+func configurationBugs() []Bug {
 	return []Bug{
 		{
 			ID:         "MINOR-9313",
@@ -84,7 +84,7 @@ func configuration() []Bug {
 				dedicated,
 				when("config providers are used", func(f *FlowFacts) tristate.Value { return f.ConfigProviders }),
 			},
-			Symptoms:   []Symptom{sign("clients show the unresolved placeholder", nil)},
+			Symptoms:   []Symptom{symptom("clients show the unresolved placeholder", nil)},
 			Workaround: "Also set the provider per cluster (B.config.providers), or substitute the values before startup; upgrade.",
 		},
 		{
@@ -98,9 +98,9 @@ func configuration() []Bug {
 			Conditions: []Condition{dedicated, unobservable("more than one node runs the flow, and a follower detected the change")},
 			Symptoms:   []Symptom{signSilentTask},
 			Logs: []LogPattern{
-				line("ERROR", `Request to leader to reconfigure connector tasks failed`, "").proves(),
-				line("ERROR", `Invalid URI host: null \(authority: null\)`, "").proves(),
-				line("ERROR", `This worker is not able to communicate with the leader of the cluster, which is required for dynamically-reconfiguring connectors\.`, "").
+				logPattern("ERROR", `Request to leader to reconfigure connector tasks failed`, "").proves(),
+				logPattern("ERROR", `Invalid URI host: null \(authority: null\)`, "").proves(),
+				logPattern("ERROR", `This worker is not able to communicate with the leader of the cluster, which is required for dynamically-reconfiguring connectors\.`, "").
 					note("3.5.0 and later without dedicated.mode.enable.internal.rest"),
 			},
 			Workaround: "Run one node per flow, or restart all nodes; since 3.5.0, set dedicated.mode.enable.internal.rest=true and listeners.",
@@ -121,8 +121,8 @@ func configuration() []Bug {
 			Title:              "A rolling restart can lose changed settings",
 			Effect:             "A node only submits the file if it is the leader when it starts. A rolling restart may leave the old settings in effect.",
 			Logs: []LogPattern{
-				line("INFO", `This node is a follower for .*\. Using existing connector configuration\.`, "").note("3.5.0 to 3.6.1: this node's file is not used"),
-				line("INFO", `Connector .* is a follower\. Using existing configuration\.`, "").note("3.4 and older: this node's file is not used"),
+				logPattern("INFO", `This node is a follower for .*\. Using existing connector configuration\.`, "").note("3.5.0 to 3.6.1: this node's file is not used"),
+				logPattern("INFO", `Connector .* is a follower\. Using existing configuration\.`, "").note("3.4 and older: this node's file is not used"),
 			},
 			Workaround: "Stop all nodes, then start them; upgrade to 3.6.2 or later.",
 		},
@@ -134,7 +134,7 @@ func configuration() []Bug {
 			Affects:    spans("2.4.0..3.5.0"),
 			Title:      "All clients have the same client.id",
 			Effect:     "JMX logs warnings, and the clients share quotas. Offsets are not affected.",
-			Logs:       []LogPattern{line("WARN", `Error registering AppInfo mbean`, "javax.management.InstanceAlreadyExistsException").note("some later releases still log it for their workers")},
+			Logs:       []LogPattern{logPattern("WARN", `Error registering AppInfo mbean`, "javax.management.InstanceAlreadyExistsException").note("some later releases still log it for their workers")},
 			Workaround: "Ignore it.",
 		},
 		{

@@ -2,7 +2,7 @@ package bugs
 
 import "github.com/mm2doctor/mm2doctor/internal/mm2"
 
-func discovery() []Bug {
+func groupDiscoveryBugs() []Bug {
 	return []Bug{
 		{
 			ID:         "KAFKA-9360",
@@ -34,7 +34,7 @@ func discovery() []Bug {
 			Title:                 "Groups without a replicated topic restart all checkpoint tasks",
 			Effect:                "Any group that appears or disappears restarts all checkpoint tasks at the next refresh, even if it is irrelevant. Since 3.4.1 such groups are ignored; a checkpoint connector whose own topics filter matches nothing then has no tasks.",
 			Logs: []LogPattern{
-				line("DEBUG", `Ignoring the following groups which do not have any offsets for topics that are accepted by the topic filter: .*`, "").
+				logPattern("DEBUG", `Ignoring the following groups which do not have any offsets for topics that are accepted by the topic filter: .*`, "").
 					benign("3.4.1 and later: these groups are ignored intentionally"),
 			},
 			Workaround: "Narrow the groups filter, or increase refresh.groups.interval.seconds. In Connect mode, also set topics and topics.exclude on the checkpoint connector.",
@@ -54,7 +54,7 @@ func discovery() []Bug {
 			ID: "KAFKA-15139", Component: ComponentGroupDiscovery, Status: Fixed, Impact: StaleOffset, Affects: spans("2.4.0..3.6.0"),
 			Title:      "The group refresh is slow with very many groups",
 			Effect:     "With tens of thousands of groups, the refresh takes quadratic time and new groups appear late.",
-			Logs:       []LogPattern{line("WARN", `took too long \(\d+ ms\) running task: refreshing consumer groups`, "").proves()},
+			Logs:       []LogPattern{logPattern("WARN", `took too long \(\d+ ms\) running task: refreshing consumer groups`, "").proves()},
 			Workaround: "Narrow the groups filter; upgrade.",
 		},
 		{
@@ -66,8 +66,8 @@ func discovery() []Bug {
 			Title:     "A slow initial group listing leaves the connector without tasks",
 			Effect:    "If groups and their offsets are not listed within admin.timeout.ms on startup, the connector finds none and creates no tasks. Later refreshes detect no change, so no checkpoints are emitted although everything reports RUNNING.",
 			Logs: []LogPattern{
-				line("INFO", `Started MirrorCheckpointConnector.* with 0 consumer groups\.`, "").note("expected if no group passes the filter"),
-				line("ERROR", `Scheduler for MirrorCheckpointConnector.* timed out running task: loading initial consumer groups`, "").proves(),
+				logPattern("INFO", `Started MirrorCheckpointConnector.* with 0 consumer groups\.`, "").note("expected if no group passes the filter"),
+				logPattern("ERROR", `Scheduler for MirrorCheckpointConnector.* timed out running task: loading initial consumer groups`, "").proves(),
 			},
 			Workaround: "Increase admin.timeout.ms, select fewer groups, and restart the connector; or upgrade to 3.9.0 or later, preferably 4.0 (KAFKA-18021).",
 		},
@@ -80,7 +80,7 @@ func discovery() []Bug {
 			Title:     "A disabled checkpoint connector is retried forever",
 			Effect:    "If the flow or checkpoints are disabled, the worker retries endlessly, logs an error each time, and does not stop tasks that were already running. It was introduced by the fix for KAFKA-17232.",
 			Logs: []LogPattern{
-				line("ERROR", `Failed to reconfigure connector's tasks \(MirrorCheckpointConnector\), retrying after backoff`, "org.apache.kafka.connect.errors.RetriableException").proves(),
+				logPattern("ERROR", `Failed to reconfigure connector's tasks \(MirrorCheckpointConnector\), retrying after backoff`, "org.apache.kafka.connect.errors.RetriableException").proves(),
 			},
 			Workaround: "Ignore it for unused flows; delete the connector instead of disabling it; upgrade to 4.0. 3.9.1 and 3.9.2 still have it.",
 		},
@@ -94,7 +94,7 @@ func discovery() []Bug {
 			Effect:     "Since 4.0 a single call fetches the offsets of all groups. It is faster, but one failing group (no DESCRIBE permission, a coordinator error) makes the whole discovery fail.",
 			Conditions: []Condition{unobservable("one group of many cannot be read")},
 			Logs: []LogPattern{
-				line("ERROR", `caught exception in (scheduled )?task: (loading initial|refreshing) consumer groups`, commonErrors+"GroupAuthorizationException").proves(),
+				logPattern("ERROR", `caught exception in (scheduled )?task: (loading initial|refreshing) consumer groups`, commonErrors+"GroupAuthorizationException").proves(),
 			},
 			Workaround: "Grant DESCRIBE on all groups of the source, or exclude the group; excluded groups are not queried.",
 		},
@@ -107,7 +107,7 @@ func discovery() []Bug {
 			UnreleasedFixBranches: []string{"2.4"},
 			Title:                 "Tasks share one configuration definition",
 			Effect:                "When several tasks start at once, one may fail with a ConcurrentModificationException.",
-			Logs:                  []LogPattern{line("ERROR", `.*`, cme).frame("ConfigDef").proves()},
+			Logs:                  []LogPattern{logPattern("ERROR", `.*`, cme).frame("ConfigDef").proves()},
 			Workaround:            "Restart the task.",
 		},
 		{
@@ -128,7 +128,7 @@ func discovery() []Bug {
 			Affects:    spans("4.0.0.."),
 			Title:      "4.0 no longer reads the blacklist keys",
 			Effect:     "The exclusion is silently dropped, and previously excluded groups are synced.",
-			Conditions: []Condition{when("the configuration has a blacklist key", keyEnds("groups.blacklist", "topics.blacklist", "config.properties.blacklist"))},
+			Conditions: []Condition{when("the configuration has a blacklist key", hasKeyEndingIn("groups.blacklist", "topics.blacklist", "config.properties.blacklist"))},
 			Workaround: "Rename the keys to groups.exclude and topics.exclude before upgrading.",
 		},
 		{
@@ -178,10 +178,10 @@ func discovery() []Bug {
 			Title:     "Offset syncs can be disabled, and contradictory settings are rejected (KIP-1031)",
 			Effect:    "3.9.0 added emit.offset-syncs.enabled. A checkpoint connector with checkpoints or offset syncs disabled is rejected, as is a source connector that disables offset syncs and sets any offset-syncs key.",
 			Logs: []LogPattern{
-				line("REST", `MirrorCheckpointConnector can't run with emit\.checkpoints\.enabled set to false`, "").proves(),
-				line("REST", `MirrorCheckpointConnector can't run without offset syncs`, "").proves(),
-				line("REST", `MirrorSourceConnector can't setup offset-syncs feature while emit\.offset-syncs\.enabled set to false`, "").proves(),
-				line("ERROR", `Failed to configure MirrorCheckpointConnector connector for .*`, ""),
+				logPattern("REST", `MirrorCheckpointConnector can't run with emit\.checkpoints\.enabled set to false`, "").proves(),
+				logPattern("REST", `MirrorCheckpointConnector can't run without offset syncs`, "").proves(),
+				logPattern("REST", `MirrorSourceConnector can't setup offset-syncs feature while emit\.offset-syncs\.enabled set to false`, "").proves(),
+				logPattern("ERROR", `Failed to configure MirrorCheckpointConnector connector for .*`, ""),
 			},
 			Workaround: "Omit the checkpoint connector instead of disabling it.",
 		},

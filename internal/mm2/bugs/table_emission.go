@@ -2,7 +2,7 @@ package bugs
 
 import "github.com/mm2doctor/mm2doctor/internal/mm2"
 
-func emission() []Bug {
+func syncEmissionBugs() []Bug {
 	return []Bug{
 		{
 			ID:                    "KAFKA-12558",
@@ -45,7 +45,7 @@ func emission() []Bug {
 			Affects:    spans("2.4.0..3.4.0"),
 			Title:      "A NullPointerException warning is logged for each dropped record",
 			Effect:     "Each record dropped by a transformation or by errors.tolerance=all logs a warning. The next record that is kept looks like a gap and triggers an offset sync.",
-			Logs:       []LogPattern{line("WARN", `Failure committing record\.`, npe).proves()},
+			Logs:       []LogPattern{logPattern("WARN", `Failure committing record\.`, npe).proves()},
 			Workaround: "None needed; 3.4.0 and later do not log it.",
 		},
 		{
@@ -80,7 +80,7 @@ func emission() []Bug {
 			Affects:    spans("2.4.0..3.6.2"),
 			Title:      "auto.offset.reset=latest is ignored for the source consumer",
 			Effect:     "Partitions without a stored offset are consumed from offset 0 regardless of the setting, so all retained records are replicated.",
-			Logs:       []LogPattern{line("INFO", `Starting with \d+ previously uncommitted partitions\.`, "").benign("logged on the first start by releases with and without the fix")},
+			Logs:       []LogPattern{logPattern("INFO", `Starting with \d+ previously uncommitted partitions\.`, "").benign("logged on the first start by releases with and without the fix")},
 			Workaround: "Upgrade to 3.6.2, or 3.7.0 and later.",
 		},
 		{

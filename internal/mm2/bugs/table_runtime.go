@@ -5,7 +5,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-func connectRuntime() []Bug {
+func connectRuntimeBugs() []Bug {
 	return []Bug{
 		{
 			ID:                    "KAFKA-9841",
@@ -99,8 +99,8 @@ func connectRuntime() []Bug {
 			Title:      "tasks.max is enforced",
 			Effect:     "A connector that creates more tasks than tasks.max fails. MirrorMaker 2's own connectors respect the limit; forks may not.",
 			Conditions: []Condition{unobservable("a connector creates more tasks than tasks.max")},
-			Symptoms:   []Symptom{proof("a task FAILED with TooManyTasksException", func(f *FlowFacts) tristate.Value { return f.failedWith("TooManyTasksException") })},
-			Logs:       []LogPattern{line("ERROR", `TooManyTasksException`, "").proves()},
+			Symptoms:   []Symptom{conclusiveSymptom("a task FAILED with TooManyTasksException", func(f *FlowFacts) tristate.Value { return f.failedWith("TooManyTasksException") })},
+			Logs:       []LogPattern{logPattern("ERROR", `TooManyTasksException`, "").proves()},
 			Workaround: "Set tasks.max.enforce=false.",
 		},
 		{
@@ -138,7 +138,7 @@ func connectRuntime() []Bug {
 			Title:     "Warnings about REST providers on startup",
 			Effect:    "Offsets are not affected.",
 			Logs: []LogPattern{
-				line("WARN", `A provider org\.apache\.kafka\.connect\.runtime\.rest\.resources\..* registered in SERVER runtime does not implement any provider interfaces`, "").proves(),
+				logPattern("WARN", `A provider org\.apache\.kafka\.connect\.runtime\.rest\.resources\..* registered in SERVER runtime does not implement any provider interfaces`, "").proves(),
 			},
 			Workaround: "Ignore it.",
 		},

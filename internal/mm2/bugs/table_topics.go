@@ -1,6 +1,6 @@
 package bugs
 
-func internalTopics() []Bug {
+func internalTopicBugs() []Bug {
 	return []Bug{
 		{
 			ID:         "KAFKA-10777",
@@ -41,7 +41,7 @@ func internalTopics() []Bug {
 			Affects:    spans("2.4.0.."),
 			Title:      "The identity policy must be set on both connectors",
 			Effect:     "If only the source connector has the policy, offsets are committed for prefixed topic names that do not exist. Before 3.0.0, only third-party policies preserve topic names.",
-			Logs:       []LogPattern{line("ERROR", unableToSync, commonErrors+"UnknownTopicOrPartitionException").note("3.4.0 and later; silent before").proves()},
+			Logs:       []LogPattern{logPattern("ERROR", unableToSync, commonErrors+"UnknownTopicOrPartitionException").note("3.4.0 and later; silent before").proves()},
 			Workaround: "Use the same replication.policy.class and separator for all three connectors.",
 		},
 		{
@@ -52,8 +52,8 @@ func internalTopics() []Bug {
 			Affects:    spans("3.0.0..3.4.0"),
 			Title:      "Cycle detection fails on a topic without an upstream name",
 			Effect:     "With the identity policy and a topic whose name ends in heartbeats, or a custom policy that returns null, the topic refresh fails and new topics are not replicated.",
-			Conditions: []Condition{when("the policy returns no upstream name for a topic", (*FlowFacts).nullUpstream)},
-			Logs:       []LogPattern{line("ERROR", `caught exception in (scheduled )?task: .*`, npe).frame("MirrorSourceConnector.isCycle").proves()},
+			Conditions: []Condition{when("the policy returns no upstream name for a topic", (*FlowFacts).policyReturnsNullUpstream)},
+			Logs:       []LogPattern{logPattern("ERROR", `caught exception in (scheduled )?task: .*`, npe).frame("MirrorSourceConnector.isCycle").proves()},
 			Workaround: "Exclude the topic; upgrade to 3.4.0 or later.",
 		},
 		{
@@ -64,7 +64,7 @@ func internalTopics() []Bug {
 			Affects:    spans("3.4.0..3.4.1"),
 			Title:      "3.4.0 logs errors about internal topics that already exist",
 			Effect:     "Harmless errors on startup.",
-			Logs:       []LogPattern{line("ERROR", `.*(mm2-offset-syncs|checkpoints).*internal.*`, commonErrors+"TopicExistsException").proves()},
+			Logs:       []LogPattern{logPattern("ERROR", `.*(mm2-offset-syncs|checkpoints).*internal.*`, commonErrors+"TopicExistsException").proves()},
 			Workaround: "Ignore it.",
 		},
 		{
@@ -81,7 +81,7 @@ func internalTopics() []Bug {
 			ID: "KAFKA-14781", Component: ComponentInternalTopics, Status: Fixed, Impact: Cosmetic, Affects: spans("2.4.0..3.4.1"),
 			Title:      "Every ACL sync logs an error if the brokers have no authorizer",
 			Effect:     "Offsets are not affected.",
-			Logs:       []LogPattern{line("ERROR", `.*syncing topic ACLs.*`, commonErrors+"SecurityDisabledException").proves()},
+			Logs:       []LogPattern{logPattern("ERROR", `.*syncing topic ACLs.*`, commonErrors+"SecurityDisabledException").proves()},
 			Workaround: "Set sync.topic.acls.enabled=false.",
 		},
 		{
@@ -118,7 +118,7 @@ func internalTopics() []Bug {
 			Affects:    spans("4.0.0..4.3.0"),
 			Title:      "A warning is logged for each topic whose settings were synced successfully",
 			Effect:     "The warning has no stack trace, nothing is wrong, and offsets are not affected.",
-			Logs:       []LogPattern{line("WARN", `Could not alter configuration of topic .*\.`, "").note("only serious if a stack trace follows")},
+			Logs:       []LogPattern{logPattern("WARN", `Could not alter configuration of topic .*\.`, "").note("only serious if a stack trace follows")},
 			Workaround: "Ignore it unless a stack trace follows.",
 		},
 		{

@@ -2,7 +2,7 @@ package bugs
 
 import "github.com/mm2doctor/mm2doctor/internal/mm2"
 
-func translation() []Bug {
+func translationBugs() []Bug {
 	return []Bug{
 		{
 			ID:         "KAFKA-12635",
@@ -14,7 +14,7 @@ func translation() []Bug {
 			Effect:     "If nothing has been replicated yet, the committed source offset is written to the target unchanged. If the target topic is shorter, the lag turns negative, and consumers skip records or fall back to auto.offset.reset.",
 			Conditions: []Condition{noSync},
 			Symptoms: []Symptom{
-				proof("the checkpoint's upstream and downstream offsets are equal and the partition has no offset sync", (*FlowFacts).checkpointUntranslated),
+				conclusiveSymptom("the checkpoint's upstream and downstream offsets are equal and the partition has no offset sync", (*FlowFacts).checkpointUntranslated),
 			},
 			Workaround: "Upgrade to 3.4.1 or later. Until then, make sure that a record is replicated on each partition, and delete the wrong target offsets while the group is empty: MirrorMaker 2 never lowers them.",
 		},
@@ -35,9 +35,9 @@ func translation() []Bug {
 			Effect:                "The group's distance from the newest offset sync on the source is added to that sync's downstream offset, as if both topics had the same number of offsets. With compaction, transactions or dropped records the result is too high: records are skipped, and the lag can turn negative.",
 			Conditions: []Condition{
 				when("the group is ahead of the newest offset sync", (*FlowFacts).aheadOfNewestSync),
-				when("fewer offsets arrive on the target (transactions, compaction, a transformation that drops records)", (*FlowFacts).fewerDownstream),
+				when("fewer offsets arrive on the target (transactions, compaction, a transformation that drops records)", (*FlowFacts).targetHasFewerOffsets),
 			},
-			Symptoms:   []Symptom{sign("the checkpoint is extrapolated from the newest offset sync, past the log end offset of the target topic", (*FlowFacts).extrapolatedTooFar)},
+			Symptoms:   []Symptom{symptom("the checkpoint is extrapolated from the newest offset sync, past the log end offset of the target topic", (*FlowFacts).extrapolatedTooFar)},
 			Workaround: "Upgrade to 3.4.1 or later, preferably 3.7.1 or later. Until then, offset.lag.max=0 keeps the extrapolation short; correct wrong target offsets manually.",
 		},
 		{
@@ -74,7 +74,7 @@ func translation() []Bug {
 			Title:                 "Groups behind the newest offset sync are not translated",
 			Effect:                "A committed offset below the newest offset sync gets no checkpoint and no target offset. This affects slow or paused groups and, on a busy topic, every group after a restart.",
 			Conditions:            []Condition{behindNewestSync},
-			Symptoms:              []Symptom{sign("the group has no checkpoint, or its checkpoint no longer advances", (*FlowFacts).checkpointMissingOrStuck)},
+			Symptoms:              []Symptom{symptom("the group has no checkpoint, or its checkpoint no longer advances", (*FlowFacts).checkpointMissingOrStuck)},
 			Workaround:            "Let the group pass the upstream offset of the newest offset sync, do not restart the checkpoint task before a failover, and upgrade to " + mm2.RecommendedRelease.String() + " or later.",
 		},
 		{
@@ -101,7 +101,7 @@ func translation() []Bug {
 				behindNewestSync,
 				when("uneven spacing makes the store evict an offset sync that later releases keep", (*FlowFacts).greedyStoreLosesSync),
 			},
-			Symptoms:   []Symptom{sign("the checkpoint offset matches the older store's result, and later releases would give a higher one", (*FlowFacts).greedyCheckpoint)},
+			Symptoms:   []Symptom{symptom("the checkpoint offset matches the older store's result, and later releases would give a higher one", (*FlowFacts).checkpointMatchesGreedyStore)},
 			Workaround: "Upgrade to " + mm2.RecommendedRelease.String() + " or later, or lower offset.lag.max so that offset syncs are spaced evenly.",
 		},
 		{
@@ -114,9 +114,9 @@ func translation() []Bug {
 			Title:              "The checkpoint task discards all older offset syncs when it starts",
 			Effect:             "After a restart, a rebalance or a change of the group list, only committed offsets at or above the offset sync that was newest at that time are translated. Lagging groups get no more checkpoints until they pass it.",
 			Conditions:         []Condition{behindNewestSync},
-			Symptoms:           []Symptom{sign("the task was restarted, and the group has had no checkpoint since", nil)},
+			Symptoms:           []Symptom{symptom("the task was restarted, and the group has had no checkpoint since", nil)},
 			Logs: []LogPattern{
-				line("DEBUG", `translateDownstream\(.*\): Skipped \(OffsetSync\{.*\} is ahead of upstream consumer group .*\)`, "").
+				logPattern("DEBUG", `translateDownstream\(.*\): Skipped \(OffsetSync\{.*\} is ahead of upstream consumer group .*\)`, "").
 					note("the group is behind the oldest offset sync that the task holds; fixed releases also log this for groups behind the topic's oldest offset sync"),
 			},
 			Workaround: "Avoid restarts and rebalances, let the group catch up, or upgrade to " + mm2.RecommendedRelease.String() + " or later; its checkpoint task also reads the checkpoints topic and needs READ on it.",
@@ -140,7 +140,7 @@ func translation() []Bug {
 			Title:      "The last records of an idle partition never get an offset sync",
 			Effect:     "If few or no new records arrive, the target offset permanently stays up to offset.lag.max + 1 records below the log end offset, although the group has consumed everything; these records are duplicates after a failover.",
 			Conditions: []Condition{when("at most offset.lag.max + 1 records were replicated since the newest offset sync", (*FlowFacts).fewRecordsSinceSync)},
-			Symptoms:   []Symptom{sign("the group is at the source's log end offset, but its target offset is stuck one past the newest offset sync, below the target's log end offset", (*FlowFacts).stuckBeforeEnd)},
+			Symptoms:   []Symptom{symptom("the group is at the source's log end offset, but its target offset is stuck one past the newest offset sync, below the target's log end offset", (*FlowFacts).stuckBeforeEnd)},
 			Workaround: "Set offset.lag.max to 0 or a small value on the source connector; upgrade to 3.7.0 or later. 3.6.2 still has it.",
 		},
 		{
@@ -148,7 +148,7 @@ func translation() []Bug {
 			Title:      "Checkpoints stay at offset 1",
 			Effect:     "With only the first offset sync (0,0), every offset translates to 1, however far the group advances.",
 			Conditions: []Condition{when("the partition's only offset sync is (0,0)", (*FlowFacts).onlyFirstSync)},
-			Symptoms:   []Symptom{sign("the checkpoint offset stays at 1 although the group is further ahead", (*FlowFacts).stuckAtOne)},
+			Symptoms:   []Symptom{symptom("the checkpoint offset stays at 1 although the group is further ahead", (*FlowFacts).checkpointStuckAtOne)},
 			Workaround: "Set offset.lag.max=0, or upgrade to 3.7.0 or later (KAFKA-15906).",
 		},
 		{
@@ -160,7 +160,7 @@ func translation() []Bug {
 			Title:      "No checkpoint for offset 0",
 			Effect:     "A committed offset that translates to 0 gets no checkpoint. After a failover auto.offset.reset applies, and latest skips the partition's records.",
 			Conditions: []Condition{when("the group's offset translates to 0", (*FlowFacts).translatesToZero)},
-			Symptoms:   []Symptom{sign("the group has no checkpoint for the partition", (*FlowFacts).noCheckpoint)},
+			Symptoms:   []Symptom{symptom("the group has no checkpoint for the partition", (*FlowFacts).noCheckpoint)},
 			Workaround: "Set auto.offset.reset=earliest on the consumers; upgrade to 2.7.0 or later.",
 		},
 		{

@@ -37,7 +37,7 @@ func TestAffectedRangeBoundaries(t *testing.T) {
 			}
 		}
 		for _, pair := range k.Affects {
-			from := version(pair[0])
+			from := mustParseVersion(pair[0])
 			check(from, true)
 			if last, ok := before(from); ok {
 				check(last, false)
@@ -48,7 +48,7 @@ func TestAffectedRangeBoundaries(t *testing.T) {
 				check(mm2.V(4, 4, 0), true)
 				continue
 			}
-			end := version(pair[1])
+			end := mustParseVersion(pair[1])
 			check(end, false)
 			last, _ := before(end)
 			check(last, true)
@@ -83,10 +83,10 @@ func TestVersionRanges(t *testing.T) {
 	} {
 		var r mm2.VersionRange
 		if tc.from != "" {
-			r.From = version(tc.from)
+			r.From = mustParseVersion(tc.from)
 		}
 		if tc.to != "" {
-			r.To = version(tc.to)
+			r.To = mustParseVersion(tc.to)
 		}
 		if got := b.inRange(r); got != tc.want {
 			t.Errorf("%v: %v, want %v", r, got, tc.want)
@@ -190,8 +190,8 @@ func TestThreeValuedLogic(t *testing.T) {
 			case a == tristate.No && b == tristate.No:
 				or = tristate.No
 			}
-			if all(a, b) != and || either(a, b) != or || either(a, b).Not() != all(a.Not(), b.Not()) {
-				t.Errorf("%v, %v: all %v, either %v", a, b, all(a, b), either(a, b))
+			if allHold(a, b) != and || anyHolds(a, b) != or || anyHolds(a, b).Not() != allHold(a.Not(), b.Not()) {
+				t.Errorf("%v, %v: all %v, either %v", a, b, allHold(a, b), anyHolds(a, b))
 			}
 		}
 	}

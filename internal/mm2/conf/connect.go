@@ -11,6 +11,7 @@ import (
 
 const RuleConnectorConfig PrecedenceRule = "config of the connector"
 
+// Connector is the configuration of one MirrorMaker 2 connector that runs on Kafka Connect, and where it was found.
 type Connector struct {
 	Component    Component
 	Name         string
@@ -21,7 +22,8 @@ type Connector struct {
 	Managed bool
 	// WorkerBootstrap is the cluster to which MSK Connect attaches the worker, or nil.
 	WorkerBootstrap *confdoc.Field
-	// ProviderKeys, if set, maps settings to their names in the resource of a provider, which supplies all other settings itself.
+	// ProviderKeys is set for a connector that a hosting provider such as Aiven derives from a resource of its own. It
+	// maps each connector setting to its name in that resource. The provider supplies all other settings itself.
 	ProviderKeys map[string]string
 	// State is the state that a KafkaConnector resource requests: running, paused or stopped. Its File is empty if none is requested.
 	State EffectiveSetting
@@ -47,7 +49,7 @@ func connectorsOf(file string, n *confdoc.Node) []Connector {
 			return nil
 		}
 		at := n.AtPath("spec").Field("class")
-		state, _ := (&resourceResolver{file: file, baseMirror: StrimziMirror{APIVersion: n.AtPath("apiVersion").ScalarText()}}).state(n.AtPath("spec"),
+		state, _ := (&resourceResolver{file: file, baseMirror: StrimziMirror{APIVersion: n.AtPath("apiVersion").ScalarText()}}).requestedState(n.AtPath("spec"),
 			"spec")
 		return []Connector{{Component: component, Name: n.AtPath("metadata", "name").ScalarText(), File: file, Line: at.Line,
 			Column: at.Column, Config: n.AtPath("spec", "config"), State: state}}

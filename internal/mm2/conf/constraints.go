@@ -36,7 +36,7 @@ func (c ValueConstraint) InRange(n float64) bool { return !(n < c.Min) && !(c.Ma
 // ValueConstraints returns the value constraints of a setting in release v, or in all releases since 2.7.0 for the zero version.
 func ValueConstraints(key string, v mm2.Version) []ValueConstraint {
 	var out []ValueConstraint
-	for _, c := range limits()[key] {
+	for _, c := range constraintsByKey()[key] {
 		if v.IsZero() || inVersionRange(v, c.Since, c.Before) {
 			out = append(out, c)
 		}
@@ -44,9 +44,9 @@ func ValueConstraints(key string, v mm2.Version) []ValueConstraint {
 	return out
 }
 
-// limits holds the ConfigDef validators of 2.8.2, 3.4.0, 3.6.2, 3.9.1, 4.1.1 and 4.3.1, extracted by reflection. In 2.8.2, compression.type
+// constraintsByKey holds the ConfigDef validators of 2.8.2, 3.4.0, 3.6.2, 3.9.1, 4.1.1 and 4.3.1, extracted by reflection. In 2.8.2, compression.type
 // is validated by the client's constructor instead.
-var limits = sync.OnceValue(func() map[string][]ValueConstraint {
+var constraintsByKey = sync.OnceValue(func() map[string][]ValueConstraint {
 	out := map[string][]ValueConstraint{
 		"acks":                                         {{AllowedValues: []string{"all", "-1", "0", "1"}}},
 		"compression.type":                             {{AllowedValues: []string{"none", "gzip", "snappy", "lz4", "zstd"}}},
@@ -66,7 +66,7 @@ var limits = sync.OnceValue(func() map[string][]ValueConstraint {
 		"metric.names.formats":                         {{AllowedValues: []string{"legacy", "new"}}},
 		"auto.offset.reset": { // KIP-1106 added by_duration
 			{Before: mm2.V(4, 0, 0), AllowedValues: []string{"latest", "earliest", "none"}},
-			{Since: mm2.V(4, 0, 0), AllowedValues: []string{"latest", "earliest", "none"}, AllowedPattern: byDuration()},
+			{Since: mm2.V(4, 0, 0), AllowedValues: []string{"latest", "earliest", "none"}, AllowedPattern: byDurationPattern()},
 		},
 		"client.dns.lookup": {
 			{Before: mm2.V(3, 0, 0),
@@ -105,8 +105,8 @@ var limits = sync.OnceValue(func() map[string][]ValueConstraint {
 
 var protocols = []string{"PLAINTEXT", "SSL", "SASL_PLAINTEXT", "SASL_SSL"}
 
-// byDuration matches auto.offset.reset=by_duration: followed by a java.time.Duration of days, hours, minutes or seconds.
-func byDuration() *regexp.Regexp {
+// byDurationPattern matches auto.offset.reset=by_duration: followed by a java.time.Duration of days, hours, minutes or seconds.
+func byDurationPattern() *regexp.Regexp {
 	const seconds = `\d+(?:[.,]\d{0,9})?S`
 	const clock = `T(?:\d+H(?:\d+M)?(?:` + seconds + `)?|\d+M(?:` + seconds + `)?|` + seconds + `)`
 	return regexp.MustCompile(`^by_duration:(?i:P(?:\d+D(?:` + clock + `)?|` + clock + `))$`)

@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
+// Error is a problem in a configuration file, with its position, its reason and a suggested fix.
 type Error struct {
 	File                 string
 	Line                 int // 0 if none
@@ -74,12 +75,12 @@ func checkIsProperties(name string, b []byte) error {
 	return nil
 }
 
-func (r *resolver) clusters() ([]string, error) {
+func (r *resolver) clusterAliases() ([]string, error) {
 	e, ok := r.props.Lookup("clusters")
 	var list []string
 	if ok {
 		if len(ConfigProviderRefs(e.Value)) > 0 {
-			return nil, badValue(EffectiveSetting{Key: e.Key, Value: e.Value, OriginalKey: e.Key, File: r.file, Line: e.Line},
+			return nil, invalidValueError(EffectiveSetting{Key: e.Key, Value: e.Value, OriginalKey: e.Key, File: r.file, Line: e.Line},
 				"a list of aliases", DedicatedLauncher)
 		}
 		list = mm2.SplitList(e.Value)
@@ -169,8 +170,8 @@ func (r *resolver) guessAliases() []string {
 	return out
 }
 
-// problems returns the errors that prevent replication, such as missing bootstrap servers or no enabled flow.
-func (r *resolver) problems(d *Deployment) []*Error {
+// findProblems returns the errors that prevent replication, such as missing bootstrap servers or no enabled flow.
+func (r *resolver) findProblems(d *Deployment) []*Error {
 	var out []*Error
 	listed, _ := r.props.Lookup("clusters")
 	line := listed.Line
@@ -223,6 +224,7 @@ func flowNames(flows []*Flow) string {
 	return strings.Join(names, ", ")
 }
 
+// likeliestFlow returns the name of the flow that the user most likely meant to enable: the one with the most keys.
 func (r *resolver) likeliestFlow(d *Deployment) string {
 	best, most := d.Flows[0].Name(), 0
 	for _, f := range d.Flows {

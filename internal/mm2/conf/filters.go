@@ -66,7 +66,7 @@ func (f *Flow) TopicFilter(component Component) (*mm2.Filter, error) {
 func newFilter(l FilterSettings, component Component) (*mm2.Filter, error) {
 	for _, e := range []EffectiveSetting{l.Include, l.Exclude} {
 		if len(ConfigProviderRefs(e.Value)) > 0 {
-			return nil, badValue(e, "a list of patterns", component)
+			return nil, invalidValueError(e, "a list of patterns", component)
 		}
 	}
 	filter, err := mm2.NewFilter(l.Include.Value, l.Exclude.Value, l.Exclude.IsDefault())
@@ -76,7 +76,7 @@ func newFilter(l FilterSettings, component Component) (*mm2.Filter, error) {
 		if bad.Exclude {
 			e = l.Exclude
 		}
-		fault := badValue(e, "comma-separated Java regular expressions that match whole names", component)
+		fault := invalidValueError(e, "comma-separated Java regular expressions that match whole names", component)
 		fault.Reason = bad.Error() + "; " + component.String() + " does not start"
 		return nil, fault
 	}

@@ -75,7 +75,7 @@ func (f *Flow) BoolSetting(component Component, key string) (bool, EffectiveSett
 	case strings.EqualFold(trim(e.Value), "false"):
 		return false, e, nil
 	}
-	return false, e, badValue(e, "true or false", component)
+	return false, e, invalidValueError(e, "true or false", component)
 }
 
 // IntSetting returns an integer setting, or 0 if the release has no such setting. An invalid value yields an *Error.
@@ -92,16 +92,17 @@ func (f *Flow) IntSetting(component Component, key string) (int64, EffectiveSett
 	}
 	n, err := strconv.ParseInt(trim(e.Value), 10, bits)
 	if err != nil {
-		return 0, e, badValue(e, "a "+strconv.Itoa(bits)+"-bit integer", component)
+		return 0, e, invalidValueError(e, "a "+strconv.Itoa(bits)+"-bit integer", component)
 	}
 	return n, e, nil
 }
 
+// trim removes leading and trailing spaces and control characters, as Java's String.trim does.
 func trim(s string) string {
 	return strings.TrimFunc(s, func(r rune) bool { return r <= ' ' })
 }
 
-func badValue(e EffectiveSetting, want string, component Component) *Error {
+func invalidValueError(e EffectiveSetting, want string, component Component) *Error {
 	err := &Error{File: e.File, Line: e.Line,
 		Summary: fmt.Sprintf("%s = %q", cmp.Or(e.OriginalKey, e.Key), e.Value),
 		Reason:  fmt.Sprintf("%s expects %s and does not start with any other value", component, want),

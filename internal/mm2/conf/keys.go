@@ -188,6 +188,7 @@ func IsConnectorKey(key string, v mm2.Version) bool {
 	return ok && k.IsSupportedIn(v) && k.ReadBy&(SourceConnector|CheckpointConnector|HeartbeatConnector) != 0 && !slices.Contains(undeclaredConnectorKeys, key)
 }
 
+// CurrentKeyName returns the current name of a renamed setting, such as topics.exclude for topics.blacklist, or "".
 func CurrentKeyName(old string) string {
 	if old == "" {
 		return ""

@@ -32,7 +32,7 @@ func ParseMM2Properties(name string, b []byte, v mm2.Version) (*Deployment, erro
 func ResolveMM2Properties(p *confdoc.Properties, v mm2.Version) (*Deployment, error) {
 	r := &resolver{props: p, version: v, file: p.Name, entries: p.EffectiveEntries()}
 	d := &Deployment{File: p.Name, Version: v}
-	aliases, err := r.clusters()
+	aliases, err := r.clusterAliases()
 	if err != nil {
 		return nil, err
 	}
@@ -49,13 +49,14 @@ func ResolveMM2Properties(p *confdoc.Properties, v mm2.Version) (*Deployment, er
 			}
 		}
 	}
-	d.Problems = r.problems(d)
+	d.Problems = r.findProblems(d)
 	if len(d.Problems) > 0 {
 		return d, d.Problems[0]
 	}
 	return d, nil
 }
 
+// resolver derives each flow's effective settings from an mm2.properties file.
 type resolver struct {
 	props          *confdoc.Properties
 	version        mm2.Version
@@ -69,11 +70,11 @@ func (r *resolver) collectCommonSettings() {
 	for _, e := range r.entries {
 		switch {
 		case strings.HasPrefix(e.Key, "replication.policy") && r.atLeast(3, 0, 0) && !r.isDroppedByBug(e.Key, "replication.policy"):
-			r.commonSettings = append(r.commonSettings, r.effective(e.Key, e, RuleReplicationPolicy))
+			r.commonSettings = append(r.commonSettings, r.settingFromEntry(e.Key, e, RuleReplicationPolicy))
 		case strings.HasPrefix(e.Key, "config.providers") && !r.isDroppedByBug(e.Key, "config.providers"):
-			r.commonSettings = append(r.commonSettings, r.effective(e.Key, e, RuleConfigProviders))
+			r.commonSettings = append(r.commonSettings, r.settingFromEntry(e.Key, e, RuleConfigProviders))
 		case IsConnectorKey(e.Key, r.version):
-			r.commonSettings = append(r.commonSettings, r.effective(e.Key, e, RuleUnprefixedKey))
+			r.commonSettings = append(r.commonSettings, r.settingFromEntry(e.Key, e, RuleUnprefixedKey))
 		}
 	}
 }
@@ -82,7 +83,7 @@ func (r *resolver) atLeast(major, minor, patch int) bool {
 	return r.version.IsZero() || r.version.AtLeast(major, minor, patch)
 }
 
-func (r *resolver) effective(key string, e confdoc.PropertyEntry, rule PrecedenceRule) EffectiveSetting {
+func (r *resolver) settingFromEntry(key string, e confdoc.PropertyEntry, rule PrecedenceRule) EffectiveSetting {
 	return EffectiveSetting{Key: key, Value: e.Value, OriginalKey: e.Key, File: r.file, Line: e.Line, Column: e.Column, Rule: rule}
 }
 
@@ -98,7 +99,7 @@ func (r *resolver) clusterSettings(x string) settings {
 	s := settings{}
 	for _, e := range r.props.EntriesWithPrefix(x + ".") {
 		k := e.Key[len(x)+1:]
-		s.put(k, r.effective(k, e, RuleClusterPrefix))
+		s.put(k, r.settingFromEntry(k, e, RuleClusterPrefix))
 	}
 	for k, e := range s {
 		if IsClusterConnectionKey(k, r.version) {
@@ -112,7 +113,7 @@ func (r *resolver) clusterSettings(x string) settings {
 		if !IsClusterConnectionKey(e.Key, r.version) {
 			continue
 		}
-		bare := r.effective(e.Key, e, RuleUnprefixedClientKey)
+		bare := r.settingFromEntry(e.Key, e, RuleUnprefixedClientKey)
 		for _, kind := range clientKinds {
 			s.putIfAbsent(kind+e.Key, bare)
 		}
@@ -153,7 +154,7 @@ func (r *resolver) resolveConnectorSettings(f *Flow, a, b Cluster) {
 	f.base.putIfAbsent("target.cluster.alias", generatedValue(f.Target))
 	for _, e := range r.props.EntriesWithPrefix(f.Name() + ".") {
 		k := e.Key[len(f.Name())+1:]
-		f.base.put(k, r.effective(k, e, RuleFlowPrefix))
+		f.base.put(k, r.settingFromEntry(k, e, RuleFlowPrefix))
 	}
 	f.base.putIfAbsent("enabled", generatedValue("false"))
 }
@@ -179,13 +180,13 @@ func (r *resolver) resolveWorkerSettings(f *Flow, b Cluster) {
 	for _, p := range prefixes {
 		for _, e := range r.props.EntriesWithPrefix(p) {
 			if !r.isDroppedByBug(e.Key, p) {
-				f.worker.put(e.Key, r.effective(e.Key, e, RuleUnprefixedWorkerKey))
+				f.worker.put(e.Key, r.settingFromEntry(e.Key, e, RuleUnprefixedWorkerKey))
 			}
 		}
 	}
 	for _, e := range r.props.EntriesWithPrefix("config.providers") {
 		if !r.isDroppedByBug(e.Key, "config.providers") {
-			f.worker.put(e.Key, r.effective(e.Key, e, RuleConfigProviders))
+			f.worker.put(e.Key, r.settingFromEntry(e.Key, e, RuleConfigProviders))
 		}
 	}
 	if r.atLeast(3, 5, 0) {

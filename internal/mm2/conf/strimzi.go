@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
+// StrimziMirror identifies one entry of spec.mirrors in a KafkaMirrorMaker2 resource, so that a fix can patch it.
 type StrimziMirror struct {
 	APIVersion, Namespace, Name string // from the resource; an empty namespace means the current one
 	Index                       int    // index in spec.mirrors
@@ -122,6 +123,7 @@ func declaredVersion(spec *confdoc.Node) string {
 	return spec.AtPath("version").ScalarText()
 }
 
+// resourceResolver derives each flow's effective settings from a KafkaMirrorMaker2 resource.
 type resourceResolver struct {
 	file       string
 	setup      *Deployment
@@ -148,7 +150,7 @@ func ResolveStrimziResource(file string, n *confdoc.Node, v mm2.Version) *Deploy
 		r.version, _ = mm2.ParseVersion(r.setup.DeclaredVersion)
 	}
 	r.setup.Version = r.version
-	r.noteDuplicates(n)
+	r.warnOfDuplicateKeys(n)
 	if isV1(r.baseMirror.APIVersion) || hasV1Layout(spec) {
 		r.resolveV1()
 	} else {
@@ -169,7 +171,7 @@ func hasV1Layout(spec *confdoc.Node) bool {
 		(spec.AtPath("clusters") == nil || !slices.ContainsFunc(spec.AtPath("mirrors").ListItems(), lacksSource))
 }
 
-func (r *resourceResolver) noteDuplicates(n *confdoc.Node) {
+func (r *resourceResolver) warnOfDuplicateKeys(n *confdoc.Node) {
 	n.Walk(func(path []string, f confdoc.Field) {
 		if f.Duplicate {
 			key := strings.Join(path, ".")
@@ -248,7 +250,7 @@ func (r *resourceResolver) resolveV1beta2() {
 			continue
 		}
 		if r.baseMirror.ConnectClusterAlias != ends[1].alias && !sameAddress(byAlias[r.baseMirror.ConnectClusterAlias].node, ends[1].node) {
-			r.setup.Warnings = append(r.setup.Warnings, r.connectClusterNote(i, ends[1].alias))
+			r.setup.Warnings = append(r.setup.Warnings, r.connectClusterWarning(i, ends[1].alias))
 		}
 		worker, known := byAlias[r.baseMirror.ConnectClusterAlias]
 		if !known {
@@ -258,9 +260,9 @@ func (r *resourceResolver) resolveV1beta2() {
 	}
 }
 
-// connectClusterNote warns that spec.connectCluster is not the target of spec.mirrors[index]. If another mirror does target that cluster,
+// connectClusterWarning warns that spec.connectCluster is not the target of spec.mirrors[index]. If another mirror does target that cluster,
 // the suggested fix is to move spec.mirrors[index] to a resource of its own.
-func (r *resourceResolver) connectClusterNote(index int, target string) Warning {
+func (r *resourceResolver) connectClusterWarning(index int, target string) Warning {
 	n := Warning{Kind: ConnectClusterNotTarget, File: r.file, Key: "spec.connectCluster", Fix: "set connectCluster: " + target,
 		Text: fmt.Sprintf("connectCluster is %q, but the mirror writes to %s: Strimzi 0.41 and later rejects the resource, "+
 			"and older versions let the worker write to the wrong cluster", r.baseMirror.ConnectClusterAlias, target)}

@@ -55,7 +55,7 @@ func (r *resourceResolver) clusterSettings(rc resourceCluster) settings {
 	}
 	auth := rc.node.AtPath("authentication")
 	protocol, mechanism := "PLAINTEXT", saslMechanism(auth)
-	sasl := mechanism != "" || isCustom(auth) && isTrue(auth.AtPath("sasl"))
+	sasl := mechanism != "" || isCustomAuthentication(auth) && isTrue(auth.AtPath("sasl"))
 	switch tls := isSet(rc.node.AtPath("tls")); {
 	case tls && sasl:
 		protocol = "SASL_SSL"
@@ -92,14 +92,16 @@ func saslMechanism(auth *confdoc.Node) string {
 	return ""
 }
 
-// isCustom reports whether an authentication section holds Kafka's own settings instead of references to Secrets.
-func isCustom(auth *confdoc.Node) bool { return auth.AtPath("type").ScalarText() == "custom" }
+// isCustomAuthentication reports whether an authentication section holds Kafka's own settings instead of references to Secrets.
+func isCustomAuthentication(auth *confdoc.Node) bool {
+	return auth.AtPath("type").ScalarText() == "custom"
+}
 
 // customConfig returns the settings of authentication type custom that the operator passes on.
 func customConfig(auth *confdoc.Node) (out []confdoc.Field) {
 	for _, f := range auth.AtPath("config").EffectiveFields() {
 		allowed := strings.HasPrefix(f.Key, "sasl.") || strings.HasPrefix(f.Key, "ssl.keystore.")
-		if isCustom(auth) && allowed && f.Value.IsScalar() {
+		if isCustomAuthentication(auth) && allowed && f.Value.IsScalar() {
 			out = append(out, f)
 		}
 	}
@@ -110,7 +112,7 @@ func isTrue(n *confdoc.Node) bool { return n.IsScalar() && KubernetesScalarValue
 
 func (r *resourceResolver) secrets(rc resourceCluster) []EffectiveSetting {
 	var out []EffectiveSetting
-	if auth := rc.node.AtPath("authentication"); isSet(auth) && !isCustom(auth) {
+	if auth := rc.node.AtPath("authentication"); isSet(auth) && !isCustomAuthentication(auth) {
 		e := r.nodeValue(auth, rc.path+".authentication", RuleStrimziCluster)
 		e.Value = auth.AtPath("type").ScalarText()
 		out = append(out, e)

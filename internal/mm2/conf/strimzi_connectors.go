@@ -46,7 +46,7 @@ func (r *resourceResolver) addMirror(n *confdoc.Node, index int, source, target,
 			m.ExistingPaths = append(m.ExistingPaths, sec.name+".pause")
 		}
 		f.perConnector[sec.r] = r.connectorSettings(n, c, path, sec.name, sec.r, source, target)
-		if e, ok := r.state(c, path+"."+sec.name); ok {
+		if e, ok := r.requestedState(c, path+"."+sec.name); ok {
 			f.states[sec.r] = e
 		}
 		f.Enabled = f.Enabled || sec.r != HeartbeatConnector
@@ -123,8 +123,8 @@ func (r *resourceResolver) connectorOverridesCluster() bool {
 	return !r.version.IsZero() && r.version.AtLeast(4, 0, 1) && r.version.Compare(mm2.V(4, 1, 0)) != 0 // Strimzi 0.48 supports Kafka 4.0.0 and 4.1.0, so any other release from 4.0.1 on implies 0.49 or later
 }
 
-// state returns the requested connector state (running, paused or stopped) from the state field or, up to v1beta2, the pause field.
-func (r *resourceResolver) state(c *confdoc.Node, path string) (EffectiveSetting, bool) {
+// requestedState returns the requested connector state (running, paused or stopped) from the state field or, up to v1beta2, the pause field.
+func (r *resourceResolver) requestedState(c *confdoc.Node, path string) (EffectiveSetting, bool) {
 	if f := c.Field("state"); f != nil && f.Value.IsScalar() {
 		return r.fieldValue(*f, path+".state", RuleStrimziConnector), true
 	}

@@ -14,8 +14,9 @@ var loginModules = map[string]string{
 	"oauth":         "org.apache.kafka.common.security.oauthbearer.OAuthBearerLoginModule",
 }
 
-// oauthFields maps the fields of authentication type oauth to the options of Strimzi's callback handler. Those for timeouts, retries,
-// metrics and the token's lifetime are left out. secretKey is the field that names the key, if the field refers to a Secret.
+// oauthFields maps the fields of authentication type oauth to the options of Strimzi's callback handler. It omits the
+// fields for timeouts, retries, metrics and the token's lifetime. If a field refers to a Kubernetes Secret, secretKey
+// is its subfield that names the key within that Secret.
 var oauthFields = []struct{ field, option, secretKey string }{
 	{"clientId", "oauth.client.id", ""},
 	{"tokenEndpointUri", "oauth.token.endpoint.uri", ""},

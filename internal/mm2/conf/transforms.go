@@ -7,7 +7,7 @@ type TransformEffect int
 
 const (
 	UnknownEffect TransformEffect = iota // not one of Kafka's own transforms
-	KeepsRecords                         // changes only the topic's name or the schema's
+	KeepsRecords                         // changes only the name of the topic or of the schema
 	DropsRecords
 	ChangesKeys
 	ChangesValues

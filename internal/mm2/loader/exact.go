@@ -6,11 +6,11 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
-// Kind is the form of a configuration file that is taken as written.
+// Kind is a type of configuration file that LoadExact can read.
 type Kind int
 
 const (
-	DedicatedFile Kind = iota // an mm2.properties; also anything unrecognized, for which loading says what is wrong
+	DedicatedFile Kind = iota // an mm2.properties; also any unrecognized file, for which LoadExact returns an error
 	WorkerFile                // the properties of a Connect worker
 	StrimziFile               // KafkaMirrorMaker2 resources, as YAML or JSON
 	ConnectorFile             // any other JSON
@@ -34,7 +34,7 @@ func KindOf(b []byte) Kind {
 	return ConnectorFile
 }
 
-// Configuration is the content of one file that is taken as written.
+// Configuration is what LoadExact found in one file.
 type Configuration struct {
 	Dedicated  *conf.Deployment
 	Strimzi    []*conf.Deployment

@@ -28,7 +28,8 @@ type Position struct {
 type Result struct {
 	// Items is the content of the files, in the order in which it was read.
 	Items []Item
-	// Connect groups the connectors among Items into deployments, since those of a flow may be in several files.
+	// Connect groups the connectors among Items into deployments. This is a separate step because a flow's connectors
+	// may be in several files.
 	Connect   []Connect
 	Workers   []Worker
 	Templates map[string]*Template // by file name
@@ -138,7 +139,7 @@ func (l *loader) loadFile(f File) {
 	f.Bytes = unwrapScript(f.Bytes)
 	switch format := detectFormat(f.Bytes); format {
 	case confdoc.FormatJSON, confdoc.FormatYAML:
-		l.loadTree(f, format)
+		l.loadJSONOrYAML(f, format)
 	case confdoc.FormatBinary:
 		l.add(SyntaxError{Kind: NotText, At: start})
 	case confdoc.FormatEmpty:

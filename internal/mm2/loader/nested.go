@@ -60,7 +60,7 @@ func (l *loader) loadEmbedded(f File, v *confdoc.Node) {
 		resourceHead.Match(text)
 	switch {
 	case isConnectorJSON, isResource:
-		l.loadEmbeddedTree(f, v)
+		l.loadEmbeddedJSONOrYAML(f, v)
 	case format != confdoc.FormatJSON && mentionsDedicatedConfig(text):
 		l.loadEmbeddedProperties(f, v)
 	}
@@ -91,7 +91,7 @@ func (l *loader) loadEmbeddedProperties(f File, v *confdoc.Node) {
 	})
 }
 
-func (l *loader) loadEmbeddedTree(f File, v *confdoc.Node) {
+func (l *loader) loadEmbeddedJSONOrYAML(f File, v *confdoc.Node) {
 	embedded := File{f.Name, []byte(v.Value)}
 	padded, isAligned := alignWithFile(f.Bytes, v, embedded.Bytes)
 	if isAligned {

@@ -93,7 +93,7 @@ func maskLine(line []byte, at int, json bool) (marks []int) {
 	pos, quoted := 0, false // each line starts outside a string, since JSON strings cannot span lines
 	for _, m := range inlinePlaceholder.FindAllIndex(line, -1) {
 		marks = append(marks, at+m[0])
-		quoted = inString(line[pos:m[0]], quoted)
+		quoted = endsInsideString(line[pos:m[0]], quoted)
 		pos = m[1]
 		copy(line[m[0]:m[1]], strings.Repeat(maskChar, (m[1]-m[0])/len(maskChar))+"_") // keep the byte length: maskChar takes two bytes, so "_" pads an odd length
 		if json && !quoted {
@@ -131,7 +131,8 @@ func unmaskValues(docs []confdoc.Doc, file []byte) {
 	}
 }
 
-func inString(b []byte, quoted bool) bool {
+// endsInsideString reports whether a JSON string is open at the end of b. quoted says whether one was open at its start.
+func endsInsideString(b []byte, quoted bool) bool {
 	for i := 0; i < len(b); i++ {
 		switch {
 		case b[i] == '\\' && quoted:
@@ -149,8 +150,8 @@ func IsTemplateEntry(e confdoc.PropertyEntry) bool {
 		"%{"}, func(m string) bool { return strings.Contains(e.Key, m) })
 }
 
-// isNonASCIIOnlyMask reports whether the entry on the line is non-ASCII only because its template placeholders were replaced with ¤.
-func isNonASCIIOnlyMask(p *confdoc.Properties, line int) bool {
+// isNonASCIIOnlyByMasking reports whether the entry on the line is non-ASCII only because its template placeholders were replaced with ¤.
+func isNonASCIIOnlyByMasking(p *confdoc.Properties, line int) bool {
 	for _, e := range p.Entries {
 		if e.Line == line {
 			rest := strings.ReplaceAll(e.Raw, maskChar, "")

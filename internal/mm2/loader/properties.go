@@ -26,7 +26,7 @@ func (l *loader) loadProperties(f File) {
 
 func (l *loader) addDedicated(d Dedicated) {
 	d.Diagnostics = slices.DeleteFunc(d.Diagnostics, func(x confdoc.PropertiesDiagnostic) bool {
-		return !x.Fatal && isNonASCIIOnlyMask(d.Properties, x.Line)
+		return !x.Fatal && isNonASCIIOnlyByMasking(d.Properties, x.Line)
 	})
 	for _, e := range d.Properties.Entries {
 		if IsTemplateEntry(e) {

@@ -8,13 +8,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 )
 
-// SyntaxError is a fault in the form of a file. Load continues where it can.
+// SyntaxError is an error in the syntax or encoding of a file. Load records it and continues where it can.
 type SyntaxError struct {
 	Kind SyntaxErrorKind
 	At   Position
-	// Reason and Fix are the parser's, and set only for Unparsable.
+	// Reason and Fix come from the parser. They are set only if Kind is Unparsable.
 	Reason, Fix string
-	// IsEmbedded is set for text inside another file, which a template placeholder there may have broken.
+	// IsEmbedded is set if the error is in text that is embedded in another file. A template placeholder in the outer
+	// file may then have caused it.
 	IsEmbedded bool
 }
 

@@ -7,8 +7,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
-// loadTree loads a JSON or YAML file, which may be a template.
-func (l *loader) loadTree(f File, format confdoc.Format) {
+// loadJSONOrYAML loads a JSON or YAML file, which may be a template.
+func (l *loader) loadJSONOrYAML(f File, format confdoc.Format) {
 	template := l.Templates[f.Name]
 	template.kind = format
 	text, marks := maskTemplates(f.Bytes, format == confdoc.FormatJSON)

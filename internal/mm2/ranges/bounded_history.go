@@ -6,7 +6,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 )
 
-const maxWindowSize = 128
+// maxIndexSize is the size, in Ranges, above which a BoundedSyncHistory shrinks its index.
+const maxIndexSize = 128
 
 // BoundedSyncHistory keeps one partition's offset syncs in bounded memory, for a long-running process. All syncs are merged into Index. The newest are
 // also kept individually, since most committed offsets are recent. The zero value is empty.
@@ -29,7 +30,7 @@ func (h *BoundedSyncHistory) Add(s syncstore.Sync, most int) (copiedAgain bool) 
 			copiedAgain = last.Upstream < top && top <= s.Upstream
 		}
 	}
-	if h.Index.Add(s); h.Index.size > maxWindowSize && !h.Index.Downsample() {
+	if h.Index.Add(s); h.Index.size > maxIndexSize && !h.Index.Downsample() {
 		h.Index.EvictOldestRuns()
 	}
 	if len(h.recent) >= most {

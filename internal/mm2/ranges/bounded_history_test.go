@@ -20,7 +20,7 @@ func TestWindowIsBoundedAndHoldsOnlyAddedSyncs(t *testing.T) {
 			s.Upstream -= 1000
 		}
 		added[[2]int64{s.Upstream, s.Downstream}] = true
-		if told := h.Add(s, 64); beginsAgain && !told || h.Index.SizeInRanges() > maxWindowSize+runSize || len(h.recent) > 64 {
+		if told := h.Add(s, 64); beginsAgain && !told || h.Index.SizeInRanges() > maxIndexSize+runSize || len(h.recent) > 64 {
 			t.Fatalf("sync %d: told %t, %d ranges, %d recent", n, told, h.Index.SizeInRanges(), len(h.recent))
 		}
 		if n%100 != 0 {

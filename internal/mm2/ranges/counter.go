@@ -49,12 +49,12 @@ func (b TargetOffsetBounds) NarrowByCount(sourceOffset int64, c RecordCounter) (
 	out = b
 	if b.SyncAbove != nil {
 		if i := n - (b.SyncAbove.Upstream - sourceOffset); i >= 0 {
-			if out.Low, err = nth(c, b, n, i); err != nil {
+			if out.Low, err = offsetOfNthRecord(c, b, n, i); err != nil {
 				return b, false, err
 			}
 		}
 	}
-	if out.High, err = nth(c, b, n, sourceOffset-b.SyncBelow.Upstream-1); err != nil {
+	if out.High, err = offsetOfNthRecord(c, b, n, sourceOffset-b.SyncBelow.Upstream-1); err != nil {
 		return b, false, err
 	}
 	if out.Low < out.High {
@@ -69,8 +69,8 @@ func (b TargetOffsetBounds) NarrowByCount(sourceOffset int64, c RecordCounter) (
 	return out, true, nil
 }
 
-// nth returns the target offset of record number i (0-based) between b.Low and b.High. If i >= n, the record count, it returns b.High.
-func nth(c RecordCounter, b TargetOffsetBounds, n, i int64) (int64, error) {
+// offsetOfNthRecord returns the target offset of record number i (0-based) between b.Low and b.High. If i >= n, the record count, it returns b.High.
+func offsetOfNthRecord(c RecordCounter, b TargetOffsetBounds, n, i int64) (int64, error) {
 	if i >= n {
 		return b.High, nil
 	}

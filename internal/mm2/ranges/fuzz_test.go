@@ -7,7 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 )
 
-// FuzzBrackets checks that no offsets, including the extremes, cause a panic, and that the offset syncs kept by SyncSampler give the same
+// FuzzBrackets checks that no offsets, including the extremes, cause a panic, and that the offset syncs kept by SyncSelector give the same
 // bounds as all of them.
 func FuzzBrackets(f *testing.F) {
 	f.Add([]byte("0123456789abcdef0123456789abcdef"), int64(5), int64(1000), int64(2000))

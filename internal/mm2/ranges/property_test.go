@@ -112,8 +112,8 @@ func TestLocateAgainstEverySync(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		h := draw(t)
 		si := index(h.syncs)
-		if n := len(si.Runs()); n != len(h.passes) || n != len(split(h.syncs)) {
-			t.Fatalf("%d epochs, %d in the index, %d in the list", len(h.passes), n, len(split(h.syncs)))
+		if n := len(si.Runs()); n != len(h.passes) || n != len(splitAtRewinds(h.syncs)) {
+			t.Fatalf("%d epochs, %d in the index, %d in the list", len(h.passes), n, len(splitAtRewinds(h.syncs)))
 		}
 		ends := LogEnds{Source: h.source[len(h.source)-1] + 1, Target: h.end}
 		for _, u := range append(h.source, ends.Source) {
@@ -193,7 +193,7 @@ func TestSyncFilterPreservesBounds(t *testing.T) {
 		if ss.SeenCount() != int64(len(all)) {
 			t.Fatalf("%d of %d syncs were counted", ss.SeenCount(), len(all))
 		}
-		whole, part := split(all), split(kept)
+		whole, part := splitAtRewinds(all), splitAtRewinds(kept)
 		if d, _ := ss.EvictedRunCountAndReach(); d > 0 {
 			whole = whole[d:]
 		}

@@ -116,7 +116,8 @@ func (si *SyncIndex) Locate(sourceOffset int64, ends LogEnds) (TargetOffsetBound
 	return locateWithEvicted(runs, si.evicted, sourceOffset, ends)
 }
 
-// CurrentSyncs returns the offset syncs at both ends of each Range, without the stale ones.
+// CurrentSyncs returns the offset syncs at both ends of each Range. It omits those that predate the recreation of a
+// topic (see LogEnds).
 func (si *SyncIndex) CurrentSyncs(ends LogEnds) []syncstore.Sync {
 	runs := make([]syncList, len(si.runs))
 	for i := range si.runs {
@@ -180,7 +181,7 @@ func (sr *SyncRun) bound(sourceOffset int64, ends LogEnds) TargetOffsetBounds {
 	if i < len(sr.ranges) {
 		b.High, b.SyncAbove = sr.ranges[i].Down, sr.sync(sr.ranges[i].Up, sr.ranges[i].Down)
 	} else {
-		b.High, b.IsOpenEnded = ends.high(b.Low), true
+		b.High, b.IsOpenEnded = ends.upperBound(b.Low), true
 	}
 	return b
 }

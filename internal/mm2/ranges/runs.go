@@ -28,13 +28,14 @@ func sameOffsets(a, b syncstore.Sync) bool {
 	return a.Upstream == b.Upstream && a.Downstream == b.Downstream
 }
 
-// excludes reports whether a sync lies at or beyond a log end, and so cannot belong to the current topics.
-func (l LogEnds) excludes(last syncstore.Sync) bool {
+// isReachedBy reports whether an offset sync lies at or beyond a log end offset, and so cannot belong to the current
+// topics.
+func (l LogEnds) isReachedBy(last syncstore.Sync) bool {
 	return l.Source >= 0 && last.Upstream >= l.Source || l.Target >= 0 && last.Downstream >= l.Target
 }
 
-// high returns the target's log end offset as an upper bound, or MaxInt64 if it is unknown.
-func (l LogEnds) high(low int64) int64 {
+// upperBound returns the target's log end offset as an upper bound, or MaxInt64 if it is unknown.
+func (l LogEnds) upperBound(low int64) int64 {
 	if l.Target < 0 {
 		return math.MaxInt64
 	}
@@ -46,7 +47,7 @@ func (l LogEnds) high(low int64) int64 {
 // stale, even if they look plausible.
 func firstCurrentRun[E run](runs []E, ends LogEnds) int {
 	for i, e := range slices.Backward(runs) {
-		if ends.excludes(e.last()) || i+1 < len(runs) && e.last().Downstream >= runs[i+1].first().Downstream {
+		if ends.isReachedBy(e.last()) || i+1 < len(runs) && e.last().Downstream >= runs[i+1].first().Downstream {
 			return i + 1
 		}
 	}
@@ -73,8 +74,9 @@ func maxRecordsAfterLastSync(last, next syncstore.Sync) int64 {
 	return max(0, next.Downstream-last.Downstream-1)
 }
 
-// hasReplicatedPast reports whether e replicated enough records (tail) beyond a source offset (top). The target must have advanced twice
-// as far, because up to half of its offsets may be transaction markers or other producers' records.
+// hasReplicatedPast reports whether the run e replicated at least tail records beyond the source offset top. The target
+// must have advanced by twice that number, because up to half of its offsets may be transaction markers or other
+// producers' records.
 func hasReplicatedPast[E run](e E, top, tail int64) bool {
 	last := e.last()
 	down, ok := e.firstAbove(top)
@@ -176,13 +178,13 @@ func (l syncList) bound(sourceOffset int64, ends LogEnds) TargetOffsetBounds {
 		b.High, b.SyncAbove = l[i].Downstream, &l[i]
 		b.interpolated, b.hasEqualDelta = b.SyncBelow.Downstream+sourceOffset-b.SyncBelow.Upstream, l[i].Downstream-b.SyncBelow.Downstream == l[i].Upstream-b.SyncBelow.Upstream
 	} else {
-		b.High, b.IsOpenEnded = ends.high(b.Low), true
+		b.High, b.IsOpenEnded = ends.upperBound(b.Low), true
 	}
 	return b
 }
 
-// split divides offset syncs at each rewind, and drops consecutive duplicates.
-func split(syncs []syncstore.Sync) []syncList {
+// splitAtRewinds divides offset syncs at each rewind, and drops consecutive duplicates.
+func splitAtRewinds(syncs []syncstore.Sync) []syncList {
 	var out []syncList
 	from := 0
 	for i := 1; i <= len(syncs); i++ {
@@ -195,6 +197,7 @@ func split(syncs []syncstore.Sync) []syncList {
 	return out
 }
 
+// OffsetLocator finds the bounds of a source offset's translation from the offset syncs of one partition.
 type OffsetLocator interface {
 	Locate(u int64, ends LogEnds) (TargetOffsetBounds, bool)
 	// CurrentSyncs returns the known offset syncs that describe the topics as they are now, in topic order.
@@ -219,5 +222,5 @@ func (l *listLocator) Locate(sourceOffset int64, ends LogEnds) (TargetOffsetBoun
 // NewLocator returns a locator for a partition's offset syncs, given in topic order. A subset is enough if it has the first and last sync
 // of each SyncRun. e summarises older offset syncs that were dropped.
 func NewLocator(syncs []syncstore.Sync, e EvictedRuns) OffsetLocator {
-	return &listLocator{split(syncs), e}
+	return &listLocator{splitAtRewinds(syncs), e}
 }

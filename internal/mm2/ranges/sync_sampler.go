@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 )
 
-// How many offset syncs a SyncSampler keeps.
+// How many offset syncs a SyncSelector keeps.
 const (
 	nearBelow    = 8  // syncs at or below each source offset, per SyncRun
 	nearAbove    = 2  // syncs above each source offset, per SyncRun
@@ -31,7 +31,7 @@ type SyncSelector struct {
 	surpluses     []syncGap // see trackSurplus
 	maxDroppedGap int64     // width of the widest syncGap that did not fit into gaps
 	count         int64
-	split         []syncList // the kept syncs split by SyncRun; cached by the lists method until a sync is added
+	split         []syncList // the kept syncs split by SyncRun; cached by keptRuns until a sync is added
 
 	recent [nearBelow]syncstore.Sync // ring buffer of the newest syncs
 	seen   int                       // number of syncs since the last rewind
@@ -48,7 +48,7 @@ type sampledRun struct {
 }
 
 // syncGap is the distance between two consecutive offset syncs. An unnoticed restart between them can have duplicated at most that many
-// records. SyncSampler therefore keeps the widest gaps, and an upper bound for the rest.
+// records. SyncSelector therefore keeps the widest gaps, and an upper bound for the rest.
 type syncGap struct {
 	run   int // index of the SyncRun, counting evicted ones too
 	a, b  syncstore.Sync
@@ -59,8 +59,8 @@ func gapBetween(a, b syncstore.Sync) int64 {
 	return max(b.Downstream-a.Downstream, b.Upstream-a.Upstream) - 1
 }
 
-// MaxSyncGap returns an upper bound for the widest syncGap between from and to, including gaps between syncs that the sampler discarded.
-// from and to must be adjacent in the result of Syncs.
+// MaxSyncGap returns an upper bound for the widest syncGap between from and to, including gaps between syncs that the selector discarded.
+// from and to must be adjacent in the result of KeptSyncs.
 func (ss *SyncSelector) MaxSyncGap(from, to syncstore.Sync) int64 {
 	if !follows(from, to) {
 		return gapBetween(from, to)
@@ -74,12 +74,12 @@ func (ss *SyncSelector) MaxSyncGap(from, to syncstore.Sync) int64 {
 	return min(widest, gapBetween(from, to))
 }
 
-// NewSyncSelector returns an empty sampler for the given source offsets, which may be in any order.
+// NewSyncSelector returns an empty selector for the given source offsets, which may be in any order.
 func NewSyncSelector(sourceOffsets []int64) *SyncSelector {
 	return &SyncSelector{sourceOffsets: slices.Compact(slices.Sorted(slices.Values(sourceOffsets)))}
 }
 
-// Add adds the next offset sync, in topic order. If s repeats the previous sync's offsets, Add only increments Count.
+// Add adds the next offset sync, in topic order. If s repeats the previous sync's offsets, Add only increments SeenCount.
 func (ss *SyncSelector) Add(s syncstore.Sync) { ss.add(s, math.MaxInt64) }
 
 // add adds the next offset sync. If the caller skipped syncs before s, widest must be at least the largest
@@ -102,7 +102,7 @@ func (ss *SyncSelector) add(s syncstore.Sync, widest int64) {
 func (ss *SyncSelector) SeenCount() int64 { return ss.count }
 
 // EvictedRunCountAndReach returns how many old SyncRuns were dropped, and an estimate of the highest source offset that they replicated. Until
-// replication passes that offset, the kept syncs give unreliable bounds. Locate checks this; callers of Syncs must do so themselves.
+// replication passes that offset, the kept syncs give unreliable bounds. Locate checks this; callers of KeptSyncs must do so themselves.
 func (ss *SyncSelector) EvictedRunCountAndReach() (runs int, furthest int64) {
 	return ss.evicted.Count, ss.evicted.MaxUpstream + 2*ss.evicted.MaxRecordsAfterLastSync
 }
@@ -150,8 +150,9 @@ func (ss *SyncSelector) trackGap(last, s syncstore.Sync, widest int64) {
 	}
 }
 
-// trackSurplus keeps the gaps that hold a repeat or the records of another producer. Across more syncs, the source's transaction
-// markers and aborted records would hide them.
+// trackSurplus keeps the largest gaps in which the target advanced more than the source. Such a gap holds duplicates or
+// another producer's records. If its two syncs were dropped, transaction markers and aborted records elsewhere on the
+// source could cancel out the surplus and hide it.
 func (ss *SyncSelector) trackSurplus(j syncGap) {
 	if j.surplus() <= 0 {
 		return
@@ -171,7 +172,7 @@ func (j syncGap) surplus() int64 {
 func (ss *SyncSelector) keepIfNear(s syncstore.Sync) {
 	e := &ss.runs[len(ss.runs)-1]
 	if ss.passed < len(ss.points) && ss.points[ss.passed] < s.Upstream {
-		e.kept = ss.flush(e.kept)
+		e.kept = ss.appendRecent(e.kept)
 		ss.kept = ss.seen
 		n, _ := slices.BinarySearch(ss.points[ss.passed:], s.Upstream)
 		ss.passed += n
@@ -181,14 +182,15 @@ func (ss *SyncSelector) keepIfNear(s syncstore.Sync) {
 	ss.seen++
 	if ss.above > 0 {
 		ss.above--
-		e.kept = ss.flush(e.kept)
+		e.kept = ss.appendRecent(e.kept)
 		ss.kept = ss.seen
 	}
 	e.last = s
 	e.spread.AddSyncs(s)
 }
 
-func (ss *SyncSelector) flush(to []syncstore.Sync) []syncstore.Sync {
+// appendRecent appends the syncs in the ring buffer that have not been saved yet.
+func (ss *SyncSelector) appendRecent(to []syncstore.Sync) []syncstore.Sync {
 	for i := max(ss.kept, ss.seen-nearBelow); i < ss.seen; i++ {
 		to = append(to, ss.recent[i%nearBelow])
 	}
@@ -198,7 +200,7 @@ func (ss *SyncSelector) flush(to []syncstore.Sync) []syncstore.Sync {
 // endRun ends the current SyncRun. It keeps the final syncs if an offset in ss.points lies beyond them, as they are nearest to it.
 func (ss *SyncSelector) endRun() {
 	if n := len(ss.runs); n > 0 && ss.passed < len(ss.points) {
-		ss.runs[n-1].kept = ss.flush(ss.runs[n-1].kept)
+		ss.runs[n-1].kept = ss.appendRecent(ss.runs[n-1].kept)
 		ss.kept = ss.seen
 	}
 }
@@ -210,7 +212,7 @@ func (ss *SyncSelector) KeptSyncs() []syncstore.Sync {
 		e := &ss.runs[i]
 		all := append([]syncstore.Sync{e.first}, e.kept...)
 		if i == len(ss.runs)-1 && ss.passed < len(ss.points) {
-			all = ss.flush(all)
+			all = ss.appendRecent(all)
 		}
 		for _, j := range slices.Concat(ss.gaps, ss.surpluses) {
 			if j.run == ss.evicted.Count+i {
@@ -230,21 +232,21 @@ func (ss *SyncSelector) KeptSyncs() []syncstore.Sync {
 // Locate returns the range of target offsets for one of the requested source offsets. It returns false if no offset sync applies, or if an
 // evicted SyncRun may have replicated further than the remaining ones.
 func (ss *SyncSelector) Locate(sourceOffset int64, ends LogEnds) (TargetOffsetBounds, bool) {
-	return locateWithEvicted(ss.lists(), ss.evicted, sourceOffset, ends)
+	return locateWithEvicted(ss.keptRuns(), ss.evicted, sourceOffset, ends)
 }
 
 func (ss *SyncSelector) CurrentSyncs(ends LogEnds) []syncstore.Sync {
-	return currentSyncs(ss.lists(), ends)
+	return currentSyncs(ss.keptRuns(), ends)
 }
 
 // HasStaleSyncs reports whether Locate ignores some syncs as stale: downstream offsets later decreased, or the syncs lie beyond a log end.
 func (ss *SyncSelector) HasStaleSyncs(ends LogEnds) bool {
-	return firstCurrentRun(ss.lists(), ends) > 0
+	return firstCurrentRun(ss.keptRuns(), ends) > 0
 }
 
-func (ss *SyncSelector) lists() []syncList {
+func (ss *SyncSelector) keptRuns() []syncList {
 	if ss.split == nil {
-		ss.split = split(ss.KeptSyncs())
+		ss.split = splitAtRewinds(ss.KeptSyncs())
 	}
 	return ss.split
 }

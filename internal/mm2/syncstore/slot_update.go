@@ -22,7 +22,7 @@ func (s *slotUpdate) apply(fresh uint8, count int) (reset bool) {
 			reset, s.front, s.syncIndex[lastSlot] = true, lastSlot, fresh
 			continue
 		}
-		front := s.lastOutOfReach(fresh)
+		front := s.lastSlotForNewSync(fresh)
 		for ; s.front > front; s.front-- {
 			s.syncIndex[s.front-1] = fresh - 1
 		}
@@ -36,8 +36,9 @@ func (s *slotUpdate) apply(fresh uint8, count int) (reset bool) {
 	return reset
 }
 
-// lastOutOfReach returns the last slot that the new sync must fill: even the previous sync is too old for the slots up to that one.
-func (s *slotUpdate) lastOutOfReach(fresh uint8) int {
+// lastSlotForNewSync returns the highest slot that the new sync must fill itself, because even the previous sync is too
+// old for the slots up to that one.
+func (s *slotUpdate) lastSlotForNewSync(fresh uint8) int {
 	distance := s.upstream[fresh] - s.upstream[fresh-1]
 	if boundsMayBeNegative := s.upstream[s.syncIndex[lastSlot]] < 0 || s.upstream[fresh] >= 1<<61; boundsMayBeNegative || distance == 0 {
 		return 0

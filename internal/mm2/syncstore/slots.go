@@ -71,6 +71,7 @@ func (s *Slots) At(slot int) (Sync, bool) {
 	return s.syncs[s.indexAt(slot)], true
 }
 
+// FillWith discards all stored syncs and puts n into every slot.
 func (s *Slots) FillWith(n Sync) {
 	s.front, s.syncIndex, s.syncs = 0, [slotCount]uint8{}, append(s.syncs[:0], n)
 }

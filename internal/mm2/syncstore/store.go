@@ -30,9 +30,10 @@ func (r TranslationResult) HasOffset() bool {
 	return r.Status == Translated || r.Status == SourceOffsetUsedAsIs
 }
 
-// TranslateSpans returns the downstream offset that the checkpoint task would emit for the committed source offset up. spans are its
-// store in the run-length encoding of Slots.Spans, and spanOf converts an element, so that the list need not be copied. ok is false if
-// there is no span, the spans are out of order, or a slot number is invalid.
+// TranslateSpans returns the downstream offset that the checkpoint task would emit for the committed source offset up.
+// spans is the content of the task's OffsetSyncStore, in the run-length encoding of Slots.Spans. spanOf converts one
+// element to a SlotSpan, so that the list need not be copied. ok is false if there is no span, the spans are out of
+// order, or a slot number is invalid.
 func TranslateSpans[S any](gen mm2.TranslationGeneration, spans []S, spanOf func(*S) SlotSpan, up int64) (_ TranslationResult, ok bool) {
 	if len(spans) == 0 || spanOf(&spans[0]).Slot != 0 {
 		return TranslationResult{}, false
