@@ -22,11 +22,17 @@ func (f *Flow) isReplicatedTopic(topic string) bool {
 // it. If topics is not empty, only matching topics are measured. The partitions of a topic are adjacent in the result.
 func (f *Flow) MeasureLag(topics []NamePattern) (out []finding.PartitionLag) {
 	for _, t := range f.Src.snapshotCluster.Topics.ValueOr(nil) {
-		if len(topics) > 0 && !anyMatch(topics, t.Name) || !f.isReplicatedTopic(t.Name) {
+		isSelected := len(topics) == 0 || anyMatch(topics, t.Name)
+		if !isSelected || !f.isReplicatedTopic(t.Name) {
 			continue
 		}
 		if len(t.Partitions) == 0 { // its metadata could not be read
-			out = append(out, finding.PartitionLag{Flow: f.Name(), Topic: t.Name, TargetTopic: f.TargetTopicName(t.Name), Partition: -1})
+			out = append(out, finding.PartitionLag{
+				Flow:        f.Name(),
+				Topic:       t.Name,
+				TargetTopic: f.TargetTopicName(t.Name),
+				Partition:   -1,
+			})
 		}
 		for _, p := range t.Partitions {
 			out = append(out, f.ResolveGroupPartition("", t.Name, p.ID).measureLag())
@@ -36,7 +42,12 @@ func (f *Flow) MeasureLag(topics []NamePattern) (out []finding.PartitionLag) {
 }
 
 func (row GroupPartition) measureLag() finding.PartitionLag {
-	lag := finding.PartitionLag{Flow: row.Flow.Name(), Topic: row.Topic, TargetTopic: row.TargetTopicName, Partition: row.Part}
+	lag := finding.PartitionLag{
+		Flow:        row.Flow.Name(),
+		Topic:       row.Topic,
+		TargetTopic: row.TargetTopicName,
+		Partition:   row.Part,
+	}
 	end, hasEnd := row.ReplicableEndOffset()
 	next, hasNext := row.nextOffsetToReplicate(end)
 	if !hasEnd || !hasNext {
@@ -50,38 +61,58 @@ func (row GroupPartition) measureLag() finding.PartitionLag {
 		return lag
 	}
 	lag.Records = lag.Offsets
-	oldest := row.SourcePartition().ValueOr(snapshot.Partition{}).FirstRecordTime.ValueOr(0)
-	if first := row.firstUnreplicated(); first != nil {
-		oldest = first.Time
-	} else if !row.isTargetEmpty() {
-		oldest = 0
-	}
-	if oldest > 0 {
+	if oldest := row.oldestUnreplicatedTime(); oldest > 0 {
 		lag.AgeMs = snapshot.KnownFact(max(0, row.Flow.Model.SnapshotEndMs-oldest))
 	}
 	lag.IsStalled = lag.Records > MaxTrailingTxnMarkers && !row.Flow.replicatedRecently() && !row.Flow.targetGrew()
 	return lag
 }
 
-// nextOffsetToReplicate returns the highest source offset that replication can have reached.
-func (row GroupPartition) nextOffsetToReplicate(end int64) (next int64, ok bool) {
-	start, hasStart := row.SourcePartition().ValueOr(snapshot.Partition{}).Start.Get()
-	if hasStart == snapshot.Known && (start == end || row.isTargetEmpty()) {
-		return start, true
+// oldestUnreplicatedTime returns the timestamp (Unix ms) of the oldest unreplicated record, or 0 if it is unknown.
+func (row GroupPartition) oldestUnreplicatedTime() int64 {
+	if first := row.firstUnreplicated(); first != nil {
+		return first.Time
 	}
-	if next, reason := row.MaxNextOffsetToReplicate(); reason == nil && next <= end+DefaultOffsetGapAllowance {
-		return max(next, start), true
+	if row.isTargetEmpty() {
+		return row.SourcePartition().ValueOr(snapshot.Partition{}).FirstRecordTime.ValueOr(0)
 	}
-	// The connector stores its offset only about once a minute, so it shows the lag only once there is none.
-	stored, st := row.Flow.LastReplicatedOffset(row.Topic, row.Part).Get()
-	left := end - stored.Offset - 1
-	return stored.Offset + 1, st == snapshot.Known && left >= 0 && left <= oneTrailingMarker
+	return 0
 }
 
-// isTargetEmpty reports whether no record of the partition is on the target. A transform may send records to another topic.
+// nextOffsetToReplicate estimates the source offset that the source connector replicates next. The estimate errs on the
+// high side, so that replication lag is not overstated. end is the source offset up to which the connector can read.
+// ok is false if neither the log offsets, nor the offset syncs, nor the connector's stored offset give an answer.
+func (row GroupPartition) nextOffsetToReplicate(end int64) (next int64, ok bool) {
+	start, startState := row.SourcePartition().ValueOr(snapshot.Partition{}).Start.Get()
+	isSourceEmpty := start == end
+	if startState == snapshot.Known && (isSourceEmpty || row.isTargetEmpty()) {
+		return start, true
+	}
+	fromSyncs, unknownReason := row.MaxNextOffsetToReplicate()
+	isPlausible := fromSyncs <= end+DefaultOffsetGapAllowance
+	if unknownReason == nil && isPlausible {
+		return max(fromSyncs, start), true
+	}
+	return row.nextOffsetIfCaughtUp(end)
+}
+
+// nextOffsetIfCaughtUp returns the offset after the source connector's stored offset. ok is true only if that is at
+// the source's end, apart from one transaction marker. The connector stores its offset only about once a minute, so a
+// lower stored offset may just be out of date, and does not show replication lag.
+func (row GroupPartition) nextOffsetIfCaughtUp(end int64) (next int64, ok bool) {
+	stored, state := row.Flow.LastReplicatedOffset(row.Topic, row.Part).Get()
+	next = stored.Offset + 1
+	remaining := end - next
+	isCaughtUp := remaining >= 0 && remaining <= oneTrailingMarker
+	return next, state == snapshot.Known && isCaughtUp
+}
+
+// isTargetEmpty reports whether no record of the partition is on the target. It is false if the source connector has
+// transforms, because they may send the records to another topic.
 func (row GroupPartition) isTargetEmpty() bool {
 	end, known := row.TargetLogEndOffset()
-	return (known && end == 0 || row.TargetPartition().Absent()) && row.TargetTopicName != "" && !row.Flow.HasTransforms()
+	isEmptyOrAbsent := known && end == 0 || row.TargetPartition().Absent()
+	return isEmptyOrAbsent && row.TargetTopicName != "" && !row.Flow.HasTransforms()
 }
 
 // trailingGapAllowance returns how many offsets at the end of the partition may hold nothing to replicate.

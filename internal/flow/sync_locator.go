@@ -41,38 +41,52 @@ func NewOffsetSyncLocator(ps *snapshot.PartitionSyncs) (_ ranges.OffsetLocator, 
 	if err != nil {
 		return nil, fmt.Sprintf("the offset syncs in the snapshot are inconsistent (%v); capture it again", err)
 	}
-	return &refinedIndex{index, ranges.NewLocator(syncsSinceLastRewind(ps), ranges.EvictedRuns{})}, ""
+	return &combinedLocator{
+		index:  index,
+		recent: ranges.NewLocator(syncsSinceLastRewind(ps), ranges.EvictedRuns{}),
+	}, ""
 }
 
-// refinedIndex takes the bounds from a ranges.SyncIndex, and narrows them with the offset syncs that the snapshot stores individually.
-type refinedIndex struct {
+// combinedLocator bounds the translation of a source offset with both forms in which a snapshot stores offset syncs.
+// The index covers the partition's history, but merges neighbouring syncs, so its bounds can be wide. A few syncs are
+// also stored individually, and give narrower bounds for the source offsets near them.
+type combinedLocator struct {
 	index  *ranges.SyncIndex
-	newest ranges.OffsetLocator // uses the individually stored offset syncs since the last rewind
+	recent ranges.OffsetLocator // uses the individually stored offset syncs since the last rewind
 }
 
-func (r *refinedIndex) Locate(offset int64, ends ranges.LogEnds) (ranges.TargetOffsetBounds, bool) {
-	wide, ok := r.index.Locate(offset, ends)
-	if !ok || wide.IsReplicatedAgain || wide.RunIndex != len(r.index.Runs())-1 {
-		return wide, ok
+// Locate returns the bounds from the individually stored offset syncs if they lie within those from the index, and
+// otherwise the bounds from the index.
+func (l *combinedLocator) Locate(offset int64, ends ranges.LogEnds) (ranges.TargetOffsetBounds, bool) {
+	wide, ok := l.index.Locate(offset, ends)
+	if !ok {
+		return wide, false
 	}
-	narrow, ok := r.newest.Locate(offset, ends)
-	if !ok || narrow.IsReplicatedAgain || narrow.Low < wide.Low || narrow.High > wide.High {
+	isSinceLastRewind := !wide.IsReplicatedAgain && wide.RunIndex == len(l.index.Runs())-1
+	if !isSinceLastRewind {
+		return wide, true // l.recent has no offset syncs from before the last rewind
+	}
+	narrow, ok := l.recent.Locate(offset, ends)
+	isWithinWide := wide.Low <= narrow.Low && narrow.High <= wide.High
+	if !ok || narrow.IsReplicatedAgain || !isWithinWide {
 		return wide, true
 	}
 	narrow.RunIndex = wide.RunIndex
 	return narrow, true
 }
 
-func (r *refinedIndex) CurrentSyncs(ends ranges.LogEnds) []syncstore.Sync {
-	all := r.index.CurrentSyncs(ends)
+// CurrentSyncs merges the offset syncs of both forms, in the order of their downstream offsets.
+func (l *combinedLocator) CurrentSyncs(ends ranges.LogEnds) []syncstore.Sync {
+	all := l.index.CurrentSyncs(ends)
 	if len(all) == 0 {
 		return nil
 	}
-	all = append(all, r.newest.CurrentSyncs(ends)...)
+	all = append(all, l.recent.CurrentSyncs(ends)...)
 	slices.SortStableFunc(all, func(a, b syncstore.Sync) int { return cmp.Compare(a.Downstream, b.Downstream) })
 	return slices.CompactFunc(all, func(a, b syncstore.Sync) bool { return a.Downstream == b.Downstream })
 }
 
+// locatorFromStoredSyncs returns a locator for a snapshot that has only the individually stored offset syncs.
 func locatorFromStoredSyncs(ps *snapshot.PartitionSyncs) ranges.OffsetLocator {
 	switch r := ps.LastRewind; {
 	case ps.Rewinds == 0:
@@ -84,7 +98,10 @@ func locatorFromStoredSyncs(ps *snapshot.PartitionSyncs) ranges.OffsetLocator {
 		return ranges.NewLocator(append(older, syncsSinceLastRewind(ps)...), ranges.EvictedRuns{})
 	default:
 		all := append([]syncstore.Sync{asStoreSync(r.Before)}, syncsSinceLastRewind(ps)...)
-		return ranges.NewLocator(all, ranges.EvictedRuns{Count: int(min(ps.Rewinds, math.MaxInt32)) - 1, MaxUpstream: math.MaxInt64})
+		return ranges.NewLocator(all, ranges.EvictedRuns{
+			Count:       int(min(ps.Rewinds, math.MaxInt32)) - 1,
+			MaxUpstream: math.MaxInt64, // it is unknown how far replication got before the earlier rewinds
+		})
 	}
 }
 
@@ -95,7 +112,8 @@ func syncsSinceLastRewind(ps *snapshot.PartitionSyncs) []syncstore.Sync {
 	return storedSyncs(ps, ps.LastRewind.After.Offset, math.MaxInt64)
 }
 
-// storedSyncs returns the offset syncs that ps stores individually, from offset from to offset to (inclusive) of the offset-syncs topic.
+// storedSyncs returns the offset syncs that ps stores individually, from offset from to offset to (inclusive) of the
+// offset-syncs topic.
 func storedSyncs(ps *snapshot.PartitionSyncs, from, to int64) []syncstore.Sync {
 	// This buffer stays on the stack. The slot lists below hold mostly the same syncs, so the copy that is returned is
 	// much shorter.
@@ -113,13 +131,20 @@ func storedSyncs(ps *snapshot.PartitionSyncs, from, to int64) []syncstore.Sync {
 			add(r.After)
 		}
 	}
-	for _, slots := range [][]snapshot.SyncStoreSlotSpan{ps.GreedySlots, ps.TwoPointerSlots, ps.GreedySlotsSinceStart, ps.TwoPointerSlotsSinceStart} {
+	slotLists := [][]snapshot.SyncStoreSlotSpan{
+		ps.GreedySlots, ps.TwoPointerSlots, ps.GreedySlotsSinceStart, ps.TwoPointerSlotsSinceStart,
+	}
+	for _, slots := range slotLists {
 		for _, slot := range slots {
 			add(slot.Sync)
 		}
 	}
 	slices.SortFunc(out, func(a, b syncstore.Sync) int {
-		return cmp.Or(cmp.Compare(a.Offset, b.Offset), cmp.Compare(a.Upstream, b.Upstream), cmp.Compare(a.Downstream, b.Downstream))
+		return cmp.Or(
+			cmp.Compare(a.Offset, b.Offset),
+			cmp.Compare(a.Upstream, b.Upstream),
+			cmp.Compare(a.Downstream, b.Downstream),
+		)
 	})
 	return append([]syncstore.Sync(nil), out...)
 }
@@ -143,19 +168,22 @@ func (row GroupPartition) BoundFromOffsetSyncs(sourceOffset int64) (ranges.Targe
 	})
 }
 
-// replicationPass is a period in which a partition was replicated without a rewind: source and target offsets only increased.
+// replicationPass is a period in which a partition was replicated without a rewind: source and target offsets only
+// increased.
 type replicationPass struct {
 	syncs []syncstore.Sync // ascending
 	start int64            // lower bound for the first target offset written in this period; -1 if unknown
 }
 
-// passCovering returns the newest replicationPass that covers sourceOffset. Older offset syncs describe records that have since been replicated
-// again, or a topic that has since been recreated.
+// passCovering returns the newest replicationPass that covers sourceOffset. Older offset syncs describe records that
+// have since been replicated again, or a topic that has since been recreated.
 func (row GroupPartition) passCovering(sourceOffset int64) replicationPass {
 	if ps := row.SyncSummary().ValueOr(nil); ps != nil && ps.Rewinds > 0 {
 		return row.findPass(sourceOffset)
 	}
-	return CachePerPartition(row, "only pass", func(row GroupPartition) replicationPass { return replicationPass{row.findPass(0).syncs, 0} })
+	return CachePerPartition(row, "only pass", func(row GroupPartition) replicationPass {
+		return replicationPass{syncs: row.findPass(0).syncs, start: 0}
+	})
 }
 
 func (row GroupPartition) findPass(sourceOffset int64) replicationPass {
@@ -170,11 +198,11 @@ func (row GroupPartition) findPass(sourceOffset int64) replicationPass {
 	case !isSourceReread(r):
 		p.syncs = syncsSinceLastRewind(ps)
 	case sourceOffset >= r.After.Upstream:
-		p = replicationPass{syncsSinceLastRewind(ps), -1}
+		p = replicationPass{syncs: syncsSinceLastRewind(ps), start: -1}
 	case ps.Rewinds == 1:
 		p.syncs = storedSyncs(ps, math.MinInt64, r.Before.Offset)
 	default:
-		p = replicationPass{[]syncstore.Sync{asStoreSync(r.Before)}, -1}
+		p = replicationPass{syncs: []syncstore.Sync{asStoreSync(r.Before)}, start: -1}
 	}
 	if end, ok := row.TargetLogEndOffset(); ok {
 		p.syncs = slices.DeleteFunc(p.syncs, func(s syncstore.Sync) bool { return s.Downstream >= end })
@@ -182,7 +210,8 @@ func (row GroupPartition) findPass(sourceOffset int64) replicationPass {
 	return p
 }
 
-// isSourceReread reports whether the source connector replicated records again into the same target log: downstream offsets kept rising.
+// isSourceReread reports whether the source connector replicated records again into the same target log: downstream
+// offsets kept rising.
 func isSourceReread(r *snapshot.OffsetSyncRewind) bool {
 	return r.After.Downstream > r.Before.Downstream
 }
