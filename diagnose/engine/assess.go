@@ -19,12 +19,15 @@ const (
 	statusOK      = "ok"
 	statusPending = "moving"
 	statusUnknown = "unknown"
-	statusBlocked = "waiting" // blocked by an earlier stage; a finding on the flow, topic or group should give the cause
+	// statusBlocked means that an earlier stage stops the offset. A finding on the flow, topic or group should give
+	// the cause.
+	statusBlocked = "waiting"
 )
 
-// assessment records how far a group's offset got through the pipeline (replication, offset syncs, checkpoints, commit), ignoring findings.
+// assessment records how far a group's offset for one partition got through MirrorMaker 2's stages: replication,
+// offset syncs, checkpoints and commit. It is based on the snapshot alone, and ignores findings.
 type assessment struct {
-	stage         finding.Stage // the first pipeline stage that is not ok
+	stage         finding.Stage // the first stage that is not ok
 	status        string
 	disposition   finding.PartitionCondition
 	note          string
@@ -32,9 +35,10 @@ type assessment struct {
 	unknownKey    string // JSON key of the value that could not be determined, such as "committed.source"
 }
 
-func unknownAt(l finding.Stage, missing string, reason *snapshot.UnknownReason) assessment {
+// unknownAt returns an assessment that ends at a stage because the value with the JSON key missing is unknown.
+func unknownAt(stage finding.Stage, missing string, reason *snapshot.UnknownReason) assessment {
 	return assessment{
-		stage:         l,
+		stage:         stage,
 		status:        statusUnknown,
 		disposition:   finding.DispositionUnknown,
 		unknownKey:    missing,
@@ -43,12 +47,28 @@ func unknownAt(l finding.Stage, missing string, reason *snapshot.UnknownReason) 
 	}
 }
 
-func expectedAt(l finding.Stage, note string) assessment {
-	return assessment{stage: l, status: statusOK, disposition: finding.DispositionExpected, note: note}
+// okAt returns an assessment that ends at a stage because MirrorMaker 2 has nothing more to do.
+func okAt(stage finding.Stage, note string) assessment {
+	return assessment{stage: stage, status: statusOK, disposition: finding.DispositionExpected, note: note}
 }
 
-// assess finds the first stage (replication, offset syncs, checkpoints, commit) at which a group partition is not ok. A pending status
-// becomes unknown if MirrorMaker 2 appears to be down.
+// pendingAt returns an assessment that ends at a stage which MirrorMaker 2 is expected to complete soon.
+func pendingAt(stage finding.Stage, note string) assessment {
+	return assessment{stage: stage, status: statusPending, disposition: finding.DispositionExpected, note: note}
+}
+
+// blockedAt returns an assessment that ends at a stage which MirrorMaker 2 cannot complete at present.
+func blockedAt(stage finding.Stage, note string) assessment {
+	return assessment{stage: stage, status: statusBlocked, disposition: finding.DispositionExpected, note: note}
+}
+
+// excludedOnPurpose returns the assessment of a group partition that the group or topic filter is meant to exclude.
+func excludedOnPurpose(note string) assessment {
+	return assessment{status: statusOK, disposition: finding.DispositionIntended, note: note}
+}
+
+// assess finds the first stage (replication, offset syncs, checkpoints, commit) at which a group partition is not ok.
+// A pending status becomes unknown if MirrorMaker 2 appears to be down.
 func assess(row flow.GroupPartition) assessment {
 	a := assessStages(row)
 	if a.status == statusPending {
@@ -64,263 +84,291 @@ const factRunning = "mm2Running"
 
 func assessStages(row flow.GroupPartition) assessment {
 	f := row.Flow
-	if row.Part < 0 {
-		g := f.Src.Group(row.Group)
-		return unknownAt(finding.StageCheckpoints, "committed.source", g.Offsets.Reason())
+	if row.Part < 0 { // the row stands for a whole group whose offsets are unknown
+		return unknownAt(finding.StageCheckpoints, "committed.source", f.Src.Group(row.Group).Offsets.Reason())
 	}
-	if g := row.GroupFilterDecision(); g.Known && !g.Passes {
-		return assessment{status: statusOK, disposition: finding.DispositionIntended, note: g.ExclusionReason("group id")}
+	if a, isExcluded := assessFilters(row); isExcluded {
+		return a
 	}
-	if t := row.TopicFilterDecision(); t.Known && !t.Passes {
-		if row.IsExcludedUnintentionally() {
-			return assessment{
-				stage:       finding.StageReplication,
-				status:      statusBlocked,
-				disposition: finding.DispositionExpected,
-				note:        t.ExclusionReason("topic name"),
-			}
-		}
-		return assessment{status: statusOK, disposition: finding.DispositionIntended, note: t.ExclusionReason("topic name")}
-	}
-	sourceOffset, ust := row.SourceOffset().Get()
-	if ust == snapshot.Unknown {
+	sourceOffset, state := row.SourceOffset().Get()
+	if state == snapshot.Unknown {
 		return unknownAt(finding.StageCheckpoints, "committed.source", row.SourceOffset().Reason())
 	}
-	if ust == snapshot.Absent || sourceOffset < 0 {
-		return expectedAt(finding.StageCheckpoints, "no committed offset on "+f.Source)
+	if state == snapshot.Absent || sourceOffset < 0 {
+		return okAt(finding.StageCheckpoints, "no committed offset on "+f.Source)
 	}
 	if a, stop := assessReplication(row); stop {
 		return a
 	}
-	if f.ReplicatesOnlyRecords() {
-		return assessment{
-			stage:       finding.StageCheckpoints,
-			status:      statusBlocked,
-			disposition: finding.DispositionExpected,
-			note:        "no checkpoint connector",
+	return assessCheckpoint(row, sourceOffset)
+}
+
+// assessFilters returns an assessment and true if the group filter or the topic filter excludes the group partition.
+func assessFilters(row flow.GroupPartition) (assessment, bool) {
+	if decision := row.GroupFilterDecision(); decision.Known && !decision.Passes {
+		return excludedOnPurpose(decision.ExclusionReason("group id")), true
+	}
+	if decision := row.TopicFilterDecision(); decision.Known && !decision.Passes {
+		if row.IsExcludedUnintentionally() {
+			return blockedAt(finding.StageReplication, decision.ExclusionReason("topic name")), true
 		}
+		return excludedOnPurpose(decision.ExclusionReason("topic name")), true
 	}
-	e := row.PassesCheckpointFilters()
-	if e.Unknown() {
-		return unknownAt(finding.StageCheckpoints, "filters", e.Reason())
-	}
-	c, cst := row.Checkpoint().Get()
-	if cst == snapshot.Unknown {
-		return unknownAt(finding.StageCheckpoints, "checkpoint", row.Checkpoint().Reason())
-	}
-	tr, tst, reason := row.SimulateTranslation(sourceOffset)
-	if cst == snapshot.Absent {
-		return assessNoCheckpoint(row, sourceOffset, tr, tst, reason)
-	}
-	return assessCommit(row, c, tr, tst)
+	return assessment{}, false
 }
 
 // assessReplication assesses the replication and offset sync stages. It returns true if the assessment ends there.
 func assessReplication(row flow.GroupPartition) (assessment, bool) {
 	f := row.Flow
-	src, sst := row.SourcePartition().Get()
-	if sst == snapshot.Absent {
-		return expectedAt(finding.StageReplication, "the topic or partition is no longer on "+f.Source), true
+	if row.SourcePartition().Absent() {
+		return okAt(finding.StageReplication, "the topic or partition is no longer on "+f.Source), true
 	}
-	dst, dk := row.TargetPartition().Get()
-	switch dk {
+	switch target := row.TargetPartition(); target.State() {
 	case snapshot.Unknown:
-		return unknownAt(finding.StageReplication, "targetTopic", row.TargetPartition().Reason()), true
+		return unknownAt(finding.StageReplication, "targetTopic", target.Reason()), true
 	case snapshot.Absent:
-		return assessment{
-			stage:       finding.StageReplication,
-			status:      statusBlocked,
-			disposition: finding.DispositionExpected,
-			note:        "no target topic or partition on " + f.Target,
-		}, true
+		return blockedAt(finding.StageReplication, "no target topic or partition on "+f.Target), true
 	}
-	s := row.SyncSummary()
-	switch s.State() {
-	case snapshot.Unknown:
-		if row.Checkpoint().Known() {
-			return assessment{}, false // a checkpoint proves that an offset sync existed
+	syncs := row.SyncSummary()
+	switch {
+	case syncs.Known() || row.Checkpoint().Known(): // a checkpoint proves that an offset sync existed
+		return assessment{}, false
+	case syncs.Unknown():
+		return unknownAt(finding.StageOffsetSyncs, "sync", syncs.Reason()), true
+	}
+	return assessNoOffsetSync(row), true
+}
+
+// assessNoOffsetSync assesses a partition that exists on the target, but has no offset sync and no known checkpoint.
+func assessNoOffsetSync(row flow.GroupPartition) assessment {
+	if end, known := row.TargetPartition().OrZero().End.Value(); !known || end != 0 {
+		return blockedAt(finding.StageOffsetSyncs, "no offset sync")
+	}
+	if source, known := row.SourcePartition().Value(); known && source.End.ValueOr(0) == source.Start.ValueOr(0) {
+		return okAt(finding.StageOffsetSyncs, "the partition is empty: nothing to translate")
+	}
+	return pendingAt(finding.StageReplication, "nothing replicated yet")
+}
+
+// assessCheckpoint assesses the checkpoint stage and, if the group partition has a checkpoint, the commit stage.
+func assessCheckpoint(row flow.GroupPartition, sourceOffset int64) assessment {
+	if row.Flow.ReplicatesOnlyRecords() {
+		return blockedAt(finding.StageCheckpoints, "no checkpoint connector")
+	}
+	if passes := row.PassesCheckpointFilters(); passes.Unknown() {
+		return unknownAt(finding.StageCheckpoints, "filters", passes.Reason())
+	}
+	checkpoint, state := row.Checkpoint().Get()
+	if state == snapshot.Unknown {
+		return unknownAt(finding.StageCheckpoints, "checkpoint", row.Checkpoint().Reason())
+	}
+	var translation expectedTranslation
+	translation.SimulatedTranslation, translation.syncsState, translation.reason = row.SimulateTranslation(sourceOffset)
+	if state == snapshot.Absent {
+		return assessNoCheckpoint(row, sourceOffset, translation)
+	}
+	return assessCommit(row, checkpoint, translation)
+}
+
+// expectedTranslation is how MirrorMaker 2 would translate a group's source offset, according to the offset syncs.
+type expectedTranslation struct {
+	flow.SimulatedTranslation
+	syncsState snapshot.FactState      // whether the partition's offset syncs are known, absent or unknown
+	reason     *snapshot.UnknownReason // why they are unknown
+}
+
+// isCertain reports whether it is known what MirrorMaker 2 would do: translate the offset, or fail to.
+func (t expectedTranslation) isCertain() bool { return t.syncsState == snapshot.Known && t.Known }
+
+// assessNoCheckpoint finds out why a group partition has no checkpoint.
+func assessNoCheckpoint(row flow.GroupPartition, sourceOffset int64, translation expectedTranslation) assessment {
+	if translation.syncsState == snapshot.Unknown {
+		return unknownAt(finding.StageOffsetSyncs, "sync", translation.reason)
+	}
+	source, hasSource := row.SourcePartition().Value()
+	logStart := source.Start.ValueOr(0)
+	hasNoTranslation := translation.syncsState == snapshot.Absent || translation.Untranslatable || !translation.Known
+	if hasSource && sourceOffset < logStart && hasNoTranslation {
+		note := fmt.Sprintf("committed offset %d is below the log start offset %d on %s: nothing to translate",
+			sourceOffset, logStart, row.Flow.Source)
+		return okAt(finding.StageCheckpoints, note)
+	}
+	if translation.isCertain() && translation.Untranslatable {
+		return assessUntranslatable(row, translation.MaxTargetOffset)
+	}
+	return assessFirstCheckpoint(row, translation)
+}
+
+// assessUntranslatable assesses a source offset that is older than every usable offset sync. That is ok if the group
+// already has a target offset of at most maxTargetOffset.
+func assessUntranslatable(row flow.GroupPartition, maxTargetOffset int64) assessment {
+	note := "older than the oldest usable offset sync"
+	if row.TargetOffset().ValueOr(flow.UnboundedOffset) > maxTargetOffset {
+		return blockedAt(finding.StageCheckpoints, note)
+	}
+	if row.PredictFailover().Outcome != finding.OutcomeUnknown {
+		note += "; the offset on " + row.Flow.Target + " skips no records"
+	}
+	return okAt(finding.StageCheckpoints, note)
+}
+
+// assessFirstCheckpoint assesses a group partition that has no checkpoint, although its offset may be translatable.
+func assessFirstCheckpoint(row flow.GroupPartition, translation expectedTranslation) assessment {
+	const stage = finding.StageCheckpoints
+	f := row.Flow
+	assigned := row.IsAssignedToCheckpointTask()
+	switch {
+	case assigned.Known() && !assigned.OrZero():
+		return blockedAt(stage, "not yet assigned to a checkpoint task")
+	case assigned.Known() && f.Settings().UnknownReason != nil:
+		// The deadline for a first checkpoint depends on the settings.
+		return unknownAt(stage, "settings", f.Settings().UnknownReason)
+	case assigned.Known() && f.CheckpointTaskJustStarted():
+		// In any version, a task that has just started has not written checkpoints yet.
+		return pendingAt(stage, "no checkpoint yet: the task has just started")
+	case !translation.Known:
+		why := "no checkpoint; possible causes: the committed offset is older than the offset syncs that the task " +
+			"still holds (206), or the task does not write one (214): " + translation.Why
+		return unknownAt(stage, "mm2Expected", &snapshot.UnknownReason{Code: "undetermined", Why: why})
+	case assigned.Unknown():
+		why := "no checkpoint, and it is unknown whether the group is assigned to a checkpoint task (" +
+			assigned.Reason().String() +
+			"); possible causes: not yet discovered (205), or no checkpoint although it should have one (214)"
+		return unknownAt(stage, "checkpoint", &snapshot.UnknownReason{Code: "undetermined", Why: why})
+	}
+	if source, known := row.SourcePartition().Value(); known && source.Start.Unknown() {
+		return unknownAt(stage, "source.start", source.Start.Reason())
+	}
+	if checkpoints.IsFirstCheckpointOverdue(row, false) {
+		why := "the group is assigned to a checkpoint task and its committed offset is translatable, but it has no " +
+			"checkpoint; one snapshot cannot distinguish a very recent first commit from a task that writes no " +
+			"checkpoint (214)"
+		return unknownAt(stage, "checkpoint", &snapshot.UnknownReason{Code: "one-look", Why: why})
+	}
+	return pendingAt(stage, "the first checkpoint is pending")
+}
+
+// assessCommit assesses whether a group partition's checkpoint is committed on the target, and is up to date.
+func assessCommit(row flow.GroupPartition, checkpoint snapshot.Checkpoint, translation expectedTranslation) assessment {
+	if a, isUnknown := assessUnknownCommitData(row, checkpoint, translation); isUnknown {
+		return a
+	}
+	f := row.Flow
+	targetOffset, state := row.TargetOffset().Get()
+	isUncommitted := state == snapshot.Absent || targetOffset < checkpoint.Downstream
+	isTranslatable := translation.isCertain() && !translation.Untranslatable
+	switch {
+	case f.IsGroupOffsetSyncOn() == tristate.No && isUncommitted:
+		return blockedAt(finding.StageCommit, "group offset sync is disabled")
+	case row.ActiveOnTarget():
+		return okAt(finding.StageCommit, "active on "+f.Target)
+	case isUncommitted:
+		return assessUncommittedCheckpoint(row, checkpoint)
+	case isTranslatable && translation.TargetOffset > checkpoint.Downstream:
+		interval := f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsInterval, 60)
+		note := fmt.Sprintf("translated offset %d is waiting for the next checkpoint (every %d s)",
+			translation.TargetOffset, interval)
+		return pendingAt(finding.StageCheckpoints, note)
+	}
+	return okAt(finding.StageNone, "")
+}
+
+// assessUnknownCommitData returns an assessment and true if data that is needed to judge the group's offset on the
+// target is unknown.
+func assessUnknownCommitData(
+	row flow.GroupPartition, checkpoint snapshot.Checkpoint, translation expectedTranslation,
+) (assessment, bool) {
+	target := row.TargetOffset()
+	if target.Unknown() {
+		return unknownAt(finding.StageCommit, "committed.target", target.Reason()), true
+	}
+	if group := row.TargetGroup(); group.Unknown() {
+		return unknownAt(finding.StageCommit, "targetGroup", group.Reason()), true
+	}
+	if offset, hasOffset := target.Value(); hasOffset {
+		if offset > checkpoint.Downstream && translation.syncsState == snapshot.Unknown {
+			// Only the offset syncs show whether an offset above the checkpoint is too high.
+			return unknownAt(finding.StageCommit, "sync", row.SyncSummary().Reason()), true
 		}
-		return unknownAt(finding.StageOffsetSyncs, "sync", s.Reason()), true
-	case snapshot.Absent:
-		if row.Checkpoint().Known() {
-			return assessment{}, false
+		if state, reason := logEndState(row.TargetPartition()); state == snapshot.Unknown {
+			return unknownAt(finding.StageAccuracy, "target.end", reason), true
 		}
-		if end, st := dst.End.Get(); st == snapshot.Known && end == 0 {
-			if sst == snapshot.Known && src.End.ValueOr(0) == src.Start.ValueOr(0) {
-				return expectedAt(finding.StageOffsetSyncs, "the partition is empty: nothing to translate"), true
-			}
-			return assessment{
-				stage:       finding.StageReplication,
-				status:      statusPending,
-				disposition: finding.DispositionExpected,
-				note:        "nothing replicated yet",
-			}, true
+		if reason := targetLogStartUnknownReason(row); reason != nil {
+			return unknownAt(finding.StageAccuracy, "target.start", reason), true
 		}
-		return assessment{
-			stage:       finding.StageOffsetSyncs,
-			status:      statusBlocked,
-			disposition: finding.DispositionExpected,
-			note:        "no offset sync",
-		}, true
+	}
+	subject := flow.CheckSubject{Flow: row.Flow, Group: row.Group, Row: row}
+	if reason := commit.GroupTypeUnknownReason(row.Flow.Model, subject); reason != nil {
+		// With some group types, MirrorMaker 2's commit fails or rewinds the offset.
+		return unknownAt(finding.StageCommit, "targetGroup.type", reason), true
+	}
+	if reason := commitChecksUnknownReason(row, checkpoint); reason != nil {
+		return unknownAt(finding.StageCommit, "committed.target", reason), true
+	}
+	if reason := accuracy.TargetOffsetAwaitsReplicationReason(row); reason != nil {
+		return unknownAt(finding.StageAccuracy, "exact", reason), true
 	}
 	return assessment{}, false
 }
 
-func assessNoCheckpoint(row flow.GroupPartition, sourceOffset int64, translation flow.SimulatedTranslation, tst snapshot.FactState, reason *snapshot.UnknownReason) assessment {
+// assessUncommittedCheckpoint assesses a group without members on the target, whose offset there is missing or below
+// its checkpoint.
+func assessUncommittedCheckpoint(row flow.GroupPartition, checkpoint snapshot.Checkpoint) assessment {
+	const stage = finding.StageCommit
 	f := row.Flow
-	if tst == snapshot.Unknown {
-		return unknownAt(finding.StageOffsetSyncs, "sync", reason)
+	if f.IsGroupOffsetSyncOn() == tristate.Unknown {
+		return unknownAt(stage, "settings", f.Settings().UnknownReason)
 	}
-	if p, st := row.SourcePartition().Get(); st == snapshot.Known && sourceOffset < p.Start.ValueOr(0) && (tst == snapshot.Absent || translation.Untranslatable || !translation.Known) {
-		return expectedAt(finding.StageCheckpoints, fmt.Sprintf("committed offset %d is below the log start offset %d on %s: nothing to translate", sourceOffset, p.Start.ValueOr(0), f.Source))
+	if checkpoint.Time == 0 {
+		why := fmt.Sprintf("checkpoint offset %d is not committed, and the pasted output does not show since when: "+
+			"either the next group offset sync is pending, or the commit fails (304, 306)", checkpoint.Downstream)
+		return unknownAt(stage, "committed.target", &snapshot.UnknownReason{Code: snapshot.ReasonNotPasted, Why: why})
 	}
-	a, ast := row.IsAssignedToCheckpointTask().Get()
-	switch {
-	case tst == snapshot.Known && translation.Known && translation.Untranslatable && row.TargetOffset().ValueOr(flow.UnboundedOffset) <= translation.MaxTargetOffset:
-		note := "older than the oldest usable offset sync"
-		if row.PredictFailover().Outcome != finding.OutcomeUnknown {
-			note += "; the offset on " + f.Target + " skips no records"
-		}
-		return expectedAt(finding.StageCheckpoints, note)
-	case tst == snapshot.Known && translation.Known && translation.Untranslatable:
-		return assessment{
-			stage:       finding.StageCheckpoints,
-			status:      statusBlocked,
-			disposition: finding.DispositionExpected,
-			note:        "older than the oldest usable offset sync",
-		}
-	case ast == snapshot.Known && !a:
-		return assessment{
-			stage:       finding.StageCheckpoints,
-			status:      statusBlocked,
-			disposition: finding.DispositionExpected,
-			note:        "not yet assigned to a checkpoint task",
-		}
-	case ast == snapshot.Known && f.Settings().UnknownReason != nil:
-		return unknownAt(finding.StageCheckpoints, "settings", f.Settings().UnknownReason) // the deadline for a first checkpoint depends on the settings
-	case ast == snapshot.Known && f.CheckpointTaskJustStarted():
-		// In any version, a task that has just started has not written checkpoints yet.
-		return assessment{
-			stage:       finding.StageCheckpoints,
-			status:      statusPending,
-			disposition: finding.DispositionExpected,
-			note:        "no checkpoint yet: the task has just started",
-		}
-	case !translation.Known:
-		return unknownAt(finding.StageCheckpoints, "mm2Expected", &snapshot.UnknownReason{Code: "undetermined", Why: "no checkpoint; possible causes: the committed offset is older than the offset syncs that the task still holds (206), or the task does not write one (214): " + translation.Why})
-	case ast == snapshot.Unknown:
-		return unknownAt(finding.StageCheckpoints, "checkpoint", &snapshot.UnknownReason{Code: "undetermined", Why: "no checkpoint, and it is unknown whether the group is assigned to a checkpoint task (" + row.IsAssignedToCheckpointTask().Reason().String() + "); possible causes: not yet discovered (205), or no checkpoint although it should have one (214)"})
+	if row.IsCommitOverdue(checkpoint) {
+		why := "a checkpoint has been pending for more than two sync intervals; one snapshot cannot distinguish a " +
+			"group that has just become empty on " + f.Target + " from a group offset sync that is not running (304)"
+		return unknownAt(stage, "committed.target", &snapshot.UnknownReason{Code: "one-look", Why: why})
 	}
-	if p, st := row.SourcePartition().Get(); st == snapshot.Known && p.Start.Unknown() {
-		return unknownAt(finding.StageCheckpoints, "source.start", p.Start.Reason())
-	}
-	if checkpoints.IsFirstCheckpointOverdue(row, false) {
-		return unknownAt(finding.StageCheckpoints, "checkpoint", &snapshot.UnknownReason{Code: "one-look", Why: "the group is assigned to a checkpoint task and its committed offset is translatable, but it has no checkpoint; one snapshot cannot distinguish a very recent first commit from a task that writes no checkpoint (214)"})
-	}
-	return assessment{
-		stage:       finding.StageCheckpoints,
-		status:      statusPending,
-		disposition: finding.DispositionExpected,
-		note:        "the first checkpoint is pending",
-	}
+	interval := f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsInterval, 60)
+	note := fmt.Sprintf("checkpoint offset %d is waiting for the next group offset sync (every %d s)",
+		checkpoint.Downstream, interval)
+	return pendingAt(stage, note)
 }
 
-func assessCommit(row flow.GroupPartition, checkpoint snapshot.Checkpoint, translation flow.SimulatedTranslation, tst snapshot.FactState) assessment {
-	f := row.Flow
-	t := row.TargetOffset()
-	targetOffset, ts := t.Get()
-	if ts == snapshot.Unknown {
-		return unknownAt(finding.StageCommit, "committed.target", t.Reason())
-	}
-	g := row.TargetGroup()
-	if g.Unknown() {
-		return unknownAt(finding.StageCommit, "targetGroup", g.Reason())
-	}
-	if ts == snapshot.Known && targetOffset > checkpoint.Downstream && tst == snapshot.Unknown {
-		return unknownAt(finding.StageCommit, "sync", row.SyncSummary().Reason()) // only offset syncs show whether the target offset is too high
-	}
-	if end := row.TargetPartition(); ts == snapshot.Known {
-		if st, reason := logEndState(end); st == snapshot.Unknown {
-			return unknownAt(finding.StageAccuracy, "target.end", reason)
-		}
-		if p, st := end.Get(); st == snapshot.Known && p.Start.Unknown() && p.Start.Reason() != nil {
-			return unknownAt(finding.StageAccuracy, "target.start", p.Start.Reason())
-		}
-	}
-	if reason := commit.GroupTypeUnknownReason(f.Model, flow.CheckSubject{Flow: f, Group: row.Group, Row: row}); reason != nil {
-		return unknownAt(finding.StageCommit, "targetGroup.type", reason) // with some group types, MirrorMaker 2's commit fails or rewinds the offset
-	}
-	if reason := commitFactsUnknown(row, checkpoint); reason != nil {
-		return unknownAt(finding.StageCommit, "committed.target", reason)
-	}
-	if reason := accuracy.TargetOffsetAwaitsReplicationReason(row); reason != nil {
-		return unknownAt(finding.StageAccuracy, "exact", reason)
-	}
-	switch {
-	case f.IsGroupOffsetSyncOn() == tristate.No && (ts == snapshot.Absent || targetOffset < checkpoint.Downstream):
-		return assessment{
-			stage:       finding.StageCommit,
-			status:      statusBlocked,
-			disposition: finding.DispositionExpected,
-			note:        "group offset sync is disabled",
-		}
-	case row.ActiveOnTarget():
-		return assessment{
-			stage:       finding.StageCommit,
-			status:      statusOK,
-			disposition: finding.DispositionExpected,
-			note:        "active on " + f.Target,
-		}
-	case ts == snapshot.Absent, targetOffset < checkpoint.Downstream:
-		if f.IsGroupOffsetSyncOn() == tristate.Unknown {
-			return unknownAt(finding.StageCommit, "settings", f.Settings().UnknownReason)
-		}
-		if checkpoint.Time == 0 {
-			why := fmt.Sprintf("checkpoint offset %d is not committed, and the pasted output does not show since when: either the next group offset sync is pending, or the commit fails (304, 306)", checkpoint.Downstream)
-			return unknownAt(finding.StageCommit, "committed.target", &snapshot.UnknownReason{Code: snapshot.ReasonNotPasted, Why: why})
-		}
-		if row.IsCommitOverdue(checkpoint) {
-			return unknownAt(finding.StageCommit, "committed.target", &snapshot.UnknownReason{Code: "one-look", Why: "a checkpoint has been pending for more than two sync intervals; one snapshot cannot distinguish a group that has just become empty on " + f.Target + " from a group offset sync that is not running (304)"})
-		}
-		return assessment{
-			stage:       finding.StageCommit,
-			status:      statusPending,
-			disposition: finding.DispositionExpected,
-			note:        fmt.Sprintf("checkpoint offset %d is waiting for the next group offset sync (every %d s)", checkpoint.Downstream, f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsInterval, 60)),
-		}
-	case tst == snapshot.Known && translation.Known && !translation.Untranslatable && translation.TargetOffset > checkpoint.Downstream:
-		return assessment{
-			stage:       finding.StageCheckpoints,
-			status:      statusPending,
-			disposition: finding.DispositionExpected,
-			note:        fmt.Sprintf("translated offset %d is waiting for the next checkpoint (every %d s)", translation.TargetOffset, f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsInterval, 60)),
-		}
-	}
-	return assessment{stage: finding.StageNone, status: statusOK, disposition: finding.DispositionExpected}
-}
-
-// commitFactsUnknown returns why the commit on the target cannot be assessed, or nil if it can.
-func commitFactsUnknown(row flow.GroupPartition, c snapshot.Checkpoint) *snapshot.UnknownReason {
-	s := flow.CheckSubject{Flow: row.Flow, Group: row.Group, Topic: row.Topic, Row: row}
-	if p, st := row.TargetPartition().Get(); st == snapshot.Known && p.Start.Unknown() && p.Start.Reason() != nil && row.TargetOffset().ValueOr(0) > 0 {
-		return p.Start.Reason()
-	}
-	if commit.HasTargetCommitWithLeaderEpoch(row.Flow.Model, s) {
-		if reason := commit.LeaderEpochEndUnknownReason(row.Flow.Model, s); reason != nil {
-			return reason
-		}
-	}
-	if commit.MayMM2LowerTargetOffset(row.Flow.Model, s) && row.TargetOffset().ValueOr(0) > c.Downstream {
-		return commit.OverwriteRiskUnknownReason(row.Flow.Model, s)
-	}
-	if commit.CommitMetadataLength(c) > commit.DefaultOffsetMetadataMaxBytes && commit.MayCommitExceedMetadataLimit(row.Flow.Model, s) {
-		return commit.MetadataLimitUnknownReason(row.Flow.Model, s)
+// targetLogStartUnknownReason returns why the log start offset of an existing target partition is unknown, or nil.
+func targetLogStartUnknownReason(row flow.GroupPartition) *snapshot.UnknownReason {
+	if partition, exists := row.TargetPartition().Value(); exists && partition.Start.Unknown() {
+		return partition.Start.Reason()
 	}
 	return nil
 }
 
+// commitChecksUnknownReason returns why it is unknown whether the offset on the target is out of range, has a wrong
+// leader epoch, will be rewound, or cannot be committed because of the size of its metadata. Otherwise it returns nil.
+func commitChecksUnknownReason(row flow.GroupPartition, checkpoint snapshot.Checkpoint) *snapshot.UnknownReason {
+	model := row.Flow.Model
+	subject := flow.CheckSubject{Flow: row.Flow, Group: row.Group, Topic: row.Topic, Row: row}
+	if reason := targetLogStartUnknownReason(row); reason != nil && row.TargetOffset().ValueOr(0) > 0 {
+		return reason
+	}
+	if commit.HasTargetCommitWithLeaderEpoch(model, subject) {
+		if reason := commit.LeaderEpochEndUnknownReason(model, subject); reason != nil {
+			return reason
+		}
+	}
+	if commit.MayMM2LowerTargetOffset(model, subject) && row.TargetOffset().ValueOr(0) > checkpoint.Downstream {
+		return commit.OverwriteRiskUnknownReason(model, subject)
+	}
+	exceedsDefaultLimit := commit.CommitMetadataLength(checkpoint) > commit.DefaultOffsetMetadataMaxBytes
+	if exceedsDefaultLimit && commit.MayCommitExceedMetadataLimit(model, subject) {
+		return commit.MetadataLimitUnknownReason(model, subject)
+	}
+	return nil
+}
+
+// assessedPartition pairs a group partition in the snapshot with its result in the report.
 type assessedPartition struct {
 	result    *finding.PartitionResult
 	partition flow.GroupPartition
-	stage     finding.Stage // the first pipeline stage that is not ok
+	stage     finding.Stage // the first stage that is not ok
 }

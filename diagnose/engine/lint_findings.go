@@ -17,80 +17,148 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// codesBySetting maps a setting to the problems on the running clusters (as finding codes) that a wrong value can cause.
+// codesBySetting maps a setting to the problems on the running clusters (as finding codes) that a wrong value can
+// cause.
 var codesBySetting = map[string][]finding.Code{
 	"enabled":                      {codes.FlowNotFound},
 	mm2.KeySyncGroupOffsetsEnabled: {codes.GroupOffsetSyncDisabled},
-	mm2.KeyEmitCheckpointsEnabled:  {codes.CheckpointConnectorNotWorking, codes.CheckpointsMissing, codes.CheckpointsEmpty},
-	mm2.KeyEmitOffsetSyncsEnabled:  {codes.OffsetSyncsDisabled, codes.OffsetSyncsMissing, codes.NoSyncForPartition},
-	mm2.KeyOffsetSyncsLocation:     {codes.LocationMismatch, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.OffsetSyncsTwice},
-	mm2.KeyGroups:                  {codes.GroupFilteredOut, codes.CheckpointsEmpty, codes.CheckpointConnectorNotWorking},
-	mm2.KeyGroupsExclude:           {codes.GroupFilteredOut, codes.CheckpointsEmpty, codes.CheckpointConnectorNotWorking},
-	mm2.KeyTopics:                  {codes.GroupTopicFilteredOut, codes.TopicNotReplicated},
-	mm2.KeyTopicsExclude:           {codes.GroupTopicFilteredOut, codes.TopicNotReplicated},
-	mm2.KeyTasksMax:                {codes.SourceConnectorNotWorking, codes.CheckpointConnectorNotWorking},
-	"replication.policy.class":     {codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.TopicNotReplicated, codes.CheckpointsMissing},
-	"replication.policy.separator": {codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.TopicNotReplicated, codes.CheckpointsMissing},
-	"replication.policy.internal.topic.separator.enabled": {codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.CheckpointsMissing},
-	"source.cluster.alias":                                {codes.LocationMismatch, codes.OffsetSyncsWrongAlias, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.OffsetSyncsTwice, codes.CheckpointsMissing},
-	"target.cluster.alias":                                {codes.LocationMismatch, codes.OffsetSyncsWrongAlias, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.OffsetSyncsTwice, codes.CheckpointsMissing},
+	mm2.KeyEmitCheckpointsEnabled: {
+		codes.CheckpointConnectorNotWorking, codes.CheckpointsMissing, codes.CheckpointsEmpty,
+	},
+	mm2.KeyEmitOffsetSyncsEnabled: {
+		codes.OffsetSyncsDisabled, codes.OffsetSyncsMissing, codes.NoSyncForPartition,
+	},
+	mm2.KeyOffsetSyncsLocation: {
+		codes.LocationMismatch, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.OffsetSyncsTwice,
+	},
+	mm2.KeyGroups: {
+		codes.GroupFilteredOut, codes.CheckpointsEmpty, codes.CheckpointConnectorNotWorking,
+	},
+	mm2.KeyGroupsExclude: {
+		codes.GroupFilteredOut, codes.CheckpointsEmpty, codes.CheckpointConnectorNotWorking,
+	},
+	mm2.KeyTopics:        {codes.GroupTopicFilteredOut, codes.TopicNotReplicated},
+	mm2.KeyTopicsExclude: {codes.GroupTopicFilteredOut, codes.TopicNotReplicated},
+	mm2.KeyTasksMax: {
+		codes.SourceConnectorNotWorking, codes.CheckpointConnectorNotWorking,
+	},
+	"replication.policy.class": {
+		codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition,
+		codes.TopicNotReplicated, codes.CheckpointsMissing,
+	},
+	"replication.policy.separator": {
+		codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition,
+		codes.TopicNotReplicated, codes.CheckpointsMissing,
+	},
+	"replication.policy.internal.topic.separator.enabled": {
+		codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.CheckpointsMissing,
+	},
+	"source.cluster.alias": {
+		codes.LocationMismatch, codes.OffsetSyncsWrongAlias, codes.OffsetSyncsMissing, codes.NoSyncForPartition,
+		codes.OffsetSyncsTwice, codes.CheckpointsMissing,
+	},
+	"target.cluster.alias": {
+		codes.LocationMismatch, codes.OffsetSyncsWrongAlias, codes.OffsetSyncsMissing, codes.NoSyncForPartition,
+		codes.OffsetSyncsTwice, codes.CheckpointsMissing,
+	},
 }
 
-// codesByLintRule maps a lint rule that involves several settings to the problems (as finding codes) that a violation can cause.
+// codesByLintRule maps a lint rule that involves several settings to the problems on the running clusters (as finding
+// codes) that a violation can cause.
 var codesByLintRule = map[finding.Slug][]finding.Code{
-	slugs.MalformedFlowKey:           {codes.FlowNotFound},
-	slugs.UnknownAliasInFlow:         {codes.FlowNotFound},
-	slugs.ClustersMissing:            {codes.FlowNotFound},
-	slugs.BlankAlias:                 {codes.OffsetSyncsTwice, codes.OffsetSyncsMissing},
-	slugs.AliasOverride:              {codes.LocationMismatch, codes.OffsetSyncsWrongAlias, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.OffsetSyncsTwice, codes.CheckpointsMissing},
+	slugs.MalformedFlowKey:   {codes.FlowNotFound},
+	slugs.UnknownAliasInFlow: {codes.FlowNotFound},
+	slugs.ClustersMissing:    {codes.FlowNotFound},
+	slugs.BlankAlias:         {codes.OffsetSyncsTwice, codes.OffsetSyncsMissing},
+	slugs.AliasOverride: {
+		codes.LocationMismatch, codes.OffsetSyncsWrongAlias, codes.OffsetSyncsMissing, codes.NoSyncForPartition,
+		codes.OffsetSyncsTwice, codes.CheckpointsMissing,
+	},
 	slugs.GroupOffsetSyncUnsupported: {codes.GroupOffsetSyncDisabled},
 	slugs.LegacyPolicyClass:          {codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice},
-	slugs.SeparatorMismatch:          {codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.CheckpointsMissing},
-	slugs.PolicyMismatch:             {codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.CheckpointsMissing},
-	slugs.IdentityLoop:               {codes.FailbackReinjects},
-	slugs.IdentityFanIn:              {codes.GroupWrittenByTwoFlows},
-	slugs.OffsetSyncsConflict:        {codes.SourceConnectorNotWorking, codes.CheckpointConnectorNotWorking, codes.TopicNotReplicated, codes.OffsetSyncsMissing, codes.CheckpointsMissing},
+	slugs.SeparatorMismatch: {
+		codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition,
+		codes.CheckpointsMissing,
+	},
+	slugs.PolicyMismatch: {
+		codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition,
+		codes.CheckpointsMissing,
+	},
+	slugs.IdentityLoop:  {codes.FailbackReinjects},
+	slugs.IdentityFanIn: {codes.GroupWrittenByTwoFlows},
+	slugs.OffsetSyncsConflict: {
+		codes.SourceConnectorNotWorking, codes.CheckpointConnectorNotWorking, codes.TopicNotReplicated,
+		codes.OffsetSyncsMissing, codes.CheckpointsMissing,
+	},
 }
 
-// fixFirstRules lists lint rules about a value that MirrorMaker 2 misreads or rejects. Their fix is listed first, because the other fixes
-// assume a valid value.
-var fixFirstRules = []finding.Slug{slugs.QuotedValue, slugs.CommentAfterValue, slugs.MalformedValue, slugs.OffsetSyncsConflict}
+// fixFirstRules lists lint rules about a value that MirrorMaker 2 misreads or rejects. Their fix is listed first,
+// because the other fixes assume a valid value.
+var fixFirstRules = []finding.Slug{
+	slugs.QuotedValue, slugs.CommentAfterValue, slugs.MalformedValue, slugs.OffsetSyncsConflict,
+}
 
-// latentRiskRules lists lint rules about problems that may only show later. They remain warnings even if the flow currently works.
-var latentRiskRules = []finding.Slug{slugs.RefreshDisabled, slugs.IdentityLoop, slugs.IdentityFanIn, slugs.WorkerGroupCollision, slugs.ErrorsTolerated, slugs.StrimziNotReady}
+// latentRiskRules lists lint rules about problems that may only show later. They remain warnings even if the flow
+// currently works.
+var latentRiskRules = []finding.Slug{
+	slugs.RefreshDisabled, slugs.IdentityLoop, slugs.IdentityFanIn, slugs.WorkerGroupCollision, slugs.ErrorsTolerated,
+	slugs.StrimziNotReady,
+}
 
+// lintFinding is a problem in the configuration, while it is being matched with the findings about the clusters.
 type lintFinding struct {
 	original  snapshot.LintFinding
 	candidate *candidate
-	used      bool
+	// isAttached is true once a finding about the clusters shows it, as its cause or as its file location.
+	isAttached bool
 }
 
-// mergeLintFindings attaches findings about the configuration file to findings about the running clusters, as their cause or file location.
-// The remaining ones are listed separately, mostly as info: a working flow is healthy whatever its file contains.
+// mergeLintFindings attaches findings about the configuration file to findings about the running clusters, as their
+// cause or file location. The remaining ones are listed separately, mostly as info: a working flow is healthy whatever
+// its file contains.
 func (e *engine) mergeLintFindings() {
-	rs, st := e.model.Snap.LintFindings.Get()
-	if st != snapshot.Known {
-		rs = lint.ToSnapshotFindings(lint.RunOnSnapshot(e.model.Snap.Flows, mm2.LowestApacheReleaseOf(e.model.Snap.MM2Version)), func(*finding.Finding) string { return "" })
+	lintFindings := e.relevantLintFindings()
+	clusterFindings := e.candidates
+	for _, l := range lintFindings {
+		e.addAsCause(l, clusterFindings)
 	}
-	var all []*lintFinding
-	for _, r := range rs {
-		if r.Flow == "" || slices.ContainsFunc(e.model.Flows, func(f *flow.Flow) bool { return f.Name() == r.Flow }) || slices.ContainsFunc(e.candidates, func(x *candidate) bool { return x.finding.Flow == r.Flow }) {
-			all = append(all, &lintFinding{original: r, candidate: e.candidateFromLintFinding(r)})
+	// A finding keeps the first file location that it gets, so addAsCause must run first.
+	for _, l := range lintFindings {
+		e.mergeSameCode(l, clusterFindings)
+	}
+	for _, l := range lintFindings {
+		if l.isAttached || l.original.SuppressionReason != "" || !e.shouldListSeparately(l, clusterFindings) {
+			continue
+		}
+		fd := l.candidate.finding
+		fd.Severity = e.separateSeverity(l, clusterFindings)
+		fd.Fixes = withRestartStep(fd.Fixes, l.candidate.subject.Flow)
+		e.candidates = append(e.candidates, l.candidate)
+	}
+}
+
+// relevantLintFindings returns the lint findings that concern a diagnosed flow, or no flow in particular. If the
+// snapshot has no stored lint findings, it lints the settings of the snapshot's flows.
+func (e *engine) relevantLintFindings() (relevant []*lintFinding) {
+	snap := e.model.Snap
+	stored, isStored := snap.LintFindings.Value()
+	if !isStored {
+		found := lint.RunOnSnapshot(snap.Flows, mm2.LowestApacheReleaseOf(snap.MM2Version))
+		stored = lint.ToSnapshotFindings(found, func(*finding.Finding) string { return "" })
+	}
+	for _, original := range stored {
+		if original.Flow == "" || e.isFlowDiagnosed(original.Flow) {
+			c := e.candidateFromLintFinding(original)
+			relevant = append(relevant, &lintFinding{original: original, candidate: c})
 		}
 	}
-	chain := e.candidates
-	for _, m := range all {
-		e.addAsCause(m, chain)
-	}
-	for _, m := range all {
-		e.mergeSameCode(m, chain) // a finding keeps the first file location it gets, so addAsCause must run first
-	}
-	for _, m := range all {
-		if !m.used && m.original.SuppressionReason == "" && e.shouldList(m, chain) {
-			m.candidate.finding.Fixes = withRestartStep(m.candidate.finding.Fixes, m.candidate.subject.Flow)
-			e.candidates = append(e.candidates, m.candidate)
-		}
-	}
+	return relevant
+}
+
+// isFlowDiagnosed reports whether the snapshot has the flow or a finding names it, as one about a missing flow does.
+func (e *engine) isFlowDiagnosed(name string) bool {
+	return slices.ContainsFunc(e.model.Flows, func(f *flow.Flow) bool { return f.Name() == name }) ||
+		slices.ContainsFunc(e.candidates, func(c *candidate) bool { return c.finding.Flow == name })
 }
 
 func (e *engine) candidateFromLintFinding(r snapshot.LintFinding) *candidate {
@@ -104,11 +172,17 @@ func (e *engine) candidateFromLintFinding(r snapshot.LintFinding) *candidate {
 		Stage:        finding.StageNone,
 		Flow:         r.Flow,
 		SubjectCount: 1,
-		Subject:      finding.Subject{File: r.File, Line: r.Line, Column: r.Column, Key: r.Key, Connector: r.Connector},
-		Cause:        r.Cause,
-		Consequence:  r.Consequence,
-		Bugs:         r.Bugs,
-		Docs:         "docs/codes/" + code.String() + ".md",
+		Subject: finding.Subject{
+			File:      r.File,
+			Line:      r.Line,
+			Column:    r.Column,
+			Key:       r.Key,
+			Connector: r.Connector,
+		},
+		Cause:       r.Cause,
+		Consequence: r.Consequence,
+		Bugs:        r.Bugs,
+		Docs:        "docs/codes/" + code.String() + ".md",
 	}
 	for _, x := range r.Fixes {
 		fix := finding.Fix{Mode: x.Mode, Text: x.Text}
@@ -135,62 +209,91 @@ func severityNamed(text string) finding.Severity {
 	return finding.Info
 }
 
-// mergeSameCode copies a lint finding's file location and suppression reason to the cluster findings that have the same code.
-func (e *engine) mergeSameCode(m *lintFinding, chain []*candidate) {
-	if m.code() == codes.KnownBug && e.model.IsFromPaste() {
-		return // it lists the bugs of the release, and its location has nothing to do with the one that was found
+// mergeSameCode copies a lint finding's file location, and the user's reason for suppressing it, to the findings
+// about the clusters that have the same code.
+func (e *engine) mergeSameCode(l *lintFinding, clusterFindings []*candidate) {
+	if l.code() == codes.KnownBug && e.model.IsFromPaste() {
+		// The lint finding lists all bugs of the release. Its location is unrelated to the bug that a check has found.
+		return
 	}
-	for _, x := range chain {
-		if x.finding.Code != m.code() || m.original.Flow != "" && x.finding.Flow != m.original.Flow {
+	for _, c := range clusterFindings {
+		if c.finding.Code != l.code() || !l.appliesToFlow(c.finding.Flow) {
 			continue
 		}
-		m.used = true
-		if s := &x.finding.Subject; s.File == "" && m.original.File != "" {
-			s.File, s.Line, s.Column, s.Key = m.original.File, m.original.Line, m.original.Column, cmp.Or(s.Key, m.original.Key)
+		l.isAttached = true
+		if l.original.File != "" {
+			l.copyLocationTo(&c.finding.Subject)
 		}
-		if x.finding.Slug == m.original.Slug && x.acceptReason == "" {
-			x.acceptReason = m.original.SuppressionReason
+		if c.finding.Slug == l.original.Slug && c.acceptReason == "" {
+			c.acceptReason = l.original.SuppressionReason
 		}
 	}
 }
 
-// addAsCause records a problem in the configuration file as the cause of the cluster findings that it can produce.
-func (e *engine) addAsCause(m *lintFinding, chain []*candidate) {
-	if m.original.SuppressionReason != "" || m.hasLiveCheck() {
+// addAsCause records a problem in the configuration file as the cause of each finding about the clusters that it can
+// produce.
+func (e *engine) addAsCause(l *lintFinding, clusterFindings []*candidate) {
+	if l.original.SuppressionReason != "" || l.hasLiveCheck() {
 		return
 	}
-	effects := codesByLintRule[m.original.Slug]
-	if m.candidate.finding.Severity > finding.Info {
-		effects = slices.Concat(effects, codesBySetting[m.original.Setting])
-	}
-	refusesValue := m.candidate.finding.Severity == finding.Error && slices.Contains(fixFirstRules, m.original.Slug)
-	if refusesValue && slices.Contains(connectorsReading(m.original.Setting), flow.CheckpointConnectorClass) {
-		effects = slices.Concat(effects, []finding.Code{codes.CheckpointConnectorNotWorking})
-	}
-	for _, x := range chain {
-		if !slices.Contains(effects, x.finding.Code) || m.original.Flow != "" && x.finding.Flow != "" && x.finding.Flow != m.original.Flow || !e.canLintFindingHaveCaused(m, x) {
+	effects, cause := l.possibleEffects(), l.candidate.finding
+	for _, c := range clusterFindings {
+		mayBeSameFlow := c.finding.Flow == "" || l.appliesToFlow(c.finding.Flow)
+		if !slices.Contains(effects, c.finding.Code) || !mayBeSameFlow || l.isSettingOverriddenIn(c.subject.Flow) {
 			continue
 		}
-		m.used = true
-		c := m.candidate.finding
-		x.finding.CausedBy = append(x.finding.CausedBy, finding.RelatedFinding{
-			Code:     c.CodeText,
-			Slug:     c.Slug,
-			Severity: c.Severity,
-			Subjects: []finding.Subject{c.Subject},
+		l.isAttached = true
+		c.finding.CausedBy = append(c.finding.CausedBy, finding.RelatedFinding{
+			Code:     cause.CodeText,
+			Slug:     cause.Slug,
+			Severity: cause.Severity,
+			Subjects: []finding.Subject{cause.Subject},
 			Count:    1,
-			Cause:    c.Cause,
+			Cause:    cause.Cause,
 		})
-		if s := &x.finding.Subject; s.File == "" {
-			s.File, s.Line, s.Column, s.Key = m.original.File, m.original.Line, m.original.Column, cmp.Or(s.Key, m.original.Key)
-		}
-		hasSteps := len(c.Fixes) > 0 && len(c.Fixes[0].Steps) > 0
-		// Outside dedicated mode, a lint fix goes before the existing fixes only if it has steps.
-		inOneFile := repair.DeploymentMode(x.subject.Flow) == mm2.ModeDedicated
-		if (c.Code == codes.UnknownKey || c.Code == codes.NoEffectKey || slices.Contains(fixFirstRules, c.Slug)) && (hasSteps || inOneFile) {
-			x.finding.Fixes = slices.Concat(withRestartStep(c.Fixes, x.subject.Flow), x.finding.Fixes)
+		l.copyLocationTo(&c.finding.Subject)
+		if l.shouldBeFixedFirst(c.subject.Flow) {
+			c.finding.Fixes = slices.Concat(withRestartStep(cause.Fixes, c.subject.Flow), c.finding.Fixes)
 		}
 	}
+}
+
+// possibleEffects returns the codes of the findings about the clusters that the lint finding can cause.
+func (l *lintFinding) possibleEffects() []finding.Code {
+	severity := l.candidate.finding.Severity
+	effects := codesByLintRule[l.original.Slug]
+	if severity > finding.Info {
+		effects = slices.Concat(effects, codesBySetting[l.original.Setting])
+	}
+	isValueRejected := severity == finding.Error && slices.Contains(fixFirstRules, l.original.Slug)
+	if isValueRejected && slices.Contains(connectorsReading(l.original.Setting), flow.CheckpointConnectorClass) {
+		effects = slices.Concat(effects, []finding.Code{codes.CheckpointConnectorNotWorking})
+	}
+	return effects
+}
+
+// shouldBeFixedFirst reports whether the lint finding's fixes go before those of a finding that it causes in flow f.
+// They do if MirrorMaker 2 ignores or misreads the setting. Outside dedicated mode, the first fix must also have steps.
+func (l *lintFinding) shouldBeFixedFirst(f *flow.Flow) bool {
+	fd := l.candidate.finding
+	isKeyIgnored := fd.Code == codes.UnknownKey || fd.Code == codes.NoEffectKey
+	isIgnoredOrMisread := isKeyIgnored || slices.Contains(fixFirstRules, fd.Slug)
+	hasSteps := len(fd.Fixes) > 0 && len(fd.Fixes[0].Steps) > 0
+	isDedicated := repair.DeploymentMode(f) == mm2.ModeDedicated
+	return isIgnoredOrMisread && (hasSteps || isDedicated)
+}
+
+// copyLocationTo gives s the lint finding's file, line and column, unless s already names a file.
+func (l *lintFinding) copyLocationTo(s *finding.Subject) {
+	if s.File == "" {
+		s.File, s.Line, s.Column = l.original.File, l.original.Line, l.original.Column
+		s.Key = cmp.Or(s.Key, l.original.Key)
+	}
+}
+
+// appliesToFlow reports whether the lint finding is about the named flow, or about no flow in particular.
+func (l *lintFinding) appliesToFlow(name string) bool {
+	return l.original.Flow == "" || l.original.Flow == name
 }
 
 // withRestartStep appends a restart to fixes that edit the properties file of a dedicated MirrorMaker 2.
@@ -199,7 +302,8 @@ func withRestartStep(fixes []finding.Fix, f *flow.Flow) []finding.Fix {
 	for i := range out {
 		if len(out[i].Steps) > 0 && f != nil && f.Mode == mm2.ModeDedicated {
 			out[i].WaitSeconds = int(repair.RestartToFirstCommitMs(f) / 1000)
-			out[i].Steps = slices.Concat(out[i].Steps, repair.RenderSteps(f, repair.RestartStep(flow.SourceAndCheckpointConnectors)))
+			restart := repair.RenderSteps(f, repair.RestartStep(flow.SourceAndCheckpointConnectors))
+			out[i].Steps = slices.Concat(out[i].Steps, restart)
 			written := slices.Clone(out[i].Steps[0].Properties)
 			for k := range written {
 				written[k].Value = repair.EscapePropertyValue(written[k].Value)
@@ -221,18 +325,21 @@ func withModeAndWaitOf(lintFixes, checkFixes []finding.Fix) []finding.Fix {
 	return out
 }
 
-// canLintFindingHaveCaused reports whether lint finding m can have caused x. It is false if the connector takes m's setting from another place.
-func (e *engine) canLintFindingHaveCaused(m *lintFinding, x *candidate) bool {
-	if m.original.Setting == "" || x.subject.Flow == nil {
-		return true
+// isSettingOverriddenIn reports whether a connector of flow f takes the lint finding's setting from another file or
+// line. The line that the lint finding is about then cannot have caused a problem in that flow. f may be nil.
+func (l *lintFinding) isSettingOverriddenIn(f *flow.Flow) bool {
+	if l.original.Setting == "" || f == nil {
+		return false
 	}
-	for _, c := range connectorsReading(m.original.Setting) {
-		v, st := x.subject.Flow.Settings().Get(c, m.original.Setting).Get()
-		if st == snapshot.Known && !v.Default && (v.File != m.original.File || v.Line != m.original.Line) && v.File != "" {
-			return false
+	for _, connector := range connectorsReading(l.original.Setting) {
+		entry, known := f.Settings().Get(connector, l.original.Setting).Value()
+		isSetInAFile := known && !entry.Default && entry.File != ""
+		isSameLine := entry.File == l.original.File && entry.Line == l.original.Line
+		if isSetInAFile && !isSameLine {
+			return true
 		}
 	}
-	return true
+	return false
 }
 
 func connectorsReading(setting string) []string {
@@ -250,65 +357,88 @@ func connectorsReading(setting string) []string {
 	return out
 }
 
-// runsWithSetting reports whether the running MirrorMaker 2 takes the setting in m from the linted file. It assumes so if that is unknown.
-func (e *engine) runsWithSetting(m *lintFinding) bool {
-	f := m.candidate.subject.Flow
-	if m.original.Setting == "" || f == nil || m.original.File == "" {
+// isSettingInEffect reports whether the running MirrorMaker 2 takes the lint finding's setting from the linted file.
+// It assumes so if that is unknown.
+func (l *lintFinding) isSettingInEffect() bool {
+	f := l.candidate.subject.Flow
+	if l.original.Setting == "" || f == nil || l.original.File == "" {
 		return true
 	}
-	for _, c := range connectorsReading(m.original.Setting) {
-		if v, st := f.Settings().Get(c, m.original.Setting).Get(); st == snapshot.Known && v.File != m.original.File {
+	for _, connector := range connectorsReading(l.original.Setting) {
+		entry, known := f.Settings().Get(connector, l.original.Setting).Value()
+		if known && entry.File != l.original.File {
 			return false // the running connector takes this setting from elsewhere
 		}
 	}
 	return true
 }
 
-// shouldList decides whether to report a lint finding that explains none of the problems found on the clusters, and may lower its severity.
-// It drops the finding if a check with the same finding code has already examined the clusters.
-func (e *engine) shouldList(m *lintFinding, chain []*candidate) bool {
-	if m.candidate.finding.Severity == finding.Info || m.code() == codes.KnownBug || m.hasLiveCheck() && e.coveredByCheck(m) {
+// shouldListSeparately decides whether to report a lint finding that explains none of the problems found on the
+// clusters. Among others, it drops one whose code belongs to a check that has already examined the clusters.
+func (e *engine) shouldListSeparately(l *lintFinding, clusterFindings []*candidate) bool {
+	if l.candidate.finding.Severity == finding.Info || l.code() == codes.KnownBug {
 		return false
 	}
-	if m.code() == codes.GroupTopicFilteredOut && slices.ContainsFunc(chain, func(x *candidate) bool { return x.finding.Kind == replication.KindInternalName }) {
-		return false // no change to the filters would help
+	if l.hasLiveCheck() && e.isCoveredByLiveCheck(l) {
+		return false
 	}
-	troubled := slices.ContainsFunc(chain, func(x *candidate) bool {
-		return x.finding.Severity > finding.Info && !finding.IsConnectionCode(x.finding.Code) && (m.original.Flow == "" || x.finding.Flow == m.original.Flow)
-	})
-	breaksChain := m.code() == codes.GroupOffsetSyncDisabled || codesByLintRule[m.original.Slug] != nil || m.candidate.finding.Severity == finding.Error && (m.hasLiveCheck() || codesBySetting[m.original.Setting] != nil)
-	if e.model.IsFromPaste() && breaksChain && !slices.ContainsFunc(e.model.Flows, func(f *flow.Flow) bool { return f.CheckpointTopicSummary().Known() }) {
-		m.candidate.finding.Severity = finding.Warning // the pasted CLI output has no checkpoints to show that the flow works
-		return true
+	// MirrorMaker 2 never replicates a topic whose name looks internal, so no change to the filters would help.
+	isAboutInternalName := func(c *candidate) bool { return c.finding.Kind == replication.KindInternalName }
+	if l.code() == codes.GroupTopicFilteredOut && slices.ContainsFunc(clusterFindings, isAboutInternalName) {
+		return false
 	}
-	if f := m.candidate.subject.Flow; f != nil && isLogOnlyEvidence(f) && e.findCandidate(f, isLoggedProblem) != nil {
-		m.candidate.finding.Severity = finding.Warning // the log shows a failure, and nothing rules this out as its cause
-		return true
-	}
-	if !(slices.Contains(latentRiskRules, m.original.Slug) && e.runsWithSetting(m)) && !(troubled && m.candidate.finding.Severity == finding.Error) {
-		m.candidate.finding.Severity = finding.Info
-	}
-	m.candidate.finding.Severity = min(m.candidate.finding.Severity, finding.Warning)
 	return true
+}
+
+// separateSeverity returns the severity of a lint warning or error that is listed on its own. It is a warning if the
+// problem may be doing harm, now or later, and otherwise info.
+func (e *engine) separateSeverity(l *lintFinding, clusterFindings []*candidate) finding.Severity {
+	hasCheckpointsTopic := func(f *flow.Flow) bool { return f.CheckpointTopicSummary().Known() }
+	if e.model.IsFromPaste() && l.mayBreakOffsetSync() && !slices.ContainsFunc(e.model.Flows, hasCheckpointsTopic) {
+		return finding.Warning // the pasted CLI output has no checkpoints to show that the flow works
+	}
+	if f := l.candidate.subject.Flow; f != nil && isLogOnlyEvidence(f) && e.findCandidate(f, isLoggedProblem) != nil {
+		return finding.Warning // the log shows a failure, and nothing rules out the lint finding as its cause
+	}
+	if slices.Contains(latentRiskRules, l.original.Slug) && l.isSettingInEffect() {
+		return finding.Warning
+	}
+	isProblemOfFlow := func(c *candidate) bool {
+		fd := c.finding
+		return fd.Severity > finding.Info && !finding.IsConnectionCode(fd.Code) && l.appliesToFlow(fd.Flow)
+	}
+	if l.candidate.finding.Severity == finding.Error && slices.ContainsFunc(clusterFindings, isProblemOfFlow) {
+		return finding.Warning
+	}
+	return finding.Info
+}
+
+// mayBreakOffsetSync reports whether the lint finding can keep records or group offsets from reaching the target.
+func (l *lintFinding) mayBreakOffsetSync() bool {
+	if l.code() == codes.GroupOffsetSyncDisabled || codesByLintRule[l.original.Slug] != nil {
+		return true
+	}
+	hasKnownEffect := l.hasLiveCheck() || codesBySetting[l.original.Setting] != nil
+	return l.candidate.finding.Severity == finding.Error && hasKnownEffect
 }
 
 func isLoggedProblem(fd *finding.Finding) bool { return fd.Log != "" && fd.Severity > finding.Info }
 
-// coveredByCheck reports whether the runtime check with the lint finding's code has run, or a connection failure is already reported.
-func (e *engine) coveredByCheck(m *lintFinding) bool {
-	if m.code() == codes.FlowNotFound || slices.ContainsFunc(e.candidates, func(x *candidate) bool { return finding.IsConnectionCode(x.finding.Code) }) {
+// isCoveredByLiveCheck reports whether the check of the clusters that has the lint finding's code has run, or a
+// connection failure is already reported.
+func (e *engine) isCoveredByLiveCheck(l *lintFinding) bool {
+	isConnectionFailure := func(c *candidate) bool { return finding.IsConnectionCode(c.finding.Code) }
+	if l.code() == codes.FlowNotFound || slices.ContainsFunc(e.candidates, isConnectionFailure) {
 		return true
 	}
-	rows := false
-	for _, f := range e.model.Flows {
-		rows = rows || (m.original.Flow == "" || f.Name() == m.original.Flow) && len(f.GroupPartitions) > 0
-	}
-	isOfFlow := func(s skip) bool { return m.original.Flow == "" || s.Flow == nil || s.Flow.Name() == m.original.Flow }
-	return rows && !slices.ContainsFunc(e.skips, func(c skippedCheck) bool {
-		return int(c.Code) == m.original.Code && slices.ContainsFunc(c.skips, isOfFlow)
-	})
+	hasGroupPartitions := func(f *flow.Flow) bool { return l.appliesToFlow(f.Name()) && len(f.GroupPartitions) > 0 }
+	isOfFlow := func(s skip) bool { return s.Flow == nil || l.appliesToFlow(s.Flow.Name()) }
+	wasSkipped := func(c skippedCheck) bool { return c.Code == l.code() && slices.ContainsFunc(c.skips, isOfFlow) }
+	return slices.ContainsFunc(e.model.Flows, hasGroupPartitions) && !slices.ContainsFunc(e.skips, wasSkipped)
 }
 
+// applyUserOverrides records which findings the user has chosen to ignore or to give another severity. It leaves out
+// findings that are listed under a cause.
 func (e *engine) applyUserOverrides(o Options) {
 	for _, x := range e.candidates {
 		if x.cause != nil {
@@ -324,7 +454,8 @@ func (e *engine) applyUserOverrides(o Options) {
 	}
 }
 
-func (m *lintFinding) code() finding.Code { return finding.Code(m.original.Code) }
+func (l *lintFinding) code() finding.Code { return finding.Code(l.original.Code) }
 
-// hasLiveCheck reports whether the rule shares its code with a check of the clusters, unlike the codes for files alone.
-func (m *lintFinding) hasLiveCheck() bool { return m.code() < codes.SyntaxError }
+// hasLiveCheck reports whether a check of the running clusters has the same finding code as the lint finding. The codes
+// from codes.SyntaxError on are used only for configuration files.
+func (l *lintFinding) hasLiveCheck() bool { return l.code() < codes.SyntaxError }
