@@ -14,8 +14,8 @@ type gap struct {
 	// origins is the source range between the paired ranges on both sides of the gap. Where there is none, it reaches
 	// to that end of the source log. If the replicator went back to a lower source offset, End is below Start.
 	origins proof.Range
-	// isHead is set if no paired range precedes the gap, and isTail if none follows it.
-	isHead, isTail bool
+	isHead  bool // no paired range precedes the gap
+	isTail  bool // no paired range follows the gap
 	// isJump is set if the replicator had gone back to a lower source offset, and then advanced here by more source
 	// records than the gap has room for.
 	isJump bool
@@ -56,7 +56,10 @@ func (s *Survey) findGaps(paired *proof.Ledger) []gap {
 	for _, e := range paired.Entries() {
 		add(proof.OffsetPair{Source: e.Source.Start, Target: e.Target.Start})
 		progress.advanceTo(e)
-		next = gap{Range: proof.Range{Start: max(s.Target.Start, e.Target.End)}, origins: proof.Range{Start: e.Source.Start + e.Target.Len()}}
+		next = gap{
+			Range:   proof.Range{Start: max(s.Target.Start, e.Target.End)},
+			origins: proof.Range{Start: e.Source.Start + e.Target.Len()},
+		}
 	}
 	next.isTail = true
 	add(proof.OffsetPair{Source: s.Source.End, Target: s.Target.End})
@@ -65,9 +68,10 @@ func (s *Survey) findGaps(paired *proof.Ledger) []gap {
 
 // replicationProgress measures how the two logs advanced while records were replicated for the first time.
 type replicationProgress struct {
-	reach          int64 // the source offset after the highest one that was replicated
-	last           proof.OffsetPair
-	source, target int64
+	reach  int64            // the source offset after the highest one that was replicated
+	last   proof.OffsetPair // the end of the previous paired range
+	source int64            // source offsets that were replicated for the first time
+	target int64            // target offsets that their replicas take up
 }
 
 func (p *replicationProgress) advanceTo(e proof.Entry) {
@@ -85,14 +89,16 @@ func (p *replicationProgress) advanceTo(e proof.Entry) {
 // replicator must then have jumped ahead. Transactions and compaction also make a target range shorter than its source
 // range, so the gap is measured against the ratio of the first replication.
 func (p *replicationProgress) isJump(g gap) bool {
-	if g.origins.Start >= p.reach || g.surplus() >= 0 {
+	wasReplicatedBefore := g.origins.Start < p.reach
+	isShorterThanSource := g.surplus() < 0
+	if !wasReplicatedBefore || !isShorterThanSource {
 		return false
 	}
-	if p.target >= p.source {
+	if p.target >= p.source { // the first replication needed a target offset for every source offset
 		return true
 	}
-	expected := float64(g.origins.Len()) * float64(p.target) / float64(p.source)
-	return float64(g.Len()) < expected/2
+	expectedLength := float64(g.origins.Len()) * float64(p.target) / float64(p.source)
+	return float64(g.Len()) < expectedLength/2
 }
 
 // withoutEmptyEdges removes from both ends of r the offsets that were read and hold nothing that a consumer gets.
@@ -114,51 +120,71 @@ func (s *Survey) withoutEmptyEdges(r proof.Range) proof.Range {
 // target log. Of several claims about the same range, the strongest comes first.
 func (s *Survey) claimsFor(g gap, checker *proof.Checker) []proof.Claim {
 	claims := []proof.Claim{{Reason: proof.Empty, Target: proof.Range{Start: g.withEdges.Start, End: g.Start}}}
-	add := func(reason proof.Reason, source proof.Range, a proof.Assumptions) {
-		claims = append(claims, proof.Claim{Target: g.Range, Source: source, Reason: reason, Assumptions: a})
-	}
 	if g.Len() == 0 {
 		return claims
 	}
 	if len(s.unmatched(g.Range, checker, 1)) > 0 && s.isTransformed(g) {
-		add(proof.Excused, g.origins, proof.AssumeTransformed)
+		claims = append(claims, g.claim(proof.Excused, g.origins, proof.AssumeTransformed))
 	}
 	if !s.hasTargetOnlyRecord(g) {
-		isRestartRuledOut, hasRoom := s.isRestartRuledOut(g, checker), !s.hasUnexplainedSurplus(g)
-		if !g.isRewind() && (hasRoom || isRestartRuledOut) {
-			reason := proof.InOrder
-			if g.isJump || !hasRoom {
-				reason = proof.AnyOrder
-			}
-			add(reason, s.plausibleOrigins(g), s.assumptionFor(g, checker))
-		}
-		if g.isRewind() || !isRestartRuledOut {
-			add(proof.AnyOrder, s.possibleOrigins(g), s.assumptionFor(g, checker))
-		}
+		claims = append(claims, s.replicaClaims(g, checker)...)
 	}
 	if s.predatesReplication(g, checker) {
-		add(proof.Excused, proof.Range{}, proof.AssumeOlderRecordsNotNeeded)
+		claims = append(claims, g.claim(proof.Excused, proof.Range{}, proof.AssumeOlderRecordsNotNeeded))
 	}
 	if s.IgnoresTargetOnly {
-		add(proof.Excused, proof.Range{}, proof.AssumeOtherProducersNotNeeded)
+		claims = append(claims, g.claim(proof.Excused, proof.Range{}, proof.AssumeOtherProducersNotNeeded))
 	}
-	// If the claims above are all refused, the records before the first unmatched one may still be replicas. Each of
-	// them equals some source record, even if it could not be paired with a particular one.
-	if first := s.unmatched(g.Range, checker, 1); len(first) > 0 && !g.isRewind() {
-		if alike := (proof.Range{Start: g.Start, End: first[0].Offset}); s.target.IsRead(alike) {
-			origins := g.origins
-			if !g.isHead {
-				origins = s.nextOrigins(g, alike.Len())
-			}
-			claims = append(claims, proof.Claim{
-				Target:      alike,
-				Source:      origins,
-				Reason:      proof.AnyOrder,
-				Assumptions: proof.AssumeReplicatedOnce,
-			})
-		}
+	if claim, isPossible := s.claimBeforeFirstUnmatched(g, checker); isPossible {
+		claims = append(claims, claim)
 	}
 	return append(claims, proof.Claim{Reason: proof.Empty, Target: proof.Range{Start: g.End, End: g.withEdges.End}})
+}
+
+// claim returns a claim about the whole gap.
+func (g gap) claim(reason proof.Reason, source proof.Range, a proof.Assumptions) proof.Claim {
+	return proof.Claim{Target: g.Range, Source: source, Reason: reason, Assumptions: a}
+}
+
+// replicaClaims returns the claims that a gap holds only replicas: first that the replicator went straight through
+// it, and then that the replicator restarted in it.
+func (s *Survey) replicaClaims(g gap, checker *proof.Checker) (claims []proof.Claim) {
+	isRestartRuledOut, hasRoom := s.isRestartRuledOut(g, checker), !s.hasUnexplainedSurplus(g)
+	if !g.isRewind() && (hasRoom || isRestartRuledOut) {
+		reason := proof.InOrder
+		if g.isJump || !hasRoom {
+			reason = proof.AnyOrder
+		}
+		claims = append(claims, g.claim(reason, s.plausibleOrigins(g), s.assumptionFor(g, checker)))
+	}
+	if g.isRewind() || !isRestartRuledOut {
+		claims = append(claims, g.claim(proof.AnyOrder, s.possibleOrigins(g), s.assumptionFor(g, checker)))
+	}
+	return claims
+}
+
+// claimBeforeFirstUnmatched claims that the records of a gap before the first unmatched one are replicas. Each of them
+// equals some source record, even if it could not be paired with a particular one. This claim matters only if those
+// about the whole gap are all refused.
+func (s *Survey) claimBeforeFirstUnmatched(g gap, checker *proof.Checker) (_ proof.Claim, isPossible bool) {
+	first := s.unmatched(g.Range, checker, 1)
+	if len(first) == 0 || g.isRewind() {
+		return proof.Claim{}, false
+	}
+	matched := proof.Range{Start: g.Start, End: first[0].Offset}
+	if !s.target.IsRead(matched) {
+		return proof.Claim{}, false
+	}
+	origins := g.origins
+	if !g.isHead {
+		origins = s.nextOrigins(g, matched.Len())
+	}
+	return proof.Claim{
+		Target:      matched,
+		Source:      origins,
+		Reason:      proof.AnyOrder,
+		Assumptions: proof.AssumeReplicatedOnce,
+	}, true
 }
 
 // predatesReplication reports whether a gap at the start of the target log can be taken for records that were there
@@ -215,7 +241,8 @@ func (s *Survey) nextOrigins(g gap, records int64) proof.Range {
 	return proof.Range{Start: g.origins.Start, End: min(end+records, g.origins.End)}
 }
 
-// possibleOrigins returns the source offsets that a gap can hold if the replicator restarted in it, any number of times.
+// possibleOrigins returns the source offsets that a gap can hold if the replicator restarted in it, any number of
+// times.
 func (s *Survey) possibleOrigins(g gap) proof.Range {
 	r := proof.Range{Start: max(0, min(g.origins.Start, g.origins.End)-g.Len()), End: g.origins.End}
 	if g.isRewind() {
@@ -282,10 +309,12 @@ func (s *Survey) isRestartRuledOut(g gap, checker *proof.Checker) bool {
 	// The source no longer has the records, or cannot be read. But if they are duplicates, the target has their other
 	// replicas just before the gap or after it.
 	surroundings := g.surroundings()
-	return surroundings.Start >= s.Target.Start && s.target.IsRead(surroundings.Intersect(s.Target.Range)) && !s.targetIsCompacted
+	isAllRead := surroundings.Start >= s.Target.Start && s.target.IsRead(surroundings.Intersect(s.Target.Range))
+	return isAllRead && !s.targetIsCompacted
 }
 
-// hasRepeatedOrigins reports whether the source can still show the last records that a restart in the gap would have repeated.
+// hasRepeatedOrigins reports whether the source can still show the last records that a restart in the gap would have
+// repeated.
 func (s *Survey) hasRepeatedOrigins(g gap) bool {
 	return s.Source.Reader != nil && (s.Source.Start == 0 || min(g.origins.Start, g.origins.End) > s.Source.Start)
 }
@@ -301,7 +330,9 @@ func (g gap) surroundings() proof.Range {
 // with the same timestamps if those are preserved. A transform with a predicate (KIP-585) changes only some records,
 // which leaves such gaps between records that match.
 func (s *Survey) isTransformed(g gap) bool {
-	if g.isRewind() || !s.target.IsRead(g.Range) || !s.KeepsTimestamps && (g.isTail || g.isHead) {
+	// Without timestamps only the number of records can be compared, and that takes a paired record on each side.
+	cannotCompare := !s.KeepsTimestamps && (g.isTail || g.isHead)
+	if g.isRewind() || !s.target.IsRead(g.Range) || cannotCompare {
 		return false
 	}
 	origins := g.origins

@@ -11,22 +11,32 @@ import (
 // checkEarlierRecords looks for unconsumed records that a consumer starting at target record j would skip, in the part
 // of the target log that the comparison does not explain. If there may be one, it returns a lower offset to start at.
 // If it cannot tell, it adds the doubt AssumeInOrder to r.
-func (a *alignment) checkEarlierRecords(r *Result, committed int64, j int, outside EvidenceOutsideRange) (floor int64, isRefuted bool) {
+func (a *alignment) checkEarlierRecords(
+	r *Result, committed int64, j int, outside EvidenceOutsideRange,
+) (floor int64, isRefuted bool) {
 	unexplained := a.unexplainedBelow(j, r.Offset)
 	if unexplained <= a.Target.Start || committed >= a.Source.End {
 		return 0, false
 	}
-	// pending is the lowest source offset whose record might still have a replica before r.Offset. furthest is the alignment used to
-	// check that: the one at the end of the target log, if available.
+	// pending is the lowest source offset whose record might still have a replica before r.Offset. furthest is the
+	// alignment used to check that: the one at the end of the target log, if available.
 	furthest, pending, isOrderKnown := a, committed, true
 	if a.isOrdered() {
 		compared := max(committed-1, a.highestOrigin(j))
 		if outside.Tail != nil {
 			furthest = outside.Tail.align(a.method)
 		}
-		reach := max(compared, furthest.highestOrigin(firstFrom(furthest.target, r.Offset)), a.highestSync(r.Offset, a.Target.End))
+		// reach is the highest source offset that is consumed, or known to be replicated at or after r.Offset. earlier
+		// is the highest one that the offset syncs show in the unexplained part of the target log.
+		reach := max(
+			compared,
+			furthest.highestOrigin(firstFrom(furthest.target, r.Offset)),
+			a.highestSync(r.Offset, a.Target.End),
+		)
 		earlier := a.highestSync(0, unexplained)
-		if missing := a.MissingOnTarget(committed); earlier > reach || len(missing) > 0 && earlier >= missing[0].Offset {
+		missing := a.MissingOnTarget(committed)
+		mayHoldMissingRecord := len(missing) > 0 && earlier >= missing[0].Offset
+		if earlier > reach || mayHoldMissingRecord {
 			return a.Target.Start, true
 		}
 		isOrderKnown = earlier <= compared
@@ -35,15 +45,23 @@ func (a *alignment) checkEarlierRecords(r *Result, committed int64, j int, outsi
 		}
 		pending = reach + 1
 	}
-	if isOrderKnown && furthest.hasSourceRecordsFrom(pending) && furthest.areAbsentBelow(r, pending, unexplained, outside.OffsetsByTimestamp) {
+	hasAllPending := isOrderKnown && furthest.hasSourceRecordsFrom(pending)
+	if hasAllPending && furthest.areAbsentBelow(r, pending, unexplained, outside.OffsetsByTimestamp) {
 		return 0, false
 	}
-	// Scattered missing records were probably filtered out. A missing block, however, may lie earlier in the target log, out of order.
-	if gap := firstMissingRange(a.MissingOnTarget(committed)); !a.isOrdered() && gap != nil && !a.isAbsentByTime(r, oldestOf(gap), unexplained, outside.OffsetsByTimestamp) {
+	if a.mayHaveMissingBlockBelow(r, committed, unexplained, outside.OffsetsByTimestamp) {
 		return a.Target.Start, true
 	}
 	r.Confidence = r.withDoubt(proof.AssumeInOrder)
 	return furthest.checkSamples(r, pending, unexplained, outside.Samples)
+}
+
+// mayHaveMissingBlockBelow reports whether a block of unconsumed records that is missing from the compared range may
+// lie below a target offset, out of order. Scattered missing records do not count: they were probably filtered out. It
+// is false if there are offset syncs, since MirrorMaker 2 replicates in order.
+func (a *alignment) mayHaveMissingBlockBelow(r *Result, committed, offset int64, firstAt map[int64]int64) bool {
+	block := firstMissingRange(a.MissingOnTarget(committed))
+	return !a.isOrdered() && block != nil && !a.isAbsentByTime(r, oldestOf(block), offset, firstAt)
 }
 
 // unexplainedBelow returns the target offset at which the explained part of the log before target record j begins. The
@@ -72,7 +90,8 @@ func (a *alignment) highestSync(from, to int64) int64 {
 // hasSourceRecordsFrom reports whether the compared source range reaches from an offset to the log end. Without offset
 // syncs, it is enough that the range has every record that the source still has.
 func (a *alignment) hasSourceRecordsFrom(offset int64) bool {
-	return a.hasSourceEnd() && (a.sourceWindow.From <= offset || !a.isOrdered() && a.hasSourceStart())
+	startsEarlyEnough := a.sourceWindow.From <= offset || !a.isOrdered() && a.hasSourceStart()
+	return a.hasSourceEnd() && startsEarlyEnough
 }
 
 // syncsRuleOutReplicaBeyond reports whether no target offset under below can hold a record from a source offset above
@@ -91,7 +110,11 @@ func (a *alignment) syncsRuleOutReplicaBeyond(below, reach int64, tail *alignmen
 		}
 		next := a.Syncs[n+1]
 		from := max(s.Source+1, next.Source)
-		if max(a.countReplicated(from, reach+1, next.MaxGap), tail.countReplicated(from, reach+1, next.MaxGap)) < next.MaxGap {
+		recordsUpToReach := max(
+			a.countReplicated(from, reach+1, next.MaxGap),
+			tail.countReplicated(from, reach+1, next.MaxGap),
+		)
+		if recordsUpToReach < next.MaxGap {
 			return false
 		}
 	}
@@ -108,8 +131,9 @@ func (a *alignment) countReplicated(from, to, enough int64) (n int64) {
 	return n
 }
 
-// areAbsentBelow reports whether a consumer starting at the target offset gets every record with source offset >= pending. Each record
-// needs a replica in the compared range, or a timestamp which shows, through ListOffsets, that it has no replica below that target offset.
+// areAbsentBelow reports whether a consumer starting at the target offset gets every record with source offset >=
+// pending. Each record needs a replica in the compared range, or a timestamp which shows, through ListOffsets, that it
+// has no replica below that target offset.
 func (a *alignment) areAbsentBelow(r *Result, pending, offset int64, firstAt map[int64]int64) bool {
 	oldest, i := int64(math.MaxInt64), firstFrom(a.source, pending)
 	for _, x := range a.sourceWindow.Records[firstFrom(a.sourceWindow.Records, pending):] {
@@ -150,22 +174,26 @@ func oldestOf(records []proof.Record) int64 {
 	return slices.MinFunc(records, func(a, b proof.Record) int { return cmp.Compare(a.Time, b.Time) }).Time
 }
 
-// checkSamples searches the samples for a record that a consumer would skip: one with target offset < below and source offset >= pending.
-// If it finds one, it returns the end of the previous sample as the offset to start at instead.
-func (a *alignment) checkSamples(r *Result, pending, below int64, samples []proof.RecordRange) (floor int64, isRefuted bool) {
+// checkSamples searches the samples for a record that a consumer would skip: one with target offset < below and source
+// offset >= pending. If it finds one, it returns the end of the previous sample as the offset to start at instead.
+func (a *alignment) checkSamples(
+	r *Result, pending, below int64, samples []proof.RecordRange,
+) (floor int64, isRefuted bool) {
 	_, latest := a.align(byTimestamp).edgeTimestamps()
 	isPending := func(x proof.Record) bool {
 		equals := a.equals(a.class(x))
 		return len(equals) > 0 && a.source[equals[0]].Offset >= pending && !a.hasReplica[equals[0]]
 	}
+	mayBeFromWindow := func(x proof.Record) bool { return x.Time <= latest || a.class(x) >= 0 }
 	floor = a.Target.Start
 	for _, sample := range samples {
 		records := visible(sample.Records[:firstFrom(sample.Records, below)])
 		if len(records) == 0 {
 			continue
 		}
-		// A sample counts as coming from beyond the compared source range only if all its records are newer: one timestamp could be wrong.
-		isBeyondWindow := !a.hasSourceEnd() && latest > math.MinInt64 && !slices.ContainsFunc(records, func(x proof.Record) bool { return x.Time <= latest || a.class(x) >= 0 })
+		// A sample counts as coming from beyond the compared source range only if all its records are newer: one
+		// timestamp could be wrong.
+		isBeyondWindow := !a.hasSourceEnd() && latest > math.MinInt64 && !slices.ContainsFunc(records, mayBeFromWindow)
 		if isBeyondWindow || slices.ContainsFunc(records, isPending) {
 			return floor, true
 		}
@@ -177,8 +205,9 @@ func (a *alignment) checkSamples(r *Result, pending, below int64, samples []proo
 	return 0, false
 }
 
-// endOfPossibleRepeat returns the target offset (>= from) after which no MirrorMaker 2 restart can have duplicated consumed records. A
-// restart can hide between two offset syncs only if the gap has room for all source records from the committed offset to the second sync.
+// endOfPossibleRepeat returns the target offset (>= from) after which no MirrorMaker 2 restart can have duplicated
+// consumed records. A restart can hide between two offset syncs only if the gap has room for all source records from
+// the committed offset to the second sync.
 func (a *alignment) endOfPossibleRepeat(committed, from int64, tail *Comparison) int64 {
 	newest := a.Syncs[len(a.Syncs)-1]
 	if tail == nil || !tail.hasTargetEnd() || tail.targetWindow.From > max(from, newest.Target) {

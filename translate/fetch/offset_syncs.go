@@ -16,10 +16,12 @@ import (
 )
 
 type SyncStats struct {
-	Start, End     int64 // offset range of the topic when reading began
+	Start          int64 // the topic's log start offset when reading began
+	End            int64 // the topic's last stable offset when reading began
 	Records        int64
 	InvalidRecords int64
-	// DualWriterPartitions lists the partitions whose offset syncs appear to come from two different MirrorMaker 2 deployments.
+	// DualWriterPartitions lists the partitions whose offset syncs appear to come from two different MirrorMaker 2
+	// deployments.
 	DualWriterPartitions []kafka.TopicPartition
 	Err                  error
 }
@@ -27,49 +29,23 @@ type SyncStats struct {
 // syncRecipients lists the partition pairs that need the offset syncs of one replicated partition. While the
 // offset-syncs topic is read, each sync for that partition is passed on to all of them.
 type syncRecipients struct {
-	count   int
-	writers dualWriterDetector
-	forward []*partitionPair
-	swapped []*partitionPair
+	count    int // offset syncs read so far
+	writers  dualWriterDetector
+	forward  []*partitionPair // pairs that translate in the direction of replication
+	failback []*partitionPair // pairs that translate against it, and get upstream and downstream swapped
 }
 
 // syncTopic is an offset-syncs topic to read, with the partitions whose syncs are needed.
 type syncTopic struct {
-	cluster, topic string
-	parts          map[kafka.TopicPartition]*syncRecipients
-	stats          SyncStats
+	cluster string
+	topic   string
+	parts   map[kafka.TopicPartition]*syncRecipients
+	stats   SyncStats
 }
 
 // readSyncs reads each offset-syncs topic once and keeps only the syncs near the offsets being translated.
 func (l *locator) readSyncs(ctx context.Context) {
-	var topics []*syncTopic
-	for _, p := range l.pairs {
-		r := p.syncs
-		if r.Cluster == "" {
-			p.noSyncsReason = "there are no offset syncs"
-			continue
-		}
-		i := slices.IndexFunc(topics, func(t *syncTopic) bool { return t.cluster == r.Cluster && t.topic == r.Topic })
-		if i < 0 {
-			i = len(topics)
-			topics = append(topics, &syncTopic{cluster: r.Cluster, topic: r.Topic, parts: map[kafka.TopicPartition]*syncRecipients{}})
-		}
-		w := topics[i].parts[r.SyncedPartition]
-		if w == nil {
-			w = &syncRecipients{}
-			topics[i].parts[r.SyncedPartition] = w
-		}
-		at := make([]int64, len(p.indexes))
-		for i, x := range p.indexes {
-			at[i] = l.positions[x].Offset
-		}
-		p.nearbySyncs = ranges.NewSyncSelector(at)
-		if r.IsFailback {
-			w.swapped = append(w.swapped, p)
-		} else {
-			w.forward = append(w.forward, p)
-		}
-	}
+	topics := l.syncTopicsToRead()
 	var wg sync.WaitGroup
 	for _, t := range topics {
 		wg.Go(func() { l.readTopic(ctx, t) })
@@ -81,6 +57,48 @@ func (l *locator) readSyncs(ctx context.Context) {
 	}
 }
 
+// syncTopicsToRead prepares each partition pair to receive its offset syncs, and returns the topics that hold them.
+func (l *locator) syncTopicsToRead() (topics []*syncTopic) {
+	for _, p := range l.pairs {
+		ref := p.syncs
+		if ref.Cluster == "" {
+			p.noSyncsReason = "there are no offset syncs"
+			continue
+		}
+		i := slices.IndexFunc(topics, func(t *syncTopic) bool {
+			return t.cluster == ref.Cluster && t.topic == ref.Topic
+		})
+		if i < 0 {
+			i = len(topics)
+			topics = append(topics, &syncTopic{
+				cluster: ref.Cluster,
+				topic:   ref.Topic,
+				parts:   map[kafka.TopicPartition]*syncRecipients{},
+			})
+		}
+		sourceOffsets := make([]int64, len(p.indexes))
+		for n, index := range p.indexes {
+			sourceOffsets[n] = l.positions[index].Offset
+		}
+		p.nearbySyncs = ranges.NewSyncSelector(sourceOffsets)
+		topics[i].addRecipient(p)
+	}
+	return topics
+}
+
+func (t *syncTopic) addRecipient(p *partitionPair) {
+	recipients := t.parts[p.syncs.SyncedPartition]
+	if recipients == nil {
+		recipients = &syncRecipients{}
+		t.parts[p.syncs.SyncedPartition] = recipients
+	}
+	if p.syncs.IsFailback {
+		recipients.failback = append(recipients.failback, p)
+	} else {
+		recipients.forward = append(recipients.forward, p)
+	}
+}
+
 func (l *locator) readTopic(ctx context.Context, t *syncTopic) {
 	cl := l.clusters[t.cluster]
 	if cl.Client == nil {
@@ -88,7 +106,10 @@ func (l *locator) readTopic(ctx context.Context, t *syncTopic) {
 		return
 	}
 	l.opts.Progress("offset syncs in " + t.topic + " on " + t.cluster)
-	as := cl.Client.ListOffsets(ctx, []wire.ListOffsetsQuery{{Topic: t.topic, Timestamp: wire.EarliestTimestamp}, {Topic: t.topic, Timestamp: wire.LatestTimestamp, ReadCommitted: true}})
+	as := cl.Client.ListOffsets(ctx, []wire.ListOffsetsQuery{
+		{Topic: t.topic, Timestamp: wire.EarliestTimestamp},
+		{Topic: t.topic, Timestamp: wire.LatestTimestamp, ReadCommitted: true},
+	})
 	for _, a := range as {
 		if a.Err != nil {
 			t.stats.Err = a.Err
@@ -99,13 +120,16 @@ func (l *locator) readTopic(ctx context.Context, t *syncTopic) {
 	if t.stats.Start >= t.stats.End {
 		return
 	}
-	_, t.stats.Err = cl.Client.ReadPartition(ctx, t.topic, 0, t.stats.Start, t.stats.End, wire.ReadOptions{ReadCommitted: true}, func(r *kafka.Record) error {
+	add := func(r *kafka.Record) error {
 		t.add(r)
 		return nil
-	})
+	}
+	options := wire.ReadOptions{ReadCommitted: true}
+	_, t.stats.Err = cl.Client.ReadPartition(ctx, t.topic, 0, t.stats.Start, t.stats.End, options, add)
 }
 
-// add processes the next record of the offset-syncs topic. Invalid records are only counted; MirrorMaker 2 would fail on them or skip them.
+// add processes the next record of the offset-syncs topic. Invalid records are only counted; MirrorMaker 2 would fail
+// on them or skip them.
 func (t *syncTopic) add(r *kafka.Record) {
 	t.stats.Records++
 	s, _, err := formatters.DecodeOffsetSync(r.Key, r.Value)
@@ -117,38 +141,41 @@ func (t *syncTopic) add(r *kafka.Record) {
 }
 
 func (t *syncTopic) addSync(s mm2.OffsetSync, offset, time int64) {
-	w := t.parts[s.TopicPartition()]
-	if w == nil || s.Upstream < 0 || s.Downstream < 0 {
+	recipients := t.parts[s.TopicPartition()]
+	if recipients == nil || s.Upstream < 0 || s.Downstream < 0 {
 		return
 	}
 	x := syncstore.Sync{Upstream: s.Upstream, Downstream: s.Downstream, Offset: offset, Time: time}
-	w.count++
-	w.writers.add(x)
-	for _, p := range w.forward {
+	recipients.count++
+	recipients.writers.add(x)
+	for _, p := range recipients.forward {
 		p.nearbySyncs.Add(x)
 	}
 	x.Upstream, x.Downstream = x.Downstream, x.Upstream
-	for _, p := range w.swapped {
+	for _, p := range recipients.failback {
 		p.nearbySyncs.Add(x)
 	}
 }
 
-// finish stores each partition's sync count once the whole topic is read, or discards unusable syncs and stores the reason.
+// finish stores each partition's sync count once the whole topic is read, or discards unusable syncs and stores the
+// reason.
 func (t *syncTopic) finish() {
-	for tp, w := range t.parts {
-		shared := w.writers.detected()
-		if shared {
+	for tp, recipients := range t.parts {
+		hasTwoWriters := recipients.writers.detected()
+		if hasTwoWriters {
 			t.stats.DualWriterPartitions = append(t.stats.DualWriterPartitions, tp)
 		}
-		for _, p := range slices.Concat(w.forward, w.swapped) {
-			p.syncCount = w.count
+		for _, p := range slices.Concat(recipients.forward, recipients.failback) {
+			p.syncCount = recipients.count
 			switch {
 			case t.stats.Err != nil: // a partial read must not be mistaken for the complete set
-				p.noSyncsReason = describeReadError("the offset syncs could not be read", plan.ClusterPartition{Cluster: t.cluster, TopicPartition: kafka.TopicPartition{Topic: t.topic}}, t.stats.Err)
+				at := plan.ClusterPartition{Cluster: t.cluster, TopicPartition: kafka.TopicPartition{Topic: t.topic}}
+				p.noSyncsReason = describeReadError("the offset syncs could not be read", at, t.stats.Err)
 				p.syncCount, p.syncsErr = 0, t.stats.Err
-			case shared:
-				p.noSyncsReason = fmt.Sprintf("the offset syncs of %v in %s alternate between two sequences: two setups write them for different targets, and they cannot be told apart", tp, t.topic)
-			case w.count == 0:
+			case hasTwoWriters:
+				p.noSyncsReason = fmt.Sprintf("the offset syncs of %v in %s alternate between two sequences: "+
+					"two setups write them for different targets, and they cannot be told apart", tp, t.topic)
+			case recipients.count == 0:
 				p.noSyncsReason = fmt.Sprintf("%s contains no offset sync for %v", t.topic, tp)
 			}
 			if p.noSyncsReason != "" {

@@ -19,59 +19,83 @@ import (
 // checkClusters refuses the plan if the clusters, the saved files or the direction of replication are not the intended
 // ones. It also warns of a plan that apply would refuse, and adds remarks to the groups.
 func (p *planner) checkClusters() {
-	if a, b := p.from.ID.ValueOr(""), p.to.ID.ValueOr(""); a != "" && a == b {
-		p.planRefusals = append(p.planRefusals, &Refusal{
-			Code:   codes.WrongCluster,
-			Reason: fmt.Sprintf("%s and %s are the same cluster: both addresses lead to cluster id %s", p.from.Alias, p.to.Alias, a),
-			Fix:    "correct the address of one of them",
-		})
-	}
+	p.refusePlan(p.checkClustersDiffer())
 	if s := p.sel.State; s != nil && p.sel.SourceLost {
-		if r := p.checkStateClusters(s); r != nil {
-			p.planRefusals = append(p.planRefusals, r)
-		}
+		p.refusePlan(p.checkStateClusters(s))
 	}
 	if b := p.sel.SavedSnapshot; b != nil && p.sel.SourceLost {
-		if r := p.checkCapturedClusters(b); r != nil {
-			p.planRefusals = append(p.planRefusals, r)
-		}
+		p.refusePlan(p.checkCapturedClusters(b))
 	}
 	if p.sel.TargetCandidates != nil {
 		p.reportContentMatching()
-	} else if r := p.checkDirection(); r != nil {
-		p.planRefusals = append(p.planRefusals, r)
+	} else {
+		p.refusePlan(p.checkDirection())
 	}
-	if p.to.ID.ValueOr("") == "" {
-		f := p.finding(&Refusal{
-			Code:   codes.WrongCluster,
-			Reason: fmt.Sprintf("the cluster id of %s is unknown (%s): apply will refuse this plan, because it cannot confirm that it writes to the intended cluster", p.to.Alias, cmp.Or(p.to.ID.Reason(), notAsked)),
-			Fix:    "plan again with a connection to " + p.to.Alias,
-		})
-		f.Severity = finding.Warning
-		p.findings = append(p.findings, f)
-	}
-	limit := MaxAge.Milliseconds()
-	if old := p.now - p.snap.TakenAt; old > limit {
-		f := p.finding(&Refusal{
-			Code:   codes.PlanStale,
-			Reason: fmt.Sprintf("this plan is based on data read %s ago, and the limit is %s: apply will refuse it", finding.FormatAge(old), finding.FormatAge(limit)),
-			Fix:    "plan again with a connection to the clusters",
-		})
-		f.Severity = finding.Warning
-		p.findings = append(p.findings, f)
-	}
+	p.warnIfTargetIDUnknown()
+	p.warnIfSnapshotTooOld()
 	for _, g := range p.groups {
 		g.isStreams = isStreamsApplication(g)
 		p.noteTargetOnlyRecords(g)
 	}
 }
 
-// noteTargetOnlyRecords adds a remark if, in a failback, a topic has the same name on both clusters and no flow replicates it back.
-// mm2doctor looks for records produced on the standby cluster only near the committed offsets and at the log end.
+// refusePlan adds a refusal that applies to all groups. It does nothing if r is nil.
+func (p *planner) refusePlan(r *Refusal) {
+	if r != nil {
+		p.planRefusals = append(p.planRefusals, r)
+	}
+}
+
+func (p *planner) checkClustersDiffer() *Refusal {
+	id := p.from.ID.ValueOr("")
+	if id == "" || id != p.to.ID.ValueOr("") {
+		return nil
+	}
+	return &Refusal{
+		Code: codes.WrongCluster,
+		Reason: fmt.Sprintf("%s and %s are the same cluster: both addresses lead to cluster id %s",
+			p.from.Alias, p.to.Alias, id),
+		Fix: "correct the address of one of them",
+	}
+}
+
+func (p *planner) warnIfTargetIDUnknown() {
+	if p.to.ID.ValueOr("") != "" {
+		return
+	}
+	p.warn(&Refusal{
+		Code: codes.WrongCluster,
+		Reason: fmt.Sprintf("the cluster id of %s is unknown (%s): apply will refuse this plan, "+
+			"because it cannot confirm that it writes to the intended cluster",
+			p.to.Alias, cmp.Or(p.to.ID.Reason(), notAsked)),
+		Fix: "plan again with a connection to " + p.to.Alias,
+	})
+}
+
+func (p *planner) warnIfSnapshotTooOld() {
+	age, limit := p.now-p.snap.TakenAt, MaxAge.Milliseconds()
+	if age <= limit {
+		return
+	}
+	p.warn(&Refusal{
+		Code: codes.PlanStale,
+		Reason: fmt.Sprintf("this plan is based on data read %s ago, and the limit is %s: apply will refuse it",
+			finding.FormatAge(age), finding.FormatAge(limit)),
+		Fix: "plan again with a connection to the clusters",
+	})
+}
+
+// noteTargetOnlyRecords adds a remark if, in a failback, a topic has the same name on both clusters and no flow
+// replicates it back. mm2doctor looks for records produced on the standby cluster only near the committed offsets and
+// at the log end.
 func (p *planner) noteTargetOnlyRecords(g *groupDraft) {
 	for _, x := range g.rows {
-		if x.Syncs.IsFailback && x.Syncs.HasSameTopicName && x.refusal == nil && !p.isReplicatedBack(x.row.Topic) {
-			g.group.Remarks = append(g.group.Remarks, fmt.Sprintf("%s has the same name on both clusters: records produced to it on %s are on %s only if they were replicated back; this is checked around the committed offsets and at the log end, not in between", x.row.Topic, p.from.Alias, p.to.Alias))
+		isFailbackToSameName := x.Syncs.IsFailback && x.Syncs.HasSameTopicName
+		if isFailbackToSameName && x.refusal == nil && !p.isReplicatedBack(x.row.Topic) {
+			g.group.Remarks = append(g.group.Remarks, fmt.Sprintf("%s has the same name on both clusters: "+
+				"records produced to it on %s are on %s only if they were replicated back; "+
+				"this is checked around the committed offsets and at the log end, not in between",
+				x.row.Topic, p.from.Alias, p.to.Alias))
 			return
 		}
 	}
@@ -82,8 +106,12 @@ func (p *planner) checkStateClusters(s *statefile.State) *Refusal {
 	next := "use the state file of this flow"
 	switch id := p.to.ID.ValueOr(""); {
 	case s.Flow != f.Name():
-		return &Refusal{Code: codes.WrongCluster, Reason: fmt.Sprintf("the state file is for flow %s, not %s", s.Flow, f.Name()), Fix: next}
-	case id != "" && s.TargetID != "" && id != s.TargetID:
+		return &Refusal{
+			Code:   codes.WrongCluster,
+			Reason: fmt.Sprintf("the state file is for flow %s, not %s", s.Flow, f.Name()),
+			Fix:    next,
+		}
+	case idsDiffer(id, s.TargetID):
 		return &Refusal{
 			Code:   codes.WrongCluster,
 			Reason: fmt.Sprintf("the state file is for target cluster %s, but %s is %s", s.TargetID, p.to.Alias, id),
@@ -98,8 +126,12 @@ func (p *planner) checkCapturedClusters(b *snapshot.Snapshot) *Refusal {
 	old := flow.ClusterByAlias(b, p.to.Alias).ID.ValueOr("")
 	switch id := p.to.ID.ValueOr(""); {
 	case p.capturedFlow() == nil:
-		return &Refusal{Code: codes.WrongCluster, Reason: fmt.Sprintf("the snapshot does not contain flow %s", p.flow.Name()), Fix: next}
-	case id != "" && old != "" && id != old:
+		return &Refusal{
+			Code:   codes.WrongCluster,
+			Reason: fmt.Sprintf("the snapshot does not contain flow %s", p.flow.Name()),
+			Fix:    next,
+		}
+	case idsDiffer(id, old):
 		return &Refusal{
 			Code:   codes.WrongCluster,
 			Reason: fmt.Sprintf("the snapshot is for target cluster %s, but %s is %s", old, p.to.Alias, id),
@@ -107,11 +139,12 @@ func (p *planner) checkCapturedClusters(b *snapshot.Snapshot) *Refusal {
 		}
 	}
 	if s := p.sel.State; s != nil {
-		if src := flow.ClusterByAlias(b, p.from.Alias).ID.ValueOr(""); src != "" && s.SourceID != "" && src != s.SourceID {
+		if src := flow.ClusterByAlias(b, p.from.Alias).ID.ValueOr(""); idsDiffer(src, s.SourceID) {
 			return &Refusal{
-				Code:   codes.WrongCluster,
-				Reason: fmt.Sprintf("the snapshot is for source cluster %s, but the state file is for %s", src, s.SourceID),
-				Fix:    "omit the one that does not belong to this flow",
+				Code: codes.WrongCluster,
+				Reason: fmt.Sprintf("the snapshot is for source cluster %s, but the state file is for %s",
+					src, s.SourceID),
+				Fix: "omit the one that does not belong to this flow",
 			}
 		}
 	}
@@ -136,70 +169,98 @@ func (p *planner) checkDirection() *Refusal {
 	if r := p.checkSwappedClusters(src, dst); r != nil {
 		return r
 	}
-	s, st := f.Syncs().Get()
-	c, cst := f.CheckpointTopicSummary().Get()
-	proved := st == snapshot.Known && len(s.Partitions) > 0 || cst == snapshot.Known && len(c.Newest) > 0
-	if proved {
+	if hasOffsetSyncs(f.Syncs()) || hasCheckpoints(f.CheckpointTopicSummary()) {
 		return nil
 	}
 	if x, ok := f.CheckpointsTopicOnSource().Get(); ok == snapshot.Known {
 		return &Refusal{
-			Code:   codes.WrongDirection,
-			Reason: fmt.Sprintf("the checkpoints of %s are stored on %s (%s), which should be their source cluster", f.Name(), x.Cluster, x.Topic),
-			Fix:    "the clusters are probably swapped, or the worker is attached to the source: check with mm2doctor diagnose (MM2D-211)",
-		}
-	}
-	var against []string
-	if p.reverseFlow != nil {
-		b := p.reverseFlow
-		if v, st := b.Syncs().Get(); st == snapshot.Known && len(v.Partitions) > 0 {
-			against = append(against, "offset syncs of "+b.Name()+" in "+v.Topic+" on "+v.Cluster)
-		}
-		if v, st := b.CheckpointTopicSummary().Get(); st == snapshot.Known && len(v.Newest) > 0 {
-			against = append(against, "checkpoints of "+b.Name()+" in "+v.Topic)
+			Code: codes.WrongDirection,
+			Reason: fmt.Sprintf("the checkpoints of %s are stored on %s (%s), which should be their source cluster",
+				f.Name(), x.Cluster, x.Topic),
+			Fix: "the clusters are probably swapped, or the worker is attached to the source: " +
+				"check with mm2doctor diagnose (MM2D-211)",
 		}
 	}
 	if file, isKnown := f.FileConfig.Get(); isKnown == snapshot.Known && !file.Enabled && p.sel.Reverse {
 		return &Refusal{
 			Code:   codes.WrongDirection,
 			Reason: fmt.Sprintf("%s is not enabled, and no offset syncs show that it ever ran", f.Name()),
-			Fix: fmt.Sprintf("with --reverse, name the flow that the consumers failed over along; to fail back to %s, use --flow %s:%s --reverse",
-				f.Target, f.Target, f.Source),
+			Fix: fmt.Sprintf("with --reverse, name the flow that the consumers failed over along; "+
+				"to fail back to %s, use --flow %s:%s --reverse", f.Target, f.Target, f.Source),
 		}
 	}
-	if len(against) > 0 && p.sel.Reverse {
-		return nil // a failback can follow the reverse flow alone
-	}
-	if len(against) > 0 {
+	if against := p.evidenceOfReverseFlow(); len(against) > 0 {
+		if p.sel.Reverse {
+			return nil // a failback can follow the reverse flow alone
+		}
 		return &Refusal{
-			Code:   codes.WrongDirection,
-			Reason: fmt.Sprintf("found no trace of %s, but found %s: source and target are probably swapped", f.Name(), strings.Join(against, " and ")),
-			Fix:    "swap them, select the other flow (--flow), or use --reverse for a failback",
+			Code: codes.WrongDirection,
+			Reason: fmt.Sprintf("found no trace of %s, but found %s: source and target are probably swapped",
+				f.Name(), strings.Join(against, " and ")),
+			Fix: "swap them, select the other flow (--flow), or use --reverse for a failback",
 		}
 	}
-	hasPlace := func(x statefile.Entry) bool { return x.Target >= 0 }
-	if kept := p.sel.State; len(p.storedByPartition) > 0 || p.sel.SourceLost && kept != nil && slices.ContainsFunc(kept.Positions, hasPlace) {
-		return nil // the state file's translations prove the direction: they were made with both clusters reachable
-	}
-	if old := p.capturedFlow(); old != nil {
-		if v, ok := old.Syncs.Get(); ok == snapshot.Known && len(v.Partitions) > 0 {
-			return nil
-		}
-	}
-	if p.hasPrefixedRemoteTopic(src, dst) || p.hasHeartbeats() {
+	if p.savedFilesProveDirection() || p.hasPrefixedRemoteTopic(src, dst) || p.hasHeartbeats() {
 		return nil
 	}
 	p.isDirectionUnproved = true
+	return p.unprovedDirectionRefusal()
+}
+
+func hasOffsetSyncs(syncs snapshot.Fact[snapshot.OffsetSyncSummary]) bool {
+	return len(syncs.OrZero().Partitions) > 0
+}
+
+func hasCheckpoints(checkpoints snapshot.Fact[snapshot.CheckpointSummary]) bool {
+	return len(checkpoints.OrZero().Newest) > 0
+}
+
+// evidenceOfReverseFlow describes the offset syncs and checkpoints that a flow in the opposite direction has written.
+func (p *planner) evidenceOfReverseFlow() (found []string) {
+	back := p.reverseFlow
+	if back == nil {
+		return nil
+	}
+	if syncs := back.Syncs().OrZero(); len(syncs.Partitions) > 0 {
+		found = append(found, "offset syncs of "+back.Name()+" in "+syncs.Topic+" on "+syncs.Cluster)
+	}
+	if checkpoints := back.CheckpointTopicSummary().OrZero(); len(checkpoints.Newest) > 0 {
+		found = append(found, "checkpoints of "+back.Name()+" in "+checkpoints.Topic)
+	}
+	return found
+}
+
+// savedFilesProveDirection reports whether the state file has translations, which were made with both clusters
+// reachable, or the saved snapshot has offset syncs of this flow.
+func (p *planner) savedFilesProveDirection() bool {
+	state := p.sel.State
+	isTranslated := func(x statefile.Entry) bool { return x.Target >= 0 }
+	hasAnyTranslation := p.sel.SourceLost && state != nil && slices.ContainsFunc(state.Positions, isTranslated)
+	if len(p.storedByPartition) > 0 || hasAnyTranslation {
+		return true
+	}
+	saved := p.capturedFlow()
+	return saved != nil && hasOffsetSyncs(saved.Syncs)
+}
+
+func (p *planner) unprovedDirectionRefusal() *Refusal {
+	f := p.flow
 	why := func(name string, st snapshot.FactState, reason *snapshot.UnknownReason) string {
 		if st == snapshot.Unknown {
 			return name + " could not be read (" + reason.String() + ")"
 		}
 		return "there are no " + name
 	}
+	syncs, checkpoints := f.Syncs(), f.CheckpointTopicSummary()
 	return &Refusal{
-		Code:   codes.WrongDirection,
-		Reason: fmt.Sprintf("there is no proof that %s is replicated to %s: %s, and %s", f.Source, f.Target, why("offset syncs", st, f.Syncs().Reason()), why("checkpoints", cst, f.CheckpointTopicSummary().Reason())),
-		Fix:    fmt.Sprintf("an offset sync is proof, and MirrorMaker 2 writes one for the first record it replicates after starting: leave it running, produce a record to a replicated topic on %s, and plan again; a plan saved earlier (--plan-out) can be applied as it is; mm2doctor diagnose shows which flows exist and why they cannot be read", f.Source),
+		Code: codes.WrongDirection,
+		Reason: fmt.Sprintf("there is no proof that %s is replicated to %s: %s, and %s", f.Source, f.Target,
+			why("offset syncs", syncs.State(), syncs.Reason()),
+			why("checkpoints", checkpoints.State(), checkpoints.Reason())),
+		Fix: fmt.Sprintf("an offset sync is proof, and MirrorMaker 2 writes one for the first record it replicates "+
+			"after starting: leave it running, produce a record to a replicated topic on %s, and plan again; "+
+			"a plan saved earlier (--plan-out) can be applied as it is; "+
+			"mm2doctor diagnose shows which flows exist and why they cannot be read", f.Source),
 	}
 }
 
@@ -224,7 +285,8 @@ func (p *planner) checkSwappedClusters(src, dst *flow.Cluster) *Refusal {
 		case !fits && fitsCrossed:
 			swapped[x.Topic] = true
 			if partitions++; shown == "" {
-				shown = fmt.Sprintf("%s-%d has an offset sync %d -> %d, but its log end offset is %d on %s and %d on %s",
+				shown = fmt.Sprintf("%s-%d has an offset sync %d -> %d, "+
+					"but its log end offset is %d on %s and %d on %s",
 					x.Topic, x.Partition, up, down, a, f.Source, b, f.Target)
 			}
 		}
@@ -235,28 +297,37 @@ func (p *planner) checkSwappedClusters(src, dst *flow.Cluster) *Refusal {
 	hasOtherTopics := len(compared) > len(swapped) || slices.ContainsFunc(p.groups, func(g *groupDraft) bool {
 		return slices.ContainsFunc(g.rows, func(x *rowDraft) bool { return !swapped[x.row.Topic] })
 	})
-	hasCheckpoints := len(f.CheckpointTopicSummary().ValueOr(snapshot.CheckpointSummary{}).Newest) > 0
-	isDirectionShown := hasCheckpoints || p.hasHeartbeats() || p.hasPrefixedRemoteTopic(src, dst)
+	isDirectionShown := hasCheckpoints(f.CheckpointTopicSummary()) || p.hasHeartbeats() ||
+		p.hasPrefixedRemoteTopic(src, dst)
 	isOnlySign := len(swapped) == 1 && !f.CheckpointsTopicOnSource().Known()
 	if hasOtherTopics && (isDirectionShown || isOnlySign) {
 		return nil // the offset syncs of these topics are stale, and no translation uses them
 	}
-	return &Refusal{Code: codes.WrongDirection,
-		Reason: fmt.Sprintf("%s; source and target are probably swapped (%s)", shown, finding.CountWithNoun(partitions, "partition")),
-		Fix:    "swap the addresses or the aliases, or select the other flow"}
+	return &Refusal{
+		Code: codes.WrongDirection,
+		Reason: fmt.Sprintf("%s; source and target are probably swapped (%s)",
+			shown, finding.CountWithNoun(partitions, "partition")),
+		Fix: "swap the addresses or the aliases, or select the other flow",
+	}
 }
 
-// hasPrefixedRemoteTopic reports whether the target has a non-empty remote topic named with the source's alias. A flow in the opposite
-// direction cannot create such a topic.
+// hasPrefixedRemoteTopic reports whether the target has a non-empty remote topic named with the source's alias. A flow
+// in the opposite direction cannot create such a topic.
 func (p *planner) hasPrefixedRemoteTopic(src, dst *flow.Cluster) bool {
 	return slices.ContainsFunc(src.Topics().ValueOr(nil), func(t snapshot.Topic) bool {
 		name, sure := p.flow.GuessTargetTopic(t.Name)
-		return sure && name != t.Name && !p.flow.IsKafkaOrMM2InternalTopic(t.Name) && !p.flow.IsReplicatedFromTarget(t.Name) && slices.ContainsFunc(t.Partitions, func(x snapshot.Partition) bool { return logEndOffset(dst, name, x.ID) > 0 })
+		isRenamed := sure && name != t.Name
+		if !isRenamed || p.flow.IsKafkaOrMM2InternalTopic(t.Name) || p.flow.IsReplicatedFromTarget(t.Name) {
+			return false
+		}
+		return slices.ContainsFunc(t.Partitions, func(x snapshot.Partition) bool {
+			return logEndOffset(dst, name, x.ID) > 0
+		})
 	})
 }
 
-// hasHeartbeats reports whether the target has heartbeats of this flow. They cannot have been replicated from elsewhere: Kafka's
-// replication policies, even IdentityReplicationPolicy, rename replicated heartbeats.
+// hasHeartbeats reports whether the target has heartbeats of this flow. They cannot have been replicated from
+// elsewhere: Kafka's replication policies, even IdentityReplicationPolicy, rename replicated heartbeats.
 func (p *planner) hasHeartbeats() bool {
 	_, known := p.flow.LastHeartbeatTime().Get()
 	_, sure := p.flow.GuessTargetTopic("heartbeats")
@@ -273,8 +344,13 @@ func logEndOffset(s *flow.Cluster, topic string, part int32) int64 {
 }
 
 func findCheckpoint(cs []snapshot.Checkpoint, group, topic string, part int32) (int, bool) {
-	return slices.BinarySearchFunc(cs, snapshot.Checkpoint{Group: group, Topic: topic, Partition: part}, func(a, b snapshot.Checkpoint) int {
-		return cmp.Or(cmp.Compare(a.Group, b.Group), cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
+	wanted := snapshot.Checkpoint{Group: group, Topic: topic, Partition: part}
+	return slices.BinarySearchFunc(cs, wanted, func(a, b snapshot.Checkpoint) int {
+		return cmp.Or(
+			cmp.Compare(a.Group, b.Group),
+			cmp.Compare(a.Topic, b.Topic),
+			cmp.Compare(a.Partition, b.Partition),
+		)
 	})
 }
 
