@@ -39,6 +39,7 @@ func startsLikeJSON(b []byte) bool {
 
 func isDigit(c byte) bool { return '0' <= c && c <= '9' }
 
+// isAssignment reports whether a non-empty line has the form key=value of a properties file.
 func isAssignment(text []byte) bool {
 	if bytes.IndexByte([]byte(`={}"'-:`), text[0]) >= 0 {
 		return false

@@ -16,7 +16,7 @@ func UnifiedDiff(name string, b, after []byte, secret func(line string) bool) st
 	}
 	old := splitLines(b)
 	hunks := diffHunks(old, splitLines(after))
-	hidden := secretLines(old, secret)
+	hidden := markSecretLines(old, secret)
 	var w strings.Builder
 	path := strings.TrimPrefix(filepath.ToSlash(name), "./")
 	fmt.Fprintf(&w, "--- %s\n+++ %s\n", headerName("a/"+path), headerName("b/"+path))
@@ -64,9 +64,9 @@ type hunk struct {
 	text     []string
 }
 
-// secretLines marks the lines that hold a secret, including backslash continuations and lines indented under a secret key. It errs on the
+// markSecretLines marks the lines that hold a secret, including backslash continuations and lines indented under a secret key. It errs on the
 // side of hiding.
-func secretLines(old []string, secret func(string) bool) []bool {
+func markSecretLines(old []string, secret func(string) bool) []bool {
 	hidden := make([]bool, len(old))
 	if secret == nil {
 		return hidden
@@ -110,19 +110,19 @@ func writeHunk(w *strings.Builder, old []string, hunks []hunk, shift int, hidden
 	at := from
 	for _, h := range hunks {
 		for ; at < h.from; at++ {
-			diffLine(&body, ' ', old[at])
+			writeDiffLine(&body, ' ', old[at])
 		}
 		for ; at < h.to; at++ {
-			diffLine(&body, '-', old[at])
+			writeDiffLine(&body, '-', old[at])
 			removed++
 		}
 		for _, l := range h.text {
-			diffLine(&body, '+', l)
+			writeDiffLine(&body, '+', l)
 			added++
 		}
 	}
 	for ; at < to; at++ {
-		diffLine(&body, ' ', old[at])
+		writeDiffLine(&body, ' ', old[at])
 	}
 	fmt.Fprintf(w, "@@ -%s +%s @@\n%s", formatRange(from, to-from), formatRange(from+shift, to-from+added-removed), body.String())
 	return added - removed
@@ -139,7 +139,7 @@ func formatRange(from, n int) string {
 	return fmt.Sprintf("%d,%d", from+1, n)
 }
 
-func diffLine(w *strings.Builder, mark byte, line string) {
+func writeDiffLine(w *strings.Builder, mark byte, line string) {
 	w.WriteByte(mark)
 	w.WriteString(line)
 	if !strings.HasSuffix(line, "\n") {

@@ -26,6 +26,8 @@ func diffHunks(a, b []string) []hunk {
 	return out
 }
 
+// commonLines returns the longest common subsequence of a and b as pairs of line indexes. It returns nil if the inputs
+// exceed maxLCSCells.
 func commonLines(a, b []string) [][2]int {
 	if len(a)*len(b) > maxLCSCells {
 		return nil

@@ -41,6 +41,7 @@ func ApplyEdits(b []byte, edits []Edit) ([]byte, error) {
 	return append(out, b[at:]...), nil
 }
 
+// sortEdits returns the edits in file order without duplicates, or an *OverlappingEditsError if two of them overlap.
 func sortEdits(edits []Edit) ([]Edit, error) {
 	edits = slices.Clone(edits)
 	slices.SortStableFunc(edits, func(a, b Edit) int {
@@ -93,8 +94,8 @@ func (e *UnsafeEditError) Error() string {
 	return fmt.Sprintf("%s: %s cannot be edited safely: %s; edit it manually", e.File, e.Setting, e.Reason)
 }
 
-// lineEnd returns the first line ending in b, or "\n" if there is none.
-func lineEnd(b []byte) string {
+// firstLineEnding returns the first line ending in b, or "\n" if there is none.
+func firstLineEnding(b []byte) string {
 	for i, c := range b {
 		switch {
 		case c == '\n':

@@ -17,7 +17,7 @@ func EditsToSetProperty(name string, b []byte, key, value string) ([]Edit, error
 	if err := FirstFatalError(diags); err != nil {
 		return nil, &UnsafeEditError{name, "the file", err.Error()}
 	}
-	meaning := pairs(p)
+	meaning := keyValuesOf(p)
 	i, ok := p.last[key]
 	if !ok {
 		return nil, &UnsafeEditError{name, key, "it is not in the file"}
@@ -49,7 +49,7 @@ func EditsToRemoveProperty(name string, b []byte, line int) ([]Edit, error) {
 	case len(rest) > 0:
 		end++
 	}
-	return firstVerifiedEdit(name, b, e.Key, slices.Delete(pairs(p), i, i+1), Edit{name, e.Start, end, ""})
+	return firstVerifiedEdit(name, b, e.Key, slices.Delete(keyValuesOf(p), i, i+1), Edit{name, e.Start, end, ""})
 }
 
 func EditsToRenameProperty(name string, b []byte, line int, key string) ([]Edit, error) {
@@ -68,12 +68,12 @@ func EditsToRenameProperty(name string, b []byte, line int, key string) ([]Edit,
 			escaped = c == '\\' && !escaped
 		}
 	}
-	meaning := pairs(p)
+	meaning := keyValuesOf(p)
 	meaning[i].key = key
 	return firstVerifiedEdit(name, b, e.Key, meaning, Edit{name, start, end, escapeKey(key)})
 }
 
-func pairs(p *Properties) []keyValue {
+func keyValuesOf(p *Properties) []keyValue {
 	out := make([]keyValue, len(p.Entries))
 	for i, e := range p.Entries {
 		out[i] = keyValue{e.Key, e.Value}
@@ -88,7 +88,7 @@ func firstVerifiedEdit(name string, b []byte, key string, meaning []keyValue, tr
 		if err != nil {
 			return nil, err
 		}
-		if p, diags := ParseProperties(name, out); FirstFatalError(diags) == nil && slices.Equal(pairs(p), meaning) {
+		if p, diags := ParseProperties(name, out); FirstFatalError(diags) == nil && slices.Equal(keyValuesOf(p), meaning) {
 			return []Edit{e}, nil
 		}
 	}
@@ -153,7 +153,7 @@ func EditsToMoveTrailingComment(name string, b []byte, line int, value string) (
 	indent := e.Raw[:e.Column-1]
 	comment := strings.TrimRight(e.Raw[from+at:], " \t\f")
 	kept := strings.TrimRight(e.Raw[:from+at], " \t\f")
-	meaning := pairs(p)
+	meaning := keyValuesOf(p)
 	meaning[i].value = value
-	return firstVerifiedEdit(name, b, e.Key, meaning, Edit{name, e.Start, e.End, indent + comment + lineEnd(b) + kept})
+	return firstVerifiedEdit(name, b, e.Key, meaning, Edit{name, e.Start, e.End, indent + comment + firstLineEnding(b) + kept})
 }

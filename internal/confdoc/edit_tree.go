@@ -12,11 +12,11 @@ import (
 // EditsToSetField returns the edit that sets an existing JSON or YAML field to a string, or no edit if it has that value already. doc is the
 // document index, and path holds map keys and "[i]" for list items. The edit is verified by parsing the result.
 func EditsToSetField(name string, b []byte, doc int, path []string, value string) ([]Edit, error) {
-	t, parent, err := openTree(name, b, doc, path)
+	t, parent, err := newTreeEditor(name, b, doc, path)
 	if err != nil {
 		return nil, err
 	}
-	at := lastField(parent, path)
+	at := indexOfEffectiveField(parent, path)
 	if at < 0 || parent.Fields[at].Value.End == 0 {
 		return nil, &UnsafeEditError{name, t.fieldPath, "it has no single-line value"}
 	}
@@ -29,11 +29,11 @@ func EditsToSetField(name string, b []byte, doc int, path []string, value string
 
 // EditsToRenameField returns the edit that changes only the key of a JSON or YAML field. It fails if the new key already exists.
 func EditsToRenameField(name string, b []byte, doc int, path []string, key string) ([]Edit, error) {
-	t, parent, err := openTree(name, b, doc, path)
+	t, parent, err := newTreeEditor(name, b, doc, path)
 	if err != nil {
 		return nil, err
 	}
-	at := lastField(parent, path)
+	at := indexOfEffectiveField(parent, path)
 	if at < 0 {
 		return nil, nil
 	}
@@ -52,7 +52,7 @@ func EditsToRenameField(name string, b []byte, doc int, path []string, key strin
 	})
 }
 
-func lastField(parent *Node, path []string) int {
+func indexOfEffectiveField(parent *Node, path []string) int {
 	return slices.IndexFunc(parent.Fields, func(x Field) bool { return x.Key == path[len(path)-1] && !x.Duplicate })
 }
 
@@ -69,7 +69,7 @@ type treeEditor struct {
 	fieldPath string
 }
 
-func openTree(name string, b []byte, doc int, path []string) (*treeEditor, *Node, error) {
+func newTreeEditor(name string, b []byte, doc int, path []string) (*treeEditor, *Node, error) {
 	docs, err := ParseJSONOrYAML(name, b)
 	if err != nil {
 		return nil, nil, &UnsafeEditError{name, "the file", err.Error()}
@@ -103,9 +103,9 @@ func nodeAt(n *Node, path []string) *Node {
 	return n
 }
 
-// literals returns the possible spellings of the string s (unquoted, single-quoted, double-quoted). The one in the existing quote style
+// stringLiterals returns the possible spellings of the string s (unquoted, single-quoted, double-quoted). The one in the existing quote style
 // comes first.
-func (t *treeEditor) literals(s string, style byte) []string {
+func (t *treeEditor) stringLiterals(s string, style byte) []string {
 	needsEscapes := strings.ContainsFunc(s, func(r rune) bool { return !unicode.IsPrint(r) })
 	switch {
 	case t.json, style == '"', needsEscapes:
@@ -152,7 +152,7 @@ func (t *treeEditor) verifiedEdit(start, end int, text string, change func(*Node
 	}
 	change(nodeAt(docs[t.doc].Root, t.path))
 	want := docs
-	for _, literal := range t.literals(text, t.b[start]) {
+	for _, literal := range t.stringLiterals(text, t.b[start]) {
 		e := Edit{t.name, start + t.bom, max(start, end) + t.bom, literal}
 		out, err := ApplyEdits(t.original, []Edit{e})
 		if err != nil {

@@ -1,5 +1,6 @@
 package confdoc
 
-// JAASOptionPrefix marks a property that holds one option of the login module. Package conf passes the Secrets of a KafkaMirrorMaker2
-// resource to package security in this way, because their content, such as a certificate, need not fit into JAAS text.
+// JAASOptionPrefix starts the key of a property that holds one option of a JAAS login module. Package conf uses such
+// properties to pass the Kubernetes Secrets of a KafkaMirrorMaker2 resource to package security. The content of a
+// Secret, such as a certificate, may be impossible to write inside sasl.jaas.config.
 const JAASOptionPrefix = "sasl.jaas.option."

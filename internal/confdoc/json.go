@@ -49,6 +49,7 @@ func (r *jsonReader) nextTokenOffset() int {
 	return i
 }
 
+// fail converts an error of the JSON decoder into a *SyntaxError with a line and column.
 func (r *jsonReader) fail(err error) error {
 	e := &SyntaxError{File: r.name, Summary: "invalid JSON", Reason: err.Error(), Fix: "correct the syntax here"}
 	switch {
@@ -61,6 +62,7 @@ func (r *jsonReader) fail(err error) error {
 	return e
 }
 
+// value parses the JSON value whose first token is t, which starts at byte offset at.
 func (r *jsonReader) value(t json.Token, at, depth int) (*Node, error) {
 	n := &Node{Start: at, End: int(r.dec.InputOffset())}
 	n.Line, n.Column = r.ix.position(at)

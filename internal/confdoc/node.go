@@ -43,6 +43,7 @@ type Field struct {
 	Duplicate    bool // a later field has the same key and overrides this one
 }
 
+// Doc is one parsed document. A YAML or JSON file may contain several.
 type Doc struct {
 	File string
 	Root *Node
@@ -75,6 +76,7 @@ func (n *Node) Field(key string) *Field {
 	return nil
 }
 
+// AtPath returns the value reached by following the given map keys from n, or nil if a key is missing.
 func (n *Node) AtPath(path ...string) *Node {
 	for _, key := range path {
 		f := n.Field(key)
@@ -145,21 +147,21 @@ func (n *Node) markDuplicates() {
 func TopLevelObjects(docs []Doc) []*Node {
 	var out []*Node
 	for _, d := range docs {
-		out = append(out, objects(d.Root)...)
+		out = append(out, flattenObjects(d.Root)...)
 	}
 	return out
 }
 
-func objects(n *Node) []*Node {
+func flattenObjects(n *Node) []*Node {
 	switch {
 	case n.IsKind(ListNode):
 		var out []*Node
 		for _, item := range n.Items {
-			out = append(out, objects(item)...)
+			out = append(out, flattenObjects(item)...)
 		}
 		return out
 	case n.IsKind(MapNode) && strings.HasSuffix(n.AtPath("kind").ScalarText(), "List") && n.AtPath("items").IsKind(ListNode):
-		return objects(n.AtPath("items"))
+		return flattenObjects(n.AtPath("items"))
 	case n.IsKind(MapNode):
 		return []*Node{n}
 	}

@@ -89,11 +89,11 @@ func (p *Properties) WithEntry(key, value string) *Properties {
 	for i, e := range out.Entries {
 		out.last[e.Key] = i
 	}
-	out.index()
+	out.indexEffectiveEntries()
 	return out
 }
 
-func (p *Properties) index() {
+func (p *Properties) indexEffectiveEntries() {
 	for i, e := range p.Entries {
 		if p.last[e.Key] == i {
 			p.sorted = append(p.sorted, len(p.effective))
@@ -160,7 +160,7 @@ func ParseProperties(name string, b []byte) (*Properties, []PropertiesDiagnostic
 		p.last[e.Key] = len(p.Entries)
 		p.Entries = append(p.Entries, e)
 	}
-	p.index()
+	p.indexEffectiveEntries()
 	return p, diags
 }
 

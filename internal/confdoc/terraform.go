@@ -7,8 +7,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 )
 
-// TerraformExpression is the placeholder for a value that Terraform computes. It is also the key of a field that is added to a map inside
-// an expression, such as merge(local.common, {...}), since the result may have more fields.
+// TerraformExpression is the placeholder for a value that Terraform computes. A map inside an expression, such as
+// merge(local.common, {...}), also gets an extra field with this key, to show that the computed map may have more
+// fields.
 const TerraformExpression = "${expression}"
 
 const maxTerraformDepth = 100
@@ -84,6 +85,7 @@ func (p *terraformParser) entries(read func()) {
 	p.advance(1)
 }
 
+// fields parses the attributes and nested blocks of a block or map, and adds them to n.
 func (p *terraformParser) fields(n *Node) {
 	p.entries(func() {
 		line, column := p.lines.position(p.at)
@@ -106,7 +108,8 @@ func (p *terraformParser) fields(n *Node) {
 	n.markDuplicates()
 }
 
-// value parses an expression. Of a compound one it keeps only the largest map, which is where a connector's settings would be.
+// value parses an expression. If the expression has several operands, value returns only the largest map among them,
+// which is where a connector's settings would be.
 func (p *terraformParser) value() *Node {
 	first := p.operand()
 	if p.skip(""); p.isAt(",\n}])") {

@@ -58,12 +58,13 @@ func decode(dec *yaml.Decoder, into *yaml.Node) (err error) {
 }
 
 type yamlReader struct {
-	name      string
-	b         []byte
-	ix        lineIndex
-	nodes     int
-	last      struct{ line, column, offset int } // of the previous node, so that a long line is scanned once
-	expanding map[*yaml.Node]bool                // aliases being expanded, for cycle detection
+	name  string
+	b     []byte
+	ix    lineIndex
+	nodes int
+	// last is the position of the previous node. offsetOf continues from it, so that a long line is scanned only once.
+	last      struct{ line, column, offset int }
+	expanding map[*yaml.Node]bool // aliases being expanded, for cycle detection
 }
 
 // templatePlaceholder matches an unrendered Helm or Jinja placeholder at the start of a line or value.
@@ -87,6 +88,7 @@ var (
 	unknownAnchor = lazy.MustCompile(`unknown anchor '([^']*)'`)
 )
 
+// fail converts an error of the YAML library into a *SyntaxError, with a line and column if they can be found.
 func (r *yamlReader) fail(err error) error {
 	e := &SyntaxError{File: r.name, Summary: "invalid YAML", Reason: strings.TrimPrefix(err.Error(), "yaml: "),
 		Fix: "correct the syntax here"}
@@ -129,6 +131,7 @@ func (r *yamlReader) offsetOf(n *yaml.Node) int {
 	return at.offset
 }
 
+// node converts a node of the YAML library into a Node, expanding aliases.
 func (r *yamlReader) node(y *yaml.Node, depth int) (*Node, error) {
 	at := r.offsetOf(y)
 	n := &Node{Start: at, Comment: y.LineComment}
@@ -166,6 +169,7 @@ func (r *yamlReader) node(y *yaml.Node, depth int) (*Node, error) {
 	return n, nil
 }
 
+// scalar sets the kind, value and end offset of n from the YAML scalar y.
 func (r *yamlReader) scalar(n *Node, y *yaml.Node) {
 	n.Value = y.Value
 	switch y.ShortTag() {
@@ -193,6 +197,7 @@ func (r *yamlReader) scalarEnd(at int, y *yaml.Node) int {
 	return 0
 }
 
+// fields adds the entries of the YAML map y to n, including those that it inherits through a merge key (<<).
 func (r *yamlReader) fields(n *Node, y *yaml.Node, depth int) error {
 	var merged []Field
 	for i := 0; i+1 < len(y.Content); i += 2 {

@@ -87,8 +87,8 @@ type group struct {
 	protocol string
 }
 
-// idle is how long ago the simulated traffic stopped. MirrorMaker 2 has kept running since then.
-const idle = 10 * time.Minute
+// idleDuration is how long ago the simulated traffic stopped. MirrorMaker 2 has kept running since then.
+const idleDuration = 10 * time.Minute
 
 // newSimulation loads one point in time (phase) of a recorded MirrorMaker 2 run, keeping only the named groups. It shifts timestamps so
 // that the recording ended ten minutes ago. For releases up to 3.4.0, which re-emit checkpoints even when idle, it ends now instead.
@@ -106,7 +106,7 @@ func newSimulation(name, phase string, now time.Time, groups []string) (*simulat
 		return nil, fmt.Errorf("capture %s has no phase %s", name, phase)
 	}
 	w.phase = c.Phases[i]
-	quiet := idle.Milliseconds()
+	quiet := idleDuration.Milliseconds()
 	if w.version.Before(3, 4, 1) {
 		quiet = 0
 	}

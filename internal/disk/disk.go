@@ -49,7 +49,7 @@ func SyncDir(dir string) error {
 	}
 	defer d.Close()
 	// Some file systems cannot sync directories, which is not treated as an error.
-	if err := d.Sync(); err != nil && !errors.Is(err, os.ErrInvalid) && !notSupported(err) {
+	if err := d.Sync(); err != nil && !errors.Is(err, os.ErrInvalid) && !isNotSupported(err) {
 		return err
 	}
 	return nil

@@ -6,4 +6,4 @@ import "os"
 
 func Lock(*os.File) error { return nil }
 
-func notSupported(error) bool { return true }
+func isNotSupported(error) bool { return true }

@@ -11,12 +11,12 @@ import (
 // Lock takes an exclusive lock on f until it is closed. It fails if another process holds the lock.
 func Lock(f *os.File) error {
 	err := syscall.Flock(int(f.Fd()), syscall.LOCK_EX|syscall.LOCK_NB)
-	if notSupported(err) {
+	if isNotSupported(err) {
 		return nil // some network file systems have no locks; continuing unlocked is better than failing
 	}
 	return err
 }
 
-func notSupported(err error) bool {
+func isNotSupported(err error) bool {
 	return errors.Is(err, syscall.ENOSYS) || errors.Is(err, syscall.ENOTSUP) || errors.Is(err, syscall.EINVAL)
 }

@@ -13,4 +13,4 @@ func Lock(f *os.File) error {
 	return windows.LockFileEx(windows.Handle(f.Fd()), windows.LOCKFILE_EXCLUSIVE_LOCK|windows.LOCKFILE_FAIL_IMMEDIATELY, 0, 1, 0, behind)
 }
 
-func notSupported(error) bool { return true }
+func isNotSupported(error) bool { return true }

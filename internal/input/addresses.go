@@ -15,14 +15,14 @@ import (
 // listenerName matches an address prefix such as SASL_SSL://, which Kafka's clients ignore (Utils.getHost).
 var listenerName = lazy.MustCompile(`^[\w%.-]*://`)
 
-// errLoginInAddress does not quote the rejected address, which may contain a password.
-var errLoginInAddress = errors.New("the address contains a user or password (@), which Kafka does not accept there; " +
+// errCredentialsInAddress does not quote the rejected address, which may contain a password.
+var errCredentialsInAddress = errors.New("the address contains a user or password (@), which Kafka does not accept there; " +
 	"use HOST:PORT, and put the credentials in sasl.jaas.config")
 
 func ParseBootstrapServers(list string) (addrs []string, err error) {
 	switch {
 	case strings.Contains(list, "@"):
-		return nil, errLoginInAddress
+		return nil, errCredentialsInAddress
 	case strings.Contains(list, "#"):
 		return nil, errors.New("a # after a value is part of the value, also for MirrorMaker 2: put the comment on its own line")
 	case strings.ContainsAny(list, `"'`):
@@ -41,8 +41,8 @@ func ParseBootstrapServers(list string) (addrs []string, err error) {
 	return addrs, nil
 }
 
-// isAddressWithLogin reports whether a file argument is really an address with a password, which must never be printed.
-func isAddressWithLogin(word string) bool {
+// isAddressWithPassword reports whether a file argument is really an address with a password, which must never be printed.
+func isAddressWithPassword(word string) bool {
 	_, err := os.Stat(word)
 	return err != nil && finding.MaskURLPasswords(word) != word
 }

@@ -46,7 +46,7 @@ func (l *LoadedFiles) SelectedFlows() ([]*conf.Flow, *snapshot.UnresolvedFlow, e
 				Code:  int(codes.FlowNotFound),
 				Slug:  slugs.FlowNotEnabled,
 				Cause: "no flow is enabled in " + l.MainFileName,
-				Fix:   "Enable the flow: " + anyFlow(l.Deployment) + ".enabled = true",
+				Fix:   "Enable the flow: " + exampleFlowName(l.Deployment) + ".enabled = true",
 			}
 			if len(l.Strimzi) > 0 {
 				out.Mode, out.Fix = mm2.ModeStrimzi, "Add a mirror with a sourceConnector and a checkpointConnector to spec.mirrors."
@@ -100,7 +100,7 @@ func (l *LoadedFiles) SelectedFlows() ([]*conf.Flow, *snapshot.UnresolvedFlow, e
 	return out, nil, nil
 }
 
-func anyFlow(s *conf.Deployment) string {
+func exampleFlowName(s *conf.Deployment) string {
 	if len(s.Flows) > 0 {
 		return s.Flows[0].Name()
 	}

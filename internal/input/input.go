@@ -44,7 +44,7 @@ type LoadedFiles struct {
 	MainFileName string                    // name of the configuration or snapshot file, for error messages
 	Connectors   []collect.MirrorConnector // from connector JSON or Terraform
 	Strimzi      []*conf.Deployment        // from KafkaMirrorMaker2 resources; merged into Deployment after loading
-	Resources    []*kube.Resource          // those of Strimzi that were given as kmm2/NAME
+	Resources    []*kube.Resource          // the KafkaMirrorMaker2 resources that were given as kmm2/NAME
 	MM2Version   string
 	Version      mm2.Version // the parsed form of MM2Version; zero unless that names one Apache Kafka release or minor version
 	Flows        []string    // --flow, as a->b
@@ -81,7 +81,7 @@ func (o *Options) load(resources []*kube.Resource) (*LoadedFiles, error) {
 		return nil, err
 	}
 	l.MM2Version = strings.TrimSpace(o.MM2Version)
-	if slices.ContainsFunc(o.Files, isAddressWithLogin) {
+	if slices.ContainsFunc(o.Files, isAddressWithPassword) {
 		return nil, problem.Usagef("expected a file, but got an address with a password; specify a Connect worker with --connect-url, " +
 			"or a cluster with --source or --target HOST:PORT and its credentials with --source-config or --target-config")
 	}
@@ -166,7 +166,7 @@ func (l *LoadedFiles) addFile(arg string, stdin io.Reader) error {
 		if err != nil {
 			return problem.Wrap(problem.Usage, err)
 		}
-		l.Pasted = append(l.Pasted, logFile(log))
+		l.Pasted = append(l.Pasted, labeledFileFromLog(log))
 		return nil
 	}
 	size := limit.Configuration
@@ -186,7 +186,8 @@ func (l *LoadedFiles) addFile(arg string, stdin io.Reader) error {
 	return l.addText(tag, name, b)
 }
 
-// ReadError returns the usage error for a failed read, with advice unless an exceeded limit has its own.
+// ReadError returns the usage error for a failed read. It appends advice, unless err reports an exceeded size limit and
+// already includes advice.
 func ReadError(err error, advice string) error {
 	if tooLarge, is := errors.AsType[*limit.Error](err); is && tooLarge.Limit.Advice != "" {
 		return problem.Wrap(problem.Usage, err)

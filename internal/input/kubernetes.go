@@ -15,7 +15,9 @@ import (
 // KubernetesOptions says where kmm2/NAME arguments are looked up.
 type KubernetesOptions struct {
 	kube.Client
-	SourceContext string // the context in which the source's brokers run; default: that of the resource
+	// SourceContext is the kubectl context of the source cluster's brokers. It defaults to the context of the
+	// KafkaMirrorMaker2 resource.
+	SourceContext string
 }
 
 // ReadResources reads the KafkaMirrorMaker2 resources that args name as kmm2/NAME.
@@ -86,7 +88,8 @@ func (l *LoadedFiles) SecretNames(aliases []string) (names []string) {
 	return slices.Compact(names)
 }
 
-// assignSourceContext finds the one cluster that --source-context is meant for.
+// assignSourceContext records which Kafka cluster --source-context applies to. It fails if the selected flows have
+// different source clusters.
 func (l *LoadedFiles) assignSourceContext(context string) error {
 	if context == "" {
 		return nil
@@ -101,7 +104,8 @@ func (l *LoadedFiles) assignSourceContext(context string) error {
 	return err
 }
 
-// BrokerClient returns the kubectl client in whose context and namespace the addresses of a cluster's brokers are meant.
+// BrokerClient returns the kubectl client whose context and namespace are used to resolve the broker addresses of the
+// Kafka cluster with the given alias.
 func (l *LoadedFiles) BrokerClient(alias string) kube.Client {
 	c := l.Resources[0].Client
 	if l.sourceContext != "" && alias == l.sourceAlias {
@@ -118,7 +122,7 @@ func (l *LoadedFiles) KubernetesRoles(flows []*conf.Flow) []kube.Role {
 	}
 	var brokers []kube.Client
 	for _, cluster := range l.Deployment.Clusters {
-		addrs, _ := ParseBootstrapServers(cluster.Bootstrap.Value) // check reports an invalid address
+		addrs, _ := ParseBootstrapServers(cluster.Bootstrap.Value) // `mm2doctor check` reports an invalid address
 		if len(addrs) == 0 || !slices.Contains(aliases, cluster.Alias) {
 			continue
 		}

@@ -16,19 +16,21 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/paste"
 )
 
-// KubernetesEvidence is what Kubernetes shows of the workers at one time.
+// KubernetesEvidence holds the resource status, pod state and logs of MirrorMaker 2's workers, as read from Kubernetes
+// at one time.
 type KubernetesEvidence struct {
 	Files []assemble.LabeledFile    // the status of each resource and the logs of its pods
 	pods  map[string][]snapshot.Pod // by the resource's name
 }
 
-// ReadKubernetesEvidence turns what cannot be read into a note, so that a missing permission costs only those facts.
+// ReadKubernetesEvidence reads the status, pods and pod logs of each resource. A failed read becomes a note instead of
+// an error, so that a missing permission does not prevent the rest of the diagnosis.
 func ReadKubernetesEvidence(ctx context.Context, resources []*kube.Resource) KubernetesEvidence {
 	e := KubernetesEvidence{pods: map[string][]snapshot.Pod{}}
 	for _, r := range resources {
 		var status assemble.LabeledFile
 		var reading sync.WaitGroup
-		reading.Go(func() { status = readStatus(ctx, r) })
+		reading.Go(func() { status = readResourceStatus(ctx, r) })
 		pods, err := r.Pods(ctx)
 		podLogs := readLogs(ctx, r, pods)
 		reading.Wait()
@@ -46,20 +48,21 @@ func ReadKubernetesEvidence(ctx context.Context, resources []*kube.Resource) Kub
 	return e
 }
 
-// AddPods records the pods in the flows of their resources.
+// AddPods adds to each flow the pods of the KafkaMirrorMaker2 resource that runs it.
 func (e KubernetesEvidence) AddPods(flows []snapshot.Flow) {
 	for i, f := range flows {
 		if f.Resource != nil && f.Resource.Live != nil {
-			resource, live := *f.Resource, *f.Resource.Live // earlier snapshots share the originals
+			// copied, because earlier snapshots point to the same values
+			resource, live := *f.Resource, *f.Resource.Live
 			live.Pods, resource.Live, flows[i].Resource = e.pods[resource.Name], &live, &resource
 		}
 	}
 }
 
-func readStatus(ctx context.Context, r *kube.Resource) assemble.LabeledFile {
+func readResourceStatus(ctx context.Context, r *kube.Resource) assemble.LabeledFile {
 	now, err := r.Client.Resource(ctx, r.Reference)
 	if err != nil {
-		return noteFile(r.Reference, "status not checked: "+err.Error())
+		return fileWithOnlyNote(r.Reference, "status not checked: "+err.Error())
 	}
 	file := workerStatusFile(r.Reference, now.YAML)
 	file.IsLive = true
@@ -98,14 +101,14 @@ func readLog(ctx context.Context, r *kube.Resource, l kube.Log) assemble.Labeled
 	unusable, isUnusable := errors.AsType[*logs.Error](err)
 	switch {
 	case !isUnusable:
-		return logFile(summary)
+		return labeledFileFromLog(summary)
 	case unusable.Err != nil:
-		return noteFile(l.String(), "not checked: "+unusable.Err.Error())
+		return fileWithOnlyNote(l.String(), "not checked: "+unusable.Err.Error())
 	}
-	return noteFile(l.String(), "not used: "+unusable.Why)
+	return fileWithOnlyNote(l.String(), "not used: "+unusable.Why)
 }
 
-func noteFile(name, note string) assemble.LabeledFile {
+func fileWithOnlyNote(name, note string) assemble.LabeledFile {
 	file := &paste.ParsedFile{InputFile: snapshot.InputFile{File: name}}
 	file.AddNote(0, note)
 	return assemble.LabeledFile{ParsedFile: file}

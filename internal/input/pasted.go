@@ -28,7 +28,7 @@ func SplitClusterPrefix(arg string) (tag, name string) {
 	return m[1], m[2]
 }
 
-func logFile(log *logs.FileSummary) assemble.LabeledFile {
+func labeledFileFromLog(log *logs.FileSummary) assemble.LabeledFile {
 	t := &paste.ParsedFile{InputFile: snapshot.InputFile{File: log.File, UsedLines: log.UsedLines, IgnoredLines: log.Lines - log.UsedLines}, Log: log}
 	if log.Dropped > 0 {
 		t.AddNote(1, fmt.Sprintf("too many distinct messages; %d lines with further messages were only counted", log.Dropped))

@@ -57,7 +57,7 @@ func Parse(s string) ([]LoginModule, error) {
 		case m.flag != "REQUIRED" && m.flag != "REQUISITE" && m.flag != "SUFFICIENT" && m.flag != "OPTIONAL":
 			return nil, errors.New("the control flag after the login module must be required, requisite, sufficient or optional")
 		}
-		if err := t.options(m.Options); err != nil {
+		if err := t.parseOptions(m.Options); err != nil {
 			return nil, err
 		}
 		out = append(out, m)
@@ -67,7 +67,7 @@ func Parse(s string) ([]LoginModule, error) {
 // ErrSyntaxBeforeFirstOption marks a syntax error before the first option, often caused by a missing line continuation backslash.
 var ErrSyntaxBeforeFirstOption = errors.New("the control flag")
 
-func (t *tokenizer) options(into map[string]string) error {
+func (t *tokenizer) parseOptions(into map[string]string) error {
 	behind := ErrSyntaxBeforeFirstOption
 	for {
 		key := t.next()
@@ -120,23 +120,23 @@ var (
 )
 
 func (t *tokenizer) next() token {
-	t.take(jaasSpace)
-	if m := t.take(jaasQuoted); m != nil {
+	t.consumeMatch(jaasSpace)
+	if m := t.consumeMatch(jaasQuoted); m != nil {
 		return token{quoted, jaasEscape.ReplaceAllStringFunc(m[1]+m[2], unescape)}
 	}
-	if m := t.take(jaasNumber); m != nil {
+	if m := t.consumeMatch(jaasNumber); m != nil {
 		return token{number, m[0]}
 	}
-	if m := t.take(jaasWord); m != nil {
+	if m := t.consumeMatch(jaasWord); m != nil {
 		return token{word, m[0]}
 	}
-	if m := t.take(jaasMark); m != nil {
+	if m := t.consumeMatch(jaasMark); m != nil {
 		return token{mark, m[0]}
 	}
 	return token{}
 }
 
-func (t *tokenizer) take(form *regexp.Regexp) []string {
+func (t *tokenizer) consumeMatch(form *regexp.Regexp) []string {
 	m := form.FindStringSubmatch(t.s)
 	if m != nil {
 		t.s = t.s[len(m[0]):]

@@ -31,7 +31,7 @@ func (p *parser) class(consume bool) charSet {
 				p.pos--
 				break
 			}
-			right, hasRight := p.operand()
+			right, hasRight := p.intersectionOperand()
 			if hasBits {
 				add(bits)
 				bits, hasBits = nil, false
@@ -66,7 +66,7 @@ func (p *parser) class(consume bool) charSet {
 				return prev
 			}
 		}
-		s, plain := p.member()
+		s, plain := p.classMember()
 		if plain {
 			bits, hasBits = bits.union(s), true
 		} else {
@@ -76,8 +76,8 @@ func (p *parser) class(consume bool) charSet {
 	}
 }
 
-// operand parses the right operand of &&, up to the next && or the end of the class.
-func (p *parser) operand() (right charSet, has bool) {
+// intersectionOperand parses the right operand of &&, up to the next && or the end of the class.
+func (p *parser) intersectionOperand() (right charSet, has bool) {
 	for c := p.next(); c != ']' && c != '&'; c = p.peek() {
 		if c == '[' {
 			right = right.union(p.class(true))
@@ -90,9 +90,9 @@ func (p *parser) operand() (right charSet, has bool) {
 	return right, has
 }
 
-// member parses one character, range or predefined class inside [...]. plain is true for a single character below U+0100, which Java
+// classMember parses one character, range or predefined class inside [...]. plain is true for a single character below U+0100, which Java
 // collects separately from ranges and classes.
-func (p *parser) member() (s charSet, plain bool) {
+func (p *parser) classMember() (s charSet, plain bool) {
 	var first rune
 	if c := p.peek(); c == '\\' {
 		if c = p.text[p.pos+1]; c == 'p' || c == 'P' {
@@ -124,8 +124,8 @@ func (p *parser) member() (s charSet, plain bool) {
 			if last < first {
 				p.fail("Illegal character range")
 			}
-			return p.fold(charSet{{first, last}}), false
+			return p.applyCaseFolding(charSet{{first, last}}), false
 		}
 	}
-	return p.fold(singleChar(first)), first < 256
+	return p.applyCaseFolding(singleChar(first)), first < 256
 }

@@ -40,12 +40,12 @@ func emit(n node, d dialect) string {
 	case backReference:
 		return fmt.Sprintf(`(?:\%d)`, n.index)
 	case repetition:
-		return emitRep(n, body)
+		return emitRepetition(n, body)
 	}
 	return body
 }
 
-func emitRep(n repetition, body string) string {
+func emitRepetition(n repetition, body string) string {
 	out := fmt.Sprintf("(?:%s){%d,%d}", body, n.min, n.max)
 	if n.max == unbounded {
 		out = fmt.Sprintf("(?:%s){%d,}", body, n.min)

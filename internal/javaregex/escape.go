@@ -17,7 +17,7 @@ var predefined = map[rune]charSet{
 
 var controls = map[rune]rune{'a': '\a', 'e': 0x1b, 'f': '\f', 'n': '\n', 'r': '\r', 't': '\t'}
 
-func classOf(c rune) charSet {
+func predefinedClass(c rune) charSet {
 	if s := predefined[c-'A'+'a']; s != nil {
 		return s.negate()
 	}
@@ -77,10 +77,10 @@ func (p *parser) backReference(n int) node {
 		n = n*10 + int(c-'0')
 		p.next()
 	}
-	return p.reference(n)
+	return p.checkedBackReference(n)
 }
 
-func (p *parser) reference(n int) node {
+func (p *parser) checkedBackReference(n int) node {
 	if n > p.groups || p.flags&flagI != 0 {
 		p.markUnsupported("a back reference to a later group or under (?i)")
 	}
@@ -96,7 +96,7 @@ func (p *parser) namedReference() node {
 	if !ok {
 		p.fail("named capturing group <%s> does not exist", name)
 	}
-	return p.reference(n)
+	return p.checkedBackReference(n)
 }
 
 // escape parses an escape sequence and returns a character or a predefined class. isRange means that the escape is part of a range, where
@@ -107,7 +107,7 @@ func (p *parser) escape(isRange bool) (rune, charSet) {
 	if c == 'v' && isRange {
 		return '\v', nil
 	}
-	if s := classOf(c); s != nil {
+	if s := predefinedClass(c); s != nil {
 		return 0, s
 	}
 	if r, ok := controls[c]; ok {
@@ -138,44 +138,44 @@ func (p *parser) escape(isRange bool) (rune, charSet) {
 	return c, nil
 }
 
-func octalDigit(c rune) bool { return c >= '0' && c <= '7' }
+func isOctalDigit(c rune) bool { return c >= '0' && c <= '7' }
 
 func (p *parser) octal() rune {
 	n := p.read()
-	if !octalDigit(n) {
+	if !isOctalDigit(n) {
 		p.fail("Illegal octal escape sequence")
 	}
 	v := n - '0'
-	if !octalDigit(p.peek()) {
+	if !isOctalDigit(p.peek()) {
 		return v
 	}
 	v = v*8 + p.read() - '0'
-	if n <= '3' && octalDigit(p.peek()) {
+	if n <= '3' && isOctalDigit(p.peek()) {
 		v = v*8 + p.read() - '0'
 	}
 	return v
 }
 
-func hexDigit(c rune) int { return strings.IndexRune("0123456789abcdef", unicode.ToLower(c)) }
+func hexDigitValue(c rune) int { return strings.IndexRune("0123456789abcdef", unicode.ToLower(c)) }
 
 func (p *parser) hexadecimal() rune {
 	n := p.read()
-	if hexDigit(n) >= 0 {
+	if hexDigitValue(n) >= 0 {
 		m := p.read()
-		if hexDigit(m) >= 0 {
-			return rune(hexDigit(n)*16 + hexDigit(m))
+		if hexDigitValue(m) >= 0 {
+			return rune(hexDigitValue(n)*16 + hexDigitValue(m))
 		}
-	} else if n == '{' && hexDigit(p.peek()) >= 0 {
+	} else if n == '{' && hexDigitValue(p.peek()) >= 0 {
 		v := 0
-		for n = p.read(); hexDigit(n) >= 0; n = p.read() {
-			if v = v<<4 + hexDigit(n); v > 0x10FFFF {
+		for n = p.read(); hexDigitValue(n) >= 0; n = p.read() {
+			if v = v<<4 + hexDigitValue(n); v > 0x10FFFF {
 				p.fail("Hexadecimal codepoint is too big")
 			}
 		}
 		if n != '}' {
 			p.fail("Unclosed hexadecimal escape sequence")
 		}
-		return p.scalar(rune(v))
+		return p.checkNotSurrogate(rune(v))
 	}
 	p.fail("Illegal hexadecimal escape sequence")
 	return 0
@@ -191,13 +191,13 @@ func (p *parser) unicode() rune {
 		}
 		p.pos = at
 	}
-	return p.scalar(v)
+	return p.checkNotSurrogate(v)
 }
 
 func (p *parser) utf16Unit() rune {
 	v := 0
 	for range 4 {
-		d := hexDigit(p.read())
+		d := hexDigitValue(p.read())
 		if d < 0 {
 			p.fail("Illegal Unicode escape sequence")
 		}
@@ -206,17 +206,17 @@ func (p *parser) utf16Unit() rune {
 	return rune(v)
 }
 
-// scalar marks the pattern as unsupported if r is an unpaired surrogate, which Go strings cannot contain.
-func (p *parser) scalar(r rune) rune {
+// checkNotSurrogate marks the pattern as unsupported if r is an unpaired surrogate, which Go strings cannot contain.
+func (p *parser) checkNotSurrogate(r rune) rune {
 	if r >= 0xD800 && r < 0xE000 {
 		p.markUnsupported("half of a surrogate pair")
 	}
 	return r
 }
 
-// unquote rewrites \Q...\E as escapes, as Java does before parsing: letters are kept (so (?i) applies), a leading digit becomes \x3n, and
+// expandQuotedSections rewrites \Q...\E as escapes, as Java does before parsing: letters are kept (so (?i) applies), a leading digit becomes \x3n, and
 // ASCII punctuation gets a backslash.
-func unquote(t []rune) []rune {
+func expandQuotedSections(t []rune) []rune {
 	at := func(i int) rune {
 		if i < len(t) {
 			return t[i]

@@ -5,7 +5,7 @@ func (p *parser) group() node {
 	save := p.flags
 	var n node
 	if p.next() != '?' {
-		n = p.capture()
+		n = p.capturingGroup()
 	} else {
 		p.pos++
 		switch c := p.read(); c {
@@ -39,7 +39,7 @@ func (p *parser) group() node {
 	return p.quantifier(n)
 }
 
-func (p *parser) capture() node {
+func (p *parser) capturingGroup() node {
 	p.groups++
 	g := group{index: p.groups}
 	g.body = p.expr()
@@ -54,7 +54,7 @@ func (p *parser) lookbehindOrNamedGroup() node {
 			p.fail("Named capturing group <%s> is already defined", name)
 		}
 		p.names[name] = p.groups + 1
-		return p.capture()
+		return p.capturingGroup()
 	}
 	l := lookaround{body: p.expr(), kind: "<" + string(c)}
 	if anyNode(l.body, isUncertainInLookbehind) {

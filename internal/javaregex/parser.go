@@ -40,7 +40,7 @@ const maxDepth = 250
 
 func newParser(pattern string) *parser {
 	t := []rune(pattern)
-	t = unquote(t)
+	t = expandQuotedSections(t)
 	return &parser{pattern: pattern, length: len(t), text: append(t, 0, 0, 0), names: map[string]int{}}
 }
 
@@ -133,7 +133,7 @@ func (p *parser) sequence() node {
 			n = anchor{atEnd}
 		case '.':
 			p.next()
-			n = set{p.dot()}
+			n = set{p.dotCharSet()}
 		case '|', ')':
 			return out
 		case '?', '*', '+':
@@ -151,7 +151,7 @@ func (p *parser) sequence() node {
 	}
 }
 
-func (p *parser) dot() charSet {
+func (p *parser) dotCharSet() charSet {
 	switch {
 	case p.flags&flagS != 0:
 		return charSet{}.negate()
@@ -162,11 +162,11 @@ func (p *parser) dot() charSet {
 }
 
 func (p *parser) literal(r rune) node {
-	return set{p.fold(singleChar(r))}
+	return set{p.applyCaseFolding(singleChar(r))}
 }
 
-// fold applies (?i) to a set of literal characters.
-func (p *parser) fold(s charSet) charSet {
+// applyCaseFolding applies (?i) to a set of literal characters.
+func (p *parser) applyCaseFolding(s charSet) charSet {
 	if p.flags&flagI == 0 {
 		return s
 	}
@@ -188,15 +188,15 @@ func (p *parser) quantifier(body node) node {
 	case '+':
 		r.min = 1
 	case '{':
-		return p.counted(body)
+		return p.countedQuantifier(body)
 	default:
 		return body
 	}
 	p.next()
-	return p.mode(r)
+	return p.quantifierMode(r)
 }
 
-func (p *parser) counted(body node) node {
+func (p *parser) countedQuantifier(body node) node {
 	if c := p.text[p.pos+1]; c < '0' || c > '9' {
 		p.pos += 2
 		p.fail("Illegal repetition")
@@ -222,7 +222,7 @@ func (p *parser) counted(body node) node {
 	if r.max != unbounded && r.max < r.min {
 		p.fail("Illegal repetition range")
 	}
-	return p.mode(r)
+	return p.quantifierMode(r)
 }
 
 // number parses a decimal number that starts with c. It also consumes the character after the number.
@@ -236,7 +236,7 @@ func (p *parser) number(c rune) int {
 	return n
 }
 
-func (p *parser) mode(r repetition) node {
+func (p *parser) quantifierMode(r repetition) node {
 	switch p.peek() {
 	case '?':
 		p.next()

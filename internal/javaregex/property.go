@@ -58,14 +58,14 @@ func (p *parser) property(complement bool) charSet {
 		}
 		name = string(p.text[start:end])
 	}
-	s := p.named(name)
+	s := p.namedProperty(name)
 	if complement {
 		return s.negate()
 	}
 	return s
 }
 
-func (p *parser) named(name string) charSet {
+func (p *parser) namedProperty(name string) charSet {
 	if s, ok := asciiProperties[name]; ok {
 		if p.flags&flagI != 0 && (name == "Lower" || name == "Upper") {
 			p.markUnsupported(`\p{` + name + `} under (?i)`) // differs between Java versions
@@ -87,7 +87,7 @@ func (p *parser) named(name string) charSet {
 			p.markUnsupported(`\p{` + name + `} under (?i)`)
 		}
 		if t := unicode.Categories[short]; t != nil {
-			return tableRanges(t)
+			return asciiCharsOf(t)
 		}
 		return nil // \p{Cn} (unassigned) matches no ASCII character
 	}
@@ -97,7 +97,7 @@ func (p *parser) named(name string) charSet {
 			p.markUnsupported(`\p{` + name + `}`)
 			return singleChar(0)
 		}
-		return tableRanges(t)
+		return asciiCharsOf(t)
 	}
 	if is || strings.HasPrefix(name, "In") {
 		p.markUnsupported(`\p{` + name + `}`) // a Unicode script, binary property or block; this package has no tables for those

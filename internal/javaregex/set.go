@@ -73,8 +73,8 @@ func (s charSet) foldASCII() charSet {
 	return out.normalize()
 }
 
-// tableRanges returns the ASCII characters of a Unicode table. Beyond ASCII, Java's tables differ from Go's.
-func tableRanges(t *unicode.RangeTable) charSet {
+// asciiCharsOf returns the ASCII characters of a Unicode table. Beyond ASCII, Java's tables differ from Go's.
+func asciiCharsOf(t *unicode.RangeTable) charSet {
 	var out charSet
 	for c := range rune(unicode.MaxASCII + 1) {
 		if unicode.Is(t, c) {

@@ -86,16 +86,16 @@ const (
 
 // hasBoundedBacktracking reports whether the pattern is safe from catastrophic backtracking on any input.
 func (p *parser) hasBoundedBacktracking(n node) bool {
-	w, ok := cost(n)
+	w, ok := backtrackingCost(n)
 	return ok && w.degree <= maxDegree && w.choices <= maxChoices
 }
 
-func cost(n node) (complexity, bool) {
+func backtrackingCost(n node) (complexity, bool) {
 	total := complexity{choices: 1, fixed: true}
 	switch n := n.(type) {
 	case seq:
 		for _, c := range n {
-			w, ok := cost(c)
+			w, ok := backtrackingCost(c)
 			if !ok {
 				return w, false
 			}
@@ -106,7 +106,7 @@ func cost(n node) (complexity, bool) {
 	case alt:
 		total = complexity{}
 		for _, c := range n {
-			w, ok := cost(c)
+			w, ok := backtrackingCost(c)
 			if !ok {
 				return w, false
 			}
@@ -114,13 +114,13 @@ func cost(n node) (complexity, bool) {
 			total.choices = min(total.choices+w.choices, maxChoices+1)
 		}
 	case group:
-		return cost(n.body)
+		return backtrackingCost(n.body)
 	case lookaround:
 		return atomicCost(n.body)
 	case atomic:
 		return atomicCost(n.body)
 	case repetition:
-		w, ok := cost(n.body)
+		w, ok := backtrackingCost(n.body)
 		if !ok {
 			return w, false
 		}
@@ -144,7 +144,7 @@ func cost(n node) (complexity, bool) {
 // atomicCost returns the cost of a lookaround or atomic group. The engine never backtracks into one, so its cost does not multiply with the
 // rest of the pattern.
 func atomicCost(body node) (complexity, bool) {
-	w, ok := cost(body)
+	w, ok := backtrackingCost(body)
 	if !ok || w.degree > maxDegree || w.choices > maxChoices {
 		return w, false
 	}

@@ -13,7 +13,8 @@ import (
 // Dialer connects to the brokers of one Kafka cluster: through kubectl port-forward if their names belong to Kubernetes, else directly.
 // Callers keep using the brokers' own names, so TLS verifies those. It is safe for concurrent use.
 type Dialer struct {
-	// OnDirect, if not nil, is told of an address that kubectl could not forward to, but that was reached without it.
+	// OnDirect, if not nil, is called with each address that kubectl could not forward to, but that was reached by a
+	// direct connection.
 	OnDirect func(addr string)
 
 	client Client
@@ -24,7 +25,7 @@ type Dialer struct {
 
 	mu       sync.Mutex
 	forwards map[string]*forward // by broker address
-	isDirect map[string]bool     // addresses that kubectl may not forward to, but that were reached without it
+	isDirect map[string]bool     // addresses for which forwarding failed and a direct connection worked
 
 	needsPod atomic.Bool
 }
@@ -36,7 +37,8 @@ func NewDialer(c Client) *Dialer {
 	return d
 }
 
-// NeedsPod reports whether a broker was out of reach in a way that may not apply to a pod.
+// NeedsPod reports whether a broker could be reached neither directly nor through kubectl. Running mm2doctor in a pod
+// may then help.
 func (d *Dialer) NeedsPod() bool { return d.needsPod.Load() }
 
 // Close ends all port forwards, and waits for their processes.
@@ -63,14 +65,14 @@ func (d *Dialer) Dial(ctx context.Context, network, addr string) (net.Conn, erro
 	case isDirect, d.client.Context == "": // without a context, mm2doctor runs in a pod of that cluster
 		return d.direct(ctx, network, addr)
 	case isCertain, wasForwarded:
-		return d.forwardElseDirect(ctx, addr, to, port)
+		return d.dialThroughForwardOrDirect(ctx, addr, to, port)
 	}
 	conn, err := d.direct(ctx, network, addr)
-	if err == nil || !isOutOfReach(err) {
+	if err == nil || !isUnreachable(err) {
 		return conn, err
 	}
 	if _, isUnknownName := errors.AsType[*net.DNSError](err); isUnknownName && to != (Destination{}) {
-		if conn, err := d.forwarded(ctx, addr, to, port); err == nil {
+		if conn, err := d.dialThroughForward(ctx, addr, to, port); err == nil {
 			return conn, nil
 		}
 	}
@@ -80,20 +82,20 @@ func (d *Dialer) Dial(ctx context.Context, network, addr string) (net.Conn, erro
 			"name its internal listener: --source SERVICE.NAMESPACE.svc:PORT --source-context CONTEXT"})
 }
 
-// directAttempt limits the wait for a name that most likely does not resolve outside Kubernetes.
-const directAttempt = time.Second
+// directDialTimeout limits the wait for a name that most likely does not resolve outside Kubernetes.
+const directDialTimeout = time.Second
 
-func (d *Dialer) forwardElseDirect(ctx context.Context, addr string, to Destination, port string) (net.Conn, error) {
-	conn, err := d.forwarded(ctx, addr, to, port)
+func (d *Dialer) dialThroughForwardOrDirect(ctx context.Context, addr string, to Destination, port string) (net.Conn, error) {
+	conn, err := d.dialThroughForward(ctx, addr, to, port)
 	if err == nil {
 		return conn, nil
 	}
-	// A pod resolves a name without dots outside the cluster if there is no such Service.
+	// If no Service has this name and the name has no dots, a pod would look it up outside the Kubernetes cluster.
 	isOutside := reasonOf(err) == NotFound && addr == net.JoinHostPort(to.Name, port)
 	if reasonOf(err) != Forbidden && !isOutside {
 		return nil, dialError(err)
 	}
-	ctx, cancel := context.WithTimeout(ctx, directAttempt)
+	ctx, cancel := context.WithTimeout(ctx, directDialTimeout)
 	defer cancel()
 	if conn, directErr := d.direct(ctx, "tcp", addr); directErr == nil {
 		d.mu.Lock()
@@ -107,17 +109,17 @@ func (d *Dialer) forwardElseDirect(ctx context.Context, addr string, to Destinat
 	return nil, dialError(err)
 }
 
-func (d *Dialer) forwarded(ctx context.Context, addr string, to Destination, port string) (net.Conn, error) {
-	conn, err := d.forwardTo(addr, to, port).dial(ctx)
+func (d *Dialer) dialThroughForward(ctx context.Context, addr string, to Destination, port string) (net.Conn, error) {
+	conn, err := d.ensureForward(addr, to, port).dial(ctx)
 	if errors.Is(err, errForwardEnded) {
-		return d.forwardTo(addr, to, port).dial(ctx)
+		return d.ensureForward(addr, to, port).dial(ctx)
 	}
 	return conn, err
 }
 
-// forwardTo returns the forward for addr, and starts one if there is none or it has ended: kubectl exits when a pod restarts, and even when
+// ensureForward returns the forward for addr, and starts one if there is none or it has ended: kubectl exits when a pod restarts, and even when
 // one connection is reset.
-func (d *Dialer) forwardTo(addr string, to Destination, port string) *forward {
+func (d *Dialer) ensureForward(addr string, to Destination, port string) *forward {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if f := d.forwards[addr]; f == nil || f.needsRestart() {
@@ -126,12 +128,14 @@ func (d *Dialer) forwardTo(addr string, to Destination, port string) *forward {
 	return d.forwards[addr]
 }
 
-// isOutOfReach reports whether a host is unknown or silent. A refused connection shows that it is within reach.
-func isOutOfReach(err error) bool {
+// isUnreachable reports whether err means an unknown host name, a timeout or a missing route. A refused connection does
+// not count, because it shows that the host was reached.
+func isUnreachable(err error) bool {
 	_, isUnknownName := errors.AsType[*net.DNSError](err)
 	timeout, isNetError := errors.AsType[net.Error](err)
 	return isUnknownName || isNetError && timeout.Timeout() || errors.Is(err, syscall.EHOSTUNREACH) || errors.Is(err, syscall.ENETUNREACH)
 }
 
-// dialError marks err as a failure to connect, which callers retry and do not take for a failed authentication.
+// dialError wraps err as a connection failure, so that callers retry it and do not mistake it for an authentication
+// failure.
 func dialError(err error) error { return &net.OpError{Op: "dial", Net: "tcp", Err: err} }

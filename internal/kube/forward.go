@@ -49,17 +49,17 @@ func (c Client) startForward(ctx context.Context, to Destination, port string) *
 		defer close(f.ended)
 		defer stop()
 		defer written.Close()
-		var stderr lastBytes
+		var stderr tailBuffer
 		cmd := c.command(ctx, &stderr, "port-forward", "--address=127.0.0.1", object, ":"+port)
 		cmd.Stdout = written
 		err := cmd.Run()
 		switch {
 		case err == nil:
-			f.err = c.explain(action, errors.New("it ended"), stderr.errorLine())
+			f.err = c.classifyFailure(action, errors.New("it ended"), stderr.errorLine())
 		case ctx.Err() != nil:
 			f.err = c.timeoutError(action, stderr.errorLine())
 		default:
-			failure := c.explain(action, err, stderr.errorLine())
+			failure := c.classifyFailure(action, err, stderr.errorLine())
 			if f.err = failure; failure.Reason == Failed {
 				failure.Fix = "check that the brokers' pods are running: " + c.CommandLine("get", "pods")
 			}
@@ -78,7 +78,8 @@ func isClosed(c chan struct{}) bool {
 	}
 }
 
-// restartPause keeps the retries of many requests from starting a kubectl each while a forward cannot be set up.
+// restartPause is the minimum wait before a port forward that failed to start is tried again. Without it, every retried
+// Kafka request would start another kubectl process.
 const restartPause = time.Second
 
 func (f *forward) needsRestart() bool {
@@ -114,15 +115,17 @@ func (f *forward) dial(ctx context.Context) (net.Conn, error) {
 	return nil, errForwardEnded
 }
 
-// forwardedConn ends a forward that hangs. kubectl exits when its tunnel is closed, but keeps accepting connections if the tunnel's
-// packets are merely lost, as after a change of network.
+// forwardedConn is a connection through kubectl port-forward that stops kubectl if its tunnel hangs. kubectl exits when
+// its tunnel is closed, but keeps accepting connections if the tunnel's packets are merely lost, as after a change of
+// network.
 type forwardedConn struct {
 	net.Conn
 	forward      *forward
 	waitingSince atomic.Int64 // the first write since the last read, in Unix nanoseconds; 0 if there is none
 }
 
-// minSilence tells a request that timed out from one that was cancelled at once.
+// minSilence is how long a request must go unanswered before the port forward is considered hung. It distinguishes a
+// request that timed out from one that was cancelled at once.
 const minSilence = time.Second
 
 func (c *forwardedConn) Read(p []byte) (int, error) {
@@ -139,7 +142,8 @@ func (c *forwardedConn) Write(p []byte) (int, error) {
 	return c.Conn.Write(p)
 }
 
-// Close ends the forward if none of its connections has received anything since this one's unanswered request.
+// Close closes the connection. It also stops kubectl if this connection has an unanswered request, and no connection
+// through the same port forward has received data since that request was sent.
 func (c *forwardedConn) Close() error {
 	sent := c.waitingSince.Load()
 	if sent > c.forward.lastRead.Load() && time.Since(time.Unix(0, sent)) > minSilence {

@@ -22,7 +22,7 @@ import (
 // Client runs kubectl for one context and namespace.
 type Client struct {
 	Context   string        // empty only inside a pod, where kubectl uses the service account
-	Namespace string        // empty for that of the context
+	Namespace string        // empty for the context's default namespace
 	Timeout   time.Duration // of one call; default 60s
 }
 
@@ -40,7 +40,7 @@ const (
 type Error struct {
 	Action  string // such as "reading Secret a-login"
 	Reason  Reason
-	Message string // kubectl's own
+	Message string // the error message that kubectl printed
 	Fix     string
 }
 
@@ -107,11 +107,12 @@ func (c Client) command(ctx context.Context, stderr io.Writer, args ...string) *
 
 func (c Client) timeout() time.Duration { return cmp.Or(c.Timeout, time.Minute) }
 
-// run copies kubectl's output to out. The limit is not given as --request-timeout, with which kubectl ignores a pod's service account.
+// run runs kubectl and copies its output to out. The timeout is enforced here rather than with --request-timeout,
+// because that flag makes kubectl ignore a pod's service account.
 func (c Client) run(ctx context.Context, action string, out io.Writer, args ...string) error {
 	limited, cancel := context.WithTimeout(ctx, c.timeout())
 	defer cancel()
-	var stderr lastBytes
+	var stderr tailBuffer
 	cmd := c.command(limited, &stderr, args...)
 	cmd.Stdout = out
 	err := cmd.Run()
@@ -123,7 +124,7 @@ func (c Client) run(ctx context.Context, action string, out io.Writer, args ...s
 	case limited.Err() != nil:
 		return c.timeoutError(action, stderr.errorLine())
 	}
-	return c.explain(action, err, stderr.errorLine())
+	return c.classifyFailure(action, err, stderr.errorLine())
 }
 
 func (c Client) output(ctx context.Context, action string, args ...string) ([]byte, error) {
@@ -144,8 +145,8 @@ func (c Client) connectionAdvice() string {
 	return "check that this works, and log in if it asks you to: " + c.CommandLine("get", "kafkamirrormaker2s")
 }
 
-// explain classifies a failure by the API server's reason, which kubectl reports only in its message: every failure has exit code 1.
-func (c Client) explain(action string, err error, message string) *Error {
+// classifyFailure classifies a failure by the API server's reason, which kubectl reports only in its message: every failure has exit code 1.
+func (c Client) classifyFailure(action string, err error, message string) *Error {
 	e := &Error{Action: action, Message: cmp.Or(message, "kubectl: "+err.Error()), Fix: c.connectionAdvice()}
 	switch {
 	case errors.Is(err, exec.ErrNotFound):
@@ -171,10 +172,10 @@ func (c Client) explain(action string, err error, message string) *Error {
 
 var deniedPermission = lazy.MustCompile(`User "([^"]+)" cannot (\w+) resource "([^"]+)" in API group "[^"]*" in the namespace "([^"]+)"`)
 
-// lastBytes keeps the end of what is written to it: a port forward may log errors for days.
-type lastBytes struct{ text []byte }
+// tailBuffer keeps the end of what is written to it: a port forward may log errors for days.
+type tailBuffer struct{ text []byte }
 
-func (l *lastBytes) Write(p []byte) (int, error) {
+func (l *tailBuffer) Write(p []byte) (int, error) {
 	const kept = 2048
 	l.text = append(l.text, p...)
 	l.text = l.text[max(0, len(l.text)-kept):]
@@ -182,7 +183,7 @@ func (l *lastBytes) Write(p []byte) (int, error) {
 }
 
 // errorLine returns kubectl's error, which follows its warnings and those of authentication plugins, and may be followed by advice.
-func (l *lastBytes) errorLine() string {
+func (l *tailBuffer) errorLine() string {
 	for _, line := range slices.Backward(strings.Split(string(l.text), "\n")) {
 		if strings.HasPrefix(strings.ToLower(line), "error") || strings.HasPrefix(line, "Unable to connect") {
 			return strings.TrimPrefix(strings.TrimSpace(line), "error: ")

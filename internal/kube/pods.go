@@ -8,15 +8,16 @@ import (
 	"io"
 )
 
-// logLines limits what is read of each log. MirrorMaker 2 writes about 1,000 lines of settings at each start of its tasks.
+// logLines is how many lines are read from the end of each log. MirrorMaker 2 writes about 1,000 lines of settings at
+// each start of its tasks.
 const logLines = 20_000
 
 // Pod is the state of MirrorMaker 2's container in one pod.
 type Pod struct {
 	Name, Container string
 	Problem         string // why it is not running, or not ready after a restart; empty if neither
-	LastExit        string // with a problem: why its previous run ended, such as OOMKilled; empty if there was none
-	IsWaiting       bool   // it has no current run
+	LastExit        string // why the container last exited, such as OOMKilled; set only together with Problem
+	IsWaiting       bool   // the container has not started, so it has no current log
 }
 
 // Log identifies the log of one run of a container.
@@ -77,7 +78,8 @@ func (r *Resource) Pods(ctx context.Context) ([]Pod, error) {
 	return pods, nil
 }
 
-// stateOf returns the state of the named container, which a service mesh may have put behind its own.
+// stateOf returns the state of the named container, or of the first container if none has that name. The name is needed
+// because a service mesh may list its sidecar first.
 func (o podObject) stateOf(container string) Pod {
 	p := Pod{Name: o.Metadata.Name}
 	for i, c := range o.Spec.Containers {

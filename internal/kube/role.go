@@ -8,7 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
 
-// Role lists what mm2doctor asks of Kubernetes in one namespace.
+// Role lists the Kubernetes permissions that mm2doctor needs in one namespace.
 type Role struct {
 	Context   string `json:"context,omitempty"`
 	Namespace string `json:"namespace"`

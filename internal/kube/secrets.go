@@ -7,7 +7,8 @@ import (
 	"time"
 )
 
-// secretLifetime is how long a Secret, or the failure to read it, is reused. A long-running command takes up a renewed one after that.
+// secretLifetime is how long a Secret, or the failure to read it, is cached. After that it is read again, so that a
+// long-running command picks up rotated credentials.
 const secretLifetime = 10 * time.Second
 
 // Secrets reads Secrets by name and keeps them in memory only. It is safe for concurrent use.

@@ -21,16 +21,20 @@ var (
 	ConnectResponse = Size{64 << 20, "a response of a Connect worker", "check that --connect-url has the REST port"}
 )
 
-// Files that mm2doctor writes itself, within the same limits. Lowering one would lock users out of files that they have.
+// Files that mm2doctor writes itself. The same limits apply to writing and to reading, so lowering one would make
+// existing files unreadable.
 var (
-	Snapshot    = Size{1 << 30, "a snapshot", "capture less at a time, with --flow, --group or --topic"}
-	Archive     = Size{2 << 30, "an unpacked archive", "extract it and pass the files"}
-	Plan        = Size{1 << 30, "a plan", "plan fewer groups at a time, with --group"}
-	State       = Size{1 << 30, "a state file", "keep fewer groups in one file, with --group"}
-	Wave        = Size{64 << 20, "the file of a cutover wave", "move fewer groups in one wave"}
-	Shard       = Size{1 << 30, "the result of a shard", "use more shards"}
-	JournalLine = Size{1 << 30, "a line of a journal", ""} // apply's first, which holds the plan, or a round of follow
-	// JournalEntry is a later line of apply's journal. It holds one group's commit, and a broker takes requests of 100 MiB by default.
+	Snapshot = Size{1 << 30, "a snapshot", "capture less at a time, with --flow, --group or --topic"}
+	Archive  = Size{2 << 30, "an unpacked archive", "extract it and pass the files"}
+	Plan     = Size{1 << 30, "a plan", "plan fewer groups at a time, with --group"}
+	State    = Size{1 << 30, "a state file", "keep fewer groups in one file, with --group"}
+	Wave     = Size{64 << 20, "the file of a cutover wave", "move fewer groups in one wave"}
+	Shard    = Size{1 << 30, "the result of a shard", "use more shards"}
+	// JournalLine limits the first line of the journal of `translate apply`, which holds the whole plan, and each line
+	// of the journal of `translate follow`, which holds one round of commits.
+	JournalLine = Size{1 << 30, "a line of a journal", ""}
+	// JournalEntry limits each later line of the journal of `translate apply`. Such a line holds one group's commit,
+	// and a broker accepts requests of up to 100 MiB by default.
 	JournalEntry = Size{256 << 20, "one group's entry in a journal", ""}
 )
 

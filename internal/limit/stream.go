@@ -25,7 +25,7 @@ func (s Size) ReadAll(name string, r io.Reader) ([]byte, error) {
 	if err := s.Check(name, size); err != nil {
 		return nil, err
 	}
-	content := chunks{last: make([]byte, 0, size+bytes.MinRead)}
+	content := chunkBuffer{last: make([]byte, 0, size+bytes.MinRead)}
 	if _, err := io.Copy(s.Writer(name, &content), r); err != nil {
 		return nil, err
 	}
@@ -34,7 +34,7 @@ func (s Size) ReadAll(name string, r io.Reader) ([]byte, error) {
 
 // ReadLine is r.ReadBytes('\n') within the limit.
 func (s Size) ReadLine(r *bufio.Reader) ([]byte, error) {
-	var line chunks
+	var line chunkBuffer
 	w := s.Writer("", &line)
 	for {
 		part, err := r.ReadSlice('\n')
@@ -47,14 +47,14 @@ func (s Size) ReadLine(r *bufio.Reader) ([]byte, error) {
 	}
 }
 
-// chunks collects bytes without moving them, so refusing an endless input takes no more memory than the limit. A growing slice would take
+// chunkBuffer collects bytes without moving them, so refusing an endless input takes no more memory than the limit. A growing slice would take
 // several times as much.
-type chunks struct {
+type chunkBuffer struct {
 	full [][]byte
 	last []byte
 }
 
-func (c *chunks) Write(b []byte) (int, error) {
+func (c *chunkBuffer) Write(b []byte) (int, error) {
 	if len(b) > cap(c.last)-len(c.last) {
 		if len(c.last) > 0 {
 			c.full = append(c.full, c.last)
@@ -65,7 +65,7 @@ func (c *chunks) Write(b []byte) (int, error) {
 	return len(b), nil
 }
 
-func (c *chunks) join() []byte {
+func (c *chunkBuffer) join() []byte {
 	if len(c.full) == 0 {
 		return c.last
 	}
@@ -90,12 +90,14 @@ func (w *writer) Write(b []byte) (int, error) {
 	return w.w.Write(b)
 }
 
-// Reader returns a reader that fails with an *Error once it has passed the limit. Unlike io.LimitReader, it never ends early in silence.
+// Reader returns a reader that fails with an *Error once more bytes than the limit have been read. io.LimitReader would
+// instead truncate the input silently.
 func (s Size) Reader(name string, r io.Reader) io.Reader {
 	return io.TeeReader(r, s.Writer(name, io.Discard))
 }
 
-// Peek returns the first HeadBytes of r, and a reader of the whole input that still knows its size. That reader also reports a failed read.
+// Peek returns the first HeadBytes of r, and a reader that yields the whole input from its start. SizeOf works on that
+// reader as it does on r. If reading the head failed, that reader returns the error.
 func Peek(r io.Reader) (head []byte, whole io.Reader) {
 	var b bytes.Buffer
 	_, err := io.CopyN(&b, r, HeadBytes)
@@ -110,7 +112,8 @@ type endedReader struct{ err error }
 
 func (r endedReader) Read([]byte) (int, error) { return 0, r.err }
 
-// WithSize returns r with the size that a header announces for it.
+// WithSize wraps r so that SizeOf reports the given size. Use it if the size is known from elsewhere, such as an
+// archive header.
 func WithSize(r io.Reader, size int64) io.Reader { return sizedReader{r, size} }
 
 type sizedReader struct {

@@ -21,7 +21,7 @@ type Options struct {
 func Write[T any](w io.Writer, v *T, o Options) error {
 	out := &writer{to: w, Options: o, shapes: shapes{}}
 	out.stdEncoder = json.NewEncoder(&out.stdBuffer)
-	if err := out.anyValue(reflect.ValueOf(&v).Elem(), 0, false); err != nil {
+	if err := out.writeAnyValue(reflect.ValueOf(&v).Elem(), 0, false); err != nil {
 		return err
 	}
 	out.text = append(out.text, '\n')
@@ -45,7 +45,7 @@ func (w *writer) flush() error {
 	return err
 }
 
-func (w *writer) anyValue(v reflect.Value, depth int, inFact bool) error {
+func (w *writer) writeAnyValue(v reflect.Value, depth int, inFact bool) error {
 	return w.value(w.shapes.of(v.Type()), v, depth, inFact)
 }
 
@@ -70,7 +70,7 @@ func (w *writer) value(s *shape, v reflect.Value, depth int, inFact bool) error 
 		w.text = append(w.text, "[]"...)
 	case s.form == fact:
 		if held := v.Addr().Interface().(factValue).ValuePointer(); held != nil {
-			return w.anyValue(reflect.ValueOf(held), depth, true)
+			return w.writeAnyValue(reflect.ValueOf(held), depth, true)
 		}
 		fallthrough
 	default:

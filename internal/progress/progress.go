@@ -1,4 +1,4 @@
-// Package progress words how far a long job is and how long it will still take. It prints nothing.
+// Package progress formats the percentage done and the estimated remaining time of a long job. It prints nothing.
 package progress
 
 import (
@@ -6,7 +6,7 @@ import (
 	"time"
 )
 
-// minSample is how long a job must have run before its speed says anything about the rest.
+// minSample is how long a job must have run before its remaining time is estimated.
 const minSample = 500 * time.Millisecond
 
 // Describe returns a job's progress, such as "40%, about 8s left". done and total may have any unit; total must be positive.
@@ -17,10 +17,10 @@ func Describe(done, total int64, elapsed time.Duration) string {
 		return text
 	}
 	seconds := min(elapsed.Seconds()*(1-share)/share, 1e9) // the limit keeps the duration from overflowing
-	return text + ", about " + roughly(time.Duration(seconds*float64(time.Second))) + " left"
+	return text + ", about " + formatRoundedDuration(time.Duration(seconds*float64(time.Second))) + " left"
 }
 
-func roughly(d time.Duration) string {
+func formatRoundedDuration(d time.Duration) string {
 	switch {
 	case d < 100*time.Second:
 		return fmt.Sprintf("%.0fs", max(1, d.Seconds()))

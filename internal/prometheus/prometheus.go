@@ -34,7 +34,7 @@ func (f *Family) Declare() {
 
 var labelEscaper = strings.NewReplacer(`\`, `\\`, `"`, `\"`, "\n", `\n`)
 
-// Add writes one series. labels are further names and values, in turn.
+// Add writes one series with the label "flow". labels holds further labels as alternating names and values.
 func (f *Family) Add(value float64, flow string, labels ...string) {
 	labels = append([]string{"flow", flow}, labels...)
 	var pairs []string
@@ -45,6 +45,7 @@ func (f *Family) Add(value float64, flow string, labels ...string) {
 	f.header = ""
 }
 
+// Bool converts b to a metric value: 1 for true and 0 for false.
 func Bool(b bool) float64 {
 	if b {
 		return 1

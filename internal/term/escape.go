@@ -14,7 +14,7 @@ func NewEscapingWriter(w io.Writer) io.Writer { return escapingWriter{w} }
 type escapingWriter struct{ to io.Writer }
 
 func (w escapingWriter) Write(b []byte) (int, error) {
-	escaped := controlChars.ReplaceAllFunc(b, func(char []byte) []byte { return []byte(escape([]rune(string(char))[0])) })
+	escaped := controlChars.ReplaceAllFunc(b, func(char []byte) []byte { return []byte(unicodeEscape([]rune(string(char))[0])) })
 	if _, err := w.to.Write(escaped); err != nil {
 		return 0, err
 	}
@@ -23,7 +23,7 @@ func (w escapingWriter) Write(b []byte) (int, error) {
 
 // MachineReadableOut returns stdout for machine-readable output: unchanged in a pipe, and with control characters escaped on a terminal.
 func (s *Streams) MachineReadableOut() io.Writer {
-	if _, isTerminal := terminal(s.Out); isTerminal {
+	if _, isTerminal := terminalFD(s.Out); isTerminal {
 		return NewEscapingWriter(s.Out)
 	}
 	return s.Out

@@ -32,7 +32,8 @@ type progress struct {
 func (p *progress) begin(step string, line func(time.Duration) string) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if p.line == nil || p.step != step { // a step that repeats its text has stalled, so its time runs on
+	// If the step is unchanged, keep its start time, so that the elapsed time shown keeps growing.
+	if p.line == nil || p.step != step {
 		p.step, p.stepSince = step, time.Now()
 	}
 	if p.line = line; p.busySince.IsZero() {
@@ -41,7 +42,8 @@ func (p *progress) begin(step string, line func(time.Duration) string) {
 	p.draw()
 }
 
-// draw shows the current step, and does so again after a while: a step may report nothing more until it ends. p.mu must be held.
+// draw shows the current step and schedules a redraw, because a step may report nothing more until it ends. p.mu must
+// be held.
 func (p *progress) draw() {
 	if p.line == nil {
 		return
@@ -123,7 +125,7 @@ func (s *Streams) ShowProgress(text string) {
 	})
 }
 
-// EndProgress erases the progress line. Later steps are again shown only if they last.
+// EndProgress erases the progress line. The next step is shown only after progressDelay has passed again.
 func (s *Streams) EndProgress() {
 	if e, ok := s.Err.(*stream); ok {
 		e.line.erase()

@@ -52,9 +52,9 @@ func (t *Table) Render(w io.Writer, s Screen) error {
 			return fmt.Errorf("table row %d has %d cells for %d columns", i, len(row), len(t.Columns))
 		}
 	}
-	shown := t.withoutOverflow(s)
+	shown := t.dropOptionalColumns(s)
 	var b strings.Builder
-	if err := shown.draw(&b, shown.fit(s)); err != nil {
+	if err := shown.draw(&b, shown.shortenCellsToFit(s)); err != nil {
 		return err
 	}
 	if t.omitted > 0 {
@@ -103,8 +103,8 @@ func (t *Table) draw(b *strings.Builder, rows [][]string) error {
 	return table.Render()
 }
 
-// withoutOverflow returns a copy of the table with optional columns dropped, from the right, until it fits the screen.
-func (t *Table) withoutOverflow(s Screen) *Table {
+// dropOptionalColumns returns a copy of the table with optional columns dropped, from the right, until it fits the screen.
+func (t *Table) dropOptionalColumns(s Screen) *Table {
 	out := *t
 	for i := len(t.Columns) - 1; i >= 0 && s.MaxTableWidth > 0; i-- {
 		if _, total := out.widths(); total <= s.MaxTableWidth {
@@ -142,9 +142,9 @@ func (t *Table) widths() (width []int, total int) {
 	return width, total
 }
 
-// fit returns the rows with cells shortened so that the table fits the screen. The widest shrinkable column loses characters first, but
+// shortenCellsToFit returns the rows with cells shortened so that the table fits the screen. The widest shrinkable column loses characters first, but
 // keeps at least 12.
-func (t *Table) fit(s Screen) [][]string {
+func (t *Table) shortenCellsToFit(s Screen) [][]string {
 	if s.MaxTableWidth <= 0 {
 		return t.rows
 	}

@@ -35,8 +35,8 @@ func StandardStreams() *Streams {
 }
 
 func (s *Streams) CanPrompt() bool {
-	_, in := terminal(s.In)
-	_, err := terminal(s.Err)
+	_, in := terminalFD(s.In)
+	_, err := terminalFD(s.Err)
 	return in && err
 }
 
@@ -60,8 +60,8 @@ func NewScreen(w io.Writer, env func(string) string) Screen {
 	if env == nil {
 		env = func(string) string { return "" }
 	}
-	fd, tty := terminal(w)
-	s := Screen{TTY: tty, Colour: useColour(tty, env), Unicode: unicodeLocale(env)}
+	fd, tty := terminalFD(w)
+	s := Screen{TTY: tty, Colour: useColour(tty, env), Unicode: isUnicodeLocale(env)}
 	if own, ok := w.(*stream); ok && own.isStderr() {
 		s.Colour = false
 	}
@@ -90,7 +90,7 @@ func (s Screen) TextWidth() int {
 	return s.Width
 }
 
-func terminal(stream any) (fd int, is bool) {
+func terminalFD(stream any) (fd int, is bool) {
 	f, ok := stream.(interface{ Fd() uintptr })
 	if !ok {
 		return 0, false
@@ -110,9 +110,9 @@ func useColour(tty bool, env func(string) string) bool {
 	return tty && env("CLICOLOR") != "0"
 }
 
-// unicodeLocale reports whether the locale is UTF-8. As in setlocale(LC_CTYPE), the first variable that is set wins. Windows consoles are
+// isUnicodeLocale reports whether the locale is UTF-8. As in setlocale(LC_CTYPE), the first variable that is set wins. Windows consoles are
 // assumed to support Unicode.
-func unicodeLocale(env func(string) string) bool {
+func isUnicodeLocale(env func(string) string) bool {
 	for _, key := range []string{"LC_ALL", "LC_CTYPE", "LANG"} {
 		if v := strings.ToLower(env(key)); v != "" {
 			return strings.Contains(v, "utf-8") || strings.Contains(v, "utf8")

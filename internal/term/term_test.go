@@ -50,7 +50,7 @@ func TestUnicodeLocale(t *testing.T) {
 		{env("LC_ALL", "C", "LANG", "en_US.UTF-8"), false},
 		{env("LC_CTYPE", "en_US.UTF-8", "LANG", "C"), true},
 	} {
-		if got := unicodeLocale(c.env); got != c.want {
+		if got := isUnicodeLocale(c.env); got != c.want {
 			t.Errorf("LC_ALL=%q LC_CTYPE=%q LANG=%q: %v", c.env("LC_ALL"), c.env("LC_CTYPE"), c.env("LANG"), got)
 		}
 	}

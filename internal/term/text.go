@@ -19,12 +19,12 @@ func DisplayWidth(s string) int { return widths.StringWidth(s) }
 
 // Sanitize makes untrusted text safe to print on one line. It escapes control and invisible characters, invalid UTF-8 and, on an ASCII screen,
 // non-ASCII characters, for example as \x1b, \n or \u202e.
-func (s Screen) Sanitize(text string) string { return s.clean(text, false) }
+func (s Screen) Sanitize(text string) string { return s.escapeUnsafeText(text, false) }
 
 // SanitizeLines sanitises untrusted text but keeps newlines and tabs, for multi-line commands.
-func (s Screen) SanitizeLines(text string) string { return s.clean(text, true) }
+func (s Screen) SanitizeLines(text string) string { return s.escapeUnsafeText(text, true) }
 
-func (s Screen) clean(text string, lines bool) string {
+func (s Screen) escapeUnsafeText(text string, lines bool) string {
 	var b strings.Builder
 	for i, size := 0, 0; i < len(text); i += size {
 		var r rune
@@ -43,9 +43,9 @@ func (s Screen) clean(text string, lines bool) string {
 		case r < 0x7f:
 			b.WriteRune(r)
 		case unicode.In(r, unicode.Cf, unicode.Zl, unicode.Zp, unicode.Co, unicode.Cs):
-			b.WriteString(escape(r))
+			b.WriteString(unicodeEscape(r))
 		case !s.Unicode:
-			b.WriteString(cmp.Or(asciiPunctuation[r], escape(r)))
+			b.WriteString(cmp.Or(asciiPunctuation[r], unicodeEscape(r)))
 		default:
 			b.WriteRune(r)
 		}
@@ -62,7 +62,7 @@ var asciiPunctuation = map[rune]string{
 	'\u00a0': " ", '\u2009': " ", '\u202f': " ",
 }
 
-func escape(r rune) string {
+func unicodeEscape(r rune) string {
 	if r > 0xffff {
 		return fmt.Sprintf(`\U%08x`, r)
 	}

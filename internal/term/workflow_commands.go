@@ -7,16 +7,18 @@ import "io"
 func NewWorkflowCommandGuard(w io.Writer) io.Writer { return &workflowCommandGuard{to: w} }
 
 type workflowCommandGuard struct {
-	to      io.Writer
-	last    [2]byte
-	visible int // visible ASCII characters in the line so far; any other byte may be part of a space that the runner trims
+	to   io.Writer
+	last [2]byte
+	// visible counts the visible ASCII characters in the current line. Other bytes do not count, because they may be
+	// white space that the GitHub Actions runner trims.
+	visible int
 }
 
 func (g *workflowCommandGuard) Write(b []byte) (int, error) {
 	out := make([]byte, 0, len(b))
 	for _, c := range b {
 		if c == ':' && g.last[1] == ':' && g.visible == 1 || c == '[' && g.last == [2]byte{'#', '#'} {
-			out = append(out, escape(rune(c))...)
+			out = append(out, unicodeEscape(rune(c))...)
 		} else {
 			out = append(out, c)
 		}

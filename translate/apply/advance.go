@@ -12,9 +12,11 @@ type GroupOffsetChange struct {
 	Partitions []JournalPartition // the old and new offset of each partition
 }
 
-// CommitWithoutVerifying commits a plan's offsets without reading them back. The caller must check that the groups are idle, and verify the
-// commits. Groups that changed since planning are refused. Nothing is committed unless note, which must journal the changes, succeeds. It
-// returns the committed changes, and the refusals by group. Share groups are not supported.
+// CommitWithoutVerifying commits a plan's offsets without reading them back. The caller must check that the groups are
+// idle, and verify the commits. Groups that changed since planning are refused. Share groups are not supported.
+//
+// The note callback must write the intended changes to a journal; if it fails, nothing is committed. The results are
+// the committed changes, and the refusals by target group ID.
 func CommitWithoutVerifying(ctx context.Context, p *plan.Plan, t Target, note func([]GroupOffsetChange) error) ([]GroupOffsetChange, map[string]*Refusal, error) {
 	// Allow overwriting any commit that could be MirrorMaker 2's: one without a leader epoch, at or below the planned offset.
 	overtaken := func(string, plan.Row, plan.CommittedOffset) string {
@@ -30,13 +32,13 @@ func CommitWithoutVerifying(ctx context.Context, p *plan.Plan, t Target, note fu
 		jobs:   newJobs(p, nil),
 	}
 	var intended []GroupOffsetChange
-	sent, err := e.send(ctx, e.jobs, func(js []*groupJob) error {
+	sent, err := e.checkJournalAndSend(ctx, e.jobs, func(js []*groupJob) error {
 		if len(js) == 0 {
 			return nil
 		}
 		intended = make([]GroupOffsetChange, len(js))
 		for i, j := range js {
-			intended[i] = j.change()
+			intended[i] = j.offsetChange()
 		}
 		return note(intended)
 	})
@@ -45,7 +47,7 @@ func CommitWithoutVerifying(ctx context.Context, p *plan.Plan, t Target, note fu
 	}
 	var written []GroupOffsetChange
 	for i, j := range sent {
-		if c := j.confirmed(intended[i]); len(c.Partitions) > 0 {
+		if c := j.keepConfirmedCommits(intended[i]); len(c.Partitions) > 0 {
 			written = append(written, c)
 		}
 	}
@@ -62,25 +64,25 @@ func CommitWithoutVerifying(ctx context.Context, p *plan.Plan, t Target, note fu
 func PlannedChanges(p *plan.Plan) (out []GroupOffsetChange) {
 	for _, j := range newJobs(p, nil) {
 		for _, r := range j.rows {
-			r.needsWrite = r.planned()
+			r.needsWrite = r.hasPlannedOffset()
 		}
-		out = append(out, j.change())
+		out = append(out, j.offsetChange())
 	}
 	return out
 }
 
-func (j *groupJob) change() GroupOffsetChange {
+func (j *groupJob) offsetChange() GroupOffsetChange {
 	return GroupOffsetChange{Group: j.group, Existed: j.existed, Partitions: j.plannedWrites()}
 }
 
-// confirmed returns c with only the partitions whose commit succeeded. If any commit failed, it marks the group as refused.
-func (j *groupJob) confirmed(c GroupOffsetChange) GroupOffsetChange {
+// keepConfirmedCommits returns c with only the partitions whose commit succeeded. If any commit failed, it marks the group as refused.
+func (j *groupJob) keepConfirmedCommits(c GroupOffsetChange) GroupOffsetChange {
 	taken := c.Partitions[:0]
-	for i, p := range j.writes() {
+	for i, p := range j.partitionsToWrite() {
 		if p.writeErr == nil {
 			taken = append(taken, c.Partitions[i])
 		} else {
-			j.refuse(writeErrorCode(p.writeErr), "the commit failed: "+p.writeErr.Error(), adviceFor(writeErrorCode(p.writeErr)))
+			j.refuse(findingCodeForWriteError(p.writeErr), "the commit failed: "+p.writeErr.Error(), adviceFor(findingCodeForWriteError(p.writeErr)))
 		}
 	}
 	c.Partitions = taken

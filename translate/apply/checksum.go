@@ -24,6 +24,7 @@ const (
 
 var errChecksumMismatch = errors.New("checksum mismatch: this line or an earlier one was modified or removed after it was written; use the unmodified journal")
 
+// next returns the checksum that entry has if it is the next line of the journal. It does not advance the chain.
 func (c *checksumChain) next(entry []byte) string {
 	h := sha256.New()
 	h.Write([]byte(c.last))
@@ -41,6 +42,7 @@ func (c *checksumChain) encodeLine(e JournalEntry) ([]byte, error) {
 	return append(b, sumKey+c.last+"\"}\n"...), nil
 }
 
+// check verifies the checksum at the end of a journal line, and advances the chain to it.
 func (c *checksumChain) check(line []byte) error {
 	if c.disabled {
 		return nil

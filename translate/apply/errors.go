@@ -16,13 +16,13 @@ import (
 // Finding codes in addition to those of package plan, and shared advice texts. The advice must suit both the apply command, which the user
 // resumes, and the follow command, which retries by itself.
 const (
-	nextReplan       = "create a new plan and apply it"
-	nextLeave        = "stop its consumers on this cluster (a member that does not leave is dropped after session.timeout.ms); the write can then be retried"
-	nextReadable     = "restore read access; the write can then be retried"
-	maxMembersListed = 5 // group members named in one error message
+	adviceReplan            = "create a new plan and apply it"
+	adviceStopConsumers     = "stop its consumers on this cluster (a member that does not leave is dropped after session.timeout.ms); the write can then be retried"
+	adviceRestoreReadAccess = "restore read access; the write can then be retried"
+	maxMembersListed        = 5 // group members named in one error message
 )
 
-func codeOf(err error) kafka.ErrorCode {
+func kafkaErrorCodeOf(err error) kafka.ErrorCode {
 	var c kafka.ErrorCode
 	if errors.As(err, &c) {
 		return c
@@ -40,12 +40,12 @@ func isDefiniteFailure(err error) bool {
 	if errors.As(err, &e) {
 		return !wire.IsOutcomeUnknown(err)
 	}
-	c := codeOf(err)
+	c := kafkaErrorCodeOf(err)
 	return c > 0 && !c.Retriable()
 }
 
-func writeErrorCode(err error) finding.Code {
-	switch c := codeOf(err); {
+func findingCodeForWriteError(err error) finding.Code {
+	switch c := kafkaErrorCodeOf(err); {
 	case slices.Contains([]kafka.ErrorCode{kafka.UnknownMemberID, kafka.IllegalGeneration, kafka.RebalanceInProgress, kafka.NonEmptyGroup, kafka.GroupSubscribedToTopic, kafka.StaleMemberEpoch}, c):
 		return codes.RefusedActiveGroup
 	case c.IsAuthorizationFailure():
@@ -65,19 +65,19 @@ func writeErrorCode(err error) finding.Code {
 func adviceFor(c finding.Code) string {
 	switch c {
 	case codes.RefusedActiveGroup:
-		return nextLeave
+		return adviceStopConsumers
 	case codes.GroupOffsetCommitDenied:
 		return "grant Read on the group and on the topic; the write can then be retried"
 	case codes.CommitMetadataTooLarge:
 		return "raise offset.metadata.max.bytes on the brokers of this cluster; the write can then be retried"
 	case codes.PlanStale, codes.RefusedGroupType:
-		return nextReplan
+		return adviceReplan
 	}
 	return "the write can be retried once the cause is fixed"
 }
 
-func readErrorCode(err error) finding.Code {
-	if codeOf(err).IsAuthorizationFailure() {
+func findingCodeForReadError(err error) finding.Code {
+	if kafkaErrorCodeOf(err).IsAuthorizationFailure() {
 		return codes.EvidenceDenied
 	}
 	return codes.GroupCoordinatorUnavailable

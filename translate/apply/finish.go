@@ -58,7 +58,7 @@ func (j *groupJob) outcome() GroupOutcome {
 			ChangedSinceWrite: r.moved,
 			Remark:            r.remark,
 		}
-		if j.refusal != nil && r.planned() && r.state == StateUntouched {
+		if j.refusal != nil && r.hasPlannedOffset() && r.state == StateUntouched {
 			p.State = StateRefused
 		}
 		grave(p.State)
@@ -78,7 +78,7 @@ func (j *groupJob) outcome() GroupOutcome {
 	}
 	if j.deleteErr != nil {
 		grave(StateFailed)
-		out.Code, out.Reason, out.Fix = writeErrorCode(j.deleteErr), "the group did not exist before and could not be deleted: "+j.deleteErr.Error(), "it has no offsets and is harmless; delete it once the cause is fixed"
+		out.Code, out.Reason, out.Fix = findingCodeForWriteError(j.deleteErr), "the group did not exist before and could not be deleted: "+j.deleteErr.Error(), "it has no offsets and is harmless; delete it once the cause is fixed"
 	}
 	if done && undone && severity[out.State] < severity[StatePartlyWritten] {
 		out.State = StatePartlyWritten
@@ -89,6 +89,8 @@ func (j *groupJob) outcome() GroupOutcome {
 	return out
 }
 
+// finish completes and returns the Outcome: the state of each group, the overall result, and the commands to resume or
+// roll back.
 func (e *engine) finish() *Outcome {
 	e.fillGroupOutcomes()
 	o := e.out
@@ -132,7 +134,7 @@ func (e *engine) finish() *Outcome {
 		return o
 	}
 	resume, rollback := e.opts.FollowUpCommands(o.Journal)
-	if e.resumable(o) {
+	if e.isResumable(o) {
 		o.ResumeCommands = append(o.ResumeCommands, resume)
 	}
 	if o.Wrote {
@@ -141,8 +143,8 @@ func (e *engine) finish() *Outcome {
 	return o
 }
 
-// resumable reports whether resuming could complete any unfinished group. Groups that the plan itself refused need a new plan.
-func (e *engine) resumable(o *Outcome) bool {
+// isResumable reports whether resuming could complete any unfinished group. Groups that the plan itself refused need a new plan.
+func (e *engine) isResumable(o *Outcome) bool {
 	refusedByPlan := map[string]bool{}
 	for _, j := range e.jobs {
 		if j.plan.Action == plan.ActionRefused {

@@ -15,6 +15,7 @@ const ActionDeleteOffset plan.Action = "remove"
 // rollbackCommand is the Plan.Command of a plan that undoes a journal. Such a plan restores offsets, leader epochs and metadata exactly.
 const rollbackCommand = "rollback"
 
+// groupJob tracks one consumer group of a plan while its offsets are checked, committed and read back.
 type groupJob struct {
 	plan         *plan.Group
 	group        string
@@ -32,6 +33,7 @@ type groupJob struct {
 	deleteErr        error
 }
 
+// partitionJob tracks a group's offset in one target partition while it is checked, committed and read back.
 type partitionJob struct {
 	plan       *plan.Row
 	tp         kafka.TopicPartition
@@ -69,7 +71,7 @@ func shareStartOffset(c *plan.CommittedOffset) int64 {
 	return c.Offset
 }
 
-func (j *groupJob) writes() []*partitionJob {
+func (j *groupJob) partitionsToWrite() []*partitionJob {
 	if j.refusal != nil {
 		return nil
 	}
@@ -80,7 +82,7 @@ func (j *groupJob) needsDelete() bool { return j.shouldDelete && j.existed && j.
 
 func jobsToSend(js []*groupJob) (out []*groupJob) {
 	for _, j := range js {
-		if j.needsDelete() || len(j.writes()) > 0 {
+		if j.needsDelete() || len(j.partitionsToWrite()) > 0 {
 			out = append(out, j)
 		}
 	}
@@ -88,7 +90,7 @@ func jobsToSend(js []*groupJob) (out []*groupJob) {
 }
 
 func (j *groupJob) plannedWrites() []JournalPartition {
-	rows := j.writes()
+	rows := j.partitionsToWrite()
 	out := make([]JournalPartition, len(rows))
 	for i, p := range rows {
 		out[i] = JournalPartition{Topic: p.tp.Topic, Partition: p.tp.Partition, Before: p.before, To: p.want}
@@ -96,6 +98,7 @@ func (j *groupJob) plannedWrites() []JournalPartition {
 	return out
 }
 
+// refuse marks the group so that none of its offsets are written. If it is already refused, the first reason is kept.
 func (j *groupJob) refuse(code finding.Code, because, next string) {
 	if j.refusal == nil {
 		j.refusal = &Refusal{Code: code, Reason: because, Fix: next}
@@ -200,7 +203,9 @@ func withLeaveAction(r *plan.Row) *plan.Row {
 	return &c
 }
 
-func (p *partitionJob) planned() bool {
+// hasPlannedOffset reports whether the plan commits or deletes the offset of this partition, or found it already
+// correct.
+func (p *partitionJob) hasPlannedOffset() bool {
 	return p.plan.Action == plan.ActionCommit || p.plan.Action == ActionDeleteOffset || p.plan.Action == plan.ActionAlreadyCorrect
 }
 

@@ -79,13 +79,13 @@ type JournalPartition struct {
 // FileJournal is an append-only journal in a JSON Lines file that is locked against other processes. The zero value has no file and rejects
 // all entries, which suits a dry run.
 type FileJournal struct {
-	path      string
-	f         *os.File
-	checksums checksumChain
-	bytes     int64
-	created   bool
-	endsTorn  bool
-	writeErr  error
+	path                string
+	f                   *os.File
+	checksums           checksumChain
+	bytes               int64
+	created             bool
+	endsWithPartialLine bool
+	writeErr            error
 }
 
 var ErrJournalExists = errors.New("it already exists, and a journal is never overwritten")
@@ -129,14 +129,14 @@ func OpenJournal(path string) (*FileJournal, *JournalContents, error) {
 		return nil, nil, fmt.Errorf("reading the journal %s: %w; use the journal path printed by the run that wrote the offsets", path, err)
 	}
 	j.Path = path
-	return &FileJournal{path: path, f: f, checksums: j.checksums, bytes: j.size, endsTorn: j.lacksFinalNewline}, j, nil
+	return &FileJournal{path: path, f: f, checksums: j.checksums, bytes: j.size, endsWithPartialLine: j.lacksFinalNewline}, j, nil
 }
 
 func (j *FileJournal) Path() string { return j.path }
 
 func (j *FileJournal) Append(es ...JournalEntry) error {
 	var b bytes.Buffer
-	if j.endsTorn { // leave the incomplete line in place and start a new one
+	if j.endsWithPartialLine { // leave the incomplete line in place and start a new one
 		b.WriteByte('\n')
 	}
 	for _, e := range es {
@@ -149,7 +149,7 @@ func (j *FileJournal) Append(es ...JournalEntry) error {
 		}
 		b.Write(line)
 	}
-	j.endsTorn = false
+	j.endsWithPartialLine = false
 	return j.write(b.Bytes())
 }
 

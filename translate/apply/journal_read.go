@@ -29,7 +29,7 @@ type JournalContents struct {
 	checksums         checksumChain
 	size              int64
 	lacksFinalNewline bool
-	wasInterrupted    bool // some run died before writing its end entry, and was then resumed
+	wasInterrupted    bool // an earlier process died before writing its end entry, and the journal was then resumed
 	history           map[string]*groupHistory
 	refused           map[string]bool
 }

@@ -13,10 +13,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
+// checkPlan returns a refusal if the plan as a whole must not be applied: it is invalid, is too old, or was made for
+// another target cluster.
 func (e *engine) checkPlan(ctx context.Context) (*Refusal, error) {
 	p := e.plan
 	if err := p.CheckVersionAndDigest(); err != nil {
-		return &Refusal{Code: codes.PlanStale, Reason: err.Error(), Fix: nextReplan}, nil
+		return &Refusal{Code: codes.PlanStale, Reason: err.Error(), Fix: adviceReplan}, nil
 	}
 	seen := map[string]bool{}
 	for _, j := range newJobs(p, nil) {
@@ -24,7 +26,7 @@ func (e *engine) checkPlan(ctx context.Context) (*Refusal, error) {
 			return &Refusal{
 				Code:   codes.PlanStale,
 				Reason: fmt.Sprintf("the plan lists target group %s twice", j.group),
-				Fix:    nextReplan,
+				Fix:    adviceReplan,
 			}, nil
 		}
 		seen[j.group] = true
@@ -32,9 +34,9 @@ func (e *engine) checkPlan(ctx context.Context) (*Refusal, error) {
 	// A rollback has no age limit: it restores only offsets that nobody has changed since mm2doctor wrote them. Resuming an expired plan
 	// continues past this check, in order to report the groups that are already finished.
 	if old := p.CheckAge(e.opts.Now(), e.opts.MaxPlanAge); old != nil && !e.isRollback {
-		e.tooOld = refusal(old)
+		e.planAgeRefusal = refusalFromPlan(old)
 		if e.resumed == nil {
-			return e.tooOld, nil
+			return e.planAgeRefusal, nil
 		}
 	}
 	id, err := e.target.ClusterID(ctx)
@@ -45,12 +47,12 @@ func (e *engine) checkPlan(ctx context.Context) (*Refusal, error) {
 		if id != "" && id == p.From.ID {
 			wrong.Fix = "this is the cluster that the source offsets come from, so source and target are swapped: " + wrong.Fix
 		}
-		return refusal(wrong), nil
+		return refusalFromPlan(wrong), nil
 	}
 	return nil, nil
 }
 
-func refusal(r *plan.Refusal) *Refusal {
+func refusalFromPlan(r *plan.Refusal) *Refusal {
 	return &Refusal{Code: r.Code, Reason: r.Reason, Fix: r.Fix}
 }
 
@@ -61,29 +63,29 @@ func (e *engine) precheck(ctx context.Context, js []*groupJob) error {
 		return nil
 	}
 	// Two reads, IdleCheckDuration apart, show whether a client still commits. Do the first now, so that other reads overlap the wait.
-	first := e.target.Groups(ctx, idsOf(js))
+	first := e.target.Groups(ctx, targetGroupIDs(js))
 	provedAt := e.opts.Now().Add(e.opts.IdleCheckDuration)
 	if err := e.probeSource(ctx, js); err != nil {
 		return err
 	}
-	topics := e.target.Topics(ctx, topicsOf(js))
+	topics := e.target.Topics(ctx, plannedTargetTopics(js))
 	if e.opts.IdleCheckDuration > 0 && slices.ContainsFunc(js, func(j *groupJob) bool { return !e.isFinished(j) }) {
 		e.opts.Progress(fmt.Sprintf("watching %s on %s for %s to check that the offsets do not change", finding.CountWithNoun(len(js), "group"), e.plan.To.Alias, e.opts.IdleCheckDuration))
 		if err := e.opts.Sleep(ctx, max(0, provedAt.Sub(e.opts.Now()))); err != nil {
 			return err
 		}
 	}
-	now := e.target.Groups(ctx, idsOf(js))
+	now := e.target.Groups(ctx, targetGroupIDs(js))
 	if err := ctx.Err(); err != nil {
 		return err
 	}
 	for _, j := range js {
 		e.checkGroup(j, first[j.group])
 		e.checkGroup(j, now[j.group])
-		e.compareLogs(j, topics)
+		e.checkTargetLogs(j, topics)
 	}
 	e.refuseTruncated(ctx, js, topics)
-	if err := e.compareSources(ctx, js); err != nil {
+	if err := e.checkSourceOffsets(ctx, js); err != nil {
 		return err
 	}
 	e.dropWrongEpochs(ctx, js)
@@ -119,20 +121,20 @@ func (e *engine) isFinished(j *groupJob) bool {
 }
 
 func (j *groupJob) hasPendingWork() bool {
-	return j.shouldDelete && !j.deleted || slices.ContainsFunc(j.rows, func(p *partitionJob) bool { return p.planned() && p.state == StateUntouched })
+	return j.shouldDelete && !j.deleted || slices.ContainsFunc(j.rows, func(p *partitionJob) bool { return p.hasPlannedOffset() && p.state == StateUntouched })
 }
 
-func idsOf(js []*groupJob) (out []string) {
+func targetGroupIDs(js []*groupJob) (out []string) {
 	for _, j := range js {
 		out = append(out, j.group)
 	}
 	return out
 }
 
-func topicsOf(js []*groupJob) (out []string) {
+func plannedTargetTopics(js []*groupJob) (out []string) {
 	for _, j := range js {
 		for _, p := range j.rows {
-			if p.planned() {
+			if p.hasPlannedOffset() {
 				out = append(out, p.tp.Topic)
 			}
 		}
@@ -147,7 +149,7 @@ func (e *engine) checkGroup(j *groupJob, now LiveGroup) {
 		return
 	}
 	if now.Err != nil {
-		j.refuse(readErrorCode(now.Err), "the group's offsets cannot be read: "+now.Err.Error(), nextReadable)
+		j.refuse(findingCodeForReadError(now.Err), "the group's offsets cannot be read: "+now.Err.Error(), adviceRestoreReadAccess)
 		return
 	}
 	if e.refuseTypeConflict(j, now); j.refusal != nil {
@@ -160,13 +162,13 @@ func (e *engine) checkGroup(j *groupJob, now LiveGroup) {
 		who := cmp.Or(formatMembers(now.Members), "the broker reports no members")
 		e.resolveActiveGroup(j, now)
 		if j.hasPendingWork() {
-			j.refuse(codes.RefusedActiveGroup, fmt.Sprintf("the group is %s on this cluster: %s", now.State, who), nextLeave)
+			j.refuse(codes.RefusedActiveGroup, fmt.Sprintf("the group is %s on this cluster: %s", now.State, who), adviceStopConsumers)
 		}
 		return
 	}
 	for _, p := range j.rows {
-		if p.planned() && j.refusal == nil {
-			e.compareRow(j, p, now)
+		if p.hasPlannedOffset() && j.refusal == nil {
+			e.checkTargetOffset(j, p, now)
 		}
 	}
 }
@@ -175,7 +177,7 @@ func (e *engine) checkGroup(j *groupJob, now LiveGroup) {
 // again, and the consumers may have overwritten them.
 func (e *engine) resolveActiveGroup(j *groupJob, now LiveGroup) {
 	for _, p := range j.rows {
-		already := p.journaled == nil && p.planned() && e.isFinished(j)
+		already := p.journaled == nil && p.hasPlannedOffset() && e.isFinished(j)
 		if p.journaled == nil && !already || p.state != StateUntouched {
 			continue
 		}
@@ -211,22 +213,22 @@ func (e *engine) refuseTypeConflict(j *groupJob, now LiveGroup) {
 	was := kafka.GroupType(j.plan.TargetType)
 	switch {
 	case j.isShareGroup() != (now.Type == kafka.TypeShare):
-		j.refuse(codes.RefusedGroupType, fmt.Sprintf("the group is of type %s on this cluster, but the offsets are from a %s group: share groups cannot be converted to or from other types", orClassic(now.Type), orClassic(j.groupType)), "delete the group while it is empty, or map it to a different id with --group-map")
+		j.refuse(codes.RefusedGroupType, fmt.Sprintf("the group is of type %s on this cluster, but the offsets are from a %s group: share groups cannot be converted to or from other types", typeNameOrClassic(now.Type), typeNameOrClassic(j.groupType)), "delete the group while it is empty, or map it to a different id with --group-map")
 	case now.Type == kafka.TypeStreams && !e.plan.Options.IncludeStreams && !e.isRollback:
 		j.refuse(codes.RefusedGroupType, "the group is of type streams on this cluster", "plan with --include-streams if that is intended")
 	case j.groupType == kafka.TypeStreams && now.Type == kafka.TypeConsumer:
 		j.refuse(codes.RefusedGroupType, "the group is of type consumer on this cluster, which a streams application cannot take over", "delete the group while it is empty, or map it to a different id with --group-map")
 	case was != "" && now.Type != "" && was != now.Type && !e.isRollback:
-		j.refuse(codes.PlanStale, fmt.Sprintf("the group was of type %s when the plan was created and is now of type %s", was, now.Type), nextReplan)
+		j.refuse(codes.PlanStale, fmt.Sprintf("the group was of type %s when the plan was created and is now of type %s", was, now.Type), adviceReplan)
 	}
 }
 
-func orClassic(t kafka.GroupType) string { return string(cmp.Or(t, kafka.TypeClassic)) }
+func typeNameOrClassic(t kafka.GroupType) string { return string(cmp.Or(t, kafka.TypeClassic)) }
 
-func (e *engine) compareRow(j *groupJob, p *partitionJob, g LiveGroup) {
+func (e *engine) checkTargetOffset(j *groupJob, p *partitionJob, g LiveGroup) {
 	o, ok := g.Offsets[p.tp]
 	if o.Err != nil {
-		j.refuse(readErrorCode(o.Err), fmt.Sprintf("the committed offset of %s cannot be read: %v", p.tp, o.Err), nextReadable)
+		j.refuse(findingCodeForReadError(o.Err), fmt.Sprintf("the committed offset of %s cannot be read: %v", p.tp, o.Err), adviceRestoreReadAccess)
 		return
 	}
 	var now *plan.CommittedOffset
@@ -245,7 +247,7 @@ func (e *engine) compareRow(j *groupJob, p *partitionJob, g LiveGroup) {
 		p.state = p.stateWhenDone()
 		if !j.sameCommit(now, p.want) {
 			// The offset has changed since the write. That is no error if the write was verified, or if consumers made the change.
-			if v := e.verify(j, p, g, LiveTopic{}, nil); p.isVerified() || v.Verdict == VerdictTakenOverByConsumers {
+			if v := e.verifyPartition(j, p, g, LiveTopic{}, nil); p.isVerified() || v.Verdict == VerdictTakenOverByConsumers {
 				p.found, p.moved, p.remark = now, true, fmt.Sprintf("has since moved to %s: %s", formatCommit(now), v.Reason)
 				return
 			}
@@ -267,9 +269,9 @@ func (e *engine) compareRow(j *groupJob, p *partitionJob, g LiveGroup) {
 		p.needsWrite, p.state = false, StateUntouched
 		p.code, p.why = codes.PlanStale, fmt.Sprintf("the offset is now %s, not the %s that was written: left unchanged", formatCommit(now), formatCommit(before))
 	case p.journaled != nil && p.journaled.result != KindFailed && !seen:
-		j.refuse(codes.PlanStale, fmt.Sprintf("the offset of %s is %s, neither the previous offset (%s) nor the planned one (%s): another client has committed it since the interrupted run", p.tp, formatCommit(now), formatCommit(before), formatCommit(p.want)), nextReplan)
+		j.refuse(codes.PlanStale, fmt.Sprintf("the offset of %s is %s, neither the previous offset (%s) nor the planned one (%s): another client has committed it since the interrupted run", p.tp, formatCommit(now), formatCommit(before), formatCommit(p.want)), adviceReplan)
 	default:
-		if why := e.explainByMirrorMaker(j, p, now); why != "" {
+		if why := e.explainMM2CommitSincePlan(j, p, now); why != "" {
 			p.before, p.needsWrite, p.state, p.remark = now, true, StateUntouched, why
 			return
 		}
@@ -277,13 +279,13 @@ func (e *engine) compareRow(j *groupJob, p *partitionJob, g LiveGroup) {
 			j.refuse(codes.CommitsWithoutMembers, fmt.Sprintf("%s moved from %s to %s while the group had no members: a consumer that uses assign(), or a tool, is committing offsets", p.tp, formatCommit(before), formatCommit(now)), "find and stop whatever commits for this group on this cluster; the write can then be retried")
 			return
 		}
-		j.refuse(codes.PlanStale, fmt.Sprintf("the offset of %s was %s when the plan was created and is now %s", p.tp, formatCommit(before), formatCommit(now)), nextReplan)
+		j.refuse(codes.PlanStale, fmt.Sprintf("the offset of %s was %s when the plan was created and is now %s", p.tp, formatCommit(before), formatCommit(now)), adviceReplan)
 	}
 }
 
-// explainByMirrorMaker returns an explanation if MirrorMaker 2 made the given commit since the plan was created, and "" otherwise. It also
+// explainMM2CommitSincePlan returns an explanation if MirrorMaker 2 made the given commit since the plan was created, and "" otherwise. It also
 // returns "" for a commit above the planned offset.
-func (e *engine) explainByMirrorMaker(j *groupJob, p *partitionJob, now *plan.CommittedOffset) string {
+func (e *engine) explainMM2CommitSincePlan(j *groupJob, p *partitionJob, now *plan.CommittedOffset) string {
 	// MirrorMaker 2 commits through the admin client, without a leader epoch.
 	if e.isRollback || j.isShareGroup() || now == nil || p.want == nil || now.LeaderEpoch != kafka.NoLeaderEpoch || now.Offset > p.want.Offset || p.plan.Action != plan.ActionCommit {
 		return ""
@@ -297,14 +299,14 @@ func (e *engine) explainByMirrorMaker(j *groupJob, p *partitionJob, now *plan.Co
 	return ""
 }
 
-// compareLogs refuses the group if its target topics were deleted, recreated or truncated since the plan was made.
-func (e *engine) compareLogs(j *groupJob, topics map[string]LiveTopic) {
+// checkTargetLogs refuses the group if its target topics were deleted, recreated or truncated since the plan was made.
+func (e *engine) checkTargetLogs(j *groupJob, topics map[string]LiveTopic) {
 	if j.refusal != nil {
 		return
 	}
 	named := map[string]map[int32]bool{}
 	for _, r := range j.rows {
-		if !r.planned() {
+		if !r.hasPlannedOffset() {
 			continue
 		}
 		if named[r.tp.Topic] == nil {
@@ -317,27 +319,28 @@ func (e *engine) compareLogs(j *groupJob, topics map[string]LiveTopic) {
 		t := topics[r.tp.Topic]
 		part, ok := t.Partitions[r.tp.Partition]
 		switch {
-		case t.Err != nil && codeOf(t.Err) == kafka.UnknownTopicOrPartition:
-			j.refuse(codes.OffsetFromEarlierTopic, fmt.Sprintf("topic %s no longer exists on this cluster", r.tp.Topic), nextReplan)
+		case t.Err != nil && kafkaErrorCodeOf(t.Err) == kafka.UnknownTopicOrPartition:
+			j.refuse(codes.OffsetFromEarlierTopic, fmt.Sprintf("topic %s no longer exists on this cluster", r.tp.Topic), adviceReplan)
 		case t.Err != nil:
-			j.refuse(readErrorCode(t.Err), fmt.Sprintf("topic %s cannot be read: %v", r.tp.Topic, t.Err), nextReadable)
+			j.refuse(findingCodeForReadError(t.Err), fmt.Sprintf("topic %s cannot be read: %v", r.tp.Topic, t.Err), adviceRestoreReadAccess)
 		case r.plan.TargetTopicID != "" && t.ID != "" && r.plan.TargetTopicID != t.ID:
-			j.refuse(codes.OffsetFromEarlierTopic, fmt.Sprintf("topic %s was recreated after the plan was created (id %s, now %s): its offsets refer to different records", r.tp.Topic, r.plan.TargetTopicID, t.ID), nextReplan)
+			j.refuse(codes.OffsetFromEarlierTopic, fmt.Sprintf("topic %s was recreated after the plan was created (id %s, now %s): its offsets refer to different records", r.tp.Topic, r.plan.TargetTopicID, t.ID), adviceReplan)
 		case !ok:
-			j.refuse(codes.PlanStale, fmt.Sprintf("%s no longer exists on this cluster", r.tp), nextReplan)
+			j.refuse(codes.PlanStale, fmt.Sprintf("%s no longer exists on this cluster", r.tp), adviceReplan)
 		case part.Err != nil:
-			j.refuse(readErrorCode(part.Err), fmt.Sprintf("the log start and end offsets of %s cannot be read: %v", r.tp, part.Err), nextReadable)
+			j.refuse(findingCodeForReadError(part.Err), fmt.Sprintf("the log start and end offsets of %s cannot be read: %v", r.tp, part.Err), adviceRestoreReadAccess)
 		case e.isRollback || r.want == nil || r.journaled != nil:
 			// Do not check the offset against the log. A rollback restores it as it was, and a journaled offset was checked before.
 		case part.End < r.plan.TargetLogEnd || r.want.Offset > part.End:
-			j.refuse(codes.PlanStale, fmt.Sprintf("the log end offset of %s is %d, but was %d when the plan was created: the log was truncated", r.tp, part.End, r.plan.TargetLogEnd), nextReplan)
+			j.refuse(codes.PlanStale, fmt.Sprintf("the log end offset of %s is %d, but was %d when the plan was created: the log was truncated", r.tp, part.End, r.plan.TargetLogEnd), adviceReplan)
 		case r.want.Offset < part.LogStart:
 			e.raiseToLogStart(r, part.LogStart)
 		}
 		if was := r.plan.CurrentShareLag; was != nil && r.lag != nil && !e.isRollback && r.journaled == nil && part.Err == nil && part.End-*r.lag > r.plan.TargetLogEnd-*was {
-			// The share group has consumed on the target: log end offset minus lag has grown. Newly produced records cannot cause that,
-			// because the plan read the lag before the log end offset, and this check reads it after.
-			j.refuse(codes.PlanStale, fmt.Sprintf("the share group has processed records of %s since the plan was created: its lag was %d at log end offset %d, and is now %d at %d", r.tp, *was, r.plan.TargetLogEnd, *r.lag, part.End), nextReplan)
+			// The share group has consumed on the target, because its log end offset minus its lag has grown. Newly
+			// produced records cannot cause that growth: the plan read the lag before the log end offset, and this
+			// check reads the lag after the log end offset.
+			j.refuse(codes.PlanStale, fmt.Sprintf("the share group has processed records of %s since the plan was created: its lag was %d at log end offset %d, and is now %d at %d", r.tp, *was, r.plan.TargetLogEnd, *r.lag, part.End), adviceReplan)
 		}
 		if j.refusal != nil {
 			return
@@ -355,7 +358,7 @@ func (e *engine) compareLogs(j *groupJob, topics map[string]LiveTopic) {
 	for topic, parts := range named {
 		for p := range topics[topic].Partitions {
 			if !parts[p] {
-				j.refuse(codes.PlanStale, fmt.Sprintf("the plan does not include %s-%d: without an offset, a share group starts according to share.auto.offset.reset, by default at the log end", topic, p), nextReplan)
+				j.refuse(codes.PlanStale, fmt.Sprintf("the plan does not include %s-%d: without an offset, a share group starts according to share.auto.offset.reset, by default at the log end", topic, p), adviceReplan)
 			}
 		}
 	}
@@ -376,7 +379,7 @@ func (e *engine) dropWrongEpochs(ctx context.Context, js []*groupJob) {
 	var qs []EpochQuery
 	var rows []*partitionJob
 	for _, j := range js {
-		for _, p := range j.writes() {
+		for _, p := range j.partitionsToWrite() {
 			if p.want != nil && p.want.LeaderEpoch >= 0 && !e.isRollback && !j.isShareGroup() {
 				qs, rows = append(qs, EpochQuery{p.tp, p.want.LeaderEpoch}), append(rows, p)
 			}

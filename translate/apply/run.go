@@ -14,6 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
+// engine holds the state of one apply, resume, rollback or verification of a plan.
 type engine struct {
 	plan           *plan.Plan // may be adjusted until the first write; the journal header stores the adjusted plan
 	target         Target
@@ -23,7 +24,7 @@ type engine struct {
 	resumed        *JournalContents
 	header         JournalHeader
 	isRollback     bool
-	tooOld         *Refusal
+	planAgeRefusal *Refusal
 	out            *Outcome
 	jobs           []*groupJob
 	journalStarted bool // the header or resume entry is in the journal
@@ -100,30 +101,30 @@ func (e *engine) run(ctx context.Context, command string) (*Outcome, error) {
 	if err = cmp.Or(context.Cause(reading), err); err != nil {
 		return nil, err
 	}
-	if e.tooOld != nil {
+	if e.planAgeRefusal != nil {
 		for _, j := range e.jobs {
-			if len(j.writes()) > 0 {
-				j.refusal = e.tooOld
+			if len(j.partitionsToWrite()) > 0 {
+				j.refusal = e.planAgeRefusal
 			}
 		}
 	}
 	e.enforceAllOrNothing()
 	if e.opts.DryRun {
-		e.predict()
+		e.predictDryRunStates()
 	} else {
 		e.write(ctx)
 	}
 	return e.finish(), nil
 }
 
-func (e *engine) predict() {
+func (e *engine) predictDryRunStates() {
 	for _, j := range e.jobs {
 		for _, p := range j.rows {
 			if p.state == StateWritten || p.state == StateOffsetDeleted { // written by the interrupted run that is being resumed
 				p.state = StateAlreadyCorrect
 			}
 		}
-		for _, p := range j.writes() {
+		for _, p := range j.partitionsToWrite() {
 			p.state = p.stateWhenDone()
 		}
 		if j.needsDelete() {
@@ -179,7 +180,7 @@ func (e *engine) enforceAllOrNothing() {
 		return
 	}
 	for _, j := range e.jobs {
-		if len(j.writes()) > 0 {
+		if len(j.partitionsToWrite()) > 0 {
 			j.refuse(codes.PartlyApplied, fmt.Sprintf("group %s is refused, and --all-or-nothing was given", e.jobs[i].group), "fix that group, or omit --all-or-nothing")
 		}
 	}
@@ -207,7 +208,7 @@ func (e *engine) write(ctx context.Context) {
 		}
 		e.writeBatch(ctx, part)
 		done += len(part)
-		if slices.ContainsFunc(part, func(j *groupJob) bool { return len(j.writes()) > 0 }) {
+		if slices.ContainsFunc(part, func(j *groupJob) bool { return len(j.partitionsToWrite()) > 0 }) {
 			text := fmt.Sprintf("groups written: %d of %d", done, len(todo))
 			if done < len(todo) {
 				text += " (" + progress.Describe(int64(done), int64(len(todo)), e.opts.Now().Sub(begun)) + ")"
@@ -226,7 +227,7 @@ func (e *engine) recoveredResults() (out []JournalEntry) {
 		var done []JournalPartition
 		for _, p := range j.rows {
 			if p.journaled != nil && p.journaled.result != KindVerified && (p.state == StateWritten || p.state == StateOffsetDeleted || p.state == StateReadBackDiffers) {
-				done = append(done, p.entry(true))
+				done = append(done, p.journalPartition(true))
 			}
 		}
 		if len(done) > 0 {
@@ -257,7 +258,7 @@ func (e *engine) appendJournal(es ...JournalEntry) {
 		es[i].Time = e.opts.timestamp()
 	}
 	if err := e.journal.Append(es...); err != nil {
-		e.journalFailure = refusal(plan.UnwritableJournalRefusal(err))
+		e.journalFailure = refusalFromPlan(plan.UnwritableJournalRefusal(err))
 	}
 }
 
@@ -300,12 +301,12 @@ func (e *engine) journalIntents(js []*groupJob) error {
 }
 
 func (e *engine) writeBatch(ctx context.Context, js []*groupJob) {
-	sent, err := e.send(ctx, js, e.journalIntents)
+	sent, err := e.checkJournalAndSend(ctx, js, e.journalIntents)
 	if err != nil || len(sent) == 0 { // a journal error is already recorded in each group's refusal
 		return
 	}
 	sure := context.WithoutCancel(ctx)
-	back := e.target.Groups(sure, idsOf(sent))
+	back := e.target.Groups(sure, targetGroupIDs(sent))
 	e.journalResponses(sent)
 	for _, j := range sent {
 		j.readBack(e, back[j.group])
@@ -317,7 +318,7 @@ func (e *engine) writeBatch(ctx context.Context, js []*groupJob) {
 		v := JournalEntry{Kind: KindVerified, Group: j.group}
 		for _, p := range j.rows {
 			if p.needsWrite && p.state != StateUnknown && p.state != StateFailed {
-				v.Partitions = append(v.Partitions, p.entry(true))
+				v.Partitions = append(v.Partitions, p.journalPartition(true))
 			}
 		}
 		if len(v.Partitions) > 0 {
@@ -331,14 +332,14 @@ func (e *engine) journalResponses(js []*groupJob) {
 	var es []JournalEntry
 	for _, j := range js {
 		by := map[EntryKind][]JournalPartition{}
-		for _, p := range j.writes() {
+		for _, p := range j.partitionsToWrite() {
 			k := KindWritten
 			if p.writeErr != nil {
 				if k = KindUnknown; isDefiniteFailure(p.writeErr) {
 					k = KindFailed
 				}
 			}
-			by[k] = append(by[k], p.entry(false))
+			by[k] = append(by[k], p.journalPartition(false))
 		}
 		for _, k := range []EntryKind{KindWritten, KindFailed, KindUnknown} {
 			if len(by[k]) > 0 {
@@ -349,7 +350,7 @@ func (e *engine) journalResponses(js []*groupJob) {
 	e.appendJournal(es...)
 }
 
-func (p *partitionJob) entry(found bool) JournalPartition {
+func (p *partitionJob) journalPartition(found bool) JournalPartition {
 	out := JournalPartition{Topic: p.tp.Topic, Partition: p.tp.Partition}
 	if found {
 		out.Found, out.State = p.found, p.state
@@ -362,7 +363,7 @@ func (p *partitionJob) entry(found bool) JournalPartition {
 
 func (j *groupJob) readBack(e *engine, now LiveGroup) {
 	j.members = now.Members
-	for _, p := range j.writes() {
+	for _, p := range j.partitionsToWrite() {
 		o, ok := now.Offsets[p.tp]
 		err := cmp.Or(now.Err, o.Err)
 		if p.found = nil; ok && err == nil && !(j.isShareGroup() && o.Offset < 0) {
@@ -370,7 +371,7 @@ func (j *groupJob) readBack(e *engine, now LiveGroup) {
 		}
 		switch {
 		case err != nil:
-			p.state, p.code, p.why = StateUnknown, readErrorCode(err), "the commit was sent, but cannot be read back: "+err.Error()
+			p.state, p.code, p.why = StateUnknown, findingCodeForReadError(err), "the commit was sent, but cannot be read back: "+err.Error()
 			if p.writeErr != nil {
 				p.why = p.writeErr.Error() + "; and the offset cannot be read back: " + err.Error()
 			}
@@ -384,9 +385,9 @@ func (j *groupJob) readBack(e *engine, now LiveGroup) {
 				p.code, p.why = codes.WillBeOverwritten, p.why+": "+why
 			}
 		case j.sameCommit(p.found, p.before) && isDefiniteFailure(p.writeErr):
-			p.state, p.code, p.why = StateFailed, writeErrorCode(p.writeErr), p.writeErr.Error()
+			p.state, p.code, p.why = StateFailed, findingCodeForWriteError(p.writeErr), p.writeErr.Error()
 		case j.sameCommit(p.found, p.before):
-			p.state, p.code, p.why = StateUnknown, writeErrorCode(p.writeErr), p.writeErr.Error()+"; the offset has not been written yet, and the request may still be in flight"
+			p.state, p.code, p.why = StateUnknown, findingCodeForWriteError(p.writeErr), p.writeErr.Error()+"; the offset has not been written yet, and the request may still be in flight"
 		default:
 			p.state, p.code, p.why = StateReadBackDiffers, codes.VerifyMismatch, fmt.Sprintf("%v; the offset is %s, neither the previous offset (%s) nor the one sent (%s)", p.writeErr, formatCommit(p.found), formatCommit(p.before), formatCommit(p.want))
 		}
@@ -436,7 +437,7 @@ func (e *engine) recheckEpochs(ctx context.Context, js []*groupJob) {
 	var qs []EpochQuery
 	var rows []*partitionJob
 	for _, j := range js {
-		for _, p := range j.writes() {
+		for _, p := range j.partitionsToWrite() {
 			if p.state == StateWritten && p.want.LeaderEpoch >= 0 && !e.isRollback && !j.isShareGroup() {
 				qs, rows = append(qs, EpochQuery{p.tp, p.want.LeaderEpoch}), append(rows, p)
 			}

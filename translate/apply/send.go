@@ -9,10 +9,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// send is the only path by which offsets are written. It checks the groups again, calls note to journal those that pass, and commits their
+// checkJournalAndSend is the only path by which offsets are written. It checks the groups again, calls note to journal those that pass, and commits their
 // offsets. It returns the groups for which it sent a request, or the error from note.
-func (e *engine) send(ctx context.Context, js []*groupJob, note func([]*groupJob) error) ([]*groupJob, error) {
-	now := e.target.Groups(ctx, idsOf(js))
+func (e *engine) checkJournalAndSend(ctx context.Context, js []*groupJob, note func([]*groupJob) error) ([]*groupJob, error) {
+	now := e.target.Groups(ctx, targetGroupIDs(js))
 	if ctx.Err() != nil {
 		e.refuseRemaining(js)
 		return nil, nil
@@ -60,7 +60,7 @@ func (e *engine) sendRequests(ctx context.Context, js []*groupJob) []*groupJob {
 
 // sendRequest commits a group's offsets. A rollback may need a second request to delete offsets that did not exist before.
 func (e *engine) sendRequest(ctx context.Context, j *groupJob) {
-	rows := j.writes()
+	rows := j.partitionsToWrite()
 	values := make([]PartitionCommit, 0, len(rows))
 	var none []kafka.TopicPartition
 	for _, p := range rows {
@@ -94,7 +94,7 @@ func (e *engine) sendRequest(ctx context.Context, j *groupJob) {
 func (e *engine) sendShareRequest(ctx context.Context, j *groupJob, values []PartitionCommit, none []kafka.TopicPartition) {
 	kept := map[string]bool{}
 	for _, p := range j.rows {
-		if p.want != nil && p.planned() {
+		if p.want != nil && p.hasPlannedOffset() {
 			kept[p.tp.Topic] = true
 		}
 	}
@@ -113,7 +113,7 @@ func (e *engine) sendShareRequest(ctx context.Context, j *groupJob, values []Par
 	if len(topics) > 0 {
 		removed = e.target.DeleteShare(ctx, j.group, topics)
 	}
-	for _, p := range j.writes() {
+	for _, p := range j.partitionsToWrite() {
 		if slices.Contains(topics, p.tp.Topic) {
 			p.writeErr = removed.errorFor(kafka.TopicPartition{Topic: p.tp.Topic, Partition: -1})
 		} else {

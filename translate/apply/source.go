@@ -11,7 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
-// probeSource fetches one group's offsets to detect an unreachable source before waiting for Options.IdleCheckDuration. compareSources
+// probeSource fetches one group's offsets to detect an unreachable source before waiting for Options.IdleCheckDuration. checkSourceOffsets
 // reads all source offsets after that wait, as late as possible.
 func (e *engine) probeSource(ctx context.Context, js []*groupJob) error {
 	i := slices.IndexFunc(js, func(j *groupJob) bool { return slices.ContainsFunc(j.rows, hasSourceCommit) })
@@ -24,8 +24,8 @@ func (e *engine) probeSource(ctx context.Context, js []*groupJob) error {
 	return nil
 }
 
-// compareSources refuses groups whose source offsets have changed since the plan was made. It fails if the source is unreachable.
-func (e *engine) compareSources(ctx context.Context, js []*groupJob) error {
+// checkSourceOffsets refuses groups whose source offsets have changed since the plan was made. It fails if the source is unreachable.
+func (e *engine) checkSourceOffsets(ctx context.Context, js []*groupJob) error {
 	if e.isRollback || e.plan.From.Lost || e.source == nil && !e.opts.SourceLost {
 		return nil
 	}
@@ -63,7 +63,7 @@ func (e *engine) compareSources(ctx context.Context, js []*groupJob) error {
 		}
 		for _, p := range j.rows {
 			if j.refusal == nil && p.needsWrite && hasSourceCommit(p) {
-				e.compareSource(j, p, g, ids[p.plan.Topic])
+				e.checkSourceOffset(j, p, g, ids[p.plan.Topic])
 			}
 		}
 	}
@@ -86,7 +86,7 @@ func (u *SourceUnreachableError) Unwrap() error { return u.Err }
 func connectionError(now map[string]LiveGroup) error {
 	var first error
 	for _, id := range slices.Sorted(maps.Keys(now)) {
-		if err := now[id].Err; err == nil || codeOf(err) != 0 {
+		if err := now[id].Err; err == nil || kafkaErrorCodeOf(err) != 0 {
 			return nil
 		} else if first == nil {
 			first = err
@@ -96,23 +96,23 @@ func connectionError(now map[string]LiveGroup) error {
 }
 
 func hasSourceCommit(p *partitionJob) bool {
-	return p.planned() && p.plan.SourceCommit != nil && p.plan.SourceOrigin == "committed"
+	return p.hasPlannedOffset() && p.plan.SourceCommit != nil && p.plan.SourceOrigin == "committed"
 }
 
-func (e *engine) compareSource(j *groupJob, p *partitionJob, g LiveGroup, id string) {
+func (e *engine) checkSourceOffset(j *groupJob, p *partitionJob, g LiveGroup, id string) {
 	tp := kafka.TopicPartition{Topic: p.plan.Topic, Partition: p.plan.Partition}
 	o, ok := g.Offsets[tp]
 	err := cmp.Or(g.Err, o.Err)
 	switch {
 	case err != nil:
-		j.refuse(readErrorCode(err), fmt.Sprintf("its committed offset of %s on %s cannot be rechecked: %v", tp, e.plan.From.Alias, err), "restore read access, or use --source-lost if that cluster is permanently lost")
+		j.refuse(findingCodeForReadError(err), fmt.Sprintf("its committed offset of %s on %s cannot be rechecked: %v", tp, e.plan.From.Alias, err), "restore read access, or use --source-lost if that cluster is permanently lost")
 	case id != "" && p.plan.TopicID != "" && id != p.plan.TopicID:
-		j.refuse(codes.OffsetFromEarlierTopic, fmt.Sprintf("topic %s on %s was recreated after the plan was created", tp.Topic, e.plan.From.Alias), nextReplan)
+		j.refuse(codes.OffsetFromEarlierTopic, fmt.Sprintf("topic %s on %s was recreated after the plan was created", tp.Topic, e.plan.From.Alias), adviceReplan)
 	case !ok:
 		j.sourceMoved = true
-		j.refuse(codes.PlanStale, fmt.Sprintf("its committed offset of %s on %s was %d when the plan was created and no longer exists", tp, e.plan.From.Alias, p.plan.SourceCommit.Offset), nextReplan)
+		j.refuse(codes.PlanStale, fmt.Sprintf("its committed offset of %s on %s was %d when the plan was created and no longer exists", tp, e.plan.From.Alias, p.plan.SourceCommit.Offset), adviceReplan)
 	case o.Offset != p.plan.SourceCommit.Offset:
 		j.sourceMoved = true
-		j.refuse(codes.PlanStale, fmt.Sprintf("its committed offset of %s on %s was %d when the plan was created and is now %d", tp, e.plan.From.Alias, p.plan.SourceCommit.Offset, o.Offset), "stop its consumers there, then "+nextReplan+", or use --refresh")
+		j.refuse(codes.PlanStale, fmt.Sprintf("its committed offset of %s on %s was %d when the plan was created and is now %d", tp, e.plan.From.Alias, p.plan.SourceCommit.Offset, o.Offset), "stop its consumers there, then "+adviceReplan+", or use --refresh")
 	}
 }

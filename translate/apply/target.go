@@ -66,7 +66,7 @@ type LiveTopic struct {
 	Err        error
 }
 
-// LivePartition holds a partition's log start, last stable and end offsets, and its leader epoch (-1 if not reported).
+// LivePartition holds a partition's log start offset, log end offset and leader epoch (-1 if not reported).
 type LivePartition struct {
 	LogStart, End int64
 	Epoch         int32

@@ -17,7 +17,7 @@ func (e *engine) refuseTruncated(ctx context.Context, js []*groupJob, topics map
 	var queries []EpochQuery
 	var writes []write
 	for _, j := range js {
-		for _, p := range j.writes() {
+		for _, p := range j.partitionsToWrite() {
 			epoch := p.plan.TargetLeaderEpoch
 			if epoch != nil && j.refusal == nil && !e.isRollback && p.journaled == nil && topics[p.tp.Topic].Partitions[p.tp.Partition].Epoch > *epoch {
 				queries, writes = append(queries, EpochQuery{p.tp, *epoch}), append(writes, write{j, p})
@@ -30,9 +30,9 @@ func (e *engine) refuseTruncated(ctx context.Context, js []*groupJob, topics map
 	for i, a := range e.target.Epochs(ctx, queries) {
 		switch j, p := writes[i].job, writes[i].row; {
 		case a.Err != nil:
-			j.refuse(codes.PlanStale, fmt.Sprintf("%s has a new leader, and its log could not be checked for truncation: %v", p.tp, a.Err), nextReplan)
+			j.refuse(codes.PlanStale, fmt.Sprintf("%s has a new leader, and its log could not be checked for truncation: %v", p.tp, a.Err), adviceReplan)
 		case a.End >= 0 && a.End < p.plan.TargetLogEnd:
-			j.refuse(codes.PlanStale, fmt.Sprintf("the log of %s was truncated to %d after the plan was created, when it ended at %d", p.tp, a.End, p.plan.TargetLogEnd), nextReplan)
+			j.refuse(codes.PlanStale, fmt.Sprintf("the log of %s was truncated to %d after the plan was created, when it ended at %d", p.tp, a.End, p.plan.TargetLogEnd), adviceReplan)
 		}
 	}
 }

@@ -29,7 +29,7 @@ func findUnjournaledWrites(ctx context.Context, l *JournalContents, t Target) ma
 		return nil
 	}
 	out := map[string]suspectGroup{}
-	now := t.Groups(ctx, idsOf(unreached))
+	now := t.Groups(ctx, targetGroupIDs(unreached))
 	for _, j := range unreached {
 		if d, found := j.checkUnjournaled(now[j.group]); found {
 			out[j.group] = d
@@ -62,7 +62,7 @@ func (j *groupJob) checkUnjournaled(now LiveGroup) (d suspectGroup, found bool) 
 			err = offset.Err
 		}
 		if err != nil {
-			d.Refusal = Refusal{Code: readErrorCode(err), Fix: "restore read access, then roll back again",
+			d.Refusal = Refusal{Code: findingCodeForReadError(err), Fix: "restore read access, then roll back again",
 				Reason: "the journal ends before this group, and it could not be checked whether the group was written: " + err.Error()}
 		}
 		if changedAsPlanned := j.sameCommit(holds, p.want) && !j.sameCommit(holds, p.before); changedAsPlanned || err != nil {

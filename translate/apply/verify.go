@@ -103,8 +103,8 @@ func Verify(ctx context.Context, p *plan.Plan, t Target, o Options) (*Verificati
 		}
 		v.Summary.NotSet += len(j.rows)
 	}
-	now := t.Groups(ctx, idsOf(js))
-	topics := t.Topics(ctx, topicsOf(js))
+	now := t.Groups(ctx, targetGroupIDs(js))
+	topics := t.Topics(ctx, plannedTargetTopics(js))
 	if err := context.Cause(ctx); err != nil {
 		return nil, err
 	}
@@ -120,11 +120,11 @@ func Verify(ctx context.Context, p *plan.Plan, t Target, o Options) (*Verificati
 			Partitions:  []PartitionVerification{},
 		}
 		for _, r := range j.rows {
-			if !r.planned() {
+			if !r.hasPlannedOffset() {
 				v.Summary.NotSet++
 				continue
 			}
-			pv := e.verify(j, r, g, topics[r.tp.Topic], ends)
+			pv := e.verifyPartition(j, r, g, topics[r.tp.Topic], ends)
 			v.Summary.add(pv.Verdict)
 			out.Partitions = append(out.Partitions, pv)
 		}
@@ -158,7 +158,7 @@ func (e *engine) fetchEpochEnds(ctx context.Context, js []*groupJob, now map[str
 	for _, j := range js {
 		for _, p := range j.rows {
 			q := EpochQuery{p.tp, now[j.group].Offsets[p.tp].LeaderEpoch}
-			if _, ok := now[j.group].Offsets[p.tp]; ok && q.Epoch >= 0 && !j.isShareGroup() && p.planned() && !seen[q] {
+			if _, ok := now[j.group].Offsets[p.tp]; ok && q.Epoch >= 0 && !j.isShareGroup() && p.hasPlannedOffset() && !seen[q] {
 				seen[q] = true
 				qs = append(qs, q)
 			}
@@ -174,7 +174,7 @@ func (e *engine) fetchEpochEnds(ctx context.Context, js []*groupJob, now map[str
 	return out
 }
 
-func (e *engine) verify(j *groupJob, p *partitionJob, g LiveGroup, t LiveTopic, ends map[EpochQuery]EpochEnd) PartitionVerification {
+func (e *engine) verifyPartition(j *groupJob, p *partitionJob, g LiveGroup, t LiveTopic, ends map[EpochQuery]EpochEnd) PartitionVerification {
 	o, ok := g.Offsets[p.tp]
 	out := PartitionVerification{Topic: p.tp.Topic, Partition: p.tp.Partition, Planned: p.want}
 	say := func(v Verdict, code finding.Code, format string, a ...any) PartitionVerification {
@@ -183,9 +183,9 @@ func (e *engine) verify(j *groupJob, p *partitionJob, g LiveGroup, t LiveTopic, 
 	}
 	switch {
 	case g.Err != nil:
-		return say(VerdictUnreadable, readErrorCode(g.Err), "%v", g.Err)
+		return say(VerdictUnreadable, findingCodeForReadError(g.Err), "%v", g.Err)
 	case o.Err != nil:
-		return say(VerdictUnreadable, readErrorCode(o.Err), "%v", o.Err)
+		return say(VerdictUnreadable, findingCodeForReadError(o.Err), "%v", o.Err)
 	}
 	if ok && !(j.isShareGroup() && o.Offset < 0) {
 		out.Found = &o.CommittedOffset
@@ -215,7 +215,7 @@ func (e *engine) verify(j *groupJob, p *partitionJob, g LiveGroup, t LiveTopic, 
 	case same:
 		return say(VerdictAsPlanned, 0, "")
 	case now == nil:
-		if codeOf(t.Err) == kafka.UnknownTopicOrPartition {
+		if kafkaErrorCodeOf(t.Err) == kafka.UnknownTopicOrPartition {
 			return say(VerdictOffsetMissing, codes.OffsetFromEarlierTopic, "the topic no longer exists on this cluster, and its committed offsets were deleted with it")
 		}
 		if p.plan.TargetTopicID != "" && t.ID != "" && p.plan.TargetTopicID != t.ID {

@@ -185,7 +185,7 @@ func (w wireCluster) Delete(ctx context.Context, group string, tps []kafka.Topic
 	a := WriteResult{Err: err, PartitionErrors: map[kafka.TopicPartition]error{}}
 	for tp, err := range bad {
 		// A nonexistent group has no offsets to delete.
-		if err != nil && codeOf(err) != kafka.GroupIDNotFound {
+		if err != nil && kafkaErrorCodeOf(err) != kafka.GroupIDNotFound {
 			a.PartitionErrors[tp] = err
 		}
 	}
@@ -193,7 +193,7 @@ func (w wireCluster) Delete(ctx context.Context, group string, tps []kafka.Topic
 }
 
 func (w wireCluster) DeleteGroup(ctx context.Context, group string) error {
-	if err := w.c.DeleteGroup(ctx, group); codeOf(err) != kafka.GroupIDNotFound {
+	if err := w.c.DeleteGroup(ctx, group); kafkaErrorCodeOf(err) != kafka.GroupIDNotFound {
 		return err
 	}
 	return nil
@@ -218,7 +218,7 @@ func (w wireCluster) DeleteShare(ctx context.Context, group string, topics []str
 	bad, err := w.c.DeleteShareOffsets(ctx, group, topics)
 	a := WriteResult{Err: err, PartitionErrors: map[kafka.TopicPartition]error{}}
 	for t, err := range bad {
-		if err != nil && codeOf(err) != kafka.GroupIDNotFound {
+		if err != nil && kafkaErrorCodeOf(err) != kafka.GroupIDNotFound {
 			a.PartitionErrors[kafka.TopicPartition{Topic: t, Partition: -1}] = err
 		}
 	}

@@ -8,14 +8,14 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/match"
 )
 
-// partitionWalk reads a source partition, or a range of it, side by side with its target partition and pairs equal records.
-type partitionWalk struct {
+// partitionMatcher reads a source partition, or a range of it, side by side with its target partition and pairs equal records.
+type partitionMatcher struct {
 	*comparison
 	partition      *partition
 	source, target *stream
 	sourceEnd      int64      // source records from this offset on are not checked
 	last           offsetPair // offsets of the last source and target record that matched
-	walkedFrom     int64      // source offset at which matching began; the target has already deleted the records before it
+	matchedFrom    int64      // source offset at which matching began; the target has already deleted the records before it
 	paired         struct{ source, target offsetRange }
 	waitExpired    bool
 	waitingSince   int64 // timestamp of the first unreplicated record
@@ -32,8 +32,8 @@ func (o *offsetRange) include(first, last int64) {
 
 func (o offsetRange) isEmpty() bool { return o.last == none }
 
-func newPartitionWalk(p *partition, source, target *stream) *partitionWalk {
-	w := &partitionWalk{
+func newPartitionMatcher(p *partition, source, target *stream) *partitionMatcher {
+	w := &partitionMatcher{
 		partition: p,
 		source:    source,
 		target:    target,
@@ -45,15 +45,17 @@ func newPartitionWalk(p *partition, source, target *stream) *partitionWalk {
 	return w
 }
 
-func (w *partitionWalk) readErr() error { return cmp.Or(w.source.err, w.target.err) }
+func (w *partitionMatcher) readErr() error { return cmp.Or(w.source.err, w.target.err) }
 
-// walk pairs equal records in order until the target ends. It leaves the remaining source records unread.
-func (w *partitionWalk) walk(ctx context.Context) {
+// matchInOrder pairs equal records in order until the target ends. It leaves the remaining source records unread.
+func (w *partitionMatcher) matchInOrder(ctx context.Context) {
 	defer w.source.releaseBuffers()
 	defer w.target.releaseBuffers()
 	w.source.prefetch(ctx)
 	w.target.prefetch(ctx)
-	w.target.awaitPage() // otherwise the source would hold a workspace while it waits
+	// Wait for the target's first page now. Otherwise the source stream would hold its workspace memory during that
+	// wait.
+	w.target.awaitPage()
 	w.skipExpired(ctx)
 	for ctx.Err() == nil {
 		s, t := w.source.peek(ctx, 1), w.target.peek(ctx, 1)
@@ -66,7 +68,7 @@ func (w *partitionWalk) walk(ctx context.Context) {
 			w.realign(ctx)
 		case w.waitForMore(ctx):
 		case len(t) > 0:
-			w.setAside(0, len(w.target.ahead))
+			w.storeUnpaired(0, len(w.target.ahead))
 		default:
 			return
 		}
@@ -75,7 +77,7 @@ func (w *partitionWalk) walk(ctx context.Context) {
 }
 
 // waitForMore waits briefly for source records that are not yet replicated or committed. It returns false if there is no reason to wait.
-func (w *partitionWalk) waitForMore(ctx context.Context) bool {
+func (w *partitionMatcher) waitForMore(ctx context.Context) bool {
 	at := w.source.next
 	if len(w.source.ahead) > 0 {
 		at = w.source.ahead[0].Offset
@@ -94,11 +96,11 @@ func (w *partitionWalk) waitForMore(ctx context.Context) bool {
 
 // pairEqual consumes records from both partitions as long as they are equal, and returns how many matched. It looks at no more than the
 // given numbers of source and target records.
-func (w *partitionWalk) pairEqual(sources, targets int) (n int) {
+func (w *partitionMatcher) pairEqual(sources, targets int) (n int) {
 	s, t := w.source.ahead[:sources], w.target.ahead[:targets]
 	var judged int64
 	for ; n < len(s) && n < len(t) && s[n].id == t[n].id; n++ {
-		judged += int64(bit(s[n].Offset < w.sourceEnd))
+		judged += int64(boolToByte(s[n].Offset < w.sourceEnd))
 	}
 	if n > 0 {
 		w.counts[Same] += judged
@@ -111,8 +113,8 @@ func (w *partitionWalk) pairEqual(sources, targets int) (n int) {
 	return n
 }
 
-// setAside consumes the given numbers of source and target records and stores them as unpaired, to be matched later by sorting.
-func (w *partitionWalk) setAside(sources, targets int) {
+// storeUnpaired consumes the given numbers of source and target records and stores them as unpaired, to be matched later by sorting.
+func (w *partitionMatcher) storeUnpaired(sources, targets int) {
 	for _, r := range w.source.take(sources) {
 		w.unpaired.source.Add(w.newUnpaired(r, false))
 	}
@@ -121,55 +123,57 @@ func (w *partitionWalk) setAside(sources, targets int) {
 	}
 }
 
-func (w *partitionWalk) newUnpaired(r record, onTarget bool) unpairedRecord {
+func (w *partitionMatcher) newUnpaired(r record, onTarget bool) unpairedRecord {
 	// hasIdentical marks an ambiguous match, so only source records keep it: identical target records may just be duplicates.
-	return unpairedRecord{Record: r.Record, sortKey: mix(r.id, uint64(w.partition.number)), after: w.last, partition: w.partition.number,
+	return unpairedRecord{Record: r.Record, sortKey: mixHashes(r.id, uint64(w.partition.number)), after: w.last, partition: w.partition.number,
 		seq: r.seq, hasIdentical: r.hasIdentical && !onTarget, onTarget: onTarget, otherOffset: none}
 }
 
-// anchorLength is how many consecutive records must be equal to show that source and target are read at corresponding offsets. A single
+// alignmentLength is how many consecutive records must be equal to show that source and target are read at corresponding offsets. A single
 // match could be a repeated or reordered record.
-const anchorLength = 16
+const alignmentLength = 16
 
 // realign skips ahead, after a mismatch, to where source and target records are equal again. A wrong guess only costs time, because the
 // skipped records are matched later by sorting.
-func (w *partitionWalk) realign(ctx context.Context) {
+func (w *partitionMatcher) realign(ctx context.Context) {
 	s, t := w.source.peek(ctx, w.window), w.target.peek(ctx, w.window)
-	if i, j, found := findCommonRun(s, t, anchorLength); found {
-		w.setAside(w.pairSingles(i, j))
-		w.pairEqual(anchorLength, anchorLength)
+	if i, j, found := findCommonRun(s, t, alignmentLength); found {
+		w.storeUnpaired(w.pairIsolatedRecords(i, j))
+		w.pairEqual(alignmentLength, alignmentLength)
 		return
 	}
-	sources, targets := w.pairSingles(len(s), len(t))
+	sources, targets := w.pairIsolatedRecords(len(s), len(t))
 	switch s, t = s[len(s)-sources:], t[len(t)-targets:]; {
 	case sources == 0 || targets == 0:
 	// Too few records are buffered to conclude that any is unmatched, so fetch more first.
 	case sources < w.window/2 && !w.source.isExhausted(), targets < w.window/2 && !w.target.isExhausted():
-	case w.isOlder(s, t):
-		w.setAside(countToSetAside(sources, w.source), 0)
+	case w.isSourceOlder(s, t):
+		w.storeUnpaired(countToStoreUnpaired(sources, w.source), 0)
 	default:
-		w.setAside(0, countToSetAside(targets, w.target))
+		w.storeUnpaired(0, countToStoreUnpaired(targets, w.target))
 	}
 }
 
-func (w *partitionWalk) isOlder(s, t []record) bool { return s[len(s)/2].Time < t[len(t)/2].Time }
+func (w *partitionMatcher) isSourceOlder(s, t []record) bool {
+	return s[len(s)/2].Time < t[len(t)/2].Time
+}
 
-// countToSetAside returns how many of n unmatched records to store as unpaired. Until the log ends, half are kept to match later records.
-func countToSetAside(n int, s *stream) int {
+// countToStoreUnpaired returns how many of n unmatched records to store as unpaired. Until the log ends, half are kept to match later records.
+func countToStoreUnpaired(n int, s *stream) int {
 	if s.isExhausted() && n == len(s.ahead) {
 		return n
 	}
 	return (n + 1) / 2
 }
 
-// pairSingles pairs isolated equal records within the given record counts. It returns the counts that remain after the last pair.
-func (w *partitionWalk) pairSingles(sources, targets int) (int, int) {
+// pairIsolatedRecords pairs isolated equal records within the given record counts. It returns the counts that remain after the last pair.
+func (w *partitionMatcher) pairIsolatedRecords(sources, targets int) (int, int) {
 	for {
 		i, j, found := findCommonRun(w.source.ahead[:sources], w.target.ahead[:targets], 1)
 		if !found {
 			return sources, targets
 		}
-		w.setAside(i, j)
+		w.storeUnpaired(i, j)
 		n := w.pairEqual(sources-i, targets-j)
 		sources, targets = sources-i-n, targets-j-n
 	}
@@ -207,7 +211,7 @@ func findCommonRun(s, t []record, length int) (i, j int, found bool) {
 }
 
 // skipExpired counts and skips the oldest records of one cluster that retention has deleted on the other. They may be too many to store.
-func (w *partitionWalk) skipExpired(ctx context.Context) {
+func (w *partitionMatcher) skipExpired(ctx context.Context) {
 	if w.fields&match.FieldTimestamp == 0 || w.Partitions != w.TargetPartitions || w.isSample {
 		return
 	}
@@ -215,21 +219,22 @@ func (w *partitionWalk) skipExpired(ctx context.Context) {
 		var n int64
 		for ; n < most && len(s.peek(ctx, 1)) > 0 && s.ahead[0].Offset < until; n++ {
 			if taken := s.take(1); s == w.source {
-				w.walkedFrom = taken[0].Offset + 1
+				w.matchedFrom = taken[0].Offset + 1
 			}
 		}
 		w.counts[kind] += n
 	}
-	onSource, onTarget := w.startOf(ctx, w.target, w.source), w.startOf(ctx, w.source, w.target)
+	onSource, onTarget := w.findOverlapStart(ctx, w.target, w.source), w.findOverlapStart(ctx, w.source, w.target)
 	pass(w.source, min(onSource, w.sourceEnd), w.target.Start, ExpiredOnTarget)
 	if !w.target.skipsStart() {
 		pass(w.target, onTarget, w.source.Start, ExpiredOnSource)
 	}
 }
 
-// startOf returns an offset in the longer log shortly before the record with which the shorter log begins. It returns 0 if it does not find
-// that record, or if retention has not shortened the shorter log.
-func (w *partitionWalk) startOf(ctx context.Context, shorter, longer *stream) int64 {
+// findOverlapStart is for two logs of which retention has shortened one. It returns an offset in the longer log shortly
+// before the record with which the shorter log begins. It returns 0 if it does not find that record, or if retention
+// has deleted nothing from the shorter log.
+func (w *partitionMatcher) findOverlapStart(ctx context.Context, shorter, longer *stream) int64 {
 	margin := int64(w.window / 2)
 	if !shorter.startsAtRetention() || longer.LastStable-longer.from <= margin || len(shorter.peek(ctx, 1)) == 0 {
 		return 0
@@ -239,24 +244,24 @@ func (w *partitionWalk) startOf(ctx context.Context, shorter, longer *stream) in
 	if err != nil || at-margin <= longer.from {
 		return 0
 	}
-	isFirst := func(r *match.Record) bool { return identity(r, w.fields) == first.id }
+	isFirst := func(r *match.Record) bool { return fingerprintOf(r, w.fields) == first.id }
 	if found, _ := longer.find(ctx, at, min(at+2*margin, longer.end()), isFirst); found == nil {
 		return 0 // a read error is ignored here; it recurs when the partition is compared
 	}
 	return at - margin
 }
 
-// readTail calls give for each source record that was still unread when the target log ended.
-func (w *partitionWalk) readTail(ctx context.Context, give func(unpairedRecord)) {
+// readRemainingSource calls give for each source record that was still unread when the target log ended.
+func (w *partitionMatcher) readRemainingSource(ctx context.Context, give func(unpairedRecord)) {
 	defer w.source.releaseBuffers()
 	for w.readErr() == nil && len(w.source.peek(ctx, 1)) > 0 {
 		give(w.newUnpaired(w.source.take(1)[0], false))
 	}
 }
 
-// readNewest calls give for each source record produced since the comparison began, including those of open transactions. Otherwise their
+// readNewlyProduced calls give for each source record produced since the comparison began, including those of open transactions. Otherwise their
 // replicas would be reported as target-only.
-func (w *partitionWalk) readNewest(ctx context.Context, give func(unpairedRecord)) {
+func (w *partitionMatcher) readNewlyProduced(ctx context.Context, give func(unpairedRecord)) {
 	if w.readErr() != nil || w.source.skipsEnd() {
 		return
 	}
@@ -265,8 +270,8 @@ func (w *partitionWalk) readNewest(ctx context.Context, give func(unpairedRecord
 	for p := range w.source.pages(ctx, w.source.next, now.End, false) {
 		w.source.err = p.err
 		for i := range p.records {
-			if r := &p.records[i]; isData(r) {
-				give(w.newUnpaired(record{Record: *r, id: identity(r, w.fields)}, false))
+			if r := &p.records[i]; isReadCommittedRecord(r) {
+				give(w.newUnpaired(record{Record: *r, id: fingerprintOf(r, w.fields)}, false))
 			}
 		}
 	}

@@ -18,37 +18,38 @@ const (
 	whyRepartitioned  = "the target topic is partitioned differently, so retention, compaction and replication lag cannot be distinguished from data loss"
 )
 
-func (t *topic) undecided(why string) RecordStatus {
+// markUndecided records why the topic's result is inconclusive, and returns the status Undecided.
+func (t *topic) markUndecided(why string) RecordStatus {
 	t.addInconclusiveReason(why)
 	return Undecided
 }
 
 func (c *comparison) classifyUnpaired() {
-	c.resort(byOffset)
-	anyLane := func(is func(*partitionWalk) bool) bool { return slices.ContainsFunc(c.walks, is) }
-	isPartial := anyLane(func(w *partitionWalk) bool { return w.readErr() != nil })
-	lacksCopies := isPartial || anyLane(func(w *partitionWalk) bool { return !w.target.isIntact() || w.source.End > w.sourceEnd })
-	lacksOriginals := isPartial || anyLane(func(w *partitionWalk) bool { return !w.source.isIntact() })
-	allDiffer := c.doAllDiffer()
-	name := func(rest *sorter, kindOf func(*partitionWalk, *unpairedRecord) RecordStatus, mayBeElsewhere bool) {
+	c.sortUnpairedBy(sortKeyByOffset)
+	anyPartition := func(is func(*partitionMatcher) bool) bool { return slices.ContainsFunc(c.matchers, is) }
+	isPartial := anyPartition(func(w *partitionMatcher) bool { return w.readErr() != nil })
+	lacksCopies := isPartial || anyPartition(func(w *partitionMatcher) bool { return !w.target.isIntact() || w.source.End > w.sourceEnd })
+	lacksOriginals := isPartial || anyPartition(func(w *partitionMatcher) bool { return !w.source.isIntact() })
+	allDiffer := c.isEveryRecordModified()
+	name := func(rest *sorter, kindOf func(*partitionMatcher, *unpairedRecord) RecordStatus, mayBeElsewhere bool) {
 		var r unpairedRecord // declared once, because it escapes to the heap
 		for r = range rest.Drain() {
-			kind := kindOf(c.walkOf(&r), &r)
+			kind := kindOf(c.matcherOf(&r), &r)
 			if c.isRepartitioned && mayBeElsewhere && kind != "" && kind != NotYetReplicated {
-				kind = c.undecided(whyRepartitioned)
+				kind = c.markUndecided(whyRepartitioned)
 			}
 			if allDiffer && slices.Contains([]RecordStatus{Missing, TargetOnly, TargetOnlyOrDuplicate, NotYetReplicated}, kind) {
-				kind = c.undecided(whyAllDiffer)
+				kind = c.markUndecided(whyAllDiffer)
 			}
 			c.addResult(kind, r)
 		}
 	}
-	name(c.unpaired.target, (*partitionWalk).classifyTarget, lacksOriginals) // target records first: classifySource needs the count of target-only records
-	name(c.unpaired.source, (*partitionWalk).classifySource, lacksCopies)
+	name(c.unpaired.target, (*partitionMatcher).classifyTarget, lacksOriginals) // target records first: classifySource needs the count of target-only records
+	name(c.unpaired.source, (*partitionMatcher).classifySource, lacksCopies)
 }
 
-// doAllDiffer reports whether the replicator appears to modify every record, so that a lost record cannot be told from a modified one.
-func (c *comparison) doAllDiffer() bool {
+// isEveryRecordModified reports whether the replicator appears to modify every record, so that a lost record cannot be told from a modified one.
+func (c *comparison) isEveryRecordModified() bool {
 	all := c.total()
 	equal := all.Sum(Same, InOtherPartition, OutOfOrder)
 	hasOriginals := c.unpaired.source.Len()+all[Modified] > 0
@@ -57,30 +58,30 @@ func (c *comparison) doAllDiffer() bool {
 
 func (c *comparison) total() RecordCounts {
 	all := RecordCounts{}
-	for _, w := range c.walks {
+	for _, w := range c.matchers {
 		all.add(w.counts)
 	}
 	return all
 }
 
 // isIntact reports whether neither retention nor compaction has removed records from the range being read.
-func (s *stream) isIntact() bool { return !s.startsAtRetention() && s.lastHole == none }
+func (s *stream) isIntact() bool { return !s.startsAtRetention() && s.lastCompactedOffset == none }
 
 // hasManyIdentical reports whether over a tenth of the source records are identical to a recent one. Such records may have been matched
 // with the wrong target record.
-func (w *partitionWalk) hasManyIdentical() bool { return w.source.identical > w.source.records/10 }
+func (w *partitionMatcher) hasManyIdentical() bool { return w.source.identical > w.source.records/10 }
 
 // mayBeMispaired reports whether a record may have been matched with the wrong one of several identical records. If retention or compaction
 // has deleted some of them, such a match makes a correct replica appear to differ.
-func (w *partitionWalk) mayBeMispaired() bool {
+func (w *partitionMatcher) mayBeMispaired() bool {
 	hasTwins := w.source.identical+w.target.identical > 0
-	return hasTwins && (w.hasSuspectPair || w.hasHoles() && !w.comparesTimestamps())
+	return hasTwins && (w.hasSuspectPair || w.hasCompactionGaps() && !w.comparesTimestamps())
 }
 
-func (w *partitionWalk) comparesTimestamps() bool { return w.fields&match.FieldTimestamp != 0 }
+func (w *partitionMatcher) comparesTimestamps() bool { return w.fields&match.FieldTimestamp != 0 }
 
 // classifySource returns the status of a source record that is not on the target, or "" if the record is outside the range being checked.
-func (w *partitionWalk) classifySource(r *unpairedRecord) RecordStatus {
+func (w *partitionMatcher) classifySource(r *unpairedRecord) RecordStatus {
 	paired := w.paired.source
 	isBeforeAll, isAfterAll := r.Offset < paired.first, r.Offset > paired.last
 	isNewerThanTarget := w.target.records > 0 && r.Time >= w.target.newest
@@ -96,78 +97,81 @@ func (w *partitionWalk) classifySource(r *unpairedRecord) RecordStatus {
 		if hadRoom := r.Offset-w.source.Start < w.target.Start; w.isSample && isOlderThanTarget && hadRoom {
 			return ExpiredOnTarget
 		}
-		return w.undecided(whyNoOverlap)
+		return w.markUndecided(whyNoOverlap)
 	case isAfterAll && w.target.skipsEnd(), w.isSample && paired.isEmpty() && w.target.skipsStart() && !isNewerThanTarget:
-		return w.undecided(whyNotInRangeRead)
+		return w.markUndecided(whyNotInRangeRead)
 	case isAfterAll:
 		return NotYetReplicated
 	case isBeforeAll && w.target.startsAtRetention() && w.counts[ExpiredOnTarget] < w.target.Start:
 		return ExpiredOnTarget
 	case isBeforeAll && w.target.skipsStart() && (w.isSample || !w.comparesTimestamps()):
-		return w.undecided(whyNotInRangeRead)
-	case w.hasManyIdentical() && !w.beginsTogether(), r.hasIdentical && !w.target.isIntact():
-		return w.undecided(whyIdentical)
+		return w.markUndecided(whyNotInRangeRead)
+	case w.hasManyIdentical() && !w.readsBothFromOffsetZero(), r.hasIdentical && !w.target.isIntact():
+		return w.markUndecided(whyIdentical)
 	case w.isSample:
 		return MissingFromSample
 	// Another producer on the target may have deleted this key with a tombstone that has since expired.
 	case w.mayBeCompacted(r) && w.counts.Sum(TargetOnly, TargetOnlyOrDuplicate) > 0:
-		return w.undecided(whyMayBeDeleted)
+		return w.markUndecided(whyMayBeDeleted)
 	}
 	return Missing
 }
 
-// beginsTogether reports whether the comparison reads both logs from offset 0. Only then can it count identical records reliably.
-func (w *partitionWalk) beginsTogether() bool { return w.source.from == 0 && w.target.from == 0 }
+// readsBothFromOffsetZero reports whether the comparison reads both logs from offset 0. Only then can it count identical records reliably.
+func (w *partitionMatcher) readsBothFromOffsetZero() bool {
+	return w.source.from == 0 && w.target.from == 0
+}
 
 // classifyTarget returns the status of a target record that is not on the source, or "" if the record is outside the range being checked.
-func (w *partitionWalk) classifyTarget(r *unpairedRecord) RecordStatus {
+func (w *partitionMatcher) classifyTarget(r *unpairedRecord) RecordStatus {
 	switch {
 	case w.isInMargin(r):
 		return ""
 	case w.readErr() != nil:
 		return Undecided
 	// The number of expired records cannot exceed the number of source offsets before the first matched record.
-	case w.hasExpiredOriginal(r) && w.counts[ExpiredOnSource] < w.paired.source.first:
+	case w.mayHaveExpiredOnSource(r) && w.counts[ExpiredOnSource] < w.paired.source.first:
 		return ExpiredOnSource
 	case w.isSample && w.mayBeCompacted(r):
 		return CompactedOnSource
-	case w.hasManyIdentical() && !w.beginsTogether():
-		return w.undecided(whyIdentical)
-	case w.source.skipsStart() && r.Offset < w.paired.target.first && (w.source.Start > 0 || w.source.lastHole != none):
-		return w.undecided(whyAtTheEdge)
-	case w.isSample, w.hasExpiredOriginal(r), w.source.from > 0 && (!w.comparesTimestamps() || r.Time <= w.source.oldest):
+	case w.hasManyIdentical() && !w.readsBothFromOffsetZero():
+		return w.markUndecided(whyIdentical)
+	case w.source.skipsStart() && r.Offset < w.paired.target.first && (w.source.Start > 0 || w.source.lastCompactedOffset != none):
+		return w.markUndecided(whyAtTheEdge)
+	case w.isSample, w.mayHaveExpiredOnSource(r), w.source.from > 0 && (!w.comparesTimestamps() || r.Time <= w.source.oldest):
 		return TargetOnlyOrDuplicate
 	}
 	return TargetOnly
 }
 
-// isInMargin reports whether target record r is one of the extra records read before and after the range being compared.
-func (w *partitionWalk) isInMargin(r *unpairedRecord) bool {
+// isInMargin reports whether target record r is one of the extra records that are read before and after the range being
+// compared, because the matching target offsets are only estimated.
+func (w *partitionMatcher) isInMargin(r *unpairedRecord) bool {
 	if w.Since > 0 && w.comparesTimestamps() && !w.isSample {
 		return r.Time < w.Since
 	}
 	return w.source.skipsStart() && r.Offset < w.paired.target.first || w.source.skipsEnd() && r.Offset > w.paired.target.last
 }
 
-// hasExpiredOriginal reports whether retention may have deleted the source record from which target record r was replicated.
-func (w *partitionWalk) hasExpiredOriginal(r *unpairedRecord) bool {
+// mayHaveExpiredOnSource reports whether retention may have deleted the source record from which target record r was replicated.
+func (w *partitionMatcher) mayHaveExpiredOnSource(r *unpairedRecord) bool {
 	isTooNew := w.paired.target.isEmpty() && w.comparesTimestamps() && r.Time > w.source.oldest
 	return w.source.startsAtRetention() && r.Offset < w.paired.target.first && !isTooNew
 }
 
-// mayLackOriginal reports whether the source record for a target record may have been deleted or not read.
-func (w *partitionWalk) mayLackOriginal(r *unpairedRecord) bool {
-	return w.hasExpiredOriginal(r) || w.mayBeCompacted(r) || w.hasManyIdentical() && !w.beginsTogether()
+// mayLackSourceRecord reports whether the source record for a target record may have been deleted or not read.
+func (w *partitionMatcher) mayLackSourceRecord(r *unpairedRecord) bool {
+	return w.mayHaveExpiredOnSource(r) || w.mayBeCompacted(r) || w.hasManyIdentical() && !w.readsBothFromOffsetZero()
 }
 
-// liesOutside reports whether r is a target record whose source record lies outside the offset range being compared. Such a record must not
+// isOutsideComparedRange reports whether r is a target record whose source record lies outside the offset range being compared. Such a record must not
 // be matched with an identical source record inside the range.
-func (w *partitionWalk) liesOutside(r *unpairedRecord) bool {
+func (w *partitionMatcher) isOutsideComparedRange(r *unpairedRecord) bool {
 	switch {
 	case !r.onTarget:
 		return false
 	case w.comparesTimestamps() && r.Time < w.source.oldest:
-		return w.isInMargin(r) || w.hasExpiredOriginal(r)
+		return w.isInMargin(r) || w.mayHaveExpiredOnSource(r)
 	}
 	return w.isInMargin(r) && !w.paired.target.isEmpty()
 }

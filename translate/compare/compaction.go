@@ -10,19 +10,21 @@ import (
 
 // mayBeCompacted reports whether compaction may explain why the other cluster lacks r. Compaction leaves a gap in that cluster's offsets,
 // whereas a record lost by the replicator does not.
-func (w *partitionWalk) mayBeCompacted(r *unpairedRecord) bool {
+func (w *partitionMatcher) mayBeCompacted(r *unpairedRecord) bool {
 	if r.onTarget {
-		return !r.HasFlags(match.NullKey) && w.source.lastHole > r.after.source
+		return !r.HasFlags(match.NullKey) && w.source.lastCompactedOffset > r.after.source
 	}
-	return !r.HasFlags(match.NullKey) && w.target.lastHole > r.after.target
+	return !r.HasFlags(match.NullKey) && w.target.lastCompactedOffset > r.after.target
 }
 
-func (w *partitionWalk) hasHoles() bool {
-	return w.source.lastHole != none || w.target.lastHole != none
+func (w *partitionMatcher) hasCompactionGaps() bool {
+	return w.source.lastCompactedOffset != none || w.target.lastCompactedOffset != none
 }
 
-func keySortKey(key uint64, partition int32) uint64 { return mix(key, uint64(partition)) }
+func keySortKey(key uint64, partition int32) uint64 { return mixHashes(key, uint64(partition)) }
 
+// keyHistory summarizes the records with one key in one partition, to decide whether compaction explains why some of
+// them are on only one cluster.
 type keyHistory struct {
 	originals, unpaired, unpairedOnTarget int64
 	newest, newestReplicated              int64           // the key's highest source offset: overall, and up to the last matched pair
@@ -34,7 +36,7 @@ type keyHistory struct {
 // explainByCompaction classifies the unpaired records that compaction has removed from the other cluster.
 func (c *comparison) explainByCompaction(ctx context.Context) {
 	unpaired := c.unpaired.source.Len() + c.unpaired.target.Len()
-	if unpaired == 0 || c.isSample || c.isRepartitioned || !slices.ContainsFunc(c.walks, (*partitionWalk).hasHoles) {
+	if unpaired == 0 || c.isSample || c.isRepartitioned || !slices.ContainsFunc(c.matchers, (*partitionMatcher).hasCompactionGaps) {
 		return
 	}
 	old, byKey, keys := c.takeUnpaired(), c.newSorter(), newBloomFilter(unpaired)
@@ -48,7 +50,7 @@ func (c *comparison) explainByCompaction(ctx context.Context) {
 	originals := c.recordsOfKeys(ctx, keys)
 	defer originals.Close()
 	defer byKey.Close()
-	isTargetCompacted := slices.ContainsFunc(c.walks, func(w *partitionWalk) bool { return w.target.lastHole != none })
+	isTargetCompacted := slices.ContainsFunc(c.matchers, func(w *partitionMatcher) bool { return w.target.lastCompactedOffset != none })
 	hasPairs := c.total()[Same] > 0
 	ahead, rows, versions := byKey.NewCursor(), byKey.NewCursor(), originals.NewCursor()
 	for rows.Peek() != nil {
@@ -56,14 +58,14 @@ func (c *comparison) explainByCompaction(ctx context.Context) {
 		h := c.historyOf(key, ahead, versions)
 		for rows.Peek() != nil && rows.Peek().sortKey == key {
 			r := rows.Take()
-			w := c.walkOf(&r)
+			w := c.matcherOf(&r)
 			kind := w.statusByKeyHistory(&r, h)
 			// Require a matched pair: if the replicator modifies every record, each target record would look like a newer value.
 			if kind == "" && isTargetCompacted && hasPairs {
 				kind = w.statusByNewerValue(&r, h)
 			}
 			if kind == "" && w.awaitsNewerValue(&r, h) {
-				kind = w.undecided(whyNewerWaits)
+				kind = w.markUndecided(whyNewerWaits)
 			}
 			switch {
 			case kind != "":
@@ -81,14 +83,14 @@ func (c *comparison) explainByCompaction(ctx context.Context) {
 // make compaction remove an older record.
 func (c *comparison) recordsOfKeys(ctx context.Context, keys bloomFilter) *sorter {
 	found := c.newSorter()
-	c.eachWalk((*partitionWalk).sourceOffsets, func(w *partitionWalk) {
+	c.eachMatcher((*partitionMatcher).sourceOffsets, func(w *partitionMatcher) {
 		if w.readErr() != nil {
 			return
 		}
 		now, err := w.source.bounds(ctx)
 		w.source.err = err
 		w.readSource(ctx, w.source.from, now.LastStable, func(r *match.Record) {
-			if rank := keySortKey(r.Key, w.partition.number); isData(r) && keys.has(rank) {
+			if rank := keySortKey(r.Key, w.partition.number); isReadCommittedRecord(r) && keys.has(rank) {
 				found.Add(unpairedRecord{Record: *r, sortKey: rank, partition: w.partition.number})
 			}
 		})
@@ -101,7 +103,7 @@ func (c *comparison) historyOf(key uint64, unpaired, originals *spill.Cursor[unp
 	for unpaired.Peek() != nil && unpaired.Peek().sortKey == key {
 		switch r := unpaired.Take(); {
 		case !r.onTarget:
-			if r.Offset <= c.walkOf(&r).paired.source.last {
+			if r.Offset <= c.matcherOf(&r).paired.source.last {
 				h.unpaired, h.newestUnpaired = h.unpaired+1, r.Offset
 			}
 		case r.HasFlags(match.NullValue):
@@ -113,7 +115,7 @@ func (c *comparison) historyOf(key uint64, unpaired, originals *spill.Cursor[unp
 	for originals.Peek() != nil && originals.Peek().sortKey <= key {
 		if r := originals.Take(); r.sortKey == key {
 			h.newest = r.Offset
-			if w := c.walkOf(&r); w.walkedFrom <= r.Offset && r.Offset <= w.paired.source.last {
+			if w := c.matcherOf(&r); w.matchedFrom <= r.Offset && r.Offset <= w.paired.source.last {
 				h.originals, h.newestReplicated = h.originals+1, r.Offset
 			}
 		}
@@ -123,8 +125,8 @@ func (c *comparison) historyOf(key uint64, unpaired, originals *spill.Cursor[unp
 
 // statusByKeyHistory returns CompactedOnSource or CompactedOnTarget if compaction explains why r is on only one cluster, and "" otherwise. A
 // tombstone is removed after delete.retention.ms, and never before the older records of its key.
-func (w *partitionWalk) statusByKeyHistory(r *unpairedRecord, h keyHistory) RecordStatus {
-	if !w.mayBeCompacted(r) || w.liesOutside(r) {
+func (w *partitionMatcher) statusByKeyHistory(r *unpairedRecord, h keyHistory) RecordStatus {
+	if !w.mayBeCompacted(r) || w.isOutsideComparedRange(r) {
 		return ""
 	}
 	if r.onTarget {
@@ -144,14 +146,14 @@ func (w *partitionWalk) statusByKeyHistory(r *unpairedRecord, h keyHistory) Reco
 }
 
 // awaitsNewerValue reports whether the target may have compacted source record r away because the source has a newer record for its key.
-func (w *partitionWalk) awaitsNewerValue(r *unpairedRecord, h keyHistory) bool {
+func (w *partitionMatcher) awaitsNewerValue(r *unpairedRecord, h keyHistory) bool {
 	isBeforeLastPair := !r.onTarget && r.Offset <= w.paired.source.last && r.Offset < w.sourceEnd
 	return isBeforeLastPair && w.mayBeCompacted(r) && h.newest > r.Offset
 }
 
 // statusByNewerValue returns SupersededOnTarget if the target has a newer value for the key of source record r. It returns Undecided if it
 // cannot tell which value is newer, and "" otherwise.
-func (w *partitionWalk) statusByNewerValue(r *unpairedRecord, h keyHistory) RecordStatus {
+func (w *partitionMatcher) statusByNewerValue(r *unpairedRecord, h keyHistory) RecordStatus {
 	if r.onTarget || r.HasFlags(match.NullKey) || r.Offset >= w.sourceEnd || w.Since > 0 && r.Time < w.Since {
 		return ""
 	}
@@ -166,19 +168,19 @@ func (w *partitionWalk) statusByNewerValue(r *unpairedRecord, h keyHistory) Reco
 	isInSameGap, hasLaterTime := last.after == r.after, w.comparesTimestamps() && last.Time > r.Time
 	switch {
 	case isInSameGap && !w.comparesTimestamps():
-		return w.undecided(whyNewerOrOlder)
+		return w.markUndecided(whyNewerOrOlder)
 	case isInSameGap && !hasLaterTime, w.comparesTimestamps() && last.Time == r.Time:
 		return ""
 	case w.mayBeOlderValue(last, r):
-		return w.undecided(whyNewerOrOlder)
+		return w.markUndecided(whyNewerOrOlder)
 	}
 	return SupersededOnTarget
 }
 
 // mayBeOlderValue reports whether the target record may be the replica of a deleted source record that is older than source record r.
-func (w *partitionWalk) mayBeOlderValue(onTarget, r *unpairedRecord) bool {
+func (w *partitionMatcher) mayBeOlderValue(onTarget, r *unpairedRecord) bool {
 	if onTarget.after == r.after { // no matched pair separates the two records, and event timestamps can be out of order, so either may be newer
-		return (w.mayBeCompacted(onTarget) || w.hasExpiredOriginal(onTarget)) && onTarget.Time <= w.source.newest
+		return (w.mayBeCompacted(onTarget) || w.mayHaveExpiredOnSource(onTarget)) && onTarget.Time <= w.source.newest
 	}
 	return !w.source.isIntact() && w.comparesTimestamps() && onTarget.Time < r.Time // a restarted replicator can write old records again, after newer ones
 }

@@ -51,6 +51,7 @@ const (
 	pollEvery           = 200 * time.Millisecond
 )
 
+// sharedState holds the options, clusters and resource limits that all topics of one call of Run share.
 type sharedState struct {
 	Options
 	source, target Cluster
@@ -76,16 +77,16 @@ func Run(ctx context.Context, source, target Cluster, pairs []TopicPair, o Optio
 			topics, partitions = append(topics, t), append(partitions, t.partitions...)
 		}
 	}
-	inParallel(s.limits.lookups, partitions, oneEach, func(p *partition) { p.fetchSourceRange(ctx, o.Since) })
+	inParallel(s.limits.lookups, partitions, unitWeight, func(p *partition) { p.fetchSourceRange(ctx, o.Since) })
 	s.waitUntil = time.Now().Add(o.Wait)
 	for _, t := range topics {
-		t.planProgress(t.share)
+		t.addPlannedOffsets(t.share)
 	}
 	defer s.showProgress(topics)()
-	inParallel(s.limits.topics, topics, (*topic).startedBytes, func(t *topic) {
+	inParallel(s.limits.topics, topics, (*topic).estimatedMemoryBytes, func(t *topic) {
 		t.compare(ctx)
 		if t.needsOtherPartitions() {
-			t.planProgress(t.partitions)
+			t.addPlannedOffsets(t.partitions)
 			t.compareWholeTopic(ctx)
 		}
 		t.readOffsets.Store(t.plannedOffsets.Load())

@@ -214,7 +214,7 @@ func TestCorrectReplicaNeverDiffers(t *testing.T) {
 		random := rand.New(rand.NewPCG(seed, 3))
 		keys := 1 + random.Uint64N(200)
 		all := each(numbers(0, 600), func(r *match.Record) {
-			if r.Key = mix(5, random.Uint64N(keys)); random.IntN(10) == 0 {
+			if r.Key = mixHashes(5, random.Uint64N(keys)); random.IntN(10) == 0 {
 				r.Value, r.Flags = 0, match.NullValue
 			}
 			r.Time += random.Int64N(1 + int64(seed%2)*20)
@@ -267,7 +267,7 @@ func TestSample(t *testing.T) {
 			t.Errorf("%s: %s %+v %q, want %s", name, formatCounts(got), got.Sample, got.InconclusiveReasons, c.want)
 		}
 	}
-	if got := fmt.Sprintf("%.4f", faultyBelow(300)); got != "0.0099" {
+	if got := fmt.Sprintf("%.4f", faultyFractionBound(300)); got != "0.0099" {
 		t.Errorf("300 places: %s", got)
 	}
 }
@@ -312,7 +312,7 @@ func TestProducersOnACompactedTargetCauseNoLoss(t *testing.T) {
 	for seed := range uint64(seeds) {
 		random := rand.New(rand.NewPCG(seed, 4))
 		keys := 20 + random.Uint64N(200)
-		all := each(numbers(0, 700), func(r *match.Record) { r.Key = mix(5, random.Uint64N(keys)) })
+		all := each(numbers(0, 700), func(r *match.Record) { r.Key = mixHashes(5, random.Uint64N(keys)) })
 		source := logOf(all[:600]).compact(random.Int64N(2) * random.Int64N(600))
 		target := logOf(all[:600+random.IntN(100)])
 		target.compact(random.Int64N(target.End + 1))

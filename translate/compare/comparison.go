@@ -12,8 +12,8 @@ import (
 // of a topic, or one sampled block.
 type comparison struct {
 	*topic
-	walks     []*partitionWalk
-	byNumber  map[int32]*partitionWalk
+	matchers  []*partitionMatcher
+	byNumber  map[int32]*partitionMatcher
 	isSample  bool
 	unpaired  unpairedSets
 	toList    *sorter // classified records to list in the report
@@ -24,7 +24,7 @@ type comparison struct {
 
 type unpairedSets struct{ source, target *sorter }
 
-func (c *comparison) walkOf(r *unpairedRecord) *partitionWalk { return c.byNumber[r.partition] }
+func (c *comparison) matcherOf(r *unpairedRecord) *partitionMatcher { return c.byNumber[r.partition] }
 
 func (c *comparison) takeUnpaired() unpairedSets {
 	old := c.unpaired
@@ -32,9 +32,9 @@ func (c *comparison) takeUnpaired() unpairedSets {
 	return old
 }
 
-// compareWalks reads each source partition side by side with its target partition, classifies the records that do not match, and adds the
+// runMatchers reads each source partition side by side with its target partition, classifies the records that do not match, and adds the
 // counts to the topic's result.
-func (t *topic) compareWalks(ctx context.Context, walks []*partitionWalk, isSample bool) {
+func (t *topic) runMatchers(ctx context.Context, matchers []*partitionMatcher, isSample bool) {
 	ctx, fail := context.WithCancelCause(ctx)
 	defer fail(nil)
 	var piles []*sorter
@@ -43,25 +43,25 @@ func (t *topic) compareWalks(ctx context.Context, walks []*partitionWalk, isSamp
 			p.Close()
 		}
 	}()
-	c := &comparison{topic: t, walks: walks, byNumber: map[int32]*partitionWalk{}, isSample: isSample, newSorter: func() *sorter {
+	c := &comparison{topic: t, matchers: matchers, byNumber: map[int32]*partitionMatcher{}, isSample: isSample, newSorter: func() *sorter {
 		piles = append(piles, spill.New(ctx, fail, t.space, rowFormat()))
 		return piles[len(piles)-1]
 	}}
 	c.unpaired, c.toList = unpairedSets{c.newSorter(), c.newSorter()}, c.newSorter()
-	for _, w := range walks {
+	for _, w := range matchers {
 		w.comparison, c.byNumber[w.partition.number] = c, w
 	}
-	c.eachWalk((*partitionWalk).unreadOffsets, func(w *partitionWalk) { w.walk(ctx) })
+	c.eachMatcher((*partitionMatcher).unreadOffsets, func(w *partitionMatcher) { w.matchInOrder(ctx) })
 	unpaired := c.unpaired.source.Len() + c.unpaired.target.Len()
 	listed := c.resolveUnpaired(ctx)
 	if ctx.Err() != nil { // a canceled sort may drop unpaired records, so only the count of equal records is reliable
 		listed = nil
 		t.addInconclusiveReason(unfinishedMessage(context.Cause(ctx), unpaired))
-		for _, w := range walks {
+		for _, w := range matchers {
 			w.counts, w.source.err, w.target.err = RecordCounts{Same: w.counts[Same]}, nil, nil
 		}
 	}
-	t.addWalkResults(walks, listed)
+	t.addMatcherResults(matchers, listed)
 }
 
 func unfinishedMessage(cause error, unpaired int64) string {
@@ -72,22 +72,24 @@ func unfinishedMessage(cause error, unpaired int64) string {
 	return why
 }
 
+// resolveUnpaired gives a status to every record that reading side by side did not pair. It returns the offset ranges
+// to list in the report.
 func (c *comparison) resolveUnpaired(ctx context.Context) *rangeList {
-	for _, w := range c.walks {
+	for _, w := range c.matchers {
 		w.stopAtOpenTransaction()
 	}
 	hasStrayCopies := c.unpaired.target.Len() > 0
 	if hasStrayCopies {
-		c.eachWalk((*partitionWalk).tailOffsets, func(w *partitionWalk) {
-			w.readTail(ctx, c.unpaired.source.Add)
-			w.readNewest(ctx, c.unpaired.source.Add)
+		c.eachMatcher((*partitionMatcher).tailOffsets, func(w *partitionMatcher) {
+			w.readRemainingSource(ctx, c.unpaired.source.Add)
+			w.readNewlyProduced(ctx, c.unpaired.source.Add)
 		})
 	}
 	listed := c.joinAndClassify(ctx)
 	if !hasStrayCopies { // the unread source records can match nothing on the target, so count them without storing them
-		c.eachWalk((*partitionWalk).tailOffsets, func(w *partitionWalk) {
+		c.eachMatcher((*partitionMatcher).tailOffsets, func(w *partitionMatcher) {
 			var tail rangeList
-			w.readTail(ctx, func(r unpairedRecord) { tail.add(w.count(w.classifySource(&r), &r), &r) })
+			w.readRemainingSource(ctx, func(r unpairedRecord) { tail.add(w.count(w.classifySource(&r), &r), &r) })
 			c.mu.Lock()
 			defer c.mu.Unlock()
 			listed.merge(&tail)
@@ -97,7 +99,8 @@ func (c *comparison) resolveUnpaired(ctx context.Context) *rangeList {
 }
 
 func (c *comparison) joinAndClassify(ctx context.Context) *rangeList {
-	const smallJoin = 256 // rows; such a join need not wait for a large one
+	// A join of up to this many records does not wait for the memory that larger joins hold.
+	const smallJoin = 256
 	if rows := c.unpaired.source.Len() + c.unpaired.target.Len(); rows > smallJoin {
 		defer c.limits.joins.acquire(rows)()
 	}
@@ -105,12 +108,12 @@ func (c *comparison) joinAndClassify(ctx context.Context) *rangeList {
 	c.joinAcrossPartitions()
 	c.findDuplicates(ctx)
 	c.explainByCompaction(ctx)
-	c.joinChanged()
+	c.joinModified()
 	c.classifyUnpaired()
 	return c.listRanges()
 }
 
-func (w *partitionWalk) stopAtOpenTransaction() {
+func (w *partitionMatcher) stopAtOpenTransaction() {
 	if w.source.LastStable < w.sourceEnd {
 		w.addInconclusiveReason(fmt.Sprintf("partition %d: a transaction is open on the source, so offsets %d to %d were not compared; run again when it has ended, or with a longer --wait",
 			w.partition.number, w.source.LastStable, w.sourceEnd-1))

@@ -20,10 +20,10 @@ func (c *comparison) findDuplicates(ctx context.Context) {
 		ids.add(r.sortKey)
 		moments.add(uint64(r.Time >> timeBucketBits))
 	}
-	c.eachWalk((*partitionWalk).sourceOffsets, func(w *partitionWalk) {
+	c.eachMatcher((*partitionMatcher).sourceOffsets, func(w *partitionMatcher) {
 		mayHoldOne := func(z timeRange) bool { return c.fields&match.FieldTimestamp == 0 || z.overlaps(moments) }
-		w.readAgain(ctx, mayHoldOne, func(r *match.Record) {
-			if id := identity(r, c.fields); ids.has(id) {
+		w.rereadSourceRanges(ctx, mayHoldOne, func(r *match.Record) {
+			if id := fingerprintOf(r, c.fields); ids.has(id) {
 				originals.Add(unpairedRecord{Record: *r, sortKey: id, partition: w.partition.number})
 			}
 		})
@@ -39,7 +39,7 @@ func (c *comparison) findDuplicates(ctx context.Context) {
 				break // r already has a source record; leave o for the target records of a later partition
 			}
 			if next := candidates.Take(); next.sortKey == r.sortKey {
-				original, hasOriginal = likelierOriginal(original, next, hasOriginal), true
+				original, hasOriginal = likelierSourceRecord(original, next, hasOriginal), true
 			}
 		}
 		if hasOriginal {
@@ -50,9 +50,9 @@ func (c *comparison) findDuplicates(ctx context.Context) {
 	}
 }
 
-// likelierOriginal picks which of two identical source records an unmatched target record was replicated from. It prefers an aborted
+// likelierSourceRecord picks which of two identical source records an unmatched target record was replicated from. It prefers an aborted
 // record, because aborted records have not been matched with any target record yet.
-func likelierOriginal(first, next unpairedRecord, hasFirst bool) unpairedRecord {
+func likelierSourceRecord(first, next unpairedRecord, hasFirst bool) unpairedRecord {
 	if hasFirst && first.partition == next.partition && !next.HasFlags(match.Aborted) {
 		next = first
 	}
@@ -61,24 +61,24 @@ func likelierOriginal(first, next unpairedRecord, hasFirst bool) unpairedRecord 
 }
 
 func (c *comparison) classifyDuplicate(r, original *unpairedRecord) RecordStatus {
-	w, mayHaveTwin := c.walkOf(r), original.hasIdentical || r.HasFlags(match.NullValue) || c.fields != AllFields || c.walkOf(original).hasManyIdentical()
+	w, mayHaveTwin := c.matcherOf(r), original.hasIdentical || r.HasFlags(match.NullValue) || c.fields != AllFields || c.matcherOf(original).hasManyIdentical()
 	switch {
 	case original.HasFlags(match.Aborted):
 		return ReplicatedDespiteAbort
 	case w.readErr() != nil:
 		return Undecided
-	case mayHaveTwin && w.liesOutside(r):
+	case mayHaveTwin && w.isOutsideComparedRange(r):
 		return w.classifyTarget(r)
-	case mayHaveTwin && w.mayLackOriginal(r):
-		return c.undecided(whyIdentical)
-	case original.Offset < c.walkOf(original).walkedFrom:
+	case mayHaveTwin && w.mayLackSourceRecord(r):
+		return c.markUndecided(whyIdentical)
+	case original.Offset < c.matcherOf(original).matchedFrom:
 		return TargetOnlyOrDuplicate
 	}
 	return Duplicated
 }
 
-// readAgain rereads the source offset ranges for which wanted returns true, and calls give for each record, including aborted ones.
-func (w *partitionWalk) readAgain(ctx context.Context, wanted func(timeRange) bool, give func(*match.Record)) {
+// rereadSourceRanges rereads the source offset ranges for which wanted returns true, and calls give for each record, including aborted ones.
+func (w *partitionMatcher) rereadSourceRanges(ctx context.Context, wanted func(timeRange) bool, give func(*match.Record)) {
 	for zones := w.source.timeRanges; len(zones) > 0 && w.readErr() == nil; {
 		n := 0
 		for n < len(zones) && wanted(zones[n]) {
@@ -91,7 +91,7 @@ func (w *partitionWalk) readAgain(ctx context.Context, wanted func(timeRange) bo
 	}
 }
 
-func (w *partitionWalk) readSource(ctx context.Context, from, to int64, give func(*match.Record)) {
+func (w *partitionMatcher) readSource(ctx context.Context, from, to int64, give func(*match.Record)) {
 	for p := range w.source.pages(ctx, from, to, true) {
 		w.source.err = p.err
 		for i := range p.records {
@@ -123,7 +123,7 @@ type bloomFilter []uint64
 func newBloomFilter(entries int64) bloomFilter { return make(bloomFilter, min(16*entries+1, 1<<19)) }
 
 func (f bloomFilter) slot(x uint64) (word *uint64, mask uint64) {
-	x = mix(mix(0, x), 0)
+	x = mixHashes(mixHashes(0, x), 0)
 	i, _ := bits.Mul64(x, uint64(len(f)))
 	return &f[i], 1<<(x&63) | 1<<(x>>6&63) | 1<<(x>>12&63)
 }

@@ -13,7 +13,7 @@ import (
 
 func (c *fakeCluster) ReadCommitted(_ context.Context, p kafka.TopicPartition, from, to int64, give func(*kafka.Record) error) error {
 	for _, r := range c.logs[p.Partition].records {
-		if from <= r.Offset && r.Offset < to && isData(&r) {
+		if from <= r.Offset && r.Offset < to && isReadCommittedRecord(&r) {
 			if err := give(&kafka.Record{Offset: r.Offset}); err != nil {
 				return err
 			}

@@ -22,7 +22,7 @@ const epoch = 1_700_000_000_000
 // numbers returns records [from, to). Each has a unique key and value, and every three share a timestamp.
 func numbers(from, to int) (out records) {
 	for n := from; n < to; n++ {
-		out = append(out, match.Record{Key: mix(1, uint64(n)), Value: mix(2, uint64(n)), Time: epoch + int64(n/3)})
+		out = append(out, match.Record{Key: mixHashes(1, uint64(n)), Value: mixHashes(2, uint64(n)), Time: epoch + int64(n/3)})
 	}
 	return out
 }
@@ -42,7 +42,7 @@ func flagged(f match.RecordFlags, rs records) records {
 // keyed parses records such as "a1 b1 a-": a key and a value each, with - for a tombstone. Equal words give equal records.
 func keyed(words string) (out records) {
 	for _, w := range strings.Fields(words) {
-		r := match.Record{Key: mix(3, uint64(w[0])), Value: mix(mix(4, uint64(w[0])), uint64(w[1])), Time: epoch + int64(w[1])}
+		r := match.Record{Key: mixHashes(3, uint64(w[0])), Value: mixHashes(mixHashes(4, uint64(w[0])), uint64(w[1])), Time: epoch + int64(w[1])}
 		if w[1] == '-' {
 			r.Value, r.Flags = 0, match.NullValue
 		}

@@ -20,9 +20,9 @@ func (c *comparison) join(paired func(s, t *unpairedRecord), next func(*unpaired
 			c.unpaired.target.Add(t.withSortKey(next(t)))
 			targets.Take()
 		default:
-			c.walkOf(s).paired.source.include(s.Offset, s.Offset)
-			c.walkOf(t).paired.target.include(t.Offset, t.Offset)
-			if s.Offset < c.walkOf(s).sourceEnd {
+			c.matcherOf(s).paired.source.include(s.Offset, s.Offset)
+			c.matcherOf(t).paired.target.include(t.Offset, t.Offset)
+			if s.Offset < c.matcherOf(s).sourceEnd {
 				paired(s, t)
 			}
 			sources.Take()
@@ -31,9 +31,12 @@ func (c *comparison) join(paired func(s, t *unpairedRecord), next func(*unpaired
 	}
 }
 
-func (c *comparison) byIdentity(r *unpairedRecord) uint64 { return identity(&r.Record, c.fields) }
+func (c *comparison) sortKeyByFingerprint(r *unpairedRecord) uint64 {
+	return fingerprintOf(&r.Record, c.fields)
+}
 
-func byOffset(*unpairedRecord) uint64 { return 0 }
+// sortKeyByOffset gives all records the same sort key, so that they are ordered by partition and offset alone.
+func sortKeyByOffset(*unpairedRecord) uint64 { return 0 }
 
 // joinWithinPartitions matches the equal records of each partition that side-by-side reading missed: those far apart or out of order.
 func (c *comparison) joinWithinPartitions() {
@@ -44,9 +47,9 @@ func (c *comparison) joinWithinPartitions() {
 			return
 		}
 		crossing.Add(s.withCounterpart(t))
-		w, crossesTheFirstPair := c.walkOf(s), s.after.source == none || t.after.source == none
-		w.hasSuspectPair = w.hasSuspectPair || w.hasHoles() || crossesTheFirstPair && !w.beginsTogether()
-	}, c.byIdentity)
+		w, crossesTheFirstPair := c.matcherOf(s), s.after.source == none || t.after.source == none
+		w.hasSuspectPair = w.hasSuspectPair || w.hasCompactionGaps() || crossesTheFirstPair && !w.readsBothFromOffsetZero()
+	}, c.sortKeyByFingerprint)
 	for r := range crossing.Drain() {
 		c.addOutOfOrder(r)
 	}
@@ -63,8 +66,8 @@ func (c *comparison) joinWithinPartitions() {
 
 // addOutOfOrder counts r as out of order, or as undecided if it may have been paired with the wrong one of several identical records.
 func (c *comparison) addOutOfOrder(r unpairedRecord) {
-	if w := c.walkOf(&r); r.hasIdentical || w.hasManyIdentical() {
-		c.addResult(c.undecided(whyIdentical), r)
+	if w := c.matcherOf(&r); r.hasIdentical || w.hasManyIdentical() {
+		c.addResult(c.markUndecided(whyIdentical), r)
 	} else {
 		c.addResult(OutOfOrder, r)
 	}
@@ -73,12 +76,12 @@ func (c *comparison) addOutOfOrder(r unpairedRecord) {
 func (c *comparison) joinAcrossPartitions() {
 	if c.unpaired.source.Len() > 0 && c.unpaired.target.Len() > 0 {
 		c.join(func(s, t *unpairedRecord) {
-			if s.hasIdentical || c.walkOf(s).hasManyIdentical() {
-				c.addResult(c.undecided(whyIdentical), s.withCounterpart(t))
+			if s.hasIdentical || c.matcherOf(s).hasManyIdentical() {
+				c.addResult(c.markUndecided(whyIdentical), s.withCounterpart(t))
 			} else {
 				c.addResult(InOtherPartition, s.withCounterpart(t))
 			}
-		}, c.byIdentity)
+		}, c.sortKeyByFingerprint)
 	}
 	all := c.total()
 	if c.isRepartitioned = all[InOtherPartition] > all[Same]/10; c.isRepartitioned {
@@ -86,25 +89,25 @@ func (c *comparison) joinAcrossPartitions() {
 	}
 }
 
-// joinChanged finds records that the replicator modified. It pairs a source and a target record that follow the same matched pair and agree
+// joinModified finds records that the replicator modified. It pairs a source and a target record that follow the same matched pair and agree
 // in two of key, value and timestamp. One of the two may be a field that --match excludes from the comparison.
-func (c *comparison) joinChanged() {
+func (c *comparison) joinModified() {
 	kept := []match.RecordFields{match.FieldKey | match.FieldValue, match.FieldValue | match.FieldTimestamp, match.FieldKey | match.FieldTimestamp}
 	rank := func(r *unpairedRecord) uint64 {
 		if len(kept) == 0 {
-			return byOffset(r)
+			return sortKeyByOffset(r)
 		}
-		w, parts := c.walkOf(r), kept[0]&c.fields
+		w, parts := c.matcherOf(r), kept[0]&c.fields
 		tellsNothing := parts == 0 || parts == match.FieldKey && r.HasFlags(match.NullKey)
-		mayMeetAnOlderOne := parts&match.FieldTimestamp == 0 && r.after.source == none && w.last.source != none && !w.beginsTogether()
-		if tellsNothing || mayMeetAnOlderOne || w.liesOutside(r) {
-			return uint64(bit(r.onTarget)) // a sort key that matches no record of the other cluster
+		mayMeetAnOlderOne := parts&match.FieldTimestamp == 0 && r.after.source == none && w.last.source != none && !w.readsBothFromOffsetZero()
+		if tellsNothing || mayMeetAnOlderOne || w.isOutsideComparedRange(r) {
+			return uint64(boolToByte(r.onTarget)) // a sort key that matches no record of the other cluster
 		}
-		return mix(mix(identity(&r.Record, parts), uint64(r.partition)), uint64(r.after.source))
+		return mixHashes(mixHashes(fingerprintOf(&r.Record, parts), uint64(r.partition)), uint64(r.after.source))
 	}
 	hasBothSides := func() bool { return c.unpaired.source.Len() > 0 && c.unpaired.target.Len() > 0 }
 	if hasBothSides() {
-		c.resort(rank)
+		c.sortUnpairedBy(rank)
 	}
 	for len(kept) > 0 && hasBothSides() {
 		kept = kept[1:]
@@ -117,14 +120,14 @@ func (c *comparison) joinChanged() {
 
 func differingFields(s, t *unpairedRecord) (parts match.RecordFields) {
 	for part := match.FieldKey; part <= match.FieldTimestamp; part <<= 1 {
-		if identity(&s.Record, part) != identity(&t.Record, part) {
+		if fingerprintOf(&s.Record, part) != fingerprintOf(&t.Record, part) {
 			parts |= part
 		}
 	}
 	return parts
 }
 
-func (c *comparison) resort(rank func(*unpairedRecord) uint64) {
+func (c *comparison) sortUnpairedBy(rank func(*unpairedRecord) uint64) {
 	old := c.takeUnpaired()
 	var r unpairedRecord // declared once, because it escapes to the heap
 	for r = range old.source.Drain() {

@@ -11,13 +11,14 @@ import (
 // partitions: hundreds of small partitions are read at once, or about twenty large ones.
 const (
 	maxFetchBytes     = 32 << 20 // of all fetches in flight
-	maxWalkBytes      = 44 << 20 // the buffers of all partitions being read
+	maxMatcherBytes   = 44 << 20 // the buffers of all partitions being read
 	maxLargePageBytes = 16 << 20 // additional buffers, for fetches with more than pageRecords records
 	maxUnpairedRows   = 1 << 17  // beyond this total, all topics sort on disk
 
-	// More topics are started than can be read, so that their offset lookups overlap the reading of others. Starting all of them would give
-	// retention time to delete the offsets that were looked up.
-	maxStartedBytes = 3 * maxWalkBytes
+	// maxStartedBytes and maxStarted limit the topics in progress, by estimated memory and by number. More topics are
+	// started than can be read at once, so that their offset lookups overlap the reading of others. Starting all topics
+	// would give retention time to delete the offsets that were looked up.
+	maxStartedBytes = 3 * maxMatcherBytes
 	maxStarted      = 256
 
 	maxLookups           = 2048 // partitions whose offsets are looked up at once
@@ -37,23 +38,24 @@ const (
 	workspaceBytes    = int64(unsafe.Sizeof(workspace{}))
 )
 
-// limits bounds the work in progress of a run. To rule out deadlock, a goroutine acquires them only in the order of the fields.
+// limits bounds the concurrent work of one comparison. To rule out deadlock, a goroutine that needs several of these
+// limits acquires them in the order of the fields.
 type limits struct {
-	topics, lookups, samples, joins, walks, largePages, fetches *capacity
+	topics, lookups, samples, joins, matchers, largePages, fetches *capacity
 }
 
 func newLimits(rowsInMemory int) limits {
 	return limits{
 		topics: newCapacity(maxStartedBytes), lookups: newCapacity(maxLookups), samples: newCapacity(maxSampledPartitions),
-		joins: newCapacity(2 * int64(rowsInMemory)), walks: newCapacity(maxWalkBytes), largePages: newCapacity(maxLargePageBytes),
+		joins: newCapacity(2 * int64(rowsInMemory)), matchers: newCapacity(maxMatcherBytes), largePages: newCapacity(maxLargePageBytes),
 		fetches: newCapacity(maxFetchBytes),
 	}
 }
 
 func firstPageRecords(offsets int64) int64 { return max(minPageRecords, min(offsets, pageRecords)) }
 
-// walkBytes returns the memory needed to read this many offsets on both clusters.
-func walkBytes(offsets int64) int64 {
+// matcherBytes returns the memory needed to read this many offsets on both clusters.
+func matcherBytes(offsets int64) int64 {
 	if offsets <= 0 {
 		return 0
 	}
@@ -61,16 +63,17 @@ func walkBytes(offsets int64) int64 {
 	return 2 * (firstPageRecords(offsets)*pageRecordBytes + lookAhead*streamRecordBytes + workspaceBytes)
 }
 
-func (t *topic) startedBytes() (n int64) {
+func (t *topic) estimatedMemoryBytes() (n int64) {
 	for _, p := range t.share {
-		n += walkBytes(p.offsets())
+		n += matcherBytes(p.offsets())
 	}
-	return max(maxStartedBytes/maxStarted, min(n, maxWalkBytes))
+	return max(maxStartedBytes/maxStarted, min(n, maxMatcherBytes))
 }
 
-// eachWalk calls read for every walk, as many at once as memory allows. offsets estimates how many offsets a call reads.
-func (c *comparison) eachWalk(offsets func(*partitionWalk) int64, read func(*partitionWalk)) {
-	inParallel(c.limits.walks, c.walks, func(w *partitionWalk) int64 { return walkBytes(offsets(w)) }, func(w *partitionWalk) {
+// eachMatcher calls read for every partition's matcher, as many at once as memory allows. The offsets function
+// estimates how many offsets each call reads.
+func (c *comparison) eachMatcher(offsets func(*partitionMatcher) int64, read func(*partitionMatcher)) {
+	inParallel(c.limits.matchers, c.matchers, func(w *partitionMatcher) int64 { return matcherBytes(offsets(w)) }, func(w *partitionMatcher) {
 		first := firstPageRecords(offsets(w))
 		a := &pageAllowance{largePages: c.limits.largePages, first: first, records: first, release: func() {}}
 		w.source.allowance, w.target.allowance = a, a
@@ -79,19 +82,20 @@ func (c *comparison) eachWalk(offsets func(*partitionWalk) int64, read func(*par
 	})
 }
 
-func (w *partitionWalk) unreadOffsets() int64 {
+func (w *partitionMatcher) unreadOffsets() int64 {
 	return max(w.source.unreadOffsets(), w.target.unreadOffsets())
 }
-func (w *partitionWalk) tailOffsets() int64   { return w.source.unreadOffsets() }
-func (w *partitionWalk) sourceOffsets() int64 { return w.source.end() - w.source.from }
+func (w *partitionMatcher) tailOffsets() int64   { return w.source.unreadOffsets() }
+func (w *partitionMatcher) sourceOffsets() int64 { return w.source.end() - w.source.from }
 
-// workspace is what a stream needs once its first page has arrived.
+// workspace is the reusable memory of a stream: its fetched records, and a table of recent fingerprints. A stream takes
+// one when its first fetch has arrived.
 type workspace struct {
 	store  []record
 	recent [recentIDs]struct{ id, content uint64 } // by fingerprint, to detect identical records
 }
 
-// Memory from these pools is not reused if it is much larger than needed, because walkBytes would not account for it.
+// Memory from these pools is not reused if it is much larger than needed, because matcherBytes would not account for it.
 var workspacePool, pageBufferPool sync.Pool
 
 func (a *pageAllowance) takeWorkspace() *workspace {
@@ -111,8 +115,9 @@ func (a *pageAllowance) takeBuffer() *[]match.Record {
 	return b
 }
 
-// pageAllowance is the number of records that the source and the target page of one walk may each hold. The size of a fetch does not bound
-// that: a broker returns at least one whole batch, however well it is compressed.
+// pageAllowance limits the number of records in one page (the result of one fetch), for the source and the target
+// stream of one partition. The fetch size in bytes does not limit that number, because a broker returns at least one
+// whole batch, however well it is compressed.
 type pageAllowance struct {
 	largePages     *capacity
 	first, records int64

@@ -17,7 +17,8 @@ func (p topicPart) isWholeTopic() bool {
 	return slices.ContainsFunc(p.Partitions, func(r PartitionResult) bool { return !p.shard.owns(p.Topic, r.Partition) })
 }
 
-// mergeTopic joins the shards' results for a topic. A result for the whole topic replaces the others, as it was made with more evidence.
+// mergeTopic joins the shards' results for a topic. If a shard compared all partitions of the topic, its result
+// replaces the others, because only it could find records that moved between partitions.
 func mergeTopic(topic string, parts []topicPart, partitionCount int, allowed []RecordStatus) TopicResult {
 	out, used := TopicResult{Topic: topic}, parts
 	doubt := func(format string, args ...any) {
@@ -44,10 +45,10 @@ func mergeTopic(topic string, parts []topicPart, partitionCount int, allowed []R
 		doubt("no shard covered %d of %d partitions (%s); if topics or configurations changed between the runs, run all shards again",
 			partitionCount-len(covered), partitionCount, listAbsent(covered, partitionCount))
 	}
-	out.conclude(allowed)
+	out.computeVerdict(allowed)
 	if i := slices.IndexFunc(parts, func(p topicPart) bool { return p.Verdict == VerdictDifferent }); i >= 0 && out.Verdict != VerdictDifferent {
 		doubt("shard %s found a difference that the comparison of the whole topic did not; compare this topic without --shard", parts[i].shard)
-		out.conclude(allowed)
+		out.computeVerdict(allowed)
 	}
 	out.limitRanges()
 	out.boundFaultyFraction()

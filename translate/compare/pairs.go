@@ -38,7 +38,7 @@ func (t TopicSelection) ResolveTargetTopics(ctx context.Context, source, target 
 		if !t.selects(view, topic) {
 			continue
 		}
-		pair := TopicPair{Topic: topic, TargetTopic: cmp.Or(t.TopicMap[topic], t.byPolicy(view, topic))}
+		pair := TopicPair{Topic: topic, TargetTopic: cmp.Or(t.TopicMap[topic], t.targetTopicByPolicy(view, topic))}
 		if candidates := names.TargetCandidates(topic); pair.TargetTopic == "" && len(candidates) == 1 {
 			pair.TargetTopic = candidates[0].Topic
 		}
@@ -61,7 +61,7 @@ func (t TopicSelection) ResolveTargetTopics(ctx context.Context, source, target 
 		}
 	}
 	const maxDescribes = 16 // each may need a connection of its own
-	inParallel(newCapacity(maxDescribes), named, oneEach, func(p *TopicPair) { p.describe(ctx, source, target) })
+	inParallel(newCapacity(maxDescribes), named, unitWeight, func(p *TopicPair) { p.describe(ctx, source, target) })
 	return pairs
 }
 
@@ -83,8 +83,8 @@ func (t TopicSelection) selects(view *flow.Flow, topic string) bool {
 	return !view.IsReplicatedFromTarget(topic) && (!isLeftOut || isMirroredAnyway)
 }
 
-// byPolicy returns the target topic's name under the replication policy, or "" if it is unknown whether the flow replicates the topic.
-func (t TopicSelection) byPolicy(view *flow.Flow, topic string) string {
+// targetTopicByPolicy returns the target topic's name under the replication policy, or "" if it is unknown whether the flow replicates the topic.
+func (t TopicSelection) targetTopicByPolicy(view *flow.Flow, topic string) string {
 	if t.Flow == nil {
 		return ""
 	}

@@ -40,4 +40,4 @@ func inParallel[T any](limit *capacity, items []T, share func(T) int64, do func(
 	all.Wait()
 }
 
-func oneEach[T any](T) int64 { return 1 }
+func unitWeight[T any](T) int64 { return 1 }

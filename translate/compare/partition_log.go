@@ -18,7 +18,8 @@ type partitionLog struct {
 	recordBytes *atomic.Int64 // compressed size of a record in the latest fetch from any partition of the topic, or 0
 }
 
-// sharedCluster makes all calls with the context of the run, because only calls with the same context share a request to a broker.
+// sharedCluster wraps a Cluster so that all calls use the context that was passed to Run, because only calls with the
+// same context can be batched into one request to a broker. It also limits the bytes of the fetches in flight.
 type sharedCluster struct {
 	Cluster
 	ctx     context.Context
@@ -101,6 +102,7 @@ func (l partitionLog) page(ctx context.Context, from, to int64, bytes int, commi
 	return p
 }
 
+// find returns the first committed data record in [from, to) for which fits returns true, or nil.
 func (l partitionLog) find(ctx context.Context, from, to int64, fits func(*match.Record) bool) (*match.Record, error) {
 	for capacity := int64(minPageRecords); from < to; capacity = min(8*capacity, pageRecords) {
 		p := l.page(ctx, from, to, minPageBytes, true, make([]match.Record, 0, min(capacity, to-from)))
@@ -108,7 +110,7 @@ func (l partitionLog) find(ctx context.Context, from, to int64, fits func(*match
 			return nil, p.err
 		}
 		for i := range p.records {
-			if r := &p.records[i]; isData(r) && fits(r) {
+			if r := &p.records[i]; isReadCommittedRecord(r) && fits(r) {
 				return r, nil
 			}
 		}
@@ -119,5 +121,7 @@ func (l partitionLog) find(ctx context.Context, from, to int64, fits func(*match
 
 func anyRecord(*match.Record) bool { return true }
 
-// isData reports whether a consumer with isolation.level=read_committed receives the record (KIP-98).
-func isData(r *match.Record) bool { return r.Flags&(match.TransactionMarker|match.Aborted) == 0 }
+// isReadCommittedRecord reports whether a consumer with isolation.level=read_committed receives the record (KIP-98).
+func isReadCommittedRecord(r *match.Record) bool {
+	return r.Flags&(match.TransactionMarker|match.Aborted) == 0
+}

@@ -24,7 +24,8 @@ func (s *sharedState) showProgress(topics []*topic) (stop func()) {
 	return func() { done <- struct{}{} }
 }
 
-// describeProgress counts source offsets. It cannot foresee the wait for replication, or the reads that explain differences.
+// describeProgress returns the progress line, based on the number of source offsets read. Its estimate excludes the
+// wait for replication and the extra reads that explain differences.
 func describeProgress(topics []*topic, elapsed time.Duration) string {
 	var done, total int64
 	for _, t := range topics {
@@ -37,8 +38,8 @@ func describeProgress(topics []*topic, elapsed time.Duration) string {
 	return "comparing: " + progress.Describe(done, total, elapsed)
 }
 
-// planProgress adds the source offsets that a comparison of these partitions will read.
-func (t *topic) planProgress(partitions []*partition) {
+// addPlannedOffsets adds the source offsets that a comparison of these partitions will read.
+func (t *topic) addPlannedOffsets(partitions []*partition) {
 	offsets := sumOffsets(partitions)
 	if t.isWorthSampling() {
 		offsets = 0

@@ -12,15 +12,15 @@ var listedStatuses = []RecordStatus{Missing, MissingFromSample, Modified, Duplic
 
 // addResult counts a record under its status. If the report lists offset ranges for that status, it also keeps the record.
 func (c *comparison) addResult(kind RecordStatus, r unpairedRecord) {
-	if c.walkOf(&r).mayBeMispaired() && kind != ReplicatedDespiteAbort && slices.Contains(DifferenceStatuses, kind) {
-		kind = c.undecided(whyIdentical)
+	if c.matcherOf(&r).mayBeMispaired() && kind != ReplicatedDespiteAbort && slices.Contains(DifferenceStatuses, kind) {
+		kind = c.markUndecided(whyIdentical)
 	}
-	if i := slices.Index(listedStatuses, c.walkOf(&r).count(kind, &r)); i >= 0 {
-		c.toList.Add(r.withSortKey(uint64(i)<<1 | uint64(bit(r.onTarget))))
+	if i := slices.Index(listedStatuses, c.matcherOf(&r).count(kind, &r)); i >= 0 {
+		c.toList.Add(r.withSortKey(uint64(i)<<1 | uint64(boolToByte(r.onTarget))))
 	}
 }
 
-func (w *partitionWalk) count(kind RecordStatus, r *unpairedRecord) RecordStatus {
+func (w *partitionMatcher) count(kind RecordStatus, r *unpairedRecord) RecordStatus {
 	if kind == NotYetReplicated && w.counts[NotYetReplicated] == 0 {
 		w.waitingSince = r.Time
 	}

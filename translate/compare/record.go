@@ -18,27 +18,27 @@ type record struct {
 	hasIdentical bool   // a recent earlier record in this partition is equal in all compared fields
 }
 
-func identity(r *match.Record, parts match.RecordFields) (id uint64) {
+func fingerprintOf(r *match.Record, parts match.RecordFields) (id uint64) {
 	if parts&match.FieldKey != 0 {
-		id = mix(id, r.Key+uint64(r.Flags&match.NullKey))
+		id = mixHashes(id, r.Key+uint64(r.Flags&match.NullKey))
 	}
 	if parts&match.FieldValue != 0 {
-		id = mix(id, r.Value+uint64(r.Flags&match.NullValue))
+		id = mixHashes(id, r.Value+uint64(r.Flags&match.NullValue))
 	}
 	if parts&match.FieldHeaders != 0 {
-		id = mix(id, r.Headers)
+		id = mixHashes(id, r.Headers)
 	}
 	if parts&match.FieldTimestamp != 0 {
-		id = mix(id, uint64(r.Time))
+		id = mixHashes(id, uint64(r.Time))
 	}
 	return id
 }
 
 const oddFactor = 0x9e3779b97f4a7c15
 
-// mix combines two hashes. Changing only one argument always changes the result, so records that differ in exactly one field's hash never
+// mixHashes combines two hashes. Changing only one argument always changes the result, so records that differ in exactly one field's hash never
 // get the same fingerprint.
-func mix(a, b uint64) uint64 {
+func mixHashes(a, b uint64) uint64 {
 	x := (a*oddFactor + b) * 0xbf58476d1ce4e5b9
 	return x ^ x>>31
 }
@@ -94,7 +94,7 @@ func appendRow(b []byte, r *unpairedRecord) []byte {
 	for _, n := range [...]uint32{uint32(r.partition), uint32(r.otherPartition), r.seq} {
 		b = binary.LittleEndian.AppendUint32(b, n)
 	}
-	return append(b, byte(r.Flags), byte(r.changed), bit(r.hasIdentical), bit(r.onTarget))
+	return append(b, byte(r.Flags), byte(r.changed), boolToByte(r.hasIdentical), boolToByte(r.onTarget))
 }
 
 func parseRow(b []byte) unpairedRecord {
@@ -121,7 +121,7 @@ func parseRow(b []byte) unpairedRecord {
 	}
 }
 
-func bit(on bool) byte {
+func boolToByte(on bool) byte {
 	if on {
 		return 1
 	}

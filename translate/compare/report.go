@@ -189,13 +189,14 @@ func (r *Report) addTopic(t TopicResult) {
 	}
 }
 
-// HasAnswer is false if the verdict is good only because no record was compared.
+// HasAnswer reports whether the verdict is meaningful. It is false if no problem was found only because no record was
+// compared.
 func (r *Report) HasAnswer() bool {
 	return r.Counts.Sum(Same, InOtherPartition, Modified, OutOfOrder, Missing) > 0 || r.Verdict.Rank() >= VerdictLagging.Rank()
 }
 
-// conclude sorts the result's lists, and derives its counts and verdict from its partitions.
-func (t *TopicResult) conclude(allowed []RecordStatus) {
+// computeVerdict sorts the result's lists, and derives its counts and verdict from its partitions.
+func (t *TopicResult) computeVerdict(allowed []RecordStatus) {
 	slices.SortFunc(t.Partitions, func(a, b PartitionResult) int { return cmp.Compare(a.Partition, b.Partition) })
 	slices.SortStableFunc(t.RecordRanges, func(a, b RecordRange) int {
 		x, y := cmp.Or(a.Source, a.Target), cmp.Or(b.Source, b.Target)

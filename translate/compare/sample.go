@@ -23,8 +23,8 @@ type SampleSummary struct {
 
 const blockOffsets = 200
 
-// faultyBelow returns the 95 % upper confidence bound for the fraction of faulty blocks, if a random sample of this size has none.
-func faultyBelow(places int) float64 { return 1 - math.Pow(0.05, 1/float64(places)) }
+// faultyFractionBound returns the 95 % upper confidence bound for the fraction of faulty blocks, if a random sample of this size has none.
+func faultyFractionBound(places int) float64 { return 1 - math.Pow(0.05, 1/float64(places)) }
 
 // boundFaultyFraction sets Sample.MaxFaultyFraction if the sample supports it. t must cover all partitions of the topic.
 func (t *TopicResult) boundFaultyFraction() {
@@ -32,7 +32,7 @@ func (t *TopicResult) boundFaultyFraction() {
 		return
 	}
 	if proved := t.Sample.Requested - t.Sample.Expired; proved > 0 {
-		t.Sample.MaxFaultyFraction = faultyBelow(proved)
+		t.Sample.MaxFaultyFraction = faultyFractionBound(proved)
 	}
 }
 
@@ -53,12 +53,13 @@ func (t *topic) isWorthSampling() bool {
 func (t *topic) sample(ctx context.Context) {
 	total := sumOffsets(t.partitions)
 	t.out.Sample = &SampleSummary{BlockSize: blockOffsets, Offsets: total, Requested: t.SampleBlocks}
-	inParallel(t.limits.samples, t.share, oneEach, func(p *partition) {
+	inParallel(t.limits.samples, t.share, unitWeight, func(p *partition) {
 		t.samplePartition(ctx, p, p.sampleBlocks(t.randomBlocks(p, total), rand.New(rand.NewPCG(t.Seed, uint64(p.number)))))
 	})
 }
 
-// randomBlocks returns a partition's part of the sample of a topic with total offsets.
+// randomBlocks returns how many random blocks to sample in p, in proportion to its number of offsets. total is the
+// number of offsets in the whole topic.
 func (t *topic) randomBlocks(p *partition, total int64) int {
 	return int(math.Ceil(float64(t.SampleBlocks) * float64(p.offsets()) / float64(total)))
 }
@@ -80,11 +81,11 @@ func (t *topic) samplePartition(ctx context.Context, p *partition, places []int6
 	for _, from := range places {
 		to := min(from+blockOffsets, p.sourceEnd)
 		at, err := t.locateBlock(ctx, p, from, to, seen)
-		w := t.newWalk(p, offsetPair{from, at - margin}, offsetPair{to, at + blockOffsets + margin})
+		w := t.newMatcher(p, offsetPair{from, at - margin}, offsetPair{to, at + blockOffsets + margin})
 		if err != nil {
 			w.source.err = err
 		}
-		t.compareWalks(ctx, []*partitionWalk{w}, true)
+		t.runMatchers(ctx, []*partitionMatcher{w}, true)
 		if w.readErr() != nil || ctx.Err() != nil {
 			return
 		}
@@ -97,10 +98,10 @@ func (t *topic) samplePartition(ctx context.Context, p *partition, places []int6
 		if w.last.source != none {
 			seen = append(seen, blockPairs{offsetPair{w.paired.source.first, w.paired.target.first}, w.last})
 		}
-		if w.hasHoles() {
+		if w.hasCompactionGaps() {
 			t.addNote("the topic is compacted: sampling assumes, without proof, that a record missing from a cleaned part of either log was removed by compaction")
 		}
-		sourceMarkers = sourceMarkers || w.source.hasMarkers || w.source.aborted > 0 || w.source.lastHole != none
+		sourceMarkers = sourceMarkers || w.source.hasMarkers || w.source.aborted > 0 || w.source.lastCompactedOffset != none
 		targetMarkers = targetMarkers || w.target.hasMarkers || w.target.aborted > 0
 	}
 	t.checkDistances(p, seen, sourceMarkers, targetMarkers)
@@ -124,15 +125,15 @@ func (t *topic) locateBlock(ctx context.Context, p *partition, from, to int64, s
 		return guesses[0], nil
 	}
 	if isTimed || len(seen) == 0 {
-		at, err := p.byTimeIndex(ctx, from, first.Time)
+		at, err := p.estimateByTimeIndex(ctx, from, first.Time)
 		if err != nil {
 			return 0, err
 		}
 		guesses = slices.Insert(guesses, 0, at)
 	}
-	isFirst := func(r *match.Record) bool { return identity(r, t.fields) == identity(first, t.fields) }
+	isFirst := func(r *match.Record) bool { return fingerprintOf(r, t.fields) == fingerprintOf(first, t.fields) }
 	isNear := func(at int64) bool { // a read error is ignored here, because the comparison will hit it again
-		found, _ := p.target.find(ctx, p.withinTarget(at-margin), p.withinTarget(at+margin), isFirst)
+		found, _ := p.target.find(ctx, p.clampToTarget(at-margin), p.clampToTarget(at+margin), isFirst)
 		return found != nil
 	}
 	for i, at := range guesses {
@@ -141,14 +142,14 @@ func (t *topic) locateBlock(ctx context.Context, p *partition, from, to int64, s
 		}
 	}
 	if isTimed {
-		if at, err := p.byRecordTimes(ctx, first.Time); err != nil || isNear(at) {
+		if at, err := p.searchByRecordTimes(ctx, first.Time); err != nil || isNear(at) {
 			return at, err
 		}
 	}
 	return guesses[0], nil
 }
 
-func (p *partition) withinTarget(offset int64) int64 {
+func (p *partition) clampToTarget(offset int64) int64 {
 	return max(p.onTarget.Start, min(offset, p.onTarget.LastStable))
 }
 
@@ -163,22 +164,22 @@ func (p *partition) extrapolate(from int64, seen []blockPairs) []int64 {
 	if last.source > first.source {
 		ratio = float64(last.target-first.target) / float64(last.source-first.source)
 	}
-	return []int64{p.withinTarget(last.target + distance), p.withinTarget(last.target + int64(ratio*float64(distance)))}
+	return []int64{p.clampToTarget(last.target + distance), p.clampToTarget(last.target + int64(ratio*float64(distance)))}
 }
 
-// byTimeIndex estimates a target offset by looking up the same timestamp on both clusters. The estimate is wrong if the records' timestamps
+// estimateByTimeIndex estimates a target offset by looking up the same timestamp on both clusters. The estimate is wrong if the records' timestamps
 // are older than the transaction markers' (broker time): every lookup then returns the first marker.
-func (p *partition) byTimeIndex(ctx context.Context, from, ms int64) (int64, error) {
+func (p *partition) estimateByTimeIndex(ctx context.Context, from, ms int64) (int64, error) {
 	onSource, err := p.source.offsetAt(ctx, ms, p.onSource)
 	if err != nil {
 		return 0, err
 	}
 	onTarget, err := p.target.offsetAt(ctx, ms, p.onTarget)
-	return p.withinTarget(onTarget + from - onSource), err
+	return p.clampToTarget(onTarget + from - onSource), err
 }
 
-// byRecordTimes binary-searches the target's data records for a timestamp. The result is accurate to margin/2 offsets.
-func (p *partition) byRecordTimes(ctx context.Context, ms int64) (int64, error) {
+// searchByRecordTimes binary-searches the target's data records for a timestamp. The result is accurate to margin/2 offsets.
+func (p *partition) searchByRecordTimes(ctx context.Context, ms int64) (int64, error) {
 	low, high := p.onTarget.Start, p.onTarget.LastStable
 	for high-low > margin/2 {
 		middle := low + (high-low)/2

@@ -32,7 +32,8 @@ func (s Shard) String() string { return fmt.Sprintf("%d/%d", s.Index, s.Count) }
 
 func (s Shard) isValid() bool { return 0 <= s.Index && s.Index < s.Count && s.Count <= maxShards }
 
-// owns deals a topic's partitions to the shards in turn, starting at a shard that depends only on the topic's name.
+// owns reports whether this shard compares the partition. A topic's partitions are assigned round-robin, starting at a
+// shard that depends only on the topic's name.
 func (s Shard) owns(topic string, partition int32) bool {
 	return s.Count == 0 || (int64(crc32.ChecksumIEEE([]byte(topic)))+int64(partition))%int64(s.Count) == int64(s.Index)
 }
@@ -49,12 +50,13 @@ type ShardInfo struct {
 	PartitionCounts map[string]int `json:"partitionCounts,omitempty"`
 }
 
-// topicWideStatuses are the statuses that records in the topic's other partitions can refute: a record that looks missing in one partition
-// and target-only in another has only moved.
+// topicWideStatuses are the statuses that may change once the topic's other partitions are read. For example, a record
+// that looks missing in one partition and target-only in another has only moved.
 var topicWideStatuses = []RecordStatus{Missing, TargetOnly, TargetOnlyOrDuplicate, Modified, InOtherPartition, Undecided}
 
-// needsOtherPartitions reports whether the result for the shard's partitions is uncertain without the rest of the topic. Sampled blocks are
-// never joined across partitions, so their statuses already say no more than one partition shows.
+// needsOtherPartitions reports whether the result for the shard's partitions is uncertain without the rest of the
+// topic. It is false when sampling, because sampled records are never matched across partitions, so reading the others
+// would change nothing.
 func (t *topic) needsOtherPartitions() bool {
 	return len(t.share) < len(t.partitions) && t.out.Sample == nil && t.result().Counts.Sum(topicWideStatuses...) > 0
 }

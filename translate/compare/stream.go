@@ -19,21 +19,21 @@ type stream struct {
 	next        int64
 	err         error
 
-	*workspace                  // nil until the first page is added, and after releaseBuffers
-	buffer      *[]match.Record // receives the next page
-	ahead       []record        // fetched but not yet compared; backed by store
-	coming      chan page       // nil unless a fetch into buffer has been started
-	allowance   *pageAllowance
-	readOffsets *atomic.Int64 // for the progress line; may be nil
+	*workspace                   // nil until the first page is added, and after releaseBuffers
+	buffer       *[]match.Record // receives the next page
+	ahead        []record        // fetched but not yet compared; backed by store
+	pendingFetch chan page       // nil unless a fetch into buffer has been started
+	allowance    *pageAllowance
+	readOffsets  *atomic.Int64 // for the progress line; may be nil
 
-	records        int64
-	identical      int64 // records that equal a recent one in the compared fields
-	confusable     int64 // records that equal a recent one only because --match ignores their key or value
-	lastHole       int64 // highest offset at which compaction has removed a record
-	hasMarkers     bool
-	aborted        int64
-	oldest, newest int64 // lowest and highest record timestamp read
-	timeRanges     []timeRange
+	records             int64
+	identical           int64 // records that equal a recent one in the compared fields
+	confusable          int64 // records that equal a recent one only because --match ignores their key or value
+	lastCompactedOffset int64 // highest offset at which compaction has removed a record
+	hasMarkers          bool
+	aborted             int64
+	oldest, newest      int64 // lowest and highest record timestamp read
+	timeRanges          []timeRange
 }
 
 // timeRange is an offset range with its oldest and newest timestamp, so that a search by timestamp can skip ranges that cannot match.
@@ -51,15 +51,15 @@ const (
 func newStream(l partitionLog, b match.Bounds, parts match.RecordFields, from, limit int64) *stream {
 	from = max(from, b.Start)
 	return &stream{
-		partitionLog: l,
-		Bounds:       b,
-		fields:       parts,
-		from:         from,
-		next:         from,
-		limit:        limit,
-		lastHole:     none,
-		oldest:       math.MaxInt64,
-		newest:       math.MinInt64,
+		partitionLog:        l,
+		Bounds:              b,
+		fields:              parts,
+		from:                from,
+		next:                from,
+		limit:               limit,
+		lastCompactedOffset: none,
+		oldest:              math.MaxInt64,
+		newest:              math.MinInt64,
 	}
 }
 
@@ -80,8 +80,8 @@ func (s *stream) startsAtRetention() bool { return s.Start > 0 && !s.skipsStart(
 func (s *stream) peek(ctx context.Context, n int) []record {
 	for len(s.ahead) < n && !s.isExhausted() {
 		s.prefetch(ctx)
-		p := <-s.coming
-		s.coming = nil
+		p := <-s.pendingFetch
+		s.pendingFetch = nil
 		s.add(p)
 		s.allowance.growFor(p)
 		s.prefetch(ctx)
@@ -91,22 +91,22 @@ func (s *stream) peek(ctx context.Context, n int) []record {
 
 // prefetch starts to fetch the next page, so that the fetches from both clusters overlap each other and the comparison.
 func (s *stream) prefetch(ctx context.Context) {
-	if s.coming != nil || s.isExhausted() {
+	if s.pendingFetch != nil || s.isExhausted() {
 		return
 	}
 	if s.buffer == nil {
 		s.buffer = s.allowance.takeBuffer()
 	}
 	*s.buffer = s.allowance.buffer(*s.buffer, s.unreadOffsets())
-	coming, from, to, buffer := make(chan page, 1), s.next, s.end(), *s.buffer
-	s.coming = coming
-	go func() { coming <- s.page(ctx, from, to, s.fetchBytes(to-from), true, buffer) }()
+	pendingFetch, from, to, buffer := make(chan page, 1), s.next, s.end(), *s.buffer
+	s.pendingFetch = pendingFetch
+	go func() { pendingFetch <- s.page(ctx, from, to, s.fetchBytes(to-from), true, buffer) }()
 }
 
-// awaitPage waits for the prefetched page, and leaves it to peek.
+// awaitPage waits until the fetch that prefetch started has finished. The page stays in the channel, for peek to add.
 func (s *stream) awaitPage() {
-	if s.coming != nil {
-		s.coming <- <-s.coming
+	if s.pendingFetch != nil {
+		s.pendingFetch <- <-s.pendingFetch
 	}
 }
 
@@ -136,12 +136,14 @@ func (s *stream) releaseBuffers() {
 	if s.workspace != nil {
 		workspacePool.Put(s.workspace)
 	}
-	if isFetching := s.coming != nil; s.buffer != nil && !isFetching {
+	if isFetching := s.pendingFetch != nil; s.buffer != nil && !isFetching {
 		pageBufferPool.Put(s.buffer)
 	}
-	s.ahead, s.workspace, s.buffer, s.coming = nil, nil, nil, nil
+	s.ahead, s.workspace, s.buffer, s.pendingFetch = nil, nil, nil, nil
 }
 
+// add appends the committed data records of a fetched page to s.ahead, and updates the statistics. An offset without a
+// record counts as removed by compaction.
 func (s *stream) add(p page) {
 	if s.err = p.err; s.err != nil {
 		return
@@ -157,7 +159,7 @@ func (s *stream) add(p page) {
 	for i := range p.records {
 		r := &p.records[i]
 		if r.Offset > expected {
-			s.lastHole = max(s.lastHole, r.Offset-1)
+			s.lastCompactedOffset = max(s.lastCompactedOffset, r.Offset-1)
 		}
 		if expected = r.Offset + 1; r.HasFlags(match.TransactionMarker) {
 			s.hasMarkers = true
@@ -169,15 +171,16 @@ func (s *stream) add(p page) {
 			continue
 		}
 		s.store = s.store[:len(s.store)+1]
-		s.identify(r, &s.store[len(s.store)-1])
+		s.fillRecord(r, &s.store[len(s.store)-1])
 	}
 	if p.next > expected {
-		s.lastHole = max(s.lastHole, p.next-1)
+		s.lastCompactedOffset = max(s.lastCompactedOffset, p.next-1)
 	}
 	s.ahead, s.next = s.store, p.next
 	s.oldest, s.newest = min(s.oldest, z.oldest), max(s.newest, z.newest)
 }
 
+// timeRangeFor returns the entry of s.timeRanges that collects the timestamps of page p, extended to the end of p.
 func (s *stream) timeRangeFor(p page) *timeRange {
 	if n := len(s.timeRanges); n == 0 || p.from == s.timeRanges[n-1].to && p.from-s.timeRanges[n-1].from >= timeRangeOffsets {
 		s.timeRanges = append(s.timeRanges, timeRange{from: p.from, oldest: math.MaxInt64, newest: math.MinInt64})
@@ -187,15 +190,16 @@ func (s *stream) timeRangeFor(p page) *timeRange {
 	return z
 }
 
-// identify fills out in place: returning a record costs more than fingerprinting it.
-func (s *stream) identify(r *match.Record, out *record) {
+// fillRecord stores r with its fingerprint in out, and counts it as identical if a recent record has the same
+// fingerprint. It writes through a pointer, because copying a returned record would cost more than fingerprinting it.
+func (s *stream) fillRecord(r *match.Record, out *record) {
 	s.records++
-	id, content := identity(r, s.fields), mix(r.Key, r.Value)
+	id, content := fingerprintOf(r, s.fields), mixHashes(r.Key, r.Value)
 	seen := &s.recent[id%recentIDs]
 	isTwin := seen.id == id
 	if isTwin {
 		s.identical++
-		s.confusable += int64(bit(seen.content != content))
+		s.confusable += int64(boolToByte(seen.content != content))
 	}
 	seen.id, seen.content = id, content
 	out.Record = *r

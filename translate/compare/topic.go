@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/match"
 )
 
+// topic holds the state and the result of comparing one source topic with its target topic.
 type topic struct {
 	*sharedState
 	TopicPair
@@ -74,7 +75,7 @@ func (p *partition) emptyResult() PartitionResult {
 	return PartitionResult{Partition: p.number, Counts: RecordCounts{}}
 }
 
-// fetchSourceRange fixes the end of the source offsets to check. Their start is an estimate until locate is called.
+// fetchSourceRange fixes the end of the source offsets to check. Their start is an estimate until findStartOffsets is called.
 func (p *partition) fetchSourceRange(ctx context.Context, since int64) {
 	p.onSource, p.err = p.source.bounds(ctx)
 	if p.from.source, p.sourceEnd = p.onSource.Start, p.onSource.End; since > 0 && p.err == nil {
@@ -90,7 +91,9 @@ func (p *partition) fetchBounds(ctx context.Context) (source, target match.Bound
 	return source, target, err
 }
 
-func (p *partition) locate(ctx context.Context, since int64) (err error) {
+// findStartOffsets fetches the bounds of both logs and sets p.from, the offsets at which the comparison starts. since
+// is a timestamp in Unix ms, or 0 for the start of the logs.
+func (p *partition) findStartOffsets(ctx context.Context, since int64) (err error) {
 	if p.onSource, p.onTarget, err = p.fetchBounds(ctx); err != nil {
 		return err
 	}
@@ -117,10 +120,11 @@ func (t *topic) compare(ctx context.Context) {
 	if t.out.TargetTopicMissing = t.TargetPartitions == 0; t.out.TargetTopicMissing {
 		return
 	}
-	// A shard locates all partitions, so that it chooses the same fields and sample density as the other shards.
-	inParallel(t.limits.lookups, t.partitions, oneEach, func(p *partition) {
+	// A shard looks up the offsets of all partitions, not only its own, so that it chooses the same fields and sample
+	// density as the other shards.
+	inParallel(t.limits.lookups, t.partitions, unitWeight, func(p *partition) {
 		if p.err == nil {
-			p.err = p.locate(ctx, t.Since)
+			p.err = p.findStartOffsets(ctx, t.Since)
 		}
 	})
 	t.chooseFields(ctx)
@@ -128,15 +132,15 @@ func (t *topic) compare(ctx context.Context) {
 		t.sample(ctx)
 		return
 	}
-	var walks []*partitionWalk
+	var matchers []*partitionMatcher
 	for _, p := range t.share {
-		walks = append(walks, t.newWalk(p, p.from, offsetPair{noLimit, noLimit}))
+		matchers = append(matchers, t.newMatcher(p, p.from, offsetPair{noLimit, noLimit}))
 	}
-	t.compareWalks(ctx, walks, false)
+	t.runMatchers(ctx, matchers, false)
 }
 
-func (t *topic) newWalk(p *partition, from, limit offsetPair) *partitionWalk {
-	w := newPartitionWalk(p, newStream(p.source, p.onSource, t.fields, from.source, limit.source), newStream(p.target, p.onTarget, t.fields, from.target, limit.target))
+func (t *topic) newMatcher(p *partition, from, limit offsetPair) *partitionMatcher {
+	w := newPartitionMatcher(p, newStream(p.source, p.onSource, t.fields, from.source, limit.source), newStream(p.target, p.onTarget, t.fields, from.target, limit.target))
 	w.source.readOffsets = &t.readOffsets
 	if w.source.err = p.err; p.err != nil {
 		w.sourceEnd = 0
@@ -159,9 +163,9 @@ func (t *topic) chooseFields(ctx context.Context) {
 	}
 	// One partition is usually enough. If it is not, probe the others at once, because each may have to time out.
 	n := min(1, len(t.partitions))
-	inParallel(t.limits.lookups, t.partitions[:n], oneEach, probe)
+	inParallel(t.limits.lookups, t.partitions[:n], unitWeight, probe)
 	if !hasRecord.Load() {
-		inParallel(t.limits.lookups, t.partitions[n:], oneEach, probe)
+		inParallel(t.limits.lookups, t.partitions[n:], unitWeight, probe)
 	}
 	if isAppendTime.Load() {
 		t.fields &^= match.FieldTimestamp
@@ -181,8 +185,8 @@ func (t *topic) appendUnique(texts *[]string, text string) {
 	}
 }
 
-func (t *topic) addWalkResults(walks []*partitionWalk, listed *rangeList) {
-	for _, w := range walks {
+func (t *topic) addMatcherResults(matchers []*partitionMatcher, listed *rangeList) {
+	for _, w := range matchers {
 		w.addCaveats()
 	}
 	t.mu.Lock()
@@ -190,11 +194,11 @@ func (t *topic) addWalkResults(walks []*partitionWalk, listed *rangeList) {
 	if listed != nil {
 		t.listed.merge(listed)
 	}
-	for _, w := range walks {
+	for _, w := range matchers {
 		out := &w.partition.out
 		out.Counts.add(w.counts)
 		if w.partition.err == nil {
-			out.Source, out.Target = w.source.widen(out.Source), w.target.widen(out.Target)
+			out.Source, out.Target = w.source.extendScannedRange(out.Source), w.target.extendScannedRange(out.Target)
 		}
 		since := time.UnixMilli(w.waitingSince).UTC()
 		if isDate := w.waitingSince > 0 && since.Year() < 10000; isDate && (out.UnreplicatedSince.IsZero() || since.Before(out.UnreplicatedSince)) {
@@ -203,7 +207,7 @@ func (t *topic) addWalkResults(walks []*partitionWalk, listed *rangeList) {
 	}
 }
 
-func (s *stream) widen(e *ScannedRange) *ScannedRange {
+func (s *stream) extendScannedRange(e *ScannedRange) *ScannedRange {
 	switch {
 	case s.cluster == nil:
 		return nil
@@ -214,7 +218,7 @@ func (s *stream) widen(e *ScannedRange) *ScannedRange {
 }
 
 // addCaveats adds to the topic's result anything that makes this partition's comparison inconclusive or incomplete.
-func (w *partitionWalk) addCaveats() {
+func (w *partitionMatcher) addCaveats() {
 	n := w.partition.number
 	if err := w.readErr(); err != nil {
 		w.addInconclusiveReason(fmt.Sprintf("partition %d was not read to the end: %v", n, err))
@@ -226,7 +230,7 @@ func (w *partitionWalk) addCaveats() {
 	case w.source.identical > 0:
 		w.addNote("some records are identical in all compared fields: they are counted, but a reported offset may belong to an identical record")
 	}
-	if w.counts[ExpiredOnSource] > 0 && w.counts[ExpiredOnTarget] > 0 && !w.hasHoles() {
+	if w.counts[ExpiredOnSource] > 0 && w.counts[ExpiredOnTarget] > 0 && !w.hasCompactionGaps() {
 		w.addInconclusiveReason(fmt.Sprintf("partition %d: each side begins with records that the other lacks, and retention can explain only one side", n))
 	}
 	if w.target.aborted > 0 {
@@ -252,7 +256,7 @@ func (t *topic) result() TopicResult {
 	for _, n := range t.listed.seen {
 		out.UnlistedRanges += max(n-maxRangesPerStatus, 0)
 	}
-	out.conclude(t.Allow)
+	out.computeVerdict(t.Allow)
 	if len(t.share) == len(t.partitions) {
 		out.boundFaultyFraction()
 	}

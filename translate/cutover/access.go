@@ -12,7 +12,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// accessObstacles names the ACLs that mm2doctor and the wave's applications lack on the target. What cannot be checked becomes a note.
+// accessObstacles returns obstacles for the ACLs that mm2doctor and the applications being moved lack on the target.
+// Anything that cannot be checked is added to x.Notes.
 func (r *route) accessObstacles(ctx context.Context, x *Readiness) (obstacles []Obstacle) {
 	topics := topicMoves(x.plan)
 	sourceNames, targetNames := (&Move{Topics: topics}).topicNames()
@@ -22,7 +23,8 @@ func (r *route) accessObstacles(ctx context.Context, x *Readiness) (obstacles []
 	}
 	model := flow.NewModel(r.Session.ReadACLs(ctx, aliases, slices.Concat(sourceNames, targetNames), x.Groups))
 	target := model.Clusters[r.toInfo.Alias]
-	// Only SECURITY_DISABLED shows that all is allowed: a broker that is not Apache Kafka may have ACLs and no authorizer.class.name.
+	// Skip the checks only if the brokers answered SECURITY_DISABLED. A missing authorizer.class.name is not enough,
+	// because a broker that is not Apache Kafka may enforce ACLs without that setting.
 	if target.Acls().Absent() {
 		return nil
 	}
@@ -30,7 +32,7 @@ func (r *route) accessObstacles(ctx context.Context, x *Readiness) (obstacles []
 	v := &inventory{topics: sourceNames, topicsOf: map[string][]string{}}
 	var consumed []string
 	for g, row := range x.plan.Rows() {
-		if has(sourceNames, row.Topic) {
+		if sortedContains(sourceNames, row.Topic) {
 			v.topicsOf[g.Group], consumed = append(v.topicsOf[g.Group], row.Topic), append(consumed, row.TargetTopic)
 		}
 	}
@@ -56,11 +58,11 @@ func (r *route) accessObstacles(ctx context.Context, x *Readiness) (obstacles []
 	return append(obstacles, missing...)
 }
 
-func readGroup(id string) flow.ACLOperation {
+func readGroupOperation(id string) flow.ACLOperation {
 	return flow.ACLOperation{Operation: "READ", Resource: "GROUP", Name: id}
 }
 
-func onTopic(operation, name string) flow.ACLOperation {
+func topicOperation(operation, name string) flow.ACLOperation {
 	return flow.ACLOperation{Operation: operation, Resource: "TOPIC", Name: name}
 }
 
@@ -75,16 +77,17 @@ func newACLIndex(model *flow.Model, c *flow.Cluster) (aclIndex, *snapshot.Unknow
 	return aclIndex{authorizer.ACLs(), authorizer.ByResource()}, reason
 }
 
-// maxACLCommands is the number of commands, one for each group or topic, above which ACLs for a prefix serve better.
+// maxACLCommands limits the ACL commands, one for each group or topic, that a fix lists. Above it, the fix refers to
+// `mm2doctor acls` instead.
 const maxACLCommands = 10
 
 func commitDeniedObstacle(model *flow.Model, target *flow.Cluster, groups, topics []string, isReverse bool) []Obstacle {
 	var missing []flow.ACLOperation
 	for _, id := range groups {
-		missing = append(missing, readGroup(id))
+		missing = append(missing, readGroupOperation(id))
 	}
 	for _, name := range topics {
-		missing = append(missing, onTopic("READ", name))
+		missing = append(missing, topicOperation("READ", name))
 	}
 	if len(missing) == 0 {
 		return nil
@@ -101,7 +104,7 @@ func commitDeniedObstacle(model *flow.Model, target *flow.Cluster, groups, topic
 		if isReverse {
 			purpose = "failback"
 		}
-		o.Fix = advice("Add the ACLs that mm2doctor acls CONFIG --for %s --principal %s prints.", purpose, finding.ShellQuote(principal))
+		o.Fix = textFix("Add the ACLs that mm2doctor acls CONFIG --for %s --principal %s prints.", purpose, finding.ShellQuote(principal))
 	}
 	if target.Principal == "" {
 		o.Fix.Text += " Replace USER by the name under which the brokers know mm2doctor."
@@ -112,7 +115,8 @@ func commitDeniedObstacle(model *flow.Model, target *flow.Cluster, groups, topic
 	return []Obstacle{o}
 }
 
-// aclObstacle has a fix that removes the DENY ACLs, which no ALLOW overrides, and then adds what is still missing.
+// aclObstacle returns an obstacle for the operations that a principal may not perform on the target. Its fix first
+// removes the DENY ACLs, because no ALLOW overrides them, and then adds the ALLOW ACLs that are still missing.
 func aclObstacle(target *flow.Cluster, acls aclIndex, principal string, missing []flow.ACLOperation) Obstacle {
 	o := Obstacle{IsAcceptable: true}
 	for _, op := range missing {

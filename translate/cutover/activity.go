@@ -42,7 +42,8 @@ func (a activity) grownTopics(earlier map[string][]int64) (topics []string) {
 	return sortedSet(topics)
 }
 
-// committingGroups returns the groups whose offsets differ from the earlier ones. A consumer that uses assign() shows only in this way.
+// committingGroups returns the groups whose committed offsets differ from the earlier ones. This is the only sign of a
+// consumer that uses assign(), because it is not a group member.
 func (a activity) committingGroups(earlier activity) (ids []string) {
 	for id, g := range a.groups {
 		before, ok := earlier.groups[id]
@@ -53,7 +54,8 @@ func (a activity) committingGroups(earlier activity) (ids []string) {
 	return sortedSet(ids)
 }
 
-// WaitKind is a condition that keeps a move from going on.
+// WaitKind is a condition that a cutover waits for before it continues. The comment on each kind says what Wait.Names
+// then lists.
 type WaitKind string
 
 const (
@@ -79,9 +81,10 @@ type Wait struct {
 	Detail  string   `json:"detail,omitempty"` // a member of the first group, or an error
 }
 
-// history compares each observation with the one before. Log end offsets only grow, so two equal observations also show that nothing was
-// written between them.
-type history struct {
+// activityHistory records when topics and groups were last active, by comparing each observation of the clusters with
+// the previous one. Log end offsets only grow, so two equal observations also show that nothing was produced between
+// them.
+type activityHistory struct {
 	quiet               time.Duration
 	ignoresTargetWrites bool
 
@@ -91,14 +94,15 @@ type history struct {
 	active                      map[string]time.Time // when each group last had members or committed on the source
 }
 
-func newHistory(quiet time.Duration, ignoresTargetWrites bool) *history {
+func newActivityHistory(quiet time.Duration, ignoresTargetWrites bool) *activityHistory {
 	empty := func() map[string]time.Time { return map[string]time.Time{} }
-	return &history{quiet: quiet, ignoresTargetWrites: ignoresTargetWrites, grew: empty(), targetGrew: empty(), committed: empty(),
+	return &activityHistory{quiet: quiet, ignoresTargetWrites: ignoresTargetWrites, grew: empty(), targetGrew: empty(), committed: empty(),
 		active: empty()}
 }
 
-// add records an observation, and reports whether nothing runs and nothing has changed since the one before.
-func (h *history) add(o *observation) (isStill bool) {
+// add records an observation. It reports whether the applications are stopped: no group has members, no transaction is
+// open on the source, and no watched offset has changed since the previous observation.
+func (h *activityHistory) add(o *observation) (isStill bool) {
 	before := h.last
 	if h.last = o; before == nil {
 		before = &observation{}
@@ -122,7 +126,7 @@ func (h *history) add(o *observation) (isStill bool) {
 }
 
 // waits returns what the applications must still do, in the order in which they should do it.
-func (h *history) waits() (waits []Wait) {
+func (h *activityHistory) waits() (waits []Wait) {
 	o := h.last
 	add := func(kind WaitKind, names []string, groups map[string]apply.LiveGroup) {
 		if len(names) == 0 {
@@ -136,20 +140,23 @@ func (h *history) waits() (waits []Wait) {
 	}
 	written := h.recent(h.grew)
 	add(WaitProducers, written, nil)
-	add(WaitTransactions, slices.DeleteFunc(slices.Clone(o.from.withTransaction), func(t string) bool { return has(written, t) }), nil)
+	add(WaitTransactions, slices.DeleteFunc(slices.Clone(o.from.withTransaction), func(t string) bool { return sortedContains(written, t) }), nil)
 	add(WaitConsumers, o.from.runningGroups(), o.from.groups)
 	add(WaitCommits, h.recent(h.committed), nil)
 	add(WaitTargetConsumers, o.to.runningGroups(), o.to.groups)
-	if len(written) == 0 { // until then, replication explains it
-		add(WaitTargetRecords, h.since(h.targetGrew, latest(h.grew).Add(h.quiet)), nil)
+	// While the source topics still grow, replication explains new records on the target.
+	if len(written) == 0 {
+		add(WaitTargetRecords, h.since(h.targetGrew, latestTime(h.grew).Add(h.quiet)), nil)
 	}
 	return waits
 }
 
-func (h *history) recent(times map[string]time.Time) []string { return h.since(times, time.Time{}) }
+func (h *activityHistory) recent(times map[string]time.Time) []string {
+	return h.since(times, time.Time{})
+}
 
 // since returns the names whose time is within the last quiet period, and after start.
-func (h *history) since(times map[string]time.Time, start time.Time) (names []string) {
+func (h *activityHistory) since(times map[string]time.Time, start time.Time) (names []string) {
 	for name, at := range times {
 		if h.last.time.Sub(at) < h.quiet && at.After(start) {
 			names = append(names, name)
@@ -158,14 +165,14 @@ func (h *history) since(times map[string]time.Time, start time.Time) (names []st
 	return sortedSet(names)
 }
 
-func latest(times map[string]time.Time) (last time.Time) {
+func latestTime(times map[string]time.Time) (last time.Time) {
 	for _, at := range times {
-		last = later(last, at)
+		last = laterTime(last, at)
 	}
 	return last
 }
 
-func later(a, b time.Time) time.Time {
+func laterTime(a, b time.Time) time.Time {
 	if b.After(a) {
 		return b
 	}

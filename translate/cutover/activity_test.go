@@ -37,7 +37,7 @@ func TestEveryKindOfActivityIsNamed(t *testing.T) {
 		"target record":   {func(o *observation) { o.to.ends["a.orders"][0]++ }, []Wait{{Kind: WaitTargetRecords, Names: []string{"a.orders"}}}},
 		"offset sync":     {func(o *observation) { o.to.groups = committed(4) }, nil},
 	} {
-		h, next := newHistory(10*time.Second, false), stillObservation(1)
+		h, next := newActivityHistory(10*time.Second, false), stillObservation(1)
 		if h.add(stillObservation(0)) {
 			t.Errorf("%s: one observation counts as still", name)
 		}
@@ -49,7 +49,7 @@ func TestEveryKindOfActivityIsNamed(t *testing.T) {
 }
 
 func TestProducerIsNamedForOneQuietPeriod(t *testing.T) {
-	h, first := newHistory(10*time.Second, false), stillObservation(0)
+	h, first := newActivityHistory(10*time.Second, false), stillObservation(0)
 	first.from.ends["orders"][0]--
 	h.add(first)
 	for second, want := range []int{1: 1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 0} {

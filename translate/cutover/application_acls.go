@@ -12,8 +12,9 @@ import (
 
 const everyone = "User:*"
 
-// applications describes what the applications of a wave use. Brokers do not reveal their principals, so those count that an ACL of the
-// source names for a group or topic of the wave.
+// applications describes the groups and topics that the applications being moved use. Brokers do not reveal the
+// principal of a client, so the applications' principals are inferred from the source's ACLs for these groups and
+// topics.
 type applications struct {
 	groups   []string
 	topicsOf map[string][]string // by group, with their names on the source
@@ -21,7 +22,8 @@ type applications struct {
 	tools    []string // the principals of mm2doctor and MirrorMaker 2, which do not move; "" for each that is unknown
 }
 
-// aclObstacles returns an obstacle for each principal that may consume or produce on the source what it may not on the target.
+// aclObstacles returns an obstacle for each principal that is allowed to consume or produce on the source, but lacks
+// the corresponding ACLs on the target.
 func (apps applications) aclObstacles(model *flow.Model, source, target *flow.Cluster) (obstacles []Obstacle, notes []string) {
 	notChecked := func(format string, args ...any) {
 		notes = append(notes, fmt.Sprintf("The applications' ACLs on %q were not checked", target.Alias)+fmt.Sprintf(format, args...))
@@ -73,9 +75,11 @@ func (apps applications) aclObstacles(model *flow.Model, source, target *flow.Cl
 	return obstacles, notes
 }
 
-// needs returns what each principal needs on the target, and the groups and topics for which the source names no consumer or producer.
+// needs returns the operations that each application's principal must be allowed on the target. It also returns the
+// groups and topics for which the source's ACLs name no consumer or producer.
 func (apps applications) needs(source aclIndex) (needs map[string][]flow.ACLOperation, unnamedGroups, unnamedTopics []string) {
-	isApplication := map[string]bool{} // one that has only wildcard ACLs is taken for an administrator or a tool
+	// A principal that has only wildcard ACLs is assumed to be an administrator or a tool, not an application.
+	isApplication := map[string]bool{}
 	for _, a := range source.all {
 		isNamed := (a.Resource == "GROUP" || a.Resource == "TOPIC") && a.Name != "*" && a.Principal != everyone
 		if isNamed && a.Permission == "ALLOW" && !slices.Contains(apps.tools, a.Principal) {
@@ -85,7 +89,7 @@ func (apps applications) needs(source aclIndex) (needs map[string][]flow.ACLOper
 	// holders returns the applications with an ACL of their own for an operation.
 	holders := func(op flow.ACLOperation, countsWildcard bool) (principals []string) {
 		for _, a := range source.of(op).ACLs() {
-			if allows(a, op) && isApplication[a.Principal] && (countsWildcard || a.Name != "*") {
+			if aclAllowsOperation(a, op) && isApplication[a.Principal] && (countsWildcard || a.Name != "*") {
 				principals = append(principals, a.Principal)
 			}
 		}
@@ -95,7 +99,8 @@ func (apps applications) needs(source aclIndex) (needs map[string][]flow.ACLOper
 	for _, t := range apps.topics {
 		targetNames[t.Topic] = t.TargetTopic
 	}
-	// A topic loses a prefix only if it was replicated from the target. Applications do not produce to such a topic.
+	// A topic has a shorter name on the target only if it was replicated from there and so carries that cluster's
+	// prefix. Applications do not produce to such a topic.
 	isReplica := func(topic string) bool { return len(targetNames[topic]) < len(topic) }
 
 	needs = map[string][]flow.ACLOperation{}
@@ -117,20 +122,22 @@ func (apps applications) needs(source aclIndex) (needs map[string][]flow.ACLOper
 		return seen[key]
 	}
 	for _, id := range apps.groups {
-		topics, consumers := sortedSet(apps.topicsOf[id]), holders(readGroup(id), false)
-		for _, topic := range topics { // an ACL for all groups says nothing about this one, unless the principal is named for its topics
-			consumers = append(consumers, holders(onTopic("READ", topic), false)...)
+		topics, consumers := sortedSet(apps.topicsOf[id]), holders(readGroupOperation(id), false)
+		// A wildcard ACL for groups does not show that a principal uses this group. Such a principal counts only if it
+		// also has an ACL that names one of the topics of the group.
+		for _, topic := range topics {
+			consumers = append(consumers, holders(topicOperation("READ", topic), false)...)
 		}
-		consumers = slices.DeleteFunc(sortedSet(consumers), func(principal string) bool { return !carryOver(principal, readGroup(id), id) })
+		consumers = slices.DeleteFunc(sortedSet(consumers), func(principal string) bool { return !carryOver(principal, readGroupOperation(id), id) })
 		if len(consumers) == 0 {
 			unnamedGroups = append(unnamedGroups, id)
 		}
 		for _, principal := range consumers {
 			for _, topic := range topics {
 				if isReplica(topic) {
-					carryOver(principal, onTopic("READ", topic), targetNames[topic])
+					carryOver(principal, topicOperation("READ", topic), targetNames[topic])
 				} else { // producers keep the topic's name, so consumers read that as well as the replicated one
-					carryOver(principal, onTopic("READ", topic), targetNames[topic], topic)
+					carryOver(principal, topicOperation("READ", topic), targetNames[topic], topic)
 				}
 			}
 		}
@@ -140,7 +147,7 @@ func (apps applications) needs(source aclIndex) (needs map[string][]flow.ACLOper
 			continue
 		}
 		// MirrorMaker 2's ACL sync leaves out ALLOW WRITE, and turns ALLOW ALL into READ (KIP-382).
-		write, hasProducer := onTopic("WRITE", t.Topic), false
+		write, hasProducer := topicOperation("WRITE", t.Topic), false
 		for _, principal := range holders(write, true) {
 			hasProducer = carryOver(principal, write, t.Topic) || hasProducer
 		}
@@ -151,15 +158,16 @@ func (apps applications) needs(source aclIndex) (needs map[string][]flow.ACLOper
 	return needs, unnamedGroups, unnamedTopics
 }
 
-// allows holds for READ and WRITE, which no other operation implies.
-func allows(a snapshot.Acl, op flow.ACLOperation) bool {
+// aclAllowsOperation reports whether a is an ALLOW ACL for the operation of op. It is correct only for READ and WRITE,
+// because it ignores implied operations, such as DESCRIBE by READ.
+func aclAllowsOperation(a snapshot.Acl, op flow.ACLOperation) bool {
 	return a.Permission == "ALLOW" && (a.Operation == op.Operation || a.Operation == "ALL")
 }
 
-// mayUse reports whether the ACLs of op's resource allow it on some host at least.
+// mayUse reports whether the ACLs of op's resource allow the principal to perform op from at least one host.
 func mayUse(acls flow.Authorizer, principal string, op flow.ACLOperation) bool {
 	isAllowing := func(a snapshot.Acl) bool {
-		return (a.Principal == principal || a.Principal == everyone) && allows(a, op)
+		return (a.Principal == principal || a.Principal == everyone) && aclAllowsOperation(a, op)
 	}
 	return slices.ContainsFunc(acls.ACLs(), isAllowing) && acls.Grants(principal, op)
 }

@@ -26,7 +26,8 @@ const (
 	Unknown  Verdict = "unknown"
 )
 
-// Readiness says whether a wave could move now, if its applications were stopped.
+// Readiness says whether a wave (a set of consumer groups that are cut over together) could move to the other cluster
+// now, if its applications were stopped.
 type Readiness struct {
 	SchemaVersion int              `json:"schemaVersion"`
 	Tool          finding.ToolInfo `json:"tool"`
@@ -78,8 +79,8 @@ func Check(ctx context.Context, q Request) (*Readiness, error) {
 	}
 	cause := operations.ToCodedError(err)
 	ready = r.newReadiness()
-	ready.conclude([]Obstacle{{ID: cause.Code.String(), Title: "A cluster could not be read", Cause: cause.Cause.Error(),
-		Fix: advice("%s", cause.Advice), IsUnknown: true}}, nil)
+	ready.setVerdict([]Obstacle{{ID: cause.Code.String(), Title: "A cluster could not be read", Cause: cause.Cause.Error(),
+		Fix: textFix("%s", cause.Advice), IsUnknown: true}}, nil)
 	return ready, nil
 }
 
@@ -93,7 +94,7 @@ func (r *route) newReadiness() *Readiness {
 		Set: Set{[]string{}, []string{}}, LinkedSets: []Set{}}
 }
 
-func (x *Readiness) conclude(obstacles []Obstacle, accept []string) {
+func (x *Readiness) setVerdict(obstacles []Obstacle, accept []string) {
 	x.Obstacles, x.Accepted = splitAccepted(obstacles, accept)
 	switch {
 	case len(x.Obstacles) == 0:
@@ -119,8 +120,9 @@ func (r *route) check(ctx context.Context) (*Readiness, error) {
 	}
 	x.LinkedSets = v.linkedSets(x.Groups)
 	returnFlow, isUsed, err := r.checkReturnFlow(ctx, x.Topics)
-	if x.usesReturnFlow = isUsed; err != nil || len(returnFlow) > 0 { // without that flow, all else would only be its consequence
-		x.conclude(returnFlow, nil)
+	// If the flow that replicates records back is missing, report only that: other obstacles would be its consequences.
+	if x.usesReturnFlow = isUsed; err != nil || len(returnFlow) > 0 {
+		x.setVerdict(returnFlow, nil)
 		return x, err
 	}
 	obstacles, err := r.diagnose(ctx, x, v)
@@ -140,12 +142,13 @@ func (r *route) check(ctx context.Context) (*Readiness, error) {
 		return nil, err
 	}
 	obstacles = append(obstacles, sharedTopicsObstacle(v.sharedWithOthers(x.Set, r.isElsewhere()), x, r.previous != nil)...)
-	x.conclude(obstacles, r.Accept)
+	x.setVerdict(obstacles, r.Accept)
 	return x, nil
 }
 
-// noteMissingProducerTopics names the topics that producers will not find on the target: MirrorMaker 2 creates only the renamed ones.
-// It is no obstacle, since the producers may have another plan, and the brokers may create topics on first use.
+// noteMissingProducerTopics adds a note for the topics that producers will not find on the target. MirrorMaker 2
+// creates the prefixed topic there (a.orders), but not the one that producers write to (orders). This is not an
+// obstacle, because the producers may use other topics, and the brokers may create topics on first use.
 func (r *route) noteMissingProducerTopics(ctx context.Context, x *Readiness) error {
 	if r.previous != nil {
 		return nil
@@ -153,7 +156,7 @@ func (r *route) noteMissingProducerTopics(ctx context.Context, x *Readiness) err
 	existing, err := r.to.topics(ctx)
 	var missing []string
 	for _, t := range topicMoves(x.plan) {
-		if len(t.TargetTopic) > len(t.Topic) && !has(existing, t.Topic) {
+		if len(t.TargetTopic) > len(t.Topic) && !sortedContains(existing, t.Topic) {
 			missing = append(missing, t.Topic)
 		}
 	}
@@ -170,7 +173,7 @@ func (r *route) selectSet(v *inventory, sel Selection) (set Set, err error) {
 		from, to := r.previous.topicNames()
 		return v.setOf(r.previous.groupIDs(), slices.Concat(from, to)), nil
 	}
-	if set, err = v.selectSet(sel, r.takenGroups()); err != nil {
+	if set, err = v.selectSet(sel, r.waveNameByGroup()); err != nil {
 		return set, err
 	}
 	return set, r.refuseOverlap(set.Groups)
@@ -197,7 +200,8 @@ func (r *route) isElsewhere() func(string) bool {
 	}
 }
 
-// returnFlowCodes are the checks that apply to a flow which starts in the middle of its topics, and syncs no group offsets.
+// returnFlowCodes are the diagnostic checks that apply to a return flow, which replicates records back for a failback.
+// Such a flow starts in the middle of its topics and syncs no group offsets.
 var returnFlowCodes = []finding.Code{codes.ClusterUnreachable, codes.AuthenticationFailed, codes.EvidenceDenied, codes.SourceConnectorNotWorking, codes.RecordsRejected, codes.AbortedRecordsReplicated, codes.SameCluster, codes.FailbackReinjects}
 
 // diagnose returns the obstacles in the flow that brings the wave's records to its target.
@@ -227,7 +231,7 @@ func (r *route) diagnose(ctx context.Context, x *Readiness, v *inventory) ([]Obs
 		x.Failover = &FailoverCost{sum.Text, sum.ResumingGroups, sum.Duplicates, sum.Unreplicated}
 		consumed := v.setOf(slices.Collect(maps.Keys(v.topicsOf)), x.Topics).Topics
 		for _, t := range result.Report.LagByTopic() {
-			if !has(consumed, t.Topic) && !r.isInOtherWave(t.Topic) {
+			if !sortedContains(consumed, t.Topic) && !r.isInOtherWave(t.Topic) {
 				x.UnconsumedTopics = append(x.UnconsumedTopics, t.Topic)
 			}
 		}
@@ -248,7 +252,8 @@ func (x *Readiness) addPlan() []Obstacle {
 	return obstacles
 }
 
-// checkWithoutSource takes the groups from the state file and the checkpoints. Only an offset that cannot be written holds up a failover.
+// checkWithoutSource checks a failover from a lost source. It takes the groups from the state file and from MirrorMaker
+// 2's checkpoints, and does not diagnose replication.
 func (r *route) checkWithoutSource(ctx context.Context) (*Readiness, error) {
 	x := r.newReadiness()
 	s := r.Session.Fork()
@@ -264,7 +269,8 @@ func (r *route) checkWithoutSource(ctx context.Context) (*Readiness, error) {
 	if x.plan = all; len(v.topicsOf) > 0 {
 		v.topics = sortedSet(v.topics)
 		sel := r.wave.Selection
-		if len(sel.Groups) > 0 { // topics without a group are not recorded
+		// The state file and the checkpoints list only topics that a group consumes, so --topic might match nothing.
+		if len(sel.Groups) > 0 {
 			sel.Topics = nil
 		}
 		if x.Set, err = r.selectSet(v, sel); err != nil {
@@ -273,7 +279,9 @@ func (r *route) checkWithoutSource(ctx context.Context) (*Readiness, error) {
 		if x.plan, err = r.plan(ctx, x.Set, false); err != nil {
 			return nil, err
 		}
-		_, x.Notes = planObstacles(&plan.Plan{Caveats: all.Caveats}) // only this plan knows which groups are unknown
+		// Only the plan for all groups has the caveat about groups that may be missing from the state file and the
+		// checkpoints.
+		_, x.Notes = planObstacles(&plan.Plan{Caveats: all.Caveats})
 	}
 	x.LinkedSets = v.linkedSets(x.Groups)
 	obstacles := append(x.addPlan(), r.accessObstacles(ctx, x)...)
@@ -281,12 +289,13 @@ func (r *route) checkWithoutSource(ctx context.Context) (*Readiness, error) {
 		return nil, err
 	}
 	x.Notes = sortedSet(x.Notes)
-	x.conclude(obstacles, r.accepted())
+	x.setVerdict(obstacles, r.acceptedObstacleIDs())
 	return x, nil
 }
 
-// accepted returns the IDs of the obstacles that do not stop this move. Without the source, some can no longer be removed.
-func (r *route) accepted() []string {
+// acceptedObstacleIDs returns the IDs given with --accept. If the source is lost, it adds the obstacles that could only
+// be fixed on the source.
+func (r *route) acceptedObstacleIDs() []string {
 	if r.from == nil {
 		return append(slices.Clip(r.Accept), NoCommittedOffset, MissingRecords)
 	}

@@ -16,7 +16,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 )
 
-// cluster makes the few cheap reads that can be repeated every second. Its client refuses writes.
+// cluster reads the groups, topics and log end offsets of one Kafka cluster, with requests that are cheap enough to
+// repeat every second. Its client refuses writes.
 type cluster struct {
 	alias  string
 	client *wire.Client
@@ -40,7 +41,7 @@ type ReadError struct {
 func (e *ReadError) Error() string { return fmt.Sprintf("reading cluster %q: %v", e.Cluster, e.Err) }
 func (e *ReadError) Unwrap() error { return e.Err }
 
-func (c *cluster) failure(err error) error {
+func (c *cluster) wrapReadError(err error) error {
 	if err == nil {
 		return nil
 	}
@@ -49,17 +50,17 @@ func (c *cluster) failure(err error) error {
 
 func (c *cluster) id(ctx context.Context) (string, error) {
 	if err := c.client.Connect(ctx); err != nil {
-		return "", c.failure(err)
+		return "", c.wrapReadError(err)
 	}
 	id, err := apply.NewTarget(c.client).ClusterID(ctx)
-	return id, c.failure(err)
+	return id, c.wrapReadError(err)
 }
 
 // topics returns the names of all visible topics but Kafka's internal ones, sorted.
 func (c *cluster) topics(ctx context.Context) (names []string, _ error) {
 	metadata, err := c.client.Metadata(ctx, nil)
 	if err != nil {
-		return nil, c.failure(err)
+		return nil, c.wrapReadError(err)
 	}
 	for _, t := range metadata.Topics {
 		if !t.Internal {
@@ -86,7 +87,7 @@ func (c *cluster) inventory(ctx context.Context) (*inventory, error) {
 	v := &inventory{alias: c.alias, topics: topics, topicsOf: map[string][]string{}}
 	listed, err := c.client.ListGroups(ctx)
 	if err = cmp.Or(err, listed.Err()); err != nil {
-		return nil, c.failure(err)
+		return nil, c.wrapReadError(err)
 	}
 	var ids []string
 	for _, g := range listed.Groups {
@@ -112,7 +113,7 @@ func (c *cluster) groups(ctx context.Context, ids []string) (map[string]apply.Li
 			err = cmp.Or(err, o.Err)
 		}
 		if err != nil {
-			return nil, c.failure(fmt.Errorf("group %s: %w", id, err))
+			return nil, c.wrapReadError(fmt.Errorf("group %s: %w", id, err))
 		}
 	}
 	return groups, nil
@@ -123,12 +124,12 @@ func (c *cluster) groups(ctx context.Context, ids []string) (map[string]apply.Li
 func (c *cluster) logEnds(ctx context.Context, topics []string) (ends map[string][]int64, withTransaction []string, err error) {
 	metadata, err := c.client.Metadata(ctx, append([]string{}, topics...))
 	if err != nil {
-		return nil, nil, c.failure(err)
+		return nil, nil, c.wrapReadError(err)
 	}
 	var queries []wire.ListOffsetsQuery
 	for _, t := range metadata.Topics {
 		if t.Err != nil {
-			return nil, nil, c.failure(fmt.Errorf("topic %s: %w", t.Name, t.Err))
+			return nil, nil, c.wrapReadError(fmt.Errorf("topic %s: %w", t.Name, t.Err))
 		}
 		for _, p := range t.Partitions {
 			queries = append(queries, wire.ListOffsetsQuery{Topic: t.Name, Partition: p.ID, Timestamp: wire.LatestTimestamp})
@@ -142,7 +143,7 @@ func (c *cluster) logEnds(ctx context.Context, topics []string) (ends map[string
 	ends = map[string][]int64{}
 	for i, stable := range c.client.ListOffsets(ctx, queries) {
 		if err := cmp.Or(latest[i].Err, stable.Err); err != nil {
-			return nil, nil, c.failure(fmt.Errorf("%s-%d: %w", stable.Topic, stable.Partition, err))
+			return nil, nil, c.wrapReadError(fmt.Errorf("%s-%d: %w", stable.Topic, stable.Partition, err))
 		}
 		ends[stable.Topic] = append(ends[stable.Topic], max(latest[i].Offset, stable.Offset))
 		if stable.Offset < latest[i].Offset {

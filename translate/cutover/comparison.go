@@ -10,15 +10,16 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/match"
 )
 
-// A wave of up to fullComparisonOffsets is compared in full, which takes seconds. A larger one is sampled, with sampleBlocks for each
-// topic.
+// If the topics being moved have up to fullComparisonOffsets offsets in total, all records are compared, which takes
+// seconds. Otherwise sampleBlocks blocks of each topic are sampled.
 const (
 	fullComparisonOffsets = 2_000_000
 	sampleBlocks          = 100
 	comparisonTempBytes   = 1 << 30
 )
 
-// pausedLog shows a cluster's logs as they were during the pause, so that they can be compared while the applications run again.
+// pausedLog limits a cluster's logs to the end offsets that they had while the applications were stopped for the
+// cutover. The records can then be compared while the applications run again.
 type pausedLog struct {
 	*fetch.LogReader
 	starts, ends map[string][]int64
@@ -58,9 +59,12 @@ func endsOf(topics []TopicMove, ofSource bool) map[string][]int64 {
 	return ends
 }
 
-// compareEnds returns nil if there is nothing to compare. After a previous move it compares only what was written since: the older records
-// went the other way, where duplicates and aborted records would now look like missing ones.
-func compareEnds(ctx context.Context, from, to *cluster, topics, previous []TopicMove) *Comparison {
+// comparePausedLogs compares the records of both clusters up to the log end offsets that were recorded while the
+// applications were stopped. It returns nil if there is nothing to compare.
+//
+// If the topics have moved before, it compares only the records produced since. Older records were replicated in the
+// other direction, so their duplicates and aborted records would now look like missing records.
+func comparePausedLogs(ctx context.Context, from, to *cluster, topics, previous []TopicMove) *Comparison {
 	source := pausedLog{&fetch.LogReader{Client: from.client}, endsOf(previous, false), endsOf(topics, true)}
 	target := pausedLog{&fetch.LogReader{Client: to.client}, endsOf(previous, true), endsOf(topics, false)}
 	o := compare.Options{Seed: rand.Uint64(), MaxTempBytes: comparisonTempBytes}
@@ -85,7 +89,9 @@ func compareEnds(ctx context.Context, from, to *cluster, topics, previous []Topi
 	report := compare.Run(ctx, source, target, pairs, o)
 	c := &Comparison{Verdict: report.Verdict, Counts: report.Counts}
 	for _, t := range report.Topics {
-		if previous != nil && t.Counts[compare.ExpiredOnTarget] > 0 { // compare takes the start that pausedLog shows for retention
+		// After a previous move, pausedLog reports a raised log start offset. Package compare mistakes that for
+		// retention, so records that it counts as expired on the target may in fact be missing.
+		if previous != nil && t.Counts[compare.ExpiredOnTarget] > 0 {
 			t.InconclusiveReasons = append(t.InconclusiveReasons, "the first records are not on the target, and may never have been replicated")
 			if t.Verdict != compare.VerdictDifferent {
 				t.Verdict = compare.VerdictUnknown

@@ -10,7 +10,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// finish watches the consumers resume on the target. Meanwhile it compares the records, as far as the logs went during the pause.
+// finish waits for the consumers to resume on the target. Meanwhile it compares the records of both clusters, up to the
+// log end offsets at the time of the cutover.
 func (r *runner) finish(ctx, waiting context.Context) error {
 	p, err := r.Store.readPlan(r.wave)
 	if err != nil {
@@ -25,7 +26,7 @@ func (r *runner) finish(ctx, waiting context.Context) error {
 		if r.previous != nil {
 			previous = r.previous.Topics
 		}
-		go func() { compared <- compareEnds(comparing, r.from, r.to, r.move.Topics, previous) }()
+		go func() { compared <- comparePausedLogs(comparing, r.from, r.to, r.move.Topics, previous) }()
 	}
 	if err := r.awaitConsumers(ctx, waiting, p); err != nil {
 		return err
@@ -68,7 +69,7 @@ func (r *runner) awaitConsumers(ctx, waiting context.Context, p *plan.Plan) erro
 		case waiting.Err() != nil:
 			return problem.Wrap(problem.Incomplete, context.Cause(waiting))
 		case err != nil:
-			wait = unreadable(err)
+			wait = unreadableClusterWait(err)
 		case len(wait.Names) > 0:
 		case r.maySyncUndoWrite(p):
 			wait.Kind = WaitOffsetSync
@@ -82,22 +83,24 @@ func (r *runner) awaitConsumers(ctx, waiting context.Context, p *plan.Plan) erro
 	}
 }
 
-// mayResumeMore reports whether no group has resumed yet, or the last one less than a quiet period ago. Without the source it is unknown
-// which groups are idle, and would be awaited for ever.
+// mayResumeMore reports whether to keep waiting for groups after a failover: none has resumed on the target yet, or the
+// last one did less than Run.Quiet ago. With the source lost, it is unknown which groups were idle, and waiting for
+// those would never end.
 func (r *runner) mayResumeMore() bool {
 	var last time.Time
 	for _, g := range r.move.Groups {
-		last = later(last, g.Resumed)
+		last = laterTime(last, g.Resumed)
 	}
 	return last.IsZero() || r.Now().Sub(last) < r.Quiet
 }
 
-// sourcePatience limits the wait for a source that may be shut down by now, and must not keep the move from finishing.
-const sourcePatience = 5 * time.Second
+// sourceReadTimeout limits each read of the source after the offsets are written. The source may be shut down by then,
+// which must not keep the cutover from finishing.
+const sourceReadTimeout = 5 * time.Second
 
 // watchSource records producers and consumers that have become active on the source again.
 func (r *runner) watchSource(ctx context.Context, p *plan.Plan, previous time.Time) {
-	ctx, cancel := context.WithTimeout(ctx, sourcePatience)
+	ctx, cancel := context.WithTimeout(ctx, sourceReadTimeout)
 	defer cancel()
 	topics, _ := r.move.topicNames()
 	a, err := r.from.observe(ctx, r.move.groupIDs(), topics, previous)
@@ -119,7 +122,7 @@ func (r *runner) watchSource(ctx context.Context, p *plan.Plan, previous time.Ti
 
 func (r *runner) recordIncident(kind IncidentKind, names []string, detail string) {
 	known := r.move.namesIn(kind)
-	if names = slices.DeleteFunc(sortedSet(names), func(name string) bool { return has(known, name) }); len(names) > 0 {
+	if names = slices.DeleteFunc(sortedSet(names), func(name string) bool { return sortedContains(known, name) }); len(names) > 0 {
 		incident := Incident{kind, r.Now().UTC(), names, detail}
 		r.move.Incidents = append(r.move.Incidents, incident)
 		r.report(Event{Kind: EventIncident, Incident: &incident})

@@ -25,13 +25,14 @@ type Obstacle struct {
 	Groups []string    `json:"groups,omitempty"`
 	Topics []string    `json:"topics,omitempty"`
 	Fix    finding.Fix `json:"fix,omitzero"`
-	// IsAcceptable is set if the move can go on despite it. IsFailoverOnly adds that it concerns only the offsets that MirrorMaker 2 syncs.
+	// IsAcceptable is set if --accept can override the obstacle. IsFailoverOnly is set if the obstacle concerns only
+	// the group offsets that MirrorMaker 2 syncs, which a planned cutover does not rely on.
 	IsAcceptable   bool `json:"acceptable"`
 	IsFailoverOnly bool `json:"failoverOnly,omitempty"`
 	IsUnknown      bool `json:"unknown,omitempty"` // something could not be checked, which does not show that it is wrong
 }
 
-// The IDs of obstacles that are no finding.
+// The IDs of the obstacles that have no finding code.
 const (
 	SharedTopics       = "shared-topics"
 	UnreplicatedTopics = "unreplicated-topics"
@@ -61,7 +62,9 @@ func ParseObstacleID(text string) (string, error) {
 	return "", fmt.Errorf("must be the code of an obstacle, such as MM2D-120, or one of %s", strings.Join(namedObstacles, ", "))
 }
 
-// diagnosisObstacles returns every error, so that a flow that diagnose calls BROKEN is never ready, and the warnings about records.
+// diagnosisObstacles converts the findings of a diagnosis into obstacles and notes. Every error is an obstacle, so that
+// a flow that diagnose reports as BROKEN is never ready. So are the warnings about records, excluded groups and
+// connections.
 func diagnosisObstacles(r *finding.Report, ranAllChecks bool) (obstacles []Obstacle, notes []string) {
 	for _, f := range r.Findings {
 		isAboutRecords := f.Stage == finding.StageReplication ||
@@ -82,7 +85,7 @@ func diagnosisObstacles(r *finding.Report, ranAllChecks bool) (obstacles []Obsta
 				ID:           UnknownReplication,
 				Title:        "Replication could not be checked",
 				Cause:        "it is unknown whether all records are being replicated, although " + s.Text,
-				Fix:          advice("If MirrorMaker 2 has just started, try again in a minute. Otherwise mm2doctor diagnose -v shows what is unknown."),
+				Fix:          textFix("If MirrorMaker 2 has just started, try again in a minute. Otherwise mm2doctor diagnose -v shows what is unknown."),
 				IsAcceptable: true,
 				IsUnknown:    true,
 			})
@@ -98,11 +101,12 @@ func modeOf(r *finding.Report) mm2.DeploymentMode {
 	return r.Flows[0].Mode
 }
 
-func advice(format string, args ...any) finding.Fix {
+func textFix(format string, args ...any) finding.Fix {
 	return finding.Fix{Mode: mm2.ModeKafka, Text: fmt.Sprintf(format, args...)}
 }
 
-// obstacleOf takes the finding's first fix that suits the way in which MirrorMaker 2 is deployed.
+// obstacleOf converts a finding into an obstacle. It uses the finding's first fix that suits the deployment mode of
+// MirrorMaker 2.
 func obstacleOf(f *finding.Finding, mode mm2.DeploymentMode) Obstacle {
 	o := Obstacle{ID: f.Code.String(), Cause: f.Cause, Impact: f.Consequence, IsUnknown: f.IsInconclusive()}
 	if info := finding.LookupCode(f.Code); info != nil {
@@ -121,7 +125,8 @@ func obstacleOf(f *finding.Finding, mode mm2.DeploymentMode) Obstacle {
 	return o
 }
 
-// planObstacles returns what a plan refuses or warns of. A refusal cannot be accepted: only the flags that it names change a plan.
+// planObstacles converts a plan's refusals and warnings into obstacles and notes. --accept cannot override a refusal,
+// because only the flags that the refusal names change the plan.
 func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 	for _, f := range p.Findings {
 		o := obstacleOf(&f, "")
@@ -135,7 +140,7 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 			o.Fix.Text += " In a cutover, accept this: confirming applies the plan, so take the earlier steps when it asks you to confirm."
 		case f.Slug == slugs.RecordsMissing && p.Summary.Missing > 0, f.Slug == slugs.ForeignRecords:
 			o.ID, o.Title, o.IsAcceptable = MissingRecords, "Consumers would not get every record", true
-		case f.Slug == slugs.ReplicationBehind: // a move waits until it has caught up
+		case f.Slug == slugs.ReplicationBehind: // not an obstacle: the cutover waits for replication
 			continue
 		case f.Severity < finding.Error:
 			notes = append(notes, f.Cause)
@@ -154,7 +159,8 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 	return obstacles, notes
 }
 
-// uncommittedObstacle ignores empty partitions, in which auto.offset.reset can neither skip nor repeat a record of the source.
+// uncommittedObstacle returns an obstacle for groups without a committed offset in some partitions. It ignores empty
+// partitions, in which auto.offset.reset can neither skip nor repeat a record of the source.
 func uncommittedObstacle(p *plan.Plan, c plan.Caveat) []Obstacle {
 	isEmpty := map[kafka.TopicPartition]bool{}
 	for _, e := range p.LogEnds {
@@ -165,7 +171,7 @@ func uncommittedObstacle(p *plan.Plan, c plan.Caveat) []Obstacle {
 		Title:        "A group has no committed offset in a partition with records",
 		Cause:        c.Message,
 		IsAcceptable: true,
-		Fix:          advice("Let the group commit in these partitions on %s, or set its offsets there with kafka-consumer-groups.sh.", p.From.Alias),
+		Fix:          textFix("Let the group commit in these partitions on %s, or set its offsets there with kafka-consumer-groups.sh.", p.From.Alias),
 	}
 	for _, s := range c.Subjects {
 		if slices.ContainsFunc(s.Partitions, func(id int32) bool { return !isEmpty[kafka.TopicPartition{Topic: s.Topic, Partition: id}] }) {
@@ -183,28 +189,28 @@ func sharedTopicsObstacle(shared Set, x *Readiness, hasMoved bool) []Obstacle {
 		return nil
 	}
 	from, to, remedy := x.From.Alias, x.To.Alias, "Add them to the wave with --group."
-	if hasMoved { // its groups are fixed
+	if hasMoved { // groups cannot be added to a wave that has already moved
 		remedy = "Accept this, and move their waves too before you start the producers."
 	}
 	return []Obstacle{{ID: SharedTopics, Title: "Groups outside the wave consume its topics", Groups: shared.Groups, Topics: shared.Topics,
 		IsAcceptable: true,
 		Cause:        fmt.Sprintf("these groups stay on %q", from),
 		Impact:       fmt.Sprintf("They get no more records once the producers write to %q.", to),
-		Fix:          advice("%s Or accept this, and restart the producers of these topics on %q, not on %q.", remedy, from, to)}}
+		Fix:          textFix("%s Or accept this, and restart the producers of these topics on %q, not on %q.", remedy, from, to)}}
 }
 
 // unreplicatedTopicsObstacle names the topics that have no target topic, unless another obstacle already does.
 func unreplicatedTopicsObstacle(topics []string, p *plan.Plan, others []Obstacle) []Obstacle {
 	moved, _ := (&Move{Topics: topicMoves(p)}).topicNames()
 	topics = slices.DeleteFunc(slices.Clone(topics), func(topic string) bool {
-		return has(moved, topic) || slices.ContainsFunc(others, func(o Obstacle) bool { return has(o.Topics, topic) })
+		return sortedContains(moved, topic) || slices.ContainsFunc(others, func(o Obstacle) bool { return sortedContains(o.Topics, topic) })
 	})
 	if len(topics) == 0 {
 		return nil
 	}
 	return []Obstacle{{ID: UnreplicatedTopics, Title: "Topics of the wave are not replicated", Topics: topics, IsAcceptable: true,
 		Cause: fmt.Sprintf("no target topic was found on %q", p.To.Alias),
-		Fix:   advice("Add them to the topic filter. mm2doctor diagnose --topic %s shows why it is not replicated.", topics[0])}}
+		Fix:   textFix("Add them to the topic filter. mm2doctor diagnose --topic %s shows why it is not replicated.", topics[0])}}
 }
 
 // unknownEndsObstacle names the partitions with records for which the plan cannot tell whether the last ones are replicated.
@@ -232,12 +238,13 @@ func unknownEndsObstacle(p *plan.Plan, sourceEnds map[string][]int64) []Obstacle
 		IsAcceptable: true,
 		IsUnknown:    true,
 		Cause:        fmt.Sprintf("neither offset syncs nor records show where %s end on %q", flow.JoinTruncated(sortedSet(partitions), 5), p.To.Alias),
-		Fix:          advice("mm2doctor compare --topic %s shows whether records are missing.", topics[0]),
+		Fix:          textFix("mm2doctor compare --topic %s shows whether records are missing.", topics[0]),
 	}}
 }
 
-// lostOffsetsObstacle names the groups that had offsets at the check which the final plan lacks. A broker may expire the old offsets of a
-// group on the new consumer protocol (KIP-848) as soon as it is empty.
+// lostOffsetsObstacle names the groups that had committed offsets when the cutover was first checked, but lack some of
+// them in plan p. A broker may expire the old offsets of a group on the new consumer protocol (KIP-848) as soon as the
+// group is empty.
 func lostOffsetsObstacle(saved *statefile.State, savedPath string, p *plan.Plan) []Obstacle {
 	type key struct {
 		group, topic string
@@ -262,7 +269,7 @@ func lostOffsetsObstacle(saved *statefile.State, savedPath string, p *plan.Plan)
 		Groups:       groups,
 		IsAcceptable: true,
 		Cause:        fmt.Sprintf("their offsets on %q have expired or were deleted", p.From.Alias),
-		Fix: advice("Set the offsets that were saved at the check with mm2doctor translate --source-lost --state %s --group GROUP --apply, "+
+		Fix: textFix("Set the offsets that were saved at the check with mm2doctor translate --source-lost --state %s --group GROUP --apply, "+
 			"then accept this.",
 			finding.ShellQuote(savedPath)),
 	}}

@@ -15,10 +15,11 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
-// switchOffsets waits until everything stands still, and writes the offsets. Every attempt, also after a kill, starts with a new quiet
-// period and a new plan; offsets that an earlier attempt has written are then already correct.
-func (r *runner) switchOffsets(ctx, waiting context.Context) error {
-	h := r.newHistory()
+// awaitQuietAndWrite waits until producers and consumers have been stopped for the quiet period (Run.Quiet), and then
+// writes the offsets. Every attempt, also after the process was killed, starts with a new quiet period and a new plan.
+// That plan finds the offsets of an earlier attempt already correct.
+func (r *runner) awaitQuietAndWrite(ctx, waiting context.Context) error {
+	h := r.newActivityHistory()
 	for {
 		p, err := r.awaitQuiet(waiting, h)
 		if err != nil {
@@ -38,11 +39,12 @@ func (r *runner) switchOffsets(ctx, waiting context.Context) error {
 	}
 }
 
-// addTopics adds the topics that have joined the wave since its check, as with a pattern subscription. They need a quiet period too.
+// addTopics adds the topics that the groups have begun to consume since the readiness check, as with a pattern
+// subscription. If it adds any, the quiet period must start again, because their producers have not been watched.
 func (r *runner) addTopics(p *plan.Plan) (hasAdded bool) {
 	known, _ := r.move.topicNames()
 	for _, t := range topicMoves(p) {
-		if !has(known, t.Topic) {
+		if !sortedContains(known, t.Topic) {
 			r.move.Topics, hasAdded = append(r.move.Topics, t), true
 		}
 	}
@@ -50,15 +52,15 @@ func (r *runner) addTopics(p *plan.Plan) (hasAdded bool) {
 	return hasAdded
 }
 
-func (r *runner) newHistory() *history {
-	return newHistory(r.Quiet, r.from == nil || r.isAccepted(AcceptTargetWrites))
+func (r *runner) newActivityHistory() *activityHistory {
+	return newActivityHistory(r.Quiet, r.from == nil || r.isAccepted(AcceptTargetWrites))
 }
 
 // isAccepted reports whether this run or an earlier one of the move has accepted an obstacle.
 func (r *runner) isAccepted(id string) bool { return slices.Contains(r.acceptedIDs(), id) }
 
 func (r *runner) acceptedIDs() []string {
-	ids := slices.Clone(r.accepted())
+	ids := slices.Clone(r.acceptedObstacleIDs())
 	for _, o := range r.move.Accepted {
 		ids = append(ids, o.ID)
 	}
@@ -66,7 +68,7 @@ func (r *runner) acceptedIDs() []string {
 }
 
 // observe adds an observation of both clusters to the history.
-func (r *runner) observe(ctx context.Context, h *history) (isStill bool, _ error) {
+func (r *runner) observe(ctx context.Context, h *activityHistory) (isStill bool, _ error) {
 	o, groups := &observation{time: r.Now().UTC()}, r.move.groupIDs()
 	previous := cmp.Or(h.last, o).time
 	_, to := r.move.topicNames()
@@ -83,61 +85,66 @@ func (r *runner) observe(ctx context.Context, h *history) (isStill bool, _ error
 	}
 	isStill = h.add(o)
 	times := &r.move.Times
-	times.LastRecord, times.LastConsumer = later(times.LastRecord, latest(h.grew)), later(times.LastConsumer, latest(h.active))
+	times.LastRecord, times.LastConsumer = laterTime(times.LastRecord, latestTime(h.grew)), laterTime(times.LastConsumer, latestTime(h.active))
 	for i := range r.move.Groups {
 		g := &r.move.Groups[i]
-		g.LastActive = later(g.LastActive, h.active[g.ID])
+		g.LastActive = laterTime(g.LastActive, h.active[g.ID])
 	}
 	return isStill, nil
 }
 
-// sourceTopics returns the topics that must stand still. On the way back, producers may have begun to write to a topic that did not
-// exist at the check, or had no target topic.
+// sourceTopics returns the source topics whose producers must be stopped. In a failback, it adds the topics of the
+// previous move that now exist on the source: producers may have begun to write to one that did not exist at the
+// readiness check, or had no target topic.
 func (r *runner) sourceTopics(ctx context.Context) ([]string, error) {
 	topics, _ := r.move.topicNames()
 	if r.previous == nil || r.from == nil {
 		return topics, nil
 	}
 	earlier, _ := r.previous.topicNames()
-	if earlier = slices.DeleteFunc(earlier, func(t string) bool { return has(topics, t) }); len(earlier) == 0 {
+	if earlier = slices.DeleteFunc(earlier, func(t string) bool { return sortedContains(topics, t) }); len(earlier) == 0 {
 		return topics, nil
 	}
 	existing, err := r.from.topics(ctx)
-	return sortedSet(append(topics, slices.DeleteFunc(earlier, func(t string) bool { return !has(existing, t) })...)), err
+	return sortedSet(append(topics, slices.DeleteFunc(earlier, func(t string) bool { return !sortedContains(existing, t) })...)), err
 }
 
-// requireReturnFlow ends the run if records were produced since the previous move that no flow replicates back. The first may have come
-// after the check.
+// requireReturnFlow returns an error if records were produced since the previous move, but no flow replicates them
+// back. The readiness check tests this too, but the first such record may have arrived after it.
 func (r *runner) requireReturnFlow(ctx context.Context, topics []string) error {
 	obstacles, isUsed, err := r.checkReturnFlow(ctx, topics)
 	if err != nil || len(obstacles) > 0 {
-		return cmp.Or(err, r.blockOn(obstacles, nil))
+		return cmp.Or(err, r.stopOnObstacles(obstacles, nil))
 	}
 	r.move.UsesReturnFlow = r.move.UsesReturnFlow || isUsed
 	return nil
 }
 
-// candidate is a plan that is applied if nothing changes for the quiet period after its start.
-type candidate struct {
+// candidatePlan is a plan that is applied if nothing changes for the quiet period after its start.
+type candidatePlan struct {
 	plan    *plan.Plan
 	started time.Time
 	lag     Wait
 }
 
-// awaitQuiet returns a plan that was made at the start of a quiet period, so that planning adds no downtime. The period also shows that
-// nobody commits on the target: the plan holds the offsets that the groups had there, and applying it reads them again.
-func (r *runner) awaitQuiet(ctx context.Context, h *history) (*plan.Plan, error) {
-	var c *candidate
+// awaitQuiet waits until no producer or consumer has been active for the quiet period (Run.Quiet). It returns a plan
+// that was made at the start of that period, so that planning adds no downtime.
+//
+// The wait also reveals clients that commit on the target: the plan holds the offsets that the groups had there, and
+// applying it reads them again.
+func (r *runner) awaitQuiet(ctx context.Context, h *activityHistory) (*plan.Plan, error) {
+	var c *candidatePlan
 	for {
 		isFirst := h.last == nil
 		isStill, err := r.observe(ctx, h)
 		switch {
 		case !isStill:
-			if c = nil; err == nil && len(h.grew) > 0 && !r.move.UsesReturnFlow { // before the applications are stopped in vain
+			// Check for the flow that replicates records back now, so that the applications are not stopped in vain.
+			if c = nil; err == nil && len(h.grew) > 0 && !r.move.UsesReturnFlow {
 				err = r.requireReturnFlow(ctx, slices.Sorted(maps.Keys(h.last.from.ends)))
 			}
 		case c == nil, c.lag.Records > 0 && h.last.time.Sub(c.started) >= r.Quiet:
-			c, err = r.newCandidate(ctx)
+			c, err = r.newCandidatePlan(ctx)
 		case h.last.time.Sub(c.started) >= r.Quiet:
 			r.move.Times.Replicated, r.move.QuietMs = c.started, h.last.time.Sub(c.started).Milliseconds()
 			return c.plan, nil
@@ -148,10 +155,11 @@ func (r *runner) awaitQuiet(ctx context.Context, h *history) (*plan.Plan, error)
 		case ctx.Err() != nil:
 			return nil, problem.Wrap(problem.Incomplete, context.Cause(ctx))
 		case problem.KindOf(err) == problem.Incomplete && !errors.Is(err, ErrUnknown):
-			waits = []Wait{unreadable(err)}
+			waits = []Wait{unreadableClusterWait(err)}
 		case err != nil:
 			return nil, err
-		case isFirst: // it cannot show producers yet, and they are to be stopped first
+		// Report nothing yet. Producers are to be stopped first, and it takes two observations to see them.
+		case isFirst:
 		case c == nil:
 			waits = h.waits()
 		case c.lag.Records > 0:
@@ -166,7 +174,7 @@ func (r *runner) awaitQuiet(ctx context.Context, h *history) (*plan.Plan, error)
 	}
 }
 
-func unreadable(err error) Wait {
+func unreadableClusterWait(err error) Wait {
 	w := Wait{Kind: WaitCluster, Detail: finding.MaskURLPasswords(err.Error())}
 	if alias := unreadableCluster(err); alias != "" {
 		w.Names = []string{alias}
@@ -174,8 +182,8 @@ func unreadable(err error) Wait {
 	return w
 }
 
-func (r *runner) newCandidate(ctx context.Context) (*candidate, error) {
-	c := &candidate{started: r.Now().UTC()}
+func (r *runner) newCandidatePlan(ctx context.Context) (*candidatePlan, error) {
+	c := &candidatePlan{started: r.Now().UTC()}
 	topics, err := r.sourceTopics(ctx)
 	if err != nil {
 		return nil, err
@@ -190,18 +198,18 @@ func (r *runner) newCandidate(ctx context.Context) (*candidate, error) {
 		return nil, problem.Errorf(problem.Incomplete, "%s", c.plan.Findings[0].Cause)
 	}
 	if !r.isAccepted(AcceptLag) {
-		c.lag = unreplicated(c.plan)
+		c.lag = replicationLagWait(c.plan)
 	}
 	return c, nil
 }
 
-func (r *runner) blockOn(obstacles []Obstacle, notes []string) error {
+func (r *runner) stopOnObstacles(obstacles []Obstacle, notes []string) error {
 	x := r.newReadiness()
 	x.Groups, x.Notes = r.move.groupIDs(), notes
 	x.Topics, _ = r.move.topicNames()
-	x.conclude(obstacles, r.acceptedIDs())
+	x.setVerdict(obstacles, r.acceptedIDs())
 	r.move.accept(x.Accepted...)
-	return r.block(x)
+	return r.stopUnlessReady(x)
 }
 
 func (r *runner) checkFinalPlan(p *plan.Plan, o *observation) error {
@@ -222,7 +230,7 @@ func (r *runner) checkFinalPlan(p *plan.Plan, o *observation) error {
 			unreplicatedTopicsObstacle(sortedSet(consumed), p, slices.Concat(obstacles, r.move.Accepted)))
 	}
 	r.move.Notes = sortedSet(append(r.move.Notes, notes...))
-	return r.blockOn(obstacles, notes)
+	return r.stopOnObstacles(obstacles, notes)
 }
 
 func (r *runner) lostOffsets(p *plan.Plan) ([]Obstacle, error) {
@@ -234,12 +242,12 @@ func (r *runner) lostOffsets(p *plan.Plan) ([]Obstacle, error) {
 	return lostOffsetsObstacle(saved, path, p), nil
 }
 
-// rehearse reports what the move would wait for right now.
-func (r *runner) rehearse(ctx context.Context) error {
+// reportCurrentWaits reports what the move would wait for right now.
+func (r *runner) reportCurrentWaits(ctx context.Context) error {
 	if r.move.IsWritten() {
 		return nil
 	}
-	h := r.newHistory()
+	h := r.newActivityHistory()
 	_, err := r.observe(ctx, h)
 	if err = cmp.Or(err, r.Sleep(ctx, r.Poll)); err != nil {
 		return err

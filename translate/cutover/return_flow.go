@@ -40,7 +40,7 @@ func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obsta
 		o.Impact += fmt.Sprintf(" These start offsets are the log ends at %s. If producers wrote to %q before then, lower them.",
 			r.previous.Times.Confirmed.Format(time.RFC3339), q.From)
 	}
-	late, err := r.lateTopics(ctx)
+	late, err := r.topicsGrownSinceMove(ctx)
 	if len(late) > 0 {
 		o.Impact += fmt.Sprintf(" %s also grew on %q after the move; if those records were replicated, they come back as duplicates.",
 			flow.JoinTruncated(late, 5), q.To)
@@ -48,8 +48,11 @@ func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obsta
 	return []Obstacle{o}, true, err
 }
 
-// returnFlowQuery returns the topics to which producers write on the previous move's target, given their present log end offsets. A topic
-// with the same name on both clusters holds replicated records up to the recorded ends. A renamed one holds nothing else.
+// returnFlowQuery returns the topics that must be replicated back after the previous move, with the offsets to start
+// from. ends holds the current log end offsets on that move's target.
+//
+// In a topic with the same name on both clusters, the records above the log end offsets recorded at that move are new.
+// A topic that MirrorMaker 2 renamed holds only replicated records, and is left out.
 func returnFlowQuery(w *Wave, previous *Move, ends map[string][]int64) (q operations.ReturnFlowQuery, hasNewRecords bool) {
 	q = operations.ReturnFlowQuery{From: previous.To.Alias, To: previous.From.Alias, StartOffsets: map[kafka.TopicPartition]int64{}}
 	replicas := map[string]TopicMove{}
@@ -82,8 +85,8 @@ func isReplica(w *Wave, topic string) bool {
 	return slices.ContainsFunc(w.Moves[0].Topics, func(t TopicMove) bool { return t.TargetTopic == topic && t.Topic != topic })
 }
 
-// lateTopics returns the topics with one name on both clusters that have grown on the previous move's source since its pause.
-func (r *route) lateTopics(ctx context.Context) ([]string, error) {
+// topicsGrownSinceMove returns the topics with one name on both clusters that have grown on the previous move's source since its pause.
+func (r *route) topicsGrownSinceMove(ctx context.Context) ([]string, error) {
 	var names []string
 	recorded := map[string][]int64{}
 	for _, t := range r.previous.Topics {
@@ -104,7 +107,7 @@ func explainByReturnLag(obstacles []Obstacle, p *plan.Plan) []Obstacle {
 				p.From.Alias, p.To.Alias, o.Fix.Text)
 		}
 	}
-	lag := unreplicated(p)
+	lag := replicationLagWait(p)
 	rest := slices.DeleteFunc(slices.Clone(obstacles), func(o Obstacle) bool {
 		return o.ID == MissingRecords || o.ID == codes.Untranslatable.String() && overlaps(o.Topics, lag.Names)
 	})
@@ -113,6 +116,6 @@ func explainByReturnLag(obstacles []Obstacle, p *plan.Plan) []Obstacle {
 	}
 	return append(rest, Obstacle{ID: AcceptLag, Title: "Records have not been replicated yet", Topics: lag.Names,
 		Cause: fmt.Sprintf("%s on %q only", finding.CountWithNoun(int(lag.Records), "record"), p.From.Alias),
-		Fix: advice("Make sure that MirrorMaker 2 runs, and try again: a flow needs two or three minutes to start, and the number grows "+
+		Fix: textFix("Make sure that MirrorMaker 2 runs, and try again: a flow needs two or three minutes to start, and the number grows "+
 			"until then. If it lasts longer, mm2doctor diagnose --flow %s:%s shows why.", p.From.Alias, p.To.Alias)})
 }

@@ -27,14 +27,15 @@ type Request struct {
 	// Planning gives the flow, the direction and the read budget. A wave that has moved before chooses its flow itself.
 	Planning    operations.Options
 	PlanOptions plan.Options
-	State       *statefile.State // what watch or follow kept of a lost source; may be nil
+	State       *statefile.State // the state file of watch or follow, used if the source is lost; may be nil
 	Diagnosis   diagnose.Options
 
 	Now   func() time.Time
 	Sleep func(context.Context, time.Duration) error
 }
 
-// route is a request whose direction and clusters are known.
+// route is a Request for which the direction of the move is known and both clusters are connected, unless the source is
+// lost.
 type route struct {
 	*Request
 	wave     *Wave // has no name for a check
@@ -78,8 +79,8 @@ func newRoute(ctx context.Context, q *Request, w *Wave, others []*Wave) (*route,
 	return r, r.checkClusterIDs()
 }
 
-// selectFlow returns the flow of a new wave. Once waves have gone back, the configuration has flows in both directions; the state file
-// or the earlier waves then show which one is meant.
+// selectFlow returns the MirrorMaker 2 flow along which a new wave moves. After a failback, the configuration has flows
+// in both directions; the state file or the earlier waves then show which one is meant.
 func (r *route) selectFlow(ctx context.Context) (mm2.FlowID, error) {
 	s := r.Session.Fork()
 	defer s.Close()
@@ -119,8 +120,8 @@ func (r *route) checkClusterIDs() error {
 	return nil
 }
 
-// takenGroups returns the name of the other wave that each group belongs to, for the waves between the same two clusters.
-func (r *route) takenGroups() map[string]string {
+// waveNameByGroup returns the name of the other wave that each group belongs to, for the waves between the same two clusters.
+func (r *route) waveNameByGroup() map[string]string {
 	taken, id := map[string]string{}, mm2.ParseFlowID(r.wave.Flow)
 	for _, w := range r.others {
 		if w.Flow == id.String() || w.Flow == id.Reversed().String() {
@@ -133,7 +134,7 @@ func (r *route) takenGroups() map[string]string {
 }
 
 func (r *route) refuseOverlap(groups []string) error {
-	taken := r.takenGroups()
+	taken := r.waveNameByGroup()
 	overlap := slices.DeleteFunc(slices.Clone(groups), func(id string) bool { return taken[id] == "" })
 	if len(overlap) == 0 {
 		return nil
@@ -148,7 +149,7 @@ func (r *route) refuseOverlap(groups []string) error {
 // sessionFor returns a session that reads only these groups. The caller closes it.
 func (r *route) sessionFor(groups []string) *session.Session {
 	s := r.Session.Fork()
-	s.Request.GroupFilter = func(id string) bool { return has(groups, id) }
+	s.Request.GroupFilter = func(id string) bool { return sortedContains(groups, id) }
 	s.Request.NamedGroups, s.Request.Scope.Groups = slices.Clip(groups), quotePatterns(groups)
 	return s
 }
@@ -175,8 +176,9 @@ func (r *route) direction() mm2.FlowID {
 	return mm2.FlowID{Source: r.fromInfo.Alias, Target: r.toInfo.Alias}
 }
 
-// planningOptions plans a move that reverses another as a failback of the flow that carried that one. Such a plan covers both the records
-// that the flow has replicated, and those produced since.
+// planningOptions returns the options for translating the offsets of this move. If the move reverses an earlier one, it
+// is planned as a failback of the flow that the earlier move used. Such a plan covers both the records that this flow
+// has replicated, and those produced since.
 func (r *route) planningOptions() operations.Options {
 	o := r.Planning
 	o.Flow, o.Reverse = r.direction().String(), false

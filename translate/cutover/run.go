@@ -22,14 +22,14 @@ type Run struct {
 	Request
 	Name     string
 	Operator string
-	Quiet    time.Duration // how long everything must stand still before offsets are written
+	Quiet    time.Duration // quiet period: how long all clients must be inactive before offsets are written
 	Poll     time.Duration // pause between two observations
 
 	DryRun       bool // only check, and say what the move would wait for
 	NoWait       bool // return once the offsets are written; running it again goes on from there
 	NoComparison bool
 
-	// Confirm, if not nil, is called before anything is written. If it returns an error, nothing is.
+	// Confirm, if not nil, is called before any offset is written. If it returns an error, no offset is written.
 	Confirm     func(ctx context.Context, question string, to plan.Cluster) error
 	BeforeWrite func()
 	Report      func(Event) // never called concurrently
@@ -74,7 +74,7 @@ var (
 
 // runner carries out one move.
 type runner struct {
-	*Request // the one that Run and route both hold
+	*Request // Run and route both embed this same Request; this field resolves the ambiguity
 	*Run
 	*route
 	move    *Move
@@ -84,7 +84,8 @@ type runner struct {
 	rewritten  []string // the groups for which this run has tried a second write
 }
 
-// Execute runs the steps that are left. It returns the wave as far as it has come, also with an error; that is nil if no move has begun.
+// Execute runs the remaining steps of the move. It returns the wave's current state even if there is an error. The wave
+// is nil in a dry run, and if no move has begun.
 func (run Run) Execute(ctx context.Context) (*Wave, error) {
 	if err := CheckName(run.Name); err != nil {
 		return nil, err
@@ -102,7 +103,7 @@ func (run Run) Execute(ctx context.Context) (*Wave, error) {
 	if err != nil {
 		return nil, err
 	}
-	err = r.steps(ctx, waiting)
+	err = r.runSteps(ctx, waiting)
 	if r.move == nil || run.DryRun {
 		return nil, err
 	}
@@ -167,8 +168,10 @@ func (run *Run) unfinishedMove(w *Wave) (*Move, error) {
 // recheckAfter is the age from which an interrupted move is checked again. A quick restart must not prolong the downtime.
 const recheckAfter = time.Hour
 
-// steps waits within the context waiting, which ends at the deadline. Only ctx can interrupt a write.
-func (r *runner) steps(ctx, waiting context.Context) error {
+// runSteps checks the move, writes the offsets and waits for the consumers, skipping what an earlier process has done.
+// The context named waiting ends at --deadline and limits reads and waits. Offset writes use ctx, so that the deadline
+// cannot interrupt them.
+func (r *runner) runSteps(ctx, waiting context.Context) error {
 	if err := r.useSavedOffsets(); err != nil {
 		return err
 	}
@@ -181,7 +184,7 @@ func (r *runner) steps(ctx, waiting context.Context) error {
 		r.report(Event{Kind: EventContinued})
 	}
 	if r.DryRun {
-		return r.rehearse(waiting)
+		return r.reportCurrentWaits(waiting)
 	}
 	r.move.Runs = append(r.move.Runs, Invocation{r.Operator, r.Now().UTC(), r.Planning.Tool})
 	if err := r.save(); err != nil {
@@ -191,7 +194,7 @@ func (r *runner) steps(ctx, waiting context.Context) error {
 	if r.move.IsWritten() {
 		err = r.recheckOffsets(waiting)
 	} else {
-		err = r.switchOffsets(ctx, waiting)
+		err = r.awaitQuietAndWrite(ctx, waiting)
 	}
 	if err != nil {
 		return err
@@ -210,12 +213,12 @@ func (r *runner) begin(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if err := r.block(x); err != nil {
+	if err := r.stopUnlessReady(x); err != nil {
 		return err
 	}
 	if r.move != nil && r.from != nil && !r.move.From.Lost { // the saved offsets are about to be replaced, and may be the only copy
 		lost, err := r.lostOffsets(x.plan)
-		if err = cmp.Or(err, r.blockOn(lost, nil)); err != nil {
+		if err = cmp.Or(err, r.stopOnObstacles(lost, nil)); err != nil {
 			return err
 		}
 	}
@@ -241,7 +244,7 @@ func (r *runner) begin(ctx context.Context) error {
 	}
 	r.wave.Moves = append(r.wave.Moves, m)
 	if !r.DryRun {
-		if err := r.claim(m, x.plan); err != nil {
+		if err := r.storeNewMove(m, x.plan); err != nil {
 			return err
 		}
 	}
@@ -250,8 +253,9 @@ func (r *runner) begin(ctx context.Context) error {
 	return nil
 }
 
-// claim stores a new move. Another process may have claimed the same groups meanwhile, so it looks again once its own file is visible.
-func (r *runner) claim(m *Move, p *plan.Plan) error {
+// storeNewMove saves a new move and the source offsets of its groups. Another process may have put the same groups into
+// another wave meanwhile, so it checks for that again once its own file is visible.
+func (r *runner) storeNewMove(m *Move, p *plan.Plan) error {
 	if !m.From.Lost {
 		if err := disk.WriteAtomic(r.Store.movePath(r.wave, stateSuffix), plan.StateFromPlan(p).Write); err != nil {
 			return problem.Errorf(problem.WriteRefused, "saving the offsets: %w; nothing was written to Kafka; free some space, or use --dir", err)
@@ -269,7 +273,8 @@ func (r *runner) claim(m *Move, p *plan.Plan) error {
 	return err
 }
 
-// useSavedOffsets lets a move whose source was lost halfway go on with the offsets of its check, unless a state file was given.
+// useSavedOffsets handles a source that was lost in the middle of a cutover. Unless --state was given, it loads the
+// source offsets that the readiness check saved.
 func (r *runner) useSavedOffsets() error {
 	if r.from != nil || r.State != nil || r.move == nil || r.move.IsWritten() {
 		return nil
@@ -282,7 +287,7 @@ func (r *runner) useSavedOffsets() error {
 	return nil
 }
 
-func (r *runner) block(x *Readiness) error {
+func (r *runner) stopUnlessReady(x *Readiness) error {
 	if x.Verdict == Ready {
 		return nil
 	}
@@ -306,7 +311,8 @@ func (r *runner) save() error {
 	return nil
 }
 
-// saveEvery limits how much of the observed times a kill can lose.
+// saveEvery is how often the wave's file is saved while waiting, so that a killed process loses few of the recorded
+// times.
 const saveEvery = 5 * time.Second
 
 // pause waits until the next observation is due.

@@ -37,9 +37,9 @@ type Set struct {
 // it leaves out the groups in taken.
 func (v *inventory) selectSet(sel Selection, taken map[string]string) (Set, error) {
 	ids := slices.Sorted(maps.Keys(v.topicsOf))
-	named, err1 := matching("--group", sel.Groups, ids, "group with committed offsets on "+v.alias)
-	excluded, err2 := matching("--exclude-group", sel.ExcludedGroups, ids, "group with committed offsets on "+v.alias)
-	topics, err3 := matching("--topic", sel.Topics, v.topics, "topic on "+v.alias)
+	named, err1 := namesMatching("--group", sel.Groups, ids, "group with committed offsets on "+v.alias)
+	excluded, err2 := namesMatching("--exclude-group", sel.ExcludedGroups, ids, "group with committed offsets on "+v.alias)
+	topics, err3 := namesMatching("--topic", sel.Topics, v.topics, "topic on "+v.alias)
 	if err := cmp.Or(err1, err2, err3); err != nil {
 		return Set{}, err
 	}
@@ -48,7 +48,7 @@ func (v *inventory) selectSet(sel Selection, taken map[string]string) (Set, erro
 			return taken[id] != "" || len(sel.Topics) > 0 && !overlaps(v.topicsOf[id], topics)
 		})
 	}
-	groups := slices.DeleteFunc(named, func(id string) bool { return has(excluded, id) })
+	groups := slices.DeleteFunc(named, func(id string) bool { return sortedContains(excluded, id) })
 	if len(groups) == 0 {
 		return Set{}, problem.Usagef("no group on %s is left to move; mm2doctor cutover status shows all groups", v.alias)
 	}
@@ -56,15 +56,15 @@ func (v *inventory) selectSet(sel Selection, taken map[string]string) (Set, erro
 }
 
 func (v *inventory) setOf(groups, moreTopics []string) Set {
-	topics := slices.DeleteFunc(slices.Clone(moreTopics), func(t string) bool { return !has(v.topics, t) })
+	topics := slices.DeleteFunc(slices.Clone(moreTopics), func(t string) bool { return !sortedContains(v.topics, t) })
 	for _, id := range groups {
 		topics = append(topics, v.topicsOf[id]...)
 	}
 	return Set{groups, sortedSet(topics)}
 }
 
-// matching returns the names that match a pattern. A pattern that matches nothing is an error: it would silently leave a group behind.
-func matching(flag string, patterns, names []string, what string) ([]string, error) {
+// namesMatching returns the names that match a pattern. A pattern that matches nothing is an error: it would silently leave a group behind.
+func namesMatching(flag string, patterns, names []string, what string) ([]string, error) {
 	var out []string
 	for _, pattern := range patterns {
 		matches, err := session.CompileNameFilter(flag, []string{pattern})
@@ -115,8 +115,8 @@ func (v *inventory) linkedSets(groups []string) []Set {
 // sharedWithOthers returns the groups outside a set that consume its topics, and those topics.
 func (v *inventory) sharedWithOthers(set Set, isElsewhere func(group string) bool) (shared Set) {
 	for id, topics := range v.topicsOf {
-		common := slices.DeleteFunc(slices.Clone(topics), func(t string) bool { return !has(set.Topics, t) })
-		if len(common) > 0 && !has(set.Groups, id) && !isElsewhere(id) {
+		common := slices.DeleteFunc(slices.Clone(topics), func(t string) bool { return !sortedContains(set.Topics, t) })
+		if len(common) > 0 && !sortedContains(set.Groups, id) && !isElsewhere(id) {
 			shared.Groups, shared.Topics = append(shared.Groups, id), append(shared.Topics, common...)
 		}
 	}
@@ -129,11 +129,11 @@ func sortedSet(names []string) []string {
 	return slices.Compact(names)
 }
 
-func has(sorted []string, name string) bool {
+func sortedContains(sorted []string, name string) bool {
 	_, found := slices.BinarySearch(sorted, name)
 	return found
 }
 
 func overlaps(names, sorted []string) bool {
-	return slices.ContainsFunc(names, func(name string) bool { return has(sorted, name) })
+	return slices.ContainsFunc(names, func(name string) bool { return sortedContains(sorted, name) })
 }

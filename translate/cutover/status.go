@@ -29,7 +29,7 @@ type Status struct {
 	Tool          finding.ToolInfo `json:"tool"`
 	Command       string           `json:"command"`
 	Groups        []GroupStatus    `json:"groups"`
-	IsLive        bool             `json:"live"` // the clusters were asked
+	IsLive        bool             `json:"live"` // the clusters were contacted
 	Dir           string           `json:"directory"`
 	Waves         int              `json:"waves"`                // how many were found there
 	ReadErrors    []string         `json:"readErrors,omitempty"` // of the clusters that could not be read
@@ -63,7 +63,7 @@ func ReadStatus(ctx context.Context, q Request) (*Status, error) {
 		m := w.LastMove()
 		for _, g := range m.Groups {
 			s.Groups = append(s.Groups,
-				GroupStatus{Group: g.ID, Wave: w.Name, Flow: w.Flow, State: m.groupState(), Since: later(m.Times.Started, m.Times.Written)})
+				GroupStatus{Group: g.ID, Wave: w.Name, Flow: w.Flow, State: m.groupState(), Since: laterTime(m.Times.Started, m.Times.Written)})
 		}
 	}
 	if q.Session == nil {
@@ -83,7 +83,7 @@ func ReadStatus(ctx context.Context, q Request) (*Status, error) {
 		return nil, err
 	}
 	for i := range s.Groups {
-		s.Groups[i].checkLocation()
+		s.Groups[i].markIfMisplaced()
 	}
 	return s, nil
 }
@@ -115,7 +115,7 @@ func (s *Status) addMembers(ctx context.Context, r *route, alias string, isSourc
 		if err != nil {
 			return fail(err)
 		}
-		rest, _ := v.selectSet(Selection{}, r.takenGroups()) // it fails if no group is left
+		rest, _ := v.selectSet(Selection{}, r.waveNameByGroup()) // it fails if no group is left
 		for _, id := range rest.Groups {
 			s.Groups = append(s.Groups, GroupStatus{Group: id, Flow: r.wave.Flow, State: OnSource})
 		}
@@ -140,7 +140,7 @@ func (s *Status) addMembers(ctx context.Context, r *route, alias string, isSourc
 	return nil
 }
 
-func (g *GroupStatus) checkLocation() {
+func (g *GroupStatus) markIfMisplaced() {
 	runs := func(members *int) bool { return members != nil && *members > 0 }
 	belongsOnTarget := slices.Contains([]GroupState{Moved, MovingBack}, g.State)
 	switch onSource, onTarget := runs(g.SourceMembers), runs(g.TargetMembers); {

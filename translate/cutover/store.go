@@ -26,7 +26,8 @@ type Store struct{ Dir string }
 
 const waveSuffix = ".wave.json"
 
-// A name becomes a part of file names, whose other parts are set off by dots.
+// validName matches the name of a wave. It excludes dots, because they separate the name from the other parts of a file
+// name.
 var validName = lazy.MustCompile(`^[\pL\pN][\pL\pN_-]{0,63}$`)
 
 // journalName matches the journal of a move, and captures the name of its wave.
@@ -56,7 +57,7 @@ func moveFileName(w *Wave, number int, suffix string) string {
 	return fmt.Sprintf("%s.%d.%s", w.Name, number, suffix)
 }
 
-func (s Store) lacks(name string) bool {
+func (s Store) lacksFile(name string) bool {
 	_, err := os.Stat(filepath.Join(s.Dir, name))
 	return errors.Is(err, fs.ErrNotExist)
 }
@@ -70,7 +71,7 @@ func (s Store) MissingFiles(waves []*Wave) (names []string) {
 			}
 		}
 	}
-	return slices.DeleteFunc(names, func(name string) bool { return !s.lacks(name) })
+	return slices.DeleteFunc(names, func(name string) bool { return !s.lacksFile(name) })
 }
 
 // lock keeps other processes from running the wave until unlock is called.
@@ -97,7 +98,7 @@ func (s Store) Waves() ([]*Wave, error) {
 	}
 	var waves []*Wave
 	for _, e := range entries {
-		if m := journalName.FindStringSubmatch(e.Name()); m != nil && s.lacks(m[1]+waveSuffix) {
+		if m := journalName.FindStringSubmatch(e.Name()); m != nil && s.lacksFile(m[1]+waveSuffix) {
 			return nil, problem.Usagef("%s is missing, but %s shows that this wave has written offsets; restore the file, or move the wave's "+
 				"other files out of the directory", s.WavePath(m[1]), e.Name())
 		}
@@ -130,7 +131,8 @@ func (s Store) read(name string) (*Wave, error) {
 	return w, err
 }
 
-// parseWave accepts any white space and a byte order mark, which editors and version control add, but no changed value.
+// parseWave parses the file of a wave and verifies its digest. It accepts changed white space and a byte order mark,
+// which editors and version control add, but no changed value.
 func parseWave(text []byte) (*Wave, error) {
 	text = bytes.TrimPrefix(text, []byte("\ufeff"))
 	var head struct {

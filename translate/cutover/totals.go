@@ -34,7 +34,7 @@ func sumOffsets(groups ...plan.Group) *Offsets {
 
 func totalOffsets(p *plan.Plan) *Offsets {
 	sum := sumOffsets(p.Groups...)
-	sum.Unreplicated = new(unreplicated(p).Records)
+	sum.Unreplicated = new(replicationLagWait(p).Records)
 	for _, e := range p.LogEnds {
 		if p.From.Lost || !e.IsKnown {
 			sum.Unreplicated = nil
@@ -43,8 +43,8 @@ func totalOffsets(p *plan.Plan) *Offsets {
 	return sum
 }
 
-// unreplicated returns the topics whose last records the target lacks. The result has no names if there are none.
-func unreplicated(p *plan.Plan) Wait {
+// replicationLagWait returns the topics whose last records the target lacks. The result has no names if there are none.
+func replicationLagWait(p *plan.Plan) Wait {
 	w := Wait{Kind: WaitLag}
 	for _, e := range p.LogEnds {
 		if e.Unreplicated > 0 && !p.From.Lost {

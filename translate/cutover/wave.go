@@ -47,14 +47,14 @@ func (s Selection) equal(other Selection) bool {
 	return same(s.Groups, other.Groups) && same(s.ExcludedGroups, other.ExcludedGroups) && same(s.Topics, other.Topics)
 }
 
-// Move is one move of a wave, in one direction.
+// Move records one cutover, failover or failback of a wave.
 type Move struct {
 	IsReverse bool         `json:"reverse,omitempty"`
 	From      plan.Cluster `json:"from"`
 	To        plan.Cluster `json:"to"`
 	Runs      []Invocation `json:"runs"`
 	Times     Times        `json:"times"`
-	QuietMs   int64        `json:"quietMs,omitempty"` // how long everything stood still before the write
+	QuietMs   int64        `json:"quietMs,omitempty"` // how long all clients were inactive before the write
 	Groups    []GroupMove  `json:"groups"`            // sorted by ID
 	Topics    []TopicMove  `json:"topics"`            // sorted by name
 	// UsesReturnFlow is set if records that were produced since the previous move had to be replicated back.
@@ -79,7 +79,7 @@ func (m *Move) IsFinished() bool { return !m.Times.Finished.IsZero() }
 func (m *Move) HasTrouble() bool {
 	harmful := []compare.RecordStatus{compare.Missing, compare.MissingFromSample, compare.NotYetReplicated, compare.Modified,
 		compare.OutOfOrder, compare.InOtherPartition}
-	if m.IsReverse { // see compareEnds
+	if m.IsReverse { // see comparePausedLogs
 		harmful = append(harmful, compare.ExpiredOnTarget)
 	}
 	return m.Comparison != nil && m.Comparison.Counts.Sum(harmful...) > 0 ||
@@ -156,7 +156,8 @@ type Invocation struct {
 	Tool     finding.ToolInfo `json:"tool"`
 }
 
-// Times holds when each step was observed, by the clock of the host that ran it. A time is zero if it was not.
+// Times holds when each step of a move was observed, by the clock of the host that ran it. The time of a step that was
+// not observed is zero.
 type Times struct {
 	Started      time.Time `json:"started"`
 	Checked      time.Time `json:"checked"`
@@ -182,7 +183,8 @@ func (g *GroupMove) Downtime() (_ time.Duration, isKnown bool) {
 	return g.Resumed.Sub(g.LastActive), !g.Resumed.IsZero() && !g.LastActive.IsZero()
 }
 
-// TopicMove holds a topic's log end offsets during the pause, by partition.
+// TopicMove holds a topic's log end offsets on both clusters, by partition, at the time when the group offsets were
+// written.
 type TopicMove struct {
 	Topic       string  `json:"topic"`
 	TargetTopic string  `json:"targetTopic"`
@@ -215,7 +217,8 @@ type LastKnownLag struct {
 	TotalPartitions int       `json:"totalPartitions"`
 }
 
-// Comparison sums up the comparison of both logs as they were during the pause.
+// Comparison summarizes the comparison of source and target records, up to the log end offsets at the time when the
+// group offsets were written.
 type Comparison struct {
 	Time    time.Time            `json:"time"`
 	Verdict compare.Verdict      `json:"verdict"`

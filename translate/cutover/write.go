@@ -21,9 +21,11 @@ import (
 var errActiveAgain = errors.New("the wave is no longer quiet")
 
 // write applies the plan. It returns false, without an error, if something changed just before and the move must wait again.
-func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, h *history) (isWritten bool, _ error) {
+func (r *runner) write(ctx, waiting context.Context, p *plan.Plan, h *activityHistory) (isWritten bool, _ error) {
 	p.SetDigest()
-	if p.Summary.ToCommit == 0 { // applying it would read nothing, and miss a commit during the quiet period
+	// Applying a plan without commits reads nothing from the target. Verify it here, to notice a commit during the
+	// quiet period.
+	if p.Summary.ToCommit == 0 {
 		v, err := r.verify(waiting, p, nil)
 		if err != nil {
 			return false, err
@@ -79,8 +81,9 @@ func (r *runner) apply(ctx context.Context, p *plan.Plan, confirm func(question 
 	return result, err
 }
 
-// confirm asks the operator, who may take minutes, and so observes the wave once more afterwards.
-func (r *runner) confirm(ctx context.Context, question string, to plan.Cluster, h *history) error {
+// confirm asks the operator to confirm the write. The answer may take minutes, so confirm then checks again that no
+// producer or consumer has become active.
+func (r *runner) confirm(ctx context.Context, question string, to plan.Cluster, h *activityHistory) error {
 	if r.Confirm == nil {
 		return nil
 	}
@@ -126,7 +129,7 @@ func (r *runner) recordWrite(p *plan.Plan, o *observation) {
 		m.Notes = sortedSet(append(m.Notes, "nobody was asked to confirm the write (--yes)"))
 	}
 	m.MayMissEarlyWrites = r.from == nil || r.isAccepted(AcceptTargetWrites)
-	if lag := unreplicated(p); lag.Records > 0 {
+	if lag := replicationLagWait(p); lag.Records > 0 {
 		m.accept(Obstacle{ID: AcceptLag, Title: "Records were not replicated", Topics: lag.Names, IsAcceptable: true,
 			Cause: finding.CountWithNoun(int(lag.Records), "record") + " had not reached the target"})
 	}

@@ -15,7 +15,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// verify reads the offsets on the target. Groups in known have been reported as changed before.
+// verify compares the committed offsets on the target with the plan. known lists the groups whose changed offsets have
+// already been reported, and need no explanation.
 func (r *runner) verify(ctx context.Context, p *plan.Plan, known []string) (*apply.Verification, error) {
 	v, err := apply.Verify(ctx, p, apply.NewTarget(r.to.client), apply.Options{Now: r.Now})
 	if changed, _ := r.changedOffsets(p, v, known); len(changed) > 0 { // only the checkpoints show whether MirrorMaker 2 did it
@@ -25,14 +26,14 @@ func (r *runner) verify(ctx context.Context, p *plan.Plan, known []string) (*app
 	}
 	switch {
 	case err != nil:
-		return nil, r.to.failure(err)
+		return nil, r.to.wrapReadError(err)
 	case v.Refusal != nil:
-		return nil, r.to.failure(errors.New(v.Refusal.Reason))
+		return nil, r.to.wrapReadError(errors.New(v.Refusal.Reason))
 	}
 	for _, g := range v.Groups {
 		for _, x := range g.Partitions {
 			if x.Verdict == apply.VerdictUnreadable {
-				return nil, r.to.failure(fmt.Errorf("group %s: %s", g.Group, x.Reason))
+				return nil, r.to.wrapReadError(fmt.Errorf("group %s: %s", g.Group, x.Reason))
 			}
 		}
 	}
@@ -133,8 +134,9 @@ func (r *runner) rewriteLowered(ctx context.Context, p *plan.Plan, v *apply.Veri
 	return true
 }
 
-// changedOffsets returns the groups, neither resumed nor known, whose offsets differ from the plan, and the first reason. It ignores
-// MirrorMaker 2 advancing an offset, where the plan has found that harmless.
+// changedOffsets returns the groups whose target offsets differ from the plan, and the reason for the first. It skips
+// groups that have resumed, and those in known, which were already reported. It also ignores an offset that MirrorMaker
+// 2 has advanced, if the plan found that harmless.
 func (r *runner) changedOffsets(p *plan.Plan, v *apply.Verification, known []string) (groups []string, reason string) {
 	if v == nil {
 		return nil, ""
@@ -145,7 +147,7 @@ func (r *runner) changedOffsets(p *plan.Plan, v *apply.Verification, known []str
 	}
 	for _, g := range v.Groups {
 		i, found := r.move.findGroup(g.Group)
-		if !found || !r.move.Groups[i].Resumed.IsZero() || has(known, g.Group) {
+		if !found || !r.move.Groups[i].Resumed.IsZero() || sortedContains(known, g.Group) {
 			continue
 		}
 		for _, x := range g.Partitions {
@@ -161,8 +163,9 @@ func (r *runner) changedOffsets(p *plan.Plan, v *apply.Verification, known []str
 	return groups, reason
 }
 
-// maySyncUndoWrite reports whether a group offset sync may still be under way that has read an idle group's offsets before the write.
-// It would then commit its lower checkpoint, since MirrorMaker 2 first reads all groups, and commits afterwards (KIP-545, 2.7).
+// maySyncUndoWrite reports whether MirrorMaker 2's group offset sync may still overwrite an offset that was just
+// written for an idle group. MirrorMaker 2 first reads the target offsets of all groups, and commits afterwards
+// (KIP-545, 2.7). A sync that read them before the write would therefore commit its lower checkpoint.
 func (r *runner) maySyncUndoWrite(p *plan.Plan) bool {
 	return r.Now().Sub(r.move.Times.Written) < r.Quiet && slices.ContainsFunc(p.Groups, func(g plan.Group) bool {
 		i, found := r.move.findGroup(g.Group)

@@ -16,8 +16,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
-// retryInexact is the delay before an inexact translation is tried again.
-const retryInexact = time.Minute
+// inexactRetryDelay is the delay before an inexact translation is tried again.
+const inexactRetryDelay = time.Minute
 
 const manualRewindHint = "mm2doctor translate --allow-rewind --apply rewinds it"
 
@@ -50,7 +50,7 @@ func (f *Follower) evaluate(g *group, planned *plan.Group, found lookupResults, 
 	planned.Rows = rows[:0]
 	for i := range rows {
 		r, t := &rows[i], &translations[i]
-		a := found.answer(r)
+		a := found.resultFor(r)
 		if isNextTopic := i == 0 || r.Topic != rows[i-1].Topic; isNextTopic {
 			f.watchTargetTopic(r)
 		}
@@ -89,10 +89,10 @@ func (f *Follower) watchTargetTopic(r *plan.Row) {
 	}
 }
 
-func (g *group) planRetry(now time.Time) {
+func (g *group) scheduleRetry(now time.Time) {
 	switch s := g.status.State; {
 	case s == StateInexact:
-		g.retryAt = now.Add(retryInexact)
+		g.retryAt = now.Add(inexactRetryDelay)
 	case s != "" && !s.IsHealthy():
 		g.retryAt = now.Add(idlePeriod)
 	}
@@ -157,8 +157,9 @@ func (f *Follower) translationOf(g *group, r *plan.Row, a *plan.TranslationResul
 	t.targetEpoch = f.target.leaders[t.to()].epoch
 	if t.isCurrent {
 		r.StoreTranslation(&t.Entry)
-		if t.Target, t.safe = *to, found.Safe; found.Offset != *to { // an equivalent offset, past a transaction marker
-			t.safe = *cmp.Or(safeAt(a, *to), &found.Safe)
+		// The plan chose an equivalent offset, past a transaction marker.
+		if t.Target, t.safe = *to, found.Safe; found.Offset != *to {
+			t.safe = *cmp.Or(safeOffsetAt(a, *to), &found.Safe)
 		}
 		if b := r.CurrentCommit; b != nil {
 			t.distance = max(b.Offset-*to, *to-b.Offset+r.Unreplicated+r.MaxDuplicates)
@@ -198,7 +199,7 @@ func (f *Follower) evaluateRow(g *group, r *plan.Row, a *plan.TranslationResult,
 		if g.raised[tp] && !t.wasRewound {
 			g.overshotAt, g.usedOnTarget = now, true
 		}
-		if next := f.rewindBlocker(g, now); next != "" {
+		if next := f.rewindBlockedAdvice(g, now); next != "" {
 			because := fmt.Sprintf("%v is at offset %d, above the translated offset %d: a failover would skip the records in between", tp, current, t.Target)
 			return GroupStatus{StateWouldSkipRecords, codes.PlanWouldRewind, because, next}, false
 		}
@@ -210,8 +211,8 @@ func (f *Follower) evaluateRow(g *group, r *plan.Row, a *plan.TranslationResult,
 	case current > t.Target && !skips(current), r.Action == plan.ActionAlreadyCorrect, current == t.Target && (g.usedOnTarget || r.Action == plan.ActionRefused):
 		t.isCommitted, t.wasRewound, t.distance = true, false, r.Unreplicated+r.MaxDuplicates
 	// MirrorMaker 2's checkpoint is higher but resumes at the same record, so commit the checkpoint's offset.
-	case checkpoint > t.Target && t.isExact() && r.Bound[1] == t.Target && safeAt(a, checkpoint) != nil:
-		r.SetOffset(safeAt(a, checkpoint).Assuming(r.Assumptions))
+	case checkpoint > t.Target && t.isExact() && r.Bound[1] == t.Target && safeOffsetAt(a, checkpoint) != nil:
+		r.SetOffset(safeOffsetAt(a, checkpoint).Assuming(r.Assumptions))
 		write = true
 	case checkpoint > t.Target: // the checkpoint is not proved correct; commit nothing and leave this partition to MirrorMaker 2
 	default:
@@ -222,13 +223,14 @@ func (f *Follower) evaluateRow(g *group, r *plan.Row, a *plan.TranslationResult,
 		return GroupStatus{StateOverwrittenByMM2, codes.WillBeOverwritten, because, disableSyncHint}, write
 	}
 	if f.config.Selection.Options.IsCostly(r.Obstacle) {
-		return heldStatus(r, t), write
+		return heldBackStatus(r, t), write
 	}
 	return translatedStatus(r, t), write
 }
 
-// safeAt returns an offset above the translated one if the checker has accepted it too, and otherwise nil.
-func safeAt(a *plan.TranslationResult, offset int64) *proof.Offset {
+// safeOffsetAt is for a target offset above the translated one. It returns that offset with its proof if resuming there
+// was also found to skip no record, and nil otherwise.
+func safeOffsetAt(a *plan.TranslationResult, offset int64) *proof.Offset {
 	for _, impact := range a.Impacts {
 		if impact.Offset == offset {
 			return impact.Safe
@@ -237,14 +239,15 @@ func safeAt(a *plan.TranslationResult, offset int64) *proof.Offset {
 	return nil
 }
 
-// heldStatus is for a group that stays below an obstacle, although that costs more duplicates than allowed.
-func heldStatus(r *plan.Row, t *translation) GroupStatus {
+// heldBackStatus returns the status of a group whose target offset is kept below records that it may not have consumed,
+// such as target-only records, although that causes more duplicates than --max-duplicates allows.
+func heldBackStatus(r *plan.Row, t *translation) GroupStatus {
 	return GroupStatus{StateRefused, codes.PlanWouldSkip, r.DescribeObstacle(t.Target),
 		fmt.Sprintf("the group is held at offset %d; raise --max-duplicates if the consumers tolerate the duplicates%s", t.Target, r.IgnoreTargetOnlyHint())}
 }
 
-// rewindBlocker returns "" if the group may be rewound on the target now. Otherwise it returns advice for the operator.
-func (f *Follower) rewindBlocker(g *group, now time.Time) string {
+// rewindBlockedAdvice returns "" if the group may be rewound on the target now. Otherwise it returns advice for the operator.
+func (f *Follower) rewindBlockedAdvice(g *group, now time.Time) string {
 	switch allowed := f.config.Selection.Options.AllowRewind; {
 	case g.usedOnTarget && allowed:
 		return "it was last used on the target: after a failover, leave it; after a drill, it is rewound when its source offsets next change, or " + manualRewindHint
@@ -280,16 +283,18 @@ func translatedStatus(r *plan.Row, t *translation) GroupStatus {
 	}
 }
 
+// unprovedStatus returns the status of a partition whose offset is not committed because --require-proof rejects its
+// evidence.
 func unprovedStatus(r *plan.Row, t *translation, wouldWrite bool) GroupStatus {
 	state := StateRefused
 	if wouldRewind := wouldWrite && r.CurrentCommit != nil && r.CurrentCommit.Offset > t.Target; wouldRewind {
 		state = StateWouldSkipRecords
 	}
-	return GroupStatus{state, codes.PlanWouldSkip, fmt.Sprintf("%v is not written because of --require-proof: offset %d is %s", t.to(), t.Target, evidenceOf(t.Grade)),
+	return GroupStatus{state, codes.PlanWouldSkip, fmt.Sprintf("%v is not written because of --require-proof: offset %d is %s", t.to(), t.Target, describeEvidence(t.Grade)),
 		"its other partitions are followed; raise --read-budget, or omit --require-proof to accept this offset"}
 }
 
-func evidenceOf(g proof.Grade) string {
+func describeEvidence(g proof.Grade) string {
 	if g.Assumptions == 0 {
 		return string(g.WithDefaultLevel().Level)
 	}

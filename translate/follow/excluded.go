@@ -28,7 +28,7 @@ func (f *Follower) translateExcluded(ctx context.Context, groups []*group, now t
 	for planned, r := range p.Rows() {
 		if g := f.groups[planned.Group]; r.SourceCommit != nil && !f.isRepartitioned(r.Topic) {
 			f.watchTargetTopic(r)
-			places[g] = append(places[g], f.translationOf(g, r, found.of(g.id).answer(r), now))
+			places[g] = append(places[g], f.translationOf(g, r, found.forGroup(g.id).resultFor(r), now))
 		}
 	}
 	return places, nil
@@ -37,6 +37,6 @@ func (f *Follower) translateExcluded(ctx context.Context, groups []*group, now t
 func (g *group) exclude(places []translation, now time.Time) {
 	g.translations, g.isExcluded = places, len(places) > 0
 	if slices.ContainsFunc(places, func(t translation) bool { return !t.isCurrent || !t.isExactFor(t.Offset) }) {
-		g.retryAt = now.Add(retryInexact)
+		g.retryAt = now.Add(inexactRetryDelay)
 	}
 }

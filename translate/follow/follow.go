@@ -101,10 +101,10 @@ func New(c Config) (*Follower, error) {
 		f.mm2 = mm2Sync{note: "no MirrorMaker 2 was found: topics and offsets are matched by record content alone"}
 	}
 	var err error
-	if f.isGroupNamed, err = matcherOf(c.Selection.Groups); err != nil {
+	if f.isGroupNamed, err = compileNameFilter(c.Selection.Groups); err != nil {
 		return nil, fmt.Errorf("--group: %w", err)
 	}
-	if f.isTopicNamed, err = matcherOf(c.Selection.Topics); err != nil {
+	if f.isTopicNamed, err = compileNameFilter(c.Selection.Topics); err != nil {
 		return nil, fmt.Errorf("--topic: %w", err)
 	}
 	if err := f.checkClusters(); err != nil {
@@ -116,7 +116,7 @@ func New(c Config) (*Follower, error) {
 	return f, nil
 }
 
-func matcherOf(patterns []string) (func(string) bool, error) {
+func compileNameFilter(patterns []string) (func(string) bool, error) {
 	if len(patterns) == 0 {
 		return func(string) bool { return true }, nil
 	}
@@ -133,13 +133,13 @@ func (f *Follower) EnableCommits(t apply.Target, j Journal) { f.writer, f.journa
 // SyncOnce polls both clusters once and updates the target's group offsets.
 func (f *Follower) SyncOnce(ctx context.Context) *Report {
 	r := &Report{StartedAt: f.config.Now(), Flow: f.config.Selection.Flow, DryRun: f.writer == nil}
-	r.Err = f.round(ctx, r)
+	r.Err = f.runRound(ctx, r)
 	f.summarise(r)
 	r.Duration = f.config.Now().Sub(r.StartedAt)
 	return r
 }
 
-func (f *Follower) round(ctx context.Context, r *Report) error {
+func (f *Follower) runRound(ctx context.Context, r *Report) error {
 	unlisted, err := f.poll(ctx, r.StartedAt)
 	if err != nil {
 		return err
@@ -159,7 +159,7 @@ func (f *Follower) round(ctx context.Context, r *Report) error {
 		g.updateTimes(r.StartedAt)
 	}
 	r.isEvaluated = true
-	unstored := f.store(r.StartedAt, len(due) > 0)
+	unstored := f.saveState(r.StartedAt, len(due) > 0)
 	return errors.Join(f.write(ctx, p, r), unstored, unlisted)
 }
 

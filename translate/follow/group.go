@@ -18,6 +18,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
+// group holds what the Follower remembers about one consumer group from one polling round to the next.
 type group struct {
 	id, targetID string
 	kind         kafka.GroupType
@@ -56,10 +57,12 @@ type group struct {
 // translation is a group's source offset in one partition, its translated offset, and whether the target group has that offset yet.
 type translation struct {
 	statefile.Entry
-	safe        proof.Offset // Target as the checker has accepted it; unverified if the translation was restored from the state file
-	isCurrent   bool         // the translated offset belongs to the group's latest source offset
-	wasRewound  bool         // the group was rewound on the source, but not yet on the target
-	isCommitted bool         // the group's offset on the target needs no further commit
+	// safe is the translated offset (Entry.Target) with the evidence that it skips no record. It is unverified if the
+	// translation was restored from the state file.
+	safe        proof.Offset
+	isCurrent   bool // the translated offset belongs to the group's latest source offset
+	wasRewound  bool // the group was rewound on the source, but not yet on the target
+	isCommitted bool // the group's offset on the target needs no further commit
 	distance    int64
 
 	// The partitions' leader epochs when follow translated this source offset; a new leader may have truncated the log. After
@@ -74,10 +77,12 @@ type translation struct {
 	awaitedAt time.Time
 }
 
+// from returns the source partition.
 func (t *translation) from() kafka.TopicPartition {
 	return kafka.TopicPartition{Topic: t.Topic, Partition: t.Partition}
 }
 
+// to returns the target partition.
 func (t *translation) to() kafka.TopicPartition {
 	return kafka.TopicPartition{Topic: t.TargetTopic, Partition: t.Partition}
 }
@@ -94,8 +99,8 @@ func (t *translation) isExactFor(commit int64) bool {
 	return (t.isExact() || t.Verdict == precision.ExactOnComparedFields) && (t.commit() == commit || t.Offset == commit)
 }
 
-// answer converts t, which must be exact, to a match.Translation, as if the records had just been compared.
-func (t *translation) answer() *match.Translation {
+// asMatchTranslation converts t, which must be exact, to a match.Translation, as if the records had just been compared.
+func (t *translation) asMatchTranslation() *match.Translation {
 	a := &match.Translation{
 		Offset:        t.Target,
 		Low:           t.Target,
@@ -136,14 +141,14 @@ func searchPartitions(n int, at func(int) (string, int32), topic string, partiti
 
 func (g *group) markReadFailed(err error) {
 	g.isRead, g.isDue, g.vanishedAt = false, true, time.Time{}
-	if isOutside := g.isExcluded || len(g.translations) == 0 && g.status.State == "" && !g.firstSeen.IsZero(); !isOutside && !g.status.State.outlastsFailure() {
+	if isOutside := g.isExcluded || len(g.translations) == 0 && g.status.State == "" && !g.firstSeen.IsZero(); !isOutside && !g.status.State.isKeptWhileUnreadable() {
 		g.status = failedStatus(err.Error(), wire.ErrorCodeOf(err).IsAuthorizationFailure())
 	}
 }
 
-// mayComeBack reports whether to keep the translations of a group whose source offsets have vanished. A broker recovering from a crash can
+// mayReappearOnSource reports whether to keep the translations of a group whose source offsets have vanished. A broker recovering from a crash can
 // wrongly report a group as absent, and a second crash would leave only these translations for a failover.
-func (g *group) mayComeBack(now time.Time) bool {
+func (g *group) mayReappearOnSource(now time.Time) bool {
 	const grace = 10 * time.Minute
 	return len(g.translations) > 0 && now.Sub(cmp.Or(g.vanishedAt, now)) < grace && now.Sub(time.UnixMilli(g.translations[0].Time)) < stateRetention
 }
@@ -165,7 +170,7 @@ func (g *group) observe(source, target []wire.CommittedOffset, there wire.GroupD
 		g.observeFirst(source, target, there, now)
 	}
 	if !slices.Equal(g.source, source) {
-		if slices.ContainsFunc(source, g.isNewPosition) {
+		if slices.ContainsFunc(source, g.isChangedSourceOffset) {
 			g.usedOnTarget, g.hasFailedOver = false, false
 		}
 		g.source, g.changedAt, g.isDue = source, now, true
@@ -200,7 +205,7 @@ func (g *group) observeFirst(source, target []wire.CommittedOffset, there wire.G
 	g.firstSeen, g.source, g.target, g.targetInfo = now, source, target, there
 }
 
-func (g *group) isNewPosition(o wire.CommittedOffset) bool {
+func (g *group) isChangedSourceOffset(o wire.CommittedOffset) bool {
 	i, had := findCommitted(g.source, o.Topic, o.Partition)
 	return !had || g.source[i].Offset != o.Offset
 }
@@ -226,6 +231,8 @@ func (g *group) observeTargetCommits(target []wire.CommittedOffset, hadMembers b
 	}
 }
 
+// updateTimes records, for each partition, up to when the group's target offset is known to have been in sync with its
+// source offset.
 func (g *group) updateTimes(now time.Time) {
 	if !g.isRead {
 		return

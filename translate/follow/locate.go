@@ -18,14 +18,14 @@ type lookupResults struct {
 	answers   []plan.TranslationResult
 }
 
-func (l lookupResults) of(group string) lookupResults {
+func (l lookupResults) forGroup(group string) lookupResults {
 	from := sort.Search(len(l.positions), func(i int) bool { return l.positions[i].Group >= group })
 	to := sort.Search(len(l.positions), func(i int) bool { return l.positions[i].Group > group })
 	return lookupResults{l.positions[from:to], l.answers[from:to]}
 }
 
-// answer returns the translation result for r's partition, or an empty result if none was requested. l must contain only one group.
-func (l lookupResults) answer(r *plan.Row) *plan.TranslationResult {
+// resultFor returns the translation result for r's partition, or an empty result if none was requested. l must contain only one group.
+func (l lookupResults) resultFor(r *plan.Row) *plan.TranslationResult {
 	i, found := searchPartitions(len(l.positions), func(i int) (string, int32) { return l.positions[i].From.Topic, l.positions[i].From.Partition }, r.Topic, r.Partition)
 	if !found {
 		return &plan.TranslationResult{}
@@ -33,9 +33,9 @@ func (l lookupResults) answer(r *plan.Row) *plan.TranslationResult {
 	return &l.answers[i]
 }
 
-// locate translates source offsets, and reuses the cached translation of an unchanged offset. If the group's target offset or checkpoint is
-// slightly above the translated offset, locate also counts the records between the two.
-func (f *Follower) locate(ctx context.Context, positions []plan.TranslationRequest, options fetch.Options, now time.Time) ([]plan.TranslationResult, error) {
+// translateOffsets translates source offsets, and reuses the cached translation of an unchanged offset. If the group's target offset or checkpoint is
+// slightly above the translated offset, it also counts the records between the two.
+func (f *Follower) translateOffsets(ctx context.Context, positions []plan.TranslationRequest, options fetch.Options, now time.Time) ([]plan.TranslationResult, error) {
 	o := fetch.RoundOptions{Options: options, LogIdentity: f.logIdentity}
 	clusters := []fetch.Cluster{f.source.reader(), f.target.reader()}
 	offsets, known := make([]int64, len(positions)), make([]*match.Translation, len(positions))
@@ -49,7 +49,7 @@ func (f *Follower) locate(ctx context.Context, positions []plan.TranslationReque
 		if isTimeReached(f.groups[p.Group].recheckAt, now) {
 			f.syncs.ForgetVerified(p.From.TopicPartition)
 		}
-		if offsets[i], known[i], p.CompareOffsets = p.Offset, f.cachedAnswer(p, now), nil; known[i] != nil {
+		if offsets[i], known[i], p.CompareOffsets = p.Offset, f.cachedTranslation(p, now), nil; known[i] != nil {
 			p.Offset = kafka.NoOffset // translate nothing; request only the log start and end offsets
 		}
 	}
@@ -99,16 +99,16 @@ func (f *Follower) logIdentity(source, target kafka.TopicPartition) fetch.LogIde
 	return id
 }
 
-// cachedAnswer returns the exact translation of an unchanged offset in unchanged topics, or nil. Translations restored from the state file
+// cachedTranslation returns the exact translation of an unchanged offset in unchanged topics, or nil. Translations restored from the state file
 // are not reused: the target log may have been truncated and have grown again.
-func (f *Follower) cachedAnswer(x *plan.TranslationRequest, now time.Time) *match.Translation {
+func (f *Follower) cachedTranslation(x *plan.TranslationRequest, now time.Time) *match.Translation {
 	g := f.groups[x.Group]
 	t := g.translationFor(x.From.Topic, x.From.Partition)
 	isExactAnswer := t != nil && t.isCurrent && t.Offset == x.Offset && t.isExact() && !isTimeReached(g.recheckAt, now)
 	if !isExactAnswer || !f.hasSameTopics(t, x.To.Topic) || t.TopicID == "" || t.TargetTopicID == "" || t.Assumptions&proof.AssumeSourceNotTruncated != 0 {
 		return nil
 	}
-	return t.answer()
+	return t.asMatchTranslation()
 }
 
 func (f *Follower) hasSameTopics(t *translation, targetTopic string) bool {

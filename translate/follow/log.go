@@ -77,7 +77,7 @@ func (l *EventLog) WriteReport(r *Report) {
 		}
 	}
 	if !r.DryRun {
-		l.written += r.partitions()
+		l.written += r.changedPartitionCount()
 	}
 	if hasNews || r.StartedAt.Sub(l.lastSummary) >= summaryEvery {
 		l.logSummary(r)
@@ -152,7 +152,7 @@ func (l *EventLog) WarnOfSkippedRecords(r *Report) {
 		l.line(r, event{Event: "note", GroupStatus: s}, s.text())
 	}
 	remind(r.GroupsThatWouldSkip(), "A FAILOVER WOULD SKIP RECORDS", setBack)
-	remind(r.idsOf(func(s State) bool { return s == StateFailedOver }), "consumers have been active on the target",
+	remind(r.groupIDsWhere(func(s State) bool { return s == StateFailedOver }), "consumers have been active on the target",
 		"if that was a drill, a failover would skip the records they consumed; "+setBack)
 }
 

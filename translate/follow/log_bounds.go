@@ -13,8 +13,8 @@ import (
 
 const (
 	readEndsEvery = 30 * time.Second
-	// afterElection is the period over which follow spreads the retranslation of groups affected by a leader change.
-	afterElection = time.Minute
+	// electionRecheckPeriod is the period over which follow spreads the retranslation of groups affected by a leader change.
+	electionRecheckPeriod = time.Minute
 )
 
 // checkLogBounds schedules idle groups for a new translation if their target offset has left the log's range (retention or truncation), or
@@ -31,7 +31,7 @@ func (f *Follower) checkLogBounds(ctx context.Context, now time.Time) {
 			if log, isRead := logs[t.to()]; isRead && t.isCurrent && log.Clamp(t.Target) != t.Target {
 				g.scheduleRecheck(now)
 			} else if f.target.elected[t.to()] || f.source.elected[t.from()] {
-				g.scheduleRecheck(now.Add(g.jitter(afterElection)))
+				g.scheduleRecheck(now.Add(g.jitter(electionRecheckPeriod)))
 			}
 		}
 	}
@@ -44,13 +44,13 @@ func (f *Follower) checkLogBounds(ctx context.Context, now time.Time) {
 	for tp, target := range logs {
 		from := kafka.TopicPartition{Topic: f.sourceTopics[tp.Topic], Partition: tp.Partition}
 		if source, isRead := sourceLogs[from]; isRead {
-			f.noteEnds(from, tp, source.End, target.End, now)
+			f.recordLogEnds(from, tp, source.End, target.End, now)
 		}
 	}
 }
 
-// noteEnds records a partition's log end offsets on both clusters. If the source is lost, they give the last known replication lag.
-func (f *Follower) noteEnds(from, to kafka.TopicPartition, source, target int64, now time.Time) {
+// recordLogEnds records a partition's log end offsets on both clusters. If the source is lost, they give the last known replication lag.
+func (f *Follower) recordLogEnds(from, to kafka.TopicPartition, source, target int64, now time.Time) {
 	ends := statefile.LogEnds{Topic: from.Topic, Partition: from.Partition, Source: source, Target: target, Time: now.UnixMilli()}
 	if leader, isKnown := f.target.leaders[to]; isKnown && leader.epoch >= 0 {
 		ends.TargetEpoch = &leader.epoch

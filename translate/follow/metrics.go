@@ -42,7 +42,7 @@ func (m *Monitor) Observe(r *Report) {
 		t.failed++
 	}
 	if !r.DryRun {
-		t.written += r.partitions()
+		t.written += r.changedPartitionCount()
 	}
 }
 
@@ -70,7 +70,7 @@ func (m *Monitor) healthProblem(t roundStats) string {
 		return "the first round has not finished"
 	case age > 2*m.Interval+slowRound:
 		return fmt.Sprintf("the last successful round started %s ago", age.Round(time.Second))
-	case t.last.CountGroupsInState(StateReadOrCommitFailed) > 0 && t.last.CountGroupsInState(StateReadOrCommitFailed)+len(t.last.idsOf(State.outlastsFailure)) == len(t.last.Groups):
+	case t.last.CountGroupsInState(StateReadOrCommitFailed) > 0 && t.last.CountGroupsInState(StateReadOrCommitFailed)+len(t.last.groupIDsWhere(State.isKeptWhileUnreadable)) == len(t.last.Groups):
 		return "no group can be read and written; see the log"
 	}
 	return ""

@@ -61,7 +61,7 @@ func (f *Follower) topicNotes(p *plan.Plan, planned []*group, now time.Time) (ou
 		for i := range g.translations {
 			if at := &g.translations[i]; at.Level == proof.Assumed && !g.isExcluded {
 				say(noteKey{slug: slugs.Assumed, topics: at.TargetTopic, assumptions: at.Assumptions},
-					GroupStatus{Reason: fmt.Sprintf("offsets in %s are %s", at.TargetTopic, evidenceOf(at.Grade))})
+					GroupStatus{Reason: fmt.Sprintf("offsets in %s are %s", at.TargetTopic, describeEvidence(at.Grade))})
 			}
 		}
 	}

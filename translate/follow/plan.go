@@ -31,7 +31,7 @@ func baseSnapshotOf(survey *snapshot.Snapshot) snapshot.Snapshot {
 
 var notDescribed = &snapshot.UnknownReason{Code: "not-asked", Why: "follow does not describe source groups"}
 
-func (f *Follower) draft(sel plan.Selection, groups []*group, now time.Time) (*plan.Draft, error) {
+func (f *Follower) newPlanDraft(sel plan.Selection, groups []*group, now time.Time) (*plan.Draft, error) {
 	sources, targets := make([]snapshot.Group, 0, len(groups)), make([]snapshot.Group, 0, len(groups))
 	for _, g := range groups {
 		// follow skips DescribeGroups on the source: whether a group has members there does not affect its translation.
@@ -85,7 +85,7 @@ func snapshotGroup(id string, d wire.GroupDescription, offsets []wire.CommittedO
 }
 
 func (f *Follower) checkClusters() error {
-	w, err := f.draft(f.config.Selection, nil, f.config.Now())
+	w, err := f.newPlanDraft(f.config.Selection, nil, f.config.Now())
 	if err != nil {
 		return err
 	}
@@ -111,12 +111,12 @@ func (g *group) hasSourceOffsetsIn(planned *plan.Group) bool {
 }
 
 func (f *Follower) translate(ctx context.Context, c Config, groups []*group, now time.Time) (*plan.Plan, lookupResults, error) {
-	w, err := f.draft(c.Selection, groups, now)
+	w, err := f.newPlanDraft(c.Selection, groups, now)
 	if err != nil {
 		return nil, lookupResults{}, err
 	}
 	positions := w.OffsetsToTranslate()
-	answers, err := f.locate(ctx, positions, c.FetchOptions, now)
+	answers, err := f.translateOffsets(ctx, positions, c.FetchOptions, now)
 	if err != nil {
 		return nil, lookupResults{}, err
 	}
@@ -124,7 +124,7 @@ func (f *Follower) translate(ctx context.Context, c Config, groups []*group, now
 		x, a := &positions[i], &answers[i]
 		f.keepEarlierTranslation(x, a)
 		if a.Source != nil && a.Target != nil {
-			f.noteEnds(x.From.TopicPartition, x.To.TopicPartition, a.Source.End, a.Target.End, now)
+			f.recordLogEnds(x.From.TopicPartition, x.To.TopicPartition, a.Source.End, a.Target.End, now)
 		}
 	}
 	return plan.Build(w, answers, c.Tool), lookupResults{positions, answers}, nil
@@ -149,13 +149,13 @@ func (f *Follower) plan(ctx context.Context, due []*group, now time.Time) (*plan
 	}
 	for _, g := range due {
 		g.resetEvaluation(now)
-		g.isDue = slices.ContainsFunc(found.of(g.id).answers, func(a plan.TranslationResult) bool { return a.WasNotReached() })
+		g.isDue = slices.ContainsFunc(found.forGroup(g.id).answers, func(a plan.TranslationResult) bool { return a.WasNotReached() })
 		before := g.translations
 		places, isExcluded := excluded[g]
 		switch planned := groupIn(p, g.id); {
 		case planned != nil && g.hasSourceOffsetsIn(planned):
 			g.isExcluded = false
-			f.evaluate(g, planned, found.of(g.id), now)
+			f.evaluate(g, planned, found.forGroup(g.id), now)
 		case isExcluded || g.isExcluded:
 			g.exclude(places, now)
 			continue
@@ -163,7 +163,7 @@ func (f *Follower) plan(ctx context.Context, due []*group, now time.Time) (*plan
 			g.translations = nil
 		}
 		f.evaluateUnplanned(g, before)
-		g.planRetry(now)
+		g.scheduleRetry(now)
 	}
 	p.Groups = slices.DeleteFunc(p.Groups, func(g plan.Group) bool { return len(g.Rows) == 0 })
 	return p, nil

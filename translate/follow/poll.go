@@ -34,7 +34,7 @@ func (f *Follower) poll(ctx context.Context, now time.Time) (unlisted, err error
 	// Fetch offsets before group states, so that a member that joins in between is noticed.
 	targetOffsets := f.target.client.FetchCommittedOffsets(ctx, targetIDs)
 	states := f.target.client.DescribeGroups(ctx, refs)
-	if err := f.mm2.readCheckpoints(ctx, f.target.client, byTargetID, f.mayBeWritten); err != nil {
+	if err := f.mm2.readCheckpoints(ctx, f.target.client, byTargetID, f.mayCommitForGroup); err != nil {
 		return nil, err
 	}
 	f.readSyncs(ctx, now)
@@ -50,7 +50,7 @@ func (f *Follower) poll(ctx context.Context, now time.Time) (unlisted, err error
 		switch isGone := !g.isListed && len(source.Offsets) == 0; {
 		case err != nil:
 			g.markReadFailed(err)
-		case len(source.Offsets) == 0 && g.mayComeBack(now):
+		case len(source.Offsets) == 0 && g.mayReappearOnSource(now):
 			g.markVanished(now)
 		case isGone:
 			delete(f.groups, g.id)
@@ -68,7 +68,7 @@ const idleGroupsPerRound, idleGroupRounds = 50, 15
 
 // groupsToPoll returns the groups to read on both clusters in this poll. They include idle groups whose source offsets have changed.
 func (f *Follower) groupsToPoll(ctx context.Context, now time.Time) (out []*group) {
-	f.listActive(ctx, now)
+	f.listActiveTargetGroups(ctx, now)
 	var quiet, outside []*group
 	for _, g := range f.groups {
 		switch {
@@ -98,8 +98,8 @@ func (f *Follower) groupsToPoll(ctx context.Context, now time.Time) (out []*grou
 	return out
 }
 
-// listActive uses ListGroups to notice consumers on the target early. It is only a hint: a group is always read before it is written.
-func (f *Follower) listActive(ctx context.Context, now time.Time) {
+// listActiveTargetGroups uses ListGroups to notice consumers on the target early. It is only a hint: a group is always read before it is written.
+func (f *Follower) listActiveTargetGroups(ctx context.Context, now time.Time) {
 	if now.Sub(f.activeListed) < idlePeriod {
 		return
 	}
@@ -143,7 +143,7 @@ func (f *Follower) group(id string) *group {
 	return f.groups[id]
 }
 
-func (f *Follower) mayBeWritten(targetID string) bool {
+func (f *Follower) mayCommitForGroup(targetID string) bool {
 	return f.isGroupNamed(targetID) || len(f.config.Selection.GroupMap) > 0
 }
 

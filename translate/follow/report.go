@@ -41,8 +41,8 @@ func (s State) IsHealthy() bool {
 
 func (s State) skips() bool { return s == StateWouldSkipRecords || s == StateOverwrittenByMM2 }
 
-// outlastsFailure reports whether follow keeps reporting state s while it cannot read the clusters, because s matters for a failover.
-func (s State) outlastsFailure() bool { return s.skips() || s == StateFailedOver }
+// isKeptWhileUnreadable reports whether follow keeps reporting state s while it cannot read the clusters, because s matters for a failover.
+func (s State) isKeptWhileUnreadable() bool { return s.skips() || s == StateFailedOver }
 
 func (s State) rank() int { return slices.Index(states[:], s) }
 
@@ -54,6 +54,7 @@ type GroupStatus struct {
 	Fix    string       `json:"next,omitempty"`
 }
 
+// worsen replaces s with by if the state of by is worse.
 func (s *GroupStatus) worsen(by GroupStatus) {
 	if by.State.rank() > s.State.rank() {
 		*s = by
@@ -121,9 +122,9 @@ func (r *Report) HealthyCount() int {
 	return r.CountGroupsInState(StateExact) + r.CountGroupsInState(StateExactOnComparedFields) + r.CountGroupsInState(StateWaitingForReplication)
 }
 
-func (r *Report) GroupsThatWouldSkip() []string { return r.idsOf(State.skips) }
+func (r *Report) GroupsThatWouldSkip() []string { return r.groupIDsWhere(State.skips) }
 
-func (r *Report) idsOf(isMeant func(State) bool) (ids []string) {
+func (r *Report) groupIDsWhere(isMeant func(State) bool) (ids []string) {
 	for _, g := range r.Groups {
 		if isMeant(g.State) {
 			ids = append(ids, g.ID)
@@ -132,7 +133,7 @@ func (r *Report) idsOf(isMeant func(State) bool) (ids []string) {
 	return ids
 }
 
-func (r *Report) partitions() (n int) {
+func (r *Report) changedPartitionCount() (n int) {
 	for _, c := range r.Changes {
 		n += len(c.Partitions)
 	}
@@ -155,7 +156,7 @@ func (f *Follower) summarise(r *Report) {
 			wasWell := g.reportedStatus.State == "" || g.reportedStatus.State.IsHealthy()
 			isSame := out.State == g.reportedStatus.State && out.Code == g.reportedStatus.Code && out.Fix == g.reportedStatus.Fix
 			out.HasChanged, g.reportedStatus = !isSame && !(wasWell && out.State.IsHealthy()), out.GroupStatus
-		} else if !out.State.outlastsFailure() {
+		} else if !out.State.isKeptWhileUnreadable() {
 			out.GroupStatus, out.OffsetDistance = GroupStatus{State: StateUnknown}, unknownDistance
 		}
 		r.Groups = append(r.Groups, out)

@@ -20,7 +20,7 @@ func (f *Follower) keepEarlierTranslation(x *plan.TranslationRequest, a *plan.Tr
 	}
 	isSameCommit := earlier != nil && earlier.isExactFor(x.Offset)
 	if isSameCommit && f.isStillValid(earlier) && isEarlierTranslationBetter(earlier, x.Offset, a, found) {
-		kept := earlier.answer()
+		kept := earlier.asMatchTranslation()
 		if more := max(found.High, found.Offset+found.MaxDuplicates) - kept.Offset; more > kept.MaxDuplicates {
 			kept.Verdict, kept.MaxDuplicates = match.ExactMayRepeat, more
 		}
@@ -87,8 +87,9 @@ func isEarlierTranslationBetter(earlier *translation, commit int64, a *plan.Tran
 	return a.ResumeAt != nil || isPurged && earlier.Target <= found.High
 }
 
-// consumedOnTarget returns the target offset below which an earlier translation has shown a group to have consumed everything, or 0.
-// If the source has since been truncated, those records look like target-only ones.
+// consumedOnTarget returns the target offset below which the group is known, from its earlier translation, to have
+// consumed all records. It returns 0 if there is no such translation. If the source log has since been truncated, those
+// records would otherwise look like target-only records.
 func (f *Follower) consumedOnTarget(x *plan.TranslationRequest) int64 {
 	earlier := f.groups[x.Group].translationFor(x.From.Topic, x.From.Partition)
 	if earlier == nil || !f.hasSameTopics(earlier, x.To.Topic) || x.Offset < earlier.Offset {

@@ -90,7 +90,7 @@ func TestTruncationAdvancesNoIdleGroup(t *testing.T) {
 	f.after(0)
 	expectUnmoved := func(when string, wait time.Duration) {
 		f.after(wait)
-		f.after(2 * afterElection)
+		f.after(2 * electionRecheckPeriod)
 		for _, g := range groups {
 			if p, got := w.stored(g.id), w.b.offsets(g.id); got[0] != g.target || p.Target != g.target || p.Offset != g.resume {
 				t.Errorf("%s: %s is at %v, want %d; stored: %+v", when, g.id, got, g.target, p)

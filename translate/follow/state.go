@@ -72,7 +72,7 @@ func (f *Follower) restore(s *statefile.State) error {
 	return nil
 }
 
-func (f *Follower) store(now time.Time, changed bool) error {
+func (f *Follower) saveState(now time.Time, changed bool) error {
 	if f.config.SaveState == nil || !changed && now.Sub(f.storedAt) < storeIdleEvery {
 		return nil
 	}
@@ -113,8 +113,10 @@ func (f *Follower) store(now time.Time, changed bool) error {
 	return nil
 }
 
-// appendTranslations adds entries to a state file. The file has one leader epoch for each target partition, which vouches for all of
-// its entries. So an entry that was made before the latest election loses its proof, until it is translated again.
+// appendTranslations adds entries to a state file. The file stores one leader epoch for each target partition, and a
+// reader assumes that all entries of that partition were translated in this epoch. An entry from before the latest
+// leader election is therefore saved with the assumption that the target log was not truncated, until it is translated
+// again.
 func (f *Follower) appendTranslations(s *statefile.State, translations []translation) {
 	for i := range translations {
 		t := &translations[i]

@@ -81,7 +81,7 @@ func (p *printer) summary() string {
 	if !p.Since.IsZero() {
 		same += " since " + p.Since.Format(time.RFC3339)
 	}
-	sentences := append([]string{p.nothingMissing(), strings.Join(parts, ", ")}, p.InconclusiveReasons...)
+	sentences := append([]string{p.nothingMissingText(), strings.Join(parts, ", ")}, p.InconclusiveReasons...)
 	switch {
 	case p.Verdict == compare.VerdictComplete && !p.HasAnswer() && p.Shard != nil:
 		return "this shard has no records to compare"
@@ -94,7 +94,7 @@ func (p *printer) summary() string {
 	case p.Counts[compare.Same] > 0:
 		sentences = append(sentences, same+" found on both sides")
 	}
-	if i := slices.IndexFunc(p.Topics, isPartlyMatched); i >= 0 {
+	if i := slices.IndexFunc(p.Topics, isComparedOnSomeFields); i >= 0 {
 		only := "compared by " + p.Topics[i].ComparedFields + " only"
 		if slices.ContainsFunc(p.Topics, func(t compare.TopicResult) bool { return t.ComparedFields == compare.AllFields.String() }) {
 			only = "some topics " + only
@@ -104,7 +104,7 @@ func (p *printer) summary() string {
 	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), "; ")
 }
 
-func (p *printer) nothingMissing() string {
+func (p *printer) nothingMissingText() string {
 	switch {
 	case !p.IsNothingMissing():
 		return ""
@@ -116,7 +116,7 @@ func (p *printer) nothingMissing() string {
 
 func isSampled(t compare.TopicResult) bool { return t.Sample != nil }
 
-func isPartlyMatched(t compare.TopicResult) bool {
+func isComparedOnSomeFields(t compare.TopicResult) bool {
 	return t.ComparedFields != "" && t.ComparedFields != compare.AllFields.String()
 }
 
@@ -181,38 +181,38 @@ func (p *printer) writeDetails(topics []compare.TopicResult) {
 	}
 }
 
-func (p *printer) line(label string, style term.Style, text string) {
+func (p *printer) writeLabeledLine(label string, style term.Style, text string) {
 	p.writeWrapped("  "+term.PadRight(label, 13)+" ", style, text)
 }
 
 func (p *printer) writeTopic(t compare.TopicResult) {
 	if t.TargetTopicMissing {
-		p.line("not on target", term.StyleError, fmt.Sprintf("the target has no topic %s; run mm2doctor diagnose to see why, or specify another name with --topic-map", t.TargetTopic))
+		p.writeLabeledLine("not on target", term.StyleError, fmt.Sprintf("the target has no topic %s; run mm2doctor diagnose to see why, or specify another name with --topic-map", t.TargetTopic))
 	}
 	for _, kind := range slices.Concat(compare.DifferenceStatuses, compare.InconclusiveStatuses) {
 		p.writeRanges(t, kind)
 	}
 	for _, kind := range compare.RetentionOrCompactionStatuses {
 		if n := t.Counts[kind]; n > 0 {
-			p.line("removed", term.StyleFaint, plural(n, "record")+" "+statusPhrase(kind))
+			p.writeLabeledLine("removed", term.StyleFaint, plural(n, "record")+" "+statusPhrase(kind))
 		}
 	}
 	for i, doubt := range t.InconclusiveReasons {
 		if i == maxRanges && !p.Verbose {
-			p.line("", term.StylePlain, fmt.Sprintf("and %d more (-v)", len(t.InconclusiveReasons)-i))
+			p.writeLabeledLine("", term.StylePlain, fmt.Sprintf("and %d more (-v)", len(t.InconclusiveReasons)-i))
 			break
 		}
-		p.line("unknown", term.StyleUnknown, doubt)
+		p.writeLabeledLine("unknown", term.StyleUnknown, doubt)
 	}
 	if s := t.Sample; s != nil {
 		text := fmt.Sprintf("%s of up to %d offsets (random ones, and the ends of each partition), out of %d offsets", plural(int64(s.Blocks), "block"), s.BlockSize, s.Offsets)
 		if s.MaxFaultyFraction > 0 {
 			text += fmt.Sprintf(". With 95%% confidence, that rules out missing or changed records in more than %g%% of all blocks; a larger --sample lowers this figure", math.Ceil(s.MaxFaultyFraction*1e4)/100)
 		}
-		p.line("sample", term.StyleFaint, text)
+		p.writeLabeledLine("sample", term.StyleFaint, text)
 	}
 	for _, note := range t.Notes {
-		p.line("note", term.StyleFaint, note)
+		p.writeLabeledLine("note", term.StyleFaint, note)
 	}
 }
 
@@ -223,19 +223,19 @@ func (p *printer) writeRanges(t compare.TopicResult, kind compare.RecordStatus) 
 	}
 	for _, s := range t.RecordRanges {
 		if s.Status == kind && (p.Verbose || shown < maxRanges) {
-			p.line(label, style, formatRange(s)+p.age(t, s))
+			p.writeLabeledLine(label, style, formatRange(s)+p.unreplicatedAgeSuffix(t, s))
 			label, left, shown = "", left-s.Records, shown+1
 		}
 	}
 	switch {
 	case left > 0 && p.Verbose:
-		p.line(label, style, "and "+plural(left, "more record"))
+		p.writeLabeledLine(label, style, "and "+plural(left, "more record"))
 	case left > 0:
-		p.line(label, style, "and "+plural(left, "more record")+" (-v)")
+		p.writeLabeledLine(label, style, "and "+plural(left, "more record")+" (-v)")
 	}
 }
 
-func (p *printer) age(t compare.TopicResult, s compare.RecordRange) string {
+func (p *printer) unreplicatedAgeSuffix(t compare.TopicResult, s compare.RecordRange) string {
 	if s.Status != compare.NotYetReplicated || s.Source == nil {
 		return ""
 	}
@@ -281,7 +281,7 @@ func (p *printer) writeAdvice() {
 		if text := p.adviceFor(kind); text != "" && p.Counts[kind] > 0 && !slices.Contains(p.Allowed, kind) {
 			p.out.WriteString(title)
 			title = ""
-			p.line(statusLabel(kind), term.StylePlain, text)
+			p.writeLabeledLine(statusLabel(kind), term.StylePlain, text)
 		}
 	}
 }

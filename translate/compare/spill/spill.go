@@ -21,8 +21,9 @@ var ErrTempSpaceFull = errors.New("the space limit for temporary files was reach
 type Limits struct {
 	MaxDiskBytes    int64 // for all Sorters together
 	MaxRowsInMemory int   // for each Sorter
-	MaxTotalRows    int64 // in memory; beyond it, all Sorters write shorter runs
-	used, buffered  atomic.Int64
+	// MaxTotalRows limits the rows in memory of all Sorters together. Beyond it, they write their rows to disk earlier.
+	MaxTotalRows   int64
+	used, buffered atomic.Int64
 }
 
 type RowFormat[T any] struct {
@@ -56,7 +57,8 @@ func (p *Sorter[T]) Add(row T) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.buffered = append(p.buffered, row)
-	// Each run needs a read buffer later, so the shortest run grows with the number of runs.
+	// Every sorted chunk (run) in the file needs its own read buffer later. To limit the number of chunks, their
+	// minimum length grows with that number.
 	mustShrink := p.space.buffered.Add(1) > p.space.MaxTotalRows && len(p.buffered) >= 512+16*len(p.runs)
 	if len(p.buffered) < p.space.MaxRowsInMemory && !mustShrink {
 		return
@@ -182,6 +184,7 @@ func (c *Cursor[T]) Take() T {
 	return row
 }
 
+// run reads one sorted chunk of rows, from memory or from the temporary file.
 type run[T any] struct {
 	head T
 	next func() (T, bool)

@@ -33,17 +33,18 @@ type shownWait struct {
 	at    time.Time
 }
 
-// A wait is printed again at once if a new name joins it, after repeatChanged if names have left it, and after repeatSame in any case.
+// A condition that the cutover waits for is printed again after a second if it names a new group or topic, after
+// repeatChanged if it names fewer, and after repeatSame in any case.
 const (
 	repeatChanged = 5 * time.Second
 	repeatSame    = time.Minute
 )
 
-// Print ignores write errors: a closed pipe must not stop a move halfway.
+// Print prints one event. It ignores write errors, because a closed pipe must not stop a cutover halfway.
 func (c *Checklist) Print(e cutover.Event) {
 	if e.Kind == cutover.EventWaiting {
 		c.Progress(summarizeWaits(e.Waits))
-		if e.Waits = c.unseen(e); len(e.Waits) == 0 {
+		if e.Waits = c.waitsToPrint(e); len(e.Waits) == 0 {
 			return
 		}
 	}
@@ -66,8 +67,8 @@ func (c *Checklist) Print(e cutover.Event) {
 	_ = out.Flush(c.Out)
 }
 
-// unseen returns the waits that are worth a new line.
-func (c *Checklist) unseen(e cutover.Event) (waits []cutover.Wait) {
+// waitsToPrint returns the waits that are worth a new line.
+func (c *Checklist) waitsToPrint(e cutover.Event) (waits []cutover.Wait) {
 	if len(e.Waits) == 0 {
 		return nil
 	}
@@ -157,7 +158,7 @@ func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
 		w.ok(stepResume, "%s", describeResumed(m, c.Options))
 	case cutover.EventCompared:
 		status, style := "ok", term.StyleSuccess
-		if !isComplete(m.Comparison) {
+		if !hasNoUnexplainedDifference(m.Comparison) {
 			status, style = "WARN", term.StyleWarning
 		}
 		w.line(status, style, stepReport, "%s", describeComparison(m.Comparison))

@@ -1,4 +1,5 @@
-// Package render words the readiness, progress, status and report of a cutover. All numbers and verdicts come from package cutover.
+// Package render formats the readiness, progress, status and report of a cutover. All numbers and verdicts come from
+// package cutover.
 package render
 
 import (
@@ -17,7 +18,8 @@ import (
 type Options struct {
 	Screen  term.Screen
 	Verbose bool // list all names
-	// Next is the command line to run once the wave is ready. It is empty if the readiness ends a run, which is then repeated.
+	// Next is the command line to run once the wave is ready. It is empty if `cutover run` stopped at an obstacle; the
+	// user is then told to repeat the same command.
 	Next string
 }
 
@@ -162,7 +164,8 @@ func describeEvidence(x *cutover.Offsets) string {
 	return strings.Join(parts, ", ")
 }
 
-// skippedCell is a plain number only if no offset is unverified or left untranslated.
+// skippedCell formats the number of skipped records. It returns "not verified" if any offset is unverified or was not
+// translated.
 func skippedCell(x *cutover.Offsets) string {
 	if x.Evidence.Unverified+x.Unchanged > 0 {
 		return "not verified"

@@ -64,9 +64,10 @@ func verdictOf(w *cutover.Wave) (word string, style term.Style, text string) {
 	if len(m.Incidents) > 0 {
 		counts = "the warnings may add to what was planned: " + counts
 	}
-	for i, m := range w.Moves { // what a move has left on its target stays there after the next
-		if m.Comparison != nil && !isComplete(m.Comparison) {
-			counts += fmt.Sprintf("; records on %q in move %d: %s", m.To.Alias, i+1, describeShortcoming(m.Comparison))
+	// Report the record differences of earlier moves too, because they remain on the cluster after a later move.
+	for i, m := range w.Moves {
+		if m.Comparison != nil && !hasNoUnexplainedDifference(m.Comparison) {
+			counts += fmt.Sprintf("; records on %q in move %d: %s", m.To.Alias, i+1, describeIncompleteComparison(m.Comparison))
 		}
 	}
 	if i := slices.IndexFunc(w.Moves, (*cutover.Move).HasTrouble); i >= 0 && w.Moves[i] != m {
@@ -89,7 +90,7 @@ func (r *Report) WriteSummary(w io.Writer, o Options) error {
 	return out.Flush(w)
 }
 
-// missingFilesField has no text if all files are there.
+// missingFilesField returns a warning about missing plans and journals, or an empty field if none is missing.
 func (r *Report) missingFilesField(o Options) layout.Field {
 	if len(r.MissingFiles) == 0 {
 		return layout.Field{}
@@ -97,7 +98,8 @@ func (r *Report) missingFilesField(o Options) layout.Field {
 	return layout.Field{Label: "warning", Text: "These plans and journals are no longer in the directory: " + o.names(r.MissingFiles)}
 }
 
-// Document lists every move in full, since it is kept as evidence.
+// Document returns the full report. It lists every move without truncating names, because it is kept as a record of the
+// migration.
 func (r *Report) Document() *layout.Document {
 	d := &layout.Document{Footer: r.Tool.Name + " " + r.Tool.Version + ". Times are those of the host that ran each step."}
 	d.Word, d.Style, d.Headline = verdictOf(r.Waves[0])
@@ -256,8 +258,8 @@ func (r *Report) nextFields(w *cutover.Wave) (fields []layout.Field) {
 		Text: fmt.Sprintf("to %q, with what was produced on %q since:", m.From.Alias, m.To.Alias)})
 }
 
-// exportFlags select a move's topics for compare --export, or all topics if there are too many to print. Producers have written to the
-// target since the move.
+// exportFlags returns the flags of `compare --export` that select a move's topics, or all topics if there are too many
+// to print. They allow target-only records, because producers have written to the target since the move.
 func exportFlags(wave string, m *cutover.Move) []string {
 	flags := []string{"--flow", m.From.Alias + ":" + m.To.Alias, "--allow", "target-only", "--export", wave + "-lost.jsonl"}
 	if len(m.Topics) <= 20 {
@@ -306,7 +308,7 @@ func describeResumed(m *cutover.Move, o Options) string {
 	return text
 }
 
-func isComplete(c *cutover.Comparison) bool {
+func hasNoUnexplainedDifference(c *cutover.Comparison) bool {
 	return c.Verdict.Rank() <= compare.VerdictSampleMatches.Rank()
 }
 
@@ -321,14 +323,14 @@ func describeComparison(c *cutover.Comparison) string {
 			return text + "; inconclusive for " + t.Topic + ": " + t.InconclusiveReasons[0]
 		}
 	}
-	if !isComplete(c) {
+	if !hasNoUnexplainedDifference(c) {
 		text += "; mm2doctor compare lists the offsets"
 	}
 	return text
 }
 
-// describeShortcoming says why a comparison is not complete.
-func describeShortcoming(c *cutover.Comparison) string {
+// describeIncompleteComparison says why a comparison is not complete.
+func describeIncompleteComparison(c *cutover.Comparison) string {
 	if c.Counts.Sum(compare.DifferenceStatuses...) == 0 {
 		return "inconclusive"
 	}

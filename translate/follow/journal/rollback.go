@@ -43,7 +43,7 @@ func (j *Journal) WritesSince(ctx context.Context, moment time.Time, read GroupR
 			return nil, err
 		}
 	}
-	return j.logOf(groups)
+	return j.journalContentsOf(groups)
 }
 
 // filesSince returns the files with writes at or after moment. It fails if any of them is missing or truncated.
@@ -112,7 +112,7 @@ func (h *history) add(r apply.JournalPartition) {
 	}
 }
 
-func (j *Journal) logOf(groups map[string]*history) (*apply.JournalContents, error) {
+func (j *Journal) journalContentsOf(groups map[string]*history) (*apply.JournalContents, error) {
 	head, err := j.NewestHeader()
 	if err != nil {
 		return nil, err
