@@ -37,7 +37,7 @@ func (s *requestCounter) add(m wire.SentRequest) {
 	s.keys[m.Key]++
 }
 
-// partitionsToWrite counts OffsetCommit, DeleteGroups, OffsetDelete, AlterShareGroupOffsets, DeleteShareGroupOffsets and any other request that is not
+// writes counts OffsetCommit, DeleteGroups, OffsetDelete, AlterShareGroupOffsets, DeleteShareGroupOffsets and any other request that is not
 // a known read.
 func (s *requestCounter) writes() (n int) {
 	s.mu.Lock()

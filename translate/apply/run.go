@@ -16,7 +16,8 @@ import (
 
 // engine holds the state of one apply, resume, rollback or verification of a plan.
 type engine struct {
-	plan           *plan.Plan // may be adjusted until the first write; the journal header stores the adjusted plan
+	// plan may be adjusted until the first write. The journal header stores the adjusted plan.
+	plan           *plan.Plan
 	target         Target
 	source         Source
 	journal        Journal
@@ -31,8 +32,9 @@ type engine struct {
 	journalFailure *Refusal
 }
 
-// Run commits a plan's offsets on the target. Refusals are reported in the outcome. An error means that a cluster was unreachable or the
-// context ended before anything was written. The journal stays empty until just before the first write.
+// Run commits a plan's offsets on the target. Refusals are reported in the outcome. An error means that a cluster was
+// unreachable or the context ended before anything was written. The journal stays empty until just before the first
+// write.
 func Run(ctx context.Context, p *plan.Plan, t Target, s Source, j Journal, o Options) (*Outcome, error) {
 	e := &engine{
 		plan:    clonePlan(p),
@@ -45,9 +47,9 @@ func Run(ctx context.Context, p *plan.Plan, t Target, s Source, j Journal, o Opt
 	return e.run(ctx, "apply")
 }
 
-// Resume completes an interrupted apply or rollback. l and j must be the same journal, as returned by OpenJournal. If the journal has no
-// result for a commit, Resume reads the offset on the target. The new offset means that the commit succeeded, and the old one that it must
-// be sent again. Any other offset leaves the group unchanged, with an error.
+// Resume completes an interrupted apply or rollback. l and j must be the same journal, as returned by OpenJournal. If
+// the journal has no result for a commit, Resume reads the offset on the target. The new offset means that the commit
+// succeeded, and the old one that it must be sent again. Any other offset leaves the group unchanged, with an error.
 func Resume(ctx context.Context, l *JournalContents, t Target, s Source, j Journal, o Options) (*Outcome, error) {
 	e := &engine{
 		plan:       clonePlan(l.Header.Plan),
@@ -89,7 +91,8 @@ func (e *engine) run(ctx context.Context, command string) (*Outcome, error) {
 		return e.finish(), nil
 	}
 	if p.Options.CommitLeaderEpoch && p.Options.RetentionMs > 0 {
-		e.out.Remarks = append(e.out.Remarks, "an explicit retention period needs an OffsetCommit version without leader epochs: committed without one, which is always safe")
+		e.out.Remarks = append(e.out.Remarks, "an explicit retention period needs an OffsetCommit version without "+
+			"leader epochs: committed without one, which is always safe")
 	}
 	e.jobs = newJobs(p, e.resumed)
 	if e.resumed == nil {
@@ -101,13 +104,7 @@ func (e *engine) run(ctx context.Context, command string) (*Outcome, error) {
 	if err = cmp.Or(context.Cause(reading), err); err != nil {
 		return nil, err
 	}
-	if e.planAgeRefusal != nil {
-		for _, j := range e.jobs {
-			if len(j.partitionsToWrite()) > 0 {
-				j.refusal = e.planAgeRefusal
-			}
-		}
-	}
+	e.enforcePlanAge()
 	e.enforceAllOrNothing()
 	if e.opts.DryRun {
 		e.predictDryRunStates()
@@ -117,10 +114,25 @@ func (e *engine) run(ctx context.Context, command string) (*Outcome, error) {
 	return e.finish(), nil
 }
 
+// enforcePlanAge refuses the groups that still have offsets to write, if an expired plan is being resumed.
+func (e *engine) enforcePlanAge() {
+	if e.planAgeRefusal == nil {
+		return
+	}
+	for _, j := range e.jobs {
+		if len(j.partitionsToWrite()) > 0 {
+			j.refusal = e.planAgeRefusal
+		}
+	}
+}
+
+// isDone reports whether the planned commit or deletion of the offset has taken effect.
+func (p *partitionJob) isDone() bool { return p.state == StateWritten || p.state == StateOffsetDeleted }
+
 func (e *engine) predictDryRunStates() {
 	for _, j := range e.jobs {
 		for _, p := range j.rows {
-			if p.state == StateWritten || p.state == StateOffsetDeleted { // written by the interrupted run that is being resumed
+			if p.isDone() { // written by the interrupted run that is being resumed
 				p.state = StateAlreadyCorrect
 			}
 		}
@@ -128,7 +140,8 @@ func (e *engine) predictDryRunStates() {
 			p.state = p.stateWhenDone()
 		}
 		if j.needsDelete() {
-			j.remarks = append(j.remarks, "the group did not exist before, and would be deleted unless it has other offsets")
+			j.remarks = append(j.remarks,
+				"the group did not exist before, and would be deleted unless it has other offsets")
 		}
 	}
 }
@@ -174,14 +187,17 @@ func (e *engine) enforceAllOrNothing() {
 		return
 	}
 	i := slices.IndexFunc(e.jobs, func(j *groupJob) bool {
-		return j.refusal != nil || slices.ContainsFunc(j.rows, func(p *partitionJob) bool { return p.state == StateRefused || p.state == StateReadBackDiffers })
+		return j.refusal != nil || slices.ContainsFunc(j.rows, func(p *partitionJob) bool {
+			return p.state == StateRefused || p.state == StateReadBackDiffers
+		})
 	})
 	if i < 0 {
 		return
 	}
 	for _, j := range e.jobs {
 		if len(j.partitionsToWrite()) > 0 {
-			j.refuse(codes.PartlyApplied, fmt.Sprintf("group %s is refused, and --all-or-nothing was given", e.jobs[i].group), "fix that group, or omit --all-or-nothing")
+			reason := fmt.Sprintf("group %s is refused, and --all-or-nothing was given", e.jobs[i].group)
+			j.refuse(codes.PartlyApplied, reason, "fix that group, or omit --all-or-nothing")
 		}
 	}
 }
@@ -221,12 +237,15 @@ func (e *engine) write(ctx context.Context) {
 	}
 }
 
-// recoveredResults returns KindVerified entries for the commits that Resume has read back but the journal does not yet show as verified.
+// recoveredResults returns KindVerified entries for the commits that Resume has read back but the journal does not yet
+// show as verified.
 func (e *engine) recoveredResults() (out []JournalEntry) {
 	for _, j := range e.jobs {
 		var done []JournalPartition
 		for _, p := range j.rows {
-			if p.journaled != nil && p.journaled.result != KindVerified && (p.state == StateWritten || p.state == StateOffsetDeleted || p.state == StateReadBackDiffers) {
+			lacksVerifiedEntry := p.journaled != nil && p.journaled.result != KindVerified
+			wasReadBack := p.isDone() || p.state == StateReadBackDiffers
+			if lacksVerifiedEntry && wasReadBack {
 				done = append(done, p.journalPartition(true))
 			}
 		}
@@ -249,7 +268,8 @@ func (e *engine) beginJournal(settled []JournalEntry) {
 	e.journalStarted = e.journalFailure == nil
 }
 
-// appendJournal appends entries to the journal. After the first failure, nothing more is written to the journal or to Kafka.
+// appendJournal appends entries to the journal. After the first failure, nothing more is written to the journal or to
+// Kafka.
 func (e *engine) appendJournal(es ...JournalEntry) {
 	if e.journalFailure != nil || len(es) == 0 {
 		return
@@ -268,7 +288,8 @@ func (e *engine) refuseRemaining(js []*groupJob) {
 		if e.journalFailure != nil {
 			j.refuse(e.journalFailure.Code, e.journalFailure.Reason, e.journalFailure.Fix)
 		} else {
-			j.refuse(codes.PartlyApplied, "the run was interrupted before this group", "resume the run from its journal")
+			j.refuse(codes.PartlyApplied, "the run was interrupted before this group",
+				"resume the run from its journal")
 		}
 	}
 }
@@ -277,7 +298,12 @@ func (e *engine) newRefusalEntries() (out []JournalEntry) {
 	for _, j := range e.jobs {
 		if j.refusal != nil && !j.refusalJournaled {
 			j.refusalJournaled = true
-			out = append(out, JournalEntry{Kind: KindRefused, Group: j.group, Code: j.refusal.Code, Reason: j.refusal.Reason})
+			out = append(out, JournalEntry{
+				Kind:   KindRefused,
+				Group:  j.group,
+				Code:   j.refusal.Code,
+				Reason: j.refusal.Reason,
+			})
 		}
 	}
 	return out
@@ -305,16 +331,22 @@ func (e *engine) writeBatch(ctx context.Context, js []*groupJob) {
 	if err != nil || len(sent) == 0 { // a journal error is already recorded in each group's refusal
 		return
 	}
-	sure := context.WithoutCancel(ctx)
-	back := e.target.Groups(sure, targetGroupIDs(sent))
+	uncancelable := context.WithoutCancel(ctx)
+	afterWrite := e.target.Groups(uncancelable, targetGroupIDs(sent))
 	e.journalResponses(sent)
 	for _, j := range sent {
-		j.readBack(e, back[j.group])
+		j.readBack(e, afterWrite[j.group])
 	}
-	e.deleteCreatedGroups(sure, sent, back)
-	e.recheckEpochs(sure, sent)
-	var seen []JournalEntry
-	for _, j := range sent {
+	e.deleteCreatedGroups(uncancelable, sent, afterWrite)
+	e.recheckEpochs(uncancelable, sent)
+	e.journalVerifiedOffsets(sent)
+}
+
+// journalVerifiedOffsets records the offsets that were read back, except where the commit failed or its effect is
+// unknown.
+func (e *engine) journalVerifiedOffsets(js []*groupJob) {
+	var es []JournalEntry
+	for _, j := range js {
 		v := JournalEntry{Kind: KindVerified, Group: j.group}
 		for _, p := range j.rows {
 			if p.needsWrite && p.state != StateUnknown && p.state != StateFailed {
@@ -322,10 +354,10 @@ func (e *engine) writeBatch(ctx context.Context, js []*groupJob) {
 			}
 		}
 		if len(v.Partitions) > 0 {
-			seen = append(seen, v)
+			es = append(es, v)
 		}
 	}
-	e.appendJournal(seen...)
+	e.appendJournal(es...)
 }
 
 func (e *engine) journalResponses(js []*groupJob) {
@@ -361,35 +393,39 @@ func (p *partitionJob) journalPartition(found bool) JournalPartition {
 	return out
 }
 
+// readBack sets the state of each written partition from now, the group as it was read after the write.
 func (j *groupJob) readBack(e *engine, now LiveGroup) {
 	j.members = now.Members
 	for _, p := range j.partitionsToWrite() {
 		o, ok := now.Offsets[p.tp]
 		err := cmp.Or(now.Err, o.Err)
-		if p.found = nil; ok && err == nil && !(j.isShareGroup() && o.Offset < 0) {
+		if p.found = nil; ok && err == nil && !j.isUnsetShareOffset(o) {
 			p.found = &o.CommittedOffset
 		}
 		switch {
 		case err != nil:
-			p.state, p.code, p.why = StateUnknown, findingCodeForReadError(err), "the commit was sent, but cannot be read back: "+err.Error()
+			p.state, p.code = StateUnknown, findingCodeForReadError(err)
+			p.why = "the commit was sent, but cannot be read back: " + err.Error()
 			if p.writeErr != nil {
 				p.why = p.writeErr.Error() + "; and the offset cannot be read back: " + err.Error()
 			}
 		case j.sameCommit(p.found, p.want):
-			if p.state = StateWritten; p.want == nil {
-				p.state = StateOffsetDeleted
-			}
+			p.state = p.stateWhenDone()
 		case p.writeErr == nil:
-			p.state, p.code, p.why = StateReadBackDiffers, codes.VerifyMismatch, fmt.Sprintf("%s was sent, but the offset is %s", formatCommit(p.want), formatCommit(p.found))
+			p.state, p.code = StateReadBackDiffers, codes.VerifyMismatch
+			p.why = fmt.Sprintf("%s was sent, but the offset is %s", formatCommit(p.want), formatCommit(p.found))
 			if why := e.explainOverwrite(j, p); why != "" {
 				p.code, p.why = codes.WillBeOverwritten, p.why+": "+why
 			}
 		case j.sameCommit(p.found, p.before) && isDefiniteFailure(p.writeErr):
 			p.state, p.code, p.why = StateFailed, findingCodeForWriteError(p.writeErr), p.writeErr.Error()
 		case j.sameCommit(p.found, p.before):
-			p.state, p.code, p.why = StateUnknown, findingCodeForWriteError(p.writeErr), p.writeErr.Error()+"; the offset has not been written yet, and the request may still be in flight"
+			p.state, p.code = StateUnknown, findingCodeForWriteError(p.writeErr)
+			p.why = p.writeErr.Error() + "; the offset has not been written yet, and the request may still be in flight"
 		default:
-			p.state, p.code, p.why = StateReadBackDiffers, codes.VerifyMismatch, fmt.Sprintf("%v; the offset is %s, neither the previous offset (%s) nor the one sent (%s)", p.writeErr, formatCommit(p.found), formatCommit(p.before), formatCommit(p.want))
+			p.state, p.code = StateReadBackDiffers, codes.VerifyMismatch
+			p.why = fmt.Sprintf("%v; the offset is %s, neither the previous offset (%s) nor the one sent (%s)",
+				p.writeErr, formatCommit(p.found), formatCommit(p.before), formatCommit(p.want))
 		}
 	}
 }
@@ -407,22 +443,26 @@ func (e *engine) explainOverwrite(j *groupJob, p *partitionJob) string {
 	return ""
 }
 
-// deleteCreatedGroups deletes, in a rollback, the groups that the apply created, provided they have no members or offsets left.
+// deleteCreatedGroups deletes, in a rollback, the groups that the apply created, provided they have no members or
+// offsets left.
 func (e *engine) deleteCreatedGroups(ctx context.Context, js []*groupJob, back map[string]LiveGroup) {
 	for _, j := range js {
 		now := back[j.group]
-		if !j.shouldDelete || !now.Exists || now.Err != nil || len(now.Members) > 0 || now.State != kafka.StateEmpty {
+		isKnownToExist := now.Exists && now.Err == nil
+		isEmpty := len(now.Members) == 0 && now.State == kafka.StateEmpty
+		if !j.shouldDelete || !isKnownToExist || !isEmpty {
 			j.deleted = j.shouldDelete && now.Err == nil && !now.Exists
 			continue
 		}
 		left := 0
 		for _, o := range now.Offsets {
-			if !(j.isShareGroup() && o.Offset < 0) {
+			if !j.isUnsetShareOffset(o) {
 				left++
 			}
 		}
 		if left > 0 {
-			j.remarks = append(j.remarks, fmt.Sprintf("the group did not exist before, but was kept: it has %s committed by other clients", finding.CountWithNoun(left, "offset")))
+			j.remarks = append(j.remarks, fmt.Sprintf("the group did not exist before, but was kept: "+
+				"it has %s committed by other clients", finding.CountWithNoun(left, "offset")))
 			continue
 		}
 		if j.deleteErr = e.target.DeleteGroup(ctx, j.group); j.deleteErr == nil {
@@ -432,13 +472,14 @@ func (e *engine) deleteCreatedGroups(ctx context.Context, js []*groupJob, back m
 	}
 }
 
-// recheckEpochs validates the committed leader epochs again after the write, since a leader election may have truncated the log meanwhile.
+// recheckEpochs validates the committed leader epochs again after the write, since a leader election may have truncated
+// the log meanwhile.
 func (e *engine) recheckEpochs(ctx context.Context, js []*groupJob) {
 	var qs []EpochQuery
 	var rows []*partitionJob
 	for _, j := range js {
 		for _, p := range j.partitionsToWrite() {
-			if p.state == StateWritten && p.want.LeaderEpoch >= 0 && !e.isRollback && !j.isShareGroup() {
+			if p.state == StateWritten && p.want.LeaderEpoch >= 0 && e.managesLeaderEpochs(j) {
 				qs, rows = append(qs, EpochQuery{p.tp, p.want.LeaderEpoch}), append(rows, p)
 			}
 		}
@@ -448,9 +489,12 @@ func (e *engine) recheckEpochs(ctx context.Context, js []*groupJob) {
 	}
 	for i, a := range e.target.Epochs(ctx, qs) {
 		if p := rows[i]; a.Err != nil {
-			p.remark = fmt.Sprintf("the end offset of leader epoch %d could not be read after the write: %v", p.want.LeaderEpoch, a.Err)
+			p.remark = fmt.Sprintf("the end offset of leader epoch %d could not be read after the write: %v",
+				p.want.LeaderEpoch, a.Err)
 		} else if a.End < p.want.Offset {
-			p.state, p.code, p.why = StateReadBackDiffers, codes.TargetLeaderEpochWrong, fmt.Sprintf("leader epoch %d now ends at %d, below %d: consumers would start there", p.want.LeaderEpoch, a.End, p.want.Offset)
+			p.state, p.code = StateReadBackDiffers, codes.TargetLeaderEpochWrong
+			p.why = fmt.Sprintf("leader epoch %d now ends at %d, below %d: consumers would start there",
+				p.want.LeaderEpoch, a.End, p.want.Offset)
 		}
 	}
 }

@@ -14,10 +14,11 @@ import (
 type stream struct {
 	partitionLog
 	match.Bounds
-	fields      match.RecordFields
-	from, limit int64
-	next        int64
-	err         error
+	fields match.RecordFields
+	from   int64 // first offset to read
+	limit  int64 // offset at which reading stops, or noLimit
+	next   int64 // first offset of the next page to add
+	err    error
 
 	*workspace                   // nil until the first page is added, and after releaseBuffers
 	buffer       *[]match.Record // receives the next page
@@ -32,14 +33,18 @@ type stream struct {
 	lastCompactedOffset int64 // highest offset at which compaction has removed a record
 	hasMarkers          bool
 	aborted             int64
-	oldest, newest      int64 // lowest and highest record timestamp read
+	oldest              int64 // lowest record timestamp read
+	newest              int64 // highest record timestamp read
 	timeRanges          []timeRange
 }
 
-// timeRange is an offset range with its oldest and newest timestamp, so that a search by timestamp can skip ranges that cannot match.
+// timeRange is an offset range with its oldest and newest timestamp, so that a search by timestamp can skip ranges that
+// cannot match.
 type timeRange struct {
-	from, to       int64
-	oldest, newest int64
+	from   int64
+	to     int64
+	oldest int64
+	newest int64
 }
 
 const (
@@ -73,7 +78,8 @@ func (s *stream) isExhausted() bool { return s.err != nil || s.next >= s.end() }
 func (s *stream) skipsStart() bool { return s.from > s.Start }
 func (s *stream) skipsEnd() bool   { return s.limit < s.End }
 
-// startsAtRetention reports whether the stream starts at a log start offset above 0, so that older records were deleted.
+// startsAtRetention reports whether the stream starts at a log start offset above 0, so that older records were
+// deleted.
 func (s *stream) startsAtRetention() bool { return s.Start > 0 && !s.skipsStart() }
 
 // peek returns up to n records without consuming them. They are valid until the next call.
@@ -110,11 +116,13 @@ func (s *stream) awaitPage() {
 	}
 }
 
-// pages reads [from, to) without moving the stream. A page is valid until the next iteration, and a page with an error is the last.
+// pages reads [from, to) without moving the stream. A page is valid until the next iteration, and a page with an error
+// is the last.
 func (s *stream) pages(ctx context.Context, from, to int64, committed bool) iter.Seq[page] {
 	return func(yield func(page) bool) {
 		for p := (page{next: from}); p.next < to && p.err == nil; s.allowance.growFor(p) {
-			p = s.page(ctx, p.next, to, s.fetchBytes(to-p.next), committed, s.allowance.buffer(p.records, to-p.next))
+			remaining := to - p.next
+			p = s.page(ctx, p.next, to, s.fetchBytes(remaining), committed, s.allowance.buffer(p.records, remaining))
 			if !yield(p) {
 				return
 			}
@@ -155,17 +163,16 @@ func (s *stream) add(p page) {
 		s.workspace = s.allowance.takeWorkspace()
 	}
 	s.store = slices.Grow(append(s.store[:0], s.ahead...), len(p.records))
-	z, expected := s.timeRangeFor(p), p.from
+	times, expected := s.timeRangeFor(p), p.from
 	for i := range p.records {
 		r := &p.records[i]
-		if r.Offset > expected {
-			s.lastCompactedOffset = max(s.lastCompactedOffset, r.Offset-1)
-		}
-		if expected = r.Offset + 1; r.HasFlags(match.TransactionMarker) {
+		s.noteCompactionGap(expected, r.Offset)
+		expected = r.Offset + 1
+		if r.HasFlags(match.TransactionMarker) {
 			s.hasMarkers = true
 			continue
 		}
-		z.oldest, z.newest = min(z.oldest, r.Time), max(z.newest, r.Time)
+		times.oldest, times.newest = min(times.oldest, r.Time), max(times.newest, r.Time)
 		if r.HasFlags(match.Aborted) {
 			s.aborted++
 			continue
@@ -173,21 +180,35 @@ func (s *stream) add(p page) {
 		s.store = s.store[:len(s.store)+1]
 		s.fillRecord(r, &s.store[len(s.store)-1])
 	}
-	if p.next > expected {
-		s.lastCompactedOffset = max(s.lastCompactedOffset, p.next-1)
-	}
+	s.noteCompactionGap(expected, p.next)
 	s.ahead, s.next = s.store, p.next
-	s.oldest, s.newest = min(s.oldest, z.oldest), max(s.newest, z.newest)
+	s.oldest, s.newest = min(s.oldest, times.oldest), max(s.newest, times.newest)
+}
+
+// noteCompactionGap records that the log has no records in [from, to). An empty range is ignored.
+func (s *stream) noteCompactionGap(from, to int64) {
+	if to > from {
+		s.lastCompactedOffset = max(s.lastCompactedOffset, to-1)
+	}
 }
 
 // timeRangeFor returns the entry of s.timeRanges that collects the timestamps of page p, extended to the end of p.
 func (s *stream) timeRangeFor(p page) *timeRange {
-	if n := len(s.timeRanges); n == 0 || p.from == s.timeRanges[n-1].to && p.from-s.timeRanges[n-1].from >= timeRangeOffsets {
+	if s.startsNewTimeRange(p) {
 		s.timeRanges = append(s.timeRanges, timeRange{from: p.from, oldest: math.MaxInt64, newest: math.MinInt64})
 	}
-	z := &s.timeRanges[len(s.timeRanges)-1]
-	z.to = max(z.to, p.next)
-	return z
+	last := &s.timeRanges[len(s.timeRanges)-1]
+	last.to = max(last.to, p.next)
+	return last
+}
+
+// startsNewTimeRange reports whether p is the first page, or directly follows a time range that is full.
+func (s *stream) startsNewTimeRange(p page) bool {
+	if len(s.timeRanges) == 0 {
+		return true
+	}
+	last := s.timeRanges[len(s.timeRanges)-1]
+	return p.from == last.to && p.from-last.from >= timeRangeOffsets
 }
 
 // fillRecord stores r with its fingerprint in out, and counts it as identical if a recent record has the same

@@ -39,12 +39,14 @@ func (g *group) scheduleRecheck(at time.Time) {
 	}
 }
 
-// evaluate stores a group's new translations and sets its status. It removes from planned.Rows the partitions that need no commit.
+// evaluate stores a group's new translations and sets its status. It removes from planned.Rows the partitions that need
+// no commit.
 func (f *Follower) evaluate(g *group, planned *plan.Group, found lookupResults, now time.Time) {
 	blocked := g.blockingStatus(planned, now)
 	g.status = GroupStatus{State: StateExact}
 	translations, rows := g.translations, planned.Rows
-	if !slices.EqualFunc(translations, rows, func(t translation, r plan.Row) bool { return t.Partition == r.Partition && t.Topic == r.Topic }) {
+	isSamePartition := func(t translation, r plan.Row) bool { return t.Partition == r.Partition && t.Topic == r.Topic }
+	if !slices.EqualFunc(translations, rows, isSamePartition) {
 		translations = make([]translation, len(rows))
 	}
 	planned.Rows = rows[:0]
@@ -56,7 +58,7 @@ func (f *Follower) evaluate(g *group, planned *plan.Group, found lookupResults, 
 		}
 		if f.isRepartitioned(r.Topic) {
 			*t = translation{}
-			g.status.worsen(GroupStatus{StateRefused, codes.Untranslatable, "the target topic of " + r.Topic + " is partitioned differently, which follow does not support", "migrate the group with mm2doctor translate at cutover"})
+			g.status.worsen(repartitionedStatus(r.Topic))
 			continue
 		}
 		if r.SourceCommit == nil {
@@ -76,10 +78,20 @@ func (f *Follower) evaluate(g *group, planned *plan.Group, found lookupResults, 
 			planned.Rows = append(planned.Rows, *r)
 		}
 	}
-	g.translations, g.planned = slices.DeleteFunc(translations, func(t translation) bool { return t.Topic == "" }), len(planned.Rows)
+	g.translations = slices.DeleteFunc(translations, func(t translation) bool { return t.Topic == "" })
+	g.planned = len(planned.Rows)
 	g.status = cmp.Or(blocked, g.status)
 	if g.status.State != StateReadOrCommitFailed {
 		g.raised = nil
+	}
+}
+
+func repartitionedStatus(topic string) GroupStatus {
+	return GroupStatus{
+		State:  StateRefused,
+		Code:   codes.Untranslatable,
+		Reason: "the target topic of " + topic + " is partitioned differently, which follow does not support",
+		Fix:    "migrate the group with mm2doctor translate at cutover",
 	}
 }
 
@@ -102,16 +114,29 @@ func (g *group) scheduleRetry(now time.Time) {
 func (g *group) blockingStatus(planned *plan.Group, now time.Time) GroupStatus {
 	switch {
 	case g.kind == kafka.TypeShare:
-		return GroupStatus{StateRefused, codes.RefusedGroupType, "share groups are not followed: each write would erase their acknowledgements", "migrate it with mm2doctor translate at cutover"}
+		return GroupStatus{
+			State:  StateRefused,
+			Code:   codes.RefusedGroupType,
+			Reason: "share groups are not followed: each write would erase their acknowledgements",
+			Fix:    "migrate it with mm2doctor translate at cutover",
+		}
 	case planned.RefusalCode == codes.RefusedActiveGroup:
 		return inUseStatus(codes.RefusedActiveGroup, planned.Reason)
 	case planned.Action == plan.ActionRefused:
 		return GroupStatus{StateRefused, planned.RefusalCode, planned.Reason, planned.Fix}
 	case now.Sub(g.consumedAt) < idlePeriod:
-		return inUseStatus(codes.CommitsWithoutMembers, "it has no members on the target, but a consumer is committing to it there, as consumers that use assign() do")
+		return inUseStatus(codes.CommitsWithoutMembers,
+			"it has no members on the target, but a consumer is committing to it there, "+
+				"as consumers that use assign() do")
 	case g.hasFailedOver && slices.ContainsFunc(planned.Rows, differsOnTarget):
-		return GroupStatus{StateFailedOver, codes.CommitsWithoutMembers, "its consumers committed on the target after its last change on the source, so it is left unchanged",
-			"this is expected after a failover; after a drill, a failover would skip the records they consumed, and " + manualRewindHint}
+		return GroupStatus{
+			State: StateFailedOver,
+			Code:  codes.CommitsWithoutMembers,
+			Reason: "its consumers committed on the target after its last change on the source, " +
+				"so it is left unchanged",
+			Fix: "this is expected after a failover; after a drill, a failover would skip the records they consumed, " +
+				"and " + manualRewindHint,
+		}
 	}
 	return GroupStatus{}
 }
@@ -133,7 +158,9 @@ func (f *Follower) translationOf(g *group, r *plan.Row, a *plan.TranslationResul
 	isSameCommit := t.isExactFor(r.SourceCommit.Offset)
 	isRead := a.Target != nil && (a.Failure == nil || a.Failure.Denied)
 	found, isFound := a.BestTranslation(r.SourceCommit.Offset)
-	if t.isCurrent, t.isCommitted, t.distance = to != nil && isRead && isFound, false, unknownDistance; !t.isCurrent && isNotRewound && t.Target >= 0 {
+	t.isCurrent = to != nil && isRead && isFound
+	t.isCommitted, t.distance = false, unknownDistance
+	if !t.isCurrent && isNotRewound && t.Target >= 0 {
 		return t // the translation failed, so keep the previous one
 	}
 	t.Entry = statefile.Entry{
@@ -168,64 +195,119 @@ func (f *Follower) translationOf(g *group, r *plan.Row, a *plan.TranslationResul
 	return t
 }
 
-// evaluateRow returns whether a group's offset in one partition must be committed, and the status that the partition has afterwards.
-func (f *Follower) evaluateRow(g *group, r *plan.Row, a *plan.TranslationResult, t *translation, now time.Time) (s GroupStatus, write bool) {
-	tp := kafka.TopicPartition{Topic: r.TargetTopic, Partition: r.Partition}
+// evaluateRow returns whether a group's offset in one partition must be committed, and the status that the partition
+// has afterwards.
+func (f *Follower) evaluateRow(
+	g *group, r *plan.Row, a *plan.TranslationResult, t *translation, now time.Time,
+) (s GroupStatus, write bool) {
 	if !t.isCurrent {
 		s = untranslatedStatus(r, a)
 		if t.wasRewound && r.CurrentCommit != nil {
-			s.State, s.Reason = StateWouldSkipRecords, "it was rewound on the source, so a failover would skip records, and its new translated offset is unknown: "+s.Reason
+			s.State = StateWouldSkipRecords
+			s.Reason = "it was rewound on the source, so a failover would skip records, " +
+				"and its new translated offset is unknown: " + s.Reason
 		}
 		return s, false
 	}
-	current := int64(kafka.NoOffset)
+	x := partitionEvaluation{
+		group:       g,
+		row:         r,
+		result:      a,
+		translation: t,
+		tp:          kafka.TopicPartition{Topic: r.TargetTopic, Partition: r.Partition},
+		current:     kafka.NoOffset,
+	}
 	if r.CurrentCommit != nil {
-		current = r.CurrentCommit.Offset
+		x.current = r.CurrentCommit.Offset
 	}
-	// skips reports whether resuming at a target offset is known to skip records. If the group was rewound on the source, a possible skip
-	// is enough, because its target offset predates the rewind.
-	skips := func(at int64) bool {
-		return r.MaySkipAt(at, a.Impacts) && (t.wasRewound || r.IsKnownToSkipAt(at, a.Impacts))
+	checkpoint, isCheckpointed := g.checkpoints[x.tp]
+	x.checkpoint, x.isCheckpointed = checkpoint, isCheckpointed
+	if status, wouldSkip := f.checkForSkippedRecords(&x, now); wouldSkip {
+		return status, false
 	}
-	checkpoint, isCheckpointed := g.checkpoints[tp]
-	if isCheckpointed && !g.usedOnTarget && !t.wasRewound && skips(current) && skips(checkpoint) {
-		// Without an earlier commit to compare with, a rewind on the source looks the same as a wrong checkpoint.
-		because := fmt.Sprintf("%v is at offset %d, above the translated offset %d, so a failover would skip records. "+
-			"MirrorMaker 2's checkpoint is %d: it has moved the group too far, or the group was rewound on the source",
-			tp, current, t.Target, checkpoint)
-		return GroupStatus{StateWouldSkipRecords, codes.PlanWouldRewind, because, disableSyncHint + "; then " + manualRewindHint}, false
-	}
-	if skips(current) {
-		if g.raised[tp] && !t.wasRewound {
-			g.overshotAt, g.usedOnTarget = now, true
-		}
-		if next := f.rewindBlockedAdvice(g, now); next != "" {
-			because := fmt.Sprintf("%v is at offset %d, above the translated offset %d: a failover would skip the records in between", tp, current, t.Target)
-			return GroupStatus{StateWouldSkipRecords, codes.PlanWouldRewind, because, next}, false
-		}
-	}
-	switch {
-	case skips(checkpoint):
-		because := fmt.Sprintf("MirrorMaker 2's checkpoint offset for %v is %d, above the translated offset %d: it overwrites any lower offset, and a failover would skip records", tp, checkpoint, t.Target)
-		return GroupStatus{StateOverwrittenByMM2, codes.WillBeOverwritten, because, "if its next checkpoint does not resolve this, " + disableSyncHint}, false
-	case current > t.Target && !skips(current), r.Action == plan.ActionAlreadyCorrect, current == t.Target && (g.usedOnTarget || r.Action == plan.ActionRefused):
-		t.isCommitted, t.wasRewound, t.distance = true, false, r.Unreplicated+r.MaxDuplicates
-	// MirrorMaker 2's checkpoint is higher but resumes at the same record, so commit the checkpoint's offset.
-	case checkpoint > t.Target && t.isExact() && r.Bound[1] == t.Target && safeOffsetAt(a, checkpoint) != nil:
-		r.SetOffset(safeOffsetAt(a, checkpoint).Assuming(r.Assumptions))
-		write = true
-	case checkpoint > t.Target: // the checkpoint is not proved correct; commit nothing and leave this partition to MirrorMaker 2
-	default:
-		write = true
-	}
+	write = x.decideCommit()
 	if isCheckpointed && checkpoint < t.Target && f.mm2.cannotDescribe[g.targetInfo.Type] {
-		because := fmt.Sprintf("this MirrorMaker 2 version cannot describe a %s group, and rewinds it to its checkpoint on every sync", g.targetInfo.Type)
+		because := fmt.Sprintf("this MirrorMaker 2 version cannot describe a %s group, "+
+			"and rewinds it to its checkpoint on every sync", g.targetInfo.Type)
 		return GroupStatus{StateOverwrittenByMM2, codes.WillBeOverwritten, because, disableSyncHint}, write
 	}
 	if f.config.Selection.Options.IsCostly(r.Obstacle) {
 		return heldBackStatus(r, t), write
 	}
 	return translatedStatus(r, t), write
+}
+
+// partitionEvaluation holds what is needed to decide whether to commit a group's translated offset in one partition.
+type partitionEvaluation struct {
+	group          *group
+	row            *plan.Row
+	result         *plan.TranslationResult
+	translation    *translation
+	tp             kafka.TopicPartition // on the target
+	current        int64                // the group's offset on the target, or kafka.NoOffset
+	checkpoint     int64                // the target offset in MirrorMaker 2's checkpoint, or 0
+	isCheckpointed bool
+}
+
+// skipsAt reports whether resuming at a target offset is known to skip records. If the group was rewound on the
+// source, a possible skip is enough, because its target offset predates the rewind.
+func (x *partitionEvaluation) skipsAt(offset int64) bool {
+	impacts := x.result.Impacts
+	return x.row.MaySkipAt(offset, impacts) && (x.translation.wasRewound || x.row.IsKnownToSkipAt(offset, impacts))
+}
+
+// checkForSkippedRecords reports whether a failover would skip records and follow cannot correct that now: the group's
+// target offset is too high and may not be rewound, or MirrorMaker 2's checkpoint is too high. If another client has
+// just raised the offset too far, it also marks the group as used on the target.
+func (f *Follower) checkForSkippedRecords(x *partitionEvaluation, now time.Time) (_ GroupStatus, wouldSkip bool) {
+	g, t := x.group, x.translation
+	mayBeCommitByMM2 := x.isCheckpointed && !g.usedOnTarget && !t.wasRewound
+	if mayBeCommitByMM2 && x.skipsAt(x.current) && x.skipsAt(x.checkpoint) {
+		// Without an earlier commit to compare with, a rewind on the source looks the same as a wrong checkpoint.
+		because := fmt.Sprintf("%v is at offset %d, above the translated offset %d, so a failover would skip records. "+
+			"MirrorMaker 2's checkpoint is %d: it has moved the group too far, or the group was rewound on the source",
+			x.tp, x.current, t.Target, x.checkpoint)
+		next := disableSyncHint + "; then " + manualRewindHint
+		return GroupStatus{StateWouldSkipRecords, codes.PlanWouldRewind, because, next}, true
+	}
+	if x.skipsAt(x.current) {
+		if g.raised[x.tp] && !t.wasRewound {
+			g.overshotAt, g.usedOnTarget = now, true
+		}
+		if next := f.rewindBlockedAdvice(g, now); next != "" {
+			because := fmt.Sprintf("%v is at offset %d, above the translated offset %d: "+
+				"a failover would skip the records in between", x.tp, x.current, t.Target)
+			return GroupStatus{StateWouldSkipRecords, codes.PlanWouldRewind, because, next}, true
+		}
+	}
+	if x.skipsAt(x.checkpoint) {
+		because := fmt.Sprintf("MirrorMaker 2's checkpoint offset for %v is %d, above the translated offset %d: "+
+			"it overwrites any lower offset, and a failover would skip records", x.tp, x.checkpoint, t.Target)
+		next := "if its next checkpoint does not resolve this, " + disableSyncHint
+		return GroupStatus{StateOverwrittenByMM2, codes.WillBeOverwritten, because, next}, true
+	}
+	return GroupStatus{}, false
+}
+
+// decideCommit reports whether an offset must be committed. It marks the translation as committed if the group's
+// target offset can stay, and may replace the planned offset with MirrorMaker 2's checkpoint.
+func (x *partitionEvaluation) decideCommit() (write bool) {
+	r, t := x.row, x.translation
+	switch {
+	case x.current > t.Target && !x.skipsAt(x.current),
+		r.Action == plan.ActionAlreadyCorrect,
+		x.current == t.Target && (x.group.usedOnTarget || r.Action == plan.ActionRefused):
+		t.isCommitted, t.wasRewound, t.distance = true, false, r.Unreplicated+r.MaxDuplicates
+		return false
+	case x.checkpoint <= t.Target:
+		return true
+	case t.isExact() && r.Bound[1] == t.Target && safeOffsetAt(x.result, x.checkpoint) != nil:
+		// MirrorMaker 2's checkpoint is higher but resumes at the same record, so commit the checkpoint's offset.
+		r.SetOffset(safeOffsetAt(x.result, x.checkpoint).Assuming(r.Assumptions))
+		return true
+	}
+	// The checkpoint is higher and is not proved correct. Commit nothing, and leave this partition to MirrorMaker 2.
+	return false
 }
 
 // safeOffsetAt is for a target offset above the translated one. It returns that offset with its proof if resuming there
@@ -242,19 +324,27 @@ func safeOffsetAt(a *plan.TranslationResult, offset int64) *proof.Offset {
 // heldBackStatus returns the status of a group whose target offset is kept below records that it may not have consumed,
 // such as target-only records, although that causes more duplicates than --max-duplicates allows.
 func heldBackStatus(r *plan.Row, t *translation) GroupStatus {
-	return GroupStatus{StateRefused, codes.PlanWouldSkip, r.DescribeObstacle(t.Target),
-		fmt.Sprintf("the group is held at offset %d; raise --max-duplicates if the consumers tolerate the duplicates%s", t.Target, r.IgnoreTargetOnlyHint())}
+	return GroupStatus{
+		State:  StateRefused,
+		Code:   codes.PlanWouldSkip,
+		Reason: r.DescribeObstacle(t.Target),
+		Fix: fmt.Sprintf("the group is held at offset %d; "+
+			"raise --max-duplicates if the consumers tolerate the duplicates%s", t.Target, r.IgnoreTargetOnlyHint()),
+	}
 }
 
-// rewindBlockedAdvice returns "" if the group may be rewound on the target now. Otherwise it returns advice for the operator.
+// rewindBlockedAdvice returns "" if the group may be rewound on the target now. Otherwise it returns advice for the
+// operator.
 func (f *Follower) rewindBlockedAdvice(g *group, now time.Time) string {
 	switch allowed := f.config.Selection.Options.AllowRewind; {
 	case g.usedOnTarget && allowed:
-		return "it was last used on the target: after a failover, leave it; after a drill, it is rewound when its source offsets next change, or " + manualRewindHint
+		return "it was last used on the target: after a failover, leave it; after a drill, " +
+			"it is rewound when its source offsets next change, or " + manualRewindHint
 	case g.usedOnTarget:
 		return "it was last used on the target: after a failover, leave it; after a drill, " + manualRewindHint
 	case !allowed:
-		return "after a drill, a rewind on the source or a wrong commit by MirrorMaker 2, " + manualRewindHint + ", and so does follow when run with --allow-rewind"
+		return "after a drill, a rewind on the source or a wrong commit by MirrorMaker 2, " + manualRewindHint +
+			", and so does follow when run with --allow-rewind"
 	case now.Sub(g.overshotAt) < idlePeriod || now.Sub(g.firstSeen) < idlePeriod:
 		return fmt.Sprintf("it will be rewound once it has been idle on the target for %s", idlePeriod)
 	}
@@ -274,7 +364,8 @@ func translatedStatus(r *plan.Row, t *translation) GroupStatus {
 	if r.Verdict == precision.DeletedOnTarget {
 		cost = "unconsumed records are not on the target: deleted there, or never replicated"
 	} else if t.isCommitted && r.CurrentCommit.Offset > t.Target {
-		cost = fmt.Sprintf("offset %d could not be verified and was not changed; only offsets up to %d are proved to skip nothing", r.CurrentCommit.Offset, t.Target)
+		cost = fmt.Sprintf("offset %d could not be verified and was not changed; "+
+			"only offsets up to %d are proved to skip nothing", r.CurrentCommit.Offset, t.Target)
 	}
 	return GroupStatus{
 		State:  StateInexact,
@@ -290,8 +381,13 @@ func unprovedStatus(r *plan.Row, t *translation, wouldWrite bool) GroupStatus {
 	if wouldRewind := wouldWrite && r.CurrentCommit != nil && r.CurrentCommit.Offset > t.Target; wouldRewind {
 		state = StateWouldSkipRecords
 	}
-	return GroupStatus{state, codes.PlanWouldSkip, fmt.Sprintf("%v is not written because of --require-proof: offset %d is %s", t.to(), t.Target, describeEvidence(t.Grade)),
-		"its other partitions are followed; raise --read-budget, or omit --require-proof to accept this offset"}
+	return GroupStatus{
+		State: state,
+		Code:  codes.PlanWouldSkip,
+		Reason: fmt.Sprintf("%v is not written because of --require-proof: offset %d is %s",
+			t.to(), t.Target, describeEvidence(t.Grade)),
+		Fix: "its other partitions are followed; raise --read-budget, or omit --require-proof to accept this offset",
+	}
 }
 
 func describeEvidence(g proof.Grade) string {
@@ -305,11 +401,17 @@ func untranslatedStatus(r *plan.Row, a *plan.TranslationResult) GroupStatus {
 	if a.Failure != nil {
 		return failedStatus(a.Failure.Reason, a.Failure.Denied)
 	}
-	because := fmt.Sprintf("neither records nor offset syncs give a translation for offset %d of %s-%d", r.SourceCommit.Offset, r.Topic, r.Partition)
+	because := fmt.Sprintf("neither records nor offset syncs give a translation for offset %d of %s-%d",
+		r.SourceCommit.Offset, r.Topic, r.Partition)
 	if r.Action == plan.ActionRefused && r.RefusedOffset == nil {
 		because = r.Reason
 	} else if r.TargetLogEnd == r.TargetLogStart {
 		because += ": the target partition contains no records"
 	}
-	return GroupStatus{StateRefused, codes.Untranslatable, because, "its other partitions are followed; mm2doctor translate shows what to do for this one"}
+	return GroupStatus{
+		State:  StateRefused,
+		Code:   codes.Untranslatable,
+		Reason: because,
+		Fix:    "its other partitions are followed; mm2doctor translate shows what to do for this one",
+	}
 }
