@@ -116,7 +116,8 @@ func fromDirectory(_ CredentialOptions, dir, file string) (string, error) {
 	return string(b), err
 }
 
-// SecretReference is a key of a Kubernetes Secret. The namespace is empty for that of the resource.
+// SecretReference identifies one key of a Kubernetes Secret. An empty Namespace means the namespace of the
+// KafkaMirrorMaker2 resource.
 type SecretReference struct{ Namespace, Name, Key string }
 
 // SecretReferences returns the Secrets that the security settings among entries refer to.

@@ -12,11 +12,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 )
 
-// inputLog records what connection settings were built from, so that a renewal can be noticed. It compares content, because time stamps
-// miss a quick rewrite and Secrets have none. A nil *inputLog records nothing.
-type inputLog struct{ entries []input }
+// inputLog records the properties, files and Secrets that connection settings were built from, so that renewed
+// credentials can be noticed. It compares their content, because a modification time can miss a quick rewrite and a
+// Secret has none. A nil *inputLog records nothing.
+type inputLog struct{ entries []recordedInput }
 
-type input struct {
+type recordedInput struct {
 	read   func() (string, error)
 	digest [sha256.Size]byte // zero if the read failed
 }
@@ -32,13 +33,13 @@ func digestOf(content string, err error) (digest [sha256.Size]byte) {
 func (l *inputLog) record(read func() (string, error)) (string, error) {
 	content, err := read()
 	if l != nil {
-		l.entries = append(l.entries, input{read, digestOf(content, err)})
+		l.entries = append(l.entries, recordedInput{read, digestOf(content, err)})
 	}
 	return content, err
 }
 
 func (l *inputLog) hasChanged() bool {
-	return slices.ContainsFunc(l.entries, func(in input) bool { return digestOf(in.read()) != in.digest })
+	return slices.ContainsFunc(l.entries, func(in recordedInput) bool { return digestOf(in.read()) != in.digest })
 }
 
 // watch records a file, or the names in a directory. Call it before reading the file, so that a change in between is noticed later.

@@ -77,10 +77,11 @@ func (g *gssapi) Start(ctx context.Context) (sasl.StateMachine, []byte, error) {
 		c = g.byCache
 	}
 	auth := kerberos.Auth{Client: c, Service: g.service}
-	return franzMechanism{auth.AsMechanism(), func(host string, err error) error { return g.explain(err, c, host) }}.Start(ctx)
+	return franzMechanism{auth.AsMechanism(), func(host string, err error) error { return g.explainTicketError(err, c, host) }}.Start(ctx)
 }
 
-// retire stops gokrb5's background logins. With a replaced keytab they would fail, and could lock the account.
+// retire stops the Kerberos logins that the gokrb5 library repeats in the background. After the keytab has been
+// replaced, they would fail and could lock the account.
 func (g *gssapi) retire() {
 	g.inUse.Lock()
 	defer g.inUse.Unlock()
@@ -144,7 +145,7 @@ func (g *gssapi) loadTicketCache() error {
 	}
 	owner := cache.DefaultPrincipal.PrincipalName.PrincipalNameString()
 	if wanted, _, _ := strings.Cut(l.options["principal"], "@"); wanted != "" && wanted != owner {
-		if strings.EqualFold(l.options["useKeyTab"], "true") && g.loadKeytab() == nil { // as in Java, another principal's ticket is passed over
+		if strings.EqualFold(l.options["useKeyTab"], "true") && g.loadKeytab() == nil { // as in Java, prefer the keytab to another principal's ticket
 			return nil
 		}
 		l.p.note(jaasKey, "the ticket in "+g.cacheFile+" is that of "+owner+", not "+wanted+"; it is used, whereas Java would not")
@@ -153,7 +154,8 @@ func (g *gssapi) loadTicketCache() error {
 	return nil
 }
 
-// kinitAdvice names the cache, because on RHEL a plain kinit stores its ticket in the kernel or in KCM, not in a file.
+// kinitAdvice returns the kinit command to suggest. The command names the cache file, because on RHEL a plain kinit
+// stores its ticket in the kernel or in KCM, not in a file.
 func (g *gssapi) kinitAdvice() string { return "run kinit -c FILE:" + g.cacheFile + " PRINCIPAL" }
 
 // readKeys decodes a keytab or ticket cache. The Kerberos library's panics and parse errors may quote secret keys, so they are replaced
@@ -172,8 +174,8 @@ func (g *gssapi) readKeys(file string, decode func([]byte) error) (err error) {
 	return decode(slices.Clip(content)) // the library would read a truncated file's spare capacity
 }
 
-// explain adds advice to an error of gokrb5, which keeps the KDC's error code only as text.
-func (g *gssapi) explain(err error, c *client.Client, host string) error {
+// explainTicketError adds advice to an error of gokrb5, which keeps the KDC's error code only as text.
+func (g *gssapi) explainTicketError(err error, c *client.Client, host string) error {
 	text, realm := err.Error(), c.Credentials.Domain()
 	next := "check the realm's servers in krb5.conf, and that this host can reach them"
 	switch {

@@ -101,7 +101,7 @@ func (o *oauth) Start(ctx context.Context) (sasl.StateMachine, []byte, error) {
 
 // refreshTime returns when to fetch a new token: after 80% of the remaining lifetime, as Kafka does, or now if the expiry is unknown.
 func refreshTime(token string, now time.Time) time.Time {
-	claims, ok := claimsOf(token)
+	claims, ok := parseJWTClaims(token)
 	if !ok || claims.ExpiresAt == 0 {
 		return now
 	}
@@ -114,7 +114,7 @@ type claims struct {
 	ExpiresAt float64 `json:"exp"`
 }
 
-func claimsOf(token string) (claims, bool) {
+func parseJWTClaims(token string) (claims, bool) {
 	var c claims
 	parts := strings.Split(token, ".")
 	if len(parts) != 3 {
@@ -172,6 +172,6 @@ func unsecuredTokenSource(l loginModule) (tokenSource, error) {
 	return func(context.Context) (string, error) {
 		now := float64(time.Now().Unix())
 		claims["iat"], claims["exp"] = now, now+life
-		return jwtPart(map[string]any{"alg": "none"}) + "." + jwtPart(claims) + ".", nil
+		return encodeJWTPart(map[string]any{"alg": "none"}) + "." + encodeJWTPart(claims) + ".", nil
 	}, nil
 }

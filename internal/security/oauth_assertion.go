@@ -26,11 +26,12 @@ const (
 	jwtBearerGrant   = "urn:ietf:params:oauth:grant-type:jwt-bearer"
 )
 
-// assertionSource returns a source of JWT assertions as Kafka 4.1+ has it (KIP-1139): a file with a ready assertion, or a key to sign with.
+// assertionSource returns a source of JWT assertions, configured as in Kafka 4.1+ (KIP-1139). It either reads a
+// finished assertion from a file, or builds one and signs it with a private key.
 func assertionSource(p props) (tokenSource, error) {
 	if file := p.get(assertionPrefix + "file"); file != "" {
 		_, err := p.readFile(assertionPrefix+"file", file)
-		return tokenFile(p, assertionPrefix+"file", file), err
+		return fileTokenSource(p, assertionPrefix+"file", file), err
 	}
 	sign, err := assertionSigner(p)
 	if err != nil {
@@ -73,7 +74,7 @@ func assertionSource(p props) (tokenSource, error) {
 		if withID {
 			payload["jti"] = rand.Text()
 		}
-		signed := jwtPart(header) + "." + jwtPart(payload)
+		signed := encodeJWTPart(header) + "." + encodeJWTPart(payload)
 		digest := sha256.Sum256([]byte(signed))
 		signature, err := sign(digest[:])
 		if err != nil {
@@ -118,8 +119,8 @@ func assertionSigner(p props) (func(digest []byte) ([]byte, error), error) {
 		"use RS256 for an RSA key, ES256 for a P-256 key")
 }
 
-// jwtPart encodes a header or payload, which holds only strings, finite numbers and parsed JSON.
-func jwtPart(values map[string]any) string {
+// encodeJWTPart encodes a header or payload, which holds only strings, finite numbers and parsed JSON.
+func encodeJWTPart(values map[string]any) string {
 	text, _ := json.Marshal(values)
 	return base64.RawURLEncoding.EncodeToString(text)
 }

@@ -53,14 +53,15 @@ func strimziTokenSource(l loginModule) (tokenSource, error) {
 	return t.fetch, err
 }
 
-// strimziToken returns the source of a token in the file that OPTION.location names, or else in OPTION; nil if there is neither. A file
-// that exists only in MirrorMaker 2's pod gives way to other credentials.
+// strimziToken returns a source for the token in the file that the login module option OPTION.location names, or else
+// in OPTION itself. It returns nil if neither is set. The file may exist only in MirrorMaker 2's pod, so a missing file
+// is ignored if OPTION or a client secret is set.
 func (l loginModule) strimziToken(option string) tokenSource {
 	file, token := l.options[option+".location"], l.options[option]
 	if file != "" {
 		_, err := os.Stat(file)
 		if !errors.Is(err, fs.ErrNotExist) || token == "" && l.options["oauth.client.secret"] == "" {
-			return tokenFile(l.p, jaasKey, file)
+			return fileTokenSource(l.p, jaasKey, file)
 		}
 		l.p.note(jaasKey, option+".location is ignored, because "+file+" does not exist on this host; the other credentials are used")
 	}

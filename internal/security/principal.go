@@ -17,10 +17,10 @@ func PrincipalOf(entries []Property) string {
 	for _, e := range entries {
 		p.m[strings.TrimSpace(e.Key)] = e
 	}
-	return p.user()
+	return p.derivePrincipal()
 }
 
-func (p props) user() string {
+func (p props) derivePrincipal() string {
 	switch strings.ToUpper(p.get("security.protocol")) {
 	case "SASL_PLAINTEXT", "SASL_SSL":
 	default:

@@ -13,9 +13,11 @@ import (
 
 const (
 	checkInterval = time.Second
-	// A check may need an unreachable Kubernetes API server or file server. Connections then go ahead with the last good credentials.
+	// maxCheckWait limits how long a new connection waits for the check for renewed credentials, which may hang on an
+	// unreachable Kubernetes API server or file server. The connection then uses the last good credentials.
 	maxCheckWait = time.Second
-	// With older credentials to fall back on, newer ones that yield no token or ticket are tried rarely, so that no account is locked.
+	// retryNewerAfter is the pause before renewed credentials that yielded no token or ticket are tried again. It
+	// applies while older credentials are available, and keeps repeated failures from locking the account.
 	retryNewerAfter = 30 * time.Second
 )
 
@@ -29,11 +31,12 @@ type Renewer struct {
 	newest    *generation
 	lastGood  *generation     // the newest generation that could start a SASL login; nil before the first
 	parseErr  error           // why the changed inputs cannot be used
-	check     context.Context // ends when waiting for the running check should end; nil if none is running
+	check     context.Context // done when the running check finishes or maxCheckWait passes; nil if none is running
 	checkedAt time.Time
 }
 
-// generation is the result of one successful parse.
+// generation is one version of a cluster's connection settings. Each renewal of the credentials creates a new
+// generation with the next number.
 type generation struct {
 	ConnectionSettings
 	number   int
@@ -64,7 +67,7 @@ func (r *Renewer) parse() (*generation, error) {
 		return nil, err
 	}
 	options := r.options
-	options.inputs = &inputLog{entries: []input{{
+	options.inputs = &inputLog{entries: []recordedInput{{
 		read:   func() (string, error) { again, err := r.load(); return fmt.Sprintf("%q", again), err },
 		digest: digestOf(fmt.Sprintf("%q", entries), nil),
 	}}}
@@ -72,8 +75,9 @@ func (r *Renewer) parse() (*generation, error) {
 	return &generation{ConnectionSettings: settings, inputs: options.inputs}, err
 }
 
-// Current takes up renewed credentials. It returns the TLS configuration and a number that grows with every renewal. If renewalErr is not
-// nil, the inputs have changed but are unusable, and the last good credentials remain in use.
+// Current checks for renewed credentials, at most once per checkInterval. It returns the TLS configuration and a number
+// that grows with every renewal. If renewalErr is not nil, the properties, files or Secrets have changed but are
+// unusable, and the last good credentials remain in use.
 func (r *Renewer) Current() (config *tls.Config, number int, renewalErr error) {
 	if check := r.startCheckIfDue(); check != nil {
 		<-check.Done()
@@ -97,7 +101,7 @@ func (r *Renewer) startCheckIfDue() context.Context {
 	r.check = check
 	go func(old *generation) {
 		defer done()
-		next, err := r.successorOf(old)
+		next, err := r.reparseIfChanged(old)
 		r.mu.Lock()
 		defer r.mu.Unlock()
 		r.newest, r.parseErr, r.check, r.checkedAt = next, err, nil, time.Now()
@@ -105,8 +109,9 @@ func (r *Renewer) startCheckIfDue() context.Context {
 	return check
 }
 
-// successorOf returns old itself if its inputs are unchanged or unusable.
-func (r *Renewer) successorOf(old *generation) (*generation, error) {
+// reparseIfChanged returns a new generation if a property, file or Secret of old has changed. It returns old if nothing
+// has changed, and old with an error if the changed settings are unusable.
+func (r *Renewer) reparseIfChanged(old *generation) (*generation, error) {
 	if !old.inputs.hasChanged() {
 		return old, nil
 	}
@@ -123,8 +128,9 @@ func (r *Renewer) successorOf(old *generation) (*generation, error) {
 	return next, nil
 }
 
-// renewingMechanism logs in with a Renewer's newest credentials. Token files and AWS profiles are read only at a login, so only then can
-// they prove unusable; the last good generation, which has its token or keys cached, then takes over.
+// renewingMechanism is a SASL mechanism that authenticates with a Renewer's newest credentials. Token files and AWS
+// profiles are read only when authentication starts, so they can turn out to be unusable at that point. The mechanism
+// then falls back to the last credentials that worked, whose token or keys are still cached.
 type renewingMechanism struct {
 	renewer *Renewer
 	name    string
@@ -139,10 +145,10 @@ func (m renewingMechanism) Start(ctx context.Context) (sasl.StateMachine, []byte
 	err, isTryDue := newest.startErr, time.Since(newest.failedAt) >= retryNewerAfter
 	r.mu.Unlock()
 	if lastGood == nil || lastGood == newest {
-		return r.start(ctx, newest)
+		return r.startLogin(ctx, newest)
 	}
 	if isTryDue {
-		session, first, startErr := r.start(ctx, newest)
+		session, first, startErr := r.startLogin(ctx, newest)
 		if err = startErr; err == nil {
 			return session, first, nil
 		}
@@ -153,8 +159,8 @@ func (m renewingMechanism) Start(ctx context.Context) (sasl.StateMachine, []byte
 	return nil, nil, err
 }
 
-// start begins a login with g and records the outcome.
-func (r *Renewer) start(ctx context.Context, g *generation) (sasl.StateMachine, []byte, error) {
+// startLogin begins a login with g and records the outcome.
+func (r *Renewer) startLogin(ctx context.Context, g *generation) (sasl.StateMachine, []byte, error) {
 	session, first, err := g.SASL.Start(ctx)
 	r.mu.Lock()
 	defer r.mu.Unlock()

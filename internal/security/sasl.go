@@ -27,9 +27,9 @@ var mechanisms = map[string]func(l loginModule) (sasl.Mechanism, error){
 	"AWS_MSK_IAM":   mskMechanism,
 }
 
-// modules maps a login module's simple class name (shaded clients change the package) to the mechanisms that it serves. The PLAIN and SCRAM
+// mechanismsByModule maps a login module's simple class name (shaded clients change the package) to the mechanisms that it serves. The PLAIN and SCRAM
 // modules are interchangeable.
-var modules = map[string][]string{
+var mechanismsByModule = map[string][]string{
 	"PlainLoginModule":       {"PLAIN", "SCRAM-SHA-256", "SCRAM-SHA-512"},
 	"ScramLoginModule":       {"SCRAM-SHA-512", "SCRAM-SHA-256", "PLAIN"},
 	"OAuthBearerLoginModule": {"OAUTHBEARER"},
@@ -69,7 +69,7 @@ func (l loginModule) credentials() (user, password string, err error) {
 	return l.options["username"], l.options["password"], nil
 }
 
-func mechanism(p props) (string, sasl.Mechanism, error) {
+func buildMechanism(p props) (string, sasl.Mechanism, error) {
 	name := strings.ToUpper(p.get("sasl.mechanism"))
 	said := name
 	if name == "" {
@@ -97,7 +97,7 @@ func mechanism(p props) (string, sasl.Mechanism, error) {
 		return "", nil, p.err(jaasKey, fmt.Sprintf("it has %d login modules, but Kafka requires exactly one", len(parsed)), "keep the one for "+name)
 	}
 	class := simpleName(parsed[0].Class)
-	serves, known := modules[class]
+	serves, known := mechanismsByModule[class]
 	if known && !slices.Contains(serves, name) {
 		return "", nil, p.err(jaasKey, fmt.Sprintf("%s is the login module for %s, but sasl.mechanism is %s", class, serves[0], said), "set sasl.mechanism="+serves[0]+", or use "+exampleJAAS[name])
 	}

@@ -27,7 +27,7 @@ type ConnectionSettings struct {
 	MechanismName   string            // empty without SASL
 	Origins         map[string]string // file:line of each property that was used
 	AuthFailureHint string            // likely cause if the broker rejects the password; usually empty
-	Notes           []string          // settings that have another effect here than in a Java client, each with its origin
+	Notes           []string          // settings whose effect in mm2doctor differs from a Java client's, each with its origin
 	principal       string
 }
 
@@ -55,8 +55,9 @@ type CredentialOptions struct {
 	SecretsDir            string              // directory of mounted Kubernetes secrets, as DIR/NAME/KEY
 	AllowInstanceMetadata bool                // permit fetching AWS credentials from the EC2 instance metadata service
 	Getenv                func(string) string // default: os.Getenv
-	// ReadSecret returns the data of a Kubernetes Secret by key. The namespace is empty for that of the resource. It caches for a short
-	// time, so that it may be called before every login. SecretsDir takes precedence.
+	// ReadSecret returns the data of a Kubernetes Secret by key. An empty namespace means the namespace of the
+	// KafkaMirrorMaker2 resource. The function caches for a short time, so that it may be called before every login.
+	// SecretsDir takes precedence.
 	ReadSecret func(namespace, name string) (map[string][]byte, error)
 
 	inputs *inputLog // set by a Renewer
@@ -107,7 +108,7 @@ func ParseConnectionSettings(entries []Property, given CredentialOptions) (Conne
 		return ConnectionSettings{}, p.err("security.protocol", fmt.Sprintf("%q is not a Kafka security protocol", s.Protocol), "use PLAINTEXT, SSL, SASL_PLAINTEXT or SASL_SSL")
 	}
 	passwordHint := p.passwordSecretHint() // before the Secret's name is replaced by its content
-	if err := p.resolve(useTLS, useSASL); err != nil {
+	if err := p.resolvePlaceholders(useTLS, useSASL); err != nil {
 		return ConnectionSettings{}, err
 	}
 	p.watchNamedFiles()
@@ -119,11 +120,11 @@ func ParseConnectionSettings(entries []Property, given CredentialOptions) (Conne
 		p.noteIgnored("ssl.")
 	}
 	if useSASL {
-		if s.MechanismName, s.SASL, err = mechanism(p); err != nil {
+		if s.MechanismName, s.SASL, err = buildMechanism(p); err != nil {
 			return ConnectionSettings{}, err
 		}
 		p.noteIgnored("sasl.")
-		s.principal, s.AuthFailureHint = p.user(), cmp.Or(passwordHint, p.encodingHint())
+		s.principal, s.AuthFailureHint = p.derivePrincipal(), cmp.Or(passwordHint, p.encodingHint())
 	}
 	if useTLS || useSASL {
 		p.noteIgnored("security.")
@@ -162,8 +163,8 @@ func (p props) err(key, why, next string) error {
 	return &PropertyError{Key: key, Origin: cmp.Or(p.m[key].Origin, p.m["security.protocol"].Origin), Cause: why, Fix: next}
 }
 
-// resolve replaces config provider placeholders in the ssl.* and sasl.* properties that the protocol uses.
-func (p props) resolve(useTLS, useSASL bool) error {
+// resolvePlaceholders replaces config provider placeholders in the ssl.* and sasl.* properties that the protocol uses.
+func (p props) resolvePlaceholders(useTLS, useSASL bool) error {
 	for _, k := range p.keys() {
 		if strings.HasPrefix(k, "ssl.") && useTLS || strings.HasPrefix(k, "sasl.") && useSASL {
 			e, err := p.resolveEntry(p.m[k])

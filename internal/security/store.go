@@ -21,12 +21,14 @@ type store struct {
 	inline []string // keys of the properties that hold inline PEM text
 }
 
-func (s store) key(end string) string { return s.name + "." + end }
+func (s store) propertyKey(end string) string { return s.name + "." + end }
 
+// password returns the private key's password (ssl.key.password) if end is "key", and otherwise the value of the
+// store's property that ends in end.
 func (s store) password(end string) keystore.Password {
 	k := "ssl.key.password"
 	if end != "key" {
-		k = s.key(end)
+		k = s.propertyKey(end)
 	}
 	if !s.p.has(k) {
 		return keystore.Password{}
@@ -36,7 +38,7 @@ func (s store) password(end string) keystore.Password {
 
 // content returns the store's bytes and the key of the property that supplied them. key is empty if no store is configured.
 func (s store) content() (key string, data []byte, err error) {
-	loc := s.key("location")
+	loc := s.propertyKey("location")
 	file := s.p.get(loc)
 	for _, k := range s.inline {
 		v := s.p.get(k)
@@ -101,7 +103,7 @@ func (s store) checkType(key string, data []byte) error {
 	if key == "" {
 		return nil
 	}
-	typ := s.key("type")
+	typ := s.propertyKey("type")
 	stated, is := strings.ToUpper(s.p.get(typ)), keystore.DetectFormat(data)
 	switch {
 	case stated == "PEM" && (is == keystore.JKS || is == keystore.JCEKS || is == keystore.PKCS12):
@@ -117,7 +119,7 @@ func (s store) checkType(key string, data []byte) error {
 	return nil
 }
 
-func (s store) isPEM() bool { return strings.EqualFold(s.p.get(s.key("type")), "PEM") }
+func (s store) isPEM() bool { return strings.EqualFold(s.p.get(s.propertyKey("type")), "PEM") }
 
 // loadTruststore sets cfg.RootCAs from the trust store. Without a trust store, the system roots apply.
 func loadTruststore(p props, cfg *tls.Config) error {
@@ -133,7 +135,7 @@ func loadTruststore(p props, cfg *tls.Config) error {
 		certs, err = keystore.TrustedCertificates(data, s.password("password"))
 	}
 	if err != nil {
-		return s.explain(key, err)
+		return s.explainLoadError(key, err)
 	}
 	cfg.RootCAs = x509.NewCertPool()
 	for _, c := range certs {
@@ -155,13 +157,14 @@ func loadKeystore(p props, cfg *tls.Config) error {
 		pairs, err = keystore.ClientCertificates(data, s.password("password"), s.password("key"))
 	}
 	if err != nil {
-		return s.explain(key, err)
+		return s.explainLoadError(key, err)
 	}
 	if len(pairs) > 1 {
 		p.note(key, "the store has several private keys; the first from a CA that the broker accepts is used, but Java may choose another")
 	}
 	cfg.Certificates = pairs
-	// As in Java, the CAs that the broker lists choose among several keys. If none fits, the first is sent, so that the broker says why.
+	// As in Java, send the first certificate that comes from a CA that the broker accepts. If there is none, send the
+	// first certificate anyway, so that the broker's rejection gives the reason.
 	cfg.GetClientCertificate = func(request *tls.CertificateRequestInfo) (*tls.Certificate, error) {
 		fitting := slices.IndexFunc(pairs, func(c tls.Certificate) bool { return request.SupportsCertificate(&c) == nil })
 		return &pairs[max(fitting, 0)], nil
@@ -169,8 +172,8 @@ func loadKeystore(p props, cfg *tls.Config) error {
 	return nil
 }
 
-func (s store) explain(key string, err error) error {
-	password := s.key("password")
+func (s store) explainLoadError(key string, err error) error {
+	password := s.propertyKey("password")
 	switch {
 	case errors.Is(err, keystore.ErrWrongStorePassword) && inQuotes(s.p.get(password)):
 		return s.p.err(password, "it is not the password of "+s.displayName(key), "remove the quotes: in a properties file they are part of the value")
@@ -205,7 +208,7 @@ func (s store) explain(key string, err error) error {
 	case errors.Is(err, keystore.ErrKeyType):
 		return s.p.err(key, err.Error(), "create another key (keytool -genkeypair -keyalg RSA) and have a certificate issued for it")
 	case errors.Is(err, keystore.ErrBareCertificate):
-		return s.p.err(key, err.Error(), "convert it (openssl x509 -inform DER -in FILE -out NEW) and set "+s.key("type")+"=PEM")
+		return s.p.err(key, err.Error(), "convert it (openssl x509 -inform DER -in FILE -out NEW) and set "+s.propertyKey("type")+"=PEM")
 	case errors.Is(err, keystore.ErrUnreadableCertificate) && s.isPEM():
 		return s.p.err(key, err.Error(), "use a copy without that certificate")
 	case errors.Is(err, keystore.ErrUnreadableCertificate):

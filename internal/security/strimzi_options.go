@@ -8,9 +8,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/jaas"
 )
 
-// addSecretOptions adds the options that come from a resource's Secrets, with the values that MirrorMaker 2 gets. The Strimzi operator puts
-// a Secret between double quotes without escaping it. Up to 0.45 it first passes through a shell script and a properties file, which drop
-// final line breaks and resolve backslashes once more.
+// addSecretOptions adds the login module options that a KafkaMirrorMaker2 resource takes from Kubernetes Secrets, with
+// the values that MirrorMaker 2 would get. The Strimzi operator puts a Secret's content between double quotes without
+// escaping it. Up to Strimzi 0.45, the content first passes through a shell script and a properties file, which drop
+// trailing line breaks and resolve backslash escapes once more.
 func (l loginModule) addSecretOptions() error {
 	for _, key := range l.p.keys() {
 		option, ok := strings.CutPrefix(key, confdoc.JAASOptionPrefix)
@@ -19,7 +20,7 @@ func (l loginModule) addSecretOptions() error {
 		}
 		l.p.used[key] = l.p.m[key].Origin
 		content := l.p.m[key].Value
-		if option == "oauth.ssl.truststore.certificates" { // the operator builds a store of these
+		if option == "oauth.ssl.truststore.certificates" { // the operator builds a trust store from these certificates
 			l.options[option] = content
 			continue
 		}
@@ -43,7 +44,8 @@ func (l loginModule) addSecretOptions() error {
 	return nil
 }
 
-// passwordSecretHint returns the advice for a rejected password if that comes from a resource's Secret, and otherwise "".
+// passwordSecretHint returns the advice to show if the broker rejects a password that comes from a Kubernetes Secret.
+// It returns "" if the password has another origin.
 func (p props) passwordSecretHint() string {
 	for _, r := range SecretReferences(p.m[confdoc.JAASOptionPrefix+"password"]) {
 		return "check authentication.username in the resource and the key " + r.Key + " of the Secret " + r.Name +

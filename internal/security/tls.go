@@ -86,7 +86,7 @@ func TLSConfigFromProperties(entries []Property, given CredentialOptions) (*tls.
 			p.m[k] = e
 		}
 	}
-	if err := p.resolve(true, false); err != nil {
+	if err := p.resolvePlaceholders(true, false); err != nil {
 		return nil, err
 	}
 	return tlsConfig(p)

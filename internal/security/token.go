@@ -27,7 +27,8 @@ type tokenEndpoint struct {
 	id, secret string
 	basicAuth  bool // send id and secret in the Authorization header
 	escape     bool // URL-encode them there
-	// Strimzi's handler encodes them only from 0.18 (Strimzi 1.2) on, and some providers do not decode them.
+	// retryUnescaped repeats a rejected request without URL-encoding id and secret. Strimzi's callback handler encodes
+	// them only from 0.18 (Strimzi 1.2) on, and some identity providers do not decode them.
 	retryUnescaped bool
 	omitAccept     bool
 	form           url.Values
@@ -58,8 +59,9 @@ func kafkaTokenSource(l loginModule) (tokenSource, error) {
 	return source, nil
 }
 
-// standardTokenSource follows Kafka's own retrievers. With jwtBearer, an assertion is the grant (Kafka 4.1+, KIP-1139). Otherwise an
-// assertion authenticates the client, in preference to its secret (Kafka 4.3+, KIP-1258).
+// standardTokenSource obtains tokens as Kafka's built-in JWT retrievers do. If jwtBearer is set, it exchanges a JWT
+// assertion for the token (Kafka 4.1+, KIP-1139). Otherwise it uses the client credentials grant, in which a configured
+// assertion takes precedence over the client secret (Kafka 4.3+, KIP-1258).
 func standardTokenSource(l loginModule, jwtBearer bool) (tokenSource, error) {
 	p := l.p
 	where := p.get(endpointKey)
@@ -69,7 +71,7 @@ func standardTokenSource(l loginModule, jwtBearer bool) (tokenSource, error) {
 	u, err := url.Parse(where)
 	switch {
 	case err == nil && u.Scheme == "file":
-		return tokenFile(p, endpointKey, u.Path), nil
+		return fileTokenSource(p, endpointKey, u.Path), nil
 	case err != nil, u.Scheme != "http" && u.Scheme != "https", u.Host == "":
 		return nil, p.err(endpointKey, "it is not a valid URL", "use https://HOST/PATH or file:///PATH")
 	}
@@ -209,9 +211,9 @@ func (t tokenEndpoint) fetch(ctx context.Context) (string, error) {
 // errorCode matches OAuth error codes (RFC 6749, 5.2). No other part of a response body is ever shown.
 var errorCode = lazy.MustCompile(`^[a-z_]{3,40}$`)
 
-// tokenFile rereads the file on every call, because another process renews the token. While that process has removed the file, the last
-// token is used.
-func tokenFile(p props, key, file string) tokenSource {
+// fileTokenSource returns a token source that reads the file on every call, because another process renews the token.
+// If the file cannot be read, as while that process replaces it, the last token is used.
+func fileTokenSource(p props, key, file string) tokenSource {
 	var last []byte
 	return func(context.Context) (string, error) {
 		b, err := p.readFile(key, file)
@@ -233,7 +235,7 @@ func validateToken(p props, key, token string) (string, error) {
 	if strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r > '~' }) {
 		return "", p.err(key, "the value is not a token: it contains spaces or other invalid characters", "provide only the token")
 	}
-	if c, ok := claimsOf(token); ok && c.ExpiresAt != 0 {
+	if c, ok := parseJWTClaims(token); ok && c.ExpiresAt != 0 {
 		if end := time.Unix(int64(c.ExpiresAt), 0); end.Before(time.Now()) {
 			return "", p.err(key, "the token expired at "+end.UTC().Format(time.RFC3339), "get a new one")
 		}

@@ -32,11 +32,11 @@ func (o *Config) fromAddresses(ctx context.Context, s *Session, inputs *input.Lo
 		id := mm2.ParseFlowID(inputs.Flows[0])
 		sa, ta = cmp.Or(sa, id.Source), cmp.Or(ta, id.Target)
 	}
-	src, err := o.open(s, inputs, cmp.Or(sa, "source"), saddrs, nil, o.SourceConfig)
+	src, err := o.openCluster(s, inputs, cmp.Or(sa, "source"), saddrs, nil, o.SourceConfig)
 	if err != nil {
 		return err
 	}
-	dst, err := o.open(s, inputs, cmp.Or(ta, "target"), taddrs, nil, o.TargetConfig)
+	dst, err := o.openCluster(s, inputs, cmp.Or(ta, "target"), taddrs, nil, o.TargetConfig)
 	if err != nil {
 		return err
 	}
@@ -91,10 +91,10 @@ func OpenEndpoints(ctx context.Context, o Config, ends []ClusterEndpoint) (*Sess
 		}
 		alias, addrs, err := input.ParseAddresses(flag, given)
 		if err != nil {
-			return s.orClose(err)
+			return s.closeOnError(err)
 		}
 		if alias != "" && alias != c.Alias {
-			return s.orClose(problem.Usagef("%s %s: this cluster's alias in the plan is %s", flag, given[0], c.Alias))
+			return s.closeOnError(problem.Usagef("%s %s: this cluster's alias in the plan is %s", flag, given[0], c.Alias))
 		}
 		if len(addrs) == 0 {
 			addrs = c.Bootstrap
@@ -102,9 +102,9 @@ func OpenEndpoints(ctx context.Context, o Config, ends []ClusterEndpoint) (*Sess
 		if len(addrs) == 0 || c.Lost {
 			continue
 		}
-		cl, err := o.open(s, inputs, c.Alias, addrs, nil, config)
+		cl, err := o.openCluster(s, inputs, c.Alias, addrs, nil, config)
 		if err != nil {
-			return s.orClose(err)
+			return s.closeOnError(err)
 		}
 		s.Request.Clusters = append(s.Request.Clusters, cl)
 	}
@@ -145,9 +145,9 @@ func OpenWithoutSource(ctx context.Context, o Config) (*Session, error) {
 		MM2Version:   strings.TrimSpace(o.MM2Version),
 		Version:      version,
 	}
-	s, err := o.start()
+	s, err := o.newSession()
 	if err != nil {
 		return nil, err
 	}
-	return s.orClose(o.prepare(ctx, s, inputs))
+	return s.closeOnError(o.findFlowsAndClusters(ctx, s, inputs))
 }

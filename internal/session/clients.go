@@ -45,22 +45,22 @@ func (o *Config) openConfigured(s *Session, inputs *input.LoadedFiles, alias str
 	if len(addrs) == 0 {
 		return collect.Cluster{}, problem.Usagef("%s: cluster %s has no %s.bootstrap.servers; add it", inputs.MainFileName, alias, alias)
 	}
-	return o.open(s, inputs, alias, addrs, props, file)
+	return o.openCluster(s, inputs, alias, addrs, props, file)
 }
 
-// open creates a cluster's client without connecting. If file is given, its properties replace props.
-func (o *Config) open(s *Session, inputs *input.LoadedFiles, alias string, addrs []string, props []security.Property, file string) (collect.Cluster, error) {
+// openCluster creates a cluster's client without connecting. If file is given, its properties replace props.
+func (o *Config) openCluster(s *Session, inputs *input.LoadedFiles, alias string, addrs []string, props []security.Property, file string) (collect.Cluster, error) {
 	load := func() ([]security.Property, error) { return props, nil }
 	if file != "" {
 		var err error
-		if props, err = clientProperties(file); err != nil {
+		if props, err = readClientProperties(file); err != nil {
 			return collect.Cluster{}, err
 		}
 		if info, err := os.Stat(file); err == nil && info.Mode().IsRegular() { // a pipe can be read only once
-			load = func() ([]security.Property, error) { return clientProperties(file) }
+			load = func() ([]security.Property, error) { return readClientProperties(file) }
 		}
 	}
-	if err := checkSecrets(o.Secrets); err != nil {
+	if err := checkAWSCredentialsFlag(o.Secrets); err != nil {
 		return collect.Cluster{}, err
 	}
 	renewer, set, err := security.NewRenewer(load, o.Secrets)
@@ -100,7 +100,7 @@ func (o *Config) open(s *Session, inputs *input.LoadedFiles, alias string, addrs
 	return collect.Cluster{Alias: alias, Bootstrap: addrs, CommandConfig: file, Client: c, Principal: set.Principal()}, nil
 }
 
-func clientProperties(file string) ([]security.Property, error) {
+func readClientProperties(file string) ([]security.Property, error) {
 	b, err := limit.Credentials.ReadFile(file)
 	if err != nil {
 		return nil, problem.Usagef("%v; specify a Kafka client properties file", err)
@@ -145,7 +145,7 @@ func (s *Session) OpenClient(alias, role, flag string, g wire.RequestGuard) (*wi
 	return c, nil
 }
 
-func checkSecrets(x security.CredentialOptions) error {
+func checkAWSCredentialsFlag(x security.CredentialOptions) error {
 	source, profile, _ := strings.Cut(x.AWSCredentials, ":")
 	switch {
 	case slices.Contains([]string{"", "env", "web-identity", "container"}, x.AWSCredentials), source == "profile" && profile != "":

@@ -15,7 +15,7 @@ func TestClientPropertiesFromWindows(t *testing.T) {
 		if err := os.WriteFile(file, []byte(text), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if got, err := clientProperties(file); err != nil || len(got) != 1 || got[0].Key != "security.protocol" || got[0].Value != "SSL" {
+		if got, err := readClientProperties(file); err != nil || len(got) != 1 || got[0].Key != "security.protocol" || got[0].Value != "SSL" {
 			t.Errorf("%q: %q, %v", text, got, err)
 		}
 	}

@@ -22,7 +22,7 @@ func (o *Config) fromConnect(ctx context.Context, s *Session, inputs *input.Load
 	ms := inputs.Connectors
 	var worker collect.ConnectWorker
 	if len(o.ConnectURL) > 0 {
-		hc, err := o.connectHTTP()
+		hc, err := o.newConnectHTTPClient()
 		if err != nil {
 			return err
 		}
@@ -37,7 +37,7 @@ func (o *Config) fromConnect(ctx context.Context, s *Session, inputs *input.Load
 		case passing && len(inputs.Connectors) > 0:
 			ms = inputs.Connectors
 		case passing && len(o.Source) > 0 && len(o.Target) > 0:
-			return o.withoutConnectors(ctx, s, inputs, worker)
+			return o.inferConnectFlows(ctx, s, inputs, worker)
 		case passing:
 			return problem.Errorf(problem.Incomplete, "%w. For a report without it, add the connectors' JSON, or --source and --target", err)
 		default:
@@ -47,7 +47,7 @@ func (o *Config) fromConnect(ctx context.Context, s *Session, inputs *input.Load
 	if o.Linter != nil && len(inputs.Configs) == len(inputs.Workers) {
 		s.lintFindings = snapshot.KnownFact(o.Linter.LintConnectors(ms, worker, inputs))
 	}
-	flows := connectFlows(inputs, ms, worker)
+	flows := flowsFromConnectors(inputs, ms, worker)
 	s.Request.UnselectedFlows = unselectedConnectFlows(inputs, ms, worker)
 	if len(flows) == 0 {
 		p, err := explainMissingFlows(inputs, ms, worker)
@@ -68,7 +68,7 @@ func (o *Config) fromConnect(ctx context.Context, s *Session, inputs *input.Load
 				continue
 			}
 			clusters[end.alias] = true
-			cl, err := o.connectCluster(s, inputs, ms, f, end.alias, end.prefix, end.flag, end.config, end.given)
+			cl, err := o.openConnectorCluster(s, inputs, ms, f, end.alias, end.prefix, end.flag, end.config, end.given)
 			if err != nil {
 				return err
 			}
@@ -78,8 +78,9 @@ func (o *Config) fromConnect(ctx context.Context, s *Session, inputs *input.Load
 	return nil
 }
 
-// withoutConnectors infers the flows from topic names when the Connect worker cannot list its connectors. Snapshots still query the worker.
-func (o *Config) withoutConnectors(ctx context.Context, s *Session, inputs *input.LoadedFiles, w collect.ConnectWorker) error {
+// inferConnectFlows infers the flows from topic names when the Connect worker cannot list its connectors. The flows
+// keep the worker's URL, and each snapshot asks the worker again.
+func (o *Config) inferConnectFlows(ctx context.Context, s *Session, inputs *input.LoadedFiles, w collect.ConnectWorker) error {
 	err := o.fromAddresses(ctx, s, inputs)
 	for i := range s.Request.Flows {
 		f := &s.Request.Flows[i]
@@ -97,8 +98,8 @@ func connectorConfigsFromFiles(inputs *input.LoadedFiles, f *snapshot.Flow) snap
 	return snapshot.KnownFact(cs)
 }
 
-// connectHTTP validates the --connect-url values and returns an HTTP client that uses --connect-config and --timeout.
-func (o *Config) connectHTTP() (*http.Client, error) {
+// newConnectHTTPClient validates the --connect-url values and returns an HTTP client that uses --connect-config and --timeout.
+func (o *Config) newConnectHTTPClient() (*http.Client, error) {
 	for _, text := range o.ConnectURL {
 		if u, err := url.Parse(text); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
 			return nil, problem.Usagef("--connect-url: not a valid Connect worker URL; use http://HOST:8083 or https://HOST:8443")
@@ -108,7 +109,7 @@ func (o *Config) connectHTTP() (*http.Client, error) {
 	if o.ConnectTLSFile == "" {
 		return &http.Client{Timeout: timeout}, nil
 	}
-	props, err := clientProperties(o.ConnectTLSFile)
+	props, err := readClientProperties(o.ConnectTLSFile)
 	if err != nil {
 		return nil, err
 	}
@@ -121,7 +122,7 @@ func (o *Config) connectHTTP() (*http.Client, error) {
 	return &http.Client{Transport: t, Timeout: timeout}, nil
 }
 
-func connectFlows(inputs *input.LoadedFiles, ms []collect.MirrorConnector, w collect.ConnectWorker) []snapshot.Flow {
+func flowsFromConnectors(inputs *input.LoadedFiles, ms []collect.MirrorConnector, w collect.ConnectWorker) []snapshot.Flow {
 	var out []snapshot.Flow
 	for _, m := range ms {
 		name := m.SourceAlias() + "->" + m.TargetAlias()
@@ -161,8 +162,8 @@ func explainMissingFlows(inputs *input.LoadedFiles, ms []collect.MirrorConnector
 	return snapshot.UnresolvedFlow{}, input.NewUnknownFlowError(strings.Join(inputs.Flows, ", "), where, names)
 }
 
-// connectCluster opens a flow's source or target with the connectors' source.cluster.* or target.cluster.* settings.
-func (o *Config) connectCluster(s *Session, inputs *input.LoadedFiles, ms []collect.MirrorConnector, f snapshot.Flow, alias, prefix, flag, config string, given []string) (collect.Cluster, error) {
+// openConnectorCluster opens a flow's source or target with the connectors' source.cluster.* or target.cluster.* settings.
+func (o *Config) openConnectorCluster(s *Session, inputs *input.LoadedFiles, ms []collect.MirrorConnector, f snapshot.Flow, alias, prefix, flag, config string, given []string) (collect.Cluster, error) {
 	_, addrs, err := input.ParseAddresses(flag, given)
 	if err != nil {
 		return collect.Cluster{}, err
@@ -194,5 +195,5 @@ func (o *Config) connectCluster(s *Session, inputs *input.LoadedFiles, ms []coll
 	if len(addrs) == 0 {
 		return collect.Cluster{}, problem.Usagef("no connector of %s has %sbootstrap.servers; specify the address with %s HOST:PORT", f.Name(), prefix, flag)
 	}
-	return o.open(s, inputs, alias, addrs, props, config)
+	return o.openCluster(s, inputs, alias, addrs, props, config)
 }

@@ -38,7 +38,7 @@ func TestConnectTLS(t *testing.T) {
 	write(conf, "ssl.truststore.type=PEM\nssl.truststore.location="+ca+"\n")
 	o := &Config{}
 	o.ConnectTLSFile, o.Timeout = conf, time.Minute
-	hc, err := o.connectHTTP()
+	hc, err := o.newConnectHTTPClient()
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -50,7 +50,7 @@ func TestConnectTLS(t *testing.T) {
 		t.Errorf("without the CA: %v", err)
 	}
 	write(conf, "ssl.truststore.location=/nowhere/ca.jks\n")
-	if _, err := o.connectHTTP(); err == nil || !strings.Contains(err.Error(), "--connect-config") {
+	if _, err := o.newConnectHTTPClient(); err == nil || !strings.Contains(err.Error(), "--connect-config") {
 		t.Errorf("a Java key store: %v", err)
 	}
 }
@@ -75,7 +75,7 @@ func TestHangingWorkerCostsOneTimeout(t *testing.T) {
 	defer works.Close()
 	o := &Config{}
 	o.Timeout, o.ConnectURL = 300*time.Millisecond, []string{hangs.URL, works.URL}
-	hc, err := o.connectHTTP()
+	hc, err := o.newConnectHTTPClient()
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -27,6 +27,7 @@ func deadlineIn(d time.Duration) (deadline, error) {
 	return deadline{d, time.Now().Add(d)}, nil
 }
 
+// DeadlineErr returns an error if --deadline has expired, and otherwise nil.
 func (s *Session) DeadlineErr() error {
 	if s.at.IsZero() || time.Now().Before(s.at) {
 		return nil

@@ -16,11 +16,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
-// kubernetes is the part of a session whose configuration was given as kmm2/NAME.
-type kubernetes struct {
+// kubernetesAccess holds what a session needs if its configuration is a KafkaMirrorMaker2 resource read from Kubernetes
+// (the argument kmm2/NAME): the resources, their Secrets, and the dialers that reach the brokers.
+type kubernetesAccess struct {
 	resources   []*kube.Resource
 	secrets     *kube.Secrets
-	secretNames []string // of the clusters in use
+	secretNames []string // the Secrets that the opened clusters refer to
 	dialers     []*kube.Dialer
 	contexts    map[string]string // by cluster alias
 }
@@ -28,7 +29,7 @@ type kubernetes struct {
 // useKubernetes makes the session take Secrets from Kubernetes and reach brokers through it.
 func (o *Config) useKubernetes(ctx context.Context, s *Session, inputs *input.LoadedFiles) {
 	home := inputs.Resources[0].Client
-	k := &kubernetes{resources: inputs.Resources, secrets: kube.NewSecrets(home), contexts: map[string]string{}}
+	k := &kubernetesAccess{resources: inputs.Resources, secrets: kube.NewSecrets(home), contexts: map[string]string{}}
 	s.kubernetes, s.dialers = k, map[string]wire.DialFunc{}
 	for _, c := range inputs.Deployment.Clusters {
 		d := kube.NewDialer(inputs.BrokerClient(c.Alias))
@@ -42,7 +43,8 @@ func (o *Config) useKubernetes(ctx context.Context, s *Session, inputs *input.Lo
 		k.dialers, s.dialers[c.Alias] = append(k.dialers, d), d.Dial
 	}
 	o.Secrets.ReadSecret = func(namespace, name string) (map[string][]byte, error) {
-		// Whoever edits the resource also chooses the broker that gets the password, and may have fewer permissions than this user.
+		// Refuse Secrets of other namespaces. Someone with fewer permissions than this user could otherwise edit the
+		// resource so that mm2doctor sends such a Secret to a broker of their choice.
 		if namespace != "" && namespace != home.Namespace && !o.Secrets.ResolveProviders {
 			return nil, &kube.Error{
 				Action:  "reading Secret " + namespace + "/" + name,
@@ -54,7 +56,7 @@ func (o *Config) useKubernetes(ctx context.Context, s *Session, inputs *input.Lo
 	}
 }
 
-// checkClusterSecrets reads the Secrets of the clusters side by side, and returns the first failure of each cluster.
+// checkClusterSecrets reads the Secrets of the clusters concurrently, and returns the first failure of each cluster.
 func (o *Config) checkClusterSecrets(inputs *input.LoadedFiles, aliases []string) map[string]error {
 	var reading sync.WaitGroup
 	failures := make([][]error, len(aliases))
@@ -91,7 +93,8 @@ func (e secretError) CauseAndFix() (why, next string) {
 	return why, next + "; or " + own
 }
 
-// openWithoutSecret returns a cluster to which every connection fails with the reason, so that the other cluster is still read.
+// openWithoutSecret opens a cluster whose Secret could not be read. Every connection to that cluster fails with reason,
+// while the command goes on to read the other cluster.
 func (o *Config) openWithoutSecret(s *Session, inputs *input.LoadedFiles, alias string, addrs []string, reason secretError) (collect.Cluster, error) {
 	s.lacksSecret = true
 	s.dialers[alias] = func(context.Context, string, string) (net.Conn, error) { return nil, reason }
@@ -100,10 +103,11 @@ func (o *Config) openWithoutSecret(s *Session, inputs *input.LoadedFiles, alias 
 			addrs, _ = input.ParseBootstrapServers(c.Bootstrap.Value) // open reports a missing address
 		}
 	}
-	return o.open(s, inputs, alias, addrs, nil, "")
+	return o.openCluster(s, inputs, alias, addrs, nil, "")
 }
 
-// flowFromConfig converts a configured flow. For a resource that was read from Kubernetes, it records where, for the commands in fixes.
+// flowFromConfig converts a configured flow to a snapshot.Flow. If the flow's resource was read from Kubernetes, it
+// also records the kubectl contexts, which the commands in suggested fixes need.
 func (o *Config) flowFromConfig(inputs *input.LoadedFiles, f *conf.Flow) snapshot.Flow {
 	flow := collect.FlowFromConfig(f, inputs.MainFileName)
 	for _, r := range inputs.Resources {
@@ -140,7 +144,8 @@ func (s *Session) JobScript(image, command string, args []string) string {
 	return kube.JobScript(s.kubernetes.resources, s.kubernetes.secretNames, image, command, args)
 }
 
-// startReadingEvidence reads status, pods and logs in the background, and returns a function that waits for them.
+// startReadingEvidence reads the KafkaMirrorMaker2 resource's status, its pods and their logs in the background. It
+// returns a function that waits for the result.
 func (s *Session) startReadingEvidence(ctx context.Context) func() input.KubernetesEvidence {
 	if s.kubernetes == nil || !s.ReadPodLogs {
 		return func() input.KubernetesEvidence { return input.KubernetesEvidence{} }
@@ -150,7 +155,7 @@ func (s *Session) startReadingEvidence(ctx context.Context) func() input.Kuberne
 	return func() input.KubernetesEvidence { return <-read }
 }
 
-func (k *kubernetes) close() {
+func (k *kubernetesAccess) close() {
 	if k == nil {
 		return
 	}

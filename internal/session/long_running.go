@@ -15,12 +15,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/collect"
 )
 
-// Fork returns a session that shares the clients of s, for work beside it with its own Request. Close it before s.
+// Fork returns a session that shares the clients of s but has its own Request, so that the two can be used
+// concurrently. Close the fork before s.
 func (s *Session) Fork() *Session {
 	fork := *s
 	fork.Request.Flows, fork.Request.Clusters = slices.Clone(s.Request.Flows), slices.Clone(s.Request.Clusters)
 	fork.Clients, fork.borrowedClients, fork.isFork = slices.Clip(s.Clients), len(s.Clients), true
-	fork.Request.Cache = nil // it serves one snapshot at a time
+	fork.Request.Cache = nil // a Cache cannot be shared by concurrent snapshots
 	return &fork
 }
 
@@ -48,15 +49,16 @@ func (s *Session) HasConfigurationChanged(ctx context.Context) bool {
 	})
 }
 
-// IsIncomplete reports whether opening the session again may give more: a Secret could not be read, or flows were to be discovered, and a
-// cluster or Connect worker was absent or had none yet.
+// IsIncomplete reports whether opening the session again may succeed where this attempt fell short. That is so if a
+// Secret could not be read, or if the flows had to be discovered and a cluster or Connect worker was unreachable or had
+// no flow yet.
 func (s *Session) IsIncomplete() bool {
 	r := &s.Request
 	lacksFlows := len(r.Flows) == 0 && r.Connect != nil || len(s.configFiles) == 0 && (len(r.Flows) == 0 || len(r.UnknownReasons) > 0)
 	return !s.isFork && (s.lacksSecret || lacksFlows)
 }
 
-// MayPass reports whether an error of Open or of a diagnosis can go away by itself, unlike a mistake in the input.
+// MayPass reports whether an error from Open or from a diagnosis may be transient, unlike a mistake in the input.
 func MayPass(err error) bool {
 	if e, ok := errors.AsType[*kube.Error](err); ok {
 		return e.Reason == kube.Failed

@@ -24,7 +24,8 @@ func (d *deployment) flow(id mm2.FlowID) (*conf.Flow, bool) {
 	return d.inputs.Deployment.Flow(id.String())
 }
 
-// OpenForFailback is Open, except that --flow a:b may name a flow that is disabled, or of which the input describes only the opposite one.
+// OpenForFailback is like Open, but also accepts --flow a:b if flow a->b is disabled, or if the input describes only
+// flow b->a.
 func OpenForFailback(ctx context.Context, o Config) (*Session, error) {
 	s, err := Open(ctx, o)
 	if len(o.Flows) != 1 {
@@ -73,8 +74,9 @@ func InferOppositeFlow(f snapshot.Flow) snapshot.Flow {
 	return opposite
 }
 
-// IncludeFormerFlow makes TakeSnapshot read a flow that may no longer run, since a failback needs the offset syncs that it left. If the
-// input describes only the opposite flow, it is inferred from that one. If it describes neither, nothing changes.
+// IncludeFormerFlow makes TakeSnapshot read a flow that may no longer run, because a failback needs the offset syncs
+// that this flow wrote. If the input describes only the opposite direction, the flow is inferred from that. If the
+// input describes neither direction, nothing changes.
 func (s *Session) IncludeFormerFlow(ctx context.Context, id mm2.FlowID) error {
 	if !s.IsLive() || slices.ContainsFunc(s.Request.Flows, func(f snapshot.Flow) bool { return f.Name() == id.String() }) {
 		return nil
@@ -123,5 +125,5 @@ func unselectedConnectFlows(inputs *input.LoadedFiles, ms []collect.MirrorConnec
 	}
 	all := *inputs
 	all.Flows = nil
-	return slices.DeleteFunc(connectFlows(&all, ms, w), func(f snapshot.Flow) bool { return slices.Contains(inputs.Flows, f.Name()) })
+	return slices.DeleteFunc(flowsFromConnectors(&all, ms, w), func(f snapshot.Flow) bool { return slices.Contains(inputs.Flows, f.Name()) })
 }

@@ -32,8 +32,8 @@ func (o *Config) isOffline(inputs *input.LoadedFiles) bool {
 	return o.Offline || inputs.ConfiguredByPaste || !hasAddresses && !inputs.HasConfiguration() && (inputs.HasKafkaToolOutput() || hasTrouble)
 }
 
-// fromPasted builds a snapshot from pasted text and logs, without connecting to any cluster.
-func (o *Config) fromPasted(inputs *input.LoadedFiles) (*snapshot.Snapshot, error) {
+// snapshotFromPasted builds a snapshot from pasted text and logs, without connecting to any cluster.
+func (o *Config) snapshotFromPasted(inputs *input.LoadedFiles) (*snapshot.Snapshot, error) {
 	holdsFacts := func(t assemble.LabeledFile) bool { return len(t.Outputs)+len(t.Documents) > 0 || t.Log != nil }
 	if len(inputs.Pasted) > 0 && !inputs.HasConfiguration() && !slices.ContainsFunc(inputs.Pasted, holdsFacts) {
 		return nil, problem.Usagef("%s: no log line, configuration or output of Kafka's tools was found in it; mm2doctor explain pasted lists what "+
@@ -44,7 +44,7 @@ func (o *Config) fromPasted(inputs *input.LoadedFiles) (*snapshot.Snapshot, erro
 			"mm2doctor explain pasted lists the commands, and mm2doctor check checks a configuration on its own")
 	}
 	now := o.Now().UnixMilli()
-	s := &snapshot.Snapshot{SchemaVersion: snapshot.SchemaVersion, Tool: o.Tool, StartedAt: now, TakenAt: now, Scope: o.scope(inputs)}
+	s := &snapshot.Snapshot{SchemaVersion: snapshot.SchemaVersion, Tool: o.Tool, StartedAt: now, TakenAt: now, Scope: o.selectionFlags(inputs)}
 	s.MM2Version, s.MM2VersionFrom = o.declaredVersion(inputs)
 	if err := o.addFlowsAndClusters(s, inputs); err != nil || len(s.UnresolvedFlows) > 0 {
 		return s, err
@@ -82,7 +82,7 @@ func (o *Config) addFlowsAndClusters(s *snapshot.Snapshot, inputs *input.LoadedF
 			}
 		}
 	} else {
-		for _, f := range connectFlows(inputs, inputs.Connectors, collect.ConnectWorker{}) {
+		for _, f := range flowsFromConnectors(inputs, inputs.Connectors, collect.ConnectWorker{}) {
 			f.FileConfig = connectorConfigsFromFiles(inputs, &f)
 			s.Flows = append(s.Flows, f)
 		}
@@ -142,7 +142,7 @@ func mergePasted(snap *snapshot.Snapshot, texts []assemble.LabeledFile) {
 			note = "taken from the pasted output: " + strings.Join(added, ", ") + "; otherwise " + note
 		}
 		notes := append([]string{note}, differ...)
-		if texts[first].IsLive { // nothing was pasted: files from the user come first
+		if texts[first].IsLive { // the user's files come first in texts, so the user pasted no output
 			notes = nil
 		}
 		for _, says := range notes {

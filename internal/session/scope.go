@@ -11,7 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-func (o *Config) scope(inputs *input.LoadedFiles) snapshot.SelectionFlags {
+func (o *Config) selectionFlags(inputs *input.LoadedFiles) snapshot.SelectionFlags {
 	return snapshot.SelectionFlags{Flows: inputs.Flows, Groups: o.Groups, Topics: o.Topics, MaxDuplicates: o.MaxDuplicates}
 }
 

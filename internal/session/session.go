@@ -55,10 +55,10 @@ type Session struct {
 	ReadPodLogs     bool
 	configFiles     []loader.File
 	lacksSecret     bool
-	isFork          bool                     // also if no client was borrowed, as from a session without flows
-	borrowedClients int                      // the first of Clients belong to the session that this one is a fork of
+	isFork          bool                     // made by Fork; borrowedClients cannot show that, because it may be 0
+	borrowedClients int                      // in a fork: how many of the first Clients belong to the original session
 	dialers         map[string]wire.DialFunc // by cluster alias; none for plain TCP
-	kubernetes      *kubernetes              // nil unless the configuration is kmm2/NAME
+	kubernetes      *kubernetesAccess        // nil unless the configuration is kmm2/NAME
 	deployment      *deployment              // nil unless the configuration is an mm2.properties or a Strimzi resource
 	pasted          []assemble.LabeledFile
 	lintFindings    snapshot.Fact[[]snapshot.LintFinding]
@@ -144,7 +144,7 @@ func (s *Session) Close() {
 	}
 }
 
-func (o *Config) start() (*Session, error) {
+func (o *Config) newSession() (*Session, error) {
 	if o.Now == nil {
 		o.Now = time.Now
 	}
@@ -163,7 +163,7 @@ func (o *Config) load(ctx context.Context) (*Session, *input.LoadedFiles, error)
 	if o.Timeout <= 0 {
 		return nil, nil, problem.Usagef("--timeout %s: must be greater than zero", o.Timeout)
 	}
-	s, err := o.start()
+	s, err := o.newSession()
 	if err != nil {
 		return nil, nil, err
 	}
@@ -201,16 +201,16 @@ func Open(ctx context.Context, o Config) (*Session, error) {
 	if o.AllowPasted && o.isOffline(inputs) {
 		evidence := input.ReadKubernetesEvidence(ctx, inputs.Resources)
 		inputs.Pasted = append(inputs.Pasted, evidence.Files...)
-		if s.StoredSnapshot, err = o.fromPasted(inputs); err == nil {
+		if s.StoredSnapshot, err = o.snapshotFromPasted(inputs); err == nil {
 			evidence.AddPods(s.StoredSnapshot.Flows)
 		}
 		return s, err
 	}
-	return s.orClose(o.prepare(ctx, s, inputs))
+	return s.closeOnError(o.findFlowsAndClusters(ctx, s, inputs))
 }
 
-// orClose returns the session if err is nil. Otherwise it closes the clients opened so far, since no caller closes after an error.
-func (s *Session) orClose(err error) (*Session, error) {
+// closeOnError returns the session if err is nil. Otherwise it closes the clients opened so far, since no caller closes after an error.
+func (s *Session) closeOnError(err error) (*Session, error) {
 	if err != nil {
 		s.Close()
 		return nil, err
@@ -218,11 +218,11 @@ func (s *Session) orClose(err error) (*Session, error) {
 	return s, nil
 }
 
-func (o *Config) prepare(ctx context.Context, s *Session, inputs *input.LoadedFiles) (err error) {
+func (o *Config) findFlowsAndClusters(ctx context.Context, s *Session, inputs *input.LoadedFiles) (err error) {
 	s.pasted, s.configFiles, s.ReadPodLogs = inputs.Pasted, inputs.Configs, o.AllowPasted
 	s.lintFindings = o.lintFiles(inputs)
 	s.Request = collect.Request{GroupFilter: s.Request.GroupFilter, Tool: o.Tool, Now: o.Now, Progress: s.Progress,
-		Scope: o.scope(inputs), NamedGroups: NamesWithoutWildcards(o.Groups)}
+		Scope: o.selectionFlags(inputs), NamedGroups: NamesWithoutWildcards(o.Groups)}
 	s.Request.MM2Version, s.Request.MM2VersionFrom = o.declaredVersion(inputs)
 	if !o.AllowPasted && (inputs.ConfiguredByPaste || inputs.HasKafkaToolOutput()) {
 		return problem.Usagef("only diagnose and capture accept pasted output; this command reads the clusters, so pass the configuration as a separate file")
@@ -235,7 +235,7 @@ func (o *Config) prepare(ctx context.Context, s *Session, inputs *input.LoadedFi
 		return problem.Usagef("%s: specify the KafkaMirrorMaker2 resource or connector JSON, not both: the operator creates the connectors from the resource", inputs.MainFileName)
 	case len(inputs.Strimzi) > 0:
 		if err = o.fromDeployment(ctx, s, inputs); err == nil && len(o.ConnectURL) > 0 {
-			hc, err := o.connectHTTP()
+			hc, err := o.newConnectHTTPClient()
 			if err != nil {
 				return err
 			}

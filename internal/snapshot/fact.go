@@ -26,7 +26,7 @@ type UnknownReason struct {
 // NotAsked is the reason for a fact that was not requested.
 func NotAsked(why string) *UnknownReason { return &UnknownReason{Code: "not-asked", Why: why} }
 
-// Undetermined is the reason for a question that the known facts leave open.
+// Undetermined returns the reason for a value that cannot be concluded from the known facts.
 func Undetermined(why string) *UnknownReason { return &UnknownReason{Code: "undetermined", Why: why} }
 
 // IsRequestFailure reports whether the value is unknown because a request was denied, timed out, could not connect or failed otherwise.

@@ -52,7 +52,7 @@ type Flow struct {
 	// MisplacedCheckpointsTopic is a checkpoints topic found on the source cluster: the Connect worker writes to the wrong cluster.
 	MisplacedCheckpointsTopic Fact[TopicLocation] `json:"checkpointsElsewhere,omitzero"`
 	// ConnectorOffsets holds the source connector's stored offsets, sorted by topic and partition. They come from mm2-offsets in dedicated mode,
-	// or from the REST API in Connect 3.6+ (KIP-875).
+	// or from the REST API in Connect 3.5+ (KIP-875).
 	ConnectorOffsets Fact[[]ConnectorOffset] `json:"positions,omitzero"`
 	// CheckpointTaskStarts holds the last 50 times (ms, oldest first) at which a checkpoint task became RUNNING, according to mm2-status.
 	CheckpointTaskStarts Fact[[]int64] `json:"checkpointStarts,omitzero"`
@@ -72,7 +72,7 @@ type TopicPartitions struct {
 	Partitions []int32 `json:"partitions"`
 }
 
-// RecordTime is the position and the timestamp (ms) of a source record.
+// RecordTime is the offset and the timestamp (ms) of a source record.
 type RecordTime struct {
 	Topic     string `json:"topic"`
 	Partition int32  `json:"partition"`
@@ -93,7 +93,8 @@ type StrimziResource struct {
 	Live          *LiveResource `json:"live,omitempty"`       // nil if the resource came from a file
 }
 
-// LiveResource describes a resource that was read from Kubernetes. The contexts are for the commands in fixes.
+// LiveResource describes a KafkaMirrorMaker2 resource that was read from Kubernetes. Context and SourceContext are the
+// kubectl contexts to use in suggested commands.
 type LiveResource struct {
 	Context       string `json:"context,omitempty"`
 	SourceContext string `json:"sourceContext,omitempty"`
@@ -104,7 +105,7 @@ type LiveResource struct {
 type Pod struct {
 	Name     string `json:"name"`
 	Problem  string `json:"why,omitempty"`      // why it is not running, or not ready after a restart
-	LastExit string `json:"lastExit,omitempty"` // with a problem: why its previous run ended, such as OOMKilled
+	LastExit string `json:"lastExit,omitempty"` // if Problem is set: why the container last exited, such as OOMKilled
 }
 
 // Principals holds MirrorMaker 2's principal on each cluster. An unknown principal is empty.
@@ -153,11 +154,12 @@ type TaskStatus struct {
 	Task      int    `json:"task"`
 	State     string `json:"state"` // RUNNING, PAUSED, FAILED, UNASSIGNED, STOPPED, RESTARTING, DESTROYED
 	Worker    string `json:"worker,omitempty"`
-	Trace     string `json:"trace,omitempty"` // first line of the stack trace
+	Trace     string `json:"trace,omitempty"` // message and root cause of the stack trace
 	Version   string `json:"version,omitempty"`
 	Time      int64  `json:"time"` // timestamp (ms) of the status record
 }
 
+// AssignedGroups lists the consumer groups that the checkpoint connector has assigned to its tasks.
 type AssignedGroups struct {
 	Groups []string `json:"groups"` // sorted
 	Tasks  int      `json:"tasks"`  // number of checkpoint tasks; 0 if MirrorMaker 2's group filter matches no group
@@ -237,6 +239,7 @@ type OffsetSyncExample struct {
 	Syncs     []Sync `json:"syncs"`
 }
 
+// PartitionSyncs summarises the offset syncs of one source partition.
 type PartitionSyncs struct {
 	Topic     string `json:"topic"`
 	Partition int32  `json:"partition"`
@@ -245,8 +248,9 @@ type PartitionSyncs struct {
 	// DownstreamRewinds counts the rewinds of the downstream offset, which indicate a second writer or a recreated target topic.
 	DownstreamRewinds int64             `json:"downBack,omitempty"`
 	LastRewind        *OffsetSyncRewind `json:"lastRewind,omitempty"`
-	// FurthestRewind is an earlier rewind from a higher upstream offset than LastRewind, into the same target log. Without it,
-	// a restart during a second pass would hide how far the first pass had got.
+	// FurthestRewind is an earlier rewind that started from a higher upstream offset than LastRewind, with the same
+	// target topic. If MirrorMaker 2 restarts while it is replicating records for the second time, LastRewind alone
+	// would not show how far replication had got the first time.
 	FurthestRewind *OffsetSyncRewind `json:"furthestRewind,omitempty"`
 	// DuplicateEvents counts how often the target advanced further than the source between two offset syncs, as when a restarted connector
 	// replicates records again. DuplicateRecords is the total number of extra target offsets.

@@ -22,7 +22,8 @@ type RecordComparison struct {
 	TargetOnly *TargetOnlyRecords `json:"targetOnly,omitempty"`
 }
 
-// TargetOnlyRecords describes what a consumer skips if it resumes above a RecordComparison's TargetOffset.
+// TargetOnlyRecords describes records that exist only on the target, and that a consumer skips if it resumes above a
+// RecordComparison's TargetOffset.
 type TargetOnlyRecords struct {
 	Highest int64 `json:"highest"` // an upper bound for the target offsets that skip none of the records
 	Beyond  int64 `json:"beyond"`  // the target offset that follows the group's last consumed record

@@ -8,14 +8,16 @@ import (
 	"time"
 )
 
-// adviser is a client-side error, such as a failed token request or port forward, that names its own cause and fix.
-type adviser interface {
+// explainedError is a client-side error, such as a failed token request or port forward, that names its own cause and
+// fix.
+type explainedError interface {
 	error
 	CauseAndFix() (why, next string)
 }
 
+// useOwnAdvice reports whether err is an explainedError and, if so, sets e's code, cause and fix from it.
 func (e *InitialConnectionError) useOwnAdvice(err error) bool {
-	var own adviser
+	var own explainedError
 	if !errors.As(err, &own) {
 		return false
 	}
@@ -27,8 +29,8 @@ func (e *InitialConnectionError) useOwnAdvice(err error) bool {
 	return true
 }
 
-func (c *Client) loginAdvice() string {
-	switch m := c.mechanism(); m {
+func (c *Client) authenticationAdvice() string {
+	switch m := c.saslMechanismName(); m {
 	case "OAUTHBEARER":
 		return "check that the token from sasl.jaas.config is valid for this cluster: its issuer, audience and scope must be what the broker expects (broker settings sasl.oauthbearer.expected.audience, sasl.oauthbearer.expected.issuer)"
 	case "GSSAPI":
@@ -63,7 +65,7 @@ func (c *Client) expiredCertificateAdvice() string {
 	return ""
 }
 
-func (c *Client) withOrigins(advice string) string {
+func (c *Client) withSettingOrigins(advice string) string {
 	var at []string
 	for key, origin := range c.cfg.SettingOrigins {
 		if origin != "" && mentionsKey(advice, key) {

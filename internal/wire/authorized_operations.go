@@ -49,7 +49,8 @@ func (c *Client) AuthorizedClusterOperations(ctx context.Context) (ops ACLOperat
 	return ops, known, err
 }
 
-// errNoOperations keeps a broker's silence from being taken for permission.
+// errNoOperations is returned if a response omits the authorized operations, so that a caller does not conclude that
+// the client has the permission.
 var errNoOperations = errors.New("the broker does not report authorized operations")
 
 func deniesRead(errorCode int16, operations int32) bool {

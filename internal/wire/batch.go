@@ -85,15 +85,15 @@ func nextBatch(b []byte, from int64) (bt batch, rest []byte, ok bool, err error)
 	return bt, b[n:], true, nil
 }
 
-type decoder struct {
-	inflater
+type recordDecoder struct {
+	decompressor
 	rec  PageRecord
 	keys map[string]string // interned header keys; records tend to repeat the same few
 }
 
-// abortMarker reports whether a control batch is a transaction abort marker. ok is false if it holds no control record key.
-func (d *decoder) abortMarker(bt batch) (abort, ok bool, err error) {
-	err = d.each(bt, func(_ int64, key []byte) error {
+// isAbortMarker reports whether a control batch is a transaction abort marker. ok is false if it holds no control record key.
+func (d *recordDecoder) isAbortMarker(bt batch) (abort, ok bool, err error) {
+	err = d.eachRecord(bt, func(_ int64, key []byte) error {
 		// A control record's key is two int16s: version and type. Type 0 is an abort marker, 1 a commit marker.
 		if len(key) >= 4 && !ok {
 			abort, ok = binary.BigEndian.Uint16(key[2:]) == 0, true
@@ -103,11 +103,11 @@ func (d *decoder) abortMarker(bt batch) (abort, ok bool, err error) {
 	return abort, ok, err
 }
 
-func (d *decoder) each(bt batch, fn func(off int64, key []byte) error) error {
+func (d *recordDecoder) eachRecord(bt batch, fn func(off int64, key []byte) error) error {
 	if bt.count == 0 && len(bt.records) == 0 { // compaction can remove all records of a batch but keep its header
 		return nil
 	}
-	r, err := d.inflate(int(bt.attr&attrCodec), bt.records)
+	r, err := d.decompress(int(bt.attr&attrCodec), bt.records)
 	if err != nil {
 		return fmt.Errorf("the batch at offset %d cannot be decompressed: %w", bt.base, err)
 	}
@@ -118,7 +118,7 @@ func (d *decoder) each(bt batch, fn func(off int64, key []byte) error) error {
 		}
 		body := r[s : s+int(l)]
 		r = r[s+int(l):]
-		off, err := d.record(&bt, body)
+		off, err := d.decodeRecord(&bt, body)
 		if err != nil {
 			return fmt.Errorf("the batch at offset %d: %w", bt.base, err)
 		}
@@ -132,19 +132,19 @@ func (d *decoder) each(bt batch, fn func(off int64, key []byte) error) error {
 	return nil
 }
 
-func (d *decoder) record(bt *batch, b []byte) (int64, error) {
+func (d *recordDecoder) decodeRecord(bt *batch, b []byte) (int64, error) {
 	td, at := varint(b, 1) // skip the unused attributes byte
 	od, at := varint(b, at)
 	if od < 0 || od > bt.last-bt.base {
 		return 0, fmt.Errorf("a record has offset delta %d, outside its batch", od)
 	}
 	n, at := varint(b, at)
-	d.rec.Key, at = take(b, at, n)
+	d.rec.Key, at = takeBytes(b, at, n)
 	n, at = varint(b, at)
-	d.rec.Value, at = take(b, at, n)
+	d.rec.Value, at = takeBytes(b, at, n)
 	n, at = varint(b, at)
 	if d.rec.Headers = d.rec.Headers[:0]; n != 0 {
-		at = d.headers(b, at, n)
+		at = d.decodeHeaders(b, at, n)
 	}
 	if at == truncatedPos {
 		return 0, errTruncatedRecord
@@ -160,15 +160,15 @@ func (d *decoder) record(bt *batch, b []byte) (int64, error) {
 	return r.Offset, nil
 }
 
-func (d *decoder) headers(b []byte, at int, count int64) (next int) {
+func (d *recordDecoder) decodeHeaders(b []byte, at int, count int64) (next int) {
 	if count < 0 {
 		return truncatedPos
 	}
 	for range count {
 		n, i := varint(b, at)
-		key, i := take(b, i, n)
+		key, i := takeBytes(b, i, n)
 		n, i = varint(b, i)
-		value, i := take(b, i, n)
+		value, i := takeBytes(b, i, n)
 		if key == nil || i == truncatedPos {
 			return truncatedPos
 		}
@@ -177,7 +177,7 @@ func (d *decoder) headers(b []byte, at int, count int64) (next int) {
 	return at
 }
 
-func (d *decoder) headerKey(k []byte) string {
+func (d *recordDecoder) headerKey(k []byte) string {
 	if s, ok := d.keys[string(k)]; ok {
 		return s
 	}
@@ -191,12 +191,12 @@ func (d *decoder) headerKey(k []byte) string {
 	return s
 }
 
-// truncatedPos is the position that varint and take return for a truncated field. Given this position, they return it again, so the caller
+// truncatedPos is the position that varint and takeBytes return for a truncated field. Given this position, they return it again, so the caller
 // needs only one check, at the end of the record.
 const truncatedPos = -1
 
-// take returns the n bytes at position at and the next position. A negative length means null.
-func take(b []byte, at int, n int64) (field []byte, next int) {
+// takeBytes returns the n bytes at position at and the next position. A negative length means null.
+func takeBytes(b []byte, at int, n int64) (field []byte, next int) {
 	if n < 0 {
 		return nil, at
 	}

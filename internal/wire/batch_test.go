@@ -84,14 +84,14 @@ func xerialFrames(b []byte) []byte {
 }
 
 func decodeAll(raw []byte) (recs []kafka.Record, err error) {
-	var d decoder
+	var d recordDecoder
 	for b := raw; ; {
 		bt, rest, ok, err := nextBatch(b, 0)
 		if err != nil || !ok {
 			return recs, err
 		}
 		b = rest
-		if err := d.each(bt, func(int64, []byte) error {
+		if err := d.eachRecord(bt, func(int64, []byte) error {
 			r := d.rec.Record
 			r.Key, r.Value, r.Headers = bytes.Clone(r.Key), bytes.Clone(r.Value), append([]kafka.Header(nil), r.Headers...)
 			recs = append(recs, r)
@@ -165,8 +165,8 @@ func TestInflateLimit(t *testing.T) {
 		if !ok || err != nil {
 			t.Fatal(ok, err)
 		}
-		d := decoder{inflater: inflater{limit: 1 << 16}}
-		if err := d.each(bt, func(int64, []byte) error { return nil }); err == nil {
+		d := recordDecoder{decompressor: decompressor{limit: 1 << 16}}
+		if err := d.eachRecord(bt, func(int64, []byte) error { return nil }); err == nil {
 			t.Errorf("%s: a batch of 1 MiB passed a limit of 64 KiB", codec)
 		}
 	}
@@ -183,7 +183,7 @@ func FuzzBatches(f *testing.F) {
 		if len(b) >= headerSize && b[atMagic] == 2 {
 			binary.BigEndian.PutUint32(b[atCRC:], crc32.Checksum(b[atAttributes:min(len(b), max(headerSize, int(int32(binary.BigEndian.Uint32(b[atLength:])))+12))], castagnoli))
 		}
-		d := decoder{inflater: inflater{limit: 1 << 20}}
+		d := recordDecoder{decompressor: decompressor{limit: 1 << 20}}
 		for rest := b; ; {
 			bt, next, ok, err := nextBatch(rest, 0)
 			if err != nil || !ok {
@@ -193,7 +193,7 @@ func FuzzBatches(f *testing.F) {
 				t.Fatal("no progress")
 			}
 			rest = next
-			if d.each(bt, func(off int64, _ []byte) error {
+			if d.eachRecord(bt, func(off int64, _ []byte) error {
 				if off < bt.base || off > bt.last {
 					t.Fatalf("offset %d outside %d..%d", off, bt.base, bt.last)
 				}
@@ -201,7 +201,7 @@ func FuzzBatches(f *testing.F) {
 			}) != nil {
 				return
 			}
-			d.abortMarker(bt)
+			d.isAbortMarker(bt)
 		}
 	})
 }
@@ -256,7 +256,7 @@ func TestBatchesBeyondReportedLogEnd(t *testing.T) {
 			p.records = append(p.records, testBatch{base: base, lastDelta: 9}.raw(t)...)
 		}
 		var got []int64
-		err := walkBatches(p, c.from, false, &decoder{}, func(bt batch, _ bool) error {
+		err := walkBatches(p, c.from, false, &recordDecoder{}, func(bt batch, _ bool) error {
 			got = append(got, bt.base)
 			return nil
 		})

@@ -42,8 +42,8 @@ func (c *Client) FetchPage(ctx context.Context, q PageQuery, fn func(*PageRecord
 	return <-call.result
 }
 
-// lingerTime is how long a call waits for others to join it. Like a producer's linger.ms, the wait fills requests. As a fraction of the
-// latest request's duration, it costs next to nothing on a fast network.
+// lingerTime returns how long a call waits for other calls that can share its request, like a producer's linger.ms. It
+// is a fraction of the latest request's duration, so that the wait is negligible on a fast network.
 func (c *Client) lingerTime() time.Duration {
 	const longest = 20 * time.Millisecond // the latest request may have been a slow one
 	return min(time.Duration(c.latestDuration.Load())/16, longest)

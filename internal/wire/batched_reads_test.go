@@ -140,7 +140,7 @@ func TestConnectionOfCancelledRequestIsNotReused(t *testing.T) {
 		if isCancelled {
 			conn.onRead = cancel
 		}
-		m := &message{ctx: hasty, req: kmsg.NewPtrMetadataRequest(), progress: func() {}}
+		m := &rawExchange{ctx: hasty, req: kmsg.NewPtrMetadataRequest(), progress: func() {}}
 		if _, err := m.RawExchange(&brokerConn{Conn: conn}); errors.Is(err, context.Canceled) != isCancelled || err != nil && !isCancelled {
 			t.Errorf("cancelled %v: %v", isCancelled, err)
 		}

@@ -73,7 +73,8 @@ func (b *batcher[T]) linger(key queueKey, q *callQueue[T]) {
 	})
 }
 
-// dispatch sends the batches that are full or have lingered, as far as the limit of requests allows. b.mu must be held.
+// dispatch sends the batches that are full or whose linger time has passed, until maxBatchesInFlight requests are in
+// flight. b.mu must be held.
 func (b *batcher[T]) dispatch(key queueKey, q *callQueue[T]) {
 	for q.inFlight < maxBatchesInFlight && (len(q.batches) > 1 || len(q.batches) == 1 && !q.isLingering) {
 		next := q.batches[0]

@@ -72,6 +72,8 @@ func (c *Client) connect(ctx context.Context, network, addr string) (net.Conn, e
 	return &brokerConn{Conn: conn, saslTimeout: min(c.timeout, maxDial), onAuthFailure: onAuthFailure, usedAt: time.Now()}, nil
 }
 
+// noteDial reports whether this is the first dial to addr. If the first dial has failed, the next call returns its
+// error once; see firstDial.
 func (c *Client) noteDial(addr string) (isFirst bool, fault error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -140,7 +142,7 @@ func (c *brokerConn) Read(b []byte) (int, error) {
 			return 0, err
 		}
 		resp := req.ResponseKind()
-		if err := decode(req, resp, body); err != nil {
+		if err := decodeResponseBody(req, resp, body); err != nil {
 			return 0, err
 		}
 		c.Conn.SetDeadline(time.Time{})

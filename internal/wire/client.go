@@ -105,7 +105,7 @@ type Client struct {
 	initialMetadata   *Metadata                          // metadata of all topics, fetched by Client.Connect; reused at most once
 	internalTopics    map[string]bool                    // internal topics that are known to exist
 	shareEpochs       map[sharePartition]int32           // last read leader epoch of each share partition
-	health            map[string]health                  // by broker address
+	health            map[string]brokerHealth            // by broker address
 	connectErrors     map[string]*InitialConnectionError // last error of Client.Connect, by bootstrap address
 	firstDials        map[string]*firstDial              // by broker address
 	logins            map[string]loginState              // by broker address
@@ -132,7 +132,7 @@ func NewClient(cfg Config) (*Client, error) {
 		internalTopics:     map[string]bool{},
 		shareEpochs:        map[sharePartition]int32{},
 		firstDials:         map[string]*firstDial{},
-		health:             map[string]health{},
+		health:             map[string]brokerHealth{},
 		connectErrors:      map[string]*InitialConnectionError{},
 		logins:             map[string]loginState{},
 	}
@@ -204,7 +204,7 @@ func (c *Client) Close() {
 	c.transport.CloseIdleConnections()
 }
 
-func (c *Client) resolve(addr string) string {
+func (c *Client) mappedAddress(addr string) string {
 	if to, ok := c.cfg.AddressMap[addr]; ok {
 		return to
 	}
@@ -214,7 +214,7 @@ func (c *Client) resolve(addr string) string {
 func (c *Client) dial(ctx context.Context, network, addr string) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(ctx, min(c.timeout, maxDial))
 	defer cancel()
-	return c.cfg.Dial(ctx, network, c.resolve(addr))
+	return c.cfg.Dial(ctx, network, c.mappedAddress(addr))
 }
 
 // anyNode picks a broker for a request that any broker can serve: the bootstrap address in use first, then the others in rotation.

@@ -15,7 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 )
 
-// Values of ConnectError.Code. They are also the codes under which mm2doctor reports these errors to the user.
+// Values of InitialConnectionError.Code. They are also the codes under which mm2doctor reports these errors to the user.
 const (
 	ConnectUnreachable  = 1
 	ConnectAuthFailed   = 2
@@ -42,9 +42,9 @@ func (e *InitialConnectionError) Error() string {
 
 func (e *InitialConnectionError) Unwrap() error { return e.Err }
 
-// Connect fetches API versions and metadata from the first reachable bootstrap address, then checks the advertised addresses. The error is
-// a *ConnectError. An authentication failure is not retried at the next address. Connect succeeds if only some brokers are unreachable;
-// requests to those fail individually.
+// Connect fetches API versions and metadata from the first reachable bootstrap address, then checks the advertised
+// addresses. The error is an *InitialConnectionError. An authentication failure is not retried at the next address.
+// Connect succeeds if only some brokers are unreachable; requests to those fail individually.
 func (c *Client) Connect(ctx context.Context) error {
 	var first *InitialConnectionError
 	for _, addr := range c.cfg.Bootstrap {
@@ -74,7 +74,7 @@ func (c *Client) Connect(ctx context.Context) error {
 		ce := c.lastConnectError(addr)
 		if ce == nil || !errors.Is(err, errUnresponsive) {
 			ce = c.explainConnectError(ctx, addr, err)
-			ce.Fix = c.withOrigins(ce.Fix)
+			ce.Fix = c.withSettingOrigins(ce.Fix)
 			c.setLastConnectError(addr, ce)
 		}
 		if first == nil || ce.Code != ConnectUnreachable {
@@ -123,7 +123,7 @@ func (c *Client) connectFailureSummary(addr string) string {
 		s = "cluster " + c.alias + ": " + s
 	}
 	s += " to " + addr
-	if to := c.resolve(addr); to != addr {
+	if to := c.mappedAddress(addr); to != addr {
 		s += " (mapped to " + to + ")"
 	}
 	return s + " failed"
@@ -190,7 +190,7 @@ func (c *Client) checkAdvertised(ctx context.Context, home string) error {
 	if c.alias != "" {
 		what = "cluster " + c.alias + ": " + what
 	}
-	if own, ok := errors.AsType[adviser](f.err); ok {
+	if own, ok := errors.AsType[explainedError](f.err); ok {
 		why, next := own.CauseAndFix()
 		return &InitialConnectionError{
 			Alias:   c.alias,
@@ -222,7 +222,8 @@ func explainDialError(err error) string {
 	return "cannot connect to the address"
 }
 
-// explainConnectError turns a connection error into a ConnectError with a suggested fix. It probes the listener if the error is ambiguous.
+// explainConnectError turns a connection error into an InitialConnectionError with a suggested fix. It probes the
+// listener if the error is ambiguous.
 func (c *Client) explainConnectError(ctx context.Context, addr string, err error) *InitialConnectionError {
 	e := &InitialConnectionError{Alias: c.alias, Summary: c.connectFailureSummary(addr), Cause: err.Error(), Err: err}
 	if e.useOwnAdvice(err) {
@@ -257,7 +258,7 @@ func (c *Client) explainConnectError(ctx context.Context, addr string, err error
 	l := c.probe(ctx, addr, wait)
 	e.ProbeResult = l.String()
 	if code == kafka.SASLAuthenticationFailed {
-		e.Code, e.Fix = ConnectAuthFailed, c.loginAdvice()
+		e.Code, e.Fix = ConnectAuthFailed, c.authenticationAdvice()
 		return e
 	}
 	if c.diagnoseTLS(e, l, err) {
@@ -267,7 +268,7 @@ func (c *Client) explainConnectError(ctx context.Context, addr string, err error
 	return e
 }
 
-func (c *Client) mechanism() string {
+func (c *Client) saslMechanismName() string {
 	if c.cfg.SASL == nil {
 		return "none"
 	}
@@ -343,10 +344,10 @@ func (c *Client) diagnoseListener(e *InitialConnectionError, l listenerProbeResu
 	case l.tls != wantTLS || l.sasl != wantSASL:
 		e.Fix = fmt.Sprintf("set security.protocol=%s (the configuration has %s)", protocol[[2]bool{l.tls, l.sasl}], protocol[[2]bool{wantTLS, wantSASL}])
 		e.Fix += c.saslHint(l)
-	case wantSASL && !containsFold(l.mechanisms, c.mechanism()):
-		e.Fix = fmt.Sprintf("set sasl.mechanism to one of %s (the configuration has %s)", strings.Join(l.mechanisms, ", "), c.mechanism())
+	case wantSASL && !containsFold(l.mechanisms, c.saslMechanismName()):
+		e.Fix = fmt.Sprintf("set sasl.mechanism to one of %s (the configuration has %s)", strings.Join(l.mechanisms, ", "), c.saslMechanismName())
 	case wantSASL:
-		e.Fix = "the listener matches the configuration, so authentication itself failed: " + c.loginAdvice()
+		e.Fix = "the listener matches the configuration, so authentication itself failed: " + c.authenticationAdvice()
 	default:
 		e.Code = ConnectUnreachable
 		e.Fix = "the listener matches the configuration: run again, and check the broker's log if it happens again"

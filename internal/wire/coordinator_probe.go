@@ -74,8 +74,8 @@ func (c *Client) probeCoordinator(ctx context.Context, n node, call *coordinator
 	}
 }
 
-// uncoordinatedGroups returns an error if the probe found a __consumer_offsets partition that no broker coordinates yet.
-func (c *Client) uncoordinatedGroups(call *coordinatorProbe) error {
+// missingCoordinatorError returns an error if the probe found a __consumer_offsets partition that no broker coordinates yet.
+func (c *Client) missingCoordinatorError(call *coordinatorProbe) error {
 	hasNoCoordinator := func(name string) bool { return call.asked > 0 && call.unready[name] == call.asked }
 	if !c.topicKnownToExist(offsetsTopic) || !slices.ContainsFunc(call.names, hasNoCoordinator) {
 		return nil

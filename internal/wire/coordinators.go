@@ -21,6 +21,8 @@ const (
 // errGroupDoesNotExist means that the group does not exist: the cluster has no __consumer_offsets and no broker coordinates the group.
 var errGroupDoesNotExist = errors.New("the cluster has no " + offsetsTopic + ", and no broker coordinates the group")
 
+// topicExistence says whether one of Kafka's internal topics exists. It is hidden if an ACL or a failed request leaves
+// that unknown.
 type topicExistence int
 
 const (
@@ -69,6 +71,8 @@ func (c *Client) markTopicExists(topic string) error {
 	return nil
 }
 
+// sendToCoordinators calls ask for each group coordinator with up to chunk of its groups at a time, and retries
+// transient errors. It returns the errors that remain, by group.
 func (c *Client) sendToCoordinators(ctx context.Context, groups []string, chunk int, ask func(context.Context, node, []string) map[string]error) map[string]error {
 	var topic topicExistence
 	place := func(ctx context.Context, groups []string, try int) (parts map[int32][]string, bad map[string]error) {

@@ -17,11 +17,11 @@ import (
 
 var errBatchTooLarge = errors.New("it exceeds the size limit for one batch")
 
-const maxInflated = 256 << 20
+const maxDecompressedBytes = 256 << 20
 
-// inflater decompresses the records of a batch into a buffer that the next call reuses.
-type inflater struct {
-	limit int // maximum decompressed size of one batch; default maxInflated
+// decompressor decompresses the records of a batch into a buffer that the next call reuses.
+type decompressor struct {
+	limit int // maximum decompressed size of one batch; default maxDecompressedBytes
 	buf   []byte
 	gz    *gzip.Reader
 	lz    *lz4.Reader
@@ -29,12 +29,12 @@ type inflater struct {
 	br    bytes.Reader
 }
 
-func (i *inflater) max() int { return cmp.Or(i.limit, maxInflated) }
+func (i *decompressor) sizeLimit() int { return cmp.Or(i.limit, maxDecompressedBytes) }
 
-func (i *inflater) inflate(codec int, r []byte) (out []byte, err error) {
+func (i *decompressor) decompress(codec int, r []byte) (out []byte, err error) {
 	defer func() { // a codec library may panic on corrupt input
 		if p := recover(); p != nil {
-			*i = inflater{limit: i.limit}
+			*i = decompressor{limit: i.limit}
 			out, err = nil, fmt.Errorf("the codec cannot read it: %v", p)
 		}
 	}()
@@ -65,7 +65,7 @@ func (i *inflater) inflate(codec int, r []byte) (out []byte, err error) {
 		return i.readAll(i.lz)
 	case 4:
 		if i.zs == nil {
-			if i.zs, err = zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(uint64(i.max()))); err != nil {
+			if i.zs, err = zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(uint64(i.sizeLimit()))); err != nil {
 				return nil, err
 			}
 		}
@@ -78,12 +78,12 @@ func (i *inflater) inflate(codec int, r []byte) (out []byte, err error) {
 	return nil, fmt.Errorf("unknown compression codec %d", codec)
 }
 
-func (i *inflater) readAll(r io.Reader) ([]byte, error) {
+func (i *decompressor) readAll(r io.Reader) ([]byte, error) {
 	b := bytes.NewBuffer(i.buf[:0])
-	if _, err := b.ReadFrom(io.LimitReader(r, int64(i.max())+1)); err != nil {
+	if _, err := b.ReadFrom(io.LimitReader(r, int64(i.sizeLimit())+1)); err != nil {
 		return nil, err
 	}
-	if b.Len() > i.max() {
+	if b.Len() > i.sizeLimit() {
 		return nil, errBatchTooLarge
 	}
 	i.buf = b.Bytes()
@@ -93,7 +93,7 @@ func (i *inflater) readAll(r io.Reader) ([]byte, error) {
 var xerial = []byte{0x82, 'S', 'N', 'A', 'P', 'P', 'Y', 0}
 
 // snappy decompresses a raw snappy block or the xerial framing that Java producers write.
-func (i *inflater) snappy(r []byte) ([]byte, error) {
+func (i *decompressor) snappy(r []byte) ([]byte, error) {
 	i.buf = i.buf[:0]
 	if !bytes.HasPrefix(r, xerial) {
 		err := i.appendSnappyBlock(r)
@@ -119,13 +119,13 @@ func (i *inflater) snappy(r []byte) ([]byte, error) {
 	return i.buf, nil
 }
 
-func (i *inflater) appendSnappyBlock(block []byte) error {
+func (i *decompressor) appendSnappyBlock(block []byte) error {
 	n, err := s2.DecodedLen(block)
 	if err != nil {
 		return err
 	}
 	at := len(i.buf)
-	if n > i.max()-at {
+	if n > i.sizeLimit()-at {
 		return errBatchTooLarge
 	}
 	i.buf = slices.Grow(i.buf, n)[:at+n]

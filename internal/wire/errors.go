@@ -63,7 +63,7 @@ func (e *RequestError) Cause() string {
 		if e.Err == nil {
 			return "unknown error"
 		}
-		if own, ok := errors.AsType[adviser](e.Err); ok {
+		if own, ok := errors.AsType[explainedError](e.Err); ok {
 			why, _ := own.CauseAndFix()
 			return why
 		}
@@ -89,7 +89,7 @@ func (e *RequestError) Fix() string {
 	if w, ok := errorHelp[e.Code]; ok && e.Code != 0 {
 		return w.next
 	}
-	if own, ok := errors.AsType[adviser](e.Err); ok {
+	if own, ok := errors.AsType[explainedError](e.Err); ok {
 		_, next := own.CauseAndFix()
 		return next
 	}
@@ -198,7 +198,7 @@ func (c *Client) wrapError(api string, n node, err error) error {
 		out.Code, out.Err = ErrorCodeOf(err), err
 	}
 	if out.Code == kafka.SASLAuthenticationFailed {
-		out.Hint = c.loginAdvice()
+		out.Hint = c.authenticationAdvice()
 	} else if isTLSAlert(err) {
 		out.Hint = c.expiredCertificateAdvice()
 	} else if errors.Is(err, errNoProgress) && out.Hint == "" {

@@ -93,7 +93,7 @@ func walkFetch(b []byte, version int16, each func(topic []byte, partition int32,
 	r := kbin.Reader{Src: b}
 	throttle = r.Int32()
 	if version >= 7 {
-		code = r.Int16() // it counts only if the rest parses: a corrupt response must be retried, whatever code it seems to have
+		code = r.Int16() // returned only if the rest parses, because a corrupt response must be retried whatever its code
 		r.Int32()        // skip the fetch session ID
 	}
 	for ts := r.Int32(); ts > 0 && r.Ok(); ts-- {

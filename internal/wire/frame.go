@@ -104,8 +104,8 @@ func detectProtocol(head []byte, err error) error {
 	return err
 }
 
-// decode decodes a complete response body into resp. kmsg checks every length field against the remaining bytes.
-func decode(req kmsg.Request, resp kmsg.Response, body []byte) (err error) {
+// decodeResponseBody decodes a complete response body into resp. kmsg checks every length field against the remaining bytes.
+func decodeResponseBody(req kmsg.Request, resp kmsg.Response, body []byte) (err error) {
 	defer func() {
 		if p := recover(); p != nil {
 			err = malformedError{fmt.Errorf("the response cannot be parsed: %v", p)}

@@ -68,12 +68,12 @@ func TestDecodeAcceptsOnlyCompleteResponses(t *testing.T) {
 		for _, groups := range [][]string{nil, {"billing"}, {"billing", "shipping"}} {
 			req, body := answerOf(version, groups...)
 			resp := kmsg.NewPtrListGroupsResponse()
-			if err := decode(req, resp, body); err != nil || len(resp.Groups) != len(groups) {
+			if err := decodeResponseBody(req, resp, body); err != nil || len(resp.Groups) != len(groups) {
 				t.Errorf("v%d: %d of %d groups, %v", version, len(resp.Groups), len(groups), err)
 			}
 			zeros := make([]byte, len(body)+1)
 			for what, b := range map[string][]byte{"short": body[:len(body)-1], "long": append(body[:len(body):len(body)], 0), "zeros": zeros} {
-				if err := decode(req, kmsg.NewPtrListGroupsResponse(), b); !errors.As(err, new(malformedError)) {
+				if err := decodeResponseBody(req, kmsg.NewPtrListGroupsResponse(), b); !errors.As(err, new(malformedError)) {
 					t.Errorf("v%d, %d groups, %s: %v", version, len(groups), what, err)
 				}
 			}
@@ -101,7 +101,7 @@ func FuzzAnswer(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if m := (&message{req: req, resp: req.ResponseKind(), raw: body}); m.read() == nil && len(b) > len(body)+8+4096 {
+		if m := (&rawExchange{req: req, resp: req.ResponseKind(), raw: body}); m.decodeResponse() == nil && len(b) > len(body)+8+4096 {
 			t.Errorf("%d bytes were read as %d", len(b), len(body))
 		}
 	})
@@ -118,8 +118,8 @@ func TestMutatedResponsesAreDecodedOrRejected(t *testing.T) {
 				b[rnd.Intn(len(b))] = byte(rnd.Intn(256))
 			}
 			runtime.ReadMemStats(&before)
-			m := message{req: req, resp: req.ResponseKind(), raw: b}
-			err := m.read()
+			m := rawExchange{req: req, resp: req.ResponseKind(), raw: b}
+			err := m.decodeResponse()
 			runtime.ReadMemStats(&after)
 			if grown := after.TotalAlloc - before.TotalAlloc; err != nil && !errors.As(err, new(malformedError)) || grown > 1<<20 {
 				t.Fatalf("v%d: %v, %d bytes of memory for %x", version, err, grown, b)

@@ -52,7 +52,7 @@ func (c *Client) ListGroups(ctx context.Context) (ListedGroups, error) {
 		var errs map[int32]error
 		var asked sync.WaitGroup
 		call := c.newCoordinatorProbe()
-		asked.Go(func() { errs = c.listOnce(ctx, ahead, found, call) })
+		asked.Go(func() { errs = c.listGroupsOnBrokers(ctx, ahead, found, call) })
 		md, err := c.Metadata(ctx, []string{offsetsTopic})
 		asked.Wait()
 		if err != nil {
@@ -64,10 +64,10 @@ func (c *Client) ListGroups(ctx context.Context) (ListedGroups, error) {
 				rest = append(rest, n)
 			}
 		}
-		maps.Copy(errs, c.listOnce(ctx, rest, found, call))
-		unlisted, again := c.leaderlessGroups(md), false
+		maps.Copy(errs, c.listGroupsOnBrokers(ctx, rest, found, call))
+		unlisted, again := c.leaderlessOffsetsTopicError(md), false
 		if unlisted == nil && len(errs) == 0 {
-			unlisted = c.uncoordinatedGroups(call)
+			unlisted = c.missingCoordinatorError(call)
 			again = unlisted != nil && c.shouldRetry(ctx, unlisted, try, since)
 		}
 		for _, err := range errs {
@@ -89,8 +89,8 @@ func (c *Client) ListGroups(ctx context.Context) (ListedGroups, error) {
 // NoCoordinatorID is the ListedGroups.Errs key for groups that currently have no coordinator.
 const NoCoordinatorID int32 = -1
 
-// leaderlessGroups returns an error if a partition of __consumer_offsets has no leader, as ListGroups silently omits its groups.
-func (c *Client) leaderlessGroups(md *Metadata) error {
+// leaderlessOffsetsTopicError returns an error if a partition of __consumer_offsets has no leader, as ListGroups silently omits its groups.
+func (c *Client) leaderlessOffsetsTopicError(md *Metadata) error {
 	t, ok := md.Topic(offsetsTopic)
 	if !ok || t.Err != nil {
 		return nil
@@ -137,7 +137,7 @@ func (c *Client) finishListing(found map[string]ListedGroup, errs map[int32]erro
 	return out
 }
 
-func (c *Client) listOnce(ctx context.Context, brokers []node, found map[string]ListedGroup, call *coordinatorProbe) map[int32]error {
+func (c *Client) listGroupsOnBrokers(ctx context.Context, brokers []node, found map[string]ListedGroup, call *coordinatorProbe) map[int32]error {
 	errs := map[int32]error{}
 	seen := map[string]bool{}
 	var mu sync.Mutex

@@ -8,7 +8,7 @@ import (
 	"time"
 )
 
-type health struct {
+type brokerHealth struct {
 	lastResponse time.Time
 	failingSince time.Time // first failure since the last response; zero if healthy
 	timedOutAt   time.Time // time of the last timeout during which the broker answered no request at all; zero if healthy
@@ -23,7 +23,7 @@ func (c *Client) recordOutcome(addr string, begun time.Time, err error) {
 	defer c.mu.Unlock()
 	h := c.health[addr]
 	if err == nil {
-		c.health[addr] = health{lastResponse: time.Now(), brokenAt: h.brokenAt}
+		c.health[addr] = brokerHealth{lastResponse: time.Now(), brokenAt: h.brokenAt}
 		return
 	}
 	if isConnectionBroken(err) {
@@ -42,8 +42,9 @@ func isConnectionBroken(err error) bool {
 	return errors.Is(err, io.EOF) || errors.Is(err, io.ErrUnexpectedEOF) || errors.Is(err, syscall.ECONNRESET) || errors.Is(err, syscall.EPIPE)
 }
 
-// errStaleConnection discards a pooled connection that was idle when another to the same broker broke. A restart of the broker or of a
-// port forward closes them all, and each would cost a retry with a longer pause, or leave the outcome of a write unknown.
+// errStaleConnection makes the transport discard a pooled connection that was idle when another connection to the same
+// broker broke. A restart of the broker or of a port forward closes all connections. Trying each of them would cost one
+// more retry with a longer pause, or leave the outcome of a write unknown.
 var errStaleConnection = errors.New("the connection was probably closed while idle")
 
 func (c *Client) brokenAt(addr string) time.Time {

@@ -99,7 +99,7 @@ func splitOffsetQueries(queries []ListOffsetsQuery, part []int) [][]int {
 	index := map[kind]int{}
 	for _, i := range part {
 		q := queries[i]
-		k := kind{committed: q.ReadCommitted, lo: offsetsVersion(q)}
+		k := kind{committed: q.ReadCommitted, lo: minListOffsetsVersion(q)}
 		at := ListOffsetsQuery{Topic: q.Topic, Partition: q.Partition, ReadCommitted: q.ReadCommitted, Timestamp: int64(k.lo)}
 		k.turn = turns[at]
 		turns[at]++
@@ -114,7 +114,7 @@ func splitOffsetQueries(queries []ListOffsetsQuery, part []int) [][]int {
 	return out
 }
 
-func offsetsVersion(q ListOffsetsQuery) int16 {
+func minListOffsetsVersion(q ListOffsetsQuery) int16 {
 	switch {
 	case q.Timestamp == MaxTimestamp:
 		return 7
@@ -148,7 +148,7 @@ func (c *Client) listOffsets(ctx context.Context, n node, queries []ListOffsetsQ
 		p.Partition, p.Timestamp, p.CurrentLeaderEpoch = q.Partition, q.Timestamp, -1
 		req.Topics[t].Partitions = append(req.Topics[t].Partitions, p)
 	}
-	r, err := c.requestInRange(ctx, n, req, offsetsVersion(queries[wave[0]]), versionRangeOf(2).hi)
+	r, err := c.requestInRange(ctx, n, req, minListOffsetsVersion(queries[wave[0]]), versionRangeOf(2).hi)
 	if err != nil {
 		return failAll(wave, c.wrapError(api, n, err))
 	}

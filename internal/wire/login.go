@@ -27,7 +27,8 @@ const (
 
 var errLoginRate = errors.New("the broker limits new connections per second, and accepted none in time (" + loginRateMessage + ")")
 
-// slowCredentialsError is a timeout for which the broker is not to blame.
+// slowCredentialsError means that a request timed out while the client was still waiting for a token, a Kerberos ticket
+// or AWS credentials, rather than for the broker.
 type slowCredentialsError struct{}
 
 func (slowCredentialsError) Error() string {
@@ -40,7 +41,7 @@ func (e slowCredentialsError) CauseAndFix() (why, next string) {
 
 // loginState decides when a client may log in to one broker. The zero value allows every login at once.
 type loginState struct {
-	nextSlot time.Time // zero until the broker has refused a login for its rate
+	nextSlot time.Time // earliest time of the next login; zero until the broker has enforced its connection rate limit
 
 	failure    error // of the latest login; nil after a success
 	generation int   // of the credentials that failed
@@ -63,7 +64,7 @@ func (s *loginState) admit(now time.Time, generation int) error {
 	if !s.nextSlot.IsZero() {
 		s.nextSlot = now.Add(loginRateSpacing)
 	}
-	s.retryAt = now.Add(s.backoff) // after a failure, one login tries for all
+	s.retryAt = now.Add(s.backoff) // after a failure, admit only one login per backoff period
 	return nil
 }
 
@@ -105,9 +106,10 @@ func loginError(code int16, message string) error {
 	return fmt.Errorf("%w: %s", kafkago.Error(code), message)
 }
 
-// roundTrip sends m, passing over stale connections. While the broker's login rate allows no new connection, it waits for that or for a
-// pooled connection to become free. Nothing of m has been sent by then, so this is safe for writes too.
-func (c *Client) roundTrip(ctx context.Context, addr string, m *message) error {
+// roundTrip sends m, and tries another connection if a pooled one is stale. While the broker's connection rate limit
+// allows no new connection, it waits until one is allowed or a pooled connection becomes free. In both cases no part of
+// m has been sent yet, so trying again is safe for writes too.
+func (c *Client) roundTrip(ctx context.Context, addr string, m *rawExchange) error {
 	for hasWaited := false; ; hasWaited = true {
 		_, err := c.transport.RoundTrip(noDeadlineContext{ctx}, kafkago.TCP(addr), m)
 		isLimited := errors.Is(err, errLoginRate)
@@ -127,8 +129,9 @@ func (c *Client) roundTrip(ctx context.Context, addr string, m *message) error {
 	}
 }
 
-// withRenewalError adds why the credentials in use are out of date to an error that this may have caused. A broker may just close the
-// connection on an expired certificate, so only errors that clearly have another cause are left alone.
+// withRenewalError extends err with the reason why the credentials could not be renewed, if a renewal has failed.
+// Outdated credentials can cause almost any error: for example, a broker may just close the connection when a
+// certificate has expired. So only dial errors, timeouts and rate limit errors are left unchanged.
 func (c *Client) withRenewalError(err error) error {
 	if dialFailed(err) || isTimeout(err) || errors.Is(err, errLoginRate) {
 		return err
@@ -157,7 +160,7 @@ func (m recordingMechanism) Start(ctx context.Context) (sasl.StateMachine, []byt
 	m.client.pendingLogins.Add(1)
 	session, first, err := m.Mechanism.Start(ctx)
 	m.client.pendingLogins.Add(-1)
-	if errors.As(err, new(adviser)) && ctx.Err() == nil {
+	if errors.As(err, new(explainedError)) && ctx.Err() == nil {
 		m.client.recordLogin(addr, generation, err)
 	}
 	return recordingSession{session, func() { m.client.recordLogin(addr, generation, nil) }}, first, err

@@ -125,7 +125,7 @@ func (c *Client) metadataFrom(ctx context.Context, n node, topics []string) (*Me
 func (c *Client) convertTopic(n node, t kmsg.MetadataResponseTopic) Topic {
 	out := Topic{Name: *t.Topic, Internal: t.IsInternal, Err: withResource(c.codeError("Metadata", n, t.ErrorCode, nil), "topic "+*t.Topic)}
 	if t.TopicID != ([16]byte{}) {
-		out.ID = uuid(t.TopicID)
+		out.ID = formatUUID(t.TopicID)
 	}
 	out.Partitions = slices.Grow(out.Partitions, len(t.Partitions))
 	for _, p := range t.Partitions {

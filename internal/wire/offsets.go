@@ -45,7 +45,7 @@ func (c *Client) FetchCommittedOffsets(ctx context.Context, groups []string) map
 		if err := c.codeError("OffsetFetch", n, g.code, nil); err != nil {
 			return err
 		}
-		offsets := c.finishOffsets(n, g)
+		offsets := c.wrapErrorsAndSort(n, g)
 		mu.Lock()
 		defer mu.Unlock()
 		out[g.id] = GroupOffsetsResult{Offsets: offsets}
@@ -120,14 +120,14 @@ func (c *Client) fetchOffsetsBatch(ctx context.Context, n node, part []string, k
 }
 
 func (c *Client) sendOffsetFetch(ctx context.Context, n node, req *kmsg.OffsetFetchRequest) ([]groupOffsets, error) {
-	if err := c.negotiate(ctx, n, req, 8, versionRangeOf(9).hi); err != nil {
+	if err := c.negotiateVersion(ctx, n, req, 8, versionRangeOf(9).hi); err != nil {
 		return nil, err
 	}
 	body, err := c.send(ctx, n, req, nil, nil)
 	if err != nil {
 		return nil, err
 	}
-	return parseOffsets(body)
+	return parseOffsetFetch(body)
 }
 
 func (c *Client) fetchOffsetsPerGroup(ctx context.Context, n node, part []string, keep func(node, groupOffsets) error) map[string]error {
@@ -145,7 +145,7 @@ func (c *Client) fetchOffsetsPerGroup(ctx context.Context, n node, part []string
 			rg := groupOffsets{id: g, code: resp.ErrorCode}
 			for _, t := range resp.Topics {
 				for _, p := range t.Partitions {
-					rg.offsets = append(rg.offsets, CommittedOffset{t.Topic, p.Partition, p.Offset, p.LeaderEpoch, stringOrEmpty(p.Metadata), bareError(p.ErrorCode)})
+					rg.offsets = append(rg.offsets, CommittedOffset{t.Topic, p.Partition, p.Offset, p.LeaderEpoch, stringOrEmpty(p.Metadata), errorFromCode(p.ErrorCode)})
 				}
 			}
 			return keep(n, rg)
@@ -160,7 +160,7 @@ func (c *Client) fetchOffsetsPerGroup(ctx context.Context, n node, part []string
 	return bad
 }
 
-func (c *Client) finishOffsets(n node, g groupOffsets) []CommittedOffset {
+func (c *Client) wrapErrorsAndSort(n node, g groupOffsets) []CommittedOffset {
 	for i := range g.offsets {
 		if o := &g.offsets[i]; o.Err != nil {
 			o.Err = withResource(c.codeError("OffsetFetch", n, int16(ErrorCodeOf(o.Err)), nil), fmt.Sprintf("group %s, %s-%d", g.id, o.Topic, o.Partition))

@@ -15,16 +15,16 @@ type groupOffsets struct {
 	offsets []CommittedOffset
 }
 
-func bareError(code int16) error {
+func errorFromCode(code int16) error {
 	if code == 0 {
 		return nil
 	}
 	return kafka.ErrorCode(code)
 }
 
-// parseOffsets parses an OffsetFetch response of version 8 or 9 (KIP-709). It bypasses kmsg's structs for speed, because the follow command
+// parseOffsetFetch parses an OffsetFetch response of version 8 or 9 (KIP-709). It bypasses kmsg's structs for speed, because the follow command
 // polls every partition of every group every few seconds.
-func parseOffsets(b []byte) (groups []groupOffsets, err error) {
+func parseOffsetFetch(b []byte) (groups []groupOffsets, err error) {
 	r := offsetsReader{Reader: kbin.Reader{Src: b}, topics: map[string]string{}}
 	r.Int32() // skip the throttle time
 	for n := r.CompactArrayLen(); n > 0 && r.Ok(); n-- {
@@ -67,7 +67,7 @@ func (r *offsetsReader) group() groupOffsets {
 				o.Metadata = r.metadata[e.metadataIndex-1]
 			}
 			if e.code != 0 {
-				o.Err = bareError(e.code)
+				o.Err = errorFromCode(e.code)
 			}
 		}
 		skipTags(&r.Reader)

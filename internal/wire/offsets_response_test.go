@@ -41,7 +41,7 @@ func TestParseOffsetsIsAllOrNothing(t *testing.T) {
 		{"g0", 0, []CommittedOffset{{"orders", 0, 100, -1, "", kafka.TopicAuthorizationFailed}, {"orders", 1, 101, 7, "AgAAA", nil}}},
 		{"g1", int16(kafka.NotCoordinator), nil},
 	}
-	if got, err := parseOffsets(b); err != nil || !reflect.DeepEqual(got, want) {
+	if got, err := parseOffsetFetch(b); err != nil || !reflect.DeepEqual(got, want) {
 		t.Errorf("got %v, %v; want %v", got, err, want)
 	}
 	wrong := [][]byte{append(slices.Clone(b), 0), make([]byte, len(b))}
@@ -49,18 +49,18 @@ func TestParseOffsetsIsAllOrNothing(t *testing.T) {
 		wrong = append(wrong, b[:n])
 	}
 	for _, body := range wrong {
-		if got, err := parseOffsets(body); got != nil || !errors.As(err, new(malformedError)) {
+		if got, err := parseOffsetFetch(body); got != nil || !errors.As(err, new(malformedError)) {
 			t.Errorf("%x: got %v, %v; want a garbled answer", body, got, err)
 		}
 	}
 }
 
-// FuzzOffsetsAnswer compares parseOffsets with kmsg.
+// FuzzOffsetsAnswer compares parseOffsetFetch with kmsg.
 func FuzzOffsetsAnswer(f *testing.F) {
 	f.Add(unusualOffsetsAnswer())
 	f.Add(offsetsAnswer(3, 2, 2, 9, -1, 0).AppendTo(nil))
 	f.Fuzz(func(t *testing.T, b []byte) {
-		got, err := parseOffsets(b)
+		got, err := parseOffsetFetch(b)
 		if err != nil && !isAsKmsgWrites(b) {
 			return
 		}
@@ -73,7 +73,7 @@ func FuzzOffsetsAnswer(f *testing.F) {
 			var want []CommittedOffset
 			for _, topic := range g.Topics {
 				for _, p := range topic.Partitions {
-					want = append(want, CommittedOffset{topic.Topic, p.Partition, p.Offset, p.LeaderEpoch, stringOrEmpty(p.Metadata), bareError(p.ErrorCode)})
+					want = append(want, CommittedOffset{topic.Topic, p.Partition, p.Offset, p.LeaderEpoch, stringOrEmpty(p.Metadata), errorFromCode(p.ErrorCode)})
 				}
 			}
 			slices.SortFunc(want, byText)
@@ -95,7 +95,7 @@ func BenchmarkOffsetsAnswer(b *testing.B) {
 	b.Run("parseOffsets", func(b *testing.B) {
 		b.ReportAllocs()
 		for b.Loop() {
-			if _, err := parseOffsets(body); err != nil {
+			if _, err := parseOffsetFetch(body); err != nil {
 				b.Fatal(err)
 			}
 		}
@@ -103,7 +103,7 @@ func BenchmarkOffsetsAnswer(b *testing.B) {
 	b.Run("kmsg", func(b *testing.B) {
 		b.ReportAllocs()
 		for req := (&kmsg.OffsetFetchRequest{Version: 9}); b.Loop(); {
-			if err := decode(req, req.ResponseKind(), body); err != nil {
+			if err := decodeResponseBody(req, req.ResponseKind(), body); err != nil {
 				b.Fatal(err)
 			}
 		}

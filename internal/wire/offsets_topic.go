@@ -51,7 +51,8 @@ func (c *Client) ReadConsumerOffsetsTopic(ctx context.Context, groups []string, 
 	return c.ReadConsumerOffsetsTopicFrom(ctx, groups, maxBytes, func(p ConsumerOffsetsPartition) int64 { return p.Start }, to)
 }
 
-// ConsumerOffsetsPartition describes a partition of __consumer_offsets that is about to be read up to End.
+// ConsumerOffsetsPartition describes a partition of __consumer_offsets that is about to be read. Start is its log start
+// offset, and End the last stable offset, at which the read ends.
 type ConsumerOffsetsPartition struct {
 	TopicID         string
 	ID, LeaderEpoch int32

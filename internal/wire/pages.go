@@ -91,23 +91,25 @@ func (r *pageRead) fail(ctx context.Context, failed map[int]error) {
 			outside = append(outside, i)
 		}
 	}
-	r.fillBounds(ctx, outside)
+	r.fillLogBounds(ctx, outside)
 	for i := range failed {
 		r.onPageEnded(i)
 	}
 }
 
+// pageScratch is a reusable buffer for a Fetch response.
 type pageScratch struct{ buf []byte }
 
-// A decoder keeps a buffer for a whole decompressed batch, which can be many times the size of a response. More decoders than cores would
+// A recordDecoder keeps a buffer for a whole decompressed batch, which can be many times the size of a response. More decoders than cores would
 // only add memory.
 var (
 	decoderSlots = make(chan struct{}, min(runtime.GOMAXPROCS(0), 4))
-	decoderPool  = sync.Pool{New: func() any { return new(decoder) }}
+	decoderPool  = sync.Pool{New: func() any { return new(recordDecoder) }}
 )
 
 var pageScratchPool = sync.Pool{New: func() any { return new(pageScratch) }}
 
+// pageRead is a read in progress of several pages. A page is the result of one fetch from one partition.
 type pageRead struct {
 	c        *Client
 	queries  []PageQuery
@@ -126,7 +128,7 @@ func (r *pageRead) tp(i int) kafka.TopicPartition {
 	return kafka.TopicPartition{Topic: r.queries[i].Topic, Partition: r.queries[i].Partition}
 }
 
-func (r *pageRead) fillBounds(ctx context.Context, outside []int) {
+func (r *pageRead) fillLogBounds(ctx context.Context, outside []int) {
 	var asks []ListOffsetsQuery
 	for _, i := range outside {
 		q := r.queries[i]
@@ -152,7 +154,7 @@ func (r *pageRead) fetchFrom(ctx context.Context, n node, part []int) map[int]er
 			fail(wave, func(int) error { return context.Cause(ctx) })
 			continue
 		}
-		left, throttled, err := r.request(ctx, n, wave, bad)
+		left, throttled, err := r.sendFetch(ctx, n, wave, bad)
 		switch {
 		case err != nil:
 			fail(wave, func(int) error { return err })
@@ -227,9 +229,9 @@ func (r *pageRead) splitQueries(part []int) [][]int {
 	return out
 }
 
-// request sends one Fetch for the queries in wave (indexes into r.queries). left lists those that got no batch although their partition has
+// sendFetch sends one Fetch for the queries in wave (indexes into r.queries). left lists those that got no batch although their partition has
 // more records. Partition errors go into bad; err applies to the whole request.
-func (r *pageRead) request(ctx context.Context, n node, wave []int, bad map[int]error) (left []int, throttled bool, err error) {
+func (r *pageRead) sendFetch(ctx context.Context, n node, wave []int, bad map[int]error) (left []int, throttled bool, err error) {
 	const api = "Fetch"
 	wait := int32(0)
 	at := make(map[kafka.TopicPartition]int, len(wave))
@@ -241,7 +243,7 @@ func (r *pageRead) request(ctx context.Context, n node, wave []int, bad map[int]
 	}
 	req := multiFetchRequest(r.queries, wave, wait)
 	s := versionRangeOf(req.Key())
-	if err := r.c.negotiate(ctx, n, req, s.lo, s.hi); err != nil {
+	if err := r.c.negotiateVersion(ctx, n, req, s.lo, s.hi); err != nil {
 		return nil, false, r.c.wrapError(api, n, err)
 	}
 	p := pageScratchPool.Get().(*pageScratch)
@@ -274,7 +276,7 @@ func (r *pageRead) request(ctx context.Context, n node, wave []int, bad map[int]
 		return nil, false, err
 	}
 	throttled = throttle > 0
-	// Kafka lists a partition without records once the response is full; kfake omits it.
+	// Kafka lists a partition without records once the response is full; franz-go's fake broker, kfake, omits it.
 	mayBeFull := slices.ContainsFunc(got, func(p partitionData) bool { return len(p.records) > 0 })
 	for tp, i := range at {
 		if throttled || mayBeFull {
@@ -286,7 +288,7 @@ func (r *pageRead) request(ctx context.Context, n node, wave []int, bad map[int]
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	decoderSlots <- struct{}{}
-	d := decoderPool.Get().(*decoder)
+	d := decoderPool.Get().(*recordDecoder)
 	defer func() {
 		decoderPool.Put(d)
 		<-decoderSlots
@@ -307,7 +309,7 @@ func (r *pageRead) request(ctx context.Context, n node, wave []int, bad map[int]
 }
 
 // deliver passes one partition's records to the callback. starved means that no batch arrived although records remain.
-func (r *pageRead) deliver(n node, i int, p partitionData, d *decoder) (starved bool, err error) {
+func (r *pageRead) deliver(n node, i int, p partitionData, d *recordDecoder) (starved bool, err error) {
 	q, res := r.queries[i], &r.out[i]
 	if err := r.c.codeError("Fetch", n, p.code, nil); err != nil {
 		return false, err
@@ -321,7 +323,7 @@ func (r *pageRead) deliver(n node, i int, p partitionData, d *decoder) (starved 
 		d.rec.LogAppendTime = bt.attr&attrLogAppendTime != 0
 		d.rec.Transactional = bt.attr&attrTransactional != 0
 		d.rec.Aborted, d.rec.Partition = isAborted, q.Partition
-		err := d.each(bt, func(int64, []byte) error {
+		err := d.eachRecord(bt, func(int64, []byte) error {
 			res.Records++
 			if err := r.callback(i, &d.rec); err != nil {
 				return fatalError{err}
@@ -354,7 +356,7 @@ var ErrEmptyFetch = errors.New("the broker returned no complete batch")
 // The broker lists every aborted transaction that overlaps the response. As in the Java consumer, a producer's batches count as aborted
 // from the transaction's first offset to its abort marker (KIP-98). This also holds for a first batch that starts before the fetch offset:
 // no marker can lie inside a batch, so its transaction is still listed.
-func walkBatches(p partitionData, from int64, committed bool, d *decoder, visit func(bt batch, isAborted bool) error) error {
+func walkBatches(p partitionData, from int64, committed bool, d *recordDecoder, visit func(bt batch, isAborted bool) error) error {
 	open := map[int64]bool{} // producers whose current transaction is aborted
 	ab := p.aborted
 	slices.SortFunc(ab, func(a, b abortedTxn) int { return cmp.Compare(a.first, b.first) })
@@ -384,7 +386,7 @@ func walkBatches(p partitionData, from int64, committed bool, d *decoder, visit 
 				ab = ab[1:]
 			}
 			if control && open[bt.producer] {
-				abort, ok, err := d.abortMarker(bt)
+				abort, ok, err := d.isAbortMarker(bt)
 				if err != nil {
 					return err
 				}

@@ -360,12 +360,12 @@ func BenchmarkPageFingerprints(b *testing.B) {
 				records += 300
 			}
 			seed, sum := maphash.MakeSeed(), uint64(0)
-			var d decoder
+			var d recordDecoder
 			b.SetBytes(int64(len(raw)))
 			b.ReportAllocs()
 			for b.Loop() {
 				err := walkBatches(partitionData{records: raw, highWatermark: -1}, 0, true, &d, func(bt batch, isAborted bool) error {
-					return d.each(bt, func(int64, []byte) error {
+					return d.eachRecord(bt, func(int64, []byte) error {
 						r := &d.rec
 						sum ^= maphash.Bytes(seed, r.Key) + maphash.Bytes(seed, r.Value)
 						for _, h := range r.Headers {

@@ -21,7 +21,7 @@ type fetchCall struct {
 func (r *partitionRead) doFetch(ctx context.Context, a *fetchCall) {
 	req := fetchRequest(r.tp.Topic, r.tp.Partition, a.from, int32(min(r.opts.MaxBytes, 1<<30)), r.opts.ReadCommitted)
 	s := versionRangeOf(req.Key())
-	if a.err = r.c.negotiate(ctx, a.broker, req, s.lo, s.hi); a.err != nil {
+	if a.err = r.c.negotiateVersion(ctx, a.broker, req, s.lo, s.hi); a.err != nil {
 		return
 	}
 	// After an error, send returns no buffer for reuse, because the connection may still write into it.

@@ -89,10 +89,10 @@ func (r *partitionRead) run(ctx context.Context) (ReadStats, error) {
 			moved = time.Now()
 			r.reportProgress(from, moved.Sub(begun))
 		} else if time.Since(moved) > c.timeout {
-			return r.stats, r.fail(fmt.Errorf("%w: no records received at offset %d while reading up to %d", errNoProgress, r.stats.NextOffset, to))
+			return r.stats, r.fetchError(fmt.Errorf("%w: no records received at offset %d while reading up to %d", errNoProgress, r.stats.NextOffset, to))
 		}
 		if ctx.Err() != nil {
-			return r.stats, r.fail(context.Cause(ctx))
+			return r.stats, r.fetchError(context.Cause(ctx))
 		}
 	}
 	return r.stats, nil
@@ -108,6 +108,7 @@ func (r *partitionRead) reportProgress(from int64, elapsed time.Duration) {
 // corruptBatchError marks a record batch that cannot be decoded, corrupted either in transit or in the broker's log.
 type corruptBatchError struct{ error }
 
+// partitionRead is the state of a read of one partition's offset range, which may take many Fetch requests.
 type partitionRead struct {
 	c              *Client
 	tp             kafka.TopicPartition
@@ -115,7 +116,7 @@ type partitionRead struct {
 	opts           ReadOptions
 	fn             func(*kafka.Record) error
 	stats          ReadStats
-	dec            decoder
+	dec            recordDecoder
 	buf            []byte
 	leader         int32
 	broker         node
@@ -126,7 +127,7 @@ type partitionRead struct {
 	lastDelivered  int64 // offset of the last record delivered, so that a refetched batch causes no duplicates
 }
 
-func (r *partitionRead) fail(err error) error {
+func (r *partitionRead) fetchError(err error) error {
 	return withResource(r.c.wrapError("Fetch", r.broker, err), r.tp.String())
 }
 
@@ -141,18 +142,18 @@ func (r *partitionRead) fetchAndDeliver(ctx context.Context, fresh bool) error {
 	}
 	n, ok := r.c.nodeOf(r.leader)
 	if r.broker = n; !ok {
-		return r.fail(errUnknownBroker)
+		return r.fetchError(errUnknownBroker)
 	}
 	p, throttled, err := r.fetch(ctx, n)
 	if err != nil {
-		return r.fail(err)
+		return r.fetchError(err)
 	}
 	r.stats.Fetches++
 	if throttled {
 		return nil // the broker's fetch quota was exceeded; just fetch again, as the broker enforces the delay
 	}
 	if kafka.ErrorCode(p.code) == kafka.OffsetOutOfRange {
-		return r.outOfRange(ctx)
+		return r.handleOutOfRange(ctx)
 	}
 	if err := withResource(r.c.codeError("Fetch", n, p.code, nil), r.tp.String()); err != nil {
 		return err
@@ -164,10 +165,10 @@ func (r *partitionRead) fetchAndDeliver(ctx context.Context, fresh bool) error {
 		if errors.As(err, &s) {
 			return err
 		}
-		return r.fail(corruptBatchError{err})
+		return r.fetchError(corruptBatchError{err})
 	}
 	if len(p.records) > 0 && r.stats.NextOffset == before && !p.endsBefore(before) {
-		return r.fail(fmt.Errorf("the response at offset %d has %d bytes but no complete batch: no progress", before, len(p.records)))
+		return r.fetchError(fmt.Errorf("the response at offset %d has %d bytes but no complete batch: no progress", before, len(p.records)))
 	}
 	return nil
 }
@@ -188,8 +189,8 @@ func (r *partitionRead) fetch(ctx context.Context, n node) (p partitionData, thr
 	return a.partitionData, a.throttled, a.err
 }
 
-// outOfRange handles OFFSET_OUT_OF_RANGE: if retention deleted the next offset, the read resumes at the log start offset.
-func (r *partitionRead) outOfRange(ctx context.Context) error {
+// handleOutOfRange handles OFFSET_OUT_OF_RANGE: if retention deleted the next offset, the read resumes at the log start offset.
+func (r *partitionRead) handleOutOfRange(ctx context.Context) error {
 	a := r.c.ListOffsets(ctx, []ListOffsetsQuery{{Topic: r.tp.Topic, Partition: r.tp.Partition, Timestamp: EarliestTimestamp}})[0]
 	if a.Err != nil {
 		return a.Err
@@ -230,7 +231,7 @@ func (r *partitionRead) deliverBatches(p partitionData) error {
 }
 
 func (r *partitionRead) deliverBatch(bt batch) error {
-	return r.dec.each(bt, func(off int64, _ []byte) error {
+	return r.dec.eachRecord(bt, func(off int64, _ []byte) error {
 		if off < r.stats.NextOffset || off >= r.to || off <= r.lastDelivered {
 			return nil
 		}

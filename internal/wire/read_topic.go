@@ -68,7 +68,8 @@ func (c *Client) ReadPartitionsFrom(ctx context.Context, topic string, partition
 		l := &out[i]
 		first, deliver := max(l.Start, from[l.Partition]), one
 		if _, wasFetched := ahead[l.Partition]; !wasFetched && first == l.End && l.Start < l.End {
-			// Nothing is new, but the first Fetch failed. Reading the last record again reports the error if it lasts.
+			// There are no new records, but the first Fetch failed. Fetch the last record again and discard it, so that
+			// a persistent error is still reported.
 			first, deliver = l.End-1, func(*kafka.Record) error { return nil }
 		}
 		if l.Err != nil || first >= l.End {
@@ -125,7 +126,7 @@ func (c *Client) fetchFirst(ctx context.Context, topic string, partitions []int3
 		wg.Go(func() {
 			req := multiFetchRequest(qs, part, 0)
 			s := versionRangeOf(req.Key())
-			if c.negotiate(ctx, n, req, s.lo, s.hi) != nil {
+			if c.negotiateVersion(ctx, n, req, s.lo, s.hi) != nil {
 				return
 			}
 			body, err := c.send(ctx, n, req, nil, nil)

@@ -22,7 +22,7 @@ func TestClientSurvivesLossOfBootstrapBroker(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.mu.Lock()
-	c.health[first] = health{failingSince: time.Now().Add(-time.Hour)}
+	c.health[first] = brokerHealth{failingSince: time.Now().Add(-time.Hour)}
 	c.mu.Unlock()
 	for range 2 {
 		c.RecoverFromBrokerFailures(time.Time{})

@@ -18,8 +18,9 @@ func (e otherClusterError) CauseAndFix() (why, next string) {
 	return e.Error(), "name the Kubernetes cluster in which these brokers run with --source-context, or map their addresses with --resolve"
 }
 
-// checkSameCluster refuses an address whose cluster id differs from that of the first one. A custom dialer chooses a route for each
-// address, and the brokers of two sites often have the same names, so the bootstrap address alone does not show where a write would go.
+// checkSameCluster returns an error if broker n reports a different cluster id than the first broker that this client
+// contacted. A custom dialer chooses a route for each address, and the brokers of two sites often have the same host
+// names. Without the check, a write could reach another cluster than the bootstrap address does.
 func (c *Client) checkSameCluster(ctx context.Context, n node, versions map[int16][2]int16) error {
 	req := kmsg.NewPtrMetadataRequest()
 	req.Version, req.Topics, req.AllowAutoTopicCreation = min(versions[req.Key()][1], versionRangeOf(req.Key()).hi), []kmsg.MetadataRequestTopic{}, false

@@ -12,8 +12,8 @@ import (
 	"github.com/twmb/franz-go/pkg/kmsg"
 )
 
-// message is a protocol.RawExchanger: it sends a kmsg request on one of kafka-go's authenticated connections, bypassing kafka-go's codec.
-type message struct {
+// rawExchange is a protocol.RawExchanger: it sends a kmsg request on one of kafka-go's authenticated connections, bypassing kafka-go's codec.
+type rawExchange struct {
 	ctx         context.Context
 	req         kmsg.Request
 	resp        kmsg.Response // nil: leave the body undecoded
@@ -27,17 +27,17 @@ type message struct {
 
 const correlationID = 0x6d6d3264
 
-func (m *message) ApiKey() protocol.ApiKey                 { return protocol.ApiKey(m.req.Key()) }
-func (m *message) Required(map[protocol.ApiKey]int16) bool { return true }
+func (m *rawExchange) ApiKey() protocol.ApiKey                 { return protocol.ApiKey(m.req.Key()) }
+func (m *rawExchange) Required(map[protocol.ApiKey]int16) bool { return true }
 
 // Broker returns broker id -1, which makes the transport use the address passed to RoundTrip instead of routing the request.
-func (m *message) Broker(protocol.Cluster) (protocol.Broker, error) {
+func (m *rawExchange) Broker(protocol.Cluster) (protocol.Broker, error) {
 	return protocol.Broker{ID: -1}, nil
 }
 
 // RawExchange sends the request and reads the response bytes without decoding them. It runs in a transport goroutine, where a panic would
 // kill the process, so Client.send does the decoding.
-func (m *message) RawExchange(rw io.ReadWriter) (protocol.Message, error) {
+func (m *rawExchange) RawExchange(rw io.ReadWriter) (protocol.Message, error) {
 	c, err := brokerConnOf(rw)
 	if err != nil {
 		return nil, err
@@ -61,7 +61,7 @@ func (m *message) RawExchange(rw io.ReadWriter) (protocol.Message, error) {
 	return m, err
 }
 
-func (m *message) read() error {
+func (m *rawExchange) decodeResponse() error {
 	// ApiVersions responses always use header version 0 (KIP-511); all other flexible responses have tagged fields in the header.
 	if m.req.IsFlexible() && m.req.Key() != 18 {
 		r := kbin.Reader{Src: m.raw}
@@ -73,7 +73,7 @@ func (m *message) read() error {
 	if m.resp == nil {
 		return nil
 	}
-	return decode(m.req, m.resp, m.raw)
+	return decodeResponseBody(m.req, m.resp, m.raw)
 }
 
 // skipTags skips the tagged fields of a flexible message (KIP-482).
@@ -104,7 +104,7 @@ func (c *Client) send(ctx context.Context, n node, req kmsg.Request, resp kmsg.R
 		quiet.Reset(limit)
 		lastProgress.Store(int64(time.Since(begun)))
 	}
-	m := &message{ctx: asked, req: req, resp: resp, clientID: c.cfg.ClientID, raw: buf, progress: progress, idleLimit: c.brokenAt(n.addr)}
+	m := &rawExchange{ctx: asked, req: req, resp: resp, clientID: c.cfg.ClientID, raw: buf, progress: progress, idleLimit: c.brokenAt(n.addr)}
 	if isFirstContact := n.id < 0 && req.Key() == 18; isFirstContact {
 		m.onConnected = func() { c.openSpareConnections(n.addr) }
 	}
@@ -119,7 +119,7 @@ func (c *Client) send(ctx context.Context, n node, req kmsg.Request, resp kmsg.R
 	}
 	if err == nil {
 		c.latestDuration.Store(int64(time.Since(begun)))
-		err = m.read()
+		err = m.decodeResponse()
 	}
 	if err != nil {
 		if isWriteRequest(req) && m.begun.Load() {
@@ -158,7 +158,7 @@ func (c *Client) request(ctx context.Context, n node, req kmsg.Request) (kmsg.Re
 }
 
 func (c *Client) requestInRange(ctx context.Context, n node, req kmsg.Request, lo, hi int16) (kmsg.Response, error) {
-	if err := c.negotiate(ctx, n, req, lo, hi); err != nil {
+	if err := c.negotiateVersion(ctx, n, req, lo, hi); err != nil {
 		return nil, err
 	}
 	resp := req.ResponseKind()

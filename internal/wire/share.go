@@ -67,7 +67,7 @@ func (c *Client) DescribeShareOffsets(ctx context.Context, groups []string) map[
 				g.ErrorCode, g.Topics = 0, nil
 			}
 			if _, done := out[g.GroupID]; !done && g.ErrorCode == 0 {
-				out[g.GroupID] = ShareOffsetsResult{Offsets: c.shareOffsets(n, g)}
+				out[g.GroupID] = ShareOffsetsResult{Offsets: c.convertShareOffsets(n, g)}
 			}
 			a.add(g.GroupID, g.ErrorCode, g.ErrorMessage)
 		}
@@ -83,7 +83,7 @@ func (c *Client) DescribeShareOffsets(ctx context.Context, groups []string) map[
 	return out
 }
 
-func (c *Client) shareOffsets(n node, g kmsg.DescribeShareGroupOffsetsResponseGroup) []ShareOffset {
+func (c *Client) convertShareOffsets(n node, g kmsg.DescribeShareGroupOffsetsResponseGroup) []ShareOffset {
 	var out []ShareOffset
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -92,7 +92,7 @@ func (c *Client) shareOffsets(n node, g kmsg.DescribeShareGroupOffsetsResponseGr
 			tp := kafka.TopicPartition{Topic: t.Topic, Partition: p.Partition}
 			o := ShareOffset{
 				Topic:       t.Topic,
-				TopicID:     uuid(t.TopicID),
+				TopicID:     formatUUID(t.TopicID),
 				Partition:   p.Partition,
 				StartOffset: p.StartOffset,
 				Epoch:       p.LeaderEpoch,
@@ -110,7 +110,7 @@ func (c *Client) shareOffsets(n node, g kmsg.DescribeShareGroupOffsetsResponseGr
 	return out
 }
 
-func uuid(id [16]byte) string { return base64.RawURLEncoding.EncodeToString(id[:]) }
+func formatUUID(id [16]byte) string { return base64.RawURLEncoding.EncodeToString(id[:]) }
 
 func (c *Client) shareTopicExists(ctx context.Context) (topicExistence, error) {
 	if c.topicKnownToExist(shareTopic) {
@@ -174,7 +174,7 @@ func (c *Client) AlterShareOffsets(ctx context.Context, group string, starts []S
 	failed := writeToCoordinator(ctx, c, api, group, "grant Read on the group and on the topic", tps, func(ctx context.Context, n node, part []kafka.TopicPartition) map[kafka.TopicPartition]error {
 		req := kmsg.NewPtrAlterShareGroupOffsetsRequest()
 		req.GroupID = group
-		for _, t := range byTopic(part) {
+		for _, t := range groupByTopic(part) {
 			rt := kmsg.AlterShareGroupOffsetsRequestTopic{Topic: t.topic}
 			for _, p := range t.partitions {
 				rp := kmsg.NewAlterShareGroupOffsetsRequestTopicPartition()

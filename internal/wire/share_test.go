@@ -136,7 +136,7 @@ func TestReadShareStateSendsNoEpochThatWasNotRead(t *testing.T) {
 	c := withShortRetries(open(t, k.ListenAddrs(), func(cfg *Config) { cfg.OnRequest = rec.add }))
 	id := [16]byte{1, 2, 3}
 	// kfake does not support ReadShareGroupState, so the state is unknown, with a reason.
-	part := []ShareOffset{{Topic: "orders", TopicID: uuid(id), StartOffset: 5, Epoch: 9}, {Topic: "orders", TopicID: uuid(id), Partition: 1, StartOffset: -1}, {Topic: "orders", TopicID: "x"}}
+	part := []ShareOffset{{Topic: "orders", TopicID: formatUUID(id), StartOffset: 5, Epoch: 9}, {Topic: "orders", TopicID: formatUUID(id), Partition: 1, StartOffset: -1}, {Topic: "orders", TopicID: "x"}}
 	st := c.ReadShareState(ctx(t), "q", part)
 	if st[0].Known || st[0].Err != nil || !strings.Contains(st[0].UnknownReason, "ReadShareGroupState") || !strings.Contains(st[0].UnknownReason, "group q, orders-0") ||
 		st[1].Known || st[1].UnknownReason == "" || st[1].Err != nil || st[2].Err == nil {

@@ -100,7 +100,7 @@ func (c *Client) ReadShareState(ctx context.Context, group string, parts []Share
 	failed := fanOut(ctx, c, keys, groupsPerRequest, func(ctx context.Context, keys []int, try int) (map[int32][]int, map[int]error) {
 		return c.routeSharePartitions(ctx, group, parts, keys, try)
 	}, func(ctx context.Context, n node, part []int) map[int]error {
-		bad := c.shareStates(ctx, n, group, part, ids, parts, out, func(int) int32 { return -1 })
+		bad := c.requestShareStates(ctx, n, group, part, ids, parts, out, func(int) int32 { return -1 })
 		var fenced []int
 		for i, err := range bad {
 			if e, ok := c.shareEpoch(group, ids[i], parts[i].Partition); ErrorCodeOf(err) == kafka.FencedLeaderEpoch && ok && e >= 0 {
@@ -110,7 +110,7 @@ func (c *Client) ReadShareState(ctx context.Context, group string, parts []Share
 		}
 		slices.Sort(fenced)
 		if len(fenced) > 0 {
-			maps.Copy(bad, c.shareStates(ctx, n, group, fenced, ids, parts, out, func(i int) int32 {
+			maps.Copy(bad, c.requestShareStates(ctx, n, group, fenced, ids, parts, out, func(i int) int32 {
 				e, _ := c.shareEpoch(group, ids[i], parts[i].Partition)
 				return e
 			}))
@@ -184,7 +184,7 @@ func (c *Client) routeSharePartitions(ctx context.Context, group string, parts [
 	return placed, bad
 }
 
-func (c *Client) shareStates(ctx context.Context, n node, group string, part []int, ids [][16]byte, parts []ShareOffset, out []ShareState, epoch func(i int) int32) map[int]error {
+func (c *Client) requestShareStates(ctx context.Context, n node, group string, part []int, ids [][16]byte, parts []ShareOffset, out []ShareState, epoch func(i int) int32) map[int]error {
 	const api = "ReadShareGroupState"
 	type key struct {
 		topic     [16]byte

@@ -76,7 +76,7 @@ func (c *Client) apiVersions(ctx context.Context, n node) (map[int16][2]int16, e
 	if len(raw) >= 2 && int16(raw[0])<<8|int16(raw[1]) == int16(kafka.UnsupportedVersion) {
 		asked.Version = 0
 	}
-	if err := decode(&asked, resp, raw); err != nil {
+	if err := decodeResponseBody(&asked, resp, raw); err != nil {
 		return nil, err
 	}
 	if resp.ErrorCode == int16(kafka.UnsupportedVersion) {
@@ -107,7 +107,7 @@ func (c *Client) apiVersions(ctx context.Context, n node) (map[int16][2]int16, e
 	return v, nil
 }
 
-func (c *Client) negotiate(ctx context.Context, n node, req kmsg.Request, lo, hi int16) error {
+func (c *Client) negotiateVersion(ctx context.Context, n node, req kmsg.Request, lo, hi int16) error {
 	vs, err := c.apiVersions(ctx, n)
 	if err != nil {
 		return err

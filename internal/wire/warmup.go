@@ -26,7 +26,7 @@ func (noopMessage) RawExchange(io.ReadWriter) (protocol.Message, error) { return
 
 func (c *Client) openSpareConnections(addr string) {
 	spare := warmConnections
-	if c.mechanism() == "AWS_MSK_IAM" {
+	if c.saslMechanismName() == "AWS_MSK_IAM" {
 		spare = warmIAMConnections
 	}
 	for range spare {

@@ -34,7 +34,7 @@ const lastCommitVersionWithRetention = 4
 // RejectsCommitRetention reports whether the brokers are known to lack the OffsetCommit versions that CommitOptions.RetentionMs needs.
 func (c *Client) RejectsCommitRetention(ctx context.Context) bool {
 	req := kmsg.NewPtrOffsetCommitRequest()
-	return errors.Is(c.negotiate(ctx, c.anyNode(0), req, versionRangeOf(req.Key()).lo, lastCommitVersionWithRetention), errUnsupported)
+	return errors.Is(c.negotiateVersion(ctx, c.anyNode(0), req, versionRangeOf(req.Key()).lo, lastCommitVersionWithRetention), errUnsupported)
 }
 
 // CommitResult is the outcome of one commit. Err is nil only if the broker confirmed it.
@@ -71,7 +71,7 @@ func (c *Client) CommitOffsets(ctx context.Context, group string, commits []Offs
 		if o.RetentionMs > 0 {
 			req.RetentionTimeMillis = o.RetentionMs
 		}
-		for _, t := range byTopic(part) {
+		for _, t := range groupByTopic(part) {
 			rt := kmsg.OffsetCommitRequestTopic{Topic: t.topic, Partitions: make([]kmsg.OffsetCommitRequestTopicPartition, 0, len(t.partitions))}
 			for _, p := range t.partitions {
 				cm := &commits[index[kafka.TopicPartition{Topic: t.topic, Partition: p}]]
@@ -112,7 +112,7 @@ func (c *Client) DeleteOffsets(ctx context.Context, group string, tps []kafka.To
 	failed := writeToCoordinator(ctx, c, api, group, "grant Delete on the group and Read on the topic", tps, func(ctx context.Context, n node, part []kafka.TopicPartition) map[kafka.TopicPartition]error {
 		req := kmsg.NewPtrOffsetDeleteRequest()
 		req.Group = group
-		for _, t := range byTopic(part) {
+		for _, t := range groupByTopic(part) {
 			rt := kmsg.OffsetDeleteRequestTopic{Topic: t.topic}
 			for _, p := range t.partitions {
 				rt.Partitions = append(rt.Partitions, kmsg.OffsetDeleteRequestTopicPartition{Partition: p})
@@ -295,7 +295,7 @@ type topicPartitions struct {
 	partitions []int32
 }
 
-func byTopic(tps []kafka.TopicPartition) (out []topicPartitions) {
+func groupByTopic(tps []kafka.TopicPartition) (out []topicPartitions) {
 	at := map[string]int{}
 	for _, tp := range tps {
 		i, ok := at[tp.Topic]

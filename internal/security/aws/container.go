@@ -41,7 +41,7 @@ func (l CredentialsLoader) FromContainer(ctx context.Context) (Credentials, erro
 	if endpoint.Scheme == "http" {
 		dialer.Control = refuseRemoteAddress
 	}
-	body, status, err := do(directClient(dialer), req)
+	body, status, err := sendAndReadBody(directClient(dialer), req)
 	if err != nil {
 		return Credentials{}, fmt.Errorf("container credentials: %w", err)
 	}
@@ -52,8 +52,8 @@ func (l CredentialsLoader) FromContainer(ctx context.Context) (Credentials, erro
 	return credentialsFromJSON(body, "the container credentials endpoint")
 }
 
-// containerURL returns the endpoint. As in the AWS SDK for Java, the relative URI takes precedence. Its path gives access to the
-// credentials, so errors do not show it.
+// containerURL returns the URL of the container credentials endpoint. As in the AWS SDK for Java, the relative URI
+// takes precedence over the full URI. The URL's path gives access to the credentials, so errors do not show it.
 func (l CredentialsLoader) containerURL() (*url.URL, error) {
 	text := l.env("AWS_CONTAINER_CREDENTIALS_FULL_URI")
 	if path := l.env("AWS_CONTAINER_CREDENTIALS_RELATIVE_URI"); path != "" {
@@ -73,12 +73,15 @@ func (l CredentialsLoader) containerURL() (*url.URL, error) {
 	return u, nil
 }
 
-// allowsPlainHTTP is the rule of the AWS SDKs: the token and the credentials travel unencrypted only within the host.
+// allowsPlainHTTP reports whether credentials may be fetched from ip without TLS. As in the AWS SDKs, that is so only
+// for a loopback address or an ECS or EKS agent, so that the token and the credentials do not leave the host
+// unencrypted.
 func allowsPlainHTTP(ip netip.Addr) bool {
 	return ip.IsLoopback() || slices.Contains(agentAddresses, ip.Unmap().String())
 }
 
-// refuseRemoteAddress applies that rule to the address that a host name resolves to, before connecting.
+// refuseRemoteAddress is a net.Dialer.Control function that fails unless allowsPlainHTTP accepts the address that a
+// host name has resolved to. It runs before the connection is made.
 func refuseRemoteAddress(_, address string, _ syscall.RawConn) error {
 	if to, err := netip.ParseAddrPort(address); err != nil || !allowsPlainHTTP(to.Addr()) {
 		return errPlainHTTP

@@ -19,10 +19,10 @@ import (
 // FromProfile returns the credentials of a profile in the shared AWS files, following its source_profile, role or web identity. The
 // boolean argument permits the profile to use the EC2 instance metadata service.
 func (l CredentialsLoader) FromProfile(name string, instance bool) CredentialsProvider {
-	return func(ctx context.Context) (Credentials, error) { return l.profile(ctx, name, instance, nil) }
+	return func(ctx context.Context) (Credentials, error) { return l.profileCredentials(ctx, name, instance, nil) }
 }
 
-func (l CredentialsLoader) profile(ctx context.Context, name string, instance bool, visited []string) (Credentials, error) {
+func (l CredentialsLoader) profileCredentials(ctx context.Context, name string, instance bool, visited []string) (Credentials, error) {
 	for _, n := range visited {
 		if n == name {
 			return Credentials{}, fmt.Errorf("the AWS profile %q refers back to itself through source_profile", name)
@@ -56,7 +56,7 @@ func (l CredentialsLoader) profile(ctx context.Context, name string, instance bo
 		base = StaticProvider(own)
 	case p["source_profile"] != "":
 		base = func(ctx context.Context) (Credentials, error) {
-			return l.profile(ctx, p["source_profile"], instance, append(visited, name))
+			return l.profileCredentials(ctx, p["source_profile"], instance, append(visited, name))
 		}
 	case p["credential_source"] == "Environment":
 		base = l.FromEnvironment
@@ -97,7 +97,7 @@ func (l CredentialsLoader) loadProfile(name string) (map[string]string, string, 
 		if file == config && name != "default" {
 			head = "profile " + name
 		}
-		for k, v := range sectionOf(confdoc.PlainText(b), head) {
+		for k, v := range parseINISection(confdoc.PlainText(b), head) {
 			found, out[k] = true, v
 		}
 	}
@@ -107,8 +107,8 @@ func (l CredentialsLoader) loadProfile(name string) (map[string]string, string, 
 	return out, secrets + " and " + config, nil
 }
 
-// sectionOf parses one section of an INI file. It skips indented lines (nested settings), which are not needed.
-func sectionOf(text []byte, head string) map[string]string {
+// parseINISection parses one section of an INI file. It skips indented lines (nested settings), which are not needed.
+func parseINISection(text []byte, head string) map[string]string {
 	out := map[string]string{}
 	in := false
 	s := bufio.NewScanner(bytes.NewReader(bytes.TrimPrefix(text, []byte("\ufeff"))))

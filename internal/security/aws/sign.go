@@ -32,10 +32,10 @@ func sign(req *http.Request, body, service, region string, c Credentials, now ti
 		canonical += k + ":" + headers[k] + "\n"
 	}
 	signed := strings.Join(names, ";")
-	canonical += "\n" + signed + "\n" + digest(body)
+	canonical += "\n" + signed + "\n" + sha256Hex(body)
 	scope := strings.Join([]string{stamp[:8], region, service, "aws4_request"}, "/")
 	key := []byte("AWS4" + c.SecretKey)
-	for _, part := range []string{stamp[:8], region, service, "aws4_request", "AWS4-HMAC-SHA256\n" + stamp + "\n" + scope + "\n" + digest(canonical)} {
+	for _, part := range []string{stamp[:8], region, service, "aws4_request", "AWS4-HMAC-SHA256\n" + stamp + "\n" + scope + "\n" + sha256Hex(canonical)} {
 		h := hmac.New(sha256.New, key)
 		h.Write([]byte(part))
 		key = h.Sum(nil)
@@ -43,7 +43,7 @@ func sign(req *http.Request, body, service, region string, c Credentials, now ti
 	req.Header.Set("Authorization", "AWS4-HMAC-SHA256 Credential="+c.AccessKey+"/"+scope+", SignedHeaders="+signed+", Signature="+hex.EncodeToString(key))
 }
 
-func digest(s string) string {
+func sha256Hex(s string) string {
 	sum := sha256.Sum256([]byte(s))
 	return hex.EncodeToString(sum[:])
 }

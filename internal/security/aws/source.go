@@ -71,7 +71,8 @@ func (l CredentialsLoader) FromWebIdentity(ctx context.Context) (Credentials, er
 	return l.assumeWithWebIdentity(ctx, r, file)
 }
 
-// CachingProvider wraps s and caches its credentials until five minutes before they expire. If s fails then, they are used to their end.
+// CachingProvider wraps s and caches its credentials until five minutes before they expire. If s then fails to renew
+// them, the cached credentials stay in use until they expire.
 func CachingProvider(s CredentialsProvider) CredentialsProvider {
 	var c Credentials
 	lock := make(chan struct{}, 1)

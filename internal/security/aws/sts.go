@@ -30,7 +30,7 @@ func (l CredentialsLoader) AssumeRole(r Role, by CredentialsProvider) Credential
 		if r.ExternalID != "" {
 			form.Set("ExternalId", r.ExternalID)
 		}
-		return l.sts(ctx, r, form, &base)
+		return l.callSTS(ctx, r, form, &base)
 	}
 }
 
@@ -39,7 +39,7 @@ func (l CredentialsLoader) assumeWithWebIdentity(ctx context.Context, r Role, fi
 	if err != nil {
 		return Credentials{}, fmt.Errorf("web identity token: %w", err)
 	}
-	return l.sts(ctx, r, url.Values{"Action": {"AssumeRoleWithWebIdentity"}, "WebIdentityToken": {strings.TrimSpace(string(token))}}, nil)
+	return l.callSTS(ctx, r, url.Values{"Action": {"AssumeRoleWithWebIdentity"}, "WebIdentityToken": {strings.TrimSpace(string(token))}}, nil)
 }
 
 // stsEndpoint returns the STS URL of a region. As in AWS's tools, AWS_ENDPOINT_URL_STS overrides it.
@@ -55,7 +55,7 @@ func (l CredentialsLoader) stsEndpoint(region string) string {
 	return "https://sts." + region + ".amazonaws.com/"
 }
 
-func (l CredentialsLoader) sts(ctx context.Context, r Role, form url.Values, by *Credentials) (Credentials, error) {
+func (l CredentialsLoader) callSTS(ctx context.Context, r Role, form url.Values, by *Credentials) (Credentials, error) {
 	form.Set("Version", "2011-06-15")
 	form.Set("RoleArn", r.ARN)
 	form.Set("RoleSessionName", cmp.Or(r.SessionName, "mm2doctor"))
@@ -68,7 +68,7 @@ func (l CredentialsLoader) sts(ctx context.Context, r Role, form url.Values, by 
 	if by != nil {
 		sign(req, body, "sts", cmp.Or(r.Region, "us-east-1"), *by, time.Now())
 	}
-	answer, status, err := do(httpClient(http.DefaultTransport), req)
+	answer, status, err := sendAndReadBody(httpClient(http.DefaultTransport), req)
 	if err != nil {
 		return Credentials{}, fmt.Errorf("AWS STS: %w", err)
 	}
@@ -84,7 +84,7 @@ func (l CredentialsLoader) sts(ctx context.Context, r Role, form url.Values, by 
 		Code    string `xml:"Error>Code"`
 	}
 	bad := xml.Unmarshal(answer, &out)
-	if !plainCode.MatchString(out.Code) {
+	if !errorCodePattern.MatchString(out.Code) {
 		out.Code = "no code"
 	}
 	if status != http.StatusOK || bad != nil {
@@ -100,7 +100,7 @@ func (l CredentialsLoader) sts(ctx context.Context, r Role, form url.Values, by 
 	return Credentials{k.AccessKeyID, k.SecretAccessKey, k.SessionToken, k.Expiration}, nil
 }
 
-var plainCode = lazy.MustCompile(`^[A-Za-z]{3,60}$`)
+var errorCodePattern = lazy.MustCompile(`^[A-Za-z]{3,60}$`)
 
 // FromInstanceMetadata fetches the instance role's credentials from the EC2 metadata service (IMDSv2). It is never used by default.
 func (l CredentialsLoader) FromInstanceMetadata(ctx context.Context) (Credentials, error) {
@@ -115,7 +115,7 @@ func (l CredentialsLoader) FromInstanceMetadata(ctx context.Context) (Credential
 		if token != "" {
 			req.Header.Set("X-Aws-Ec2-Metadata-Token", token)
 		}
-		b, status, err := do(directClient(new(net.Dialer)), req)
+		b, status, err := sendAndReadBody(directClient(new(net.Dialer)), req)
 		if err != nil || status != http.StatusOK {
 			return "", fmt.Errorf("the instance metadata service returned no credentials (status %d, %v); check that this is an EC2 instance with a role", status, err)
 		}
@@ -150,7 +150,7 @@ func credentialsFromJSON(body []byte, sender string) (Credentials, error) {
 	return Credentials{k.AccessKeyID, k.SecretAccessKey, k.Token, k.Expiration}, nil
 }
 
-func do(client *http.Client, req *http.Request) ([]byte, int, error) {
+func sendAndReadBody(client *http.Client, req *http.Request) ([]byte, int, error) {
 	res, err := client.Do(req)
 	if err != nil {
 		var u *url.Error

@@ -52,15 +52,15 @@ func readBER(b []byte, depth int) (v asn1.RawValue, rest []byte, ok bool) {
 			return v, nil, false
 		}
 		if v.IsCompound {
-			part.Bytes = encode(part)
+			part.Bytes = encodeDER(part)
 		}
 		v.Bytes = append(v.Bytes, part.Bytes...)
 	}
 	return v, r.b, !open
 }
 
-// encode returns the DER of a value that this package built, or read and checked. Marshal cannot fail for those.
-func encode(value any) []byte {
+// encodeDER returns the DER of a value that this package built, or read and checked. Marshal cannot fail for those.
+func encodeDER(value any) []byte {
 	der, _ := asn1.Marshal(value)
 	return der
 }

@@ -13,8 +13,8 @@ import (
 
 // JKS is parsed here rather than by a library, to support stores without a password, non-ASCII passwords and corrupt length fields.
 
-// entry is a trusted certificate, or a private key (still encrypted) with its chain.
-type entry struct {
+// jksEntry is a trusted certificate, or a private key (still encrypted) with its chain.
+type jksEntry struct {
 	alias string
 	key   []byte
 	chain [][]byte
@@ -27,7 +27,7 @@ const (
 )
 
 // readJKS parses a JKS or JCEKS store. If a password is given, it verifies the trailing SHA-1 digest of password and content.
-func readJKS(data []byte, password Password) ([]entry, error) {
+func readJKS(data []byte, password Password) ([]jksEntry, error) {
 	const header, digest = 12, sha1.Size
 	if len(data) < header+digest {
 		return nil, ErrCorrupt
@@ -35,7 +35,7 @@ func readJKS(data []byte, password Password) ([]entry, error) {
 	body, sum := data[:len(data)-digest], data[len(data)-digest:]
 	if password.Set {
 		h := sha1.New()
-		h.Write(javaChars(password.Text))
+		h.Write(encodeUTF16BE(password.Text))
 		h.Write([]byte("Mighty Aphrodite"))
 		h.Write(body)
 		if subtle.ConstantTimeCompare(h.Sum(nil), sum) == 0 {
@@ -48,7 +48,7 @@ func readJKS(data []byte, password Password) ([]entry, error) {
 	return parseJKSEntries(body)
 }
 
-func parseJKSEntries(body []byte) ([]entry, error) {
+func parseJKSEntries(body []byte) ([]jksEntry, error) {
 	r := reader{b: body[4:], ok: true}
 	version, count := r.uint32(), r.uint32()
 	if version != 1 && version != 2 {
@@ -60,10 +60,10 @@ func parseJKSEntries(body []byte) ([]entry, error) {
 		}
 		return r.bytes(r.uint32())
 	}
-	var out []entry
+	var out []jksEntry
 	for i := uint32(0); i < count && r.ok; i++ {
 		tag := r.uint32()
-		e := entry{alias: r.text()}
+		e := jksEntry{alias: r.text()}
 		r.bytes(8) // creation time
 		switch tag {
 		case keyEntry:
@@ -121,7 +121,7 @@ var oidKeyProtector = asn1.ObjectIdentifier{1, 3, 6, 1, 4, 1, 42, 2, 17, 1, 1}
 
 // decryptKey decrypts a JKS private key. The data is a salt, the key XORed with chained SHA-1 digests of password and salt, and a SHA-1
 // checksum of password and key.
-func (e entry) decryptKey(password string) (crypto.PrivateKey, error) {
+func (e jksEntry) decryptKey(password string) (crypto.PrivateKey, error) {
 	var info struct {
 		Algorithm struct {
 			ID         asn1.ObjectIdentifier
@@ -135,7 +135,7 @@ func (e entry) decryptKey(password string) (crypto.PrivateKey, error) {
 	if !info.Algorithm.ID.Equal(oidKeyProtector) {
 		return nil, &UnsupportedError{"a private key protected by " + info.Algorithm.ID.String()}
 	}
-	secret := javaChars(password)
+	secret := encodeUTF16BE(password)
 	end := len(info.Data) - sha1.Size
 	last, sealed, check := info.Data[:sha1.Size], info.Data[sha1.Size:end], info.Data[end:]
 	plain := make([]byte, 0, len(sealed))
@@ -156,7 +156,7 @@ func (e entry) decryptKey(password string) (crypto.PrivateKey, error) {
 	return key, nil
 }
 
-func javaChars(s string) []byte {
+func encodeUTF16BE(s string) []byte {
 	var out []byte
 	for _, c := range utf16.Encode([]rune(s)) {
 		out = binary.BigEndian.AppendUint16(out, c)

@@ -92,9 +92,9 @@ func TrustedCertificates(data []byte, store Password) ([]*x509.Certificate, erro
 		if err != nil {
 			return nil, err
 		}
-		return s.trusted()
+		return s.trustedCertificates()
 	}
-	return nil, notAStore(data)
+	return nil, notAStoreError(data)
 }
 
 // ClientCertificates returns the usable private keys of a JKS or PKCS#12 store with their certificate chains, at least one. The key
@@ -127,7 +127,7 @@ func ClientCertificates(data []byte, store, key Password) ([]tls.Certificate, er
 			return nil, err
 		}
 	default:
-		return nil, notAStore(data)
+		return nil, notAStoreError(data)
 	}
 	if len(pairs.usable) == 0 {
 		return nil, cmp.Or(pairs.firstErr, ErrNoKey)
@@ -151,7 +151,7 @@ func (p *keyPairs) add(key crypto.PrivateKey, keyErr error, certificates [][]byt
 	p.firstErr = cmp.Or(p.firstErr, keyErr)
 }
 
-func notAStore(data []byte) error {
+func notAStoreError(data []byte) error {
 	if len(data) == 0 {
 		return errors.New("the file is empty")
 	}
@@ -181,14 +181,14 @@ func BuildCertificateChain(key crypto.PrivateKey, ders [][]byte) (tls.Certificat
 	if out.Leaf == nil {
 		return tls.Certificate{}, ErrKeyMismatch
 	}
-	for c := out.Leaf; c != nil && len(out.Certificate) <= len(all); c = issuer(c, all) {
+	for c := out.Leaf; c != nil && len(out.Certificate) <= len(all); c = findIssuer(c, all) {
 		out.Certificate = append(out.Certificate, c.Raw)
 	}
 	return out, nil
 }
 
-// issuer returns the certificate that signed the given one, or nil if the given one is self-signed or its issuer is missing.
-func issuer(of *x509.Certificate, among []*x509.Certificate) *x509.Certificate {
+// findIssuer returns the certificate that signed the given one, or nil if the given one is self-signed or its issuer is missing.
+func findIssuer(of *x509.Certificate, among []*x509.Certificate) *x509.Certificate {
 	if bytes.Equal(of.RawIssuer, of.RawSubject) {
 		return nil
 	}

@@ -19,7 +19,7 @@ var pemBlock = lazy.MustCompile(`-----BEGIN ([A-Z0-9 ]+)-----([^-]*(?:-[^-]+)*?)
 // oldEncryption is the PEM header that marks a key in OpenSSL's legacy encrypted format.
 const oldEncryption = "DEK-Info"
 
-func blocks(text []byte) []*pem.Block {
+func parsePEMBlocks(text []byte) []*pem.Block {
 	var out []*pem.Block
 	for _, m := range pemBlock.FindAllSubmatch(text, -1) {
 		body := m[2]
@@ -42,7 +42,7 @@ func blocks(text []byte) []*pem.Block {
 
 func TrustedCertificatesFromPEM(text []byte) ([]*x509.Certificate, error) {
 	var out []*x509.Certificate
-	for _, b := range blocks(text) {
+	for _, b := range parsePEMBlocks(text) {
 		if b.Type != "CERTIFICATE" && b.Type != "TRUSTED CERTIFICATE" {
 			continue
 		}
@@ -61,7 +61,7 @@ func TrustedCertificatesFromPEM(text []byte) ([]*x509.Certificate, error) {
 func ClientCertificateFromPEM(text []byte, password Password) (tls.Certificate, error) {
 	var chain [][]byte
 	var key *pem.Block
-	for _, b := range blocks(text) {
+	for _, b := range parsePEMBlocks(text) {
 		switch {
 		case b.Type == "CERTIFICATE":
 			chain = append(chain, b.Bytes)
@@ -75,7 +75,7 @@ func ClientCertificateFromPEM(text []byte, password Password) (tls.Certificate, 
 	case len(chain) == 0:
 		return tls.Certificate{}, ErrNoCertificate
 	}
-	private, err := privateKey(key, password)
+	private, err := parsePrivateKey(key, password)
 	if err != nil {
 		return tls.Certificate{}, err
 	}
@@ -84,15 +84,15 @@ func ClientCertificateFromPEM(text []byte, password Password) (tls.Certificate, 
 
 // PrivateKeyFromPEM returns the first private key in text.
 func PrivateKeyFromPEM(text []byte, password Password) (crypto.PrivateKey, error) {
-	for _, b := range blocks(text) {
+	for _, b := range parsePEMBlocks(text) {
 		if strings.HasSuffix(b.Type, "PRIVATE KEY") {
-			return privateKey(b, password)
+			return parsePrivateKey(b, password)
 		}
 	}
 	return nil, ErrNoKey
 }
 
-func privateKey(b *pem.Block, password Password) (crypto.PrivateKey, error) {
+func parsePrivateKey(b *pem.Block, password Password) (crypto.PrivateKey, error) {
 	if _, old := b.Headers[oldEncryption]; old {
 		return nil, &UnsupportedError{"a private key in OpenSSL's legacy encrypted format"}
 	}

@@ -21,10 +21,10 @@ import (
 type (
 	pfx struct {
 		Version  int
-		AuthSafe content
+		AuthSafe contentInfo
 		MAC      mac `asn1:"optional"`
 	}
-	content struct {
+	contentInfo struct {
 		Type  asn1.ObjectIdentifier
 		Value asn1.RawValue
 	}
@@ -52,12 +52,12 @@ var (
 	oidX509            = asn1.ObjectIdentifier{1, 2, 840, 113549, 1, 9, 22, 1}
 )
 
-// pkcs12Store is a store taken apart.
+// pkcs12Store is a PKCS#12 file split into its safes and private keys, so that each can be decrypted separately.
 type pkcs12Store struct {
 	password   pkcs12Password
-	safes      []content // the encrypted safes, and the certificates of the others
-	keys       []bag     // the private keys of the safes that are not encrypted
-	unreadable error     // the reason if a safe cannot be decrypted or parsed: the password, unless a MAC has confirmed it
+	safes      []contentInfo // the encrypted safes, and the unencrypted ones reduced to their certificates
+	keys       []bag         // the private keys of the safes that are not encrypted
+	unreadable error         // the error for an undecodable safe; it blames the password unless the MAC has verified it
 }
 
 // readPKCS12 checks a store's MAC and takes the store apart. As in Java, there is no check without a password or without a MAC.
@@ -67,7 +67,7 @@ func readPKCS12(data []byte, password Password) (*pkcs12Store, error) {
 	}
 	var file pfx
 	var body []byte
-	var safes []content
+	var safes []contentInfo
 	if unmarshalBER(data, &file) != nil || file.Version != 3 || unmarshalBER(file.AuthSafe.Value.Bytes, &body) != nil {
 		return nil, ErrCorrupt
 	}
@@ -80,7 +80,7 @@ func readPKCS12(data []byte, password Password) (*pkcs12Store, error) {
 			return nil, err
 		}
 	}
-	if slices.ContainsFunc([]any{file.MAC, s.safes, s.keys}, func(part any) bool { return tooManyRounds(encode(part), 0) }) {
+	if slices.ContainsFunc([]any{file.MAC, s.safes, s.keys}, func(part any) bool { return hasTooManyIterations(encodeDER(part), 0) }) {
 		return nil, &UnsupportedError{"a PKCS#12 store with more than 5000000 password iterations (which Java also rejects)"}
 	}
 	var err error
@@ -94,7 +94,7 @@ func readPKCS12(data []byte, password Password) (*pkcs12Store, error) {
 	return s, err
 }
 
-func (s *pkcs12Store) addSafe(safe content) error {
+func (s *pkcs12Store) addSafe(safe contentInfo) error {
 	if safe.Type.Equal(oidEncryptedData) {
 		var e encryptedData
 		if err := unmarshalBER(safe.Value.Bytes, &e); err != nil {
@@ -103,11 +103,11 @@ func (s *pkcs12Store) addSafe(safe content) error {
 		if d := e.Info.Data; d.IsCompound { // an OCTET STRING in parts, under another tag
 			e.Info.Data = asn1.RawValue{Class: d.Class, Tag: d.Tag}
 			parts := asn1.RawValue{Tag: asn1.TagOctetString, IsCompound: true, Bytes: d.Bytes}
-			if err := unmarshalBER(encode(parts), &e.Info.Data.Bytes); err != nil {
+			if err := unmarshalBER(encodeDER(parts), &e.Info.Data.Bytes); err != nil {
 				return err
 			}
 		}
-		s.safes = append(s.safes, content{safe.Type, explicit(encode(e))})
+		s.safes = append(s.safes, contentInfo{safe.Type, explicitlyTagged(encodeDER(e))})
 		return nil
 	}
 	var body []byte
@@ -127,8 +127,8 @@ func (s *pkcs12Store) addSafe(safe content) error {
 	return nil
 }
 
-// trusted returns the certificates that keytool marked as trusted, or all certificates of a store that has a private key.
-func (s *pkcs12Store) trusted() ([]*x509.Certificate, error) {
+// trustedCertificates returns the certificates that keytool marked as trusted, or all certificates of a store that has a private key.
+func (s *pkcs12Store) trustedCertificates() ([]*x509.Certificate, error) {
 	var marked []*x509.Certificate
 	allMarked := len(s.keys) == 0
 	for i := 0; i < len(s.safes) && allMarked; i++ {
@@ -149,7 +149,7 @@ func (s *pkcs12Store) trusted() ([]*x509.Certificate, error) {
 func (s *pkcs12Store) decryptSafes() (certs []*x509.Certificate, keys []crypto.PrivateKey, err error) {
 	dummyKey, _ := x509.MarshalPKCS8PrivateKey(ed25519.NewKeyFromSeed(make([]byte, ed25519.SeedSize)))
 	for _, safe := range s.safes {
-		_, found, err := decodeWithLibrary(s.password, safe, bag{ID: oidKeyBag, Value: explicit(dummyKey)})
+		_, found, err := decodeWithLibrary(s.password, safe, bag{ID: oidKeyBag, Value: explicitlyTagged(dummyKey)})
 		if err != nil && strings.Contains(err.Error(), "exactly one key bag") {
 			var key crypto.PrivateKey
 			key, found, err = decodeWithLibrary(s.password, safe)
@@ -200,10 +200,11 @@ const dummyCertificate = "\x30\x40\x30\x36\x02\x01\x01\x30\x03\x06\x01\x2a\x30\x
 	"\x17\x0d700101000000Z\x17\x0d700101000000Z" +
 	"\x30\x00\x30\x08\x30\x03\x06\x01\x2a\x03\x01\x00\x30\x03\x06\x01\x2a\x03\x01\x00"
 
-// decodeWithLibrary returns the certificates of a safe, and the one private key of the safe and the extra bags. The library insists on a
-// certificate, so a dummy comes first.
-func decodeWithLibrary(password pkcs12Password, safe content, extra ...bag) (crypto.PrivateKey, []*x509.Certificate, error) {
-	dummy := bag{ID: oidCertBag, Value: explicit(encode(content{oidX509, explicit(encode([]byte(dummyCertificate)))}))}
+// decodeWithLibrary has the pkcs12 library decode a safe together with the extra bags, which between them must hold
+// exactly one private key. It returns that key and the safe's certificates. The library requires at least one
+// certificate, so a dummy certificate is put first.
+func decodeWithLibrary(password pkcs12Password, safe contentInfo, extra ...bag) (crypto.PrivateKey, []*x509.Certificate, error) {
+	dummy := bag{ID: oidCertBag, Value: explicitlyTagged(encodeDER(contentInfo{oidX509, explicitlyTagged(encodeDER([]byte(dummyCertificate)))}))}
 	key, _, certs, err := pkcs12.DecodeChain(buildPFX(password, plainSafe(append(extra, dummy)...), safe), password.text)
 	return key, certs, err
 }
@@ -228,15 +229,15 @@ func decryptKeyBag(b bag, password pkcs12Password) (crypto.PrivateKey, error) {
 }
 
 func decryptPKCS8Key(encrypted []byte, password string) (crypto.PrivateKey, error) {
-	if tooManyRounds(encrypted, 0) {
+	if hasTooManyIterations(encrypted, 0) {
 		return nil, &UnsupportedError{"a private key with more than 5000000 password iterations"}
 	}
-	return decryptKeyBag(bag{ID: oidEncryptedKeyBag, Value: explicit(encrypted)}, encodePassword(password))
+	return decryptKeyBag(bag{ID: oidEncryptedKeyBag, Value: explicitlyTagged(encrypted)}, encodePassword(password))
 }
 
-// tooManyRounds reports whether any key derivation (a salt followed by an iteration count) exceeds Java's limit,
+// hasTooManyIterations reports whether any key derivation (a salt followed by an iteration count) exceeds Java's limit,
 // PKCS12KeyStore.MAX_ITERATION_COUNT. A corrupt count could otherwise take hours to compute.
-func tooManyRounds(der []byte, depth int) bool {
+func hasTooManyIterations(der []byte, depth int) bool {
 	const limit, deepest = 5_000_000, 32
 	salt := false
 	for len(der) > 0 && depth < deepest {
@@ -253,17 +254,19 @@ func tooManyRounds(der []byte, depth int) bool {
 			}
 		}
 		salt = v.Class == asn1.ClassUniversal && v.Tag == asn1.TagOctetString
-		if (v.IsCompound || salt) && tooManyRounds(v.Bytes, depth+1) {
+		if (v.IsCompound || salt) && hasTooManyIterations(v.Bytes, depth+1) {
 			return true
 		}
 	}
 	return false
 }
 
-func plainSafe(bags ...bag) content { return dataContent(encode(bags)) }
+func plainSafe(bags ...bag) contentInfo { return dataContent(encodeDER(bags)) }
 
-func dataContent(body []byte) content { return content{oidData, explicit(encode(body))} }
+func dataContent(body []byte) contentInfo {
+	return contentInfo{oidData, explicitlyTagged(encodeDER(body))}
+}
 
-func explicit(inner []byte) asn1.RawValue {
+func explicitlyTagged(inner []byte) asn1.RawValue {
 	return asn1.RawValue{Class: asn1.ClassContextSpecific, Tag: 0, IsCompound: true, Bytes: inner}
 }

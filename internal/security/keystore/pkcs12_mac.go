@@ -45,15 +45,16 @@ type pkcs12Password struct {
 }
 
 func encodePassword(text string) pkcs12Password {
-	return pkcs12Password{text, append(javaChars(text), 0, 0)}
+	return pkcs12Password{text, append(encodeUTF16BE(text), 0, 0)}
 }
 
-// verify returns the encoding of the password that matches the MAC of the store's safes.
+// verify checks the store password against the MAC of the store's safes. It returns the password in the encoding that
+// matched, because tools encode the empty password in two ways.
 func (m mac) verify(safes []byte, text string) (pkcs12Password, error) {
 	password := encodePassword(text)
 	digest := macDigests[m.Digest.Algorithm.Algorithm.String()]
 	if digest == nil { // PBMAC1 (RFC 9579) is left to the library, which checks the MAC before it reads the safes
-		_, err := pkcs12.DecodeTrustStore(encode(pfx{3, dataContent(safes), m}), text)
+		_, err := pkcs12.DecodeTrustStore(encodeDER(pfx{3, dataContent(safes), m}), text)
 		if errors.Is(err, pkcs12.ErrIncorrectPassword) {
 			return password, ErrWrongStorePassword
 		}
@@ -93,10 +94,10 @@ func (m mac) sum(digest func() hash.Hash, safes, password []byte) []byte {
 }
 
 // buildPFX returns a PKCS#12 file of the given safes, with a MAC that the pkcs12 library accepts.
-func buildPFX(password pkcs12Password, safes ...content) []byte {
-	body := encode(safes)
+func buildPFX(password pkcs12Password, safes ...contentInfo) []byte {
+	body := encodeDER(safes)
 	m := mac{Iterations: 1}
 	m.Digest.Algorithm.Algorithm = oidSHA256
 	m.Digest.Digest = m.sum(sha256.New, body, password.encoded)
-	return encode(pfx{3, dataContent(body), m})
+	return encodeDER(pfx{3, dataContent(body), m})
 }

@@ -27,14 +27,14 @@ func Anonymize(s *snapshot.Snapshot, public string) (*snapshot.Snapshot, map[str
 	}
 	names := map[string]bool{}
 	h := newHasher(public)
-	walk(tree, "", nil, func(k stringKind, text string) string {
+	replaceStrings(tree, "", nil, func(k stringKind, text string) string {
 		if k == kindName {
 			names[text] = true
 		}
 		return text
 	})
-	h.learn(slices.Sorted(maps.Keys(names)), cmp.Or(clusterIDs(s), rand.Text()))
-	walk(tree, "", nil, h.replace)
+	h.setNamesAndKey(slices.Sorted(maps.Keys(names)), cmp.Or(clusterIDs(s), rand.Text()))
+	replaceStrings(tree, "", nil, h.replace)
 	var out snapshot.Snapshot
 	if err := convertViaJSON(tree, &out); err != nil {
 		return nil, nil, err
@@ -143,18 +143,18 @@ func kindOf(in, field string, object map[string]any) stringKind {
 	return kindOfField[field]
 }
 
-// walk replaces every string in a JSON value, then re-sorts the lists that are ordered by name.
-func walk(value any, field string, k *stringKind, replace func(stringKind, string) string) any {
+// replaceStrings replaces every string in a JSON value, then re-sorts the lists that are ordered by name.
+func replaceStrings(value any, field string, k *stringKind, replace func(stringKind, string) string) any {
 	switch v := value.(type) {
 	case string:
 		return replace(*k, v)
 	case map[string]any:
 		for name := range v {
-			v[name] = walk(v[name], name, new(kindOf(field, name, v)), replace)
+			v[name] = replaceStrings(v[name], name, new(kindOf(field, name, v)), replace)
 		}
 	case []any:
 		for i := range v {
-			v[i] = walk(v[i], field, k, replace)
+			v[i] = replaceStrings(v[i], field, k, replace)
 		}
 		slices.SortStableFunc(v, func(a, b any) int { return cmp.Compare(sortKey(field, a), sortKey(field, b)) })
 	}

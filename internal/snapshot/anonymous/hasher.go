@@ -45,7 +45,7 @@ func newHasher(public string) *hasher {
 	return h
 }
 
-func (h *hasher) learn(names []string, key string) {
+func (h *hasher) setNamesAndKey(names []string, key string) {
 	h.names, h.key = names, []byte(key)
 	for _, n := range names {
 		for _, w := range word.FindAllString(n, -1) {
@@ -109,7 +109,7 @@ func (h *hasher) rewritePattern(text string) string {
 		return done
 	}
 	out := h.hashName(text)
-	before, after := matcher(text), matcher(out)
+	before, after := compileMatcher(text), compileMatcher(out)
 	if slices.ContainsFunc(h.names, func(n string) bool { return before(n) != after(h.hashName(n)) }) {
 		out = h.alternationOf(before)
 	}
@@ -117,7 +117,7 @@ func (h *hasher) rewritePattern(text string) string {
 	return out
 }
 
-func matcher(pattern string) func(string) bool {
+func compileMatcher(pattern string) func(string) bool {
 	re, err := javaregex.Compile(pattern)
 	return func(name string) bool {
 		if err != nil {
@@ -128,6 +128,7 @@ func matcher(pattern string) func(string) bool {
 	}
 }
 
+// alternationOf returns a regular expression that lists the hashed form of each name that matches accepts.
 func (h *hasher) alternationOf(matches func(string) bool) string {
 	var list []string
 	for _, n := range h.names {
@@ -146,7 +147,7 @@ func (h *hasher) rewriteSelector(text string) string {
 	case len(text) > 2 && text[0] == '/' && text[len(text)-1] == '/':
 		return "/" + h.rewritePattern(text[1:len(text)-1]) + "/"
 	case strings.ContainsAny(text, "*?"):
-		return "/" + h.alternationOf(matcher(globToPattern.Replace(regexp.QuoteMeta(text)))) + "/"
+		return "/" + h.alternationOf(compileMatcher(globToPattern.Replace(regexp.QuoteMeta(text)))) + "/"
 	}
 	return h.hashName(text)
 }

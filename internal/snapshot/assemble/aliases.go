@@ -31,7 +31,7 @@ func inferAliases(s *snapshot.Snapshot, all []*toolOutput, texts []LabeledFile) 
 			flows = append(flows, t.Log.Flows...)
 		}
 	}
-	topics = distinct(topics)
+	topics = sortedDistinct(topics)
 	sources, targets := collect.AliasesFromTopics(topics)
 	if prefixes := remoteTopicPrefixes(topics); len(prefixes) == 1 && (len(sources) == 0 || slices.Contains(sources, prefixes[0])) {
 		sources = prefixes
@@ -42,18 +42,18 @@ func inferAliases(s *snapshot.Snapshot, all []*toolOutput, texts []LabeledFile) 
 		}
 	}
 	source, target := &s.Clusters[0], &s.Clusters[1]
-	if sources = distinct(sources); source.Alias == "" && len(sources) > 1 {
+	if sources = sortedDistinct(sources); source.Alias == "" && len(sources) > 1 {
 		return fmt.Errorf("the pasted output shows flows from %s; also pass the MirrorMaker 2 configuration, or specify one flow: --flow %s:%s",
 			strings.Join(sources, " and "), sources[0], sources[1])
 	}
-	source.Alias = cmp.Or(source.Alias, only(sources), "source")
+	source.Alias = cmp.Or(source.Alias, soleName(sources), "source")
 	for _, t := range texts {
 		if t.ClusterLabel != "" && t.ClusterLabel != "source" && t.ClusterLabel != "target" {
 			targets = append(targets, t.ClusterLabel)
 		}
 	}
 	targets = slices.DeleteFunc(targets, func(alias string) bool { return alias == source.Alias })
-	if target.Alias = cmp.Or(target.Alias, only(targets), "target"); target.Alias == source.Alias {
+	if target.Alias = cmp.Or(target.Alias, soleName(targets), "target"); target.Alias == source.Alias {
 		return fmt.Errorf("source and target both have the alias %s; specify the flow: --flow SOURCE:TARGET", source.Alias)
 	}
 	s.Flows = []snapshot.Flow{collect.FlowFromTopics(source.Alias, target.Alias, nil, nil)}
@@ -68,7 +68,7 @@ func remoteTopicPrefixes(topics []string) (out []string) {
 			out = append(out, prefix)
 		}
 	}
-	return distinct(out)
+	return sortedDistinct(out)
 }
 
 // topicNames returns the topics that exist on the cluster according to this command output, including those named in checkpoints.
@@ -92,10 +92,13 @@ func (o *toolOutput) topicNames() []string {
 	return slices.Sorted(maps.Keys(names))
 }
 
-func distinct(names []string) []string { return slices.Compact(slices.Sorted(slices.Values(names))) }
+func sortedDistinct(names []string) []string {
+	return slices.Compact(slices.Sorted(slices.Values(names)))
+}
 
-func only(names []string) string {
-	if names = distinct(names); len(names) == 1 {
+// soleName returns the only distinct name in names, or "" if there is none or more than one.
+func soleName(names []string) string {
+	if names = sortedDistinct(names); len(names) == 1 {
 		return names[0]
 	}
 	return ""

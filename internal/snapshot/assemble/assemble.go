@@ -33,10 +33,10 @@ func (o *toolOutput) incompleteReason() *snapshot.UnknownReason {
 	if o.IncompleteReason == "" {
 		return nil
 	}
-	return notPasted(o.cluster, "the output at %s is incomplete: %s", o.location(), o.IncompleteReason)
+	return notPastedReason(o.cluster, "the output at %s is incomplete: %s", o.location(), o.IncompleteReason)
 }
 
-func notPasted(cluster, format string, args ...any) *snapshot.UnknownReason {
+func notPastedReason(cluster, format string, args ...any) *snapshot.UnknownReason {
 	return &snapshot.UnknownReason{Code: snapshot.ReasonNotPasted, Cluster: cluster, Why: fmt.Sprintf(format, args...)}
 }
 
@@ -56,7 +56,7 @@ func BuildSnapshot(s *snapshot.Snapshot, texts []LabeledFile, v mm2.Version) err
 		}
 	}
 	all = splitInspectorOutputs(s, all)
-	if err := attribute(s, all); err != nil {
+	if err := assignClusters(s, all); err != nil {
 		return err
 	}
 	s.PastedInputs = &snapshot.PastedInputs{Offline: true}
@@ -69,14 +69,14 @@ func BuildSnapshot(s *snapshot.Snapshot, texts []LabeledFile, v mm2.Version) err
 		*f = collect.FlowFromTopics(f.Source, f.Target, clusters[f.Source].topicNames(), clusters[f.Target].topicNames())
 	}
 	for i := range s.Flows {
-		f := flow{Flow: &s.Flows[i], source: clusters[s.Flows[i].Source], target: clusters[s.Flows[i].Target], version: v}
+		f := flowBuilder{Flow: &s.Flows[i], source: clusters[s.Flows[i].Source], target: clusters[s.Flows[i].Target], version: v}
 		f.fill(s)
 	}
 	for _, t := range texts {
 		addConnectResponses(s, t)
 	}
 	for _, c := range clusters {
-		c.finish()
+		c.storeGroupsAndTopics()
 	}
 	return nil
 }
@@ -101,7 +101,7 @@ func addConnectResponses(s *snapshot.Snapshot, t LabeledFile) {
 func splitInspectorOutputs(s *snapshot.Snapshot, all []*toolOutput) []*toolOutput {
 	for _, o := range slices.Clone(all) {
 		for i := 0; i < len(s.Flows) && o.Tool == paste.ToolOffsetSyncInspector; i++ {
-			f := flow{Flow: &s.Flows[i]}
+			f := flowBuilder{Flow: &s.Flows[i]}
 			source, target, misnamed := o.SplitByCluster(f.Name(), len(s.Flows) == 1, f.targetTopic)
 			if misnamed {
 				o.text.AddNote(o.Line, "its offsets on "+f.Target+" are not used: the inspector looks them up under the topic's name on "+f.Source+", but the target topic has a different name")

@@ -18,7 +18,7 @@ type cluster struct {
 	groups               map[string]*group
 	topics               map[string]*paste.Topic
 	endFrom              map[kafka.TopicPartition]*toolOutput
-	groupList, topicList listing
+	groupList, topicList listingCoverage
 }
 
 type group struct {
@@ -63,7 +63,7 @@ func (c *cluster) add(o *toolOutput) {
 	}
 	o.text.AddNote(o.Line, "the tool failed with "+o.Failure)
 	if id := o.Option("group"); id != "" && o.Tool == paste.ToolConsumerGroups && c.group(id).Committed == nil {
-		reason := notPasted(c.Alias, "the command at %s failed with %s", o.location(), o.Failure)
+		reason := notPastedReason(c.Alias, "the command at %s failed with %s", o.location(), o.Failure)
 		if strings.Contains(o.Failure, "Coordinator") {
 			reason.Code = "coordinator"
 		}
@@ -74,15 +74,15 @@ func (c *cluster) add(o *toolOutput) {
 func (c *cluster) group(id string) *group {
 	if c.groups[id] == nil {
 		g := &group{}
-		g.ID, g.Offsets = id, snapshot.UnknownFact[[]snapshot.CommittedOffset](notPasted(c.Alias, "the pasted output does not show the group's offsets"))
-		g.State = snapshot.UnknownFact[kafka.GroupState](notPasted(c.Alias, "the pasted output does not show the group's state"))
+		g.ID, g.Offsets = id, snapshot.UnknownFact[[]snapshot.CommittedOffset](notPastedReason(c.Alias, "the pasted output does not show the group's offsets"))
+		g.State = snapshot.UnknownFact[kafka.GroupState](notPastedReason(c.Alias, "the pasted output does not show the group's state"))
 		c.groups[id] = g
 	}
 	return c.groups[id]
 }
 
 func (g *group) merge(shown *paste.Group, o *toolOutput) {
-	g.State, g.Members, g.Type = newer(g.State, shown.State), newer(g.Members, shown.Members), newer(g.Type, shown.Type)
+	g.State, g.Members, g.Type = latestKnown(g.State, shown.State), latestKnown(g.Members, shown.Members), latestKnown(g.Type, shown.Type)
 	if shown.State.Unknown() && shown.Members.Known() && o.IncompleteReason == "" && g.State.Unknown() {
 		g.State = snapshot.KnownFact(kafka.StateEmpty) // no CONSUMER-ID is listed; the "no active members" line (stderr) may be missing
 	}
@@ -95,7 +95,7 @@ func (g *group) merge(shown *paste.Group, o *toolOutput) {
 	}
 }
 
-func newer[T any](old, next snapshot.Fact[T]) snapshot.Fact[T] {
+func latestKnown[T any](old, next snapshot.Fact[T]) snapshot.Fact[T] {
 	if next.Unknown() {
 		return old
 	}
@@ -122,7 +122,7 @@ func (c *cluster) addTopic(name string, shown *paste.Topic, o *toolOutput) {
 			}
 			continue
 		}
-		old.Start, old.End = newer(old.Start, next.Start), newer(old.End, next.End)
+		old.Start, old.End = latestKnown(old.Start, next.Start), latestKnown(old.End, next.End)
 		if next.Replicas > 0 {
 			old.Leader, old.Replicas, old.ISR = next.Leader, next.Replicas, next.ISR
 		}
@@ -152,35 +152,37 @@ func (c *cluster) partition(tp kafka.TopicPartition) *snapshot.Partition {
 	return &snapshot.Partition{}
 }
 
-func (c *cluster) finish() {
+func (c *cluster) storeGroupsAndTopics() {
 	groups, topics := []snapshot.Group{}, []snapshot.Topic{}
 	for _, id := range slices.Sorted(maps.Keys(c.groups)) {
-		groups = append(groups, c.groups[id].fact())
+		groups = append(groups, c.groups[id].toSnapshot())
 	}
 	for _, name := range slices.Sorted(maps.Keys(c.topics)) {
 		if c.topics[name].Absent {
 			c.AbsentTopics = append(c.AbsentTopics, name)
 		} else {
-			topics = append(topics, c.topicFact(name))
+			topics = append(topics, c.snapshotTopic(name))
 		}
 	}
 	c.Groups, c.GroupsComplete = listFacts(groups, c.groupList.complete, c.Alias, "group")
 	c.Topics, c.TopicsComplete = listFacts(topics, c.topicList.complete, c.Alias, "topic")
 }
 
+// listFacts returns a cluster's list of groups or topics, and whether that list is complete, as snapshot facts. whole
+// says that a complete listing was pasted.
 func listFacts[T any](list []T, whole bool, alias, what string) (snapshot.Fact[[]T], snapshot.Fact[bool]) {
 	if whole {
 		return snapshot.KnownFact(list), snapshot.KnownFact(true)
 	}
 	if len(list) == 0 {
-		reason := notPasted(alias, "the pasted output does not show the cluster's %ss", what)
+		reason := notPastedReason(alias, "the pasted output does not show the cluster's %ss", what)
 		return snapshot.UnknownFact[[]T](reason), snapshot.UnknownFact[bool](reason)
 	}
-	return snapshot.KnownFact(list), snapshot.UnknownFact[bool](notPasted(alias, "the pasted output shows neither the %s nor a list "+
+	return snapshot.KnownFact(list), snapshot.UnknownFact[bool](notPastedReason(alias, "the pasted output shows neither the %s nor a list "+
 		"of %[1]ss followed by a shell prompt", what))
 }
 
-func (g *group) fact() snapshot.Group {
+func (g *group) toSnapshot() snapshot.Group {
 	out := g.Group.Group
 	if g.Committed == nil {
 		if strings.HasSuffix(g.ID, "-mm2") || g.ID == "mirrormaker2-cluster" { // default group IDs of MirrorMaker 2 workers
@@ -198,25 +200,25 @@ func (g *group) fact() snapshot.Group {
 	return out
 }
 
-func (c *cluster) topicFact(name string) snapshot.Topic {
+func (c *cluster) snapshotTopic(name string) snapshot.Topic {
 	t := c.topics[name]
 	out := snapshot.Topic{Name: name, ID: t.ID, Partitions: []snapshot.Partition{}}
 	for _, id := range slices.Sorted(maps.Keys(t.Partitions)) {
 		p := *t.Partitions[id]
 		if p.End.IsZero() {
-			p.End = snapshot.UnknownFact[int64](notPasted(c.Alias, "the pasted output does not show the partition's log end offset"))
+			p.End = snapshot.UnknownFact[int64](notPastedReason(c.Alias, "the pasted output does not show the partition's log end offset"))
 		}
 		out.Partitions = append(out.Partitions, p)
 	}
 	if t.PartitionCount == 0 || t.PartitionCount != len(t.Partitions) {
-		out.Partial = notPasted(c.Alias, "the pasted output does not show all partitions of the topic")
+		out.Partial = notPastedReason(c.Alias, "the pasted output does not show all partitions of the topic")
 	}
 	var config []snapshot.ConfigEntry
 	for _, key := range slices.Sorted(maps.Keys(t.Config)) {
 		config = append(config, snapshot.ConfigEntry{Key: key, Value: t.Config[key]})
 	}
 	if out.Config = snapshot.KnownFact(config); t.Config["cleanup.policy"] == "" {
-		out.Config = snapshot.UnknownFact[[]snapshot.ConfigEntry](notPasted(c.Alias, "the pasted output does not show the topic's configuration"))
+		out.Config = snapshot.UnknownFact[[]snapshot.ConfigEntry](notPastedReason(c.Alias, "the pasted output does not show the topic's configuration"))
 	}
 	return out
 }

@@ -27,8 +27,8 @@ func (u *AmbiguousClusterError) Error() string {
 	return fmt.Sprintf("%s:%d: %s", u.File, u.Line, u.Why)
 }
 
-// attributor determines which cluster each piece of pasted CLI output came from.
-type attributor struct {
+// clusterResolver determines which cluster each piece of pasted CLI output came from.
+type clusterResolver struct {
 	*snapshot.Snapshot
 	names              map[string]string              // normalised alias or role ("source", "target") → cluster alias
 	endpoints          map[*paste.ParsedFile][]string // per pasted terminal session: the broker addresses in its command lines
@@ -36,15 +36,15 @@ type attributor struct {
 	onTarget           map[string]bool                // has the key group + "\x00" + "orders" if the group has offsets for "a.orders"
 }
 
-// attribute sets the cluster of each pasted CLI output. A label from the user (CLUSTER:FILE) takes precedence over inference.
-func attribute(s *snapshot.Snapshot, all []*toolOutput) error {
-	a := newAttributor(s, all)
+// assignClusters sets the cluster of each pasted CLI output. A label from the user (CLUSTER:FILE) takes precedence over inference.
+func assignClusters(s *snapshot.Snapshot, all []*toolOutput) error {
+	a := newClusterResolver(s, all)
 	for _, p := range all {
-		if tag := p.text.ClusterLabel; tag != "" && a.names[words(tag)] == "" {
-			return a.undecided(p, fmt.Sprintf("%s does not identify exactly one cluster", tag))
+		if tag := p.text.ClusterLabel; tag != "" && a.names[normalizeWords(tag)] == "" {
+			return a.ambiguityError(p, fmt.Sprintf("%s does not identify exactly one cluster", tag))
 		}
 	}
-	for _, tell := range []func(*toolOutput) string{a.byTag, a.byAddress, a.byCommand, a.byFileName, a.byContent, a.byHeading,
+	for _, tell := range []func(*toolOutput) string{a.byLabel, a.byAddress, a.byCommand, a.byFileName, a.byContent, a.byHeading,
 		a.byEndpoint, a.byCounterpart, a.byEndpoint} {
 		for _, p := range all {
 			if p.cluster == "" {
@@ -56,30 +56,30 @@ func attribute(s *snapshot.Snapshot, all []*toolOutput) error {
 		byAddress, byContent := a.byAddress(p), a.byContent(p)
 		switch other := cmp.Or(byAddress, byContent, p.cluster); {
 		case p.cluster == "":
-			return a.undecided(p, fmt.Sprintf("cannot determine which cluster this %s output is from", p.Tool))
+			return a.ambiguityError(p, fmt.Sprintf("cannot determine which cluster this %s output is from", p.Tool))
 		case other != p.cluster && p.text.ClusterLabel != "":
 			p.text.AddMissingDataNote(p.Line, fmt.Sprintf("treated as output from %s as you specified, although it looks like output from %s", p.cluster, other))
 		case other != p.cluster && p.Tool != paste.ToolConsoleConsumer: // an internal topic may really be on the wrong cluster
-			return a.undecided(p, fmt.Sprintf("this output is labelled as coming from %s, but its topics belong to %s", p.cluster, other))
+			return a.ambiguityError(p, fmt.Sprintf("this output is labelled as coming from %s, but its topics belong to %s", p.cluster, other))
 		}
 	}
 	return nil
 }
 
-func newAttributor(s *snapshot.Snapshot, all []*toolOutput) *attributor {
-	a := &attributor{s, map[string]string{}, map[*paste.ParsedFile][]string{}, map[string][]string{}, map[string]bool{}}
+func newClusterResolver(s *snapshot.Snapshot, all []*toolOutput) *clusterResolver {
+	a := &clusterResolver{s, map[string]string{}, map[*paste.ParsedFile][]string{}, map[string][]string{}, map[string]bool{}}
 	var sources, targets []string
 	for _, f := range s.Flows {
 		sources, targets = append(sources, f.Source), append(targets, f.Target)
 	}
 	for _, role := range strings.Fields("source src upstream quelle origen origem") {
-		a.names[words(role)] = only(sources)
+		a.names[normalizeWords(role)] = soleName(sources)
 	}
 	for _, role := range strings.Fields("target tgt dst dest destination downstream ziel cible destino") {
-		a.names[words(role)] = only(targets)
+		a.names[normalizeWords(role)] = soleName(targets)
 	}
 	for _, c := range s.Clusters {
-		a.names[words(c.Alias)] = c.Alias
+		a.names[normalizeWords(c.Alias)] = c.Alias
 	}
 	for _, p := range all {
 		if at := p.endpoint(); at != "" && !slices.Contains(a.endpoints[p.text.ParsedFile], at) {
@@ -89,12 +89,12 @@ func newAttributor(s *snapshot.Snapshot, all []*toolOutput) *attributor {
 	return a
 }
 
-func (a *attributor) assign(p *toolOutput, cluster string) {
+func (a *clusterResolver) assign(p *toolOutput, cluster string) {
 	if p.cluster = cluster; cluster == "" {
 		return
 	}
 	if at := p.endpoint(); at != "" {
-		a.clustersByEndpoint[at] = distinct(append(a.clustersByEndpoint[at], cluster))
+		a.clustersByEndpoint[at] = sortedDistinct(append(a.clustersByEndpoint[at], cluster))
 	}
 	for id, g := range p.Groups {
 		for tp := range g.Committed {
@@ -105,7 +105,7 @@ func (a *attributor) assign(p *toolOutput, cluster string) {
 	}
 }
 
-func (a *attributor) undecided(p *toolOutput, why string) error {
+func (a *clusterResolver) ambiguityError(p *toolOutput, why string) error {
 	u := &AmbiguousClusterError{
 		File:            p.text.File,
 		Line:            p.Line,
@@ -148,17 +148,17 @@ func (o *toolOutput) endpoint() string {
 	return o.BootstrapServer()
 }
 
-func (a *attributor) byTag(p *toolOutput) string {
+func (a *clusterResolver) byLabel(p *toolOutput) string {
 	if p.text.ClusterLabel == "" {
 		return ""
 	}
 	if len(a.endpoints[p.text.ParsedFile]) > 1 {
-		return cmp.Or(a.byAddress(p), a.byCommand(p), a.byContent(p), a.names[words(p.text.ClusterLabel)])
+		return cmp.Or(a.byAddress(p), a.byCommand(p), a.byContent(p), a.names[normalizeWords(p.text.ClusterLabel)])
 	}
-	return a.names[words(p.text.ClusterLabel)]
+	return a.names[normalizeWords(p.text.ClusterLabel)]
 }
 
-func (a *attributor) byAddress(p *toolOutput) string {
+func (a *clusterResolver) byAddress(p *toolOutput) string {
 	isLocal := localAddress.MatchString(p.BootstrapServer())
 	if isLocal && remoteShell.MatchString(p.ShellPrefix) {
 		return ""
@@ -176,27 +176,27 @@ func (a *attributor) byAddress(p *toolOutput) string {
 			}
 		}
 	}
-	return cmp.Or(only(exact), only(sameHost))
+	return cmp.Or(soleName(exact), soleName(sameHost))
 }
 
 // byCommand looks for a cluster name in the command's host name, pod name or shell variable.
-func (a *attributor) byCommand(p *toolOutput) string {
-	return a.namedIn(mskBrokerPrefix.ReplaceAllString(p.endpoint(), "$1"))
+func (a *clusterResolver) byCommand(p *toolOutput) string {
+	return a.clusterNamedIn(mskBrokerPrefix.ReplaceAllString(p.endpoint(), "$1"))
 }
 
 // mskBrokerPrefix matches the "b-1." prefix of Amazon MSK brokers, which must not be mistaken for a cluster named "b".
 var mskBrokerPrefix = lazy.MustCompile(`(^|[, ])b-\d+\.`)
 
-func (a *attributor) byFileName(p *toolOutput) string {
+func (a *clusterResolver) byFileName(p *toolOutput) string {
 	if len(a.endpoints[p.text.ParsedFile]) > 1 {
 		return ""
 	}
 	name := strings.ReplaceAll(p.text.File, `\`, "/")
-	folder := a.names[words(path.Base(path.Dir(name)))]
+	folder := a.names[normalizeWords(path.Base(path.Dir(name)))]
 	if p.Tool == paste.ToolConsoleConsumer && strings.Contains(name, "internal") {
 		return folder // the file name would mislead: a.checkpoints.internal is not on cluster a
 	}
-	return cmp.Or(a.namedIn(path.Base(name)), folder)
+	return cmp.Or(a.clusterNamedIn(path.Base(name)), folder)
 }
 
 // maxHeadingWords is the maximum length of a heading such as "On the target:" above pasted output. Longer lines count as prose.
@@ -207,20 +207,20 @@ var (
 	negation = lazy.MustCompile(`(?i)\b(?:not|no|missing|never|nothing)\b`)
 )
 
-func (a *attributor) byHeading(p *toolOutput) string {
+func (a *clusterResolver) byHeading(p *toolOutput) string {
 	heading := strings.TrimRight(p.Heading, ".:* ")
 	if at := max(strings.LastIndex(heading, ". "), strings.LastIndex(heading, ", ")); at >= 0 && len(strings.Fields(heading)) > maxHeadingWords {
 		heading = heading[at:]
 	}
-	if len(strings.Fields(words(heading))) > maxHeadingWords || negation.MatchString(heading) {
+	if len(strings.Fields(normalizeWords(heading))) > maxHeadingWords || negation.MatchString(heading) {
 		return ""
 	}
-	return a.namedIn(article.ReplaceAllString(heading, " "))
+	return a.clusterNamedIn(article.ReplaceAllString(heading, " "))
 }
 
-// namedIn returns the only cluster named in text, or "". The longest match wins, so "prod-dr" does not also count as "prod".
-func (a *attributor) namedIn(text string) string {
-	text = words(text)
+// clusterNamedIn returns the only cluster named in text, or "". The longest match wins, so "prod-dr" does not also count as "prod".
+func (a *clusterResolver) clusterNamedIn(text string) string {
+	text = normalizeWords(text)
 	var found, aliases []string
 	for name, alias := range a.names {
 		if alias != "" && strings.Contains(text, name) {
@@ -232,17 +232,17 @@ func (a *attributor) namedIn(text string) string {
 			aliases = append(aliases, a.names[name])
 		}
 	}
-	return only(aliases)
+	return soleName(aliases)
 }
 
-// words returns text in lower case with a single space before and after each word.
-func words(text string) string {
+// normalizeWords returns text in lower case with a single space before and after each word.
+func normalizeWords(text string) string {
 	parts := func(c rune) bool { return !unicode.IsLetter(c) && !unicode.IsDigit(c) }
 	return " " + strings.Join(strings.FieldsFunc(strings.ToLower(text), parts), " ") + " "
 }
 
 // byContent identifies the cluster by topics that exist on only one side: remote topics and MirrorMaker 2's internal topics.
-func (a *attributor) byContent(p *toolOutput) string {
+func (a *clusterResolver) byContent(p *toolOutput) string {
 	var found []string
 	names := p.topicNames()
 	for _, f := range a.Flows {
@@ -257,15 +257,15 @@ func (a *attributor) byContent(p *toolOutput) string {
 			found = append(found, f.Target)
 		}
 	}
-	return only(found)
+	return soleName(found)
 }
 
-func (a *attributor) byEndpoint(p *toolOutput) string {
-	return only(a.clustersByEndpoint[p.endpoint()])
+func (a *clusterResolver) byEndpoint(p *toolOutput) string {
+	return soleName(a.clustersByEndpoint[p.endpoint()])
 }
 
 // byCounterpart returns the source alias if p shows a group on "orders" and the target shows that group on "a.orders". Otherwise "".
-func (a *attributor) byCounterpart(p *toolOutput) string {
+func (a *clusterResolver) byCounterpart(p *toolOutput) string {
 	for id, g := range p.Groups {
 		for tp := range g.Committed {
 			if a.onTarget[id+"\x00"+tp.Topic] {
@@ -277,7 +277,7 @@ func (a *attributor) byCounterpart(p *toolOutput) string {
 }
 
 // sourceTopic strips the source alias prefix from a remote topic name. It fails unless there is exactly one flow.
-func (a *attributor) sourceTopic(topic string) (string, bool) {
+func (a *clusterResolver) sourceTopic(topic string) (string, bool) {
 	name, ok := strings.CutPrefix(topic, a.Flows[0].Source+a.Flows[0].Policy.Separator)
 	return name, ok && len(a.Flows) == 1
 }

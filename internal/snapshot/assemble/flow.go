@@ -14,20 +14,22 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/paste"
 )
 
-// flow builds a snapshot.Flow from Kafka CLI output that the user pasted for the source and target clusters.
-type flow struct {
+// flowBuilder builds a snapshot.Flow from Kafka CLI output that the user pasted for the source and target clusters.
+type flowBuilder struct {
 	*snapshot.Flow
 	source, target     *cluster
 	version            mm2.Version
 	syncs, checkpoints *toolOutput // kafka-console-consumer output of each topic; nil if not pasted
 }
 
-func (f *flow) fill(s *snapshot.Snapshot) {
-	worker := notPasted("", "the pasted output does not show what the worker runs")
+// fill sets the flow's checkpoints, offset syncs, worker state and heartbeat from the pasted output. It then marks the
+// pasted offsets that are truncated or out of date.
+func (f *flowBuilder) fill(s *snapshot.Snapshot) {
+	worker := notPastedReason("", "the pasted output does not show what the worker runs")
 	f.RunningConfig, f.AssignedGroups = snapshot.UnknownFact[snapshot.ConnectorConfigs](worker), snapshot.UnknownFact[snapshot.AssignedGroups](worker)
 	f.Tasks, f.ConnectorOffsets = snapshot.UnknownFact[[]snapshot.TaskStatus](worker), snapshot.UnknownFact[[]snapshot.ConnectorOffset](worker)
 	if f.FileConfig.Unknown() {
-		f.RunningConfig = snapshot.UnknownFact[snapshot.ConnectorConfigs](notPasted("", "the pasted output does not include the "+
+		f.RunningConfig = snapshot.UnknownFact[snapshot.ConnectorConfigs](notPastedReason("", "the pasted output does not include the "+
 			"MirrorMaker 2 configuration"))
 	}
 	f.fillCheckpoints()
@@ -35,17 +37,17 @@ func (f *flow) fill(s *snapshot.Snapshot) {
 	f.fillMisplacedTopics(s)
 	for _, o := range f.target.outputs {
 		sources, _ := collect.AliasesFromTopics([]string{strings.NewReplacer("status", "configs", "offsets", "configs").Replace(o.Option("topic"))})
-		if len(o.JSONRecords) > 0 && !o.NewestMissing && cmp.Or(only(sources), f.Source) == f.Source {
+		if len(o.JSONRecords) > 0 && !o.NewestMissing && cmp.Or(soleName(sources), f.Source) == f.Source {
 			collect.ApplyConnectTopicRecords(f.Flow, o.JSONRecords, o.IncompleteReason == "", f.version)
 		}
 		f.addHeartbeats(s, o)
 	}
-	f.findAbsent()
+	f.markAbsentOnTarget()
 	f.findMissingRows()
 	f.forgetStaleOffsets()
 }
 
-func (f *flow) targetTopic(topic string) string {
+func (f *flowBuilder) targetTopic(topic string) string {
 	name, _ := f.ReplicationPolicy(f.version).FormatRemoteTopic(f.Source, topic)
 	return cmp.Or(name, topic)
 }
@@ -86,7 +88,7 @@ func factWithoutRecords[T any](c *cluster, topic string, o *toolOutput) (fact sn
 	case c.lacksTopic(topic) && (o == nil || o.InternalRecordCount() == 0):
 		return snapshot.AbsentFact[T](), true
 	case o == nil:
-		return snapshot.UnknownFact[T](notPasted(c.Alias, "the pasted output does not show the records of %s", topic)), true
+		return snapshot.UnknownFact[T](notPastedReason(c.Alias, "the pasted output does not show the records of %s", topic)), true
 	case o.NewestMissing && len(o.JSONRecords) == 0, o.IncompleteReason != "" && o.InternalRecordCount() == 0:
 		o.text.AddNote(o.Line, "not used, because the newest records may be missing: "+o.IncompleteReason)
 		return snapshot.UnknownFact[T](o.incompleteReason()), true
@@ -94,13 +96,13 @@ func factWithoutRecords[T any](c *cluster, topic string, o *toolOutput) (fact sn
 	return fact, false
 }
 
-// bounds returns an internal topic's start and end offsets. If they were not pasted, it estimates them from the record count of o.
-func (c *cluster) bounds(topic string, o *toolOutput) (start, end int64) {
+// offsetRangeOf returns an internal topic's start and end offsets. If they were not pasted, it estimates them from the record count of o.
+func (c *cluster) offsetRangeOf(topic string, o *toolOutput) (start, end int64) {
 	log := c.partition(kafka.TopicPartition{Topic: topic})
 	return log.Start.ValueOr(0), max(log.End.ValueOr(0), log.Start.ValueOr(0)+int64(o.InternalRecordCount()))
 }
 
-func (f *flow) fillCheckpoints() {
+func (f *flowBuilder) fillCheckpoints() {
 	o := f.target.consumerOutput(f.CheckpointsTopic, func(o *toolOutput) bool { return len(o.Checkpoints) > 0 })
 	if fact, ok := factWithoutRecords[snapshot.CheckpointSummary](f.target, f.CheckpointsTopic, o); ok {
 		f.CheckpointSummary = fact
@@ -114,12 +116,12 @@ func (f *flow) fillCheckpoints() {
 	for i := range o.JSONRecords {
 		fold.Add(&o.JSONRecords[i])
 	}
-	folded := fold.Result(f.target.bounds(f.CheckpointsTopic, o))
+	folded := fold.Result(f.target.offsetRangeOf(f.CheckpointsTopic, o))
 	folded.Partial = o.incompleteReason()
 	f.CheckpointSummary, f.checkpoints = snapshot.KnownFact(folded), o
 }
 
-func (f *flow) fillSyncs() {
+func (f *flowBuilder) fillSyncs() {
 	on := f.source
 	if f.SyncsCluster == f.Target {
 		on = f.target
@@ -134,7 +136,7 @@ func (f *flow) fillSyncs() {
 		key, value, _ := formatters.EncodeOffsetSync(s) // encoding fails only for an oversized name; Add then counts a bad record
 		fold.Add(&kafka.Record{Key: key, Value: value, Offset: int64(i)})
 	}
-	folded := fold.Result(on.bounds(f.SyncsTopic, o))
+	folded := fold.Result(on.offsetRangeOf(f.SyncsTopic, o))
 	if folded.Partial = o.incompleteReason(); folded.Partial != nil {
 		folded.Extrapolated, folded.ExtrapolatedExample = 0, nil // may be a coincidence if offset syncs are missing
 	}
@@ -142,17 +144,17 @@ func (f *flow) fillSyncs() {
 }
 
 // fillMisplacedTopics finds offset-syncs and checkpoints topics with an unexpected name or on the wrong cluster.
-func (f *flow) fillMisplacedTopics(s *snapshot.Snapshot) {
+func (f *flowBuilder) fillMisplacedTopics(s *snapshot.Snapshot) {
 	var others []snapshot.TopicLocation
 	for _, c := range []*cluster{f.source, f.target} {
 		for _, name := range slices.Sorted(maps.Keys(c.topics)) {
 			_, aliases := collect.AliasesFromTopics([]string{name})
-			isOfPair := only(aliases) == f.Source || only(aliases) == f.Target
+			isOfPair := soleName(aliases) == f.Source || soleName(aliases) == f.Target
 			inUse := slices.ContainsFunc(s.Flows, func(o snapshot.Flow) bool { return o.SyncsCluster == c.Alias && o.SyncsTopic == name })
-			if ref := c.topicRef(name); isOfPair && !inUse && ref.Records > 0 {
+			if ref := c.topicLocation(name); isOfPair && !inUse && ref.Records > 0 {
 				others = append(others, ref)
 				f.OtherSyncsTopics = snapshot.KnownFact(others)
-				if c.Alias != f.SyncsCluster && only(aliases) == f.SyncsCluster {
+				if c.Alias != f.SyncsCluster && soleName(aliases) == f.SyncsCluster {
 					f.MisplacedSyncsTopic = snapshot.KnownFact(ref)
 				}
 			}
@@ -161,20 +163,20 @@ func (f *flow) fillMisplacedTopics(s *snapshot.Snapshot) {
 	if f.MisplacedSyncsTopic.Unknown() && !f.mayHaveSyncsElsewhere() {
 		f.MisplacedSyncsTopic = snapshot.AbsentFact[snapshot.TopicLocation]()
 	}
-	if ref := f.source.topicRef(f.CheckpointsTopic); ref.Records > 0 {
+	if ref := f.source.topicLocation(f.CheckpointsTopic); ref.Records > 0 {
 		f.MisplacedCheckpointsTopic = snapshot.KnownFact(ref)
 	} else if f.source.lacksTopic(f.CheckpointsTopic) {
 		f.MisplacedCheckpointsTopic = snapshot.AbsentFact[snapshot.TopicLocation]()
 	}
 }
 
-func (f *flow) mayHaveSyncsElsewhere() bool {
+func (f *flowBuilder) mayHaveSyncsElsewhere() bool {
 	name := mm2.OffsetSyncsTopic(f.SyncsCluster, f.Policy.InternalSeparator)
 	return !f.source.lacksTopic(name) || !f.target.lacksTopic(name)
 }
 
-// topicRef returns a reference to topic, with its record count estimated from the pasted output.
-func (c *cluster) topicRef(topic string) snapshot.TopicLocation {
-	start, end := c.bounds(topic, cmp.Or(c.consumerOutput(topic, func(*toolOutput) bool { return false }), &toolOutput{CommandOutput: &paste.CommandOutput{}}))
+// topicLocation returns a reference to topic, with its record count estimated from the pasted output.
+func (c *cluster) topicLocation(topic string) snapshot.TopicLocation {
+	start, end := c.offsetRangeOf(topic, cmp.Or(c.consumerOutput(topic, func(*toolOutput) bool { return false }), &toolOutput{CommandOutput: &paste.CommandOutput{}}))
 	return snapshot.TopicLocation{Cluster: c.Alias, Topic: topic, Records: end - start}
 }

@@ -32,11 +32,11 @@ func MergeIntoLive(read, pasted *snapshot.Snapshot) (added, differ []string) {
 	for _, c := range read.Clusters {
 		for _, p := range pasted.Clusters {
 			if p.Alias == c.Alias {
-				differ = append(differ, differences(&c, &p)...)
+				differ = append(differ, describeOffsetDifferences(&c, &p)...)
 			}
 		}
 	}
-	return distinct(added), differ
+	return sortedDistinct(added), differ
 }
 
 // fillUnknown sets *to = from if *to is unknown, unless a failed request is the reason. It returns []string{what} if it did, or nil.
@@ -48,7 +48,7 @@ func fillUnknown[T any](to *snapshot.Fact[T], from snapshot.Fact[T], what string
 	return []string{what}
 }
 
-func differences(read, pasted *snapshot.Cluster) (out []string) {
+func describeOffsetDifferences(read, pasted *snapshot.Cluster) (out []string) {
 	name := func(g *snapshot.Group, o snapshot.CommittedOffset) string {
 		return fmt.Sprintf("group %s, %s-%d", g.ID, o.Topic, o.Partition)
 	}

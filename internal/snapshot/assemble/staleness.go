@@ -14,7 +14,7 @@ import (
 // A live snapshot is read in a consistent order, but people run commands in any order and minutes apart. On a busy flow, a source offset
 // can then be older than its checkpoint, which would look like skipped records or a recreated topic.
 
-// maxOutputAge (ms): pasted CLI output is ignored if it is this much older than the newest output.
+// maxOutputAge is how much older (in ms) than the newest pasted output another output may be before it is ignored.
 const maxOutputAge = 30 * 60_000
 
 // dropStaleOutputs drops command output older than maxOutputAge, and sets the snapshot time to the latest timestamp in the files.
@@ -43,8 +43,8 @@ func dropStaleOutputs(s *snapshot.Snapshot, all []*toolOutput, texts []LabeledFi
 	})
 }
 
-// after reports whether o is known to have been printed after other.
-func (o *toolOutput) after(other *toolOutput) bool {
+// wasPrintedAfter reports whether o is known to have been printed after other.
+func (o *toolOutput) wasPrintedAfter(other *toolOutput) bool {
 	if o.text.ParsedFile == other.text.ParsedFile {
 		return o.Line > other.Line
 	}
@@ -53,7 +53,7 @@ func (o *toolOutput) after(other *toolOutput) bool {
 
 // addHeartbeats records the latest pasted heartbeat if it is recent. If it looks old, addHeartbeats only warns, because the terminal's
 // unknown time zone may explain the difference.
-func (f *flow) addHeartbeats(s *snapshot.Snapshot, o *toolOutput) {
+func (f *flowBuilder) addHeartbeats(s *snapshot.Snapshot, o *toolOutput) {
 	var newest int64
 	for _, beat := range o.Heartbeats {
 		if beat.Source == f.Source {
@@ -72,7 +72,7 @@ func (f *flow) addHeartbeats(s *snapshot.Snapshot, o *toolOutput) {
 }
 
 // forgetStaleOffsets discards committed offsets and end offsets that are probably older than the pasted checkpoints and offset syncs.
-func (f *flow) forgetStaleOffsets() {
+func (f *flowBuilder) forgetStaleOffsets() {
 	syncs := map[kafka.TopicPartition][]mm2.OffsetSync{}
 	if f.syncs != nil {
 		for _, s := range f.syncs.Syncs {
@@ -93,34 +93,34 @@ func (f *flow) forgetStaleOffsets() {
 			return f.hasAdvancedSince(g, tp, checkpoints[id][f.targetPartition(tp)], syncs[tp])
 		})
 		if len(g.Committed) < before {
-			g.Partial = notPasted(f.Source, "group %s may have consumed more since its offsets were printed: "+
+			g.Partial = notPastedReason(f.Source, "group %s may have consumed more since its offsets were printed: "+
 				"run the commands on the target first and on the source last", id)
 			g.from.text.AddMissingDataNote(g.from.Line, g.Partial.Why)
 		}
 	}
 	for tp, all := range syncs {
 		newest := all[len(all)-1]
-		f.source.forgetEnd(tp, newest.Upstream, f.syncs)
-		f.target.forgetEnd(f.targetPartition(tp), newest.Downstream, f.syncs)
+		f.source.forgetStaleEndOffset(tp, newest.Upstream, f.syncs)
+		f.target.forgetStaleEndOffset(f.targetPartition(tp), newest.Downstream, f.syncs)
 	}
 }
 
-func (f *flow) targetPartition(tp kafka.TopicPartition) kafka.TopicPartition {
+func (f *flowBuilder) targetPartition(tp kafka.TopicPartition) kafka.TopicPartition {
 	return kafka.TopicPartition{Topic: f.targetTopic(tp.Topic), Partition: tp.Partition}
 }
 
 // hasAdvancedSince reports whether g's pasted source offset for tp is outdated: a checkpoint or target offset implies a later commit.
-func (f *flow) hasAdvancedSince(g *group, tp kafka.TopicPartition, c snapshot.Checkpoint, syncs []mm2.OffsetSync) bool {
+func (f *flowBuilder) hasAdvancedSince(g *group, tp kafka.TopicPartition, c snapshot.Checkpoint, syncs []mm2.OffsetSync) bool {
 	position, idle := g.Committed[tp], g.State.ValueOr("") == kafka.StateEmpty
-	if c.Upstream > position && f.checkpoints != nil && !g.from.after(f.checkpoints) && (!idle || f.checkpoints.after(g.from)) {
+	if c.Upstream > position && f.checkpoints != nil && !g.from.wasPrintedAfter(f.checkpoints) && (!idle || f.checkpoints.wasPrintedAfter(g.from)) {
 		return true
 	}
 	onTarget := f.target.groups[g.ID]
-	if idle || onTarget == nil || onTarget.from == nil || onTarget.State.ValueOr("").Active() || g.from.after(onTarget.from) || len(syncs) == 0 {
+	if idle || onTarget == nil || onTarget.from == nil || onTarget.State.ValueOr("").Active() || g.from.wasPrintedAfter(onTarget.from) || len(syncs) == 0 {
 		return false
 	}
 	offset := onTarget.Committed[f.targetPartition(tp)]
-	refuted := c.Group != "" && (offset <= c.Downstream || f.checkpoints.after(onTarget.from))
+	refuted := c.Group != "" && (offset <= c.Downstream || f.checkpoints.wasPrintedAfter(onTarget.from))
 	if refuted || offset == position || offset > f.target.partition(f.targetPartition(tp)).End.ValueOr(offset) {
 		return false
 	}
@@ -131,12 +131,15 @@ func (f *flow) hasAdvancedSince(g *group, tp kafka.TopicPartition, c snapshot.Ch
 	return slices.ContainsFunc(syncs, translatesLater) || offset > newest.Downstream+max(0, position-newest.Upstream)
 }
 
-// forgetEnd discards a pasted log end offset that is outdated, that is, at or below synced, the offset in the newest offset sync.
-// Two cases point to a recreated topic instead, and are kept: an end offset printed after the sync, and one at most half of synced.
-func (c *cluster) forgetEnd(tp kafka.TopicPartition, synced int64, by *toolOutput) {
+// forgetStaleEndOffset discards a pasted log end offset that is at or below synced, the partition's offset in the
+// newest offset sync, because the log has probably grown since. by is the output that shows the sync.
+//
+// The end offset is kept if it was printed after the sync, or if it is at most half of synced. Both suggest a recreated
+// topic rather than outdated output.
+func (c *cluster) forgetStaleEndOffset(tp kafka.TopicPartition, synced int64, by *toolOutput) {
 	p := c.partition(tp)
-	if end, known := p.End.Get(); known == snapshot.Known && end <= synced && end > synced/2 && !c.endFrom[tp].after(by) {
-		p.End = snapshot.UnknownFact[int64](notPasted(c.Alias, "an offset sync is beyond the printed log end offset: "+
+	if end, known := p.End.Get(); known == snapshot.Known && end <= synced && end > synced/2 && !c.endFrom[tp].wasPrintedAfter(by) {
+		p.End = snapshot.UnknownFact[int64](notPastedReason(c.Alias, "an offset sync is beyond the printed log end offset: "+
 			"the log has grown since, or the topic was recreated; print the log end offset again"))
 	}
 }

@@ -12,17 +12,17 @@ import (
 // Pasted command output that is cut off between two lines looks complete, so a missing table row at the end of a file proves nothing. This
 // file detects such truncation by comparing what different commands printed.
 
-// listing records how much of a cluster's group or topic list the user pasted, to tell a nonexistent name from a cut-off one.
-type listing struct {
+// listingCoverage records how much of a cluster's group or topic list the user pasted, to tell a nonexistent name from a cut-off one.
+type listingCoverage struct {
 	complete bool
 	upTo     string // a sorted listing is complete up to this name, even if truncated
 }
 
-func (l *listing) add(o *toolOutput) {
+func (l *listingCoverage) add(o *toolOutput) {
 	l.complete, l.upTo = l.complete || !o.MayBeTruncated, max(l.upTo, o.LastNameIfSorted())
 }
 
-func (l listing) wouldContain(name string) bool { return l.complete || name < l.upTo }
+func (l listingCoverage) wouldContain(name string) bool { return l.complete || name < l.upTo }
 
 // addListings fills c.groupList and c.topicList from the pasted listings. Call it after all command outputs have been added to c.
 func (c *cluster) addListings() {
@@ -37,8 +37,8 @@ func (c *cluster) addListings() {
 	}
 }
 
-// findAbsent marks a group or topic as absent on the target if a sorted listing, although truncated, extends past its name and lacks it.
-func (f *flow) findAbsent() {
+// markAbsentOnTarget marks a group or topic as absent on the target if a sorted listing, although truncated, extends past its name and lacks it.
+func (f *flowBuilder) markAbsentOnTarget() {
 	for id := range f.source.groups {
 		if list := f.target.groupList; f.target.groups[id] == nil && !list.complete && list.wouldContain(id) {
 			g := f.target.group(id)
@@ -75,7 +75,7 @@ func (g *group) expectRow(tp kafka.TopicPartition, why string) {
 		return
 	}
 	g.isTruncated = true
-	g.Partial = notPasted(g.from.cluster, "the table for group %s has no row for %s-%d, %s: it may be truncated", g.ID, tp.Topic, tp.Partition, why)
+	g.Partial = notPastedReason(g.from.cluster, "the table for group %s has no row for %s-%d, %s: it may be truncated", g.ID, tp.Topic, tp.Partition, why)
 	if g.from.MayBeTruncated {
 		g.Partial.Why += "; paste it together with the shell prompt that follows it"
 	}
@@ -83,7 +83,7 @@ func (g *group) expectRow(tp kafka.TopicPartition, why string) {
 }
 
 // findMissingRows detects truncated kafka-consumer-groups tables: a partition known from a checkpoint or another command has no row.
-func (f *flow) findMissingRows() {
+func (f *flowBuilder) findMissingRows() {
 	for _, c := range f.CheckpointSummary.ValueOr(snapshot.CheckpointSummary{}).Newest {
 		topic, isCopy := f.SourceTopicNameOf(c.Topic, f.version)
 		if g := f.source.groups[c.Group]; g.hasRows() && isCopy && !f.source.lacksTopic(topic) {
@@ -119,7 +119,7 @@ func (g *group) expectAllPartitions(last map[string]int32) {
 }
 
 // lastPartitions returns, for each source topic, the highest partition number that any pasted command shows.
-func (f *flow) lastPartitions() map[string]int32 {
+func (f *flowBuilder) lastPartitions() map[string]int32 {
 	last := map[string]int32{}
 	for name, t := range f.source.topics {
 		for id := range t.Partitions {
@@ -133,7 +133,7 @@ func (f *flow) lastPartitions() map[string]int32 {
 }
 
 // coversSourceRows reports whether a group's pasted target offsets include every partition on which it has a source offset.
-func (f *flow) coversSourceRows(target, source *group) bool {
+func (f *flowBuilder) coversSourceRows(target, source *group) bool {
 	for tp := range source.Committed {
 		if !target.hasRow(f.targetPartition(tp)) {
 			return false

@@ -8,7 +8,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
-// minBacklog is the replication lag, in offsets, up to which its age is not worth two more requests.
+// minBacklog is the replication lag, in offsets, above which the oldest unreplicated record is looked up. For a smaller
+// lag, that is not worth two more ListOffsets requests.
 const minBacklog = 10
 
 // readFirstUnreplicated finds the oldest unreplicated record of each lagging partition without reading records. MirrorMaker 2 keeps

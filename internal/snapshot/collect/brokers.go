@@ -61,7 +61,7 @@ func (cl *cluster) readACLs(ctx context.Context, names aclResources) {
 	}
 	out := []snapshot.Acl{}
 	for _, a := range as {
-		if names.concerns(a) {
+		if names.isAffectedBy(a) {
 			out = append(out, snapshot.Acl{
 				Principal:  a.Principal,
 				Host:       a.Host,
@@ -96,18 +96,18 @@ func ReadACLs(ctx context.Context, clusters []Cluster, topics, groups []string) 
 // aclResources holds the sorted names of the topics and groups that the flows use, including those that do not exist yet.
 type aclResources struct{ topics, groups []string }
 
-func (r aclResources) concerns(a wire.Acl) bool {
+func (r aclResources) isAffectedBy(a wire.Acl) bool {
 	switch a.Resource {
 	case "TOPIC":
-		return covers(a, r.topics)
+		return aclMatchesAny(a, r.topics)
 	case "GROUP":
-		return covers(a, r.groups)
+		return aclMatchesAny(a, r.groups)
 	}
 	return a.Resource == "CLUSTER" || a.Resource == "TRANSACTIONAL_ID"
 }
 
-// covers reports whether the ACL's resource pattern matches one of the sorted names.
-func covers(a wire.Acl, names []string) bool {
+// aclMatchesAny reports whether the ACL's resource pattern matches one of the sorted names.
+func aclMatchesAny(a wire.Acl, names []string) bool {
 	if a.Pattern == "LITERAL" && a.Name == "*" {
 		return true
 	}

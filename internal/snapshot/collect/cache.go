@@ -16,7 +16,7 @@ import (
 // for use, by one snapshot at a time. A nil Cache keeps nothing.
 type Cache struct {
 	mu                sync.Mutex
-	previous, current map[cacheKey]cacheEntry // what a snapshot does not store again is dropped
+	previous, current map[cacheKey]cacheEntry // entries stored by the previous and the current snapshot; older ones are dropped
 	now               time.Time
 	hasExpiredOne     bool
 }
@@ -29,7 +29,8 @@ type cacheEntry struct {
 	created time.Time
 }
 
-// maxCacheAge is how long a summary is continued. Only a read from the start shows what compaction has removed.
+// maxCacheAge is how long a cached summary is updated with new records before the topic is read from its start again.
+// Only such a full read shows which records compaction has removed.
 const maxCacheAge = time.Hour
 
 func (c *Cache) beginSnapshot(now time.Time) {
@@ -38,7 +39,8 @@ func (c *Cache) beginSnapshot(now time.Time) {
 	}
 }
 
-// take removes and returns what the previous snapshot stored. One entry at most expires per snapshot, which spreads the full reads.
+// take removes and returns the entry that the previous snapshot stored. At most one entry per snapshot expires for
+// exceeding maxCacheAge, so that the topics are not all read from their start at the same time.
 func (c *Cache) take(key cacheKey) cacheEntry {
 	if c == nil {
 		return cacheEntry{}
@@ -54,7 +56,8 @@ func (c *Cache) take(key cacheKey) cacheEntry {
 	return e
 }
 
-// put stores a value for the next snapshot. created is zero if the value was read from the start.
+// put stores a value for the next snapshot. created is when the topic was last read from its start, or zero if the
+// current snapshot did that.
 func (c *Cache) put(key cacheKey, value any, created time.Time) {
 	if c == nil {
 		return
@@ -73,13 +76,15 @@ type logIdentity struct {
 
 func (l logIdentity) isKnown() bool { return l.topicID != "" && l.leaderEpoch >= 0 }
 
-// continues reports whether a log still has all of an earlier offset range, and nothing before it.
+// continues reports whether a log has only been appended to since it had the earlier offset range: its start offset is
+// the same, and its end offset is not lower.
 func (r offsetRange) continues(earlier offsetRange) bool {
 	return r.start == earlier.start && r.end >= earlier.end
 }
 
-// topicReader reads the committed records of a topic into a summary of type S. It continues the cached summary if that is known to give
-// the same result.
+// topicReader reads the committed records of a topic into a summary of type S. If the Cache holds a summary from the
+// previous snapshot, it adds only the new records, provided that this is known to give the same result as reading the
+// whole topic.
 type topicReader[S any] struct {
 	key        cacheKey
 	cluster    *cluster
@@ -98,7 +103,7 @@ type cachedTopic[S any] struct {
 	summary    S
 	identities map[int32]logIdentity
 	read       map[int32]offsetRange
-	isTooLarge bool // the topic stays so until it is compacted, and each attempt would read up to the limit
+	isTooLarge bool // the topic exceeded maxWorkerRecords; until it is compacted, another read would fail too
 }
 
 // read returns the summary, which is incomplete if there is an error.
@@ -108,21 +113,21 @@ func (t topicReader[S]) read(ctx context.Context, c *collector) (S, error) {
 	if cached, ok := entry.value.(*cachedTopic[S]); ok && identities != nil && maps.Equal(identities, cached.identities) {
 		if cached.isTooLarge {
 			c.Cache.put(t.key, cached, entry.created)
-			return cached.summary, errTooMany
+			return cached.summary, errTooManyRecords
 		}
 		if t.resume == nil || t.resume(cached.summary) {
-			if isValid, err := t.readOn(ctx, c.Cache, cached, entry.created); isValid {
+			if isValid, err := t.readNewRecords(ctx, c.Cache, cached, entry.created); isValid {
 				return cached.summary, err
 			}
 		}
 	}
 	fresh := &cachedTopic[S]{summary: t.create(), identities: identities, read: map[int32]offsetRange{}}
-	_, err := t.readOn(ctx, c.Cache, fresh, time.Time{})
+	_, err := t.readNewRecords(ctx, c.Cache, fresh, time.Time{})
 	return fresh.summary, err
 }
 
-// readOn adds the records that the summary lacks, and caches it. isValid is false if the summary turns out not to fit the topic any more.
-func (t topicReader[S]) readOn(ctx context.Context, cache *Cache, s *cachedTopic[S], created time.Time) (isValid bool, err error) {
+// readNewRecords adds the records that the summary lacks, and caches it. isValid is false if the summary turns out not to fit the topic any more.
+func (t topicReader[S]) readNewRecords(ctx context.Context, cache *Cache, s *cachedTopic[S], created time.Time) (isValid bool, err error) {
 	from := map[int32]int64{}
 	for p, read := range s.read {
 		from[p] = read.end
@@ -138,7 +143,7 @@ func (t topicReader[S]) readOn(ctx context.Context, cache *Cache, s *cachedTopic
 	if err == nil && t.finish != nil && !t.finish(s.summary, s.read[t.partitions[0]]) {
 		return false, nil
 	}
-	if s.isTooLarge = errors.Is(err, errTooMany); s.identities != nil && (err == nil || s.isTooLarge) {
+	if s.isTooLarge = errors.Is(err, errTooManyRecords); s.identities != nil && (err == nil || s.isTooLarge) {
 		cache.put(t.key, s, created)
 	}
 	return true, err

@@ -246,7 +246,7 @@ func TestLeadHistoryAgreesWithAllCheckpoints(t *testing.T) {
 	random := rand.New(rand.NewSource(1))
 	for range 20 {
 		offsets, target := []int64{0}, int64(random.Intn(50))
-		h := newLeadHistory(0, 1)
+		h := newAheadHistory(0, 1)
 		for i := 1; i < 80; i++ {
 			next := offsets[i-1] + int64(random.Intn(4))
 			if random.Intn(30) == 0 {
@@ -258,7 +258,7 @@ func TestLeadHistoryAgreesWithAllCheckpoints(t *testing.T) {
 				var c snapshot.Checkpoint
 				for n, down := range offsets[1:] {
 					c.Time = int64(n + 1)
-					c.AheadOfTargetSince, c.Downstream = aboveSince(&c, down, asked), down
+					c.AheadOfTargetSince, c.Downstream = aheadOfTargetSince(&c, down, asked), down
 				}
 				if got, isKnown := h.aheadSince(asked); isKnown && got != c.AheadOfTargetSince || !isKnown && (asked == target || asked == -1) {
 					t.Fatalf("target offset %d, checkpoints %v: %d, %v; want %d", asked, offsets, got, isKnown, c.AheadOfTargetSince)

@@ -26,7 +26,7 @@ func TestTooLargeTopicIsNotReadAgainUntilItMayHaveShrunk(t *testing.T) {
 		add: func(records *int, _ *kafka.Record) error {
 			added++
 			if *records++; *records > 3 {
-				return errTooMany
+				return errTooManyRecords
 			}
 			return nil
 		}}
@@ -42,12 +42,12 @@ func TestTooLargeTopicIsNotReadAgainUntilItMayHaveShrunk(t *testing.T) {
 	write(3)
 	expect("at the limit", 3, nil)
 	write(2)
-	expect("grown beyond it", 1, errTooMany)
-	expect("unchanged", 0, errTooMany)
+	expect("grown beyond it", 1, errTooManyRecords)
+	expect("unchanged", 0, errTooManyRecords)
 	e.b.ShufflePartitionLeaders()
-	expect("a new leader epoch", 4, errTooMany)
+	expect("a new leader epoch", 4, errTooManyRecords)
 	e.now = e.now.Add(maxCacheAge / 2)
-	expect("half an hour later", 0, errTooMany)
+	expect("half an hour later", 0, errTooManyRecords)
 	if err := e.b.DeleteRecords(statusTopic, 0, 3); err != nil {
 		t.Fatal(err)
 	}

@@ -9,7 +9,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
-// cachedCommits holds a group's newest records in __consumer_offsets, and says which part of its partition they summarize.
+// cachedCommits holds a group's newest records in __consumer_offsets, and the offset range of that topic's partition
+// that was read to find them.
 type cachedCommits struct {
 	identity logIdentity
 	read     offsetRange
@@ -62,8 +63,9 @@ func (c *Cache) readConsumerOffsets(ctx context.Context, cl *cluster, ids []stri
 	return failed
 }
 
-// resumeCommits adds the groups of a partition to groups, and returns the offset from which to read. Unless all of them can be continued
-// from cached, the partition is read from its start.
+// resumeCommits adds an entry to groups for each group in the __consumer_offsets partition p, and returns the offset
+// from which to read p. That is where the previous read ended if cached has a valid entry for each of these groups, and
+// otherwise the log start offset.
 func resumeCommits(p wire.ConsumerOffsetsPartition, cached, groups map[string]*cachedCommits) (from int64) {
 	identity, log := logIdentity{p.TopicID, p.LeaderEpoch}, offsetRange{p.Start, p.End}
 	startsOver := !identity.isKnown() || slices.ContainsFunc(p.Groups, func(id string) bool {

@@ -13,12 +13,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
-// contact connects to a cluster and reads its metadata, its version and the principal's cluster permissions.
-func (c *collector) contact(ctx context.Context, cl *cluster) {
+// connectAndReadMetadata connects to a cluster and reads its metadata, its version and the principal's cluster permissions.
+func (c *collector) connectAndReadMetadata(ctx context.Context, cl *cluster) {
 	fail := func(ct *snapshot.ConnectionFailure) {
 		cl.out.ConnectionFailure = ct
 		cl.contactFailed = true
-		unknown := cl.unreachable()
+		unknown := cl.unreachableReason()
 		cl.out.ID, cl.out.Topics, cl.out.Groups = snapshot.UnknownFact[string](unknown), snapshot.UnknownFact[[]snapshot.Topic](unknown), snapshot.UnknownFact[[]snapshot.Group](unknown)
 	}
 	if cl.Client == nil {
@@ -86,7 +86,7 @@ func (c *collector) internalTopics(cl *cluster) []string {
 	for i := range c.Flows {
 		f := &c.Flows[i]
 		out = append(out, f.SyncsTopic, f.CheckpointsTopic, f.HeartbeatsTopic, mm2.OffsetSyncsTopic(f.Source, f.Policy.InternalSeparator), mm2.OffsetSyncsTopic(f.Target, f.Policy.InternalSeparator))
-		if c.workerOf(f) == cl {
+		if c.workerCluster(f) == cl {
 			out = append(out, workerTopic(f, "config.storage.topic", "configs"), workerTopic(f, "status.storage.topic", "status"), workerTopic(f, "offset.storage.topic", "offsets"))
 		}
 	}

@@ -69,7 +69,7 @@ type cluster struct {
 	needsOldestTime    map[string]bool
 	needsStableOffset  map[string]bool
 	replicatedTopics   map[string]bool // target topics whose source topic has committed offsets
-	stray              snapshot.Fact[[]snapshot.TopicLocation]
+	leftoverSyncs      snapshot.Fact[[]snapshot.TopicLocation]
 	deletedGroups      []snapshot.Group // target groups of which only offset tombstones remain
 	contactFailed      bool
 	absent             map[string]bool // internal topics that the broker reported as nonexistent when the collector connected
@@ -109,7 +109,7 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 			cl.isTarget = true
 		}
 	}
-	c.eachCluster(func(cl *cluster) { c.contact(ctx, cl) })
+	c.eachCluster(func(cl *cluster) { c.connectAndReadMetadata(ctx, cl) })
 	c.readReplicationState(ctx, flows)
 	c.eachCluster(func(cl *cluster) {
 		if cl.isSource {
@@ -137,7 +137,7 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 	}
 	for _, cl := range c.clusters {
 		cl.addDeletedGroups(cl.deletedGroups)
-		cl.finish()
+		cl.storeTopics()
 		s.Clusters = append(s.Clusters, cl.out)
 	}
 	s.Flows, s.FailedReads = flows, c.failedReads
@@ -180,7 +180,7 @@ func (c *collector) readReplicationState(ctx context.Context, flows []snapshot.F
 	c.eachFlow(flows, func(f *snapshot.Flow) {
 		beside := *f
 		var wg sync.WaitGroup
-		wg.Go(func() { c.checkpointsElsewhere(ctx, &beside) })
+		wg.Go(func() { c.findMisplacedCheckpoints(ctx, &beside) })
 		c.readSyncs(ctx, f)
 		wg.Wait()
 		f.MisplacedCheckpointsTopic = beside.MisplacedCheckpointsTopic
@@ -210,7 +210,7 @@ func (c *collector) eachFlow(flows []snapshot.Flow, f func(*snapshot.Flow)) {
 	wg.Wait()
 }
 
-func (cl *cluster) finish() {
+func (cl *cluster) storeTopics() {
 	if cl.contactFailed {
 		return
 	}

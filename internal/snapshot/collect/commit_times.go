@@ -21,9 +21,9 @@ func (cl *cluster) readCommitTimes(ctx context.Context, cache *Cache, groups map
 	if len(groups) == 0 {
 		return
 	}
-	logs := make(map[string]*commitLog, len(groups))
+	logs := make(map[string]*commitTimeTracker, len(groups))
 	for id, g := range groups {
-		logs[id] = &commitLog{}
+		logs[id] = &commitTimeTracker{}
 		if g != nil {
 			logs[id].offsets = g.Offsets.ValueOr(nil)
 		}
@@ -81,14 +81,14 @@ func (cl *cluster) readCommitTimes(ctx context.Context, cache *Cache, groups map
 	}
 }
 
-// commitLog takes one group's records from __consumer_offsets and writes their commit times into the group's committed offsets.
-type commitLog struct {
+// commitTimeTracker takes one group's records from __consumer_offsets and writes their commit times into the group's committed offsets.
+type commitTimeTracker struct {
 	offsets []snapshot.CommittedOffset // sorted
 	removed map[kafka.TopicPartition]int64
 	seen    bool
 }
 
-func (l *commitLog) observe(c wire.OffsetCommitRecord) {
+func (l *commitTimeTracker) observe(c wire.OffsetCommitRecord) {
 	l.seen = true
 	at := kafka.TopicPartition{Topic: c.Topic, Partition: c.Partition}
 	i, wasAnswered := slices.BinarySearchFunc(l.offsets, at, func(o snapshot.CommittedOffset, at kafka.TopicPartition) int {
@@ -109,13 +109,13 @@ func (l *commitLog) observe(c wire.OffsetCommitRecord) {
 }
 
 // forgetTimes clears the commit times after an incomplete read, which may have missed newer commits.
-func (l *commitLog) forgetTimes() {
+func (l *commitTimeTracker) forgetTimes() {
 	for i := range l.offsets {
 		l.offsets[i].Time, l.offsets[i].Expires = 0, 0
 	}
 }
 
-func (l *commitLog) sortedRemoved() []snapshot.OffsetTombstone {
+func (l *commitTimeTracker) sortedRemoved() []snapshot.OffsetTombstone {
 	out := []snapshot.OffsetTombstone{}
 	for _, at := range slices.SortedFunc(maps.Keys(l.removed), kafka.TopicPartition.Compare) {
 		out = append(out, snapshot.OffsetTombstone{Topic: at.Topic, Partition: at.Partition, Time: l.removed[at]})

@@ -33,8 +33,8 @@ var perConnectorKeys = []string{
 	"consumer.auto.offset.reset", "source.consumer.auto.offset.reset", "producer.acks", "target.producer.acks", "producer.override.acks",
 }
 
-// readBy reports whether component uses key. Keys unknown to conf.LookupMM2Key, such as client settings, count as used by all.
-func readBy(key string, component conf.Component) bool {
+// isUsedBy reports whether component uses key. Keys unknown to conf.LookupMM2Key, such as client settings, count as used by all.
+func isUsedBy(key string, component conf.Component) bool {
 	k, ok := conf.LookupMM2Key(key)
 	return !ok || k.ReadBy&component != 0
 }
@@ -89,7 +89,7 @@ func ConnectorConfigsFromFile(f *conf.Flow) snapshot.ConnectorConfigs {
 		return out
 	}
 	connector := func(component conf.Component) []snapshot.ConfigEntry {
-		own := slices.DeleteFunc(slices.Clone(perConnectorKeys), func(k string) bool { return !readBy(k, component) })
+		own := slices.DeleteFunc(slices.Clone(perConnectorKeys), func(k string) bool { return !isUsedBy(k, component) })
 		return pick(component, slices.Concat(translationKeys, own))
 	}
 	return snapshot.ConnectorConfigs{
@@ -105,7 +105,7 @@ func ConnectorConfigsFromFile(f *conf.Flow) snapshot.ConnectorConfigs {
 const stateKey = "state"
 
 func FlowFromConfig(f *conf.Flow, file string) snapshot.Flow {
-	out := fromConf(f, file)
+	out := dedicatedFlowFromConfig(f, file)
 	if m := f.StrimziMirror; m != nil {
 		out.Mode = mm2.ModeStrimzi
 		out.Resource = &snapshot.StrimziResource{
@@ -117,12 +117,12 @@ func FlowFromConfig(f *conf.Flow, file string) snapshot.Flow {
 			WorkerCluster: m.ConnectClusterAlias,
 			WorkerPath:    m.ConnectClusterPath,
 		}
-		out.SourceConnector, out.CheckpointConnector = storedName(&out, "MirrorSourceConnector"), storedName(&out, "MirrorCheckpointConnector")
+		out.SourceConnector, out.CheckpointConnector = storedConnectorName(&out, "MirrorSourceConnector"), storedConnectorName(&out, "MirrorCheckpointConnector")
 	}
 	return out
 }
 
-func fromConf(f *conf.Flow, file string) snapshot.Flow {
+func dedicatedFlowFromConfig(f *conf.Flow, file string) snapshot.Flow {
 	p, n := f.Policy(), f.InternalTopicNames()
 	return snapshot.Flow{
 		Source:           f.Source,

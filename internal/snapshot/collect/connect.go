@@ -288,7 +288,7 @@ func (c *ConnectClient) ListMirrorConnectors(ctx context.Context) ([]MirrorConne
 		}
 		m := MirrorConnector{Name: name, Class: reader.String(), Properties: e.Info.Config, TaskCount: len(e.Status.Tasks)}
 		if e.Status.Connector.State == "" {
-			m.StatusUnknown = restFailure(fmt.Errorf("connector %s exists but has no status: no worker has started it yet, "+
+			m.StatusUnknown = restFailureReason(fmt.Errorf("connector %s exists but has no status: no worker has started it yet, "+
 				"or its record in the Connect status topic is gone; try again in a minute, or restart it", name))
 		}
 		m.Status = append(m.Status, taskStatus(m.Class, -1, e.Status.Connector))
@@ -336,7 +336,7 @@ func (c *ConnectClient) isDeleted(ctx context.Context, name string) bool {
 func (c *ConnectClient) readTasks(ctx context.Context, m *MirrorConnector) {
 	var tasks []restTask
 	if _, err := c.get(ctx, "/connectors/"+url.PathEscape(m.Name)+"/tasks", &tasks); err != nil {
-		m.TasksUnknown = restFailure(err)
+		m.TasksUnknown = restFailureReason(err)
 		return
 	}
 	m.TaskCount = len(tasks)
@@ -349,7 +349,7 @@ func (c *ConnectClient) readTasks(ctx context.Context, m *MirrorConnector) {
 	m.Partitions = parseTaskPartitions(partitions)
 }
 
-func restFailure(err error) *snapshot.UnknownReason {
+func restFailureReason(err error) *snapshot.UnknownReason {
 	return &snapshot.UnknownReason{Code: "failed", API: "Connect REST", Why: err.Error()}
 }
 
@@ -441,7 +441,7 @@ func (c *collector) readConnect(ctx context.Context, f *snapshot.Flow) {
 	c.fetchSourceOffsets(ctx, f)
 	ms, err := c.Connect.ListMirrorConnectors(ctx)
 	if err != nil {
-		unknown := restFailure(err)
+		unknown := restFailureReason(err)
 		f.RunningConfig, f.AssignedGroups, f.Tasks = snapshot.UnknownFact[snapshot.ConnectorConfigs](unknown), snapshot.UnknownFact[snapshot.AssignedGroups](unknown), snapshot.UnknownFact[[]snapshot.TaskStatus](unknown)
 		return
 	}

@@ -18,20 +18,20 @@ func (c *collector) readDetails(ctx context.Context, flows []snapshot.Flow) {
 	groups := c.groupNames(flows)
 	c.eachCluster(func(cl *cluster) {
 		if cl.contactFailed {
-			unknown := cl.unreachable()
+			unknown := cl.unreachableReason()
 			cl.out.Settings, cl.out.Acls = snapshot.UnknownFact[[]snapshot.ConfigEntry](unknown), snapshot.UnknownFact[[]snapshot.Acl](unknown)
 			return
 		}
 		c.progress("reading configs on " + cl.Alias)
-		topics := c.topicsOf(cl, flows)
-		at := strayTopics(cl, slices.Concat(flows, c.UnselectedFlows))
+		topics := c.topicsUsedOn(cl, flows)
+		at := leftoverSyncTopics(cl, slices.Concat(flows, c.UnselectedFlows))
 		epochs := cl.epochQueries()
 		var wg sync.WaitGroup
 		wg.Go(func() { cl.readBrokerConfigs(ctx) })
 		wg.Go(func() { cl.readACLs(ctx, aclResources{topics, groups}) })
 		wg.Go(func() { cl.readTopicConfigs(ctx, topics, at) })
 		wg.Go(func() { cl.readEpochEnds(ctx, epochs) })
-		wg.Go(func() { cl.readStrayTopics(ctx, at) })
+		wg.Go(func() { cl.readLeftoverSyncTopics(ctx, at) })
 		wg.Wait()
 	})
 	for i := range flows {
@@ -39,8 +39,8 @@ func (c *collector) readDetails(ctx context.Context, flows []snapshot.Flow) {
 	}
 }
 
-// topicsOf returns the sorted names of the topics that the flows read or write on a cluster, whether or not they exist.
-func (c *collector) topicsOf(cl *cluster, flows []snapshot.Flow) []string {
+// topicsUsedOn returns the sorted names of the topics that the flows read or write on a cluster, whether or not they exist.
+func (c *collector) topicsUsedOn(cl *cluster, flows []snapshot.Flow) []string {
 	names := maps.Clone(cl.needed)
 	for i := range flows {
 		f := &flows[i]
@@ -54,7 +54,7 @@ func (c *collector) topicsOf(cl *cluster, flows []snapshot.Flow) []string {
 		if f.Target == cl.Alias {
 			names[f.CheckpointsTopic], names[f.HeartbeatsTopic] = true, true
 		}
-		if c.workerOf(f) == cl {
+		if c.workerCluster(f) == cl {
 			for _, n := range []string{workerTopic(f, "config.storage.topic", "configs"), workerTopic(f, "status.storage.topic", "status"), workerTopic(f, "offset.storage.topic", "offsets")} {
 				names[n] = true
 			}
@@ -176,8 +176,8 @@ func (cl *cluster) partition(topic string, id int32) *snapshot.Partition {
 	return nil
 }
 
-// strayTopics returns the topics that are named like offset-syncs topics but belong to no known flow.
-func strayTopics(cl *cluster, flows []snapshot.Flow) []string {
+// leftoverSyncTopics returns the topics that are named like offset-syncs topics but belong to no known flow.
+func leftoverSyncTopics(cl *cluster, flows []snapshot.Flow) []string {
 	var out []string
 	for n := range cl.topics {
 		m := syncsName.FindStringSubmatch(n)
@@ -190,12 +190,12 @@ func strayTopics(cl *cluster, flows []snapshot.Flow) []string {
 	return out
 }
 
-// readStrayTopics reads the record count and newest timestamp of each stray offset-syncs topic.
-func (cl *cluster) readStrayTopics(ctx context.Context, names []string) {
+// readLeftoverSyncTopics reads the record count and newest timestamp of each stray offset-syncs topic.
+func (cl *cluster) readLeftoverSyncTopics(ctx context.Context, names []string) {
 	var qs []wire.ListOffsetsQuery
 	for _, n := range names {
 		if unknown := cl.topics[n].UnknownReason; unknown != nil {
-			cl.stray = snapshot.UnknownFact[[]snapshot.TopicLocation](unknown)
+			cl.leftoverSyncs = snapshot.UnknownFact[[]snapshot.TopicLocation](unknown)
 			return
 		}
 		qs = append(qs, wire.ListOffsetsQuery{Topic: n, Timestamp: wire.EarliestTimestamp}, wire.ListOffsetsQuery{Topic: n, Timestamp: wire.LatestTimestamp, ReadCommitted: true}, wire.ListOffsetsQuery{Topic: n, Timestamp: wire.MaxTimestamp})
@@ -205,7 +205,7 @@ func (cl *cluster) readStrayTopics(ctx context.Context, names []string) {
 	for i := 0; i < len(as); i += 3 {
 		for _, a := range as[i : i+2] { // skip the third result: its MaxTimestamp query fails before Kafka 3.0 (KIP-734)
 			if a.Err != nil {
-				cl.stray = snapshot.UnknownFact[[]snapshot.TopicLocation](unknownReason(cl.Alias, "ListOffsets", a.Topic, a.Err))
+				cl.leftoverSyncs = snapshot.UnknownFact[[]snapshot.TopicLocation](unknownReason(cl.Alias, "ListOffsets", a.Topic, a.Err))
 				return
 			}
 		}
@@ -215,7 +215,7 @@ func (cl *cluster) readStrayTopics(ctx context.Context, names []string) {
 		}
 		out = append(out, ref)
 	}
-	cl.stray = snapshot.KnownFact(out)
+	cl.leftoverSyncs = snapshot.KnownFact(out)
 }
 
 // setOtherSyncTopics records the stray offset-syncs topics of both clusters in f. If none was found and a topic list may be incomplete, the
@@ -227,15 +227,15 @@ func (c *collector) setOtherSyncTopics(f *snapshot.Flow) {
 		cl := c.byAlias[alias]
 		switch {
 		case cl.contactFailed:
-			reason = cl.unreachable()
+			reason = cl.unreachableReason()
 		case cl.out.Topics.Reason() != nil:
 			reason = cl.out.Topics.Reason()
 		case cl.out.TopicsComplete.Unknown() && cl.out.TopicsComplete.Reason() != nil:
 			reason = cl.out.TopicsComplete.Reason()
-		case cl.stray.Unknown():
-			reason = cl.stray.Reason()
+		case cl.leftoverSyncs.Unknown():
+			reason = cl.leftoverSyncs.Reason()
 		default:
-			out = append(out, cl.stray.ValueOr(nil)...)
+			out = append(out, cl.leftoverSyncs.ValueOr(nil)...)
 			if w := cl.out.GroupsComplete.Reason(); w != nil && w.Code == "denied" && reason == nil {
 				reason = &snapshot.UnknownReason{
 					Code:    "incomplete",
@@ -257,7 +257,7 @@ func (c *collector) setOtherSyncTopics(f *snapshot.Flow) {
 	f.OtherSyncsTopics = snapshot.KnownFact(out)
 }
 
-// checkpointsElsewhere looks for the checkpoints topic on the source, which indicates a worker attached to the wrong cluster.
-func (c *collector) checkpointsElsewhere(ctx context.Context, f *snapshot.Flow) {
-	f.MisplacedCheckpointsTopic = c.topicRef(ctx, c.byAlias[f.Source], f.CheckpointsTopic)
+// findMisplacedCheckpoints looks for the checkpoints topic on the source, which indicates a worker attached to the wrong cluster.
+func (c *collector) findMisplacedCheckpoints(ctx context.Context, f *snapshot.Flow) {
+	f.MisplacedCheckpointsTopic = c.locateTopic(ctx, c.byAlias[f.Source], f.CheckpointsTopic)
 }

@@ -89,9 +89,9 @@ func DiscoverFlows(ctx context.Context, p ClusterPair) (DiscoveryResult, error) 
 	}
 	beats := heartbeatAliases(ctx, p.Target, dst)
 	var nameless []string // source aliases of flows whose target alias is unknown
-	candidates := sourcesOf(src, dst, p.SourceAlias)
+	candidates := candidateSourceAliases(src, dst, p.SourceAlias)
 	for _, a := range candidates {
-		props := runningProperties(ctx, p.Target, dst, a)
+		props := readTopicNamingProperties(ctx, p.Target, dst, a)
 		b := p.TargetAlias
 		if b == "" {
 			b = targetAlias(src, dst, a, props, beats)
@@ -107,7 +107,7 @@ func DiscoverFlows(ctx context.Context, p ClusterPair) (DiscoveryResult, error) 
 		out.Problems = append(out.Problems, unknownTargetAliasProblem(nameless, src))
 	}
 	if len(out.Flows) == 0 {
-		out.UnknownReasons = append(hiddenTopics(ctx, p.Source, out.SourceAlias), hiddenTopics(ctx, p.Target, out.TargetAlias)...)
+		out.UnknownReasons = append(hiddenTopicsWarning(ctx, p.Source, out.SourceAlias), hiddenTopicsWarning(ctx, p.Target, out.TargetAlias)...)
 	}
 	if len(out.Flows) == 0 && len(out.Problems) == 0 && len(out.UnknownReasons) == 0 {
 		out.Problems = []snapshot.UnresolvedFlow{missingFlowProblem(src, dst, p)}
@@ -131,8 +131,8 @@ func unknownTargetAliasProblem(sources []string, src topicIndex) snapshot.Unreso
 	return pr
 }
 
-// hiddenTopics warns that the topic list may be incomplete, if mm2doctor's principal lacks the Describe permission on the cluster.
-func hiddenTopics(ctx context.Context, c *wire.Client, alias string) []snapshot.UnknownReason {
+// hiddenTopicsWarning warns that the topic list may be incomplete, if mm2doctor's principal lacks the Describe permission on the cluster.
+func hiddenTopicsWarning(ctx context.Context, c *wire.Client, alias string) []snapshot.UnknownReason {
 	ops, known, err := c.AuthorizedClusterOperations(ctx)
 	if err != nil || known && ops.Has(wire.ACLOperationDescribe) || !known {
 		return nil
@@ -168,9 +168,9 @@ func (d *DiscoveryResult) resolveAliases() {
 	d.SourceAlias, d.TargetAlias = cmp.Or(d.SourceAlias, "source"), cmp.Or(d.TargetAlias, "target")
 }
 
-// sourcesOf returns the possible aliases of src, out of those in dst's internal topic names. Alias "a" is confirmed if src has "orders"
+// candidateSourceAliases returns the possible aliases of src, out of those in dst's internal topic names. Alias "a" is confirmed if src has "orders"
 // and dst has "a.orders". If none is confirmed, the candidates are the aliases that prefix no remote topic on dst.
-func sourcesOf(src, dst topicIndex, given string) []string {
+func candidateSourceAliases(src, dst topicIndex, given string) []string {
 	all := map[string]bool{}
 	for a := range dst.checkpoints {
 		all[a] = true
@@ -290,16 +290,16 @@ func countSharedTopics(src, dst topicIndex) int {
 	return n
 }
 
-// runningProperties reads the connector configurations that a dedicated MirrorMaker 2 stored on the target. Because they may contain
+// readTopicNamingProperties reads the connector configurations that a dedicated MirrorMaker 2 stored on the target. Because they may contain
 // secrets, it returns only the keys that determine topic names.
-func runningProperties(ctx context.Context, c *wire.Client, dst topicIndex, a string) map[string]map[string]string {
+func readTopicNamingProperties(ctx context.Context, c *wire.Client, dst topicIndex, a string) map[string]map[string]string {
 	out := map[string]map[string]string{}
 	topic := "mm2-configs." + a + ".internal"
 	if !dst.topics[topic] {
 		return out
 	}
 	cl := &cluster{Cluster: Cluster{Client: c}}
-	err := readAll(ctx, cl, topic, func(r *kafka.Record) {
+	err := readFirstPartition(ctx, cl, topic, func(r *kafka.Record) {
 		class, ok := strings.CutPrefix(string(r.Key), "connector-")
 		if !ok || r.Value == nil {
 			return
@@ -348,14 +348,14 @@ func missingFlowProblem(src, dst topicIndex, p ClusterPair) snapshot.UnresolvedF
 		pr.Cause = fmt.Sprintf("MirrorMaker 2 replicates to the target from %s, "+
 			"but no topic on the specified source has a target topic under such an alias", commaList(slices.Sorted(maps.Keys(known))))
 	}
-	reverse := slices.DeleteFunc(sourcesOf(dst, src, p.TargetAlias), func(a string) bool {
+	reverse := slices.DeleteFunc(candidateSourceAliases(dst, src, p.TargetAlias), func(a string) bool {
 		_, really := src.checkpoints[a] // mm2-configs does not prove a reverse flow: MirrorMaker 2 creates it for both directions
 		return !really
 	})
 	if len(reverse) > 0 {
 		pr.Slug = slugs.SourceTargetExchanged
 		pr.Cause = fmt.Sprintf("source and target are swapped: the specified source has what a flow from %s writes to its target "+
-			"(%s), and the specified target does not", commaList(reverse), checkpointsOf(src, reverse[0]))
+			"(%s), and the specified target does not", commaList(reverse), checkpointsTopicName(src, reverse[0]))
 		pr.Fix = "Swap --source and --target."
 	}
 	if p.SourceAlias != "" && len(dst.checkpoints) > 0 && len(reverse) == 0 {
@@ -366,7 +366,7 @@ func missingFlowProblem(src, dst topicIndex, p ClusterPair) snapshot.UnresolvedF
 	return pr
 }
 
-func checkpointsOf(i topicIndex, a string) string {
+func checkpointsTopicName(i topicIndex, a string) string {
 	sep := cmp.Or(i.checkpoints[a], mm2.DefaultSeparator)
 	return mm2.CheckpointsTopic(a, sep)
 }

@@ -15,9 +15,9 @@ import (
 // maxBadRecords limits how many undecodable records are listed. All of them are counted.
 const maxBadRecords = 20
 
-func addBad(list []snapshot.BadRecord, n *int64, r *kafka.Record, err error) []snapshot.BadRecord {
+func addBadRecord(list []snapshot.BadRecord, n *int64, r *kafka.Record, err error) []snapshot.BadRecord {
 	*n++
-	bad := snapshot.BadRecord{Partition: r.Partition, Offset: r.Offset, Reason: err.Error(), Null: isNull(err)}
+	bad := snapshot.BadRecord{Partition: r.Partition, Offset: r.Offset, Reason: err.Error(), Null: isNullRecordError(err)}
 	switch {
 	case len(list) < maxBadRecords:
 		return append(list, bad)
@@ -27,7 +27,7 @@ func addBad(list []snapshot.BadRecord, n *int64, r *kafka.Record, err error) []s
 	return list
 }
 
-func isNull(err error) bool {
+func isNullRecordError(err error) bool {
 	var e *formatters.RecordError
 	return errors.As(err, &e) && (e.Fault == formatters.NullKey || e.Fault == formatters.NullValue)
 }
@@ -44,12 +44,12 @@ func extendTimeRange(first, last, ts int64) (int64, int64) {
 
 // CheckpointSummarizer summarizes a checkpoints topic record by record, keeping the newest checkpoint per group and partition.
 type CheckpointSummarizer struct {
-	out       snapshot.CheckpointSummary
-	byKey     map[string]*snapshot.Checkpoint
-	newest    []*snapshot.Checkpoint // the values of byKey in order of first appearance, which sorts faster than map order
-	intervals intervalCounts
-	target    targetOffsets
-	leads     map[*snapshot.Checkpoint]*leadHistory // nil unless the summarizer may be resumed
+	out            snapshot.CheckpointSummary
+	byKey          map[string]*snapshot.Checkpoint
+	newest         []*snapshot.Checkpoint // the values of byKey in order of first appearance, which sorts faster than map order
+	intervals      intervalCounts
+	target         targetOffsets
+	aheadHistories map[*snapshot.Checkpoint]*aheadHistory // nil unless the summarizer may be resumed
 }
 
 func NewCheckpointSummarizer(topic string) *CheckpointSummarizer {
@@ -65,7 +65,7 @@ func (s *CheckpointSummarizer) Add(r *kafka.Record) {
 	if c.Upstream, c.Downstream, isPlain = formatters.PlainCheckpointValue(r.Value); n == nil || !isPlain {
 		var err error
 		if c, _, err = formatters.DecodeCheckpoint(r.Key, r.Value); err != nil {
-			s.out.BadRecords = addBad(s.out.BadRecords, &s.out.BadCount, r, err)
+			s.out.BadRecords = addBadRecord(s.out.BadRecords, &s.out.BadCount, r, err)
 			return
 		}
 	}
@@ -76,15 +76,15 @@ func (s *CheckpointSummarizer) Add(r *kafka.Record) {
 			n.Group, n.Topic = intern(before.Group, n.Group), intern(before.Topic, n.Topic)
 		}
 		s.byKey[string(r.Key)], s.newest = n, append(s.newest, n)
-		if s.leads != nil {
-			s.leads[n] = newLeadHistory(c.Downstream, r.Timestamp)
+		if s.aheadHistories != nil {
+			s.aheadHistories[n] = newAheadHistory(c.Downstream, r.Timestamp)
 		}
 	} else {
 		s.intervals.add(r.Timestamp - n.Time)
 		target := s.target.offset(n.Group, n.Topic, n.Partition)
-		n.AheadOfTargetSince = aboveSince(n, c.Downstream, target)
-		if s.leads != nil {
-			s.leads[n].add(c.Downstream, r.Timestamp, target)
+		n.AheadOfTargetSince = aheadOfTargetSince(n, c.Downstream, target)
+		if s.aheadHistories != nil {
+			s.aheadHistories[n].add(c.Downstream, r.Timestamp, target)
 		}
 		if c.Upstream >= n.Upstream && c.Downstream <= n.Downstream {
 			s.out.Unchanged++
@@ -118,16 +118,17 @@ func (s *CheckpointSummarizer) Result(start, end int64) snapshot.CheckpointSumma
 // OffsetSyncSummarizer summarizes an offset-syncs topic record by record. Per source partition it keeps the oldest and newest offset sync and the slots
 // of MirrorMaker 2's OffsetSyncStore.
 type OffsetSyncSummarizer struct {
-	out     snapshot.OffsetSyncSummary
-	folds   map[string]*partitionSummarizer // by record key
-	rules   ruleDetector
-	spacing *spacingTracker
-	queue   storeQueue
-	history *syncHistory // nil unless KeepFullHistory was called
+	out        snapshot.OffsetSyncSummary
+	partitions map[string]*partitionSummarizer // by record key
+	rules      ruleDetector
+	spacing    *spacingTracker
+	queue      storeQueue
+	history    *syncHistory // nil unless KeepFullHistory was called
 
-	isResumable bool // keep what resume needs
+	isResumable bool // retain each partition's latest syncs, which resume needs
 }
 
+// partitionSummarizer accumulates the offset syncs of one source partition.
 type partitionSummarizer struct {
 	recent      recentSyncs
 	checkpoints *checkpointIndex // nil if the partition has no checkpoints
@@ -142,17 +143,17 @@ type partitionSummarizer struct {
 // the offset syncs to detect MirrorMaker 2's translation rule.
 func NewOffsetSyncSummarizer(cluster string, f *snapshot.Flow) *OffsetSyncSummarizer {
 	return &OffsetSyncSummarizer{
-		folds: map[string]*partitionSummarizer{},
+		partitions: map[string]*partitionSummarizer{},
 		out: snapshot.OffsetSyncSummary{
 			Cluster:    cluster,
 			Topic:      f.SyncsTopic,
 			History:    "fold",
-			TaskStart:  taskStart(f),
+			TaskStart:  checkpointTaskStart(f),
 			Partitions: []snapshot.PartitionSyncs{},
 		},
 		rules:   newRuleDetector(f),
 		spacing: newSpacingTracker(f),
-		queue:   storeQueue{taskStart: taskStart(f)},
+		queue:   storeQueue{taskStart: checkpointTaskStart(f)},
 	}
 }
 
@@ -165,12 +166,12 @@ func (o *OffsetSyncSummarizer) KeepFullHistory() {
 func (o *OffsetSyncSummarizer) Add(r *kafka.Record) {
 	o.out.Records++
 	o.out.FirstRecordTime, o.out.LastRecordTime = extendTimeRange(o.out.FirstRecordTime, o.out.LastRecordTime, r.Timestamp)
-	p := o.folds[string(r.Key)]
+	p := o.partitions[string(r.Key)]
 	up, down, isPlain := formatters.PlainSyncValue(r.Value)
 	if p == nil || !isPlain {
 		s, _, err := formatters.DecodeOffsetSync(r.Key, r.Value)
 		if err != nil {
-			o.out.BadRecords = addBad(o.out.BadRecords, &o.out.BadCount, r, err)
+			o.out.BadRecords = addBadRecord(o.out.BadRecords, &o.out.BadCount, r, err)
 			return
 		}
 		if up, down = s.Upstream, s.Downstream; p == nil {
@@ -179,7 +180,7 @@ func (o *OffsetSyncSummarizer) Add(r *kafka.Record) {
 				checkpoints: o.rules[s.TopicPartition()],
 				pending:     syncBatch{stores: newPartitionStores()},
 			}
-			o.folds[string(r.Key)] = p
+			o.partitions[string(r.Key)] = p
 		}
 	}
 	sync := snapshot.Sync{Upstream: up, Downstream: down, Offset: r.Offset, Time: r.Timestamp}
@@ -202,17 +203,17 @@ func (o *OffsetSyncSummarizer) Add(r *kafka.Record) {
 func (o *OffsetSyncSummarizer) Result(start, end int64) snapshot.OffsetSyncSummary {
 	out := o.out
 	out.Start, out.End, out.BadRecords = start, end, slices.Clone(out.BadRecords)
-	for _, p := range o.folds {
+	for _, p := range o.partitions {
 		if len(p.pending.syncs) > 0 {
 			o.queue.enqueue(&p.pending)
 		}
 	}
-	out.Partitions = slices.Grow(out.Partitions, len(o.folds))
+	out.Partitions = slices.Grow(out.Partitions, len(o.partitions))
 	o.queue.finish()
 	o.rules.report(&out)
 	out.Spacing = o.spacing.result()
-	for _, p := range o.folds {
-		if p.reported != p.out.Count { // otherwise the snapshots share the slots, which are never modified
+	for _, p := range o.partitions {
+		if p.reported != p.out.Count { // without new syncs, reuse the previous snapshot's slots, which are never modified
 			p.pending.stores.report(&p.out, out.TaskStart)
 			p.reported = p.out.Count
 		}
@@ -232,8 +233,9 @@ func (o *OffsetSyncSummarizer) Result(start, end int64) snapshot.OffsetSyncSumma
 
 func (p *partitionSummarizer) add(s snapshot.Sync) {
 	o := &p.out
-	// It is also a rewind if only one of the two offsets advances. An unchanged downstream offset means that the target topic was
-	// recreated; an unchanged upstream offset means that the record was replicated twice.
+	// A rewind is an offset sync with a lower upstream or downstream offset than the sync before it, or one in which
+	// only one of the two offsets advances. An unchanged downstream offset means that the target topic was recreated;
+	// an unchanged upstream offset means that the record was replicated twice.
 	same := s.Upstream == o.Newest.Upstream && s.Downstream == o.Newest.Downstream
 	back := !same && s.Downstream <= o.Newest.Downstream
 	if o.Count > 0 && back {
@@ -260,10 +262,12 @@ func (p *partitionSummarizer) add(s snapshot.Sync) {
 	o.Newest = s
 }
 
-// taskStart returns when the flow's checkpoint tasks last became RUNNING, in ms, or 0 if unknown.
-func taskStart(f *snapshot.Flow) int64 { return lastStart(f, "MirrorCheckpointConnector") }
+// checkpointTaskStart returns when the flow's checkpoint tasks last became RUNNING, in ms, or 0 if unknown.
+func checkpointTaskStart(f *snapshot.Flow) int64 {
+	return lastTaskStart(f, "MirrorCheckpointConnector")
+}
 
-func lastStart(f *snapshot.Flow, connector string) int64 {
+func lastTaskStart(f *snapshot.Flow, connector string) int64 {
 	ts, _ := f.Tasks.Get()
 	var at int64
 	for _, t := range ts {
@@ -274,7 +278,7 @@ func lastStart(f *snapshot.Flow, connector string) int64 {
 	return at
 }
 
-func runs(s *syncstore.Slots) []snapshot.SyncStoreSlotSpan {
+func slotSpans(s *syncstore.Slots) []snapshot.SyncStoreSlotSpan {
 	all := s.Spans()
 	out := slices.Grow([]snapshot.SyncStoreSlotSpan(nil), len(all))
 	for _, r := range all {

@@ -103,7 +103,7 @@ func TestQueuedSyncsKeepTheirOrder(t *testing.T) {
 		up, down, _ := formatters.PlainSyncValue(r.Value)
 		want.AddSyncs(syncstore.Sync{Upstream: up, Downstream: down, Offset: r.Offset, Time: r.Timestamp})
 	}
-	if got := fold.Result(0, 0).Partitions[0].TwoPointerSlots; !slices.Equal(got, runs(&want)) {
-		t.Errorf("got %v, want %v", got, runs(&want))
+	if got := fold.Result(0, 0).Partitions[0].TwoPointerSlots; !slices.Equal(got, slotSpans(&want)) {
+		t.Errorf("got %v, want %v", got, slotSpans(&want))
 	}
 }

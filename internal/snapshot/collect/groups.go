@@ -21,9 +21,9 @@ func (cl *cluster) mayOmitGroups() bool {
 	return !cl.out.GroupsComplete.ValueOr(false) || cl.topics[offsetsTopic] == nil
 }
 
-// noteOmitted marks the group list as incomplete if ListGroups omitted a group that has offsets. It applies only to Kafka-compatible
+// markIncompleteIfOmitted marks the group list as incomplete if ListGroups omitted a group that has offsets. It applies only to Kafka-compatible
 // services, recognised by their lack of __consumer_offsets.
-func (cl *cluster) noteOmitted(unlisted []string, offsets map[string]wire.GroupOffsetsResult) {
+func (cl *cluster) markIncompleteIfOmitted(unlisted []string, offsets map[string]wire.GroupOffsetsResult) {
 	i := slices.IndexFunc(unlisted, func(id string) bool { return len(offsets[id].Offsets) > 0 })
 	if i >= 0 && cl.topics[offsetsTopic] == nil {
 		cl.out.GroupsComplete = snapshot.UnknownFact[bool](&snapshot.UnknownReason{
@@ -66,7 +66,7 @@ func listGroups(ctx context.Context, cl *cluster) *groupListing {
 // readGroups reads the groups that match --group or are requested by name. also holds extra IDs to request if ListGroups may omit groups.
 func (c *collector) readGroups(ctx context.Context, cl *cluster, also []string) snapshot.Fact[[]snapshot.Group] {
 	if cl.contactFailed {
-		return snapshot.UnknownFact[[]snapshot.Group](cl.unreachable())
+		return snapshot.UnknownFact[[]snapshot.Group](cl.unreachableReason())
 	}
 	c.progress("reading groups on " + cl.Alias)
 	from := cl.listed
@@ -120,7 +120,7 @@ func (c *collector) readGroups(ctx context.Context, cl *cluster, also []string) 
 	offsets := cl.Client.FetchCommittedOffsets(ctx, names)
 	wg.Wait()
 	if l.Err() == nil {
-		cl.noteOmitted(unlisted, offsets)
+		cl.markIncompleteIfOmitted(unlisted, offsets)
 	}
 	positions := c.readShareGroups(ctx, cl, shares)
 	for _, id := range slices.Sorted(maps.Keys(listed)) {

@@ -42,8 +42,9 @@ func (c *collector) chooseTopics(flows []snapshot.Flow) {
 	}
 }
 
-// topicsToRead returns the source topics with committed offsets. It adds the topics that the flow replicates if all is set, or if
-// it replicates none of those, as when it was just set up and has no consumers yet.
+// topicsToRead returns the source topics whose log offsets are needed: those on which a group has committed offsets. It
+// adds every topic that the flow replicates in two cases: if all is set, or if no group consumes a replicated topic, as
+// when the flow was just set up.
 func topicsToRead(f *snapshot.Flow, src *cluster, all bool) []string {
 	topics := committedTopics(src.out.Groups)
 	settings := map[string]string{}
@@ -89,7 +90,9 @@ func (c *collector) readLogOffsets(ctx context.Context) {
 			wg.Wait()
 			cl.lookUpNeeded(ctx, names)
 			cl.setLogOffsets(ctx, names, func(i int, q wire.ListOffsetsQuery) *wire.ListedOffset {
-				// A topic that was created, extended or deleted meanwhile shifts the queries, and one that was recreated has a new id.
+				// Reuse an answer only if the refreshed metadata still fits it. If a topic was created, deleted or
+				// given more partitions meanwhile, query i is a different one. If a topic was recreated, it has a new
+				// id.
 				if i < len(asked) && asked[i] == q && answers[i].Err == nil && cl.topics[q.Topic].ID == ids[q.Topic] {
 					return &answers[i]
 				}
@@ -166,7 +169,7 @@ func (cl *cluster) logOffsetQueries(names []string) []wire.ListOffsetsQuery {
 			add(wire.EarliestTimestamp, false)
 			add(wire.LatestTimestamp, false)
 			if cl.needsOldestTime[n] {
-				add(oldest, false)
+				add(firstRecordTimestamp, false)
 			}
 			if cl.needsStableOffset[n] {
 				add(wire.LatestTimestamp, true)
@@ -176,8 +179,8 @@ func (cl *cluster) logOffsetQueries(names []string) []wire.ListOffsetsQuery {
 	return qs
 }
 
-// oldest is the ListOffsets timestamp that finds a partition's first record.
-const oldest int64 = 0
+// firstRecordTimestamp is the ListOffsets timestamp that finds a partition's first record.
+const firstRecordTimestamp int64 = 0
 
 func (cl *cluster) topicIDs() map[string]string {
 	out := map[string]string{}
@@ -204,7 +207,7 @@ func (cl *cluster) setLogOffsets(ctx context.Context, names []string, earlier fu
 			a, fresh = &fresh[0], fresh[1:]
 		}
 		v := snapshot.KnownFact(a.Offset)
-		if q.Timestamp == oldest {
+		if q.Timestamp == firstRecordTimestamp {
 			v = snapshot.KnownFact(a.Timestamp)
 			if a.Timestamp < 0 {
 				v = snapshot.AbsentFact[int64]()
@@ -216,7 +219,7 @@ func (cl *cluster) setLogOffsets(ctx context.Context, names []string, earlier fu
 		switch {
 		case q.Timestamp == wire.EarliestTimestamp:
 			p.Start = v
-		case q.Timestamp == oldest:
+		case q.Timestamp == firstRecordTimestamp:
 			p.FirstRecordTime = v
 		case q.ReadCommitted:
 			p.LastStable = v

@@ -22,8 +22,8 @@ func committedRange(ctx context.Context, cl *cluster, topic string, partition in
 	return offsetRange{as[0].Offset, as[1].Offset}, nil
 }
 
-// readAll calls fn for every committed record of a topic's first partition, up to its current end.
-func readAll(ctx context.Context, cl *cluster, topic string, fn func(*kafka.Record)) error {
+// readFirstPartition calls fn for every committed record of a topic's first partition, up to its current end.
+func readFirstPartition(ctx context.Context, cl *cluster, topic string, fn func(*kafka.Record)) error {
 	return cl.Client.ReadWholePartitions(ctx, topic, []int32{0}, wire.ReadOptions{ReadCommitted: true}, func(r *kafka.Record) error {
 		fn(r)
 		return nil
@@ -33,7 +33,7 @@ func readAll(ctx context.Context, cl *cluster, topic string, fn func(*kafka.Reco
 // topicState returns whether a topic exists (Known), does not exist (Absent), or could not be checked (Unknown).
 func (c *collector) topicState(ctx context.Context, cl *cluster, name string) (snapshot.FactState, *snapshot.UnknownReason) {
 	if cl.contactFailed {
-		return snapshot.Unknown, cl.unreachable()
+		return snapshot.Unknown, cl.unreachableReason()
 	}
 	c.mu.Lock()
 	t := cl.topics[name]
@@ -79,7 +79,7 @@ func (c *collector) readCheckpoints(ctx context.Context, f *snapshot.Flow) {
 			s := NewCheckpointSummarizer(f.CheckpointsTopic)
 			s.SetTargetGroups(cl.out.Groups)
 			if c.Cache != nil {
-				s.leads = map[*snapshot.Checkpoint]*leadHistory{}
+				s.aheadHistories = map[*snapshot.Checkpoint]*aheadHistory{}
 			}
 			return s
 		},
@@ -104,11 +104,11 @@ func (c *collector) readSyncs(ctx context.Context, f *snapshot.Flow) {
 		other, alias = c.byAlias[f.Source], f.Target
 	}
 	f.Syncs = c.summarizeSyncs(ctx, c.byAlias[f.SyncsCluster], f)
-	f.MisplacedSyncsTopic = c.topicRef(ctx, other, mm2.OffsetSyncsTopic(alias, f.Policy.InternalSeparator))
+	f.MisplacedSyncsTopic = c.locateTopic(ctx, other, mm2.OffsetSyncsTopic(alias, f.Policy.InternalSeparator))
 }
 
-// topicRef returns the location and size (end minus start offset) of a topic, if it exists.
-func (c *collector) topicRef(ctx context.Context, cl *cluster, topic string) snapshot.Fact[snapshot.TopicLocation] {
+// locateTopic returns the location and size (end minus start offset) of a topic, if it exists.
+func (c *collector) locateTopic(ctx context.Context, cl *cluster, topic string) snapshot.Fact[snapshot.TopicLocation] {
 	st, reason := c.topicState(ctx, cl, topic)
 	switch st {
 	case snapshot.Absent:

@@ -8,8 +8,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// resume prepares the summarizer for more records, given the flow's current checkpoints. It returns false if a task has restarted or a
-// setting has changed, as the summary of every older sync depends on those.
+// resume prepares a summarizer from the previous snapshot for more records, and compares the flow's current checkpoints
+// with the offset syncs that it has retained. It returns false if a task has restarted or a setting has changed,
+// because all older syncs would then be summarized differently.
 func (o *OffsetSyncSummarizer) resume(f *snapshot.Flow) bool {
 	was := o.spacing.out
 	settings := snapshot.SyncSpacing{
@@ -18,12 +19,12 @@ func (o *OffsetSyncSummarizer) resume(f *snapshot.Flow) bool {
 		DelayThreshold:  was.DelayThreshold,
 		SourceTaskStart: was.SourceTaskStart,
 	}
-	if taskStart(f) != o.out.TaskStart || newSpacingTracker(f).out != settings {
+	if checkpointTaskStart(f) != o.out.TaskStart || newSpacingTracker(f).out != settings {
 		return false
 	}
 	o.rules = newRuleDetector(f)
 	var syncs []snapshot.Sync
-	for _, p := range o.folds {
+	for _, p := range o.partitions {
 		before := p.checkpoints
 		if p.checkpoints = o.rules[kafka.TopicPartition{Topic: p.out.Topic, Partition: p.out.Partition}]; p.checkpoints == nil {
 			continue
@@ -38,7 +39,8 @@ func (o *OffsetSyncSummarizer) resume(f *snapshot.Flow) bool {
 	return true
 }
 
-// appendRetained appends the syncs from which MirrorMaker 2 can have translated a new checkpoint: the latest, and those in its store.
+// appendRetained appends the offset syncs from which MirrorMaker 2 may have translated a new checkpoint: the
+// partition's latest syncs, and the older ones that its OffsetSyncStore still holds.
 func (p *partitionSummarizer) appendRetained(syncs []snapshot.Sync) []snapshot.Sync {
 	o := &p.out
 	for _, spans := range [][]snapshot.SyncStoreSlotSpan{o.GreedySlots, o.TwoPointerSlots, o.GreedySlotsSinceStart, o.TwoPointerSlotsSinceStart} {
@@ -51,41 +53,45 @@ func (p *partitionSummarizer) appendRetained(syncs []snapshot.Sync) []snapshot.S
 	return append(syncs, p.tail.latest...)
 }
 
-// appendMatched marks the checkpoints that are also in the index before, and appends the syncs that they matched there.
+// appendMatched finds the checkpoints that were already in before, the index of the previous snapshot. It sets their
+// wasCompared flag, and appends the offset syncs that they matched in that snapshot.
 func (c *checkpointIndex) appendMatched(syncs []snapshot.Sync, before *checkpointIndex) []snapshot.Sync {
 	if before == nil {
 		return syncs
 	}
-	for _, m := range c.byShift {
-		i, found := slices.BinarySearchFunc(before.byShift, m, func(a, b *checkpointMatch) int { return a.compare(b.shift(), b.checkpoint.Upstream) })
+	for _, m := range c.byDelta {
+		i, found := slices.BinarySearchFunc(before.byDelta, m, func(a, b *checkpointMatch) int { return a.compare(b.offsetDelta(), b.checkpoint.Upstream) })
 		if m.wasCompared = found; !found {
 			continue
 		}
-		if before.byShift[i].extrapolated {
-			syncs = append(syncs, before.byShift[i].sync)
+		if before.byDelta[i].extrapolated {
+			syncs = append(syncs, before.byDelta[i].sync)
 		}
-		if before.byShift[i].onePast {
-			syncs = append(syncs, before.byShift[i].onePastSync)
+		if before.byDelta[i].onePast {
+			syncs = append(syncs, before.byDelta[i].onePastSync)
 		}
 	}
 	return syncs
 }
 
-// isConclusive reports whether the syncs that a resumed detector has not seen cannot change its conclusion.
+// isConclusive reports whether the detected translation rule is the one that reading the whole offset-syncs topic would
+// give. After a resume, new checkpoints are compared only with the retained offset syncs, and a discarded older sync
+// might have matched one of them.
 //
-// One difference is accepted while no checkpoint is extrapolated. A checkpoint that is one past its sync may by chance also fit
-// extrapolation from an unseen one. A full read then counts it for neither rule, whereas here it counts for the rule that produced it.
+// One difference is accepted as long as no checkpoint is extrapolated. A checkpoint at a sync's downstream offset plus
+// one may by chance also fit extrapolation from a discarded sync. A full read would count that checkpoint for neither
+// rule, whereas here it counts for the plus-one rule, which produced it.
 func (r ruleDetector) isConclusive(hasExtrapolated bool) bool {
 	for _, c := range r {
 		if c.unseen.count == 0 {
 			continue
 		}
-		for _, m := range c.byShift {
+		for _, m := range c.byDelta {
 			if m.wasCompared || m.onePast && (m.extrapolated || !hasExtrapolated) {
 				continue
 			}
 			mayBeOnePast := !m.onePast && m.checkpoint.Downstream <= c.unseen.maxDownstream+1
-			mayBeExtrapolated := c.unseen.minShift <= m.shift() && m.shift() <= c.unseen.maxShift
+			mayBeExtrapolated := c.unseen.minDelta <= m.offsetDelta() && m.offsetDelta() <= c.unseen.maxDelta
 			if mayBeOnePast || mayBeExtrapolated && (!m.extrapolated || m.sync.Offset < c.unseen.lastOffset) {
 				return false
 			}
@@ -102,8 +108,9 @@ type syncTail struct {
 
 const maxTailSyncs = 16
 
-// syncBounds covers a set of offset syncs. A shift is a downstream offset minus its upstream offset.
-type syncBounds struct{ count, maxDownstream, minShift, maxShift, lastOffset int64 }
+// syncBounds holds the count and the extreme values of a set of offset syncs. A delta is a sync's downstream offset
+// minus its upstream offset. lastOffset is the newest sync's offset in the offset-syncs topic.
+type syncBounds struct{ count, maxDownstream, minDelta, maxDelta, lastOffset int64 }
 
 func (t *syncTail) add(s snapshot.Sync) {
 	if len(t.latest) == maxTailSyncs {
@@ -118,7 +125,7 @@ func (t *syncTail) add(s snapshot.Sync) {
 func (b *syncBounds) add(s snapshot.Sync) {
 	shift := s.Downstream - s.Upstream
 	if b.count == 0 {
-		b.minShift, b.maxShift = shift, shift
+		b.minDelta, b.maxDelta = shift, shift
 	}
-	*b = syncBounds{b.count + 1, max(b.maxDownstream, s.Downstream), min(b.minShift, shift), max(b.maxShift, shift), s.Offset}
+	*b = syncBounds{b.count + 1, max(b.maxDownstream, s.Downstream), min(b.minDelta, shift), max(b.maxDelta, shift), s.Offset}
 }

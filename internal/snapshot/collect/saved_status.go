@@ -22,11 +22,11 @@ func ApplyPastedConnectStatus(f *snapshot.Flow, n *confdoc.Node) bool {
 	case n.AtPath("kafka_cluster_id") != nil:
 		f.WorkerVersion, f.WorkerCluster = n.AtPath("version").ScalarText(), n.AtPath("kafka_cluster_id").ScalarText()
 		return true
-	case field(n, "connector", "state") != nil:
+	case lookUpField(n, "connector", "state") != nil:
 		return applyStatus(f, n)
 	case n.AtPath("connectorState") != nil:
-		class := classNamed(f, n.AtPath("connectorName").ScalarText())
-		return setState(f, taskStatus(class, -1, restState{State: n.AtPath("connectorState").ScalarText(), Trace: n.AtPath("stateDescription", "message").ScalarText()}))
+		class := connectorClassNamed(f, n.AtPath("connectorName").ScalarText())
+		return setTaskStatus(f, taskStatus(class, -1, restState{State: n.AtPath("connectorState").ScalarText(), Trace: n.AtPath("stateDescription", "message").ScalarText()}))
 	case n.AtPath("offsets").ListItems() != nil:
 		return applySourceOffsets(f, n.AtPath("offsets").ListItems())
 	case len(n.ListItems()) > 0 && n.ListItems()[0].AtPath("config", "task.assigned.groups") != nil:
@@ -42,16 +42,16 @@ func ApplyPastedConnectStatus(f *snapshot.Flow, n *confdoc.Node) bool {
 	return taken
 }
 
-// field looks up a path, also accepting the capitalized names that kubectl describe prints.
-func field(n *confdoc.Node, path ...string) *confdoc.Node {
+// lookUpField looks up a path, also accepting the capitalized names that kubectl describe prints.
+func lookUpField(n *confdoc.Node, path ...string) *confdoc.Node {
 	for _, name := range path {
 		n = cmp.Or(n.AtPath(name), n.AtPath(strings.ToUpper(name[:1])+name[1:]))
 	}
 	return n
 }
 
-// classNamed returns the class of the flow's connector with the given name, or "" if the flow has no such connector.
-func classNamed(f *snapshot.Flow, name string) string {
+// connectorClassNamed returns the class of the flow's connector with the given name, or "" if the flow has no such connector.
+func connectorClassNamed(f *snapshot.Flow, name string) string {
 	for i, own := range []string{f.SourceConnector, f.CheckpointConnector, ""} {
 		if class := connectorClasses[i]; name != "" && (name == own || name == class || name == f.Name()+"."+class) {
 			return class
@@ -77,30 +77,30 @@ func adoptConnector(f *snapshot.Flow, name string) {
 }
 
 func applyStatus(f *snapshot.Flow, n *confdoc.Node) bool {
-	adoptConnector(f, field(n, "name").ScalarText())
-	class := classNamed(f, field(n, "name").ScalarText())
+	adoptConnector(f, lookUpField(n, "name").ScalarText())
+	class := connectorClassNamed(f, lookUpField(n, "name").ScalarText())
 	stateOf := func(n *confdoc.Node) restState {
 		return restState{
-			State:    field(n, "state").ScalarText(),
+			State:    lookUpField(n, "state").ScalarText(),
 			WorkerID: n.AtPath("worker_id").ScalarText(),
-			Trace:    field(n, "trace").ScalarText(),
+			Trace:    lookUpField(n, "trace").ScalarText(),
 			Version:  n.AtPath("version").ScalarText(),
 		}
 	}
-	tasks := field(n, "tasks")
+	tasks := lookUpField(n, "tasks")
 	for _, t := range tasks.ListItems() {
 		id, _ := strconv.Atoi(t.AtPath("id").ScalarText())
-		setState(f, taskStatus(class, id, stateOf(t)))
+		setTaskStatus(f, taskStatus(class, id, stateOf(t)))
 	}
 	if tasks.IsKind(confdoc.MapNode) { // kubectl describe omits YAML's dashes, so a task list parses as a map
-		setState(f, taskStatus(class, 0, stateOf(tasks)))
+		setTaskStatus(f, taskStatus(class, 0, stateOf(tasks)))
 	} else if class == "MirrorCheckpointConnector" && tasks != nil && len(tasks.ListItems()) == 0 {
 		f.AssignedGroups = snapshot.KnownFact(snapshot.AssignedGroups{Groups: []string{}})
 	}
-	return setState(f, taskStatus(class, -1, stateOf(field(n, "connector"))))
+	return setTaskStatus(f, taskStatus(class, -1, stateOf(lookUpField(n, "connector"))))
 }
 
-func setState(f *snapshot.Flow, t snapshot.TaskStatus) bool {
+func setTaskStatus(f *snapshot.Flow, t snapshot.TaskStatus) bool {
 	if t.Connector == "" {
 		return false
 	}
@@ -135,7 +135,7 @@ func applySourceOffsets(f *snapshot.Flow, offsets []*confdoc.Node) bool {
 }
 
 func applyTasks(f *snapshot.Flow, tasks []*confdoc.Node) bool {
-	if classNamed(f, tasks[0].AtPath("id", "connector").ScalarText()) == "" {
+	if connectorClassNamed(f, tasks[0].AtPath("id", "connector").ScalarText()) == "" {
 		return false
 	}
 	var groups []string
@@ -163,13 +163,13 @@ func ApplyConnectTopicRecords(f *snapshot.Flow, records []kafka.Record, whole bo
 		}
 		var connector string
 		var where sourcePartition
-		if t, isStatus := statusKey(string(r.Key)); isStatus {
-			t = taskStatus(classNamed(f, t.Connector), t.Task, restState{State: value.State, WorkerID: value.WorkerID, Trace: value.Trace, Version: value.Version})
+		if t, isStatus := parseStatusKey(string(r.Key)); isStatus {
+			t = taskStatus(connectorClassNamed(f, t.Connector), t.Task, restState{State: value.State, WorkerID: value.WorkerID, Trace: value.Trace, Version: value.Version})
 			t.Time = r.Timestamp
-			setState(f, t)
+			setTaskStatus(f, t)
 		} else if json.Unmarshal(r.Key, &[]any{&connector, &where}) != nil {
 			configs[string(r.Key)] = configRecord{config, r.Timestamp}
-		} else if classNamed(f, connector) == "MirrorSourceConnector" {
+		} else if connectorClassNamed(f, connector) == "MirrorSourceConnector" {
 			found.put(f.Source, where, &value.sourceOffset, r.Timestamp)
 		}
 	}

@@ -16,7 +16,7 @@ func (c *collector) readShareGroups(ctx context.Context, cl *cluster, groups []s
 		return out
 	}
 	stored := cl.Client.DescribeShareOffsets(ctx, groups)
-	ends := shareEnds(ctx, cl, stored)
+	ends := readShareLogEnds(ctx, cl, stored)
 	for _, g := range groups {
 		r := stored[g]
 		if r.Err != nil {
@@ -48,7 +48,7 @@ func (c *collector) sharePositions(ctx context.Context, cl *cluster, group strin
 	return snapshot.KnownFact(ps)
 }
 
-func shareEnds(ctx context.Context, cl *cluster, stored map[string]wire.ShareOffsetsResult) map[kafka.TopicPartition]int64 {
+func readShareLogEnds(ctx context.Context, cl *cluster, stored map[string]wire.ShareOffsetsResult) map[kafka.TopicPartition]int64 {
 	seen := map[kafka.TopicPartition]bool{}
 	var qs []wire.ListOffsetsQuery
 	for _, r := range stored {

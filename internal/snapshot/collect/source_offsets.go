@@ -61,7 +61,7 @@ func (c *collector) readSourceOffsets(ctx context.Context, f *snapshot.Flow) {
 		p, isDecoded := s.keys[string(r.Key)]
 		if !isDecoded {
 			var err error
-			if p, err = decodeSourcePartition(r.Key, storedName(f, "MirrorSourceConnector")); err != nil {
+			if p, err = decodeSourcePartition(r.Key, storedConnectorName(f, "MirrorSourceConnector")); err != nil {
 				return err
 			}
 			s.keys[string(r.Key)] = p

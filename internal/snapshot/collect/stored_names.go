@@ -7,17 +7,17 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// storedName returns a connector's name in the worker's topics. Dedicated mode uses the class name. Strimzi prefixes the flow name, because
+// storedConnectorName returns a connector's name in the worker's topics. Dedicated mode uses the class name. Strimzi prefixes the flow name, because
 // one worker runs several flows.
-func storedName(f *snapshot.Flow, class string) string {
+func storedConnectorName(f *snapshot.Flow, class string) string {
 	if f.Mode == mm2.ModeStrimzi {
 		return f.Name() + "." + class
 	}
 	return class
 }
 
-// workerOf returns the cluster that holds the worker's topics: the target, unless a Strimzi resource names another.
-func (c *collector) workerOf(f *snapshot.Flow) *cluster {
+// workerCluster returns the cluster that holds the worker's topics: the target, unless a Strimzi resource names another.
+func (c *collector) workerCluster(f *snapshot.Flow) *cluster {
 	if r := f.Resource; r != nil && c.byAlias[r.WorkerCluster] != nil {
 		return c.byAlias[r.WorkerCluster]
 	}
@@ -38,7 +38,7 @@ func explainForStrimzi(f *snapshot.Flow, reason *snapshot.UnknownReason) *snapsh
 // classOf returns the connector class for a stored connector name, and false if the connector belongs to another flow.
 func classOf(f *snapshot.Flow, name string) (string, bool) {
 	for _, class := range connectorClasses {
-		if name == storedName(f, class) {
+		if name == storedConnectorName(f, class) {
 			return class, true
 		}
 	}
@@ -53,7 +53,7 @@ func configsOfFlow(f *snapshot.Flow, recs map[string]configRecord) map[string]co
 	out := map[string]configRecord{}
 	for key, r := range recs {
 		for _, class := range connectorClasses {
-			name := storedName(f, class)
+			name := storedConnectorName(f, class)
 			for _, kind := range []string{"connector-", "commit-", "target-state-"} {
 				if key == kind+name {
 					out[kind+class] = r

@@ -54,21 +54,21 @@ type recentSyncs struct {
 }
 
 func newSpacingTracker(f *snapshot.Flow) *spacingTracker {
-	lag := settingOf(f, "offset.lag.max", defaultLagMax, -1, sourceEntries)
+	lag := numericSetting(f, "offset.lag.max", defaultLagMax, -1, sourceEntries)
 	r := &spacingTracker{out: snapshot.SyncSpacing{Step: 1 + defaultLagMax}}
 	if lag >= 0 {
 		r.out.Step, r.out.StepKnown = 1+lag, true
 	}
-	r.out.DelayThreshold = 2*settingOf(f, "offset.flush.interval.ms", defaultFlush, unknownFlush, workerEntries) + 1000
-	r.out.SourceTaskStart = lastStart(f, "MirrorSourceConnector")
+	r.out.DelayThreshold = 2*numericSetting(f, "offset.flush.interval.ms", defaultFlush, unknownFlush, workerEntries) + 1000
+	r.out.SourceTaskStart = lastTaskStart(f, "MirrorSourceConnector")
 	return r
 }
 
 func sourceEntries(c snapshot.ConnectorConfigs) []snapshot.ConfigEntry { return c.Source }
 func workerEntries(c snapshot.ConnectorConfigs) []snapshot.ConfigEntry { return c.Worker }
 
-// settingOf looks up a number in f.RunningConfig, then f.FileConfig. It returns def if key is unset, or unknown if no settings were read.
-func settingOf(f *snapshot.Flow, key string, def, unknown int64, of func(snapshot.ConnectorConfigs) []snapshot.ConfigEntry) int64 {
+// numericSetting looks up a number in f.RunningConfig, then f.FileConfig. It returns def if key is unset, or unknown if no settings were read.
+func numericSetting(f *snapshot.Flow, key string, def, unknown int64, of func(snapshot.ConnectorConfigs) []snapshot.ConfigEntry) int64 {
 	found := false
 	for _, c := range []snapshot.Fact[snapshot.ConnectorConfigs]{f.RunningConfig, f.FileConfig} {
 		cs, st := c.Get()
@@ -105,7 +105,7 @@ func (r *spacingTracker) observe(of *snapshot.PartitionSyncs, n snapshot.Sync, n
 		near.hasSourceGaps = true
 	default:
 		if !near.hasSourceGaps {
-			r.count(of, n, near)
+			r.countStep(of, n, near)
 		}
 		if down < r.out.Step { // keep earlier syncs only while a future sync could still be exactly Step offsets after them
 			if near.syncs = append(near.syncs, of.Newest); len(near.syncs) == maxRecentSyncs {
@@ -117,7 +117,8 @@ func (r *spacingTracker) observe(of *snapshot.PartitionSyncs, n snapshot.Sync, n
 	near.syncs = near.syncs[:0]
 }
 
-func (r *spacingTracker) count(of *snapshot.PartitionSyncs, n snapshot.Sync, near *recentSyncs) {
+// countStep updates the SyncSpacing counters for the distance between the partition's previous offset sync and n.
+func (r *spacingTracker) countStep(of *snapshot.PartitionSyncs, n snapshot.Sync, near *recentSyncs) {
 	o, p := &r.out, of.Newest
 	if n.Downstream-p.Downstream == 1 {
 		o.AdjacentSyncs++

@@ -8,7 +8,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// partitionStores simulates MirrorMaker 2's OffsetSyncStore for one partition, under both eviction policies.
+// partitionStores simulates MirrorMaker 2's OffsetSyncStore for one partition. The store keeps only 64 offset syncs,
+// and releases differ in which ones they evict: greedy simulates 3.4.1-3.5.1, and twoPointer 3.5.2+.
 type partitionStores struct {
 	greedy, twoPointer syncstore.Slots
 	// The stores of a checkpoint task that loaded only the newest sync at startup (KAFKA-15905). Empty if no sync predates its start.
@@ -52,7 +53,7 @@ func (p *partitionStores) report(out *snapshot.PartitionSyncs, taskStart int64) 
 }
 
 func spansOf(greedy, twoPointer *syncstore.Slots) (ofGreedy, ofTwoPointer []snapshot.SyncStoreSlotSpan) {
-	if ofGreedy, ofTwoPointer = runs(greedy), runs(twoPointer); slices.Equal(ofGreedy, ofTwoPointer) {
+	if ofGreedy, ofTwoPointer = slotSpans(greedy), slotSpans(twoPointer); slices.Equal(ofGreedy, ofTwoPointer) {
 		return ofGreedy, ofGreedy
 	}
 	return ofGreedy, ofTwoPointer
@@ -93,6 +94,7 @@ func (q *storeQueue) enqueue(w *syncBatch) {
 	}
 }
 
+// handOver passes the queued batches to the background goroutine, and reuses the buffers of those it has finished.
 func (q *storeQueue) handOver() {
 	taskStart := q.taskStart
 	done := q.applying.Submit(q.filling, func(batch []syncBatch) {

@@ -52,8 +52,10 @@ func (t targetOffsets) offset(group, topic string, partition int32) int64 {
 	return offsets[i].Offset
 }
 
-// aboveSince returns since when (ms) a group's checkpoints have been ahead of its target offset, or 0. down is the newest one's offset.
-func aboveSince(before *snapshot.Checkpoint, down, target int64) int64 {
+// aheadOfTargetSince returns since when (ms) a group's checkpoints have been ahead of target, its committed offset on
+// the target. before is the previous checkpoint, and down is the downstream offset of the newest one. The result is 0
+// unless both are ahead.
+func aheadOfTargetSince(before *snapshot.Checkpoint, down, target int64) int64 {
 	if min(before.Downstream, down) <= target {
 		return 0
 	}

@@ -16,11 +16,13 @@ type ruleDetector map[kafka.TopicPartition]*checkpointIndex
 
 // checkpointIndex holds one partition's checkpoints in two sort orders, so that an offset sync costs two binary searches.
 type checkpointIndex struct {
-	byShift []*checkpointMatch // sorted by the difference between downstream and upstream offset, then by upstream offset
+	byDelta []*checkpointMatch // sorted by the difference between downstream and upstream offset, then by upstream offset
 	byDown  []*checkpointMatch
-	unseen  syncBounds // after a resume: covers the older syncs, of which observe has seen only some
+	unseen  syncBounds // set by resume: the bounds of the older syncs, most of which are no longer available
 }
 
+// checkpointMatch records which of MirrorMaker 2's two translation rules explain a checkpoint, and from which offset
+// sync.
 type checkpointMatch struct {
 	checkpoint *snapshot.Checkpoint
 	// extrapolated: the checkpoint fits extrapolation from a sync (up to 3.4.0). onePast: it fits a sync's downstream offset + 1 (3.4.1+).
@@ -28,10 +30,10 @@ type checkpointMatch struct {
 	extrapolated, onePast bool
 	sync                  snapshot.Sync // the newest offset sync that the checkpoint can have been translated from
 	onePastSync           snapshot.Sync // the sync for which onePast was set
-	wasCompared           bool          // a checkpoint with these offsets was compared with the older syncs before the resume
+	wasCompared           bool          // an earlier snapshot has compared the same offsets with the older syncs
 }
 
-func (m *checkpointMatch) shift() int64 { return m.checkpoint.Downstream - m.checkpoint.Upstream }
+func (m *checkpointMatch) offsetDelta() int64 { return m.checkpoint.Downstream - m.checkpoint.Upstream }
 
 func newRuleDetector(f *snapshot.Flow) ruleDetector {
 	out := ruleDetector{}
@@ -54,28 +56,29 @@ func newRuleDetector(f *snapshot.Flow) ruleDetector {
 			out[tp] = of
 		}
 		each[i].checkpoint = c
-		of.byShift = append(of.byShift, &each[i])
+		of.byDelta = append(of.byDelta, &each[i])
 	}
 	for _, of := range out {
-		slices.SortFunc(of.byShift, func(a, b *checkpointMatch) int { return a.compare(b.shift(), b.checkpoint.Upstream) })
-		of.byDown = slices.Clone(of.byShift)
+		slices.SortFunc(of.byDelta, func(a, b *checkpointMatch) int { return a.compare(b.offsetDelta(), b.checkpoint.Upstream) })
+		of.byDown = slices.Clone(of.byDelta)
 		slices.SortFunc(of.byDown, func(a, b *checkpointMatch) int { return cmp.Compare(a.checkpoint.Downstream, b.checkpoint.Downstream) })
 	}
 	return out
 }
 
 func (m *checkpointMatch) compare(shift, up int64) int {
-	if m.shift() != shift {
-		return cmp.Compare(m.shift(), shift)
+	if m.offsetDelta() != shift {
+		return cmp.Compare(m.offsetDelta(), shift)
 	}
 	return cmp.Compare(m.checkpoint.Upstream, up)
 }
 
+// observe marks the checkpoints that either translation rule could have produced from offset sync s.
 func (c *checkpointIndex) observe(s snapshot.Sync) {
 	shift := s.Downstream - s.Upstream
-	first := sort.Search(len(c.byShift), func(i int) bool { return c.byShift[i].compare(shift, s.Upstream) >= 0 })
-	for _, m := range c.byShift[first:] {
-		if m.shift() != shift {
+	first := sort.Search(len(c.byDelta), func(i int) bool { return c.byDelta[i].compare(shift, s.Upstream) >= 0 })
+	for _, m := range c.byDelta[first:] {
+		if m.offsetDelta() != shift {
 			break
 		}
 		m.extrapolated, m.sync = true, s
@@ -101,8 +104,8 @@ func (c *checkpointIndex) observe(s snapshot.Sync) {
 func (r ruleDetector) report(out *snapshot.OffsetSyncSummary) {
 	for _, c := range r {
 		var before *checkpointMatch
-		for _, m := range c.byShift {
-			followsToo := before != nil && before.extrapolated && before.shift() == m.shift()
+		for _, m := range c.byDelta {
+			followsToo := before != nil && before.extrapolated && before.offsetDelta() == m.offsetDelta()
 			if followsToo && (!m.extrapolated || before.sync.Offset > m.sync.Offset) {
 				m.extrapolated, m.sync = true, before.sync
 			}
@@ -116,15 +119,15 @@ func (m *checkpointMatch) countIn(out *snapshot.OffsetSyncSummary) {
 	switch {
 	case m.extrapolated && !m.onePast:
 		out.Extrapolated++
-		out.ExtrapolatedLast, out.ExtrapolatedExample = newer(out.ExtrapolatedLast, out.ExtrapolatedExample, m)
+		out.ExtrapolatedLast, out.ExtrapolatedExample = newerExample(out.ExtrapolatedLast, out.ExtrapolatedExample, m)
 	case m.onePast && !m.extrapolated:
 		out.SyncPlusOne++
-		out.SyncPlusOneLast, out.SyncPlusOneExample = newer(out.SyncPlusOneLast, out.SyncPlusOneExample, m)
+		out.SyncPlusOneLast, out.SyncPlusOneExample = newerExample(out.SyncPlusOneLast, out.SyncPlusOneExample, m)
 	}
 }
 
-// newer returns the time and example of m if it is newer than the current example, shown. Otherwise it returns last and shown unchanged.
-func newer(last int64, shown *snapshot.CheckpointWithSync, m *checkpointMatch) (int64, *snapshot.CheckpointWithSync) {
+// newerExample returns the time and example of m if it is newer than the current example, shown. Otherwise it returns last and shown unchanged.
+func newerExample(last int64, shown *snapshot.CheckpointWithSync, m *checkpointMatch) (int64, *snapshot.CheckpointWithSync) {
 	if shown == nil || m.checkpoint.Time > last || m.checkpoint.Time == last && m.checkpoint.Offset > shown.Checkpoint.Offset {
 		if shown == nil {
 			shown = new(snapshot.CheckpointWithSync)

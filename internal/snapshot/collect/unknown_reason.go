@@ -44,18 +44,18 @@ func unknownReason(alias, api, resource string, err error) *snapshot.UnknownReas
 	return unknown
 }
 
-func (cl *cluster) unreachable() *snapshot.UnknownReason {
+func (cl *cluster) unreachableReason() *snapshot.UnknownReason {
 	if c := cl.out.ConnectionFailure; c != nil && c.Code == 0 { // deliberately not contacted (--source-lost)
 		return &snapshot.UnknownReason{Code: "given-up", Cluster: cl.Alias, Why: c.Why}
 	}
 	return &snapshot.UnknownReason{
 		Code:    "unreachable",
 		Cluster: cl.Alias,
-		Why:     "the cluster is unreachable: see " + contactCode(cl.out.ConnectionFailure),
+		Why:     "the cluster is unreachable: see " + connectionFindingCode(cl.out.ConnectionFailure),
 	}
 }
 
-func contactCode(c *snapshot.ConnectionFailure) string {
+func connectionFindingCode(c *snapshot.ConnectionFailure) string {
 	if c == nil {
 		return "MM2D-001"
 	}

@@ -97,7 +97,7 @@ func (c *collector) readConfigs(ctx context.Context, f *snapshot.Flow) {
 // setting and kind name the topic, as for workerTopic.
 func readWorkerTopic[S any](ctx context.Context, c *collector, f *snapshot.Flow, setting, kind string, empty func() S,
 	add func(S, *kafka.Record) error) (state S, _ *snapshot.UnknownReason) {
-	cl, topic := c.workerOf(f), workerTopic(f, setting, kind)
+	cl, topic := c.workerCluster(f), workerTopic(f, setting, kind)
 	st, reason := c.topicState(ctx, cl, topic)
 	switch st {
 	case snapshot.Absent:
@@ -127,7 +127,7 @@ func readWorkerTopic[S any](ctx context.Context, c *collector, f *snapshot.Flow,
 		create: func() *summary { return &summary{state: empty()} },
 		add: func(s *summary, r *kafka.Record) error {
 			if s.records++; s.records > maxWorkerRecords {
-				return errTooMany
+				return errTooManyRecords
 			}
 			if err := add(s.state, r); err != nil {
 				s.unreadable = append(s.unreadable, &snapshot.UnknownReason{Code: "unreadable", Cluster: cl.Alias, API: "Fetch " + topic,
@@ -141,7 +141,7 @@ func readWorkerTopic[S any](ctx context.Context, c *collector, f *snapshot.Flow,
 	}
 	if err != nil {
 		unknown := unknownReason(cl.Alias, "Fetch", topic, err)
-		if errors.Is(err, errTooMany) {
+		if errors.Is(err, errTooManyRecords) {
 			unknown.Code = "too-large"
 		}
 		return state, unknown
@@ -152,7 +152,7 @@ func readWorkerTopic[S any](ctx context.Context, c *collector, f *snapshot.Flow,
 // maxWorkerRecords limits the records read from a worker topic. The topic is compacted, but its active segment may hold millions.
 const maxWorkerRecords = 1_000_000
 
-var errTooMany = fmt.Errorf("it has more than %d records", maxWorkerRecords)
+var errTooManyRecords = fmt.Errorf("it has more than %d records", maxWorkerRecords)
 
 var connectorClasses = []string{"MirrorSourceConnector", "MirrorCheckpointConnector", "MirrorHeartbeatConnector"}
 
@@ -181,7 +181,7 @@ func runningConfig(recs map[string]configRecord, v mm2.Version) snapshot.Fact[sn
 	return snapshot.KnownFact(out)
 }
 
-var readers = map[string]conf.Component{
+var componentByClass = map[string]conf.Component{
 	"MirrorSourceConnector":     conf.SourceConnector,
 	"MirrorCheckpointConnector": conf.CheckpointConnector,
 	"MirrorHeartbeatConnector":  conf.HeartbeatConnector,
@@ -191,7 +191,7 @@ var readers = map[string]conf.Component{
 func NonSecretSettings(class string, props map[string]string, v mm2.Version) []snapshot.ConfigEntry {
 	var out []snapshot.ConfigEntry
 	for _, k := range slices.Concat(translationKeys, perConnectorKeys) {
-		if slices.Contains(perConnectorKeys, k) && !readBy(k, readers[class]) {
+		if slices.Contains(perConnectorKeys, k) && !isUsedBy(k, componentByClass[class]) {
 			continue
 		}
 		if val, ok := props[k]; ok {
@@ -249,7 +249,7 @@ func (c *collector) readStatus(ctx context.Context, f *snapshot.Flow) {
 	}
 	empty := func() *state { return &state{rows: map[string]snapshot.TaskStatus{}} }
 	stored, reason := readWorkerTopic(ctx, c, f, "status.storage.topic", "status", empty, func(stored *state, r *kafka.Record) error {
-		t, ok := statusKey(string(r.Key))
+		t, ok := parseStatusKey(string(r.Key))
 		if ok {
 			t.Connector, ok = classOf(f, t.Connector)
 		}
@@ -299,14 +299,14 @@ func newestStarts(ts []int64) []int64 {
 
 // shortTrace reduces a stack trace to its message and its root cause, which usually names the bad setting or missing ACL.
 func shortTrace(trace string) string {
-	out := mm2.ExceptionWithoutRecordData(message(trace), trace)
+	out := mm2.ExceptionWithoutRecordData(exceptionMessage(trace), trace)
 	if i := strings.LastIndex(trace, "Caused by: "); i >= 0 {
-		out += "; " + mm2.ExceptionWithoutRecordData(message(trace[i:]), trace)
+		out += "; " + mm2.ExceptionWithoutRecordData(exceptionMessage(trace[i:]), trace)
 	}
 	return redact(out)
 }
 
-func message(trace string) string {
+func exceptionMessage(trace string) string {
 	m, _, _ := strings.Cut(trace, "\n\tat ")
 	return strings.Join(strings.Fields(m), " ")
 }
@@ -318,7 +318,7 @@ func redact(s string) string {
 	return secretPattern.ReplaceAllString(mm2.RedactInvalidValue(s), "$1$3$5[removed]$4")
 }
 
-func statusKey(key string) (snapshot.TaskStatus, bool) {
+func parseStatusKey(key string) (snapshot.TaskStatus, bool) {
 	if name, ok := strings.CutPrefix(key, "status-connector-"); ok {
 		return snapshot.TaskStatus{Connector: name, Task: -1}, true
 	}

@@ -52,7 +52,7 @@ func TestRedact(t *testing.T) {
 func TestStatusKey(t *testing.T) {
 	for key, want := range map[string]string{"status-connector-MirrorSourceConnector": "MirrorSourceConnector -1", "status-task-MirrorSourceConnector-12": "MirrorSourceConnector 12",
 		"status-task-a-b-0": "a-b 0", "status-task-x": "", "status-topic-orders:connector-x": "", "": "", "status-task--1": " 1"} {
-		got, ok := statusKey(key)
+		got, ok := parseStatusKey(key)
 		text := ""
 		if ok {
 			text = fmt.Sprint(got.Connector, " ", got.Task)

@@ -24,7 +24,7 @@ type aggregator struct {
 	errors        map[errorKey]*FlowError
 	errorCache    map[uint64]*FlowError // by fingerprint; nil for a harmless message
 	sawKafkaTrace bool
-	settledAt     int64 // when the latest start of a worker is over (ms)
+	startupEndsAt int64 // time (ms) of the latest worker start, plus startupMs
 }
 
 type messageKey struct {
@@ -60,13 +60,13 @@ func (a *aggregator) add(e *event) {
 	}
 	message, connector := splitConnectorContext(e.message)
 	if rest, ok := strings.CutPrefix(message, "Kafka version"); ok {
-		if version := skipAny(rest, " :"); !strings.Contains(version, " ") {
+		if version := trimLeftBytes(rest, " :"); !strings.Contains(version, " ") {
 			a.out.Version = strings.ToValidUTF8(truncate(version, 80), "")
 			a.out.UsedLines++
 		}
 		return
 	}
-	from := Message{Flow: flowIn(e.message), Connector: connector}
+	from := Message{Flow: flowNameIn(e.message), Connector: connector}
 	if from.Flow != "" && len(a.flows) < maxFlows && !a.flows[from.Flow] {
 		a.flows[strings.Clone(from.Flow)] = strings.Contains(message, " checkpointing ") || strings.Contains(message, " replicating ")
 	}
@@ -84,7 +84,7 @@ func (a *aggregator) add(e *event) {
 	switch line := mm2.MatchBelowWarnLog(message); {
 	case line == nil:
 	case line.Kind == mm2.LineWorkerStarted, line.Kind == mm2.LineRebalance, line.Kind == mm2.LineTaskStarted:
-		a.countChurn(e, line, message, from)
+		a.countRebalanceOrTaskStart(e, line, message, from)
 	default:
 		a.count(e, findOrAdd(a.routine, from, matchRoutine(line, message), 0))
 	}
@@ -164,7 +164,7 @@ func findOrAdd(kept map[messageKey]*Message, from Message, s snapshot.LogMessage
 		*name = strings.Clone(*name)
 	}
 	s.Exception = strings.Clone(s.Exception)
-	s.Text, s.Group, s.Topic = shorten(s.Text), strings.ToValidUTF8(key.group, ""), strings.ToValidUTF8(key.topic, "")
+	s.Text, s.Group, s.Topic = sanitizeMessage(s.Text), strings.ToValidUTF8(key.group, ""), strings.ToValidUTF8(key.topic, "")
 	kept[key] = &Message{s, key.flow, key.connector}
 	return kept[key]
 }
@@ -188,7 +188,7 @@ func (a *aggregator) result(name string, lines int64) *FileSummary {
 	out.File, out.Lines = name, lines
 	out.Flows = slices.Sorted(maps.Keys(a.flows))
 	out.ActiveFlows = slices.DeleteFunc(slices.Clone(out.Flows), func(f string) bool { return !a.flows[f] })
-	out.Problems, out.Events = sorted(a.problems), sorted(a.routine)
+	out.Problems, out.Events = sortedMessages(a.problems), sortedMessages(a.routine)
 	for _, x := range a.errors {
 		out.Errors = append(out.Errors, *x)
 	}
@@ -203,7 +203,7 @@ func (a *aggregator) result(name string, lines int64) *FileSummary {
 	return &out
 }
 
-func sorted(signs map[messageKey]*Message) (out []Message) {
+func sortedMessages(signs map[messageKey]*Message) (out []Message) {
 	for _, s := range signs {
 		out = append(out, *s)
 	}

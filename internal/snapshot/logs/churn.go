@@ -8,19 +8,21 @@ import (
 )
 
 const (
-	// startupMs is how long after its start a worker rebalances and restarts tasks as a matter of course, once or twice for each connector.
+	// startupMs is how long after a worker's start its rebalances and task restarts are normal, and so are not counted.
+	// A starting worker has one or two of them for each connector.
 	startupMs = 3 * 60_000
 	// seriesGapMs is the longest pause within a series of rebalances or task starts: the default refresh intervals, plus a minute.
 	seriesGapMs = 11 * 60_000
 )
 
-// countChurn counts a rebalance or task start. Only the latest unbroken series is kept, since a long log has many that are unrelated.
-func (a *aggregator) countChurn(e *event, line *mm2.KnownLogMessage, message string, from Message) {
+// countRebalanceOrTaskStart counts a rebalance or task start that is not part of a worker's startup. The count restarts
+// after a pause longer than seriesGapMs, because a long log has many such events that are unrelated.
+func (a *aggregator) countRebalanceOrTaskStart(e *event, line *mm2.KnownLogMessage, message string, from Message) {
 	if line.Kind == mm2.LineWorkerStarted {
-		a.settledAt = e.timestamp + startupMs
+		a.startupEndsAt = e.timestamp + startupMs
 		return
 	}
-	if e.timestamp < a.settledAt {
+	if e.timestamp < a.startupEndsAt {
 		return
 	}
 	message, _, _ = strings.Cut(message, " with ") // the assignment follows

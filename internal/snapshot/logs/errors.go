@@ -65,11 +65,11 @@ func rootCause(message, trace string) (exception, text string, cause *mm2.Failur
 		innermost = chain[len(chain)-1]
 	}
 	var all [][]int
-	if mm2.ContainsAny(innermost, []string{"Exception", "Error"}) { // much faster than the search that it saves
+	if mm2.ContainsAny(innermost, []string{"Exception", "Error"}) { // a quick test that usually avoids the slow regular expression
 		all = exceptionName.FindAllStringSubmatchIndex(innermost, -1)
 	}
 	if all == nil {
-		if !strings.Contains(text, "_") { // every error code has one, and the search is slow
+		if !strings.Contains(text, "_") { // errorCode is slow, and matches only text with an underscore
 			return "", text, cause
 		}
 		if m := errorCode.FindStringSubmatch(redact(text)); m != nil && !strings.HasPrefix(m[1], "SASL_") {
@@ -94,8 +94,8 @@ func rootCause(message, trace string) (exception, text string, cause *mm2.Failur
 	return exception, abbreviate(redact(truncate(text, 4*maxMessageLen)), max(maxMessageLen/2, maxMessageLen-len(detail)-3)) + " - " + detail, cause
 }
 
-// firstMatch joins the groups that re captures in s.
-func firstMatch(re *lazy.Regexp, s string) string {
+// firstCapture joins the groups that re captures in s.
+func firstCapture(re *lazy.Regexp, s string) string {
 	m := re.FindStringSubmatch(s)
 	if m == nil {
 		return ""
@@ -112,22 +112,22 @@ func describeError(e *event, message, connector string) (snapshot.LogError, bool
 	whole := mm2.WithoutRecordData(message) + "\n" + strings.Join(exceptionLines(e.trace), "\n")
 	out := snapshot.LogError{
 		Exception: strings.Clone(exception),
-		Text:      shorten(text),
-		Bugs:      bugsOf(e),
+		Text:      sanitizeMessage(text),
+		Bugs:      knownBugIDs(e),
 		Stops:     mm2.ComponentStoppedBy(cmp.Or(message, e.trace)),
-		Group:     strings.TrimRight(firstMatch(deniedGroup, whole), "."),
-		Task:      cmp.Or(firstMatch(taskName, message), strings.Clone(connector)),
+		Group:     strings.TrimRight(firstCapture(deniedGroup, whole), "."),
+		Task:      cmp.Or(firstCapture(taskName, message), strings.Clone(connector)),
 	}
 	if mm2.ContainsAny(whole, brokerWords) {
-		out.Broker = firstMatch(brokerName, whole)
+		out.Broker = firstCapture(brokerName, whole)
 	}
 	if mm2.IsRecordHandlingFailure(message) || mm2.IsRecordHandlingFailure(e.trace) {
 		whole = text
 	}
 	if mm2.ContainsAny(whole, topicWords) {
-		out.Topic = firstMatch(topicName, whole)
+		out.Topic = firstCapture(topicName, whole)
 	}
-	if class := firstMatch(taskClass, message+e.trace); out.Task == "" && class != "" {
+	if class := firstCapture(taskClass, message+e.trace); out.Task == "" && class != "" {
 		out.Task = "Mirror" + class + "Connector"
 	}
 	if !e.lacksLevel {
@@ -135,7 +135,7 @@ func describeError(e *event, message, connector string) (snapshot.LogError, bool
 	}
 	if line := mm2.MatchWarnOrErrorLog(message, e.trace); line != nil {
 		if out.Kind = line.Kind; line.ExtractGroupID(message) != "" {
-			cause = nil // the checks on that group tell more
+			cause = nil // the message names a group, and the checks of that group give a more precise cause
 		}
 	}
 	if cause != nil {
@@ -164,10 +164,11 @@ func (a *aggregator) countError(e *event, message string, from Message) bool {
 	return entry != nil
 }
 
-// errorEntry returns the entry that x belongs to, adding it if there is room. Once half the room is used, errors are no longer told apart
-// by the names in them, so that one error about thousands of topics cannot displace the others.
+// errorEntry returns the entry of a.errors that x belongs to. It adds a new entry unless the map is full, in which case
+// it returns nil. Once the map is half full, errors that differ only in topic, group or broker share an entry, so that
+// one error about thousands of topics cannot displace the others.
 func (a *aggregator) errorEntry(x FlowError, message string) *FlowError {
-	key := errorKey{x.Exception, x.Cause, x.Kind, x.Level, x.Stops, x.Flow, x.Connector, wordingOf(message), [4]string{x.Topic, x.Group, x.Task, x.Broker}}
+	key := errorKey{x.Exception, x.Cause, x.Kind, x.Level, x.Stops, x.Flow, x.Connector, hashFirstWords(message), [4]string{x.Topic, x.Group, x.Task, x.Broker}}
 	if isPlain := x.Exception+x.Cause == ""; a.errors[key] == nil && (isPlain || len(a.errors) >= maxDistinctMessages/2) {
 		key.names = [4]string{2: x.Task}
 	}
@@ -182,8 +183,8 @@ func (a *aggregator) errorEntry(x FlowError, message string) *FlowError {
 	return entry
 }
 
-// wordingOf hashes the first plain words of a message, which are the same for every occurrence of one log statement.
-func wordingOf(message string) uint64 {
+// hashFirstWords hashes the first plain words of a message, which are the same for every occurrence of one log statement.
+func hashFirstWords(message string) uint64 {
 	words := slices.DeleteFunc(strings.Fields(truncate(message, maxMessageLen)), func(w string) bool { return strings.ContainsAny(w, "0123456789=.-_'[{(") })
 	return fingerprint(false, words[:min(len(words), 6)]...)
 }
@@ -206,7 +207,8 @@ func StartsBareEvent(line string) bool {
 
 var unescapeTrace = strings.NewReplacer(`\n`, "\n", `\t`, "\t")
 
-// bareEvent makes an event of a line that StartsBareEvent accepts. A connector's status has the whole trace on one line.
+// bareEvent converts a line without a log level, which StartsBareEvent has accepted, to an event. It unescapes line
+// breaks, because a connector's status has the whole stack trace on one line.
 func bareEvent(line string) event {
 	if !traceStart.MatchString(line) {
 		message, logger := splitLogger(strings.TrimSpace(line))

@@ -23,7 +23,7 @@ func parseJSONLine(line string) (e event, is bool) {
 		return e, false
 	}
 	context := ""
-	for key, value := range members(text[open:]) {
+	for key, value := range jsonMembers(text[open:]) {
 		switch key {
 		case "level", "severity", "log.level":
 			e.level = strings.TrimSuffix(strings.ToUpper(unquote(value)), "ING")
@@ -34,7 +34,7 @@ func parseJSONLine(line string) (e event, is bool) {
 		case "timestamp", "@timestamp", "time", "ts", "timeMillis", "instant":
 			e.timestamp = cmp.Or(e.timestamp, jsonTime(value))
 		case "mdc", "contextMap":
-			context = unquote(member(value, "connector.context"))
+			context = unquote(jsonMember(value, "connector.context"))
 		case "stack_trace", "stackTrace", "exception", "throwable", "thrown", "error.stack_trace":
 			e.trace = truncate(traceOf(value), maxTraceLen)
 		}
@@ -45,19 +45,19 @@ func parseJSONLine(line string) (e event, is bool) {
 	return e, e.message != ""
 }
 
-// members iterates over the keys and raw values of a JSON object, about ten times faster than encoding/json.
-func members(object string) iter.Seq2[string, string] {
+// jsonMembers iterates over the keys and raw values of a JSON object, about ten times faster than encoding/json.
+func jsonMembers(object string) iter.Seq2[string, string] {
 	return func(yield func(key, value string) bool) {
 		rest, ok := strings.CutPrefix(object, "{")
 		for ok {
 			rest = strings.TrimLeft(rest, " ")
-			n := valueLength(rest)
+			n := jsonValueLength(rest)
 			if n < 2 || rest[0] != '"' {
 				return
 			}
 			key := rest[1 : n-1]
 			rest = strings.TrimLeft(strings.TrimPrefix(strings.TrimLeft(rest[n:], " "), ":"), " ")
-			n = valueLength(rest)
+			n = jsonValueLength(rest)
 			if !yield(key, rest[:n]) {
 				return
 			}
@@ -66,8 +66,8 @@ func members(object string) iter.Seq2[string, string] {
 	}
 }
 
-func member(object, name string) string {
-	for key, value := range members(object) {
+func jsonMember(object, name string) string {
+	for key, value := range jsonMembers(object) {
 		if key == name {
 			return value
 		}
@@ -75,12 +75,12 @@ func member(object, name string) string {
 	return ""
 }
 
-func valueLength(s string) int {
+func jsonValueLength(s string) int {
 	depth := 0
 	for i := 0; i < len(s); i++ {
 		switch s[i] {
 		case '"':
-			i += stringLength(s[i:]) - 1
+			i += jsonStringLength(s[i:]) - 1
 			if depth == 0 {
 				return i + 1
 			}
@@ -98,7 +98,7 @@ func valueLength(s string) int {
 	return len(s)
 }
 
-func stringLength(s string) int {
+func jsonStringLength(s string) int {
 	for at := 1; ; at++ {
 		n := strings.IndexByte(s[at:], '"')
 		if n < 0 {
@@ -145,8 +145,8 @@ func jsonTime(value string) int64 {
 		return at
 	}
 	if strings.HasPrefix(value, "{") {
-		nanos, _ := strconv.ParseInt(strings.TrimSpace(member(value, "nanoOfSecond")), 10, 32)
-		return epochTime(member(value, "epochSecond")) + nanos/1e6
+		nanos, _ := strconv.ParseInt(strings.TrimSpace(jsonMember(value, "nanoOfSecond")), 10, 32)
+		return epochTime(jsonMember(value, "epochSecond")) + nanos/1e6
 	}
 	return epochTime(value)
 }

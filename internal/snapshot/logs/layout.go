@@ -13,8 +13,8 @@ import (
 // maxPrefixLen is how far into a line the log level is searched for. Pod and container names can be long.
 const maxPrefixLen = 300
 
-// parse parses the first line of a log event. For any other line, ok is false and e.message is the line without its JSON envelope.
-func parse(line string) (e event, ok bool) {
+// parseLine parses the first line of a log event. For any other line, ok is false and e.message is the line without its JSON envelope.
+func parseLine(line string) (e event, ok bool) {
 	envelope, is := parseJSONLine(line)
 	if !is {
 		return parsePlain(line)
@@ -23,7 +23,7 @@ func parse(line string) (e event, ok bool) {
 		return envelope, true
 	}
 	line, trace, _ := strings.Cut(envelope.message, "\n")
-	e, ok = parse(line)
+	e, ok = parseLine(line)
 	e.timestamp, e.trace = cmp.Or(e.timestamp, envelope.timestamp), cmp.Or(e.trace, truncate(trace, maxTraceLen))
 	return e, ok
 }
@@ -40,10 +40,10 @@ func parsePlain(line string) (event, bool) {
 			i += n - 1
 		}
 	}
-	rest := skipAny(line[from+len(level):], " \t]:|")
+	rest := trimLeftBytes(line[from+len(level):], " \t]:|")
 	if bare := strings.TrimPrefix(rest, "["); e.timestamp == 0 {
 		if at, n := parseTimestamp(bare); n > 0 {
-			e.timestamp, rest = at, skipAny(bare[n:], " \t]")
+			e.timestamp, rest = at, trimLeftBytes(bare[n:], " \t]")
 		}
 	}
 	e.message, e.logger = splitLogger(rest)
@@ -53,7 +53,7 @@ func parsePlain(line string) (event, bool) {
 	return e, true
 }
 
-func skipAny(s, set string) string {
+func trimLeftBytes(s, set string) string {
 	for s != "" && strings.IndexByte(set, s[0]) >= 0 {
 		s = s[1:]
 	}
@@ -171,9 +171,9 @@ func splitConnectorContext(s string) (message, connector string) {
 var flowPrefixes = []string{"erder for ", "leader for ", "follower for ", "configured for ", "connector for ", "groups for ",
 	"consumer groups ", "topic-partitions ", "[Worker clientId="}
 
-// flowIn extracts a flow name from a client ID ("a->b|MirrorCheckpointConnector-0|…"), a Strimzi connector name
+// flowNameIn extracts a flow name from a client ID ("a->b|MirrorCheckpointConnector-0|…"), a Strimzi connector name
 // ("a->b.MirrorSourceConnector") or a MirrorMaker 2 log message.
-func flowIn(s string) string {
+func flowNameIn(s string) string {
 	arrow := strings.Index(s, "->")
 	if arrow < 0 {
 		return ""

@@ -13,6 +13,7 @@ import (
 // maxTraceLen is the size in bytes to which a stack trace is truncated.
 const maxTraceLen = 16 << 10
 
+// event is one log entry: its first line and any stack trace below it.
 type event struct {
 	timestamp  int64 // ms; 0 if there is none
 	level      string
@@ -88,7 +89,7 @@ func eachEvent(r io.Reader, see func(*event)) (lines int64, err error) {
 	defer flush()
 	err = eachLine(r, func(line string) {
 		lines++
-		e, begins := parse(line)
+		e, begins := parseLine(line)
 		if !begins && mayStartBareEvent(&now, above, e.message) && StartsBareEvent(e.message) {
 			e, begins = bareEvent(e.message), true
 		}
@@ -104,8 +105,9 @@ func eachEvent(r io.Reader, see func(*event)) (lines int64, err error) {
 	return lines, err
 }
 
-// mayStartBareEvent reports whether line cannot belong to the current event. A stack trace below a log line belongs to that line, whatever
-// its level, but the JVM prints an uncaught exception anywhere.
+// mayStartBareEvent reports whether line, which has no log level, may start a new event rather than continue the
+// current one, now. above is the previous line. A stack trace directly below a log line of any level belongs to that
+// line, but the JVM can print an uncaught exception anywhere.
 func mayStartBareEvent(now *event, above, line string) bool {
 	if now.level == "" || strings.HasPrefix(line, "Exception") {
 		return true

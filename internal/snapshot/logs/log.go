@@ -82,7 +82,7 @@ func IsLog(head []byte) bool {
 		if strings.TrimSpace(line) == "" {
 			continue
 		}
-		if e, ok := parse(line); ok && (e.timestamp > 0 || e.logger != "") {
+		if e, ok := parseLine(line); ok && (e.timestamp > 0 || e.logger != "") {
 			return true
 		}
 		if seen++; seen >= 50 { // a start script may print some lines before the first log line
@@ -120,15 +120,15 @@ func ReadLog(name string, in io.Reader) (*FileSummary, error) {
 
 // ParseEventStart reports whether line starts a log event, and returns its timestamp in ms (0 if it has none).
 func ParseEventStart(line string) (at int64, yes bool) {
-	e, ok := parse(line)
+	e, ok := parseLine(line)
 	return e.timestamp, ok
 }
 
 // UnwrapContinuation removes what a log collector added to a stack trace line: a prefix or a JSON wrapper. first is the first line of the
 // same log event. It returns false if there is nothing to remove, or if line starts a new event.
 func UnwrapContinuation(first, line string) (bare string, yes bool) {
-	above, _ := parse(first)
-	e, begins := parse(line)
+	above, _ := parseLine(first)
+	e, begins := parseLine(line)
 	bare = above.withoutPrefix(e.message)
 	return bare, !begins && bare != line
 }
@@ -136,7 +136,8 @@ func UnwrapContinuation(first, line string) (bare string, yes bool) {
 // secret matches values to redact: sensitive settings, credentials in URLs, and HTTP authorization values.
 var secret = lazy.MustCompile(`(?i)([\w.-]*(?:passw(?:or)?d|secret|token|credential|jaas\.config|user\.info|(?:api|access|private|account)[._-]?key)[\w.-]*["']?\s*[=:]\s*)("[^"]*"|'[^']*'|[^\s,;)}\]]+)|(://)[^/\s@]+@|\b((?:Basic|Bearer)\s+)[\w+/=._-]{6,}`)
 
-// secretWords has a part of every match of secret. Looking for these first saves most of the time that a distinct warning takes.
+// secretWords lists substrings of which every match of the secret pattern contains at least one. Looking for them first
+// usually avoids that slow regular expression.
 var secretWords = []string{"passw", "secret", "token", "credential", "jaas.config", "user.info", "key", "://", "basic", "bearer"}
 
 func redact(s string) string {
@@ -147,8 +148,8 @@ func redact(s string) string {
 	return secret.ReplaceAllString(s, "$1$3$4[removed]")
 }
 
-// shorten truncates a message and removes secrets and control characters.
-func shorten(s string) string {
+// sanitizeMessage truncates a message and removes secrets and control characters.
+func sanitizeMessage(s string) string {
 	s = redact(strings.Map(func(r rune) rune {
 		if r < ' ' || r == 0x7f || r == utf8.RuneError {
 			return ' '
@@ -233,7 +234,7 @@ func minNonZero(a, b int64) int64 {
 	return a
 }
 
-func bugsOf(e *event) []string {
+func knownBugIDs(e *event) []string {
 	var out []string
 	for _, logMatch := range bugs.MatchLog(e.text()) {
 		if logMatch.IsConclusive() && !slices.Contains(out, logMatch.ID) {

@@ -25,7 +25,7 @@ var (
 
 // matchProblems returns the known bugs and failures that a warning or error, including its stack trace, indicates.
 func matchProblems(e *event, message string) (out []snapshot.LogMessage) {
-	line, known := mm2.MatchWarnOrErrorLog(message, e.trace), bugsOf(e)
+	line, known := mm2.MatchWarnOrErrorLog(message, e.trace), knownBugIDs(e)
 	if line == nil && len(known) == 0 || mm2.ContainsAny(e.trace, cleanShutdown) || mm2.ContainsAny(message, cleanShutdown) {
 		return nil
 	}
@@ -56,11 +56,11 @@ func matchProblems(e *event, message string) (out []snapshot.LogMessage) {
 	} else if !denied.MatchString(e.trace) {
 		return out
 	}
-	return append(out, denials(sign, message+"\n"+e.trace)...)
+	return append(out, authorizationFailures(sign, message+"\n"+e.trace)...)
 }
 
-// denials returns one entry for each topic or group named in an authorization error.
-func denials(sign snapshot.LogMessage, whole string) (out []snapshot.LogMessage) {
+// authorizationFailures returns one entry for each topic or group named in an authorization error.
+func authorizationFailures(sign snapshot.LogMessage, whole string) (out []snapshot.LogMessage) {
 	if sign.Kind = mm2.LineAclDenied; !slices.Contains(sign.Codes, 602) {
 		sign.Codes = append(slices.Clip(sign.Codes), 602)
 	}
@@ -99,18 +99,18 @@ func matchRoutine(line *mm2.KnownLogMessage, message string) snapshot.LogMessage
 	sign := snapshot.LogMessage{Kind: line.Kind, Text: message, Codes: line.Codes}
 	switch line.Kind {
 	case mm2.LineUntranslatable: // the message contains "translateDownstream(GROUP,"
-		sign.Group = between(message, "translateDownstream(", ",")
-		partition := between(message, "topicPartition=", ",")
+		sign.Group = textBetween(message, "translateDownstream(", ",")
+		partition := textBetween(message, "topicPartition=", ",")
 		sign.Topic = partition[:max(0, strings.LastIndexByte(partition, '-'))]
 	case mm2.LineAclDenied:
-		sign.Group, sign.Topic = between(message, "Group:LITERAL:", " "), between(message, "Topic:LITERAL:", " ")
+		sign.Group, sign.Topic = textBetween(message, "Group:LITERAL:", " "), textBetween(message, "Topic:LITERAL:", " ")
 	case mm2.LineGroupsFound, mm2.LineReplicating:
 		sign.Text, _, _ = strings.Cut(message, ": [")
 	}
 	return sign
 }
 
-func between(s, before, after string) string {
+func textBetween(s, before, after string) string {
 	_, s, _ = strings.Cut(s, before)
 	s, _, _ = strings.Cut(s, after)
 	return s

@@ -31,7 +31,7 @@ func (r *reader) parseDocument(s string) lineResult {
 		return noMatch
 	}
 	r.closeOutput()
-	if !r.cloudWatch(text) && !r.statusRecord(text) {
+	if !r.addCloudWatchEvents(text) && !r.addFailedStatusTrace(text) {
 		r.text.Documents = append(r.text.Documents, Document{Line: r.lines[first].number, Lines: r.pos + 1 - first, Bytes: text})
 	}
 	r.otherCommand = ""
@@ -63,7 +63,7 @@ type jsonLines struct {
 
 func (j *jsonLines) Read(p []byte) (int, error) {
 	for j.rest == "" {
-		if below := j.peek(); j.pos+1 == len(j.lines) || prompt.MatchString(below) || fence.MatchString(below) {
+		if below := j.peekLine(); j.pos+1 == len(j.lines) || prompt.MatchString(below) || fence.MatchString(below) {
 			return 0, io.EOF
 		}
 		j.pos++
@@ -80,8 +80,8 @@ func (j *jsonLines) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// cloudWatch reports whether text is "aws logs" output and, if so, adds its events to the log.
-func (r *reader) cloudWatch(text []byte) bool {
+// addCloudWatchEvents reports whether text is "aws logs" output and, if so, adds its events to the log.
+func (r *reader) addCloudWatchEvents(text []byte) bool {
 	var answer struct{ Events []struct{ Message string } }
 	if json.Unmarshal(text, &answer) != nil {
 		return false
@@ -92,8 +92,10 @@ func (r *reader) cloudWatch(text []byte) bool {
 	return len(answer.Events) > 0
 }
 
-// statusRecord takes the trace of a record from the worker's status topic, whose value does not name the connector, as a piece of log.
-func (r *reader) statusRecord(text []byte) bool {
+// addFailedStatusTrace reports whether text is a FAILED record with a stack trace from the Connect worker's status
+// topic and, if so, adds the trace to the log. It cannot become a task status, because the record's value does not name
+// the connector.
+func (r *reader) addFailedStatusTrace(text []byte) bool {
 	var status struct{ State, Trace string }
 	if json.Unmarshal(text, &status) != nil || status.State != "FAILED" || status.Trace == "" {
 		return false
@@ -108,7 +110,7 @@ func (r *reader) readYAML() []byte {
 	text := []byte(first[len(indent):] + "\n")
 	for r.pos+1 < len(r.lines) {
 		below := strings.TrimPrefix(r.lines[r.pos+1].text, indent)
-		if !yamlLine.MatchString(below) || isToolLine(r.peek()) {
+		if !yamlLine.MatchString(below) || isToolLine(r.peekLine()) {
 			break
 		}
 		text = append(text, below+"\n"...)
@@ -123,7 +125,7 @@ func (r *reader) parseSetting(s string) lineResult {
 	}
 	r.closeOutput()
 	first := r.pos
-	r.join(s, " ", func(sofar, _ string) bool { return strings.HasSuffix(sofar, `\`) })
+	r.joinLines(s, " ", func(sofar, _ string) bool { return strings.HasSuffix(sofar, `\`) })
 	r.settings = append(r.settings, r.lines[first:r.pos+1]...)
 	return lineUsed
 }

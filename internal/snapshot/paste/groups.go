@@ -17,17 +17,17 @@ var (
 
 func (r *reader) parseGroupLine(s string) lineResult {
 	if noticeStart.MatchString(s) {
-		m := groupNotice.FindStringSubmatch(r.join(s, " ", func(sofar, below string) bool {
+		m := groupNotice.FindStringSubmatch(r.joinLines(s, " ", func(sofar, below string) bool {
 			return !strings.HasSuffix(sofar, ".") && groupNotice.MatchString(sofar+" "+below) && !groupNotice.MatchString(sofar)
 		}))
 		if m == nil {
 			return lineUnparsed
 		}
-		r.applyNotice(m[1], m[2])
+		r.applyGroupNotice(m[1], m[2])
 		return lineUsed
 	}
 	if parseHeader(s) != nil {
-		return r.startTable(r.join(s, " ", func(_, below string) bool { return continuesHeader(below) }))
+		return r.startTable(r.joinLines(s, " ", func(_, below string) bool { return continuesHeader(below) }))
 	}
 	if isPositionalRow(cellsOf(s)) && r.table == nil {
 		r.outputFor(ToolConsumerGroups)
@@ -42,14 +42,14 @@ func (r *reader) parseGroupLine(s string) lineResult {
 	case t == nil:
 		return noMatch
 	case t.has("SOURCE-OFFSET"):
-		return r.inspectorRow(cellsOf(s))
+		return r.parseInspectorRow(cellsOf(s))
 	case t.has("TOPIC"):
-		return r.offsetRow(s)
+		return r.parseOffsetRow(s)
 	}
-	return r.groupRow(s)
+	return r.parseGroupRow(s)
 }
 
-func (r *reader) applyNotice(id, says string) {
+func (r *reader) applyGroupNotice(id, says string) {
 	if g := r.outputFor(ToolConsumerGroups).Groups[id]; g != nil && !g.State.Unknown() {
 		r.startRepeatedOutput()
 	}
@@ -117,10 +117,10 @@ func (r *reader) startTable(s string) lineResult {
 }
 
 func (r *reader) firstRow() string {
-	if border.MatchString(r.peek()) && r.pos+2 < len(r.lines) {
+	if border.MatchString(r.peekLine()) && r.pos+2 < len(r.lines) {
 		return strings.TrimSpace(r.lines[r.pos+2].text)
 	}
-	return r.peek()
+	return r.peekLine()
 }
 
 // isCustomHeader reports whether s is a reworded or translated header of the kafka-consumer-groups offsets table.
@@ -186,7 +186,7 @@ func (r *reader) cells(s string) []string {
 
 var rowContinuation = lazy.MustCompile(`^(?:-(?:\s|$)|-?\d+(?:\s|$)|(?:\S+\s+)?/\S|\S+-[0-9a-f]{4})`)
 
-func (r *reader) offsetRow(s string) lineResult {
+func (r *reader) parseOffsetRow(s string) lineResult {
 	t, cells := r.table, r.cells(s)
 	id := cmp.Or(t.cell(cells, "GROUP"), r.currentName, r.out.Option("group"))
 	if _, numbered := parsePartition(t.cell(cells, "PARTITION")); !numbered && !isDash(t.cell(cells, "PARTITION")) {
@@ -196,7 +196,7 @@ func (r *reader) offsetRow(s string) lineResult {
 		return noMatch
 	}
 	isPlain := separatorOf(s) == 0
-	s = r.join(s, " ", func(sofar, below string) bool {
+	s = r.joinLines(s, " ", func(sofar, below string) bool {
 		lacking, more := len(t.columns)-len(r.cells(sofar)), len(strings.Fields(below))
 		return isPlain && more <= lacking && mayContinue(s, below) && !omitted.MatchString(below) && (more == 1 || rowContinuation.MatchString(below))
 	})
@@ -231,7 +231,7 @@ func (r *reader) addRow(id string, row offsetsRow, cells []string) {
 	}
 	g := r.out.group(id)
 	t.groups[id], r.out.names = true, append(r.out.names, id)
-	g.commit(row.TopicPartition, row.committed)
+	g.setCommittedOffset(row.TopicPartition, row.committed)
 	if row.end.Known() {
 		r.out.partition(row.Topic, row.Partition).End = row.end
 	}
@@ -254,12 +254,12 @@ func (g *Group) addMember(m snapshot.Member) {
 	}
 }
 
-// groupRow parses a row of --state, --members or --list output. Cells can be empty, so they are identified by content, not position.
-func (r *reader) groupRow(s string) lineResult {
+// parseGroupRow parses a row of --state, --members or --list output. Cells can be empty, so they are identified by content, not position.
+func (r *reader) parseGroupRow(s string) lineResult {
 	if cells := cellsOf(s); len(cells) < 2 || !r.out.HasOption("list") && !strings.Contains(s, "  ") && !strings.ContainsAny(s, "/(|\t") {
 		return noMatch
 	}
-	cells := r.cells(r.join(s, " ", func(sofar, below string) bool {
+	cells := r.cells(r.joinLines(s, " ", func(sofar, below string) bool {
 		fits := len(cellsOf(sofar))+len(cellsOf(below)) <= len(r.table.columns)
 		return fits && mayContinue(s, below) && (rowContinuation.MatchString(below) || len(cellsOf(sofar))+1 < len(r.table.columns))
 	}))

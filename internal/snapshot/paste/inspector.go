@@ -21,8 +21,8 @@ type inspectedSide struct {
 	state                 kafka.GroupState
 }
 
-// inspectorRow parses a row by column name. The last column is free text with unquoted commas.
-func (r *reader) inspectorRow(cells []string) lineResult {
+// parseInspectorRow parses a row by column name. The last column is free text with unquoted commas.
+func (r *reader) parseInspectorRow(cells []string) lineResult {
 	cell := func(column string) string { return r.table.cell(cells, column) }
 	side := func(of string) inspectedSide {
 		return inspectedSide{committed: parseOffset(cmp.Or(strings.TrimSuffix(cell(of+"-OFFSET"), "null"), "-")),
@@ -82,6 +82,6 @@ func (o *CommandOutput) addInspectorSide(group string, tp kafka.TopicPartition, 
 		side.committed = snapshot.AbsentFact[int64]()
 	}
 	if !side.committed.Unknown() {
-		o.group(group).commit(tp, side.committed)
+		o.group(group).setCommittedOffset(tp, side.committed)
 	}
 }

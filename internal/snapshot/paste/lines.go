@@ -27,7 +27,7 @@ var (
 		"‘", "'", "’", "'", "“", `"`, "”", `"`, "−", "-", "│", "|", "┃", "|")
 )
 
-func linesOf(b []byte) []line {
+func splitAndCleanLines(b []byte) []line {
 	b, _ = confdoc.DecodeUTF16(b)
 	text := strings.ToValidUTF8(string(b), "\uFFFD")
 	if strings.ContainsAny(text, "\x1b<") {
@@ -167,7 +167,7 @@ var (
 // IsPastedOutput reports whether head, the start of a file, looks like terminal output or a mix of settings and log lines.
 func IsPastedOutput(head []byte) bool {
 	hasLog, hasSettings := false, false
-	for _, l := range linesOf(head) {
+	for _, l := range splitAndCleanLines(head) {
 		s := strings.TrimSpace(l.text)
 		if _, isLog := logs.ParseEventStart(l.text); isLog && l.count == 1 {
 			hasLog = true

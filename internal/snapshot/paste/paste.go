@@ -70,7 +70,7 @@ type Group struct {
 	Uncommitted map[kafka.TopicPartition]bool  // partitions whose CURRENT-OFFSET is "-"
 }
 
-func (g *Group) commit(tp kafka.TopicPartition, offset snapshot.Fact[int64]) {
+func (g *Group) setCommittedOffset(tp kafka.TopicPartition, offset snapshot.Fact[int64]) {
 	if g.Committed == nil {
 		g.Committed = map[kafka.TopicPartition]int64{}
 	}
@@ -145,7 +145,7 @@ func (o *CommandOutput) LastNameIfSorted() string {
 	return o.LastPrintedName()
 }
 
-// maxNotes limits the notes per file. WarnMissingData may exceed it by one.
+// maxNotes limits the notes per file. AddMissingDataNote may exceed it by one.
 const maxNotes = 20
 
 func (p *ParsedFile) AddNote(line int, says string) {

@@ -66,7 +66,7 @@ func FuzzRead(f *testing.F) {
 	f.Add("{\"a\":\n1}$ curl x\napiVersion: v1\nclusters = a\nTopic: t\tPartition: 0\nERROR x\n\tat a(b)\nGROUP STATE\ng  Empty\n")
 	f.Fuzz(func(t *testing.T, text string) {
 		var lines int64
-		for _, l := range linesOf([]byte(text)) {
+		for _, l := range splitAndCleanLines([]byte(text)) {
 			lines += int64(l.count)
 		}
 		if got := ParseFile("x", []byte(text)); got.UsedLines+got.IgnoredLines+got.UnparsedLines != lines {

@@ -48,7 +48,7 @@ type reader struct {
 }
 
 func ParseFile(name string, b []byte) *ParsedFile {
-	r := &reader{text: &ParsedFile{InputFile: snapshot.InputFile{File: name}}, lines: linesOf(b)}
+	r := &reader{text: &ParsedFile{InputFile: snapshot.InputFile{File: name}}, lines: splitAndCleanLines(b)}
 	r.noFinalNewline = len(b) > 0 && b[len(b)-1] > ' '
 	r.truncWidth = truncationWidth(r.lines)
 	last := noMatch
@@ -70,7 +70,7 @@ func ParseFile(name string, b []byte) *ParsedFile {
 		r.out.MayBeTruncated = true
 	}
 	r.closeOutput()
-	r.finishRecords()
+	r.markIncompleteDumps()
 	r.finishLog()
 	r.finishSettings(false)
 	r.text.Outputs = slices.DeleteFunc(r.text.Outputs, func(o *CommandOutput) bool { return o.isEmpty() && !o.ListsAllGroupsOrTopics() })
@@ -102,7 +102,7 @@ func (r *reader) countLines(result lineResult, lines []line) {
 
 func (r *reader) lineNumber() int { return r.lines[r.pos].number }
 
-func (r *reader) peek() string {
+func (r *reader) peekLine() string {
 	if r.pos+1 == len(r.lines) {
 		return ""
 	}
@@ -114,10 +114,10 @@ func (r *reader) mayBeTruncated() bool { return r.noFinalNewline && r.pos+1 == l
 
 const maxJoinedLines = 40
 
-// join consumes the following lines and appends them to s, separated by glue, for as long as the callback accepts them.
-func (r *reader) join(s, glue string, belongs func(sofar, below string) bool) string {
-	for n := 0; n < maxJoinedLines && r.pos+1 < len(r.lines) && belongs(s, r.peek()); n++ {
-		s = strings.TrimRight(s, "\\^`") + glue + r.peek()
+// joinLines consumes the following lines and appends them to s, separated by glue, for as long as the callback accepts them.
+func (r *reader) joinLines(s, glue string, belongs func(sofar, below string) bool) string {
+	for n := 0; n < maxJoinedLines && r.pos+1 < len(r.lines) && belongs(s, r.peekLine()); n++ {
+		s = strings.TrimRight(s, "\\^`") + glue + r.peekLine()
 		r.pos++
 	}
 	return s
@@ -186,7 +186,7 @@ func (r *reader) parseFormatting(s string) lineResult {
 		}
 	case omitted.MatchString(s) && r.out != nil:
 		r.markIncomplete(fmt.Sprintf("lines are omitted at line %d", r.lineNumber()))
-		r.out.NewestMissing = r.out.NewestMissing || r.out.InternalRecordCount() > 0 && !recordStart.MatchString(r.peek())
+		r.out.NewestMissing = r.out.NewestMissing || r.out.InternalRecordCount() > 0 && !recordStart.MatchString(r.peekLine())
 		r.text.AddMissingDataNote(r.lineNumber(), "the output is truncated: lines are omitted here")
 	case s != "" && !border.MatchString(s) && !noise.MatchString(s) && !omitted.MatchString(s):
 		return noMatch
@@ -209,7 +209,7 @@ func (r *reader) parseCommandLine(s string) lineResult {
 	r.closeOutput()
 	r.finishSettings(false)
 	first := r.lineNumber()
-	s = r.join(s, " ", continuesCommand)
+	s = r.joinLines(s, " ", continuesCommand)
 	c, isTool := parseCommand(s)
 	if c.isMutating() && (c.HasOption("execute") || !c.HasOption("reset-offsets")) && len(r.text.Outputs) > 0 {
 		r.text.AddMissingDataNote(first, "this command modifies a cluster: the output above it may be out of date")
@@ -260,9 +260,9 @@ func (r *reader) parseLogLine(s string) lineResult {
 		return noMatch
 	}
 	from := r.pos
-	s = r.join(s, " ", func(sofar, below string) bool { // rejoin a line that was wrapped before the logger name
+	s = r.joinLines(s, " ", func(sofar, below string) bool { // rejoin a line that was wrapped before the logger name
 		return !loggerEnd.MatchString(sofar) && below != "" && !startsBlock(below) && r.pos-from < 4 &&
-			(!frame.MatchString(below) || below[0] == '(') && r.loggerFollows()
+			(!frame.MatchString(below) || below[0] == '(') && r.loggerNameFollows()
 	})
 	inOutput := r.out != nil && r.out.HasCommandLine() && !r.out.hasTotal && !strings.Contains(s, "connect.") && !strings.Contains(s, "Mirror")
 	if toolLogMarker.MatchString(s) || inOutput {
@@ -278,7 +278,7 @@ func (r *reader) parseLogLine(s string) lineResult {
 	return lineUsed
 }
 
-func (r *reader) loggerFollows() bool {
+func (r *reader) loggerNameFollows() bool {
 	return slices.ContainsFunc(r.lines[r.pos+1:min(r.pos+4, len(r.lines))], func(l line) bool { return loggerEnd.MatchString(l.text) })
 }
 
@@ -302,7 +302,9 @@ func (r *reader) parseTraceLine(s string) lineResult {
 	return r.traceResult
 }
 
-// parseBareError parses a stack trace or a client's message that was pasted without a log line. Within a tool's output, it is that tool's.
+// parseBareError parses a stack trace or a Kafka client's error message that was pasted without a timestamp and log
+// level. It does not match within a CLI tool's output, where such an error comes from the tool and not from MirrorMaker
+// 2.
 func (r *reader) parseBareError(s string) lineResult {
 	endsConsoleConsumer := r.consumer != nil && strings.HasSuffix(s, "TimeoutException")
 	if r.out != nil || endsConsoleConsumer || groupNotFound.MatchString(s) || !logs.StartsBareEvent(s) {
@@ -326,7 +328,7 @@ func (r *reader) parseFailure(s string) lineResult {
 	if r.out == nil {
 		r.openOutput(Command{Tool: ToolConsumerGroups})
 	}
-	r.recordToolError(r.join(s, " ", func(sofar, below string) bool {
+	r.recordToolError(r.joinLines(s, " ", func(sofar, below string) bool {
 		return toolError.MatchString(s) && !strings.HasSuffix(sofar, ".") && below != "" && !startsBlock(below)
 	}))
 	return lineUsed
@@ -402,7 +404,7 @@ func (r *reader) parseOther(s string) lineResult {
 	case !isSentence(s), r.out != nil && r.mayBeTruncated() && strings.TrimSpace(r.lines[max(0, r.pos-1)].text) != "":
 		return lineUnparsed
 	}
-	if r.out != nil && r.out.HasOption("list") && r.isListedName(r.peek()) {
+	if r.out != nil && r.out.HasOption("list") && r.isListedName(r.peekLine()) {
 		r.markIncomplete(fmt.Sprintf("line %d interrupts the list", r.lineNumber()))
 	}
 	if r.out != nil && !r.out.isEmpty() {
@@ -419,6 +421,7 @@ func isSentence(s string) bool {
 	return strings.ContainsFunc(s, unicode.IsLetter) && !dataFragment.MatchString(s)
 }
 
+// finishLog summarises the log lines found in the file. Those that the summary does not use are counted as ignored.
 func (r *reader) finishLog() {
 	idle := r.logLines
 	if log, err := logs.ReadLog(r.text.File, strings.NewReader(r.log.String())); err == nil {

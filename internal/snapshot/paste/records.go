@@ -35,7 +35,7 @@ func (r *reader) parseRecord(s string) lineResult {
 		return r.parseUnformatted(s)
 	}
 	o, first := r.consumerFor(m[1]), r.pos
-	s = r.join(s, "", func(sofar, below string) bool {
+	s = r.joinLines(s, "", func(sofar, below string) bool {
 		return !strings.HasSuffix(sofar, "}") && below != "" && !startsBlock(below)
 	})
 	s = strings.Replace(strings.Replace(s, `\{`, "{", 1), `\}`, "}", 1) // Jira escapes braces
@@ -97,7 +97,7 @@ func (o *CommandOutput) printsKind(kind string) bool {
 
 func (r *reader) addJSONRecord(time, key, value string) lineResult {
 	o := r.consumerFor("")
-	value = r.join(value, " ", func(sofar, below string) bool {
+	value = r.joinLines(value, " ", func(sofar, below string) bool {
 		return !json.Valid([]byte(sofar)) && below != "" && !startsBlock(below)
 	})
 	if !json.Valid([]byte(value)) {
@@ -130,7 +130,8 @@ func (r *reader) parseUnformatted(s string) lineResult {
 	return noMatch
 }
 
-// internalTopicName matches the names of MirrorMaker 2's topics, those usual for a Connect worker's, and an unexpanded shell variable.
+// internalTopicName matches topic names that may be internal: those of MirrorMaker 2, the usual names of a Connect
+// worker's topics, and names with an unexpanded shell variable.
 var internalTopicName = lazy.MustCompile(`(?i)offset|checkpoint|heartbeat|config|status|mm2|connect|\$`)
 
 // printsUserRecords reports whether a console consumer reads an application's topic, whose records mean nothing here.
@@ -149,7 +150,7 @@ func (r *reader) checkTotal(count int) lineResult {
 		o.IncompleteReason = "it shows an application's records"
 		return lineIgnored
 	}
-	if failsBelow := strings.Contains(r.peek(), "Unknown error when running consumer"); count != o.InternalRecordCount() && o.IncompleteReason == "" {
+	if failsBelow := strings.Contains(r.peekLine(), "Unknown error when running consumer"); count != o.InternalRecordCount() && o.IncompleteReason == "" {
 		o.IncompleteReason = fmt.Sprintf("%d of its %d records are shown", o.InternalRecordCount(), count)
 		o.NewestMissing = o.HasCommandLine() // without a command line, the paste was cut at the top and lacks only the oldest records
 		if !failsBelow {
@@ -159,8 +160,8 @@ func (r *reader) checkTotal(count int) lineResult {
 	return lineUsed
 }
 
-// finishRecords determines whether each kafka-console-consumer dump covers its whole topic.
-func (r *reader) finishRecords() {
+// markIncompleteDumps determines whether each kafka-console-consumer dump covers its whole topic.
+func (r *reader) markIncompleteDumps() {
 	for _, o := range r.text.Outputs {
 		if o.Tool != ToolConsoleConsumer {
 			continue

@@ -35,14 +35,14 @@ var columnNames = sync.OnceValue(func() map[string]string {
 		"TARGET-OFFSET": "targetgroupoffset", "TARGET-START": "targettopicearliestoffset", "TARGET-END": "targettopiclatestoffset",
 		"SOURCE-STATE": "sourcegroupstate groupstate", "TARGET-STATE": "targetgroupstate",
 	} {
-		for _, name := range append(strings.Fields(all), letters(column)) {
+		for _, name := range append(strings.Fields(all), lowerCaseLetters(column)) {
 			names[name] = column
 		}
 	}
 	return names
 })
 
-func letters(s string) string {
+func lowerCaseLetters(s string) string {
 	return strings.Map(func(c rune) rune {
 		if !unicode.IsLetter(c) {
 			return -1
@@ -86,7 +86,7 @@ func parseHeader(s string) *table {
 	}
 	t, known := &table{width: len(s), groups: map[string]bool{}}, 0
 	for _, cell := range cellsOf(s) {
-		column := columnNames()[letters(cell)]
+		column := columnNames()[lowerCaseLetters(cell)]
 		if t.columns = append(t.columns, column); column != "" {
 			known++
 		}

@@ -24,7 +24,7 @@ var (
 // parseTopicLine parses a line printed by kafka-topics, kafka-get-offsets or kafka-configs.
 func (r *reader) parseTopicLine(s string) lineResult {
 	if m := topicLine.FindStringSubmatch(s); m != nil {
-		return r.parseTopicDescription(m[1], r.join(s, " ", func(_, below string) bool { return topicContinuation.MatchString(below) }))
+		return r.parseTopicDescription(m[1], r.joinLines(s, " ", func(_, below string) bool { return topicContinuation.MatchString(below) }))
 	}
 	if m := offsetLine.FindStringSubmatch(s); m != nil {
 		return r.addLogOffset(m[1], m[2], m[3])
@@ -35,11 +35,11 @@ func (r *reader) parseTopicLine(s string) lineResult {
 			r.currentName = ""
 			return lineIgnored
 		}
-		r.out.topic(r.currentName).configure(m[3])
+		r.out.topic(r.currentName).addConfigs(m[3])
 		return lineUsed
 	}
 	if m := configLine.FindStringSubmatch(s); m != nil {
-		r.join(s, " ", func(sofar, below string) bool {
+		r.joinLines(s, " ", func(sofar, below string) bool {
 			return !strings.HasSuffix(sofar, "}") && strings.Contains(below, "=") && !startsBlock(below)
 		})
 		return r.addTopicConfig(m[1], m[2])
@@ -56,7 +56,7 @@ func (r *reader) parseTopicDescription(name, s string) lineResult {
 		if isWhole := m[3] == "" || strings.LastIndex(m[3], "=") > strings.LastIndex(m[3], ","); isWhole {
 			t.Config["cleanup.policy"] = "delete" // the default: kafka-topics would print any other value, even one set on the broker
 		}
-		t.configure(m[3])
+		t.addConfigs(m[3])
 		return lineUsed
 	}
 	m := topicRow.FindStringSubmatch(s)
@@ -75,7 +75,7 @@ func (r *reader) parseTopicDescription(name, s string) lineResult {
 
 var topicKeys = []string{"cleanup.policy", "retention.ms", "retention.bytes", "min.insync.replicas", "message.timestamp.type"}
 
-func (t *Topic) configure(list string) {
+func (t *Topic) addConfigs(list string) {
 	for _, m := range topicConfig.FindAllStringSubmatch(list, -1) {
 		if slices.Contains(topicKeys, m[1]) {
 			t.Config[m[1]] = m[2]
