@@ -23,6 +23,7 @@ import (
 //	compact A|B NAME                    set cleanup.policy=compact
 //	owneronly FILE                      check that the file has mode 0600
 func TestCompareScripts(t *testing.T) {
+	t.Parallel()
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/compare",
 		Setup: func(e *testscript.Env) error {

@@ -30,6 +30,7 @@ import (
 //	afterwrite COMMAND... -- ARG...   run these commit or consumer commands, separated by +, once cutover run ARG... has written
 //	latetopic TOPIC ARG...          cutover run ARG... must be refused, after TOPIC was created on B and got records while it waited
 func TestCutover(t *testing.T) {
+	t.Parallel()
 	testscript.Run(t, testscript.Params{
 		Dir:   "testdata/cutover",
 		Setup: setUpScript(t),

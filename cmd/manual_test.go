@@ -44,6 +44,7 @@ var nonZeroExits = map[string]int{
 
 // The commands of each page run in order in a shell, against a separate pair of healthy clusters per page.
 func TestManualCommandsRun(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("the scripts run the same commands")
 	}

@@ -3,10 +3,13 @@ package cmd
 import (
 	"encoding/json"
 	"errors"
+	"flag"
 	"fmt"
 	"io"
+	"log"
 	"os"
 	"os/exec"
+	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -20,6 +23,10 @@ import (
 
 // TestMain lets scripts run the test binary as mm2doctor, in a separate process.
 func TestMain(m *testing.M) {
+	// Most of these tests wait for a timeout or a quiet period, so several can share a core. -parallel still overrides this.
+	if err := flag.Set("test.parallel", strconv.Itoa(3*runtime.GOMAXPROCS(0))); err != nil {
+		log.Fatal(err)
+	}
 	testscript.Main(m, map[string]func(){"mm2doctor": func() { os.Exit(Main(os.Args[1:], term.StandardStreams())) }})
 }
 
@@ -47,6 +54,7 @@ func TestMain(m *testing.M) {
 //	same FILE FILE            two reports are equal except for the collection time
 //	plain stdout|stderr       the output has only printable ASCII and newlines
 func TestScripts(t *testing.T) {
+	t.Parallel()
 	testscript.Run(t, testscript.Params{
 		Dir:   "testdata",
 		Setup: setUpScript(t),

@@ -23,6 +23,7 @@ import (
 //	                                                                   partition n % PARTITIONS, or to the last one
 //	expand FILE                                                        expand environment variables in a file
 func TestCopiers(t *testing.T) {
+	t.Parallel()
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/copiers",
 		Setup: func(e *testscript.Env) error {

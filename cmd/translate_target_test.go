@@ -84,10 +84,7 @@ func TestKeepIsRefusedWithoutAnOldOffsetCommitVersion(t *testing.T) {
 func TestGroupNameIsNoWorkflowCommand(t *testing.T) {
 	t.Chdir(t.TempDir())
 	_, clusters := startPairWithGroup(t, "::error::x")
-	lines := []string{"translate", "translate -v", "translate -o csv"}
-	if !testing.Short() { // it watches the group for 10 s
-		lines = append(lines, "translate --apply --yes -v")
-	}
+	lines := []string{"translate", "translate -v", "translate -o csv", "translate --apply --yes -v --idle-check 50ms"}
 	for _, line := range lines {
 		_, out, errs := run(append(strings.Fields(line+" --by-content"), clusters...)...)
 		if !strings.Contains(out, "error::x") {

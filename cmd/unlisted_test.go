@@ -15,6 +15,7 @@ import (
 //
 //	unlisting NAME ADDR   a proxy for ADDR through which ListGroups returns no groups; $NAME is its address
 func TestUnlistedGroups(t *testing.T) {
+	t.Parallel()
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata/unlisted",
 		Setup: func(e *testscript.Env) error {
