@@ -61,7 +61,7 @@ func TestExitCodePrecedence(t *testing.T) {
 			flag string
 			want int
 		}{{"never", tt.never}, {"error", tt.errors}, {"warning", tt.warns}, {"info", tt.infos}} {
-			s, err := cmdline.ParseSeverity(f.flag)
+			s, err := cmdline.ParseFailOn(f.flag)
 			if err != nil {
 				t.Fatal(err)
 			}

@@ -167,7 +167,7 @@ func (e *engine) addLogFinding(f *flow.Flow, message snapshot.LogMessage) {
 		code = codes.ACLMissing
 	}
 	means := logAdvice[message.Kind]
-	if message.Kind == mm2.LineGroupLoadTimedOut && (hasRunningTask(f, flow.CheckpointConnectorClass) || f.WritesCheckpointsSince(0)) {
+	if message.Kind == mm2.LineGroupLoadTimedOut && (hasRunningTask(f, flow.CheckpointConnectorClass) || f.HasWrittenCheckpointsSince(0)) {
 		code, means.what = codes.TroubleInLog, "loading the groups takes longer than admin.timeout.ms (60 s by default), so the running checkpoint tasks get no new groups"
 	}
 	fd := &finding.Finding{

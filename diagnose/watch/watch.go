@@ -27,9 +27,9 @@ type Config struct {
 
 	// Open opens a session, at the start and whenever the configuration has changed. The Watcher closes it.
 	Open func(context.Context) (*session.Session, error)
-	// Beside, if not nil, runs in its own goroutine while the Watcher diagnoses. It is started again for each new
+	// RunAlongside, if not nil, runs in its own goroutine while the Watcher diagnoses. It is started again for each new
 	// session, gets its own copy of that session, and must return when its context ends.
-	Beside func(context.Context, *session.Session)
+	RunAlongside func(context.Context, *session.Session)
 }
 
 // Status is the result of the latest diagnosis. It is never modified, so that HTTP handlers can read it while the next
@@ -80,7 +80,7 @@ func (w *Watcher) Run(ctx context.Context) error {
 		if ctx.Err() != nil {
 			return nil
 		}
-		if w.Status() == nil && status.Err != nil && !session.MayPass(status.Err) {
+		if w.Status() == nil && status.Err != nil && !session.IsTransient(status.Err) {
 			return status.Err
 		}
 		w.status.Store(status)
@@ -121,7 +121,7 @@ func (w *Watcher) diagnoseOnce(ctx context.Context) *Status {
 // lacks flows or a Kubernetes Secret. If opening fails, the old session stays in use.
 func (w *Watcher) openSessionIfNeeded(ctx context.Context) error {
 	hasChanged := w.session != nil && w.session.HasConfigurationChanged(ctx)
-	if w.session != nil && !hasChanged && !w.session.IsIncomplete() {
+	if w.session != nil && !hasChanged && !w.session.ShouldReopen() {
 		return nil
 	}
 	s, err := w.config.Open(ctx)
@@ -143,7 +143,7 @@ func (w *Watcher) openSessionIfNeeded(ctx context.Context) error {
 }
 
 func (w *Watcher) startBeside(ctx context.Context) {
-	if w.config.Beside == nil {
+	if w.config.RunAlongside == nil {
 		return
 	}
 	ctx, cancel := context.WithCancel(ctx)
@@ -151,7 +151,7 @@ func (w *Watcher) startBeside(ctx context.Context) {
 	go func() {
 		defer close(ended)
 		defer own.Close()
-		w.config.Beside(ctx, own)
+		w.config.RunAlongside(ctx, own)
 	}()
 	w.stopBeside = func() { cancel(); <-ended }
 }

@@ -55,10 +55,10 @@ func (f *Flow) SnapshotsRuleOutTransientState() bool {
 	return f.MsSincePreviousSnapshot() >= MaxTransientStateMs
 }
 
-// WritesCheckpointsSince reports whether checkpoints were written after the given time (Unix ms) and are still being
+// HasWrittenCheckpointsSince reports whether checkpoints were written after the given time (Unix ms) and are still being
 // written. If at is 0, it uses the time of the previous snapshot. Checkpoints can appear although the checkpoint
 // connector was seen to be missing or without tasks, because another Connect cluster may be running it.
-func (f *Flow) WritesCheckpointsSince(at int64) bool {
+func (f *Flow) HasWrittenCheckpointsSince(at int64) bool {
 	last := f.CheckpointTopicSummary().ValueOr(snapshot.CheckpointSummary{}).LastRecordTime
 	if at == 0 && f.InPreviousSnapshot() != nil {
 		at = f.InPreviousSnapshot().Model.SnapshotEndMs

@@ -308,9 +308,9 @@ func (row GroupPartition) addAssessment(out *FailoverPrediction, a offsetAssessm
 	out.Skipped = finding.CountBetween(max(out.Skipped.Min, o.Skipped.Min), max(*out.Skipped.Max, *o.Skipped.Max))
 }
 
-// IsRaisedPastObstacle reports whether the offset that MirrorMaker 2 would commit next is above Obstacle.Safe. If group
+// NextCommitExceedsSafeOffset reports whether the offset that MirrorMaker 2 would commit next is above Obstacle.Safe. If group
 // offset sync is enabled, it would then undo a rewind of the group to that safe offset.
-func (row GroupPartition) IsRaisedPastObstacle() bool {
+func (row GroupPartition) NextCommitExceedsSafeOffset() bool {
 	o := row.PredictFailover().Obstacle
 	return o != nil && row.pendingCommit(row.SourceOffset().ValueOr(-1)) > o.Safe
 }

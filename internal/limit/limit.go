@@ -31,7 +31,7 @@ var (
 	Wave     = Size{64 << 20, "the file of a cutover wave", "move fewer groups in one wave"}
 	Shard    = Size{1 << 30, "the result of a shard", "use more shards"}
 	// JournalLine limits the first line of the journal of `translate apply`, which holds the whole plan, and each line
-	// of the journal of `translate follow`, which holds one round of commits.
+	// of the journal of `follow`, which holds one round of commits.
 	JournalLine = Size{1 << 30, "a line of a journal", ""}
 	// JournalEntry limits each later line of the journal of `translate apply`. Such a line holds one group's commit,
 	// and a broker accepts requests of up to 100 MiB by default.

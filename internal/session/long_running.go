@@ -49,17 +49,17 @@ func (s *Session) HasConfigurationChanged(ctx context.Context) bool {
 	})
 }
 
-// IsIncomplete reports whether opening the session again may succeed where this attempt fell short. That is so if a
+// ShouldReopen reports whether opening the session again may succeed where this attempt fell short. That is so if a
 // Secret could not be read, or if the flows had to be discovered and a cluster or Connect worker was unreachable or had
 // no flow yet.
-func (s *Session) IsIncomplete() bool {
+func (s *Session) ShouldReopen() bool {
 	r := &s.Request
 	lacksFlows := len(r.Flows) == 0 && r.Connect != nil || len(s.configFiles) == 0 && (len(r.Flows) == 0 || len(r.UnknownReasons) > 0)
 	return !s.isFork && (s.lacksSecret || lacksFlows)
 }
 
-// MayPass reports whether an error from Open or from a diagnosis may be transient, unlike a mistake in the input.
-func MayPass(err error) bool {
+// IsTransient reports whether an error from Open or from a diagnosis may be transient, unlike a mistake in the input.
+func IsTransient(err error) bool {
 	if e, ok := errors.AsType[*kube.Error](err); ok {
 		return e.Reason == kube.Failed
 	}

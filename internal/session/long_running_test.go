@@ -79,7 +79,7 @@ func TestReopeningAfterAnUnreadableSecret(t *testing.T) {
 	config := Config{Options: input.Options{Files: []string{"kmm2/to-b"}}}
 
 	s := mustOpen(t, config)
-	if !s.IsIncomplete() || s.Fork().IsIncomplete() || s.HasConfigurationChanged(t.Context()) {
+	if !s.ShouldReopen() || s.Fork().ShouldReopen() || s.HasConfigurationChanged(t.Context()) {
 		t.Error("without the Secret, the session should be incomplete and unchanged, and its fork should not ask to be opened again")
 	}
 	if err := s.CheckReachable(t.Context()); err == nil || !strings.Contains(err.Error(), "Secret a-login") {
@@ -90,12 +90,12 @@ func TestReopeningAfterAnUnreadableSecret(t *testing.T) {
 	own := config
 	own.SourceConfig = filepath.Join(t.TempDir(), "client.properties")
 	must(t, os.WriteFile(own.SourceConfig, nil, 0o600))
-	if mustOpen(t, own).IsIncomplete() {
+	if mustOpen(t, own).ShouldReopen() {
 		t.Error("with --source-config, the Secret is not needed")
 	}
 
 	answer("secrets", `{"data":{"password":"cHc="}}`)
-	if s = mustOpen(t, config); s.IsIncomplete() {
+	if s = mustOpen(t, config); s.ShouldReopen() {
 		t.Error("incomplete with the Secret")
 	}
 	must(t, s.CheckReachable(t.Context()))
@@ -106,7 +106,7 @@ func TestReopeningAfterAnUnreadableSecret(t *testing.T) {
 	}
 	answer("kafkamirrormaker2s", "Error from server: etcdserver: request timed out")
 	config.Timeout = time.Minute
-	if _, err := Open(t.Context(), config); !MayPass(err) || s.HasConfigurationChanged(t.Context()) {
+	if _, err := Open(t.Context(), config); !IsTransient(err) || s.HasConfigurationChanged(t.Context()) {
 		t.Errorf("a failing API server should be tried again, and be no change: %v", err)
 	}
 }
@@ -141,11 +141,11 @@ func TestReopeningWithConnectURL(t *testing.T) {
 	defer server.Close()
 	config := Config{ConnectURL: []string{server.URL}, Timeout: time.Minute}
 
-	if _, err := Open(t.Context(), config); err == nil || !MayPass(err) {
+	if _, err := Open(t.Context(), config); err == nil || !IsTransient(err) {
 		t.Errorf("an absent worker should be tried again: %v", err)
 	}
 	worker.connectors.Store(&[]map[string]string{})
-	if s := mustOpen(t, config); !s.IsIncomplete() || s.Fork().IsIncomplete() {
+	if s := mustOpen(t, config); !s.ShouldReopen() || s.Fork().ShouldReopen() {
 		t.Error("without connectors, the session should be incomplete, and its fork should not ask to be opened again")
 	}
 	worker.connectors.Store(&[]map[string]string{{"name": "source",
@@ -153,8 +153,8 @@ func TestReopeningWithConnectURL(t *testing.T) {
 		"source.cluster.alias": "a", "source.cluster.bootstrap.servers": startCluster(t),
 		"target.cluster.alias": "b", "target.cluster.bootstrap.servers": startCluster(t)}})
 	s := mustOpen(t, config)
-	if flows := s.Flows(); len(flows) != 1 || flows[0].Name() != "a->b" || s.IsIncomplete() || s.HasConfigurationChanged(t.Context()) {
-		t.Errorf("with a connector: %d flows, incomplete: %t", len(flows), s.IsIncomplete())
+	if flows := s.Flows(); len(flows) != 1 || flows[0].Name() != "a->b" || s.ShouldReopen() || s.HasConfigurationChanged(t.Context()) {
+		t.Errorf("with a connector: %d flows, incomplete: %t", len(flows), s.ShouldReopen())
 	}
 	s.Fork().Close()
 	must(t, s.CheckReachable(t.Context())) // a fork leaves the borrowed clients open

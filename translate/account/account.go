@@ -286,9 +286,9 @@ func (a *Account) TargetOnlyBelow(offset int64) (records int64) {
 	return records
 }
 
-// Lasting returns the ledger entries that are worth keeping for a later Survey of the same logs: the newest ones whose
+// ReusableEntries returns the ledger entries that are worth keeping for a later Survey of the same logs: the newest ones whose
 // records are identified without any assumption.
-func (a *Account) Lasting() *proof.Ledger {
+func (a *Account) ReusableEntries() *proof.Ledger {
 	const most = 128
 	entries, from := a.ledger.Entries(), a.target.Start
 	if len(entries) > most {

@@ -56,7 +56,7 @@ func Merge(files []ShardFile) (*Report, error) {
 	for _, topic := range slices.Sorted(maps.Keys(partitionCounts)) {
 		out.addTopic(mergeTopic(topic, parts[topic], partitionCounts[topic], out.Allowed))
 	}
-	if hasFailed := slices.ContainsFunc(files, ShardFile.hasFailed); !out.HasAnswer() && !hasFailed {
+	if hasFailed := slices.ContainsFunc(files, ShardFile.hasFailed); !out.IsMeaningful() && !hasFailed {
 		out.MarkInconclusive(whyNoRecords)
 	}
 	for _, why := range reasons {

@@ -175,7 +175,7 @@ func (s *sharedState) report(topics []*topic, partitionCounts map[string]int) *R
 	}
 	if s.Shard.Count > 0 { // a shard may be empty; Merge checks that not all of them are
 		out.Shard = &ShardInfo{Shard: s.Shard, PartitionCounts: partitionCounts}
-	} else if !out.HasAnswer() {
+	} else if !out.IsMeaningful() {
 		out.MarkInconclusive(whyNoRecords)
 	}
 	return out
@@ -189,9 +189,9 @@ func (r *Report) addTopic(t TopicResult) {
 	}
 }
 
-// HasAnswer reports whether the verdict is meaningful. It is false if no problem was found only because no record was
+// IsMeaningful reports whether the verdict is meaningful. It is false if no problem was found only because no record was
 // compared.
-func (r *Report) HasAnswer() bool {
+func (r *Report) IsMeaningful() bool {
 	return r.Counts.Sum(Same, InOtherPartition, Modified, OutOfOrder, Missing) > 0 || r.Verdict.Rank() >= VerdictLagging.Rank()
 }
 

@@ -43,7 +43,7 @@ func (f *Follower) newPlanDraft(sel plan.Selection, groups []*group, now time.Ti
 	slices.SortFunc(targets, func(a, b snapshot.Group) int { return cmp.Compare(a.ID, b.ID) })
 	s := f.base
 	s.StartedAt, s.TakenAt, s.Clusters = now.UnixMilli(), now.UnixMilli(), []snapshot.Cluster{f.source.snapshotWith(sources), f.target.snapshotWith(targets)}
-	sel.Now, sel.RefusePerPartition, sel.SkipMM2Translation, sel.HoldsSafeOffsets = "", true, true, true
+	sel.Now, sel.RefusePerPartition, sel.SkipMM2Translation, sel.AcceptsCostlySafeOffsets = "", true, true, true
 	// Drop the mappings of idle groups and deleted topics: this round's snapshot omits them, so plan.NewDraft would reject them.
 	sel.GroupMap, sel.TopicMap = map[string]string{}, maps.Clone(sel.TopicMap)
 	for _, g := range groups {

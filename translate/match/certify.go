@@ -74,7 +74,7 @@ func (l *Locator) Certify(proposals ...*Proposal) error {
 		}
 	}
 	if v := l.options.Verified; v != nil {
-		v.proofs.ledger = found.Lasting()
+		v.proofs.ledger = found.ReusableEntries()
 	}
 	return nil
 }

@@ -30,9 +30,9 @@ type Selection struct {
 	// RefusePerPartition refuses only the affected partition, not the whole group, if an offset would rewind or fails --require-proof. The follow
 	// command sets it, so that the group's other partitions do not fall behind.
 	RefusePerPartition bool
-	// HoldsSafeOffsets accepts an offset that was lowered so that no record is skipped, however many duplicates that
+	// AcceptsCostlySafeOffsets accepts an offset that was lowered so that no record is skipped, however many duplicates that
 	// causes. The follow command sets it.
-	HoldsSafeOffsets bool
+	AcceptsCostlySafeOffsets bool
 	// SkipMM2Translation leaves Row.MM2Offset unset. The follow command sets it, because it takes its snapshot only at
 	// startup, and the offset syncs in it become outdated.
 	SkipMM2Translation bool

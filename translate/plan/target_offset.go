@@ -50,7 +50,7 @@ func (d *Draft) resolveRow(g *groupDraft, x *rowDraft, t *TranslationResult) {
 	switch {
 	case c.refusal != nil:
 		x.refusal = c.refusal
-	case d.sel.Options.IsCostly(c.obstacle) && c.skipped == 0 && !d.sel.HoldsSafeOffsets:
+	case d.sel.Options.IsCostly(c.obstacle) && c.skipped == 0 && !d.sel.AcceptsCostlySafeOffsets:
 		x.refusal = costlyRefusal(x)
 	case d.lacksRequiredProof(row):
 		x.refusal = d.notProvedRefusal(x)

@@ -35,9 +35,9 @@ func NewPlanFileOptions(s *term.Streams) *PlanFileOptions {
 	return &PlanFileOptions{CommonOptions: cli.NewCommonOptions(s), Formats: []string{"text", "json"}}
 }
 
-// Command adds the shared flags and argument checks to c, and returns c. When the command is executed, it calls run
+// ConfigureCommand adds the shared flags and argument checks to c, and returns c. When the command is executed, it calls run
 // with the plan or journal argument. missing is the error message if that argument is absent.
-func (o *PlanFileOptions) Command(c *cobra.Command, run func(context.Context, *PlanFileOptions, string) error, missing string) *cobra.Command {
+func (o *PlanFileOptions) ConfigureCommand(c *cobra.Command, run func(context.Context, *PlanFileOptions, string) error, missing string) *cobra.Command {
 	c.Args = func(_ *cobra.Command, args []string) error {
 		if len(args) == 0 && o.Resume == "" {
 			return problem.Usagef("%s", missing)

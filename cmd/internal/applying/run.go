@@ -48,7 +48,7 @@ func (a *Run) Executor() *operations.Executor {
 		IdleCheckDuration: idle,
 		SourceLost:        a.sourceLost,
 		Replan:            a.Replan,
-		Progress:          cli.WriteProgressReporter(a.Streams, a.Quiet, a.Session.Progress),
+		Progress:          cli.ProgressReporterForWrites(a.Streams, a.Quiet, a.Session.Progress),
 		Now:               a.Now,
 		Sleep:             a.Sleep,
 	}

@@ -118,7 +118,7 @@ func runCapture(ctx context.Context, o *captureOptions, file string) error {
 	}
 	s.Request.KeepSyncRanges = true
 	o.MeasureLagFor(outs, s)
-	result, err := diagnose.Run(ctx, s, o.LiveOptions(finding.Error))
+	result, err := diagnose.Run(ctx, s, o.DiagnoseOptions(finding.Error))
 	if err != nil {
 		return err
 	}

@@ -64,7 +64,7 @@ func (o *checkRun) addFlags(c *cobra.Command) {
 // run lints the files with the given function, applies suppressions and fixes, and prints the report. A file named "-" is standard input.
 // Ctrl+C stops the command before anything is written.
 func (o *checkRun) run(ctx context.Context, texts []fix.File, look func([]fix.File) []finding.Finding) error {
-	failOn, err := cmdline.ParseSeverity(o.FailOn)
+	failOn, err := cmdline.ParseFailOn(o.FailOn)
 	if err != nil {
 		return err
 	}

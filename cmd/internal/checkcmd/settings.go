@@ -23,7 +23,7 @@ func (o *checkRun) suppressOptions(texts []fix.File) (suppress.Options, error) {
 		s.MinSeverity = s.Settings.MinSeverity
 	}
 	if o.MinSeverity != "" {
-		if s.MinSeverity, err = cmdline.ParseSeverity(o.MinSeverity); err != nil || s.MinSeverity == 0 {
+		if s.MinSeverity, err = cmdline.ParseFailOn(o.MinSeverity); err != nil || s.MinSeverity == 0 {
 			return s, problem.Usagef("--min-severity %s: must be one of error, warning, info", o.MinSeverity)
 		}
 	}

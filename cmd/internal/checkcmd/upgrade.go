@@ -22,7 +22,7 @@ func (o *checkOptions) reportUpgrade(files []loader.File, opts lint.Options) err
 	if o.Fix || o.Diff || o.Effective {
 		return problem.Usagef("--upgrade-to compares two versions; omit --fix, --diff and --effective")
 	}
-	failOn, err := cmdline.ParseSeverity(o.FailOn)
+	failOn, err := cmdline.ParseFailOn(o.FailOn)
 	if err != nil {
 		return err
 	}

@@ -6,10 +6,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
-// WriteProgressReporter returns the progress callback for a command that writes to Kafka. On a terminal, or if quiet is
+// ProgressReporterForWrites returns the progress callback for a command that writes to Kafka. On a terminal, or if quiet is
 // set, it returns rewriting, the command's usual callback. Otherwise it returns one that prints each message on its own
 // line, which suits log files.
-func WriteProgressReporter(st *term.Streams, quiet bool, rewriting func(string)) func(string) {
+func ProgressReporterForWrites(st *term.Streams, quiet bool, rewriting func(string)) func(string) {
 	if quiet || st.ErrScreen().TTY {
 		return rewriting
 	}

@@ -25,8 +25,8 @@ func MinArgs(n int, text string) cobra.PositionalArgs {
 	}
 }
 
-// ParseSeverity parses --fail-on. It returns 0 for "never".
-func ParseSeverity(s string) (finding.Severity, error) {
+// ParseFailOn parses --fail-on. It returns 0 for "never".
+func ParseFailOn(s string) (finding.Severity, error) {
 	switch s {
 	case "error":
 		return finding.Error, nil

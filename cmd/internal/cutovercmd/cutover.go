@@ -113,7 +113,7 @@ func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err er
 	}
 	q.Planning = o.PlannerOptions(budget, nil)
 	d := &diagnosing.Options{CommonOptions: o.CommonOptions, Settings: o.Settings}
-	q.Diagnosis = d.LiveOptions(0)
+	q.Diagnosis = d.DiagnoseOptions(0)
 	q.Diagnosis.ValidateSnapshot = nil
 	q.Session, err = o.openForWave(ctx, q)
 	return q, err

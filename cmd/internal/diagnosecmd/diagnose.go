@@ -101,7 +101,7 @@ func Run(ctx context.Context, o *diagnosing.Options) error {
 
 // BuildReport checks the flags and runs the diagnosis. It also returns the parsed -o and --fail-on.
 func BuildReport(ctx context.Context, o *diagnosing.Options) (*finding.Report, []output.Destination, finding.Severity, error) {
-	failOn, err := cmdline.ParseSeverity(o.FailOn)
+	failOn, err := cmdline.ParseFailOn(o.FailOn)
 	if err != nil {
 		return nil, nil, 0, err
 	}
@@ -130,7 +130,7 @@ func BuildReport(ctx context.Context, o *diagnosing.Options) (*finding.Report, [
 	}
 	defer s.Close()
 	o.MeasureLagFor(outs, s)
-	result, err := diagnose.Run(ctx, s, o.LiveOptions(failOn))
+	result, err := diagnose.Run(ctx, s, o.DiagnoseOptions(failOn))
 	if err != nil {
 		return nil, nil, 0, err
 	}

@@ -73,9 +73,9 @@ func (o *Options) MeasureLagFor(outs []output.Destination, s *session.Session) {
 	s.Request.AllReplicatedTopics = o.measuresLag
 }
 
-// LiveOptions converts the flags to the options of diagnose.Run. failOn is the lowest severity that keeps --wait
+// DiagnoseOptions converts the flags to the options of diagnose.Run. failOn is the lowest severity that keeps --wait
 // waiting.
-func (o *Options) LiveOptions(failOn finding.Severity) diagnose.Options {
+func (o *Options) DiagnoseOptions(failOn finding.Severity) diagnose.Options {
 	opts := diagnose.Options{
 		ObserveInterval:  o.Observe,
 		ConfirmAfter:     o.ConfirmAfter,

@@ -40,7 +40,7 @@ func (o *Options) printOne(w io.Writer, screen term.Screen, r *finding.Report, f
 		return render.WriteMetrics(w, r, nil)
 	}
 	if slices.Contains(render.CIFormatNames(), format) {
-		failOn, err := cmdline.ParseSeverity(o.FailOn)
+		failOn, err := cmdline.ParseFailOn(o.FailOn)
 		if err != nil {
 			return err
 		}

@@ -21,7 +21,7 @@ import (
 // they compare records only in rounds whose report needs that evidence.
 func (o *Options) WatchedOptions() diagnose.Options {
 	o.measuresLag = true
-	opts := o.LiveOptions(finding.Error)
+	opts := o.DiagnoseOptions(finding.Error)
 	opts.ValidateSnapshot = nil // a group that --group names may come and go
 	opts.LoadEngineOptions = o.keepLastValidSettings(opts.LoadEngineOptions)
 	if compare := opts.CompareRecords; compare != nil {

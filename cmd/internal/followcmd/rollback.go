@@ -20,7 +20,7 @@ import (
 func newRollback(s *term.Streams) *cobra.Command {
 	o := applying.NewPlanFileOptions(s)
 	var to string
-	c := o.Command(&cobra.Command{
+	c := o.ConfigureCommand(&cobra.Command{
 		Use:   "rollback JOURNAL [EVIDENCE...] --to TIME",
 		Short: "Roll back the writes of follow to a point in time",
 		Long: `Restores each partition's offset to its value before follow's first write at or after TIME, and deletes groups that follow

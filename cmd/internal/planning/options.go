@@ -63,8 +63,8 @@ type Options struct {
 	Positions  []string
 
 	// The offsets that the user gave with --from-file and --position, once they are read.
-	Overrides         []plan.OffsetOverride
-	ExternalPositions []plan.GrouplessOffset
+	Overrides        []plan.OffsetOverride
+	GrouplessOffsets []plan.GrouplessOffset
 
 	snapshotFile string // stands in for a lost source cluster
 }
@@ -112,7 +112,7 @@ func (o *Options) planSelection() (plan.Selection, error) {
 	if sel.TopicMap, err = cmdline.ParseTopicMap(o.TopicMap); err != nil {
 		return sel, err
 	}
-	sel.Overrides, sel.GrouplessOffsets = o.Overrides, o.ExternalPositions
+	sel.Overrides, sel.GrouplessOffsets = o.Overrides, o.GrouplessOffsets
 	return sel, nil
 }
 

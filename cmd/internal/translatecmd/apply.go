@@ -19,7 +19,7 @@ import (
 
 func newApply(s *term.Streams) *cobra.Command {
 	o := applying.NewPlanFileOptions(s)
-	c := o.Command(&cobra.Command{
+	c := o.ConfigureCommand(&cobra.Command{
 		Use:   "apply PLAN [EVIDENCE...]",
 		Short: "Apply a plan: check its assumptions, commit and verify the offsets, and keep a journal",
 		Long: `Rechecks the plan's assumptions and refuses each group for which they no longer hold. Every other group is written in one

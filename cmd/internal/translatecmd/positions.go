@@ -33,7 +33,7 @@ func (o *translateOptions) readUserOffsets() error {
 			if err != nil {
 				return problem.Usagef("--position: %v", err)
 			}
-			o.ExternalPositions = append(o.ExternalPositions, x)
+			o.GrouplessOffsets = append(o.GrouplessOffsets, x)
 		}
 	}
 	if o.FromFile == "" {
@@ -71,7 +71,7 @@ func (o *translateOptions) parseOffsetsFile(text []byte) (err error) {
 	if len(o.Groups) == 0 {
 		loose, err := offsetsfile.ReadGrouplessOffsets(text)
 		if !errors.Is(err, offsetsfile.ErrNoGrouplessOffsets) {
-			o.ExternalPositions = append(o.ExternalPositions, loose...)
+			o.GrouplessOffsets = append(o.GrouplessOffsets, loose...)
 			return err
 		}
 	}
@@ -89,7 +89,7 @@ func (o *translateOptions) parseOffsetsFile(text []byte) (err error) {
 // checkPositionFlags rejects flags that cannot be combined with explicit source offsets (--position, or CSV rows without a group).
 func (o *translateOptions) checkPositionFlags(outs []output.Destination) error {
 	switch {
-	case len(o.ExternalPositions) == 0:
+	case len(o.GrouplessOffsets) == 0:
 	case len(o.GroupMap)+len(o.Topics)+len(o.Overrides) > 0:
 		return problem.Usagef("explicit source offsets include their topic and belong to no group: omit --topic, --group-map and files with group offsets")
 	case o.StateOut != "" || o.Refresh:

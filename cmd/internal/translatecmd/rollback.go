@@ -14,7 +14,7 @@ import (
 
 func newRollback(s *term.Streams) *cobra.Command {
 	o := applying.NewPlanFileOptions(s)
-	c := o.Command(&cobra.Command{
+	c := o.ConfigureCommand(&cobra.Command{
 		Use:   "rollback JOURNAL [EVIDENCE...]",
 		Short: "Restore the previous offsets, unless they have changed since they were applied",
 		Long: `Rolls back the writes in a journal. Previous offsets are committed again with their leader epoch and metadata, and offsets

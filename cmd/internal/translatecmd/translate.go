@@ -183,7 +183,7 @@ func runTranslate(ctx context.Context, o *translateOptions) error {
 	if !o.Apply && !slices.ContainsFunc(outs, showsWarnings) {
 		render.WritePlanWarnings(o.Streams.Err, m.Plan, render.Options{Screen: o.Streams.OutScreen()})
 	}
-	if len(o.ExternalPositions) > 0 && len(o.Groups) == 0 {
+	if len(o.GrouplessOffsets) > 0 && len(o.Groups) == 0 {
 		return o.printGrouplessOffsets(m.Plan, outs)
 	}
 	asJSON := slices.ContainsFunc(outs, func(out output.Destination) bool { return out.Format == "json" })

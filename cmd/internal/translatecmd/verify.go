@@ -29,7 +29,7 @@ import (
 func newVerify(s *term.Streams) *cobra.Command {
 	o := applying.NewPlanFileOptions(s)
 	o.Formats = append(o.Formats, "brief", "markdown")
-	c := o.Command(&cobra.Command{
+	c := o.ConfigureCommand(&cobra.Command{
 		Use:   "verify PLAN [EVIDENCE...]",
 		Short: "Compare the groups' committed offsets with a plan or journal",
 		Long: `Reports for each partition whether the committed offset matches the plan, was advanced by consumers, was changed by

@@ -110,7 +110,7 @@ func runWatch(ctx context.Context, o *watchOptions) error {
 		if err != nil {
 			return err
 		}
-		config.Open, config.Beside, server.WriteOwnMetrics = keeper.open, keeper.run, keeper.writeMetrics
+		config.Open, config.RunAlongside, server.WriteOwnMetrics = keeper.open, keeper.run, keeper.writeMetrics
 	}
 	server.Watcher = watch.New(config)
 	stop, err := diagnosing.Serve(o.Listen, server, func(addr net.Addr) { fmt.Fprintln(o.Streams.Err, diagnosing.DescribePaths(server, addr)) })

@@ -4,12 +4,11 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/internal/mm2"
-
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -71,7 +70,7 @@ func (p unconsumedBelowOffset) Fixes(m check.MergedFinding) (fixes []repair.Fix)
 		text += " If the groups do not need the records of other producers, leave the offsets and accept this finding."
 	}
 	steps := repair.SetExactOffsetsSteps(f, rows, "--allow-rewind")
-	if f.IsGroupOffsetSyncOn() == tristate.No || !slices.ContainsFunc(rows, flow.GroupPartition.IsRaisedPastObstacle) {
+	if f.IsGroupOffsetSyncOn() == tristate.No || !slices.ContainsFunc(rows, flow.GroupPartition.NextCommitExceedsSafeOffset) {
 		return append(fixes, repair.KafkaFix(text, 0, steps...)...)
 	}
 	text = "Disable group offset sync, which would commit the wrong offsets again; mm2doctor follow can replace it. " + text

@@ -29,7 +29,7 @@ func findConnectorNotWorking(f *flow.Flow) check.Problem {
 	}
 	running := f.RunningConnectorConfigs().OrZero()
 	hasOnlySourceConnector := len(running.Checkpoint) == 0 && len(running.Source) > 0
-	if hasOnlySourceConnector && !f.WritesCheckpointsSince(running.Time) {
+	if hasOnlySourceConnector && !f.HasWrittenCheckpointsSince(running.Time) {
 		return missingConnector{flow: f, isReturnFlow: isReturnFlow(f)}
 	}
 	hasOnlyPastedResource := f.Model.IsFromPaste() && f.RunningConnectorConfigs().Unknown() && f.Resource != nil
@@ -67,7 +67,7 @@ func timeWithoutTasks(f *flow.Flow) (ms int64, isLong bool) {
 		return 0, false
 	}
 	deadline := f.GroupDiscoveryDeadlineMs()
-	if f.MsSincePreviousSnapshot() <= deadline || f.WritesCheckpointsSince(assigned.Time) {
+	if f.MsSincePreviousSnapshot() <= deadline || f.HasWrittenCheckpointsSince(assigned.Time) {
 		return 0, false
 	}
 	if start, known := f.ConnectorStartTime(flow.CheckpointConnectorClass); known {

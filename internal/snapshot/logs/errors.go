@@ -194,8 +194,8 @@ func compareErrors(a, b snapshot.LogError) int {
 		cmp.Compare(a.Level, b.Level), cmp.Compare(a.FirstSeen, b.FirstSeen))
 }
 
-// StartsBareEvent reports whether line is an error without a log level: the start of a stack trace, or a known message of a client.
-func StartsBareEvent(line string) bool {
+// StartsErrorWithoutLevel reports whether line is an error without a log level: the start of a stack trace, or a known message of a client.
+func StartsErrorWithoutLevel(line string) bool {
 	if strings.Contains(line, "Exception") || strings.Contains(line, "Error") {
 		if traceStart.MatchString(line) {
 			return true
@@ -207,7 +207,7 @@ func StartsBareEvent(line string) bool {
 
 var unescapeTrace = strings.NewReplacer(`\n`, "\n", `\t`, "\t")
 
-// bareEvent converts a line without a log level, which StartsBareEvent has accepted, to an event. It unescapes line
+// bareEvent converts a line without a log level, which StartsErrorWithoutLevel has accepted, to an event. It unescapes line
 // breaks, because a connector's status has the whole stack trace on one line.
 func bareEvent(line string) event {
 	if !traceStart.MatchString(line) {

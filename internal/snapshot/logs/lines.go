@@ -90,7 +90,7 @@ func eachEvent(r io.Reader, see func(*event)) (lines int64, err error) {
 	err = eachLine(r, func(line string) {
 		lines++
 		e, begins := parseLine(line)
-		if !begins && mayStartBareEvent(&now, above, e.message) && StartsBareEvent(e.message) {
+		if !begins && mayStartBareEvent(&now, above, e.message) && StartsErrorWithoutLevel(e.message) {
 			e, begins = bareEvent(e.message), true
 		}
 		switch above = line; {

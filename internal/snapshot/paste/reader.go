@@ -307,7 +307,7 @@ func (r *reader) parseTraceLine(s string) lineResult {
 // 2.
 func (r *reader) parseBareError(s string) lineResult {
 	endsConsoleConsumer := r.consumer != nil && strings.HasSuffix(s, "TimeoutException")
-	if r.out != nil || endsConsoleConsumer || groupNotFound.MatchString(s) || !logs.StartsBareEvent(s) {
+	if r.out != nil || endsConsoleConsumer || groupNotFound.MatchString(s) || !logs.StartsErrorWithoutLevel(s) {
 		return noMatch
 	}
 	r.traceResult, r.eventLine = lineUsed, s

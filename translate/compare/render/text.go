@@ -83,7 +83,7 @@ func (p *printer) summary() string {
 	}
 	sentences := append([]string{p.nothingMissingText(), strings.Join(parts, ", ")}, p.InconclusiveReasons...)
 	switch {
-	case p.Verdict == compare.VerdictComplete && !p.HasAnswer() && p.Shard != nil:
+	case p.Verdict == compare.VerdictComplete && !p.IsMeaningful() && p.Shard != nil:
 		return "this shard has no records to compare"
 	case p.Verdict == compare.VerdictComplete:
 		sentences = []string{fmt.Sprintf("every record that the source has is on the target, once and in order: %s in %s", same, plural(int64(len(p.Topics)), "topic"))}
