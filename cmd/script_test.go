@@ -3,13 +3,10 @@ package cmd
 import (
 	"encoding/json"
 	"errors"
-	"flag"
 	"fmt"
 	"io"
-	"log"
 	"os"
 	"os/exec"
-	"runtime"
 	"slices"
 	"strconv"
 	"strings"
@@ -18,15 +15,13 @@ import (
 	"github.com/rogpeppe/go-internal/testscript"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
+	"github.com/mm2doctor/mm2doctor/fixtures/pace"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
 // TestMain lets scripts run the test binary as mm2doctor, in a separate process.
 func TestMain(m *testing.M) {
-	// Most of these tests wait for a timeout or a quiet period, so several can share a core. -parallel still overrides this.
-	if err := flag.Set("test.parallel", strconv.Itoa(3*runtime.GOMAXPROCS(0))); err != nil {
-		log.Fatal(err)
-	}
+	pace.ShareCores()
 	testscript.Main(m, map[string]func(){"mm2doctor": func() { os.Exit(Main(os.Args[1:], term.StandardStreams())) }})
 }
 

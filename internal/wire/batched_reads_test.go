@@ -30,6 +30,7 @@ func delayResponses(k *kfake.Cluster, key kmsg.Key, d time.Duration) {
 }
 
 func TestConcurrentReadsShareRequests(t *testing.T) {
+	t.Parallel()
 	const partitions = 300
 	k := fake(t, kfake.NumBrokers(1), kfake.SeedTopics(partitions, "log"))
 	fill(t, k, partitions, 10)
@@ -156,6 +157,7 @@ func TestStallIsReportedOnce(t *testing.T) {
 }
 
 func TestSlowBrokerDoesNotHoldUpLookupsOnOthers(t *testing.T) {
+	t.Parallel()
 	k := fake(t, kfake.NumBrokers(2), kfake.SeedTopics(2, "log"))
 	for p := range int32(2) {
 		if err := k.MoveTopicPartition("log", p, p); err != nil {

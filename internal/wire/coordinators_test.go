@@ -37,6 +37,7 @@ func TestUnlistedGroupsAreQueried(t *testing.T) {
 }
 
 func TestNoOffsetsRequiresResponseFromEveryBroker(t *testing.T) {
+	t.Parallel()
 	for _, tt := range []struct{ oneAnswers, want kafka.ErrorCode }{
 		{kafka.NotCoordinator, 0},
 		{kafka.CoordinatorLoadInProgress, kafka.CoordinatorLoadInProgress},

@@ -225,6 +225,7 @@ func TestConsumerGroupDescribeOf39(t *testing.T) {
 // TestGroupQueriesCreateNoTopic: without __consumer_offsets no group can exist, so FindCoordinator, which would create the topic, is not
 // sent.
 func TestGroupQueriesCreateNoTopic(t *testing.T) {
+	t.Parallel()
 	k := fake(t)
 	rec := &recorder{}
 	c := withShortRetries(open(t, k.ListenAddrs(), func(cfg *Config) { cfg.OnRequest = rec.add }))
@@ -285,6 +286,7 @@ func TestGroupQueriesCreateNoTopic(t *testing.T) {
 func ptrTo[T any](v T) *T { return &v }
 
 func TestListOffsetsFollowsTheLeader(t *testing.T) {
+	t.Parallel()
 	k := fake(t, kfake.SeedTopics(3, "orders"))
 	produce(t, k, "orders", 7)
 	rec := &recorder{}
@@ -323,6 +325,7 @@ func TestMaxTimestampIsUnsupportedOnOldBroker(t *testing.T) {
 }
 
 func TestSilentBrokerEndsAfterTheTimeout(t *testing.T) {
+	t.Parallel()
 	k := fake(t, kfake.NumBrokers(1), kfake.SeedTopics(1, "orders"))
 	c := open(t, k.ListenAddrs(), func(cfg *Config) { cfg.Timeout = 300 * time.Millisecond })
 	if err := c.Connect(ctx(t)); err != nil {

@@ -101,6 +101,7 @@ func checkGroupTypes(t *testing.T, c *Client, addrs []string, topic, suffix stri
 }
 
 func TestGroupTypes(t *testing.T) {
+	t.Parallel()
 	k := fake(t, kfake.SeedTopics(1, "orders"))
 	commit(t, k, "some", "orders", 0) // so that at least one group exists
 	c := withShortRetries(open(t, k.ListenAddrs(), nil))

@@ -217,6 +217,7 @@ func TestPagesOmittedFromFullResponseAreRefetched(t *testing.T) {
 }
 
 func TestPageFaults(t *testing.T) {
+	t.Parallel()
 	type part = kmsg.FetchResponseTopicPartition
 	for _, tt := range []struct {
 		name   string

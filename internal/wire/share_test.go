@@ -12,6 +12,7 @@ import (
 )
 
 func TestShareOffsets(t *testing.T) {
+	t.Parallel()
 	k := fake(t, kfake.SeedTopics(2, "orders", shareTopic))
 	fillTopic(t, k, "orders", 2, 20)
 	commit(t, k, "classic", "orders", 1)

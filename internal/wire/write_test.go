@@ -64,6 +64,7 @@ func offsets(t *testing.T, c *Client, group string) string {
 }
 
 func TestCommitOffsets(t *testing.T) {
+	t.Parallel()
 	k := fake(t, kfake.SeedTopics(2, "orders", "bills"))
 	rec := &recorder{}
 	c := writer(t, k, func(cfg *Config) { cfg.OnRequest = rec.add })

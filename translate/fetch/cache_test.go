@@ -258,6 +258,7 @@ func (m *sliceReader) OffsetAt(ms int64) (int64, bool, error) {
 
 // TestSameAsMemory compares results from paged reads with results from slices: caching, eviction and page boundaries must not affect them.
 func TestSameAsMemory(t *testing.T) {
+	t.Parallel()
 	rapid.Check(t, func(t *rapid.T) {
 		rnd := rand.New(rand.NewPCG(rapid.Uint64().Draw(t, "seed"), 4))
 		src := randomLog(rnd, 25)

@@ -48,6 +48,7 @@ func (b oneLargeBatch) page(_ context.Context, _ kafka.TopicPartition, from int6
 }
 
 func TestOversizedBatchesStayWithinThePool(t *testing.T) {
+	t.Parallel()
 	batch := make(oneLargeBatch, 50_000) // 16 bytes a record
 	for i := range batch {
 		batch[i].Offset = int64(i)

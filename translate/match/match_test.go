@@ -10,6 +10,8 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/pace"
 )
 
 // seedCount returns the number of seeds to try. Set MATCH_LIVES=100000 for the long run.
@@ -21,7 +23,7 @@ func seedCount(t *testing.T, normal int) uint64 {
 		}
 		return uint64(n)
 	}
-	if testing.Short() {
+	if !pace.IsLongRun() {
 		return uint64(min(normal, 2000))
 	}
 	return uint64(normal)

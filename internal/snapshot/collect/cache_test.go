@@ -113,6 +113,7 @@ func asJSON(v any) string {
 }
 
 func TestCachedSnapshotEqualsFullRead(t *testing.T) {
+	t.Parallel()
 	seeds := int64(8)
 	if testing.Short() {
 		seeds = 2

@@ -157,6 +157,7 @@ func TestGroupScope(t *testing.T) {
 }
 
 func TestFailedBrokerMakesGroupListIncomplete(t *testing.T) {
+	t.Parallel()
 	a, b := start(t, "a").login(), start(t, "b", kfake.NumBrokers(3)).login()
 	f := mirror(a, b, flowAB(), "a.orders")
 	b.ControlKey(int16(kmsg.ListGroups), func(r kmsg.Request) (kmsg.Response, error, bool) {

@@ -1,0 +1,12 @@
+package wire
+
+import (
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/pace"
+)
+
+func TestMain(m *testing.M) {
+	pace.ShareCores()
+	m.Run()
+}
