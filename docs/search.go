@@ -19,7 +19,7 @@ const (
 
 var fieldWeights = [fieldCount]float64{titleField: 1.2, symptomsField: 1, textField: 0.3}
 
-// The parameters of the ranking. They were tuned with symptom descriptions that had been kept out of the index as queries.
+// The parameters of the ranking. They were tuned on test queries: descriptions of symptoms that were not in the index.
 const (
 	saturation   = 2.0  // BM25's k1
 	lengthEffect = 0.6  // BM25's b
@@ -114,9 +114,11 @@ func (x *Index) Search(query string) []string {
 	return slices.SortedFunc(maps.Keys(scores), func(a, b string) int { return cmp.Or(cmp.Compare(scores[b], scores[a]), cmp.Compare(a, b)) })
 }
 
-// hasAnswer reports whether some page has enough of a query's words for the match to be more than chance. Words that no
-// page has may be the user's own topic or group names, so they do not rule out a match. If they are half of the query
-// or more, a page's title and symptoms may have to contain three of its words instead of two.
+// hasAnswer reports whether some page has enough of a query's words for the match to be more than chance. A page needs
+// either all the words in its text, or two of them (one, for a query of up to two words) in its title and symptoms.
+//
+// Words that no page has may be the user's own topic or group names, so they do not rule out a match. But if they make
+// up at least half of a query of five or more words, the title and symptoms must have three words instead of two.
 func (x *Index) hasAnswer(words []string) bool {
 	needed := 2
 	if unknown := count(words, func(word string) bool { return x.pagesWithTerm[word] == 0 }); 2*unknown >= len(words) {

@@ -67,7 +67,8 @@ type MM2Activity struct {
 	AgeSeconds int64  `json:"ageSeconds"`
 }
 
-// ActivityConnectorOffset is the MM2Activity.What of a record in the Connect offsets topic.
+// ActivityConnectorOffset is the value of MM2Activity.What if the activity is a source offset that the source connector
+// stored in Connect's offsets topic.
 const ActivityConnectorOffset = "stored position"
 
 // MM2ActivityLabel returns the words with which messages refer to a value of MM2Activity.What.

@@ -93,8 +93,8 @@ func (row GroupPartition) assessOffset(b *OffsetBounds, offset int64) offsetAsse
 	if settled.Obstacle == nil {
 		return offsetAssessment{assumesRepeats: settled.Safe.Grade().Assumptions&proof.AssumeSurplusIsRepeat != 0}
 	}
-	// Report only an obstacle that a rewind has caused. An offset that is simply too high is above b.High, so the
-	// bounds already reveal it.
+	// Report only an obstacle that a rewind of replication has caused. An offset that is simply too high lies above
+	// b.High, so the caller already detects it from the OffsetBounds.
 	isFromRewind := a.last != nil && settled.Safe.Value() < a.last.After.Downstream && offset <= b.High
 	if settled.Obstacle.Kind != proof.Unconsumed || !isFromRewind {
 		return offsetAssessment{}
@@ -102,6 +102,8 @@ func (row GroupPartition) assessOffset(b *OffsetBounds, offset int64) offsetAsse
 	return offsetAssessment{obstacle: a.rewindObstacle(proposal, settled)}
 }
 
+// targetOnlyObstacle returns the Obstacle for resuming at offset when comparing records (--records) has found records
+// that exist only on the target.
 func targetOnlyObstacle(c *snapshot.RecordComparison, offset int64) *Obstacle {
 	t, safe := c.TargetOnly, *c.TargetOffset
 	skipped := finding.CountBetween(0, min(offset-safe, t.MaxSkipped+max(0, offset-t.Beyond)))
@@ -139,8 +141,9 @@ func (row GroupPartition) CheckpointSkipsRecords() bool {
 	return o != nil && o.Skipped.Min > 0
 }
 
-// syncAccount holds what the offset syncs and log offsets alone, without reading records, show about the origin of the
-// records in a target partition. It adds the rewinds of replication, which are needed to describe an Obstacle.
+// syncAccount says which source records the offsets of a target partition hold, as far as the offset syncs and log
+// offsets show that without reading records. It extends account.Account with the rewinds of replication, which are
+// needed to describe an Obstacle.
 type syncAccount struct {
 	*account.Account
 	// last is the newest rewind, and furthest the one from the highest source offset. Both are nil if there was none.
@@ -149,15 +152,15 @@ type syncAccount struct {
 	// jump is the largest gap between two offset syncs after the furthest rewind in which replication left out source
 	// offsets that it had replicated before that rewind. It is nil if there is none.
 	jump *OffsetGap
-	// beforeJump covers only the target log up to the jump. It is needed because package proof takes a jump for a sign
-	// of transactions or compaction, and then no longer matches source to target offsets between any two offset syncs,
-	// not even those before the rewind.
+	// beforeJump is an Account that covers the target log only up to the end of jump. The Account of the whole log is
+	// not enough: package proof takes such a gap for a sign of transactions or compaction, and then no longer matches
+	// source to target offsets between any two offset syncs, not even those before the rewind.
 	beforeJump *account.Account
 }
 
-// rewindObstacle returns the Obstacle for a proposed offset that the account has rejected because of a rewind. The
-// account also rejects an offset that only might skip records, so this function makes two narrower checks to find out
-// whether records are skipped for certain.
+// rewindObstacle returns the Obstacle for a target offset, p.Offset, that Account.Settle has rejected because
+// replication rewound. Settle also rejects an offset that only might skip records, so this function makes two narrower
+// checks to find out whether records are skipped for certain.
 func (a *syncAccount) rewindObstacle(p account.Proposal, settled account.Settlement) *Obstacle {
 	o := &Obstacle{Kind: UnfinishedPass, Offset: p.Offset, Rewind: *a.furthest}
 	if a.jump != nil && p.Commit < a.jump.After.Upstream {
@@ -174,8 +177,8 @@ func (a *syncAccount) rewindObstacle(p account.Proposal, settled account.Settlem
 		skipped.Min = 1
 	}
 	if o.Kind == UnfinishedPass && a.hasCaughtUp {
-		// Replication has passed the last offset sync before the rewind again. Only the records after that sync can
-		// still be unreplicated since the rewind, and there may be none.
+		// Since the rewind, replication has again reached the last offset sync from before the rewind. So only records
+		// after that sync can still be waiting for their second copy, and there may be none.
 		skipped.Min = 0
 	}
 	o.Safe, o.Skipped = settled.Safe.Value(), finding.CountBetween(skipped.Min, max(1, skipped.Max))

@@ -66,8 +66,9 @@ func (f *Flow) HasWrittenCheckpointsSince(at int64) bool {
 	return at > 0 && last > at+DeadlineMarginMs && f.Model.SnapshotStartMs-last < f.CheckpointDeadlineMs()
 }
 
-// HasConsumedPastTargetOffset reports whether the group's offset on the target is its checkpoint, and the group has since advanced on the
-// source. If its source offset cannot be translated, the target offset is then frozen.
+// HasConsumedPastTargetOffset reports whether the group has consumed further on the source since its checkpoint, while
+// it has no members on the target and its offset there still equals that checkpoint. If MirrorMaker 2 cannot translate
+// the new source offset, the offset on the target stays where it is.
 func (row GroupPartition) HasConsumedPastTargetOffset() bool {
 	c, state := row.Checkpoint().Get()
 	isSynced := state == snapshot.Known && row.TargetOffset().ValueOr(-1) == c.Downstream && !row.ActiveOnTarget()

@@ -48,6 +48,7 @@ func (b *OffsetBounds) applyRecordComparison(c *snapshot.RecordComparison, end i
 	b.High, b.provenHigh = max(b.High, at), max(b.provenHigh, at)
 }
 
+// comparedImpactAt returns the effect of resuming at target offset at, if comparing records (--records) has counted it.
 func (b *OffsetBounds) comparedImpactAt(at int64) (snapshot.ResumeImpact, bool) {
 	i := slices.IndexFunc(b.comparedImpacts, func(c snapshot.ResumeImpact) bool { return c.TargetOffset == at })
 	if i < 0 {

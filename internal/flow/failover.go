@@ -197,8 +197,8 @@ func (row GroupPartition) failoverWithoutUsableOffset(
 	return out
 }
 
-// decideOutcome completes the prediction for a group whose offset on the target is within the log. out holds the
-// record counts that follow from the bounds.
+// decideOutcome completes the prediction for a group whose committed offset on the target is within the target's log.
+// The caller has already filled out with the numbers of duplicate and skipped records that follow from bounds.
 func (row GroupPartition) decideOutcome(
 	out FailoverPrediction, bounds *OffsetBounds, targetOffset int64,
 ) FailoverPrediction {
@@ -253,7 +253,8 @@ func (p *FailoverPrediction) setUndetermined(missingField, why string) {
 	p.Why = why
 }
 
-// explainPossibleMove says why the offset of a group that has run on the target cannot be judged.
+// explainPossibleMove says why the target offset of a group that has had members on the target cannot be judged: the
+// group may have moved there for good, or may have run there only for a failover drill.
 func (row GroupPartition) explainPossibleMove(targetOffset int64) string {
 	if row.WasConsumedOnTarget() {
 		return fmt.Sprintf("its own consumers committed offset %d on %s, which is correct if the group has moved, "+
@@ -308,8 +309,9 @@ func (row GroupPartition) addAssessment(out *FailoverPrediction, a offsetAssessm
 	out.Skipped = finding.CountBetween(max(out.Skipped.Min, o.Skipped.Min), max(*out.Skipped.Max, *o.Skipped.Max))
 }
 
-// NextCommitExceedsSafeOffset reports whether the offset that MirrorMaker 2 would commit next is above Obstacle.Safe. If group
-// offset sync is enabled, it would then undo a rewind of the group to that safe offset.
+// NextCommitExceedsSafeOffset reports whether the offset that MirrorMaker 2 would commit next is above Obstacle.Safe,
+// the highest target offset known to skip no records. If the user reset the group to that safe offset, group offset
+// sync (if enabled) would then move it forward again.
 func (row GroupPartition) NextCommitExceedsSafeOffset() bool {
 	o := row.PredictFailover().Obstacle
 	return o != nil && row.pendingCommit(row.SourceOffset().ValueOr(-1)) > o.Safe

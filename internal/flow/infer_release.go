@@ -19,7 +19,8 @@ type releaseEvidence struct {
 	evidence    []string
 	LagMax      int64 // offset.lag.max inferred from the spacing of offset syncs; -1 if unknown
 
-	// Each of these is nil unless records point to a release before or since the one in its name.
+	// Before341 is the evidence for a release before 3.4.1. Since341, Since370 and Since371 are the evidence for at
+	// least 3.4.1, 3.7.0 and 3.7.1. Each is nil if the records show no such evidence.
 	Before341 *VersionEvidence
 	Since341  *VersionEvidence
 	Since370  *VersionEvidence
@@ -85,7 +86,8 @@ func (e *releaseEvidence) narrowToBefore341(f *Flow, syncs *snapshot.OffsetSyncS
 	e.checkUntranslatedOffsets(f, syncs.FirstRecordTime)
 }
 
-// narrowToSince341 rules out the releases before 3.4.1, and then looks for the changes of 3.7.0 and 3.7.1.
+// narrowToSince341 rules out the releases before 3.4.1. It then looks for offset syncs emitted at source offset commits
+// (3.7.0 and later), and for checkpoints that use syncs from before the task's start (3.7.1 and later).
 func (e *releaseEvidence) narrowToSince341(f *Flow, syncs *snapshot.OffsetSyncSummary) {
 	e.generations = mm2.GenerationsOf(mm2.Gen341, mm2.Gen352, mm2.Gen371)
 	e.emissions = mm2.SyncEmissionRuleSetOf(mm2.Emission341, mm2.Emission37)

@@ -216,6 +216,8 @@ type activity struct {
 	At   int64
 }
 
+// LastActivity returns MirrorMaker 2's newest heartbeat, offset sync, checkpoint, stored source offset or start of a
+// connector or task, whichever is the most recent.
 func (f *Flow) LastActivity() (newest activity, ok bool) {
 	f.markRead(finding.Heartbeats | finding.SyncsTopic | finding.CheckpointsTopic | finding.ConnectorOffsets | finding.TaskStates)
 	signs := []activity{{"heartbeat", f.LastHeartbeatTime().ValueOr(0)}, {"offset sync", f.Syncs().ValueOr(snapshot.OffsetSyncSummary{}).LastRecordTime}, {"checkpoint", f.CheckpointTopicSummary().ValueOr(snapshot.CheckpointSummary{}).LastRecordTime}}

@@ -46,9 +46,10 @@ func (row GroupPartition) MayHaveMoved() bool {
 	return repeatsCheckpoints || row.TargetCommit().ValueOr(snapshot.CommittedOffset{}).Time == 0
 }
 
-// mayHaveFailedBack reports whether this flow may be the failback direction, and the target offset the group's own
-// progress after failing back. The usual evidence is not available there: such a flow does not sync group offsets, so
-// checkpoints show nothing, and Kafka Streams commits no leader epoch.
+// mayHaveFailedBack reports whether the group may have failed back along this flow, so that its offset on the target is
+// its own progress. That is assumed if the reverse flow exists, this flow does not sync group offsets, and the offset
+// is within the target's log but above any correct translation. Better evidence may be lacking: without group offset
+// sync the checkpoints show nothing, and Kafka Streams commits no leader epoch.
 func (row GroupPartition) mayHaveFailedBack() bool {
 	if row.Flow.IsGroupOffsetSyncOn() != tristate.No || row.Flow.ReverseFlow() == nil || !row.SourceOffset().Known() {
 		return false
@@ -120,8 +121,9 @@ func (row GroupPartition) consumedAfterLastCheckpoint() bool {
 	return row.continuedFromCheckpoint() && 0 < written && written < row.TargetCommit().ValueOr(snapshot.CommittedOffset{}).Time
 }
 
-// continuedFromCheckpoint reports whether the target offset is above a synced checkpoint, and the group was not rewound on the source.
-// Without group offset sync its consumers may have started according to auto.offset.reset, and so have skipped records.
+// continuedFromCheckpoint reports whether the group's offset on the target is above its checkpoint, and the group was
+// not rewound on the source. It is false unless group offset sync is enabled, because the consumers may otherwise have
+// started according to auto.offset.reset, and so have skipped records.
 func (row GroupPartition) continuedFromCheckpoint() bool {
 	checkpoint, state := row.Checkpoint().Get()
 	syncs := row.SyncSummary().ValueOr(nil)

@@ -29,7 +29,8 @@ func (f *Flow) MayDropRecords() bool {
 }
 
 // HasTransactions reports whether a transactional producer has ever used the cluster: the first one makes Kafka create
-// __transaction_state. An authorizer may hide that topic, and so may a service that hides __consumer_offsets.
+// __transaction_state. If that topic is not listed, it may just be hidden. So the answer is No only if the cluster has
+// no authorizer and does list __consumer_offsets, another internal topic.
 func (c *Cluster) HasTransactions() tristate.Value {
 	switch {
 	case c.Topic("__transaction_state") != nil:
@@ -49,7 +50,8 @@ func (g OffsetGap) Size() int64 {
 	return g.After.Upstream - g.Before.Upstream - (g.After.Downstream - g.Before.Downstream)
 }
 
-// sizeFrom returns how many of the extra offsets are certainly at or after a source offset.
+// sizeFrom returns how many of the gap's source offsets without a target offset (see Size) are certain to lie at or
+// after the given source offset.
 func (g OffsetGap) sizeFrom(offset int64) int64 {
 	return max(0, g.Size()-max(0, offset-g.Before.Upstream-1))
 }

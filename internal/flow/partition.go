@@ -96,9 +96,9 @@ func (f *Flow) IsKnownToUseExactlyOnce() bool {
 	return f.Setting(WorkerComponent, mm2.KeyExactlyOnce).Known() && f.MayUseExactlyOnce()
 }
 
-// SourceConsumerSetting returns a setting of the source connector's consumer. The most specific prefix wins. The
-// running configuration has no defaults for these settings, so a setting that appears only in the user's file is not in
-// effect.
+// SourceConsumerSetting returns a setting of the source connector's consumer. It tries the prefixes source.consumer.,
+// consumer. and source.cluster., in that order. If the running configuration is known, a key that it lacks counts as
+// unset, even if the user's file has that key.
 func (f *Flow) SourceConsumerSetting(key string) snapshot.Fact[snapshot.ConfigEntry] {
 	running := ConnectorConfig(f.Settings().Running, SourceConnectorClass)
 	var last snapshot.Fact[snapshot.ConfigEntry]
@@ -218,7 +218,9 @@ func (row GroupPartition) TargetLogEndOffset() (int64, bool) {
 
 const CheckpointAndTargetOffsetFacts = finding.PartitionCheckpoint | finding.TargetOffset
 
-// CompareTargetWithCheckpoint reports whether the committed offset on the target is missing or lower than the checkpoint.
+// CompareTargetWithCheckpoint returns the group's checkpoint and its committed offset on the target. has says whether
+// that offset exists, and behind whether it is missing or lower than the checkpoint. Both are false if there is no
+// usable checkpoint, or if the offset is unknown.
 func (row GroupPartition) CompareTargetWithCheckpoint() (checkpoint snapshot.Checkpoint, targetOffset int64, has, behind bool) {
 	checkpoint, cst := row.Checkpoint().Get()
 	if cst != snapshot.Known || checkpoint.Downstream < 0 {

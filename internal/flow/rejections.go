@@ -10,7 +10,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// SourceTaskErrors returns the traces of the failed source tasks, then the errors in the log that nothing newer has superseded.
+// SourceTaskErrors returns the stack traces of the failed source tasks, followed by the errors in MirrorMaker 2's log
+// that do not appear to be over (see IsLogErrorStale).
 func (f *Flow) SourceTaskErrors() []snapshot.LogError {
 	var out []snapshot.LogError
 	for _, t := range f.Tasks().ValueOr(nil) {

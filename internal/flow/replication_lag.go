@@ -113,8 +113,8 @@ func (row GroupPartition) SourceMayHaveOffsetGaps() bool {
 }
 
 // IsMM2Active reports whether MirrorMaker 2 is active, judging by heartbeats, other recent writes or changes between
-// two snapshots. Set records if there are unreplicated records. Without a new heartbeat, MirrorMaker 2 then counts as
-// active only if a target partition has grown.
+// two snapshots. Pass true for records if source records are waiting to be replicated. The test is then stricter: if no
+// new heartbeat arrived between the snapshots, a target partition must have grown.
 func (f *Flow) IsMM2Active(records bool) tristate.Value {
 	p, _ := f.Liveness()
 	if p >= LivenessSuspect || f.ConnectorDownReason(SourceConnectorClass) != "" {

@@ -134,7 +134,8 @@ func deref[T any](f snapshot.Fact[*T]) snapshot.Fact[T] {
 	return snapshot.UnknownFact[T](f.Reason())
 }
 
-// lazy computes a value on first use. Each later use counts as reading the same snapshot data again (see markRead).
+// lazy computes a value on first use. It also remembers which kinds of snapshot data the computation read, and records
+// them again at each later use, so that caching does not hide them from TrackFactsRead.
 type lazy[T any] struct {
 	value T
 	read  finding.FactKindSet

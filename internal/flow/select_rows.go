@@ -171,6 +171,8 @@ func QuotePattern(name string) string {
 	return "/" + regexp.QuoteMeta(name) + "/"
 }
 
+// AnyPartitionPassesFilters reports whether s.Group is known to pass the checkpoint connector's group and topic filters
+// for at least one of its partitions.
 func AnyPartitionPassesFilters(_ *Model, s CheckSubject) bool {
 	return slices.ContainsFunc(s.Flow.PartitionsOfGroup(s.Group), GroupPartition.KnownToPassCheckpointFilters)
 }

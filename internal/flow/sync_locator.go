@@ -11,11 +11,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// NewOffsetSyncLocator returns a locator, which bounds the translation of a source offset, for a partition's offset
-// syncs in a snapshot. If there can be none, it returns nil and the reason.
+// NewOffsetSyncLocator returns a locator for a partition's offset syncs in a snapshot. A locator finds the lowest and
+// highest target offset that a source offset can translate to. If the partition has no offset syncs, or they are
+// inconsistent, it returns nil and the reason.
 //
 // If ps.SyncRuns is nil, the snapshot has only some of the offset syncs, so the bounds are wider but still correct.
-// After several rewinds, such a subset yields bounds only if the last rewind shows a recreated target topic.
+// After several rewinds of replication, such a subset yields bounds only if the last rewind shows a recreated target
+// topic.
 func NewOffsetSyncLocator(ps *snapshot.PartitionSyncs) (_ ranges.OffsetLocator, whyNot string) {
 	if ps == nil || ps.Count == 0 {
 		return nil, "the offset-syncs topic has no record for this partition"
@@ -75,7 +77,8 @@ func (l *combinedLocator) Locate(offset int64, ends ranges.LogEnds) (ranges.Targ
 	return narrow, true
 }
 
-// CurrentSyncs merges the offset syncs of both forms, in the order of their downstream offsets.
+// CurrentSyncs merges the offset syncs from the index with the individually stored ones, in the order of their
+// downstream offsets.
 func (l *combinedLocator) CurrentSyncs(ends ranges.LogEnds) []syncstore.Sync {
 	all := l.index.CurrentSyncs(ends)
 	if len(all) == 0 {
@@ -112,11 +115,11 @@ func syncsSinceLastRewind(ps *snapshot.PartitionSyncs) []syncstore.Sync {
 	return storedSyncs(ps, ps.LastRewind.After.Offset, math.MaxInt64)
 }
 
-// storedSyncs returns the offset syncs that ps stores individually, from offset from to offset to (inclusive) of the
-// offset-syncs topic.
+// storedSyncs returns the offset syncs that ps stores individually. It includes only those whose own offset in the
+// offset-syncs topic is in the range [from, to].
 func storedSyncs(ps *snapshot.PartitionSyncs, from, to int64) []syncstore.Sync {
-	// This buffer stays on the stack. The slot lists below hold mostly the same syncs, so the copy that is returned is
-	// much shorter.
+	// Collect the syncs in a buffer that stays on the stack, and return a copy. The copy is much shorter than the
+	// buffer, because the lists in slotLists hold mostly the same syncs.
 	out := make([]syncstore.Sync, 0, 128)
 	add := func(s snapshot.Sync) {
 		if from <= s.Offset && s.Offset <= to && !slices.Contains(out, asStoreSync(s)) {

@@ -43,6 +43,7 @@ func (f *Flow) Tasks() snapshot.Fact[[]snapshot.TaskStatus] {
 	return f.snapshotFlow.Tasks
 }
 
+// CheckpointTaskGroups returns the consumer groups that the checkpoint connector has assigned to its tasks.
 func (f *Flow) CheckpointTaskGroups() snapshot.Fact[snapshot.AssignedGroups] {
 	f.markRead(finding.AssignedGroups)
 	return f.snapshotFlow.AssignedGroups

@@ -18,7 +18,8 @@ var (
 	IdentityPolicy = Feature{V(3, 0, 0)}
 	// SeparatorInInternalNames makes the replication policy name MirrorMaker 2's own topics too (KIP-690).
 	SeparatorInInternalNames = Feature{V(3, 1, 0)}
-	// InternalSeparatorSwitch is the setting that turns SeparatorInInternalNames off (KIP-949).
+	// InternalSeparatorSwitch is replication.policy.internal.topic.separator.enabled. Setting it to false keeps "." in
+	// the names of MirrorMaker 2's internal topics, whatever the policy's separator (KIP-949).
 	InternalSeparatorSwitch = Feature{V(3, 5, 2)}
 	// OffsetSyncsSwitch is emit.offset-syncs.enabled. With it came a validation that rejects a checkpoint connector
 	// without offset syncs or checkpoints (KIP-1031).

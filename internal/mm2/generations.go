@@ -18,6 +18,7 @@ func GenerationsOf(gs ...TranslationGeneration) TranslationGenerationSet {
 	return s
 }
 
+// GenerationsBetween returns the set of MirrorMaker 2's offset translation algorithms from a to b, inclusive.
 func GenerationsBetween(a, b TranslationGeneration) TranslationGenerationSet {
 	var s TranslationGenerationSet
 	for g := max(a, Gen24); g <= min(b, Gen371); g++ {
@@ -68,6 +69,7 @@ func (r VersionRange) Contains(v Version) bool {
 	return (r.From.IsZero() || v.Compare(r.From) >= 0) && (r.To.IsZero() || v.Compare(r.To) <= 0)
 }
 
+// Generations returns the offset translation algorithms that the releases in the range use.
 func (r VersionRange) Generations() TranslationGenerationSet {
 	lo, hi := Gen24, Gen371
 	if !r.From.IsZero() {

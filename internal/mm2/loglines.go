@@ -118,7 +118,8 @@ var logLines = []KnownLogMessage{
 		phrases:          []string{"Failed to configure MirrorSourceConnector"},
 	},
 	{Kind: LineAuthenticationFailed, Codes: []int{2, 112, 208}, BlocksOffsetSync: true, phrases: []string{"failed authentication due to"}},
-	// For example, MirrorMaker 2 from Kafka 2.8.2 copies every topic setting, but a 4.1.1 target rejects those that KIP-724 removed.
+	// The target rejects a setting of the topic to be created. For example, MirrorMaker 2 from Kafka 2.8.2 copies every
+	// topic setting, but a 4.1.1 target rejects those that KIP-724 removed.
 	{
 		Kind:    LineTopicConfigRejected,
 		Codes:   []int{109, 110},
@@ -191,7 +192,8 @@ func IsFailureBelowWarn(message string) bool {
 	return ContainsAny(message, []string{"] Failed authentication with ", "] Cancelled in-flight API_VERSIONS ", " is out of range for partition "})
 }
 
-// IsHarmlessLog reports whether a warning or error needs no attention of its own.
+// IsHarmlessLog reports whether a logged warning or error can be ignored, because a healthy worker logs it too, or
+// because it only repeats an error that MirrorMaker 2 logs itself.
 func IsHarmlessLog(message string, hasTrace bool) bool {
 	// 4.1.1 logs the warning "Could not alter configuration of topic" even on success, but then without an exception.
 	return ContainsAny(message, harmless) || !hasTrace && strings.HasPrefix(message, "Could not alter configuration of topic")
@@ -199,12 +201,12 @@ func IsHarmlessLog(message string, hasTrace bool) bool {
 
 var taskEnded = []string{"Task threw an uncaught and unrecoverable exception", "Task is being killed and will not recover"}
 
-// MatchWarnOrErrorLog returns the entry that matches a warning or error, or nil.
+// MatchWarnOrErrorLog returns the known log message that matches a message of level WARN or ERROR, or nil.
 func MatchWarnOrErrorLog(message, trace string) *KnownLogMessage {
 	return findKnownLogMessage(false, message, trace)
 }
 
-// MatchBelowWarnLog returns the entry that matches a message below WARN level, or nil.
+// MatchBelowWarnLog returns the known log message that matches a message below WARN level, or nil.
 func MatchBelowWarnLog(message string) *KnownLogMessage {
 	return findKnownLogMessage(true, message, "")
 }

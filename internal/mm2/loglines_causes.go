@@ -14,7 +14,7 @@ const (
 	FamilyLoad       CauseFamily = "mm2-overloaded"
 )
 
-// The IDs of the causes that the report treats specially.
+// The values of FailureCause.ID that other code refers to by name.
 const (
 	CauseAclDenied    = "acl"
 	CausePositionLost = "position-lost"
@@ -391,7 +391,8 @@ var failureCauses = []FailureCause{
 		Fix:      "Check the target's load, its quotas and its under-replicated partitions. On a slow link, raise the producer's request.timeout.ms.",
 	},
 
-	// Up to 3.0.0, a commit waits for every outstanding record (KAFKA-12226).
+	// Up to 3.0.0, a task's commit of its source offsets waits until the target has acknowledged every outstanding
+	// record (KAFKA-12226).
 	{
 		ID:       "offset-flush",
 		Family:   FamilyLoad,

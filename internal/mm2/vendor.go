@@ -171,6 +171,7 @@ func (r VersionRange) Releases() []Version {
 	return slices.DeleteFunc(Releases(), func(v Version) bool { return !r.Contains(v) })
 }
 
+// SyncEmissionRuleSet is a bit set of the rules by which MirrorMaker 2's releases decide to emit an offset sync.
 type SyncEmissionRuleSet uint8
 
 const AllSyncEmissionRules SyncEmissionRuleSet = 1<<Emission24 | 1<<Emission341 | 1<<Emission37

@@ -214,6 +214,7 @@ func (o *aclsOptions) clusterAccess(setup *conf.Deployment, alias string) acl.Cl
 	return on
 }
 
+// toPrincipal adds the prefix "User:" to a name, unless the name is empty or already has a principal type.
 func toPrincipal(name string) string {
 	if name == "" || strings.Contains(name, ":") {
 		return name

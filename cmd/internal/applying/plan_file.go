@@ -70,7 +70,8 @@ func (o *PlanFileOptions) ConfigureCommand(c *cobra.Command, run func(context.Co
 	return c
 }
 
-// checkFirstArgument explains the usual mix-ups of plans, journals and configuration files for translate apply, verify and rollback.
+// checkFirstArgument returns a usage error if the first argument of translate apply, verify or rollback is the wrong
+// kind of file, such as a journal or a configuration where a plan is expected.
 func checkFirstArgument(command, file string) error {
 	info, err := os.Stat(file)
 	switch {

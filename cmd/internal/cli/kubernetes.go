@@ -65,6 +65,7 @@ func WithEpilogue(ctx context.Context) (context.Context, func(io.Writer)) {
 	return context.WithValue(ctx, epilogueKey{}, &last), func(w io.Writer) { last(w) }
 }
 
+// containerImage returns the container image of this release of mm2doctor, or the latest one for a development build.
 func containerImage() string {
 	tag := strings.TrimPrefix(Version, "v")
 	if tag == "dev" {

@@ -20,8 +20,8 @@ func AppendFlag(args []string, flag string, values ...string) []string {
 // urlWithPassword captures what precedes and follows the password of a URL, which may itself contain "@".
 var urlWithPassword = lazy.MustCompile(`(?is)^((?:--connect-url=)?https?://[^:/]*:).+(@[^@]*)$`)
 
-// ShellLine returns a command line to print. A shell variable replaces the password of a URL, because suggested
-// commands end up in logs and reports. With ":?", the shell names the variable and runs nothing if it is not set.
+// ShellLine quotes args as a command line to print. Suggested commands end up in logs and reports, so the password in a
+// URL is replaced with ${CONNECT_PASSWORD:?}. If that variable is not set, the shell reports it and runs nothing.
 func ShellLine(args []string) string {
 	out := make([]string, len(args))
 	for i, a := range args {

@@ -149,7 +149,8 @@ func (o *compareOptions) writeReport(outs []output.Destination, report *compare.
 		return render.WriteText(w, report, render.Options{Screen: screen, Verbose: o.Verbose, Quiet: o.Quiet, Now: o.Now(),
 			IsExported: o.exported.isWritten})
 	})
-	// Replication lag normally gives exit.Incomplete, but with --export that code means that the file was not written.
+	// Replication lag normally gives exit.Incomplete. With --export, however, exit.Incomplete means that the export
+	// file was not written, so lag gives exit.Finding if the file was written.
 	if o.exported.isWritten && report.Verdict == compare.VerdictLagging {
 		return cmp.Or(err, exit.With(exit.Finding))
 	}
@@ -199,7 +200,8 @@ func (o *compareOptions) options() (out compare.Options, err error) {
 	return out, nil
 }
 
-// shardOptions returns the flags that all shards of a comparison must share, in a form that does not depend on order or spelling.
+// shardOptions returns the flag values that must be equal in all runs of a comparison that is split with --shard. The
+// values are normalized, so that their order and spelling do not matter.
 func (o *compareOptions) shardOptions(options compare.Options) map[string]string {
 	list := func(values []string) string {
 		return strings.Join(slices.Compact(slices.Sorted(slices.Values(values))), " ")

@@ -157,8 +157,8 @@ func (o *cutoverOptions) compareCommandLine(flags ...string) string {
 	return cmdline.ShellLine(slices.Concat([]string{"mm2doctor", "compare"}, o.inputArgs(), flags))
 }
 
-// inputArgs returns the arguments with which a suggested command reaches the same clusters. It returns the placeholder
-// CONFIG if there are none, as in cutover report.
+// inputArgs returns the arguments with which a suggested command reaches the same clusters. If the current command was
+// given none, as is the case for cutover report, it returns the placeholder CONFIG.
 func (o *cutoverOptions) inputArgs() []string {
 	if args := o.ConnectionArgs(); len(args) > 0 {
 		return args

@@ -67,7 +67,8 @@ func (o *Options) AddRecordFlags(c *cobra.Command) {
 	c.Flags().StringVar(&o.ReadBudget, "read-budget", cmdline.DefaultBudget, "with --records: start no more fetches after this many bytes of records per flow, or after this long"+cmdline.AutoBudgetUsage)
 }
 
-// MeasureLagFor makes the diagnosis include the replication lag of all topics, if one of the formats shows it.
+// MeasureLagFor makes the diagnosis measure the replication lag of all replicated topics if outs includes the format
+// prometheus or html, which show that lag.
 func (o *Options) MeasureLagFor(outs []output.Destination, s *session.Session) {
 	o.measuresLag = slices.ContainsFunc(outs, func(out output.Destination) bool { return out.Format == "prometheus" || out.Format == "html" })
 	s.Request.AllReplicatedTopics = o.measuresLag
@@ -104,7 +105,8 @@ func (o *Options) DiagnoseOptions(failOn finding.Severity) diagnose.Options {
 	return opts
 }
 
-// Open opens the session. For offline input, it also saves the command line stored in the snapshot, which the report must show.
+// Open opens the session. If the input is a snapshot and not live clusters, Open also remembers the command line that
+// is stored in the snapshot, so that the report can show it.
 func (o *Options) Open(ctx context.Context) (*session.Session, error) {
 	s, err := o.Connect(ctx)
 	if err == nil && !s.IsLive() {

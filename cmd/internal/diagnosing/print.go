@@ -84,6 +84,7 @@ func (o *Options) RepeatCommand() string {
 	return cmdline.ShellLine(append(args, o.SelectionArgs()...))
 }
 
+// filterPartitionResults applies --partitions: "problems" keeps the faulty and unknown results, and "none" keeps none.
 func filterPartitionResults(rows []finding.PartitionResult, which string) []finding.PartitionResult {
 	out := []finding.PartitionResult{}
 	for _, r := range rows {

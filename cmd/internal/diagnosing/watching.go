@@ -18,7 +18,8 @@ import (
 )
 
 // WatchedOptions returns the options for the diagnosis that watch and follow repeat at every interval. With --records,
-// they compare records only in rounds whose report needs that evidence.
+// a round compares records only if the offsets alone leave a group's outcome uncertain, or predict skipped or duplicate
+// records.
 func (o *Options) WatchedOptions() diagnose.Options {
 	o.measuresLag = true
 	opts := o.DiagnoseOptions(finding.Error)

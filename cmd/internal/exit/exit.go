@@ -12,8 +12,9 @@ const (
 	OK      = 0 // the status of every stage (replication, offset syncs, checkpoints, ...) is known, and no finding reaches --fail-on
 	Finding = 1 // a finding at or above --fail-on
 	Usage   = 2 // bad usage, or unreadable or insufficient input
-	// A stage could not be checked, or mm2doctor could not connect. Connection findings (MM2D-001 to 003) do not show that replication is
-	// broken, so they never cause exit code 1.
+	// Incomplete means that a stage (such as replication or checkpoints) could not be checked, or that mm2doctor could
+	// not connect. Connection findings (MM2D-001 to 003) do not show that replication is broken, so they never cause
+	// exit code 1.
 	Incomplete  = 3
 	Refused     = 4   // a safety check refused to write; nothing was changed
 	Partial     = 5   // some changes were made, but others were refused, failed or did not verify

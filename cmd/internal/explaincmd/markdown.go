@@ -26,8 +26,8 @@ func (p *markdownPrinter) terminalRows() int {
 	return n
 }
 
-// excerpt adds as many whole blocks of the Markdown as fit in most terminal rows. If even the first block is too long,
-// it is cut off.
+// excerpt adds as many whole blocks of the Markdown as fit in a limited number of terminal rows; the parameter most is
+// that limit. If even the first block is too long, it is cut off.
 func (p *markdownPrinter) excerpt(markdown string, indent, most int) {
 	room := p.terminalRows() + most
 	for i, b := range splitBlocks(markdown) {

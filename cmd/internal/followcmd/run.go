@@ -70,8 +70,8 @@ func (o *followOptions) serveAndWatch(ctx context.Context, s *session.Session, m
 	server := &watch.Server{WriteOwnMetrics: monitor.WriteMetrics, Health: monitor.Health}
 	if o.Listen != "" && !o.Once && len(s.Flows()) > 0 {
 		s.Progress, s.Request.Progress = func(string) {}, func(string) {}
-		// The offsets that follow commits are more exact than offset syncs can prove, so the diagnosis compares
-		// records. follow already needs the ACLs to read them.
+		// Offset syncs alone are too coarse to confirm the offsets that follow commits, so the diagnosis compares
+		// records. That takes no extra ACLs, because follow must be allowed to read the records anyway.
 		d := &diagnosing.Options{CommonOptions: o.CommonOptions, Records: true, ReadBudget: o.ReadBudget}
 		server.Watcher = watch.New(watch.Config{
 			Interval: watch.DefaultInterval,

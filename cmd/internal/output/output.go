@@ -63,7 +63,8 @@ func Write(outs []Destination, streams *term.Streams, write func(io.Writer, term
 			w = term.NewWorkflowCommandGuard(w)
 		}
 		if info, err := os.Stat(out.File); out.Format == "prometheus" && out.File != "" && (err != nil || info.Mode().IsRegular()) {
-			// The node exporter may read the file at any moment, and runs as another user.
+			// Replace the file atomically and make it world-readable, because the Prometheus node exporter may read it
+			// at any moment, and runs as another user.
 			if err := disk.ReplaceAtomically(out.File, func(f *os.File) error {
 				return cmp.Or(f.Chmod(0o644), write(f, screen, out.Format))
 			}); err != nil {
@@ -95,7 +96,8 @@ func Write(outs []Destination, streams *term.Streams, write func(io.Writer, term
 	return nil
 }
 
-// FindingFormats lists the -o formats. JSON contains the full report; the formats other than text and JSON contain the findings.
+// FindingFormats lists the -o formats that both check and diagnose offer: text, JSON and the formats for CI systems.
+// JSON contains the full report, whereas the CI formats contain the findings.
 var FindingFormats = append([]string{"text", "json"}, render.CIFormatNames()...)
 
 // AddFlag adds the flag -o, which accepts the given formats, to a command.

@@ -155,9 +155,9 @@ func resume(ctx context.Context, o *applying.PlanFileOptions, file string, outs 
 	return a.Finish(ctx, p, "resume", result, err)
 }
 
-// lowerUncertifiedLevels handles a plan from an earlier release of mm2doctor, which called offsets proved or bounded
-// without accounting for the records below them. It marks those offsets as assumed, and returns an error if the plan
-// was created with --require-proof.
+// lowerUncertifiedLevels corrects a plan from an earlier release of mm2doctor, which gave target offsets the evidence
+// level "proved" or "bounded" without checking all records below them. It lowers that level to "assumed". If that
+// affects a plan that was created with --require-proof, it returns an error.
 func lowerUncertifiedLevels(p *plan.Plan) error {
 	refusal := p.LowerUncertifiedLevels()
 	if refusal == nil {

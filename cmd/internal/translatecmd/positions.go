@@ -107,6 +107,7 @@ func (o *translateOptions) checkPositionFlags(outs []output.Destination) error {
 	return nil
 }
 
+// printGrouplessOffsets prints the translation of source offsets that the user gave without a consumer group.
 func (o *translateOptions) printGrouplessOffsets(p *plan.Plan, outs []output.Destination) error {
 	err := output.Write(outs, o.Streams, func(w io.Writer, screen term.Screen, format string) error {
 		switch format {

@@ -32,9 +32,12 @@ func (f *FlowFacts) checkpointUntranslated() tristate.Value {
 	return allHold(f.noSync(), test(f.Checkpoint, func(c OffsetPair) bool { return c.Upstream == c.Downstream && c.Downstream > 0 }))
 }
 
+// aheadOfNewestSync checks that the group's committed source offset is above the newest offset sync's upstream offset.
 func (f *FlowFacts) aheadOfNewestSync() tristate.Value {
 	return less(mapValue(f.NewestSync, upstreamOf), f.Committed)
 }
+
+// behindNewestSync checks that the group's committed source offset is below the newest offset sync's upstream offset.
 func (f *FlowFacts) behindNewestSync() tristate.Value {
 	return less(f.Committed, mapValue(f.NewestSync, upstreamOf))
 }
@@ -70,11 +73,15 @@ func (f *FlowFacts) greedyStoreLosesSync() tristate.Value {
 	return less(f.GreedyTranslation, f.TwoPointerTranslation)
 }
 
+// checkpointMatchesGreedyStore checks that the checkpoint is the too low translation that the OffsetSyncStore of 3.4.1
+// - 3.5.1 gives after evicting an offset sync that later releases keep (KAFKA-15202).
 func (f *FlowFacts) checkpointMatchesGreedyStore() tristate.Value {
 	same := testBoth(f.Checkpoint, f.Committed, func(c OffsetPair, u int64) bool { return c.Upstream == u })
 	return allHold(f.greedyStoreLosesSync(), same, testBoth(f.Checkpoint, f.GreedyTranslation, func(c OffsetPair, d int64) bool { return c.Downstream == d }))
 }
 
+// fewRecordsSinceSync checks that the target's log end offset is 1 to offset.lag.max+1 offsets past the newest offset
+// sync.
 func (f *FlowFacts) fewRecordsSinceSync() tristate.Value {
 	gap := testBoth(f.NewestSync, f.TargetEnd, func(s OffsetPair, end int64) bool { return s.Downstream < end })
 	if gap != tristate.Yes {
@@ -95,6 +102,7 @@ func (f *FlowFacts) stuckBeforeEnd() tristate.Value {
 	return allHold(caughtUp, atSync, missing, f.hasNoPendingUpdate())
 }
 
+// onlyFirstSync checks that the partition has a single offset sync, which maps source offset 0 to target offset 0.
 func (f *FlowFacts) onlyFirstSync() tristate.Value {
 	return allHold(is(f.SyncCount, 1), is(f.NewestSync, OffsetPair{}))
 }

@@ -61,8 +61,9 @@ func (b Bug) Assess(f FlowFacts) Assessment {
 	return a
 }
 
-// ApplicabilityFunc returns a function that rates how far the bug applies to each partition of one flow. The flow's version is
-// checked only once, so do not use the function for another flow. isAffected is false if the version allows at most MayApply.
+// ApplicabilityFunc returns a function that rates how far the bug applies to each partition of one flow. The flow's
+// MirrorMaker 2 version is checked only once, so do not use the function for another flow. isAffected is true only if
+// every release that may be running has the bug; otherwise the function never rates it higher than MayApply.
 func (b Bug) ApplicabilityFunc(flow FlowFacts) (_ func(*FlowFacts) Applicability, isAffected bool) {
 	version := b.inRange(flow.MM2)
 	return func(f *FlowFacts) Applicability { return b.rank(version, f) }, version == tristate.Yes

@@ -87,6 +87,7 @@ func (r *resolver) settingFromEntry(key string, e confdoc.PropertyEntry, rule Pr
 	return EffectiveSetting{Key: key, Value: e.Value, OriginalKey: e.Key, File: r.file, Line: e.Line, Column: e.Column, Rule: rule}
 }
 
+// generatedValue returns a setting whose value MirrorMaker 2 generates itself, and that is not in the user's file.
 func generatedValue(value string) EffectiveSetting {
 	return EffectiveSetting{Value: value, Rule: RuleGenerated}
 }

@@ -285,6 +285,7 @@ func (r *resourceResolver) connectClusterWarning(index int, target string) Warni
 // isSet reports whether a field is set. Kubernetes treats a null field as absent.
 func isSet(n *confdoc.Node) bool { return n != nil && n.Kind != confdoc.NullNode }
 
+// operatorValue returns a setting whose value the Strimzi operator supplies.
 func operatorValue(value string) EffectiveSetting {
 	return EffectiveSetting{Value: value, Rule: RuleStrimziOperator}
 }

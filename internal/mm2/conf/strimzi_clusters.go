@@ -97,7 +97,8 @@ func isCustomAuthentication(auth *confdoc.Node) bool {
 	return auth.AtPath("type").ScalarText() == "custom"
 }
 
-// customConfig returns the settings of authentication type custom that the operator passes on.
+// customConfig returns the settings of a Strimzi authentication section with type: custom that the operator passes on
+// to Kafka's clients, which are sasl.* and ssl.keystore.*.
 func customConfig(auth *confdoc.Node) (out []confdoc.Field) {
 	for _, f := range auth.AtPath("config").EffectiveFields() {
 		allowed := strings.HasPrefix(f.Key, "sasl.") || strings.HasPrefix(f.Key, "ssl.keystore.")

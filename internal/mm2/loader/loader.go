@@ -60,7 +60,8 @@ type Connector struct {
 	IsStandalone bool // written as properties, for connect-standalone
 }
 
-// Object is a JSON or YAML object that was searched for connectors. It may hold one whose class is misspelled.
+// Object is a JSON or YAML object that was searched for connectors. It is kept so that the linter can look in it for a
+// connector whose class name is misspelled.
 type Object struct {
 	File string
 	Node *confdoc.Node

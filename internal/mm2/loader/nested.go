@@ -29,7 +29,8 @@ func (l *loader) loadNested(f File, n *confdoc.Node) {
 func (l *loader) loadValue(f File, v *confdoc.Node) {
 	switch {
 	case v.IsKind(confdoc.MapNode):
-		// The names section of a CRD, for example, has the kind of a resource but no spec.
+		// Skip an object that has kind: KafkaMirrorMaker2 but no spec, such as the names section of a Kubernetes
+		// CustomResourceDefinition.
 		onlyNamesKind := conf.IsMirrorMaker2Resource(v) && !v.AtPath("spec").IsKind(confdoc.MapNode)
 		if !onlyNamesKind {
 			l.loadObject(f, v)

@@ -74,9 +74,9 @@ func maxRecordsAfterLastSync(last, next syncstore.Sync) int64 {
 	return max(0, next.Downstream-last.Downstream-1)
 }
 
-// hasReplicatedPast reports whether the run e replicated at least tail records beyond the source offset top. The target
-// must have advanced by twice that number, because up to half of its offsets may be transaction markers or other
-// producers' records.
+// hasReplicatedPast reports whether the run e replicated at least tail records beyond the source offset top. It
+// requires the downstream offset to have advanced by 2*tail, because up to half of the target's offsets may be
+// transaction markers or other producers' records.
 func hasReplicatedPast[E run](e E, top, tail int64) bool {
 	last := e.last()
 	down, ok := e.firstAbove(top)

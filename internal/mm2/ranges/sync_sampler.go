@@ -82,8 +82,8 @@ func NewSyncSelector(sourceOffsets []int64) *SyncSelector {
 // Add adds the next offset sync, in topic order. If s repeats the previous sync's offsets, Add only increments SeenCount.
 func (ss *SyncSelector) Add(s syncstore.Sync) { ss.add(s, math.MaxInt64) }
 
-// add adds the next offset sync. If the caller skipped syncs before s, widest must be at least the largest
-// distance in offsets between two neighboring ones among them.
+// add adds the next offset sync. If the caller left out syncs between the previous one and s, widest must be an upper
+// bound for the distance, in offsets, between any two consecutive syncs in that stretch.
 func (ss *SyncSelector) add(s syncstore.Sync, widest int64) {
 	ss.count++
 	ss.split = nil
