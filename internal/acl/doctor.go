@@ -21,6 +21,7 @@ func (b builder) addMM2Doctor() {
 	}
 }
 
+// addDiagnose adds the ACLs that mm2doctor's own principal needs for the diagnose command.
 func (b builder) addDiagnose() {
 	for _, cluster := range []string{b.Source, b.Target} {
 		b.add(cluster, "list all groups; read broker configs and ACLs", wholeCluster, describe, describeConfigs)

@@ -26,6 +26,7 @@ const (
 
 var AllPurposes = []Purpose{PurposeDiagnose, PurposeTranslate, PurposeApply, PurposeFailback, PurposeFollow, PurposeCompare, PurposeMirrorMaker}
 
+// includes reports whether purpose p also needs the ACLs of the other purpose.
 func (p Purpose) includes(other Purpose) bool {
 	switch p {
 	case PurposeFollow:
@@ -125,7 +126,8 @@ func (b builder) addRisky(cluster, why, risk string, resources []Resource, opera
 	}
 }
 
-// isCovered reports whether the set has r itself, a prefix of its name, or the wildcard for its resource type.
+// isCovered reports whether the ACL resources in the set by already cover r: the set contains r itself, a prefixed
+// resource that matches r's name, or the wildcard for r's resource type.
 func isCovered(r Resource, by map[Resource]bool) bool {
 	for length := range len(r.Name) {
 		if by[Resource{r.Kind, r.Name[:length+1], true}] {

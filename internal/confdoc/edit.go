@@ -59,8 +59,9 @@ func sortEdits(edits []Edit) ([]Edit, error) {
 	return edits, nil
 }
 
-// SelectNonOverlappingEdits selects groups of edits in order, each completely or not at all. It skips a group that overlaps one already
-// selected. taken[i] reports whether groups[i] was selected.
+// SelectNonOverlappingEdits chooses edits that can be applied together. Each element of groups is a list of edits that
+// must be applied completely or not at all. The lists are tried in order, and one that overlaps an edit already chosen
+// is skipped. taken[i] reports whether groups[i] was chosen.
 func SelectNonOverlappingEdits(groups [][]Edit) (edits []Edit, taken []bool) {
 	taken = make([]bool, len(groups))
 	byFile := map[string][]Edit{}

@@ -52,6 +52,8 @@ func EditsToRenameField(name string, b []byte, doc int, path []string, key strin
 	})
 }
 
+// indexOfEffectiveField returns the index in parent.Fields of the field whose key is the last element of path, or -1.
+// It skips fields that a later duplicate overrides.
 func indexOfEffectiveField(parent *Node, path []string) int {
 	return slices.IndexFunc(parent.Fields, func(x Field) bool { return x.Key == path[len(path)-1] && !x.Duplicate })
 }

@@ -48,6 +48,7 @@ type topic struct {
 	configs    map[string]string
 }
 
+// gapKind says why a simulated log has offsets without a data record.
 type gapKind int
 
 const (

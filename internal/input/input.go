@@ -116,8 +116,9 @@ func (o *Options) load(resources []*kube.Resource) (*LoadedFiles, error) {
 	return l, l.assignSourceContext(o.Kubernetes.SourceContext)
 }
 
-// ParseMM2Version parses --mm2-version into one Apache Kafka release, which determines settings and topic names. A vendor's version may
-// correspond to several releases; diagnostic checks do not use this result, and consider them all.
+// ParseMM2Version parses --mm2-version into one Apache Kafka release, which determines settings and topic names. If a
+// vendor's version may correspond to several releases, it returns the lowest. The diagnostic checks do not use this
+// result: they consider all of those releases.
 func ParseMM2Version(text string) (mm2.Version, error) {
 	if text == "" {
 		return mm2.Version{}, nil
@@ -238,9 +239,10 @@ func (l *LoadedFiles) addText(tag, name string, b []byte) error {
 	return nil
 }
 
-// resolveRemainingFiles treats unrecognized files as pasted text if the user gave other such text, if they contain log lines, or if they are
-// prose beside a configuration. Otherwise they are configurations. It then extracts configurations embedded in pasted text and merges the
-// Strimzi resources.
+// resolveRemainingFiles decides whether each file whose type was not recognized is pasted text or a configuration. It
+// is pasted text if the user also gave Kafka CLI output (with --offline, any pasted text), if it contains log lines, or
+// if it is prose that comes with a configuration, a snapshot or --offline. The function then extracts configurations
+// embedded in pasted text and merges the Strimzi resources.
 func (l *LoadedFiles) resolveRemainingFiles() error {
 	texts := make([]*paste.ParsedFile, len(l.unrecognized))
 	hasText := len(l.Pasted) > 0

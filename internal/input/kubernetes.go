@@ -42,6 +42,8 @@ func (o KubernetesOptions) ReadResources(ctx context.Context, args []string) ([]
 	return resources, nil
 }
 
+// missingReferenceError returns the usage error for --namespace, --context or --source-context without a kmm2/NAME
+// argument.
 func (o KubernetesOptions) missingReferenceError(args []string) error {
 	const cause = "--namespace, --context and --source-context apply to a resource in Kubernetes"
 	if len(args) == 0 {
@@ -75,7 +77,8 @@ func (l *LoadedFiles) SecretReferences(alias string) []security.SecretReference 
 	return security.SecretReferences(entries...)
 }
 
-// SecretNames returns the clusters' Secrets in the resource's namespace, sorted.
+// SecretNames returns the sorted names of the Kubernetes Secrets that the Kafka clusters with these aliases refer to.
+// It omits Secrets outside the namespace of the KafkaMirrorMaker2 resource.
 func (l *LoadedFiles) SecretNames(aliases []string) (names []string) {
 	for _, alias := range aliases {
 		for _, r := range l.SecretReferences(alias) {

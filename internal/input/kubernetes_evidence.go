@@ -52,7 +52,7 @@ func ReadKubernetesEvidence(ctx context.Context, resources []*kube.Resource) Kub
 func (e KubernetesEvidence) AddPods(flows []snapshot.Flow) {
 	for i, f := range flows {
 		if f.Resource != nil && f.Resource.Live != nil {
-			// copied, because earlier snapshots point to the same values
+			// Modify copies, because earlier snapshots share the structs that f.Resource points to.
 			resource, live := *f.Resource, *f.Resource.Live
 			live.Pods, resource.Live, flows[i].Resource = e.pods[resource.Name], &live, &resource
 		}

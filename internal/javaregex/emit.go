@@ -6,6 +6,7 @@ import (
 	"unicode"
 )
 
+// dialect is the Go regular expression engine for which a pattern is written: RE2 or regexp2.
 type dialect int
 
 const (

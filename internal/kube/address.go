@@ -14,7 +14,8 @@ type Destination struct {
 	Name      string
 }
 
-// ordinalSuffix matches the name of a broker's pod: Strimzi and StatefulSets number their pods.
+// ordinalSuffix matches the number that ends the name of a broker's pod, such as "-0". Strimzi and StatefulSets number
+// their pods in this way.
 var ordinalSuffix = lazy.MustCompile(`-\d+$`)
 
 // DestinationOf returns what a host name means to a pod in the given namespace, by the rules of Kubernetes' DNS:

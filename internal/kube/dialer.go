@@ -82,7 +82,8 @@ func (d *Dialer) Dial(ctx context.Context, network, addr string) (net.Conn, erro
 			"name its internal listener: --source SERVICE.NAMESPACE.svc:PORT --source-context CONTEXT"})
 }
 
-// directDialTimeout limits the wait for a name that most likely does not resolve outside Kubernetes.
+// directDialTimeout limits the attempt to connect to a broker directly after the port forward to it has failed. It is
+// short, because the broker's host name most likely does not resolve outside Kubernetes.
 const directDialTimeout = time.Second
 
 func (d *Dialer) dialThroughForwardOrDirect(ctx context.Context, addr string, to Destination, port string) (net.Conn, error) {

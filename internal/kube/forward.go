@@ -86,7 +86,7 @@ func (f *forward) needsRestart() bool {
 	return isClosed(f.ended) && (isClosed(f.listening) || time.Since(f.endedAt) > restartPause)
 }
 
-// errForwardEnded means that kubectl listened, but no longer does.
+// errForwardEnded means that kubectl port-forward started successfully, but no longer listens on its local port.
 var errForwardEnded = errors.New("kubectl port-forward ended")
 
 func (f *forward) dial(ctx context.Context) (net.Conn, error) {

@@ -34,7 +34,8 @@ func JobScript(resources []*Resource, secrets []string, image, command string, a
 		"# afterwards:\n" + kubectl("delete", "job,configmap", "mm2doctor") + "\n"
 }
 
-// jobManifest meets the restricted Pod Security Standard.
+// jobManifest is the template of the Kubernetes Job that runs mm2doctor. Its pod meets the "restricted" Pod Security
+// Standard.
 const jobManifest = `apiVersion: batch/v1
 kind: Job
 metadata: {name: mm2doctor}

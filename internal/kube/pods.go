@@ -33,7 +33,8 @@ func (l Log) String() string {
 	return "pod/" + l.Pod.Name
 }
 
-// Logs returns the logs worth reading: the end of the previous run shows why a container crashes.
+// Logs returns the container logs to read: that of the previous run if the container has exited before, since it shows
+// the reason for a crash, and that of the current run unless the container is waiting to start.
 func (p Pod) Logs() (logs []Log) {
 	if p.LastExit != "" {
 		logs = append(logs, Log{p, true})

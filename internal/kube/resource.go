@@ -11,7 +11,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 )
 
-// reference matches kmm2/NAME, and the longer forms that kubectl accepts and prints. Other vendors have the kind in their own API group.
+// reference matches the argument kmm2/NAME, and the longer forms that kubectl accepts and prints. It allows any API
+// group, because vendors other than Strimzi define KafkaMirrorMaker2 in an API group of their own.
 var reference = lazy.MustCompile(`^(?i:kmm2|kafkamirrormaker2s?)((?:\.[a-z0-9.-]+)?)/([^/]*)$`)
 
 // IsReference reports whether a command-line argument names a KafkaMirrorMaker2 resource. An existing file takes precedence.

@@ -23,8 +23,9 @@ type Rule struct {
 	Why           string   `json:"why"`
 }
 
-// Roles returns the Roles for reading the resources, which must share a namespace, with their Secrets and logs, and for forwarding ports
-// in the context and namespace of each of brokers.
+// Roles returns the Kubernetes Roles that mm2doctor needs. The first allows reading the KafkaMirrorMaker2 resources,
+// which must share a namespace, with their Secrets and pod logs. The Roles also allow port forwarding wherever Kafka
+// brokers run; each element of brokers gives such a context and namespace.
 func Roles(resources []*Resource, secrets []string, brokers []Client) []Role {
 	first := resources[0]
 	own := Role{Context: first.Client.Context, Namespace: first.Client.Namespace}

@@ -14,7 +14,8 @@ type Size struct {
 var (
 	// Credentials limits client properties, key stores, tokens, Kerberos and AWS files, and mounted secrets. The JDK's trust store has 200 KB.
 	Credentials = Size{16 << 20, "a file of settings or credentials", ""}
-	// Configuration also limits pasted output. Kubernetes stores no resource above 1.5 MiB.
+	// Configuration limits configuration files and pasted command output. For comparison, Kubernetes stores no resource
+	// above 1.5 MiB.
 	Configuration = Size{16 << 20, "a configuration or pasted output",
 		"pass the MirrorMaker 2 configuration and each log as separate files, and only the end of long output (tail -n 100000)"}
 	Offsets         = Size{256 << 20, "a file of offsets", "split it by group"}
@@ -43,9 +44,11 @@ const (
 	HeadBytes = 64 << 10
 	// LogLineBytes is how much of a log's line is used. The rest is skipped, since one dumped record must not make a log unusable.
 	LogLineBytes = 64 << 10
-	// OffsetLines limits a file of offsets, each of whose rows takes up to 4 KB while planning. 3,000 partitions have about 11,000.
+	// OffsetLines limits the lines in a file of offsets, because each takes up to 4 KB of memory while a plan is made.
+	// For comparison, the benchmark with 3,000 partitions in docs/performance.md has about 11,000 committed offsets.
 	OffsetLines = 400_000
-	// Clusters limits the aliases of one mm2.properties. MirrorMaker 2 makes a flow of every pair, so the work grows with the square.
+	// Clusters limits the cluster aliases in one mm2.properties. MirrorMaker 2 makes a flow of every pair of clusters,
+	// so the work grows with the square of their number.
 	Clusters = 250
 )
 

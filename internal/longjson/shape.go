@@ -15,6 +15,7 @@ type shape struct {
 	fields []field
 }
 
+// form says how the values of a Go type are written as JSON, such as a number or a list.
 type form uint8
 
 const (

@@ -26,7 +26,8 @@ func newFamily(w io.Writer, name, kind, help string) *Family {
 	return &Family{w, name, fmt.Sprintf("# HELP %s %s\n# TYPE %s %s\n", name, help, name, kind)}
 }
 
-// Declare writes the name and type of the metric at once, so that they appear even without a series.
+// Declare writes the metric's HELP and TYPE lines now instead of with its first series, so that they appear even if the
+// metric has no series.
 func (f *Family) Declare() {
 	fmt.Fprint(f.w, f.header)
 	f.header = ""

@@ -29,7 +29,8 @@ func digestOf(content string, err error) (digest [sha256.Size]byte) {
 	return sha256.Sum256([]byte(content))
 }
 
-// record calls read and remembers the result.
+// record calls read and returns its result. It keeps the function and a digest of the result, so that hasChanged can
+// read again and compare.
 func (l *inputLog) record(read func() (string, error)) (string, error) {
 	content, err := read()
 	if l != nil {
@@ -63,7 +64,8 @@ func (l *inputLog) watch(name string) {
 	})
 }
 
-// watchNamedFiles watches the stores, tokens and keys that the resolved properties and the login module's options name.
+// watchNamedFiles records the files that the client properties and the JAAS options refer to, such as key stores and
+// tokens, so that a later change to them is noticed.
 func (p props) watchNamedFiles() {
 	watch := func(key, value string) {
 		value = strings.TrimSpace(value)

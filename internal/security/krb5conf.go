@@ -114,7 +114,8 @@ func (p *krb5Profile) parse(text string, include func(name string) error) error 
 	return nil
 }
 
-// mitBooleans translates the spellings that gokrb5 lacks.
+// mitBooleans maps the boolean values that MIT Kerberos accepts in krb5.conf, but the gokrb5 library does not, to
+// "true" or "false".
 var mitBooleans = map[string]string{"on": "true", "off": "false", "nil": "false"}
 
 // config converts the profile for gokrb5. The first value of a key wins, and a realm has the KDCs of all files.

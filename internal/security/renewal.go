@@ -119,7 +119,8 @@ func (r *Renewer) reparseIfChanged(old *generation) (*generation, error) {
 	if err != nil {
 		return old, err
 	}
-	// A half-written properties file is valid, and means PLAINTEXT. It must not turn encryption off.
+	// Reject a change of protocol or mechanism. A properties file that is only half written may still parse, and
+	// without security.protocol it means PLAINTEXT, which would turn encryption off.
 	if next.Protocol != old.Protocol || next.MechanismName != old.MechanismName {
 		return old, &PropertyError{Key: "security.protocol", Origin: old.Origins["security.protocol"],
 			Cause: "it or sasl.mechanism has changed since the start", Fix: "restore the setting, or restart mm2doctor"}

@@ -23,8 +23,8 @@ type store struct {
 
 func (s store) propertyKey(end string) string { return s.name + "." + end }
 
-// password returns the private key's password (ssl.key.password) if end is "key", and otherwise the value of the
-// store's property that ends in end.
+// password returns a password from the client properties. end is the last part of the property's name: "password"
+// selects ssl.keystore.password or ssl.truststore.password. As a special case, "key" selects ssl.key.password.
 func (s store) password(end string) keystore.Password {
 	k := "ssl.key.password"
 	if end != "key" {

@@ -129,8 +129,9 @@ func kubernetesSecretsError(inputs *input.LoadedFiles, alias, flag string) error
 		") are in Kubernetes secrets, which cannot be read here; copy them to DIR/NAME/KEY and add --secrets-dir DIR, or put them in a Kafka client properties file, as for --command-config in Kafka's tools, and pass it as "+flag+" FILE"))
 }
 
-// OpenClient opens a client that may send the requests that g allows; the session's own clients are read-only. The role and flag
-// arguments only word the error for an unknown alias: what the cluster is needed for, and which option gives its address.
+// OpenClient opens an additional client for the cluster with the given alias. Unlike the session's own clients, which
+// are read-only, it may send any request that g allows. role and flag appear only in the error for an unknown alias:
+// role says what the cluster is needed for, and flag is the option that gives its address.
 func (s *Session) OpenClient(alias, role, flag string, g wire.RequestGuard) (*wire.Client, error) {
 	cfg, ok := s.ClientConfigs[alias]
 	if !ok {

@@ -75,7 +75,8 @@ func (o *Config) checkClusterSecrets(inputs *input.LoadedFiles, aliases []string
 	return byAlias
 }
 
-// secretError is a Secret that could not be read, as the reason why mm2doctor cannot authenticate to a cluster.
+// secretError means that mm2doctor cannot authenticate to a Kafka cluster because a Kubernetes Secret could not be
+// read.
 type secretError struct {
 	error
 	configFlag string

@@ -49,9 +49,9 @@ func (s *Session) HasConfigurationChanged(ctx context.Context) bool {
 	})
 }
 
-// ShouldReopen reports whether opening the session again may succeed where this attempt fell short. That is so if a
-// Secret could not be read, or if the flows had to be discovered and a cluster or Connect worker was unreachable or had
-// no flow yet.
+// ShouldReopen reports whether the session is incomplete in a way that opening it again may fix. That is so if a
+// Kubernetes Secret could not be read, or if the flows had to be discovered and a cluster or Connect worker was
+// unreachable or had no flow yet.
 func (s *Session) ShouldReopen() bool {
 	r := &s.Request
 	lacksFlows := len(r.Flows) == 0 && r.Connect != nil || len(s.configFiles) == 0 && (len(r.Flows) == 0 || len(r.UnknownReasons) > 0)

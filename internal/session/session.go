@@ -51,7 +51,8 @@ type Session struct {
 	ClientConfigs  map[string]wire.Config // client settings by cluster alias, for opening more clients
 	// AddressesOnly is set if no file was given and the flows were discovered from the clusters' topics.
 	AddressesOnly bool
-	// ReadPodLogs makes each snapshot include the status and the pods' logs of a configuration given as kmm2/NAME.
+	// ReadPodLogs makes each snapshot include the KafkaMirrorMaker2 resource's status and the logs of its pods. It
+	// applies only if the resource was read from Kubernetes (the argument kmm2/NAME).
 	ReadPodLogs     bool
 	configFiles     []loader.File
 	lacksSecret     bool

@@ -59,10 +59,12 @@ func (o *Config) fromDeployment(ctx context.Context, s *Session, inputs *input.L
 	return o.openClusters(ctx, s, inputs, flows, slices.Compact(aliases), over)
 }
 
-// openClusters opens the clusters of the flows. addresses holds those of --source and --target by alias.
+// openClusters opens the clusters of the flows. addresses maps a cluster alias to the bootstrap servers that --source
+// or --target gave for it.
 func (o *Config) openClusters(ctx context.Context, s *Session, inputs *input.LoadedFiles, flows []*conf.Flow, aliases []string,
 	addresses map[string][]string) error {
-	// A client properties file replaces all of a cluster's settings, and so its Secrets.
+	// A cluster for which the user gave a client properties file needs no Kubernetes Secrets, because the file replaces
+	// all of its client settings.
 	needSecrets := slices.DeleteFunc(slices.Clone(aliases), func(alias string) bool {
 		file, _ := o.clientFile(flows, alias)
 		return file != ""

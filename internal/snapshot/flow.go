@@ -58,8 +58,8 @@ type Flow struct {
 	CheckpointTaskStarts Fact[[]int64] `json:"checkpointStarts,omitzero"`
 	// RecordComparisons holds the offsets translated by record comparison (--records), sorted by group, topic and partition.
 	RecordComparisons []RecordComparison `json:"compared,omitempty"`
-	// FirstUnreplicated holds the oldest unreplicated record of those lagging partitions for which the brokers could name one, sorted by
-	// topic and partition.
+	// FirstUnreplicated holds the offset and timestamp of the oldest source record that is not yet on the target, for
+	// each lagging partition in which ListOffsets found one. It is sorted by topic and partition.
 	FirstUnreplicated []RecordTime `json:"firstUnreplicated,omitempty"`
 	// Principal holds MirrorMaker 2's Kafka principals, such as "User:mm2", as derived from its configuration.
 	Principal Principals `json:"principal,omitzero"`
@@ -263,7 +263,8 @@ type PartitionSyncs struct {
 	// topic, in 3.4.1-3.5.1 and in 3.5.2+ respectively. They are run-length encoded, newest first.
 	GreedySlots     []SyncStoreSlotSpan `json:"greedy,omitempty"`
 	TwoPointerSlots []SyncStoreSlotSpan `json:"twoPointer,omitempty"`
-	// These simulate a checkpoint task that loaded only the newest offset sync when it last started, as 3.4.1-3.7.0 do (KAFKA-15905).
+	// GreedySlotsSinceStart and TwoPointerSlotsSinceStart are the contents of the OffsetSyncStore of a checkpoint task
+	// that loaded only the newest offset sync when it last started, as 3.4.1-3.7.0 do (KAFKA-15905).
 	GreedySlotsSinceStart     []SyncStoreSlotSpan `json:"greedySince,omitempty"`
 	TwoPointerSlotsSinceStart []SyncStoreSlotSpan `json:"twoPointerSince,omitempty"`
 	SyncRuns                  []SyncRun           `json:"epochs,omitempty"`  // all offset syncs, oldest first; only if OffsetSyncSummary.History is "ranges"

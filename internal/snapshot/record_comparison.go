@@ -18,7 +18,8 @@ type RecordComparison struct {
 	ResumeAt *int64 `json:"resumeAt,omitempty"`
 	// Impacts counts the duplicates and skipped records for each candidate target offset, such as the committed or checkpointed one.
 	Impacts []ResumeImpact `json:"counts,omitempty"`
-	// TargetOnly is set if TargetOffset had to stay below records that only the target has.
+	// TargetOnly is set if TargetOffset was kept lower so that a consumer does not skip records that exist only on the
+	// target.
 	TargetOnly *TargetOnlyRecords `json:"targetOnly,omitempty"`
 }
 

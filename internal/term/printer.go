@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// StandardRows is the height of a standard terminal. A longer report repeats its verdict at the end, where the reader
-// looks first.
+// StandardRows is the height of a standard terminal. A report with more lines repeats its verdict at the end, because
+// its first lines have scrolled out of view.
 const StandardRows = 24
 
 // A Printer collects the lines of a text report. It does not sanitize: pass text from clusters and files through

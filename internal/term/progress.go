@@ -22,7 +22,8 @@ type progress struct {
 	delay time.Duration
 
 	busySince time.Time
-	// line returns the text to show for a step that has lasted this long. It is nil after other output, which ends the step.
+	// line returns the progress text, given how long the current step has lasted. It is set to nil when other output is
+	// written, which ends the step.
 	line      func(time.Duration) string
 	step      string
 	stepSince time.Time

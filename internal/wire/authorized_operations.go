@@ -63,7 +63,8 @@ func (c *Client) GroupsWithoutRead(ctx context.Context, groups []string) (denied
 	var mu sync.Mutex
 	var omitted error
 	failed := c.sendToCoordinators(ctx, groups, groupsPerRequest, func(ctx context.Context, n node, part []string) map[string]error {
-		// From version 6 (KIP-1043, 4.0), a group that does not exist is an error, and has no operations.
+		// Use DescribeGroups version 5 at most. From version 6 (KIP-1043, 4.0), the broker answers with an error and
+		// without the authorized operations if a group does not exist.
 		r, err := c.requestInRange(ctx, n, &kmsg.DescribeGroupsRequest{Groups: part, IncludeAuthorizedOperations: true}, 3, 5)
 		if err != nil {
 			return failAll(part, c.wrapError("DescribeGroups", n, err))

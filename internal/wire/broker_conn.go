@@ -72,8 +72,8 @@ func (c *Client) connect(ctx context.Context, network, addr string) (net.Conn, e
 	return &brokerConn{Conn: conn, saslTimeout: min(c.timeout, maxDial), onAuthFailure: onAuthFailure, usedAt: time.Now()}, nil
 }
 
-// noteDial reports whether this is the first dial to addr. If the first dial has failed, the next call returns its
-// error once; see firstDial.
+// noteDial records a dial to addr and reports whether it is the first. If the first dial has failed, the next call
+// returns that error as fault, so that kafka-go's second dial need not wait for the same failure.
 func (c *Client) noteDial(addr string) (isFirst bool, fault error) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

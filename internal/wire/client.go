@@ -237,7 +237,8 @@ func (c *Client) anyNode(try int) node {
 			all = append(all, node{id, c.brokers[id]})
 		}
 	}
-	// Prefer healthy brokers. A request to a broker that has been failing for long gets no retry in which to try another.
+	// Prefer healthy brokers. Once a broker has been failing for longer than the retry window, a request to it is not
+	// retried, and so would never get to try another broker.
 	isFailing := func(n node) bool { return !c.health[n.addr].failingSince.IsZero() }
 	if answering := slices.DeleteFunc(slices.Clone(all), isFailing); len(answering) > 0 {
 		all = answering

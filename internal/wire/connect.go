@@ -87,7 +87,8 @@ func (c *Client) Connect(ctx context.Context) error {
 	return first
 }
 
-// lastConnectError returns the last Connect error for addr. Connect repeats it while the address is being skipped after a timeout.
+// lastConnectError returns the error of the last failed Connect to addr. After a timeout, an address is not contacted
+// for a while, and Connect returns this error instead.
 func (c *Client) lastConnectError(addr string) *InitialConnectionError {
 	c.mu.Lock()
 	defer c.mu.Unlock()

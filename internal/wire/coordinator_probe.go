@@ -34,6 +34,8 @@ func (c *Client) newCoordinatorProbe() *coordinatorProbe {
 	return &coordinatorProbe{names: groupIDPerPartition(c.offsetsPartitions), unready: map[string]int{}}
 }
 
+// groupIDPerPartition returns one made-up group ID for each partition of __consumer_offsets. The ID at index p hashes
+// to partition p.
 func groupIDPerPartition(partitions int) []string {
 	names := make([]string, partitions)
 	for i, open := 0, partitions; open > 0; i++ {

@@ -21,8 +21,8 @@ const (
 // errGroupDoesNotExist means that the group does not exist: the cluster has no __consumer_offsets and no broker coordinates the group.
 var errGroupDoesNotExist = errors.New("the cluster has no " + offsetsTopic + ", and no broker coordinates the group")
 
-// topicExistence says whether one of Kafka's internal topics exists. It is hidden if an ACL or a failed request leaves
-// that unknown.
+// topicExistence says whether one of Kafka's internal topics exists. The value hidden means that this is unknown,
+// because of an ACL or a failed request.
 type topicExistence int
 
 const (

@@ -56,7 +56,8 @@ func (c *Client) DescribeGroups(ctx context.Context, groups []GroupIDAndType) ma
 		ids := byType[t]
 		if t != kafka.TypeClassic {
 			for id := range open {
-				// Try type t if the group was not found yet. Also try if it seems active but has no members, as a classic group cannot.
+				// Try type t if the group was not found yet. Also try it if the group was described as active but
+				// without members, which is impossible for a classic group.
 				if r := out[id]; id != "" && r.Err == nil && (!r.Exists || r.State.Active() && len(r.Members) == 0) {
 					ids = append(ids, id)
 				}

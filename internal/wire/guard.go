@@ -42,6 +42,7 @@ func isWriteRequest(req kmsg.Request) bool {
 	return false
 }
 
+// clusterState is what RequestGuard must know about the cluster to decide whether a request could change it.
 type clusterState interface {
 	topicKnownToExist(internalTopic string) bool // guards against requests that would auto-create the topic
 	shareEpoch(group string, topic [16]byte, partition int32) (int32, bool)

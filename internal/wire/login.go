@@ -50,7 +50,9 @@ type loginState struct {
 	retryAt    time.Time
 }
 
-// admit returns nil if a login may begin now, and otherwise the error that it would get.
+// admit returns nil if a login may begin now. Otherwise it returns the previous login's error while the backoff after
+// that failure lasts, or errLoginRate if logins must be spaced out for the broker's connection rate limit. A new
+// generation of credentials ends the backoff.
 func (s *loginState) admit(now time.Time, generation int) error {
 	if s.failure != nil && s.generation != generation {
 		s.failure = nil
@@ -98,7 +100,8 @@ func (c *Client) recordLogin(addr string, generation int, err error) {
 	c.logins[addr] = s
 }
 
-// loginError converts the error in a SaslAuthenticate response.
+// loginError converts the error code and message of a SaslAuthenticate response to a Go error. It returns errLoginRate
+// if the message says that the broker's connection rate limit was exceeded.
 func loginError(code int16, message string) error {
 	if strings.Contains(message, loginRateMessage) {
 		return errLoginRate
@@ -142,7 +145,9 @@ func (c *Client) withRenewalError(err error) error {
 	return err
 }
 
-// recordingMechanism records the logins that succeed, and those that get no token or ticket. brokerConn records the broker's refusals.
+// recordingMechanism wraps a SASL mechanism to tell the client's login backoff about logins that succeed, and about
+// those that fail because no token or Kerberos ticket could be obtained. Logins that the broker rejects are recorded by
+// brokerConn instead.
 type recordingMechanism struct {
 	sasl.Mechanism
 	client *Client

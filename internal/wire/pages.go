@@ -100,8 +100,8 @@ func (r *pageRead) fail(ctx context.Context, failed map[int]error) {
 // pageScratch is a reusable buffer for a Fetch response.
 type pageScratch struct{ buf []byte }
 
-// A recordDecoder keeps a buffer for a whole decompressed batch, which can be many times the size of a response. More decoders than cores would
-// only add memory.
+// decoderSlots limits how many recordDecoders are in use at once. Each keeps a buffer for a whole decompressed batch,
+// which can be many times the size of a response, and more decoders than CPU cores would only use more memory.
 var (
 	decoderSlots = make(chan struct{}, min(runtime.GOMAXPROCS(0), 4))
 	decoderPool  = sync.Pool{New: func() any { return new(recordDecoder) }}

@@ -98,7 +98,8 @@ func (r *partitionRead) run(ctx context.Context) (ReadStats, error) {
 	return r.stats, nil
 }
 
-// reportProgress stays silent for the first second, so that the many short reads do not hide the caller's own progress.
+// reportProgress reports how much of the partition has been read. It does nothing during the first second, so that the
+// many short reads do not replace the caller's own progress message.
 func (r *partitionRead) reportProgress(from int64, elapsed time.Duration) {
 	if report := r.c.cfg.Progress; report != nil && elapsed > time.Second {
 		report(fmt.Sprintf("reading %v on %s: %s", r.tp, r.c.alias, progress.Describe(r.stats.NextOffset-from, r.to-from, elapsed)))

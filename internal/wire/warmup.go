@@ -11,7 +11,8 @@ import (
 // warmConnections is how many connections Client opens in advance, so that concurrent requests need not wait for TCP, TLS and SASL setup.
 const warmConnections = 4
 
-// warmIAMConnections stays below the 4 logins a second that MSK's smallest brokers allow for all their clients together.
+// warmIAMConnections is how many connections are opened in advance with AWS_MSK_IAM. It stays below the 4 logins a
+// second that Amazon MSK's smallest brokers allow for all their clients together.
 const warmIAMConnections = 2
 
 // noopMessage sends nothing. Its only effect is to leave an open connection in the transport's pool.

@@ -38,7 +38,8 @@ var macDigests = map[string]func() hash.Hash{
 	"2.16.840.1.101.3.4.2.6": sha512.New512_256,
 }
 
-// pkcs12Password is a password with the bytes that keys are derived from. Tools encode the empty password as two zero bytes or as none.
+// pkcs12Password holds a password both as text and as the bytes from which PKCS#12 derives keys. The text alone does
+// not determine the bytes, because some tools encode the empty password as two zero bytes and others as no bytes.
 type pkcs12Password struct {
 	text    string
 	encoded []byte

@@ -86,6 +86,7 @@ func clusterIDs(s *snapshot.Snapshot) (ids string) {
 	return ids
 }
 
+// stringKind says what a string in a snapshot contains, which determines how it is anonymized.
 type stringKind int
 
 const (
@@ -118,7 +119,8 @@ var (
 	namingKey      = lazy.MustCompile(`alias$|storage\.topic$|group\.id$|servers$|users$|^transforms`)
 )
 
-// streamTimeLength is the length of Kafka Streams' commit metadata if it holds only the stream time, and so no name.
+// streamTimeLength is the length of the commit metadata that Kafka Streams writes when it stores only the stream time.
+// Such metadata contains no name that would have to be hashed.
 const streamTimeLength = 12
 
 // kindOf classifies a field of a JSON object. in is the name of the parent field.

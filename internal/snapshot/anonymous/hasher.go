@@ -128,7 +128,8 @@ func compileMatcher(pattern string) func(string) bool {
 	}
 }
 
-// alternationOf returns a regular expression that lists the hashed form of each name that matches accepts.
+// alternationOf selects the names in h.names for which the matches function returns true, and joins their hashed forms
+// with "|" into a regular expression.
 func (h *hasher) alternationOf(matches func(string) bool) string {
 	var list []string
 	for _, n := range h.names {
@@ -142,6 +143,8 @@ func (h *hasher) alternationOf(matches func(string) bool) string {
 
 var globToPattern = strings.NewReplacer(`\*`, ".*", `\?`, ".")
 
+// rewriteSelector rewrites a --group or --topic argument (a name, a glob or a /regex/) so that it selects the same
+// names after they are hashed.
 func (h *hasher) rewriteSelector(text string) string {
 	switch {
 	case len(text) > 2 && text[0] == '/' && text[len(text)-1] == '/':

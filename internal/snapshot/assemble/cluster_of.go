@@ -264,7 +264,9 @@ func (a *clusterResolver) byEndpoint(p *toolOutput) string {
 	return soleName(a.clustersByEndpoint[p.endpoint()])
 }
 
-// byCounterpart returns the source alias if p shows a group on "orders" and the target shows that group on "a.orders". Otherwise "".
+// byCounterpart recognizes output of the source cluster by comparing it with output already assigned to the target. It
+// returns the source alias if p shows a group's offsets for a topic such as "orders", and the target's output shows the
+// same group on the remote topic "a.orders". Otherwise it returns "".
 func (a *clusterResolver) byCounterpart(p *toolOutput) string {
 	for id, g := range p.Groups {
 		for tp := range g.Committed {

@@ -39,7 +39,8 @@ func MergeIntoLive(read, pasted *snapshot.Snapshot) (added, differ []string) {
 	return sortedDistinct(added), differ
 }
 
-// fillUnknown sets *to = from if *to is unknown, unless a failed request is the reason. It returns []string{what} if it did, or nil.
+// fillUnknown copies the known fact from into *to if *to is unknown, unless a failed request made it unknown. what
+// describes the fact to the user. The result holds what if the fact was copied, and is nil otherwise.
 func fillUnknown[T any](to *snapshot.Fact[T], from snapshot.Fact[T], what string) []string {
 	if !to.Unknown() || to.Reason().IsRequestFailure() || !from.Known() {
 		return nil

@@ -22,6 +22,8 @@ func (l *listingCoverage) add(o *toolOutput) {
 	l.complete, l.upTo = l.complete || !o.MayBeTruncated, max(l.upTo, o.LastNameIfSorted())
 }
 
+// wouldContain reports whether the pasted listing would show name if it existed: the listing is complete, or it is
+// sorted and was cut off only after that name's position.
 func (l listingCoverage) wouldContain(name string) bool { return l.complete || name < l.upTo }
 
 // addListings fills c.groupList and c.topicList from the pasted listings. Call it after all command outputs have been added to c.

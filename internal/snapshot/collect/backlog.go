@@ -12,9 +12,10 @@ import (
 // lag, that is not worth two more ListOffsets requests.
 const minBacklog = 10
 
-// readFirstUnreplicated finds the oldest unreplicated record of each lagging partition without reading records. MirrorMaker 2 keeps
-// timestamps, so a source record that is newer than all records of the target has not been replicated. The target must be 3.0 or newer
-// (KIP-734). A failed request only leaves the partition out.
+// readFirstUnreplicated finds the oldest unreplicated record of each lagging partition, using only ListOffsets.
+// MirrorMaker 2 preserves record timestamps, so a source record that is newer than all records of the target has not
+// been replicated. Looking up the target's highest timestamp needs Kafka 3.0 or newer (KIP-734). A partition whose
+// request fails is omitted from the result.
 func (c *collector) readFirstUnreplicated(ctx context.Context, f *snapshot.Flow) []snapshot.RecordTime {
 	src, dst := c.byAlias[f.Source], c.byAlias[f.Target]
 	policy := f.ReplicationPolicy(mm2.Version{})

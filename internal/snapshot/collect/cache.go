@@ -21,7 +21,8 @@ type Cache struct {
 	hasExpiredOne     bool
 }
 
-// cacheKey names a summary by its flow or cluster, and by the kind of topic.
+// cacheKey identifies the cached summary of an internal topic. owner is a flow name or a cluster alias, and kind says
+// which of its internal topics is meant.
 type cacheKey struct{ owner, kind string }
 
 type cacheEntry struct {
@@ -67,8 +68,9 @@ func (c *Cache) put(key cacheKey, value any, created time.Time) {
 	c.current[key] = cacheEntry{value, cmp.Or(created, c.now)}
 }
 
-// logIdentity changes whenever records that were read may have been replaced: a recreated topic has a new id (KIP-516, 2.8), and a log is
-// truncated only under a new leader epoch (KIP-101).
+// logIdentity is a partition's topic id and leader epoch. One of them changes whenever records that were already read
+// may have been replaced: a recreated topic has a new id (KIP-516, 2.8), and a log is truncated only under a new leader
+// epoch (KIP-101).
 type logIdentity struct {
 	topicID     string
 	leaderEpoch int32
@@ -126,7 +128,9 @@ func (t topicReader[S]) read(ctx context.Context, c *collector) (S, error) {
 	return fresh.summary, err
 }
 
-// readNewRecords adds the records that the summary lacks, and caches it. isValid is false if the summary turns out not to fit the topic any more.
+// readNewRecords reads the records written since s was last updated, adds them to its summary, and stores s in the
+// cache. isValid is false if the summary cannot be continued, as when the log start offset has moved; the topic must
+// then be read from its start.
 func (t topicReader[S]) readNewRecords(ctx context.Context, cache *Cache, s *cachedTopic[S], created time.Time) (isValid bool, err error) {
 	from := map[int32]int64{}
 	for p, read := range s.read {

@@ -19,7 +19,9 @@ type cachedCommits struct {
 	tooLarge error // set if the read ended at maxCommitBytes; it is not tried again until the cache expires
 }
 
-// readConsumerOffsets is like wire.Client.ReadConsumerOffsetsTopic, but may pass on only the newest record of each key.
+// readConsumerOffsets passes the __consumer_offsets records of the groups in ids to the handlers, like
+// wire.Client.ReadConsumerOffsetsTopic. If c is not nil, it resumes from the previous snapshot where possible, and the
+// handlers get only the newest record of each key.
 func (c *Cache) readConsumerOffsets(ctx context.Context, cl *cluster, ids []string, to wire.ConsumerOffsetsHandlers) map[string]error {
 	if c == nil {
 		return cl.Client.ReadConsumerOffsetsTopic(ctx, ids, maxCommitBytes, to)

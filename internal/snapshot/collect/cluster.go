@@ -81,6 +81,8 @@ func (c *collector) connectAndReadMetadata(ctx context.Context, cl *cluster) {
 	}
 }
 
+// internalTopics returns the names of MirrorMaker 2's internal topics to look for on cl: each flow's offset-syncs,
+// checkpoints and heartbeats topics, and the Connect worker's topics if cl holds them.
 func (c *collector) internalTopics(cl *cluster) []string {
 	var out []string
 	for i := range c.Flows {
@@ -93,7 +95,8 @@ func (c *collector) internalTopics(cl *cluster) []string {
 	return out
 }
 
-// lookUpUnlisted requests metadata by name for the unlisted topics, in one request, and records which are absent or hidden by an ACL.
+// lookUpUnlisted sends one Metadata request for those of the named topics that were missing from the cluster's full
+// topic list. It records which of them do not exist and which are hidden by an ACL.
 func (cl *cluster) lookUpUnlisted(ctx context.Context, names []string) {
 	names = slices.DeleteFunc(names, func(n string) bool { return cl.topics[n] != nil })
 	if len(names) == 0 {

@@ -190,7 +190,8 @@ func leftoverSyncTopics(cl *cluster, flows []snapshot.Flow) []string {
 	return out
 }
 
-// readLeftoverSyncTopics reads the record count and newest timestamp of each stray offset-syncs topic.
+// readLeftoverSyncTopics reads the record count and newest timestamp of the named topics, which are named like
+// offset-syncs topics but belong to no known flow.
 func (cl *cluster) readLeftoverSyncTopics(ctx context.Context, names []string) {
 	var qs []wire.ListOffsetsQuery
 	for _, n := range names {
@@ -218,8 +219,8 @@ func (cl *cluster) readLeftoverSyncTopics(ctx context.Context, names []string) {
 	cl.leftoverSyncs = snapshot.KnownFact(out)
 }
 
-// setOtherSyncTopics records the stray offset-syncs topics of both clusters in f. If none was found and a topic list may be incomplete, the
-// result is unknown rather than empty.
+// setOtherSyncTopics records in f the offset-syncs topics on its source and target that belong to no known flow. If
+// none was found and a topic list may be incomplete, the result is unknown rather than empty.
 func (c *collector) setOtherSyncTopics(f *snapshot.Flow) {
 	out := []snapshot.TopicLocation{}
 	var reason *snapshot.UnknownReason

@@ -94,7 +94,8 @@ func (s *CheckpointSummarizer) Add(r *kafka.Record) {
 	n.Upstream, n.Downstream, n.Metadata, n.Offset, n.Time = c.Upstream, c.Downstream, c.Metadata, r.Offset, r.Timestamp
 }
 
-// intern returns name. If it equals the string before, it returns that string instead, so that the two share memory.
+// intern returns a string equal to name. If name equals before, it returns before, so that only one copy of the text
+// stays in memory.
 func intern(before, name string) string {
 	if name == before {
 		return before

@@ -90,9 +90,9 @@ func (c *collector) readLogOffsets(ctx context.Context) {
 			wg.Wait()
 			cl.lookUpNeeded(ctx, names)
 			cl.setLogOffsets(ctx, names, func(i int, q wire.ListOffsetsQuery) *wire.ListedOffset {
-				// Reuse an answer only if the refreshed metadata still fits it. If a topic was created, deleted or
-				// given more partitions meanwhile, query i is a different one. If a topic was recreated, it has a new
-				// id.
+				// The ListOffsets queries in asked were built before the metadata refresh. Reuse an answer only if it
+				// still applies: creating or deleting a topic, or adding partitions, changes which query has index i,
+				// and a recreated topic has a new id.
 				if i < len(asked) && asked[i] == q && answers[i].Err == nil && cl.topics[q.Topic].ID == ids[q.Topic] {
 					return &answers[i]
 				}
@@ -190,7 +190,8 @@ func (cl *cluster) topicIDs() map[string]string {
 	return out
 }
 
-// setLogOffsets stores the log offsets of the named topics. It sends only the queries for which earlier has no answer.
+// setLogOffsets reads and stores the log offsets of the named topics. The callback earlier returns the result of a
+// ListOffsets query if the caller already has it, or nil; only the remaining queries are sent.
 func (cl *cluster) setLogOffsets(ctx context.Context, names []string, earlier func(i int, q wire.ListOffsetsQuery) *wire.ListedOffset) {
 	all := cl.logOffsetQueries(names)
 	answers := make([]*wire.ListedOffset, len(all))

@@ -61,7 +61,9 @@ func (h *aheadHistory) add(downstream, time, target int64) {
 	h.steps = append(h.steps, step)
 }
 
-// aheadSince returns the value of Checkpoint.AheadOfTargetSince for a target offset.
+// aheadSince returns the time (ms) since which all checkpoints have been ahead of target, a committed offset on the
+// target cluster. It is 0 unless the last two checkpoints are ahead. isKnown is false if that part of the history has
+// been dropped.
 func (h *aheadHistory) aheadSince(target int64) (since int64, isKnown bool) {
 	if min(h.previous, h.steps[len(h.steps)-1].to) <= target {
 		return 0, true

@@ -65,7 +65,8 @@ var (
 	sourceNamePattern     = lazy.MustCompile(`(?i)(?:mirror|mm2).?(?:source|src|msc)`)
 )
 
-// adoptConnector makes name the flow's source or checkpoint connector if the name suggests so. It does nothing if f.FileConfig is known.
+// adoptConnector records a connector name from pasted output as the flow's source or checkpoint connector, if the name
+// looks like one and the flow has none yet. It does nothing if a configuration file describes the flow.
 func adoptConnector(f *snapshot.Flow, name string) {
 	switch {
 	case f.FileConfig.Known():

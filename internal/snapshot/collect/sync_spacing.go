@@ -11,7 +11,8 @@ import (
 const (
 	defaultLagMax = 100
 	defaultFlush  = 60_000 // ms
-	// unknownFlush (ms) is assumed if offset.flush.interval.ms is unknown. It is deliberately high.
+	// unknownFlush (ms) is assumed if offset.flush.interval.ms is unknown. It is deliberately high: the time after
+	// which an offset sync counts as delayed is derived from it.
 	unknownFlush   = 30 * 60_000
 	hour           = 3_600_000
 	maxRecentSyncs = 24
@@ -26,7 +27,8 @@ type spacingTracker struct {
 	step, waited, commit spacingExample
 }
 
-// spacingExample holds up to three offset syncs that illustrate a SyncSpacing counter. It uses an array, as most syncs update it.
+// spacingExample holds up to three offset syncs that illustrate a counter in snapshot.SyncSpacing. It uses an array
+// rather than a slice, because most offset syncs that are read replace an example.
 type spacingExample struct {
 	of    *snapshot.PartitionSyncs
 	syncs [3]snapshot.Sync
@@ -67,7 +69,9 @@ func newSpacingTracker(f *snapshot.Flow) *spacingTracker {
 func sourceEntries(c snapshot.ConnectorConfigs) []snapshot.ConfigEntry { return c.Source }
 func workerEntries(c snapshot.ConnectorConfigs) []snapshot.ConfigEntry { return c.Worker }
 
-// numericSetting looks up a number in f.RunningConfig, then f.FileConfig. It returns def if key is unset, or unknown if no settings were read.
+// numericSetting looks up the numeric setting key in f.RunningConfig, then in f.FileConfig. The callback of selects the
+// connector's or the worker's settings. The result is the argument def if key is not set, and the argument unknown if
+// neither configuration has any of those settings.
 func numericSetting(f *snapshot.Flow, key string, def, unknown int64, of func(snapshot.ConnectorConfigs) []snapshot.ConfigEntry) int64 {
 	found := false
 	for _, c := range []snapshot.Fact[snapshot.ConnectorConfigs]{f.RunningConfig, f.FileConfig} {

@@ -41,7 +41,8 @@ func (p *partitionStores) apply(syncs []syncstore.Sync, taskStart int64) {
 	}
 }
 
-// report sets the slots in out. Equal lists share their memory, since they are the largest part of a snapshot and are never modified.
+// report copies the contents of the simulated OffsetSyncStores into out. Equal lists share their memory, since they are
+// the largest part of a snapshot and are never modified.
 func (p *partitionStores) report(out *snapshot.PartitionSyncs, taskStart int64) {
 	out.GreedySlots, out.TwoPointerSlots = spansOf(&p.greedy, &p.twoPointer)
 	switch {

@@ -126,7 +126,8 @@ func (m *checkpointMatch) countIn(out *snapshot.OffsetSyncSummary) {
 	}
 }
 
-// newerExample returns the time and example of m if it is newer than the current example, shown. Otherwise it returns last and shown unchanged.
+// newerExample keeps the newest checkpoint as the example of a translation rule. shown is the example so far, or nil,
+// and last is its timestamp. The function returns both, updated from m if m's checkpoint is newer.
 func newerExample(last int64, shown *snapshot.CheckpointWithSync, m *checkpointMatch) (int64, *snapshot.CheckpointWithSync) {
 	if shown == nil || m.checkpoint.Time > last || m.checkpoint.Time == last && m.checkpoint.Offset > shown.Checkpoint.Offset {
 		if shown == nil {

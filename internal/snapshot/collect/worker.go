@@ -55,7 +55,7 @@ func workerTopic(f *snapshot.Flow, key, kind string) string {
 	return "mm2-" + kind + "." + f.Source + ".internal"
 }
 
-// storedConfig is one record of mm2-configs.
+// storedConfig is the value of a record in the Connect worker's config topic (mm2-configs in dedicated mode).
 type storedConfig struct {
 	Properties map[string]string `json:"properties"`
 	Tasks      int               `json:"tasks"`
@@ -93,8 +93,9 @@ func (c *collector) readConfigs(ctx context.Context, f *snapshot.Flow) {
 	}
 }
 
-// readWorkerTopic adds each record of a Connect config, status or offset topic to a state. If add fails, it notes the record as unreadable.
-// setting and kind name the topic, as for workerTopic.
+// readWorkerTopic reads the Connect worker's config, status or offset topic. It creates a value with empty, calls add
+// with that value for each record, and returns it. A record for which add fails is reported as unreadable. setting is
+// the worker setting that names the topic, and kind is "configs", "status" or "offsets".
 func readWorkerTopic[S any](ctx context.Context, c *collector, f *snapshot.Flow, setting, kind string, empty func() S,
 	add func(S, *kafka.Record) error) (state S, _ *snapshot.UnknownReason) {
 	cl, topic := c.workerCluster(f), workerTopic(f, setting, kind)
@@ -234,7 +235,7 @@ func assignedGroups(recs map[string]configRecord) snapshot.Fact[snapshot.Assigne
 	return snapshot.KnownFact(out)
 }
 
-// storedStatus is one record of mm2-status.
+// storedStatus is the value of a record in the Connect worker's status topic (mm2-status in dedicated mode).
 type storedStatus struct {
 	State    string `json:"state"`
 	Trace    string `json:"trace"`

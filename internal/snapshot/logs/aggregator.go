@@ -154,7 +154,9 @@ func fingerprint(names bool, texts ...string) uint64 {
 	return sum
 }
 
-// findOrAdd returns the map's entry for log message s, adding one if necessary. It returns nil if the map has no room for it.
+// findOrAdd returns the entry of kept for log message s, adding one if necessary. from supplies the flow and connector,
+// and words is a hash that tells different texts apart. It returns nil if the message is new and kept already has
+// maxDistinctMessages entries.
 func findOrAdd(kept map[messageKey]*Message, from Message, s snapshot.LogMessage, words uint64) *Message {
 	key := messageKey{s.Kind, truncate(s.Group, maxMessageLen), truncate(s.Topic, maxMessageLen), from.Flow, from.Connector, words}
 	if at := kept[key]; at != nil || len(kept) >= maxDistinctMessages {

@@ -11,7 +11,8 @@ const (
 	// startupMs is how long after a worker's start its rebalances and task restarts are normal, and so are not counted.
 	// A starting worker has one or two of them for each connector.
 	startupMs = 3 * 60_000
-	// seriesGapMs is the longest pause within a series of rebalances or task starts: the default refresh intervals, plus a minute.
+	// seriesGapMs is the longest pause within a series of rebalances or task starts. It is MirrorMaker 2's default
+	// interval for refreshing topics and groups (10 minutes), plus a minute.
 	seriesGapMs = 11 * 60_000
 )
 

@@ -39,7 +39,8 @@ var (
 	taskClass  = lazy.MustCompile(`Mirror(Source|Checkpoint|Heartbeat)(?:Task|Connector)`)
 	brokerName = lazy.MustCompile(`node -?\d+ \(([\w.-]+)(?:/[^\s)]*)?(:\d+)\)|node -?\d+ \(/([\d.]+:\d+)\)|(?:Bootstrap broker|connecting to node|resolve server) ([\w.-]+:\d+)`)
 
-	// Every match of topicName and brokerName has one of these, which are much faster to look for.
+	// Every match of topicName contains one of topicWords, and every match of brokerName one of brokerWords. Searching
+	// for these words first is much faster than running the regular expressions.
 	topicWords  = []string{"topic", "Topic", "partition", "record", "{"}
 	brokerWords = []string{"node ", "Bootstrap broker", "resolve server"}
 )
@@ -94,7 +95,8 @@ func rootCause(message, trace string) (exception, text string, cause *mm2.Failur
 	return exception, abbreviate(redact(truncate(text, 4*maxMessageLen)), max(maxMessageLen/2, maxMessageLen-len(detail)-3)) + " - " + detail, cause
 }
 
-// firstCapture joins the groups that re captures in s.
+// firstCapture returns the text of the capture groups in the first match of re in s, concatenated, or "" if there is no
+// match.
 func firstCapture(re *lazy.Regexp, s string) string {
 	m := re.FindStringSubmatch(s)
 	if m == nil {

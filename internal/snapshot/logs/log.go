@@ -45,6 +45,7 @@ type Message struct {
 	Connector string
 }
 
+// Error explains why a file could not be used as a log.
 type Error struct {
 	File, Why, Advice string
 	Err               error
@@ -183,7 +184,8 @@ func SummarizeForFlow(logs []*FileSummary, flow string, connectors ...string) (s
 		}
 		var errs []snapshot.LogError
 		for _, x := range l.Errors {
-			// A failing herder ends the whole process, and connect-mirror-maker also starts one for the reverse flow, to emit heartbeats.
+			// connect-mirror-maker also starts a herder for the reverse flow, to emit heartbeats. A failing herder ends
+			// the whole process, so a failure of that herder concerns this flow too.
 			endsProcess := x.Stops == mm2.StoppedWorker && (x.Flow == "" || x.Flow == mm2.ParseFlowID(flow).Reversed().String() && !slices.Contains(l.ActiveFlows, x.Flow))
 			if isOwn(x.Flow, x.Connector) || endsProcess && (x.Flow != "" || slices.Contains(l.Flows, flow)) {
 				x.LogEndTime = l.LastTime

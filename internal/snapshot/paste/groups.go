@@ -65,7 +65,8 @@ func (r *reader) applyGroupNotice(id, says string) {
 	}
 }
 
-// markComplete is called once the command has exited. If --describe printed no table for a group, it records that it has no offsets.
+// markComplete is called once the pasted kafka-consumer-groups command is known to have exited. A group for which
+// --describe printed no table is then recorded as having no committed offsets.
 func (o *CommandOutput) markComplete() {
 	for _, g := range o.Groups {
 		if g.Committed == nil && o.HasOption("describe") && !o.HasOption("state") && !o.HasOption("members") && o.IncompleteReason+o.Failure == "" {

@@ -145,7 +145,7 @@ func (o *CommandOutput) LastNameIfSorted() string {
 	return o.LastPrintedName()
 }
 
-// maxNotes limits the notes per file. AddMissingDataNote may exceed it by one.
+// maxNotes limits the notes to the user about one pasted file. One more is allowed if it reports missing data.
 const maxNotes = 20
 
 func (p *ParsedFile) AddNote(line int, says string) {

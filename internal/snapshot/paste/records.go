@@ -134,7 +134,8 @@ func (r *reader) parseUnformatted(s string) lineResult {
 // worker's topics, and names with an unexpanded shell variable.
 var internalTopicName = lazy.MustCompile(`(?i)offset|checkpoint|heartbeat|config|status|mm2|connect|\$`)
 
-// printsUserRecords reports whether a console consumer reads an application's topic, whose records mean nothing here.
+// printsUserRecords reports whether the command is a console consumer that reads an application's topic rather than an
+// internal one. mm2doctor has no use for such records.
 func (o *CommandOutput) printsUserRecords() bool {
 	topic := o.Option("topic")
 	return topic != "" && !internalTopicName.MatchString(topic) && !strings.Contains(o.Option("formatter"), "mirror") && o.InternalRecordCount() == 0
