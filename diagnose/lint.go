@@ -60,6 +60,8 @@ func (Linter) LintConnectors(
 	return lint.ToSnapshotFindings(found, func(*finding.Finding) string { return "" })
 }
 
+// replaceFileWithConnector makes a finding about a running connector name that connector instead of a file position.
+// The connector was linted as if it were a file with the connector's name.
 func replaceFileWithConnector(f *finding.Finding) {
 	f.Subject = finding.Subject{Connector: f.Subject.File, Key: f.Subject.Key}
 	for _, fix := range f.Fixes {

@@ -49,6 +49,7 @@ func covering[T any](at map[subjectKey][]T, p subjectKey) (out []T) {
 	return out
 }
 
+// distinct returns a and b, or only a if they are equal.
 func distinct(a, b string) []string {
 	if a == b {
 		return []string{a}

@@ -13,7 +13,8 @@ type possibleCause struct {
 	when func(cause, effect *candidate) bool // a further condition, or nil
 }
 
-// causesOf lists the possible causes of each finding. The first that is present wins.
+// causesOf maps a finding code to the findings that can cause it, in order of preference. The first of them that was
+// found, and whose condition holds if it has one, is taken as the cause.
 var causesOf = map[finding.Code][]possibleCause{
 	codes.FlowNotFound: {
 		{codes.PodNotRunning, isCauseAnError},

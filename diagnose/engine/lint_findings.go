@@ -109,7 +109,8 @@ var latentRiskRules = []finding.Slug{
 type lintFinding struct {
 	original  snapshot.LintFinding
 	candidate *candidate
-	// isAttached is true once a finding about the clusters shows it, as its cause or as its file location.
+	// isAttached is true once this problem has been added to a finding about the clusters, as that finding's cause or
+	// file location.
 	isAttached bool
 }
 
@@ -213,7 +214,8 @@ func severityNamed(text string) finding.Severity {
 // about the clusters that have the same code.
 func (e *engine) mergeSameCode(l *lintFinding, clusterFindings []*candidate) {
 	if l.code() == codes.KnownBug && e.model.IsFromPaste() {
-		// The lint finding lists all bugs of the release. Its location is unrelated to the bug that a check has found.
+		// The lint finding lists all known bugs of the release, so its file location says nothing about the particular
+		// bug that a check has found. Do not copy it.
 		return
 	}
 	for _, c := range clusterFindings {

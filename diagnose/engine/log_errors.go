@@ -17,7 +17,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-// maxUnknownErrors limits the findings about errors without a known cause, per flow. The last one lists the others.
+// maxUnknownErrors is how many logged errors without a known cause get a finding of their own in each flow. Any further
+// ones are listed as evidence in the last of those findings.
 const maxUnknownErrors = 6
 
 // errorGroup holds the logged errors of one flow that have the same root cause.
@@ -308,7 +309,8 @@ func brokerWithClusterText(f *flow.Flow, broker string) string {
 	return broker
 }
 
-// addRelevantSettings adds the settings that bear on the cause, so that the reader sees which client lacks one.
+// addRelevantSettings adds as evidence the settings of the connectors and the worker that relate to the cause of a
+// logged failure. The user can then see which Kafka client has such a setting and which lacks it.
 func addRelevantSettings(f *flow.Flow, fd *finding.Finding, cause *mm2.FailureCause) {
 	configs := cmp.Or(f.Settings().Running, f.Settings().Configured, &snapshot.ConnectorConfigs{})
 	seen := map[string]bool{}

@@ -185,7 +185,8 @@ func groupOutcomes(rows []finding.PartitionResult) []finding.GroupOutcome {
 	return out
 }
 
-// pendingRank ranks groups or partitions with the same outcome; higher is worse.
+// pendingRank ranks groups or partitions that have the same failover outcome; higher is worse. Being stalled is worse
+// than still waiting for a first offset on the target.
 func pendingRank(stalled, awaitsOffset bool) (rank int) {
 	if stalled {
 		rank += 2

@@ -112,6 +112,8 @@ func (s skip) notChecked(code finding.Code) finding.NotChecked {
 	return n
 }
 
+// isCoveredByError reports whether an error is already reported for the skipped topic, group or partition, or for
+// something that includes it. proved holds the reported errors by their subject.
 func (s *skippedSubject) isCoveredByError(grain finding.Granularity, proved map[subjectKey][]*candidate) bool {
 	if s.coveredByError == tristate.Unknown {
 		at := subjectKey{s.Flow.Name(), s.Group, s.Topic, -1}

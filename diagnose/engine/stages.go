@@ -131,6 +131,8 @@ func isShownInPaste(l finding.Stage, row flow.GroupPartition) bool {
 	return row.TargetOffset().Known() && row.Checkpoint().Known()
 }
 
+// isStageUnreadable reports whether data that is needed to judge stage l of the flow, such as a cluster's groups or the
+// checkpoints topic, is unknown.
 func isStageUnreadable(f *flow.Flow, l finding.Stage) bool {
 	if f.Src.Groups().Unknown() {
 		return true // every stage needs the source's group list

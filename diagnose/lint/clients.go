@@ -45,7 +45,8 @@ func (c client) isKnownToBeAtLeast4() bool {
 	return !c.flow.setup.version.IsZero() && c.flow.setup.version.AtLeast(4, 0, 0)
 }
 
-// setting returns a client setting as written in a file.
+// setting returns the value that the files give to a setting of this Kafka client, under the first of the client's key
+// prefixes that has it.
 func (c client) setting(key string) setting {
 	for _, prefix := range c.prefixes {
 		if e, ok := c.flow.ExplicitSetting(c.component, prefix+key); ok && !e.IsDefault() {

@@ -52,7 +52,8 @@ func (f *flow) topicFilter(component conf.Component) nameFilter {
 	return f.newFilter(component, topicNames, f.TopicFilterSettings(component), compile)
 }
 
-// newFilter compiles each filter once, because the rules that compare flows ask for it many times.
+// newFilter returns a connector's topic or group filter. It caches the result of compile, because the rules that
+// compare flows ask for the same filter many times.
 func (f *flow) newFilter(
 	component conf.Component, kind nameKind, lists conf.FilterSettings, compile func() (*mm2.Filter, error),
 ) nameFilter {

@@ -11,7 +11,7 @@ import (
 var (
 	allConnectors = []conf.Component{conf.SourceConnector, conf.CheckpointConnector, conf.HeartbeatConnector}
 	allComponents = append(slices.Clone(allConnectors), conf.Worker)
-	// mainConnectors are the two that replication and offset translation depend on.
+	// mainConnectors are the two connectors that replication and offset translation depend on.
 	mainConnectors = []conf.Component{conf.SourceConnector, conf.CheckpointConnector}
 )
 
@@ -34,7 +34,8 @@ func newFlow(s *setup, resolved *conf.Flow) *flow {
 	return &flow{Flow: resolved, setup: s, at: map[conf.Component]location{}}
 }
 
-// runs reports whether rules should treat the flow as enabled.
+// runs reports whether the flow is enabled, or was evidently meant to be and is disabled only by a mistake in the file.
+// Lint rules check the flow in both cases.
 func (f *flow) runs() bool { return f.Enabled || f.intendedEnabled }
 
 // hasMainConnectors reports whether the flow has both a source connector and a checkpoint connector.
@@ -101,8 +102,9 @@ func (f *flow) isSourceRunning() bool {
 	return !isSet || strings.EqualFold(state.Value, "running")
 }
 
-// maxSameNamedFlows limits comparisons between files. If more flows than this share a name, they are probably unrelated
-// environments.
+// maxSameNamedFlows limits the search for a flow's reverse flow in other deployments. If more flows than this have the
+// same name, such as a->b, they probably belong to unrelated environments, and only the flow's own deployment is
+// searched.
 const maxSameNamedFlows = 4
 
 // reverseFlows returns the flows between the same clusters in the opposite direction, from any of the files.

@@ -21,7 +21,8 @@ type keyVerdict struct {
 	keyFacts
 }
 
-// keyFacts are the details of a fault. Each fault uses a few of them.
+// keyFacts holds the details that a finding about an ineffective configuration key needs for its text and its fix. Each
+// keyFault uses only a few of the fields.
 type keyFacts struct {
 	key         string         // the part of the key that the fault is about
 	prefix      string         // the prefix before that part
@@ -97,7 +98,8 @@ type keyContext struct {
 	hasCustomClasses bool
 	// siblings reports whether the same configuration sets a key. It may be nil.
 	siblings func(key string) bool
-	// mirror is the flow of a Strimzi connector, whose other connectors are known. It may be nil.
+	// mirror is the flow that the connector belongs to, if the key is in a KafkaMirrorMaker2 resource, and otherwise
+	// nil. It is used to look up the settings of the flow's other connectors.
 	mirror *flow
 }
 
@@ -132,7 +134,8 @@ func (at keyContext) asConnectorKey(key string) string {
 	return "SOURCE->TARGET." + key + ", or " + key + " for all flows"
 }
 
-// asWorkerKey returns the correct key for a worker setting that has a flow prefix, or "" outside dedicated mode.
+// asWorkerKey returns the correct way to write a Connect worker setting in mm2.properties: with the alias of the flow's
+// target as its prefix, such as b.KEY for a->b. It returns "" outside dedicated mode or if the flow is unknown.
 func (at keyContext) asWorkerKey(key string) string {
 	if target := at.dedicatedTarget(); target != "" {
 		return target + "." + key
@@ -175,7 +178,8 @@ func classifyMisspeltKey(key, similar string, at keyContext, names []string) key
 		replacement:    similar,
 		scope:          at.prefix,
 		enablesFeature: isSwitchedOn && meant.ReadBy&at.component != 0,
-		// A correction that enables a feature could, for example, make two opposite flows both commit group offsets.
+		// check --fix must not rename a key if that enables a feature. Doing so could, for example, make two opposite
+		// flows both commit group offsets.
 		canRename: isUnambiguous(key, similar, names) && !isSwitchedOn,
 	}
 	isOtherUnit := strings.HasSuffix(normalizeKey(key), ".ms") && strings.HasSuffix(similar, ".seconds")

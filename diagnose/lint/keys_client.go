@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
-// clientKind is one of Kafka's three clients.
+// clientKind is a kind of Kafka client: producer, consumer or admin client.
 type clientKind struct {
 	prefix string // the prefix of its settings, such as "consumer."
 	name   string
@@ -165,7 +165,8 @@ func (at keyContext) asRecordProducerKey(key string) string {
 	return at.prefix + "producer.override." + key
 }
 
-// classifyClientKey classifies a key that reaches the client. prefix is what it is written with.
+// classifyClientKey classifies a setting that is passed to a Kafka producer, consumer or admin client. key is the name
+// that the client sees, and prefix is what precedes it in the file, such as "consumer.".
 func classifyClientKey(key string, client clientKind, prefix string, at keyContext) keyVerdict {
 	facts := keyFacts{client: client}
 	k, isKnown := conf.LookupKafkaKey(key)

@@ -89,7 +89,8 @@ func (s *setup) soleEnabledFlowName() (name string) {
 	return name
 }
 
-// The prefixes of the worker settings that connect-mirror-maker passes to every worker without a cluster prefix.
+// Worker settings that start with one of these prefixes need no cluster alias in front: connect-mirror-maker passes
+// them to every worker.
 var (
 	storagePrefixes    = []string{"offset.storage.", "config.storage.", "status.storage."}
 	converterPrefixes  = []string{"key.converter", "value.converter", "header.converter"}
@@ -182,7 +183,9 @@ func classifyDroppedKey(key string, at keyContext) keyVerdict {
 	return classifyUnknownKey(key, at, unprefixedNames)
 }
 
-// classifyDroppedClientKey classifies a client setting that is written as on a connector. It returns false for other keys.
+// classifyDroppedClientKey classifies a Kafka client setting in mm2.properties that lacks a cluster or flow prefix,
+// because it is written as in a connector's configuration, such as consumer.max.poll.records. connect-mirror-maker
+// ignores such a line. It returns false for other keys.
 func classifyDroppedClientKey(key string, at keyContext) (keyVerdict, bool) {
 	if _, name, ok := cutConnectorClient(key); ok {
 		if k, isKnown := conf.LookupKafkaKey(name); isKnown {

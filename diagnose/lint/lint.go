@@ -107,7 +107,7 @@ var fileSetRules = []func(*fileSet) problems{
 	findAliasLoops,
 }
 
-// whenRunning limits a rule to the flows that are enabled, or meant to be.
+// whenRunning limits a rule to the flows that are enabled, or that are disabled only by a mistake in the file.
 func whenRunning(rule func(*flow) problems) func(*flow) problems {
 	return func(f *flow) problems {
 		if !f.runs() {

@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
-// placeholder is a place where a template fills something in.
+// placeholder is the problem that a file contains template placeholders, whose final values are unknown.
 type placeholder struct {
 	at     location
 	others []location // in the same file
@@ -32,7 +32,8 @@ func (p placeholder) describe() draft {
 	}
 }
 
-// restoreAliasPlaceholders puts back the placeholders that the loader replaced with plain names to resolve the flows.
+// restoreAliasPlaceholders makes a finding show cluster aliases as the template has them. To resolve the flows, the
+// loader has replaced each placeholder in an alias with a plain name; placeholderByName maps those names back.
 func restoreAliasPlaceholders(f *finding.Finding, placeholderByName map[string]string) {
 	if len(placeholderByName) == 0 {
 		return

@@ -182,7 +182,8 @@ func (p separatorInAlias) describe() draft {
 	}
 }
 
-// legacyPolicy is another project's identity policy, on a release that has Kafka's own.
+// legacyPolicy is a connector that uses the identity replication policy of AWS or Strimzi, although its release is not
+// known to lack Kafka's own IdentityReplicationPolicy.
 type legacyPolicy struct {
 	policy setting
 	class  string

@@ -101,6 +101,8 @@ func (p outrankedLine) draft(cause, advice string) draft {
 	}
 }
 
+// outrankedByCopy is a client setting with a flow prefix that has no effect, because connect-mirror-maker copies the
+// source cluster's setting to a key that takes precedence.
 type outrankedByCopy struct{ outrankedLine }
 
 func (p outrankedByCopy) describe() draft {

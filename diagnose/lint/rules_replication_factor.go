@@ -149,7 +149,8 @@ func (r replicationFactor) exceedsExplicitFactors() bool {
 	return matters && r.highestInFlow > 0 && r.replicas > max(r.highestInFlow, r.addresses)
 }
 
-// hasNeedlessSingleReplica reports whether an important topic has one replica although the cluster seems to have several brokers.
+// hasNeedlessSingleReplica reports whether the factor is 1 although the cluster seems to have several brokers. It is
+// false for the heartbeats topic and for the worker's config and status topics.
 func (r replicationFactor) hasNeedlessSingleReplica() bool {
 	if r.replicas != 1 || r.role == otherTopic {
 		return false

@@ -115,7 +115,8 @@ func (c connection) findFault(anyHasJAAS bool) (securityFault, conf.EffectiveSet
 			return tlsWithoutProtocol, truststore
 		}
 	case name == "SSL", name == "PLAINTEXT":
-		// A cluster's own protocol may override shared SASL settings on purpose.
+		// Report the conflict only if sasl.jaas.config and security.protocol are set at the same level. The user may
+		// deliberately set SSL or PLAINTEXT for one cluster to override SASL settings that all clusters share.
 		if hasSameScope := jaas.Rule == protocol.Rule; !jaas.IsDefault() && hasSameScope {
 			return saslWithWrongProtocol, protocol
 		}

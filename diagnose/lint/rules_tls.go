@@ -79,6 +79,7 @@ var tlsDependencyRules = []clientRule{
 	needsOneOf("ssl.keystore.certificate.chain", "ssl.keystore.key"),
 }
 
+// needsOneOf returns the rule that a Kafka client rejects key unless at least one of the other settings is set too.
 func needsOneOf(key string, others ...string) clientRule {
 	return clientRule{
 		key:      key,

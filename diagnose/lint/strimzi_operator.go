@@ -34,7 +34,9 @@ func findUnappliedResource(s *setup) (found problems) {
 	return found
 }
 
-// findOperatorRejections reports what the operator finds when it turns the resource into connectors.
+// findOperatorRejections reports mistakes in a KafkaMirrorMaker2 resource that show only when the Strimzi operator
+// turns it into connectors: duplicate entries, unknown cluster aliases, an empty spec.mirrors, and a Connect cluster
+// that is not the target.
 func findOperatorRejections(s *setup) (found problems) {
 	for _, p := range s.Problems {
 		mirrors := s.spec().Field("mirrors")
@@ -92,6 +94,8 @@ func (p reconciliationPaused) describe() draft {
 	}
 }
 
+// pendingGeneration is a Strimzi resource whose latest change (its Kubernetes generation) the operator has not yet
+// processed.
 type pendingGeneration struct {
 	at                location
 	observed, current string

@@ -16,7 +16,8 @@ type invalidValue struct {
 	valueFacts
 }
 
-// valueFacts are the details of a fault. Each fault uses a few of them.
+// valueFacts holds the details that a finding about an invalid value needs for its text and its fix. Each valueFault
+// uses only a few of the fields.
 type valueFacts struct {
 	correction *string // the value that was meant; nil if that is unknown
 	element    string  // the part of a list that is at fault

@@ -99,7 +99,8 @@ func (v value) checkType() problems {
 	return v.checkEnum()
 }
 
-// typeDescriptions lists the types that cannot be empty.
+// typeDescriptions has an entry for each type of setting whose value must not be empty. The text tells the user what is
+// expected instead.
 var typeDescriptions = map[conf.Type]string{
 	conf.Boolean: "true or false",
 	conf.Double:  "a number",
@@ -138,7 +139,8 @@ var enumSettings = map[string]conf.ValueConstraint{
 	mm2.KeyExactlyOnce:     {AllowedValues: []string{"disabled", "preparing", "enabled"}, IgnoreCase: true},
 }
 
-// constraints returns the limits of the value, oldest first. If the release is unknown, it returns those of all releases.
+// constraints returns the limits that Kafka puts on the setting's value in the release being checked. If the release is
+// unknown, it returns the limits of all releases, oldest release first.
 func (v value) constraints() []conf.ValueConstraint {
 	if c, ok := enumSettings[v.name]; ok {
 		return []conf.ValueConstraint{c}

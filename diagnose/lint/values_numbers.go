@@ -10,7 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
-// In seconds.
+// The lengths of an hour and a day, in seconds.
 const (
 	hour = 3600
 	day  = 24 * hour

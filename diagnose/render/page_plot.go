@@ -32,7 +32,8 @@ func lagPlots(samples []finding.LagSample) []*plot {
 	}
 }
 
-// newPlot draws value/perUnit. The line is interrupted where a value is unknown or samples are missing.
+// newPlot plots one value of the lag samples over time. It divides each value by perUnit to convert it to the unit
+// shown. The line is interrupted where a value is unknown or samples are missing.
 func newPlot(unit string, samples []finding.LagSample, perUnit float64, value func(finding.LagSample) snapshot.Fact[int64]) *plot {
 	fromMs, toMs := samples[0].TimeMs, samples[len(samples)-1].TimeMs
 	x := func(ms int64) float64 { return 100 * float64(ms-fromMs) / float64(toMs-fromMs) }

@@ -104,7 +104,8 @@ func (p *printer) topicRow(t *finding.TopicLag) topicRow {
 	return row
 }
 
-// formatLag formats lag for table cells. With unknown partitions the values are lower bounds.
+// formatLag formats a topic's replication lag, in records and as an age, for table cells. If the lag of some partitions
+// is unknown, the values start with "at least".
 func formatLag(t *finding.TopicLag) (records, age string) {
 	records, age = "unknown", "unknown"
 	bound := ""

@@ -88,6 +88,7 @@ func (p *printer) describeNextCommand(c *finding.SuggestedCommand) string {
 	return p.prose("Run this command and add it, with its full output, to the pasted output. It shows " + c.LookFor + ".")
 }
 
+// formatLineCounts says how many lines of pasted output were used, ignored (idle) and not recognized (lost).
 func formatLineCounts(used, idle, lost int64) string {
 	return fmt.Sprintf("%s: %d used, %d ignored, %d not recognized", finding.CountWithNoun(int(used+idle+lost), "line"), used, idle, lost)
 }

@@ -14,7 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
 
-// Event is one line of the log.
+// Event is one line of the log that is written while flows are watched, such as a changed verdict or a new finding.
 type Event struct {
 	Time     time.Time `json:"time"`
 	Kind     string    `json:"event"` // verdict, found, cleared, stalled, advancing, failed, reloaded or state

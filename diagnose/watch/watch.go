@@ -142,6 +142,7 @@ func (w *Watcher) openSessionIfNeeded(ctx context.Context) error {
 	return nil
 }
 
+// startBeside starts Config.RunAlongside, if it is set, in a goroutine with its own copy of the session.
 func (w *Watcher) startBeside(ctx context.Context) {
 	if w.config.RunAlongside == nil {
 		return
@@ -165,7 +166,7 @@ func (w *Watcher) closeSession() {
 	}
 }
 
-// The page plots this much history, with at most one sample per step.
+// The HTML page plots the replication lag of the last sampleSpan, with at most one sample per sampleStep.
 const (
 	sampleSpan = 6 * time.Hour
 	sampleStep = 10 * time.Second

@@ -15,8 +15,8 @@ var Checks = []check.Check{
 	replicationLoop,
 }
 
-// kindCommitOnly marks a wrong target offset that did not come from the checkpoint, so MirrorMaker 2 will not undo a
-// manual correction.
+// kindCommitOnly is the Kind of a finding about a wrong committed offset on the target that did not come from the
+// checkpoint. MirrorMaker 2 will therefore not undo a manual correction of that offset.
 const kindCommitOnly = "in the group"
 
 // upgradeAndRebuildCheckpointsFix returns a fix that upgrades MirrorMaker 2 and rebuilds the checkpoints. Without the

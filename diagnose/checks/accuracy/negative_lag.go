@@ -19,8 +19,9 @@ var negativeLag = check.Check{
 	SkipReason:    replicationPendingReason,
 }.OnRow(findNegativeLag)
 
-// findNegativeLag reports a target offset beyond the log end. This is not a race: the log end is read after the offset,
-// and only grows.
+// findNegativeLag reports a group whose committed offset on the target is beyond the target partition's log end offset.
+// Records that arrive during the snapshot cannot cause this: mm2doctor reads the log end offset after the committed
+// offset, and the log end offset only grows.
 func findNegativeLag(row flow.GroupPartition) check.Problem {
 	if p, ok := checkBeyondLogEnd(row); ok {
 		return p

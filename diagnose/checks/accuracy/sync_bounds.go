@@ -111,7 +111,8 @@ func nearestSyncBelow(row flow.GroupPartition, sourceOffset int64) (nearest snap
 	return nearest, ok
 }
 
-// isSkipped reports whether the record of an offset sync is unconsumed on the source, yet below the target offset.
+// isSkipped reports whether a failover would skip the record that the offset sync s refers to: the group has not
+// consumed it on the source, but on the target it lies below the group's committed offset.
 func isSkipped(s snapshot.Sync, targetOffset, sourceOffset int64) bool {
 	return s.Upstream >= sourceOffset && s.Downstream < targetOffset
 }

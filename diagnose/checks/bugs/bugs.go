@@ -19,6 +19,7 @@ var Checks = sync.OnceValue(func() []check.Check {
 	return append([]check.Check{versionMismatch, outdatedSync, singleSync}, knownBugChecks()...)
 })
 
+// isFromPaste reports whether the input is pasted output, such as that of Kafka's command-line tools.
 func isFromPaste(model *flow.Model, _ flow.CheckSubject) bool { return model.IsFromPaste() }
 
 // mayBeAffected reports whether any release that the flow may be running has the bug.

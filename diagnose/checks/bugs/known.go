@@ -80,8 +80,8 @@ func staysAtNewestSync(row flow.GroupPartition) bool {
 		row.SourceOffset().ValueOr(-1) > syncs.Newest.Upstream+1
 }
 
-// minStartIntervalMs is the minimum gap for two task starts to count separately. Setting up a flow restarts its tasks
-// several times.
+// minStartIntervalMs is how far apart two starts of the checkpoint task must be to count as two. Setting up a flow
+// restarts its tasks several times, and that should count only once.
 const minStartIntervalMs = 10 * 60_000
 
 func countTaskStartsInLastDay(f *flow.Flow) int {

@@ -67,6 +67,7 @@ func findContradictingRecords(f *flow.Flow) (contradictingRecords, bool) {
 	return p, p.newest != nil
 }
 
+// isConclusive reports whether a sign of a MirrorMaker 2 version occurred too often to be a coincidence.
 func isConclusive(e *flow.VersionEvidence) bool {
 	return e != nil && e.Count >= flow.MinOccurrencesToInferRelease
 }

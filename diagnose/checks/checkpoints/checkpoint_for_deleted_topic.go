@@ -183,7 +183,9 @@ func (p staleCheckpoints) addOtherTargetOffset(fd *finding.Finding) {
 	}
 }
 
-// Fixes avoids tombstones, because a null value breaks readers of the checkpoints topic.
+// Fixes replicates the deleted target topics again if they should still exist. Otherwise it gets rid of their
+// checkpoints, by restarting the connector (up to 3.7.0) or by recreating the checkpoints topic. It never writes
+// tombstones, because a null value breaks readers of that topic.
 func (p staleCheckpoints) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	missing, _ := missingTopics(f) // the fix affects all groups, including those that --group leaves out

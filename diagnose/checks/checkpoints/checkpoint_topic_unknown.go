@@ -67,7 +67,8 @@ func checkpointsMisnamed(f *flow.Flow) (misnamedCheckpoints, bool) {
 	case p.conflict.maybe:
 		return p, true
 	}
-	// If both connectors are known to use the same policy, the target topics were deleted (MM2D-218).
+	// If both connectors are known to use the same replication policy, the names cannot be wrong. The missing target
+	// topics were then deleted, which has its own finding (MM2D-218).
 	_, hasSourcePolicy := replicationPolicyOf(f, flow.SourceConnectorClass)
 	_, hasCheckpointPolicy := replicationPolicyOf(f, flow.CheckpointConnectorClass)
 	sharePolicy := f.Mode == mm2.ModeDedicated || hasSourcePolicy && hasCheckpointPolicy

@@ -66,6 +66,7 @@ func FindExcludedGroups(f *flow.Flow, groups []string) check.Problem {
 	return excludedGroups{f, excluded}
 }
 
+// selectedGroups returns the IDs of the flow's groups, for use when the user has selected them with --group.
 func selectedGroups(f *flow.Flow) []string {
 	var groups []string
 	for _, row := range f.GroupPartitions {

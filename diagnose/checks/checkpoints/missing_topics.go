@@ -76,9 +76,9 @@ func findTargetUnderOtherPolicy(f *flow.Flow, upstream, missingName string) (str
 	return "", false
 }
 
-// fitsOffsetSyncs reports whether the offset syncs of a source topic may refer to candidate. Since the newest offset
-// sync, each partition may have grown at most about twice as much as on the source, which allows for transaction
-// markers.
+// fitsOffsetSyncs reports whether candidate may be the target topic of the source topic upstream, judging by the offset
+// syncs. Since its newest offset sync, each partition of candidate must have grown, by at most about twice as much as
+// the source partition. The factor of two allows for transaction markers.
 func fitsOffsetSyncs(f *flow.Flow, upstream string, candidate *snapshot.Topic) bool {
 	fits := false
 	for _, p := range candidate.Partitions {
@@ -98,8 +98,8 @@ func fitsOffsetSyncs(f *flow.Flow, upstream string, candidate *snapshot.Topic) b
 	return fits
 }
 
-// targetTopicsUnknownReason returns a reason if the relevant settings could not be read, or a checkpointed topic's existence
-// is unknown.
+// targetTopicsUnknownReason returns a reason if it is unknown whether a topic named in a checkpoint exists on the
+// target, or if such a topic is missing and the request for the connectors' settings failed. Otherwise it returns nil.
 func targetTopicsUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
 	c, st := f.CheckpointTopicSummary().Get()

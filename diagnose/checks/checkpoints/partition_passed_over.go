@@ -66,7 +66,8 @@ type passedOverPartition struct {
 	isTranslationKnown bool // false if it is unknown which offset syncs the task holds
 }
 
-// maxExampleRows limits how many group partitions are searched for examples in which a missing checkpoint is normal.
+// maxExampleRows limits how many of a group's partitions are searched for those that have nothing to translate. The
+// finding lists them, to show that it is normal for them to have no checkpoint.
 const maxExampleRows = 100
 
 func (p passedOverPartition) Finding() *finding.Finding {

@@ -64,6 +64,8 @@ func firstTranslatedPartition(f *flow.Flow, group string) (flow.GroupPartition, 
 	return flow.GroupPartition{}, false
 }
 
+// eitherSyncUnknownReason returns a reason if it is unknown whether the flow, or its reverse flow, commits the group's
+// offsets on its target. Otherwise it returns nil.
 func eitherSyncUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	for _, f := range []*flow.Flow{s.Flow, s.Flow.ReverseFlow()} {
 		if syncsGroup(f, s.Group) == tristate.Unknown {

@@ -113,7 +113,9 @@ func (p membersOnTarget) describeBlockedCommit(fd *finding.Finding) {
 		"failover it continues from wherever its members on " + f.Target + " are."
 }
 
-// Fixes offers to stop the consumers first: a group that had really failed over would be past the checkpoint.
+// Fixes returns two alternatives: stop the group's consumers on the target, or exclude the group from the flow if it
+// has failed over. Stopping them is listed first, because a group that had really failed over would have an offset
+// above its checkpoint.
 func (p membersOnTarget) Fixes(m check.MergedFinding) []repair.Fix {
 	f, group, members := m.Flow, p.row.Group, p.row.TargetGroup().OrZero().Members.OrZero()
 	closing := "MirrorMaker 2 commits the offset once the group is empty."

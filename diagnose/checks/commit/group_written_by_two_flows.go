@@ -57,6 +57,8 @@ func OtherFlowCommittingSamePartition(row flow.GroupPartition) (*flow.Flow, *sna
 	return nil, nil
 }
 
+// isTranslatedTwice reports whether a group partition may pass this flow's filters while another flow has a checkpoint
+// for the same group and target partition.
 func isTranslatedTwice(model *flow.Model, s flow.CheckSubject) bool {
 	other, _ := OtherFlowCommittingSamePartition(s.Row)
 	return other != nil && flow.MayPassCheckpointFilters(model, s)

@@ -39,8 +39,8 @@ func hasCommitDeadlinePassed(f *flow.Flow, dueSince int64) bool {
 }
 
 // wasIdleAndBehind reports whether the group already had no members and the same too-low target offset in the previous
-// snapshot. That snapshot must be old enough for a group offset sync to have run since. It is not needed if
-// __consumer_offsets shows the same.
+// snapshot. That snapshot must be old enough for a group offset sync to have run since. The result is also true,
+// without a previous snapshot, if __consumer_offsets shows that the group has been untouched for long enough.
 func wasIdleAndBehind(row flow.GroupPartition) bool {
 	if hasLongBeenIdle(row) {
 		return true

@@ -22,7 +22,7 @@ var leaderEpoch = check.Check{
 
 // findWrongEpoch reports a committed leader epoch (KIP-320) that does not match the target partition. If the epoch ends
 // below the committed offset, a Java consumer starts at the epoch's end, regardless of auto.offset.reset. If the epoch
-// is in the future, the consumer blocks.
+// is higher than the partition's current leader epoch, the consumer blocks.
 func findWrongEpoch(row flow.GroupPartition) check.Problem {
 	epoch, reason := lookUpCommittedEpoch(row)
 	if reason != nil {

@@ -51,7 +51,8 @@ func mayBeStarting(f *flow.Flow) bool {
 	return !f.SnapshotsRuleOutTransientState() && !slices.ContainsFunc(f.Dst.Topics().OrZero(), isOfOtherFlow)
 }
 
-// swappedClusters is a file that gives the source's address for the target, and the target's for the source.
+// swappedClusters is a flow whose configuration has the bootstrap servers of source and target the wrong way round. The
+// sign is that its checkpoints topic, which belongs on the target, is on the cluster given as the source.
 type swappedClusters struct{ flow *flow.Flow }
 
 func (p swappedClusters) Finding() *finding.Finding {

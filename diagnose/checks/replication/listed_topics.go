@@ -47,8 +47,8 @@ func findTopicsMissingOnTarget(f *flow.Flow) check.Problem {
 	return p
 }
 
-// mayHaveOtherName reports whether the target has the topic under no prefix or another one, as written with another
-// replication policy.
+// mayHaveOtherName reports whether the name of any topic on the target ends in the source topic's name. Another
+// replication policy may have replicated the topic under that name, with a different prefix or with none.
 func mayHaveOtherName(f *flow.Flow, topic string) bool {
 	return slices.ContainsFunc(f.Dst.Topics().OrZero(), func(t snapshot.Topic) bool { return strings.HasSuffix(t.Name, topic) })
 }

@@ -68,7 +68,8 @@ var rejectionAdvice = map[mm2.Rejection]struct {
 	},
 }
 
-// maxTopicSteps limits the commands of a fix that changes each suspected topic.
+// maxTopicSteps is the highest number of topics for which a fix lists one command per topic. If more topics may have
+// rejected a record, the fix changes the brokers' default instead.
 const maxTopicSteps = 10
 
 const keySyncTopicConfigs = "sync.topic.configs.enabled"
@@ -80,8 +81,9 @@ func mayResetTopicSettings(f *flow.Flow) bool {
 	return isOn || !known
 }
 
-// raiseTargetLimitSteps returns steps that change a setting for the suspected topics on the target, or the brokers' default
-// if a topic setting would not last.
+// raiseTargetLimitSteps returns steps that apply topicSetting to each target topic that may have rejected a record. It
+// changes the brokers' default with brokerSetting instead if MirrorSourceConnector may reset topic settings, or if the
+// topics are unknown or too many.
 func raiseTargetLimitSteps(r rejectedRecords, topicSetting, brokerSetting string) (steps []repair.Step) {
 	const undo = "set it back, or delete the setting"
 	f := r.flow

@@ -30,7 +30,8 @@ func findOverdueBacklog(row flow.GroupPartition) check.Problem {
 	}
 	taskStart, isTaskStartKnown := f.LastSourceTaskStartTime()
 	if !isTaskStartKnown {
-		// The first offset sync shows that the flow is not new, but not that its tasks have run ever since.
+		// Use the time of the first offset sync in place of the task's start. It shows that the flow is not new, but
+		// not that its tasks have run ever since.
 		taskStart = f.Syncs().OrZero().FirstRecordTime
 	}
 	idleMs := f.Model.SnapshotStartMs - max(backlog.OldestTime, backlog.LastProgress, taskStart)

@@ -40,7 +40,8 @@ type stalledPartition struct {
 	blockedAt   int64 // where an open transaction blocks a read_committed connector; -1 if none does
 }
 
-// observeStall reports whether only the source partition grew, for longer than a healthy connector would allow.
+// observeStall reports whether the source partition grew between two snapshots while the target partition did not. The
+// snapshots must be far enough apart for a healthy source connector to have replicated a record.
 func observeStall(row flow.GroupPartition) (stalledPartition, bool) {
 	previous, ok := previousIfTargetUnchanged(row, stallTimeoutMs(row.Flow))
 	if !ok {

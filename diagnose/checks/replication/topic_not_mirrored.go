@@ -147,7 +147,8 @@ func (p missingTargetTopic) Fixes(m check.MergedFinding) []repair.Fix {
 		return repair.MM2Fix(text, f.TopicDiscoveryDeadlineMs(), restartConnectorStep())
 	}
 	if partitions := repair.SourcePartitionsWhere(f, []string{p.row.Topic}, repair.WasReplicated); len(partitions) > 0 {
-		// A restart would recreate the target topic without its old records.
+		// The topic was replicated before, so merely restarting the connector would recreate the target topic without
+		// its old records.
 		again := repair.ReplicateFromStartFix(f, partitions)
 		again.Text = "The topic was replicated before. If the target topic was deleted and does not exist under " +
 			"another name: " + again.Text

@@ -32,7 +32,8 @@ type internalTopic struct {
 	minISR  int                // 0 if unknown
 }
 
-// internalTopics returns the known internal topics, including the worker's storage topics in dedicated mode.
+// internalTopics returns the flow's offset-syncs and checkpoints topics and the target's __consumer_offsets. In
+// dedicated mode it adds the Connect worker's three storage topics. Topics that are missing or unknown are left out.
 func internalTopics(f *flow.Flow) (out []internalTopic) {
 	add := func(c *flow.Cluster, name string) {
 		t, ok := f.LookupInternalTopic(c, name).Value()
@@ -84,6 +85,8 @@ func replicationFactorUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapsho
 	return nil
 }
 
+// findFragileTopics reports internal topics that MirrorMaker 2 writes to and that have fewer in-sync replicas than
+// min.insync.replicas. If there are none, it reports those with a single replica on a cluster of several brokers.
 func findFragileTopics(f *flow.Flow) check.Problem {
 	var rejecting topicsBelowMinISR
 	var single singleReplicaTopics

@@ -86,7 +86,8 @@ func reverseFlowWritesSyncsOn(f *flow.Flow, cluster string) bool {
 	return cluster == f.Target && hasReverseFlow(f).OrZero()
 }
 
-// runsWithExpectedLocation reports whether the running source connector is explicitly set to the expected location.
+// runsWithExpectedLocation reports whether the running source connector explicitly sets offset-syncs.topic.location to
+// the cluster on which mm2doctor expects the offset-syncs topic.
 func runsWithExpectedLocation(f *flow.Flow) bool {
 	running := flow.ConnectorConfig(f.Settings().Running, flow.SourceConnectorClass)
 	e := flow.FindConfigEntry(running, mm2.KeyOffsetSyncsLocation)

@@ -120,7 +120,8 @@ func (p missingSync) Finding() *finding.Finding {
 	fd.AddEvidence("offset syncs", 0)
 	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f))
 	if back := f.ReverseFlow(); back != nil && back.PartitionSyncSummary(row.TargetTopicName, row.Part) != nil {
-		// The opposite flow has read this partition, so its records do not show that this flow ever wrote to it.
+		// The reverse flow replicates from this target partition. Its records may therefore have been produced on the
+		// target, and do not show that this flow ever wrote to it.
 		fd.Cause = fmt.Sprintf("%s; %s has replicated this partition, and %s may not have brought a record back yet",
 			noSync, back.Name(), f.Name())
 	}

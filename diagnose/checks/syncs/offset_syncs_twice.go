@@ -60,7 +60,8 @@ func hasReverseFlow(f *flow.Flow) snapshot.Fact[bool] {
 	return snapshot.KnownFact(t.Known())
 }
 
-// secondTopicUnknownReason returns a reason if a second topic may belong to a reverse flow whose existence is unknown.
+// secondTopicUnknownReason returns a reason if the other cluster has an offset-syncs topic too, and it is unknown
+// whether there is a reverse flow to which that topic could belong. Otherwise it returns nil.
 func secondTopicUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
 	if !f.Syncs().Known() {

@@ -273,7 +273,7 @@ func (d aclDenial) Fixes(m check.MergedFinding) []repair.Fix {
 	if fixes := append(grantACLsFixes(f, f.Src, onSource), grantACLsFixes(f, f.Dst, onTarget)...); len(fixes) > 0 {
 		return fixes
 	}
-	// The only evidence is the log.
+	// The denial is known only from MirrorMaker 2's log, so the fix cannot name the exact ACLs to grant.
 	text := "Grant MirrorMaker 2's principal access to the resource named in the log message, then restart " +
 		repair.DeploymentPhrasesFor(f).WhatToRestartShort + ". To commit offsets, it needs Read on the group and " +
 		"on its topics; mm2doctor acls --for mm2 prints all its ACLs."

@@ -19,6 +19,7 @@ var storm = check.Check{
 	RequiredForVerdict: true,
 }.OnFlow(findFrequentTaskRestarts)
 
+// wereTaskStartsRequested reports whether mm2doctor tried to read the start times of the checkpoint tasks.
 func wereTaskStartsRequested(_ *flow.Model, s flow.CheckSubject) bool {
 	return wasRequested(s.Flow.CheckpointTaskStartTimes())
 }
@@ -50,8 +51,8 @@ func findFrequentTaskRestarts(f *flow.Flow) check.Problem {
 	return frequentTaskRestarts{flow: f, starts: starts, refreshMs: refreshMs, changedGroups: changedGroups(f)}
 }
 
-// taskStartsSince returns the separate starts of the checkpoint tasks, and the time of the latest start, even if that
-// is too close to the previous one to count.
+// taskStartsSince returns the times at which the checkpoint tasks have started since the given time. Starts less than
+// sameStartWindow apart count as one. latest is the time of the very last start, whether or not it was counted.
 func taskStartsSince(f *flow.Flow, since int64) (starts []int64, latest int64) {
 	for _, at := range f.CheckpointTaskStartTimes().OrZero() {
 		if at < since {
@@ -102,7 +103,9 @@ func (p frequentTaskRestarts) medianGapMs() int64 {
 	return gaps[len(gaps)/2]
 }
 
-// isCausedByGroupChanges reports whether groups came or went, or a start followed the last change of the group list.
+// isCausedByGroupChanges reports whether changes to the set of consumer groups explain the restarts. They do if the
+// tasks gained or lost groups since the previous snapshot, or if a task started at about the time when the groups were
+// last reassigned.
 func (p frequentTaskRestarts) isCausedByGroupChanges() bool {
 	changedAt := p.flow.CheckpointTaskGroups().OrZero().Time
 	followsChange := func(start int64) bool {

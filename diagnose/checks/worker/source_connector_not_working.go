@@ -50,7 +50,8 @@ func LivenessUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.Unknown
 	return nil
 }
 
-// resumeWaitMs is the time from a start of the source connector to the first commit that is based on a new offset sync.
+// resumeWaitMs returns how long it may take, after the source connector starts, until it has written a new offset sync
+// and the group offsets translated with that sync are committed on the target.
 func resumeWaitMs(f *flow.Flow) int64 {
 	return f.OffsetFlushDeadlineMs() + repair.RestartToFirstCommitMs(f)
 }

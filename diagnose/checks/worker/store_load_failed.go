@@ -101,8 +101,8 @@ func isTooRecentForCheckpoint(f *flow.Flow, at int64) bool {
 }
 
 // isCheckpointDueSince reports whether a healthy task that started at the given time would have checkpointed the group
-// partition. Up to 3.7.0, a new task checkpoints every translatable offset. Later versions skip unchanged offsets, so
-// proof takes two snapshots.
+// partition. From 3.4.1 to 3.7.0, one snapshot can show that, because a new task checkpoints every translatable offset.
+// Later versions skip unchanged offsets. For them, and for versions before 3.4.1, it takes two snapshots.
 func isCheckpointDueSince(row flow.GroupPartition, start int64) bool {
 	f := row.Flow
 	if !row.KnownToPassCheckpointFilters() {

@@ -51,8 +51,8 @@ func hasNullRecord(bad []snapshot.BadRecord) bool {
 	return slices.ContainsFunc(bad, func(b snapshot.BadRecord) bool { return b.Null })
 }
 
-// badRecordsCommand returns a command that shows undecodable records: `mm2doctor records` or, outside dedicated mode,
-// a consumer.
+// badRecordsCommand returns a command that shows undecodable records. In dedicated mode, or if bad is empty, that is
+// `mm2doctor records`. Otherwise it is a kafka-console-consumer.sh command that prints the first record in bad.
 func badRecordsCommand(
 	f *flow.Flow, c *flow.Cluster, kind, topic string, bad []snapshot.BadRecord,
 ) finding.SuggestedCommand {
