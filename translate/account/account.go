@@ -62,8 +62,8 @@ type Count struct {
 	Max int64 `json:"max"`
 }
 
-// Settle has translate/proof check that the proposed offset skips no record. If it might, the result is the highest
-// lower offset that passes the check, together with the reason.
+// Settle checks, with package proof, that the proposed offset skips no record. If it might skip one, Settle returns the
+// highest lower offset that passes the check, together with the reason.
 func (a *Account) Settle(p Proposal) Settlement {
 	p.Offset = min(p.Offset, a.target.End)
 	certificate := proof.Certificate{Commit: p.Commit, Offset: p.Offset, IsLocated: true, Before: p.Before}
@@ -86,8 +86,9 @@ func (a *Account) Settle(p Proposal) Settlement {
 	return Settlement{safe, a.describe(p, safe.Value(), obstacle.Kind)}
 }
 
-// Check reports whether a target offset skips no record for a committed offset, and returns it with its evidence level.
-// Unlike Settle, it does not take the two offsets to correspond, and does not look for a lower one.
+// Check reports whether a group with this committed offset skips no record if it starts at a target offset, and returns
+// that offset with its evidence level. Unlike Settle, it does not assume that the target offset is the translation of
+// the committed one, and does not look for a lower one.
 func (a *Account) Check(commit, offset int64, before proof.Stored) (_ proof.Offset, isSafe bool) {
 	safe, obstacle := a.ledger.Certify(proof.Certificate{Commit: commit, Offset: offset, Before: before})
 	return safe, obstacle == nil
@@ -152,7 +153,8 @@ func (a *Account) settleBeyondLogEnd(p Proposal) Settlement {
 	return Settlement{safe, obstacle}
 }
 
-// refusedGapAt returns the unpaired target range that contains an offset, if no claim about that range was accepted.
+// refusedGapAt returns the range of unpaired target records that contains an offset, if package proof accepted no
+// explanation of where that whole range was replicated from.
 func (a *Account) refusedGapAt(offset int64) (gap, bool) {
 	i := sort.Search(len(a.gaps), func(i int) bool { return a.gaps[i].End > offset })
 	if i == len(a.gaps) || !a.gaps[i].isRefused || a.gaps[i].Start > offset {
@@ -230,7 +232,8 @@ func (a *Account) IsKnownToSkipRecords(p Proposal) bool {
 	})
 }
 
-// HighestPossible lowers an upper bound for the exact offset to just below the first offset that is known to skip a record.
+// HighestPossible tightens high, an upper bound for the exact translation of commit. It returns the offset just below
+// the first one that is known to skip a record, or high if that is not known to skip any.
 func (a *Account) HighestPossible(commit int64, safe proof.Offset, high int64) int64 {
 	low := safe.Value()
 	skips := func(offset int64) bool {

@@ -36,16 +36,21 @@ func (s *Survey) explore(needed proof.Range) {
 	}
 }
 
+// compareIfSmall reads the unpaired target ranges and their source ranges, if that takes at most smallLog offsets of
+// each log.
 func (s *Survey) compareIfSmall(gaps []gap, needed proof.Range) {
 	limit := min(smallLog, int64(s.Effort))
 	s.compare(gaps, needed, limit)
-	// Only the whole source shows that all of the unmatched records are target-only, and so how many are.
+	// A record is certainly target-only only if no source record equals it. To count such records, read the whole
+	// source log, if it is small enough.
 	isRefused := func(g gap) bool { return g.isRefused }
 	if slices.ContainsFunc(gaps, isRefused) && s.source.unreadCount(s.Source.Range) <= limit && s.affords(s.Source.Range, proof.Range{}) {
 		s.readSource(s.Source.Range)
 	}
 }
 
+// compareIfAffordable reads the unpaired target ranges and their source ranges, if that takes at most s.Effort offsets
+// of each log. It reads nothing if one of those ranges may hold target-only records.
 func (s *Survey) compareIfAffordable(gaps []gap, needed proof.Range) {
 	if !slices.ContainsFunc(gaps, func(g gap) bool { return g.isRefused }) {
 		s.compare(gaps, needed, int64(s.Effort))
@@ -133,7 +138,8 @@ func (s *Survey) hasDoubtfulRecords(g gap) bool {
 	return g.reason == proof.AnyOrder && !g.isJump && !s.IgnoresTargetOnly
 }
 
-// narrow reads what makes a gap smaller, or shows what it holds. It reports whether it has learned anything.
+// narrow reads more records, in order to pair more of an unpaired target range or to find out where its records come
+// from. It reports whether it has read anything new.
 func (s *Survey) narrow(g gap) bool {
 	hadReadMore := s.hasReadMore
 	s.hasReadMore = false

@@ -25,7 +25,7 @@ type gap struct {
 
 	// isRefused is set if translate/proof accepted no claim about the whole gap, so it may hold target-only records.
 	isRefused bool
-	// reason is that of the accepted claim about the gap.
+	// reason is the explanation of the gap that translate/proof has accepted, such as proof.InOrder.
 	reason         proof.Reason
 	isTransformed  bool
 	targetOnly     int64         // how many of its records are known to be on the target only
@@ -37,7 +37,7 @@ type gap struct {
 // restart.
 func (g gap) isRewind() bool { return g.origins.End < g.origins.Start }
 
-// surplus returns how many more offsets the target has than the source.
+// surplus returns how many more offsets the gap has than its source range, g.origins.
 func (g gap) surplus() int64 { return g.Len() - (g.origins.End - g.origins.Start) }
 
 // findGaps returns the target ranges before, between and after the paired ones. Some are empty.
@@ -313,8 +313,8 @@ func (s *Survey) isRestartRuledOut(g gap, checker *proof.Checker) bool {
 	return isAllRead && !s.targetIsCompacted
 }
 
-// hasRepeatedOrigins reports whether the source can still show the last records that a restart in the gap would have
-// repeated.
+// hasRepeatedOrigins reports whether the source can be read and has not deleted the records just before the gap's
+// source range. If the replicator restarted within the gap, those are the last records that it replicated again.
 func (s *Survey) hasRepeatedOrigins(g gap) bool {
 	return s.Source.Reader != nil && (s.Source.Start == 0 || min(g.origins.Start, g.origins.End) > s.Source.Start)
 }
@@ -380,9 +380,8 @@ func (s *Survey) describe(g *gap, ledger *proof.Ledger, checker *proof.Checker) 
 	g.hasLateReplica = s.hasLateReplica(*g, checker)
 }
 
-// hasLateReplica reports whether a gap has an unmatched record that seems to come from below the source range that was
-// read just before g.origins. The replicator then went back further than the search has looked, so the gap may hold
-// duplicates.
+// hasLateReplica reports whether a gap has an unmatched record that may be the duplicate of a source record below the
+// offsets that were read. That is the case if the replicator restarted from further back than the search has looked.
 func (s *Survey) hasLateReplica(g gap, checker *proof.Checker) bool {
 	parts := s.source.ReadFrom(g.origins.Start - 1)
 	if g.isHead || len(parts) == 0 || len(parts[0].Records) == 0 {

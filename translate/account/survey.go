@@ -33,7 +33,8 @@ const (
 	Thorough Effort = 1 << 21 // for --require-proof
 )
 
-// Partitions describes the two logs. The fields that proof.Evidence also has mean the same.
+// Partitions describes a source partition and its target partition. For the fields that have no comment, see those of
+// the same name in proof.Evidence and the type Effort.
 type Partitions struct {
 	Source, Target Log
 	Syncs          []proof.OffsetPair // in the order in which they were written
@@ -50,7 +51,8 @@ type Partitions struct {
 	Effort Effort
 	// Affords reports whether reading this many offsets of each log fits the read budget. Nil means yes.
 	Affords func(source, target int64) bool
-	// Earlier is Account.Lasting of an earlier survey of the same logs, neither of which was truncated since. It may be nil.
+	// Earlier is the result of Account.ReusableEntries for an earlier survey of the same logs, neither of which was
+	// truncated since. It may be nil.
 	Earlier *proof.Ledger
 }
 
@@ -116,7 +118,8 @@ func usableSyncs(p Partitions) []proof.OffsetPair {
 	return syncs
 }
 
-// ReplaceSyncs is for a caller that has found some of the offset syncs to be stale.
+// ReplaceSyncs replaces the survey's offset syncs, and discards the Account that was based on the old ones. Call it if
+// some of the offset syncs have turned out to be stale.
 func (s *Survey) ReplaceSyncs(syncs []proof.OffsetPair) {
 	s.Syncs = syncs
 	s.Syncs, s.account = usableSyncs(s.Partitions), nil
@@ -165,6 +168,8 @@ func (s *Survey) Account() *Account {
 	return s.account
 }
 
+// coverRange reads records in rounds to explain a range of the target log, until a round reads nothing new or maxRounds
+// is reached.
 func (s *Survey) coverRange(needed proof.Range) {
 	for range maxRounds {
 		s.Account()
@@ -207,11 +212,12 @@ type readLog struct {
 	records int
 }
 
-// maxHeldRecords limits a readLog to about 100 MB. Above that it discards all its records. They are then read again, or
-// their ranges are covered by an assumption.
+// maxHeldRecords limits a readLog to about 100 MB. Above that it discards all its records. Their ranges then count as
+// unread: they are read again, or what they hold is only assumed, as for any other unread range.
 const maxHeldRecords = 3 << 20
 
-// add reports whether w has offsets that were not read before.
+// add merges the records of w into the parts of the log that were read. It reports whether w has offsets that were not
+// read before.
 func (l *readLog) add(w proof.RecordRange) bool {
 	if l.IsRead(proof.Range{Start: w.From, End: w.To}) {
 		return false
@@ -296,7 +302,8 @@ func (s *Survey) read(log *readLog, reader Reader, r proof.Range) {
 	}
 }
 
-// affords reports whether it is worth reading two ranges, and possible within the read budget.
+// affords reports whether the unread parts of a source range and a target range are each at most s.Effort offsets long,
+// and fit the read budget.
 func (s *Survey) affords(source, target proof.Range) bool {
 	onSource, onTarget := s.source.unreadCount(source), s.target.unreadCount(target)
 	return max(onSource, onTarget) <= int64(s.Effort) && (s.Affords == nil || s.Affords(onSource, onTarget))

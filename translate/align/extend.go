@@ -76,7 +76,8 @@ func (r *verifiedRange) areDistinct(records []proof.Record) bool {
 	return len(slices.Compact(all)) == len(r.recent)+len(records)
 }
 
-// pair adds the replicas to the range, if they equal the first of the source records one for one.
+// pair extends the range by the target records in replicas, pairing each with the source record at the same index of
+// originals. It stops and returns false at the first two that differ.
 func (r *verifiedRange) pair(originals, replicas []proof.Record) bool {
 	for n, replica := range replicas {
 		if replica.Fingerprint != originals[n].Fingerprint {

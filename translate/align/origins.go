@@ -44,6 +44,8 @@ type alignment struct {
 	missing     []proof.Record
 }
 
+// align works out which source offsets each target record may come from, with the assumptions of method m. The result
+// is cached.
 func (c *Comparison) align(m method) *alignment {
 	if c.alignments[m] == nil {
 		a := &alignment{Comparison: c, method: m}
@@ -244,8 +246,9 @@ func (a *alignment) isCaughtUp(upper []int32) bool {
 	return (isUnique || isCounted) && a.countAbsent(newest.Source, a.Source.End) == 0
 }
 
-// walk returns, for each target record, the highest index of a source record that it can be a replica of (backward: the lowest, negated).
-// It starts at offset syncs and content matches.
+// boundByOrder returns, for each target record, the highest index of a source record that it can be a replica of.
+// Scanning backward, it returns the lowest index, negated. It counts records from the offset syncs and from the matches
+// in byContent.
 //
 // Each target record advances the bound by one source record, plus one for each offset compacted away on the target. If none of those
 // source records is identical, the replicator dropped them, and the next identical one is the bound. A restart only moves back in the
@@ -321,7 +324,8 @@ func nextEqual(equals []int32, previous int32, reach int64, direction int32) int
 	return noBound
 }
 
-// findReplicaOrder fills a.inOrderFrom and a.hasReplica.
+// findReplicaOrder determines, for each source record, whether the target has its replica (a.hasReplica), and where a
+// consumer must start to read it and the later records in source order (a.inOrderFrom).
 func (a *alignment) findReplicaOrder() {
 	lastCopy, previousCopy := make([]int32, len(a.source)), make([]int32, len(a.target)+1) // both hold 1-based target indexes; 0 means none
 	for j, o := range a.origins {

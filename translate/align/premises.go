@@ -94,9 +94,9 @@ func (a *alignment) hasSourceRecordsFrom(offset int64) bool {
 	return a.hasSourceEnd() && startsEarlyEnough
 }
 
-// syncsRuleOutReplicaBeyond reports whether no target offset under below can hold a record from a source offset above
-// reach. That is so if the offset syncs are too close together for the replicator to have got that far between two of
-// them. It counts records, since transaction markers and aborted records inflate offset differences.
+// syncsRuleOutReplicaBeyond reports whether the offset syncs rule out a replica with target offset < below and source
+// offset > reach. They do if they are too close together for the replicator to have got that far between two of them.
+// It counts records, since transaction markers and aborted records inflate offset differences.
 func (a *alignment) syncsRuleOutReplicaBeyond(below, reach int64, tail *alignment) bool {
 	if a.Syncs[0].Target > a.Target.Start {
 		return false // it is unknown what was replicated before the oldest offset sync
@@ -121,7 +121,8 @@ func (a *alignment) syncsRuleOutReplicaBeyond(below, reach int64, tail *alignmen
 	return true
 }
 
-// countReplicated counts the compared source records in [from, to) that have a replica. It stops counting at enough.
+// countReplicated counts the compared source records in [from, to) that have a replica. The result is at most the
+// argument enough.
 func (a *alignment) countReplicated(from, to, enough int64) (n int64) {
 	for i := firstFrom(a.source, from); i < len(a.source) && a.source[i].Offset < to && n < enough; i++ {
 		if a.hasReplica[i] {
@@ -150,7 +151,8 @@ func (a *alignment) areAbsentBelow(r *Result, pending, offset int64, firstAt map
 }
 
 // isAbsentByTime reports whether ListOffsets shows that every target record below offset is older than time. firstAt
-// has the results so far. If it lacks this one, r is marked so that the caller looks it up.
+// maps timestamps to the ListOffsets results so far. If it lacks time, r.TimestampToLookUp is set, so that the caller
+// looks it up.
 func (a *alignment) isAbsentByTime(r *Result, time, offset int64, firstAt map[int64]int64) bool {
 	first, isKnown := firstAt[time]
 	if !isKnown && a.KeepsTimestamps {

@@ -131,7 +131,8 @@ func (r *verifiedRange) remember(source []proof.Record) {
 	}
 }
 
-// Gap returns what must be compared to extend the range below a committed offset: from its end to the next range, or to the log ends.
+// Gap finds the last range that begins at or below a committed offset, and returns the offsets that must be compared to
+// extend it: from its end to the next range, or to the log ends.
 func (v *Ranges) Gap(p *PartitionPair, committed int64) (from, to proof.OffsetPair, hasRange bool) {
 	switch i := v.indexAtOrBelow(committed); {
 	case i < 0:

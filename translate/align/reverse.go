@@ -158,6 +158,8 @@ func (a *alignment) replicatedAround(j int) (previous, next sourceOffsetBounds) 
 	return previous, next
 }
 
+// areTargetOnly reports whether the records from target record j up to the next replicated one count as target-only, or
+// there are none. next is the origin of that replicated record.
 func (a *alignment) areTargetOnly(j int, next sourceOffsetBounds) bool {
 	return a.origins[j] == next || a.HasOtherProducers
 }

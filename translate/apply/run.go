@@ -393,7 +393,8 @@ func (p *partitionJob) journalPartition(found bool) JournalPartition {
 	return out
 }
 
-// readBack sets the state of each written partition from now, the group as it was read after the write.
+// readBack sets the state of each written partition by comparing the offset that was sent with the one on the target.
+// now is the group as it was read after the write.
 func (j *groupJob) readBack(e *engine, now LiveGroup) {
 	j.members = now.Members
 	for _, p := range j.partitionsToWrite() {

@@ -124,7 +124,8 @@ func (w *partitionMatcher) storeUnpaired(sources, targets int) {
 }
 
 func (w *partitionMatcher) newUnpaired(r record, onTarget bool) unpairedRecord {
-	// hasIdentical marks an ambiguous match, so only source records keep it: identical target records may just be duplicates.
+	// hasIdentical means that the log has an identical record, so that a match may be with the wrong one. Only source
+	// records keep the flag, because identical target records may just be duplicates.
 	return unpairedRecord{Record: r.Record, sortKey: mixHashes(r.id, uint64(w.partition.number)), after: w.last, partition: w.partition.number,
 		seq: r.seq, hasIdentical: r.hasIdentical && !onTarget, onTarget: onTarget, otherOffset: none}
 }
@@ -166,7 +167,9 @@ func countToStoreUnpaired(n int, s *stream) int {
 	return (n + 1) / 2
 }
 
-// pairIsolatedRecords pairs isolated equal records within the given record counts. It returns the counts that remain after the last pair.
+// pairIsolatedRecords pairs equal records, even single ones, among the next buffered records: sources of them on the
+// source and targets on the target. It stores the records that it passes over as unpaired, and returns how many of each
+// remain after the last pair.
 func (w *partitionMatcher) pairIsolatedRecords(sources, targets int) (int, int) {
 	for {
 		i, j, found := findCommonRun(w.source.ahead[:sources], w.target.ahead[:targets], 1)

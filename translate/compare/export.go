@@ -95,7 +95,8 @@ type exportedRecord struct {
 	Headers []exportedKeyValue `json:"headers"`
 }
 
-// exportedKeyValue has exactly one field of each pair set.
+// exportedKeyValue is the key and value of an exported record or header. Each of the two is written either as text or,
+// if it is not valid UTF-8, as Base64.
 type exportedKeyValue struct {
 	Key         **string `json:"key,omitempty"` // nil omits the field; a pointer to nil is JSON's null
 	KeyBase64   []byte   `json:"keyBase64,omitempty"`

@@ -88,7 +88,8 @@ func differenceBetween(a, b ShardFile) string {
 	return ""
 }
 
-// checkEachShardOnce needs files sorted by shard index.
+// checkEachShardOnce returns an error if the result of a shard is missing or given twice. files must be sorted by shard
+// index.
 func checkEachShardOnce(files []ShardFile) error {
 	count, present := files[0].Shard.Count, map[int]bool{}
 	for i, f := range files {
@@ -103,7 +104,8 @@ func checkEachShardOnce(files []ShardFile) error {
 	return nil
 }
 
-// listAbsent lists the first few numbers below count that are not present.
+// listAbsent formats the first few of the shard indexes from 0 to count-1 that are not in present, for an error
+// message.
 func listAbsent(present map[int]bool, count int) string {
 	const most = 10
 	var absent []string

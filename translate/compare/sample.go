@@ -26,7 +26,8 @@ const blockOffsets = 200
 // faultyFractionBound returns the 95 % upper confidence bound for the fraction of faulty blocks, if a random sample of this size has none.
 func faultyFractionBound(places int) float64 { return 1 - math.Pow(0.05, 1/float64(places)) }
 
-// boundFaultyFraction sets Sample.MaxFaultyFraction if the sample supports it. t must cover all partitions of the topic.
+// boundFaultyFraction sets Sample.MaxFaultyFraction, provided that the sample matches and no sampled record is missing,
+// modified or compacted away on the target. t must cover all partitions of the topic.
 func (t *TopicResult) boundFaultyFraction() {
 	if t.Verdict != VerdictSampleMatches || t.Counts.Sum(Missing, MissingFromSample, Modified, CompactedOnTarget) > 0 {
 		return

@@ -75,7 +75,8 @@ func (p *partition) emptyResult() PartitionResult {
 	return PartitionResult{Partition: p.number, Counts: RecordCounts{}}
 }
 
-// fetchSourceRange fixes the end of the source offsets to check. Their start is an estimate until findStartOffsets is called.
+// fetchSourceRange looks up the range of source offsets to compare. Its end is final. Its start is an estimate until
+// findStartOffsets is called.
 func (p *partition) fetchSourceRange(ctx context.Context, since int64) {
 	p.onSource, p.err = p.source.bounds(ctx)
 	if p.from.source, p.sourceEnd = p.onSource.Start, p.onSource.End; since > 0 && p.err == nil {
@@ -161,7 +162,8 @@ func (t *topic) chooseFields(ctx context.Context) {
 			isAppendTime.CompareAndSwap(false, first.HasFlags(match.LogAppendTime))
 		}
 	}
-	// One partition is usually enough. If it is not, probe the others at once, because each may have to time out.
+	// One record shows the timestamp type, so try one partition first. If that yields no record, probe all others
+	// concurrently, because each may have to time out.
 	n := min(1, len(t.partitions))
 	inParallel(t.limits.lookups, t.partitions[:n], unitWeight, probe)
 	if !hasRecord.Load() {

@@ -73,7 +73,7 @@ const (
 	WaitOffsetSync      WaitKind = "offset-sync" // only idle groups are left, whose offsets MirrorMaker 2 might still replace
 )
 
-// Wait names what a move waits for.
+// Wait is one condition that a cutover is waiting for, with the groups, topics or clusters that hold it up.
 type Wait struct {
 	Kind    WaitKind `json:"kind"`
 	Names   []string `json:"names,omitempty"`
@@ -155,7 +155,8 @@ func (h *activityHistory) recent(times map[string]time.Time) []string {
 	return h.since(times, time.Time{})
 }
 
-// since returns the names whose time is within the last quiet period, and after start.
+// since returns the topics or groups that were active after start, and less than h.quiet before the latest observation.
+// times holds when each was last active.
 func (h *activityHistory) since(times map[string]time.Time, start time.Time) (names []string) {
 	for name, at := range times {
 		if h.last.time.Sub(at) < h.quiet && at.After(start) {

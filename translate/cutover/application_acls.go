@@ -86,7 +86,8 @@ func (apps applications) needs(source aclIndex) (needs map[string][]flow.ACLOper
 			isApplication[a.Principal] = true
 		}
 	}
-	// holders returns the applications with an ACL of their own for an operation.
+	// holders returns the applications' principals that an ALLOW ACL on the source names for an operation. An ACL for
+	// the resource name "*" counts only if countsWildcard is set.
 	holders := func(op flow.ACLOperation, countsWildcard bool) (principals []string) {
 		for _, a := range source.of(op).ACLs() {
 			if aclAllowsOperation(a, op) && isApplication[a.Principal] && (countsWildcard || a.Name != "*") {

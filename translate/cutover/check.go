@@ -41,7 +41,8 @@ type Readiness struct {
 	Accepted   []Obstacle `json:"accepted,omitempty"`
 	Notes      []string   `json:"notes,omitempty"`
 	LinkedSets []Set      `json:"linkedSets"` // groups that share topics, and so move together
-	// UnconsumedTopics are replicated, but belong to no wave unless they are named, because no group consumes them.
+	// UnconsumedTopics are the replicated topics that no group consumes. They belong to no wave unless --topic selects
+	// them.
 	UnconsumedTopics []string      `json:"unconsumedTopics,omitempty"`
 	Offsets          *Offsets      `json:"offsets,omitempty"`  // of a plan made now
 	Failover         *FailoverCost `json:"failover,omitempty"` // nil unless the flow was diagnosed
@@ -179,7 +180,8 @@ func (r *route) selectSet(v *inventory, sel Selection) (set Set, err error) {
 	return set, r.refuseOverlap(set.Groups)
 }
 
-// isElsewhere returns a test for groups that do not run on the cluster that is being left, although they have offsets there.
+// isElsewhere returns a function that reports whether a group runs on another cluster than the one that this wave
+// leaves, judging by the moves recorded so far. Such a group may still have offsets on the cluster being left.
 func (r *route) isElsewhere() func(string) bool {
 	location := map[string]string{}
 	for _, w := range r.others {
@@ -204,7 +206,8 @@ func (r *route) isElsewhere() func(string) bool {
 // Such a flow starts in the middle of its topics and syncs no group offsets.
 var returnFlowCodes = []finding.Code{codes.ClusterUnreachable, codes.AuthenticationFailed, codes.EvidenceDenied, codes.SourceConnectorNotWorking, codes.RecordsRejected, codes.AbortedRecordsReplicated, codes.SameCluster, codes.FailbackReinjects}
 
-// diagnose returns the obstacles in the flow that brings the wave's records to its target.
+// diagnose runs the checks of the diagnose command on the flow that replicates the wave's records to its target, and
+// returns the findings that are obstacles. It adds the notes and the cost of a failover to x.
 func (r *route) diagnose(ctx context.Context, x *Readiness, v *inventory) ([]Obstacle, error) {
 	s := r.sessionFor(x.Groups)
 	defer s.Close()
@@ -246,6 +249,7 @@ func (r *route) isInOtherWave(topic string) bool {
 	})
 }
 
+// addPlan copies the notes, offset totals and last known lag of x.plan into x, and returns the plan's obstacles.
 func (x *Readiness) addPlan() []Obstacle {
 	obstacles, notes := planObstacles(x.plan)
 	x.Notes, x.Offsets, x.LastLag = append(x.Notes, notes...), totalOffsets(x.plan), lastKnownLag(x.plan)

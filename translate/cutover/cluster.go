@@ -153,7 +153,8 @@ func (c *cluster) logEnds(ctx context.Context, topics []string) (ends map[string
 	return ends, slices.Compact(withTransaction), nil
 }
 
-// observe reads a wave's groups and topics. A nil cluster is lost, and shows no activity.
+// observe reads a wave's groups and the log end offsets of its topics. c is nil for a lost cluster, and the result is
+// then empty.
 func (c *cluster) observe(ctx context.Context, groups, topics []string, previous time.Time) (a activity, err error) {
 	if c == nil {
 		return a, nil

@@ -184,6 +184,8 @@ func uncommittedObstacle(p *plan.Plan, c plan.Caveat) []Obstacle {
 	return []Obstacle{o}
 }
 
+// sharedTopicsObstacle returns an obstacle if groups outside the wave consume its topics. shared lists those groups and
+// topics.
 func sharedTopicsObstacle(shared Set, x *Readiness, hasMoved bool) []Obstacle {
 	if len(shared.Groups) == 0 {
 		return nil
@@ -286,7 +288,8 @@ func topicMoves(p *plan.Plan) []TopicMove {
 	return out
 }
 
-// splitAccepted separates the obstacles that the operator has accepted from those that remain. Certain ones come before unknown ones.
+// splitAccepted separates the obstacles that the operator has accepted (ids) from those that remain. Among the
+// remaining ones, those with IsUnknown set are sorted last.
 func splitAccepted(all []Obstacle, ids []string) (remaining, accepted []Obstacle) {
 	remaining = []Obstacle{}
 	for _, o := range all {

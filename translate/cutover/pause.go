@@ -120,7 +120,8 @@ func (r *runner) requireReturnFlow(ctx context.Context, topics []string) error {
 	return nil
 }
 
-// candidatePlan is a plan that is applied if nothing changes for the quiet period after its start.
+// candidatePlan is a plan that is applied if no producer or consumer is active for the quiet period (Run.Quiet),
+// counted from when planning began.
 type candidatePlan struct {
 	plan    *plan.Plan
 	started time.Time

@@ -80,7 +80,8 @@ func returnFlowQuery(w *Wave, previous *Move, ends map[string][]int64) (q operat
 	return q, hasNewRecords
 }
 
-// isReplica reports whether the wave's first move found a topic as the renamed replica of another.
+// isReplica reports whether a topic is a remote topic such as a.orders: in the wave's first move, it was the target
+// topic of a source topic with a different name.
 func isReplica(w *Wave, topic string) bool {
 	return slices.ContainsFunc(w.Moves[0].Topics, func(t TopicMove) bool { return t.TargetTopic == topic && t.Topic != topic })
 }
@@ -98,7 +99,8 @@ func (r *route) topicsGrownSinceMove(ctx context.Context) ([]string, error) {
 	return activity{ends: ends}.grownTopics(recorded), err
 }
 
-// explainByReturnLag replaces the obstacles that a return flow causes until it has replicated its first records. A plan cannot tell those
+// explainByReturnLag replaces the obstacles about missing records and untranslatable offsets by one about replication
+// lag. They arise in a failback while the flow that replicates records back is still starting. A plan cannot tell its
 // records from ones that will never be replicated, and would advise giving them up.
 func explainByReturnLag(obstacles []Obstacle, p *plan.Plan) []Obstacle {
 	for i, o := range obstacles {

@@ -24,7 +24,8 @@ type Request struct {
 	Selection Selection
 	Accept    []string // IDs of obstacles
 
-	// Planning gives the flow, the direction and the read budget. A wave that has moved before chooses its flow itself.
+	// Planning gives the flow, the direction and the read budget. A wave that has moved before keeps the flow that is
+	// recorded in its file.
 	Planning    operations.Options
 	PlanOptions plan.Options
 	State       *statefile.State // the state file of watch or follow, used if the source is lost; may be nil

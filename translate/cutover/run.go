@@ -131,7 +131,9 @@ func newRunner(ctx context.Context, run *Run) (*runner, error) {
 	return r, err
 }
 
-// unfinishedMove returns the move that the run resumes, or nil if it begins one. It refuses a run that does not fit the wave.
+// unfinishedMove returns the move that the run resumes, or nil if it begins a new one. It returns an error if the run
+// contradicts the wave's history, for example if it selects other groups, or the wave has already moved in that
+// direction.
 func (run *Run) unfinishedMove(w *Wave) (*Move, error) {
 	path, isReverse := run.Store.WavePath(w.Name), run.Planning.Reverse
 	refuse := func(format string, args ...any) (*Move, error) {
@@ -165,7 +167,8 @@ func (run *Run) unfinishedMove(w *Wave) (*Move, error) {
 	return nil, nil
 }
 
-// recheckAfter is the age from which an interrupted move is checked again. A quick restart must not prolong the downtime.
+// recheckAfter is how long the readiness check of an interrupted move stays valid. A run that resumes the move sooner
+// does not repeat the check, so that a quick restart does not prolong the downtime.
 const recheckAfter = time.Hour
 
 // runSteps checks the move, writes the offsets and waits for the consumers, skipping what an earlier process has done.
@@ -206,7 +209,8 @@ func (r *runner) runSteps(ctx, waiting context.Context) error {
 	return r.finish(ctx, waiting)
 }
 
-// begin checks the move and, if it is ready, records it with the offsets that the groups have now.
+// begin runs the readiness check. If that passes, it adds the move to the wave and, except in a dry run, saves it with
+// the groups' current source offsets.
 func (r *runner) begin(ctx context.Context) error {
 	started := r.Now().UTC()
 	x, err := r.check(ctx)

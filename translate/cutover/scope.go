@@ -18,7 +18,8 @@ type inventory struct {
 	topicsOf map[string][]string // by group: the topics with its committed offsets, and its changelogs; sorted
 }
 
-// addChangelogs makes each changelog one of its application's topics, since no group commits offsets in it.
+// addChangelogs adds each Kafka Streams changelog topic to the topics of its application's group. It would otherwise
+// belong to no group, since no group commits offsets in it.
 func (v *inventory) addChangelogs() {
 	for _, topic := range v.topics {
 		if id, ok := kafka.ChangelogOwner(topic, func(id string) bool { return v.topicsOf[id] != nil }); ok {
@@ -33,8 +34,8 @@ type Set struct {
 	Topics []string `json:"topics"`
 }
 
-// selectSet returns the selected groups with all of their topics, because a group cannot move with only some. Without patterns for groups,
-// it leaves out the groups in taken.
+// selectSet returns the selected groups with all of their topics, because a group cannot move with only some. taken
+// maps the groups that already belong to another wave to that wave's name. They are left out unless --group was given.
 func (v *inventory) selectSet(sel Selection, taken map[string]string) (Set, error) {
 	ids := slices.Sorted(maps.Keys(v.topicsOf))
 	named, err1 := namesMatching("--group", sel.Groups, ids, "group with committed offsets on "+v.alias)

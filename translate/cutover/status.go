@@ -23,7 +23,8 @@ const (
 	WrongCluster GroupState = "on-wrong-cluster" // it runs only on the cluster that it has left, or has not moved to
 )
 
-// Status lists the groups of all waves in their order, and then those in no wave.
+// Status is the result of `cutover status`. It lists the groups of each wave, in the order in which the waves were
+// started, and then the groups that are in no wave.
 type Status struct {
 	SchemaVersion int              `json:"schemaVersion"`
 	Tool          finding.ToolInfo `json:"tool"`
@@ -46,6 +47,7 @@ type GroupStatus struct {
 	TargetMembers *int `json:"targetMembers"`
 }
 
+// HasMisplacedGroup reports whether any group has members on both clusters, or on the one where it should not run.
 func (s *Status) HasMisplacedGroup() bool {
 	return slices.ContainsFunc(s.Groups, func(g GroupStatus) bool { return g.State == ActiveOnBoth || g.State == WrongCluster })
 }

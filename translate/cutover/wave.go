@@ -30,7 +30,8 @@ type Wave struct {
 
 func (w *Wave) LastMove() *Move { return w.Moves[len(w.Moves)-1] }
 
-// Selection holds names, globs or /java regex/. Its zero value selects all groups that no other wave has.
+// Selection says which groups and topics belong to a wave. Each entry is a name, a glob, or a Java regular expression
+// between slashes. The zero value selects all groups that belong to no other wave.
 type Selection struct {
 	Groups         []string `json:"groups,omitempty"`
 	ExcludedGroups []string `json:"excludedGroups,omitempty"`
@@ -75,7 +76,8 @@ type Move struct {
 func (m *Move) IsWritten() bool  { return !m.Times.Written.IsZero() }
 func (m *Move) IsFinished() bool { return !m.Times.Finished.IsZero() }
 
-// HasTrouble reports whether something after the write needs the operator's attention.
+// HasTrouble reports whether the move needs the operator's attention: the comparison found missing, modified or
+// misplaced records, or an incident other than LateRecords occurred after the offsets were written.
 func (m *Move) HasTrouble() bool {
 	harmful := []compare.RecordStatus{compare.Missing, compare.MissingFromSample, compare.NotYetReplicated, compare.Modified,
 		compare.OutOfOrder, compare.InOtherPartition}

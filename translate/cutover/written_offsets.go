@@ -56,7 +56,8 @@ func (r *runner) recheckOffsets(ctx context.Context) error {
 		"before mm2doctor translate --apply has set them again", flow.JoinTruncated(sortedSet(changed), 5), r.toInfo.Alias)
 }
 
-// watchTarget records the groups that have resumed, and offsets that someone else has changed before they did.
+// watchTarget records which groups have resumed on the target. It also records an incident if another client has
+// changed a group's offsets there before the group resumed.
 func (r *runner) watchTarget(ctx, waiting context.Context, p *plan.Plan) error {
 	known := r.move.namesIn(ChangedOffsets)
 	v, err := r.verify(waiting, p, known)
@@ -72,7 +73,8 @@ func (r *runner) watchTarget(ctx, waiting context.Context, p *plan.Plan) error {
 	return nil
 }
 
-// recordResumed notes the groups that consumers have taken over, and an incident for those that are below their planned offsets.
+// recordResumed records when each group was first seen with members, or with commits of its consumers, on the target.
+// It records an incident for those whose offsets are below the planned ones.
 func (r *runner) recordResumed(v *apply.Verification) {
 	var below []string
 	var distance int64

@@ -8,7 +8,7 @@ import (
 )
 
 // certify checks that the proposed target offsets skip no record, lowers those that might, and stores the results in
-// l.answers. at has their indexes in l.positions. If a read fails during the check, nothing is stored.
+// l.answers. proposals[n] is for l.positions[at[n]]. If a read fails during the check, nothing is stored.
 func (l *locator) certify(finder *match.Locator, at []int, proposals []*match.Proposal) error {
 	var offered []*match.Proposal
 	for n, i := range at {

@@ -10,7 +10,8 @@ import (
 )
 
 const (
-	// In benchmarks, a first fetch of 16 KB was slower with any network latency, and one of 256 KB only transferred more bytes.
+	// firstPageBytes is the default size of the first fetch from a partition. In benchmarks, 16 KB was slower with any
+	// network latency, and 256 KB only transferred more bytes.
 	firstPageBytes = 64 << 10
 	// maxScanPageBytes is the size up to which fetches double during a sequential scan.
 	maxScanPageBytes = 1 << 20

@@ -301,8 +301,9 @@ func (l *locator) handleReadError(p *partitionPair, err error, at []int) {
 	slices.SortStableFunc(p.todo, func(a, b int) int { return cmp.Compare(l.positions[a].Offset, l.positions[b].Offset) })
 }
 
-// failOnPanic, if deferred, turns a panic into a failure of the offsets that were begun. In a search's goroutine, a panic would kill the process
-// and lose the results of the other partitions.
+// failOnPanic must be deferred. After a panic, it marks the offsets with the indexes in begun as failed, and empties
+// pending so that none is retried. Otherwise a panic in one search's goroutine would kill the process, and the results
+// of the other partitions would be lost.
 func (l *locator) failOnPanic(p *partitionPair, pending *[]int, begun []int) {
 	if fault := recover(); fault != nil {
 		l.markFailed(p, begun, fmt.Errorf("internal error in mm2doctor (%v), not a problem with your clusters; please report this message", fault))

@@ -28,8 +28,9 @@ type allowance struct {
 // the whole budget would be spent without a result.
 func (a *allowance) grantMinShare() { a.left, a.fetches = max(a.left, minShareBytes), minShareFetches }
 
-// borrow raises the allowance to wanted bytes if it has fewer than needed. It takes them from what finished searches
-// have left over, and does nothing if that is too little.
+// borrow raises the bytes left in the allowance to wanted, if they are fewer than needed. It takes the difference from
+// the read budget that finished searches have left over. It does nothing if that is too little, or if the difference
+// exceeds a.borrowable.
 func (a *allowance) borrow(wanted, needed int64) {
 	more := wanted - a.left
 	if a.left >= needed || more > a.borrowable {

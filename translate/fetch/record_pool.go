@@ -10,7 +10,8 @@ const (
 	// maxSearches is the most partitions that are searched at once. Their fetches are combined into shared requests.
 	// The round trips to a distant cluster then depend on the steps of one search, and not on the number of partitions.
 	maxSearches = 1024
-	// maxSharedRecords limits the records that these searches hold or await together: about 36 MB, and twice that in comparisons.
+	// maxSharedRecords limits the records that all concurrent searches together have cached or are fetching. They take
+	// about 36 MB, and twice that while they are being compared.
 	maxSharedRecords = 768 << 10
 	// maxDeepSearches is how many searches may exceed maxSharedRecords. These "deep" searches are limited only by the
 	// size of their own caches, so that some search can always finish.

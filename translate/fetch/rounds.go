@@ -32,7 +32,8 @@ type verifiedPartition struct {
 	usedInRound int
 }
 
-// verifiedRanges returns what earlier rounds proved about the same two logs, or nil if nothing may be kept for them.
+// verifiedRanges returns the offset ranges whose translation earlier rounds have proved for the same two logs. It
+// returns nil in a failback, and if logs is zero, so that a truncation or recreation would go unnoticed.
 func (si *SyncIndex) verifiedRanges(p *partitionPair, logs LogIdentity) *match.VerifiedRanges {
 	tp := p.from.TopicPartition
 	if logs == (LogIdentity{}) || p.syncs.IsFailback {

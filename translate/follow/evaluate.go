@@ -184,7 +184,8 @@ func (f *Follower) translationOf(g *group, r *plan.Row, a *plan.TranslationResul
 	t.targetEpoch = f.target.leaders[t.to()].epoch
 	if t.isCurrent {
 		r.StoreTranslation(&t.Entry)
-		// The plan chose an equivalent offset, past a transaction marker.
+		// If the plan chose an equivalent offset past a transaction marker, use the evidence for that offset, if there
+		// is any.
 		if t.Target, t.safe = *to, found.Safe; found.Offset != *to {
 			t.safe = *cmp.Or(safeOffsetAt(a, *to), &found.Safe)
 		}
@@ -310,8 +311,8 @@ func (x *partitionEvaluation) decideCommit() (write bool) {
 	return false
 }
 
-// safeOffsetAt is for a target offset above the translated one. It returns that offset with its proof if resuming there
-// was also found to skip no record, and nil otherwise.
+// safeOffsetAt returns a target offset above the translated one with its evidence level, if a.Impacts shows that
+// resuming there skips no record either. Otherwise it returns nil.
 func safeOffsetAt(a *plan.TranslationResult, offset int64) *proof.Offset {
 	for _, impact := range a.Impacts {
 		if impact.Offset == offset {

@@ -27,7 +27,8 @@ import (
 )
 
 const (
-	// idlePeriod is how long a target group must go without other clients' commits before a rewind. It is also a group's retry delay.
+	// idlePeriod is how long no other client may have committed for a group on the target before follow rewinds it. It
+	// is also the delay before a group is retried.
 	idlePeriod = 10 * time.Second
 	// recheckEvery is how often unchanged offsets are translated again, since retention and compaction keep changing the logs.
 	recheckEvery = time.Hour

@@ -126,6 +126,8 @@ func (l *EventLog) logChange(r *Report, c apply.GroupOffsetChange) {
 	l.line(r, event{Event: kind, Group: c.Group, Partitions: rows}, fmt.Sprintf("%s %s: %s", verb, c.Group, strings.Join(moves, ", ")))
 }
 
+// allowLine counts a log line of this kind, and reports whether it is within maxSimilarLines. JSON and verbose logs
+// have no limit.
 func (l *EventLog) allowLine(r *Report, kind string) bool {
 	if l.JSON || l.Verbose {
 		return true

@@ -58,7 +58,8 @@ func (f *Follower) recordLogEnds(from, to kafka.TopicPartition, source, target i
 	f.ends[from] = ends
 }
 
-// logsInUse returns the log start and end offsets of all partitions in use, except those without a leader or with an error.
+// logsInUse returns the log start and end offsets of the topics that the followed groups use on this cluster. It omits
+// partitions without a leader or with an error.
 func (c *cluster) logsInUse(ctx context.Context) map[kafka.TopicPartition]match.Bounds {
 	var queries []wire.ListOffsetsQuery
 	for topic := range c.inUse {

@@ -54,7 +54,7 @@ type GroupStatus struct {
 	Fix    string       `json:"next,omitempty"`
 }
 
-// worsen replaces s with by if the state of by is worse.
+// worsen replaces s with the given status if that has a worse State.
 func (s *GroupStatus) worsen(by GroupStatus) {
 	if by.State.rank() > s.State.rank() {
 		*s = by

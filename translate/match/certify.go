@@ -46,7 +46,7 @@ type Proposal struct {
 
 // Certify checks where all target records below the proposed offsets come from, and lowers each offset that might skip
 // one. It is cheaper with all proposals of a partition at once. If the read budget runs out, the ranges that remain
-// unread are covered by an assumption, which lowers the evidence level.
+// unread are assumed to hold only replicas, which lowers the evidence level to "assumed".
 func (l *Locator) Certify(proposals ...*Proposal) error {
 	proposals = slices.DeleteFunc(slices.Clone(proposals), func(p *Proposal) bool { return p.isSettled || p.Verdict == Unverified })
 	if len(proposals) == 0 {
@@ -124,7 +124,8 @@ func (p *Proposal) settle(found *account.Account, asked account.Proposal) {
 		p.Safe = p.Safe.WithSampleSpacing(p.confidence.SampleSpacing)
 	}
 	if p.Safe.Value() > found.LogStart() {
-		// The checker takes offset syncs and equal records as true. The search may have seen reasons to doubt them.
+		// Package proof trusts that offset syncs are current and that equal records are the same record. Where the
+		// search has found a reason to doubt that, add it as an assumption.
 		p.Safe = p.Safe.Assuming(p.confidence.Doubts & proof.AssumeSyncsCurrent)
 		if p.confidence.MayMatchByChance {
 			p.Safe = p.Safe.Assuming(proof.AssumeUniqueRecords)

@@ -17,7 +17,8 @@ type Options struct {
 	// HasOtherProducers is set if other producers are likely to write to the target topic too (identity policy). It
 	// only guides the search: Certify looks for target-only records in any topic.
 	HasOtherProducers bool
-	// Reverse is set for a failback. NewLocator's from is then the remote partition, and each sync's Upstream must be an offset in it.
+	// Reverse is set for a failback. The argument from of NewLocator is then the partition of the remote topic, and
+	// each offset sync's Upstream must be an offset in that partition.
 	Reverse bool
 	// Replication describes what a replicator without offset syncs preserves, as found by sampling.
 	Replication ReplicationTraits
@@ -31,7 +32,8 @@ type Options struct {
 	Verified *VerifiedRanges
 	// FitsBudget reports whether the read budget allows reading this many offsets of the source (from) and of the target (to).
 	FitsBudget func(from, to int64) bool
-	// FitsShare is FitsBudget for reads that can only raise the evidence level. They need not be retried with a larger budget.
+	// FitsShare is like FitsBudget, but is asked about optional reads, which can only raise the evidence level. If it
+	// refuses one, the offset need not be retried with a larger share of the read budget.
 	FitsShare func(from, to int64) bool
 	// WantsProof makes the Locator read as much as the budget allows, where that may replace an assumption by a proof.
 	WantsProof bool
@@ -70,7 +72,8 @@ type Locator struct {
 	account                 *account.Account // of the last call of Certify
 	newestTime              int64
 
-	// These two are reset for each search. hasSeenMatch is set once a target record has equalled a source record.
+	// isOverBudget is set once the read budget has prevented a read, and hasSeenMatch once a target record has equalled
+	// a source record. Both are reset for each committed offset.
 	isOverBudget, hasSeenMatch bool
 }
 
@@ -165,7 +168,8 @@ func (l *Locator) prepare() error {
 	return nil
 }
 
-// useFields sets the fields to compare, once: all fingerprints of a Locator must be comparable.
+// useFields sets the record fields to compare, unless they are already set. They must not change, because fingerprints
+// of different fields cannot be compared.
 func (l *Locator) useFields(fields RecordFields) {
 	l.fields = cmp.Or(l.fields, fields)
 	l.partition.KeepsTimestamps = l.fields&FieldTimestamp != 0

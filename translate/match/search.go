@@ -55,7 +55,8 @@ func (s *search) run() (candidate, error) {
 			s.try(wide())
 		}
 	}
-	// Offset syncs show the checker where replication went back. Without them, samples must show whether the order was kept.
+	// Offset syncs show package proof where the replicator went back to a lower source offset. If there are none,
+	// sample the target log to test the assumption that records were replicated in order.
 	if s.best().Doubts&proof.AssumeInOrder != 0 && len(s.syncs) == 0 && !s.options.Reverse && !errors.Is(s.err, errStaleSyncs) {
 		s.fail(s.sample())
 		s.assumed.Result = s.verify(s.assumed)
@@ -165,8 +166,9 @@ func (s *search) isFinished() bool {
 	return best.Doubts == 0 && isAsCloseAsItGets && best.shortfall == 0
 }
 
-// shortfall estimates how many records MirrorMaker 2 dropped beyond the ranges that c compared. Drops make the offset syncs advance further
-// on the source than on the target. So do transaction markers and compaction, so it returns 0 if c's source range shows either.
+// estimateDroppedRecords estimates how many records MirrorMaker 2 dropped beyond the ranges that c compared. Drops make
+// the offset syncs advance further on the source than on the target. Transaction markers and compaction have the same
+// effect, so it returns 0 if c's source range shows either.
 func (s *search) estimateDroppedRecords(c candidate) (n int64) {
 	syncs := s.partition.Syncs
 	for i := 1; i < len(syncs) && !s.options.Reverse && c.comparison.SourceHasNoOffsetGaps(); i++ {

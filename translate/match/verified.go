@@ -9,7 +9,8 @@ const (
 	// maxExtension is the most offsets that are read to extend a verified range. Beyond that, a new search from the nearest offset sync
 	// reads less, so that reads do not grow with a topic's throughput.
 	maxExtension = 1024
-	// lookAhead is how far above a lagging group's offset a second offset is proved, so that its next commits lie between the two.
+	// lookAhead is how many source offsets beyond the end of a verified range an extra offset is translated for a
+	// lagging group. The group's next commits then lie between two proved offsets.
 	lookAhead = maxExtension / 2
 	// searchesAfterFailure is how many searches must run after a verified range could not be extended, before that is
 	// tried again. The cause, such as compaction, tends to last.
@@ -78,7 +79,8 @@ func (l *Locator) proposeByRanges(committed int64) (*Proposal, error) {
 	return l.ProposeIfVerified(committed)
 }
 
-// extendVerifiedRange extends the range below a committed offset, if that reads less than a search.
+// extendVerifiedRange compares the records that follow the last verified range at or below a committed offset, in order
+// to extend that range. It does nothing if that takes more than maxExtension target offsets.
 func (l *Locator) extendVerifiedRange(committed int64) error {
 	v := l.options.Verified
 	from, to, isNear := l.gapAt(committed)

@@ -51,7 +51,8 @@ type Planner struct {
 	stats         fetch.Stats
 }
 
-// NewPlanner selects the flow. The caller still closes the session.
+// NewPlanner returns a Planner for the flow that o.Flow names, or for the session's only flow. The caller remains
+// responsible for closing the session.
 func NewPlanner(ctx context.Context, s *session.Session, o Options) (*Planner, error) {
 	p := &Planner{session: s, opts: o}
 	p.noMirrorMaker = p.addFlowIfNoneFound()

@@ -21,7 +21,8 @@ import (
 type ReturnFlowQuery struct {
 	From, To string   // cluster aliases: records must go From -> To
 	Topics   []string // names on From, written by producers there
-	// StartOffsets holds the first offset to replicate. Other partitions start at the beginning, or where the flow once stopped.
+	// StartOffsets holds, by partition, the first offset to replicate. A partition that is not listed starts at its
+	// beginning, or where the flow stopped when it last ran.
 	StartOffsets map[kafka.TopicPartition]int64
 }
 

@@ -127,8 +127,8 @@ func (e *Executor) Rollback(ctx context.Context, l *apply.JournalContents, quest
 	return &Result{out, j.Path()}, err
 }
 
-// Verify compares the offsets committed on the target with a plan, and writes nothing. It first sleeps for the duration after, so that a
-// running MirrorMaker 2 has time to overwrite them.
+// Verify compares the offsets committed on the target with a plan, and writes nothing. If the argument after is
+// positive, it first waits that long, so that a running MirrorMaker 2 has time to overwrite them.
 func (e *Executor) Verify(ctx context.Context, p *plan.Plan, after time.Duration) (*apply.Verification, error) {
 	s, opts := e.Session, e.Options
 	if !s.IsLive() {

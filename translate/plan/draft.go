@@ -35,7 +35,8 @@ type Draft struct {
 	planRefusals      []*Refusal
 	now               int64                                       // ms
 	storedByPartition map[kafka.TopicPartition][]*statefile.Entry // reliable translations from the state file, by source partition
-	// checkpointsByPartition holds the checkpoints of groupSyncFlow, by target partition.
+	// checkpointsByPartition holds, by target partition, the checkpoints of the flow whose group offset sync commits to
+	// the target.
 	checkpointsByPartition map[kafka.TopicPartition][]*snapshot.Checkpoint
 	unproved               []*rowDraft // accepted with --allow-skip although they may skip records
 	overshoot              *overshoot  // cache for newestOvershoot

@@ -96,7 +96,8 @@ func (d *Draft) compareWithCheckpoints(g *groupDraft) OverwriteForecast {
 		recommit := fmt.Sprintf("MirrorMaker 2's checkpoint offset for %s is %d and the planned offset is %d: it will commit %d again within %d s while the group is empty", name, c.Downstream, *r.TargetOffset, c.Downstream, d.groupSyncFlow.GroupSyncIntervalSeconds())
 		switch {
 		case c.Downstream > *r.TargetOffset && x.skipsNothingAt(c.Downstream) && r.Basis != ByFile:
-			// Harmless: no replicated record lies between the planned offset and the checkpoint, so both lead to the same record.
+			// This case is harmless: no replicated record lies between the planned offset and the checkpoint, so both
+			// lead to the same record.
 		case c.Downstream > *r.TargetOffset:
 			overwritten = cmp.Or(overwritten, recommit)
 			if r.SourceCommit != nil && c.Upstream <= r.SourceCommit.Offset && r.IsKnownToSkipAt(c.Downstream, x.counts) {

@@ -38,8 +38,9 @@ func (g *groupDraft) refuseIfRecordsMoved(answers []TranslationResult) {
 	}
 }
 
-// fromPossiblyMoved requires --allow-skip for an offset that skips records if the replicator moved any to another partition. It returns
-// nil if --fallback or --from-file decides instead, or if a read has failed.
+// fromPossiblyMoved handles an offset that would skip records if the replicator has moved any to another partition. It
+// accepts the offset with --allow-skip, and refuses it otherwise. It returns nil if --fallback or --from-file decides
+// instead, or if a read has failed.
 func (d *Draft) fromPossiblyMoved(x *rowDraft, t *TranslationResult) *choice {
 	r, found := x.row, t.RecordMatch
 	if t.Failure != nil || d.sel.Options.Fallback != NoFallback || x.override != nil {

@@ -31,7 +31,8 @@ const (
 	DeleteOffsetSyncs       MM2Action = "delete the offset-syncs topic"
 )
 
-// ExpandMM2Actions calls how to turn each MM2Action into operator steps. If how is nil or returns none, the action's own text is used.
+// ExpandMM2Actions turns each MM2Action of the plan into steps for the operator, using the function how. If how is nil
+// or returns no steps, the action's own text is used.
 func (p *Plan) ExpandMM2Actions(how func(MM2Action) []finding.FixStep) {
 	for i := range p.Groups {
 		h := &p.Groups[i].Persistence
@@ -68,6 +69,7 @@ func (p *Plan) fillFix(f *finding.Finding) {
 	f.Fixes = []finding.Fix{{Mode: f.Fixes[0].Mode, Text: "In this order: " + strings.Join(texts, "; ") + ".", Steps: steps}}
 }
 
+// GroupSyncFlow returns the flow whose group offset sync commits to the target, or nil if there is none.
 func (d *Draft) GroupSyncFlow() *flow.Flow {
 	return d.groupSyncFlow
 }

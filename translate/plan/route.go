@@ -73,8 +73,8 @@ func isCompacted(c *flow.Cluster, topic string) bool {
 	return t != nil && strings.Contains(flow.LookupConfigEntry(t.Config, "cleanup.policy").ValueOr(snapshot.ConfigEntry{}).Value, "compact")
 }
 
-// isMappedToOtherTopic reports whether --topic-map names a target topic, to, other than the one that MirrorMaker 2
-// replicates the topic to.
+// isMappedToOtherTopic reports whether --topic-map overrides the remote topic that MirrorMaker 2 replicates a topic to.
+// The argument to is the target topic that --topic-map names.
 func (p *planner) isMappedToOtherTopic(rules *flow.Flow, topic, to string) bool {
 	if rules == nil {
 		return false
@@ -142,7 +142,8 @@ func (p *planner) failbackRoute(topic string) route {
 		return route{target: up, syncs: p.syncsOf(f, up, true, up == topic), returnSyncs: p.returnSyncs(topic, up)}
 	}
 	if name, sure := f.GuessTargetTopic(topic); sure && name == topic && p.to.LookupTopic(topic).State() != snapshot.Absent {
-		// Identity policy: replicated and local records are mixed.
+		// The topic has the same name on both clusters (IdentityReplicationPolicy), so it may hold both replicated
+		// records and records that were produced locally.
 		return route{target: topic, syncs: p.syncsOf(f, topic, true, true), returnSyncs: p.returnSyncs(topic, topic)}
 	}
 	if p.reverseFlow != nil {
@@ -186,8 +187,9 @@ func (p *planner) originFlow(topic string) string {
 	return ""
 }
 
-// syncsOf refers to the offset syncs that flow r writes for a topic. swapped is set if offsets are translated against
-// the direction of that flow, and one if the topic has the same name on both clusters.
+// syncsOf returns where to find the offset syncs that flow r writes for a topic. The argument swapped is set if offsets
+// are translated against the direction of that flow. The argument one is set if the topic has the same name on both
+// clusters.
 func (p *planner) syncsOf(r *flow.Flow, topic string, swapped, one bool) *OffsetSyncsRef {
 	f := r
 	s := &OffsetSyncsRef{

@@ -65,9 +65,9 @@ func (d *Draft) storedOffset(x *rowDraft, t *TranslationResult, s *statefile.Ent
 	return safe
 }
 
-// storedProof converts a state file entry to the result of an earlier check, with the assumptions that reusing it
-// takes. The result is empty if s is nil. Older releases called offsets proved without checking all records below them,
-// so the level of an entry without IsCertified is itself an assumption.
+// storedProof converts a state file entry to a proof.Stored, and adds what must be assumed to rely on it now, such as
+// that the target log was not truncated. The result is empty if s is nil. Older releases called offsets proved without
+// checking all records below them, so the level of an entry without IsCertified is itself an assumption.
 func (d *Draft) storedProof(x *rowDraft, s *statefile.Entry) proof.Stored {
 	if s == nil {
 		return proof.Stored{}

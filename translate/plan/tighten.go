@@ -31,8 +31,8 @@ func (d *Draft) tighten(x *rowDraft, t *TranslationResult, c *choice) *choice {
 }
 
 // raisedByCheckpoint returns c with the offset of a checkpoint, if that is higher, within c's bounds and skips no
-// record. If that is only assumed, the checkpoint is ignored with --require-proof, and also if it has advanced further
-// beyond the state file's translation than the group has on the source.
+// record. A checkpoint that is only assumed to skip nothing is ignored in two cases: with --require-proof, and if it
+// has advanced further beyond the state file's translation than the group has advanced on the source.
 func (d *Draft) raisedByCheckpoint(x *rowDraft, t *TranslationResult, c *choice) *choice {
 	checkpoint := d.lowerBoundCheckpoint(x, t)
 	if checkpoint == nil || checkpoint.Downstream <= c.proposed || checkpoint.Downstream > c.bound[1] {

@@ -87,7 +87,7 @@ func (l *Ledger) Certify(c Certificate) (Offset, *Obstacle) {
 	return Offset{Stored{c.Commit, c.Offset, grade}}, nil
 }
 
-// from returns what an entry says about the target log from an offset on.
+// from returns the part of the entry that lies at or above a target offset.
 func (e Entry) from(target int64) Entry {
 	dropped := max(0, target-e.Target.Start)
 	if e.Target.Start += dropped; e.Reason == Paired {
@@ -96,7 +96,7 @@ func (e Entry) from(target int64) Entry {
 	return e
 }
 
-// below returns what an entry says about the target log below an offset.
+// below returns the part of the entry that lies below a target offset.
 func (e Entry) below(target int64) Entry {
 	if e.Target.End = min(e.Target.End, target); e.Reason == Paired {
 		e.Source.End = e.Source.Start + e.Target.Len()

@@ -32,8 +32,9 @@ type Claim struct {
 	Assumptions    Assumptions // for InOrder, AnyOrder and Excused
 }
 
-// Entry is a claim, or the part of one, that holds. In a Paired entry, the target's offsets correspond one by one to the first
-// offsets of Source; any further ones are markers and aborted records.
+// Entry is a Claim, or the part of one, that the Checker has accepted. In a Paired entry, the offsets of Target
+// correspond one by one to the first offsets of Source. Any further offsets of Source hold transaction markers and
+// aborted records.
 type Entry struct {
 	Claim
 	// UnreadBelow is a source offset below which an unread record may have the same content as one of the entry's
@@ -64,7 +65,8 @@ func (l *Ledger) entriesFrom(target int64) []Entry {
 	return l.entries[sort.Search(len(l.entries), func(i int) bool { return l.entries[i].Target.End > target }):]
 }
 
-// Keep returns a ledger with only the entries for which keep is true. Forgetting is always safe.
+// Keep returns a ledger with only the entries for which keep is true. Dropping entries is safe: it can only make
+// Certify accept fewer offsets.
 func (l *Ledger) Keep(keep func(Entry) bool) *Ledger {
 	return &Ledger{l.source, l.target, slices.DeleteFunc(slices.Clone(l.entries), func(e Entry) bool { return !keep(e) })}
 }
@@ -157,7 +159,9 @@ func appendEntry(entries []Entry, e Entry) []Entry {
 	return append(entries, e)
 }
 
-// holds verifies a claim that is not Paired.
+// holds reports whether the evidence permits a claim whose Reason is not Paired. An Empty claim must be confirmed by
+// the records that were read. Any other must name its assumptions and, unless it is Excused, must not be contradicted
+// by an offset sync or a record.
 func (c *Checker) holds(claim Claim) bool {
 	if claim.Reason == Empty {
 		for r := range c.Target.Records(claim.Target) {

@@ -25,8 +25,9 @@ const (
 type Grade struct {
 	Level       Level       `json:"evidenceLevel,omitempty"`
 	Assumptions Assumptions `json:"assumptions,omitempty"`
-	// AssumedRange reaches from the first to the last target offset that is passed on an assumption, and AssumedOffsets says
-	// how many of its offsets are. Both are empty if the assumptions concern everything below the offset.
+	// AssumedRange reaches from the first to the last target offset whose record is only assumed to be safe to pass
+	// over. AssumedOffsets is the number of such offsets in it. Both are zero if the assumptions concern everything
+	// below the translated offset.
 	AssumedRange   Range `json:"assumedRange,omitzero"`
 	AssumedOffsets int64 `json:"assumedOffsets,omitempty"`
 	// SampleSpacing is set if the order of the target's records was checked only by sampling. The samples would have found any out-of-order

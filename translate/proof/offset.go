@@ -21,7 +21,8 @@ func (o Offset) Grade() Grade { return o.stored.Grade.WithDefaultLevel() }
 // Stored returns the result of the check, for a later Certificate.
 func (o Offset) Stored() Stored { return o.stored }
 
-// AtMost lowers the offset, which only adds duplicates.
+// AtMost returns o lowered to the given offset, if it is higher. The evidence level stays the same, because a lower
+// offset can only add duplicates.
 func (o Offset) AtMost(offset int64) Offset {
 	o.stored.Offset = min(o.stored.Offset, offset)
 	return o

@@ -73,9 +73,9 @@ func isAnchor(known *Ledger, p OffsetPair) bool {
 	return e.IsIdentified() && e.Target.Contains(p.Target) && e.Source.Start+p.Target-e.Target.Start == p.Source
 }
 
-// pairInStep pairs the records of both logs one by one, from the offsets at up to the target offset limit. It stops
-// earlier where records differ, an offset sync disagrees, or offsets cannot be counted. It returns the pairs and the
-// offsets at which it stopped. Each pair's UnreadBelow reflects only that pair, not its neighbours.
+// pairInStep pairs the records of both logs one by one. It begins at the pair of offsets at, and ends at the target
+// offset limit, or earlier where records differ, an offset sync disagrees, or offsets cannot be counted. It returns the
+// pairs and the offsets at which it stopped. Each pair's UnreadBelow reflects only that pair, not its neighbours.
 func (c *Checker) pairInStep(at OffsetPair, limit int64) (steps []Entry, end OffsetPair) {
 	pair := func(n int64, unreadBelow int64, assumptions Assumptions) {
 		claim := Claim{Target: Range{at.Target, at.Target + n}, Source: Range{at.Source, at.Source + n}, Assumptions: assumptions}

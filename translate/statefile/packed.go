@@ -23,7 +23,8 @@ type PackedGroupOffsets struct {
 	Partitions    []int32 `json:"partitions"`
 	SourceOffsets []int64 `json:"offsets"`
 	TargetOffsets []int64 `json:"targets"`
-	// Verdicts omits the partitions with precision.Exact.
+	// Verdicts has, by partition, how precisely the offset was translated. A partition that is not listed has
+	// precision.Exact.
 	Verdicts     map[int32]precision.Verdict `json:"verdicts,omitempty"`
 	Unreplicated map[int32]int64             `json:"uncopied,omitempty"`
 	Metadata     map[int32]string            `json:"metadata,omitempty"`

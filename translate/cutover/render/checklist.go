@@ -22,7 +22,8 @@ type Checklist struct {
 	IsJSON   bool // one object on each line
 	Quiet    time.Duration
 	IsDryRun bool
-	// Progress receives a one-line summary of each wait, for a line that is overwritten.
+	// Progress receives a one-line summary of what the cutover is waiting for, to show in a progress line that each
+	// call overwrites.
 	Progress func(string)
 
 	shown map[cutover.WaitKind]shownWait
@@ -67,7 +68,9 @@ func (c *Checklist) Print(e cutover.Event) {
 	_ = out.Flush(c.Out)
 }
 
-// waitsToPrint returns the waits that are worth a new line.
+// waitsToPrint returns those of the event's waits that are to be printed now. A wait is printed at once if the previous
+// event had none of its kind. It is printed again after a second if it names a new group or topic, after repeatChanged
+// if it names fewer, and after repeatSame in any case.
 func (c *Checklist) waitsToPrint(e cutover.Event) (waits []cutover.Wait) {
 	if len(e.Waits) == 0 {
 		return nil
@@ -217,7 +220,8 @@ func (c *Checklist) printQuiet(w stepWriter, e cutover.Event, m *cutover.Move) {
 		e.Offsets.Written, e.Offsets.Partitions-e.Offsets.Written, describeCounts(e.Offsets))
 }
 
-// describeWait returns "YOU" if people must act, and "wait" otherwise.
+// describeWait returns the checklist line for a condition that the cutover waits for. status is "YOU" if the operator
+// must act, and "wait" otherwise.
 func (c *Checklist) describeWait(w cutover.Wait, m *cutover.Move) (status, text string) {
 	from, to, names := m.From.Alias, m.To.Alias, c.names(w.Names)
 	member := ""

@@ -17,7 +17,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// Report is the record of some waves. Its JSON form holds the waves as they are stored.
+// Report describes what was done in the cutover of one or more waves, which are sets of groups that move together. Its
+// JSON form holds the waves as they are stored.
 type Report struct {
 	SchemaVersion int              `json:"schemaVersion"`
 	Tool          finding.ToolInfo `json:"tool"`
@@ -126,7 +127,8 @@ func (r *Report) Document() *layout.Document {
 	return d
 }
 
-// summarize gives a report of several waves the verdict of the worst, and a table of all.
+// summarize sets the headline of a report on several waves, with the verdict of the worst wave, and adds a table with
+// the result of each.
 func (r *Report) summarize(d *layout.Document) {
 	worstLast := []term.Style{term.StyleSuccess, term.StyleWarning, term.StyleUnknown, term.StyleError}
 	table := layout.Section{Title: "Waves", Columns: []string{"wave", "result"}}
