@@ -210,8 +210,10 @@ func severityNamed(text string) finding.Severity {
 	return finding.Info
 }
 
-// mergeSameCode copies a lint finding's file location, and the user's reason for suppressing it, to the findings
-// about the clusters that have the same code.
+// mergeSameCode handles a problem that was found twice: by linting the configuration file (l), and by checking the
+// clusters (clusterFindings). Each cluster finding with l's code, in a flow that l applies to, gets l's location in the
+// file. If it also has l's slug, it gets the user's reason for suppressing l, unless it already has a reason. l is then
+// marked as attached, so that the problem is not listed a second time.
 func (e *engine) mergeSameCode(l *lintFinding, clusterFindings []*candidate) {
 	if l.code() == codes.KnownBug && e.model.IsFromPaste() {
 		// The lint finding lists all known bugs of the release, so its file location says nothing about the particular

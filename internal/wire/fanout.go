@@ -122,6 +122,12 @@ func fanOut[K comparable](ctx context.Context, c *Client, keys []K, chunk int, p
 	return failed
 }
 
+// fanOutOnce makes one attempt at a request about many keys (partitions or groups), without retrying. place assigns the
+// keys to brokers; try is the number of earlier attempts, and tells it whether cached leaders and coordinators may be
+// used. ask is called with up to chunk keys at a time, concurrently for different brokers.
+//
+// It returns the error of each key that failed, including those for which no broker was found. A key that was sent to
+// several brokers has failed only if none of them succeeded.
 func fanOutOnce[K comparable](ctx context.Context, c *Client, keys []K, chunk, try int, place routeFunc[K], ask func(context.Context, node, []K) map[K]error) map[K]error {
 	parts, round := place(ctx, keys, try)
 	if round == nil {

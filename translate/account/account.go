@@ -10,27 +10,37 @@ import (
 // Account says where the ranges of a target log were replicated from, as far as a Survey has established that. It holds
 // no records, and does not change.
 type Account struct {
-	ledger         *proof.Ledger
-	gaps           []gap
+	// ledger lists the ranges of the target log whose explanation translate/proof has accepted, each with the source
+	// offsets that it comes from.
+	ledger *proof.Ledger
+	// gaps are the target ranges whose records could not be matched one to one with source records, in ascending order.
+	gaps []gap
+	// source and target reach from the log start offset to the log end offset of the two partitions.
 	source, target proof.Range
 	// mayHaveLostEquals is set if the source is compacted and has records with equal content. A target record may then
 	// be the replica of a record that compaction has removed, and not of the equal one that it was paired with.
 	mayHaveLostEquals bool
 }
 
-// Proposal is a target offset at which a group might resume.
+// Proposal is a target offset at which a consumer group might resume. It has not yet been checked for skipped records.
 type Proposal struct {
+	// Commit is the group's committed offset on the source. Offset is the target offset proposed as its translation.
 	Commit, Offset int64
-	// Before is the result of an earlier check of the same two logs. It may be empty.
+	// Before is a target offset that an earlier check of the same two logs found safe, with the committed source offset
+	// that it was checked for. The target log below it need not be checked again. It may be empty.
 	Before proof.Stored
-	// ConsumedLost is the number of offsets beyond Commit that the group had consumed before the source lost them.
+	// ConsumedLost is the number of source offsets, from Commit on, that the group had consumed before a log truncation
+	// removed them from the source. If the group had reached 150 and the source was truncated to 100, Commit is 100 and
+	// ConsumedLost is 50.
 	ConsumedLost int64
 	// ConsumedOnTarget is a target offset below which the group has consumed everything, although the logs may no
 	// longer show that. Either the group has consumed on the target itself, or the source has since lost those records.
 	ConsumedOnTarget int64
 }
 
-// firstUnproved returns the target offset from which the log must still be checked. p.Before covers what lies below.
+// firstUnproved returns the target offset from which the log must still be checked for records that the group would
+// skip. That is the offset that an earlier check found safe (p.Before), or 0 if that check was for a higher committed
+// offset and so does not apply.
 func (p Proposal) firstUnproved() int64 {
 	if p.Before.Commit <= p.Commit {
 		return p.Before.Offset
@@ -41,11 +51,12 @@ func (p Proposal) firstUnproved() int64 {
 // Settlement is the offset at which a group can safely resume, as Account.Settle has found it for a Proposal.
 type Settlement struct {
 	Safe proof.Offset // the proposed offset or, if there is an obstacle, the highest one below it that is safe
-	// Obstacle is nil unless the proposed offset had to be lowered.
+	// Obstacle says why the proposed offset might skip records. It is nil unless that offset had to be lowered.
 	Obstacle *Obstacle
 }
 
-// Obstacle says why a group cannot start at the proposed offset, and what each of the two offsets would cost.
+// Obstacle says why a group cannot start at the proposed target offset, how many records it would skip there, and how
+// many duplicates the lower, safe offset costs instead.
 type Obstacle struct {
 	Kind proof.ObstacleKind `json:"kind"`
 	// Proposed is the offset that was refused. The records that might be skipped lie below it.
@@ -88,18 +99,25 @@ func (a *Account) Settle(p Proposal) Settlement {
 
 // Check reports whether a group with this committed offset skips no record if it starts at a target offset, and returns
 // that offset with its evidence level. Unlike Settle, it does not assume that the target offset is the translation of
-// the committed one, and does not look for a lower one.
+// the committed one, and does not look for a lower one. commit is a source offset. before is the result of an earlier
+// check of the same logs, and may be empty.
 func (a *Account) Check(commit, offset int64, before proof.Stored) (_ proof.Offset, isSafe bool) {
 	safe, obstacle := a.ledger.Certify(proof.Certificate{Commit: commit, Offset: offset, Before: before})
 	return safe, obstacle == nil
 }
 
+// LogStart returns the log start offset of the target partition.
 func (a *Account) LogStart() int64 { return a.target.Start }
-func (a *Account) LogEnd() int64   { return a.target.End }
 
-// highestSafe returns the highest offset up to c.Offset that passes the check, by binary search. refused is the offset
-// of the first obstacle. The result may lie above it: a consumer that starts below c.Offset reads more records, and
-// these may include second replicas of the ones that it would have skipped.
+// LogEnd returns the offset at which the surveyed target log ends.
+func (a *Account) LogEnd() int64 { return a.target.End }
+
+// highestSafe returns the highest target offset up to c.Offset at which the group skips no record, by binary search.
+// refused is the target offset of the first record that a start at c.Offset might skip.
+//
+// The result may lie above refused, because the replicator may have written a second copy of that record to the target.
+// If source offset 100 is at target offsets 500 and 520, a group that committed 100 misses it when it starts at 530
+// (refused is 500), but still gets it when it starts at 520.
 func (a *Account) highestSafe(c proof.Certificate, refused int64) proof.Offset {
 	c.IsLocated = false
 	proposed, low := c.Offset, a.target.Start
@@ -119,7 +137,9 @@ func (a *Account) highestSafe(c proof.Certificate, refused int64) proof.Offset {
 	return safe
 }
 
-// passLostRecords extends a safe offset over the records that the source has lost after the group had consumed them.
+// passLostRecords raises a safe target offset past records that look as if another producer wrote them, but are taken
+// for the p.ConsumedLost records that the group consumed before the source was truncated. isLost is false if there are
+// no such records, or if no unexplained target range that they could be in lies at the safe offset.
 func (a *Account) passLostRecords(p Proposal, safe proof.Offset) (_ proof.Stored, isLost bool) {
 	g, isFound := a.refusedGapAt(safe.Value())
 	if p.ConsumedLost == 0 || !isFound || g.origins.Start > p.Commit {
@@ -129,8 +149,8 @@ func (a *Account) passLostRecords(p Proposal, safe proof.Offset) (_ proof.Stored
 }
 
 // settleBeyondLogEnd handles a committed offset above the source's log end offset. The source log was truncated at an
-// unknown offset, and may have grown again since. The first target-only records are taken to mark that offset, if there
-// are enough of them to reach beyond the source's present log end.
+// unknown offset, and may have grown again since. The first target records that no source record explains are taken to
+// mark that offset, if there are enough of them to reach beyond the source's present log end.
 func (a *Account) settleBeyondLogEnd(p Proposal) Settlement {
 	safe := proof.LogStart(a.target)
 	if i := slices.IndexFunc(a.gaps, func(g gap) bool { return g.isRefused }); i >= 0 {
@@ -153,8 +173,9 @@ func (a *Account) settleBeyondLogEnd(p Proposal) Settlement {
 	return Settlement{safe, obstacle}
 }
 
-// refusedGapAt returns the range of unpaired target records that contains an offset, if package proof accepted no
-// explanation of where that whole range was replicated from.
+// refusedGapAt returns the range of target records around a target offset that could not be matched one to one with
+// source records, if package proof also accepted no other explanation for that whole range. Other producers may have
+// written such records.
 func (a *Account) refusedGapAt(offset int64) (gap, bool) {
 	i := sort.Search(len(a.gaps), func(i int) bool { return a.gaps[i].End > offset })
 	if i == len(a.gaps) || !a.gaps[i].isRefused || a.gaps[i].Start > offset {
@@ -163,8 +184,8 @@ func (a *Account) refusedGapAt(offset int64) (gap, bool) {
 	return a.gaps[i], true
 }
 
-// describe builds the Obstacle for a refused proposal, by counting the records between the safe offset and the proposed
-// one.
+// describe builds the Obstacle for a proposed target offset that might skip records. It bounds the skipped records and
+// the duplicates by counting the records between the safe offset and the proposed one.
 func (a *Account) describe(p Proposal, safe int64, kind proof.ObstacleKind) *Obstacle {
 	between := proof.Range{Start: safe, End: p.Offset}
 	var (
@@ -246,7 +267,8 @@ func (a *Account) HighestPossible(commit int64, safe proof.Offset, high int64) i
 }
 
 // EndOfDuplicates returns the target offset after the last record that was seen to be, or may be, a replica of a
-// consumed one. Unlike the search in translate/match, it does not assume that records were replicated in order.
+// consumed one. Unlike the search in translate/match, it does not assume that records were replicated in order. commit
+// is the group's committed source offset. The result is 0 if no such record is known.
 func (a *Account) EndOfDuplicates(commit int64) (end int64) {
 	for _, e := range a.ledger.Entries() {
 		if e.IsIdentified() && e.Source.Start < commit {
@@ -261,7 +283,8 @@ func (a *Account) EndOfDuplicates(commit int64) (end int64) {
 	return end
 }
 
-// mayHaveUnconsumedBelow reports whether records that the group has not consumed may lie below a proposed offset.
+// mayHaveUnconsumedBelow reports whether records that the group has not consumed may lie below a proposed target
+// offset. That offset is then safe only if those records were replicated again at or after it.
 func (a *Account) mayHaveUnconsumedBelow(p Proposal) bool {
 	for _, e := range a.ledger.Entries() {
 		part := e.Target.Intersect(proof.Range{Start: p.firstUnproved(), End: p.Offset})
@@ -278,8 +301,9 @@ func (a *Account) mayHaveUnconsumedBelow(p Proposal) bool {
 	return false
 }
 
-// TargetOnlyBelow counts the target-only records below an offset that a group would never read, and is assumed not to
-// need.
+// TargetOnlyBelow counts the records below a target offset that were not found on the source (target-only records), and
+// that a group is assumed not to need: they predate replication, or the user passed --ignore-target-only. A group that
+// starts at the offset never reads them.
 func (a *Account) TargetOnlyBelow(offset int64) (records int64) {
 	for _, g := range a.gaps {
 		if g.End <= offset && g.reason == proof.Excused && !g.isTransformed {
@@ -289,8 +313,9 @@ func (a *Account) TargetOnlyBelow(offset int64) (records int64) {
 	return records
 }
 
-// ReusableEntries returns the ledger entries that are worth keeping for a later Survey of the same logs: the newest ones whose
-// records are identified without any assumption.
+// ReusableEntries returns the findings that a later Survey of the same two logs can use without reading the records
+// again (Partitions.Earlier). Of the newest 128 explained target ranges, it keeps those that are matched one to one
+// with source records, with certainty and without any assumption.
 func (a *Account) ReusableEntries() *proof.Ledger {
 	const most = 128
 	entries, from := a.ledger.Entries(), a.target.Start
@@ -303,7 +328,8 @@ func (a *Account) ReusableEntries() *proof.Ledger {
 }
 
 // Assume returns an offset that is safe only on the assumptions a. It is for a target partition with records from
-// several source partitions, where nothing can be checked.
+// several source partitions, where nothing can be checked. target reaches from the partition's log start to its end,
+// and offset is a target offset.
 func Assume(target proof.Range, offset int64, a proof.Assumptions) proof.Offset {
 	before := proof.LogStart(target).Stored().AssumingUpTo(offset, a)
 	nothing := FromSyncs(Partitions{Source: Log{Range: UnknownLog}, Target: Log{Range: target}})

@@ -9,17 +9,20 @@ import (
 
 // Sizes of reads, in offsets.
 const (
-	probeWidth = 32 // enough to find where a part of the target comes from
+	// probeWidth is the size of a short read: enough to find which source offsets a part of the target log comes from.
+	probeWidth = 32
 	// leafWidth is the size at which bisection stops, and the whole range is read.
 	leafWidth = 1 << 11
-	// smallLog is how many offsets are compared even after target-only records were found, in order to count them.
+	// smallLog is how many offsets are compared even after records were found that only the target has, in order to
+	// count them.
 	smallLog = 1 << 13
 	// samples is the number of short reads that are spread over the ranges that are too large to compare.
 	samples = 4
 )
 
-// explore makes one round of reads for the unpaired ranges (gaps) within a range of the target log. It tries its steps
-// in order, and stops after the first that has read anything.
+// explore makes one round of reads for the gaps within needed, the target range that must be explained. A gap is a
+// target range whose records are not yet matched one to one with source records. explore tries its steps in order, and
+// stops after the first that has read anything.
 func (s *Survey) explore(needed proof.Range) {
 	gaps := slices.DeleteFunc(slices.Clone(s.account.gaps), func(g gap) bool {
 		isNeeded := g.Intersect(needed).Len() > 0 || g.Len() == 0 && needed.Start <= g.Start && g.Start < needed.End
@@ -36,8 +39,8 @@ func (s *Survey) explore(needed proof.Range) {
 	}
 }
 
-// compareIfSmall reads the unpaired target ranges and their source ranges, if that takes at most smallLog offsets of
-// each log.
+// compareIfSmall reads the gaps (target ranges not yet matched with source records) and the source ranges that they
+// should come from, if that takes at most smallLog offsets of each log, and no more than s.Effort.
 func (s *Survey) compareIfSmall(gaps []gap, needed proof.Range) {
 	limit := min(smallLog, int64(s.Effort))
 	s.compare(gaps, needed, limit)
@@ -49,8 +52,9 @@ func (s *Survey) compareIfSmall(gaps []gap, needed proof.Range) {
 	}
 }
 
-// compareIfAffordable reads the unpaired target ranges and their source ranges, if that takes at most s.Effort offsets
-// of each log. It reads nothing if one of those ranges may hold target-only records.
+// compareIfAffordable reads the gaps (target ranges not yet matched with source records) and the source ranges that
+// they should come from, if that takes at most s.Effort offsets of each log. It reads nothing if a gap has no accepted
+// explanation, and so may hold records of other producers.
 func (s *Survey) compareIfAffordable(gaps []gap, needed proof.Range) {
 	if !slices.ContainsFunc(gaps, func(g gap) bool { return g.isRefused }) {
 		s.compare(gaps, needed, int64(s.Effort))
@@ -80,8 +84,10 @@ func (s *Survey) compare(gaps []gap, needed proof.Range, limit int64) {
 	}
 }
 
-// comparisonOf returns the ranges of both logs to read in order to pair the records of a gap. They include the paired
-// record on each side of the gap, which may be known only from an offset sync so far.
+// comparisonOf returns the ranges of both logs to read in order to match the records of the target range g with source
+// records. They include the matched record on each side of g, which may be known only from an offset sync so far.
+// isUseful is false if the replicator went back to a lower source offset within g, or if the source no longer has the
+// records.
 func (s *Survey) comparisonOf(g gap, needed proof.Range) (_ expectedMatch, isUseful bool) {
 	target, source := proof.Range{Start: g.withEdges.Start - 1, End: g.withEdges.End + 1}, proof.Range{Start: g.origins.Start - 1, End: g.origins.End + 1}
 	if g.isRewind() || source.End <= s.Source.Start+1 && !g.isHead || g.isHead && g.origins.End <= s.Source.Start {
@@ -105,19 +111,22 @@ func (s *Survey) furthestSourceOffset(from, targetOffsets int64) int64 {
 	return max(from, s.Source.Start) + 2*targetOffsets + probeWidth
 }
 
+// readBoth reads a source range and a target range, and notes that they are expected to hold the same records.
 func (s *Survey) readBoth(read expectedMatch) {
 	s.guesses = append(s.guesses, read)
 	s.readTarget(read.target)
 	s.readSource(read.source)
 }
 
+// readPair reads the one record at each offset of p, so that the two can be compared.
 func (s *Survey) readPair(p proof.OffsetPair) {
 	s.readBoth(expectedMatch{proof.Range{Start: p.Source, End: p.Source + 1}, proof.Range{Start: p.Target, End: p.Target + 1}})
 }
 
-// narrowSuspicious reads more of the gaps that cannot be the result of replicating each record once and in order.
-// Usually such a gap holds the duplicates from a restart of the replicator. It stops after the first gap with
-// target-only records.
+// narrowSuspicious reads more of the gaps (target ranges not yet matched with source records) that cannot be the result
+// of replicating each record once and in order. Usually such a gap holds the duplicates from a restart of the
+// replicator. It stops after the first gap that has no accepted explanation, and so may hold records of other
+// producers.
 func (s *Survey) narrowSuspicious(gaps []gap, _ proof.Range) {
 	const mostPerRound = 32
 	narrowed := 0
@@ -132,14 +141,15 @@ func (s *Survey) narrowSuspicious(gaps []gap, _ proof.Range) {
 	}
 }
 
-// hasDoubtfulRecords reports whether a gap could only be accepted as replicas in unknown order, although the replicator
-// is not known to have jumped ahead there. Such a gap may hold records of other producers.
+// hasDoubtfulRecords reports whether the unmatched target range g could only be explained as copies of source records
+// in unknown order, although the replicator is not known to have jumped ahead in the source log there. Such a range may
+// hold records of other producers. It is false with --ignore-target-only.
 func (s *Survey) hasDoubtfulRecords(g gap) bool {
 	return g.reason == proof.AnyOrder && !g.isJump && !s.IgnoresTargetOnly
 }
 
-// narrow reads more records, in order to pair more of an unpaired target range or to find out where its records come
-// from. It reports whether it has read anything new.
+// narrow reads more records, in order to match more of the target range g with source records, or to find out where its
+// records come from. It reports whether it has read anything new.
 func (s *Survey) narrow(g gap) bool {
 	hadReadMore := s.hasReadMore
 	s.hasReadMore = false
@@ -177,7 +187,8 @@ func (s *Survey) narrow(g gap) bool {
 	return s.hasReadMore
 }
 
-// bisect probes the middle of an unread part of a gap, or all of it if it is small.
+// bisect reads a few records in the middle of r, an unread part of the unmatched target range g, and looks for them on
+// the source. A match splits g in the next round. If r has at most leafWidth offsets, it reads all of r.
 func (s *Survey) bisect(g gap, r proof.Range) {
 	if r.Len() > leafWidth {
 		r = around(r.Start+r.Len()/2, probeWidth/2)
@@ -185,19 +196,20 @@ func (s *Survey) bisect(g gap, r proof.Range) {
 	s.probe(g, r)
 }
 
-// probe reads a part of a gap, and looks for its records on the source.
+// probe reads the part r of the unmatched target range g, and looks for its records on the source.
 func (s *Survey) probe(g gap, r proof.Range) {
 	r = r.Intersect(g.Range)
 	s.readTarget(r)
 	s.locate(g, r)
 }
 
+// around returns the range from offset-width up to, but not including, offset+width.
 func around(offset, width int64) proof.Range {
 	return proof.Range{Start: offset - width, End: offset + width}
 }
 
-// findPairAtLogStart looks for a record that is near the start of both logs. Compaction has usually removed the offset
-// syncs for that part.
+// findPairAtLogStart looks for a record that is near the start of both logs, to learn how their offsets correspond
+// there. Compaction of the offset-syncs topic has usually removed the offset syncs for that part.
 func (s *Survey) findPairAtLogStart(gaps []gap, _ proof.Range) {
 	if len(gaps) == 0 || !gaps[0].isHead || s.Source.Reader == nil || gaps[0].origins.End <= s.Source.Start {
 		return
@@ -227,8 +239,9 @@ func (s *Survey) findPairAtLogStart(gaps []gap, _ proof.Range) {
 	}
 }
 
-// sample reads a few records from the gaps that are too large to compare, and looks for them on the source, to detect
-// target-only records. That needs preserved timestamps: nothing else can locate a record in so large a range.
+// sample reads a few records from the unmatched target ranges that are too large to compare, and looks for them on the
+// source, to detect records of other producers. That needs preserved timestamps: nothing else can locate a record in so
+// large a range.
 func (s *Survey) sample(gaps []gap, needed proof.Range) {
 	if s.isSampled || s.Effort == Quick || !s.KeepsTimestamps || s.Source.Reader == nil {
 		return
@@ -244,9 +257,10 @@ func (s *Survey) sample(gaps []gap, needed proof.Range) {
 	}
 }
 
-// identify reads more of the log that the records were produced to, in order to show that a paired record has no
-// duplicate there. If timestamps are preserved, it reads the surroundings, where records with the same timestamp would
-// be. Otherwise it must read the whole log.
+// identify reads more of the log that the records were produced to, in order to show that a record that was matched by
+// content has no identical twin there, with which it could have been confused. That log is the source or, in a
+// failback, the target. If timestamps are preserved, it reads the surroundings, where records with the same timestamp
+// would be. Otherwise it must read the whole log.
 func (s *Survey) identify(_ []gap, needed proof.Range) {
 	log, read := &s.source, s.readSource
 	if s.IsFailback {

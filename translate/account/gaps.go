@@ -7,15 +7,23 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
-// gap is a range of the target log whose records are not paired with source records. It lies between two paired ranges,
-// or at an end of the log.
+// gap is a range of the target log whose records are not paired, that is, not matched one to one with source records.
+// They may be unread, duplicates from a restart of the replicator, or records of other producers. A gap lies between
+// two paired ranges, or at an end of the log.
+//
+// If source offsets 0-99 are paired with target offsets 0-99, and source 200-299 with target 250-349, the gap is target
+// 100-249, and its origins are source 100-199.
 type gap struct {
 	proof.Range
-	// origins is the source range between the paired ranges on both sides of the gap. Where there is none, it reaches
-	// to that end of the source log. If the replicator went back to a lower source offset, End is below Start.
+	// origins is the range of source offsets that the gap is expected to come from: it starts after the last matched
+	// source record before the gap, and ends at the first matched one after the gap. If no matched record precedes the
+	// gap, it starts at 0. If none follows, it ends at the source's log end offset. If the replicator went back to a
+	// lower source offset, End is below Start.
 	origins proof.Range
-	isHead  bool // no paired range precedes the gap
-	isTail  bool // no paired range follows the gap
+	// isHead is set if no target record before the gap is matched with a source record.
+	isHead bool
+	// isTail is set if no target record after the gap is matched with a source record.
+	isTail bool
 	// isJump is set if the replicator had gone back to a lower source offset, and then advanced here by more source
 	// records than the gap has room for.
 	isJump bool
@@ -23,24 +31,32 @@ type gap struct {
 	// records and offsets that compaction has emptied.
 	withEdges proof.Range
 
-	// isRefused is set if translate/proof accepted no claim about the whole gap, so it may hold target-only records.
+	// isRefused is set if translate/proof accepted no explanation for the whole gap, so it may hold records that only
+	// the target has.
 	isRefused bool
 	// reason is the explanation of the gap that translate/proof has accepted, such as proof.InOrder.
-	reason         proof.Reason
-	isTransformed  bool
-	targetOnly     int64         // how many of its records are known to be on the target only
-	unmatchedEdges []proof.Range // where to begin looking for the origins of unmatched records
-	hasLateReplica bool          // see Survey.hasLateReplica
+	reason proof.Reason
+	// isTransformed is set if the gap was accepted as source records that a transform has changed.
+	isTransformed bool
+	targetOnly    int64 // how many of its records are known to be on the target only
+	// unmatchedEdges are short target ranges with the first and the last records of the gap that equal no source record
+	// read so far. The search on the source begins with these records.
+	unmatchedEdges []proof.Range
+	// hasLateReplica is set if a record of the gap may be another copy of an old source record, from below the source
+	// offsets that were read.
+	hasLateReplica bool
 }
 
 // isRewind reports whether the replicator went back to a lower source offset within the gap, as it does after a
 // restart.
 func (g gap) isRewind() bool { return g.origins.End < g.origins.Start }
 
-// surplus returns how many more offsets the gap has than its source range, g.origins.
+// surplus returns how many more offsets the gap has on the target than the source range that it is expected to come
+// from. For target offsets 100-249 and source offsets 100-199 it is 50. It is negative if the target range is shorter.
 func (g gap) surplus() int64 { return g.Len() - (g.origins.End - g.origins.Start) }
 
-// findGaps returns the target ranges before, between and after the paired ones. Some are empty.
+// findGaps returns the target ranges before, between and after those in paired, which are matched one to one with
+// source records. Some of the returned ranges are empty.
 func (s *Survey) findGaps(paired *proof.Ledger) []gap {
 	var gaps []gap
 	var progress replicationProgress
@@ -68,12 +84,15 @@ func (s *Survey) findGaps(paired *proof.Ledger) []gap {
 
 // replicationProgress measures how the two logs advanced while records were replicated for the first time.
 type replicationProgress struct {
-	reach  int64            // the source offset after the highest one that was replicated
-	last   proof.OffsetPair // the end of the previous paired range
-	source int64            // source offsets that were replicated for the first time
-	target int64            // target offsets that their replicas take up
+	reach int64 // the source offset after the highest one that was replicated
+	// last is the source and target offset just after the previous range of matched records.
+	last   proof.OffsetPair
+	source int64 // source offsets that were replicated for the first time
+	target int64 // target offsets that their replicas take up
 }
 
+// advanceTo moves past e, the next range of matched records in the target log. The advance of both logs is added to the
+// totals only if the replicator was not repeating source offsets there.
 func (p *replicationProgress) advanceTo(e proof.Entry) {
 	end := proof.OffsetPair{Source: e.Source.Start + e.Target.Len(), Target: e.Target.End}
 	if p.reach == 0 {
@@ -85,9 +104,9 @@ func (p *replicationProgress) advanceTo(e proof.Entry) {
 	p.last, p.reach = end, max(p.reach, end.Source)
 }
 
-// isJump reports whether a gap is too short to hold its source records, although these were replicated before. The
-// replicator must then have jumped ahead. Transactions and compaction also make a target range shorter than its source
-// range, so the gap is measured against the ratio of the first replication.
+// isJump reports whether the unmatched target range g is too short to hold its source records, although these were
+// replicated before. The replicator must then have jumped ahead. Transactions and compaction also make a target range
+// shorter than its source range, so the gap is measured against the ratio of the first replication.
 func (p *replicationProgress) isJump(g gap) bool {
 	wasReplicatedBefore := g.origins.Start < p.reach
 	isShorterThanSource := g.surplus() < 0
@@ -116,8 +135,9 @@ func (s *Survey) withoutEmptyEdges(r proof.Range) proof.Range {
 	return r
 }
 
-// claimsFor returns the possible explanations of a gap for translate/proof to verify. They are in the order of the
-// target log. Of several claims about the same range, the strongest comes first.
+// claimsFor returns the possible explanations (claims) of where the unmatched target range g comes from, for
+// translate/proof to verify. They are in the order of the target log. Of several claims about the same range, the
+// strongest comes first, since the first that holds is accepted.
 func (s *Survey) claimsFor(g gap, checker *proof.Checker) []proof.Claim {
 	claims := []proof.Claim{{Reason: proof.Empty, Target: proof.Range{Start: g.withEdges.Start, End: g.Start}}}
 	if g.Len() == 0 {
@@ -141,13 +161,15 @@ func (s *Survey) claimsFor(g gap, checker *proof.Checker) []proof.Claim {
 	return append(claims, proof.Claim{Reason: proof.Empty, Target: proof.Range{Start: g.End, End: g.withEdges.End}})
 }
 
-// claim returns a claim about the whole gap.
+// claim returns, for translate/proof to verify, the statement that the gap's whole target range comes from the given
+// source range, in the way that reason says and on the assumptions a.
 func (g gap) claim(reason proof.Reason, source proof.Range, a proof.Assumptions) proof.Claim {
 	return proof.Claim{Target: g.Range, Source: source, Reason: reason, Assumptions: a}
 }
 
-// replicaClaims returns the claims that a gap holds only replicas: first that the replicator went straight through
-// it, and then that the replicator restarted in it.
+// replicaClaims returns the explanations, for translate/proof to verify, by which the unmatched target range g holds
+// only copies of source records: first that the replicator went straight through it, and then that the replicator
+// restarted in it. It leaves out one that the evidence rules out.
 func (s *Survey) replicaClaims(g gap, checker *proof.Checker) (claims []proof.Claim) {
 	isRestartRuledOut, hasRoom := s.isRestartRuledOut(g, checker), !s.hasUnexplainedSurplus(g)
 	if !g.isRewind() && (hasRoom || isRestartRuledOut) {
@@ -163,9 +185,10 @@ func (s *Survey) replicaClaims(g gap, checker *proof.Checker) (claims []proof.Cl
 	return claims
 }
 
-// claimBeforeFirstUnmatched claims that the records of a gap before the first unmatched one are replicas. Each of them
-// equals some source record, even if it could not be paired with a particular one. This claim matters only if those
-// about the whole gap are all refused.
+// claimBeforeFirstUnmatched returns an explanation for only the first part of the target range g, up to the first
+// record that equals no source record: that this part holds copies of source records. Each of its records equals some
+// source record, even if it is unknown which one it was copied from. This matters only if translate/proof refuses all
+// explanations of the whole range.
 func (s *Survey) claimBeforeFirstUnmatched(g gap, checker *proof.Checker) (_ proof.Claim, isPossible bool) {
 	first := s.unmatched(g.Range, checker, 1)
 	if len(first) == 0 || g.isRewind() {
@@ -187,8 +210,8 @@ func (s *Survey) claimBeforeFirstUnmatched(g gap, checker *proof.Checker) (_ pro
 	}, true
 }
 
-// predatesReplication reports whether a gap at the start of the target log can be taken for records that were there
-// before replication began. No replica may lie before or among them.
+// predatesReplication reports whether an unmatched range at the start of the target log can be taken for records that
+// were there before replication began. No replica may lie before or among them.
 func (s *Survey) predatesReplication(g gap, checker *proof.Checker) bool {
 	mayFollowDeletedReplicas := s.Target.Start > 0 && g.origins.End > s.Source.Start
 	if !g.isHead || g.isTail || mayFollowDeletedReplicas {
@@ -205,8 +228,9 @@ func (s *Survey) predatesReplication(g gap, checker *proof.Checker) bool {
 	return true
 }
 
-// hasUnexplainedSurplus reports whether a gap has more offsets than its source range, and transaction markers cannot be
-// the reason. With exactly-once support (KIP-618) the target has at most one marker for each record.
+// hasUnexplainedSurplus reports whether the target range g has more offsets than the source range that it should come
+// from, and transaction markers cannot be the reason. With exactly-once support (KIP-618) the target has at most one
+// marker for each record.
 func (s *Survey) hasUnexplainedSurplus(g gap) bool {
 	switch {
 	case g.surplus() <= 0:
@@ -217,7 +241,8 @@ func (s *Survey) hasUnexplainedSurplus(g gap) bool {
 	return !s.targetHasMarkers
 }
 
-// plausibleOrigins returns the source offsets that a gap holds if replication went straight through it.
+// plausibleOrigins returns the source offsets that the unmatched target range g holds if the replicator did not restart
+// within it.
 func (s *Survey) plausibleOrigins(g gap) proof.Range {
 	if g.isTail && !g.isHead { // the replicator may lag
 		return s.nextOrigins(g, g.Len())
@@ -225,8 +250,9 @@ func (s *Survey) plausibleOrigins(g gap) proof.Range {
 	return g.origins
 }
 
-// nextOrigins returns the source range that holds the given number of records, counted from the start of g.origins.
-// Each offset that was not read counts as one record.
+// nextOrigins returns the source range that holds the given number of records, counted from the first source offset
+// that the target range g is expected to come from. It never reaches beyond g.origins. Each offset that was not read
+// counts as one record.
 func (s *Survey) nextOrigins(g gap, records int64) proof.Range {
 	end := g.origins.Start
 	if parts := s.source.ReadFrom(end); len(parts) > 0 && parts[0].From <= end {
@@ -241,8 +267,9 @@ func (s *Survey) nextOrigins(g gap, records int64) proof.Range {
 	return proof.Range{Start: g.origins.Start, End: min(end+records, g.origins.End)}
 }
 
-// possibleOrigins returns the source offsets that a gap can hold if the replicator restarted in it, any number of
-// times.
+// possibleOrigins returns the source offsets that the unmatched target range g can hold if the replicator restarted in
+// it, any number of times. If g has 30 offsets and is expected to come from source offsets 100-119, the result is
+// 70-119.
 func (s *Survey) possibleOrigins(g gap) proof.Range {
 	r := proof.Range{Start: max(0, min(g.origins.Start, g.origins.End)-g.Len()), End: g.origins.End}
 	if g.isRewind() {
@@ -251,8 +278,9 @@ func (s *Survey) possibleOrigins(g gap) proof.Range {
 	return r
 }
 
-// assumptionFor returns what must be assumed to accept a gap as replicas. That depends on why its records could not be
-// paired.
+// assumptionFor returns what must be assumed to accept the target range g as copies of source records. That depends on
+// why its records could not be matched one to one: for example, they were not read, or the source has deleted the
+// originals.
 func (s *Survey) assumptionFor(g gap, checker *proof.Checker) proof.Assumptions {
 	switch {
 	case !g.isHead && g.origins.Start < s.Source.Start && !s.hasUnexplainedSurplus(g),
@@ -283,15 +311,15 @@ func (s *Survey) unmatched(r proof.Range, checker *proof.Checker, limit int) (re
 	return records
 }
 
-// hasTargetOnlyRecord reports whether a gap has a record that was searched for on the source, and certainly is not
-// there.
+// hasTargetOnlyRecord reports whether the target range g has a record that was searched for on the source, and
+// certainly is not there.
 func (s *Survey) hasTargetOnlyRecord(g gap) bool {
 	i := sort.Search(len(s.targetOnlyOffsets), func(i int) bool { return s.targetOnlyOffsets[i] >= g.Start })
 	return i < len(s.targetOnlyOffsets) && s.targetOnlyOffsets[i] < g.End
 }
 
-// isRestartRuledOut reports whether a gap has records that match no source record, and enough was read to be sure that
-// they are not duplicates from a restart of the replicator.
+// isRestartRuledOut reports whether the target range g has records that match no source record, and enough was read to
+// be sure that they are not duplicates from a restart of the replicator.
 func (s *Survey) isRestartRuledOut(g gap, checker *proof.Checker) bool {
 	first := s.unmatched(g.Range, checker, 1)
 	if len(first) == 0 {
@@ -313,22 +341,23 @@ func (s *Survey) isRestartRuledOut(g gap, checker *proof.Checker) bool {
 	return isAllRead && !s.targetIsCompacted
 }
 
-// hasRepeatedOrigins reports whether the source can be read and has not deleted the records just before the gap's
-// source range. If the replicator restarted within the gap, those are the last records that it replicated again.
+// hasRepeatedOrigins reports whether the source can be read, and still has the records just before those that the
+// target range g is expected to come from. If the replicator restarted within g, those are the last records that it
+// replicated again, so the restart can be recognized by comparing them.
 func (s *Survey) hasRepeatedOrigins(g gap) bool {
 	return s.Source.Reader != nil && (s.Source.Start == 0 || min(g.origins.Start, g.origins.End) > s.Source.Start)
 }
 
-// surroundings returns the gap, widened on both sides by its surplus. If the surplus consists of duplicates, their
-// other replicas lie in this range.
+// surroundings returns the gap's target range, widened on both sides by the number of offsets that it has in excess of
+// its source range. If the excess consists of duplicates, the other copy of each lies in the returned range.
 func (g gap) surroundings() proof.Range {
 	surplus := max(0, g.surplus())
 	return proof.Range{Start: max(0, g.Start-surplus), End: g.End + surplus}
 }
 
-// isTransformed reports whether a gap looks like the output of a transform: it has as many records as its source range,
-// with the same timestamps if those are preserved. A transform with a predicate (KIP-585) changes only some records,
-// which leaves such gaps between records that match.
+// isTransformed reports whether the unmatched target range g looks like the output of a transform: it has as many
+// records as its source range, with the same timestamps if those are preserved. A transform with a predicate (KIP-585)
+// changes only some records, which leaves such gaps between records that match.
 func (s *Survey) isTransformed(g gap) bool {
 	// Without timestamps only the number of records can be compared, and that takes a paired record on each side.
 	cannotCompare := !s.KeepsTimestamps && (g.isTail || g.isHead)
@@ -360,7 +389,8 @@ func (s *Survey) timestamps(log *readLog, r proof.Range) (times []int64) {
 	return times
 }
 
-// describe fills in the fields of a gap that depend on which claim about it the ledger has accepted.
+// describe fills in the fields of the unmatched target range g that depend on how translate/proof has judged it. ledger
+// lists the explanations that were accepted.
 func (s *Survey) describe(g *gap, ledger *proof.Ledger, checker *proof.Checker) {
 	entries := ledger.Entries()
 	i := sort.Search(len(entries), func(i int) bool { return entries[i].Target.End > g.Start })
@@ -380,8 +410,9 @@ func (s *Survey) describe(g *gap, ledger *proof.Ledger, checker *proof.Checker) 
 	g.hasLateReplica = s.hasLateReplica(*g, checker)
 }
 
-// hasLateReplica reports whether a gap has an unmatched record that may be the duplicate of a source record below the
-// offsets that were read. That is the case if the replicator restarted from further back than the search has looked.
+// hasLateReplica reports whether the target range g has a record that equals no source record read so far, but may be
+// another copy of a source record below the offsets that were read. That is the case if the replicator restarted from
+// further back than the search has looked.
 func (s *Survey) hasLateReplica(g gap, checker *proof.Checker) bool {
 	parts := s.source.ReadFrom(g.origins.Start - 1)
 	if g.isHead || len(parts) == 0 || len(parts[0].Records) == 0 {

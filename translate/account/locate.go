@@ -6,15 +6,16 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
-// locateEdges looks on the source for the first and the last unmatched records that were read in a gap.
+// locateEdges looks on the source for the first and the last records of the target range g that were read and equal no
+// source record so far.
 func (s *Survey) locateEdges(g gap) {
 	for _, edge := range g.unmatchedEdges {
 		s.locate(g, edge)
 	}
 }
 
-// locate looks on the source for the records in the part r of a gap. It notes that the first of them was searched for,
-// and whether it is certainly target-only.
+// locate looks on the source for the records in r, a part of the unmatched target range g. It notes that the first of
+// them was searched for, and whether the source certainly does not have it.
 func (s *Survey) locate(g gap, r proof.Range) {
 	var records []proof.Record
 	for record := range s.target.Records(r) {
@@ -70,8 +71,11 @@ func (s *Survey) search(g gap, r proof.Range, records []proof.Record) (isAbsent 
 	if isAbsent {
 		return !s.hasAnyOf(records)
 	}
-	// If the replicator restarted within the gap, the source offset lies between these two guesses. If it also
-	// abandoned a range that it was replicating again, the record can come from anywhere in the source log.
+	// If the replicator restarted once within the gap, the record's source offset lies between these two guesses, so
+	// search there first. But it may also have gone far back and then jumped ahead again: for example, it reached
+	// source offset 900, replicated 100-199 again, and continued at 900. The records on both sides of the gap then come
+	// from near 900, and so do both guesses, while the wanted record comes from 100-199. So search the whole source log
+	// next.
 	for _, wide := range []proof.Range{{Start: at(min(afterLeft, beforeRight)).Start, End: at(max(afterLeft, beforeRight)).End}, s.Source.Range} {
 		if s.affords(wide, proof.Range{}) && isFoundIn(wide) {
 			break
@@ -82,7 +86,8 @@ func (s *Survey) search(g gap, r proof.Range, records []proof.Record) (isAbsent 
 
 // searchByTime reads the source from the first offset with the wanted record's timestamp, until it finds the record or
 // the timestamps are clearly later. The record is certainly absent only if neither compaction nor retention can have
-// removed it.
+// removed it. isFoundIn reads a source range and reports whether the record is in it. isFound is also true after a read
+// error, which ends the search.
 func (s *Survey) searchByTime(wanted proof.Record, length int64, isFoundIn func(proof.Range) bool) (isFound, isAbsent bool) {
 	var from int64
 	if from, s.err = s.Source.Reader.OffsetAt(wanted.Time); s.err != nil {
@@ -154,8 +159,8 @@ func (s *Survey) hasAnyOf(records []proof.Record) bool {
 	return false
 }
 
-// unmatchedEdges returns up to two short ranges of a gap: those with the first and the last records that were read and
-// equal no source record.
+// unmatchedEdges returns up to two short parts of the target range g: those with the first and the last records that
+// were read and equal no source record.
 func (s *Survey) unmatchedEdges(g gap, checker *proof.Checker) (edges []proof.Range) {
 	for _, part := range s.target.ReadFrom(g.Start) {
 		if part.From >= g.End {

@@ -7,8 +7,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
-// verifyPairs returns a checker for the records read so far, and a ledger with the ranges of source and target records
-// that it accepts as paired one to one.
+// verifyPairs returns a checker for the records read so far, and the list (ledger) of the target ranges that the
+// checker accepts as one-to-one copies of source ranges.
 func (s *Survey) verifyPairs() (*proof.Checker, *proof.Ledger) {
 	checker := proof.NewChecker(proof.Evidence{Source: s.source.Log, Target: s.target.Log, Syncs: s.Syncs, IsFailback: s.IsFailback,
 		KeepsTimestamps: s.KeepsTimestamps, SkipsAborted: s.SkipsAborted, MayHaveHoles: s.MayHaveHoles})
@@ -35,8 +35,9 @@ func (s *Survey) hasReplicaOfAborted(checker *proof.Checker) bool {
 	return false
 }
 
-// lacksSourceRecords reports whether the source log advances more than the target log between two ranges whose records
-// are identified on both sides.
+// lacksSourceRecords reports whether some source offsets have no copy on the target. paired lists the ranges of matched
+// records. If source offset 100 is certainly at target offset 500, and 200 at 590, then at least 10 source offsets in
+// between have no copy.
 func lacksSourceRecords(paired *proof.Ledger) bool {
 	var last *proof.Entry
 	for _, e := range paired.Entries() {
@@ -51,8 +52,9 @@ func lacksSourceRecords(paired *proof.Ledger) bool {
 	return false
 }
 
-// pairingClaims returns a claim for every pair of offsets from which the two logs may hold the same sequence of
-// records. The checker ignores those that begin within a range that it has already accepted.
+// pairingClaims returns, for translate/proof to verify, every source and target offset from which the two logs may hold
+// the same sequence of records. They come from the offset syncs, the log starts, the ends of ranges matched earlier,
+// and records with equal content. The checker ignores those that begin within a range that it has already accepted.
 func (s *Survey) pairingClaims(checker *proof.Checker) []proof.Claim {
 	starts := slices.Concat(s.Syncs, []proof.OffsetPair{{}, {Source: s.Source.Start, Target: s.Target.Start}})
 	for _, e := range s.Earlier.Entries() {
@@ -82,7 +84,8 @@ func (s *Survey) pairingClaims(checker *proof.Checker) []proof.Claim {
 	return claims
 }
 
-// counterpart returns the source record that a target record seems to be, judging by its content alone.
+// counterpart returns the source offset of the record that the target record r seems to be, judging by its content
+// alone, together with r's own offset. isFound is false if no source record equals r, or if the match may be chance.
 func (s *Survey) counterpart(r proof.Record, checker *proof.Checker) (_ proof.OffsetPair, isFound bool) {
 	onSource := checker.InSource.Occurrences(r)
 	pair, inOrigin := proof.OffsetPair{Source: onSource.Start, Target: r.Offset}, onSource
@@ -102,7 +105,9 @@ func (s *Survey) counterpart(r proof.Record, checker *proof.Checker) (_ proof.Of
 	return pair, slices.ContainsFunc(s.guesses, func(g expectedMatch) bool { return g.target.Contains(pair.Target) && g.source.Contains(pair.Source) })
 }
 
-// hasEqualNeighbour reports whether the records before (-1) or after (+1) a pair are equal too, or cannot be compared.
+// hasEqualNeighbour reports whether the source and target records just before (direction -1) or after (+1) the offsets
+// p are equal too, passing over transaction markers. It is also true if both offsets were read and compaction has
+// removed one of the records. It is false if either was not read.
 func (s *Survey) hasEqualNeighbour(p proof.OffsetPair, direction int64) bool {
 	neighbour := func(log *readLog, offset int64) (_ *proof.Record, wasRead bool) {
 		for {

@@ -10,6 +10,7 @@ import (
 
 // Reader reads the fingerprints of a partition's records.
 type Reader interface {
+	// Read returns all records in the offset range r, including transaction markers and aborted records.
 	Read(r proof.Range) (proof.RecordRange, error)
 	// OffsetAt returns the first offset with a timestamp at or after ms, as ListOffsets does, or the log end.
 	OffsetAt(ms int64) (int64, error)
@@ -28,17 +29,24 @@ var UnknownLog = proof.Range{End: math.MaxInt64 / 4}
 type Effort int64
 
 const (
-	Quick    Effort = 1 << 12 // for callers that poll every few seconds
-	Normal   Effort = 1 << 17
-	Thorough Effort = 1 << 21 // for --require-proof
+	// Quick is the effort for callers that poll every few seconds.
+	Quick Effort = 1 << 12
+	// Normal is the default effort.
+	Normal Effort = 1 << 17
+	// Thorough is the effort for --require-proof.
+	Thorough Effort = 1 << 21
 )
 
-// Partitions describes a source partition and its target partition. For the fields that have no comment, see those of
-// the same name in proof.Evidence and the type Effort.
+// Partitions describes a source partition and its target partition. The source is the log that the groups leave, and
+// the target the one in which they resume, also in a failback.
 type Partitions struct {
 	Source, Target Log
-	Syncs          []proof.OffsetPair // in the order in which they were written
+	// Syncs are MirrorMaker 2's offset syncs, in the order in which they were written.
+	Syncs []proof.OffsetPair
 
+	// IsFailback is set if the records were replicated from Target to Source. KeepsTimestamps is set if the producers'
+	// timestamps are preserved, and are part of the record fingerprints. SkipsAborted is set if the replicator is
+	// thought to leave out aborted records (isolation.level=read_committed).
 	IsFailback, KeepsTimestamps, SkipsAborted bool
 	// MayHaveHoles is set if a filter or transactions may keep source offsets from reaching the target.
 	MayHaveHoles bool
@@ -48,6 +56,7 @@ type Partitions struct {
 	// (--ignore-target-only).
 	IgnoresTargetOnly bool
 
+	// Effort limits how many offsets are compared only to replace an assumption by a proof.
 	Effort Effort
 	// Affords reports whether reading this many offsets of each log fits the read budget. Nil means yes.
 	Affords func(source, target int64) bool
@@ -60,6 +69,7 @@ type Partitions struct {
 // safe for concurrent use.
 type Survey struct {
 	Partitions
+	// source and target hold the records read so far.
 	source, target readLog
 	// guesses are ranges of the two logs that were read because they were expected to correspond.
 	guesses []expectedMatch
@@ -68,18 +78,26 @@ type Survey struct {
 	searched          map[int64]bool
 	targetOnlyOffsets []int64 // ascending
 
+	// targetHasMarkers, targetIsCompacted and sourceIsCompacted say whether the configuration or the records read so
+	// far point to transactions or compaction.
 	targetHasMarkers, targetIsCompacted, sourceIsCompacted bool
-	isSampled, hasProbedTargetStart, hasProbedSourceStart  bool
+	// isSampled, hasProbedTargetStart and hasProbedSourceStart mark the reads that are made at most once.
+	isSampled, hasProbedTargetStart, hasProbedSourceStart bool
 
+	// lowestCommit and highestCommit are the extremes of the committed source offsets passed to the current call of
+	// Cover.
 	lowestCommit, highestCommit int64
 	hasReadMore                 bool // the current round has added to the evidence
-	err                         error
-	account                     *Account // nil if the evidence has grown since it was made
+	// err is the error of a failed read. It stops further reads until the next call of Cover.
+	err     error
+	account *Account // nil if the evidence has grown since it was made
 }
 
 // expectedMatch is a source range and the target range that is expected to hold its replicas.
 type expectedMatch struct{ source, target proof.Range }
 
+// NewSurvey returns a Survey of the two partitions, without reading any records. It drops the offset syncs that do not
+// fit the logs.
 func NewSurvey(p Partitions) *Survey {
 	p.Syncs, p.MayHaveHoles = usableSyncs(p), p.MayHaveHoles || p.IsCompacted || p.HasMarkers
 	return &Survey{
@@ -184,8 +202,8 @@ func (s *Survey) coverRange(needed proof.Range) {
 	s.account = s.assess()
 }
 
-// assess builds the Account. The checker first verifies which records are paired, and then the claims about the gaps
-// between them.
+// assess builds the Account from the records read so far. translate/proof first verifies which target records are
+// one-to-one copies of source records, and then the possible explanations of the target ranges between them.
 func (s *Survey) assess() *Account {
 	s.targetHasMarkers, s.targetIsCompacted = s.HasMarkers || s.target.hasMarkers(), s.IsCompacted || s.target.isCompacted()
 	s.sourceIsCompacted = s.IsCompacted || s.source.isCompacted()
@@ -209,6 +227,7 @@ func (s *Survey) assess() *Account {
 // readLog collects the parts of a log that were read.
 type readLog struct {
 	proof.Log
+	// records is the number of records held in memory.
 	records int
 }
 
@@ -267,10 +286,12 @@ func (l *readLog) unread(r proof.Range) (parts []proof.Range) {
 	return parts
 }
 
+// isCompacted reports whether an offset that was read has no record, which is the sign of compaction.
 func (l *readLog) isCompacted() bool {
 	return slices.ContainsFunc(l.Read, func(part proof.RecordRange) bool { return int64(len(part.Records)) < part.To-part.From })
 }
 
+// hasMarkers reports whether a transaction marker or an aborted record was read.
 func (l *readLog) hasMarkers() bool {
 	for r := range l.Records(l.Range) {
 		if r.Kind != proof.Committed {
@@ -280,6 +301,7 @@ func (l *readLog) hasMarkers() bool {
 	return false
 }
 
+// unreadCount returns how many offsets of r lie in the log and were not read.
 func (l *readLog) unreadCount(r proof.Range) (n int64) {
 	for _, part := range l.unread(r) {
 		n += part.Len()
@@ -287,9 +309,14 @@ func (l *readLog) unreadCount(r proof.Range) (n int64) {
 	return n
 }
 
+// readSource reads the parts of a source range that were not read yet. A failure is stored in s.err.
 func (s *Survey) readSource(r proof.Range) { s.read(&s.source, s.Source.Reader, r) }
+
+// readTarget reads the parts of a target range that were not read yet. A failure is stored in s.err.
 func (s *Survey) readTarget(r proof.Range) { s.read(&s.target, s.Target.Reader, r) }
 
+// read adds the unread parts of r to log, and sets s.hasReadMore if there were any. It does nothing if reader is nil or
+// an earlier read has failed.
 func (s *Survey) read(log *readLog, reader Reader, r proof.Range) {
 	for _, part := range log.unread(r) {
 		if reader == nil || s.err != nil {

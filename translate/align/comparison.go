@@ -14,6 +14,8 @@ type Comparison struct {
 	// it. Such syncs describe a deleted topic, a truncated log or another flow.
 	StaleSyncCount int
 
+	// sourceWindow and targetWindow are the compared offset ranges with all their records, including transaction
+	// markers and aborted records.
 	sourceWindow, targetWindow proof.RecordRange
 	source                     []proof.Record // the records that the replicator reads
 	target                     []proof.Record // the records that consumers see
@@ -23,11 +25,14 @@ type Comparison struct {
 	holes       []int32 // holes[j] counts the offsets in targetWindow before target[j] that were compacted away
 
 	// Source records with the same fingerprint form a class. members[first[class]:first[class+1]] are their indexes in source.
-	classes        map[uint64]int32
+	classes map[uint64]int32
+	// first and members list the source records of each class: members[first[class]:first[class+1]] are their indexes
+	// in source.
 	first, members []int32
 	surplus        []int32 // by class: number of target records minus number of source records
 	classOf        []int32 // by target record; -1 where no source record is equal
 
+	// alignments caches, for each matching method, which source offsets each target record may come from.
 	alignments [byCount + 1]*alignment
 }
 
@@ -90,6 +95,7 @@ func (c *Comparison) confirmsSync() bool {
 	})
 }
 
+// recordAt returns the record of w at an offset, or nil if the offset is outside w or was compacted away.
 func recordAt(w proof.RecordRange, offset int64) *proof.Record {
 	if i := firstFrom(w.Records, offset); i < len(w.Records) && w.Records[i].Offset == offset {
 		return &w.Records[i]
@@ -102,6 +108,8 @@ func visible(records []proof.Record) []proof.Record {
 	return without(records, func(r proof.Record) bool { return r.Kind != proof.Committed })
 }
 
+// without returns the records for which drop is false. It never modifies records, and returns that same slice if
+// nothing is dropped.
 func without(records []proof.Record, drop func(proof.Record) bool) []proof.Record {
 	if !slices.ContainsFunc(records, drop) {
 		return records
@@ -187,6 +195,8 @@ func (c *Comparison) classify() {
 	}
 }
 
+// class returns the number of the class (set of identical source records) that r equals, or -1 if no compared source
+// record equals r.
 func (c *Comparison) class(r proof.Record) int32 {
 	if class, known := c.classes[r.Fingerprint]; known {
 		return class
@@ -202,16 +212,24 @@ func (c *Comparison) equals(class int32) []int32 {
 	return c.members[c.first[class]:c.first[class+1]]
 }
 
-// hasSurplus reports whether the target has more identical records of a class than the source ever had, which implies duplicates.
+// hasSurplus reports whether the target has more records with one fingerprint (a class) than the source ever had, which
+// implies duplicates.
 func (c *Comparison) hasSurplus(class int32) bool {
 	mayBeOfDeleted := c.isOrdered() && c.sourceWindow.From > 0
 	return class >= 0 && c.surplus[class] > 0 && !mayBeOfDeleted
 }
 
+// hasSourceStart reports whether the compared source range begins at the source's log start offset.
 func (c *Comparison) hasSourceStart() bool { return c.sourceWindow.From <= c.Source.Start }
-func (c *Comparison) hasSourceEnd() bool   { return c.sourceWindow.To >= c.Source.End }
+
+// hasSourceEnd reports whether the compared source range reaches the source's log end offset.
+func (c *Comparison) hasSourceEnd() bool { return c.sourceWindow.To >= c.Source.End }
+
+// hasTargetStart reports whether the compared target range begins at the target's log start offset.
 func (c *Comparison) hasTargetStart() bool { return c.targetWindow.From <= c.Target.Start }
-func (c *Comparison) hasTargetEnd() bool   { return c.targetWindow.To >= c.Target.End }
+
+// hasTargetEnd reports whether the compared target range reaches the end of the target log.
+func (c *Comparison) hasTargetEnd() bool { return c.targetWindow.To >= c.Target.End }
 
 // intactBelow returns the highest n such that the compared source range has a record at every offset in [0, n).
 func (c *Comparison) intactBelow() int64 {
@@ -236,6 +254,7 @@ func (c *Comparison) targetOffset(j int) int64 {
 	return c.targetWindow.To
 }
 
+// HasMatchingRecords reports whether any compared target record equals a compared source record.
 func (c *Comparison) HasMatchingRecords() bool {
 	return slices.ContainsFunc(c.classOf, func(class int32) bool { return class >= 0 })
 }

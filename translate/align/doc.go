@@ -5,8 +5,12 @@
 //  2. Choose the offset after the last record that seems consumed, and count the duplicates (verify.go).
 //  3. Judge whether records outside the windows may speak against that offset (premises.go).
 //
-// The grade of a Result only tells the search in translate/match whether to read more. It is never shown or stored: the evidence
-// level of an offset comes from translate/proof, which checks everything below it.
+// A "window" is the offset range that was read. A "replica" is the copy of a record that the replicator wrote, never a
+// broker's replica of a partition. A "doubt" is an assumption that records outside the windows could refute.
+//
+// The Confidence of a Result only tells the search in translate/match whether to read more. It is never shown or
+// stored: the evidence level of an offset comes from translate/proof, which checks the whole target log below that
+// offset.
 //
 // The package does no I/O and does not read the clock.
 package align

@@ -6,9 +6,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
-// Extend grows a verified range. source and target hold the records of the offsets that Gap has returned. The range
-// then reaches the end of the target log, or merges with the next range. If there is no next range, source may end
-// before the source's log end.
+// Extend grows a verified range, that is, a range of source offsets whose exact translations are known. source and
+// target hold the records of the offsets that Gap has returned. The range then reaches the end of the target log, or
+// merges with the next range. If there is no next range, source may end before the source's log end.
 //
 // If the records are not the same sequence, or too alike to tell, Extend forgets all ranges and returns false. The
 // replicator may have replicated records again, which would affect the other ranges too.
@@ -20,6 +20,7 @@ func (v *Ranges) Extend(p *PartitionPair, source, target proof.RecordRange) bool
 	return ok
 }
 
+// extend does the work of Extend. If it returns false, the ranges may be half updated, and the caller must clear them.
 func (v *Ranges) extend(p *PartitionPair, source, target proof.RecordRange) bool {
 	from, to, hasRange := v.Gap(p, source.From)
 	if !hasRange || from != (proof.OffsetPair{Source: source.From, Target: target.From}) || target.To != to.Target || source.To > to.Source {
@@ -64,6 +65,8 @@ func replicatedRecords(source proof.RecordRange, isolation Isolation) (_ []proof
 	return records, hasEveryOffset(source) && !isUndecided
 }
 
+// hasEveryOffset reports whether w has a record or transaction marker at every offset, so that compaction has removed
+// nothing.
 func hasEveryOffset(w proof.RecordRange) bool { return int64(len(w.Records)) == w.To-w.From }
 
 // areDistinct reports whether the records all differ from each other, and from the last records of the range.
@@ -89,6 +92,8 @@ func (r *verifiedRange) pair(originals, replicas []proof.Record) bool {
 	return true
 }
 
+// addRun appends consecutive matched records to the range. If they continue the last run in both logs, it lengthens
+// that run instead.
 func (r *verifiedRange) addRun(next run) {
 	if n := len(r.runs); n > 0 {
 		if last := &r.runs[n-1]; next.OffsetPair == (proof.OffsetPair{Source: last.Source + last.length, Target: last.Target + last.length}) {
@@ -112,6 +117,7 @@ func (r *verifiedRange) setUnreplicated(records []proof.Record) {
 	}
 }
 
+// merge extends r over next, the verified range that begins where r ends.
 func (r *verifiedRange) merge(next *verifiedRange) {
 	for _, x := range next.runs {
 		r.addRun(x)

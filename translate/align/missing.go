@@ -12,6 +12,9 @@ func (c *Comparison) MissingOnTarget(committed int64) []proof.Record {
 	return a.missing[firstFrom(a.missing, committed):]
 }
 
+// findMissing fills a.missing with the committed source records that have no equal among the compared target records,
+// although they lie between two source records that do. It leaves out those that compaction of the target may have
+// removed.
 func (a *alignment) findMissing() {
 	a.missing = []proof.Record{}
 	isOnTarget := make([]bool, len(a.first))

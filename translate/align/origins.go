@@ -19,14 +19,17 @@ type sourceOffsetBounds struct {
 	isUnexplained bool
 }
 
+// unbounded stands for an unknown upper bound of a source offset.
 const unbounded = math.MaxInt64
 
+// unknownOrigin describes a target record that may have been replicated from any source offset.
 var unknownOrigin = sourceOffsetBounds{min: -1, max: unbounded, index: -1}
 
 // method selects what an alignment may assume when it matches records. Each method also makes the assumptions of those before it.
 type method uint8
 
 const (
+	// strictly makes no assumption about timestamps, or about how often identical records were replicated.
 	strictly    method = iota
 	byTimestamp        // assumes that no source record outside the compared range has the same content and timestamp as one inside
 	byCount            // assumes that identical records were each replicated once, so that counting tells them apart
@@ -35,13 +38,18 @@ const (
 // alignment holds, for each target record of a Comparison, the source offsets that it may have been replicated from.
 type alignment struct {
 	*Comparison
-	method  method
+	// method says which assumptions were allowed in matching the records.
+	method method
+	// origins has, for each record in Comparison.target, the source offsets that it may have been replicated from.
 	origins []sourceOffsetBounds
 	// inOrderFrom[i] is the highest index in target at which a consumer can start and still read the known replicas of source[i:] in source
 	// order. A record with no replica in that order is left out of the calculation.
 	inOrderFrom []int32
-	hasReplica  []bool // by index in source
-	missing     []proof.Record
+	// hasReplica says, by index in Comparison.source, whether a compared target record is known to be a copy of that
+	// record.
+	hasReplica []bool
+	// missing caches the source records that the replicator dropped. It is nil until findMissing has run.
+	missing []proof.Record
 }
 
 // align works out which source offsets each target record may come from, with the assumptions of method m. The result
@@ -68,6 +76,7 @@ const (
 	backward = -1
 )
 
+// noBound stands for an unknown bound of an index in Comparison.source.
 const noBound = math.MaxInt32
 
 // fewRecords is the number of records that may match, or differ, by chance.
@@ -134,7 +143,7 @@ func (a *alignment) matchEnclosedByPosition() {
 }
 
 // isEnclosed reports whether the target records between the indexes before and after equal, one for one, the source
-// records between the origins of those two, and cannot come from anywhere else.
+// records between the ones that those two were copied from, and cannot come from anywhere else.
 func (a *alignment) isEnclosed(before, after int) bool {
 	first, last := a.origins[before], a.origins[after]
 	for n := before + 1; n < after; n++ {
@@ -145,6 +154,8 @@ func (a *alignment) isEnclosed(before, after int) bool {
 	return true
 }
 
+// originBetween returns the possible source offsets of a target record that comes from one of a.source[low] to
+// a.source[high]. A negative low or a high of noBound leaves that side open. If low > high, nothing is known.
 func (a *alignment) originBetween(low, high int32) sourceOffsetBounds {
 	o := unknownOrigin
 	if low > high {
@@ -162,6 +173,8 @@ func (a *alignment) originBetween(low, high int32) sourceOffsetBounds {
 	return o
 }
 
+// originAt describes a target record that is known to come from exactly this source offset, even if the source record
+// was deleted or not read.
 func (a *alignment) originAt(offset int64) sourceOffsetBounds {
 	o := sourceOffsetBounds{min: offset, max: offset, index: -1}
 	if i := firstFrom(a.source, offset); i < len(a.source) && a.source[i].Offset == offset {

@@ -10,7 +10,7 @@ import (
 
 // checkEarlierRecords looks for unconsumed records that a consumer starting at target record j would skip, in the part
 // of the target log that the comparison does not explain. If there may be one, it returns a lower offset to start at.
-// If it cannot tell, it adds the doubt AssumeInOrder to r.
+// If it cannot tell, it notes in r that the result depends on records having been replicated in order (AssumeInOrder).
 func (a *alignment) checkEarlierRecords(
 	r *Result, committed int64, j int, outside EvidenceOutsideRange,
 ) (floor int64, isRefuted bool) {
@@ -97,6 +97,10 @@ func (a *alignment) hasSourceRecordsFrom(offset int64) bool {
 // syncsRuleOutReplicaBeyond reports whether the offset syncs rule out a replica with target offset < below and source
 // offset > reach. They do if they are too close together for the replicator to have got that far between two of them.
 // It counts records, since transaction markers and aborted records inflate offset differences.
+//
+// For example, take two consecutive syncs at source offsets 900 and 1000, 100 target offsets apart, and a reach of
+// 1500. If the records from 1000 to 1500 are known to be replicated, there is no room between the two syncs for a pass
+// that got beyond 1500.
 func (a *alignment) syncsRuleOutReplicaBeyond(below, reach int64, tail *alignment) bool {
 	if a.Syncs[0].Target > a.Target.Start {
 		return false // it is unknown what was replicated before the oldest offset sync
@@ -172,6 +176,7 @@ func firstMissingRange(records []proof.Record) []proof.Record {
 	return nil
 }
 
+// oldestOf returns the lowest timestamp of the records, in ms. There must be at least one.
 func oldestOf(records []proof.Record) int64 {
 	return slices.MinFunc(records, func(a, b proof.Record) int { return cmp.Compare(a.Time, b.Time) }).Time
 }

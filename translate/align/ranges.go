@@ -28,20 +28,25 @@ const maxUnsyncedOffsets = 128
 // Until the sync of a restart arrives, an offset inside a range still skips nothing, but may have become a cause of duplicates.
 type Ranges struct {
 	ranges []verifiedRange // ascending and disjoint
-	clock  uint64
+	// clock counts uses of the ranges, so that the least recently used one can be dropped.
+	clock uint64
 }
 
-// verifiedRange covers the committed offsets from from.Source to to.Source, both inclusive.
+// verifiedRange is a range of committed source offsets whose exact translations are known: from from.Source to
+// to.Source, both inclusive.
 type verifiedRange struct {
+	// from and to are the first and the last source offset of the range, each with its translation.
 	from, to proof.OffsetPair
-	runs     []run
+	// runs maps the source records of the range to their target offsets, in ascending order.
+	runs []run
 	// The source records from to.Source up to unreplicatedTo were not replicated yet when the source log ended at
 	// sourceEnd and the target log at to.Target. That count is valid only while the source ends there: a later
 	// transaction marker may abort them.
 	unreplicatedTo, sourceEnd int64
 	hasSourceGaps             bool // the source has transaction markers, so that its offsets advance faster than the target's
 	// recent has the fingerprints of the source records just below to.Source. An equal record could be one of them, replicated again.
-	recent   []uint64
+	recent []uint64
+	// lastUsed is the value of Ranges.clock when the range was added or last translated an offset.
 	lastUsed uint64
 }
 
@@ -51,7 +56,10 @@ type run struct {
 	length int64
 }
 
-func (v *Ranges) Clear()        { v.ranges = nil }
+// Clear forgets all verified ranges. Call it after either log was truncated or recreated.
+func (v *Ranges) Clear() { v.ranges = nil }
+
+// IsEmpty reports whether no source offset has a verified translation.
 func (v *Ranges) IsEmpty() bool { return len(v.ranges) == 0 }
 
 // indexAtOrBelow returns the index of the last range that begins at or below a source offset, or -1.
@@ -88,6 +96,8 @@ func (v *Ranges) TranslateOffset(p *PartitionPair, committed int64) (_ Result, i
 		Unreplicated: max(0, committed-r.to.Source), TimestampToLookUp: -1}, true
 }
 
+// syncsCoverTargetEnd reports whether the target log ends at most maxUnsyncedOffsets after the newest offset sync or
+// the last verified range, whichever is later. It is false without offset syncs. There must be at least one range.
 func (v *Ranges) syncsCoverTargetEnd(p *PartitionPair) bool {
 	return p.isOrdered() && p.Target.End-max(p.Syncs[len(p.Syncs)-1].Target, v.ranges[len(v.ranges)-1].to.Target) <= maxUnsyncedOffsets
 }
@@ -164,6 +174,9 @@ func (r *verifiedRange) hasDriftedFrom(s Sync) bool {
 	return s.Target >= r.to.Target && (surplus > 0 || surplus < 0 && !r.hasSourceGaps)
 }
 
+// isRefutedBy reports whether an offset sync contradicts the range. If the range maps source offsets 100-199 to target
+// offsets 500-599, the sync 150 -> 560 does (wrong place), and so do 150 -> 700 (replicated again after the range) and
+// 150 -> 400 (replicated before it too).
 func (r *verifiedRange) isRefutedBy(s Sync) bool {
 	switch {
 	case s.Target >= r.to.Target:

@@ -105,6 +105,7 @@ func (a *alignment) lowestUnconsumed(j int) int64 {
 	return lowest
 }
 
+// lowestSync returns the lowest source offset of all offset syncs. There must be at least one.
 func (a *alignment) lowestSync() int64 {
 	return slices.MinFunc(a.Syncs, func(x, y Sync) int { return cmp.Compare(x.Source, y.Source) }).Source
 }
@@ -114,6 +115,8 @@ func (a *alignment) isTooRepetitive(j int) bool {
 	return !a.hasUsefulTimestamps() && 2*len(a.classes) <= len(a.source) && !a.isInIrregularSequence(min(j, len(a.origins)-1))
 }
 
+// hasUsefulTimestamps reports whether timestamps can help to tell records apart: they are preserved, and those of the
+// first and the last compared source record differ.
 func (a *alignment) hasUsefulTimestamps() bool {
 	return a.KeepsTimestamps && len(a.source) > 0 && a.source[0].Time != a.source[len(a.source)-1].Time
 }
@@ -134,6 +137,8 @@ func (a *alignment) isInIrregularSequence(j int) bool {
 	return !hasPeriod(a.classOf[from:from+length], length/2)
 }
 
+// hasPeriod reports whether a sequence repeats itself with a period of at most longest elements, as 1 2 3 1 2 3 does
+// with period 3.
 func hasPeriod(classes []int32, longest int) bool {
 	for period := 1; period <= longest; period++ {
 		if slices.Equal(classes[period:], classes[:len(classes)-period]) {
@@ -143,7 +148,8 @@ func hasPeriod(classes []int32, longest int) bool {
 	return false
 }
 
-// replicatedAround returns the origins of the nearest target records before j and at or after j, skipping those of other producers.
+// replicatedAround returns the possible source offsets of the nearest target records before j and at or after j,
+// skipping those of other producers.
 func (a *alignment) replicatedAround(j int) (previous, next sourceOffsetBounds) {
 	previous, next = unknownOrigin, unknownOrigin
 	for _, o := range slices.Backward(a.origins[:j]) {
@@ -158,8 +164,8 @@ func (a *alignment) replicatedAround(j int) (previous, next sourceOffsetBounds) 
 	return previous, next
 }
 
-// areTargetOnly reports whether the records from target record j up to the next replicated one count as target-only, or
-// there are none. next is the origin of that replicated record.
+// areTargetOnly reports whether the records from target record j up to the next replicated one count as records of
+// other producers, or there are none. next has the possible source offsets of that replicated record.
 func (a *alignment) areTargetOnly(j int, next sourceOffsetBounds) bool {
 	return a.origins[j] == next || a.HasOtherProducers
 }

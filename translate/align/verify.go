@@ -28,8 +28,9 @@ func (c *Comparison) TranslateOffset(committed int64, outside EvidenceOutsideRan
 	return c.addDoubtIfNeeded(best, r, proof.AssumeReplicatedOnce)
 }
 
-// addDoubtIfNeeded marks r as depending on the assumption premise, unless the earlier result reached the same offset
-// without that assumption.
+// addDoubtIfNeeded returns the translation r, which was found with the additional assumption premise, marked as
+// depending on it. The mark is left out if the earlier result reached the same offset without that assumption, or if r
+// is the target's log start offset, which cannot skip anything.
 func (c *Comparison) addDoubtIfNeeded(earlier, r Result, premise proof.Assumptions) Result {
 	r.TimestampToLookUp = max(r.TimestampToLookUp, earlier.TimestampToLookUp)
 	switch {
@@ -177,8 +178,9 @@ func (a *alignment) isFirstUnconsumed(j int, committed int64) bool {
 	return j < len(a.origins) && a.origins[j].index >= 0 && a.possibleOriginBelow(a.origins[j].max) < committed
 }
 
-// firstNeeded returns the index of the first target record that a consumer must read. Each earlier record is either consumed, or was
-// replicated again later, where the consumer reads it in source order.
+// firstNeeded returns the index of the first target record that a consumer must read. Each earlier record is either
+// consumed, or was replicated again later, where the consumer reads it in source order. If the target holds source
+// offsets 100 101 102 101 102 103 and the group committed 102, that is the second 102.
 func (a *alignment) firstNeeded(committed int64) int {
 	i := firstFrom(a.source, committed)
 	needed := int(a.inOrderFrom[i])

@@ -95,7 +95,10 @@ type workspace struct {
 	recent [recentIDs]struct{ id, content uint64 } // by fingerprint, to detect identical records
 }
 
-// Memory from these pools is not reused if it is much larger than needed, because matcherBytes would not account for it.
+// workspacePool and pageBufferPool let a partition reuse the record buffers of partitions that are finished. A pooled
+// buffer is discarded if it holds more than twice the records that the new partition may fetch at once. The memory
+// limit charges each partition only for its own estimated need (see the function matcherBytes), so a small partition
+// with a large partition's buffer would use memory that the limit does not count.
 var workspacePool, pageBufferPool sync.Pool
 
 func (a *pageAllowance) takeWorkspace() *workspace {

@@ -85,6 +85,9 @@ func Check(ctx context.Context, q Request) (*Readiness, error) {
 	return ready, nil
 }
 
+// newReadiness returns the report of "cutover check" with only its header filled in: the tool, the time and the two
+// clusters. It has no groups, topics or verdict yet. Its FreeName is the first of wave-1, wave-2, ... that no other
+// wave (a set of groups that are moved together) has, ignoring case.
 func (r *route) newReadiness() *Readiness {
 	name := ""
 	for n := 1; name == "" || slices.ContainsFunc(r.others, func(w *Wave) bool { return strings.EqualFold(w.Name, name) }); n++ {

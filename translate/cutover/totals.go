@@ -7,6 +7,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
+// sumOffsets totals the planned offsets of the given groups, over all their partitions: how many are to be committed,
+// the duplicates and skipped records that they cause, and their evidence levels and assumptions. A partition without an
+// accepted target offset counts only as Unchanged.
 func sumOffsets(groups ...plan.Group) *Offsets {
 	sum := &Offsets{}
 	var assumptions proof.Assumptions

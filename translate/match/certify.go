@@ -34,14 +34,18 @@ func (t TopicFacts) Partitions(source, target proof.Range, syncs []syncstore.Syn
 // it.
 type Proposal struct {
 	Translation
-	// ConsumedLost is the number of offsets beyond the commit that the group had consumed before the source lost them.
+	// ConsumedLost is the number of source offsets that the group had consumed before a log truncation removed them
+	// from the source. If the group had reached 150 and the source was truncated to 100, it is 50.
 	ConsumedLost int64
 	// ConsumedOnTarget is a target offset below which the group is known to have consumed everything, from its own history.
 	ConsumedOnTarget int64
 
-	commit     int64
+	// commit is the group's committed offset, in the log that it leaves.
+	commit int64
+	// confidence says whether the search compared records, and what it had to assume.
 	confidence align.Confidence
-	isSettled  bool
+	// isSettled is set once the offset needs no further check for skipped records.
+	isSettled bool
 }
 
 // Certify checks where all target records below the proposed offsets come from, and lowers each offset that might skip
@@ -107,6 +111,8 @@ func (l *Locator) AccountFor(proposals []account.Proposal) (_ *account.Account, 
 	return l.account, err
 }
 
+// accountProposal converts p for package account, and adds the best result of an earlier check, so that the target log
+// below that result need not be checked again.
 func (l *Locator) accountProposal(p *Proposal) account.Proposal {
 	asked := account.Proposal{Commit: p.commit, Offset: p.Offset, ConsumedLost: p.ConsumedLost, ConsumedOnTarget: p.ConsumedOnTarget}
 	if v := l.options.Verified; v != nil {
@@ -179,6 +185,8 @@ func (l *Locator) addEvidence(source, target proof.RecordRange) {
 	l.openSurvey().Add(source, target)
 }
 
+// openSurvey returns the Locator's account.Survey, which finds out where the records below a proposed offset come from.
+// It creates the survey on first use, without reading records.
 func (l *Locator) openSurvey() *account.Survey {
 	if l.survey != nil {
 		return l.survey
@@ -226,12 +234,15 @@ func TargetReader(target PartitionReader) account.Reader {
 	return fingerprintReader{partition: target, fields: FieldKey | FieldValue}
 }
 
+// fingerprintReader adapts a PartitionReader to account.Reader. It reduces each record to a hash of the given fields.
 type fingerprintReader struct {
 	partition       PartitionReader
 	fields          RecordFields
 	beforeLargeRead func() // may be nil
 }
 
+// Read returns the records in an offset range as fingerprints. It calls beforeLargeRead first if the range has more
+// than largeWindow offsets.
 func (r fingerprintReader) Read(offsets proof.Range) (proof.RecordRange, error) {
 	if offsets.Len() > largeWindow && r.beforeLargeRead != nil {
 		r.beforeLargeRead()
@@ -239,11 +250,14 @@ func (r fingerprintReader) Read(offsets proof.Range) (proof.RecordRange, error) 
 	return r.fields.window(r.partition, offsets.Start, offsets.End)
 }
 
+// OffsetAt returns the first offset with a timestamp at or after ms, or the log end. If the partition has no time
+// index, it returns the log start.
 func (r fingerprintReader) OffsetAt(ms int64) (int64, error) { return offsetAt(r.partition, ms) }
 
 // earlierProofs keeps the results of earlier checks of one partition. A caller that translates repeatedly then need not
 // check the whole target log each time.
 type earlierProofs struct {
+	// ledger lists target ranges that are known to be one-to-one copies of source ranges. It may be nil.
 	ledger  *proof.Ledger
 	results []proof.Stored // ascending by commit
 }

@@ -4,10 +4,13 @@ import "slices"
 
 // OffsetImpact counts duplicates and skipped records for a consumer starting at Offset. Unless IsExact, they are upper bounds.
 type OffsetImpact struct {
-	Offset     int64
+	Offset int64
+	// Duplicates counts consumed records that the consumer would get again, and Skipped unconsumed ones that it would
+	// never get.
 	Duplicates int64
 	Skipped    int64
-	IsExact    bool
+	// IsExact is set if Duplicates and Skipped are exact counts, and not upper bounds.
+	IsExact bool
 }
 
 // ImpactOfResumingAt counts the duplicates and skipped records for a consumer that starts at offset, given the translation a.
@@ -24,6 +27,8 @@ func (l *Locator) ImpactOfResumingAt(a Translation, offset int64) (OffsetImpact,
 	return c, err
 }
 
+// hasRestartAfter reports whether the offset syncs show that the replicator went back in the source log, somewhere
+// above a target offset. It is always false in a failback.
 func (l *Locator) hasRestartAfter(offset int64) bool {
 	syncs := l.partition.Syncs
 	for i := 1; i < len(syncs) && !l.options.Reverse; i++ {
@@ -44,6 +49,8 @@ type counter struct {
 // maxCounted limits the cached offsets to 32 MB.
 const maxCounted = 4 << 20
 
+// count returns how many records a read_committed consumer gets from the offsets [from, to). It reads only the part
+// that is not cached.
 func (c *counter) count(from, to int64) (int64, error) {
 	if from >= to {
 		return 0, nil
@@ -66,6 +73,7 @@ func (c *counter) count(from, to int64) (int64, error) {
 	return int64(j - i), nil
 }
 
+// appendOffsets reads [from, to), and appends the offsets of the records that a read_committed consumer gets.
 func (c *counter) appendOffsets(offsets []int64, from, to int64) ([]int64, error) {
 	err := scan(c.side, from, to, func(r Record) {
 		if committed(r) {

@@ -27,6 +27,7 @@ func ParseFields(texts ...string) (RecordFields, error) {
 	return f, nil
 }
 
+// fieldNamed returns the record field with this name, ignoring case and a plural "s", or 0 if there is none.
 func fieldNamed(word string) RecordFields {
 	for i, name := range fieldNames {
 		if strings.TrimSuffix(strings.ToLower(word), "s") == strings.TrimSuffix(name, "s") {
@@ -36,6 +37,7 @@ func fieldNamed(word string) RecordFields {
 	return 0
 }
 
+// String returns the fields as --match takes them, such as "key,value".
 func (f RecordFields) String() string {
 	var names []string
 	for i, name := range fieldNames {

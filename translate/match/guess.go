@@ -12,10 +12,12 @@ type offsetPair struct{ source, target int64 }
 // rangePair is an offset range of the source partition and one of the target partition, to be compared. from is inclusive, to exclusive.
 type rangePair struct{ from, to offsetPair }
 
+// contains reports whether r includes all of o, on both the source and the target.
 func (r rangePair) contains(o rangePair) bool {
 	return r.from.source <= o.from.source && r.from.target <= o.from.target && r.to.source >= o.to.source && r.to.target >= o.to.target
 }
 
+// size returns the number of offsets in the source range and in the target range.
 func (r rangePair) size() offsetPair {
 	return offsetPair{r.to.source - r.from.source, r.to.target - r.from.target}
 }
@@ -24,6 +26,8 @@ func (r rangePair) size() offsetPair {
 // offset.lag.max (100) records, and less often during a burst.
 const nearSync = 2048
 
+// wholeLogs returns the ranges from the log start to the end of both partitions. The target's ends at its last stable
+// offset.
 func (l *Locator) wholeLogs() rangePair {
 	s, t := l.partition.Source, l.partition.Target
 	return rangePair{offsetPair{s.Start, t.Start}, offsetPair{s.End, t.End}}

@@ -13,9 +13,10 @@ import (
 
 // Options configures a Locator. Its callbacks may be nil.
 type Options struct {
+	// Isolation is the isolation.level with which the replicator reads the source.
 	Isolation align.Isolation
 	// HasOtherProducers is set if other producers are likely to write to the target topic too (identity policy). It
-	// only guides the search: Certify looks for target-only records in any topic.
+	// only guides the search: Certify looks for records that only the target has in any topic.
 	HasOtherProducers bool
 	// Reverse is set for a failback. The argument from of NewLocator is then the partition of the remote topic, and
 	// each offset sync's Upstream must be an offset in that partition.
@@ -37,14 +38,17 @@ type Options struct {
 	FitsShare func(from, to int64) bool
 	// WantsProof makes the Locator read as much as the budget allows, where that may replace an assumption by a proof.
 	WantsProof bool
-	Topics     TopicFacts
+	// Topics is what the configuration and the operator say about the two topics, such as whether they are compacted.
+	Topics TopicFacts
 	// The Locator calls BeforeLargeRead before it loads more than largeWindow offsets, so that the caller can limit memory use.
 	BeforeLargeRead func()
 }
 
 // Sizes of the ranges read from a partition, in offsets.
 const (
+	// sampleWidth is the size of a short read that only looks at a few records.
 	sampleWidth = 32
+	// largeWindow is the size above which a read counts as large: Options.BeforeLargeRead is called first.
 	largeWindow = 1 << 17
 	// MaxComparedOffsets is the most offsets of each partition that are compared at once. The comparison takes about 150 bytes of memory per offset.
 	MaxComparedOffsets = 1 << 21
@@ -55,22 +59,32 @@ var widths = [...]int64{128, 1 << 10, 1 << 13, 1 << 16}
 
 // Locator translates the committed offsets of one partition. It is not safe for concurrent use.
 type Locator struct {
+	// source and target are meant in the direction of replication, so in a failback the groups move from target to
+	// source.
 	source, target PartitionReader
 	options        Options
 	syncs          []syncstore.Sync // the offset syncs in use; partition.Syncs has them converted for package align
-	partition      align.PartitionPair
+	// partition describes the two logs to package align: their bounds, the offset syncs, and what is known about the
+	// replicator.
+	partition align.PartitionPair
 	// fields are the record fields to compare. They are 0 until the first offset is translated.
-	fields  RecordFields
+	fields RecordFields
+	// counter counts records in the partition in which the groups resume.
 	counter counter
 
-	comparisons             map[rangePair]*align.Comparison // cache: nearby committed offsets need the same ranges
-	last                    rangePair                       // the ranges that gave the previous result
+	comparisons map[rangePair]*align.Comparison // cache: nearby committed offsets need the same ranges
+	last        rangePair                       // the ranges that gave the previous result
+	// targetOffsetByTimestamp caches the results of ListOffsets on the target, by timestamp in ms.
 	targetOffsetByTimestamp map[int64]int64
-	samples                 []proof.RecordRange
-	isRefuted               bool
-	survey                  *account.Survey  // nil until records were compared
-	account                 *account.Account // of the last call of Certify
-	newestTime              int64
+	// samples are short ranges from all over the target log, read to test whether it is in source order. It is nil
+	// until they are needed.
+	samples []proof.RecordRange
+	// isRefuted is set once compared records have contradicted an offset sync.
+	isRefuted bool
+	survey    *account.Survey  // nil until records were compared
+	account   *account.Account // of the last call of Certify
+	// newestTime is the timestamp of the source's last record, in ms, or 0 if that was not read.
+	newestTime int64
 
 	// isOverBudget is set once the read budget has prevented a read, and hasSeenMatch once a target record has equalled
 	// a source record. Both are reset for each committed offset.
@@ -110,6 +124,8 @@ func (l *Locator) Propose(committed int64) (*Proposal, error) {
 	return l.search(committed)
 }
 
+// search translates a committed offset by comparing records of both partitions, without using the ranges verified
+// earlier. If the records contradict some offset syncs, it starts again without those.
 func (l *Locator) search(committed int64) (*Proposal, error) {
 	from, to := l.sides()
 	if committed > from.Bounds().End && l.options.Replication.PreservedFields != 0 {
@@ -199,8 +215,12 @@ func (l *Locator) MissingRecords(committed int64) []proof.Record {
 }
 
 var (
+	// errStaleSyncs means that offset syncs were dropped because records contradict them, so the search must start
+	// again.
 	errStaleSyncs = errors.New("records contradict some offset syncs")
-	errTooLarge   = errors.New("the offset ranges are too large to compare")
+	// errTooLarge means that two ranges exceed MaxComparedOffsets or the read budget. The search goes on with other
+	// ranges.
+	errTooLarge = errors.New("the offset ranges are too large to compare")
 )
 
 // compare reads the given offset ranges of both partitions and matches their records. The result is cached.
@@ -248,6 +268,8 @@ func (l *Locator) compare(s rangePair) (*align.Comparison, error) {
 	return c, nil
 }
 
+// evictComparisons frees memory before a new comparison. It drops all large cached comparisons and, if the cache is
+// full, all others except the one that gave the previous result.
 func (l *Locator) evictComparisons() {
 	const kept = 16
 	isFull := len(l.comparisons) >= kept
@@ -273,6 +295,8 @@ func (f RecordFields) window(side PartitionReader, from, to int64) (proof.Record
 	return w, err
 }
 
+// targetOffsetAtTime returns the first target offset with a timestamp at or after time (ms), or the log end. The result
+// is cached.
 func (l *Locator) targetOffsetAtTime(time int64) (int64, error) {
 	offset, isKnown := l.targetOffsetByTimestamp[time]
 	if !isKnown {

@@ -25,12 +25,17 @@ var ErrSearchTooLong = errors.New("those partitions are too long to search witho
 
 // GroupMissingRecords holds, by partition, one group's translated offsets and its unconsumed records that the target partition lacks.
 type GroupMissingRecords struct {
-	TargetOffsets  map[int]int64
+	// TargetOffsets has the group's translated offset, by partition.
+	TargetOffsets map[int]int64
+	// MissingRecords has, by partition, the source records that the group has not consumed and that the target
+	// partition of the same number lacks.
 	MissingRecords map[int][]proof.Record
 }
 
-// HasRecordsInOtherPartition reports whether a record missing from its own target partition is in another one. It searches each partition
-// from the oldest missing record's timestamp to well past the group's offset. Later records do not matter: the consumer will read them.
+// HasRecordsInOtherPartition reports whether a record missing from its own target partition is in another one. It
+// searches each partition from the oldest missing record's timestamp to well past the group's offset. Later records do
+// not matter: the consumer will read them. dst has a reader for each target partition, mask the record fields to
+// compare, and readers an element for each consumer group.
 func HasRecordsInOtherPartition(dst []PartitionReader, mask RecordFields, readers []GroupMissingRecords) (bool, error) {
 	home := map[uint64]int{}
 	oldest := make([]map[int]int64, len(readers))
@@ -68,6 +73,7 @@ func HasRecordsInOtherPartition(dst []PartitionReader, mask RecordFields, reader
 	return false, nil
 }
 
+// valuesOfOtherPartitions returns the values of all partitions except the given one, in no particular order.
 func valuesOfOtherPartitions(byPartition map[int]int64, partition int) (out []int64) {
 	for p, value := range byPartition {
 		if p != partition {

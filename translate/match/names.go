@@ -5,6 +5,8 @@ import (
 	"strings"
 )
 
+// TopicPairingMethod says how the target topic of a source topic was found: by --topic-map, by the same name, by that
+// name with a prefix, or by equal records.
 type TopicPairingMethod string
 
 const (
@@ -22,6 +24,7 @@ type Candidate struct {
 
 // TopicNameIndex finds the possible target topics of a source topic by name: mapped by --topic-map, identical, or with a prefix.
 type TopicNameIndex struct {
+	// mapped is --topic-map: the target topic's name by the source topic's name.
 	mapped   map[string]string
 	targets  map[string]bool     // the target's topics that --topic-map does not assign
 	prefixed map[string][]string // target topics by unprefixed name: "orders" -> ["a.orders"]
@@ -30,6 +33,8 @@ type TopicNameIndex struct {
 // prefixEnds are the separators that replicators put between their prefix and the topic name.
 const prefixEnds = "._-"
 
+// NewTopicNameIndex indexes the topic names of the source and the target cluster. mapped is --topic-map, from source
+// name to target name.
 func NewTopicNameIndex(sources, targets []string, mapped map[string]string) *TopicNameIndex {
 	n := &TopicNameIndex{mapped: mapped, targets: setOf(targets), prefixed: map[string][]string{}}
 	for _, taken := range mapped {
@@ -67,6 +72,7 @@ func (n *TopicNameIndex) TargetCandidates(topic string) []Candidate {
 	return out
 }
 
+// setOf returns the names as a set.
 func setOf(names []string) map[string]bool {
 	set := make(map[string]bool, len(names))
 	for _, name := range names {

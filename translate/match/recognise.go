@@ -4,7 +4,10 @@ import "slices"
 
 // ReplicationTraits describes what a replicator preserves of a topic. The zero value means that no records were sampled, or that they differ.
 type ReplicationTraits struct {
-	PreservedFields  RecordFields
+	// PreservedFields are the record fields that are equal in a source record and its copy.
+	PreservedFields RecordFields
+	// PreservesOffsets is set if every matching sampled record has the same partition and offset on both clusters, and
+	// the same key, value and timestamp.
 	PreservesOffsets bool
 	IsRepartitioned  bool // records change their partition
 	// HasEarlierTimestamps is set if target records have earlier timestamps than the source records they match. They may then be replicas
@@ -26,6 +29,7 @@ type TopicMatch struct {
 	LacksMostSourceRecords bool
 }
 
+// IsReplica reports whether enough sampled records match to take the target topic for a copy of the source topic.
 func (l TopicMatch) IsReplica() bool { return l.PreservedFields != 0 }
 
 // HasEnoughDistinctMatches reports whether more distinct records match than two unrelated topics with similar payloads would share.
@@ -134,6 +138,9 @@ func takeSamples(src, dst []PartitionReader, width int64, thoroughly bool) (sour
 	return &onSource, &onTarget, err
 }
 
+// compareSamples judges whether the sampled target records are copies of the sampled source records. declared are the
+// fields to compare (--match). If it is 0, key and value are compared, plus any other field that turns out to be
+// preserved. If the topics do not match, it looks for other fields that do, to suggest them in MatchingFields.
 func compareSamples(sources, targets *sample, declared RecordFields) TopicMatch {
 	mask := declared
 	if mask == 0 {
@@ -235,6 +242,8 @@ func addKeptFields(sources, targets *sample, mask RecordFields) RecordFields {
 	return mask
 }
 
+// compareSamplesBy compares two samples in the record fields of mask. It fills in the ReplicationTraits only if enough
+// records match to take the target topic for a copy of the source topic.
 func compareSamplesBy(sources, targets *sample, mask RecordFields) TopicMatch {
 	l := TopicMatch{SourceRecords: len(sources.records), TargetRecords: len(targets.records)}
 	type location struct {

@@ -16,6 +16,7 @@ type Record struct {
 	Flags   RecordFlags
 }
 
+// RecordFlags is a set of properties of a record, such as having a null key or belonging to an aborted transaction.
 type RecordFlags uint8
 
 const (
@@ -24,13 +25,19 @@ const (
 	NullValue
 	// LogAppendTime marks a timestamp set by the broker, which cannot be compared with the source record's.
 	LogAppendTime
+	// TransactionMarker marks the control record that commits or aborts a transaction.
 	TransactionMarker
+	// Aborted marks a record of an aborted transaction.
 	Aborted
 )
 
-func isData(r Record) bool    { return !r.HasFlags(TransactionMarker) }
+// isData reports whether a producer wrote r, even in an aborted transaction. It is false for a transaction marker.
+func isData(r Record) bool { return !r.HasFlags(TransactionMarker) }
+
+// committed reports whether a read_committed consumer gets r: it is neither a transaction marker nor aborted.
 func committed(r Record) bool { return r.Flags&(TransactionMarker|Aborted) == 0 }
 
+// HasFlags reports whether r has all the flags in f.
 func (r Record) HasFlags(f RecordFlags) bool { return r.Flags&f == f }
 
 // RecordFields is the set of record fields that must be equal for two records to match.
@@ -75,6 +82,7 @@ func (f RecordFields) of(r Record) fingerprint {
 // replicated record has its source record below the source's End.
 type Bounds struct{ Start, LastStable, End int64 }
 
+// Clamp returns the offset nearest to o that lies between the log start and the log end offset, both inclusive.
 func (b Bounds) Clamp(o int64) int64 { return max(b.Start, min(o, b.End)) }
 
 // stableRange ends at the last stable offset, because records of an open transaction may still be aborted.
@@ -82,12 +90,14 @@ func (b Bounds) stableRange() proof.Range { return proof.Range{Start: b.Start, E
 
 // PartitionReader reads one partition. The readers of different partitions must be safe to use concurrently.
 type PartitionReader interface {
+	// Bounds returns the partition's log start offset, last stable offset and log end offset.
 	Bounds() Bounds
 	// Read returns the records in [from, to) in order, with markers and aborted records flagged. It may stop early, having covered only
 	// [from, next). The caller must not modify the slice.
 	Read(from, to int64) (rs []Record, next int64, err error)
 }
 
+// ErrOverBudget means that a read was refused because it would exceed --read-budget.
 var ErrOverBudget = errors.New("the read budget is exhausted")
 
 // TimeIndex may be implemented by a PartitionReader. Like ListOffsets, OffsetAt returns the first offset whose timestamp is at or after ts

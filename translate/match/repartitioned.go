@@ -22,15 +22,21 @@ type sourceRecord struct {
 	offset, time int64
 	part, before int32
 	isUnread     bool // not aborted, and at least one group has not consumed it
-	isFound      bool
-	hasEqual     bool
+	// isFound is set once an equal record was seen on the target. Of identical source records, only the last one read
+	// is marked.
+	isFound bool
+	// hasEqual is set if an identical source record was read before this one, in any partition.
+	hasEqual bool
 }
 
 // repartitionedTopic holds the source records of a topic that the replicator repartitions. Their order on the target may be arbitrary.
 type repartitionedTopic struct {
-	mask         RecordFields
-	sources      []sourceRecord
-	last         map[uint64]int32
+	// mask has the record fields that are compared.
+	mask    RecordFields
+	sources []sourceRecord
+	// last has, by fingerprint, the index in sources of the last record with that fingerprint.
+	last map[uint64]int32
+	// groupOffsets has the committed source offsets, by group and then by source partition.
 	groupOffsets [][]int64
 	hasEquals    bool // at least two source records have the same fingerprint
 	isPartial    bool // some source records were deleted or not read
@@ -87,6 +93,8 @@ func TranslateRepartitioned(src, dst []PartitionReader, mask RecordFields, reade
 // was not found in them, or an identical record may have been found in its place.
 func (s sourceRecord) mayLieEarlier() bool { return s.isUnread && (!s.isFound || s.hasEqual) }
 
+// whyNotLocatable returns why a group's offsets cannot be translated into a repartitioned topic, or "" if they can.
+// positions has its committed offset for each source partition.
 func whyNotLocatable(src []PartitionReader, positions []int64) string {
 	var unread int64
 	for p, side := range src {
@@ -102,6 +110,8 @@ func whyNotLocatable(src []PartitionReader, positions []int64) string {
 	return ""
 }
 
+// readSources reads each source partition into t.sources, from lookBack offsets before the lowest committed offset of
+// any group to the log end.
 func (t *repartitionedTopic) readSources(src []PartitionReader) error {
 	for p, side := range src {
 		b := side.Bounds()
@@ -168,6 +178,8 @@ func (t *repartitionedTopic) scanStart(side PartitionReader, fromStart bool) (fr
 	return from, from == b.Start, nil
 }
 
+// translatePartition reads one target partition from the offset from on, and returns where each group resumes in it:
+// after the last consumed record that precedes the first one that the group may still need.
 func (t *repartitionedTopic) translatePartition(side PartitionReader, from int64) ([]Translation, error) {
 	b := side.Bounds()
 	out := slices.Repeat([]Translation{{Offset: from, Low: from, High: b.LastStable, Verdict: Ambiguous,
@@ -203,6 +215,8 @@ func (t *repartitionedTopic) translatePartition(side PartitionReader, from int64
 	return out, err
 }
 
+// mayBeUnread reports whether a group has yet to consume the source record t.sources[i], or an identical record in a
+// lower partition. positions has the group's committed offset for each source partition.
 func (t *repartitionedTopic) mayBeUnread(i int32, positions []int64) bool {
 	for ; i >= 0; i = t.sources[i].before {
 		if o := &t.sources[i]; o.offset >= positions[o.part] {

@@ -12,6 +12,7 @@ type sample struct {
 	parts   []int
 }
 
+// segmentLoader reads the offsets [from, to) of a partition. It is loadSource or loadTarget.
 type segmentLoader func(side PartitionReader, from, to int64) (*segment, error)
 
 // sampleTopic reads width offsets on both sides of each offset that centres returns for a partition. It reads all partitions at once, so
@@ -34,6 +35,8 @@ func sampleTopic(topic []PartitionReader, read segmentLoader, width int64, centr
 	return s, cmp.Or(errs...)
 }
 
+// samplePartition reads width offsets on both sides of each offset in centres, without reading any offset twice. It
+// sorts centres in place.
 func samplePartition(side PartitionReader, read segmentLoader, width int64, centres []int64) (records []Record, _ error) {
 	slices.Sort(centres)
 	var done int64
@@ -47,6 +50,7 @@ func samplePartition(side PartitionReader, read segmentLoader, width int64, cent
 	return records, nil
 }
 
+// endsPartition reports whether s.records[i] is the last sampled record of its partition.
 func (s *sample) endsPartition(i int) bool {
 	return i+1 == len(s.records) || s.parts[i+1] != s.parts[i]
 }

@@ -10,20 +10,27 @@ import (
 // candidate is a possible translation of the committed offset, obtained by comparing one offset range of each partition.
 type candidate struct {
 	align.Result
+	// span has the source and target ranges that were compared.
 	span       rangePair
 	comparison *align.Comparison // nil if there is no candidate
-	tail       *align.Comparison
-	shortfall  int64
+	// tail is the comparison at the end of the target log, which shows how far replication has got. If none was made,
+	// it is the same as comparison.
+	tail *align.Comparison
+	// shortfall estimates, from the offset syncs, how many records the replicator dropped beyond the compared ranges.
+	shortfall int64
 }
 
 // search holds the state of the search for one committed offset.
 type search struct {
 	*Locator
+	// committed is the committed offset to translate, capped at the end of the log that the group leaves.
 	committed int64
-	width     int64
+	// width is how many offsets the current round reads on each side of a guessed offset.
+	width int64
 	// The best translations so far, without assumptions (safe) and with them (assumed).
 	safe, assumed candidate
-	err           error
+	// err is the first error. It ends the search.
+	err error
 }
 
 // run compares ever wider offset ranges, up to the whole partition, until reading more could not improve the translation.
@@ -83,6 +90,7 @@ func (s *search) rangesToLogEnds() rangePair {
 	return s.clip(rest, 0)
 }
 
+// fail stores err, unless an earlier error is stored. A nil err changes nothing.
 func (s *search) fail(err error) {
 	if s.err == nil {
 		s.err = err
@@ -147,6 +155,8 @@ func (s *search) keep(c candidate) {
 	}
 }
 
+// best returns the best translation so far. One that needs assumptions wins only if its offset is higher, or there is
+// no other.
 func (s *search) best() candidate {
 	if s.assumed.comparison != nil && (s.safe.comparison == nil || s.assumed.Offset > s.safe.Offset) {
 		return s.assumed

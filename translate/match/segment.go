@@ -24,6 +24,7 @@ func loadTarget(side PartitionReader, from, to int64) (*segment, error) {
 	return load(side, b.Clamp(from), b.Clamp(to), committed)
 }
 
+// load reads the offsets [from, to) of a partition, and returns the records for which keep is true.
 func load(side PartitionReader, from, to int64, keep func(Record) bool) (*segment, error) {
 	s := &segment{from: from, to: to, records: make([]Record, 0, min(max(0, to-from), 2*repeatWidth))}
 	err := scan(side, from, to, func(r Record) {
@@ -34,6 +35,8 @@ func load(side PartitionReader, from, to int64, keep func(Record) bool) (*segmen
 	return s, err
 }
 
+// scan calls see for every record in [from, to), in order, including transaction markers and aborted records. It fails
+// if a read makes no progress.
 func scan(side PartitionReader, from, to int64, see func(Record)) error {
 	for from < to {
 		rs, next, err := side.Read(from, to)
@@ -51,6 +54,7 @@ func scan(side PartitionReader, from, to int64, see func(Record)) error {
 	return nil
 }
 
+// countCommitted counts the records that a read_committed consumer gets.
 func countCommitted(rs []Record) (n int64) {
 	for _, r := range rs {
 		if committed(r) {
@@ -60,6 +64,7 @@ func countCommitted(rs []Record) (n int64) {
 	return n
 }
 
+// idSeed seeds the record hashes. It is random for each process, so the hashes must not be saved.
 var idSeed = maphash.MakeSeed()
 
 // id returns a hash of the fields f of a record. Two records match if their ids are equal.
@@ -71,6 +76,7 @@ func (f RecordFields) id(r Record) uint64 {
 // equalRecords describes the records of a list that have the same fingerprint: the index of the last, and their number.
 type equalRecords struct{ last, n int32 }
 
+// equalRecords groups the records by their hash over the fields f.
 func (f RecordFields) equalRecords(rs []Record) map[uint64]equalRecords {
 	out := make(map[uint64]equalRecords, len(rs))
 	for i, r := range rs {
@@ -93,6 +99,7 @@ func offsetAt(side PartitionReader, ms int64) (int64, error) {
 	return offset, err
 }
 
+// earliest returns the lowest timestamp of the records, in ms. There must be at least one.
 func earliest(rs []Record) int64 {
 	ms := rs[0].Time
 	for _, r := range rs {

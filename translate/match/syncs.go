@@ -32,6 +32,7 @@ func currentSyncs(syncs []syncstore.Sync, source, target Bounds) (out []syncstor
 	return out
 }
 
+// swapped returns the offset sync with its upstream and downstream offsets exchanged, as a failback needs it.
 func swapped(s syncstore.Sync) syncstore.Sync {
 	s.Upstream, s.Downstream = s.Downstream, s.Upstream
 	return s

@@ -28,6 +28,7 @@ const (
 	DeletedOnTarget
 )
 
+// verdictWords has the text of each Verdict, for Verdict.String.
 var verdictWords = [...]string{
 	Unverified:      "unverified",
 	Ambiguous:       "ambiguous",
@@ -37,10 +38,12 @@ var verdictWords = [...]string{
 	DeletedOnTarget: "gone",
 }
 
+// String returns the verdict in words.
 func (v Verdict) String() string { return verdictWords[v] }
 
 // Translation is the translation of a committed offset. Counts are in records.
 type Translation struct {
+	// Offset is the offset at which the group resumes, in the partition that it moves to.
 	Offset  int64
 	Verdict Verdict
 	// Safe is Offset with its evidence level, which says how certain it is to skip no record. It is unverified until
@@ -51,10 +54,12 @@ type Translation struct {
 	Obstacle *account.Obstacle
 	// AreSyncsRefuted is set if records contradict the partition's offset syncs, so that the syncs alone must not be trusted.
 	AreSyncsRefuted bool
-	Misplaced       OtherPartitionSearchResult
+	// Misplaced says whether records that are missing from this target partition were found in another one.
+	Misplaced OtherPartitionSearchResult
 	// Low and High bound the exact offset; they are equal if the translation is exact.
 	Low, High int64
-	// AnchorSync is the offset sync that the comparison started from; nil without one.
+	// AnchorSync is the last offset sync within the compared target range that is not above the offset that the search
+	// found. It is nil if there is none.
 	AnchorSync *syncstore.Sync
 	// Unreplicated counts consumed records that are not replicated yet, plus any offsets by which the commit exceeds the source's log end.
 	Unreplicated int64
@@ -63,7 +68,8 @@ type Translation struct {
 	DeletedOnTarget int64
 	// MaxDuplicates is the maximum number of duplicates, among the records replicated so far, for a consumer starting at Offset.
 	MaxDuplicates int64
-	// TargetOnly counts the target-only records that were seen below Offset. The group is assumed not to need them.
+	// TargetOnly counts the records that were seen below Offset and that only the target has, such as those of other
+	// producers. The group is assumed not to need them.
 	TargetOnly int64
 	// Missing counts unconsumed records that the target lacks although it has later ones. In a range that the source has deleted, it counts
 	// one record per offset.
@@ -74,9 +80,12 @@ type Translation struct {
 	IsOverBudget bool
 	// LastSourceTimestamp is the timestamp of the source's last record, in ms; 0 where that was not read.
 	LastSourceTimestamp int64
-	Reason              string
+	// Reason explains the verdict to the user.
+	Reason string
 }
 
+// forwardTranslation builds the translation of a committed source offset from r, the result of the comparison c. It
+// adds the counts of records that are missing, deleted on the target or not replicated yet.
 func (l *Locator) forwardTranslation(committed int64, r align.Result, c *align.Comparison) Translation {
 	a := l.newTranslation(r)
 	if a.Missing = int64(len(c.MissingOnTarget(committed))); !r.FoundFirstUnconsumed && r.Offset <= l.partition.Target.Start && (!l.hasSeenMatch || len(l.syncs) == 0) {
@@ -106,8 +115,11 @@ func (l *Locator) reverseTranslation(r align.Result) Translation {
 	return a
 }
 
+// reasonMayRepeat is the explanation shown for the verdict ExactMayRepeat.
 const reasonMayRepeat = "the first unconsumed record; consumed ones may have been replicated again after it"
 
+// newTranslation converts a result of package align to a Translation with the verdict Exact, ExactMayRepeat or
+// Ambiguous.
 func (l *Locator) newTranslation(r align.Result) Translation {
 	a := Translation{Offset: r.Offset, Low: r.Offset, High: r.High, MaxDuplicates: r.MaxDuplicates, AreSyncsRefuted: l.isRefuted}
 	switch {
@@ -151,6 +163,8 @@ func (l *Locator) translateIntoEmptyLog(committed int64, from, to Bounds) Transl
 	return a
 }
 
+// unverified returns the translation for a committed offset that could not be located: the start of the log in which
+// the group resumes, where every record may be a duplicate. why is the reason shown to the user.
 func unverified(log Bounds, why string) Translation {
 	return Translation{
 		Offset:        log.Start,
@@ -162,6 +176,7 @@ func unverified(log Bounds, why string) Translation {
 	}
 }
 
+// notReplicatedYet returns the explanation shown for the verdict NotReplicated, for a number of records.
 func notReplicatedYet(records int64) string {
 	if records == 1 {
 		return "1 consumed record is not replicated yet"

@@ -6,8 +6,9 @@ import (
 )
 
 const (
-	// maxExtension is the most offsets that are read to extend a verified range. Beyond that, a new search from the nearest offset sync
-	// reads less, so that reads do not grow with a topic's throughput.
+	// maxExtension is the most offsets that are read to extend a verified range (a range of source offsets whose exact
+	// translations are known). Beyond that, a new search from the nearest offset sync reads less, so that reads do not
+	// grow with a topic's throughput.
 	maxExtension = 1024
 	// lookAhead is how many source offsets beyond the end of a verified range an extra offset is translated for a
 	// lagging group. The group's next commits then lie between two proved offsets.
@@ -23,11 +24,13 @@ type VerifiedRanges struct {
 	align.Ranges
 	fields RecordFields // the fields that the ranges' records were compared in
 	pause  int          // searches until the next extension
+	// proofs keeps the results of earlier checks that an offset skips no record.
 	proofs earlierProofs
 }
 
-// ProposeIfVerified proposes the translation of an offset that lies in a verified range or just above one. It never searches, so the
-// Locator needs only the newest offset syncs. It returns nil if the offset needs Propose.
+// ProposeIfVerified proposes the translation of an offset that lies in or just above a verified range, a range of
+// source offsets whose exact translations earlier Locators have found. It never searches, so the Locator needs only the
+// newest offset syncs. It returns nil if the offset needs Propose.
 func (l *Locator) ProposeIfVerified(committed int64) (*Proposal, error) {
 	v := l.options.Verified
 	if v == nil || committed > l.partition.Source.End {
@@ -103,7 +106,9 @@ func (l *Locator) extendVerifiedRange(committed int64) error {
 	return nil
 }
 
-// keepVerified begins a verified range at the result of a search.
+// keepVerified remembers that best is the translation of a committed source offset, if it is exact and certain, so that
+// later offsets just above it can be translated without a search. It first forgets what was remembered if other record
+// fields are now compared, or if records have contradicted the offset syncs.
 func (l *Locator) keepVerified(committed int64, best candidate) {
 	v := l.options.Verified
 	if v == nil {

@@ -15,7 +15,10 @@ import (
 // how MirrorMaker 2 is deployed, and are supplied by the caller.
 type MM2Action string
 
-// The GroupOffsetSync actions affect only the checkpoint connector; the AllConnectors actions affect the source connector too.
+// The operator actions. The GroupOffsetSync actions need to affect only the checkpoint connector, which commits offsets
+// to the target; the AllConnectors actions affect the source connector too. The texts are the default wording, for
+// dedicated mode: there the whole MirrorMaker 2 process stops, which is why they say "stop MirrorMaker 2". The caller
+// of ExpandMM2Actions can supply steps for the actual deployment.
 const (
 	ApplyPlan               MM2Action = "apply the plan"
 	ApplySavedPlan          MM2Action = "apply the plan that was saved with --plan-out before these steps (within 60 minutes): the data it was based on is now deleted"
@@ -74,6 +77,7 @@ func (d *Draft) GroupSyncFlow() *flow.Flow {
 	return d.groupSyncFlow
 }
 
+// deploymentMode returns how the flow that syncs group offsets is deployed, or dedicated mode if that is unknown.
 func (d *Draft) deploymentMode() mm2.DeploymentMode {
 	return cmp.Or(d.groupSyncFlow.Mode, mm2.ModeDedicated)
 }

@@ -9,8 +9,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 
-// storedTranslation returns the state file's entry for x's source offset. Failing that, it returns any group's entry for the nearest lower
-// offset, a safe lower bound. It ignores entries saved after x's offset was read: the topic may have been recreated in between.
+// storedTranslation returns the state file's entry for the committed source offset of x, one group's row for one
+// partition. Failing that, it returns any group's entry for the nearest lower offset, a safe lower bound. It ignores
+// entries saved after x's offset was read: the topic may have been recreated in between.
 func (d *Draft) storedTranslation(x *rowDraft) *statefile.Entry {
 	r := x.row
 	if d.sel.State == nil || x.Syncs.IsFailback || r.SourceCommit == nil {
@@ -56,6 +57,7 @@ func (r *Row) matchesLogs(s *statefile.Entry) bool {
 	return s.TargetTopic == r.TargetTopic && s.Target <= r.TargetLogEnd && !idsDiffer(s.TargetTopicID, r.TargetTopicID) && !idsDiffer(s.TopicID, r.TopicID)
 }
 
+// idsDiffer reports whether two topic ids are both known and differ, which means that the topic was recreated.
 func idsDiffer(a, b string) bool { return a != "" && b != "" && a != b }
 
 // isRecreatedSince reports whether the target topic was recreated after the given time (ms), judging by its saved topic ids.
@@ -87,6 +89,7 @@ func (d *Draft) hadElectionSinceStored(x *rowDraft) bool {
 	return d.sel.SavedSnapshot != nil && d.capturedTarget().Partition(x.To.Topic, x.To.Partition).ValueOr(snapshot.Partition{}).LeaderEpoch.ValueOr(*x.leaderEpoch) != *x.leaderEpoch
 }
 
+// capturedTarget returns the target cluster as the saved snapshot recorded it. The result is cached.
 func (d *Draft) capturedTarget() *flow.Cluster {
 	if d.capturedTo == nil {
 		d.capturedTo = flow.ClusterByAlias(d.sel.SavedSnapshot, d.to.Alias)
@@ -94,6 +97,8 @@ func (d *Draft) capturedTarget() *flow.Cluster {
 	return d.capturedTo
 }
 
+// isAtLeastSyncBound reports whether the target offset at is no lower than the lower bound that the offset syncs give,
+// or they give none.
 func isAtLeastSyncBound(t *TranslationResult, at int64) bool {
 	return t.SyncBounds == nil || t.SyncBounds.Low <= at
 }

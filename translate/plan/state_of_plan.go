@@ -88,7 +88,9 @@ func StateFromPlan(p *Plan) *statefile.State {
 // StoreTranslation copies what the row says about its translation into an entry for the state file.
 func (r *Row) StoreTranslation(p *statefile.Entry) {
 	p.Verdict, p.Unreplicated, p.MaxDuplicates = r.Verdict, r.Unreplicated, r.MaxDuplicates
-	// The assumed range differs for each partition, and would make up most of the file. Without it, all offsets below count as assumed.
+	// Grade.AssumedRange, the target offsets that the assumptions concern, is left out: it differs for each partition,
+	// and would make up most of the file. Without it, the assumptions count for the whole target log below the
+	// translated offset.
 	p.Grade = proof.Grade{Level: r.Level, Assumptions: r.Assumptions, SampleSpacing: r.SampleSpacing}
 	p.IsCertified, p.Obstacle = r.WithDefaultLevel().Level != proof.Unverified, ""
 	if r.Obstacle != nil && p.IsCertified {

@@ -14,17 +14,22 @@ import (
 type storedOffsets struct {
 	stored []*statefile.Entry // sorted by source offset, then by time
 	lowest []*statefile.Entry // lowest[i] is the exact entry with the lowest target offset in stored[i:], or nil
-	// highWater records how far replication had got, as saved for groups that had consumed unreplicated records. Each
-	// entry's Target is a lower bound for its own source offset and higher ones. It says nothing about lower source
-	// offsets: the replicator may have restarted, and not have reached them again yet.
+	// highWater shows how far replication had got (it is not Kafka's high watermark). It has the entries of groups that
+	// had consumed records that were not replicated yet. Each entry's Target is a lower bound for the translation of
+	// its own source offset and of higher ones. It says nothing about lower source offsets: the replicator may have
+	// restarted, and not have reached them again yet.
 	highWater []*statefile.Entry
-	byGroup   map[string][]*statefile.Entry // the entries of stored, in its order
-	// held has, in ascending order, the target offsets of the entries that were lowered to stay below target-only
-	// records.
+	// byGroup has each group's entries, sorted by source offset and then by time. Unlike stored, it includes those that
+	// are valid only for their own group.
+	byGroup map[string][]*statefile.Entry
+	// held has, in ascending order, the target offsets of the entries that were lowered to stay below records that only
+	// the target has, such as those of other producers.
 	held   []int64
 	oldest *statefile.Entry // the entry of stored or highWater that was saved first; nil if both are empty
 }
 
+// storedOffsetsOf returns the state file's translations for x's partition that still apply, and caches them in x. It
+// leaves out entries of recreated topics, and all entries if the target log has shrunk since the file was saved.
 func (d *Draft) storedOffsetsOf(x *rowDraft) *storedOffsets {
 	if x.stored != nil {
 		return x.stored
@@ -79,6 +84,8 @@ func (d *Draft) hasNoUsableEntry(l *storedOffsets, r *Row) bool {
 	return l.oldest == nil || d.isNewerThanRow(l.oldest, r)
 }
 
+// firstAbove returns the index of the first entry in l.stored with a source offset above the given one, or
+// len(l.stored).
 func (l *storedOffsets) firstAbove(offset int64) int {
 	return sort.Search(len(l.stored), func(i int) bool { return l.stored[i].Offset > offset })
 }

@@ -19,7 +19,8 @@ func isFinalTranslationOf(s *statefile.Entry, commit int64, t *TranslationResult
 	return s.Offset == commit && s.Unreplicated == 0 && isFinal
 }
 
-// fromStoredOffset returns the choice for a state file entry that translates the group's own source offset.
+// fromStoredOffset returns the target offset to use, with its evidence and bounds, from a state file entry that
+// translates the group's own source offset.
 func (d *Draft) fromStoredOffset(x *rowDraft, t *TranslationResult, s *statefile.Entry) *choice {
 	r := x.row
 	c := &choice{offset: d.storedOffset(x, t, s), proposed: s.Target, basis: ByState, verdict: s.Verdict, sync: r.Sync,
@@ -40,8 +41,8 @@ func (d *Draft) fromStoredOffset(x *rowDraft, t *TranslationResult, s *statefile
 	return c
 }
 
-// fromStoredLowerBound returns the choice for a state file entry that is only a lower bound, such as the translation of
-// an earlier source offset.
+// fromStoredLowerBound returns the target offset to use, with its evidence and bounds, from a state file entry that is
+// only a lower bound, such as the translation of an earlier source offset.
 func (d *Draft) fromStoredLowerBound(x *rowDraft, t *TranslationResult, s *statefile.Entry) *choice {
 	high := x.row.TargetLogEnd
 	if t.SyncBounds != nil {
@@ -55,7 +56,8 @@ func (d *Draft) fromStoredLowerBound(x *rowDraft, t *TranslationResult, s *state
 		evidence: evidence, bound: &[2]int64{s.Target, high}, sync: x.row.Sync, maxDuplicates: max(0, high-s.Target)}
 }
 
-// storedOffset returns the offset of a state file's entry with the evidence level that it has now.
+// storedOffset returns the target offset of the state file entry s, with how certain it is today that the offset skips
+// no record. That may be less certain than when it was saved, since the logs may have changed.
 func (d *Draft) storedOffset(x *rowDraft, t *TranslationResult, s *statefile.Entry) proof.Offset {
 	r := x.row
 	safe, isSafe := t.accountOr(r.targetLog()).Check(r.sourceOffset(), s.Target, d.storedProof(x, s))
@@ -67,7 +69,8 @@ func (d *Draft) storedOffset(x *rowDraft, t *TranslationResult, s *statefile.Ent
 
 // storedProof converts a state file entry to a proof.Stored, and adds what must be assumed to rely on it now, such as
 // that the target log was not truncated. The result is empty if s is nil. Older releases called offsets proved without
-// checking all records below them, so the level of an entry without IsCertified is itself an assumption.
+// checking all target records below those offsets, so the level of an entry without IsCertified is itself an
+// assumption.
 func (d *Draft) storedProof(x *rowDraft, s *statefile.Entry) proof.Stored {
 	if s == nil {
 		return proof.Stored{}
@@ -98,7 +101,9 @@ func (d *Draft) isTargetKnownIntact(x *rowDraft, s *statefile.Entry) bool {
 
 // advancesBeyondStored reports whether a target offset lies further above the state file's translation than the
 // committed offset has advanced on the source since then. Records were then replicated again, or other producers write
-// to the topic, and nothing shows which records lie in between.
+// to the topic, and nothing shows which records lie in between. If the state file maps 100 to 500 and the group has
+// since committed 130, that holds for any target offset above 530. Records that were still unreplicated when the entry
+// was saved raise that limit by their number.
 func (d *Draft) advancesBeyondStored(x *rowDraft, offset int64) bool {
 	s := d.storedTranslation(x)
 	return s != nil && offset-s.Target > x.row.sourceOffset()-s.Offset+s.Unreplicated
@@ -113,8 +118,9 @@ func (d *Draft) preferStoredIfSafer(x *rowDraft, t *TranslationResult, c *choice
 	return c
 }
 
-// belowStoredObstacle lowers c so that it does not skip target-only records that the state file knows of. They were
-// found while the source was reachable, and without the source they look like replicas.
+// belowStoredObstacle lowers the chosen target offset c so that it does not skip records that, according to the state
+// file, only the target has. They were found while the source was reachable, and without the source they look like
+// replicated records.
 func (d *Draft) belowStoredObstacle(x *rowDraft, c *choice) *choice {
 	if d.sel.State == nil || x.Syncs.Topics.IgnoresTargetOnly {
 		return c

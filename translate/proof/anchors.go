@@ -4,10 +4,12 @@ import "math"
 
 // Index finds the records of a log by fingerprint, among those that were read.
 type Index struct {
+	// occurrences has, by fingerprint, the offset range from the first to the last record with that fingerprint.
 	occurrences map[uint64]Range
 	HasEquals   bool // some fingerprint occurs more than once
 }
 
+// newIndex indexes the records of log that were read, including aborted ones but not transaction markers.
 func newIndex(log *Log) Index {
 	size := 0
 	for _, part := range log.Read {
@@ -29,6 +31,7 @@ func newIndex(log *Log) Index {
 }
 
 // Occurrences returns the range from the first to the last record that equals r. Its length is 1 if there is only one.
+// It is 0 if no record that was read equals r.
 func (x Index) Occurrences(r Record) Range { return x.occurrences[r.Fingerprint] }
 
 // Special values of Entry.UnreadBelow, which is otherwise a source offset. They say how certain it is that a source
@@ -42,8 +45,8 @@ const (
 	ambiguous = math.MaxInt64
 )
 
-// originLog is the log that the records were produced to. Equal records in it are different records, whereas equal records in
-// the other log may be one record that was replicated twice.
+// originLog is the log that the records were produced to: the source or, in a failback, the target. Equal records in it
+// are different records, whereas equal records in the other log may be one record that was replicated twice.
 type originLog struct {
 	*Log
 	Index
@@ -54,6 +57,8 @@ type originLog struct {
 	compactedBelow int64
 }
 
+// newOriginLog describes the log that the records were produced to (the source or, in a failback, the target): how much
+// of its end was read, and how far compaction is seen to reach.
 func (c *Checker) newOriginLog() originLog {
 	o := originLog{Log: &c.Source, Index: c.InSource, completeFrom: anywhere}
 	if c.IsFailback {
@@ -75,7 +80,9 @@ func (c *Checker) newOriginLog() originLog {
 }
 
 // unreadBelow returns Entry.UnreadBelow for a source record and a target record with equal content. That is the offset
-// below which another record with this content may exist unseen, or one of identified, anywhere and ambiguous.
+// below which another record with this content may exist unseen, or one of identified, anywhere and ambiguous. For
+// example, if source offsets 100 to the log end were read and timestamps are not preserved, an identical record may
+// hide in 0-99, and the result is 100.
 func (c *Checker) unreadBelow(source, target Record) int64 {
 	r := source
 	if c.IsFailback {

@@ -7,8 +7,10 @@ import (
 
 // Certificate proposes a target offset as the translation of a group's committed offset. Ledger.Certify checks it.
 type Certificate struct {
-	Commit int64 // on the source
-	Offset int64 // on the target
+	// Commit is the group's committed offset on the source.
+	Commit int64
+	// Offset is the target offset at which the group would resume.
+	Offset int64
 	// IsLocated is set if the caller has found that the committed offset corresponds to Offset. If the source offsets
 	// of the range just below Offset are only assumed, that range then counts as consumed.
 	IsLocated bool
@@ -20,7 +22,7 @@ type Certificate struct {
 type Obstacle struct {
 	Kind   ObstacleKind
 	Offset int64 // on the target
-	// Origin is set for Unconsumed. It is the source offset of the record that the group would skip.
+	// Origin is the source offset of the record that the group would skip. It is set only if Kind is Unconsumed.
 	Origin int64
 }
 
@@ -28,11 +30,11 @@ type Obstacle struct {
 type ObstacleKind string
 
 const (
-	// Unaccounted means that no accepted claim covers these target offsets. If every possible claim was made, they hold
-	// target-only records.
+	// Unaccounted means that no accepted explanation says where the records at these target offsets come from. If every
+	// possible explanation was tried, they are records that only the target has, such as those of another producer.
 	Unaccounted ObstacleKind = "target-only"
-	// Unconsumed means that the records come from the committed offset or above, and have no second replica at or after
-	// the proposed offset.
+	// Unconsumed means that target records below the proposed offset come from the committed source offset or above, so
+	// the group has not consumed them, and that the target has no second copy of them at or after the proposed offset.
 	Unconsumed ObstacleKind = "not-repeated"
 	// BeyondLogEnd means that the committed offset is above the source's log end offset. The source log was truncated
 	// at an unknown offset, or recreated.
@@ -41,6 +43,10 @@ const (
 
 // Certify checks that a group skips no record if it starts at the proposed offset. It returns that offset with its
 // evidence level, or else the first obstacle.
+//
+// Suppose that source offsets 100-199 are at target offsets 500-599, and the group committed 150. Then 550 passes,
+// provided that the log below 500 does. 560 is refused, because the group would never read source offsets 150-159,
+// unless the target has them again at or after 560.
 func (l *Ledger) Certify(c Certificate) (Offset, *Obstacle) {
 	grade, next := Grade{Level: Proved}, l.target.Start
 	switch {
@@ -104,7 +110,9 @@ func (e Entry) below(target int64) Entry {
 	return e
 }
 
-// AssumptionsFor returns what a group with this commit must assume in order to trust the entry.
+// AssumptionsFor returns what a group with this committed source offset must assume in order to trust that the entry's
+// target records come from its source range. It adds AssumeUniqueRecords if an identical record may hide at a source
+// offset that the group has not consumed.
 func (e Entry) AssumptionsFor(commit int64) Assumptions {
 	if commit < e.UnreadBelow {
 		return e.Assumptions | AssumeUniqueRecords
@@ -112,7 +120,8 @@ func (e Entry) AssumptionsFor(commit int64) Assumptions {
 	return e.Assumptions
 }
 
-// neededOrigins returns the source offsets of the entry's records that the group has not consumed.
+// neededOrigins returns the source offsets of the entry's records that the group has not consumed. For source offsets
+// 100-199 and commit 150, that is 150-199. It is empty for an Empty or Excused entry.
 func (e Entry) neededOrigins(commit int64) Range {
 	switch e.Reason {
 	case Paired, InOrder, AnyOrder:
@@ -149,8 +158,10 @@ func (l *Ledger) entriesReadAfterResuming(c Certificate) []Entry {
 	return later
 }
 
-// firstNotReplicatedAgain returns the first of the needed source offsets that has no replica in the later entries. If
-// all have one, missing is at least needed.End. It also returns the assumptions of the entries that it has relied on.
+// firstNotReplicatedAgain checks that a consumer gets a second copy of the unconsumed records that it starts above.
+// needed has their source offsets. later has the target ranges that the consumer will read, sorted by source offset.
+// missing is the first needed source offset without a copy there, or at least needed.End if all have one. assumptions
+// are those of the ranges that it has relied on.
 func firstNotReplicatedAgain(needed Range, later []Entry, commit int64) (assumptions Assumptions, missing int64) {
 	missing = needed.Start
 	for _, e := range later {

@@ -6,7 +6,8 @@ import (
 	"sort"
 )
 
-// Reason says what is claimed about a range of the target log.
+// Reason is the kind of explanation given for a range of the target log: how its records relate to those of a source
+// range.
 type Reason uint8
 
 const (
@@ -20,26 +21,32 @@ const (
 	InOrder
 	// AnyOrder: it is assumed that the range holds counterparts of some of the source records, and nothing else.
 	AnyOrder
-	// Excused: the records may be target-only, but it is assumed that the group does not need them.
+	// Excused: the records may exist only on the target, but it is assumed that the group does not need them.
 	Excused
 )
 
-// Claim says that the records in a range of the target come from a range of the source. A Paired claim needs only the first
-// offset of Source: the checker finds out how far the claim holds.
+// Claim is an unverified statement that the records in a range of the target come from a range of the source, such as
+// "target offsets 500-599 hold source offsets 100-199". A Paired claim needs only the first offset of Source: the
+// checker finds out how far the claim holds.
 type Claim struct {
+	// Target is the range of target offsets to be explained, and Source the range of source offsets that its records
+	// are said to come from.
 	Target, Source Range
 	Reason         Reason
-	Assumptions    Assumptions // for InOrder, AnyOrder and Excused
+	// Assumptions are the conditions on which the statement rests. A claim with the Reason InOrder, AnyOrder or Excused
+	// is refused if it names none.
+	Assumptions Assumptions
 }
 
-// Entry is a Claim, or the part of one, that the Checker has accepted. In a Paired entry, the offsets of Target
-// correspond one by one to the first offsets of Source. Any further offsets of Source hold transaction markers and
-// aborted records.
+// Entry says which source range a range of the target log comes from. It is a Claim, or the part of one, that the
+// Checker has accepted. In a Paired entry, the offsets of Target correspond one by one to the first offsets of Source.
+// Any further offsets of Source hold transaction markers and aborted records.
 type Entry struct {
 	Claim
 	// UnreadBelow is a source offset below which an unread record may have the same content as one of the entry's
 	// records. The target record could then be the replica of that one. A group whose committed offset is lower may not
-	// have consumed it, so for such a group the entry is only an assumption.
+	// have consumed it, so for such a group the entry is only an assumption. If it is 100, the entry is certain for a
+	// group that committed 100 or more, which has consumed both candidates. 0 means that no such record can exist.
 	UnreadBelow int64
 }
 
@@ -47,9 +54,11 @@ type Entry struct {
 // paired one to one, and no unread record could be mistaken for them.
 func (e Entry) IsIdentified() bool { return e.Reason == Paired && e.UnreadBelow == identified }
 
-// Ledger lists the verified claims about where the ranges of a target log come from. It holds no records and does not
-// change.
+// Ledger lists ranges of a target log, each with the verified explanation of where its records come from. Target
+// offsets that it does not list are unexplained, and Certify lets no group start above them unless an earlier check
+// covers them. It holds no records and does not change.
 type Ledger struct {
+	// source and target reach from the log start offset to the log end offset of the two partitions.
 	source, target Range
 	entries        []Entry // ascending and disjoint in Target
 }
@@ -71,15 +80,22 @@ func (l *Ledger) Keep(keep func(Entry) bool) *Ledger {
 	return &Ledger{l.source, l.target, slices.DeleteFunc(slices.Clone(l.entries), func(e Entry) bool { return !keep(e) })}
 }
 
-// Checker verifies claims against evidence, which must not change afterwards.
+// Checker verifies claims (statements about which source offsets a target range comes from) against the records that
+// were read and the offset syncs. That evidence must not change afterwards.
 type Checker struct {
 	Evidence
+	// InSource and InTarget find the records that were read from each log by their fingerprint.
 	InSource, InTarget Index
-	hasHoles           bool
-	origin             originLog
+	// hasHoles is set if there is a sign of transactions, compaction or a filter, so that offsets do not count records.
+	hasHoles bool
+	// origin is the log that the records were produced to: the source or, in a failback, the target.
+	origin originLog
+	// unconfirmedRewinds are the offset syncs that go back in the source log, where no record shows whether the
+	// replicator restarted or the source was truncated or recreated.
 	unconfirmedRewinds []OffsetPair
 }
 
+// NewChecker indexes the records in e, and returns a Checker that verifies statements about the two logs against them.
 func NewChecker(e Evidence) *Checker {
 	c := &Checker{Evidence: e, InSource: newIndex(&e.Source), InTarget: newIndex(&e.Target)}
 	c.hasHoles = e.MayHaveHoles || e.Source.HasHoles() || e.Target.HasHoles()
@@ -94,11 +110,12 @@ func NewChecker(e Evidence) *Checker {
 }
 
 // HasHoles reports whether either log shows a sign of transactions, compaction or a filter. Offsets then do not count
-// records, so an unread range cannot be paired just because it is equally long in both logs.
+// records, so an unread range cannot be taken for a one-to-one copy just because it is equally long in both logs.
 func (c *Checker) HasHoles() bool { return c.hasHoles }
 
-// Verify returns a ledger with the entries of known, and with whatever holds of the claims, which must be in the order of the
-// target log. A claim about offsets that are accounted for already is ignored.
+// Verify checks claims, each of which says where a range of the target log comes from. It returns the list (ledger) of
+// explained ranges: those in known, and whatever holds of the claims. The claims must be in the order of the target
+// log. A claim about offsets that are accounted for already is ignored.
 //
 // known may be nil, or come from other evidence, if that was about the same two logs and neither was truncated since (KIP-320).
 func (c *Checker) Verify(known *Ledger, claims []Claim) *Ledger {
@@ -159,9 +176,9 @@ func appendEntry(entries []Entry, e Entry) []Entry {
 	return append(entries, e)
 }
 
-// holds reports whether the evidence permits a claim whose Reason is not Paired. An Empty claim must be confirmed by
-// the records that were read. Any other must name its assumptions and, unless it is Excused, must not be contradicted
-// by an offset sync or a record.
+// holds reports whether the records and offset syncs permit a claim (an explanation of a target range) whose Reason is
+// not Paired. An Empty claim must be confirmed by the records that were read. Any other must name its assumptions and,
+// unless it is Excused, must not be contradicted by an offset sync or a record.
 func (c *Checker) holds(claim Claim) bool {
 	if claim.Reason == Empty {
 		for r := range c.Target.Records(claim.Target) {
@@ -177,8 +194,9 @@ func (c *Checker) holds(claim Claim) bool {
 	return claim.Reason == Excused || !c.syncRefutes(claim) && !c.recordsRefute(claim)
 }
 
-// syncRefutes reports whether an offset sync maps a target offset of the claim to a source offset outside the claim. A
-// sync is ignored if its target record was read, since recordsRefute checks that record itself.
+// syncRefutes reports whether an offset sync contradicts the statement that the range claim.Target comes from the range
+// claim.Source: it maps an offset in the first to one outside the second. A sync is ignored if its target record was
+// read, since recordsRefute checks that record itself.
 func (c *Checker) syncRefutes(claim Claim) bool {
 	for _, sync := range c.syncsFrom(claim.Target.Start) {
 		if sync.Target >= claim.Target.End {
@@ -193,7 +211,8 @@ func (c *Checker) syncRefutes(claim Claim) bool {
 
 // recordsRefute reports whether the claim's target range has more distinct records than its source range can explain. A
 // target record that equals no record of the source range, and is not a duplicate, must come from a source offset whose
-// record was deleted, compacted away or not read. There must be enough such offsets.
+// record was deleted, compacted away or not read. There must be enough such offsets. If source offsets 100-199 were all
+// read, a single such target record refutes the claim. If 10 of them were not read, it takes 11.
 func (c *Checker) recordsRefute(claim Claim) bool {
 	unknownOrigins := claim.Source.Len()
 	for range c.Source.Records(claim.Source) {

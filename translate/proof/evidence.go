@@ -13,11 +13,15 @@ type Record struct {
 	Kind        RecordKind
 }
 
+// RecordKind says what an offset holds: a record that consumers get, an aborted record or a transaction marker.
 type RecordKind uint8
 
 const (
+	// Committed is a record that a read_committed consumer gets: one of a committed transaction, or of no transaction.
 	Committed RecordKind = iota
+	// Aborted is a record of an aborted transaction.
 	Aborted
+	// TransactionMarker is the control record that commits or aborts a transaction.
 	TransactionMarker
 )
 
@@ -34,6 +38,7 @@ func (w RecordRange) Between(r Range) []Record {
 	return w.Records[first:max(first, w.indexOf(r.End))]
 }
 
+// indexOf returns the index in w.Records of the first record at or above an offset, or len(w.Records) if there is none.
 func (w RecordRange) indexOf(offset int64) int {
 	if i := offset - w.From; i >= 0 && i < int64(len(w.Records)) && w.Records[i].Offset == offset {
 		return int(i) // most ranges have no holes
@@ -47,9 +52,15 @@ type Range struct {
 	End   int64 `json:"end"`
 }
 
-func (r Range) Len() int64                 { return max(0, r.End-r.Start) }
+// Len returns the number of offsets in r. It is 0 if End is not above Start.
+func (r Range) Len() int64 { return max(0, r.End-r.Start) }
+
+// Contains reports whether Start <= offset < End.
 func (r Range) Contains(offset int64) bool { return r.Start <= offset && offset < r.End }
-func (r Range) Intersect(o Range) Range    { return Range{max(r.Start, o.Start), min(r.End, o.End)} }
+
+// Intersect returns the offsets that are in both ranges. If there are none, the result has Len 0, and its End may be
+// below its Start.
+func (r Range) Intersect(o Range) Range { return Range{max(r.Start, o.Start), min(r.End, o.End)} }
 
 // OffsetPair is a source offset and a target offset.
 type OffsetPair struct{ Source, Target int64 }
@@ -116,6 +127,7 @@ func (l *Log) HasHoles() bool {
 
 // Evidence is everything that is known about two logs. The checker takes it as true.
 type Evidence struct {
+	// Source is the log that the group leaves, and Target the one in which it resumes, also in a failback.
 	Source, Target Log
 	// Syncs are offset syncs of the current topics, with ascending target offsets: both offsets hold the same record.
 	Syncs []OffsetPair

@@ -26,8 +26,8 @@ type Grade struct {
 	Level       Level       `json:"evidenceLevel,omitempty"`
 	Assumptions Assumptions `json:"assumptions,omitempty"`
 	// AssumedRange reaches from the first to the last target offset whose record is only assumed to be safe to pass
-	// over. AssumedOffsets is the number of such offsets in it. Both are zero if the assumptions concern everything
-	// below the translated offset.
+	// over. AssumedOffsets is the number of such offsets in it. Both are zero if the assumptions concern the whole
+	// target log below the translated offset.
 	AssumedRange   Range `json:"assumedRange,omitzero"`
 	AssumedOffsets int64 `json:"assumedOffsets,omitempty"`
 	// SampleSpacing is set if the order of the target's records was checked only by sampling. The samples would have found any out-of-order
@@ -44,8 +44,8 @@ func (g Grade) WithDefaultLevel() Grade {
 	return g
 }
 
-// WithAssumptions returns g downgraded to Assumed, with assumptions that concern everything below the offset. An unverified grade,
-// or an empty a, changes nothing.
+// WithAssumptions returns g downgraded to Assumed, with assumptions that concern the whole target log below the
+// translated offset. An unverified grade, or an empty a, changes nothing.
 func (g Grade) WithAssumptions(a Assumptions) Grade {
 	if a != 0 && g.Level != Unverified && g.Level != "" {
 		g.Level, g.Assumptions = Assumed, g.Assumptions|a
@@ -58,6 +58,8 @@ func (g Grade) WithAssumptions(a Assumptions) Grade {
 type Assumptions uint16
 
 const (
+	// The single assumptions. assumptionTexts has, in the same order, the name of each in plans and state files, and a
+	// sentence that says what is assumed.
 	AssumeUniqueRecords Assumptions = 1 << iota
 	AssumeInOrder
 	AssumeReplicatedOnce
@@ -106,6 +108,7 @@ func (a Assumptions) Descriptions() (out []string) {
 	return out
 }
 
+// MarshalText returns the names of the assumptions, separated by commas, as they are stored in plans and state files.
 func (a Assumptions) MarshalText() ([]byte, error) {
 	var names []string
 	for i, p := range assumptionTexts {

@@ -15,7 +15,10 @@ func LogStart(target Range) Offset {
 	return offset.AsLowerBound()
 }
 
+// Value returns the target offset as a number.
 func (o Offset) Value() int64 { return o.stored.Offset }
+
+// Grade returns how certain it is that the offset skips no record, and on which assumptions.
 func (o Offset) Grade() Grade { return o.stored.Grade.WithDefaultLevel() }
 
 // Stored returns the result of the check, for a later Certificate.
@@ -36,7 +39,8 @@ func (o Offset) AsLowerBound() Offset {
 	return o
 }
 
-// Assuming adds assumptions about the evidence itself, which concern everything below the offset.
+// Assuming returns o with added assumptions about the evidence itself, such as that the offset syncs are current. They
+// concern the whole target log below o, and lower a proved or bounded offset to Assumed.
 func (o Offset) Assuming(a Assumptions) Offset {
 	o.stored.Grade = o.stored.WithAssumptions(a)
 	return o
@@ -51,7 +55,8 @@ func (o Offset) FromCheckpoint() Offset {
 	return o
 }
 
-// WithSampleSpacing notes how closely the assumed ranges were sampled.
+// WithSampleSpacing notes that the order of the target's records was only sampled, and that the samples would have
+// found any out-of-order range of at least this many offsets.
 func (o Offset) WithSampleSpacing(offsets int64) Offset {
 	o.stored.SampleSpacing = offsets
 	return o
@@ -60,6 +65,7 @@ func (o Offset) WithSampleSpacing(offsets int64) Offset {
 // Stored is the result of a check, kept for later ones. It says that a target offset skips no record for a committed
 // offset, and therefore for any higher one.
 type Stored struct {
+	// Commit is the committed source offset that was checked, and Offset the target offset that is safe for it.
 	Commit, Offset int64
 	Grade
 }
@@ -72,6 +78,8 @@ func (s Stored) AssumingUpTo(offset int64, a Assumptions) Stored {
 	return Stored{s.Commit, offset, s.Grade.assuming(a, Range{s.Offset, offset})}
 }
 
+// appliesTo reports whether the earlier result s can be reused for a committed source offset: it was checked, for this
+// commit or a lower one, and its target offset lies above the start and not beyond the end of the present target log.
 func (s Stored) appliesTo(commit int64, target Range) bool {
 	wasChecked := s.Level == Proved || s.Level == Bounded || s.Level == Assumed
 	return wasChecked && s.Commit <= commit && target.Start < s.Offset && s.Offset <= target.End
@@ -94,7 +102,8 @@ func (g Grade) withAssumptionsOf(s Stored, r Range) Grade {
 	return g
 }
 
-// assuming adds assumptions about a range. Ranges must be added in ascending order.
+// assuming returns g with the assumptions a added, and notes that they concern the target offsets in r. Ranges must be
+// added in ascending order.
 func (g Grade) assuming(a Assumptions, r Range) Grade {
 	if a == 0 || g.Level == Assumed && g.AssumedOffsets == 0 { // everything is assumed already
 		return g.WithAssumptions(a)

@@ -1,15 +1,16 @@
 package proof
 
-// verifyPaired returns the parts of a Paired claim that hold. An anchor is a source offset and a target offset that are
-// known to hold the same record, from an offset sync or from unique content. A pair of records is accepted if it is an
-// anchor, or lies between two. Records that have duplicates or were not read can only be counted, so they need an
-// anchor on each side.
+// verifyPaired checks the claim that, from a given source offset and target offset on, both logs hold the same records
+// one to one. It returns the parts for which that holds. known lists the ranges verified earlier. An anchor is a source
+// offset and a target offset that are known to hold the same record, from an offset sync or from unique content. A pair
+// of records is accepted if it is an anchor, or lies between two. Records that have identical twins or were not read
+// can only be counted, so they need an anchor on each side.
 func (c *Checker) verifyPaired(known *Ledger, claim Claim) []Entry {
 	start := OffsetPair{claim.Source.Start, claim.Target.Start}
 	steps, end := c.pairInStep(start, claim.Target.End)
 
-	// closedBy[i] is the lowest, and so most certain, UnreadBelow at or after step i. openedBy is the same for the
-	// steps up to i.
+	// A step needs a known match on each side. closedBy[i] says how certain the best match at or after step i is, as an
+	// UnreadBelow value: lower is more certain. openedBy is the same for the steps up to i.
 	closedBy := make([]int64, len(steps)+1)
 	closedBy[len(steps)] = ambiguous
 	if end == (OffsetPair{c.Source.End, c.Target.End}) && c.wasCompared(end) || isAnchor(known, end) {
@@ -63,7 +64,8 @@ func (c *Checker) wasCompared(end OffsetPair) bool {
 	return c.Source.IsRead(Range{end.Source - 1, end.Source}) && c.Target.IsRead(Range{end.Target - 1, end.Target})
 }
 
-// isAnchor reports whether the ledger shows that the two offsets of p certainly hold the same record.
+// isAnchor reports whether the ranges verified earlier (known) show that the source offset and the target offset of p
+// certainly hold the same record. Such a pair of offsets is called an anchor.
 func isAnchor(known *Ledger, p OffsetPair) bool {
 	entries := known.entriesFrom(p.Target)
 	if len(entries) == 0 {
@@ -73,7 +75,7 @@ func isAnchor(known *Ledger, p OffsetPair) bool {
 	return e.IsIdentified() && e.Target.Contains(p.Target) && e.Source.Start+p.Target-e.Target.Start == p.Source
 }
 
-// pairInStep pairs the records of both logs one by one. It begins at the pair of offsets at, and ends at the target
+// pairInStep matches the records of both logs one by one. It begins at the pair of offsets at, and ends at the target
 // offset limit, or earlier where records differ, an offset sync disagrees, or offsets cannot be counted. It returns the
 // pairs and the offsets at which it stopped. Each pair's UnreadBelow reflects only that pair, not its neighbours.
 func (c *Checker) pairInStep(at OffsetPair, limit int64) (steps []Entry, end OffsetPair) {

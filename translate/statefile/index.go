@@ -8,14 +8,19 @@ import (
 
 // Index finds the contents of a state file by topic, partition or group.
 type Index struct {
-	// HighWater has, by source partition, the entries of groups that had consumed unreplicated records. Their Target
-	// shows how far replication had got.
+	// HighWater shows how far replication had got. It is not Kafka's high watermark. It has, by source partition, the
+	// entries of groups that had consumed records that were not replicated yet. If a group had committed source offset
+	// 200 while only 0-149 were replicated, its entry has Offset 200, Unreplicated 50, and the target's log end offset
+	// of that time as Target.
 	HighWater map[kafka.TopicPartition][]*Entry
 	// Seen[targetTopic][topicID] is the last time (ms) at which the topic had that id.
-	Seen         map[string]map[string]int64
+	Seen map[string]map[string]int64
+	// TargetTopics maps the name of a source topic to that of its target topic.
 	TargetTopics map[string]string
-	IsExcluded   map[string]bool
-	Ends         map[kafka.TopicPartition]LogEnds // by source partition
+	// IsExcluded has the ids of the source groups that a group filter excluded.
+	IsExcluded map[string]bool
+	// Ends has the saved log end offsets of both clusters, by source partition.
+	Ends map[kafka.TopicPartition]LogEnds
 }
 
 // Index builds the index on first use. The state must not change afterwards.
@@ -51,11 +56,15 @@ func (s *State) Index() *Index {
 
 // Lag is the replication lag of a partition.
 type Lag struct {
-	Offsets    int64
-	MeasuredAt int64 // ms
+	// Offsets is the estimated number of source offsets that were not replicated yet.
+	Offsets int64
+	// MeasuredAt is when the log end offsets were read, in Unix milliseconds.
+	MeasuredAt int64
 }
 
 // Lags estimates each partition's replication lag from the stored log end offsets and the highest stored translation.
+// If source offset 100 translates to target offset 500, and the logs ended at 180 and 550, the lag is 80 - 50 = 30. The
+// newest stored offset sync counts as a translation too. The result is keyed by source partition.
 func (s *State) Lags() map[kafka.TopicPartition]Lag {
 	if s == nil {
 		return nil

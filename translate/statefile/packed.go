@@ -14,27 +14,40 @@ import (
 // smaller than a list of Entry values, which matters for a file rewritten every few seconds. The maps are keyed by
 // partition and omit default values.
 type PackedGroupOffsets struct {
-	Group         string  `json:"group"`
-	Topic         string  `json:"topic"`
-	TargetTopic   string  `json:"targetTopic"`
-	TopicID       string  `json:"topicId,omitempty"`
-	TargetTopicID string  `json:"targetTopicId,omitempty"`
-	Time          int64   `json:"time"`
+	Group         string `json:"group"`
+	Topic         string `json:"topic"`
+	TargetTopic   string `json:"targetTopic"`
+	TopicID       string `json:"topicId,omitempty"`
+	TargetTopicID string `json:"targetTopicId,omitempty"`
+	// Time is when the offsets were read, in Unix milliseconds.
+	Time int64 `json:"time"`
+	// Partitions, SourceOffsets and TargetOffsets have the same length: in partition Partitions[i], the group's source
+	// offset SourceOffsets[i] translates to TargetOffsets[i], which is -1 if no translation was found.
 	Partitions    []int32 `json:"partitions"`
 	SourceOffsets []int64 `json:"offsets"`
 	TargetOffsets []int64 `json:"targets"`
 	// Verdicts has, by partition, how precisely the offset was translated. A partition that is not listed has
 	// precision.Exact.
-	Verdicts     map[int32]precision.Verdict `json:"verdicts,omitempty"`
-	Unreplicated map[int32]int64             `json:"uncopied,omitempty"`
-	Metadata     map[int32]string            `json:"metadata,omitempty"`
-	// Grade is the default for partitions that are not in Grades.
+	Verdicts map[int32]precision.Verdict `json:"verdicts,omitempty"`
+	// Unreplicated and Metadata have, by partition, the Entry fields of the same names: the number of consumed records
+	// not yet replicated, and the metadata string of the offset commit.
+	Unreplicated map[int32]int64  `json:"uncopied,omitempty"`
+	Metadata     map[int32]string `json:"metadata,omitempty"`
+	// Grade is the evidence level (how certain it is that the target offset skips no record) of the partitions that are
+	// not in Grades.
 	proof.Grade
-	Grades           map[int32]proof.Grade        `json:"grades,omitempty"`
-	IsCertified      bool                         `json:"certified,omitempty"`
-	Obstacles        map[int32]proof.ObstacleKind `json:"obstacles,omitempty"`
-	MaxDuplicates    map[int32]int64              `json:"reReadUpTo,omitempty"`
-	TruncatedCommits map[int32]int64              `json:"truncatedCommits,omitempty"`
+	// Grades has the evidence level of each partition in which it differs from Grade.
+	Grades map[int32]proof.Grade `json:"grades,omitempty"`
+	// IsCertified is set if the evidence levels come from translate/proof, which checks all target records below each
+	// translated offset. Older releases did not check them all.
+	IsCertified bool `json:"certified,omitempty"`
+	// Obstacles says, by partition, why the target offset was lowered so that no record is skipped.
+	Obstacles map[int32]proof.ObstacleKind `json:"obstacles,omitempty"`
+	// MaxDuplicates has, by partition, the most duplicates that a consumer gets if it starts at the target offset.
+	MaxDuplicates map[int32]int64 `json:"reReadUpTo,omitempty"`
+	// TruncatedCommits has the group's committed offset for each partition whose source log was truncated below it.
+	// SourceOffsets then holds the truncation point.
+	TruncatedCommits map[int32]int64 `json:"truncatedCommits,omitempty"`
 }
 
 // AppendPacked adds one partition's entry to PackedGroups. Entries of the same group and topic should be added consecutively.
@@ -75,6 +88,7 @@ func (g *PackedGroupOffsets) accepts(p *Entry) bool {
 		g.TargetTopic == p.TargetTopic && g.TopicID == p.TopicID && g.TargetTopicID == p.TargetTopicID
 }
 
+// putUnlessDefault stores v for a partition, creating the map if needed, unless v equals the default value usual.
 func putUnlessDefault[V comparable](m *map[int32]V, partition int32, v, usual V) {
 	if v == usual {
 		return
@@ -85,6 +99,8 @@ func putUnlessDefault[V comparable](m *map[int32]V, partition int32, v, usual V)
 	(*m)[partition] = v
 }
 
+// unpack turns s.PackedGroups into one Entry per partition, appends those to s.Positions, and clears s.PackedGroups. It
+// fails if a group's parallel arrays differ in length.
 func (s *State) unpack() error {
 	packed := 0
 	for i := range s.PackedGroups {
@@ -132,7 +148,9 @@ func (s *State) unpack() error {
 
 // StoredOffsetSyncs caches the offset-syncs topic up to offset Next as merged ranges, which preserves syncs that compaction later removes.
 type StoredOffsetSyncs struct {
-	TopicID    string            `json:"topicId"`
+	// TopicID is the topic id of the offset-syncs topic.
+	TopicID string `json:"topicId"`
+	// Next is the offset in the offset-syncs topic up to which the syncs are saved.
 	Next       int64             `json:"next"`
 	Partitions []PackedSyncIndex `json:"partitions"`
 }
@@ -148,6 +166,7 @@ type PackedSyncIndex struct {
 	Evicted [3]int64     `json:"lost,omitzero"` // ranges.EvictedRuns: a summary of the syncs dropped to save memory
 }
 
+// PackSyncIndex converts the offset syncs of the source partition tp to the form that is saved in a state file.
 func PackSyncIndex(tp kafka.TopicPartition, x *ranges.SyncIndex) PackedSyncIndex {
 	lost := x.Evicted()
 	out := PackedSyncIndex{
@@ -165,6 +184,7 @@ func PackSyncIndex(tp kafka.TopicPartition, x *ranges.SyncIndex) PackedSyncIndex
 	return out
 }
 
+// Unpack rebuilds the partition's index of offset syncs from its saved form. It is the inverse of PackSyncIndex.
 func (s PackedSyncIndex) Unpack() (*ranges.SyncIndex, error) {
 	epochs := make([][]ranges.Range, len(s.Runs))
 	for i, e := range s.Runs {

@@ -25,16 +25,19 @@ const (
 // State is the content of a state file: each group's latest source offsets and their translations, saved while both clusters are reachable.
 // If the source is lost, it is more exact than MirrorMaker 2's last checkpoint. Writers replace the file atomically.
 type State struct {
-	SchemaVersion int     `json:"schemaVersion"`
-	Tool          string  `json:"tool"`
-	Flow          string  `json:"flow"` // "a->b"
-	SourceID      string  `json:"sourceClusterId,omitempty"`
-	TargetID      string  `json:"targetClusterId,omitempty"`
-	WrittenAt     int64   `json:"written"` // ms
-	Positions     []Entry `json:"positions"`
+	SchemaVersion int `json:"schemaVersion"`
+	// Tool is the name and version of the program that wrote the file.
+	Tool      string `json:"tool"`
+	Flow      string `json:"flow"` // "a->b"
+	SourceID  string `json:"sourceClusterId,omitempty"`
+	TargetID  string `json:"targetClusterId,omitempty"`
+	WrittenAt int64  `json:"written"` // ms
+	// Positions has an entry for each group and partition: the source offset and its translation.
+	Positions []Entry `json:"positions"`
 	// PackedGroups holds more entries like those in Positions, in a compact form. Read moves them to Positions.
 	PackedGroups []PackedGroupOffsets `json:"groups,omitempty"`
-	Syncs        *StoredOffsetSyncs   `json:"syncs,omitempty"`
+	// Syncs is the saved content of MirrorMaker 2's offset-syncs topic. It may be nil.
+	Syncs *StoredOffsetSyncs `json:"syncs,omitempty"`
 	// UsedOnTarget lists the groups that were last active on the target.
 	UsedOnTarget []string `json:"usedOnTarget,omitempty"`
 	// FailedOver lists the groups in UsedOnTarget whose consumers were seen committing on the target.
@@ -45,9 +48,11 @@ type State struct {
 	// LogEnds are the log end offsets on both clusters. If the source is lost, they give the last known replication lag.
 	LogEnds []LogEnds `json:"ends,omitempty"`
 
+	// index caches the result of Index.
 	index *Index
 }
 
+// LogEnds holds the log end offsets of a source partition (Source) and of its target partition (Target) at one time.
 type LogEnds struct {
 	Topic     string `json:"topic"` // on the source
 	Partition int32  `json:"partition"`
@@ -67,14 +72,17 @@ type Entry struct {
 	TopicID       string `json:"topicId,omitempty"`
 	TargetTopicID string `json:"targetTopicId,omitempty"`
 	Offset        int64  `json:"offset"` // on the source
-	Metadata      string `json:"metadata,omitempty"`
+	// Metadata is the metadata string of the group's offset commit.
+	Metadata string `json:"metadata,omitempty"`
 	// Target is the translated offset; -1 where none was found.
-	Target  int64             `json:"target"`
+	Target int64 `json:"target"`
+	// Verdict says how precise Target is, such as exact or only a lower bound.
 	Verdict precision.Verdict `json:"verdict,omitempty"`
 	Time    int64             `json:"time"` // ms, when it was read
 	// Unreplicated counts consumed records not yet replicated at Time. If there are any, Target is the target's log end offset at Time.
 	Unreplicated int64 `json:"uncopied,omitempty"`
-	// Grade is the evidence level of Target. It is zero in files written by older releases.
+	// Grade is the evidence level of Target: how certain it is that a group starting there skips no record. It is zero
+	// in files written by older releases.
 	proof.Grade
 	// IsCertified is set if Grade comes from translate/proof, which checks all records below Target. Older releases did
 	// not check them all.
@@ -83,18 +91,23 @@ type Entry struct {
 	Obstacle proof.ObstacleKind `json:"obstacle,omitempty"`
 	// MaxDuplicates is the maximum number of duplicates for a consumer starting at Target. It is valid only if Grade is set.
 	MaxDuplicates int64 `json:"reReadUpTo,omitempty"`
-	// TruncatedCommit is the group's committed offset, set only if the source log was truncated below it. Offset then holds the truncation
-	// point, which is what Target translates. That keeps the entry correct for older mm2doctor releases, which ignore this field.
+	// TruncatedCommit is the group's committed offset, set only if the source log was truncated below it. Offset then
+	// holds the truncation point, which is what Target translates. That keeps the entry correct for older mm2doctor
+	// releases, which ignore this field. If the group committed 150 and the source was truncated to 100, it is 150 and
+	// Offset is 100.
 	TruncatedCommit int64 `json:"truncatedCommit,omitempty"`
 }
 
 // PredatesExcluded reports whether the file comes from a release that recorded neither excluded groups nor log end offsets.
 func (s *State) PredatesExcluded() bool { return len(s.ExcludedGroups)+len(s.LogEnds) == 0 }
 
+// compare orders entries by group, source topic and partition.
 func (p Entry) compare(o Entry) int {
 	return cmp.Or(cmp.Compare(p.Group, o.Group), cmp.Compare(p.Topic, o.Topic), cmp.Compare(p.Partition, o.Partition))
 }
 
+// Write writes the state as JSON, with Positions sorted. It uses the lowest schema version that can express the
+// content, so that older releases can read the file where possible. It does not change s.
 func (s *State) Write(w io.Writer) error {
 	c := *s
 	c.SchemaVersion = Version
@@ -117,6 +130,8 @@ func (s *State) Write(w io.Writer) error {
 	return err
 }
 
+// Read parses a state file. In the result all entries are in Positions, including those saved in packed form, sorted by
+// group, topic and partition.
 func Read(r io.Reader) (*State, error) {
 	var s State
 	if err := jsonfile.Decode(r, jsonfile.KindState, limit.State, failedOverStateVersion, &s, s.tryDecode); err != nil {
@@ -129,10 +144,13 @@ func Read(r io.Reader) (*State, error) {
 	return &s, nil
 }
 
+// tryDecode parses text into s, and reports whether it is a state file of a schema version that this release can read.
 func (s *State) tryDecode(text []byte) bool {
 	return json.Unmarshal(text, s) == nil && s.Positions != nil && s.SchemaVersion >= 1 && s.SchemaVersion <= failedOverStateVersion
 }
 
+// IsExact reports whether the entry's target offset is the exact translation of its source offset, and not, for
+// example, a lower bound.
 func (p *Entry) IsExact() bool { return p.Verdict == precision.Exact }
 
 // IsForItsGroupOnly reports whether Target lies above records that the entry's group consumed before the source lost
@@ -142,8 +160,8 @@ func (p *Entry) IsForItsGroupOnly() bool {
 }
 
 // ConsumedOnTarget returns a target offset below which the entry's group has certainly consumed everything, or 0. It is
-// 0 if the entry rests on assumptions about the target's records, since there may then be target-only records below
-// Target.
+// 0 if the entry rests on assumptions about the target's records, since records of other producers, which the group
+// never read, may then lie below Target.
 func (p *Entry) ConsumedOnTarget() int64 {
 	const harmless = proof.AssumeConsumedEarlier | proof.AssumeSourceNotTruncated
 	if !p.IsCertified || p.Assumptions&^harmless != 0 {

@@ -21,7 +21,9 @@ type inspectedSide struct {
 	state                 kafka.GroupState
 }
 
-// parseInspectorRow parses a row by column name. The last column is free text with unquoted commas.
+// parseInspectorRow parses one CSV row printed by Aiven's offset-sync-inspector, a tool that lists a group's offsets on
+// both the source and the target cluster, and appends it to r.out.InspectorRows. Cells are found by column name. The
+// last column is free text with unquoted commas, so a row may have more cells than the header.
 func (r *reader) parseInspectorRow(cells []string) lineResult {
 	cell := func(column string) string { return r.table.cell(cells, column) }
 	side := func(of string) inspectedSide {
