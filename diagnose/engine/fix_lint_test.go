@@ -87,7 +87,7 @@ func TestFixThatWouldMakeALoopLosesItsSteps(t *testing.T) {
 	e := &engine{model: flow.NewModel(s)}
 	f := e.model.Flows[0]
 	for topics, loops := range map[string]bool{"payments, orders": true, "payments, refunds": false} {
-		fix := e.withoutHarmfulEdits(f, repair.MM2Fix("Include it.", 0, repair.SetConfigStep(f, "topics", topics)))[0]
+		fix := repair.RenderFixes(f, e.lintErrors, repair.MM2Fix("Include it.", 0, repair.SetConfigStep(f, "topics", topics)))[0]
 		if (len(fix.Steps) == 0) != loops || strings.Contains(fix.Text, "MM2D-407") != loops {
 			t.Errorf("topics = %s: %q with %d steps", topics, fix.Text, len(fix.Steps))
 		}

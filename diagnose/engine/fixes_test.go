@@ -87,7 +87,7 @@ func TestRepairsFitTheMode(t *testing.T) {
 // deletesTopicInUse reports whether a command deletes a flow's offset-syncs or checkpoints topic.
 func deletesTopicInUse(s *snapshot.Snapshot, command string) bool {
 	return slices.ContainsFunc(s.Flows, func(f snapshot.Flow) bool {
-		return strings.HasSuffix(command, "--delete --topic "+repair.ShellQuotedTopicRegex(f.SyncsTopic)) || strings.HasSuffix(command, "--delete --topic "+repair.ShellQuotedTopicRegex(f.CheckpointsTopic))
+		return strings.Contains(command, "--delete --if-exists --topic "+repair.ShellQuotedTopicRegex(f.SyncsTopic)) || strings.Contains(command, "--delete --if-exists --topic "+repair.ShellQuotedTopicRegex(f.CheckpointsTopic))
 	})
 }
 

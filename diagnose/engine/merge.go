@@ -115,7 +115,7 @@ func (e *engine) merge(rs []*candidate) finding.Finding {
 		f.Observed = merger.MergedEvidence(x)
 	}
 	if first.problem != nil && f.Kind != check.KindHarmless {
-		own := repair.RenderFixes(x.Flow, e.withoutHarmfulEdits(x.Flow, first.problem.Fixes(x)))
+		own := repair.RenderFixes(x.Flow, e.lintErrors, first.problem.Fixes(x))
 		f.Fixes = append(withModeAndWaitOf(f.Fixes, own), own...)
 	}
 	noteOtherSubjects(&f, others)

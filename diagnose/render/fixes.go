@@ -78,8 +78,12 @@ func (p *printer) settingLines(st *finding.FixStep) (lines []string) {
 	return lines
 }
 
-func isUndoCommand(st *finding.FixStep) bool {
-	return strings.Contains(st.Undo, " --bootstrap-server ")
+// undoNote returns what to say about a step's undo, apart from its command. It is empty if there is nothing to say.
+func undoNote(st *finding.FixStep) string {
+	if st.Undo == st.UndoCommand || st.Undo == finding.UndoNotNeeded {
+		return ""
+	}
+	return st.Undo
 }
 
 func (p *printer) printStep(n int, st *finding.FixStep, several bool) {
@@ -94,14 +98,12 @@ func (p *printer) printStep(n int, st *finding.FixStep, several bool) {
 	for _, l := range p.settingLines(st) {
 		p.Line(strings.Repeat(" ", indent) + l)
 	}
-	switch {
-	case st.Undo == "":
-	case isUndoCommand(st): // keep it on one line for pasting
+	if note := undoNote(st); note != "" {
+		p.HangingIndent(strings.Repeat(" ", indent)+"undo: ", indent+6, p.prose(note))
+	} else if st.UndoCommand != "" {
 		p.Line(strings.Repeat(" ", indent) + "undo:")
-		p.command(indent, st.Undo)
-	default:
-		p.HangingIndent(strings.Repeat(" ", indent)+"undo: ", indent+6, p.prose(st.Undo))
 	}
+	p.command(indent, st.UndoCommand)
 }
 
 // command prints a command without wrapping. Unprintable characters are escaped, with a note saying so.

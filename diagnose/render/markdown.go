@@ -120,7 +120,10 @@ func (fwf *FindingsWithFiles) detailsSection(f *finding.Finding) string {
 			mode = " (" + string(x.Mode) + ")"
 		}
 		fmt.Fprintf(&b, "\n**Fix%s**: %s\n", mode, escapeMarkdown(truncate(oneLine(x.Text), longText)))
-		for _, st := range x.Steps {
+		for n, st := range x.Steps {
+			if len(x.Steps) > 1 { // a step without a command, such as stopping MirrorMaker 2, is as necessary as the others
+				fmt.Fprintf(&b, "\nStep %d: %s\n", n+1, escapeMarkdown(truncate(oneLine(st.Text), longText)))
+			}
 			if st.Command != "" {
 				fmt.Fprintf(&b, "\n%s\n", codeBlock("sh", st.Command))
 			}

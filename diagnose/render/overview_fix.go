@@ -47,6 +47,9 @@ func (p *printer) firstFix(f *finding.Finding, room int) {
 		if len(x.Steps) == 1 && len(st.Properties) > 0 {
 			st.Text = "" // the only step's text would repeat the fix's text
 		}
+		if i+1 == len(x.Steps) { // the line that says how to verify the fix takes the place of the wait
+			st.Command = st.CommandWithoutWait()
+		}
 		lines := p.stepLines(i+1, &st, len(x.Steps) > 1)
 		height := 0
 		for _, l := range lines {

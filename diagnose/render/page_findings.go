@@ -78,12 +78,13 @@ func (p *printer) pageFinding(f *finding.Finding) pageFinding {
 func (p *printer) pageStep(st *finding.FixStep) pageField {
 	step := pageField{Text: p.describeStep(st), Code: p.pageCode(st.Command)}
 	step.Code = append(step.Code, p.pageCode(strings.Join(p.settingLines(st), "\n"))...)
-	if isUndoCommand(st) {
-		undo := p.pageCode(st.Undo)[0]
-		undo.Note = "undo: " + undo.Note
+	note := p.prose(undoNote(st))
+	if st.UndoCommand != "" {
+		undo := p.pageCode(st.UndoCommand)[0]
+		undo.Note = "undo: " + strings.TrimSpace(note+" "+undo.Note)
 		step.Code = append(step.Code, undo)
-	} else if st.Undo != "" {
-		step.Code = append(step.Code, pageCode{Note: "undo: " + p.prose(st.Undo)})
+	} else if note != "" {
+		step.Code = append(step.Code, pageCode{Note: "undo: " + note})
 	}
 	return step
 }

@@ -11,6 +11,17 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
+// aclStep adds or removes ACLs with kafka-acls.sh.
+type aclStep struct{ text, command, undo string }
+
+func (s aclStep) plan(m *flowModel) action {
+	return action{
+		instructions: []finding.FixStep{withUndoCommand(finding.FixStep{Text: s.text, Command: s.command}, s.undo)},
+		note: m.operatorNote("If the principal is a KafkaUser, add the ACL to its spec.authorization.acls instead: " +
+			"the User Operator removes ACLs that it does not manage."),
+	}
+}
+
 // PlanACLChanges returns the missing permissions that need an ALLOW ACL, and the steps that remove the DENY ACLs, which no ALLOW overrides.
 // aclsOf gives at least the ACLs of an operation's resource. A DENY for one host stays unless removesHostDenials is set.
 func PlanACLChanges(c *flow.Cluster, aclsOf func(flow.ACLOperation) flow.Authorizer, principal string, missing []flow.ACLOperation,
@@ -22,8 +33,11 @@ func PlanACLChanges(c *flow.Cluster, aclsOf func(flow.ACLOperation) flow.Authori
 		for _, a := range denying {
 			if command := removeDenyACLCommand(c, a); !isRemoved[command] {
 				isRemoved[command] = true
-				remove = append(remove, ACLStep{Text: "remove the DENY ACL on " + c.Alias, Command: command,
-					Undo: strings.Replace(command, " --remove --force ", " --add ", 1)})
+				remove = append(remove, aclStep{
+					text:    "remove the DENY ACL on " + c.Alias,
+					command: command,
+					undo:    strings.Replace(command, " --remove --force ", " --add ", 1),
+				})
 			}
 		}
 		if len(denying) == 0 || acls.WithoutACLs(denying).Authorize(principal, op) == flow.ACLDenied {
@@ -67,7 +81,11 @@ func GrantACLsFixes(c *flow.Cluster, principal, text string, rs []flow.ACLOperat
 	var steps []Step
 	for _, g := range gs {
 		cmd := aclCommand(c, principal, g.Operations, g.Kind, g.Name)
-		steps = append(steps, ACLStep{Text: "on " + c.Alias, Command: cmd, Undo: strings.Replace(cmd, " --add ", " --remove --force ", 1)})
+		steps = append(steps, aclStep{
+			text:    "on " + c.Alias,
+			command: cmd,
+			undo:    strings.Replace(cmd, " --add ", " --remove --force ", 1),
+		})
 	}
 	return []Fix{{Mode: mm2.ModeKafka, Text: text, Steps: steps},
 		{

@@ -11,7 +11,7 @@ func TestGrantACLsAsCommandsAndKafkaUser(t *testing.T) {
 	cluster := snapshot.Cluster{Alias: "b", Bootstrap: []string{"b1:9092"}, CommandConfig: "b.properties"}
 	c := flow.NewModel(&snapshot.Snapshot{Clusters: []snapshot.Cluster{cluster}}).Clusters["b"]
 	rs := []flow.ACLOperation{{Operation: "READ", Resource: "GROUP", Name: "billing eu"}, {Operation: "DESCRIBE_CONFIGS", Resource: "TOPIC", Name: "a.orders"}, {Operation: "READ", Resource: "TOPIC", Name: "a.orders"}, {Operation: "CREATE", Resource: "CLUSTER", Name: flow.ClusterResourceName}}
-	fixes := RenderFixes(nil, GrantACLsFixes(c, "User:CN=mm2,O=x", "t", rs))
+	fixes := RenderFixes(nil, nil, GrantACLsFixes(c, "User:CN=mm2,O=x", "t", rs))
 	want := []string{
 		"kafka-acls.sh --bootstrap-server b1:9092 --command-config ADMIN.properties --add --allow-principal User:CN=mm2,O=x --operation Read --group 'billing eu'",
 		"kafka-acls.sh --bootstrap-server b1:9092 --command-config ADMIN.properties --add --allow-principal User:CN=mm2,O=x --operation DescribeConfigs --operation Read --topic a.orders",

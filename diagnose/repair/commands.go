@@ -25,59 +25,6 @@ func BootstrapArgsWithConfigFlag(c *flow.Cluster, option string) string {
 	return s
 }
 
-// MM2DoctorInputArgs returns the mm2doctor arguments that locate this flow: a Connect URL, a configuration file or bootstrap servers.
-func MM2DoctorInputArgs(f *flow.Flow) string {
-	out := "mm2.properties"
-	switch {
-	case f.ConnectURL != "" && (f.Mode == mm2.ModeConnect || f.File == ""): // prefer the Connect URL, since a connector's file may describe only part of the flow
-		out = "--connect-url " + finding.ShellQuote(f.ConnectURL)
-	case f.StrimziResource().Live != nil:
-		out = finding.ShellQuote(f.File) + NamespaceFlag(f)
-		if c := f.StrimziResource().Live.SourceContext; c != "" {
-			out += " --source-context " + finding.ShellQuote(c) + " --source " + finding.ShellQuote(strings.Join(f.Src.Bootstrap, ","))
-		}
-	case f.File != "":
-		out = finding.ShellQuote(f.File)
-	case len(f.Src.Bootstrap) > 0 && len(f.Dst.Bootstrap) > 0:
-		return MM2DoctorClusterArgs("--source", f.Source+"=", f.Src) + " " + MM2DoctorClusterArgs("--target", f.Target+"=", f.Dst)
-	}
-	if c := f.Src.CommandConfig; c != "" {
-		out += " --source-config " + finding.ShellQuote(c)
-	}
-	if c := f.Dst.CommandConfig; c != "" {
-		out += " --target-config " + finding.ShellQuote(c)
-	}
-	return out
-}
-
-// MM2DoctorFlowArgs is MM2DoctorInputArgs for a command that covers all flows by default. --source needs a single one.
-func MM2DoctorFlowArgs(f *flow.Flow) string {
-	if live := f.StrimziResource().Live; live != nil && live.SourceContext != "" {
-		return MM2DoctorInputArgs(f) + " --flow " + finding.ShellQuote(f.Source+":"+f.Target)
-	}
-	return MM2DoctorInputArgs(f)
-}
-
-func MM2DoctorClusterArgs(flag, alias string, c *flow.Cluster) string {
-	out := flag + " " + finding.ShellQuote(alias+strings.Join(c.Bootstrap, ","))
-	if c.CommandConfig != "" {
-		out += " " + flag + "-config " + finding.ShellQuote(c.CommandConfig)
-	}
-	return out
-}
-
-// TranslateCommand returns the mm2doctor translate command for a flow. args are flag and value pairs; a boolean flag has the value "".
-func TranslateCommand(f *flow.Flow, args ...string) string {
-	words := []string{"mm2doctor translate", MM2DoctorInputArgs(f), "--flow", finding.ShellQuote(f.Source + ":" + f.Target)}
-	for i := 0; i+1 < len(args); i += 2 {
-		words = append(words, args[i])
-		if args[i+1] != "" {
-			words = append(words, finding.ShellQuote(args[i+1]))
-		}
-	}
-	return strings.Join(words, " ")
-}
-
 func ConsumerGroupsCommand(c *flow.Cluster, args string) string {
 	return "kafka-consumer-groups.sh --bootstrap-server " + BootstrapArgs(c) + " " + args
 }
@@ -150,7 +97,7 @@ func ConnectorStatusCommand(f *flow.Flow, connector string) finding.SuggestedCom
 		return finding.SuggestedCommand{
 			Cluster: f.Target,
 			LookFor: "connectorState",
-			Command: "aws kafkaconnect describe-connector " + MSKConnectorARNFlag(f, connector),
+			Command: MSKConnectorCommand(f, "describe-connector", connector),
 		}
 	}
 	return ConsumeTopicCommand(f.Dst, WorkerStorageTopic(f, "status"), 0, "", "state and trace of connectors and tasks, newest last")
@@ -178,14 +125,6 @@ func ShowAssignedPartitionsCommand(f *flow.Flow) finding.SuggestedCommand {
 	return ConsumeTopicCommand(f.Dst, WorkerStorageTopic(f, "config"), 0, "", "task.assigned.partitions in the newest records of task-"+f.ConnectorName(flow.SourceConnectorClass))
 }
 
-func CompareTopicCommand(f *flow.Flow, topic, shows string) finding.SuggestedCommand {
-	return finding.SuggestedCommand{
-		Cluster: f.Target,
-		LookFor: shows,
-		Command: fmt.Sprintf("mm2doctor compare %s --flow %s --topic %s", MM2DoctorInputArgs(f), finding.ShellQuote(f.Source+":"+f.Target), finding.ShellQuote(topic)),
-	}
-}
-
 func ShowConnectorConfigCommand(f *flow.Flow, connector, shows string) finding.SuggestedCommand {
 	switch f.Mode {
 	case mm2.ModeConnect:
@@ -194,7 +133,7 @@ func ShowConnectorConfigCommand(f *flow.Flow, connector, shows string) finding.S
 		return finding.SuggestedCommand{
 			Cluster: f.Target,
 			LookFor: shows,
-			Command: "aws kafkaconnect describe-connector " + MSKConnectorARNFlag(f, connector) + " --query connectorConfiguration",
+			Command: MSKConnectorCommand(f, "describe-connector", connector) + " --query connectorConfiguration",
 		}
 	}
 	name := connector
@@ -219,7 +158,7 @@ func WorkerStorageTopic(f *flow.Flow, kind string) string {
 }
 
 func restCommand(f *flow.Flow, connector, path, shows string) finding.SuggestedCommand {
-	return finding.SuggestedCommand{Cluster: f.Target, LookFor: shows, Command: "curl -fsS " + ShellQuotedConnectorURL(f, connector, path)}
+	return finding.SuggestedCommand{Cluster: f.Target, LookFor: shows, Command: CurlCommand(f, "", connector, path)}
 }
 
 func TopicsCommand(c *flow.Cluster, args string) string {
@@ -259,4 +198,11 @@ func DescribeBrokerConfigsCommand(c *flow.Cluster, key string) finding.Suggested
 		Command: "kafka-configs.sh --bootstrap-server " + BootstrapArgs(c) + " --entity-type brokers --describe --all",
 		LookFor: key,
 	}
+}
+
+// produceKeyedRecordsCommand returns a console producer that reads lines of the form KEY|VALUE. quotedTopic is quoted
+// for the shell. Without --sync, the producer only logs a rejected record, and exits with 0.
+func produceKeyedRecordsCommand(c *flow.Cluster, quotedTopic string) string {
+	return "kafka-console-producer.sh --bootstrap-server " + BootstrapArgsWithConfigFlag(c, "--producer.config") +
+		" --topic " + quotedTopic + " --sync --property parse.key=true --property 'key.separator=|'"
 }

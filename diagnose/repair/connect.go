@@ -1,141 +1,140 @@
 package repair
 
 import (
-	"cmp"
 	"fmt"
 	"net/url"
+	"regexp"
+	"strings"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-// ShellQuotedConnectorURL returns the URL of a connector's REST resource. The name is escaped, because newer workers
-// (Jetty 12) answer 400 to the ">" in a name such as a->b.MirrorSourceConnector.
-func ShellQuotedConnectorURL(f *flow.Flow, class, path string) string {
-	name := url.PathEscape(f.ConnectorName(class))
-	return finding.ShellQuote(cmp.Or(f.ConnectURL, "http://CONNECT:8083") + "/connectors/" + name + path)
+// connect is a Kafka Connect cluster, which is changed through its REST API. The API answers before a change has taken
+// effect, so each command then waits for it.
+type connect struct{ *flowModel }
+
+// connectLimit covers a rebalance, which Connect delays by up to five minutes after a worker has left.
+const connectLimit = 6 * time.Minute
+
+// CurlCommand returns a request to a connector's REST resource. Without -f, curl exits with 0 after an HTTP error. The
+// time limit is above Connect's own, which is 90 seconds.
+func CurlCommand(f *flow.Flow, options, connector, path string) string {
+	// Newer workers (Jetty 12) answer 400 to an unescaped ">", as in a->b.MirrorSourceConnector.
+	return CurlWorkerCommand(f, options, "/connectors/"+url.PathEscape(f.ConnectorName(connector))+path)
 }
 
-// workerAtLeast reports whether the Connect worker has at least the given version. If the worker's version is unknown, as with Strimzi, the
-// MirrorMaker 2 version is used.
-func workerAtLeast(f *flow.Flow, major, minor int) (yes, known bool) {
-	v, err := mm2.ParseVersion(f.WorkerVersion)
-	if f.WorkerVersion == "" || err != nil {
-		v = f.PossibleReleases().Version
+// CurlWorkerCommand returns a request to any path of the REST API.
+func CurlWorkerCommand(f *flow.Flow, options, path string) string {
+	address := finding.ShellQuote(f.ConnectURL + path)
+	if f.ConnectURL == "" {
+		address = `"${CONNECT_URL:?}"` + address
 	}
-	return !v.IsZero() && v.AtLeast(major, minor, 0), !v.IsZero()
+	return strings.TrimSpace("curl -fsS -m 120 "+options) + " " + address
 }
 
-func stepPerConnector(connectors []string, step func(connector string) finding.FixStep) []finding.FixStep {
-	out := make([]finding.FixStep, len(connectors))
-	for i, c := range connectors {
-		out[i] = step(c)
-	}
-	return out
+// SendJSONOptions returns curl's options to send a body. The answer is dropped, since it repeats the connector's
+// configuration with its passwords.
+func SendJSONOptions(method, body string) string {
+	return "-o /dev/null -X " + method + " -H 'Content-Type: application/json' -d " + finding.ShellQuote(body)
 }
 
-// restartByREST restarts connectors with their tasks: in one call since Connect 3.0 (KIP-745), task by task before that.
-func restartByREST(f *flow.Flow, connectors []string) []finding.FixStep {
-	return stepPerConnector(connectors, func(c string) finding.FixStep {
-		st := finding.FixStep{
-			Text:       "restart the connector and its tasks",
-			Interrupts: connectorNames(f, []string{c}),
-			Command:    "curl -fsS -X POST " + ShellQuotedConnectorURL(f, c, "/restart?includeTasks=true"),
-		}
-		if yes, known := workerAtLeast(f, 3, 0); yes || !known {
-			return st
-		}
-		st.Command = "curl -fsS -X POST " + ShellQuotedConnectorURL(f, c, "/restart")
-		for _, t := range f.Tasks().ValueOr(nil) {
-			if t.Connector == c && t.Task >= 0 {
-				st.Command += " && curl -fsS -X POST " + ShellQuotedConnectorURL(f, c, fmt.Sprintf("/tasks/%d/restart", t.Task))
-			}
-		}
-		return st
-	})
+func (d connect) curl(options, connector, path string) string {
+	return CurlCommand(d.Flow, options, connector, path)
 }
 
-// stopByREST stops connectors with PUT /stop (Connect 3.5+, KIP-875), or saves and deletes them on older workers. Pausing is not enough: a
-// paused checkpoint task keeps committing group offsets.
-func stopByREST(f *flow.Flow, connectors []string) []finding.FixStep {
-	return stepPerConnector(connectors, func(c string) finding.FixStep {
-		st := finding.FixStep{
-			Text:       "stop the connector and wait until its status is STOPPED",
-			Interrupts: connectorNames(f, []string{c}),
-			Undo:       "resume it",
-			Command:    "curl -fsS -X PUT " + ShellQuotedConnectorURL(f, c, "/stop"),
-		}
-		yes, known := workerAtLeast(f, 3, 5)
-		switch {
-		case !known:
-			st.Text += " (requires Connect 3.5 or newer; older versions return 404 or 405: in that case save its configuration with GET /config and delete it; pausing is not enough)"
-		case yes: // PUT /stop returns before the tasks have stopped, so poll until they are gone
-			st.Command += " && for i in $(seq 60); do sleep 1; curl -fsS " + ShellQuotedConnectorURL(f, c, "/status") + ` | grep -q '"tasks":\[]' && break; done`
-		default:
-			st.Text = "save the connector's configuration and delete the connector: Connect before 3.5 cannot stop connectors, and a paused task keeps committing group offsets"
-			st.Command = "curl -fsS " + ShellQuotedConnectorURL(f, c, "/config") + " > " + backupFile(c) + " && curl -fsS -X DELETE " + ShellQuotedConnectorURL(f, c, "")
-			st.Undo = "recreate it from " + backupFile(c)
-		}
-		return st
-	})
-}
-
-func backupFile(connector string) string { return connector + ".json" }
-
-func startByREST(f *flow.Flow, connectors []string) []finding.FixStep {
-	return stepPerConnector(connectors, func(c string) finding.FixStep {
-		if yes, known := workerAtLeast(f, 3, 5); known && !yes {
-			return finding.FixStep{Text: "recreate the connector", Command: "curl -fsS -X PUT -H 'Content-Type: application/json' -d @" + backupFile(c) + " " + ShellQuotedConnectorURL(f, c, "/config")}
-		}
-		return resumeByREST(f, c)[0]
-	})
-}
-
-func resumeByREST(f *flow.Flow, connector string) []finding.FixStep {
-	return []finding.FixStep{{Text: "resume the connector", Command: "curl -fsS -X PUT " + ShellQuotedConnectorURL(f, connector, "/resume")}}
-}
-
-func upgradeWorkers(_ *flow.Flow, to mm2.Version) finding.FixStep {
-	return finding.FixStep{Text: "upgrade the Connect workers to " + to.String() + " or newer, one at a time", Interrupts: []string{"each worker's tasks while it restarts"}}
-}
-
-// setByREST changes settings with PATCH /config (Connect 3.8+, KIP-477), or with GET and PUT on older workers.
-func setByREST(f *flow.Flow, on []string, values finding.NamedValues) []finding.FixStep {
-	asMap := map[string]string{}
-	for _, v := range values {
-		asMap[v.Name] = fmt.Sprint(v.Value)
-	}
-	change := finding.JSONText(asMap)
-	return stepPerConnector(on, func(c string) finding.FixStep {
-		if c == flow.WorkerComponent {
-			return finding.FixStep{
-				Text:       "set it in the properties file of every Connect worker, then restart the workers one at a time",
-				File:       "properties file of each worker",
-				Properties: values,
-				Interrupts: []string{"each worker's tasks while it restarts"},
-				Undo:       undoText(f, c, values),
-			}
-		}
-		st := finding.FixStep{
-			Text:       "set it in the configuration of " + f.ConnectorName(c),
-			Properties: values,
-			Interrupts: []string{"the connector while it restarts automatically"},
-			Undo:       undoText(f, c, values),
-		}
-		if st.File = fileOf(f, c); st.File != "" {
-			st.Text += ", and in its file"
-		}
-		if yes, _ := workerAtLeast(f, 3, 8); yes {
-			st.Command = "curl -fsS -X PATCH -H 'Content-Type: application/json' -d " + finding.ShellQuote(change) + " " + ShellQuotedConnectorURL(f, c, "/config")
+func (d connect) set(changes []settingChange) action {
+	var a action
+	for _, own := range byConnector(changes) {
+		if own[0].connector == flow.WorkerComponent {
+			a.instructions = append(a.instructions, setOnWorkers(own))
 		} else {
-			st.Command = "curl -fsS " + ShellQuotedConnectorURL(f, c, "/config") + " | jq " + finding.ShellQuote(". + "+change) + " | curl -fsS -X PUT -H 'Content-Type: application/json' -d @- " + ShellQuotedConnectorURL(f, c, "/config")
+			a.instructions = append(a.instructions, d.setOnConnector(own))
 		}
-		return st
-	})
+	}
+	return a
 }
 
-// fileOf returns the file that defines a connector. A REST change must also be made there, or resubmitting the file would undo it.
+func setOnWorkers(changes []settingChange) finding.FixStep {
+	return finding.FixStep{
+		Text:       "set it in the properties file of every Connect worker, then restart the workers one at a time",
+		File:       "properties file of each worker",
+		Properties: newValues(changes),
+		Interrupts: []string{"each worker's tasks while it restarts"},
+		Undo:       undoText(changes),
+	}
+}
+
+func (d connect) setOnConnector(changes []settingChange) finding.FixStep {
+	first := changes[0]
+	patch, undoPatch := configPatches(changes)
+	instruction := finding.FixStep{
+		Text:       "set it in the configuration of " + d.ConnectorName(first.connector),
+		File:       fileOf(d.Flow, first.connector),
+		Properties: newValues(changes),
+		Interrupts: []string{"the connector while it restarts automatically"},
+		Command:    chain(d.patchConfig(first.connector, patch), d.awaitTasks(first.settingKey, first.value, true)),
+		Undo:       undoText(changes),
+	}
+	if instruction.File != "" {
+		instruction.Text += ", and in its file"
+	}
+	if canUndo(changes) {
+		wait := d.awaitTasks(first.settingKey, first.value, false)
+		instruction.UndoCommand = chain(d.patchConfig(first.connector, undoPatch), wait)
+	}
+	return instruction
+}
+
+// patchConfig changes settings with PATCH /config (Connect 3.8+, KIP-477), or with GET and PUT on older workers.
+func (d connect) patchConfig(connector, patch string) string {
+	if workerAtLeast(d.Flow, 3, 8, 0) == tristate.Yes {
+		return d.curl(SendJSONOptions("PATCH", patch), connector, "/config")
+	}
+	return pipeThroughJQ(d.curl("", connector, "/config"), mergeProgram(patch),
+		d.curl(SendJSONOptions("PUT", "@-"), connector, "/config"))
+}
+
+// mergeProgram returns a jq program that applies a patch to a configuration. null in the patch removes a setting.
+func mergeProgram(patch string) string {
+	return ". + " + patch + " | with_entries(select(.value != null))"
+}
+
+// pipeThroughJQ returns "read | jq | write", except that write does not run if read or jq fails.
+func pipeThroughJQ(read, program, write string) string {
+	return fmt.Sprintf("(json=$(%s) &&\n  json=$(printf %%s \"$json\" | jq %s) &&\n  printf %%s \"$json\" | %s)",
+		read, finding.ShellQuote(program), write)
+}
+
+// awaitTasks waits until the connector's tasks have a value or, after an undo, no longer have it. A paused or stopped
+// connector configures no tasks, so there is nothing to wait for.
+func (d connect) awaitTasks(key settingKey, value string, isWanted bool) string {
+	switch {
+	case d.isHalted(key.connector):
+		return ""
+	case isWanted:
+		return await(d.tasksHave(key, value), connectLimit)
+	}
+	return await(condition{
+		test:    d.curl("", key.connector, "/tasks") + " | grep -qvF " + finding.ShellQuote(jsonMember(key.name, value)),
+		failure: "the tasks still have the changed " + key.name + "; see the connector's status",
+	}, connectLimit)
+}
+
+// tasksHave holds if the connector's tasks are configured with this value, or if it has no tasks.
+func (d connect) tasksHave(key settingKey, value string) condition {
+	pattern := `^\[]$|` + regexp.QuoteMeta(jsonMember(key.name, value))
+	return condition{
+		test:    d.curl("", key.connector, "/tasks") + " | grep -qE " + finding.ShellQuote(pattern),
+		failure: "the tasks of " + d.ConnectorName(key.connector) + " do not have the new " + key.name,
+	}
+}
+
+// fileOf returns the file that defines a connector. A change through the REST API must also be made there, or
+// submitting the file again would undo it.
 func fileOf(f *flow.Flow, connector string) string {
 	for _, e := range flow.ConnectorConfig(f.Settings().Configured, connector) {
 		if e.File != "" {
@@ -145,55 +144,149 @@ func fileOf(f *flow.Flow, connector string) string {
 	return ""
 }
 
-// MSKConnectorARNFlag returns the AWS CLI's --connector-arn argument for a connector. MSK Connect does not expose the Connect REST API.
-func MSKConnectorARNFlag(f *flow.Flow, connector string) string {
-	return `--connector-arn "$(aws kafkaconnect list-connectors --connector-name-prefix ` + finding.ShellQuote(f.ConnectorName(connector)) + ` --query 'connectors[0].connectorArn' --output text)"`
-}
-
-func restartByMSK(f *flow.Flow, connectors []string) []finding.FixStep {
-	return stepPerConnector(connectors, func(c string) finding.FixStep {
+func (d connect) restart(connectors []string) action {
+	return action{instructions: forEachConnector(connectors, func(connector string) finding.FixStep {
 		return finding.FixStep{
 			Text:       "restart the connector and its tasks",
-			Interrupts: connectorNames(f, []string{c}),
-			Command:    "aws kafkaconnect restart-connector " + MSKConnectorARNFlag(f, c),
+			Interrupts: []string{d.ConnectorName(connector)},
+			Command:    chain(d.restartCommand(connector), d.awaitRunning(connector)),
+			Undo:       finding.UndoNotNeeded,
 		}
-	})
+	})}
 }
 
-func resumeByMSK(f *flow.Flow, connector string) []finding.FixStep {
-	return restartByMSK(f, []string{connector})
-}
-
-func stopByMSK(f *flow.Flow, connectors []string) []finding.FixStep {
-	return stepPerConnector(connectors, func(c string) finding.FixStep {
-		return finding.FixStep{
-			Text:       "save the connector's description, then delete the connector: MSK Connect cannot stop connectors",
-			Interrupts: connectorNames(f, []string{c}),
-			Undo:       "recreate it from " + backupFile(c),
-			Command:    "aws kafkaconnect describe-connector " + MSKConnectorARNFlag(f, c) + " > " + backupFile(c) + " && aws kafkaconnect delete-connector " + MSKConnectorARNFlag(f, c),
+// restartCommand restarts a connector with its tasks: in one call since Connect 3.0 (KIP-745), and task by task before.
+func (d connect) restartCommand(connector string) string {
+	const post = "-o /dev/null -X POST"
+	if workerAtLeast(d.Flow, 3, 0, 0) != tristate.No {
+		return d.curl(post, connector, "/restart?includeTasks=true")
+	}
+	commands := []string{d.curl(post, connector, "/restart")}
+	for _, status := range d.Tasks().ValueOr(nil) {
+		if status.Connector == connector && status.Task >= 0 {
+			commands = append(commands, d.curl(post, connector, fmt.Sprintf("/tasks/%d/restart", status.Task)))
 		}
-	})
+	}
+	return chain(commands...)
 }
 
-func startByMSK(f *flow.Flow, connectors []string) []finding.FixStep {
-	return stepPerConnector(connectors, func(c string) finding.FixStep { return finding.FixStep(RecreateMSKConnectorStep(f, c, "")) })
+func (d connect) awaitRunning(connector string) string {
+	return await(condition{
+		test:    d.curl("", connector, "/status") + ` | grep -qvE '"state":"(FAILED|PAUSED|RESTARTING|STOPPED|UNASSIGNED)"'`,
+		failure: d.ConnectorName(connector) + " or a task is not running; its status has the reason",
+	}, connectLimit)
 }
 
-// RecreateMSKConnectorStep returns a step that recreates a deleted MSK Connect connector from its saved description.
-func RecreateMSKConnectorStep(f *flow.Flow, connector, with string) ManualStep {
-	return ManualStep{Text: "recreate " + f.ConnectorName(connector) + " with the settings in " + backupFile(connector) + with + " (aws kafkaconnect create-connector)"}
-}
+// stopsByDeleting is true before Connect 3.5, which added PUT /stop (KIP-875).
+func (d connect) stopsByDeleting() bool { return workerAtLeast(d.Flow, 3, 5, 0) == tristate.No }
 
-func upgradeByMSK(f *flow.Flow, to mm2.Version) finding.FixStep {
-	return finding.FixStep{Text: "upgrade the Connect workers to " + to.String() + " or newer: recreate the connectors with that kafkaConnectVersion", Interrupts: connectorNames(f, flow.SourceAndCheckpointConnectors)}
-}
-
-func setByMSK(f *flow.Flow, on []string, values finding.NamedValues) []finding.FixStep {
-	return stepPerConnector(on, func(c string) finding.FixStep {
-		text := "set it in the configuration of " + f.ConnectorName(c) + " (aws kafkaconnect update-connector takes the complete configuration; if the update is rejected, delete and recreate the connector)"
-		if c == flow.WorkerComponent {
-			text = "set it in a new worker configuration and recreate the connectors with it: MSK Connect cannot change the worker configuration of an existing connector"
+func (d connect) stop(connectors []string) action {
+	return action{instructions: forEachConnector(connectors, func(connector string) finding.FixStep {
+		instruction := finding.FixStep{
+			Text:        "stop the connector",
+			Interrupts:  []string{d.ConnectorName(connector)},
+			Command:     d.stopCommand(connector),
+			Undo:        "resume it",
+			UndoCommand: d.startCommand(connector),
 		}
-		return finding.FixStep{Text: text, Properties: values, Interrupts: connectorNames(f, []string{c}), Undo: undoText(f, c, values)}
-	})
+		if d.stopsByDeleting() {
+			instruction.Text = "save the connector's configuration and delete the connector: Connect before 3.5 cannot " +
+				"stop connectors, and a paused task keeps committing group offsets"
+			instruction.Undo = "recreate it from " + backupFile(d.Flow, connector)
+		} else if workerAtLeast(d.Flow, 3, 5, 0) == tristate.Unknown {
+			instruction.Text += " (requires Connect 3.5 or newer; older versions return 404 or 405: in that case save " +
+				"its configuration with GET /config and delete it; pausing is not enough)"
+		}
+		return instruction
+	})}
+}
+
+func (d connect) stopCommand(connector string) string {
+	wait := await(d.isStopped(connector), connectLimit)
+	if !d.stopsByDeleting() {
+		return chain(d.curl("-X PUT", connector, "/stop"), wait)
+	}
+	save := saveOutput(d.curl("", connector, "/config"), backupFile(d.Flow, connector))
+	return chain(save, d.curl("-X DELETE", connector, ""), wait)
+}
+
+func (d connect) stopped(connectors []string) (conditions []condition) {
+	for _, connector := range connectors {
+		conditions = append(conditions, d.isStopped(connector))
+	}
+	return conditions
+}
+
+// isStopped holds once the connector's tasks are gone. If the worker's version is unknown, the user may have stopped the
+// connector or deleted it.
+func (d connect) isStopped(connector string) condition {
+	name := d.ConnectorName(connector)
+	isGone := CurlWorkerCommand(d.Flow, "", "/connectors") + " | grep -qvF " + finding.ShellQuote(finding.JSONText(name))
+	hasNoTasks := d.curl("", connector, "/status") + ` | grep -q '"STOPPED".*"tasks":\[]'`
+	switch workerAtLeast(d.Flow, 3, 5, 0) {
+	case tristate.No:
+		return condition{test: isGone, failure: name + " still exists"}
+	case tristate.Yes:
+		return condition{test: hasNoTasks, failure: name + " is not stopped"}
+	}
+	return condition{test: "{ " + isGone + " || " + hasNoTasks + "; }", failure: name + " is not stopped"}
+}
+
+func (d connect) start(connectors []string) action {
+	return action{instructions: forEachConnector(connectors, func(connector string) finding.FixStep {
+		instruction := finding.FixStep{
+			Text:        "resume the connector",
+			Command:     d.startCommand(connector),
+			Undo:        "stop it again",
+			UndoCommand: d.stopCommand(connector),
+		}
+		if d.stopsByDeleting() {
+			instruction.Text = "recreate the connector"
+		}
+		return instruction
+	})}
+}
+
+func (d connect) startCommand(connector string) string {
+	start := d.curl("-X PUT", connector, "/resume")
+	if d.stopsByDeleting() {
+		start = d.curl(SendJSONOptions("PUT", "@"+backupFile(d.Flow, connector)), connector, "/config")
+	}
+	return chain(start, d.awaitRunning(connector))
+}
+
+func (d connect) resume(connector string) action {
+	instruction := finding.FixStep{
+		Text:        "resume the connector",
+		Command:     chain(d.curl("-X PUT", connector, "/resume"), d.awaitRunning(connector)),
+		Undo:        "pause it again",
+		UndoCommand: d.curl("-X PUT", connector, "/pause"),
+	}
+	if d.stateOf(connector) == stateStopped {
+		instruction.Undo, instruction.UndoCommand = "stop it again", d.stopCommand(connector)
+	}
+	return action{instructions: []finding.FixStep{instruction}}
+}
+
+func (connect) upgrade(to mm2.Version) finding.FixStep {
+	return finding.FixStep{
+		Text:       "upgrade the Connect workers to " + to.String() + " or newer, one at a time",
+		Interrupts: []string{"each worker's tasks while it restarts"},
+	}
+}
+
+// deleteSourceOffsets uses PATCH /offsets (Connect 3.6+, KIP-875), or tombstones on older workers.
+func (d connect) deleteSourceOffsets(partitions []sourcePartition) finding.FixStep {
+	if workerAtLeast(d.Flow, 3, 6, 0) != tristate.Yes {
+		return deleteSourceOffsetsByTombstone(d.Flow, partitions)
+	}
+	offsets := make([]sourceOffset, len(partitions))
+	for i, partition := range partitions {
+		offsets[i].Partition = partition
+	}
+	return finding.FixStep{Text: deleteSourceOffsetsText, Command: d.alterOffsetsCommand(offsets)}
+}
+
+func (d connect) alterOffsetsCommand(offsets []sourceOffset) string {
+	return d.curl(SendJSONOptions("PATCH", offsetsJSON(offsets)), flow.SourceConnectorClass, "/offsets")
 }

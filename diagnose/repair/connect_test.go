@@ -41,8 +41,8 @@ func TestRestartNamesTheConnector(t *testing.T) {
 			{Connector: flow.SourceConnectorClass, Task: -1}, {Connector: flow.SourceConnectorClass, Task: 0}, {Connector: flow.CheckpointConnectorClass, Task: 0},
 		})
 	})
-	want := "curl -fsS -X POST http://c:8083/connectors/msc/restart && curl -fsS -X POST http://c:8083/connectors/msc/tasks/0/restart"
-	if got := RenderSteps(f, RestartStep{flow.SourceConnectorClass})[0].Command; got != want {
+	want := "curl -fsS -m 120 -o /dev/null -X POST http://c:8083/connectors/msc/restart && curl -fsS -m 120 -o /dev/null -X POST http://c:8083/connectors/msc/tasks/0/restart"
+	if got := withoutWait(RenderSteps(f, RestartStep{flow.SourceConnectorClass})[0].Command); got != want {
 		t.Errorf("2.8.2: %s", got)
 	}
 }
@@ -54,8 +54,8 @@ func TestConnectorNameIsEscapedInURL(t *testing.T) {
 		"dr/50%?[a]#":                "dr%2F50%25%3F%5Ba%5D%23",
 	} {
 		f := flowIn("connect", func(f *snapshot.Flow) { f.ConnectURL, f.SourceConnector = "http://c:8083", name })
-		want := "curl -fsS -X PUT http://c:8083/connectors/" + escaped + "/resume"
-		if got := RenderSteps(f, ResumeStep(flow.SourceConnectorClass))[0].Command; got != want {
+		want := "curl -fsS -m 120 -X PUT http://c:8083/connectors/" + escaped + "/resume"
+		if got := withoutWait(RenderSteps(f, ResumeStep(flow.SourceConnectorClass))[0].Command); got != want {
 			t.Errorf("got  %s\nwant %s", got, want)
 		}
 	}

@@ -1,3 +1,6 @@
-// Package repair builds the steps and shell commands of a fix for each deployment mode: dedicated, Kafka Connect, MSK Connect and Strimzi.
-// It does not deal with finding codes or severities.
+// Package repair turns the steps of a fix into instructions and shell commands for the way in which MirrorMaker 2 is
+// deployed: dedicated, Kafka Connect, MSK Connect or Strimzi. It does not deal with finding codes or severities.
+//
+// People run these commands in production, so a fix is first tried on a model of the deployment (trial.go). A step
+// that would change nothing is dropped, and a fix that would do harm is withheld or says so first.
 package repair

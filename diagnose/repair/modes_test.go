@@ -21,6 +21,11 @@ func flowIn(mode string, change func(*snapshot.Flow)) *flow.Flow {
 	return flow.NewModel(&snapshot.Snapshot{Flows: []snapshot.Flow{f}}).Flows[0]
 }
 
+// withoutWait returns a command on one line, without the loop that waits for its effect. fixtures/fixes tests those.
+func withoutWait(command string) string {
+	return strings.Join(strings.Fields(finding.FixStep{Command: command}.CommandWithoutWait()), " ")
+}
+
 func settingSteps(f *flow.Flow, key, value string) []finding.FixStep {
 	return RenderSteps(f, SetConfigStep(f, key, value))
 }
@@ -50,7 +55,7 @@ func TestStrimziPatchForSetting(t *testing.T) {
 			})
 			step := settingSteps(f, tc.key, tc.val)[0]
 			m := regexp.MustCompile(`^kubectl patch kafkamirrormaker2s\.` + tc.api +
-				`\.kafka\.strimzi\.io to-b -n dr --type=json -p '(.*)'$`).FindStringSubmatch(step.Command)
+				`\.kafka\.strimzi\.io to-b -n dr --type=json -p '(.*)'$`).FindStringSubmatch(withoutWait(step.Command))
 			if m == nil {
 				t.Fatal(step.Command)
 			}
@@ -94,22 +99,21 @@ func TestStepsByVersion(t *testing.T) {
 	}
 	one := []string{flow.CheckpointConnectorClass}
 	for _, tc := range []struct{ name, got, want string }{
-		{"set, 3.8", settingSteps(rest("3.8.0"), mm2.KeySyncGroupOffsetsEnabled, "true")[0].Command, `curl -fsS -X PATCH -H 'Content-Type: application/json' -d '{"sync.group.offsets.enabled":"true"}' http://c:8083/connectors/cp/config`},
-		{"set, 3.7", settingSteps(rest("3.7.2"), mm2.KeySyncGroupOffsetsEnabled, "true")[0].Command, `curl -fsS http://c:8083/connectors/cp/config | jq '. + {"sync.group.offsets.enabled":"true"}' | curl -fsS -X PUT -H 'Content-Type: application/json' -d @- http://c:8083/connectors/cp/config`},
-		{"stop, 3.5", RenderSteps(rest("3.5.0"), StopStep(one))[0].Command, "curl -fsS -X PUT http://c:8083/connectors/cp/stop" +
-			` && for i in $(seq 60); do sleep 1; curl -fsS http://c:8083/connectors/cp/status | grep -q '"tasks":\[]' && break; done`},
-		{"stop, 3.4", RenderSteps(rest("3.4.1"), StopStep(one))[0].Command, "curl -fsS http://c:8083/connectors/cp/config > MirrorCheckpointConnector.json && curl -fsS -X DELETE http://c:8083/connectors/cp"},
-		{"start, 3.4", RenderSteps(rest("3.4.1"), StartStep(one))[0].Command, "curl -fsS -X PUT -H 'Content-Type: application/json' -d @MirrorCheckpointConnector.json http://c:8083/connectors/cp/config"},
-		{"restart, unknown", RenderSteps(rest(""), RestartStep(one))[0].Command, "curl -fsS -X POST 'http://c:8083/connectors/cp/restart?includeTasks=true'"},
+		{"set, 3.8", settingSteps(rest("3.8.0"), mm2.KeySyncGroupOffsetsEnabled, "true")[0].Command, `curl -fsS -m 120 -o /dev/null -X PATCH -H 'Content-Type: application/json' -d '{"sync.group.offsets.enabled":"true"}' http://c:8083/connectors/cp/config`},
+		{"set, 3.7", settingSteps(rest("3.7.2"), mm2.KeySyncGroupOffsetsEnabled, "true")[0].Command, `(json=$(curl -fsS -m 120 http://c:8083/connectors/cp/config) && json=$(printf %s "$json" | jq '. + {"sync.group.offsets.enabled":"true"} | with_entries(select(.value != null))') && printf %s "$json" | curl -fsS -m 120 -o /dev/null -X PUT -H 'Content-Type: application/json' -d @- http://c:8083/connectors/cp/config)`},
+		{"stop, 3.5", RenderSteps(rest("3.5.0"), StopStep(one))[0].Command, "curl -fsS -m 120 -X PUT http://c:8083/connectors/cp/stop"},
+		{"stop, 3.4", RenderSteps(rest("3.4.1"), StopStep(one))[0].Command, `(umask 077; saved=$(curl -fsS -m 120 http://c:8083/connectors/cp/config) && { [ -n "$saved" ] || { echo 'there is nothing to save' >&2; exit 1; }; } && printf '%s\n' "$saved" > saved-a-b-MirrorCheckpointConnector.json) && curl -fsS -m 120 -X DELETE http://c:8083/connectors/cp`},
+		{"start, 3.4", RenderSteps(rest("3.4.1"), StartStep(one))[0].Command, "curl -fsS -m 120 -o /dev/null -X PUT -H 'Content-Type: application/json' -d @saved-a-b-MirrorCheckpointConnector.json http://c:8083/connectors/cp/config"},
+		{"restart, unknown", RenderSteps(rest(""), RestartStep(one))[0].Command, "curl -fsS -m 120 -o /dev/null -X POST 'http://c:8083/connectors/cp/restart?includeTasks=true'"},
 		{"operator's restart, v1", RenderSteps(resource("v1", "", "4"), RestartStep(one))[0].Command, "kubectl annotate kafkamirrormaker2s.v1.kafka.strimzi.io to-b --overwrite 'strimzi.io/restart-connector=a->b.MirrorCheckpointConnector:includeTasks'"},
 		{"operator's restart, one task", RenderSteps(resource("v1beta2", "", "1"), RestartStep(one))[0].Command, "kubectl annotate kafkamirrormaker2s.v1beta2.kafka.strimzi.io to-b --overwrite 'strimzi.io/restart-connector=a->b.MirrorCheckpointConnector' 'strimzi.io/restart-connector-task=a->b.MirrorCheckpointConnector:0'"},
 		{"operator's restart, several tasks", RenderSteps(resource("v1beta2", "", "4"), RestartStep(one))[0].Command, "kubectl delete pod -l strimzi.io/cluster=to-b,strimzi.io/kind=KafkaMirrorMaker2"},
 		{"operator's stop, 3.6", RenderSteps(resource("v1beta2", "3.6.0", "1"), StopStep(one))[0].Command, `kubectl patch kafkamirrormaker2s.v1beta2.kafka.strimzi.io to-b --type=json -p '[{"op":"test","path":"/spec/mirrors/0/sourceCluster","value":"a"},{"op":"add","path":"/spec/mirrors/0/checkpointConnector/state","value":"stopped"}]'`},
-		{"operator's stop, 3.4", RenderSteps(resource("v1beta2", "3.4.0", "1"), StopStep(one))[0].Command, `kubectl get kafkamirrormaker2s.v1beta2.kafka.strimzi.io to-b -o jsonpath='{.spec.mirrors[0].checkpointConnector}' > checkpointConnector.json && kubectl patch kafkamirrormaker2s.v1beta2.kafka.strimzi.io to-b --type=json -p '[{"op":"test","path":"/spec/mirrors/0/sourceCluster","value":"a"},{"op":"remove","path":"/spec/mirrors/0/checkpointConnector"}]'`},
-		{"operator's start, 3.4", RenderSteps(resource("v1beta2", "3.4.0", "1"), StartStep(one))[0].Command, `kubectl patch kafkamirrormaker2s.v1beta2.kafka.strimzi.io to-b --type=json -p '[{"op":"test","path":"/spec/mirrors/0/sourceCluster","value":"a"},{"op":"add","path":"/spec/mirrors/0/checkpointConnector","value":'"$(cat checkpointConnector.json)"'}]'`},
+		{"operator's stop, 3.4", RenderSteps(resource("v1beta2", "3.4.0", "1"), StopStep(one))[0].Command, `(umask 077; saved=$(kubectl get kafkamirrormaker2s.v1beta2.kafka.strimzi.io to-b -o jsonpath='{.spec.mirrors[0].checkpointConnector}') && { [ -n "$saved" ] || { echo 'there is nothing to save' >&2; exit 1; }; } && printf '%s\n' "$saved" > saved-a-b-MirrorCheckpointConnector.json) && kubectl patch kafkamirrormaker2s.v1beta2.kafka.strimzi.io to-b --type=json -p '[{"op":"test","path":"/spec/mirrors/0/sourceCluster","value":"a"},{"op":"remove","path":"/spec/mirrors/0/checkpointConnector"}]'`},
+		{"operator's start, 3.4", RenderSteps(resource("v1beta2", "3.4.0", "1"), StartStep(one))[0].Command, `kubectl patch kafkamirrormaker2s.v1beta2.kafka.strimzi.io to-b --type=json -p '[{"op":"test","path":"/spec/mirrors/0/sourceCluster","value":"a"},{"op":"add","path":"/spec/mirrors/0/checkpointConnector","value":'"$(cat saved-a-b-MirrorCheckpointConnector.json)"'}]'`},
 		{"resume, dedicated", RenderSteps(flowIn("dedicated", nil), ResumeStep(flow.CheckpointConnectorClass))[0].Command,
-			`echo 'target-state-MirrorCheckpointConnector|{"state":"STARTED","state.v2":"STARTED"}' | kafka-console-producer.sh --bootstrap-server BOOTSTRAP --topic mm2-configs.a.internal --property parse.key=true --property 'key.separator=|'`},
-		{"several settings, 3.8", RenderSteps(rest("3.8.0"), ConfigStep{one, ByteArrayConverterSettings[:2]})[0].Command, `curl -fsS -X PATCH -H 'Content-Type: application/json' -d '{"key.converter":"org.apache.kafka.connect.converters.ByteArrayConverter","value.converter":"org.apache.kafka.connect.converters.ByteArrayConverter"}' http://c:8083/connectors/cp/config`},
+			`echo 'target-state-MirrorCheckpointConnector|{"state":"STARTED","state.v2":"STARTED"}' | kafka-console-producer.sh --bootstrap-server BOOTSTRAP --topic mm2-configs.a.internal --sync --property parse.key=true --property 'key.separator=|'`},
+		{"several settings, 3.8", RenderSteps(rest("3.8.0"), ConfigStep{one, ByteArrayConverterSettings[:2]})[0].Command, `curl -fsS -m 120 -o /dev/null -X PATCH -H 'Content-Type: application/json' -d '{"key.converter":"org.apache.kafka.connect.converters.ByteArrayConverter","value.converter":"org.apache.kafka.connect.converters.ByteArrayConverter"}' http://c:8083/connectors/cp/config`},
 		{"several settings, no section yet", RenderSteps(resource("v1", "", "1"), ConfigStep{one, finding.NamedValues{{Name: mm2.KeyPolicyClass, Value: "P"}, {Name: mm2.KeyGroups, Value: "g"}}})[0].Command,
 			`kubectl patch kafkamirrormaker2s.v1.kafka.strimzi.io to-b --type=json -p '[{"op":"test","path":"/spec/mirrors/0/source/alias","value":"a"},{"op":"add","path":"/spec/mirrors/0/groupsPattern","value":"g"},{"op":"add","path":"/spec/mirrors/0/checkpointConnector","value":{"config":{"replication.policy.class":"P"}}}]'`},
 		{"tasks, resource", RenderSteps(flowIn("strimzi", func(f *snapshot.Flow) {
@@ -118,14 +122,14 @@ func TestStepsByVersion(t *testing.T) {
 			`kubectl patch kafkamirrormaker2s.v1.kafka.strimzi.io to-b --type=json -p '[{"op":"test","path":"/spec/mirrors/0/source/alias","value":"a"},{"op":"add","path":"/spec/mirrors/0/sourceConnector/tasksMax","value":8}]'`},
 		{"target's alias, v1", settingSteps(resource("v1", "", "1"), mm2.KeyTargetAlias, "x")[0].Properties[0].Name, "spec.target.alias"},
 		{"source's alias, v1beta2", settingSteps(resource("v1beta2", "", "1"), mm2.KeySourceAlias, "x")[0].Properties[1].Name, "spec.mirrors[0].sourceCluster"},
-		{"a client's, of the source connector", RenderSteps(rest("3.8.0"), SetSourceConnectorConfigStep(rest("3.8.0"), "source.consumer.auto.offset.reset", "earliest"))[0].Command, `curl -fsS -X PATCH -H 'Content-Type: application/json' -d '{"source.consumer.auto.offset.reset":"earliest"}' http://c:8083/connectors/MirrorSourceConnector/config`},
+		{"a client's, of the source connector", RenderSteps(rest("3.8.0"), SetSourceConnectorConfigStep(rest("3.8.0"), "source.consumer.auto.offset.reset", "earliest"))[0].Command, `curl -fsS -m 120 -o /dev/null -X PATCH -H 'Content-Type: application/json' -d '{"source.consumer.auto.offset.reset":"earliest"}' http://c:8083/connectors/MirrorSourceConnector/config`},
 		{"the worker's, dedicated", settingSteps(flowIn("dedicated", nil), mm2.KeyFlushInterval, "1000")[0].Properties[0].Name, "b.offset.flush.interval.ms"},
 		{"another vendor's resource", KubectlCommand(flowIn("strimzi", func(f *snapshot.Flow) {
 			f.Resource = &snapshot.StrimziResource{APIVersion: "eventstreams.example.com/v1beta2", Name: "x"}
 		}), "get", "-o yaml"), "kubectl get kafkamirrormaker2s.v1beta2.eventstreams.example.com x -o yaml"},
 	} {
-		if tc.got != tc.want {
-			t.Errorf("%s:\n got %s\nwant %s", tc.name, tc.got, tc.want)
+		if got := withoutWait(tc.got); got != tc.want {
+			t.Errorf("%s:\n got %s\nwant %s", tc.name, got, tc.want)
 		}
 	}
 }

@@ -1,7 +1,6 @@
 package repair
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 
@@ -36,66 +35,68 @@ func NewReturnFlow(f, opposite snapshot.Flow) snapshot.Flow {
 	return f
 }
 
-// createSteps create the flow's source connector without any topic, so that it cannot replicate before it has its start offsets. They take
-// the connection settings from the opposite flow when they run, because those may hold secrets.
-func (r *ReturnFlow) createSteps() []finding.FixStep {
-	f, settings := r.Flow, r.newFlowSettings()
-	if f.Mode == mm2.ModeStrimzi {
-		return r.createResourceSteps(settingsMap(settings))
-	}
-	settings = slices.Concat(finding.NamedValues{{Name: "connector.class", Value: "org.apache.kafka.connect.mirror." + flow.SourceConnectorClass},
-		{Name: mm2.KeySourceAlias, Value: f.Source}, {Name: mm2.KeyTargetAlias, Value: f.Target}, {Name: mm2.KeyTopics, Value: noTopic}},
-		ByteArrayConverterSettings, settings)
-	name, oppositeName := f.ConnectorName(flow.SourceConnectorClass), r.Opposite.ConnectorName(flow.SourceConnectorClass)
-	if f.Mode == mm2.ModeMSKConnect {
-		return []finding.FixStep{{Properties: settings, Text: fmt.Sprintf("create the connector %s on %s, with the source.cluster.* and "+
-			"target.cluster.* settings of %s swapped, and with these (aws kafkaconnect create-connector)", name, f.Target, oppositeName)}}
-	}
-	text, state := "create the source connector on the same workers; producer.override.* makes it write to "+f.Target, ""
-	if yes, _ := workerAtLeast(f, 3, 7); yes {
-		text, state = text+" (initial_state requires Kafka 3.7 or newer)", `initial_state: "STOPPED", ` // KIP-980
-	}
-	program := `def moved(old; new): with_entries(select((.key | startswith(old)) and .key != old + "alias") | .key |= new + ltrimstr(old)); ` +
-		`{name: ` + finding.JSONText(name) + `, ` + state + `config: (moved("source.cluster."; "target.cluster.") + ` +
-		`moved("target.cluster."; "source.cluster.") + moved("source.cluster."; "producer.override.") + ` +
-		finding.JSONText(settingsMap(settings)) + `)}`
-	return []finding.FixStep{{
-		Text: text,
-		Undo: "delete the connector",
-		Command: "curl -fsS " + ShellQuotedConnectorURL(r.Opposite, flow.SourceConnectorClass, "/config") + " | jq " + finding.ShellQuote(program) +
-			" | curl -fsS -o /dev/null -X POST -H 'Content-Type: application/json' -d @- " +
-			finding.ShellQuote(cmp.Or(f.ConnectURL, "http://CONNECT:8083")+"/connectors"),
-	}}
+// connectorHost is a deployment that runs each flow as connectors of its own, so that commands can create a flow and
+// read its settings. Dedicated mode is not one.
+type connectorHost interface {
+	deployment
+	// create creates the source connector of a return flow with these settings, and without any topic.
+	create(r *ReturnFlow, settings finding.NamedValues) action
+	// readFilter returns a command that prints the source connector's topics or topics.exclude. It prints nothing if the
+	// connector does not exist, and fails if it cannot tell.
+	readFilter(key string) string
+	// filterInEffect holds once the source connector runs with this value of topics or topics.exclude.
+	filterInEffect(key, value string) condition
 }
 
-// createResourceSteps create a second KafkaMirrorMaker2, because all mirrors of a resource write to the cluster of its workers.
-func (r *ReturnFlow) createResourceSteps(config map[string]any) []finding.FixStep {
-	f, name := r.Flow, r.Flow.StrimziResource().Name
-	quote := finding.JSONText
-	mirror := map[string]any{"topicsPattern": noTopic, "sourceConnector": map[string]any{"config": config}}
-	var spec string
-	if HasV1Layout(f) {
-		worker := map[string]string{"groupId": name, "configStorageTopic": name + "-configs", "offsetStorageTopic": name + "-offsets",
-			"statusStorageTopic": name + "-status"}
-		spec = fmt.Sprintf(`.target as $old | .target = .mirrors[%d].source + %s | .target.config += $old.config // {} | `+
-			`.mirrors = [%s + {source: ($old | del(.config, .groupId, .configStorageTopic, .offsetStorageTopic, .statusStorageTopic))}]`,
-			r.Opposite.StrimziResource().MirrorIndex, quote(worker), quote(mirror))
-	} else {
-		worker := map[string]string{"group.id": name, "config.storage.topic": name + "-configs", "offset.storage.topic": name + "-offsets",
-			"status.storage.topic": name + "-status"}
-		mirror["sourceCluster"], mirror["targetCluster"] = f.Source, f.Target
-		spec = fmt.Sprintf(`(.clusters[] | select(.alias == %s) | .config // {} | with_entries(select(.key | endswith("replication.factor")))) `+
-			`as $old | .connectCluster = %s | (.clusters[] | select(.alias == %[2]s) | .config) += $old + %s | .mirrors = [%s]`,
-			quote(f.Source), quote(f.Target), quote(worker), quote(mirror))
+// offsetsAPI is a deployment in which the offsets of a stopped connector can be altered (KIP-875). In the others, they are
+// produced to the worker's offset storage topic.
+type offsetsAPI interface {
+	// hasOffsetsAPI reports whether this version has it.
+	hasOffsetsAPI() bool
+	// alterOffsets returns instructions of which only the last changes the offsets.
+	alterOffsets(offsets []sourceOffset) []finding.FixStep
+	offsetsStored(offsets []sourceOffset) condition
+}
+
+func offsetsAPIOf(d deployment) (api offsetsAPI, hasAPI bool) {
+	api, hasAPI = d.(offsetsAPI)
+	return api, hasAPI && api.hasOffsetsAPI()
+}
+
+func hostOf(f *flow.Flow) (host connectorHost, isOnConnect bool) {
+	host, isOnConnect = newModel().of(f).deployment.(connectorHost)
+	return host, isOnConnect
+}
+
+// createReturnFlowStep creates the flow's source connector without any topic, so that it cannot replicate before it has
+// its start offsets. The command takes the connection settings from the opposite flow when it runs, because those may
+// hold secrets.
+type createReturnFlowStep struct{ change *ReturnFlow }
+
+func (s createReturnFlowStep) plan(m *flowModel) action {
+	return m.deployment.(connectorHost).create(s.change, s.change.newFlowSettings()).followedBy(func() {
+		// This makes noTopic the undo of the step that adds the topics. Removing the setting would select the default,
+		// .*, and loop every topic that the opposite flow replicates.
+		m.settings[settingKey{flow.SourceConnectorClass, mm2.KeyTopics}] = noTopic
+		m.isCreated = true
+	})
+}
+
+// sourceConnectorSettings returns the settings of a new source connector, apart from those of its clients.
+func sourceConnectorSettings(f *flow.Flow, own finding.NamedValues) finding.NamedValues {
+	identity := finding.NamedValues{
+		{Name: "connector.class", Value: "org.apache.kafka.connect.mirror." + flow.SourceConnectorClass},
+		{Name: mm2.KeySourceAlias, Value: f.Source},
+		{Name: mm2.KeyTargetAlias, Value: f.Target},
+		{Name: mm2.KeyTopics, Value: noTopic},
 	}
-	program := fmt.Sprintf(`{apiVersion, kind, metadata: {name: %s}, spec: (.spec | %s)}`, quote(name), spec)
-	return []finding.FixStep{
-		{
-			Text:    "create the KafkaMirrorMaker2 " + name + " for the opposite direction; from now on, give mm2doctor both resources",
-			Command: KubectlCommand(r.Opposite, "get", "-o json") + " | jq " + finding.ShellQuote(program) + " | kubectl create" + NamespaceFlag(f) + " -f -",
-			Undo:    "delete the resource",
-		},
-		{Text: "wait until it is ready", Command: KubectlCommand(f, "wait", "--for=condition=Ready --timeout=10m")}}
+	return slices.Concat(identity, ByteArrayConverterSettings, own)
+}
+
+// returnFlowPermissionsNote is needed because the return flow logs in as the opposite one does.
+func returnFlowPermissionsNote(f *flow.Flow) string {
+	return fmt.Sprintf("With ACLs, the principal that so far only read on %s must be allowed to write there, and the "+
+		"one that wrote on %s to read: mm2doctor acls lists what a flow needs.", f.Target, f.Source)
 }
 
 func settingsMap(values finding.NamedValues) map[string]any {

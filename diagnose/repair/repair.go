@@ -1,14 +1,14 @@
 package repair
 
 import (
-	"cmp"
-	"slices"
+	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
+// Fix is one way to resolve a finding.
 type Fix struct {
 	Mode   mm2.DeploymentMode // deployment mode that the fix is written for; empty means the mode of the flow
 	Flow   *flow.Flow         // nil means the finding's flow
@@ -17,131 +17,80 @@ type Fix struct {
 	WaitMs int64 // milliseconds until the fix takes effect
 }
 
-// Step is one action of a fix. It is rendered as text and commands for the flow's deployment mode.
+// Step is one action of a fix.
 type Step interface {
-	render(d *deployment, f *flow.Flow) []finding.FixStep
+	// plan says what the step would do after the earlier steps of its fix, whose effects m holds. It must not change m.
+	plan(m *flowModel) action
 }
 
-type (
-	// ManualStep is a step done by hand or with Kafka's CLI tools. It is the same in every deployment mode.
-	ManualStep finding.FixStep
-	// ACLStep and TopicStep are manual steps that change ACLs or a topic. A Strimzi operator may revert such a change.
-	ACLStep   finding.FixStep
-	TopicStep finding.FixStep
-	// ConfigStep changes settings of connectors or of the worker, and applies them.
-	ConfigStep struct {
-		Connectors []string
-		Values     finding.NamedValues
+// action is what a step amounts to at its place in a fix.
+type action struct {
+	objection *objection // a precondition does not hold, so the whole fix is withheld
+	warning   string     // a consequence that the user must read before the fix's own text
+	note      string     // a sentence to add after the fix's text
+	effect    func()     // applies the step to the model; nil if the model does not show what the step changes
+
+	// instructions is empty if the step would change nothing. Each command checks its own precondition, waits until it
+	// has taken effect, and comes with its undo.
+	instructions []finding.FixStep
+}
+
+// objection is the reason why a fix is withheld. Its text is printed in place of the fix.
+type objection struct{ text string }
+
+func objectf(format string, args ...any) *objection { return &objection{fmt.Sprintf(format, args...)} }
+
+// withUndoCommand returns the instruction with an undo that needs no description.
+func withUndoCommand(instruction finding.FixStep, command string) finding.FixStep {
+	instruction.Undo, instruction.UndoCommand = command, command
+	return instruction
+}
+
+// ManualStep is a step that the model cannot follow: a person carries it out, or its command only reads, or it calls a
+// tool for which there is no typed step. It is the same in every deployment mode.
+type ManualStep finding.FixStep
+
+func (s ManualStep) plan(*flowModel) action {
+	return action{instructions: []finding.FixStep{finding.FixStep(s)}}
+}
+
+// stepOnFlow is a step that acts on another flow than the rest of its fix.
+type stepOnFlow struct {
+	flow *flow.Flow
+	step Step
+}
+
+func (s stepOnFlow) plan(m *flowModel) action { return s.step.plan(m.model.of(s.flow)) }
+
+// guardedStep is a step whose commands refuse to run unless a condition holds. People skip steps and overlook errors,
+// so a step that is only safe after another one checks that for itself.
+type guardedStep struct {
+	step     Step
+	requires []condition
+}
+
+func (s guardedStep) plan(m *flowModel) action {
+	a := s.step.plan(m)
+	for i := range a.instructions {
+		a.instructions[i].Command = guard(s.requires, a.instructions[i].Command)
 	}
-	// These three steps restart, stop and start the named connectors or, in dedicated mode, the whole process.
-	RestartStep []string
-	StopStep    []string
-	StartStep   []string
-	ResumeStep  string
-	// UpgradeStep upgrades MirrorMaker 2 to at least this version.
-	UpgradeStep mm2.Version
-)
-
-func (s ManualStep) render(*deployment, *flow.Flow) []finding.FixStep {
-	return []finding.FixStep{finding.FixStep(s)}
-}
-func (s ACLStep) render(*deployment, *flow.Flow) []finding.FixStep {
-	return []finding.FixStep{finding.FixStep(s)}
-}
-func (s TopicStep) render(*deployment, *flow.Flow) []finding.FixStep {
-	return []finding.FixStep{finding.FixStep(s)}
+	return a
 }
 
-func (s ConfigStep) render(d *deployment, f *flow.Flow) []finding.FixStep {
-	return d.set(f, s.Connectors, s.Values)
-}
-func (s RestartStep) render(d *deployment, f *flow.Flow) []finding.FixStep { return d.restart(f, s) }
-func (s StopStep) render(d *deployment, f *flow.Flow) []finding.FixStep    { return d.stop(f, s) }
-func (s StartStep) render(d *deployment, f *flow.Flow) []finding.FixStep   { return d.start(f, s) }
-func (s ResumeStep) render(d *deployment, f *flow.Flow) []finding.FixStep {
-	return d.resume(f, string(s))
-}
-func (s UpgradeStep) render(d *deployment, f *flow.Flow) []finding.FixStep {
-	return []finding.FixStep{d.upgrade(f, mm2.Version(s))}
+// stepWithRiskyUndo is a step whose undo is safe only under a condition that no command can test. It gets no undo
+// command, and caveat is added to the description of its undo.
+type stepWithRiskyUndo struct {
+	step   Step
+	caveat string
 }
 
-// RenderFixes renders fixes as text and commands. f is the finding's flow, or nil if it has none.
-func RenderFixes(f *flow.Flow, fixes []Fix) []finding.Fix {
-	var out []finding.Fix
-	for _, fix := range fixes {
-		out = append(out, fix.render(cmp.Or(fix.Flow, f)))
+func (s stepWithRiskyUndo) plan(m *flowModel) action {
+	a := s.step.plan(m)
+	for i := range a.instructions {
+		a.instructions[i].Undo += s.caveat
+		a.instructions[i].UndoCommand = ""
 	}
-	return out
-}
-
-func (fix Fix) render(f *flow.Flow) finding.Fix {
-	d := deploymentOf(f)
-	if other := deployments[fix.Mode]; other != nil {
-		d = other
-	}
-	if f != nil && slices.ContainsFunc(fix.Steps, d.startsMM2) {
-		fix.WaitMs = max(fix.WaitMs, RestartToFirstCommitMs(f))
-	}
-	out := finding.Fix{
-		Mode:        cmp.Or(fix.Mode, DeploymentMode(f)),
-		Text:        fix.Text,
-		Steps:       d.renderSteps(f, fix.Steps),
-		WaitSeconds: int(fix.WaitMs / 1000),
-	}
-	if fix.WaitMs > 0 && f != nil && f.MM2DownReason() != nil && !slices.ContainsFunc(fix.Steps, d.startsMM2) {
-		out.Text += " The result will be visible once MirrorMaker 2 is running again."
-	}
-	if slices.ContainsFunc(fix.Steps, is[ACLStep]) {
-		out.Text += d.aclNote
-	}
-	if slices.ContainsFunc(fix.Steps, is[TopicStep]) {
-		out.Text += d.topicNote
-	}
-	return out
-}
-
-func is[T Step](s Step) bool { _, ok := s.(T); return ok }
-
-func RenderSteps(f *flow.Flow, steps ...Step) []finding.FixStep {
-	return deploymentOf(f).renderSteps(f, steps)
-}
-
-// renderSteps renders steps as text and commands. It adds a restart after a configuration change where one is needed to apply it.
-func (d *deployment) renderSteps(f *flow.Flow, steps []Step) []finding.FixStep {
-	var out []finding.FixStep
-	for i, s := range steps {
-		out = append(out, s.render(d, f)...)
-		if is[ConfigStep](s) && !d.appliesByItself() && (i+1 == len(steps) || !defersRestart(steps[i+1])) {
-			out = append(out, d.restart(f, flow.SourceAndCheckpointConnectors)...)
-		}
-	}
-	return out
-}
-
-// defersRestart reports whether s makes the restart after a configuration change unnecessary, because s leads to a stop or restart anyway.
-func defersRestart(s Step) bool { return is[ConfigStep](s) || is[StopStep](s) || is[RestartStep](s) }
-
-// startsMM2 reports whether the step leaves MirrorMaker 2 running.
-func (d *deployment) startsMM2(s Step) bool {
-	return is[RestartStep](s) || is[StartStep](s) || is[ResumeStep](s) || is[ConfigStep](s) && !d.appliesByItself()
-}
-
-func WrapInStopAndStart(connectors []string, steps ...Step) []Step {
-	return slices.Concat([]Step{StopStep(connectors)}, steps, []Step{StartStep(connectors)})
-}
-
-// SetConfigStep returns a step that sets key on every connector that reads it.
-func SetConfigStep(f *flow.Flow, key, value string) ConfigStep {
-	return ConfigStep{Connectors: f.ConnectorsUsingKey(key), Values: finding.NamedValues{{Name: key, Value: value}}}
-}
-
-// SetSourceConnectorConfigStep returns a step that sets key on the source connector and on any connector that must have the same value.
-func SetSourceConnectorConfigStep(f *flow.Flow, key, value string) ConfigStep {
-	s := SetConfigStep(f, key, value)
-	if !slices.Contains(s.Connectors, flow.SourceConnectorClass) || key == mm2.KeyTasksMax {
-		s.Connectors = []string{flow.SourceConnectorClass}
-	}
-	return s
+	return a
 }
 
 // MM2Fix returns a single fix that acts on MirrorMaker 2. wait is the time in ms until it takes effect.
@@ -154,8 +103,9 @@ func KafkaFix(text string, wait int64, steps ...Step) []Fix {
 	return []Fix{{Mode: mm2.ModeKafka, Text: text, WaitMs: wait, Steps: steps}}
 }
 
-// StartMM2Fix returns the fix for a finding that exists only because MirrorMaker 2 is down.
-func StartMM2Fix(f *flow.Flow) []Fix {
-	_, why := f.Liveness()
-	return MM2Fix("Start "+DeploymentPhrasesFor(f).WhatToRestart+" again, unless it is already starting: "+why+".", RestartToFirstCommitMs(f), RestartStep{flow.CheckpointConnectorClass})
-}
+// NextCommitWaitMs returns the milliseconds that a running checkpoint connector may need to write and commit a new
+// checkpoint.
+func NextCommitWaitMs(f *flow.Flow) int64 { return f.CheckpointDeadlineMs() + f.GroupSyncDeadlineMs() }
+
+// RestartToFirstCommitMs returns the milliseconds from a connector's start until its first checkpoints are committed.
+func RestartToFirstCommitMs(f *flow.Flow) int64 { return f.TaskStartupMs() + NextCommitWaitMs(f) }

@@ -4,9 +4,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strings"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
@@ -33,7 +31,7 @@ func ReplicateFromStartFix(f *flow.Flow, partitions []flow.GroupPartition, first
 			}
 		}
 	}
-	fix := Fix{WaitMs: RestartToFirstCommitMs(f) + f.OffsetFlushDeadlineMs(), Steps: AppendWaitAfterConfigChange(f, first...),
+	fix := Fix{WaitMs: RestartToFirstCommitMs(f) + f.OffsetFlushDeadlineMs(), Steps: WaitForNewSettings(first...),
 		Text: fmt.Sprintf("Replicate %s again from the beginning: delete the source connector's stored offsets while it is stopped.",
 			flow.JoinTruncated(slices.Compact(topics), 3))}
 	if holdsRecords {
@@ -43,23 +41,14 @@ func ReplicateFromStartFix(f *flow.Flow, partitions []flow.GroupPartition, first
 		fix.Text += fmt.Sprintf(" The offsets of %s on %s are not changed and may skip records: stop those consumers first, and set their offsets afterwards.",
 			flow.JoinTruncated(slices.Compact(slices.Sorted(slices.Values(kept))), 3), f.Target)
 	}
-	stopped, steps := []string{flow.SourceConnectorClass}, []Step{deleteSourceOffsets(partitions)}
+	stopped, steps := []string{flow.SourceConnectorClass}, []Step{deleteSourceOffsetsStep{partitions: partitions, withOffsetSyncs: mapped}}
 	if mapped {
 		fix.Text += " Offset syncs and checkpoints are deleted too; group offsets for other topics are kept, and are synced again starting with their next record."
 		fix.Steps = append([]Step{CaptureSnapshotStep(f)}, fix.Steps...)
-		stopped, steps = flow.SourceAndCheckpointConnectors, append(steps, DeleteOffsetSyncsTopicStep(f), DeleteCheckpointsTopicStep(f))
+		stopped, steps = flow.SourceAndCheckpointConnectors, append(steps, DeleteOffsetSyncsTopicStep(), DeleteCheckpointsTopicStep())
 	}
-	fix.Steps = append(fix.Steps, WrapInStopAndStart(stopped, append(steps, DeleteTargetOffsetsSteps(f, committed)...)...)...)
+	fix.Steps = append(fix.Steps, WrapInStopAndStart(stopped, append(steps, DeleteTargetOffsetsSteps(committed)...)...)...)
 	return fix
-}
-
-// AppendWaitAfterConfigChange appends a `sleep` step if any step changes settings. The wait is needed because a restarted dedicated
-// MirrorMaker 2 briefly runs with the old settings stored in its config topic.
-func AppendWaitAfterConfigChange(f *flow.Flow, steps ...Step) []Step {
-	if !slices.ContainsFunc(steps, is[ConfigStep]) {
-		return steps
-	}
-	return append(slices.Clone(steps), ManualStep{Text: "wait until the new setting takes effect", Command: fmt.Sprintf("sleep %d", f.TaskStartupMs()/1000)})
 }
 
 // SourcePartitionsWhere returns those partitions of the source topics that satisfy the predicate, even if no group consumes them.
@@ -101,41 +90,21 @@ func WasReplicated(p flow.GroupPartition) bool {
 	return p.Flow.CheckpointTopicFilterDecision(p.Topic).Passes && (p.SyncSummary().Known() || p.Flow.LastReplicatedOffset(p.Topic, p.Part).Known())
 }
 
-// deleteSourceOffsets is a Step that deletes the source connector's stored offsets. A stored 0 would make it resume at offset 1, not 0.
-type deleteSourceOffsets []flow.GroupPartition
-
-func (s deleteSourceOffsets) render(d *deployment, f *flow.Flow) []finding.FixStep {
-	keys := make([]string, len(s))
-	for i, p := range s {
-		keys[i] = finding.JSONText(map[string]any{"cluster": f.Source, "partition": p.Part, "topic": p.Topic})
+// RebuildCheckpointsFix returns a fix that deletes the wrong target offsets. It also deletes the checkpoints, which
+// MirrorMaker 2 3.7.1+ would reload at startup. needsUpgrade adds an upgrade step, because releases up to 3.4.0 would
+// compute the same wrong offsets again.
+func RebuildCheckpointsFix(f *flow.Flow, rows []flow.GroupPartition, needsUpgrade bool) Fix {
+	who := "MirrorMaker 2"
+	if f.RunsOnConnect() {
+		who = "the checkpoint connector"
 	}
-	step := d.deleteSourceOffsets(f, keys)
-	step.Text = "delete the stored source offsets" + step.Text
-	step.Destructive, step.Undo = true, "none: the partitions are replicated again"
-	return []finding.FixStep{step}
-}
-
-// deleteOffsetsByTombstone produces tombstones to the worker's offset storage topic. The keys must match byte for byte.
-func deleteOffsetsByTombstone(f *flow.Flow, keys []string) finding.FixStep {
-	records := make([]string, len(keys))
-	for i, key := range keys {
-		records[i] = finding.ShellQuote(fmt.Sprintf(`["%s",%s]|NULL`, f.ConnectorName(flow.SourceConnectorClass), key))
+	fix := Fix{WaitMs: RestartToFirstCommitMs(f), Text: fmt.Sprintf("Stop %s, delete its checkpoints and the wrong offsets of idle groups on %s, then start it again.", who, f.Target)}
+	steps := append([]Step{DeleteCheckpointsTopicStep()}, DeleteTargetOffsetsSteps(rows)...)
+	if v := f.PossibleReleases().Version; needsUpgrade && (v.IsZero() || v.Before(3, 7, 1)) {
+		fix.Text = "Upgrade: versions before 3.4.1 would compute the wrong offset again. " + fix.Text +
+			" Use " + mm2.RecommendedRelease.String() + " or newer, which also keeps its offset sync history across restarts."
+		steps = append([]Step{UpgradeStep(mm2.RecommendedRelease)}, steps...)
 	}
-	text, topic := " (requires the tool from Kafka 3.2 or newer)", finding.ShellQuote(WorkerStorageTopic(f, "offset"))
-	if (f.Mode == mm2.ModeConnect || f.Mode == mm2.ModeMSKConnect) && !f.Setting(flow.WorkerComponent, "offset.storage.topic").Known() {
-		text, topic = text+"; set OFFSETS_TOPIC to the worker's offset.storage.topic first", `"${OFFSETS_TOPIC:?}"`
-	}
-	return finding.FixStep{Text: text, Command: fmt.Sprintf(`printf '%%s\n' %s | kafka-console-producer.sh --bootstrap-server %s --topic %s`+
-		` --property parse.key=true --property 'key.separator=|' --property null.marker=NULL`,
-		strings.Join(records, " "), BootstrapArgsWithConfigFlag(f.Dst, "--producer.config"), topic)}
-}
-
-// deleteOffsetsByREST deletes stored offsets with PATCH /offsets (Connect 3.6+, KIP-875), or with tombstones on older workers.
-func deleteOffsetsByREST(f *flow.Flow, keys []string) finding.FixStep {
-	if yes, _ := workerAtLeast(f, 3, 6); !yes {
-		return deleteOffsetsByTombstone(f, keys)
-	}
-	body := `{"offsets":[{"partition":` + strings.Join(keys, `,"offset":null},{"partition":`) + `,"offset":null}]}`
-	return finding.FixStep{Command: "curl -fsS -X PATCH -H 'Content-Type: application/json' -d " + finding.ShellQuote(body) + " " +
-		ShellQuotedConnectorURL(f, flow.SourceConnectorClass, "/offsets")}
+	fix.Steps = WrapInStopAndStart([]string{flow.CheckpointConnectorClass}, steps...)
+	return fix
 }

@@ -3,6 +3,7 @@ package repair
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -52,90 +53,121 @@ func (r *ReturnFlow) AddTopic(topic string) error {
 	return nil
 }
 
-// Fix returns the steps of the change. The exclusion takes effect before anything is replicated back. Changing both flows with one restart
-// would loop records, because a restarted dedicated MirrorMaker 2 briefly runs with the old settings stored in its config topic.
+// Fix returns the steps of the change. The exclusion takes effect before anything is replicated back. Changing both
+// flows with one restart would loop records, because a restarted dedicated MirrorMaker 2 first runs with the old
+// settings from its config topic.
 func (r *ReturnFlow) Fix() finding.Fix {
-	f, o := r.Flow, r.Opposite
-	var steps []finding.FixStep
+	f := r.Flow
+	fix := Fix{WaitMs: f.TaskStartupMs()}
 	var sentences []string
 	if len(r.Looping) > 0 {
-		excluded := slices.Concat(filterList(o, mm2.KeyTopicsExclude), literalPatterns(r.Looping))
-		exclude := filterStep(o, finding.NamedValues{{Name: mm2.KeyTopicsExclude, Value: strings.Join(excluded, ", ")}})
-		if o.RunsOnConnect() {
-			steps = RenderSteps(o, AppendWaitAfterConfigChange(o, exclude)...)
-		} else {
-			steps = RenderSteps(o, exclude, awaitUnassignedStep(o, r.Looping))
-		}
-		sentences = append(sentences, fmt.Sprintf("Exclude %s from %s, to prevent a loop.", flow.JoinTruncated(r.Looping, 3), o.Name()))
+		fix.Steps = WaitForNewSettings(r.excludeStep())
+		sentences = append(sentences, fmt.Sprintf("Exclude %s from %s, to prevent a loop.",
+			flow.JoinTruncated(r.Looping, 3), r.Opposite.Name()))
 	}
 	if len(r.Missing) > 0 {
-		steps = append(steps, r.replicationSteps()...)
-		sentences = append(sentences, fmt.Sprintf("Let %s replicate %s, without the records that %q already has. Keep the order of the steps.",
+		fix.Steps = append(fix.Steps, r.replicationSteps()...)
+		sentences = append(sentences, fmt.Sprintf(
+			"Let %s replicate %s, without the records that %q already has. Keep the order of the steps.",
 			f.Name(), flow.JoinTruncated(r.Missing, 3), f.Target))
+	}
+
+	t := newTrial(f, "")
+	t.handedOver = slices.Concat(r.Missing, r.Looping)
+	if objection := t.run(fix.Steps); objection != nil {
+		return finding.Fix{Mode: DeploymentMode(f), Text: objection.text}
 	}
 	return finding.Fix{
 		Mode:        DeploymentMode(f),
-		Text:        strings.Join(sentences, " "),
-		Steps:       steps,
-		WaitSeconds: int(f.TaskStartupMs() / 1000),
+		Text:        t.describe(strings.Join(sentences, " ")),
+		Steps:       t.instructions,
+		WaitSeconds: int(fix.WaitMs / 1000),
 	}
 }
 
-// awaitUnassignedStep polls the worker's config topic, where a commit record completes each set of task configurations. No fixed delay
-// covers the start of a dedicated MirrorMaker 2.
-func awaitUnassignedStep(f *flow.Flow, topics []string) ManualStep {
-	program := `/^task-MirrorSourceConnector-/ && match($0, /"task.assigned.partitions":"[^"]*"/) { tasks = tasks substr($0, RSTART, RLENGTH) } ` +
-		`/^commit-MirrorSourceConnector/ { committed = tasks "."; tasks = "" } ` +
-		`END { exit !committed || committed ~ /[",](` + strings.Join(literalPatterns(topics), "|") + `)-[0-9]+[",]/ }`
-	read := ConsumeTopicCommand(f.Dst, WorkerStorageTopic(f, "config"), 0, "", "").Command
-	return ManualStep{Text: "wait until no task of " + f.Name() + " has these topics",
-		Command: "until " + read + " | awk " + finding.ShellQuote(program) + "; do sleep 1; done"}
+// exclusion returns the topics.exclude of the opposite flow, with the topics that change direction.
+func (r *ReturnFlow) exclusion() snapshot.NameValue {
+	patterns := slices.Concat(filterList(r.Opposite, mm2.KeyTopicsExclude), literalPatterns(r.Looping))
+	return snapshot.NameValue{Name: mm2.KeyTopicsExclude, Value: strings.Join(patterns, ", ")}
 }
 
-// replicationSteps store the start offsets before the topics pass the filter, since a task reads stored offsets only when it starts.
-func (r *ReturnFlow) replicationSteps() []finding.FixStep {
+// excludeStep takes the topics away from the opposite flow. If that flow got them back, it would continue at its stored
+// offsets, and so replicate the records that the return flow has written since.
+func (r *ReturnFlow) excludeStep() Step {
+	return stepWithRiskyUndo{
+		step: stepOnFlow{r.Opposite, filterStep(r.Opposite, finding.NamedValues{r.exclusion()})},
+		caveat: fmt.Sprintf("; but only if %s does not have these topics and has brought back no record, or records "+
+			"loop or are replicated twice. To change direction again, use mm2doctor cutover run", r.Flow.Name()),
+	}
+}
+
+// replicationSteps store the start offsets before the topics pass the filter, since a task reads stored offsets only
+// when it starts.
+func (r *ReturnFlow) replicationSteps() []Step {
 	f, source := r.Flow, []string{flow.SourceConnectorClass}
-	offsets, filters := r.storedOffsets(), r.filterSettings()
-	if !f.RunsOnConnect() {
-		var steps []Step
+	offsets, filters := r.startOffsets(), r.filterSettings()
+	host, isOnConnect := hostOf(f)
+	if !isOnConnect {
 		if !isEnabled(f) {
-			filters = slices.Concat(finding.NamedValues{{Name: "enabled", Value: "true"}}, filters, r.newFlowSettings())
+			filters = slices.Concat(finding.NamedValues{{Name: keyEnabled, Value: "true"}}, filters, r.newFlowSettings())
 		}
-		if len(offsets) > 0 {
-			steps = []Step{createOffsetsTopicStep(f), produceOffsetsStep(f, f.Dst, offsets)}
-		}
-		return slices.Concat(RenderSteps(f, append([]Step{StopStep(source)}, steps...)...), setInFile(f, source, filters), startProcess(f, source))
+		steps := append(storeOffsetsInStoppedProcess(f, offsets), ConfigStep{Connectors: source, Values: filters})
+		return WrapInStopAndStart(source, steps...)
 	}
-	var steps []finding.FixStep
-	worker := f.Dst
+
+	var steps []Step
 	if !isEnabled(f) {
-		steps = r.createSteps()
+		steps = append(steps, createReturnFlowStep{r})
 	}
-	if f.Mode == mm2.ModeConnect && (!isEnabled(f) || f.Setting(flow.SourceConnectorClass, mm2.KeyProducerOverrideBootstrap).Known()) {
-		worker = f.Src
+	include := guardedStep{step: filterStep(f, filters), requires: r.exclusionInEffect()}
+	if len(offsets) == 0 {
+		return append(steps, include)
 	}
-	include := RenderSteps(f, filterStep(f, filters))
-	if !isEnabled(f) {
-		// The snapshot predates createSteps, which set the filter to noTopic. Removing it would select the default, .*,
-		// and loop every topic that the opposite flow replicates. The first step is that of the source connector.
-		field := mm2.KeyTopics
-		if f.Mode == mm2.ModeStrimzi {
-			field = patternFields[field]
+	store := storeSourceOffsetsStep{offsets: offsets, inclusion: r.inclusion()}
+	api, hasAPI := offsetsAPIOf(host)
+	if !hasAPI {
+		return append(steps, store, include)
+	}
+	include.requires = append(include.requires, api.offsetsStored(offsets))
+	return append(steps, WrapInStopAndStart(source, store, include)...)
+}
+
+// exclusionInEffect returns what a command must check before it lets the return flow replicate.
+func (r *ReturnFlow) exclusionInEffect() []condition {
+	host, isOnConnect := hostOf(r.Opposite)
+	if len(r.Looping) == 0 || !isOnConnect {
+		return nil
+	}
+	exclusion := r.exclusion()
+	isExcluded := host.filterInEffect(exclusion.Name, fmt.Sprint(exclusion.Value))
+	isExcluded.failure = r.Opposite.Name() + " does not exclude these topics yet, so they would loop; repeat the first step"
+	return []condition{isExcluded}
+}
+
+// inclusion returns the setting by which a command can tell that the return flow has been given the topics.
+func (r *ReturnFlow) inclusion() snapshot.NameValue {
+	filters := r.filterSettings()
+	if isEnabled(r.Flow) {
+		return filters[len(filters)-1] // topics.exclude if that changes, since topics may stay as it is
+	}
+	return filters[0]
+}
+
+// startOffsets returns the offsets to store. MirrorMaker 2 stores the last replicated offset, and resumes after it.
+// Topics that it already replicates are left alone, since it would replicate their records twice.
+func (r *ReturnFlow) startOffsets() (offsets []sourceOffset) {
+	partitions := slices.SortedFunc(maps.Keys(r.StartOffsets), func(a, b kafka.TopicPartition) int {
+		return cmp.Or(cmp.Compare(a.Topic, b.Topic), cmp.Compare(a.Partition, b.Partition))
+	})
+	for _, p := range partitions {
+		if start := r.StartOffsets[p]; start > 0 && slices.Contains(r.Missing, p.Topic) {
+			offsets = append(offsets, sourceOffset{
+				Partition: sourcePartition{Cluster: r.Flow.Source, Partition: p.Partition, Topic: p.Topic},
+				Offset:    &lastReplicated{Offset: start - 1},
+			})
 		}
-		include[0].Undo = fmt.Sprintf("set %s back to %q", field, noTopic)
 	}
-	switch {
-	case len(offsets) == 0 && isEnabled(f):
-		return include
-	case f.Mode == mm2.ModeConnect && mayBeAtLeast(f, 3, 6):
-		return slices.Concat(steps, stopByREST(f, source), alterOffsetsByREST(f, offsets), include, startByREST(f, source))
-	case f.Mode == mm2.ModeStrimzi && mayBeAtLeast(f, 3, 8):
-		return slices.Concat(steps, stateSteps(f, source, "stop the source connector", "stopped", "set the state to running"),
-			alterOffsetsByOperator(f, offsets), include, stateSteps(f, source, "start the source connector", "running", ""))
-	case len(offsets) > 0:
-		steps = append(steps, finding.FixStep(produceOffsetsStep(f, worker, offsets)))
-	}
-	return append(steps, include...)
+	return offsets
 }
 
 // filterSettings returns the filters that let the missing topics pass. A flow that is not enabled gets no other topics: its filter is
@@ -202,13 +234,6 @@ func (r *ReturnFlow) newFlowSettings() finding.NamedValues {
 	return values
 }
 
-// isEnabled reports whether the flow is configured to replicate. The user's file decides, because a disabled flow leaves its last running
-// configuration behind.
-func isEnabled(f *flow.Flow) bool {
-	c := cmp.Or(f.Settings().Configured, f.Settings().Running)
-	return c != nil && c.Enabled && len(c.Source) > 0
-}
-
 // filterStep sets filters on the source connector, and on the checkpoint connector if there is one.
 func filterStep(f *flow.Flow, values finding.NamedValues) ConfigStep {
 	if f.Setting(flow.CheckpointConnectorClass, mm2.KeyTopics).Known() {
@@ -236,9 +261,4 @@ func literalPatterns(topics []string) (out []string) {
 		out = append(out, regexp.QuoteMeta(topic))
 	}
 	return out
-}
-
-func mayBeAtLeast(f *flow.Flow, major, minor int) bool {
-	yes, known := workerAtLeast(f, major, minor)
-	return yes || !known
 }

@@ -2,348 +2,252 @@ package repair
 
 import (
 	"cmp"
-	"fmt"
-	"maps"
 	"slices"
-	"strconv"
 	"strings"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-// KubectlCommand returns a kubectl command for the flow's KafkaMirrorMaker2 resource. args follow the resource name.
-// It names the resource's API version: Strimzi 0.49 to 0.51 serve v1 and v1beta2, kubectl prefers v1, and any write
-// through v1, even an annotation, deletes the fields that only v1beta2 has.
-func KubectlCommand(f *flow.Flow, verb, args string) string {
-	r := f.StrimziResource()
-	group, version, ok := strings.Cut(r.APIVersion, "/")
-	if !ok { // a resource without an apiVersion is read as v1beta2
-		group, version = "kafka.strimzi.io", "v1beta2"
-	}
-	kind := finding.ShellQuote("kafkamirrormaker2s." + version + "." + group)
-	return "kubectl " + verb + " " + kind + " " + finding.ShellQuote(r.Name) + NamespaceFlag(f) + " " + args
+// strimzi is a KafkaMirrorMaker2 resource. The operator reverts changes made any other way, so every command edits the
+// resource, and then waits until the operator has acted.
+type strimzi struct{ *flowModel }
+
+// operatorLimit covers a rolling restart of the pods and the operator's periodic reconciliation, which by default
+// refreshes the status every two minutes.
+const operatorLimit = 10 * time.Minute
+
+// get returns a command that prints fields of the resource.
+func (d strimzi) get(jsonPath string) string {
+	return KubectlCommand(d.Flow, "get", "-o jsonpath="+finding.ShellQuote(jsonPath))
 }
 
-// NamespaceFlag returns the flags that locate the resource, for kubectl and mm2doctor alike. They include the context if it is known,
-// since the two sites of a failover often use the same names.
-func NamespaceFlag(f *flow.Flow) (flags string) {
-	r := f.StrimziResource()
-	if r.Namespace != "" {
-		flags = " -n " + finding.ShellQuote(r.Namespace)
-	}
-	if r.Live != nil && r.Live.Context != "" {
-		flags += " --context " + finding.ShellQuote(r.Live.Context)
-	}
-	return flags
+// statusPath returns the JSONPath of a field in a connector's status.
+func (d strimzi) statusPath(connector, field string) string {
+	return "{.status.connectors[?(@.name==" + finding.JSONText(d.ConnectorName(connector)) + ")]." + field + "}"
 }
 
-type PatchOp struct {
-	Op    string `json:"op"`
-	Path  string `json:"path"`
-	Value any    `json:"value,omitempty"`
+func (d strimzi) connectorPointer(connector string) string {
+	return StrimziMirrorJSONPointer(d.Flow) + "/" + flow.StrimziConnectorField(connector)
 }
 
-// KubectlPatchCommand returns a kubectl patch command. The patch fails if the spec.mirrors entry no longer has the flow's source alias.
-func KubectlPatchCommand(f *flow.Flow, changes ...PatchOp) string {
-	key := "sourceCluster"
-	if HasV1Layout(f) {
-		key = "source/alias"
+const operatorHint = "; see the resource's conditions, and whether its reconciliation is paused"
+
+// reconciled holds once the operator has applied the newest version of the resource. It never does while the annotation
+// strimzi.io/pause-reconciliation is set.
+func (d strimzi) reconciled() condition {
+	read := d.get(`{.metadata.generation} {.status.observedGeneration} {.status.conditions[?(@.type=="Ready")].status}`)
+	return condition{
+		test:    read + ` | grep -qx '\(.*\) \1 True'`,
+		failure: "the operator has not applied the change" + operatorHint,
 	}
-	all := append([]PatchOp{{Op: "test", Path: StrimziMirrorJSONPointer(f) + "/" + key, Value: f.Source}}, changes...)
-	return KubectlCommand(f, "patch", "--type=json -p "+finding.ShellQuote(finding.JSONText(all)))
 }
 
-// HasV1Layout reports whether the resource has spec.target and a source in each mirror, which requires Strimzi 0.49.
-// From that release on, v1beta2 accepts this layout too.
-func HasV1Layout(f *flow.Flow) bool {
-	r := f.StrimziResource()
-	return strings.HasSuffix(r.APIVersion, "/v1") || r.WorkerPath == "spec.target"
+// annotationsGone holds once the operator has carried out a request that was made with annotations, and removed them.
+func (d strimzi) annotationsGone(names ...string) condition {
+	path := "{.metadata.name}" // without it, a failed read would look like the absence of the annotations
+	for _, name := range names {
+		path += "{.metadata.annotations." + strings.ReplaceAll(name, ".", `\.`) + "}"
+	}
+	return condition{
+		test:    outputIs(d.get(path), d.StrimziResource().Name),
+		failure: "the operator has not acted on " + names[0] + operatorHint,
+	}
 }
 
-func StrimziMirrorJSONPointer(f *flow.Flow) string {
-	return fmt.Sprintf("/spec/mirrors/%d", f.StrimziResource().MirrorIndex)
+// restart annotates the resource for one connector after the other. The annotation holds one name, so a second request
+// would replace one that the operator has not read yet.
+func (d strimzi) restart(connectors []string) action {
+	const connectorKey, taskKey = "strimzi.io/restart-connector", "strimzi.io/restart-connector-task"
+	// Strimzi 0.48, the first with Kafka 4.1, can restart all tasks. Older operators restart one task per annotation.
+	canIncludeTasks := HasV1Layout(d.Flow) || workerAtLeast(d.Flow, 4, 1, 0) == tristate.Yes
+	hasSeveralTasks := func(connector string) bool { return taskCount(d.Flow, connector) > 1 }
+	if !canIncludeTasks && slices.ContainsFunc(connectors, hasSeveralTasks) {
+		return action{instructions: []finding.FixStep{d.restartPods()}}
+	}
+	return action{instructions: forEachConnector(connectors, func(connector string) finding.FixStep {
+		name := d.ConnectorName(connector)
+		annotations, isDone := finding.ShellQuote(connectorKey+"="+name+":includeTasks"), d.annotationsGone(connectorKey)
+		if !canIncludeTasks {
+			annotations = finding.ShellQuote(connectorKey+"="+name) + " " + finding.ShellQuote(taskKey+"="+name+":0")
+			isDone = d.annotationsGone(connectorKey, taskKey)
+		}
+		return finding.FixStep{
+			Text:       "restart the connector and its tasks",
+			Interrupts: []string{name},
+			Command:    chain(KubectlCommand(d.Flow, "annotate", "--overwrite "+annotations), await(isDone, operatorLimit)),
+			Undo:       finding.UndoNotNeeded,
+		}
+	})}
 }
 
-// yamlPath converts a JSON pointer such as /spec/mirrors/0 to the form spec.mirrors[0].
-func yamlPath(pointer string) string {
-	var out strings.Builder
-	for part := range strings.SplitSeq(strings.TrimPrefix(pointer, "/"), "/") {
-		part = strings.NewReplacer("~1", "/", "~0", "~").Replace(part)
-		if _, err := strconv.Atoi(part); err == nil {
-			out.WriteString("[" + part + "]")
-			continue
-		}
-		if out.Len() > 0 {
-			out.WriteByte('.')
-		}
-		out.WriteString(part)
+func (d strimzi) restartPods() finding.FixStep {
+	labels := "strimzi.io/cluster=" + d.StrimziResource().Name + ",strimzi.io/kind=KafkaMirrorMaker2"
+	pods := "pod" + NamespaceFlag(d.Flow) + " -l " + finding.ShellQuote(labels)
+	areReady := condition{
+		test:    "kubectl wait " + pods + " --for=condition=Ready --timeout=10s",
+		failure: "the pods are not ready; see their events and logs",
 	}
-	return out.String()
-}
-
-// patternFields maps filter settings to the spec.mirrors fields that override them.
-var patternFields = map[string]string{mm2.KeyTopics: "topicsPattern", mm2.KeyGroups: "groupsPattern",
-	mm2.KeyTopicsExclude: "topicsExcludePattern", "topics.blacklist": "topicsExcludePattern",
-	mm2.KeyGroupsExclude: "groupsExcludePattern", "groups.blacklist": "groupsExcludePattern"}
-
-func yamlValue(value string) any {
-	if b, err := strconv.ParseBool(value); err == nil && (value == "true" || value == "false") {
-		return b
+	return finding.FixStep{
+		Text: "restart the pods, which restarts all connectors of the resource: the connector has several tasks, and " +
+			"this operator version can only restart them one at a time",
+		Interrupts: []string{"replication of all mirrors in the resource, during the restart"},
+		Command:    chain("kubectl delete "+pods, await(areReady, operatorLimit)),
+		Undo:       finding.UndoNotNeeded,
 	}
-	if n, err := strconv.ParseInt(value, 10, 64); err == nil && strconv.FormatInt(n, 10) == value {
-		return n
-	}
-	return value
-}
-
-// setInResource changes settings in the KafkaMirrorMaker2 resource, with one patch for all connectors.
-func setInResource(f *flow.Flow, connectors []string, values finding.NamedValues) []finding.FixStep {
-	r := f.StrimziResource()
-	var changes []PatchOp
-	var shown finding.NamedValues
-	add := func(path string, v any) {
-		changes = append(changes, PatchOp{Op: "add", Path: path, Value: v})
-	}
-	var own finding.NamedValues // settings with no field of their own in spec.mirrors; they go under config
-	for _, v := range values {
-		if v.Name == mm2.KeySourceAlias || v.Name == mm2.KeyTargetAlias {
-			return []finding.FixStep{aliasInResource(f, v.Name, v.Value)}
-		}
-		pattern := patternFields[v.Name]
-		if strings.HasSuffix(r.APIVersion, "/v1alpha1") { // v1alpha1 has only the older field names
-			pattern = strings.Replace(pattern, "Exclude", "Blacklist", 1)
-		}
-		if pattern == "" {
-			own = append(own, v)
-			continue
-		}
-		path := StrimziMirrorJSONPointer(f) + "/" + pattern
-		add(path, fmt.Sprint(v.Value))
-		shown = append(shown, snapshot.NameValue{Name: yamlPath(path), Value: v.Value})
-	}
-	undo := undoText(f, connectors[len(connectors)-1], values)
-	for _, c := range connectors {
-		if len(own) == 0 {
-			break
-		}
-		section := flow.StrimziConnectorField(c)
-		base, config := StrimziMirrorJSONPointer(f)+"/"+section, section+".config"
-		if c == flow.WorkerComponent {
-			config = cmp.Or(r.WorkerPath, "spec.target") + ".config"
-			base = "/" + strings.NewReplacer(".", "/", "[", "/", "]", "").Replace(strings.TrimSuffix(config, ".config"))
-		}
-		all := map[string]any{}
-		for _, v := range own {
-			all[v.Name] = yamlValue(fmt.Sprint(v.Value))
-		}
-		if tasks, ok := all[mm2.KeyTasksMax]; ok { // tasksMax is a separate field and is not allowed under config
-			if slices.Contains(r.Sections, section) {
-				add(base+"/tasksMax", tasks)
-				shown = append(shown, snapshot.NameValue{Name: yamlPath(base) + ".tasksMax", Value: fmt.Sprint(tasks)})
-			}
-			continue
-		}
-		switch {
-		case slices.Contains(r.Sections, config):
-			for _, v := range own {
-				add(base+"/config/"+strings.NewReplacer("~", "~0", "/", "~1").Replace(v.Name), all[v.Name])
-			}
-		case c == flow.WorkerComponent, slices.Contains(r.Sections, section):
-			add(base+"/config", all)
-		case len(connectors) == 1:
-			add(base, map[string]any{"config": all})
-		default:
-			continue // this spec.mirrors entry has no such connector
-		}
-		for _, v := range own {
-			shown = append(shown, snapshot.NameValue{Name: yamlPath(base+"/config") + "." + v.Name, Value: fmt.Sprint(v.Value)})
-		}
-	}
-	return []finding.FixStep{{
-		Text:       "set it in the resource; the operator applies it and the connector restarts automatically",
-		File:       f.File,
-		Properties: shown,
-		Command:    KubectlPatchCommand(f, changes...),
-		Undo:       undo,
-	}}
-}
-
-// aliasInResource renames a cluster in the resource, because Strimzi does not allow a connector to override its aliases.
-func aliasInResource(f *flow.Flow, key string, alias any) finding.FixStep {
-	st := finding.FixStep{
-		Text:       "change the cluster's alias everywhere in the resource; the operator recreates the connectors under the new name",
-		File:       f.File,
-		Interrupts: connectorNames(f, flow.SourceAndCheckpointConnectors),
-	}
-	which := map[string]string{mm2.KeySourceAlias: "source", mm2.KeyTargetAlias: "target"}[key]
-	paths := []string{"spec.clusters[].alias", yamlPath(StrimziMirrorJSONPointer(f)) + "." + which + "Cluster"}
-	switch {
-	case HasV1Layout(f) && which == "target":
-		paths = []string{"spec.target.alias"}
-	case HasV1Layout(f):
-		paths = []string{yamlPath(StrimziMirrorJSONPointer(f)) + ".source.alias"}
-	case which == "target":
-		paths = append(paths, "spec.connectCluster")
-	}
-	for _, p := range paths {
-		st.Properties = append(st.Properties, snapshot.NameValue{Name: p, Value: alias})
-	}
-	return st
-}
-
-// restartByOperator restarts connectors by annotating the resource. With the v1 layout (Strimzi 0.49), one annotation also restarts all
-// tasks. Older operators restart only one task per annotation, so for a connector with several tasks the step deletes the pods.
-func restartByOperator(f *flow.Flow, connectors []string) []finding.FixStep {
-	const anno = "strimzi.io/restart-connector"
-	var out []finding.FixStep
-	for _, c := range connectors {
-		name := f.ConnectorName(c)
-		st := finding.FixStep{Text: "restart the connector and its tasks", Interrupts: []string{name}}
-		switch {
-		case HasV1Layout(f):
-			st.Command = KubectlCommand(f, "annotate", "--overwrite "+finding.ShellQuote(anno+"="+name+":includeTasks"))
-		case taskCount(f, c) <= 1:
-			st.Command = KubectlCommand(f, "annotate", "--overwrite "+finding.ShellQuote(anno+"="+name)+" "+finding.ShellQuote(anno+"-task="+name+":0"))
-		default:
-			st.Text = "restart the pods, which restarts all connectors of the resource: the connector has several tasks, and this operator version can only restart them one at a time"
-			st.Interrupts = []string{"replication of all mirrors in the resource, during the restart"}
-			st.Command = "kubectl delete pod" + NamespaceFlag(f) + " -l " + finding.ShellQuote("strimzi.io/cluster="+f.StrimziResource().Name+",strimzi.io/kind=KafkaMirrorMaker2")
-			return []finding.FixStep{st}
-		}
-		out = append(out, st)
-	}
-	return out
 }
 
 // taskCount returns a connector's number of tasks. If the snapshot lists none, it returns tasks.max.
 func taskCount(f *flow.Flow, connector string) int {
-	n := 0
-	for _, t := range f.Tasks().ValueOr(nil) {
-		if t.Connector == connector && t.Task >= 0 {
-			n++
+	count := 0
+	for _, status := range f.Tasks().ValueOr(nil) {
+		if status.Connector == connector && status.Task >= 0 {
+			count++
 		}
 	}
-	if n > 0 {
-		return n
-	}
-	return int(f.SecondsSetting(connector, "tasks.max", 1))
+	return cmp.Or(count, int(f.SecondsSetting(connector, mm2.KeyTasksMax, 1)))
 }
 
-// supportsStateField reports whether the operator supports a connector's state field, added in Strimzi 0.38 (the first with Kafka 3.6).
-func supportsStateField(f *flow.Flow) bool {
-	return HasV1Layout(f) || !f.PossibleReleases().Version.IsZero() && f.PossibleReleases().Version.AtLeast(3, 6, 0)
+// stopsByDeleting is true unless the operator is known to have a connector's state field, which came with Strimzi 0.38,
+// the first with Kafka 3.6.
+func (d strimzi) stopsByDeleting() bool {
+	return !HasV1Layout(d.Flow) && workerAtLeast(d.Flow, 3, 6, 0) != tristate.Yes
 }
 
-func setState(f *flow.Flow, connector, state string) PatchOp {
-	return PatchOp{Op: "add", Path: StrimziMirrorJSONPointer(f) + "/" + flow.StrimziConnectorField(connector) + "/state", Value: state}
+func (d strimzi) stop(connectors []string) action {
+	connectors = d.defined(connectors)
+	if d.stopsByDeleting() {
+		text := "save the connector's section, then remove it from the resource: the operator deletes the connector " +
+			"(before Strimzi 0.38 it cannot stop one, and a paused task keeps committing group offsets)"
+		return action{instructions: forEachConnector(connectors, func(connector string) finding.FixStep {
+			return d.removeSection(connector, text)
+		})}
+	}
+	return d.setState(connectors, stateStopped, finding.FixStep{
+		Text:       "stop them in the resource",
+		Interrupts: connectorNames(d.Flow, connectors),
+	})
 }
 
-func stateSteps(f *flow.Flow, connectors []string, text, state, undo string) []finding.FixStep {
-	var changes []PatchOp
-	var shown finding.NamedValues
-	for _, c := range connectors {
-		ch := setState(f, c, state)
-		changes = append(changes, ch)
-		shown = append(shown, finding.NamedValues{{Name: yamlPath(ch.Path), Value: state}}...)
+func (d strimzi) start(connectors []string) action {
+	connectors = d.defined(connectors)
+	if !d.stopsByDeleting() {
+		return d.setState(connectors, stateRunning, finding.FixStep{Text: "set the state back to running"})
 	}
-	st := finding.FixStep{Text: text, File: f.File, Properties: shown, Command: KubectlPatchCommand(f, changes...), Undo: undo}
-	if state != "running" {
-		st.Interrupts = connectorNames(f, connectors)
-	}
-	return []finding.FixStep{st}
+	return action{instructions: forEachConnector(connectors, func(connector string) finding.FixStep {
+		removal := d.removeSection(connector, "")
+		return finding.FixStep{
+			Text:        "restore the section of " + d.ConnectorName(connector),
+			Command:     removal.UndoCommand,
+			Undo:        "remove it again",
+			UndoCommand: removal.Command,
+		}
+	})}
 }
 
-// stopByOperator stops or removes the connectors. Pausing is not enough: a paused checkpoint task keeps committing group offsets.
-func stopByOperator(f *flow.Flow, connectors []string) []finding.FixStep {
-	if supportsStateField(f) {
-		return stateSteps(f, connectors, "stop them in the resource and wait for the operator: the status shows STOPPED", "stopped", "set the state to running")
-	}
-	var changes []PatchOp
-	save := ""
-	for _, c := range connectors {
-		changes = append(changes, PatchOp{Op: "remove", Path: StrimziMirrorJSONPointer(f) + "/" + flow.StrimziConnectorField(c)})
-		save += KubectlCommand(f, "get", fmt.Sprintf("-o jsonpath='{.spec.mirrors[%d].%s}' > %s && ", f.StrimziResource().MirrorIndex, flow.StrimziConnectorField(c), backupFile(flow.StrimziConnectorField(c))))
-	}
-	return []finding.FixStep{{
-		Text:       "save the connector sections, then remove them from the resource: the operator deletes the connectors (before Strimzi 0.38 it cannot stop them, and a paused task keeps committing group offsets)",
-		Interrupts: connectorNames(f, connectors),
-		Undo:       "restore the sections",
-		Command:    save + KubectlPatchCommand(f, changes...),
-	}}
+// defined leaves out the connectors that the mirror is known not to have. A patch of a missing section would fail.
+func (d strimzi) defined(connectors []string) []string {
+	return slices.DeleteFunc(slices.Clone(connectors), func(connector string) bool {
+		hasSections := len(d.StrimziResource().Sections) > 0
+		return hasSections && !d.hasSection(flow.StrimziConnectorField(connector), d.connectorPointer(connector))
+	})
 }
 
-func startByOperator(f *flow.Flow, connectors []string) []finding.FixStep {
-	if supportsStateField(f) {
-		return stateSteps(f, connectors, "set the state back to running", "running", "")
+// resume clears pause, the field of older operators, and sets state, which takes precedence over it.
+func (d strimzi) resume(connector string) action {
+	instruction := finding.FixStep{Text: "set the connector's state to running in the resource"}
+	if !slices.Contains(d.StrimziResource().Sections, flow.StrimziConnectorField(connector)+".pause") {
+		return d.setState([]string{connector}, stateRunning, instruction)
 	}
-	var out []finding.FixStep
-	for _, c := range connectors {
-		ch := PatchOp{Op: "add", Path: StrimziMirrorJSONPointer(f) + "/" + flow.StrimziConnectorField(c), Value: "@"}
-		file := `'"$(cat ` + backupFile(flow.StrimziConnectorField(c)) + `)"'` // close and reopen the patch's single quotes, so that the shell expands $(cat ...)
-		out = append(out, finding.FixStep{Text: "restore the section of " + f.ConnectorName(c), Command: strings.Replace(KubectlPatchCommand(f, ch), `"@"`, file, 1)})
+	instruction.Text = "unpause the connector in the resource"
+	changes := []fieldChange{{path: d.connectorPointer(connector) + "/pause", value: false, previous: true}}
+	if !d.stopsByDeleting() {
+		changes = append(changes, d.stateChange(connector, stateRunning))
 	}
-	return out
+	return d.edit(instruction, changes, d.hasState(connector, stateRunning))
 }
 
-func resumeByOperator(f *flow.Flow, connector string) []finding.FixStep {
-	if slices.Contains(f.StrimziResource().Sections, flow.StrimziConnectorField(connector)+".pause") {
-		ch := PatchOp{Op: "add", Path: StrimziMirrorJSONPointer(f) + "/" + flow.StrimziConnectorField(connector) + "/pause", Value: false}
-		return []finding.FixStep{{
-			Text:       "unpause the connector in the resource",
-			File:       f.File,
-			Properties: finding.NamedValues{{Name: yamlPath(ch.Path), Value: "false"}},
-			Command:    KubectlPatchCommand(f, ch),
-		}}
+func (d strimzi) setState(connectors []string, state connectorState, instruction finding.FixStep) action {
+	if len(connectors) == 0 {
+		return action{}
 	}
-	return stateSteps(f, []string{connector}, "set the connector's state to running in the resource", "running", "")
+	var changes []fieldChange
+	var reached []condition
+	for _, connector := range connectors {
+		changes = append(changes, d.stateChange(connector, state))
+		reached = append(reached, d.hasState(connector, state))
+	}
+	return d.edit(instruction, changes, reached...)
 }
 
-// KubectlApplyFix returns a fix that reapplies the resource file and shows the resource's status conditions.
-func KubectlApplyFix(f *flow.Flow, text string) Fix {
-	steps := []Step{
-		ManualStep{Text: "apply it", Command: "kubectl apply" + NamespaceFlag(f) + " -f " + finding.ShellQuote(cmp.Or(f.File, f.StrimziResource().Name+".yaml"))},
-		ManualStep{Text: "check the operator's conditions for errors", Command: KubectlCommand(f, "get", "-o jsonpath='{.status.conditions}'")}}
-	if f.StrimziResource().Live != nil {
-		text, steps = "The resource is in Kubernetes, but the operator has not put it into effect: check its conditions and its pods.", steps[1:]
+func (d strimzi) stateChange(connector string, state connectorState) fieldChange {
+	change := fieldChange{path: d.connectorPointer(connector) + "/state", value: strings.ToLower(string(state))}
+	if entry, known := d.storedSetting(connector, "state").Get(); known == snapshot.Known && !entry.Default {
+		change.previous = entry.Value
 	}
-	return Fix{Text: text, WaitMs: RestartToFirstCommitMs(f), Steps: steps}
+	return change
 }
 
-func AddCheckpointConnectorFix(f *flow.Flow) Fix {
-	if slices.Contains(f.StrimziResource().Sections, "checkpointConnector") {
-		return KubectlApplyFix(f, "The resource has a checkpointConnector, but the operator has not created it: apply the resource and check its conditions.")
+// hasState holds once the resource's status shows the state. A stopped connector must also have no tasks left.
+func (d strimzi) hasState(connector string, state connectorState) condition {
+	path := d.statusPath(connector, "connector.state")
+	if state == stateStopped {
+		path += d.statusPath(connector, "tasks[*].state")
 	}
-	config, shown := map[string]any{mm2.KeySyncGroupOffsetsEnabled: true}, finding.NamedValues{}
-	for _, key := range []string{mm2.KeyPolicyClass, mm2.KeySeparator, mm2.KeyOffsetSyncsLocation} {
-		if e, st := f.Setting(flow.SourceConnectorClass, key).Get(); st == snapshot.Known && !e.Default {
-			config[key] = yamlValue(e.Value)
+	return condition{
+		test:    outputIs(d.get(path), string(state)),
+		failure: d.ConnectorName(connector) + " is not " + string(state) + operatorHint,
+	}
+}
+
+func (d strimzi) stopped(connectors []string) (conditions []condition) {
+	for _, connector := range d.defined(connectors) {
+		if d.stopsByDeleting() {
+			conditions = append(conditions, d.isDeleted(connector))
+		} else {
+			conditions = append(conditions, d.hasState(connector, stateStopped))
 		}
 	}
-	path := StrimziMirrorJSONPointer(f) + "/checkpointConnector"
-	for _, key := range slices.Sorted(maps.Keys(config)) {
-		shown = append(shown, snapshot.NameValue{Name: yamlPath(path+"/config") + "." + key, Value: fmt.Sprint(config[key])})
-	}
-	return Fix{
-		WaitMs: RestartToFirstCommitMs(f),
-		Text:   "Add a checkpointConnector to the mirror, with the same replication policy and offset-syncs.topic.location as the sourceConnector.",
-		Steps: []Step{ManualStep{
-			Text:       "add it to the resource",
-			File:       f.File,
-			Properties: shown,
-			Command:    KubectlPatchCommand(f, PatchOp{Op: "add", Path: path, Value: map[string]any{"config": config}}),
-			Undo:       "remove the section",
-		}},
+	return conditions
+}
+
+func (d strimzi) isDeleted(connector string) condition {
+	return condition{
+		test:    outputIs(d.get("{.metadata.name}"+d.statusPath(connector, "name")), d.StrimziResource().Name),
+		failure: d.ConnectorName(connector) + " still exists" + operatorHint,
 	}
 }
 
-func upgradeInResource(f *flow.Flow, to mm2.Version) finding.FixStep {
+// removeSection saves a connector's section of the resource in a file, and removes it.
+func (d strimzi) removeSection(connector, text string) finding.FixStep {
+	path, file := d.connectorPointer(connector), backupFile(d.Flow, connector)
+	save := saveOutput(d.get("{."+yamlPath(path)+"}"), file)
+	// The patch is in single quotes. They are closed around the file's content, so that the shell expands it.
+	restore := strings.Replace(KubectlPatchCommand(d.Flow, PatchOp{Op: "add", Path: path, Value: "@"}),
+		`"@"`, `'"$(cat `+finding.ShellQuote(file)+`)"'`, 1)
+	return finding.FixStep{
+		Text:       text,
+		Interrupts: []string{d.ConnectorName(connector)},
+		Command: chain(save, KubectlPatchCommand(d.Flow, PatchOp{Op: "remove", Path: path}),
+			await(d.isDeleted(connector), operatorLimit)),
+		Undo:        "restore the section",
+		UndoCommand: chain(restore, await(d.reconciled(), operatorLimit)),
+	}
+}
+
+func (d strimzi) upgrade(to mm2.Version) finding.FixStep {
 	return finding.FixStep{
 		Text:       "set a version that the operator supports in the resource; an older operator must be upgraded first",
-		File:       f.File,
+		File:       d.File,
 		Properties: finding.NamedValues{{Name: "spec.version", Value: to.String() + " or newer"}},
 		Interrupts: []string{"replication of all mirrors in the resource, one pod at a time"},
 	}
+}
+
+func (d strimzi) deleteSourceOffsets(partitions []sourcePartition) finding.FixStep {
+	return deleteSourceOffsetsByTombstone(d.Flow, partitions)
 }

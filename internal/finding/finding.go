@@ -3,6 +3,7 @@ package finding
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
@@ -155,8 +156,26 @@ type FixStep struct {
 	Rename      string      `json:"rename,omitempty"` // correct spelling of a wrong configuration key, if there is only one candidate
 	Interrupts  []string    `json:"stops,omitempty"`  // what stops while the step runs, such as "consumers of billing on b"
 	Destructive bool        `json:"destructive"`
-	Undo        string      `json:"undo,omitempty"`
+	Undo        string      `json:"undo,omitempty"` // how to take the step back; starts with "none" if that is impossible or needless
+	// UndoCommand takes the step back. If it needs no description, Undo holds the same command.
+	UndoCommand string `json:"undoCommand,omitempty"`
 }
+
+// WaitLoopStart begins the part of a command that waits until its change has taken effect.
+const WaitLoopStart = "(end="
+
+// CommandWithoutWait returns the command without the loops at its end that wait for its effect. That is enough for the
+// last step of a fix, on which no other step depends.
+func (s FixStep) CommandWithoutWait() string {
+	action, rest, _ := strings.Cut(s.Command, " &&\n"+WaitLoopStart)
+	if isNested := !strings.HasSuffix(rest, "done)"); isNested {
+		return s.Command
+	}
+	return action
+}
+
+// UndoNotNeeded is the FixStep.Undo of a step that leaves nothing changed, such as a restart.
+const UndoNotNeeded = "none needed"
 
 // NotChecked describes an inconclusive check: why it was inconclusive, and what information would settle it.
 type NotChecked struct {

@@ -19,6 +19,8 @@ type Flow struct {
 	SourceConnector     string           `json:"sourceConnector,omitempty"`
 	CheckpointConnector string           `json:"checkpointConnector,omitempty"`
 	Resource            *StrimziResource `json:"resource,omitempty"`
+	// ConnectorARNs holds the ARN of each connector class on MSK Connect, if the input is a saved description.
+	ConnectorARNs map[string]string `json:"connectorArns,omitempty"`
 
 	// FileConfig holds each connector's settings from the user's configuration file. It is unknown if the user gave only addresses.
 	FileConfig Fact[ConnectorConfigs] `json:"configured,omitzero"`

@@ -129,7 +129,7 @@ func aclObstacle(target *flow.Cluster, acls aclIndex, principal string, missing 
 	add, remove := repair.PlanACLChanges(target, acls.of, principal, missing, false)
 	fix := repair.GrantACLsFixes(target, principal, "Change these ACLs, as a principal that may alter them.", add)[0]
 	fix.Steps = append(remove, fix.Steps...)
-	o.Fix = repair.RenderFixes(nil, []repair.Fix{fix})[0]
+	o.Fix = repair.RenderFixes(nil, nil, []repair.Fix{fix})[0]
 	o.Groups, o.Topics = sortedSet(o.Groups), sortedSet(o.Topics)
 	return o
 }

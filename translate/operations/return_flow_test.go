@@ -74,11 +74,11 @@ func TestReturnFlowOfSeveralWaves(t *testing.T) {
 		want  []string
 	}{
 		{wave("b", "a", "pay.eu", "app-store-changelog"), []string{
-			"a->b.topics.exclude = " + defaults + `, app-store-changelog, pay\\.eu` + "\n", "restart", `(app-store-changelog|pay\.eu)-[0-9]+`, "stop MirrorMaker 2",
-			`'["MirrorSourceConnector",{"cluster":"b","partition":0,"topic":"pay.eu"}]|{"offset":699}' | kafka-console-producer.sh ` +
+			"a->b.topics.exclude = " + defaults + `, app-store-changelog, pay\\.eu` + "\n", "restart", `SETTING='"topics.exclude":"`, "stop MirrorMaker 2",
+			`'["MirrorSourceConnector",{"cluster":"b","partition":0,"topic":"pay.eu"}]|{"offset":699}'`, "kafka-console-producer.sh " +
 				"--bootstrap-server 127.0.0.1:1 --topic mm2-offsets.b.internal", "b->a.enabled = true",
 			`b->a.topics = app-store-changelog, pay\\.eu` + "\n", "b->a.sync.group.offsets.enabled = false", "b->a." + identity, "start"}},
-		{wave("b", "a", "pay.eu", "pay-eu"), []string{`, pay\\.eu, pay-eu` + "\n", `"topic":"pay-eu"}]|{"offset":699}' | kafka`,
+		{wave("b", "a", "pay.eu", "pay-eu"), []string{`, pay\\.eu, pay-eu` + "\n", `"topic":"pay-eu"}]|{"offset":699}'`, "kafka-console-producer",
 			`b->a.topics = app-store-changelog, pay\\.eu, pay-eu` + "\n"}},
 		{wave("a", "b", "pay.eu"), []string{"b->a.topics.exclude = " + defaults + `, pay\\.eu` + "\n",
 			`{"cluster":"a","partition":0,"topic":"pay.eu"}`, "127.0.0.1:2 --topic mm2-offsets.a.internal",
@@ -142,7 +142,7 @@ spec:
     - source: {alias: a, bootstrapServers: "127.0.0.1:1"}
       sourceConnector: {config: {replication.policy.class: ` + mm2.IdentityPolicyClass + "}}\n"
 	steps, _ = script(must(operations.CheckReturnFlow(t.Context(), open(t, resource), wave("b", "a", "orders"))))
-	assertInOrder(t, steps, "topicsExcludePattern", `metadata: {name: "dr-return"}`, `"stopped"`, "b--a.MirrorSourceConnector.json="+offsets,
+	assertInOrder(t, steps, "topicsExcludePattern", `metadata: {name: "dr-return", labels: `, `"stopped"`, "b--a.MirrorSourceConnector.json="+offsets,
 		"alterOffsets", "connector-offsets=alter 'strimzi.io/mirrormaker-connector=b->a.MirrorSourceConnector'", "topicsPattern = orders", `"running"`)
 }
 
@@ -161,10 +161,10 @@ spec:
 	const removeTheRest = ", remove topics, remove consumer.isolation.level, remove sync.topic.configs.enabled, " +
 		"remove sync.topic.acls.enabled, remove sync.group.offsets.enabled"
 	for _, c := range []struct{ mode, input, filter, want string }{
-		{"strimzi", resource, "spec.mirrors[0].topicsPattern", `set topicsPattern back to "__no-topic"`},
-		{"connect", `{"name": "there", "config": ` + config + "}", "topics", `set topics back to "__no-topic"`},
+		{"strimzi", resource, "spec.mirrors[0].topicsPattern", `set it back to "__no-topic"`},
+		{"connect", `{"name": "there", "config": ` + config + "}", "topics", `set it back to "__no-topic"`},
 		{"msk-connect", `{"connectorArn": "arn:x", "connectorName": "there", "connectorConfiguration": ` + config + "}",
-			"topics", `set topics back to "__no-topic"`},
+			"topics", `set it back to "__no-topic"`},
 		{"dedicated", oneWay, "b->a.topics", "remove enabled" + removeTheRest},
 		{"dedicated", oneWay + "b->a.enabled = false\n", "b->a.topics", `set enabled back to "false"` + removeTheRest},
 	} {

@@ -18,8 +18,8 @@ func stepsFor(f *flow.Flow) func(plan.MM2Action) []finding.FixStep {
 		plan.RestartGroupOffsetSync: repair.RestartStep(commits),
 		plan.StopAllConnectors:      repair.StopStep(flow.SourceAndCheckpointConnectors),
 		plan.StartAllConnectors:     repair.StartStep(flow.SourceAndCheckpointConnectors),
-		plan.DeleteCheckpoints:      repair.DeleteCheckpointsTopicStep(f),
-		plan.DeleteOffsetSyncs:      repair.DeleteOffsetSyncsTopicStep(f),
+		plan.DeleteCheckpoints:      repair.DeleteCheckpointsTopicStep(),
+		plan.DeleteOffsetSyncs:      repair.DeleteOffsetSyncsTopicStep(),
 	}
 	return func(x plan.MM2Action) []finding.FixStep {
 		if s := wishes[x]; s != nil {

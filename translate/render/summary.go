@@ -42,7 +42,7 @@ func newStep(text, command string) step {
 	if command == "" {
 		return step{text: strings.TrimSuffix(text, ":")}
 	}
-	return step{text, []string{command}}
+	return step{text, strings.Split(command, "\n")}
 }
 
 // NextCommands holds the follow-up commands to suggest for a plan. A field is empty if there is no such command.

@@ -260,8 +260,8 @@ func (t *printer) writeOverwriteRisk() {
 		t.writeWrapped("  ", 2, fmt.Sprintf("%s (%s): %s", word, formatIDs(kinds.ids[key]), g.Persistence.Reason))
 		for i, s := range g.Persistence.Steps {
 			t.writeWrapped(fmt.Sprintf("    %d. ", i+1), 7, s.Text)
-			if s.Command != "" {
-				t.Line("       " + t.clean(s.Command))
+			for line := range strings.Lines(s.Command) {
+				t.Line("       " + t.clean(strings.TrimSuffix(line, "\n")))
 			}
 			for _, p := range s.Properties {
 				t.Line("       " + t.clean(fmt.Sprintf("%s = %v", p.Name, p.Value)))

@@ -104,13 +104,7 @@ func (p loopingTopics) Fixes(check.MergedFinding) []repair.Fix {
 	reverse := p.flow.ReverseFlow()
 	steps := []repair.Step{repair.StopStep{flow.SourceConnectorClass}}
 	if repair.DeploymentMode(reverse) == mm2.ModeDedicated {
-		disable := repair.ManualStep{
-			Text:       "disable the reverse flow until it is needed",
-			File:       repair.PropertiesFilePath(reverse),
-			Properties: finding.NamedValues{{Name: reverse.Name() + ".enabled", Value: "false"}},
-			Undo:       "set it back to true",
-		}
-		steps = []repair.Step{disable, repair.RestartStep{flow.CheckpointConnectorClass}}
+		steps = []repair.Step{repair.DisableFlowStep()}
 	}
 	text := "Replicate a topic in only one direction at a time. For a failback: stop the forward flow, note the log " +
 		"end offsets of the topics on " + p.flow.Target + ", set them as the offsets of the reverse flow's source " +

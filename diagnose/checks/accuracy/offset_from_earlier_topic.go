@@ -194,14 +194,15 @@ func (p partitionOfRecreatedTopic) Fixes(m check.MergedFinding) []repair.Fix {
 func resetOnSourceFix(f *flow.Flow, rows []flow.GroupPartition) []repair.Fix {
 	var steps []repair.Step
 	for _, row := range rows {
-		steps = append(steps, repair.ManualStep{
-			Text:        "reset the group to the start of the new topic on " + f.Source + "; the group must be empty there",
-			Command:     repair.ResetSourceOffsetCommand(row, "--to-earliest"),
-			Destructive: true,
-			Undo:        repair.ResetSourceOffsetCommand(row, repair.ToOffsetFlag(row.SourceOffset().OrZero())),
+		steps = append(steps, repair.ResetOffsetStep{
+			Text:          "reset the group to the start of the new topic on " + f.Source + "; the group must be empty there",
+			Row:           row,
+			To:            repair.Earliest,
+			OnSource:      true,
+			IsDestructive: true,
 		})
 	}
-	steps = append(steps, repair.DeleteTargetOffsetsSteps(f, rows)...)
+	steps = append(steps, repair.DeleteTargetOffsetsSteps(rows)...)
 	text := fmt.Sprintf("Give the groups that are not consuming the new topic on %s an offset in it, and delete "+
 		"their old offsets on %s; MirrorMaker 2 then commits the translation of the new offsets.", f.Source, f.Target)
 	return repair.KafkaFix(text, repair.NextCommitWaitMs(f), steps...)

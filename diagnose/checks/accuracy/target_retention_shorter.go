@@ -121,10 +121,11 @@ func (p deletedUnconsumedRecords) Fixes(m check.MergedFinding) []repair.Fix {
 	f := m.Flow
 	var steps []repair.Step
 	if s := p.shorter; s != nil {
-		steps = append(steps, repair.TopicStep{
+		steps = append(steps, repair.TopicConfigStep{
 			Text:    "match the source topic's " + s.key,
-			Command: repair.AlterTopicConfigCommand(f.Dst, p.row.TargetTopicName, s.key+"="+s.onSource),
-			Undo:    repair.AlterTopicConfigCommand(f.Dst, p.row.TargetTopicName, s.key+"="+s.onTarget),
+			Cluster: f.Dst,
+			Topic:   p.row.TargetTopicName,
+			Values:  finding.NamedValues{{Name: s.key, Value: s.onSource}},
 		})
 	}
 	text := fmt.Sprintf("Before a failover, let the group consume past the deleted records on %s. Retain the target "+

@@ -127,16 +127,11 @@ func (p skippingCommit) Finding() *finding.Finding {
 func (skippingCommit) Fixes(m check.MergedFinding) []repair.Fix {
 	var steps []repair.Step
 	for _, row := range m.GroupPartitions() {
-		to := "--to-earliest"
+		to := int64(repair.Earliest)
 		if below, ok := nearestSyncBelow(row, row.SourceOffset().ValueOr(-1)); ok {
-			to = repair.ToOffsetFlag(below.Downstream)
+			to = below.Downstream
 		}
-		steps = append(steps, repair.ManualStep{
-			Text:        "rewind the offset",
-			Command:     repair.ResetTargetOffsetCommand(row, to),
-			Destructive: true,
-			Undo:        repair.ResetTargetOffsetCommand(row, repair.ToOffsetFlag(row.TargetOffset().OrZero())),
-		})
+		steps = append(steps, repair.ResetOffsetStep{Text: "rewind the offset", Row: row, To: to, IsDestructive: true})
 	}
 	text := fmt.Sprintf("If the committed offset on %s is correct: rewind the group on %s to an offset that skips "+
 		"nothing, while the group is empty there. This causes some duplicates.", m.Flow.Source, m.Flow.Target)

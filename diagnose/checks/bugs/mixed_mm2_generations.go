@@ -225,8 +225,8 @@ func identifyVersionFix(f *flow.Flow) []repair.Fix {
 			" -o jsonpath='{.items[*].spec.containers[*].image}'"
 	case mm2.ModeMSKConnect:
 		step.Text = "query the connector's version"
-		step.Command = "aws kafkaconnect describe-connector " +
-			repair.MSKConnectorARNFlag(f, flow.CheckpointConnectorClass) + " --query kafkaConnectVersion"
+		step.Command = repair.MSKConnectorCommand(f, "describe-connector", flow.CheckpointConnectorClass) +
+			" --query kafkaConnectVersion"
 	default:
 		step.Text = "find the version on each node"
 		step.Command = "ls libs/connect-mirror-*.jar"

@@ -247,9 +247,10 @@ func createConnectorFix(f *flow.Flow) []repair.Fix {
 	step := repair.ManualStep{
 		Text: "save these settings and the source.cluster.* and target.cluster.* client settings as JSON in " +
 			"checkpoint.json, then create the connector",
-		Properties: newConnectorSettings(f),
-		Command: "curl -fsS -X PUT -H 'Content-Type: application/json' --data @checkpoint.json " +
-			repair.ShellQuotedConnectorURL(f, flow.CheckpointConnectorClass, "/config"),
+		Properties:  newConnectorSettings(f),
+		Command:     repair.CurlCommand(f, repair.SendJSONOptions("PUT", "@checkpoint.json"), flow.CheckpointConnectorClass, "/config"),
+		Undo:        "delete the connector",
+		UndoCommand: repair.CurlCommand(f, "-X DELETE", flow.CheckpointConnectorClass, ""),
 	}
 	if f.Setting(flow.SourceConnectorClass, mm2.KeyProducerOverrideBootstrap).Known() {
 		step.Text += "; it also needs the source connector's other producer.override.* settings"
@@ -257,7 +258,7 @@ func createConnectorFix(f *flow.Flow) []repair.Fix {
 	if f.Mode == mm2.ModeMSKConnect {
 		step.Text = "set it in the configuration of a new connector, with source.cluster.* and target.cluster.* " +
 			"client settings, on the target's kafkaCluster (aws kafkaconnect create-connector)"
-		step.Command = ""
+		step.Command, step.UndoCommand = "", ""
 	}
 	text := "Create the checkpoint connector, with the same aliases, topics, policy and offset-syncs location as the " +
 		"source connector, and with the same client settings for the two clusters."

@@ -135,14 +135,7 @@ func (p aliasMismatch) moveToSameMirrorFix() repair.Fix {
 	fix := repair.AddCheckpointConnectorFix(p.source)
 	fix.Text = "Define the checkpoint connector in the same mirror as the source connector: the operator takes the " +
 		"aliases from the mirror."
-	remove := repair.PatchOp{Op: "remove", Path: repair.StrimziMirrorJSONPointer(chk) + "/checkpointConnector"}
-	fix.Steps = append(fix.Steps, repair.ManualStep{
-		Text:       "remove it from the mirror " + chk.Name(),
-		File:       chk.File,
-		Command:    repair.KubectlPatchCommand(chk, remove),
-		Interrupts: []string{chk.ConnectorName(flow.CheckpointConnectorClass)},
-		Undo:       "restore the section",
-	})
+	fix.Steps = append(fix.Steps, repair.RemoveCheckpointConnectorStep{Mirror: chk})
 	return fix
 }
 
@@ -216,6 +209,7 @@ func (p misnamedCheckpoints) Fixes(check.MergedFinding) []repair.Fix {
 			Text:       "set the policy once, without a flow prefix",
 			File:       repair.PropertiesFilePath(f),
 			Properties: settings,
+			Undo:       "restore the previous lines",
 		}
 	}
 	text := "Give both connectors the same replication.policy.class and replication.policy.separator, matching the " +

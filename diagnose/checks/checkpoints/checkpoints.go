@@ -56,5 +56,5 @@ func configureConnectorStep(settings finding.NamedValues) repair.Step {
 // recreateCheckpointsTopicSteps deletes the checkpoints topic while the connector is stopped. The connector creates it
 // again when it starts.
 func recreateCheckpointsTopicSteps(f *flow.Flow) []repair.Step {
-	return repair.WrapInStopAndStart([]string{flow.CheckpointConnectorClass}, repair.DeleteCheckpointsTopicStep(f))
+	return repair.WrapInStopAndStart([]string{flow.CheckpointConnectorClass}, repair.DeleteCheckpointsTopicStep())
 }

@@ -1,6 +1,7 @@
 package checkpoints
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -142,7 +143,7 @@ func (p misplacedWorker) Finding() *finding.Finding {
 	if f.ConnectURL != "" {
 		fd.Confirm(finding.SuggestedCommand{
 			Cluster: f.Target,
-			Command: "curl -fsS " + finding.ShellQuote(f.ConnectURL+"/"),
+			Command: repair.CurlWorkerCommand(f, "", "/"),
 			LookFor: "kafka_cluster_id: the worker's Kafka cluster",
 		})
 	}
@@ -253,21 +254,18 @@ func (p misplacedWorker) fixOnConnect(fix *repair.Fix) {
 	}
 }
 
-func setConnectClusterStep(f *flow.Flow) repair.ManualStep {
-	path, value := "connectCluster", f.Target
-	step := repair.ManualStep{
+func setConnectClusterStep(f *flow.Flow) repair.ResourceFieldStep {
+	step := repair.ResourceFieldStep{
 		Text:       "point the workers at " + f.Target,
-		File:       f.File,
+		Path:       "/spec/connectCluster",
+		Value:      f.Target,
+		Previous:   cmp.Or(f.StrimziResource().WorkerCluster, f.Source),
 		Interrupts: []string{"replication of all mirrors in the resource, during the restart"},
 	}
 	if repair.HasV1Layout(f) {
-		path, value = "target/bootstrapServers", strings.Join(f.Dst.Bootstrap, ",")
-		step.Text = "point spec.target at " + f.Target
-	} else if current := f.StrimziResource().WorkerCluster; current != "" && current != f.Target {
-		step.Undo = "set it back to " + current
+		step.Text, step.Path = "point spec.target at "+f.Target, "/spec/target/bootstrapServers"
+		step.Value, step.Previous, step.IsPreviousUnknown = strings.Join(f.Dst.Bootstrap, ","), nil, true
 	}
-	step.Properties = finding.NamedValues{{Name: "spec." + strings.ReplaceAll(path, "/", "."), Value: value}}
-	step.Command = repair.KubectlPatchCommand(f, repair.PatchOp{Op: "add", Path: "/spec/" + path, Value: value})
 	return step
 }
 

@@ -20,8 +20,8 @@ func flowOf(mode string, change func(*snapshot.Flow)) *flow.Flow {
 
 func TestFixPointsWorkerAtTargetInEachMode(t *testing.T) {
 	for _, tc := range []struct{ mode, api, fixMode, want string }{
-		{"connect", "", "connect", `curl -fsS -X PUT -H 'Content-Type: application/json' -d @- http://CONNECT:8083/connectors/MirrorSourceConnector/config`},
-		{"discovered", "", "connect", `curl -fsS -X PUT -H 'Content-Type: application/json' -d @- http://CONNECT:8083/connectors/MirrorSourceConnector/config`},
+		{"connect", "", "connect", `-X PUT -H 'Content-Type: application/json' -d @- "${CONNECT_URL:?}"/connectors/MirrorSourceConnector/config`},
+		{"discovered", "", "connect", `-X PUT -H 'Content-Type: application/json' -d @- "${CONNECT_URL:?}"/connectors/MirrorSourceConnector/config`},
 		{"strimzi", "v1beta2", "strimzi", `{"op":"add","path":"/spec/connectCluster","value":"b"}`},
 		{"strimzi", "v1", "strimzi", `{"op":"add","path":"/spec/target/bootstrapServers","value":""}`},
 		{"msk-connect", "", "msk-connect", `aws kafkaconnect delete-connector`},
@@ -31,7 +31,7 @@ func TestFixPointsWorkerAtTargetInEachMode(t *testing.T) {
 				f.Resource = &snapshot.StrimziResource{APIVersion: "kafka.strimzi.io/" + tc.api, Name: "to-b"}
 			}
 		})
-		fix := repair.RenderFixes(f, misplacedWorker{flow: f}.Fixes(check.MergedFinding{Flow: f}))[0]
+		fix := repair.RenderFixes(f, nil, misplacedWorker{flow: f}.Fixes(check.MergedFinding{Flow: f}))[0]
 		if string(fix.Mode) != tc.fixMode || !strings.Contains(fix.Steps[0].Command, tc.want) {
 			t.Errorf("%s %s: %s: %s", tc.mode, tc.api, fix.Mode, fix.Steps[0].Command)
 		}

@@ -1,6 +1,7 @@
 package checkpoints_test
 
 import (
+	"slices"
 	"strings"
 	"testing"
 
@@ -139,7 +140,10 @@ func TestAliasMismatch(t *testing.T) {
 	flows.EditFact(&s.Flows[0].RunningConfig, func(c *snapshot.ConnectorConfigs) { c.Checkpoint = nil })
 	half.Target, half.SyncsTopic = "target", "mm2-offset-syncs.target.internal"
 	half.Syncs = snapshot.KnownFact(snapshot.OffsetSyncSummary{Cluster: "a", Topic: half.SyncsTopic})
-	flows.EditFact(&half.RunningConfig, func(c *snapshot.ConnectorConfigs) { c.Source = nil })
+	flows.EditFact(&half.RunningConfig, func(c *snapshot.ConnectorConfigs) {
+		c.Source, c.Checkpoint = nil, slices.Clone(c.Checkpoint)
+		flows.SetConfig(&c.Checkpoint, mm2.KeyTargetAlias, "target")
+	})
 	s.Flows = append(s.Flows, half)
 	other := s.Clusters[1]
 	other.Alias = "target"

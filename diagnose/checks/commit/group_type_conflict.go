@@ -158,9 +158,10 @@ func (c conflictingTypes) Fixes(check.MergedFinding) []repair.Fix {
 		tool = "kafka-streams-groups.sh"
 	}
 	stop := stopConsumersStep(f, group, " and keep them stopped until the next step is done")
+	deletion := tool + " --bootstrap-server " + repair.BootstrapArgs(f.Dst) + " --delete --group " + finding.ShellQuote(group)
 	deleteGroup := repair.ManualStep{
 		Text:        "delete the group and its offsets on " + f.Target,
-		Command:     tool + " --bootstrap-server " + repair.BootstrapArgs(f.Dst) + " --delete --group " + finding.ShellQuote(group),
+		Command:     repair.FailOnPrintedError(deletion, "was successful"),
 		Destructive: true,
 		Undo:        "none: its offsets there are lost",
 	}

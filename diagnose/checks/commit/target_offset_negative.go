@@ -83,13 +83,7 @@ func (p negativeCommit) Finding() *finding.Finding {
 func (p negativeCommit) Fixes(m check.MergedFinding) []repair.Fix {
 	f := m.Flow
 	text := fmt.Sprintf("Delete the negative offset while the group is empty on %s.", f.Target)
-	steps := repair.DeleteTargetOffsetsSteps(f, m.GroupPartitions())
-	for i, step := range steps {
-		if deletion, ok := step.(repair.ManualStep); ok && deletion.Destructive {
-			deletion.Undo = "none needed: the offset was invalid"
-			steps[i] = deletion
-		}
-	}
+	steps := repair.DeleteTargetOffsetsSteps(m.GroupPartitions())
 	if p.abortsSync == tristate.No {
 		return repair.KafkaFix(text, repair.NextCommitWaitMs(f), steps...)
 	}

@@ -146,21 +146,12 @@ func (repeatedRewind) Fixes(m check.MergedFinding) []repair.Fix {
 		fix.Text += " Since 3.8.0, MirrorMaker 2 also checks the current offset of KIP-848 groups before committing."
 	}
 	for _, p := range check.ProblemsOfType[repeatedRewind](m) {
-		fix.Steps = append(fix.Steps, repair.ManualStep{
-			Text:    "restore the offset on " + f.Target + " to its previous value while the group is empty",
-			Command: p.restoreCommand(),
+		fix.Steps = append(fix.Steps, repair.ResetOffsetStep{
+			Text:      "restore the offset on " + f.Target + " to its previous value while the group is empty",
+			Row:       p.row,
+			To:        p.from,
+			IsStreams: groupTypeOnTarget(f, p.row.Group) == kafka.TypeStreams,
 		})
 	}
 	return []repair.Fix{fix}
-}
-
-func (p repeatedRewind) restoreCommand() string {
-	row, f := p.row, p.row.Flow
-	if groupTypeOnTarget(f, row.Group) != kafka.TypeStreams {
-		return repair.ResetTargetOffsetCommand(row, repair.ToOffsetFlag(p.from))
-	}
-	partition := fmt.Sprintf("%s:%d", row.TargetTopicName, row.Part)
-	return fmt.Sprintf("kafka-streams-groups.sh --bootstrap-server %s --reset-offsets --group %s --input-topic %s "+
-		"--to-offset %d --execute",
-		repair.BootstrapArgs(f.Dst), finding.ShellQuote(row.Group), finding.ShellQuote(partition), p.from)
 }

@@ -101,11 +101,11 @@ func (p returnedTopics) Fixes(check.MergedFinding) []repair.Fix {
 		Text: "change the two aliases, here and in the configuration of the other site, to names that refer to the " +
 			"same cluster in both",
 	}
-	deleteTopics := repair.ManualStep{
-		Text:        "delete the re-replicated topics on both clusters once nothing consumes them",
-		Command:     repair.DeleteTopicCommand(p.flow.Src, p.names[0]),
-		Destructive: true,
-		Undo:        "none; the records remain in the original topic",
+	deleteTopics := repair.DeleteUnusedTopicStep{
+		Text:    "delete the re-replicated topics on both clusters once nothing consumes them",
+		Undo:    "none; the records remain in the original topic",
+		Cluster: p.flow.Src,
+		Topic:   p.names[0],
 	}
 	return repair.MM2Fix(text, 0, repair.WrapInStopAndStart(flow.SourceAndCheckpointConnectors, rename, deleteTopics)...)
 }

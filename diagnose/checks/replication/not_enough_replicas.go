@@ -96,12 +96,12 @@ func lowerMinISRSteps(f *flow.Flow, topics []string) (steps []repair.Step) {
 		if t == nil || len(t.Partitions) == 0 || len(steps) == maxTopicSteps {
 			continue
 		}
-		if minISR, isBelow := belowMinISR(f.Dst, t, t.Partitions[0]); isBelow {
-			setting := fmt.Sprintf("min.insync.replicas=%d", t.Partitions[0].Replicas)
-			steps = append(steps, repair.TopicStep{
+		if _, isBelow := belowMinISR(f.Dst, t, t.Partitions[0]); isBelow {
+			steps = append(steps, repair.TopicConfigStep{
 				Text:    "accept the replicas that " + name + " has",
-				Command: repair.AlterTopicConfigCommand(f.Dst, name, setting),
-				Undo:    fmt.Sprintf("set it back to %d", minISR),
+				Cluster: f.Dst,
+				Topic:   name,
+				Values:  finding.NamedValues{{Name: "min.insync.replicas", Value: t.Partitions[0].Replicas}},
 			})
 		}
 	}

@@ -97,11 +97,11 @@ func (p partitionCounts) Fixes(m check.MergedFinding) []repair.Fix {
 	f, words := m.Flow, repair.DeploymentPhrasesFor(m.Flow)
 	text := fmt.Sprintf("Check %s for errors about this topic (missing Alter ACL on the target topic), or add the "+
 		"partitions manually, then restart %s.", words.LogLocation, words.WhatToRestartShort)
-	topic := repair.ShellQuotedTopicRegex(p.row.TargetTopicName)
-	addPartitions := repair.TopicStep{
+	addPartitions := repair.AddPartitionsStep{
 		Text:    "give the target topic as many partitions as the source topic",
-		Command: repair.TopicsCommand(f.Dst, fmt.Sprintf("--alter --topic %s --partitions %d", topic, p.onSource)),
-		Undo:    "none: partitions cannot be removed",
+		Cluster: f.Dst,
+		Topic:   p.row.TargetTopicName,
+		Count:   p.onSource,
 	}
 	return repair.MM2Fix(text, f.TopicDiscoveryDeadlineMs(), addPartitions, restartConnectorStep())
 }

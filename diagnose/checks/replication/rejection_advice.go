@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"math"
 	"strconv"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -72,34 +71,31 @@ var rejectionAdvice = map[mm2.Rejection]struct {
 // rejected a record, the fix changes the brokers' default instead.
 const maxTopicSteps = 10
 
-const keySyncTopicConfigs = "sync.topic.configs.enabled"
-
 // mayResetTopicSettings reports whether MirrorSourceConnector may reset the settings of target topics to those of the
 // source, which it does whenever it starts.
 func mayResetTopicSettings(f *flow.Flow) bool {
-	isOn, _, known := f.BoolSetting(flow.SourceConnectorClass, keySyncTopicConfigs)
+	isOn, _, known := f.BoolSetting(flow.SourceConnectorClass, mm2.KeySyncTopicConfigs)
 	return isOn || !known
 }
 
-// raiseTargetLimitSteps returns steps that apply topicSetting to each target topic that may have rejected a record. It
-// changes the brokers' default with brokerSetting instead if MirrorSourceConnector may reset topic settings, or if the
+// raiseTargetLimitSteps returns steps that apply ofTopic to each target topic that may have rejected a record. It
+// changes the brokers' default with ofBrokers instead if MirrorSourceConnector may reset topic settings, or if the
 // topics are unknown or too many.
-func raiseTargetLimitSteps(r rejectedRecords, topicSetting, brokerSetting string) (steps []repair.Step) {
-	const undo = "set it back, or delete the setting"
+func raiseTargetLimitSteps(r rejectedRecords, ofTopic, ofBrokers finding.NamedValues) (steps []repair.Step) {
 	f := r.flow
 	if mayResetTopicSettings(f) || len(r.topics) == 0 || len(r.topics) > maxTopicSteps {
-		return []repair.Step{repair.ManualStep{
-			Text: "raise the default on " + f.Target + ", unless it is higher (MirrorMaker 2 resets topic settings)",
-			Command: "kafka-configs.sh --bootstrap-server " + repair.BootstrapArgs(f.Dst) +
-				" --alter --entity-type brokers --entity-default --add-config " + brokerSetting,
-			Undo: undo,
+		return []repair.Step{repair.BrokerDefaultStep{
+			Text:    "raise the default on " + f.Target + ", unless it is higher (MirrorMaker 2 resets topic settings)",
+			Cluster: f.Dst,
+			Values:  ofBrokers,
 		}}
 	}
 	for _, topic := range r.topics {
-		steps = append(steps, repair.TopicStep{
+		steps = append(steps, repair.TopicConfigStep{
 			Text:    "change the target topic",
-			Command: repair.AlterTopicConfigCommand(f.Dst, f.TargetTopicName(topic), topicSetting),
-			Undo:    undo,
+			Cluster: f.Dst,
+			Topic:   f.TargetTopicName(topic),
+			Values:  ofTopic,
 		})
 	}
 	return steps
@@ -139,7 +135,9 @@ func raiseSizeLimitsFix(r rejectedRecords) []repair.Fix {
 	}
 	limit = min(limit, math.MaxInt32)
 
-	steps := raiseTargetLimitSteps(r, fmt.Sprint("max.message.bytes=", limit), fmt.Sprint("message.max.bytes=", limit))
+	steps := raiseTargetLimitSteps(r,
+		finding.NamedValues{{Name: "max.message.bytes", Value: limit}},
+		finding.NamedValues{{Name: "message.max.bytes", Value: limit}})
 	if !isByProducer {
 		text := "Raise the target's limit to at least the producer's max.request.size, and both above the largest " +
 			"record; never lower one."
@@ -164,12 +162,11 @@ func widenTimestampWindowFix(r rejectedRecords) []repair.Fix {
 	if v := r.flow.Dst.BrokerRelease(); !v.IsZero() && v.Before(3, 6, 0) {
 		keys = []string{"message.timestamp.difference.max.ms"}
 	}
-	unlimited := func(prefix string) string {
-		var settings []string
+	unlimited := func(prefix string) (settings finding.NamedValues) {
 		for _, key := range keys {
-			settings = append(settings, fmt.Sprintf("%s%s=%d", prefix, key, int64(math.MaxInt64)))
+			settings = append(settings, snapshot.NameValue{Name: prefix + key, Value: int64(math.MaxInt64)})
 		}
-		return strings.Join(settings, ",")
+		return settings
 	}
 	text := "Let the target accept these timestamps, and check that its retention.ms keeps records of that age."
 	return fixThenRestart(r.flow, text, raiseTargetLimitSteps(r, unlimited(""), unlimited("log."))...)
@@ -180,20 +177,20 @@ func widenTimestampWindowFix(r rejectedRecords) []repair.Fix {
 func stopCompactionFix(r rejectedRecords) []repair.Fix {
 	var steps []repair.Step
 	if mayResetTopicSettings(r.flow) {
-		// A restarted worker first runs the connector with its stored configuration, which would make the topic
-		// compacted again.
-		wait := repair.ManualStep{
-			Text: "wait until the source task has failed again with the new setting; until then MirrorMaker 2 resets " +
-				"the target topic's settings",
-		}
-		steps = append(steps, repair.SetSourceConnectorConfigStep(r.flow, keySyncTopicConfigs, "false"), restartConnectorStep(), wait)
+		// The wait matters: with its old settings, MirrorMaker 2 would make the topic compacted again.
+		steps = repair.WaitForNewSettings(repair.SetSourceConnectorConfigStep(r.flow, mm2.KeySyncTopicConfigs, "false"))
 	}
 	const settings = "cleanup.policy=delete,retention.ms=-1,retention.bytes=-1"
 	if topic := mm2.TopicRequiringKey(r.logged.Text); topic != "" {
-		steps = append(steps, repair.TopicStep{
+		steps = append(steps, repair.TopicConfigStep{
 			Text:    "stop compacting the target topic",
-			Command: repair.AlterTopicConfigCommand(r.flow.Dst, topic, settings),
-			Undo:    "set them back",
+			Cluster: r.flow.Dst,
+			Topic:   topic,
+			Values: finding.NamedValues{
+				{Name: "cleanup.policy", Value: "delete"},
+				{Name: "retention.ms", Value: -1},
+				{Name: "retention.bytes", Value: -1},
+			},
 		})
 	} else {
 		steps = append(steps, repair.ManualStep{

@@ -156,11 +156,11 @@ func (topics topicsBelowMinISR) Fixes(check.MergedFinding) []repair.Fix {
 	}
 	var steps []repair.Step
 	for _, t := range topics {
-		lower := fmt.Sprintf("min.insync.replicas=%d", max(1, t.weakest.ISR))
-		steps = append(steps, repair.TopicStep{
+		steps = append(steps, repair.TopicConfigStep{
 			Text:    "temporarily accept fewer in-sync replicas",
-			Command: repair.AlterTopicConfigCommand(t.cluster, t.Name, lower),
-			Undo:    fmt.Sprintf("set it back to %d", t.minISR),
+			Cluster: t.cluster,
+			Topic:   t.Name,
+			Values:  finding.NamedValues{{Name: "min.insync.replicas", Value: max(1, t.weakest.ISR)}},
 		})
 	}
 	return repair.KafkaFix(text, replicaWaitMs, steps...)

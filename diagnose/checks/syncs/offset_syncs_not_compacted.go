@@ -81,19 +81,14 @@ func (p expiringSyncs) Finding() *finding.Finding {
 }
 
 func (p expiringSyncs) Fixes(check.MergedFinding) []repair.Fix {
-	setPolicy := func(policy string) string {
-		if strings.Contains(policy, ",") {
-			policy = "[" + policy + "]" // as kafka-configs.sh --add-config requires
-		}
-		return repair.AlterTopicConfigCommand(p.f.OffsetSyncsCluster(), p.f.SyncsTopic, "cleanup.policy="+policy)
-	}
 	text := "Set the topic's cleanup.policy to compact now: deleted offset syncs cannot be recovered. After a " +
 		"restart, the source connector writes an offset sync for the next record of each partition; groups that " +
 		"are behind it on " + p.f.Source + " are not translated until they have consumed past it."
-	compact := repair.TopicStep{
+	compact := repair.TopicConfigStep{
 		Text:    "keep the newest offset sync of each partition permanently",
-		Command: setPolicy("compact"),
-		Undo:    setPolicy(p.policy),
+		Cluster: p.f.OffsetSyncsCluster(),
+		Topic:   p.f.SyncsTopic,
+		Values:  finding.NamedValues{{Name: "cleanup.policy", Value: "compact"}},
 	}
 	return repair.KafkaFix(text, 30_000, compact, repair.RestartStep{flow.SourceConnectorClass})
 }

@@ -90,8 +90,8 @@ func (s sharedTopic) Fixes(check.MergedFinding) []repair.Fix {
 	text += " Offsets translated from the shared topic are not corrected automatically: delete the checkpoints, and " +
 		"set the offsets by comparing records."
 	steps := slices.Concat(
-		repair.AppendWaitAfterConfigChange(f, repair.SetSourceConnectorConfigStep(f, mm2.KeyOffsetSyncsLocation, location)),
-		repair.WrapInStopAndStart([]string{flow.CheckpointConnectorClass}, repair.DeleteCheckpointsTopicStep(f)),
+		repair.WaitForNewSettings(repair.SetSourceConnectorConfigStep(f, mm2.KeyOffsetSyncsLocation, location)),
+		repair.WrapInStopAndStart([]string{flow.CheckpointConnectorClass}, repair.DeleteCheckpointsTopicStep()),
 		setOffsets,
 	)
 	return repair.MM2Fix(text, f.OffsetFlushDeadlineMs()+repair.RestartToFirstCommitMs(f), steps...)

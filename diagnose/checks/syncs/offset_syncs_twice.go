@@ -177,10 +177,10 @@ func (a abandonedTopic) Fixes(check.MergedFinding) []repair.Fix {
 			"replication.policy.internal.topic.separator.enabled=false and keep replication.policy.separator set, " +
 			"on all connectors and clients."
 	}
-	return repair.KafkaFix(text, repair.NextCommitWaitMs(f), repair.CaptureSnapshotStep(f), repair.ManualStep{
-		Text:        "delete the abandoned topic once no group is behind the first offset sync of the topic in use",
-		Command:     repair.DeleteTopicCommand(f.Model.Clusters[a.topic.Cluster], a.topic.Topic),
-		Destructive: true,
-		Undo:        "none: the old offset syncs are lost",
+	return repair.KafkaFix(text, repair.NextCommitWaitMs(f), repair.CaptureSnapshotStep(f), repair.DeleteUnusedTopicStep{
+		Text:    "delete the abandoned topic once no group is behind the first offset sync of the topic in use",
+		Undo:    "none: the old offset syncs are lost",
+		Cluster: f.Model.Clusters[a.topic.Cluster],
+		Topic:   a.topic.Topic,
 	})
 }

@@ -151,10 +151,9 @@ func (p wrongConverters) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	wait := repair.RestartToFirstCommitMs(f)
 	if repair.DeploymentMode(f) == mm2.ModeDedicated {
-		edit := repair.RenderSteps(f, byteArrayConvertersStep(flow.SourceAndCheckpointConnectors...))[0]
-		edit.Text = "remove key.converter, value.converter and header.converter, or set them to this for the flow"
-		text := "Remove the converters from the file: MirrorMaker 2 sets ByteArrayConverter itself. Then restart it."
-		return repair.MM2Fix(text, wait, repair.ManualStep(edit), repair.RestartStep{flow.CheckpointConnectorClass})
+		text := "Remove the converters from the file, since MirrorMaker 2 sets ByteArrayConverter itself, or override " +
+			"them for the flow. Then restart it."
+		return repair.MM2Fix(text, wait, byteArrayConvertersStep(flow.SourceAndCheckpointConnectors...))
 	}
 	var steps []repair.Step
 	for _, fault := range p.faults {
@@ -198,7 +197,7 @@ func (p undecodableRecords) Fixes(check.MergedFinding) []repair.Fix {
 			": only the checkpoint connector may write to it",
 		Interrupts: []string{"the other producer"},
 	}}
-	deleteTopic := repair.DeleteCheckpointsTopicStep(f)
+	deleteTopic := repair.DeleteCheckpointsTopicStep()
 	steps = append(steps, repair.WrapInStopAndStart([]string{flow.CheckpointConnectorClass}, deleteTopic)...)
 	stopProducer := repair.MM2Fix("Stop any other producer that writes to the topic, and rebuild its checkpoints.",
 		wait, steps...)

@@ -66,7 +66,7 @@ func (p unreadableSyncs) Fixes(check.MergedFinding) []repair.Fix {
 		repair.DeploymentPhrasesFor(f).WhatToRestart + ", delete the topic and start it again: the topic is " +
 		"recreated, and each partition's next record triggers an offset sync. For groups that are behind that " +
 		"record, set the offsets by comparing records."
-	steps := repair.WrapInStopAndStart(flow.SourceAndCheckpointConnectors, repair.DeleteOffsetSyncsTopicStep(f))
+	steps := repair.WrapInStopAndStart(flow.SourceAndCheckpointConnectors, repair.DeleteOffsetSyncsTopicStep())
 	steps = append(steps, repair.SetExactOffsetsSteps(f, f.GroupPartitions)...)
 	return repair.MM2Fix(text, f.OffsetFlushDeadlineMs()+repair.RestartToFirstCommitMs(f), steps...)
 }

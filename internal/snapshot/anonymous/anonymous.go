@@ -40,6 +40,9 @@ func Anonymize(s *snapshot.Snapshot, public string) (*snapshot.Snapshot, map[str
 		return nil, nil, err
 	}
 	out.Anonymous, out.RerunCommand, out.CaptureCommand = true, "", ""
+	for i := range out.Flows {
+		out.Flows[i].ConnectorARNs = nil // an ARN holds the number of the AWS account
+	}
 	for i := range s.Clusters {
 		out.Clusters[i].GroupPartitions = map[string]int32{}
 		for group, part := range groupPartitions(s, &s.Clusters[i]) {

@@ -55,6 +55,7 @@ type MirrorConnector struct {
 	StatusUnknown, TasksUnknown *snapshot.UnknownReason
 	PropertyPositions           map[string]FilePosition // file position of each property, if read from a file
 	IsMSKConnect                bool                    // run by MSK Connect, which does not expose the Connect REST API
+	ARN                         string                  // set if the connector was read from MSK Connect's description of it
 }
 
 func (m MirrorConnector) SourceAlias() string { return m.Properties["source.cluster.alias"] }
@@ -368,6 +369,7 @@ func taskStatus(class string, task int, s restState) snapshot.TaskStatus {
 func FlowFromConnectors(source, target string, ms []MirrorConnector, v mm2.Version) snapshot.Flow {
 	var cs snapshot.ConnectorConfigs
 	var tasks []snapshot.TaskStatus
+	var arns map[string]string
 	assigned := snapshot.UnknownFact[snapshot.AssignedGroups](&snapshot.UnknownReason{Code: "absent", Why: "the Connect cluster has no MirrorCheckpointConnector for " + source + "->" + target})
 	props := map[string]string{}
 	var names [2]string
@@ -381,6 +383,12 @@ func FlowFromConnectors(source, target string, ms []MirrorConnector, v mm2.Versi
 		cs.Enabled = true
 		tasks, noStatus = append(tasks, m.Status...), cmp.Or(noStatus, m.StatusUnknown)
 		managed = managed || m.IsMSKConnect
+		if m.ARN != "" {
+			if arns == nil {
+				arns = map[string]string{}
+			}
+			arns[m.Class] = m.ARN
+		}
 		es := m.withPositions(NonSecretSettings(m.Class, m.Properties, v))
 		switch m.Class {
 		case "MirrorSourceConnector":
@@ -418,7 +426,7 @@ func FlowFromConnectors(source, target string, ms []MirrorConnector, v mm2.Versi
 	if managed {
 		f.Mode = mm2.ModeMSKConnect
 	}
-	f.SourceConnector, f.CheckpointConnector = names[0], names[1]
+	f.SourceConnector, f.CheckpointConnector, f.ConnectorARNs = names[0], names[1], arns
 	f.RunningConfig, f.Tasks, f.AssignedGroups = snapshot.KnownFact(cs), snapshot.KnownFact(tasks), assigned
 	if len(partitions) == 1 { // several source connectors may share the topics among them
 		f.AssignedPartitions = partitions[0]

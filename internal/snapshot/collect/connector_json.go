@@ -36,6 +36,7 @@ func connectorsIn(file string, n *confdoc.Node) []MirrorConnector {
 	if m, ok := mirrorConnector(file, config); ok {
 		m.Name = cmp.Or(n.AtPath("name").ScalarText(), n.AtPath("connectorName").ScalarText(), m.Name)
 		m.IsMSKConnect = n.AtPath("connectorConfiguration").IsKind(confdoc.MapNode)
+		m.ARN = n.AtPath("connectorArn").ScalarText()
 		return []MirrorConnector{m}
 	}
 	var out []MirrorConnector

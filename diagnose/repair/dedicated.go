@@ -1,0 +1,143 @@
+package repair
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// dedicated is MirrorMaker 2 as started by connect-mirror-maker.sh. All connectors share one process and one properties
+// file. mm2doctor does not know how the process is managed, so the user stops and starts it.
+type dedicated struct{ *flowModel }
+
+// dedicatedStartLimit covers the start of the process and a rebalance, which Connect delays by up to five minutes
+// (scheduled.rebalance.max.delay.ms).
+const dedicatedStartLimit = 10 * time.Minute
+
+const allFlowsDuringRestart = "replication of all flows in that process, during the restart"
+
+// set adds settings to mm2.properties. Connector settings get the prefix "source->target.", which has the highest
+// precedence. Worker settings get the target's alias.
+func (d dedicated) set(changes []settingChange) action {
+	a := action{effect: func() {
+		d.model.unloaded, d.model.unloadedFlow = &changes[0], d.flowModel
+	}}
+	edits := slices.DeleteFunc(slices.Clone(changes), func(c settingChange) bool { return c.isStored })
+	if len(edits) == 0 {
+		return a
+	}
+
+	edit := finding.FixStep{Text: "set it for the flow", File: PropertiesFilePath(d.Flow), Undo: undoText(edits)}
+	if d.states[flow.SourceConnectorClass] != stateStopped {
+		edit.Undo += ", and restart MirrorMaker 2"
+	}
+	prefix := d.Name()
+	if edits[0].connector == flow.WorkerComponent {
+		edit.Text, prefix = "set it for the worker of all flows into "+d.Target, d.Target
+	}
+	for _, change := range onePerName(edits) {
+		line := snapshot.NameValue{Name: prefix + "." + change.name, Value: EscapePropertyValue(change.value)}
+		edit.Properties = append(edit.Properties, line)
+	}
+	a.instructions = []finding.FixStep{edit}
+	return a
+}
+
+func (dedicated) restart([]string) action {
+	return action{instructions: []finding.FixStep{{
+		Text:       "restart MirrorMaker 2",
+		Interrupts: []string{allFlowsDuringRestart},
+	}}}
+}
+
+func (dedicated) stop([]string) action {
+	return action{instructions: []finding.FixStep{{
+		Text:       "stop MirrorMaker 2",
+		Interrupts: []string{"replication of all flows in that process"},
+		Undo:       "start it again",
+	}}}
+}
+
+func (dedicated) start([]string) action {
+	return action{instructions: []finding.FixStep{{Text: "start MirrorMaker 2", Undo: "stop it again"}}}
+}
+
+func (dedicated) upgrade(to mm2.Version) finding.FixStep {
+	return finding.FixStep{
+		Text:       "upgrade MirrorMaker 2 to " + to.String() + " or newer",
+		Interrupts: []string{allFlowsDuringRestart},
+	}
+}
+
+// resume writes the connector's target state to the worker's config topic, because dedicated mode has no REST API. A
+// restart would not clear a pause that is stored there. state.v2 was added in 3.5 (KIP-875).
+func (d dedicated) resume(connector string) action {
+	setState := func(state string) string {
+		record := fmt.Sprintf(`target-state-%s|{"state":%[2]q,"state.v2":%[2]q}`, connector, state)
+		topic := finding.ShellQuote(WorkerStorageTopic(d.Flow, "config"))
+		return "echo " + finding.ShellQuote(record) + " | " + produceKeyedRecordsCommand(d.Dst, topic)
+	}
+	return action{instructions: []finding.FixStep{{
+		Text: "resume the connector by writing a record to the worker's config topic, because dedicated mode has no " +
+			"REST API; a restart alone does not resume it",
+		Command:     setState("STARTED"),
+		Undo:        "pause it again",
+		UndoCommand: setState("PAUSED"),
+	}}}
+}
+
+func (d dedicated) deleteSourceOffsets(partitions []sourcePartition) finding.FixStep {
+	return deleteSourceOffsetsByTombstone(d.Flow, partitions)
+}
+
+func (dedicated) stopsByDeleting() bool        { return false }
+func (dedicated) stopped([]string) []condition { return nil }
+
+// settingLoaded holds once the connector's tasks are configured with the new value. In the worker's config topic, a
+// commit record completes each set of task configurations. A connector without tasks gets no new set.
+func (d dedicated) settingLoaded(change settingChange) condition {
+	program := fmt.Sprintf(`/^(connector|task)-%s/ { has = index($0, ENVIRON["SETTING"]) } `+
+		`/^commit-%[1]s/ { loaded = has; idle = /"tasks":0/ } END { exit !(loaded || has && idle) }`, change.connector)
+	read := ConsumeTopicCommand(d.Dst, WorkerStorageTopic(d.Flow, "config"), 0, "", "").Command
+	setting := finding.ShellQuote(jsonMember(change.name, change.value))
+	return condition{
+		test:    read + " 2>/dev/null |\n  SETTING=" + setting + " awk " + finding.ShellQuote(program),
+		failure: "the tasks of " + d.Name() + " do not have the new " + change.name + "; see MirrorMaker 2's log",
+	}
+}
+
+// loadSettingsStep restarts a dedicated MirrorMaker 2 whose file was changed. It does nothing in the other modes, or
+// while the process is stopped. Unless it is the last step, it also waits for the new settings: a restarted process
+// first runs with the old ones, which are stored in its config topic.
+type loadSettingsStep struct{ isLast bool }
+
+func (s loadSettingsStep) plan(m *flowModel) action {
+	change, changed := m.model.unloaded, m.model.unloadedFlow
+	if change == nil || changed.states[flow.SourceConnectorClass] == stateStopped {
+		return action{}
+	}
+	a := RestartStep(flow.SourceAndCheckpointConnectors).plan(changed)
+	isInConfigTopic := change.connector != flow.WorkerComponent && change.name != keyEnabled
+	if !s.isLast && isInConfigTopic {
+		a.instructions = append(a.instructions, finding.FixStep{
+			Text:    "wait until the tasks of " + changed.Name() + " have the new setting",
+			Command: await(dedicated{changed}.settingLoaded(*change), dedicatedStartLimit),
+		})
+	}
+	return a
+}
+
+// WaitForNewSettings appends a step that puts the changed settings into effect before the following steps begin.
+func WaitForNewSettings(steps ...Step) []Step {
+	return append(slices.Clone(steps), loadSettingsStep{})
+}
+
+func PropertiesFilePath(f *flow.Flow) string { return cmp.Or(f.File, "mm2.properties") }
+func EscapePropertyValue(value any) string   { return strings.ReplaceAll(fmt.Sprint(value), `\`, `\\`) }

@@ -1,0 +1,181 @@
+package repair
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// sourcePartition is the key under which MirrorSourceConnector stores its offset for a partition. The fields are in the
+// order of the worker's own JSON, since a key in the offset storage topic must match byte for byte.
+type sourcePartition struct {
+	Cluster   string `json:"cluster"`
+	Partition int32  `json:"partition"`
+	Topic     string `json:"topic"`
+}
+
+// sourceOffset is a stored offset in the format of Connect's REST API (KIP-875).
+type sourceOffset struct {
+	Partition sourcePartition `json:"partition"`
+	Offset    *lastReplicated `json:"offset"` // nil deletes the stored offset
+}
+
+type lastReplicated struct {
+	Offset int64 `json:"offset"`
+}
+
+func offsetsJSON(offsets []sourceOffset) string {
+	return finding.JSONText(map[string]any{"offsets": offsets})
+}
+
+const (
+	deleteSourceOffsetsText = "delete the stored source offsets"
+	storeOffsetsText        = "store the source connector's start offsets"
+	storeOffsetsUndo        = "none needed: they have no effect while the topics do not pass the filter"
+)
+
+// deleteSourceOffsetsStep makes the source connector replicate partitions from the beginning. Storing 0 would not do:
+// the connector would resume at offset 1.
+type deleteSourceOffsetsStep struct {
+	partitions      []flow.GroupPartition
+	withOffsetSyncs bool // the fix goes on to delete the offset-syncs topic
+}
+
+func (s deleteSourceOffsetsStep) plan(m *flowModel) action {
+	source := []string{flow.SourceConnectorClass}
+	keys := make([]sourcePartition, len(s.partitions))
+	for i, p := range s.partitions {
+		keys[i] = sourcePartition{Cluster: m.Source, Partition: p.Part, Topic: p.Topic}
+	}
+	instruction := m.deployment.deleteSourceOffsets(keys)
+	instruction.Destructive, instruction.Undo = true, "none: the partitions are replicated again"
+	instruction.Command = guard(m.deployment.stopped(source), instruction.Command)
+	if s.withOffsetSyncs { // a new offset-syncs topic shows that the fix has been run, and a second run would replicate again
+		instruction.Command = unlessTopicWasDeleted(m.OffsetSyncsCluster(), m.SyncsTopic, instruction.Command)
+	}
+	return action{
+		objection:    m.checkStopped(source, "its stored offsets"),
+		instructions: []finding.FixStep{instruction},
+	}
+}
+
+// checkStopped objects to deleting something unless earlier steps have stopped the connectors that use it.
+func (m *flowModel) checkStopped(connectors []string, what string) *objection {
+	for _, connector := range connectors {
+		if m.states[connector] != stateStopped {
+			return objectf("This fix is withheld: it would delete %s while %s runs.", what, m.ConnectorName(connector))
+		}
+	}
+	return nil
+}
+
+func deleteSourceOffsetsByTombstone(f *flow.Flow, partitions []sourcePartition) finding.FixStep {
+	lines := make([]string, len(partitions))
+	for i, partition := range partitions {
+		lines[i] = offsetRecord(f, partition, "NULL")
+	}
+	topic, hint := offsetStorageTopic(f)
+	return finding.FixStep{
+		Text:    deleteSourceOffsetsText + " (requires the tool from Kafka 3.2 or newer)" + hint,
+		Command: printLines(lines) + " | " + produceKeyedRecordsCommand(f.Dst, topic) + " --property null.marker=NULL",
+	}
+}
+
+// offsetRecord returns a record of the offset storage topic, as a line KEY|VALUE for the console producer.
+func offsetRecord(f *flow.Flow, partition sourcePartition, value string) string {
+	return finding.JSONText([]any{f.ConnectorName(flow.SourceConnectorClass), partition}) + "|" + value
+}
+
+func offsetRecords(f *flow.Flow, offsets []sourceOffset) []string {
+	lines := make([]string, len(offsets))
+	for i, o := range offsets {
+		lines[i] = offsetRecord(f, o.Partition, finding.JSONText(o.Offset))
+	}
+	return lines
+}
+
+func printLines(lines []string) string {
+	command := `printf '%s\n'`
+	for _, line := range lines {
+		command += " " + finding.ShellQuote(line)
+	}
+	return command
+}
+
+// offsetStorageTopic returns the worker's offset storage topic, quoted for the shell. If it is unknown, the command takes
+// it from a variable, and hint says so.
+func offsetStorageTopic(f *flow.Flow) (quoted, hint string) {
+	hasNoDefault := f.Mode == mm2.ModeConnect || f.Mode == mm2.ModeMSKConnect
+	if hasNoDefault && !f.Setting(flow.WorkerComponent, "offset.storage.topic").Known() {
+		return `"${OFFSETS_TOPIC:?}"`, "; set OFFSETS_TOPIC to the worker's offset.storage.topic first"
+	}
+	return finding.ShellQuote(WorkerStorageTopic(f, "offset")), ""
+}
+
+// storeSourceOffsetsStep tells a source connector on Connect where to begin. Once the connector has the topics, the same
+// offsets would rewind it and replicate records twice, so the command then does nothing.
+type storeSourceOffsetsStep struct {
+	offsets   []sourceOffset
+	inclusion snapshot.NameValue // the setting with which a later step lets the topics pass
+}
+
+func (s storeSourceOffsetsStep) plan(m *flowModel) action {
+	var instructions []finding.FixStep
+	if api, hasAPI := offsetsAPIOf(m.deployment); hasAPI {
+		instructions = api.alterOffsets(s.offsets)
+	} else {
+		topic, hint := offsetStorageTopic(m.Flow)
+		instructions = []finding.FixStep{{
+			Text:    storeOffsetsText + hint,
+			Command: printLines(offsetRecords(m.Flow, s.offsets)) + " | " + produceKeyedRecordsCommand(m.workerCluster(), topic),
+		}}
+	}
+	store := &instructions[len(instructions)-1]
+	store.Command = unlessDone(m.deployment.(connectorHost).readFilter(s.inclusion.Name), nowIsNot(s.inclusion.Value),
+		m.Name()+" already replicates these topics", store.Command)
+	store.Undo = storeOffsetsUndo
+	return action{instructions: instructions}
+}
+
+// workerCluster returns the cluster that holds the worker's storage topics. On plain Connect, a return flow shares the
+// workers of the opposite flow, which are attached to its source.
+func (m *flowModel) workerCluster() *flow.Cluster {
+	overridesProducer := m.Setting(flow.SourceConnectorClass, mm2.KeyProducerOverrideBootstrap).Known()
+	if m.Mode == mm2.ModeConnect && (m.isCreated || overridesProducer) {
+		return m.Src
+	}
+	return m.Dst
+}
+
+// keepHigherOffsetsProgram is an awk program. It reads the stored records, a line "new", and the new records. It prints
+// those new ones that are higher than the stored offset, so that a second run does not rewind the connector.
+const keepHigherOffsetsProgram = `$0 == "new" { new = 1; next } { n = $2; gsub(/[^0-9]/, "", n) } ` +
+	`!new { stored[$1] = n; next } stored[$1] == "" || n + 0 > stored[$1] + 0`
+
+// storeOffsetsInStoppedProcess returns the steps that tell a dedicated MirrorMaker 2 where to begin. They first create
+// the topic, in case the flow's worker has never run: it refuses an auto-created one, which is not compacted.
+func storeOffsetsInStoppedProcess(f *flow.Flow, offsets []sourceOffset) []Step {
+	if len(offsets) == 0 {
+		return nil
+	}
+	name := WorkerStorageTopic(f, "offset")
+	topic := finding.ShellQuote(name)
+	readStored := ConsumeTopicCommand(f.Dst, name, 0, "", "").Command + " --property 'key.separator=|' 2>/dev/null"
+	return []Step{
+		ManualStep{
+			Text:    "create the worker's offset storage topic on " + f.Target + ", unless it exists",
+			Command: TopicsCommand(f.Dst, "--create --if-not-exists --config cleanup.policy=compact --topic "+topic),
+			Undo:    finding.UndoNotNeeded,
+		},
+		ManualStep{
+			Text: storeOffsetsText,
+			Command: fmt.Sprintf("(stored=$(%s) &&\n  { printf '%%s\\n' \"$stored\" new; %s; } |\n  awk -F'|' %s |\n  %s)",
+				readStored, printLines(offsetRecords(f, offsets)), finding.ShellQuote(keepHigherOffsetsProgram),
+				produceKeyedRecordsCommand(f.Dst, topic)),
+			Undo: storeOffsetsUndo,
+		},
+	}
+}

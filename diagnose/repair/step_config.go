@@ -1,0 +1,180 @@
+package repair
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// ConfigStep changes settings of connectors or of the worker, and applies them.
+type ConfigStep struct {
+	Connectors []string
+	Values     finding.NamedValues
+}
+
+// settingChange is the change of one setting of one connector, or of the worker.
+type settingChange struct {
+	settingKey
+	value    string
+	previous snapshot.Fact[snapshot.ConfigEntry]
+	isStored bool // the user's file already has the new value, but MirrorMaker 2 does not run with it
+}
+
+func (s ConfigStep) plan(m *flowModel) action {
+	var changes []settingChange
+	for _, connector := range s.Connectors {
+		for _, v := range s.Values {
+			key, value := settingKey{connector, v.Name}, fmt.Sprint(v.Value)
+			stored, running := m.storedSetting(connector, v.Name), m.runningSetting(connector, v.Name)
+			change := settingChange{settingKey: key, value: value, previous: stored, isStored: m.hasValue(stored, value)}
+			if change.isStored && m.hasValue(running, value) {
+				continue
+			}
+			if change.isStored {
+				change.previous = running
+			}
+			changes = append(changes, change)
+		}
+	}
+	if len(changes) == 0 {
+		return action{note: alreadySetNote(s.Values)}
+	}
+
+	a := m.deployment.set(changes)
+	if slices.ContainsFunc(changes, settingChange.renamesSourceCluster) {
+		a.warning = "The source connector stores its offsets under the source's alias, so after this fix it replicates " +
+			"every topic again from the beginning."
+	}
+	return a.followedBy(func() {
+		for _, change := range changes {
+			m.settings[change.settingKey] = change.value
+		}
+	})
+}
+
+// hasValue reports whether a setting is known to have this value. Defaults differ between releases, so one counts only
+// if the release is known.
+func (m *flowModel) hasValue(setting snapshot.Fact[snapshot.ConfigEntry], value string) bool {
+	entry, state := setting.Get()
+	isCertain := !entry.Default || !m.PossibleReleases().Version.IsZero()
+	return state == snapshot.Known && isCertain && entry.Value == value
+}
+
+func (c settingChange) renamesSourceCluster() bool {
+	return c.settingKey == settingKey{flow.SourceConnectorClass, mm2.KeySourceAlias}
+}
+
+// previousValue returns the value to restore. wasSet is false if the undo has to remove the setting.
+func (c settingChange) previousValue() (value string, wasSet bool) {
+	entry, state := c.previous.Get()
+	return entry.Value, state == snapshot.Known && !entry.Default
+}
+
+func alreadySetNote(values finding.NamedValues) string {
+	var settings []string
+	for _, v := range values {
+		settings = append(settings, fmt.Sprintf("%s=%v", v.Name, v.Value))
+	}
+	return "Already in effect: " + strings.Join(settings, ", ") + "."
+}
+
+func canUndo(changes []settingChange) bool {
+	return !slices.ContainsFunc(changes, func(c settingChange) bool { return c.previous.Unknown() })
+}
+
+const undoOfUnknownValue = "set it back; note its value first, because it could not be read"
+
+// undoText says how to restore the previous values.
+func undoText(changes []settingChange) string {
+	if !canUndo(changes) {
+		return undoOfUnknownValue
+	}
+	changes = onePerName(changes)
+	var parts []string
+	for _, change := range changes {
+		value, wasSet := change.previousValue()
+		switch {
+		case wasSet && len(changes) == 1:
+			parts = append(parts, fmt.Sprintf("set it back to %q", value))
+		case wasSet:
+			parts = append(parts, fmt.Sprintf("set %s back to %q", change.name, value))
+		case len(changes) == 1:
+			parts = append(parts, "remove the setting")
+		default:
+			parts = append(parts, "remove "+change.name)
+		}
+	}
+	return strings.Join(parts, ", ")
+}
+
+// onePerName keeps the first change of each setting, for where one line sets it for all connectors.
+func onePerName(changes []settingChange) (out []settingChange) {
+	for _, same := range groupBy(changes, func(c settingChange) string { return c.name }) {
+		out = append(out, same[0])
+	}
+	return out
+}
+
+func byConnector(changes []settingChange) [][]settingChange {
+	return groupBy(changes, func(c settingChange) string { return c.connector })
+}
+
+func newValues(changes []settingChange) (values finding.NamedValues) {
+	for _, change := range changes {
+		values = append(values, snapshot.NameValue{Name: change.name, Value: change.value})
+	}
+	return values
+}
+
+// configPatches returns the changes of one connector and their undo as JSON objects, in which null removes a setting.
+func configPatches(changes []settingChange) (patch, undo string) {
+	after, before := map[string]any{}, map[string]any{}
+	for _, change := range changes {
+		after[change.name], before[change.name] = change.value, nil
+		if value, wasSet := change.previousValue(); wasSet {
+			before[change.name] = value
+		}
+	}
+	return finding.JSONText(after), finding.JSONText(before)
+}
+
+// jsonMember returns a setting as it appears in Connect's JSON, such as "topics":"orders".
+func jsonMember(name, value string) string {
+	return finding.JSONText(name) + ":" + finding.JSONText(value)
+}
+
+// SetConfigStep returns a step that sets key on every connector that reads it.
+func SetConfigStep(f *flow.Flow, key, value string) ConfigStep {
+	return ConfigStep{Connectors: f.ConnectorsUsingKey(key), Values: finding.NamedValues{{Name: key, Value: value}}}
+}
+
+// SetSourceConnectorConfigStep returns a step that sets key on the source connector and on any connector that must have
+// the same value.
+func SetSourceConnectorConfigStep(f *flow.Flow, key, value string) ConfigStep {
+	s := SetConfigStep(f, key, value)
+	if !slices.Contains(s.Connectors, flow.SourceConnectorClass) || key == mm2.KeyTasksMax {
+		s.Connectors = []string{flow.SourceConnectorClass}
+	}
+	return s
+}
+
+// DisableFlowStep returns a step that switches off a flow of a dedicated MirrorMaker 2.
+func DisableFlowStep() ConfigStep {
+	return ConfigStep{
+		Connectors: []string{flow.SourceConnectorClass},
+		Values:     finding.NamedValues{{Name: keyEnabled, Value: "false"}},
+	}
+}
+
+// ByteArrayConverterSettings sets the key, value and header converters to ByteArrayConverter. Dedicated mode does this
+// automatically.
+var ByteArrayConverterSettings = finding.NamedValues{
+	{Name: mm2.KeyKeyConverter, Value: mm2.ByteArrayConverterClass},
+	{Name: mm2.KeyValueConverter, Value: mm2.ByteArrayConverterClass},
+	{Name: mm2.KeyHeaderConverter, Value: mm2.ByteArrayConverterClass},
+}

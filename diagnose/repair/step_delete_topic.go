@@ -1,0 +1,117 @@
+package repair
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// deleteInternalTopicStep deletes a topic that MirrorMaker 2 creates again when it starts.
+type deleteInternalTopicStep struct {
+	text, undo string
+	location   func(*flow.Flow) (*flow.Cluster, string)
+	users      []string // the connectors that must be stopped
+}
+
+// DeleteCheckpointsTopicStep returns a step that deletes the checkpoints topic. The checkpoint connector must be stopped.
+func DeleteCheckpointsTopicStep() Step {
+	return deleteInternalTopicStep{
+		text:     "delete the checkpoints topic; it is recreated on startup",
+		undo:     "none needed: MirrorMaker 2 rewrites it",
+		location: func(f *flow.Flow) (*flow.Cluster, string) { return f.Dst, f.CheckpointsTopic },
+		users:    []string{flow.CheckpointConnectorClass},
+	}
+}
+
+// DeleteOffsetSyncsTopicStep returns a step that deletes the offset-syncs topic. Both connectors must be stopped.
+func DeleteOffsetSyncsTopicStep() Step {
+	return deleteInternalTopicStep{
+		text:     "delete the offset-syncs topic; it is recreated on startup",
+		undo:     "none: the old offset syncs are lost",
+		location: func(f *flow.Flow) (*flow.Cluster, string) { return f.OffsetSyncsCluster(), f.SyncsTopic },
+		users:    flow.SourceAndCheckpointConnectors,
+	}
+}
+
+func (s deleteInternalTopicStep) plan(m *flowModel) action {
+	cluster, topic := s.location(m.Flow)
+	deletion := guard(m.deployment.stopped(s.users), deleteTopicCommand(cluster, topic))
+	a := action{
+		objection: m.checkStopped(s.users, topic),
+		instructions: []finding.FixStep{{
+			Text:        s.text,
+			Command:     unlessTopicWasDeleted(cluster, topic, deletion),
+			Destructive: true,
+			Undo:        s.undo,
+		}},
+	}
+	for _, other := range m.OtherFlows() {
+		otherCluster, otherTopic := s.location(other)
+		if isEnabled(other) && otherCluster.Alias == cluster.Alias && otherTopic == topic {
+			a.objection = objectf("This fix is withheld: it would delete %s, which %s uses too. Give each flow its "+
+				"own topic first.", topic, other.Name())
+		}
+	}
+	return a
+}
+
+// DeleteUnusedTopicStep deletes a topic that nothing should write or read any more.
+type DeleteUnusedTopicStep struct {
+	Text    string
+	Undo    string
+	Cluster *flow.Cluster
+	Topic   string
+}
+
+func (s DeleteUnusedTopicStep) plan(m *flowModel) action {
+	if readers := groupsWithOffsets(s.Cluster, s.Topic); len(readers) > 0 {
+		return action{note: fmt.Sprintf("Do not delete %s yet: it is read by %s.", s.Topic, flow.JoinTruncated(readers, 3))}
+	}
+	deletion := guard([]condition{isIdle(s.Cluster, s.Topic)}, deleteTopicCommand(s.Cluster, s.Topic))
+	return action{instructions: []finding.FixStep{{
+		Text:        s.Text,
+		Command:     unlessTopicWasDeleted(s.Cluster, s.Topic, deletion),
+		Destructive: true,
+		Undo:        s.Undo,
+	}}}
+}
+
+func groupsWithOffsets(c *flow.Cluster, topic string) (ids []string) {
+	isOfTopic := func(o snapshot.CommittedOffset) bool { return o.Topic == topic }
+	for _, group := range c.Groups().ValueOr(nil) {
+		if slices.ContainsFunc(group.Offsets.ValueOr(nil), isOfTopic) {
+			ids = append(ids, group.ID)
+		}
+	}
+	return ids
+}
+
+// isIdle holds if a topic's newest record is more than ten minutes old. The tool prints an offset for each partition
+// that has a record since then.
+func isIdle(c *flow.Cluster, topic string) condition {
+	const quietSeconds = 600
+	read := fmt.Sprintf("kafka-get-offsets.sh --bootstrap-server %s --topic %s --time $(($(date +%%s) - %d))000",
+		BootstrapArgs(c), ShellQuotedTopicRegex(topic), quietSeconds)
+	return condition{
+		test:    "{ recent=$(" + read + `) && ! printf '%s\n' "$recent" | grep -q ':[0-9]*:[0-9]'; }`,
+		failure: topic + " has received records in the last ten minutes, or could not be read",
+	}
+}
+
+func deleteTopicCommand(c *flow.Cluster, topic string) string {
+	return TopicsCommand(c, "--delete --if-exists --topic "+ShellQuotedTopicRegex(topic))
+}
+
+// unlessTopicWasDeleted runs a command only while a topic is still the one that was diagnosed. A topic of the same name
+// that was created later has another ID (KIP-516, Kafka 2.8).
+func unlessTopicWasDeleted(c *flow.Cluster, topic, command string) string {
+	id := c.TopicID(topic)
+	if id == "" {
+		return command
+	}
+	return unlessDone(TopicsCommand(c, "--describe --if-exists --topic "+ShellQuotedTopicRegex(topic)),
+		`printf %s "$now" | grep -qF -e `+finding.ShellQuote(id), topic+" has been deleted since the diagnosis", command)
+}

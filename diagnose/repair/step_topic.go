@@ -1,0 +1,209 @@
+package repair
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+// TopicConfigStep changes settings of a topic.
+type TopicConfigStep struct {
+	Text    string
+	Cluster *flow.Cluster
+	Topic   string
+	Values  finding.NamedValues
+}
+
+// topicOperatorNote warns of Strimzi's Topic Operator, for a step that changes a topic.
+const topicOperatorNote = "If the topic is a KafkaTopic, change that resource instead: the Topic Operator reverts other changes."
+
+func (s TopicConfigStep) plan(m *flowModel) action {
+	values := slices.DeleteFunc(slices.Clone(s.Values), func(v snapshot.NameValue) bool {
+		current, state := m.topicSetting(s.Cluster, s.Topic, v.Name).Get()
+		return state == snapshot.Known && current.Value == fmt.Sprint(v.Value)
+	})
+	if len(values) == 0 {
+		return action{note: alreadySetNote(s.Values)}
+	}
+
+	a := action{note: m.operatorNote(topicOperatorNote), effect: func() {
+		for _, v := range values {
+			m.topicSettings[topicSettingKey{s.Cluster.Alias, s.Topic, v.Name}] = fmt.Sprint(v.Value)
+		}
+	}}
+	if sourceTopic, isReplica := m.sourceTopicOf(s.Cluster, s.Topic); isReplica {
+		a.instructions, a.warning = m.outlastConfigSync(sourceTopic, values)
+	}
+	a.instructions = append(a.instructions, m.alterTopic(s.Text, s.Cluster, s.Topic, values))
+	return a
+}
+
+func (m *flowModel) topicSetting(c *flow.Cluster, topic, name string) snapshot.Fact[snapshot.ConfigEntry] {
+	if value, isChanged := m.topicSettings[topicSettingKey{c.Alias, topic, name}]; isChanged {
+		return snapshot.KnownFact(snapshot.ConfigEntry{Key: name, Value: value})
+	}
+	return m.TopicSetting(c, topic, name)
+}
+
+// alterTopic returns the instruction that sets the values. Its undo deletes those that the topic did not set itself.
+func (m *flowModel) alterTopic(text string, c *flow.Cluster, topic string, values finding.NamedValues) finding.FixStep {
+	alter := alterConfigsCommand(c, "--entity-type topics --entity-name "+finding.ShellQuote(topic))
+	instruction := finding.FixStep{Text: text, Command: alter + addConfigOption(values)}
+	var restored finding.NamedValues
+	var deleted []string
+	for _, v := range values {
+		previous, state := m.topicSetting(c, topic, v.Name).Get()
+		switch {
+		case state != snapshot.Known:
+			instruction.Undo = undoOfUnknownValue
+			return instruction
+		case previous.Default:
+			deleted = append(deleted, v.Name)
+		default:
+			restored = append(restored, snapshot.NameValue{Name: v.Name, Value: previous.Value})
+		}
+	}
+	undo := alter + addConfigOption(restored)
+	if len(deleted) > 0 {
+		undo += " --delete-config " + finding.ShellQuote(strings.Join(deleted, ","))
+	}
+	return withUndoCommand(instruction, undo)
+}
+
+func alterConfigsCommand(c *flow.Cluster, entity string) string {
+	return "kafka-configs.sh --bootstrap-server " + BootstrapArgs(c) + " --alter " + entity
+}
+
+// addConfigOption returns --add-config for kafka-configs.sh, which needs brackets around a value with commas.
+func addConfigOption(values finding.NamedValues) string {
+	var settings []string
+	for _, v := range values {
+		value := fmt.Sprint(v.Value)
+		if strings.Contains(value, ",") {
+			value = "[" + value + "]"
+		}
+		settings = append(settings, v.Name+"="+value)
+	}
+	if len(settings) == 0 {
+		return ""
+	}
+	return " --add-config " + finding.ShellQuote(strings.Join(settings, ","))
+}
+
+// sourceTopicOf returns the source topic of which a topic is the replica.
+func (m *flowModel) sourceTopicOf(c *flow.Cluster, topic string) (name string, isReplica bool) {
+	if c.Alias != m.Target || m.IsKafkaOrMM2InternalTopic(topic) {
+		return "", false
+	}
+	for _, source := range m.Src.Topics().ValueOr(nil) {
+		if m.TargetTopicName(source.Name) == topic {
+			return source.Name, true
+		}
+	}
+	return "", false
+}
+
+// outlastConfigSync deals with MirrorSourceConnector resetting a target topic's settings to those that the source topic
+// sets itself, at each start and by default every ten minutes. If the source topic has the wanted value only as a
+// default, setting it there too changes nothing for it and makes the value last. Otherwise there is only a warning.
+func (m *flowModel) outlastConfigSync(sourceTopic string, values finding.NamedValues) ([]finding.FixStep, string) {
+	var setOnSource finding.NamedValues
+	var reverted []string
+	for _, v := range values {
+		onSource, state := m.topicSetting(m.Src, sourceTopic, v.Name).Get()
+		switch {
+		case !m.syncsTopicSetting(v.Name):
+		case state != snapshot.Known || onSource.Value != fmt.Sprint(v.Value):
+			reverted = append(reverted, v.Name)
+		case onSource.Default:
+			setOnSource = append(setOnSource, v)
+		}
+	}
+
+	var instructions []finding.FixStep
+	if len(setOnSource) > 0 {
+		text := "set the source topic's present value explicitly, or MirrorMaker 2 removes it from the target topic"
+		instructions = append(instructions, m.alterTopic(text, m.Src, sourceTopic, setOnSource))
+	}
+	if len(reverted) == 0 {
+		return instructions, ""
+	}
+	return instructions, fmt.Sprintf("MirrorMaker 2 resets %s of the target topic at its next sync of topic settings, "+
+		"unless %s=false.", strings.Join(reverted, " and "), mm2.KeySyncTopicConfigs)
+}
+
+// syncsTopicSetting reports whether MirrorSourceConnector may overwrite this setting of a target topic. Before 3.5
+// (KIP-894) it replaces the whole configuration, which also removes the settings in config.properties.exclude.
+func (m *flowModel) syncsTopicSetting(name string) bool {
+	source := flow.SourceConnectorClass
+	if strings.EqualFold(m.runningSetting(source, mm2.KeySyncTopicConfigs).OrZero().Value, "false") {
+		return false
+	}
+	if workerAtLeast(m.Flow, 3, 5, 0) == tristate.No {
+		return true
+	}
+	key, _ := conf.LookupMM2Key("config.properties.exclude")
+	byDefault, _ := key.Default(cmp.Or(m.PossibleReleases().Version, mm2.RecommendedRelease))
+	excluded := m.runningSetting(source, key.Name).ValueOr(snapshot.ConfigEntry{Value: byDefault}).Value
+	return !matcher(excluded)(name)
+}
+
+// AddPartitionsStep raises a topic's number of partitions to Count.
+type AddPartitionsStep struct {
+	Text    string
+	Cluster *flow.Cluster
+	Topic   string
+	Count   int
+}
+
+func (s AddPartitionsStep) plan(m *flowModel) action {
+	options := fmt.Sprintf("--alter --topic %s --partitions %d", ShellQuotedTopicRegex(s.Topic), s.Count)
+	return action{
+		note: m.operatorNote(topicOperatorNote),
+		instructions: []finding.FixStep{{
+			Text:    s.Text,
+			Command: TopicsCommand(s.Cluster, options),
+			Undo:    "none: partitions cannot be removed",
+		}},
+	}
+}
+
+// BrokerDefaultStep changes dynamic settings for all brokers of a cluster.
+type BrokerDefaultStep struct {
+	Text    string
+	Cluster *flow.Cluster
+	Values  finding.NamedValues
+}
+
+func (s BrokerDefaultStep) plan(m *flowModel) action {
+	return action{
+		note: m.operatorNote("If Strimzi manages " + s.Cluster.Alias + ", set it in spec.kafka.config of the Kafka " +
+			"resource instead: since 0.48, the operator removes other cluster-wide settings."),
+		instructions: []finding.FixStep{{
+			Text:    s.Text,
+			Command: alterConfigsCommand(s.Cluster, "--entity-type brokers --entity-default") + addConfigOption(s.Values),
+			Undo:    "set it back, or delete the setting",
+		}},
+	}
+}
+
+// SetBrokerConfigStep returns a step that changes a read-only broker setting, which requires a rolling restart.
+func SetBrokerConfigStep(c *flow.Cluster, key string, was, value any) ManualStep {
+	return ManualStep{
+		Text: fmt.Sprintf("set it on every broker of %s and restart them one at a time: it is not a dynamic config. "+
+			"If an operator manages the brokers, set it in that operator's resource (Strimzi: spec.kafka.config of the "+
+			"Kafka resource)", c.Alias),
+		File:       "server.properties of each broker",
+		Properties: finding.NamedValues{{Name: key, Value: fmt.Sprint(value)}},
+		Interrupts: []string{"one broker of " + c.Alias + " at a time"},
+		Undo:       fmt.Sprintf("set it back to %v and restart the brokers one at a time", was),
+	}
+}

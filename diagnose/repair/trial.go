@@ -1,0 +1,164 @@
+package repair
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// Linter returns the errors in the settings of flows. It knows the limits that a value must keep.
+type Linter func([]snapshot.Flow) []finding.Finding
+
+// RenderFixes tries each fix on the model, and renders it as text and commands. f is the finding's flow, or nil if it
+// has none. lint may be nil.
+func RenderFixes(f *flow.Flow, lint Linter, fixes []Fix) []finding.Fix {
+	var out []finding.Fix
+	for _, fix := range fixes {
+		t := newTrial(cmp.Or(fix.Flow, f), fix.Mode)
+		t.lint = lint
+		out = append(out, t.render(fix))
+	}
+	return out
+}
+
+// RenderSteps renders steps that are only a part of a procedure. Their preconditions cannot be judged without the rest,
+// so only their commands check them.
+func RenderSteps(f *flow.Flow, steps ...Step) []finding.FixStep {
+	t := newTrial(f, "")
+	t.isPartial = true
+	_ = t.run(steps) // a partial trial has no objections
+	return t.instructions
+}
+
+// trial applies the steps of one fix to the model, and collects what to print.
+type trial struct {
+	main      *flowModel // the flow that the steps act on, unless they name another
+	lint      Linter
+	isPartial bool
+	// handedOver are topics that the fix moves to the opposite flow. The snapshot may not list them.
+	handedOver []string
+
+	instructions    []finding.FixStep
+	warnings, notes []string
+}
+
+func newTrial(f *flow.Flow, mode mm2.DeploymentMode) *trial {
+	main := newModel().of(f)
+	if mode != "" && mode != mm2.ModeKafka {
+		main.deployment = newDeployment(mode, main)
+	}
+	return &trial{main: main}
+}
+
+func (t *trial) render(fix Fix) finding.Fix {
+	f := t.main.Flow
+	mode := cmp.Or(fix.Mode, DeploymentMode(f))
+	if objection := t.run(fix.Steps); objection != nil {
+		return finding.Fix{Mode: mode, Text: objection.text}
+	}
+	if t.main.hasStarted {
+		fix.WaitMs = max(fix.WaitMs, RestartToFirstCommitMs(f))
+	} else if fix.WaitMs > 0 && f != nil && f.MM2DownReason() != nil {
+		t.notes = append(t.notes, "The result will be visible once MirrorMaker 2 is running again.")
+	}
+	return finding.Fix{
+		Mode:        mode,
+		Text:        t.describe(fix.Text),
+		Steps:       t.instructions,
+		WaitSeconds: int(fix.WaitMs / 1000),
+	}
+}
+
+// describe returns the text of the fix, between what the trial has found.
+func (t *trial) describe(text string) string {
+	return strings.Join(slices.Concat(t.warnings, []string{text}, t.notes), " ")
+}
+
+// run takes the steps in order. It returns the reason why the fix must not be printed, if there is one.
+func (t *trial) run(steps []Step) *objection {
+	if t.main.Flow == nil || t.isPartial {
+		for _, step := range t.withRestarts(steps) {
+			t.take(step.plan(t.main))
+		}
+		return nil
+	}
+	before := t.replicationNow()
+	for _, step := range t.withRestarts(t.settingsBeforeRemoval(steps)) {
+		a := step.plan(t.main)
+		if a.objection != nil {
+			return a.objection
+		}
+		t.take(a)
+		// A user can stop after any step, and an undo leads back through the same states. So none of them may loop.
+		if loop := t.checkForNewLoop(before); loop != nil {
+			return loop
+		}
+	}
+	t.warnOfStoppedTopics(before)
+	return t.checkForNewLintError()
+}
+
+func (t *trial) take(a action) {
+	t.instructions = append(t.instructions, a.instructions...)
+	t.warnings = appendSentence(t.warnings, a.warning)
+	t.notes = appendSentence(t.notes, a.note)
+	if a.effect != nil {
+		a.effect()
+	}
+}
+
+func appendSentence(sentences []string, sentence string) []string {
+	if sentence == "" || slices.Contains(sentences, sentence) {
+		return sentences
+	}
+	return append(sentences, sentence)
+}
+
+// withRestarts inserts a loadSettingsStep after each series of changed settings, unless the next step stops or restarts
+// MirrorMaker 2 anyway.
+func (t *trial) withRestarts(steps []Step) (out []Step) {
+	for i, step := range steps {
+		out = append(out, step)
+		if _, isChange := step.(ConfigStep); !isChange {
+			continue
+		}
+		if i+1 == len(steps) {
+			return append(out, loadSettingsStep{isLast: true})
+		}
+		switch steps[i+1].(type) {
+		case ConfigStep, StopStep, RestartStep, loadSettingsStep:
+		default:
+			out = append(out, loadSettingsStep{})
+		}
+	}
+	return out
+}
+
+// settingsBeforeRemoval moves changes of settings in front of the stop, if stopping a connector means deleting it. A
+// deleted connector has no settings to change, and it comes back with those that it had.
+func (t *trial) settingsBeforeRemoval(steps []Step) []Step {
+	stop := slices.IndexFunc(steps, isStep[StopStep])
+	start := slices.IndexFunc(steps, isStep[StartStep])
+	if stop < 0 || start < stop || !t.main.deployment.stopsByDeleting() {
+		return steps
+	}
+	var changes, others []Step
+	for _, step := range steps[stop:start] {
+		if isStep[ConfigStep](step) {
+			changes = append(changes, step)
+		} else {
+			others = append(others, step)
+		}
+	}
+	return slices.Concat(steps[:stop], changes, others, steps[start:])
+}
+
+func isStep[T Step](s Step) bool {
+	_, ok := s.(T)
+	return ok
+}

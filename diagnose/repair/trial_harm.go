@@ -1,0 +1,104 @@
+package repair
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+)
+
+// replication holds the settings that decide what a flow and its opposite flow replicate, at one point of a trial.
+type replication struct {
+	there, back   topicFilter
+	bothKeepNames bool
+}
+
+func (t *trial) replicationNow() replication {
+	now := replication{there: t.main.topicFilter()}
+	if reverse := t.main.ReverseFlow(); reverse != nil {
+		back := t.main.model.of(reverse)
+		now.back = back.topicFilter()
+		now.bothKeepNames = t.main.keepsTopicNames() && back.keepsTopicNames()
+	}
+	return now
+}
+
+// looping returns those of the topics that both flows replicate under the same name.
+func (r replication) looping(topics []string) []string {
+	if !r.bothKeepNames {
+		return nil
+	}
+	return r.back.passing(r.there.passing(topics))
+}
+
+func (t *trial) checkForNewLoop(before replication) *objection {
+	now := t.replicationNow()
+	if now == before {
+		return nil
+	}
+	topics := slices.Concat(t.applicationTopics(), t.handedOver)
+	if added := without(now.looping(topics), before.looping(topics)); len(added) > 0 {
+		return objectf(causesFinding, codes.FailbackReinjects, fmt.Sprintf("%s and %s would replicate %s in a loop.",
+			t.main.Name(), t.main.ReverseFlow().Name(), flow.JoinTruncated(added, 3)))
+	}
+	return nil
+}
+
+const causesFinding = "Changing only this flow's settings would cause %s: %s"
+
+// warnOfStoppedTopics names the topics that the flow replicates now and would not after the fix. Even a plain restart
+// can do that, if the user's file has another filter than the running MirrorMaker 2.
+func (t *trial) warnOfStoppedTopics(before replication) {
+	after := t.main.topicFilter()
+	if after == before.there {
+		return
+	}
+	replicated := before.there.passing(t.applicationTopics())
+	if stopped := without(replicated, after.passing(replicated)); len(stopped) > 0 {
+		warning := fmt.Sprintf("After this fix, %s no longer replicates %s.", t.main.Name(), flow.JoinTruncated(stopped, 3))
+		t.warnings = slices.Insert(t.warnings, 0, warning)
+	}
+}
+
+// applicationTopics returns the source topics that the snapshot knows of, without internal topics and without the
+// replicas of the target's own topics, which MirrorMaker 2 never replicates back.
+func (t *trial) applicationTopics() (names []string) {
+	f := t.main.Flow
+	for _, topic := range f.Src.Topics().ValueOr(nil) {
+		names = append(names, topic.Name)
+	}
+	for _, assigned := range f.AssignedPartitions.ValueOr(nil) {
+		names = append(names, assigned.Topic)
+	}
+	slices.Sort(names)
+	return slices.DeleteFunc(slices.Compact(names), func(name string) bool {
+		isCycle, _ := f.EffectiveReplicationPolicy().IsCycle(name, f.Target)
+		return isCycle || f.IsKafkaOrMM2InternalTopic(name)
+	})
+}
+
+func without(names, removed []string) []string {
+	isRemoved := map[string]bool{}
+	for _, name := range removed {
+		isRemoved[name] = true
+	}
+	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return isRemoved[name] })
+}
+
+// checkForNewLintError objects if the settings that the fix leaves have an error that the present ones do not have.
+func (t *trial) checkForNewLintError() *objection {
+	edited := t.main.editedFlows()
+	if edited == nil || t.lint == nil {
+		return nil
+	}
+	before := t.lint(t.main.Model.Snap.Flows)
+	for _, after := range t.lint(edited) {
+		isSame := func(old finding.Finding) bool { return old.Slug == after.Slug && old.Flow == after.Flow }
+		if !slices.ContainsFunc(before, isSame) {
+			return objectf(causesFinding, after.Code, after.Cause)
+		}
+	}
+	return nil
+}
