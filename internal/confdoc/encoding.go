@@ -72,8 +72,8 @@ func StripJSONComments(b []byte) (text []byte, line, column int) {
 			i = end
 		case bytes.HasPrefix(b[i:], []byte("/*")):
 			end := len(b)
-			if n := bytes.Index(b[i:], []byte("*/")); n >= 0 {
-				end = i + n + 2
+			if n := bytes.Index(b[i+2:], []byte("*/")); n >= 0 { // the star of "/*" cannot also close the comment
+				end = i + 2 + n + 2
 			}
 			blank(i, end)
 			i = end - 1
