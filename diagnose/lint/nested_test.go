@@ -120,6 +120,7 @@ func TestIsMM2Related(t *testing.T) {
 		{"a program with lambdas", "public class X {\n    void run() {\n        list.forEach(x -> {\n            go(x);\n        });\n    }\n}\n", false},
 		{"a program that quotes a file", "package x\n\nconst text = `\na->b.enabled = true\n`\n\nfunc f() {\n\treturn\n}\nvar y, z int\nif x {\n}\nfor {\n}\n", false},
 		{"XML with comments", "<project>\n<!-- a comment -->\n<x>1</x>\n</project>\n", false},
+		{"a dashboard", `{"expr": "kafka_MirrorSourceConnector_record_age_ms", "legend": "{{topic}}"}`, false},
 		{"other settings", "log4j.rootLogger = INFO\nclusters.size = 3\n", false},
 	} {
 		if got := loader.MentionsMM2Config([]byte(c.text)); got != c.want {

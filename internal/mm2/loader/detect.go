@@ -2,6 +2,7 @@ package loader
 
 import (
 	"bytes"
+	"encoding/json"
 	"slices"
 	"strings"
 
@@ -29,10 +30,16 @@ func MentionsMM2Config(b []byte) bool {
 		if ownReport.Match(b) {
 			return false
 		}
-		return bytes.Contains(b, []byte("KafkaMirrorMaker2")) || mentionsMirrorConnector(b) ||
+		return bytes.Contains(b, []byte("KafkaMirrorMaker2")) || mayDefineMirrorConnector(b) ||
 			bytes.Contains(b, []byte("sourceConnector:")) || mentionsDedicatedConfig(b)
 	}
 	return false
+}
+
+// mayDefineMirrorConnector is false for valid JSON that names a connector but no class, as a dashboard does in its
+// metric names. Connect creates no connector without connector.class.
+func mayDefineMirrorConnector(b []byte) bool {
+	return mentionsMirrorConnector(b) && (bytes.Contains(bytes.ToLower(b), []byte("class")) || !json.Valid(b))
 }
 
 func mentionsMirrorConnector(b []byte) bool {
