@@ -31,6 +31,9 @@ const (
 
 const keyOffsetSyncsFactor = "offset-syncs.topic.replication.factor"
 
+// defaultDataReplicas is the default of replication.factor. The factors of all internal topics default to 3.
+const defaultDataReplicas = 2
+
 var createdTopics = []createdTopic{
 	{conf.SourceConnector, keyOffsetSyncsFactor, translationTopic},
 	{conf.CheckpointConnector, "checkpoints.topic.replication.factor", translationTopic},
@@ -59,11 +62,13 @@ func findSuspectReplicationFactors(f *flow) (found problems) {
 	// Only a factor that is set for a topic on the target hints at the target's size. The offset-syncs topic is on the
 	// source by default, so its factor may not count.
 	hintsAtTarget := slices.ContainsFunc(factors, func(r replicationFactor) bool { return !r.IsDefault() && r.cluster == f.Target })
+	hintsAtSmallCluster := f.lowersReplicationFactor()
 	for _, r := range factors {
 		isOnTarget := r.cluster == f.Target
 		switch {
 		case r.IsDefault():
-			if r.exceedsExplicitFactors() && !r.mayBeSetLater() && (!isOnTarget || hintsAtTarget) {
+			isHinted := hintsAtSmallCluster && (!isOnTarget || hintsAtTarget)
+			if isHinted && r.exceedsExplicitFactors() && !r.mayBeSetLater() {
 				found = append(found, highDefaultFactor{r})
 			}
 		case r.hasNeedlessSingleReplica():
@@ -109,6 +114,19 @@ func (f *flow) replicationFactors() (factors []replicationFactor) {
 		factors[i].highestInFlow = highest
 	}
 	return factors
+}
+
+// lowersReplicationFactor reports whether some factor is set below its own default. A factor that repeats its default,
+// such as replication.factor = 2, says nothing about the number of brokers.
+func (f *flow) lowersReplicationFactor() bool {
+	return slices.ContainsFunc(createdTopics, func(topic createdTopic) bool {
+		replicas, factor := f.intSetting(topic.creator, topic.key)
+		usual := int64(mm2.RecommendedReplicationFactor)
+		if topic.role == dataTopic {
+			usual = defaultDataReplicas
+		}
+		return factor.isGiven() && replicas >= 1 && replicas < usual
+	})
 }
 
 func (f *flow) targetLooksLikeOneBroker() bool {
@@ -204,6 +222,15 @@ func (p highDefaultFactor) describe() draft {
 
 type lowFactor struct{ replicationFactor }
 
+// consequenceOfLoss says what follows when the only replica of a topic is lost.
+var consequenceOfLoss = map[topicRole]string{
+	translationTopic: "Without offset syncs and checkpoints no offsets are translated, and the lost records cannot " +
+		"be recovered.",
+	dataTopic: "The replicated records on that broker are lost, and MirrorMaker 2 does not replicate them again.",
+	sourceOffsetsTopic: "Without its stored source offsets, MirrorMaker 2 replicates every record again, which " +
+		"creates duplicates on the target.",
+}
+
 func (p lowFactor) describe() draft {
 	severity, hint := finding.Info, p.describeBrokerCount()
 	if p.role == translationTopic {
@@ -218,7 +245,7 @@ func (p lowFactor) describe() draft {
 		at:          p.location(),
 		flow:        p.flow.Name(),
 		cause:       fmt.Sprintf("%s is 1, although %s: losing one broker loses the topic.", p.key, hint),
-		consequence: "Without offset syncs and checkpoints no offsets are translated, and the lost records cannot be recovered.",
+		consequence: consequenceOfLoss[p.role],
 		fixes:       p.changeFix(fmt.Sprint(max(min(p.addresses, mm2.RecommendedReplicationFactor), p.highestInFlow, 2))),
 	}
 }
