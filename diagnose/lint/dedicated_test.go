@@ -149,7 +149,8 @@ func TestTemplateOnlyFileIsNotEmpty(t *testing.T) {
 // The cause is accurate for the file, and the fix uses the key with the right prefix.
 func TestMessagesFitTheFile(t *testing.T) {
 	for _, c := range []struct{ name, text, slug, because, fix, not string }{
-		{"checkpoints are off", pair + "a->b.enabled = true\nemit.checkpoints.enabled = false\nsync.group.offsets.enabled = false\n", "group-offset-sync-disabled", "checkpoints are disabled", "", "checkpoints are emitted"},
+		{"checkpoints are off", pair + "a->b.enabled = true\nemit.checkpoints.enabled = false\n",
+			"group-offset-sync-disabled", "checkpoints, which are disabled", "", "checkpoints are emitted"},
 		{"an old name of a flow keeps its flow", head + "east->west.topics.blacklist = x\n", "removed-key", "", "Use east->west.topics.exclude instead of east->west.topics.blacklist.", ""},
 		{"an old name of an alias with dots keeps its flow", "clusters = u.e, u.w\nu.e.bootstrap.servers = a:9092\nu.w.bootstrap.servers = b:9092\nu.e->u.w.enabled = true\nu.e->u.w.groups.blacklist = x\n", "removed-key", "", "Use u.e->u.w.groups.exclude instead of u.e->u.w.groups.blacklist.", ""},
 		{"an old name for all flows has none", head + "topics.blacklist = x\n", "removed-key", "", "Use topics.exclude instead of topics.blacklist.", ""},
@@ -160,7 +161,9 @@ func TestMessagesFitTheFile(t *testing.T) {
 		{"names kept both ways, lists apart", pair + "enabled = true\na->b.sync.group.offsets.enabled = true\na->b.topics = x.*\nb->a.topics = y.*\n" + identityLine, "two-way-flows", "Only their topic filters", "", "DefaultReplicationPolicy"},
 		{"a class of one's own both ways", pair + "enabled = true\na->b.sync.group.offsets.enabled = true\nreplication.policy.class = com.example.P\n", "two-way-flows", "how the replication policy names topics", "", "DefaultReplicationPolicy"},
 		{"the alias is target", "clusters = source, target\nsource.bootstrap.servers = a:9092\ntarget.bootstrap.servers = b:9092\nsource->target.enabled = true\ntarget.cluster.security.protocol = SSL\n", "wrong-prefix", "Do not put cluster. after", "Use target.security.protocol", ""},
-		{"a part of the built-in excludes", head + "groups.exclude = console-consumer-.*, x\n", "default-exclude-lost", "", "Set groups.exclude = connect-.*, __.*, console-consumer-.*, x", ""},
+		{"a part of the built-in excludes", head + "groups.exclude = console-consumer-.*, x\n",
+			"default-exclude-lost", "",
+			"Keep the list if these groups have to fail over; otherwise add connect-.*, __.* to it.", ""},
 		{"one replica more than brokers", head + "replication.factor = 1\n", "replication-factor-default", "one ERROR is logged", "", "does not start"},
 	} {
 		var hit *finding.Finding

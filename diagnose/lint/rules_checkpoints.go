@@ -71,12 +71,17 @@ func findDisabledCheckpoints(f *flow) problems {
 	if !f.HasComponent(conf.CheckpointConnector) || !f.emitCheckpoints().isOff() {
 		return nil
 	}
-	return problems{disabledCheckpoints{flow: f, reverseSyncs: f.reverseSyncsGroupOffsets()}}
+	return problems{disabledCheckpoints{
+		flow:         f,
+		reverseSyncs: f.reverseSyncsGroupOffsets(),
+		isDeliberate: f.replicatesOnlyRecords(),
+	}}
 }
 
 type disabledCheckpoints struct {
 	flow         *flow
 	reverseSyncs bool // the reverse flow syncs group offsets, so this direction is probably off on purpose
+	isDeliberate bool // group offset sync is explicitly disabled too
 }
 
 func (p disabledCheckpoints) describe() draft {
@@ -87,6 +92,13 @@ func (p disabledCheckpoints) describe() draft {
 		d.cause = "emit.checkpoints.enabled is false, and the reverse flow syncs group offsets; no offsets are translated " +
 			"in this direction. From 3.9 on, the connector's configuration is rejected with an ERROR in the log, but " +
 			"replication continues."
+		return d
+	}
+	if p.isDeliberate {
+		d.severity = finding.Info
+		d.cause = "emit.checkpoints.enabled and sync.group.offsets.enabled are both false, so only records are " +
+			"replicated and consumers cannot resume at their offsets after a failover. From 3.9 on, the checkpoint " +
+			"connector's configuration is rejected with an ERROR in the log, but replication continues."
 		return d
 	}
 	d.cause = "emit.checkpoints.enabled is false, so the checkpoint connector has no tasks (from 3.9 on, its " +
@@ -102,6 +114,9 @@ func findUselessSyncInterval(f *flow) problems {
 	syncSeconds, sync := f.intSetting(conf.CheckpointConnector, mm2.KeySyncGroupOffsetsInterval)
 	if !f.syncsGroupOffsets() || !emit.isValid || !sync.isValid || syncSeconds >= emitSeconds {
 		return nil
+	}
+	if emit.mayBeSetLater() || sync.mayBeSetLater() {
+		return nil // a template or a hosting provider may set the interval, so the default proves nothing
 	}
 	p := uselessSyncInterval{at: sync.location(), emit: emit, emitSeconds: emitSeconds, syncSeconds: syncSeconds}
 	if sync.IsDefault() {

@@ -19,6 +19,11 @@ type defaultExclude struct {
 	isRare      bool // few clusters have such groups
 }
 
+func (d defaultExclude) pattern() string { return d.prefix + ".*" }
+
+// sinkGroupPrefix begins the name of the consumer group that Connect gives to a sink connector.
+const sinkGroupPrefix = "connect-"
+
 var defaultExcludes = []defaultExclude{
 	{
 		prefix:      "console-consumer-",
@@ -26,7 +31,7 @@ var defaultExcludes = []defaultExclude{
 		description: "console-consumer-… groups of console consumers",
 	},
 	{
-		prefix:      "connect-",
+		prefix:      sinkGroupPrefix,
 		examples:    []string{"connect-sink", "connect-orders-sink"},
 		description: "connect-… groups of sink connectors",
 	},
@@ -53,6 +58,7 @@ func findLostDefaultExcludes(f *flow) problems {
 		if !isExpected && !isIncludedByName && !isStillFiltered {
 			p.lost = append(p.lost, d)
 		}
+		p.isDeliberate = p.isDeliberate || !d.isRare && isFullyExcluded(d.pattern(), filter.ExcludePatterns())
 	}
 	if len(p.lost) == 0 {
 		return nil
@@ -63,18 +69,19 @@ func findLostDefaultExcludes(f *flow) problems {
 type lostDefaultExcludes struct {
 	exclude setting
 	lost    []defaultExclude
+	// isDeliberate is true if the list repeats a part of the default, so that its author chose to drop the rest. Sink
+	// connectors can fail over only in this way.
+	isDeliberate bool
 }
 
 func (p lostDefaultExcludes) describe() draft {
 	severity, descriptions := finding.Info, []string{}
 	for _, d := range p.lost {
 		descriptions = append(descriptions, d.description)
-		if !d.isRare {
+		if !d.isRare && !p.isDeliberate {
 			severity = finding.Warning
 		}
 	}
-	own := slices.DeleteFunc(mm2.SplitList(p.exclude.Value), func(pattern string) bool { return pattern == "" })
-	missing := slices.DeleteFunc(mm2.SplitList(mm2.DefaultGroupsExclude), func(pattern string) bool { return slices.Contains(own, pattern) })
 	return draft{
 		slug:     slugs.DefaultExcludeLost,
 		severity: severity,
@@ -83,8 +90,26 @@ func (p lostDefaultExcludes) describe() draft {
 		cause: fmt.Sprintf("This list replaces the default (%s) instead of extending it, so %s are now synced too.",
 			mm2.DefaultGroupsExclude, strings.Join(descriptions, ", ")),
 		consequence: "Unrelated groups appear on the target, and their offsets are committed there.",
-		fixes:       p.exclude.changeFix(strings.Join(slices.Concat(missing, own), ", ")),
+		fixes:       p.fixes(),
 	}
+}
+
+// fixes restores only the lost patterns. The others may match groups that the user has asked for by name.
+func (p lostDefaultExcludes) fixes() []finding.Fix {
+	var missing []string
+	for _, d := range p.lost {
+		missing = append(missing, d.pattern())
+	}
+	if p.isDeliberate {
+		return p.exclude.flow.setup.textOnlyFix("Keep the list if these groups have to fail over; otherwise add %s "+
+			"to it.", strings.Join(missing, ", "))
+	}
+	own := slices.DeleteFunc(mm2.SplitList(p.exclude.Value), func(pattern string) bool { return pattern == "" })
+	fixes := p.exclude.changeFix(strings.Join(slices.Concat(missing, own), ", "))
+	if sinks := sinkGroupPrefix + ".*"; slices.Contains(missing, sinks) {
+		fixes[0].Text = "If sink connectors have to fail over, omit " + sinks + " from this list. " + fixes[0].Text
+	}
+	return fixes
 }
 
 // findAllGroupsExcluded reports a flow that enables group offset sync, but whose groups.exclude matches every group. It
@@ -143,7 +168,8 @@ func (n nameFilter) hasExplicitIncludeList() bool {
 func findCancelledPattern(filter nameFilter) problems {
 	for _, pattern := range filter.IncludePatterns() {
 		isSimplePattern := !literalName.MatchString(pattern) && !strings.ContainsAny(pattern, "()|")
-		if isSimplePattern && pattern != ".*" && isFullyExcluded(pattern, filter.ExcludePatterns()) {
+		isCancelled := isSimplePattern && pattern != ".*" && isFullyExcluded(pattern, filter.ExcludePatterns())
+		if isCancelled && !filter.preventsLoop(pattern) {
 			return problems{cancelledPattern{filter, pattern}}
 		}
 	}
@@ -160,11 +186,37 @@ func findCancelledName(filter nameFilter) problems {
 		if filter.kind == topicNames && (f.isAlwaysInternal(name) || f.isInternalIn(name, f.setup.version)) {
 			continue // findListedInternalTopics reports it
 		}
-		if decision := filter.Decide(name); decision.Verdict == mm2.Excluded {
+		if decision := filter.Decide(name); decision.Verdict == mm2.Excluded && !filter.preventsLoop(pattern) {
 			return problems{cancelledName{filter, name, decision}}
 		}
 	}
 	return nil
+}
+
+// preventsLoop reports whether the opposite flow replicates topics that match the pattern under the same name. Their
+// exclusion is then deliberate, as during a failback: MirrorMaker 2 recognizes replicated topics only by their prefix.
+func (n nameFilter) preventsLoop(pattern string) bool {
+	if n.kind != topicNames {
+		return false
+	}
+	var listed nameFilter
+	listed.Filter, listed.err = mm2.NewFilter(pattern, "", false)
+	return slices.ContainsFunc(n.include.flow.reverseFlows(), func(reverse *flow) bool {
+		back := reverse.topicFilter(conf.SourceConnector)
+		return reverse.runs() && reverse.keepsTopicNames() && back.isKnown() && mayOverlap(listed, back)
+	})
+}
+
+// removeExclusionFix advises to stop excluding the given names. Unless the flow prefixes topic names, it first warns of
+// a loop, because an opposite flow may be defined in a file that was not provided.
+func (n nameFilter) removeExclusionFix(names string) []finding.Fix {
+	f := n.include.flow
+	if n.kind != topicNames || f.Policy().PrefixesNames() {
+		return f.setup.textOnlyFix("Set %s to a list that does not match %s.", n.exclude.key, names)
+	}
+	return f.setup.textOnlyFix("Keep the exclusion if any flow replicates %s from %s to %s under the same name, as "+
+		"during a failback: removing it would start an endless replication loop. Otherwise set %s to a list that does "+
+		"not match %[1]s.", names, f.Target, f.Source, n.exclude.key)
 }
 
 type cancelledPattern struct {
@@ -185,7 +237,7 @@ func (p cancelledPattern) describe() draft {
 		flow:        f.Name(),
 		cause:       fmt.Sprintf("The pattern %s matches only %ss that %s excludes, and exclusions take precedence.", pattern, p.filter.kind, by),
 		consequence: "Their offsets are not replicated to the target.",
-		fixes:       f.setup.textOnlyFix("Set %s to a list that does not match the names selected by %s.", exclude.key, pattern),
+		fixes:       p.filter.removeExclusionFix("the names selected by " + pattern),
 	}
 }
 
@@ -208,6 +260,6 @@ func (p cancelledName) describe() draft {
 		flow:        f.Name(),
 		cause:       fmt.Sprintf("The %s %s is listed by name, but %s excludes it, and exclusions take precedence.", p.filter.kind, p.name, by),
 		consequence: "Its offsets are not replicated to the target.",
-		fixes:       f.setup.textOnlyFix("Set %s to a list that does not match %s.", exclude.key, p.name),
+		fixes:       p.filter.removeExclusionFix(p.name),
 	}
 }

@@ -102,6 +102,13 @@ func (p expectedButFiltered) describe() draft {
 	}
 	by := list.key + " = " + printable(list.Value)
 	fixes := list.flow.setup.textOnlyFix("Change %s so that %s is included.", list.key, p.name)
+	if p.decision.Verdict == mm2.Excluded && p.filter.kind == topicNames && !list.flow.Policy().PrefixesNames() {
+		fixes = p.filter.removeExclusionFix(p.name)
+	}
+	if p.decision.Verdict == mm2.Excluded && p.filter.preventsLoop(p.name) {
+		fixes = list.flow.setup.textOnlyFix("Keep the exclusion while the opposite flow replicates %s under the same "+
+			"name: removing it would start an endless replication loop.", p.name)
+	}
 	if list.IsDefault() {
 		by = "the default " + by
 		if p.filter.kind == groupNames && p.decision.Pattern != "" {

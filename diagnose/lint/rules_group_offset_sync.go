@@ -21,6 +21,9 @@ func findDisabledGroupOffsetSync(f *flow) problems {
 	case !f.isGroupOffsetSyncKnownOff():
 		return nil
 	}
+	if f.replicatesOnlyRecords() {
+		return nil // findDisabledCheckpoints reports this decision once
+	}
 	// Of two opposite flows only one should sync, because syncing both ways can rewind groups (KAFKA-18995).
 	p := disabledGroupOffsetSync{flow: f, reverse: f.reverseFlowForGroups(), reverseSyncs: f.reverseSyncsGroupOffsets()}
 	if p.reverse != nil {
@@ -30,6 +33,12 @@ func findDisabledGroupOffsetSync(f *flow) problems {
 		}
 	}
 	return problems{p}
+}
+
+// replicatesOnlyRecords reports whether the files disable both checkpoints and group offset sync explicitly.
+func (f *flow) replicatesOnlyRecords() bool {
+	sync := f.groupOffsetSync()
+	return f.emitCheckpoints().isOff() && sync.isGiven() && sync.isOff()
 }
 
 func (f *flow) isGroupOffsetSyncKnownOff() bool {
@@ -77,11 +86,9 @@ func (p disabledGroupOffsetSync) describe() draft {
 		d.severity = finding.Info
 		d.cause = fmt.Sprintf("Only the reverse flow syncs group offsets. That is correct as long as the groups run on %s; "+
 			"before they move to %s permanently, swap the setting between the two flows.", f.Target, f.Source)
-	case lacksCheckpoints && sync.IsDefault():
+	case lacksCheckpoints:
 		d.cause = "sync.group.offsets.enabled is not set and defaults to false; it also needs checkpoints, which are " +
 			"disabled here. No offsets are committed on the target."
-	case lacksCheckpoints:
-		d.cause = "sync.group.offsets.enabled is false and checkpoints are disabled: no offsets are committed on the target."
 	case sync.IsDefault():
 		d.cause = "sync.group.offsets.enabled is not set and defaults to false: checkpoints are emitted, but no offsets " +
 			"are committed on the target."
@@ -95,7 +102,9 @@ func (p disabledGroupOffsetSync) fixes() []finding.Fix {
 	f, sync := p.flow, p.flow.groupOffsetSync()
 	switch {
 	case p.reverse == nil && sync.IsDefault():
-		return sync.addFix("true")
+		fix := sync.addFix("true")
+		fix[0].Text += fmt.Sprintf(" If no consumers will fail over, set %s = false instead.", sync.key)
+		return fix
 	case p.reverse == nil:
 		return sync.changeFix("true")
 	case p.reverseSyncs || p.belongsToReverse:
