@@ -52,6 +52,9 @@ func (f *flow) addSettingFix(component conf.Component, key, value string) []find
 		key = f.Name() + "." + key
 		return addLineFix(fmt.Sprintf("Set %s = %s and restart MirrorMaker 2.", key, s.escapeValue(value)), file, key, value)
 	}
+	if arguments := f.providerKeys(); arguments != nil {
+		return f.addArgumentFix(file, arguments[key], key, value)
+	}
 	fix := s.textOnlyFix("Set %s = %s on the %s.", key, displayValue(value), component)
 	place := "in the configuration of " + component.String()
 	if s.mode == mm2.ModeStrimzi {
@@ -59,6 +62,26 @@ func (f *flow) addSettingFix(component conf.Component, key, value string) []find
 		fix = s.textOnlyFix("Set %s: %s %s %s.", key, displayValue(value), place, f.Name())
 	}
 	fix[0].Steps = []finding.FixStep{{Text: place, File: file, Properties: property(key, value)}}
+	return fix
+}
+
+// providerKeys maps connector settings to the arguments of a hosting provider's resource. It is nil for other flows.
+func (f *flow) providerKeys() map[string]string {
+	if len(f.connectors) == 0 {
+		return nil
+	}
+	return f.connectors[0].ProviderKeys
+}
+
+// addArgumentFix returns a fix for a flow whose connectors a hosting provider configures. argument is empty if the
+// flow's resource has none for the key.
+func (f *flow) addArgumentFix(file, argument, key, value string) []finding.Fix {
+	if argument == "" {
+		return f.setup.textOnlyFix("Set the provider's equivalent of %s to %s.", key, displayValue(value))
+	}
+	place := "in the resource of " + f.Name()
+	fix := f.setup.textOnlyFix("Set %s = %s %s.", argument, displayValue(value), place)
+	fix[0].Steps = []finding.FixStep{{Text: place, File: file, Properties: property(argument, value)}}
 	return fix
 }
 

@@ -48,9 +48,28 @@ type unknownAlias struct {
 	at     location
 	alias  string
 	listed []string
+	meant  string // the key without the words before a listed alias; empty if it has no such words
+}
+
+// withoutWordsBeforeAlias returns a.bootstrap.servers for a key such as cluster.a.bootstrap.servers, if a is a listed
+// alias. It returns "" for other keys, and if the file sets the shorter key too.
+func (s *setup) withoutWordsBeforeAlias(key string) string {
+	alias, rest, ok := cutLikelyAlias(key)
+	isListed := func(name string) bool { return s.cluster(name).Alias != "" }
+	for ok && !isListed(alias) {
+		_, alias, ok = strings.Cut(alias, ".")
+	}
+	if _, isSet := s.props.Lookup(alias + "." + rest); !ok || isSet {
+		return ""
+	}
+	return alias + "." + rest
 }
 
 func (p unknownAlias) describe() draft {
+	fixes := p.setup.textOnlyFix("Use an alias listed in clusters, or add %s to clusters.", p.alias)
+	if p.meant != "" {
+		fixes = p.setup.textOnlyFix("Use %s instead of %s.", p.meant, printable(p.at.key))
+	}
 	return draft{
 		slug:     slugs.UnknownAliasInFlow,
 		severity: finding.Warning,
@@ -58,7 +77,7 @@ func (p unknownAlias) describe() draft {
 		cause: fmt.Sprintf("%q is not listed in clusters (%s), so the line is ignored%s.",
 			p.alias, strings.Join(p.listed, ", "), aliasHint(p.alias, p.listed)),
 		consequence: "The setting has no effect.",
-		fixes:       p.setup.textOnlyFix("Use an alias listed in clusters, or add %s to clusters.", p.alias),
+		fixes:       fixes,
 	}
 }
 

@@ -40,7 +40,8 @@ func classifyEntry(s *setup, e confdoc.PropertyEntry) (keyVerdict, problem) {
 		if s.Deployment == nil { // "clusters" is missing or invalid, so the alias cannot be checked
 			return classifyWorkerKey(rest, at), nil
 		}
-		return keyVerdict{}, unknownAlias{setup: s, at: s.entryLocation(e), alias: alias, listed: aliases}
+		meant := s.withoutWordsBeforeAlias(e.Key)
+		return keyVerdict{}, unknownAlias{setup: s, at: s.entryLocation(e), alias: alias, listed: aliases, meant: meant}
 	}
 	return classifyDroppedKey(e.Key, at), nil
 }

@@ -26,7 +26,7 @@ func findMissingBootstrapServers(s *setup) (found problems) {
 		}
 		if s.mode == mm2.ModeDedicated {
 			if isEmpty := !c.Bootstrap.IsDefault(); isEmpty || !s.isPartial() {
-				found = append(found, aliasWithoutAddress{s, c})
+				found = append(found, aliasWithoutAddress{s, c, s.misplacedAddressKey(c.Alias)})
 			}
 			continue
 		}
@@ -36,6 +36,17 @@ func findMissingBootstrapServers(s *setup) (found problems) {
 		}
 	}
 	return found
+}
+
+// misplacedAddressKey returns the key that holds a cluster's addresses behind a wrong prefix, or "".
+func (s *setup) misplacedAddressKey(alias string) string {
+	key := alias + ".bootstrap.servers"
+	for _, e := range s.props.EffectiveEntries() {
+		if strings.HasSuffix(e.Key, "."+key) && s.withoutWordsBeforeAlias(e.Key) == key {
+			return e.Key
+		}
+	}
+	return ""
 }
 
 func findMissingConnectorAddresses(f *flow) (found problems) {
@@ -73,8 +84,9 @@ func (p clusterWithoutAddress) describe() draft {
 }
 
 type aliasWithoutAddress struct {
-	setup   *setup
-	cluster conf.Cluster
+	setup     *setup
+	cluster   conf.Cluster
+	misplaced string // the key that holds the addresses instead; empty if there is none
 }
 
 func (p aliasWithoutAddress) describe() draft {
@@ -87,6 +99,9 @@ func (p aliasWithoutAddress) describe() draft {
 		cause:       "Cluster " + alias + " has no " + key + " setting.",
 		consequence: "MirrorMaker 2 cannot connect to " + alias + ".",
 		fixes:       addLineFix("Set "+key+" = HOST:9092.", s.file, key, "HOST:9092"),
+	}
+	if p.misplaced != "" {
+		d.fixes = s.textOnlyFix("Use %s instead of %s.", key, printable(p.misplaced))
 	}
 	if written := p.cluster.Bootstrap; !written.IsDefault() {
 		d.at, d.cause = settingLocation(written), written.OriginalKey+" is empty."

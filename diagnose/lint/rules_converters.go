@@ -42,7 +42,8 @@ func findInheritedConverters(f *flow, component conf.Component) (found problems)
 		}
 		converter := f.newSetting(component, key, conf.EffectiveSetting{})
 		if worker == nil {
-			return problems{missingConverter{converter}}
+			_, hasValueConverter := f.ExplicitSetting(component, mm2.KeyValueConverter)
+			return problems{missingConverter{converter, key == mm2.KeyKeyConverter && !hasValueConverter}}
 		}
 		_, isSet := worker.props.Lookup(key) // a worker without it fails at startup with a clear error
 		if class := worker.value(key); isSet && !isUnresolved(class) && mm2.EffectOfConverter(class) != mm2.KeepsBytes {
@@ -87,18 +88,29 @@ func (p wrongConverter) describe() draft {
 	return d
 }
 
-type missingConverter struct{ converter setting }
+type missingConverter struct {
+	converter setting
+	lacksBoth bool // the value converter is missing as well as the key converter
+}
 
 func (p missingConverter) describe() draft {
-	c := p.converter
+	c, missing, fixes := p.converter, p.converter.key, p.converter.addFix(mm2.ByteArrayConverterClass)
+	if p.lacksBoth {
+		missing += " and no " + mm2.KeyValueConverter
+		fixes[0].Text = fmt.Sprintf("Set %s and %s to %s on the %s.",
+			c.key, mm2.KeyValueConverter, mm2.ByteArrayConverterClass, c.component)
+		step := &fixes[0].Steps[0]
+		step.Properties = append(step.Properties, property(mm2.KeyValueConverter, mm2.ByteArrayConverterClass)...)
+	}
 	return draft{
-		slug:        slugs.ConverterMissing,
-		severity:    finding.Warning,
-		at:          c.location(),
-		flow:        c.flow.Name(),
-		cause:       fmt.Sprintf("The %s has no %s, so the worker's default applies, which is often JsonConverter.", c.component, c.key),
+		slug:     slugs.ConverterMissing,
+		severity: finding.Warning,
+		at:       c.location(),
+		flow:     c.flow.Name(),
+		cause: fmt.Sprintf("The %s has no %s, so the worker's default applies, which is often JsonConverter.",
+			c.component, missing),
 		consequence: "With any converter other than ByteArrayConverter, data and checkpoints become unreadable.",
-		fixes:       c.addFix(mm2.ByteArrayConverterClass),
+		fixes:       fixes,
 	}
 }
 

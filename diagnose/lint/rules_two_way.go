@@ -1,6 +1,7 @@
 package lint
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 
@@ -52,6 +53,7 @@ func (p twoWayGroupSync) describe() draft {
 	if p.first.setup == p.second.setup && other.line < at.line {
 		at, other = other, at
 	}
+	key := cmp.Or(p.second.providerKeys()[mm2.KeySyncGroupOffsetsEnabled], mm2.KeySyncGroupOffsetsEnabled)
 	return draft{
 		slug:           slugs.TwoWayGroupSync,
 		severity:       finding.Warning,
@@ -64,7 +66,7 @@ func (p twoWayGroupSync) describe() draft {
 			p.first.Name(), p.second.Name()),
 		consequence: "A group that is briefly inactive can be rewound on the cluster where it runs.",
 		fixes: p.second.setup.textOnlyFix("Sync group offsets in one direction only: set %s = false on the flow into the "+
-			"active cluster, until the groups have failed over.", mm2.KeySyncGroupOffsetsEnabled),
+			"active cluster, until the groups have failed over.", key),
 	}
 }
 
