@@ -7,6 +7,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
@@ -31,6 +32,9 @@ func (p ineffectiveKey) describe() draft {
 	}
 	if p.replacement != "" {
 		d.observed = property("meant", p.replacement)
+	}
+	if key := p.replacementKey(); p.replacement != "" && key != p.replacement && !p.canRename {
+		d.observed = append(d.observed, property("meantKey", key)...)
 	}
 	if d.consequence == "" && p.severity > finding.Info {
 		d.consequence = "The default, or a value set elsewhere, applies instead."
@@ -79,11 +83,13 @@ func (p ineffectiveKey) fixes() []finding.Fix {
 	return s.textOnlyFix("Remove the line; it has no effect.")
 }
 
+// replacementKey returns the replacement as it has to be written, with its flow or cluster prefix.
+func (p ineffectiveKey) replacementKey() string {
+	return p.scope + strings.TrimPrefix(p.replacement, p.scope)
+}
+
 func (p ineffectiveKey) replacementFix() []finding.Fix {
-	written, meant := printable(p.at.key), p.replacement
-	if !strings.HasPrefix(meant, p.scope) {
-		meant = p.scope + meant
-	}
+	written, meant := printable(p.at.key), p.replacementKey()
 	fix := p.setup.textOnlyFix("Use %s instead of %s.", meant, written)
 	if p.newValue != "" {
 		fix = p.setup.textOnlyFix("Use %s = %s instead of %s: the new setting has a different unit.", meant, p.newValue, written)
@@ -94,6 +100,13 @@ func (p ineffectiveKey) replacementFix() []finding.Fix {
 			step.Rename = meant
 		}
 		fix[0].Steps = []finding.FixStep{step}
+	}
+	if p.disablesCheckpoints {
+		sync := p.scope + mm2.KeySyncGroupOffsetsEnabled
+		fix[0].Text += fmt.Sprintf(" Do this only if no consumers will fail over, and also set %s = false. Otherwise "+
+			"remove the line.", sync)
+		step := finding.FixStep{Text: "in the same place set", File: p.at.file, Properties: property(sync, "false")}
+		fix[0].Steps = append(fix[0].Steps, step)
 	}
 	return fix
 }

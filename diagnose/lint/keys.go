@@ -37,6 +37,8 @@ type keyFacts struct {
 	// canRename is true if the replacement is unambiguous, so that check --fix may apply it.
 	canRename      bool
 	enablesFeature bool // the replacement would enable a feature that is off by default
+	// disablesCheckpoints is true if the replacement would stop the checkpoints, from which group offsets are synced.
+	disablesCheckpoints bool
 }
 
 // typedKey returns the verdict for a key that takes effect, and whose value can be checked against a type.
@@ -178,10 +180,10 @@ func classifyMisspeltKey(key, similar string, at keyContext, names []string) key
 		replacement:    similar,
 		scope:          at.prefix,
 		enablesFeature: isSwitchedOn && meant.ReadBy&at.component != 0,
-		// check --fix must not rename a key if that enables a feature. Doing so could, for example, make two opposite
-		// flows both commit group offsets.
+		// check --fix must not enable a feature, not even one that GuardFlows ignores, such as the REST server.
 		canRename: isUnambiguous(key, similar, names) && !isSwitchedOn,
 	}
+	facts.disablesCheckpoints = similar == mm2.KeyEmitCheckpointsEnabled && strings.EqualFold(value, "false")
 	isOtherUnit := strings.HasSuffix(normalizeKey(key), ".ms") && strings.HasSuffix(similar, ".seconds")
 	if millis, err := strconv.Atoi(value); err == nil && isOtherUnit {
 		facts.canRename, facts.newValue = false, strconv.Itoa(max(millis/1000, 1))

@@ -100,6 +100,10 @@ type unknownField struct {
 
 func (p unknownField) describe() draft {
 	hint, fixes := p.guessIntent()
+	var observed finding.NamedValues
+	if similar := suggestName(p.field.Key, p.known); similar != "" && len(fixes[0].Steps) == 0 {
+		observed = property("meantKey", p.path+similar)
+	}
 	cause := fmt.Sprintf("%s of KafkaMirrorMaker2 has no field %s%s. %s", p.setup.schema().api, p.path, p.field.Key, hint)
 	return draft{
 		slug:        slugs.StrimziUnknownField,
@@ -107,6 +111,7 @@ func (p unknownField) describe() draft {
 		at:          p.setup.fieldLocation(&p.field, p.path+p.field.Key),
 		cause:       strings.TrimSpace(cause),
 		consequence: "Kubernetes drops the field or rejects the resource.",
+		observed:    observed,
 		fixes:       fixes,
 	}
 }

@@ -14,12 +14,25 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
-func lintWithEdits(texts []File) []finding.Finding {
+func guardFor(o lint.Options) Guard {
+	return func(f File) func([]byte) string { return lint.GuardFlows(f.Name, f.Bytes, o) }
+}
+
+func lintWithEdits(texts []File) []finding.Finding { return lintWithOptions(texts, lint.Options{}) }
+
+func lintWithOptions(texts []File, o lint.Options) []finding.Finding {
 	files := make([]loader.File, len(texts))
 	for i, t := range texts {
 		files[i] = loader.File(t)
 	}
-	return AttachSafeEdits(texts, lint.Run(files, lint.Options{}))
+	return AttachSafeEdits(texts, lint.Run(files, o), guardFor(o))
+}
+
+// lintBefore4 lints for a release that reads both the old and the new names of the exclude lists.
+func lintBefore4(texts []File) []finding.Finding {
+	var o lint.Options
+	o.Version.Major, o.Version.Minor, o.Version.Patch = 3, 9, 1
+	return lintWithOptions(texts, o)
 }
 
 // effectiveSettings returns all effective settings, keyed by "flow component key".
@@ -128,9 +141,13 @@ func TestFixesOnAllLintFixtures(t *testing.T) {
 			t.Errorf("%s: %d repairs with CRLF, %d without", name, m, n)
 		}
 	}
-	for _, slug := range []string{"comment-after-value", "trailing-whitespace", "removed-key", "wrong-prefix", "quoted-value"} {
-		if made[slug] == 0 {
-			t.Errorf("no repair of %s", slug)
+	// The files for the other three slugs would change which groups or ACLs are synced.
+	want := map[string]int{
+		"comment-after-value": 1, "trailing-whitespace": 1, "removed-key": 0, "wrong-prefix": 0, "quoted-value": 0,
+	}
+	for slug, n := range want {
+		if made[slug] != n {
+			t.Errorf("%d repairs of %s, want %d", made[slug], slug, n)
 		}
 	}
 }
@@ -147,15 +164,21 @@ func TestFixesInYAMLAndJSON(t *testing.T) {
 		{"quoted", res("topicsPattern: x", "'emit_checkpoints_interval_seconds': 9"), res("topicsPattern: x", "'emit.checkpoints.interval.seconds': 9")},
 		{"a misspelt switch that is on", res("topicsPattern: x", "sync.group.offset.enabled: true"), ""},
 		{"a list of what is let through", res("topicsIncludePattern: x", "sync.group.offsets.enabled: true"), ""},
-		{"a field", res("topicPattern: x", "sync.group.offsets.enabled: true"), res("topicsPattern: x", "sync.group.offsets.enabled: true")},
+		{"a field", res("topicPattern: .*", "tasks.max: 1"), res("topicsPattern: .*", "tasks.max: 1")},
+		{"a field that narrows the topics", res("topicPattern: x", "sync.group.offsets.enabled: true"), ""},
 		{"an old field", res("groupsBlacklistPattern: x", "sync.group.offsets.enabled: true"), res("groupsExcludePattern: x", "sync.group.offsets.enabled: true")},
 		{"the new one is there too", res("groupsBlacklistPattern: x\n      groupsExcludePattern: y", "sync.group.offsets.enabled: true"), ""},
-		{"a quoted value", res("topicsPattern: x", "sync.group.offsets.enabled: '\"true\"'"), res("topicsPattern: x", "sync.group.offsets.enabled: 'true'")},
+		{"a quoted value", res("topicsPattern: x", "admin.timeout.ms: '\"9000\"'"),
+			res("topicsPattern: x", "admin.timeout.ms: '9000'")},
+		{"a quoted switch", res("topicsPattern: x", "sync.group.offsets.enabled: '\"true\"'"), ""},
 		{"JSON, a misspelt key", connector(`"sync.group.offset.interval.seconds": "9"`), connector(`"sync.group.offsets.interval.seconds": "9"`)},
 		{"JSON, a misspelt switch that is on", connector(`"sync.group.offset.enabled": "true"`), ""},
 		{"JSON, both", connector(`"sync.group.offset.enabled": "true", "sync.group.offsets.enabled": "false"`), ""},
-		{"JSON, a quoted value", connector(`"sync.group.offsets.enabled": "'true'"`), connector(`"sync.group.offsets.enabled": "true"`)},
-		{"JSON, capitals", connector(`"offset-syncs.topic.location": "TARGET"`), connector(`"offset-syncs.topic.location": "target"`)},
+		{"JSON, a quoted value", connector(`"admin.timeout.ms": "'9000'"`), connector(`"admin.timeout.ms": "9000"`)},
+		{"JSON, a quoted switch", connector(`"sync.group.offsets.enabled": "'true'"`), ""},
+		{"JSON, capitals", connector(`"consumer.isolation.level": "READ_COMMITTED"`),
+			connector(`"consumer.isolation.level": "read_committed"`)},
+		{"JSON, capitals in the location", connector(`"offset-syncs.topic.location": "TARGET"`), ""},
 		{"two names are as near", connector(`"refresh.interval.seconds": "60"`), ""},
 	} {
 		want := tc.want
@@ -180,7 +203,7 @@ func TestFixNeverActivatesInvalidValue(t *testing.T) {
 		"topics.blacklist = *.internal\ngroups.blacklist = x, console-consumer-.*, connect-.*, __.*\n": "topics.blacklist = *.internal\ngroups.exclude = x, console-consumer-.*, connect-.*, __.*\n",
 		"topics.blacklist=\"*.internal\"\n": "topics.blacklist=\"*.internal\"\n",
 	} {
-		r, err := ApplySafeFixes([]File{{"f", []byte(head + text)}}, lintWithEdits)
+		r, err := ApplySafeFixes([]File{{"f", []byte(head + text)}}, lintBefore4)
 		if got := strings.TrimPrefix(string(r.Files[0].Bytes), head); err != nil || got != want {
 			t.Errorf("%q: %q, %v", text, got, err)
 		}

@@ -9,8 +9,14 @@ func TestRepairs(t *testing.T) {
 	for _, c := range []struct{ name, text, want string }{
 		{"an old name keeps its flow", "# c\r\na->b.topics.blacklist = x\r\n", "# c\r\na->b.topics.exclude = x\r\n"},
 		{"an old name of all flows", "topics.blacklist : x\n", "topics.exclude : x\n"},
-		{"a misspelt name of all flows", "offset.syncs.topic.location = target\n", "offset-syncs.topic.location = target\n"},
-		{"quotes around every element", "topics = \"orders\", \"payments\"\n", "topics = orders, payments\n"},
+		{"a misspelt name of all flows", "offset.syncs.topic.location = source\n",
+			"offset-syncs.topic.location = source\n"},
+		{"a name that moves the offset syncs", "offset.syncs.topic.location = target\n",
+			"offset.syncs.topic.location = target\n"},
+		{"a flow's setting after its target", "b.offset.lag.max = 10\n", "a->b.offset.lag.max = 10\n"},
+		{"quotes around every element", "b->a.enabled = false\nb->a.topics = \"orders\", \"payments\"\n",
+			"b->a.enabled = false\nb->a.topics = orders, payments\n"},
+		{"quotes in a running flow", "topics = \"orders\", \"payments\"\n", "topics = \"orders\", \"payments\"\n"},
 		{"quotes that hide a pattern Java refuses", "topics = \"*.orders\"\n", "topics = \"*.orders\"\n"},
 		{"equal lines of a block behind the wrong alias", blocks, blocks},
 		{"many equal lines", "topics = x\ntopics = x\n# c\ntopics = x\n", "# c\ntopics = x\n"},
@@ -22,7 +28,7 @@ func TestRepairs(t *testing.T) {
 		{"a misspelt switch that is on", "emit.offset-sync.enabled = TRUE\nb->a.enabeld = true\n", "emit.offset-syncs.enabled = TRUE\nb->a.enabeld = true\n"},
 		{"equal lines elsewhere", "tasks.max = 2\n# c\ntasks.max = 2\n", "# c\ntasks.max = 2\n"},
 	} {
-		r, err := ApplySafeFixes([]File{{"f", []byte(head + c.text)}}, lintWithEdits)
+		r, err := ApplySafeFixes([]File{{"f", []byte(head + c.text)}}, lintBefore4)
 		if err != nil || string(r.Files[0].Bytes) != head+c.want {
 			t.Errorf("%s: %q, %v", c.name, string(r.Files[0].Bytes)[len(head):], err)
 		}

@@ -55,17 +55,6 @@ func removeEqualDuplicate(b []byte, f *finding.Finding) ([]confdoc.Edit, error) 
 	return confdoc.EditsToRemoveProperty(f.Subject.File, b, p.Entries[i].Line)
 }
 
-// affectsTargetTopics reports whether a setting determines which topics are replicated or how target topics are named. A misspelling of
-// such a key is never corrected automatically.
-func affectsTargetTopics(name string) bool {
-	for _, s := range []string{"replication.policy.separator", "replication.policy.class", "topics"} {
-		if name == s || strings.HasSuffix(name, "."+s) {
-			return true
-		}
-	}
-	return false
-}
-
 func renameProperty(b []byte, f *finding.Finding) ([]confdoc.Edit, error) {
 	name, ok := suggestedKey(f)
 	p, _ := confdoc.ParseProperties(f.Subject.File, b)
@@ -170,50 +159,28 @@ func misplacedSecurityKeys(found []finding.Finding) map[string]bool {
 	return out
 }
 
-// AttachSafeEdits returns a copy of found in which each finding that is safe to fix automatically has edits attached to its first fix.
-func AttachSafeEdits(texts []File, found []finding.Finding) []finding.Finding {
+// AttachSafeEdits returns a copy of found in which each finding that is safe to fix automatically has edits attached to
+// its first fix. A fix that the guard warns of gets no edits, and its text begins with the warning.
+func AttachSafeEdits(texts []File, found []finding.Finding, guard Guard) []finding.Finding {
 	out := slices.Clone(found)
-	at := make(map[string]int, len(texts))
-	for i := len(texts) - 1; i >= 0; i-- {
-		at[texts[i].Name] = i
+	files := make(map[string]*fileReview, len(texts))
+	for _, t := range slices.Backward(texts) {
+		files[t.Name] = &fileReview{File: t, guard: guard}
 	}
-	kinds := map[int]confdoc.Format{}
-	spent := map[int]int{}
 	mixed, names := misplacedSecurityKeys(found), countRenames(found)
 	for i := range out {
 		f := &out[i]
-		t, ok := at[f.Subject.File]
+		file := files[f.Subject.File]
 		inMixedBlock := f.Slug == slugs.DuplicateKey && mixed[f.Subject.File+"\x00"+f.Subject.Key]
 		hasEditor := propertiesEditors[f.Slug] != nil || jsonOrYAMLEditors[f.Slug] != nil
-		if !ok || inMixedBlock || len(f.Fixes) == 0 || !hasEditor {
+		if file == nil || inMixedBlock || len(f.Fixes) == 0 || !hasEditor {
 			continue
 		}
-		kind, known := kinds[t]
-		if !known {
-			kind = confdoc.DetectFormat(texts[t].Bytes)
-			kinds[t] = kind
-		}
-		edit := jsonOrYAMLEditors[f.Slug]
-		if kind == confdoc.FormatProperties {
-			edit = propertiesEditors[f.Slug]
-		}
-		if name, _ := suggestedKey(f); edit == nil || affectsTargetTopics(name) ||
-			kind == confdoc.FormatProperties && names[f.Subject.File+"\x00"+name] > 1 {
-			continue
-		}
-		cost := len(texts[t].Bytes)
-		if kind != confdoc.FormatProperties {
-			cost *= 8 // YAML is about 8 times slower to parse
-		}
-		if spent[t] += cost; spent[t] > maxVerifyBytes {
-			continue
-		}
-		edits, err := edit(texts[t].Bytes, f)
-		if err != nil || len(edits) == 0 {
-			continue
-		}
-		f.Fixes = slices.Clone(f.Fixes)
-		f.Fixes[0].Edits = edits
+		name, _ := suggestedKey(f)
+		file.review(f, names[f.Subject.File+"\x00"+name] > 1)
+	}
+	for _, file := range files {
+		file.reviewTogether()
 	}
 	return out
 }

@@ -3,6 +3,7 @@ package fix
 import (
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
@@ -26,7 +27,7 @@ func TestAttachSafeEdits(t *testing.T) {
 	} {
 		texts := []File{{"f", []byte(tc.text)}}
 		found := []finding.Finding{{Slug: finding.Slug(tc.slug), Subject: finding.Subject{File: "f", Line: tc.line, Key: tc.key}, Fixes: []finding.Fix{{Text: "t", Steps: []finding.FixStep{{Properties: finding.NamedValues{{Name: tc.key, Value: tc.value}}}}}}}}
-		got := AttachSafeEdits(texts, found)
+		got := AttachSafeEdits(texts, found, guardFor(lint.Options{}))
 		if len(found[0].Fixes[0].Edits) > 0 {
 			t.Error("the finding given was changed")
 		}

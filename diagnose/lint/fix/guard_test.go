@@ -1,0 +1,143 @@
+package fix
+
+import (
+	"maps"
+	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/lint"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
+)
+
+const running = "clusters = a, b\na.bootstrap.servers = a:9092\nb.bootstrap.servers = b:9092\na->b.enabled = true\n" +
+	"sync.group.offsets.enabled = true\n"
+
+func TestFixThatChangesFlowIsOnlyAdvised(t *testing.T) {
+	const (
+		template = "clusters = ${CLUSTERS}\n"
+		resource = "apiVersion: kafka.strimzi.io/v1beta2\nkind: KafkaMirrorMaker2\nmetadata:\n  name: m\nspec:\n" +
+			"  connectCluster: b\n  clusters:\n    - {alias: a, bootstrapServers: 'a:9092'}\n" +
+			"    - {alias: b, bootstrapServers: 'b:9092'}\n  mirrors:\n    - sourceCluster: a\n" +
+			"      targetCluster: b\n      sourceConnector: {}\n      "
+		connector = "connector.class = MirrorSourceConnector\nsource.cluster.alias = a\n"
+	)
+	for _, c := range []struct {
+		head string
+		line string
+		want string
+	}{
+		{running, "b.offset.storage.topics = x", "every record is replicated again"},
+		{running, "b.offset.storage.topic = x # why", "every record is replicated again"},
+		{running, "b.config.storage.topc = x", "the worker's group or storage topics"},
+		{running, "b.group_id = x", "the worker's group or storage topics"},
+		{running, "a->b.offset-sync.topic.location = target", "abandons the existing offset syncs"},
+		{running, "replication.policy.seperator = -", "can rename the target topics"},
+		{running, "a->b.group = x", "which group offsets"},
+		{running, `groups = "x"`, "which group offsets"},
+		{running, "groups.blacklist = x", "4.0 or later already runs"},
+		{running, `a->b.topics.blacklist = "x"`, "before 4.0 already runs"},
+		{running, "a->b.topics.include = x", "what is replicated"},
+		{running, "topics = x # why", "what is replicated"},
+		{running, "b.topics = x", "what is replicated"},
+		{running, "b.sync.topic.acls.enabled = false", "which ACLs"},
+		{running, "b->a.enabeld = true", "starts or stops a flow"},
+		{running, `b->a.enabled = "true"`, "starts or stops a flow"},
+		{template, "replication.policy.seperator = -", "can rename the target topics"},
+		{template, "topics = x # why", "what is replicated"},
+		{resource, "topicPattern: x", "what is replicated"},
+		{resource, "topicsIncludePattern: x", "what is replicated"},
+		{resource, "checkpointConector: {}", "starts or stops a flow"},
+		{connector, "name = x # why", "every record is replicated again"},
+	} {
+		text := c.head + c.line + "\n"
+		r, err := ApplySafeFixes([]File{{"f", []byte(text)}}, lintWithEdits)
+		if err != nil || string(r.Files[0].Bytes) != text {
+			t.Errorf("%s: changed to %q, %v", c.line, r.Files[0].Bytes, err)
+		}
+		var advice string
+		for _, f := range r.Remaining {
+			if f.Subject.Line == strings.Count(text, "\n") && len(f.Fixes) > 0 {
+				advice += "\n" + f.Fixes[0].Text
+			}
+		}
+		if !regexp.MustCompile(`(?m)^If MirrorMaker 2 .*` + regexp.QuoteMeta(c.want)).MatchString(advice) {
+			t.Errorf("%s: the advice does not begin with %q:%s", c.line, c.want, advice)
+		}
+	}
+}
+
+func TestEditsThatHarmOnlyTogetherAreSeparated(t *testing.T) {
+	texts := []File{{"f", []byte(running + "tasks.max = 2 # one\noffset.lag.max = 3 # two\n")}}
+	guard := func(File) func([]byte) string {
+		return func(edited []byte) string {
+			if strings.Contains(string(edited), "= 2\n") && strings.Contains(string(edited), "= 3\n") {
+				return "Harm."
+			}
+			return ""
+		}
+	}
+	found := AttachSafeEdits(texts, lint.Run([]loader.File{loader.File(texts[0])}, lint.Options{}), guard)
+	if len(found) != 2 || len(editsOf(&found[0])) == 0 || len(editsOf(&found[1])) > 0 {
+		t.Errorf("%+v", found)
+	}
+}
+
+// stateKey is deliberately independent of the guard's own list.
+var stateKey = regexp.MustCompile(`storage\.topic$|^group\.id$|alias$|topic\.location$|^replication\.policy\.|^name$|` +
+	`^(topics|groups)(\.exclude|\.blacklist)?$|^sync\..*\.enabled$`)
+
+func stateOfRunningFlows(f File) map[string]string {
+	state := map[string]string{}
+	for _, flow := range lint.EffectiveSettings([]loader.File{loader.File(f)}, lint.Options{}) {
+		for _, c := range flow.Components {
+			for _, s := range c.Settings {
+				isIgnored := strings.HasPrefix(s.Key, "groups") && c.Component != "MirrorCheckpointConnector" ||
+					strings.HasPrefix(s.Key, "topics") && c.Component == "MirrorHeartbeatConnector"
+				if flow.Enabled && !isIgnored && stateKey.MatchString(s.Key) {
+					state[flow.Flow+" "+c.Component+" "+s.Key] = strings.TrimSpace(s.Value)
+				}
+			}
+		}
+	}
+	return state
+}
+
+// Each fixture is fixed as it is, and again with a mistake added to each of its settings in turn.
+func TestFixKeepsStateOfAllLintFixtures(t *testing.T) {
+	names, err := filepath.Glob("../../../fixtures/lint/*/*.*")
+	if err != nil {
+		t.Fatal(err)
+	}
+	key := regexp.MustCompile(`(?m)^[ "-]*[\w.>-]*(\w)"? ?[=:]`)
+	seen, fixed := map[string]bool{}, 0
+	for _, name := range names {
+		b, err := os.ReadFile(name)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if filepath.Ext(name) == ".txt" {
+			continue
+		}
+		variants := []string{string(b)}
+		for _, at := range key.FindAllSubmatchIndex(b, -1) {
+			if written := string(b[at[0]:at[1]]); !seen[written] {
+				seen[written] = true
+				variants = append(variants, string(b[:at[3]])+string(b[at[2]:])) // doubles the key's last letter
+			}
+		}
+		for _, text := range variants {
+			before := File{name, []byte(text)}
+			r, err := ApplySafeFixes([]File{before}, lintWithEdits)
+			if err != nil || !maps.Equal(stateOfRunningFlows(before), stateOfRunningFlows(r.Files[0])) {
+				t.Errorf("%s: %v\n%s", name, err, Diff([]File{before}, r.Files, func(string) bool { return false }))
+			}
+			fixed += len(r.Fixed)
+		}
+	}
+	if fixed < 20 {
+		t.Errorf("only %d fixes were applied", fixed)
+	}
+}
