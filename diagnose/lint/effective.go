@@ -87,6 +87,9 @@ func (f *flow) effectiveSettings(component conf.Component) []EffectiveSetting {
 		if k.ReadBy&component == 0 || slices.ContainsFunc(given, func(e conf.EffectiveSetting) bool { return e.Key == k.Name }) {
 			continue
 		}
+		if k.Name == mm2.KeyKeyConverter && f.setup.isOnConnect() {
+			continue // only connect-mirror-maker and Strimzi supply this default; on Connect the worker's value applies
+		}
 		e, ok := f.SettingOrDefault(component, k.Name)
 		readsOldName := !f.setup.version.IsZero() && conf.IsKeySupported(k.FormerName, f.setup.version)
 		if old, isGiven := f.ExplicitSetting(component, k.FormerName); isGiven && readsOldName {
