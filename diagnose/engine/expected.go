@@ -32,7 +32,7 @@ func (e *engine) checkExpectations(want lint.Expectations, groups, topics []flow
 		for _, group := range present {
 			e.checkExpectedGroup(f, group, want.ActiveCluster != "")
 		}
-		present = e.filterOnSource(f, from, filterByPatterns(expandPatterns(want.Topics, from, topicNames), topics), topicNames, e.checkTopicExists)
+		present = e.filterOnSource(f, from, filterByPatterns(expandPatterns(want.Topics, from, sourceTopicNames), topics), sourceTopicNames, e.checkTopicExists)
 		e.addUnmetExpectation(codes.GroupTopicFilteredOut, f, checkpoints.FindExcludedTopics(f, present))
 		for _, topic := range present {
 			e.checkExpectedTopic(f, topic)

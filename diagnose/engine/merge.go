@@ -23,6 +23,7 @@ type mergeKey struct {
 	line     int
 }
 
+// mergeKey returns what two results of a check must have in common to be reported as one finding.
 func (c *candidate) mergeKey() mergeKey {
 	f := c.finding
 	k := mergeKey{code: f.Code, slug: f.Slug, kind: f.Kind, flow: f.Flow, severity: f.Severity}

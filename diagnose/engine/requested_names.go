@@ -29,7 +29,7 @@ func (e *engine) checkRequestedNames(groups, topics []flow.NamePattern) {
 			}
 		}
 		for _, m := range topics {
-			if !e.matchesOtherFlow(f, m, topicNames) {
+			if !e.matchesOtherFlow(f, m, sourceTopicNames) {
 				e.checkTopicExists(f, m)
 			}
 		}
@@ -52,7 +52,7 @@ func groupIDs(f *flow.Flow) []string {
 	return ids
 }
 
-func topicNames(f *flow.Flow) []string {
+func sourceTopicNames(f *flow.Flow) []string {
 	ts, _ := f.Src.Topics().Get()
 	var names []string
 	for i := range ts {
@@ -111,7 +111,7 @@ func (e *engine) checkTopicExists(f *flow.Flow, m flow.NamePattern) {
 		e.skip(&check.Check{Code: codes.GroupNotOnSource}, flow.CheckSubject{Flow: f}, f.Src.Topics().Reason())
 		return
 	}
-	names := topicNames(f)
+	names := sourceTopicNames(f)
 	if slices.ContainsFunc(names, m.Matches) {
 		return
 	}

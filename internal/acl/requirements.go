@@ -126,8 +126,8 @@ func (b builder) addRisky(cluster, why, risk string, resources []Resource, opera
 	}
 }
 
-// isCovered reports whether the ACL resources in the set by already cover r: the set contains r itself, a prefixed
-// resource that matches r's name, or the wildcard for r's resource type.
+// isCovered reports whether a set of ACL resources already covers r: the set contains r itself, a prefixed resource
+// that matches r's name, or the wildcard for r's resource type.
 func isCovered(r Resource, by map[Resource]bool) bool {
 	for length := range len(r.Name) {
 		if by[Resource{r.Kind, r.Name[:length+1], true}] {

@@ -28,8 +28,8 @@ type Obstacle struct {
 	Jump      OffsetGap                 // the source offsets that replication jumped over; for AbandonedPass
 }
 
-// ObstacleKind says why unconsumed records lie below a target offset. A "pass" is a period in which replication reads a
-// source partition without rewinding, so each rewind begins a new pass.
+// ObstacleKind says why a group would skip records if it resumed at a target offset. In the names below, a pass is a
+// period in which replication reads a source partition without rewinding.
 type ObstacleKind int
 
 const (

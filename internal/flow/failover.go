@@ -421,8 +421,8 @@ func (row GroupPartition) UnprefixedTopicConsumed() (name string, yes bool) {
 		return "", false
 	}
 	unprefixed := findCommit(row.group.target, row.Topic, row.Part)
-	// Pasted CLI output does not show who committed. There it is enough that the group is active and has no offset in
-	// the remote topic.
+	// Pasted CLI output does not show who committed. With such input, a group is taken to consume the unprefixed
+	// topic if it is active and has no offset in the remote topic.
 	ignoresRemoteTopic := f.Model.IsFromPaste() && row.ActiveOnTarget() && row.TargetOffset().Absent()
 	if unprefixed != nil && ignoresRemoteTopic {
 		return row.Topic, true

@@ -40,8 +40,8 @@ type brokerConnAddr struct {
 
 func (c *brokerConn) LocalAddr() net.Addr { return brokerConnAddr{c.Conn.LocalAddr(), c} }
 
-// firstDial records whether kafka-go's first connection to an address failed. kafka-go dials twice, even if the first dial fails: for its
-// own Metadata request, and then for mm2doctor's request.
+// firstDial records whether kafka-go's first connection to an address failed. kafka-go dials twice, even if the first
+// dial fails: for its own Metadata request, and then for mm2doctor's request.
 type firstDial struct {
 	err error // returned for the second dial, to avoid another timeout
 }

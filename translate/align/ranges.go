@@ -17,15 +17,17 @@ const (
 // writes a sync about every offset.lag.max (100) records, so more than that may be the work of another replicator.
 const maxUnsyncedOffsets = 128
 
-// Ranges is an interval index of the source offsets of one partition whose exact translation is proved. The zero value is empty.
+// Ranges is an interval index of the source offsets of one partition whose exact translation is proved. Exact means
+// that a consumer neither skips a record nor gets one twice. The zero value is empty.
 //
 // A range begins as one offset that Comparison.TranslateOffset proved exact, and grows as the following records are
 // compared. If an offset skips nothing and the next record is equal in both logs, then the offset after that record
 // skips nothing either. These offsets are also exact if the comparison ends at another exact offset or at the end of
 // the target log, since no consumed record can then follow.
 //
-// Ranges cannot see what later happens to the logs. Call Clear after a truncation or recreation, and Observe for every new offset sync.
-// Until the sync of a restart arrives, an offset inside a range still skips nothing, but may have become a cause of duplicates.
+// Ranges cannot see what later happens to the logs. Call Clear after a truncation or recreation, and Observe for every
+// new offset sync. If MirrorMaker 2 restarts and replicates records again, Ranges learns of it only from the next
+// offset sync. Until then its translations skip nothing, but a consumer may get the repeated records twice.
 type Ranges struct {
 	ranges []verifiedRange // ascending and disjoint
 	// clock counts uses of the ranges, so that the least recently used one can be dropped.

@@ -164,8 +164,9 @@ func (a *alignment) replicatedAround(j int) (previous, next sourceOffsetBounds) 
 	return previous, next
 }
 
-// areTargetOnly reports whether the records from target record j up to the next replicated one count as records of
-// other producers, or there are none. next has the possible source offsets of that replicated record.
+// areTargetOnly reports whether every record between target record j and the next replicated record can be attributed
+// to another producer. That holds if the topic is known to have other producers, or if there is no record in between.
+// next holds the possible source offsets of the replicated record.
 func (a *alignment) areTargetOnly(j int, next sourceOffsetBounds) bool {
 	return a.origins[j] == next || a.HasOtherProducers
 }

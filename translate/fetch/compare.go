@@ -314,8 +314,9 @@ func (l *locator) failOnPanic(p *partitionPair, pending *[]int, begun []int) {
 // largeReads limits memory use by letting only one partition at a time read large offset ranges.
 var largeReads sync.Mutex
 
-// usableSyncs returns the offset syncs that a record comparison may start from. It returns nil if a sync that was dropped to save memory had a
-// higher source offset than all remaining ones, because those are then unreliable.
+// usableSyncs returns the offset syncs that a record comparison may start from. It returns nil if a sync that was
+// dropped to save memory had a higher source offset than all the kept ones: replication then rewound, and the kept
+// syncs do not show how far it had come.
 func (p *partitionPair) usableSyncs() []syncstore.Sync {
 	if p.nearbySyncs == nil {
 		return nil

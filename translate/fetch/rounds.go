@@ -89,8 +89,8 @@ func (l *locator) translateVerified(ctx context.Context, p *partitionPair, syncs
 			}
 		}
 	}
-	// This check has only the newest offset syncs, so it may need assumptions that a full search would not. In that
-	// case the offsets stay in p.indexes, and are searched for later.
+	// With only the newest offset syncs, a proof may fail that a full search would find. Offsets that are not proved
+	// here stay in p.indexes, and are searched for later.
 	if finder.CertifyIfVerified(proposals) {
 		source, target := p.src.Bounds, p.dst.Bounds
 		for n, i := range at {

@@ -17,6 +17,8 @@ func isUnmatchedName(x finding.Finding) bool {
 	return x.Code == codes.GroupNotOnSource || x.Slug == slugs.NotCovered && x.Severity == finding.Error
 }
 
+// startupNotes returns the lines that follow prints once, when it starts: whether MirrorMaker 2 commits offsets too,
+// which groups it covers, and which it leaves out.
 func (f *Follower) startupNotes(p *plan.Plan) []GroupStatus {
 	out := []GroupStatus{{Reason: f.mm2.note}, {Reason: "scope: " + p.Scope.Rule}}
 	for _, l := range p.Scope.Exclusions {

@@ -18,8 +18,8 @@ type Options struct {
 	// HasOtherProducers is set if other producers are likely to write to the target topic too (identity policy). It
 	// only guides the search: Certify looks for records that only the target has in any topic.
 	HasOtherProducers bool
-	// Reverse is set for a failback. The argument from of NewLocator is then the partition of the remote topic, and
-	// each offset sync's Upstream must be an offset in that partition.
+	// Reverse is set for a failback. Offsets are then translated from the remote topic to the original one, so each
+	// offset sync's Upstream must be an offset in the remote topic.
 	Reverse bool
 	// Replication describes what a replicator without offset syncs preserves, as found by sampling.
 	Replication ReplicationTraits

@@ -75,7 +75,7 @@ func (d *Draft) storedProof(x *rowDraft, s *statefile.Entry) proof.Stored {
 	if s == nil {
 		return proof.Stored{}
 	}
-	// An entry with assumptions counts as assumed, even if its level was raised by editing the file.
+	// An entry that lists assumptions gets the level Assumed, even if somebody edited the file to claim a proof.
 	grade := s.WithAssumptions(s.Assumptions)
 	if hasNamedAssumptions := s.Level != proof.Assumed || s.Assumptions != 0; !s.IsCertified || !hasNamedAssumptions {
 		grade = grade.WithAssumptions(proof.AssumeStoredLevelRight)

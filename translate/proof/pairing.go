@@ -37,8 +37,8 @@ func (c *Checker) verifyPaired(known *Ledger, claim Claim) []Entry {
 		}
 		entries = appendEntry(entries, step)
 	}
-	// Offset syncs remain when a source topic is deleted. Unless the pairs lead up to a record that the source still
-	// has, the syncs may describe an earlier topic of the same name.
+	// Offset syncs remain when a source topic is deleted. If the source has lost the last record that the entries
+	// cover, no comparison can show that the syncs describe this topic and not an earlier one of the same name.
 	if n := len(entries); n > 0 && c.Source.hasLost(entries[n-1].Source.Start+entries[n-1].Target.Len()-1) {
 		for i := range entries {
 			entries[i].Assumptions |= AssumeDeletedOriginsConsumed

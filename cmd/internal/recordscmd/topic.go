@@ -9,8 +9,8 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/serialqueue"
 )
 
-// topicPrinter prints the records of a Kafka topic. Most records repeat an earlier key and differ only in their numbers, so their lines are
-// formatted and written in batches on another goroutine.
+// topicPrinter prints the records of a Kafka topic. Most records repeat an earlier key and differ only in their
+// numbers, so the text for a key is formatted once and reused. Another goroutine writes the lines in batches.
 type topicPrinter struct {
 	*recordPrinter
 	kind    formatters.Kind

@@ -98,6 +98,8 @@ func jsonValueLength(s string) int {
 	return len(s)
 }
 
+// jsonStringLength returns the length of the JSON string literal at the start of s, including its quotes. It returns
+// len(s) if the closing quote is missing.
 func jsonStringLength(s string) int {
 	for at := 1; ; at++ {
 		n := strings.IndexByte(s[at:], '"')
