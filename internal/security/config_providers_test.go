@@ -53,7 +53,7 @@ func TestConfigProviderReferences(t *testing.T) {
 			}
 			continue
 		}
-		if err != nil || s.SASL.(scram).password != "geheim²" || s.Principal() != "User:app" {
+		if err != nil || s.SASL.(scram).password.Reveal() != "geheim²" || s.Principal() != "User:app" {
 			t.Errorf("%s: %+v %v", tt.password, s.SASL, err)
 		}
 	}

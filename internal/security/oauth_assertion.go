@@ -17,6 +17,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/security/keystore"
 )
 
@@ -98,7 +99,8 @@ func assertionSigner(p props) (func(digest []byte) ([]byte, error), error) {
 	if err != nil {
 		return nil, err
 	}
-	key, err := keystore.PrivateKeyFromPEM(text, keystore.Password{Text: p.get(passphraseKey), Set: p.has(passphraseKey)})
+	passphrase := keystore.Password{Text: secret.New(p.get(passphraseKey)), Set: p.has(passphraseKey)}
+	key, err := keystore.PrivateKeyFromPEM(text, passphrase)
 	if err != nil {
 		return nil, p.err(fileKey, err.Error(), "specify a PEM file with a PKCS#8 key, and its password in "+passphraseKey)
 	}

@@ -21,6 +21,7 @@ import (
 
 	"github.com/segmentio/kafka-go/sasl"
 
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/security/keystore"
 )
 
@@ -84,7 +85,7 @@ func TestKafkaTokenRequests(t *testing.T) {
 func TestSignedAssertions(t *testing.T) {
 	const encryptedRSA = "keystore/testdata/key-pbes2.pem"
 	text, _ := os.ReadFile(encryptedRSA)
-	rsaPair, err := keystore.ClientCertificateFromPEM(text, keystore.Password{Text: "key-pass", Set: true})
+	rsaPair, err := keystore.ClientCertificateFromPEM(text, keystore.Password{Text: secret.New("key-pass"), Set: true})
 	if err != nil {
 		t.Fatal(err)
 	}

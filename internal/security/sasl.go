@@ -11,6 +11,7 @@ import (
 	"github.com/segmentio/kafka-go/sasl"
 
 	"github.com/mm2doctor/mm2doctor/internal/jaas"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 const (
@@ -55,18 +56,18 @@ type loginModule struct {
 
 func (l loginModule) err(why, next string) error { return l.p.err(jaasKey, why, next) }
 
-func (l loginModule) credentials() (user, password string, err error) {
+func (l loginModule) credentials() (user string, password secret.Text, err error) {
 	for _, k := range []string{clientHandlerKey, handlerKey, "sasl.login.class"} {
 		if l.p.get(k) != "" {
-			return "", "", l.p.err(k, "fetching credentials with a Java class is not supported", "put the username and password in "+jaasKey+" of a client properties file")
+			return "", password, l.p.err(k, "fetching credentials with a Java class is not supported", "put the username and password in "+jaasKey+" of a client properties file")
 		}
 	}
 	for _, k := range []string{"username", "password"} {
 		if _, ok := l.options[k]; !ok {
-			return "", "", l.err("the login module has no "+k, fmt.Sprintf(`use %s required username="…" password="…";`, l.module))
+			return "", password, l.err("the login module has no "+k, fmt.Sprintf(`use %s required username="…" password="…";`, l.module))
 		}
 	}
-	return l.options["username"], l.options["password"], nil
+	return l.options["username"], secret.New(l.options["password"]), nil
 }
 
 func buildMechanism(p props) (string, sasl.Mechanism, error) {

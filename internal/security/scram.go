@@ -16,15 +16,18 @@ import (
 	"strings"
 
 	"github.com/segmentio/kafka-go/sasl"
+
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 // scram implements SCRAM (RFC 5802) as Kafka does. Libraries do not fit: Kafka uses the raw UTF-8 password without SASLprep
 // (ScramFormatter.normalize), and supports delegation tokens.
 type scram struct {
-	name, user, password string
-	hash                 func() hash.Hash
-	token                bool // user and password are a delegation token's id and HMAC (KIP-48)
-	nonce                func() string
+	name, user string
+	password   secret.Text
+	hash       func() hash.Hash
+	token      bool // user and password are a delegation token's id and HMAC (KIP-48)
+	nonce      func() string
 }
 
 func scramMechanism(name string) func(loginModule) (sasl.Mechanism, error) {
@@ -85,7 +88,7 @@ func (s *scramExchange) Next(_ context.Context, challenge []byte) (bool, []byte,
 	if rounds < fewest || rounds > most {
 		return false, nil, fmt.Errorf("the broker requested %d iterations for %s, but only %d to %d are accepted", rounds, s.name, fewest, most)
 	}
-	salted, err := pbkdf2.Key(s.hash, s.password, salt, rounds, s.hash().Size())
+	salted, err := pbkdf2.Key(s.hash, s.password.Reveal(), salt, rounds, s.hash().Size())
 	if err != nil {
 		return false, nil, err
 	}

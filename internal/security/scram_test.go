@@ -6,11 +6,13 @@ import (
 	"encoding/base64"
 	"strings"
 	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 // TestScramExchange uses the example in RFC 7677.
 func TestScramExchange(t *testing.T) {
-	s := scram{name: "SCRAM-SHA-256", user: "user", password: "pencil", hash: sha256.New, nonce: func() string { return "rOprNGfwEbeRWgbNEkqO" }}
+	s := scram{name: "SCRAM-SHA-256", user: "user", password: secret.New("pencil"), hash: sha256.New, nonce: func() string { return "rOprNGfwEbeRWgbNEkqO" }}
 	const first = "r=rOprNGfwEbeRWgbNEkqO%hvYDpWUa2RaTCAfuxFIlj)hNlF$k0,s=W22ZaJ0SNY7soEsUEjb6gQ==,i=4096"
 	x, hello, err := s.Start(context.Background())
 	if err != nil || string(hello) != "n,,n=user,r=rOprNGfwEbeRWgbNEkqO" {

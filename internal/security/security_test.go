@@ -18,8 +18,6 @@ import (
 	"strings"
 	"testing"
 	"time"
-
-	"github.com/segmentio/kafka-go/sasl/plain"
 )
 
 // pki is a CA with a certificate and key for both server and client use, as PEM.
@@ -105,7 +103,7 @@ func TestMechanisms(t *testing.T) {
 		if err != nil || s.SASL.Name() != name || s.MechanismName != name {
 			t.Errorf("%s: %+v %v", name, s, err)
 		}
-		if m, ok := s.SASL.(plain.Mechanism); name == "PLAIN" && (!ok || m.Username != "app" || m.Password != "s3cret-word") {
+		if m, ok := s.SASL.(plainLogin); name == "PLAIN" && (!ok || m.user != "app" || m.password.Reveal() != "s3cret-word") {
 			t.Errorf("%+v", s.SASL)
 		}
 	}

@@ -11,6 +11,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/security/keystore"
 )
 
@@ -33,7 +34,7 @@ func (s store) password(end string) keystore.Password {
 	if !s.p.has(k) {
 		return keystore.Password{}
 	}
-	return keystore.Password{Text: s.p.get(k), Set: true}
+	return keystore.Password{Text: secret.New(s.p.get(k)), Set: true}
 }
 
 // content returns the store's bytes and the key of the property that supplied them. key is empty if no store is configured.

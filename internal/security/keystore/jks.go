@@ -35,7 +35,7 @@ func readJKS(data []byte, password Password) ([]jksEntry, error) {
 	body, sum := data[:len(data)-digest], data[len(data)-digest:]
 	if password.Set {
 		h := sha1.New()
-		h.Write(encodeUTF16BE(password.Text))
+		h.Write(encodeUTF16BE(password.Text.Reveal()))
 		h.Write([]byte("Mighty Aphrodite"))
 		h.Write(body)
 		if subtle.ConstantTimeCompare(h.Sum(nil), sum) == 0 {

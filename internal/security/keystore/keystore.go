@@ -12,6 +12,8 @@ import (
 	"crypto/x509"
 	"errors"
 	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 // Errors for an unusable store. The messages never contain a password or key material.
@@ -61,7 +63,7 @@ func DetectFormat(data []byte) Format {
 
 // Password is an optional password. Without one, a store is read without an integrity check, as in Java.
 type Password struct {
-	Text string
+	Text secret.Text
 	Set  bool
 }
 
@@ -112,7 +114,7 @@ func ClientCertificates(data []byte, store, key Password) ([]tls.Certificate, er
 		}
 		for _, e := range entries {
 			if e.key != nil {
-				k, err := e.decryptKey(key.Text)
+				k, err := e.decryptKey(key.Text.Reveal())
 				pairs.add(k, err, e.chain)
 			}
 		}

@@ -9,11 +9,13 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 var (
-	right = Password{"store-pass", true}
-	wrong = Password{"wrong-pass", true}
+	right = Password{secret.New("store-pass"), true}
+	wrong = Password{secret.New("wrong-pass"), true}
 	none  = Password{}
 )
 
@@ -47,9 +49,9 @@ func TestTrustedCertificates(t *testing.T) {
 		{"trust8.jks", right, nil}, {"trust11.jks", right, nil}, {"trust17.jks", right, nil},
 		{"trust8.p12", right, nil}, {"trust11.p12", right, nil}, {"trust17.p12", right, nil},
 		{"key8.jks", right, nil}, {"key17.jks", right, nil}, {"key8.p12", right, nil}, {"key17.p12", right, nil}, {"openssl.p12", right, nil},
-		{"trust.jceks", right, nil}, {"umlaut.jks", Password{"geheim²", true}, nil},
+		{"trust.jceks", right, nil}, {"umlaut.jks", Password{secret.New("geheim²"), true}, nil},
 		{"trust17.jks", none, nil}, {"open.p12", none, nil}, {"open.p12", right, nil}, {"plain.p12", none, nil}, {"plain.p12", right, nil},
-		{"trust17.jks", wrong, ErrWrongStorePassword}, {"trust8.p12", wrong, ErrWrongStorePassword}, {"trust17.p12", wrong, ErrWrongStorePassword}, {"trust17.jks", Password{"", true}, ErrWrongStorePassword},
+		{"trust17.jks", wrong, ErrWrongStorePassword}, {"trust8.p12", wrong, ErrWrongStorePassword}, {"trust17.p12", wrong, ErrWrongStorePassword}, {"trust17.jks", Password{secret.New(""), true}, ErrWrongStorePassword},
 		{"trust8.p12", none, ErrNeedsStorePassword}, {"trust17.p12", none, ErrNeedsStorePassword}, {"unmarked.p12", right, ErrNoTrustedCertificate},
 	} {
 		certs, err := TrustedCertificates(load(t, tt.file), tt.password)
@@ -74,7 +76,7 @@ func containsCertificate(certs []*x509.Certificate, c *x509.Certificate) bool {
 
 func TestClientCertificate(t *testing.T) {
 	ca := authority(t)
-	keyPass := Password{"key-pass", true}
+	keyPass := Password{secret.New("key-pass"), true}
 	for _, tt := range []struct {
 		file       string
 		store, key Password
@@ -109,9 +111,9 @@ func TestEncryptedPEM(t *testing.T) {
 		password Password
 		want     string
 	}{
-		{"key-pbes2.pem", Password{"key-pass", true}, ""}, {"key-pbes1.pem", Password{"key-pass", true}, ""},
+		{"key-pbes2.pem", Password{secret.New("key-pass"), true}, ""}, {"key-pbes1.pem", Password{secret.New("key-pass"), true}, ""},
 		{"key-pbes2.pem", wrong, ErrWrongKeyPassword.Error()}, {"key-pbes1.pem", wrong, ErrWrongKeyPassword.Error()}, {"key-pbes2.pem", none, ErrNeedsKeyPassword.Error()},
-		{"key-md5.pem", Password{"key-pass", true}, "encrypted with 1.2.840.113549.1.5.3 is not supported"},
+		{"key-md5.pem", Password{secret.New("key-pass"), true}, "encrypted with 1.2.840.113549.1.5.3 is not supported"},
 	} {
 		pair, err := ClientCertificateFromPEM(load(t, tt.file), tt.password)
 		if tt.want == "" && (err != nil || pair.Leaf.Subject.CommonName != "client openssl") || tt.want != "" && (err == nil || !strings.Contains(err.Error(), tt.want)) {
@@ -155,11 +157,11 @@ func FuzzStores(f *testing.F) {
 		f.Add(b[:len(b)*2/3], false)
 	}
 	f.Fuzz(func(t *testing.T, b []byte, set bool) {
-		p := Password{"store-pass", set}
+		p := Password{secret.New("store-pass"), set}
 		if certs, err := TrustedCertificates(b, p); err == nil && len(certs) == 0 {
 			t.Error("no certificate and no error")
 		}
-		if pairs, err := ClientCertificates(b, p, Password{"key-pass", true}); err == nil && (pairs[0].Leaf == nil || pairs[0].PrivateKey == nil) {
+		if pairs, err := ClientCertificates(b, p, Password{secret.New("key-pass"), true}); err == nil && (pairs[0].Leaf == nil || pairs[0].PrivateKey == nil) {
 			t.Error("no key and no error")
 		}
 		if pair, err := ClientCertificateFromPEM(b, p); err == nil && pair.Leaf == nil {

@@ -109,7 +109,7 @@ func parsePrivateKey(b *pem.Block, password Password) (crypto.PrivateKey, error)
 		if !password.Set {
 			return nil, ErrNeedsKeyPassword
 		}
-		return decryptPKCS8Key(b.Bytes, password.Text)
+		return decryptPKCS8Key(b.Bytes, password.Text.Reveal())
 	default:
 		return nil, &UnsupportedError{"a " + strings.ToLower(b.Type)}
 	}

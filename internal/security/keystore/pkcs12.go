@@ -74,7 +74,7 @@ func readPKCS12(data []byte, password Password) (*pkcs12Store, error) {
 	if err := unmarshalBER(body, &safes); err != nil {
 		return nil, err
 	}
-	s := &pkcs12Store{password: encodePassword(password.Text), unreadable: ErrWrongStorePassword}
+	s := &pkcs12Store{password: encodePassword(password.Text.Reveal()), unreadable: ErrWrongStorePassword}
 	for _, safe := range safes {
 		if err := s.addSafe(safe); err != nil {
 			return nil, err
@@ -89,7 +89,7 @@ func readPKCS12(data []byte, password Password) (*pkcs12Store, error) {
 		s.unreadable = ErrNeedsStorePassword
 	case len(file.MAC.Digest.Algorithm.Algorithm) > 0:
 		s.unreadable = &UnsupportedError{"the encoding of this PKCS#12 store's certificates"}
-		s.password, err = file.MAC.verify(body, password.Text)
+		s.password, err = file.MAC.verify(body, password.Text.Reveal())
 	}
 	return s, err
 }
@@ -185,8 +185,8 @@ func (s *pkcs12Store) keyPairs(keyPassword Password) (pairs keyPairs, err error)
 		pairs.add(key, nil, chain)
 	}
 	password := s.password
-	if keyPassword.Text != password.text {
-		password = encodePassword(keyPassword.Text)
+	if keyPassword.Text.Reveal() != password.text {
+		password = encodePassword(keyPassword.Text.Reveal())
 	}
 	for _, b := range s.keys {
 		key, err := decryptKeyBag(b, password)

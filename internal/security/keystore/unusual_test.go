@@ -9,6 +9,8 @@ import (
 	"testing"
 
 	"software.sslmate.com/src/go-pkcs12"
+
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 func commonNames(certs []*x509.Certificate) string {
@@ -42,7 +44,7 @@ func TestUnusualStores(t *testing.T) {
 	} {
 		data, password := load(t, "unusual/"+tt.file), right
 		if tt.file == "empty.p12" {
-			password.Text = ""
+			password.Text = secret.New("")
 		}
 		certs, err := TrustedCertificates(data, password)
 		if !errors.Is(err, tt.trustErr) || commonNames(certs) != tt.trusted {
@@ -75,7 +77,7 @@ func TestUnusualPEM(t *testing.T) {
 }
 
 func TestPBMAC1(t *testing.T) {
-	data, err := pkcs12.Modern2026.EncodeTrustStore([]*x509.Certificate{authority(t)}, right.Text)
+	data, err := pkcs12.Modern2026.EncodeTrustStore([]*x509.Certificate{authority(t)}, right.Text.Reveal())
 	if err != nil {
 		t.Fatal(err)
 	}
