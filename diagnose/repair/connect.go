@@ -33,7 +33,7 @@ func CurlWorkerCommand(f *flow.Flow, options, path string) string {
 	if f.ConnectURL == "" {
 		address = `"${CONNECT_URL:?}"` + address
 	}
-	return strings.TrimSpace("curl -fsS -m 120 "+options) + " " + address
+	return strings.TrimSpace("curl -fsS -m 120 "+curlAccessOptions(f)+options) + " " + address
 }
 
 // SendJSONOptions returns curl's options to send a body. The answer is dropped, since it repeats the connector's

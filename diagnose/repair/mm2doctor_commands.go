@@ -1,16 +1,65 @@
 package repair
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
-// MM2DoctorInputArgs returns the mm2doctor arguments that locate this flow: a Connect URL, a configuration file or bootstrap servers.
+// configurationVariable stands for a configuration that the run read from a pipe or from pasted text.
+const configurationVariable = `"${MM2_CONFIG:?save the configuration in a file, and set this to its name}"`
+
+// MM2DoctorInputArgs returns the arguments with which an mm2doctor command reaches this flow: those of the run that
+// prints the command, without pasted output.
 func MM2DoctorInputArgs(f *flow.Flow) string {
+	run := f.Model.Snap.Inputs
+	if run == nil {
+		return guessInputArgs(f)
+	}
+	flags := run.Flags
+	var first string
+	switch {
+	case run.LacksConfigurationFile:
+		first = configurationVariable
+	case !run.HasConfiguration && len(f.Src.Bootstrap) > 0 && len(f.Dst.Bootstrap) > 0:
+		// A flow that was inferred from topic names may run in either direction between the given addresses.
+		flags = withFlag(flags, "--source", f.Source+"="+strings.Join(f.Src.Bootstrap, ","))
+		flags = withFlag(flags, "--target", f.Target+"="+strings.Join(f.Dst.Bootstrap, ","))
+	case !run.HasConfiguration:
+		first = "mm2.properties"
+	}
+	// In a run over both directions, the source of one flow is the target of the other.
+	if f.Src.CommandConfig != "" || f.Dst.CommandConfig != "" {
+		flags = withFlag(flags, "--source-config", f.Src.CommandConfig)
+		flags = withFlag(flags, "--target-config", f.Dst.CommandConfig)
+	}
+	return strings.TrimSpace(first + " " + secret.ShellLine(slices.Concat(run.Files, flags), finding.ShellQuote))
+}
+
+// withFlag returns args with one value for a flag in place of those that it had. An empty value removes the flag.
+func withFlag(args []string, flag, value string) (out []string) {
+	for i := 0; i < len(args); i++ {
+		if args[i] == flag {
+			i++
+		} else {
+			out = append(out, args[i])
+		}
+	}
+	if value == "" {
+		return out
+	}
+	return append(out, flag, value)
+}
+
+// guessInputArgs derives the arguments from the flow, for a stored snapshot that lacks those of its run: a Connect URL,
+// a configuration file or bootstrap servers.
+func guessInputArgs(f *flow.Flow) string {
 	out := "mm2.properties"
 	switch {
 	case f.ConnectURL != "" && (f.Mode == mm2.ModeConnect || f.File == ""): // prefer the Connect URL, since a connector's file may describe only part of the flow
@@ -34,12 +83,40 @@ func MM2DoctorInputArgs(f *flow.Flow) string {
 	return out
 }
 
-// MM2DoctorFlowArgs is MM2DoctorInputArgs for a command that covers all flows by default. --source needs a single one.
+// MM2DoctorFlowArgs is MM2DoctorInputArgs for diagnose and capture, which also take pasted output, and cover all flows
+// by default. --source needs a single one.
 func MM2DoctorFlowArgs(f *flow.Flow) string {
-	if live := f.StrimziResource().Live; live != nil && live.SourceContext != "" {
-		return MM2DoctorInputArgs(f) + " --flow " + finding.ShellQuote(f.Source+":"+f.Target)
+	args, snap := MM2DoctorInputArgs(f), f.Model.Snap
+	live := f.StrimziResource().Live
+	needsFlow := live != nil && live.SourceContext != ""
+	if run := snap.Inputs; run != nil {
+		needsFlow = len(snap.Scope.Flows) > 0
+		if !snap.PastedInputs.IsOffline() { // after an offline run, the command reads the clusters instead
+			args = strings.TrimSpace(args + " " + secret.ShellLine(run.PastedFiles, finding.ShellQuote))
+		}
 	}
-	return MM2DoctorInputArgs(f)
+	if needsFlow {
+		args += " --flow " + finding.ShellQuote(f.Source+":"+f.Target)
+	}
+	return args
+}
+
+// curlAccessOptions returns what curl needs to reach the flow's Connect worker, each option followed by a space. The
+// user is a variable too, since changing connectors may take other permissions than mm2doctor was given.
+func curlAccessOptions(f *flow.Flow) (options string) {
+	access := f.ConnectAccess
+	for _, other := range f.Model.Snap.Flows { // a flow that a fix has yet to create shares the worker of another
+		if other.ConnectURL == f.ConnectURL {
+			access = cmp.Or(access, other.ConnectAccess)
+		}
+	}
+	if access.NeedsLogin {
+		options += `-u "${CONNECT_USER:?}:` + secret.ConnectPasswordVariable + `" `
+	}
+	if access.NeedsTLSSettings { // curl cannot read Kafka's properties or a Java key store
+		options += `-K "${CONNECT_CURLRC:?set it to a curl config file with cacert, and cert and key if needed}" `
+	}
+	return options
 }
 
 func MM2DoctorClusterArgs(flag, alias string, c *flow.Cluster) string {

@@ -1,9 +1,12 @@
 package input
 
 import (
+	"encoding/json"
 	"errors"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
@@ -49,6 +52,25 @@ func (l *LoadedFiles) addConfiguration(name string, b []byte) error {
 	l.Strimzi = append(l.Strimzi, c.Strimzi...)
 	l.connectorConfigs = append(l.connectorConfigs, c.Connectors...)
 	l.MainFileName = name
+	return nil
+}
+
+// UseRunningConnectors replaces the connectors from files with those that a Connect cluster runs.
+func (l *LoadedFiles) UseRunningConnectors(worker collect.ConnectWorker, connectors []collect.MirrorConnector) error {
+	l.Connectors, l.connectorConfigs, l.Configs = nil, nil, slices.Clone(l.Workers)
+	if l.Version.IsZero() {
+		l.Version = mm2.LowestApacheReleaseOf(worker.Version)
+	}
+	for _, c := range connectors {
+		document, err := json.Marshal(map[string]any{"name": c.Name, "config": c.Properties})
+		if err != nil {
+			return err
+		}
+		if err := l.addConfiguration("connector "+c.Name, document); err != nil {
+			return err
+		}
+	}
+	l.MainFileName = "the Connect cluster at " + worker.URL
 	return nil
 }
 

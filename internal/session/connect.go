@@ -22,11 +22,10 @@ func (o *Config) fromConnect(ctx context.Context, s *Session, inputs *input.Load
 	ms := inputs.Connectors
 	var worker collect.ConnectWorker
 	if len(o.ConnectURL) > 0 {
-		hc, err := o.newConnectHTTPClient()
-		if err != nil {
+		var err error
+		if s.Request.Connect, err = o.newConnectClient(); err != nil {
 			return err
 		}
-		s.Request.Connect = &collect.ConnectClient{URLs: o.ConnectURL, HTTP: hc}
 		ctx, cancel := s.ContextWithDeadline(ctx)
 		defer cancel()
 		if worker, err = s.Request.Connect.Worker(ctx); err == nil {
@@ -54,8 +53,12 @@ func (o *Config) fromConnect(ctx context.Context, s *Session, inputs *input.Load
 		s.Request.UnresolvedFlows = []snapshot.UnresolvedFlow{p}
 		return err
 	}
+	for i := range s.Request.UnselectedFlows {
+		s.Request.UnselectedFlows[i].ConnectAccess = o.connectAccess(worker)
+	}
 	clusters := map[string]bool{}
 	for _, f := range flows {
+		f.ConnectAccess = o.connectAccess(worker)
 		if len(inputs.Connectors) > 0 || len(inputs.Workers) == 1 {
 			f.FileConfig = connectorConfigsFromFiles(inputs, &f)
 		}
@@ -85,8 +88,22 @@ func (o *Config) inferConnectFlows(ctx context.Context, s *Session, inputs *inpu
 	for i := range s.Request.Flows {
 		f := &s.Request.Flows[i]
 		f.Mode, f.ConnectURL, f.WorkerVersion, f.WorkerCluster = mm2.ModeConnect, w.URL, w.Version, w.ClusterID
+		f.ConnectAccess = o.connectAccess(w)
 	}
 	return err
+}
+
+func (o *Config) connectAccess(w collect.ConnectWorker) snapshot.ConnectAccess {
+	usesTLS := strings.HasPrefix(strings.ToLower(w.URL), "https:")
+	return snapshot.ConnectAccess{NeedsLogin: w.HasLogin, NeedsTLSSettings: usesTLS && o.ConnectTLSFile != ""}
+}
+
+func (o *Config) newConnectClient() (*collect.ConnectClient, error) {
+	hc, err := o.newConnectHTTPClient()
+	if err != nil {
+		return nil, err
+	}
+	return &collect.ConnectClient{URLs: o.ConnectURL, HTTP: hc}, nil
 }
 
 func connectorConfigsFromFiles(inputs *input.LoadedFiles, f *snapshot.Flow) snapshot.Fact[snapshot.ConnectorConfigs] {
@@ -100,8 +117,9 @@ func connectorConfigsFromFiles(inputs *input.LoadedFiles, f *snapshot.Flow) snap
 
 // newConnectHTTPClient validates the --connect-url values and returns an HTTP client that uses --connect-config and --timeout.
 func (o *Config) newConnectHTTPClient() (*http.Client, error) {
-	for _, text := range o.ConnectURL {
-		if u, err := url.Parse(text); err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
+	for _, worker := range o.ConnectURL {
+		u, err := url.Parse(worker.WithoutLogin())
+		if err != nil || u.Host == "" || u.Scheme != "http" && u.Scheme != "https" {
 			return nil, problem.Usagef("--connect-url: not a valid Connect worker URL; use http://HOST:8083 or https://HOST:8443")
 		}
 	}

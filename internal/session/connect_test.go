@@ -10,6 +10,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/collect"
 )
 
@@ -33,7 +34,7 @@ func TestConnectTLS(t *testing.T) {
 		}
 	}
 	write(ca, string(pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: srv.Certificate().Raw})))
-	urls := []string{"https://me:pw@" + strings.TrimPrefix(srv.URL, "https://")}
+	urls := parseURLs("https://me:pw@" + strings.TrimPrefix(srv.URL, "https://"))
 
 	write(conf, "ssl.truststore.type=PEM\nssl.truststore.location="+ca+"\n")
 	o := &Config{}
@@ -42,7 +43,7 @@ func TestConnectTLS(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	w, err := (&collect.ConnectClient{URLs: append([]string{"https://127.0.0.1:1"}, urls...), HTTP: hc}).Worker(t.Context())
+	w, err := (&collect.ConnectClient{URLs: append(parseURLs("https://127.0.0.1:1"), urls...), HTTP: hc}).Worker(t.Context())
 	if err != nil || w.Version != "3.9.1" || w.URL != srv.URL {
 		t.Errorf("%+v, %v", w, err)
 	}
@@ -74,7 +75,7 @@ func TestHangingWorkerCostsOneTimeout(t *testing.T) {
 	}))
 	defer works.Close()
 	o := &Config{}
-	o.Timeout, o.ConnectURL = 300*time.Millisecond, []string{hangs.URL, works.URL}
+	o.Timeout, o.ConnectURL = 300*time.Millisecond, parseURLs(hangs.URL, works.URL)
 	hc, err := o.newConnectHTTPClient()
 	if err != nil {
 		t.Fatal(err)
@@ -121,7 +122,7 @@ func TestInvalidConnectResponses(t *testing.T) {
 			}
 			w.Write([]byte(tt.connectors))
 		}))
-		c := &collect.ConnectClient{URLs: []string{strings.Replace(srv.URL, "http://", "http://"+tt.user, 1)}, HTTP: srv.Client()}
+		c := &collect.ConnectClient{URLs: parseURLs(strings.Replace(srv.URL, "http://", "http://"+tt.user, 1)), HTTP: srv.Client()}
 		_, err := c.Worker(t.Context())
 		if err == nil {
 			_, err = c.ListMirrorConnectors(t.Context())
@@ -131,4 +132,11 @@ func TestInvalidConnectResponses(t *testing.T) {
 			t.Errorf("%s: %v", tt.name, err)
 		}
 	}
+}
+
+func parseURLs(texts ...string) (urls []secret.URL) {
+	for _, text := range texts {
+		urls = append(urls, secret.ParseURL(text))
+	}
+	return urls
 }

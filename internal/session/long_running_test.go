@@ -139,7 +139,7 @@ func TestReopeningWithConnectURL(t *testing.T) {
 	var worker fakeWorker
 	server := httptest.NewServer(&worker)
 	defer server.Close()
-	config := Config{ConnectURL: []string{server.URL}, Timeout: time.Minute}
+	config := Config{ConnectURL: parseURLs(server.URL), Timeout: time.Minute}
 
 	if _, err := Open(t.Context(), config); err == nil || !IsTransient(err) {
 		t.Errorf("an absent worker should be tried again: %v", err)

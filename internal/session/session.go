@@ -12,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/security"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/assemble"
@@ -22,10 +23,10 @@ import (
 // Config says where the clusters are and what to read from them. Error messages name its fields by their command-line flags.
 type Config struct {
 	input.Options
-	Source, Target             []string // [ALIAS=]HOST:PORT
-	SourceConfig, TargetConfig string   // files of Kafka client properties
-	ConnectURL                 []string // Connect workers, tried in turn
-	ConnectTLSFile             string   // file of TLS properties for the Connect workers
+	Source, Target             []string     // [ALIAS=]HOST:PORT
+	SourceConfig, TargetConfig string       // files of Kafka client properties
+	ConnectURL                 []secret.URL // Connect workers, tried in turn
+	ConnectTLSFile             string       // file of TLS properties for the Connect workers
 	Secrets                    security.CredentialOptions
 
 	Groups, Topics []string      // names, globs or /java regex/; empty for all
@@ -54,6 +55,7 @@ type Session struct {
 	// ReadPodLogs makes each snapshot include the KafkaMirrorMaker2 resource's status and the logs of its pods. It
 	// applies only if the resource was read from Kubernetes (the argument kmm2/NAME).
 	ReadPodLogs     bool
+	runInputs       *snapshot.RunInputs // nil if the session holds a snapshot from a file
 	configFiles     []loader.File
 	lacksSecret     bool
 	isFork          bool                     // made by Fork; borrowedClients cannot show that, because it may be 0
@@ -63,6 +65,14 @@ type Session struct {
 	deployment      *deployment              // nil unless the configuration is an mm2.properties or a Strimzi resource
 	pasted          []assemble.LabeledFile
 	lintFindings    snapshot.Fact[[]snapshot.LintFinding]
+}
+
+// RecordAccessFlags adds the flags with which the session was opened to its snapshots, for the commands in their fixes.
+// A snapshot from a file keeps those of the run that captured it.
+func (s *Session) RecordAccessFlags(flags []string) {
+	if s.runInputs != nil {
+		s.runInputs.Flags = flags
+	}
 }
 
 func (s *Session) IsLive() bool { return s.StoredSnapshot == nil }
@@ -94,7 +104,7 @@ func (s *Session) TakeSnapshot(ctx context.Context) (*snapshot.Snapshot, error) 
 	evidence := awaitEvidence()
 	evidence.AddPods(snap.Flows)
 	mergePasted(snap, slices.Concat(s.pasted, evidence.Files))
-	snap.LintFindings = s.lintFindings
+	snap.LintFindings, snap.Inputs = s.lintFindings, s.runInputs
 	return snap, ctx.Err()
 }
 
@@ -201,13 +211,21 @@ func Open(ctx context.Context, o Config) (*Session, error) {
 	}
 	if o.AllowPasted && o.isOffline(inputs) {
 		evidence := input.ReadKubernetesEvidence(ctx, inputs.Resources)
+		s.runInputs = o.runInputs(inputs)
 		inputs.Pasted = append(inputs.Pasted, evidence.Files...)
 		if s.StoredSnapshot, err = o.snapshotFromPasted(inputs); err == nil {
 			evidence.AddPods(s.StoredSnapshot.Flows)
+			s.StoredSnapshot.Inputs = s.runInputs
 		}
 		return s, err
 	}
 	return s.closeOnError(o.findFlowsAndClusters(ctx, s, inputs))
+}
+
+func (o *Config) runInputs(inputs *input.LoadedFiles) *snapshot.RunInputs {
+	run := inputs.RunInputs(o.Files)
+	run.HasConfiguration = run.HasConfiguration || len(o.ConnectURL) > 0
+	return run
 }
 
 // closeOnError returns the session if err is nil. Otherwise it closes the clients opened so far, since no caller closes after an error.
@@ -221,31 +239,27 @@ func (s *Session) closeOnError(err error) (*Session, error) {
 
 func (o *Config) findFlowsAndClusters(ctx context.Context, s *Session, inputs *input.LoadedFiles) (err error) {
 	s.pasted, s.configFiles, s.ReadPodLogs = inputs.Pasted, inputs.Configs, o.AllowPasted
-	s.lintFindings = o.lintFiles(inputs)
+	s.lintFindings, s.runInputs = o.lintFiles(inputs), o.runInputs(inputs)
 	s.Request = collect.Request{GroupFilter: s.Request.GroupFilter, Tool: o.Tool, Now: o.Now, Progress: s.Progress,
 		Scope: o.selectionFlags(inputs), NamedGroups: NamesWithoutWildcards(o.Groups)}
 	s.Request.MM2Version, s.Request.MM2VersionFrom = o.declaredVersion(inputs)
 	if !o.AllowPasted && (inputs.ConfiguredByPaste || inputs.HasKafkaToolOutput()) {
 		return problem.Usagef("only diagnose and capture accept pasted output; this command reads the clusters, so pass the configuration as a separate file")
 	}
-	if o.ConnectTLSFile != "" && len(o.ConnectURL) == 0 {
-		return problem.Usagef("--connect-config requires --connect-url; add --connect-url https://HOST:8443")
+	if err := o.checkConnectFlags(); err != nil {
+		return err
 	}
 	switch {
 	case len(inputs.Strimzi) > 0 && len(inputs.Connectors) > 0:
 		return problem.Usagef("%s: specify the KafkaMirrorMaker2 resource or connector JSON, not both: the operator creates the connectors from the resource", inputs.MainFileName)
 	case len(inputs.Strimzi) > 0:
 		if err = o.fromDeployment(ctx, s, inputs); err == nil && len(o.ConnectURL) > 0 {
-			hc, err := o.newConnectHTTPClient()
-			if err != nil {
-				return err
-			}
-			s.Request.Connect = &collect.ConnectClient{URLs: o.ConnectURL, HTTP: hc}
+			s.Request.Connect, err = o.newConnectClient()
 		}
 	case len(inputs.Workers) > 0 && (inputs.Deployment != nil || len(o.ConnectURL)+len(inputs.Connectors) == 0):
 		return problem.Usagef("%s is a Connect worker configuration, which defines no flow: add the JSON of its connectors, or --connect-url", inputs.Workers[0].Name)
 	case inputs.Deployment != nil && len(o.ConnectURL)+len(inputs.Connectors) > 0:
-		return problem.Usagef("%s configures MirrorMaker 2 in dedicated mode, which has no Connect worker to query; omit either this file, or --connect-url and connector JSON", inputs.MainFileName)
+		return newDedicatedModeError(inputs)
 	case inputs.Deployment != nil:
 		err = o.fromDeployment(ctx, s, inputs)
 	case len(o.ConnectURL)+len(inputs.Connectors) > 0:

@@ -19,6 +19,8 @@ type Flow struct {
 	SourceConnector     string           `json:"sourceConnector,omitempty"`
 	CheckpointConnector string           `json:"checkpointConnector,omitempty"`
 	Resource            *StrimziResource `json:"resource,omitempty"`
+	// ConnectAccess says what requests to ConnectURL need.
+	ConnectAccess ConnectAccess `json:"connectAccess,omitzero"`
 	// ConnectorARNs holds the ARN of each connector class on MSK Connect, if the input is a saved description.
 	ConnectorARNs map[string]string `json:"connectorArns,omitempty"`
 

@@ -33,6 +33,8 @@ type Snapshot struct {
 	Anonymous       bool                 `json:"anonymous,omitempty"`  // names have been replaced by hashes
 	Timings         []CollectionStepTime `json:"timings,omitempty"`
 	PastedInputs    *PastedInputs        `json:"texts,omitempty"`
+	// Inputs is nil in an anonymized snapshot, and in one that an earlier release captured.
+	Inputs *RunInputs `json:"inputs,omitempty"`
 	// LintFindings holds the lint findings for the given or running configuration. It is unknown if no configuration was read.
 	LintFindings Fact[[]LintFinding] `json:"remarks,omitzero"`
 	Previous     *Snapshot           `json:"earlier,omitempty"` // an earlier snapshot to compare with (--observe or a recheck); its own Previous is nil

@@ -13,7 +13,6 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
-	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/diagnose"
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
@@ -24,36 +23,39 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/security"
+	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
 type aclsOptions struct {
-	input.Options
-	Output        []string
+	cli.CommonOptions
 	For           []string
 	Principal     string
 	MM2Principal  string
 	CommandConfig string
-
-	streams *term.Streams
 }
 
 func New(s *term.Streams) *cobra.Command {
-	o := &aclsOptions{Options: input.Options{Stdin: s.In}, streams: s}
+	o := &aclsOptions{CommonOptions: cli.NewCommonOptions(s)}
 	c := &cobra.Command{
-		Use:   "acls FILE...",
+		Use:   "acls [CONFIG...]",
 		Short: "Print the minimum ACLs for mm2doctor and MirrorMaker 2",
 		Long: `Derives the required ACLs from the configuration, including its topic and group names, and prints them as kafka-acls.sh
 commands or Strimzi KafkaUser resources. It does not connect to Kafka or grant anything.
 
-FILE is an mm2.properties, a KafkaMirrorMaker2 resource, or connector JSON with its worker's properties. For kmm2/NAME, a
-resource in Kubernetes, it also prints the Roles that mm2doctor needs there.`,
+CONFIG is an mm2.properties, a KafkaMirrorMaker2 resource, or connector JSON or a Connect URL with the worker's
+properties. For kmm2/NAME, a resource in Kubernetes, it also prints the Roles that mm2doctor needs there.
+
+It accepts the arguments of diagnose that name inputs. --source and --target replace the addresses in the printed
+commands; the flags that only serve to connect to Kafka have no effect.`,
 		Example: `  mm2doctor acls mm2.properties --for diagnose --principal User:oncall
   mm2doctor acls mirror.yaml --for mm2 -o yaml
   mm2doctor acls kmm2/to-b -n kafka --for diagnose`,
-		Args: cmdline.MinArgs(1, "specify the MirrorMaker 2 configuration: mm2doctor acls mm2.properties"),
 		RunE: func(c *cobra.Command, args []string) error {
-			o.Files = args
+			if o.Files = args; len(o.Files)+len(o.ConnectURL) == 0 {
+				return problem.Usagef("specify the MirrorMaker 2 configuration or a Connect URL: " +
+					"mm2doctor acls mm2.properties")
+			}
 			return runAcls(c.Context(), o)
 		},
 	}
@@ -62,9 +64,8 @@ resource in Kubernetes, it also prints the Roles that mm2doctor needs there.`,
 	f.StringVar(&o.Principal, "principal", "User:mm2doctor", "principal that mm2doctor authenticates as")
 	f.StringVar(&o.MM2Principal, "mm2-principal", "", "principal that MirrorMaker 2 authenticates as (default: derived from its configuration)")
 	f.StringVar(&o.CommandConfig, "command-config", "", "admin client properties file for the printed commands (default: admin-ALIAS.properties if TLS or authentication is used)")
-	f.StringArrayVar(&o.Flows, "flow", nil, "flow a:b (or 'a->b'), repeatable; default: all")
-	f.StringVar(&o.MM2Version, "mm2-version", "", "MirrorMaker 2 version: 3.9.1")
-	cli.KubernetesFlags(&o.Kubernetes).AddTo(c)
+	o.AddInputFlags(c)
+	f.Lookup("flow").Usage = "flow a:b (or 'a->b'), repeatable; default: all"
 	output.AddFlag(c, &o.Output, "text", "yaml", "json")
 	return c
 }
@@ -74,14 +75,14 @@ func runAcls(ctx context.Context, o *aclsOptions) error {
 	if err != nil {
 		return err
 	}
-	if err := output.CheckPaths(o.Files, outs); err != nil {
+	if err := output.CheckPaths(o.InputFiles(), outs); err != nil {
 		return err
 	}
 	uses, err := o.purposes()
 	if err != nil {
 		return err
 	}
-	l, err := input.Load(ctx, o.Options)
+	l, err := session.LoadConfiguration(ctx, o.SessionConfig())
 	if err != nil {
 		return err
 	}
@@ -90,6 +91,9 @@ func runAcls(ctx context.Context, o *aclsOptions) error {
 		return err
 	}
 	sheet := o.buildGrantPlan(l.Deployment, acl.ComputeRequirements(l.Deployment, flows, uses))
+	if err := o.replaceAddresses(sheet, l); err != nil {
+		return err
+	}
 	if on := writableClusters(sheet); len(on) > 1 && len(o.Flows) == 0 {
 		sheet.Notes = append(sheet.Notes, "These ACLs cover all flows, and allow setting offsets on "+strings.Join(on, " and ")+": for one direction, add --flow SOURCE:TARGET")
 	}
@@ -100,7 +104,7 @@ func runAcls(ctx context.Context, o *aclsOptions) error {
 	if len(l.Resources) > 0 && slices.ContainsFunc(uses, func(use acl.Purpose) bool { return use != acl.PurposeMirrorMaker }) {
 		roles = l.KubernetesRoles(flows)
 	}
-	return output.Write(outs, o.streams, func(w io.Writer, _ term.Screen, format string) error {
+	return output.Write(outs, o.Streams, func(w io.Writer, _ term.Screen, format string) error {
 		var text string
 		switch format {
 		case "json":
@@ -125,6 +129,29 @@ func runAcls(ctx context.Context, o *aclsOptions) error {
 		_, err := io.WriteString(w, text)
 		return err
 	})
+}
+
+// replaceAddresses puts the addresses of --source and --target into the printed commands.
+func (o *aclsOptions) replaceAddresses(sheet acl.GrantPlan, l *input.LoadedFiles) error {
+	if len(o.Source)+len(o.Target) == 0 {
+		return nil
+	}
+	flows, _, err := l.SelectedFlows()
+	if err != nil {
+		return err
+	}
+	if len(flows) != 1 {
+		return problem.Usagef("--source and --target with %s require a single flow: add --flow", l.MainFileName)
+	}
+	replace := func(flag, alias string, values []string) error {
+		_, addresses, err := input.ParseAddresses(flag, values)
+		if on, isListed := sheet.Clusters[alias]; isListed && len(addresses) > 0 {
+			on.Bootstrap = strings.Join(addresses, ",")
+			sheet.Clusters[alias] = on
+		}
+		return err
+	}
+	return cmp.Or(replace("--source", flows[0].Source, o.Source), replace("--target", flows[0].Target, o.Target))
 }
 
 // writableClusters returns the aliases of the clusters on which the ACLs allow mm2doctor to commit offsets.
@@ -158,7 +185,8 @@ func flowsForACLs(l *input.LoadedFiles) ([]*conf.Flow, error) {
 		l.Deployment = l.ConnectDeployment()
 	}
 	if l.Deployment == nil {
-		return nil, problem.Usagef("ACLs are derived from a configuration: specify an mm2.properties, a KafkaMirrorMaker2 resource or connector JSON")
+		return nil, problem.Usagef("ACLs are derived from a configuration: specify an mm2.properties, " +
+			"a KafkaMirrorMaker2 resource, connector JSON or a Connect URL")
 	}
 	flows, unresolved, err := l.SelectedFlows()
 	switch {

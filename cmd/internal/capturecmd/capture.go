@@ -132,7 +132,7 @@ func runCapture(ctx context.Context, o *captureOptions, file string) error {
 	if err := writePrivate(file, func(w io.Writer) error { return snapshotfile.WriteByExtension(file, w, snap) }); err != nil {
 		return err
 	}
-	fmt.Fprintf(o.Streams.Err, "wrote %s; read it with: mm2doctor diagnose %s\n", file, file)
+	fmt.Fprintf(o.Streams.Err, "wrote %s; read it with: mm2doctor diagnose %s\n", file, finding.ShellQuote(file))
 	if err := o.Print(r, outs, diagnosing.ExitCode(r, finding.Error)); err != nil || !s.IsLive() {
 		return err
 	}
@@ -142,7 +142,8 @@ func runCapture(ctx context.Context, o *captureOptions, file string) error {
 		}
 	}
 	if r.IsInconclusive() {
-		return problem.Errorf(problem.Incomplete, "some data could not be read and is missing from %s; mm2doctor diagnose %s shows which and why", file, file)
+		return problem.Errorf(problem.Incomplete, "some data could not be read and is missing from %s; "+
+			"mm2doctor diagnose %s shows which and why", file, finding.ShellQuote(file))
 	}
 	return nil
 }

@@ -56,6 +56,7 @@ func (o *CommonOptions) Connect(ctx context.Context) (*session.Session, error) {
 	}
 	if err == nil {
 		o.rememberKubernetesScope(ctx, s)
+		s.RecordAccessFlags(o.argsForFixes())
 	}
 	return s, err
 }

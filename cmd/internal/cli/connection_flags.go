@@ -26,6 +26,19 @@ func (cf *ConnectionFlags) AddConnectionFlags(c *cobra.Command) {
 		"stop reading after this long and report what was read so far; default: no limit while there is progress")
 }
 
+// AddInputFlags adds the flags that name a command's inputs, for a command that reads no groups or topics.
+func (cf *ConnectionFlags) AddInputFlags(c *cobra.Command) {
+	slices.Concat(cf.accessFlags(), cf.selectionFlags().Only("flow")).AddTo(c)
+}
+
+// argsForFixes returns the flags that the mm2doctor commands in a fix need to reach the same clusters. It omits a short
+// --timeout, such as the default of watch, since those commands may read much more.
+func (cf *ConnectionFlags) argsForFixes() []string {
+	patient := *cf
+	patient.Timeout = max(cf.Timeout, DefaultTimeout)
+	return patient.accessFlags().Args()
+}
+
 // ConnectionArgs returns the arguments with which a suggested command reaches the same clusters.
 func (cf *ConnectionFlags) ConnectionArgs() []string {
 	return slices.Concat(cf.Files, cf.accessFlags().Args())
@@ -61,7 +74,7 @@ func (cf *ConnectionFlags) accessFlags() cmdline.FlagTable {
 		},
 		{
 			Name:  "connect-url",
-			Value: cmdline.ListValue(&cf.ConnectURL),
+			Value: cmdline.URLListValue(&cf.ConnectURL),
 			Usage: "REST URL of a Connect worker that runs MirrorMaker 2: http[s]://[USER:PASSWORD@]HOST:8083; " +
 				"repeatable, tried in order",
 		},

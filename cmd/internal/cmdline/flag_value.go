@@ -3,9 +3,12 @@ package cmdline
 import (
 	"errors"
 	"strconv"
+	"strings"
 	"time"
 
 	"github.com/spf13/pflag"
+
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 // flagValue ties a flag to the variable that holds its value.
@@ -46,6 +49,35 @@ func ListValue(p *[]string) flagValue {
 		declare: func(set *pflag.FlagSet, f Flag) { set.StringArrayVarP(p, f.Name, f.Shorthand, nil, f.Usage) },
 		repeat:  func(flag string) []string { return AppendFlag(nil, flag, *p...) },
 	}
+}
+
+// URLListValue is a flag that can be repeated and takes URLs with passwords. It repeats them with the password masked,
+// which ShellLine turns into a variable.
+func URLListValue(p *[]secret.URL) flagValue {
+	urls := (*urlList)(p)
+	return flagValue{
+		declare: func(set *pflag.FlagSet, f Flag) { set.VarP(urls, f.Name, f.Shorthand, f.Usage) },
+		repeat:  func(flag string) []string { return AppendFlag(nil, flag, urls.masked()...) },
+	}
+}
+
+type urlList []secret.URL
+
+func (l *urlList) masked() (texts []string) {
+	for _, u := range *l {
+		texts = append(texts, u.String())
+	}
+	return texts
+}
+
+func (l *urlList) String() string { return strings.Join(l.masked(), ",") }
+
+func (l *urlList) Type() string { return "stringArray" }
+
+// Set never fails, because the flag parser would quote the rejected value with its password.
+func (l *urlList) Set(text string) error {
+	*l = append(*l, secret.ParseURL(text))
+	return nil
 }
 
 // DurationValue is a flag that takes a duration such as 30s.

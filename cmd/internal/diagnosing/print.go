@@ -4,12 +4,12 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
@@ -67,11 +67,11 @@ func (o *Options) printOne(w io.Writer, screen term.Screen, r *finding.Report, f
 	return render.WriteText(w, &view, opts)
 }
 
-// RepeatCommand returns the command line that repeats this run or, for a snapshot, the run that captured it. Connect URLs with credentials
-// are never included.
+// RepeatCommand returns the command line that repeats this run or, for a snapshot, the run that captured it. It is
+// empty if an input came from a pipe.
 func (o *Options) RepeatCommand() string {
-	secret := func(u string) bool { return strings.Contains(u, "@") }
-	if o.fromFile || slices.Contains(o.Files, "-") || slices.ContainsFunc(o.ConnectURL, secret) {
+	isGone := func(arg string) bool { return !input.CanBeReadAgain(arg) }
+	if o.fromFile || slices.ContainsFunc(o.Files, isGone) {
 		return o.captureCommand
 	}
 	args := append([]string{"mm2doctor", "diagnose"}, o.ConnectionArgs()...)

@@ -19,8 +19,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kube"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot/logs"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot/snapshotfile"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
@@ -102,7 +104,7 @@ func runRecords(ctx context.Context, o *recordsOptions) error {
 		return err
 	}
 	switch {
-	case len(files) > 0 && (len(configs) > 0 || len(o.Source)+len(o.Target) > 0):
+	case len(files) > 0 && (len(configs) > 0 || len(o.Source)+len(o.Target)+len(o.ConnectURL) > 0):
 		return problem.Usagef("records are read from files or from clusters, not both; specify only one")
 	case len(files) > 0 && len(o.Flows) > 0:
 		return problem.Usagef("--flow applies only to clusters; records from files have no flow")
@@ -142,13 +144,18 @@ func splitRecordAndConfigFiles(names []string) (records, configs []string, err e
 		if err != nil {
 			return nil, nil, problem.Usagef("%s: %v", n, err)
 		}
-		if snapshotfile.IsSnapshotJSON(head) || confdoc.DetectFormat(head) == confdoc.FormatProperties && !holdsRecords(head) {
+		if snapshotfile.IsSnapshotJSON(head) || isEvidence(head) && !holdsRecords(head) {
 			configs = append(configs, n)
 		} else {
 			records = append(records, n)
 		}
 	}
 	return records, configs, nil
+}
+
+// isEvidence reports whether a file begins like one that the other commands take: a configuration or a log.
+func isEvidence(head []byte) bool {
+	return confdoc.DetectFormat(head) == confdoc.FormatProperties || loader.MentionsMM2Config(head) || logs.IsLog(head)
 }
 
 // holdsRecords reports whether the start of a file contains a MirrorMaker 2 record, in Kafka's text format or as JSON.

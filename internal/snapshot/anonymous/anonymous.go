@@ -22,7 +22,7 @@ import (
 // as the documentation. Its words stay readable in error and log messages, unless they are also part of a name.
 func Anonymize(s *snapshot.Snapshot, public string) (*snapshot.Snapshot, map[string]string, error) {
 	var tree any
-	if err := convertViaJSON(s, &tree); err != nil {
+	if err := convertViaJSON(withoutInputs(s), &tree); err != nil {
 		return nil, nil, err
 	}
 	names := map[string]bool{}
@@ -50,6 +50,16 @@ func Anonymize(s *snapshot.Snapshot, public string) (*snapshot.Snapshot, map[str
 		}
 	}
 	return &out, h.originals, nil
+}
+
+// withoutInputs returns a copy of s that lacks the arguments of the run. With hashed names they would reach nothing.
+func withoutInputs(s *snapshot.Snapshot) *snapshot.Snapshot {
+	if s == nil {
+		return nil
+	}
+	bare := *s
+	bare.Inputs, bare.Previous = nil, withoutInputs(s.Previous)
+	return &bare
 }
 
 // groupPartitions returns each group's __consumer_offsets partition, which cannot be computed once the group ID is hashed.

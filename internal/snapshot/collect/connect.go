@@ -20,6 +20,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -27,17 +28,18 @@ const RESTTimeout = 15 * time.Second
 
 // ConnectClient is a client for the REST API of one Kafka Connect cluster. The worker URLs are tried in order.
 type ConnectClient struct {
-	URLs []string
+	URLs []secret.URL
 	HTTP *http.Client // if nil, a client with RESTTimeout and the system's CA certificates is used
 
 	mu          sync.Mutex    // guards the fields below, since flows are read concurrently
 	waited      time.Duration // retry time used so far
-	lastGoodURL string        // tried first, so that a hanging worker times out only once
+	lastGoodURL secret.URL    // tried first, so that a hanging worker times out only once
 }
 
 // ConnectWorker is a worker's response to GET /.
 type ConnectWorker struct {
 	URL       string `json:"-"` // without credentials
+	HasLogin  bool   `json:"-"` // the URL was given with a user
 	Version   string `json:"version"`
 	ClusterID string `json:"kafka_cluster_id"` // the worker's Kafka cluster, which should be the flow's target
 }
@@ -90,31 +92,32 @@ func IsTransientConnectError(err error) bool {
 	return errors.As(err, &answer) && slices.Contains(transientStatuses, answer.status)
 }
 
-// get decodes the response to a GET of path, retrying transient failures within the retry budget.
-func (c *ConnectClient) get(ctx context.Context, path string, into any) (string, error) {
+// get decodes the response to a GET of path, retrying transient failures within the retry budget. It returns the URL of
+// the worker that answered.
+func (c *ConnectClient) get(ctx context.Context, path string, into any) (secret.URL, error) {
 	for pause := 100 * time.Millisecond; ; pause = min(2*pause, time.Second) {
 		began := time.Now()
-		shown, err := c.getOnce(ctx, path, into)
+		worker, err := c.getOnce(ctx, path, into)
 		if !IsTransientConnectError(err) || !c.spendRetryBudget(time.Since(began)+pause) {
-			return shown, err
+			return worker, err
 		}
 		select {
 		case <-ctx.Done():
-			return shown, err
+			return worker, err
 		case <-time.After(pause):
 		}
 	}
 }
 
 // getOnce tries each worker until one succeeds. The error names every failed worker and never contains credentials.
-func (c *ConnectClient) getOnce(ctx context.Context, path string, into any) (string, error) {
+func (c *ConnectClient) getOnce(ctx context.Context, path string, into any) (secret.URL, error) {
 	hc := c.client()
 	var errs []error
 	c.mu.Lock()
 	lastGood := c.lastGoodURL
 	c.mu.Unlock()
 	urls := slices.Clone(c.URLs)
-	slices.SortStableFunc(urls, func(a, b string) int {
+	slices.SortStableFunc(urls, func(a, b secret.URL) int {
 		switch lastGood {
 		case a:
 			return -1
@@ -124,37 +127,31 @@ func (c *ConnectClient) getOnce(ctx context.Context, path string, into any) (str
 		return 0
 	})
 	for _, base := range urls {
-		shown, err := c.getFrom(ctx, hc, base, path, into)
+		err := c.getFrom(ctx, hc, base, path, into)
 		if err == nil {
 			c.mu.Lock()
 			c.lastGoodURL = base
 			c.mu.Unlock()
-			return shown, nil
+			return base, nil
 		}
 		errs = append(errs, err)
 	}
-	return "", errors.Join(errs...)
+	return secret.URL{}, errors.Join(errs...)
 }
 
-func (c *ConnectClient) getFrom(ctx context.Context, hc *http.Client, base, path string, into any) (shown string, err error) {
-	u, err := url.Parse(strings.TrimRight(base, "/") + path)
+// workerAddress returns a worker's URL without its login. It keeps the path, which a proxy in front of it may need.
+func workerAddress(worker secret.URL) string { return strings.TrimRight(worker.WithoutLogin(), "/") }
+
+func (c *ConnectClient) getFrom(ctx context.Context, hc *http.Client, worker secret.URL, path string, into any) error {
+	shown := workerAddress(worker)
+	user, password := worker.Login()
+	req, err := http.NewRequestWithContext(ctx, http.MethodGet, shown+path, nil)
 	if err != nil {
-		return "", fmt.Errorf("--connect-url: not a URL; use http://HOST:8083")
-	}
-	var user, password string
-	if u.User != nil {
-		user = u.User.Username()
-		password, _ = u.User.Password()
-		u.User = nil
-	}
-	shown = u.Scheme + "://" + u.Host
-	req, err := http.NewRequestWithContext(ctx, http.MethodGet, u.String(), nil)
-	if err != nil {
-		return "", fmt.Errorf("the Connect worker at %s: %w; use http://HOST:8083", shown, err)
+		return fmt.Errorf("the Connect worker at %s: %w; use http://HOST:8083", shown, err)
 	}
 	req.Header.Set("Accept", "application/json")
 	if user != "" {
-		req.SetBasicAuth(user, password)
+		req.SetBasicAuth(user, password.Reveal())
 	}
 	resp, err := hc.Do(req)
 	if err != nil {
@@ -162,34 +159,37 @@ func (c *ConnectClient) getFrom(ctx context.Context, hc *http.Client, base, path
 		if errors.As(err, &ue) {
 			err = ue.Err
 		}
-		return "", fmt.Errorf("the Connect worker at %s: GET %s: %w; %s", shown, path, err, connectionHint(err))
+		return fmt.Errorf("the Connect worker at %s: GET %s: %w; %s", shown, path, err, connectionHint(err))
 	}
 	defer resp.Body.Close()
 	body, err := limit.ConnectResponse.ReadAll("", limit.WithSize(resp.Body, resp.ContentLength))
 	_, tooLarge := errors.AsType[*limit.Error](err)
 	switch {
 	case tooLarge:
-		return "", fmt.Errorf("the Connect worker at %s: GET %s: %w", shown, path, err)
+		return fmt.Errorf("the Connect worker at %s: GET %s: %w", shown, path, err)
 	case err != nil:
-		return "", fmt.Errorf("the Connect worker at %s: GET %s: %w; %s", shown, path, err, connectionHint(err))
+		return fmt.Errorf("the Connect worker at %s: GET %s: %w; %s", shown, path, err, connectionHint(err))
 	case (resp.StatusCode == http.StatusUnauthorized || resp.StatusCode == http.StatusForbidden) && user != "":
-		return "", fmt.Errorf("the Connect worker at %s: GET %s: %s; the worker rejected user %s with the password from --connect-url: "+
+		return fmt.Errorf("the Connect worker at %s: GET %s: %s; the worker rejected user %s with the password from --connect-url: "+
 			"correct the credentials, or allow the user to read connectors", shown, path, resp.Status, user)
 	case resp.StatusCode == http.StatusUnauthorized || resp.StatusCode == http.StatusForbidden:
-		return "", fmt.Errorf("the Connect worker at %s: GET %s: %s; put the user and password in the URL: http://USER:PASSWORD@HOST:8083", shown, path, resp.Status)
+		return fmt.Errorf("the Connect worker at %s: GET %s: %s; put the user and password in the URL: http://USER:PASSWORD@HOST:8083", shown, path, resp.Status)
 	case resp.StatusCode != http.StatusOK:
-		if password != "" { // a proxy's error page may echo the request, including the password
-			body = bytes.ReplaceAll(body, []byte(password), []byte("[removed]"))
+		// A proxy's error page may echo the request, with the password in plain text or in its Authorization header.
+		for _, echo := range []string{strings.TrimPrefix(req.Header.Get("Authorization"), "Basic "), password.Reveal()} {
+			if echo != "" {
+				body = bytes.ReplaceAll(body, []byte(echo), []byte(secret.Mask))
+			}
 		}
-		return "", &httpError{resp.StatusCode, fmt.Sprintf("the Connect worker at %s: GET %s: %s: %s; %s", shown, path, resp.Status, errorMessage(body), statusHint(resp.StatusCode))}
+		return &httpError{resp.StatusCode, fmt.Sprintf("the Connect worker at %s: GET %s: %s: %s; %s", shown, path, resp.Status, errorMessage(body), statusHint(resp.StatusCode))}
 	}
 	if err := json.Unmarshal(body, into); err != nil {
-		return "", fmt.Errorf("the Connect worker at %s: GET %s: the response is not Kafka Connect JSON (%w); is that the REST port?", shown, path, err)
+		return fmt.Errorf("the Connect worker at %s: GET %s: the response is not Kafka Connect JSON (%w); is that the REST port?", shown, path, err)
 	}
 	if string(bytes.TrimSpace(body)) == "null" {
-		return "", fmt.Errorf("the Connect worker at %s: GET %s: the response is empty (null), which Kafka Connect never returns; is that the REST port?", shown, path)
+		return fmt.Errorf("the Connect worker at %s: GET %s: the response is empty (null), which Kafka Connect never returns; is that the REST port?", shown, path)
 	}
-	return shown, nil
+	return nil
 }
 
 func connectionHint(err error) string {
@@ -238,10 +238,11 @@ func errorMessage(body []byte) string {
 
 func (c *ConnectClient) Worker(ctx context.Context) (ConnectWorker, error) {
 	var w ConnectWorker
-	shown, err := c.get(ctx, "/", &w)
-	w.URL = shown
+	answered, err := c.get(ctx, "/", &w)
+	user, _ := answered.Login()
+	w.URL, w.HasLogin = workerAddress(answered), user != ""
 	if err == nil && w.Version == "" {
-		err = fmt.Errorf("the Connect worker at %s: GET /: the response has no version, which every Connect worker reports; is that the REST port?", shown)
+		err = fmt.Errorf("the Connect worker at %s: GET /: the response has no version, which every Connect worker reports; is that the REST port?", w.URL)
 	}
 	return w, err
 }

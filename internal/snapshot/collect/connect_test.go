@@ -10,6 +10,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -40,7 +41,7 @@ func workerWith(t *testing.T, refusals ...int) *httptest.Server {
 
 func TestConnectorWithShortClassNameAndNoStatus(t *testing.T) {
 	t.Parallel()
-	c := &ConnectClient{URLs: []string{workerWith(t, 409, 404, 500).URL}}
+	c := &ConnectClient{URLs: parseURLs(workerWith(t, 409, 404, 500).URL)}
 	all, err := c.ListMirrorConnectors(t.Context())
 	f := FlowFromConnectors("a", "b", all, mm2.Version{})
 	if groups := f.AssignedGroups.ValueOr(snapshot.AssignedGroups{}).Groups; err != nil || f.CheckpointConnector != "cp" || fmt.Sprint(groups) != "[billing search]" {
@@ -54,7 +55,7 @@ func TestConnectorWithShortClassNameAndNoStatus(t *testing.T) {
 // TestConnectClientSharedByFlows needs the race detector to find unguarded state.
 func TestConnectClientSharedByFlows(t *testing.T) {
 	t.Parallel()
-	c := &ConnectClient{URLs: []string{workerWith(t).URL, workerWith(t).URL}}
+	c := &ConnectClient{URLs: parseURLs(workerWith(t).URL, workerWith(t).URL)}
 	var flows sync.WaitGroup
 	for range 8 {
 		flows.Go(func() {
@@ -68,7 +69,7 @@ func TestConnectClientSharedByFlows(t *testing.T) {
 
 func TestWorkerKeepsRejectingRequests(t *testing.T) {
 	srv := workerWith(t, 409)
-	all, err := (&ConnectClient{URLs: []string{srv.URL}, HTTP: srv.Client()}).ListMirrorConnectors(t.Context()) // no timeout, so no retries
+	all, err := (&ConnectClient{URLs: parseURLs(srv.URL), HTTP: srv.Client()}).ListMirrorConnectors(t.Context()) // no timeout, so no retries
 	f := FlowFromConnectors("a", "b", all, mm2.Version{})
 	if err != nil || !f.RunningConfig.Known() || !f.AssignedGroups.Unknown() || !strings.Contains(f.AssignedGroups.Reason().Why, "409") {
 		t.Errorf("%+v, %v", f.AssignedGroups, err)
@@ -92,7 +93,14 @@ func TestConnectorDeletedMeanwhile(t *testing.T) {
 		}
 	}))
 	defer srv.Close()
-	if all, err := (&ConnectClient{URLs: []string{srv.URL}, HTTP: srv.Client()}).ListMirrorConnectors(t.Context()); err != nil || len(all) != 1 {
+	if all, err := (&ConnectClient{URLs: parseURLs(srv.URL), HTTP: srv.Client()}).ListMirrorConnectors(t.Context()); err != nil || len(all) != 1 {
 		t.Errorf("%+v, %v", all, err)
 	}
+}
+
+func parseURLs(texts ...string) (urls []secret.URL) {
+	for _, text := range texts {
+		urls = append(urls, secret.ParseURL(text))
+	}
+	return urls
 }

@@ -334,7 +334,7 @@ func TestSourceOffsetsFromREST(t *testing.T) {
 			w.WriteHeader(tt.status)
 			w.Write([]byte(tt.body))
 		}))
-		c := &collector{Request: Request{Connect: &ConnectClient{URLs: []string{srv.URL}}}}
+		c := &collector{Request: Request{Connect: &ConnectClient{URLs: parseURLs(srv.URL)}}}
 		f := snapshot.Flow{Source: "a", Target: "b", SourceConnector: "my source"}
 		c.fetchSourceOffsets(t.Context(), &f)
 		srv.Close()

@@ -1,0 +1,55 @@
+package session
+
+import (
+	"context"
+
+	"github.com/mm2doctor/mm2doctor/internal/input"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+)
+
+// LoadConfiguration reads MirrorMaker 2's configuration from the files and the Connect worker, without connecting to
+// Kafka.
+func LoadConfiguration(ctx context.Context, o Config) (*input.LoadedFiles, error) {
+	_, inputs, err := o.load(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if err := o.checkConnectFlags(); err != nil {
+		return nil, err
+	}
+	if len(o.ConnectURL) == 0 || len(inputs.Strimzi) > 0 { // the operator derives the connectors from its resource
+		return inputs, nil
+	}
+	if inputs.Deployment != nil {
+		return nil, newDedicatedModeError(inputs)
+	}
+	client, err := o.newConnectClient()
+	if err != nil {
+		return nil, err
+	}
+	worker, err := client.Worker(ctx)
+	if err != nil {
+		return nil, problem.Wrap(problem.Incomplete, err)
+	}
+	connectors, err := client.ListMirrorConnectors(ctx)
+	if err != nil {
+		return nil, problem.Wrap(problem.Incomplete, err)
+	}
+	if len(connectors) == 0 {
+		return nil, problem.Usagef("the Connect cluster at %s has no MirrorMaker 2 connector; specify the cluster "+
+			"that runs them, or their JSON without --connect-url", worker.URL)
+	}
+	return inputs, inputs.UseRunningConnectors(worker, connectors)
+}
+
+func (o *Config) checkConnectFlags() error {
+	if o.ConnectTLSFile != "" && len(o.ConnectURL) == 0 {
+		return problem.Usagef("--connect-config requires --connect-url; add --connect-url https://HOST:8443")
+	}
+	return nil
+}
+
+func newDedicatedModeError(inputs *input.LoadedFiles) error {
+	return problem.Usagef("%s configures MirrorMaker 2 in dedicated mode, which has no Connect worker to query; "+
+		"omit either this file, or --connect-url and connector JSON", inputs.MainFileName)
+}
