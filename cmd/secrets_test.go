@@ -99,11 +99,11 @@ func inFormats(name string, formats ...string) string {
 	return flags
 }
 
-// The commands run in order, with the input in place of %s. check --diff is not among them: a patch applies only if it
-// has the changed lines as they are.
+// The commands run in order, with the input in place of %s.
 var (
 	offlineCommands = []string{
 		"check %s -v" + inFormats("check", output.FindingFormats...),
+		"check %s --diff",
 		"acls %s" + inFormats("acls", "yaml", "json"),
 	}
 	diagnosingCommands = []string{
@@ -148,11 +148,11 @@ func TestMarkedSecretsAppearNowhere(t *testing.T) {
 		},
 		{
 			input:    "WORKER/running IN/worker.properties IN/mm2.log",
-			commands: slices.Concat(clusterCommands, offlineCommands[1:]),
+			commands: slices.Concat(clusterCommands, offlineCommands[2:]),
 			writes:   true,
 		},
 		{input: "--connect-url WORKER/failed", commands: diagnosingCommands, isWatched: true},
-		{input: "WORKER/unknown", commands: slices.Concat(clusterCommands[:1], offlineCommands[1:])},
+		{input: "WORKER/unknown", commands: slices.Concat(clusterCommands[:1], offlineCommands[2:])},
 		{
 			input:    "IN/source.json IN/checkpoint.json IN/worker.properties",
 			commands: slices.Concat(offlineCommands, clusterCommands[:2]),

@@ -148,3 +148,15 @@ func writeDiffLine(w *strings.Builder, mark byte, line string) {
 }
 
 func splitLines(b []byte) []string { return slices.Collect(strings.Lines(string(b))) }
+
+// ChangesSecretLine reports whether a diff between b and after would show a secret on a removed or an added line.
+func ChangesSecretLine(b, after []byte, secret func(line string) bool) bool {
+	removesSecret := func(from, to []byte) bool {
+		lines := splitLines(from)
+		hidden := markSecretLines(lines, secret)
+		return slices.ContainsFunc(diffHunks(lines, splitLines(to)), func(h hunk) bool {
+			return slices.Contains(hidden[h.from:h.to], true)
+		})
+	}
+	return removesSecret(b, after) || removesSecret(after, b)
+}

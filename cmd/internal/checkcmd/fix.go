@@ -25,7 +25,14 @@ func (o *checkRun) applyFixes(ctx context.Context, texts []fix.File, judge func(
 	if o.Fix && !o.Diff && slices.ContainsFunc(texts, func(t fix.File) bool { return t.Name == "-" }) {
 		return nil, problem.Usagef("--fix: standard input cannot be modified; use --diff")
 	}
-	r, err := fix.ApplySafeFixes(texts, judge)
+	var withheld []finding.Finding
+	r, err := fix.ApplySafeFixes(texts, func(texts []fix.File) []finding.Finding {
+		found := judge(texts)
+		if o.Diff {
+			found, withheld = fix.WithoutEditsOfSecrets(texts, found)
+		}
+		return found
+	})
 	if err != nil {
 		return nil, problem.Wrap(problem.Usage, err)
 	}
@@ -40,6 +47,10 @@ func (o *checkRun) applyFixes(ctx context.Context, texts []fix.File, judge func(
 		}
 		if _, err := io.WriteString(o.streams.Out, d); err != nil {
 			return nil, problem.Usagef("writing the diff: %w", err)
+		}
+		for _, f := range withheld {
+			fmt.Fprintf(o.streams.Err, "%s: the fix for %s is not in the diff, since its line holds a secret; "+
+				"--fix applies it\n", f.Subject.File, f.Code)
 		}
 	}
 	if !o.Fix || o.Diff {

@@ -120,3 +120,23 @@ func Diff(before, after []File, secret func(string) bool) string {
 	}
 	return out
 }
+
+// WithoutEditsOfSecrets returns a copy of found without the edits that change a line with a secret, and the findings
+// that lost theirs. A diff has to show a changed line as it is, and diffs end up in CI logs and reviews.
+func WithoutEditsOfSecrets(texts []File, found []finding.Finding) (all, withheld []finding.Finding) {
+	all = slices.Clone(found)
+	for i := range all {
+		f := &all[i]
+		at := slices.IndexFunc(texts, func(t File) bool { return t.Name == f.Subject.File })
+		if len(editsOf(f)) == 0 || at < 0 {
+			continue
+		}
+		edited, err := confdoc.ApplyEdits(texts[at].Bytes, editsOf(f))
+		if err != nil || confdoc.ChangesSecretLine(texts[at].Bytes, edited, finding.ContainsSecret) {
+			f.Fixes = slices.Clone(f.Fixes)
+			f.Fixes[0].Edits = nil
+			withheld = append(withheld, *f)
+		}
+	}
+	return all, withheld
+}
