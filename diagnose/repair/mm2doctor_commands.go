@@ -119,6 +119,19 @@ func curlAccessOptions(f *flow.Flow) (options string) {
 	return options
 }
 
+// SurvivingClusterArgs returns the arguments that reach one cluster as the target, and no source.
+func SurvivingClusterArgs(model *flow.Model, c *flow.Cluster) string {
+	args := MM2DoctorClusterArgs("--target", "", c)
+	if model.Snap.Inputs == nil {
+		return args
+	}
+	others := model.Snap.Inputs.Flags
+	for _, flag := range []string{"--source", "--source-config", "--target", "--target-config"} {
+		others = withFlag(others, flag, "")
+	}
+	return strings.TrimSpace(args + " " + secret.ShellLine(others, finding.ShellQuote))
+}
+
 func MM2DoctorClusterArgs(flag, alias string, c *flow.Cluster) string {
 	out := flag + " " + finding.ShellQuote(alias+strings.Join(c.Bootstrap, ","))
 	if c.CommandConfig != "" {

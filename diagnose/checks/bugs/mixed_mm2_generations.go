@@ -217,7 +217,7 @@ func identifyVersionFix(f *flow.Flow) []repair.Fix {
 	switch f.Mode {
 	case mm2.ModeConnect:
 		step.Text = "query every worker"
-		step.Command = "curl -fsS " + finding.ShellQuote(cmp.Or(f.ConnectURL, "http://CONNECT:8083")+"/")
+		step.Command = repair.CurlWorkerCommand(f, "", "/")
 	case mm2.ModeStrimzi:
 		labels := "strimzi.io/cluster=" + f.StrimziResource().Name + ",strimzi.io/kind=KafkaMirrorMaker2"
 		step.Text = "check which image each pod runs: the tag shows the version"

@@ -97,7 +97,7 @@ func sourceLostStepsWithoutFlow(model *flow.Model, lost *flow.Cluster) []repair.
 	}
 	return []repair.Step{repair.ManualStep{
 		Text: "show where its groups would resume" + hint,
-		Command: "mm2doctor translate " + repair.MM2DoctorClusterArgs("--target", "", other) +
+		Command: "mm2doctor translate " + repair.SurvivingClusterArgs(model, other) +
 			" --flow " + finding.ShellQuote(flowFlag) + " --source-lost",
 	}}
 }
