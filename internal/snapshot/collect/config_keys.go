@@ -39,10 +39,10 @@ func isUsedBy(key string, component conf.Component) bool {
 	return !ok || k.ReadBy&component != 0
 }
 
-// explicitOnlyKeys are connector settings that a snapshot stores only if the user set them; their defaults come from the worker.
+// explicitOnlyKeys are connector settings that a snapshot stores only if the user set them.
 // producer.override.bootstrap.servers shows that a connector writes to a cluster other than the worker's.
 var explicitOnlyKeys = []string{"key.converter", "value.converter", "header.converter", "producer.override.bootstrap.servers",
-	"errors.tolerance", "transforms"}
+	"errors.tolerance", "transforms", "config.properties.exclude"}
 
 // workerKeys lists the Connect worker settings that affect offset translation.
 var workerKeys = []string{"group.id", "config.storage.topic", "status.storage.topic", "offset.storage.topic", "offset.flush.interval.ms", "offset.flush.timeout.ms", "exactly.once.source.support",
