@@ -77,9 +77,12 @@ func grants(rs []flow.ACLOperation) (out []acl.Grant) {
 // GrantACLsFixes returns two alternative fixes that add ACLs: with kafka-acls.sh, or in a Strimzi KafkaUser resource. The second is needed
 // because the User Operator removes ACLs that the resource does not list.
 func GrantACLsFixes(c *flow.Cluster, principal, text string, rs []flow.ACLOperation) []Fix {
-	gs := grants(rs)
-	var steps []Step
-	for _, g := range gs {
+	var steps, resourceSteps []Step
+	for _, g := range grants(rs) {
+		resourceSteps = append(resourceSteps, ManualStep{
+			Text: "add to KafkaUser " + acl.KafkaUserName(principal) + ": " + g.KafkaUserRule(),
+			Undo: "remove that element",
+		})
 		cmd := aclCommand(c, principal, g.Operations, g.Kind, g.Name)
 		steps = append(steps, aclStep{
 			text:    "on " + c.Alias,
@@ -91,6 +94,6 @@ func GrantACLsFixes(c *flow.Cluster, principal, text string, rs []flow.ACLOperat
 		{
 			Mode:  mm2.ModeStrimzi,
 			Text:  "With the Strimzi User Operator on " + c.Alias + ": add these ACLs to spec.authorization.acls of the KafkaUser; the operator removes ACLs that kafka-acls.sh created for its users.",
-			Steps: []Step{ManualStep{Text: "KafkaUser " + acl.KafkaUserName(principal), Command: acl.KafkaUserYAML(principal, "", gs)}},
+			Steps: resourceSteps,
 		}}
 }

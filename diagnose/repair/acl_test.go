@@ -22,27 +22,17 @@ func TestGrantACLsAsCommandsAndKafkaUser(t *testing.T) {
 			t.Errorf("step %d: %s", i, s.Command)
 		}
 	}
-	yaml := `kind: KafkaUser
-metadata:
-  name: mm2
-spec:
-  authorization:
-    type: simple
-    acls:
-      - resource:
-          type: group
-          name: 'billing eu'
-          patternType: literal
-        operations: [Read]
-      - resource:
-          type: topic
-          name: a.orders
-          patternType: literal
-        operations: [DescribeConfigs, Read]
-      - resource:
-          type: cluster
-        operations: [Create]`
-	if got := fixes[1].Steps[0].Command; fixes[1].Mode != "strimzi" || got != yaml {
-		t.Errorf("%s\n%s", fixes[1].Mode, got)
+	rules := []string{
+		`{resource: {type: group, name: "billing eu", patternType: literal}, operations: [Read]}`,
+		`{resource: {type: topic, name: "a.orders", patternType: literal}, operations: [DescribeConfigs, Read]}`,
+		`{resource: {type: cluster}, operations: [Create]}`,
+	}
+	if fixes[1].Mode != "strimzi" || len(fixes[1].Steps) != len(rules) {
+		t.Fatalf("%+v", fixes[1])
+	}
+	for i, s := range fixes[1].Steps {
+		if s.Text != "add to KafkaUser mm2: "+rules[i] || s.Command != "" {
+			t.Errorf("step %d: %+v", i, s)
+		}
 	}
 }

@@ -5,6 +5,7 @@ package acl
 import (
 	"fmt"
 	"slices"
+	"strconv"
 	"strings"
 	"unicode"
 
@@ -113,21 +114,33 @@ func KafkaUserYAML(principal, kafka string, grants []Grant) string {
 	}
 	b.WriteString("spec:\n  authorization:\n    type: simple\n    acls:")
 	for _, g := range grants {
-		fmt.Fprintf(&b, "\n      - resource:\n          type: %s\n", strings.ToLower(g.Kind[:1])+camelCase(g.Kind)[1:])
-		pattern := "literal"
-		if g.Prefixed {
-			pattern = "prefix"
-		}
-		if g.Kind != kindCluster {
-			fmt.Fprintf(&b, "          name: %s\n          patternType: %s\n", yamlScalar(g.Name), pattern)
-		}
-		var operations []string
-		for _, operation := range g.Operations {
-			operations = append(operations, camelCase(operation))
-		}
-		fmt.Fprintf(&b, "        operations: [%s]", strings.Join(operations, ", "))
+		fields, operations := g.strimziRule(yamlScalar)
+		fmt.Fprintf(&b, "\n      - resource:\n          %s\n        %s", strings.Join(fields, "\n          "), operations)
 	}
 	return b.String()
+}
+
+// KafkaUserRule returns the grant as an element of a KafkaUser's spec.authorization.acls, on one line.
+func (g Grant) KafkaUserRule() string {
+	fields, operations := g.strimziRule(strconv.Quote) // inside braces, a name with a comma needs quotes too
+	return fmt.Sprintf("{resource: {%s}, %s}", strings.Join(fields, ", "), operations)
+}
+
+// strimziRule returns the YAML fields of the grant's resource, and the field that lists its operations.
+func (g Grant) strimziRule(quote func(string) string) (resource []string, operations string) {
+	resource = []string{"type: " + strings.ToLower(g.Kind[:1]) + camelCase(g.Kind)[1:]}
+	pattern := "literal"
+	if g.Prefixed {
+		pattern = "prefix"
+	}
+	if g.Kind != kindCluster {
+		resource = append(resource, "name: "+quote(g.Name), "patternType: "+pattern)
+	}
+	var names []string
+	for _, operation := range g.Operations {
+		names = append(names, camelCase(operation))
+	}
+	return resource, "operations: [" + strings.Join(names, ", ") + "]"
 }
 
 func yamlScalar(text string) string {
