@@ -27,6 +27,19 @@ func isConnectorMissing(_, effect *candidate) bool {
 	return effect.finding.Slug == slugs.CheckpointConnectorMissing
 }
 
+// mayEndWithSourceFix reports whether mending the source connector may also mend the checkpoint connector. Connectors
+// are paused, stopped and resumed one by one, so a restart resumes neither, and resuming one leaves the other as it is.
+func mayEndWithSourceFix(_, effect *candidate) bool {
+	f := effect.subject.Flow
+	if f == nil {
+		return true
+	}
+	isSourceHalted := f.PausedOrStoppedState(flow.SourceConnectorClass) != ""
+	isCheckpointHalted := f.PausedOrStoppedState(flow.CheckpointConnectorClass) != ""
+	isCheckpointDown := f.ConnectorDownReason(flow.CheckpointConnectorClass) != ""
+	return !isCheckpointHalted && (!isSourceHalted || !isCheckpointDown)
+}
+
 // hasTwoSyncWriters reports whether the partition's offset syncs rewind so often that two connectors must be writing them.
 func hasTwoSyncWriters(row flow.GroupPartition) bool {
 	ps, st := row.SyncSummary().Get()

@@ -195,7 +195,7 @@ var causesOf = map[finding.Code][]possibleCause{
 	codes.CheckpointConnectorNotWorking: {
 		{codes.PodNotRunning, nil},
 		{codes.FlowNotFound, nil},
-		{codes.SourceConnectorNotWorking, nil},
+		{codes.SourceConnectorNotWorking, mayEndWithSourceFix},
 		{codes.OffsetSyncsDisabled, isConnectorMissing},
 		{codes.CheckpointTopicUnknown, nil},
 		{codes.ConfigNotInForce, isDisabledByRunningConfig},

@@ -45,10 +45,13 @@ func logErrorRank(x snapshot.LogError) int {
 }
 
 // groupLogErrors groups the errors in the flow's log by root cause, the most severe first. It leaves out those that
-// applyLogMessages handles.
+// applyLogMessages handles, and routine ones.
 func (e *engine) groupLogErrors(f *flow.Flow) (groups []*errorGroup) {
 	all := f.Log().ValueOr(snapshot.LogSummary{}).Errors
 	for _, x := range all {
+		if mm2.IsRESTCallDuringRebalance(x.Text, x.Exception) {
+			continue
+		}
 		isOver := f.IsLogErrorStale(x)
 		cause := mm2.LookupFailureCause(x.Cause).Refine(func(id string) bool {
 			return slices.ContainsFunc(all, func(o snapshot.LogError) bool {

@@ -230,11 +230,16 @@ func TestSecondOffsetSyncsTopic(t *testing.T) {
 			setSyncs(s, partitionSyncs(s.TakenAt, [2]int64{1099, 999}, [2]int64{600, 500}))
 		}
 	}
+	const beforeTheSwitch = 21 * 60 * flows.Minute // the topic in use began 20 hours ago
 	runCheckCases(t, 107, []checkCase{
 		{name: "one topic"},
-		{name: "another separator", change: other("a", "mm2-offset-syncs_b_internal", 60*flows.Minute), want: finding.Warning, inCause: `"_"`},
-		{name: "another place", change: other("b", "mm2-offset-syncs.a.internal", 60*flows.Minute), want: finding.Warning, inCause: "location was changed"},
-		{name: "the other one is the newer", change: other("b", "mm2-offset-syncs.a.internal", 0), want: finding.Warning, inCause: "the other one is newer"},
+		{name: "another separator", change: other("a", "mm2-offset-syncs_b_internal", beforeTheSwitch), want: finding.Warning, inCause: `"_"`},
+		{name: "another place", change: other("b", "mm2-offset-syncs.a.internal", beforeTheSwitch), want: finding.Warning, inCause: "location was changed"},
+		{name: "the other one is the newer", want: finding.Warning, inCause: "the other one is newer", change: func(s *snapshot.Snapshot) {
+			other("b", "mm2-offset-syncs.a.internal", 0)(s)
+			s.Flows[0].RunningConfig = snapshot.UnknownFact[snapshot.ConnectorConfigs](snapshot.NotAsked("no config topic"))
+		}},
+		{name: "newer, but the running flow does not write there", change: other("b", "mm2-offset-syncs.a.internal", 0)},
 		{name: "another target's topic", change: other("a", "mm2-offset-syncs.c.internal", 0)},
 		{name: "the other direction's own", change: func(s *snapshot.Snapshot) {
 			other("b", "mm2-offset-syncs.a.internal", 0)(s)
@@ -246,7 +251,7 @@ func TestSecondOffsetSyncsTopic(t *testing.T) {
 			s.Clusters[0].TopicsComplete = snapshot.UnknownFact[bool](&snapshot.UnknownReason{Code: "denied", Why: "hidden"})
 		}},
 		{name: "a leftover", want: finding.Info, change: func(s *snapshot.Snapshot) {
-			other("a", "mm2-offset-syncs_b_internal", 60*flows.Minute)(s)
+			other("a", "mm2-offset-syncs_b_internal", beforeTheSwitch)(s)
 			setLog(s, "a", "orders", 600, 1100)
 		}},
 		{name: "empty", change: func(s *snapshot.Snapshot) {

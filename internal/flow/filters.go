@@ -108,7 +108,22 @@ func (f *Flow) GroupFilterDecision(group string) FilterDecision {
 }
 
 // CheckpointTopicFilterDecision applies the checkpoint connector's topics and topics.exclude settings. Internal topics and cycles are not considered.
+//
+// A flow without a checkpoint connector has no such settings. A topic that its source connector does not replicate is
+// then excluded, since no offset for it could be translated.
 func (f *Flow) CheckpointTopicFilterDecision(topic string) FilterDecision {
+	settings := f.Settings()
+	hasCheckpointSettings := len(ConnectorConfig(settings.Running, CheckpointConnectorClass)) > 0 ||
+		len(ConnectorConfig(settings.Configured, CheckpointConnectorClass)) > 0
+	if !hasCheckpointSettings {
+		if d := f.SourceTopicFilterDecision(topic); d.IsExcluded() {
+			return d
+		}
+	}
+	return f.applyCheckpointTopicFilter(topic)
+}
+
+func (f *Flow) applyCheckpointTopicFilter(topic string) FilterDecision {
 	return f.applyOlderDefaultExclude(topic, f.applyFilter(CheckpointConnectorClass, mm2.KeyTopics, mm2.KeyTopicsExclude, topic))
 }
 

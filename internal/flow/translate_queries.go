@@ -76,7 +76,7 @@ func (f *Flow) ExplainGroupFilter(id string) ExplainedFilterDecision {
 }
 
 func (f *Flow) ExplainCheckpointTopicFilter(name string) ExplainedFilterDecision {
-	return f.CheckpointTopicFilterDecision(name).explain("topic name")
+	return f.applyCheckpointTopicFilter(name).explain("topic name")
 }
 
 // Translation is the target offset that the running MirrorMaker 2 release would compute for a source offset from its offset syncs.

@@ -199,6 +199,13 @@ func IsHarmlessLog(message string, hasTrace bool) bool {
 	return ContainsAny(message, harmless) || !hasTrace && strings.HasPrefix(message, "Could not alter configuration of topic")
 }
 
+// IsRESTCallDuringRebalance reports whether a logged error only says that a Connect worker refused a REST call during a
+// rebalance. Every change of a connector starts one, and callers such as the Strimzi operator simply try again.
+func IsRESTCallDuringRebalance(text, exception string) bool {
+	isRebalance := exception == "RebalanceNeededException" || exception == "StaleConfigException"
+	return isRebalance && strings.Contains(text, "Uncaught exception in REST call")
+}
+
 var taskEnded = []string{"Task threw an uncaught and unrecoverable exception", "Task is being killed and will not recover"}
 
 // MatchWarnOrErrorLog returns the known log message that matches a message of level WARN or ERROR, or nil.

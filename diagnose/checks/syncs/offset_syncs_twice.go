@@ -34,6 +34,42 @@ type abandonedTopic struct {
 // abandoned because offset-syncs.topic.location changed.
 func (a abandonedTopic) wasRenamed() bool { return a.topic.Cluster == a.f.SyncsCluster }
 
+// isWrittenAlongside reports whether the topic received a record after the flow had begun to use its current topic.
+// During a rolling upgrade, old and new nodes write under both names for a moment, which does not count.
+func (a abandonedTopic) isWrittenAlongside() bool {
+	switchedAt := a.f.Syncs().OrZero().FirstRecordTime
+	if switchedAt <= 0 {
+		return false
+	}
+	if a.wasRenamed() {
+		switchedAt += a.f.OffsetFlushDeadlineMs()
+	}
+	return a.topic.LastRecordTime >= switchedAt
+}
+
+// hasAnotherWriter reports whether something else than this flow writes the topic. If only the other topic still grows,
+// the flow itself may have moved there, unless its running configuration rules that out.
+func (a abandonedTopic) hasAnotherWriter() bool {
+	running := flow.ConnectorConfig(a.f.Settings().Running, flow.SourceConnectorClass)
+	location := flow.FindConfigEntry(running, mm2.KeyOffsetSyncsLocation)
+	staysOnItsCluster := location != nil && location.Value == locationSettingFor(a.f, a.f.SyncsCluster)
+	mayHaveMovedThere := isNewerThanSyncsTopic(a.f, a.topic) && (a.wasRenamed() || !staysOnItsCluster)
+	return a.isWrittenAlongside() && !mayHaveMovedThere
+}
+
+// mayBeOfUnseenReturnFlow reports whether a flow from the target back to the source could own the topic without being in
+// the input. An mm2.properties describes both directions, but on Connect and Strimzi each is deployed by itself. A
+// return flow needs no checkpoints topic, and writes no offset sync while its topics are quiet.
+func (a abandonedTopic) mayBeOfUnseenReturnFlow() bool {
+	return !a.wasRenamed() && a.f.Mode != mm2.ModeDedicated
+}
+
+// isProvedUnused reports whether the topic's records end where the current topic's begin, and no other flow may own it.
+func (a abandonedTopic) isProvedUnused() bool {
+	areTimesKnown := a.topic.LastRecordTime > 0 && a.f.Syncs().OrZero().FirstRecordTime > 0
+	return areTimesKnown && !a.isWrittenAlongside() && !a.mayBeOfUnseenReturnFlow()
+}
+
 // otherSyncsTopics returns the non-empty topics that the flow would use with another separator or location.
 func otherSyncsTopics(f *flow.Flow) (out []abandonedTopic) {
 	for _, t := range f.UnexpectedSyncsTopics().OrZero() {
@@ -84,10 +120,11 @@ func findAbandonedTopic(f *flow.Flow) check.Problem {
 	for _, a := range otherSyncsTopics(f) {
 		switch t := a.topic; {
 		case t.Cluster != f.Source && t.Cluster != f.Target:
+		case a.hasAnotherWriter():
 		case a.wasRenamed() && t.Topic != f.SyncsTopic:
 			return a
 		case runsWithExpectedLocation(f) && t.LastRecordTime >= syncs.FirstRecordTime:
-			// This topic was written while the flow was using its current one, so it belongs to another deployment.
+			// The flow was set to use its current topic, and no timestamp shows that it used this one before.
 		case !a.wasRenamed() && !hasReverseFlow(f).ValueOr(true):
 			return a
 		}
@@ -154,12 +191,19 @@ func (a abandonedTopic) Finding() *finding.Finding {
 	default:
 		fd.Cause += "; offset-syncs.topic.location was changed"
 	}
+	if a.mayBeOfUnseenReturnFlow() {
+		fd.Cause += fmt.Sprintf(", unless the other topic belongs to a flow %s->%s that is not in the input",
+			f.Target, f.Source)
+	}
 	if len(groups) > 0 {
 		fd.Cause += fmt.Sprintf("; groups behind the first offset sync of the topic in use (%d): %s",
 			len(groups), flow.JoinTruncated(groups, 5))
 	} else if partitions == 0 && !isNewerThanSyncsTopic(f, a.topic) {
 		fd.Severity = finding.Info
 		fd.Consequence = "The topic in use covers all that the source still holds; the other one is a leftover."
+		if !a.isProvedUnused() {
+			fd.Consequence = "The topic in use covers all that the source still holds."
+		}
 	}
 	return fd
 }
@@ -171,11 +215,19 @@ func (a abandonedTopic) Fixes(check.MergedFinding) []repair.Fix {
 			"MirrorMaker 2 to its previous topic names.", repair.NextCommitWaitMs(f))
 	}
 	text := "Before a failover, let the groups on " + f.Source + " consume past the first offset sync of the topic " +
-		"in use; then delete the other topic."
+		"in use"
+	if a.isProvedUnused() {
+		text += "; then delete the other topic."
+	} else {
+		text += ". Keep the other topic: it is not proved that nothing writes it."
+	}
 	if a.wasRenamed() {
 		text += " To return to the old names instead (3.5.2, or 3.6.0 and later): set " +
 			"replication.policy.internal.topic.separator.enabled=false and keep replication.policy.separator set, " +
 			"on all connectors and clients."
+	}
+	if !a.isProvedUnused() {
+		return repair.KafkaFix(text, repair.NextCommitWaitMs(f))
 	}
 	return repair.KafkaFix(text, repair.NextCommitWaitMs(f), repair.CaptureSnapshotStep(f), repair.DeleteUnusedTopicStep{
 		Text:    "delete the abandoned topic once no group is behind the first offset sync of the topic in use",
