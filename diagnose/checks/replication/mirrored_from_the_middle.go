@@ -70,11 +70,15 @@ func FirstReplicatedOffset(row flow.GroupPartition) (first, logStart int64, ok b
 	return syncs.Oldest.Upstream, logStart, logStart < syncs.Oldest.Upstream
 }
 
+func isSetToLatest(offsetReset snapshot.ConfigEntry) bool {
+	return strings.EqualFold(strings.TrimSpace(offsetReset.Value), "latest")
+}
+
 // startsAtLatest returns the source consumer's auto.offset.reset, and whether "latest" is in effect. Up to 3.6.1 the
 // setting is ignored (KAFKA-13988).
 func startsAtLatest(f *flow.Flow) (snapshot.ConfigEntry, bool) {
 	setting := f.SourceConsumerSetting(mm2.KeyOffsetReset).OrZero()
-	if strings.TrimSpace(strings.ToLower(setting.Value)) != "latest" {
+	if !isSetToLatest(setting) {
 		return setting, false
 	}
 	possible := f.PossibleReleases()
@@ -156,7 +160,7 @@ func (p lateStart) Finding() *finding.Finding {
 func (p lateStart) Fixes(m check.MergedFinding) []repair.Fix {
 	f := m.Flow
 	var steps []repair.Step
-	if strings.TrimSpace(p.offsetReset.Value) == "latest" { // change it even if this version may ignore it
+	if isSetToLatest(p.offsetReset) { // change it even if this version may ignore it
 		steps = append(steps, startAtEarliestStep(f))
 	}
 	replicateAgain := repair.ReplicateFromStartFix(f, m.GroupPartitions(), steps...)

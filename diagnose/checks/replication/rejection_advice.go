@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"strconv"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -121,11 +122,12 @@ func overrideProducerSteps(f *flow.Flow, values finding.NamedValues) (steps []re
 // raiseSizeLimitsFix returns a fix that raises the target's max.message.bytes and the producer's max.request.size. The
 // new limit may be above the source's, which applies to compressed batches: the producer measures a record
 // uncompressed, and by default sends it uncompressed. If it was a broker that rejected the record, the producer's limit
-// is already high enough for it, and is left unchanged.
+// is already high enough for it, and is left unchanged. The broker does not say how large the record is, so only a
+// limit as high as the producer's is sure to admit it.
 func raiseSizeLimitsFix(r rejectedRecords) []repair.Fix {
 	f := r.flow
 	size, isByProducer := mm2.RejectedRecordSize(r.logged.Text)
-	limit := max(2*size, 2*mm2.DefaultMaxRequestSize)
+	limit := max(2*size, 2*mm2.DefaultMaxRequestSize, producerMaxRequestSize(f))
 	for _, topic := range r.topics {
 		onTarget := maxMessageBytes(f, f.Dst, f.TargetTopicName(topic))
 		if !isByProducer {
@@ -149,6 +151,20 @@ func raiseSizeLimitsFix(r rejectedRecords) []repair.Fix {
 	}
 	text := "Raise both limits before you restart: each retry replicates the later records again."
 	return fixThenRestart(f, text, append(steps, overrideProducerSteps(f, producer)...)...)
+}
+
+// producerMaxRequestSize returns the highest max.request.size that is set for the source tasks' producer, or 0. The
+// connector's value replaces the worker's only if the worker's override policy allows that.
+func producerMaxRequestSize(f *flow.Flow) (size int64) {
+	for _, setting := range []snapshot.Fact[snapshot.ConfigEntry]{
+		f.Setting(flow.SourceConnectorClass, "producer.override.max.request.size"),
+		f.Setting(flow.WorkerComponent, "producer.max.request.size"),
+	} {
+		if n, err := strconv.ParseInt(strings.TrimSpace(setting.OrZero().Value), 10, 32); err == nil {
+			size = max(size, n)
+		}
+	}
+	return size
 }
 
 // maxMessageBytes returns a topic's max.message.bytes, or 0 if it is unknown.

@@ -2,6 +2,8 @@ package replication
 
 import (
 	"fmt"
+	"strconv"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 
@@ -128,7 +130,7 @@ func (p lastingLag) Finding() *finding.Finding {
 	fd.AddEvidence("source end", p.now.end)
 	fd.Confirm(sourceOffsetsCommand(row, "the log end offset"))
 	fd.Confirm(targetOffsetsCommand(row, "the log end offset, which grows more slowly or later"))
-	fd.Confirm(repair.CheckpointConnectorStatusCommand(f))
+	fd.Confirm(repair.ConnectorStatusCommand(f, flow.SourceConnectorClass))
 	if p.isShrinking() {
 		fd.Cause += "; it is catching up"
 	}
@@ -147,9 +149,21 @@ func noteRecentStart(f *flow.Flow, fd *finding.Finding) {
 	}
 }
 
+// raiseThroughputFix doubles tasks.max, to at least eight. The source connector starts no more tasks than it has
+// partitions, so the setting is left alone if it is unknown or gives each diagnosed partition a task.
 func raiseThroughputFix(f *flow.Flow) []repair.Fix {
-	text := "If a backlog is being replicated, wait for it to finish. If the lag does not shrink: add tasks " +
-		"(tasks.max, up to the number of partitions; this fix sets eight), run MirrorMaker 2 closer to the target, " +
-		"or use larger producer batches (batch.size, linger.ms, compression.type) and larger fetches."
-	return repair.MM2Fix(text, stallTimeoutMs(f), repair.SetSourceConnectorConfigStep(f, mm2.KeyTasksMax, "8"))
+	const (
+		opening = "If a backlog is being replicated, wait for it to finish. If the lag does not shrink: "
+		others  = "run MirrorMaker 2 closer to the target, or use larger producer batches (batch.size, linger.ms, " +
+			"compression.type) and larger fetches."
+		minTasks = 8
+	)
+	tasks, err := strconv.Atoi(strings.TrimSpace(f.Setting(flow.SourceConnectorClass, mm2.KeyTasksMax).OrZero().Value))
+	if err != nil || tasks >= max(minTasks, len(replicatedPartitions(f))) {
+		text := opening + "add tasks if there are fewer than partitions (tasks.max), " + others
+		return repair.MM2Fix(text, stallTimeoutMs(f))
+	}
+	raised := strconv.Itoa(max(minTasks, 2*tasks))
+	text := opening + "add tasks (tasks.max, up to the number of partitions; this fix sets " + raised + "), " + others
+	return repair.MM2Fix(text, stallTimeoutMs(f), repair.SetSourceConnectorConfigStep(f, mm2.KeyTasksMax, raised))
 }

@@ -147,7 +147,7 @@ func (p stalledPartition) Finding() *finding.Finding {
 	fd.AddEvidence("between the looks", duration)
 	fd.Confirm(sourceOffsetsCommand(row, "the log end offset grows"))
 	fd.Confirm(targetOffsetsCommand(row, "the log end offset does not grow"))
-	fd.Confirm(repair.CheckpointConnectorStatusCommand(f))
+	fd.Confirm(repair.ConnectorStatusCommand(f, flow.SourceConnectorClass))
 	if p.blockedAt >= 0 {
 		fd.Kind = "by a transaction"
 		fd.Cause += fmt.Sprintf("; the source is consumed with isolation.level=read_committed, and an open "+
