@@ -110,7 +110,7 @@ func (l *Log) findingChanges(r *finding.Report) (events []Event) {
 		}
 		message := f.Cause
 		if len(f.Fixes) > 0 {
-			message += ". Fix: " + f.Fixes[0].Text
+			message = strings.TrimSuffix(message, ".") + ". Fix: " + f.Fixes[0].Text
 		}
 		current[key] = Event{Kind: "found", Flow: f.Flow, Cluster: f.Subject.Cluster, Code: f.CodeText, Severity: f.Severity.String(),
 			Message: message}

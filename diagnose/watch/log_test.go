@@ -28,3 +28,11 @@ func TestFindingAboutAClusterDoesNotClearWhileItIsDown(t *testing.T) {
 		}
 	}
 }
+
+func TestCauseThatIsASentenceGetsNoSecondFullStop(t *testing.T) {
+	found := finding.Finding{Severity: finding.Warning, Cause: "It is paused.", Fixes: []finding.Fix{{Text: "Resume it."}}}
+	events := (&Log{}).findingChanges(&finding.Report{Findings: []finding.Finding{found}})
+	if got, want := events[0].Message, "It is paused. Fix: Resume it."; got != want {
+		t.Errorf("got %q, want %q", got, want)
+	}
+}
