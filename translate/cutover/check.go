@@ -1,6 +1,7 @@
 package cutover
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -14,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -49,6 +51,9 @@ type Readiness struct {
 	LastLag          *LastKnownLag `json:"lastKnownLag,omitempty"`
 
 	FreeName string `json:"-"` // a name that no wave has yet
+
+	// FlowToCreate is a flow that an obstacle's fix deploys outside the input. The next run must be given it too.
+	FlowToCreate *snapshot.Flow `json:"-"`
 
 	plan           *plan.Plan
 	usesReturnFlow bool
@@ -100,6 +105,9 @@ func (r *route) newReadiness() *Readiness {
 
 func (x *Readiness) setVerdict(obstacles []Obstacle, accept []string) {
 	x.Obstacles, x.Accepted = splitAccepted(obstacles, accept)
+	for _, o := range x.Obstacles {
+		x.FlowToCreate = cmp.Or(x.FlowToCreate, o.flowToCreate)
+	}
 	switch {
 	case len(x.Obstacles) == 0:
 		x.Verdict = Ready
@@ -124,15 +132,24 @@ func (r *route) check(ctx context.Context) (*Readiness, error) {
 	}
 	x.LinkedSets = v.linkedSets(x.Groups)
 	returnFlow, isUsed, err := r.checkReturnFlow(ctx, x.Topics)
-	// If the flow that replicates records back is missing, report only that: other obstacles would be its consequences.
-	if x.usesReturnFlow = isUsed; err != nil || len(returnFlow) > 0 {
-		x.setVerdict(returnFlow, nil)
-		return x, err
-	}
-	obstacles, err := r.diagnose(ctx, x, v)
 	if err != nil {
 		return nil, err
 	}
+	x.usesReturnFlow = isUsed
+	loops, err := r.loopObstacles(ctx)
+	if err != nil {
+		return nil, err
+	}
+	// If the flow that replicates records back is missing, go no further: other obstacles would be its consequences.
+	if len(returnFlow) > 0 {
+		x.setVerdict(slices.Concat(r.pausedResourceObstacles(), withoutIDsOf(returnFlow, loops), returnFlow), r.Accept)
+		return x, nil
+	}
+	diagnosed, err := r.diagnose(ctx, x, v)
+	if err != nil {
+		return nil, err
+	}
+	obstacles := slices.Concat(r.pausedResourceObstacles(), loops, withoutIDsOf(loops, diagnosed))
 	if x.plan, err = r.plan(ctx, x.Set, false); err != nil {
 		return nil, err
 	}

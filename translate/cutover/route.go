@@ -31,6 +31,9 @@ type Request struct {
 	State       *statefile.State // the state file of watch or follow, used if the source is lost; may be nil
 	Diagnosis   diagnose.Options
 
+	// PausedResources names the KafkaMirrorMaker2 resources of the input whose reconciliation is paused.
+	PausedResources []string
+
 	Now   func() time.Time
 	Sleep func(context.Context, time.Duration) error
 }

@@ -184,6 +184,9 @@ func (r *runner) runSteps(ctx, waiting context.Context) error {
 			return err
 		}
 	} else {
+		if err := r.recheckDeployment(waiting); err != nil {
+			return err
+		}
 		r.report(Event{Kind: EventContinued})
 	}
 	if r.DryRun {

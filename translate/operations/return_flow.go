@@ -57,6 +57,19 @@ func CheckReturnFlow(ctx context.Context, s *session.Session, q ReturnFlowQuery)
 		Fixes: []finding.Fix{change.Fix()}}, nil
 }
 
+// ReturnFlowToCreate returns the flow that the fix of CheckReturnFlow deploys as a resource or connector of its own, if
+// the session's input would not show it afterwards. A Connect worker lists new connectors by itself, and an
+// mm2.properties holds both directions.
+func ReturnFlowToCreate(s *session.Session, id mm2.FlowID) (_ snapshot.Flow, ok bool) {
+	_, hasBack := s.FindFlow(id)
+	opposite, hasOpposite := s.FindFlow(id.Reversed())
+	isDeployedApart := opposite.Resource != nil || opposite.SourceConnector != "" && s.Request.Connect == nil
+	if hasBack || !hasOpposite || !isDeployedApart {
+		return snapshot.Flow{}, false
+	}
+	return repair.NewReturnFlow(session.InferOppositeFlow(opposite), opposite), true
+}
+
 // returnFlowOf returns the flow id together with the flow in the opposite direction. If the input describes only one of
 // them, the other is inferred from it and taken to be disabled.
 func returnFlowOf(ctx context.Context, s *session.Session, id mm2.FlowID) (*repair.ReturnFlow, error) {

@@ -182,3 +182,14 @@ spec:
 		}
 	}
 }
+
+func TestReturnFlowOutsideTheInput(t *testing.T) {
+	const connector = `{"name": "there", "config": {"connector.class": "MirrorSourceConnector", "source.cluster.alias": "a",
+		"target.cluster.alias": "b", "source.cluster.bootstrap.servers": "127.0.0.1:1", "target.cluster.bootstrap.servers": "127.0.0.1:2"}}`
+	for input, want := range map[string]string{connector: "there-return", oneWay: ""} {
+		f, ok := operations.ReturnFlowToCreate(open(t, input), mm2.FlowID{Source: "b", Target: "a"})
+		if f.SourceConnector != want || ok != (want != "") {
+			t.Errorf("got %q, %t, want %q", f.SourceConnector, ok, want)
+		}
+	}
+}

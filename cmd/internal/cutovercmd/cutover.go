@@ -115,7 +115,12 @@ func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err er
 	d := &diagnosing.Options{CommonOptions: o.CommonOptions, Settings: o.Settings}
 	q.Diagnosis = d.DiagnoseOptions(0)
 	q.Diagnosis.ValidateSnapshot = nil
-	q.Session, err = o.openForWave(ctx, q)
+	if q.Session, err = o.openForWave(ctx, q); err != nil {
+		return q, err
+	}
+	if err = o.completeStrimziInput(ctx, &q); err != nil {
+		q.Session.Close()
+	}
 	return q, err
 }
 
@@ -124,7 +129,9 @@ func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err er
 func (o *cutoverOptions) openForWave(ctx context.Context, q cutover.Request) (*session.Session, error) {
 	t := o.Options
 	t.Groups, t.Topics = nil, nil
-	return t.OpenSession(ctx, nil, q.State)
+	s, err := t.OpenSession(ctx, nil, q.State)
+	o.Kubernetes = t.Kubernetes // suggested commands name the context and the namespace that were used
+	return s, err
 }
 
 func (o *cutoverOptions) renderOptions(screen term.Screen) render.Options {

@@ -8,6 +8,7 @@ import (
 	"io"
 	"os"
 	"os/user"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -19,12 +20,15 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/internal/disk"
+	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/cutover/render"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
+
+const defaultQuietPeriod = 10 * time.Second
 
 type cutoverRunOptions struct {
 	*cutoverOptions
@@ -70,7 +74,7 @@ deadline passed, 4 refused with nothing written, and 5 partly written, or interr
 	f.Lookup("reverse").Usage = "move the wave back to the cluster that it came from"
 	f.Lookup("source-lost").Usage = "unplanned failover: do not contact the source"
 	f.Lookup("state").Usage = "with --source-lost: the state file of watch or follow"
-	f.DurationVar(&o.QuietPeriod, "quiet-period", 10*time.Second, "how long nothing may be produced or committed before the offsets are set; "+
+	f.DurationVar(&o.QuietPeriod, "quiet-period", defaultQuietPeriod, "how long nothing may be produced or committed before the offsets are set; "+
 		"choose more than the longest pause of a producer")
 	f.BoolVar(&o.DryRun, "dry-run", false, "check, and show what the move would wait for; write no offset and no file")
 	f.BoolVarP(&o.Yes, "yes", "y", false, "do not ask for confirmation")
@@ -108,6 +112,7 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 	defer q.Session.Close()
 	list := &render.Checklist{Options: o.renderOptions(o.Streams.OutScreen()), Out: term.NewWorkflowCommandGuard(o.Streams.Out),
 		Quiet: o.QuietPeriod, IsDryRun: o.DryRun, Progress: q.Session.Progress}
+	list.RerunWith = func(arg string) string { return o.rerunCommandLine(name, arg, q) }
 	if list.IsJSON = len(o.Output) == 1 && o.Output[0] == "json"; list.IsJSON {
 		list.Out = o.Streams.MachineReadableOut()
 	}
@@ -130,6 +135,35 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 		fmt.Fprintln(list.Out, "\nDry run: nothing was written. Without --dry-run, it goes on from here.")
 	}
 	return runExitError(ctx, wave, err)
+}
+
+// rerunCommandLine returns the command line of this run with one more input, which has the opposite flow.
+func (o *cutoverRunOptions) rerunCommandLine(name, arg string, q cutover.Request) string {
+	again := *o.cutoverOptions
+	again.Files = append(slices.Clip(o.Files), arg)
+	// With a flow in each direction, both clusters are sources, and only --flow says which one these flags mean.
+	namesSide := o.Kubernetes.SourceContext+o.SourceConfig+o.TargetConfig != "" || len(o.Source)+len(o.Target) > 0
+	if flows := q.Session.Flows(); namesSide && len(o.Flows) == 0 && len(flows) == 1 {
+		again.Flows = []string{input.FormatFlowFlag(flows[0].Name())}
+	}
+	flags := o.waveArgs()
+	if o.QuietPeriod != defaultQuietPeriod {
+		flags = append(flags, "--quiet-period", o.QuietPeriod.String())
+	}
+	if o.Deadline > 0 {
+		flags = append(flags, "--deadline", o.Deadline.String())
+	}
+	addIf := func(isSet bool, flag string) {
+		if isSet && !slices.Contains(flags, flag) {
+			flags = append(flags, flag)
+		}
+	}
+	addIf(o.Reverse, "--reverse")
+	addIf(o.DryRun, "--dry-run")
+	addIf(o.Yes, "--yes")
+	addIf(o.NoWait, "--no-wait")
+	addIf(o.NoComparison, "--no-compare")
+	return again.runCommandLine(name, flags...)
 }
 
 // summarize prints the wave's verdict and, if offsets were written, saves its HTML report. A failure to save is only a

@@ -9,7 +9,10 @@ import (
 	"strings"
 
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	planrender "github.com/mm2doctor/mm2doctor/translate/render"
@@ -21,6 +24,8 @@ type Options struct {
 	// Next is the command line to run once the wave is ready. It is empty if `cutover run` stopped at an obstacle; the
 	// user is then told to repeat the same command.
 	Next string
+	// RerunWith returns the command line of the current run with one more input.
+	RerunWith func(input string) string
 }
 
 // names lists the first few names, or all if Verbose is set.
@@ -72,10 +77,34 @@ func WriteReadiness(w io.Writer, x *cutover.Readiness, o Options) error {
 	switch {
 	case x.Verdict == cutover.Ready:
 		out.Field(layout.Field{Label: "next", Text: "leave the applications running; this says when to stop them:", Command: o.Next})
+	case x.FlowToCreate != nil && o.RerunWith != nil:
+		out.Field(rerunWithNewFlow(x.FlowToCreate, o))
 	case o.Next == "":
 		field("next", "No offset was written. Fix the obstacles, then run the same command again.")
 	}
 	return out.Flush(w)
+}
+
+// rerunWithNewFlow says how to go on once the fix has deployed a flow that is not in the input. A run that did not see
+// that flow would print the steps again.
+func rerunWithNewFlow(f *snapshot.Flow, o Options) layout.Field {
+	next := layout.Field{Label: "next", Text: "No offset was written. Fix the obstacles, "}
+	switch r := f.Resource; {
+	case r != nil && r.Live != nil:
+		next.Text += "then run it with both resources:"
+		next.Command = o.RerunWith("kmm2/" + r.Name)
+	case r != nil:
+		file := r.Name + ".yaml"
+		export := repair.KubectlCommand(flow.NewModel(&snapshot.Snapshot{Flows: []snapshot.Flow{*f}}).Flows[0], "get", "-o yaml")
+		next.Text += "bring the resource's file up to date, then run it with both resources:"
+		next.Command = export + " > " + finding.ShellQuote(file) + " &&\n" + o.RerunWith(file)
+	default:
+		const file = "return-connector.json" // a connector's name may have characters that a file name cannot
+		next.Text += fmt.Sprintf("bring the connectors' files up to date, save the connector %s as %s, then run it "+
+			"with both:", f.SourceConnector, file)
+		next.Command = o.RerunWith(file)
+	}
+	return next
 }
 
 func writeVerdict(out *layout.FieldWriter, x *cutover.Readiness) {

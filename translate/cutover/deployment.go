@@ -1,0 +1,90 @@
+package cutover
+
+import (
+	"context"
+	"fmt"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/engine"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// flowsBetweenClusters returns the flows of the input between the route's two clusters, in either direction.
+func (r *route) flowsBetweenClusters() (flows []snapshot.Flow) {
+	for _, id := range []mm2.FlowID{r.direction(), r.direction().Reversed()} {
+		if f, ok := r.Session.FindFlow(id); ok {
+			flows = append(flows, f)
+		}
+	}
+	return flows
+}
+
+// pausedResourceObstacles returns an obstacle for each Strimzi resource of the route that the operator leaves alone.
+// Its connectors may run with other filters than it shows, and no fix that edits it takes effect.
+func (r *route) pausedResourceObstacles() (obstacles []Obstacle) {
+	for _, f := range r.flowsBetweenClusters() {
+		if f.Resource == nil || !slices.Contains(r.PausedResources, f.Resource.Name) {
+			continue
+		}
+		obstacles = append(obstacles, Obstacle{
+			ID:     codes.StrimziMissingField.String(), // under which check reports a paused resource too
+			Title:  "The operator applies no change to MirrorMaker 2",
+			Cause:  fmt.Sprintf("reconciliation of the KafkaMirrorMaker2 %s is paused", f.Resource.Name),
+			Impact: fmt.Sprintf("%s may run with other settings than the resource shows.", f.Name()),
+			Fix: textFix("Find out why it was paused. Then remove the annotation strimzi.io/pause-reconciliation, " +
+				"and wait until the resource is Ready."),
+			IsAcceptable: true,
+		})
+	}
+	return obstacles
+}
+
+// loopObstacles reports topics that are replicated in a loop between the route's clusters. It reads the running
+// configuration of both flows, because an exclusion that is only in a file or a resource stops no loop.
+func (r *route) loopObstacles(ctx context.Context) ([]Obstacle, error) {
+	flows := slices.DeleteFunc(r.flowsBetweenClusters(), func(f snapshot.Flow) bool {
+		return f.FileConfig.Known() && !f.FileConfig.OrZero().Enabled
+	})
+	if len(flows) < 2 {
+		return nil, nil
+	}
+	options, err := r.Diagnosis.LoadEngineOptions()
+	if err != nil {
+		return nil, err
+	}
+	s := r.Session.Fork()
+	defer s.Close()
+	s.Request.Flows, s.Request.UnselectedFlows = flows, nil
+	s.Request.GroupFilter, s.Request.AllReplicatedTopics = func(string) bool { return false }, true
+	snap, err := s.TakeSnapshot(ctx)
+	if err != nil {
+		return nil, err
+	}
+	options.OnlyCodes, options.FindingsOnly = []finding.Code{codes.FailbackReinjects}, true
+	report, _ := engine.Run(snap, options)
+	obstacles, _ := diagnosisObstacles(report, false)
+	return slices.DeleteFunc(obstacles, func(o Obstacle) bool { return o.ID != codes.FailbackReinjects.String() }), nil
+}
+
+// recheckDeployment stops a move that is resumed before its write, if a resource is paused or records loop. The steps
+// that set up a return flow are taken between two runs, and so after the readiness check.
+func (r *runner) recheckDeployment(ctx context.Context) error {
+	if r.from == nil || r.move.IsWritten() {
+		return nil
+	}
+	loops, err := r.loopObstacles(ctx)
+	if err != nil {
+		return err
+	}
+	return r.stopOnObstacles(append(r.pausedResourceObstacles(), loops...), nil)
+}
+
+// withoutIDsOf returns the obstacles whose ID is not that of one in reported.
+func withoutIDsOf(reported, obstacles []Obstacle) []Obstacle {
+	return slices.DeleteFunc(obstacles, func(o Obstacle) bool {
+		return slices.ContainsFunc(reported, func(x Obstacle) bool { return x.ID == o.ID })
+	})
+}
