@@ -115,16 +115,22 @@ func (m *flowModel) sourceTopicOf(c *flow.Cluster, topic string) (name string, i
 // sets itself, at each start and by default every ten minutes. If the source topic has the wanted value only as a
 // default, setting it there too changes nothing for it and makes the value last. Otherwise there is only a warning.
 func (m *flowModel) outlastConfigSync(sourceTopic string, values finding.NamedValues) ([]finding.FixStep, string) {
+	if strings.EqualFold(m.runningSetting(flow.SourceConnectorClass, mm2.KeySyncTopicConfigs).OrZero().Value, "false") {
+		return nil, ""
+	}
 	var setOnSource finding.NamedValues
-	var reverted []string
+	var reverted, notCopied []string
 	for _, v := range values {
 		onSource, state := m.topicSetting(m.Src, sourceTopic, v.Name).Get()
 		switch {
-		case !m.syncsTopicSetting(v.Name):
+		case m.excludesFromConfigSync(v.Name):
+			notCopied = append(notCopied, v.Name)
 		case state != snapshot.Known || onSource.Value != fmt.Sprint(v.Value):
 			reverted = append(reverted, v.Name)
 		case onSource.Default:
 			setOnSource = append(setOnSource, v)
+		default: // the source topic sets this value and the target topic lacks it, so the sync does not copy it
+			notCopied = append(notCopied, v.Name)
 		}
 	}
 
@@ -133,27 +139,34 @@ func (m *flowModel) outlastConfigSync(sourceTopic string, values finding.NamedVa
 		text := "set the source topic's present value explicitly, or MirrorMaker 2 removes it from the target topic"
 		instructions = append(instructions, m.alterTopic(text, m.Src, sourceTopic, setOnSource))
 	}
-	if len(reverted) == 0 {
-		return instructions, ""
-	}
-	return instructions, fmt.Sprintf("MirrorMaker 2 resets %s of the target topic at its next sync of topic settings, "+
-		"unless %s=false.", strings.Join(reverted, " and "), mm2.KeySyncTopicConfigs)
+	return instructions, m.configSyncWarning(reverted, notCopied)
 }
 
-// syncsTopicSetting reports whether MirrorSourceConnector may overwrite this setting of a target topic. Before 3.5
-// (KIP-894) it replaces the whole configuration, which also removes the settings in config.properties.exclude.
-func (m *flowModel) syncsTopicSetting(name string) bool {
-	source := flow.SourceConnectorClass
-	if strings.EqualFold(m.runningSetting(source, mm2.KeySyncTopicConfigs).OrZero().Value, "false") {
-		return false
+// configSyncWarning names the settings that the next sync takes back. Before 3.5 (KIP-894) a sync replaces the target
+// topic's whole configuration, which also removes the settings that it does not copy.
+func (m *flowModel) configSyncWarning(reverted, notCopied []string) string {
+	var sentences []string
+	keepsOthers := workerAtLeast(m.Flow, 3, 5, 0)
+	if keepsOthers == tristate.No {
+		reverted = append(reverted, notCopied...)
 	}
-	if workerAtLeast(m.Flow, 3, 5, 0) == tristate.No {
-		return true
+	if len(reverted) > 0 {
+		sentences = append(sentences, fmt.Sprintf("MirrorMaker 2 resets %s of the target topic at its next sync of "+
+			"topic settings, unless %s=false.", strings.Join(reverted, " and "), mm2.KeySyncTopicConfigs))
 	}
+	if keepsOthers == tristate.Unknown && len(notCopied) > 0 {
+		sentences = append(sentences, fmt.Sprintf("If MirrorMaker 2 is older than 3.5, its next sync of topic "+
+			"settings removes %s from the target topic, unless %s=false.",
+			strings.Join(notCopied, " and "), mm2.KeySyncTopicConfigs))
+	}
+	return strings.Join(sentences, " ")
+}
+
+func (m *flowModel) excludesFromConfigSync(topicSetting string) bool {
 	key, _ := conf.LookupMM2Key("config.properties.exclude")
 	byDefault, _ := key.Default(cmp.Or(m.PossibleReleases().Version, mm2.RecommendedRelease))
-	excluded := m.runningSetting(source, key.Name).ValueOr(snapshot.ConfigEntry{Value: byDefault}).Value
-	return !matcher(excluded)(name)
+	excluded := m.runningSetting(flow.SourceConnectorClass, key.Name).ValueOr(snapshot.ConfigEntry{Value: byDefault})
+	return matcher(excluded.Value)(topicSetting)
 }
 
 // AddPartitionsStep raises a topic's number of partitions to Count.

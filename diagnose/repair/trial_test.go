@@ -108,6 +108,19 @@ func TestTopicSettingOutlastsTheConfigSync(t *testing.T) {
 		f.RunningConfig = configs("sync.topic.configs.enabled=false")
 	})
 	wantFix(t, retain(f, "-1"), "Do it.", "retain")
+
+	for version, warning := range map[string]string{
+		"3.4.1": "MirrorMaker 2 resets retention.ms of the target topic at its next sync of topic settings, " +
+			"unless sync.topic.configs.enabled=false. ",
+		"3.5.0": "",
+		"": "If MirrorMaker 2 is older than 3.5, its next sync of topic settings removes retention.ms from the " +
+			"target topic, unless sync.topic.configs.enabled=false. ",
+	} {
+		f = estate(mm2.ModeDedicated, func(s *snapshot.Snapshot, f *snapshot.Flow) {
+			s.MM2Version, f.RunningConfig = version, configs("config.properties.exclude=retention.ms")
+		})
+		wantFix(t, retain(f, "-1"), warning+"Do it.", "retain")
+	}
 }
 
 func TestDeletionNeedsProofThatNothingUsesIt(t *testing.T) {
