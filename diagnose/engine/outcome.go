@@ -207,6 +207,9 @@ func mergePartitionResults(a, b *finding.PartitionResult) *finding.PartitionResu
 	}
 	row, sum := *a, *a.Resume
 	sum.Skipped = sum.Skipped.Plus(b.Resume.Skipped)
+	if b.Resume.Missing != nil {
+		sum.Missing = sum.Missing.Plus(b.Resume.Missing)
+	}
 	if sum.SkippedIfLatest != nil || b.Resume.SkippedIfLatest != nil {
 		sum.SkippedIfLatest = sum.SkippedIfLatest.Plus(b.Resume.SkippedIfLatest)
 		sum.DuplicatesIfEarliest = sum.DuplicatesIfEarliest.Plus(b.Resume.DuplicatesIfEarliest)
@@ -237,6 +240,10 @@ func groupText(g *finding.GroupOutcome, worst *finding.PartitionResult) string {
 	case finding.OutcomeSkipsRecords:
 		return fmt.Sprintf("would skip %s on %s", countText(g.Skipped, "record"), target)
 	case finding.OutcomeNoOffset:
+		if w.Missing != nil { // auto.offset.reset=earliest would look harmless, but cannot bring these back
+			return fmt.Sprintf("has no usable offset on %s, and would miss %s that it has deleted, whatever "+
+				"auto.offset.reset is", target, countText(w.Missing, "record"))
+		}
 		if w.SkippedIfLatest == nil {
 			return "has no usable offset on " + target + ": auto.offset.reset decides where it starts"
 		}
