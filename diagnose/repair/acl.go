@@ -80,8 +80,9 @@ func GrantACLsFixes(c *flow.Cluster, principal, text string, rs []flow.ACLOperat
 	var steps, resourceSteps []Step
 	for _, g := range grants(rs) {
 		resourceSteps = append(resourceSteps, ManualStep{
-			Text: "add to KafkaUser " + acl.KafkaUserName(principal) + ": " + g.KafkaUserRule(),
-			Undo: "remove that element",
+			Text:       "add this element to the list in KafkaUser " + acl.KafkaUserName(principal),
+			Properties: finding.NamedValues{{Name: "spec.authorization.acls[]", Value: g.KafkaUserRule()}},
+			Undo:       "remove that element",
 		})
 		cmd := aclCommand(c, principal, g.Operations, g.Kind, g.Name)
 		steps = append(steps, aclStep{

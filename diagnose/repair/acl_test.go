@@ -1,6 +1,7 @@
 package repair
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -31,7 +32,7 @@ func TestGrantACLsAsCommandsAndKafkaUser(t *testing.T) {
 		t.Fatalf("%+v", fixes[1])
 	}
 	for i, s := range fixes[1].Steps {
-		if s.Text != "add to KafkaUser mm2: "+rules[i] || s.Command != "" {
+		if !strings.HasSuffix(s.Text, "KafkaUser mm2") || s.Properties[0].Value != rules[i] || s.Command != "" {
 			t.Errorf("step %d: %+v", i, s)
 		}
 	}
