@@ -191,6 +191,12 @@ func GetOffsetsCommand(c *flow.Cluster, topic, args, shows string) finding.Sugge
 	}
 }
 
+// sumOfEndOffsets returns a command that prints how many records a topic has at most, or nothing if it cannot tell.
+func sumOfEndOffsets(c *flow.Cluster, topic string) string {
+	return "kafka-get-offsets.sh --bootstrap-server " + BootstrapArgs(c) + " --topic " + ShellQuotedTopicRegex(topic) +
+		" |\n  awk -F: '/:[0-9]+:[0-9]+$/ { sum += $NF; ok = 1 } END { if (ok) printf \"%.0f\", sum }'"
+}
+
 // DescribeBrokerConfigsCommand returns a command that shows the brokers' configuration. key is the setting that the user should look for.
 func DescribeBrokerConfigsCommand(c *flow.Cluster, key string) finding.SuggestedCommand {
 	return finding.SuggestedCommand{

@@ -284,9 +284,8 @@ func (d connect) deleteSourceOffsets(partitions []sourcePartition) finding.FixSt
 	for i, partition := range partitions {
 		offsets[i].Partition = partition
 	}
-	return finding.FixStep{Text: deleteSourceOffsetsText, Command: d.alterOffsetsCommand(offsets)}
-}
-
-func (d connect) alterOffsetsCommand(offsets []sourceOffset) string {
-	return d.curl(SendJSONOptions("PATCH", offsetsJSON(offsets)), flow.SourceConnectorClass, "/offsets")
+	return finding.FixStep{
+		Text:    deleteSourceOffsetsText,
+		Command: d.curl(SendJSONOptions("PATCH", offsetsJSON(offsets)), flow.SourceConnectorClass, "/offsets"),
+	}
 }

@@ -24,8 +24,9 @@ func (d connect) create(r *ReturnFlow, settings finding.NamedValues) action {
 		finding.JSONText(settingsMap(sourceConnectorSettings(d.Flow, settings))) + `)}`
 	create := pipeThroughJQ(CurlCommand(r.Opposite, "", source, "/config"), program,
 		CurlWorkerCommand(d.Flow, SendJSONOptions("POST", "@-"), "/connectors"))
+	// The status is a 404 until the connector starts. curl's message about that would look like a failure.
 	hasStarted := condition{
-		test:    d.curl("", source, "/status") + ` | grep -qE '"connector":\{"state":"(RUNNING|STOPPED)"'`,
+		test:    d.curl("", source, "/status") + ` 2>/dev/null | grep -qE '"connector":\{"state":"(RUNNING|STOPPED)"'`,
 		failure: name + " has not started; its status has the reason",
 	}
 	isMissing := `[ -z "$now" ]`
@@ -59,17 +60,29 @@ func (d connect) filterInEffect(key, value string) condition {
 // hasOffsetsAPI assumes Connect 3.6 if the version is unknown. An older worker refuses the request.
 func (d connect) hasOffsetsAPI() bool { return workerAtLeast(d.Flow, 3, 6, 0) != tristate.No }
 
+// alterOffsets never lowers a stored offset. Connect keeps the offsets of a connector that has lost its topics or was
+// deleted, so a second run after an undo would otherwise replicate records twice.
 func (d connect) alterOffsets(offsets []sourceOffset) []finding.FixStep {
-	return []finding.FixStep{{Text: storeOffsetsText + " (Kafka 3.6 or newer)", Command: d.alterOffsetsCommand(offsets)}}
+	source := flow.SourceConnectorClass
+	program := `.offsets as $stored | ` + offsetsJSON(offsets) + ` | .offsets[] |= (.partition as $p | ` +
+		`.offset.offset |= ([., ($stored[] | select(.partition == $p) | .offset.offset)] | max))`
+	return []finding.FixStep{{
+		Text: storeOffsetsText + " (Kafka 3.6 or newer)",
+		Command: pipeThroughJQ(d.curl("", source, "/offsets"), program,
+			d.curl(SendJSONOptions("PATCH", "@-"), source, "/offsets")),
+	}}
 }
 
-// offsetsStored looks at one partition, since the worker stores all offsets of a request together.
+// offsetsStored looks at every partition, since some may still have a sufficient offset from an earlier failback.
 func (d connect) offsetsStored(offsets []sourceOffset) condition {
-	first := offsets[0]
-	program := fmt.Sprintf("input | any(.offsets[]; .partition == %s and .offset.offset >= %d)",
-		finding.JSONText(first.Partition), first.Offset.Offset)
+	wanted := map[string]int64{}
+	for _, o := range offsets {
+		wanted[fmt.Sprintf("%s:%d", o.Partition.Topic, o.Partition.Partition)] = o.Offset.Offset
+	}
+	program := `(input | .offsets | map({"\(.partition.topic):\(.partition.partition)": .offset.offset}) | add) ` +
+		`as $stored | ` + finding.JSONText(wanted) + ` | to_entries | all($stored[.key] >= .value)`
 	return condition{
 		test:    d.curl("", flow.SourceConnectorClass, "/offsets") + " | jq -en " + finding.ShellQuote(program) + " >/dev/null",
-		failure: "the start offsets are not stored, so old records would be replicated; repeat that step",
+		failure: offsetsNotStoredText,
 	}
 }

@@ -105,7 +105,11 @@ func (dedicated) stopped([]string) []condition { return nil }
 func (d dedicated) settingLoaded(change settingChange) condition {
 	program := fmt.Sprintf(`/^(connector|task)-%s/ { has = index($0, ENVIRON["SETTING"]) } `+
 		`/^commit-%[1]s/ { loaded = has; idle = /"tasks":0/ } END { exit !(loaded || has && idle) }`, change.connector)
-	read := ConsumeTopicCommand(d.Dst, WorkerStorageTopic(d.Flow, "config"), 0, "", "").Command
+	// The consumer stops only when the topic is idle or at a number of records. Frequent changes of the tasks keep the
+	// topic busy, and the time limit of a wait is tested only between reads.
+	topic := WorkerStorageTopic(d.Flow, "config")
+	read := ConsumeTopicCommand(d.Dst, topic, 0, "", "").Command +
+		` --max-messages "$(` + sumOfEndOffsets(d.Dst, topic) + `)"`
 	setting := finding.ShellQuote(jsonMember(change.name, change.value))
 	return condition{
 		test:    read + " 2>/dev/null |\n  SETTING=" + setting + " awk " + finding.ShellQuote(program),

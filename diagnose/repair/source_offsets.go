@@ -35,6 +35,7 @@ const (
 	deleteSourceOffsetsText = "delete the stored source offsets"
 	storeOffsetsText        = "store the source connector's start offsets"
 	storeOffsetsUndo        = "none needed: they have no effect while the topics do not pass the filter"
+	offsetsNotStoredText    = "the start offsets are not stored, so old records would be replicated; repeat that step"
 )
 
 // deleteSourceOffsetsStep makes the source connector replicate partitions from the beginning. Storing 0 would not do:
@@ -164,6 +165,14 @@ func storeOffsetsInStoppedProcess(f *flow.Flow, offsets []sourceOffset) []Step {
 	name := WorkerStorageTopic(f, "offset")
 	topic := finding.ShellQuote(name)
 	readStored := ConsumeTopicCommand(f.Dst, name, 0, "", "").Command + " --property 'key.separator=|' 2>/dev/null"
+	// The console consumer exits with 0 after any error or timeout, which would look as if no offset were stored.
+	wasRead := condition{
+		test:    `printf %s "$stored" | grep -qF '|' || ` + outputIs(sumOfEndOffsets(f.Dst, name), "0"),
+		failure: name + " could not be read; check the permission to read it, and repeat this step",
+	}
+	store := fmt.Sprintf("{ printf '%%s\\n' \"$stored\" new; %s; } |\n  awk -F'|' %s |\n  %s",
+		printLines(offsetRecords(f, offsets)), finding.ShellQuote(keepHigherOffsetsProgram),
+		produceKeyedRecordsCommand(f.Dst, topic))
 	return []Step{
 		ManualStep{
 			Text:    "create the worker's offset storage topic on " + f.Target + ", unless it exists",
@@ -171,11 +180,9 @@ func storeOffsetsInStoppedProcess(f *flow.Flow, offsets []sourceOffset) []Step {
 			Undo:    finding.UndoNotNeeded,
 		},
 		ManualStep{
-			Text: storeOffsetsText,
-			Command: fmt.Sprintf("(stored=$(%s) &&\n  { printf '%%s\\n' \"$stored\" new; %s; } |\n  awk -F'|' %s |\n  %s)",
-				readStored, printLines(offsetRecords(f, offsets)), finding.ShellQuote(keepHigherOffsetsProgram),
-				produceKeyedRecordsCommand(f.Dst, topic)),
-			Undo: storeOffsetsUndo,
+			Text:    storeOffsetsText,
+			Command: "(" + chain("stored=$("+readStored+")", guard([]condition{wasRead}, store)) + ")",
+			Undo:    storeOffsetsUndo,
 		},
 	}
 }

@@ -47,11 +47,15 @@ func (d strimzi) reconciled() condition {
 	}
 }
 
+func annotationPath(name string) string {
+	return "{.metadata.annotations." + strings.ReplaceAll(name, ".", `\.`) + "}"
+}
+
 // annotationsGone holds once the operator has carried out a request that was made with annotations, and removed them.
 func (d strimzi) annotationsGone(names ...string) condition {
 	path := "{.metadata.name}" // without it, a failed read would look like the absence of the annotations
 	for _, name := range names {
-		path += "{.metadata.annotations." + strings.ReplaceAll(name, ".", `\.`) + "}"
+		path += annotationPath(name)
 	}
 	return condition{
 		test:    outputIs(d.get(path), d.StrimziResource().Name),

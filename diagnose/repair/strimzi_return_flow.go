@@ -2,6 +2,7 @@ package repair
 
 import (
 	"fmt"
+	"hash/crc32"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -31,7 +32,8 @@ func (d strimzi) create(r *ReturnFlow, settings finding.NamedValues) action {
 			Command: chain(
 				unlessDone(d.readFilter(mm2.KeyTopics), `[ -z "$now" ]`, name+" exists", create),
 				await(d.reconciled(), operatorLimit)),
-			Undo:        "delete the resource",
+			Undo: "delete the resource; if it has replicated records, these steps would replicate them again when " +
+				"repeated afterwards",
 			UndoCommand: KubectlCommand(d.Flow, "delete", "--ignore-not-found"),
 		}},
 	}
@@ -82,7 +84,16 @@ func (d strimzi) hasOffsetsAPI() bool {
 	return HasV1Layout(d.Flow) || workerAtLeast(d.Flow, 3, 8, 1) == tristate.Yes
 }
 
-const connectorOffsetsAnnotation = "strimzi.io/connector-offsets"
+const (
+	connectorOffsetsAnnotation = "strimzi.io/connector-offsets"
+	// requestedOffsetsAnnotation holds a checksum of the offsets that were last handed to the operator. The
+	// resource does not show a connector's offsets, so a finished request would look like one that was never made.
+	requestedOffsetsAnnotation = "mm2doctor/start-offsets"
+)
+
+func checksumOf(offsets []sourceOffset) string {
+	return fmt.Sprintf("%08x", crc32.ChecksumIEEE([]byte(offsetsJSON(offsets))))
+}
 
 // alterOffsets hands the offsets to the operator in a ConfigMap.
 func (d strimzi) alterOffsets(offsets []sourceOffset) []finding.FixStep {
@@ -101,17 +112,21 @@ func (d strimzi) alterOffsets(offsets []sourceOffset) []finding.FixStep {
 		value: map[string]any{"fromConfigMap": map[string]any{"name": configMap}},
 	}})
 	annotate := KubectlCommand(d.Flow, "annotate", "--overwrite "+connectorOffsetsAnnotation+"=alter "+
-		finding.ShellQuote("strimzi.io/mirrormaker-connector="+connector))
+		finding.ShellQuote("strimzi.io/mirrormaker-connector="+connector)+" "+
+		requestedOffsetsAnnotation+"="+checksumOf(offsets))
+	annotateOnce := unlessDone(d.get(annotationPath(requestedOffsetsAnnotation)), nowIsNot(checksumOf(offsets)),
+		"the operator has already been given these offsets", annotate)
 	request := finding.FixStep{
 		Text:    storeOffsetsText,
-		Command: chain(annotate, await(d.annotationsGone(connectorOffsetsAnnotation), operatorLimit)),
+		Command: chain(annotateOnce, await(d.annotationsGone(connectorOffsetsAnnotation), operatorLimit)),
 	}
 	return []finding.FixStep{store, reference.instructions[0], request}
 }
 
 func (d strimzi) offsetsConfigMap() string { return d.StrimziResource().Name + "-start-offsets" }
 
-// offsetsStored can only see that a request is not pending: the resource does not show a connector's offsets.
-func (d strimzi) offsetsStored([]sourceOffset) condition {
-	return d.annotationsGone(connectorOffsetsAnnotation)
+// offsetsStored holds if these offsets were requested, and the operator has removed the request.
+func (d strimzi) offsetsStored(offsets []sourceOffset) condition {
+	read := d.get(annotationPath(requestedOffsetsAnnotation) + annotationPath(connectorOffsetsAnnotation))
+	return condition{test: outputIs(read, checksumOf(offsets)), failure: offsetsNotStoredText}
 }
