@@ -185,7 +185,15 @@ func (d strimzi) setState(connectors []string, state connectorState, instruction
 		changes = append(changes, d.stateChange(connector, state))
 		reached = append(reached, d.hasState(connector, state))
 	}
-	return d.edit(instruction, changes, reached...)
+	a := d.edit(instruction, changes, reached...)
+	// Connect stops tasks after it has answered the operator, so they may still write when the resource is reconciled.
+	undo := &a.instructions[0].UndoCommand
+	for _, connector := range connectors {
+		if d.states[connector] == stateStopped {
+			*undo = chain(*undo, await(d.hasState(connector, stateStopped), operatorLimit))
+		}
+	}
+	return a
 }
 
 func (d strimzi) stateChange(connector string, state connectorState) fieldChange {
