@@ -80,7 +80,7 @@ func GrantACLsFixes(c *flow.Cluster, principal, text string, rs []flow.ACLOperat
 	var steps, resourceSteps []Step
 	for _, g := range grants(rs) {
 		resourceSteps = append(resourceSteps, ManualStep{
-			Text:       "add this element to the list in KafkaUser " + acl.KafkaUserName(principal),
+			Text:       "set it in KafkaUser " + acl.KafkaUserName(principal) + ", as one more element of the list",
 			Properties: finding.NamedValues{{Name: "spec.authorization.acls[]", Value: g.KafkaUserRule()}},
 			Undo:       "remove that element",
 		})
