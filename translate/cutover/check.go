@@ -15,7 +15,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -53,7 +52,7 @@ type Readiness struct {
 	FreeName string `json:"-"` // a name that no wave has yet
 
 	// FlowToCreate is a flow that an obstacle's fix deploys outside the input. The next run must be given it too.
-	FlowToCreate *snapshot.Flow `json:"-"`
+	FlowToCreate *NewFlow `json:"-"`
 
 	plan           *plan.Plan
 	usesReturnFlow bool

@@ -6,11 +6,33 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
+
+// NewFlow says where a flow that a fix deploys will be found.
+type NewFlow struct {
+	Connector     string // the name of its source connector
+	Resource      string // the name of its KafkaMirrorMaker2 resource; empty without Strimzi
+	ExportCommand string // prints that resource; empty if mm2doctor reads resources from Kubernetes itself
+}
+
+func describeNewFlow(f snapshot.Flow) *NewFlow {
+	created := &NewFlow{Connector: f.SourceConnector}
+	if f.Resource == nil {
+		return created
+	}
+	created.Resource = f.Resource.Name
+	if f.Resource.Live == nil {
+		model := flow.NewModel(&snapshot.Snapshot{Flows: []snapshot.Flow{f}})
+		created.ExportCommand = repair.KubectlCommand(model.Flows[0], "get", "-o yaml")
+	}
+	return created
+}
 
 // flowsBetweenClusters returns the flows of the input between the route's two clusters, in either direction.
 func (r *route) flowsBetweenClusters() (flows []snapshot.Flow) {

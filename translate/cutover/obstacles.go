@@ -12,7 +12,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
@@ -32,7 +31,7 @@ type Obstacle struct {
 	IsFailoverOnly bool `json:"failoverOnly,omitempty"`
 	IsUnknown      bool `json:"unknown,omitempty"` // something could not be checked, which does not show that it is wrong
 
-	flowToCreate *snapshot.Flow // a flow that Fix deploys outside the input
+	flowToCreate *NewFlow // a flow that Fix deploys outside the input
 }
 
 // The IDs of the obstacles that have no finding code.

@@ -37,7 +37,7 @@ func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obsta
 	o := obstacleOf(f, "")
 	o.Title, o.Topics = fmt.Sprintf("Records that were produced on %q must be replicated back", q.From), q.Topics
 	if created, ok := operations.ReturnFlowToCreate(r.Session, r.direction()); ok {
-		o.flowToCreate = &created
+		o.flowToCreate = describeNewFlow(created)
 	}
 	if r.previous.MayMissEarlyWrites {
 		o.Impact += fmt.Sprintf(" These start offsets are the log ends at %s. If producers wrote to %q before then, lower them.",

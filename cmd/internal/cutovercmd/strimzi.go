@@ -11,7 +11,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/kube"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot/collect"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
@@ -77,22 +76,6 @@ func (o *cutoverOptions) addResource(ctx context.Context, q *cutover.Request, ar
 	for _, file := range loaded.Configs {
 		q.PausedResources = append(q.PausedResources, kube.PausedResources(file.Bytes)...)
 	}
-	request := &q.Session.Request
-	for _, selected := range slices.Clone(request.Flows) {
-		id := mm2.FlowID{Source: selected.Target, Target: selected.Source}
-		if _, isKnown := q.Session.FindFlow(id); isKnown || len(loaded.Strimzi) == 0 {
-			continue
-		}
-		configured, ok := loaded.Deployment.Flow(id.String())
-		if !ok {
-			continue
-		}
-		opposite := collect.FlowFromConfig(configured, arg)
-		if kube.IsReference(arg) {
-			opposite.Resource.Live = &snapshot.LiveResource{Context: options.Kubernetes.Context}
-		}
-		isInferred := func(f snapshot.Flow) bool { return f.Name() == id.String() }
-		request.Flows = append(slices.DeleteFunc(request.Flows, isInferred), opposite)
-	}
+	q.Session.AddOppositeFlows(loaded, arg, options.Kubernetes.Context)
 	return nil
 }

@@ -9,10 +9,7 @@ import (
 	"strings"
 
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
-	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	planrender "github.com/mm2doctor/mm2doctor/translate/render"
@@ -87,21 +84,20 @@ func WriteReadiness(w io.Writer, x *cutover.Readiness, o Options) error {
 
 // rerunWithNewFlow says how to go on once the fix has deployed a flow that is not in the input. A run that did not see
 // that flow would print the steps again.
-func rerunWithNewFlow(f *snapshot.Flow, o Options) layout.Field {
+func rerunWithNewFlow(f *cutover.NewFlow, o Options) layout.Field {
 	next := layout.Field{Label: "next", Text: "No offset was written. Fix the obstacles, "}
-	switch r := f.Resource; {
-	case r != nil && r.Live != nil:
+	switch {
+	case f.Resource != "" && f.ExportCommand == "":
 		next.Text += "then run it with both resources:"
-		next.Command = o.RerunWith("kmm2/" + r.Name)
-	case r != nil:
-		file := r.Name + ".yaml"
-		export := repair.KubectlCommand(flow.NewModel(&snapshot.Snapshot{Flows: []snapshot.Flow{*f}}).Flows[0], "get", "-o yaml")
+		next.Command = o.RerunWith("kmm2/" + f.Resource)
+	case f.Resource != "":
+		file := f.Resource + ".yaml"
 		next.Text += "bring the resource's file up to date, then run it with both resources:"
-		next.Command = export + " > " + finding.ShellQuote(file) + " &&\n" + o.RerunWith(file)
+		next.Command = f.ExportCommand + " > " + finding.ShellQuote(file) + " &&\n" + o.RerunWith(file)
 	default:
 		const file = "return-connector.json" // a connector's name may have characters that a file name cannot
 		next.Text += fmt.Sprintf("bring the connectors' files up to date, save the connector %s as %s, then run it "+
-			"with both:", f.SourceConnector, file)
+			"with both:", f.Connector, file)
 		next.Command = o.RerunWith(file)
 	}
 	return next
