@@ -31,49 +31,45 @@ var codesBySetting = map[string][]finding.Code{
 	mm2.KeyOffsetSyncsLocation: {
 		codes.LocationMismatch, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.OffsetSyncsTwice,
 	},
-	mm2.KeyGroups: {
-		codes.GroupFilteredOut, codes.CheckpointsEmpty, codes.CheckpointConnectorNotWorking,
-	},
-	mm2.KeyGroupsExclude: {
-		codes.GroupFilteredOut, codes.CheckpointsEmpty, codes.CheckpointConnectorNotWorking,
-	},
+	mm2.KeyGroups:        codesOfGroupFilter,
+	mm2.KeyGroupsExclude: codesOfGroupFilter,
 	mm2.KeyTopics:        {codes.GroupTopicFilteredOut, codes.TopicNotReplicated},
 	mm2.KeyTopicsExclude: {codes.GroupTopicFilteredOut, codes.TopicNotReplicated},
 	mm2.KeyTasksMax: {
 		codes.SourceConnectorNotWorking, codes.CheckpointConnectorNotWorking,
 	},
-	"replication.policy.class": {
-		codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition,
-		codes.TopicNotReplicated, codes.CheckpointsMissing,
-	},
-	"replication.policy.separator": {
-		codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition,
-		codes.TopicNotReplicated, codes.CheckpointsMissing,
-	},
+	"replication.policy.class":     codesOfTopicNaming,
+	"replication.policy.separator": codesOfTopicNaming,
 	"replication.policy.internal.topic.separator.enabled": {
 		codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition, codes.CheckpointsMissing,
 	},
-	"source.cluster.alias": {
-		codes.LocationMismatch, codes.OffsetSyncsWrongAlias, codes.OffsetSyncsMissing, codes.NoSyncForPartition,
-		codes.OffsetSyncsTwice, codes.CheckpointsMissing,
-	},
-	"target.cluster.alias": {
-		codes.LocationMismatch, codes.OffsetSyncsWrongAlias, codes.OffsetSyncsMissing, codes.NoSyncForPartition,
-		codes.OffsetSyncsTwice, codes.CheckpointsMissing,
-	},
+	"source.cluster.alias": codesOfAlias,
+	"target.cluster.alias": codesOfAlias,
 }
+
+// Settings that decide the same thing can cause the same problems.
+var (
+	codesOfGroupFilter = []finding.Code{
+		codes.GroupFilteredOut, codes.CheckpointsEmpty, codes.CheckpointConnectorNotWorking,
+	}
+	codesOfTopicNaming = []finding.Code{
+		codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice, codes.OffsetSyncsMissing, codes.NoSyncForPartition,
+		codes.TopicNotReplicated, codes.CheckpointsMissing,
+	}
+	codesOfAlias = []finding.Code{
+		codes.LocationMismatch, codes.OffsetSyncsWrongAlias, codes.OffsetSyncsMissing, codes.NoSyncForPartition,
+		codes.OffsetSyncsTwice, codes.CheckpointsMissing,
+	}
+)
 
 // codesByLintRule maps a lint rule that involves several settings to the problems on the running clusters (as finding
 // codes) that a violation can cause.
 var codesByLintRule = map[finding.Slug][]finding.Code{
-	slugs.MalformedFlowKey:   {codes.FlowNotFound},
-	slugs.UnknownAliasInFlow: {codes.FlowNotFound},
-	slugs.ClustersMissing:    {codes.FlowNotFound},
-	slugs.BlankAlias:         {codes.OffsetSyncsTwice, codes.OffsetSyncsMissing},
-	slugs.AliasOverride: {
-		codes.LocationMismatch, codes.OffsetSyncsWrongAlias, codes.OffsetSyncsMissing, codes.NoSyncForPartition,
-		codes.OffsetSyncsTwice, codes.CheckpointsMissing,
-	},
+	slugs.MalformedFlowKey:           {codes.FlowNotFound},
+	slugs.UnknownAliasInFlow:         {codes.FlowNotFound},
+	slugs.ClustersMissing:            {codes.FlowNotFound},
+	slugs.BlankAlias:                 {codes.OffsetSyncsTwice, codes.OffsetSyncsMissing},
+	slugs.AliasOverride:              codesOfAlias,
 	slugs.GroupOffsetSyncUnsupported: {codes.GroupOffsetSyncDisabled},
 	slugs.LegacyPolicyClass:          {codes.CheckpointTopicUnknown, codes.OffsetSyncsTwice},
 	slugs.SeparatorMismatch: {
