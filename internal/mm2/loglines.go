@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 // Kinds of log messages that indicate a problem.
@@ -252,5 +253,6 @@ var jaasToken = lazy.MustCompile(`'.*'( in JAAS config)`)
 // RedactInvalidValue removes a secret from the text of Kafka's ConfigException, which prints the value before the setting's name, and from
 // that of a JAAS syntax error.
 func RedactInvalidValue(s string) string {
-	return jaasToken.ReplaceAllString(invalidSecret.ReplaceAllString(s, "$1[removed]$2"), "[removed]$1")
+	s = invalidSecret.ReplaceAllString(s, "$1"+secret.Mask+"$2")
+	return jaasToken.ReplaceAllString(s, secret.Mask+"$1")
 }

@@ -4,6 +4,7 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 var (
@@ -28,7 +29,7 @@ func WithoutRecordData(s string) string {
 		return s
 	}
 	if at := recordData.FindStringIndex(s); at != nil {
-		return s[:at[0]] + "[removed]"
+		return s[:at[0]] + secret.Mask
 	}
 	return s
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -316,7 +317,7 @@ func exceptionMessage(trace string) string {
 var secretPattern = lazy.MustCompile(`(?i)([\w.-]*(?:passw(?:or)?d|secret|token|credential|jaas\.config|user\.info|(?:api|access|private|account)[._-]?key)[\w.-]*["' ]*[=:] *)("[^"]*"|'[^']*'|[^\s,;]+)|(://[^\s/:@]*:)\S+(@)|(\b(?:basic|bearer) )[\w.~+/=-]{8,}`)
 
 func redact(s string) string {
-	return secretPattern.ReplaceAllString(mm2.RedactInvalidValue(s), "$1$3$5[removed]$4")
+	return secretPattern.ReplaceAllString(mm2.RedactInvalidValue(s), "$1$3$5"+secret.Mask+"$4")
 }
 
 func parseStatusKey(key string) (snapshot.TaskStatus, bool) {

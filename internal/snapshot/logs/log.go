@@ -15,6 +15,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/bugs"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
@@ -134,8 +135,8 @@ func UnwrapContinuation(first, line string) (bare string, yes bool) {
 	return bare, !begins && bare != line
 }
 
-// secret matches values to redact: sensitive settings, credentials in URLs, and HTTP authorization values.
-var secret = lazy.MustCompile(`(?i)([\w.-]*(?:passw(?:or)?d|secret|token|credential|jaas\.config|user\.info|(?:api|access|private|account)[._-]?key)[\w.-]*["']?\s*[=:]\s*)("[^"]*"|'[^']*'|[^\s,;)}\]]+)|(://)[^/\s@]+@|\b((?:Basic|Bearer)\s+)[\w+/=._-]{6,}`)
+// secretSetting matches values to redact: sensitive settings, credentials in URLs, and HTTP authorization values.
+var secretSetting = lazy.MustCompile(`(?i)([\w.-]*(?:passw(?:or)?d|secret|token|credential|jaas\.config|user\.info|(?:api|access|private|account)[._-]?key)[\w.-]*["']?\s*[=:]\s*)("[^"]*"|'[^']*'|[^\s,;)}\]]+)|(://)[^/\s@]+@|\b((?:Basic|Bearer)\s+)[\w+/=._-]{6,}`)
 
 // secretWords lists substrings of which every match of the secret pattern contains at least one. Looking for them first
 // usually avoids that slow regular expression.
@@ -146,7 +147,7 @@ func redact(s string) string {
 	if !mm2.ContainsAny(strings.ToLower(s), secretWords) {
 		return s
 	}
-	return secret.ReplaceAllString(s, "$1$3$4[removed]")
+	return secretSetting.ReplaceAllString(s, "$1$3$4"+secret.Mask)
 }
 
 // sanitizeMessage truncates a message and removes secrets and control characters.
