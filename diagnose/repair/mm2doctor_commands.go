@@ -72,7 +72,7 @@ func guessInputArgs(f *flow.Flow) string {
 	case f.File != "":
 		out = finding.ShellQuote(f.File)
 	case len(f.Src.Bootstrap) > 0 && len(f.Dst.Bootstrap) > 0:
-		return MM2DoctorClusterArgs("--source", f.Source+"=", f.Src) + " " + MM2DoctorClusterArgs("--target", f.Target+"=", f.Dst)
+		return clusterArgs("--source", f.Source+"=", f.Src) + " " + clusterArgs("--target", f.Target+"=", f.Dst)
 	}
 	if c := f.Src.CommandConfig; c != "" {
 		out += " --source-config " + finding.ShellQuote(c)
@@ -121,7 +121,7 @@ func curlAccessOptions(f *flow.Flow) (options string) {
 
 // SurvivingClusterArgs returns the arguments that reach one cluster as the target, and no source.
 func SurvivingClusterArgs(model *flow.Model, c *flow.Cluster) string {
-	args := MM2DoctorClusterArgs("--target", "", c)
+	args := clusterArgs("--target", "", c)
 	if model.Snap.Inputs == nil {
 		return args
 	}
@@ -132,7 +132,7 @@ func SurvivingClusterArgs(model *flow.Model, c *flow.Cluster) string {
 	return strings.TrimSpace(args + " " + secret.ShellLine(others, finding.ShellQuote))
 }
 
-func MM2DoctorClusterArgs(flag, alias string, c *flow.Cluster) string {
+func clusterArgs(flag, alias string, c *flow.Cluster) string {
 	out := flag + " " + finding.ShellQuote(alias+strings.Join(c.Bootstrap, ","))
 	if c.CommandConfig != "" {
 		out += " " + flag + "-config " + finding.ShellQuote(c.CommandConfig)

@@ -221,7 +221,7 @@ func (r *ReturnFlow) inherited(key string) (value string, isInherited bool) {
 // must leave the group offsets, topic configuration and ACLs of its target alone.
 func (r *ReturnFlow) newFlowSettings() finding.NamedValues {
 	values := finding.NamedValues{{Name: "consumer." + mm2.KeyIsolation, Value: "read_committed"},
-		{Name: "sync.topic.configs.enabled", Value: "false"}, {Name: "sync.topic.acls.enabled", Value: "false"}}
+		{Name: mm2.KeySyncTopicConfigs, Value: "false"}, {Name: "sync.topic.acls.enabled", Value: "false"}}
 	if !r.Flow.RunsOnConnect() { // on Connect the new flow has no checkpoint connector
 		values = append(values, snapshot.NameValue{Name: mm2.KeySyncGroupOffsetsEnabled, Value: "false"})
 	}
