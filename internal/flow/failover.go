@@ -144,7 +144,7 @@ func (row GroupPartition) exclusionReason() (why string, yes bool) {
 func (row GroupPartition) checkTargetOffset(sourceOffset int64, target snapshot.Partition) FailoverPrediction {
 	end, start := target.End.ValueOr(0), target.Start.ValueOr(0)
 	bounds := row.OffsetBounds(sourceOffset)
-	isDeletedOnTarget := bounds.provenHigh < start && bounds.dense && row.sourceStillHasOffset(sourceOffset)
+	deleted := row.CountDeletedOnTarget(bounds)
 	lag := row.ReplicationLag()
 	targetOffset, state := row.TargetOffset().Get()
 	if state == snapshot.Unknown {
@@ -153,7 +153,7 @@ func (row GroupPartition) checkTargetOffset(sourceOffset int64, target snapshot.
 	isBelowLogStart := targetOffset < start && target.Start.Known()
 	isOutOfRange := targetOffset < 0 || targetOffset > end || isBelowLogStart
 	if state == snapshot.Absent || isOutOfRange {
-		return row.failoverWithoutUsableOffset(bounds, target, isDeletedOnTarget)
+		return row.failoverWithoutUsableOffset(bounds, target, deleted)
 	}
 	out := FailoverPrediction{ResumePoint: finding.ResumePoint{
 		TargetOffset: new(targetOffset),
@@ -162,9 +162,9 @@ func (row GroupPartition) checkTargetOffset(sourceOffset int64, target snapshot.
 		Unreplicated: lag,
 		Why:          bounds.DescribeEvidence(),
 	}}
-	if isDeletedOnTarget {
+	if deleted != nil {
 		out.Outcome = finding.OutcomeRecordsMissing
-		out.Missing = finding.CountAtLeast(1)
+		out.Missing = deleted
 		out.Why = fmt.Sprintf("the group's translated offset is at most %d in %s-%d, whose log start offset is %d",
 			bounds.provenHigh, row.TargetTopicName, row.Part, start)
 		return out
@@ -173,23 +173,21 @@ func (row GroupPartition) checkTargetOffset(sourceOffset int64, target snapshot.
 }
 
 // failoverWithoutUsableOffset predicts the failover of a group whose offset on the target is missing or out of range,
-// so that auto.offset.reset applies. isDeletedOnTarget says that the target has deleted unconsumed records.
+// so that auto.offset.reset applies. deleted counts the unconsumed records that the target has deleted, or is nil.
 func (row GroupPartition) failoverWithoutUsableOffset(
-	bounds *OffsetBounds, target snapshot.Partition, isDeletedOnTarget bool,
+	bounds *OffsetBounds, target snapshot.Partition, deleted *finding.CountRange,
 ) FailoverPrediction {
 	end, start := target.End.ValueOr(0), target.Start.ValueOr(0)
 	out := FailoverPrediction{Outcome: finding.OutcomeNoOffset}
 	out.Unreplicated = row.ReplicationLag()
 	out.SkippedIfLatest = bounds.UnconsumedCountRange(end)
 	out.DuplicatesIfEarliest = bounds.duplicatesIfResumedAt(start)
-	if isDeletedOnTarget {
-		out.Missing = finding.CountAtLeast(1)
-	}
+	out.Missing = deleted
 	if offset, state := row.TargetOffset().Get(); state == snapshot.Known && offset >= 0 {
 		out.Why = fmt.Sprintf("offset %d is out of range for %s-%d on %s, which has offsets %d to %d",
 			offset, row.TargetTopicName, row.Part, row.Flow.Target, start, end)
 	}
-	if end == start && out.Unreplicated.IsZeroCount() && !isDeletedOnTarget {
+	if end == start && out.Unreplicated.IsZeroCount() && deleted == nil {
 		// The target partition is empty and no records await replication, so no offset is needed.
 		out.Outcome = finding.OutcomeResumes
 		out.Duplicates, out.Skipped = finding.CountBetween(0, 0), finding.CountBetween(0, 0)

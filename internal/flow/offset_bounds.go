@@ -11,6 +11,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/mm2/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // DefaultMaxDuplicates is the default of --max-duplicates: how many duplicates a failover may cause in a partition before that is reported.
@@ -256,4 +257,24 @@ func (b *OffsetBounds) UnconsumedCountRange(end int64) *finding.CountRange {
 		out.Min = max(0, end-max(b.High, b.logStart))
 	}
 	return out
+}
+
+// CountDeletedOnTarget counts the unconsumed records that the target has deleted and the source still holds. It returns
+// nil unless the offset syncs prove that there is at least one.
+func (row GroupPartition) CountDeletedOnTarget(b *OffsetBounds) *finding.CountRange {
+	if b.provenHigh >= b.logStart || !b.dense || !row.sourceStillHasOffset(b.sourceOffset) {
+		return nil
+	}
+	high := b.provenHigh
+	if b.repeats.times == 0 && row.sourceOffsetsAreDense() {
+		high = b.High // without offset gaps or duplicates, interpolation is exact
+	}
+	least := max(1, b.logStart-high-b.repeats.records)
+	return finding.CountBetween(least, max(least, b.logStart-b.Low))
+}
+
+// sourceOffsetsAreDense reports whether every source offset is known to hold a record that the connector replicates.
+func (row GroupPartition) sourceOffsetsAreDense() bool {
+	f := row.Flow
+	return row.IsSourceCompacted() == tristate.No && f.Src.HasTransactions() == tristate.No && !f.MayDropRecords()
 }

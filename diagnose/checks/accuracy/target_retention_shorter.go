@@ -84,6 +84,10 @@ func (p deletedUnconsumedRecords) Finding() *finding.Finding {
 		Consequence: fmt.Sprintf("At least %d offsets that the group has not consumed were deleted on %s: after a "+
 			"failover they are never consumed.", p.logStart-p.exactAtMost, f.Target),
 	}
+	if deleted := row.CountDeletedOnTarget(row.OffsetBounds(row.SourceOffset().OrZero())); deleted != nil {
+		fd.Consequence = fmt.Sprintf("%s records that the group has not consumed were deleted on %s: after a "+
+			"failover they are never consumed.", deleted, f.Target)
+	}
 	addSourceOffset(fd, row)
 	fd.AddEvidence("position at most", p.exactAtMost)
 	fd.AddEvidence("log start of the copy", p.logStart)
@@ -100,8 +104,8 @@ func (p deletedUnconsumedRecords) Finding() *finding.Finding {
 		fd.AddEvidence(s.key+" on "+f.Source, s.onSource)
 		fd.AddEvidence(s.key+" on "+f.Target, s.onTarget)
 	case p.isRetentionKnown:
-		fd.Cause += "; its retention is not shorter than on " + f.Source + ", so records were deleted manually or " +
-			"their timestamps differ"
+		fd.Cause += "; its retention is not shorter than on " + f.Source + " now, so it was shorter earlier, records " +
+			"were deleted manually, or their timestamps differ"
 	default:
 		fd.Cause += "; the retention of the two topics is unknown"
 	}
