@@ -71,8 +71,11 @@ func (p *printer) flowPrefix() string {
 	return finding.CountWithNoun(len(p.report.Flows), "flow") + ": "
 }
 
-// title returns the one-line title of the finding's code, or the words of its slug if the code is unknown.
+// title returns the one-line title of the finding or its code, or the words of its slug if the code is unknown.
 func title(f *finding.Finding) string {
+	if f.Title != "" {
+		return f.Title
+	}
 	for _, e := range finding.Codes {
 		if e.Code == f.Code {
 			return e.Title

@@ -105,6 +105,8 @@ type Finding struct {
 	Fixes           []Fix              `json:"fixes,omitempty"`
 	Docs            string             `json:"docs,omitempty"`
 
+	// Title replaces the title of the code in the headline, where the finding knows more than that title says.
+	Title string `json:"-"`
 	// Notice is an optional phrase for a finding of severity Info. The short report prints the phrase, whereas it only
 	// counts the info findings that have none.
 	Notice string `json:"-"`

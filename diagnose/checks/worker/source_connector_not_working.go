@@ -2,6 +2,7 @@ package worker
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 
@@ -65,10 +66,14 @@ type stoppedSourceConnector struct {
 func (p stoppedSourceConnector) Finding() *finding.Finding {
 	f := p.flow
 	fd := &finding.Finding{
+		Title:       "MirrorSourceConnector has failed",
 		Subject:     finding.Subject{Connector: f.ConnectorName(flow.SourceConnectorClass)},
 		Cause:       p.why,
 		Consequence: "Records are no longer replicated, and no new offset syncs are written.",
 		Observed:    f.TaskStateEvidence(flow.SourceConnectorClass),
+	}
+	if state := f.PausedOrStoppedState(flow.SourceConnectorClass); state != "" {
+		fd.Title = "MirrorSourceConnector is " + strings.ToLower(state)
 	}
 	fd.Confirm(repair.ConnectorStatusCommand(f, flow.SourceConnectorClass))
 	return fd
@@ -93,6 +98,7 @@ type stoppedProcess struct {
 func (p stoppedProcess) Finding() *finding.Finding {
 	f := p.flow
 	fd := &finding.Finding{
+		Title:       "MirrorMaker 2 is not running",
 		Slug:        slugs.MM2NotRunning,
 		Cause:       p.why + ": it is not running",
 		Consequence: "Neither records nor offsets are being replicated; the data on " + f.Target + " is stale.",
