@@ -98,7 +98,7 @@ var replicationCodes = []CodeInfo{
 		Slug:     slugs.OffsetSyncsTwice,
 		Severity: Warning,
 		Stage:    StageOffsetSyncs,
-		Title:    "The flow has two offset-syncs topics; one is abandoned",
+		Title:    "There is a second offset-syncs topic for these clusters",
 	},
 	{
 		Code:     codes.OffsetSyncsUnreadable,

@@ -90,10 +90,9 @@ func isConnectorRunning(f *flow.Flow) bool {
 // connectorFinding returns a finding about a checkpoint connector that does no work. The caller adds the cause.
 func connectorFinding(f *flow.Flow, slug finding.Slug) *finding.Finding {
 	fd := &finding.Finding{
-		Slug:    slug,
-		Subject: connectorSubject(f),
-		Consequence: "No checkpoints are written and no group offsets are committed on " + f.Target +
-			", while data is still being replicated.",
+		Slug:        slug,
+		Subject:     connectorSubject(f),
+		Consequence: "No checkpoints are written and no group offsets are committed on " + f.Target + ".",
 	}
 	fd.Confirm(repair.ConsumeCheckpointsCommand(f), repair.CheckpointConnectorStatusCommand(f))
 	return fd
