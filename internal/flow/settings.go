@@ -158,7 +158,7 @@ func ConfigOrigin(e snapshot.ConfigEntry) string {
 		return fmt.Sprintf("%s:%d", e.File, e.Line)
 	case e.Default:
 		return "default"
-	case e.Rule != "":
+	case e.Rule != "" && e.Rule != snapshot.RuleStored:
 		return e.Rule
 	}
 	return "running configuration"

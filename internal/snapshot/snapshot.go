@@ -188,6 +188,9 @@ type ConfigEntry struct {
 	Rule    string `json:"rule,omitempty"` // the conf.PrecedenceRule that made this the effective value
 }
 
+// RuleStored is the ConfigEntry.Rule of a value that was read from MirrorMaker 2's config topic.
+const RuleStored = "stored by MirrorMaker 2"
+
 // Group is a consumer group on one cluster. State is absent if the group was requested by name and does not exist.
 type Group struct {
 	ID           string                  `json:"id"`
