@@ -186,7 +186,7 @@ var failureCauses = []FailureCause{
 		ID:      CauseAclDenied,
 		phrases: []string{"AuthorizationException", "AUTHORIZATION_FAILED", "Not authorized to ", "Topic authorization failed"},
 		Meaning: "MirrorMaker 2's principal lacks an ACL",
-		Fix:     "Grant MirrorMaker 2's principal access to the denied resources; mm2doctor acls --for mm2 prints all the ACLs that it needs.",
+		Fix:     "Grant MirrorMaker 2's principal access to the denied resources; mm2doctor acls, with its configuration and --for mm2, prints all the ACLs that it needs.",
 	},
 	{
 		ID:       "replication-factor",

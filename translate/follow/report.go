@@ -67,7 +67,7 @@ func inUseStatus(code finding.Code, because string) GroupStatus {
 
 func failedStatus(why string, denied bool) GroupStatus {
 	if denied {
-		return GroupStatus{StateReadOrCommitFailed, codes.EvidenceDenied, why, "grant the ACLs that mm2doctor acls --for follow prints"}
+		return GroupStatus{StateReadOrCommitFailed, codes.EvidenceDenied, why, "grant the ACLs that mm2doctor acls prints with the same inputs and --for follow"}
 	}
 	return GroupStatus{StateReadOrCommitFailed, codes.ClusterUnreachable, why, "it will be retried"}
 }

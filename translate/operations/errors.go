@@ -17,7 +17,7 @@ func ToCodedError(err error) *problem.Error {
 	}
 	code, cause, advice := finding.Code(codes.ClusterUnreachable), err.Error(), "check the connection to the cluster, then run again"
 	if wire.ErrorCodeOf(err).IsAuthorizationFailure() {
-		code, advice = codes.EvidenceDenied, "grant the ACLs that mm2doctor acls prints, then run again"
+		code, advice = codes.EvidenceDenied, "grant the ACLs that mm2doctor acls prints with the same inputs, then run again"
 	}
 	if e, ok := errors.AsType[*problem.Error](err); ok && e.Advice != "" {
 		cause, advice = e.Cause.Error(), e.Advice

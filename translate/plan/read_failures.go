@@ -23,7 +23,7 @@ func (d *Draft) readFailureFindings(answers []TranslationResult) (out []finding.
 		Refusal
 	}{
 		{false, Refusal{Code: codes.ClusterUnreachable, Fix: "plan again when both clusters are reachable; --no-records plans from the offset syncs alone"}},
-		{true, Refusal{Code: codes.EvidenceDenied, Fix: "grant the ACLs that mm2doctor acls --for translate prints, or use --no-records"}},
+		{true, Refusal{Code: codes.EvidenceDenied, Fix: "grant the ACLs that mm2doctor acls prints with the same inputs and --for translate, or use --no-records"}},
 	} {
 		var failures []*ReadFailure
 		for i := range answers {

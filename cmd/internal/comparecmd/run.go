@@ -97,7 +97,7 @@ func (o *compareOptions) compareClusters(ctx context.Context, sides *clusterPair
 		}
 	}
 	if namesAll := len(o.Topics) > 0 && len(choice.ExplicitTopics) == len(o.Topics); !namesAll && source.MayHideTopics(ctx) {
-		report.MarkInconclusive("ACLs may hide source topics from this user; specify each with --topic, or grant the ACLs printed by mm2doctor acls --for compare")
+		report.MarkInconclusive("ACLs may hide source topics from this user; specify each with --topic, or grant the ACLs that mm2doctor acls prints with the same inputs and --for compare")
 	}
 	if o.Export != "" {
 		o.exported = o.export(ctx, report, source, target)

@@ -276,8 +276,13 @@ func (d aclDenial) Fixes(m check.MergedFinding) []repair.Fix {
 	// The denial is known only from MirrorMaker 2's log, so the fix cannot name the exact ACLs to grant.
 	text := "Grant MirrorMaker 2's principal access to the resource named in the log message, then restart " +
 		repair.DeploymentPhrasesFor(f).WhatToRestartShort + ". To commit offsets, it needs Read on the group and " +
-		"on its topics; mm2doctor acls --for mm2 prints all its ACLs."
-	return repair.KafkaFix(text, repair.RestartToFirstCommitMs(f), repair.RestartStep{flow.CheckpointConnectorClass})
+		"on its topics."
+	list := repair.ManualStep{
+		Text:    "list all the ACLs that it needs, and grant the missing ones",
+		Command: "mm2doctor acls " + repair.MM2DoctorFlowArgs(f) + " --for mm2",
+	}
+	restart := repair.RestartStep{flow.CheckpointConnectorClass}
+	return repair.KafkaFix(text, repair.RestartToFirstCommitMs(f), list, restart)
 }
 
 func grantACLsFixes(f *flow.Flow, c *flow.Cluster, denied []flow.ACLOperation) []repair.Fix {
