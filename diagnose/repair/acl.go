@@ -22,6 +22,8 @@ func (s aclStep) plan(m *flowModel) action {
 	}
 }
 
+func (aclStep) apply(*flowModel) {} // the model holds no ACLs
+
 // PlanACLChanges returns the missing permissions that need an ALLOW ACL, and the steps that remove the DENY ACLs, which no ALLOW overrides.
 // aclsOf gives at least the ACLs of an operation's resource. A DENY for one host stays unless removesHostDenials is set.
 func PlanACLChanges(c *flow.Cluster, aclsOf func(flow.ACLOperation) flow.Authorizer, principal string, missing []flow.ACLOperation,

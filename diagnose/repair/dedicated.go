@@ -26,7 +26,7 @@ const allFlowsDuringRestart = "replication of all flows in that process, during 
 // set adds settings to mm2.properties. Connector settings get the prefix "source->target.", which has the highest
 // precedence. Worker settings get the target's alias.
 func (d dedicated) set(changes []settingChange) action {
-	a := action{effect: func() {
+	a := action{recordEdit: func() {
 		d.model.unloaded, d.model.unloadedFlow = &changes[0], d.flowModel
 	}}
 	edits := slices.DeleteFunc(slices.Clone(changes), func(c settingChange) bool { return c.isStored })
@@ -123,10 +123,10 @@ func (d dedicated) settingLoaded(change settingChange) condition {
 type loadSettingsStep struct{ isLast bool }
 
 func (s loadSettingsStep) plan(m *flowModel) action {
-	change, changed := m.model.unloaded, m.model.unloadedFlow
-	if change == nil || changed.states[flow.SourceConnectorClass] == stateStopped {
+	if !m.model.needsRestart() {
 		return action{}
 	}
+	change, changed := m.model.unloaded, m.model.unloadedFlow
 	a := RestartStep(flow.SourceAndCheckpointConnectors).plan(changed)
 	isInConfigTopic := change.connector != flow.WorkerComponent && change.name != keyEnabled
 	if !s.isLast && isInConfigTopic {
@@ -136,6 +136,17 @@ func (s loadSettingsStep) plan(m *flowModel) action {
 		})
 	}
 	return a
+}
+
+func (loadSettingsStep) apply(m *flowModel) {
+	if m.model.needsRestart() {
+		RestartStep(flow.SourceAndCheckpointConnectors).apply(m.model.unloadedFlow)
+	}
+}
+
+// needsRestart reports whether a dedicated MirrorMaker 2 runs without the last change to its file.
+func (m *model) needsRestart() bool {
+	return m.unloaded != nil && m.unloadedFlow.states[flow.SourceConnectorClass] != stateStopped
 }
 
 // WaitForNewSettings appends a step that puts the changed settings into effect before the following steps begin.

@@ -74,12 +74,14 @@ func hostOf(f *flow.Flow) (host connectorHost, isOnConnect bool) {
 type createReturnFlowStep struct{ change *ReturnFlow }
 
 func (s createReturnFlowStep) plan(m *flowModel) action {
-	return m.deployment.(connectorHost).create(s.change, s.change.newFlowSettings()).followedBy(func() {
-		// This makes noTopic the undo of the step that adds the topics. Removing the setting would select the default,
-		// .*, and loop every topic that the opposite flow replicates.
-		m.settings[settingKey{flow.SourceConnectorClass, mm2.KeyTopics}] = noTopic
-		m.isCreated = true
-	})
+	return m.deployment.(connectorHost).create(s.change, s.change.newFlowSettings())
+}
+
+func (createReturnFlowStep) apply(m *flowModel) {
+	// This makes noTopic the undo of the step that adds the topics. Removing the setting would select the default, .*,
+	// and loop every topic that the opposite flow replicates.
+	m.settings[settingKey{flow.SourceConnectorClass, mm2.KeyTopics}] = noTopic
+	m.isCreated = true
 }
 
 // sourceConnectorSettings returns the settings of a new source connector, apart from those of its clients.

@@ -21,6 +21,9 @@ type Fix struct {
 type Step interface {
 	// plan says what the step would do after the earlier steps of its fix, whose effects m holds. It must not change m.
 	plan(m *flowModel) action
+	// apply records the step's effect in m, which is still as plan saw it. It is empty if the model does not hold what
+	// the step changes; later steps and the search for loops then do not see the change.
+	apply(m *flowModel)
 }
 
 // action is what a step amounts to at its place in a fix.
@@ -28,7 +31,9 @@ type action struct {
 	objection *objection // a precondition does not hold, so the whole fix is withheld
 	warning   string     // a consequence that the user must read before the fix's own text
 	note      string     // a sentence to add after the fix's text
-	effect    func()     // applies the step to the model; nil if the model does not show what the step changes
+
+	// recordEdit, if set, notes in the model which file or resource fields the deployment has edited for the step.
+	recordEdit func()
 
 	// instructions is empty if the step would change nothing. Each command checks its own precondition, waits until it
 	// has taken effect, and comes with its undo.
@@ -54,6 +59,8 @@ func (s ManualStep) plan(*flowModel) action {
 	return action{instructions: []finding.FixStep{finding.FixStep(s)}}
 }
 
+func (ManualStep) apply(*flowModel) {}
+
 // stepOnFlow is a step that acts on another flow than the rest of its fix.
 type stepOnFlow struct {
 	flow *flow.Flow
@@ -61,6 +68,7 @@ type stepOnFlow struct {
 }
 
 func (s stepOnFlow) plan(m *flowModel) action { return s.step.plan(m.model.of(s.flow)) }
+func (s stepOnFlow) apply(m *flowModel) { s.step.apply(m.model.of(s.flow)) }
 
 // guardedStep is a step whose commands refuse to run unless a condition holds. People skip steps and overlook errors,
 // so a step that is only safe after another one checks that for itself.
@@ -77,6 +85,8 @@ func (s guardedStep) plan(m *flowModel) action {
 	return a
 }
 
+func (s guardedStep) apply(m *flowModel) { s.step.apply(m) }
+
 // stepWithRiskyUndo is a step whose undo is safe only under a condition that no command can test. It gets no undo
 // command, and caveat is added to the description of its undo.
 type stepWithRiskyUndo struct {
@@ -92,6 +102,8 @@ func (s stepWithRiskyUndo) plan(m *flowModel) action {
 	}
 	return a
 }
+
+func (s stepWithRiskyUndo) apply(m *flowModel) { s.step.apply(m) }
 
 // MM2Fix returns a single fix that acts on MirrorMaker 2. wait is the time in ms until it takes effect.
 func MM2Fix(text string, wait int64, steps ...Step) []Fix {

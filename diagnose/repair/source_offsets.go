@@ -63,6 +63,8 @@ func (s deleteSourceOffsetsStep) plan(m *flowModel) action {
 	}
 }
 
+func (deleteSourceOffsetsStep) apply(*flowModel) {} // the model holds no offsets
+
 // checkStopped objects to deleting something unless earlier steps have stopped the connectors that use it.
 func (m *flowModel) checkStopped(connectors []string, what string) *objection {
 	for _, connector := range connectors {
@@ -140,6 +142,8 @@ func (s storeSourceOffsetsStep) plan(m *flowModel) action {
 	store.Undo = storeOffsetsUndo
 	return action{instructions: instructions}
 }
+
+func (storeSourceOffsetsStep) apply(*flowModel) {} // the model holds no offsets
 
 // workerCluster returns the cluster that holds the worker's storage topics. On plain Connect, a return flow shares the
 // workers of the opposite flow, which are attached to its source.

@@ -25,8 +25,8 @@ type settingChange struct {
 	isStored bool // the user's file already has the new value, but MirrorMaker 2 does not run with it
 }
 
-func (s ConfigStep) plan(m *flowModel) action {
-	var changes []settingChange
+// changes leaves out the values that are stored and in effect.
+func (s ConfigStep) changes(m *flowModel) (changes []settingChange) {
 	for _, connector := range s.Connectors {
 		for _, v := range s.Values {
 			key, value := settingKey{connector, v.Name}, fmt.Sprint(v.Value)
@@ -41,6 +41,11 @@ func (s ConfigStep) plan(m *flowModel) action {
 			changes = append(changes, change)
 		}
 	}
+	return changes
+}
+
+func (s ConfigStep) plan(m *flowModel) action {
+	changes := s.changes(m)
 	if len(changes) == 0 {
 		return action{note: alreadySetNote(s.Values)}
 	}
@@ -50,11 +55,13 @@ func (s ConfigStep) plan(m *flowModel) action {
 		a.warning = "The source connector stores its offsets under the source's alias, so after this fix it replicates " +
 			"every topic again from the beginning."
 	}
-	return a.followedBy(func() {
-		for _, change := range changes {
-			m.settings[change.settingKey] = change.value
-		}
-	})
+	return a
+}
+
+func (s ConfigStep) apply(m *flowModel) {
+	for _, change := range s.changes(m) {
+		m.settings[change.settingKey] = change.value
+	}
 }
 
 // hasValue reports whether a setting is known to have this value. Defaults differ between releases, so one counts only

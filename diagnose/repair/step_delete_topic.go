@@ -58,6 +58,8 @@ func (s deleteInternalTopicStep) plan(m *flowModel) action {
 	return a
 }
 
+func (deleteInternalTopicStep) apply(*flowModel) {} // MirrorMaker 2 creates the topic again
+
 // DeleteUnusedTopicStep deletes a topic that nothing should write or read any more.
 type DeleteUnusedTopicStep struct {
 	Text    string
@@ -78,6 +80,8 @@ func (s DeleteUnusedTopicStep) plan(m *flowModel) action {
 		Undo:        s.Undo,
 	}}}
 }
+
+func (DeleteUnusedTopicStep) apply(*flowModel) {} // the model holds no list of topics
 
 func groupsWithOffsets(c *flow.Cluster, topic string) (ids []string) {
 	isOfTopic := func(o snapshot.CommittedOffset) bool { return o.Topic == topic }

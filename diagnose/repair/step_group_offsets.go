@@ -41,6 +41,8 @@ func (s ResetOffsetStep) plan(*flowModel) action {
 	return action{instructions: []finding.FixStep{instruction}}
 }
 
+func (ResetOffsetStep) apply(*flowModel) {} // the model holds no offsets
+
 func (s ResetOffsetStep) command(to int64) string {
 	cluster, topic := s.Row.Flow.Dst, s.Row.TargetTopicName
 	if s.OnSource {
@@ -92,6 +94,8 @@ func (rows deleteOffsetsStep) plan(*flowModel) action {
 		Destructive: true,
 	}, rows...)}}
 }
+
+func (deleteOffsetsStep) apply(*flowModel) {} // the model holds no offsets
 
 // deleteOffsetsCommand also succeeds if the group is gone, as it is after the deletion of its last offsets.
 func deleteOffsetsCommand(rows []flow.GroupPartition) string {

@@ -20,12 +20,17 @@ type (
 	UpgradeStep mm2.Version
 )
 
+// restarted leaves out paused and stopped connectors: Connect accepts their restart, and leaves them as they are.
+func (s RestartStep) restarted(m *flowModel) []string {
+	if m.isDedicated() {
+		return s
+	}
+	return slices.DeleteFunc(slices.Clone(s), m.isHalted)
+}
+
 func (s RestartStep) plan(m *flowModel) action {
 	var a action
-	running := []string(s)
-	if !m.isDedicated() { // Connect accepts the restart of a paused or stopped connector, and leaves it as it is
-		running = slices.DeleteFunc(slices.Clone(running), m.isHalted)
-	}
+	running := s.restarted(m)
 	if halted := without(s, running); len(halted) > 0 {
 		a.note = "This does not restart " + strings.Join(connectorNames(m.Flow, halted), " and ") +
 			", which somebody has paused or stopped."
@@ -33,9 +38,14 @@ func (s RestartStep) plan(m *flowModel) action {
 	if len(running) > 0 {
 		restart := m.deployment.restart(running)
 		a.instructions, a.warning = restart.instructions, restart.warning
-		a.effect = func() { m.setState(running, stateRunning) }
 	}
 	return a
+}
+
+func (s RestartStep) apply(m *flowModel) {
+	if running := s.restarted(m); len(running) > 0 {
+		m.setState(running, stateRunning)
+	}
 }
 
 func (s StopStep) plan(m *flowModel) action {
@@ -44,38 +54,25 @@ func (s StopStep) plan(m *flowModel) action {
 		isCertain := m.Mode == mm2.ModeConnect || m.states[connector] != ""
 		return isCertain && m.stateOf(connector) == stateStopped
 	})
-	var a action
-	if len(running) > 0 {
-		a = m.deployment.stop(running)
+	if len(running) == 0 {
+		return action{}
 	}
-	return a.followedBy(func() { m.setState(s, stateStopped) })
+	return m.deployment.stop(running)
 }
 
-func (s StartStep) plan(m *flowModel) action {
-	return m.deployment.start(s).followedBy(func() { m.setState(s, stateRunning) })
-}
+func (s StopStep) apply(m *flowModel) { m.setState(s, stateStopped) }
 
-func (s ResumeStep) plan(m *flowModel) action {
-	return m.deployment.resume(string(s)).followedBy(func() {
-		m.states[string(s)], m.hasStarted = stateRunning, true
-	})
-}
+func (s StartStep) plan(m *flowModel) action { return m.deployment.start(s) }
+func (s StartStep) apply(m *flowModel) { m.setState(s, stateRunning) }
+
+func (s ResumeStep) plan(m *flowModel) action { return m.deployment.resume(string(s)) }
+func (s ResumeStep) apply(m *flowModel) { m.states[string(s)], m.hasStarted = stateRunning, true }
 
 func (s UpgradeStep) plan(m *flowModel) action {
 	return action{instructions: []finding.FixStep{m.deployment.upgrade(mm2.Version(s))}}
 }
 
-// followedBy returns the action with a further effect on the model.
-func (a action) followedBy(effect func()) action {
-	first := a.effect
-	a.effect = func() {
-		if first != nil {
-			first()
-		}
-		effect()
-	}
-	return a
-}
+func (UpgradeStep) apply(*flowModel) {} // the model holds no versions
 
 func WrapInStopAndStart(connectors []string, steps ...Step) []Step {
 	return slices.Concat([]Step{StopStep(connectors)}, steps, []Step{StartStep(connectors)})

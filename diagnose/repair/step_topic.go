@@ -25,25 +25,32 @@ type TopicConfigStep struct {
 // topicOperatorNote warns of Strimzi's Topic Operator, for a step that changes a topic.
 const topicOperatorNote = "If the topic is a KafkaTopic, change that resource instead: the Topic Operator reverts other changes."
 
-func (s TopicConfigStep) plan(m *flowModel) action {
-	values := slices.DeleteFunc(slices.Clone(s.Values), func(v snapshot.NameValue) bool {
+// changes leaves out the values that the topic has.
+func (s TopicConfigStep) changes(m *flowModel) finding.NamedValues {
+	return slices.DeleteFunc(slices.Clone(s.Values), func(v snapshot.NameValue) bool {
 		current, state := m.topicSetting(s.Cluster, s.Topic, v.Name).Get()
 		return state == snapshot.Known && current.Value == fmt.Sprint(v.Value)
 	})
+}
+
+func (s TopicConfigStep) plan(m *flowModel) action {
+	values := s.changes(m)
 	if len(values) == 0 {
 		return action{note: alreadySetNote(s.Values)}
 	}
 
-	a := action{note: m.operatorNote(topicOperatorNote), effect: func() {
-		for _, v := range values {
-			m.topicSettings[topicSettingKey{s.Cluster.Alias, s.Topic, v.Name}] = fmt.Sprint(v.Value)
-		}
-	}}
+	a := action{note: m.operatorNote(topicOperatorNote)}
 	if sourceTopic, isReplica := m.sourceTopicOf(s.Cluster, s.Topic); isReplica {
 		a.instructions, a.warning = m.outlastConfigSync(sourceTopic, values)
 	}
 	a.instructions = append(a.instructions, m.alterTopic(s.Text, s.Cluster, s.Topic, values))
 	return a
+}
+
+func (s TopicConfigStep) apply(m *flowModel) {
+	for _, v := range s.changes(m) {
+		m.topicSettings[topicSettingKey{s.Cluster.Alias, s.Topic, v.Name}] = fmt.Sprint(v.Value)
+	}
 }
 
 func (m *flowModel) topicSetting(c *flow.Cluster, topic, name string) snapshot.Fact[snapshot.ConfigEntry] {
@@ -189,6 +196,8 @@ func (s AddPartitionsStep) plan(m *flowModel) action {
 	}
 }
 
+func (AddPartitionsStep) apply(*flowModel) {} // the model holds no partitions
+
 // BrokerDefaultStep changes dynamic settings for all brokers of a cluster.
 type BrokerDefaultStep struct {
 	Text    string
@@ -207,6 +216,8 @@ func (s BrokerDefaultStep) plan(m *flowModel) action {
 		}},
 	}
 }
+
+func (BrokerDefaultStep) apply(*flowModel) {} // the model holds no broker settings
 
 // SetBrokerConfigStep returns a step that changes a read-only broker setting, which requires a rolling restart.
 func SetBrokerConfigStep(c *flow.Cluster, key string, was, value any) ManualStep {

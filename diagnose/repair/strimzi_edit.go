@@ -49,7 +49,7 @@ func (d strimzi) edit(instruction finding.FixStep, changes []fieldChange, until 
 	instruction.Undo = cmp.Or(instruction.Undo, "restore the previous value")
 	instruction.UndoCommand = chain(KubectlPatchCommand(d.Flow, undo...), await(d.reconciled(), operatorLimit))
 
-	return action{instructions: []finding.FixStep{instruction}, effect: func() {
+	return action{instructions: []finding.FixStep{instruction}, recordEdit: func() {
 		for _, change := range changes {
 			forEachField(change.path, change.value, func(path string, value any) { d.resourceFields[path] = value })
 		}

@@ -39,6 +39,8 @@ func (s ResourceFieldStep) plan(m *flowModel) action {
 	return a
 }
 
+func (ResourceFieldStep) apply(*flowModel) {} // strimzi.edit records the field
+
 // RemoveCheckpointConnectorStep removes the checkpoint connector from this mirror of a KafkaMirrorMaker2 resource.
 type RemoveCheckpointConnectorStep struct{ Mirror *flow.Flow }
 
@@ -49,21 +51,22 @@ func (s RemoveCheckpointConnectorStep) plan(m *flowModel) action {
 	return action{instructions: []finding.FixStep{removal}}
 }
 
+func (RemoveCheckpointConnectorStep) apply(*flowModel) {} // the model holds no removed sections
+
 // applyFileStep applies the user's file of the resource, whatever it differs in.
 type applyFileStep struct{}
 
 func (applyFileStep) plan(m *flowModel) action {
 	file := cmp.Or(m.File, m.StrimziResource().Name+".yaml")
 	apply := "kubectl apply" + NamespaceFlag(m.Flow) + " -f " + finding.ShellQuote(file)
-	return action{
-		instructions: []finding.FixStep{{
-			Text:    "apply it",
-			Command: chain(apply, await(strimzi{m}.reconciled(), operatorLimit)),
-			Undo:    "apply the previous version of the file",
-		}},
-		effect: func() { m.hasLoadedFile = true },
-	}
+	return action{instructions: []finding.FixStep{{
+		Text:    "apply it",
+		Command: chain(apply, await(strimzi{m}.reconciled(), operatorLimit)),
+		Undo:    "apply the previous version of the file",
+	}}}
 }
+
+func (applyFileStep) apply(m *flowModel) { m.hasLoadedFile = true }
 
 // KubectlApplyFix returns a fix that applies the resource's file again and shows the resource's conditions.
 func KubectlApplyFix(f *flow.Flow, text string) Fix {

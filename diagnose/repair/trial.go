@@ -83,7 +83,7 @@ func (t *trial) describe(text string) string {
 func (t *trial) run(steps []Step) *objection {
 	if t.main.Flow == nil || t.isPartial {
 		for _, step := range t.withRestarts(steps) {
-			t.take(step.plan(t.main))
+			t.take(step, step.plan(t.main))
 		}
 		return nil
 	}
@@ -93,7 +93,7 @@ func (t *trial) run(steps []Step) *objection {
 		if a.objection != nil {
 			return a.objection
 		}
-		t.take(a)
+		t.take(step, a)
 		// A user can stop after any step, and an undo leads back through the same states. So none of them may loop.
 		if loop := t.checkForNewLoop(before); loop != nil {
 			return loop
@@ -103,12 +103,13 @@ func (t *trial) run(steps []Step) *objection {
 	return t.checkForNewLintError()
 }
 
-func (t *trial) take(a action) {
+func (t *trial) take(step Step, a action) {
 	t.instructions = append(t.instructions, a.instructions...)
 	t.warnings = appendSentence(t.warnings, a.warning)
 	t.notes = appendSentence(t.notes, a.note)
-	if a.effect != nil {
-		a.effect()
+	step.apply(t.main)
+	if a.recordEdit != nil {
+		a.recordEdit()
 	}
 }
 
