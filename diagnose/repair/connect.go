@@ -76,14 +76,14 @@ func (d connect) setOnConnector(changes []settingChange) finding.FixStep {
 		File:       fileOf(d.Flow, first.connector),
 		Properties: newValues(changes),
 		Interrupts: []string{"the connector while it restarts automatically"},
-		Command:    chain(d.patchConfig(first.connector, patch), d.awaitTasks(first.settingKey, first.value, true)),
+		Command:    chain(d.patchConfig(first.connector, patch), d.awaitSetting(first.settingKey, first.value, true)),
 		Undo:       undoText(changes),
 	}
 	if instruction.File != "" {
 		instruction.Text += ", and in its file"
 	}
 	if canUndo(changes) {
-		wait := d.awaitTasks(first.settingKey, first.value, false)
+		wait := d.awaitSetting(first.settingKey, first.value, false)
 		instruction.UndoCommand = chain(d.patchConfig(first.connector, undoPatch), wait)
 	}
 	return instruction
@@ -109,19 +109,25 @@ func pipeThroughJQ(read, program, write string) string {
 		read, finding.ShellQuote(program), write)
 }
 
-// awaitTasks waits until the connector's tasks have a value or, after an undo, no longer have it. A paused or stopped
-// connector configures no tasks, so there is nothing to wait for.
-func (d connect) awaitTasks(key settingKey, value string, isWanted bool) string {
-	switch {
-	case d.isHalted(key.connector):
-		return ""
-	case isWanted:
-		return await(d.tasksHave(key, value), connectLimit)
+// awaitSetting waits until the connector's tasks have a value or, after an undo, no longer have it. A paused or stopped
+// connector configures no tasks, so only its own configuration shows the change.
+func (d connect) awaitSetting(key settingKey, value string, isWanted bool) string {
+	member := finding.ShellQuote(jsonMember(key.name, value))
+	path, holder := "/tasks", "the tasks still have"
+	if d.isHalted(key.connector) {
+		path, holder = "/config", "the connector still has"
 	}
-	return await(condition{
-		test:    d.curl("", key.connector, "/tasks") + " | grep -qvF " + finding.ShellQuote(jsonMember(key.name, value)),
-		failure: "the tasks still have the changed " + key.name + "; see the connector's status",
-	}, connectLimit)
+	read := d.curl("", key.connector, path)
+	shown := d.tasksHave(key, value)
+	switch {
+	case !isWanted:
+		shown.test = read + " | grep -qvF " + member
+		shown.failure = holder + " the changed " + key.name + "; see the connector's status"
+	case d.isHalted(key.connector):
+		shown.test = read + " | grep -qF " + member
+		shown.failure = d.ConnectorName(key.connector) + " does not have the new " + key.name
+	}
+	return await(shown, connectLimit)
 }
 
 // tasksHave holds if the connector's tasks are configured with this value, or if it has no tasks.
@@ -235,13 +241,13 @@ func (d connect) isStopped(connector string) condition {
 func (d connect) start(connectors []string) action {
 	return action{instructions: forEachConnector(connectors, func(connector string) finding.FixStep {
 		instruction := finding.FixStep{
-			Text:        "resume the connector",
+			Text:        "resume the connector " + d.ConnectorName(connector),
 			Command:     d.startCommand(connector),
 			Undo:        "stop it again",
 			UndoCommand: d.stopCommand(connector),
 		}
 		if d.stopsByDeleting() {
-			instruction.Text = "recreate the connector"
+			instruction.Text = "recreate the connector " + d.ConnectorName(connector)
 		}
 		return instruction
 	})}
@@ -257,15 +263,23 @@ func (d connect) startCommand(connector string) string {
 
 func (d connect) resume(connector string) action {
 	instruction := finding.FixStep{
-		Text:        "resume the connector",
+		Text:        "resume the connector " + d.ConnectorName(connector),
 		Command:     chain(d.curl("-X PUT", connector, "/resume"), d.awaitRunning(connector)),
 		Undo:        "pause it again",
-		UndoCommand: d.curl("-X PUT", connector, "/pause"),
+		UndoCommand: chain(d.curl("-X PUT", connector, "/pause"), await(d.isPaused(connector), connectLimit)),
 	}
 	if d.stateOf(connector) == stateStopped {
 		instruction.Undo, instruction.UndoCommand = "stop it again", d.stopCommand(connector)
 	}
 	return action{instructions: []finding.FixStep{instruction}}
+}
+
+// isPaused holds once the connector is paused, and none of its tasks runs. A failed task stays FAILED.
+func (d connect) isPaused(connector string) condition {
+	return condition{
+		test:    d.curl("", connector, "/status") + ` | grep -v '"state":"RUNNING"' | grep -q '"state":"PAUSED"'`,
+		failure: d.ConnectorName(connector) + " is not paused",
+	}
 }
 
 func (connect) upgrade(to mm2.Version) finding.FixStep {

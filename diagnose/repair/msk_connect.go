@@ -124,7 +124,7 @@ func (d mskConnect) restart(connectors []string) action {
 
 func (d mskConnect) resume(connector string) action {
 	return action{instructions: []finding.FixStep{{
-		Text:        "resume the connector",
+		Text:        "resume the connector " + d.ConnectorName(connector),
 		Command:     chain(d.aws("resume-connector", connector), await(d.hasState(connector, stateRunning), mskLimit)),
 		Undo:        "pause it again",
 		UndoCommand: chain(d.aws("pause-connector", connector), await(d.hasState(connector, statePaused), mskLimit)),

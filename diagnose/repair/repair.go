@@ -68,7 +68,7 @@ type stepOnFlow struct {
 }
 
 func (s stepOnFlow) plan(m *flowModel) action { return s.step.plan(m.model.of(s.flow)) }
-func (s stepOnFlow) apply(m *flowModel) { s.step.apply(m.model.of(s.flow)) }
+func (s stepOnFlow) apply(m *flowModel)       { s.step.apply(m.model.of(s.flow)) }
 
 // guardedStep is a step whose commands refuse to run unless a condition holds. People skip steps and overlook errors,
 // so a step that is only safe after another one checks that for itself.

@@ -169,10 +169,12 @@ func storeOffsetsInStoppedProcess(f *flow.Flow, offsets []sourceOffset) []Step {
 	name := WorkerStorageTopic(f, "offset")
 	topic := finding.ShellQuote(name)
 	readStored := ConsumeTopicCommand(f.Dst, name, 0, "", "").Command + " --property 'key.separator=|' 2>/dev/null"
+	notRead := name + " could not be read; check the permission to read it, and repeat this step"
+	read := "{ stored=$(" + readStored + ") || " + failWith(notRead) + "; }"
 	// The console consumer exits with 0 after any error or timeout, which would look as if no offset were stored.
 	wasRead := condition{
 		test:    `printf %s "$stored" | grep -qF '|' || ` + outputIs(sumOfEndOffsets(f.Dst, name), "0"),
-		failure: name + " could not be read; check the permission to read it, and repeat this step",
+		failure: notRead,
 	}
 	store := fmt.Sprintf("{ printf '%%s\\n' \"$stored\" new; %s; } |\n  awk -F'|' %s |\n  %s",
 		printLines(offsetRecords(f, offsets)), finding.ShellQuote(keepHigherOffsetsProgram),
@@ -185,7 +187,7 @@ func storeOffsetsInStoppedProcess(f *flow.Flow, offsets []sourceOffset) []Step {
 		},
 		ManualStep{
 			Text:    storeOffsetsText,
-			Command: "(" + chain("stored=$("+readStored+")", guard([]condition{wasRead}, store)) + ")",
+			Command: "(" + chain(read, guard([]condition{wasRead}, store)) + ")",
 			Undo:    storeOffsetsUndo,
 		},
 	}

@@ -63,10 +63,10 @@ func (s StopStep) plan(m *flowModel) action {
 func (s StopStep) apply(m *flowModel) { m.setState(s, stateStopped) }
 
 func (s StartStep) plan(m *flowModel) action { return m.deployment.start(s) }
-func (s StartStep) apply(m *flowModel) { m.setState(s, stateRunning) }
+func (s StartStep) apply(m *flowModel)       { m.setState(s, stateRunning) }
 
 func (s ResumeStep) plan(m *flowModel) action { return m.deployment.resume(string(s)) }
-func (s ResumeStep) apply(m *flowModel) { m.states[string(s)], m.hasStarted = stateRunning, true }
+func (s ResumeStep) apply(m *flowModel)       { m.states[string(s)], m.hasStarted = stateRunning, true }
 
 func (s UpgradeStep) plan(m *flowModel) action {
 	return action{instructions: []finding.FixStep{m.deployment.upgrade(mm2.Version(s))}}

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -176,7 +177,11 @@ func (m *flowModel) excludesFromConfigSync(topicSetting string) bool {
 	return matcher(excluded.Value)(topicSetting)
 }
 
-// AddPartitionsStep raises a topic's number of partitions to Count.
+// metadataLimit covers the time in which the brokers learn of a change that the controller has accepted.
+const metadataLimit = time.Minute
+
+// AddPartitionsStep raises a topic's number of partitions to Count. Kafka rejects a count that is not above the present
+// one, so the command then does nothing.
 type AddPartitionsStep struct {
 	Text    string
 	Cluster *flow.Cluster
@@ -185,12 +190,21 @@ type AddPartitionsStep struct {
 }
 
 func (s AddPartitionsStep) plan(m *flowModel) action {
-	options := fmt.Sprintf("--alter --topic %s --partitions %d", ShellQuotedTopicRegex(s.Topic), s.Count)
+	topic := ShellQuotedTopicRegex(s.Topic)
+	describe := TopicsCommand(s.Cluster, "--describe --topic "+topic)
+	hasLastPartition := fmt.Sprintf("grep -qw 'Partition: %d'", s.Count-1)
+	add := unlessDone(describe, `! printf %s "$now" | `+hasLastPartition,
+		fmt.Sprintf("%s already has at least %d partitions", s.Topic, s.Count),
+		TopicsCommand(s.Cluster, fmt.Sprintf("--alter --topic %s --partitions %d", topic, s.Count)))
+	areAdded := condition{
+		test:    describe + " | " + hasLastPartition,
+		failure: fmt.Sprintf("%s has fewer than %d partitions", s.Topic, s.Count),
+	}
 	return action{
 		note: m.operatorNote(topicOperatorNote),
 		instructions: []finding.FixStep{{
 			Text:    s.Text,
-			Command: TopicsCommand(s.Cluster, options),
+			Command: chain(add, await(areAdded, metadataLimit)),
 			Undo:    "none: partitions cannot be removed",
 		}},
 	}
@@ -198,7 +212,7 @@ func (s AddPartitionsStep) plan(m *flowModel) action {
 
 func (AddPartitionsStep) apply(*flowModel) {} // the model holds no partitions
 
-// BrokerDefaultStep changes dynamic settings for all brokers of a cluster.
+// BrokerDefaultStep raises numeric limits for all brokers of a cluster, as dynamic settings. It never lowers one.
 type BrokerDefaultStep struct {
 	Text    string
 	Cluster *flow.Cluster
@@ -206,15 +220,40 @@ type BrokerDefaultStep struct {
 }
 
 func (s BrokerDefaultStep) plan(m *flowModel) action {
-	return action{
-		note: m.operatorNote("If Strimzi manages " + s.Cluster.Alias + ", set it in spec.kafka.config of the Kafka " +
-			"resource instead: since 0.48, the operator removes other cluster-wide settings."),
-		instructions: []finding.FixStep{{
+	a := action{note: m.operatorNote("If Strimzi manages " + s.Cluster.Alias + ", set it in spec.kafka.config of the " +
+		"Kafka resource instead: since 0.48, the operator removes other cluster-wide settings.")}
+	for _, limit := range s.Values {
+		a.instructions = append(a.instructions, finding.FixStep{
 			Text:    s.Text,
-			Command: alterConfigsCommand(s.Cluster, "--entity-type brokers --entity-default") + addConfigOption(s.Values),
+			Command: s.raiseCommand(limit),
 			Undo:    "set it back, or delete the setting",
-		}},
+		})
 	}
+	return a
+}
+
+// raiseCommand compares the limit with the value in effect on each broker, which the tool prints as "  NAME=VALUE ...".
+// A cluster-wide default replaces the value in server.properties, so it could lower the limit of a single broker.
+func (s BrokerDefaultStep) raiseCommand(limit snapshot.NameValue) string {
+	describe := DescribeBrokerConfigsCommand(s.Cluster, limit.Name).Command
+	allValuesAre := func(comparison string) string {
+		return "awk -F'[= ]+' " + finding.ShellQuote(fmt.Sprintf(
+			"$2 == %q { n++; ok += ($3 %s %v) } END { exit !n || ok < n }", limit.Name, comparison, limit.Value))
+	}
+	const printNow = `printf %s "$now" | `
+	lowersNone := condition{
+		test:    printNow + allValuesAre("<="),
+		failure: fmt.Sprintf("%s is above %v on some brokers, or not listed; set it per broker", limit.Name, limit.Value),
+	}
+	isRaised := condition{
+		test:    describe + " | " + allValuesAre(">="),
+		failure: "a broker still has a lower " + limit.Name + "; remove that broker's own dynamic setting",
+	}
+	alter := alterConfigsCommand(s.Cluster, "--entity-type brokers --entity-default") +
+		addConfigOption(finding.NamedValues{limit})
+	raise := unlessDone(describe, "! "+printNow+allValuesAre(">="),
+		fmt.Sprintf("%s is already at least %v", limit.Name, limit.Value), guard([]condition{lowersNone}, alter))
+	return chain(raise, await(isRaised, metadataLimit))
 }
 
 func (BrokerDefaultStep) apply(*flowModel) {} // the model holds no broker settings

@@ -100,10 +100,12 @@ func (d strimzi) alterOffsets(offsets []sourceOffset) []finding.FixStep {
 	configMap, connector := d.offsetsConfigMap(), d.ConnectorName(flow.SourceConnectorClass)
 	namedConfigMap := "configmap " + finding.ShellQuote(configMap) + NamespaceFlag(d.Flow)
 	entry := strings.ReplaceAll(connector, "->", "--") + ".json=" + offsetsJSON(offsets)
+	manifest := "kubectl create " + namedConfigMap + " --from-literal " + finding.ShellQuote(entry) +
+		" --dry-run=client -o yaml"
+	apply := `printf '%s\n' "$yaml" | kubectl apply` + NamespaceFlag(d.Flow) + " -f -"
 	store := finding.FixStep{
-		Text: "put the start offsets in a ConfigMap",
-		Command: "kubectl create " + namedConfigMap + " --from-literal " + finding.ShellQuote(entry) +
-			" --dry-run=client -o yaml | kubectl apply" + NamespaceFlag(d.Flow) + " -f -",
+		Text:        "put the start offsets in a ConfigMap",
+		Command:     "(" + chain("yaml=$("+manifest+")", apply) + ")",
 		Undo:        "delete the ConfigMap",
 		UndoCommand: "kubectl delete " + namedConfigMap + " --ignore-not-found",
 	}
