@@ -103,7 +103,14 @@ func (t *trial) run(steps []Step) *objection {
 	return t.checkForNewLintError()
 }
 
+// StepObserver, if set, is told of each step that adds instructions to a fix. Only tests set it: a rendered fix no
+// longer shows the types of its steps.
+var StepObserver func(Step)
+
 func (t *trial) take(step Step, a action) {
+	if StepObserver != nil && len(a.instructions) > 0 {
+		StepObserver(step)
+	}
 	t.instructions = append(t.instructions, a.instructions...)
 	t.warnings = appendSentence(t.warnings, a.warning)
 	t.notes = appendSentence(t.notes, a.note)
