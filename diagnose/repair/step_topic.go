@@ -242,8 +242,9 @@ func (s BrokerDefaultStep) raiseCommand(limit snapshot.NameValue) string {
 	}
 	const printNow = `printf %s "$now" | `
 	lowersNone := condition{
-		test:    printNow + allValuesAre("<="),
-		failure: fmt.Sprintf("%s is above %v on some brokers, or not listed; set it per broker", limit.Name, limit.Value),
+		test: printNow + allValuesAre("<="),
+		failure: fmt.Sprintf("%s is above %v on some brokers, or not listed; set it per broker",
+			limit.Name, limit.Value),
 	}
 	isRaised := condition{
 		test:    describe + " | " + allValuesAre(">="),
