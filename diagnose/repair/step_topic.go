@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -25,25 +26,32 @@ type TopicConfigStep struct {
 // topicOperatorNote warns of Strimzi's Topic Operator, for a step that changes a topic.
 const topicOperatorNote = "If the topic is a KafkaTopic, change that resource instead: the Topic Operator reverts other changes."
 
-func (s TopicConfigStep) plan(m *flowModel) action {
-	values := slices.DeleteFunc(slices.Clone(s.Values), func(v snapshot.NameValue) bool {
+// changes leaves out the values that the topic has.
+func (s TopicConfigStep) changes(m *flowModel) finding.NamedValues {
+	return slices.DeleteFunc(slices.Clone(s.Values), func(v snapshot.NameValue) bool {
 		current, state := m.topicSetting(s.Cluster, s.Topic, v.Name).Get()
 		return state == snapshot.Known && current.Value == fmt.Sprint(v.Value)
 	})
+}
+
+func (s TopicConfigStep) plan(m *flowModel) action {
+	values := s.changes(m)
 	if len(values) == 0 {
 		return action{note: alreadySetNote(s.Values)}
 	}
 
-	a := action{note: m.operatorNote(topicOperatorNote), effect: func() {
-		for _, v := range values {
-			m.topicSettings[topicSettingKey{s.Cluster.Alias, s.Topic, v.Name}] = fmt.Sprint(v.Value)
-		}
-	}}
+	a := action{note: m.operatorNote(topicOperatorNote)}
 	if sourceTopic, isReplica := m.sourceTopicOf(s.Cluster, s.Topic); isReplica {
 		a.instructions, a.warning = m.outlastConfigSync(sourceTopic, values)
 	}
 	a.instructions = append(a.instructions, m.alterTopic(s.Text, s.Cluster, s.Topic, values))
 	return a
+}
+
+func (s TopicConfigStep) apply(m *flowModel) {
+	for _, v := range s.changes(m) {
+		m.topicSettings[topicSettingKey{s.Cluster.Alias, s.Topic, v.Name}] = fmt.Sprint(v.Value)
+	}
 }
 
 func (m *flowModel) topicSetting(c *flow.Cluster, topic, name string) snapshot.Fact[snapshot.ConfigEntry] {
@@ -169,7 +177,11 @@ func (m *flowModel) excludesFromConfigSync(topicSetting string) bool {
 	return matcher(excluded.Value)(topicSetting)
 }
 
-// AddPartitionsStep raises a topic's number of partitions to Count.
+// metadataLimit covers the time in which the brokers learn of a change that the controller has accepted.
+const metadataLimit = time.Minute
+
+// AddPartitionsStep raises a topic's number of partitions to Count. Kafka rejects a count that is not above the present
+// one, so the command then does nothing.
 type AddPartitionsStep struct {
 	Text    string
 	Cluster *flow.Cluster
@@ -178,18 +190,29 @@ type AddPartitionsStep struct {
 }
 
 func (s AddPartitionsStep) plan(m *flowModel) action {
-	options := fmt.Sprintf("--alter --topic %s --partitions %d", ShellQuotedTopicRegex(s.Topic), s.Count)
+	topic := ShellQuotedTopicRegex(s.Topic)
+	describe := TopicsCommand(s.Cluster, "--describe --topic "+topic)
+	hasLastPartition := fmt.Sprintf("grep -qw 'Partition: %d'", s.Count-1)
+	add := unlessDone(describe, `! printf %s "$now" | `+hasLastPartition,
+		fmt.Sprintf("%s already has at least %d partitions", s.Topic, s.Count),
+		TopicsCommand(s.Cluster, fmt.Sprintf("--alter --topic %s --partitions %d", topic, s.Count)))
+	areAdded := condition{
+		test:    describe + " | " + hasLastPartition,
+		failure: fmt.Sprintf("%s has fewer than %d partitions", s.Topic, s.Count),
+	}
 	return action{
 		note: m.operatorNote(topicOperatorNote),
 		instructions: []finding.FixStep{{
 			Text:    s.Text,
-			Command: TopicsCommand(s.Cluster, options),
+			Command: chain(add, await(areAdded, metadataLimit)),
 			Undo:    "none: partitions cannot be removed",
 		}},
 	}
 }
 
-// BrokerDefaultStep changes dynamic settings for all brokers of a cluster.
+func (AddPartitionsStep) apply(*flowModel) {} // the model holds no partitions
+
+// BrokerDefaultStep raises numeric limits for all brokers of a cluster, as dynamic settings. It never lowers one.
 type BrokerDefaultStep struct {
 	Text    string
 	Cluster *flow.Cluster
@@ -197,16 +220,44 @@ type BrokerDefaultStep struct {
 }
 
 func (s BrokerDefaultStep) plan(m *flowModel) action {
-	return action{
-		note: m.operatorNote("If Strimzi manages " + s.Cluster.Alias + ", set it in spec.kafka.config of the Kafka " +
-			"resource instead: since 0.48, the operator removes other cluster-wide settings."),
-		instructions: []finding.FixStep{{
+	a := action{note: m.operatorNote("If Strimzi manages " + s.Cluster.Alias + ", set it in spec.kafka.config of the " +
+		"Kafka resource instead: since 0.48, the operator removes other cluster-wide settings.")}
+	for _, limit := range s.Values {
+		a.instructions = append(a.instructions, finding.FixStep{
 			Text:    s.Text,
-			Command: alterConfigsCommand(s.Cluster, "--entity-type brokers --entity-default") + addConfigOption(s.Values),
+			Command: s.raiseCommand(limit),
 			Undo:    "set it back, or delete the setting",
-		}},
+		})
 	}
+	return a
 }
+
+// raiseCommand compares the limit with the value in effect on each broker, which the tool prints as "  NAME=VALUE ...".
+// A cluster-wide default replaces the value in server.properties, so it could lower the limit of a single broker.
+func (s BrokerDefaultStep) raiseCommand(limit snapshot.NameValue) string {
+	describe := DescribeBrokerConfigsCommand(s.Cluster, limit.Name).Command
+	allValuesAre := func(comparison string) string {
+		return "awk -F'[= ]+' " + finding.ShellQuote(fmt.Sprintf(
+			"$2 == %q { n++; ok += ($3 %s %v) } END { exit !n || ok < n }", limit.Name, comparison, limit.Value))
+	}
+	const printNow = `printf %s "$now" | `
+	lowersNone := condition{
+		test: printNow + allValuesAre("<="),
+		failure: fmt.Sprintf("%s is above %v on some brokers, or not listed; set it per broker",
+			limit.Name, limit.Value),
+	}
+	isRaised := condition{
+		test:    describe + " | " + allValuesAre(">="),
+		failure: "a broker still has a lower " + limit.Name + "; remove that broker's own dynamic setting",
+	}
+	alter := alterConfigsCommand(s.Cluster, "--entity-type brokers --entity-default") +
+		addConfigOption(finding.NamedValues{limit})
+	raise := unlessDone(describe, "! "+printNow+allValuesAre(">="),
+		fmt.Sprintf("%s is already at least %v", limit.Name, limit.Value), guard([]condition{lowersNone}, alter))
+	return chain(raise, await(isRaised, metadataLimit))
+}
+
+func (BrokerDefaultStep) apply(*flowModel) {} // the model holds no broker settings
 
 // SetBrokerConfigStep returns a step that changes a read-only broker setting, which requires a rolling restart.
 func SetBrokerConfigStep(c *flow.Cluster, key string, was, value any) ManualStep {
