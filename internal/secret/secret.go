@@ -28,6 +28,8 @@ func (t Text) Reveal() string {
 	return *t.value
 }
 
+func (t Text) IsEmpty() bool { return t.Reveal() == "" }
+
 func (Text) String() string { return Mask }
 
 func (Text) GoString() string { return Mask }

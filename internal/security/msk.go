@@ -8,6 +8,7 @@ import (
 	"github.com/segmentio/kafka-go/sasl"
 	msk "github.com/twmb/franz-go/pkg/sasl/aws"
 
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/mm2doctor/mm2doctor/internal/security/aws"
 )
 
@@ -30,7 +31,12 @@ func mskMechanism(l loginModule) (sasl.Mechanism, error) {
 			if err != nil {
 				return msk.Auth{}, l.err("no AWS credentials: "+err.Error(), "correct that, or choose another source with --aws-credentials")
 			}
-			return msk.Auth{AccessKey: c.AccessKey, SecretKey: c.SecretKey, SessionToken: c.SessionToken, UserAgent: "mm2doctor"}, nil
+			return msk.Auth{
+				AccessKey:    c.AccessKey,
+				SecretKey:    c.SecretKey.Reveal(),
+				SessionToken: c.SessionToken.Reveal(),
+				UserAgent:    "mm2doctor",
+			}, nil
 		}),
 		func(_ string, err error) error {
 			var own *PropertyError
@@ -70,8 +76,8 @@ func (l loginModule) awsSource() (aws.CredentialsProvider, error) {
 	case o["awsRoleAccessKeyId"] != "" && o["awsRoleSecretAccessKey"] != "":
 		base = aws.StaticProvider(aws.Credentials{
 			AccessKey:    o["awsRoleAccessKeyId"],
-			SecretKey:    o["awsRoleSecretAccessKey"],
-			SessionToken: o["awsRoleSessionToken"],
+			SecretKey:    secret.New(o["awsRoleSecretAccessKey"]),
+			SessionToken: secret.New(o["awsRoleSessionToken"]),
 		})
 	case l.p.options.AllowInstanceMetadata:
 		base = w.FromInstanceMetadata

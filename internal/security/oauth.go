@@ -14,6 +14,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 	"github.com/segmentio/kafka-go/sasl"
 )
 
@@ -72,7 +73,7 @@ func oauthMechanism(l loginModule) (sasl.Mechanism, error) {
 }
 
 // tokenSource returns a current token or assertion.
-type tokenSource func(context.Context) (string, error)
+type tokenSource func(context.Context) (secret.Text, error)
 
 // oauth implements OAUTHBEARER (RFC 7628). All connections share one token until it nears expiry.
 type oauth struct {
@@ -80,7 +81,7 @@ type oauth struct {
 	extensions string
 
 	mu        sync.Mutex
-	token     string
+	token     secret.Text
 	refreshAt time.Time
 }
 
@@ -89,14 +90,14 @@ func (o *oauth) Name() string { return "OAUTHBEARER" }
 func (o *oauth) Start(ctx context.Context) (sasl.StateMachine, []byte, error) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
-	if o.token == "" || time.Now().After(o.refreshAt) {
+	if o.token.IsEmpty() || time.Now().After(o.refreshAt) {
 		token, err := o.fetch(ctx)
 		if err != nil {
 			return nil, nil, err
 		}
-		o.token, o.refreshAt = token, refreshTime(token, time.Now())
+		o.token, o.refreshAt = token, refreshTime(token.Reveal(), time.Now())
 	}
-	return &oauthExchange{}, []byte("n,,\x01auth=Bearer " + o.token + "\x01" + o.extensions + "\x01"), nil
+	return &oauthExchange{}, []byte("n,,\x01auth=Bearer " + o.token.Reveal() + "\x01" + o.extensions + "\x01"), nil
 }
 
 // refreshTime returns when to fetch a new token: after 80% of the remaining lifetime, as Kafka does, or now if the expiry is unknown.
@@ -169,9 +170,9 @@ func unsecuredTokenSource(l loginModule) (tokenSource, error) {
 			return nil, l.err("the option unsecuredLoginLifetimeSeconds is not a number", "correct it")
 		}
 	}
-	return func(context.Context) (string, error) {
+	return func(context.Context) (secret.Text, error) {
 		now := float64(time.Now().Unix())
 		claims["iat"], claims["exp"] = now, now+life
-		return encodeJWTPart(map[string]any{"alg": "none"}) + "." + encodeJWTPart(claims) + ".", nil
+		return secret.New(encodeJWTPart(map[string]any{"alg": "none"}) + "." + encodeJWTPart(claims) + "."), nil
 	}, nil
 }

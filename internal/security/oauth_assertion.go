@@ -69,7 +69,7 @@ func assertionSource(p props) (tokenSource, error) {
 		}
 	}
 	withID := strings.EqualFold(p.get(assertionPrefix+"claim.jti.include"), "true")
-	return func(context.Context) (string, error) {
+	return func(context.Context) (secret.Text, error) {
 		payload, now := maps.Clone(claims), time.Now().Unix()
 		payload["iat"], payload["exp"], payload["nbf"] = now, now+seconds["exp"], now-seconds["nbf"]
 		if withID {
@@ -79,9 +79,10 @@ func assertionSource(p props) (tokenSource, error) {
 		digest := sha256.Sum256([]byte(signed))
 		signature, err := sign(digest[:])
 		if err != nil {
-			return "", p.err(assertionPrefix+"private.key.file", "the key cannot sign: "+err.Error(), "use another key")
+			return secret.Text{}, p.err(assertionPrefix+"private.key.file", "the key cannot sign: "+err.Error(),
+				"use another key")
 		}
-		return signed + "." + base64.RawURLEncoding.EncodeToString(signature), nil
+		return secret.New(signed + "." + base64.RawURLEncoding.EncodeToString(signature)), nil
 	}, nil
 }
 

@@ -9,6 +9,8 @@ import (
 	"os"
 	"slices"
 	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 // strimziTokenSource follows the callback handler of strimzi-kafka-oauth, which uses the first of these that is configured: an access
@@ -18,7 +20,8 @@ func strimziTokenSource(l loginModule) (tokenSource, error) {
 		return token, nil
 	}
 	o := l.options
-	t := tokenEndpoint{p: l.p, key: jaasKey, url: o["oauth.token.endpoint.uri"], id: o["oauth.client.id"], secret: o["oauth.client.secret"],
+	t := tokenEndpoint{p: l.p, key: jaasKey, url: o["oauth.token.endpoint.uri"], id: o["oauth.client.id"],
+		secret: secret.New(o["oauth.client.secret"]),
 		escape: true, retryUnescaped: true,
 		omitAccept: slices.Contains([]string{"false", "no", "n", "0"}, strings.ToLower(o["oauth.include.accept.header"]))}
 	t.form = url.Values{"grant_type": {cmp.Or(o["oauth.client.credentials.grant.type"], "client_credentials")}}
@@ -32,13 +35,13 @@ func strimziTokenSource(l loginModule) (tokenSource, error) {
 	case refreshToken != nil:
 		t.form.Set("grant_type", "refresh_token")
 		t.form.Set("client_id", t.id)
-		t.proofField, t.proof, t.basicAuth = "refresh_token", refreshToken, t.secret != ""
+		t.proofField, t.proof, t.basicAuth = "refresh_token", refreshToken, !t.secret.IsEmpty()
 	case o["oauth.password.grant.username"] != "":
 		t.form.Set("grant_type", "password")
 		t.form.Set("username", o["oauth.password.grant.username"])
-		t.form.Set("password", o["oauth.password.grant.password"])
+		t.proofField, t.proof = "password", fixedTokenSource(secret.New(o["oauth.password.grant.password"]))
 		t.basicAuth = true
-	case t.secret != "":
+	case !t.secret.IsEmpty():
 		t.basicAuth = true
 	default:
 		t.form.Set("client_id", t.id)
@@ -68,5 +71,9 @@ func (l loginModule) strimziToken(option string) tokenSource {
 	if token == "" {
 		return nil
 	}
-	return func(context.Context) (string, error) { return token, nil }
+	return fixedTokenSource(secret.New(token))
+}
+
+func fixedTokenSource(token secret.Text) tokenSource {
+	return func(context.Context) (secret.Text, error) { return token, nil }
 }

@@ -16,24 +16,26 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 // tokenEndpoint requests OAuth 2 tokens (RFC 6749) exactly as Kafka's and Strimzi's clients do. An OAuth library would URL-encode the
 // client ID and secret in the header, which Kafka by default does not (sasl.oauthbearer.header.urlencode).
 type tokenEndpoint struct {
-	p          props
-	key        string // the property that configures the endpoint, for errors
-	url        string
-	id, secret string
-	basicAuth  bool // send id and secret in the Authorization header
-	escape     bool // URL-encode them there
+	p         props
+	key       string // the property that configures the endpoint, for errors
+	url       string
+	id        string
+	secret    secret.Text
+	basicAuth bool // send id and secret in the Authorization header
+	escape    bool // URL-encode them there
 	// retryUnescaped repeats a rejected request without URL-encoding id and secret. Strimzi's callback handler encodes
 	// them only from 0.18 (Strimzi 1.2) on, and some identity providers do not decode them.
 	retryUnescaped bool
 	omitAccept     bool
 	form           url.Values
 	proofField     string      // the field of the form that proof fills for each request
-	proof          tokenSource // an assertion or a refresh token, or nil
+	proof          tokenSource // an assertion, a refresh token or a user's password, or nil
 	http           *http.Client
 }
 
@@ -75,12 +77,13 @@ func standardTokenSource(l loginModule, jwtBearer bool) (tokenSource, error) {
 	case err != nil, u.Scheme != "http" && u.Scheme != "https", u.Host == "":
 		return nil, p.err(endpointKey, "it is not a valid URL", "use https://HOST/PATH or file:///PATH")
 	}
+	clientSecret := cmp.Or(p.get("sasl.oauthbearer.client.credentials.client.secret"), l.options["clientSecret"])
 	t := tokenEndpoint{p: p, key: endpointKey, url: where, form: url.Values{"grant_type": {"client_credentials"}},
 		id:     cmp.Or(p.get("sasl.oauthbearer.client.credentials.client.id"), l.options["clientId"]),
-		secret: cmp.Or(p.get("sasl.oauthbearer.client.credentials.client.secret"), l.options["clientSecret"]),
+		secret: secret.New(clientSecret),
 		escape: strings.EqualFold(p.get("sasl.oauthbearer.header.urlencode"), "true")}
 	t.setField("scope", cmp.Or(p.get("sasl.oauthbearer.scope"), l.options["scope"]))
-	hasSecret := t.id != "" && t.secret != ""
+	hasSecret := t.id != "" && !t.secret.IsEmpty()
 	var unusable *PropertyError
 	if jwtBearer || p.get(assertionPrefix+"file") != "" || p.get(assertionPrefix+"claim.iss") != "" {
 		t.proof, err = assertionSource(p)
@@ -132,25 +135,25 @@ func (l loginModule) httpClient(prefix string) (*http.Client, error) {
 	}, nil
 }
 
-func (t tokenEndpoint) fetch(ctx context.Context) (string, error) {
+func (t tokenEndpoint) fetch(ctx context.Context) (secret.Text, error) {
 	form := maps.Clone(t.form)
 	if t.proof != nil {
 		proof, err := t.proof(ctx)
 		if err != nil {
-			return "", err
+			return secret.Text{}, err
 		}
-		form.Set(t.proofField, proof)
+		form.Set(t.proofField, proof.Reveal())
 	}
 	req, err := http.NewRequestWithContext(ctx, http.MethodPost, t.url, strings.NewReader(form.Encode()))
 	if err != nil {
-		return "", t.p.err(t.key, "it is not a valid URL", "use https://HOST/PATH")
+		return secret.Text{}, t.p.err(t.key, "it is not a valid URL", "use https://HOST/PATH")
 	}
-	id, secret := t.id, t.secret
+	id, password := t.id, t.secret.Reveal()
 	if t.escape {
-		id, secret = url.QueryEscape(id), url.QueryEscape(secret)
+		id, password = url.QueryEscape(id), url.QueryEscape(password)
 	}
 	if t.basicAuth {
-		req.SetBasicAuth(id, secret)
+		req.SetBasicAuth(id, password)
 	}
 	req.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	if !t.omitAccept {
@@ -163,16 +166,19 @@ func (t tokenEndpoint) fetch(ctx context.Context) (string, error) {
 			err = u.Err // drop the URL, which may contain a password
 		}
 		if _, untrusted := errors.AsType[*tls.CertificateVerificationError](err); untrusted {
-			return "", t.p.err(t.key, "no token: the certificate of "+req.URL.Host+" is not accepted: "+err.Error(),
+			return secret.Text{}, t.p.err(t.key,
+				"no token: the certificate of "+req.URL.Host+" is not accepted: "+err.Error(),
 				"check the host name, and name the provider's CA in the login module's option ssl.truststore.location "+
 					"(with Strimzi's handler: oauth.ssl.truststore.location; in a resource: tlsTrustedCertificates)")
 		}
-		return "", t.p.err(t.key, "no token: the endpoint "+req.URL.Host+" did not respond: "+err.Error(), "check the URL, and that this host can reach it")
+		return secret.Text{}, t.p.err(t.key, "no token: the endpoint "+req.URL.Host+" did not respond: "+err.Error(),
+			"check the URL, and that this host can reach it")
 	}
 	defer res.Body.Close()
 	body, err := limit.Credentials.ReadAll("", res.Body)
 	if err != nil {
-		return "", t.p.err(t.key, "no token: the response from "+req.URL.Host+" was cut off: "+err.Error(), "run again")
+		return secret.Text{}, t.p.err(t.key, "no token: the response from "+req.URL.Host+" was cut off: "+err.Error(),
+			"run again")
 	}
 	var answer struct {
 		Token string `json:"access_token"`
@@ -187,23 +193,27 @@ func (t tokenEndpoint) fetch(ctx context.Context) (string, error) {
 	clientRejected := res.StatusCode == http.StatusUnauthorized || answer.Error == "invalid_client" || answer.Error == "unauthorized_client"
 	switch {
 	case answer.Error == "invalid_grant":
-		return "", t.p.err(t.key, said, "check the user's password, the refresh token or the assertion: it is wrong or has expired")
-	case clientRejected && t.basicAuth && t.retryUnescaped && id+secret != t.id+t.secret:
+		return secret.Text{}, t.p.err(t.key, said,
+			"check the user's password, the refresh token or the assertion: it is wrong or has expired")
+	case clientRejected && t.basicAuth && t.retryUnescaped && id+password != t.id+t.secret.Reveal():
 		t.escape = false
 		return t.fetch(ctx)
 	case clientRejected && t.basicAuth:
-		return "", t.p.err(t.key, said,
+		return secret.Text{}, t.p.err(t.key, said,
 			"check the client ID and secret; the client must be allowed to use the "+form.Get("grant_type")+" grant")
 	case clientRejected:
-		return "", t.p.err(t.key, said, "check the client ID and the "+t.proofField+" against the client's registration at the provider")
+		return secret.Text{}, t.p.err(t.key, said,
+			"check the client ID and the "+t.proofField+" against the client's registration at the provider")
 	case answer.Error == "invalid_scope":
-		return "", t.p.err(t.key, said, "correct or remove the scope")
+		return secret.Text{}, t.p.err(t.key, said, "correct or remove the scope")
 	case res.StatusCode/100 == 3:
-		return "", t.p.err(t.key, said, "use the URL that it redirects to")
+		return secret.Text{}, t.p.err(t.key, said, "use the URL that it redirects to")
 	case res.StatusCode/100 != 2:
-		return "", t.p.err(t.key, said, "check that this is the token endpoint, and check the provider's log")
+		return secret.Text{}, t.p.err(t.key, said,
+			"check that this is the token endpoint, and check the provider's log")
 	case notJSON:
-		return "", t.p.err(t.key, said+" without JSON", "check that this is the token endpoint: it often ends in /token")
+		return secret.Text{}, t.p.err(t.key, said+" without JSON",
+			"check that this is the token endpoint: it often ends in /token")
 	}
 	return validateToken(t.p, t.key, cmp.Or(answer.Token, answer.ID))
 }
@@ -214,31 +224,33 @@ var errorCode = lazy.MustCompile(`^[a-z_]{3,40}$`)
 // fileTokenSource returns a token source that reads the file on every call, because another process renews the token.
 // If the file cannot be read, as while that process replaces it, the last token is used.
 func fileTokenSource(p props, key, file string) tokenSource {
-	var last []byte
-	return func(context.Context) (string, error) {
+	var last secret.Text
+	return func(context.Context) (secret.Text, error) {
 		b, err := p.readFile(key, file)
 		if err == nil {
-			last = confdoc.PlainText(b)
+			last = secret.New(string(confdoc.PlainText(b)))
 		}
-		token, invalid := validateToken(p, key, strings.TrimSpace(string(last)))
+		token, invalid := validateToken(p, key, strings.TrimSpace(last.Reveal()))
 		if invalid != nil {
-			return "", cmp.Or(err, invalid)
+			return secret.Text{}, cmp.Or(err, invalid)
 		}
 		return token, nil
 	}
 }
 
-func validateToken(p props, key, token string) (string, error) {
+func validateToken(p props, key, token string) (secret.Text, error) {
 	if token == "" {
-		return "", p.err(key, "the response contains no token", "check that this is the token endpoint, or a file that contains only the token")
+		return secret.Text{}, p.err(key, "the response contains no token",
+			"check that this is the token endpoint, or a file that contains only the token")
 	}
 	if strings.ContainsFunc(token, func(r rune) bool { return r <= ' ' || r > '~' }) {
-		return "", p.err(key, "the value is not a token: it contains spaces or other invalid characters", "provide only the token")
+		return secret.Text{}, p.err(key, "the value is not a token: it contains spaces or other invalid characters",
+			"provide only the token")
 	}
 	if c, ok := parseJWTClaims(token); ok && c.ExpiresAt != 0 {
 		if end := time.Unix(int64(c.ExpiresAt), 0); end.Before(time.Now()) {
-			return "", p.err(key, "the token expired at "+end.UTC().Format(time.RFC3339), "get a new one")
+			return secret.Text{}, p.err(key, "the token expired at "+end.UTC().Format(time.RFC3339), "get a new one")
 		}
 	}
-	return token, nil
+	return secret.New(token), nil
 }

@@ -10,13 +10,16 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 // TestSign uses the example in the AWS documentation of Signature Version 4.
 func TestSign(t *testing.T) {
 	req, _ := http.NewRequest(http.MethodGet, "https://iam.amazonaws.com/?Action=ListUsers&Version=2010-05-08", nil)
 	req.Header.Set("Content-Type", "application/x-www-form-urlencoded; charset=utf-8")
-	sign(req, "", "iam", "us-east-1", Credentials{AccessKey: "AKIDEXAMPLE", SecretKey: "wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY"}, time.Date(2015, 8, 30, 12, 36, 0, 0, time.UTC))
+	keys := Credentials{AccessKey: "AKIDEXAMPLE", SecretKey: secret.New("wJalrXUtnFEMI/K7MDENG+bPxRfiCYEXAMPLEKEY")}
+	sign(req, "", "iam", "us-east-1", keys, time.Date(2015, 8, 30, 12, 36, 0, 0, time.UTC))
 	if want := "Signature=5d672d79c15b13162d9279b0855cfba6789a8edb4c82c400e06b5924a6f2b5d7"; !strings.HasSuffix(req.Header.Get("Authorization"), want) {
 		t.Errorf("%s, not %s", req.Header.Get("Authorization"), want)
 	}

@@ -63,7 +63,8 @@ func TestContainerCredentials(t *testing.T) {
 	l, asked := fakeAWS(t, env)
 	expect := func(source CredentialsProvider, key string) {
 		t.Helper()
-		if c, err := source(t.Context()); err != nil || c.AccessKey != key || c.SessionToken != "t" || c.Expires.Year() != 2099 {
+		c, err := source(t.Context())
+		if err != nil || c.AccessKey != key || c.SessionToken.Reveal() != "t" || c.Expires.Year() != 2099 {
 			t.Errorf("%+v, %v; want %s", c, err, key)
 		}
 	}

@@ -14,6 +14,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 // FromProfile returns the credentials of a profile in the shared AWS files, following its source_profile, role or web identity. The
@@ -32,7 +33,11 @@ func (l CredentialsLoader) profileCredentials(ctx context.Context, name string, 
 	if err != nil {
 		return Credentials{}, err
 	}
-	own := Credentials{AccessKey: p["aws_access_key_id"], SecretKey: p["aws_secret_access_key"], SessionToken: p["aws_session_token"]}
+	own := Credentials{
+		AccessKey:    p["aws_access_key_id"],
+		SecretKey:    secret.New(p["aws_secret_access_key"]),
+		SessionToken: secret.New(p["aws_session_token"]),
+	}
 	role := Role{
 		ARN:         p["role_arn"],
 		SessionName: p["role_session_name"],
@@ -41,7 +46,7 @@ func (l CredentialsLoader) profileCredentials(ctx context.Context, name string, 
 	}
 	var base CredentialsProvider
 	switch {
-	case role.ARN == "" && own.AccessKey != "" && own.SecretKey != "":
+	case role.ARN == "" && own.AccessKey != "" && !own.SecretKey.IsEmpty():
 		return own, nil
 	case role.ARN == "":
 		for _, k := range []string{"credential_process", "sso_session", "sso_start_url", "login_session"} {

@@ -15,8 +15,8 @@ import (
 func sign(req *http.Request, body, service, region string, c Credentials, now time.Time) {
 	stamp := now.UTC().Format("20060102T150405Z")
 	req.Header.Set("X-Amz-Date", stamp)
-	if c.SessionToken != "" {
-		req.Header.Set("X-Amz-Security-Token", c.SessionToken)
+	if !c.SessionToken.IsEmpty() {
+		req.Header.Set("X-Amz-Security-Token", c.SessionToken.Reveal())
 	}
 	headers := map[string]string{"host": req.URL.Host}
 	names := []string{"host"}
@@ -34,7 +34,7 @@ func sign(req *http.Request, body, service, region string, c Credentials, now ti
 	signed := strings.Join(names, ";")
 	canonical += "\n" + signed + "\n" + sha256Hex(body)
 	scope := strings.Join([]string{stamp[:8], region, service, "aws4_request"}, "/")
-	key := []byte("AWS4" + c.SecretKey)
+	key := []byte("AWS4" + c.SecretKey.Reveal())
 	for _, part := range []string{stamp[:8], region, service, "aws4_request", "AWS4-HMAC-SHA256\n" + stamp + "\n" + scope + "\n" + sha256Hex(canonical)} {
 		h := hmac.New(sha256.New, key)
 		h.Write([]byte(part))

@@ -12,12 +12,16 @@ import (
 	"net/http"
 	"os"
 	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 // Credentials is an AWS access key pair. Temporary credentials also have a session token and an expiry.
 type Credentials struct {
-	AccessKey, SecretKey, SessionToken string
-	Expires                            time.Time // zero if the credentials do not expire
+	AccessKey    string
+	SecretKey    secret.Text
+	SessionToken secret.Text
+	Expires      time.Time // zero if the credentials do not expire
 }
 
 type CredentialsProvider func(context.Context) (Credentials, error)
@@ -52,10 +56,10 @@ func StaticProvider(c Credentials) CredentialsProvider {
 func (l CredentialsLoader) FromEnvironment(context.Context) (Credentials, error) {
 	c := Credentials{
 		AccessKey:    l.env("AWS_ACCESS_KEY_ID"),
-		SecretKey:    l.env("AWS_SECRET_ACCESS_KEY"),
-		SessionToken: l.env("AWS_SESSION_TOKEN"),
+		SecretKey:    secret.New(l.env("AWS_SECRET_ACCESS_KEY")),
+		SessionToken: secret.New(l.env("AWS_SESSION_TOKEN")),
 	}
-	if c.AccessKey == "" || c.SecretKey == "" {
+	if c.AccessKey == "" || c.SecretKey.IsEmpty() {
 		return Credentials{}, errors.New("AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY are not both set in the environment")
 	}
 	return c, nil

@@ -15,6 +15,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 type Role struct{ ARN, SessionName, ExternalID, Region string }
@@ -97,7 +98,7 @@ func (l CredentialsLoader) callSTS(ctx context.Context, r Role, form url.Values,
 	if k.AccessKeyID == "" {
 		return Credentials{}, errors.New(req.URL.Host + " returned no credentials")
 	}
-	return Credentials{k.AccessKeyID, k.SecretAccessKey, k.SessionToken, k.Expiration}, nil
+	return Credentials{k.AccessKeyID, secret.New(k.SecretAccessKey), secret.New(k.SessionToken), k.Expiration}, nil
 }
 
 var errorCodePattern = lazy.MustCompile(`^[A-Za-z]{3,60}$`)
@@ -147,7 +148,7 @@ func credentialsFromJSON(body []byte, sender string) (Credentials, error) {
 	if json.Unmarshal(body, &k) != nil || k.AccessKeyID == "" {
 		return Credentials{}, errors.New(sender + "'s response contains no credentials")
 	}
-	return Credentials{k.AccessKeyID, k.SecretAccessKey, k.Token, k.Expiration}, nil
+	return Credentials{k.AccessKeyID, secret.New(k.SecretAccessKey), secret.New(k.Token), k.Expiration}, nil
 }
 
 func sendAndReadBody(client *http.Client, req *http.Request) ([]byte, int, error) {
