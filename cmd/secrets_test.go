@@ -56,6 +56,8 @@ func newMarkedInputs(t *testing.T) markedInputs {
 		files[f.Name] = strings.ReplaceAll(hosts.Replace(string(f.Data)), "SETTINGS", files["settings"])
 		archive.Files[i].Data = []byte(files[f.Name])
 	}
+	crlf := strings.ReplaceAll(files["forms.properties"], "\n", "\r\n")
+	archive.Files = append(archive.Files, txtar.File{Name: "crlf.properties", Data: []byte(crlf)})
 	if err := txtar.Write(archive, dir); err != nil {
 		t.Fatal(err)
 	}
@@ -106,6 +108,7 @@ var (
 		"check %s --diff",
 		"acls %s" + inFormats("acls", "yaml", "json"),
 	}
+	checkCommands      = offlineCommands[:2]
 	diagnosingCommands = []string{
 		"capture snapshot.json %s",
 		"diagnose snapshot.json -v --tree --show-groups" + inFormats("report", diagnosing.Formats...),
@@ -141,6 +144,11 @@ func TestMarkedSecretsAppearNowhere(t *testing.T) {
 		isWatched bool
 	}{
 		{input: "IN/mm2.properties", commands: offlineCommands},
+		{input: "IN/forms.properties", commands: checkCommands},
+		{input: "IN/crlf.properties", commands: checkCommands},
+		{input: "IN/escape.properties", commands: checkCommands},
+		{input: "IN/forms.yaml", commands: checkCommands},
+		{input: "IN/forms.json", commands: checkCommands},
 		{
 			input:    "IN/mm2.properties --source-config IN/client.properties",
 			commands: slices.Concat(diagnosingCommands, clusterCommands, []string{anonymizeCommand}),

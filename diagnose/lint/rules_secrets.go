@@ -9,16 +9,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 func isSecretKey(name string) bool {
 	suffixes := []string{"sasl.jaas.config", ".password", "client.secret", "passphrase", "ssl.keystore.key", "basic.auth.user.info"}
 	return slices.ContainsFunc(suffixes, func(suffix string) bool { return strings.HasSuffix(name, suffix) })
 }
-
-// secretKeyPattern matches keys whose values must be redacted, including misspelled and third-party keys.
-var secretKeyPattern = lazy.MustCompile(`(?i)pass?w(?:or)?d|passphrase|secret|token$|credential|` +
-	`jaa?ss?\.|api[._-]?key|(?:access|private|account)[._-]?key|licen[sc]e|user\.info|keystore\.key|key\.pass$`)
 
 // mustRedact reports whether a value must be redacted. Config provider references and example placeholders are not secrets.
 func mustRedact(key, value string) bool {
@@ -28,7 +25,7 @@ func mustRedact(key, value string) bool {
 	if strings.HasSuffix(key, "sasl.jaas.config") && !isPlaintextSecret(key, value) && !finding.ContainsSecret(value) {
 		return false
 	}
-	return secretKeyPattern.MatchString(key) || finding.ContainsSecret(value)
+	return secret.IsKey(key) || finding.ContainsSecret(value)
 }
 
 var jaasSecret = lazy.MustCompile(`(?i)(?:password|secret|clientSecret|oauth\.client\.secret)\s*=\s*(?:"([^"]*)"|'([^']*)'|([^\s;"']+))`)
@@ -45,7 +42,7 @@ func isPlaintextSecret(name, value string) bool {
 		return !dummySecret.MatchString(value)
 	}
 	for _, m := range jaasSecret.FindAllStringSubmatch(value, -1) {
-		if secret := m[1] + m[2] + m[3]; secret != "" && !dummySecret.MatchString(secret) {
+		if text := m[1] + m[2] + m[3]; text != "" && !dummySecret.MatchString(text) {
 			return true
 		}
 	}

@@ -57,6 +57,8 @@ func (v value) check() (found problems) {
 		return problems{placeholder{at: v.at}}
 	case isSecretKey(v.name) || v.typ == conf.Password:
 		return v.checkSecret()
+	case !v.isTyped && mustRedact(v.name, v.raw): // the other checks would quote the value
+		return v.checkCommentInSecret()
 	}
 	if found := v.checkSyntax(); found != nil {
 		return found

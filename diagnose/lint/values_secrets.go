@@ -15,11 +15,18 @@ func isJAASKey(name string) bool { return strings.HasSuffix(name, "sasl.jaas.con
 
 // checkSecret checks a secret value. The wording of its faults must not include the value.
 func (v value) checkSecret() problems {
-	if v.setup.isProperties() && !isJAASKey(v.name) && commentAfterSecret.MatchString(v.raw) {
-		return v.invalid(commentInSecret, valueFacts{})
+	if found := v.checkCommentInSecret(); found != nil {
+		return found
 	}
 	if isPlaintextSecret(v.name, v.raw) {
 		return problems{inlineSecret{at: v.at}}
+	}
+	return nil
+}
+
+func (v value) checkCommentInSecret() problems {
+	if v.setup.isProperties() && !isJAASKey(v.name) && commentAfterSecret.MatchString(v.raw) {
+		return v.invalid(commentInSecret, valueFacts{})
 	}
 	return nil
 }

@@ -33,6 +33,7 @@ type ConfigFile struct {
 	Text []byte // file content; empty if it must not be shown
 
 	cachedLines []string
+	secretLines finding.SecretLines
 	maskedLines map[int]string // cache by line number: long lines with their secrets masked
 }
 

@@ -38,12 +38,18 @@ func (s location) line() string {
 // maskedLine returns the line of the configuration file with secrets masked, in the file's encoding.
 func (s location) maskedLine() string {
 	line := s.line()
+	if line == "" {
+		return ""
+	}
+	if s.file.secretLines == nil {
+		s.file.secretLines = finding.FindSecretLines(s.file.Text)
+	}
 	if len(line) <= longLine {
-		return finding.MaskSecrets(line)
+		return s.file.secretLines.Mask(s.Line, line)
 	}
 	text, ok := s.file.maskedLines[s.Line]
 	if !ok {
-		if text = finding.MaskSecrets(line); s.file.maskedLines == nil {
+		if text = s.file.secretLines.Mask(s.Line, line); s.file.maskedLines == nil {
 			s.file.maskedLines = map[int]string{}
 		}
 		s.file.maskedLines[s.Line] = text

@@ -10,11 +10,17 @@ import (
 // These patterns match sensitive settings (also on the continuation lines of a JAAS configuration) and passwords in
 // addresses.
 var (
-	secretSetting     = lazy.MustCompile(`(?i)(?:pass?w(?:or)?d|passphrase|secret|token|credential|jaa?ss?\.\w+|user\.info|(?:api|access|private|account)[._-]?key|keystore\.key|key\.pass|licen[sc]e)[\w.-]*["']?(?:\s+\w+)?[\s\x{a0}]*[=:]\s*["']?`)
+	secretSetting     = lazy.MustCompile(`(?i)(?:` + keyBeforeSpace + `|` + keyBeforeSeparator + `)["']?`)
 	urlPassword       = lazy.MustCompile(`(://)[^\s/:@]*:\S+@|(^|[\s"'=,])[\w.%-]+:[^\s/]\S*@([\w.\[\]:-]+:\d+\b)`)
 	keyMaterial       = lazy.MustCompile(`[A-Za-z0-9+/=]{40,}`) // a line of a PEM file
 	placeholders      = lazy.MustCompile(`^` + reference + `["',;\s]*$`)
 	singlePlaceholder = lazy.MustCompile(`^\s*` + reference + `\s*$`)
+)
+
+// These match a secret key up to its value, in text that no parser has split, such as a comment.
+const (
+	keyBeforeSpace     = `\.[\w-]*` + secret.PasswordWords + `[ \t]+(?:[=:]\s*)?`
+	keyBeforeSeparator = secret.KeyWords + `[\w.-]*["']?(?:\s+\w+)?[\s\x{a0}]*[=:]\s*`
 )
 
 // reference matches a config provider placeholder. It excludes ${KEY:-default}, whose default could be a secret.
@@ -26,10 +32,15 @@ func ContainsSecret(line string) bool { return MaskSecrets(line) != line }
 
 // MaskSecrets redacts a configuration line from its first secret value onwards. Placeholders such as ${file:...} are not secrets.
 func MaskSecrets(line string) string {
-	if at := secretSetting.FindStringIndex(line); at != nil && strings.TrimSpace(strings.Trim(line[at[1]:], `"',;`)) != "" && !placeholders.MatchString(line[at[1]:]) {
+	if at := secretSetting.FindStringIndex(line); at != nil && isLiteral(line[at[1]:]) {
 		return line[:at[1]] + secret.Mask
 	}
 	return MaskURLPasswords(keyMaterial.ReplaceAllString(line, secret.Mask))
+}
+
+// isLiteral is false for an empty value and for a placeholder.
+func isLiteral(value string) bool {
+	return strings.TrimSpace(strings.Trim(value, `"',;`)) != "" && !placeholders.MatchString(value)
 }
 
 // MaskURLPasswords redacts the credentials in SCHEME://USER:PASSWORD@HOST and USER:PASSWORD@HOST:PORT. Passwords are often unescaped, so

@@ -112,11 +112,11 @@ func findingKey(f *finding.Finding) string {
 	return fmt.Sprintf("%s\x00%s\x00%s\x00%s\x00%s", f.ID, f.Slug, f.Flow, f.Subject.File, f.Subject.Key)
 }
 
-// Diff returns unified diffs between the files in before and after. Context lines for which secret returns true are omitted.
-func Diff(before, after []File, secret func(string) bool) string {
+// Diff returns unified diffs between the files in before and after. Context lines with secrets are omitted.
+func Diff(before, after []File) string {
 	out := ""
 	for i, t := range before {
-		out += confdoc.UnifiedDiff(t.Name, t.Bytes, after[i].Bytes, secret)
+		out += confdoc.UnifiedDiff(t.Name, t.Bytes, after[i].Bytes, finding.SecretLineMatcher(t.Bytes))
 	}
 	return out
 }
@@ -132,7 +132,8 @@ func WithoutEditsOfSecrets(texts []File, found []finding.Finding) (all, withheld
 			continue
 		}
 		edited, err := confdoc.ApplyEdits(texts[at].Bytes, editsOf(f))
-		if err != nil || confdoc.ChangesSecretLine(texts[at].Bytes, edited, finding.ContainsSecret) {
+		isSecret := finding.SecretLineMatcher(texts[at].Bytes, edited)
+		if err != nil || confdoc.ChangesSecretLine(texts[at].Bytes, edited, isSecret) {
 			f.Fixes = slices.Clone(f.Fixes)
 			f.Fixes[0].Edits = nil
 			withheld = append(withheld, *f)

@@ -2,7 +2,6 @@ package fix
 
 import (
 	"slices"
-	"strings"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
@@ -65,7 +64,7 @@ func TestDiff(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	d := Diff(before, append(slices.Clone(r.Files), before[1]), func(l string) bool { return strings.HasPrefix(l, "password") })
+	d := Diff(before, append(slices.Clone(r.Files), before[1]))
 	if want := "--- a/a.properties\n+++ b/a.properties\n@@ -3,2 +3,3 @@\n-y=1\n+y=2\n z=1\n+new=3\n"; err != nil || d != want {
 		t.Errorf("%v\n%s\nwant\n%s", err, d, want)
 	}

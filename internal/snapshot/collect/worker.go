@@ -314,7 +314,8 @@ func exceptionMessage(trace string) string {
 }
 
 // secretPattern matches likely credentials in free text: values of sensitively named keys, URL passwords and Authorization headers.
-var secretPattern = lazy.MustCompile(`(?i)([\w.-]*(?:passw(?:or)?d|secret|token|credential|jaas\.config|user\.info|(?:api|access|private|account)[._-]?key)[\w.-]*["' ]*[=:] *)("[^"]*"|'[^']*'|[^\s,;]+)|(://[^\s/:@]*:)\S+(@)|(\b(?:basic|bearer) )[\w.~+/=-]{8,}`)
+var secretPattern = lazy.MustCompile(`(?i)([\w.-]*` + secret.KeyWords +
+	`[\w.-]*["' ]*[=:] *)("[^"]*"|'[^']*'|[^\s,;]+)|(://[^\s/:@]*:)\S+(@)|(\b(?:basic|bearer) )[\w.~+/=-]{8,}`)
 
 func redact(s string) string {
 	return secretPattern.ReplaceAllString(mm2.RedactInvalidValue(s), "$1$3$5"+secret.Mask+"$4")

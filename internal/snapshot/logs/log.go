@@ -136,15 +136,17 @@ func UnwrapContinuation(first, line string) (bare string, yes bool) {
 }
 
 // secretSetting matches values to redact: sensitive settings, credentials in URLs, and HTTP authorization values.
-var secretSetting = lazy.MustCompile(`(?i)([\w.-]*(?:passw(?:or)?d|secret|token|credential|jaas\.config|user\.info|(?:api|access|private|account)[._-]?key)[\w.-]*["']?\s*[=:]\s*)("[^"]*"|'[^']*'|[^\s,;)}\]]+)|(://)[^/\s@]+@|\b((?:Basic|Bearer)\s+)[\w+/=._-]{6,}`)
+var secretSetting = lazy.MustCompile(`(?i)([\w.-]*` + secret.KeyWords +
+	`[\w.-]*["']?\s*[=:]\s*)("[^"]*"|'[^']*'|[^\s,;)}\]]+)|` +
+	`(://)[^/\s@]+@|\b((?:Basic|Bearer)\s+)[\w+/=._-]{6,}`)
 
-// secretWords lists substrings of which every match of the secret pattern contains at least one. Looking for them first
-// usually avoids that slow regular expression.
-var secretWords = []string{"passw", "secret", "token", "credential", "jaas.config", "user.info", "key", "://", "basic", "bearer"}
+// loginMarks has a part of every match of secretSetting that has no key. Looking for these and for keys first usually
+// avoids that slow regular expression.
+var loginMarks = []string{"://", "basic", "bearer"}
 
 func redact(s string) string {
 	s = mm2.RedactInvalidValue(s)
-	if !mm2.ContainsAny(strings.ToLower(s), secretWords) {
+	if !secret.MayContainKey(s) && !mm2.ContainsAny(strings.ToLower(s), loginMarks) {
 		return s
 	}
 	return secretSetting.ReplaceAllString(s, "$1$3$4"+secret.Mask)

@@ -1,0 +1,21 @@
+package secret
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestIsKey(t *testing.T) {
+	for want, keys := range map[bool]string{
+		true: "b.ssl.key.password a.pasword db.PWD x.passphrase ssl.key.pass storepass client.secret access.token " +
+			"credentials sasl.jaas.config sasl.jass.config basic.auth.user.info license ssl.keystore.key api_key",
+		false: "topics key.converter secrets->b.enabled config.providers.secrets.class ssl.keystore.location " +
+			"sasl.oauthbearer.token.endpoint.url",
+	} {
+		for _, key := range strings.Fields(keys) {
+			if IsKey(key) != want {
+				t.Errorf("IsKey(%q) is not %v", key, want)
+			}
+		}
+	}
+}
