@@ -3,6 +3,7 @@ package lint
 import (
 	"cmp"
 	"fmt"
+	"maps"
 	"slices"
 	"strings"
 
@@ -54,7 +55,11 @@ var settingsOfAspect = [...][]string{
 }
 
 // behavior holds the effective settings of a file that decide where its flows keep their state and what they replicate.
-type behavior map[settingID]string
+type behavior struct {
+	values map[settingID]string
+	// compared has the lines that give one of these settings to a flow, whether or not the flow runs.
+	compared map[position]bool
+}
 
 type settingID struct {
 	owner     string // a flow, or a configuration whose flows are unknown
@@ -63,27 +68,36 @@ type settingID struct {
 	key       string
 }
 
-// GuardFlows returns a function that compares the effective settings of an edited file with those of the original. If
-// the edit changes where a flow keeps its state or what it replicates, the function says what would happen. Otherwise
-// it returns "".
-func GuardFlows(name string, original []byte, o Options) func(edited []byte) (warning string) {
-	guard := func(version mm2.Version) (changesBy func([]byte) []aspect, isDeclared bool) {
+// GuardFlows returns a function that judges an edited version of a file. The edit is harmless only if each setting that
+// it touches is known to be tuning, or is shown to leave the effective settings as they are. If it is known to change
+// where a flow keeps its state or what it replicates, the warning says what would happen.
+func GuardFlows(name string, original []byte, o Options) func(edited []byte) (warning string, isHarmless bool) {
+	written := writtenSettings(original)
+	guard := func(version mm2.Version) (changesBy func([]byte) ([]aspect, bool), isDeclared bool) {
 		load := func(b []byte) *loader.Result { return loader.Load([]loader.File{{Name: name, Bytes: b}}, version) }
 		loaded := load(original)
 		before := behaviorOf(loaded, version)
-		return func(edited []byte) []aspect { return before.changesTo(behaviorOf(load(edited), version)) },
-			slices.ContainsFunc(loaded.Items, declaresVersion)
+		return func(edited []byte) (changes []aspect, isHarmless bool) {
+			after := behaviorOf(load(edited), version)
+			isSame := maps.Equal(before.values, after.values)
+			isHarmless = isSame && areEditsAccountedFor(written, writtenSettings(edited), after.compared)
+			return before.changesTo(after), isHarmless
+		}, slices.ContainsFunc(loaded.Items, declaresVersion)
 	}
 	changesBy, isDeclared := guard(o.Version)
 	if !o.Version.IsZero() || isDeclared {
-		return func(edited []byte) string {
-			changes := changesBy(edited)
-			return warnOfChanges(changes, changes)
+		return func(edited []byte) (string, bool) {
+			changes, isHarmless := changesBy(edited)
+			return warnOfChanges(changes, changes), isHarmless
 		}
 	}
 	// An unknown release may or may not read old names such as topics.blacklist, which 4.0 removed (KAFKA-17529).
 	changesBefore4, _ := guard(mm2.V(3, 9, 1))
-	return func(edited []byte) string { return warnOfChanges(changesBy(edited), changesBefore4(edited)) }
+	return func(edited []byte) (string, bool) {
+		from4, isHarmlessFrom4 := changesBy(edited)
+		before4, isHarmlessBefore4 := changesBefore4(edited)
+		return warnOfChanges(from4, before4), isHarmlessFrom4 && isHarmlessBefore4
+	}
 }
 
 func declaresVersion(item loader.Item) bool {
@@ -92,7 +106,7 @@ func declaresVersion(item loader.Item) bool {
 }
 
 func behaviorOf(loaded *loader.Result, version mm2.Version) behavior {
-	b := behavior{}
+	b := behavior{values: map[settingID]string{}, compared: map[position]bool{}}
 	count := 0 // the position of a configuration in the file tells apart flows with the same name
 	for _, item := range loaded.Items {
 		switch item := item.(type) {
@@ -133,13 +147,16 @@ func (b behavior) addFlows(owner string, d *conf.Deployment, mayRun func(*conf.F
 	}
 	components := []conf.Component{conf.SourceConnector, conf.CheckpointConnector, conf.HeartbeatConnector, conf.Worker}
 	for i, f := range d.Flows {
-		if !mayRun(f) {
-			continue
-		}
-		hasFlows = true
+		hasFlows = hasFlows || mayRun(f)
 		for _, component := range components {
+			// A disabled flow can still have a worker that emits heartbeats.
+			emitsHeartbeats := f.HasHerder && component&(conf.HeartbeatConnector|conf.Worker) != 0
+			target := b
+			if !mayRun(f) && !emitsHeartbeats {
+				target.values = map[settingID]string{} // its settings have no effect
+			}
 			if f.HasComponent(component) {
-				b.addComponent(fmt.Sprint(owner, " ", i), f, component, d.Version)
+				target.addComponent(fmt.Sprint(owner, " ", i), f, component, d.Version)
 			}
 		}
 	}
@@ -149,7 +166,7 @@ func (b behavior) addFlows(owner string, d *conf.Deployment, mayRun func(*conf.F
 func (b behavior) addComponent(owner string, f *conf.Flow, component conf.Component, version mm2.Version) {
 	requested, _ := f.RequestedState(component)
 	state := fmt.Sprint(f.Enabled, strings.ToLower(cmp.Or(requested.Value, "running")))
-	b[settingID{owner, component, runningConnectors, ""}] = state
+	b.values[settingID{owner, component, runningConnectors, ""}] = state
 	for a, keys := range settingsOfAspect {
 		for _, key := range keys {
 			k, isMM2Key := conf.LookupMM2Key(key)
@@ -162,7 +179,8 @@ func (b behavior) addComponent(owner string, f *conf.Flow, component conf.Compon
 			if hasOldName && readsOldName && (e.IsDefault() || !k.IsSupportedIn(version)) {
 				e = old
 			}
-			b[settingID{owner, component, aspect(a), key}] = normalizeValue(key, e.Value)
+			b.values[settingID{owner, component, aspect(a), key}] = normalizeValue(key, e.Value)
+			b.compared[position{e.Line, e.Column}] = true
 		}
 	}
 }
@@ -174,14 +192,14 @@ func (b behavior) addWritten(owner, written, value string) {
 		for _, key := range keys {
 			k, _ := conf.LookupMM2Key(key)
 			if isWrittenAs(written, key) || k.FormerName != "" && isWrittenAs(written, k.FormerName) {
-				b[settingID{owner: owner, aspect: aspect(a), key: written}] = normalizeValue(key, value)
+				b.values[settingID{owner: owner, aspect: aspect(a), key: written}] = normalizeValue(key, value)
 				return
 			}
 		}
 	}
 	_, afterArrow, _ := strings.Cut(written, "->")
 	if _, key, _ := strings.Cut(afterArrow, "."); written == "enabled" || key == "enabled" {
-		b[settingID{owner: owner, aspect: runningConnectors, key: written}] = value
+		b.values[settingID{owner: owner, aspect: runningConnectors, key: written}] = value
 	}
 }
 
@@ -211,9 +229,9 @@ func normalizeValue(key, value string) string {
 // changesTo returns the aspects that differ, the most serious first.
 func (b behavior) changesTo(after behavior) (changes []aspect) {
 	for _, side := range []behavior{b, after} {
-		for id := range side {
-			was, existed := b[id]
-			is, exists := after[id]
+		for id := range side.values {
+			was, existed := b.values[id]
+			is, exists := after.values[id]
 			// The settings of a connector that appears or disappears are not changes of their own.
 			isOfOtherConnector := id.component != 0 && existed != exists && id.aspect != runningConnectors
 			// A flow cannot have connected to an address that is missing, or that includes quotes or a comment.

@@ -180,8 +180,7 @@ func classifyMisspeltKey(key, similar string, at keyContext, names []string) key
 		replacement:    similar,
 		scope:          at.prefix,
 		enablesFeature: isSwitchedOn && meant.ReadBy&at.component != 0,
-		// check --fix must not enable a feature, not even one that GuardFlows ignores, such as the REST server.
-		canRename: isUnambiguous(key, similar, names) && !isSwitchedOn,
+		canRename:      isUnambiguous(key, similar, names) && !isSwitchedOn && conf.IsKeySupported(similar, at.version),
 	}
 	facts.disablesCheckpoints = similar == mm2.KeyEmitCheckpointsEnabled && strings.EqualFold(value, "false")
 	isOtherUnit := strings.HasSuffix(normalizeKey(key), ".ms") && strings.HasSuffix(similar, ".seconds")

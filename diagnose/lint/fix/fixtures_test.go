@@ -15,7 +15,7 @@ import (
 )
 
 func guardFor(o lint.Options) Guard {
-	return func(f File) func([]byte) string { return lint.GuardFlows(f.Name, f.Bytes, o) }
+	return func(f File) func([]byte) (string, bool) { return lint.GuardFlows(f.Name, f.Bytes, o) }
 }
 
 func lintWithEdits(texts []File) []finding.Finding { return lintWithOptions(texts, lint.Options{}) }
@@ -141,9 +141,9 @@ func TestFixesOnAllLintFixtures(t *testing.T) {
 			t.Errorf("%s: %d repairs with CRLF, %d without", name, m, n)
 		}
 	}
-	// The files for the other three slugs would change which groups or ACLs are synced.
+	// The other files would change which flows run, or which groups or ACLs are synced.
 	want := map[string]int{
-		"comment-after-value": 1, "trailing-whitespace": 1, "removed-key": 0, "wrong-prefix": 0, "quoted-value": 0,
+		"comment-after-value": 1, "trailing-whitespace": 0, "removed-key": 0, "wrong-prefix": 0, "quoted-value": 0,
 	}
 	for slug, n := range want {
 		if made[slug] != n {
@@ -176,8 +176,7 @@ func TestFixesInYAMLAndJSON(t *testing.T) {
 		{"JSON, both", connector(`"sync.group.offset.enabled": "true", "sync.group.offsets.enabled": "false"`), ""},
 		{"JSON, a quoted value", connector(`"admin.timeout.ms": "'9000'"`), connector(`"admin.timeout.ms": "9000"`)},
 		{"JSON, a quoted switch", connector(`"sync.group.offsets.enabled": "'true'"`), ""},
-		{"JSON, capitals", connector(`"consumer.isolation.level": "READ_COMMITTED"`),
-			connector(`"consumer.isolation.level": "read_committed"`)},
+		{"JSON, capitals", connector(`"consumer.isolation.level": "READ_COMMITTED"`), ""},
 		{"JSON, capitals in the location", connector(`"offset-syncs.topic.location": "TARGET"`), ""},
 		{"two names are as near", connector(`"refresh.interval.seconds": "60"`), ""},
 	} {

@@ -1,14 +1,17 @@
 package fix
 
 import (
+	"cmp"
 	"maps"
 	"os"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
 )
 
@@ -69,14 +72,47 @@ func TestFixThatChangesFlowIsOnlyAdvised(t *testing.T) {
 	}
 }
 
+func TestOnlyHarmlessFixesAreWritten(t *testing.T) {
+	for _, c := range []struct {
+		head string
+		line string
+		want string // empty if the line is only reported
+	}{
+		{running, "b->a.enabled = true ", ""},
+		{running + "emit.heartbeats.enabled = false\n", "b->a.enabled = true ", ""},
+		{running, "b.exactly.once.source.suport = enabled", ""},
+		{running, "a->b.use.defaults.form = source", ""},
+		{running, "emit.heartbeat.enabled = false", ""},
+		{running, `a.consumer.auto.offset.reset = "latest"`, ""},
+		{running, "a->b.heartbeats.replication.enable = false", ""}, // since 4.0
+		{running, "a->b.heartbeats.replication.enable = true", ""},
+		{running, "refresh.topics.interval.second = -1", ""},
+		{running, "a.offset.storage.topc = x", ""}, // of the worker that only emits heartbeats
+		{running, "a.security.protocl = SSL", ""},
+		{running, "refresh.topics.interval.second = 30", "refresh.topics.interval.seconds = 30"},
+		{running, `tasks.max = "4"`, "tasks.max = 4"},
+		{running, "sync.topic.acl.enabled = true", "sync.topic.acls.enabled = true"}, // the default
+	} {
+		r, err := ApplySafeFixes([]File{{"f", []byte(c.head + c.line + "\n")}}, lintBefore4)
+		got := strings.TrimPrefix(string(r.Files[0].Bytes), c.head)
+		if err != nil || got != cmp.Or(c.want, c.line)+"\n" {
+			t.Errorf("%q became %q, %v", c.line, got, err)
+		}
+		isOnLine := func(f finding.Finding) bool { return f.Subject.Line == strings.Count(c.head, "\n")+1 }
+		if c.want == "" && !slices.ContainsFunc(r.Remaining, isOnLine) {
+			t.Errorf("%q is not reported", c.line)
+		}
+	}
+}
+
 func TestEditsThatHarmOnlyTogetherAreSeparated(t *testing.T) {
 	texts := []File{{"f", []byte(running + "tasks.max = 2 # one\noffset.lag.max = 3 # two\n")}}
-	guard := func(File) func([]byte) string {
-		return func(edited []byte) string {
+	guard := func(File) func([]byte) (string, bool) {
+		return func(edited []byte) (string, bool) {
 			if strings.Contains(string(edited), "= 2\n") && strings.Contains(string(edited), "= 3\n") {
-				return "Harm."
+				return "Harm.", false
 			}
-			return ""
+			return "", true
 		}
 	}
 	found := AttachSafeEdits(texts, lint.Run([]loader.File{loader.File(texts[0])}, lint.Options{}), guard)
@@ -126,6 +162,10 @@ func TestFixKeepsStateOfAllLintFixtures(t *testing.T) {
 			if written := string(b[at[0]:at[1]]); !seen[written] {
 				seen[written] = true
 				variants = append(variants, string(b[:at[3]])+string(b[at[2]:])) // doubles the key's last letter
+				if rest, after, ok := strings.Cut(string(b[at[1]:]), "\n"); ok && filepath.Ext(name) == ".properties" {
+					variants = append(variants, string(b[:at[1]])+rest+" # why\n"+after)
+					variants = append(variants, string(b)+"\n"+written+rest+"\n") // repeats the line
+				}
 			}
 		}
 		for _, text := range variants {

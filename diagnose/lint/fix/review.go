@@ -8,26 +8,26 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
 
-// A Guard returns, for a file, a function that says what harm an edited version would do to a running flow, or "" if
-// it would do none.
-type Guard func(File) func(edited []byte) (warning string)
+// A Guard returns, for a file, a function that says whether an edited version is known to be harmless to a running
+// flow. If it is known to do harm, the warning says which.
+type Guard func(File) func(edited []byte) (warning string, isHarmless bool)
 
 // fileReview tries the fixes for one file, and compares the effective settings before and after each.
 type fileReview struct {
 	File
 	guard        Guard
 	isProperties bool
-	warningFor   func(edited []byte) string // nil until the first fix is reviewed
-	spent        int                        // counts towards maxVerifyBytes
+	judge        func(edited []byte) (string, bool) // nil until the first fix is reviewed
+	spent        int                                // counts towards maxVerifyBytes
 	accepted     []*finding.Fix
 }
 
 // review attaches edits to the first fix of f if they are safe, or a warning if the fix changes a flow.
 // hasRivalRename is true if another key of the file would get the same new name.
 func (r *fileReview) review(f *finding.Finding, hasRivalRename bool) {
-	if r.warningFor == nil {
+	if r.judge == nil {
 		r.isProperties = confdoc.DetectFormat(r.Bytes) == confdoc.FormatProperties
-		r.warningFor = r.guard(r.File)
+		r.judge = r.guard(r.File)
 	}
 	edit, cost := propertiesEditors[f.Slug], len(r.Bytes)
 	if !r.isProperties {
@@ -47,15 +47,12 @@ func (r *fileReview) review(f *finding.Finding, hasRivalRename bool) {
 	if len(edits) == 0 {
 		return
 	}
-	warning, err := r.tryEdits(edits)
-	if err != nil {
-		return
-	}
+	warning, isHarmless := r.tryEdits(edits)
 	f.Fixes = slices.Clone(f.Fixes)
 	switch fix := &f.Fixes[0]; {
 	case warning != "":
 		fix.Text = warning + " " + fix.Text
-	case isAutomatic:
+	case isAutomatic && isHarmless:
 		fix.Edits = edits
 		r.accepted = append(r.accepted, fix)
 	}
@@ -72,19 +69,19 @@ func (r *fileReview) reviewTogether() {
 		groups = append(groups, fix.Edits)
 	}
 	edits, _ := confdoc.SelectNonOverlappingEdits(groups)
-	if warning, err := r.tryEdits(edits); err != nil || warning != "" {
+	if _, isHarmless := r.tryEdits(edits); !isHarmless {
 		for _, fix := range r.accepted[1:] {
 			fix.Edits = nil
 		}
 	}
 }
 
-func (r *fileReview) tryEdits(edits []confdoc.Edit) (warning string, err error) {
+func (r *fileReview) tryEdits(edits []confdoc.Edit) (warning string, isHarmless bool) {
 	edited, err := confdoc.ApplyEdits(r.Bytes, edits)
 	if err != nil {
-		return "", err
+		return "", false
 	}
-	return r.warningFor(edited), nil
+	return r.judge(edited)
 }
 
 // manualEdits returns the edits of a user who follows advice that is too uncertain to apply automatically. They serve

@@ -15,7 +15,7 @@ type editor func(b []byte, f *finding.Finding) ([]confdoc.Edit, error)
 // The automatic fixes, by finding slug. A fix is automatic only if the file shows beyond doubt what was intended and the setting cannot
 // work without it. Choosing a number, enabling an unset feature and choosing between two values for one key are left to the user.
 var (
-	propertiesEditors = map[finding.Slug]editor{slugs.CommentAfterValue: moveTrailingComment, slugs.TrailingWhitespace: setProperty,
+	propertiesEditors = map[finding.Slug]editor{slugs.CommentAfterValue: moveTrailingComment,
 		slugs.QuotedValue: setProperty, slugs.MalformedValue: setProperty,
 		slugs.DuplicateKey: removeEqualDuplicate, slugs.MisspeltKey: renameProperty, slugs.RemovedKey: renameProperty,
 		slugs.WrongPrefix: renameProperty}
@@ -160,7 +160,7 @@ func misplacedSecurityKeys(found []finding.Finding) map[string]bool {
 }
 
 // AttachSafeEdits returns a copy of found in which each finding that is safe to fix automatically has edits attached to
-// its first fix. A fix that the guard warns of gets no edits, and its text begins with the warning.
+// its first fix. Only a fix that the guard finds harmless gets edits. The guard's warning, if any, precedes the advice.
 func AttachSafeEdits(texts []File, found []finding.Finding, guard Guard) []finding.Finding {
 	out := slices.Clone(found)
 	files := make(map[string]*fileReview, len(texts))

@@ -3,10 +3,14 @@ package fix
 import (
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
+
+// allowAll leaves the decision to the editors.
+func allowAll(File) func([]byte) (string, bool) {
+	return func([]byte) (string, bool) { return "", true }
+}
 
 func TestAttachSafeEdits(t *testing.T) {
 	for _, tc := range []struct {
@@ -18,8 +22,9 @@ func TestAttachSafeEdits(t *testing.T) {
 		{"comment-after-value", "x = 1\r\n  a = b\t # why\r\ny = 1\r\n", 2, "a", "b", "x = 1\r\n  # why\r\n  a = b\r\ny = 1\r\n"},
 		{"comment-after-value", "a = b \\\n # why\n", 1, "a", "b", ""},
 		{"comment-after-value", "a = # why", 1, "a", "", "# why\na ="},
-		{"trailing-whitespace", "a = true  \nb = 1\n", 1, "a", "true", "a = true\nb = 1\n"},
-		{"trailing-whitespace", "a = true  \na = 1\n", 1, "a", "true", ""},
+		{"trailing-whitespace", "a = true  \nb = 1\n", 1, "a", "true", ""},
+		{"quoted-value", "a = 'true'\nb = 1\n", 1, "a", "true", "a = true\nb = 1\n"},
+		{"quoted-value", "a = 'true'\na = 1\n", 1, "a", "true", ""},
 		{"duplicate-key", "a = 1\n# c\na = 1\n", 3, "a", "", "# c\na = 1\n"},
 		{"duplicate-key", "a = 1\na = 2\n", 2, "a", "", ""},
 		{"misspelt-key", "a = 1\n", 1, "a", "2", ""},
@@ -27,7 +32,7 @@ func TestAttachSafeEdits(t *testing.T) {
 	} {
 		texts := []File{{"f", []byte(tc.text)}}
 		found := []finding.Finding{{Slug: finding.Slug(tc.slug), Subject: finding.Subject{File: "f", Line: tc.line, Key: tc.key}, Fixes: []finding.Fix{{Text: "t", Steps: []finding.FixStep{{Properties: finding.NamedValues{{Name: tc.key, Value: tc.value}}}}}}}}
-		got := AttachSafeEdits(texts, found, guardFor(lint.Options{}))
+		got := AttachSafeEdits(texts, found, allowAll)
 		if len(found[0].Fixes[0].Edits) > 0 {
 			t.Error("the finding given was changed")
 		}
