@@ -197,14 +197,14 @@ func NonSecretSettings(class string, props map[string]string, v mm2.Version) []s
 			continue
 		}
 		if val, ok := props[k]; ok {
-			out = append(out, snapshot.ConfigEntry{Key: k, Value: val, Rule: "stored by MirrorMaker 2"})
+			out = append(out, snapshot.ConfigEntry{Key: k, Value: val, Rule: snapshot.RuleStored})
 		} else if def, ok := defaultOf(k, v); ok {
 			out = append(out, snapshot.ConfigEntry{Key: k, Value: def, Default: true})
 		}
 	}
 	for _, k := range explicitOnlyKeys {
 		if val, ok := props[k]; ok {
-			out = append(out, snapshot.ConfigEntry{Key: k, Value: val, Rule: "stored by MirrorMaker 2"})
+			out = append(out, snapshot.ConfigEntry{Key: k, Value: val, Rule: snapshot.RuleStored})
 		}
 	}
 	slices.SortFunc(out, func(a, b snapshot.ConfigEntry) int { return cmp.Compare(a.Key, b.Key) })
