@@ -55,7 +55,7 @@ func TestSizeLimitAdmitsWhatTheProducerSends(t *testing.T) {
 		})
 		setInBothConfigs(s, component, key, "10485760")
 		r, _ := Run(s, Options{})
-		if got := flows.FindingOf(r, "MM2D-119").Fixes[0].Steps[0].Command; !strings.HasSuffix(got, "max.bytes=10485760") {
+		if got := flows.FindingOf(r, "MM2D-119").Fixes[0].Steps[0].Command; !strings.Contains(got, "max.bytes=10485760;") {
 			t.Errorf("%s: %s", key, got)
 		}
 	}
