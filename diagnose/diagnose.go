@@ -67,6 +67,9 @@ const retryInterval = 3 * time.Second
 // Run takes snapshots and diagnoses them. Offline input provides only one snapshot, so its errors are not confirmed by a second.
 func Run(ctx context.Context, s *session.Session, o Options) (*Result, error) {
 	o.setDefaults()
+	if len(s.Request.Scope.Groups) == 0 { // a diagnosis of the whole flow also covers the topics that no group consumes
+		s.Request.AllReplicatedTopics = true
+	}
 	end := o.Now().Add(o.WaitTimeout)
 	r, err := o.diagnoseOnce(ctx, s, nil)
 	if err != nil {

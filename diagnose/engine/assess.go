@@ -109,7 +109,7 @@ func assessFilters(row flow.GroupPartition) (assessment, bool) {
 		return excludedOnPurpose(decision.ExclusionReason("group id")), true
 	}
 	if decision := row.TopicFilterDecision(); decision.Known && !decision.Passes {
-		if row.IsExcludedUnintentionally() {
+		if !row.IsTopicExcludedOnPurpose() {
 			return blockedAt(finding.StageReplication, decision.ExclusionReason("topic name")), true
 		}
 		return excludedOnPurpose(decision.ExclusionReason("topic name")), true

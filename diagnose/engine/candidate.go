@@ -68,6 +68,7 @@ type candidate struct {
 	// acceptReason is the user's reason for ignoring this finding and its consequences.
 	acceptReason       string
 	severityOverridden bool
+	isLintError        bool // mm2doctor check reports it as an error, whatever its severity is here
 }
 
 // prebuiltProblem is a check.Problem whose finding and fixes are already written, and are returned unchanged.

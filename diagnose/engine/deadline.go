@@ -3,7 +3,38 @@ package engine
 import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
+
+// pendingOutcome returns the outcome of a group partition that waits for MirrorMaker 2. It is pending only until a
+// deadline, and counts as stalled unless there is visible work on it. offsetIsDue says that it waits for a commit, and
+// isRefuted that an error finding explains the wait.
+func pendingOutcome(
+	row flow.GroupPartition, start finding.ResumePoint, offsetIsDue, isRefuted bool,
+) (finding.FailoverOutcome, *finding.ResumePoint) {
+	f := row.Flow
+	if offsetIsDue {
+		start.DueSeconds = offsetDueSeconds(row)
+	}
+	isOffsetStuck := offsetIsDue && (!row.IsGroupOffsetSyncProgressing() || start.DueSeconds*1000 > flow.MaxPendingMs)
+	isActive := f.IsMM2Active(hasReplicationLag(row)) == tristate.Yes
+	start.Stalled = isRefuted || isOffsetStuck || row.IsReplicationStalled() || start.Unreplicated == nil || !isActive
+
+	lastWork := row.LastSignOfWork()
+	idleMs := f.Model.SnapshotStartMs - lastWork
+	if idleMs <= f.PendingDeadlineMs() || f.Model.IsFromPaste() { // pasted output shows no times, and is never healthy
+		return finding.OutcomePending, &start
+	}
+	start.Stalled, start.DueSeconds = true, 0
+	start.Why += "; MirrorMaker 2 shows no work on it"
+	if lastWork > 0 {
+		start.Why += " in the last " + finding.FormatAge(idleMs)
+	}
+	if isRefuted && row.IsReplicationStalled() {
+		return finding.OutcomeRecordsMissing, &start
+	}
+	return finding.OutcomeUnknown, &start
+}
 
 // offsetDueSeconds returns the time within which a working MirrorMaker 2 commits the group's offset on the target: the sum of the
 // deadlines of the steps that remain. It returns 0 if the intervals are unknown.

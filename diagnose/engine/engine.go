@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -218,7 +219,10 @@ func sortFindings(fs []finding.Finding) {
 			return -1 // a replication loop sorts first: fixing another finding before it could start the endless duplication
 		}
 		if f.Kind == finding.KindTransient || isBackgroundFinding(&f) && len(f.Consequences) == 0 {
-			return 1
+			return 2
+		}
+		if f.Slug == slugs.UnknownErrorInLog {
+			return 1 // any finding that names a cause or an effect says more
 		}
 		return 0
 	}

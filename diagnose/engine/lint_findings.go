@@ -128,6 +128,7 @@ func (e *engine) mergeLintFindings() {
 			continue
 		}
 		fd := l.candidate.finding
+		l.candidate.isLintError = fd.Severity == finding.Error && l.isSettingInEffect()
 		fd.Severity = e.separateSeverity(l, clusterFindings)
 		fd.Fixes = withRestartStep(fd.Fixes, l.candidate.subject.Flow)
 		e.candidates = append(e.candidates, l.candidate)

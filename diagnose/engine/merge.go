@@ -58,6 +58,7 @@ func (e *engine) findings() []finding.Finding {
 	for _, rs := range mergeByCause(order, merged) {
 		out = append(out, e.merge(rs))
 	}
+	out = withoutRepeatedQuotes(out)
 	sortFindings(out)
 	return out
 }
@@ -116,7 +117,11 @@ func (e *engine) merge(rs []*candidate) finding.Finding {
 		f.Observed = merger.MergedEvidence(x)
 	}
 	if first.problem != nil && f.Kind != check.KindHarmless {
-		own := repair.RenderFixes(x.Flow, e.lintErrors, first.problem.Fixes(x))
+		fixes := slices.Clone(first.problem.Fixes(x))
+		for i := range fixes {
+			fixes[i] = e.searchLog(x.Flow, &f, fixes[i])
+		}
+		own := repair.RenderFixes(x.Flow, e.lintErrors, fixes)
 		f.Fixes = append(withModeAndWaitOf(f.Fixes, own), own...)
 	}
 	noteOtherSubjects(&f, others)

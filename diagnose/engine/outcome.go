@@ -38,12 +38,7 @@ func outcomeOf(row flow.GroupPartition, status, note string, cause *candidate, b
 	offsetIsDue := failover.Outcome != finding.OutcomeResumes || tooManyDuplicates
 	pending := func(why string) (finding.FailoverOutcome, *finding.ResumePoint) {
 		start.Why = cmp.Or(why, start.Why)
-		still := offsetIsDue && !row.IsGroupOffsetSyncProgressing() || row.IsReplicationStalled()
-		start.Stalled = refuted || still || start.Unreplicated == nil || row.Flow.IsMM2Active(waits) != tristate.Yes
-		if offsetIsDue {
-			start.DueSeconds = offsetDueSeconds(row)
-		}
-		return finding.OutcomePending, new(start)
+		return pendingOutcome(row, start, offsetIsDue, refuted)
 	}
 	remark := cause != nil && cause.finding.Severity == finding.Info
 	switch failover.Outcome {
@@ -78,7 +73,8 @@ func outcomeOf(row flow.GroupPartition, status, note string, cause *candidate, b
 			start.Why = "no records are skipped, but the pasted output does not show whether the newest records are replicated; from 3.4.1 on, offset syncs show that (--mm2-version)"
 			return finding.OutcomeUnknown, new(start)
 		case waits:
-			return pending("replication lag of " + countText(start.Unreplicated, "record") + lagTimeText(row))
+			return pending(fmt.Sprintf("replication lag of %s%s in %s-%d", countText(start.Unreplicated, "record"),
+				lagTimeText(row), row.Topic, row.Part))
 		case tooManyDuplicates:
 			return pending(note)
 		}
@@ -253,6 +249,9 @@ func groupText(g *finding.GroupOutcome, worst *finding.PartitionResult) string {
 		if w.LacksState {
 			return fmt.Sprintf("would resume on %s with empty state stores: %s", target, w.Why)
 		}
+		if w.Missing == nil && w.Unreplicated != nil && w.Unreplicated.Min > 0 && worst.Committed.Target.Known() {
+			return fmt.Sprintf("would find no new records on %s: %s", target, w.Why)
+		}
 		if w.Missing == nil {
 			return fmt.Sprintf("would find no records on %s: %s", target, w.Why)
 		}
@@ -333,6 +332,24 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 		}
 		setSummaryText(s, headline, "; ", example)
 	}
+}
+
+// nameExcludedTopics adds to the summary the topics that a checked group consumes and the topic filter excludes. The
+// outcome of the group does not cover them, so it would promise too much without them.
+func nameExcludedTopics(r *finding.Report, topics []string) {
+	s := &r.Summary
+	if len(topics) == 0 || s.ExpectedGroups == 0 {
+		return
+	}
+	slices.Sort(topics)
+	topics = slices.Compact(topics)
+	s.ExcludedTopics = topics
+	note := "not covered, because excluded: " + flow.JoinTruncated(topics, 3)
+	s.Text += "; " + note
+	if s.Detail != "" {
+		note = s.Detail + "; " + note
+	}
+	s.Detail = note
 }
 
 func setSummaryText(s *finding.Summary, headline, separator, detail string) {

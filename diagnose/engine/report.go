@@ -36,8 +36,10 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	all := make([][]assessedPartition, len(model.Flows))
 	for i, f := range model.Flows {
 		all[i], free = buildRows(f, e, free), free[len(f.GroupPartitions):]
+		e.raiseSuspects(f, all[i])
 	}
 	r.Findings = e.findings()
+	var excludedTopics []string
 	for i, f := range model.Flows {
 		r.Flows = append(r.Flows, flowInfo(f))
 		r.SkippedGroups = append(r.SkippedGroups, f.SkippedGroups...)
@@ -54,6 +56,9 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 			if beginsGroup := n == 0 || rows[n].result.Group != rows[n-1].result.Group; beginsGroup {
 				groups++
 			}
+			if row := rows[n].partition; row.Part >= 0 && row.IsTopicExcludedOnPurpose() {
+				excludedTopics = append(excludedTopics, row.Topic)
+			}
 		}
 	}
 	sortRows(r.Partitions)
@@ -66,6 +71,7 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 		r.NextCommand = nil // the log has named the fault, and the groups' offsets would add nothing
 	}
 	summarizeOutcomes(r, maxDuplicates(model.Snap))
+	nameExcludedTopics(r, excludedTopics)
 	summarizeVerdict(r, groups)
 	return r
 }

@@ -164,3 +164,19 @@ func CompareTopicCommand(f *flow.Flow, topic, shows string) finding.SuggestedCom
 func CaptureSnapshotStep(f *flow.Flow) ManualStep {
 	return ManualStep{Text: "capture a snapshot for later analysis", Command: "mm2doctor capture before.json " + MM2DoctorFlowArgs(f)}
 }
+
+// DiagnoseWithLogStep repeats the diagnosis with MirrorMaker 2's log.
+func DiagnoseWithLogStep(f *flow.Flow) Step {
+	return diagnoseWithLogStep{ManualStep{
+		Text:    "diagnose with the log",
+		Command: "mm2doctor diagnose " + MM2DoctorFlowArgs(f) + " mm2.log",
+	}}
+}
+
+type diagnoseWithLogStep struct{ ManualStep }
+
+// IsDiagnoseWithLogStep reports whether the step is needless once the log was given.
+func IsDiagnoseWithLogStep(step Step) bool {
+	_, yes := step.(diagnoseWithLogStep)
+	return yes
+}

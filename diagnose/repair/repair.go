@@ -15,6 +15,9 @@ type Fix struct {
 	Text   string
 	Steps  []Step
 	WaitMs int64 // milliseconds until the fix takes effect
+
+	// LogToSearch is the class of a connector, if Text asks the user to look for the cause in that connector's log.
+	LogToSearch string
 }
 
 // Step is one action of a fix.
@@ -104,6 +107,12 @@ func (s stepWithRiskyUndo) plan(m *flowModel) action {
 }
 
 func (s stepWithRiskyUndo) apply(m *flowModel) { s.step.apply(m) }
+
+// SearchLogFix is an MM2Fix whose text asks the user to look for the cause in a connector's log. If that log is part of
+// the diagnosis, the text is replaced by the result of the search.
+func SearchLogFix(connector, text string, wait int64, steps ...Step) []Fix {
+	return []Fix{{Text: text, WaitMs: wait, Steps: steps, LogToSearch: connector}}
+}
 
 // MM2Fix returns a single fix that acts on MirrorMaker 2. wait is the time in ms until it takes effect.
 func MM2Fix(text string, wait int64, steps ...Step) []Fix {

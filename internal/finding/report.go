@@ -135,6 +135,8 @@ type Summary struct {
 	GroupsAwaitingOffset int `json:"awaitingOffset,omitempty"`
 	// DueSeconds is the time after the snapshot within which a working MirrorMaker 2 commits every pending offset.
 	DueSeconds int64 `json:"dueSeconds,omitempty"`
+	// ExcludedTopics lists the topics that a checked group consumes and the topic filter excludes. Outcome does not cover them.
+	ExcludedTopics []string `json:"excludedTopics,omitempty"`
 
 	// NeedsRecords is set if some target offsets can only be confirmed by comparing records (--records).
 	NeedsRecords bool `json:"-"`

@@ -29,10 +29,8 @@ func (b Backlog) RecordsText() string {
 
 // Backlog returns the partition's replication lag in records and time. ok is false if there is none, or if either figure is unknown.
 func (row GroupPartition) Backlog() (b Backlog, ok bool) {
-	stored := func() snapshot.Fact[snapshot.ConnectorOffset] {
-		return row.Flow.LastReplicatedOffset(row.Topic, row.Part)
-	}
-	if end, known := row.TargetLogEndOffset(); known && end == 0 && row.SyncSummary().Absent() && !stored().Known() {
+	isStored := row.Flow.LastReplicatedOffset(row.Topic, row.Part).Known()
+	if end, known := row.TargetLogEndOffset(); known && end == 0 && row.SyncSummary().Absent() && !isStored {
 		source := row.SourcePartition().ValueOr(snapshot.Partition{})
 		end, _ := row.ReplicableEndOffset()
 		b = Backlog{Records: end - source.Start.ValueOr(end), OldestTime: source.FirstRecordTime.ValueOr(0)}
@@ -47,8 +45,7 @@ func (row GroupPartition) Backlog() (b Backlog, ok bool) {
 	if lag == nil || lag.Min <= MaxTrailingTxnMarkers {
 		return b, false
 	}
-	progress := max(row.SyncSummary().ValueOr(nil).Newest.Time, stored().ValueOr(snapshot.ConnectorOffset{}).Time)
-	return Backlog{Records: lag.Min, OldestTime: first.Time, LastProgress: progress}, true
+	return Backlog{Records: lag.Min, OldestTime: first.Time, LastProgress: row.LastProgressTime()}, true
 }
 
 // firstUnreplicated returns the first source record that is newer than every record on the target, or nil. It also

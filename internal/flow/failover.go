@@ -45,6 +45,9 @@ func (row GroupPartition) computeFailover() FailoverPrediction {
 	if state == snapshot.Unknown {
 		return unknownFailover("committed.source", row.SourceOffset().Reason())
 	}
+	if unreplicated := row.CountStoppedByFilter(); unreplicated != nil {
+		return row.failoverAfterExclusion(sourceOffset, unreplicated)
+	}
 	if row.ActiveOnTarget() {
 		return row.failoverOfActiveGroup() // the group has already failed over and commits its own offsets
 	}
@@ -71,6 +74,19 @@ func (row GroupPartition) computeFailover() FailoverPrediction {
 		return out
 	}
 	return row.weakenIfBeyondSourceEnd(row.checkTargetOffset(sourceOffset, partition), sourceOffset)
+}
+
+// failoverAfterExclusion predicts the failover for a partition that the topic filter has stopped.
+func (row GroupPartition) failoverAfterExclusion(sourceOffset int64, unreplicated *finding.CountRange) FailoverPrediction {
+	out := FailoverPrediction{Outcome: finding.OutcomeRecordsMissing}
+	out.Unreplicated = unreplicated
+	out.Why = row.Flow.SourceTopicFilterDecision(row.Topic).ExclusionReason("topic name")
+	// The group has already consumed the unreplicated records below its source offset.
+	unconsumed := max(0, row.sourceEndOrUnbounded()-sourceOffset)
+	if unconsumed > 0 {
+		out.Missing = finding.CountBetween(min(unreplicated.Min, unconsumed), min(*unreplicated.Max, unconsumed))
+	}
+	return out
 }
 
 // weakenIfBeyondSourceEnd withdraws the claim that no records are skipped if the committed offset is beyond the
@@ -127,8 +143,8 @@ func (row GroupPartition) exclusionReason() (why string, yes bool) {
 	if d := row.GroupFilterDecision(); d.Known && !d.Passes {
 		return d.ExclusionReason("group id"), true
 	}
-	if d := row.TopicFilterDecision(); d.Known && !d.Passes && !row.IsExcludedUnintentionally() {
-		return d.ExclusionReason("topic name"), true
+	if row.IsTopicExcludedOnPurpose() {
+		return row.TopicFilterDecision().ExclusionReason("topic name"), true
 	}
 	switch u, st := row.SourceOffset().Get(); {
 	case st == snapshot.Absent, st == snapshot.Known && u < 0:

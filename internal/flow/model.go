@@ -12,13 +12,17 @@ import (
 // Model indexes a snapshot for the diagnostic checks. It also records which kinds of data (finding.FactKindSet) are read, so that a test can
 // verify that each check reads only what it declares.
 type Model struct {
-	Snap            *snapshot.Snapshot
-	Clusters        map[string]*Cluster
-	Flows           []*Flow
-	read            finding.FactKindSet
-	subjects        map[finding.Granularity][]CheckSubject // cache of CheckSubjects; SelectGroupPartitions resets it
-	SnapshotEndMs   int64                                  // when the snapshot was completed, Unix ms
-	SnapshotStartMs int64                                  // when the snapshot was started, Unix ms; SnapshotEndMs if unknown
+	Snap     *snapshot.Snapshot
+	Clusters map[string]*Cluster
+	Flows    []*Flow
+	read     finding.FactKindSet
+	subjects map[finding.Granularity][]CheckSubject // cache of CheckSubjects; SelectGroupPartitions resets it
+
+	// SnapshotEndMs and SnapshotStartMs say when the snapshot was completed and started, in Unix ms by MirrorMaker 2's
+	// clock. ClockCorrectionMs is how far that clock is known to be ahead of this host's.
+	SnapshotEndMs     int64
+	SnapshotStartMs   int64
+	ClockCorrectionMs int64
 }
 
 // Flow is one source-to-target replication flow of a snapshot, with indexes and cached results.
@@ -60,9 +64,17 @@ type Flow struct {
 
 func (f *Flow) Name() string { return f.name }
 
-func NewModel(s *snapshot.Snapshot) *Model {
-	model := &Model{Snap: s, Clusters: map[string]*Cluster{}, SnapshotEndMs: s.TakenAt, SnapshotStartMs: s.StartedAt}
-	if model.SnapshotStartMs <= 0 || model.SnapshotStartMs > model.SnapshotEndMs {
+func NewModel(s *snapshot.Snapshot) *Model { return newModel(s, clockCorrectionMs(s)) }
+
+func newModel(s *snapshot.Snapshot, clockCorrectionMs int64) *Model {
+	model := &Model{
+		Snap:              s,
+		Clusters:          map[string]*Cluster{},
+		SnapshotEndMs:     s.TakenAt + clockCorrectionMs,
+		SnapshotStartMs:   s.StartedAt + clockCorrectionMs,
+		ClockCorrectionMs: clockCorrectionMs,
+	}
+	if s.StartedAt <= 0 || s.StartedAt > s.TakenAt {
 		model.SnapshotStartMs = model.SnapshotEndMs
 	}
 	targets := map[string]*Cluster{}
@@ -79,7 +91,7 @@ func NewModel(s *snapshot.Snapshot) *Model {
 		model.Flows = append(model.Flows, model.newFlow(f, model.Clusters[f.Source].withRole(asSource, model, f.Source), targets[f.Target].withRole(asTarget, model, f.Target)))
 	}
 	if s.Previous != nil {
-		e := NewModel(s.Previous)
+		e := newModel(s.Previous, clockCorrectionMs)
 		for _, f := range model.Flows {
 			for _, ef := range e.Flows {
 				if ef.Name() == f.Name() {

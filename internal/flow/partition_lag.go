@@ -19,11 +19,13 @@ func (f *Flow) isReplicatedTopic(topic string) bool {
 }
 
 // MeasureLag returns the replication lag of every partition that the flow replicates, whether or not a group consumes
-// it. If topics is not empty, only matching topics are measured. The partitions of a topic are adjacent in the result.
+// it, and of the consumed topics that a changed filter has stopped. If topics is not empty, only matching topics are
+// measured. The partitions of a topic are adjacent in the result.
 func (f *Flow) MeasureLag(topics []NamePattern) (out []finding.PartitionLag) {
+	stopped := f.topicsStoppedByFilter()
 	for _, t := range f.Src.snapshotCluster.Topics.ValueOr(nil) {
 		isSelected := len(topics) == 0 || anyMatch(topics, t.Name)
-		if !isSelected || !f.isReplicatedTopic(t.Name) {
+		if !isSelected || !f.isReplicatedTopic(t.Name) && !stopped[t.Name] {
 			continue
 		}
 		if len(t.Partitions) == 0 { // its metadata could not be read
@@ -64,7 +66,7 @@ func (row GroupPartition) measureLag() finding.PartitionLag {
 	if oldest := row.oldestUnreplicatedTime(); oldest > 0 {
 		lag.AgeMs = snapshot.KnownFact(max(0, row.Flow.Model.SnapshotEndMs-oldest))
 	}
-	lag.IsStalled = lag.Records > MaxTrailingTxnMarkers && !row.Flow.replicatedRecently() && !row.Flow.targetGrew()
+	lag.IsStalled = lag.Records > MaxTrailingTxnMarkers && row.showsNoProgress()
 	return lag
 }
 

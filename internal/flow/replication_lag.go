@@ -44,10 +44,24 @@ func (row GroupPartition) computeReplicationLag() *finding.CountRange {
 		return finding.CountBetween(0, end-next)
 	}
 	least := end - max(next, reached)
-	if least <= row.LagExplainableByOffsetGaps() {
+	if least <= row.trailingOffsetsWithoutRecords() {
 		least = 0
 	}
 	return finding.CountBetween(max(0, least), end-next)
+}
+
+// trailingOffsetsWithoutRecords returns how much apparent lag may hold nothing to replicate. If a timestamp shows where
+// the unreplicated offsets begin and the connector replicates every record, only transaction markers remain.
+func (row GroupPartition) trailingOffsetsWithoutRecords() int64 {
+	allowance := row.LagExplainableByOffsetGaps()
+	first := row.firstUnreplicated()
+	if first == nil || row.Flow.UsesReadCommitted() || row.Flow.MayDropRecords() {
+		return allowance
+	}
+	if end, _ := row.ReplicableEndOffset(); end-first.Offset <= MaxTrailingTxnMarkers {
+		return allowance
+	}
+	return min(allowance, MaxTrailingTxnMarkers)
 }
 
 // LostRecordsIfTargetEmpty reports whether the target's log end offset is 0 although the source connector has stored an
@@ -180,13 +194,6 @@ func (f *Flow) LivenessRecheckDelayMs() (ms int64, ok bool) {
 
 // MaxTrailingTxnMarkers is the replication lag, in offsets, that may be just transaction markers at the end of the source partition.
 const MaxTrailingTxnMarkers = 10
-
-// IsReplicationStalled reports whether there is replication lag and the source connector shows no progress. Heartbeats do not count, because another
-// connector emits them.
-func (row GroupPartition) IsReplicationStalled() bool {
-	f, waiting := row.Flow, row.PredictFailover().Unreplicated
-	return waiting != nil && waiting.Min > MaxTrailingTxnMarkers && !f.replicatedRecently() && !f.targetGrew()
-}
 
 // replicatedRecently reports whether the source connector wrote an offset sync or stored an offset within about two flush intervals.
 func (f *Flow) replicatedRecently() bool {

@@ -91,20 +91,28 @@ func (model *Model) listSubjects(g finding.Granularity) []CheckSubject {
 	return out
 }
 
-// subjectsWithoutGroups returns the replicated topics or partitions of a flow that has no group to check, so that its
-// replication is still diagnosed. It omits the partitions whose log offsets were not read.
+// subjectsWithoutGroups returns the replicated topics or partitions on which no selected group has an offset: a consumer
+// may need them later, or keep its offsets outside Kafka. It omits the partitions whose log offsets were not read.
 func (f *Flow) subjectsWithoutGroups(g finding.Granularity) (out []CheckSubject) {
 	isSelected := f.SelectedByFlag.Groups || f.SelectedByFlag.Topics
-	if len(f.GroupPartitions) > 0 || isSelected || f.Model.IsFromPaste() || g != finding.PerTopic && g != finding.PerPartition {
+	if isSelected || f.Model.IsFromPaste() || g != finding.PerTopic && g != finding.PerPartition {
 		return nil
 	}
+	consumedTopics, consumedPartitions := map[string]bool{}, map[*partitionData]bool{}
+	for _, row := range f.GroupPartitions {
+		consumedTopics[row.Topic], consumedPartitions[row.partition] = true, true
+	}
 	for _, t := range f.Src.snapshotCluster.Topics.ValueOr(nil) {
-		if !f.isReplicatedTopic(t.Name) || !f.SourceTopicFilterDecision(t.Name).Passes {
+		isListed := g == finding.PerTopic && consumedTopics[t.Name]
+		if isListed || !f.isReplicatedTopic(t.Name) || !f.SourceTopicFilterDecision(t.Name).Passes {
 			continue
 		}
 		for i, p := range t.Partitions {
-			if p.End.Known() && (g == finding.PerPartition || i == 0) {
-				out = append(out, CheckSubject{Flow: f, Topic: t.Name, Row: f.ResolveGroupPartition("", t.Name, p.ID)})
+			if !p.End.Known() || g == finding.PerTopic && i > 0 {
+				continue
+			}
+			if row := f.ResolveGroupPartition("", t.Name, p.ID); !consumedPartitions[row.partition] {
+				out = append(out, CheckSubject{Flow: f, Topic: t.Name, Row: row})
 			}
 		}
 	}

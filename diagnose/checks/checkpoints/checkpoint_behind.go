@@ -118,5 +118,5 @@ func (overdueCheckpoint) Fixes(m check.MergedFinding) []repair.Fix {
 		text += " In this version a restart leaves lagging groups without new checkpoints until they pass the newest " +
 			"offset sync (KAFKA-15905)."
 	}
-	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), restartConnectorStep())
+	return repair.SearchLogFix(flow.CheckpointConnectorClass, text, repair.RestartToFirstCommitMs(f), restartConnectorStep())
 }

@@ -83,7 +83,7 @@ func taskStillCommits(f *flow.Flow, c *snapshot.Checkpoint) bool {
 	if isOn, _, known := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled); !known || !isOn {
 		return false
 	}
-	if justEmitted := f.Model.Snap.StartedAt-c.Time < f.CheckpointDeadlineMs(); justEmitted {
+	if justEmitted := f.Model.SnapshotStartMs-c.Time < f.CheckpointDeadlineMs(); justEmitted {
 		return true
 	}
 	possible := f.PossibleReleases().TranslationGenerations

@@ -14,7 +14,7 @@ var topicFilter = check.Check{
 	Code:          codes.GroupTopicFilteredOut,
 	Granularity:   finding.PerGroup,
 	RequiredFacts: finding.EffectiveSettings,
-	OptionalFacts: finding.OtherFlows,
+	OptionalFacts: finding.OtherFlows | finding.OtherSyncsTopics | finding.TopicConfigs,
 }.OnSubject(findFilteredTopics)
 
 // findFilteredTopics reports a group whose offsets are not translated because of the topic filter. If only some of its
@@ -27,6 +27,9 @@ func findFilteredTopics(_ *flow.Model, s flow.CheckSubject) check.Problem {
 	var excluded []string
 	var somePass bool
 	for _, row := range f.PartitionsOfGroup(s.Group) {
+		if row.CountStoppedByFilter() != nil {
+			return nil // findTopicStoppedByFilter reports it
+		}
 		if d := row.TopicFilterDecision(); d.Known && !d.Passes {
 			excluded = append(excluded, row.Topic)
 		} else {
@@ -66,12 +69,15 @@ func isReplicated(f *flow.Flow, topic string) bool {
 // wouldLoop reports whether including the topic would start a replication loop (MM2D-407): it keeps its name in both
 // directions, and only the reverse flow replicates it so far.
 func wouldLoop(f *flow.Flow, topic string) bool {
-	reverse := f.ReverseFlow()
-	if reverse == nil || f.TargetTopicName(topic) != topic || reverse.TargetTopicName(topic) != topic {
-		return false
+	return f.MayBeReplicatedBack(topic) && !f.SourceTopicFilterDecision(topic).Passes
+}
+
+// oppositeFlowText names the flow that wouldLoop has found.
+func oppositeFlowText(f *flow.Flow) string {
+	if reverse := f.ReverseFlow(); reverse != nil {
+		return reverse.Name()
 	}
-	back := reverse.SourceTopicFilterDecision(topic)
-	return back.Known && back.Passes && !f.SourceTopicFilterDecision(topic).Passes
+	return "a flow that is not in the input probably"
 }
 
 // topicsSafeFromLoops returns the topics that can be included without starting a replication loop.
@@ -111,7 +117,7 @@ func (p filteredTopics) Finding() *finding.Finding {
 	fd.Confirm(repair.DescribeGroupCommand(f.Src, p.group))
 	switch {
 	case len(topicsSafeFromLoops(f, p.topics)) == 0:
-		reverse := f.ReverseFlow().Name()
+		reverse := oppositeFlowText(f)
 		fd.Kind = kindReplicatedBack
 		fd.Notice = "not replicated to " + f.Target + ", because " + reverse + " replicates the topic the other way"
 		fd.Cause += "; " + reverse + " replicates the topic under the same name, so this exclusion prevents a " +
@@ -138,7 +144,7 @@ func hasNoGroupsOrTasks(f *flow.Flow) bool {
 }
 
 func (p filteredTopics) Fixes(check.MergedFinding) []repair.Fix {
-	return includeTopicsFix(p.flow, p.topics)
+	return includeTopicsFix(p.flow, p.topics, p.flow.CheckpointTopicFilterDecision)
 }
 
 // excludedTopics are topics that the user has named and the checkpoint connector's topic filter leaves out.
@@ -161,13 +167,13 @@ func (p excludedTopics) Finding() *finding.Finding {
 }
 
 func (p excludedTopics) Fixes(check.MergedFinding) []repair.Fix {
-	return includeTopicsFix(p.flow, p.topics)
+	return includeTopicsFix(p.flow, p.topics, p.flow.CheckpointTopicFilterDecision)
 }
 
-func includeTopicsFix(f *flow.Flow, topics []string) []repair.Fix {
+func includeTopicsFix(f *flow.Flow, topics []string, decide func(topic string) flow.FilterDecision) []repair.Fix {
 	safe := topicsSafeFromLoops(f, topics)
 	if len(safe) == 0 {
-		text := "Keep the topic excluded while " + f.ReverseFlow().Name() + " replicates it. To reverse its " +
+		text := "Keep the topic excluded while " + oppositeFlowText(f) + " replicates it. To reverse its " +
 			"direction, follow the failback steps in mm2doctor explain failover."
 		return repair.KafkaFix(text, 0)
 	}
@@ -177,6 +183,6 @@ func includeTopicsFix(f *flow.Flow, topics []string) []repair.Fix {
 		text += " It keeps its name, so first make sure that nothing replicates it from " + f.Target + " to " +
 			f.Source + ": that would be a loop."
 	}
-	steps := repair.IncludeInFilterSteps(f, safe, f.CheckpointTopicFilterDecision)
+	steps := repair.IncludeInFilterSteps(f, safe, decide)
 	return repair.MM2Fix(text, f.TopicDiscoveryDeadlineMs()+repair.NextCommitWaitMs(f), steps...)
 }

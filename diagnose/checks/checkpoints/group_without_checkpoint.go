@@ -104,5 +104,5 @@ func (missingCheckpoint) Fixes(m check.MergedFinding) []repair.Fix {
 	words := repair.DeploymentPhrasesFor(m.Flow)
 	text := fmt.Sprintf("Search for `Error querying offsets for consumer group` in %s (most often a missing Describe "+
 		"ACL on the group), then restart %s.", words.LogLocation, words.WhatToRestartShort)
-	return repair.MM2Fix(text, repair.NextCommitWaitMs(m.Flow), restartConnectorStep())
+	return repair.SearchLogFix(flow.CheckpointConnectorClass, text, repair.NextCommitWaitMs(m.Flow), restartConnectorStep())
 }

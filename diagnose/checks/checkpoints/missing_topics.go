@@ -29,7 +29,7 @@ func missingTopics(f *flow.Flow) (out []missingTopic, others int) {
 		if !seen {
 			j = -1
 			switch t := f.Model.LookupTopic(f.Dst, n.Topic); {
-			case t.Absent() && n.Time < f.Model.Snap.StartedAt-flow.DeadlineMarginMs:
+			case t.Absent() && n.Time < f.Model.SnapshotStartMs-flow.DeadlineMarginMs:
 				j = len(out)
 				out = append(out, missingTopic{topic: n.Topic, upstream: guessSourceTopic(f, n.Topic)})
 			case t.Known():

@@ -92,5 +92,6 @@ func (overdueCommit) Fixes(m check.MergedFinding) []repair.Fix {
 	words := repair.DeploymentPhrasesFor(m.Flow)
 	text := fmt.Sprintf("Search for `Unable to sync offsets for consumer group` in %s (missing Read ACL on the group "+
 		"or topic), fix the reported problem, then restart %s.", words.LogLocation, words.WhatToRestartShort)
-	return repair.MM2Fix(text, repair.NextCommitWaitMs(m.Flow), repair.RestartStep{flow.CheckpointConnectorClass})
+	restart := repair.RestartStep{flow.CheckpointConnectorClass}
+	return repair.SearchLogFix(flow.CheckpointConnectorClass, text, repair.NextCommitWaitMs(m.Flow), restart)
 }

@@ -78,14 +78,17 @@ func isSetToLatest(offsetReset snapshot.ConfigEntry) bool {
 // setting is ignored (KAFKA-13988).
 func startsAtLatest(f *flow.Flow) (snapshot.ConfigEntry, bool) {
 	setting := f.SourceConsumerSetting(mm2.KeyOffsetReset).OrZero()
-	if !isSetToLatest(setting) {
-		return setting, false
-	}
+	return setting, isSetToLatest(setting) && usesResetPolicyForNewPartitions(f)
+}
+
+// usesResetPolicyForNewPartitions reports whether auto.offset.reset decides where a partition without a stored offset
+// starts. Before 3.6.2 (KAFKA-13988), the source task seeks to offset 0.
+func usesResetPolicyForNewPartitions(f *flow.Flow) bool {
 	possible := f.PossibleReleases()
 	if possible.Version.IsZero() {
-		return setting, possible.TranslationGenerations == mm2.GenerationsOf(mm2.Gen371)
+		return possible.TranslationGenerations == mm2.GenerationsOf(mm2.Gen371)
 	}
-	return setting, possible.Version.AtLeast(3, 6, 2)
+	return possible.Version.AtLeast(3, 6, 2)
 }
 
 func isSourceCompacted(row flow.GroupPartition) snapshot.Fact[bool] {

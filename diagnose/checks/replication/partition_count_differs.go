@@ -103,5 +103,6 @@ func (p partitionCounts) Fixes(m check.MergedFinding) []repair.Fix {
 		Topic:   p.row.TargetTopicName,
 		Count:   p.onSource,
 	}
-	return repair.MM2Fix(text, f.TopicDiscoveryDeadlineMs(), addPartitions, restartConnectorStep())
+	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TopicDiscoveryDeadlineMs(),
+		addPartitions, restartConnectorStep())
 }

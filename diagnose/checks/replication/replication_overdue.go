@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
 var overdue = check.Check{
@@ -30,27 +31,59 @@ func findOverdueBacklog(row flow.GroupPartition) check.Problem {
 	}
 	taskStart, isTaskStartKnown := f.LastSourceTaskStartTime()
 	if !isTaskStartKnown {
-		// Use the time of the first offset sync in place of the task's start. It shows that the flow is not new, but
-		// not that its tasks have run ever since.
+		// Connect's REST API does not say when a task started. The first offset sync shows that the flow is not new,
+		// but not that its tasks have run ever since.
 		taskStart = f.Syncs().OrZero().FirstRecordTime
 	}
-	idleMs := f.Model.SnapshotStartMs - max(backlog.OldestTime, backlog.LastProgress, taskStart)
-	if taskStart == 0 || idleMs < max(f.TopicDiscoveryDeadlineMs(), f.OffsetFlushDeadlineMs()) {
-		return nil
+	p := overdueBacklog{
+		row:              row,
+		backlog:          backlog,
+		idleMs:           f.Model.SnapshotStartMs - max(backlog.OldestTime, backlog.LastProgress, taskStart),
+		isTaskStartKnown: isTaskStartKnown,
 	}
-	if hasTargetGrown(row) || mayAwaitItsTurn(f, idleMs) {
+	p.cause = p.findCause(taskStart)
+	isOverdue := p.idleMs >= backlogDeadlineMs(f, backlog) || p.cause == causeNoResetPolicy
+	if !isOverdue || row.HasAdvancedSincePreviousSnapshot() {
 		return nil
-	}
-
-	p := overdueBacklog{row: row, backlog: backlog, idleMs: idleMs, isTaskStartKnown: isTaskStartKnown}
-	if wasNeverReplicated := backlog.LastProgress == 0; wasNeverReplicated {
-		if _, isLatest := startsAtLatest(f); isLatest {
-			p.cause = causeStartsAtLatest
-		} else if isTaskStartKnown && backlog.OldestTime > taskStart && row.IsInSourceTask().Unknown() {
-			p.cause = causeProbablyUnassigned
-		}
 	}
 	return p
+}
+
+// backlogDeadlineMs returns how long a backlog may show no progress. A partition of which nothing was replicated may
+// not have been discovered yet.
+func backlogDeadlineMs(f *flow.Flow, backlog flow.Backlog) int64 {
+	deadlineMs := stallTimeoutMs(f)
+	if backlog.LastProgress == 0 {
+		deadlineMs = max(f.TopicDiscoveryDeadlineMs(), f.OffsetFlushDeadlineMs())
+	}
+	return min(deadlineMs, flow.MaxPendingMs)
+}
+
+func (p overdueBacklog) findCause(taskStart int64) overdueCause {
+	f := p.row.Flow
+	wasNeverReplicated := p.backlog.LastProgress == 0
+	_, isLatest := startsAtLatest(f)
+	isNewerThanTasks := p.isTaskStartKnown && p.backlog.OldestTime > taskStart
+	switch {
+	case wasNeverReplicated && lacksResetPolicy(p.row):
+		return causeNoResetPolicy
+	case mayAwaitItsTurn(f, p.idleMs):
+		return causeMayAwaitItsTurn
+	case wasNeverReplicated && isLatest:
+		return causeStartsAtLatest
+	case wasNeverReplicated && isNewerThanTasks && p.row.IsInSourceTask().Unknown():
+		return causeProbablyUnassigned
+	}
+	return causeNotFound
+}
+
+// lacksResetPolicy reports whether the source connector cannot begin to read a partition, because its consumer has
+// auto.offset.reset=none. Before 3.6.2 it seeks to offset 0, which fails only if that offset was deleted.
+func lacksResetPolicy(row flow.GroupPartition) bool {
+	f := row.Flow
+	setting := f.SourceConsumerSetting(mm2.KeyOffsetReset).OrZero()
+	return strings.EqualFold(strings.TrimSpace(setting.Value), "none") &&
+		(usesResetPolicyForNewPartitions(f) || row.SourcePartition().OrZero().Start.OrZero() > 0)
 }
 
 // longestTurnMs is how long a partition may wait while the source connector is seen to replicate others.
@@ -75,22 +108,14 @@ func mayAwaitItsTurn(f *flow.Flow, idleMs int64) bool {
 	})
 }
 
-func hasTargetGrown(row flow.GroupPartition) bool {
-	previous, ok := row.InPreviousSnapshot()
-	if !ok {
-		return false
-	}
-	before, _ := previous.TargetLogEndOffset()
-	now, _ := row.TargetLogEndOffset()
-	return now > before
-}
-
 // overdueCause is why a backlog is not replicated. It is also the finding's Kind.
 type overdueCause string
 
 const (
 	causeNotFound           overdueCause = ""
 	causeStartsAtLatest     overdueCause = "starts at latest"
+	causeNoResetPolicy      overdueCause = "no reset policy"
+	causeMayAwaitItsTurn    overdueCause = "may await its turn"
 	causeProbablyUnassigned overdueCause = "probably unassigned"
 )
 
@@ -111,7 +136,7 @@ func (p overdueBacklog) Finding() *finding.Finding {
 		Cause:       describeBacklog(row, p.backlog) + "; nothing was replicated for " + idle,
 		Consequence: "These records are not on " + f.Target + ", and waiting will not bring them there.",
 	}
-	if !p.isTaskStartKnown || p.cause == causeStartsAtLatest {
+	if !p.isTaskStartKnown || p.cause == causeStartsAtLatest || p.cause == causeMayAwaitItsTurn {
 		fd.Severity = finding.Warning
 	}
 	fd.AddEvidence("replication lag", p.backlog.Records)
@@ -122,6 +147,15 @@ func (p overdueBacklog) Finding() *finding.Finding {
 	case causeStartsAtLatest:
 		setting, _ := startsAtLatest(f)
 		fd.Cause += fmt.Sprintf(": with auto.offset.reset=latest (%s) only new records are replicated", flow.ConfigOrigin(setting))
+	case causeNoResetPolicy:
+		origin := flow.ConfigOrigin(f.SourceConsumerSetting(mm2.KeyOffsetReset).OrZero())
+		fd.Severity = finding.Error
+		fd.Cause = fmt.Sprintf("with auto.offset.reset=none (%s), the source connector cannot begin to read a "+
+			"partition, and every poll of its task fails; %s", origin, describeBacklog(row, p.backlog))
+	case causeMayAwaitItsTurn:
+		fd.Title = "A partition is not being replicated, while others are"
+		fd.Cause += ". It has stalled, or waits while the connector works off other partitions"
+		fd.Consequence = "If you fail over now, these records are missing on " + f.Target + "."
 	case causeProbablyUnassigned:
 		fd.Cause += ". The source tasks are older than its first record, so it is probably in none of them (MM2D-124)"
 	case causeNotFound:
@@ -158,12 +192,17 @@ func (p overdueBacklog) Fixes(m check.MergedFinding) []repair.Fix {
 		text := "If " + f.Target + " needs the existing records, start at the beginning. This affects only " +
 			"partitions of which nothing was replicated yet."
 		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), startAtEarliestStep(f))
+	case causeNoResetPolicy:
+		text := "Let the source connector start new partitions at the beginning."
+		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), startAtEarliestStep(f))
 	}
 	text := "The remaining causes (an unreachable broker, a quota, a corrupt batch, a worker that hangs) show only " +
 		"in " + repair.DeploymentPhrasesFor(f).LogLocation + ". Add it to the diagnosis, then restart the source connector."
-	withLog := repair.ManualStep{
-		Text:    "diagnose with the log",
-		Command: "mm2doctor diagnose " + repair.MM2DoctorFlowArgs(f) + " mm2.log",
+	steps := []repair.Step{repair.DiagnoseWithLogStep(f), restartConnectorStep()}
+	if p.cause == causeMayAwaitItsTurn {
+		text = "If a large backlog is being replicated, wait for it. Otherwise add " +
+			repair.DeploymentPhrasesFor(f).LogLocation + " to the diagnosis."
+		steps = steps[:1]
 	}
-	return repair.MM2Fix(text, f.TaskStartupMs()+stallTimeoutMs(f), withLog, restartConnectorStep())
+	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TaskStartupMs()+stallTimeoutMs(f), steps...)
 }

@@ -165,7 +165,7 @@ func (p stalledPartition) Fixes(check.MergedFinding) []repair.Fix {
 	text := "Check " + repair.DeploymentPhrasesFor(f).LogLocation + " for errors about this topic (a record larger " +
 		"than the target accepts, a rejected write, a task that is not assigned to a worker), fix the problem, then " +
 		"restart the source connector."
-	return repair.MM2Fix(text, f.TaskStartupMs()+stallTimeoutMs(f), restartConnectorStep())
+	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TaskStartupMs()+stallTimeoutMs(f), restartConnectorStep())
 }
 
 func (p stalledPartition) abortTransactionFix() []repair.Fix {

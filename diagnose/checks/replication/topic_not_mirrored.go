@@ -156,5 +156,5 @@ func (p missingTargetTopic) Fixes(m check.MergedFinding) []repair.Fix {
 	}
 	text := fmt.Sprintf("Check %s for errors about this topic (most often a missing Create or Describe ACL), then "+
 		"restart %s.", words.LogLocation, words.WhatToRestartShort)
-	return repair.MM2Fix(text, f.TopicDiscoveryDeadlineMs(), restartConnectorStep())
+	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TopicDiscoveryDeadlineMs(), restartConnectorStep())
 }

@@ -146,5 +146,6 @@ func (p overdueSync) Fixes(m check.MergedFinding) []repair.Fix {
 		"Write ACL on the offset-syncs topic, or too few in-sync replicas) and for failed source offset commits " +
 		"(`Failed to flush`, `Timed out waiting to flush`): delayed offset syncs wait for that commit. Fix the " +
 		"problem, then restart the source connector: the next record of each partition triggers an offset sync."
-	return repair.MM2Fix(text, f.TaskStartupMs()+f.OffsetFlushDeadlineMs(), repair.RestartStep{flow.SourceConnectorClass})
+	waitMs := f.TaskStartupMs() + f.OffsetFlushDeadlineMs()
+	return repair.SearchLogFix(flow.SourceConnectorClass, text, waitMs, repair.RestartStep{flow.SourceConnectorClass})
 }

@@ -14,9 +14,6 @@ import (
 
 var clocks = check.Check{Code: codes.ClocksDiffer}.OnFlow(findClockSkew)
 
-// maxClockSkewMs is the tolerated clock skew. It allows for NTP error and the time taken to read the snapshot.
-const maxClockSkewMs = 5_000
-
 // findClockSkew reports timestamps in the future. A slow clock cannot be detected, because it looks like old records.
 func findClockSkew(f *flow.Flow) check.Problem {
 	timestamps := []recordTimestamp{
@@ -28,7 +25,7 @@ func findClockSkew(f *flow.Flow) check.Problem {
 		timestamps = append(timestamps, recordTimestamp{"state of " + task.Connector, task.Time})
 	}
 	latest := slices.MaxFunc(timestamps, func(a, b recordTimestamp) int { return cmp.Compare(a.at, b.at) })
-	if latest.at-f.Model.SnapshotEndMs <= maxClockSkewMs {
+	if latest.at-f.Model.Snap.TakenAt <= flow.MaxClockSkewMs {
 		return nil
 	}
 	return clockSkew{flow: f, latest: latest}
@@ -47,13 +44,13 @@ type clockSkew struct {
 }
 
 func (p clockSkew) Finding() *finding.Finding {
-	f, now := p.flow, p.flow.Model.SnapshotEndMs
+	f, now := p.flow, p.flow.Model.Snap.TakenAt
 	aheadMs := p.latest.at - now
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("the %s of %s has a timestamp %s after this snapshot: MirrorMaker 2's clock is ahead, or "+
 			"this host's clock is behind", p.latest.record, f.Name(), finding.FormatAge(aheadMs)),
-		Consequence: "Ages in this report are too low by that amount, so age-based checks may treat things as newer " +
-			"than they are. Translation itself does not use timestamps; retention and offset expiration do.",
+		Consequence: "Ages in this report are counted from MirrorMaker 2's newest record, and may be too low. " +
+			"Translation itself does not use timestamps; retention and offset expiration do.",
 	}
 	fd.AddEvidence("looked at", flow.FormatTimestamp(now))
 	fd.AddEvidence(p.latest.record, flow.FormatTimestamp(p.latest.at))

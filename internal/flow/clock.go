@@ -1,0 +1,61 @@
+package flow
+
+import "github.com/mm2doctor/mm2doctor/internal/snapshot"
+
+// MaxClockSkewMs is the tolerated difference between two clocks. It allows for NTP error and the time taken to read a
+// snapshot.
+const MaxClockSkewMs = 5_000
+
+// minCorrectedSkewMs is the smallest clock difference that is corrected. A record's timestamp is set before it is sent,
+// so a smaller difference may be only the producer's delay.
+const minCorrectedSkewMs = 30_000
+
+// clockCorrectionMs returns what must be added to this host's clock to get MirrorMaker 2's, or 0 if nothing shows that
+// they differ. Every deadline is counted from a timestamp of MirrorMaker 2, so a wrong clock here would hide a stall or
+// invent one.
+func clockCorrectionMs(s *snapshot.Snapshot) int64 {
+	if s.PastedInputs.IsOffline() { // the time of pasted output is a guess
+		return 0
+	}
+	newest := newestWriteTime(s)
+	if aheadMs := newest - s.TakenAt; aheadMs > minCorrectedSkewMs {
+		return aheadMs
+	}
+	if s.Previous == nil {
+		return 0
+	}
+	// A record that the previous snapshot did not have was written after that snapshot began.
+	before := newestWriteTime(s.Previous)
+	isNewRecord := before > 0 && newest > before && sawSameTopics(s, s.Previous)
+	if behindMs := s.Previous.StartedAt - newest; isNewRecord && behindMs > minCorrectedSkewMs {
+		return -behindMs
+	}
+	return 0
+}
+
+// newestWriteTime returns the newest timestamp that MirrorMaker 2 put on a heartbeat, offset sync or checkpoint, or 0.
+func newestWriteTime(s *snapshot.Snapshot) (at int64) {
+	for i := range s.Flows {
+		f := &s.Flows[i]
+		at = max(at, f.LastHeartbeat.OrZero(), f.Syncs.OrZero().LastRecordTime,
+			f.CheckpointSummary.OrZero().LastRecordTime)
+	}
+	return at
+}
+
+// sawSameTopics reports whether both snapshots could read the same internal topics. Otherwise an old record may look new.
+func sawSameTopics(s, previous *snapshot.Snapshot) bool {
+	if len(s.Flows) != len(previous.Flows) {
+		return false
+	}
+	for i := range s.Flows {
+		now, before := &s.Flows[i], &previous.Flows[i]
+		isSame := now.LastHeartbeat.Unknown() == before.LastHeartbeat.Unknown() &&
+			now.Syncs.Unknown() == before.Syncs.Unknown() &&
+			now.CheckpointSummary.Unknown() == before.CheckpointSummary.Unknown()
+		if !isSame {
+			return false
+		}
+	}
+	return true
+}
