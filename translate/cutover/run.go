@@ -101,13 +101,21 @@ func (run Run) Execute(ctx context.Context) (*Wave, error) {
 	defer cancel()
 	r, err := newRunner(waiting, &run)
 	if err != nil {
-		return nil, err
+		return nil, explainDeadline(waiting, err)
 	}
-	err = r.runSteps(ctx, waiting)
+	err = explainDeadline(waiting, r.runSteps(ctx, waiting))
 	if r.move == nil || run.DryRun {
 		return nil, err
 	}
 	return r.wave, cmp.Or(err, r.save())
+}
+
+// explainDeadline replaces the bare error of a read that --deadline cut short.
+func explainDeadline(waiting context.Context, err error) error {
+	if _, isExplained := errors.AsType[*problem.Error](err); !isExplained && errors.Is(err, context.DeadlineExceeded) {
+		return problem.Wrap(problem.Incomplete, cmp.Or(context.Cause(waiting), err))
+	}
+	return err
 }
 
 func newRunner(ctx context.Context, run *Run) (*runner, error) {
