@@ -96,13 +96,13 @@ func (f *Flow) IsKnownToUseExactlyOnce() bool {
 	return f.Setting(WorkerComponent, mm2.KeyExactlyOnce).Known() && f.MayUseExactlyOnce()
 }
 
-// SourceConsumerSetting returns a setting of the source connector's consumer. It tries the prefixes source.consumer.,
-// consumer. and source.cluster., in that order. If the running configuration is known, a key that it lacks counts as
-// unset, even if the user's file has that key.
+// SourceConsumerSetting returns a setting of the source connector's consumer. It tries the prefixes source.consumer. and
+// consumer., in that order; under source.cluster., Kafka reads only connection settings. If the running configuration is
+// known, a key that it lacks counts as unset, even if the user's file has that key.
 func (f *Flow) SourceConsumerSetting(key string) snapshot.Fact[snapshot.ConfigEntry] {
 	running := ConnectorConfig(f.Settings().Running, SourceConnectorClass)
 	var last snapshot.Fact[snapshot.ConfigEntry]
-	for _, prefix := range []string{"source.consumer.", "consumer.", "source.cluster."} {
+	for _, prefix := range []string{"source.consumer.", "consumer."} {
 		if last = f.Setting(SourceConnectorClass, prefix+key); len(running) > 0 && FindConfigEntry(running, prefix+key) == nil {
 			last = snapshot.AbsentFact[snapshot.ConfigEntry]()
 		}
