@@ -62,6 +62,9 @@ func (m MergedFinding) GroupPartitions() []flow.GroupPartition {
 // KindHarmless is the Kind of a finding that needs no action.
 const KindHarmless = "harmless"
 
+// KindMayBePending is the Kind of a finding about work that may only be pending. It leaves the partition's status as it is.
+const KindMayBePending = "may be pending"
+
 func SubjectsFromGroupIDs(ids []string) []finding.Subject {
 	out := make([]finding.Subject, 0, len(ids))
 	for _, id := range ids {

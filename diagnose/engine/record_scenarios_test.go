@@ -62,6 +62,7 @@ func TestUncommittedReadsAreReportedOnlyWithTransactions(t *testing.T) {
 }
 
 // During an initial replication a partition waits for its turn, which can take longer than a short topic refresh interval.
+// That is no error, but nothing shows work on the partition either.
 func TestPartitionMayAwaitItsTurn(t *testing.T) {
 	const stalled finding.Code = 110
 	hangs := &flows.RecordFaults[slices.IndexFunc(flows.RecordFaults, func(f flows.Fault) bool { return slices.Contains(f.Codes, stalled) })]
@@ -69,8 +70,8 @@ func TestPartitionMayAwaitItsTurn(t *testing.T) {
 		name            string
 		idleMinutes     int64
 		othersAreServed bool
-		want            bool
-	}{{"all idle", 4, false, true}, {"others are served", 4, true, false}, {"never served", 15, true, true}} {
+		mayAwaitItsTurn bool
+	}{{"all idle", 4, false, false}, {"others are served", 4, true, true}, {"never served", 15, true, false}} {
 		count := 0
 		healthyWorlds(func(seed uint64) {
 			if count++; count > 10 {
@@ -87,8 +88,11 @@ func TestPartitionMayAwaitItsTurn(t *testing.T) {
 			}
 			s.Flows[0].Syncs = snapshot.KnownFact(syncs)
 			r, _ := Run(s, Options{OnlyCodes: []finding.Code{stalled}, FindingsOnly: true})
-			if got := slices.ContainsFunc(r.Findings, func(f finding.Finding) bool { return f.Code == stalled }); got != c.want {
-				t.Errorf("%s, world %d: reported %v", c.name, seed, got)
+			fd := flows.FindingOf(r, stalled.String())
+			if fd == nil || (fd.Kind == "may await its turn") != c.mayAwaitItsTurn {
+				t.Errorf("%s, world %d: reported %+v", c.name, seed, fd)
+			} else if c.mayAwaitItsTurn && fd.Severity != finding.Warning {
+				t.Errorf("%s, world %d: severity %v", c.name, seed, fd.Severity)
 			}
 		})
 	}

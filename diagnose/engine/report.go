@@ -198,7 +198,7 @@ func (e *engine) statusFinding(row flow.GroupPartition, a assessment, own []*can
 		return best == nil || t.finding.Severity > best.finding.Severity || t.finding.Severity == best.finding.Severity && t.finding.Stage < best.finding.Stage
 	}
 	for _, x := range own {
-		if t := x.rootCause(); better(t) {
+		if t := x.rootCause(); t.finding.Kind != check.KindMayBePending && better(t) {
 			best = t
 		}
 	}

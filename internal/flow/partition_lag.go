@@ -66,7 +66,7 @@ func (row GroupPartition) measureLag() finding.PartitionLag {
 	if oldest := row.oldestUnreplicatedTime(); oldest > 0 {
 		lag.AgeMs = snapshot.KnownFact(max(0, row.Flow.Model.SnapshotEndMs-oldest))
 	}
-	lag.IsStalled = lag.Records > MaxTrailingTxnMarkers && row.showsNoProgress()
+	lag.IsStalled = lag.Records > row.Flow.possibleTrailingMarkers() && row.showsNoProgress()
 	return lag
 }
 

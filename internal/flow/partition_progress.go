@@ -1,6 +1,9 @@
 package flow
 
-import "github.com/mm2doctor/mm2doctor/internal/snapshot"
+import (
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
 
 // Progress is judged for each partition by itself. A missing ACL, a rejected batch or a leader that cannot be reached
 // stops one partition, while heartbeats and all other partitions go on.
@@ -8,7 +11,16 @@ import "github.com/mm2doctor/mm2doctor/internal/snapshot"
 // IsReplicationStalled reports whether the partition has unreplicated records, and nothing shows work on them.
 func (row GroupPartition) IsReplicationStalled() bool {
 	waiting := row.PredictFailover().Unreplicated
-	return waiting != nil && waiting.Min > 0 && row.showsNoProgress()
+	return waiting != nil && waiting.Min > row.Flow.possibleTrailingMarkers() && row.showsNoProgress()
+}
+
+// possibleTrailingMarkers returns how many offsets at the end of a source partition may be transaction markers, which
+// are never replicated.
+func (f *Flow) possibleTrailingMarkers() int64 {
+	if f.Src.HasTransactions() == tristate.No {
+		return 0
+	}
+	return MaxTrailingTxnMarkers
 }
 
 // showsNoProgress is meant for a partition with replication lag. It is false if the connector has recently worked on

@@ -49,7 +49,7 @@ func (p oldCheckpoint) Finding() *finding.Finding {
 	age := finding.FormatAge(f.Model.SnapshotEndMs - p.checkpoint.Time)
 	fd := &finding.Finding{
 		Title:    "The group's offset on the target has stopped advancing",
-		Kind:     "not advancing",
+		Kind:     check.KindMayBePending,
 		Severity: finding.Info,
 		Notice:   fmt.Sprintf("its offset on %s has not advanced for %s, although it has consumed further", f.Target, age),
 		Cause: fmt.Sprintf("the checkpoint has been %d for %s, but committed offset %d translates to %d: the group "+

@@ -1,0 +1,171 @@
+package engine
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/flows"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// These tests hold HEALTHY and pending to positive evidence.
+
+// shiftClock changes the times of a snapshot that come from the clock of mm2doctor's host.
+func shiftClock(s *snapshot.Snapshot, ms int64) {
+	for ; s != nil; s = s.Previous {
+		s.StartedAt, s.TakenAt = s.StartedAt+ms, s.TakenAt+ms
+	}
+}
+
+// wantNothingPendingWhenAged lets six hours pass in which MirrorMaker 2 writes heartbeats and nothing else.
+func wantNothingPendingWhenAged(t *testing.T, name string, s *snapshot.Snapshot) (wasPending bool) {
+	t.Helper()
+	before, _ := Run(s, Options{})
+	aged := *s
+	aged.Previous, aged.Flows = nil, slices.Clone(s.Flows)
+	shiftClock(&aged, 6*60*flows.Minute)
+	for i := range aged.Flows {
+		aged.Flows[i].LastHeartbeat = snapshot.KnownFact(aged.TakenAt - 1000)
+	}
+	isPending := func(row finding.PartitionResult) bool { return row.Outcome == finding.OutcomePending }
+	r, _ := Run(&aged, Options{})
+	if i := slices.IndexFunc(r.Partitions, isPending); i >= 0 {
+		t.Errorf("%s: still pending: %+v", name, r.Partitions[i].Resume)
+	}
+	return slices.ContainsFunc(before.Partitions, isPending)
+}
+
+func TestNothingIsPendingAfterSixHours(t *testing.T) {
+	pending := 0
+	check := func(name string, s *snapshot.Snapshot) {
+		if !s.PastedInputs.IsOffline() && wantNothingPendingWhenAged(t, name, s) {
+			pending++
+		}
+	}
+	for _, f := range flows.AllFixtures(t) {
+		check(f.Name, f.Snap)
+	}
+	for seed := range uint64(100) {
+		w := flows.NewWorld(seed)
+		check(w.FaultNames(), w.Collect(func() {}))
+	}
+	if pending < 10 {
+		t.Errorf("only %d snapshots had pending work", pending)
+	}
+}
+
+func TestRequiredFactIsNeverAssumed(t *testing.T) {
+	required := regexp.MustCompile(`^\.Clusters\[\d\]\.(Topics|Groups|Groups\[0\]\.Offsets|Topics\[\d+\]\.Partitions\[0\]\.End)$`)
+	s := workingFlow(t)
+	wantVerdict(t, "all known", s, finding.VerdictHealthy)
+	count := 0
+	for _, fact := range factsIn(s) {
+		if !required.MatchString(fact.path) {
+			continue
+		}
+		count++
+		undo := fact.makeUnknown()
+		if r, _ := Run(s, Options{}); r.Summary.Verdict == finding.VerdictHealthy {
+			t.Errorf("healthy without %s", fact.path)
+		}
+		undo()
+	}
+	if count != 8 {
+		t.Errorf("%d required facts, want 4 on each cluster", count)
+	}
+}
+
+// stallOnePartition returns two snapshots of a flow whose second partition has stood still for five minutes.
+func stallOnePartition() *snapshot.Snapshot {
+	s := flows.NewSim(mm2.V(3, 9, 1), 2, 0, []string{"billing"})
+	s.Run()
+	s.Produce(s.Parts[1], 300, 0)
+	s.Replicate(s.Parts[1], 300, false)
+	s.Groups["billing"].At[1] = 300
+	keepBusy(s, 20)
+	s.Produce(s.Parts[1], 500, 0)
+	first := keepBusy(s, 4)
+	second := keepBusy(s, 1)
+	second.Previous = first
+	return second
+}
+
+func TestStalledPartitionIsNotExcusedByOthers(t *testing.T) {
+	r, _ := Run(stallOnePartition(), Options{MeasureLag: true})
+	if r.Summary.Verdict == finding.VerdictHealthy || !r.HasStalledPartition() {
+		t.Errorf("%s, stalled %v: %s", r.Summary.Verdict, r.HasStalledPartition(), r.Summary.Text)
+	}
+	for _, row := range r.Partitions {
+		if isStalled := row.Resume.Stalled; isStalled != (row.Partition == 1) {
+			t.Errorf("partition %d: stalled %v", row.Partition, isStalled)
+		}
+	}
+}
+
+func TestWrongHostClockChangesNoVerdict(t *testing.T) {
+	busy := func() *snapshot.Snapshot {
+		s := busyFlow(mm2.V(3, 9, 1))
+		first := keepBusy(s, 1)
+		second := keepBusy(s, 1)
+		second.Previous = first
+		return second
+	}
+	for name, take := range map[string]func() *snapshot.Snapshot{"busy": busy, "stalled": stallOnePartition} {
+		right, _ := Run(take(), Options{})
+		for _, minutes := range []int64{-10, 10} {
+			s := take()
+			shiftClock(s, minutes*flows.Minute)
+			wantVerdict(t, name+" with the clock off by "+finding.FormatAge(10*flows.Minute), s, right.Summary.Verdict)
+		}
+	}
+}
+
+func TestTopicStoppedByFilterIsAFault(t *testing.T) {
+	s := workingFlow(t)
+	setLogEnd(s, 0, 900)
+	flows.EditFact(&s.Flows[0].RunningConfig, func(c *snapshot.ConnectorConfigs) {
+		flows.SetConfig(&c.Source, "topics.exclude", "orders")
+		flows.SetConfig(&c.Checkpoint, "topics.exclude", "orders")
+	})
+	s.Flows[0].FileConfig = s.Flows[0].RunningConfig
+	r := wantVerdict(t, "orders is excluded", s, finding.VerdictBroken)
+	if fd := r.Findings[0]; fd.Code != codes.GroupTopicFilteredOut || !strings.Contains(fd.Cause, "topics.exclude") {
+		t.Errorf("%v: %s", fd.Code, fd.Cause)
+	}
+	if got := r.Partitions[0].Resume.Missing; got == nil || got.Min != 690 {
+		t.Errorf("missing %v, want at least 690", got)
+	}
+}
+
+func TestOffsetThatStoppedAdvancingIsNamedWithinTheBudget(t *testing.T) {
+	s := workingFlow(t)
+	setSourceOffset(s, "a", "orders", 205) // past an offset sync of 40 minutes ago
+	r, _ := Run(s, Options{})
+	fd := flows.FindingOf(r, "MM2D-207")
+	if fd == nil || !strings.Contains(fd.Notice, "has not advanced for") || r.Partitions[0].Status != statusPending {
+		t.Errorf("%+v, status %s", fd, r.Partitions[0].Status)
+	}
+}
+
+func TestStuckStageQuotesAnUncataloguedError(t *testing.T) {
+	s := stallOnePartition()
+	addLogErrors(s, snapshot.LogError{
+		Level:      "WARN",
+		Exception:  "com.example.QuarantineException",
+		Text:       "the partition is quarantined",
+		Count:      300,
+		FirstSeen:  s.TakenAt - 4*flows.Minute,
+		LastSeen:   s.TakenAt - 1000,
+		LogEndTime: s.TakenAt,
+	})
+	r, _ := Run(s, Options{})
+	fd := r.Findings[0]
+	if !strings.Contains(fd.Log, "quarantined") || strings.Contains(fd.Fixes[0].Text, "Add it to the diagnosis") {
+		t.Errorf("%v quotes %q, and advises %q", fd.Code, fd.Log, fd.Fixes[0].Text)
+	}
+}
