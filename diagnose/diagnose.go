@@ -31,6 +31,8 @@ type Options struct {
 	ValidateSnapshot func(*snapshot.Snapshot) error
 	// CompareRecords, if not nil, compares source and target records and adds the result to the last snapshot. The checks then run again.
 	CompareRecords func(context.Context, *session.Session, *snapshot.Snapshot, *finding.Report) error
+	// AddStoredProofs, if not nil, adds the proofs of earlier translations to each snapshot before the checks run.
+	AddStoredProofs func(*snapshot.Snapshot) error
 
 	Now   func() time.Time                           // default: time.Now
 	Sleep func(context.Context, time.Duration) error // default: session.Sleep
@@ -130,10 +132,7 @@ func (o *Options) diagnoseOnce(ctx context.Context, s *session.Session, previous
 		if previous != nil {
 			before = previous.Snapshot
 		}
-		if before == nil {
-			return s.TakeSnapshot(ctx)
-		}
-		return s.TakeSnapshotWithPrevious(ctx, before)
+		return o.takeSnapshot(ctx, s, before)
 	}
 	snap, err := take(nil)
 	if err != nil {
@@ -148,7 +147,7 @@ func (o *Options) diagnoseOnce(ctx context.Context, s *session.Session, previous
 		if err := o.Sleep(ctx, s.CapToDeadline(o.ObserveInterval)); err != nil {
 			return nil, err
 		}
-		if snap, err = s.TakeSnapshotWithPrevious(ctx, snap); err != nil {
+		if snap, err = o.takeSnapshot(ctx, s, snap); err != nil {
 			return nil, err
 		}
 	}
@@ -161,7 +160,7 @@ func (o *Options) diagnoseOnce(ctx context.Context, s *session.Session, previous
 		if err := o.Sleep(ctx, s.CapToDeadline(o.confirmDelay(rechecks))); err != nil {
 			return nil, err
 		}
-		if snap, err = s.TakeSnapshotWithPrevious(ctx, first); err != nil {
+		if snap, err = o.takeSnapshot(ctx, s, first); err != nil {
 			return nil, err
 		}
 		r, rechecks = engine.Run(snap, opts)
@@ -184,11 +183,27 @@ func (o *Options) diagnoseOnce(ctx context.Context, s *session.Session, previous
 		if err := o.CompareRecords(ctx, s, snap, r); err != nil {
 			return nil, err
 		}
-		if slices.ContainsFunc(snap.Flows, func(f snapshot.Flow) bool { return f.RecordComparisons != nil }) {
+		hasResults := func(f snapshot.Flow) bool { return f.RecordComparisons != nil || f.ContentSamples != nil }
+		if slices.ContainsFunc(snap.Flows, hasResults) {
 			r, _ = engine.Run(snap, opts)
 		}
 	}
 	return &Result{r, snap}, nil
+}
+
+// takeSnapshot takes a snapshot that the checks compare with before, unless that is nil.
+func (o *Options) takeSnapshot(
+	ctx context.Context, s *session.Session, before *snapshot.Snapshot,
+) (snap *snapshot.Snapshot, err error) {
+	if before == nil {
+		snap, err = s.TakeSnapshot(ctx)
+	} else {
+		snap, err = s.TakeSnapshotWithPrevious(ctx, before)
+	}
+	if err == nil && o.AddStoredProofs != nil {
+		err = o.AddStoredProofs(snap)
+	}
+	return snap, err
 }
 
 func (o *Options) confirmDelay(rechecks []flow.RecheckRequest) time.Duration {

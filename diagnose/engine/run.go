@@ -24,15 +24,9 @@ import (
 // Run diagnoses a snapshot. It also returns what should be read again in a further snapshot, for example to confirm an error.
 func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckRequest) {
 	model := flow.NewModel(s)
-	groups, gerr := flow.CompilePatterns(s.Scope.Groups)
-	topics, terr := flow.CompilePatterns(s.Scope.Topics)
-	for _, f := range model.Flows {
-		f.SelectedByFlag.Groups, f.SelectedByFlag.Topics = len(groups) > 0, len(topics) > 0
-		f.GroupPatterns = groups
-		f.SelectGroupPartitions(groups, topics)
-	}
+	groups, topics, invalid := model.SelectScope()
 	e := &engine{model: model}
-	e.notChecked = append(append(e.notChecked, gerr...), terr...)
+	e.notChecked = append(e.notChecked, invalid...)
 	e.run(slices.DeleteFunc(allChecks(), func(c check.Check) bool { return o.OnlyCodes != nil && !slices.Contains(o.OnlyCodes, c.Code) }))
 	e.checkRequestedNames(groups, topics)
 	e.checkExpectations(o.Expect, groups, topics)

@@ -238,4 +238,11 @@ var replicationCodes = []CodeInfo{
 		Stage:    StageReplication,
 		Title:    "A consumed topic is excluded by the default topics.exclude",
 	},
+	{
+		Code:     codes.RecordsDiffer,
+		Slug:     slugs.RecordsDiffer,
+		Severity: Error,
+		Stage:    StageReplication,
+		Title:    "The records on the target differ from those on the source",
+	},
 }

@@ -84,6 +84,9 @@ func (row GroupPartition) assessOffset(b *OffsetBounds, offset int64) offsetAsse
 			return offsetAssessment{obstacle: targetOnlyObstacle(c, offset)}
 		}
 	}
+	if stored, isStored := row.storedSafeOffset(b.sourceOffset); isStored && offset <= stored {
+		return offsetAssessment{}
+	}
 	a := CachePerPartition(row, "account", GroupPartition.newSyncAccount)
 	if a == nil {
 		return offsetAssessment{}

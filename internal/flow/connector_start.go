@@ -63,7 +63,7 @@ func (row GroupPartition) checkRecordsBeforeStart(b *OffsetBounds) (missing *fin
 	from := max(b.sourceOffset, row.SourcePartition().ValueOr(snapshot.Partition{}).Start.ValueOr(0))
 	start, ok := row.replicationStart()
 	compared := row.RecordComparison()
-	if !ok || from >= start.Upstream || compared == nil && b.lowKnown {
+	if !ok || from >= start.Upstream || compared == nil && b.lowKnown && !b.isOnlyConfirmed {
 		return nil, ""
 	}
 	why = fmt.Sprintf("it has yet to consume offsets %d to %d of %s-%d, which %s passed without an offset sync (as with start offsets)",

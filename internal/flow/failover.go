@@ -302,7 +302,7 @@ func (row GroupPartition) explainUnconfirmedOffset(
 		return why
 	}
 	if out.Obstacle == nil {
-		why += " (usual after translate or follow)"
+		return why + "; after translate or follow, add the journal or state file, or use --records"
 	}
 	return why + "; use --records to find out"
 }

@@ -34,6 +34,9 @@ type OffsetBounds struct {
 	logStart        int64            // log start offset of the target partition
 	repeats         duplicateStats
 	comparedImpacts []snapshot.ResumeImpact
+
+	// isOnlyConfirmed is set if no offset sync or checkpoint gives Low, which confirmTargetOffset has set.
+	isOnlyConfirmed bool
 }
 
 // boundEvidence is the evidence for OffsetBounds.Low, such as an offset sync or a checkpoint. To save work, only
@@ -77,6 +80,7 @@ func (row GroupPartition) OffsetBounds(sourceOffset int64) *OffsetBounds {
 		b.raiseLow(c.Downstream, boundEvidence{"checkpoint", &syncstore.Sync{Upstream: c.Upstream, Downstream: c.Downstream}})
 	}
 	b.Low = min(b.Low, b.High)
+	row.confirmTargetOffset(b)
 	b.applyRecordComparison(row.RecordComparison(), end)
 	return b
 }

@@ -10,6 +10,19 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
+// SelectScope selects the group partitions of every flow by the snapshot's --group and --topic patterns. It returns the
+// patterns, and a note for each that is not valid.
+func (model *Model) SelectScope() (groups, topics []NamePattern, invalid []finding.NotChecked) {
+	groups, invalidGroups := CompilePatterns(model.Snap.Scope.Groups)
+	topics, invalidTopics := CompilePatterns(model.Snap.Scope.Topics)
+	for _, f := range model.Flows {
+		f.SelectedByFlag.Groups, f.SelectedByFlag.Topics = len(groups) > 0, len(topics) > 0
+		f.GroupPatterns = groups
+		f.SelectGroupPartitions(groups, topics)
+	}
+	return groups, topics, append(invalidGroups, invalidTopics...)
+}
+
 // SelectGroupPartitions fills f.GroupPartitions with the source groups and partitions that match the --group and --topic patterns. Without patterns it
 // selects all that MirrorMaker 2 could translate. Omitted groups are listed in f.SkippedGroups with the reason.
 func (f *Flow) SelectGroupPartitions(groups, topics []NamePattern) {

@@ -62,6 +62,10 @@ type Flow struct {
 	CheckpointTaskStarts Fact[[]int64] `json:"checkpointStarts,omitzero"`
 	// RecordComparisons holds the offsets translated by record comparison (--records), sorted by group, topic and partition.
 	RecordComparisons []RecordComparison `json:"compared,omitempty"`
+	// ContentSamples holds what --records found in the newest records of some partitions.
+	ContentSamples []ContentSample `json:"contentSamples,omitempty"`
+	// StoredProofs holds the translations in the plans, journals and state files that were given as input.
+	StoredProofs []StoredProof `json:"storedProofs,omitempty"`
 	// FirstUnreplicated holds the offset and timestamp of the oldest source record that is not yet on the target, for
 	// each lagging partition in which ListOffsets found one. It is sorted by topic and partition.
 	FirstUnreplicated []RecordTime `json:"firstUnreplicated,omitempty"`

@@ -112,19 +112,19 @@ func (c *comparison) joinModified() {
 	for len(kept) > 0 && hasBothSides() {
 		kept = kept[1:]
 		c.join(func(s, t *unpairedRecord) {
-			s.changed = differingFields(s, t) & c.fields
+			s.changed = differingFields(&s.Record, &t.Record) & c.fields
 			c.addResult(Modified, s.withCounterpart(t))
 		}, rank)
 	}
 }
 
-func differingFields(s, t *unpairedRecord) (parts match.RecordFields) {
-	for part := match.FieldKey; part <= match.FieldTimestamp; part <<= 1 {
-		if fingerprintOf(&s.Record, part) != fingerprintOf(&t.Record, part) {
-			parts |= part
+func differingFields(a, b *match.Record) (fields match.RecordFields) {
+	for field := match.FieldKey; field <= match.FieldTimestamp; field <<= 1 {
+		if fingerprintOf(a, field) != fingerprintOf(b, field) {
+			fields |= field
 		}
 	}
-	return parts
+	return fields
 }
 
 func (c *comparison) sortUnpairedBy(rank func(*unpairedRecord) uint64) {

@@ -50,7 +50,7 @@ an existing snapshot.`,
   mm2doctor capture public.tar.gz snapshot.json --anonymize --names names.txt`,
 		Args: cmdline.MinArgs(1, "specify the output file: mm2doctor capture snapshot.json mm2.properties"),
 		RunE: func(c *cobra.Command, args []string) error {
-			o.Files = args[1:]
+			o.SetArguments(args[1:])
 			return runCapture(c.Context(), o, args[0])
 		},
 	}

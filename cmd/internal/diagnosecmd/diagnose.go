@@ -61,7 +61,7 @@ source:FILE or target:FILE if the output does not show which cluster it came fro
 			if c.Flags().Changed("max-duplicates") && o.MaxDuplicates == 0 { // the old flag --max-reread still accepts 0, meaning the default
 				return problem.Usagef("--max-duplicates 0: must be 1 or more")
 			}
-			o.Files = args
+			o.SetArguments(args)
 			return run(c.Context(), o)
 		},
 	}

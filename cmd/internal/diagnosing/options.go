@@ -57,8 +57,33 @@ type Options struct {
 	captureCommand string // the diagnose command line stored in the input snapshot, if any
 	fromFile       bool   // the input is a snapshot or pasted output, not live clusters
 
+	proofFiles []*operations.ProofFile
+
+	isWatching   bool
 	measuresLag  bool
 	ConfirmAfter time.Duration // delay before a second snapshot confirms the findings; 0 uses the default
+}
+
+// SetArguments takes the command's files. Plans, journals and state files are kept apart: they describe no flow, and
+// other commands do not take them as arguments.
+func (o *Options) SetArguments(files []string) {
+	o.Files, o.proofFiles = nil, nil
+	for _, name := range files {
+		if operations.IsProofFile(name) {
+			o.proofFiles = append(o.proofFiles, &operations.ProofFile{Path: name})
+		} else {
+			o.Files = append(o.Files, name)
+		}
+	}
+}
+
+// InputFiles returns the files that no output may overwrite.
+func (o *Options) InputFiles(more ...string) []string {
+	files := o.CommonOptions.InputFiles(more...)
+	for _, file := range o.proofFiles {
+		files = append(files, file.Path)
+	}
+	return files
 }
 
 // AddRecordFlags adds --records and --read-budget, which control the comparison of source and target records.
@@ -93,13 +118,20 @@ func (o *Options) DiagnoseOptions(failOn finding.Severity) diagnose.Options {
 		err := o.applySettings(&settings)
 		return settings, err
 	}
+	if len(o.proofFiles) > 0 {
+		opts.AddStoredProofs = func(snap *snapshot.Snapshot) error { return operations.AddStoredProofs(snap, o.proofFiles) }
+	}
 	if o.Records {
 		opts.CompareRecords = func(ctx context.Context, s *session.Session, snap *snapshot.Snapshot, r *finding.Report) error {
 			limit, err := cmdline.ParseBudget(o.ReadBudget)
 			if err != nil {
 				return err
 			}
-			return operations.AddRecordComparisons(ctx, s, snap, r, limit)
+			// watch compares records only in some rounds, so a finding about their content would come and go.
+			if err := operations.AddRecordComparisons(ctx, s, snap, r, limit); err != nil || o.isWatching {
+				return err
+			}
+			return operations.AddContentSamples(ctx, s, snap)
 		}
 	}
 	return opts

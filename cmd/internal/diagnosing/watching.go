@@ -21,7 +21,7 @@ import (
 // a round compares records only if the offsets alone leave a group's outcome uncertain, or predict skipped or duplicate
 // records.
 func (o *Options) WatchedOptions() diagnose.Options {
-	o.measuresLag = true
+	o.isWatching, o.measuresLag = true, true
 	opts := o.DiagnoseOptions(finding.Error)
 	opts.ValidateSnapshot = nil // a group that --group names may come and go
 	opts.LoadEngineOptions = o.keepLastValidSettings(opts.LoadEngineOptions)

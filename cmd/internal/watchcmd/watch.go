@@ -51,7 +51,7 @@ EVIDENCE is the same as for diagnose, except for snapshots and pasted output.`,
   mm2doctor watch kmm2/to-b -n kafka -o json
   mm2doctor watch mm2.properties --listen :9464 --records --state state.json`,
 		RunE: func(c *cobra.Command, args []string) error {
-			o.Files = args
+			o.SetArguments(args)
 			return runWatch(c.Context(), o)
 		},
 	}

@@ -43,6 +43,7 @@ const (
 	RecordsDropped            Code = 123
 	PartitionInNoTask         Code = 124
 	TopicExcludedByDefault    Code = 125
+	RecordsDiffer             Code = 128
 )
 
 // Checkpoints.

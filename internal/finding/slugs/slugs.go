@@ -53,6 +53,7 @@ const (
 	RecordsDropped            Slug = "records-dropped"
 	PartitionInNoTask         Slug = "partition-in-no-task"
 	TopicExcludedByDefault    Slug = "topic-excluded-by-default"
+	RecordsDiffer             Slug = "records-differ"
 )
 
 // Checkpoints, commits and their accuracy.

@@ -1,0 +1,47 @@
+package flow
+
+import (
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// contentSampleOffsets is how far before the newest offset sync a sample should begin.
+const contentSampleOffsets = 500
+
+// ContentSampleStart returns the offset sync at which --records begins to compare the partition's content. ok is false
+// if no offset sync of the current replication pass lies within both logs.
+func (row GroupPartition) ContentSampleStart() (start syncstore.Sync, ok bool) {
+	summary := row.SyncSummary().OrZero()
+	source, isSourceKnown := logRange(row.SourcePartition())
+	target, isTargetKnown := logRange(row.TargetPartition())
+	if summary == nil || !isSourceKnown || !isTargetKnown {
+		return start, false
+	}
+	for _, sync := range syncsSinceLastRewind(summary) {
+		isInLogs := source.Contains(sync.Upstream) && target.Contains(sync.Downstream)
+		if isInLogs && (!ok || sync.Upstream <= summary.Newest.Upstream-contentSampleOffsets) {
+			start, ok = sync, true
+		}
+	}
+	return start, ok
+}
+
+// ContentSamples returns what --records found in the newest records of the flow's partitions.
+func (f *Flow) ContentSamples() []snapshot.ContentSample { return f.snapshotFlow.ContentSamples }
+
+// ContentSample returns what --records found in the partition's newest records, or nil if it was not sampled.
+func (row GroupPartition) ContentSample() *snapshot.ContentSample {
+	if len(row.Flow.ContentSamples()) == 0 {
+		return nil
+	}
+	type index = map[kafka.TopicPartition]*snapshot.ContentSample
+	samples := CachePerFlow(row.Flow, "content samples", func(f *Flow) index {
+		out := index{}
+		for i, s := range f.ContentSamples() {
+			out[kafka.TopicPartition{Topic: s.Topic, Partition: s.Partition}] = &f.ContentSamples()[i]
+		}
+		return out
+	})
+	return samples[kafka.TopicPartition{Topic: row.Topic, Partition: row.Part}]
+}

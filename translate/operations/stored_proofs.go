@@ -1,0 +1,184 @@
+package operations
+
+import (
+	"fmt"
+	"io"
+	"os"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/lazy"
+	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/translate/statefile"
+)
+
+// The first fields of a plan and of a state file, which mm2doctor always writes in this order.
+var (
+	planStart  = lazy.MustCompile(`^\W*"schemaVersion": ?\d+,\s*"tool": ?\{[^}]*\},\s*"command": ?"translate"`)
+	stateStart = lazy.MustCompile(`^\W*"schemaVersion": ?\d+,\s*"tool": ?"[^"]*",\s*"flow":`)
+)
+
+// ProofFile is a plan, a journal of translate or a state file that a diagnosis takes as evidence.
+type ProofFile struct {
+	Path string
+
+	read         os.FileInfo // the file as it was last read
+	translations []storedTranslation
+}
+
+// storedTranslation is a proof, with what identifies the logs for which it holds.
+type storedTranslation struct {
+	snapshot.StoredProof
+	flow                   string
+	topicID, targetTopicID string
+	targetEpoch            *int32
+}
+
+// IsProofFile tells a ProofFile by its content. It leaves a pipe unread.
+func IsProofFile(path string) bool {
+	if info, err := os.Stat(path); err != nil || !info.Mode().IsRegular() {
+		return false
+	}
+	f, err := os.Open(path)
+	if err != nil {
+		return false
+	}
+	defer f.Close()
+	head, _ := limit.Peek(f)
+	return apply.IsJournal(head) || planStart.Match(head) || stateStart.Match(head)
+}
+
+// AddStoredProofs sets the StoredProofs of each flow of snap to those in the files that still hold.
+func AddStoredProofs(snap *snapshot.Snapshot, files []*ProofFile) error {
+	for _, file := range files {
+		if err := file.refresh(); err != nil {
+			return problem.Usagef("%s: %v; specify a readable plan, journal or state file, or leave it out", file.Path, err)
+		}
+	}
+	for i, f := range flow.NewModel(snap).Flows {
+		var proofs []snapshot.StoredProof
+		for _, file := range files {
+			for _, t := range file.translations {
+				if t.flow == f.Name() && t.stillHolds(f) {
+					proofs = append(proofs, t.StoredProof)
+				}
+			}
+		}
+		snap.Flows[i].StoredProofs = proofs
+	}
+	return nil
+}
+
+// stillHolds reports whether neither topic was recreated, and the target was not truncated. Only a change of leader
+// truncates a log, and each raises the leader epoch (KIP-101).
+func (t storedTranslation) stillHolds(f *flow.Flow) bool {
+	row := f.ResolveGroupPartition(t.Group, t.Topic, t.Partition)
+	source, target := f.Src.Topic(t.Topic), f.Dst.Topic(row.TargetTopicName)
+	if source == nil || target == nil || t.topicID == "" || t.targetTopicID == "" {
+		return false
+	}
+	epoch, hasEpoch := row.TargetPartition().OrZero().LeaderEpoch.Value()
+	hasSameLeader := hasEpoch && t.targetEpoch != nil && *t.targetEpoch == epoch
+	return source.ID == t.topicID && target.ID == t.targetTopicID && hasSameLeader
+}
+
+// refresh reads the file if it has changed, as a state file does while follow runs.
+func (p *ProofFile) refresh() error {
+	f, err := os.Open(p.Path)
+	if err != nil {
+		return err
+	}
+	defer f.Close()
+	info, err := f.Stat()
+	if err != nil || p.read != nil && info.Size() == p.read.Size() && info.ModTime().Equal(p.read.ModTime()) {
+		return err
+	}
+	if p.translations, err = readTranslations(f); err != nil {
+		return fmt.Errorf("reading its proofs: %w", err)
+	}
+	p.read = info
+	return nil
+}
+
+func readTranslations(file io.Reader) ([]storedTranslation, error) {
+	switch head, r := limit.Peek(file); {
+	case apply.IsJournal(head):
+		journal, err := apply.ReadJournal(r)
+		if err != nil {
+			return nil, err
+		}
+		return translationsOfPlan(journal.Header.Plan), nil
+	case planStart.Match(head):
+		p, err := plan.Read(r)
+		if err != nil {
+			return nil, err
+		}
+		return translationsOfPlan(p), nil
+	default:
+		state, err := statefile.Read(r)
+		if err != nil {
+			return nil, err
+		}
+		return translationsOfState(state), nil
+	}
+}
+
+func isProved(g proof.Grade) bool { return g.Level == proof.Proved || g.Level == proof.Bounded }
+
+func translationsOfPlan(p *plan.Plan) (out []storedTranslation) {
+	if !p.IsCertified {
+		return nil
+	}
+	for _, g := range p.Groups {
+		for _, row := range g.Rows {
+			if !isProved(row.Grade) || row.SourceCommit == nil || row.TargetOffset == nil {
+				continue
+			}
+			out = append(out, storedTranslation{
+				StoredProof: snapshot.StoredProof{
+					Group:        g.Group,
+					Topic:        row.Topic,
+					Partition:    row.Partition,
+					SourceOffset: row.SourceCommit.Offset,
+					SafeOffset:   *row.TargetOffset,
+				},
+				flow:          p.From.Alias + "->" + p.To.Alias,
+				topicID:       row.TopicID,
+				targetTopicID: row.TargetTopicID,
+				targetEpoch:   row.TargetLeaderEpoch,
+			})
+		}
+	}
+	return out
+}
+
+func translationsOfState(s *statefile.State) (out []storedTranslation) {
+	epochs := map[kafka.TopicPartition]*int32{}
+	for _, ends := range s.LogEnds {
+		epochs[kafka.TopicPartition{Topic: ends.Topic, Partition: ends.Partition}] = ends.TargetEpoch
+	}
+	for _, e := range s.Positions {
+		if !e.IsCertified || !isProved(e.Grade) || e.Target < 0 {
+			continue
+		}
+		out = append(out, storedTranslation{
+			StoredProof: snapshot.StoredProof{
+				Group:        e.Group,
+				Topic:        e.Topic,
+				Partition:    e.Partition,
+				SourceOffset: e.Offset,
+				SafeOffset:   e.Target,
+			},
+			flow:          s.Flow,
+			topicID:       e.TopicID,
+			targetTopicID: e.TargetTopicID,
+			targetEpoch:   epochs[kafka.TopicPartition{Topic: e.Topic, Partition: e.Partition}],
+		})
+	}
+	return out
+}
