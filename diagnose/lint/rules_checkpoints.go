@@ -84,9 +84,15 @@ type disabledCheckpoints struct {
 	isDeliberate bool // group offset sync is explicitly disabled too
 }
 
+// observedRecordsOnly marks the finding about a flow that is declared to replicate only records.
+const observedRecordsOnly = "recordsOnly"
+
 func (p disabledCheckpoints) describe() draft {
 	emit := p.flow.emitCheckpoints()
 	d := draft{slug: slugs.CheckpointsDisabled, severity: finding.Error, at: emit.location(), flow: p.flow.Name()}
+	if p.isDeliberate {
+		d.observed = property(observedRecordsOnly, "true")
+	}
 	if p.reverseSyncs {
 		d.severity = finding.Info
 		d.cause = "emit.checkpoints.enabled is false, and the reverse flow syncs group offsets; no offsets are translated " +

@@ -103,10 +103,12 @@ func (p disabledGroupOffsetSync) fixes() []finding.Fix {
 	switch {
 	case p.reverse == nil && sync.IsDefault():
 		fix := sync.addFix("true")
-		fix[0].Text += fmt.Sprintf(" If no consumers will fail over, set %s = false instead.", sync.key)
+		fix[0].Text += " " + f.recordsOnlyAdvice()
 		return fix
 	case p.reverse == nil:
-		return sync.changeFix("true")
+		fix := sync.changeFix("true")
+		fix[0].Text += ". " + f.recordsOnlyAdvice()
+		return fix
 	case p.reverseSyncs || p.belongsToReverse:
 		return f.setup.textOnlyFix("Leave it disabled while the groups run on %s: only %s should sync group offsets then. "+
 			"If they run on %s, enable it for %s instead.", f.Target, p.reverse.Name(), f.Source, f.Name())
@@ -114,6 +116,16 @@ func (p disabledGroupOffsetSync) fixes() []finding.Fix {
 	fix := sync.addFix("true")
 	fix[0].Text += fmt.Sprintf(" This applies to groups that run on %s; leave it disabled for %s.", f.Source, p.reverse.Name())
 	return fix
+}
+
+// recordsOnlyAdvice says how to declare that a flow replicates only records. From 3.9.0 on, Connect rejects a
+// checkpoint connector without checkpoints (KIP-1031), which only connect-mirror-maker tolerates.
+func (f *flow) recordsOnlyAdvice() string {
+	if f.setup.mode != mm2.ModeDedicated {
+		return "If no consumers will fail over, ignore MM2D-301 for this flow in .mm2doctor.yaml instead."
+	}
+	return fmt.Sprintf("If no consumers will fail over, set %s.%s = false and %[1]s.%[3]s = false instead.",
+		f.Name(), mm2.KeySyncGroupOffsetsEnabled, mm2.KeyEmitCheckpointsEnabled)
 }
 
 type groupOffsetSyncUnsupported struct{ flow *flow }

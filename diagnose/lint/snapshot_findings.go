@@ -1,6 +1,7 @@
 package lint
 
 import (
+	"cmp"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -32,11 +33,19 @@ func ToSnapshotFindings(found []finding.Finding, suppressionOf func(*finding.Fin
 			Cause:             f.Cause,
 			Consequence:       f.Consequence,
 			Bugs:              f.Bugs,
-			SuppressionReason: suppressionOf(f),
+			SuppressionReason: cmp.Or(suppressionOf(f), declaredReason(f)),
 			Fixes:             toSnapshotFixes(f.Fixes),
 		})
 	}
 	return stored
+}
+
+// declaredReason returns the reason for accepting a finding that only restates a decision in the settings, or "".
+func declaredReason(f *finding.Finding) string {
+	if len(f.Observed) > 0 && f.Observed[0].Name == observedRecordsOnly {
+		return "the flow replicates only records: checkpoints and group offset sync are both set to false"
+	}
+	return ""
 }
 
 func toSnapshotFixes(fixes []finding.Fix) (stored []snapshot.LintFix) {

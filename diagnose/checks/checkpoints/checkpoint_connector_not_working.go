@@ -112,11 +112,8 @@ func (p disabledCheckpoints) Finding() *finding.Finding {
 	fd.AddEvidence(mm2.KeyEmitCheckpointsEnabled, setting.Value)
 	fd.AddEvidence("set in", flow.ConfigOrigin(setting))
 
-	isSyncOn, syncSetting, known := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)
-	switch version := f.PossibleReleases().Version; {
-	case known && !isSyncOn && !setting.Default && !syncSetting.Default:
-		fd.Severity = finding.Info // checkpoints and group offset sync are explicitly off: a data-only flow
-	case isSyncOn && version.Has(mm2.OffsetSyncsSwitch):
+	isSyncOn, _, _ := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)
+	if isSyncOn && f.PossibleReleases().Version.Has(mm2.OffsetSyncsSwitch) {
 		fd.Cause += "; sync.group.offsets.enabled depends on checkpoints, and since 3.9.0 the connector is rejected " +
 			"altogether (KIP-1031)"
 	}

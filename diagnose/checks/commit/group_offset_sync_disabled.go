@@ -30,6 +30,10 @@ func findUnsyncedOffset(row flow.GroupPartition) check.Problem {
 		return nil
 	}
 	_, setting, _ := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)
+	emitsCheckpoints, _, isKnown := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsEnabled)
+	if isKnown && !emitsCheckpoints && !setting.Default {
+		return nil // the flow is declared to replicate only records, which MM2D-208 reports once
+	}
 	_, _, _, isBehind := row.CompareTargetWithCheckpoint()
 	isAffectedNow := isBehind || awaitsFirstCheckpoint(row)
 	// Warn about an offset that is still current only if sync.group.offsets.enabled was left at its default. A user who
