@@ -71,7 +71,7 @@ func TestValueValidationByRelease(t *testing.T) {
 		{"east.consumer.max.poll.records = 0", mm2.Version{}, "error"}, {"west.sasl.login.refresh.window.factor = 0.9d", mm2.Version{}, ""},
 		{"topics = a,a", mm2.V(4, 1, 1), ""}, {"topics = a,a", mm2.V(4, 2, 0), "error"},
 		{"east.consumer.auto.offset.reset = by_duration:P1M", mm2.V(4, 1, 1), "error"},
-		{"west.producer.delivery.timeout.ms = 30000", mm2.V(3, 9, 1), ""}, {"west.producer.delivery.timeout.ms = 30000", mm2.V(4, 1, 1), "error"},
+		{"west.producer.delivery.timeout.ms = 30000", mm2.V(3, 9, 1), "warning"}, {"west.producer.delivery.timeout.ms = 30000", mm2.V(4, 1, 1), "error"},
 		{"west.sasl.jaas.config = x.PlainLoginModule required password=123;", mm2.Version{}, "error"},
 		{"groups = billing,", mm2.V(4, 1, 1), ""}, {"groups = billing,", mm2.V(4, 3, 1), "error"}, {"groups = billing,", mm2.Version{}, "warning"},
 	} {

@@ -18,20 +18,38 @@ type client struct {
 }
 
 func clientsOf(f *flow) []client {
-	all := []client{
-		{flow: f, component: conf.SourceConnector, kind: producerClient, prefixes: []string{"producer.override."}},
-		{flow: f, component: conf.Worker, kind: producerClient, prefixes: []string{"producer."}},
-	}
+	all := []client{f.recordProducer(), f.workerProducer()}
 	for _, component := range mainConnectors {
 		for _, side := range []string{"source.", "target."} {
 			for _, kind := range allClients {
-				prefixes := []string{side + kind.prefix, kind.prefix, side + "cluster."}
-				all = append(all, client{flow: f, component: component, kind: kind, side: side, prefixes: prefixes})
+				all = append(all, f.connectorClient(component, side, kind))
 			}
 		}
 	}
 	return slices.DeleteFunc(all, func(c client) bool { return !f.HasComponent(c.component) })
 }
+
+func (f *flow) connectorClient(component conf.Component, side string, kind clientKind) client {
+	prefixes := []string{side + kind.prefix, kind.prefix, side + "cluster."}
+	return client{flow: f, component: component, kind: kind, side: side, prefixes: prefixes}
+}
+
+// recordConsumer returns the consumer that reads the records to replicate.
+func (f *flow) recordConsumer() client {
+	return f.connectorClient(conf.SourceConnector, "source.", consumerClient)
+}
+
+// recordProducer returns the producer that writes the replicated records: the worker's, with the source connector's
+// overrides (KIP-458).
+func (f *flow) recordProducer() client {
+	return client{flow: f, component: conf.SourceConnector, kind: producerClient, prefixes: []string{producerOverride}}
+}
+
+func (f *flow) workerProducer() client {
+	return client{flow: f, component: conf.Worker, kind: producerClient, prefixes: []string{"producer."}}
+}
+
+const producerOverride = "producer.override."
 
 // isOfWorker reports whether the Connect worker creates the client, rather than a MirrorMaker 2 connector.
 func (c client) isOfWorker() bool { return c.side == "" }
@@ -49,9 +67,15 @@ func (c client) isKnownToBeAtLeast4() bool {
 // prefixes that has it.
 func (c client) setting(key string) setting {
 	for _, prefix := range c.prefixes {
+		if strings.HasSuffix(prefix, ".cluster.") && !conf.IsClusterConnectionKey(key, c.flow.setup.version) {
+			continue // only address and security settings are read there
+		}
 		if e, ok := c.flow.ExplicitSetting(c.component, prefix+key); ok && !e.IsDefault() {
 			return c.flow.newSetting(c.component, key, e)
 		}
+	}
+	if c.isOfWorker() && c.component != conf.Worker {
+		return c.flow.workerProducer().setting(key)
 	}
 	return c.flow.newSetting(c.component, key, conf.EffectiveSetting{})
 }

@@ -90,7 +90,7 @@ func (c connectorConfig) checkField(f confdoc.Field, at location, context keyCon
 	case verdict.takesEffect() && loader.FindPlaceholder(value) != "":
 		found = append(found, placeholder{at: at})
 	}
-	return append(found, verdict.problems(c.setup, at)...)
+	return append(found, verdict.problems(writtenValue{setup: c.setup, at: at, raw: value})...)
 }
 
 // nestedSetting is a map or list in a connector's configuration, which Connect takes as a flat map of strings.

@@ -86,7 +86,7 @@ func checkEntry(s *setup, e confdoc.PropertyEntry) problems {
 	if verdict.isTyped || verdict.name != "" && verdict.takesEffect() {
 		return checkKeyAndValue(written, verdict)
 	}
-	return verdict.problems(s, written.at)
+	return verdict.problems(written)
 }
 
 // repeatedEntry is a key that occurs twice. java.util.Properties silently keeps the last value.

@@ -18,10 +18,17 @@ type fileSet struct {
 	// invalid marks settings whose value was reported or cannot be known. Rules about effective values ignore them.
 	invalid     map[location]bool
 	flowsByName map[string][]*flow
+	flowsByFile map[string][]*flow
 }
 
 func newFileSet(o Options) *fileSet {
-	return &fileSet{opts: o, order: map[string]int{}, invalid: map[location]bool{}, flowsByName: map[string][]*flow{}}
+	return &fileSet{
+		opts:        o,
+		order:       map[string]int{},
+		invalid:     map[location]bool{},
+		flowsByName: map[string][]*flow{},
+		flowsByFile: map[string][]*flow{},
+	}
 }
 
 // loadFiles parses the files into MirrorMaker 2 deployments (setups). It also checks each key and value by itself,
@@ -46,6 +53,9 @@ func loadFiles(files []loader.File, o Options) (*fileSet, *report) {
 	}
 	for _, c := range loaded.Connect {
 		all.addSetup(newConnectSetup(all, c))
+	}
+	for _, p := range r.ineffectiveKeys {
+		r.addDraft(p.describe())
 	}
 	return all, r
 }
@@ -74,6 +84,9 @@ func (all *fileSet) addSetup(s *setup) {
 	all.setups = append(all.setups, s)
 	for _, f := range s.flows {
 		all.flowsByName[f.Name()] = append(all.flowsByName[f.Name()], f)
+		for _, file := range f.files() {
+			all.flowsByFile[file] = append(all.flowsByFile[file], f)
+		}
 	}
 }
 

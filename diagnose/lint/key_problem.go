@@ -16,18 +16,20 @@ type ineffectiveKey struct {
 	keyVerdict
 	setup *setup
 	at    location
+	value string
 }
 
 func (v keyVerdict) slug() finding.Slug { return keyWordings[v.fault].slug }
 
 func (p ineffectiveKey) describe() draft {
 	wording := keyWordings[p.fault]
+	severity, lack := p.rank()
 	d := draft{
 		slug:        wording.slug,
-		severity:    p.severity,
+		severity:    severity,
 		at:          p.at,
 		cause:       p.fillIn(wording.cause),
-		consequence: wording.consequence,
+		consequence: cmp.Or(wording.consequence, lack),
 		fixes:       p.fixes(),
 	}
 	if p.replacement != "" {
@@ -36,7 +38,7 @@ func (p ineffectiveKey) describe() draft {
 	if key := p.replacementKey(); p.replacement != "" && key != p.replacement && !p.canRename {
 		d.observed = append(d.observed, property("meantKey", key)...)
 	}
-	if d.consequence == "" && p.severity > finding.Info {
+	if d.consequence == "" && severity > finding.Info {
 		d.consequence = "The default, or a value set elsewhere, applies instead."
 	}
 	if p.enablesFeature {
@@ -68,9 +70,12 @@ func (p ineffectiveKey) fillIn(text string) string {
 
 func (p ineffectiveKey) fixes() []finding.Fix {
 	s, advice := p.setup, keyWordings[p.fault].advice
+	harm := harmOfValue(p.meantSetting(), p.value)
 	switch {
 	case p.belongsTo != 0:
 		return s.textOnlyFix("Move it to the %s, as %s.", p.belongsTo, cmp.Or(p.similar, p.key))
+	case p.replacement != "" && harm != "":
+		return s.textOnlyFix("Remove the line. Where this value takes effect, %s.", harm)
 	case advice != "":
 		return textFix(s.mode, p.fillIn(advice))
 	case p.replacement != "":

@@ -59,7 +59,7 @@ var keyWordings = map[keyFault]keyWording{
 	},
 	removedKey: {
 		slug:     slugs.RemovedKey,
-		severity: finding.Warning,
+		severity: finding.Info,
 		cause:    "{key} is deprecated since {deprecated} and ignored from {removed} on.",
 	},
 	renamedKey: {
@@ -77,7 +77,7 @@ var keyWordings = map[keyFault]keyWording{
 	},
 	jmxReporterSwitch: {
 		slug:     slugs.RemovedKey,
-		severity: finding.Warning,
+		severity: finding.Info,
 		cause: "{key} is read only by MirrorMaker 2 3.4 to 3.9; from 4.0 on, metric.reporters includes " +
 			"JmxReporter by default.",
 	},
@@ -301,7 +301,7 @@ var keyWordings = map[keyFault]keyWording{
 	},
 	groupKeyWithoutAlias: {
 		slug:     slugs.WrongPrefix,
-		severity: finding.Warning,
+		severity: finding.Info,
 		cause: "connect-mirror-maker reads client settings only with a cluster alias or flow prefix; without " +
 			"one, {key} has no effect.",
 		advice: "Remove the line: MirrorMaker 2's consumers do not join a group, so it has no effect with an " +

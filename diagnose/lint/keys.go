@@ -69,11 +69,11 @@ func (v keyVerdict) withSeverity(severity finding.Severity) keyVerdict {
 	return v
 }
 
-func (v keyVerdict) problems(s *setup, at location) problems {
+func (v keyVerdict) problems(written writtenValue) problems {
 	if v.takesEffect() {
 		return nil
 	}
-	return problems{ineffectiveKey{v, s, at}}
+	return problems{ineffectiveKey{v, written.setup, written.at, strings.TrimSpace(written.raw)}}
 }
 
 // checkKeyAndValue reports the faults of both a key and its value.
@@ -85,7 +85,7 @@ func checkKeyAndValue(written writtenValue, verdict keyVerdict) problems {
 		}
 		verdict.canRename = false // renaming the key would make its invalid value take effect
 	}
-	return append(found, verdict.problems(written.setup, written.at)...)
+	return append(found, verdict.problems(written)...)
 }
 
 // keyContext describes where a key is written: in which deployment mode, release, connector and flow.

@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
@@ -101,11 +100,7 @@ func classifyPrefixedClientKey(key string, at keyContext) (keyVerdict, bool) {
 		if client != consumerClient {
 			return classifyClientKey(name, client, client.prefix+"override.", at), true
 		}
-		v := untypedKey(key).withReplacement(consumerOverride, at.prefix+"source.consumer."+name)
-		if at.isDedicated() {
-			v.severity = finding.Warning
-		}
-		return v, true
+		return untypedKey(key).withReplacement(consumerOverride, at.prefix+"source.consumer."+name), true
 	}
 	if client, name, ok := cutConnectorClient(key); ok {
 		return classifyMirrorClientKey(name, client, strings.TrimSuffix(key, name), at), true

@@ -48,8 +48,6 @@ func classifyConnectorKey(key string, at keyContext) keyVerdict {
 		return typedKey(key, k.Type).withReplacement(connectionKeyWithoutSide, sourceSide+key+" and "+targetSide+key)
 	case key == "group.id":
 		return untypedKey(key).withFault(groupOnConnector)
-	case key == mm2.KeyExactlyOnce: // a warning instead of info, because users rely on this setting
-		return untypedKey(key).withReplacement(workerKeyOnConnector, at.asWorkerKey(key)).withSeverity(finding.Warning)
 	case isWorkerKey(key):
 		return untypedKey(key).withReplacement(workerKeyOnConnector, at.asWorkerKey(key))
 	case isGroupMembershipKey(key):

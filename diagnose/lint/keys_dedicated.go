@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/confdoc"
-	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
@@ -163,7 +162,7 @@ func classifyDroppedKey(key string, at keyContext) keyVerdict {
 	case hasAnyPrefix(key, "transforms.", "predicates.", "topic.creation."):
 		return v.withReplacement(pluginKeyWithoutFlow, at.asConnectorKey(key))
 	case key == mm2.KeyExactlyOnce:
-		return v.withReplacement(workerKeyNeedsAlias, forWorker).withSeverity(finding.Warning)
+		return v.withReplacement(workerKeyNeedsAlias, forWorker)
 	case sinkOnlyFault(key) != noKeyFault:
 		return v.withFault(sinkOnlyFault(key))
 	case strings.HasPrefix(key, "metrics.context."):

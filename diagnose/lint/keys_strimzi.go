@@ -98,7 +98,7 @@ func checkPatternFields(s *setup, mirror *confdoc.Node, path string) (found prob
 		}
 		found = append(found, checkPatternField(s, old, path, key)...)
 		verdict := untypedKey(oldName).with(renamedField, keyFacts{similar: name, replacement: path + name, canRename: true})
-		found = append(found, verdict.problems(s, s.fieldLocation(old, path+oldName))...)
+		found = append(found, verdict.problems(writtenValue{setup: s, at: s.fieldLocation(old, path+oldName)})...)
 	}
 	return found
 }
@@ -128,7 +128,7 @@ func checkClusterConfig(s *setup, cluster *confdoc.Node, path string, isOfWorker
 			written := writtenValue{setup: s, at: at, raw: conf.KubernetesScalarValue(f.Value)}
 			found = append(found, checkKeyAndValue(written, verdict)...)
 		} else {
-			found = append(found, verdict.problems(s, at)...)
+			found = append(found, verdict.problems(writtenValue{setup: s, at: at, raw: f.Value.ScalarText()})...)
 		}
 	}
 	return found

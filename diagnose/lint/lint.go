@@ -54,7 +54,7 @@ type problem interface {
 
 type problems []problem
 
-// flowRules look at one flow. If two rules report the same slug on the same key, only the first counts.
+// flowRules look at one flow. If two rules report the same slug on the same key, the first of the gravest counts.
 var flowRules = []func(*flow) problems{
 	findSameAlias,
 	whenRunning(findSameAddress),
@@ -81,6 +81,8 @@ var flowRules = []func(*flow) problems{
 	whenRunning(findClientConflicts),
 	whenRunning(findUnmetExpectations),
 	whenRunning(findIncompleteExactlyOnce),
+	whenRunning(findUnsafeDelivery),
+	whenRunning(findForbiddenOverrides),
 	whenRunning(findToleratedErrors),
 	whenRunning(findTransforms),
 	whenRunning(findAllGroupsExcluded),

@@ -22,20 +22,24 @@ type draft struct {
 	fixes          []finding.Fix
 	// leadsTo is the slug of a finding that follows from this one, and is merged into it.
 	leadsTo finding.Slug
+	// harmsOnlyOffsets is true if the problem does not affect the replication of records.
+	harmsOnlyOffsets bool
 }
 
 // report collects the findings for all files that are linted together.
 type report struct {
 	files    *fileSet
 	findings []finding.Finding
-	seen     map[findingKey]bool
+	seen     map[findingKey]int // index into findings
 	// Placeholders and secrets are collected by file, which gets one finding for each kind.
 	placeholders, secrets map[string][]location
 	misspeltSwitches      []misspeltSwitch
+	// ineffectiveKeys are described once all flows are loaded, because their harm depends on the effective settings.
+	ineffectiveKeys []ineffectiveKey
 }
 
 // findingKey identifies a finding, so that duplicates are dropped. A line that applies to several flows is thus
-// reported once.
+// reported once, for the flow that it harms most.
 type findingKey struct {
 	slug      finding.Slug
 	file, key string
@@ -45,7 +49,7 @@ type findingKey struct {
 func newReport(all *fileSet) *report {
 	return &report{
 		files:        all,
-		seen:         map[findingKey]bool{},
+		seen:         map[findingKey]int{},
 		placeholders: map[string][]location{},
 		secrets:      map[string][]location{},
 	}
@@ -58,6 +62,8 @@ func (r *report) add(found ...problem) {
 			r.placeholders[p.at.file] = append(r.placeholders[p.at.file], p.at)
 		case inlineSecret:
 			r.secrets[p.at.file] = append(r.secrets[p.at.file], p.at)
+		case ineffectiveKey:
+			r.ineffectiveKeys = append(r.ineffectiveKeys, p)
 		default:
 			r.addDraft(p.describe())
 		}
@@ -81,10 +87,15 @@ const maxOtherLocations = 99
 
 func (r *report) addDraft(d draft) {
 	key := findingKey{slug: d.slug, file: d.at.file, key: d.at.key, line: d.at.line}
-	if r.seen[key] {
+	d.severity = r.files.severityOf(d)
+	index, isRepeated := r.seen[key]
+	if isRepeated && r.findings[index].Severity >= d.severity {
 		return
 	}
-	r.seen[key] = true
+	if !isRepeated {
+		index, r.seen[key] = len(r.findings), len(r.findings)
+		r.findings = append(r.findings, finding.Finding{})
+	}
 
 	f := finding.Finding{
 		Slug:         d.slug,
@@ -110,9 +121,9 @@ func (r *report) addDraft(d draft) {
 		}
 	}
 	if d.leadsTo != "" {
-		r.misspeltSwitches = append(r.misspeltSwitches, misspeltSwitch{index: len(r.findings), effect: d.leadsTo})
+		r.misspeltSwitches = append(r.misspeltSwitches, misspeltSwitch{index: index, effect: d.leadsTo})
 	}
-	r.findings = append(r.findings, f)
+	r.findings[index] = f
 }
 
 func (r *report) sortedFindings() []finding.Finding {

@@ -12,17 +12,9 @@ import (
 
 // assignFlows sets the flow of findings that have none, if it can be derived from their location.
 func (r *report) assignFlows() {
-	flowsByFile := map[string][]*flow{}
-	for _, s := range r.files.setups {
-		for _, f := range s.flows {
-			for _, file := range f.files() {
-				flowsByFile[file] = append(flowsByFile[file], f)
-			}
-		}
-	}
 	for i := range r.findings {
 		if f := &r.findings[i]; f.Flow == "" {
-			f.Flow = flowAt(f.Subject, flowsByFile[f.Subject.File])
+			f.Flow = flowAt(f.Subject, r.files.flowsByFile[f.Subject.File])
 		}
 	}
 }

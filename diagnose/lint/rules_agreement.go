@@ -61,12 +61,13 @@ type disagreeingConnectors struct {
 
 func (p disagreeingConnectors) describe() draft {
 	d := draft{
-		slug:           slugs.SeparatorMismatch,
-		severity:       finding.Error,
-		at:             p.checkpoint.location(),
-		otherLocations: []location{p.source.location()},
-		flow:           p.source.flow.Name(),
-		fixes:          p.fixes(),
+		slug:             slugs.SeparatorMismatch,
+		severity:         finding.Error,
+		at:               p.checkpoint.location(),
+		otherLocations:   []location{p.source.location()},
+		flow:             p.source.flow.Name(),
+		fixes:            p.fixes(),
+		harmsOnlyOffsets: true,
 	}
 	if p.checkpoint.IsDefault() {
 		d.at, d.otherLocations[0] = d.otherLocations[0], d.at
@@ -125,11 +126,13 @@ func findUnsharedTopicFilters(f *flow) (found problems) {
 	differ := func(a, b setting) bool {
 		return areComparable(a, b) && !haveSameElements(alternativesOf(a.Value), alternativesOf(b.Value))
 	}
+	example := topicWithoutCheckpoints(source, checkpoint)
 	if differ(source.include, checkpoint.include) {
-		found = append(found, unsharedFilter{source.include, checkpoint.include, topicWithoutCheckpoints(source, checkpoint)})
+		found = append(found, unsharedFilter{source.include, checkpoint.include, example})
+		example = "" // one warning is enough
 	}
 	if differ(source.exclude, checkpoint.exclude) {
-		found = append(found, unsharedFilter{source: source.exclude, checkpoint: checkpoint.exclude})
+		found = append(found, unsharedFilter{source.exclude, checkpoint.exclude, example})
 	}
 	return found
 }
@@ -139,10 +142,15 @@ func topicWithoutCheckpoints(source, checkpoint nameFilter) string {
 	if !source.isCompiled() || !checkpoint.isCompiled() {
 		return ""
 	}
-	for _, pattern := range source.IncludePatterns() {
+	patterns := source.IncludePatterns()
+	if !checkpoint.exclude.IsDefault() {
+		patterns = slices.Concat(patterns, checkpoint.ExcludePatterns())
+	}
+	for _, pattern := range patterns {
 		for part := range strings.SplitSeq(pattern, "|") {
 			for _, name := range []string{literalPrefix(part), exampleName.Replace(part)} {
-				if legalTopicName.MatchString(name) && source.Decide(name).Passes() && isRejected(checkpoint.Filter, name) {
+				isReplicated := source.Decide(name).Passes() && !source.include.flow.isAlwaysInternal(name)
+				if legalTopicName.MatchString(name) && isReplicated && isRejected(checkpoint.Filter, name) {
 					return name
 				}
 			}
@@ -173,7 +181,7 @@ func (p unsharedFilter) describe() draft {
 		fixes: p.checkpoint.addFix(p.source.Value),
 	}
 	if p.example != "" {
-		d.severity = finding.Warning
+		d.severity, d.harmsOnlyOffsets = finding.Warning, true
 		d.consequence = "Topics such as " + p.example + " are replicated but get no checkpoints, so after a failover " +
 			"their groups start without committed offsets."
 	}

@@ -74,10 +74,11 @@ func (p translationBugs) describe() draft {
 		}
 	}
 	return draft{
-		slug:     slugs.VersionKnownBugs,
-		severity: finding.Warning,
-		at:       p.at,
-		bugs:     ids,
+		slug:             slugs.VersionKnownBugs,
+		severity:         finding.Warning,
+		at:               p.at,
+		bugs:             ids,
+		harmsOnlyOffsets: true,
 		cause: fmt.Sprintf("MirrorMaker 2 %s has offset translation bugs that are fixed in later releases: %s.",
 			p.setup.version, strings.Join(titles, "; ")),
 		consequence: "Offsets on the target can be missing or wrong even though the configuration is correct.",

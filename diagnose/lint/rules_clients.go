@@ -1,12 +1,14 @@
 package lint
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/conf"
 )
 
@@ -16,6 +18,8 @@ type clientRule struct {
 	isBroken func(c client) bool
 	cause    string // {value} stands for the setting's value
 	advice   string
+	// consequence is empty if it is that the client does not start.
+	consequence string
 }
 
 const (
@@ -24,8 +28,8 @@ const (
 	maxIdempotentInFlight   = 5
 )
 
-// clientRules lists, for each kind of client, the combinations of settings that it rejects. They were verified on Kafka
-// 2.8.2, 3.4.0, 3.9.1 and 4.3.1.
+// clientRules lists, for each kind of client, the combinations of settings that it rejects. Those that it rejects on
+// creation were verified on Kafka 2.8.2, 3.4.0, 3.9.1 and 4.3.1.
 var clientRules = map[clientKind][]clientRule{
 	producerClient: {
 		{
@@ -33,13 +37,13 @@ var clientRules = map[clientKind][]clientRule{
 			isBroken: func(c client) bool {
 				return c.isIdempotent() && !slices.Contains([]string{"", "all", "-1"}, c.text("acks"))
 			},
-			cause:  "The producer rejects enable.idempotence = true with acks = {value}.",
+			cause:  "A producer with enable.idempotence = true or exactly-once rejects acks = {value}.",
 			advice: "Set acks = all.",
 		},
 		{
 			key:      "retries",
 			isBroken: func(c client) bool { return c.isIdempotent() && c.number("retries", 1) == 0 },
-			cause:    "The producer rejects enable.idempotence = true with retries = 0.",
+			cause:    "A producer with enable.idempotence = true or exactly-once rejects retries = 0.",
 			advice:   "Remove the line.",
 		},
 		{
@@ -55,6 +59,8 @@ var clientRules = map[clientKind][]clientRule{
 				"and linger.ms (default 5 from 4.0 on).",
 			advice: "Raise it, or lower request.timeout.ms.",
 		},
+		serializerRule("key.serializer"),
+		serializerRule("value.serializer"),
 	},
 	adminClient: {{
 		key: "default.api.timeout.ms",
@@ -89,7 +95,26 @@ func findClientConflicts(f *flow) (found problems) {
 	return found
 }
 
-func (c client) isIdempotent() bool { return strings.EqualFold(c.text("enable.idempotence"), "true") }
+// isIdempotent is also true for the producers of a worker with exactly-once, whatever their own setting (KIP-618).
+func (c client) isIdempotent() bool {
+	exactlyOnce, _ := c.flow.StringSetting(conf.Worker, mm2.KeyExactlyOnce)
+	isForced := c.isOfWorker() && strings.EqualFold(exactlyOnce, "enabled")
+	return isForced || strings.EqualFold(c.text("enable.idempotence"), "true")
+}
+
+// serializerRule rejects Kafka's serializers for other types than bytes, which is all that Connect gives its producers.
+func serializerRule(key string) clientRule {
+	return clientRule{
+		key: key,
+		isBroken: func(c client) bool {
+			name, isOfKafka := strings.CutPrefix(c.text(key), "org.apache.kafka.common.serialization.")
+			return c.isOfWorker() && isOfKafka && name != "ByteArraySerializer"
+		},
+		cause:       "Connect passes byte arrays to its producer, and {value} cannot serialize them.",
+		consequence: "The task fails at its first record.",
+		advice:      "Remove the line.",
+	}
+}
 
 func (c client) requestTimeoutMs() int {
 	return c.number("request.timeout.ms", defaultRequestTimeoutMs)
@@ -128,8 +153,41 @@ func (p clientConflict) describe() draft {
 		at:          p.setting.location(),
 		flow:        f.Name(),
 		cause:       strings.ReplaceAll(p.rule.cause, "{value}", printable(strings.TrimSpace(p.setting.Value))),
-		consequence: "The client does not start, nor does anything that depends on it.",
+		consequence: cmp.Or(p.rule.consequence, "The client does not start, nor does anything that depends on it."),
 		fixes:       textFix(f.setup.mode, p.rule.advice),
+	}
+}
+
+// findForbiddenOverrides reports producer overrides on a worker that allows none, which is the default before 3.0
+// (KIP-722). connect-mirror-maker allows all, whatever the file says.
+func findForbiddenOverrides(f *flow) problems {
+	value, policy := f.stringSetting(conf.Worker, "connector.client.config.override.policy")
+	if f.setup.mode == mm2.ModeDedicated || !f.setup.isWorkerKnown() || value != "None" || policy.mayBeSetLater() {
+		return nil
+	}
+	for _, e := range f.ExplicitSettings(conf.SourceConnector) {
+		if strings.HasPrefix(e.Key, producerOverride) {
+			return problems{forbiddenOverride{policy, settingLocation(e)}}
+		}
+	}
+	return nil
+}
+
+type forbiddenOverride struct {
+	policy setting
+	at     location
+}
+
+func (p forbiddenOverride) describe() draft {
+	f := p.policy.flow
+	return draft{
+		slug:        slugs.MalformedValue,
+		severity:    warningIf(p.policy.IsDefault()),
+		at:          p.at,
+		flow:        f.Name(),
+		cause:       "The worker's " + p.policy.key + " is None (the default before 3.0), so it allows no overrides.",
+		consequence: "Connect rejects the source connector.",
+		fixes:       f.setup.textOnlyFix("Set %s = All on the worker.", p.policy.key),
 	}
 }
 

@@ -131,7 +131,7 @@ func (p haltedConnector) describe() draft {
 	}
 	d.cause = fmt.Sprintf("The checkpoint connector is %s while the source connector is replicating, "+
 		"so no checkpoints are emitted.", p.state.Value)
-	d.consequence = "Offsets on " + f.Target + " become stale."
+	d.consequence, d.harmsOnlyOffsets = "Offsets on "+f.Target+" become stale.", true
 	d.fixes = f.setup.textOnlyFix("Resume the checkpoint connector.")
 	return d
 }
@@ -157,12 +157,13 @@ func (p disabledRefresh) describe() draft {
 		what = "topics and partitions"
 	}
 	return draft{
-		slug:        slugs.RefreshDisabled,
-		severity:    finding.Warning,
-		at:          p.refresh.location(),
-		flow:        p.refresh.flow.Name(),
-		cause:       fmt.Sprintf("%s is false: %s created after startup are not discovered until the next restart.", p.refresh.key, what),
-		consequence: "They are missing on the target.",
-		fixes:       p.refresh.changeFix("true"),
+		slug:             slugs.RefreshDisabled,
+		severity:         finding.Warning,
+		at:               p.refresh.location(),
+		flow:             p.refresh.flow.Name(),
+		cause:            fmt.Sprintf("%s is false: %s created after startup are not discovered until the next restart.", p.refresh.key, what),
+		consequence:      "They are missing on the target.",
+		fixes:            p.refresh.changeFix("true"),
+		harmsOnlyOffsets: p.refresh.component == conf.CheckpointConnector,
 	}
 }

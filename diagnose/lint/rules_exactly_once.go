@@ -2,7 +2,6 @@ package lint
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -37,10 +36,8 @@ func findIncompleteExactlyOnce(f *flow) problems {
 }
 
 func (f *flow) mayReadCommitted() bool {
-	return slices.ContainsFunc([]string{"source.consumer.", "consumer.", "source.cluster.consumer."}, func(prefix string) bool {
-		level := strings.TrimSpace(f.setting(conf.SourceConnector, prefix+mm2.KeyIsolation).Value)
-		return isUnresolved(level) || strings.EqualFold(level, "read_committed")
-	})
+	level := f.recordConsumer().text(mm2.KeyIsolation)
+	return isUnresolved(level) || strings.EqualFold(level, "read_committed")
 }
 
 type exactlyOnceNotOnWorker struct{ required setting }

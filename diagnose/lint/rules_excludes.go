@@ -83,10 +83,11 @@ func (p lostDefaultExcludes) describe() draft {
 		}
 	}
 	return draft{
-		slug:     slugs.DefaultExcludeLost,
-		severity: severity,
-		at:       p.exclude.location(),
-		flow:     p.exclude.flow.Name(),
+		slug:             slugs.DefaultExcludeLost,
+		severity:         severity,
+		harmsOnlyOffsets: true,
+		at:               p.exclude.location(),
+		flow:             p.exclude.flow.Name(),
 		cause: fmt.Sprintf("This list replaces the default (%s) instead of extending it, so %s are now synced too.",
 			mm2.DefaultGroupsExclude, strings.Join(descriptions, ", ")),
 		consequence: "Unrelated groups appear on the target, and their offsets are committed there.",

@@ -72,7 +72,7 @@ func findSuspectReplicationFactors(f *flow) (found problems) {
 				found = append(found, highDefaultFactor{r})
 			}
 		case r.hasNeedlessSingleReplica():
-			found = append(found, lowFactor{r})
+			found = append(found, lowFactor{r, r.isSingleReplicaMinor(found)})
 		case r.exceedsBrokers():
 			found = append(found, highFactor{r})
 		case r.role == translationTopic && r.replicas > 1 && isOnTarget && f.targetLooksLikeOneBroker():
@@ -80,7 +80,29 @@ func findSuspectReplicationFactors(f *flow) (found problems) {
 			found = append(found, highFactor{r})
 		}
 	}
+	if hintsAtTarget && factors[0].highestInFlow == 1 && f.setup.countAddresses(f.Target) == 1 {
+		found = append(found, findDefaultStorageFactors(f)...)
+	}
 	return found
+}
+
+// findDefaultStorageFactors reports the worker's storage topics whose factor is not set, for a target that seems to
+// have one broker.
+func findDefaultStorageFactors(f *flow) problems {
+	isElsewhere := func(w conf.Warning) bool { return w.Kind == conf.ConnectClusterNotTarget }
+	if !f.setup.isWorkerKnown() || !f.isComplete(conf.Worker) || slices.ContainsFunc(f.setup.Warnings, isElsewhere) {
+		return nil
+	}
+	p := defaultStorageFactors{flow: f}
+	for _, topic := range createdTopics {
+		if _, isSet := f.ExplicitSetting(conf.Worker, topic.key); topic.creator == conf.Worker && !isSet {
+			p.keys = append(p.keys, topic.key)
+		}
+	}
+	if len(p.keys) == 0 {
+		return nil
+	}
+	return problems{p}
 }
 
 // replicationFactors returns the known factors of the topics that the flow uses. It omits -1, the broker's default.
@@ -174,7 +196,17 @@ func (r replicationFactor) hasNeedlessSingleReplica() bool {
 		return false
 	}
 	othersAreHigher := r.highestInFlow > 1 && r.highestOnCluster != 1
-	return r.addresses > 1 || othersAreHigher && r.role != dataTopic
+	return r.addresses > 1 || othersAreHigher
+}
+
+// isSingleReplicaMinor is true for the source offsets, whose loss costs only duplicates. It is also true for the
+// records if a warning already asks how many brokers their cluster has, because the answer decides both factors.
+func (r replicationFactor) isSingleReplicaMinor(found problems) bool {
+	asksForBrokers := func(p problem) bool {
+		other, ok := p.(highDefaultFactor)
+		return ok && other.cluster == r.cluster
+	}
+	return r.role == sourceOffsetsTopic || r.role == dataTopic && slices.ContainsFunc(found, asksForBrokers)
 }
 
 // exceedsBrokers reports whether the factor seems higher than the number of brokers, as judged by the bootstrap
@@ -220,7 +252,30 @@ func (p highDefaultFactor) describe() draft {
 	}
 }
 
-type lowFactor struct{ replicationFactor }
+type defaultStorageFactors struct {
+	flow *flow
+	keys []string
+}
+
+func (p defaultStorageFactors) describe() draft {
+	f, keys := p.flow, strings.Join(p.keys, ", ")
+	return draft{
+		slug:     slugs.ReplicationFactorDefault,
+		severity: finding.Warning,
+		at:       f.location().withKey(p.keys[0]),
+		flow:     f.Name(),
+		cause: fmt.Sprintf("The worker's storage topics default to 3 replicas (%s), while every other replication "+
+			"factor is 1.", keys),
+		consequence: "With fewer brokers than that, the topics cannot be created and the worker does not start.",
+		fixes: f.setup.textOnlyFix("Set %s to 1 for the worker. Do this only if %s has fewer than 3 brokers, which "+
+			"the files do not show.", keys, f.Target),
+	}
+}
+
+type lowFactor struct {
+	replicationFactor
+	isMinor bool
+}
 
 // consequenceOfLoss says what follows when the only replica of a topic is lost.
 var consequenceOfLoss = map[topicRole]string{
@@ -232,21 +287,22 @@ var consequenceOfLoss = map[topicRole]string{
 }
 
 func (p lowFactor) describe() draft {
-	severity, hint := finding.Info, p.describeBrokerCount()
-	if p.role == translationTopic {
-		severity = finding.Warning
+	severity, hint := finding.Warning, p.describeBrokerCount()
+	if p.isMinor {
+		severity = finding.Info
 	}
 	if p.addresses <= 1 {
 		hint = fmt.Sprintf("other topics have a replication factor of %d", p.highestInFlow)
 	}
 	return draft{
-		slug:        slugs.ReplicationFactorLow,
-		severity:    severity,
-		at:          p.location(),
-		flow:        p.flow.Name(),
-		cause:       fmt.Sprintf("%s is 1, although %s: losing one broker loses the topic.", p.key, hint),
-		consequence: consequenceOfLoss[p.role],
-		fixes:       p.changeFix(fmt.Sprint(max(min(p.addresses, mm2.RecommendedReplicationFactor), p.highestInFlow, 2))),
+		slug:             slugs.ReplicationFactorLow,
+		severity:         severity,
+		harmsOnlyOffsets: p.role == translationTopic,
+		at:               p.location(),
+		flow:             p.flow.Name(),
+		cause:            fmt.Sprintf("%s is 1, although %s: losing one broker loses the topic.", p.key, hint),
+		consequence:      consequenceOfLoss[p.role],
+		fixes:            p.changeFix(fmt.Sprint(max(min(p.addresses, mm2.RecommendedReplicationFactor), p.highestInFlow, 2))),
 	}
 }
 
