@@ -94,13 +94,6 @@ var fixFirstRules = []finding.Slug{
 	slugs.QuotedValue, slugs.CommentAfterValue, slugs.MalformedValue, slugs.OffsetSyncsConflict,
 }
 
-// latentRiskRules lists lint rules about problems that may only show later. They remain warnings even if the flow
-// currently works.
-var latentRiskRules = []finding.Slug{
-	slugs.RefreshDisabled, slugs.IdentityLoop, slugs.IdentityFanIn, slugs.WorkerGroupCollision, slugs.ErrorsTolerated,
-	slugs.StrimziNotReady,
-}
-
 // lintFinding is a problem in the configuration, while it is being matched with the findings about the clusters.
 type lintFinding struct {
 	original  snapshot.LintFinding
@@ -380,7 +373,7 @@ func (e *engine) shouldListSeparately(l *lintFinding, clusterFindings []*candida
 	if l.candidate.finding.Severity == finding.Info || l.code() == codes.KnownBug {
 		return false
 	}
-	if l.hasLiveCheck() && e.isCoveredByLiveCheck(l) {
+	if l.hasLiveCheck() && e.isCoveredByLiveCheck(l) && !isAboutResetPolicy(l) {
 		return false
 	}
 	// MirrorMaker 2 never replicates a topic whose name looks internal, so no change to the filters would help.
@@ -389,6 +382,12 @@ func (e *engine) shouldListSeparately(l *lintFinding, clusterFindings []*candida
 		return false
 	}
 	return true
+}
+
+// isAboutResetPolicy reports whether the lint finding is about auto.offset.reset. That harms the next new partition, which
+// no check of the clusters can see yet.
+func isAboutResetPolicy(l *lintFinding) bool {
+	return l.original.Slug == slugs.ReplicatedFromTheMiddle || l.original.Slug == slugs.ReplicationStalled
 }
 
 // separateSeverity returns the severity of a lint warning or error that is listed on its own. It is a warning if the
@@ -401,7 +400,7 @@ func (e *engine) separateSeverity(l *lintFinding, clusterFindings []*candidate) 
 	if f := l.candidate.subject.Flow; f != nil && isLogOnlyEvidence(f) && e.findCandidate(f, isLoggedProblem) != nil {
 		return finding.Warning // the log shows a failure, and nothing rules out the lint finding as its cause
 	}
-	if slices.Contains(latentRiskRules, l.original.Slug) && l.isSettingInEffect() {
+	if lint.HarmsLater(l.original.Slug) && l.isSettingInEffect() {
 		return finding.Warning
 	}
 	isProblemOfFlow := func(c *candidate) bool {
