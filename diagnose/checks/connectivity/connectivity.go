@@ -25,12 +25,10 @@ const (
 // failedReads returns the distinct requests to a cluster that failed with the given code.
 func failedReads(model *flow.Model, c *flow.Cluster, code string) []*snapshot.UnknownReason {
 	var failures []*snapshot.UnknownReason
+	seen := map[snapshot.UnknownReason]bool{}
 	add := func(reason *snapshot.UnknownReason) {
-		if reason == nil || reason.Code != code || reason.Cluster != c.Alias {
-			return
-		}
-		if !slices.ContainsFunc(failures, func(other *snapshot.UnknownReason) bool { return *other == *reason }) {
-			failures = append(failures, reason)
+		if reason != nil && reason.Code == code && reason.Cluster == c.Alias && !seen[*reason] {
+			failures, seen[*reason] = append(failures, reason), true
 		}
 	}
 	for i := range model.Snap.FailedReads {
@@ -43,9 +41,12 @@ func failedReads(model *flow.Model, c *flow.Cluster, code string) []*snapshot.Un
 		add(c.Acls().Reason())
 		add(c.Settings().Reason())
 	}
+	isChecked := checkedGroups(model)
 	for _, g := range c.Groups().OrZero() {
-		add(g.State.Reason())
-		add(g.Offsets.Reason())
+		if isChecked[g.ID] {
+			add(g.State.Reason())
+			add(g.Offsets.Reason())
+		}
 	}
 	for _, t := range c.Topics().OrZero() {
 		add(t.UnknownReason)
@@ -65,6 +66,18 @@ func failedReads(model *flow.Model, c *flow.Cluster, code string) []*snapshot.Un
 	}
 	slices.SortFunc(failures, func(a, b *snapshot.UnknownReason) int { return cmp.Compare(a.API+a.Why, b.API+b.Why) })
 	return failures
+}
+
+// checkedGroups returns the groups that the verdict is about. A shared cluster also lists the groups of other tenants,
+// which neither MirrorMaker 2 nor mm2doctor may describe.
+func checkedGroups(model *flow.Model) map[string]bool {
+	groups := map[string]bool{}
+	for _, f := range model.Flows {
+		for _, row := range f.GroupPartitions {
+			groups[row.Group] = true
+		}
+	}
+	return groups
 }
 
 func apiVersionsCommand(c *flow.Cluster, lookFor string) finding.SuggestedCommand {
