@@ -27,6 +27,11 @@ func isConnectorMissing(_, effect *candidate) bool {
 	return effect.finding.Slug == slugs.CheckpointConnectorMissing
 }
 
+// isAboutAcceptedRecords reports whether the effect only predicts rejections, which the cause shows to have begun.
+func isAboutAcceptedRecords(_, effect *candidate) bool {
+	return effect.finding.Slug == slugs.TargetAcceptsLess
+}
+
 // mayEndWithSourceFix reports whether mending the source connector may also mend the checkpoint connector. Connectors
 // are paused, stopped and resumed one by one, so a restart resumes neither, and resuming one leaves the other as it is.
 func mayEndWithSourceFix(_, effect *candidate) bool {

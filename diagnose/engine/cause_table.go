@@ -369,6 +369,9 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.OffsetSyncsMissing, nil},
 		{codes.LocationMismatch, nil},
 	},
+	codes.TargetKeepsLess: {
+		{codes.RecordsRejected, isAboutAcceptedRecords},
+	},
 	codes.TroubleInLog: {
 		{codes.PodNotRunning, nil},
 	},

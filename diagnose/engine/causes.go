@@ -1,6 +1,8 @@
 package engine
 
 import (
+	"slices"
+
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 )
@@ -73,7 +75,10 @@ func (e *engine) crossGroupCauses(ed causeRule, i candidateIndex) []*candidate {
 
 // isBackgroundFinding reports whether a finding describes configuration, a past event or a version's known risk rather than a current impact.
 func isBackgroundFinding(f *finding.Finding) bool {
-	isRisk := f.Severity == finding.Warning && (f.Code == codes.OffsetSyncRewound || f.Code == codes.KnownBug || f.Code == codes.AbortedRecordsReplicated)
+	isRisk := f.Severity == finding.Warning && slices.Contains([]finding.Code{
+		codes.OffsetSyncRewound, codes.KnownBug, codes.AbortedRecordsReplicated, codes.TargetKeepsLess,
+		codes.ApplicationACLMissing,
+	}, f.Code)
 	isFromFile := f.Stage == finding.StageNone && finding.LookupCode(f.Code).Stage != finding.StageNone // only the linter leaves out a code's stage
 	return isRisk || isFromFile || f.Code.IsLintCode() || f.Code == codes.ConfigNotInForce
 }

@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"reflect"
+	"slices"
 	"strings"
 	"testing"
 	"unsafe"
@@ -96,7 +97,7 @@ func TestKnockOut(t *testing.T) {
 					continue
 				}
 				// Without the previous snapshot the status is "moving" (pending), which counts as known.
-				if faulty && !strings.HasPrefix(fact.path, ".Previous") {
+				if faulty && !strings.HasPrefix(fact.path, ".Previous") && !lacksOptionalFact(base, r) {
 					t.Errorf("without %s: healthy, %d not checked", fact.path, len(r.NotChecked))
 				}
 				if lost := missingCodes(before, flows.IndexSeverities(r)); len(lost) > 0 && len(r.NotChecked) == 0 {
@@ -105,6 +106,15 @@ func TestKnockOut(t *testing.T) {
 			}
 		})
 	}
+}
+
+// lacksOptionalFact reports whether the only fault in base is one that needs ACLs or topic settings, and r says that
+// these were not read and that it was not checked. A healthy verdict may stand without them.
+func lacksOptionalFact(base, r *finding.Report) bool {
+	code := base.Findings[0].Code
+	isOnlyFault := base.Summary.Errors+base.Summary.Warnings == 1
+	isListed := slices.ContainsFunc(r.NotChecked, func(n finding.NotChecked) bool { return n.Check == code.String() })
+	return (code == 615 || code == 616) && isOnlyFault && isListed && len(r.Summary.NotRead) > 0
 }
 
 // withoutCheckpoints removes the checkpoints topic, which is created shortly after startup, and all evidence of the start time in

@@ -73,6 +73,7 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	summarizeOutcomes(r, maxDuplicates(model.Snap))
 	nameExcludedTopics(r, excludedTopics)
 	summarizeVerdict(r, groups)
+	r.Summary.NotRead = unreadOptionalFacts(model)
 	return r
 }
 

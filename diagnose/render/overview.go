@@ -22,6 +22,7 @@ func (p *printer) printOverview() {
 	p.field("Detail", p.heading(f), generousLineLimit)
 	if f == nil {
 		p.field("Evidence", p.prose(p.lastActivity()), 2)
+		p.field("Not read", p.prose(strings.Join(p.report.Summary.NotRead, ", ")), 2)
 		p.printWorkaround()
 		if again := p.waitCommand(); again != "" {
 			p.field("Impact", pendingImpact, 2)
@@ -78,8 +79,10 @@ func (p *printer) impact(f *finding.Finding) string {
 	if s := p.report.Summary; s.NeedsRecords && s.Outcome == finding.OutcomeUnknown && f.Severity == finding.Error && f.Consequence != "" {
 		return f.Consequence + " Separately: " + s.Headline + "."
 	}
-	// Replicated records of aborted transactions are a separate problem from pending offsets, so both are stated.
-	if s := p.report.Summary; s.Outcome == finding.OutcomePending && f.Code == codes.AbortedRecordsReplicated {
+	// These are separate problems from pending offsets, so both are stated.
+	isSeparate := f.Code == codes.AbortedRecordsReplicated || f.Code == codes.TargetKeepsLess ||
+		f.Code == codes.ApplicationACLMissing
+	if s := p.report.Summary; s.Outcome == finding.OutcomePending && isSeparate {
 		return f.Consequence + " Separately: " + s.Headline + "."
 	}
 	if text := p.failoverSummary(); text != "" && !p.allGroupsResume() {

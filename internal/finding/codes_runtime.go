@@ -115,4 +115,19 @@ var runtimeCodes = []CodeInfo{
 		Stage:    StageNone,
 		Title:    "A pod of MirrorMaker 2 is not running",
 	},
+	{
+		Code:     codes.TargetKeepsLess,
+		Slug:     slugs.TargetKeepsLess,
+		Slugs:    []Slug{slugs.TargetAcceptsLess, slugs.TargetReplacesTimestamps},
+		Severity: Warning,
+		Stage:    StageNone,
+		Title:    "The target topic keeps fewer records than the source topic",
+	},
+	{
+		Code:     codes.ApplicationACLMissing,
+		Slug:     slugs.ApplicationACLMissing,
+		Severity: Warning,
+		Stage:    StageNone,
+		Title:    "An application lacks ACLs on the target",
+	},
 }

@@ -138,6 +138,8 @@ type Summary struct {
 	// ExcludedTopics lists the topics that a checked group consumes and the topic filter excludes. Outcome does not cover them.
 	ExcludedTopics []string `json:"excludedTopics,omitempty"`
 
+	// NotRead names the optional facts that could not be read, such as "ACLs on a". JSON has them in NotChecked.
+	NotRead []string `json:"-"`
 	// NeedsRecords is set if some target offsets can only be confirmed by comparing records (--records).
 	NeedsRecords bool `json:"-"`
 	// Headline and Detail split the Text field in two, for screens that are too narrow to show it on one line.

@@ -6,9 +6,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-// isReplicatedTopic reports whether the source connector is known to replicate the topic. It is false for internal
+// IsReplicatedTopic reports whether the source connector is known to replicate the topic. It is false for internal
 // topics.
-func (f *Flow) isReplicatedTopic(topic string) bool {
+func (f *Flow) IsReplicatedTopic(topic string) bool {
 	if f.IsKafkaOrMM2InternalTopic(topic) || f.IsNeverReplicatedTopic(topic) || f.IsReplicatedFromTarget(topic) {
 		return false
 	}
@@ -25,7 +25,7 @@ func (f *Flow) MeasureLag(topics []NamePattern) (out []finding.PartitionLag) {
 	stopped := f.topicsStoppedByFilter()
 	for _, t := range f.Src.snapshotCluster.Topics.ValueOr(nil) {
 		isSelected := len(topics) == 0 || anyMatch(topics, t.Name)
-		if !isSelected || !f.isReplicatedTopic(t.Name) && !stopped[t.Name] {
+		if !isSelected || !f.IsReplicatedTopic(t.Name) && !stopped[t.Name] {
 			continue
 		}
 		if len(t.Partitions) == 0 { // its metadata could not be read

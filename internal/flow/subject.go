@@ -104,7 +104,7 @@ func (f *Flow) subjectsWithoutGroups(g finding.Granularity) (out []CheckSubject)
 	}
 	for _, t := range f.Src.snapshotCluster.Topics.ValueOr(nil) {
 		isListed := g == finding.PerTopic && consumedTopics[t.Name]
-		if isListed || !f.isReplicatedTopic(t.Name) || !f.SourceTopicFilterDecision(t.Name).Passes {
+		if isListed || !f.IsReplicatedTopic(t.Name) || !f.SourceTopicFilterDecision(t.Name).Passes {
 			continue
 		}
 		for i, p := range t.Partitions {

@@ -80,6 +80,13 @@ const (
 	DefaultBufferMemory   = 32 << 20
 )
 
+// Defaults of the broker that limit what a topic accepts.
+const (
+	DefaultMaxMessageBytes       = 1048588
+	FormerDefaultMaxMessageBytes = 1000012     // before 2.5 (KAFKA-4203)
+	DefaultTimestampAfterMaxMs   = 60 * 60_000 // since 4.0 (KIP-1030); there was no limit before
+)
+
 // IsFollowerUnableToReconfigure reports whether a log message says that a worker could not hand new task configurations to the leader.
 // In dedicated mode that needs dedicated.mode.enable.internal.rest (KIP-710, 3.5.0); older releases cannot do it at all (KAFKA-10586).
 func IsFollowerUnableToReconfigure(text string) bool {

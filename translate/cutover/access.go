@@ -9,7 +9,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 // accessObstacles returns obstacles for the ACLs that mm2doctor and the applications being moved lack on the target.
@@ -58,24 +57,8 @@ func (r *route) accessObstacles(ctx context.Context, x *Readiness) (obstacles []
 	return append(obstacles, missing...)
 }
 
-func readGroupOperation(id string) flow.ACLOperation {
-	return flow.ACLOperation{Operation: "READ", Resource: "GROUP", Name: id}
-}
-
-func topicOperation(operation, name string) flow.ACLOperation {
-	return flow.ACLOperation{Operation: operation, Resource: "TOPIC", Name: name}
-}
-
-// aclIndex holds the ACLs of a cluster, and finds those of one resource.
-type aclIndex struct {
-	all []snapshot.Acl
-	of  func(flow.ACLOperation) flow.Authorizer
-}
-
-func newACLIndex(model *flow.Model, c *flow.Cluster) (aclIndex, *snapshot.UnknownReason) {
-	authorizer, reason := model.Authorizer(c)
-	return aclIndex{authorizer.ACLs(), authorizer.ByResource()}, reason
-}
+// aclLookup finds the ACLs of one resource.
+type aclLookup = func(flow.ACLOperation) flow.Authorizer
 
 // maxACLCommands limits the ACL commands, one for each group or topic, that a fix lists. Above it, the fix refers to
 // `mm2doctor acls` instead.
@@ -84,17 +67,17 @@ const maxACLCommands = 10
 func commitDeniedObstacle(model *flow.Model, target *flow.Cluster, groups, topics []string, isReverse bool) []Obstacle {
 	var missing []flow.ACLOperation
 	for _, id := range groups {
-		missing = append(missing, readGroupOperation(id))
+		missing = append(missing, flow.GroupOperation("READ", id))
 	}
 	for _, name := range topics {
-		missing = append(missing, topicOperation("READ", name))
+		missing = append(missing, flow.TopicOperation("READ", name))
 	}
 	if len(missing) == 0 {
 		return nil
 	}
 	principal := cmp.Or(target.Principal, "User:USER")
-	acls, reason := newACLIndex(model, target)
-	o := aclObstacle(target, acls, principal, missing)
+	acls, reason := model.Authorizer(target)
+	o := aclObstacle(target, acls.ByResource(), principal, missing)
 	o.ID, o.Title = CommitDenied, "mm2doctor may not commit offsets on the target"
 	o.Cause = fmt.Sprintf("the brokers of %q report that %s lacks READ on them", target.Alias, cmp.Or(target.Principal, "mm2doctor's user"))
 	o.Impact = "The write would fail after the applications have been stopped."
@@ -117,7 +100,7 @@ func commitDeniedObstacle(model *flow.Model, target *flow.Cluster, groups, topic
 
 // aclObstacle returns an obstacle for the operations that a principal may not perform on the target. Its fix first
 // removes the DENY ACLs, because no ALLOW overrides them, and then adds the ALLOW ACLs that are still missing.
-func aclObstacle(target *flow.Cluster, acls aclIndex, principal string, missing []flow.ACLOperation) Obstacle {
+func aclObstacle(target *flow.Cluster, aclsOf aclLookup, principal string, missing []flow.ACLOperation) Obstacle {
 	o := Obstacle{IsAcceptable: true}
 	for _, op := range missing {
 		if op.Resource == "GROUP" {
@@ -126,7 +109,7 @@ func aclObstacle(target *flow.Cluster, acls aclIndex, principal string, missing 
 			o.Topics = append(o.Topics, op.Name)
 		}
 	}
-	add, remove := repair.PlanACLChanges(target, acls.of, principal, missing, false)
+	add, remove := repair.PlanACLChanges(target, aclsOf, principal, missing, false)
 	fix := repair.GrantACLsFixes(target, principal, "Change these ACLs, as a principal that may alter them.", add)[0]
 	fix.Steps = append(remove, fix.Steps...)
 	o.Fix = repair.RenderFixes(nil, nil, []repair.Fix{fix})[0]

@@ -7,14 +7,9 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-const everyone = "User:*"
-
-// applications describes the groups and topics that the applications being moved use. Brokers do not reveal the
-// principal of a client, so the applications' principals are inferred from the source's ACLs for these groups and
-// topics.
+// applications describes the groups and topics that the applications being moved use.
 type applications struct {
 	groups   []string
 	topicsOf map[string][]string // by group, with their names on the source
@@ -28,8 +23,8 @@ func (apps applications) aclObstacles(model *flow.Model, source, target *flow.Cl
 	notChecked := func(format string, args ...any) {
 		notes = append(notes, fmt.Sprintf("The applications' ACLs on %q were not checked", target.Alias)+fmt.Sprintf(format, args...))
 	}
-	onSource, sourceReason := newACLIndex(model, source)
-	onTarget, targetReason := newACLIndex(model, target)
+	onSource, sourceReason := model.Authorizer(source)
+	onTarget, targetReason := model.Authorizer(target)
 	switch {
 	case targetReason != nil && targetReason.Code == "none":
 		if len(source.Acls().ValueOr(nil))+len(target.Acls().ValueOr(nil)) > 0 {
@@ -44,137 +39,34 @@ func (apps applications) aclObstacles(model *flow.Model, source, target *flow.Cl
 		return nil, notes
 	}
 
-	needs, unnamedGroups, unnamedTopics := apps.needs(onSource)
-	var hostBound []string
-	for _, principal := range slices.Sorted(maps.Keys(needs)) {
-		var missing []flow.ACLOperation
-		for _, op := range needs[principal] {
-			switch acls := onTarget.of(op); {
-			case acls.Authorize(principal, op) == flow.ACLDenied:
-				missing = append(missing, op)
-			case !acls.DependsOnHost(principal, op):
-			case mayUse(acls, principal, op):
-				hostBound = append(hostBound, principal)
-			default: // only a DENY names a host
-				missing = append(missing, op)
-			}
-		}
-		if len(missing) > 0 {
-			obstacles = append(obstacles, apps.obstacle(source, target, onTarget, principal, missing))
-		}
+	moving := flow.Applications{
+		Groups:      apps.groups,
+		TopicsOf:    apps.topicsOf,
+		TargetNames: map[string]string{},
+		Tools:       apps.tools,
+		AreMoving:   true,
 	}
-	if len(unnamedGroups) > 0 {
-		notChecked(" for %s: no ACL on %q names a principal for them", flow.JoinTruncated(unnamedGroups, 5), source.Alias)
+	for _, t := range apps.topics {
+		moving.TargetNames[t.Topic] = t.TargetTopic
 	}
-	if len(unnamedTopics) > 0 {
-		notChecked(" for the producers of %s: no ACL on %q names one", flow.JoinTruncated(unnamedTopics, 5), source.Alias)
+	compared, aclsOf := moving.CompareAccess(onSource, onTarget), onTarget.ByResource()
+	for _, principal := range slices.Sorted(maps.Keys(compared.Missing)) {
+		obstacles = append(obstacles, apps.obstacle(source, target, aclsOf, principal, compared.Missing[principal]))
 	}
-	if len(hostBound) > 0 {
-		notChecked(" in full for %s: some apply only to certain hosts", flow.JoinTruncated(sortedSet(hostBound), 5))
+	if len(compared.UnnamedGroups) > 0 {
+		notChecked(" for %s: no ACL on %q names a principal for them", flow.JoinTruncated(compared.UnnamedGroups, 5), source.Alias)
+	}
+	if len(compared.UnnamedTopics) > 0 {
+		notChecked(" for the producers of %s: no ACL on %q names one", flow.JoinTruncated(compared.UnnamedTopics, 5), source.Alias)
+	}
+	if len(compared.HostBound) > 0 {
+		notChecked(" in full for %s: some apply only to certain hosts", flow.JoinTruncated(compared.HostBound, 5))
 	}
 	return obstacles, notes
 }
 
-// needs returns the operations that each application's principal must be allowed on the target. It also returns the
-// groups and topics for which the source's ACLs name no consumer or producer.
-func (apps applications) needs(source aclIndex) (needs map[string][]flow.ACLOperation, unnamedGroups, unnamedTopics []string) {
-	// A principal that has only wildcard ACLs is assumed to be an administrator or a tool, not an application.
-	isApplication := map[string]bool{}
-	for _, a := range source.all {
-		isNamed := (a.Resource == "GROUP" || a.Resource == "TOPIC") && a.Name != "*" && a.Principal != everyone
-		if isNamed && a.Permission == "ALLOW" && !slices.Contains(apps.tools, a.Principal) {
-			isApplication[a.Principal] = true
-		}
-	}
-	// holders returns the applications' principals that an ALLOW ACL on the source names for an operation. An ACL for
-	// the resource name "*" counts only if countsWildcard is set.
-	holders := func(op flow.ACLOperation, countsWildcard bool) (principals []string) {
-		for _, a := range source.of(op).ACLs() {
-			if aclAllowsOperation(a, op) && isApplication[a.Principal] && (countsWildcard || a.Name != "*") {
-				principals = append(principals, a.Principal)
-			}
-		}
-		return principals
-	}
-	targetNames := map[string]string{}
-	for _, t := range apps.topics {
-		targetNames[t.Topic] = t.TargetTopic
-	}
-	// A topic has a shorter name on the target only if it was replicated from there and so carries that cluster's
-	// prefix. Applications do not produce to such a topic.
-	isReplica := func(topic string) bool { return len(targetNames[topic]) < len(topic) }
-
-	needs = map[string][]flow.ACLOperation{}
-	type need struct {
-		principal string
-		op        flow.ACLOperation
-	}
-	seen := map[need]bool{}
-	carryOver := func(principal string, before flow.ACLOperation, names ...string) (wasAllowed bool) {
-		key := need{principal, before}
-		if wasAllowed, ok := seen[key]; ok {
-			return wasAllowed
-		}
-		if seen[key] = mayUse(source.of(before), principal, before); seen[key] {
-			for _, name := range slices.Compact(names) {
-				needs[principal] = append(needs[principal], flow.ACLOperation{Operation: before.Operation, Resource: before.Resource, Name: name})
-			}
-		}
-		return seen[key]
-	}
-	for _, id := range apps.groups {
-		topics, consumers := sortedSet(apps.topicsOf[id]), holders(readGroupOperation(id), false)
-		// A wildcard ACL for groups does not show that a principal uses this group. Such a principal counts only if it
-		// also has an ACL that names one of the topics of the group.
-		for _, topic := range topics {
-			consumers = append(consumers, holders(topicOperation("READ", topic), false)...)
-		}
-		consumers = slices.DeleteFunc(sortedSet(consumers), func(principal string) bool { return !carryOver(principal, readGroupOperation(id), id) })
-		if len(consumers) == 0 {
-			unnamedGroups = append(unnamedGroups, id)
-		}
-		for _, principal := range consumers {
-			for _, topic := range topics {
-				if isReplica(topic) {
-					carryOver(principal, topicOperation("READ", topic), targetNames[topic])
-				} else { // producers keep the topic's name, so consumers read that as well as the replicated one
-					carryOver(principal, topicOperation("READ", topic), targetNames[topic], topic)
-				}
-			}
-		}
-	}
-	for _, t := range apps.topics {
-		if isReplica(t.Topic) {
-			continue
-		}
-		// MirrorMaker 2's ACL sync leaves out ALLOW WRITE, and turns ALLOW ALL into READ (KIP-382).
-		write, hasProducer := topicOperation("WRITE", t.Topic), false
-		for _, principal := range holders(write, true) {
-			hasProducer = carryOver(principal, write, t.Topic) || hasProducer
-		}
-		if !hasProducer {
-			unnamedTopics = append(unnamedTopics, t.Topic)
-		}
-	}
-	return needs, unnamedGroups, unnamedTopics
-}
-
-// aclAllowsOperation reports whether a is an ALLOW ACL for the operation of op. It is correct only for READ and WRITE,
-// because it ignores implied operations, such as DESCRIBE by READ.
-func aclAllowsOperation(a snapshot.Acl, op flow.ACLOperation) bool {
-	return a.Permission == "ALLOW" && (a.Operation == op.Operation || a.Operation == "ALL")
-}
-
-// mayUse reports whether the ACLs of op's resource allow the principal to perform op from at least one host.
-func mayUse(acls flow.Authorizer, principal string, op flow.ACLOperation) bool {
-	isAllowing := func(a snapshot.Acl) bool {
-		return (a.Principal == principal || a.Principal == everyone) && aclAllowsOperation(a, op)
-	}
-	return slices.ContainsFunc(acls.ACLs(), isAllowing) && acls.Grants(principal, op)
-}
-
-func (apps applications) obstacle(source, target *flow.Cluster, acls aclIndex, principal string, missing []flow.ACLOperation) Obstacle {
-	o := aclObstacle(target, acls, principal, missing)
+func (apps applications) obstacle(source, target *flow.Cluster, aclsOf aclLookup, principal string, missing []flow.ACLOperation) Obstacle {
+	o := aclObstacle(target, aclsOf, principal, missing)
 	o.ID, o.Title = ApplicationACLs, "An application lacks ACLs on the target"
 	o.Cause = fmt.Sprintf("%s needs them, judging by its ACLs on %q, but those on %q do not allow it", principal, source.Alias, target.Alias)
 	o.Impact = fmt.Sprintf("An application that logs in to %q under this name would be refused", target.Alias)
@@ -188,7 +80,7 @@ func (apps applications) obstacle(source, target *flow.Cluster, acls aclIndex, p
 	var bare []string // resources without any ACL
 	isCertain := false
 	for _, op := range missing {
-		if acls.of(op).MayAllowEveryone(op) {
+		if aclsOf(op).MayAllowEveryone(op) {
 			bare = append(bare, strings.ToLower(op.Resource)+" "+op.Name)
 		} else {
 			isCertain = true

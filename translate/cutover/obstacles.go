@@ -69,10 +69,12 @@ func ParseObstacleID(text string) (string, error) {
 // connections.
 func diagnosisObstacles(r *finding.Report, ranAllChecks bool) (obstacles []Obstacle, notes []string) {
 	for _, f := range r.Findings {
-		isAboutRecords := f.Stage == finding.StageReplication ||
-			slices.Contains([]finding.Code{codes.GroupTopicFilteredOut, codes.ACLMissing, codes.TargetRetentionShorter}, f.Code)
+		isAboutRecords := f.Stage == finding.StageReplication || slices.Contains([]finding.Code{
+			codes.GroupTopicFilteredOut, codes.ACLMissing, codes.TargetRetentionShorter, codes.TargetKeepsLess,
+		}, f.Code)
 		switch {
 		case f.Severity == finding.Info:
+		case f.Code == codes.ApplicationACLMissing: // accessObstacles makes the same comparison, for the wave
 		case f.Severity == finding.Error || isAboutRecords || f.Code == codes.GroupFilteredOut || finding.IsConnectionCode(f.Code):
 			o := obstacleOf(&f, modeOf(r))
 			o.IsAcceptable, o.IsFailoverOnly = true, !isAboutRecords && (f.Stage == finding.StageCheckpoints || f.Stage == finding.StageCommit)

@@ -2,8 +2,6 @@ package accuracy
 
 import (
 	"fmt"
-	"strconv"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
@@ -36,43 +34,21 @@ func findDeletedUnconsumedRecords(row flow.GroupPartition) check.Problem {
 	if exactAtMost >= logStart {
 		return nil
 	}
-	p := deletedUnconsumedRecords{row: row, exactAtMost: exactAtMost, logStart: logStart}
-	p.shorter, p.isRetentionKnown = compareRetention(row)
-	return p
-}
-
-// shorterRetention is a retention setting that is lower on the target.
-type shorterRetention struct{ key, onSource, onTarget string }
-
-// compareRetention returns nil if no setting is lower on the target. known is false if a setting could not be read.
-func compareRetention(row flow.GroupPartition) (_ *shorterRetention, known bool) {
-	f := row.Flow
-	known = true
-	for _, key := range []string{"retention.ms", "retention.bytes"} {
-		source, target := f.TopicSetting(f.Src, row.Topic, key), f.TopicSetting(f.Dst, row.TargetTopicName, key)
-		if onSource, onTarget := source.OrZero().Value, target.OrZero().Value; isShorterRetention(onTarget, onSource) {
-			return &shorterRetention{key, onSource, onTarget}, true
-		}
-		known = known && !source.Unknown() && !target.Unknown()
+	compared := row.Flow.CompareTopic(row.Topic)
+	return deletedUnconsumedRecords{
+		row:              row,
+		exactAtMost:      exactAtMost,
+		logStart:         logStart,
+		shorter:          compared.DifferencesWith(flow.DeletesSooner),
+		isRetentionKnown: compared.UnreadOn == nil,
 	}
-	return nil, known
-}
-
-// isShorterRetention reports whether retention a is lower than b, where -1 means unlimited.
-func isShorterRetention(a, b string) bool {
-	x, errA := strconv.ParseInt(strings.TrimSpace(a), 10, 64)
-	y, errB := strconv.ParseInt(strings.TrimSpace(b), 10, 64)
-	if errA != nil || errB != nil || x < 0 {
-		return false
-	}
-	return y < 0 || x < y
 }
 
 type deletedUnconsumedRecords struct {
 	row              flow.GroupPartition
 	exactAtMost      int64 // the upper bound of the exact target offset
 	logStart         int64 // on the target
-	shorter          *shorterRetention
+	shorter          []flow.SettingDifference
 	isRetentionKnown bool
 }
 
@@ -98,11 +74,12 @@ func (p deletedUnconsumedRecords) Finding() *finding.Finding {
 	fd.Confirm(topicConfigsCommand(f.Dst, row.TargetTopicName, "retention.ms and retention.bytes"))
 	fd.Confirm(topicConfigsCommand(f.Src, row.Topic, "the same settings of the source topic"))
 
-	switch s := p.shorter; {
-	case s != nil:
-		fd.Cause += fmt.Sprintf(": %s is %s there and %s on %s", s.key, s.onTarget, s.onSource, f.Source)
-		fd.AddEvidence(s.key+" on "+f.Source, s.onSource)
-		fd.AddEvidence(s.key+" on "+f.Target, s.onTarget)
+	switch {
+	case len(p.shorter) > 0:
+		s := p.shorter[0]
+		fd.Cause += fmt.Sprintf(": %s is %s there and %s on %s", s.Key, s.OnTarget, s.OnSource, f.Source)
+		fd.AddEvidence(s.Key+" on "+f.Source, s.OnSource)
+		fd.AddEvidence(s.Key+" on "+f.Target, s.OnTarget)
 	case p.isRetentionKnown:
 		fd.Cause += "; its retention is not shorter than on " + f.Source + " now, so it was shorter earlier, records " +
 			"were deleted manually, or their timestamps differ"
@@ -124,13 +101,8 @@ func topicConfigsCommand(c *flow.Cluster, topic, lookFor string) finding.Suggest
 func (p deletedUnconsumedRecords) Fixes(m check.MergedFinding) []repair.Fix {
 	f := m.Flow
 	var steps []repair.Step
-	if s := p.shorter; s != nil {
-		steps = append(steps, repair.TopicConfigStep{
-			Text:    "match the source topic's " + s.key,
-			Cluster: f.Dst,
-			Topic:   p.row.TargetTopicName,
-			Values:  finding.NamedValues{{Name: s.key, Value: s.onSource}},
-		})
+	if len(p.shorter) > 0 {
+		steps = append(steps, matchSourceSettingsStep(p.row, p.shorter))
 	}
 	text := fmt.Sprintf("Before a failover, let the group consume past the deleted records on %s. Retain the target "+
 		"topic as long as the source topic, and do not delete its records manually.", f.Source)

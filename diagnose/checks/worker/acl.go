@@ -35,17 +35,17 @@ var internalTopicACLs = check.Check{
 func findInternalTopicDenial(f *flow.Flow) check.Problem {
 	syncs, checkpoints := f.Syncs(), f.CheckpointTopicSummary()
 	d := aclDenial{flow: f}
-	d.addIfDenied(f.OffsetSyncsCluster(), topicOperation("WRITE", f.SyncsTopic), topicOperation("READ", f.SyncsTopic))
+	d.addIfDenied(f.OffsetSyncsCluster(), flow.TopicOperation("WRITE", f.SyncsTopic), flow.TopicOperation("READ", f.SyncsTopic))
 	if syncs.Absent() {
-		d.addIfDenied(f.OffsetSyncsCluster(), topicOperation("CREATE", f.SyncsTopic))
+		d.addIfDenied(f.OffsetSyncsCluster(), flow.TopicOperation("CREATE", f.SyncsTopic))
 	}
-	d.addIfDenied(f.Dst, topicOperation("WRITE", f.CheckpointsTopic))
+	d.addIfDenied(f.Dst, flow.TopicOperation("WRITE", f.CheckpointsTopic))
 	if v := f.PossibleReleases().Version; !v.IsZero() && !v.Before(3, 7, 1) {
 		// Since 3.7.1, a starting task reloads its checkpoints (KAFKA-15905).
-		d.addIfDenied(f.Dst, topicOperation("READ", f.CheckpointsTopic))
+		d.addIfDenied(f.Dst, flow.TopicOperation("READ", f.CheckpointsTopic))
 	}
 	if checkpoints.Absent() {
-		d.addIfDenied(f.Dst, topicOperation("CREATE", f.CheckpointsTopic))
+		d.addIfDenied(f.Dst, flow.TopicOperation("CREATE", f.CheckpointsTopic))
 	}
 	d.fallBackOnLog(isAboutTopics(f.SyncsTopic, f.CheckpointsTopic))
 	if d.isEmpty() {
@@ -71,10 +71,10 @@ func findTopicDenial(_ *flow.Model, s flow.CheckSubject) check.Problem {
 		return nil
 	}
 	d := aclDenial{flow: f, slug: slugs.ACLMissingTopic, subject: finding.Subject{Topic: s.Topic}}
-	d.addIfDenied(f.Src, topicOperation("READ", row.Topic))
-	d.addIfDenied(f.Dst, topicOperation("WRITE", row.TargetTopicName))
+	d.addIfDenied(f.Src, flow.TopicOperation("READ", row.Topic))
+	d.addIfDenied(f.Dst, flow.TopicOperation("WRITE", row.TargetTopicName))
 	if row.TargetTopic().Absent() {
-		d.addIfDenied(f.Dst, topicOperation("CREATE", row.TargetTopicName))
+		d.addIfDenied(f.Dst, flow.TopicOperation("CREATE", row.TargetTopicName))
 	}
 	d.fallBackOnLog(isAboutTopics(row.Topic, row.TargetTopicName))
 	if d.isEmpty() {
@@ -99,7 +99,7 @@ func findGroupDenial(_ *flow.Model, s flow.CheckSubject) check.Problem {
 		return nil
 	}
 	d := aclDenial{flow: f, slug: slugs.ACLMissingGroup, subject: finding.Subject{Group: group}}
-	d.addIfDenied(f.Src, groupOperation("DESCRIBE", group))
+	d.addIfDenied(f.Src, flow.GroupOperation("DESCRIBE", group))
 	d.fallBackOnLog(func(m snapshot.LogMessage) bool { return m.Group == group && !isCommitFailure(m) })
 	if d.isEmpty() {
 		return nil
@@ -130,7 +130,7 @@ func findCommitDenial(row flow.GroupPartition) check.Problem {
 		return nil // MirrorMaker 2 does not try to commit
 	}
 	d := aclDenial{flow: f, subject: row.FindingSubject(), hasSymptom: true}
-	d.addIfDenied(f.Dst, groupOperation("READ", row.Group), topicOperation("READ", row.TargetTopicName))
+	d.addIfDenied(f.Dst, flow.GroupOperation("READ", row.Group), flow.TopicOperation("READ", row.TargetTopicName))
 	d.fallBackOnLog(func(m snapshot.LogMessage) bool {
 		return m.Group == row.Group && isCommitFailure(m) && (m.Topic == "" || m.Topic == row.TargetTopicName)
 	})
@@ -302,7 +302,7 @@ func grantACLsFixes(f *flow.Flow, c *flow.Cluster, denied []flow.ACLOperation) [
 			"locks all others out."
 	}
 	var setOffsets []repair.Step
-	if slices.Contains(denied, topicOperation("WRITE", f.SyncsTopic)) {
+	if slices.Contains(denied, flow.TopicOperation("WRITE", f.SyncsTopic)) {
 		setOffsets = repair.SetExactOffsetsSteps(f, f.GroupPartitions)
 	}
 	if len(setOffsets) > 0 {

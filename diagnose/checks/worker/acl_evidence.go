@@ -16,14 +16,6 @@ const logKindACLDenied = "acl-denied"
 // it.
 const recentWriteMaxAgeMs = 600_000
 
-func topicOperation(operation, topic string) flow.ACLOperation {
-	return flow.ACLOperation{Operation: operation, Resource: "TOPIC", Name: topic}
-}
-
-func groupOperation(operation, group string) flow.ACLOperation {
-	return flow.ACLOperation{Operation: operation, Resource: "GROUP", Name: group}
-}
-
 func principalOn(f *flow.Flow, c *flow.Cluster) string {
 	if c == f.Src || c.Alias == f.Source {
 		return f.Principal.Source
@@ -57,7 +49,7 @@ func deniedOperations(f *flow.Flow, c *flow.Cluster, operations []flow.ACLOperat
 func isPrincipalInDoubt(f *flow.Flow, c *flow.Cluster) bool {
 	wasWrittenDespiteACLs := func(topic string, lastWrite int64) bool {
 		isRecent := lastWrite > 0 && f.Model.SnapshotEndMs-lastWrite < recentWriteMaxAgeMs
-		return isRecent && isDenied(f, c, topicOperation("WRITE", topic))
+		return isRecent && isDenied(f, c, flow.TopicOperation("WRITE", topic))
 	}
 	if c == f.OffsetSyncsCluster() && wasWrittenDespiteACLs(f.SyncsTopic, f.Syncs().OrZero().LastRecordTime) {
 		return true

@@ -150,6 +150,8 @@ const (
 	StoreLoadFailed             Code = 612
 	TroubleInLog                Code = 613
 	PodNotRunning               Code = 614
+	TargetKeepsLess             Code = 615
+	ApplicationACLMissing       Code = 616
 )
 
 // Planning translated offsets, and committing them.

@@ -202,6 +202,10 @@ const (
 	UnknownErrorInLog           Slug = "unknown-error-in-log"
 	WorkerChurn                 Slug = "worker-churn"
 	PodNotRunning               Slug = "pod-not-running"
+	TargetKeepsLess             Slug = "target-keeps-less"
+	TargetAcceptsLess           Slug = "target-accepts-less"
+	TargetReplacesTimestamps    Slug = "target-replaces-timestamps"
+	ApplicationACLMissing       Slug = "application-acl-missing"
 )
 
 // Planning translated offsets, and committing them.

@@ -22,7 +22,11 @@ var brokerKeys = []string{
 }
 
 // topicKeys lists the topic configs that affect whether records are accepted and retained.
-var topicKeys = []string{"cleanup.policy", "retention.ms", "retention.bytes", "delete.retention.ms", "min.insync.replicas", "message.timestamp.type", "segment.ms", "max.message.bytes"}
+var topicKeys = []string{
+	"cleanup.policy", "retention.ms", "retention.bytes", "delete.retention.ms", "min.compaction.lag.ms", "segment.ms",
+	"min.insync.replicas", "max.message.bytes", "message.timestamp.type", "message.timestamp.difference.max.ms",
+	"message.timestamp.before.max.ms", "message.timestamp.after.max.ms",
+}
 
 func configEntries(es []wire.ConfigEntry) []snapshot.ConfigEntry {
 	out := make([]snapshot.ConfigEntry, 0, len(es))

@@ -1,0 +1,26 @@
+package engine
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// unreadOptionalFacts names what could not be read and a healthy verdict does not need, such as "ACLs on a".
+func unreadOptionalFacts(model *flow.Model) (names []string) {
+	hasUnreadSettings := func(t snapshot.Topic) bool { return t.Config.Reason() != nil }
+	for i := range model.Snap.Clusters {
+		c := &model.Snap.Clusters[i]
+		if c.Acls.Reason() != nil {
+			names = append(names, "ACLs on "+c.Alias)
+		}
+		if c.Settings.Reason() != nil {
+			names = append(names, "broker settings on "+c.Alias)
+		}
+		if slices.ContainsFunc(c.Topics.OrZero(), hasUnreadSettings) {
+			names = append(names, "topic settings on "+c.Alias)
+		}
+	}
+	return names
+}
