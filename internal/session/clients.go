@@ -97,7 +97,14 @@ func (o *Config) openCluster(s *Session, inputs *input.LoadedFiles, alias string
 		s.ClientConfigs = map[string]wire.Config{}
 	}
 	s.ClientConfigs[alias] = cfg
-	return collect.Cluster{Alias: alias, Bootstrap: addrs, CommandConfig: file, Client: c, Principal: set.Principal()}, nil
+	return collect.Cluster{
+		Alias:              alias,
+		Bootstrap:          addrs,
+		CommandConfig:      file,
+		Client:             c,
+		Principal:          set.Principal(),
+		UsesMM2Credentials: file == "" && (set.TLS != nil || set.SASL != nil),
+	}, nil
 }
 
 func readClientProperties(file string) ([]security.Property, error) {

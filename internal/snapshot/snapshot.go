@@ -107,8 +107,10 @@ type Cluster struct {
 	// Acls is the result of DescribeAcls. It is absent if the cluster has no authorizer.
 	Acls Fact[[]Acl] `json:"acls,omitzero"`
 	// Principal is mm2doctor's own principal, such as "User:ops", derived from its client settings. It is empty if unknown.
-	Principal         string             `json:"login,omitempty"`
-	ConnectionFailure *ConnectionFailure `json:"contact,omitempty"`
+	Principal string `json:"login,omitempty"`
+	// UsesMM2Credentials is set if mm2doctor connected with the credentials in MirrorMaker 2's configuration.
+	UsesMM2Credentials bool               `json:"mm2Credentials,omitempty"`
+	ConnectionFailure  *ConnectionFailure `json:"contact,omitempty"`
 	// GroupPartitions maps each group to its __consumer_offsets partition. Only anonymised snapshots need it, as their IDs are hashed.
 	GroupPartitions map[string]int32 `json:"groupPartitions,omitempty"`
 }
@@ -148,6 +150,10 @@ type Topic struct {
 	UnknownReason *UnknownReason      `json:"gap,omitempty"`
 	Partitions    []Partition         `json:"partitions"`
 	Config        Fact[[]ConfigEntry] `json:"config,omitzero"`
+	// IsReadDenied and IsWriteDenied come from mm2doctor's authorized operations (KIP-430), which are requested only if
+	// Cluster.UsesMM2Credentials is set.
+	IsReadDenied  bool `json:"readDenied,omitempty"`
+	IsWriteDenied bool `json:"writeDenied,omitempty"`
 	// Partial is set if pasted CLI output shows only some partitions. A partition pasted without its leader has Replicas == 0.
 	Partial *UnknownReason `json:"partial,omitempty"`
 }

@@ -20,7 +20,8 @@ func (o ACLOperations) Has(op int) bool { return o>>op&1 == 1 }
 
 // Kafka's AclOperation codes.
 const (
-	aclOperationRead     = 3 // a commit needs it on the group and on each topic
+	ACLOperationRead     = 3 // a commit needs it on the group and on each topic
+	ACLOperationWrite    = 4
 	ACLOperationDescribe = 8 // on the cluster resource it permits listing all groups
 )
 
@@ -55,7 +56,7 @@ var errNoOperations = errors.New("the broker does not report authorized operatio
 
 func deniesRead(errorCode int16, operations int32) bool {
 	return kafka.ErrorCode(errorCode).IsAuthorizationFailure() ||
-		errorCode == 0 && operations != operationsOmitted && !ACLOperations(operations).Has(aclOperationRead)
+		errorCode == 0 && operations != operationsOmitted && !ACLOperations(operations).Has(ACLOperationRead)
 }
 
 // GroupsWithoutRead returns the groups, existing or not, for which the broker says that this client lacks READ. They are sorted.
@@ -97,6 +98,19 @@ func (c *Client) GroupsWithoutRead(ctx context.Context, groups []string) (denied
 
 // TopicsWithoutRead returns the topics for which the broker says that this client lacks READ. They are sorted.
 func (c *Client) TopicsWithoutRead(ctx context.Context, topics []string) (denied []string, _ error) {
+	authorized, err := c.AuthorizedTopicOperations(ctx, topics)
+	for topic, operations := range authorized {
+		if !operations.Has(ACLOperationRead) {
+			denied = append(denied, topic)
+		}
+	}
+	slices.Sort(denied)
+	return denied, err
+}
+
+// AuthorizedTopicOperations returns what this client may do on each topic for which the broker says so.
+func (c *Client) AuthorizedTopicOperations(ctx context.Context, topics []string) (map[string]ACLOperations, error) {
+	authorized := map[string]ACLOperations{}
 	req := &kmsg.MetadataRequest{IncludeTopicAuthorizedOperations: true, Topics: []kmsg.MetadataRequestTopic{}}
 	for _, t := range topics {
 		req.Topics = append(req.Topics, kmsg.MetadataRequestTopic{Topic: &t})
@@ -109,14 +123,17 @@ func (c *Client) TopicsWithoutRead(ctx context.Context, topics []string) (denied
 			return c.wrapError("Metadata", n, err)
 		}
 		for _, t := range r.(*kmsg.MetadataResponse).Topics {
-			if deniesRead(t.ErrorCode, t.AuthorizedOperations) {
-				denied = append(denied, stringOrEmpty(t.Topic))
-			} else if t.ErrorCode == 0 && t.AuthorizedOperations == operationsOmitted {
+			switch {
+			case kafka.ErrorCode(t.ErrorCode).IsAuthorizationFailure():
+				authorized[stringOrEmpty(t.Topic)] = 0
+			case t.ErrorCode != 0:
+			case t.AuthorizedOperations == operationsOmitted:
 				omitted = errNoOperations
+			default:
+				authorized[stringOrEmpty(t.Topic)] = ACLOperations(t.AuthorizedOperations)
 			}
 		}
 		return nil
 	})
-	slices.Sort(denied)
-	return denied, cmp.Or(err, omitted)
+	return authorized, cmp.Or(err, omitted)
 }

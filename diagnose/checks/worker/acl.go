@@ -1,6 +1,7 @@
 package worker
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -17,11 +18,12 @@ import (
 )
 
 // ACLChecks detect ACLs that MirrorMaker 2 lacks for internal topics, replicated topics, groups and commits on the
-// target. They need either an authorization error in its log, or all of: the cluster's ACLs, its authorizer settings,
-// and MirrorMaker 2's principal.
+// target. They need an authorization error in its log, a denial to its credentials, or all of: the cluster's ACLs, its
+// authorizer settings, and MirrorMaker 2's principal.
 var ACLChecks = []check.Check{internalTopicACLs, topicACLs, groupACLs, commitACLs}
 
-const aclFacts = finding.AclRules | finding.BrokerSettings | finding.LogMessages | finding.InternalTopics
+const aclFacts = finding.AclRules | finding.BrokerSettings | finding.LogMessages | finding.InternalTopics |
+	finding.TopicConfigs
 
 var internalTopicACLs = check.Check{
 	Code:          codes.ACLMissing,
@@ -72,6 +74,9 @@ func findTopicDenial(_ *flow.Model, s flow.CheckSubject) check.Problem {
 	}
 	d := aclDenial{flow: f, slug: slugs.ACLMissingTopic, subject: finding.Subject{Topic: s.Topic}}
 	d.addIfDenied(f.Src, flow.TopicOperation("READ", row.Topic))
+	if describe := flow.TopicOperation("DESCRIBE_CONFIGS", row.Topic); f.IsDeniedToMM2(f.Src, describe) {
+		d.addIfDenied(f.Src, describe)
+	}
 	d.addIfDenied(f.Dst, flow.TopicOperation("WRITE", row.TargetTopicName))
 	if row.TargetTopic().Absent() {
 		d.addIfDenied(f.Dst, flow.TopicOperation("CREATE", row.TargetTopicName))
@@ -80,8 +85,19 @@ func findTopicDenial(_ *flow.Model, s flow.CheckSubject) check.Problem {
 	if d.isEmpty() {
 		return nil
 	}
-	d.hasSymptom = row.SourceTopic().Known() && row.TargetTopic().Absent()
+	d.hasSymptom = row.SourceTopic().Known() && row.TargetTopic().Absent() || isStoppedByDenial(row)
 	return d
+}
+
+// isStoppedByDenial reports whether records of the topic wait, and the brokers deny reading or writing them.
+func isStoppedByDenial(row flow.GroupPartition) bool {
+	f, source := row.Flow, row.SourceTopic().OrZero()
+	isDenied := f.IsDeniedToMM2(f.Src, flow.TopicOperation("READ", row.Topic)) ||
+		f.IsDeniedToMM2(f.Dst, flow.TopicOperation("WRITE", row.TargetTopicName))
+	return isDenied && source != nil && slices.ContainsFunc(source.Partitions, func(p snapshot.Partition) bool {
+		_, waits := f.ResolveGroupPartition("", row.Topic, p.ID).Backlog()
+		return waits
+	})
 }
 
 var groupACLs = check.Check{
@@ -207,11 +223,7 @@ func (d aclDenial) Finding() *finding.Finding {
 
 // describeACLs adds the evidence for the operations that one cluster denies, and returns the cause.
 func (d aclDenial) describeACLs(fd *finding.Finding, c *flow.Cluster, denied []flow.ACLOperation) string {
-	var names []string
-	for _, operation := range denied {
-		names = append(names, operation.String())
-	}
-	principal, missing := principalOn(d.flow, c), strings.Join(names, ", ")
+	principal, missing := cmp.Or(principalOn(d.flow, c), unknownPrincipal), operationsText(denied, len(denied))
 	fd.AddEvidence("principal on "+c.Alias, principal)
 	fd.AddEvidence("missing on "+c.Alias, missing)
 	fd.Confirm(finding.SuggestedCommand{
@@ -219,6 +231,9 @@ func (d aclDenial) describeACLs(fd *finding.Finding, c *flow.Cluster, denied []f
 		Command: listACLsCommand(c) + " --principal " + finding.ShellQuote(principal),
 		LookFor: "no ACL that allows it, or one that denies it",
 	})
+	if !slices.ContainsFunc(denied, func(op flow.ACLOperation) bool { return !d.flow.IsDeniedToMM2(c, op) }) {
+		return fmt.Sprintf("the brokers of %s deny %s to the credentials in MirrorMaker 2's configuration", c.Alias, missing)
+	}
 	return fmt.Sprintf("the ACLs on %s do not grant %s %s", c.Alias, principal, missing) +
 		hiddenExceptionsText(d.flow, c, denied)
 }
@@ -291,7 +306,10 @@ func grantACLsFixes(f *flow.Flow, c *flow.Cluster, denied []flow.ACLOperation) [
 	}
 	text := fmt.Sprintf("Grant MirrorMaker 2 the missing permissions on %s, using a principal that may alter ACLs; "+
 		"then restart it, because some operations are only attempted on startup.", c.Alias)
-	principal := principalOn(f, c)
+	principal := cmp.Or(principalOn(f, c), unknownPrincipal)
+	if principal == unknownPrincipal {
+		text += " PRINCIPAL is the name that MirrorMaker 2 authenticates as."
+	}
 	authorizer, _ := f.Model.Authorizer(c)
 	toAllow, removeDenyACLs := repair.PlanACLChanges(c, authorizer.ByResource(), principal, denied, true)
 	if len(removeDenyACLs) > 0 {

@@ -23,7 +23,13 @@ func principalOn(f *flow.Flow, c *flow.Cluster) string {
 	return f.Principal.Target
 }
 
+// unknownPrincipal stands in commands for a principal that MirrorMaker 2's settings do not show.
+const unknownPrincipal = "User:PRINCIPAL"
+
 func isDenied(f *flow.Flow, c *flow.Cluster, operation flow.ACLOperation) bool {
+	if f.IsDeniedToMM2(c, operation) {
+		return true
+	}
 	principal := principalOn(f, c)
 	if principal == "" {
 		return false
@@ -76,10 +82,11 @@ func canEvaluateACLs(model *flow.Model, s flow.CheckSubject) bool {
 	return hasACLEvidence(model, s) && aclsUnknownReason(model, s) == nil
 }
 
-// aclsUnknownReason returns a reason if neither the log nor the ACLs of either cluster show what MirrorMaker 2 may do.
+// aclsUnknownReason returns a reason if neither the log, a denied request nor the ACLs of either cluster show what
+// MirrorMaker 2 may do.
 func aclsUnknownReason(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
-	if hasLoggedDenial(f) {
+	if hasLoggedDenial(f) || f.HasDenialsToMM2() {
 		return nil
 	}
 	var first *snapshot.UnknownReason

@@ -84,6 +84,19 @@ func (cl *cluster) readACLs(ctx context.Context, names aclResources) {
 	cl.out.Acls = snapshot.KnownFact(out)
 }
 
+// readAuthorizedOperations records which of the topics mm2doctor may not read or write, without trying either. If the
+// request fails, nothing counts as denied.
+func (cl *cluster) readAuthorizedOperations(ctx context.Context, topics []string) {
+	isMissing := func(name string) bool { return cl.topics[name] == nil || cl.topics[name].UnknownReason != nil }
+	authorized, _ := cl.Client.AuthorizedTopicOperations(ctx, slices.DeleteFunc(slices.Clone(topics), isMissing))
+	for name, operations := range authorized {
+		// The topic was just described, so a broker that leaves out Describe does not implement KIP-430.
+		if t := cl.topics[name]; t != nil && operations.Has(wire.ACLOperationDescribe) {
+			t.IsReadDenied, t.IsWriteDenied = !operations.Has(wire.ACLOperationRead), !operations.Has(wire.ACLOperationWrite)
+		}
+	}
+}
+
 // ReadACLs returns a snapshot of nothing but the clusters' authorizer settings and their ACLs for these topics and groups.
 func ReadACLs(ctx context.Context, clusters []Cluster, topics, groups []string) *snapshot.Snapshot {
 	names := aclResources{slices.Sorted(slices.Values(topics)), slices.Sorted(slices.Values(groups))}

@@ -17,12 +17,13 @@ import (
 
 // Cluster is one cluster to read. If Client is nil, ConnectFailure gives the reason.
 type Cluster struct {
-	Alias          string
-	Bootstrap      []string
-	CommandConfig  string
-	Principal      string // the client's principal ("User:ops"); empty if unknown
-	Client         *wire.Client
-	ConnectFailure *snapshot.ConnectionFailure
+	Alias              string
+	Bootstrap          []string
+	CommandConfig      string
+	Principal          string // the client's principal ("User:ops"); empty if unknown
+	UsesMM2Credentials bool
+	Client             *wire.Client
+	ConnectFailure     *snapshot.ConnectionFailure
 }
 
 type Request struct {
@@ -79,7 +80,13 @@ type cluster struct {
 func newCluster(c Cluster) *cluster {
 	return &cluster{Cluster: c, topics: map[string]*snapshot.Topic{}, needed: map[string]bool{}, needsOldestTime: map[string]bool{},
 		needsStableOffset: map[string]bool{}, replicatedTopics: map[string]bool{},
-		out: snapshot.Cluster{Alias: c.Alias, Bootstrap: c.Bootstrap, CommandConfig: c.CommandConfig, Principal: c.Principal}}
+		out: snapshot.Cluster{
+			Alias:              c.Alias,
+			Bootstrap:          c.Bootstrap,
+			CommandConfig:      c.CommandConfig,
+			Principal:          c.Principal,
+			UsesMM2Credentials: c.UsesMM2Credentials,
+		}}
 }
 
 // TakeSnapshot takes one snapshot. It never fails: anything that could not be read is recorded as unknown.

@@ -28,7 +28,12 @@ func (c *collector) readDetails(ctx context.Context, flows []snapshot.Flow) {
 		epochs := cl.epochQueries()
 		var wg sync.WaitGroup
 		wg.Go(func() { cl.readBrokerConfigs(ctx) })
-		wg.Go(func() { cl.readACLs(ctx, aclResources{topics, groups}) })
+		wg.Go(func() {
+			cl.readACLs(ctx, aclResources{topics, groups})
+			if cl.UsesMM2Credentials && !cl.out.Acls.Absent() {
+				cl.readAuthorizedOperations(ctx, topics)
+			}
+		})
 		wg.Go(func() { cl.readTopicConfigs(ctx, topics, at) })
 		wg.Go(func() { cl.readEpochEnds(ctx, epochs) })
 		wg.Go(func() { cl.readLeftoverSyncTopics(ctx, at) })

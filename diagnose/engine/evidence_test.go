@@ -1,0 +1,54 @@
+package engine
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/fixtures/flows"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+func TestDenialsToMM2Credentials(t *testing.T) {
+	denied := &snapshot.UnknownReason{Code: "denied", Why: "no ACL"}
+	// deny marks a topic, on clusters whose ACLs cannot be read, and then makes further changes.
+	deny := func(cluster int, topic string, mark func(*snapshot.Topic), then ...func(*snapshot.Snapshot)) func(*snapshot.Snapshot) {
+		return func(s *snapshot.Snapshot) {
+			for i := range s.Clusters {
+				s.Clusters[i].UsesMM2Credentials, s.Clusters[i].Acls = true, snapshot.UnknownFact[[]snapshot.Acl](denied)
+			}
+			changeTopic(&s.Clusters[cluster], topic, mark)
+			for _, change := range then {
+				change(s)
+			}
+		}
+	}
+	read := func(t *snapshot.Topic) { t.IsReadDenied = true }
+	write := func(t *snapshot.Topic) { t.IsWriteDenied = true }
+	recordsWait := func(s *snapshot.Snapshot) {
+		changeTopic(&s.Clusters[0], "orders", func(t *snapshot.Topic) { t.Partitions[0].End = snapshot.KnownFact[int64](2000) })
+		s.Flows[0].FirstUnreplicated = []snapshot.RecordTime{{Topic: "orders", Offset: 1100, Time: s.TakenAt - flows.Minute}}
+	}
+	justReplicated := func(s *snapshot.Snapshot) {
+		s.Flows[0].ConnectorOffsets = snapshot.KnownFact([]snapshot.ConnectorOffset{{Topic: "orders", Offset: 1099, Time: s.TakenAt}})
+	}
+	ownCredentials := func(s *snapshot.Snapshot) { s.Clusters[0].UsesMM2Credentials = false }
+	onConnect := func(s *snapshot.Snapshot) { s.Flows[0].Mode = mm2.ModeConnect }
+	const readDenied = "the brokers of a deny READ on topic orders to the credentials in MirrorMaker 2's configuration"
+	runCheckCases(t, 602, []checkCase{
+		{name: "an idle topic", change: deny(0, "orders", read), want: finding.Warning, inCause: readDenied},
+		{name: "records wait", change: deny(0, "orders", read, recordsWait), want: finding.Error, inCause: readDenied},
+		{name: "it reads all the same", change: deny(0, "orders", read, justReplicated), notChecked: true},
+		{name: "other credentials", change: deny(0, "orders", read, ownCredentials), notChecked: true},
+		{name: "it need not write the source topic", change: deny(0, "orders", write), notChecked: true},
+		{name: "the target topic", change: deny(1, "a.orders", write), want: finding.Warning, inCause: "WRITE on topic a.orders"},
+		{name: "Connect's worker writes it", change: deny(1, "a.orders", write, onConnect), notChecked: true},
+		{
+			name:    "a denied request",
+			change:  deny(1, "a.orders", func(t *snapshot.Topic) { t.UnknownReason, t.Partitions = denied, nil }),
+			want:    finding.Warning,
+			inCause: "WRITE on topic a.orders",
+		},
+	})
+}
