@@ -52,3 +52,28 @@ func TestDenialsToMM2Credentials(t *testing.T) {
 		},
 	})
 }
+
+func TestQuotaThatMayExplainLag(t *testing.T) {
+	own := snapshot.ClientQuota{Principal: "User:mm2", ProducerByteRate: 2048}
+	anyUser := snapshot.ClientQuota{IsDefaultUser: true, ProducerByteRate: 1024}
+	task := snapshot.ClientQuota{ClientID: "connector-producer-MirrorSourceConnector-0", ProducerByteRate: 512}
+	for want, onTarget := range map[string][]snapshot.ClientQuota{
+		"producer_byte_rate is 2048 for User:mm2":                  {anyUser, own, task},
+		"producer_byte_rate is 1024 for the default user":          {anyUser, task},
+		"producer_byte_rate is 512 for client ID " + task.ClientID: {task},
+		"": {
+			{Principal: "User:shop", ProducerByteRate: 1},
+			{ClientID: "shop", ProducerByteRate: 1},
+			{Principal: "User:mm2", ConsumerByteRate: 1},
+		},
+	} {
+		s := flows.ReadSnapshot(t, "fixtures/codes/MM2D-114/bundle.json")
+		s.Flows[0].Principal.Target, s.Clusters[1].Quotas = "User:mm2", snapshot.KnownFact(onTarget)
+		r, _ := Run(s, Options{})
+		f := flows.FindingOf(r, "MM2D-114")
+		_, got, _ := strings.Cut(f.Cause, "a quota on b may be the cause: ")
+		if got, _, _ = strings.Cut(got, ";"); got != want || strings.HasPrefix(f.Fixes[0].Text, "Raise the quota") != (want != "") {
+			t.Errorf("%s; %s; want %q", f.Cause, f.Fixes[0].Text, want)
+		}
+	}
+}

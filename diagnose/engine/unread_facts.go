@@ -18,6 +18,9 @@ func unreadOptionalFacts(model *flow.Model) (names []string) {
 		if c.Settings.Reason() != nil {
 			names = append(names, "broker settings on "+c.Alias)
 		}
+		if c.Quotas.Reason() != nil {
+			names = append(names, "quotas on "+c.Alias)
+		}
 		if slices.ContainsFunc(c.Topics.OrZero(), hasUnreadSettings) {
 			names = append(names, "topic settings on "+c.Alias)
 		}

@@ -106,6 +106,8 @@ type Cluster struct {
 	Settings Fact[[]ConfigEntry] `json:"settings,omitzero"`
 	// Acls is the result of DescribeAcls. It is absent if the cluster has no authorizer.
 	Acls Fact[[]Acl] `json:"acls,omitzero"`
+	// Quotas holds the client quotas on bytes. They are requested only if a flow has replication lag.
+	Quotas Fact[[]ClientQuota] `json:"quotas,omitzero"`
 	// Principal is mm2doctor's own principal, such as "User:ops", derived from its client settings. It is empty if unknown.
 	Principal string `json:"login,omitempty"`
 	// UsesMM2Credentials is set if mm2doctor connected with the credentials in MirrorMaker 2's configuration.
@@ -124,6 +126,16 @@ type Acl struct {
 	Pattern    string `json:"pattern"`
 	Operation  string `json:"operation"`
 	Permission string `json:"permission"`
+}
+
+// ClientQuota limits the bytes per second on each broker for a user, a client ID, or both. A rate of 0 is not set.
+type ClientQuota struct {
+	Principal         string `json:"principal,omitempty"`
+	IsDefaultUser     bool   `json:"defaultUser,omitempty"`
+	ClientID          string `json:"clientId,omitempty"`
+	IsDefaultClientID bool   `json:"defaultClientId,omitempty"`
+	ProducerByteRate  int64  `json:"producerByteRate,omitempty"`
+	ConsumerByteRate  int64  `json:"consumerByteRate,omitempty"`
 }
 
 // ConnectionFailure describes a failed initial connection. Code is 1 (unreachable), 2 (authentication failed) or 3 (access denied).

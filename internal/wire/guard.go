@@ -63,7 +63,7 @@ func (g RequestGuard) check(req kmsg.Request, c clusterState) error {
 		*kmsg.ListGroupsRequest, *kmsg.DescribeGroupsRequest, *kmsg.ConsumerGroupDescribeRequest, *kmsg.ShareGroupDescribeRequest,
 		*kmsg.StreamsGroupDescribeRequest, *kmsg.OffsetFetchRequest, *kmsg.DescribeConfigsRequest, *kmsg.DescribeACLsRequest,
 		*kmsg.DescribeClusterRequest, *kmsg.DescribeProducersRequest, *kmsg.ListTransactionsRequest, *kmsg.DescribeLogDirsRequest,
-		*kmsg.DescribeTopicPartitionsRequest:
+		*kmsg.DescribeTopicPartitionsRequest, *kmsg.DescribeClientQuotasRequest:
 		return nil
 	case *kmsg.MetadataRequest:
 		if r.Version < 4 {

@@ -31,6 +31,7 @@ var supportedVersions = map[int16]versionRange{
 	32: {1, 4},  // DescribeConfigs
 	42: {0, 2},  // DeleteGroups
 	47: {0, 0},  // OffsetDelete
+	48: {0, 1},  // DescribeClientQuotas
 	60: {0, 1},  // DescribeCluster
 	69: {0, 1},  // ConsumerGroupDescribe
 	77: {1, 1},  // ShareGroupDescribe

@@ -15,7 +15,7 @@ import (
 var longBacklog = check.Check{
 	Code:          codes.ReplicationLagging,
 	Granularity:   finding.PerPartition,
-	OptionalFacts: finding.TopicConfigs,
+	OptionalFacts: finding.TopicConfigs | finding.BrokerSettings,
 	Applies:       flow.MayBeReplicatedPartition,
 	SkipReason:    backlogUnknownReason,
 }.OnRow(findLongBacklog)
@@ -82,8 +82,11 @@ func (p slowBacklog) Finding() *finding.Finding {
 	fd.AddEvidence("oldest record", finding.FormatAge(f.Model.SnapshotEndMs-p.backlog.OldestTime))
 	fd.Confirm(sourceOffsetsCommand(p.row, "the log end offset"))
 	fd.Confirm(targetOffsetsCommand(p.row, "the log end offset, which is behind"))
+	noteQuotas(f, fd)
 	noteRecentStart(f, fd)
 	return fd
 }
 
-func (slowBacklog) Fixes(m check.MergedFinding) []repair.Fix { return raiseThroughputFix(m.Flow) }
+func (slowBacklog) Fixes(m check.MergedFinding) []repair.Fix {
+	return append(raiseQuotasFix(m.Flow), raiseThroughputFix(m.Flow)...)
+}

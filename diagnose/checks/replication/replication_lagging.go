@@ -21,6 +21,7 @@ var lagging = check.Check{
 	Code:                  codes.ReplicationLagging,
 	Granularity:           finding.PerPartition,
 	RequiredFacts:         logOffsets | finding.EffectiveSettings,
+	OptionalFacts:         finding.BrokerSettings,
 	RequiredPreviousFacts: logOffsets,
 	Applies:               flow.MayBeReplicatedPartition,
 	SkipReason:            lagUnknownReason,
@@ -134,11 +135,14 @@ func (p lastingLag) Finding() *finding.Finding {
 	if p.isShrinking() {
 		fd.Cause += "; it is catching up"
 	}
+	noteQuotas(f, fd)
 	noteRecentStart(f, fd)
 	return fd
 }
 
-func (lastingLag) Fixes(m check.MergedFinding) []repair.Fix { return raiseThroughputFix(m.Flow) }
+func (lastingLag) Fixes(m check.MergedFinding) []repair.Fix {
+	return append(raiseQuotasFix(m.Flow), raiseThroughputFix(m.Flow)...)
+}
 
 // noteRecentStart lowers a finding of replication lag to info if the source connector has only just started on its backlog.
 func noteRecentStart(f *flow.Flow, fd *finding.Finding) {

@@ -142,6 +142,7 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 	for i := range flows {
 		flows[i].FirstUnreplicated = backlogs[i]
 	}
+	c.readQuotas(ctx, flows, s.StartedAt)
 	for _, cl := range c.clusters {
 		cl.addDeletedGroups(cl.deletedGroups)
 		cl.storeTopics()

@@ -1,7 +1,10 @@
 package collect
 
 import (
+	"slices"
 	"testing"
+
+	"github.com/twmb/franz-go/pkg/kadm"
 
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -18,6 +21,29 @@ func TestAuthorizedOperationsOfMM2Credentials(t *testing.T) {
 		orders, offsetSyncs := topicOf(c, "orders"), topicOf(c, syncs)
 		if orders.IsReadDenied != isMM2 || offsetSyncs.IsReadDenied || offsetSyncs.IsWriteDenied != isMM2 {
 			t.Errorf("with MirrorMaker 2's credentials %v: %+v, %+v", isMM2, orders, offsetSyncs)
+		}
+	}
+}
+
+func TestQuotasAreReadOnlyDuringLag(t *testing.T) {
+	a := start(t, "a").login()
+	_, err := a.admin.AlterClientQuotas(t.Context(), []kadm.AlterClientQuotaEntry{{
+		Entity: kadm.ClientQuotaEntity{{Type: "user", Name: new("mm2")}, {Type: "client-id"}},
+		Ops:    []kadm.AlterClientQuotaOp{{Key: "consumer_byte_rate", Value: 1024}},
+	}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	quota := snapshot.ClientQuota{Principal: "User:mm2", IsDefaultClientID: true, ConsumerByteRate: 1024}
+	for lagMs, want := range map[int64][]snapshot.ClientQuota{1000: nil, 60_000: {quota}} {
+		cl := newCluster(a.open("a", "", nil))
+		if err := cl.Client.Connect(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		flows := []snapshot.Flow{{Source: "a", Target: "b", FirstUnreplicated: []snapshot.RecordTime{{Time: 0}}}}
+		(&collector{clusters: []*cluster{cl}}).readQuotas(t.Context(), flows, lagMs)
+		if got := cl.out.Quotas; !slices.Equal(got.OrZero(), want) || got.IsZero() != (want == nil) {
+			t.Errorf("lag of %d ms: %+v, %v", lagMs, got.OrZero(), got.Reason())
 		}
 	}
 }
