@@ -6,6 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -74,6 +75,26 @@ func TestQuotaThatMayExplainLag(t *testing.T) {
 		_, got, _ := strings.Cut(f.Cause, "a quota on b may be the cause: ")
 		if got, _, _ = strings.Cut(got, ";"); got != want || strings.HasPrefix(f.Fixes[0].Text, "Raise the quota") != (want != "") {
 			t.Errorf("%s; %s; want %q", f.Cause, f.Fixes[0].Text, want)
+		}
+	}
+}
+
+func TestProcessesMayHaveDifferentFiles(t *testing.T) {
+	for nodes, want := range map[int]bool{1: false, 2: true} {
+		s := flows.ReadSnapshot(t, "fixtures/codes/MM2D-608/bundle.json")
+		flows.EditFact(&s.Clusters[1].Groups, func(groups *[]snapshot.Group) {
+			*groups = append(*groups, snapshot.Group{
+				ID:           "a-mm2",
+				State:        snapshot.KnownFact(kafka.StateStable),
+				ProtocolType: "connect",
+				Members:      snapshot.KnownFact(make([]snapshot.Member, nodes)),
+			})
+		})
+		r, _ := Run(s, Options{})
+		f := flows.FindingOf(r, "MM2D-608")
+		namesThem := strings.Contains(f.Cause, "2 processes share this flow (group a-mm2)")
+		if mergesFirst := strings.Contains(f.Fixes[0].Steps[0].Text, "merge them"); namesThem != want || mergesFirst != want {
+			t.Errorf("%d nodes: %s; %+v", nodes, f.Cause, f.Fixes[0])
 		}
 	}
 }

@@ -1,6 +1,7 @@
 package worker
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -223,9 +224,22 @@ func (p driftedConfig) describeOnStrimzi(fd *finding.Finding) {
 	})
 }
 
+// dedicatedNodes returns the group of a flow's workers in dedicated mode, and its number of members, or 0 if that is
+// unknown. All processes with the same source alias and target cluster join that group, whatever else their files say.
+func dedicatedNodes(f *flow.Flow) (group string, nodes int) {
+	group = cmp.Or(f.Setting(flow.WorkerComponent, "group.id").OrZero().Value, f.Source+"-mm2")
+	return group, len(flow.LookupGroup(f.Dst, group).OrZero().Members.OrZero())
+}
+
 func (p driftedConfig) describeDedicated(fd *finding.Finding) {
 	f, version := p.flow, p.flow.PossibleReleases().Version
-	fd.Cause += ". Either it has not been restarted since the file changed"
+	if group, nodes := dedicatedNodes(f); nodes > 1 {
+		fd.Cause += fmt.Sprintf(". %d processes share this flow (group %s), and only the leader's file counts. Either "+
+			"another process has a different file, or the leader has not been restarted since the file changed", nodes, group)
+		fd.AddEvidence("members of "+group, nodes)
+	} else {
+		fd.Cause += ". Either it has not been restarted since the file changed"
+	}
 	if rollingRestartKeepsConfig(version) {
 		fd.Cause += ", or it was restarted one node at a time: up to 3.6.1 a node only submits its file if it is " +
 			"the leader when it starts; a follower logs `Using existing connector configuration` or " +
@@ -290,6 +304,14 @@ func (p driftedConfig) restartDedicatedFix() []repair.Fix {
 			Undo:       "start it again",
 		}
 		steps = []repair.Step{stopAll, repair.StartStep(bothConnectors)}
+	}
+	if _, nodes := dedicatedNodes(p.flow); nodes > 1 {
+		text = fmt.Sprintf("First give all %d processes one file that covers the topics and groups of each. ", nodes) + text
+		sameFile := repair.ManualStep{
+			Text: "compare the files of all processes; if they differ, merge them and give each process the result",
+			Undo: "restore the files",
+		}
+		steps = slices.Insert(steps, 0, repair.Step(sameFile))
 	}
 	if version.IsZero() || version.AtLeast(3, 5, 0) {
 		text += " With several nodes also set dedicated.mode.enable.internal.rest = true and listeners " +
