@@ -63,3 +63,33 @@ func TestTargetTopicNameCollides(t *testing.T) {
 		t.Errorf("with the log: %+v", r.Findings)
 	}
 }
+
+// The source accepted a compressed record. MirrorMaker 2 sent it uncompressed, and then one more record that got through.
+func TestRecordTooLargeWithoutCompression(t *testing.T) {
+	s := flows.ReadSnapshot(t, "fixtures/codes/MM2D-120/bundle.json")
+	withTopicSettings("", "")(s)
+	changeTopic(&s.Clusters[0], "orders", func(t *snapshot.Topic) {
+		t.Partitions[1].End = snapshot.KnownFact(t.Partitions[1].End.OrZero() + 500)
+	})
+	if r, _ := Run(s, Options{}); severityOfCode(r, 120) != finding.Warning {
+		t.Fatalf("without a rejection: %+v", r.Findings)
+	}
+	const trace = "org.apache.kafka.common.errors.RecordTooLargeException: The request included a message larger " +
+		"than the max message size the server will accept."
+	s.Flows[0].Tasks = snapshot.KnownFact([]snapshot.TaskStatus{{Connector: "MirrorSourceConnector", State: "FAILED", Trace: trace}})
+	r, _ := Run(s, Options{})
+	f := flows.FindingOf(r, "MM2D-119")
+	if severityOfCode(r, 120) != 0 || !strings.Contains(f.Cause, "compressed there") {
+		t.Errorf("%+v", r.Findings)
+	}
+	if got := f.Fixes[0].Steps[0].Command; !strings.Contains(got, "max.bytes=33554432;") {
+		t.Errorf("the producer's limit is hidden: %s", got)
+	}
+
+	withTopicSettings("max.message.bytes=5000000", "max.message.bytes=5000")(s)
+	r, _ = Run(s, Options{})
+	f = flows.FindingOf(r, "MM2D-119")
+	if got := f.Fixes[0].Steps[0].Command; strings.Contains(f.Cause, "compressed") || !strings.Contains(got, "max.bytes=5000000;") {
+		t.Errorf("the target's limit is lower: %s: %s", f.Cause, got)
+	}
+}

@@ -17,7 +17,7 @@ import (
 var abortedRecords = check.Check{
 	Code:               codes.AbortedRecordsReplicated,
 	Granularity:        finding.PerPartition,
-	OptionalFacts:      finding.TopicConfigs,
+	OptionalFacts:      finding.TopicConfigs | finding.LogMessages,
 	Applies:            flow.MayBeReplicatedPartition,
 	SkipReason:         markersUnknownReason,
 	RequiredForVerdict: true,
@@ -34,6 +34,9 @@ func findUncommittedReads(row flow.GroupPartition) check.Problem {
 	}
 	if row.CountDroppedRecords(row.SourcePartition().OrZero().Start.OrZero()) != nil {
 		return nil // the gaps are lost records, which have their own finding
+	}
+	if mayHaveRejectedRecords(row.Flow, row.Topic) {
+		return nil // a rejected record leaves the same gap, if later ones were already sent
 	}
 	return uncommittedReads{row: row, markers: markers}
 }

@@ -37,6 +37,14 @@ func findRejectedRecords(f *flow.Flow) check.Problem {
 	return nil
 }
 
+// mayHaveRejectedRecords reports whether a current error says that a record was rejected, possibly of this topic.
+func mayHaveRejectedRecords(f *flow.Flow, topic string) bool {
+	return slices.Contains(flow.CachePerFlow(f, "topics with rejected records", func(f *flow.Flow) []string {
+		p, _ := findRejectedRecords(f).(rejectedRecords)
+		return p.topics
+	}), topic)
+}
+
 // isRejectionCurrent reports whether the current state of the clusters is consistent with a logged rejection of
 // records. If it is not, the error is reported only as one of the errors in the log.
 func isRejectionCurrent(f *flow.Flow, e snapshot.LogError) bool {
@@ -118,6 +126,9 @@ func (p rejectedRecords) Finding() *finding.Finding {
 		Consequence: p.consequence(),
 		Log:         quoteError(e),
 		Observed:    f.TaskStateEvidence(flow.SourceConnectorClass),
+	}
+	if p.wasCompressedOnSource() {
+		fd.Cause += ". It probably fitted the source's limit only because it was compressed there"
 	}
 	if e.Exception != "" {
 		fd.AddEvidence("exception", e.Exception)

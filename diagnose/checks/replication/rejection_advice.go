@@ -128,12 +128,19 @@ func raiseSizeLimitsFix(r rejectedRecords) []repair.Fix {
 	f := r.flow
 	size, isByProducer := mm2.RejectedRecordSize(r.logged.Text)
 	limit := max(2*size, 2*mm2.DefaultMaxRequestSize, producerMaxRequestSize(f))
+	// A producer with the default limit sends nothing that a topic with the default limit rejects.
+	isProducerLimitHidden := !isByProducer && producerMaxRequestSize(f) == 0 && len(r.topics) > 0
 	for _, topic := range r.topics {
-		onTarget := maxMessageBytes(f, f.Dst, f.TargetTopicName(topic))
+		compared := f.CompareTopic(topic)
+		onTarget := compared.Target.MaxMessageBytes()
+		isProducerLimitHidden = isProducerLimitHidden && onTarget >= mm2.DefaultMaxRequestSize
 		if !isByProducer {
 			onTarget *= 2
 		}
-		limit = max(limit, maxMessageBytes(f, f.Src, topic), onTarget)
+		limit = max(limit, compared.Source.MaxMessageBytes(), onTarget)
+	}
+	if isProducerLimitHidden {
+		limit = max(limit, mm2.DefaultBufferMemory)
 	}
 	limit = min(limit, math.MaxInt32)
 
@@ -143,6 +150,10 @@ func raiseSizeLimitsFix(r rejectedRecords) []repair.Fix {
 	if !isByProducer {
 		text := "Raise the target's limit to at least the producer's max.request.size, and both above the largest " +
 			"record; never lower one."
+		if isProducerLimitHidden {
+			text = "Raise the target's limit to the producer's max.request.size. That was raised where mm2doctor " +
+				"cannot see it, so the command allows all that fits the default buffer.memory."
+		}
 		return fixThenRestart(f, text, steps...)
 	}
 	producer := finding.NamedValues{{Name: "max.request.size", Value: fmt.Sprint(limit)}}
@@ -167,10 +178,20 @@ func producerMaxRequestSize(f *flow.Flow) (size int64) {
 	return size
 }
 
-// maxMessageBytes returns a topic's max.message.bytes, or 0 if it is unknown.
-func maxMessageBytes(f *flow.Flow, c *flow.Cluster, topic string) int64 {
-	n, _ := strconv.ParseInt(f.TopicSetting(c, topic, "max.message.bytes").OrZero().Value, 10, 32)
-	return n
+// wasCompressedOnSource reports whether only compression explains that the source accepted a record that is too large:
+// the record, or else the target's limit, is at least as large as the source's limit.
+func (r rejectedRecords) wasCompressedOnSource() bool {
+	size, isByProducer := mm2.RejectedRecordSize(r.logged.Text)
+	for _, topic := range r.topics {
+		compared := r.flow.CompareTopic(topic)
+		if !isByProducer {
+			size = compared.Target.MaxMessageBytes()
+		}
+		if onSource := compared.Source.MaxMessageBytes(); onSource == 0 || size < onSource {
+			return false
+		}
+	}
+	return r.rejection == mm2.TooLarge && len(r.topics) > 0
 }
 
 func widenTimestampWindowFix(r rejectedRecords) []repair.Fix {
