@@ -28,8 +28,9 @@ func isConnectorMissing(_, effect *candidate) bool {
 }
 
 // isAboutAcceptedRecords reports whether the effect only predicts rejections, which the cause shows to have begun.
-func isAboutAcceptedRecords(_, effect *candidate) bool {
-	return effect.finding.Slug == slugs.TargetAcceptsLess
+func isAboutAcceptedRecords(cause, effect *candidate) bool {
+	isByLimit := cause.finding.Slug == slugs.RecordTooLarge || cause.finding.Slug == slugs.TimestampRejected
+	return isByLimit && effect.finding.Slug == slugs.TargetAcceptsLess
 }
 
 // mayEndWithSourceFix reports whether mending the source connector may also mend the checkpoint connector. Connectors

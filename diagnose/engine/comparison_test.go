@@ -166,7 +166,8 @@ func TestProducerNeedsWriteIfTheTopicKeepsItsName(t *testing.T) {
 	secure(&s.Clusters[1], "")
 	r, _ := Run(s, Options{})
 	const want = "--add --allow-principal User:shop --operation Write --topic orders"
-	if steps := flows.FindingOf(r, "MM2D-616").Fixes[0].Steps; len(steps) != 1 || !strings.HasSuffix(steps[0].Command, want) {
+	steps := flows.FindingOf(r, "MM2D-616").Fixes[0].Steps
+	if len(steps) != 1 || !strings.HasSuffix(steps[0].Command, want) {
 		t.Errorf("%+v, want %s", steps, want)
 	}
 }

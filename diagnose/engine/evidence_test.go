@@ -13,8 +13,9 @@ import (
 
 func TestDenialsToMM2Credentials(t *testing.T) {
 	denied := &snapshot.UnknownReason{Code: "denied", Why: "no ACL"}
+	type edit = func(*snapshot.Snapshot)
 	// deny marks a topic, on clusters whose ACLs cannot be read, and then makes further changes.
-	deny := func(cluster int, topic string, mark func(*snapshot.Topic), then ...func(*snapshot.Snapshot)) func(*snapshot.Snapshot) {
+	deny := func(cluster int, topic string, mark func(*snapshot.Topic), then ...edit) edit {
 		return func(s *snapshot.Snapshot) {
 			for i := range s.Clusters {
 				s.Clusters[i].UsesMM2Credentials, s.Clusters[i].Acls = true, snapshot.UnknownFact[[]snapshot.Acl](denied)
@@ -28,11 +29,17 @@ func TestDenialsToMM2Credentials(t *testing.T) {
 	read := func(t *snapshot.Topic) { t.IsReadDenied = true }
 	write := func(t *snapshot.Topic) { t.IsWriteDenied = true }
 	recordsWait := func(s *snapshot.Snapshot) {
-		changeTopic(&s.Clusters[0], "orders", func(t *snapshot.Topic) { t.Partitions[0].End = snapshot.KnownFact[int64](2000) })
-		s.Flows[0].FirstUnreplicated = []snapshot.RecordTime{{Topic: "orders", Offset: 1100, Time: s.TakenAt - flows.Minute}}
+		changeTopic(&s.Clusters[0], "orders", func(t *snapshot.Topic) {
+			t.Partitions[0].End = snapshot.KnownFact[int64](2000)
+		})
+		s.Flows[0].FirstUnreplicated = []snapshot.RecordTime{
+			{Topic: "orders", Offset: 1100, Time: s.TakenAt - flows.Minute},
+		}
 	}
 	justReplicated := func(s *snapshot.Snapshot) {
-		s.Flows[0].ConnectorOffsets = snapshot.KnownFact([]snapshot.ConnectorOffset{{Topic: "orders", Offset: 1099, Time: s.TakenAt}})
+		s.Flows[0].ConnectorOffsets = snapshot.KnownFact([]snapshot.ConnectorOffset{
+			{Topic: "orders", Offset: 1099, Time: s.TakenAt},
+		})
 	}
 	ownCredentials := func(s *snapshot.Snapshot) { s.Clusters[0].UsesMM2Credentials = false }
 	onConnect := func(s *snapshot.Snapshot) { s.Flows[0].Mode = mm2.ModeConnect }
@@ -43,7 +50,7 @@ func TestDenialsToMM2Credentials(t *testing.T) {
 		{name: "it reads all the same", change: deny(0, "orders", read, justReplicated), notChecked: true},
 		{name: "other credentials", change: deny(0, "orders", read, ownCredentials), notChecked: true},
 		{name: "it need not write the source topic", change: deny(0, "orders", write), notChecked: true},
-		{name: "the target topic", change: deny(1, "a.orders", write), want: finding.Warning, inCause: "WRITE on topic a.orders"},
+		{name: "the target topic", change: deny(1, "a.orders", write), want: finding.Warning, inCause: "deny WRITE"},
 		{name: "Connect's worker writes it", change: deny(1, "a.orders", write, onConnect), notChecked: true},
 		{
 			name:    "a denied request",
@@ -73,7 +80,8 @@ func TestQuotaThatMayExplainLag(t *testing.T) {
 		r, _ := Run(s, Options{})
 		f := flows.FindingOf(r, "MM2D-114")
 		_, got, _ := strings.Cut(f.Cause, "a quota on b may be the cause: ")
-		if got, _, _ = strings.Cut(got, ";"); got != want || strings.HasPrefix(f.Fixes[0].Text, "Raise the quota") != (want != "") {
+		got, _, _ = strings.Cut(got, ";")
+		if got != want || strings.HasPrefix(f.Fixes[0].Text, "Raise the quota") != (want != "") {
 			t.Errorf("%s; %s; want %q", f.Cause, f.Fixes[0].Text, want)
 		}
 	}
@@ -92,8 +100,9 @@ func TestProcessesMayHaveDifferentFiles(t *testing.T) {
 		})
 		r, _ := Run(s, Options{})
 		f := flows.FindingOf(r, "MM2D-608")
-		namesThem := strings.Contains(f.Cause, "2 processes share this flow (group a-mm2)")
-		if mergesFirst := strings.Contains(f.Fixes[0].Steps[0].Text, "merge them"); namesThem != want || mergesFirst != want {
+		namesThem := strings.Contains(f.Cause, "a different file: 2 share this flow (group a-mm2)")
+		mergesFirst := strings.Contains(f.Fixes[0].Steps[0].Text, "merge them")
+		if namesThem != want || mergesFirst != want {
 			t.Errorf("%d nodes: %s; %+v", nodes, f.Cause, f.Fixes[0])
 		}
 	}

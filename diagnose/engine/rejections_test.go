@@ -64,7 +64,7 @@ func TestTargetTopicNameCollides(t *testing.T) {
 	}
 }
 
-// The source accepted a compressed record. MirrorMaker 2 sent it uncompressed, and then one more record that got through.
+// The source accepted a compressed record. MirrorMaker 2 sent it uncompressed, and a later record got through.
 func TestRecordTooLargeWithoutCompression(t *testing.T) {
 	s := flows.ReadSnapshot(t, "fixtures/codes/MM2D-120/bundle.json")
 	withTopicSettings("", "")(s)
@@ -76,7 +76,9 @@ func TestRecordTooLargeWithoutCompression(t *testing.T) {
 	}
 	const trace = "org.apache.kafka.common.errors.RecordTooLargeException: The request included a message larger " +
 		"than the max message size the server will accept."
-	s.Flows[0].Tasks = snapshot.KnownFact([]snapshot.TaskStatus{{Connector: "MirrorSourceConnector", State: "FAILED", Trace: trace}})
+	s.Flows[0].Tasks = snapshot.KnownFact([]snapshot.TaskStatus{
+		{Connector: "MirrorSourceConnector", State: "FAILED", Trace: trace},
+	})
 	r, _ := Run(s, Options{})
 	f := flows.FindingOf(r, "MM2D-119")
 	if severityOfCode(r, 120) != 0 || !strings.Contains(f.Cause, "compressed there") {
@@ -89,7 +91,8 @@ func TestRecordTooLargeWithoutCompression(t *testing.T) {
 	withTopicSettings("max.message.bytes=5000000", "max.message.bytes=5000")(s)
 	r, _ = Run(s, Options{})
 	f = flows.FindingOf(r, "MM2D-119")
-	if got := f.Fixes[0].Steps[0].Command; strings.Contains(f.Cause, "compressed") || !strings.Contains(got, "max.bytes=5000000;") {
+	got := f.Fixes[0].Steps[0].Command
+	if strings.Contains(f.Cause, "compressed") || !strings.Contains(got, "max.bytes=5000000;") {
 		t.Errorf("the target's limit is lower: %s: %s", f.Cause, got)
 	}
 }

@@ -61,7 +61,9 @@ func (apps Applications) CompareAccess(source, target Authorizer) AccessComparis
 
 // needs returns the operations that each application's principal must be allowed on the target. It also returns the
 // groups and topics for which the source's ACLs name no consumer or producer.
-func (apps Applications) needs(source Authorizer) (needs map[string][]ACLOperation, unnamedGroups, unnamedTopics []string) {
+func (apps Applications) needs(source Authorizer) (
+	needs map[string][]ACLOperation, unnamedGroups, unnamedTopics []string,
+) {
 	isApplication, onSource := source.applicationPrincipals(apps.Tools), source.ByResource()
 	// holders returns the applications' principals that an ALLOW ACL on the source names for an operation. An ACL for
 	// the resource name "*" counts only if countsWildcard is set.

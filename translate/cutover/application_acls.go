@@ -54,10 +54,12 @@ func (apps applications) aclObstacles(model *flow.Model, source, target *flow.Cl
 		obstacles = append(obstacles, apps.obstacle(source, target, aclsOf, principal, compared.Missing[principal]))
 	}
 	if len(compared.UnnamedGroups) > 0 {
-		notChecked(" for %s: no ACL on %q names a principal for them", flow.JoinTruncated(compared.UnnamedGroups, 5), source.Alias)
+		notChecked(" for %s: no ACL on %q names a principal for them",
+			flow.JoinTruncated(compared.UnnamedGroups, 5), source.Alias)
 	}
 	if len(compared.UnnamedTopics) > 0 {
-		notChecked(" for the producers of %s: no ACL on %q names one", flow.JoinTruncated(compared.UnnamedTopics, 5), source.Alias)
+		notChecked(" for the producers of %s: no ACL on %q names one",
+			flow.JoinTruncated(compared.UnnamedTopics, 5), source.Alias)
 	}
 	if len(compared.HostBound) > 0 {
 		notChecked(" in full for %s: some apply only to certain hosts", flow.JoinTruncated(compared.HostBound, 5))
@@ -65,7 +67,9 @@ func (apps applications) aclObstacles(model *flow.Model, source, target *flow.Cl
 	return obstacles, notes
 }
 
-func (apps applications) obstacle(source, target *flow.Cluster, aclsOf aclLookup, principal string, missing []flow.ACLOperation) Obstacle {
+func (apps applications) obstacle(
+	source, target *flow.Cluster, aclsOf aclLookup, principal string, missing []flow.ACLOperation,
+) Obstacle {
 	o := aclObstacle(target, aclsOf, principal, missing)
 	o.ID, o.Title = ApplicationACLs, "An application lacks ACLs on the target"
 	o.Cause = fmt.Sprintf("%s needs them, judging by its ACLs on %q, but those on %q do not allow it", principal, source.Alias, target.Alias)

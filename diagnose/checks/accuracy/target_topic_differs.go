@@ -14,13 +14,14 @@ import (
 )
 
 var (
-	keepsLess          = topicComparisonCheck(findKeepsLess, settingsUnreadReason)
-	acceptsLess        = topicComparisonCheck(differenceFinder(slugs.TargetAcceptsLess, flow.RefusesRecords), nil)
-	replacesTimestamps = topicComparisonCheck(differenceFinder(slugs.TargetReplacesTimestamps, flow.ReplacesTimestamps), nil)
+	keepsLess          = topicCheck(findKeepsLess, settingsUnreadReason)
+	acceptsLess        = topicCheck(differenceFinder(slugs.TargetAcceptsLess, flow.RefusesRecords), nil)
+	replacesTimestamps = topicCheck(differenceFinder(slugs.TargetReplacesTimestamps, flow.ReplacesTimestamps), nil)
 )
 
-func topicComparisonCheck(
-	detect func(flow.GroupPartition) check.Problem, skipReason func(*flow.Model, flow.CheckSubject) *snapshot.UnknownReason,
+func topicCheck(
+	detect func(flow.GroupPartition) check.Problem,
+	skipReason func(*flow.Model, flow.CheckSubject) *snapshot.UnknownReason,
 ) check.Check {
 	return check.Check{
 		Code:          codes.TargetKeepsLess,

@@ -151,8 +151,8 @@ func raiseSizeLimitsFix(r rejectedRecords) []repair.Fix {
 		text := "Raise the target's limit to at least the producer's max.request.size, and both above the largest " +
 			"record; never lower one."
 		if isProducerLimitHidden {
-			text = "Raise the target's limit to the producer's max.request.size. That was raised where mm2doctor " +
-				"cannot see it, so the command allows all that fits the default buffer.memory."
+			text = "Raise the target's limit to the producer's max.request.size. That seems to be raised where " +
+				"mm2doctor cannot see it, so the command allows all that fits the default buffer.memory."
 		}
 		return fixThenRestart(f, text, steps...)
 	}

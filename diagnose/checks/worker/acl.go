@@ -37,7 +37,8 @@ var internalTopicACLs = check.Check{
 func findInternalTopicDenial(f *flow.Flow) check.Problem {
 	syncs, checkpoints := f.Syncs(), f.CheckpointTopicSummary()
 	d := aclDenial{flow: f}
-	d.addIfDenied(f.OffsetSyncsCluster(), flow.TopicOperation("WRITE", f.SyncsTopic), flow.TopicOperation("READ", f.SyncsTopic))
+	d.addIfDenied(f.OffsetSyncsCluster(),
+		flow.TopicOperation("WRITE", f.SyncsTopic), flow.TopicOperation("READ", f.SyncsTopic))
 	if syncs.Absent() {
 		d.addIfDenied(f.OffsetSyncsCluster(), flow.TopicOperation("CREATE", f.SyncsTopic))
 	}
@@ -232,7 +233,8 @@ func (d aclDenial) describeACLs(fd *finding.Finding, c *flow.Cluster, denied []f
 		LookFor: "no ACL that allows it, or one that denies it",
 	})
 	if !slices.ContainsFunc(denied, func(op flow.ACLOperation) bool { return !d.flow.IsDeniedToMM2(c, op) }) {
-		return fmt.Sprintf("the brokers of %s deny %s to the credentials in MirrorMaker 2's configuration", c.Alias, missing)
+		return fmt.Sprintf("the brokers of %s deny %s to the credentials in MirrorMaker 2's configuration",
+			c.Alias, missing)
 	}
 	return fmt.Sprintf("the ACLs on %s do not grant %s %s", c.Alias, principal, missing) +
 		hiddenExceptionsText(d.flow, c, denied)

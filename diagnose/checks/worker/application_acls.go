@@ -55,7 +55,8 @@ func (p refusedApplications) Finding() *finding.Finding {
 		Subject: finding.Subject{Cluster: f.Target},
 		Cause: fmt.Sprintf("the ACLs on %s do not grant %s %s, which it needs judging by its ACLs on %s",
 			f.Target, first, operationsText(p.refused[first], 3), f.Source),
-		Consequence: "After a failover, an application that authenticates to " + f.Target + " under this name is refused",
+		Consequence: "After a failover, an application that authenticates to " + f.Target +
+			" under this name is refused",
 	}
 	if others := p.principals[1:]; len(others) > 0 {
 		fd.Cause += "; likewise " + flow.JoinTruncated(others, 3)

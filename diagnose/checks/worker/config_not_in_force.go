@@ -234,8 +234,8 @@ func dedicatedNodes(f *flow.Flow) (group string, nodes int) {
 func (p driftedConfig) describeDedicated(fd *finding.Finding) {
 	f, version := p.flow, p.flow.PossibleReleases().Version
 	if group, nodes := dedicatedNodes(f); nodes > 1 {
-		fd.Cause += fmt.Sprintf(". %d processes share this flow (group %s), and only the leader's file counts. Either "+
-			"another process has a different file, or the leader has not been restarted since the file changed", nodes, group)
+		fd.Cause += fmt.Sprintf(". Another process may have a different file: %d share this flow (group %s), and the "+
+			"leader's file counts. Or the leader has not been restarted since the file changed", nodes, group)
 		fd.AddEvidence("members of "+group, nodes)
 	} else {
 		fd.Cause += ". Either it has not been restarted since the file changed"
@@ -306,7 +306,7 @@ func (p driftedConfig) restartDedicatedFix() []repair.Fix {
 		steps = []repair.Step{stopAll, repair.StartStep(bothConnectors)}
 	}
 	if _, nodes := dedicatedNodes(p.flow); nodes > 1 {
-		text = fmt.Sprintf("First give all %d processes one file that covers the topics and groups of each. ", nodes) + text
+		text = "To avoid stopping any topic, first give all processes one file that covers the topics of each. " + text
 		sameFile := repair.ManualStep{
 			Text: "compare the files of all processes; if they differ, merge them and give each process the result",
 			Undo: "restore the files",

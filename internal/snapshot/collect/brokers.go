@@ -92,7 +92,8 @@ func (cl *cluster) readAuthorizedOperations(ctx context.Context, topics []string
 	for name, operations := range authorized {
 		// The topic was just described, so a broker that leaves out Describe does not implement KIP-430.
 		if t := cl.topics[name]; t != nil && operations.Has(wire.ACLOperationDescribe) {
-			t.IsReadDenied, t.IsWriteDenied = !operations.Has(wire.ACLOperationRead), !operations.Has(wire.ACLOperationWrite)
+			t.IsReadDenied = !operations.Has(wire.ACLOperationRead)
+			t.IsWriteDenied = !operations.Has(wire.ACLOperationWrite)
 		}
 	}
 }

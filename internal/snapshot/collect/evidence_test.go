@@ -11,7 +11,8 @@ import (
 
 func TestAuthorizedOperationsOfMM2Credentials(t *testing.T) {
 	const syncs = "mm2-offset-syncs.b.internal"
-	a := secured(t, "a", allow(aclTopic, "*", opDescribe), allow(aclTopic, syncs, opRead), allow(aclGroup, "*", opDescribe))
+	a := secured(t, "a", allow(aclTopic, "*", opDescribe), allow(aclTopic, syncs, opRead),
+		allow(aclGroup, "*", opDescribe))
 	b := start(t, "b").login()
 	f := mirror(a, b, flowAB(), "a.orders")
 	for _, isMM2 := range []bool{false, true} {
