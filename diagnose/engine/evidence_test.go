@@ -1,109 +1,171 @@
 package engine
 
 import (
+	"regexp"
+	"slices"
 	"strings"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
-func TestDenialsToMM2Credentials(t *testing.T) {
-	denied := &snapshot.UnknownReason{Code: "denied", Why: "no ACL"}
-	type edit = func(*snapshot.Snapshot)
-	// deny marks a topic, on clusters whose ACLs cannot be read, and then makes further changes.
-	deny := func(cluster int, topic string, mark func(*snapshot.Topic), then ...edit) edit {
-		return func(s *snapshot.Snapshot) {
-			for i := range s.Clusters {
-				s.Clusters[i].UsesMM2Credentials, s.Clusters[i].Acls = true, snapshot.UnknownFact[[]snapshot.Acl](denied)
-			}
-			changeTopic(&s.Clusters[cluster], topic, mark)
-			for _, change := range then {
-				change(s)
-			}
+// These tests hold HEALTHY and pending to positive evidence.
+
+// shiftClock changes the times of a snapshot that come from the clock of mm2doctor's host.
+func shiftClock(s *snapshot.Snapshot, ms int64) {
+	for ; s != nil; s = s.Previous {
+		s.StartedAt, s.TakenAt = s.StartedAt+ms, s.TakenAt+ms
+	}
+}
+
+// wantNothingPendingWhenAged lets six hours pass in which MirrorMaker 2 writes heartbeats and nothing else.
+func wantNothingPendingWhenAged(t *testing.T, name string, s *snapshot.Snapshot) (wasPending bool) {
+	t.Helper()
+	before, _ := Run(s, Options{})
+	aged := *s
+	aged.Previous, aged.Flows = nil, slices.Clone(s.Flows)
+	shiftClock(&aged, 6*60*flows.Minute)
+	for i := range aged.Flows {
+		aged.Flows[i].LastHeartbeat = snapshot.KnownFact(aged.TakenAt - 1000)
+	}
+	isPending := func(row finding.PartitionResult) bool { return row.Outcome == finding.OutcomePending }
+	r, _ := Run(&aged, Options{})
+	if i := slices.IndexFunc(r.Partitions, isPending); i >= 0 {
+		t.Errorf("%s: still pending: %+v", name, r.Partitions[i].Resume)
+	}
+	return slices.ContainsFunc(before.Partitions, isPending)
+}
+
+func TestNothingIsPendingAfterSixHours(t *testing.T) {
+	pending := 0
+	check := func(name string, s *snapshot.Snapshot) {
+		if !s.PastedInputs.IsOffline() && wantNothingPendingWhenAged(t, name, s) {
+			pending++
 		}
 	}
-	read := func(t *snapshot.Topic) { t.IsReadDenied = true }
-	write := func(t *snapshot.Topic) { t.IsWriteDenied = true }
-	recordsWait := func(s *snapshot.Snapshot) {
-		changeTopic(&s.Clusters[0], "orders", func(t *snapshot.Topic) {
-			t.Partitions[0].End = snapshot.KnownFact[int64](2000)
-		})
-		s.Flows[0].FirstUnreplicated = []snapshot.RecordTime{
-			{Topic: "orders", Offset: 1100, Time: s.TakenAt - flows.Minute},
+	for _, f := range flows.AllFixtures(t) {
+		check(f.Name, f.Snap)
+	}
+	for seed := range uint64(100) {
+		w := flows.NewWorld(seed)
+		check(w.FaultNames(), w.Collect(func() {}))
+	}
+	if pending < 10 {
+		t.Errorf("only %d snapshots had pending work", pending)
+	}
+}
+
+func TestRequiredFactIsNeverAssumed(t *testing.T) {
+	required := regexp.MustCompile(`^\.Clusters\[\d\]\.(Topics|Groups|Groups\[0\]\.Offsets|Topics\[\d+\]\.Partitions\[0\]\.End)$`)
+	s := workingFlow(t)
+	wantVerdict(t, "all known", s, finding.VerdictHealthy)
+	count := 0
+	for _, fact := range factsIn(s) {
+		if !required.MatchString(fact.path) {
+			continue
+		}
+		count++
+		undo := fact.makeUnknown()
+		if r, _ := Run(s, Options{}); r.Summary.Verdict == finding.VerdictHealthy {
+			t.Errorf("healthy without %s", fact.path)
+		}
+		undo()
+	}
+	if count != 8 {
+		t.Errorf("%d required facts, want 4 on each cluster", count)
+	}
+}
+
+// stallOnePartition returns two snapshots of a flow whose second partition has stood still for five minutes.
+func stallOnePartition() *snapshot.Snapshot {
+	s := flows.NewSim(mm2.V(3, 9, 1), 2, 0, []string{"billing"})
+	s.Run()
+	s.Produce(s.Parts[1], 300, 0)
+	s.Replicate(s.Parts[1], 300, false)
+	s.Groups["billing"].At[1] = 300
+	keepBusy(s, 20)
+	s.Produce(s.Parts[1], 500, 0)
+	first := keepBusy(s, 4)
+	second := keepBusy(s, 1)
+	second.Previous = first
+	return second
+}
+
+func TestStalledPartitionIsNotExcusedByOthers(t *testing.T) {
+	r, _ := Run(stallOnePartition(), Options{MeasureLag: true})
+	if r.Summary.Verdict == finding.VerdictHealthy || !r.HasStalledPartition() {
+		t.Errorf("%s, stalled %v: %s", r.Summary.Verdict, r.HasStalledPartition(), r.Summary.Text)
+	}
+	for _, row := range r.Partitions {
+		if isStalled := row.Resume.Stalled; isStalled != (row.Partition == 1) {
+			t.Errorf("partition %d: stalled %v", row.Partition, isStalled)
 		}
 	}
-	justReplicated := func(s *snapshot.Snapshot) {
-		s.Flows[0].ConnectorOffsets = snapshot.KnownFact([]snapshot.ConnectorOffset{
-			{Topic: "orders", Offset: 1099, Time: s.TakenAt},
-		})
+}
+
+func TestWrongHostClockChangesNoVerdict(t *testing.T) {
+	busy := func() *snapshot.Snapshot {
+		s := busyFlow(mm2.V(3, 9, 1))
+		first := keepBusy(s, 1)
+		second := keepBusy(s, 1)
+		second.Previous = first
+		return second
 	}
-	ownCredentials := func(s *snapshot.Snapshot) { s.Clusters[0].UsesMM2Credentials = false }
-	onConnect := func(s *snapshot.Snapshot) { s.Flows[0].Mode = mm2.ModeConnect }
-	const readDenied = "the brokers of a deny READ on topic orders to the credentials in MirrorMaker 2's configuration"
-	runCheckCases(t, 602, []checkCase{
-		{name: "an idle topic", change: deny(0, "orders", read), want: finding.Warning, inCause: readDenied},
-		{name: "records wait", change: deny(0, "orders", read, recordsWait), want: finding.Error, inCause: readDenied},
-		{name: "it reads all the same", change: deny(0, "orders", read, justReplicated), notChecked: true},
-		{name: "other credentials", change: deny(0, "orders", read, ownCredentials), notChecked: true},
-		{name: "it need not write the source topic", change: deny(0, "orders", write), notChecked: true},
-		{name: "the target topic", change: deny(1, "a.orders", write), want: finding.Warning, inCause: "deny WRITE"},
-		{name: "Connect's worker writes it", change: deny(1, "a.orders", write, onConnect), notChecked: true},
-		{
-			name:    "a denied request",
-			change:  deny(1, "a.orders", func(t *snapshot.Topic) { t.UnknownReason, t.Partitions = denied, nil }),
-			want:    finding.Warning,
-			inCause: "WRITE on topic a.orders",
-		},
+	for name, take := range map[string]func() *snapshot.Snapshot{"busy": busy, "stalled": stallOnePartition} {
+		right, _ := Run(take(), Options{})
+		for _, minutes := range []int64{-10, 10} {
+			s := take()
+			shiftClock(s, minutes*flows.Minute)
+			wantVerdict(t, name+" with the clock off by "+finding.FormatAge(10*flows.Minute), s, right.Summary.Verdict)
+		}
+	}
+}
+
+func TestTopicStoppedByFilterIsAFault(t *testing.T) {
+	s := workingFlow(t)
+	setLogEnd(s, 0, 900)
+	flows.EditFact(&s.Flows[0].RunningConfig, func(c *snapshot.ConnectorConfigs) {
+		flows.SetConfig(&c.Source, "topics.exclude", "orders")
+		flows.SetConfig(&c.Checkpoint, "topics.exclude", "orders")
 	})
-}
-
-func TestQuotaThatMayExplainLag(t *testing.T) {
-	own := snapshot.ClientQuota{Principal: "User:mm2", ProducerByteRate: 2048}
-	anyUser := snapshot.ClientQuota{IsDefaultUser: true, ProducerByteRate: 1024}
-	task := snapshot.ClientQuota{ClientID: "connector-producer-MirrorSourceConnector-0", ProducerByteRate: 512}
-	for want, onTarget := range map[string][]snapshot.ClientQuota{
-		"producer_byte_rate is 2048 for User:mm2":                  {anyUser, own, task},
-		"producer_byte_rate is 1024 for the default user":          {anyUser, task},
-		"producer_byte_rate is 512 for client ID " + task.ClientID: {task},
-		"": {
-			{Principal: "User:shop", ProducerByteRate: 1},
-			{ClientID: "shop", ProducerByteRate: 1},
-			{Principal: "User:mm2", ConsumerByteRate: 1},
-		},
-	} {
-		s := flows.ReadSnapshot(t, "fixtures/codes/MM2D-114/bundle.json")
-		s.Flows[0].Principal.Target, s.Clusters[1].Quotas = "User:mm2", snapshot.KnownFact(onTarget)
-		r, _ := Run(s, Options{})
-		f := flows.FindingOf(r, "MM2D-114")
-		_, got, _ := strings.Cut(f.Cause, "a quota on b may be the cause: ")
-		got, _, _ = strings.Cut(got, ";")
-		if got != want || strings.HasPrefix(f.Fixes[0].Text, "Raise the quota") != (want != "") {
-			t.Errorf("%s; %s; want %q", f.Cause, f.Fixes[0].Text, want)
-		}
+	s.Flows[0].FileConfig = s.Flows[0].RunningConfig
+	r := wantVerdict(t, "orders is excluded", s, finding.VerdictBroken)
+	if fd := r.Findings[0]; fd.Code != codes.GroupTopicFilteredOut || !strings.Contains(fd.Cause, "topics.exclude") {
+		t.Errorf("%v: %s", fd.Code, fd.Cause)
+	}
+	if got := r.Partitions[0].Resume.Missing; got == nil || got.Min != 690 {
+		t.Errorf("missing %v, want at least 690", got)
 	}
 }
 
-func TestProcessesMayHaveDifferentFiles(t *testing.T) {
-	for nodes, want := range map[int]bool{1: false, 2: true} {
-		s := flows.ReadSnapshot(t, "fixtures/codes/MM2D-608/bundle.json")
-		flows.EditFact(&s.Clusters[1].Groups, func(groups *[]snapshot.Group) {
-			*groups = append(*groups, snapshot.Group{
-				ID:           "a-mm2",
-				State:        snapshot.KnownFact(kafka.StateStable),
-				ProtocolType: "connect",
-				Members:      snapshot.KnownFact(make([]snapshot.Member, nodes)),
-			})
-		})
-		r, _ := Run(s, Options{})
-		f := flows.FindingOf(r, "MM2D-608")
-		namesThem := strings.Contains(f.Cause, "a different file: 2 share this flow (group a-mm2)")
-		mergesFirst := strings.Contains(f.Fixes[0].Steps[0].Text, "merge them")
-		if namesThem != want || mergesFirst != want {
-			t.Errorf("%d nodes: %s; %+v", nodes, f.Cause, f.Fixes[0])
-		}
+func TestOffsetThatStoppedAdvancingIsNamedWithinTheBudget(t *testing.T) {
+	s := workingFlow(t)
+	setSourceOffset(s, "a", "orders", 205) // past an offset sync of 40 minutes ago
+	r, _ := Run(s, Options{})
+	fd := flows.FindingOf(r, "MM2D-207")
+	if fd == nil || !strings.Contains(fd.Notice, "has not advanced for") || r.Partitions[0].Status != statusPending {
+		t.Errorf("%+v, status %s", fd, r.Partitions[0].Status)
+	}
+}
+
+func TestStuckStageQuotesAnUncataloguedError(t *testing.T) {
+	s := stallOnePartition()
+	addLogErrors(s, snapshot.LogError{
+		Level:      "WARN",
+		Exception:  "com.example.QuarantineException",
+		Text:       "the partition is quarantined",
+		Count:      300,
+		FirstSeen:  s.TakenAt - 4*flows.Minute,
+		LastSeen:   s.TakenAt - 1000,
+		LogEndTime: s.TakenAt,
+	})
+	r, _ := Run(s, Options{})
+	fd := r.Findings[0]
+	if !strings.Contains(fd.Log, "quarantined") || strings.Contains(fd.Fixes[0].Text, "Add it to the diagnosis") {
+		t.Errorf("%v quotes %q, and advises %q", fd.Code, fd.Log, fd.Fixes[0].Text)
 	}
 }
