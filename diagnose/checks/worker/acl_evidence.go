@@ -16,14 +16,6 @@ const logKindACLDenied = "acl-denied"
 // it.
 const recentWriteMaxAgeMs = 600_000
 
-func topicOperation(operation, topic string) flow.ACLOperation {
-	return flow.ACLOperation{Operation: operation, Resource: "TOPIC", Name: topic}
-}
-
-func groupOperation(operation, group string) flow.ACLOperation {
-	return flow.ACLOperation{Operation: operation, Resource: "GROUP", Name: group}
-}
-
 func principalOn(f *flow.Flow, c *flow.Cluster) string {
 	if c == f.Src || c.Alias == f.Source {
 		return f.Principal.Source
@@ -31,7 +23,13 @@ func principalOn(f *flow.Flow, c *flow.Cluster) string {
 	return f.Principal.Target
 }
 
+// unknownPrincipal stands in commands for a principal that MirrorMaker 2's settings do not show.
+const unknownPrincipal = "User:PRINCIPAL"
+
 func isDenied(f *flow.Flow, c *flow.Cluster, operation flow.ACLOperation) bool {
+	if f.IsDeniedToMM2(c, operation) {
+		return true
+	}
 	principal := principalOn(f, c)
 	if principal == "" {
 		return false
@@ -57,7 +55,7 @@ func deniedOperations(f *flow.Flow, c *flow.Cluster, operations []flow.ACLOperat
 func isPrincipalInDoubt(f *flow.Flow, c *flow.Cluster) bool {
 	wasWrittenDespiteACLs := func(topic string, lastWrite int64) bool {
 		isRecent := lastWrite > 0 && f.Model.SnapshotEndMs-lastWrite < recentWriteMaxAgeMs
-		return isRecent && isDenied(f, c, topicOperation("WRITE", topic))
+		return isRecent && isDenied(f, c, flow.TopicOperation("WRITE", topic))
 	}
 	if c == f.OffsetSyncsCluster() && wasWrittenDespiteACLs(f.SyncsTopic, f.Syncs().OrZero().LastRecordTime) {
 		return true
@@ -84,10 +82,11 @@ func canEvaluateACLs(model *flow.Model, s flow.CheckSubject) bool {
 	return hasACLEvidence(model, s) && aclsUnknownReason(model, s) == nil
 }
 
-// aclsUnknownReason returns a reason if neither the log nor the ACLs of either cluster show what MirrorMaker 2 may do.
+// aclsUnknownReason returns a reason if neither the log, a denied request nor the ACLs of either cluster show what
+// MirrorMaker 2 may do.
 func aclsUnknownReason(model *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
-	if hasLoggedDenial(f) {
+	if hasLoggedDenial(f) || f.HasDenialsToMM2() {
 		return nil
 	}
 	var first *snapshot.UnknownReason

@@ -22,7 +22,11 @@ var brokerKeys = []string{
 }
 
 // topicKeys lists the topic configs that affect whether records are accepted and retained.
-var topicKeys = []string{"cleanup.policy", "retention.ms", "retention.bytes", "delete.retention.ms", "min.insync.replicas", "message.timestamp.type", "segment.ms", "max.message.bytes"}
+var topicKeys = []string{
+	"cleanup.policy", "retention.ms", "retention.bytes", "delete.retention.ms", "min.compaction.lag.ms", "segment.ms",
+	"min.insync.replicas", "max.message.bytes", "message.timestamp.type", "message.timestamp.difference.max.ms",
+	"message.timestamp.before.max.ms", "message.timestamp.after.max.ms",
+}
 
 func configEntries(es []wire.ConfigEntry) []snapshot.ConfigEntry {
 	out := make([]snapshot.ConfigEntry, 0, len(es))
@@ -78,6 +82,20 @@ func (cl *cluster) readACLs(ctx context.Context, names aclResources) {
 			cmp.Compare(a.Host, b.Host), cmp.Compare(a.Operation, b.Operation), cmp.Compare(a.Permission, b.Permission))
 	})
 	cl.out.Acls = snapshot.KnownFact(out)
+}
+
+// readAuthorizedOperations records which of the topics mm2doctor may not read or write, without trying either. If the
+// request fails, nothing counts as denied.
+func (cl *cluster) readAuthorizedOperations(ctx context.Context, topics []string) {
+	isMissing := func(name string) bool { return cl.topics[name] == nil || cl.topics[name].UnknownReason != nil }
+	authorized, _ := cl.Client.AuthorizedTopicOperations(ctx, slices.DeleteFunc(slices.Clone(topics), isMissing))
+	for name, operations := range authorized {
+		// The topic was just described, so a broker that leaves out Describe does not implement KIP-430.
+		if t := cl.topics[name]; t != nil && operations.Has(wire.ACLOperationDescribe) {
+			t.IsReadDenied = !operations.Has(wire.ACLOperationRead)
+			t.IsWriteDenied = !operations.Has(wire.ACLOperationWrite)
+		}
+	}
 }
 
 // ReadACLs returns a snapshot of nothing but the clusters' authorizer settings and their ACLs for these topics and groups.
