@@ -221,7 +221,7 @@ func sortFindings(fs []finding.Finding) {
 		if f.Kind == finding.KindTransient || isBackgroundFinding(&f) && len(f.Consequences) == 0 {
 			return 2
 		}
-		if f.Slug == slugs.UnknownErrorInLog {
+		if isGap := f.Code == codes.EvidenceDenied && f.Severity < finding.Error; isGap || f.Slug == slugs.UnknownErrorInLog {
 			return 1 // any finding that names a cause or an effect says more
 		}
 		return 0

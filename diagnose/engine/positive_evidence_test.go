@@ -169,3 +169,17 @@ func TestStuckStageQuotesAnUncataloguedError(t *testing.T) {
 		t.Errorf("%v quotes %q, and advises %q", fd.Code, fd.Log, fd.Fixes[0].Text)
 	}
 }
+
+func TestDeniedGroupMattersOnlyIfItIsChecked(t *testing.T) {
+	for groups, want := range map[string]finding.Verdict{"billing": finding.VerdictHealthy, ".*": finding.VerdictUnknown} {
+		s := workingFlow(t)
+		flows.EditFact(&s.Flows[0].RunningConfig, func(c *snapshot.ConnectorConfigs) {
+			flows.SetConfig(&c.Checkpoint, mm2.KeyGroups, groups)
+		})
+		s.Flows[0].FileConfig = s.Flows[0].RunningConfig
+		denied := &snapshot.UnknownReason{Code: "denied", Cluster: "a", API: "OffsetFetch tenant", Why: "denied"}
+		tenant := snapshot.Group{ID: "tenant", Offsets: snapshot.UnknownFact[[]snapshot.CommittedOffset](denied)}
+		s.Clusters[0].Groups = snapshot.KnownFact(append(s.Clusters[0].Groups.OrZero(), tenant))
+		wantVerdict(t, "groups = "+groups, s, want)
+	}
+}
