@@ -152,6 +152,15 @@ func TestApplicationACLsAreCompared(t *testing.T) {
 			change:     acls(app, synced, snapshot.ConfigEntry{Key: flow.KeyAllowIfNoACL, Hidden: true}),
 			notChecked: true,
 		},
+		{name: "a flow for records only", change: func(s *snapshot.Snapshot) {
+			acls(app, synced)(s)
+			f := &s.Flows[0]
+			for _, configs := range []*snapshot.Fact[snapshot.ConnectorConfigs]{&f.FileConfig, &f.RunningConfig} {
+				flows.EditFact(configs, func(c *snapshot.ConnectorConfigs) {
+					flows.SetConfig(&c.Checkpoint, "emit.checkpoints.enabled", "false")
+				})
+			}
+		}},
 		{name: "no authorizer on the target", change: func(s *snapshot.Snapshot) {
 			secure(&s.Clusters[0], app)
 			s.Clusters[1].Acls = snapshot.AbsentFact[[]snapshot.Acl]()
