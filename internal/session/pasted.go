@@ -28,8 +28,13 @@ func logsOf(texts []assemble.LabeledFile) (out []*logs.FileSummary) {
 // isOffline reports whether the snapshot is built from files alone. Addresses found in pasted text are never dialled.
 func (o *Config) isOffline(inputs *input.LoadedFiles) bool {
 	hasAddresses := len(o.Source)+len(o.Target)+len(o.ConnectURL) > 0
-	hasTrouble := slices.ContainsFunc(logsOf(inputs.Pasted), func(log *logs.FileSummary) bool { return len(log.Problems)+len(log.Errors) > 0 })
-	return o.Offline || inputs.ConfiguredByPaste || !hasAddresses && !inputs.HasConfiguration() && (inputs.HasKafkaToolOutput() || hasTrouble)
+	hasOnlyEvidence := !inputs.HasConfiguration() && (inputs.HasKafkaToolOutput() || hasTroubleInLog(inputs))
+	return o.Offline || inputs.ConfiguredByPaste || !hasAddresses && hasOnlyEvidence
+}
+
+func hasTroubleInLog(inputs *input.LoadedFiles) bool {
+	hasTrouble := func(log *logs.FileSummary) bool { return len(log.Problems)+len(log.Errors) > 0 }
+	return slices.ContainsFunc(logsOf(inputs.Pasted), hasTrouble)
 }
 
 // snapshotFromPasted builds a snapshot from pasted text and logs, without connecting to any cluster.

@@ -5,6 +5,7 @@ package session
 import (
 	"cmp"
 	"context"
+	"errors"
 	"slices"
 	"sync"
 	"time"
@@ -210,16 +211,30 @@ func Open(ctx context.Context, o Config) (*Session, error) {
 		return s, nil
 	}
 	if o.AllowPasted && o.isOffline(inputs) {
-		evidence := input.ReadKubernetesEvidence(ctx, inputs.Resources)
-		s.runInputs = o.runInputs(inputs)
-		inputs.Pasted = append(inputs.Pasted, evidence.Files...)
-		if s.StoredSnapshot, err = o.snapshotFromPasted(inputs); err == nil {
-			evidence.AddPods(s.StoredSnapshot.Flows)
-			s.StoredSnapshot.Inputs = s.runInputs
-		}
-		return s, err
+		return o.openOffline(ctx, s, inputs)
 	}
-	return s.closeOnError(o.findFlowsAndClusters(ctx, s, inputs))
+	err = o.findFlowsAndClusters(ctx, s, inputs)
+	// A worker that failed to start lists no connectors, and only they name the clusters. Its log says why it failed.
+	isWorkerSilent := len(o.ConnectURL) > 0 && len(s.Request.Flows) == 0 && problem.KindOf(err) != problem.Usage
+	if o.AllowPasted && isWorkerSilent && ctx.Err() == nil && hasTroubleInLog(inputs) {
+		if o.Note != nil {
+			why := cmp.Or(err, errors.New("the Connect worker lists no MirrorMaker 2 connector"))
+			o.Note("only the log is diagnosed: " + why.Error())
+		}
+		return o.openOffline(ctx, s, inputs)
+	}
+	return s.closeOnError(err)
+}
+
+func (o *Config) openOffline(ctx context.Context, s *Session, inputs *input.LoadedFiles) (_ *Session, err error) {
+	evidence := input.ReadKubernetesEvidence(ctx, inputs.Resources)
+	s.runInputs = o.runInputs(inputs)
+	inputs.Pasted = append(inputs.Pasted, evidence.Files...)
+	if s.StoredSnapshot, err = o.snapshotFromPasted(inputs); err == nil {
+		evidence.AddPods(s.StoredSnapshot.Flows)
+		s.StoredSnapshot.Inputs = s.runInputs
+	}
+	return s, err
 }
 
 func (o *Config) runInputs(inputs *input.LoadedFiles) *snapshot.RunInputs {
