@@ -84,8 +84,11 @@ func (f *Flow) applyFilter(connector, include, exclude, name string) FilterDecis
 
 func (f *Flow) compileFilter(connector, include, exclude string) *compiledFilter {
 	inc, exc := f.Settings().Get(connector, include), f.Settings().Get(connector, exclude)
-	if exc.Absent() {
-		exc = f.Settings().Get(connector, LegacyKeyNames[exclude])
+	// Up to 3.9, the older name applies unless the newer one is set (KAFKA-17529).
+	legacy, version := f.Settings().Get(connector, LegacyKeyNames[exclude]), f.PossibleReleases().Version
+	setsOnlyLegacy := exc.OrZero().Default && legacy.Known() && !legacy.OrZero().Default
+	if exc.Absent() || setsOnlyLegacy && !version.IsZero() && version.Before(4, 0, 0) {
+		exc = legacy
 	}
 	c := &compiledFilter{
 		include:   inc.ValueOr(snapshot.ConfigEntry{}),
