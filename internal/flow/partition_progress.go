@@ -110,3 +110,15 @@ func (row GroupPartition) LastSignOfWork() int64 {
 	assignment := f.CheckpointTaskGroups().ValueOr(snapshot.AssignedGroups{})
 	return max(at, row.Checkpoint().OrZero().Time, assignment.Time)
 }
+
+// ReplicatedBeyondSince returns the time (Unix ms) of the oldest known offset sync at or above a target offset, or 0.
+func (row GroupPartition) ReplicatedBeyondSince(targetOffset int64) int64 {
+	if summary := row.SyncSummary().OrZero(); summary != nil {
+		for _, sync := range syncsSinceLastRewind(summary) {
+			if sync.Downstream >= targetOffset {
+				return sync.Time
+			}
+		}
+	}
+	return 0
+}

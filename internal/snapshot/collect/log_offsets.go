@@ -27,7 +27,7 @@ func (c *collector) chooseTopics(flows []snapshot.Flow) {
 			src.needed[t] = true
 			src.needsStableOffset[t] = src.needsStableOffset[t] || committed
 			if name, known := p.FormatRemoteTopic(f.Source, t); known {
-				dst.needed[name], dst.replicatedTopics[name] = true, true
+				dst.needed[name], dst.replicatedTopics[name], dst.needsStableOffset[name] = true, true, true
 				if dst.topics[name] == nil {
 					src.needsOldestTime[t] = true
 				} else if s := src.topics[t]; s != nil && (len(s.Partitions) > len(dst.topics[name].Partitions) || synced[t] < len(s.Partitions)) {
