@@ -33,7 +33,7 @@ var internalTopicACLs = check.Check{
 }.OnFlow(findInternalTopicDenial)
 
 // findInternalTopicDenial checks that MirrorMaker 2 may use its offset-syncs and checkpoints topics, and create them if
-// they do not exist.
+// they do not exist; and that the worker may use its own topics and group.
 func findInternalTopicDenial(f *flow.Flow) check.Problem {
 	syncs, checkpoints := f.Syncs(), f.CheckpointTopicSummary()
 	d := aclDenial{flow: f}
@@ -50,6 +50,8 @@ func findInternalTopicDenial(f *flow.Flow) check.Problem {
 	if checkpoints.Absent() {
 		d.addIfDenied(f.Dst, flow.TopicOperation("CREATE", f.CheckpointsTopic))
 	}
+	d.addWorkerDenials()
+	d.addHiddenTopics()
 	d.fallBackOnLog(isAboutTopics(f.SyncsTopic, f.CheckpointsTopic))
 	if d.isEmpty() {
 		return nil
@@ -58,6 +60,24 @@ func findInternalTopicDenial(f *flow.Flow) check.Problem {
 	hasNoCheckpoints := !checkpoints.Unknown() && checkpoints.OrZero().Records == 0
 	d.hasSymptom = hasNoSyncs || hasNoCheckpoints
 	return d
+}
+
+// addHiddenTopics checks the topics that were replicated within the last hour, and that the source no longer lists.
+// Without any right on a topic, a principal sees neither the topic nor the groups' offsets in it, so no other check has
+// it as a subject.
+func (d *aclDenial) addHiddenTopics() {
+	f := d.flow
+	if !f.Src.Topics().Known() {
+		return
+	}
+	partitions := f.Syncs().OrZero().Partitions
+	for i := range partitions {
+		name, isRecent := partitions[i].Topic, f.Model.SnapshotStartMs-partitions[i].Newest.Time < flow.MaxPendingMs
+		topic := f.Src.Topic(name)
+		if isRecent && (topic == nil || topic.UnknownReason != nil) && f.SourceTopicFilterDecision(name).IsIncluded() {
+			d.addIfDenied(f.Src, flow.TopicOperation("READ", name))
+		}
+	}
 }
 
 var topicACLs = check.Check{
@@ -116,7 +136,11 @@ func findGroupDenial(_ *flow.Model, s flow.CheckSubject) check.Problem {
 		return nil
 	}
 	d := aclDenial{flow: f, slug: slugs.ACLMissingGroup, subject: finding.Subject{Group: group}}
-	d.addIfDenied(f.Src, flow.GroupOperation("DESCRIBE", group))
+	// Without a usable group filter, the groups of other tenants would count.
+	running := f.Settings().Running
+	if lacksFilter := running != nil && (len(running.Checkpoint) == 0 || !f.GroupFilterDecision(group).Known); !lacksFilter {
+		d.addIfDenied(f.Src, flow.GroupOperation("DESCRIBE", group))
+	}
 	d.fallBackOnLog(func(m snapshot.LogMessage) bool { return m.Group == group && !isCommitFailure(m) })
 	if d.isEmpty() {
 		return nil
@@ -175,24 +199,22 @@ func (d *aclDenial) addIfDenied(c *flow.Cluster, operations ...flow.ACLOperation
 		return
 	}
 	denied := deniedOperations(d.flow, c, operations)
+	list := &d.onTarget
 	if c == d.flow.Src {
-		d.onSource = append(d.onSource, denied...)
-	} else {
-		d.onTarget = append(d.onTarget, denied...)
+		list = &d.onSource
+	}
+	for _, operation := range denied {
+		if !slices.Contains(*list, operation) {
+			*list = append(*list, operation)
+		}
 	}
 }
 
 // fallBackOnLog looks for a matching authorization failure in MirrorMaker 2's log, if the ACLs deny nothing. It ignores
 // outdated messages.
 func (d *aclDenial) fallBackOnLog(matches func(snapshot.LogMessage) bool) {
-	if !d.isEmpty() {
-		return
-	}
-	for _, m := range d.flow.LogMessages(logKindACLDenied) {
-		if matches(m) && !d.flow.IsLogMessageStale(m) {
-			d.log = &m
-			return
-		}
+	if d.isEmpty() {
+		d.log = findLoggedDenial(d.flow, matches)
 	}
 }
 
@@ -214,12 +236,22 @@ func (d aclDenial) Finding() *finding.Finding {
 		causes = append(causes, d.describeLog(fd))
 	}
 	fd.Cause = strings.Join(causes, "; ")
-	if !d.hasSymptom && d.log == nil {
+	if !d.hasSymptom && (!isFlowFailing(f) || d.isTolerated()) {
 		fd.Severity = finding.Warning
 		fd.Cause += "; what was written earlier is still in place"
 		fd.Consequence = "Operations that need the permission will fail on their next attempt, or have already failed."
 	}
 	return fd
+}
+
+// isTolerated reports whether records and offsets are replicated without the denied operations: a worker goes on without
+// its status topic, and a checkpoint task without its old checkpoints.
+func (d aclDenial) isTolerated() bool {
+	isNeeded := func(op flow.ACLOperation) bool {
+		return op != flow.TopicOperation("WRITE", repair.WorkerStorageTopic(d.flow, "status")) &&
+			op != flow.TopicOperation("READ", d.flow.CheckpointsTopic)
+	}
+	return d.log == nil && len(d.onSource) == 0 && !slices.ContainsFunc(d.onTarget, isNeeded)
 }
 
 // describeACLs adds the evidence for the operations that one cluster denies, and returns the cause.

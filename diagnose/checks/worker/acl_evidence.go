@@ -16,6 +16,9 @@ const logKindACLDenied = "acl-denied"
 // it.
 const recentWriteMaxAgeMs = 600_000
 
+// minRevokedAgeMs is how long ago the last write must be before a right can count as revoked since then.
+const minRevokedAgeMs = 60_000
+
 func principalOn(f *flow.Flow, c *flow.Cluster) string {
 	if c == f.Src || c.Alias == f.Source {
 		return f.Principal.Source
@@ -27,9 +30,10 @@ func principalOn(f *flow.Flow, c *flow.Cluster) string {
 const unknownPrincipal = "User:PRINCIPAL"
 
 func isDenied(f *flow.Flow, c *flow.Cluster, operation flow.ACLOperation) bool {
-	if f.IsDeniedToMM2(c, operation) {
-		return true
-	}
+	return f.IsDeniedToMM2(c, operation) || isDeniedByACLs(f, c, operation)
+}
+
+func isDeniedByACLs(f *flow.Flow, c *flow.Cluster, operation flow.ACLOperation) bool {
 	principal := principalOn(f, c)
 	if principal == "" {
 		return false
@@ -42,8 +46,13 @@ func isDenied(f *flow.Flow, c *flow.Cluster, operation flow.ACLOperation) bool {
 func deniedOperations(f *flow.Flow, c *flow.Cluster, operations []flow.ACLOperation) (out []flow.ACLOperation) {
 	createAnyTopic := flow.ACLOperation{Operation: "CREATE", Resource: "CLUSTER", Name: flow.ClusterResourceName}
 	for _, r := range operations {
-		if isDenied(f, c, r) && (r.Operation != "CREATE" || isDenied(f, c, createAnyTopic)) {
+		// Read and Write imply Describe, but a DENY overrides that, and no client works without it.
+		describe := flow.ACLOperation{Operation: "DESCRIBE", Resource: r.Resource, Name: r.Name}
+		switch {
+		case isDenied(f, c, r) && (r.Operation != "CREATE" || isDenied(f, c, createAnyTopic)):
 			out = append(out, r)
+		case r.Operation != "CREATE" && isDeniedByACLs(f, c, describe) && !slices.Contains(out, describe):
+			out = append(out, describe)
 		}
 	}
 	return out
@@ -53,14 +62,49 @@ func deniedOperations(f *flow.Flow, c *flow.Cluster, operations []flow.ACLOperat
 // is checking the wrong principal (the broker may use mapping rules or a principal builder), and the ACLs prove
 // nothing.
 func isPrincipalInDoubt(f *flow.Flow, c *flow.Cluster) bool {
-	wasWrittenDespiteACLs := func(topic string, lastWrite int64) bool {
-		isRecent := lastWrite > 0 && f.Model.SnapshotEndMs-lastWrite < recentWriteMaxAgeMs
-		return isRecent && isDenied(f, c, flow.TopicOperation("WRITE", topic))
+	wasWrittenDespiteACLs := func(topic string, lastWrite, intervalMs int64) bool {
+		ageMs := f.Model.SnapshotEndMs - lastWrite
+		if lastWrite == 0 || ageMs >= recentWriteMaxAgeMs || !isDenied(f, c, flow.TopicOperation("WRITE", topic)) {
+			return false
+		}
+		// Other ACLs show that the brokers know the name. The right may have been revoked since the last write.
+		return ageMs <= max(intervalMs, minRevokedAgeMs) || !isNamedInACLs(f, c)
 	}
-	if c == f.OffsetSyncsCluster() && wasWrittenDespiteACLs(f.SyncsTopic, f.Syncs().OrZero().LastRecordTime) {
+	syncs, checkpoints := f.Syncs().OrZero(), f.CheckpointTopicSummary().OrZero()
+	if c == f.OffsetSyncsCluster() && wasWrittenDespiteACLs(f.SyncsTopic, syncs.LastRecordTime, f.OffsetFlushDeadlineMs()) {
 		return true
 	}
-	return c == f.Dst && wasWrittenDespiteACLs(f.CheckpointsTopic, f.CheckpointTopicSummary().OrZero().LastRecordTime)
+	return c == f.Dst && wasWrittenDespiteACLs(f.CheckpointsTopic, checkpoints.LastRecordTime, f.CheckpointDeadlineMs())
+}
+
+// isNamedInACLs reports whether an ACL on the cluster allows something to MirrorMaker 2's principal by name.
+func isNamedInACLs(f *flow.Flow, c *flow.Cluster) bool {
+	return flow.CachePerFlow(f, "is named in the ACLs on "+c.Alias, func(f *flow.Flow) bool {
+		return slices.ContainsFunc(c.Acls().OrZero(), func(a snapshot.Acl) bool {
+			return a.Permission == "ALLOW" && a.Principal == principalOn(f, c)
+		})
+	})
+}
+
+// findLoggedDenial returns a matching authorization failure in MirrorMaker 2's log that is not outdated, or nil.
+func findLoggedDenial(f *flow.Flow, matches func(snapshot.LogMessage) bool) *snapshot.LogMessage {
+	for _, m := range f.LogMessages(logKindACLDenied) {
+		if matches(m) && !f.IsLogMessageStale(m) {
+			return &m
+		}
+	}
+	return nil
+}
+
+// isFlowFailing reports whether a worker or connector is down, or the log has a current authorization failure. A missing
+// ACL is then more than a risk.
+func isFlowFailing(f *flow.Flow) bool {
+	return flow.CachePerFlow(f, "is failing", func(f *flow.Flow) bool {
+		state, _ := f.Liveness()
+		hasFailed := func(t snapshot.TaskStatus) bool { return t.State == "FAILED" }
+		return state >= flow.LivenessSuspect || slices.ContainsFunc(f.Tasks().OrZero(), hasFailed) ||
+			findLoggedDenial(f, func(snapshot.LogMessage) bool { return true }) != nil
+	})
 }
 
 func hasLoggedDenial(f *flow.Flow) bool { return len(f.LogMessages(logKindACLDenied)) > 0 }
@@ -129,6 +173,7 @@ func isAboutTopics(topics ...string) func(snapshot.LogMessage) bool {
 func isCommitFailure(m snapshot.LogMessage) bool {
 	text := strings.ToLower(m.Text)
 	return strings.Contains(text, "unable to sync offsets") ||
+		strings.Contains(text, "error querying for consumer group") ||
 		strings.Contains(text, "alter offsets") ||
 		strings.Contains(text, "altering consumer group offsets")
 }

@@ -1,0 +1,32 @@
+package worker
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// addWorkerDenials adds what the worker itself needs on the target: its storage topics and its group. The worker may have
+// another principal than its connectors. So its ACLs count only if it is in trouble, or if a dedicated MirrorMaker 2 may
+// read one of these topics, which shows that these ACLs are the ones that it runs with.
+func (d *aclDenial) addWorkerDenials() {
+	f := d.flow
+	topics := storageTopicsOnTarget(f)
+	state, _ := f.Liveness()
+	isSilent := state >= flow.LivenessSuspect
+	join := flow.GroupOperation("READ", cmp.Or(f.Setting(flow.WorkerComponent, "group.id").OrZero().Value, f.Source+"-mm2"))
+	isReadable := func(t storageTopic) bool { return !isDenied(f, f.Dst, flow.TopicOperation("READ", t.name)) }
+	isSamePrincipal := f.Mode == mm2.ModeDedicated && slices.ContainsFunc(topics, isReadable)
+	for _, topic := range topics {
+		if isSamePrincipal || isSilent || findLoggedDenial(f, isAboutTopics(topic.name)) != nil {
+			d.addIfDenied(f.Dst, flow.TopicOperation("READ", topic.name), flow.TopicOperation("WRITE", topic.name))
+		}
+	}
+	namesGroup := func(m snapshot.LogMessage) bool { return m.Group == join.Name }
+	if len(topics) > 0 && (isSilent || findLoggedDenial(f, namesGroup) != nil) {
+		d.addIfDenied(f.Dst, join)
+	}
+}
