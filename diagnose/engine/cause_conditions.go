@@ -114,6 +114,17 @@ func isConsumerOffsetsBelowMinISR(_, effect *candidate) bool {
 // isInternalTopicACL reports whether the missing ACLs are for MirrorMaker 2's internal topics rather than for a data topic or a group.
 func isInternalTopicACL(cause, _ *candidate) bool { return cause.check.Granularity == finding.PerFlow }
 
+// failedOnDenial reports whether the ACLs show which right a connector lacks that failed on an authorization error.
+func failedOnDenial(cause, effect *candidate) bool {
+	isDenial := func(t snapshot.TaskStatus) bool {
+		found := mm2.MatchFailureCause(t.Trace)
+		return t.State == "FAILED" && found != nil && found.ID == mm2.CauseAclDenied
+	}
+	f := effect.subject.Flow
+	return f != nil && cause.finding.Kind != kindCauseKnown && isNotGroupACL(cause, effect) &&
+		slices.ContainsFunc(f.Tasks().OrZero(), isDenial)
+}
+
 // isGroupACL reports whether the missing ACLs concern reading a group's offsets on the source.
 func isGroupACL(cause, _ *candidate) bool { return cause.check.Granularity == finding.PerGroup }
 

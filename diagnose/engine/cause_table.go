@@ -96,6 +96,7 @@ var causesOf = map[finding.Code][]possibleCause{
 	codes.SourceConnectorNotWorking: {
 		{codes.RecordsRejected, failedOnRejection},
 		{codes.PodNotRunning, nil},
+		{codes.ACLMissing, failedOnDenial},
 	},
 	codes.ReplicationLagging: {
 		{codes.RecordsRejected, nil},
@@ -112,12 +113,14 @@ var causesOf = map[finding.Code][]possibleCause{
 	},
 	codes.RecordsDropped: {
 		{codes.RecordsRejected, nil},
+		{codes.ACLMissing, isNotGroupACL},
 		{codes.OffsetSyncsShared, nil},
 		{codes.OffsetFromEarlierTopic, nil},
 		{codes.CheckpointsOnWrongCluster, nil},
 	},
 	codes.PartitionInNoTask: {
 		{codes.CheckpointsOnWrongCluster, nil},
+		{codes.ACLMissing, isInternalTopicACL},
 		{codes.ConfigNotInForce, nil},
 	},
 	codes.CheckpointsMissing: {
@@ -368,6 +371,9 @@ var causesOf = map[finding.Code][]possibleCause{
 		{codes.OffsetSyncsUnreadable, nil},
 		{codes.OffsetSyncsMissing, nil},
 		{codes.LocationMismatch, nil},
+	},
+	codes.ACLMissing: {
+		{codes.SameCluster, nil},
 	},
 	codes.TargetKeepsLess: {
 		{codes.RecordsRejected, isAboutAcceptedRecords},

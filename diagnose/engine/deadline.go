@@ -1,8 +1,14 @@
 package engine
 
 import (
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
@@ -20,6 +26,10 @@ func pendingOutcome(
 	isActive := f.IsMM2Active(hasReplicationLag(row)) == tristate.Yes
 	start.Stalled = isRefuted || isOffsetStuck || row.IsReplicationStalled() || start.Unreplicated == nil || !isActive
 
+	if start.Stalled {
+		start.Why += stallReason(row)
+	}
+
 	lastWork := row.LastSignOfWork()
 	idleMs := f.Model.SnapshotStartMs - lastWork
 	if idleMs <= f.PendingDeadlineMs() || f.Model.IsFromPaste() { // pasted output shows no times, and is never healthy
@@ -34,6 +44,35 @@ func pendingOutcome(
 		return finding.OutcomeRecordsMissing, &start
 	}
 	return finding.OutcomeUnknown, &start
+}
+
+// stallReason returns what is known about why pending work of the flow does not get done, as the end of a sentence.
+func stallReason(row flow.GroupPartition) string {
+	f := row.Flow
+	var reason string
+	if state, why := f.Liveness(); state >= flow.LivenessSuspect {
+		reason = "; MirrorMaker 2 may be stopped, frozen or restarting: " + strings.Replace(why, "MirrorMaker 2", "it", 1)
+	}
+	if suspect := suspectOfStall(f); suspect != "" && row.IsReplicationStalled() {
+		reason += "; look at " + suspect
+	}
+	if reason != "" {
+		return reason
+	}
+	for _, key := range slices.Sorted(maps.Keys(connectorOfInterval)) {
+		if seconds := f.SecondsSetting(connectorOfInterval[key], key, 0); 2*seconds*1000 > flow.MaxPendingMs {
+			reason += fmt.Sprintf("; %s is %d", key, seconds)
+		}
+	}
+	return reason
+}
+
+// connectorOfInterval has the intervals of the jobs that a failover depends on, and the connector that runs each.
+var connectorOfInterval = map[string]string{
+	"refresh.topics.interval.seconds": flow.SourceConnectorClass,
+	"refresh.groups.interval.seconds": flow.CheckpointConnectorClass,
+	mm2.KeyEmitCheckpointsInterval:    flow.CheckpointConnectorClass,
+	mm2.KeySyncGroupOffsetsInterval:   flow.CheckpointConnectorClass,
 }
 
 // offsetDueSeconds returns the time within which a working MirrorMaker 2 commits the group's offset on the target: the sum of the

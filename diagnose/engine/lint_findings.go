@@ -120,6 +120,7 @@ func (e *engine) mergeLintFindings() {
 		if l.isAttached || l.original.SuppressionReason != "" || !e.shouldListSeparately(l, clusterFindings) {
 			continue
 		}
+		l.addAsSuspect(clusterFindings)
 		fd := l.candidate.finding
 		l.candidate.isLintError = fd.Severity == finding.Error && l.isSettingInEffect()
 		fd.Severity = e.separateSeverity(l, clusterFindings)
@@ -400,7 +401,7 @@ func (e *engine) separateSeverity(l *lintFinding, clusterFindings []*candidate) 
 	if f := l.candidate.subject.Flow; f != nil && isLogOnlyEvidence(f) && e.findCandidate(f, isLoggedProblem) != nil {
 		return finding.Warning // the log shows a failure, and nothing rules out the lint finding as its cause
 	}
-	if lint.HarmsLater(l.original.Slug) && l.isSettingInEffect() {
+	if (lint.HarmsLater(l.original.Slug) || l.disablesAJob()) && l.isSettingInEffect() {
 		return finding.Warning
 	}
 	isProblemOfFlow := func(c *candidate) bool {

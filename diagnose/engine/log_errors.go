@@ -223,7 +223,7 @@ func (g *errorGroup) problem(f *flow.Flow) prebuiltProblem {
 }
 
 // baseProblem returns a finding and fixes for the logged errors, without the quotation from the log. The finding is an
-// error only if the failure is fatal or lasting, and the state of the clusters is unknown.
+// error only if the failure is fatal or lasting, and MirrorMaker 2 is silent or the state of the clusters is unknown.
 func (g *errorGroup) baseProblem(f *flow.Flow) prebuiltProblem {
 	fd := &finding.Finding{Code: codes.TroubleInLog, Slug: slugs.UnknownErrorInLog, Severity: finding.Warning,
 		Cause:       "MirrorMaker 2's log shows " + cmp.Or(g.Exception, "a warning or error") + ", for which mm2doctor knows no cause",
@@ -236,7 +236,9 @@ func (g *errorGroup) baseProblem(f *flow.Flow) prebuiltProblem {
 		return prebuiltProblem{bug.Finding(), bug.Fixes(check.MergedFinding{Flow: f})}
 	}
 	code := g.failureCode(f)
-	isDown := (g.Stops != "" || g.cause != nil && g.cause.Blocks) && code != 0 && isLogOnlyEvidence(f) && !g.isOver
+	state, _ := f.Liveness()
+	isFatal := g.Stops != "" || g.cause != nil && g.cause.Blocks
+	isDown := isFatal && code != 0 && (isLogOnlyEvidence(f) || state >= flow.LivenessSuspect) && !g.isOver
 	switch {
 	case isDown:
 		fd.Code, fd.Slug, fd.Severity, fd.Consequence = code, "", finding.Error, consequenceOfFailure(f, code)
@@ -324,4 +326,5 @@ func addRelevantSettings(f *flow.Flow, fd *finding.Finding, cause *mm2.FailureCa
 			fd.AddEvidence(entry.Key, entry.Value)
 		}
 	}
+	fd.Suspect = cmp.Or(fd.Suspect, suspectSettings(cause))
 }

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
@@ -124,6 +125,8 @@ func (e *engine) merge(rs []*candidate) finding.Finding {
 		own := repair.RenderFixes(x.Flow, e.lintErrors, fixes)
 		f.Fixes = append(withModeAndWaitOf(f.Fixes, own), own...)
 	}
+	e.quoteLogInSymptom(x.Flow, &f)
+	f.Suspect = cmp.Or(f.Suspect, suspectOfQuote(&f))
 	noteOtherSubjects(&f, others)
 	return f
 }

@@ -334,17 +334,28 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 	}
 }
 
-// nameExcludedTopics adds to the summary the topics that a checked group consumes and the topic filter excludes. The
-// outcome of the group does not cover them, so it would promise too much without them.
-func nameExcludedTopics(r *finding.Report, topics []string) {
+// nameExclusions adds to the summary what the filters exclude and a failover may need: the topics that a checked group
+// consumes, and the groups that consume a replicated topic. The verdict would promise too much without them.
+func nameExclusions(r *finding.Report, topics, groups []string) {
 	s := &r.Summary
-	if len(topics) == 0 || s.ExpectedGroups == 0 {
+	if s.ExpectedGroups == 0 {
 		return
 	}
-	slices.Sort(topics)
-	topics = slices.Compact(topics)
-	s.ExcludedTopics = topics
-	note := "not covered, because excluded: " + flow.JoinTruncated(topics, 3)
+	isChecked := map[string]bool{} // with two flows, each usually excludes the groups of the other
+	for _, g := range r.Groups {
+		isChecked[g.Group] = true
+	}
+	s.ExcludedTopics = slices.Compact(slices.Sorted(slices.Values(topics)))
+	names := slices.Clone(s.ExcludedTopics)
+	for _, id := range slices.Compact(slices.Sorted(slices.Values(groups))) {
+		if !isChecked[id] {
+			names = append(names, "group "+id)
+		}
+	}
+	if len(names) == 0 {
+		return
+	}
+	note := "not covered, because excluded: " + flow.JoinTruncated(names, 3)
 	s.Text += "; " + note
 	if s.Detail != "" {
 		note = s.Detail + "; " + note

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"fmt"
 	"regexp"
 	"slices"
 	"strings"
@@ -181,5 +182,33 @@ func TestDeniedGroupMattersOnlyIfItIsChecked(t *testing.T) {
 		tenant := snapshot.Group{ID: "tenant", Offsets: snapshot.UnknownFact[[]snapshot.CommittedOffset](denied)}
 		s.Clusters[0].Groups = snapshot.KnownFact(append(s.Clusters[0].Groups.OrZero(), tenant))
 		wantVerdict(t, "groups = "+groups, s, want)
+	}
+}
+
+func TestOpenTransactionOnTheTarget(t *testing.T) {
+	// The newest offset sync, 200 -> 200, is 40 minutes old.
+	for stable, want := range map[int64]finding.Verdict{150: finding.VerdictDegraded, 205: finding.VerdictHealthy} {
+		s := workingFlow(t)
+		s.Clusters[1].Topics.OrZero()[0].Partitions[0].LastStable = snapshot.KnownFact(stable)
+		r := wantVerdict(t, fmt.Sprint("last stable offset ", stable), s, want)
+		if want == finding.VerdictDegraded && !strings.Contains(r.Findings[0].Cause, "open in a.orders-0 on b for at least 40") {
+			t.Error(r.Findings[0].Cause)
+		}
+	}
+}
+
+func TestExcludedConsumerIsNamedInTheVerdict(t *testing.T) {
+	s := workingFlow(t)
+	flows.EditFact(&s.Flows[0].RunningConfig, func(c *snapshot.ConnectorConfigs) {
+		flows.SetConfig(&c.Checkpoint, mm2.KeyGroups, "billing")
+	})
+	s.Flows[0].FileConfig = s.Flows[0].RunningConfig
+	groups := s.Clusters[0].Groups.OrZero()
+	other := groups[0]
+	other.ID = "reports"
+	s.Clusters[0].Groups = snapshot.KnownFact(append(groups, other))
+	r := wantVerdict(t, "reports is excluded", s, finding.VerdictHealthy)
+	if !strings.HasSuffix(r.Summary.Text, "not covered, because excluded: group reports") {
+		t.Error(r.Summary.Text)
 	}
 }

@@ -39,10 +39,11 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 		e.raiseSuspects(f, all[i])
 	}
 	r.Findings = e.findings()
-	var excludedTopics []string
+	var excludedTopics, excludedGroups []string
 	for i, f := range model.Flows {
 		r.Flows = append(r.Flows, flowInfo(f))
 		r.SkippedGroups = append(r.SkippedGroups, f.SkippedGroups...)
+		excludedGroups = append(excludedGroups, f.ExcludedConsumers()...)
 		rows := all[i]
 		if r.Workaround == nil {
 			r.Workaround = translateWorkaround(rows)
@@ -71,7 +72,7 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 		r.NextCommand = nil // the log has named the fault, and the groups' offsets would add nothing
 	}
 	summarizeOutcomes(r, maxDuplicates(model.Snap))
-	nameExcludedTopics(r, excludedTopics)
+	nameExclusions(r, excludedTopics, excludedGroups)
 	summarizeVerdict(r, groups)
 	r.Summary.NotRead = unreadOptionalFacts(model)
 	return r

@@ -1,6 +1,7 @@
 package engine
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
@@ -38,6 +39,24 @@ func (e *engine) searchLog(f *flow.Flow, fd *finding.Finding, fix repair.Fix) re
 		addRelevantSettings(f, fd, g.cause)
 	}
 	return fix
+}
+
+// quoteLogInSymptom adds the gravest current error of the log to a finding that says only what has stopped.
+func (e *engine) quoteLogInSymptom(f *flow.Flow, fd *finding.Finding) {
+	isOpen := fd.Log == "" && fd.Severity > finding.Info && len(fd.CausedBy) == 0
+	if !isOpen || f == nil || !f.Log().Known() || !slices.Contains(symptomCodes, fd.Code) {
+		return
+	}
+	connector := flow.SourceConnectorClass
+	if fd.Stage >= finding.StageCheckpoints {
+		connector = flow.CheckpointConnectorClass
+	}
+	if g := e.gravestCurrentError(f, connector, fd); g != nil && (g.cause != nil || g.Level != "WARN") {
+		fd.Log = g.quote(f)
+		if g.cause != nil {
+			addRelevantSettings(f, fd, g.cause)
+		}
+	}
 }
 
 // gravestCurrentError returns the most severe logged error that is not over, and may concern the connector and what the
@@ -101,6 +120,9 @@ func (e *engine) raiseSuspects(f *flow.Flow, rows []assessedPartition) {
 		fd := c.finding
 		if fd.Flow != "" && fd.Flow != f.Name() || c.severityOverridden {
 			continue
+		}
+		if slices.Contains(symptomCodes, fd.Code) {
+			fd.Suspect = cmp.Or(fd.Suspect, suspectOfStall(f))
 		}
 		isCurrentLogError := fd.Slug == slugs.UnknownErrorInLog && fd.Kind == kindCauseKnown
 		if isCurrentLogError && !hasLogError || c.isLintError {

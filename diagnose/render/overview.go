@@ -41,6 +41,7 @@ func (p *printer) printOverview() {
 	}
 	p.field("Log", p.prose(f.Log), 6)
 	p.printConfigCause(f)
+	p.field("Suspect", p.prose(f.Suspect), 3)
 	p.field("Impact", p.prose(p.impact(f)), 3)
 	p.printWorkaround()
 	below := &printer{Printer: term.Printer{Screen: p.Screen}, report: p.report, opts: p.opts}

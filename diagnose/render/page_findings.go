@@ -55,6 +55,7 @@ func (p *printer) pageFinding(f *finding.Finding) pageFinding {
 		add("Observed", formatObserved(p.Screen, f.Observed))
 	}
 	add("Log", p.prose(f.Log))
+	add("Suspect", p.prose(f.Suspect))
 	for i := range min(len(f.CausedBy), maxOtherFindings) {
 		add("Caused by", p.describeCause(&f.CausedBy[i]))
 	}

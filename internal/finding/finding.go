@@ -96,7 +96,8 @@ type Finding struct {
 	SubjectCount    int                `json:"subjectCount"`
 	Observed        NamedValues        `json:"observed,omitempty"`
 	Cause           string             `json:"because"`
-	Log             string             `json:"log,omitempty"` // a supporting log message, with its count and time
+	Log             string             `json:"log,omitempty"`     // a supporting log message, with its count and time
+	Suspect         string             `json:"suspect,omitempty"` // settings that may be the cause, which is not proved
 	Consequence     string             `json:"consequence,omitempty"`
 	Consequences    []RelatedFinding   `json:"explains,omitempty"`
 	CausedBy        []RelatedFinding   `json:"causedBy,omitempty"` // configuration lint findings that caused this finding

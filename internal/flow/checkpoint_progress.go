@@ -71,6 +71,7 @@ func (f *Flow) HasWrittenCheckpointsSince(at int64) bool {
 // the new source offset, the offset on the target stays where it is.
 func (row GroupPartition) HasConsumedPastTargetOffset() bool {
 	c, state := row.Checkpoint().Get()
-	isSynced := state == snapshot.Known && row.TargetOffset().ValueOr(-1) == c.Downstream && !row.ActiveOnTarget()
+	isFromCheckpoint := row.TargetOffset().ValueOr(UnboundedOffset) <= c.Downstream // the newest may not be committed
+	isSynced := state == snapshot.Known && isFromCheckpoint && !row.ActiveOnTarget()
 	return isSynced && row.SourceOffset().ValueOr(-1) > c.Upstream
 }

@@ -54,3 +54,19 @@ func (f *Flow) topicsStoppedByFilter() map[string]bool {
 	}
 	return topics
 }
+
+// ExcludedConsumers returns the groups that consume a replicated topic, and that the user's group filter excludes. It
+// returns nothing if the user has named the groups to check.
+func (f *Flow) ExcludedConsumers() (ids []string) {
+	if f.SelectedByFlag.Groups || f.SelectedByFlag.Topics {
+		return nil
+	}
+	isReplicated := func(o snapshot.CommittedOffset) bool { return f.IsReplicatedTopic(o.Topic) }
+	for _, g := range f.Src.Groups().OrZero() {
+		d := f.GroupFilterDecision(g.ID)
+		if d.IsExcluded() && !d.Entry.Default && slices.ContainsFunc(g.Offsets.OrZero(), isReplicated) {
+			ids = append(ids, g.ID)
+		}
+	}
+	return ids
+}

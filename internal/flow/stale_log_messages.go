@@ -30,6 +30,8 @@ func (f *Flow) IsLogMessageStale(s snapshot.LogMessage) bool {
 		return f.recoveredSince(s)
 	case f.logEndTime(s)-s.LastSeen > max(errorRepeatMs, f.GroupSyncDeadlineMs(), f.CheckpointDeadlineMs()), age > maxZoneOffsetMs+errorRepeatMs:
 		return true
+	case f.hasBurstEnded(s):
+		return true
 	case age <= f.GroupSyncDeadlineMs():
 		return false
 	case s.Group != "":
@@ -38,9 +40,27 @@ func (f *Flow) IsLogMessageStale(s snapshot.LogMessage) bool {
 	return f.lastWriteTime(s.Topic) > f.lastSeenInUTC(s)
 }
 
+// hasBurstEnded reports whether a message that was logged again and again, as by a client that retries, has since been
+// absent from the log for much longer than its usual interval.
+func (f *Flow) hasBurstEnded(s snapshot.LogMessage) bool {
+	const minCount, minSilenceMs, missedRepeats = 20, 60_000, 50
+	if s.Count < minCount || s.FirstSeen == 0 {
+		return false
+	}
+	intervalMs := (s.LastSeen - s.FirstSeen) / int64(s.Count-1)
+	return f.logEndTime(s)-s.LastSeen > max(minSilenceMs, missedRepeats*intervalMs) && f.isReplicatingAnything()
+}
+
 // IsLogErrorStale reports whether something newer shows that a logged error is over.
 func (f *Flow) IsLogErrorStale(x snapshot.LogError) bool {
-	s := snapshot.LogMessage{Kind: x.Kind, Topic: x.Topic, LastSeen: x.LastSeen, LogEndTime: x.LogEndTime}
+	s := snapshot.LogMessage{
+		Kind:       x.Kind,
+		Topic:      x.Topic,
+		Count:      x.Count,
+		FirstSeen:  x.FirstSeen,
+		LastSeen:   x.LastSeen,
+		LogEndTime: x.LogEndTime,
+	}
 	if x.Stops != "" {
 		s.Kind = mm2.LineTaskFailed
 	}
@@ -84,7 +104,10 @@ func (f *Flow) recoveredSince(s snapshot.LogMessage) bool {
 			return true
 		}
 	}
-	runsNow := s.Kind == mm2.LineTaskFailed && !f.Model.IsFromPaste() && f.Tasks().Known() && f.ConnectorDownReason(connector) == ""
+	// A worker that has exited leaves RUNNING or UNASSIGNED in its status topic, and no FAILED.
+	state, _ := f.Liveness()
+	hasNoFailure := f.Tasks().Known() && f.ConnectorDownReason(connector) == "" && state < LivenessSuspect
+	runsNow := s.Kind == mm2.LineTaskFailed && !f.Model.IsFromPaste() && hasNoFailure
 	return max(start, written) > f.lastSeenInUTC(s)+DeadlineMarginMs || runsNow && f.Model.SnapshotEndMs-s.LastSeen > f.GroupSyncDeadlineMs()
 }
 

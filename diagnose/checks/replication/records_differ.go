@@ -14,11 +14,12 @@ import (
 )
 
 var recordsDiffer = check.Check{
-	Code:        codes.RecordsDiffer,
-	Granularity: finding.PerPartition,
-	SplitBy:     finding.PerTopic,
-	Applies:     func(_ *flow.Model, s flow.CheckSubject) bool { return s.Row.ContentSample() != nil },
-	SkipReason:  unreadSampleReason,
+	Code:          codes.RecordsDiffer,
+	Granularity:   finding.PerPartition,
+	SplitBy:       finding.PerTopic,
+	OptionalFacts: finding.TopicConfigs,
+	Applies:       func(_ *flow.Model, s flow.CheckSubject) bool { return s.Row.ContentSample() != nil },
+	SkipReason:    unreadSampleReason,
 }.OnRow(findDifferingRecords)
 
 // difference is the way in which replicas differ from their source records.
@@ -118,7 +119,10 @@ func (p differingRecords) suspects() (out []string) {
 		if f.ToleratesErrors() {
 			out = append(out, describe(mm2.KeyErrorsTolerance))
 		}
-		return append(out, "a producer with acks=0 or 1")
+		for _, d := range f.CompareTopic(p.row.Topic).DifferencesWith(flow.RefusesRecords) {
+			out = append(out, "the target topic's "+d.Key+"="+d.OnTarget)
+		}
+		return append(out, "the producer's acks and max.request.size")
 	}
 	for _, field := range p.changedFields() {
 		if field.converterKey == "" {

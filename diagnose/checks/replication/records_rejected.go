@@ -127,7 +127,15 @@ func (p rejectedRecords) Finding() *finding.Finding {
 		Log:         quoteError(e),
 		Observed:    f.TaskStateEvidence(flow.SourceConnectorClass),
 	}
-	if p.wasCompressedOnSource() {
+	for _, topic := range p.topics[:min(1, len(p.topics))] {
+		for _, d := range f.CompareTopic(topic).DifferencesWith(flow.RefusesRecords) {
+			fd.Suspect = fmt.Sprintf("%s of %s is %s", d.Key, f.TargetTopicName(topic), d.OnTarget)
+		}
+	}
+	switch {
+	case p.exceedsSegment():
+		fd.Cause = "a batch of records is larger than a segment of the target topic (segment.bytes)"
+	case p.wasCompressedOnSource():
 		fd.Cause += ". It probably fitted the source's limit only because it was compressed there"
 	}
 	if e.Exception != "" {
@@ -142,6 +150,12 @@ func (p rejectedRecords) Finding() *finding.Finding {
 		fd.Cause += " (logged by " + e.Task + ", which may be a connector other than MirrorMaker 2's)"
 	}
 	return fd
+}
+
+// exceedsSegment reports whether the limit was segment.bytes, for which brokers have an error of its own.
+func (p rejectedRecords) exceedsSegment() bool {
+	text := p.logged.Exception + p.logged.Text
+	return strings.Contains(text, "RecordBatchTooLargeException") || strings.Contains(text, "RECORD_LIST_TOO_LARGE")
 }
 
 func (p rejectedRecords) consequence() string {

@@ -126,6 +126,9 @@ func overrideProducerSteps(f *flow.Flow, values finding.NamedValues) (steps []re
 // limit as high as the producer's is sure to admit it.
 func raiseSizeLimitsFix(r rejectedRecords) []repair.Fix {
 	f := r.flow
+	if r.exceedsSegment() {
+		return fixThenRestart(f, "Raise the target topic's segment.bytes to at least its max.message.bytes.")
+	}
 	size, isByProducer := mm2.RejectedRecordSize(r.logged.Text)
 	limit := max(2*size, 2*mm2.DefaultMaxRequestSize, producerMaxRequestSize(f))
 	// A producer with the default limit sends nothing that a topic with the default limit rejects.

@@ -1,0 +1,79 @@
+package engine
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+// A suspect is a setting that can cause a symptom, where nothing proves that it does. It is printed with the symptom,
+// and changes no verdict.
+
+// symptomCodes are the findings that say what has stopped, and often not why.
+var symptomCodes = []finding.Code{
+	codes.TopicNotReplicated, codes.ReplicationStalled, codes.SourceConnectorNotWorking, codes.RecordsDropped,
+	codes.PartitionInNoTask, codes.OffsetSyncStale, codes.CheckpointBehind, codes.CheckpointConnectorNotWorking,
+	codes.TargetBehindCheckpoint, codes.TooManyDuplicates, codes.TroubleInLog,
+}
+
+// addAsSuspect names an invalid setting in the symptoms of its flow that have no cause in the configuration yet.
+func (l *lintFinding) addAsSuspect(clusterFindings []*candidate) {
+	isInvalid := l.candidate.finding.Severity == finding.Error || l.original.Slug == slugs.MalformedValue ||
+		l.original.Slug == slugs.RefreshDisabled
+	key := l.candidate.finding.Subject.Key
+	if !isInvalid || key == "" || !l.isSettingInEffect() {
+		return
+	}
+	for _, c := range clusterFindings {
+		fd := c.finding
+		isSymptom := fd.Severity > finding.Info && slices.Contains(symptomCodes, fd.Code)
+		if isSymptom && len(fd.CausedBy) == 0 && l.appliesToFlow(fd.Flow) {
+			fd.Suspect = key + ": " + l.original.Cause
+		}
+	}
+}
+
+// disablesAJob reports whether the lint finding is about a negative interval of a job that a failover depends on. The
+// scheduler of a connector then never runs that job again.
+func (l *lintFinding) disablesAJob() bool {
+	f, key := l.candidate.subject.Flow, l.original.Setting
+	connector, isNeeded := connectorOfInterval[key]
+	return isNeeded && f != nil && strings.HasPrefix(strings.TrimSpace(f.Setting(connector, key).OrZero().Value), "-")
+}
+
+// suspectOfStall names what can hold back the records of a flow without any error: a quota, or a transform that drops
+// or reroutes them.
+func suspectOfStall(f *flow.Flow) string {
+	var suspects []string
+	for _, q := range f.ReplicationQuotas() {
+		suspects = append(suspects, fmt.Sprintf("a quota on %s: %s is %d", q.Cluster.Alias, q.Key, q.BytesPerSecond))
+	}
+	if f.HasTransforms() {
+		suspects = append(suspects, "the source connector's transforms, which may drop or reroute records")
+	}
+	return strings.Join(suspects, "; ")
+}
+
+// suspectOfQuote names the settings that bear on the error which a finding quotes from the log.
+func suspectOfQuote(fd *finding.Finding) string {
+	if fd.Log == "" || fd.Severity == finding.Info || fd.Code == codes.RecordsRejected {
+		return ""
+	}
+	if mm2.RejectionIn(fd.Log) == mm2.TooLarge {
+		return "max.message.bytes of the topic, or the producer's max.request.size"
+	}
+	return suspectSettings(mm2.MatchFailureCause(fd.Log))
+}
+
+func suspectSettings(cause *mm2.FailureCause) string {
+	if cause == nil || len(cause.Settings) == 0 {
+		return ""
+	}
+	return "the settings that end in " + strings.Join(cause.Settings, ", ")
+}
