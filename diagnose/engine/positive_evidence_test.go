@@ -212,3 +212,14 @@ func TestExcludedConsumerIsNamedInTheVerdict(t *testing.T) {
 		t.Error(r.Summary.Text)
 	}
 }
+
+func TestOldRecordsAreNotOverdueWhileTheWorkerStarts(t *testing.T) {
+	s := flows.JustStarted(t, 20_000)
+	setLogEnd(s, 0, 2000)
+	s.Clusters[0].Topics.OrZero()[0].Partitions[0].FirstRecordTime = snapshot.KnownFact(s.TakenAt - 60*flows.Minute)
+	isOfSource := func(task snapshot.TaskStatus) bool { return task.Connector == "MirrorSourceConnector" }
+	s.Flows[0].Tasks = snapshot.KnownFact(slices.DeleteFunc(s.Flows[0].Tasks.OrZero(), isOfSource))
+	if r, _ := Run(s, Options{}); severityOfCode(r, codes.ReplicationStalled) > finding.Info {
+		t.Errorf("%+v", r.Findings)
+	}
+}

@@ -85,7 +85,7 @@ func (f *Flow) HeartbeatAgeAndIntervalMs() (elapsed, interval int64, ok bool) {
 	if on, _, told := f.BoolSetting(HeartbeatConnectorClass, mm2.KeyEmitHeartbeatsEnabled); st != snapshot.Known || f.RunsOnConnect() || told && !on {
 		return 0, interval, false
 	}
-	elapsed = f.Model.SnapshotStartMs - max(beat, f.lastStartTime()) // count from MirrorMaker 2's last start if it has sent no heartbeat since
+	elapsed = f.Model.SnapshotStartMs - max(beat, f.LastStartTime()) // count from MirrorMaker 2's last start if it has sent no heartbeat since
 	if f.InPreviousSnapshot() == nil {
 		return elapsed, interval, true
 	}
@@ -100,8 +100,8 @@ func (f *Flow) HeartbeatAgeAndIntervalMs() (elapsed, interval int64, ok bool) {
 	return elapsed, interval, true
 }
 
-// lastStartTime returns when any connector or task last entered RUNNING, in Unix ms, or 0 if unknown.
-func (f *Flow) lastStartTime() (at int64) {
+// LastStartTime returns when any connector or task last entered RUNNING, in Unix ms, or 0 if unknown.
+func (f *Flow) LastStartTime() (at int64) {
 	for _, t := range f.Tasks().ValueOr(nil) {
 		if t.State == "RUNNING" {
 			at = max(at, t.Time)
@@ -132,7 +132,7 @@ func (f *Flow) heartbeatStalled(interval int64) bool {
 	}
 	before, st := f.InPreviousSnapshot().LastHeartbeatTime().Get()
 	// Right after MirrorMaker 2 starts, its first heartbeat is not due yet.
-	began := before >= f.lastStartTime() || f.InPreviousSnapshot().Model.SnapshotStartMs-f.lastStartTime() >= suspectAfterMs
+	began := before >= f.LastStartTime() || f.InPreviousSnapshot().Model.SnapshotStartMs-f.LastStartTime() >= suspectAfterMs
 	return st == snapshot.Known && before == f.LastHeartbeatTime().ValueOr(0) && began
 }
 

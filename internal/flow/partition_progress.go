@@ -100,7 +100,7 @@ func (row GroupPartition) LastSignOfWork() int64 {
 	if row.HasAdvancedSincePreviousSnapshot() {
 		return f.Model.SnapshotStartMs
 	}
-	at := max(row.LastProgressTime(), row.oldestUnreplicatedTime(), f.lastStartTime())
+	at := max(row.LastProgressTime(), row.oldestUnreplicatedTime(), f.LastStartTime())
 	if row.IsReplicationStalled() {
 		return at // the group's checkpoints say nothing about its records
 	}

@@ -32,8 +32,8 @@ func findOverdueBacklog(row flow.GroupPartition) check.Problem {
 	taskStart, isTaskStartKnown := f.LastSourceTaskStartTime()
 	if !isTaskStartKnown {
 		// Connect's REST API does not say when a task started. The first offset sync shows that the flow is not new,
-		// but not that its tasks have run ever since.
-		taskStart = f.Syncs().OrZero().FirstRecordTime
+		// but not that its tasks have run ever since. A worker that is still starting has run only other connectors.
+		taskStart = max(f.Syncs().OrZero().FirstRecordTime, f.LastStartTime())
 	}
 	p := overdueBacklog{
 		row:              row,
