@@ -24,8 +24,6 @@ const (
 	anchoredPages     = 4
 )
 
-const allFields = match.FieldKey | match.FieldValue | match.FieldHeaders | match.FieldTimestamp
-
 // CompareFrom compares the records from the anchor on, up to the given log end offsets.
 func CompareFrom(ctx context.Context, source, target Cluster, a Anchor, sourceEnd, targetEnd int64) snapshot.ContentSample {
 	sample := snapshot.ContentSample{Topic: a.Source.Topic, Partition: a.Source.Partition}
@@ -89,12 +87,12 @@ func newAnchoredPairing(source, target []match.Record) *anchoredPairing {
 func (p *anchoredPairing) pairEqualRecords() {
 	unpaired := map[uint64][]int{}
 	for j := range p.replicas {
-		id := fingerprintOf(&p.replicas[j], allFields)
+		id := fingerprintOf(&p.replicas[j], AllFields)
 		unpaired[id] = append(unpaired[id], j)
 	}
 	for _, isAborted := range []bool{false, true} {
 		for i := range p.originals {
-			id := fingerprintOf(&p.originals[i], allFields)
+			id := fingerprintOf(&p.originals[i], AllFields)
 			if equal := unpaired[id]; len(equal) > 0 && p.originals[i].HasFlags(match.Aborted) == isAborted {
 				p.replicaOf[i], p.isPaired[equal[0]], unpaired[id] = equal[0], true, equal[1:]
 			}
@@ -144,7 +142,7 @@ func (p *anchoredPairing) summarize(s *snapshot.ContentSample) {
 			s.Aborted.Add(r.Offset)
 		default:
 			replica := &p.replicas[p.replicaOf[i]]
-			replicated[fingerprintOf(replica, allFields)] = r.Offset
+			replicated[fingerprintOf(replica, AllFields)] = r.Offset
 			if fields := differingFields(r, replica); fields != 0 {
 				changed |= fields
 				s.Changed.Add(r.Offset)
@@ -167,7 +165,7 @@ func (p *anchoredPairing) furtherCopies(replicated map[uint64]int64, end int) (c
 		return copies
 	}
 	for j := range p.replicas[:p.replicaOf[end-1]] {
-		if offset, isKnown := replicated[fingerprintOf(&p.replicas[j], allFields)]; isKnown && !p.isPaired[j] {
+		if offset, isKnown := replicated[fingerprintOf(&p.replicas[j], AllFields)]; isKnown && !p.isPaired[j] {
 			copies.Add(offset)
 		}
 	}
