@@ -1,7 +1,6 @@
 package worker
 
 import (
-	"cmp"
 	"fmt"
 	"slices"
 	"strings"
@@ -227,7 +226,7 @@ func (p driftedConfig) describeOnStrimzi(fd *finding.Finding) {
 // dedicatedNodes returns the group of a flow's workers in dedicated mode, and its number of members, or 0 if that is
 // unknown. All processes with the same source alias and target cluster join that group, whatever else their files say.
 func dedicatedNodes(f *flow.Flow) (group string, nodes int) {
-	group = cmp.Or(f.Setting(flow.WorkerComponent, "group.id").OrZero().Value, f.Source+"-mm2")
+	group = workerGroup(f)
 	return group, len(flow.LookupGroup(f.Dst, group).OrZero().Members.OrZero())
 }
 

@@ -17,7 +17,7 @@ func (d *aclDenial) addWorkerDenials() {
 	topics := storageTopicsOnTarget(f)
 	state, _ := f.Liveness()
 	isSilent := state >= flow.LivenessSuspect
-	join := flow.GroupOperation("READ", cmp.Or(f.Setting(flow.WorkerComponent, "group.id").OrZero().Value, f.Source+"-mm2"))
+	join := flow.GroupOperation("READ", workerGroup(f))
 	isReadable := func(t storageTopic) bool { return !isDenied(f, f.Dst, flow.TopicOperation("READ", t.name)) }
 	isSamePrincipal := f.Mode == mm2.ModeDedicated && slices.ContainsFunc(topics, isReadable)
 	for _, topic := range topics {
@@ -29,4 +29,9 @@ func (d *aclDenial) addWorkerDenials() {
 	if len(topics) > 0 && (isSilent || findLoggedDenial(f, namesGroup) != nil) {
 		d.addIfDenied(f.Dst, join)
 	}
+}
+
+// workerGroup returns the group that the flow's workers join: the configured one, or the default of dedicated mode.
+func workerGroup(f *flow.Flow) string {
+	return cmp.Or(f.Setting(flow.WorkerComponent, "group.id").OrZero().Value, f.Source+"-mm2")
 }
