@@ -17,6 +17,12 @@ type ACLOperation struct {
 	Name      string // the topic name or group ID, or "kafka-cluster" if Resource is CLUSTER
 }
 
+// ImpliedDescribe returns the DESCRIBE operation on the same resource. An ACL that allows Read or Write implies it, but
+// a DENY overrides that, and no client works without it.
+func (a ACLOperation) ImpliedDescribe() ACLOperation {
+	return ACLOperation{Operation: "DESCRIBE", Resource: a.Resource, Name: a.Name}
+}
+
 func (a ACLOperation) String() string {
 	if a.Resource == "CLUSTER" {
 		return a.Operation + " on the cluster"

@@ -46,8 +46,7 @@ func (apps Applications) CompareAccess(source, target Authorizer) AccessComparis
 	onTarget := target.ByResource()
 	for principal, operations := range needs {
 		for _, op := range operations {
-			// Read and Write imply Describe, but a DENY overrides that, and no client works without it.
-			describe := ACLOperation{Operation: "DESCRIBE", Resource: op.Resource, Name: op.Name}
+			describe := op.ImpliedDescribe()
 			switch acls := onTarget(op); {
 			case acls.Authorize(principal, op) == aclAllowed:
 				if acls.Authorize(principal, describe) == ACLDenied && !slices.Contains(c.Missing[principal], describe) {

@@ -71,12 +71,21 @@ func (d *aclDenial) addHiddenTopics() {
 		return
 	}
 	partitions := f.Syncs().OrZero().Partitions
+	isChecked := map[string]bool{}
+	var reads []flow.ACLOperation
 	for i := range partitions {
 		name, isRecent := partitions[i].Topic, f.Model.SnapshotStartMs-partitions[i].Newest.Time < flow.MaxPendingMs
-		topic := f.Src.Topic(name)
-		if isRecent && (topic == nil || topic.UnknownReason != nil) && f.SourceTopicFilterDecision(name).IsIncluded() {
-			d.addIfDenied(f.Src, flow.TopicOperation("READ", name))
+		if !isRecent || isChecked[name] {
+			continue
 		}
+		isChecked[name] = true
+		topic := f.Src.Topic(name)
+		if isHidden := topic == nil || topic.UnknownReason != nil; isHidden && f.SourceTopicFilterDecision(name).IsIncluded() {
+			reads = append(reads, flow.TopicOperation("READ", name))
+		}
+	}
+	if len(reads) > 0 {
+		d.addIfDenied(f.Src, reads...)
 	}
 }
 
@@ -203,8 +212,9 @@ func (d *aclDenial) addIfDenied(c *flow.Cluster, operations ...flow.ACLOperation
 	if c == d.flow.Src {
 		list = &d.onSource
 	}
+	earlier := *list
 	for _, operation := range denied {
-		if !slices.Contains(*list, operation) {
+		if !slices.Contains(earlier, operation) {
 			*list = append(*list, operation)
 		}
 	}

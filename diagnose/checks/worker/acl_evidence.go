@@ -46,8 +46,7 @@ func isDeniedByACLs(f *flow.Flow, c *flow.Cluster, operation flow.ACLOperation) 
 func deniedOperations(f *flow.Flow, c *flow.Cluster, operations []flow.ACLOperation) (out []flow.ACLOperation) {
 	createAnyTopic := flow.ACLOperation{Operation: "CREATE", Resource: "CLUSTER", Name: flow.ClusterResourceName}
 	for _, r := range operations {
-		// Read and Write imply Describe, but a DENY overrides that, and no client works without it.
-		describe := flow.ACLOperation{Operation: "DESCRIBE", Resource: r.Resource, Name: r.Name}
+		describe := r.ImpliedDescribe()
 		switch {
 		case isDenied(f, c, r) && (r.Operation != "CREATE" || isDenied(f, c, createAnyTopic)):
 			out = append(out, r)
