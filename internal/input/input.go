@@ -146,7 +146,7 @@ func (l *LoadedFiles) addFile(arg string, stdin io.Reader) error {
 			if IsHostPortList(name) {
 				return problem.Usagef("%s is an address; specify both clusters: --source %s --target HOST:PORT", name, name)
 			}
-			return problem.Usagef("%v; specify a readable mm2.properties, snapshot or log", err)
+			return problem.Usagef("%v; specify a readable mm2.properties, snapshot, log or other input", err)
 		}
 		defer f.Close()
 		in = f
@@ -176,7 +176,7 @@ func (l *LoadedFiles) addFile(arg string, stdin io.Reader) error {
 	}
 	b, err := size.ReadAll(name, r)
 	if err != nil {
-		return ReadError(err, "specify a readable mm2.properties, snapshot or log")
+		return ReadError(err, "specify a readable mm2.properties, snapshot, log or other input")
 	}
 	if snapshotfile.IsSnapshotFile(b) {
 		return l.addSnapshot(name, limit.WithSize(bytes.NewReader(b), int64(len(b))))

@@ -9,6 +9,7 @@ import (
 	"io"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 )
 
@@ -38,6 +39,7 @@ func Decode(r io.Reader, kind string, size limit.Size, version int, into any, tr
 	if err != nil {
 		return fmt.Errorf("reading the %s: %w", kind, err)
 	}
+	b = confdoc.PlainText(b)
 	// Fast path: a valid file is parsed only once. The code below only finds out what is wrong with an invalid one.
 	if tryDecode(b) {
 		return nil

@@ -1,10 +1,12 @@
 package operations
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"os"
 
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
@@ -27,6 +29,10 @@ var (
 type ProofFile struct {
 	Path string
 
+	// ReportUnused, if not nil, is called when none of the file's proofs holds, and again only after one has.
+	ReportUnused func(proofs int)
+
+	isUnused     bool
 	read         os.FileInfo // the file as it was last read
 	translations []storedTranslation
 }
@@ -50,6 +56,7 @@ func IsProofFile(path string) bool {
 	}
 	defer f.Close()
 	head, _ := limit.Peek(f)
+	head = confdoc.PlainText(head)
 	return apply.IsJournal(head) || planStart.Match(head) || stateStart.Match(head)
 }
 
@@ -60,16 +67,23 @@ func AddStoredProofs(snap *snapshot.Snapshot, files []*ProofFile) error {
 			return problem.Usagef("%s: %v; specify a readable plan, journal or state file, or leave it out", file.Path, err)
 		}
 	}
+	isUsed := map[*ProofFile]bool{}
 	for i, f := range flow.NewModel(snap).Flows {
 		var proofs []snapshot.StoredProof
 		for _, file := range files {
 			for _, t := range file.translations {
 				if t.flow == f.Name() && t.stillHolds(f) {
-					proofs = append(proofs, t.StoredProof)
+					proofs, isUsed[file] = append(proofs, t.StoredProof), true
 				}
 			}
 		}
 		snap.Flows[i].StoredProofs = proofs
+	}
+	for _, file := range files {
+		if !isUsed[file] && !file.isUnused && file.ReportUnused != nil {
+			file.ReportUnused(len(file.translations))
+		}
+		file.isUnused = !isUsed[file]
 	}
 	return nil
 }
@@ -106,8 +120,12 @@ func (p *ProofFile) refresh() error {
 }
 
 func readTranslations(file io.Reader) ([]storedTranslation, error) {
-	switch head, r := limit.Peek(file); {
+	encoded, r := limit.Peek(file)
+	switch head := confdoc.PlainText(encoded); {
 	case apply.IsJournal(head):
+		if _, isUTF16 := confdoc.DecodeUTF16(encoded); isUTF16 {
+			return nil, errors.New("the journal was converted to UTF-16; convert it back to UTF-8")
+		}
 		journal, err := apply.ReadJournal(r)
 		if err != nil {
 			return nil, err

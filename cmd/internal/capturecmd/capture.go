@@ -142,7 +142,7 @@ func runCapture(ctx context.Context, o *captureOptions, file string) error {
 		}
 	}
 	if r.IsInconclusive() {
-		return problem.Errorf(problem.Incomplete, "some data could not be read and is missing from %s; "+
+		return problem.Errorf(problem.Incomplete, "some data could not be read, or %s leaves a question open; "+
 			"mm2doctor diagnose %s shows which and why", file, finding.ShellQuote(file))
 	}
 	return nil

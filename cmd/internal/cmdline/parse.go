@@ -131,7 +131,7 @@ func ParseBudget(s string) (fetch.ReadBudget, error) {
 	if d = strings.TrimSpace(d); d != "" {
 		t, err := time.ParseDuration(d)
 		if err != nil || t <= 0 {
-			return b, problem.Usagef("--read-budget %s: %q is not a duration such as 60s or 5m", s, d)
+			return b, problem.Usagef("--read-budget %s: %q is not a duration above zero, such as 60s or 5m", s, d)
 		}
 		b.Time = t
 	}

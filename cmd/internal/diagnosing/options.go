@@ -5,6 +5,7 @@ package diagnosing
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"path/filepath"
 	"slices"
 	"time"
@@ -70,10 +71,22 @@ func (o *Options) SetArguments(files []string) {
 	o.Files, o.proofFiles = nil, nil
 	for _, name := range files {
 		if operations.IsProofFile(name) {
-			o.proofFiles = append(o.proofFiles, &operations.ProofFile{Path: name})
+			o.proofFiles = append(o.proofFiles, &operations.ProofFile{Path: name, ReportUnused: o.unusedProofsNote(name)})
 		} else {
 			o.Files = append(o.Files, name)
 		}
+	}
+}
+
+// unusedProofsNote returns a function that says why a file confirms no offset. Without it, the report would advise
+// adding the file that the user has just added.
+func (o *Options) unusedProofsNote(name string) func(proofs int) {
+	return func(proofs int) {
+		why := "its topics are not those that were read, or the target's partitions have changed leaders since"
+		if proofs == 0 {
+			why = "it holds no proved offset"
+		}
+		fmt.Fprintf(o.Streams.Err, "note: %q confirms nothing: %s\n", name, why)
 	}
 }
 
