@@ -1,0 +1,74 @@
+package cutover
+
+import (
+	"bytes"
+	"regexp"
+	"slices"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/engine"
+	"github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/fixtures/flows"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// alertOnLoss matches the series on which the alert MM2DoctorWouldSkip fires.
+var alertOnLoss = regexp.MustCompile(`mm2doctor_groups\{.*outcome="(skips|records_missing|wrong_topic)"\} [1-9]`)
+
+func isLoss(row finding.PartitionResult) bool {
+	return row.Outcome == finding.OutcomeSkipsRecords || row.Outcome == finding.OutcomeRecordsMissing ||
+		row.Outcome == finding.OutcomeWrongTopic
+}
+
+// What diagnose calls a loss, neither watch nor translate nor cutover check passes in silence.
+func TestNoCommandIsSilentAboutALoss(t *testing.T) {
+	losses := 0
+	check := func(name string, s *snapshot.Snapshot) {
+		report, _ := engine.Run(s, engine.Options{MeasureLag: true})
+		i := slices.IndexFunc(report.Partitions, isLoss)
+		if i < 0 || s.PastedInputs.IsOffline() {
+			return
+		}
+		losses++
+		var metrics bytes.Buffer
+		if err := render.WriteMetrics(&metrics, report, nil); err != nil || !alertOnLoss.Match(metrics.Bytes()) {
+			t.Errorf("%s: no alert of watch fires (%v)", name, err)
+		}
+		lost := report.Partitions[i]
+		draft, err := plan.NewDraft(s, func() *finding.Report { return report }, plan.Selection{Flow: lost.Flow, CountUnreplicated: true})
+		if err != nil {
+			return // both commands end with this error
+		}
+		p := plan.Build(draft, plan.TranslateOffline(s, draft.OffsetsToTranslate()), finding.ToolInfo{})
+		if len(p.Findings)+len(p.Caveats) == 0 && !setsOffsetOf(p, lost) {
+			t.Errorf("%s: translate is silent about %s of %s: %s", name, lost.Outcome, lost.Group, lost.Resume.Why)
+		}
+		diagnosed, _ := diagnosisObstacles(report, true)
+		planned, _ := planObstacles(p)
+		if len(diagnosed)+len(planned) == 0 && !setsOffsetOf(p, lost) {
+			t.Errorf("%s: cutover check has no obstacle for %s of %s: %s", name, lost.Outcome, lost.Group, lost.Resume.Why)
+		}
+	}
+	for _, f := range flows.AllFixtures(t) {
+		check(f.Name, f.Snap)
+	}
+	for seed := range uint64(100) {
+		w := flows.NewWorld(seed)
+		check(w.FaultNames(), w.Collect(func() {}))
+	}
+	if losses < 30 {
+		t.Errorf("only %d snapshots had a loss", losses)
+	}
+}
+
+// setsOffsetOf reports whether the plan replaces an offset that skips records, and so removes the loss.
+func setsOffsetOf(p *plan.Plan, lost finding.PartitionResult) bool {
+	for g, row := range p.Rows() {
+		if g.Group == lost.Group && row.Topic == lost.Topic && row.Partition == lost.Partition {
+			return lost.Outcome == finding.OutcomeSkipsRecords && row.Action == plan.ActionCommit
+		}
+	}
+	return false
+}
