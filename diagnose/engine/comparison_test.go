@@ -189,7 +189,7 @@ func TestHealthyNamesWhatWasNotRead(t *testing.T) {
 		t.Config = snapshot.UnknownFact[[]snapshot.ConfigEntry](denied)
 	})
 	r, _ := Run(s, Options{})
-	want := []string{"ACLs on a", "topic settings on b"}
+	want := []string{"ACLs on a", "topic settings on b", "the records themselves (--records)"}
 	if r.Summary.Verdict != finding.VerdictHealthy || !slices.Equal(r.Summary.NotRead, want) {
 		t.Errorf("%s, not read: %q", r.Summary.Verdict, r.Summary.NotRead)
 	}

@@ -14,10 +14,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
-func maxDuplicates(s *snapshot.Snapshot) int64 {
-	return cmp.Or(s.Scope.MaxDuplicates, flow.DefaultMaxDuplicates)
-}
-
 // outcomeOf returns what a failover now would mean for a group partition. If status is a finding code, cause is that finding.
 func outcomeOf(row flow.GroupPartition, status, note string, cause *candidate, budget int64) (finding.FailoverOutcome, *finding.ResumePoint) {
 	failover := row.PredictFailover()

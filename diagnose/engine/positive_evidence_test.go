@@ -10,6 +10,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
@@ -221,5 +222,71 @@ func TestOldRecordsAreNotOverdueWhileTheWorkerStarts(t *testing.T) {
 	s.Flows[0].Tasks = snapshot.KnownFact(slices.DeleteFunc(s.Flows[0].Tasks.OrZero(), isOfSource))
 	if r, _ := Run(s, Options{}); severityOfCode(r, codes.ReplicationStalled) > finding.Info {
 		t.Errorf("%+v", r.Findings)
+	}
+}
+
+// withStoredOffset returns workingFlow with the source connector's offset, stored half an hour ago at the log end.
+func withStoredOffset(t *testing.T) *snapshot.Snapshot {
+	s := workingFlow(t)
+	stored := snapshot.ConnectorOffset{Topic: "orders", Offset: 209, Time: s.TakenAt - 30*flows.Minute}
+	s.Flows[0].ConnectorOffsets = snapshot.KnownFact([]snapshot.ConnectorOffset{stored})
+	return s
+}
+
+func TestOtherProducerOnTheTargetDoesNotHideAStall(t *testing.T) {
+	s := withStoredOffset(t)
+	wantVerdict(t, "caught up", s, finding.VerdictHealthy)
+	setLogEnd(s, 0, 10_000)
+	setLogEnd(s, 1, 10_000)
+	wantVerdict(t, "both logs have grown, and MirrorMaker 2 is silent", s, finding.VerdictUnknown)
+}
+
+func TestHangingTransactionOnTheSource(t *testing.T) {
+	for minutes, want := range map[int64]finding.Verdict{1: finding.VerdictHealthy, 25: finding.VerdictDegraded} {
+		s := withStoredOffset(t)
+		flows.EditFact(&s.Flows[0].RunningConfig, func(c *snapshot.ConnectorConfigs) {
+			flows.SetConfig(&c.Source, "source.consumer.isolation.level", "read_committed")
+		})
+		s.Flows[0].FileConfig = s.Flows[0].RunningConfig
+		setLogEnd(s, 0, 5000)
+		s.Clusters[0].Topics.OrZero()[0].Partitions[0].LastStable = snapshot.KnownFact[int64](210)
+		s.Flows[0].FirstUnreplicated = []snapshot.RecordTime{{Topic: "orders", Offset: 210, Time: s.TakenAt - minutes*flows.Minute}}
+		r := wantVerdict(t, fmt.Sprint("open for ", minutes, " minutes"), s, want)
+		if want == finding.VerdictDegraded && !strings.Contains(r.Findings[0].Consequence, "Up to 4790 records") {
+			t.Error(r.Findings[0].Consequence)
+		}
+	}
+}
+
+func TestWaitingRecordsDoNotRenewTheirDeadline(t *testing.T) {
+	for name, c := range map[string]struct{ end, ageMinutes int64 }{"a few": {215, 29}, "dated in the future": {5000, -600}} {
+		s := withStoredOffset(t)
+		setLogEnd(s, 0, c.end)
+		s.Flows[0].FirstUnreplicated = []snapshot.RecordTime{{Topic: "orders", Offset: 210, Time: s.TakenAt - c.ageMinutes*flows.Minute}}
+		if r, _ := Run(s, Options{}); r.Summary.Verdict == finding.VerdictHealthy || r.Partitions[0].Outcome == finding.OutcomePending {
+			t.Errorf("%s: %s, %s", name, r.Summary.Verdict, r.Partitions[0].Outcome)
+		}
+	}
+}
+
+func TestStandbyThatIsAheadMaySkip(t *testing.T) {
+	s := workingFlow(t)
+	for _, c := range s.Clusters {
+		g := &c.Groups.OrZero()[0]
+		g.State, g.Members = snapshot.KnownFact(kafka.StateStable), snapshot.KnownFact([]snapshot.Member{{ClientID: "app"}})
+	}
+	s.Clusters[1].Groups.OrZero()[0].Offsets.OrZero()[0].Offset = 210
+	r := wantVerdict(t, "at 50 on a, and at 210 on b", s, finding.VerdictUnknown)
+	if skipped := r.Partitions[0].Resume.Skipped; skipped.IsZeroCount() {
+		t.Errorf("skipped: %v", skipped)
+	}
+}
+
+func TestOffsetAtTheLogStartIsNotSafeByItself(t *testing.T) {
+	s := workingFlow(t)
+	s.Clusters[1].Topics.OrZero()[0].Partitions[0].Start = snapshot.KnownFact[int64](150)
+	s.Clusters[1].Groups.OrZero()[0].Offsets.OrZero()[0].Offset = 150
+	if r, _ := Run(s, Options{}); r.Summary.Verdict == finding.VerdictHealthy {
+		t.Errorf("the records from 50 to 149 are deleted on b: %s", r.Summary.Text)
 	}
 }

@@ -71,7 +71,7 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	if len(r.Partitions) == 0 && len(r.Findings) > 0 && r.Findings[0].Log != "" && r.Findings[0].Severity == finding.Error {
 		r.NextCommand = nil // the log has named the fault, and the groups' offsets would add nothing
 	}
-	summarizeOutcomes(r, maxDuplicates(model.Snap))
+	summarizeOutcomes(r, model.MaxDuplicates())
 	nameExclusions(r, excludedTopics, excludedGroups)
 	summarizeVerdict(r, groups)
 	r.Summary.NotRead = unreadOptionalFacts(model)
@@ -158,7 +158,7 @@ func buildRows(f *flow.Flow, e *engine, into []finding.PartitionResult) []assess
 				row.Status, row.Disposition = statusPending, finding.DispositionExpected // no check found a fault, so assume that the flow has just started
 			}
 		}
-		row.Outcome, row.Resume = outcomeOf(partition, row.Status, cmp.Or(row.Note, a.note), top, maxDuplicates(e.model.Snap))
+		row.Outcome, row.Resume = outcomeOf(partition, row.Status, cmp.Or(row.Note, a.note), top, e.model.MaxDuplicates())
 		if c := e.reportUnexplainedOutcome(partition, row, top); c != nil {
 			row.Status, row.Disposition = c.finding.CodeText, finding.DispositionFaulty
 		}

@@ -25,5 +25,10 @@ func unreadOptionalFacts(model *flow.Model) (names []string) {
 			names = append(names, "topic settings on "+c.Alias)
 		}
 	}
+	// Offsets do not show a record that was changed, or that compaction has removed from the target alone.
+	hasReadRecords := func(f snapshot.Flow) bool { return len(f.ContentSamples)+len(f.RecordComparisons) > 0 }
+	if !model.IsFromPaste() && !slices.ContainsFunc(model.Snap.Flows, hasReadRecords) {
+		names = append(names, "the records themselves (--records)")
+	}
 	return names
 }

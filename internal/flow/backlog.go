@@ -62,6 +62,17 @@ func (row GroupPartition) firstUnreplicated() *snapshot.RecordTime {
 	return first
 }
 
+// HeldBackByTransactionSince returns the timestamp (Unix ms) of the oldest source record that a read_committed source
+// connector cannot read, because it lies at or beyond the last stable offset (KIP-98). It returns 0 if none is known.
+func (row GroupPartition) HeldBackByTransactionSince() int64 {
+	first := row.firstUnreplicated()
+	readableEnd, hasEnd := row.ReplicableEndOffset()
+	if first == nil || !hasEnd || first.Offset < readableEnd || readableEnd >= row.sourceEndOrUnbounded() {
+		return 0
+	}
+	return first.Time
+}
+
 // MsToReplicate estimates how long the source connector needs to replicate a number of records. It derives the rate
 // from the timestamps of the newest offset syncs. ok is false if the offset syncs do not show a rate.
 func (row GroupPartition) MsToReplicate(records int64) (ms int64, ok bool) {

@@ -199,6 +199,9 @@ func (row GroupPartition) failoverWithoutUsableOffset(
 	out.SkippedIfLatest = bounds.UnconsumedCountRange(end)
 	out.DuplicatesIfEarliest = bounds.duplicatesIfResumedAt(start)
 	out.Missing = deleted
+	if deleted == nil && row.mayBeDeletedOnTarget(bounds) {
+		out.Missing = finding.CountBetween(0, bounds.logStart-min(bounds.Low, bounds.logStart-1))
+	}
 	if offset, state := row.TargetOffset().Get(); state == snapshot.Known && offset >= 0 {
 		out.Why = fmt.Sprintf("offset %d is out of range for %s-%d on %s, which has offsets %d to %d",
 			offset, row.TargetTopicName, row.Part, row.Flow.Target, start, end)
@@ -253,6 +256,9 @@ func (row GroupPartition) decideOutcome(
 		out.setUndetermined("exact", whyMissing)
 	case !out.Skipped.IsZeroCount():
 		out.setUndetermined("exact", row.explainUnconfirmedOffset(&out, bounds, targetOffset))
+	case row.mayBeDeletedOnTarget(bounds):
+		out.setUndetermined("exact", fmt.Sprintf("%s-%d on %s starts at offset %d, and may no longer have records that "+
+			"the group has yet to consume; use --records to find out", row.TargetTopicName, row.Part, f.Target, bounds.logStart))
 	default:
 		out.Outcome = finding.OutcomeResumes
 	}
@@ -397,7 +403,13 @@ func (row GroupPartition) failoverOfActiveGroup() FailoverPrediction {
 	default:
 		out.TargetOffset, out.Moved = &stored.Offset, row.HasMoved()
 		if sourceOffset, sourceState := row.SourceOffset().Get(); sourceState == snapshot.Known && sourceOffset >= 0 {
-			out.Duplicates = row.OffsetBounds(sourceOffset).duplicatesIfResumedAt(stored.Offset)
+			bounds := row.OffsetBounds(sourceOffset)
+			out.Duplicates = bounds.duplicatesIfResumedAt(stored.Offset)
+			if ahead := bounds.skippedIfResumedAt(stored.Offset); ahead.Min > 0 && row.isRunningOnSource() {
+				out.Skipped = finding.CountBetween(0, *ahead.Max)
+				out.setUndetermined("committed.target", fmt.Sprintf("it runs on both clusters, and is further ahead on "+
+					"%s: the records in between are skipped unless its consumers there have processed them", row.Flow.Target))
+			}
 		}
 		if out.Moved && row.RecordComparison() != nil {
 			out.Duplicates.Min = 0 // the comparison also counts what producers have since written on the target

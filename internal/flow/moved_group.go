@@ -13,7 +13,7 @@ func (row GroupPartition) HasMoved() bool {
 	if !row.ActiveOnTarget() && !row.WasConsumedOnTarget() {
 		return false
 	}
-	if _, advances := row.PreviousSourceOffset(); !row.SourceOffset().Known() || advances || !row.IsIdleOnSource() {
+	if !row.SourceOffset().Known() || row.isRunningOnSource() {
 		return false
 	}
 	targetOffset := row.TargetOffset().ValueOr(-1)
@@ -24,6 +24,25 @@ func (row GroupPartition) HasMoved() bool {
 		return !row.Checkpoint().Unknown() && !CachePerFlow(row.Flow, "groups that block a commit", groupsBlockingCommit)[row.Group]
 	}
 	return row.consumedAfterLastCheckpoint()
+}
+
+// isRunningOnSource reports whether the group has members on the source, or commits there without any, as a consumer
+// that uses assign() does. A single snapshot shows that by a checkpoint that is much newer than the group's members on the
+// target: from 3.4.1 on, only a changed offset, a new offset sync below it or a starting task writes one.
+func (row GroupPartition) isRunningOnSource() bool {
+	if _, advances := row.PreviousSourceOffset(); advances || !row.IsIdleOnSource() {
+		return true
+	}
+	f, joined := row.Flow, row.TargetGroup().OrZero().StateSince
+	if mayRepeatCheckpoints, _ := f.ExtrapolatesOffsets(); mayRepeatCheckpoints || joined == 0 || !row.ActiveOnTarget() {
+		return false
+	}
+	taskStart, isStartKnown := f.LastCheckpointTaskStartTime()
+	checkpoint := row.Checkpoint().OrZero()
+	lastSyncBelow := row.ReplicatedBeyondSince(checkpoint.Downstream - 1)
+	expectedUntil := max(joined, lastSyncBelow, taskStart+f.TaskStartupMs()) + f.CheckpointDeadlineMs()
+	hasConsumed := checkpoint.Upstream > 0 // an empty partition gets its first checkpoint with its first record
+	return hasConsumed && isStartKnown && lastSyncBelow > 0 && checkpoint.Time > expectedUntil
 }
 
 // MayHaveMoved reports whether the group may have moved to the target and then stopped, while nothing shows on which

@@ -1,6 +1,7 @@
 package flow
 
 import (
+	"cmp"
 	"fmt"
 	"sort"
 	"strconv"
@@ -17,6 +18,11 @@ import (
 // DefaultMaxDuplicates is the default of --max-duplicates: how many duplicates a failover may cause in a partition before that is reported.
 // It deliberately does not scale with offset.lag.max, because a large offset.lag.max is what causes the duplicates.
 const DefaultMaxDuplicates = 1000
+
+// MaxDuplicates returns the value of --max-duplicates with which the snapshot is judged.
+func (m *Model) MaxDuplicates() int64 {
+	return cmp.Or(m.Snap.Scope.MaxDuplicates, DefaultMaxDuplicates)
+}
 
 // OffsetBounds is the range that contains the correct target offset for a group's committed source offset. A consumer that starts at or
 // below Low skips nothing, unless there is an Obstacle; one that starts above High skips records. The range comes from the offset syncs,
@@ -275,6 +281,25 @@ func (row GroupPartition) CountDeletedOnTarget(b *OffsetBounds) *finding.CountRa
 	}
 	least := max(1, b.logStart-high-b.repeats.records)
 	return finding.CountBetween(least, max(least, b.logStart-b.Low))
+}
+
+// mayBeDeletedOnTarget reports whether the target's log starts above where the group's next record is estimated to be,
+// although the source still holds that record. The estimate counts back from the next offset sync, so it is too low if the
+// source has offset gaps. Compared records settle the question.
+func (row GroupPartition) mayBeDeletedOnTarget(b *OffsetBounds) bool {
+	isSettled := row.RecordComparison() != nil || b.lowKnown && b.Low >= b.logStart && !b.isOnlyConfirmed
+	if b.logStart <= 0 || isSettled || !row.sourceStillHasOffset(b.sourceOffset) || row.hasConsumedAll(b.sourceOffset) {
+		return false
+	}
+	if b.High < b.logStart {
+		return true
+	}
+	for _, sync := range b.syncs {
+		if sync.Upstream >= b.sourceOffset {
+			return sync.Downstream-(sync.Upstream-b.sourceOffset) < b.logStart && row.IsSourceCompacted() != tristate.Yes
+		}
+	}
+	return false
 }
 
 // sourceOffsetsAreDense reports whether every source offset is known to hold a record that the connector replicates.

@@ -181,6 +181,10 @@ func (row GroupPartition) MaxNextOffsetToReplicate() (next int64, reason *snapsh
 	if ps.Newest.Downstream >= p.End.ValueOr(0) {
 		return 0, &snapshot.UnknownReason{Code: "undetermined", Why: "the newest offset sync is beyond the target's log end offset"}
 	}
+	if row.hasUnconfirmedGrowth() {
+		return 0, undetermined("the target has grown, but neither an offset sync nor the connector's stored offset " +
+			"shows that MirrorMaker 2 wrote those records")
+	}
 	return ps.Newest.Upstream + p.End.ValueOr(0) - ps.Newest.Downstream, nil
 }
 

@@ -70,15 +70,21 @@ func (row GroupPartition) measureLag() finding.PartitionLag {
 	return lag
 }
 
-// oldestUnreplicatedTime returns the timestamp (Unix ms) of the oldest unreplicated record, or 0 if it is unknown.
-func (row GroupPartition) oldestUnreplicatedTime() int64 {
+// maxProducerClockLeadMs is how far in the future a record's timestamp may lie, and still count as "just now".
+const maxProducerClockLeadMs = 60_000
+
+// oldestUnreplicatedTime returns the timestamp (Unix ms) of the oldest unreplicated record. It returns 0 if that is
+// unknown or in the future: producers may set any timestamp, and such a record would never seem to have waited.
+func (row GroupPartition) oldestUnreplicatedTime() (ms int64) {
 	if first := row.firstUnreplicated(); first != nil {
-		return first.Time
+		ms = first.Time
+	} else if row.isTargetEmpty() {
+		ms = row.SourcePartition().OrZero().FirstRecordTime.OrZero()
 	}
-	if row.isTargetEmpty() {
-		return row.SourcePartition().ValueOr(snapshot.Partition{}).FirstRecordTime.ValueOr(0)
+	if ms > row.Flow.Model.SnapshotEndMs+maxProducerClockLeadMs {
+		return 0
 	}
-	return 0
+	return ms
 }
 
 // nextOffsetToReplicate estimates the source offset that the source connector replicates next. The estimate errs on the

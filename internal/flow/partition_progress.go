@@ -51,12 +51,32 @@ func (row GroupPartition) HasAdvancedSincePreviousSnapshot() bool {
 		return false
 	}
 	oldEnd, hadEnd := previous.TargetLogEndOffset()
-	if end, hasEnd := row.TargetLogEndOffset(); hasEnd && end > oldEnd && (hadEnd || previous.TargetPartition().Absent()) {
+	end, hasEnd := row.TargetLogEndOffset()
+	hasGrown := hasEnd && end > oldEnd && (hadEnd || previous.TargetPartition().Absent())
+	if hasGrown && !row.hasUnconfirmedGrowth() {
 		return true
 	}
 	oldStored := previous.Flow.LastReplicatedOffset(row.Topic, row.Part)
 	stored, isStored := row.Flow.LastReplicatedOffset(row.Topic, row.Part).Value()
 	return isStored && !oldStored.Unknown() && (oldStored.Absent() || stored.Offset != oldStored.OrZero().Offset)
+}
+
+// hasUnconfirmedGrowth reports whether the target partition has grown further than the source connector can have
+// written in silence. The connector writes an offset sync at least every offset.lag.max records, and stores its offset at
+// every flush. If it has done neither, the records may come from another producer, and are no sign of replication.
+func (row GroupPartition) hasUnconfirmedGrowth() bool {
+	f, syncs := row.Flow, row.SyncSummary().OrZero()
+	stored, isStored := f.LastReplicatedOffset(row.Topic, row.Part).Value()
+	targetEnd, hasTargetEnd := row.TargetLogEndOffset()
+	sourceEnd, hasSourceEnd := row.ReplicableEndOffset()
+	if syncs == nil || !isStored || !hasTargetEnd || !hasSourceEnd {
+		return false
+	}
+	lagMax, _ := f.OffsetLagMax()
+	lacksSync := targetEnd-syncs.Newest.Downstream > lagMax+MaxTrailingTxnMarkers
+	lacksStoredOffset := sourceEnd-max(stored.Offset, syncs.Newest.Upstream) > DefaultOffsetGapAllowance
+	isSilent := f.Model.SnapshotStartMs-row.LastProgressTime() > f.OffsetFlushDeadlineMs()
+	return lacksSync && lacksStoredOffset && isSilent
 }
 
 // hasOnlyNewRecordsWaiting reports whether the unreplicated records arrived too recently for any progress to show.
@@ -105,7 +125,14 @@ func (row GroupPartition) LastSignOfWork() int64 {
 		return at // the group's checkpoints say nothing about its records
 	}
 	if lag := row.ReplicationLag(); lag != nil && lag.Min > 0 {
+		// A few offsets may be transaction markers, or records of this moment. Only a timestamp shows that they wait.
+		if row.oldestUnreplicatedTime() > 0 && row.showsNoProgress() {
+			return at
+		}
 		return f.Model.SnapshotStartMs
+	}
+	if row.hasUnconfirmedGrowth() {
+		return at
 	}
 	assignment := f.CheckpointTaskGroups().ValueOr(snapshot.AssignedGroups{})
 	return max(at, row.Checkpoint().OrZero().Time, assignment.Time)

@@ -168,8 +168,11 @@ func (f *Flow) IsMM2Active(records bool) tristate.Value {
 }
 
 // MayHaveUndetectedLag reports whether the partition may have replication lag that mm2doctor cannot confirm, because it knows neither the
-// source connector's progress nor whether MirrorMaker 2 is running.
+// source connector's progress nor whether MirrorMaker 2 is running, or because other producers may hide the lag.
 func (row GroupPartition) MayHaveUndetectedLag(waiting *finding.CountRange) bool {
+	if waiting != nil && row.hasUnconfirmedGrowth() {
+		return true
+	}
 	if p, _ := row.Flow.Liveness(); p != LivenessUnknown || waiting == nil || waiting.IsAtMost(row.LagExplainableByOffsetGaps()) {
 		return false
 	}

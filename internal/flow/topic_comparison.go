@@ -136,12 +136,16 @@ func (c *TopicComparison) compareTimestampLimit(key string, sufficientMs int64) 
 
 // CountHeldOnlyBySource returns a lower bound for the replicated records of a topic that the target has deleted and the
 // source still holds. With equal retention that is normal too: each cluster deletes whole segments, at its own times.
-func (f *Flow) CountHeldOnlyBySource(topic string) (records int64) {
+// Only the partitions for which counts is true are looked at.
+func (f *Flow) CountHeldOnlyBySource(topic string, counts func(partition int32) bool) (records int64) {
 	source := f.Src.Topic(topic)
 	if source == nil {
 		return 0
 	}
 	for _, p := range source.Partitions {
+		if !counts(p.ID) {
+			continue
+		}
 		row := f.ResolveGroupPartition("", topic, p.ID)
 		start, hasStart := p.Start.Value()
 		if !hasStart || row.TargetPartition().OrZero().Start.OrZero() == 0 || !row.SyncSummary().Known() {
@@ -152,6 +156,24 @@ func (f *Flow) CountHeldOnlyBySource(topic string) (records int64) {
 		}
 	}
 	return records
+}
+
+// HasUncommittedReader reports whether a group consumes the topic, but has no offset in this partition. With
+// auto.offset.reset=earliest, it has yet to consume all that the source holds there.
+func (f *Flow) HasUncommittedReader(topic string, partition int32) bool {
+	readers := CachePerFlow(f, "groups by topic", func(f *Flow) map[string]map[string]bool {
+		byTopic := map[string]map[string]bool{}
+		for _, row := range f.GroupPartitions {
+			if row.Part >= 0 && row.SourceOffset().Known() {
+				if byTopic[row.Topic] == nil {
+					byTopic[row.Topic] = map[string]bool{}
+				}
+				byTopic[row.Topic][row.Group] = true
+			}
+		}
+		return byTopic
+	})
+	return len(f.GroupsOnPartition(topic, partition)) < len(readers[topic])
 }
 
 // TopicSettings are the effective settings of a topic. They are empty if they are unknown.

@@ -41,7 +41,7 @@ func findTooManyDuplicates(row flow.GroupPartition) check.Problem {
 	if next, ok := row.NextTranslation(sourceOffset); ok {
 		startsSoonAt = max(startsSoonAt, next)
 	}
-	limit := cmp.Or(row.Flow.Model.Snap.Scope.MaxDuplicates, flow.DefaultMaxDuplicates)
+	limit := row.Flow.Model.MaxDuplicates()
 	if exactAtLeast-startsSoonAt <= limit {
 		return nil
 	}

@@ -56,7 +56,8 @@ func differenceFinder(slug finding.Slug, effect flow.TopicEffect) func(flow.Grou
 }
 
 // findKeepsLess reports a target topic that removes records sooner than its source topic. If no setting says so,
-// deleted records count only where the source keeps every record. Kafka Streams purges its repartition topics itself.
+// deleted records count only where the source keeps every record, or a group has yet to begin with the partition. Kafka
+// Streams purges its repartition topics itself.
 func findKeepsLess(row flow.GroupPartition) check.Problem {
 	f := row.Flow
 	compared := f.CompareTopic(row.Topic)
@@ -66,9 +67,9 @@ func findKeepsLess(row flow.GroupPartition) check.Problem {
 		differences: compared.DifferencesWith(flow.DeletesSooner, flow.CompactsSooner),
 	}
 	isArchive := compared.Source.KeepsEveryRecord() && !strings.HasSuffix(row.Topic, "-repartition")
-	if len(p.differences) > 0 || isArchive {
-		p.deleted = f.CountHeldOnlyBySource(row.Topic)
-	}
+	p.deleted = f.CountHeldOnlyBySource(row.Topic, func(partition int32) bool {
+		return len(p.differences) > 0 || isArchive || f.HasUncommittedReader(row.Topic, partition)
+	})
 	if len(p.differences) == 0 && p.deleted == 0 || topicsWithDeletedUnconsumedRecords(f)[row.Topic] {
 		return nil
 	}
@@ -143,7 +144,8 @@ func (differingTopic) Fixes(m check.MergedFinding) []repair.Fix {
 			"manually. If " + f.Target + " needs them, replicate the topic again (MM2D-118)."
 		return repair.KafkaFix(text, 0)
 	}
-	text := "Unless the difference is intended, give the target topic the source topic's settings."
+	text := "Unless the difference is intended, give the target topic the source topic's settings. That brings back no " +
+		"record that is already gone: mm2doctor compare lists those."
 	if rest := len(steps) - maxTopicsInFix; rest > 0 {
 		steps = steps[:maxTopicsInFix]
 		text += fmt.Sprintf(" Do the same for %s, or change the defaults of the brokers of %s.",

@@ -1,7 +1,6 @@
 package checkpoints
 
 import (
-	"cmp"
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/check"
@@ -61,7 +60,7 @@ func findUntranslatableOffset(row flow.GroupPartition) check.Problem {
 // isOutdatedInPaste reports whether a checkpoint in pasted output of Kafka's tools is outdated. Such output has no
 // timestamps, so a checkpoint counts as outdated if it is more than --max-duplicates behind the source offset.
 func isOutdatedInPaste(model *flow.Model, behind int64) bool {
-	return model.IsFromPaste() && behind > cmp.Or(model.Snap.Scope.MaxDuplicates, flow.DefaultMaxDuplicates)
+	return model.IsFromPaste() && behind > model.MaxDuplicates()
 }
 
 // taskHoldsCheckpoint reports whether the checkpoint task has c in memory, because it wrote c or reloaded it at startup

@@ -8,6 +8,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 )
 
 var openTransaction = check.Check{
@@ -17,47 +18,67 @@ var openTransaction = check.Check{
 }.OnRow(findOpenTransaction)
 
 func hasUnstableRecords(_ *flow.Model, s flow.CheckSubject) bool {
-	target := s.Row.TargetPartition().OrZero()
-	return target.LastStable.Known() && target.LastStable.OrZero() < target.End.OrZero()
+	return isUnstable(s.Row.TargetPartition().OrZero()) || isUnstable(s.Row.SourcePartition().OrZero())
 }
 
-// findOpenTransaction reports replicated records that have lain beyond the target's last stable offset for longer than a
-// transaction of MirrorMaker 2 lasts. A read_committed consumer stops at that offset (KIP-98).
+func isUnstable(p snapshot.Partition) bool {
+	return p.LastStable.Known() && p.LastStable.OrZero() < p.End.OrZero()
+}
+
+// maxTransactionMs is the default of transaction.max.timeout.ms (KIP-98). A transaction that is open for longer hangs.
+const maxTransactionMs = 15 * 60_000
+
+// findOpenTransaction reports records that have long lain beyond a last stable offset, at which a read_committed consumer
+// stops (KIP-98). On the target that is the application's consumer, and on the source that of MirrorMaker 2.
 func findOpenTransaction(row flow.GroupPartition) check.Problem {
 	f, target := row.Flow, row.TargetPartition().OrZero()
-	since := row.ReplicatedBeyondSince(target.LastStable.OrZero())
-	if ageMs := f.Model.SnapshotStartMs - since; since > 0 && ageMs > stallTimeoutMs(f) {
-		return blockedPartition{row: row, stable: target.LastStable.OrZero(), end: target.End.OrZero(), ageMs: ageMs}
+	if isUnstable(target) {
+		since := row.ReplicatedBeyondSince(target.LastStable.OrZero())
+		if ageMs := f.Model.SnapshotStartMs - since; since > 0 && ageMs > stallTimeoutMs(f) {
+			return blockedPartition{row: row, cluster: f.Dst, topic: row.TargetTopicName, log: target, ageMs: ageMs}
+		}
+	}
+	if since := row.HeldBackByTransactionSince(); since > 0 && findStall(row) == nil {
+		// The producer sets the timestamp, so the connector's own last progress must be that old too.
+		if ageMs := f.Model.SnapshotStartMs - max(since, row.LastProgressTime()); ageMs > maxTransactionMs {
+			return blockedPartition{row: row, cluster: f.Src, topic: row.Topic, log: row.SourcePartition().OrZero(), ageMs: ageMs}
+		}
 	}
 	return nil
 }
 
 type blockedPartition struct {
-	row         flow.GroupPartition
-	stable, end int64
-	ageMs       int64
+	row     flow.GroupPartition
+	cluster *flow.Cluster // the one with the open transaction
+	topic   string
+	log     snapshot.Partition
+	ageMs   int64
 }
 
 func (p blockedPartition) Finding() *finding.Finding {
-	row := p.row
+	stable, end := p.log.LastStable.OrZero(), p.log.End.OrZero()
 	fd := &finding.Finding{
 		Title:    "An open transaction hides replicated records",
 		Kind:     "open transaction",
 		Severity: finding.Warning,
 		Cause: fmt.Sprintf("a transaction has been open in %s-%d on %s for at least %s: the last stable offset is %d, "+
-			"and the log end offset %d", row.TargetTopicName, row.Part, row.Flow.Target, finding.FormatAge(p.ageMs),
-			p.stable, p.end),
+			"and the log end offset %d", p.topic, p.row.Part, p.cluster.Alias, finding.FormatAge(p.ageMs), stable, end),
 		Consequence: "A read_committed consumer receives none of the later records until that transaction ends.",
 	}
-	fd.AddEvidence("last stable offset", p.stable)
+	if p.cluster == p.row.Flow.Src {
+		fd.Title, fd.Kind = "An open transaction holds back replication", "open transaction on the source"
+		fd.Consequence = fmt.Sprintf("Up to %s are not replicated until that transaction ends, whoever wrote them.",
+			finding.CountWithNoun(int(end-stable), "record"))
+	}
+	fd.AddEvidence("last stable offset", stable)
 	return fd
 }
 
-func (p blockedPartition) Fixes(m check.MergedFinding) []repair.Fix {
+func (p blockedPartition) Fixes(_ check.MergedFinding) []repair.Fix {
 	find := repair.ManualStep{
 		Text: "show the producer of the open transaction",
 		Command: fmt.Sprintf("kafka-transactions.sh --bootstrap-server %s describe-producers --topic %s --partition %d",
-			repair.BootstrapArgs(m.Flow.Dst), finding.ShellQuote(p.row.TargetTopicName), p.row.Part),
+			repair.BootstrapArgs(p.cluster), finding.ShellQuote(p.topic), p.row.Part),
 	}
 	return repair.KafkaFix("Restart the producer that left the transaction open, or wait for its "+
 		"transaction.timeout.ms. Only a transaction that outlasts that must be aborted by hand (KIP-664).", 0, find)

@@ -74,7 +74,7 @@ func (p differingRecords) severity() finding.Severity {
 	switch {
 	case losesContent && !p.row.Flow.HasTransforms():
 		return finding.Error
-	case p.kind == differenceDuplicated && p.records.Count <= flow.DefaultMaxDuplicates:
+	case p.kind == differenceDuplicated && p.records.Count <= p.row.Flow.Model.MaxDuplicates():
 		return finding.Info
 	}
 	return finding.Warning
@@ -119,10 +119,10 @@ func (p differingRecords) suspects() (out []string) {
 		if f.ToleratesErrors() {
 			out = append(out, describe(mm2.KeyErrorsTolerance))
 		}
-		for _, d := range f.CompareTopic(p.row.Topic).DifferencesWith(flow.RefusesRecords) {
+		for _, d := range f.CompareTopic(p.row.Topic).DifferencesWith(flow.RefusesRecords, flow.CompactsSooner) {
 			out = append(out, "the target topic's "+d.Key+"="+d.OnTarget)
 		}
-		return append(out, "the producer's acks and max.request.size")
+		return append(out, "earlier compaction on the target", "the producer's acks and max.request.size")
 	}
 	for _, field := range p.changedFields() {
 		if field.converterKey == "" {

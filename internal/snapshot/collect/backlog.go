@@ -8,15 +8,18 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/wire"
 )
 
-// minBacklog is the replication lag, in offsets, above which the oldest unreplicated record is looked up. For a smaller
-// lag, that is not worth two more ListOffsets requests.
+// minBacklog is the replication lag, in offsets, above which the oldest unreplicated record is always looked up. A busy
+// flow often has a smaller lag, which is not worth two more ListOffsets requests.
 const minBacklog = 10
+
+// silentAfterMs is the time without an offset sync after which any lag above one transaction marker is looked into.
+const silentAfterMs = 2 * 60_000
 
 // readFirstUnreplicated finds the oldest unreplicated record of each lagging partition, using only ListOffsets.
 // MirrorMaker 2 preserves record timestamps, so a source record that is newer than all records of the target has not
 // been replicated. Looking up the target's highest timestamp needs Kafka 3.0 or newer (KIP-734). A partition whose
 // request fails is omitted from the result.
-func (c *collector) readFirstUnreplicated(ctx context.Context, f *snapshot.Flow) []snapshot.RecordTime {
+func (c *collector) readFirstUnreplicated(ctx context.Context, f *snapshot.Flow, nowMs int64) []snapshot.RecordTime {
 	src, dst := c.byAlias[f.Source], c.byAlias[f.Target]
 	policy := f.ReplicationPolicy(mm2.Version{})
 	var onSource, onTarget []wire.ListOffsetsQuery
@@ -26,7 +29,8 @@ func (c *collector) readFirstUnreplicated(ctx context.Context, f *snapshot.Flow)
 		if from == nil || to == nil || !from.End.Known() || !to.End.Known() {
 			continue
 		}
-		if lag := from.End.ValueOr(0) - syncs.Newest.Upstream - (to.End.ValueOr(0) - syncs.Newest.Downstream); lag > minBacklog {
+		lag := from.End.ValueOr(0) - syncs.Newest.Upstream - (to.End.ValueOr(0) - syncs.Newest.Downstream)
+		if isSilent := nowMs-syncs.Newest.Time > silentAfterMs; lag > minBacklog || isSilent && lag > 1 {
 			onSource = append(onSource, wire.ListOffsetsQuery{Topic: syncs.Topic, Partition: syncs.Partition})
 			onTarget = append(onTarget, wire.ListOffsetsQuery{Topic: name, Partition: syncs.Partition, Timestamp: wire.MaxTimestamp})
 		}

@@ -135,7 +135,7 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 	c.readLogOffsets(ctx)
 	backlogs := make([][]snapshot.RecordTime, len(flows))
 	for i, f := range flows {
-		background.Go(func() { backlogs[i] = c.readFirstUnreplicated(ctx, &f) })
+		background.Go(func() { backlogs[i] = c.readFirstUnreplicated(ctx, &f, s.StartedAt) })
 	}
 	c.readDetails(ctx, flows)
 	background.Wait()
