@@ -39,6 +39,7 @@ func (f *Follower) startupNotes(p *plan.Plan) []GroupStatus {
 // noteKey identifies a log message, so that follow does not repeat it in every round. The text cannot be the key: its counts change.
 type noteKey struct {
 	slug        finding.Slug
+	caveat      plan.CaveatKind
 	topics      string
 	severity    finding.Severity
 	assumptions proof.Assumptions
@@ -57,6 +58,11 @@ func (f *Follower) topicNotes(p *plan.Plan, planned []*group, now time.Time) (ou
 	for _, x := range p.Findings {
 		if slices.Contains([]finding.Slug{slugs.TargetGoesOn, slugs.NoTargetTopic, slugs.ForeignRecords, slugs.RecordsMoved, slugs.RecordsMissing}, x.Slug) {
 			say(noteKey{slug: x.Slug, topics: x.Kind, severity: x.Severity}, noteOf(x))
+		}
+	}
+	for _, c := range p.Caveats {
+		if c.Kind == plan.CaveatProducerTopics || c.Kind == plan.CaveatUncommittedPartitions {
+			say(noteKey{caveat: c.Kind, topics: c.Subjects[0].Topic}, GroupStatus{Reason: c.Message})
 		}
 	}
 	for _, g := range planned {

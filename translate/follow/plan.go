@@ -44,6 +44,7 @@ func (f *Follower) newPlanDraft(sel plan.Selection, groups []*group, now time.Ti
 	s := f.base
 	s.StartedAt, s.TakenAt, s.Clusters = now.UnixMilli(), now.UnixMilli(), []snapshot.Cluster{f.source.snapshotWith(sources), f.target.snapshotWith(targets)}
 	sel.Now, sel.RefusePerPartition, sel.SkipMM2Translation, sel.AcceptsCostlySafeOffsets = "", true, true, true
+	sel.ReadsOnlyOwnSyncs = true
 	// Drop the mappings of idle groups and deleted topics: this round's snapshot omits them, so plan.NewDraft would reject them.
 	sel.GroupMap, sel.TopicMap = map[string]string{}, maps.Clone(sel.TopicMap)
 	for _, g := range groups {

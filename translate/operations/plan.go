@@ -81,7 +81,7 @@ func (p *Planner) Plan(ctx context.Context, sel plan.Selection) (*plan.Plan, fet
 	if p.opts.Reverse {
 		s.IncludeReverseFlow(p.Flow)
 	}
-	s.Request.KeepSyncRanges, s.Request.FetchUnlistedGroups = true, true
+	s.Request.KeepSyncRanges, s.Request.FetchUnlistedGroups, s.Request.TopicsConsumedOnTargets = true, true, p.opts.Reverse
 	if err := p.takeSnapshot(ctx); err != nil {
 		return nil, p.stats, err
 	}
@@ -112,6 +112,7 @@ func (p *Planner) Plan(ctx context.Context, sel plan.Selection) (*plan.Plan, fet
 
 func (p *Planner) fillSelection(sel *plan.Selection) {
 	sel.Flow, sel.Reverse, sel.SourceLost, sel.NoMirrorMaker = p.Flow.String(), p.opts.Reverse, p.opts.SourceLost, p.noMirrorMaker
+	sel.TranslatesReturnedTopics = p.session.IsLive() && !p.opts.NoRecords && p.opts.SavedSnapshot == nil
 }
 
 func (p *Planner) takeSnapshot(ctx context.Context) (err error) {

@@ -52,6 +52,7 @@ func Build(draft *Draft, answers []TranslationResult, tool finding.ToolInfo) *Pl
 		for _, x := range g.rows {
 			t := answer(x)
 			draft.resolveRow(g, x, &t)
+			draft.addCostsOfMove(g, x)
 		}
 		draft.decideGroupAction(g)
 	}
@@ -74,7 +75,7 @@ func Build(draft *Draft, answers []TranslationResult, tool finding.ToolInfo) *Pl
 		draft.reportActiveProducers(answers)
 	}
 	p.Caveats = slices.Concat(draft.caveats[ofSelection:], draft.caveats[:ofSelection]) // data caveats go first: -o brief may cut the list
-	p.excluded = draft.excluded
+	p.excluded, p.EmptyTopics = draft.excluded, slices.Sorted(slices.Values(draft.emptyTopics))
 	reporter := &refusalReporter{draft: draft, indexByKey: map[string]int{}}
 	for _, r := range draft.planRefusals {
 		reporter.add(r, finding.Subject{})
@@ -214,8 +215,9 @@ func (d *Draft) allOrNothing() {
 func (p *Plan) OnlyGroups(ids []string) *Plan {
 	part := *p
 	part.Groups, part.Summary, part.Findings = nil, Summary{}, []finding.Finding{}
+	ids = slices.Sorted(slices.Values(ids))
 	for _, g := range p.Groups {
-		if slices.Contains(ids, g.Group) {
+		if _, isKept := slices.BinarySearch(ids, g.Group); isKept {
 			part.Groups = append(part.Groups, g)
 			part.Summary.add(&g)
 		}
@@ -299,7 +301,7 @@ func (rr *refusalReporter) addGroup(g *groupDraft) {
 			rr.add(x.refusal, finding.Subject{Group: g.group.Group, Topic: x.row.Topic, Partition: &part})
 		}
 	}
-	if h := g.group.Persistence; h.Status == statusOverwritten || h.Status == statusUnknown {
+	if h := g.group.Persistence; h.MayBeOverwritten() {
 		r := &Refusal{Code: codes.WillBeOverwritten, Reason: "group " + g.group.TargetGroup + ": " + h.Reason}
 		if h.Status == statusUnknown {
 			r.Slug = slugs.MayNotHold

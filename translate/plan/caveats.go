@@ -23,6 +23,8 @@ const (
 	CaveatUnknownGroups         CaveatKind = "unknown-groups" // groups whose offsets were lost with the source cluster
 	CaveatExcludedTopics        CaveatKind = "excluded-topics"
 	CaveatUncommittedPartitions CaveatKind = "uncommitted-partitions"
+	CaveatProducerTopics        CaveatKind = "producer-topics"         // they exist on the target, and groups get no offset in them
+	CaveatMissingProducerTopics CaveatKind = "missing-producer-topics" // they do not exist on the target yet
 	CaveatActiveProducers       CaveatKind = "active-producers"
 	CaveatUnreplicatedRecords   CaveatKind = "unreplicated-records"
 	CaveatUnknownDataLoss       CaveatKind = "unreplicated-unknown" // the source is lost; only the last known replication lag is given
@@ -92,7 +94,7 @@ func (p *planner) selectsAll() bool {
 
 // reportUncommitted adds a caveat if a group has offsets in only some partitions of a topic. Each group's partitions must be sorted.
 func (p *planner) reportUncommitted() {
-	if len(p.sel.Overrides)+len(p.sel.GrouplessOffsets) > 0 {
+	if len(p.sel.Overrides)+len(p.sel.GrouplessOffsets) > 0 || p.sel.Move != nil {
 		return
 	}
 	var subjects []CaveatSubject

@@ -169,7 +169,8 @@ func (p *planner) checkDirection() *Refusal {
 	if r := p.checkSwappedClusters(src, dst); r != nil {
 		return r
 	}
-	if hasOffsetSyncs(f.Syncs()) || hasCheckpoints(f.CheckpointTopicSummary()) {
+	isWayBack := p.sel.Move != nil && len(p.sel.Move.Stays) > 0 // the groups' history shows the direction
+	if isWayBack || hasOffsetSyncs(f.Syncs()) || hasCheckpoints(f.CheckpointTopicSummary()) {
 		return nil
 	}
 	if x, ok := f.CheckpointsTopicOnSource().Get(); ok == snapshot.Known {
@@ -372,6 +373,8 @@ func (p *planner) translationRequestFor(g *groupDraft, w *rowDraft) TranslationR
 	if p.sel.Reverse && p.wasCommittedByConsumers(g, r) {
 		x.ConsumedOnTarget = r.CurrentCommit.Offset
 	}
+	w.consumedOnTarget = p.consumedOnTarget(g, w)
+	x.ConsumedOnTarget = max(x.ConsumedOnTarget, w.consumedOnTarget)
 	add := func(at int64) {
 		if at >= 0 && !slices.Contains(x.CompareOffsets, at) {
 			x.CompareOffsets = append(x.CompareOffsets, at)

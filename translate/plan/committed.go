@@ -44,6 +44,7 @@ func (p *planner) addCommittedOffsets() error {
 		}
 		p.addGroup(g)
 	}
+	p.addVanishedGroups(matched)
 	p.describeScope(unknownFilter)
 	p.reportUnlistedGroups()
 	for _, pattern := range p.sel.Groups {
@@ -162,7 +163,7 @@ func (p *planner) addGroup(g *snapshot.Group) {
 	}
 	p.addRepartitionedRows(w, FromCommit)
 	switch {
-	case len(w.rows) > 0:
+	case len(w.rows) > 0, p.sel.Move != nil && len(p.sel.Move.Subscriptions[g.ID])+len(p.sel.Move.Stays[g.ID].Topics) > 0:
 		if w.group.IsActiveOnSource = g.State.ValueOr("").Active(); w.group.IsActiveOnSource {
 			w.group.Remarks = append(w.group.Remarks, fmt.Sprintf("it is still consuming on %s, so these offsets fall behind: before a failover, stop its consumers "+
 				"and translate again. Keep this plan as a backup: Kafka can expire a group's old offsets once the group is empty", p.from.Alias))

@@ -32,6 +32,7 @@ type Draft struct {
 	caveats           []Caveat
 	excluded          []*snapshot.Group
 	partitionEnds     []partitionEnd
+	emptyTopics       []string
 	planRefusals      []*Refusal
 	now               int64                                       // ms
 	storedByPartition map[kafka.TopicPartition][]*statefile.Entry // reliable translations from the state file, by source partition
@@ -104,6 +105,9 @@ type rowDraft struct {
 	topicOffsets  []int64                             // repartitioned topics: the source offsets of all partitions
 	checkpoint    snapshot.Fact[*snapshot.Checkpoint] // the latest one for this group and target partition
 
+	consumedOnTarget   int64 // in a move: the group has consumed the records below this offset on the target itself
+	uncommittedRecords int64 // in a move: the offsets that the source holds, if the group has no commit there
+
 	isMM2Outdated bool // MirrorMaker 2's translation uses a sync from before the target topic was recreated
 }
 
@@ -170,6 +174,7 @@ func NewDraft(s *snapshot.Snapshot, diagnose func() *finding.Report, sel Selecti
 	if err != nil {
 		return nil, err
 	}
+	p.completeMove()
 	p.refuseCollisions()
 	p.reportNoSuchTopics()
 	p.reportMatchesOutsidePlan()
@@ -185,6 +190,7 @@ func NewDraft(s *snapshot.Snapshot, diagnose func() *finding.Report, sel Selecti
 	p.addPartitionEnds()
 	p.reportExcluded()
 	p.reportUncommitted()
+	p.reportProducerTopics()
 	p.reportStreamsState()
 	p.summariseExclusions()
 	return p.Draft, nil

@@ -50,7 +50,13 @@ func (d *Draft) forecastOverwrite(g *groupDraft) OverwriteForecast {
 		}
 	}
 	works, told, state := d.groupSyncFlow.CheckpointConnectorRunning()
-	switch {
+	filter := d.groupSyncFlow.ExplainGroupFilter(g.group.Group)
+	liveness, _ := d.groupSyncFlow.Liveness()
+	cannotRestart := d.sel.SourceLost && liveness >= flow.LivenessSuspect // it does not start without its source
+	switch isPrevented := told && !works || filter.Known && !filter.Passes || cannotRestart; {
+	// A move ends with the group's exclusion, so it does not matter what a restarted connector would do.
+	case d.sel.Move != nil && isPrevented && h.Status != statusRaised:
+		return OverwriteForecast{Status: statusHolds, Reason: "group offset sync is stopped, or excludes the group", IsPrevented: true}
 	case told && !works && h.Status == statusRaised:
 		h.Status, h.Reason = statusHolds, "MirrorMaker 2 is not running ("+state+"); when it runs, it only advances the group's offsets"
 	case told && !works:

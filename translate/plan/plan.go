@@ -39,6 +39,9 @@ type Plan struct {
 	// LogEnds has every partition of the plan's topics, if Selection.CountUnreplicated was set. It is not saved in plan files.
 	LogEnds []LogEnd `json:"-"`
 
+	// EmptyTopics are source topics of a failback that hold no record and have no target topic. It is not saved in plan files.
+	EmptyTopics []string `json:"-"`
+
 	fileDigest string `json:"-"` // digest of the JSON that the plan was read from; "" if it was built in memory
 	// excluded are the source groups that a filter excluded, kept for the state file.
 	excluded []*snapshot.Group
@@ -160,6 +163,13 @@ type OverwriteForecast struct {
 	Steps []finding.FixStep `json:"first,omitempty"`
 	// Actions is the deployment-independent form of Steps. It is not saved in plan files.
 	Actions []MM2Action `json:"-"`
+	// IsPrevented is set in a move if the offsets hold only because group offset sync is stopped, or excludes the group.
+	IsPrevented bool `json:"-"`
+}
+
+// MayBeOverwritten reports whether MirrorMaker 2 will, or may, replace the offsets with its own.
+func (f OverwriteForecast) MayBeOverwritten() bool {
+	return f.Status == statusOverwritten || f.Status == statusUnknown
 }
 
 // IsOnlyRaised reports whether MirrorMaker 2 may advance the offsets, but only over records that the group has consumed.

@@ -30,6 +30,13 @@ type route struct {
 	// returnSyncs is set in a failback if both flows replicate the topic under the same name. It refers to the offset
 	// syncs of the reverse flow. planner.pairAt decides for each offset whether these or syncs apply.
 	returnSyncs *OffsetSyncsRef
+	// isEmpty is set, with an exclusion, for a topic that has no target topic and needs none, because it holds no record.
+	isEmpty bool
+}
+
+// isReturn reports whether the source topic is itself a remote topic, whose offsets are translated back to its origin.
+func (r route) isReturn() bool {
+	return r.exclusion == "" && r.syncs.IsFailback && !r.syncs.HasSameTopicName
 }
 
 // route finds and caches the target topic of a source topic. It excludes topics that are not replicated or that another flow created.
@@ -37,6 +44,9 @@ func (p *planner) route(topic string) route {
 	r, found := p.routes[topic]
 	if !found {
 		r = p.findRoute(topic)
+		if p.sel.Reverse && (r.target == "" || p.to.LookupTopic(r.target).Absent()) && holdsNoRecord(p.from, topic) {
+			r, p.emptyTopics = route{exclusion: "topics without records", isEmpty: true}, append(p.emptyTopics, topic)
+		}
 		r.syncs = cmp.Or(r.syncs, &OffsetSyncsRef{})
 		if to := p.sel.TopicMap[topic]; to != "" && r.exclusion == "" && r.refusal == nil {
 			if to != r.target {
@@ -66,6 +76,13 @@ func (p *planner) topicFacts(topic, target string) match.TopicFacts {
 		facts.HasMarkers = !p.sel.Reverse && p.flow.IsKnownToUseExactlyOnce()
 	}
 	return facts
+}
+
+func holdsNoRecord(c *flow.Cluster, topic string) bool {
+	t := c.Topic(topic)
+	return t != nil && len(t.Partitions) > 0 && !slices.ContainsFunc(t.Partitions, func(x snapshot.Partition) bool {
+		return !x.End.Known() || x.Start.ValueOr(-1) != x.End.OrZero()
+	})
 }
 
 func isCompacted(c *flow.Cluster, topic string) bool {
@@ -105,7 +122,10 @@ func (p *planner) findRoute(topic string) route {
 	if kept := p.storedTargetTopic(topic); kept != "" && p.to.LookupTopic(name).Absent() {
 		name, sure = kept, true
 	}
+	origin, isReturned := p.originName(topic, p.to.Alias)
 	switch {
+	case isReturned && p.sel.TranslatesReturnedTopics && p.to.LookupTopic(origin).Known():
+		return p.returnRoute(origin)
 	case f.IsReplicatedFromTarget(topic):
 		return route{exclusion: "topics replicated from " + p.to.Alias + ", which are translated back with --flow " + p.to.Alias + ":" + p.from.Alias + " --reverse"}
 	case p.originFlow(topic) != "" && !slices.Contains(p.sel.Topics, topic):
@@ -125,6 +145,28 @@ func (p *planner) findRoute(topic string) route {
 		return route{exclusion: excludedWithoutTarget + p.to.Alias}
 	}
 	return route{target: name, flow: f, syncs: p.syncsOf(f, topic, false, name == topic)}
+}
+
+// originName returns the name that a remote topic has on the cluster that it was replicated from, if that is alias.
+// It finds none if the replication policy keeps names.
+func (p *planner) originName(topic, alias string) (name string, isRemote bool) {
+	policy := p.flow.EffectiveReplicationPolicy()
+	source, _, _ := policy.TopicSource(topic)
+	name, isRemote, _ = policy.UpstreamTopic(topic)
+	return name, isRemote && source == alias && name != topic
+}
+
+// returnRoute leads from a topic that was replicated from the target back to its origin. Without the offset syncs of
+// the flow that did so, its offsets are translated by comparing records alone.
+func (p *planner) returnRoute(origin string) route {
+	if p.reverseFlow != nil && !p.sel.ReadsOnlyOwnSyncs {
+		return route{target: origin, syncs: p.syncsOf(p.reverseFlow, origin, true, false)}
+	}
+	return route{target: origin, syncs: &OffsetSyncsRef{
+		Flow:            mm2.FlowID{Source: p.to.Alias, Target: p.from.Alias}.String(),
+		SyncedPartition: kafka.TopicPartition{Topic: origin},
+		IsFailback:      true,
+	}}
 }
 
 // storedTargetTopic returns the target topic that the state file records for a source topic, or "".
@@ -224,7 +266,9 @@ func (p *planner) addRow(g *groupDraft, topic string, part int32, from *Committe
 	r := p.route(topic)
 	if r.exclusion != "" {
 		p.exclude("commits on "+r.exclusion, g.group.Group)
-		p.dropped[topic] = append(p.dropped[topic], g.group.Group)
+		if !r.isEmpty {
+			p.dropped[topic] = append(p.dropped[topic], g.group.Group)
+		}
 		return nil
 	}
 	if !r.syncs.Replication.IsRepartitioned {

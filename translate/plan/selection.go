@@ -36,6 +36,13 @@ type Selection struct {
 	// SkipMM2Translation leaves Row.MM2Offset unset. The follow command sets it, because it takes its snapshot only at
 	// startup, and the offset syncs in it become outdated.
 	SkipMM2Translation bool
+	// TranslatesReturnedTopics also translates the commits in topics that were replicated from the target, such as
+	// b.orders on a, back to their origin. That needs records or a state file, so it is not set for a snapshot.
+	TranslatesReturnedTopics bool
+	// ReadsOnlyOwnSyncs is set by follow, which reads the offset syncs of no other flow.
+	ReadsOnlyOwnSyncs bool
+	// Move, if not nil, adds every partition that the groups will read on the target.
+	Move *Move
 	// SourceLost declares the source cluster lost, so its missing data causes no refusals. Source offsets then come from checkpoints, the
 	// state file or a saved snapshot of both clusters.
 	SourceLost    bool

@@ -131,6 +131,13 @@ func (p *planner) addLastKnownOffsets() {
 			x.row.ResumeAt = &s.Offset
 		}
 	}
+	// A group that has been on the target can go on from there, although nothing is known of it since.
+	for id := range cmp.Or(p.sel.Move, &Move{}).Stays {
+		if !seen[id] && (len(p.sel.Groups) == 0 || p.isGroupNamed(id)) {
+			p.scope.TotalGroups++
+			seen[id], groups[id] = true, p.newGroup(id, string(kafka.TypeClassic))
+		}
+	}
 	for _, id := range cmp.Or(p.sel.State, &statefile.State{}).ExcludedGroups {
 		if !seen[id] && (len(p.sel.Groups) == 0 || p.isGroupNamed(id)) {
 			p.scope.TotalGroups++
@@ -138,7 +145,7 @@ func (p *planner) addLastKnownOffsets() {
 		}
 	}
 	for id, w := range groups {
-		if len(w.rows) > 0 || len(w.refusals) > 0 {
+		if _, hasStayed := p.sel.Move.stayOf(id); hasStayed || len(w.rows) > 0 || len(w.refusals) > 0 {
 			p.groups = append(p.groups, w)
 		} else {
 			p.exclude("groups without saved offsets", id)
@@ -148,6 +155,9 @@ func (p *planner) addLastKnownOffsets() {
 	p.scope.Rule += "; " + p.from.Alias + " is assumed lost: source offsets are the latest found in the state file, snapshot and checkpoints"
 	ids := slices.Collect(maps.Keys(seen))
 	for _, pattern := range p.sel.Groups {
+		if seen[pattern] {
+			continue
+		}
 		if fits, err := flow.CompileNameMatcher([]string{pattern}); err != nil || !slices.ContainsFunc(ids, fits) {
 			p.reportNoSuchGroup(pattern)
 		}

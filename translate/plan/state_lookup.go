@@ -14,7 +14,7 @@ import (
 // entries saved after x's offset was read: the topic may have been recreated in between.
 func (d *Draft) storedTranslation(x *rowDraft) *statefile.Entry {
 	r := x.row
-	if d.sel.State == nil || x.Syncs.IsFailback || r.SourceCommit == nil {
+	if d.sel.State == nil || d.sel.Reverse || r.SourceCommit == nil {
 		return nil
 	}
 	l := d.storedOffsetsOf(x)

@@ -19,7 +19,7 @@ func (r *Row) updateLogBounds(t *TranslationResult) {
 	if t.Target != nil {
 		r.TargetLogStart, r.TargetLastStable, r.TargetLogEnd = t.Target.Start, t.Target.LastStable, t.Target.End
 	}
-	if t.Source != nil {
+	if t.Source != nil && r.SourceOrigin != FromNowhere {
 		r.SourceEnd = t.Source.End
 	}
 	r.ResumeAt = cmp.Or(t.ResumeAt, r.ResumeAt)
@@ -38,6 +38,9 @@ func (d *Draft) resolveRow(g *groupDraft, x *rowDraft, t *TranslationResult) {
 	}
 
 	c, why := d.choose(x, t)
+	if c == nil && x.mayStartAtLogStart(d.sel.SourceLost) {
+		c = d.fromLogStart(x)
+	}
 	if c == nil {
 		if c, x.refusal = d.fromFallback(x, t, why); c == nil {
 			if x.refusal == nil {
@@ -46,6 +49,7 @@ func (d *Draft) resolveRow(g *groupDraft, x *rowDraft, t *TranslationResult) {
 			return
 		}
 	}
+	c = d.aboveConsumed(x, t, c)
 	row.fill(c)
 	switch {
 	case c.refusal != nil:
@@ -57,6 +61,13 @@ func (d *Draft) resolveRow(g *groupDraft, x *rowDraft, t *TranslationResult) {
 	default:
 		d.checkSkipAndRewind(g, x)
 	}
+}
+
+// mayStartAtLogStart reports whether a row of a move needs no translation: the group has no commit for it, or has been on
+// the target before and can go on from there.
+func (x *rowDraft) mayStartAtLogStart(isSourceLost bool) bool {
+	hasNoCommit := x.row.SourceOrigin == FromNowhere || x.row.SourceOrigin == FromLogStart
+	return hasNoCommit || isSourceLost && x.consumedOnTarget > 0
 }
 
 // choose returns the translation, or the offset that the operator has chosen instead. If there is neither, it returns the reason.

@@ -102,7 +102,7 @@ func (d *Draft) checkpoints(tp kafka.TopicPartition) []*snapshot.Checkpoint {
 // storedUpperBound returns an upper bound for x's target offset: the state file's lowest exact translation of the same or a later offset.
 func (d *Draft) storedUpperBound(x *rowDraft) (int64, bool) {
 	r := x.row
-	if x.Syncs.IsFailback || r.SourceCommit == nil {
+	if d.sel.Reverse || r.SourceCommit == nil {
 		return 0, false
 	}
 	l := d.storedOffsetsOf(x)

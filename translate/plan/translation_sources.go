@@ -78,7 +78,7 @@ func (d *Draft) fromRecords(x *rowDraft, t *TranslationResult) *choice {
 	switch found.Verdict {
 	case match.NotReplicated:
 		c.basis, c.unreplicated = ByLogEnd, found.Unreplicated
-		if d.sel.Reverse {
+		if d.sel.Reverse && (d.sel.Move == nil || !d.sel.Move.AcceptsLag) {
 			c.refusal = d.notReplicatedBackRefusal(x, found)
 		}
 	case match.Exact, match.ExactMayRepeat:

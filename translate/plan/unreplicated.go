@@ -60,6 +60,9 @@ func (p *planner) addPartitionEnds() {
 			if x.lookupIndex < 0 || x.topicOffsets != nil || x.override != nil || g.isUnnamed || p.unmatchedReasons[topic] != "" {
 				continue
 			}
+			if isReturned := x.Syncs.IsFailback && !p.sel.Reverse; isReturned || x.row.SourceOrigin == FromNowhere {
+				continue // no record of this flow is on its way there
+			}
 			add(x.partitionMapping)
 			if way := p.route(topic); way.target == x.row.TargetTopic {
 				addTopic(way, topic)
@@ -67,7 +70,7 @@ func (p *planner) addPartitionEnds() {
 		}
 	}
 	for _, topic := range p.sel.ExtraTopics {
-		if way := p.route(topic); way.exclusion == "" && way.refusal == nil {
+		if way := p.route(topic); way.exclusion == "" && way.refusal == nil && (p.sel.Reverse || !way.isReturn()) {
 			addTopic(way, topic)
 		}
 	}

@@ -28,7 +28,8 @@ const (
 	ByFallback   TranslationMethod = "fallback"
 	ByLogEnd     TranslationMethod = "end"
 	ByLogStart   TranslationMethod = "start"
-	ByJournal    TranslationMethod = "journal" // restored by a rollback
+	ByDeparture  TranslationMethod = "departure" // where the group stopped when it last ran on the target
+	ByJournal    TranslationMethod = "journal"   // restored by a rollback
 )
 
 func (b TranslationMethod) Label() string {
@@ -54,5 +55,14 @@ const (
 	FromSnapshot   SourceOffsetOrigin = "bundle"
 	FromCheckpoint SourceOffsetOrigin = "checkpoint"
 	FromFile       SourceOffsetOrigin = "file"
-	FromJournal    SourceOffsetOrigin = "journal" // used only by a rollback
+	// In a move, a partition without a commit gets the source's log start or end offset, or has no source offset at all.
+	FromLogStart SourceOffsetOrigin = "log-start"
+	FromLogEnd   SourceOffsetOrigin = "log-end"
+	FromNowhere  SourceOffsetOrigin = "none"
+	FromJournal  SourceOffsetOrigin = "journal" // used only by a rollback
 )
+
+// IsLastKnown reports whether the offset is the last that is known of a lost source.
+func (o SourceOffsetOrigin) IsLastKnown() bool {
+	return o == FromState || o == FromSnapshot || o == FromCheckpoint
+}

@@ -104,6 +104,9 @@ func (d *Draft) reportTruncated() {
 // reportRewoundConsumers warns of groups that have had members on the target, and that --allow-rewind moves back there. The plan counts
 // duplicates by the source offset, and so leaves out whatever those members have processed.
 func (d *Draft) reportRewoundConsumers() {
+	if d.sel.Move != nil { // its rows count those records
+		return
+	}
 	var groups []string
 	var distance int64
 	for _, g := range d.groups {

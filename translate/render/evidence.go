@@ -90,6 +90,8 @@ var caveatLabels = map[plan.CaveatKind]string{
 	plan.CaveatUnknownGroups:         "Excluded",
 	plan.CaveatExcludedTopics:        "Excluded",
 	plan.CaveatUncommittedPartitions: "No commit",
+	plan.CaveatProducerTopics:        "No offset",
+	plan.CaveatMissingProducerTopics: "No offset",
 	plan.CaveatActiveProducers:       "Producers",
 	plan.CaveatUnreplicatedRecords:   "Lag",
 	plan.CaveatUnknownDataLoss:       "Data loss",

@@ -44,6 +44,8 @@ type Request struct {
 	KeepSyncRanges bool
 	// AllReplicatedTopics also reads the log offsets of topics that no group consumes, for their replication lag.
 	AllReplicatedTopics bool
+	// TopicsConsumedOnTargets also reads the log offsets of all topics in which a group on a target has committed.
+	TopicsConsumedOnTargets bool
 	// Cache, if not nil, lets a snapshot read only the records that were written since the previous snapshot with the same Cache.
 	Cache *Cache
 	// MM2VersionFrom names the Strimzi resource that declares MM2Version. It is empty if the user gave --mm2-version.

@@ -35,6 +35,15 @@ func (c *collector) chooseTopics(flows []snapshot.Flow) {
 				}
 			}
 		}
+		if c.TopicsConsumedOnTargets {
+			for _, t := range committedTopics(dst.out.Groups) {
+				dst.needed[t] = true
+			}
+			for t := range src.needed { // producers may have begun to write under the same name
+				dst.needed[t] = dst.needed[t] || dst.topics[t] != nil
+			}
+			maps.DeleteFunc(dst.needed, func(_ string, isNeeded bool) bool { return !isNeeded })
+		}
 		on, _ := dst.out.Groups.Get()
 		for i := range on { // failback of a share group needs the log offsets of its topics on the target
 			maps.Copy(dst.needed, shareTopics(&on[i]))
