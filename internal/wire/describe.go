@@ -26,7 +26,9 @@ type GroupDescription struct {
 	Type         kafka.GroupType // empty when the group does not exist
 	ProtocolType string
 	Members      []GroupMember
-	Err          error
+	// SubscribedTopics are those that the members subscribe to or are assigned, in any order and maybe repeated.
+	SubscribedTopics []string
+	Err              error
 }
 
 var deadGroup = GroupDescription{State: kafka.StateDead}
@@ -143,6 +145,9 @@ var describers = map[kafka.GroupType]describer{
 			res := GroupDescription{State: kafka.GroupState(g.State), ProtocolType: g.ProtocolType}
 			for _, m := range g.Members {
 				res.Members = append(res.Members, GroupMember{m.MemberID, stringOrEmpty(m.InstanceID), m.ClientID, m.ClientHost})
+				if g.ProtocolType == "consumer" {
+					res.SubscribedTopics = append(res.SubscribedTopics, subscribedTopics(m.ProtocolMetadata)...)
+				}
 			}
 			each(g.Group, g.ErrorCode, g.ErrorMessage, res)
 		}
@@ -154,6 +159,10 @@ var describers = map[kafka.GroupType]describer{
 			res := GroupDescription{State: kafka.GroupState(g.State), ProtocolType: "consumer"}
 			for _, m := range g.Members {
 				res.Members = append(res.Members, GroupMember{m.MemberID, stringOrEmpty(m.InstanceID), m.ClientID, m.ClientHost})
+				res.SubscribedTopics = append(res.SubscribedTopics, m.SubscribedTopics...)
+				for _, assigned := range m.Assignment.TopicPartitions { // the broker resolves a pattern (KIP-848)
+					res.SubscribedTopics = append(res.SubscribedTopics, assigned.Topic)
+				}
 			}
 			each(g.Group, g.ErrorCode, g.ErrorMessage, res)
 		}
@@ -180,6 +189,14 @@ var describers = map[kafka.GroupType]describer{
 			each(g.Group, g.ErrorCode, g.ErrorMessage, res)
 		}
 	}},
+}
+
+// subscribedTopics reads the topics from a classic member's subscription. Clients disagree about the later fields, so
+// an error there does not matter. While the group rebalances, the broker returns no subscription.
+func subscribedTopics(metadata []byte) []string {
+	var subscription kmsg.ConsumerMemberMetadata
+	_ = subscription.ReadFrom(metadata)
+	return slices.DeleteFunc(subscription.Topics, func(topic string) bool { return topic == "" })
 }
 
 func stringOrEmpty(s *string) string {

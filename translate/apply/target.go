@@ -44,13 +44,14 @@ type PartitionCommit struct {
 
 // LiveGroup is the current state of a group. For a nonexistent group, Exists is false and State is Dead.
 type LiveGroup struct {
-	Exists       bool
-	State        kafka.GroupState
-	Type         kafka.GroupType // empty if the broker does not report it
-	ProtocolType string          // empty for a simple group (never had members), or if not reported
-	Members      []string        // client ID, host and instance ID of each member
-	Offsets      map[kafka.TopicPartition]LiveOffset
-	Err          error // if set, the other fields are unreliable
+	Exists           bool
+	State            kafka.GroupState
+	Type             kafka.GroupType // empty if the broker does not report it
+	ProtocolType     string          // empty for a simple group (never had members), or if not reported
+	Members          []string        // client ID, host and instance ID of each member
+	SubscribedTopics []string        // of its members; in any order, and maybe repeated
+	Offsets          map[kafka.TopicPartition]LiveOffset
+	Err              error // if set, the other fields are unreliable
 }
 
 type LiveOffset struct {

@@ -47,6 +47,7 @@ func (w wireCluster) Groups(ctx context.Context, ids []string) map[string]LiveGr
 	for _, id := range ids {
 		s := states[id]
 		g := LiveGroup{Exists: s.Exists, State: s.State, Type: s.Type, ProtocolType: s.ProtocolType, Err: s.Err}
+		g.SubscribedTopics = s.SubscribedTopics
 		for _, m := range s.Members {
 			g.Members = append(g.Members, describeMember(m))
 		}
