@@ -284,6 +284,7 @@ func TestOnlyReadsGoOverTheWire(t *testing.T) {
 	_, err = c.ReadPartition(ctx(t), "orders", 0, 0, 3, ReadOptions{ReadCommitted: true}, func(*kafka.Record) error { return nil })
 	must(err)
 	must(c.OffsetForLeaderEpoch(ctx(t), []EpochQuery{{"orders", 0, 0}})[0].Err)
+	must(c.DescribeProducers(ctx(t), []kafka.TopicPartition{{Topic: "orders"}})[0].Err)
 	c.probe(ctx(t), k.ListenAddrs()[0], time.Second)
 
 	tp.mu.Lock()
@@ -291,7 +292,7 @@ func TestOnlyReadsGoOverTheWire(t *testing.T) {
 	if len(tp.bad) > 0 {
 		t.Errorf("%v", tp.bad)
 	}
-	reads := []string{"1", "2", "3", "9", "10", "15", "16", "17", "18", "23", "29", "32", "60", "69", "77", "89"}
+	reads := []string{"1", "2", "3", "9", "10", "15", "16", "17", "18", "23", "29", "32", "60", "61", "69", "77", "89"}
 	got := map[string]bool{}
 	for _, s := range tp.seen {
 		key, _, _ := strings.Cut(s, "/")

@@ -23,6 +23,8 @@ type OffsetCommitRecord struct {
 	Time      int64
 	Expires   int64 // expiry time in ms, set by OffsetCommit before version 5; otherwise 0
 	Tombstone bool
+	// ProducerID is that of the transaction in which the offset was committed (KIP-98), or -1.
+	ProducerID int64
 }
 
 // GroupStateRecord is a classic group's metadata record from __consumer_offsets: when the group entered its current state (ms, broker clock) and
@@ -142,6 +144,7 @@ func decodeCommit(r *kafka.Record) (OffsetCommitRecord, bool) {
 		return OffsetCommitRecord{}, false
 	}
 	out := OffsetCommitRecord{Group: k.Group, Topic: k.Topic, Partition: k.Partition, Time: r.Timestamp, Tombstone: r.Value == nil}
+	out.ProducerID = r.ProducerID
 	if out.Tombstone {
 		return out, true
 	}

@@ -74,6 +74,7 @@ func TestReadCommits(t *testing.T) {
 	}
 	for i, cm := range got[:5] {
 		want := OffsetCommitRecord{Group: "billing", Topic: "orders", Partition: 2, Offset: int64(i + 1), Time: int64(1001 + i)}
+		want.ProducerID = rs[i].ProducerID
 		if i == 1 {
 			want.Expires = 5000
 		}

@@ -33,6 +33,7 @@ var supportedVersions = map[int16]versionRange{
 	47: {0, 0},  // OffsetDelete
 	48: {0, 1},  // DescribeClientQuotas
 	60: {0, 1},  // DescribeCluster
+	61: {0, 0},  // DescribeProducers
 	69: {0, 1},  // ConsumerGroupDescribe
 	77: {1, 1},  // ShareGroupDescribe
 	84: {0, 0},  // ReadShareGroupState
