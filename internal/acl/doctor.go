@@ -16,6 +16,10 @@ func (b builder) addMM2Doctor() {
 		b.add(b.Target, "read the target topics", b.remoteTopics(topics), read)
 	case PurposeApply:
 		b.add(b.Target, setOffsets, b.replicatedGroups(), read, remove)
+		// DescribeProducers (KIP-664) needs Read, also on the output topics, which PurposeTranslate covers if they are
+		// replicated.
+		b.add(b.Source, "optional: lets cutover find the topics that a group writes in its transactions",
+			literalResources(kindTopic, "__consumer_offsets"), read)
 	case PurposeFailback:
 		b.add(b.Source, setOffsets, b.replicatedGroups(), read, remove)
 	}

@@ -1,0 +1,197 @@
+package cutover
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/wire"
+)
+
+// pipeline is a group that commits its offsets in the transactions in which it writes Outputs.
+type pipeline struct {
+	Group   string
+	Outputs []string // sorted; includes the changelog and repartition topics of Kafka Streams
+	// IsCertain is true if a commit of the group carries the id of the producer that writes Outputs. Otherwise that
+	// producer only wrote to the group's partition of __consumer_offsets, perhaps for another group.
+	IsCertain bool
+}
+
+const consumerOffsetsTopic = "__consumer_offsets"
+
+// A partition of __consumer_offsets can hold 100 MB that are not compacted yet, so only its end is read. The commits of
+// a running application are there.
+const (
+	recentCommitRecords  = 10_000
+	maxRecentCommitBytes = 64 << 20
+)
+
+// transactionEvidence links groups to topics by producer id. A producer that commits offsets in a transaction (KIP-98)
+// is an active producer of the group's partition of __consumer_offsets, and of the topics that it writes.
+type transactionEvidence struct {
+	groupsOn    map[int32][]string // by partition of __consumer_offsets
+	producersOn map[int32][]int64  // by partition of __consumer_offsets
+	outputsOf   map[int64][]string
+	committed   map[groupProducer]bool // seen in a commit record
+}
+
+type groupProducer struct {
+	group    string
+	producer int64
+}
+
+// pipelines finds the pipelines among all application groups and topics of the cluster, sorted by group. A group with
+// both certain and uncertain outputs has two entries, the certain one first. An application that uses no transactions
+// is not found. If only some partitions cannot be described, it returns what the others show, and an error.
+func (c *cluster) pipelines(ctx context.Context, groups, topics []string) ([]pipeline, error) {
+	groupsOn, err := c.groupsByOffsetsPartition(ctx, groups)
+	if err != nil {
+		return nil, c.wrapReadError(err)
+	}
+	e := transactionEvidence{groupsOn: groupsOn}
+	e.producersOn, err = c.committingProducers(ctx, slices.Sorted(maps.Keys(groupsOn)))
+	if len(e.producersOn) == 0 {
+		return nil, c.wrapReadError(err)
+	}
+	var outputsErr error
+	e.outputsOf, outputsErr = c.topicsByProducer(ctx, topics)
+	e.committed = c.recentCommitters(ctx, e.candidates())
+	return e.pipelines(), c.wrapReadError(cmp.Or(err, outputsErr))
+}
+
+func (c *cluster) groupsByOffsetsPartition(ctx context.Context, groups []string) (map[int32][]string, error) {
+	metadata, err := c.client.Metadata(ctx, []string{consumerOffsetsTopic})
+	if err != nil {
+		return nil, err
+	}
+	topic, _ := metadata.Topic(consumerOffsetsTopic)
+	switch {
+	case len(groups) == 0:
+		return nil, nil
+	case topic.Err != nil: // with groups the topic exists, but some services hide it
+		return nil, topic.Err
+	case !kafka.HashesGroupsLikeKafka(metadata.ClusterID):
+		return nil, errors.New("the cluster is Redpanda, which assigns groups to the partitions of " +
+			consumerOffsetsTopic + " differently from Kafka")
+	}
+	groupsOn := map[int32][]string{}
+	for _, group := range groups {
+		partition := kafka.ConsumerOffsetsPartitionFor(group, int32(max(len(topic.Partitions), 1)))
+		groupsOn[partition] = append(groupsOn[partition], group)
+	}
+	return groupsOn, nil
+}
+
+// committingProducers returns the active producers of those partitions of __consumer_offsets that have any. A commit
+// outside a transaction has no producer id.
+func (c *cluster) committingProducers(ctx context.Context, ids []int32) (_ map[int32][]int64, err error) {
+	var partitions []kafka.TopicPartition
+	for _, id := range ids {
+		partitions = append(partitions, kafka.TopicPartition{Topic: consumerOffsetsTopic, Partition: id})
+	}
+	producersOn := map[int32][]int64{}
+	for _, active := range c.client.DescribeProducers(ctx, partitions) {
+		if err = cmp.Or(err, active.Err); len(active.IDs) > 0 {
+			producersOn[active.Partition] = active.IDs
+		}
+	}
+	return producersOn, err
+}
+
+func (c *cluster) topicsByProducer(ctx context.Context, topics []string) (map[int64][]string, error) {
+	metadata, err := c.client.Metadata(ctx, append([]string{}, topics...)) // nil would ask for all topics
+	if err != nil {
+		return nil, err
+	}
+	var partitions []kafka.TopicPartition
+	for _, topic := range metadata.Topics {
+		err = cmp.Or(err, topic.Err)
+		for _, p := range topic.Partitions {
+			partitions = append(partitions, kafka.TopicPartition{Topic: topic.Name, Partition: p.ID})
+		}
+	}
+	topicsOf := map[int64][]string{}
+	for _, active := range c.client.DescribeProducers(ctx, partitions) {
+		err = cmp.Or(err, active.Err)
+		for _, id := range active.IDs {
+			if !slices.Contains(topicsOf[id], active.Topic) {
+				topicsOf[id] = append(topicsOf[id], active.Topic)
+			}
+		}
+	}
+	return topicsOf, err
+}
+
+// recentCommitters reads which producers wrote the recent commits of the groups. A failed read is no error: it leaves
+// pipelines uncertain.
+func (c *cluster) recentCommitters(ctx context.Context, groups []string) map[groupProducer]bool {
+	if len(groups) == 0 {
+		return nil
+	}
+	committed := map[groupProducer]bool{}
+	from := func(p wire.ConsumerOffsetsPartition) int64 { return max(p.Start, p.End-recentCommitRecords) }
+	c.client.ReadConsumerOffsetsTopicFrom(ctx, groups, maxRecentCommitBytes, from, wire.ConsumerOffsetsHandlers{
+		OnCommit:     func(r wire.OffsetCommitRecord) { committed[groupProducer{r.Group, r.ProducerID}] = true },
+		OnGroupState: func(wire.GroupStateRecord) {},
+	})
+	return committed
+}
+
+// candidates returns the groups whose partition of __consumer_offsets has a producer that also writes a topic.
+func (e transactionEvidence) candidates() (groups []string) {
+	for partition, producers := range e.producersOn {
+		if slices.ContainsFunc(producers, func(id int64) bool { return len(e.outputsOf[id]) > 0 }) {
+			groups = append(groups, e.groupsOn[partition]...)
+		}
+	}
+	return sortedSet(groups)
+}
+
+func (e transactionEvidence) pipelines() (found []pipeline) {
+	for partition, producers := range e.producersOn {
+		found = append(found, e.pipelinesAmong(e.groupsOn[partition], producers)...)
+	}
+	slices.SortStableFunc(found, func(a, b pipeline) int { return cmp.Compare(a.Group, b.Group) })
+	return found
+}
+
+// pipelinesAmong matches the groups and the producers of one partition of __consumer_offsets. Even a group that is
+// alone there is certain only with a commit record, because the producer may be that of a deleted group.
+func (e transactionEvidence) pipelinesAmong(groups []string, producers []int64) (found []pipeline) {
+	certain := map[string][]string{}
+	for _, group := range groups {
+		var outputs []string
+		for _, id := range producers {
+			if e.committed[groupProducer{group, id}] {
+				outputs = append(outputs, e.outputsOf[id]...)
+			}
+		}
+		if len(outputs) > 0 {
+			certain[group] = sortedSet(outputs)
+			found = append(found, pipeline{Group: group, Outputs: certain[group], IsCertain: true})
+		}
+	}
+
+	// A producer that writes nothing but the outputs of one certain pipeline is taken as an instance of it. Earlier
+	// instances stay active producers long after their commits have left the records that were read.
+	var unexplained []string
+	for _, id := range producers {
+		explains := func(p pipeline) bool { return len(topicsNotIn(e.outputsOf[id], p.Outputs)) == 0 }
+		if !slices.ContainsFunc(found, explains) {
+			unexplained = append(unexplained, e.outputsOf[id]...)
+		}
+	}
+	for _, group := range groups {
+		if outputs := topicsNotIn(unexplained, certain[group]); len(outputs) > 0 {
+			found = append(found, pipeline{Group: group, Outputs: sortedSet(outputs)})
+		}
+	}
+	return found
+}
+
+func topicsNotIn(topics, others []string) []string {
+	return slices.DeleteFunc(slices.Clone(topics), func(topic string) bool { return slices.Contains(others, topic) })
+}
