@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 	"unicode/utf8"
 
 	"github.com/spf13/cobra"
@@ -97,6 +98,24 @@ func ParseRenames(flag string, values []string) (map[string]string, error) {
 		out[old], olds[now] = now, old
 	}
 	return out, nil
+}
+
+// ParseGroupMap parses --group-map. Kafka accepts any group ID, so a list of pairs, or a name with the CR of a Windows
+// text file, would silently create a group that no consumer uses.
+func ParseGroupMap(values []string) (map[string]string, error) {
+	for _, v := range values {
+		old, now, _ := strings.Cut(v, "=")
+		_, afterComma, _ := strings.Cut(now, ",")
+		switch {
+		case old == "": // ParseRenames reports it
+		case strings.Contains(afterComma, "="), strings.HasSuffix(now, ","):
+			return nil, problem.Usagef("--group-map %q: specify one pair, and repeat the flag for more", v)
+		case now != strings.TrimSpace(now), strings.ContainsFunc(now, unicode.IsControl):
+			return nil, problem.Usagef("--group-map %q: the new name has a control character, or a space at its start "+
+				"or end, so consumers would not find the offsets; remove it", v)
+		}
+	}
+	return ParseRenames("--group-map", values)
 }
 
 // ParseTopicMap parses --topic-map. Unlike group IDs, topic names cannot contain "," or "=", so a value with these is rejected as an

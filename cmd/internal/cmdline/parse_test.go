@@ -19,3 +19,23 @@ func TestParseBudget(t *testing.T) {
 		}
 	}
 }
+
+func TestParseGroupMap(t *testing.T) {
+	for value, want := range map[string]string{
+		"a=x":       "x",
+		"a=my app":  "my app",
+		"a=x,y":     "x,y",
+		"a=x=y":     "x=y",
+		"a=x,b=y":   "",
+		"a=x, b=y":  "",
+		"a=x,":      "",
+		"a=x\r":     "",
+		"a=x\nb=y":  "",
+		"a= x":      "",
+		"a=x\u00a0": "",
+	} {
+		if got, err := ParseGroupMap([]string{value}); got["a"] != want || (err == nil) != (want != "") {
+			t.Errorf("%q: got %q, %v; want %q", value, got, err, want)
+		}
+	}
+}

@@ -106,7 +106,7 @@ func (o *Options) planSelection() (plan.Selection, error) {
 	if sel.Options, err = o.ParsePlanOptions(); err != nil {
 		return sel, err
 	}
-	if sel.GroupMap, err = cmdline.ParseRenames("--group-map", o.GroupMap); err != nil {
+	if sel.GroupMap, err = cmdline.ParseGroupMap(o.GroupMap); err != nil {
 		return sel, err
 	}
 	if sel.TopicMap, err = cmdline.ParseTopicMap(o.TopicMap); err != nil {
