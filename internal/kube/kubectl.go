@@ -129,8 +129,28 @@ func (c Client) run(ctx context.Context, action string, out io.Writer, args ...s
 
 func (c Client) output(ctx context.Context, action string, args ...string) ([]byte, error) {
 	var out bytes.Buffer
-	err := c.run(ctx, action, limit.Configuration.Writer("", &out), args...)
+	limited := &failureRecorder{w: limit.Configuration.Writer("", &out)}
+	err := c.run(ctx, action, limited, args...)
+	if limited.err != nil { // kubectl then dies of the closed pipe, which hides the reason
+		return nil, &Error{
+			Action:  action,
+			Message: fmt.Sprintf("the output of kubectl is larger than %s, the limit", limit.Configuration),
+			Fix:     "check why this prints so much: " + c.CommandLine(args...),
+		}
+	}
 	return out.Bytes(), err
+}
+
+// failureRecorder keeps the first error of a writer.
+type failureRecorder struct {
+	w   io.Writer
+	err error
+}
+
+func (r *failureRecorder) Write(p []byte) (int, error) {
+	n, err := r.w.Write(p)
+	r.err = cmp.Or(r.err, err)
+	return n, err
 }
 
 func (c Client) timeoutError(action, printed string) *Error {
