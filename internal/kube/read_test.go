@@ -140,3 +140,21 @@ func TestStateOfPod(t *testing.T) {
 		}
 	}
 }
+
+func TestOutputAboveTheLimit(t *testing.T) {
+	newFakeKubectl(t).answer("get secrets s", strings.Repeat("x", 17<<20))
+	_, err := site.readSecret(t.Context(), "s")
+	const want = "the output of kubectl is larger than 16 MiB, the limit; check why this prints so much: kubectl get"
+	if err == nil || !strings.Contains(err.Error(), want) {
+		t.Errorf("got %v, want %s", err, want)
+	}
+}
+
+func TestPasswordsOmitUserNames(t *testing.T) {
+	newFakeKubectl(t).answer("get secrets login", `{"data": {"my-password": "c2VjcmV0Cg==", "username": "bW0y"}}`)
+	secrets := NewSecrets(site)
+	_, err := secrets.Read(t.Context(), "", "login")
+	if got := secrets.Passwords(); err != nil || len(got) != 1 || got[0].Reveal() != "secret" {
+		t.Errorf("%d passwords, %v", len(got), err)
+	}
+}

@@ -3,8 +3,11 @@ package kube
 import (
 	"context"
 	"encoding/json"
+	"strings"
 	"sync"
 	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/secret"
 )
 
 // secretLifetime is how long a Secret, or the failure to read it, is cached. After that it is read again, so that a
@@ -43,6 +46,22 @@ func (s *Secrets) Read(ctx context.Context, namespace, name string) (map[string]
 	return entry.data, entry.err
 }
 
+// Passwords returns those values of the Secrets read so far whose keys mark them as secret. Others, such as user names
+// and addresses, are needed to understand a log.
+func (s *Secrets) Passwords() (passwords []secret.Text) {
+	for _, value := range s.cache.Range {
+		entry := value.(*cachedSecret)
+		entry.mu.Lock()
+		for key, data := range entry.data {
+			if secret.IsKey(key) {
+				passwords = append(passwords, secret.New(strings.TrimSpace(string(data))))
+			}
+		}
+		entry.mu.Unlock()
+	}
+	return passwords
+}
+
 func (c Client) readSecret(ctx context.Context, name string) (map[string][]byte, error) {
 	action := "reading " + c.describe("Secret "+name)
 	if err := checkName(action, name); err != nil {
@@ -52,9 +71,9 @@ func (c Client) readSecret(ctx context.Context, name string) (map[string][]byte,
 	if err != nil {
 		return nil, err
 	}
-	var secret struct{ Data map[string][]byte }
-	if json.Unmarshal(text, &secret) != nil { // the decoder's error could quote the Secret
+	var object struct{ Data map[string][]byte }
+	if json.Unmarshal(text, &object) != nil { // the decoder's error could quote the Secret
 		return nil, &Error{Action: action, Message: "kubectl did not print a Secret", Fix: c.connectionAdvice()}
 	}
-	return secret.Data, nil
+	return object.Data, nil
 }

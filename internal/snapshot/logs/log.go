@@ -95,7 +95,8 @@ func IsLog(head []byte) bool {
 }
 
 // ReadLog reads a plain or gzipped log and keeps the recognised messages. name only labels the result and errors.
-func ReadLog(name string, in io.Reader) (*FileSummary, error) {
+// The passwords are masked wherever they occur, even without the name of a setting.
+func ReadLog(name string, in io.Reader, passwords ...secret.Text) (*FileSummary, error) {
 	r := bufio.NewReader(in)
 	var plain io.Reader = r
 	if head, _ := r.Peek(2); bytes.Equal(head, gzipMagic) {
@@ -106,7 +107,10 @@ func ReadLog(name string, in io.Reader) (*FileSummary, error) {
 		plain = z
 	}
 	a := newAggregator()
-	lines, err := readEvents(plain, a.add)
+	lines, err := readEvents(plain, func(e *event) {
+		e.message, e.trace = maskPasswords(e.message, passwords), maskPasswords(e.trace, passwords)
+		a.add(e)
+	})
 	switch {
 	case err != nil:
 		return nil, &Error{name, fmt.Sprintf("it is corrupt after %d lines", lines), "copy it again, or extract as much as possible and pass that", err, lines}
@@ -150,6 +154,19 @@ func redact(s string) string {
 		return s
 	}
 	return secretSetting.ReplaceAllString(s, "$1$3$4"+secret.Mask)
+}
+
+// minPasswordLen keeps a password such as "kafka" from masking the class names by which messages are recognised.
+const minPasswordLen = 8
+
+func maskPasswords(s string, passwords []secret.Text) string {
+	for _, password := range passwords {
+		if value := password.Reveal(); len(value) >= minPasswordLen && strings.Contains(s, value) {
+			// The password "password" would otherwise hide the keys by which redact finds other secrets.
+			s = strings.ReplaceAll(redact(s), value, secret.Mask)
+		}
+	}
+	return s
 }
 
 // sanitizeMessage truncates a message and removes secrets and control characters.
