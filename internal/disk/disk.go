@@ -8,6 +8,9 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"strconv"
+	"strings"
+	"time"
 )
 
 // WriteAtomic writes a file atomically with mode 0600. A pipe or device is written to directly.
@@ -28,7 +31,8 @@ func ReplaceAtomically(name string, fill func(*os.File) error) error {
 	if linked, err := filepath.EvalSymlinks(name); err == nil {
 		path = linked
 	}
-	f, err := os.CreateTemp(filepath.Dir(path), ".mm2doctor-*")
+	removeAbandoned(filepath.Dir(path))
+	f, err := os.CreateTemp(filepath.Dir(path), temporaryPrefix+"*")
 	if err != nil {
 		return &fs.PathError{Op: "creating", Path: name, Err: cmp.Or(errors.Unwrap(err), err)} // the error names the destination, not the temporary file
 	}
@@ -39,6 +43,29 @@ func ReplaceAtomically(name string, fill func(*os.File) error) error {
 		os.Remove(f.Name())
 	}
 	return err
+}
+
+// temporaryPrefix and a number make the name of a temporary file.
+const temporaryPrefix = ".mm2doctor-"
+
+// abandonedAfter is far longer than any pause between two writes, so that the file of a running process stays.
+const abandonedAfter = time.Hour
+
+// removeAbandoned removes the temporary files that killed processes left in dir. A failure only leaves them there.
+func removeAbandoned(dir string) {
+	entries, _ := os.ReadDir(dir)
+	for _, entry := range entries {
+		number, hasPrefix := strings.CutPrefix(entry.Name(), temporaryPrefix)
+		if !hasPrefix || !entry.Type().IsRegular() {
+			continue
+		}
+		if _, err := strconv.ParseUint(number, 10, 32); err != nil {
+			continue
+		}
+		if info, err := entry.Info(); err == nil && time.Since(info.ModTime()) > abandonedAfter {
+			os.Remove(filepath.Join(dir, entry.Name()))
+		}
+	}
 }
 
 // SyncDir fsyncs a directory so that its entries survive a crash.

@@ -6,6 +6,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"time"
 )
 
 func writing(text string, fault error) func(io.Writer) error {
@@ -36,5 +37,31 @@ func TestWriteAtomicPreservesSymlink(t *testing.T) {
 	err := errors.Join(WriteAtomic(name, writing("old", nil)), WriteAtomic(link, writing("new", nil)))
 	if text, _ := os.ReadFile(name); err != nil || string(text) != "new" {
 		t.Errorf("%v, %q", err, text)
+	}
+}
+
+func TestWriteRemovesOnlyAbandonedTemporaryFiles(t *testing.T) {
+	t.Chdir(t.TempDir())
+	const abandoned = ".mm2doctor-4294967295"
+	ages := map[string]time.Duration{
+		abandoned:          2 * time.Hour,
+		".mm2doctor-2":     time.Minute,
+		".mm2doctor-notes": 2 * time.Hour,
+		".mm2doctor.yaml":  2 * time.Hour,
+		"3":                2 * time.Hour,
+	}
+	for name, age := range ages {
+		at := time.Now().Add(-age)
+		if err := errors.Join(os.WriteFile(name, nil, 0o600), os.Chtimes(name, at, at)); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := WriteAtomic("state", writing("new", nil)); err != nil {
+		t.Fatal(err)
+	}
+	for name := range ages {
+		if _, err := os.Stat(name); (err != nil) != (name == abandoned) {
+			t.Errorf("%s: %v", name, err)
+		}
 	}
 }
