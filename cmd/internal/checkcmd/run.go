@@ -16,6 +16,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/diagnose/lint/fix"
 	"github.com/mm2doctor/mm2doctor/diagnose/lint/suppress"
 	"github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/mm2/loader"
@@ -83,7 +84,7 @@ func (o *checkRun) run(ctx context.Context, texts []fix.File, look func([]fix.Fi
 	judge := func(texts []fix.File) []finding.Finding {
 		sources := slices.Clone(s.Sources) // cloned because an interrupted lint goroutine may still be reading the slice
 		for i, t := range texts {
-			sources[i].Text = t.Bytes
+			sources[i].Text, _ = confdoc.DecodeUTF16(t.Bytes)
 		}
 		var r suppress.Result
 		if input.RunOrAbandon(ctx, func() {
@@ -117,7 +118,8 @@ func (o *checkRun) run(ctx context.Context, texts []fix.File, look func([]fix.Fi
 	}
 	root := repositoryRoot(o.streams.Env)
 	for _, t := range texts {
-		r.Files = append(r.Files, render.ConfigFile{Name: t.Name, Path: output.RelativePath(root, t.Name), Text: t.Bytes})
+		text, _ := confdoc.DecodeUTF16(t.Bytes) // findings count lines and columns in the decoded text
+		r.Files = append(r.Files, render.ConfigFile{Name: t.Name, Path: output.RelativePath(root, t.Name), Text: text})
 	}
 	if s.Settings != nil {
 		r.ReferencedFiles = []render.ConfigFile{{Name: s.Settings.File, Path: output.RelativePath(root, s.Settings.File)}}

@@ -17,7 +17,18 @@ const (
 	TerraformFile
 )
 
-func KindOf(b []byte) Kind {
+// decodeManifest converts a Kubernetes manifest in UTF-16, as PowerShell's > writes it, to UTF-8. kubectl reads such a
+// file, and Java never sees it. Any other file is returned as is.
+func decodeManifest(b []byte) []byte {
+	if text, isUTF16 := confdoc.DecodeUTF16(b); isUTF16 && kindOfText(text) == StrimziFile {
+		return text
+	}
+	return b
+}
+
+func KindOf(b []byte) Kind { return kindOfText(decodeManifest(b)) }
+
+func kindOfText(b []byte) Kind {
 	switch format := confdoc.DetectFormat(b); {
 	case IsTerraformConfig(b):
 		return TerraformFile
@@ -46,7 +57,8 @@ type Configuration struct {
 // LoadExact reads one file by the rules of release v. Unlike Load, it renders no templates and tolerates no syntax
 // errors, since what it returns decides which clusters are contacted and which ACLs are granted.
 func LoadExact(f File, v mm2.Version) (c Configuration, err error) {
-	switch KindOf(f.Bytes) {
+	f.Bytes = decodeManifest(f.Bytes)
+	switch kindOfText(f.Bytes) {
 	case TerraformFile:
 		return loadExactTerraform(f, v)
 	case WorkerFile:

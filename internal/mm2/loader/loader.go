@@ -123,6 +123,7 @@ func (l *loader) add(item Item) { l.Items = append(l.Items, item) }
 
 func (l *loader) loadFile(f File) {
 	start := Position{f.Name, 1, 1}
+	f.Bytes = decodeManifest(f.Bytes)
 	if text, isUTF16 := confdoc.DecodeUTF16(f.Bytes); isUTF16 {
 		f.Bytes = text
 		l.add(SyntaxError{Kind: EncodedAsUTF16, At: start})

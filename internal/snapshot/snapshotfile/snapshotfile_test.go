@@ -9,6 +9,8 @@ import (
 	"strings"
 	"testing"
 
+	"golang.org/x/text/encoding/unicode"
+
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
@@ -188,5 +190,17 @@ func TestFormatWithPastedInputs(t *testing.T) {
 	}
 	if again := bytesOf(t, s); s.SchemaVersion != 2 || !s.PastedInputs.IsOffline() || !bytes.Equal(again, text) {
 		t.Errorf("format %d, texts %+v; written again:\n%s", s.SchemaVersion, s.PastedInputs, again)
+	}
+}
+
+func TestSnapshotThatPowerShellWroteAsUTF16(t *testing.T) {
+	plain := bytesOf(t, sampleSnapshot(5))
+	wide, _ := unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().Bytes(plain)
+	if !IsSnapshotFile(wide) || !IsSnapshotFile(wide[:801]) || !IsJSONObject(wide) {
+		t.Error("not recognised")
+	}
+	s, err := ReadJSONOrArchive("s.json", bytes.NewReader(wide))
+	if err != nil || !bytes.Equal(bytesOf(t, s), plain) {
+		t.Errorf("%+v, %v", s, err)
 	}
 }
