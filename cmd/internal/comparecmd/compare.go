@@ -40,7 +40,8 @@ type compareOptions struct {
 	Wait      time.Duration
 	Export    string
 
-	exported exportResult
+	exported          exportResult
+	usesReadCommitted bool // of the flow that was compared
 }
 
 func New(s *term.Streams) *cobra.Command {
@@ -147,7 +148,7 @@ func (o *compareOptions) writeReport(outs []output.Destination, report *compare.
 			return term.WriteIndentedJSON(w, report)
 		}
 		return render.WriteText(w, report, render.Options{Screen: screen, Verbose: o.Verbose, Quiet: o.Quiet, Now: o.Now(),
-			IsExported: o.exported.isWritten})
+			IsExported: o.exported.isWritten, UsesReadCommitted: o.usesReadCommitted})
 	})
 	// Replication lag normally gives exit.Incomplete. With --export, however, exit.Incomplete means that the export
 	// file was not written, so lag gives exit.Finding if the file was written.

@@ -57,6 +57,10 @@ func (o *compareOptions) compareClusters(ctx context.Context, sides *clusterPair
 	if err := sides.selectFlow(s, len(o.Files)+len(o.ConnectURL) > 0); err != nil {
 		return nil, err
 	}
+	if sides.flow != nil {
+		model := flow.NewModel(&snapshot.Snapshot{Flows: []snapshot.Flow{*sides.flow}})
+		o.usesReadCommitted = model.Flows[0].UsesReadCommitted()
+	}
 	ctx, cancel := s.ContextWithDeadline(ctx)
 	defer cancel()
 	source, target := &fetch.LogReader{Client: sides.source.Client}, &fetch.LogReader{Client: sides.target.Client}

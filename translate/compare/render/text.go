@@ -21,6 +21,8 @@ type Options struct {
 	Verbose, Quiet bool
 	Now            time.Time
 	IsExported     bool // the records that the target lacks were saved to a file
+	// UsesReadCommitted is set if MirrorMaker 2 is known to be configured with isolation.level=read_committed.
+	UsesReadCommitted bool
 }
 
 // Without Verbose, details are limited to this many topics, and to this many offset ranges per record status.

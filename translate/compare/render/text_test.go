@@ -43,3 +43,13 @@ func TestLongOutputRepeatsTheVerdict(t *testing.T) {
 		}
 	}
 }
+
+func TestReadCommittedIsAdvisedOnlyIfNotSet(t *testing.T) {
+	for isSet, want := range map[bool]string{false: "set a.consumer.isolation.level", true: "is already configured"} {
+		p := &printer{Options: Options{UsesReadCommitted: isSet}, Report: &compare.Report{Source: "a"}}
+		got := p.adviceFor(compare.ReplicatedDespiteAbort)
+		if !strings.Contains(got, want) || strings.Contains(got, "To stop that") == isSet {
+			t.Errorf("got %q, want %q", got, want)
+		}
+	}
+}
