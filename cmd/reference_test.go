@@ -46,7 +46,7 @@ func reference(c *cobra.Command) []byte {
 		fmt.Fprintf(&b, "\n## Exit codes\n\nThe same for every output format.\n\n| code | meaning |\n|---|---|\n"+
 			"| %d | every stage has a known status, and nothing is at or above `--fail-on` |\n| %d | a finding at or above it; for `records`, a record that cannot be decoded; for `compare`, a difference |\n"+
 			"| %d | invalid usage, or unreadable input; nothing is printed to standard output |\n| %d | neither, but something is unknown: the status of a stage, an unreachable cluster, or which of a group's two committed offsets is correct (MM2D-303); errors MM2D-001 to 003 give this code, never 1 |\n"+
-			"| %d | `translate`, `follow`: refused, nothing was changed |\n| %d | `translate`, `follow`: something was changed, and something else was refused, failed or did not verify |\n| %d | interrupted, nothing was written |\n",
+			"| %d | `translate`, `follow`, `cutover`: refused, nothing was changed |\n| %d | `translate`, `follow`, `cutover`: something was changed, and something else was refused, failed or did not verify |\n| %d | interrupted, nothing was written |\n",
 			exit.OK, exit.Finding, exit.Usage, exit.Incomplete, exit.Refused, exit.Partial, exit.Interrupted)
 	}
 	return b.Bytes()
