@@ -75,8 +75,8 @@ func (p *printer) adviceFor(k compare.RecordStatus) string {
 	case compare.ReplicatedDespiteAbort:
 		if p.UsesReadCommitted {
 			return "The producer aborted these records, but on the target every consumer receives them. " +
-				"isolation.level=read_committed is already configured, so they were probably replicated before it took " +
-				"effect. If their number grows, restart MirrorMaker 2. To accept them: --allow aborted."
+				"isolation.level=read_committed is already configured, so they were probably replicated before it " +
+				"took effect. If their number grows, restart MirrorMaker 2. To accept them: --allow aborted."
 		}
 		return "The producer aborted these records, but on the target every consumer receives them. MirrorMaker 2 replicates them by default. To stop that, set " +
 			p.Source + ".consumer.isolation.level=read_committed in mm2.properties (on Connect: source.consumer.isolation.level of the source connector; " +
