@@ -152,6 +152,9 @@ func assessNoOffsetSync(row flow.GroupPartition) assessment {
 
 // assessCheckpoint assesses the checkpoint stage and, if the group partition has a checkpoint, the commit stage.
 func assessCheckpoint(row flow.GroupPartition, sourceOffset int64) assessment {
+	if row.Flow.IsReturnFlow() {
+		return okAt(finding.StageNone, "the flow "+syncsNoOffsets)
+	}
 	if row.Flow.ReplicatesOnlyRecords() {
 		return blockedAt(finding.StageCheckpoints, "no checkpoint connector")
 	}

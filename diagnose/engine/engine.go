@@ -16,6 +16,7 @@ import (
 // engine holds the state of one diagnosis: the findings so far, and the checks that could not run.
 type engine struct {
 	model        *flow.Model
+	isWhole      bool // all checks run, and not only those that another command has asked for
 	candidates   []*candidate
 	skips        []skippedCheck
 	skippedAt    map[finding.Code]map[subjectKey]*snapshot.UnknownReason // why each of startupChecks was skipped; set by aggregateSkips
@@ -60,7 +61,8 @@ func (e *engine) run(checks []check.Check) {
 
 func (e *engine) runCheck(c *check.Check, s *flow.CheckSubject, known *finding.FactKindSet) (found *candidate, why *snapshot.UnknownReason, skipped bool) {
 	isOfOtherReleases := c.Generations != 0 && s.Flow != nil && c.Generations&s.Flow.PossibleReleases().TranslationGenerations == 0
-	if isOfOtherReleases || c.Applies != nil && !c.Applies(e.model, *s) {
+	isPointless := e.isWhole && isPointlessAfterMove(c, s.Flow)
+	if isOfOtherReleases || isPointless || c.Applies != nil && !c.Applies(e.model, *s) {
 		return nil, nil, false
 	}
 	if reason, unknown := firstUnknownFact(s, c.RequiredFacts&^*known); unknown {

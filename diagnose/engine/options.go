@@ -14,6 +14,7 @@ type Options struct {
 	FindingsOnly bool
 	MeasureLag   bool              // fill in Report.Lag
 	Expect       lint.Expectations // groups and topics that must be replicated
+	StateFile    string            // the state file that a suggested failover names; empty if none is known
 	// AcceptReason, if not nil, returns the user's reason for ignoring a finding, or "" to report it.
 	AcceptReason func(*finding.Finding) string
 	// SeverityOverride, if not nil, returns the user's severity override for a finding, or 0 to keep the default.

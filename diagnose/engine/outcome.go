@@ -28,6 +28,10 @@ func outcomeOf(row flow.GroupPartition, status, note string, cause *candidate, b
 			LacksState:   cause.finding.Code == codes.StreamsStateMissing,
 		}
 	}
+	isAboutOffset := failover.Outcome != finding.OutcomeRecordsMissing && failover.Outcome != finding.OutcomeExcluded
+	if row.Flow.IsReturnFlow() && row.Part >= 0 && isAboutOffset {
+		return returnFlowOutcome(row)
+	}
 	refuted := cause != nil && cause.finding.Severity == finding.Error // after an error finding, do not expect pending checkpoints or commits
 	waits := hasReplicationLag(row)
 	tooManyDuplicates := start.Duplicates != nil && !start.Duplicates.IsAtMost(budget)
@@ -386,8 +390,10 @@ func targetOf(groups []finding.GroupOutcome) string {
 }
 
 // isProvenHealthy reports whether every checked group would resume correctly or is making progress, and MirrorMaker 2 was seen running.
-func isProvenHealthy(r *finding.Report) bool {
+func isProvenHealthy(model *flow.Model, r *finding.Report) bool {
 	switch s := r.Summary; {
+	case s.ExpectedGroups == 0 && needsNoGroups(model):
+		return true
 	case s.ExpectedGroups == 0: // no group is expected to fail over; that is healthy only if the user chose to ignore a finding
 		return slices.ContainsFunc(r.Partitions, func(row finding.PartitionResult) bool { return row.Accepted })
 	case s.Outcome != finding.OutcomeResumes && s.Outcome != finding.OutcomePending:

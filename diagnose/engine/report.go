@@ -64,7 +64,7 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	}
 	sortRows(r.Partitions)
 	r.NotChecked = append(r.NotChecked, e.notChecked...)
-	r.Groups = groupOutcomes(r.Partitions)
+	r.Groups = withDepartedGroups(model, groupOutcomes(r.Partitions))
 	addFixedReleases(model, r.Findings)
 	moveWorstLossFirst(r)
 	r.PastedInputs, r.NextCommand = describePastedInputs(model), nextCommand(model)
@@ -73,7 +73,8 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	}
 	summarizeOutcomes(r, model.MaxDuplicates())
 	nameExclusions(r, excludedTopics, excludedGroups)
-	summarizeVerdict(r, groups)
+	nameFlowRoles(model, &r.Summary)
+	summarizeVerdict(model, r, groups)
 	r.Summary.NotRead = unreadOptionalFacts(model)
 	return r
 }
@@ -452,7 +453,7 @@ func sortRows(rows []finding.PartitionResult) {
 }
 
 // summarizeVerdict counts the report's findings, and sets its verdict and first broken stage.
-func summarizeVerdict(r *finding.Report, groups int) {
+func summarizeVerdict(model *flow.Model, r *finding.Report, groups int) {
 	s := &r.Summary
 	s.FirstBrokenStage, s.Groups, s.Partitions, s.NotChecked = finding.StageNone, groups, len(r.Partitions), len(r.NotChecked)
 	first := finding.Stage(99)
@@ -492,7 +493,7 @@ func summarizeVerdict(r *finding.Report, groups int) {
 		}
 	case warns > 0 || s.Outcome == finding.OutcomeDuplicates:
 		s.Verdict = finding.VerdictDegraded
-	case unsure || !isProvenHealthy(r):
+	case unsure || !isProvenHealthy(model, r):
 		s.Verdict = finding.VerdictUnknown
 	default:
 		s.Verdict = finding.VerdictHealthy

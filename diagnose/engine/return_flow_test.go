@@ -55,6 +55,10 @@ func TestReturnFlow(t *testing.T) {
 			groups[slices.IndexFunc(groups, func(g snapshot.Group) bool { return g.ID == "idle" })].ProtocolType = "consumer"
 		}
 	}
+	isStandby := func(_ *snapshot.Snapshot, back *snapshot.Flow) { // not set up for a failback, so its offsets are judged
+		editConfigs(back, func(c *snapshot.ConnectorConfigs) { flows.SetConfig(&c.Source, mm2.KeySyncTopicConfigs, "true") })
+	}
+	const noOffsets = "b->a replicates only records and syncs no offsets"
 	const a, b, undecided = 0, 1, "a may have these records already, or lack them"
 	for _, tc := range []struct {
 		name, file string
@@ -63,23 +67,34 @@ func TestReturnFlow(t *testing.T) {
 		faults     string // codes of the warnings and errors
 		says       string
 	}{
-		{"records compared", "connect", nil, finding.VerdictHealthy, "", "0 skipped, 40 duplicates"},
-		{"records compared", "dedicated", nil, finding.VerdictHealthy, "", "0 skipped, 40 duplicates"},
-		{"idle at the start", "connect", []change{notCompared, idleAt(b, 300), idleAt(a, 301)}, finding.VerdictHealthy, "", "0 skipped"},
-		{"idle at the start", "dedicated", []change{notCompared, idleAt(b, 300), idleAt(a, 301)}, finding.VerdictHealthy, "", "0 skipped"},
+		{"records compared", "connect", nil, finding.VerdictHealthy, "", noOffsets},
+		{"records compared", "dedicated", nil, finding.VerdictHealthy, "", noOffsets},
+		{"standby, records compared", "dedicated", []change{isStandby},
+			finding.VerdictHealthy, "", "0 skipped, 40 duplicates"},
+		{"idle at the start", "connect", []change{notCompared, idleAt(b, 300), idleAt(a, 301)},
+			finding.VerdictHealthy, "", noOffsets},
+		{"idle at the start", "dedicated", []change{isStandby, notCompared, idleAt(b, 300), idleAt(a, 301)},
+			finding.VerdictHealthy, "", "0 skipped"},
 		{"idle below the start", "connect", []change{notCompared}, finding.VerdictUnknown, "", undecided},
 		{"idle below the start", "dedicated", []change{notCompared}, finding.VerdictUnknown, "", undecided},
-		{"idle would resume at offset 0", "dedicated", []change{notCompared, idleAt(a, 0)}, finding.VerdictUnknown, "", undecided},
-		{"idle is too far on a", "dedicated", []change{notCompared, idleAt(a, 320)}, finding.VerdictBroken, "MM2D-206", "idle would skip"},
-		{"idle has gone on to consume on a", "dedicated", []change{notCompared, idleAt(a, 320), ranOnA}, finding.VerdictUnknown, "",
+		{"idle would resume at offset 0", "dedicated", []change{notCompared, idleAt(a, 0)},
+			finding.VerdictUnknown, "", undecided},
+		{"idle is too far on a", "dedicated", []change{isStandby, notCompared, idleAt(a, 320)},
+			finding.VerdictBroken, "MM2D-206", "idle would skip"},
+		{"idle has gone on to consume on a", "dedicated", []change{isStandby, notCompared, idleAt(a, 320), ranOnA},
+			finding.VerdictUnknown, "",
 			"is correct if the group has moved"},
-		{"idle has no offset to return to", "connect", []change{notCompared, idleAt(a, -1)}, finding.VerdictBroken, "MM2D-206 MM2D-208", ""},
+		{"idle has no offset to return to", "connect", []change{notCompared, idleAt(a, -1)},
+			finding.VerdictUnknown, "", undecided},
 		{"the worker's producer is used", "connect", []change{noOverride}, finding.VerdictBroken, "MM2D-211", ""},
 		{"as captured", "dedicated-restarting", nil, finding.VerdictUnknown, "", ""},
-		{"never restarted", "dedicated-restarting", []change{neverRestarted}, finding.VerdictBroken, "MM2D-101 MM2D-201 MM2D-608", ""},
+		{"never restarted", "dedicated-restarting", []change{isStandby, neverRestarted},
+			finding.VerdictBroken, "MM2D-101 MM2D-201 MM2D-608", ""},
 		{"records compared", "start-too-high", nil, finding.VerdictBroken, "MM2D-113", "idle would miss 10"},
-		{"records not compared", "start-too-high", []change{notCompared}, finding.VerdictUnknown, "", "offsets 40 to 49 of audit-0"},
-		{"the offsets may be aborted records", "start-too-high", []change{hasTransactions}, finding.VerdictUnknown, "", "no record for 10"},
+		{"records not compared", "start-too-high", []change{notCompared},
+			finding.VerdictUnknown, "", "offsets 40 to 49 of audit-0"},
+		{"the offsets may be aborted records", "start-too-high", []change{hasTransactions},
+			finding.VerdictUnknown, "", "no record for 10"},
 	} {
 		t.Run(tc.file+", "+tc.name, func(t *testing.T) {
 			s := flows.ReadSnapshot(t, "fixtures/snapshots/failback/"+tc.file+".json")
@@ -116,7 +131,9 @@ func TestIsolationLevelOfTheFileIsNotInEffect(t *testing.T) {
 
 // Without the override, the new connector would write its checkpoints to the worker's cluster (MM2D-211).
 func TestCheckpointConnectorInheritsProducerOverride(t *testing.T) {
-	r, _ := Run(flows.ReadSnapshot(t, "fixtures/snapshots/failback/connect.json"), Options{})
+	s := flows.ReadSnapshot(t, "fixtures/snapshots/failback/connect.json")
+	s.Flows[1].Moves = &snapshot.RecordedMoves{} // not a return flow, so it needs the connector
+	r, _ := Run(s, Options{})
 	settings := flows.FindingOf(r, "MM2D-208").Fixes[0].Steps[0].Properties
 	if !slices.ContainsFunc(settings, func(v snapshot.NameValue) bool { return v.Name == mm2.KeyProducerOverrideBootstrap }) {
 		t.Errorf("the connector's settings are %v", settings)

@@ -25,7 +25,11 @@ import (
 func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckRequest) {
 	model := flow.NewModel(s)
 	groups, topics, invalid := model.SelectScope()
-	e := &engine{model: model}
+	model.StateFile = o.StateFile
+	e := &engine{model: model, isWhole: o.OnlyCodes == nil}
+	if e.isWhole {
+		model.RetireStoppedFlows()
+	}
 	e.notChecked = append(e.notChecked, invalid...)
 	e.run(slices.DeleteFunc(allChecks(), func(c check.Check) bool { return o.OnlyCodes != nil && !slices.Contains(o.OnlyCodes, c.Code) }))
 	e.checkRequestedNames(groups, topics)
@@ -41,11 +45,13 @@ func Run(s *snapshot.Snapshot, o Options) (*finding.Report, []flow.RecheckReques
 	r := buildReport(model, e, o)
 	for i, f := range model.Flows {
 		r.Flows[i].IsReadable = f.Src.IsListed() && f.Dst.IsListed()
-		if o.MeasureLag {
+		// The lag of a retired flow never shrinks, and would keep alerts firing.
+		if isAtRest := f.Retirement != nil && f.Retirement.IsAccountedFor; o.MeasureLag && !isAtRest {
 			r.Lag = append(r.Lag, f.MeasureLag(topics)...)
 		}
 	}
-	return r, slices.Concat(errorRechecks(r), model.RechecksForLateHeartbeats(), progressRechecks(model, r), replication.RechecksForSuspectedStall(model))
+	return r, slices.Concat(errorRechecks(r), model.RechecksForLateHeartbeats(), model.RechecksForProducers(),
+		progressRechecks(model, r), replication.RechecksForSuspectedStall(model))
 }
 
 func allChecks() []check.Check {

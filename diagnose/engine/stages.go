@@ -38,6 +38,7 @@ func stageStatuses(f *flow.Flow, r *finding.Report, rows []assessedPartition) []
 		}
 	}
 	summarizeStages(f, out, rows)
+	describeUnusedStages(f, out)
 	for i := range out {
 		if f.NotFound {
 			out[i].SetText("", "see MM2D-005")

@@ -23,7 +23,8 @@ func (row GroupPartition) CountStoppedByFilter() *finding.CountRange {
 	if !wasReplicated || row.SourceOffset().ValueOr(-1) < 0 || row.Flow.MayBeReplicatedBack(row.Topic) {
 		return nil
 	}
-	hasLeft := row.IsIdleOnSource() && (row.ActiveOnTarget() || row.HasRunOnTarget())
+	hasArrived := row.ActiveOnTarget() || row.HasRunOnTarget() || row.Flow.isRecordedOnTarget(row.Group)
+	hasLeft := row.IsIdleOnSource() && hasArrived
 	if lag := row.ReplicationLag(); !hasLeft && lag != nil && lag.Min > 0 {
 		return lag
 	}
@@ -55,16 +56,15 @@ func (f *Flow) topicsStoppedByFilter() map[string]bool {
 	return topics
 }
 
-// ExcludedConsumers returns the groups that consume a replicated topic, and that the user's group filter excludes. It
-// returns nothing if the user has named the groups to check.
+// ExcludedConsumers returns the groups that consume a replicated topic, and that the user's group filter excludes
+// although they have not moved. It returns nothing if the user has named the groups to check, or the flow syncs none.
 func (f *Flow) ExcludedConsumers() (ids []string) {
-	if f.SelectedByFlag.Groups || f.SelectedByFlag.Topics {
+	if f.SelectedByFlag.Groups || f.SelectedByFlag.Topics || f.IsReturnFlow() {
 		return nil
 	}
 	isReplicated := func(o snapshot.CommittedOffset) bool { return f.IsReplicatedTopic(o.Topic) }
 	for _, g := range f.Src.Groups().OrZero() {
-		d := f.GroupFilterDecision(g.ID)
-		if d.IsExcluded() && !d.Entry.Default && slices.ContainsFunc(g.Offsets.OrZero(), isReplicated) {
+		if f.isExcludedByUser(g.ID) && slices.ContainsFunc(g.Offsets.OrZero(), isReplicated) && !f.HasFinishedMove(g.ID) {
 			ids = append(ids, g.ID)
 		}
 	}

@@ -23,6 +23,9 @@ type Model struct {
 	SnapshotEndMs     int64
 	SnapshotStartMs   int64
 	ClockCorrectionMs int64
+
+	// StateFile is the state file that a suggested failover names. It is empty if none is known.
+	StateFile string
 }
 
 // Flow is one source-to-target replication flow of a snapshot, with indexes and cached results.
@@ -59,6 +62,7 @@ type Flow struct {
 	byGroup            map[string][]GroupPartition
 	cache              map[string]any    // results stored by CachePerFlow
 	liveness           *livenessCache    // computed on first use
+	Retirement         *Retirement       // set by RetireStoppedFlows; nil unless the flow is retired
 	StallCheck         *StallCheckResult // nil until the stalled-replication check has run
 }
 

@@ -13,7 +13,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 var connector = check.Check{
@@ -24,13 +23,16 @@ var connector = check.Check{
 // findConnectorNotWorking reports why the checkpoint connector does no work. It is the only connector that translates
 // group offsets, and records are replicated without it, so its absence is easily missed.
 func findConnectorNotWorking(f *flow.Flow) check.Problem {
+	if f.IsReturnFlow() {
+		return findFailedConnector(f)
+	}
 	if isOn, setting, known := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsEnabled); known && !isOn {
 		return disabledCheckpoints{f, setting}
 	}
 	running := f.RunningConnectorConfigs().OrZero()
 	hasOnlySourceConnector := len(running.Checkpoint) == 0 && len(running.Source) > 0
 	if hasOnlySourceConnector && !f.HasWrittenCheckpointsSince(running.Time) {
-		return missingConnector{flow: f, isReturnFlow: isReturnFlow(f)}
+		return missingConnector{f}
 	}
 	hasOnlyPastedResource := f.Model.IsFromPaste() && f.RunningConnectorConfigs().Unknown() && f.Resource != nil
 	if hasOnlyPastedResource && !slices.Contains(f.Resource.Sections, "checkpointConnector") {
@@ -45,17 +47,13 @@ func findConnectorNotWorking(f *flow.Flow) check.Problem {
 	return nil
 }
 
-// isReturnFlow reports whether the flow is the standby-to-active direction of an active/standby setup: it replicates
-// only records, while the opposite flow syncs group offsets. Such a flow needs no checkpoint connector (MM2D-301 makes
-// the same exception), provided that every group already has an offset on its target to fail back to.
-func isReturnFlow(f *flow.Flow) bool {
-	opposite := f.ReverseFlow()
-	if !f.ReplicatesOnlyRecords() || opposite == nil || opposite.IsGroupOffsetSyncOn() != tristate.Yes {
-		return false
+// findFailedConnector is for a return flow, which needs no checkpoint connector. One that has failed is still a fault.
+func findFailedConnector(f *flow.Flow) check.Problem {
+	reason := f.ConnectorDownReason(flow.CheckpointConnectorClass)
+	if reason == "" || f.PausedOrStoppedState(flow.CheckpointConnectorClass) != "" {
+		return nil
 	}
-	return !slices.ContainsFunc(f.GroupPartitions, func(row flow.GroupPartition) bool {
-		return row.PredictFailover().Outcome != finding.OutcomeExcluded && !row.TargetOffset().Known()
-	})
+	return downConnector{f, reason}
 }
 
 // timeWithoutTasks returns how long the checkpoint connector has had no task. isLong is true if it should have
@@ -128,20 +126,12 @@ func (p disabledCheckpoints) Fixes(check.MergedFinding) []repair.Fix {
 }
 
 // missingConnector is a flow that runs a source connector but no checkpoint connector.
-type missingConnector struct {
-	flow         *flow.Flow
-	isReturnFlow bool
-}
+type missingConnector struct{ flow *flow.Flow }
 
 func (p missingConnector) Finding() *finding.Finding {
 	fd := connectorFinding(p.flow, slugs.CheckpointConnectorMissing)
 	fd.Cause = p.cause()
 	fd.AddEvidence("connectors", flow.SourceConnectorClass)
-	if p.isReturnFlow {
-		fd.Severity = finding.Info
-		fd.Notice = "no checkpoint connector, so group offsets on " + p.flow.Target + " do not advance"
-		fd.Cause += "; group offsets are synced only in the opposite flow"
-	}
 	return fd
 }
 

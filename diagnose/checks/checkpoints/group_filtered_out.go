@@ -17,6 +17,7 @@ import (
 var groupFilter = check.Check{
 	Code:          codes.GroupFilteredOut,
 	RequiredFacts: finding.SourceGroups,
+	OptionalFacts: finding.OtherFlows,
 }.OnFlow(findFilteredGroups)
 
 // findFilteredGroups reports groups that the group filter leaves out, so that they get no checkpoints. An exclusion
@@ -55,10 +56,10 @@ func findFilteredGroups(f *flow.Flow) check.Problem {
 }
 
 // FindExcludedGroups takes groups that the user has asked for by name, and reports those that the flow's group filter
-// excludes.
+// excludes although they have not moved.
 func FindExcludedGroups(f *flow.Flow, groups []string) check.Problem {
 	excluded := slices.DeleteFunc(slices.Clone(groups), func(group string) bool {
-		return !f.GroupFilterDecision(group).IsExcluded()
+		return !f.GroupFilterDecision(group).IsExcluded() || f.HasFinishedMove(group)
 	})
 	if len(excluded) == 0 {
 		return nil

@@ -14,6 +14,7 @@ import (
 var noLongerSynced = check.Check{
 	Code:          codes.GroupFilteredOut,
 	RequiredFacts: finding.SourceGroups,
+	OptionalFacts: finding.OtherFlows,
 }.OnFlow(findGroupsStoppedByFilter)
 
 // findGroupsStoppedByFilter reports groups that had checkpoints until the group filter changed, and have since consumed
@@ -31,7 +32,8 @@ func findGroupsStoppedByFilter(f *flow.Flow) check.Problem {
 			row := f.ResolveGroupPartition(g.ID, o.Topic, o.Partition)
 			return row.HasConsumedPastTargetOffset() && !row.HasRunOnTarget()
 		}
-		if f.GroupFilterDecision(g.ID).IsExcluded() && slices.ContainsFunc(g.Offsets.OrZero(), isLeftBehind) {
+		isStopped := f.GroupFilterDecision(g.ID).IsExcluded() && slices.ContainsFunc(g.Offsets.OrZero(), isLeftBehind)
+		if isStopped && !f.HasFinishedMove(g.ID) {
 			ids = append(ids, g.ID)
 		}
 	}

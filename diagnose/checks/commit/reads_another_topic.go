@@ -15,7 +15,7 @@ var otherTopic = check.Check{
 	Granularity:   finding.PerGroupPartition,
 	SplitBy:       finding.PerGroup,
 	RequiredFacts: finding.TargetGroup | finding.TargetOffset | finding.TargetLogOffsets,
-	OptionalFacts: finding.TopicConfigs,
+	OptionalFacts: finding.TopicConfigs | finding.OtherFlows,
 	Applies:       flow.MayPassCheckpointFilters,
 }.OnRow(findUnprefixedSubscription)
 
@@ -23,7 +23,8 @@ var otherTopic = check.Check{
 // replication policy puts the records in a topic with the source's alias as a prefix.
 func findUnprefixedSubscription(row flow.GroupPartition) check.Problem {
 	topic, ok := row.UnprefixedTopicConsumed()
-	if !ok {
+	// After a failback, the group keeps the commits of its time on the target.
+	if !ok || !row.ActiveOnTarget() && row.Flow.HasReturnedToSource(row.Group) {
 		return nil
 	}
 	return unprefixedSubscription{row: row, consumedTopic: topic}

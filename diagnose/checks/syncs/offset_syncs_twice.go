@@ -53,8 +53,10 @@ func (a abandonedTopic) hasAnotherWriter() bool {
 	running := flow.ConnectorConfig(a.f.Settings().Running, flow.SourceConnectorClass)
 	location := flow.FindConfigEntry(running, mm2.KeyOffsetSyncsLocation)
 	staysOnItsCluster := location != nil && location.Value == locationSettingFor(a.f, a.f.SyncsCluster)
-	mayHaveMovedThere := isNewerThanSyncsTopic(a.f, a.topic) && (a.wasRenamed() || !staysOnItsCluster)
-	return a.isWrittenAlongside() && !mayHaveMovedThere
+	if isNewerThanSyncsTopic(a.f, a.topic) {
+		return !a.wasRenamed() && staysOnItsCluster
+	}
+	return a.isWrittenAlongside()
 }
 
 // mayBeOfUnseenReturnFlow reports whether a flow from the target back to the source could own the topic without being in
@@ -125,6 +127,8 @@ func findAbandonedTopic(f *flow.Flow) check.Problem {
 			return a
 		case runsWithExpectedLocation(f) && t.LastRecordTime >= syncs.FirstRecordTime:
 			// The flow was set to use its current topic, and no timestamp shows that it used this one before.
+		case !a.wasRenamed() && f.HasRecordsFromTarget():
+			// A return flow that is not in the input owns the topic.
 		case !a.wasRenamed() && !hasReverseFlow(f).ValueOr(true):
 			return a
 		}

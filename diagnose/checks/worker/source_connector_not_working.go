@@ -23,6 +23,9 @@ var sourceConnector = check.Check{
 // findStoppedReplication reports a source connector that is down, or a MirrorMaker 2 that is not running at all. The
 // latter needs its own test, because a process that dies leaves RUNNING in the status topic.
 func findStoppedReplication(f *flow.Flow) check.Problem {
+	if f.Retirement != nil {
+		return retiredFlow{f}
+	}
 	if why := f.ConnectorDownReason(flow.SourceConnectorClass); why != "" {
 		return stoppedSourceConnector{flow: f, why: why}
 	}
@@ -35,7 +38,7 @@ func findStoppedReplication(f *flow.Flow) check.Problem {
 // LivenessUnknownReason returns why heartbeats and task states do not show whether MirrorMaker 2 is running, or nil.
 func LivenessUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
 	f := s.Flow
-	if f.ConnectorDownReason(flow.SourceConnectorClass) != "" {
+	if f.Retirement != nil || f.ConnectorDownReason(flow.SourceConnectorClass) != "" {
 		return nil
 	}
 	switch liveness, _ := f.Liveness(); liveness {
@@ -82,7 +85,8 @@ func (p stoppedSourceConnector) Finding() *finding.Finding {
 func (p stoppedSourceConnector) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	if f.PausedOrStoppedState(flow.SourceConnectorClass) != "" {
-		return repair.MM2Fix("Resume the connector.", resumeWaitMs(f), repair.ResumeStep(flow.SourceConnectorClass))
+		text := afterFailoverCaveat(f) + "Resume the connector."
+		return repair.MM2Fix(text, resumeWaitMs(f), repair.ResumeStep(flow.SourceConnectorClass))
 	}
 	text := "Correct what made the connector fail (its log has the stack trace), then restart " +
 		repair.DeploymentPhrasesFor(f).WhatToRestart + "."
@@ -120,7 +124,7 @@ func (p stoppedProcess) Finding() *finding.Finding {
 }
 
 func (p stoppedProcess) Fixes(check.MergedFinding) []repair.Fix {
-	text := "Start " + repair.DeploymentPhrasesFor(p.flow).WhatToRestart +
+	text := afterFailoverCaveat(p.flow) + "Start " + repair.DeploymentPhrasesFor(p.flow).WhatToRestart +
 		" again, and check the end of its log for why it stopped."
 	return repair.MM2Fix(text, resumeWaitMs(p.flow), repair.RestartStep{flow.CheckpointConnectorClass})
 }

@@ -1,0 +1,141 @@
+package flow
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// Residence says on which of a flow's clusters a group lives, whether or not it is running at the moment.
+type Residence int
+
+const (
+	ResidenceUnknown Residence = iota
+	LivesOnSource
+	LivesOnTarget
+)
+
+// ResidenceOf says where a group lives. Activity on a cluster outranks the history of cutover, and that outranks the
+// traces which a stopped group has left.
+func (f *Flow) ResidenceOf(group string) Residence {
+	rows := f.sourceRowsOf(group)
+	onSource, onTarget := LookupGroup(f.Src, group), LookupGroup(f.Dst, group)
+	isSourceUnreachable := f.Src.InitialConnectionFailure() != nil
+	hasUnreadState := onSource.Unknown() || onSource.Known() && onSource.OrZero().State.Unknown()
+	switch {
+	case hasUnreadState && !isSourceUnreachable:
+		return ResidenceUnknown
+	case f.Src.GroupHasMembers(group), slices.ContainsFunc(rows, GroupPartition.isRunningOnSource):
+		return LivesOnSource
+	case f.Dst.GroupHasMembers(group):
+		return LivesOnTarget
+	case len(onTarget.OrZero().Offsets.OrZero()) == 0:
+		return ResidenceUnknown // wherever it went, it cannot resume on the target
+	case f.isRecordedOnTarget(group):
+		// A failover leaves the offsets behind what the group had consumed. A planned move does not.
+		if !slices.Contains(f.Moves.FailedOver, group) && slices.ContainsFunc(rows, isLeftBehindOnTarget) {
+			return LivesOnSource
+		}
+		return LivesOnTarget
+	case f.HasReturnedToSource(group):
+		return LivesOnSource
+	case f.isOnlySyncedToSource(group), f.Moves == nil && f.hasTracesOfMove(group, rows):
+		return LivesOnTarget
+	}
+	return ResidenceUnknown
+}
+
+// sourceRowsOf returns the partitions in which a group has an offset on the source, whatever the filters say. It omits
+// internal topics, and those that came from the target.
+func (f *Flow) sourceRowsOf(group string) (rows []GroupPartition) {
+	for _, o := range LookupGroup(f.Src, group).OrZero().Offsets.OrZero() {
+		if !f.IsKafkaOrMM2InternalTopic(o.Topic) && !f.IsReplicatedFromTarget(o.Topic) {
+			rows = append(rows, f.ResolveGroupPartition(group, o.Topic, o.Partition))
+		}
+	}
+	return rows
+}
+
+func (f *Flow) isRecordedOnTarget(group string) bool {
+	return f != nil && f.Moves != nil && slices.Contains(f.Moves.OnTarget, group)
+}
+
+func isLeftBehindOnTarget(row GroupPartition) bool {
+	return !row.HasRunOnTarget() && row.HasConsumedPastTargetOffset()
+}
+
+// HasReturnedToSource reports whether the group has come to the source from the target: the history says so, or it has
+// an offset on the source in a topic that is replicated from the target. A return flow is exempt from the latter,
+// because the opposite flow's group offset sync commits such offsets for every group.
+func (f *Flow) HasReturnedToSource(group string) bool {
+	if f.ReverseFlow().isRecordedOnTarget(group) {
+		return true
+	}
+	isInReturnedTopic := func(o snapshot.CommittedOffset) bool { return f.IsReplicatedFromTarget(o.Topic) }
+	offsets := LookupGroup(f.Src, group).OrZero().Offsets.OrZero()
+	return !f.IsReturnFlow() && !f.isRecordedOnTarget(group) && slices.ContainsFunc(offsets, isInReturnedTopic)
+}
+
+// isOnlySyncedToSource reports whether the group has never left the target of a return flow, and exists on the source
+// only because the opposite flow syncs its offsets.
+func (f *Flow) isOnlySyncedToSource(group string) bool {
+	opposite := f.ReverseFlow()
+	if !f.IsReturnFlow() || opposite == nil || !opposite.GroupFilterDecision(group).IsIncluded() {
+		return false
+	}
+	hasRunOn := func(c *Cluster) bool { return LookupGroup(c, group).OrZero().ProtocolType != "" }
+	return hasRunOn(f.Dst) && !hasRunOn(f.Src)
+}
+
+// hasTracesOfMove reports whether the offsets of a group that is stopped on both clusters show a move to the target.
+func (f *Flow) hasTracesOfMove(group string, rows []GroupPartition) bool {
+	if slices.ContainsFunc(rows, GroupPartition.HasMoved) {
+		return true
+	}
+	if !f.isExcludedByUser(group) || slices.ContainsFunc(rows, isLeftBehindOnTarget) {
+		return false
+	}
+	return slices.ContainsFunc(rows, func(row GroupPartition) bool {
+		if row.TargetTopicName == row.Topic {
+			// With one name on both clusters, a failback leaves the same traces.
+			return row.WasConsumedOnTarget() && !f.MayBeReplicatedBack(row.Topic)
+		}
+		// MirrorMaker 2 commits only in the remote topic. A move also sets an offset in the target's own topic.
+		hasBothOffsets := row.TargetOffset().Known() && findCommit(row.group.target, row.Topic, row.Part) != nil
+		return row.WasConsumedOnTarget() || hasBothOffsets
+	})
+}
+
+func (f *Flow) isExcludedByUser(group string) bool {
+	d := f.GroupFilterDecision(group)
+	return d.IsExcluded() && !d.Entry.Default
+}
+
+// HasFinishedMove reports whether the group lives on the target and the group filter excludes it. That is how a move
+// ends, since group offset sync could otherwise rewind the group (KAFKA-19794).
+func (f *Flow) HasFinishedMove(group string) bool {
+	if !f.isExcludedByUser(group) || f.ResidenceOf(group) != LivesOnTarget {
+		return false
+	}
+	return !slices.ContainsFunc(f.sourceRowsOf(group), func(row GroupPartition) bool {
+		_, ignoresRemoteTopic := row.UnprefixedTopicConsumed()
+		return ignoresRemoteTopic && row.ActiveOnTarget()
+	})
+}
+
+// DepartedGroups returns the selected groups that have moved to the target, and whose offsets the flow no longer looks
+// after. A return flow never did.
+func (f *Flow) DepartedGroups() (ids []string) {
+	if f.IsReturnFlow() {
+		return nil
+	}
+	if f.Retirement != nil {
+		return f.Retirement.MovedGroups
+	}
+	for _, g := range f.Src.Groups().OrZero() {
+		if f.IsGroupSelected(g.ID) && f.HasFinishedMove(g.ID) && len(f.sourceRowsOf(g.ID)) > 0 {
+			ids = append(ids, g.ID)
+		}
+	}
+	return ids
+}

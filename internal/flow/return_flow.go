@@ -1,0 +1,59 @@
+package flow
+
+import (
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+// IsReturnFlow reports whether the flow only brings records back for a failback. It syncs no group offsets, because
+// cutover translates them when the groups move.
+func (f *Flow) IsReturnFlow() bool { return CachePerFlow(f, "is a return flow", isReturnFlow) }
+
+func isReturnFlow(f *Flow) bool {
+	if f.IsGroupOffsetSyncOn() == tristate.Yes {
+		return false
+	}
+	if f.Moves != nil {
+		return f.Moves.IsReturnFlow
+	}
+	opposite := f.ReverseFlow()
+	if opposite == nil {
+		// On Connect and Strimzi, each direction is deployed by itself, so the input often has only one.
+		oppositeCheckpoints := mm2.CheckpointsTopic(f.Target, f.Policy.InternalSeparator)
+		return f.ReplicatesOnlyRecords() && f.Src.Topic(oppositeCheckpoints) != nil
+	}
+	if f.ReplicatesOnlyRecords() {
+		return !opposite.ReplicatesOnlyRecords()
+	}
+	// Dedicated mode creates a checkpoint connector for every flow, so only the settings show a return flow.
+	leavesTargetAlone := f.isSwitchedOff(CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled) &&
+		f.isSwitchedOff(SourceConnectorClass, mm2.KeySyncTopicConfigs)
+	return !f.RunsOnConnect() && leavesTargetAlone && opposite.IsGroupOffsetSyncOn() == tristate.Yes
+}
+
+func (f *Flow) isSwitchedOff(connector, key string) bool {
+	isOn, setting, known := f.BoolSetting(connector, key)
+	return known && !isOn && !setting.Default
+}
+
+// HasRecordsFromTarget reports whether the source has a remote topic of the target, which only an opposite flow
+// creates.
+func (f *Flow) HasRecordsFromTarget() bool {
+	return slices.ContainsFunc(f.Src.snapshotCluster.Topics.OrZero(), func(t snapshot.Topic) bool {
+		return f.IsReplicatedFromTarget(t.Name) && !f.IsKafkaOrMM2InternalTopic(t.Name)
+	})
+}
+
+// UnconsumedRecordsBeforeStart counts the records that the group has yet to consume, that the flow started after, and
+// that the target lacks. If there is only a reason and no count, the target may lack some.
+func (row GroupPartition) UnconsumedRecordsBeforeStart() (missing *finding.CountRange, why string) {
+	sourceOffset := row.SourceOffset().ValueOr(-1)
+	if sourceOffset < 0 || row.Flow.ResidenceOf(row.Group) == LivesOnTarget {
+		return nil, ""
+	}
+	return row.checkRecordsBeforeStart(row.OffsetBounds(sourceOffset))
+}
