@@ -9,7 +9,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
-// alternativeFix prints the text of the second applicable fix, if any. If that fix starts with `mm2doctor translate`, it adds the command.
+// alternativeFix prints the text of the second applicable fix, if any. It adds the first command if that moves offsets.
 func (p *printer) alternativeFix(f *finding.Finding) {
 	show, _ := p.applicableFixes(f)
 	if len(show) < 2 || p.report.Workaround != nil {
@@ -20,9 +20,13 @@ func (p *printer) alternativeFix(f *finding.Finding) {
 		return // a destructive fix must be shown with its steps, and there is no room for them here
 	}
 	p.field("Or", p.prose(x.Text), 2)
-	if len(x.Steps) > 0 && strings.HasPrefix(x.Steps[0].Command, "mm2doctor translate") {
+	if len(x.Steps) > 0 && movesOffsets(x.Steps[0].Command) {
 		p.Line(strings.Repeat(" ", overviewLabelWidth) + p.Screen.ApplyStyle(term.StyleBold, p.clean(x.Steps[0].Command)))
 	}
+}
+
+func movesOffsets(command string) bool {
+	return strings.HasPrefix(command, "mm2doctor translate") || strings.HasPrefix(command, "mm2doctor cutover run")
 }
 
 // firstFix prints the first fix that suits the deployment mode, with as many whole steps as fit. room is the number of lines available.

@@ -11,6 +11,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
 
@@ -111,6 +112,9 @@ func (l *Log) findingChanges(r *finding.Report) (events []Event) {
 		message := f.Cause
 		if len(f.Fixes) > 0 {
 			message = strings.TrimSuffix(message, ".") + ". Fix: " + f.Fixes[0].Text
+		}
+		if advice := render.FailoverAdviceIn(&f); advice != "" {
+			message = strings.TrimSuffix(message, ".") + ". " + advice
 		}
 		current[key] = Event{Kind: "found", Flow: f.Flow, Cluster: f.Subject.Cluster, Code: f.CodeText, Severity: f.Severity.String(),
 			Message: message}

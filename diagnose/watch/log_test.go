@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 )
 
 func TestFindingAboutAClusterDoesNotClearWhileItIsDown(t *testing.T) {
@@ -34,5 +35,23 @@ func TestCauseThatIsASentenceGetsNoSecondFullStop(t *testing.T) {
 	events := (&Log{}).findingChanges(&finding.Report{Findings: []finding.Finding{found}})
 	if got, want := events[0].Message, "It is paused. Fix: Resume it."; got != want {
 		t.Errorf("got %q, want %q", got, want)
+	}
+}
+
+func TestLogOffersTheFailover(t *testing.T) {
+	const command = "mm2doctor cutover run failover mm2.properties --flow a:b --source-lost --state st.json"
+	unreachable := finding.Finding{
+		Code:     codes.ClusterUnreachable,
+		Severity: finding.Error,
+		Cause:    "no answer",
+		Fixes: []finding.Fix{
+			{Text: "Check the address."},
+			{Text: "If a is lost for good, fail over.", Steps: []finding.FixStep{{Command: command}}},
+		},
+	}
+	events := new(Log).findingChanges(&finding.Report{Findings: []finding.Finding{unreachable}})
+	want := "no answer. Fix: Check the address. If a is lost for good, fail over. Run: " + command
+	if len(events) != 1 || events[0].Message != want {
+		t.Errorf("events %+v", events)
 	}
 }

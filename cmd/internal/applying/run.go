@@ -88,7 +88,7 @@ func (a *Run) Finish(ctx context.Context, p *plan.Plan, command string, result *
 	case out == nil && unreached:
 		next := "restore the connection to " + u.Cluster
 		if a.IsFreshPlan {
-			next += ", or, if that cluster is lost, translate from the remaining data with --source-lost"
+			next += ". " + a.FailoverAdvice(p.From.Alias+"->"+p.To.Alias)
 		} else {
 			next += fmt.Sprintf(", or, if that cluster is lost, add --source-lost: the source offsets in the plan are then used, and records consumed there since then will be duplicates on %s", p.To.Alias)
 		}

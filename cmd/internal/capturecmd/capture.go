@@ -19,6 +19,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/diagnose"
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
+	"github.com/mm2doctor/mm2doctor/diagnose/render"
 	"github.com/mm2doctor/mm2doctor/docs"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/kube"
@@ -118,7 +119,7 @@ func runCapture(ctx context.Context, o *captureOptions, file string) error {
 	}
 	s.Request.KeepSyncRanges = true
 	o.MeasureLagFor(outs, s)
-	result, err := diagnose.Run(ctx, s, o.DiagnoseOptions(finding.Error))
+	result, err := diagnose.Run(ctx, s, o.WithStateFile(o.DiagnoseOptions(finding.Error)))
 	if err != nil {
 		return err
 	}
@@ -138,7 +139,8 @@ func runCapture(ctx context.Context, o *captureOptions, file string) error {
 	}
 	for _, c := range result.Snapshot.Clusters {
 		if c.ConnectionFailure != nil {
-			return problem.Errorf(problem.Incomplete, "%s could not be read: %s", c.Alias, c.ConnectionFailure.Why)
+			return problem.Errorf(problem.Incomplete, "%s could not be read: %s%s",
+				c.Alias, c.ConnectionFailure.Why, failoverAdvice(r, c.Alias))
 		}
 	}
 	if r.IsInconclusive() {
@@ -146,6 +148,16 @@ func runCapture(ctx context.Context, o *captureOptions, file string) error {
 			"mm2doctor diagnose %s shows which and why", file, finding.ShellQuote(file))
 	}
 	return nil
+}
+
+// failoverAdvice returns the failover that the report offers for an unreachable cluster as further sentences, or "".
+func failoverAdvice(r *finding.Report, cluster string) string {
+	for i := range r.Findings {
+		if advice := render.FailoverAdviceIn(&r.Findings[i]); advice != "" && r.Findings[i].Subject.Cluster == cluster {
+			return ". " + advice
+		}
+	}
+	return ""
 }
 
 // anonymize replaces the names in the snapshot with hashes, and warns if that changes the diagnosis.

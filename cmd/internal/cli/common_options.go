@@ -22,6 +22,8 @@ type CommonOptions struct {
 	Quiet   bool
 
 	IsFailback bool // --flow may name a flow that no longer runs
+	// KnownStateFile is the state file that the command keeps. A suggested failover names it.
+	KnownStateFile string
 
 	Streams *term.Streams
 	Now     func() time.Time

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -11,6 +12,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
@@ -69,6 +71,9 @@ func (o *compareOptions) compareClusters(ctx context.Context, sides *clusterPair
 		return nil, err
 	}
 	if choice.SourceTopics, err = source.Topics(ctx); err != nil {
+		if _, targetErr := target.Topics(ctx); targetErr == nil && isUnreachable(err) {
+			err = fmt.Errorf("%w. %s", err, o.FailoverAdvice(cli.OnlyFlowName(s)))
+		}
 		return nil, err
 	}
 	if choice.TargetTopics, err = target.Topics(ctx); err != nil {
@@ -107,6 +112,10 @@ func (o *compareOptions) compareClusters(ctx context.Context, sides *clusterPair
 		o.exported = o.export(ctx, report, source, target)
 	}
 	return report, nil
+}
+
+func isUnreachable(err error) bool {
+	return operations.ToCodedError(err).Code == codes.ClusterUnreachable
 }
 
 // selectFlow sets the source and target from the session's flow, and fails if there are several. With just --source and --target, no flow

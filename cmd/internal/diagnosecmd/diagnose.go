@@ -130,7 +130,7 @@ func BuildReport(ctx context.Context, o *diagnosing.Options) (*finding.Report, [
 	}
 	defer s.Close()
 	o.MeasureLagFor(outs, s)
-	result, err := diagnose.Run(ctx, s, o.DiagnoseOptions(failOn))
+	result, err := diagnose.Run(ctx, s, o.WithStateFile(o.DiagnoseOptions(failOn)))
 	if err != nil {
 		return nil, nil, 0, err
 	}

@@ -22,7 +22,7 @@ import (
 // records.
 func (o *Options) WatchedOptions() diagnose.Options {
 	o.isWatching, o.measuresLag = true, true
-	opts := o.DiagnoseOptions(finding.Error)
+	opts := o.WithStateFile(o.DiagnoseOptions(finding.Error))
 	opts.ValidateSnapshot = nil // a group that --group names may come and go
 	opts.LoadEngineOptions = o.keepLastValidSettings(opts.LoadEngineOptions)
 	if compare := opts.CompareRecords; compare != nil {

@@ -166,8 +166,11 @@ const failoverSummary = `Failover, failback, migration: where does each consumer
 
   mm2doctor translate mm2.properties                 show the plan; writes nothing
   mm2doctor translate mm2.properties --apply         confirm, then set the offsets
-  mm2doctor translate mm2.properties --source-lost   if the source is lost
   mm2doctor translate mm2.properties --reverse       failback
+
+If the source is lost for good:
+
+  mm2doctor cutover run failover mm2.properties --source-lost --state FILE
 
 Step by step:     mm2doctor explain failover
 Full guide:       mm2doctor explain translate

@@ -70,7 +70,7 @@ EVIDENCE is the same as for translate.`,
 	f.BoolVar(&o.Once, "once", false, "run one round and exit; the exit code shows whether every group is healthy")
 	f.BoolVarP(&o.Yes, "yes", "y", false, "do not ask for confirmation")
 	f.DurationVar(&o.Interval, "interval", followInterval, "interval between rounds")
-	f.StringVar(&o.State, "state", "", "state file, to remember failovers across restarts and for translate --source-lost --state")
+	f.StringVar(&o.State, "state", "", "state file, to remember failovers across restarts and for cutover run --source-lost --state")
 	f.StringVar(&o.Journal, "journal", "", "directory that records the previous offsets of each write (default ./mm2doctor-FLOW-follow)")
 	f.StringVar(&o.JournalSize, "journal-size", "256MB", "discard the oldest journal entries above this size")
 	f.StringVar(&o.Listen, "listen", "", "serve /metrics, /healthz and the page of watch on this [HOST]:PORT; default: no port is opened")

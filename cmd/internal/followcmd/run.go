@@ -33,6 +33,7 @@ func runFollow(ctx context.Context, o *followOptions) error {
 		return err
 	}
 	defer unlock()
+	o.KnownStateFile = o.State
 	config, err := o.FollowerConfig(o.State)
 	if err != nil {
 		return err
@@ -45,7 +46,7 @@ func runFollow(ctx context.Context, o *followOptions) error {
 	watched := s.Fork() // before planning changes the session
 	f, flow, err := o.NewFollower(ctx, s, config)
 	if err != nil {
-		return err
+		return o.OfferFailover(s, err)
 	}
 	o.Streams.EndProgress()
 	monitor := &follow.Monitor{Flow: flow, Interval: o.Interval, Now: o.Now}

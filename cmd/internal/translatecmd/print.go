@@ -72,7 +72,7 @@ func (o *translateOptions) saveFiles(m *planning.Result) error {
 			return problem.Usagef("--state-out: %v", err)
 		}
 		if !o.Quiet {
-			fmt.Fprintf(o.Streams.Err, "wrote %s; store it where it survives the loss of %s, for translate --source-lost --state\n", o.StateOut, m.Plan.From.Alias)
+			fmt.Fprintf(o.Streams.Err, "wrote %s; store it where it survives the loss of %s, for cutover run --source-lost --state\n", o.StateOut, m.Plan.From.Alias)
 		}
 	}
 	return nil

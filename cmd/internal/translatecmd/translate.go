@@ -171,9 +171,11 @@ func runTranslate(ctx context.Context, o *translateOptions) error {
 			}
 		}
 	}
+	o.KnownStateFile = o.StateOut
 	m, err := o.BuildPlan(ctx)
 	if m != nil {
 		defer m.Session.Close()
+		err = o.OfferFailover(m.Session, err)
 	}
 	if err != nil {
 		return o.reportPlanFailure(ctx, m, outs, err)

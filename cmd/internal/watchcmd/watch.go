@@ -62,7 +62,7 @@ EVIDENCE is the same as for diagnose, except for snapshots and pasted output.`,
 	f.Lookup("deadline").Hidden = true
 	f.DurationVar(&o.Interval, "interval", watch.DefaultInterval, "interval between diagnoses")
 	f.StringVar(&o.Listen, "listen", "", "serve the page, /metrics and /healthz on this [HOST]:PORT; default: no port is opened")
-	f.StringVar(&o.State, "state", "", "keep translated offsets and the last known lag in this file, for translate --source-lost --state; needs Read on the topics")
+	f.StringVar(&o.State, "state", "", "keep translated offsets and the last known lag in this file, for cutover run --source-lost --state; needs Read on the topics")
 	f.Int64Var(&o.MaxDuplicates, "max-duplicates", 0, "duplicates allowed per partition after a failover (default 1000)")
 	f.StringVar(&o.Settings, "settings", "", "file of accepted findings and severity overrides (default: "+cli.SettingsFile+" if it exists)")
 	f.StringVarP(&o.Format, "output", "o", "text", "log format: text, json (one object per line)")
@@ -100,6 +100,7 @@ func runWatch(ctx context.Context, o *watchOptions) error {
 		return err
 	}
 	defer unlock()
+	o.KnownStateFile = o.State
 	o.Quiet = true // progress lines would come between the lines of the log
 	cli.IgnoreClosedPipe()
 	log := &watch.Log{Writer: term.NewEscapingWriter(term.NewWorkflowCommandGuard(o.Streams.Out)), JSON: o.Format == "json"}

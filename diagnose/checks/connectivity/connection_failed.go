@@ -54,39 +54,45 @@ func (p failedConnection) Finding() *finding.Finding {
 
 func (p failedConnection) Fixes(m check.MergedFinding) []repair.Fix {
 	fixes := repair.KafkaFix(p.cluster.InitialConnectionFailure().Advice, 0)
-	if steps := sourceLostSteps(m.Model, p.cluster); p.mayBeLost && len(steps) > 0 {
-		text := "If " + p.cluster.Alias + " is permanently lost, consumers resume on the other cluster from what " +
-			"remains there. To see the plan (nothing is written):"
-		fixes = append(fixes, repair.KafkaFix(text, 0, steps...)...)
-	}
-	return fixes
-}
-
-// sourceLostSteps returns a translate --source-lost step for each flow whose source is the lost cluster.
-func sourceLostSteps(model *flow.Model, lost *flow.Cluster) []repair.Step {
-	if len(model.Flows) == 0 && len(model.Snap.Clusters) == 2 {
-		return sourceLostStepsWithoutFlow(model, lost)
+	failovers := failoversFrom(m.Model, p.cluster)
+	if !p.mayBeLost || len(failovers) == 0 {
+		return fixes
 	}
 	var steps []repair.Step
+	for _, failover := range failovers {
+		steps = append(steps, repair.ManualStep{
+			Text:    "move the groups; it shows the plan and asks before it writes",
+			Command: failover.Command(),
+		})
+	}
+	return append(fixes, repair.KafkaFix(failovers[0].Condition(), 0, steps...)...)
+}
+
+// failoversFrom returns a failover for each flow whose source is the lost cluster.
+func failoversFrom(model *flow.Model, lost *flow.Cluster) (failovers []repair.Failover) {
+	if len(model.Flows) == 0 && len(model.Snap.Clusters) == 2 {
+		return failoverWithoutFlow(model, lost)
+	}
 	for _, f := range model.Flows {
 		if f.Source == lost.Alias && f.Dst.InitialConnectionFailure() == nil {
-			steps = append(steps, repair.ManualStep{
-				Text:    "show where the groups of " + f.Name() + " would resume on " + f.Target,
-				Command: repair.TranslateCommand(f, "--source-lost", ""),
+			failovers = append(failovers, repair.Failover{
+				Source:    f.Source,
+				InputArgs: repair.MM2DoctorInputArgs(f),
+				FlowFlag:  f.Source + ":" + f.Target,
+				StateFile: model.StateFile,
 			})
 		}
 	}
-	return steps
+	return failovers
 }
 
-// sourceLostStepsWithoutFlow returns a translate --source-lost step for a user who specified only the bootstrap servers
-// of two clusters. No flow is known then, because discovering one needs both clusters to be reachable.
-func sourceLostStepsWithoutFlow(model *flow.Model, lost *flow.Cluster) []repair.Step {
-	sourceAlias, flowFlag := "source", "SOURCE:TARGET"
-	hint := "; SOURCE and TARGET are the aliases that MirrorMaker 2 uses for the two clusters"
+// failoverWithoutFlow returns the failover for a user who specified only the bootstrap servers of two clusters. No flow
+// is known then, because discovering one needs both clusters to be reachable.
+func failoverWithoutFlow(model *flow.Model, lost *flow.Cluster) []repair.Failover {
+	sourceAlias, flowFlag := "source", repair.UnknownFlowFlag
 	if len(model.Snap.Scope.Flows) == 1 {
 		id := mm2.ParseFlowID(model.Snap.Scope.Flows[0])
-		sourceAlias, flowFlag, hint = id.Source, id.FlagValue(), ""
+		sourceAlias, flowFlag = id.Source, id.FlagValue()
 	}
 	other := model.Clusters[model.Snap.Clusters[0].Alias]
 	if other == lost {
@@ -95,9 +101,10 @@ func sourceLostStepsWithoutFlow(model *flow.Model, lost *flow.Cluster) []repair.
 	if other.InitialConnectionFailure() != nil || lost.Alias != sourceAlias {
 		return nil
 	}
-	return []repair.Step{repair.ManualStep{
-		Text: "show where its groups would resume" + hint,
-		Command: "mm2doctor translate " + repair.SurvivingClusterArgs(model, other) +
-			" --flow " + finding.ShellQuote(flowFlag) + " --source-lost",
+	return []repair.Failover{{
+		Source:    sourceAlias,
+		InputArgs: repair.SurvivingClusterArgs(model, other),
+		FlowFlag:  flowFlag,
+		StateFile: model.StateFile,
 	}}
 }

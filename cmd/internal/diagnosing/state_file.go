@@ -1,0 +1,27 @@
+package diagnosing
+
+import (
+	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
+	"github.com/mm2doctor/mm2doctor/diagnose"
+	"github.com/mm2doctor/mm2doctor/diagnose/engine"
+	"github.com/mm2doctor/mm2doctor/translate/operations"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// WithStateFile returns opts for a diagnosis that names the state file in the failover that it offers: the one that
+// the command keeps, or else one among its arguments.
+func (o *Options) WithStateFile(opts diagnose.Options) diagnose.Options {
+	state := o.KnownStateFile
+	for _, file := range o.InputFiles() {
+		if state == "" && operations.IsProofFile(file) && !output.FileHasFormat(file, plan.IsPlanFile) {
+			state = file
+		}
+	}
+	load := opts.LoadEngineOptions
+	opts.LoadEngineOptions = func() (engine.Options, error) {
+		loaded, err := load()
+		loaded.StateFile = state
+		return loaded, err
+	}
+	return opts
+}

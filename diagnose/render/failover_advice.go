@@ -1,0 +1,25 @@
+package render
+
+import (
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+)
+
+// FailoverAdviceIn returns the failover that a finding offers, as a condition and a command, or "".
+func FailoverAdviceIn(fd *finding.Finding) string {
+	if fd.Code != codes.ClusterUnreachable {
+		return ""
+	}
+	for _, fix := range fd.Fixes {
+		var commands []string
+		for _, step := range fix.Steps {
+			commands = append(commands, step.Command)
+		}
+		if len(commands) > 0 { // the fix for the connection itself has no steps
+			return fix.Text + " Run: " + strings.Join(commands, " and ")
+		}
+	}
+	return ""
+}

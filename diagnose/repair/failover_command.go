@@ -1,0 +1,40 @@
+package repair
+
+import (
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+)
+
+// Failover is the next step that every command offers while the source is unreachable.
+type Failover struct {
+	Source    string // alias
+	InputArgs string // quoted for the shell
+	FlowFlag  string // the value of --flow
+	StateFile string // empty if none is known
+}
+
+// UnknownFlowFlag stands for the value of --flow if only addresses were given: finding a flow needs both clusters.
+const UnknownFlowFlag = "SOURCE:TARGET"
+
+func (f Failover) Command() string {
+	command := "mm2doctor cutover run failover " + f.InputArgs + " --flow " + finding.ShellQuote(f.FlowFlag) +
+		" --source-lost"
+	if f.StateFile != "" {
+		command += " --state " + finding.ShellQuote(f.StateFile)
+	}
+	return command
+}
+
+// Condition says when to run the command. An unreachable cluster may only be a network fault.
+func (f Failover) Condition() string {
+	text := "If " + f.Source + " is lost for good, fail over."
+	if f.StateFile == "" {
+		text += " Add --state FILE if watch or follow kept one."
+	}
+	if f.FlowFlag == UnknownFlowFlag {
+		text += " SOURCE and TARGET are MirrorMaker 2's aliases."
+	}
+	return text
+}
+
+// String returns the condition and the command, for an error message.
+func (f Failover) String() string { return f.Condition() + " Run: " + f.Command() }
