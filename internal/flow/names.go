@@ -156,11 +156,20 @@ func (f *Flow) TaskStateEvidence(connector string) finding.NamedValues {
 }
 
 func CompileNameMatcher(texts []string) (func(string) bool, error) {
-	ms, bad := CompilePatterns(texts)
+	literals := map[string]bool{} // a wave names each of its groups, which may be thousands
+	var patterns []string
+	for _, text := range texts {
+		if IsLiteralPattern(text) {
+			literals[text] = true
+		} else {
+			patterns = append(patterns, text)
+		}
+	}
+	ms, bad := CompilePatterns(patterns)
 	if len(bad) > 0 {
 		return nil, errors.New(bad[0].Why)
 	}
-	return func(s string) bool { return anyMatch(ms, s) }, nil
+	return func(s string) bool { return literals[s] || anyMatch(ms, s) }, nil
 }
 
 // FindFlowWithMismatchedAliases detects a source and a checkpoint connector on Kafka Connect that link the same clusters under different aliases, and so

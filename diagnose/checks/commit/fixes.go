@@ -2,9 +2,6 @@ package commit
 
 import (
 	"fmt"
-	"regexp"
-	"slices"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -34,25 +31,8 @@ func stopConsumersStep(f *flow.Flow, group, textSuffix string) repair.Step {
 	}
 }
 
-// excludeGroupsFix returns a fix that adds the groups to groups.exclude. Setting that key replaces its default, so the
-// fix repeats the current patterns or, if they are unknown, the default ones.
 func excludeGroupsFix(f *flow.Flow, rows []flow.GroupPartition, text string) repair.Fix {
-	var patterns []string
-	if current, known := f.Setting(flow.CheckpointConnectorClass, mm2.KeyGroupsExclude).Value(); !known {
-		patterns = append(patterns, mm2.DefaultGroupsExclude)
-		text += " (keep the existing entries of groups.exclude)"
-	} else if current.Value != "" {
-		patterns = append(patterns, current.Value)
-	}
-	for _, group := range slices.Sorted(slices.Values(groupsOf(rows))) {
-		patterns = append(patterns, regexp.QuoteMeta(group))
-	}
-	return repair.Fix{
-		Flow:   f,
-		Text:   text + repair.DeploymentPhrasesFor(f).ApplyConfigHint + ".",
-		WaitMs: repair.RestartToFirstCommitMs(f),
-		Steps:  []repair.Step{repair.SetConfigStep(f, mm2.KeyGroupsExclude, strings.Join(patterns, ", "))},
-	}
+	return repair.ExcludeGroupsFix(f, groupsOf(rows), text)
 }
 
 // groupsOf returns each group once, in the order of the rows.
