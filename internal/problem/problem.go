@@ -5,6 +5,7 @@ package problem
 import (
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 )
@@ -27,6 +28,8 @@ type Error struct {
 	Cause    error
 	Advice   string // may be empty
 	ShowCode bool   // start the message with the finding code
+	// Alternative is set only if the source is unreachable. It says what to do if the source is lost for good.
+	Alternative string
 }
 
 func (e *Error) Error() string {
@@ -37,10 +40,18 @@ func (e *Error) Error() string {
 	if e.ShowCode {
 		text = e.Code.String() + ": " + text
 	}
-	if e.Advice != "" {
-		text += "; " + e.Advice
+	if advice := e.FullAdvice(); advice != "" {
+		text += "; " + advice
 	}
 	return text
+}
+
+// FullAdvice returns the advice, followed by the alternative.
+func (e *Error) FullAdvice() string {
+	if e.Alternative == "" {
+		return e.Advice
+	}
+	return strings.TrimSuffix(e.Advice, ".") + ". " + e.Alternative
 }
 
 func (e *Error) Unwrap() error { return e.Cause }

@@ -20,7 +20,7 @@ func ToCodedError(err error) *problem.Error {
 		code, advice = codes.EvidenceDenied, "grant the ACLs that mm2doctor acls prints with the same inputs, then run again"
 	}
 	if e, ok := errors.AsType[*problem.Error](err); ok && e.Advice != "" {
-		cause, advice = e.Cause.Error(), e.Advice
+		cause, advice = e.Cause.Error(), e.FullAdvice()
 	}
 	return problem.New(problem.KindOf(err), code, cause, advice)
 }

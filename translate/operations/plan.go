@@ -191,11 +191,13 @@ func (p *Planner) checkReachable() error {
 		if c.Alias == p.Flow.Source && p.opts.SourceLost {
 			continue
 		}
-		next := c.ConnectionFailure.Advice
+		failure := c.ConnectionFailure
+		err := problem.New(problem.Incomplete, finding.Code(failure.Code), failure.Summary+": "+failure.Why, failure.Advice)
 		if c.Alias == p.Flow.Source && !p.opts.Reverse {
-			next = cmp.Or(next, "fix the connection") + "; if the cluster is permanently lost, use --source-lost to translate from the remaining data"
+			err.Advice = cmp.Or(err.Advice, "fix the connection")
+			err.Alternative = translateWithoutSource
 		}
-		return problem.New(problem.Incomplete, finding.Code(c.ConnectionFailure.Code), c.ConnectionFailure.Summary+": "+c.ConnectionFailure.Why, next)
+		return err
 	}
 	return nil
 }
@@ -224,11 +226,12 @@ func (p *Planner) locate(ctx context.Context, ps []plan.TranslationRequest, limi
 		return nil, problem.Wrap(problem.Incomplete, err)
 	}
 	if n := len(ps); n > 0 && !slices.ContainsFunc(answers, func(a plan.TranslationResult) bool { return a.SourceUnreadReason == "" }) {
-		next := "run again when it is reachable"
+		cause := "cluster " + ps[0].From.Cluster + " became unreachable while it was being read: " + answers[0].SourceUnreadReason
+		err := problem.New(problem.Incomplete, 0, cause, "run again when it is reachable")
 		if ps[0].From.Cluster == p.Flow.Source {
-			next += "; if the cluster is permanently lost, use --source-lost to translate from the remaining data"
+			err.Alternative = translateWithoutSource
 		}
-		return nil, problem.New(problem.Incomplete, 0, "cluster "+ps[0].From.Cluster+" became unreachable while it was being read: "+answers[0].SourceUnreadReason, next)
+		return nil, err
 	}
 	for i := range answers {
 		if ps[i].IsLogEnd { // not a group's offset, so exclude it from the statistics
@@ -243,3 +246,6 @@ func (p *Planner) locate(ctx context.Context, ps []plan.TranslationRequest, limi
 	}
 	return answers, nil
 }
+
+// translateWithoutSource is what is left to do if the source stays unreachable.
+const translateWithoutSource = "If the cluster is permanently lost, use --source-lost to translate from the remaining data"

@@ -4,7 +4,6 @@ import (
 	"errors"
 	"os"
 	"slices"
-	"strings"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/diagnose/repair"
@@ -46,16 +45,11 @@ func OnlyFlowName(s *session.Session) string {
 	return ""
 }
 
-// lostSourceHint begins the advice with which package operations ends its errors about an unreachable source. That
-// package does not know the command line, so it cannot name the command.
-const lostSourceHint = "; if the cluster is permanently lost"
-
-// OfferFailover completes the advice of a planning error about an unreachable source, and returns the error.
+// OfferFailover names the command of a failover in a planning error about an unreachable source, and returns the error.
+// The planner cannot name it, because it does not know the command line.
 func (o *CommonOptions) OfferFailover(s *session.Session, err error) error {
-	if e, ok := errors.AsType[*problem.Error](err); ok {
-		if advice, _, isAboutSource := strings.Cut(e.Advice, lostSourceHint); isAboutSource {
-			e.Advice = strings.TrimSuffix(advice, ".") + ". " + o.FailoverAdvice(OnlyFlowName(s))
-		}
+	if e, ok := errors.AsType[*problem.Error](err); ok && e.Alternative != "" {
+		e.Alternative = o.FailoverAdvice(OnlyFlowName(s))
 	}
 	return err
 }

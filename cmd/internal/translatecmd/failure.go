@@ -60,7 +60,7 @@ func (o *translateOptions) reportPlanFailure(ctx context.Context, m *planning.Re
 		f.Slug = e.Slug
 	}
 	if t.Advice != "" {
-		f.Fixes = []finding.Fix{{Mode: mm2.ModeKafka, Text: t.Advice}}
+		f.Fixes = []finding.Fix{{Mode: mm2.ModeKafka, Text: t.FullAdvice()}}
 	}
 	p.Findings = []finding.Finding{f}
 	if o.Apply {

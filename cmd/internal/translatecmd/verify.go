@@ -89,7 +89,7 @@ func runVerify(ctx context.Context, o *applying.PlanFileOptions, file string) er
 			Cluster:       p.To,
 			PlanDigest:    p.Digest,
 			VerifiedAt:    o.Now().UTC().Format(time.RFC3339Nano),
-			Refusal:       &apply.Refusal{Code: t.Code, Reason: t.Cause.Error(), Fix: t.Advice},
+			Refusal:       &apply.Refusal{Code: t.Code, Reason: t.Cause.Error(), Fix: t.FullAdvice()},
 			Groups:        []apply.GroupVerification{},
 		}
 		if werr := output.Write(output.OnlyJSON(outs), o.Streams, func(to io.Writer, _ term.Screen, _ string) error { return render.WriteVerificationJSON(to, v) }); werr != nil {
