@@ -152,7 +152,8 @@ func (s *Session) startReadingEvidence(ctx context.Context) func() input.Kuberne
 		return func() input.KubernetesEvidence { return input.KubernetesEvidence{} }
 	}
 	read := make(chan input.KubernetesEvidence, 1)
-	go func() { read <- input.ReadKubernetesEvidence(ctx, s.kubernetes.resources) }()
+	passwords := s.kubernetes.secrets.Passwords()
+	go func() { read <- input.ReadKubernetesEvidence(ctx, s.kubernetes.resources, passwords...) }()
 	return func() input.KubernetesEvidence { return <-read }
 }
 
