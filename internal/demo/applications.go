@@ -46,3 +46,22 @@ func (p *ClusterPair) StopConsumers(ctx context.Context, side Side, id string) e
 	}
 	return nil
 }
+
+// addProducerTopics prepares the target for a cutover: it gets the topics that producers will write there.
+func addProducerTopics(w *simulation) error {
+	for name, source := range w.source.topics {
+		if w.target.topics[w.capture.TargetTopicOf(name)] == nil || name == heartbeatsTopic {
+			continue
+		}
+		t := &topic{configs: source.configs}
+		for range source.partitions {
+			t.partitions = append(t.partitions, &partition{})
+		}
+		w.target.topics[name] = t
+	}
+	// cutover looks for transactional commits in this topic. The embedded broker keeps offsets elsewhere, and lacks it.
+	for _, c := range []*clusterState{w.source, w.target} {
+		c.topics["__consumer_offsets"] = compactedTopic(nil)
+	}
+	return nil
+}

@@ -15,7 +15,7 @@ import (
 // Anything that cannot be checked is added to x.Notes.
 func (r *route) accessObstacles(ctx context.Context, x *Readiness) (obstacles []Obstacle) {
 	topics := topicMoves(x.plan)
-	sourceNames, targetNames := (&Move{Topics: topics}).topicNames()
+	sourceNames, targetNames := topicNames(topics)
 	aliases := []string{r.toInfo.Alias}
 	if r.from != nil {
 		aliases = append(aliases, r.fromInfo.Alias)
@@ -32,8 +32,9 @@ func (r *route) accessObstacles(ctx context.Context, x *Readiness) (obstacles []
 	var consumed []string
 	for g, row := range x.plan.Rows() {
 		if sortedContains(sourceNames, row.Topic) {
-			v.topicsOf[g.Group], consumed = append(v.topicsOf[g.Group], row.Topic), append(consumed, row.TargetTopic)
+			v.topicsOf[g.Group] = append(v.topicsOf[g.Group], row.Topic)
 		}
+		consumed = append(consumed, row.TargetTopic)
 	}
 	v.addChangelogs()
 	consumed = slices.DeleteFunc(sortedSet(consumed), func(name string) bool { return name == "" })

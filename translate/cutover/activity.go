@@ -15,7 +15,7 @@ type activity struct {
 	withTransaction []string           // topics with an open transaction
 }
 
-// observation is the activity on both clusters. Its time is when the reads began.
+// observation is the activity on both clusters. Its time is when the reads began, with the monotonic reading.
 type observation struct {
 	time     time.Time
 	from, to activity
@@ -78,7 +78,8 @@ type Wait struct {
 	Kind    WaitKind `json:"kind"`
 	Names   []string `json:"names,omitempty"`
 	Records int64    `json:"records,omitempty"`
-	Detail  string   `json:"detail,omitempty"` // a member of the first group, or an error
+	Detail  string   `json:"detail,omitempty"`  // a member of the first group, or an error
+	Command string   `json:"command,omitempty"` // the failover, if the source cannot be read
 }
 
 // activityHistory records when topics and groups were last active, by comparing each observation of the clusters with

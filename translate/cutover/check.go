@@ -44,10 +44,12 @@ type Readiness struct {
 	LinkedSets []Set      `json:"linkedSets"` // groups that share topics, and so move together
 	// UnconsumedTopics are the replicated topics that no group consumes. They belong to no wave unless --topic selects
 	// them.
-	UnconsumedTopics []string      `json:"unconsumedTopics,omitempty"`
-	Offsets          *Offsets      `json:"offsets,omitempty"`  // of a plan made now
-	Failover         *FailoverCost `json:"failover,omitempty"` // nil unless the flow was diagnosed
-	LastLag          *LastKnownLag `json:"lastKnownLag,omitempty"`
+	UnconsumedTopics []string `json:"unconsumedTopics,omitempty"`
+	// Subscriptions says what the groups must consume on the target, if topics have other names there.
+	Subscriptions []Subscription `json:"subscriptions,omitempty"`
+	Offsets       *Offsets       `json:"offsets,omitempty"`  // of a plan made now
+	Failover      *FailoverCost  `json:"failover,omitempty"` // nil unless the flow was diagnosed
+	LastLag       *LastKnownLag  `json:"lastKnownLag,omitempty"`
 
 	FreeName string `json:"-"` // a name that no wave has yet
 
@@ -68,13 +70,13 @@ type FailoverCost struct {
 
 // Check reports whether the selected groups could move. It writes nothing. A cluster that cannot be read makes the verdict Unknown.
 func Check(ctx context.Context, q Request) (*Readiness, error) {
-	others, err := q.Store.Waves()
+	waves, err := q.Store.Waves()
 	if err != nil {
 		return nil, err
 	}
 	reading, cancel := q.Session.ContextWithDeadline(ctx)
 	defer cancel()
-	r, err := newRoute(reading, &q, &Wave{Selection: q.Selection}, others)
+	r, err := newRoute(reading, &q, &Wave{Selection: q.Selection}, waves)
 	var ready *Readiness
 	if err == nil {
 		ready, err = r.check(reading)
@@ -84,22 +86,42 @@ func Check(ctx context.Context, q Request) (*Readiness, error) {
 	}
 	cause := operations.ToCodedError(err)
 	ready = r.newReadiness()
-	ready.setVerdict([]Obstacle{{ID: cause.Code.String(), Title: "A cluster could not be read", Cause: cause.Cause.Error(),
-		Fix: textFix("%s", cause.Advice), IsUnknown: true}}, nil)
+	unread := Obstacle{
+		ID:        cause.Code.String(),
+		Title:     "A cluster could not be read",
+		Cause:     cause.Cause.Error(),
+		Fix:       textFix("%s", cause.Advice),
+		IsUnknown: true,
+	}
+	if command := r.failoverAfter(err); command != "" {
+		unread.Fix.Steps = []finding.FixStep{{Text: fmt.Sprintf("if %q is lost for good, fail over", r.fromInfo.Alias), Command: command}}
+	}
+	ready.setVerdict([]Obstacle{unread}, nil)
 	return ready, nil
 }
 
-// newReadiness returns the report of "cutover check" with only its header filled in: the tool, the time and the two
-// clusters. It has no groups, topics or verdict yet. Its FreeName is the first of wave-1, wave-2, ... that no other
-// wave (a set of groups that are moved together) has, ignoring case.
-func (r *route) newReadiness() *Readiness {
-	name := ""
-	for n := 1; name == "" || slices.ContainsFunc(r.others, func(w *Wave) bool { return strings.EqualFold(w.Name, name) }); n++ {
-		name = fmt.Sprintf("wave-%d", n)
+// failoverAfter returns the command line of a failover, if err says that the source could not be read.
+func (r *route) failoverAfter(err error) string {
+	if unreadableCluster(err) != r.fromInfo.Alias {
+		return ""
 	}
-	return &Readiness{FreeName: name, SchemaVersion: SchemaVersion, Tool: r.Planning.Tool, Command: "cutover check", Time: r.Now().UTC(),
-		From: r.fromInfo, To: r.toInfo,
-		Set: Set{[]string{}, []string{}}, LinkedSets: []Set{}}
+	return r.failoverCommand(r.toInfo.Alias)
+}
+
+// newReadiness returns the report of "cutover check" with only its header filled in. It has no groups, topics or
+// verdict yet.
+func (r *route) newReadiness() *Readiness {
+	return &Readiness{
+		SchemaVersion: SchemaVersion,
+		Tool:          r.Planning.Tool,
+		Command:       "cutover check",
+		Time:          r.Now().UTC(),
+		From:          r.fromInfo,
+		To:            r.toInfo,
+		Set:           Set{[]string{}, []string{}},
+		LinkedSets:    []Set{},
+		FreeName:      r.freeName("wave"),
+	}
 }
 
 func (x *Readiness) setVerdict(obstacles []Obstacle, accept []string) {
@@ -126,9 +148,12 @@ func (r *route) check(ctx context.Context) (*Readiness, error) {
 	if err != nil {
 		return nil, err
 	}
-	if x.Set, err = r.selectSet(v, r.wave.Selection); err != nil {
+	pipelines, pipelinesErr := r.from.pipelines(ctx, slices.Sorted(maps.Keys(v.topicsOf)), v.topics)
+	v.addOutputs(pipelines)
+	if x.Set, err = r.selectSet(v); err != nil {
 		return nil, err
 	}
+	r.sourceTopics = v.consumed
 	x.LinkedSets = v.linkedSets(x.Groups)
 	returnFlow, isUsed, err := r.checkReturnFlow(ctx, x.Topics)
 	if err != nil {
@@ -141,7 +166,7 @@ func (r *route) check(ctx context.Context) (*Readiness, error) {
 	}
 	// If the flow that replicates records back is missing, go no further: other obstacles would be its consequences.
 	if len(returnFlow) > 0 {
-		x.setVerdict(slices.Concat(r.pausedResourceObstacles(), withoutIDsOf(returnFlow, loops), returnFlow), r.Accept)
+		x.setVerdict(slices.Concat(r.pausedResourceObstacles(), withoutIDsOf(returnFlow, loops), returnFlow), r.acceptedIDs())
 		return x, nil
 	}
 	diagnosed, err := r.diagnose(ctx, x, v)
@@ -149,76 +174,39 @@ func (r *route) check(ctx context.Context) (*Readiness, error) {
 		return nil, err
 	}
 	obstacles := slices.Concat(r.pausedResourceObstacles(), loops, withoutIDsOf(loops, diagnosed))
+	// The same holds for a flow that does not run.
+	if down := codes.SourceConnectorNotWorking.String(); isUsed && hasObstacle(obstacles, down) && !r.isAccepted(down) {
+		x.setVerdict(obstacles, r.acceptedIDs())
+		return x, nil
+	}
 	if x.plan, err = r.plan(ctx, x.Set, false); err != nil {
 		return nil, err
 	}
-	obstacles = append(obstacles, x.addPlan()...)
+	if slices.ContainsFunc(x.plan.Groups, func(g plan.Group) bool { return g.Persistence.IsPrevented }) {
+		// The operator has switched off the sync for these groups, as the fix of MM2D-710 says.
+		obstacles = slices.DeleteFunc(obstacles, func(o Obstacle) bool { return o.IsFailoverOnly })
+	}
+	obstacles = append(obstacles, r.addPlan(ctx, x)...)
 	if isUsed {
 		obstacles = explainByReturnLag(obstacles, x.plan)
 	}
 	obstacles = append(obstacles, unreplicatedTopicsObstacle(x.Topics, x.plan, obstacles)...)
 	obstacles = append(obstacles, r.accessObstacles(ctx, x)...)
-	if err := r.noteMissingProducerTopics(ctx, x); err != nil {
-		return nil, err
-	}
-	obstacles = append(obstacles, sharedTopicsObstacle(v.sharedWithOthers(x.Set, r.isElsewhere()), x, r.previous != nil)...)
-	x.setVerdict(obstacles, r.Accept)
+	obstacles = append(obstacles, sharedTopicsObstacle(v.sharedWithOthers(x.Set, r.isElsewhere), x, r.wave.hasWritten())...)
+	x.Notes = append(x.Notes, externalOffsetsNotes(x.Groups, v.uncommitted)...)
+	x.Notes = append(x.Notes, pipelineNotes(pipelines, pipelinesErr, x.Set)...)
+	x.setVerdict(obstacles, r.acceptedIDs())
 	return x, nil
 }
 
-// noteMissingProducerTopics adds a note for the topics that producers will not find on the target. MirrorMaker 2
-// creates the prefixed topic there (a.orders), but not the one that producers write to (orders). This is not an
-// obstacle, because the producers may use other topics, and the brokers may create topics on first use.
-func (r *route) noteMissingProducerTopics(ctx context.Context, x *Readiness) error {
-	if r.previous != nil {
-		return nil
-	}
-	existing, err := r.to.topics(ctx)
-	var missing []string
-	for _, t := range topicMoves(x.plan) {
-		if len(t.TargetTopic) > len(t.Topic) && !sortedContains(existing, t.Topic) {
-			missing = append(missing, t.Topic)
-		}
-	}
-	if len(missing) > 0 {
-		x.Notes = append(x.Notes, fmt.Sprintf("Before producers move, create their topics on %q, with the partitions and settings that they "+
-			"have on %q. MirrorMaker 2 has created only the renamed ones. Missing: %s", r.toInfo.Alias, r.fromInfo.Alias,
-			flow.JoinTruncated(missing, 20)))
-	}
-	return err
+func hasObstacle(obstacles []Obstacle, id string) bool {
+	return slices.ContainsFunc(obstacles, func(o Obstacle) bool { return o.ID == id })
 }
 
-func (r *route) selectSet(v *inventory, sel Selection) (set Set, err error) {
-	if r.previous != nil {
-		from, to := r.previous.topicNames()
-		return v.setOf(r.previous.groupIDs(), slices.Concat(from, to)), nil
-	}
-	if set, err = v.selectSet(sel, r.waveNameByGroup()); err != nil {
-		return set, err
-	}
-	return set, r.refuseOverlap(set.Groups)
-}
-
-// isElsewhere returns a function that reports whether a group runs on another cluster than the one that this wave
-// leaves, judging by the moves recorded so far. Such a group may still have offsets on the cluster being left.
-func (r *route) isElsewhere() func(string) bool {
-	location := map[string]string{}
-	for _, w := range r.others {
-		for _, m := range w.Moves {
-			for _, g := range m.Groups {
-				if m.IsWritten() {
-					location[g.ID] = m.To.Alias
-				}
-			}
-		}
-	}
-	home := r.wave.Moves
-	return func(id string) bool {
-		if location[id] == "" { // it has never moved
-			return r.previous != nil && home[0].From.Alias != r.fromInfo.Alias
-		}
-		return location[id] != r.fromInfo.Alias
-	}
+// isElsewhere reports whether a group runs on another cluster than the one that this wave leaves, judging by the
+// history. Such a group may still have offsets on the cluster being left.
+func (r *route) isElsewhere(group string) bool {
+	return (r.history.hasMoved(group) || r.previous != nil) && r.history.location(group) != r.fromInfo.Alias
 }
 
 // returnFlowCodes are the diagnostic checks that apply to a return flow, which replicates records back for a failback.
@@ -263,16 +251,26 @@ func (r *route) diagnose(ctx context.Context, x *Readiness, v *inventory) ([]Obs
 }
 
 func (r *route) isInOtherWave(topic string) bool {
-	return slices.ContainsFunc(r.others, func(w *Wave) bool {
-		return slices.ContainsFunc(w.Moves[0].Topics, func(t TopicMove) bool { return t.Topic == topic })
+	return slices.ContainsFunc(r.waves, func(w *Wave) bool {
+		_, found := slices.BinarySearchFunc(w.Moves[0].Topics, topic, func(t TopicMove, name string) int { return cmp.Compare(t.Topic, name) })
+		return found && w != r.wave
 	})
 }
 
-// addPlan copies the notes, offset totals and last known lag of x.plan into x, and returns the plan's obstacles.
-func (x *Readiness) addPlan() []Obstacle {
-	obstacles, notes := planObstacles(x.plan)
+// addPlan copies the notes, offset totals, subscriptions and last known lag of x.plan into x, and returns the plan's
+// obstacles.
+func (r *route) addPlan(ctx context.Context, x *Readiness) []Obstacle {
+	obstacles, notes := r.obstaclesOfPlan(ctx, x.plan)
 	x.Notes, x.Offsets, x.LastLag = append(x.Notes, notes...), totalOffsets(x.plan), lastKnownLag(x.plan)
+	if topics := topicsToRead(x.plan); renamesTopics(topicMoves(x.plan)) {
+		x.Subscriptions = subscriptionsOf(x.Groups, func(id string) []string { return topics[id] })
+	}
 	return obstacles
+}
+
+func (r *route) obstaclesOfPlan(ctx context.Context, p *plan.Plan) (obstacles []Obstacle, notes []string) {
+	obstacles, notes = planObstacles(p)
+	return append(r.withOverwriteFix(ctx, obstacles), r.missingTopicsObstacle(ctx, p)...), notes
 }
 
 // checkWithoutSource checks a failover from a lost source. It takes the groups from the state file and from MirrorMaker
@@ -281,22 +279,20 @@ func (r *route) checkWithoutSource(ctx context.Context) (*Readiness, error) {
 	x := r.newReadiness()
 	s := r.Session.Fork()
 	defer s.Close()
-	all, err := r.planWith(ctx, s, plan.Selection{}, false)
+	all, err := r.planWith(ctx, s, plan.Selection{Move: r.moveOf(r.history.groupsOn(r.fromInfo.Alias))}, false)
 	if err != nil {
 		return nil, err
 	}
 	v := &inventory{alias: r.fromInfo.Alias + " that the state file or the checkpoints record", topicsOf: map[string][]string{}}
 	for g, row := range all.Rows() {
-		v.topicsOf[g.Group], v.topics = sortedSet(append(v.topicsOf[g.Group], row.Topic)), append(v.topics, row.Topic)
+		v.topicsOf[g.Group], v.topics = append(v.topicsOf[g.Group], row.Topic), append(v.topics, row.Topic)
+	}
+	for id, topics := range v.topicsOf {
+		v.topicsOf[id] = sortedSet(topics)
 	}
 	if x.plan = all; len(v.topicsOf) > 0 {
 		v.topics = sortedSet(v.topics)
-		sel := r.wave.Selection
-		// The state file and the checkpoints list only topics that a group consumes, so --topic might match nothing.
-		if len(sel.Groups) > 0 {
-			sel.Topics = nil
-		}
-		if x.Set, err = r.selectSet(v, sel); err != nil {
+		if x.Set, err = r.selectSet(v); err != nil {
 			return nil, err
 		}
 		if x.plan, err = r.plan(ctx, x.Set, false); err != nil {
@@ -307,20 +303,47 @@ func (r *route) checkWithoutSource(ctx context.Context) (*Readiness, error) {
 		_, x.Notes = planObstacles(&plan.Plan{Caveats: all.Caveats})
 	}
 	x.LinkedSets = v.linkedSets(x.Groups)
-	obstacles := append(x.addPlan(), r.accessObstacles(ctx, x)...)
-	if err := r.noteMissingProducerTopics(ctx, x); err != nil {
-		return nil, err
+	obstacles := append(r.addPlan(ctx, x), r.accessObstacles(ctx, x)...)
+	if !hasObstacle(obstacles, codes.WillBeOverwritten.String()) && r.IsRehearsal && maySyncOffsets(r.readFlows(ctx)[r.fromInfo.Alias]) {
+		x.Notes = append(x.Notes, fmt.Sprintf("Be ready to stop %s. If its checkpoints are ahead of these offsets on the day, "+
+			"that is the first step of the failover (%s).", r.direction(), codes.WillBeOverwritten))
 	}
-	x.Notes = sortedSet(x.Notes)
-	x.setVerdict(obstacles, r.acceptedObstacleIDs())
+	x.Notes = sortedSet(append(x.Notes, externalOffsetsNotes(x.Groups, nil)...))
+	x.setVerdict(obstacles, r.acceptedIDs())
 	return x, nil
 }
 
-// acceptedObstacleIDs returns the IDs given with --accept. If the source is lost, it adds the obstacles that could only
-// be fixed on the source.
-func (r *route) acceptedObstacleIDs() []string {
-	if r.from == nil {
-		return append(slices.Clip(r.Accept), NoCommittedOffset, MissingRecords)
+// pipelineNotes names the groups that write topics of the wave, or whose output the wave takes along.
+func pipelineNotes(pipelines []pipeline, err error, wave Set) (notes []string) {
+	if err != nil {
+		notes = append(notes, "It was not checked in full whether a group writes what another one consumes: "+err.Error())
 	}
-	return r.Accept
+	for _, p := range pipelines {
+		verb, outputs := "writes", flow.JoinTruncated(p.Outputs, 5)
+		if !p.IsCertain {
+			verb = "may write"
+		}
+		switch {
+		case sortedContains(wave.Groups, p.Group):
+			notes = append(notes, fmt.Sprintf("%s %s %s in its transactions. Move their consumers with it, or first.", p.Group, verb, outputs))
+		case overlaps(p.Outputs, wave.Topics):
+			notes = append(notes, fmt.Sprintf("%s, which stays, %s %s. Stop it with the producers, and restart it where it is.",
+				p.Group, verb, outputs))
+		}
+	}
+	return notes
+}
+
+// externalOffsetsNotes names the consumers that may not use the offsets that a move sets.
+func externalOffsetsNotes(groups, uncommitted []string) (notes []string) {
+	sinks := slices.DeleteFunc(slices.Clone(groups), func(id string) bool { return !strings.HasPrefix(id, "connect-") })
+	if len(sinks) > 0 {
+		notes = append(notes, "A Connect sink that keeps its offsets in its own system (HDFS, S3 with exactly-once, Snowflake, "+
+			"Iceberg) ignores those that are set here. Check: "+flow.JoinTruncated(sinks, 5))
+	}
+	if len(uncommitted) > 0 {
+		notes = append(notes, "These groups run without any committed offset, so no wave moves them; they start where they "+
+			"themselves, or auto.offset.reset, decide: "+flow.JoinTruncated(sortedSet(uncommitted), 5))
+	}
+	return notes
 }

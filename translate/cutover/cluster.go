@@ -67,7 +67,7 @@ func (c *cluster) topics(ctx context.Context) (names []string, _ error) {
 			names = append(names, t.Name)
 		}
 	}
-	return names, nil
+	return sortedSet(names), nil
 }
 
 func committedTopics(g apply.LiveGroup) (topics []string) {
@@ -84,7 +84,7 @@ func (c *cluster) inventory(ctx context.Context) (*inventory, error) {
 	if err != nil {
 		return nil, err
 	}
-	v := &inventory{alias: c.alias, topics: topics, topicsOf: map[string][]string{}}
+	v := &inventory{alias: c.alias, topics: topics, topicsOf: map[string][]string{}, consumed: map[string][]string{}}
 	listed, err := c.client.ListGroups(ctx)
 	if err = cmp.Or(err, listed.Err()); err != nil {
 		return nil, c.wrapReadError(err)
@@ -97,9 +97,16 @@ func (c *cluster) inventory(ctx context.Context) (*inventory, error) {
 	}
 	groups, err := c.groups(ctx, ids)
 	for id, g := range groups {
-		if topics := committedTopics(g); topics != nil {
-			v.topicsOf[id] = topics
+		committed := committedTopics(g)
+		if committed == nil {
+			if isRunning(g) {
+				v.uncommitted = append(v.uncommitted, id)
+			}
+			continue
 		}
+		subscribed := slices.DeleteFunc(slices.Clone(g.SubscribedTopics), func(t string) bool { return !sortedContains(topics, t) })
+		v.consumed[id] = sortedSet(append(committed, subscribed...))
+		v.topicsOf[id] = v.consumed[id]
 	}
 	v.addChangelogs()
 	return v, err

@@ -44,6 +44,12 @@ func (r *route) flowsBetweenClusters() (flows []snapshot.Flow) {
 	return flows
 }
 
+func (r *route) enabledFlows() []snapshot.Flow {
+	return slices.DeleteFunc(r.flowsBetweenClusters(), func(f snapshot.Flow) bool {
+		return f.FileConfig.Known() && !f.FileConfig.OrZero().Enabled
+	})
+}
+
 // pausedResourceObstacles returns an obstacle for each Strimzi resource of the route that the operator leaves alone.
 // Its connectors may run with other filters than it shows, and no fix that edits it takes effect.
 func (r *route) pausedResourceObstacles() (obstacles []Obstacle) {
@@ -67,9 +73,7 @@ func (r *route) pausedResourceObstacles() (obstacles []Obstacle) {
 // loopObstacles reports topics that are replicated in a loop between the route's clusters. It reads the running
 // configuration of both flows, because an exclusion that is only in a file or a resource stops no loop.
 func (r *route) loopObstacles(ctx context.Context) ([]Obstacle, error) {
-	flows := slices.DeleteFunc(r.flowsBetweenClusters(), func(f snapshot.Flow) bool {
-		return f.FileConfig.Known() && !f.FileConfig.OrZero().Enabled
-	})
+	flows := r.enabledFlows()
 	if len(flows) < 2 {
 		return nil, nil
 	}

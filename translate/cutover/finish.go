@@ -13,10 +13,11 @@ import (
 // finish waits for the consumers to resume on the target. Meanwhile it compares the records of both clusters, up to the
 // log end offsets at the time of the cutover.
 func (r *runner) finish(ctx, waiting context.Context) error {
-	p, err := r.Store.readPlan(r.wave)
-	if err != nil {
-		return err
+	stored := r.appliedPlan()
+	if stored.err != nil {
+		return stored.err
 	}
+	p := stored.Plan
 	comparing, stop := context.WithCancel(waiting)
 	defer stop()
 	compared := make(chan *Comparison, 1)
@@ -24,7 +25,7 @@ func (r *runner) finish(ctx, waiting context.Context) error {
 	if wantsComparison {
 		var previous []TopicMove
 		if r.previous != nil {
-			previous = r.previous.Topics
+			previous = r.previous.topics
 		}
 		go func() { compared <- comparePausedLogs(comparing, r.from, r.to, r.move.Topics, previous) }()
 	}
@@ -60,8 +61,8 @@ func (r *runner) awaitConsumers(ctx, waiting context.Context, p *plan.Plan) erro
 		previous = now
 		wait := Wait{Kind: WaitResume}
 		awaitsAll := r.move.From.Lost && r.mayResumeMore()
-		for _, g := range r.move.Groups {
-			if g.isAwaited() || awaitsAll && g.Resumed.IsZero() {
+		for i := range r.move.Groups {
+			if g := &r.move.Groups[i]; r.awaits(g) && (g.isAwaited() || awaitsAll) && !r.isAccepted(AcceptResumed) {
 				wait.Names = append(wait.Names, g.ID)
 			}
 		}
@@ -87,9 +88,9 @@ func (r *runner) awaitConsumers(ctx, waiting context.Context, p *plan.Plan) erro
 // last one did less than Run.Quiet ago. With the source lost, it is unknown which groups were idle, and waiting for
 // those would never end.
 func (r *runner) mayResumeMore() bool {
-	var last time.Time
-	for _, g := range r.move.Groups {
-		last = laterTime(last, g.Resumed)
+	last := r.resumedAt
+	for i := 0; r.resumedAt.IsZero() && i < len(r.move.Groups); i++ { // an earlier process saw them
+		last = laterTime(last, r.move.Groups[i].Resumed)
 	}
 	return last.IsZero() || r.Now().Sub(last) < r.Quiet
 }
@@ -102,7 +103,7 @@ const sourceReadTimeout = 5 * time.Second
 func (r *runner) watchSource(ctx context.Context, p *plan.Plan, previous time.Time) {
 	ctx, cancel := context.WithTimeout(ctx, sourceReadTimeout)
 	defer cancel()
-	topics, _ := r.move.topicNames()
+	topics, _ := topicNames(r.move.Topics)
 	a, err := r.from.observe(ctx, r.move.groupIDs(), topics, previous)
 	if err != nil {
 		r.move.Notes = sortedSet(append(r.move.Notes,
@@ -112,19 +113,27 @@ func (r *runner) watchSource(ctx context.Context, p *plan.Plan, previous time.Ti
 	groups := a.runningGroups()
 	for g, row := range p.Rows() {
 		o, ok := a.groups[g.Group].Offsets[kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}]
-		if ok && row.SourceCommit != nil && o.Offset != row.SourceCommit.Offset && g.Type != string(kafka.TypeShare) {
+		if ok && row.SourceOrigin == plan.FromCommit && o.Offset != row.SourceCommit.Offset && g.Type != string(kafka.TypeShare) {
 			groups = append(groups, g.Group)
 		}
 	}
-	r.recordIncident(LateConsumers, groups, "")
+	r.recordIncident(LateConsumers, slices.DeleteFunc(groups, func(id string) bool {
+		return r.history.location(id) != r.toInfo.Alias // a later move has taken it back
+	}), "")
 	r.recordIncident(LateRecords, a.grownTopics(endsOf(r.move.Topics, true)), "")
 }
 
 func (r *runner) recordIncident(kind IncidentKind, names []string, detail string) {
-	known := r.move.namesIn(kind)
-	if names = slices.DeleteFunc(sortedSet(names), func(name string) bool { return sortedContains(known, name) }); len(names) > 0 {
-		incident := Incident{kind, r.Now().UTC(), names, detail}
-		r.move.Incidents = append(r.move.Incidents, incident)
-		r.report(Event{Kind: EventIncident, Incident: &incident})
+	if incident := r.move.addIncident(kind, r.Now(), names, detail); incident != nil {
+		r.report(Event{Kind: EventIncident, Incident: incident})
+	}
+}
+
+// reportRemaining reports the changes to MirrorMaker 2 without which it could undo the move.
+func (r *runner) reportRemaining(ctx context.Context) {
+	groups := slices.DeleteFunc(r.move.groupIDs(), func(id string) bool { return r.history.location(id) != r.toInfo.Alias })
+	d := departure{route: r.route, id: r.direction(), flows: r.readFlows(ctx), groups: groups, canBeRead: r.from != nil}
+	if tasks := d.protectingTasks(); len(tasks) > 0 {
+		r.report(Event{Kind: EventRemaining, Tasks: tasks})
 	}
 }

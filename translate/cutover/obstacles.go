@@ -2,10 +2,12 @@ package cutover
 
 import (
 	"cmp"
+	"context"
 	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
@@ -38,7 +40,7 @@ type Obstacle struct {
 const (
 	SharedTopics       = "shared-topics"
 	UnreplicatedTopics = "unreplicated-topics"
-	NoCommittedOffset  = "no-committed-offset"
+	MissingTopics      = "missing-topics"
 	LostOffsets        = "lost-offsets"
 	MissingRecords     = "missing-records"
 	UnknownReplication = "unknown-replication"
@@ -46,14 +48,27 @@ const (
 	ApplicationACLs    = "application-acls"
 	AcceptLag          = "lag"            // do not wait for unreplicated records
 	AcceptTargetWrites = "target-records" // do not wait for the target logs to stand still
+	AcceptStartAtEnd   = "start-at-end"   // a partition without a commit starts after its present records
+	AcceptKeepOffsets  = "keep-offsets"   // the groups have consumed up to their offsets on the target
+	AcceptResumed      = "resumed"        // do not wait for groups that cannot be seen running on the target
 )
 
-var namedObstacles = []string{SharedTopics, UnreplicatedTopics, NoCommittedOffset, LostOffsets, MissingRecords, UnknownReplication,
-	CommitDenied, ApplicationACLs, AcceptLag, AcceptTargetWrites}
+var namedObstacles = []string{SharedTopics, UnreplicatedTopics, MissingTopics, LostOffsets, MissingRecords,
+	UnknownReplication, CommitDenied, ApplicationACLs, AcceptLag, AcceptTargetWrites, AcceptStartAtEnd, AcceptKeepOffsets, AcceptResumed}
+
+// formerObstacle is no obstacle any more, since such partitions get an offset. Scripts may still accept it.
+const formerObstacle = "no-committed-offset"
+
+// statements are what the operator says with --accept about things that cannot be observed, as the report records them.
+var statements = []Obstacle{
+	{ID: AcceptStartAtEnd, Title: "Partitions without a commit start at the end", Cause: "the operator chose so", IsAcceptable: true},
+	{ID: AcceptKeepOffsets, Title: "The groups have consumed up to their offsets on the target", Cause: "the operator said so", IsAcceptable: true},
+	{ID: AcceptResumed, Title: "The groups run on the target", Cause: "the operator said so", IsAcceptable: true},
+}
 
 // ParseObstacleID returns the ID for a value of --accept, which may be a code without its prefix.
 func ParseObstacleID(text string) (string, error) {
-	if name := strings.ToLower(text); slices.Contains(namedObstacles, name) {
+	if name := strings.ToLower(text); slices.Contains(namedObstacles, name) || name == formerObstacle {
 		return name, nil
 	}
 	for _, c := range finding.Codes {
@@ -139,9 +154,11 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 			o.IsAcceptable = true
 			if f.Slug == slugs.MayNotHold {
 				o.Title = "MirrorMaker 2 may overwrite the offset that is set"
-				o.Fix.Text = "First supply what is unknown, which may settle it. If not: " + o.Fix.Text
 			}
-			o.Fix.Text += " In a cutover, accept this: confirming applies the plan, so take the earlier steps when it asks you to confirm."
+			o.Groups = overwrittenGroups(p)
+		case f.Code == codes.PlanWouldRewind && f.Severity == finding.Error:
+			o.Fix = textFix("If these groups have processed those records on %q, add --accept %s. If that was a drill or a wrong "+
+				"commit, add --allow-rewind.", p.To.Alias, AcceptKeepOffsets)
 		case f.Slug == slugs.RecordsMissing && p.Summary.Missing > 0, f.Slug == slugs.ForeignRecords:
 			o.ID, o.Title, o.IsAcceptable = MissingRecords, "Consumers would not get every record", true
 		case f.Slug == slugs.ReplicationBehind: // not an obstacle: the cutover waits for replication
@@ -155,7 +172,10 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 	for _, c := range p.Caveats {
 		switch c.Kind {
 		case plan.CaveatUncommittedPartitions:
-			obstacles = append(obstacles, uncommittedObstacle(p, c)...)
+			if c.Subjects[0].Records != nil && !startsAtEnd(p) {
+				c.Message += "; --accept " + AcceptStartAtEnd + " skips them"
+			}
+			notes = append(notes, c.Message)
 		case plan.CaveatExcludedGroups, plan.CaveatUnknownGroups, plan.CaveatExcludedTopics:
 			notes = append(notes, c.Message)
 		}
@@ -163,29 +183,44 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 	return obstacles, notes
 }
 
-// uncommittedObstacle returns an obstacle for groups without a committed offset in some partitions. It ignores empty
-// partitions, in which auto.offset.reset can neither skip nor repeat a record of the source.
-func uncommittedObstacle(p *plan.Plan, c plan.Caveat) []Obstacle {
-	isEmpty := map[kafka.TopicPartition]bool{}
-	for _, e := range p.LogEnds {
-		isEmpty[e.From] = e.IsEmpty
-	}
-	o := Obstacle{
-		ID:           NoCommittedOffset,
-		Title:        "A group has no committed offset in a partition with records",
-		Cause:        c.Message,
-		IsAcceptable: true,
-		Fix:          textFix("Let the group commit in these partitions on %s, or set its offsets there with kafka-consumer-groups.sh.", p.From.Alias),
-	}
-	for _, s := range c.Subjects {
-		if slices.ContainsFunc(s.Partitions, func(id int32) bool { return !isEmpty[kafka.TopicPartition{Topic: s.Topic, Partition: id}] }) {
-			o.Groups, o.Topics = append(o.Groups, s.Group), append(o.Topics, s.Topic)
+func startsAtEnd(p *plan.Plan) bool {
+	for _, row := range p.Rows() {
+		if row.SourceOrigin == plan.FromLogEnd {
+			return true
 		}
 	}
-	if o.Groups, o.Topics = sortedSet(o.Groups), sortedSet(o.Topics); len(o.Groups) == 0 {
-		return nil
+	return false
+}
+
+// overwrittenGroups returns all groups whose offsets MirrorMaker 2 may overwrite. A finding names only the first ones.
+func overwrittenGroups(p *plan.Plan) (groups []string) {
+	for _, g := range p.Groups {
+		if g.Persistence.MayBeOverwritten() {
+			groups = append(groups, g.Group)
+		}
 	}
-	return []Obstacle{o}
+	return groups
+}
+
+// withOverwriteFix gives the obstacle MM2D-710 a fix after which it is gone. Replication must go on during a planned
+// move, so that fix excludes the groups. Without its source, MirrorMaker 2 takes no new setting, and is stopped instead.
+func (r *route) withOverwriteFix(ctx context.Context, obstacles []Obstacle) []Obstacle {
+	for i := range obstacles {
+		o := &obstacles[i]
+		if o.ID != codes.WillBeOverwritten.String() {
+			continue
+		}
+		switch f := r.readFlows(ctx)[r.fromInfo.Alias]; {
+		case f == nil:
+			o.Fix = textFix("Stop the group offset sync of %s, then accept this.", r.direction())
+		case r.from == nil:
+			o.Fix = stopFix(f)
+			o.Fix.Text = "Stop " + f.Name() + ", and keep it stopped. If it cannot be seen to have stopped, accept this."
+		default:
+			o.Fix = renderFix(f, repair.ExcludeGroupsFix(f, o.Groups, "Add the groups to groups.exclude, as the end of the move needs anyway"))
+		}
+	}
+	return obstacles
 }
 
 // sharedTopicsObstacle returns an obstacle if groups outside the wave consume its topics. shared lists those groups and
@@ -196,7 +231,7 @@ func sharedTopicsObstacle(shared Set, x *Readiness, hasMoved bool) []Obstacle {
 	}
 	from, to, remedy := x.From.Alias, x.To.Alias, "Add them to the wave with --group."
 	if hasMoved { // groups cannot be added to a wave that has already moved
-		remedy = "Accept this, and move their waves too before you start the producers."
+		remedy = "Move them together, with a new wave that has no --group."
 	}
 	return []Obstacle{{ID: SharedTopics, Title: "Groups outside the wave consume its topics", Groups: shared.Groups, Topics: shared.Topics,
 		IsAcceptable: true,
@@ -207,7 +242,13 @@ func sharedTopicsObstacle(shared Set, x *Readiness, hasMoved bool) []Obstacle {
 
 // unreplicatedTopicsObstacle names the topics that have no target topic, unless another obstacle already does.
 func unreplicatedTopicsObstacle(topics []string, p *plan.Plan, others []Obstacle) []Obstacle {
-	moved, _ := (&Move{Topics: topicMoves(p)}).topicNames()
+	moved, _ := topicNames(topicMoves(p))
+	for _, row := range p.Rows() {
+		if row.SourceCommit != nil && (TopicMove{Topic: row.Topic, TargetTopic: row.TargetTopic}).isFromReplica() {
+			moved = append(moved, row.Topic) // its records came from the target
+		}
+	}
+	moved = sortedSet(append(moved, p.EmptyTopics...))
 	topics = slices.DeleteFunc(slices.Clone(topics), func(topic string) bool {
 		return sortedContains(moved, topic) || slices.ContainsFunc(others, func(o Obstacle) bool { return sortedContains(o.Topics, topic) })
 	})
@@ -258,7 +299,9 @@ func lostOffsetsObstacle(saved *statefile.State, savedPath string, p *plan.Plan)
 	}
 	planned := map[key]bool{}
 	for g, r := range p.Rows() {
-		planned[key{g.Group, r.Topic, r.Partition}] = true
+		if r.SourceOrigin == plan.FromCommit {
+			planned[key{g.Group, r.Topic, r.Partition}] = true
+		}
 	}
 	var groups []string
 	for _, x := range saved.Positions {

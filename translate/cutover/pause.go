@@ -28,7 +28,7 @@ func (r *runner) awaitQuietAndWrite(ctx, waiting context.Context) error {
 		if r.addTopics(p) {
 			continue
 		}
-		if err := r.checkFinalPlan(p, h.last); err != nil {
+		if err := r.checkFinalPlan(waiting, p, h.last); err != nil {
 			return err
 		}
 		r.move.LastLag = lastKnownLag(p)
@@ -42,13 +42,13 @@ func (r *runner) awaitQuietAndWrite(ctx, waiting context.Context) error {
 // addTopics adds the topics that the groups have begun to consume since the readiness check, as with a pattern
 // subscription. If it adds any, the quiet period must start again, because their producers have not been watched.
 func (r *runner) addTopics(p *plan.Plan) (hasAdded bool) {
-	known, _ := r.move.topicNames()
+	known, _ := topicNames(r.move.Topics)
 	for _, t := range topicMoves(p) {
 		if !sortedContains(known, t.Topic) {
 			r.move.Topics, hasAdded = append(r.move.Topics, t), true
 		}
 	}
-	slices.SortFunc(r.move.Topics, func(a, b TopicMove) int { return cmp.Compare(a.Topic, b.Topic) })
+	sortTopics(r.move.Topics)
 	return hasAdded
 }
 
@@ -56,23 +56,12 @@ func (r *runner) newActivityHistory() *activityHistory {
 	return newActivityHistory(r.Quiet, r.from == nil || r.isAccepted(AcceptTargetWrites))
 }
 
-// isAccepted reports whether this run or an earlier one of the move has accepted an obstacle.
-func (r *runner) isAccepted(id string) bool { return slices.Contains(r.acceptedIDs(), id) }
-
-func (r *runner) acceptedIDs() []string {
-	ids := slices.Clone(r.acceptedObstacleIDs())
-	for _, o := range r.move.Accepted {
-		ids = append(ids, o.ID)
-	}
-	return ids
-}
-
 // observe adds an observation of both clusters to the history.
 func (r *runner) observe(ctx context.Context, h *activityHistory) (isStill bool, _ error) {
-	o, groups := &observation{time: r.Now().UTC()}, r.move.groupIDs()
+	o, groups := &observation{time: r.Now()}, r.move.groupIDs()
 	previous := cmp.Or(h.last, o).time
-	_, to := r.move.topicNames()
-	from, err := r.sourceTopics(ctx)
+	_, to := topicNames(r.move.Topics)
+	from, err := r.watchedTopics(ctx)
 	if err != nil {
 		return false, err
 	}
@@ -85,23 +74,24 @@ func (r *runner) observe(ctx context.Context, h *activityHistory) (isStill bool,
 	}
 	isStill = h.add(o)
 	times := &r.move.Times
-	times.LastRecord, times.LastConsumer = laterTime(times.LastRecord, latestTime(h.grew)), laterTime(times.LastConsumer, latestTime(h.active))
+	times.LastRecord = laterTime(times.LastRecord, latestTime(h.grew)).UTC()
+	times.LastConsumer = laterTime(times.LastConsumer, latestTime(h.active)).UTC()
 	for i := range r.move.Groups {
 		g := &r.move.Groups[i]
-		g.LastActive = laterTime(g.LastActive, h.active[g.ID])
+		g.LastActive = laterTime(g.LastActive, h.active[g.ID]).UTC()
 	}
 	return isStill, nil
 }
 
-// sourceTopics returns the source topics whose producers must be stopped. In a failback, it adds the topics of the
+// watchedTopics returns the source topics whose producers must be stopped. In a failback, it adds the topics of the
 // previous move that now exist on the source: producers may have begun to write to one that did not exist at the
 // readiness check, or had no target topic.
-func (r *runner) sourceTopics(ctx context.Context) ([]string, error) {
-	topics, _ := r.move.topicNames()
+func (r *runner) watchedTopics(ctx context.Context) ([]string, error) {
+	topics, _ := topicNames(r.move.Topics)
 	if r.previous == nil || r.from == nil {
 		return topics, nil
 	}
-	earlier, _ := r.previous.topicNames()
+	earlier, _ := topicNames(r.previous.topics)
 	if earlier = slices.DeleteFunc(earlier, func(t string) bool { return sortedContains(topics, t) }); len(earlier) == 0 {
 		return topics, nil
 	}
@@ -124,7 +114,7 @@ func (r *runner) requireReturnFlow(ctx context.Context, topics []string) error {
 // counted from when planning began.
 type candidatePlan struct {
 	plan    *plan.Plan
-	started time.Time
+	started time.Time // with the monotonic reading, so that a step of the wall clock cannot shorten the quiet period
 	lag     Wait
 }
 
@@ -147,7 +137,7 @@ func (r *runner) awaitQuiet(ctx context.Context, h *activityHistory) (*plan.Plan
 		case c == nil, c.lag.Records > 0 && h.last.time.Sub(c.started) >= r.Quiet:
 			c, err = r.newCandidatePlan(ctx)
 		case h.last.time.Sub(c.started) >= r.Quiet:
-			r.move.Times.Replicated, r.move.QuietMs = c.started, h.last.time.Sub(c.started).Milliseconds()
+			r.move.Times.Replicated, r.move.QuietMs = c.started.UTC(), h.last.time.Sub(c.started).Milliseconds()
 			return c.plan, nil
 		}
 		var waits []Wait
@@ -157,6 +147,7 @@ func (r *runner) awaitQuiet(ctx context.Context, h *activityHistory) (*plan.Plan
 			return nil, problem.Wrap(problem.Incomplete, context.Cause(ctx))
 		case problem.KindOf(err) == problem.Incomplete && !errors.Is(err, ErrUnknown):
 			waits = []Wait{unreadableClusterWait(err)}
+			waits[0].Command = r.failoverAfter(err)
 		case err != nil:
 			return nil, err
 		// Report nothing yet. Producers are to be stopped first, and it takes two observations to see them.
@@ -184,8 +175,8 @@ func unreadableClusterWait(err error) Wait {
 }
 
 func (r *runner) newCandidatePlan(ctx context.Context) (*candidatePlan, error) {
-	c := &candidatePlan{started: r.Now().UTC()}
-	topics, err := r.sourceTopics(ctx)
+	c := &candidatePlan{started: r.Now()}
+	topics, err := r.watchedTopics(ctx)
 	if err != nil {
 		return nil, err
 	}
@@ -207,14 +198,15 @@ func (r *runner) newCandidatePlan(ctx context.Context) (*candidatePlan, error) {
 func (r *runner) stopOnObstacles(obstacles []Obstacle, notes []string) error {
 	x := r.newReadiness()
 	x.Groups, x.Notes = r.move.groupIDs(), notes
-	x.Topics, _ = r.move.topicNames()
+	x.Topics, _ = topicNames(r.move.Topics)
 	x.setVerdict(obstacles, r.acceptedIDs())
 	r.move.accept(x.Accepted...)
+	r.accepted = r.move.Accepted
 	return r.stopUnlessReady(x)
 }
 
-func (r *runner) checkFinalPlan(p *plan.Plan, o *observation) error {
-	obstacles, notes := planObstacles(p)
+func (r *runner) checkFinalPlan(ctx context.Context, p *plan.Plan, o *observation) error {
+	obstacles, notes := r.obstaclesOfPlan(ctx, p)
 	if r.move.UsesReturnFlow && !r.isAccepted(AcceptLag) {
 		obstacles = explainByReturnLag(obstacles, p)
 	}

@@ -14,7 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// checkReturnFlow reports whether records were produced to the wave's topics since its previous move. They must then be replicated back,
+// checkReturnFlow reports whether records were produced to the wave's topics since its groups came to the source. They must then be replicated back,
 // and the obstacle says how to set that up if no flow does.
 func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obstacle, isNeeded bool, _ error) {
 	if r.previous == nil || r.from == nil {
@@ -24,7 +24,7 @@ func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obsta
 	if err != nil {
 		return nil, false, err
 	}
-	q, isNeeded := returnFlowQuery(r.wave, r.previous, ends)
+	q, isNeeded := returnFlowQuery(r.previous, ends)
 	if !isNeeded {
 		return nil, false, nil
 	}
@@ -39,9 +39,9 @@ func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obsta
 	if created, ok := operations.ReturnFlowToCreate(r.Session, r.direction()); ok {
 		o.flowToCreate = describeNewFlow(created)
 	}
-	if r.previous.MayMissEarlyWrites {
+	if r.previous.mayMissEarlyWrites {
 		o.Impact += fmt.Sprintf(" These start offsets are the log ends at %s. If producers wrote to %q before then, lower them.",
-			r.previous.Times.Confirmed.Format(time.RFC3339), q.From)
+			r.previous.confirmed.Format(time.RFC3339), q.From)
 	}
 	late, err := r.topicsGrownSinceMove(ctx)
 	if len(late) > 0 {
@@ -56,11 +56,11 @@ func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obsta
 //
 // In a topic with the same name on both clusters, the records above the log end offsets recorded at that move are new.
 // A topic that MirrorMaker 2 renamed holds only replicated records, and is left out.
-func returnFlowQuery(w *Wave, previous *Move, ends map[string][]int64) (q operations.ReturnFlowQuery, hasNewRecords bool) {
-	q = operations.ReturnFlowQuery{From: previous.To.Alias, To: previous.From.Alias, StartOffsets: map[kafka.TopicPartition]int64{}}
+func returnFlowQuery(previous *arrival, ends map[string][]int64) (q operations.ReturnFlowQuery, hasNewRecords bool) {
+	q = operations.ReturnFlowQuery{From: previous.to, To: previous.from, StartOffsets: map[kafka.TopicPartition]int64{}}
 	replicas := map[string]TopicMove{}
-	for _, t := range previous.Topics {
-		if !previous.IsReverse || t.Topic == t.TargetTopic || !isReplica(w, t.Topic) {
+	for _, t := range previous.topics {
+		if !t.isFromReplica() {
 			replicas[t.TargetTopic] = t
 		}
 	}
@@ -83,17 +83,11 @@ func returnFlowQuery(w *Wave, previous *Move, ends map[string][]int64) (q operat
 	return q, hasNewRecords
 }
 
-// isReplica reports whether a topic is a remote topic such as a.orders: in the wave's first move, it was the target
-// topic of a source topic with a different name.
-func isReplica(w *Wave, topic string) bool {
-	return slices.ContainsFunc(w.Moves[0].Topics, func(t TopicMove) bool { return t.TargetTopic == topic && t.Topic != topic })
-}
-
 // topicsGrownSinceMove returns the topics with one name on both clusters that have grown on the previous move's source since its pause.
 func (r *route) topicsGrownSinceMove(ctx context.Context) ([]string, error) {
 	var names []string
 	recorded := map[string][]int64{}
-	for _, t := range r.previous.Topics {
+	for _, t := range r.previous.topics {
 		if t.Topic == t.TargetTopic && t.SourceEnds != nil {
 			names, recorded[t.Topic] = append(names, t.Topic), t.SourceEnds
 		}

@@ -3,7 +3,9 @@ package cutover
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/diagnose"
@@ -31,8 +33,14 @@ type Request struct {
 	State       *statefile.State // the state file of watch or follow, used if the source is lost; may be nil
 	Diagnosis   diagnose.Options
 
+	IsRehearsal bool // nothing will be written
+
 	// PausedResources names the KafkaMirrorMaker2 resources of the input whose reconciliation is paused.
 	PausedResources []string
+
+	// RunCommand and CompareCommand return command lines of cutover run and of compare for the same clusters.
+	RunCommand     func(wave string, flags ...string) string
+	CompareCommand func(flags ...string) string
 
 	Now   func() time.Time
 	Sleep func(context.Context, time.Duration) error
@@ -42,20 +50,28 @@ type Request struct {
 // lost.
 type route struct {
 	*Request
-	wave     *Wave // has no name for a check
-	previous *Move // the move that this one reverses; nil for the first
-	others   []*Wave
+	wave     *Wave   // has no name for a check
+	waves    []*Wave // all in the directory
+	history  *history
+	previous *arrival // how the groups came to the source; nil if no move has brought them there
+
+	// ownGroups are the groups that a wave which has moved before is to move now. movesAgain is set if an earlier move
+	// should have put them on the target already.
+	ownGroups    []string
+	movesAgain   bool
+	accepted     []Obstacle          // by earlier runs of the move
+	sourceTopics map[string][]string // by group: the topics in which it has committed, or to which it subscribes
 
 	fromInfo, toInfo plan.Cluster
 	from, to         *cluster // from is nil if it is lost
 }
 
 // newRoute connects to the clusters of the wave's next move, or of its unfinished one. It sets the flow of a new wave.
-func newRoute(ctx context.Context, q *Request, w *Wave, others []*Wave) (*route, error) {
+func newRoute(ctx context.Context, q *Request, w *Wave, waves []*Wave) (*route, error) {
 	if !q.Session.IsLive() {
 		return nil, problem.Usagef("cutover observes live clusters, but the input is a snapshot; pass the configuration of MirrorMaker 2")
 	}
-	r := &route{Request: q, wave: w, others: others}
+	r := &route{Request: q, wave: w, waves: waves}
 	if w.Flow == "" {
 		id, err := r.selectFlow(ctx)
 		if err != nil {
@@ -64,11 +80,7 @@ func newRoute(ctx context.Context, q *Request, w *Wave, others []*Wave) (*route,
 		w.Flow = id.String()
 	}
 	direction := mm2.ParseFlowID(w.Flow)
-	for _, m := range w.Moves {
-		if m.IsWritten() && m.IsReverse != q.Planning.Reverse {
-			r.previous = m
-		}
-	}
+	r.history = newHistory(q.Store, waves, direction)
 	if q.Planning.Reverse {
 		direction = direction.Reversed()
 	}
@@ -89,11 +101,18 @@ func (r *route) selectFlow(ctx context.Context) (mm2.FlowID, error) {
 	s := r.Session.Fork()
 	defer s.Close()
 	o := r.Planning
-	if r.State != nil {
+	if r.State != nil && !o.Reverse {
 		o.Flow = cmp.Or(o.Flow, r.State.Flow)
 	}
-	if n := len(r.others); n > 0 {
-		o.Flow = cmp.Or(o.Flow, r.others[n-1].Flow)
+	if n := len(r.waves); n > 0 {
+		// The history knows this direction, even if its flow has been removed since, or never existed.
+		home := newHistory(r.Store, r.waves, mm2.ParseFlowID(r.waves[n-1].Flow)).home
+		o.Flow = cmp.Or(o.Flow, home.String())
+		if id := mm2.ParseFlowID(normalizedFlow(o.Flow)); id == home || id == home.Reversed() {
+			if err := s.IncludeFormerFlow(ctx, id); err != nil {
+				return id, err
+			}
+		}
 	}
 	p, err := operations.NewPlanner(ctx, s, o)
 	if err != nil {
@@ -101,6 +120,9 @@ func (r *route) selectFlow(ctx context.Context) (mm2.FlowID, error) {
 	}
 	return p.Flow, nil
 }
+
+// normalizedFlow turns the form "a:b" of --flow into a flow's name.
+func normalizedFlow(flag string) string { return strings.Replace(flag, ":", "->", 1) }
 
 func (r *route) connect(ctx context.Context, info *plan.Cluster) (c *cluster, err error) {
 	if c, err = openCluster(r.Session, info.Alias); err == nil {
@@ -110,13 +132,17 @@ func (r *route) connect(ctx context.Context, info *plan.Cluster) (c *cluster, er
 	return c, err
 }
 
+// checkClusterIDs refuses to go on if an alias leads to another cluster than it did in one of the recorded moves.
 func (r *route) checkClusterIDs() error {
-	for _, m := range r.wave.Moves {
-		for _, recorded := range []plan.Cluster{m.From, m.To} {
-			for _, now := range []plan.Cluster{r.fromInfo, r.toInfo} {
-				if recorded.Alias == now.Alias && recorded.ID != "" && !now.Lost && recorded.ID != now.ID {
-					return problem.Errorf(problem.WriteRefused, "%s belongs to other clusters: its %q has the ID %s, but the given address leads to %s; "+
-						"check the configuration, or keep this migration in another directory with --dir", r.Store.WavePath(r.wave.Name), now.Alias, recorded.ID, now.ID)
+	for _, w := range r.history.waves {
+		for _, m := range w.Moves {
+			for _, recorded := range []plan.Cluster{m.From, m.To} {
+				for _, now := range []plan.Cluster{r.fromInfo, r.toInfo} {
+					if recorded.Alias == now.Alias && recorded.ID != "" && !now.Lost && recorded.ID != now.ID {
+						return problem.Errorf(problem.WriteRefused, "%s belongs to other clusters: its %q has the ID %s, but the "+
+							"given address leads to %s; check the configuration, or keep this migration in another directory "+
+							"with --dir", r.Store.WavePath(w.Name), now.Alias, recorded.ID, now.ID)
+					}
 				}
 			}
 		}
@@ -124,30 +150,14 @@ func (r *route) checkClusterIDs() error {
 	return nil
 }
 
-// waveNameByGroup returns the name of the other wave that each group belongs to, for the waves between the same two clusters.
-func (r *route) waveNameByGroup() map[string]string {
-	taken, id := map[string]string{}, mm2.ParseFlowID(r.wave.Flow)
-	for _, w := range r.others {
-		if w.Flow == id.String() || w.Flow == id.Reversed().String() {
-			for _, g := range w.LastMove().Groups {
-				taken[g.ID] = w.Name
-			}
+// freeName returns the first of PREFIX-1, PREFIX-2, ... that no wave has, ignoring case.
+func (r *route) freeName(prefix string) string {
+	for n := 1; ; n++ {
+		name := fmt.Sprintf("%s-%d", prefix, n)
+		if !slices.ContainsFunc(r.waves, func(w *Wave) bool { return strings.EqualFold(w.Name, name) }) {
+			return name
 		}
 	}
-	return taken
-}
-
-func (r *route) refuseOverlap(groups []string) error {
-	taken := r.waveNameByGroup()
-	overlap := slices.DeleteFunc(slices.Clone(groups), func(id string) bool { return taken[id] == "" })
-	if len(overlap) == 0 {
-		return nil
-	}
-	other := taken[overlap[0]]
-	return problem.Errorf(problem.WriteRefused, "a group belongs to one wave, and %s is in wave %s; nothing was written. "+
-		"Leave out %s with --exclude-group, or use that wave: cutover run %[2]s --dry-run checks its next move. "+
-		"If it has written no offsets, you can instead delete %[4]s",
-		overlap[0], other, flow.JoinTruncated(overlap, 5), r.Store.WavePath(other))
 }
 
 // sessionFor returns a session that reads only these groups. The caller closes it.
@@ -186,8 +196,8 @@ func (r *route) direction() mm2.FlowID {
 func (r *route) planningOptions() operations.Options {
 	o := r.Planning
 	o.Flow, o.Reverse = r.direction().String(), false
-	wasCarried := func(m *Move) bool { return m.From.Alias == r.toInfo.Alias && (!m.IsReverse || m.UsesReturnFlow) }
-	if r.previous != nil && !o.SourceLost && slices.ContainsFunc(r.wave.Moves, wasCarried) {
+	isEnabled := slices.ContainsFunc(r.enabledFlows(), func(f snapshot.Flow) bool { return f.Source == r.toInfo.Alias })
+	if r.previous != nil && !o.SourceLost && (r.previous.wasReplicated || isEnabled) {
 		o.Flow, o.Reverse = r.direction().Reversed().String(), true
 	}
 	return o
@@ -198,13 +208,49 @@ func (r *route) plan(ctx context.Context, set Set, allOrNothing bool) (*plan.Pla
 	s := r.sessionFor(set.Groups)
 	defer s.Close()
 	s.Request.AllReplicatedTopics = true
-	return r.planWith(ctx, s, plan.Selection{Groups: quotePatterns(set.Groups), ExtraTopics: set.Topics}, allOrNothing)
+	sel := plan.Selection{Groups: quotePatterns(set.Groups), ExtraTopics: set.Topics, Move: r.moveOf(set.Groups)}
+	return r.planWith(ctx, s, sel, allOrNothing)
 }
+
+// moveOf tells a plan what the history and the operator know about the groups.
+func (r *route) moveOf(groups []string) *plan.Move {
+	return &plan.Move{
+		Subscriptions:      r.sourceTopics,
+		Stays:              r.history.staysOn(r.toInfo.Alias, groups),
+		StartsAtEnd:        r.isAccepted(AcceptStartAtEnd),
+		KeepsTargetOffsets: r.isAccepted(AcceptKeepOffsets) || r.isAccepted(LostOffsets),
+		AcceptsLag:         r.isAccepted(AcceptLag),
+	}
+}
+
+// acceptedIDs returns the IDs that this run or an earlier one of the move was given with --accept. If the source is
+// lost, it adds the obstacle that could only be fixed there.
+func (r *route) acceptedIDs() []string {
+	ids := slices.Clone(r.Accept)
+	for _, o := range r.accepted {
+		ids = append(ids, o.ID)
+	}
+	if r.from == nil {
+		ids = append(ids, MissingRecords)
+	}
+	return ids
+}
+
+func (r *route) isAccepted(id string) bool { return slices.Contains(r.acceptedIDs(), id) }
 
 func (r *route) planWith(ctx context.Context, s *session.Session, sel plan.Selection, allOrNothing bool) (*plan.Plan, error) {
 	o := r.planningOptions()
 	if !o.Reverse {
 		keepOnlyFlow(s, o.Flow)
+		// A group that has been on the target may read topics that either flow has written, and neither need still exist.
+		for _, id := range []mm2.FlowID{r.direction(), r.direction().Reversed()} {
+			if len(sel.Move.Stays) == 0 {
+				break
+			}
+			if err := s.IncludeFormerFlow(ctx, id); err != nil {
+				return nil, err
+			}
+		}
 	}
 	planner, err := operations.NewPlanner(ctx, s, o)
 	if err != nil {

@@ -11,6 +11,8 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/disk"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -51,6 +53,8 @@ const (
 	EventResumed   EventKind = "resumed" // all awaited groups run on the target
 	EventCompared  EventKind = "compared"
 	EventFinished  EventKind = "finished"
+	EventRemaining EventKind = "remaining" // changes to MirrorMaker 2 that the move still needs
+	EventGivenUp   EventKind = "given-up"
 )
 
 // Event reports the progress of a move. Its pointers are valid only during the call of Run.Report.
@@ -63,6 +67,7 @@ type Event struct {
 	Offsets   *Offsets       `json:"offsets,omitempty"`
 	Outcome   *apply.Outcome `json:"outcome,omitempty"`
 	Incident  *Incident      `json:"incident,omitempty"`
+	Tasks     []Task         `json:"tasks,omitempty"`
 	Wave      *Wave          `json:"-"`
 }
 
@@ -77,8 +82,10 @@ type runner struct {
 	*Request // Run and route both embed this same Request; this field resolves the ambiguity
 	*Run
 	*route
-	move    *Move
-	savedAt time.Time
+	move *Move
+	// When this process last saved the wave, wrote the offsets, and saw a group resume. Unlike the recorded times, these
+	// have a monotonic reading.
+	savedAt, writtenAt, resumedAt time.Time
 	// hasWritten is set if this run, and not an earlier one, has written the move's offsets, and so had the operator's consent.
 	hasWritten bool
 	rewritten  []string // the groups for which this run has tried a second write
@@ -97,17 +104,56 @@ func (run Run) Execute(ctx context.Context) (*Wave, error) {
 		}
 		defer unlock()
 	}
+	run.IsRehearsal = run.DryRun
+	waves, err := run.Store.Waves()
+	if err != nil {
+		return nil, err
+	}
+	w, err := run.findWave(waves)
+	if err != nil {
+		return nil, err
+	}
+	if len(w.Moves) > 0 && w.LastMove().IsPending() && w.LastMove().IsReverse != run.Planning.Reverse {
+		return run.giveUp(w)
+	}
 	waiting, cancel := run.Session.ContextWithDeadline(ctx)
 	defer cancel()
-	r, err := newRunner(waiting, &run)
+	r, err := newRunner(waiting, &run, w, waves)
 	if err != nil {
 		return nil, explainDeadline(waiting, err)
 	}
-	err = explainDeadline(waiting, r.runSteps(ctx, waiting))
-	if r.move == nil || run.DryRun {
+	err = r.withFailoverAdvice(explainDeadline(waiting, r.runSteps(ctx, waiting)))
+	switch {
+	case run.DryRun:
 		return nil, err
+	case r.move != nil:
+		return r.wave, cmp.Or(err, r.save())
+	case err == nil: // it has only recorded an incident
+		return r.wave, nil
 	}
-	return r.wave, cmp.Or(err, r.save())
+	return nil, err
+}
+
+// giveUp ends a move that has not written its offsets. It needs no cluster.
+func (run *Run) giveUp(w *Wave) (*Wave, error) {
+	if run.DryRun {
+		return nil, problem.Errorf(problem.WriteRefused, "wave %s has not set its offsets on %q; without --dry-run, this "+
+			"gives that move up", w.Name, w.LastMove().To.Alias)
+	}
+	w.SchemaVersion, w.LastMove().Times.GivenUp = WaveFormat, run.Now().UTC()
+	if err := run.Store.save(w); err != nil {
+		return nil, problem.Errorf(problem.WriteRefused, "saving %s: %w; free some space", run.Store.WavePath(w.Name), err)
+	}
+	run.Report(Event{Time: w.LastMove().Times.GivenUp, Kind: EventGivenUp, Wave: w})
+	return w, nil
+}
+
+// withFailoverAdvice adds the command line of a failover to an error that says that the source could not be read.
+func (r *route) withFailoverAdvice(err error) error {
+	if command := r.failoverAfter(err); command != "" {
+		return problem.Errorf(problem.Incomplete, "%w; if it is lost for good, fail over: %s", err, command)
+	}
+	return err
 }
 
 // explainDeadline replaces the bare error of a read that --deadline cut short.
@@ -118,61 +164,68 @@ func explainDeadline(waiting context.Context, err error) error {
 	return err
 }
 
-func newRunner(ctx context.Context, run *Run) (*runner, error) {
-	waves, err := run.Store.Waves()
-	if err != nil {
-		return nil, err
-	}
-	w := &Wave{SchemaVersion: SchemaVersion, Command: "cutover", Name: run.Name, Selection: run.Selection}
-	if i := slices.IndexFunc(waves, func(w *Wave) bool { return strings.EqualFold(w.Name, run.Name) }); i >= 0 {
-		w, waves = waves[i], slices.Delete(slices.Clone(waves), i, i+1)
-	}
-	current, err := run.unfinishedMove(w)
-	if err != nil {
-		return nil, err
-	}
-	if current != nil && current.From.Lost && current.IsWritten() {
-		run.Planning.SourceLost = true
-	}
-	r := &runner{Request: &run.Request, Run: run, move: current}
-	r.route, err = newRoute(ctx, &run.Request, w, waves)
-	return r, err
-}
-
-// unfinishedMove returns the move that the run resumes, or nil if it begins a new one. It returns an error if the run
-// contradicts the wave's history, for example if it selects other groups, or the wave has already moved in that
-// direction.
-func (run *Run) unfinishedMove(w *Wave) (*Move, error) {
-	path, isReverse := run.Store.WavePath(w.Name), run.Planning.Reverse
-	refuse := func(format string, args ...any) (*Move, error) {
+// findWave returns the wave that the run names, or a new one. It returns an error if the run contradicts the wave, for
+// example if it selects other groups.
+func (run *Run) findWave(waves []*Wave) (*Wave, error) {
+	refuse := func(format string, args ...any) (*Wave, error) {
 		return nil, problem.Errorf(problem.WriteRefused, "%s; nothing was written", fmt.Sprintf(format, args...))
 	}
-	if len(w.Moves) == 0 {
-		if isReverse {
-			return refuse("--reverse takes back a wave that has moved, but there is no %s; name its directory with --dir, or use translate --reverse", path)
+	i := slices.IndexFunc(waves, func(w *Wave) bool { return strings.EqualFold(w.Name, run.Name) })
+	if i < 0 {
+		if run.Planning.Reverse && !slices.ContainsFunc(waves, (*Wave).hasWritten) {
+			return refuse("--reverse takes back groups that have moved, but %s has no wave that did; name their directory with "+
+				"--dir, or use translate --reverse", run.Store.Dir)
 		}
-		return nil, nil
+		return &Wave{Command: "cutover", Name: run.Name, Selection: run.Selection}, nil
 	}
-	last := w.LastMove()
-	switch {
+	w := waves[i]
+	switch isUnused := !w.hasWritten() && !w.LastMove().IsPending(); {
 	case w.Name != run.Name:
 		return refuse("there is a wave %s already, and file names may ignore case; use that name, or another", w.Name)
-	case !run.Selection.isEmpty() && !run.Selection.equal(w.Selection):
-		return refuse("wave %s was started with other groups or topics; omit them to go on with those, or choose another name", w.Name)
-	case last.IsReverse == isReverse && last.IsFinished():
-		change := "adding"
-		if isReverse {
-			change = "omitting"
-		}
-		return refuse("wave %s has already moved to %q, at %s; cutover report shows it, and %s --reverse moves it back",
-			w.Name, last.To.Alias, last.Times.Written.Format(time.RFC3339), change)
-	case last.IsReverse == isReverse:
-		return last, nil
-	case !last.IsWritten():
-		return refuse("wave %s has not moved to %q yet, so there is nothing to take back; to give it up, restart its applications on %q", w.Name,
-			last.To.Alias, last.From.Alias)
+	case run.Selection.isEmpty() || run.Selection.equal(w.Selection):
+	case isUnused:
+		w.Selection = run.Selection
+	default:
+		return refuse("wave %s was started with other groups or topics; omit them to go on with those, or choose another name, "+
+			"which can move some of them", w.Name)
 	}
-	return nil, nil
+	// --flow or the state file say which cluster is lost, whichever way the wave once moved.
+	named := normalizedFlow(run.Planning.Flow)
+	if named == "" && run.State != nil && !run.Planning.Reverse {
+		named = run.State.Flow
+	}
+	if run.Planning.SourceLost && named == mm2.ParseFlowID(w.Flow).Reversed().String() {
+		run.Planning.Reverse, run.Planning.Flow = !run.Planning.Reverse, w.Flow
+	}
+	return w, nil
+}
+
+func newRunner(ctx context.Context, run *Run, w *Wave, waves []*Wave) (*runner, error) {
+	r := &runner{Request: &run.Request, Run: run}
+	if len(w.Moves) > 0 {
+		h := newHistory(run.Store, waves, mm2.ParseFlowID(w.Flow))
+		if last := w.LastMove(); last.IsReverse == run.Planning.Reverse && h.isUnderWay(last) {
+			r.move = last
+			run.Planning.SourceLost = run.Planning.SourceLost || last.From.Lost && last.IsWritten()
+		}
+	}
+	var err error
+	if r.route, err = newRoute(ctx, &run.Request, w, waves); r.route == nil {
+		return nil, err
+	}
+	isOnSource := func(id string) bool { return r.history.location(id) == r.fromInfo.Alias }
+	hasArrived := r.move == nil && w.hasWritten() && !r.fromInfo.Lost && !slices.ContainsFunc(w.groupIDs(), isOnSource)
+	if hasArrived && unreadableCluster(err) == r.fromInfo.Alias { // the source may have been switched off since
+		return nil, r.alreadyMovedError()
+	}
+	if r.move != nil {
+		r.accepted, r.sourceTopics = r.move.Accepted, map[string][]string{}
+		r.previous = r.history.arrivalOn(r.fromInfo.Alias, r.move.groupIDs())
+		for _, g := range r.move.Groups {
+			r.sourceTopics[g.ID] = g.SourceTopics
+		}
+	}
+	return r, r.withFailoverAdvice(err)
 }
 
 // recheckAfter is how long the readiness check of an interrupted move stays valid. A run that resumes the move sooner
@@ -183,12 +236,16 @@ const recheckAfter = time.Hour
 // The context named waiting ends at --deadline and limits reads and waits. Offset writes use ctx, so that the deadline
 // cannot interrupt them.
 func (r *runner) runSteps(ctx, waiting context.Context) error {
+	if isDone, err := r.findNextMove(waiting); isDone || err != nil {
+		return err
+	}
 	if err := r.useSavedOffsets(); err != nil {
 		return err
 	}
-	m := r.move
-	if m == nil || !m.IsWritten() && (r.DryRun || r.Now().Sub(m.Times.Checked) > recheckAfter || m.From.Lost != r.fromInfo.Lost) {
-		if err := r.begin(waiting); err != nil {
+	if r.needsCheck() {
+		if err := r.begin(waiting); errors.Is(err, errNoGroupLeft) && r.wave.hasWritten() {
+			return r.alreadyMovedError()
+		} else if err != nil {
 			return err
 		}
 	} else {
@@ -201,23 +258,78 @@ func (r *runner) runSteps(ctx, waiting context.Context) error {
 		return r.reportCurrentWaits(waiting)
 	}
 	r.move.Runs = append(r.move.Runs, Invocation{r.Operator, r.Now().UTC(), r.Planning.Tool})
+	for _, statement := range statements {
+		if r.isAccepted(statement.ID) {
+			r.move.accept(statement)
+		}
+	}
 	if err := r.save(); err != nil {
 		return err
 	}
-	var err error
-	if r.move.IsWritten() {
-		err = r.recheckOffsets(waiting)
-	} else {
-		err = r.awaitQuietAndWrite(ctx, waiting)
-	}
-	if err != nil {
-		return err
+	if !r.move.IsWritten() {
+		if err := r.awaitQuietAndWrite(ctx, waiting); err != nil {
+			return err
+		}
 	}
 	r.report(Event{Kind: EventWritten, Offsets: r.move.Offsets})
+	if r.move.From.Lost { // the source may return at any moment
+		r.reportRemaining(waiting)
+	}
 	if r.NoWait {
 		return nil
 	}
-	return r.finish(ctx, waiting)
+	if err := r.finish(ctx, waiting); err != nil || r.move.From.Lost {
+		return err
+	}
+	r.reportRemaining(waiting)
+	return nil
+}
+
+// findNextMove decides whether the run goes on with r.move, or begins a new move, for which it clears r.move. isDone is
+// set if there is no move to make, and the run has recorded an incident instead.
+func (r *runner) findNextMove(ctx context.Context) (isDone bool, _ error) {
+	if r.move != nil && r.move.IsPending() {
+		r.ownGroups = slices.DeleteFunc(r.move.groupIDs(), func(id string) bool { return r.history.pending[id].Move != r.move })
+		return false, nil
+	}
+	if !r.wave.hasWritten() {
+		return false, nil
+	}
+	var changed []string
+	if r.move != nil {
+		var reason string
+		var err error
+		if changed, reason, err = r.changedSinceWrite(ctx); err != nil {
+			return false, err
+		}
+		// A script that only asks for the report must not undo a rollback. It is told first.
+		if incident := r.move.addIncident(ChangedOffsets, r.Now(), changed, reason); incident != nil && r.Confirm == nil && !r.DryRun {
+			r.report(Event{Kind: EventIncident, Incident: incident})
+			return false, problem.Errorf(problem.CheckFailed, "the offsets of %s on %q are no longer those that were written; do not "+
+				"start these groups there. The same command now sets them again", flow.JoinTruncated(changed, 5), r.toInfo.Alias)
+		}
+	}
+	hasNoticed, err := r.chooseGroups(ctx, changed)
+	switch {
+	case len(r.ownGroups) > 0:
+		r.move, r.accepted = nil, nil
+		return false, err
+	case r.move != nil || r.fromInfo.Lost:
+		return false, nil
+	case hasNoticed || err != nil:
+		return true, err
+	}
+	return false, r.alreadyMovedError()
+}
+
+// needsCheck reports whether the move is new, or its readiness check no longer applies.
+func (r *runner) needsCheck() bool {
+	m := r.move
+	if m == nil || m.IsWritten() {
+		return m == nil
+	}
+	hasChanged := m.From.Lost != r.fromInfo.Lost || len(r.ownGroups) != len(m.Groups)
+	return r.DryRun || hasChanged || r.Now().Sub(m.Times.Checked) > recheckAfter
 }
 
 // begin runs the readiness check. If that passes, it adds the move to the wave and, except in a dry run, saves it with
@@ -245,10 +357,10 @@ func (r *runner) begin(ctx context.Context) error {
 		Accepted:       x.Accepted,
 		Notes:          x.Notes,
 		UsesReturnFlow: x.usesReturnFlow,
-		Times:          Times{Started: started, Checked: r.Now().UTC()},
+		Times:          Times{Started: started, Checked: r.history.after(r.Now())},
 	}
 	for _, id := range x.Groups {
-		m.Groups = append(m.Groups, GroupMove{ID: id})
+		m.Groups = append(m.Groups, GroupMove{ID: id, SourceTopics: r.sourceTopics[id]})
 	}
 	if m.From.Lost && r.State != nil {
 		m.From.ID = r.State.SourceID
@@ -257,13 +369,16 @@ func (r *runner) begin(ctx context.Context) error {
 		m.keepHistoryOf(old)
 		r.wave.Moves = r.wave.Moves[:len(r.wave.Moves)-1]
 	}
+	if !slices.Contains(r.waves, r.wave) {
+		r.waves = append(r.waves, r.wave)
+	}
 	r.wave.Moves = append(r.wave.Moves, m)
 	if !r.DryRun {
 		if err := r.storeNewMove(m, x.plan); err != nil {
 			return err
 		}
 	}
-	r.move = m
+	r.move, r.accepted = m, m.Accepted
 	r.report(Event{Kind: EventChecked, Readiness: x})
 	return nil
 }
@@ -272,31 +387,44 @@ func (r *runner) begin(ctx context.Context) error {
 // another wave meanwhile, so it checks for that again once its own file is visible.
 func (r *runner) storeNewMove(m *Move, p *plan.Plan) error {
 	if !m.From.Lost {
-		if err := disk.WriteAtomic(r.Store.movePath(r.wave, stateSuffix), plan.StateFromPlan(p).Write); err != nil {
+		state := plan.StateFromPlan(p)
+		state.Flow = r.direction().String() // the plan of a failback names the opposite flow
+		if err := disk.WriteAtomic(r.Store.movePath(r.wave, stateSuffix), state.Write); err != nil {
 			return problem.Errorf(problem.WriteRefused, "saving the offsets: %w; nothing was written to Kafka; free some space, or use --dir", err)
 		}
 	}
-	if err := r.save(); err != nil || r.move != nil || r.previous != nil {
+	if err := r.save(); err != nil || r.move != nil {
 		return err
 	}
 	waves, err := r.Store.Waves()
-	r.others = slices.DeleteFunc(waves, func(w *Wave) bool { return w.Name == r.Name })
-	if err = cmp.Or(err, r.refuseOverlap(m.groupIDs())); err != nil {
-		os.Remove(r.Store.WavePath(r.Name)) // if this fails, the next run names the file
-		os.Remove(r.Store.movePath(r.wave, stateSuffix))
+	others := *r.route
+	others.history = newHistory(r.Store, slices.DeleteFunc(waves, func(w *Wave) bool { return w.Name == r.Name }), r.direction())
+	if err = cmp.Or(err, others.refusePending(m.groupIDs())); err != nil {
+		m.Times.GivenUp = r.Now().UTC()
+		_ = r.save() // if this fails, the move stays pending, and cutover status says how to give it up
 	}
 	return err
 }
 
 // useSavedOffsets handles a source that was lost in the middle of a cutover. Unless --state was given, it loads the
-// source offsets that the readiness check saved.
+// source offsets that the readiness check of that cutover saved.
 func (r *runner) useSavedOffsets() error {
-	if r.from != nil || r.State != nil || r.move == nil || r.move.IsWritten() {
+	if r.from != nil || r.State != nil || r.move != nil && r.move.IsWritten() {
 		return nil
 	}
-	state, err := readFile(r.Store.movePath(r.wave, stateSuffix), statefile.Read)
+	var interrupted *Wave
+	for _, w := range r.history.waves {
+		if m := w.LastMove(); m.IsPending() && m.From.Alias == r.fromInfo.Alias && (interrupted == nil || w == r.wave) {
+			interrupted = w
+		}
+	}
+	if interrupted == nil {
+		return nil
+	}
+	path := r.Store.movePath(interrupted, stateSuffix)
+	state, err := readFile(path, statefile.Read)
 	if err != nil && !errors.Is(err, os.ErrNotExist) {
-		return problem.Usagef("%s: %v; restore the file, or pass another with --state", r.Store.movePath(r.wave, stateSuffix), err)
+		return problem.Usagef("%s: %v; restore the file, or pass another with --state", path, err)
 	}
 	r.State = state
 	return nil
@@ -318,7 +446,7 @@ func (r *runner) report(e Event) {
 }
 
 func (r *runner) save() error {
-	r.savedAt = r.Now()
+	r.savedAt, r.wave.SchemaVersion = r.Now(), WaveFormat
 	if err := r.Store.save(r.wave); err != nil {
 		return problem.Errorf(problem.WriteRefused, "saving %s: %w; free some space, then run the same command again", r.Store.WavePath(r.Name),
 			err)

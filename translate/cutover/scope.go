@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
@@ -15,7 +16,11 @@ import (
 type inventory struct {
 	alias    string
 	topics   []string
-	topicsOf map[string][]string // by group: the topics with its committed offsets, and its changelogs; sorted
+	topicsOf map[string][]string // by group: the topics that it consumes, and its changelogs; sorted
+	consumed map[string][]string // by group: the topics with its committed offsets, and those that it subscribes to
+	outputs  map[string][]string // by group: the topics that it writes in its transactions
+	// uncommitted are the groups that have members, but no offset in Kafka.
+	uncommitted []string
 }
 
 // addChangelogs adds each Kafka Streams changelog topic to the topics of its application's group. It would otherwise
@@ -23,9 +28,24 @@ type inventory struct {
 func (v *inventory) addChangelogs() {
 	for _, topic := range v.topics {
 		if id, ok := kafka.ChangelogOwner(topic, func(id string) bool { return v.topicsOf[id] != nil }); ok {
-			v.topicsOf[id] = sortedSet(append(v.topicsOf[id], topic))
+			v.topicsOf[id] = sortedSet(append(slices.Clip(v.topicsOf[id]), topic))
 		}
 	}
+}
+
+// addOutputs makes the topics that a group certainly writes move with it. Their consumers then belong to its wave.
+func (v *inventory) addOutputs(pipelines []pipeline) {
+	v.outputs = map[string][]string{}
+	for _, p := range pipelines {
+		if p.IsCertain {
+			v.outputs[p.Group] = p.Outputs
+		}
+	}
+}
+
+// usedBy returns the topics that a group reads or writes.
+func (v *inventory) usedBy(group string) []string {
+	return slices.Concat(v.topicsOf[group], v.outputs[group])
 }
 
 // Set holds groups and topics, each sorted.
@@ -34,9 +54,9 @@ type Set struct {
 	Topics []string `json:"topics"`
 }
 
-// selectSet returns the selected groups with all of their topics, because a group cannot move with only some. taken
-// maps the groups that already belong to another wave to that wave's name. They are left out unless --group was given.
-func (v *inventory) selectSet(sel Selection, taken map[string]string) (Set, error) {
+// selectSet returns the selected groups with all of their topics, because a group cannot move with only some. Unless
+// --group names it, a group is selected only if isFree reports that it can move.
+func (v *inventory) selectSet(sel Selection, isFree func(group string) bool) (Set, error) {
 	ids := slices.Sorted(maps.Keys(v.topicsOf))
 	named, err1 := namesMatching("--group", sel.Groups, ids, "group with committed offsets on "+v.alias)
 	excluded, err2 := namesMatching("--exclude-group", sel.ExcludedGroups, ids, "group with committed offsets on "+v.alias)
@@ -46,20 +66,24 @@ func (v *inventory) selectSet(sel Selection, taken map[string]string) (Set, erro
 	}
 	if len(sel.Groups) == 0 {
 		named = slices.DeleteFunc(ids, func(id string) bool {
-			return taken[id] != "" || len(sel.Topics) > 0 && !overlaps(v.topicsOf[id], topics)
+			return !isFree(id) || len(sel.Topics) > 0 && !overlaps(v.topicsOf[id], topics)
 		})
 	}
 	groups := slices.DeleteFunc(named, func(id string) bool { return sortedContains(excluded, id) })
 	if len(groups) == 0 {
-		return Set{}, problem.Usagef("no group on %s is left to move; mm2doctor cutover status shows all groups", v.alias)
+		return Set{}, v.noGroupLeft()
 	}
 	return v.setOf(groups, topics), nil
+}
+
+func (v *inventory) noGroupLeft() error {
+	return problem.Errorf(problem.Usage, "%w on %s; mm2doctor cutover status shows all groups", errNoGroupLeft, v.alias)
 }
 
 func (v *inventory) setOf(groups, moreTopics []string) Set {
 	topics := slices.DeleteFunc(slices.Clone(moreTopics), func(t string) bool { return !sortedContains(v.topics, t) })
 	for _, id := range groups {
-		topics = append(topics, v.topicsOf[id]...)
+		topics = append(topics, v.usedBy(id)...)
 	}
 	return Set{groups, sortedSet(topics)}
 }
@@ -68,6 +92,10 @@ func (v *inventory) setOf(groups, moreTopics []string) Set {
 func namesMatching(flag string, patterns, names []string, what string) ([]string, error) {
 	var out []string
 	for _, pattern := range patterns {
+		if flow.IsLiteralPattern(pattern) && sortedContains(names, pattern) {
+			out = append(out, pattern)
+			continue
+		}
 		matches, err := session.CompileNameFilter(flag, []string{pattern})
 		if err != nil {
 			return nil, err
@@ -89,7 +117,7 @@ func namesMatching(flag string, patterns, names []string, what string) ([]string
 func (v *inventory) linkedSets(groups []string) []Set {
 	readers := map[string][]string{}
 	for _, id := range groups {
-		for _, topic := range v.topicsOf[id] {
+		for _, topic := range v.usedBy(id) {
 			readers[topic] = append(readers[topic], id)
 		}
 	}
@@ -99,7 +127,7 @@ func (v *inventory) linkedSets(groups []string) []Set {
 		for queue := []string{first}; len(queue) > 0; queue = queue[1:] {
 			if id := queue[0]; !seen[id] {
 				seen[id], members = true, append(members, id)
-				for _, topic := range v.topicsOf[id] {
+				for _, topic := range v.usedBy(id) {
 					queue = append(queue, readers[topic]...)
 					delete(readers, topic)
 				}

@@ -28,7 +28,7 @@ func TestSelection(t *testing.T) {
 		{Selection{Topics: words("payments")}, "billing ledger", "orders payments"},
 		{Selection{ExcludedGroups: words("app billing")}, "ledger", "payments"},
 	} {
-		got, err := testInventory().selectSet(c.sel, map[string]string{"web": "first"})
+		got, err := testInventory().selectSet(c.sel, func(id string) bool { return id != "web" })
 		if want := (Set{words(c.groups), words(c.topics)}); err != nil || !reflect.DeepEqual(got, want) {
 			t.Errorf("%+v: %v, %v; want %v", c.sel, got, err, want)
 		}
@@ -64,8 +64,8 @@ func TestReturnFlowStartsAtTheEndsOfThePause(t *testing.T) {
 		{"default, only replicated records", "a.orders", map[string][]int64{"a.orders": {45}, "orders": {0}}, false, 0},
 		{"default", "a.orders", map[string][]int64{"a.orders": {40}, "orders": {3}}, true, 0},
 	} {
-		m := &Move{Topics: []TopicMove{{"orders", c.target, []int64{70}, []int64{40}}}}
-		q, isNeeded := returnFlowQuery(&Wave{Moves: []*Move{m}}, m, c.ends)
+		previous := &arrival{from: "a", to: "b", topics: []TopicMove{{"orders", c.target, []int64{70}, []int64{40}}}}
+		q, isNeeded := returnFlowQuery(previous, c.ends)
 		if isNeeded != c.isNeeded || !reflect.DeepEqual(q.Topics, words("orders")) || q.StartOffsets[kafka.TopicPartition{Topic: "orders"}] != c.start {
 			t.Errorf("%s: %+v, needed %v", c.name, q, isNeeded)
 		}

@@ -3,11 +3,13 @@ package cutover
 import (
 	"cmp"
 	"context"
+	"maps"
 	"slices"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
 // GroupState says where a group stands in a migration.
@@ -15,152 +17,233 @@ type GroupState string
 
 const (
 	OnSource     GroupState = "on-source"
-	Moving       GroupState = "moving" // its wave has begun a move, and has not written its offsets yet
+	OnTarget     GroupState = "on-target" // it runs only there, but no wave has moved it
+	Moving       GroupState = "moving"    // its wave has begun a move, and has not written its offsets yet
 	Moved        GroupState = "moved"
 	MovingBack   GroupState = "moving-back"
-	RolledBack   GroupState = "rolled-back"
+	RolledBack   GroupState = "rolled-back" // it is on the source again, by a failback or a rollback
 	ActiveOnBoth GroupState = "active-on-both"
-	WrongCluster GroupState = "on-wrong-cluster" // it runs only on the cluster that it has left, or has not moved to
+	WrongCluster GroupState = "on-wrong-cluster" // it runs only on the cluster that it has left, or has not moved to yet
 )
 
-// Status is the result of `cutover status`. It lists the groups of each wave, in the order in which the waves were
-// started, and then the groups that are in no wave.
+// GroupProblem is something wrong with a group that is on the right cluster.
+type GroupProblem string
+
+const (
+	OffsetsChanged  GroupProblem = "offsets-changed"   // it lacks offsets that its move has written
+	CommittedOnBoth GroupProblem = "committed-on-both" // it has also committed on the cluster that it left
+)
+
+// Status is the result of `cutover status`. It lists each group once: first those of each wave, in the order in which
+// the waves were started, and then those that are in no wave.
 type Status struct {
 	SchemaVersion int              `json:"schemaVersion"`
 	Tool          finding.ToolInfo `json:"tool"`
 	Command       string           `json:"command"`
 	Groups        []GroupStatus    `json:"groups"`
-	IsLive        bool             `json:"live"` // the clusters were contacted
+	Tasks         []Task           `json:"tasks"` // what is left to do, the most urgent first
+	IsLive        bool             `json:"live"`  // the clusters were contacted
 	Dir           string           `json:"directory"`
 	Waves         int              `json:"waves"`                // how many were found there
-	ReadErrors    []string         `json:"readErrors,omitempty"` // of the clusters that could not be read
+	ReadErrors    []string         `json:"readErrors,omitempty"` // of the clusters and plans that could not be read
 }
 
 type GroupStatus struct {
-	Group string     `json:"group"`
-	Wave  string     `json:"wave,omitempty"`
-	Flow  string     `json:"flow"`
-	State GroupState `json:"state"`
-	Since time.Time  `json:"since,omitzero"`
+	Group   string       `json:"group"`
+	Wave    string       `json:"wave,omitempty"` // the last that has moved it
+	Flow    string       `json:"flow"`
+	State   GroupState   `json:"state"`
+	Problem GroupProblem `json:"problem,omitempty"`
+	Cluster string       `json:"cluster"` // the alias of the cluster on which it should run
+	Since   time.Time    `json:"since,omitzero"`
 	// The numbers of members on the flow's source and target; nil if unknown.
 	SourceMembers *int `json:"sourceMembers"`
 	TargetMembers *int `json:"targetMembers"`
 }
 
-// HasMisplacedGroup reports whether any group has members on both clusters, or on the one where it should not run.
-func (s *Status) HasMisplacedGroup() bool {
-	return slices.ContainsFunc(s.Groups, func(g GroupStatus) bool { return g.State == ActiveOnBoth || g.State == WrongCluster })
+// NeedsAttention reports whether the clusters contradict the group's history.
+func (g GroupStatus) NeedsAttention() bool {
+	return g.State == ActiveOnBoth || g.State == WrongCluster || g.Problem != ""
 }
 
-// ReadStatus reads the waves' files and, if q has a session, the clusters.
+// NeedsAttention reports whether the clusters contradict the history of any group.
+func (s *Status) NeedsAttention() bool {
+	return slices.ContainsFunc(s.Groups, GroupStatus.NeedsAttention)
+}
+
+// commitPause is a little more than the default of auto.commit.interval.ms. Two looks that far apart show whether a
+// consumer without members is running.
+const commitPause = 6 * time.Second
+
+// ReadStatus reads the waves' files and, if q has a session, compares them with the clusters.
 func ReadStatus(ctx context.Context, q Request) (*Status, error) {
 	waves, err := q.Store.Waves()
 	if err != nil {
 		return nil, err
 	}
-	s := &Status{SchemaVersion: SchemaVersion, Tool: q.Planning.Tool, Command: "cutover status", Groups: []GroupStatus{},
-		IsLive: q.Session != nil}
-	s.Dir, s.Waves = q.Store.Dir, len(waves)
-	for _, w := range waves {
-		m := w.LastMove()
-		for _, g := range m.Groups {
-			s.Groups = append(s.Groups,
-				GroupStatus{Group: g.ID, Wave: w.Name, Flow: w.Flow, State: m.groupState(), Since: laterTime(m.Times.Started, m.Times.Written)})
+	s := &Status{
+		SchemaVersion: SchemaVersion,
+		Tool:          q.Planning.Tool,
+		Command:       "cutover status",
+		Groups:        []GroupStatus{},
+		Tasks:         []Task{},
+		IsLive:        q.Session != nil,
+		Dir:           q.Store.Dir,
+		Waves:         len(waves),
+	}
+	r := &route{Request: &q, waves: waves}
+	var live mm2.FlowID
+	if n := len(waves); n > 0 && q.Planning.Flow == "" {
+		live = mm2.ParseFlowID(waves[n-1].Flow)
+	} else if q.Session != nil {
+		if live, err = r.selectFlow(ctx); err != nil {
+			return nil, err
 		}
 	}
+	isListed := map[*Wave]bool{}
+	for _, w := range waves {
+		if isListed[w] {
+			continue
+		}
+		h := newHistory(q.Store, waves, mm2.ParseFlowID(w.Flow))
+		s.Groups = append(s.Groups, h.recordedStatus()...)
+		for _, w := range h.waves {
+			isListed[w] = true
+		}
+	}
+	r.history = newHistory(q.Store, waves, live)
+	r.fromInfo.Alias, r.toInfo.Alias = r.history.home.Source, r.history.home.Target
 	if q.Session == nil {
+		s.Tasks = append(s.Tasks, r.unfinishedMoveTasks()...)
 		return s, nil
 	}
-	r := &route{Request: &q, others: waves}
-	var id mm2.FlowID
-	if n := len(waves); n > 0 && q.Planning.Flow == "" {
-		id = mm2.ParseFlowID(waves[n-1].Flow)
-	} else if id, err = r.selectFlow(ctx); err != nil {
-		return nil, err
-	}
-	r.wave = &Wave{Flow: id.String()}
 	reading, cancel := q.Session.ContextWithDeadline(ctx)
 	defer cancel()
-	if err := cmp.Or(s.addMembers(reading, r, id.Source, true), s.addMembers(reading, r, id.Target, false), ctx.Err()); err != nil {
+	if err := cmp.Or(s.compareWithClusters(reading, r), ctx.Err()); err != nil {
 		return nil, err
-	}
-	for i := range s.Groups {
-		s.Groups[i].markIfMisplaced()
 	}
 	return s, nil
 }
 
-// addMembers counts the members of the flow's groups on one cluster. On the source, it first adds the groups that are in no wave.
-func (s *Status) addMembers(ctx context.Context, r *route, alias string, isSource bool) error {
-	c, err := openCluster(r.Session, alias)
-	if err != nil {
-		return err
-	}
-	fail := func(err error) error {
-		s.ReadErrors = append(s.ReadErrors, finding.MaskURLPasswords(err.Error()))
-		return nil
-	}
-	id, err := c.id(ctx)
-	if err != nil {
-		return fail(err)
-	}
-	for _, w := range r.others {
-		other := route{Request: r.Request, wave: w}
-		if other.toInfo.Alias, other.toInfo.ID = alias, id; w.Flow == r.wave.Flow {
-			if err := other.checkClusterIDs(); err != nil {
-				return err
+// recordedStatus returns the status of each group as the waves have recorded it.
+func (h *history) recordedStatus() (groups []GroupStatus) {
+	for _, w := range h.waves {
+		for _, id := range w.groupIDs() {
+			if status, last := h.statusOf(id); last == w {
+				groups = append(groups, status)
 			}
 		}
 	}
-	if isSource {
-		v, err := c.inventory(ctx)
-		if err != nil {
-			return fail(err)
+	return groups
+}
+
+// statusOf returns the status of a group, and the wave that decides it. That is nil if all its moves were given up.
+func (h *history) statusOf(group string) (GroupStatus, *Wave) {
+	s := GroupStatus{Group: group, Flow: h.home.String(), Cluster: h.location(group), State: Moved}
+	isHome := s.Cluster == h.home.Source
+	if isHome {
+		s.State = RolledBack
+	}
+	e, isPending := h.pending[group]
+	switch undone, wasRolledBack := h.rolledBack[group]; {
+	case isPending && e.From.Alias == h.home.Source:
+		s.State, s.Since = Moving, e.Times.Started
+	case isPending:
+		s.State, s.Since = MovingBack, e.Times.Started
+	case wasRolledBack:
+		e, s.Since = undone, undone.timeOf(RolledBackOffsets)
+	case h.hasMoved(group):
+		e, _ = h.lastArrival(group)
+		s.Since = e.Times.Written
+	default:
+		return s, nil
+	}
+	s.Wave = e.wave.Name
+	return s, e.wave
+}
+
+// compareWithClusters adds the groups that are in no wave, corrects the state of each group by what the clusters show,
+// and lists what is left to do.
+func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
+	h, clusters, errs := r.history, map[string]*cluster{}, map[string]error{}
+	for _, info := range []*plan.Cluster{&r.fromInfo, &r.toInfo} {
+		c, err := r.connect(ctx, info)
+		switch {
+		case c == nil:
+			return err
+		case err != nil:
+			errs[info.Alias], info.Lost, c = err, true, nil
 		}
-		rest, _ := v.selectSet(Selection{}, r.waveNameByGroup()) // it fails if no group is left
-		for _, id := range rest.Groups {
-			s.Groups = append(s.Groups, GroupStatus{Group: id, Flow: r.wave.Flow, State: OnSource})
+		clusters[info.Alias] = c
+	}
+	if err := r.checkClusterIDs(); err != nil {
+		return err
+	}
+	r.from, r.to = clusters[h.home.Source], clusters[h.home.Target]
+	var source *inventory
+	if r.from != nil {
+		var err error
+		if source, err = r.from.inventory(ctx); err != nil {
+			errs[h.home.Source], clusters[h.home.Source], r.from = err, nil, nil
+		} else {
+			s.addGroupsInNoWave(h, source)
 		}
 	}
+
 	var ids []string
 	for _, g := range s.Groups {
-		ids = append(ids, g.Group)
-	}
-	groups, err := c.groups(ctx, sortedSet(ids))
-	if err != nil {
-		return fail(err)
-	}
-	for i := range s.Groups {
-		switch g, n := &s.Groups[i], len(groups[s.Groups[i].Group].Members); {
-		case g.Flow != r.wave.Flow:
-		case isSource:
-			g.SourceMembers = &n
-		default:
-			g.TargetMembers = &n
+		if g.Flow == h.home.String() {
+			ids = append(ids, g.Group)
 		}
 	}
+	flows := r.readFlows(ctx)
+	seen := r.newSightings(flows)
+	maps.Copy(errs, r.lookAtClusters(ctx, clusters, seen, sortedSet(ids), commitPause))
+	for i := range s.Groups {
+		if g := &s.Groups[i]; g.Flow == h.home.String() {
+			g.correct(h, seen)
+		}
+	}
+	for _, alias := range slices.Sorted(maps.Keys(errs)) {
+		s.ReadErrors = append(s.ReadErrors, finding.MaskURLPasswords(errs[alias].Error()))
+	}
+	for _, e := range h.written {
+		if stored := h.plans[e.Move]; stored != nil && stored.err != nil {
+			s.ReadErrors = append(s.ReadErrors, stored.err.Error())
+		}
+	}
+	s.Tasks = slices.Concat(s.Tasks, r.groupTasks(s.Groups), r.failoverTasks(s.Groups, seen), r.unfinishedMoveTasks(),
+		r.flowTasks(ctx, flows, s.Groups, seen))
 	return nil
 }
 
-func (g *GroupStatus) markIfMisplaced() {
-	runs := func(members *int) bool { return members != nil && *members > 0 }
-	belongsOnTarget := slices.Contains([]GroupState{Moved, MovingBack}, g.State)
-	switch onSource, onTarget := runs(g.SourceMembers), runs(g.TargetMembers); {
-	case onSource && onTarget:
-		g.State = ActiveOnBoth
-	case onSource && belongsOnTarget, onTarget && !belongsOnTarget:
-		g.State = WrongCluster
+func (s *Status) addGroupsInNoWave(h *history, source *inventory) {
+	for _, id := range slices.Sorted(maps.Keys(source.topicsOf)) {
+		if _, w := h.statusOf(id); w == nil {
+			s.Groups = append(s.Groups, GroupStatus{Group: id, Flow: h.home.String(), Cluster: h.home.Source, State: OnSource})
+		}
 	}
 }
 
-func (m *Move) groupState() GroupState {
-	switch {
-	case m.IsReverse && m.IsWritten():
-		return RolledBack
-	case m.IsReverse:
-		return MovingBack
-	case m.IsWritten():
-		return Moved
+// correct counts the group's members, and changes its state if the clusters contradict its history.
+func (g *GroupStatus) correct(h *history, seen sightings) {
+	members := func(alias string) *int {
+		if !seen[alias].isRead() {
+			return nil
+		}
+		return new(len(seen[alias].groups[g.Group].Members))
 	}
-	return Moving
+	g.SourceMembers, g.TargetMembers = members(h.home.Source), members(h.home.Target)
+	switch h.place(g.Group, seen) {
+	case runsOnBoth:
+		g.State = ActiveOnBoth
+	case runsElsewhere:
+		if g.State = WrongCluster; g.Wave == "" {
+			g.State, g.Cluster = OnTarget, h.home.Target
+		}
+	case committedOnBoth:
+		g.Problem = CommittedOnBoth
+	case offsetsAreAmiss:
+		g.Problem = OffsetsChanged
+	}
 }

@@ -2,7 +2,6 @@ package cutover
 
 import (
 	"bytes"
-	"cmp"
 	"crypto/sha256"
 	"encoding/json"
 	"errors"
@@ -14,6 +13,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/confdoc"
 	"github.com/mm2doctor/mm2doctor/internal/disk"
 	"github.com/mm2doctor/mm2doctor/internal/lazy"
 	"github.com/mm2doctor/mm2doctor/internal/limit"
@@ -108,6 +108,9 @@ func (s Store) Waves() ([]*Wave, error) {
 		}
 		w, err := s.read(name)
 		if err != nil {
+			if _, isNewer := errors.AsType[newerFormatError](err); isNewer {
+				return nil, problem.Usagef("%s: %v", s.WavePath(name), err)
+			}
 			return nil, problem.Usagef("%s: %v; restore the file, or move it out of the directory", s.WavePath(name), err)
 		}
 		waves = append(waves, w)
@@ -131,43 +134,68 @@ func (s Store) read(name string) (*Wave, error) {
 	return w, err
 }
 
-// parseWave parses the file of a wave and verifies its digest. It accepts changed white space and a byte order mark,
-// which editors and version control add, but no changed value.
+// newerFormatError refuses a wave that a later release has written.
+type newerFormatError struct {
+	format  int
+	release string
+}
+
+func (e newerFormatError) Error() string {
+	return fmt.Sprintf("it has format %d, and needs a newer mm2doctor; use the release that wrote it, %s", e.format, e.release)
+}
+
+var toolVersion = lazy.MustCompile(`"version":\s*"([^"]*)"`)
+
+// maxReformattedBytes limits the files that are decoded although their text does not match their digest. Decoding can
+// take many times a file's size in memory.
+const maxReformattedBytes = 8 << 20
+
+// parseWave parses the file of a wave and verifies its digest. It accepts another encoding or layout, as editors, jq
+// and version control leave it, but no changed value.
 func parseWave(text []byte) (*Wave, error) {
-	text = bytes.TrimPrefix(text, []byte("\ufeff"))
+	text = confdoc.PlainText(text)
 	var head struct {
 		SchemaVersion   int
 		Command, Digest string
 	}
 	if err := json.Unmarshal(text, &head); err != nil {
-		return nil, fmt.Errorf("not the file of a wave, which is JSON in UTF-8: %w", err)
+		return nil, fmt.Errorf("not the file of a wave, which is JSON: %w", err)
 	}
 	switch {
 	case head.Command != "cutover" || head.Digest == "":
 		return nil, errors.New("not the file of a wave")
-	case head.SchemaVersion > SchemaVersion:
-		return nil, fmt.Errorf("it has format %d, and needs a newer mm2doctor", head.SchemaVersion)
+	case head.SchemaVersion > WaveFormat:
+		newer := newerFormatError{head.SchemaVersion, "or a later one"}
+		for _, match := range toolVersion.FindAllSubmatch(text, -1) {
+			newer.release = string(match[1])
+		}
+		return nil, newer
 	}
 	// The digest covers the text, not the decoded value, so that it stays valid when a later release adds fields.
 	var compact bytes.Buffer
 	err := json.Compact(&compact, text)
 	unsigned := bytes.Replace(compact.Bytes(), []byte(`"digest":"`+head.Digest+`"`), []byte(`"digest":""`), 1)
+	hasSameText := digestOf(unsigned) == head.Digest
 	w := &Wave{}
-	if cmp.Or(err, json.Unmarshal(text, w)) != nil || digestOf(unsigned) != head.Digest || len(w.Moves) == 0 || slices.Contains(w.Moves, nil) {
+	isDecoded := err == nil && (hasSameText || len(text) <= maxReformattedBytes) && json.Unmarshal(text, w) == nil
+	if !isDecoded || !hasSameText && w.digest() != head.Digest || len(w.Moves) == 0 || slices.Contains(w.Moves, nil) {
 		return nil, errors.New("it was changed after mm2doctor wrote it")
 	}
 	return w, nil
 }
 
+// digest returns the digest of the wave's JSON, taken with an empty digest field.
+func (w *Wave) digest() string {
+	unsigned := *w
+	unsigned.Digest = ""
+	text, _ := json.Marshal(&unsigned) // if this fails, so does saving the wave
+	return digestOf(text)
+}
+
 func digestOf(text []byte) string { return fmt.Sprintf("sha256:%x", sha256.Sum256(text)) }
 
 func (s Store) save(w *Wave) error {
-	w.Digest = ""
-	unsigned, err := json.Marshal(w)
-	if err != nil {
-		return err
-	}
-	w.Digest = digestOf(unsigned)
+	w.Digest = w.digest()
 	return disk.WriteAtomic(s.WavePath(w.Name), func(to io.Writer) error {
 		e := json.NewEncoder(limit.Wave.Writer("", to))
 		e.SetIndent("", " ")
@@ -180,11 +208,11 @@ const (
 	stateSuffix = "state.json"
 )
 
-// readPlan returns the plan that the wave's last move has applied.
-func (s Store) readPlan(w *Wave) (*plan.Plan, error) {
-	path := s.movePath(w, planSuffix)
+// readPlan returns the plan that a move has applied. Moves are numbered from 1.
+func (s Store) readPlan(w *Wave, number int) (*plan.Plan, error) {
+	path := filepath.Join(s.Dir, moveFileName(w, number, planSuffix))
 	p, err := readFile(path, plan.Read)
-	if err == nil && p.Digest != w.LastMove().PlanDigest {
+	if err == nil && p.Digest != w.Moves[number-1].PlanDigest {
 		err = errors.New("this is not the plan that was applied")
 	}
 	if err != nil {

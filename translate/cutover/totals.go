@@ -1,6 +1,7 @@
 package cutover
 
 import (
+	"strings"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -28,7 +29,7 @@ func sumOffsets(groups ...plan.Group) *Offsets {
 			sum.Skipped, sum.MaxSkipped = sum.Skipped+low, sum.MaxSkipped+high+r.DeletedOnTarget
 			sum.Evidence.Add(r.Level)
 			assumptions |= r.Assumptions
-			sum.IsFromLostSource = sum.IsFromLostSource || r.SourceOrigin != plan.FromCommit
+			sum.IsFromLostSource = sum.IsFromLostSource || r.SourceOrigin.IsLastKnown()
 		}
 	}
 	sum.Assumptions = plan.FormatAssumptions(assumptions)
@@ -37,6 +38,7 @@ func sumOffsets(groups ...plan.Group) *Offsets {
 
 func totalOffsets(p *plan.Plan) *Offsets {
 	sum := sumOffsets(p.Groups...)
+	sum.IsFromLostSource = p.From.Lost
 	sum.Unreplicated = new(replicationLagWait(p).Records)
 	for _, e := range p.LogEnds {
 		if p.From.Lost || !e.IsKnown {
@@ -44,6 +46,44 @@ func totalOffsets(p *plan.Plan) *Offsets {
 		}
 	}
 	return sum
+}
+
+// Total sums up the offsets of all moves that have written some and were not rolled back, or returns nil if there is none.
+func Total(waves []*Wave) (sum *Offsets, moves int) {
+	var assumptions []string
+	for _, w := range waves {
+		for _, m := range w.Moves {
+			if !m.IsWritten() || m.IsRolledBack() {
+				continue
+			}
+			if moves++; sum == nil {
+				sum = &Offsets{}
+			}
+			sum.add(m.Offsets)
+			if m.Offsets.Assumptions != "" {
+				assumptions = append(assumptions, strings.Split(m.Offsets.Assumptions, ", and ")...)
+			}
+		}
+	}
+	if sum != nil {
+		sum.Assumptions = strings.Join(sortedSet(assumptions), ", and ")
+	}
+	return sum, moves
+}
+
+func (x *Offsets) add(other *Offsets) {
+	x.Partitions += other.Partitions
+	x.Written += other.Written
+	x.Unchanged += other.Unchanged
+	x.Duplicates += other.Duplicates
+	x.MaxDuplicates += other.MaxDuplicates
+	x.Skipped += other.Skipped
+	x.MaxSkipped += other.MaxSkipped
+	x.Evidence.Proved += other.Evidence.Proved
+	x.Evidence.Bounded += other.Evidence.Bounded
+	x.Evidence.Assumed += other.Evidence.Assumed
+	x.Evidence.Unverified += other.Evidence.Unverified
+	x.IsFromLostSource = x.IsFromLostSource || other.IsFromLostSource
 }
 
 // replicationLagWait returns the topics whose last records the target lacks. The result has no names if there are none.

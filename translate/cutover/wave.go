@@ -14,8 +14,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
-// SchemaVersion is the format version of a wave's file.
+// SchemaVersion is the version of the JSON that the commands print. Fields may only be added.
 const SchemaVersion = 1
+
+// WaveFormat is the format version of a wave's file. In format 1, a group belongs to one wave, and the moves alternate
+// in direction. In format 2, a move may take only some of the wave's groups, be given up, or be rolled back.
+const WaveFormat = 2
 
 // Wave is a set of groups that move together, with the history of their moves. It holds no secrets.
 type Wave struct {
@@ -24,14 +28,26 @@ type Wave struct {
 	Name          string    `json:"name"`
 	Flow          string    `json:"flow"` // "a->b", the direction of the first move
 	Selection     Selection `json:"selection"`
-	Moves         []*Move   `json:"moves"`  // oldest first; they alternate in direction, and only the last can be unfinished
+	Moves         []*Move   `json:"moves"`  // oldest first
 	Digest        string    `json:"digest"` // SHA-256 of the other fields
 }
 
 func (w *Wave) LastMove() *Move { return w.Moves[len(w.Moves)-1] }
 
+func (w *Wave) hasWritten() bool { return slices.ContainsFunc(w.Moves, (*Move).IsWritten) }
+
+// groupIDs returns the groups of all moves, sorted.
+func (w *Wave) groupIDs() (ids []string) {
+	for _, m := range w.Moves {
+		if m.IsWritten() || m.IsPending() {
+			ids = append(ids, m.groupIDs()...)
+		}
+	}
+	return sortedSet(ids)
+}
+
 // Selection says which groups and topics belong to a wave. Each entry is a name, a glob, or a Java regular expression
-// between slashes. The zero value selects all groups that belong to no other wave.
+// between slashes. The zero value selects all groups on the source that no other wave is moving.
 type Selection struct {
 	Groups         []string `json:"groups,omitempty"`
 	ExcludedGroups []string `json:"excludedGroups,omitempty"`
@@ -75,9 +91,19 @@ type Move struct {
 
 func (m *Move) IsWritten() bool  { return !m.Times.Written.IsZero() }
 func (m *Move) IsFinished() bool { return !m.Times.Finished.IsZero() }
+func (m *Move) IsGivenUp() bool  { return !m.Times.GivenUp.IsZero() }
+
+// IsPending reports whether the move has begun, and has yet to write its offsets.
+func (m *Move) IsPending() bool { return !m.IsWritten() && !m.IsGivenUp() }
+
+// IsRolledBack reports whether a rollback has restored the offsets of all its groups.
+func (m *Move) IsRolledBack() bool {
+	undone := m.namesIn(RolledBackOffsets)
+	return len(undone) > 0 && len(undone) == len(m.Groups)
+}
 
 // HasTrouble reports whether the move needs the operator's attention: the comparison found missing, modified or
-// misplaced records, or an incident other than LateRecords occurred after the offsets were written.
+// misplaced records, or a troubling incident occurred after the offsets were written.
 func (m *Move) HasTrouble() bool {
 	harmful := []compare.RecordStatus{compare.Missing, compare.MissingFromSample, compare.NotYetReplicated, compare.Modified,
 		compare.OutOfOrder, compare.InOtherPartition}
@@ -85,7 +111,7 @@ func (m *Move) HasTrouble() bool {
 		harmful = append(harmful, compare.ExpiredOnTarget)
 	}
 	return m.Comparison != nil && m.Comparison.Counts.Sum(harmful...) > 0 ||
-		slices.ContainsFunc(m.Incidents, func(i Incident) bool { return i.Kind != LateRecords })
+		slices.ContainsFunc(m.Incidents, Incident.IsTrouble)
 }
 
 // Downtime returns the longest time for which a group was seen running on neither cluster. It is unknown until all groups have resumed,
@@ -144,11 +170,35 @@ func (m *Move) namesIn(kind IncidentKind) (names []string) {
 	return sortedSet(names)
 }
 
-func (m *Move) topicNames() (from, to []string) {
-	for _, t := range m.Topics {
+func (m *Move) timeOf(kind IncidentKind) (last time.Time) {
+	for _, i := range m.Incidents {
+		if i.Kind == kind {
+			last = i.Time
+		}
+	}
+	return last
+}
+
+// addIncident records an incident for those of the names that have none of its kind yet. It returns nil if none is left.
+func (m *Move) addIncident(kind IncidentKind, at time.Time, names []string, detail string) *Incident {
+	known := m.namesIn(kind)
+	names = slices.DeleteFunc(sortedSet(slices.Clone(names)), func(name string) bool { return sortedContains(known, name) })
+	if len(names) == 0 {
+		return nil
+	}
+	m.Incidents = append(m.Incidents, Incident{kind, at.UTC(), names, detail})
+	return &m.Incidents[len(m.Incidents)-1]
+}
+
+func topicNames(topics []TopicMove) (from, to []string) {
+	for _, t := range topics {
 		from, to = append(from, t.Topic), append(to, t.TargetTopic)
 	}
 	return from, to
+}
+
+func sortTopics(topics []TopicMove) {
+	slices.SortFunc(topics, func(a, b TopicMove) int { return cmp.Compare(a.Topic, b.Topic) })
 }
 
 // Invocation records who started or resumed a move.
@@ -169,6 +219,7 @@ type Times struct {
 	Confirmed    time.Time `json:"confirmed,omitzero"`
 	Written      time.Time `json:"written,omitzero"`
 	Finished     time.Time `json:"finished,omitzero"`
+	GivenUp      time.Time `json:"givenUp,omitzero"` // before the offsets were written
 }
 
 type GroupMove struct {
@@ -176,6 +227,14 @@ type GroupMove struct {
 	LastActive time.Time `json:"lastActive,omitzero"` // on the source; zero if it was never seen running
 	Resumed    time.Time `json:"resumed,omitzero"`    // first seen running on the target
 	Offsets    *Offsets  `json:"offsets,omitempty"`
+
+	// SourceTopics are those in which it had committed, or to which it subscribed, when the move was checked.
+	SourceTopics []string `json:"sourceTopics,omitempty"`
+	// Topics are those that it must consume on the target. MissingTopics are those of them that did not exist at the write.
+	Topics        []string `json:"topics,omitempty"`
+	MissingTopics []string `json:"missingTopics,omitempty"`
+	// NoticedOffsetSum is the sum of its offsets on the source, when it was last found to have committed there after it left.
+	NoticedOffsetSum int64 `json:"noticedOffsetSum,omitempty"`
 }
 
 // isAwaited reports whether the move waits for the group to resume. It does not wait for one that was idle before.
@@ -193,6 +252,11 @@ type TopicMove struct {
 	SourceEnds  []int64 `json:"sourceEnds,omitempty"`
 	TargetEnds  []int64 `json:"targetEnds,omitempty"`
 }
+
+// isToReplica reports whether the target topic is a remote topic such as a.orders, which only MirrorMaker 2 writes.
+// isFromReplica says that of the source topic. A replication policy that renames topics lengthens their names.
+func (t TopicMove) isToReplica() bool   { return len(t.TargetTopic) > len(t.Topic) }
+func (t TopicMove) isFromReplica() bool { return len(t.TargetTopic) < len(t.Topic) }
 
 // Offsets sums up the written offsets of a move or a group, from its plan.
 type Offsets struct {
@@ -244,11 +308,15 @@ type Incident struct {
 	Detail string       `json:"detail,omitempty"`
 }
 
+// IsTrouble reports whether the incident means harm, and is not something that the operator may well have intended.
+func (i Incident) IsTrouble() bool { return i.Kind != LateRecords && i.Kind != RolledBackOffsets }
+
 type IncidentKind string
 
 const (
-	LateRecords    IncidentKind = "records-on-source"   // harmless if producers were meant to stay on the source
-	LateConsumers  IncidentKind = "consumers-on-source" // they may consume what the group also consumes on the target
-	ChangedOffsets IncidentKind = "offsets-changed"     // on the target, before the group had resumed
-	ResumedBelow   IncidentKind = "resumed-below-plan"  // its offsets were lower than planned when it was first seen on the target
+	LateRecords       IncidentKind = "records-on-source"   // harmless if producers were meant to stay on the source
+	LateConsumers     IncidentKind = "consumers-on-source" // they may consume what the group also consumes on the target
+	ChangedOffsets    IncidentKind = "offsets-changed"     // on the target, before the group had resumed
+	ResumedBelow      IncidentKind = "resumed-below-plan"  // its offsets were lower than planned when it was first seen on the target
+	RolledBackOffsets IncidentKind = "rolled-back"         // translate rollback has restored the offsets that the groups had before
 )

@@ -124,7 +124,8 @@ func changedGroups(out *apply.Outcome) (_ Wait, ok bool) {
 
 func (r *runner) recordWrite(p *plan.Plan, o *observation) {
 	m := r.move
-	m.Times.Written, m.PlanDigest, m.Offsets = r.Now().UTC(), p.Digest, totalOffsets(p)
+	r.writtenAt = r.Now()
+	m.Times.Written, m.PlanDigest, m.Offsets = r.history.after(r.writtenAt), p.Digest, totalOffsets(p)
 	if r.hasWritten = true; r.Confirm == nil {
 		m.Notes = sortedSet(append(m.Notes, "nobody was asked to confirm the write (--yes)"))
 	}
@@ -141,9 +142,45 @@ func (r *runner) recordWrite(p *plan.Plan, o *observation) {
 		t := &m.Topics[i]
 		t.SourceEnds, t.TargetEnds = o.from.ends[t.Topic], o.to.ends[t.TargetTopic]
 	}
+	topics, missing, earlier := topicsToRead(p), missingTopicsOf(p), r.writtenByEarlierAttempts(p)
 	for _, g := range p.Groups {
-		if i, found := m.findGroup(g.Group); found {
-			m.Groups[i].Offsets = sumOffsets(g)
+		i, found := m.findGroup(g.Group)
+		if !found {
+			continue
+		}
+		moved := &m.Groups[i]
+		moved.Offsets, moved.Topics, moved.MissingTopics = sumOffsets(g), topics[g.Group], missing[g.Group]
+		moved.Offsets.IsFromLostSource = p.From.Lost
+		moved.Offsets.Written += earlier[g.Group]
+		m.Offsets.Written += earlier[g.Group]
+	}
+	r.history = newHistory(r.Store, r.waves, r.direction())
+}
+
+// writtenByEarlierAttempts counts, by group, the offsets that the plan finds already correct because an interrupted
+// attempt has written them. A journal that cannot be read adds nothing.
+func (r *runner) writtenByEarlierAttempts(p *plan.Plan) map[string]int {
+	type key struct {
+		group, topic string
+		partition    int32
+	}
+	wasToCommit := map[key]bool{}
+	for _, name := range r.move.Journals {
+		journal, err := readFile(filepath.Join(r.Store.Dir, name), apply.ReadJournal)
+		if err != nil || journal.BelongsToPlan(p) {
+			continue
+		}
+		for g, row := range journal.Header.Plan.Rows() {
+			if row.Action == plan.ActionCommit {
+				wasToCommit[key{g.Group, row.TargetTopic, row.Partition}] = true
+			}
 		}
 	}
+	counts := map[string]int{}
+	for g, row := range p.Rows() {
+		if row.Action == plan.ActionAlreadyCorrect && wasToCommit[key{g.Group, row.TargetTopic, row.Partition}] {
+			counts[g.Group]++
+		}
+	}
+	return counts
 }

@@ -8,8 +8,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
@@ -40,20 +38,84 @@ func (r *runner) verify(ctx context.Context, p *plan.Plan, known []string) (*app
 	return v, nil
 }
 
-// recheckOffsets fails if offsets that an earlier run has written were since rolled back or overwritten.
-func (r *runner) recheckOffsets(ctx context.Context) error {
-	p, err := r.Store.readPlan(r.wave)
+// appliedPlan returns the plan that the move has written.
+func (r *runner) appliedPlan() *storedPlan {
+	return r.history.planOf(entry{r.move, r.wave, len(r.wave.Moves)})
+}
+
+// changedSinceWrite returns the groups whose offsets an earlier run has written, and that were since rolled back or
+// overwritten, and the reason for the first.
+func (r *runner) changedSinceWrite(ctx context.Context) (groups []string, reason string, _ error) {
+	stored := r.appliedPlan()
+	if stored.err != nil {
+		return nil, "", stored.err
+	}
+	v, err := r.verify(ctx, stored.Plan, nil)
 	if err != nil {
-		return err
+		return nil, "", err
 	}
-	v, err := r.verify(ctx, p, nil)
-	changed, reason := r.changedOffsets(p, v, nil)
-	if len(changed) == 0 {
-		return err
+	r.recordCommitting(v)
+	groups, reason = r.changedOffsets(stored.Plan, v, nil)
+	return sortedSet(groups), reason, nil
+}
+
+// awaits reports whether the group has yet to be seen on the target, and no later move has taken it elsewhere.
+func (r *runner) awaits(g *GroupMove) bool {
+	last, hasMoved := r.history.lastArrival(g.ID)
+	return g.Resumed.IsZero() && !(hasMoved && r.move.IsWritten() && last.Times.Written.After(r.move.Times.Written))
+}
+
+func (r *runner) markResumed(g *GroupMove) {
+	r.resumedAt = r.Now()
+	g.Resumed = r.resumedAt.UTC()
+}
+
+// recordCommitting records the groups that have resumed without members, as consumers that use assign() do. Older
+// clients commit no leader epoch either. All that shows of them is an offset that has advanced, and not by MirrorMaker 2.
+func (r *runner) recordCommitting(v *apply.Verification) {
+	for _, g := range v.Groups {
+		i, found := r.move.findGroup(g.Group)
+		if !found || !r.awaits(&r.move.Groups[i]) || len(g.Members) > 0 {
+			continue
+		}
+		hasAdvanced := func(x apply.PartitionVerification) bool {
+			return x.Verdict == apply.VerdictChangedByOtherClient && x.Found != nil && x.Planned != nil &&
+				x.Found.Offset > x.Planned.Offset && !r.wasCommittedBefore(g.Group, x)
+		}
+		isAmiss := func(x apply.PartitionVerification) bool { return x.Found == nil || isBelowPlan(x) }
+		if slices.ContainsFunc(g.Partitions, hasAdvanced) && !slices.ContainsFunc(g.Partitions, isAmiss) {
+			r.markResumed(&r.move.Groups[i])
+		}
 	}
-	r.recordIncident(ChangedOffsets, slices.Clone(changed), reason)
-	return problem.Errorf(problem.CheckFailed, "the offsets of %s on %q are no longer those that were written; do not start these groups "+
-		"before mm2doctor translate --apply has set them again", flow.JoinTruncated(sortedSet(changed), 5), r.toInfo.Alias)
+}
+
+// wasCommittedBefore reports whether an offset is the one that the group had before the write, as after a rollback.
+func (r *runner) wasCommittedBefore(group string, x apply.PartitionVerification) bool {
+	return slices.ContainsFunc(r.appliedPlan().groups[group].Rows, func(row plan.Row) bool {
+		return row.TargetTopic == x.Topic && row.Partition == x.Partition && row.CurrentCommit != nil &&
+			row.CurrentCommit.Offset == x.Found.Offset
+	})
+}
+
+// recordCommitsToNewTopics records the groups that have committed to a producers' topic which was created after the
+// write, and so is not in the plan.
+func (r *runner) recordCommitsToNewTopics(ctx context.Context) error {
+	var ids []string
+	for i := range r.move.Groups {
+		if g := &r.move.Groups[i]; len(g.MissingTopics) > 0 && r.awaits(g) {
+			ids = append(ids, g.ID)
+		}
+	}
+	if len(ids) == 0 {
+		return nil
+	}
+	groups, err := r.to.groups(ctx, ids)
+	for id, live := range groups {
+		if i, _ := r.move.findGroup(id); overlaps(r.move.Groups[i].MissingTopics, committedTopics(live)) {
+			r.markResumed(&r.move.Groups[i])
+		}
+	}
+	return err
 }
 
 // watchTarget records which groups have resumed on the target. It also records an incident if another client has
@@ -67,10 +129,11 @@ func (r *runner) watchTarget(ctx, waiting context.Context, p *plan.Plan) error {
 	if err != nil {
 		return err
 	}
+	r.recordCommitting(v)
 	changed, reason := r.changedOffsets(p, v, known)
 	r.recordIncident(ChangedOffsets, changed, reason)
 	r.recordResumed(v)
-	return nil
+	return r.recordCommitsToNewTopics(waiting)
 }
 
 // recordResumed records when each group was first seen with members, or with commits of its consumers, on the target.
@@ -83,13 +146,16 @@ func (r *runner) recordResumed(v *apply.Verification) {
 			return x.Verdict == apply.VerdictTakenOverByConsumers
 		})
 		i, found := r.move.findGroup(g.Group)
-		if !found || !r.move.Groups[i].Resumed.IsZero() || len(g.Members) == 0 && !isTakenOver {
+		if !found || !r.awaits(&r.move.Groups[i]) || len(g.Members) == 0 && !isTakenOver {
 			continue
 		}
-		r.move.Groups[i].Resumed = r.Now().UTC()
+		r.markResumed(&r.move.Groups[i])
 		for _, x := range g.Partitions {
 			if isBelowPlan(x) {
-				below, distance = append(below, g.Group), distance+x.Planned.Offset-x.Found.Offset
+				again := &Offsets{Duplicates: x.Planned.Offset - x.Found.Offset, MaxDuplicates: x.Planned.Offset - x.Found.Offset}
+				below, distance = append(below, g.Group), distance+again.Duplicates
+				r.move.Offsets.add(again)
+				r.move.Groups[i].Offsets.add(again)
 			}
 		}
 	}
@@ -110,14 +176,14 @@ func (r *runner) rewriteLowered(ctx context.Context, p *plan.Plan, v *apply.Veri
 		wasLowered := slices.ContainsFunc(g.Partitions, func(x apply.PartitionVerification) bool {
 			return x.Verdict == apply.VerdictOverwrittenByMM2 && isBelowPlan(x)
 		})
-		if wasLowered && slices.Contains(changed, g.Group) && !slices.Contains(r.rewritten, g.Group) {
+		if wasLowered && sortedContains(changed, g.Group) && !sortedContains(r.rewritten, g.Group) {
 			lowered = append(lowered, g.Group)
 		}
 	}
 	if len(lowered) == 0 || !r.hasWritten {
 		return false
 	}
-	r.rewritten = append(r.rewritten, lowered...)
+	r.rewritten = sortedSet(append(r.rewritten, lowered...))
 	result, _ := r.apply(ctx, p.OnlyGroups(lowered), func(string, plan.Cluster) error { return nil })
 	if result == nil || result.Outcome == nil {
 		return true
@@ -149,7 +215,7 @@ func (r *runner) changedOffsets(p *plan.Plan, v *apply.Verification, known []str
 	}
 	for _, g := range v.Groups {
 		i, found := r.move.findGroup(g.Group)
-		if !found || !r.move.Groups[i].Resumed.IsZero() || sortedContains(known, g.Group) {
+		if !found || !r.awaits(&r.move.Groups[i]) || sortedContains(known, g.Group) {
 			continue
 		}
 		for _, x := range g.Partitions {
@@ -169,7 +235,7 @@ func (r *runner) changedOffsets(p *plan.Plan, v *apply.Verification, known []str
 // written for an idle group. MirrorMaker 2 first reads the target offsets of all groups, and commits afterwards
 // (KIP-545, 2.7). A sync that read them before the write would therefore commit its lower checkpoint.
 func (r *runner) maySyncUndoWrite(p *plan.Plan) bool {
-	return r.Now().Sub(r.move.Times.Written) < r.Quiet && slices.ContainsFunc(p.Groups, func(g plan.Group) bool {
+	return r.Now().Sub(cmp.Or(r.writtenAt, r.move.Times.Written)) < r.Quiet && slices.ContainsFunc(p.Groups, func(g plan.Group) bool {
 		i, found := r.move.findGroup(g.Group)
 		return found && r.move.Groups[i].Resumed.IsZero() && g.Persistence.IsOnlyRaised()
 	})

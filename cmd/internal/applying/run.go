@@ -17,6 +17,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
+	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/render"
@@ -135,7 +136,21 @@ func outcomeExitCode(out *apply.Outcome) int {
 // RollBack asks for confirmation and undoes the writes in a journal. remarks are extra notes, printed only if the rollback wrote something.
 func (a *Run) RollBack(ctx context.Context, l *apply.JournalContents, question string, remarks ...string) error {
 	result, err := a.Executor().Rollback(ctx, l, question, remarks...)
+	if result != nil && l.Path != "" {
+		a.recordInWave(l.Path, result.Outcome)
+	}
 	return a.Finish(ctx, l.Header.Plan, "rollback", result, err)
+}
+
+// recordInWave enters a rollback in the history of cutover, if the journal belongs to one of its waves.
+func (a *Run) recordInWave(journal string, out *apply.Outcome) {
+	switch wave, err := cutover.RecordRollback(journal, out, a.Now()); {
+	case err != nil:
+		out.Remarks = append(out.Remarks, fmt.Sprintf("the rollback could not be recorded in wave %s (%v); mm2doctor cutover "+
+			"status finds it by the offsets", wave, err))
+	case wave != "":
+		out.Remarks = append(out.Remarks, fmt.Sprintf("the rollback is recorded in wave %s: run its applications on the source", wave))
+	}
 }
 
 // ReportNothingWritten handles an error that occurred before any offset was written. It reports the error to the -o json outputs and
@@ -145,7 +160,7 @@ func (a *Run) ReportNothingWritten(p *plan.Plan, command string, err error) erro
 		return err
 	}
 	t := operations.ToCodedError(err)
-	out := apply.OutcomeWithoutWrites(p, command, &apply.Refusal{Code: t.Code, Reason: t.Cause.Error(), Fix: t.Advice}, apply.Options{Tool: cli.Tool(), DryRun: a.DryRun, Now: a.Now})
+	out := apply.OutcomeWithoutWrites(p, command, &apply.Refusal{Code: t.Code, Reason: t.Cause.Error(), Fix: t.FullAdvice()}, apply.Options{Tool: cli.Tool(), DryRun: a.DryRun, Now: a.Now})
 	if werr := output.Write(output.OnlyJSON(a.Outputs), a.Streams, func(to io.Writer, _ term.Screen, _ string) error { return render.WriteOutcomeJSON(to, out) }); werr != nil {
 		return werr
 	}

@@ -72,7 +72,7 @@ func (o *cutoverOptions) addWaveFlags(c *cobra.Command) {
 	o.addDirFlag(c)
 	f := c.Flags()
 	f.Lookup("flow").Usage += cli.SingleFlowUsage
-	f.Lookup("group").Usage += "; default: all groups that are in no other wave"
+	f.Lookup("group").Usage += "; default: all groups that are on the source"
 	f.Lookup("topic").Usage += "; added to those that the groups consume; without --group, it also selects the groups that consume it"
 	f.StringArrayVar(&o.ExcludedGroups, "exclude-group", nil, "leave out this group: a name, glob, or /java regex/; repeatable")
 	f.StringSliceVar(&o.Accept, "accept", nil, "move despite the obstacle with this ID; repeatable")
@@ -87,6 +87,7 @@ func (o *cutoverOptions) addWaveFlags(c *cobra.Command) {
 // request converts the flags to a cutover.Request and opens its session, which the caller must close.
 func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err error) {
 	q = cutover.Request{Store: cutover.Store{Dir: o.Dir}, Now: o.Now, Sleep: o.Sleep,
+		RunCommand: o.runCommandLine, CompareCommand: o.compareCommandLine,
 		Selection: cutover.Selection{Groups: o.Groups, ExcludedGroups: o.ExcludedGroups, Topics: o.Topics}}
 	for _, text := range o.Accept {
 		id, err := cutover.ParseObstacleID(text)
@@ -140,7 +141,18 @@ func (o *cutoverOptions) renderOptions(screen term.Screen) render.Options {
 
 // runCommandLine returns a command line for cutover run on the same clusters.
 func (o *cutoverOptions) runCommandLine(wave string, flags ...string) string {
-	args := cmdline.AppendFlag(slices.Concat([]string{"mm2doctor", "cutover", "run", wave}, o.inputArgs()), "--flow", o.Flows...)
+	if slices.Contains(flags, "--source-lost") && o.StateIn != "" {
+		flags = append(slices.Clip(flags), "--state", o.StateIn)
+	}
+	return o.commandLine([]string{"run", wave}, flags)
+}
+
+// commandLine returns a command line for a subcommand of cutover, with the same clusters and directory.
+func (o *cutoverOptions) commandLine(subcommand, flags []string) string {
+	args := slices.Concat([]string{"mm2doctor", "cutover"}, subcommand, o.inputArgs())
+	if !slices.Contains(flags, "--flow") {
+		args = cmdline.AppendFlag(args, "--flow", o.Flows...)
+	}
 	if o.Dir != DefaultWaveDir {
 		args = append(args, "--dir", o.Dir)
 	}

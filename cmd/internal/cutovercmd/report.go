@@ -1,6 +1,7 @@
 package cutovercmd
 
 import (
+	"fmt"
 	"io"
 	"slices"
 
@@ -38,8 +39,19 @@ The text format is a summary.`,
 }
 
 func (o *cutoverOptions) newReport(waves ...*cutover.Wave) *render.Report {
-	return &render.Report{SchemaVersion: cutover.SchemaVersion, Tool: cli.Tool(), Command: "cutover report", Waves: waves,
-		MissingFiles: cutover.Store{Dir: o.Dir}.MissingFiles(waves), RunCommand: o.runCommandLine, CompareCommand: o.compareCommandLine}
+	store := cutover.Store{Dir: o.Dir}
+	all, _ := store.Waves() // they were read a moment ago
+	return &render.Report{
+		SchemaVersion:  cutover.SchemaVersion,
+		Tool:           cli.Tool(),
+		Command:        "cutover report",
+		Waves:          waves,
+		MissingFiles:   store.MissingFiles(waves),
+		RunCommand:     o.runCommandLine,
+		HasMovedOn:     func(w *cutover.Wave) bool { return cutover.HasMovedOn(w, all) },
+		StatusCommand:  o.commandLine([]string{"status"}, nil),
+		CompareCommand: o.compareCommandLine,
+	}
 }
 
 func (o *cutoverOptions) report(names []string) error {
@@ -60,7 +72,7 @@ func (o *cutoverOptions) report(names []string) error {
 		}
 	}
 	report := o.newReport(slices.DeleteFunc(waves, func(w *cutover.Wave) bool { return len(names) > 0 && !slices.Contains(names, w.Name) })...)
-	return output.Write(outs, o.Streams, func(w io.Writer, screen term.Screen, format string) error {
+	err = output.Write(outs, o.Streams, func(w io.Writer, screen term.Screen, format string) error {
 		switch format {
 		case "html":
 			return layout.WriteDocumentPage(w, report.Document())
@@ -71,4 +83,10 @@ func (o *cutoverOptions) report(names []string) error {
 		}
 		return report.WriteSummary(w, o.renderOptions(screen))
 	})
+	for _, out := range outs {
+		if out.File != "" && err == nil {
+			fmt.Fprintf(o.Streams.Err, "wrote %s\n", out.File)
+		}
+	}
+	return err
 }

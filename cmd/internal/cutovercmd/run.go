@@ -51,13 +51,13 @@ producers and consumers and the last records are replicated. After one quiet per
 offsets, and tells you to start the consumers. It watches them resume, compares the records, and writes a report.
 
 If it is interrupted or killed, the same command goes on. --reverse moves the wave back, and prints the flow that this
-needs. --source-lost is an unplanned failover.
+needs. --source-lost is an unplanned failover; with --reverse, the cluster that the groups have moved to is the lost one.
 
 Exit code 0 means moved (with --no-wait: offsets set), 1 moved with a warning, 3 a cluster could not be read or the
 deadline passed, 4 refused with nothing written, and 5 partly written, or interrupted after the write.`,
 		Example: `  mm2doctor cutover run web mm2.properties --group 'web-*'
   mm2doctor cutover run web mm2.properties --reverse
-  mm2doctor cutover run all mm2.properties --source-lost --state state.json
+  mm2doctor cutover run failover mm2.properties --source-lost --state state.json
   mm2doctor cutover run web mm2.properties --yes --no-wait --deadline 10m`,
 		RunE: func(c *cobra.Command, args []string) error {
 			if len(args) == 0 {
@@ -71,7 +71,7 @@ deadline passed, 4 refused with nothing written, and 5 partly written, or interr
 	f := c.Flags()
 	f.Lookup("deadline").Usage = "stop waiting after this long; a write is never cut short, and the same command goes on; default: no limit"
 	o.PlanFlags().Only("reverse", "source-lost", "state").AddTo(c)
-	f.Lookup("reverse").Usage = "move the wave back to the cluster that it came from"
+	f.Lookup("reverse").Usage = "move the wave back, or give up a move that has not set its offsets"
 	f.Lookup("source-lost").Usage = "unplanned failover: do not contact the source"
 	f.Lookup("state").Usage = "with --source-lost: the state file of watch or follow"
 	f.DurationVar(&o.QuietPeriod, "quiet-period", defaultQuietPeriod, "how long nothing may be produced or committed before the offsets are set; "+
@@ -94,9 +94,6 @@ func (o *cutoverRunOptions) checkFlags(name string) error {
 		return problem.Usagef("--quiet-period %s: must be greater than zero", o.QuietPeriod)
 	case o.StateIn != "" && !o.SourceLost:
 		return problem.Usagef("--state is for a lost source: add --source-lost")
-	case o.Reverse && o.SourceLost:
-		return problem.Usagef("--reverse reads both clusters; if the one that the wave runs on is lost, " +
-			"use translate --source-lost with the opposite flow")
 	}
 	return cmp.Or(cutover.CheckName(name), o.CheckCanConfirm(o.Streams))
 }
@@ -134,7 +131,7 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 	} else if o.DryRun && err == nil && !list.IsJSON {
 		fmt.Fprintln(list.Out, "\nDry run: nothing was written. Without --dry-run, it goes on from here.")
 	}
-	return runExitError(ctx, wave, err)
+	return runExitError(ctx, wave, err, o.Streams.FirstWriteError())
 }
 
 // rerunCommandLine returns the command line of this run with one more input, which has the opposite flow.
@@ -189,9 +186,12 @@ func (o *cutoverRunOptions) summarize(wave *cutover.Wave, store cutover.Store, l
 
 // runExitError returns the error that sets the exit code of cutover run. exit.Interrupted and exit.Refused mean that
 // nothing was written, so an interrupt or a refusal after a write gives exit.Partial.
-func runExitError(ctx context.Context, wave *cutover.Wave, err error) error {
+func runExitError(ctx context.Context, wave *cutover.Wave, err, outputErr error) error {
 	hasWritten := wave != nil && (wave.LastMove().IsWritten() || len(wave.LastMove().Journals) > 0)
 	switch {
+	case err == nil && hasWritten && outputErr != nil:
+		return &exit.Error{Code: exit.Partial, Err: fmt.Errorf("the offsets are set, but the output was lost: %w; "+
+			"mm2doctor cutover report shows the result", outputErr)}
 	case err == nil && wave != nil && wave.LastMove().HasTrouble():
 		return exit.With(exit.Finding)
 	case err == nil:

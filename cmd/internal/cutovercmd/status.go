@@ -21,9 +21,11 @@ func NewStatus(s *term.Streams) *cobra.Command {
 	o := newCutoverOptions(s)
 	c := &cobra.Command{
 		Use:   "status [CONFIG...]",
-		Short: "List all waves and groups: on the source, moved, rolled back, or active on both",
-		Long: `Reads the files of the waves and, with a configuration, the members of each group on both clusters. Exit code 1 means that a
-group runs where it does not belong, and 3 that a cluster could not be read.`,
+		Short: "Show where each group runs, and what is left to do",
+		Long: `Compares the history of all waves with the members and offsets of each group on both clusters, and lists the steps that
+are left. Without a configuration it shows only the history.
+
+Exit code 1 means that the clusters contradict the history, and 3 that a cluster could not be read.`,
 		Example: "  mm2doctor cutover status mm2.properties",
 		RunE: func(c *cobra.Command, args []string) error {
 			o.Files = args
@@ -33,6 +35,7 @@ group runs where it does not belong, and 3 that a cluster could not be read.`,
 	o.ConnectionFlags.AddConnectionFlags(c)
 	o.addDirFlag(c)
 	c.Flags().Lookup("topic").Hidden, c.Flags().Lookup("group").Hidden = true, true
+	c.Flags().BoolVarP(&o.Verbose, "verbose", "v", false, "list all groups and topics, and the steps of optional tasks")
 	output.AddFlag(c, &o.Output, "text", "json")
 	cmdline.SetShortHelp(c, "dir", "output")
 	return c
@@ -46,7 +49,7 @@ func (o *cutoverOptions) status(ctx context.Context) error {
 	if len(o.Groups)+len(o.Topics) > 0 {
 		return problem.Usagef("status lists all groups: omit --group and --topic")
 	}
-	q := cutover.Request{Store: cutover.Store{Dir: o.Dir}}
+	q := cutover.Request{Store: cutover.Store{Dir: o.Dir}, RunCommand: o.runCommandLine}
 	if q.Planning.Tool = cli.Tool(); len(o.ConnectionArgs()) > 0 {
 		if q, err = o.request(ctx); err != nil {
 			return err
@@ -69,7 +72,7 @@ func (o *cutoverOptions) status(ctx context.Context) error {
 	switch {
 	case err != nil:
 		return err
-	case status.HasMisplacedGroup():
+	case status.NeedsAttention():
 		return exit.With(exit.Finding)
 	case len(status.ReadErrors) > 0:
 		return exit.With(exit.Incomplete)

@@ -60,6 +60,10 @@ func (c *Checklist) Print(e cutover.Event) {
 	switch e.Kind {
 	case cutover.EventBlocked:
 		_ = WriteReadiness(c.Out, e.Readiness, c.Options)
+	case cutover.EventRemaining:
+		for i := range e.Tasks {
+			writeTask(out, &e.Tasks[i], c.Options)
+		}
 	case cutover.EventRefused:
 		_ = planrender.WriteOutcomeText(c.Out, e.Outcome, planrender.Options{Screen: c.Screen})
 	default:
@@ -145,18 +149,24 @@ func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
 		for _, wait := range e.Waits {
 			status, text := c.describeWait(wait, m)
 			w.line(status, map[string]term.Style{"YOU": term.StyleWarning}[status], stepOfWait[wait.Kind], "%s", text)
+			w.Field(layout.Field{Command: wait.Command})
 		}
 	case cutover.EventQuiet:
 		c.printQuiet(w, e, m)
 	case cutover.EventWritten:
 		w.ok(stepOffsets, "%d written to %q and read back, %d already correct",
 			m.Offsets.Written, m.To.Alias, m.Offsets.Partitions-m.Offsets.Written)
-		w.line("YOU", term.StyleWarning, stepResume, "Start your consumers now on %q, then the producers.%s", m.To.Alias, c.describeRenamed(m))
+		w.line("YOU", term.StyleWarning, stepResume, "Start your consumers now on %q, then the producers.", m.To.Alias)
+		writeSubscriptions(w.FieldWriter, m.Subscriptions(), c.Options)
 		c.shown = map[cutover.WaitKind]shownWait{}
 	case cutover.EventRewritten:
 		w.ok(stepOffsets, "MirrorMaker 2 had just replaced them with lower checkpoints; written again and read back: %s", c.names(e.Groups))
 	case cutover.EventIncident:
-		w.line("WARN", term.StyleError, stepResume, "%s", describeIncident(e.Incident, m, c.Options))
+		status, style := "note", term.StylePlain
+		if e.Incident.IsTrouble() {
+			status, style = "WARN", term.StyleError
+		}
+		w.line(status, style, stepResume, "%s", describeIncident(e.Incident, m, c.Options))
 	case cutover.EventResumed:
 		w.ok(stepResume, "%s", describeResumed(m, c.Options))
 	case cutover.EventCompared:
@@ -247,31 +257,18 @@ func (c *Checklist) describeWait(w cutover.Wait, m *cutover.Move) (status, text 
 		return "wait", fmt.Sprintf("MirrorMaker 2 has yet to replicate %s: %s. If this does not shrink, mm2doctor diagnose shows why; "+
 			"--accept %s goes on without them.", count(int(w.Records), "record"), names, cutover.AcceptLag)
 	case cutover.WaitRefusal:
-		return "wait", fmt.Sprintf("Nothing was written, because groups changed after they were planned: %s%s", names, member)
+		return "wait", fmt.Sprintf("Nothing was written, because MirrorMaker 2 or another client changed these groups after they were planned: %s%s", names, member)
 	case cutover.WaitQuiet:
 		return "wait", fmt.Sprintf("Nothing runs. Watching for %s that it stays so.", formatDuration(c.Quiet))
 	case cutover.WaitResume:
-		return "wait", fmt.Sprintf("Not running on %q yet: %s", to, names)
+		return "wait", fmt.Sprintf("Not seen on %q yet: %s. If one runs there without members and has nothing to commit, "+
+			"or is to stay stopped, add --accept %s.", to, names, cutover.AcceptResumed)
 	case cutover.WaitOffsetSync:
 		return "wait", "Watching that MirrorMaker 2 leaves the offsets of the idle groups alone."
 	}
 	text = "Trying again: " + w.Detail
-	if slices.Contains(w.Names, from) {
-		text += fmt.Sprintf(". If %q is lost, stop this and add --source-lost.", from)
+	if w.Command != "" {
+		text += fmt.Sprintf(". If %q is lost for good, stop this and fail over:", from)
 	}
 	return "wait", text
-}
-
-// describeRenamed says which topics to consume, if their names differ on the target.
-func (c *Checklist) describeRenamed(m *cutover.Move) string {
-	var pairs []string
-	for _, t := range m.Topics {
-		if t.Topic != t.TargetTopic {
-			pairs = append(pairs, t.Topic+" is "+t.TargetTopic)
-		}
-	}
-	if len(pairs) == 0 {
-		return ""
-	}
-	return " They must consume the target topics (" + c.names(pairs) + "), and also the topics that the producers write to there."
 }

@@ -63,6 +63,7 @@ func WriteReadiness(w io.Writer, x *cutover.Readiness, o Options) error {
 	}
 	if o.Next != "" {
 		writeLinkedSets(out, x, o)
+		writeSubscriptions(out, x.Subscriptions, o)
 	}
 	for _, note := range x.Notes {
 		field("note", note)
@@ -168,6 +169,20 @@ func writeLinkedSets(out *layout.FieldWriter, x *cutover.Readiness, o Options) {
 	if len(x.UnconsumedTopics) > 0 {
 		out.Field(layout.Field{Label: "topics", Text: "no group consumes " + o.names(x.UnconsumedTopics) +
 			"; add each with --topic to the wave of its producers"})
+	}
+}
+
+// writeSubscriptions lists what the groups must consume on the target.
+func writeSubscriptions(out *layout.FieldWriter, subscriptions []cutover.Subscription, o Options) {
+	const shown = 12
+	label := "subscribe"
+	for i, s := range subscriptions {
+		if i == shown && !o.Verbose {
+			out.Field(layout.Field{Label: label, Text: fmt.Sprintf("and %d more; -v and the report list them", len(subscriptions)-shown)})
+			return
+		}
+		out.Field(layout.Field{Label: label, Text: o.names(s.Groups) + ": " + o.names(s.Topics)})
+		label = " "
 	}
 }
 

@@ -27,6 +27,9 @@ type Report struct {
 	MissingFiles  []string         `json:"missingFiles,omitempty"` // plans and journals that the waves name
 	// RunCommand returns the command line that runs a wave, with further flags.
 	RunCommand func(wave string, flags ...string) string `json:"-"`
+	// HasMovedOn, if not nil, reports whether a later wave has taken any of the groups of a wave's last move.
+	HasMovedOn    func(*cutover.Wave) bool `json:"-"`
+	StatusCommand string                   `json:"-"`
 	// CompareCommand returns the command line of compare for the same clusters.
 	CompareCommand func(flags ...string) string `json:"-"`
 }
@@ -48,6 +51,10 @@ func verdictOf(w *cutover.Wave) (word string, style term.Style, text string) {
 	m := w.LastMove()
 	groups := count(len(m.Groups), "group")
 	switch {
+	case m.IsGivenUp():
+		return "GIVEN UP", term.StyleWarning, fmt.Sprintf("wave %s: %s did not move to %q", w.Name, groups, m.To.Alias)
+	case m.IsWritten() && m.IsRolledBack():
+		return "ROLLED BACK", term.StyleWarning, fmt.Sprintf("wave %s: the offsets of %s on %q were taken back", w.Name, groups, m.To.Alias)
 	case !m.IsWritten():
 		return "UNFINISHED", term.StyleUnknown, fmt.Sprintf("wave %s: the offsets of %s are not set on %q yet", w.Name, groups, m.To.Alias)
 	case m.HasTrouble():
@@ -87,8 +94,32 @@ func (r *Report) WriteSummary(w io.Writer, o Options) error {
 			out.Field(f)
 		}
 	}
+	out.Field(r.totalField())
 	out.Field(r.missingFilesField(o))
 	return out.Flush(w)
+}
+
+// totalField sums up all moves, or is empty if there is only one.
+func (r *Report) totalField() layout.Field {
+	sum, moves := cutover.Total(r.Waves)
+	if moves < 2 {
+		return layout.Field{}
+	}
+	text := fmt.Sprintf("%d moves: %s", moves, describeCounts(sum))
+	var hasWarnings, hasLoss bool
+	for _, w := range r.Waves {
+		for _, m := range w.Moves {
+			hasWarnings = hasWarnings || m.HasTrouble()
+			hasLoss = hasLoss || m.IsWritten() && (m.Offsets.Unreplicated == nil || *m.Offsets.Unreplicated > 0)
+		}
+	}
+	if hasLoss {
+		text += "; not every record is known to be replicated (see RPO)"
+	}
+	if hasWarnings {
+		text += "; the warnings may add to that"
+	}
+	return layout.Field{Label: "total", Text: text}
 }
 
 // missingFilesField returns a warning about missing plans and journals, or an empty field if none is missing.
@@ -106,6 +137,9 @@ func (r *Report) Document() *layout.Document {
 	d.Word, d.Style, d.Headline = verdictOf(r.Waves[0])
 	if len(r.Waves) > 1 {
 		r.summarize(d)
+	}
+	if f := r.totalField(); f.Text != "" {
+		d.Sections = append(d.Sections, layout.Section{Title: "All moves", Fields: []layout.Field{f}})
 	}
 	if f := r.missingFilesField(Options{Verbose: true}); f.Text != "" {
 		d.Sections = append(d.Sections, layout.Section{Title: "Missing files", Fields: []layout.Field{f}})
@@ -176,7 +210,14 @@ func outcomeFields(m *cutover.Move, o Options) (fields []layout.Field) {
 	}
 	add := func(label, text string) { fields = append(fields, layout.Field{Label: label, Text: text}) }
 	for i := range m.Incidents {
-		add("warning", m.Incidents[i].Time.Format("15:04:05Z ")+describeIncident(&m.Incidents[i], m, o))
+		incident, label := &m.Incidents[i], "note"
+		if incident.IsTrouble() {
+			label = "warning"
+		}
+		add(label, incident.Time.Format("15:04:05Z ")+describeIncident(incident, m, o))
+	}
+	if m.IsRolledBack() {
+		return fields
 	}
 	if downtime, isKnown := m.Downtime(); isKnown {
 		text := fmt.Sprintf("%s, the longest that a group was seen on neither cluster; %s of it from the quiet period's start to the write. "+
@@ -213,6 +254,9 @@ func remarkFields(m *cutover.Move) (fields []layout.Field) {
 	for _, note := range m.Notes {
 		fields = append(fields, layout.Field{Label: "note", Text: note})
 	}
+	for _, s := range m.Subscriptions() {
+		fields = append(fields, layout.Field{Label: "subscribe", Text: strings.Join(s.Groups, ", ") + ": " + strings.Join(s.Topics, ", ")})
+	}
 	if len(m.Journals) > 0 {
 		fields = append(fields, layout.Field{Label: "journal", Text: strings.Join(m.Journals, ", ") +
 			", in the wave's directory. Until consumers start, translate rollback restores the previous offsets from each, the last first."})
@@ -220,7 +264,8 @@ func remarkFields(m *cutover.Move) (fields []layout.Field) {
 	return fields
 }
 
-func (r *Report) nextFields(w *cutover.Wave) (fields []layout.Field) {
+// nextFields returns the way forward and the way back from a wave's last move.
+func (r *Report) nextFields(w *cutover.Wave) []layout.Field {
 	m := w.LastMove()
 	var same, opposite []string
 	if opposite = []string{"--reverse"}; m.IsReverse {
@@ -229,47 +274,39 @@ func (r *Report) nextFields(w *cutover.Wave) (fields []layout.Field) {
 	if m.From.Lost {
 		same = append(same, "--source-lost")
 	}
+	again, back := r.RunCommand(w.Name, same...), r.RunCommand(w.Name, opposite...)
+	next := layout.Field{Label: "next", Text: "See what is left to do:", Command: r.StatusCommand}
+	wayBack := layout.Field{Label: "way back", Text: fmt.Sprintf("to %q, with what was produced on %q since:", m.From.Alias, m.To.Alias), Command: back}
 	switch {
+	case m.IsGivenUp(), m.IsWritten() && m.IsRolledBack():
+		return []layout.Field{
+			{Label: "next", Text: fmt.Sprintf("Run the applications on %q. Do not start these groups on %q.", m.From.Alias, m.To.Alias)},
+			{Label: "or", Text: "Move them after all:", Command: again},
+		}
 	case !m.IsWritten():
-		text := fmt.Sprintf("To go on, run the same command again. To give up, restart the applications on %q", m.From.Alias)
-		if len(w.Moves) == 1 && len(m.Journals) == 0 {
-			text += ", and delete the wave's files"
-		}
-		return []layout.Field{{Label: "next", Text: text + "."}}
+		next.Text, next.Command = "Go on, with the same flags as before:", again
+		wayBack.Text = fmt.Sprintf("Give the move up, and restart the applications on %q:", m.From.Alias)
+	case r.HasMovedOn != nil && r.HasMovedOn(w):
+		return []layout.Field{next}
 	case !m.IsFinished() && m.HasTrouble():
-		fields = []layout.Field{{Label: "next", Text: "Resolve the warnings. Then this goes on:", Command: r.RunCommand(w.Name, same...)}}
+		next.Text, next.Command = "Resolve the warnings. Then this goes on:", again
 	case !m.IsFinished():
-		fields = []layout.Field{{Label: "next", Command: r.RunCommand(w.Name, same...),
-			Text: fmt.Sprintf("Start the consumers on %q. This watches them resume, and completes the report:", m.To.Alias)}}
+		next.Text, next.Command = fmt.Sprintf("Start the consumers on %q. This watches them resume, and completes the report:", m.To.Alias), again
 	}
-	if m.From.Lost {
-		fields = append(fields, layout.Field{Label: "lost", Command: r.CompareCommand(exportFlags(w.Name, m)...), Text: fmt.Sprintf(
-			"Stop MirrorMaker 2 now. When %q returns, this counts and saves the records that were lost:", m.From.Alias)})
+	if !m.From.Lost || !m.IsWritten() {
+		return []layout.Field{next, wayBack}
 	}
-	keepsName := func(t cutover.TopicMove) bool { return t.Topic == t.TargetTopic }
-	if m.UsesReturnFlow && slices.ContainsFunc(m.Topics, keepsName) { // both directions at once would be a loop
-		return append(fields, layout.Field{
-			Label:   "standby",
-			Command: r.RunCommand(w.Name, append(opposite, "--dry-run")...),
-			Text: fmt.Sprintf(
-				"These topics are no longer replicated to %q, since that would be a loop. Once producers have written on %q, this prints "+
-					"the steps to turn the flow around; without --dry-run it then moves the wave:", m.From.Alias, m.To.Alias),
-		})
+	topics := make([]string, len(m.Topics))
+	for i, t := range m.Topics {
+		topics[i] = t.Topic
 	}
-	return append(fields, layout.Field{Label: "way back", Command: r.RunCommand(w.Name, opposite...),
-		Text: fmt.Sprintf("to %q, with what was produced on %q since:", m.From.Alias, m.To.Alias)})
-}
-
-// exportFlags returns the flags of `compare --export` that select a move's topics, or all topics if there are too many
-// to print. They allow target-only records, because producers have written to the target since the move.
-func exportFlags(wave string, m *cutover.Move) []string {
-	flags := []string{"--flow", m.From.Alias + ":" + m.To.Alias, "--allow", "target-only", "--export", wave + "-lost.jsonl"}
-	if len(m.Topics) <= 20 {
-		for _, t := range m.Topics {
-			flags = append(flags, "--topic", t.Topic)
-		}
+	export := cutover.ExportFlags(w.Name+"-lost.jsonl", m.From.Alias, m.To.Alias, topics)
+	lost := layout.Field{
+		Label:   "lost",
+		Text:    fmt.Sprintf("When %q returns, this counts and saves the records that were lost:", m.From.Alias),
+		Command: r.CompareCommand(export...),
 	}
-	return flags
+	return []layout.Field{next, lost, wayBack}
 }
 
 func describeUnreplicated(x *cutover.Offsets) string {
@@ -290,9 +327,11 @@ func describeIncident(x *cutover.Incident, m *cutover.Move, o Options) string {
 	case cutover.ResumedBelow:
 		return fmt.Sprintf("Consumers run on %q below their planned offsets (%s), and get those records again: %s.",
 			m.To.Alias, x.Detail, names)
+	case cutover.RolledBackOffsets:
+		return fmt.Sprintf("translate rollback restored the earlier offsets on %q: %s.", m.To.Alias, names)
 	default:
 		return fmt.Sprintf("Offsets on %q have changed: %s (%s). "+
-			"Do not start these groups before mm2doctor translate --apply has set them again.", m.To.Alias, names, x.Detail)
+			"Do not start these groups before another run of this wave has set them again.", m.To.Alias, names, x.Detail)
 	}
 }
 

@@ -59,7 +59,8 @@ func TestVerdictKeepsWhatEarlierMovesLeftBehind(t *testing.T) {
 		t.Errorf("%s %s", word, text)
 	}
 	r := &Report{RunCommand: func(wave string, flags ...string) string { return wave + " " + strings.Join(flags, " ") }}
-	if next := r.nextFields(wave); next[0].Command != "pay --dry-run" || !strings.Contains(next[0].Text, `no longer replicated to "b"`) {
+	r.StatusCommand = "status" // it reads from the flows whether "b" is still kept as a standby
+	if next := r.nextFields(wave); next[0].Command != "status" || next[1].Command != "pay " {
 		t.Errorf("%+v", next)
 	}
 }

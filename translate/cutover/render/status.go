@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -12,31 +13,37 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 )
 
-var stateLabels = []struct {
-	state cutover.GroupState
-	label string
-}{{cutover.ActiveOnBoth, "active on both"}, {cutover.WrongCluster, "on the wrong cluster"}, {cutover.Moving, "moving"},
-	{cutover.MovingBack, "moving back"}, {cutover.Moved, "moved"}, {cutover.RolledBack, "rolled back"}, {cutover.OnSource, "on the source"}}
+// stateLabels is in the order in which the headline counts the groups.
+var stateLabels = []struct{ state, label string }{
+	{string(cutover.ActiveOnBoth), "active on both"},
+	{string(cutover.WrongCluster), "on the wrong cluster"},
+	{string(cutover.OffsetsChanged), "with changed offsets"},
+	{string(cutover.CommittedOnBoth), "with commits on both"},
+	{string(cutover.Moving), "moving"},
+	{string(cutover.MovingBack), "moving back"},
+	{string(cutover.Moved), "moved"},
+	{string(cutover.RolledBack), "back on the source"},
+	{string(cutover.OnTarget), "on the target without a wave"},
+	{string(cutover.OnSource), "on the source"},
+}
 
+func labelOf(g cutover.GroupStatus) string {
+	state := cmp.Or(string(g.Problem), string(g.State))
+	for _, x := range stateLabels {
+		if x.state == state {
+			return x.label
+		}
+	}
+	return state
+}
+
+// WriteStatus writes the verdict, the groups, and what is left to do.
 func WriteStatus(w io.Writer, s *cutover.Status, o Options) error {
 	out := layout.NewFieldWriter(o.Screen)
 	word, style, text := statusVerdict(s)
 	out.Headline(word, style, text)
-	table := &term.Table{Columns: []term.Column{{Title: "wave"}, {Title: "group", Shrinkable: true}, {Title: "state"},
-		{Title: "since", Optional: true}}}
-	if s.IsLive {
-		table.Columns = append(table.Columns,
-			term.Column{Title: "members on source", IsNumeric: true}, term.Column{Title: "on target", IsNumeric: true})
-	}
-	for _, g := range s.Groups {
-		row := []string{cmp.Or(g.Wave, "-"), g.Group, labelOf(g.State), "-", formatMembers(g.SourceMembers), formatMembers(g.TargetMembers)}
-		if !g.Since.IsZero() {
-			row[3] = formatTime(g.Since)
-		}
-		table.Add(row[:len(table.Columns)]...)
-	}
-	if out.Blank(); table.Len() > 0 {
-		if err := out.Table(table); err != nil {
+	if out.Blank(); len(s.Groups) > 0 {
+		if err := out.Table(statusTable(s, o.Screen)); err != nil {
 			return err
 		}
 	}
@@ -44,28 +51,47 @@ func WriteStatus(w io.Writer, s *cutover.Status, o Options) error {
 	for _, reason := range s.ReadErrors {
 		out.Field(layout.Field{Label: "unknown", Text: reason})
 	}
-	if s.HasMisplacedGroup() {
-		out.Field(layout.Field{Label: "fix",
-			Text: "Stop each group on the cluster where it does not belong: a moved group on the source, any other on the target. " +
-				"A consumer that was killed, or whose broker has just returned, counts as a member until its session times out (45 s by default)."})
+	for i := range s.Tasks {
+		writeTask(out, &s.Tasks[i], o)
+	}
+	if slices.ContainsFunc(s.Groups, func(g cutover.GroupStatus) bool { return g.State == cutover.OnTarget }) {
+		out.Field(layout.Field{Label: "note", Text: "Nothing is known about the offsets of a group that no wave here has moved. " +
+			"If its wave is in another directory, copy that wave's files into " + s.Dir + "."})
 	}
 	if !s.IsLive {
-		out.Field(layout.Field{Label: "note",
-			Text: "This is what the waves recorded. Add the configuration to see where groups run now, and those in no wave."})
+		out.Field(layout.Field{Label: "note", Text: "This is what the waves recorded. Add the configuration to compare it " +
+			"with the clusters, and to see what is left to do."})
 	}
 	if out.IsLong() {
+		out.Blank()
 		out.Headline(word, style, text)
 	}
 	return out.Flush(w)
 }
 
-func labelOf(state cutover.GroupState) string {
-	for _, x := range stateLabels {
-		if x.state == state {
-			return x.label
-		}
+func statusTable(s *cutover.Status, screen term.Screen) *term.Table {
+	table := &term.Table{Columns: []term.Column{
+		{Title: "wave"},
+		{Title: "group", Shrinkable: true},
+		{Title: "state"},
+		{Title: "since", Optional: true},
+	}}
+	if s.IsLive {
+		table.Columns = append(table.Columns,
+			term.Column{Title: "members on source", IsNumeric: true}, term.Column{Title: "on target", IsNumeric: true})
 	}
-	return string(state)
+	for _, g := range s.Groups {
+		since := "-"
+		if !g.Since.IsZero() {
+			since = formatTime(g.Since)
+		}
+		row := []string{
+			cmp.Or(g.Wave, "-"), screen.Sanitize(g.Group), labelOf(g), since,
+			formatMembers(g.SourceMembers), formatMembers(g.TargetMembers),
+		}
+		table.Add(row[:len(table.Columns)]...)
+	}
+	return table
 }
 
 func formatMembers(n *int) string {
@@ -76,22 +102,26 @@ func formatMembers(n *int) string {
 }
 
 func statusVerdict(s *cutover.Status) (word string, style term.Style, text string) {
-	counts := map[cutover.GroupState]int{}
+	counts := map[string]int{}
 	for _, g := range s.Groups {
-		counts[g.State]++
+		counts[labelOf(g)]++
 	}
 	var parts []string
 	for _, x := range stateLabels {
-		if counts[x.state] > 0 {
-			parts = append(parts, fmt.Sprintf("%d %s", counts[x.state], x.label))
+		if counts[x.label] > 0 {
+			parts = append(parts, fmt.Sprintf("%d %s", counts[x.label], x.label))
 		}
 	}
 	text = strings.TrimSuffix(count(len(s.Groups), "group")+": "+strings.Join(parts, ", "), ": ")
+	isOptional := func(t cutover.Task) bool { return t.Kind.IsOptional() }
+	if left := len(slices.DeleteFunc(slices.Clone(s.Tasks), isOptional)); left > 0 {
+		text += "; " + count(left, "step") + " left"
+	}
 	if s.Waves == 0 {
 		text += "; no wave was found in " + s.Dir
 	}
 	switch {
-	case s.HasMisplacedGroup():
+	case s.NeedsAttention():
 		return "ATTENTION", term.StyleError, text
 	case len(s.ReadErrors) > 0:
 		return "UNKNOWN", term.StyleUnknown, text

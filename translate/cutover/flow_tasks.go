@@ -1,0 +1,294 @@
+package cutover
+
+import (
+	"context"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
+)
+
+// A move is finished when nothing can undo it. The functions in this file find what is left to change in MirrorMaker 2
+// for that, and what may be switched off afterwards.
+
+// flowsBySource holds the enabled flows between two clusters, by the alias of their source.
+type flowsBySource map[string]*flow.Flow
+
+// readFlows reads the settings and the state of the flows between the route's clusters. What it cannot read is unknown
+// in the result, which then leads to advice that may be needless, never to silence.
+func (r *route) readFlows(ctx context.Context) flowsBySource {
+	s := r.Session.Fork()
+	defer s.Close()
+	s.Request.Flows, s.Request.UnselectedFlows = r.enabledFlows(), nil
+	s.Request.GroupFilter = func(string) bool { return false }
+	if r.from == nil {
+		s.MarkClusterLost(r.fromInfo.Alias)
+	}
+	if r.to == nil {
+		s.MarkClusterLost(r.toInfo.Alias)
+	}
+	flows := flowsBySource{}
+	if snap, err := s.TakeSnapshot(ctx); err == nil { // it fails only if ctx has ended, which the caller reports
+		for _, f := range flow.NewModel(snap).Flows {
+			flows[f.Source] = f
+		}
+	}
+	return flows
+}
+
+// maySyncOffsets reports whether a flow, which may be nil, is set up to commit group offsets on its target.
+func maySyncOffsets(f *flow.Flow) bool {
+	if f == nil || f.IsGroupOffsetSyncOn() == tristate.No {
+		return false
+	}
+	running := f.Settings().Running
+	return running == nil || !f.RunsOnConnect() || len(running.Checkpoint) > 0
+}
+
+func (r *route) newSightings(flows flowsBySource) sightings {
+	from, to := r.fromInfo.Alias, r.toInfo.Alias
+	return sightings{from: {isSyncedTo: maySyncOffsets(flows[to])}, to: {isSyncedTo: maySyncOffsets(flows[from])}}
+}
+
+// isHalted reports whether somebody has stopped a flow. One that has failed is not halted: it may come back any time.
+func isHalted(f *flow.Flow) bool {
+	state, _ := f.Liveness()
+	return f.PausedOrStoppedState(flow.SourceConnectorClass) != "" || !f.RunsOnConnect() && state == flow.LivenessDown
+}
+
+// flowTasks returns the tasks about both flows: first those that finish the moves, then the optional ones.
+func (r *route) flowTasks(ctx context.Context, flows flowsBySource, groups []GroupStatus, seen sightings) []Task {
+	h := r.history
+	var tasks []Task
+	for _, id := range []mm2.FlowID{h.home.Reversed(), h.home} {
+		var arrived, staying []string
+		for _, g := range groups {
+			_, isPending := h.pending[g.Group]
+			_, hasMoved := h.lastArrival(g.Group)
+			switch {
+			case g.Flow != h.home.String():
+			case g.Cluster == id.Source || g.NeedsAttention() || isPending:
+				staying = append(staying, g.Group)
+			case hasMoved:
+				arrived = append(arrived, g.Group)
+			}
+		}
+		if len(arrived) == 0 {
+			continue
+		}
+		d := departure{r, id, flows, sortedSet(arrived), sortedSet(staying), seen[id.Source].isRead()}
+		tasks = slices.Concat(tasks, d.protectingTasks(), d.standbyTasks(), d.closingTasks(ctx, seen[id.Source].topics))
+	}
+	slices.SortStableFunc(tasks, func(a, b Task) int {
+		rank := map[bool]int{true: 1}
+		return rank[a.Kind.IsOptional()] - rank[b.Kind.IsOptional()]
+	})
+	return tasks
+}
+
+// departure is the state of affairs between a cluster that groups have left, and the one on which they run now.
+type departure struct {
+	*route
+	id        mm2.FlowID // from the cluster that they have left
+	flows     flowsBySource
+	groups    []string // that have left
+	staying   []string // that have not, or whose place is in doubt
+	canBeRead bool     // the cluster that they have left
+}
+
+func (d departure) newTask(kind TaskKind) Task {
+	return Task{Kind: kind, From: d.id.Source, To: d.id.Target}
+}
+
+func (d departure) wasFailover() bool {
+	return slices.ContainsFunc(d.groups, func(id string) bool {
+		last, _ := d.history.lastArrival(id)
+		return last.From.Lost
+	})
+}
+
+func renderFix(f *flow.Flow, fix repair.Fix) finding.Fix {
+	return repair.RenderFixes(f, nil, []repair.Fix{fix})[0]
+}
+
+// stopFix stops the connectors of a flow. In dedicated mode, that ends the process.
+func stopFix(f *flow.Flow) finding.Fix {
+	connectors := []string{flow.SourceConnectorClass}
+	if running := f.Settings().Running; running == nil || len(running.Checkpoint) > 0 {
+		connectors = flow.SourceAndCheckpointConnectors
+	}
+	return finding.Fix{Mode: repair.DeploymentMode(f), Steps: repair.RenderSteps(f, repair.StopStep(connectors))}
+}
+
+// protectingTasks keep the flow that the groups came along from undoing their move. Its group offset sync commits
+// whenever a group has no members, and up to 3.7.2 it rewinds a group on the new consumer protocol (KIP-848).
+func (d departure) protectingTasks() (tasks []Task) {
+	f := d.flows[d.id.Source]
+	if f == nil {
+		return nil
+	}
+	if d.wasFailover() && !d.canBeRead { // MirrorMaker 2 cannot start without its source, so it takes no new setting
+		if !isHalted(f) {
+			t := d.newTask(TaskStopFlow)
+			t.Fix = stopFix(f)
+			tasks = append(tasks, t)
+		}
+		return tasks
+	}
+	t := d.newTask(TaskExcludeGroups)
+	t.Groups = slices.DeleteFunc(slices.Clone(d.groups), func(id string) bool {
+		filter := f.ExplainGroupFilter(id)
+		return filter.Known && !filter.Passes
+	})
+	if maySyncOffsets(f) && len(t.Groups) > 0 {
+		t.Fix = renderFix(f, repair.ExcludeGroupsFix(f, t.Groups, "Add them to groups.exclude"))
+		tasks = append(tasks, t)
+	}
+	return tasks
+}
+
+// standbyTasks make the cluster that the groups have left ready for their return.
+func (d departure) standbyTasks() (tasks []Task) {
+	back := d.flows[d.id.Target]
+	add := func(kind TaskKind, groups []string, fix finding.Fix) {
+		tasks = append(tasks, Task{Kind: kind, From: d.id.Target, To: d.id.Source, Groups: groups, Fix: fix})
+	}
+	if !d.canBeRead {
+		return nil
+	}
+	if isHome := d.id.Target == d.history.home.Source; isHome && back != nil {
+		if isHalted(back) {
+			add(TaskResumeFlow, nil, resumeFix(back))
+		}
+		if excluded := d.excludedSinceMove(back); len(excluded) > 0 {
+			add(TaskIncludeGroups, excluded, renderFix(back, repair.UndoGroupExclusionFix(back, excluded, "Take them out of groups.exclude")))
+		}
+	}
+	t := Task{Kind: TaskKeepStandby, From: d.id.Target, To: d.id.Source}
+	for _, topic := range d.producerTopics() {
+		if back == nil || !back.SourceTopicFilterDecision(topic).Passes {
+			t.Topics = append(t.Topics, topic)
+		}
+	}
+	if len(t.Topics) > 0 {
+		t.Command = d.newWaveCommand("back", t.To, nil, "--dry-run")
+		tasks = append(tasks, t)
+	}
+	return tasks
+}
+
+func resumeFix(f *flow.Flow) finding.Fix {
+	steps := []repair.Step{repair.ResumeStep(flow.SourceConnectorClass)}
+	if f.RunsOnConnect() && f.PausedOrStoppedState(flow.CheckpointConnectorClass) != "" {
+		steps = append(steps, repair.ResumeStep(flow.CheckpointConnectorClass))
+	}
+	return finding.Fix{Mode: repair.DeploymentMode(f), Steps: repair.RenderSteps(f, steps...)}
+}
+
+// excludedSinceMove returns the groups that groups.exclude names one by one, as the end of a move advises. A wider
+// pattern is the operator's own.
+func (d departure) excludedSinceMove(f *flow.Flow) []string {
+	return slices.DeleteFunc(slices.Clone(d.groups), func(id string) bool {
+		decision := f.GroupFilterDecision(id)
+		return !decision.Known || !decision.Excluded || decision.Pattern != repair.LiteralPattern(id)
+	})
+}
+
+// producerTopics returns the names under which producers write the groups' topics, on either cluster.
+func (d departure) producerTopics() (topics []string) {
+	for _, t := range d.history.arrivalOn(d.id.Target, d.groups).topics {
+		if t.isToReplica() {
+			topics = append(topics, t.Topic)
+		} else {
+			topics = append(topics, t.TargetTopic)
+		}
+	}
+	return sortedSet(topics)
+}
+
+// closingTasks say what may be removed or switched off, and how to go back. existing are the topics of the cluster that
+// the groups have left.
+func (d departure) closingTasks(ctx context.Context, existing []string) (tasks []Task) {
+	if !d.canBeRead {
+		return nil
+	}
+	if d.wasFailover() {
+		t := d.newTask(TaskExportLost)
+		t.Topics = d.producerTopics()
+		t.Command = d.CompareCommand(ExportFlags("lost.jsonl", d.id.Source, d.id.Target, t.Topics)...)
+		tasks = append(tasks, t)
+	}
+	f := d.flows[d.id.Source]
+	if d.id == d.history.home {
+		t := d.newTask(TaskSwitchOff)
+		t.Groups, t.Topics = d.staying, d.topicsInUse(ctx, existing)
+		tasks = append(tasks, t)
+	} else if f != nil && !isHalted(f) && len(d.staying) == 0 {
+		t := d.newTask(TaskRemoveReturnFlow)
+		t.Topics = slices.DeleteFunc(d.topicsInUse(ctx, existing), func(topic string) bool {
+			return !f.SourceTopicFilterDecision(topic).Passes
+		})
+		if t.Fix = stopFix(f); !f.RunsOnConnect() { // the process runs the other flow too
+			t.Fix = finding.Fix{Mode: repair.DeploymentMode(f), Steps: repair.RenderSteps(f, repair.DisableFlowStep())}
+		}
+		tasks = append(tasks, t)
+	}
+	back := Task{Kind: TaskMoveBack, From: d.id.Target, To: d.id.Source, Groups: d.groups}
+	if d.id == d.history.home {
+		back.Command = d.newWaveCommand("back", back.To, nil)
+		tasks = append(tasks, back)
+	}
+	return tasks
+}
+
+// topicsInUse returns the topics on the cluster that the groups have left whose producers are not known to have left
+// too: those that have grown since their move, and those that no move has watched. What MirrorMaker 2 writes is left out.
+func (d departure) topicsInUse(ctx context.Context, existing []string) (inUse []string) {
+	recorded := map[string][]int64{}
+	for _, e := range d.history.written {
+		for _, t := range e.Topics {
+			if e.From.Alias == d.id.Source && t.SourceEnds != nil {
+				recorded[t.Topic] = t.SourceEnds
+			}
+		}
+	}
+	f, back := d.flows[d.id.Source], d.flows[d.id.Target]
+	topics := slices.DeleteFunc(slices.Clone(existing), func(topic string) bool {
+		if back != nil {
+			if origin, isReplica := back.SourceTopicOf(topic); isReplica && back.SourceTopicFilterDecision(origin).Passes {
+				return true
+			}
+		}
+		return f != nil && (f.IsKafkaOrMM2InternalTopic(topic) || f.IsNeverReplicatedTopic(topic) || f.IsReplicatedFromTarget(topic))
+	})
+	c := d.from
+	if d.id.Source != d.fromInfo.Alias {
+		c = d.to
+	}
+	ends, _, err := c.logEnds(ctx, topics)
+	for _, topic := range topics {
+		wasNeverWritten := !slices.ContainsFunc(ends[topic], func(end int64) bool { return end > 0 })
+		if err != nil || !wasNeverWritten && !slices.Equal(ends[topic], recorded[topic]) {
+			inUse = append(inUse, topic)
+		}
+	}
+	return inUse
+}
+
+// maxTopicFlags limits the topics that a printed command names one by one.
+const maxTopicFlags = 20
+
+// ExportFlags returns the flags of `compare --export` that save the records which a lost source did not replicate. They
+// allow target-only records, because producers have written to the target since.
+func ExportFlags(file, source, target string, topics []string) []string {
+	flags := []string{"--flow", source + ":" + target, "--allow", "target-only", "--export", file}
+	if len(topics) <= maxTopicFlags {
+		for _, topic := range topics {
+			flags = append(flags, "--topic", topic)
+		}
+	}
+	return flags
+}

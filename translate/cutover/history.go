@@ -1,0 +1,285 @@
+package cutover
+
+import (
+	"slices"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// history says where each group has run, by the moves of all waves between two clusters. A group may be in several
+// waves, such as a planned one and a later failover. The history says what to expect; the clusters say what is true.
+type history struct {
+	store Store
+	waves []*Wave
+	// home is the flow of the first wave. A group that has never moved is on its source.
+	home mm2.FlowID
+
+	written    []entry            // oldest first
+	arrivals   map[string][]entry // by group, oldest first, without the moves that were rolled back for it
+	rolledBack map[string]entry   // the groups whose last move was rolled back
+	pending    map[string]entry   // the groups in a move that has not written its offsets yet
+
+	plans map[*Move]*storedPlan
+}
+
+// entry is one move of one wave.
+type entry struct {
+	*Move
+	wave   *Wave
+	number int // from 1
+}
+
+// storedPlan is the plan that a move has applied, or why it cannot be read.
+type storedPlan struct {
+	*plan.Plan
+	groups map[string]*plan.Group
+	err    error
+}
+
+// newHistory returns the history of the waves that move along a flow or against it.
+func newHistory(store Store, all []*Wave, id mm2.FlowID) *history {
+	h := &history{
+		store:      store,
+		home:       id,
+		arrivals:   map[string][]entry{},
+		rolledBack: map[string]entry{},
+		pending:    map[string]entry{},
+		plans:      map[*Move]*storedPlan{},
+	}
+	for _, w := range all {
+		if len(w.Moves) > 0 && (w.Flow == id.String() || w.Flow == id.Reversed().String()) {
+			h.waves = append(h.waves, w)
+		}
+	}
+	for _, w := range h.waves {
+		for i, m := range w.Moves {
+			if m.IsWritten() {
+				h.written = append(h.written, entry{m, w, i + 1})
+			}
+		}
+	}
+	slices.SortStableFunc(h.written, func(a, b entry) int { return a.Times.Written.Compare(b.Times.Written) })
+	if len(h.written) > 0 {
+		h.home = mm2.FlowID{Source: h.written[0].From.Alias, Target: h.written[0].To.Alias}
+	}
+	for _, e := range h.written {
+		h.addWritten(e)
+	}
+	for _, w := range h.waves {
+		if m := w.LastMove(); m.IsPending() {
+			h.addPending(entry{m, w, len(w.Moves)})
+		}
+	}
+	return h
+}
+
+func (h *history) addWritten(e entry) {
+	undone := e.namesIn(RolledBackOffsets)
+	for _, g := range e.Groups {
+		if sortedContains(undone, g.ID) {
+			h.rolledBack[g.ID] = e
+			continue
+		}
+		delete(h.rolledBack, g.ID)
+		h.arrivals[g.ID] = append(h.arrivals[g.ID], e)
+	}
+}
+
+// addPending leaves out the groups that a failover has taken away since the move was checked.
+func (h *history) addPending(e entry) {
+	for _, g := range e.Groups {
+		if last, hasMoved := h.lastArrival(g.ID); !hasMoved || last.Times.Written.Before(e.Times.Checked) {
+			h.pending[g.ID] = e
+		}
+	}
+}
+
+// isUnderWay reports whether a move is unfinished, and still the last one of any of its groups.
+func (h *history) isUnderWay(m *Move) bool {
+	return !m.IsFinished() && slices.ContainsFunc(m.Groups, func(g GroupMove) bool {
+		last, _ := h.lastArrival(g.ID)
+		return h.pending[g.ID].Move == m || last.Move == m || h.rolledBack[g.ID].Move == m
+	})
+}
+
+func (h *history) lastArrival(group string) (_ entry, hasMoved bool) {
+	arrivals := h.arrivals[group]
+	if len(arrivals) == 0 {
+		return entry{}, false
+	}
+	return arrivals[len(arrivals)-1], true
+}
+
+// location returns the alias of the cluster on which a group should run.
+func (h *history) location(group string) string {
+	if last, hasMoved := h.lastArrival(group); hasMoved {
+		return last.To.Alias
+	}
+	if undone, ok := h.rolledBack[group]; ok {
+		return undone.From.Alias
+	}
+	return h.home.Source
+}
+
+// hasMoved reports whether any move has ever written offsets for the group.
+func (h *history) hasMoved(group string) bool {
+	_, wasRolledBack := h.rolledBack[group]
+	return wasRolledBack || len(h.arrivals[group]) > 0
+}
+
+// groupsOn returns the groups that a move has brought to a cluster, and that are still there, sorted.
+func (h *history) groupsOn(alias string) (groups []string) {
+	for id := range h.arrivals {
+		if h.location(id) == alias {
+			groups = append(groups, id)
+		}
+	}
+	return sortedSet(groups)
+}
+
+// after returns a time to record for a new step: now, unless the host's clock is behind that of an earlier step. The
+// order of these times is the order of the moves.
+func (h *history) after(now time.Time) time.Time {
+	if n := len(h.written); n > 0 {
+		return laterTime(now, h.written[n-1].Times.Written.Add(time.Millisecond)).UTC()
+	}
+	return now.UTC()
+}
+
+func (h *history) planOf(e entry) *storedPlan {
+	if h.plans[e.Move] == nil {
+		stored := &storedPlan{groups: map[string]*plan.Group{}}
+		if stored.Plan, stored.err = h.store.readPlan(e.wave, e.number); stored.err == nil {
+			for i := range stored.Groups {
+				stored.groups[stored.Groups[i].Group] = &stored.Groups[i]
+			}
+		}
+		h.plans[e.Move] = stored
+	}
+	return h.plans[e.Move]
+}
+
+// staysOn returns the last stay on a cluster of each of the groups that has been there. Without the plan of its move,
+// the offsets at which a group left count as not observed.
+func (h *history) staysOn(alias string, groups []string) map[string]plan.Stay {
+	stays := map[string]plan.Stay{}
+	for _, id := range groups {
+		last, hasMoved := h.lastArrival(id)
+		if !hasMoved {
+			continue
+		}
+		i, _ := last.findGroup(id)
+		planned := h.planOf(last).groups[id]
+		if last.To.Alias == alias { // it is moved there once more
+			stays[id] = plan.Stay{Topics: last.Groups[i].Topics, HasRun: !last.Groups[i].Resumed.IsZero()}
+		} else {
+			stays[id] = stayBefore(last, planned)
+		}
+	}
+	return stays
+}
+
+// stayBefore returns the stay that ended with a move. planned is nil if the move's plan is missing.
+func stayBefore(e entry, planned *plan.Group) plan.Stay {
+	stay := plan.Stay{HasRun: true, WasLost: e.From.Lost}
+	if planned == nil {
+		return stay
+	}
+	if !e.From.Lost {
+		stay.Departure = map[kafka.TopicPartition]plan.Departure{}
+	}
+	for _, row := range planned.Rows {
+		stay.Topics = append(stay.Topics, row.Topic)
+		if row.SourceCommit != nil && (row.SourceOrigin == plan.FromCommit || row.SourceOrigin == plan.FromLogEnd) {
+			offset := row.SourceCommit.Offset
+			if row.ResumeAt != nil {
+				offset = *row.ResumeAt
+			}
+			tp := kafka.TopicPartition{Topic: row.Topic, Partition: row.Partition}
+			stay.Departure[tp] = plan.Departure{Offset: offset, TopicID: row.TopicID}
+		}
+	}
+	stay.Topics = sortedSet(stay.Topics)
+	return stay
+}
+
+// arrival sums up the moves that have brought some groups to a cluster. Their next move begins from there.
+type arrival struct {
+	from, to string
+	// topics has the log end offsets at which the producers changed clusters.
+	topics []TopicMove
+	// mayMissEarlyWrites is set if producers may have written before those offsets were read, at the time confirmed.
+	mayMissEarlyWrites bool
+	confirmed          time.Time
+	// wasReplicated is set if a flow has replicated records along with one of the moves.
+	wasReplicated bool
+}
+
+// arrivalOn returns how groups came to a cluster, or nil if no move has brought any of them there.
+func (h *history) arrivalOn(alias string, groups []string) *arrival {
+	var a *arrival
+	isCarried, isSeen := map[string]bool{}, map[*Move]bool{}
+	for _, id := range groups {
+		for _, e := range h.arrivals[id] {
+			if e.To.Alias != alias || isSeen[e.Move] {
+				continue
+			}
+			if isSeen[e.Move] = true; a == nil {
+				a = &arrival{from: e.From.Alias, to: alias}
+			}
+			a.wasReplicated = a.wasReplicated || !e.IsReverse || e.UsesReturnFlow
+			for _, t := range e.Topics {
+				isCarried[t.Topic] = true
+			}
+		}
+	}
+	if a != nil {
+		h.addHandovers(a, isCarried)
+	}
+	return a
+}
+
+// addHandovers finds, for each of the topics, the move at which its producers changed clusters. Several waves can share
+// a topic, and a wave can be moved once more. The earliest of these moves counts, unless the source has grown after it:
+// the producers were then still there.
+func (h *history) addHandovers(a *arrival, topics map[string]bool) {
+	type handover struct {
+		TopicMove
+		move *Move
+	}
+	handovers := map[string]handover{}
+	for _, e := range h.written {
+		for _, t := range e.Topics {
+			earlier, hasEarlier := handovers[t.Topic]
+			switch {
+			case e.To.Alias != a.to:
+				if hasEarlier {
+					earlier.move = nil // the producers have gone back since
+					handovers[t.Topic] = earlier
+				}
+			case !topics[t.Topic]:
+			case earlier.move == nil, t.SourceEnds != nil && earlier.SourceEnds != nil && !slices.Equal(t.SourceEnds, earlier.SourceEnds):
+				handovers[t.Topic] = handover{t, e.Move}
+			}
+		}
+	}
+	for _, x := range handovers {
+		a.topics = append(a.topics, x.TopicMove)
+		if x.move != nil && x.move.MayMissEarlyWrites {
+			a.mayMissEarlyWrites, a.confirmed = true, laterTime(a.confirmed, x.move.Times.Confirmed)
+		}
+	}
+	sortTopics(a.topics)
+}
+
+// HasMovedOn reports whether another of the waves has since moved any of the groups of a wave's last move.
+func HasMovedOn(w *Wave, waves []*Wave) bool {
+	h, m := newHistory(Store{}, waves, mm2.ParseFlowID(w.Flow)), w.LastMove()
+	return slices.ContainsFunc(m.Groups, func(g GroupMove) bool {
+		last, hasMoved := h.lastArrival(g.ID)
+		return hasMoved && last.Times.Written.After(m.Times.Written)
+	})
+}

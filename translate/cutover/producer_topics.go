@@ -1,0 +1,123 @@
+package cutover
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// copiedSettings are the topic settings that decide which records a topic accepts and keeps.
+var copiedSettings = []string{"cleanup.policy", "max.message.bytes", "message.timestamp.type", "retention.bytes", "retention.ms"}
+
+// missingTopicsOf returns, by group, the topics that producers would write on the target, and that do not exist there.
+func missingTopicsOf(p *plan.Plan) map[string][]string {
+	missing := map[string][]string{}
+	for _, c := range p.Caveats {
+		for _, s := range c.Subjects {
+			if c.Kind == plan.CaveatMissingProducerTopics {
+				missing[s.Group] = append(missing[s.Group], s.Topic)
+			}
+		}
+	}
+	return missing
+}
+
+// missingTopicsObstacle returns an obstacle for the topics that producers will not find on the target. MirrorMaker 2
+// creates a.orders there, but not orders, and a broker accepts no offset for a topic that does not exist. Its fix creates
+// each topic like its remote topic, which can be read even if the source is lost.
+func (r *route) missingTopicsObstacle(ctx context.Context, p *plan.Plan) []Obstacle {
+	missing := missingTopicsOf(p)
+	topics := sortedSet(slices.Concat(slices.Collect(maps.Values(missing))...))
+	if len(topics) == 0 {
+		return nil
+	}
+	remote, partitions := map[string]string{}, map[string]int32{}
+	for _, row := range p.Rows() {
+		if sortedContains(topics, row.Topic) {
+			remote[row.Topic], partitions[row.Topic] = row.TargetTopic, max(partitions[row.Topic], row.Partition+1)
+		}
+	}
+	settings := r.to.client.DescribeTopicConfigs(ctx, slices.Collect(maps.Values(remote)), copiedSettings...)
+	addresses, commandConfig := r.Session.BootstrapOf(r.toInfo.Alias)
+	cluster := snapshot.Cluster{Alias: r.toInfo.Alias, Bootstrap: addresses, CommandConfig: commandConfig}
+	target := flow.ClusterByAlias(&snapshot.Snapshot{Clusters: []snapshot.Cluster{cluster}}, cluster.Alias)
+	var commands []string
+	for _, topic := range topics {
+		args := fmt.Sprintf("--create --if-not-exists --topic %s --partitions %d", finding.ShellQuote(topic), max(1, partitions[topic]))
+		for _, e := range settings[remote[topic]].Entries {
+			if e.Value != nil && !e.Default {
+				args += " --config " + finding.ShellQuote(e.Name+"="+*e.Value)
+			}
+		}
+		commands = append(commands, repair.TopicsCommand(target, args))
+	}
+	fix := textFix("Create them before the offsets are set.")
+	fix.Steps = []finding.FixStep{{Text: "create the topics", Command: strings.Join(commands, " &&\n")}}
+	return []Obstacle{{
+		ID:           MissingTopics,
+		Title:        fmt.Sprintf("The producers' topics do not exist on %q", r.toInfo.Alias),
+		Topics:       topics,
+		Cause:        "MirrorMaker 2 has created only the remote topics, and no offset can be set in a topic that does not exist",
+		Impact:       "A group with auto.offset.reset=latest skips what producers write there before it starts.",
+		Fix:          fix,
+		IsAcceptable: true,
+	}}
+}
+
+// Subscription lists the topics that some groups must consume on the target.
+type Subscription = Set
+
+// topicsToRead returns, by group, the topics that it must consume on the target.
+func topicsToRead(p *plan.Plan) map[string][]string {
+	topics := missingTopicsOf(p)
+	for g, row := range p.Rows() {
+		if list := topics[g.Group]; len(list) == 0 || list[len(list)-1] != row.TargetTopic {
+			topics[g.Group] = append(list, row.TargetTopic)
+		}
+	}
+	for id, list := range topics {
+		topics[id] = sortedSet(list)
+	}
+	return topics
+}
+
+// subscriptionsOf puts groups with the same topics together, in the order of the groups.
+func subscriptionsOf(groups []string, topicsOf func(group string) []string) (out []Subscription) {
+	index := map[string]int{}
+	for _, id := range groups {
+		topics := topicsOf(id)
+		if len(topics) == 0 {
+			continue
+		}
+		key := strings.Join(topics, " ")
+		if _, isKnown := index[key]; !isKnown {
+			index[key], out = len(out), append(out, Subscription{Topics: topics})
+		}
+		out[index[key]].Groups = append(out[index[key]].Groups, id)
+	}
+	return out
+}
+
+// renamesTopics reports whether consumers need other topic names after the plan than before.
+func renamesTopics(topics []TopicMove) bool {
+	return slices.ContainsFunc(topics, func(t TopicMove) bool { return t.Topic != t.TargetTopic })
+}
+
+// Subscriptions returns what the move's groups must consume on the target, or nil if all topics keep their names.
+func (m *Move) Subscriptions() []Subscription {
+	if !renamesTopics(m.Topics) && len(m.Topics) > 0 {
+		return nil
+	}
+	return subscriptionsOf(m.groupIDs(), func(id string) []string {
+		i, _ := m.findGroup(id)
+		return m.Groups[i].Topics
+	})
+}

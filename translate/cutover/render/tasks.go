@@ -1,0 +1,89 @@
+package render
+
+import (
+	"fmt"
+
+	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/translate/cutover"
+)
+
+// writeTask writes a task with its way forward and, if it has one, its way back. The steps of an optional task are
+// shown only with -v.
+func writeTask(out *layout.FieldWriter, t *cutover.Task, o Options) {
+	label := "to do"
+	if t.Kind.IsOptional() {
+		label = "you can"
+	}
+	text, back := describeTask(t, o)
+	hasSteps := len(t.Fix.Steps) > 0 || t.Fix.Text != ""
+	if hasSteps && t.Kind.IsOptional() && !o.Verbose {
+		text, hasSteps = text+" -v shows the steps.", false
+	}
+	out.Field(layout.Field{Label: label, Text: text, Command: t.Command})
+	if hasSteps {
+		out.Fix(&t.Fix)
+	}
+	if t.BackCommand != "" {
+		out.Field(layout.Field{Label: "or", Text: back, Command: t.BackCommand})
+	}
+}
+
+// describeTask returns the sentences that lead to a task's command, and to its way back.
+func describeTask(t *cutover.Task, o Options) (text, back string) {
+	groups, topics, flow := o.names(t.Groups), o.names(t.Topics), t.From+"->"+t.To
+	switch t.Kind {
+	case cutover.TaskStopSecondCopy:
+		return fmt.Sprintf("These groups run on both clusters: %s. Stop them on %q, and leave them running on %q. A consumer that "+
+			"was killed counts as running until its session times out, by default after 45 s.", groups, t.From, t.To), ""
+	case cutover.TaskMoveAgain:
+		return fmt.Sprintf("These groups have moved to %q, but consume only on %q: %s. Leave them running, and move them again:",
+			t.To, t.From, groups), fmt.Sprintf("Move them back to %q:", t.From)
+	case cutover.TaskSetOffsets:
+		return fmt.Sprintf("These groups lack offsets that they need on %q: %s. Before you start them there, set those again:",
+			t.To, groups), fmt.Sprintf("Move them back to %q:", t.From)
+	case cutover.TaskRecordCommits:
+		return fmt.Sprintf("These groups have committed on %q since they left it: %s. Some records were consumed twice. This "+
+			"finds out where they run now, and records it:", t.From, groups), ""
+	case cutover.TaskFailOver:
+		return fmt.Sprintf("If %q is lost for good, fail over. Add --state FILE if watch or follow has kept one.", t.From), ""
+	case cutover.TaskContinueMove:
+		return fmt.Sprintf("Wave %s has yet to set the offsets of %s on %q. Go on with it:", t.Wave, groups, t.To),
+			fmt.Sprintf("Give it up, and keep the applications on %q:", t.From)
+	case cutover.TaskStartConsumers:
+		return fmt.Sprintf("Start the consumers of wave %s on %q, then the producers. This watches them resume:", t.Wave, t.To),
+			fmt.Sprintf("Move the wave back to %q:", t.From)
+	case cutover.TaskStopFlow:
+		return fmt.Sprintf("Stop %s before %q returns, or it changes offsets on %q, and adds old records after new ones.",
+			flow, t.From, t.To), ""
+	case cutover.TaskExcludeGroups:
+		return fmt.Sprintf("%s can still change the offsets of these groups on %q whenever they are stopped: %s.", flow, t.To, groups), ""
+	case cutover.TaskResumeFlow:
+		return fmt.Sprintf("The groups are on %q again, but %s is stopped, so %q is no standby.", t.From, flow, t.To), ""
+	case cutover.TaskIncludeGroups:
+		return fmt.Sprintf("These groups are on %q again, but %s syncs no offsets for them: %s.", t.From, flow, groups), ""
+	case cutover.TaskExportLost:
+		return fmt.Sprintf("%q is back. Save the records that it never replicated:", t.From), ""
+	case cutover.TaskRemoveReturnFlow:
+		if len(t.Topics) > 0 {
+			return fmt.Sprintf("Stop %s once nothing writes to these topics on %q any more: %s.", flow, t.From, topics), ""
+		}
+		return fmt.Sprintf("Stop %s: no group and no producer is left on %q. Keep its topics until they are consumed.", flow, t.From), ""
+	case cutover.TaskKeepStandby:
+		return fmt.Sprintf("Make %q a standby: it does not get what is written to %s on %q. Once there are such records, this "+
+			"prints the steps:", t.To, topics, t.From), ""
+	case cutover.TaskSwitchOff:
+		return describeSwitchOff(t, o), ""
+	}
+	return fmt.Sprintf("Move the groups back to %q, with what was produced on %q:", t.To, t.From), ""
+}
+
+func describeSwitchOff(t *cutover.Task, o Options) string {
+	switch {
+	case len(t.Groups) > 0:
+		return fmt.Sprintf("Switch %q off only after these groups have moved too: %s.", t.From, o.names(t.Groups))
+	case len(t.Topics) > 0:
+		return fmt.Sprintf("Switch %q off once nothing writes to these topics there, and compare finds them complete on %q: %s.",
+			t.From, t.To, o.names(t.Topics))
+	}
+	return fmt.Sprintf("Switch %q off, once you need no way back: all its groups have moved, and nothing was written there since.", t.From)
+}

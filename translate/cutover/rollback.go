@@ -1,0 +1,51 @@
+package cutover
+
+import (
+	"path/filepath"
+	"slices"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/translate/apply"
+)
+
+// RecordRollback enters a rollback in the history, if the journal is that of a wave. It returns the wave's name, or "".
+//
+// A group counts as rolled back if all its offsets in the journal were restored, and it was never seen running on the
+// target. Any other has consumed there, and stays moved; cutover status then finds the offsets that it lacks.
+func RecordRollback(journalPath string, out *apply.Outcome, now time.Time) (wave string, _ error) {
+	store, file := Store{Dir: filepath.Dir(journalPath)}, filepath.Base(journalPath)
+	match := journalName.FindStringSubmatch(file)
+	if match == nil || store.lacksFile(match[1]+waveSuffix) || out == nil || out.DryRun || !out.ChangesOffsets() {
+		return "", nil
+	}
+	unlock, err := store.lock(match[1])
+	if err != nil {
+		return match[1], err
+	}
+	defer unlock()
+	w, err := store.read(match[1])
+	if err != nil {
+		return match[1], err
+	}
+	at := slices.IndexFunc(w.Moves, func(m *Move) bool { return slices.Contains(m.Journals, file) })
+	if at < 0 || !w.Moves[at].IsWritten() {
+		return "", nil
+	}
+	m := w.Moves[at]
+	var restored []string
+	for _, g := range out.Groups {
+		i, found := m.findGroup(g.Group)
+		if found && m.Groups[i].Resumed.IsZero() && !slices.ContainsFunc(g.Partitions, isNotRestored) {
+			restored = append(restored, g.Group)
+		}
+	}
+	if m.addIncident(RolledBackOffsets, now, restored, "") == nil {
+		return "", nil
+	}
+	w.SchemaVersion = WaveFormat
+	return w.Name, store.save(w)
+}
+
+func isNotRestored(p apply.PartitionOutcome) bool {
+	return p.State != apply.StateWritten && p.State != apply.StateOffsetDeleted && p.State != apply.StateAlreadyCorrect
+}

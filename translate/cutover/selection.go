@@ -1,0 +1,164 @@
+package cutover
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/problem"
+)
+
+// The functions in this file decide, from the history, which groups a run moves.
+
+// errNoGroupLeft is returned if the selection matches only groups that are not on the source.
+var errNoGroupLeft = errors.New("no group is left to move")
+
+// selectSet returns the groups of the next move, with their topics. It also sets r.previous.
+func (r *route) selectSet(v *inventory) (Set, error) {
+	groups, topics := r.ownGroups, []string(nil)
+	// A failover takes all that its selection matches today, since its name may have been used for an earlier one.
+	if !r.wave.hasWritten() || r.fromInfo.Lost && !r.movesAgain {
+		selected, err := r.selectByFlags(v)
+		if err != nil && (len(groups) == 0 || !errors.Is(err, errNoGroupLeft)) {
+			return Set{}, err
+		}
+		groups, topics = sortedSet(slices.Concat(groups, selected.Groups)), selected.Topics
+	}
+	if err := r.refusePending(groups); err != nil {
+		return Set{}, err
+	}
+	if r.previous = r.history.arrivalOn(r.fromInfo.Alias, groups); r.previous != nil {
+		from, to := topicNames(r.previous.topics)
+		topics = slices.Concat(topics, from, to)
+	}
+	return v.setOf(groups, topics), nil
+}
+
+// selectByFlags returns the groups on the source that --group, --exclude-group and --topic select.
+func (r *route) selectByFlags(v *inventory) (Set, error) {
+	h, from, sel := r.history, r.fromInfo.Alias, r.wave.Selection
+	// The state file and the checkpoints list only topics that a group consumes, so --topic might match nothing.
+	if r.fromInfo.Lost && len(sel.Groups) > 0 {
+		sel.Topics = nil
+	}
+	arrived := h.groupsOn(from)
+	for _, id := range arrived { // its offsets there may have expired
+		if v.topicsOf[id] == nil {
+			v.topicsOf[id] = []string{}
+		}
+	}
+	// MirrorMaker 2 gives a group offsets on a cluster where it has never run. So a move against the first direction takes
+	// only the groups that came from there, unless --flow and --group say that others are at home there.
+	isWayBack := r.Planning.Reverse || from != h.home.Source && len(arrived) > 0 && len(sel.Groups) == 0
+	isHere := func(id string) bool { return h.location(id) == from || !isWayBack && !h.hasMoved(id) }
+	set, err := v.selectSet(sel, func(id string) bool { return isHere(id) && !r.isPendingElsewhere(id) })
+	if err != nil {
+		return set, err
+	}
+	elsewhere := slices.DeleteFunc(slices.Clone(set.Groups), isHere)
+	switch {
+	case len(elsewhere) == 0:
+		return set, nil
+	case r.wave.hasWritten() || r.fromInfo.Lost && len(elsewhere) < len(set.Groups):
+		if set.Groups = slices.DeleteFunc(set.Groups, func(id string) bool { return !isHere(id) }); len(set.Groups) == 0 {
+			return set, v.noGroupLeft()
+		}
+		return v.setOf(set.Groups, nil), nil
+	}
+	why := fmt.Sprintf("no wave has moved %s to %q", elsewhere[0], from)
+	if last, hasMoved := h.lastArrival(elsewhere[0]); hasMoved {
+		why = fmt.Sprintf("%s has moved to %q with wave %s", elsewhere[0], last.To.Alias, last.wave.Name)
+	}
+	return set, problem.Errorf(problem.WriteRefused, "%s; nothing was written. Leave out %s with --exclude-group; "+
+		"mm2doctor cutover status shows where each group is, and how to move it", why, flow.JoinTruncated(elsewhere, 5))
+}
+
+// isPendingElsewhere reports whether another wave has begun to move the group. A failover does not wait for that.
+func (r *route) isPendingElsewhere(group string) bool {
+	e, isPending := r.history.pending[group]
+	return isPending && e.wave.Name != r.wave.Name && !r.fromInfo.Lost
+}
+
+func (r *route) refusePending(groups []string) error {
+	taken := slices.DeleteFunc(slices.Clone(groups), func(id string) bool { return !r.isPendingElsewhere(id) })
+	if len(taken) == 0 {
+		return nil
+	}
+	e := r.history.pending[taken[0]]
+	return problem.Errorf(problem.WriteRefused, "%s is being moved by wave %s; nothing was written. Leave out %s with "+
+		"--exclude-group, or go on with that wave, or give it up: %s", taken[0], e.wave.Name, flow.JoinTruncated(taken, 5),
+		r.commandTo(e.wave, e.From.Alias))
+}
+
+// chooseGroups finds out what is left to do for a wave that has written offsets before. Groups that are not where their
+// move has put them come first, and are moved once more. Otherwise it is the turn of the wave's groups on the source.
+//
+// changed are the groups whose offsets are known to differ from those that were written. hasNoticed is set if it has only recorded that groups committed on the source after they had left.
+func (r *runner) chooseGroups(ctx context.Context, changed []string) (hasNoticed bool, _ error) {
+	var arrived []string
+	for _, id := range r.wave.groupIDs() {
+		last, hasMoved := r.history.lastArrival(id)
+		switch {
+		case r.history.location(id) == r.fromInfo.Alias:
+			r.ownGroups = append(r.ownGroups, id)
+		case hasMoved && last.wave == r.wave:
+			arrived = append(arrived, id)
+		}
+	}
+	if len(arrived) == 0 {
+		return false, nil
+	}
+	seen := r.newSightings(r.readFlows(ctx))
+	clusters := map[string]*cluster{r.fromInfo.Alias: r.from, r.toInfo.Alias: r.to}
+	for _, err := range r.lookAtClusters(ctx, clusters, seen, arrived, r.Quiet) {
+		return false, err
+	}
+	displaced := slices.DeleteFunc(changed, func(id string) bool { return !sortedContains(arrived, id) })
+	var late []string
+	for _, id := range arrived {
+		switch r.history.place(id, seen) {
+		case runsElsewhere, offsetsAreAmiss:
+			displaced = append(displaced, id)
+		case committedOnBoth:
+			late = append(late, id)
+		}
+	}
+	if len(displaced) > 0 {
+		r.ownGroups, r.movesAgain = sortedSet(displaced), true
+	}
+	if len(late) == 0 || r.DryRun {
+		return false, nil
+	}
+	return true, r.recordLateCommits(late, seen[r.fromInfo.Alias])
+}
+
+// recordLateCommits records that groups have committed on the source after they had left, and have stopped doing so.
+// From now on only further commits count.
+func (r *runner) recordLateCommits(groups []string, source *sighting) error {
+	byMove := map[*Move][]string{}
+	for _, id := range groups {
+		last, _ := r.history.lastArrival(id)
+		i, _ := last.findGroup(id)
+		last.Groups[i].NoticedOffsetSum = offsetSum(source.groups[id])
+		byMove[last.Move] = append(byMove[last.Move], id)
+	}
+	for m, names := range byMove {
+		m.addIncident(LateConsumers, r.Now(), names, "")
+	}
+	return r.save()
+}
+
+// alreadyMovedError refuses a run that has nothing to do.
+func (r *runner) alreadyMovedError() error {
+	to, since := r.toInfo.Alias, ""
+	for _, m := range r.wave.Moves {
+		if m.IsWritten() && m.To.Alias == to {
+			since = ", at " + m.Times.Written.Format(time.RFC3339)
+		}
+	}
+	return problem.Errorf(problem.WriteRefused, "wave %s has already moved to %q%s; nothing was written. "+
+		"cutover status shows what is left to do, and this moves it back: %s", r.wave.Name, to, since, r.commandTo(r.wave, r.fromInfo.Alias))
+}

@@ -1,0 +1,205 @@
+package cutover
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+)
+
+// Task is something that the operator has yet to do, or may do next.
+type Task struct {
+	Kind TaskKind `json:"kind"`
+	// From and To are the aliases of the cluster that the groups have left or are to leave, and of the other one. For a
+	// task about a flow, they are its source and target.
+	From   string   `json:"from"`
+	To     string   `json:"to"`
+	Wave   string   `json:"wave,omitempty"`
+	Groups []string `json:"groups,omitempty"`
+	Topics []string `json:"topics,omitempty"`
+	// Command is the way forward, and BackCommand the way back, if mm2doctor can take it.
+	Command     string      `json:"command,omitempty"`
+	BackCommand string      `json:"backCommand,omitempty"`
+	Fix         finding.Fix `json:"fix,omitzero"` // a change to MirrorMaker 2
+}
+
+// TaskKind says what a Task is. The kinds are listed from the most urgent on.
+type TaskKind string
+
+const (
+	TaskStopSecondCopy TaskKind = "stop-second-copy" // the groups run on both clusters
+	TaskMoveAgain      TaskKind = "move-again"       // they run only on the cluster that they have left
+	TaskSetOffsets     TaskKind = "set-offsets"      // they lack offsets that were written
+	TaskRecordCommits  TaskKind = "record-commits"   // they have also committed on the cluster that they have left
+	TaskFailOver       TaskKind = "fail-over"        // their cluster cannot be read
+	TaskContinueMove   TaskKind = "continue-move"    // their move has not written its offsets
+	TaskStartConsumers TaskKind = "start-consumers"  // their move has not seen them resume
+
+	TaskStopFlow      TaskKind = "stop-flow"      // its source is lost
+	TaskExcludeGroups TaskKind = "exclude-groups" // its group offset sync can still change their offsets
+	TaskResumeFlow    TaskKind = "resume-flow"    // the groups are back on its source, and it is stopped
+	TaskIncludeGroups TaskKind = "include-groups" // they are back on its source, and it excludes them
+
+	TaskExportLost       TaskKind = "export-lost"        // the lost source is back
+	TaskRemoveReturnFlow TaskKind = "remove-return-flow" // no group is on its source; Topics still grow there
+	TaskKeepStandby      TaskKind = "keep-standby"       // Topics are written on From, and not replicated to To
+	TaskSwitchOff        TaskKind = "switch-off"         // From can go, unless Groups or Topics are still in use there
+	TaskMoveBack         TaskKind = "move-back"
+)
+
+// IsOptional reports whether a move is finished without the task.
+func (k TaskKind) IsOptional() bool {
+	return slices.Contains([]TaskKind{TaskExportLost, TaskRemoveReturnFlow, TaskKeepStandby, TaskSwitchOff, TaskMoveBack}, k)
+}
+
+// commandTo returns the command line that moves a wave to a cluster.
+func (r *route) commandTo(w *Wave, alias string, flags ...string) string {
+	if mm2.ParseFlowID(w.Flow).Source == alias {
+		flags = append([]string{"--reverse"}, flags...)
+	}
+	return r.RunCommand(w.Name, flags...)
+}
+
+// newWaveCommand returns the command line that moves groups to a cluster with a new wave. Without groups, it moves all
+// that are on the other cluster.
+func (r *route) newWaveCommand(prefix, alias string, groups []string, flags ...string) string {
+	for _, pattern := range quotePatterns(groups) {
+		flags = append(flags, "--group", pattern)
+	}
+	flow := r.history.home
+	if r.Planning.Flow != "" {
+		flow = mm2.ParseFlowID(normalizedFlow(r.Planning.Flow))
+	}
+	return r.commandTo(&Wave{Name: r.freeName(prefix), Flow: flow.String()}, alias, flags...)
+}
+
+func (h *history) otherCluster(alias string) string {
+	if alias == h.home.Source {
+		return h.home.Target
+	}
+	return h.home.Source
+}
+
+// groupTasks returns what to do about the groups that are not where, or as, their history says.
+func (r *route) groupTasks(groups []GroupStatus) []Task {
+	type key struct {
+		kind          TaskKind
+		wave, cluster string
+	}
+	byKey := map[key][]string{}
+	for _, g := range groups {
+		_, isPending := r.history.pending[g.Group]
+		kind := map[GroupProblem]TaskKind{OffsetsChanged: TaskSetOffsets, CommittedOnBoth: TaskRecordCommits}[g.Problem]
+		switch {
+		case g.State == ActiveOnBoth:
+			kind = TaskStopSecondCopy
+		case isPending: // its move says what to do
+			continue
+		case g.State == WrongCluster:
+			kind = TaskMoveAgain
+		}
+		if kind != "" {
+			k := key{kind, g.Wave, g.Cluster}
+			byKey[k] = append(byKey[k], g.Group)
+		}
+	}
+	var tasks []Task
+	for k, ids := range byKey {
+		t := Task{Kind: k.kind, From: r.history.otherCluster(k.cluster), To: k.cluster, Wave: k.wave, Groups: ids}
+		if _, wasRolledBack := r.history.rolledBack[ids[0]]; wasRolledBack && k.kind == TaskMoveAgain {
+			t.Command = r.commandTo(r.waveNamed(k.wave), t.From) // it runs where its move was to take it
+			t.Kind, t.From, t.To = TaskContinueMove, t.To, t.From
+		} else if k.kind != TaskStopSecondCopy {
+			t.Command = r.commandTo(r.waveNamed(k.wave), t.To)
+		}
+		if t.Kind == TaskMoveAgain || t.Kind == TaskSetOffsets {
+			t.BackCommand = r.newWaveCommand("back", t.From, ids, "--accept", AcceptKeepOffsets)
+		}
+		tasks = append(tasks, t)
+	}
+	order := []TaskKind{TaskStopSecondCopy, TaskMoveAgain, TaskContinueMove, TaskSetOffsets, TaskRecordCommits}
+	slices.SortFunc(tasks, func(a, b Task) int {
+		return cmp.Or(slices.Index(order, a.Kind)-slices.Index(order, b.Kind), cmp.Compare(a.Groups[0], b.Groups[0]))
+	})
+	return tasks
+}
+
+func (r *route) waveNamed(name string) *Wave {
+	return r.waves[slices.IndexFunc(r.waves, func(w *Wave) bool { return w.Name == name })]
+}
+
+// failoverTasks offers a failover from a cluster that cannot be read, unless all known groups have left it.
+func (r *route) failoverTasks(groups []GroupStatus, seen sightings) (tasks []Task) {
+	for _, alias := range slices.Sorted(maps.Keys(seen)) {
+		if seen[alias].isRead() || !seen.other(alias).isRead() {
+			continue
+		}
+		t := Task{Kind: TaskFailOver, From: alias, To: r.history.otherCluster(alias)}
+		for _, g := range groups {
+			if g.Cluster == alias {
+				t.Groups = append(t.Groups, g.Group)
+			}
+		}
+		// The groups that are in no wave are on the first source, and cannot be listed without it.
+		mayHaveOthers := alias == r.history.home.Source && !r.history.hasFailedOverAllFrom(alias)
+		if len(t.Groups) > 0 || mayHaveOthers {
+			t.Command = r.failoverCommand(t.To)
+			tasks = append(tasks, t)
+		}
+	}
+	return tasks
+}
+
+// hasFailedOverAllFrom reports whether the last move that touched a cluster was a failover of all its groups.
+func (h *history) hasFailedOverAllFrom(alias string) bool {
+	if len(h.written) == 0 {
+		return false
+	}
+	last := h.written[len(h.written)-1]
+	return last.From.Alias == alias && last.From.Lost && last.wave.Selection.isEmpty()
+}
+
+// FailoverWave is the name that all commands suggest for a failover. A wave of that name takes whichever groups are on
+// the lost cluster, so the name can be used again.
+const FailoverWave = "failover"
+
+// failoverCommand returns the command line of a failover of all groups to a cluster. It is the one that diagnose offers,
+// unless a wave of that name was started for only some groups.
+func (r *route) failoverCommand(to string) string {
+	name := FailoverWave
+	if slices.ContainsFunc(r.waves, func(w *Wave) bool { return w.Name == name && !w.Selection.isEmpty() }) {
+		name = r.freeName(FailoverWave)
+	}
+	id := mm2.FlowID{Source: r.history.otherCluster(to), Target: to}
+	return r.RunCommand(name, "--flow", id.FlagValue(), "--source-lost")
+}
+
+// unfinishedMoveTasks returns how to go on with each wave's last move, or give it up.
+func (r *route) unfinishedMoveTasks() (tasks []Task) {
+	h := r.history
+	for _, w := range h.waves {
+		m := w.LastMove()
+		t := Task{Kind: TaskContinueMove, From: m.From.Alias, To: m.To.Alias, Wave: w.Name}
+		for _, g := range m.Groups {
+			last, _ := h.lastArrival(g.ID)
+			isAwaited := last.Move == m && !m.IsFinished() && h.pending[g.ID].Move == nil
+			if h.pending[g.ID].Move == m || isAwaited {
+				t.Groups = append(t.Groups, g.ID)
+			}
+		}
+		if len(t.Groups) == 0 {
+			continue
+		}
+		if m.IsWritten() {
+			t.Kind = TaskStartConsumers
+		}
+		t.Command, t.BackCommand = r.commandTo(w, t.To), r.commandTo(w, t.From)
+		if m.From.Lost {
+			t.Command = r.commandTo(w, t.To, "--source-lost")
+		}
+		tasks = append(tasks, t)
+	}
+	return tasks
+}
