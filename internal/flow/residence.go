@@ -33,7 +33,7 @@ func (f *Flow) ResidenceOf(group string) Residence {
 		return ResidenceUnknown // wherever it went, it cannot resume on the target
 	case f.isRecordedOnTarget(group):
 		// A failover leaves the offsets behind what the group had consumed. A planned move does not.
-		if !slices.Contains(f.Moves.FailedOver, group) && slices.ContainsFunc(rows, isLeftBehindOnTarget) {
+		if !f.Moves.HasFailedOver(group) && slices.ContainsFunc(rows, isLeftBehindOnTarget) {
 			return LivesOnSource
 		}
 		return LivesOnTarget
@@ -57,7 +57,7 @@ func (f *Flow) sourceRowsOf(group string) (rows []GroupPartition) {
 }
 
 func (f *Flow) isRecordedOnTarget(group string) bool {
-	return f != nil && f.Moves != nil && slices.Contains(f.Moves.OnTarget, group)
+	return f != nil && f.Moves != nil && f.Moves.IsOnTarget(group)
 }
 
 func isLeftBehindOnTarget(row GroupPartition) bool {

@@ -23,6 +23,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/session"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
 
@@ -59,18 +60,21 @@ type Options struct {
 	fromFile       bool   // the input is a snapshot or pasted output, not live clusters
 
 	proofFiles []*operations.ProofFile
+	waves      *waveArgument // nil unless the history of cutover is among the arguments
 
 	isWatching   bool
 	measuresLag  bool
 	ConfirmAfter time.Duration // delay before a second snapshot confirms the findings; 0 uses the default
 }
 
-// SetArguments takes the command's files. Plans, journals and state files are kept apart: they describe no flow, and
+// SetArguments takes the command's files. Plans, journals, state files and waves are kept apart: they describe no flow, and
 // other commands do not take them as arguments.
 func (o *Options) SetArguments(files []string) {
-	o.Files, o.proofFiles = nil, nil
+	o.Files, o.proofFiles, o.waves = nil, nil, nil
 	for _, name := range files {
-		if operations.IsProofFile(name) {
+		if store, isStore := cutover.StoreAt(name); isStore {
+			o.waves = &waveArgument{store: store}
+		} else if operations.IsProofFile(name) {
 			o.proofFiles = append(o.proofFiles, &operations.ProofFile{Path: name, ReportUnused: o.unusedProofsNote(name)})
 		} else {
 			o.Files = append(o.Files, name)
@@ -131,9 +135,7 @@ func (o *Options) DiagnoseOptions(failOn finding.Severity) diagnose.Options {
 		err := o.applySettings(&settings)
 		return settings, err
 	}
-	if len(o.proofFiles) > 0 {
-		opts.AddStoredProofs = func(snap *snapshot.Snapshot) error { return operations.AddStoredProofs(snap, o.proofFiles) }
-	}
+	opts.AddStoredProofs = o.addStoredFacts
 	if o.Records {
 		opts.CompareRecords = func(ctx context.Context, s *session.Session, snap *snapshot.Snapshot, r *finding.Report) error {
 			limit, err := cmdline.ParseBudget(o.ReadBudget)

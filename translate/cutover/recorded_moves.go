@@ -1,0 +1,55 @@
+package cutover
+
+import (
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/mm2"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/translate/plan"
+)
+
+// StoreAt returns the store that a path names: a directory with waves, or the file of one of them.
+func StoreAt(path string) (_ Store, isStore bool) {
+	if IsStoredFile(path) {
+		_, err := os.Stat(path)
+		return Store{Dir: filepath.Dir(path)}, err == nil
+	}
+	entries, _ := os.ReadDir(path) // what is not a readable directory is some other input
+	return Store{Dir: path}, slices.ContainsFunc(entries, func(e os.DirEntry) bool { return IsStoredFile(e.Name()) })
+}
+
+// AddMoves tells each flow of a snapshot which groups the waves have moved along it. It reports whether any wave was
+// about the snapshot's clusters.
+func (s Store) AddMoves(snap *snapshot.Snapshot) (isUsed bool, _ error) {
+	waves, err := s.Waves()
+	if err != nil {
+		return false, err
+	}
+	for i, f := range flow.NewModel(snap).Flows {
+		id := mm2.FlowID{Source: f.Source, Target: f.Target}
+		if h := newHistory(s, waves, id); len(h.written) > 0 && h.isAboutClustersOf(f) {
+			snap.Flows[i].Moves, isUsed = h.movesAlong(id), true
+		}
+	}
+	return isUsed, nil
+}
+
+// isAboutClustersOf reports whether the aliases in the history lead to the flow's clusters, as far as their IDs are known.
+func (h *history) isAboutClustersOf(f *flow.Flow) bool {
+	ids := map[string]string{f.Source: f.Src.ID.OrZero(), f.Target: f.Dst.ID.OrZero()}
+	differs := func(c plan.Cluster) bool { return c.ID != "" && ids[c.Alias] != "" && c.ID != ids[c.Alias] }
+	return !slices.ContainsFunc(h.written, func(e entry) bool { return differs(e.From) || differs(e.To) })
+}
+
+func (h *history) movesAlong(id mm2.FlowID) *snapshot.RecordedMoves {
+	moves := &snapshot.RecordedMoves{OnTarget: h.groupsOn(id.Target), IsReturnFlow: id != h.home}
+	for _, group := range moves.OnTarget {
+		if last, _ := h.lastArrival(group); last.From.Lost {
+			moves.FailedOver = append(moves.FailedOver, group)
+		}
+	}
+	return moves
+}
