@@ -3,11 +3,13 @@
 package term
 
 import (
+	"context"
 	"io"
 	"os"
 	"runtime"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/charmbracelet/lipgloss"
 	"github.com/muesli/termenv"
@@ -27,6 +29,13 @@ type Streams struct {
 	Out io.Writer
 	Err io.Writer
 	Env func(string) string // os.Getenv, or a fake in tests
+	// Clock is nil, except in tests that simulate the passing of time.
+	Clock Clock
+}
+
+type Clock interface {
+	Now() time.Time
+	Sleep(context.Context, time.Duration) error
 }
 
 func StandardStreams() *Streams {

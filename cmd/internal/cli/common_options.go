@@ -31,6 +31,9 @@ type CommonOptions struct {
 }
 
 func NewCommonOptions(s *term.Streams) CommonOptions {
+	if s.Clock != nil {
+		return CommonOptions{Streams: s, Now: s.Clock.Now, Sleep: s.Clock.Sleep}
+	}
 	return CommonOptions{Streams: s, Now: time.Now, Sleep: session.Sleep}
 }
 
