@@ -79,17 +79,19 @@ func InferOppositeFlow(f snapshot.Flow) snapshot.Flow {
 // that this flow wrote. If the input describes only the opposite direction, the flow is inferred from that. If the
 // input describes neither direction, nothing changes.
 func (s *Session) IncludeFormerFlow(ctx context.Context, id mm2.FlowID) error {
-	if !s.IsLive() || slices.ContainsFunc(s.Request.Flows, func(f snapshot.Flow) bool { return f.Name() == id.String() }) {
+	if !s.IsLive() {
 		return nil
 	}
-	f, ok := s.FindFlow(id)
-	if !ok {
-		if f, ok = s.FindFlow(id.Reversed()); !ok {
-			return nil
+	if !slices.ContainsFunc(s.Request.Flows, func(f snapshot.Flow) bool { return f.Name() == id.String() }) {
+		f, ok := s.FindFlow(id)
+		if !ok {
+			if f, ok = s.FindFlow(id.Reversed()); !ok {
+				return nil
+			}
+			f = InferOppositeFlow(f)
 		}
-		f = InferOppositeFlow(f)
+		s.Request.Flows, s.Request.UnresolvedFlows = append(s.Request.Flows, f), nil
 	}
-	s.Request.Flows, s.Request.UnresolvedFlows = append(s.Request.Flows, f), nil
 	if s.deployment == nil {
 		return nil
 	}

@@ -130,6 +130,7 @@ func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err er
 func (o *cutoverOptions) openForWave(ctx context.Context, q cutover.Request) (*session.Session, error) {
 	t := o.Options
 	t.Groups, t.Topics = nil, nil
+	t.IsFailback = t.SourceLost // groups may have to leave a cluster from which no flow replicates
 	s, err := t.OpenSession(ctx, nil, q.State)
 	o.Kubernetes = t.Kubernetes // suggested commands name the context and the namespace that were used
 	return s, err

@@ -99,7 +99,7 @@ func (o *Options) OpenSession(ctx context.Context, older *snapshot.Snapshot, sta
 	case o.SourceLost && len(o.Files)+len(o.ConnectURL)+len(o.Source) == 0:
 		return o.openWithoutSource(ctx, state)
 	}
-	o.IsFailback = o.Reverse
+	o.IsFailback = o.IsFailback || o.Reverse
 	s, err := o.Connect(ctx)
 	if onlyStateKnowsFlow := err == nil && state != nil && len(o.Files)+len(o.ConnectURL)+len(s.Flows()) == 0; onlyStateKnowsFlow {
 		s.Close()
