@@ -189,6 +189,9 @@ func (r *route) check(ctx context.Context) (*Readiness, error) {
 	obstacles = append(obstacles, r.addPlan(ctx, x)...)
 	if isUsed {
 		obstacles = explainByReturnLag(obstacles, x.plan)
+		if r.hasReplicatedBack(ctx, x.plan) { // the move waits for the rest, and then checks again
+			obstacles = slices.DeleteFunc(obstacles, func(o Obstacle) bool { return o.ID == AcceptLag })
+		}
 	}
 	obstacles = append(obstacles, unreplicatedTopicsObstacle(x.Topics, x.plan, obstacles)...)
 	obstacles = append(obstacles, r.accessObstacles(ctx, x)...)

@@ -103,7 +103,8 @@ const sourceReadTimeout = 5 * time.Second
 func (r *runner) watchSource(ctx context.Context, p *plan.Plan, previous time.Time) {
 	ctx, cancel := context.WithTimeout(ctx, sourceReadTimeout)
 	defer cancel()
-	topics, _ := topicNames(r.move.Topics)
+	// A remote topic on the source grows when the producers write on the target, as they should.
+	topics, _ := topicNames(slices.DeleteFunc(slices.Clone(r.move.Topics), TopicMove.isFromReplica))
 	a, err := r.from.observe(ctx, r.move.groupIDs(), topics, previous)
 	if err != nil {
 		r.move.Notes = sortedSet(append(r.move.Notes,

@@ -76,7 +76,7 @@ func (r *route) flowTasks(ctx context.Context, flows flowsBySource, groups []Gro
 				arrived = append(arrived, g.Group)
 			}
 		}
-		if len(arrived) == 0 {
+		if len(arrived) == 0 || !seen[id.Target].isRead() { // if their cluster is lost, only a failover matters
 			continue
 		}
 		d := departure{r, id, flows, sortedSet(arrived), sortedSet(staying), seen[id.Source].isRead()}
@@ -133,7 +133,9 @@ func (d departure) protectingTasks() (tasks []Task) {
 	if d.wasFailover() && !d.canBeRead { // MirrorMaker 2 cannot start without its source, so it takes no new setting
 		if !isHalted(f) {
 			t := d.newTask(TaskStopFlow)
-			t.Fix = stopFix(f)
+			if t.Fix = stopFix(f); !f.RunsOnConnect() {
+				t.Fix.Text = "It counts as running until its heartbeats have been missing for a few minutes."
+			}
 			tasks = append(tasks, t)
 		}
 		return tasks

@@ -222,6 +222,7 @@ type arrival struct {
 func (h *history) arrivalOn(alias string, groups []string) *arrival {
 	var a *arrival
 	isCarried, isSeen := map[string]bool{}, map[*Move]bool{}
+	groups = sortedSet(slices.Clone(groups))
 	for _, id := range groups {
 		for _, e := range h.arrivals[id] {
 			if e.To.Alias != alias || isSeen[e.Move] {
@@ -231,8 +232,8 @@ func (h *history) arrivalOn(alias string, groups []string) *arrival {
 				a = &arrival{from: e.From.Alias, to: alias}
 			}
 			a.wasReplicated = a.wasReplicated || !e.IsReverse || e.UsesReturnFlow
-			for _, t := range e.Topics {
-				isCarried[t.Topic] = true
+			for _, topic := range e.topicsCarriedBy(groups) {
+				isCarried[topic] = true
 			}
 		}
 	}
@@ -240,6 +241,24 @@ func (h *history) arrivalOn(alias string, groups []string) *arrival {
 		h.addHandovers(a, isCarried)
 	}
 	return a
+}
+
+// topicsCarriedBy returns the topics of a move, without those that only its other groups consume. groups is sorted.
+func (m *Move) topicsCarriedBy(groups []string) (topics []string) {
+	isOwn := map[string]bool{} // lacks the topics that no group consumes
+	for _, g := range m.Groups {
+		for _, topic := range slices.Concat(g.SourceTopics, g.Topics) {
+			isOwn[topic] = isOwn[topic] || sortedContains(groups, g.ID)
+		}
+	}
+	for _, t := range m.Topics {
+		ownsSource, isSourceConsumed := isOwn[t.Topic]
+		ownsTarget, isTargetConsumed := isOwn[t.TargetTopic]
+		if ownsSource || ownsTarget || !isSourceConsumed && !isTargetConsumed {
+			topics = append(topics, t.Topic)
+		}
+	}
+	return topics
 }
 
 // addHandovers finds, for each of the topics, the move at which its producers changed clusters. Several waves can share
