@@ -94,7 +94,8 @@ func Check(ctx context.Context, q Request) (*Readiness, error) {
 		IsUnknown: true,
 	}
 	if command := r.failoverAfter(err); command != "" {
-		unread.Fix.Steps = []finding.FixStep{{Text: fmt.Sprintf("if %q is lost for good, fail over", r.fromInfo.Alias), Command: command}}
+		text := fmt.Sprintf("if %q is lost for good, fail over; add --state FILE if watch or follow has kept one", r.fromInfo.Alias)
+		unread.Fix.Steps = []finding.FixStep{{Text: text, Command: command}}
 	}
 	ready.setVerdict([]Obstacle{unread}, nil)
 	return ready, nil
@@ -307,9 +308,13 @@ func (r *route) checkWithoutSource(ctx context.Context) (*Readiness, error) {
 	}
 	x.LinkedSets = v.linkedSets(x.Groups)
 	obstacles := append(r.addPlan(ctx, x), r.accessObstacles(ctx, x)...)
-	if !hasObstacle(obstacles, codes.WillBeOverwritten.String()) && r.IsRehearsal && maySyncOffsets(r.readFlows(ctx)[r.fromInfo.Alias]) {
-		x.Notes = append(x.Notes, fmt.Sprintf("Be ready to stop %s. If its checkpoints are ahead of these offsets on the day, "+
-			"that is the first step of the failover (%s).", r.direction(), codes.WillBeOverwritten))
+	if r.IsRehearsal { // the source may be alive, so nobody must stop MirrorMaker 2 now
+		isOverwrite := func(o Obstacle) bool { return o.ID == codes.WillBeOverwritten.String() }
+		if slices.ContainsFunc(obstacles, isOverwrite) || maySyncOffsets(r.readFlows(ctx)[r.fromInfo.Alias]) {
+			x.Notes = append(x.Notes, fmt.Sprintf("The real failover may first ask you to stop %s, because its checkpoints can be "+
+				"ahead of these offsets (%s). Be ready for that, but do not stop it for a rehearsal.", r.direction(), codes.WillBeOverwritten))
+		}
+		obstacles = slices.DeleteFunc(obstacles, isOverwrite)
 	}
 	x.Notes = sortedSet(append(x.Notes, externalOffsetsNotes(x.Groups, nil)...))
 	x.setVerdict(obstacles, r.acceptedIDs())

@@ -132,7 +132,11 @@ func (r *runner) recordIncident(kind IncidentKind, names []string, detail string
 
 // reportRemaining reports the changes to MirrorMaker 2 without which it could undo the move.
 func (r *runner) reportRemaining(ctx context.Context) {
-	groups := slices.DeleteFunc(r.move.groupIDs(), func(id string) bool { return r.history.location(id) != r.toInfo.Alias })
+	// groups.exclude is one list, so its new value must also have the groups of waves that ran beside this one.
+	if waves, err := r.Store.Waves(); err == nil {
+		r.history = newHistory(r.Store, waves, r.direction())
+	}
+	groups := r.history.groupsOn(r.toInfo.Alias)
 	d := departure{route: r.route, id: r.direction(), flows: r.readFlows(ctx), groups: groups, canBeRead: r.from != nil}
 	if tasks := d.protectingTasks(); len(tasks) > 0 {
 		r.report(Event{Kind: EventRemaining, Tasks: tasks})

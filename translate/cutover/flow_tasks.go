@@ -59,7 +59,7 @@ func isHalted(f *flow.Flow) bool {
 	return f.PausedOrStoppedState(flow.SourceConnectorClass) != "" || !f.RunsOnConnect() && state == flow.LivenessDown
 }
 
-// flowTasks returns the tasks about both flows: first those that finish the moves, then the optional ones.
+// flowTasks returns the tasks about both flows.
 func (r *route) flowTasks(ctx context.Context, flows flowsBySource, groups []GroupStatus, seen sightings) []Task {
 	h := r.history
 	var tasks []Task
@@ -82,10 +82,6 @@ func (r *route) flowTasks(ctx context.Context, flows flowsBySource, groups []Gro
 		d := departure{r, id, flows, sortedSet(arrived), sortedSet(staying), seen[id.Source].isRead()}
 		tasks = slices.Concat(tasks, d.protectingTasks(), d.standbyTasks(), d.closingTasks(ctx, seen[id.Source].topics))
 	}
-	slices.SortStableFunc(tasks, func(a, b Task) int {
-		rank := map[bool]int{true: 1}
-		return rank[a.Kind.IsOptional()] - rank[b.Kind.IsOptional()]
-	})
 	return tasks
 }
 
@@ -147,6 +143,11 @@ func (d departure) protectingTasks() (tasks []Task) {
 	})
 	if maySyncOffsets(f) && len(t.Groups) > 0 {
 		t.Fix = renderFix(f, repair.ExcludeGroupsFix(f, t.Groups, "Add them to groups.exclude"))
+		t.ReplicatesLostRecords = d.wasFailover() && isHalted(f)
+		// In dedicated mode it stays urgent, because the process must run for the way back.
+		if f.RunsOnConnect() && f.PausedOrStoppedState(flow.CheckpointConnectorClass) != "" {
+			t.Kind = TaskExcludeBeforeResume
+		}
 		tasks = append(tasks, t)
 	}
 	return tasks
@@ -182,10 +183,16 @@ func (d departure) standbyTasks() (tasks []Task) {
 	return tasks
 }
 
+// resumeFix resumes the connectors that are paused or stopped. If there is none, it is the process that was stopped.
 func resumeFix(f *flow.Flow) finding.Fix {
-	steps := []repair.Step{repair.ResumeStep(flow.SourceConnectorClass)}
-	if f.RunsOnConnect() && f.PausedOrStoppedState(flow.CheckpointConnectorClass) != "" {
-		steps = append(steps, repair.ResumeStep(flow.CheckpointConnectorClass))
+	var steps []repair.Step
+	for _, connector := range flow.SourceAndCheckpointConnectors {
+		if f.PausedOrStoppedState(connector) != "" {
+			steps = append(steps, repair.ResumeStep(connector))
+		}
+	}
+	if len(steps) == 0 {
+		steps = append(steps, repair.StartStep(flow.SourceAndCheckpointConnectors))
 	}
 	return finding.Fix{Mode: repair.DeploymentMode(f), Steps: repair.RenderSteps(f, steps...)}
 }

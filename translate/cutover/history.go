@@ -231,7 +231,8 @@ func (h *history) arrivalOn(alias string, groups []string) *arrival {
 			if isSeen[e.Move] = true; a == nil {
 				a = &arrival{from: e.From.Alias, to: alias}
 			}
-			a.wasReplicated = a.wasReplicated || !e.IsReverse || e.UsesReturnFlow
+			followsFlow := e.From.Alias == h.home.Source || !e.IsReverse && !e.From.Lost
+			a.wasReplicated = a.wasReplicated || followsFlow || e.UsesReturnFlow
 			for _, topic := range e.topicsCarriedBy(groups) {
 				isCarried[topic] = true
 			}

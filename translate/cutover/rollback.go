@@ -39,11 +39,29 @@ func RecordRollback(journalPath string, out *apply.Outcome, now time.Time) (wave
 			restored = append(restored, g.Group)
 		}
 	}
+	if restored = sortedSet(restored); len(restored) > 0 {
+		restored = append(restored, m.unwrittenGroupsIfAllOf(restored)...)
+	}
 	if m.addIncident(RolledBackOffsets, now, restored, "") == nil {
 		return "", nil
 	}
 	w.SchemaVersion = WaveFormat
 	return w.Name, store.save(w)
+}
+
+// unwrittenGroupsIfAllOf returns the groups whose offsets were correct already, and so are in no journal, if all other
+// groups of the move are among the sorted ones given. They go back with the rest of their wave.
+func (m *Move) unwrittenGroupsIfAllOf(restored []string) (unwritten []string) {
+	for _, g := range m.Groups {
+		switch {
+		case sortedContains(restored, g.ID):
+		case g.Offsets != nil && g.Offsets.Written == 0 && g.Resumed.IsZero():
+			unwritten = append(unwritten, g.ID)
+		default:
+			return nil
+		}
+	}
+	return unwritten
 }
 
 func isNotRestored(p apply.PartitionOutcome) bool {

@@ -213,7 +213,9 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 		}
 	}
 	s.Tasks = slices.Concat(s.Tasks, r.groupTasks(s.Groups), r.failoverTasks(s.Groups, seen), r.unfinishedMoveTasks(),
-		r.flowTasks(ctx, flows, s.Groups, seen))
+		r.idleGroupTasks(seen), r.flowTasks(ctx, flows, s.Groups, seen))
+	rank := map[bool]int{true: 1}
+	slices.SortStableFunc(s.Tasks, func(a, b Task) int { return rank[a.Kind.IsOptional()] - rank[b.Kind.IsOptional()] })
 	return nil
 }
 

@@ -23,6 +23,8 @@ type Task struct {
 	Command     string      `json:"command,omitempty"`
 	BackCommand string      `json:"backCommand,omitempty"`
 	Fix         finding.Fix `json:"fix,omitzero"` // a change to MirrorMaker 2
+	// ReplicatesLostRecords is set if the flow, once it runs again, brings the records that a failover has left behind.
+	ReplicatesLostRecords bool `json:"replicatesLostRecords,omitempty"`
 }
 
 // TaskKind says what a Task is. The kinds are listed from the most urgent on.
@@ -42,16 +44,20 @@ const (
 	TaskResumeFlow    TaskKind = "resume-flow"    // the groups are back on its source, and it is stopped
 	TaskIncludeGroups TaskKind = "include-groups" // they are back on its source, and it excludes them
 
-	TaskExportLost       TaskKind = "export-lost"        // the lost source is back
-	TaskRemoveReturnFlow TaskKind = "remove-return-flow" // no group is on its source; Topics still grow there
-	TaskKeepStandby      TaskKind = "keep-standby"       // Topics are written on From, and not replicated to To
-	TaskSwitchOff        TaskKind = "switch-off"         // From can go, unless Groups or Topics are still in use there
-	TaskMoveBack         TaskKind = "move-back"
+	TaskStartOthers         TaskKind = "start-others"          // they have not run since their failover, and may not have run before
+	TaskExcludeBeforeResume TaskKind = "exclude-before-resume" // as TaskExcludeGroups, but the connector is stopped
+	TaskExportLost          TaskKind = "export-lost"           // the lost source is back
+	TaskRemoveReturnFlow    TaskKind = "remove-return-flow"    // no group is on its source; Topics still grow there
+	TaskKeepStandby         TaskKind = "keep-standby"          // Topics are written on From, and not replicated to To
+	TaskSwitchOff           TaskKind = "switch-off"            // From can go, unless Groups or Topics are still in use there
+	TaskMoveBack            TaskKind = "move-back"
 )
 
 // IsOptional reports whether a move is finished without the task.
 func (k TaskKind) IsOptional() bool {
-	return slices.Contains([]TaskKind{TaskExportLost, TaskRemoveReturnFlow, TaskKeepStandby, TaskSwitchOff, TaskMoveBack}, k)
+	return slices.Contains([]TaskKind{
+		TaskStartOthers, TaskExcludeBeforeResume, TaskExportLost, TaskRemoveReturnFlow, TaskKeepStandby, TaskSwitchOff, TaskMoveBack,
+	}, k)
 }
 
 // commandTo returns the command line that moves a wave to a cluster.
@@ -200,6 +206,30 @@ func (r *route) unfinishedMoveTasks() (tasks []Task) {
 			t.Command = r.commandTo(w, t.To, "--source-lost")
 		}
 		tasks = append(tasks, t)
+	}
+	return tasks
+}
+
+// idleGroupTasks name the groups that a finished failover has not seen resume, and that have not run since. Nobody knows
+// whether they were running when the source was lost.
+func (r *route) idleGroupTasks(seen sightings) (tasks []Task) {
+	h := r.history
+	for _, alias := range slices.Sorted(maps.Keys(seen)) {
+		t := Task{Kind: TaskStartOthers, From: h.otherCluster(alias), To: alias}
+		for _, id := range h.groupsOn(alias) {
+			last, _ := h.lastArrival(id)
+			if !last.From.Lost || !last.IsFinished() || !seen[alias].isRead() || h.planOf(last).groups[id] == nil {
+				continue
+			}
+			i, _ := last.findGroup(id)
+			hasAdvanced, _ := h.compareWithArrival(last, id, seen[alias])
+			if last.Groups[i].Resumed.IsZero() && !hasAdvanced && !seen[alias].shows(id) {
+				t.Groups = append(t.Groups, id)
+			}
+		}
+		if len(t.Groups) > 0 {
+			tasks = append(tasks, t)
+		}
 	}
 	return tasks
 }

@@ -374,6 +374,8 @@ func (p *planner) translationRequestFor(g *groupDraft, w *rowDraft) TranslationR
 		x.ConsumedOnTarget = r.CurrentCommit.Offset
 	}
 	w.consumedOnTarget = p.consumedOnTarget(g, w)
+	_, hasStayed := p.sel.Move.stayOf(g.group.Group)
+	w.isRaisedSinceStay = hasStayed && p.hasCommitOfMM2(g, r)
 	x.ConsumedOnTarget = max(x.ConsumedOnTarget, w.consumedOnTarget)
 	add := func(at int64) {
 		if at >= 0 && !slices.Contains(x.CompareOffsets, at) {

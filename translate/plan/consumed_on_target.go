@@ -17,23 +17,19 @@ func (p *planner) consumedOnTarget(g *groupDraft, x *rowDraft) int64 {
 	if row.CurrentCommit != nil && !x.isCommitTruncated() {
 		committed = row.CurrentCommit.Offset
 	}
-	isOfMM2 := func() bool {
-		current := snapshot.CommittedOffset{Topic: row.TargetTopic, Partition: row.Partition, Offset: committed}
-		return row.CurrentCommit.LeaderEpoch < 0 && p.isCommittedByMM2(g.group.TargetGroup, current)
-	}
 	stay, hasStayed := move.stayOf(g.group.Group)
 	left, wasObserved := stay.Departure[kafka.TopicPartition{Topic: row.TargetTopic, Partition: row.Partition}]
 	switch {
 	case move == nil:
 		return 0
-	case move.KeepsTargetOffsets && committed > left.Offset && !isOfMM2():
+	case move.KeepsTargetOffsets && committed > left.Offset && !p.hasCommitOfMM2(g, row):
 		return committed
 	case wasObserved && !idsDiffer(left.TopicID, row.TargetTopicID) && !x.isCommitTruncated():
 		return left.Offset
 	case row.CurrentCommit == nil || stay.Departure != nil:
 		return 0
 	case hasStayed && stay.HasRun:
-		if !isOfMM2() {
+		if !p.hasCommitOfMM2(g, row) {
 			return committed
 		}
 	// Without a recorded stay, the commit may be that of a drill, which --allow-rewind discards.
@@ -41,6 +37,16 @@ func (p *planner) consumedOnTarget(g *groupDraft, x *rowDraft) int64 {
 		return committed
 	}
 	return 0
+}
+
+// hasCommitOfMM2 reports whether the group's current offset on the target is taken for that of MirrorMaker 2's group
+// offset sync, which commits a checkpoint and no leader epoch.
+func (p *planner) hasCommitOfMM2(g *groupDraft, row *Row) bool {
+	if row.CurrentCommit == nil || row.CurrentCommit.LeaderEpoch >= 0 {
+		return false
+	}
+	current := snapshot.CommittedOffset{Topic: row.TargetTopic, Partition: row.Partition, Offset: row.CurrentCommit.Offset}
+	return p.isCommittedByMM2(g.group.TargetGroup, current)
 }
 
 // isCommitTruncated reports whether the target log was truncated below the group's commit there (KIP-320). Other

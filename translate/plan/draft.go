@@ -107,6 +107,8 @@ type rowDraft struct {
 
 	consumedOnTarget   int64 // in a move: the group has consumed the records below this offset on the target itself
 	uncommittedRecords int64 // in a move: the offsets that the source holds, if the group has no commit there
+	// isRaisedSinceStay is set in a move if MirrorMaker 2 has replaced the offset at which the group once left the target.
+	isRaisedSinceStay bool
 
 	isMM2Outdated bool // MirrorMaker 2's translation uses a sync from before the target topic was recreated
 }

@@ -220,7 +220,11 @@ func (d *Draft) checkSkipAndRewind(g *groupDraft, x *rowDraft) {
 
 // rewindsOnlyMM2Commit reports whether --fallback earliest would undo no consumer's progress: the group's target offset is not above its
 // checkpoint, so it is taken to be MirrorMaker 2's commit.
+// The same holds for any offset of a group that returns, if MirrorMaker 2 has replaced its own.
 func (d *Draft) rewindsOnlyMM2Commit(x *rowDraft) bool {
+	if x.isRaisedSinceStay {
+		return true
+	}
 	c, st := x.checkpoint.Get()
 	return x.row.Basis == ByFallback && d.sel.Options.Fallback == FallbackEarliest && st == snapshot.Known && x.row.CurrentCommit.Offset <= c.Downstream
 }

@@ -15,6 +15,10 @@ func writeTask(out *layout.FieldWriter, t *cutover.Task, o Options) {
 		label = "you can"
 	}
 	text, back := describeTask(t, o)
+	if t.ReplicatesLostRecords {
+		text += " When it runs again, it also replicates the records that were lost, after newer ones. A group that " +
+			"had consumed them gets them twice."
+	}
 	hasSteps := len(t.Fix.Steps) > 0 || t.Fix.Text != ""
 	if hasSteps && t.Kind.IsOptional() && !o.Verbose {
 		text, hasSteps = text+" -v shows the steps.", false
@@ -57,12 +61,16 @@ func describeTask(t *cutover.Task, o Options) (text, back string) {
 			flow, t.From, t.To), ""
 	case cutover.TaskExcludeGroups:
 		return fmt.Sprintf("%s can still change the offsets of these groups on %q whenever they are stopped: %s.", flow, t.To, groups), ""
+	case cutover.TaskExcludeBeforeResume:
+		return fmt.Sprintf("Before you resume %s, exclude these groups, or it changes their offsets on %q: %s.", flow, t.To, groups), ""
 	case cutover.TaskResumeFlow:
 		return fmt.Sprintf("The groups are on %q again, but %s is stopped, so %q is no standby.", t.From, flow, t.To), ""
 	case cutover.TaskIncludeGroups:
 		return fmt.Sprintf("These groups are on %q again, but %s syncs no offsets for them: %s.", t.From, flow, groups), ""
+	case cutover.TaskStartOthers:
+		return fmt.Sprintf("These groups have not run on %q since the failover: %s. Start those that should run.", t.To, groups), ""
 	case cutover.TaskExportLost:
-		return fmt.Sprintf("%q is back. Save the records that it never replicated:", t.From), ""
+		return fmt.Sprintf("%q is back. Save the records that it never replicated, unless you have done so:", t.From), ""
 	case cutover.TaskRemoveReturnFlow:
 		if len(t.Topics) > 0 {
 			return fmt.Sprintf("Stop %s once nothing writes to these topics on %q any more: %s.", flow, t.From, topics), ""
@@ -80,7 +88,7 @@ func describeTask(t *cutover.Task, o Options) (text, back string) {
 func describeSwitchOff(t *cutover.Task, o Options) string {
 	switch {
 	case len(t.Groups) > 0:
-		return fmt.Sprintf("Switch %q off only after these groups have moved too: %s.", t.From, o.names(t.Groups))
+		return fmt.Sprintf("Switch %q off only once these groups no longer run there: %s.", t.From, o.names(t.Groups))
 	case len(t.Topics) > 0:
 		return fmt.Sprintf("Switch %q off once nothing writes to these topics there, and compare finds them complete on %q: %s.",
 			t.From, t.To, o.names(t.Topics))
