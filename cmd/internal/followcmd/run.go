@@ -131,12 +131,15 @@ func (o *followOptions) enableWrites(ctx context.Context, s *session.Session, f 
 // runRounds syncs the group offsets once per --interval. A signal is the normal way to stop it and is not an error.
 func (o *followOptions) runRounds(ctx context.Context, s *session.Session, f *follow.Follower, monitor *follow.Monitor) error {
 	events := term.NewEscapingWriter(term.NewWorkflowCommandGuard(o.Streams.Out))
+	outage := o.newSourceOutage(s, f, monitor.Flow)
 	last, err := f.Run(ctx, follow.LoopConfig{
 		Interval: o.Interval, Once: o.Once, Monitor: monitor, Clients: s.Clients,
 		Log:         &follow.EventLog{Writer: events, JSON: o.Format == "json", Verbose: o.Verbose, Quiet: o.Quiet},
 		LogRequired: o.DryRun && (o.Once || o.State == "" && o.Listen == ""),
 		Sleep: func(ctx context.Context, d time.Duration) error {
 			o.Streams.EndProgress()
+			_, isHealthy := monitor.Health()
+			outage.afterRound(ctx, isHealthy)
 			return o.Sleep(ctx, d)
 		},
 	})
