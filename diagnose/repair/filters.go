@@ -2,11 +2,11 @@ package repair
 
 import (
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
+	"github.com/mm2doctor/mm2doctor/internal/javaregex"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -18,22 +18,51 @@ func IncludeInFilterSteps(f *flow.Flow, names []string, decide func(string) flow
 		byList[key] = append(byList[key], name)
 	}
 	for _, key := range slices.Sorted(maps.Keys(byList)) {
-		var patterns, excluding []string
-		for _, name := range byList[key] {
-			patterns = append(patterns, strings.ReplaceAll(regexp.QuoteMeta(name), ",", `\x2c`)) // a comma would end the pattern
-			excluding = append(excluding, decide(name).Pattern)
-		}
 		d := decide(byList[key][0])
 		list := mm2.SplitList(d.Entry.Value)
-		if !d.Excluded {
-			list = append(list, patterns...)
-		}
-		for i, p := range list {
-			if d.Excluded && slices.Contains(excluding, p) {
-				list[i] = "(?!" + strings.Join(patterns, "$|") + "$)(?:" + p + ")"
+		if d.Excluded {
+			list = withoutExclusionOf(byList[key], list, decide)
+		} else {
+			for _, name := range byList[key] {
+				list = append(list, LiteralPattern(name))
 			}
 		}
 		steps = append(steps, SetConfigStep(f, key, strings.Join(list, ", ")))
 	}
 	return steps
+}
+
+// withoutExclusionOf returns an exclude list that matches none of the names. It drops each entry that is one of them,
+// and gives every other entry that matches some an exception for those.
+func withoutExclusionOf(names, list []string, decide func(string) flow.FilterDecision) (kept []string) {
+	for _, entry := range list {
+		isEntry := func(name string) bool { return entry == name || entry == LiteralPattern(name) }
+		if slices.ContainsFunc(names, isEntry) {
+			continue
+		}
+		var exceptions []string
+		matches := matcherOf(entry) // a decision names only one of the entries that match
+		for _, name := range names {
+			if decide(name).Pattern == entry || matches(name) {
+				exceptions = append(exceptions, LiteralPattern(name))
+			}
+		}
+		if len(exceptions) > 0 {
+			entry = "(?!" + strings.Join(exceptions, "$|") + "$)(?:" + entry + ")"
+		}
+		kept = append(kept, entry)
+	}
+	return kept
+}
+
+// matcherOf returns a function that reports whether a list entry, taken by itself, is known to match a name.
+func matcherOf(entry string) func(name string) bool {
+	re, err := javaregex.Compile(entry)
+	return func(name string) bool {
+		if err != nil {
+			return false
+		}
+		matches, known := re.MatchWhole(name)
+		return matches && known
+	}
 }
