@@ -21,7 +21,7 @@ func isPointlessAfterMove(c *check.Check, f *flow.Flow) bool {
 		return false
 	case f.Retirement != nil:
 		return c.Code != codes.EvidenceDenied
-	case !f.IsReturnFlow(), c.Code == codes.CheckpointConnectorNotWorking, c.Code == codes.CheckpointsOnWrongCluster:
+	case !f.MayBeReturnFlow(), c.Code == codes.CheckpointConnectorNotWorking, c.Code == codes.CheckpointsOnWrongCluster:
 		return false // a worker that writes to the wrong cluster does so with the records too
 	}
 	stage := finding.LookupCode(c.Code).Stage
@@ -53,6 +53,17 @@ func returnFlowOutcome(row flow.GroupPartition) (finding.FailoverOutcome, *findi
 		return finding.OutcomeExcluded, point
 	}
 	return finding.OutcomeUnknown, point
+}
+
+// withoutFailoversToLostSource drops the outcomes along each flow that leads into an unreachable source. The question
+// is then where groups resume when they leave that cluster, and nobody fails over to it.
+func withoutFailoversToLostSource(model *flow.Model, out []finding.GroupOutcome) []finding.GroupOutcome {
+	for _, f := range model.Flows {
+		if f.LeadsToLostSource() {
+			out = slices.DeleteFunc(out, func(g finding.GroupOutcome) bool { return g.Flow == f.Name() })
+		}
+	}
+	return out
 }
 
 // withDepartedGroups adds an outcome for each group that has finished its move, and that no flow checks.

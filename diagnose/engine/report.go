@@ -64,7 +64,7 @@ func buildReport(model *flow.Model, e *engine, o Options) *finding.Report {
 	}
 	sortRows(r.Partitions)
 	r.NotChecked = append(r.NotChecked, e.notChecked...)
-	r.Groups = withDepartedGroups(model, groupOutcomes(r.Partitions))
+	r.Groups = withDepartedGroups(model, withoutFailoversToLostSource(model, groupOutcomes(r.Partitions)))
 	addFixedReleases(model, r.Findings)
 	moveWorstLossFirst(r)
 	r.PastedInputs, r.NextCommand = describePastedInputs(model), nextCommand(model)

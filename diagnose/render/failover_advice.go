@@ -7,7 +7,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 )
 
-// FailoverAdviceIn returns the failover that a finding offers, as a condition and a command, or "".
+// FailoverAdviceIn returns the failover that a finding offers, or the step after one, as text and a command, or "".
 func FailoverAdviceIn(fd *finding.Finding) string {
 	if fd.Code != codes.ClusterUnreachable {
 		return ""

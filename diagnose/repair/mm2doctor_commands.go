@@ -165,6 +165,14 @@ func CaptureSnapshotStep(f *flow.Flow) ManualStep {
 	return ManualStep{Text: "capture a snapshot for later analysis", Command: "mm2doctor capture before.json " + MM2DoctorFlowArgs(f)}
 }
 
+// CutoverStatusStep returns the step that follows a move.
+func CutoverStatusStep(f *flow.Flow) ManualStep {
+	return ManualStep{
+		Text:    "see where each group is, and what is left to do",
+		Command: "mm2doctor cutover status " + MM2DoctorInputArgs(f),
+	}
+}
+
 // DiagnoseWithLogStep repeats the diagnosis with MirrorMaker 2's log.
 func DiagnoseWithLogStep(f *flow.Flow) Step {
 	return diagnoseWithLogStep{ManualStep{

@@ -12,11 +12,12 @@ import (
 // ReplicatesOnlyRecords reports whether the flow has a source connector and has never had a checkpoint connector. A
 // checkpoint connector that had run on any worker would have created the checkpoints topic on the target.
 func (f *Flow) ReplicatesOnlyRecords() bool {
+	return f.hasOnlySourceConnector() && f.CheckpointTopicSummary().Absent()
+}
+
+func (f *Flow) hasOnlySourceConnector() bool {
 	running := f.Settings().Running
-	if running == nil || len(running.Source) == 0 || len(running.Checkpoint) > 0 {
-		return false
-	}
-	return f.CheckpointTopicSummary().Absent()
+	return running != nil && len(running.Source) > 0 && len(running.Checkpoint) == 0
 }
 
 // IsBeingEnabled reports whether MirrorMaker 2 is restarting with a file that enables the flow, while its config topic still has the flow

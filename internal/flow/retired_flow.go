@@ -54,7 +54,7 @@ func (f *Flow) findRetirement() *Retirement {
 	if f.Src.snapshotCluster.Topics.Unknown() {
 		r.Unreplicated = nil
 	}
-	r.IsAccountedFor = r.Unreplicated.IsZeroCount() || f.Moves != nil && len(f.Moves.FailedOver) > 0
+	r.IsAccountedFor = r.Unreplicated.IsZeroCount() || f.HasRecordedFailover()
 	syncsOffsets, _, _ := f.BoolSetting(CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)
 	isSyncRunning := syncsOffsets && f.RunsOnConnect() && f.PausedOrStoppedState(CheckpointConnectorClass) != "STOPPED"
 	r.MayRewindGroups = isSyncRunning && slices.ContainsFunc(moved, func(id string) bool {

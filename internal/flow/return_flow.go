@@ -11,28 +11,52 @@ import (
 
 // IsReturnFlow reports whether the flow only brings records back for a failback. It syncs no group offsets, because
 // cutover translates them when the groups move.
-func (f *Flow) IsReturnFlow() bool { return CachePerFlow(f, "is a return flow", isReturnFlow) }
+func (f *Flow) IsReturnFlow() bool {
+	return CachePerFlow(f, "is a return flow", isReturnFlow) == tristate.Yes
+}
 
-func isReturnFlow(f *Flow) bool {
+// MayBeReturnFlow is also true if the flow is set up like a return flow, and what would confirm that could not be read.
+// It is then no fault that the flow syncs no offsets.
+func (f *Flow) MayBeReturnFlow() bool {
+	return CachePerFlow(f, "is a return flow", isReturnFlow) != tristate.No
+}
+
+func isReturnFlow(f *Flow) tristate.Value {
 	if f.IsGroupOffsetSyncOn() == tristate.Yes {
-		return false
+		return tristate.No
 	}
 	if f.Moves != nil {
-		return f.Moves.IsReturnFlow
+		return tristate.Of(f.Moves.IsReturnFlow)
 	}
-	opposite := f.ReverseFlow()
-	if opposite == nil {
-		// On Connect and Strimzi, each direction is deployed by itself, so the input often has only one.
-		oppositeCheckpoints := mm2.CheckpointsTopic(f.Target, f.Policy.InternalSeparator)
-		return f.ReplicatesOnlyRecords() && f.Src.Topic(oppositeCheckpoints) != nil
-	}
-	if f.ReplicatesOnlyRecords() {
-		return !opposite.ReplicatesOnlyRecords()
+	if f.hasOnlySourceConnector() {
+		opposes := f.opposesFlowWithCheckpoints()
+		switch {
+		case f.ReplicatesOnlyRecords():
+			return opposes
+		case f.CheckpointTopicSummary().Unknown() && opposes != tristate.No:
+			return tristate.Unknown // a connector that is deployed elsewhere may write checkpoints
+		}
 	}
 	// Dedicated mode creates a checkpoint connector for every flow, so only the settings show a return flow.
 	leavesTargetAlone := f.isSwitchedOff(CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled) &&
 		f.isSwitchedOff(SourceConnectorClass, mm2.KeySyncTopicConfigs)
-	return !f.RunsOnConnect() && leavesTargetAlone && opposite.IsGroupOffsetSyncOn() == tristate.Yes
+	opposite := f.ReverseFlow()
+	if opposite == nil || f.RunsOnConnect() || !leavesTargetAlone {
+		return tristate.No
+	}
+	return opposite.IsGroupOffsetSyncOn()
+}
+
+// opposesFlowWithCheckpoints reports whether a flow in the opposite direction translates group offsets.
+func (f *Flow) opposesFlowWithCheckpoints() tristate.Value {
+	if opposite := f.ReverseFlow(); opposite != nil {
+		return tristate.Of(!opposite.ReplicatesOnlyRecords())
+	}
+	if f.Src.InitialConnectionFailure() != nil {
+		return tristate.Unknown
+	}
+	// On Connect and Strimzi, each direction is deployed by itself, so the input often has only one.
+	return tristate.Of(f.Src.Topic(mm2.CheckpointsTopic(f.Target, f.Policy.InternalSeparator)) != nil)
 }
 
 func (f *Flow) isSwitchedOff(connector, key string) bool {

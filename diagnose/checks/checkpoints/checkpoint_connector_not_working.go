@@ -23,7 +23,7 @@ var connector = check.Check{
 // findConnectorNotWorking reports why the checkpoint connector does no work. It is the only connector that translates
 // group offsets, and records are replicated without it, so its absence is easily missed.
 func findConnectorNotWorking(f *flow.Flow) check.Problem {
-	if f.IsReturnFlow() {
+	if f.MayBeReturnFlow() {
 		return findFailedConnector(f)
 	}
 	if isOn, setting, known := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsEnabled); known && !isOn {

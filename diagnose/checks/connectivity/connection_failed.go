@@ -54,9 +54,21 @@ func (p failedConnection) Finding() *finding.Finding {
 
 func (p failedConnection) Fixes(m check.MergedFinding) []repair.Fix {
 	fixes := repair.KafkaFix(p.cluster.InitialConnectionFailure().Advice, 0)
-	failovers := failoversFrom(m.Model, p.cluster)
-	if !p.mayBeLost || len(failovers) == 0 {
+	if !p.mayBeLost {
 		return fixes
+	}
+	fixes = append(fixes, failoverFix(failoversFrom(m.Model, p.cluster))...)
+	for _, f := range flowsFrom(m.Model, p.cluster) {
+		if sign := signOfFailover(f); sign != "" {
+			fixes = append(fixes, repair.KafkaFix(sign+" See what is left to do.", 0, repair.CutoverStatusStep(f))...)
+		}
+	}
+	return fixes
+}
+
+func failoverFix(failovers []repair.Failover) []repair.Fix {
+	if len(failovers) == 0 {
+		return nil
 	}
 	var steps []repair.Step
 	for _, failover := range failovers {
@@ -65,16 +77,37 @@ func (p failedConnection) Fixes(m check.MergedFinding) []repair.Fix {
 			Command: failover.Command(),
 		})
 	}
-	return append(fixes, repair.KafkaFix(failovers[0].Condition(), 0, steps...)...)
+	return repair.KafkaFix(failovers[0].Condition(), 0, steps...)
 }
 
-// failoversFrom returns a failover for each flow whose source is the lost cluster.
+// signOfFailover returns a sentence about what shows that groups have left the flow's source, or "" if nothing does.
+func signOfFailover(f *flow.Flow) string {
+	switch {
+	case f.HasRecordedFailover():
+		return "The history has a failover from " + f.Source + " to " + f.Target + "."
+	case f.AllKnownGroupsRunOnTarget():
+		return "Every known group of " + f.Source + " has members on " + f.Target + "."
+	}
+	return ""
+}
+
+// flowsFrom returns the flows that lead from the lost cluster to a reachable one.
+func flowsFrom(model *flow.Model, lost *flow.Cluster) (flows []*flow.Flow) {
+	for _, f := range model.Flows {
+		if f.Source == lost.Alias && f.Dst.InitialConnectionFailure() == nil {
+			flows = append(flows, f)
+		}
+	}
+	return flows
+}
+
+// failoversFrom returns a failover for each flow whose source is the lost cluster, unless it has already taken place.
 func failoversFrom(model *flow.Model, lost *flow.Cluster) (failovers []repair.Failover) {
 	if len(model.Flows) == 0 && len(model.Snap.Clusters) == 2 {
 		return failoverWithoutFlow(model, lost)
 	}
-	for _, f := range model.Flows {
-		if f.Source == lost.Alias && f.Dst.InitialConnectionFailure() == nil {
+	for _, f := range flowsFrom(model, lost) {
+		if signOfFailover(f) == "" {
 			failovers = append(failovers, repair.Failover{
 				Source:    f.Source,
 				InputArgs: repair.MM2DoctorInputArgs(f),

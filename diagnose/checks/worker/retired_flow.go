@@ -53,16 +53,13 @@ func (p retiredFlow) Fixes(check.MergedFinding) []repair.Fix {
 	if f.Retirement.MayRewindGroups {
 		text += " Stop its checkpoint connector, or add the groups to groups.exclude."
 	}
-	return repair.KafkaFix(text, 0, repair.ManualStep{
-		Text:    "see where each group is, and what is left to do",
-		Command: "mm2doctor cutover status " + repair.MM2DoctorInputArgs(f),
-	})
+	return repair.KafkaFix(text, 0, repair.CutoverStatusStep(f))
 }
 
 // afterFailoverCaveat returns a sentence for a fix that starts a flow, if the history has a failover along it.
 // Otherwise it returns "".
 func afterFailoverCaveat(f *flow.Flow) string {
-	if f.Moves == nil || len(f.Moves.FailedOver) == 0 {
+	if !f.HasRecordedFailover() {
 		return ""
 	}
 	return fmt.Sprintf("Groups have failed over along this flow, and it would send them old records. If it was stopped "+
