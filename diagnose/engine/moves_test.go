@@ -118,9 +118,19 @@ func TestStatesAfterAMove(t *testing.T) {
 		wentOnOnA  = hasOffsets(clusterA, offsetIn("orders", 150, 0))
 		moved      = isRecorded(snapshot.RecordedMoves{OnTarget: billing})
 		failedOver = isRecorded(snapshot.RecordedMoves{OnTarget: billing, FailedOver: billing})
-		stopped    = connectorsAre("STOPPED")
-		onB        = func(s *snapshot.Snapshot) { stopsOnA(s); runsOnB(s); readsBoth(s) }
-		produces   = func(s *snapshot.Snapshot) {
+		noneMoved  = isRecorded(snapshot.RecordedMoves{})
+		isBackOnA  = hasOffsets(clusterA, offsetIn("b.orders", 7, 0), offsetIn("orders", 50, 0))
+		commitsOnB = func(s *snapshot.Snapshot) {
+			hasOffsets(clusterB, snapshot.CommittedOffset{Topic: "a.orders", Offset: 210, Time: s.TakenAt - 1000})(s)
+		}
+		isFollowed = func(s *snapshot.Snapshot) {
+			s.Previous = workingFlow(t)
+			shiftClock(s.Previous, -5000)
+			isPrepared(s)
+		}
+		stopped  = connectorsAre("STOPPED")
+		onB      = func(s *snapshot.Snapshot) { stopsOnA(s); runsOnB(s); readsBoth(s) }
+		produces = func(s *snapshot.Snapshot) {
 			s.Previous = workingFlow(t)
 			onB(s.Previous)
 			shiftClock(s.Previous, -5000)
@@ -146,6 +156,17 @@ func TestStatesAfterAMove(t *testing.T) {
 		{"excluded and named, runs on a", steps{isExcluded, isNamed, readsBoth, moved}, broken, "MM2D-203", 0},
 		{"excluded and named, only synced", steps{isExcluded, isNamed, stopsOnA, neverRanOnB}, broken, "MM2D-203", 0},
 		{"excluded, ignores the remote topic", steps{isExcluded, onB, readsOwn}, unknown, "", 0},
+		{"excluded, back on a", steps{isExcluded, readsBoth}, degraded, "MM2D-203", 0},
+		{"excluded, back on a and stopped", steps{isExcluded, readsBoth, stopsOnA, isBackOnA, noneMoved},
+			degraded, "MM2D-203", 0},
+		{"excluded, back on a, kept up by follow", steps{isExcluded, isBackOnA, isFollowed}, unknown, "", 0},
+		{"excluded, never left, kept up by follow", steps{isExcluded, neverRanOnB, isPrepared}, unknown, "", 0},
+
+		{"no members on b, with history", steps{stopsOnA, neverRanOnB, isPrepared, moved}, healthy, "", 1},
+		{"no members on b, without history", steps{stopsOnA, neverRanOnB, isPrepared}, healthy, "", 0},
+		// The snapshot lacks what MM2D-304 needs for a recent commit, however the consumer gets its partitions.
+		{"uses subscribe() on b", steps{stopsOnA, commitsOnB}, unknown, "", 1},
+		{"uses assign() on b, with history", steps{stopsOnA, neverRanOnB, commitsOnB, moved}, unknown, "", 1},
 
 		{"stopped", steps{onB, stopped}, healthy, "", 1},
 		{"process ended", steps{onB, processEnded}, healthy, "", 1},

@@ -73,7 +73,11 @@ func (row GroupPartition) computeFailover() FailoverPrediction {
 			lost, sourceOffset, row.TargetTopicName, row.Part, row.Flow.Target)
 		return out
 	}
-	return row.weakenIfBeyondSourceEnd(row.checkTargetOffset(sourceOffset, partition), sourceOffset)
+	out := row.weakenIfBeyondSourceEnd(row.checkTargetOffset(sourceOffset, partition), sourceOffset)
+	if out.Outcome == finding.OutcomeResumes && row.Flow.hasRecordedMove(row.Group) {
+		out.Moved = true // although it has no members, and may have yet to commit on the target
+	}
+	return out
 }
 
 // failoverAfterExclusion predicts the failover for a partition that the topic filter has stopped.

@@ -10,7 +10,7 @@ import (
 // HasMoved reports whether the group has left the source and continued to consume this partition on the target. Its
 // offset on the target then reflects its own progress there, and is not a translation of its source offset.
 func (row GroupPartition) HasMoved() bool {
-	if !row.ActiveOnTarget() && !row.WasConsumedOnTarget() {
+	if !row.ActiveOnTarget() && !row.WasConsumedOnTarget() && !row.wasConsumedAfterRecordedMove() {
 		return false
 	}
 	if !row.SourceOffset().Known() || row.isRunningOnSource() {
@@ -24,6 +24,16 @@ func (row GroupPartition) HasMoved() bool {
 		return !row.Checkpoint().Unknown() && !CachePerFlow(row.Flow, "groups that block a commit", groupsBlockingCommit)[row.Group]
 	}
 	return row.consumedAfterLastCheckpoint()
+}
+
+// wasConsumedAfterRecordedMove covers a consumer that uses assign(). It never joins its group, so only the history
+// tells its commit from that of an admin tool.
+func (row GroupPartition) wasConsumedAfterRecordedMove() bool {
+	if !row.Flow.hasRecordedMove(row.Group) {
+		return false
+	}
+	stored, state := row.TargetCommit().Get()
+	return state == snapshot.Known && committedByConsumer(stored)
 }
 
 // isRunningOnSource reports whether the group has members on the source, or commits there without any, as a consumer

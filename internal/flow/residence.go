@@ -60,6 +60,19 @@ func (f *Flow) isRecordedOnTarget(group string) bool {
 	return f != nil && f.Moves != nil && f.Moves.IsOnTarget(group)
 }
 
+// hasRecordedMove reports whether the history has the group on the target, and the clusters do not contradict that.
+func (f *Flow) hasRecordedMove(group string) bool {
+	return f.isRecordedOnTarget(group) && CachePerFlow(f, "groups with a recorded move", groupsWithRecordedMove)[group]
+}
+
+func groupsWithRecordedMove(f *Flow) map[string]bool {
+	moved := map[string]bool{}
+	for _, group := range f.Moves.OnTarget {
+		moved[group] = f.ResidenceOf(group) == LivesOnTarget
+	}
+	return moved
+}
+
 func isLeftBehindOnTarget(row GroupPartition) bool {
 	return !row.HasRunOnTarget() && row.HasConsumedPastTargetOffset()
 }

@@ -17,9 +17,9 @@ var noLongerSynced = check.Check{
 	OptionalFacts: finding.OtherFlows,
 }.OnFlow(findGroupsStoppedByFilter)
 
-// findGroupsStoppedByFilter reports groups that had checkpoints until the group filter changed, and have since consumed
-// further on the source. Their offsets on the target look valid, and get older every day. A group is left out if it has
-// moved, or if something else, such as mm2doctor follow, has advanced its offsets.
+// findGroupsStoppedByFilter reports groups that had checkpoints until the group filter changed, and that live on the
+// source or have since consumed further there. Their offsets on the target look valid, and get older every day. A group
+// is left out if it has moved, or if something else, such as mm2doctor follow, advances its offsets.
 func findGroupsStoppedByFilter(f *flow.Flow) check.Problem {
 	if f.SelectedByFlag.Groups || f.SelectedByFlag.Topics {
 		return nil
@@ -32,7 +32,10 @@ func findGroupsStoppedByFilter(f *flow.Flow) check.Problem {
 			row := f.ResolveGroupPartition(g.ID, o.Topic, o.Partition)
 			return row.HasConsumedPastTargetOffset() && !row.HasRunOnTarget()
 		}
-		isStopped := f.GroupFilterDecision(g.ID).IsExcluded() && slices.ContainsFunc(g.Offsets.OrZero(), isLeftBehind)
+		if !f.GroupFilterDecision(g.ID).IsExcluded() {
+			continue
+		}
+		isStopped := slices.ContainsFunc(g.Offsets.OrZero(), isLeftBehind) || f.LivesOnSourceUnsynced(g.ID)
 		if isStopped && !f.HasFinishedMove(g.ID) {
 			ids = append(ids, g.ID)
 		}
