@@ -6,7 +6,6 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/javaregex"
 	"github.com/mm2doctor/mm2doctor/internal/mm2"
 )
 
@@ -57,12 +56,6 @@ func withoutExclusionOf(names, list []string, decide func(string) flow.FilterDec
 
 // matcherOf returns a function that reports whether a list entry, taken by itself, is known to match a name.
 func matcherOf(entry string) func(name string) bool {
-	re, err := javaregex.Compile(entry)
-	return func(name string) bool {
-		if err != nil {
-			return false
-		}
-		matches, known := re.MatchWhole(name)
-		return matches && known
-	}
+	filter, err := mm2.NewFilter(entry, "", false)
+	return func(name string) bool { return err == nil && filter.Decide(name).Passes() }
 }

@@ -44,7 +44,8 @@ func (row GroupPartition) isBeingSyncedByTool() bool {
 	if state != snapshot.Known || !row.MayBeTranslatedByTool() {
 		return false
 	}
-	if before, exists := row.InPreviousSnapshot(); exists && before.TargetOffset().ValueOr(stored.Offset) < stored.Offset {
+	before, exists := row.InPreviousSnapshot()
+	if exists && before.TargetOffset().ValueOr(stored.Offset) < stored.Offset {
 		return true
 	}
 	joined := LookupGroup(row.Flow.Src, row.Group).OrZero().StateSince
