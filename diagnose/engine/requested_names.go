@@ -23,7 +23,14 @@ var (
 
 func (e *engine) checkRequestedNames(groups, topics []flow.NamePattern) {
 	for _, f := range e.model.Flows {
+		exists := map[string]bool{} // spares a search for each of thousands of plain names
+		for _, id := range groupIDs(f) {
+			exists[id] = true
+		}
 		for _, m := range groups {
+			if flow.IsLiteralPattern(m.Text) && exists[m.Text] {
+				continue
+			}
 			if !e.matchesOtherFlow(f, m, groupIDs) {
 				e.checkGroupExists(f, m)
 			}

@@ -86,7 +86,7 @@ func CompilePatterns(texts []string) ([]NamePattern, []finding.NotChecked) {
 }
 
 func (f *Flow) IsGroupSelected(group string) bool {
-	return len(f.GroupPatterns) == 0 || anyMatch(f.GroupPatterns, group)
+	return len(f.GroupPatterns) == 0 || f.matchesGroupPatterns(group)
 }
 
 func (f *Flow) IsReleaseBefore330() bool {
@@ -156,20 +156,25 @@ func (f *Flow) TaskStateEvidence(connector string) finding.NamedValues {
 }
 
 func CompileNameMatcher(texts []string) (func(string) bool, error) {
-	literals := map[string]bool{} // a wave names each of its groups, which may be thousands
-	var patterns []string
-	for _, text := range texts {
-		if IsLiteralPattern(text) {
-			literals[text] = true
-		} else {
-			patterns = append(patterns, text)
-		}
-	}
-	ms, bad := CompilePatterns(patterns)
+	patterns, bad := CompilePatterns(texts)
 	if len(bad) > 0 {
 		return nil, errors.New(bad[0].Why)
 	}
-	return func(s string) bool { return literals[s] || anyMatch(ms, s) }, nil
+	return matcherOfAny(patterns), nil
+}
+
+// matcherOfAny looks up plain names in a set, because a wave names each of its groups, which may be thousands.
+func matcherOfAny(patterns []NamePattern) func(name string) bool {
+	isNamed := map[string]bool{}
+	var others []NamePattern
+	for _, p := range patterns {
+		if IsLiteralPattern(p.Text) {
+			isNamed[p.Text] = true
+		} else {
+			others = append(others, p)
+		}
+	}
+	return func(name string) bool { return isNamed[name] || anyMatch(others, name) }
 }
 
 // FindFlowWithMismatchedAliases detects a source and a checkpoint connector on Kafka Connect that link the same clusters under different aliases, and so

@@ -17,7 +17,7 @@ func (model *Model) SelectScope() (groups, topics []NamePattern, invalid []findi
 	topics, invalidTopics := CompilePatterns(model.Snap.Scope.Topics)
 	for _, f := range model.Flows {
 		f.SelectedByFlag.Groups, f.SelectedByFlag.Topics = len(groups) > 0, len(topics) > 0
-		f.GroupPatterns = groups
+		f.GroupPatterns, f.matchesGroupPatterns = groups, matcherOfAny(groups)
 		f.SelectGroupPartitions(groups, topics)
 	}
 	return groups, topics, append(invalidGroups, invalidTopics...)
@@ -38,10 +38,11 @@ func (f *Flow) SelectGroupPartitions(groups, topics []NamePattern) {
 	}
 	f.GroupPartitions = slices.Grow(f.GroupPartitions, most)
 	var workers, excluded, filtered, foreign, typed, own []string
+	isNamed := matcherOfAny(groups)
 	for i := range gs {
 		g := &gs[i]
 		named := len(groups) > 0
-		if named && !anyMatch(groups, g.ID) {
+		if named && !isNamed(g.ID) {
 			continue
 		}
 		if IsDeadGroupWithoutOffsets(g) {

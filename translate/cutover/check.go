@@ -40,7 +40,7 @@ type Readiness struct {
 	Set
 	Obstacles  []Obstacle `json:"obstacles"`
 	Accepted   []Obstacle `json:"accepted,omitempty"`
-	Notes      []string   `json:"notes,omitempty"`
+	Notes      []string   `json:"notes"`
 	LinkedSets []Set      `json:"linkedSets"` // groups that share topics, and so move together
 	// UnconsumedTopics are the replicated topics that no group consumes. They belong to no wave unless --topic selects
 	// them.
@@ -127,6 +127,7 @@ func (r *route) newReadiness() *Readiness {
 
 func (x *Readiness) setVerdict(obstacles []Obstacle, accept []string) {
 	x.Obstacles, x.Accepted = splitAccepted(obstacles, accept)
+	x.Notes = append([]string{}, x.Notes...)
 	for _, o := range x.Obstacles {
 		x.FlowToCreate = cmp.Or(x.FlowToCreate, o.flowToCreate)
 	}

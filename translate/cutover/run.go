@@ -304,6 +304,7 @@ func (r *runner) findNextMove(ctx context.Context) (isDone bool, _ error) {
 		}
 		// A script that only asks for the report must not undo a rollback. It is told first.
 		if incident := r.move.addIncident(ChangedOffsets, r.Now(), changed, reason); incident != nil && r.Confirm == nil && !r.DryRun {
+			r.report(Event{Kind: EventContinued})
 			r.report(Event{Kind: EventIncident, Incident: incident})
 			return false, problem.Errorf(problem.CheckFailed, "the offsets of %s on %q are no longer those that were written; do not "+
 				"start these groups there. The same command now sets them again", flow.JoinTruncated(changed, 5), r.toInfo.Alias)

@@ -165,7 +165,11 @@ func (r *runner) writtenByEarlierAttempts(p *plan.Plan) map[string]int {
 		partition    int32
 	}
 	wasToCommit := map[key]bool{}
-	for _, name := range r.move.Journals {
+	earlier := r.move.Journals
+	if p.Summary.ToCommit > 0 && len(earlier) > 0 { // the last one is that of this plan
+		earlier = earlier[:len(earlier)-1]
+	}
+	for _, name := range earlier {
 		journal, err := readFile(filepath.Join(r.Store.Dir, name), apply.ReadJournal)
 		if err != nil || journal.BelongsToPlan(p) {
 			continue
