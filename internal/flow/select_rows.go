@@ -38,7 +38,10 @@ func (f *Flow) SelectGroupPartitions(groups, topics []NamePattern) {
 	}
 	f.GroupPartitions = slices.Grow(f.GroupPartitions, most)
 	var workers, excluded, filtered, foreign, typed, own []string
-	isNamed := matcherOfAny(groups)
+	isNamed, isSpelledOut := matcherOfAny(groups), map[string]bool{}
+	for _, pattern := range groups {
+		isSpelledOut[pattern.Text] = true
+	}
 	for i := range gs {
 		g := &gs[i]
 		named := len(groups) > 0
@@ -71,7 +74,7 @@ func (f *Flow) SelectGroupPartitions(groups, topics []NamePattern) {
 			continue
 		}
 		// A group that --group names exactly is also checked on internal topics.
-		byName := slices.ContainsFunc(groups, func(m NamePattern) bool { return m.Text == g.ID })
+		byName := isSpelledOut[g.ID]
 		var inScope, cameBack, isOwn bool
 		for n, o := range os {
 			if beginsTopic := n == 0 || o.Topic != os[n-1].Topic; beginsTopic {
