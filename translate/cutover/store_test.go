@@ -38,6 +38,18 @@ func TestFormat1OpensAndIsSavedUnchanged(t *testing.T) {
 	}
 }
 
+func TestFormat2Opens(t *testing.T) {
+	waves, err := Store{Dir: "../../fixtures/formats/2"}.Waves()
+	if err != nil || len(waves) != 1 {
+		t.Fatal(waves, err)
+	}
+	m := waves[0].LastMove()
+	i, _ := m.findGroup("nightly")
+	if topics := m.Groups[i].Topics; !m.From.Lost || m.Offsets.MaxDuplicates != 2199 || !reflect.DeepEqual(topics, words("dc1.invoices invoices")) {
+		t.Errorf("from %+v, offsets %+v, topics %v", m.From, m.Offsets, topics)
+	}
+}
+
 func TestOnlyAnUnchangedWaveIsRead(t *testing.T) {
 	text := storedWave(t)
 	replace := func(old, new string) []byte { return bytes.Replace(text, []byte(old), []byte(new), 1) }
