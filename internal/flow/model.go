@@ -31,40 +31,39 @@ type Model struct {
 // Flow is one source-to-target replication flow of a snapshot, with indexes and cached results.
 type Flow struct {
 	*snapshotFlow
-	name                 string
-	Model                *Model
-	Src, Dst             *Cluster
-	syncsByPartition     map[kafka.TopicPartition]*snapshot.PartitionSyncs
-	checkpointsByGroup   map[string][]snapshot.Checkpoint
-	topics               map[string]*topicData
-	groups               map[string]*groupData
-	assignedGroups       map[string]bool
-	settings             Settings
-	filters              filters
-	commitsGroups        lazy[tristate.Value]
-	readsCommitted       lazy[bool]
-	mayDropRecords       lazy[bool]
-	emissionRules        lazy[[]mm2.SyncEmissionRule]
-	emitBudget           lazy[int64]
-	commitBudget         lazy[int64]
-	upstreams            map[string]sourceTopicName // source topic by target topic name
-	naming               *mm2.Policy
-	generations          PossibleReleases
-	earlier              *Flow
-	bugFacts             *bugs.FlowFacts  // cache of KnownBugInputs
-	GroupPartitions      []GroupPartition // the groups and partitions to diagnose; set by SelectGroupPartitions
-	SkippedGroups        []finding.SkippedGroups
-	GroupPatterns        []NamePattern // the values of --group
-	matchesGroupPatterns func(group string) bool
-	SelectedByFlag       struct{ Groups, Topics bool }
-	NotFound             bool                   // nothing in the snapshot shows that this flow exists
-	UnreadableStages     map[finding.Stage]bool // categories of checks in which unreadable data made mm2doctor skip a check
-	byPartition          map[kafka.TopicPartition][]GroupPartition
-	byGroup              map[string][]GroupPartition
-	cache                map[string]any    // results stored by CachePerFlow
-	liveness             *livenessCache    // computed on first use
-	Retirement           *Retirement       // set by RetireStoppedFlows; nil unless the flow is retired
-	StallCheck           *StallCheckResult // nil until the stalled-replication check has run
+	name               string
+	Model              *Model
+	Src, Dst           *Cluster
+	syncsByPartition   map[kafka.TopicPartition]*snapshot.PartitionSyncs
+	checkpointsByGroup map[string][]snapshot.Checkpoint
+	topics             map[string]*topicData
+	groups             map[string]*groupData
+	assignedGroups     map[string]bool
+	settings           Settings
+	filters            filters
+	commitsGroups      lazy[tristate.Value]
+	readsCommitted     lazy[bool]
+	mayDropRecords     lazy[bool]
+	emissionRules      lazy[[]mm2.SyncEmissionRule]
+	emitBudget         lazy[int64]
+	commitBudget       lazy[int64]
+	upstreams          map[string]sourceTopicName // source topic by target topic name
+	naming             *mm2.Policy
+	generations        PossibleReleases
+	earlier            *Flow
+	bugFacts           *bugs.FlowFacts  // cache of KnownBugInputs
+	GroupPartitions    []GroupPartition // the groups and partitions to diagnose; set by SelectGroupPartitions
+	SkippedGroups      []finding.SkippedGroups
+	GroupPatterns      []NamePattern // the values of --group
+	SelectedByFlag     struct{ Groups, Topics bool }
+	NotFound           bool                   // nothing in the snapshot shows that this flow exists
+	UnreadableStages   map[finding.Stage]bool // categories of checks in which unreadable data made mm2doctor skip a check
+	byPartition        map[kafka.TopicPartition][]GroupPartition
+	byGroup            map[string][]GroupPartition
+	cache              map[string]any    // results stored by CachePerFlow
+	liveness           *livenessCache    // computed on first use
+	Retirement         *Retirement       // set by RetireStoppedFlows; nil unless the flow is retired
+	StallCheck         *StallCheckResult // nil until the stalled-replication check has run
 }
 
 func (f *Flow) Name() string { return f.name }

@@ -23,7 +23,7 @@ func (row GroupPartition) HasMoved() bool {
 	if row.ActiveOnTarget() {
 		return !row.Checkpoint().Unknown() && !CachePerFlow(row.Flow, "groups that block a commit", groupsBlockingCommit)[row.Group]
 	}
-	return row.consumedAfterLastCheckpoint()
+	return !row.Flow.Moves.HasReturned(row.Group) && row.consumedAfterLastCheckpoint()
 }
 
 // wasConsumedAfterRecordedMove covers a consumer that uses assign(). It never joins its group, so only the history

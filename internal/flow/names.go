@@ -86,8 +86,10 @@ func CompilePatterns(texts []string) ([]NamePattern, []finding.NotChecked) {
 }
 
 func (f *Flow) IsGroupSelected(group string) bool {
-	return len(f.GroupPatterns) == 0 || f.matchesGroupPatterns(group)
+	return len(f.GroupPatterns) == 0 || CachePerFlow(f, "matcher of --group", groupMatcher)(group)
 }
+
+func groupMatcher(f *Flow) func(string) bool { return matcherOfAny(f.GroupPatterns) }
 
 func (f *Flow) IsReleaseBefore330() bool {
 	g, one := f.PossibleReleases().TranslationGenerations.SingleMember()

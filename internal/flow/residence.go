@@ -32,8 +32,8 @@ func (f *Flow) ResidenceOf(group string) Residence {
 	case len(onTarget.OrZero().Offsets.OrZero()) == 0:
 		return ResidenceUnknown // wherever it went, it cannot resume on the target
 	case f.isRecordedOnTarget(group):
-		// A failover leaves the offsets behind what the group had consumed. A planned move does not.
-		if !f.Moves.HasFailedOver(group) && slices.ContainsFunc(rows, isLeftBehindOnTarget) {
+		// A failover leaves the offsets behind what the group had consumed. A planned move rarely does.
+		if !f.Moves.IsBehind(group) && slices.ContainsFunc(rows, isLeftBehindOnTarget) {
 			return LivesOnSource
 		}
 		return LivesOnTarget
@@ -81,7 +81,7 @@ func isLeftBehindOnTarget(row GroupPartition) bool {
 // an offset on the source in a topic that is replicated from the target. A return flow is exempt from the latter,
 // because the opposite flow's group offset sync commits such offsets for every group.
 func (f *Flow) HasReturnedToSource(group string) bool {
-	if f.ReverseFlow().isRecordedOnTarget(group) {
+	if f.Moves.HasReturned(group) || f.ReverseFlow().isRecordedOnTarget(group) {
 		return true
 	}
 	isInReturnedTopic := func(o snapshot.CommittedOffset) bool { return f.IsReplicatedFromTarget(o.Topic) }

@@ -17,7 +17,7 @@ func (model *Model) SelectScope() (groups, topics []NamePattern, invalid []findi
 	topics, invalidTopics := CompilePatterns(model.Snap.Scope.Topics)
 	for _, f := range model.Flows {
 		f.SelectedByFlag.Groups, f.SelectedByFlag.Topics = len(groups) > 0, len(topics) > 0
-		f.GroupPatterns, f.matchesGroupPatterns = groups, matcherOfAny(groups)
+		f.GroupPatterns = groups
 		f.SelectGroupPartitions(groups, topics)
 	}
 	return groups, topics, append(invalidGroups, invalidTopics...)

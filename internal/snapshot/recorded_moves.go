@@ -8,16 +8,21 @@ type RecordedMoves struct {
 	OnTarget []string `json:"onTarget,omitempty"`
 	// FailedOver lists those of OnTarget that moved while the source was lost. It is sorted.
 	FailedOver []string `json:"failedOver,omitempty"`
+	// Behind lists those of OnTarget whose planned move gave them offsets below what they had consumed. It is sorted.
+	Behind []string `json:"behind,omitempty"`
+	// Returned lists the groups whose last move took them to this flow's source. It is sorted.
+	Returned []string `json:"returned,omitempty"`
 	// IsReturnFlow is set if the flow runs against the direction of the first move, and only brings records back.
 	IsReturnFlow bool `json:"returnFlow,omitempty"`
 }
 
-func (m *RecordedMoves) IsOnTarget(group string) bool {
-	_, found := slices.BinarySearch(m.OnTarget, group)
-	return found
+func (m *RecordedMoves) IsOnTarget(group string) bool { return hasName(m.OnTarget, group) }
+func (m *RecordedMoves) IsBehind(group string) bool {
+	return hasName(m.FailedOver, group) || hasName(m.Behind, group)
 }
+func (m *RecordedMoves) HasReturned(group string) bool { return m != nil && hasName(m.Returned, group) }
 
-func (m *RecordedMoves) HasFailedOver(group string) bool {
-	_, found := slices.BinarySearch(m.FailedOver, group)
+func hasName(sorted []string, name string) bool {
+	_, found := slices.BinarySearch(sorted, name)
 	return found
 }

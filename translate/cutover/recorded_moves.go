@@ -45,10 +45,14 @@ func (h *history) isAboutClustersOf(f *flow.Flow) bool {
 }
 
 func (h *history) movesAlong(id mm2.FlowID) *snapshot.RecordedMoves {
-	moves := &snapshot.RecordedMoves{OnTarget: h.groupsOn(id.Target), IsReturnFlow: id != h.home}
+	moves := &snapshot.RecordedMoves{OnTarget: h.groupsOn(id.Target), Returned: h.groupsOn(id.Source), IsReturnFlow: id != h.home}
 	for _, group := range moves.OnTarget {
-		if last, _ := h.lastArrival(group); last.From.Lost {
+		last, _ := h.lastArrival(group)
+		i, _ := last.findGroup(group)
+		if written := last.Groups[i].Offsets; last.From.Lost {
 			moves.FailedOver = append(moves.FailedOver, group)
+		} else if written != nil && written.MaxDuplicates > 0 {
+			moves.Behind = append(moves.Behind, group)
 		}
 	}
 	return moves
