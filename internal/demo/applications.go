@@ -59,9 +59,5 @@ func addProducerTopics(w *simulation) error {
 		}
 		w.target.topics[name] = t
 	}
-	// cutover looks for transactional commits in this topic. The embedded broker keeps offsets elsewhere, and lacks it.
-	for _, c := range []*clusterState{w.source, w.target} {
-		c.topics["__consumer_offsets"] = compactedTopic(nil)
-	}
 	return nil
 }

@@ -3,6 +3,7 @@ package cutover
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -241,6 +242,9 @@ func (r *route) diagnose(ctx context.Context, x *Readiness, v *inventory) ([]Obs
 		return nil, err
 	}
 	obstacles, notes := diagnosisObstacles(result.Report, isFirst)
+	if !isFirst { // a return flow that is starting looks like that, and the plan shows whether records are missing
+		obstacles = slices.DeleteFunc(obstacles, func(o Obstacle) bool { return o.ID == codes.NoKnownCause.String() })
+	}
 	if x.Notes = notes; isFirst {
 		sum := result.Report.Summary
 		x.Failover = &FailoverCost{sum.Text, sum.ResumingGroups, sum.Duplicates, sum.Unreplicated}
@@ -324,7 +328,9 @@ func (r *route) checkWithoutSource(ctx context.Context) (*Readiness, error) {
 
 // pipelineNotes names the groups that write topics of the wave, or whose output the wave takes along.
 func pipelineNotes(pipelines []pipeline, err error, wave Set) (notes []string) {
-	if err != nil {
+	if errors.Is(err, errOffsetsTopicHidden) {
+		notes = append(notes, fmt.Sprintf("It is unknown whether a group writes what another one consumes, because %v.", errOffsetsTopicHidden))
+	} else if err != nil {
 		notes = append(notes, "It was not checked in full whether a group writes what another one consumes: "+err.Error())
 	}
 	for _, p := range pipelines {

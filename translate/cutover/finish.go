@@ -27,7 +27,8 @@ func (r *runner) finish(ctx, waiting context.Context) error {
 		if r.previous != nil {
 			previous = r.previous.topics
 		}
-		go func() { compared <- comparePausedLogs(comparing, r.from, r.to, r.move.Topics, previous) }()
+		topics := r.comparableTopics(previous)
+		go func() { compared <- comparePausedLogs(comparing, r.from, r.to, topics, previous) }()
 	}
 	if err := r.awaitConsumers(ctx, waiting, p); err != nil {
 		return err
@@ -52,11 +53,27 @@ func (r *runner) finish(ctx, waiting context.Context) error {
 	return nil
 }
 
+// comparableTopics leaves out the topics with one name on both clusters that a failover has brought here. Nobody knows
+// where the lost cluster's own records end, and those that came back begin.
+func (r *runner) comparableTopics(previous []TopicMove) []TopicMove {
+	hasUnknownStart := map[string]bool{}
+	for _, t := range previous {
+		hasUnknownStart[t.Topic] = t.Topic == t.TargetTopic && t.SourceEnds == nil
+	}
+	topics := slices.DeleteFunc(slices.Clone(r.move.Topics), func(t TopicMove) bool { return hasUnknownStart[t.Topic] })
+	if len(topics) < len(r.move.Topics) {
+		r.move.Notes = sortedSet(append(r.move.Notes, "topics with one name on both clusters were not compared, because "+
+			"it is unknown where the failover left them"))
+	}
+	return topics
+}
+
 func (r *runner) awaitConsumers(ctx, waiting context.Context, p *plan.Plan) error {
+	topics := r.topicsThatMustNotGrow(waiting)
 	for previous := r.Now(); ; {
 		now := r.Now()
 		r.to.client.RecoverFromBrokerFailures(previous)
-		r.watchSource(waiting, p, previous)
+		r.watchSource(waiting, p, topics, previous)
 		err := r.watchTarget(ctx, waiting, p)
 		previous = now
 		wait := Wait{Kind: WaitResume}
@@ -84,6 +101,19 @@ func (r *runner) awaitConsumers(ctx, waiting context.Context, p *plan.Plan) erro
 	}
 }
 
+// topicsThatMustNotGrow returns the move's source topics, except those that are replicated from the target. They grow
+// when the producers write there, as they should.
+func (r *runner) topicsThatMustNotGrow(ctx context.Context) []string {
+	if r.from == nil {
+		return nil
+	}
+	back := r.readFlows(ctx)[r.toInfo.Alias]
+	topics, _ := topicNames(slices.DeleteFunc(slices.Clone(r.move.Topics), func(t TopicMove) bool {
+		return t.isFromReplica() || t.Topic == t.TargetTopic && back != nil && back.SourceTopicFilterDecision(t.Topic).IsIncluded()
+	}))
+	return topics
+}
+
 // mayResumeMore reports whether to keep waiting for groups after a failover: none has resumed on the target yet, or the
 // last one did less than Run.Quiet ago. With the source lost, it is unknown which groups were idle, and waiting for
 // those would never end.
@@ -100,11 +130,9 @@ func (r *runner) mayResumeMore() bool {
 const sourceReadTimeout = 5 * time.Second
 
 // watchSource records producers and consumers that have become active on the source again.
-func (r *runner) watchSource(ctx context.Context, p *plan.Plan, previous time.Time) {
+func (r *runner) watchSource(ctx context.Context, p *plan.Plan, topics []string, previous time.Time) {
 	ctx, cancel := context.WithTimeout(ctx, sourceReadTimeout)
 	defer cancel()
-	// A remote topic on the source grows when the producers write on the target, as they should.
-	topics, _ := topicNames(slices.DeleteFunc(slices.Clone(r.move.Topics), TopicMove.isFromReplica))
 	a, err := r.from.observe(ctx, r.move.groupIDs(), topics, previous)
 	if err != nil {
 		r.move.Notes = sortedSet(append(r.move.Notes,
@@ -137,7 +165,7 @@ func (r *runner) reportRemaining(ctx context.Context) {
 		r.history = newHistory(r.Store, waves, r.direction())
 	}
 	groups := r.history.groupsOn(r.toInfo.Alias)
-	d := departure{route: r.route, id: r.direction(), flows: r.readFlows(ctx), groups: groups, canBeRead: r.from != nil}
+	d := aftermath{route: r.route, id: r.direction(), flows: r.readFlows(ctx), groups: groups, canBeRead: r.from != nil}
 	if tasks := d.protectingTasks(); len(tasks) > 0 {
 		r.report(Event{Kind: EventRemaining, Tasks: tasks})
 	}

@@ -79,14 +79,14 @@ func (r *route) flowTasks(ctx context.Context, flows flowsBySource, groups []Gro
 		if len(arrived) == 0 || !seen[id.Target].isRead() { // if their cluster is lost, only a failover matters
 			continue
 		}
-		d := departure{r, id, flows, sortedSet(arrived), sortedSet(staying), seen[id.Source].isRead()}
+		d := aftermath{r, id, flows, sortedSet(arrived), sortedSet(staying), seen[id.Source].isRead()}
 		tasks = slices.Concat(tasks, d.protectingTasks(), d.standbyTasks(), d.closingTasks(ctx, seen[id.Source].topics))
 	}
 	return tasks
 }
 
-// departure is the state of affairs between a cluster that groups have left, and the one on which they run now.
-type departure struct {
+// aftermath is the state of affairs between a cluster that groups have left, and the one on which they run now.
+type aftermath struct {
 	*route
 	id        mm2.FlowID // from the cluster that they have left
 	flows     flowsBySource
@@ -95,11 +95,11 @@ type departure struct {
 	canBeRead bool     // the cluster that they have left
 }
 
-func (d departure) newTask(kind TaskKind) Task {
+func (d aftermath) newTask(kind TaskKind) Task {
 	return Task{Kind: kind, From: d.id.Source, To: d.id.Target}
 }
 
-func (d departure) wasFailover() bool {
+func (d aftermath) wasFailover() bool {
 	return slices.ContainsFunc(d.groups, func(id string) bool {
 		last, _ := d.history.lastArrival(id)
 		return last.From.Lost
@@ -121,7 +121,7 @@ func stopFix(f *flow.Flow) finding.Fix {
 
 // protectingTasks keep the flow that the groups came along from undoing their move. Its group offset sync commits
 // whenever a group has no members, and up to 3.7.2 it rewinds a group on the new consumer protocol (KIP-848).
-func (d departure) protectingTasks() (tasks []Task) {
+func (d aftermath) protectingTasks() (tasks []Task) {
 	f := d.flows[d.id.Source]
 	if f == nil {
 		return nil
@@ -143,7 +143,7 @@ func (d departure) protectingTasks() (tasks []Task) {
 	})
 	if maySyncOffsets(f) && len(t.Groups) > 0 {
 		t.Fix = renderFix(f, repair.ExcludeGroupsFix(f, t.Groups, "Add them to groups.exclude"))
-		t.ReplicatesLostRecords = d.wasFailover() && isHalted(f)
+		t.ReplicatesLostRecords = d.wasFailover()
 		// In dedicated mode it stays urgent, because the process must run for the way back.
 		if f.RunsOnConnect() && f.PausedOrStoppedState(flow.CheckpointConnectorClass) != "" {
 			t.Kind = TaskExcludeBeforeResume
@@ -154,7 +154,7 @@ func (d departure) protectingTasks() (tasks []Task) {
 }
 
 // standbyTasks make the cluster that the groups have left ready for their return.
-func (d departure) standbyTasks() (tasks []Task) {
+func (d aftermath) standbyTasks() (tasks []Task) {
 	back := d.flows[d.id.Target]
 	add := func(kind TaskKind, groups []string, fix finding.Fix) {
 		tasks = append(tasks, Task{Kind: kind, From: d.id.Target, To: d.id.Source, Groups: groups, Fix: fix})
@@ -199,7 +199,7 @@ func resumeFix(f *flow.Flow) finding.Fix {
 
 // excludedSinceMove returns the groups that groups.exclude names one by one, as the end of a move advises. A wider
 // pattern is the operator's own.
-func (d departure) excludedSinceMove(f *flow.Flow) []string {
+func (d aftermath) excludedSinceMove(f *flow.Flow) []string {
 	return slices.DeleteFunc(slices.Clone(d.groups), func(id string) bool {
 		decision := f.GroupFilterDecision(id)
 		return !decision.Known || !decision.Excluded || decision.Pattern != repair.LiteralPattern(id)
@@ -207,7 +207,7 @@ func (d departure) excludedSinceMove(f *flow.Flow) []string {
 }
 
 // producerTopics returns the names under which producers write the groups' topics, on either cluster.
-func (d departure) producerTopics() (topics []string) {
+func (d aftermath) producerTopics() (topics []string) {
 	for _, t := range d.history.arrivalOn(d.id.Target, d.groups).topics {
 		if t.isToReplica() {
 			topics = append(topics, t.Topic)
@@ -220,7 +220,7 @@ func (d departure) producerTopics() (topics []string) {
 
 // closingTasks say what may be removed or switched off, and how to go back. existing are the topics of the cluster that
 // the groups have left.
-func (d departure) closingTasks(ctx context.Context, existing []string) (tasks []Task) {
+func (d aftermath) closingTasks(ctx context.Context, existing []string) (tasks []Task) {
 	if !d.canBeRead {
 		return nil
 	}
@@ -255,7 +255,7 @@ func (d departure) closingTasks(ctx context.Context, existing []string) (tasks [
 
 // topicsInUse returns the topics on the cluster that the groups have left whose producers are not known to have left
 // too: those that have grown since their move, and those that no move has watched. What MirrorMaker 2 writes is left out.
-func (d departure) topicsInUse(ctx context.Context, existing []string) (inUse []string) {
+func (d aftermath) topicsInUse(ctx context.Context, existing []string) (inUse []string) {
 	recorded := map[string][]int64{}
 	for _, e := range d.history.written {
 		for _, t := range e.Topics {

@@ -300,6 +300,6 @@ func HasMovedOn(w *Wave, waves []*Wave) bool {
 	h, m := newHistory(Store{}, waves, mm2.ParseFlowID(w.Flow)), w.LastMove()
 	return slices.ContainsFunc(m.Groups, func(g GroupMove) bool {
 		last, hasMoved := h.lastArrival(g.ID)
-		return hasMoved && last.Times.Written.After(m.Times.Written)
+		return hasMoved && last.Times.Written.After(laterTime(m.Times.Written, m.Times.Checked))
 	})
 }

@@ -157,8 +157,8 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 			}
 			o.Groups = overwrittenGroups(p)
 		case f.Code == codes.PlanWouldRewind && f.Severity == finding.Error:
-			o.Fix = textFix("If these groups have processed those records on %q, add --accept %s. If that was a drill or a wrong "+
-				"commit, add --allow-rewind.", p.To.Alias, AcceptKeepOffsets)
+			o.Fix = textFix("If these groups have processed those records on %q, add --accept %s. If a drill or MirrorMaker 2 "+
+				"made that commit, or you are unsure, add --allow-rewind, which skips nothing.", p.To.Alias, AcceptKeepOffsets)
 		case f.Slug == slugs.RecordsMissing && p.Summary.Missing > 0, f.Slug == slugs.ForeignRecords:
 			o.ID, o.Title, o.IsAcceptable = MissingRecords, "Consumers would not get every record", true
 		case f.Slug == slugs.ReplicationBehind: // not an obstacle: the cutover waits for replication

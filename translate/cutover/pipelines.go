@@ -22,6 +22,8 @@ type pipeline struct {
 
 const consumerOffsetsTopic = "__consumer_offsets"
 
+var errOffsetsTopicHidden = errors.New(consumerOffsetsTopic + " is not visible")
+
 // A partition of __consumer_offsets can hold 100 MB that are not compacted yet, so only its end is read. The commits of
 // a running application are there.
 const (
@@ -72,7 +74,7 @@ func (c *cluster) groupsByOffsetsPartition(ctx context.Context, groups []string)
 	case len(groups) == 0:
 		return nil, nil
 	case topic.Err != nil: // with groups the topic exists, but some services hide it
-		return nil, topic.Err
+		return nil, errOffsetsTopicHidden
 	case !kafka.HashesGroupsLikeKafka(metadata.ClusterID):
 		return nil, errors.New("the cluster is Redpanda, which assigns groups to the partitions of " +
 			consumerOffsetsTopic + " differently from Kafka")

@@ -189,7 +189,8 @@ func (r *route) needsSecondLook(groups []string, seen sightings) bool {
 	for _, id := range groups {
 		last, hasMoved := r.history.lastArrival(id)
 		mayHaveReconnected := hasMoved && last.From.Lost && len(seen[last.From.Alias].groups[id].Offsets) > 0
-		if mayHaveReconnected || r.history.place(id, seen) == committedOnBoth {
+		_, wasRolledBack := r.history.rolledBack[id] // no departure says which offsets it should have on the target
+		if mayHaveReconnected || wasRolledBack || r.history.place(id, seen) == committedOnBoth {
 			return true
 		}
 	}

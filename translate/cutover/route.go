@@ -39,7 +39,7 @@ type Request struct {
 	PausedResources []string
 
 	// RunCommand and CompareCommand return command lines of cutover run and of compare for the same clusters.
-	RunCommand     func(wave string, flags ...string) string
+	RunCommand     func(wave *Wave, flags ...string) string
 	CompareCommand func(flags ...string) string
 
 	Now   func() time.Time
@@ -215,11 +215,12 @@ func (r *route) plan(ctx context.Context, set Set, allOrNothing bool) (*plan.Pla
 // moveOf tells a plan what the history and the operator know about the groups.
 func (r *route) moveOf(groups []string) *plan.Move {
 	return &plan.Move{
-		Subscriptions:      r.sourceTopics,
-		Stays:              r.history.staysOn(r.toInfo.Alias, groups),
-		StartsAtEnd:        r.isAccepted(AcceptStartAtEnd),
-		KeepsTargetOffsets: r.isAccepted(AcceptKeepOffsets) || r.isAccepted(LostOffsets),
-		AcceptsLag:         r.isAccepted(AcceptLag),
+		Subscriptions:        r.sourceTopics,
+		Stays:                r.history.staysOn(r.toInfo.Alias, groups),
+		StartsAtEnd:          r.isAccepted(AcceptStartAtEnd),
+		KeepsTargetOffsets:   r.isAccepted(AcceptKeepOffsets),
+		KeepsRestoredOffsets: r.isAccepted(LostOffsets),
+		AcceptsLag:           r.isAccepted(AcceptLag),
 	}
 }
 

@@ -35,6 +35,8 @@ type Run struct {
 	Confirm     func(ctx context.Context, question string, to plan.Cluster) error
 	BeforeWrite func()
 	Report      func(Event) // never called concurrently
+
+	hasNewSelection bool // of a wave that has been used before
 }
 
 // EventKind says what has happened in a move. The kinds are listed in the order of the steps.
@@ -86,9 +88,9 @@ type runner struct {
 	// When this process last saved the wave, wrote the offsets, and saw a group resume. Unlike the recorded times, these
 	// have a monotonic reading.
 	savedAt, writtenAt, resumedAt time.Time
-	// hasWritten is set if this run, and not an earlier one, has written the move's offsets, and so had the operator's consent.
-	hasWritten bool
-	rewritten  []string // the groups for which this run has tried a second write
+	// isWriter is set if this run, and not an earlier one, has written the move's offsets, and so had the operator's consent.
+	isWriter  bool
+	rewritten []string // the groups for which this run has tried a second write
 }
 
 // Execute runs the remaining steps of the move. It returns the wave's current state even if there is an error. The wave
@@ -182,7 +184,10 @@ func (run *Run) findWave(waves []*Wave) (*Wave, error) {
 	switch isUnused := !w.hasWritten() && !w.LastMove().IsPending(); {
 	case w.Name != run.Name:
 		return refuse("there is a wave %s already, and file names may ignore case; use that name, or another", w.Name)
-	case run.Selection.isEmpty() || run.Selection.equal(w.Selection):
+	case run.Selection.equal(w.Selection):
+	case w.IsReusable() && run.Planning.SourceLost:
+		w.Selection, run.hasNewSelection = run.Selection, true
+	case run.Selection.isEmpty():
 	case isUnused:
 		w.Selection = run.Selection
 	default:
@@ -206,12 +211,18 @@ func newRunner(ctx context.Context, run *Run, w *Wave, waves []*Wave) (*runner, 
 		h := newHistory(run.Store, waves, mm2.ParseFlowID(w.Flow))
 		if last := w.LastMove(); last.IsReverse == run.Planning.Reverse && h.isUnderWay(last) {
 			r.move = last
-			run.Planning.SourceLost = run.Planning.SourceLost || last.From.Lost && last.IsWritten()
+		}
+		if r.move != nil && r.move.IsWritten() && run.hasNewSelection {
+			r.move = nil
 		}
 	}
 	var err error
 	if r.route, err = newRoute(ctx, &run.Request, w, waves); r.route == nil {
 		return nil, err
+	}
+	if r.continuesFailover() && unreadableCluster(err) == r.fromInfo.Alias {
+		r.forgetSource()
+		err = r.checkClusterIDs()
 	}
 	isOnSource := func(id string) bool { return r.history.location(id) == r.fromInfo.Alias }
 	hasArrived := r.move == nil && w.hasWritten() && !r.fromInfo.Lost && !slices.ContainsFunc(w.groupIDs(), isOnSource)
@@ -228,6 +239,14 @@ func newRunner(ctx context.Context, run *Run, w *Wave, waves []*Wave) (*runner, 
 	return r, r.withFailoverAdvice(err)
 }
 
+// continuesFailover reports whether the run goes on with a failover whose offsets are written.
+func (r *runner) continuesFailover() bool {
+	return r.move != nil && r.move.From.Lost && r.move.IsWritten()
+}
+
+// forgetSource has the effect of --source-lost.
+func (r *runner) forgetSource() { r.from, r.fromInfo.Lost, r.Planning.SourceLost = nil, true, true }
+
 // recheckAfter is how long the readiness check of an interrupted move stays valid. A run that resumes the move sooner
 // does not repeat the check, so that a quick restart does not prolong the downtime.
 const recheckAfter = time.Hour
@@ -238,6 +257,9 @@ const recheckAfter = time.Hour
 func (r *runner) runSteps(ctx, waiting context.Context) error {
 	if isDone, err := r.findNextMove(waiting); isDone || err != nil {
 		return err
+	}
+	if r.continuesFailover() { // a source that is back was needed only to find groups that still run there
+		r.forgetSource()
 	}
 	if err := r.useSavedOffsets(); err != nil {
 		return err
@@ -315,7 +337,7 @@ func (r *runner) findNextMove(ctx context.Context) (isDone bool, _ error) {
 	case len(r.ownGroups) > 0:
 		r.move, r.accepted = nil, nil
 		return false, err
-	case r.move != nil || r.fromInfo.Lost:
+	case r.move != nil || r.fromInfo.Lost: // the source is not needed to finish, and may have been switched off
 		return false, nil
 	case hasNoticed || err != nil:
 		return true, err
@@ -329,7 +351,7 @@ func (r *runner) needsCheck() bool {
 	if m == nil || m.IsWritten() {
 		return m == nil
 	}
-	hasChanged := m.From.Lost != r.fromInfo.Lost || len(r.ownGroups) != len(m.Groups)
+	hasChanged := m.From.Lost != r.fromInfo.Lost || len(r.ownGroups) != len(m.Groups) || r.hasNewSelection
 	return r.DryRun || hasChanged || r.Now().Sub(m.Times.Checked) > recheckAfter
 }
 

@@ -1,6 +1,7 @@
 package cutover
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -96,7 +97,8 @@ func (r *route) refusePending(groups []string) error {
 // chooseGroups finds out what is left to do for a wave that has written offsets before. Groups that are not where their
 // move has put them come first, and are moved once more. Otherwise it is the turn of the wave's groups on the source.
 //
-// changed are the groups whose offsets are known to differ from those that were written. hasNoticed is set if it has only recorded that groups committed on the source after they had left.
+// changed are the groups whose offsets are known to differ from those that were written. hasNoticed is set if it has
+// only recorded that groups committed on the source after they had left.
 func (r *runner) chooseGroups(ctx context.Context, changed []string) (hasNoticed bool, _ error) {
 	var arrived []string
 	for _, id := range r.wave.groupIDs() {
@@ -113,7 +115,8 @@ func (r *runner) chooseGroups(ctx context.Context, changed []string) (hasNoticed
 	}
 	seen := r.newSightings(r.readFlows(ctx))
 	clusters := map[string]*cluster{r.fromInfo.Alias: r.from, r.toInfo.Alias: r.to}
-	for _, err := range r.lookAtClusters(ctx, clusters, seen, arrived, r.Quiet) {
+	errs := r.lookAtClusters(ctx, clusters, seen, arrived, r.Quiet)
+	if err := cmp.Or(errs[r.toInfo.Alias], errs[r.fromInfo.Alias]); err != nil {
 		return false, err
 	}
 	displaced := slices.DeleteFunc(changed, func(id string) bool { return !sortedContains(arrived, id) })
@@ -156,9 +159,9 @@ func (r *runner) alreadyMovedError() error {
 	to, since := r.toInfo.Alias, ""
 	for _, m := range r.wave.Moves {
 		if m.IsWritten() && m.To.Alias == to {
-			since = ", at " + m.Times.Written.Format(time.RFC3339)
+			since = ", since " + m.Times.Written.Format(time.RFC3339)
 		}
 	}
-	return problem.Errorf(problem.WriteRefused, "wave %s has already moved to %q%s; nothing was written. "+
+	return problem.Errorf(problem.WriteRefused, "wave %s is already on %q%s; nothing was written. "+
 		"cutover status shows what is left to do, and this moves it back: %s", r.wave.Name, to, since, r.commandTo(r.wave, r.fromInfo.Alias))
 }

@@ -114,7 +114,7 @@ func ReadStatus(ctx context.Context, q Request) (*Status, error) {
 	r.history = newHistory(q.Store, waves, live)
 	r.fromInfo.Alias, r.toInfo.Alias = r.history.home.Source, r.history.home.Target
 	if q.Session == nil {
-		s.Tasks = append(s.Tasks, r.unfinishedMoveTasks()...)
+		s.Tasks = append(s.Tasks, r.unfinishedMoveTasks(s.Groups)...)
 		return s, nil
 	}
 	reading, cancel := q.Session.ContextWithDeadline(ctx)
@@ -212,7 +212,7 @@ func (s *Status) compareWithClusters(ctx context.Context, r *route) error {
 			s.ReadErrors = append(s.ReadErrors, stored.err.Error())
 		}
 	}
-	s.Tasks = slices.Concat(s.Tasks, r.groupTasks(s.Groups), r.failoverTasks(s.Groups, seen), r.unfinishedMoveTasks(),
+	s.Tasks = slices.Concat(s.Tasks, r.groupTasks(s.Groups), r.failoverTasks(s.Groups, seen), r.unfinishedMoveTasks(s.Groups),
 		r.idleGroupTasks(seen), r.flowTasks(ctx, flows, s.Groups, seen))
 	rank := map[bool]int{true: 1}
 	slices.SortStableFunc(s.Tasks, func(a, b Task) int { return rank[a.Kind.IsOptional()] - rank[b.Kind.IsOptional()] })

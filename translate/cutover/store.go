@@ -33,6 +33,9 @@ var validName = lazy.MustCompile(`^[\pL\pN][\pL\pN_-]{0,63}$`)
 // journalName matches the journal of a move, and captures the name of its wave.
 var journalName = lazy.MustCompile(`^([^.]+)(?:\.\d+){1,2}\.journal$`)
 
+// writeEvidenceName also matches the plan of a move, since a move that finds all offsets correct has no journal.
+var writeEvidenceName = lazy.MustCompile(`^([^.]+)(?:\.\d+){1,2}\.(?:journal|plan\.json)$`)
+
 func CheckName(name string) error {
 	if !validName.MatchString(name) {
 		return problem.Usagef("%q cannot be the name of a wave: use up to 64 letters, digits, - and _; the name comes before the configuration",
@@ -98,7 +101,7 @@ func (s Store) Waves() ([]*Wave, error) {
 	}
 	var waves []*Wave
 	for _, e := range entries {
-		if m := journalName.FindStringSubmatch(e.Name()); m != nil && s.lacksFile(m[1]+waveSuffix) {
+		if m := writeEvidenceName.FindStringSubmatch(e.Name()); m != nil && s.lacksFile(m[1]+waveSuffix) {
 			return nil, problem.Usagef("%s is missing, but %s shows that this wave has written offsets; restore the file, or move the wave's "+
 				"other files out of the directory", s.WavePath(m[1]), e.Name())
 		}

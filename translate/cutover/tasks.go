@@ -65,7 +65,7 @@ func (r *route) commandTo(w *Wave, alias string, flags ...string) string {
 	if mm2.ParseFlowID(w.Flow).Source == alias {
 		flags = append([]string{"--reverse"}, flags...)
 	}
-	return r.RunCommand(w.Name, flags...)
+	return r.RunCommand(w, flags...)
 }
 
 // newWaveCommand returns the command line that moves groups to a cluster with a new wave. Without groups, it moves all
@@ -93,6 +93,7 @@ func (r *route) groupTasks(groups []GroupStatus) []Task {
 	type key struct {
 		kind          TaskKind
 		wave, cluster string
+		wasRolledBack bool
 	}
 	byKey := map[key][]string{}
 	for _, g := range groups {
@@ -107,21 +108,25 @@ func (r *route) groupTasks(groups []GroupStatus) []Task {
 			kind = TaskMoveAgain
 		}
 		if kind != "" {
-			k := key{kind, g.Wave, g.Cluster}
+			_, wasRolledBack := r.history.rolledBack[g.Group]
+			k := key{kind, g.Wave, g.Cluster, wasRolledBack}
 			byKey[k] = append(byKey[k], g.Group)
 		}
 	}
 	var tasks []Task
 	for k, ids := range byKey {
 		t := Task{Kind: k.kind, From: r.history.otherCluster(k.cluster), To: k.cluster, Wave: k.wave, Groups: ids}
-		if _, wasRolledBack := r.history.rolledBack[ids[0]]; wasRolledBack && k.kind == TaskMoveAgain {
+		if k.wasRolledBack && k.kind == TaskMoveAgain {
 			t.Command = r.commandTo(r.waveNamed(k.wave), t.From) // it runs where its move was to take it
 			t.Kind, t.From, t.To = TaskContinueMove, t.To, t.From
 		} else if k.kind != TaskStopSecondCopy {
 			t.Command = r.commandTo(r.waveNamed(k.wave), t.To)
 		}
-		if t.Kind == TaskMoveAgain || t.Kind == TaskSetOffsets {
+		switch t.Kind {
+		case TaskMoveAgain: // they have been consuming where they are to go
 			t.BackCommand = r.newWaveCommand("back", t.From, ids, "--accept", AcceptKeepOffsets)
+		case TaskSetOffsets:
+			t.BackCommand = r.newWaveCommand("back", t.From, ids)
 		}
 		tasks = append(tasks, t)
 	}
@@ -167,24 +172,26 @@ func (h *history) hasFailedOverAllFrom(alias string) bool {
 	return last.From.Alias == alias && last.From.Lost && last.wave.Selection.isEmpty()
 }
 
-// FailoverWave is the name that all commands suggest for a failover. A wave of that name takes whichever groups are on
-// the lost cluster, so the name can be used again.
+// FailoverWave is the name that all commands suggest for a failover.
 const FailoverWave = "failover"
 
-// failoverCommand returns the command line of a failover of all groups to a cluster. It is the one that diagnose offers,
-// unless a wave of that name was started for only some groups.
+// IsReusable reports whether each failover of the wave takes the groups that its own flags select. Other waves keep the
+// selection with which they were started.
+func (w *Wave) IsReusable() bool { return w.Name == FailoverWave }
+
+// failoverCommand returns the command line of a failover of all groups to a cluster. It is the one that diagnose offers.
 func (r *route) failoverCommand(to string) string {
-	name := FailoverWave
-	if slices.ContainsFunc(r.waves, func(w *Wave) bool { return w.Name == name && !w.Selection.isEmpty() }) {
-		name = r.freeName(FailoverWave)
-	}
 	id := mm2.FlowID{Source: r.history.otherCluster(to), Target: to}
-	return r.RunCommand(name, "--flow", id.FlagValue(), "--source-lost")
+	return r.RunCommand(&Wave{Name: FailoverWave}, "--flow", id.FlagValue(), "--source-lost")
 }
 
-// unfinishedMoveTasks returns how to go on with each wave's last move, or give it up.
-func (r *route) unfinishedMoveTasks() (tasks []Task) {
-	h := r.history
+// unfinishedMoveTasks returns how to go on with each wave's last move, or give it up. Nobody is told to start the
+// consumers of a wave while one of its groups needs attention.
+func (r *route) unfinishedMoveTasks(groups []GroupStatus) (tasks []Task) {
+	h, needsAttention := r.history, map[string]bool{}
+	for _, g := range groups {
+		needsAttention[g.Wave] = needsAttention[g.Wave] || g.NeedsAttention()
+	}
 	for _, w := range h.waves {
 		m := w.LastMove()
 		t := Task{Kind: TaskContinueMove, From: m.From.Alias, To: m.To.Alias, Wave: w.Name}
@@ -195,7 +202,7 @@ func (r *route) unfinishedMoveTasks() (tasks []Task) {
 				t.Groups = append(t.Groups, g.ID)
 			}
 		}
-		if len(t.Groups) == 0 {
+		if len(t.Groups) == 0 || m.IsWritten() && needsAttention[w.Name] {
 			continue
 		}
 		if m.IsWritten() {

@@ -79,10 +79,7 @@ func (x *Offsets) add(other *Offsets) {
 	x.MaxDuplicates += other.MaxDuplicates
 	x.Skipped += other.Skipped
 	x.MaxSkipped += other.MaxSkipped
-	x.Evidence.Proved += other.Evidence.Proved
-	x.Evidence.Bounded += other.Evidence.Bounded
-	x.Evidence.Assumed += other.Evidence.Assumed
-	x.Evidence.Unverified += other.Evidence.Unverified
+	x.Evidence.AddAll(other.Evidence)
 	x.IsFromLostSource = x.IsFromLostSource || other.IsFromLostSource
 }
 

@@ -126,7 +126,7 @@ func (r *runner) recordWrite(p *plan.Plan, o *observation) {
 	m := r.move
 	r.writtenAt = r.Now()
 	m.Times.Written, m.PlanDigest, m.Offsets = r.history.after(r.writtenAt), p.Digest, totalOffsets(p)
-	if r.hasWritten = true; r.Confirm == nil {
+	if r.isWriter = true; r.Confirm == nil {
 		m.Notes = sortedSet(append(m.Notes, "nobody was asked to confirm the write (--yes)"))
 	}
 	m.MayMissEarlyWrites = r.from == nil || r.isAccepted(AcceptTargetWrites)

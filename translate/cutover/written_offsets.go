@@ -180,7 +180,7 @@ func (r *runner) rewriteLowered(ctx context.Context, p *plan.Plan, v *apply.Veri
 			lowered = append(lowered, g.Group)
 		}
 	}
-	if len(lowered) == 0 || !r.hasWritten {
+	if len(lowered) == 0 || !r.isWriter {
 		return false
 	}
 	r.rewritten = sortedSet(append(r.rewritten, lowered...))

@@ -375,7 +375,7 @@ func (p *planner) translationRequestFor(g *groupDraft, w *rowDraft) TranslationR
 	}
 	w.consumedOnTarget = p.consumedOnTarget(g, w)
 	_, hasStayed := p.sel.Move.stayOf(g.group.Group)
-	w.isRaisedSinceStay = hasStayed && p.hasCommitOfMM2(g, r)
+	w.isRaisedSinceStay = hasStayed && r.CurrentCommit != nil && r.CurrentCommit.LeaderEpoch < 0
 	x.ConsumedOnTarget = max(x.ConsumedOnTarget, w.consumedOnTarget)
 	add := func(at int64) {
 		if at >= 0 && !slices.Contains(x.CompareOffsets, at) {

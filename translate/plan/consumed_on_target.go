@@ -22,7 +22,7 @@ func (p *planner) consumedOnTarget(g *groupDraft, x *rowDraft) int64 {
 	switch {
 	case move == nil:
 		return 0
-	case move.KeepsTargetOffsets && committed > left.Offset && !p.hasCommitOfMM2(g, row):
+	case move.keepsTargetOffset(row) && committed > left.Offset && !p.hasCommitOfMM2(g, row):
 		return committed
 	case wasObserved && !idsDiffer(left.TopicID, row.TargetTopicID) && !x.isCommitTruncated():
 		return left.Offset

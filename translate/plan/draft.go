@@ -107,7 +107,8 @@ type rowDraft struct {
 
 	consumedOnTarget   int64 // in a move: the group has consumed the records below this offset on the target itself
 	uncommittedRecords int64 // in a move: the offsets that the source holds, if the group has no commit there
-	// isRaisedSinceStay is set in a move if MirrorMaker 2 has replaced the offset at which the group once left the target.
+	// isRaisedSinceStay is set in a move if the group has been on the target, and its offset there has no leader epoch. If
+	// that is above what the group is known to have consumed, MirrorMaker 2 has raised it.
 	isRaisedSinceStay bool
 
 	isMM2Outdated bool // MirrorMaker 2's translation uses a sync from before the target topic was recreated

@@ -30,6 +30,10 @@ func (e *EvidenceCounts) Add(level proof.Level) {
 	}
 }
 
+func (e *EvidenceCounts) AddAll(other EvidenceCounts) {
+	*e = EvidenceCounts{e.Proved + other.Proved, e.Bounded + other.Bounded, e.Assumed + other.Assumed, e.Unverified + other.Unverified}
+}
+
 // FormatAssumptions formats assumptions as a clause that can follow "if" in a message.
 func FormatAssumptions(a proof.Assumptions) string { return strings.Join(a.Descriptions(), ", and ") }
 

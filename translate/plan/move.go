@@ -22,9 +22,10 @@ type Move struct {
 	// Stays has the last stay on the target of each group that has been there before.
 	Stays map[string]Stay
 
-	StartsAtEnd        bool // a partition without a commit starts after its present records, not before them
-	KeepsTargetOffsets bool // the operator confirms that the groups have consumed up to their offsets on the target
-	AcceptsLag         bool // the operator goes on without the records that the target lacks
+	StartsAtEnd          bool // a partition without a commit starts after its present records, not before them
+	KeepsTargetOffsets   bool // the operator confirms that the groups have consumed up to their offsets on the target
+	KeepsRestoredOffsets bool // the same, but only for partitions whose source offsets have expired
+	AcceptsLag           bool // the operator goes on without the records that the target lacks
 }
 
 // Stay is the time that a group has spent on a cluster. It has consumed all records there below the offsets at which it
@@ -298,4 +299,8 @@ func (p *planner) lacksOffsetIn(g *groupDraft, targetTopic string) bool {
 		}
 	}
 	return false
+}
+
+func (m *Move) keepsTargetOffset(row *Row) bool {
+	return m.KeepsTargetOffsets || m.KeepsRestoredOffsets && row.SourceOrigin != FromCommit
 }

@@ -87,7 +87,7 @@ func (o *cutoverOptions) addWaveFlags(c *cobra.Command) {
 // request converts the flags to a cutover.Request and opens its session, which the caller must close.
 func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err error) {
 	q = cutover.Request{Store: cutover.Store{Dir: o.Dir}, Now: o.Now, Sleep: o.Sleep,
-		RunCommand: o.runCommandLine, CompareCommand: o.compareCommandLine,
+		RunCommand: o.waveCommandLine, CompareCommand: o.compareCommandLine,
 		Selection: cutover.Selection{Groups: o.Groups, ExcludedGroups: o.ExcludedGroups, Topics: o.Topics}}
 	for _, text := range o.Accept {
 		id, err := cutover.ParseObstacleID(text)
@@ -130,7 +130,7 @@ func (o *cutoverOptions) request(ctx context.Context) (q cutover.Request, err er
 func (o *cutoverOptions) openForWave(ctx context.Context, q cutover.Request) (*session.Session, error) {
 	t := o.Options
 	t.Groups, t.Topics = nil, nil
-	t.IsFailback = t.SourceLost // groups may have to leave a cluster from which no flow replicates
+	t.IsFailback = true // groups may have to leave a cluster from which no flow replicates
 	s, err := t.OpenSession(ctx, nil, q.State)
 	o.Kubernetes = t.Kubernetes // suggested commands name the context and the namespace that were used
 	return s, err
@@ -138,6 +138,20 @@ func (o *cutoverOptions) openForWave(ctx context.Context, q cutover.Request) (*s
 
 func (o *cutoverOptions) renderOptions(screen term.Screen) render.Options {
 	return render.Options{Screen: screen, Verbose: o.Verbose}
+}
+
+// waveCommandLine returns a command line that runs a wave. --reverse among the flags refers to the wave's own flow, which
+// therefore replaces any other that was given.
+func (o *cutoverOptions) waveCommandLine(w *cutover.Wave, flags ...string) string {
+	if len(o.Flows) > 0 && !slices.Contains(flags, "--flow") {
+		flags = append([]string{"--flow", input.FormatFlowFlag(w.Flow)}, flags...)
+	}
+	if w.IsReusable() && slices.Contains(flags, "--source-lost") {
+		flags = cmdline.AppendFlag(slices.Clip(flags), "--group", w.Selection.Groups...)
+		flags = cmdline.AppendFlag(flags, "--exclude-group", w.Selection.ExcludedGroups...)
+		flags = cmdline.AppendFlag(flags, "--topic", w.Selection.Topics...)
+	}
+	return o.runCommandLine(w.Name, flags...)
 }
 
 // runCommandLine returns a command line for cutover run on the same clusters.

@@ -47,7 +47,7 @@ func (o *cutoverOptions) newReport(waves ...*cutover.Wave) *render.Report {
 		Command:        "cutover report",
 		Waves:          waves,
 		MissingFiles:   store.MissingFiles(waves),
-		RunCommand:     o.runCommandLine,
+		RunCommand:     o.waveCommandLine,
 		HasMovedOn:     func(w *cutover.Wave) bool { return cutover.HasMovedOn(w, all) },
 		StatusCommand:  o.commandLine([]string{"status"}, nil),
 		CompareCommand: o.compareCommandLine,

@@ -49,7 +49,7 @@ func (o *cutoverOptions) status(ctx context.Context) error {
 	if len(o.Groups)+len(o.Topics) > 0 {
 		return problem.Usagef("status lists all groups: omit --group and --topic")
 	}
-	q := cutover.Request{Store: cutover.Store{Dir: o.Dir}, RunCommand: o.runCommandLine}
+	q := cutover.Request{Store: cutover.Store{Dir: o.Dir}, RunCommand: o.waveCommandLine}
 	if q.Planning.Tool = cli.Tool(); len(o.ConnectionArgs()) > 0 {
 		if q, err = o.request(ctx); err != nil {
 			return err

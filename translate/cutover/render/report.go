@@ -26,7 +26,7 @@ type Report struct {
 	Waves         []*cutover.Wave  `json:"waves"`
 	MissingFiles  []string         `json:"missingFiles,omitempty"` // plans and journals that the waves name
 	// RunCommand returns the command line that runs a wave, with further flags.
-	RunCommand func(wave string, flags ...string) string `json:"-"`
+	RunCommand func(wave *cutover.Wave, flags ...string) string `json:"-"`
 	// HasMovedOn, if not nil, reports whether a later wave has taken any of the groups of a wave's last move.
 	HasMovedOn    func(*cutover.Wave) bool `json:"-"`
 	StatusCommand string                   `json:"-"`
@@ -274,20 +274,23 @@ func (r *Report) nextFields(w *cutover.Wave) []layout.Field {
 	if m.From.Lost {
 		same = append(same, "--source-lost")
 	}
-	again, back := r.RunCommand(w.Name, same...), r.RunCommand(w.Name, opposite...)
+	again, back := r.RunCommand(w, same...), r.RunCommand(w, opposite...)
 	next := layout.Field{Label: "next", Text: "See what is left to do:", Command: r.StatusCommand}
 	wayBack := layout.Field{Label: "way back", Text: fmt.Sprintf("to %q, with what was produced on %q since:", m.From.Alias, m.To.Alias), Command: back}
 	switch {
+	case r.HasMovedOn != nil && r.HasMovedOn(w):
+		next.Text = "Another wave has moved some of these groups since. See where they are:"
+		return []layout.Field{next}
 	case m.IsGivenUp(), m.IsWritten() && m.IsRolledBack():
-		return []layout.Field{
-			{Label: "next", Text: fmt.Sprintf("Run the applications on %q. Do not start these groups on %q.", m.From.Alias, m.To.Alias)},
-			{Label: "or", Text: "Move them after all:", Command: again},
+		text := fmt.Sprintf("Run the applications on %q. Do not start these groups on %q.", m.From.Alias, m.To.Alias)
+		if m.IsGivenUp() && len(m.Journals) > 0 {
+			text += fmt.Sprintf(" An interrupted write may have changed their offsets there; translate rollback restores "+
+				"them from %s.", strings.Join(m.Journals, ", "))
 		}
+		return []layout.Field{{Label: "next", Text: text}, {Label: "or", Text: "Move them after all:", Command: again}}
 	case !m.IsWritten():
 		next.Text, next.Command = "Go on, with the same flags as before:", again
 		wayBack.Text = fmt.Sprintf("Give the move up, and restart the applications on %q:", m.From.Alias)
-	case r.HasMovedOn != nil && r.HasMovedOn(w):
-		return []layout.Field{next}
 	case !m.IsFinished() && m.HasTrouble():
 		next.Text, next.Command = "Resolve the warnings. Then this goes on:", again
 	case !m.IsFinished():

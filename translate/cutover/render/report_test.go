@@ -17,7 +17,7 @@ func TestReportOfAStoredWave(t *testing.T) {
 		t.Fatal(err)
 	}
 	waves[0].LastMove().Groups[0].ID = "<b>|x"
-	r := &Report{Waves: waves, RunCommand: func(wave string, flags ...string) string { return "run " + wave + " " + strings.Join(flags, " ") }}
+	r := &Report{Waves: waves, RunCommand: func(w *cutover.Wave, flags ...string) string { return "run " + w.Name + " " + strings.Join(flags, " ") }}
 	var page, markdown strings.Builder
 	if err := layout.WriteDocumentPage(&page, r.Document()); err != nil {
 		t.Fatal(err)
@@ -58,7 +58,7 @@ func TestVerdictKeepsWhatEarlierMovesLeftBehind(t *testing.T) {
 	if word, _, text := verdictOf(wave); word != "MOVED BACK" || !strings.HasSuffix(text, want) {
 		t.Errorf("%s %s", word, text)
 	}
-	r := &Report{RunCommand: func(wave string, flags ...string) string { return wave + " " + strings.Join(flags, " ") }}
+	r := &Report{RunCommand: func(w *cutover.Wave, flags ...string) string { return w.Name + " " + strings.Join(flags, " ") }}
 	r.StatusCommand = "status" // it reads from the flows whether "b" is still kept as a standby
 	if next := r.nextFields(wave); next[0].Command != "status" || next[1].Command != "pay " {
 		t.Errorf("%+v", next)

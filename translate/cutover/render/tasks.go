@@ -17,7 +17,8 @@ func writeTask(out *layout.FieldWriter, t *cutover.Task, o Options) {
 	text, back := describeTask(t, o)
 	if t.ReplicatesLostRecords {
 		text += " When it runs again, it also replicates the records that were lost, after newer ones. A group that " +
-			"had consumed them gets them twice."
+			"had consumed them gets them twice. If a topic has one name on both clusters, the way back then copies them to " +
+			t.From + " once more; to prevent that, add it to topics.exclude too."
 	}
 	hasSteps := len(t.Fix.Steps) > 0 || t.Fix.Text != ""
 	if hasSteps && t.Kind.IsOptional() && !o.Verbose {
