@@ -273,7 +273,7 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 		finding.StageCommit:      withTargetOffset,
 	} {
 		if s := &out[stage]; s.Status == "ok" && done == 0 {
-			s.Label = "-"
+			s.Label = finding.LabelNothingChecked
 			if slices.ContainsFunc(rows, func(j assessedPartition) bool { return j.result.Outcome == finding.OutcomePending }) {
 				s.Label = statusPending
 			}
@@ -307,7 +307,9 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 	out[4].Facts = finding.NamedValues{{Name: "beyond the end", Value: beyond}}
 	out[4].Text = "no offset is beyond its log end offset"
 	if withTargetOffset == 0 {
-		out[4].Text = "no offset to check"
+		if out[4].Text = "no offset to check"; out[4].Status == "ok" {
+			out[4].Label = finding.LabelNothingChecked
+		}
 	}
 	if n := countUnknownLogEnds(rows); n > 0 {
 		out[4].Text = fmt.Sprintf("the log end offset could not be read for %s", finding.CountWithNoun(n, "offset"))

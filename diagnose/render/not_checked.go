@@ -94,7 +94,7 @@ func (p *printer) describeExcludedGroups(g *finding.SkippedGroups) string {
 		names[i] = p.clean(n)
 	}
 	if g.Count > len(names) {
-		names = append(names, p.Screen.Ellipsis())
+		names = append(names, fmt.Sprintf("and %d more", g.Count-len(names)))
 	}
 	return text + " (" + strings.Join(names, ", ") + ")"
 }

@@ -5,50 +5,51 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
-	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
 // Layout of the overview at the top of a report. Its verdict, cause, impact and fix must fit a 24-line terminal without scrolling.
 const (
-	overviewRows       = 16 // maximum height of the overview
-	overviewLabelWidth = 9  // width of the label column
-	maxOtherFindings   = 4  // additional findings listed, one line each
+	overviewLabelWidth = 9 // width of the label column
+	maxOtherFindings   = 4 // additional findings listed, one line each
 )
 
 const pendingImpact = "Do not fail over yet: MirrorMaker 2 still has work to do."
 
 func (p *printer) printOverview() {
 	f := p.primaryFinding()
-	p.field("Detail", p.heading(f), generousLineLimit)
+	p.field("Detail", p.heading(f))
 	if f == nil {
-		p.field("Evidence", p.prose(p.lastActivity()), 2)
-		p.field("Not read", p.prose(strings.Join(p.report.Summary.NotRead, ", ")), 2)
+		p.field("Evidence", p.prose(p.lastActivity()))
+		p.field("Not read", p.prose(strings.Join(p.report.Summary.NotRead, ", ")))
 		p.printWorkaround()
 		if again := p.waitCommand(); again != "" {
-			p.field("Impact", pendingImpact, 2)
+			p.field("Impact", pendingImpact)
 			p.commandField("Wait", again)
 		}
 		return
 	}
-	p.field("Where", p.subjectsOf(f), 1)
-	why := 3
-	if finding.IsConnectionCode(f.Code) { // allow more lines for a connection error, whose text is the only evidence
-		why = 6
+	if !p.omits(omitSubjects) {
+		p.field("Where", p.subjectsOf(f))
 	}
-	p.field("Cause", p.prose(f.Cause), why)
-	if finding.IsConnectionCode(f.Code) {
-		p.field("Observed", strings.ReplaceAll(formatObserved(p.Screen, f.Observed), "\u00a0", " "), 2)
+	p.field("Impact", p.shortened(p.prose(p.impact(f))))
+	isConnection := finding.IsConnectionCode(f.Code) // the text of its error is the only evidence
+	if isConnection {
+		p.field("Cause", p.prose(f.Cause))
+	} else {
+		p.field("Cause", p.shortened(p.prose(f.Cause)))
 	}
-	p.field("Log", p.prose(f.Log), 6)
-	p.printConfigCause(f)
-	p.field("Suspect", p.prose(f.Suspect), 3)
-	p.field("Impact", p.prose(p.impact(f)), 3)
+	if !p.omits(omitEvidence) {
+		if isConnection || p.report.PastedInputs.IsOffline() && !p.opts.Verbose {
+			p.field("Observed", strings.ReplaceAll(formatObserved(p.Screen, f.Observed), "\u00a0", " "))
+		}
+		p.field("Log", p.shortened(p.prose(f.Log)))
+		p.printConfigCause(f)
+		p.field("Suspect", p.shortened(p.prose(f.Suspect)))
+	}
+	p.firstFix(f)
+	p.alternativeFix(f)
 	p.printWorkaround()
-	below := &printer{Printer: term.Printer{Screen: p.Screen}, report: p.report, opts: p.opts}
-	below.alternativeFix(f)
-	below.commandField("Verify", p.verifyCommand(f))
-	p.firstFix(f, overviewRows-p.rows()-below.rows())
-	p.Write(below.Bytes())
+	p.commandField("Verify", p.verifyCommand(f))
 }
 
 // printWorkaround prints the command that confirms the offsets by comparing records or, if none is needed, the report's
@@ -56,9 +57,11 @@ func (p *printer) printOverview() {
 func (p *printer) printWorkaround() {
 	if again := p.recordsCommand(); again != "" {
 		p.commandField("Confirm", again)
-	} else if n := p.report.Workaround; n != nil {
-		p.field("For now", p.prose(n.Text), 2)
-		p.Line(strings.Repeat(" ", overviewLabelWidth) + p.Screen.ApplyStyle(term.StyleBold, p.clean(n.Command)))
+	} else if n := p.report.Workaround; n != nil && p.omits(omitWorkaroundText) {
+		p.commandField("For now", n.Command)
+	} else if n != nil {
+		p.field("For now", p.prose(n.Text))
+		p.commandLine(n.Command)
 	}
 }
 
@@ -101,7 +104,7 @@ func (p *printer) allGroupsResume() bool {
 func (p *printer) printConfigCause(f *finding.Finding) {
 	for _, c := range f.CausedBy {
 		if len(c.Subjects) > 0 && c.Subjects[0].File != "" {
-			p.field("Config", fileLocation(p.Screen, c.Subjects[0])+": "+p.prose(c.Cause), 2)
+			p.field("Config", fileLocation(p.Screen, c.Subjects[0])+": "+p.prose(c.Cause))
 			return
 		}
 	}

@@ -19,9 +19,13 @@ func (p *printer) alternativeFix(f *finding.Finding) {
 	if slices.ContainsFunc(x.Steps, func(st finding.FixStep) bool { return st.Destructive }) {
 		return // a destructive fix must be shown with its steps, and there is no room for them here
 	}
-	p.field("Or", p.prose(x.Text), 2)
-	if len(x.Steps) > 0 && movesOffsets(x.Steps[0].Command) {
-		p.Line(strings.Repeat(" ", overviewLabelWidth) + p.Screen.ApplyStyle(term.StyleBold, p.clean(x.Steps[0].Command)))
+	hasCommand := len(x.Steps) > 0 && movesOffsets(x.Steps[0].Command)
+	if p.omits(omitAlternativeFix) && FailoverAdviceIn(f) == "" {
+		return
+	}
+	p.field("Or", p.prose(x.Text))
+	if hasCommand {
+		p.commandLine(x.Steps[0].Command)
 	}
 }
 
@@ -29,47 +33,37 @@ func movesOffsets(command string) bool {
 	return strings.HasPrefix(command, "mm2doctor translate") || strings.HasPrefix(command, "mm2doctor cutover run")
 }
 
-// firstFix prints the first fix that suits the deployment mode, with as many whole steps as fit. room is the number of lines available.
-func (p *printer) firstFix(f *finding.Finding, room int) {
+// firstFix prints the first fix that suits the deployment mode. It prints all of its steps, or else how to get them.
+func (p *printer) firstFix(f *finding.Finding) {
 	show, _ := p.applicableFixes(f)
 	if len(show) == 0 {
 		return
 	}
 	x := &f.Fixes[show[0]]
-	before := p.rows()
-	text := p.prose(x.Text)
-	most := 3
-	if len(x.Steps) == 0 {
-		most = room
-	}
-	p.field("Fix", text, max(1, min(most, room)))
-	if len(x.Steps) == 1 && x.Steps[0].Command == "" && len(x.Steps[0].Properties) == 0 {
+	p.field("Fix", p.prose(x.Text))
+	switch {
+	case len(x.Steps) == 0, len(x.Steps) == 1 && x.Steps[0].Command == "" && len(x.Steps[0].Properties) == 0:
 		return // a single step with no command or settings would only repeat the text printed above
+	case changesOnlyOneSetting(x):
+		setting := x.Steps[0].Properties[0]
+		p.commandLine(fmt.Sprint(setting.Name, " = ", setting.Value))
+		return
+	case p.opts.Verbose:
+		p.field("", "The steps are below.")
+		return
+	case p.omitsSteps:
+		p.field("", fmt.Sprintf("Run this command again with -v for the %s.", finding.CountWithNoun(len(x.Steps), "step")))
+		return
 	}
-	for i := range x.Steps {
-		st := x.Steps[i]
+	for i, st := range x.Steps {
 		if len(x.Steps) == 1 && len(st.Properties) > 0 {
 			st.Text = "" // the only step's text would repeat the fix's text
 		}
 		if i+1 == len(x.Steps) { // the line that says how to verify the fix takes the place of the wait
 			st.Command = st.CommandWithoutWait()
 		}
-		lines := p.stepLines(i+1, &st, len(x.Steps) > 1)
-		height := 0
-		for _, l := range lines {
-			height += p.height(l)
-		}
-		left := room - (p.rows() - before)
-		if more := len(x.Steps) - i; height > left || height == left && more > 1 {
-			if i == 0 && changesOnlyOneSetting(x) {
-				p.Line(strings.Repeat(" ", overviewLabelWidth) + strings.TrimLeft(lines[len(lines)-1], " "))
-				return
-			}
-			p.Line(strings.Repeat(" ", overviewLabelWidth) + fmt.Sprintf("%s %d more %s: -v", p.Screen.Ellipsis(), more, plural("step", more)))
-			return
-		}
-		for _, l := range lines {
-			p.Line(l)
+		for _, line := range p.stepLines(i+1, &st, len(x.Steps) > 1) {
+			p.Line(line)
 		}
 	}
 }

@@ -36,11 +36,15 @@ func (p *printer) printOtherFindings() {
 			told = append(told, &alike{f, 0})
 		}
 	}
+	omitsRemarks := p.omits(omitRemarks)
+	if omitsRemarks {
+		notices, remarks = nil, 0
+	}
 	var more []string
 	if n := len(told) - maxOtherFindings; n > 0 {
 		more, told = append(more, finding.CountWithNoun(n, "more finding")), told[:maxOtherFindings]
 	}
-	if len(told)+len(notices)+remarks+len(p.report.NotChecked)+len(p.report.SkippedGroups) > 0 {
+	if len(told)+len(notices)+remarks > 0 || !omitsRemarks && len(p.report.NotChecked)+len(p.report.SkippedGroups) > 0 {
 		p.Blank()
 	}
 	for _, f := range told {
@@ -58,16 +62,17 @@ func (p *printer) printOtherFindings() {
 		p.HangingIndent(p.Screen.ApplyStyle(style, term.PadRight(f.Severity.String(), overviewLabelWidth)), overviewLabelWidth, text)
 	}
 	for _, f := range notices {
-		p.field("info", p.clean(f.ID)+" "+p.subjectsOf(f)+": "+p.prose(f.Notice), 3)
+		p.field("info", p.clean(f.ID)+" "+p.subjectsOf(f)+": "+p.prose(f.Notice))
 	}
 	if remarks > 0 {
 		more = append(more, finding.CountWithNoun(remarks, "info finding"))
 	}
-	if n := len(p.report.NotChecked); n > 0 {
+	explainsVerdict := p.primaryFinding() == nil
+	if len(p.report.NotChecked) > 0 && (!omitsRemarks || explainsVerdict) {
 		p.firstNotChecked()
 	}
-	for i := range p.report.SkippedGroups {
-		p.field("excluded", p.describeExcludedGroups(&p.report.SkippedGroups[i]), 2)
+	for i := 0; i < len(p.report.SkippedGroups) && !omitsRemarks; i++ {
+		p.field("excluded", p.describeExcludedGroups(&p.report.SkippedGroups[i]))
 	}
 	if len(more) > 0 {
 		p.Line(term.PadRight("more", overviewLabelWidth) + strings.Join(more, ", ") + ": -v")
@@ -81,7 +86,7 @@ func (p *printer) firstNotChecked() {
 	if more := len(p.report.NotChecked) - 1; more > 0 {
 		text += fmt.Sprintf("; and %d more (-v)", more)
 	}
-	p.field("unknown", text, 3)
+	p.field("unknown", text)
 }
 
 func (p *printer) collectedAt() (at time.Time, isKnown bool) {
@@ -91,7 +96,8 @@ func (p *printer) collectedAt() (at time.Time, isKnown bool) {
 
 func (p *printer) printFooter() {
 	var parts []string
-	if to, isKnown := p.collectedAt(); isKnown {
+	showsTime := p.opts.IsFromFile || p.opts.Verbose || p.primaryFinding() == nil
+	if to, isKnown := p.collectedAt(); isKnown && showsTime {
 		parts = append(parts, "Collected at "+to.UTC().Format("2006-01-02 15:04:05Z"))
 	}
 	if !p.opts.Verbose {
@@ -103,8 +109,10 @@ func (p *printer) printFooter() {
 	if p.opts.ExitCode >= 0 {
 		parts = append(parts, fmt.Sprintf("exit %d", p.opts.ExitCode))
 	}
-	p.Blank()
-	if p.opts.FeedbackHint != "" && p.report.Summary.Verdict != finding.VerdictHealthy {
+	if !p.omits(omitSubjects) {
+		p.Blank()
+	}
+	if p.opts.FeedbackHint != "" && p.opts.Verbose && p.report.Summary.Verdict != finding.VerdictHealthy {
 		p.HangingIndent("", 0, p.opts.FeedbackHint)
 	}
 	p.HangingIndent("", 0, joinUnbreakable(parts, " "+p.Screen.DotSeparator()+" "))

@@ -32,28 +32,18 @@ func stripColors(line string) string {
 	return b.String()
 }
 
-// field prints a label and up to `most` lines of text. Longer text is cut, after a clause if possible.
-func (p *printer) field(label, text string, most int) {
+// field prints a label and its text, unless that is empty.
+func (p *printer) field(label, text string) {
 	if text == "" {
 		return
 	}
 	width := max(overviewLabelWidth, len(label)+1)
-	lines := term.WrapText(text, p.Screen.TextWidth()-width)
-	if len(lines) > most {
-		text = cutAtClause(strings.Join(lines[:most], " "), p.Screen.Ellipsis())
-	}
 	p.HangingIndent(p.Screen.ApplyStyle(term.StyleBold, term.PadRight(label, width)), width, text)
 }
 
-// cutAtClause truncates text after its last complete clause or, if that would drop more than half, at the last space.
-func cutAtClause(text, dots string) string {
-	if at := max(strings.LastIndex(text, "; "), strings.LastIndex(text, ". ")); at > len(text)/2 {
-		return text[:at] + "."
-	}
-	if at := strings.LastIndex(text, ", "); at > len(text)/2 {
-		return text[:at] + ", " + dots
-	}
-	return strings.TrimRight(text[:max(strings.LastIndexAny(text, " "), 0)], " ,;:(") + " " + dots
+// commandLine prints a command below the text of a field.
+func (p *printer) commandLine(command string) {
+	p.Line(strings.Repeat(" ", overviewLabelWidth) + p.Screen.ApplyStyle(term.StyleBold, p.clean(command)))
 }
 
 func (p *printer) commandField(label, cmd string) {

@@ -80,7 +80,10 @@ Groups, if you fail over now: 4 (without those that a filter excludes)
 
 func TestHealthyReportHasNoFeedbackHint(t *testing.T) {
 	for name, want := range map[string]bool{"healthy": false, "broken": true, "unknown": true} {
-		got := string(text(t, reports[name](), Options{FeedbackHint: "Wrong answer?"}))
+		got := string(text(t, reports[name](), Options{FeedbackHint: "Wrong answer?", Verbose: true}))
+		if short := string(text(t, reports[name](), Options{FeedbackHint: "Wrong answer?"})); strings.Contains(short, "Wrong answer?") {
+			t.Errorf("%s has the hint without -v", name)
+		}
 		if strings.Contains(got, "\nWrong answer?\n") != want {
 			t.Errorf("%s:\n%s", name, got)
 		}

@@ -29,7 +29,9 @@ func (p *printer) printPartitionTable() error {
 		}
 		rows = append(rows, x)
 	}
-	if len(rows) == 0 {
+	differs := func(x *finding.PartitionResult) bool { return x.Status != rows[0].Status }
+	isRepetitive := len(rows) > 3 && !slices.ContainsFunc(rows, differs) && p.primaryFinding() != nil
+	if len(rows) == 0 || !p.opts.Verbose && (isRepetitive || p.omits(omitTable)) {
 		return nil
 	}
 	slices.SortStableFunc(rows, func(a, b *finding.PartitionResult) int { return cmp.Compare(rowRank(a), rowRank(b)) })
@@ -98,7 +100,7 @@ func (p *printer) printPartitionTable() error {
 		return err
 	}
 	if n := len(rows) - len(shown); n > 0 {
-		p.Line("  " + p.Screen.Ellipsis() + " " + p.Screen.FormatInt(int64(n)) + " more (-v)")
+		p.Line("  and " + p.Screen.FormatInt(int64(n)) + " more (-v)")
 	}
 	return nil
 }

@@ -5,14 +5,9 @@ import (
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
-	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
-const (
-	maxNotes = 4
-	// generousLineLimit is enough lines to print any finding's text in full.
-	generousLineLimit = 12
-)
+const maxNotes = 4
 
 // pastedEvidence prints the offsets and other values behind each finding, if the user supplied only saved output of Kafka's tools. The user
 // can then find those values in that output. Info findings are included, since they may be the only clues.
@@ -22,28 +17,33 @@ func (p *printer) pastedEvidence() {
 	}
 	for i := range p.report.Findings[:min(len(p.report.Findings), maxOtherFindings)] {
 		f := &p.report.Findings[i]
+		if f == p.primaryFinding() { // the overview has it
+			p.printEffects(f)
+			continue
+		}
+		if p.omits(omitSubjects) && p.primaryFinding() != nil {
+			return
+		}
 		p.Blank()
 		text := p.prose(f.Cause)
 		if who := p.subjectsOf(f); who != "" {
 			text = who + ": " + text
 		}
-		p.field(f.CodeText, text, generousLineLimit)
-		p.field("", strings.ReplaceAll(formatObserved(p.Screen, f.Observed), "\u00a0", " "), generousLineLimit)
-		for _, effect := range f.Consequences {
-			p.field("", "leads to "+p.clean(effect.Code)+" "+strings.ReplaceAll(formatObserved(p.Screen, effect.Observed), "\u00a0", " "), generousLineLimit)
-		}
-		if f != p.primaryFinding() {
-			p.field("", p.prose(f.Log), generousLineLimit)
-		}
-		if show, _ := p.applicableFixes(f); len(show) > 0 && (f != p.primaryFinding() || p.isCutInOverview(&f.Fixes[show[0]])) {
-			p.field("", p.prose(f.Fixes[show[0]].Text), generousLineLimit)
+		p.field(f.CodeText, text)
+		p.field("", strings.ReplaceAll(formatObserved(p.Screen, f.Observed), "\u00a0", " "))
+		p.printEffects(f)
+		p.field("", p.prose(f.Log))
+		if show, _ := p.applicableFixes(f); len(show) > 0 {
+			p.field("", p.prose(f.Fixes[show[0]].Text))
 		}
 	}
 }
 
-// isCutInOverview reports whether the overview has too few lines for the text of a fix that has steps.
-func (p *printer) isCutInOverview(fix *finding.Fix) bool {
-	return len(fix.Steps) > 0 && len(term.WrapText(p.prose(fix.Text), p.Screen.TextWidth()-overviewLabelWidth)) > 3
+func (p *printer) printEffects(f *finding.Finding) {
+	for i := 0; i < len(f.Consequences) && !p.omits(omitSubjects); i++ {
+		effect := &f.Consequences[i]
+		p.field("", "leads to "+p.clean(effect.Code)+" "+strings.ReplaceAll(formatObserved(p.Screen, effect.Observed), "\u00a0", " "))
+	}
 }
 
 // pastedInputs prints how many lines of the user's pasted tool output mm2doctor used, and which command's output would help most next.
@@ -71,16 +71,19 @@ func (p *printer) pastedInputs() {
 			}
 		}
 	}
-	p.field("Input", finding.CountWithNoun(len(p.report.PastedInputs.Files), "file")+", "+formatLineCounts(used, idle, lost), generousLineLimit)
+	p.field("Input", finding.CountWithNoun(len(p.report.PastedInputs.Files), "file")+", "+formatLineCounts(used, idle, lost))
+	if p.omits(omitRemarks) {
+		notes = nil
+	}
 	if notes = append(doubts, notes...); len(notes) > maxNotes && !p.opts.Verbose {
 		notes = append(notes[:maxNotes], fmt.Sprintf("and %d more (-v)", len(notes)-maxNotes))
 	}
 	for _, n := range notes {
-		p.field("", p.prose(n), generousLineLimit)
+		p.field("", p.prose(n))
 	}
 	if c := p.report.NextCommand; c != nil {
-		p.field("Next", p.describeNextCommand(c), generousLineLimit)
-		p.Line(strings.Repeat(" ", overviewLabelWidth) + p.Screen.ApplyStyle(term.StyleBold, p.clean(c.Command)))
+		p.field("Next", p.describeNextCommand(c))
+		p.commandLine(c.Command)
 	}
 }
 

@@ -18,15 +18,28 @@ type Options struct {
 	RerunCommand     string
 	ShowDecisionTree bool // also print the path through the decision tree
 	ShowGroups       bool // also print the table of groups
-	// FeedbackHint is a closing line about where to report a wrong diagnosis. A healthy report omits it.
+	// FeedbackHint is a closing line of -v about where to report a wrong diagnosis. A healthy report omits it.
 	FeedbackHint       string
 	HasComparedRecords bool // the diagnosis ran with --records
+	IsFromFile         bool // the data was not collected just now, so its time is shown
 }
 
 // WriteText writes the human-readable report: the verdict with its cause and fix, one line per replication stage, and the problem partitions.
 // Verbose adds all details. Only write errors are returned.
 func WriteText(w io.Writer, r *finding.Report, o Options) error {
-	p := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o, report: r}
+	p, err := fittedReport(r, o)
+	if err != nil {
+		return err
+	}
+	if p.rows() > term.StandardRows {
+		p.heading(p.primaryFinding())
+	}
+	_, err = w.Write(p.Bytes())
+	return err
+}
+
+func (p *printer) printReport() error {
+	o := p.opts
 	p.printOverview()
 	if o.Verbose {
 		p.Blank()
@@ -40,22 +53,21 @@ func WriteText(w io.Writer, r *finding.Report, o Options) error {
 		p.printOtherFindings()
 	}
 	p.pastedEvidence()
+	before := p.rows()
 	if err := p.printGroupTable(); err != nil {
 		return err
 	}
+	p.requestedRows = p.rows() - before
 	if err := p.printPartitionTable(); err != nil {
 		return err
 	}
-	if o.ShowDecisionTree {
+	if before = p.rows(); o.ShowDecisionTree {
 		p.printDecisionTrees()
 	}
+	p.requestedRows += p.rows() - before
 	p.pastedInputs()
 	p.printFooter()
-	if p.rows() > term.StandardRows {
-		p.heading(p.primaryFinding())
-	}
-	_, err := w.Write(p.Bytes())
-	return err
+	return nil
 }
 
 // WriteVerdictLine writes only the one-line verdict of a diagnosis, for --quiet.
@@ -72,6 +84,10 @@ type printer struct {
 	term.Printer
 	opts   Options
 	report *finding.Report
+
+	omitted       omission // this part, and all that go before it
+	omitsSteps    bool     // of the fix
+	requestedRows int      // those of --groups and --tree, for which nothing is omitted
 }
 
 // clean escapes the characters of text that the terminal cannot show safely.
@@ -178,9 +194,13 @@ func (p *printer) printStageDetails() {
 			flow = l.Flow
 			p.printFlowHeading(flow)
 		}
-		style, mark := statusStyle(l.Status)
+		shown := l.Status
+		if l.Label == finding.LabelNothingChecked {
+			shown = l.Label
+		}
+		style, mark := statusStyle(shown)
 		fixed := fmt.Sprintf(" %d %s  ", l.Stage, term.PadRight(p.clean(l.Name), name))
-		word := term.PadRight(statusLabel(l.Status), status)
+		word := term.PadRight(statusLabel(shown), status)
 		head := p.Screen.RenderSymbol(mark) + fixed + p.Screen.ApplyStyle(style, word) + "  "
 		text := p.prose(l.Text)
 		if text == "" {

@@ -161,6 +161,9 @@ type StageStatus struct {
 	Label string `json:"-"`
 }
 
+// LabelNothingChecked is the Label of a stage that had nothing to check.
+const LabelNothingChecked = "-"
+
 // SetText sets Text to "prefix: text" and ShortText to text. If prefix is empty, it sets Text to text and clears
 // ShortText.
 func (s *StageStatus) SetText(prefix, text string) {

@@ -1,0 +1,60 @@
+package cmd
+
+import (
+	"bytes"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/mm2doctor/mm2doctor/internal/demo"
+	"github.com/mm2doctor/mm2doctor/internal/term"
+)
+
+func screenOf(args ...string) string {
+	var out bytes.Buffer
+	env := func(name string) string { return map[string]string{"COLUMNS": "80", "LANG": "C.UTF-8"}[name] }
+	Main(args, &term.Streams{In: &bytes.Buffer{}, Out: &out, Err: &bytes.Buffer{}, Env: env})
+	return out.String()
+}
+
+// checkOneScreen checks that a report cuts no sentence and, unless it lists further findings, fits 23 rows of 80 columns.
+func checkOneScreen(t *testing.T, screen string) {
+	t.Helper()
+	rows, hasOtherFindings := 0, false
+	for line := range strings.Lines(screen) {
+		rows += 1 + max(0, term.DisplayWidth(strings.TrimSuffix(line, "\n"))-1)/80
+		hasOtherFindings = hasOtherFindings || strings.HasPrefix(line, "error ") || strings.HasPrefix(line, "warning ")
+		isCut := strings.HasSuffix(line, "…\n")
+		if isCut || strings.HasPrefix(line, "ok ") && strings.Contains(line, " to check") {
+			t.Errorf("the line %q is cut, or is ok without a check", line)
+		}
+	}
+	if hasFinding := strings.Contains(screen, "\nCause "); rows == 0 || hasFinding && !hasOtherFindings && rows > 23 {
+		t.Errorf("%d rows:\n%s", rows, screen)
+	}
+}
+
+func TestEveryDemoFitsOneScreen(t *testing.T) {
+	t.Parallel()
+	for _, s := range demo.Scenarios() {
+		t.Run(s.Name, func(t *testing.T) {
+			t.Parallel()
+			checkOneScreen(t, screenOf("demo", s.Name))
+		})
+	}
+}
+
+func TestEveryStoredSnapshotFitsOneScreen(t *testing.T) {
+	t.Parallel()
+	var paths []string
+	for _, pattern := range []string{"codes/*/bundle.json", "outcomes/*.json", "formats/*/snapshot.json"} {
+		found, _ := filepath.Glob("../fixtures/" + pattern)
+		paths = append(paths, found...)
+	}
+	if len(paths) < 50 {
+		t.Fatalf("only %d snapshots were found", len(paths))
+	}
+	for _, path := range paths {
+		t.Run(strings.TrimPrefix(path, "../fixtures/"), func(t *testing.T) { checkOneScreen(t, screenOf("diagnose", path)) })
+	}
+}
