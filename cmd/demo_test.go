@@ -131,7 +131,7 @@ func TestDemoKeepCutover(t *testing.T) {
 	script := cd + " && $(" + check + " | grep -o 'mm2doctor cutover run.*') --yes --quiet-period 200ms --deadline 2m" +
 		" && mm2doctor cutover run wave-1 mm2.properties --reverse --yes --quiet-period 200ms --deadline 2m"
 	b, err := exec.Command("sh", "-c", script).CombinedOutput()
-	if err != nil || !strings.Contains(string(b), "MOVED") {
+	if err != nil || !strings.Contains(string(b), "groups moved from") {
 		t.Errorf("%s: %v\n%s", script, err, b)
 	}
 }

@@ -83,7 +83,7 @@ func (t *TopicResult) exportedRanges() []RecordRange {
 	return ranges
 }
 
-// exportedRecord is one line of an export. It is documented in docs/compare.md.
+// exportedRecord is one line of an export. It is documented in docs/schema/README.md.
 type exportedRecord struct {
 	Topic       string `json:"topic"`
 	TargetTopic string `json:"targetTopic"`

@@ -15,14 +15,17 @@ import (
 func WriteDryRunText(w io.Writer, out *apply.Outcome, o Options) error {
 	t := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o}
 	p := out.Summary.Partitions
-	mark := resultMarks[out.Result]
+	verdict := resultVerdicts[out.Result]
+	if out.Result != apply.ResultRefused {
+		verdict.word = "PLAN"
+	}
 	others := labeledCounts{{p.Removed, "would be deleted"}, {p.AlreadyCorrect, "already correct"}, {p.Refused, "refused"},
 		{p.Unknown, "unknown"}, {p.Differs, "different"}, {p.Untouched, "left unchanged"}}
 	sum := fmt.Sprintf("%s would be written%s", finding.CountWithNoun(p.Written, "offset"), others)
 	if moved := countChangedSinceWrite(out); moved > 0 {
-		mark, sum = term.SymbolWarning, fmt.Sprintf("%s at the time of the run; %d changed since (translate verify shows how)", sum, moved)
+		verdict.style, sum = term.StyleWarning, fmt.Sprintf("%s at the time of the run; %d changed since (translate verify shows how)", sum, moved)
 	}
-	t.writeOutcomeHeadline(mark, "dry run: nothing was written on "+formatCluster(out.Cluster), sum)
+	t.writeOutcomeHeadline(verdict, "dry run: nothing was written on "+formatCluster(out.Cluster), sum)
 	if err := t.outcomeDetails(out, t.dryRunRows); err != nil {
 		return err
 	}

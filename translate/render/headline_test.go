@@ -50,16 +50,16 @@ func TestHeadlineIsOneLine(t *testing.T) {
 	refused.Refusal, dryRun.DryRun = &apply.Refusal{Code: 703, Reason: "another cluster"}, true
 	for want, value := range map[string]any{
 		"PLAN       a->b: 2 offsets to set on b. Not applied yet.":                   base(t),
-		"NOT READY  a->b: 1 of 2 groups still active on a. Not applied yet.":         running(t),
-		"! MM2D-712: 1 of 3 groups are as planned on b (Xy), 2 are not":              outcome(),
-		"! dry run: nothing was written on b (Xy)":                                   dryRun,
+		"PLAN       a->b: 1 of 2 groups still active on a. Not applied yet.":         running(t),
+		"PARTIAL    MM2D-712: 1 of 3 groups are as planned on b (Xy), 2 are not":              outcome(),
+		"PLAN       dry run: nothing was written on b (Xy)":                                   dryRun,
 		"REFUSED    the plan could not be verified (MM2D-703)":                       refused,
-		"OK         the plan sets no offsets on b":                                   verified(0),
-		"OK         3 offsets are as planned on b":                                   verified(3),
-		"OK         3 offsets are as planned on b; consumers have taken over 1 more": verified(3, 11),
-		"OK         1 offset was planned; consumers have since moved past it":        verified(0, 11),
-		"OK         2 offsets were planned; consumers have since moved past them":    verified(0, 11, 12),
-		"OK         2 offsets were planned; consumers have since taken them over":    verified(0, 11, 9),
+		"DONE       the plan sets no offsets on b":                                   verified(0),
+		"DONE       3 offsets are as planned on b":                                   verified(3),
+		"DONE       3 offsets are as planned on b; consumers have taken over 1 more": verified(3, 11),
+		"DONE       1 offset was planned; consumers have since moved past it":        verified(0, 11),
+		"DONE       2 offsets were planned; consumers have since moved past them":    verified(0, 11, 12),
+		"DONE       2 offsets were planned; consumers have since taken them over":    verified(0, 11, 9),
 	} {
 		if got := textOf(t, value, false)[0]; got != want {
 			t.Errorf("got %q, want %q", got, want)

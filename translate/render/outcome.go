@@ -17,11 +17,11 @@ import (
 // with Verbose), and the resume and rollback commands. It returns only errors from w.
 func WriteOutcomeText(w io.Writer, out *apply.Outcome, o Options) error {
 	t := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o}
-	mark := resultMarks[out.Result]
-	if mark == term.SymbolOK && (out.Caveat != "" || out.AlreadyCompleted && countChangedSinceWrite(out) > 0) {
-		mark = term.SymbolWarning
+	verdict := resultVerdicts[out.Result]
+	if out.Result == apply.ResultDone && (out.Caveat != "" || out.AlreadyCompleted && countChangedSinceWrite(out) > 0) {
+		verdict.style = term.StyleWarning
 	}
-	t.writeOutcomeHeadline(mark, OutcomeSummaryLine(out), partitionTotals(out))
+	t.writeOutcomeHeadline(verdict, OutcomeSummaryLine(out), partitionTotals(out))
 	if err := t.outcomeDetails(out, t.outcomeRows); err != nil {
 		return err
 	}
@@ -42,16 +42,20 @@ func WriteOutcomeText(w io.Writer, out *apply.Outcome, o Options) error {
 	return t.flush(w)
 }
 
-func (t *printer) writeOutcomeHeadline(mark term.Symbol, verdict, totals string) {
-	t.writeHeadline(t.Screen.RenderSymbol(mark)+" ", verdict)
-	indent := t.Screen.SymbolWidth() + 1
-	t.writeWrapped(strings.Repeat(" ", indent), indent, totals)
+func (t *printer) writeOutcomeHeadline(verdict statusWord, text, totals string) {
+	t.writeHeadline(t.labelColumn(verdict.word, verdict.style), text)
+	t.label("", term.StylePlain, totals)
 }
 
-var resultMarks = map[string]term.Symbol{
-	apply.ResultDone:    term.SymbolOK,
-	apply.ResultPartial: term.SymbolWarning,
-	apply.ResultRefused: term.SymbolError,
+type statusWord struct {
+	word  string
+	style term.Style
+}
+
+var resultVerdicts = map[string]statusWord{
+	apply.ResultDone:    {"DONE", term.StyleSuccess},
+	apply.ResultPartial: {"PARTIAL", term.StyleWarning},
+	apply.ResultRefused: {"REFUSED", term.StyleError},
 }
 
 func (t *printer) outcomeDetails(out *apply.Outcome, table func(*apply.Outcome) error) error {

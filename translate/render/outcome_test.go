@@ -34,8 +34,8 @@ func outcome() *apply.Outcome {
 	}
 }
 
-const partialText = `! MM2D-712: 1 of 3 groups are as planned on b (Xy), 2 are not
-  partitions: 3 written, 1 refused, 1 failed
+const partialText = `PARTIAL    MM2D-712: 1 of 3 groups are as planned on b (Xy), 2 are not
+           partitions: 3 written, 1 refused, 1 failed
 
 Not as planned:
   ✖ audit  partly written  MM2D-315 commit-metadata-too-large
@@ -71,7 +71,7 @@ func TestOutcome(t *testing.T) {
 	if err := WriteOutcomeText(&b, refused, Options{Screen: term.Screen{Width: 100, Unicode: true}}); err != nil {
 		t.Fatal(err)
 	}
-	if d := cmp.Diff("✖ nothing was written on b\n  partitions: none to write\n\nMM2D-703 wrong-cluster\n  cause    another cluster\n  fix      check the address\n", b.String()); d != "" {
+	if d := cmp.Diff("REFUSED    nothing was written on b\n           partitions: none to write\n\nMM2D-703 wrong-cluster\n  cause    another cluster\n  fix      check the address\n", b.String()); d != "" {
 		t.Error(d)
 	}
 	b.Reset()
@@ -130,7 +130,7 @@ func TestVerification(t *testing.T) {
 		s    apply.VerdictCounts
 		p    *plan.Plan
 		word string
-	}{{apply.VerdictCounts{AsPlanned: 2}, p, "INCOMPLETE"}, {apply.VerdictCounts{AsPlanned: 2}, &plan.Plan{}, "OK"}, {apply.VerdictCounts{OverwrittenByMM2: 1}, p, "DIFFERENT"}, {apply.VerdictCounts{AsPlanned: 2, Unreadable: 1}, p, "UNKNOWN"}} {
+	}{{apply.VerdictCounts{AsPlanned: 2}, p, "PARTIAL"}, {apply.VerdictCounts{AsPlanned: 2}, &plan.Plan{}, "DONE"}, {apply.VerdictCounts{OverwrittenByMM2: 1}, p, "BROKEN"}, {apply.VerdictCounts{AsPlanned: 2, Unreadable: 1}, p, "UNKNOWN"}} {
 		if word, _, _ := (&VerificationWithPlan{Verification: &apply.Verification{Summary: c.s}, SourcePlan: c.p}).headline(); word != c.word {
 			t.Errorf("%+v: %s, want %s", c.s, word, c.word)
 		}

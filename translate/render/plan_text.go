@@ -26,8 +26,10 @@ func WritePlanText(w io.Writer, p *plan.Plan, o Options) error {
 	t := &printer{plan: p, Printer: term.Printer{Screen: o.Screen}, opts: o}
 	t.Screen.Width = min(t.Screen.TextWidth(), maxWidth)
 	d := summarize(p, o.NextCommands)
-	if o.IsBeingApplied && d.active != "" && p.Summary.ToCommit > 0 { // the headline "NOT READY" would suggest that --apply was refused
-		d.status, d.text = "WARNING", "applying the plan with "+d.activeCount+"."
+	if o.IsBeingApplied && p.Summary.ToCommit > 0 { // the verdict comes after the write
+		if d.status, d.text = "Plan", strings.TrimSuffix(d.text, " Not applied yet."); d.active != "" {
+			d.text = "applying it with " + d.activeCount + "."
+		}
 	}
 	t.writeHeadline(t.labelColumn(d.status, d.style), d.flow+": "+d.text)
 	if d.active != "" {

@@ -93,12 +93,12 @@ func WriteGrouplessOffsetsText(w io.Writer, p *plan.Plan, o Options) error {
 	t := &printer{plan: p, Printer: term.Printer{Screen: o.Screen}, opts: o}
 	t.Screen.Width = min(t.Screen.TextWidth(), maxWidth)
 	all := positionsOf(p)
-	word, style := "FOUND", term.StyleSuccess
+	word, style := "DONE", term.StyleSuccess
 	switch {
 	case p.HasConnectionErrors():
-		word, style = "INCOMPLETE", term.StyleWarning
+		word, style = "UNKNOWN", term.StyleUnknown
 	case p.Summary.ToCommit == 0:
-		word, style = "NOT FOUND", term.StyleError
+		word, style = "REFUSED", term.StyleError
 	case p.Summary.ToCommit < len(all):
 		word, style = "PARTIAL", term.StyleWarning
 	}

@@ -17,7 +17,7 @@ type planSummary struct {
 	style       term.Style
 	flow        string // "a->b", or "a->b in reverse" for a failback
 	text        string
-	active      string // ids of the groups still active on the source; set only with the status NOT READY
+	active      string // ids of the groups still active on the source
 	activeCount string // "1 of 6 groups still active on a"
 	refused     []refusalGroup
 	steps       []step
@@ -63,7 +63,7 @@ func summarize(p *plan.Plan, next *NextCommands) planSummary {
 	}
 	switch {
 	case p.HasConnectionErrors():
-		d.status, d.style = "INCOMPLETE", term.StyleWarning
+		d.status, d.style = "UNKNOWN", term.StyleUnknown
 		d.text = fmt.Sprintf("some reads failed; %s to set on %s. Not applied yet", finding.CountWithNoun(s.ToCommit, "offset"), p.To.Alias)
 	case s.ToCommit == 0 && (s.Refused > 0 || hasErrorFinding(p)):
 		d.status, d.style, d.text = "REFUSED", term.StyleError, "no offsets can be set on "+p.To.Alias
@@ -71,14 +71,14 @@ func summarize(p *plan.Plan, next *NextCommands) planSummary {
 			d.status, d.style, d.text = "PARTIAL", term.StyleWarning, fmt.Sprintf("%s already correct on %s; no others can be set", offsetsAre(s.AlreadyCorrect), p.To.Alias)
 		}
 	case s.ToCommit == 0 && willBeOverwritten(p):
-		d.status, d.style = "AT RISK", term.StyleError
+		d.status, d.style = "PARTIAL", term.StyleError
 		d.text = fmt.Sprintf("%s correct on %s, but MirrorMaker 2 would undo that", offsetsAre(s.AlreadyCorrect), p.To.Alias)
 	case s.ToCommit == 0 && s.AlreadyCorrect > 0 && len(running) == 0:
-		d.status, d.style, d.text = "OK", term.StyleSuccess, fmt.Sprintf("%s already correct on %s. Nothing to do", offsetsAre(s.AlreadyCorrect), p.To.Alias)
+		d.status, d.style, d.text = "DONE", term.StyleSuccess, fmt.Sprintf("%s already correct on %s. Nothing to do", offsetsAre(s.AlreadyCorrect), p.To.Alias)
 	case s.ToCommit+s.AlreadyCorrect == 0:
-		d.status, d.style, d.text = "EMPTY", term.StyleWarning, "no offsets to set"
+		d.status, d.style, d.text = "PLAN", term.StyleWarning, "no offsets to set"
 	case len(running) > 0:
-		d.status, d.style = "NOT READY", term.StyleWarning
+		d.status, d.style = "PLAN", term.StyleWarning
 		d.activeCount = fmt.Sprintf("%d of %s still active on %s%s", len(running), finding.CountWithNoun(s.Groups, "group"), p.From.Alias, labeledCounts{{s.RefusedGroups, "refused"}})
 		d.text = d.activeCount + ". Not applied yet"
 		if s.ToCommit == 0 {
@@ -86,10 +86,10 @@ func summarize(p *plan.Plan, next *NextCommands) planSummary {
 		}
 		d.active = formatIDs(running)
 	case willBeOverwritten(p):
-		d.status, d.style = "AT RISK", term.StyleError
+		d.status, d.style = "PLAN", term.StyleError
 		d.text = fmt.Sprintf("%s to set on %s%s, but MirrorMaker 2 would undo that", finding.CountWithNoun(s.ToCommit, "offset"), p.To.Alias, labeledCounts{{s.Refused, "refused"}})
 	case s.Refused > 0:
-		d.status, d.style = "PARTIAL", term.StyleWarning
+		d.status, d.style = "PLAN", term.StyleWarning
 		d.text = fmt.Sprintf("%s to set on %s, %d refused. Not applied yet", finding.CountWithNoun(s.ToCommit, "offset"), p.To.Alias, s.Refused)
 	default:
 		d.status, d.style, d.text = "PLAN", term.StyleSuccess, fmt.Sprintf("%s to set on %s. Not applied yet", finding.CountWithNoun(s.ToCommit, "offset"), p.To.Alias)

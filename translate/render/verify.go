@@ -30,17 +30,17 @@ func (v *VerificationWithPlan) headline() (word string, style term.Style, text s
 	case v.Refusal != nil:
 		return "REFUSED", term.StyleError, fmt.Sprintf("the plan could not be verified (%s)", v.Refusal.Code)
 	case changed > 0:
-		return "DIFFERENT", term.StyleError, fmt.Sprintf("%d of %s not as planned%s", changed, all, on)
+		return "BROKEN", term.StyleError, fmt.Sprintf("%d of %s not as planned%s", changed, all, on)
 	case s.Unreadable > 0:
 		return "UNKNOWN", term.StyleUnknown, fmt.Sprintf("%d of %s could not be read%s", s.Unreadable, all, on)
 	case len(groupRefusals(v.SourcePlan)) > 0:
-		return "INCOMPLETE", term.StyleWarning, "the plan refused some offsets and did not set them" + on
+		return "PARTIAL", term.StyleWarning, "the plan refused some offsets and did not set them" + on
 	case s.AsPlanned+s.TakenOver == 0:
-		return "OK", term.StyleSuccess, "the plan sets no offsets" + on
+		return "DONE", term.StyleSuccess, "the plan sets no offsets" + on
 	case s.TakenOver == 0:
-		return "OK", term.StyleSuccess, offsetsAre(s.AsPlanned) + " as planned" + on
+		return "DONE", term.StyleSuccess, offsetsAre(s.AsPlanned) + " as planned" + on
 	case s.AsPlanned > 0:
-		return "OK", term.StyleSuccess, fmt.Sprintf("%s as planned%s; consumers have taken over %d more", offsetsAre(s.AsPlanned), on, s.TakenOver)
+		return "DONE", term.StyleSuccess, fmt.Sprintf("%s as planned%s; consumers have taken over %d more", offsetsAre(s.AsPlanned), on, s.TakenOver)
 	}
 	// Say "planned", not "applied": once consumers have committed, the target no longer shows where they started.
 	planned, them := all+" were planned", "them"
@@ -48,9 +48,9 @@ func (v *VerificationWithPlan) headline() (word string, style term.Style, text s
 		planned, them = all+" was planned", "it"
 	}
 	if v.areAllPastPlan() {
-		return "OK", term.StyleSuccess, planned + "; consumers have since moved past " + them
+		return "DONE", term.StyleSuccess, planned + "; consumers have since moved past " + them
 	}
-	return "OK", term.StyleSuccess, planned + "; consumers have since taken " + them + " over"
+	return "DONE", term.StyleSuccess, planned + "; consumers have since taken " + them + " over"
 }
 
 func (v *VerificationWithPlan) areAllPastPlan() bool {

@@ -102,23 +102,25 @@ func summarizeWaits(waits []cutover.Wait) string {
 	return "waiting: " + cmp.Or(strings.Join(slices.Compact(steps), ", "), "next observation")
 }
 
+// The steps have no numbers on the screen, because a move goes back to an earlier one whenever a client becomes active.
 const (
 	stepCheck = iota + 1
 	stepProducers
 	stepConsumers
 	stepReplication
+	stepQuiet
 	stepOffsets
 	stepResume
 	stepReport
 )
 
-var stepNames = [...]string{"clusters", "check", "producers", "consumers", "replication", "offsets", "resume", "report"}
+var stepNames = [...]string{"clusters", "check", "producers", "consumers", "replication", "quiet", "offsets", "resume", "report"}
 
 var stepOfWait = map[cutover.WaitKind]int{
 	cutover.WaitProducers: stepProducers, cutover.WaitTransactions: stepProducers,
 	cutover.WaitConsumers: stepConsumers, cutover.WaitCommits: stepConsumers, cutover.WaitTargetConsumers: stepConsumers,
 	cutover.WaitTargetRecords: stepReplication, cutover.WaitLag: stepReplication,
-	cutover.WaitRefusal: stepOffsets, cutover.WaitQuiet: stepOffsets, cutover.WaitResume: stepResume, cutover.WaitOffsetSync: stepResume,
+	cutover.WaitRefusal: stepOffsets, cutover.WaitQuiet: stepQuiet, cutover.WaitResume: stepResume, cutover.WaitOffsetSync: stepResume,
 }
 
 type stepWriter struct {
@@ -127,11 +129,8 @@ type stepWriter struct {
 }
 
 func (w stepWriter) line(status string, style term.Style, step int, format string, args ...any) {
-	name := stepNames[step]
-	if step > 0 {
-		name = fmt.Sprintf("%d/%d %s", step, stepReport, name)
-	}
-	w.Headline(fmt.Sprintf("%s %-4s %-15s", w.time.Format("15:04:05Z"), status, name), style, fmt.Sprintf(format, args...))
+	head := fmt.Sprintf("%s %-4s %-11s", w.time.Format("15:04:05Z"), status, stepNames[step])
+	w.Headline(head, style, fmt.Sprintf(format, args...))
 }
 
 func (w stepWriter) ok(step int, format string, args ...any) {
@@ -146,6 +145,12 @@ func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
 			count(len(m.Topics), "topic"), m.From.Alias, m.To.Alias))
 		c.printCheck(w, e, m)
 	case cutover.EventWaiting:
+		// What the operator must do comes last, where the eye is.
+		isAction := func(wait cutover.Wait) int {
+			status, _ := c.describeWait(wait, m)
+			return map[string]int{"YOU": 1}[status]
+		}
+		slices.SortStableFunc(e.Waits, func(a, b cutover.Wait) int { return isAction(a) - isAction(b) })
 		for _, wait := range e.Waits {
 			status, text := c.describeWait(wait, m)
 			w.line(status, map[string]term.Style{"YOU": term.StyleWarning}[status], stepOfWait[wait.Kind], "%s", text)
@@ -164,7 +169,7 @@ func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
 	case cutover.EventIncident:
 		status, style := "note", term.StylePlain
 		if e.Incident.IsTrouble() {
-			status, style = "WARN", term.StyleError
+			status, style = "warn", term.StyleError
 		}
 		w.line(status, style, stepResume, "%s", describeIncident(e.Incident, m, c.Options))
 	case cutover.EventResumed:
@@ -172,7 +177,7 @@ func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
 	case cutover.EventCompared:
 		status, style := "ok", term.StyleSuccess
 		if !hasNoUnexplainedDifference(m.Comparison) {
-			status, style = "WARN", term.StyleWarning
+			status, style = "warn", term.StyleWarning
 		}
 		w.line(status, style, stepReport, "%s", describeComparison(m.Comparison))
 	}
@@ -214,17 +219,15 @@ func acceptedIDs(m *cutover.Move) string {
 func (c *Checklist) printQuiet(w stepWriter, e cutover.Event, m *cutover.Move) {
 	c.shown = nil
 	if m.From.Lost {
-		w.line("--", term.StylePlain, stepProducers, "%q is assumed lost and was not contacted", m.From.Alias)
-		w.ok(stepConsumers, "none runs on %q", m.To.Alias)
-		w.line("WARN", term.StyleWarning, stepReplication, "%s", describeLastLag(m.LastLag, m.From.Alias))
+		w.ok(stepQuiet, "no consumer runs on %q; %q is assumed lost, and was not contacted", m.To.Alias, m.From.Alias)
+		w.line("warn", term.StyleWarning, stepQuiet, "%s", describeLastLag(m.LastLag, m.From.Alias))
 	} else {
-		w.ok(stepProducers, "no record and no open transaction on %q for %s", m.From.Alias, formatDuration(c.Quiet))
-		w.ok(stepConsumers, "no member on either cluster, and no commit")
+		w.ok(stepQuiet, "no record, open transaction, member or commit for %s", formatDuration(c.Quiet))
 		status, style := "ok", term.StyleSuccess
 		if n := e.Offsets.Unreplicated; n == nil || *n > 0 {
-			status, style = "WARN", term.StyleWarning
+			status, style = "warn", term.StyleWarning
 		}
-		w.line(status, style, stepReplication, "%s", describeUnreplicated(e.Offsets))
+		w.line(status, style, stepQuiet, "%s", describeUnreplicated(e.Offsets))
 	}
 	w.line("plan", term.StylePlain, stepOffsets, "%d to set, %d already correct; %s",
 		e.Offsets.Written, e.Offsets.Partitions-e.Offsets.Written, describeCounts(e.Offsets))
@@ -259,7 +262,7 @@ func (c *Checklist) describeWait(w cutover.Wait, m *cutover.Move) (status, text 
 	case cutover.WaitRefusal:
 		return "wait", fmt.Sprintf("Nothing was written, because MirrorMaker 2 or another client changed these groups after they were planned: %s%s", names, member)
 	case cutover.WaitQuiet:
-		return "wait", fmt.Sprintf("Nothing runs. Watching for %s that it stays so.", formatDuration(c.Quiet))
+		return "wait", fmt.Sprintf("Nothing is running. Waiting %s to be sure.", formatDuration(c.Quiet))
 	case cutover.WaitResume:
 		return "wait", fmt.Sprintf("Not seen on %q yet: %s. If one runs there without members and has nothing to commit, "+
 			"or is to stay stopped, add --accept %s.", to, names, cutover.AcceptResumed)

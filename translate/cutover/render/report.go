@@ -50,23 +50,23 @@ func formatDuration(d time.Duration) string {
 func verdictOf(w *cutover.Wave) (word string, style term.Style, text string) {
 	m := w.LastMove()
 	groups := count(len(m.Groups), "group")
+	word, style = "DONE", term.StyleSuccess
+	verb := "moved"
 	switch {
 	case m.IsGivenUp():
-		return "GIVEN UP", term.StyleWarning, fmt.Sprintf("wave %s: %s did not move to %q", w.Name, groups, m.To.Alias)
+		return word, term.StyleWarning, fmt.Sprintf("wave %s is given up: %s did not move to %q", w.Name, groups, m.To.Alias)
 	case m.IsWritten() && m.IsRolledBack():
-		return "ROLLED BACK", term.StyleWarning, fmt.Sprintf("wave %s: the offsets of %s on %q were taken back", w.Name, groups, m.To.Alias)
+		return word, term.StyleWarning, fmt.Sprintf("wave %s is rolled back: %s did not move to %q", w.Name, groups, m.To.Alias)
 	case !m.IsWritten():
-		return "UNFINISHED", term.StyleUnknown, fmt.Sprintf("wave %s: the offsets of %s are not set on %q yet", w.Name, groups, m.To.Alias)
+		return "PARTIAL", term.StyleUnknown, fmt.Sprintf("wave %s: the offsets of %s are not set on %q yet", w.Name, groups, m.To.Alias)
 	case m.HasTrouble():
-		word, style = "ATTENTION", term.StyleError
+		word, style, verb = "PARTIAL", term.StyleError, "moved with warnings"
 	case !m.IsFinished():
-		word, style = "OFFSETS SET", term.StyleWarning
+		word, style, verb = "PARTIAL", term.StyleWarning, "can start after the move"
 	case m.From.Lost:
-		word, style = "FAILED OVER", term.StyleWarning
+		style, verb = term.StyleWarning, "failed over"
 	case m.IsReverse:
-		word, style = "MOVED BACK", term.StyleSuccess
-	default:
-		word, style = "MOVED", term.StyleSuccess
+		verb = "moved back"
 	}
 	counts := describeCounts(m.Offsets)
 	if len(m.Incidents) > 0 {
@@ -81,7 +81,7 @@ func verdictOf(w *cutover.Wave) (word string, style term.Style, text string) {
 	if i := slices.IndexFunc(w.Moves, (*cutover.Move).HasTrouble); i >= 0 && w.Moves[i] != m {
 		counts += fmt.Sprintf("; move %d had warnings", i+1)
 	}
-	return word, style, fmt.Sprintf("wave %s: %s from %q to %q; %s", w.Name, groups, m.From.Alias, m.To.Alias, counts)
+	return word, style, fmt.Sprintf("wave %s: %s %s from %q to %q; %s", w.Name, groups, verb, m.From.Alias, m.To.Alias, counts)
 }
 
 // WriteSummary writes the verdict of each wave and what to know about its last move.
@@ -171,8 +171,6 @@ func (r *Report) summarize(d *layout.Document) {
 		word, style, text := verdictOf(w)
 		if slices.Index(worstLast, style) > slices.Index(worstLast, d.Style) {
 			d.Word, d.Style = word, style
-		} else if style == d.Style && word != d.Word && style == term.StyleSuccess {
-			d.Word = "FINISHED"
 		}
 		table.Rows, parts = append(table.Rows, []string{w.Name, word + ": " + text}), append(parts, w.Name+" "+strings.ToLower(word))
 	}

@@ -26,7 +26,7 @@ func TestReportOfAStoredWave(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, text := range []string{page.String(), markdown.String()} {
-		for _, want := range []string{"MOVED", "bastion", "wYeDdWK83tcrMzf79SOQiA", "9S9CtaAwxComsJE0tk0Y4Q", "57 s", "20402 records the same",
+		for _, want := range []string{"DONE", "groups moved from", "bastion", "wYeDdWK83tcrMzf79SOQiA", "9S9CtaAwxComsJE0tk0Y4Q", "57 s", "20402 records the same",
 			"7 written and read back, 80 already correct", "run w3 --reverse"} {
 			if !strings.Contains(text, want) || strings.Contains(text, "<b>|x") {
 				t.Fatalf("lacks %q, or has a group's name as markup:\n%s", want, text)
@@ -41,7 +41,7 @@ func TestCountsAreQualifiedAfterAnIncident(t *testing.T) {
 		t.Fatal(err)
 	}
 	waves[0].LastMove().Incidents = []cutover.Incident{{Kind: cutover.ChangedOffsets, Names: []string{"billing"}}}
-	if word, _, text := verdictOf(waves[0]); word != "ATTENTION" || !strings.Contains(text, "may add to what was planned: duplicates: 0") {
+	if word, _, text := verdictOf(waves[0]); word != "PARTIAL" || !strings.Contains(text, "moved with warnings") || !strings.Contains(text, "may add to what was planned: duplicates: 0") {
 		t.Errorf("%s %s", word, text)
 	}
 }
@@ -55,7 +55,7 @@ func TestVerdictKeepsWhatEarlierMovesLeftBehind(t *testing.T) {
 		{From: b, To: a, Times: done, IsReverse: true, UsesReturnFlow: true, Offsets: &cutover.Offsets{},
 			Topics: []cutover.TopicMove{{Topic: "orders", TargetTopic: "orders"}}}}}
 	const want = `; records on "b" in move 1: 270 aborted but valid on the target; move 1 had warnings`
-	if word, _, text := verdictOf(wave); word != "MOVED BACK" || !strings.HasSuffix(text, want) {
+	if word, _, text := verdictOf(wave); word != "DONE" || !strings.Contains(text, "moved back") || !strings.HasSuffix(text, want) {
 		t.Errorf("%s %s", word, text)
 	}
 	r := &Report{RunCommand: func(w *cutover.Wave, flags ...string) string { return w.Name + " " + strings.Join(flags, " ") }}

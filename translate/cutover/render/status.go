@@ -114,7 +114,8 @@ func statusVerdict(s *cutover.Status) (word string, style term.Style, text strin
 	}
 	text = strings.TrimSuffix(count(len(s.Groups), "group")+": "+strings.Join(parts, ", "), ": ")
 	isOptional := func(t cutover.Task) bool { return t.Kind.IsOptional() }
-	if left := len(slices.DeleteFunc(slices.Clone(s.Tasks), isOptional)); left > 0 {
+	left := len(slices.DeleteFunc(slices.Clone(s.Tasks), isOptional))
+	if left > 0 {
 		text += "; " + count(left, "step") + " left"
 	}
 	if s.Waves == 0 {
@@ -122,11 +123,13 @@ func statusVerdict(s *cutover.Status) (word string, style term.Style, text strin
 	}
 	switch {
 	case s.NeedsAttention():
-		return "ATTENTION", term.StyleError, text
+		return "BROKEN", term.StyleError, text
 	case len(s.ReadErrors) > 0:
 		return "UNKNOWN", term.StyleUnknown, text
 	case !s.IsLive:
-		return "RECORDED", term.StyleBold, text
+		return "UNKNOWN", term.StyleUnknown, text + "; the clusters were not read"
+	case left > 0:
+		return "PARTIAL", term.StyleWarning, text
 	}
-	return "OK", term.StyleSuccess, text
+	return "HEALTHY", term.StyleSuccess, text
 }
