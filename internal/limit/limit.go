@@ -45,7 +45,7 @@ const (
 	// LogLineBytes is how much of a log's line is used. The rest is skipped, since one dumped record must not make a log unusable.
 	LogLineBytes = 64 << 10
 	// OffsetLines limits the lines in a file of offsets, because each takes up to 4 KB of memory while a plan is made.
-	// For comparison, the benchmark with 3,000 partitions in docs/performance.md has about 11,000 committed offsets.
+	// For comparison, the benchmark with 3,000 partitions in fixtures/lab/results/performance.md has about 11,000 committed offsets.
 	OffsetLines = 400_000
 	// Clusters limits the cluster aliases in one mm2.properties. MirrorMaker 2 makes a flow of every pair of clusters,
 	// so the work grows with the square of their number.
