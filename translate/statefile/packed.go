@@ -161,7 +161,7 @@ type PackedSyncIndex struct {
 	Partition int32  `json:"partition"`
 	// Runs has one list of offset ranges for each time that replication went back to a lower source offset and began
 	// again, and one for the first pass. A range is {source start, target start, length, widest gap between offset
-	// syncs}.
+	// syncs}. At most about 128 ranges are kept for a partition.
 	Runs    [][][4]int64 `json:"epochs"`
 	Evicted [3]int64     `json:"lost,omitzero"` // ranges.EvictedRuns: a summary of the syncs dropped to save memory
 }

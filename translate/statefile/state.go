@@ -82,12 +82,14 @@ type Entry struct {
 	// Unreplicated counts consumed records not yet replicated at Time. If there are any, Target is the target's log end offset at Time.
 	Unreplicated int64 `json:"uncopied,omitempty"`
 	// Grade is the evidence level of Target: how certain it is that a group starting there skips no record. It is zero
-	// in files written by older releases.
+	// in files written by older releases, and then counts as unverified. It holds for the same commit. For a later
+	// commit the entry is bounded at best, and for another group it assumes that the source was not truncated since.
 	proof.Grade
 	// IsCertified is set if Grade comes from translate/proof, which checks all records below Target. Older releases did
-	// not check them all.
+	// not check them all, so without it the levels proved and bounded count as assumed.
 	IsCertified bool `json:"certified,omitempty"`
-	// Obstacle is set if Target was lowered so that no record is skipped, and says why.
+	// Obstacle is set if Target was lowered so that no record is skipped, and says why. Without the source, no group
+	// passes it unless its own entry does.
 	Obstacle proof.ObstacleKind `json:"obstacle,omitempty"`
 	// MaxDuplicates is the maximum number of duplicates for a consumer starting at Target. It is valid only if Grade is set.
 	MaxDuplicates int64 `json:"reReadUpTo,omitempty"`
