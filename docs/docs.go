@@ -93,13 +93,16 @@ func read(path string) (string, bool) {
 	return string(b), err == nil
 }
 
-// AnonymizeAllowlistText returns the doc pages whose words `capture --anonymize` does not hash. New guides are not included
-// automatically, because an example name in one could match a real topic or group, which would then not be anonymized.
+//go:embed plain_words.txt
+var plainWords string
+
+// AnonymizeAllowlistText returns a text whose words `capture --anonymize` does not hash in messages: a list of ordinary
+// words, and the code pages. The guides are left out, because an example name in one could match a real topic or group.
 func AnonymizeAllowlistText() string {
 	var all strings.Builder
-	guides := strings.Fields("ci.md decision-tree.md pasted.md reading-a-report.md snapshot.md state.md strimzi.md translate.md glossary.md")
+	all.WriteString(plainWords)
 	codes, _ := fs.Glob(files, dir+"*.md") // Glob fails only on a malformed pattern
-	for _, name := range append(guides, codes...) {
+	for _, name := range codes {
 		page, _ := read(name)
 		all.WriteString(page)
 	}
