@@ -1,7 +1,8 @@
 package cmd
 
 import (
-	"bytes"
+	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -11,10 +12,10 @@ import (
 )
 
 func screenOf(args ...string) string {
-	var out bytes.Buffer
-	env := func(name string) string { return map[string]string{"COLUMNS": "80", "LANG": "C.UTF-8"}[name] }
-	Main(args, &term.Streams{In: &bytes.Buffer{}, Out: &out, Err: &bytes.Buffer{}, Env: env})
-	return out.String()
+	c := exec.Command("mm2doctor", args...)
+	c.Env = append(os.Environ(), "COLUMNS=80", "LC_ALL=C.UTF-8")
+	out, _ := c.Output() // the exit code is that of the diagnosis
+	return string(out)
 }
 
 // checkOneScreen checks that a report cuts no sentence and, unless it lists further findings, fits 23 rows of 80 columns.
