@@ -14,13 +14,38 @@ import (
 
 const helpAll = "--help-all"
 
+// overview is the top help. It groups the commands by task; --help-all lists them all.
+const overview = `Would your consumers resume correctly if they failed over now?
+
+Find the problem
+  diagnose    Why records or offsets do not reach the target
+  check       Mistakes in a configuration, offline
+  explain     A code, log line or symptom
+
+Move consumers
+  cutover     Guided migration, failover and failback
+  translate   Show or set exact offsets
+
+Try it:  mm2doctor demo
+More:    watch, follow, compare, acls, capture, records  (--help-all)
+`
+
 // installShortHelp shortens the --help of commands with many flags so that it fits a small terminal.
 func installShortHelp(root *cobra.Command) {
 	whole := root.HelpFunc()
 	root.SetHelpFunc(func(c *cobra.Command, args []string) {
 		names, short := c.Annotations[cmdline.ShortHelpAnnotation]
-		if !short || slices.Contains(args, helpAll) {
+		wantsAll := slices.Contains(args, helpAll)
+		switch {
+		case c == root && !wantsAll:
+			fmt.Fprint(c.OutOrStdout(), overview)
+			return
+		case !short || wantsAll:
+			hideConnectionFlags(c)
 			whole(c, args)
+			if hasConnectionFlags(c) {
+				fmt.Fprint(c.OutOrStdout(), "\n"+connectionHint)
+			}
 			return
 		}
 		few := pflag.NewFlagSet("", pflag.ContinueOnError)
@@ -39,7 +64,14 @@ func installShortHelp(root *cobra.Command) {
 		for _, sub := range c.Commands() {
 			examples = append(examples, fmt.Sprintf("  %s --help", sub.CommandPath()))
 		}
-		fmt.Fprintf(c.OutOrStdout(), "%s\n\n%s\n\n%s\nAuthentication, network, CI and other flags:  %s %s\n", strings.Join(term.WrapText(c.Short+".", 80), "\n"), strings.Join(examples, "\n"), few.FlagUsagesWrapped(80), c.CommandPath(), helpAll)
+		out := c.OutOrStdout()
+		fmt.Fprintf(out, "%s\n\n", strings.Join(term.WrapText(c.Short+".", 80), "\n"))
+		fmt.Fprintf(out, "%s\n\n%s\n", strings.Join(examples, "\n"), few.FlagUsagesWrapped(80))
+		fmt.Fprintf(out, "More:  %s %s", c.CommandPath(), helpAll)
+		if hasConnectionFlags(c) {
+			fmt.Fprint(out, ", mm2doctor help connection")
+		}
+		fmt.Fprintln(out)
 	})
 }
 

@@ -24,10 +24,14 @@ func TestFormerFlagNames(t *testing.T) {
 		{"translate", "any-copier", "by-content", "", "true"},
 		{"diagnose", "max-reread", "max-duplicates", "=7", "7"},
 		{"follow", "any-copier", "by-content", "", "true"},
-		{"translate", "idle-proof", "idle-check", "=3s", "3s"},
-		{"translate apply", "idle-proof", "idle-check", "=3s", "3s"},
-		{"translate rollback", "idle-proof", "idle-check", "=3s", "3s"},
-		{"follow rollback", "idle-proof", "idle-check", "=3s", "3s"},
+		{"translate", "idle-proof", "quiet-period", "=3s", "3s"},
+		{"translate apply", "idle-proof", "quiet-period", "=3s", "3s"},
+		{"translate rollback", "idle-proof", "quiet-period", "=3s", "3s"},
+		{"translate", "idle-check", "quiet-period", "=3s", "3s"},
+		{"compare", "allow", "accept", "=duplicates", "[duplicates]"},
+		{"follow", "state", "state-out", "=s.json", "s.json"},
+		{"watch", "state", "state-out", "=s.json", "s.json"},
+		{"follow rollback", "idle-proof", "quiet-period", "=3s", "3s"},
 	} {
 		path := strings.Fields(tt.command)
 		for _, name := range []string{tt.former, tt.current} {
@@ -42,9 +46,9 @@ func TestFormerFlagNames(t *testing.T) {
 				t.Errorf("%s --%s sets --%s to %s, want %s", tt.command, name, tt.current, got, tt.want)
 			}
 		}
-		listed := regexp.MustCompile(`--` + tt.former + ` .*former name of --` + tt.current)
-		if _, help, _ := run(append(path, helpAll)...); !listed.MatchString(help) {
-			t.Errorf("%s %s does not list --%s:\n%s", tt.command, helpAll, tt.former, help)
+		listed := regexp.MustCompile(`(?m)^ +--` + tt.former + ` `)
+		if _, help, _ := run(append(path, helpAll)...); listed.MatchString(help) {
+			t.Errorf("%s %s lists --%s:\n%s", tt.command, helpAll, tt.former, help)
 		}
 	}
 }
@@ -65,6 +69,41 @@ func TestOnlyCurrentFlagNamesArePrinted(t *testing.T) {
 	}
 	if got := o.RepeatArgs(&plan.Plan{}); !slices.Equal(got, []string{"--by-content"}) {
 		t.Errorf("--any-copier is repeated as %q", got)
+	}
+}
+
+func TestTopHelpNamesEveryCommand(t *testing.T) {
+	_, help, _ := run("--help")
+	for _, c := range commands(newRoot(&term.Streams{})) {
+		if c.Name() != "version" && !strings.Contains(help, " "+c.Name()) {
+			t.Errorf("%s is missing:\n%s", c.Name(), help)
+		}
+	}
+}
+
+func TestConnectionFlagsAreDescribedOnce(t *testing.T) {
+	flagRow := regexp.MustCompile(`(?m)^ {2,6}(?:-\w, )?--([\w-]+)`)
+	listed := func(args ...string) (names []string) {
+		_, help, _ := run(args...)
+		for _, row := range flagRow.FindAllStringSubmatch(help, -1) {
+			names = append(names, row[1])
+		}
+		return names
+	}
+	shared := listed("help", "connection")
+	if len(shared) != 16 {
+		t.Errorf("help connection lists %q", shared)
+	}
+	for _, c := range allCommands() {
+		for _, name := range listed(append(strings.Fields(c.CommandPath())[1:], "--help")...) {
+			if hasConnectionFlags(c) && slices.Contains(shared, name) {
+				t.Errorf("%s --help lists --%s", c.CommandPath(), name)
+			}
+		}
+	}
+	want := []string{"fix", "fail-on", "mm2-version", "output", "verbose"}
+	if got := listed("check", "--help"); !slices.Equal(got, want) {
+		t.Errorf("check --help lists %q, want %q", got, want)
 	}
 }
 

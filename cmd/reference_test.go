@@ -13,6 +13,7 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
@@ -36,6 +37,7 @@ func reference(c *cobra.Command) []byte {
 	block("What it does", c.Long)
 	block("Examples", c.Example)
 	block("Flags", c.LocalFlags().FlagUsages())
+	block("Former flag names, which still work", formerNames(c))
 	if subs := commands(c); len(subs) > 0 {
 		b.WriteString("\n## Commands\n\n| command | |\n|---|---|\n")
 		for _, s := range subs {
@@ -43,21 +45,29 @@ func reference(c *cobra.Command) []byte {
 		}
 	}
 	if !c.HasParent() {
-		fmt.Fprintf(&b, "\n## Exit codes\n\nThe same for every output format.\n\n| code | meaning |\n|---|---|\n"+
-			"| %d | every stage has a known status, and nothing is at or above `--fail-on` |\n| %d | a finding at or above it; for `records`, a record that cannot be decoded; for `compare`, a difference |\n"+
-			"| %d | invalid usage, or unreadable input; nothing is printed to standard output |\n| %d | neither, but something is unknown: the status of a stage, an unreachable cluster, or which of a group's two committed offsets is correct (MM2D-303); errors MM2D-001 to 003 give this code, never 1 |\n"+
-			"| %d | `translate`, `follow`, `cutover`: refused, nothing was changed |\n| %d | `translate`, `follow`, `cutover`: something was changed, and something else was refused, failed or did not verify |\n| %d | interrupted, nothing was written |\n",
-			exit.OK, exit.Finding, exit.Usage, exit.Incomplete, exit.Refused, exit.Partial, exit.Interrupted)
+		b.WriteString("\n## Exit codes\n\nThe same for every output format.\n\n| code | meaning |\n|---|---|\n")
+		for _, m := range exit.Meanings {
+			fmt.Fprintf(&b, "| %d | %s |\n", m.Code, m.Text)
+		}
 	}
 	return b.Bytes()
 }
 
+func formerNames(c *cobra.Command) (text string) {
+	c.LocalFlags().VisitAll(func(f *pflag.Flag) {
+		if current := f.Annotations[cmdline.FormerNameAnnotation]; current != nil {
+			text += fmt.Sprintf("      --%-12s now --%s\n", f.Name, current[0])
+		}
+	})
+	return text
+}
+
 func page(c *cobra.Command) string { return strings.ReplaceAll(c.CommandPath(), " ", "_") + ".md" }
 
-// commands returns the subcommands that have a page, which excludes cobra's help and completion.
+// commands returns the subcommands that have a page, which excludes help topics and cobra's help and completion.
 func commands(c *cobra.Command) (out []*cobra.Command) {
 	for _, s := range c.Commands() {
-		if s.Name() != "help" && s.Name() != "completion" {
+		if s.Name() != "help" && s.Name() != "completion" && !s.IsAdditionalHelpTopicCommand() {
 			out = append(out, s)
 		}
 	}

@@ -39,6 +39,7 @@ __consumer_offsets on the target. It reports the first stage that fails, with th
 	versionFlag(c, s)
 	c.SetFlagErrorFunc(suggestFlag)
 	c.AddCommand(diagnosecmd.New(s, nil), watchcmd.New(s), cutovercmd.New(s), translatecmd.New(s), followcmd.New(s), comparecmd.New(s), democmd.New(s), checkcmd.New(s), recordscmd.New(s), capturecmd.New(s), aclscmd.New(s), explaincmd.New(s), newVersion(s))
+	c.AddCommand(newConnectionTopic())
 	c.CompletionOptions.HiddenDefaultCmd = true
 	rejectUnknownArgs(c)
 	acceptConnectURLArguments(c)

@@ -126,7 +126,7 @@ func suggestFlag(c *cobra.Command, err error) error {
 	var all []string
 	c.Flags().VisitAll(func(f *pflag.Flag) {
 		isOpposite := typed == "no-"+f.Name // never suggest --allow-skip for --no-allow-skip
-		if !f.Hidden && !isOpposite && f.Annotations[cmdline.FormerNameAnnotation] == nil {
+		if !f.Hidden && !isOpposite {
 			all = append(all, f.Name)
 		}
 	})

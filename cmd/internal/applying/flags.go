@@ -24,8 +24,10 @@ func (a *Flags) AddApplyFlags(c *cobra.Command) {
 	f.BoolVar(&a.DryRun, "dry-run", false, "show what would be written; write no offsets and no journal, regardless of other flags")
 	f.BoolVarP(&a.Yes, "yes", "y", false, "do not ask for confirmation")
 	f.StringVar(&a.Journal, "journal", "", "save the previous offsets in this file (default ./mm2doctor-FLOW-TIME.journal, with reverse or rollback in the name for those runs)")
-	f.DurationVar(&a.IdleCheck, "idle-check", 10*time.Second, "read offsets twice, this far apart, to detect consumers that commit without joining the group")
-	cmdline.AddFormerFlagName(c, "idle-proof", "idle-check")
+	f.DurationVar(&a.IdleCheck, "quiet-period", 10*time.Second,
+		"read offsets twice, this far apart, to detect consumers that commit without joining the group")
+	cmdline.AddFormerFlagName(c, "idle-proof", "quiet-period")
+	cmdline.AddFormerFlagName(c, "idle-check", "quiet-period")
 	f.BoolVar(&a.Refresh, "refresh", false, "replan groups whose source offsets have changed since the plan was created, instead of refusing them")
 }
 
@@ -36,7 +38,7 @@ func (a *Flags) CheckApplyFlags(s *term.Streams) error {
 		return err
 	}
 	if a.IdleCheck < 0 {
-		return problem.Usagef("--idle-check %s: must not be negative", a.IdleCheck)
+		return problem.Usagef("--quiet-period %s: must not be negative", a.IdleCheck)
 	}
 	return nil
 }

@@ -15,6 +15,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/diagnose/lint"
 	"github.com/mm2doctor/mm2doctor/diagnose/lint/fix"
@@ -64,7 +65,7 @@ ${provider:key}, are not resolved. Unrendered template text is recognised and no
 If neither --mm2-version nor a resource gives the version, version-dependent rules assume 2.7 or later.`,
 		Example: `  mm2doctor check mm2.properties
   mm2doctor check source.json checkpoint.json --mm2-version 3.9.1
-  # from Strimzi 1.0 on, v1 instead of v1beta2:
+  # on Strimzi 1.0 and later, the next command needs v1 instead of v1beta2 in the resource name:
   kubectl get kafkamirrormaker2s.v1beta2.kafka.strimzi.io -A -o yaml | mm2doctor check - --fail-on warning
   mm2doctor check mm2.properties --effective
   mm2doctor check mm2.properties --mm2-version 3.6.2 --upgrade-to 4.1.1`,
@@ -88,6 +89,7 @@ If neither --mm2-version nor a resource gives the version, version-dependent rul
 	f.BoolVar(&o.Effective, "effective", false,
 		"print the effective settings of each flow, connector and worker, with their origin, instead "+
 			"of findings; as text or json")
+	cmdline.SetShortHelp(c, "fix", "fail-on", "mm2-version", "output", "verbose")
 	return c
 }
 

@@ -31,6 +31,11 @@ func (cf *ConnectionFlags) AddInputFlags(c *cobra.Command) {
 	slices.Concat(cf.accessFlags(), cf.selectionFlags().Only("flow")).AddTo(c)
 }
 
+// AddAccessFlags adds only the flags that say where the clusters are and how to log in.
+func (cf *ConnectionFlags) AddAccessFlags(c *cobra.Command) {
+	cf.accessFlags().AddTo(c)
+}
+
 // argsForFixes returns the flags that the mm2doctor commands in a fix need to reach the same clusters. It omits a short
 // --timeout, such as the default of watch, since those commands may read much more.
 func (cf *ConnectionFlags) argsForFixes() []string {

@@ -18,10 +18,11 @@ func SetShortHelp(c *cobra.Command, flags ...string) {
 // FormerNameAnnotation is the key of the annotation that marks a flag as the former name of another flag.
 const FormerNameAnnotation = "former-name"
 
-// AddFormerFlagName keeps the former name of a renamed flag working. The name stays visible, so that --help-all lists every released flag.
+// AddFormerFlagName keeps the former name of a renamed flag working. Only the command reference lists it.
 func AddFormerFlagName(c *cobra.Command, former, current string) {
 	f := *c.Flags().Lookup(current)
 	f.Name, f.Shorthand, f.Usage, f.Annotations = former, "", "former name of --"+current, map[string][]string{FormerNameAnnotation: {current}}
+	f.Hidden = true
 	c.Flags().AddFlag(&f)
 }
 

@@ -85,7 +85,8 @@ With --export, 1 also means that unreplicated records were saved.`,
 	o.addReportFlags(c)
 	f.StringArrayVar(&o.TopicMap, "topic-map", nil, "SOURCE_TOPIC=TARGET_TOPIC: name of the target topic; repeatable")
 	f.StringArrayVar(&o.Match, "match", nil, "record fields that the replicator preserves, comma-separated: key, value, headers, timestamp; default: all")
-	f.StringSliceVar(&o.Allow, "allow", nil, "differences to report without exit code 1, such as duplicates,target-only")
+	f.StringSliceVar(&o.Allow, "accept", nil, "differences to report without exit code 1, such as duplicates,target-only")
+	cmdline.AddFormerFlagName(c, "allow", "accept")
 	f.StringVar(&o.Since, "since", "", "only records since: 2h, 7d, 2026-01-31, 2026-01-31T08:00:00Z, or epoch milliseconds")
 	f.IntVar(&o.Sample, "sample", 0, "read only this many random blocks of each topic, such as 300")
 	f.DurationVar(&o.Wait, "wait", 5*time.Second, "how long to wait for replication of the records that are on the source at the start")
@@ -93,7 +94,7 @@ With --export, 1 also means that unreplicated records were saved.`,
 	f.StringVar(&o.Shard, "shard", "", "I/N: compare only share I of N of the partitions, with I from 0; join the results with compare merge")
 	f.StringVar(&o.Export, "export", "", "write the unreplicated and missing records, with keys and values, to this JSON lines file")
 	c.AddCommand(newMerge(s))
-	cmdline.SetShortHelp(c, "topic", "since", "sample", "match", "allow", "output")
+	cmdline.SetShortHelp(c, "topic", "since", "sample", "match", "accept", "output")
 	return c
 }
 
@@ -224,7 +225,7 @@ func parseAllowedStatuses(words []string) (kinds []compare.RecordStatus, err err
 		word = strings.ToLower(strings.TrimSpace(word))
 		i := slices.Index(known, compare.RecordStatus(word).Label()) // also accepts the status names used in the JSON report
 		if i < 0 {
-			return nil, problem.Usagef("--allow %s: must be one or more of %s", word, strings.Join(known, ", "))
+			return nil, problem.Usagef("--accept %s: must be one or more of %s", word, strings.Join(known, ", "))
 		}
 		kinds = append(kinds, compare.DifferenceStatuses[i])
 	}

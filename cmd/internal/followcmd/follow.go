@@ -53,7 +53,7 @@ journaled first, and follow rollback restores the offsets of an earlier time. --
 
 EVIDENCE is the same as for translate.`,
 		Example: `  mm2doctor follow mm2.properties --dry-run --once
-  mm2doctor follow mm2.properties --yes --state state.json --listen :9464
+  mm2doctor follow mm2.properties --yes --state-out state.json --listen :9464
   mm2doctor follow rollback mm2doctor-a-b-follow mm2.properties --to 10m`,
 		Args: cobra.ArbitraryArgs,
 		RunE: func(c *cobra.Command, args []string) error {
@@ -70,7 +70,9 @@ EVIDENCE is the same as for translate.`,
 	f.BoolVar(&o.Once, "once", false, "run one round and exit; the exit code shows whether every group is healthy")
 	f.BoolVarP(&o.Yes, "yes", "y", false, "do not ask for confirmation")
 	f.DurationVar(&o.Interval, "interval", followInterval, "interval between rounds")
-	f.StringVar(&o.State, "state", "", "state file, to remember failovers across restarts and for cutover run --source-lost --state")
+	f.StringVar(&o.State, "state-out", "",
+		"state file, to remember failovers across restarts and for cutover run --source-lost --state")
+	cmdline.AddFormerFlagName(c, "state", "state-out")
 	f.StringVar(&o.Journal, "journal", "", "directory that records the previous offsets of each write (default ./mm2doctor-FLOW-follow)")
 	f.StringVar(&o.JournalSize, "journal-size", "256MB", "discard the oldest journal entries above this size")
 	f.StringVar(&o.Listen, "listen", "", "serve /metrics, /healthz and the page of watch on this [HOST]:PORT; default: no port is opened")
@@ -83,7 +85,7 @@ EVIDENCE is the same as for translate.`,
 	f.BoolVarP(&o.Verbose, "verbose", "v", false, "log every write")
 	f.BoolVarP(&o.Quiet, "quiet", "q", false, "log only group status changes and failures")
 	c.AddCommand(newRollback(s))
-	cmdline.SetShortHelp(c, "dry-run", "yes", "state", "listen", "group", "allow-rewind")
+	cmdline.SetShortHelp(c, "dry-run", "yes", "state-out", "listen", "group", "allow-rewind")
 	cmdline.CompleteFlag(c, "output", "text", "json")
 	return c
 }
@@ -104,7 +106,7 @@ func (o *followOptions) validate() (err error) {
 		return problem.Usagef("follow writes to the target, and cannot ask for confirmation without a terminal: add --yes, or preview with --dry-run")
 	}
 	if err := output.CheckWritable(o.State); err != nil {
-		return problem.Usagef("--state: %v; specify a writable file", err)
+		return problem.Usagef("--state-out: %v; specify a writable file", err)
 	}
 	return output.CheckPaths(o.InputFiles(o.Journal), nil, o.State)
 }

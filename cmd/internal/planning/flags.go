@@ -126,7 +126,7 @@ func (o *Options) PlanFlags() cmdline.FlagTable {
 		{
 			Name:  "state",
 			Value: cmdline.StringValue(&o.StateIn, ""),
-			Usage: "with --source-lost: state file written by --state-out or follow --state",
+			Usage: "with --source-lost: state file written by --state-out",
 		},
 		{
 			Name:  "read-budget",

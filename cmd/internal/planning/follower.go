@@ -34,7 +34,7 @@ func (o *Options) FollowerConfig(stateFile string) (c follow.Config, err error) 
 		c.SavedState, err = statefile.Read(file)
 	}
 	if err != nil {
-		return c, problem.Usagef("--state %s: %v; the file was not changed: specify another file, or remove it", stateFile, err)
+		return c, problem.Usagef("--state-out %s: %v; the file was not changed: specify another file, or remove it", stateFile, err)
 	}
 	return c, nil
 }

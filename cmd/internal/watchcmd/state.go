@@ -14,7 +14,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/session"
 )
 
-// stateKeeper keeps the file of watch --state up to date. It translates the group offsets at every interval, as the
+// stateKeeper keeps the file of watch --state-out up to date. It translates the group offsets at every interval, as the
 // follow command does, but commits nothing.
 type stateKeeper struct {
 	watch    *watchOptions
@@ -44,7 +44,7 @@ func (k *stateKeeper) open(ctx context.Context) (*session.Session, error) {
 	s, err := k.watch.open(ctx)
 	if err == nil && len(s.Flows()) > 1 {
 		s.Close()
-		return nil, problem.Usagef("--state keeps the offsets of one flow, and there are %d; add --flow, and run watch once for each", len(s.Flows()))
+		return nil, problem.Usagef("--state-out keeps the offsets of one flow, and there are %d; add --flow, and run watch once for each", len(s.Flows()))
 	}
 	return s, err
 }

@@ -49,7 +49,7 @@ With --listen it serves a page at /, Prometheus metrics at /metrics, and /health
 EVIDENCE is the same as for diagnose, except for snapshots and pasted output.`,
 		Example: `  mm2doctor watch mm2.properties --listen 127.0.0.1:9464
   mm2doctor watch kmm2/to-b -n kafka -o json
-  mm2doctor watch mm2.properties --listen :9464 --records --state state.json`,
+  mm2doctor watch mm2.properties --listen :9464 --records --state-out state.json`,
 		RunE: func(c *cobra.Command, args []string) error {
 			o.SetArguments(args)
 			return runWatch(c.Context(), o)
@@ -62,11 +62,13 @@ EVIDENCE is the same as for diagnose, except for snapshots and pasted output.`,
 	f.Lookup("deadline").Hidden = true
 	f.DurationVar(&o.Interval, "interval", watch.DefaultInterval, "interval between diagnoses")
 	f.StringVar(&o.Listen, "listen", "", "serve the page, /metrics and /healthz on this [HOST]:PORT; default: no port is opened")
-	f.StringVar(&o.State, "state", "", "keep translated offsets and the last known lag in this file, for cutover run --source-lost --state; needs Read on the topics")
+	f.StringVar(&o.State, "state-out", "",
+		"keep translated offsets and the last known lag in this file, for cutover run --source-lost --state; needs Read on the topics")
+	cmdline.AddFormerFlagName(c, "state", "state-out")
 	f.Int64Var(&o.MaxDuplicates, "max-duplicates", 0, "duplicates allowed per partition after a failover (default 1000)")
 	f.StringVar(&o.Settings, "settings", "", "file of accepted findings and severity overrides (default: "+cli.SettingsFile+" if it exists)")
 	f.StringVarP(&o.Format, "output", "o", "text", "log format: text, json (one object per line)")
-	cmdline.SetShortHelp(c, "listen", "interval", "records", "state", "flow", "output")
+	cmdline.SetShortHelp(c, "listen", "interval", "records", "state-out", "flow", "output")
 	cmdline.CompleteFlag(c, "output", "text", "json")
 	return c
 }
@@ -86,7 +88,7 @@ func (o *watchOptions) validate() error {
 		return err
 	}
 	if err := output.CheckWritable(o.State); err != nil {
-		return problem.Usagef("--state: %v; specify a writable file", err)
+		return problem.Usagef("--state-out: %v; specify a writable file", err)
 	}
 	return output.CheckPaths(o.InputFiles(), nil, o.State)
 }
@@ -95,7 +97,7 @@ func runWatch(ctx context.Context, o *watchOptions) error {
 	if err := o.validate(); err != nil {
 		return err
 	}
-	unlock, err := cli.LockState("--state", o.State)
+	unlock, err := cli.LockState("--state-out", o.State)
 	if err != nil {
 		return err
 	}
