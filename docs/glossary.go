@@ -1,6 +1,9 @@
 package docs
 
-import "strings"
+import (
+	"strings"
+	"unicode"
+)
 
 var glossaryAliases = map[string]string{
 	"link":                     "stage",
@@ -18,6 +21,8 @@ var glossaryAliases = map[string]string{
 	"skipped":                  "skipped records",
 	"assumed":                  "evidence level",
 	"bounded":                  "evidence level",
+	"unverified":               "evidence level",
+	"unconfirmed":              "not verified",
 	"reread":                   "duplicates",
 	"doubled":                  "duplicates",
 	"target-only":              "target-only records",
@@ -28,29 +33,51 @@ var glossaryAliases = map[string]string{
 	"bundle":                   "snapshot",
 }
 
-// GlossaryEntry returns the glossary entry for a term such as "offset sync", or "" if there is none. It accepts aliases, and ignores case,
-// hyphens and a plural "s".
+// termsOfFlags explains the terms that are the name of a flag and have no entry in the glossary.
+var termsOfFlags = map[string]string{
+	"quiet period": "The time for which mm2doctor watches that nothing moves before it sets offsets; `--quiet-period` " +
+		"changes it. `cutover run` waits until nothing has been produced or committed for that long. `translate` and " +
+		"the rollbacks read the offsets twice, that far apart, to detect consumers that commit without joining the " +
+		"group. An application that pauses for longer is taken as stopped.\n",
+}
+
+// GlossaryEntry returns the glossary entry for a term such as "offset sync", or "" if there is none. It accepts
+// aliases, and ignores case, punctuation and a plural "s".
 func GlossaryEntry(term string) string {
+	page, _ := Guide("glossary")
+	return findEntry(page, term)
+}
+
+func findEntry(glossary, term string) string {
 	want := glossaryKey(term)
 	if want == "failover" {
 		return "" // `mm2doctor explain failover` must print the failover guide, not a glossary entry
 	}
+	if text := entriesUnder(glossary, want); text != "" {
+		return text
+	}
 	for alias, heading := range glossaryAliases {
 		if glossaryKey(alias) == want {
-			want = glossaryKey(heading)
-			break
+			return entriesUnder(glossary, glossaryKey(heading))
 		}
 	}
-	page, _ := Guide("glossary")
-	for _, entry := range strings.Split(page, "\n## ")[1:] {
-		if heading, body, _ := strings.Cut(entry, "\n"); glossaryKey(heading) == want {
-			return strings.TrimSpace(body) + "\n"
+	return termsOfFlags[want]
+}
+
+// entriesUnder returns every entry with the given key, since a status word and a term may differ only in case.
+func entriesUnder(glossary, key string) string {
+	var bodies []string
+	for _, entry := range strings.Split(glossary, "\n## ")[1:] {
+		if heading, body, _ := strings.Cut(entry, "\n"); glossaryKey(heading) == key {
+			bodies = append(bodies, strings.TrimSpace(body)+"\n")
 		}
 	}
-	return ""
+	return strings.Join(bodies, "\n")
 }
 
 func glossaryKey(term string) string {
-	words := strings.FieldsFunc(strings.ToLower(term), func(r rune) bool { return r == ' ' || r == '-' || r == '_' })
+	words := strings.FieldsFunc(strings.ToLower(term), func(r rune) bool {
+		return unicode.IsSpace(r) || unicode.IsPunct(r)
+	})
 	return strings.TrimSuffix(strings.Join(words, " "), "s")
 }

@@ -23,7 +23,8 @@ func New(s *term.Streams) *cobra.Command {
 		Use:   "explain [CODE|WORDS...]",
 		Short: "Explain a finding code, term or symptom, and what to do; offline",
 		Long: `Shows the fix first, on one screen. --full shows the whole page: causes, evidence and other possible explanations.
-WORDS may be a symptom, a term from a report, or a log line with its exception; - reads them from standard input.`,
+WORDS may be a symptom, a term from a report, an exit code (exit 3), or a log line with its exception;
+- reads them from standard input.`,
 		Example: "  mm2doctor explain 302\n  mm2doctor explain group does not exist on target\n  mm2doctor explain checkpoint\n  mm2doctor explain --list",
 		RunE: func(_ *cobra.Command, args []string) error {
 			if list || len(args) == 0 {
@@ -60,11 +61,15 @@ func listCodes(w io.Writer) error {
 }
 
 func explain(s *term.Streams, words string, full bool) error {
-	if page, ok := docs.FindingPage(words); ok {
-		return showCode(s, page, nil, full)
+	if code, ok := askedExitCode(words); ok {
+		return explainExitCode(s, code)
 	}
+	// The glossary comes first, because a status word such as PARTIAL may also be the slug of a code.
 	if text := docs.GlossaryEntry(words); text != "" {
 		return explainGlossaryTerm(s, words, text, full)
+	}
+	if page, ok := docs.FindingPage(words); ok {
+		return showCode(s, page, nil, full)
 	}
 	if guide, ok := docs.Guide(words); ok {
 		_, err := io.WriteString(s.Out, guide)

@@ -1,9 +1,12 @@
 package explaincmd
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/docs"
+	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
 func TestExplainFindsPageForSymptom(t *testing.T) {
@@ -18,12 +21,43 @@ func TestExplainFindsPageForSymptom(t *testing.T) {
 		{"TopicAuthorizationException: Not authorized to access topics", "MM2D-602"},
 		{"duplicates after the move", "MM2D-402"},
 		{"connection refused", "MM2D-001"},
+		{"offsets sync, then freeze at an old value", "MM2D-206"},
 		{"fail over", docs.TranslateGuideName},
 		{"failback", docs.TranslateGuideName},
 		{"what is a zebra", ""},
 	} {
 		if got := append(index.Search(c.words), "")[0]; got != c.page {
 			t.Errorf("%q leads to %q, want %q", c.words, got, c.page)
+		}
+	}
+}
+
+func TestExplainFindsWhatIsPasted(t *testing.T) {
+	for words, want := range map[string]string{
+		"exit 3":         "exit 3\n  no finding at or above",
+		"exit code 3":    "exit 3\n  no finding at or above",
+		"Exit status 5.": "exit 5\n",
+		"exit codes":     "exit 0\n",
+		"quiet period":   "quiet period\n\nThe time for which",
+		"unverified":     "unverified\n\nHow certain",
+		"712":            "MM2D-712",
+	} {
+		var out strings.Builder
+		err := explain(&term.Streams{Out: &out, Env: func(string) string { return "" }}, words, false)
+		if err != nil || !strings.HasPrefix(out.String(), want) {
+			t.Errorf("%q: %v\n%s", words, err, &out)
+		}
+	}
+}
+
+func TestLogLineMayBeWrappedAnywhere(t *testing.T) {
+	const line = "WARN Unable to sync offsets for consumer group billing. This is likely caused by consumers currently using " +
+		"this group in the target cluster."
+	want, _ := pagesForLogLine(line)
+	for at := range len(line) {
+		wrapped := line[:at] + "\r\n  " + line[at:]
+		if got, _ := pagesForLogLine(wrapped); len(got) == 0 || !slices.Equal(got, want) {
+			t.Errorf("%q leads to %q, want %q", wrapped, got, want)
 		}
 	}
 }
