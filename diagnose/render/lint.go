@@ -3,62 +3,163 @@ package render
 import (
 	"fmt"
 	"io"
+	"reflect"
 	"slices"
 	"strings"
+	"unicode"
 	"unicode/utf8"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 )
 
-// WriteLintText writes configuration findings as text: file:line:column, the underlined source line, the cause and the fix, then a summary line.
-// Verbose adds the impact, alternative fixes and commands to confirm each finding.
-func WriteLintText(w io.Writer, fwf *FindingsWithFiles, o Options) error {
+// LintOptions are the options of check's text output.
+type LintOptions struct {
+	Options
+	HideInfo bool // count info findings in the summary line without showing them
+}
+
+// WriteLintText writes configuration findings as text: file:line:column, the underlined source line, the cause and the
+// fix, then a summary line. Verbose adds the impact, alternative fixes and commands to confirm each finding.
+func WriteLintText(w io.Writer, fwf *FindingsWithFiles, o LintOptions) error {
 	p := &printer{
 		Printer: term.Printer{Screen: o.Screen},
-		opts:    o,
+		opts:    o.Options,
 		report:  &finding.Report{Tool: fwf.Tool, Command: fwf.Command, Findings: fwf.Findings},
 	}
-	for i := range fwf.Findings {
-		f := &fwf.Findings[i]
+	blocks := fwf.lintBlocks(o.HideInfo)
+	for i, block := range blocks {
+		f := block[0]
 		p.Blank()
-		places := fwf.locations(f)
-		p.lintHeading(f, places[0])
-		for n, s := range places {
-			if n > 0 {
-				p.label("also", p.clean(s.describe(f)))
-			}
-			p.excerpt(s)
-			if n >= maxExtraLocations && !o.Verbose && n+1 < len(places) {
-				p.label("", fmt.Sprintf("%s %d more (-v)", p.Screen.Ellipsis(), len(places)-n-1))
-				break
-			}
-		}
-		p.label("cause", p.prose(f.Cause))
-		if o.Verbose {
-			p.label("observed", formatObserved(p.Screen, f.Observed))
-			p.label("impact", p.prose(f.Consequence))
-		}
-		switch {
-		case o.Verbose:
-			p.printFixes(f)
-		case f.Severity > finding.Info && len(f.Fixes) > 0:
-			p.label("fix", p.prose(truncate(f.Fixes[0].Text, longText)))
-		}
-		for n := range f.ConfirmCommands {
-			if o.Verbose {
-				p.printConfirmCommand(&f.ConfirmCommands[n])
-			}
-		}
-		last := i+1 == len(fwf.Findings) || fwf.Findings[i+1].Code != f.Code
+		p.lintPlaces(fwf, block)
+		p.label("cause", p.prose(block.cause()))
+		p.lintAdvice(block)
+		last := i+1 == len(blocks) || blocks[i+1][0].Code != f.Code
 		if f.Code > 0 && last {
 			p.label("docs", "mm2doctor explain "+f.Code.String())
 		}
 	}
 	p.Blank()
-	p.Line(fwf.lintVerdict(p))
+	p.Line(fwf.lintVerdict(p, o.HideInfo))
 	_, err := w.Write(p.Bytes())
 	return err
+}
+
+// lintBlock holds the findings of one code that have the same cause in the same file.
+type lintBlock []*finding.Finding
+
+// splitCause separates the name of a finding's own setting from what the cause says about it, so that the same
+// statement about several settings counts as one cause. The setting is "" if the cause does not begin with it.
+func splitCause(f *finding.Finding) (setting, statement string) {
+	setting, statement, _ = strings.Cut(f.Cause, " ")
+	isOwnSetting := strings.HasSuffix("."+f.Subject.Key, "."+setting)
+	next, _ := utf8.DecodeRuneInString(statement)
+	if !isOwnSetting || !unicode.IsLower(next) {
+		return "", f.Cause
+	}
+	return setting, statement
+}
+
+func (b lintBlock) cause() string {
+	var settings []string
+	for _, f := range b {
+		if setting, _ := splitCause(f); !slices.Contains(settings, setting) {
+			settings = append(settings, setting)
+		}
+	}
+	last := len(settings) - 1
+	if last == 0 {
+		return b[0].Cause
+	}
+	_, statement := splitCause(b[0])
+	return "Each of " + strings.Join(settings[:last], ", ") + " and " + settings[last] + " " + statement
+}
+
+// lintBlocks groups the findings to show, in the order in which each cause first appears.
+func (fwf *FindingsWithFiles) lintBlocks(hideInfo bool) (blocks []lintBlock) {
+	type blockKey struct {
+		code     string
+		severity finding.Severity
+		file     string
+		cause    string
+	}
+	indexes := map[blockKey]int{}
+	for i := range fwf.Findings {
+		f := &fwf.Findings[i]
+		if hideInfo && f.Severity == finding.Info {
+			continue
+		}
+		_, statement := splitCause(f)
+		key := blockKey{codeOf(f), f.Severity, f.Subject.File, statement}
+		// Without a file, only a finding's own heading names its subject.
+		if at, seen := indexes[key]; seen && key.file != "" {
+			blocks[at] = append(blocks[at], f)
+			continue
+		}
+		indexes[key] = len(blocks)
+		blocks = append(blocks, lintBlock{f})
+	}
+	return blocks
+}
+
+// lintPlaces prints the heading of a block and the source lines of its findings.
+func (p *printer) lintPlaces(fwf *FindingsWithFiles, block lintBlock) {
+	type position struct {
+		file         string
+		line, column int
+		key          string
+	}
+	var places []location
+	seen := map[position]bool{}
+	for _, f := range block {
+		for _, s := range fwf.locations(f) {
+			if at := (position{s.File, s.Line, s.Column, s.Key}); !seen[at] {
+				seen[at] = true
+				places = append(places, s)
+			}
+		}
+	}
+	p.lintHeading(block[0], places[0])
+	for n, s := range places {
+		if n > 0 {
+			p.label("also", p.clean(s.describe(block[0])))
+		}
+		p.excerpt(s)
+		if n >= maxExtraLocations && !p.opts.Verbose && n+1 < len(places) {
+			p.label("", fmt.Sprintf("%s %d more (-v)", p.Screen.Ellipsis(), len(places)-n-1))
+			break
+		}
+	}
+}
+
+// lintAdvice prints what to do about the findings of a block. One cause may need a different fix in each place, so
+// only repetitions are left out.
+func (p *printer) lintAdvice(block lintBlock) {
+	seen := map[string]bool{}
+	labelOnce := func(label, text string) {
+		if !seen[label+text] {
+			seen[label+text] = true
+			p.label(label, text)
+		}
+	}
+	for i, f := range block {
+		if !p.opts.Verbose {
+			if f.Severity > finding.Info && len(f.Fixes) > 0 {
+				labelOnce("fix", p.prose(truncate(f.Fixes[0].Text, longText)))
+			}
+			continue
+		}
+		labelOnce("observed", formatObserved(p.Screen, f.Observed))
+		labelOnce("impact", p.prose(f.Consequence))
+		if i == 0 || !reflect.DeepEqual(f.Fixes, block[i-1].Fixes) {
+			p.printFixes(f)
+		}
+		if i == 0 || !reflect.DeepEqual(f.ConfirmCommands, block[i-1].ConfirmCommands) {
+			for n := range f.ConfirmCommands {
+				p.printConfirmCommand(&f.ConfirmCommands[n])
+			}
+		}
+	}
 }
 
 // lintHeading prints a finding's heading, starting with file:line:column if possible, which editors and CI systems recognize.
@@ -115,13 +216,13 @@ func WriteLintJSON(w io.Writer, fwf *FindingsWithFiles) error {
 }
 
 // WriteLintVerdictLine writes only the summary line of WriteLintText, for --quiet.
-func WriteLintVerdictLine(w io.Writer, fwf *FindingsWithFiles, o Options) error {
-	p := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o, report: &finding.Report{}}
-	_, err := fmt.Fprintln(w, fwf.lintVerdict(p))
+func WriteLintVerdictLine(w io.Writer, fwf *FindingsWithFiles, o LintOptions) error {
+	p := &printer{Printer: term.Printer{Screen: o.Screen}, opts: o.Options, report: &finding.Report{}}
+	_, err := fmt.Fprintln(w, fwf.lintVerdict(p, o.HideInfo))
 	return err
 }
 
-func (fwf *FindingsWithFiles) lintVerdict(p *printer) string {
+func (fwf *FindingsWithFiles) lintVerdict(p *printer, hideInfo bool) string {
 	worst := finding.Severity(0)
 	for i := range fwf.Findings {
 		worst = max(worst, fwf.Findings[i].Severity)
@@ -134,6 +235,10 @@ func (fwf *FindingsWithFiles) lintVerdict(p *printer) string {
 		word, style = "WARNINGS", term.StyleWarning
 	}
 	text := p.Screen.ApplyStyle(style, word) + ": " + fwf.findingCounts()
+	isInfo := func(f finding.Finding) bool { return f.Severity == finding.Info }
+	if hideInfo && slices.ContainsFunc(fwf.Findings, isInfo) {
+		text += "; -v shows info"
+	}
 	if n := fwf.countFixable(); n > 0 {
 		text += fmt.Sprintf("; --fix can fix %d", n)
 	}

@@ -56,13 +56,55 @@ func TestLintGolden(t *testing.T) {
 	}
 	for name, o := range map[string]Options{"text": {Screen: term.Screen{Unicode: true}, ExitCode: 1}, "narrow": {Screen: term.Screen{Width: 50}, ExitCode: 1}, "verbose": {Verbose: true, ExitCode: -1}} {
 		var b bytes.Buffer
-		if err := WriteLintText(&b, lintResult(), o); err != nil {
+		if err := WriteLintText(&b, lintResult(), LintOptions{Options: o}); err != nil {
 			t.Fatal(err)
 		}
 		golden(t, "lint."+name, b.Bytes())
 		if strings.Contains(b.String(), "hunter2") {
 			t.Errorf("%s shows a password", name)
 		}
+	}
+}
+
+func TestLintTextShowsOneCauseOnce(t *testing.T) {
+	r := lintResult()
+	again := r.Findings[0]
+	again.Subject.Line, again.Subject.Key = 1, "clusters"
+	again.Fixes = []finding.Fix{{Text: "Another fix."}}
+	r.Findings = append(r.Findings, again, again)
+	var b strings.Builder
+	if err := WriteLintText(&b, r, LintOptions{HideInfo: true}); err != nil {
+		t.Fatal(err)
+	}
+	for text, want := range map[string]int{
+		"error MM2D-301":              1,
+		"a->b is enabled":             1,
+		"clusters = a, b":             1,
+		"Take out the comment":        1,
+		"Another fix.":                1,
+		"MM2D-217":                    0,
+		"3 errors, 1 warning, 1 info": 1,
+		"; -v shows info":             1,
+	} {
+		if got := strings.Count(b.String(), text); got != want {
+			t.Errorf("%q appears %d times, want %d:\n%s", text, got, want, &b)
+		}
+	}
+}
+
+func TestSameStatementAboutSeveralSettingsIsOneCause(t *testing.T) {
+	r := &FindingsWithFiles{}
+	for _, setting := range []string{"x.y", "z", "w"} {
+		subject := finding.Subject{File: "mm2.properties", Key: "a->b." + setting}
+		r.Findings = append(r.Findings, finding.Finding{Subject: subject, Cause: setting + " has no effect."})
+	}
+	r.Findings[2].Subject.File = "other.properties"
+	var causes []string
+	for _, block := range r.lintBlocks(false) {
+		causes = append(causes, block.cause())
+	}
+	if want := []string{"Each of x.y and z has no effect.", "w has no effect."}; !slices.Equal(causes, want) {
+		t.Errorf("got %q, want %q", causes, want)
 	}
 }
 

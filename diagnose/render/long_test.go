@@ -42,7 +42,8 @@ func TestLongLinesAreTruncated(t *testing.T) {
 	if n := strings.Count(md.String(), "<details>"); n != 3 || !strings.Contains(md.String(), `1 | …`) || !strings.Contains(md.String(), `"tasks.max":"y"}`) {
 		t.Errorf("%d details\n%s", n, md.String())
 	}
-	if err := WriteLintText(&text, longResult(), Options{Screen: term.Screen{Unicode: true, Width: 80}}); err != nil {
+	narrow := Options{Screen: term.Screen{Unicode: true, Width: 80}}
+	if err := WriteLintText(&text, longResult(), LintOptions{Options: narrow}); err != nil {
 		t.Fatal(err)
 	}
 	for line := range strings.Lines(text.String()) {
@@ -65,7 +66,7 @@ func TestColumnsAreUTF16InAllFormats(t *testing.T) {
 		}
 	}
 	var text, js bytes.Buffer
-	if err := WriteLintText(&text, fwf, Options{}); err != nil || !strings.Contains(text.String(), "c.json:1:131092: error") {
+	if err := WriteLintText(&text, fwf, LintOptions{}); err != nil || !strings.Contains(text.String(), "c.json:1:131092: error") {
 		t.Errorf("text: %v", err)
 	}
 	var got struct {

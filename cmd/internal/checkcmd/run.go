@@ -58,7 +58,7 @@ func (o *checkRun) addFlags(c *cobra.Command) {
 	f.BoolVar(&o.Diff, "diff", false,
 		"print the changes of --fix as a unified diff instead of a report, for patch -p1 or git apply "+
 			"--unidiff-zero; changes nothing")
-	f.BoolVarP(&o.Verbose, "verbose", "v", false, "show the impact, every fix, and how to verify")
+	f.BoolVarP(&o.Verbose, "verbose", "v", false, "show info findings, the impact, every fix, and how to verify")
 	f.BoolVarP(&o.Quiet, "quiet", "q", false, "print only the last line")
 }
 
@@ -160,13 +160,16 @@ func (o *checkRun) outputs() ([]output.Destination, error) {
 
 func (o *checkRun) print(w io.Writer, screen term.Screen, format string, r *render.FindingsWithFiles) error {
 	opts := render.Options{Screen: screen, Verbose: o.Verbose, ExitCode: r.ExitCode}
+	// Info findings that fail the run are shown, or nothing on the screen would explain the exit code.
+	wantsInfo := o.Verbose || r.FailOn == finding.Info || o.MinSeverity == "info"
+	textOpts := render.LintOptions{Options: opts, HideInfo: !wantsInfo}
 	switch {
 	case format == "json":
 		return render.WriteLintJSON(w, r)
 	case format != "text":
 		return render.WriteCIFormat(w, format, r, opts)
 	case o.Quiet:
-		return render.WriteLintVerdictLine(w, r, opts)
+		return render.WriteLintVerdictLine(w, r, textOpts)
 	}
-	return render.WriteLintText(w, r, opts)
+	return render.WriteLintText(w, r, textOpts)
 }

@@ -89,7 +89,7 @@ func fileContent(t *testing.T, name string) string {
 func TestCheckRunFormats(t *testing.T) {
 	testfiles.ChdirWithFiles(t, map[string]string{"conf/mm2.properties": "# x\na.enabled = false\n", "ok.properties": "a.enabled = true\n"})
 	for name, want := range map[string]int{"conf/mm2.properties": 1, "ok.properties": 0} {
-		args := []string{name}
+		args := []string{name, "-v"}
 		for _, f := range output.FindingFormats {
 			if exitCode, out, errs := runStubCheck(t, name, "-o", f); exitCode != want || out == "" {
 				t.Errorf("%s -o %s: exit %d, %s", name, f, exitCode, errs)
@@ -106,7 +106,7 @@ func TestCheckRunFormats(t *testing.T) {
 		}
 	}
 	_, out, _ := runStubCheck(t, "conf/mm2.properties")
-	if !strings.Contains(out, "conf/mm2.properties:2:1: error MM2D-301 group-offset-sync-disabled  a.enabled\n     2 | a.enabled = false\n       | ^^^^^^^^^\n") || !strings.HasSuffix(out, "1 info in 1 file; --fix can fix 1 - exit 1\n") {
+	if !strings.Contains(out, "conf/mm2.properties:2:1: error MM2D-301 group-offset-sync-disabled  a.enabled\n     2 | a.enabled = false\n       | ^^^^^^^^^\n") || !strings.HasSuffix(out, "1 info in 1 file; -v shows info; --fix can fix 1 - exit 1\n") {
 		t.Error(out)
 	}
 	abs, err := filepath.Abs("conf/mm2.properties")
@@ -153,13 +153,29 @@ func TestCheckRunExitCodes(t *testing.T) {
 	}
 }
 
+func TestInfoIsShownOnlyOnRequest(t *testing.T) {
+	testfiles.ChdirWithFiles(t, map[string]string{"ok.properties": "a.enabled = true\n"})
+	for flags, want := range map[string]bool{
+		"":                    false,
+		"-v":                  true,
+		"--fail-on info":      true,
+		"--min-severity info": true,
+		"-o json":             true,
+	} {
+		_, out, _ := runStubCheck(t, append(strings.Fields(flags), "ok.properties")...)
+		if strings.Contains(out, "MM2D-217") != want || strings.Contains(out, "-v shows info") == want {
+			t.Errorf("%q:\n%s", flags, out)
+		}
+	}
+}
+
 func TestCheckRunSuppressions(t *testing.T) {
 	testfiles.ChdirWithFiles(t, map[string]string{
 		"a.properties":     "# mm2doctor:ignore MM2D-301 one way only\na.enabled=false\n",
 		"dev/b.properties": "a.enabled=false\n",
 		".mm2doctor.yaml":  "ignore:\n- {rules: MM2D-301, path: 'dev/**', reason: a sandbox, expires: 2026-03-31}\n- {rules: MM2D-302, path: 'dev/*', reason: old}\n",
 	})
-	exitCode, out, _ := runStubCheck(t, "a.properties", "dev/b.properties")
+	exitCode, out, _ := runStubCheck(t, "a.properties", "dev/b.properties", "-v")
 	if exitCode != 0 || strings.Contains(out, "error MM2D-301") || !strings.Contains(out, "2 suppressed") || !strings.Contains(out, ".mm2doctor.yaml:3:3: info MM2D-591 suppression-unused") {
 		t.Errorf("exit %d\n%s", exitCode, out)
 	}
