@@ -1,12 +1,14 @@
 package cutovercmd
 
 import (
+	"cmp"
 	"context"
 	"io"
 
 	"github.com/spf13/cobra"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/diagnosing"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -59,6 +61,9 @@ func (o *cutoverOptions) check(ctx context.Context) error {
 	}
 	defer q.Session.Close()
 	x, err := cutover.Check(ctx, q)
+	if err != nil && exit.CodeOf(err) == exit.Usage && !o.SourceLost {
+		return cmp.Or(diagnosing.UnknownGroupError(ctx, q.Session, o.Groups, o.Reverse), err)
+	}
 	if err != nil {
 		return err
 	}

@@ -2,6 +2,8 @@ package diagnosing
 
 import (
 	"cmp"
+	"context"
+	"fmt"
 	"slices"
 	"strings"
 
@@ -18,10 +20,7 @@ import (
 // checkNamesExist returns a usage error for a literal --group or --topic that exists on neither cluster: that is a typo, not a replication
 // problem. Names that ACLs may hide, or that exist only on the target, are left to finding MM2D-217.
 func (o *Options) checkNamesExist(s *snapshot.Snapshot) error {
-	var sources, targets []*snapshot.Cluster
-	for i := range s.Flows {
-		sources, targets = appendCluster(sources, s, s.Flows[i].Source), appendCluster(targets, s, s.Flows[i].Target)
-	}
+	sources, targets := clustersOfFlows(s)
 	if len(sources) == 0 {
 		return nil
 	}
@@ -36,6 +35,39 @@ func (o *Options) checkNamesExist(s *snapshot.Snapshot) error {
 		}
 	}
 	return checkNames("topic", o.Topics, sources, targets, topicsOf)
+}
+
+// UnknownGroupError returns diagnose's usage error for a literal --group that exists on neither cluster, or nil. It
+// reads the clusters again, so a command calls it only after a name has matched nothing. With reverse, it offers the
+// groups of the flow's target.
+func UnknownGroupError(ctx context.Context, s *session.Session, groups []string, reverse bool) error {
+	if len(session.NamesWithoutWildcards(groups)) == 0 {
+		return nil
+	}
+	snap, err := s.TakeSnapshot(ctx)
+	if err != nil || len(snap.Flows) == 0 {
+		return nil // the command's own message stands
+	}
+	sources, targets := clustersOfFlows(snap)
+	if reverse {
+		sources, targets = targets, sources
+	}
+	return checkNames("group", groups, sources, targets, groupsOf)
+}
+
+// ReportUnknownGroup prints the message of UnknownGroupError, for a command that keeps its own exit code.
+func ReportUnknownGroup(ctx context.Context, out *term.Streams, s *session.Session, groups []string, reverse bool) {
+	if err := UnknownGroupError(ctx, s, groups, reverse); err != nil {
+		out.EndProgress()
+		fmt.Fprintf(out.Err, "mm2doctor: %v\n", err)
+	}
+}
+
+func clustersOfFlows(s *snapshot.Snapshot) (sources, targets []*snapshot.Cluster) {
+	for i := range s.Flows {
+		sources, targets = appendCluster(sources, s, s.Flows[i].Source), appendCluster(targets, s, s.Flows[i].Target)
+	}
+	return sources, targets
 }
 
 // checkNames returns a usage error for the first literal name that no cluster lists. It skips the check if any listing may be incomplete.

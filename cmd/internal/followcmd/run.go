@@ -28,7 +28,7 @@ func runFollow(ctx context.Context, o *followOptions) error {
 	if err := o.validate(); err != nil {
 		return err
 	}
-	unlock, err := cli.LockState("--state", o.State)
+	unlock, err := cli.LockState("--state-out", o.State)
 	if err != nil {
 		return err
 	}
@@ -147,6 +147,9 @@ func (o *followOptions) runRounds(ctx context.Context, s *session.Session, f *fo
 		o.logf("stopped; the committed offsets remain on the target")
 	}
 	if err == nil && o.Once {
+		if last.HasUnmatchedName && !o.Quiet {
+			diagnosing.ReportUnknownGroup(ctx, o.Streams, s, o.Groups, o.Reverse)
+		}
 		return onceExitError(last)
 	}
 	return err

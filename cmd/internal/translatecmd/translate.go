@@ -12,10 +12,12 @@ import (
 	"github.com/mm2doctor/mm2doctor/cmd/internal/applying"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
+	"github.com/mm2doctor/mm2doctor/cmd/internal/diagnosing"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/exit"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/output"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/planning"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/input"
 	"github.com/mm2doctor/mm2doctor/internal/problem"
 	"github.com/mm2doctor/mm2doctor/internal/term"
@@ -179,6 +181,11 @@ func runTranslate(ctx context.Context, o *translateOptions) error {
 	}
 	if err != nil {
 		return o.reportPlanFailure(ctx, m, outs, err)
+	}
+	isUnknownGroup := func(f finding.Finding) bool { return f.Code == codes.GroupNotOnSource }
+	if slices.ContainsFunc(m.Plan.Findings, isUnknownGroup) && !o.SourceLost && !o.Quiet {
+		// Deferred, so that reading the clusters again does not delay --apply.
+		defer diagnosing.ReportUnknownGroup(ctx, o.Streams, m.Session, o.Groups, o.Reverse)
 	}
 	o.printReadStats(m)
 	showsWarnings := func(out output.Destination) bool { return out.Format != "csv" && out.Format != "rpk" }
