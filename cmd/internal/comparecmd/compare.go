@@ -85,7 +85,8 @@ With --export, 1 also means that unreplicated records were saved.`,
 	o.addReportFlags(c)
 	f.StringArrayVar(&o.TopicMap, "topic-map", nil, "SOURCE_TOPIC=TARGET_TOPIC: name of the target topic; repeatable")
 	f.StringArrayVar(&o.Match, "match", nil, "record fields that the replicator preserves, comma-separated: key, value, headers, timestamp; default: all")
-	f.StringSliceVar(&o.Allow, "accept", nil, "differences to report without exit code 1, such as duplicates,target-only")
+	f.StringSliceVar(&o.Allow, "accept", nil,
+		"differences to report without exit code 1, such as duplicates,target-only")
 	cmdline.AddFormerFlagName(c, "allow", "accept")
 	f.StringVar(&o.Since, "since", "", "only records since: 2h, 7d, 2026-01-31, 2026-01-31T08:00:00Z, or epoch milliseconds")
 	f.IntVar(&o.Sample, "sample", 0, "read only this many random blocks of each topic, such as 300")

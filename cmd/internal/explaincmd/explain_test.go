@@ -51,8 +51,8 @@ func TestExplainFindsWhatIsPasted(t *testing.T) {
 }
 
 func TestLogLineMayBeWrappedAnywhere(t *testing.T) {
-	const line = "WARN Unable to sync offsets for consumer group billing. This is likely caused by consumers currently using " +
-		"this group in the target cluster."
+	const line = "WARN Unable to sync offsets for consumer group billing. " +
+		"This is likely caused by consumers currently using this group in the target cluster."
 	want, _ := pagesForLogLine(line)
 	for at := range len(line) {
 		wrapped := line[:at] + "\r\n  " + line[at:]

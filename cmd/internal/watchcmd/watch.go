@@ -63,7 +63,8 @@ EVIDENCE is the same as for diagnose, except for snapshots and pasted output.`,
 	f.DurationVar(&o.Interval, "interval", watch.DefaultInterval, "interval between diagnoses")
 	f.StringVar(&o.Listen, "listen", "", "serve the page, /metrics and /healthz on this [HOST]:PORT; default: no port is opened")
 	f.StringVar(&o.State, "state-out", "",
-		"keep translated offsets and the last known lag in this file, for cutover run --source-lost --state; needs Read on the topics")
+		"keep translated offsets and the last known lag in this file, "+
+			"for cutover run --source-lost --state; needs Read on the topics")
 	cmdline.AddFormerFlagName(c, "state", "state-out")
 	f.Int64Var(&o.MaxDuplicates, "max-duplicates", 0, "duplicates allowed per partition after a failover (default 1000)")
 	f.StringVar(&o.Settings, "settings", "", "file of accepted findings and severity overrides (default: "+cli.SettingsFile+" if it exists)")
