@@ -37,8 +37,10 @@ func fittedReport(r *finding.Report, o Options) (p *printer, err error) {
 		for omitted := omitNothing; omitted <= last; omitted++ {
 			p = &printer{Printer: term.Printer{Screen: o.Screen}, opts: o, report: r}
 			p.omitted, p.omitsSteps = omitted, last == omitEvidence
-			isLongOnRequest := o.Verbose || p.primaryFinding() == nil && p.report.PastedInputs == nil
-			if err = p.printReport(); err != nil || isLongOnRequest || p.rows()-p.requestedRows <= screenRows {
+			// Without a connection, the user must find each clue again in the pasted text, so none is left out.
+			keepsClues := r.PastedInputs.IsOffline() && omitted == omitPassingStages
+			isShortest := o.Verbose || p.primaryFinding() == nil || keepsClues
+			if err = p.printReport(); err != nil || isShortest || p.rows()-p.requestedRows <= screenRows {
 				return p, err
 			}
 		}

@@ -96,12 +96,11 @@ func (p *printer) collectedAt() (at time.Time, isKnown bool) {
 
 func (p *printer) printFooter() {
 	var parts []string
-	showsTime := p.opts.IsFromFile || p.opts.Verbose || p.primaryFinding() == nil
-	if to, isKnown := p.collectedAt(); isKnown && showsTime {
+	if to, isKnown := p.collectedAt(); isKnown {
 		parts = append(parts, "Collected at "+to.UTC().Format("2006-01-02 15:04:05Z"))
 	}
 	if !p.opts.Verbose {
-		parts = append(parts, "all details: -v")
+		parts = append(parts, "details: -v")
 	}
 	if f := p.primaryFinding(); f != nil && f.Code > 0 {
 		parts = append(parts, "mm2doctor explain "+strings.TrimPrefix(f.Code.String(), "MM2D-"))

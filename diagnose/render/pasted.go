@@ -21,9 +21,6 @@ func (p *printer) pastedEvidence() {
 			p.printEffects(f)
 			continue
 		}
-		if p.omits(omitSubjects) && p.primaryFinding() != nil {
-			return
-		}
 		p.Blank()
 		text := p.prose(f.Cause)
 		if who := p.subjectsOf(f); who != "" {
@@ -40,8 +37,7 @@ func (p *printer) pastedEvidence() {
 }
 
 func (p *printer) printEffects(f *finding.Finding) {
-	for i := 0; i < len(f.Consequences) && !p.omits(omitSubjects); i++ {
-		effect := &f.Consequences[i]
+	for _, effect := range f.Consequences {
 		p.field("", "leads to "+p.clean(effect.Code)+" "+strings.ReplaceAll(formatObserved(p.Screen, effect.Observed), "\u00a0", " "))
 	}
 }
@@ -72,9 +68,6 @@ func (p *printer) pastedInputs() {
 		}
 	}
 	p.field("Input", finding.CountWithNoun(len(p.report.PastedInputs.Files), "file")+", "+formatLineCounts(used, idle, lost))
-	if p.omits(omitRemarks) {
-		notes = nil
-	}
 	if notes = append(doubts, notes...); len(notes) > maxNotes && !p.opts.Verbose {
 		notes = append(notes[:maxNotes], fmt.Sprintf("and %d more (-v)", len(notes)-maxNotes))
 	}

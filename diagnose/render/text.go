@@ -21,7 +21,6 @@ type Options struct {
 	// FeedbackHint is a closing line of -v about where to report a wrong diagnosis. A healthy report omits it.
 	FeedbackHint       string
 	HasComparedRecords bool // the diagnosis ran with --records
-	IsFromFile         bool // the data was not collected just now, so its time is shown
 }
 
 // WriteText writes the human-readable report: the verdict with its cause and fix, one line per replication stage, and the problem partitions.

@@ -54,7 +54,6 @@ func (o *Options) printOne(w io.Writer, screen term.Screen, r *finding.Report, f
 		ShowDecisionTree:   o.Tree,
 		HasComparedRecords: o.Records,
 		ShowGroups:         o.ShowGroups,
-		IsFromFile:         o.fromFile,
 	}
 	if o.AllowPasted {
 		opts.FeedbackHint = feedbackHint
