@@ -109,7 +109,8 @@ func (p loopingTopics) Fixes(check.MergedFinding) []repair.Fix {
 	text := "Replicate a topic in only one direction at a time. For a failback: stop the forward flow, note the log " +
 		"end offsets of the topics on " + p.flow.Target + ", set them as the offsets of the reverse flow's source " +
 		"connector while it is stopped (" + howToAlterOffsets(reverse) + "), and only then start it. To replicate " +
-		"in both directions at once, use the default replication policy, which prefixes target topic names."
+		"in both directions at once, use the default replication policy, which prefixes target topic names. " +
+		"First stop the loop:"
 	return []repair.Fix{{Flow: reverse, Text: text, Steps: steps}}
 }
 

@@ -69,8 +69,7 @@ func (p unprefixedSubscription) Finding() *finding.Finding {
 func (p unprefixedSubscription) Fixes(check.MergedFinding) []repair.Fix {
 	row, f := p.row, p.row.Flow
 	text := fmt.Sprintf("Subscribe the application on %s to %s as well, or to a pattern that matches both names, "+
-		"such as (.*\\.)?%s. Its offset there is already committed. If topic names must be the same on both "+
-		"clusters, IdentityReplicationPolicy keeps them, for one-way replication only.",
+		"such as (.*\\.)?%s. Its offset there is already committed.",
 		f.Target, row.TargetTopicName, row.Topic)
 	return repair.KafkaFix(text, 0, repair.ManualStep{
 		Text:       "subscribe to " + row.TargetTopicName + ", restart the application, and verify that LAG decreases there",

@@ -73,8 +73,8 @@ type uncommittedReads struct {
 func (p uncommittedReads) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("%s-%d has %s without a record, as transaction markers leave them, and MirrorMaker 2 reads "+
-			"it with isolation.level=read_uncommitted", row.Topic, row.Part, finding.CountWithNoun(int(p.markers), "offset")),
+		Cause: fmt.Sprintf("%s-%d has %s without a record, the kind of gap that a transaction marker leaves, and "+
+			"MirrorMaker 2 reads this partition with isolation.level=read_uncommitted", row.Topic, row.Part, finding.CountWithNoun(int(p.markers), "offset")),
 		Consequence: "If a transaction is aborted, its records are ordinary records on " + f.Target + ", even for " +
 			"read_committed consumers. mm2doctor compare counts them.",
 	}

@@ -174,7 +174,7 @@ func (p differingRecords) Fixes(m check.MergedFinding) []repair.Fix {
 		Text:    "list the records that differ",
 		Command: repair.CompareTopicCommand(f, p.row.Topic, "").Command,
 	}
-	return repair.KafkaFix("Correct the setting that the cause names. The records on "+f.Target+" stay as they "+
+	return repair.KafkaFix("Correct the setting that changes the records. The records on "+f.Target+" stay as they "+
 		"are, so let the groups consume past them on "+f.Source+". If the difference is intended, ignore this "+
 		"finding in .mm2doctor.yaml, with the reason.", 0, compare)
 }

@@ -144,7 +144,8 @@ func (p missingSync) Finding() *finding.Finding {
 func (p missingSync) Fixes(m check.MergedFinding) []repair.Fix {
 	f := m.Flow
 	fixes := repair.KafkaFix("Set the offsets by comparing the records on both clusters. A restart does not restore "+
-		"lost offset syncs; MirrorMaker 2 takes over again once a group has consumed past the next one.",
+		"lost offset syncs. MirrorMaker 2 translates a group's offset again once the group has consumed past the next "+
+		"offset sync that is written.",
 		0, repair.SetExactOffsetsSteps(f, repair.AllGroupsOnPartitions(f, m.GroupPartitions()))...)
 	if !isKnownToBeBefore(f, 3, 4, 1) {
 		return fixes
