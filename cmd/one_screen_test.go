@@ -24,7 +24,9 @@ func checkOneScreen(t *testing.T, screen string) {
 	rows, hasOtherFindings := 0, false
 	for line := range strings.Lines(screen) {
 		rows += 1 + max(0, term.DisplayWidth(strings.TrimSuffix(line, "\n"))-1)/80
-		hasOtherFindings = hasOtherFindings || strings.HasPrefix(line, "error ") || strings.HasPrefix(line, "warning ")
+		for _, start := range []string{"error ", "warning ", "MM2D-"} {
+			hasOtherFindings = hasOtherFindings || strings.HasPrefix(line, start)
+		}
 		isCut := strings.HasSuffix(line, "…\n")
 		if isCut || strings.HasPrefix(line, "ok ") && strings.Contains(line, " to check") {
 			t.Errorf("the line %q is cut, or is ok without a check", line)
