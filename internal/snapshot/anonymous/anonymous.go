@@ -184,6 +184,8 @@ func sortKey(list string, item any) string {
 		return text(object["name"])
 	case "groups", "groupsFirst":
 		return text(object["id"]) + text(item)
+	case "onTarget", "failedOver", "behind", "returned": // the lists of snapshot.RecordedMoves
+		return text(item)
 	}
 	return text(object["group"]) + "\x00" + text(object["topic"])
 }
