@@ -51,8 +51,8 @@ func TestHeadlineIsOneLine(t *testing.T) {
 	for want, value := range map[string]any{
 		"PLAN       a->b: 2 offsets to set on b. Not applied yet.":                   base(t),
 		"PLAN       a->b: 1 of 2 groups still active on a. Not applied yet.":         running(t),
-		"PARTIAL    MM2D-712: 1 of 3 groups are as planned on b (Xy), 2 are not":              outcome(),
-		"PLAN       dry run: nothing was written on b (Xy)":                                   dryRun,
+		"PARTIAL    MM2D-712: 1 of 3 groups are as planned on b (Xy), 2 are not":     outcome(),
+		"PLAN       dry run: nothing was written on b (Xy)":                          dryRun,
 		"REFUSED    the plan could not be verified (MM2D-703)":                       refused,
 		"DONE       the plan sets no offsets on b":                                   verified(0),
 		"DONE       3 offsets are as planned on b":                                   verified(3),
