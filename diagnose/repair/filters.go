@@ -40,7 +40,7 @@ func withoutExclusionOf(names, list []string, decide func(string) flow.FilterDec
 			continue
 		}
 		var exceptions []string
-		matches := matcherOf(entry) // a decision names only one of the entries that match
+		matches := matcher(entry) // a decision names only one of the entries that match
 		for _, name := range names {
 			if decide(name).Pattern == entry || matches(name) {
 				exceptions = append(exceptions, LiteralPattern(name))
@@ -52,10 +52,4 @@ func withoutExclusionOf(names, list []string, decide func(string) flow.FilterDec
 		kept = append(kept, entry)
 	}
 	return kept
-}
-
-// matcherOf returns a function that reports whether a list entry, taken by itself, is known to match a name.
-func matcherOf(entry string) func(name string) bool {
-	filter, err := mm2.NewFilter(entry, "", false)
-	return func(name string) bool { return err == nil && filter.Decide(name).Passes() }
 }
