@@ -160,7 +160,8 @@ func (a *Run) ReportNothingWritten(p *plan.Plan, command string, err error) erro
 		return err
 	}
 	t := operations.ToCodedError(err)
-	out := apply.OutcomeWithoutWrites(p, command, &apply.Refusal{Code: t.Code, Reason: t.Cause.Error(), Fix: t.FullAdvice()}, apply.Options{Tool: cli.Tool(), DryRun: a.DryRun, Now: a.Now})
+	refusal := &apply.Refusal{Code: t.Code, Reason: t.Cause.Error(), Fix: t.FullAdvice()}
+	out := apply.OutcomeWithoutWrites(p, command, refusal, apply.Options{Tool: cli.Tool(), DryRun: a.DryRun, Now: a.Now})
 	if werr := output.Write(output.OnlyJSON(a.Outputs), a.Streams, func(to io.Writer, _ term.Screen, _ string) error { return render.WriteOutcomeJSON(to, out) }); werr != nil {
 		return werr
 	}
