@@ -102,6 +102,17 @@ func TestLiveness(t *testing.T) {
 		{name: "one every 5 s, the same for 21 s", first: func(s *snapshot.Snapshot) { beat(2000)(s); every(s, "5") }, apart: 21_000, now: func(s *snapshot.Snapshot) { beat(23_000)(s); every(s, "5") }, verdict: finding.VerdictUnknown, running: "unknown"},
 		{name: "one every 5 s, the same for 15 s", first: func(s *snapshot.Snapshot) { beat(2000)(s); every(s, "5") }, apart: 15_000, now: func(s *snapshot.Snapshot) { beat(17_000)(s); every(s, "5") }, verdict: finding.VerdictHealthy, running: "yes"},
 		{name: "they go on by a clock that is five minutes behind", first: beat(300_000), apart: 5000, now: beat(300_500), verdict: finding.VerdictHealthy, running: "yes"},
+		{
+			name:    "one every 5 s, by a clock that is ten minutes ahead",
+			now:     func(s *snapshot.Snapshot) { beat(600_000)(s); every(s, "5") },
+			verdict: finding.VerdictBroken, running: "no", ask: 15_000,
+		},
+		{
+			name:  "the same, and the second look came before one was due",
+			first: func(s *snapshot.Snapshot) { beat(600_000)(s); every(s, "5") },
+			apart: 1500, now: func(s *snapshot.Snapshot) { beat(601_500)(s); every(s, "5") },
+			verdict: finding.VerdictBroken, running: "no", ask: 15_000,
+		},
 		{name: "they went on and stopped 40 s before the second look", first: beat(500), apart: 120_000, now: beat(40_000), verdict: finding.VerdictUnknown, running: "unknown"},
 		{name: "stopped four minutes before the second look", first: beat(500), apart: 300_000, now: beat(240_000), verdict: finding.VerdictBroken, running: "no"},
 		{name: "restarted in between", first: beat(600_000), apart: 20_000, now: beat(500), verdict: finding.VerdictHealthy, running: "yes"},

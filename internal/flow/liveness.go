@@ -55,6 +55,9 @@ func (f *Flow) detectLiveness() (p liveness, why string) {
 	}
 	if elapsed, interval, ok := f.HeartbeatAgeAndIntervalMs(); ok {
 		why = fmt.Sprintf("MirrorMaker 2 has written no heartbeat for %s, although the heartbeat interval is %s", finding.FormatAge(elapsed), finding.FormatAge(interval))
+		if f.InPreviousSnapshot() != nil && !f.hasAwaitedHeartbeat(interval) {
+			why = "unless this host's clock is ahead, " + why
+		}
 		switch {
 		case elapsed >= downAfterMs+10*interval:
 			return LivenessDown, why
@@ -113,16 +116,24 @@ func (f *Flow) LastStartTime() (at int64) {
 // maxAutoWaitMs is the longest time that mm2doctor waits for a second snapshot without being asked to.
 const maxAutoWaitMs = 15_000
 
-// RechecksForLateHeartbeats requests a second snapshot if heartbeats look late, to tell stopped heartbeats from clock skew.
+// RechecksForLateHeartbeats requests another snapshot if heartbeats look late. Their age is counted by this host's
+// clock, so only a wait in which one is due tells stopped heartbeats from a clock that is ahead.
 func (model *Model) RechecksForLateHeartbeats() []RecheckRequest {
 	for _, f := range model.Flows {
-		p, _ := f.Liveness()
+		state, _ := f.Liveness()
 		_, interval, ok := f.HeartbeatAgeAndIntervalMs()
-		if after := missedHeartbeatLimit*interval + 1000; p >= LivenessSuspect && ok && f.InPreviousSnapshot() == nil && after <= maxAutoWaitMs {
+		canAwaitOne := interval+heartbeatJitterMs <= maxAutoWaitMs
+		if state >= LivenessSuspect && ok && canAwaitOne && !f.hasAwaitedHeartbeat(interval) {
+			after := min(missedHeartbeatLimit*interval+1000, maxAutoWaitMs)
 			return []RecheckRequest{{Groups: []string{"*"}, AfterMs: after}}
 		}
 	}
 	return nil
+}
+
+// hasAwaitedHeartbeat reports whether a heartbeat was due between the previous snapshot and this one.
+func (f *Flow) hasAwaitedHeartbeat(interval int64) bool {
+	return f.InPreviousSnapshot() != nil && f.MsSincePreviousSnapshot() >= interval+heartbeatJitterMs
 }
 
 // heartbeatStalled reports whether no new heartbeat arrived between two snapshots, although several were due. Clock skew has no effect.
