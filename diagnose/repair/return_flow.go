@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -258,7 +257,7 @@ func matcher(list string) func(topic string) bool {
 
 func literalPatterns(topics []string) (out []string) {
 	for _, topic := range topics {
-		out = append(out, regexp.QuoteMeta(topic))
+		out = append(out, LiteralPattern(topic))
 	}
 	return out
 }
