@@ -2,8 +2,10 @@ package render
 
 import (
 	"fmt"
+	"strconv"
 
 	layout "github.com/mm2doctor/mm2doctor/diagnose/render"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 )
 
@@ -18,7 +20,7 @@ func writeTask(out *layout.FieldWriter, t *cutover.Task, o Options) {
 	if t.ReplicatesLostRecords {
 		text += " When it runs again, it also replicates the records that were lost, after newer ones. A group that " +
 			"had consumed them gets them twice. If a topic has one name on both clusters, the way back then copies them to " +
-			t.From + " once more; to prevent that, add it to topics.exclude too."
+			t.From + " once more. Adding it to topics.exclude too makes that less likely."
 	}
 	hasSteps := len(t.Fix.Steps) > 0 || t.Fix.Text != ""
 	if hasSteps && t.Kind.IsOptional() && !o.Verbose {
@@ -50,7 +52,7 @@ func describeTask(t *cutover.Task, o Options) (text, back string) {
 		return fmt.Sprintf("These groups have committed on %q since they left it: %s. Some records were consumed twice. This "+
 			"finds out where they run now, and records it:", t.From, groups), ""
 	case cutover.TaskFailOver:
-		return fmt.Sprintf("If %q is lost for good, fail over. Add --state FILE if watch or follow has kept one.", t.From), ""
+		return repair.Failover{Source: strconv.Quote(t.From)}.Condition(), ""
 	case cutover.TaskContinueMove:
 		return fmt.Sprintf("Wave %s has yet to set the offsets of %s on %q. Go on with it:", t.Wave, groups, t.To),
 			fmt.Sprintf("Give it up, and keep the applications on %q:", t.From)
