@@ -167,10 +167,11 @@ func CaptureSnapshotStep(f *flow.Flow) ManualStep {
 
 // CutoverStatusStep returns the step that follows a move.
 func CutoverStatusStep(f *flow.Flow) ManualStep {
-	return ManualStep{
-		Text:    "see where each group is, and what is left to do",
-		Command: "mm2doctor cutover status " + MM2DoctorInputArgs(f),
+	command := "mm2doctor cutover status " + MM2DoctorInputArgs(f)
+	if f.Moves != nil && f.Moves.Dir != "" {
+		command += " --dir " + finding.ShellQuote(f.Moves.Dir)
 	}
+	return ManualStep{Text: "see where each group is, and what is left to do", Command: command}
 }
 
 // DiagnoseWithLogStep repeats the diagnosis with MirrorMaker 2's log.

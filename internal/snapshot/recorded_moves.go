@@ -14,6 +14,8 @@ type RecordedMoves struct {
 	Returned []string `json:"returned,omitempty"`
 	// IsReturnFlow is set if the flow runs against the direction of the first move, and only brings records back.
 	IsReturnFlow bool `json:"returnFlow,omitempty"`
+	// Dir is where the waves were read, if that is not cutover's default. It is a path of one host, so it is not stored.
+	Dir string `json:"-"`
 }
 
 func (m *RecordedMoves) IsOnTarget(group string) bool { return hasName(m.OnTarget, group) }

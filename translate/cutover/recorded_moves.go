@@ -32,6 +32,9 @@ func (s Store) AddMoves(snap *snapshot.Snapshot) (isUsed bool, _ error) {
 		id := mm2.FlowID{Source: f.Source, Target: f.Target}
 		if h := newHistory(s, waves, id); len(h.written) > 0 && h.isAboutClustersOf(f) {
 			snap.Flows[i].Moves, isUsed = h.movesAlong(id), true
+			if filepath.Clean(s.Dir) != DefaultDir {
+				snap.Flows[i].Moves.Dir = s.Dir
+			}
 		}
 	}
 	return isUsed, nil

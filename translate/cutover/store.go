@@ -21,6 +21,9 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
 
+// DefaultDir is where the waves are kept, unless --dir says otherwise.
+const DefaultDir = "mm2doctor-cutover"
+
 // Store is the directory that holds the files of all waves of a migration.
 type Store struct{ Dir string }
 

@@ -20,10 +20,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/cutover/render"
 )
 
-// DefaultWaveDir is the default of --dir: the directory with the state, journals and reports of all waves. A wave is a
-// set of consumer groups that move to the other cluster together.
-const DefaultWaveDir = "mm2doctor-cutover"
-
 // cutoverOptions holds the flags that the subcommands of cutover share. Those for planning are the same as for translate.
 type cutoverOptions struct {
 	planning.Options
@@ -63,7 +59,7 @@ cutover never stops an application or changes MirrorMaker 2. It writes only grou
 }
 
 func (o *cutoverOptions) addDirFlag(c *cobra.Command) {
-	c.Flags().StringVar(&o.Dir, "dir", DefaultWaveDir, "directory with the state, journals and reports of all waves")
+	c.Flags().StringVar(&o.Dir, "dir", cutover.DefaultDir, "directory with the state, journals and reports of all waves")
 }
 
 // addWaveFlags adds the flags that select and plan a wave.
@@ -168,7 +164,7 @@ func (o *cutoverOptions) commandLine(subcommand, flags []string) string {
 	if !slices.Contains(flags, "--flow") {
 		args = cmdline.AppendFlag(args, "--flow", o.Flows...)
 	}
-	if o.Dir != DefaultWaveDir {
+	if o.Dir != cutover.DefaultDir {
 		args = append(args, "--dir", o.Dir)
 	}
 	return cmdline.ShellLine(append(args, flags...))

@@ -83,7 +83,7 @@ func (o *demoOptions) moveWave(ctx context.Context, p *demo.ClusterPair, file st
 // requires, until ctx ends. Those consumers run inside this process, where the user cannot stop or start them, so
 // cutover run would otherwise wait forever.
 func (o *demoOptions) simulateConsumers(ctx context.Context, p *demo.ClusterPair) error {
-	store := cutover.Store{Dir: filepath.Join(filepath.Dir(p.PropertiesPath), cutovercmd.DefaultWaveDir)}
+	store := cutover.Store{Dir: filepath.Join(filepath.Dir(p.PropertiesPath), cutover.DefaultDir)}
 	isStopped := map[string]bool{}
 	play := func(m *cutover.Move, id string) error {
 		if m.IsWritten() {
