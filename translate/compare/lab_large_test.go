@@ -105,7 +105,7 @@ func TestLabLarge(t *testing.T) {
 	l.fill(l.b, "large", nil)
 	l.fill(l.b, "planted", faults)
 	with := func(name string) []string { return l.addresses("--topic", "large", "--topic-map", "large="+name) }
-	l.expect(0, "same:10000000", "COMPLETE", with("large")...)
+	l.expect(0, "same:10000000", "every record that the source has is on the target", with("large")...)
 	got, text, _ := l.compare(with("planted")...)
 	t.Log("\n" + text)
 	for _, f := range faults {

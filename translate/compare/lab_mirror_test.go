@@ -61,7 +61,7 @@ func TestLabRepeats(t *testing.T) {
 	l.awaitCopy("a.payments", 50000)
 	l.run(script, "stop", "mm2")
 	l.produce(l.a.Client, "orders", 18, 20)
-	l.expect(3, "same:18 waiting:2", "BEHIND", file, "--topic", "orders", "--wait", "0")
+	l.expect(3, "same:18 waiting:2", "DEGRADED", file, "--topic", "orders", "--wait", "0")
 	l.dedicated("orders, payments")
 	l.awaitCopy("a.orders", 20)
 	l.run(script, "kill", "mm2")
@@ -89,18 +89,18 @@ func TestLabMirror(t *testing.T) {
 
 	l.produce(l.a.Client, "expiring", 0, 30000)
 	l.awaitCopy("a.expiring", 30000)
-	l.expect(0, "same:30000", "COMPLETE", file, "--topic", "expiring")
-	l.expect(0, "", "SAMPLED", file, "--topic", "expiring", "--sample", "10")
+	l.expect(0, "same:30000", "every record that the source has is on the target", file, "--topic", "expiring")
+	l.expect(0, "", "other records were not compared", file, "--topic", "expiring", "--sample", "10")
 	l.deleteBefore(l.b, "a.expiring", 10000)
-	l.expect(0, "expired-on-target:10000 same:20000", "EXPLAINED", file, "--topic", "expiring")
+	l.expect(0, "expired-on-target:10000 same:20000", "HEALTHY", file, "--topic", "expiring")
 	l.deleteBefore(l.a, "expiring", 25000)
-	l.expect(0, "expired-on-source:15000 same:5000", "EXPLAINED", l.addresses("--topic", "expiring")...)
+	l.expect(0, "expired-on-source:15000 same:5000", "HEALTHY", l.addresses("--topic", "expiring")...)
 
 	writer := l.client(l.a.addr, kgo.TransactionalID("writer"), kgo.TransactionTimeout(10*time.Minute))
 	l.must(writer.BeginTransaction())
 	l.produce(writer, "transactions", 0, 10)
 	l.must(writer.EndTransaction(t.Context(), kgo.TryCommit))
-	l.expect(0, "same:10", "COMPLETE", file, "--topic", "transactions", "--wait", "2m")
+	l.expect(0, "same:10", "every record that the source has is on the target", file, "--topic", "transactions", "--wait", "2m")
 	l.must(writer.BeginTransaction())
 	l.produce(writer, "transactions", 10, 13)
 	l.awaitCopy("a.transactions", 13)
@@ -130,7 +130,7 @@ func TestLabMirror(t *testing.T) {
 	})
 	l.awaitCopy("a.live", 100)
 	for range 10 {
-		l.expect(0, "", "COMPLETE", file, "--topic", "live", "--wait", "2m", "-q")
+		l.expect(0, "", "every record that the source has is on the target", file, "--topic", "live", "--wait", "2m", "-q")
 	}
 }
 

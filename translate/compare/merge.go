@@ -78,7 +78,8 @@ func differenceBetween(a, b ShardFile) string {
 			setting{"the flow", a.Source + "->" + a.Target, b.Source + "->" + b.Target})
 	}
 	for _, flag := range slices.Concat(slices.Sorted(maps.Keys(a.Shard.Options)), slices.Sorted(maps.Keys(b.Shard.Options))) {
-		settings = append(settings, setting{"--" + flag, a.Shard.Options[flag], b.Shard.Options[flag]})
+		name := strings.Replace(flag, "allow", "accept", 1) // shard results keep the flag's former name
+		settings = append(settings, setting{"--" + name, a.Shard.Options[flag], b.Shard.Options[flag]})
 	}
 	for _, s := range settings {
 		if s.a != s.b {

@@ -49,5 +49,5 @@ func TestEachPartitionHasItsEvidenceLevel(t *testing.T) {
 func TestRequireProofLeavesOnlyTheAssumedPartitionUnwritten(t *testing.T) {
 	f := halfAssumed(t).follow(plan.Options{RequireProof: true})
 	f.expect(0, "billing", StateRefused, 190)
-	f.assertLogged("REFUSED billing: a.orders-0 is not written because of --require-proof: offset 140 is assumed")
+	f.assertLogged("DEGRADED billing (refused): a.orders-0 is not written because of --require-proof: offset 140 is assumed")
 }

@@ -122,7 +122,7 @@ func TestAGroupStaysAheadWhenTheSourceDies(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
 	defer cancel()
 	f.log.WriteReport(f.SyncOnce(ctx))
-	f.assertLogged("A FAILOVER WOULD SKIP RECORDS in billing")
+	f.assertLogged("BROKEN: a failover would skip records in billing")
 }
 
 func TestFailoverRelevantStatesSurviveFailedRead(t *testing.T) {

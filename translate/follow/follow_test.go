@@ -117,11 +117,11 @@ func TestRewindRequiresFlagAndIsReported(t *testing.T) {
 	w, f := begin(t, careful)
 	w.a.commit("billing", 50, 210)
 	f.expect(20, "billing", StateWouldSkipRecords, 140, 200)
-	f.assertLogged("AHEAD billing: a.orders-0 is at offset 140, above the translated offset 40")
+	f.assertLogged("BROKEN billing (ahead): a.orders-0 is at offset 140, above the translated offset 40")
 	f = w.follow(rewinding)
 	f.expect(2, "billing", StateWouldSkipRecords, 140, 200)
 	f.expect(10, "billing", StateExact, 40, 200)
-	f.assertLogged("REWIND billing: a.orders-0 140 -> 40")
+	f.assertLogged("rewind billing: a.orders-0 140 -> 40")
 	w.a.commit("billing", 20)
 	f.expect(2, "billing", StateExact, 10, 200)
 }

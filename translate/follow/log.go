@@ -72,7 +72,8 @@ func (l *EventLog) WriteReport(r *Report) {
 		if g.HasChanged && g.State != StateCommitPending {
 			hasNews = true
 			if l.allowLine(r, string(g.State)) {
-				l.line(r, event{Event: "group", Group: g.ID, GroupStatus: g.GroupStatus}, strings.TrimSuffix(fmt.Sprintf("%s %s: %s", strings.ToUpper(string(g.State)), g.ID, g.text()), ": "))
+				text := fmt.Sprintf("%s %s (%s): %s", g.State.health(), g.ID, g.State, g.text())
+				l.line(r, event{Event: "group", Group: g.ID, GroupStatus: g.GroupStatus}, strings.TrimSuffix(text, ": "))
 			}
 		}
 	}
@@ -119,7 +120,7 @@ func (l *EventLog) logChange(r *Report, c apply.GroupOffsetChange) {
 		}
 		moves, rows = append(moves, move), append(rows, gradedRow{row, grade})
 	}
-	verb := map[string]string{"write": "set", "rewind": "REWIND"}[kind]
+	verb := map[string]string{"write": "set", "rewind": "rewind"}[kind]
 	if r.DryRun {
 		verb = "would " + verb
 	}
@@ -142,7 +143,7 @@ func (l *EventLog) allowLine(r *Report, kind string) bool {
 // since a failover may be imminent.
 func (l *EventLog) WarnOfSkippedRecords(r *Report) {
 	const setBack = "rewind them first: mm2doctor translate --allow-rewind, with --source-lost --state if the source is lost"
-	remind := func(ids []string, because, next string) {
+	remind := func(word health, ids []string, because, next string) {
 		if len(ids) == 0 {
 			return
 		}
@@ -151,10 +152,10 @@ func (l *EventLog) WarnOfSkippedRecords(r *Report) {
 			names += fmt.Sprintf(" and %d more", len(ids)-maxSimilarLines)
 		}
 		s := GroupStatus{Reason: because + " in " + names, Fix: next}
-		l.line(r, event{Event: "note", GroupStatus: s}, s.text())
+		l.line(r, event{Event: "note", GroupStatus: s}, fmt.Sprintf("%s: %s", word, s.text()))
 	}
-	remind(r.GroupsThatWouldSkip(), "A FAILOVER WOULD SKIP RECORDS", setBack)
-	remind(r.groupIDsWhere(func(s State) bool { return s == StateFailedOver }), "consumers have been active on the target",
+	remind(broken, r.GroupsThatWouldSkip(), "a failover would skip records", setBack)
+	remind(degraded, r.groupIDsWhere(func(s State) bool { return s == StateFailedOver }), "consumers have been active on the target",
 		"if that was a drill, a failover would skip the records they consumed; "+setBack)
 }
 
@@ -162,9 +163,9 @@ func (l *EventLog) logSummary(r *Report) {
 	l.lastSummary = r.StartedAt
 	if r.Err != nil {
 		because := finding.MaskURLPasswords(strings.ReplaceAll(r.Err.Error(), "\n", "; "))
-		text := "FAILING: " + because
+		text := "BROKEN: " + because
 		if !r.isEvaluated {
-			text = "NOT FOLLOWING, the target keeps its last offsets: " + because + "; retrying"
+			text = "BROKEN: not following, so the target keeps its last offsets: " + because + "; retrying"
 		}
 		l.line(r, event{Event: "failing", GroupStatus: GroupStatus{Reason: because}}, text)
 		l.WarnOfSkippedRecords(r)
@@ -196,6 +197,7 @@ func (l *EventLog) logSummary(r *Report) {
 			text += fmt.Sprintf("; %s %s (%s)", finding.CountWithNoun(n, "partition"), level, levelMeanings[level])
 		}
 	}
+	text = fmt.Sprintf("%s %s", r.health(), text)
 	l.line(r, event{Event: "summary", Groups: counts, Written: &l.written, Levels: r.EvidenceLevels}, text)
 	l.written = 0
 }

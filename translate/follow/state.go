@@ -26,7 +26,7 @@ func (f *Follower) restore(s *statefile.State) error {
 	if s.Flow != f.config.Selection.Flow || s.SourceID != from.ID || s.TargetID != to.ID {
 		return &plan.Refusal{
 			Code:   codes.WrongCluster,
-			Fix:    "check the addresses, or use a different file with --state",
+			Fix:    "check the addresses, or use a different file with --state-out",
 			Reason: fmt.Sprintf("the state file is for flow %s from cluster %s to %s, but this is %s from %s to %s", s.Flow, s.SourceID, s.TargetID, f.config.Selection.Flow, from.ID, to.ID),
 		}
 	}

@@ -9,16 +9,17 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 )
 
-func styleOf(v compare.Verdict) term.Style {
+// statusWordOf returns the word that diagnose uses for the same exit code. The sentence behind it has the detail.
+func statusWordOf(v compare.Verdict) (string, term.Style) {
 	switch v {
 	case compare.VerdictDifferent:
-		return term.StyleError
+		return "BROKEN", term.StyleError
 	case compare.VerdictUnknown:
-		return term.StyleUnknown
+		return "UNKNOWN", term.StyleUnknown
 	case compare.VerdictLagging:
-		return term.StyleWarning
+		return "DEGRADED", term.StyleWarning
 	}
-	return term.StyleSuccess
+	return "HEALTHY", term.StyleSuccess
 }
 
 func statusLabel(k compare.RecordStatus) string {
@@ -28,8 +29,8 @@ func statusLabel(k compare.RecordStatus) string {
 	return strings.ReplaceAll(k.Label(), "-", " ")
 }
 
-// statusPhrase returns the phrase that follows a count of records with status k, such as "not replicated yet".
-func statusPhrase(k compare.RecordStatus) string {
+// StatusPhrase returns the phrase that follows a count of records with status k, such as "not replicated yet".
+func StatusPhrase(k compare.RecordStatus) string {
 	switch k {
 	case compare.MissingFromSample:
 		return "absent from the expected offsets"
@@ -67,24 +68,24 @@ func (p *printer) adviceFor(k compare.RecordStatus) string {
 	case compare.Modified:
 		return "If the replicator is meant to modify records, specify the fields that it preserves: --match " + cmp.Or(p.UnchangedFields().String(), "FIELDS") + "."
 	case compare.Duplicated:
-		return "Consumers on the target receive these records more than once. A replicator repeats its last records after a crash, and whole topics when it starts without its stored offsets. If consumers tolerate duplicates: --allow duplicates."
+		return "Consumers on the target receive these records more than once. A replicator repeats its last records after a crash, and whole topics when it starts without its stored offsets. If consumers tolerate duplicates: --accept duplicates."
 	case compare.TargetOnly:
-		return "The source does not have these records. Check the direction, and find out who else writes to the target topic. If that is intended: --allow target-only."
+		return "The source does not have these records. Check the direction, and find out who else writes to the target topic. If that is intended: --accept target-only."
 	case compare.TargetOnlyOrDuplicate:
 		return "These are duplicates or target-only records: the matching source records would be in an offset range that was deleted or not read."
 	case compare.ReplicatedDespiteAbort:
 		if p.UsesReadCommitted {
 			return "The producer aborted these records, but on the target every consumer receives them. " +
 				"isolation.level=read_committed is already configured, so they were probably replicated before it " +
-				"took effect. If their number grows, restart MirrorMaker 2. To accept them: --allow aborted."
+				"took effect. If their number grows, restart MirrorMaker 2. To accept them: --accept aborted."
 		}
 		return "The producer aborted these records, but on the target every consumer receives them. MirrorMaker 2 replicates them by default. To stop that, set " +
 			p.Source + ".consumer.isolation.level=read_committed in mm2.properties (on Connect: source.consumer.isolation.level of the source connector; " +
-			"other replicators: isolation.level) and restart it. Records already replicated remain; to accept them: --allow aborted."
+			"other replicators: isolation.level) and restart it. Records already replicated remain; to accept them: --accept aborted."
 	case compare.OutOfOrder:
 		return "An older value of a key may overwrite a newer one on the target. Set enable.idempotence=true or max.in.flight.requests.per.connection=1 on the replicator's producer."
 	case compare.InOtherPartition:
-		return "A group's offsets cannot be translated exactly to other partitions. If the replicator is meant to repartition records: --allow moved."
+		return "A group's offsets cannot be translated exactly to other partitions. If the replicator is meant to repartition records: --accept moved."
 	case compare.NotYetReplicated:
 		if p.IsExported {
 			return "They are in the exported file. Either replay it or let the replicator copy them, but not both, which would duplicate them. " +

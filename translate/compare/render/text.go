@@ -65,8 +65,9 @@ func (p *printer) writeVerdict() {
 	if p.Shard != nil {
 		scope += ", shard " + p.Shard.String() + " only"
 	}
-	head, text := strings.ToUpper(string(p.Verdict))+"  ", scope+": "+p.summary()
-	fmt.Fprintln(&p.out, p.Screen.ApplyStyle(styleOf(p.Verdict), head)+p.Screen.Sanitize(text))
+	word, style := statusWordOf(p.Verdict)
+	head, text := word+"  ", scope+": "+p.summary()
+	fmt.Fprintln(&p.out, p.Screen.ApplyStyle(style, head)+p.Screen.Sanitize(text))
 }
 
 func (p *printer) summary() string {
@@ -127,7 +128,7 @@ func (p *printer) formatCounts(c compare.RecordCounts) (parts []string) {
 		if c[kind] == 0 {
 			continue
 		}
-		part := fmt.Sprintf("%d %s", c[kind], statusPhrase(kind))
+		part := fmt.Sprintf("%d %s", c[kind], StatusPhrase(kind))
 		if kind == compare.Duplicated {
 			part = plural(c[kind], "duplicate")
 		}
@@ -196,7 +197,7 @@ func (p *printer) writeTopic(t compare.TopicResult) {
 	}
 	for _, kind := range compare.RetentionOrCompactionStatuses {
 		if n := t.Counts[kind]; n > 0 {
-			p.writeLabeledLine("removed", term.StyleFaint, plural(n, "record")+" "+statusPhrase(kind))
+			p.writeLabeledLine("removed", term.StyleFaint, plural(n, "record")+" "+StatusPhrase(kind))
 		}
 	}
 	for i, doubt := range t.InconclusiveReasons {
