@@ -60,7 +60,7 @@ type Options struct {
 	fromFile       bool   // the input is a snapshot or pasted output, not live clusters
 
 	proofFiles []*operations.ProofFile
-	waves      *waveArgument // nil unless the history of cutover is among the arguments
+	waves      *waveDirectory // nil if there is no history of cutover
 
 	isWatching   bool
 	measuresLag  bool
@@ -73,7 +73,7 @@ func (o *Options) SetArguments(files []string) {
 	o.Files, o.proofFiles, o.waves = nil, nil, nil
 	for _, name := range files {
 		if store, isStore := cutover.StoreAt(name); isStore {
-			o.waves = &waveArgument{store: store}
+			o.waves = &waveDirectory{store: store}
 		} else if operations.IsProofFile(name) {
 			o.proofFiles = append(o.proofFiles, &operations.ProofFile{Path: name, ReportUnused: o.unusedProofsNote(name)})
 		} else {

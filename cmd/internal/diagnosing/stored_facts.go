@@ -2,30 +2,60 @@ package diagnosing
 
 import (
 	"fmt"
+	"io"
 
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/operations"
 )
 
-// waveArgument is the directory of cutover, given as an argument of a diagnosis.
-type waveArgument struct {
+// waveDirectory is the directory of cutover, whose history a diagnosis uses.
+type waveDirectory struct {
 	store       cutover.Store
-	wasReported bool // that it is about other clusters
+	isDefault   bool // it was found in the working directory, and is not among the arguments
+	wasReported bool // that it cannot be used
+}
+
+// defaultWaveDirectory returns the directory that cutover uses without --dir, or nil if it has no wave. Without its
+// history, a diagnosis after a failover would advise failing over again, or resuming the flow that had to be stopped.
+func defaultWaveDirectory() *waveDirectory {
+	store, isStore := cutover.StoreAt(cutover.DefaultDir)
+	if !isStore {
+		return nil
+	}
+	return &waveDirectory{store: store, isDefault: true}
+}
+
+// addMoves adds the history to a snapshot. Nobody has asked for a default directory, so it may be about other
+// clusters without a note, and it does not end the diagnosis if it cannot be read.
+func (w *waveDirectory) addMoves(snap *snapshot.Snapshot, notes io.Writer) error {
+	isUsed, err := w.store.AddMoves(snap)
+	note := ""
+	switch {
+	case err != nil && !w.isDefault:
+		return err
+	case err != nil:
+		note = fmt.Sprintf("the history in %q is not used: %v", w.store.Dir, err)
+	case !isUsed && !w.isDefault:
+		note = fmt.Sprintf("no wave in %q has moved a group between these clusters", w.store.Dir)
+	}
+	if note != "" && !w.wasReported {
+		fmt.Fprintln(notes, "note: "+note)
+	}
+	w.wasReported = note != ""
+	return nil
 }
 
 // addStoredFacts adds to a snapshot what the files among the arguments know: earlier moves, and proofs of offsets. It
 // reads them again for each snapshot, because watch outlasts them.
 func (o *Options) addStoredFacts(snap *snapshot.Snapshot) error {
-	if w := o.waves; w != nil {
-		isUsed, err := w.store.AddMoves(snap)
-		if err != nil {
+	if o.waves == nil && !o.fromFile { // today's history says nothing about a stored snapshot
+		o.waves = defaultWaveDirectory()
+	}
+	if o.waves != nil {
+		if err := o.waves.addMoves(snap, o.Streams.Err); err != nil {
 			return err
 		}
-		if !isUsed && !w.wasReported {
-			fmt.Fprintf(o.Streams.Err, "note: no wave in %q has moved a group between these clusters\n", w.store.Dir)
-		}
-		w.wasReported = !isUsed
 	}
 	if len(o.proofFiles) == 0 {
 		return nil
