@@ -32,6 +32,8 @@ type Event struct {
 type Log struct {
 	Writer io.Writer
 	JSON   bool
+	// IsVerdictOnly leaves out the events about findings and stalls. Failures stay, because silence means "no change".
+	IsVerdictOnly bool
 
 	mu       sync.Mutex
 	verdict  string // the verdict and failover outcome of the last diagnosis
@@ -64,7 +66,11 @@ func (l *Log) writeChanges(s *Status) {
 	if l == nil {
 		return
 	}
-	for _, e := range slices.Concat(l.failureChanges(s), l.findingChanges(s.Report), l.stallChanges(s.Report), l.verdictChanges(s.Report)) {
+	events := l.failureChanges(s)
+	if !l.IsVerdictOnly {
+		events = slices.Concat(events, l.findingChanges(s.Report), l.stallChanges(s.Report))
+	}
+	for _, e := range append(events, l.verdictChanges(s.Report)...) {
 		e.Time = s.FinishedAt
 		l.Write(e)
 	}

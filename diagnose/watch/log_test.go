@@ -55,3 +55,13 @@ func TestLogOffersTheFailover(t *testing.T) {
 		t.Errorf("events %+v", events)
 	}
 }
+
+func TestQuietLogHasOnlyTheVerdict(t *testing.T) {
+	var out strings.Builder
+	report := &finding.Report{Findings: []finding.Finding{{Severity: finding.Warning, Cause: "a read was denied"}}}
+	report.Summary.Verdict, report.Summary.Text = finding.VerdictDegraded, "1 of 2 groups would resume"
+	(&Log{Writer: &out, IsVerdictOnly: true}).writeChanges(&Status{Report: report})
+	if _, got, _ := strings.Cut(out.String(), "Z "); got != "DEGRADED: 1 of 2 groups would resume\n" {
+		t.Errorf("got %q", got)
+	}
+}

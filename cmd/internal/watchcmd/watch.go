@@ -32,6 +32,8 @@ type watchOptions struct {
 	State    string
 	Format   string
 
+	isVerdictOnly bool // -q; Options.Quiet is always set
+
 	printed sync.Map // the messages that opening a session has printed
 }
 
@@ -69,6 +71,7 @@ EVIDENCE is the same as for diagnose, except for snapshots and pasted output.`,
 	f.Int64Var(&o.MaxDuplicates, "max-duplicates", 0, "duplicates allowed per partition after a failover (default 1000)")
 	f.StringVar(&o.Settings, "settings", "", "file of accepted findings and severity overrides (default: "+cli.SettingsFile+" if it exists)")
 	f.StringVarP(&o.Format, "output", "o", "text", "log format: text, json (one object per line)")
+	f.BoolVarP(&o.isVerdictOnly, "quiet", "q", false, "log only changes of the verdict, and failures")
 	cmdline.SetShortHelp(c, "listen", "interval", "records", "state-out", "flow", "output")
 	cmdline.CompleteFlag(c, "output", "text", "json")
 	return c
@@ -106,7 +109,11 @@ func runWatch(ctx context.Context, o *watchOptions) error {
 	o.KnownStateFile = o.State
 	o.Quiet = true // progress lines would come between the lines of the log
 	cli.IgnoreClosedPipe()
-	log := &watch.Log{Writer: term.NewEscapingWriter(term.NewWorkflowCommandGuard(o.Streams.Out)), JSON: o.Format == "json"}
+	log := &watch.Log{
+		Writer:        term.NewEscapingWriter(term.NewWorkflowCommandGuard(o.Streams.Out)),
+		JSON:          o.Format == "json",
+		IsVerdictOnly: o.isVerdictOnly,
+	}
 	config := watch.Config{Interval: o.Interval, Diagnose: o.WatchedOptions(), Log: log, Now: o.Now, Sleep: o.Sleep, Open: o.open}
 	server := &watch.Server{}
 	if o.State != "" {
