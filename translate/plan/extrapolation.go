@@ -97,7 +97,7 @@ func (d *Draft) fromExtrapolated(x *rowDraft, basis TranslationMethod, offset in
 func (d *Draft) maySkipRefusal(r *Row, at int64) *Refusal {
 	name := fmt.Sprintf("%s-%d", r.TargetTopic, r.Partition)
 	because := fmt.Sprintf("only MirrorMaker 2's own translated offset %d is available for %s, and it may skip records", at, name)
-	next := "--fallback earliest reprocesses the whole partition and skips nothing; --allow-skip accepts this offset and risks skipping records"
+	next := "--fallback earliest reads everything again, and skips nothing. --allow-skip takes the risk of skipping records"
 	if d.sel.Options.RequireProof {
 		next += ", if you also omit --require-proof"
 	}
@@ -111,8 +111,8 @@ func (d *Draft) maySkipRefusal(r *Row, at int64) *Refusal {
 	case must:
 		because += ": versions up to 3.4.0 extrapolate offsets"
 	default:
-		because += ": the version that wrote it is unknown, and versions up to 3.4.0 extrapolate offsets"
-		next += "; if it was 3.4.1 or later, which does not extrapolate, pass --mm2-version 3.9.1 (or the actual version)"
+		because = "the version of MirrorMaker 2 is unknown. Its checkpoints are all that is left, and up to 3.4.0 they can skip records"
+		next = "Add --mm2-version with the version that it runs, such as 3.9.1. If you do not know it, " + next
 	}
 	return &Refusal{Code: codes.PlanWouldSkip, Reason: because, Fix: next}
 }

@@ -99,7 +99,9 @@ func (d *Draft) compareWithCheckpoints(g *groupDraft) OverwriteForecast {
 		if isLeftAlone := c.Downstream <= *r.TargetOffset && !blind && blindKnown; isLeftAlone {
 			continue
 		}
-		recommit := fmt.Sprintf("MirrorMaker 2's checkpoint offset for %s is %d and the planned offset is %d: it will commit %d again within %d s while the group is empty", name, c.Downstream, *r.TargetOffset, c.Downstream, d.groupSyncFlow.GroupSyncIntervalSeconds())
+		recommit := fmt.Sprintf("while the group has no members, MirrorMaker 2 will replace the planned offset in "+
+			"%s (%d) with its checkpoint (%d) within %d s",
+			name, *r.TargetOffset, c.Downstream, d.groupSyncFlow.GroupSyncIntervalSeconds())
 		switch {
 		case c.Downstream > *r.TargetOffset && x.skipsNothingAt(c.Downstream) && r.Basis != ByFile:
 			// This case is harmless: no replicated record lies between the planned offset and the checkpoint, so both
@@ -111,7 +113,8 @@ func (d *Draft) compareWithCheckpoints(g *groupDraft) OverwriteForecast {
 				wouldRecur = wouldRecur || above
 			}
 		case c.Downstream < *r.TargetOffset && blind:
-			overwritten = cmp.Or(overwritten, recommit+fmt.Sprintf(", even if that rewinds the group, because this MirrorMaker 2 version cannot describe a %s group", kind))
+			overwritten = cmp.Or(overwritten, recommit+fmt.Sprintf(". That is a rewind: this version cannot read "+
+				"the offsets of a group of type %s", kind))
 		case c.Downstream < *r.TargetOffset && !blindKnown:
 			unread = fmt.Sprintf("up to 3.7.2, MirrorMaker 2 overwrites the offsets of an empty group of type %s with its checkpoint on every sync, even if that rewinds it (%s: %d), and the version is unknown: specify it with --mm2-version", kind, name, c.Downstream)
 		}

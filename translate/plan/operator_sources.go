@@ -76,6 +76,7 @@ func (d *Draft) fromFallback(x *rowDraft, t *TranslationResult, why string) (*ch
 	return nil, &Refusal{
 		Code:   codes.Untranslatable,
 		Reason: fmt.Sprintf("the offset in %s-%d cannot be translated to %s-%d: %s", r.Topic, r.Partition, r.TargetTopic, r.Partition, why),
-		Fix:    "--fallback earliest reprocesses the whole partition; latest and timestamp:TIME skip all earlier records; leave writes nothing, so that auto.offset.reset applies",
+		Fix: "Choose a start with --fallback. Its value earliest reads the whole partition again, latest and " +
+			"timestamp:TIME skip all earlier records, and leave sets no offset, so that auto.offset.reset applies",
 	}
 }

@@ -169,9 +169,10 @@ func (d *Draft) checkSkipAndRewind(g *groupDraft, x *rowDraft) {
 			next = fmt.Sprintf("offsets in the file are not translated: if they are offsets on %s, pass them with --position; otherwise %s", d.from.Alias, next)
 		}
 		x.refusal = &Refusal{
-			Code:   codes.PlanWouldSkip,
-			Reason: fmt.Sprintf("group %s would skip %s of %s-%d before offset %d (%s)", g.group.TargetGroup, what, row.TargetTopic, row.Partition, to, row.Basis.Label()),
-			Fix:    next,
+			Code: codes.PlanWouldSkip,
+			Reason: fmt.Sprintf("group %s would skip %s of %s-%d by starting at offset %d "+
+				"(%s)", g.group.TargetGroup, what, row.TargetTopic, row.Partition, to, row.Basis.Label()),
+			Fix: next,
 		}
 		return
 	}

@@ -44,7 +44,7 @@ func TestTighten(t *testing.T) {
 		{name: "of another group at an earlier position", change: other(998000, 897500), version: "3.9.1", answer: plain, to: 897500, high: 898500, basis: "range", again: 1599, skip: 0, says: "998000 -> 897500 of group aaa"},
 		{name: "of another group at a later position", change: other(998401, 898400), version: "3.9.1", answer: plain, to: 896901, high: 898500, basis: "checkpoint", again: 1599, skip: 0},
 		{name: "beyond what the syncs allow", change: other(998000, 898501), version: "3.9.1", answer: plain, to: 896000, high: 898500, basis: "range", again: 1599, skip: 901},
-		{name: "which release is not known", version: "", answer: plain, to: -1, high: 898500, advises: "--mm2-version 3.9.1"},
+		{name: "which release is not known", version: "", answer: plain, to: -1, high: 898500, advises: "Add --mm2-version with the version"},
 		{name: "a release that counts on", version: "3.3.1", answer: plain, to: -1, high: 898500, advises: "it would skip them: add --allow-rewind"},
 		{name: "copied again", version: "3.9.1", answer: plan.TranslationResult{SyncBounds: &plan.SyncBounds{Low: 896000, High: 898500, IsReplicatedAgain: true}}, to: -1, high: 898500, advises: "--allow-rewind"},
 		{name: "records were compared in vain", version: "3.9.1", answer: plan.TranslationResult{SyncBounds: plain.SyncBounds, RecordMatch: &match.Translation{Low: 0, High: 900000}}, to: -1, high: 898500, advises: "--allow-rewind"},

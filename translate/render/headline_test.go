@@ -50,7 +50,7 @@ func TestHeadlineIsOneLine(t *testing.T) {
 	refused.Refusal, dryRun.DryRun = &apply.Refusal{Code: 703, Reason: "another cluster"}, true
 	for want, value := range map[string]any{
 		"PLAN       a->b: 2 offsets to set on b. Not applied yet.":                   base(t),
-		"PLAN       a->b: 1 of 2 groups still active on a. Not applied yet.":         running(t),
+		"PLAN       a->b: 2 offsets to set on b; 1 of 2 groups still active on a.":   running(t),
 		"PARTIAL    MM2D-712: 1 of 3 groups are as planned on b (Xy), 2 are not":     outcome(),
 		"PLAN       dry run: nothing was written on b (Xy)":                          dryRun,
 		"REFUSED    the plan could not be verified (MM2D-703)":                       refused,

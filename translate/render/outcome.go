@@ -27,19 +27,21 @@ func WriteOutcomeText(w io.Writer, out *apply.Outcome, o Options) error {
 	}
 	if out.Journal != "" {
 		t.Blank()
-		t.Line("journal:   " + t.clean(out.Journal))
+		t.writeCommands("Journal", out.Journal)
 	}
-	for _, c := range out.ResumeCommands {
-		t.Line("resume:    " + t.clean(c))
+	t.writeCommands("Resume", out.ResumeCommands...)
+	if o.VerifyCommand != "" {
+		t.writeCommands("Verify", o.VerifyCommand)
 	}
-	undoLabel := "roll back: "
-	if out.Command == "rollback" {
-		undoLabel = "undo this: "
-	}
-	for _, c := range out.RollbackCommands {
-		t.Line(undoLabel + t.clean(c))
-	}
+	t.writeCommands("Undo", out.RollbackCommands...)
 	return t.flush(w)
+}
+
+// writeCommands does not wrap its lines, so that they can be copied.
+func (t *printer) writeCommands(label string, lines ...string) {
+	for _, line := range lines {
+		t.Line(t.labelColumn(label, term.StyleBold) + t.clean(line))
+	}
 }
 
 func (t *printer) writeOutcomeHeadline(verdict statusWord, text, totals string) {

@@ -53,9 +53,9 @@ Partitions:
 Notes:
   ship: a Streams application
 
-journal:   j.json
-resume:    mm2doctor translate apply --resume j.json
-roll back: mm2doctor translate rollback j.json
+Journal    j.json
+Resume     mm2doctor translate apply --resume j.json
+Undo       mm2doctor translate rollback j.json
 `
 
 func TestOutcome(t *testing.T) {

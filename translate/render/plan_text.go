@@ -27,9 +27,7 @@ func WritePlanText(w io.Writer, p *plan.Plan, o Options) error {
 	t.Screen.Width = min(t.Screen.TextWidth(), maxWidth)
 	d := summarize(p, o.NextCommands)
 	if o.IsBeingApplied && p.Summary.ToCommit > 0 { // the verdict comes after the write
-		if d.status, d.text = "Plan", strings.TrimSuffix(d.text, " Not applied yet."); d.active != "" {
-			d.text = "applying it with " + d.activeCount + "."
-		}
+		d.status, d.text = "Plan", strings.TrimSuffix(d.text, " Not applied yet.")
 	}
 	t.writeHeadline(t.labelColumn(d.status, d.style), d.flow+": "+d.text)
 	if d.active != "" {
@@ -39,8 +37,11 @@ func WritePlanText(w io.Writer, p *plan.Plan, o Options) error {
 	t.writePlanFindings()
 	t.writeCaveats()
 	t.writeTopicPairs()
-	if err := t.writeGroupTable(); err != nil {
-		return err
+	// If every group is refused, the refusals have named them, and the table has no numbers.
+	if o.Verbose || p.Summary.RefusedGroups < len(p.Groups) {
+		if err := t.writeGroupTable(); err != nil {
+			return err
+		}
 	}
 	if !o.Verbose {
 		if err := t.writeProblemTable(); err != nil {

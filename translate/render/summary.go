@@ -13,15 +13,14 @@ import (
 )
 
 type planSummary struct {
-	status      string // upper-case status, such as PLAN or REFUSED
-	style       term.Style
-	flow        string // "a->b", or "a->b in reverse" for a failback
-	text        string
-	active      string // ids of the groups still active on the source
-	activeCount string // "1 of 6 groups still active on a"
-	refused     []refusalGroup
-	steps       []step
-	why         string // why a running MirrorMaker 2 would overwrite the offsets, if it would
+	status  string // upper-case status, such as PLAN or REFUSED
+	style   term.Style
+	flow    string // "a->b", or "a->b in reverse" for a failback
+	text    string
+	active  string // ids of the groups still active on the source
+	refused []refusalGroup
+	steps   []step
+	why     string // why a running MirrorMaker 2 would overwrite the offsets, if it would
 }
 
 // refusalGroup merges all refusals with the same finding code. because and next are the cause and the fix of the first.
@@ -79,11 +78,12 @@ func summarize(p *plan.Plan, next *NextCommands) planSummary {
 		d.status, d.style, d.text = "PLAN", term.StyleWarning, "no offsets to set"
 	case len(running) > 0:
 		d.status, d.style = "PLAN", term.StyleWarning
-		d.activeCount = fmt.Sprintf("%d of %s still active on %s%s", len(running), finding.CountWithNoun(s.Groups, "group"), p.From.Alias, labeledCounts{{s.RefusedGroups, "refused"}})
-		d.text = d.activeCount + ". Not applied yet"
+		d.text = fmt.Sprintf("%s to set on %s", finding.CountWithNoun(s.ToCommit, "offset"), p.To.Alias)
 		if s.ToCommit == 0 {
-			d.text = d.activeCount + ". Correct for now"
+			d.text = "correct for now"
 		}
+		d.text += fmt.Sprintf("%s; %d of %s still active on %s", labeledCounts{{s.Refused, "refused"}}, len(running),
+			finding.CountWithNoun(s.Groups, "group"), p.From.Alias)
 		d.active = formatIDs(running)
 	case willBeOverwritten(p):
 		d.status, d.style = "PLAN", term.StyleError
@@ -156,8 +156,9 @@ func nextSteps(p *plan.Plan, running []string, next *NextCommands) (steps []step
 	}
 	apply := next.Apply
 	if len(running) > 0 {
-		if next.SaveBeforeStop != "" {
-			steps = append(steps, newStep("save a backup plan, to apply only if "+p.From.Alias+" expires a group's offsets when it stops:", next.SaveBeforeStop))
+		if next.SaveBeforeStop != "" && slices.ContainsFunc(p.Groups, mayExpireOnStop) {
+			text := "save a plan first, because Kafka may expire a group's offsets once it stops:"
+			steps = append(steps, newStep(text, next.SaveBeforeStop))
 		}
 		steps = append(steps, newStep(fmt.Sprintf("stop the consumers of %s on %s", formatIDs(running), p.From.Alias), ""))
 		apply = next.ReplanAndApply
@@ -192,8 +193,19 @@ func nextSteps(p *plan.Plan, running []string, next *NextCommands) (steps []step
 	return steps, h.Reason
 }
 
+// mayExpireOnStop reports whether a running group can lose its offsets as soon as it stops. Kafka keeps those of a
+// classic group for offsets.retention.minutes after it has become empty. For other types (KIP-848), it counts from each
+// commit, which may be long ago.
+func mayExpireOnStop(g plan.Group) bool { return g.IsActiveOnSource && g.Type != "classic" }
+
 func willBeOverwritten(p *plan.Plan) bool {
 	return slices.ContainsFunc(p.Groups, func(g plan.Group) bool {
 		return (g.Action == plan.ActionCommit || g.Action == plan.ActionAlreadyCorrect) && overwriteRank(&g) == 0
 	})
+}
+
+// PlanVerdictLine returns the plan's status word and its totals, on one line.
+func PlanVerdictLine(p *plan.Plan) string {
+	d := summarize(p, nil)
+	return fmt.Sprintf("%s %s: %s", d.status, d.flow, PlanSummaryLine(p))
 }

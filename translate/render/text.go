@@ -24,6 +24,7 @@ type Options struct {
 	Verbose        bool          // show all partitions, their evidence and MirrorMaker 2's own translation
 	NextCommands   *NextCommands // follow-up commands; nil for none
 	IsBeingApplied bool          // the plan is printed by --apply, just before it is applied
+	VerifyCommand  string        // checks the offsets after a write; empty for none
 }
 
 // PlanSummaryLine returns a one-line summary of the plan: "118 to set, 4 already correct, 3 refused, 0 duplicates, 0 skipped".

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cli"
 	"github.com/mm2doctor/mm2doctor/cmd/internal/cmdline"
@@ -104,7 +105,8 @@ func (a *Run) Finish(ctx context.Context, p *plan.Plan, command string, result *
 		if out.DryRun {
 			return render.WriteDryRunText(to, out, render.Options{Screen: screen, Verbose: a.Verbose})
 		}
-		return render.WriteOutcomeText(to, out, render.Options{Screen: screen, Verbose: a.Verbose})
+		options := render.Options{Screen: screen, Verbose: a.Verbose, VerifyCommand: a.verifyCommand(p, out)}
+		return render.WriteOutcomeText(to, out, options)
 	}); perr != nil && !out.Wrote {
 		return perr
 	} else if perr != nil {
@@ -115,6 +117,19 @@ func (a *Run) Finish(ctx context.Context, p *plan.Plan, command string, result *
 		return &exit.Error{Code: cmp.Or(code, exit.Partial), Err: err}
 	}
 	return exit.With(code)
+}
+
+// verifyCommand returns the diagnosis that confirms written offsets, or "" if diagnose does not cover them. It needs the
+// journal: an exact offset lies above what offset syncs can confirm, so diagnose alone would call it unknown.
+func (a *Run) verifyCommand(p *plan.Plan, out *apply.Outcome) string {
+	isWritten := out.Wrote && out.Result == apply.ResultDone && out.Command != "rollback" && out.Journal != ""
+	isAlongFlow := p.Direction != "reverse" && !p.From.Lost && !a.sourceLost && !p.Options.ByContent
+	renamesGroups := slices.ContainsFunc(p.Groups, func(g plan.Group) bool { return g.TargetGroup != g.Group })
+	hasConfiguration := len(a.Files)+len(a.ConnectURL) > 0
+	if !isWritten || !isAlongFlow || renamesGroups || !hasConfiguration {
+		return ""
+	}
+	return cmdline.ShellLine(slices.Concat([]string{"mm2doctor", "diagnose", out.Journal}, a.ClusterArgs))
 }
 
 // outcomeExitCode returns the exit code for the result of a write. A dry run never gives exit.Partial, because it changes nothing.

@@ -33,7 +33,7 @@ func (o *translateOptions) printPlan(m *planning.Result, outs []output.Destinati
 			return render.WritePlanMarkdown(w, m.Plan, o.renderOptions(m, screen))
 		}
 		if o.Quiet {
-			_, err := fmt.Fprintln(w, render.PlanSummaryLine(m.Plan))
+			_, err := fmt.Fprintln(w, screen.Sanitize(render.PlanVerdictLine(m.Plan)))
 			return err
 		}
 		return render.WritePlanText(w, m.Plan, o.renderOptions(m, screen))
