@@ -127,6 +127,11 @@ func (f *Flow) CheckpointDeadlineMs() int64 {
 	})
 }
 
+// StoppedCheckpointTaskLifetimeMs returns how long a checkpoint task may go on committing group offsets after Connect
+// has replaced it. Its poll sleeps for one emit interval, and only then is the task stopped (KAFKA-15090, since the
+// change of KAFKA-10792 in 2.8.0). The new task starts earlier, after task.shutdown.graceful.timeout.ms.
+func (f *Flow) StoppedCheckpointTaskLifetimeMs() int64 { return f.CheckpointDeadlineMs() }
+
 // GroupSyncDeadlineMs returns the time in ms within which a checkpoint is committed on the target: one interval to refresh the idle groups, one to
 // sync their offsets, plus a margin.
 func (f *Flow) GroupSyncDeadlineMs() int64 {

@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strconv"
 	"strings"
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/diagnose"
 	"github.com/mm2doctor/mm2doctor/diagnose/engine"
+	"github.com/mm2doctor/mm2doctor/diagnose/repair"
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
@@ -95,7 +97,7 @@ func Check(ctx context.Context, q Request) (*Readiness, error) {
 		IsUnknown: true,
 	}
 	if command := r.failoverAfter(err); command != "" {
-		text := fmt.Sprintf("if %q is lost for good, fail over; add --state FILE if watch or follow has kept one", r.fromInfo.Alias)
+		text := repair.Failover{Source: strconv.Quote(r.fromInfo.Alias)}.Condition()
 		unread.Fix.Steps = []finding.FixStep{{Text: text, Command: command}}
 	}
 	ready.setVerdict([]Obstacle{unread}, nil)

@@ -143,14 +143,30 @@ func (d aftermath) protectingTasks() (tasks []Task) {
 	})
 	if maySyncOffsets(f) && len(t.Groups) > 0 {
 		t.Fix = renderFix(f, repair.ExcludeGroupsFix(f, t.Groups, "Add them to groups.exclude"))
-		t.ReplicatesLostRecords = d.wasFailover()
+		t.ReplicatesLostRecords, t.OldTaskSeconds = d.wasFailover(), f.StoppedCheckpointTaskLifetimeMs()/1000
 		// In dedicated mode it stays urgent, because the process must run for the way back.
 		if f.RunsOnConnect() && f.PausedOrStoppedState(flow.CheckpointConnectorClass) != "" {
 			t.Kind = TaskExcludeBeforeResume
 		}
-		tasks = append(tasks, t)
+		return []Task{t}
 	}
-	return tasks
+	return d.oldTaskWarning(f)
+}
+
+// oldTaskWarning covers the time between the exclusion of the groups and the end of the task that still syncs them.
+func (d aftermath) oldTaskWarning(f *flow.Flow) []Task {
+	if !maySyncOffsets(f) || isHalted(f) {
+		return nil
+	}
+	t, leftMs := d.newTask(TaskMindOldTask), f.StoppedCheckpointTaskLifetimeMs()
+	if startedAt, isKnown := f.LastCheckpointTaskStartTime(); isKnown {
+		t.Kind, leftMs = TaskAwaitOldTask, startedAt+leftMs-f.Model.SnapshotEndMs
+	}
+	if leftMs < 1000 {
+		return nil
+	}
+	t.Groups, t.OldTaskSeconds = d.groups, leftMs/1000
+	return []Task{t}
 }
 
 // standbyTasks make the cluster that the groups have left ready for their return.
@@ -171,7 +187,7 @@ func (d aftermath) standbyTasks() (tasks []Task) {
 		}
 	}
 	t := Task{Kind: TaskKeepStandby, From: d.id.Target, To: d.id.Source}
-	for _, topic := range d.producerTopics() {
+	for _, topic := range d.producerTopics(d.groups) {
 		if back == nil || !back.SourceTopicFilterDecision(topic).Passes {
 			t.Topics = append(t.Topics, topic)
 		}
@@ -207,8 +223,8 @@ func (d aftermath) excludedSinceMove(f *flow.Flow) []string {
 }
 
 // producerTopics returns the names under which producers write the groups' topics, on either cluster.
-func (d aftermath) producerTopics() (topics []string) {
-	for _, t := range d.history.arrivalOn(d.id.Target, d.groups).topics {
+func (d aftermath) producerTopics(groups []string) (topics []string) {
+	for _, t := range d.history.arrivalOn(d.id.Target, groups).topics {
 		if t.isToReplica() {
 			topics = append(topics, t.Topic)
 		} else {
@@ -226,7 +242,7 @@ func (d aftermath) closingTasks(ctx context.Context, existing []string) (tasks [
 	}
 	if d.wasFailover() {
 		t := d.newTask(TaskExportLost)
-		t.Topics = d.producerTopics()
+		t.Topics = d.producerTopics(slices.Concat(d.groups, d.staying)) // a group in doubt has lost records too
 		t.Command = d.CompareCommand(ExportFlags("lost.jsonl", d.id.Source, d.id.Target, t.Topics)...)
 		tasks = append(tasks, t)
 	}
@@ -293,7 +309,7 @@ const maxTopicFlags = 20
 // ExportFlags returns the flags of `compare --export` that save the records which a lost source did not replicate. They
 // allow target-only records, because producers have written to the target since.
 func ExportFlags(file, source, target string, topics []string) []string {
-	flags := []string{"--flow", source + ":" + target, "--allow", "target-only", "--export", file}
+	flags := []string{"--flow", source + ":" + target, "--accept", "target-only", "--export", file}
 	if len(topics) <= maxTopicFlags {
 		for _, topic := range topics {
 			flags = append(flags, "--topic", topic)

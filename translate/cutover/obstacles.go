@@ -215,7 +215,8 @@ func (r *route) withOverwriteFix(ctx context.Context, obstacles []Obstacle) []Ob
 			o.Fix = textFix("Stop the group offset sync of %s, then accept this.", r.direction())
 		case r.from == nil:
 			o.Fix = stopFix(f)
-			o.Fix.Text = "Stop " + f.Name() + ", and keep it stopped. If it cannot be seen to have stopped, accept this."
+			o.Fix.Text = "Stop " + f.Name() + ", and keep it stopped. If it is stopped already, add " +
+				"--accept " + codes.WillBeOverwritten.String() + "."
 		default:
 			o.Fix = renderFix(f, repair.ExcludeGroupsFix(f, o.Groups, "Add the groups to groups.exclude, as the end of the move needs anyway"))
 		}

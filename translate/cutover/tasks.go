@@ -23,6 +23,8 @@ type Task struct {
 	Command     string      `json:"command,omitempty"`
 	BackCommand string      `json:"backCommand,omitempty"`
 	Fix         finding.Fix `json:"fix,omitzero"` // a change to MirrorMaker 2
+	// OldTaskSeconds is how long a checkpoint task with the earlier settings may go on committing after a change.
+	OldTaskSeconds int64 `json:"oldTaskSeconds,omitempty"`
 	// ReplicatesLostRecords is set if the flow, once it runs again, brings the records that a failover has left behind.
 	ReplicatesLostRecords bool `json:"replicatesLostRecords,omitempty"`
 }
@@ -41,11 +43,13 @@ const (
 
 	TaskStopFlow      TaskKind = "stop-flow"      // its source is lost
 	TaskExcludeGroups TaskKind = "exclude-groups" // its group offset sync can still change their offsets
+	TaskAwaitOldTask  TaskKind = "await-old-task" // it excludes them, but a task with the earlier settings may still run
 	TaskResumeFlow    TaskKind = "resume-flow"    // the groups are back on its source, and it is stopped
 	TaskIncludeGroups TaskKind = "include-groups" // they are back on its source, and it excludes them
 
 	TaskStartOthers         TaskKind = "start-others"          // they have not run since their failover, and may not have run before
 	TaskExcludeBeforeResume TaskKind = "exclude-before-resume" // as TaskExcludeGroups, but the connector is stopped
+	TaskMindOldTask         TaskKind = "mind-old-task"         // as TaskAwaitOldTask, but it is unknown when the settings changed
 	TaskExportLost          TaskKind = "export-lost"           // the lost source is back
 	TaskRemoveReturnFlow    TaskKind = "remove-return-flow"    // no group is on its source; Topics still grow there
 	TaskKeepStandby         TaskKind = "keep-standby"          // Topics are written on From, and not replicated to To
@@ -56,7 +60,8 @@ const (
 // IsOptional reports whether a move is finished without the task.
 func (k TaskKind) IsOptional() bool {
 	return slices.Contains([]TaskKind{
-		TaskStartOthers, TaskExcludeBeforeResume, TaskExportLost, TaskRemoveReturnFlow, TaskKeepStandby, TaskSwitchOff, TaskMoveBack,
+		TaskStartOthers, TaskExcludeBeforeResume, TaskMindOldTask, TaskExportLost, TaskRemoveReturnFlow,
+		TaskKeepStandby, TaskSwitchOff, TaskMoveBack,
 	}, k)
 }
 

@@ -78,6 +78,11 @@ func (o *cutoverOptions) addWaveFlags(c *cobra.Command) {
 	f.Lookup("require-proof").Usage = "refuse offsets that are assumed or unverified"
 	f.Lookup("read-budget").Usage = "as for translate: how much each plan may read"
 	f.BoolVarP(&o.Verbose, "verbose", "v", false, "list all groups and topics")
+	o.addQuietFlag(c)
+}
+
+func (o *cutoverOptions) addQuietFlag(c *cobra.Command) {
+	c.Flags().BoolVarP(&o.Quiet, "quiet", "q", false, "print only the verdict line, without progress")
 }
 
 // request converts the flags to a cutover.Request and opens its session, which the caller must close.
@@ -133,7 +138,7 @@ func (o *cutoverOptions) openForWave(ctx context.Context, q cutover.Request) (*s
 }
 
 func (o *cutoverOptions) renderOptions(screen term.Screen) render.Options {
-	return render.Options{Screen: screen, Verbose: o.Verbose}
+	return render.Options{Screen: screen, Verbose: o.Verbose, IsVerdictOnly: o.Quiet}
 }
 
 // waveCommandLine returns a command line that runs a wave. --reverse among the flags refers to the wave's own flow, which

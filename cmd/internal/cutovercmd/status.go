@@ -36,6 +36,7 @@ Exit code 1 means that the clusters contradict the history, and 3 that a cluster
 	o.addDirFlag(c)
 	c.Flags().Lookup("topic").Hidden, c.Flags().Lookup("group").Hidden = true, true
 	c.Flags().BoolVarP(&o.Verbose, "verbose", "v", false, "list all groups and topics, and the steps of optional tasks")
+	o.addQuietFlag(c)
 	output.AddFlag(c, &o.Output, "text", "json")
 	cmdline.SetShortHelp(c, "dir", "output")
 	return c

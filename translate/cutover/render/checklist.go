@@ -56,6 +56,9 @@ func (c *Checklist) Print(e cutover.Event) {
 		}{e, e.Wave.Name})
 		return
 	}
+	if c.IsVerdictOnly && e.Kind != cutover.EventBlocked {
+		return
+	}
 	out := layout.NewFieldWriter(c.Screen)
 	switch e.Kind {
 	case cutover.EventBlocked:
@@ -70,6 +73,14 @@ func (c *Checklist) Print(e cutover.Event) {
 		c.printStep(stepWriter{out, e.Time}, e)
 	}
 	_ = out.Flush(c.Out)
+}
+
+// PrintDryRunVerdict ends a dry run that has met no obstacle.
+func (c *Checklist) PrintDryRunVerdict() {
+	if !c.IsVerdictOnly {
+		fmt.Fprintln(c.Out)
+	}
+	_ = c.writeVerdictLine(c.Out, "PLAN", term.StyleSuccess, "nothing was written. Without --dry-run, it goes on from here.")
 }
 
 // waitsToPrint returns those of the event's waits that are to be printed now. A wait is printed at once if the previous
@@ -239,20 +250,23 @@ func (c *Checklist) describeWait(w cutover.Wait, m *cutover.Move) (status, text 
 	from, to, names := m.From.Alias, m.To.Alias, c.names(w.Names)
 	member := ""
 	if w.Detail != "" && len(w.Names) > 0 {
-		member = fmt.Sprintf(" (%s: %s)", w.Names[0], w.Detail)
+		member = fmt.Sprintf(" (in %s: %s)", w.Names[0], w.Detail)
 	}
 	switch w.Kind {
 	case cutover.WaitProducers:
-		return "YOU", fmt.Sprintf("Stop the producers on %q. Written in the last %s: %s", from, formatDuration(c.Quiet), names)
+		return "YOU", fmt.Sprintf("Stop the producers on %q. These topics got records in the last %s: "+
+			"%s", from, formatDuration(c.Quiet), names)
 	case cutover.WaitTransactions:
 		return "YOU", fmt.Sprintf("End the open transactions on %q, or wait for their transaction.timeout.ms: %s", from, names)
 	case cutover.WaitConsumers:
-		return "YOU", fmt.Sprintf("Stop the consumers on %q. With members: %s%s. A stopped Kafka Streams application, static member or killed "+
+		return "YOU", fmt.Sprintf("Stop the consumers on %q. These groups still have members: %s%s. A stopped "+
+			"Kafka Streams application, static member or killed "+
 			"consumer stays until its session times out, by default after 45 s.", from, names, member)
 	case cutover.WaitCommits:
 		return "YOU", fmt.Sprintf("Stop what commits on %q without joining the group, such as a consumer that uses assign(): %s", from, names)
 	case cutover.WaitTargetConsumers:
-		return "YOU", fmt.Sprintf("Stop the consumers on %q: their offsets are not set yet. With members: %s%s", to, names, member)
+		return "YOU", fmt.Sprintf("Stop the consumers on %q: their offsets are not set yet. These groups have "+
+			"members: %s%s", to, names, member)
 	case cutover.WaitTargetRecords:
 		return "wait", fmt.Sprintf("Records still arrive on %q: %s. Unless MirrorMaker 2 is catching up, stop the producers there, "+
 			"or add --accept %s.", to, names, cutover.AcceptTargetWrites)
@@ -264,8 +278,8 @@ func (c *Checklist) describeWait(w cutover.Wait, m *cutover.Move) (status, text 
 	case cutover.WaitQuiet:
 		return "wait", fmt.Sprintf("Nothing is running. Waiting %s to be sure.", formatDuration(c.Quiet))
 	case cutover.WaitResume:
-		return "wait", fmt.Sprintf("Not seen on %q yet: %s. If one runs there without members and has nothing to commit, "+
-			"or is to stay stopped, add --accept %s.", to, names, cutover.AcceptResumed)
+		return "wait", fmt.Sprintf("These groups have not joined or committed on %q yet: %s. To stop waiting for "+
+			"them, run this again with --accept %s.", to, names, cutover.AcceptResumed)
 	case cutover.WaitOffsetSync:
 		return "wait", "Watching that MirrorMaker 2 leaves the offsets of the idle groups alone."
 	}

@@ -18,6 +18,8 @@ import (
 type Options struct {
 	Screen  term.Screen
 	Verbose bool // list all names
+	// IsVerdictOnly reduces the output to one line.
+	IsVerdictOnly bool
 	// Next is the command line to run once the wave is ready. It is empty if `cutover run` stopped at an obstacle; the
 	// user is then told to repeat the same command.
 	Next string
@@ -34,6 +36,11 @@ func (o Options) names(all []string) string {
 	return fmt.Sprintf("%s and %d more", strings.Join(all[:shown], ", "), len(all)-shown)
 }
 
+func (o Options) writeVerdictLine(w io.Writer, word string, style term.Style, text string) error {
+	_, err := fmt.Fprintln(w, o.Screen.ApplyStyle(style, word), o.Screen.Sanitize(text))
+	return err
+}
+
 func count(n int, noun string) string { return finding.CountWithNoun(n, noun) }
 
 func describeSet(s cutover.Set) string {
@@ -41,8 +48,12 @@ func describeSet(s cutover.Set) string {
 }
 
 func WriteReadiness(w io.Writer, x *cutover.Readiness, o Options) error {
+	if o.IsVerdictOnly {
+		word, style, text := readinessVerdict(x)
+		return o.writeVerdictLine(w, word, style, text)
+	}
 	out := layout.NewFieldWriter(o.Screen)
-	writeVerdict(out, x)
+	out.Headline(readinessVerdict(x))
 	for i := range x.Obstacles {
 		out.Blank()
 		writeObstacle(out, i+1, &x.Obstacles[i], o)
@@ -70,7 +81,7 @@ func WriteReadiness(w io.Writer, x *cutover.Readiness, o Options) error {
 	}
 	out.Blank()
 	if out.IsLong() {
-		writeVerdict(out, x)
+		out.Headline(readinessVerdict(x))
 	}
 	switch {
 	case x.Verdict == cutover.Ready:
@@ -104,17 +115,16 @@ func rerunWithNewFlow(f *cutover.NewFlow, o Options) layout.Field {
 	return next
 }
 
-func writeVerdict(out *layout.FieldWriter, x *cutover.Readiness) {
+func readinessVerdict(x *cutover.Readiness) (word string, style term.Style, text string) {
 	way := fmt.Sprintf("from %q to %q", x.From.Alias, x.To.Alias)
 	switch x.Verdict {
 	case cutover.Ready:
-		out.Headline("READY", term.StyleSuccess, describeSet(x.Set)+" can move "+way)
+		return "READY", term.StyleSuccess, describeSet(x.Set) + " can move " + way
 	case cutover.NotReady:
-		out.Headline("NOT READY", term.StyleError,
-			fmt.Sprintf("%s to moving %s %s", count(len(x.Obstacles), "obstacle"), count(len(x.Groups), "group"), way))
-	default:
-		out.Headline("UNKNOWN", term.StyleUnknown, "the move "+way+" could not be checked")
+		text = fmt.Sprintf("%s to moving %s %s", count(len(x.Obstacles), "obstacle"), count(len(x.Groups), "group"), way)
+		return "NOT READY", term.StyleError, text
 	}
+	return "UNKNOWN", term.StyleUnknown, "the move " + way + " could not be checked"
 }
 
 func writeObstacle(out *layout.FieldWriter, number int, x *cutover.Obstacle, o Options) {
@@ -186,17 +196,24 @@ func writeSubscriptions(out *layout.FieldWriter, subscriptions []cutover.Subscri
 	}
 }
 
-// describeEvidence names the evidence level of offsets, with a count for each if they differ.
+// describeEvidence says how sure it is that offsets skip nothing, with a count for each evidence level if they differ.
 func describeEvidence(x *cutover.Offsets) string {
 	var parts []string
 	for _, level := range []struct {
 		n    int
 		name string
-	}{{x.Evidence.Proved, "proved"}, {x.Evidence.Bounded, "bounded"}, {x.Evidence.Assumed, "assumed"}, {x.Evidence.Unverified, "unverified"}} {
-		switch level.n {
-		case 0:
-		case x.Partitions:
+	}{
+		{x.Evidence.Proved, "proved"},
+		{x.Evidence.Bounded, "safe but perhaps early"},
+		{x.Evidence.Assumed, "assumed"},
+		{x.Evidence.Unverified, "not verified"},
+	} {
+		switch {
+		case level.n == 0:
+		case level.n == x.Partitions:
 			return level.name
+		case len(parts) == 0:
+			parts = append(parts, count(level.n, "offset")+" "+level.name)
 		default:
 			parts = append(parts, fmt.Sprintf("%d %s", level.n, level.name))
 		}
@@ -215,13 +232,14 @@ func skippedCell(x *cutover.Offsets) string {
 
 func describeSkipped(x *cutover.Offsets) string {
 	text := skippedCell(x)
-	if x.Assumptions != "" {
-		text += " if " + x.Assumptions
-	}
 	if x.Unchanged > 0 {
 		text += ", " + count(x.Unchanged, "partition") + " not translated"
 	}
-	return text + " (" + describeEvidence(x) + ")"
+	text += " (" + describeEvidence(x) + ")"
+	if x.Assumptions != "" {
+		text += ". This assumes that " + x.Assumptions
+	}
+	return text
 }
 
 func duplicatesCell(x *cutover.Offsets) string {
@@ -233,8 +251,12 @@ func duplicatesCell(x *cutover.Offsets) string {
 
 func describeCounts(x *cutover.Offsets) string {
 	duplicates := planrender.FormatRange(x.Duplicates, x.MaxDuplicates)
-	if x.IsFromLostSource {
-		duplicates += ", plus what was consumed after the offsets were last recorded"
+	const unrecorded = "all that was consumed after the offsets were last recorded"
+	switch {
+	case x.IsFromLostSource && x.MaxDuplicates == 0:
+		duplicates = unrecorded
+	case x.IsFromLostSource:
+		duplicates = unrecorded + ", and " + duplicates + " more"
 	}
 	return fmt.Sprintf("duplicates: %s; skipped: %s", duplicates, describeSkipped(x))
 }
@@ -242,7 +264,7 @@ func describeCounts(x *cutover.Offsets) string {
 func describeLastLag(lag *cutover.LastKnownLag, source string) string {
 	text := fmt.Sprintf("how many records were lost with %q is unknown; ", source)
 	if lag == nil {
-		return text + "no replication lag was recorded (watch --state and follow --state do that)"
+		return text + "no replication lag was recorded (watch and follow do that with --state-out)"
 	}
 	text += fmt.Sprintf("the last known replication lag was about %s, at %s", count(int(lag.Offsets), "record"), formatTime(lag.Time))
 	if lag.Partitions < lag.TotalPartitions {

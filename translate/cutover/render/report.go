@@ -13,6 +13,7 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/compare"
+	comparerender "github.com/mm2doctor/mm2doctor/translate/compare/render"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 )
@@ -62,7 +63,7 @@ func verdictOf(w *cutover.Wave) (word string, style term.Style, text string) {
 	case m.HasTrouble():
 		word, style, verb = "PARTIAL", term.StyleError, "moved with warnings"
 	case !m.IsFinished():
-		word, style, verb = "PARTIAL", term.StyleWarning, "can start after the move"
+		word, style, verb = "PARTIAL", term.StyleWarning, "got offsets for the move"
 	case m.From.Lost:
 		style, verb = term.StyleWarning, "failed over"
 	case m.IsReverse:
@@ -70,12 +71,12 @@ func verdictOf(w *cutover.Wave) (word string, style term.Style, text string) {
 	}
 	counts := describeCounts(m.Offsets)
 	if len(m.Incidents) > 0 {
-		counts = "the warnings may add to what was planned: " + counts
+		counts = "the warnings may raise these numbers: " + counts
 	}
 	// Report the record differences of earlier moves too, because they remain on the cluster after a later move.
 	for i, m := range w.Moves {
 		if m.Comparison != nil && !hasNoUnexplainedDifference(m.Comparison) {
-			counts += fmt.Sprintf("; records on %q in move %d: %s", m.To.Alias, i+1, describeIncompleteComparison(m.Comparison))
+			counts += fmt.Sprintf("; the comparison of records after move %d to %q found: %s", i+1, m.To.Alias, describeIncompleteComparison(m.Comparison))
 		}
 	}
 	if i := slices.IndexFunc(w.Moves, (*cutover.Move).HasTrouble); i >= 0 && w.Moves[i] != m {
@@ -86,6 +87,10 @@ func verdictOf(w *cutover.Wave) (word string, style term.Style, text string) {
 
 // WriteSummary writes the verdict of each wave and what to know about its last move.
 func (r *Report) WriteSummary(w io.Writer, o Options) error {
+	if o.IsVerdictOnly && len(r.Waves) == 1 {
+		word, style, text := verdictOf(r.Waves[0])
+		return o.writeVerdictLine(w, word, style, text)
+	}
 	out := layout.NewFieldWriter(o.Screen)
 	for _, wave := range r.Waves {
 		out.Blank()
@@ -218,15 +223,16 @@ func outcomeFields(m *cutover.Move, o Options) (fields []layout.Field) {
 		return fields
 	}
 	if downtime, isKnown := m.Downtime(); isKnown {
-		text := fmt.Sprintf("%s, the longest that a group was seen on neither cluster; %s of it from the quiet period's start to the write. "+
-			"Add the session timeout for consumers that stopped without leaving their group, as Kafka Streams does.",
+		text := fmt.Sprintf("%s for the group that was stopped longest. The quiet period and setting the offsets "+
+			"took %s of that. A consumer that stops without leaving its group, as Kafka Streams does, was down for "+
+			"one session timeout more.",
 			formatDuration(downtime), formatDuration(m.Times.Written.Sub(m.Times.Replicated)))
 		if len(m.Runs) > 1 {
 			text += " Nothing was seen between the runs of this move, so it may have been shorter."
 		}
 		add("downtime", text)
 	} else if m.IsFinished() {
-		add("downtime", "unknown: no group was seen both before and after the move")
+		add("downtime", "unknown, because no group was seen running both before and after the move")
 	}
 	if m.From.Lost {
 		add("RPO", describeLastLag(m.LastLag, m.From.Alias))
@@ -314,7 +320,7 @@ func describeUnreplicated(x *cutover.Offsets) string {
 	if x.Unreplicated == nil {
 		return "it is unknown whether all log ends were replicated"
 	}
-	return count(int(*x.Unreplicated), "unreplicated record") + " at the log ends"
+	return count(int(*x.Unreplicated), "unreplicated record") + " at the time of the move"
 }
 
 func describeIncident(x *cutover.Incident, m *cutover.Move, o Options) string {
@@ -345,7 +351,7 @@ func describeResumed(m *cutover.Move, o Options) string {
 	}
 	text := fmt.Sprintf("%d of %s resumed on %q", len(m.Groups)-len(idle), count(len(m.Groups), "group"), m.To.Alias)
 	if len(idle) > 0 {
-		text += "; not awaited, because they were not seen running before: " + o.names(idle)
+		text += "; these were not waited for, because they may have been stopped already: " + o.names(idle)
 	}
 	return text
 }
@@ -355,9 +361,9 @@ func hasNoUnexplainedDifference(c *cutover.Comparison) bool {
 }
 
 func describeComparison(c *cutover.Comparison) string {
-	text := "the logs of the pause were compared in full: "
+	text := "compared all records up to the cutover: "
 	if slices.ContainsFunc(c.Topics, func(t cutover.TopicComparison) bool { return t.IsSample }) {
-		text = "a sample of the logs of the pause was compared: "
+		text = "compared a sample of the records up to the cutover: "
 	}
 	text += count(int(c.Counts[compare.Same]), "record") + " the same, " + describeDifferences(c.Counts)
 	for _, t := range c.Topics {
@@ -387,7 +393,7 @@ func describeDifferences(counts compare.RecordCounts) string {
 		if n := counts[status]; n > 0 && status == compare.ReplicatedDespiteAbort {
 			parts = append(parts, fmt.Sprintf("%d aborted but valid on the target", n))
 		} else if n > 0 {
-			parts = append(parts, fmt.Sprintf("%d %s", n, status.Label()))
+			parts = append(parts, fmt.Sprintf("%d %s", n, comparerender.StatusPhrase(status)))
 		}
 	}
 	if len(parts) == 0 {

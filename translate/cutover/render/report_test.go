@@ -41,7 +41,7 @@ func TestCountsAreQualifiedAfterAnIncident(t *testing.T) {
 		t.Fatal(err)
 	}
 	waves[0].LastMove().Incidents = []cutover.Incident{{Kind: cutover.ChangedOffsets, Names: []string{"billing"}}}
-	if word, _, text := verdictOf(waves[0]); word != "PARTIAL" || !strings.Contains(text, "moved with warnings") || !strings.Contains(text, "may add to what was planned: duplicates: 0") {
+	if word, _, text := verdictOf(waves[0]); word != "PARTIAL" || !strings.Contains(text, "moved with warnings") || !strings.Contains(text, "may raise these numbers: duplicates: 0") {
 		t.Errorf("%s %s", word, text)
 	}
 }
@@ -54,7 +54,7 @@ func TestVerdictKeepsWhatEarlierMovesLeftBehind(t *testing.T) {
 		{From: a, To: b, Times: done, Comparison: aborted, Incidents: []cutover.Incident{{Kind: cutover.LateConsumers}}},
 		{From: b, To: a, Times: done, IsReverse: true, UsesReturnFlow: true, Offsets: &cutover.Offsets{},
 			Topics: []cutover.TopicMove{{Topic: "orders", TargetTopic: "orders"}}}}}
-	const want = `; records on "b" in move 1: 270 aborted but valid on the target; move 1 had warnings`
+	const want = `; the comparison of records after move 1 to "b" found: 270 aborted but valid on the target; move 1 had warnings`
 	if word, _, text := verdictOf(wave); word != "DONE" || !strings.Contains(text, "moved back") || !strings.HasSuffix(text, want) {
 		t.Errorf("%s %s", word, text)
 	}
@@ -67,10 +67,10 @@ func TestVerdictKeepsWhatEarlierMovesLeftBehind(t *testing.T) {
 
 func TestSkippedIsNoStrongerThanItsEvidence(t *testing.T) {
 	for want, x := range map[string]cutover.Offsets{
-		"0 (proved)":                            {Partitions: 2, Evidence: plan.EvidenceCounts{Proved: 2}},
-		"0-4 (1 proved, 1 bounded)":             {Partitions: 2, MaxSkipped: 4, Evidence: plan.EvidenceCounts{Proved: 1, Bounded: 1}},
-		"0 if the order was kept (assumed)":     {Partitions: 1, Assumptions: "the order was kept", Evidence: plan.EvidenceCounts{Assumed: 1}},
-		"not verified (1 proved, 1 unverified)": {Partitions: 2, Evidence: plan.EvidenceCounts{Proved: 1, Unverified: 1}},
+		"0 (proved)": {Partitions: 2, Evidence: plan.EvidenceCounts{Proved: 2}},
+		"0-4 (1 offset proved, 1 safe but perhaps early)":   {Partitions: 2, MaxSkipped: 4, Evidence: plan.EvidenceCounts{Proved: 1, Bounded: 1}},
+		"0 (assumed). This assumes that the order was kept": {Partitions: 1, Assumptions: "the order was kept", Evidence: plan.EvidenceCounts{Assumed: 1}},
+		"not verified (1 offset proved, 1 not verified)":    {Partitions: 2, Evidence: plan.EvidenceCounts{Proved: 1, Unverified: 1}},
 	} {
 		if got := describeSkipped(&x); got != want {
 			t.Errorf("%q, want %q", got, want)

@@ -41,6 +41,9 @@ func labelOf(g cutover.GroupStatus) string {
 func WriteStatus(w io.Writer, s *cutover.Status, o Options) error {
 	out := layout.NewFieldWriter(o.Screen)
 	word, style, text := statusVerdict(s)
+	if o.IsVerdictOnly {
+		return o.writeVerdictLine(w, word, style, text)
+	}
 	out.Headline(word, style, text)
 	if out.Blank(); len(s.Groups) > 0 {
 		if err := out.Table(statusTable(s, o.Screen)); err != nil {

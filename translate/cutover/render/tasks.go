@@ -16,6 +16,9 @@ func writeTask(out *layout.FieldWriter, t *cutover.Task, o Options) {
 	if t.Kind.IsOptional() {
 		label = "you can"
 	}
+	if t.Kind == cutover.TaskMindOldTask {
+		label = "note"
+	}
 	text, back := describeTask(t, o)
 	if t.ReplicatesLostRecords {
 		text += " When it runs again, it also replicates the records that were lost, after newer ones. A group that " +
@@ -38,6 +41,7 @@ func writeTask(out *layout.FieldWriter, t *cutover.Task, o Options) {
 // describeTask returns the sentences that lead to a task's command, and to its way back.
 func describeTask(t *cutover.Task, o Options) (text, back string) {
 	groups, topics, flow := o.names(t.Groups), o.names(t.Topics), t.From+"->"+t.To
+	oldTaskTime := fmt.Sprintf("%d s", t.OldTaskSeconds)
 	switch t.Kind {
 	case cutover.TaskStopSecondCopy:
 		return fmt.Sprintf("These groups run on both clusters: %s. Stop them on %q, and leave them running on %q. A consumer that "+
@@ -63,7 +67,14 @@ func describeTask(t *cutover.Task, o Options) (text, back string) {
 		return fmt.Sprintf("Stop %s before %q returns, or it changes offsets on %q, and adds old records after new ones.",
 			flow, t.From, t.To), ""
 	case cutover.TaskExcludeGroups:
-		return fmt.Sprintf("%s can still change the offsets of these groups on %q whenever they are stopped: %s.", flow, t.To, groups), ""
+		return fmt.Sprintf("%s can still change the offsets of these groups on %q whenever they are stopped: %s. That "+
+			"ends up to %s after the fix, so keep them running until then.", flow, t.To, groups, oldTaskTime), ""
+	case cutover.TaskAwaitOldTask:
+		return fmt.Sprintf("Keep these groups running for another %s: %s. The checkpoint task of %s has just been replaced, "+
+			"and the old one may still change their offsets while they are stopped.", oldTaskTime, groups, flow), ""
+	case cutover.TaskMindOldTask:
+		return fmt.Sprintf("If you have only just added the groups to groups.exclude, keep them running for %s. Until then, "+
+			"the old checkpoint task of %s may still change their offsets.", oldTaskTime, flow), ""
 	case cutover.TaskExcludeBeforeResume:
 		return fmt.Sprintf("Before you resume %s, exclude these groups, or it changes their offsets on %q: %s.", flow, t.To, groups), ""
 	case cutover.TaskResumeFlow:
@@ -78,10 +89,11 @@ func describeTask(t *cutover.Task, o Options) (text, back string) {
 		if len(t.Topics) > 0 {
 			return fmt.Sprintf("Stop %s once nothing writes to these topics on %q any more: %s.", flow, t.From, topics), ""
 		}
-		return fmt.Sprintf("Stop %s: no group and no producer is left on %q. Keep its topics until they are consumed.", flow, t.From), ""
+		return fmt.Sprintf("Stop %s: no group and no producer is left on %q. Keep the topics that this flow has "+
+			"written until they are consumed.", flow, t.From), ""
 	case cutover.TaskKeepStandby:
-		return fmt.Sprintf("Make %q a standby: it does not get what is written to %s on %q. Once there are such records, this "+
-			"prints the steps:", t.To, topics, t.From), ""
+		return fmt.Sprintf("Make %q a standby. So far, nothing replicates the records that are produced to %s on "+
+			"%q. Once there are some, this prints the steps:", t.To, topics, t.From), ""
 	case cutover.TaskSwitchOff:
 		return describeSwitchOff(t, o), ""
 	}
