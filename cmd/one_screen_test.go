@@ -4,6 +4,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 
@@ -59,5 +60,22 @@ func TestEveryStoredSnapshotFitsOneScreen(t *testing.T) {
 	}
 	for _, path := range paths {
 		t.Run(strings.TrimPrefix(path, "../fixtures/"), func(t *testing.T) { checkOneScreen(t, screenOf("diagnose", path)) })
+	}
+}
+
+func TestLossIsInTheHeadline(t *testing.T) {
+	t.Parallel()
+	const want = "\nDEGRADED a->b: group g-back1 may skip 1856-2257 records (MM2D-303)\n"
+	if screen := screenOf("demo", "target-ahead-of-checkpoint"); !strings.Contains("\n"+screen, want) {
+		t.Errorf("the screen lacks %q:\n%s", want, screen)
+	}
+}
+
+func TestPastedOutputFitsOneScreen(t *testing.T) {
+	t.Parallel()
+	for _, pattern := range []string{"b04-*", "b06-*", "b09-*"} {
+		files, _ := filepath.Glob("../fixtures/pastes/blind/" + pattern + "/*")
+		files = slices.DeleteFunc(files, func(name string) bool { return filepath.Base(name) == "expected.yaml" })
+		checkOneScreen(t, screenOf(append([]string{"diagnose", "--offline", "--mm2-version", "3.9.1"}, files...)...))
 	}
 }

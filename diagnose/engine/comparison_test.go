@@ -131,7 +131,7 @@ func TestApplicationACLsAreCompared(t *testing.T) {
 			secure(&s.Clusters[1], target, settings...)
 		}
 	}
-	const lacksGroup = "do not grant User:app READ on group billing, which"
+	const lacksGroup = "do not grant User:app READ on group billing, although"
 	runCheckCases(t, 616, []checkCase{
 		{name: "as MirrorMaker 2 syncs them", change: acls(app, synced), want: finding.Warning, inCause: lacksGroup},
 		{name: "a renamed topic is read-only", change: acls(app+"shop WRITE TOPIC orders", complete)},

@@ -47,7 +47,7 @@ func returnFlowOutcome(row flow.GroupPartition) (finding.FailoverOutcome, *findi
 	case row.IsReplicationStalled():
 		point.Stalled = true
 		point.Why = fmt.Sprintf("replication lag of %s in %s-%d, with no visible progress",
-			countText(lag, "record"), row.Topic, row.Part)
+			lag.WithNoun("record"), row.Topic, row.Part)
 	default:
 		point.Why = row.Flow.Name() + " " + syncsNoOffsets
 		return finding.OutcomeExcluded, point

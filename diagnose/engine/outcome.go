@@ -73,7 +73,7 @@ func outcomeOf(row flow.GroupPartition, status, note string, cause *candidate, b
 			start.Why = "no records are skipped, but the pasted output does not show whether the newest records are replicated; from 3.4.1 on, offset syncs show that (--mm2-version)"
 			return finding.OutcomeUnknown, new(start)
 		case waits:
-			return pending(fmt.Sprintf("replication lag of %s%s in %s-%d", countText(start.Unreplicated, "record"),
+			return pending(fmt.Sprintf("replication lag of %s%s in %s-%d", start.Unreplicated.WithNoun("record"),
 				lagTimeText(row), row.Topic, row.Part))
 		case tooManyDuplicates:
 			return pending(note)
@@ -228,23 +228,25 @@ func groupText(g *finding.GroupOutcome, worst *finding.PartitionResult) string {
 			return "has no offset on " + target + " yet: " + w.Why + dueText(w)
 		}
 		if w.Stalled {
-			return "is pending, with no visible progress: " + w.Why
+			return "waits for MirrorMaker 2, which shows no progress: " + w.Why
 		}
-		return "is pending (" + countText(g.Duplicates, "duplicate") + " on a failover now): " + w.Why + dueText(w)
+		return "would receive " + g.Duplicates.WithNoun("duplicate") + " while it waits for MirrorMaker " +
+			"2: " + w.Why + dueText(w)
 	case finding.OutcomeDuplicates:
-		return "would skip no records, but receive " + countText(g.Duplicates, "duplicate") + " (more than the limit per partition, --max-duplicates)"
+		return "would skip no records, but receive " + g.Duplicates.WithNoun("duplicate") + ", which is more " +
+			"than --max-duplicates allows in one partition"
 	case finding.OutcomeSkipsRecords:
-		return fmt.Sprintf("would skip %s on %s", countText(g.Skipped, "record"), target)
+		return fmt.Sprintf("would skip %s on %s", g.Skipped.WithNoun("record"), target)
 	case finding.OutcomeNoOffset:
 		if w.Missing != nil { // auto.offset.reset=earliest would look harmless, but cannot bring these back
-			return fmt.Sprintf("has no usable offset on %s, and would miss %s that it has deleted, whatever "+
-				"auto.offset.reset is", target, countText(w.Missing, "record"))
+			return fmt.Sprintf("has no usable offset on %s, and would miss %s that were already deleted "+
+				"there", target, w.Missing.WithNoun("record"))
 		}
 		if w.SkippedIfLatest == nil {
 			return "has no usable offset on " + target + ": auto.offset.reset decides where it starts"
 		}
 		return fmt.Sprintf("has no usable offset on %s: it would skip %s with auto.offset.reset=latest, or receive %s with earliest",
-			target, countText(w.SkippedIfLatest, "record"), countText(w.DuplicatesIfEarliest, "duplicate"))
+			target, w.SkippedIfLatest.WithNoun("record"), w.DuplicatesIfEarliest.WithNoun("duplicate"))
 	case finding.OutcomeRecordsMissing:
 		if w.LacksState {
 			return fmt.Sprintf("would resume on %s with empty state stores: %s", target, w.Why)
@@ -255,11 +257,12 @@ func groupText(g *finding.GroupOutcome, worst *finding.PartitionResult) string {
 		if w.Missing == nil {
 			return fmt.Sprintf("would find no records on %s: %s", target, w.Why)
 		}
-		return fmt.Sprintf("would miss %s: not on %s, and will not be replicated", countText(g.Missing, "record"), target)
+		return fmt.Sprintf("would miss %s, because they are not on %s and will not be "+
+			"replicated", g.Missing.WithNoun("record"), target)
 	case finding.OutcomeWrongTopic:
 		text := fmt.Sprintf("consumes %s on %s instead of the target topic %s", w.ConsumedTopic, target, worst.TargetTopic)
 		if w.Skipped != nil {
-			text += ", which has " + countText(w.Skipped, "unconsumed record")
+			text += ", which has " + w.Skipped.WithNoun("unconsumed record")
 		}
 		return text
 	}
@@ -319,12 +322,13 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 	default:
 		headline := fmt.Sprintf("%d of %d groups %s", s.ResumingGroups, s.ExpectedGroups, resume)
 		if waiting > 0 && s.GroupsAwaitingOffset > 0 {
-			headline += fmt.Sprintf(" (%d more pending, %d without an offset)", waiting, s.GroupsAwaitingOffset)
+			headline += fmt.Sprintf(" (%d waiting for MirrorMaker 2, %d without an "+
+				"offset)", waiting, s.GroupsAwaitingOffset)
 		} else if waiting > 0 {
-			headline += fmt.Sprintf(" (%d more pending)", waiting)
+			headline += fmt.Sprintf(" (%d waiting for MirrorMaker 2)", waiting)
 		}
 		if unknown > 0 {
-			headline += fmt.Sprintf(" (%d unconfirmed)", unknown)
+			headline += fmt.Sprintf(" (%d unknown)", unknown)
 		}
 		example := worst.Group + " " + worst.Text
 		if s.ExpectedGroups-s.ResumingGroups-waiting > 1 {
@@ -355,7 +359,7 @@ func nameExclusions(r *finding.Report, topics, groups []string) {
 	if len(names) == 0 {
 		return
 	}
-	note := "not covered, because excluded: " + flow.JoinTruncated(names, 3)
+	note := "not checked, because the filters exclude: " + flow.JoinTruncated(names, 3)
 	s.Text += "; " + note
 	if s.Detail != "" {
 		note = s.Detail + "; " + note
@@ -408,22 +412,12 @@ func isProvenHealthy(model *flow.Model, r *finding.Report) bool {
 
 func resumeCountsText(duplicates *finding.CountRange, assumesRepeats bool) string {
 	if assumesRepeats {
-		return "0 skipped unless the target has other producers, " + countText(duplicates, "duplicate")
+		return "0 skipped unless the target has other producers, " + duplicates.WithNoun("duplicate")
 	}
-	return "0 skipped, " + countText(duplicates, "duplicate")
+	return "0 skipped, " + duplicates.WithNoun("duplicate")
 }
 
 // countText formats a count with its noun, such as "1 record", "4-28 records" or "up to 28 records".
-func countText(c *finding.CountRange, noun string) string {
-	switch {
-	case c.IsExact() && c.Min == 1:
-		return "1 " + noun
-	case c != nil && c.Max != nil && 0 < c.Min && c.Min < *c.Max:
-		return fmt.Sprintf("%d-%d %ss", c.Min, *c.Max, noun)
-	}
-	return c.String() + " " + noun + "s"
-}
-
 func exclusionsText(r *finding.Report) string {
 	var left []string
 	for _, s := range r.SkippedGroups {

@@ -209,7 +209,7 @@ func TestExcludedConsumerIsNamedInTheVerdict(t *testing.T) {
 	other.ID = "reports"
 	s.Clusters[0].Groups = snapshot.KnownFact(append(groups, other))
 	r := wantVerdict(t, "reports is excluded", s, finding.VerdictHealthy)
-	if !strings.HasSuffix(r.Summary.Text, "not covered, because excluded: group reports") {
+	if !strings.HasSuffix(r.Summary.Text, "not checked, because the filters exclude: group reports") {
 		t.Error(r.Summary.Text)
 	}
 }

@@ -240,7 +240,8 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 		out[2].Facts = finding.NamedValues{{Name: "topic", Value: c.Topic}, {Name: "groups", Value: len(gs)}, {Name: "rows", Value: judgedRows}, {Name: "checkpointed", Value: withCheckpoint}, {Name: "newest", Value: c.LastRecordTime}}
 		out[2].SetText(c.Topic, fmt.Sprintf("%d of %d partitions have one%s", withCheckpoint, judgedRows, newestAgeText(c.LastRecordTime, now)))
 		if judgedRows == 0 {
-			out[2].SetText(c.Topic, fmt.Sprintf("no partition to check; %s in the topic%s", finding.CountWithNoun(len(gs), "group"), newestAgeText(c.LastRecordTime, now)))
+			out[2].SetText(c.Topic, fmt.Sprintf("no partition to check; the checkpoints topic has "+
+				"%s%s", finding.CountWithNoun(len(gs), "group"), newestAgeText(c.LastRecordTime, now)))
 		}
 	case snapshot.Absent:
 		out[2].Text = fmt.Sprintf("%s does not exist on %s", f.CheckpointsTopic, f.Target)

@@ -172,7 +172,7 @@ func TestStaleOffsetSync(t *testing.T) {
 		}},
 		{name: "up to 3.4.0 one sync is the rule", version: "3.3.1", before: long, change: behindSyncs(800)},
 		{name: "3.6.2 lets 100 records go", version: "3.6.2", before: long, change: behindSyncs(100)},
-		{name: "3.6.2 and 101 records", version: "3.6.2", before: long, change: behindSyncs(101), want: finding.Warning, inCause: "one every 101 records"},
+		{name: "3.6.2 and 101 records", version: "3.6.2", before: long, change: behindSyncs(101), want: finding.Warning, inCause: "One is due every 101 records"},
 		{name: "3.9.1 owes one at each commit", before: long, change: behindSyncs(40), want: finding.Warning, inCause: "at each source offset commit"},
 		{name: "3.9.1, the looks too near", before: flows.Minute, change: behindSyncs(40)},
 		{name: "a larger offset.lag.max, 3.6.2", version: "3.6.2", before: long, change: func(s *snapshot.Snapshot) { behindSyncs(300)(s); setSourceKey(s, mm2.KeyOffsetLagMax, "500") }},
@@ -562,8 +562,8 @@ func TestSummaryText(t *testing.T) {
 			"group ledger would skip 127 records on b"},
 		{groups{pending}, "group fraud is waiting for MirrorMaker 2", "fraud has no offset on b yet",
 			"group fraud has no offset on b yet"},
-		{groups{skips, pending, pending, resumes}, "1 of 4 groups would resume correctly on b (2 more pending)", "ledger would skip 127 records on b",
-			"1 of 4 groups would resume correctly on b (2 more pending); ledger would skip 127 records on b"},
+		{groups{skips, pending, pending, resumes}, "1 of 4 groups would resume correctly on b (2 waiting for MirrorMaker 2)", "ledger would skip 127 records on b",
+			"1 of 4 groups would resume correctly on b (2 waiting for MirrorMaker 2); ledger would skip 127 records on b"},
 	} {
 		r := &finding.Report{Groups: tc.groups}
 		summarizeOutcomes(r, flow.DefaultMaxDuplicates)

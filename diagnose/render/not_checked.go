@@ -82,7 +82,7 @@ func (p *printer) printExcludedGroups() {
 }
 
 func (p *printer) describeExcludedGroups(g *finding.SkippedGroups) string {
-	text := finding.CountWithNoun(g.Count, "group") + ", " + p.prose(g.Reason)
+	text := finding.CountWithNoun(g.Count, "group") + ": " + p.prose(g.Reason)
 	if len(p.report.Flows) > 1 {
 		text = p.clean(g.Flow) + ": " + text
 	}

@@ -39,7 +39,7 @@ func (p *printer) printOverview() {
 		p.field("Cause", p.shortened(p.prose(f.Cause)))
 	}
 	if !p.omits(omitEvidence) {
-		if isConnection || p.report.PastedInputs.IsOffline() && !p.opts.Verbose {
+		if isConnection || p.report.PastedInputs.IsOffline() && !p.opts.Verbose && !p.omits(omitPastedValues) {
 			p.field("Observed", strings.ReplaceAll(formatObserved(p.Screen, f.Observed), "\u00a0", " "))
 		}
 		p.field("Log", p.shortened(p.prose(f.Log)))

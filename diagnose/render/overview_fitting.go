@@ -20,6 +20,7 @@ const (
 	omitPassingStages
 	omitRemarks // excluded groups, info findings and checks that could not run
 	omitFailingStages
+	omitPastedValues // the evidence and, once an error is found, the request for more output
 	omitSubjects
 	omitWorkaroundText
 	omitLaterSentences // of the cause, the impact and the log
@@ -37,15 +38,19 @@ func fittedReport(r *finding.Report, o Options) (p *printer, err error) {
 		for omitted := omitNothing; omitted <= last; omitted++ {
 			p = &printer{Printer: term.Printer{Screen: o.Screen}, opts: o, report: r}
 			p.omitted, p.omitsSteps = omitted, last == omitEvidence
-			// Without a connection, the user must find each clue again in the pasted text, so none is left out.
-			keepsClues := r.PastedInputs.IsOffline() && omitted == omitPassingStages
-			isShortest := o.Verbose || p.primaryFinding() == nil || keepsClues
+			isShortest := o.Verbose || p.primaryFinding() == nil || p.keepsClues()
 			if err = p.printReport(); err != nil || isShortest || p.rows()-p.requestedRows <= screenRows {
 				return p, err
 			}
 		}
 	}
 	return p, nil
+}
+
+// keepsClues reports whether nothing more may go. Pasted output often leaves several explanations open, and the user
+// must find the clue for each in the pasted text.
+func (p *printer) keepsClues() bool {
+	return p.report.PastedInputs.IsOffline() && len(p.report.Findings) > 1 && p.omits(omitPassingStages)
 }
 
 // shortened returns as much of a text as the omissions allow. It never ends inside a clause.
@@ -59,11 +64,14 @@ func (p *printer) shortened(text string) string {
 	return text
 }
 
-// upTo ends a text at the first separator outside parentheses.
+// upTo ends a text at the first separator outside parentheses and quotes.
 func upTo(text, separator string) string {
-	depth := 0
+	depth, isQuoted := 0, false
 	for i, c := range text {
 		switch {
+		case c == '"':
+			isQuoted = !isQuoted
+		case isQuoted:
 		case c == '(':
 			depth++
 		case c == ')':

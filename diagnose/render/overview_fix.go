@@ -52,7 +52,7 @@ func (p *printer) firstFix(f *finding.Finding) {
 		p.field("", "The steps are below.")
 		return
 	case p.omitsSteps:
-		p.field("", fmt.Sprintf("Run this command again with -v for the %s.", finding.CountWithNoun(len(x.Steps), "step")))
+		p.field("", "Run this command again with -v for the steps.")
 		return
 	}
 	for i, st := range x.Steps {

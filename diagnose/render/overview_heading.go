@@ -1,7 +1,9 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -30,7 +32,7 @@ func (p *printer) headingText(f *finding.Finding, width int) (text, detail strin
 		if f.Flow != "" {
 			text = p.clean(f.Flow) + ": "
 		}
-		text += title(f) + " " + nbsp("("+p.clean(f.ID)+")")
+		text += cmp.Or(p.lossOf(f), title(f)) + " " + nbsp("("+p.clean(f.ID)+")")
 	case p.failoverSummary() != "":
 		summary := p.prose(p.failoverSummary())
 		if s := &p.report.Summary; s.Headline != "" && term.DisplayWidth(text+summary) > width {
@@ -43,6 +45,21 @@ func (p *printer) headingText(f *finding.Finding, width int) (text, detail strin
 		text += "not everything could be checked"
 	}
 	return text, detail
+}
+
+// lossOf returns the records that a group of a warning may skip, or "". DEGRADED sounds milder than that, so the loss
+// takes the place of the title.
+func (p *printer) lossOf(f *finding.Finding) string {
+	if p.report.Summary.Verdict != finding.VerdictDegraded || len(p.report.Groups) == 0 {
+		return ""
+	}
+	worst := p.report.Groups[0]
+	isWorst := func(s finding.Subject) bool { return s.Group == worst.Group }
+	isAboutIt := worst.Flow == f.Flow && (isWorst(f.Subject) || slices.ContainsFunc(f.Subjects, isWorst))
+	if !isAboutIt || worst.Outcome != finding.OutcomeSkipsRecords || worst.Skipped == nil {
+		return ""
+	}
+	return fmt.Sprintf("group %s may skip %s", p.clean(worst.Group), worst.Skipped.WithNoun("record"))
 }
 
 func (p *printer) verdictLabel() (string, term.Style) {

@@ -67,6 +67,9 @@ func (p *printer) pastedInputs() {
 			}
 		}
 	}
+	if p.omits(omitRemarks) { // doubts about the input stay
+		notes = nil
+	}
 	p.field("Input", finding.CountWithNoun(len(p.report.PastedInputs.Files), "file")+", "+formatLineCounts(used, idle, lost))
 	if notes = append(doubts, notes...); len(notes) > maxNotes && !p.opts.Verbose {
 		notes = append(notes[:maxNotes], fmt.Sprintf("and %d more (-v)", len(notes)-maxNotes))
@@ -74,7 +77,8 @@ func (p *printer) pastedInputs() {
 	for _, n := range notes {
 		p.field("", p.prose(n))
 	}
-	if c := p.report.NextCommand; c != nil {
+	isDecided := p.report.Summary.Verdict == finding.VerdictBroken
+	if c := p.report.NextCommand; c != nil && !(isDecided && p.omits(omitPastedValues)) {
 		p.field("Next", p.describeNextCommand(c))
 		p.commandLine(c.Command)
 	}

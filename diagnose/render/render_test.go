@@ -224,7 +224,7 @@ func TestJSONContract(t *testing.T) {
 		t.Errorf("committed: %v", committed)
 	}
 	why := row["unknown"].(map[string]any)
-	if why["exact"] != "read budget" || why["committed.target"] != "b: OffsetFetch: GROUP_AUTHORIZATION_FAILED: the doctor's user may not describe group billing" || why["reRead"] == nil || len(why) != 3 {
+	if why["exact"] != "read budget" || why["committed.target"] != "OffsetFetch on b: GROUP_AUTHORIZATION_FAILED: the doctor's user may not describe group billing" || why["reRead"] == nil || len(why) != 3 {
 		t.Errorf("unknown: %v", why)
 	}
 	if _, has := got.Flows[0].Target["clusterId"]; has || got.Flows[0].MM2.Generations == nil {

@@ -43,7 +43,8 @@ func ReplicateFromStartFix(f *flow.Flow, partitions []flow.GroupPartition, first
 	}
 	stopped, steps := []string{flow.SourceConnectorClass}, []Step{deleteSourceOffsetsStep{partitions: partitions, withOffsetSyncs: mapped}}
 	if mapped {
-		fix.Text += " Offset syncs and checkpoints are deleted too; group offsets for other topics are kept, and are synced again starting with their next record."
+		fix.Text += " This also deletes the offset syncs and checkpoints. Groups keep their offsets in other " +
+			"topics, which advance again once new records arrive there."
 		fix.Steps = append([]Step{CaptureSnapshotStep(f)}, fix.Steps...)
 		stopped, steps = flow.SourceAndCheckpointConnectors, append(steps, DeleteOffsetSyncsTopicStep(), DeleteCheckpointsTopicStep())
 	}

@@ -52,6 +52,17 @@ func (c *CountRange) Add(t *CountRange) {
 	}
 }
 
+// WithNoun returns text such as "1 record" or "3-12 records".
+func (c *CountRange) WithNoun(noun string) string {
+	switch {
+	case c.IsExact() && c.Min == 1:
+		return "1 " + noun
+	case c != nil && c.Max != nil && 0 < c.Min && c.Min < *c.Max:
+		return fmt.Sprintf("%d-%d %ss", c.Min, *c.Max, noun)
+	}
+	return c.String() + " " + noun + "s"
+}
+
 func (c *CountRange) atLeast() int64 {
 	if c == nil {
 		return 0

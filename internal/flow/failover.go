@@ -305,14 +305,16 @@ func (row GroupPartition) explainUnconfirmedOffset(
 		why = fmt.Sprintf("offset %d on %s may skip records: estimated from the offset syncs, "+
 			"the correct offset is at most %d", targetOffset, f.Target, bounds.High)
 	default:
-		why = fmt.Sprintf("offset %d on %s is unconfirmed and may skip records: the correct offset is between %s",
+		why = fmt.Sprintf("offset %d on %s may skip records, because the offset syncs show only that the correct "+
+			"one is between %s",
 			targetOffset, f.Target, bounds.String())
 	}
 	if len(f.snapshotFlow.RecordComparisons) > 0 || f.Model.IsFromPaste() {
 		return why
 	}
 	if out.Obstacle == nil {
-		return why + "; after translate or follow, add the journal or state file, or use --records"
+		return why + "; diagnose finds out with --records, or if you give it the journal or state file of " +
+			"translate or follow"
 	}
 	return why + "; use --records to find out"
 }
@@ -497,7 +499,7 @@ func unknownFailover(missing string, reason *snapshot.UnknownReason) FailoverPre
 	reason = cmp.Or(reason, &snapshot.UnknownReason{Code: "not-asked", Why: "not requested"})
 	why := reason.String()
 	if reason.Code != snapshot.ReasonNotPasted {
-		why = FactLabel(missing) + ": " + why
+		why = fmt.Sprintf("the %s is unknown (%s)", FactLabel(missing), why)
 	}
 	return FailoverPrediction{
 		Outcome:       finding.OutcomeUnknown,

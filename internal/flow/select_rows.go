@@ -106,7 +106,7 @@ func (f *Flow) SelectGroupPartitions(groups, topics []NamePattern) {
 	add("Connect workers and other non-consumer groups", workers)
 	add("share and streams groups, which MirrorMaker 2 does not see", typed)
 	add("offsets for Kafka's and MirrorMaker 2's internal topics, or topics named like them, which are checked only for groups named with --group", own)
-	add("offsets for topics replicated from "+f.Target+", not translatable in this flow", foreign)
+	add("their offsets in topics that came from "+f.Target+", which this flow does not replicate back", foreign)
 }
 
 // PassesCheckpointFilters reports whether the group and topic pass the checkpoint connector's filters. If the filters are unknown, it accepts

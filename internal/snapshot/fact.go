@@ -38,14 +38,15 @@ func (unknown *UnknownReason) String() string {
 	if unknown == nil {
 		return "not requested"
 	}
-	s := unknown.Why
-	if unknown.API != "" {
-		s = unknown.API + ": " + s
+	switch {
+	case unknown.API != "" && unknown.Cluster != "":
+		return unknown.API + " on " + unknown.Cluster + ": " + unknown.Why
+	case unknown.API != "":
+		return unknown.API + ": " + unknown.Why
+	case unknown.Cluster != "":
+		return "on " + unknown.Cluster + ", " + unknown.Why
 	}
-	if unknown.Cluster != "" {
-		s = unknown.Cluster + ": " + s
-	}
-	return s
+	return unknown.Why
 }
 
 // Fact holds a value read from a cluster or file, such as a committed offset. The value is known, known not to exist (absent), or unknown

@@ -71,9 +71,9 @@ func (p excessDuplicates) Finding() *finding.Finding {
 	}
 	why, bugs := p.whyImprecise()
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the offset on %s (%d) skips nothing, but committed offset %d on %s corresponds to %d or "+
-			"later in %s-%d: at least %d offsets would be consumed again, above the limit of %d (%s); %s",
-			f.Target, p.targetOffset, p.sourceOffset, f.Source, p.exactAtLeast, row.TargetTopicName, row.Part,
+		Cause: fmt.Sprintf("the group is at %d on %s, but should be at %d or later in %s-%d. So at least %d "+
+			"offsets would be consumed again, and the limit is %d (%s); %s",
+			p.targetOffset, f.Target, p.exactAtLeast, row.TargetTopicName, row.Part,
 			p.duplicates, p.limit, limitOrigin, why),
 		Consequence: "A consumer that fails over gets these records as duplicates; none are skipped.",
 		Observed:    p.evidence(),
@@ -132,8 +132,7 @@ func (p excessDuplicates) whyImprecise() (why string, bugs []string) {
 		return "up to 3.7.0, the checkpoint task discards all but the newest offset sync whenever it starts " +
 			"(KAFKA-15905); in every version, a burst of records also drops offset syncs", []string{"KAFKA-15905"}
 	}
-	return "MirrorMaker 2 keeps fewer offset syncs for older offsets, and drops some during a burst of records (at " +
-		"most ten can be in flight)", nil
+	return "MirrorMaker 2 translates less exactly the more a group lags, and after a burst of records", nil
 }
 
 func (excessDuplicates) Fixes(m check.MergedFinding) []repair.Fix {

@@ -81,9 +81,9 @@ func (p wrongExtrapolation) Finding() *finding.Finding {
 	f, c := p.row.Flow, p.checkpoint
 	distance := c.Upstream - p.base.Upstream
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the checkpoint translates source offset %d to %d, by taking offset sync %s and adding "+
-			"%d to both, but %s: source and target offsets have drifted since that sync (compaction, transactions, "+
-			"lost offset syncs)", c.Upstream, c.Downstream, formatSync(p.base), distance, p.limit),
+		Cause: fmt.Sprintf("MirrorMaker 2 translated source offset %d to %d, by extrapolating from an old offset "+
+			"sync (%s) over %d offsets, but %s. Extrapolation goes wrong after compaction or "+
+			"transactions", c.Upstream, c.Downstream, formatSync(p.base), distance, p.limit),
 		Consequence: "Consumers that fail over skip records or are out of range (negative lag).",
 		Bugs:        []string{"KAFKA-12468"},
 	}

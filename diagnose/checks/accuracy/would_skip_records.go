@@ -64,9 +64,9 @@ type skippedRecord struct {
 func (p skippedRecord) newFinding() *finding.Finding {
 	f, atLeast := p.row.Flow, p.targetOffset-p.sync.Downstream
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the offset on %s (%d) is past a record that the group has not consumed: offset sync %s "+
-			"maps its committed offset %d on %s to at most %d",
-			f.Target, p.targetOffset, formatSync(p.sync), p.sourceOffset, f.Source, p.sync.Downstream),
+		Cause: fmt.Sprintf("the group is at %d on %s, but should be at %d or lower. It is at %d on %s, and an "+
+			"offset sync maps %s",
+			p.targetOffset, f.Target, p.sync.Downstream, p.sourceOffset, f.Source, formatSync(p.sync)),
 		Consequence: fmt.Sprintf("A consumer that fails over skips at least %d offsets; they exist on %s but are "+
 			"never consumed.", atLeast, f.Target),
 	}
@@ -94,7 +94,8 @@ type skippingCheckpoint struct {
 func (p skippingCheckpoint) Finding() *finding.Finding {
 	fd, c := p.newFinding(), p.checkpoint
 	fd.AddEvidence("C", finding.FormatOffsetPair(c.Upstream, c.Downstream))
-	fd.Cause += fmt.Sprintf("; checkpoint %d -> %d is also too high, so MirrorMaker 2 committed the offset",
+	fd.Cause += fmt.Sprintf(". The wrong offset came from MirrorMaker 2, because its checkpoint (%d -> %d) is too "+
+		"high as well",
 		c.Upstream, c.Downstream)
 	if p.row.Flow.MayExtrapolate() {
 		fd.Bugs = []string{"KAFKA-12468"}

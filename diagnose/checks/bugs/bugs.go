@@ -70,9 +70,9 @@ func workaroundAndUpgradeFix(f *flow.Flow, bug bugs.Bug) []repair.Fix {
 	if len(fixedIn) == 0 {
 		return repair.MM2Fix(bug.Workaround, wait)
 	}
-	text := bug.Workaround + " The permanent fix is to upgrade; the first fixed releases are " +
-		fixedReleasesText(bug) + "."
-	return repair.MM2Fix(text, wait, repair.UpgradeStep(fixedIn[0].AtLeastRecommended()))
+	release := releaseWithFix(bug, f.PossibleReleases().Version)
+	text := bug.Workaround + " The permanent fix is to upgrade to " + release.String() + "."
+	return repair.MM2Fix(text, wait, repair.UpgradeStep(release))
 }
 
 // offsetsText lists the known offsets of a group partition, from the source to the target.
@@ -91,4 +91,16 @@ func offsetsText(row flow.GroupPartition) string {
 		parts = append(parts, fmt.Sprintf("target offset %d", offset))
 	}
 	return strings.Join(parts, ", ")
+}
+
+// releaseWithFix returns the oldest recommended release above the running one, which may be unknown, that lacks a bug.
+// A fix reaches each release line separately, so the first fixed release may be older than the running one.
+func releaseWithFix(bug bugs.Bug, running mm2.Version) (release mm2.Version) {
+	for _, fixed := range bug.FixVersions() {
+		release = fixed.AtLeastRecommended()
+		if release.Compare(running) > 0 && !bug.AffectsVersion(release) {
+			break
+		}
+	}
+	return release
 }

@@ -72,8 +72,9 @@ func (p overdueCheckpoint) Finding() *finding.Finding {
 	interval := f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsInterval,
 		flow.DefaultCheckpointIntervalSeconds)
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("committed offset %d translates to %d using an offset sync that is %s old, but the "+
-			"checkpoint offset is still %d after %s, although the task emits checkpoints every %d s",
+		Cause: fmt.Sprintf("the group is at %d on the source, which an offset sync translates to %d (written %s "+
+			"ago). Its checkpoint has "+
+			"stayed at %d for %s, although checkpoints are due every %d s",
 			p.sourceOffsetBefore, p.translated, finding.FormatAge(f.Model.SnapshotEndMs-p.sync.Time),
 			p.checkpoint.Downstream, finding.FormatAge(f.MsSincePreviousSnapshot()), interval),
 		Consequence: fmt.Sprintf("The group's offset on %s is not advancing: after a failover it would consume %d "+

@@ -147,9 +147,9 @@ func (p staleCheckpoints) Finding() *finding.Finding {
 	} else {
 		fd.Cause += "; it still commits the checkpoint of " + c.Group
 	}
-	fd.Consequence = "On every group offset sync the broker rejects these partitions (UNKNOWN_TOPIC_OR_PARTITION) " +
-		"and commits the group's other partitions in the same request; since 3.4.0 MirrorMaker 2 logs `Unable to " +
-		"sync offsets for consumer group` for the whole group."
+	fd.Consequence = "The broker rejects the commits for this topic (UNKNOWN_TOPIC_OR_PARTITION), so since 3.4.0 " +
+		"MirrorMaker 2 keeps logging `Unable to sync offsets for consumer group`. The group's other offsets are " +
+		"still committed."
 	return fd
 }
 

@@ -106,10 +106,10 @@ func (p syncInBothDirections) Finding() *finding.Finding {
 		Bugs: []string{"KAFKA-18995", "KAFKA-19794"},
 	}
 	if p.runsOnlyOnTarget {
-		fd.Cause = fmt.Sprintf("the group runs on %s, but %s also commits its offsets there, in addition to %s in "+
-			"the other direction", f.Target, f.Name(), reverse.Name())
+		fd.Cause = fmt.Sprintf("the group runs on %s, but %s commits offsets for it there, although only %s should "+
+			"sync it", f.Target, f.Name(), reverse.Name())
 	}
-	fd.Cause += ": it has checkpoints from both flows and offsets on both clusters, and MirrorMaker 2 does not know " +
+	fd.Cause += ". It has checkpoints from both flows, and MirrorMaker 2 does not know " +
 		"which cluster is ahead"
 	fd.AddEvidence(f.Name(), p.offsetsText(f))
 	fd.AddEvidence(reverse.Name(), p.offsetsText(reverse))

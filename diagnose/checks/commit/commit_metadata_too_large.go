@@ -105,7 +105,7 @@ func (p oversizedMetadata) Fixes(m check.MergedFinding) []repair.Fix {
 		}
 	}
 	text := fmt.Sprintf("Give the brokers of %s the same limit as those of %s, or make the application commit less "+
-		"metadata: MirrorMaker 2 picks that up with the next offset it translates, not for the one that is pending now.",
+		"metadata. The latter helps only once the group commits a new offset.",
 		f.Target, f.Source)
 	return repair.KafkaFix(text, repair.NextCommitWaitMs(f), repair.SetBrokerConfigStep(f.Dst, keyMetadataMax, p.limit, newLimit))
 }

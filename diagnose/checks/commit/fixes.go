@@ -67,8 +67,8 @@ func failBackFix(f *flow.Flow, rows []flow.GroupPartition) repair.Fix {
 func rewindToExactOffsetsFix(f *flow.Flow, rows []flow.GroupPartition) repair.Fix {
 	return repair.Fix{
 		Mode: mm2.ModeKafka,
-		Text: fmt.Sprintf("After a drill, or a rewind on %s: rewind the group on %s to the exact offset, while it is "+
-			"empty there. A journal saves the previous offset.", f.Source, f.Target),
+		Text: fmt.Sprintf("If this comes from a failover drill or a rewind on %s, rewind the group on %s to the "+
+			"exact offset while it has no members there. You can undo that.", f.Source, f.Target),
 		Steps: repair.SetExactOffsetsSteps(f, rows, "--allow-rewind"),
 	}
 }

@@ -68,7 +68,7 @@ type membersOnTarget struct {
 func (p membersOnTarget) Finding() *finding.Finding {
 	row, f, group := p.row, p.row.Flow, p.row.TargetGroup().OrZero()
 	state, members := group.State.OrZero(), group.Members.OrZero()
-	count := "members that the broker does not list"
+	count := "members"
 	if len(members) > 0 {
 		count = finding.CountWithNoun(len(members), "member")
 	}
@@ -107,7 +107,7 @@ func (p membersOnTarget) describeBlockedCommit(fd *finding.Finding) {
 		origin = "C"
 	}
 	fd.AddEvidence("waiting", fmt.Sprintf("%s = %d", origin, p.blocked.offset))
-	fd.Cause += fmt.Sprintf("; the broker rejects MirrorMaker 2's commit while the group has members "+
+	fd.Cause += fmt.Sprintf(". The broker rejects MirrorMaker 2's commit while the group has members "+
 		"(UNKNOWN_MEMBER_ID), so its offset stays at %s instead of %d", targetOffsetText(p.row), p.blocked.offset)
 	fd.Consequence = "The group's offsets on " + f.Target + " no longer follow those on " + f.Source + ": after a " +
 		"failover it continues from wherever its members on " + f.Target + " are."

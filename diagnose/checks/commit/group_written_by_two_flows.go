@@ -78,7 +78,7 @@ type competingFlow struct {
 func (p competingFlow) Finding() *finding.Finding {
 	row, f, own := p.row, p.row.Flow, p.row.Checkpoint().OrZero()
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("%s and %s both have checkpoints for the group on %s-%d and both commit them: %d and %d",
+		Cause: fmt.Sprintf("the flows %s and %s both commit an offset for the group on %s-%d, one %d and the other %d",
 			f.Name(), p.other.Name(), row.TargetTopicName, row.Part, own.Downstream, p.checkpoint.Downstream),
 		Consequence: fmt.Sprintf("The higher offset wins: it reflects the group's progress on %s, which is unrelated "+
 			"to the group on %s, so consumers that fail over skip records or get duplicates. It stays after the fix, "+

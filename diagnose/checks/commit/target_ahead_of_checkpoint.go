@@ -147,12 +147,13 @@ func (p offsetAhead) Describe(fd *finding.Finding) {
 		repair.DescribeGroupCommand(f.Src, row.Group),
 	}
 
-	fd.Cause = fmt.Sprintf("the offset on %s is %d, above checkpoint offset %d", f.Target, p.offset, checkpoint.Downstream)
+	fd.Cause = fmt.Sprintf("the group's offset on %s is %d, although its checkpoint is only "+
+		"%d", f.Target, p.offset, checkpoint.Downstream)
 	if p.predatesRewind {
 		fd.Cause = fmt.Sprintf("the group was rewound on %s from at least %d to %d; its offset on %s (%d) still "+
 			"reflects the earlier checkpoint", f.Source, checkpoint.Upstream, row.SourceOffset().OrZero(), f.Target, p.offset)
 	}
-	fd.Cause += ", and MirrorMaker 2 only ever raises the offset of an empty group; " + p.likelyReason() +
+	fd.Cause += ", and MirrorMaker 2 never lowers an offset; " + p.likelyReason() +
 		otherWriterHint(row)
 
 	const skips = "If the committed offset on %s is correct, a consumer that fails over skips %s %d offsets."
@@ -186,7 +187,7 @@ func (p offsetAhead) likelyReason() string {
 			"it: it is left over from an earlier checkpoint that was too high, or from a target topic that was longer",
 			p.logEnd, f.Target)
 	case p.isConsumingOnSource:
-		return fmt.Sprintf("the group is consuming on %s, so its lower translated offset is the correct one", f.Source)
+		return fmt.Sprintf("the group is consuming on %s, so the lower offset is the correct one", f.Source)
 	case p.predatesRewind:
 		return fmt.Sprintf("its committed offset corresponds to at most %d on %s. Use --observe to see whether the "+
 			"group is consuming from there", p.exactAtMost, f.Target)

@@ -119,7 +119,7 @@ func (p committedEpoch) Finding() *finding.Finding {
 
 func (p committedEpoch) describeTruncation(fd *finding.Finding) {
 	fd.AddEvidence("end of that epoch", p.end)
-	fd.Cause = fmt.Sprintf("the offset %d was committed with leader epoch %d, which ends at %d in %s-%d",
+	fd.Cause = fmt.Sprintf("offset %d was committed with leader epoch %d, but that epoch ends at offset %d in %s-%d",
 		p.commit.Offset, p.commit.LeaderEpoch, p.end, p.row.TargetTopicName, p.row.Part)
 	if logEnd, ok := p.row.TargetLogEndOffset(); ok && p.end == logEnd {
 		fd.Consequence = fmt.Sprintf("Java consumers start at the log end offset (%d), regardless of "+

@@ -87,9 +87,8 @@ func (p negativeCommit) Fixes(m check.MergedFinding) []repair.Fix {
 	if p.abortsSync == tristate.No {
 		return repair.KafkaFix(text, repair.NextCommitWaitMs(f), steps...)
 	}
-	text += " Then restart " + repair.DeploymentPhrasesFor(f).WhatToRestart + ": until then, the failed sync keeps " +
-		"the group offsets that it read. 3.7.1 or newer is not affected and overwrites a negative offset with its " +
-		"checkpoint."
+	text += " Then restart " + repair.DeploymentPhrasesFor(f).WhatToRestart + ", because it remembers the negative " +
+		"offset. " + mm2.RecommendedRelease.String() + " or later does not have this problem."
 	steps = append(steps, repair.RestartStep{flow.CheckpointConnectorClass})
 	return repair.KafkaFix(text, repair.RestartToFirstCommitMs(f), steps...)
 }

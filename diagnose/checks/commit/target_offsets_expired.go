@@ -207,8 +207,8 @@ func (p expiredOffset) Finding() *finding.Finding {
 	f, now, checkpoint := p.row.Flow, p.row.Flow.Model.SnapshotEndMs, p.row.Checkpoint().OrZero()
 	fd := &finding.Finding{
 		Kind: kindExpired,
-		Cause: fmt.Sprintf("the target offset has expired on %s: its checkpoint is %s old, MirrorMaker 2 does not "+
-			"commit an unchanged checkpoint again, and offsets.retention.minutes is %d",
+		Cause: fmt.Sprintf("the group's offset has expired on %s. MirrorMaker 2 does not commit an unchanged "+
+			"checkpoint again, and this one is %s old, while offsets.retention.minutes is %d",
 			f.Target, finding.FormatAge(now-checkpoint.Time), p.retentionMs/minuteMs),
 		Consequence: "Until it is committed again, consumers of the group that start on " + f.Target + " fall back " +
 			"to auto.offset.reset.",

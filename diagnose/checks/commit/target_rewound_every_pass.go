@@ -105,8 +105,8 @@ type repeatedRewind struct {
 func (p repeatedRewind) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	groupType, to := groupTypeOnTarget(f, row.Group), row.Checkpoint().OrZero().Downstream
-	why := fmt.Sprintf("the group is an empty %s group on %s, which this MirrorMaker 2 version cannot describe, so "+
-		"it commits its checkpoint there unconditionally on every sync (every %d s)",
+	why := fmt.Sprintf("this MirrorMaker 2 version cannot read the state of a %s group on %s, so it overwrites the "+
+		"offset with its checkpoint every %d s",
 		groupType, f.Target, syncIntervalSeconds(f))
 	fd := &finding.Finding{
 		Severity: finding.Warning,

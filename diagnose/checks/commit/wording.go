@@ -38,7 +38,7 @@ func targetOffsetText(row flow.GroupPartition) string {
 
 func memberList(members []snapshot.Member) string {
 	if len(members) == 0 {
-		return "see --members"
+		return "kafka-consumer-groups.sh --describe --members lists them"
 	}
 	var names []string
 	for _, m := range members {

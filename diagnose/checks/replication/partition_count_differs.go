@@ -80,14 +80,15 @@ func (p partitionCounts) Finding() *finding.Finding {
 	case missing < 0:
 		fd.Cause = "the target topic has more partitions than the source topic; the extra partitions stay empty"
 	case p.overdue == nil:
-		fd.Cause = fmt.Sprintf("the source topic has %d partitions that the target topic lacks; MirrorMaker 2 adds "+
-			"them at its next topic refresh (%d s)%s", missing, topicRefreshSeconds(f), f.MM2DownMessageSuffix())
+		fd.Cause = fmt.Sprintf("the target topic lacks %s of the source topic; MirrorMaker 2 adds partitions at "+
+			"its next topic refresh (%d s)%s",
+			finding.CountWithNoun(missing, "partition"), topicRefreshSeconds(f), f.MM2DownMessageSuffix())
 	default:
 		age := finding.FormatAge(f.Model.SnapshotEndMs - p.overdue.FirstRecordTime.OrZero())
 		fd.Severity, fd.Kind = finding.Error, ""
-		fd.Cause = fmt.Sprintf("the source topic has %d partitions that the target topic lacks, and partition %d has "+
-			"had records for %s, longer than the topic refresh interval (%d s)",
-			missing, p.overdue.ID, age, topicRefreshSeconds(f))
+		fd.Cause = fmt.Sprintf("the target topic lacks %s of the source topic. Partition %d has had records for "+
+			"%s, longer than the topic refresh interval (%d s)",
+			finding.CountWithNoun(missing, "partition"), p.overdue.ID, age, topicRefreshSeconds(f))
 		fd.Consequence = "Records and offsets of these partitions are not on " + f.Target + "."
 	}
 	return fd

@@ -82,8 +82,8 @@ type unassignedPartition struct {
 func (p unassignedPartition) Finding() *finding.Finding {
 	row, f, now := p.row, p.row.Flow, p.row.Flow.Model.SnapshotEndMs
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("%s-%d has %s to replicate, the oldest from %s, but it is in the task.assigned.partitions "+
-			"of no source task", row.Topic, row.Part, p.backlog.RecordsText(), flow.FormatTimeAgo(now, p.backlog.OldestTime)),
+		Cause: fmt.Sprintf("%s-%d has %s to replicate, the oldest from %s, but no source task has been assigned "+
+			"this partition (task.assigned.partitions)", row.Topic, row.Part, p.backlog.RecordsText(), flow.FormatTimeAgo(now, p.backlog.OldestTime)),
 		Consequence: "The partition's records and group offsets do not reach " + f.Target + ".",
 	}
 	fd.AddEvidence("replication lag", p.backlog.Records)
@@ -152,8 +152,8 @@ func letWorkersReachLeaderFix(f *flow.Flow) []repair.Fix {
 			"run only one, or upgrade and set dedicated.mode.enable.internal.rest = true."
 		return repair.MM2Fix(text, wait, restartConnectorStep())
 	}
-	text := "With several nodes, each must reach the leader: turn on the internal REST server (3.5 or newer; port " +
-		"8083 unless `listeners` is set) and restart all nodes. A single node only needs the restart."
+	text := "If MirrorMaker 2 runs on several nodes, turn on their internal REST server, and restart them all. " +
+		"They need it to share tasks (3.5 or newer, port 8083 by default). A single node only needs the restart."
 	enableREST := repair.ManualStep{
 		Text:       "set it on every node",
 		File:       repair.PropertiesFilePath(f),

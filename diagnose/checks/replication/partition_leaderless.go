@@ -133,7 +133,7 @@ func (t leaderlessTopic) newFinding() *finding.Finding {
 }
 
 func (t leaderlessTopic) Fixes(check.MergedFinding) []repair.Fix {
-	text := "Start the brokers that host the partition's replicas (Replicas in the command above), beginning with " +
+	text := "Start the brokers that host the partition's replicas, beginning with " +
 		"the one that was last in sync; MirrorMaker 2 resumes automatically. Only if none of them can be recovered: " +
 		"elect an out-of-sync replica, which loses the records that it lacks."
 	return repair.KafkaFix(text, 60_000, repair.ManualStep{

@@ -161,7 +161,7 @@ func (p differingRecords) Finding() *finding.Finding {
 		fd.Consequence = "Consumers on " + f.Target + " receive them as duplicates."
 		fd.Notice = "records were replicated twice"
 	}
-	fd.Cause = fmt.Sprintf("in a sample of the %d newest records of %s-%d, %d %s; look at %s",
+	fd.Cause = fmt.Sprintf("in a sample of the %d newest records of %s-%d, %d %s; check the settings %s",
 		row.ContentSample().Compared.Count, row.Topic, row.Part, p.records.Count, what, strings.Join(p.suspects(), ", "))
 	fd.AddEvidence("last source offset", p.records.LastOffset)
 	fd.Confirm(repair.CompareTopicCommand(f, row.Topic, "every record that differs"))

@@ -84,7 +84,8 @@ type droppedRecords struct {
 func (p droppedRecords) Finding() *finding.Finding {
 	row, f, gap := p.row, p.row.Flow, p.largestGap
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("between offsets %d and %d, %s-%d advanced %d further than %s-%d, and it is not compacted",
+		Cause: fmt.Sprintf("between offsets %d and %d, %s-%d has %d more offsets than its target %s-%d, and "+
+			"compaction does not explain that",
 			gap.Before.Upstream, gap.After.Upstream, row.Topic, row.Part, gap.Size(), row.TargetTopicName, row.Part),
 	}
 	fd.AddEvidence("U", row.SourceOffset().OrZero())

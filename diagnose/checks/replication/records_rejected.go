@@ -167,8 +167,7 @@ func (p rejectedRecords) consequence() string {
 	case p.rejection == mm2.DeliveryTimedOut:
 		return "The task fails, and replicates nothing until it is restarted."
 	}
-	return "Replication does not get past this point. A restart alone replicates the records after it once more, " +
-		"and fails again."
+	return "Replication does not get past this point. A restart alone only adds duplicates, and fails at the same record."
 }
 
 func (p rejectedRecords) Fixes(check.MergedFinding) []repair.Fix {

@@ -163,7 +163,7 @@ func raiseSizeLimitsFix(r rejectedRecords) []repair.Fix {
 	if limit > mm2.DefaultBufferMemory {
 		producer = append(producer, snapshot.NameValue{Name: "buffer.memory", Value: fmt.Sprint(2 * limit)})
 	}
-	text := "Raise both limits before you restart: each retry replicates the later records again."
+	text := "Raise both limits before you restart, because each failed attempt adds duplicates."
 	return fixThenRestart(f, text, append(steps, overrideProducerSteps(f, producer)...)...)
 }
 

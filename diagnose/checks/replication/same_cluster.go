@@ -90,8 +90,8 @@ func (p singleCluster) Finding() *finding.Finding {
 	fd.Confirm(repair.ListTopicsCommand(f.Dst, "the same topics on both"))
 	if p.loopingTopic != "" {
 		fd.Severity = finding.Error
-		fd.Consequence += fmt.Sprintf(" What is replicated from %s into %s passes the topic filter again, so the "+
-			"cluster fills up.", p.loopingTopic, f.TargetTopicName(p.loopingTopic))
+		fd.Consequence += fmt.Sprintf(" %s is replicated to %s, which is then replicated too, so the cluster fills "+
+			"up.", p.loopingTopic, f.TargetTopicName(p.loopingTopic))
 	}
 	return fd
 }

@@ -40,7 +40,8 @@ func (p unintendedExclusion) Finding() *finding.Finding {
 	fd.AddEvidence("group", row.Group)
 	fd.Confirm(repair.ListTopicsCommand(f.Dst, "that "+row.TargetTopicName+" does not exist"))
 	if f.IsNeverReplicatedTopic(row.Topic) {
-		fd.Cause += "; up to 3.9 the replication policy also takes it for an internal topic, so no filter can let it through"
+		fd.Cause += ". Changing the filter does not help: up to 3.9, MirrorMaker 2 never replicates a topic whose " +
+			"name looks internal"
 	}
 	return fd
 }

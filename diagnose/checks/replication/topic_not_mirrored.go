@@ -128,8 +128,8 @@ func (p missingTargetTopic) Finding() *finding.Finding {
 			topicRefreshSeconds(f), f.MM2DownMessageSuffix())
 	case discoveryOverdue:
 		age := finding.FormatAge(p.ageMs)
-		fd.Cause = fmt.Sprintf("`topics` matches it, its oldest record is %s old, and MirrorMaker 2 discovers new "+
-			"topics every %d s, but no target topic was created", age, topicRefreshSeconds(f))
+		fd.Cause = fmt.Sprintf("the topic passes the filters and has had records for %s, but MirrorMaker 2 has not "+
+			"created its target topic, although it looks for new topics every %d s", age, topicRefreshSeconds(f))
 		fd.AddEvidence("oldest record", age)
 	}
 	return fd

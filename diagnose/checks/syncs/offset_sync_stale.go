@@ -113,12 +113,11 @@ func (p overdueSync) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	interval := finding.FormatAge(f.MsSincePreviousSnapshot())
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("%d records of %s-%d had been replicated after the newest offset sync (%s) as of %s ago, "+
-			"and replication continues, but no newer offset sync was written; this version writes one every %d "+
-			"records (offset.lag.max %d)",
+		Cause: fmt.Sprintf("%d records of %s-%d were replicated after its newest offset sync (%s), but no new one "+
+			"has followed within %s. One is due every %d records (offset.lag.max %d)",
 			p.behind, row.Topic, row.Part, formatSync(p.newest), interval, p.lagMax+1, p.lagMax),
-		Consequence: fmt.Sprintf("Every committed offset above %d is translated to %d: after a failover, everything "+
-			"consumed since then is consumed again.", p.newest.Upstream, p.newest.Downstream+1),
+		Consequence: fmt.Sprintf("After a failover, groups consume everything after source offset %d again, "+
+			"because all later offsets are translated to %d.", p.newest.Upstream, p.newest.Downstream+1),
 	}
 	fd.AddEvidence("newest sync", flow.FormatOffsetSync(p.newest))
 	fd.AddEvidence("written", finding.FormatAge(f.Model.SnapshotEndMs-p.newest.Time)+" ago")
@@ -142,10 +141,9 @@ func (p overdueSync) Finding() *finding.Finding {
 
 func (p overdueSync) Fixes(m check.MergedFinding) []repair.Fix {
 	f := m.Flow
-	text := "Search " + repair.DeploymentPhrasesFor(f).LogLocation + " for `Failure sending offset sync.` (a missing " +
-		"Write ACL on the offset-syncs topic, or too few in-sync replicas) and for failed source offset commits " +
-		"(`Failed to flush`, `Timed out waiting to flush`): delayed offset syncs wait for that commit. Fix the " +
-		"problem, then restart the source connector: the next record of each partition triggers an offset sync."
+	text := "Search " + repair.DeploymentPhrasesFor(f).LogLocation + " for `Failure sending offset sync.`, `Failed " +
+		"to flush` and `Timed out waiting to flush`. The usual causes are a missing Write ACL on the offset-syncs " +
+		"topic and too few in-sync replicas. Fix the problem, then restart the source connector."
 	waitMs := f.TaskStartupMs() + f.OffsetFlushDeadlineMs()
 	return repair.SearchLogFix(flow.SourceConnectorClass, text, waitMs, repair.RestartStep{flow.SourceConnectorClass})
 }

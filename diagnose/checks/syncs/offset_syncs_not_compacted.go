@@ -82,8 +82,8 @@ func (p expiringSyncs) Finding() *finding.Finding {
 
 func (p expiringSyncs) Fixes(check.MergedFinding) []repair.Fix {
 	text := "Set the topic's cleanup.policy to compact now: deleted offset syncs cannot be recovered. After a " +
-		"restart, the source connector writes an offset sync for the next record of each partition; groups that " +
-		"are behind it on " + p.f.Source + " are not translated until they have consumed past it."
+		"restart, the next record of each partition gets an offset sync. Groups that have not reached that record " +
+		"on " + p.f.Source + " are not translated until they have consumed past it."
 	compact := repair.TopicConfigStep{
 		Text:    "keep the newest offset sync of each partition permanently",
 		Cluster: p.f.OffsetSyncsCluster(),

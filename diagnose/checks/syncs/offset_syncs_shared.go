@@ -56,8 +56,8 @@ func (s sharedTopic) Finding() *finding.Finding {
 		}
 	}
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("in %s the downstream offsets of %s (%s) repeatedly go backwards, %d times in %s-%d alone: "+
-			"two MirrorMaker 2 setups that use the same target alias, %s, write to the same topic",
+		Cause: fmt.Sprintf("in %s, the target offsets of %s (%s) keep going backwards, %d times in %s-%d alone. So "+
+			"two MirrorMaker 2 setups with the same target alias, %s, write to that topic",
 			topicOnClusterText(syncsTopicOf(f)), finding.CountWithNoun(len(names), "partition"), flow.JoinTruncated(names, 3),
 			worst.DownstreamRewinds, worst.Topic, worst.Partition, f.Target),
 		Consequence: "Offsets are translated using the offset syncs of whichever target wrote last; a group on " +

@@ -54,8 +54,8 @@ func (p misnamedTopic) Finding() *finding.Finding {
 		alias = e.Value + " (" + flow.ConfigOrigin(e) + ")"
 	}
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("%s is on %s itself: an offset-syncs topic is named after the other cluster's alias, so "+
-			"the source connector that writes to it has a wrong %s", t.Topic, t.Cluster, p.key),
+		Cause: fmt.Sprintf("%s is on %s, but its name should contain the other cluster's alias. So the source "+
+			"connector has a wrong %s", t.Topic, t.Cluster, p.key),
 		Consequence: "MirrorCheckpointConnector reads " + topicOnClusterText(expected) + ", where nothing new arrives: no offsets " +
 			"are translated.",
 	}
@@ -74,8 +74,8 @@ func (p misnamedTopic) Finding() *finding.Finding {
 
 func (p misnamedTopic) Fixes(check.MergedFinding) []repair.Fix {
 	f, alias := p.f, otherAlias(p.f, p.topic.Cluster)
-	text := fmt.Sprintf("Set %s=%s on the source connector, as on the other connectors. It then starts with a new "+
-		"topic; groups that are behind its first offset sync on %s are translated once they have consumed past it.",
+	text := fmt.Sprintf("Set %s=%s on the source connector, as on the other connectors. It then writes a new "+
+		"offset-syncs topic. A group gets offsets again once it has consumed past the first new offset sync on %s.",
 		p.key, alias, f.Source)
 	return repair.MM2Fix(text, f.OffsetFlushDeadlineMs()+repair.RestartToFirstCommitMs(f),
 		repair.SetSourceConnectorConfigStep(f, p.key, alias))

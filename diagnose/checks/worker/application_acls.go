@@ -60,7 +60,7 @@ func (p refusedApplications) Finding() *finding.Finding {
 	f, first := p.flow, p.principals[0]
 	fd := &finding.Finding{
 		Subject: finding.Subject{Cluster: f.Target},
-		Cause: fmt.Sprintf("the ACLs on %s do not grant %s %s, which it needs judging by its ACLs on %s",
+		Cause: fmt.Sprintf("the ACLs on %s do not grant %s %s, although it has the same permission on %s",
 			f.Target, first, operationsText(p.refused[first], 3), f.Source),
 		Consequence: "After a failover, an application that authenticates to " + f.Target +
 			" under this name is refused",

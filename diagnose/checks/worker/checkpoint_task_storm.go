@@ -152,8 +152,8 @@ func (p frequentTaskRestarts) describeConsequence(fd *finding.Finding) {
 		fd.Consequence = fmt.Sprintf("A checkpoint and its commit need up to %s after a start: groups on %s get "+
 			"their offsets late or never.", finding.FormatAge(firstCommitMs), f.Target)
 	case discardsSyncs:
-		fd.Consequence = "From 3.4.1 to 3.7.0 each start discards all but the newest offset sync: lagging groups " +
-			"get no checkpoints until they pass it (KAFKA-15905)."
+		fd.Consequence = "After each start, lagging groups get no checkpoints until they catch up, because " +
+			"versions 3.4.1 to 3.7.0 keep only the newest offset sync (KAFKA-15905)."
 	default:
 		fd.Severity = finding.Info
 		fd.Consequence = "Each start reads both topics again; offsets are synced slightly later."

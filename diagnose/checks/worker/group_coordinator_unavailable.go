@@ -86,7 +86,7 @@ func (p unavailableCoordinator) Finding() *finding.Finding {
 	p.describePartition(fd)
 	if !p.hasLasted {
 		fd.Kind = finding.KindTransient
-		fd.Cause += "; this is temporary during a broker restart; use --observe 1m to see whether it persists"
+		fd.Cause += ". That is normal during a broker restart; --observe 1m shows whether it lasts"
 	}
 	fd.Confirm(finding.SuggestedCommand{
 		Cluster: c.Alias,
@@ -107,7 +107,7 @@ func (p unavailableCoordinator) describePartition(fd *finding.Finding) {
 		return
 	}
 	fd.AddEvidence("its partition", fmt.Sprintf("__consumer_offsets-%d", part))
-	fd.Cause += fmt.Sprintf("; the group is stored in __consumer_offsets-%d", part)
+	fd.Cause += fmt.Sprintf(". The group is stored in __consumer_offsets-%d", part)
 	switch {
 	case leader == -1:
 		fd.Cause += ", which has no leader"

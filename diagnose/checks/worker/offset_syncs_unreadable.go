@@ -43,9 +43,8 @@ func (p unreadableSyncs) Finding() *finding.Finding {
 	}
 	if p.stopsTranslation {
 		fd.Severity = finding.Error
-		fd.Cause += "in 3.4.1 or newer, a checkpoint task that starts while the topic has a record with a null key " +
-			"or value fails to load it (NullPointerException) and never translates anything; a running task stops " +
-			"reading (3.4.1 to 3.8) or loses the rest of that fetch (3.9.0 and newer)"
+		fd.Cause += "since 3.4.1, one with a null key or value keeps a starting checkpoint task from translating " +
+			"anything (NullPointerException). A running task stops reading offset syncs, or from 3.9.0 on loses some"
 		fd.Consequence = "Offset translation stops although MirrorMaker 2 reports RUNNING."
 	} else {
 		fd.Severity = finding.Warning

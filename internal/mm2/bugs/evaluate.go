@@ -118,7 +118,7 @@ func (b *Bug) observedSymptoms(f *FlowFacts) (texts []string, proved bool) {
 func (b Bug) checkVersion(r mm2.VersionRange) (tristate.Value, string) {
 	switch b.inRange(r) {
 	case tristate.Yes:
-		return tristate.Yes, fmt.Sprintf("MirrorMaker 2 (%v) is in the affected range: %s", r, b.affectedText())
+		return tristate.Yes, fmt.Sprintf("MirrorMaker 2 (%v) has this bug, which is in %s", r, b.affectedText())
 	case tristate.No:
 		return tristate.No, fmt.Sprintf("not affected: MirrorMaker 2 (%v); affected range: %s", r, b.affectedText())
 	}
@@ -133,10 +133,10 @@ func explainApplicability(rank Applicability, version, holds tristate.Value, wor
 		parts = append(parts, "unknown: "+words)
 	}
 	if len(conditions) > 0 {
-		parts = append(parts, "conditions met: "+strings.Join(conditions, ", "))
+		parts = append(parts, "its conditions are met: "+strings.Join(conditions, ", "))
 	}
 	if len(shown) > 0 {
-		parts = append(parts, "observed: "+strings.Join(shown, ", "))
+		parts = append(parts, "its symptoms are there: "+strings.Join(shown, ", "))
 	}
 	switch {
 	case rank == MayApply && version == tristate.Yes && len(conditions) == 0 && len(shown) == 0:

@@ -16,7 +16,8 @@ func checkpointTaskBugs() []Bug {
 			Conditions:            []Condition{when("a group of the task has a null committed offset on the source", func(f *FlowFacts) tristate.Value { return f.SourceNullOffset })},
 			Symptoms:              []Symptom{signSilentTask},
 			Logs:                  []LogPattern{logPattern("WARN", `Failure polling consumer state for checkpoints\.`, npe).proves()},
-			Workaround:            "Exclude that group, or commit a real offset on the partition; upgrade to 3.4.1 or later.",
+			Workaround: "Exclude the group that has no offset in some partition, or commit an offset " +
+				"for it there.",
 		},
 		{
 			ID: "KAFKA-14072", Component: ComponentCheckpointTask, Status: Fixed, Impact: MissingOffset, Affects: spans("2.4.0..3.4.1"),

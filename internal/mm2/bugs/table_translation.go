@@ -37,8 +37,9 @@ func translationBugs() []Bug {
 				when("the group is ahead of the newest offset sync", (*FlowFacts).aheadOfNewestSync),
 				when("fewer offsets arrive on the target (transactions, compaction, a transformation that drops records)", (*FlowFacts).targetHasFewerOffsets),
 			},
-			Symptoms:   []Symptom{symptom("the checkpoint is extrapolated from the newest offset sync, past the log end offset of the target topic", (*FlowFacts).extrapolatedTooFar)},
-			Workaround: "Upgrade to 3.4.1 or later, preferably 3.7.1 or later. Until then, offset.lag.max=0 keeps the extrapolation short; correct wrong target offsets manually.",
+			Symptoms: []Symptom{symptom("the checkpoint is extrapolated from the newest offset sync, past the log end offset of the target topic", (*FlowFacts).extrapolatedTooFar)},
+			Workaround: "Upgrade to 3.4.1 or later, preferably " + mm2.RecommendedRelease.String() + " or later. " +
+				"Until then, offset.lag.max=0 keeps the extrapolation short; correct wrong target offsets manually.",
 		},
 		{
 			ID:                    "KAFKA-13659",
