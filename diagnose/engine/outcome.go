@@ -417,7 +417,6 @@ func resumeCountsText(duplicates *finding.CountRange, assumesRepeats bool) strin
 	return "0 skipped, " + duplicates.WithNoun("duplicate")
 }
 
-// countText formats a count with its noun, such as "1 record", "4-28 records" or "up to 28 records".
 func exclusionsText(r *finding.Report) string {
 	var left []string
 	for _, s := range r.SkippedGroups {
