@@ -43,7 +43,7 @@ func unknownAt(stage finding.Stage, missing string, reason *snapshot.UnknownReas
 		disposition:   finding.DispositionUnknown,
 		unknownKey:    missing,
 		unknownReason: reason,
-		note:          flow.FactLabel(missing) + " unknown: " + reason.String(),
+		note:          "the " + flow.FactLabel(missing) + " is unknown (" + reason.String() + ")",
 	}
 }
 
@@ -222,7 +222,7 @@ func assessFirstCheckpoint(row flow.GroupPartition, translation expectedTranslat
 	assigned := row.IsAssignedToCheckpointTask()
 	switch {
 	case assigned.Known() && !assigned.OrZero():
-		return blockedAt(stage, "not yet assigned to a checkpoint task")
+		return blockedAt(stage, "no checkpoint task has been assigned the group yet")
 	case assigned.Known() && f.Settings().UnknownReason != nil:
 		// The deadline for a first checkpoint depends on the settings.
 		return unknownAt(stage, "settings", f.Settings().UnknownReason)
@@ -328,8 +328,8 @@ func assessUncommittedCheckpoint(row flow.GroupPartition, checkpoint snapshot.Ch
 		return unknownAt(stage, "committed.target", &snapshot.UnknownReason{Code: snapshot.ReasonNotPasted, Why: why})
 	}
 	if row.IsCommitOverdue(checkpoint) {
-		why := "a checkpoint has been pending for more than two sync intervals; one snapshot cannot distinguish a " +
-			"group that has just become empty on " + f.Target + " from a group offset sync that is not running (304)"
+		why := "a commit is overdue, and only --observe can tell a group that has just stopped on " + f.Target + " " +
+			"from a group offset sync that is not running (304)"
 		return unknownAt(stage, "committed.target", &snapshot.UnknownReason{Code: "one-look", Why: why})
 	}
 	interval := f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsInterval, 60)

@@ -102,7 +102,7 @@ func RebuildCheckpointsFix(f *flow.Flow, rows []flow.GroupPartition, needsUpgrad
 	fix := Fix{WaitMs: RestartToFirstCommitMs(f), Text: fmt.Sprintf("Stop %s, delete its checkpoints and the wrong offsets of idle groups on %s, then start it again.", who, f.Target)}
 	steps := append([]Step{DeleteCheckpointsTopicStep()}, DeleteTargetOffsetsSteps(rows)...)
 	if v := f.PossibleReleases().Version; needsUpgrade && (v.IsZero() || v.Before(3, 7, 1)) {
-		fix.Text = "Upgrade: versions before 3.4.1 would compute the wrong offset again. " + fix.Text +
+		fix.Text = "Upgrade first, because versions before 3.4.1 would compute the wrong offset again. " + fix.Text +
 			" Use " + mm2.RecommendedRelease.String() + " or newer, which also keeps its offset sync history across restarts."
 		steps = append([]Step{UpgradeStep(mm2.RecommendedRelease)}, steps...)
 	}

@@ -331,7 +331,8 @@ func (r *route) checkWithoutSource(ctx context.Context) (*Readiness, error) {
 // pipelineNotes names the groups that write topics of the wave, or whose output the wave takes along.
 func pipelineNotes(pipelines []pipeline, err error, wave Set) (notes []string) {
 	if errors.Is(err, errOffsetsTopicHidden) {
-		notes = append(notes, fmt.Sprintf("It is unknown whether a group writes what another one consumes, because %v.", errOffsetsTopicHidden))
+		notes = append(notes, fmt.Sprintf("Pipelines were not checked, because %v. If one application produces "+
+			"what another consumes, move them together.", errOffsetsTopicHidden))
 	} else if err != nil {
 		notes = append(notes, "It was not checked in full whether a group writes what another one consumes: "+err.Error())
 	}
@@ -342,7 +343,8 @@ func pipelineNotes(pipelines []pipeline, err error, wave Set) (notes []string) {
 		}
 		switch {
 		case sortedContains(wave.Groups, p.Group):
-			notes = append(notes, fmt.Sprintf("%s %s %s in its transactions. Move their consumers with it, or first.", p.Group, verb, outputs))
+			notes = append(notes, fmt.Sprintf("%s %s %s in its transactions. Move the consumers of that output "+
+				"together with it, or before it.", p.Group, verb, outputs))
 		case overlaps(p.Outputs, wave.Topics):
 			notes = append(notes, fmt.Sprintf("%s, which stays, %s %s. Stop it with the producers, and restart it where it is.",
 				p.Group, verb, outputs))

@@ -62,10 +62,11 @@ func (r *route) missingTopicsObstacle(ctx context.Context, p *plan.Plan) []Obsta
 	fix := textFix("Create them before the offsets are set.")
 	fix.Steps = []finding.FixStep{{Text: "create the topics", Command: strings.Join(commands, " &&\n")}}
 	return []Obstacle{{
-		ID:           MissingTopics,
-		Title:        fmt.Sprintf("The producers' topics do not exist on %q", r.toInfo.Alias),
-		Topics:       topics,
-		Cause:        "MirrorMaker 2 has created only the remote topics, and no offset can be set in a topic that does not exist",
+		ID:     MissingTopics,
+		Title:  fmt.Sprintf("The producers' topics do not exist on %q", r.toInfo.Alias),
+		Topics: topics,
+		Cause: "after the move, producers write to the topics without a prefix. MirrorMaker 2 does not " +
+			"create those, and no offset can be set in a missing topic",
 		Impact:       "A group with auto.offset.reset=latest skips what producers write there before it starts.",
 		Fix:          fix,
 		IsAcceptable: true,

@@ -114,7 +114,8 @@ func (p *planner) reportUncommitted() {
 		}
 	}
 	if total > 0 {
-		p.addCaveat(CaveatUncommittedPartitions, subjects, "%s without a committed offset (%s): auto.offset.reset applies, unless the group has an offset on %s",
+		p.addCaveat(CaveatUncommittedPartitions, subjects, "there is no committed offset to translate in %s (%s). "+
+			"auto.offset.reset applies there, unless the group has an offset on %s",
 			finding.CountWithNoun(total, "partition"), abbreviatedList(names), p.to.Alias)
 	}
 }

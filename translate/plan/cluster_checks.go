@@ -176,7 +176,7 @@ func (p *planner) checkDirection() *Refusal {
 	if x, ok := f.CheckpointsTopicOnSource().Get(); ok == snapshot.Known {
 		return &Refusal{
 			Code: codes.WrongDirection,
-			Reason: fmt.Sprintf("the checkpoints of %s are stored on %s (%s), which should be their source cluster",
+			Reason: fmt.Sprintf("the checkpoints of %s belong on its target, but they are on its source %s (%s)",
 				f.Name(), x.Cluster, x.Topic),
 			Fix: "the clusters are probably swapped, or the worker is attached to the source: " +
 				"check with mm2doctor diagnose (MM2D-211)",

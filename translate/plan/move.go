@@ -257,7 +257,7 @@ func (p *planner) reportUncommittedRecords() {
 	if p.sel.Move.StartsAtEnd {
 		effect = "start at the end there, and skip"
 	}
-	p.addCaveat(CaveatUncommittedPartitions, subjects, "%s without a committed offset (%s): the groups %s up to %s",
+	p.addCaveat(CaveatUncommittedPartitions, subjects, "there is no committed offset in %s (%s). The groups %s up to %s",
 		finding.CountWithNoun(len(subjects), "partition"), abbreviatedList(names), effect,
 		finding.CountWithNoun(int(total), "record"))
 }
@@ -287,8 +287,9 @@ func (p *planner) reportProducerTopics() {
 		}
 	}
 	if len(subjects) > 0 {
-		p.addCaveat(CaveatProducerTopics, subjects, "if producers write to %s on %s, auto.offset.reset decides "+
-			"where groups start there; cutover sets those offsets too", abbreviatedList(topics), p.to.Alias)
+		p.addCaveat(CaveatProducerTopics, subjects, "this plan sets no offset in %s on %s. If producers will write "+
+			"to these topics, use cutover, or auto.offset.reset decides where groups "+
+			"start", abbreviatedList(topics), p.to.Alias)
 	}
 }
 

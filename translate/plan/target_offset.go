@@ -183,9 +183,12 @@ func (d *Draft) checkSkipAndRewind(g *groupDraft, x *rowDraft) {
 		}
 		beyond := ""
 		if b.Offset > row.TargetLogEnd {
-			beyond = fmt.Sprintf("; %d is beyond the log end offset %d, where nothing has been consumed yet", b.Offset, row.TargetLogEnd)
+			beyond = fmt.Sprintf(". Its present offset %d cannot be right, because the log ends at "+
+				"%d", b.Offset, row.TargetLogEnd)
 		}
-		next := fmt.Sprintf("if the group has failed over and really processed these records on %s, leave it. Otherwise (after a drill, a rewind on %s, or a wrong commit by MirrorMaker 2) it would skip them: add --allow-rewind; other groups are not affected", d.to.Alias, d.from.Alias)
+		next := fmt.Sprintf("If the group has failed over and really processed these records on %s, leave it. "+
+			"After a drill, a rewind on %s or a wrong commit by MirrorMaker 2, add --allow-rewind, or the group "+
+			"skips them. Other groups are not affected", d.to.Alias, d.from.Alias)
 		c, st := x.checkpoint.Get()
 		isCheckpoint := st == snapshot.Known && c.Downstream == b.Offset
 		isDoubtful := isCheckpoint && (d.mayBeExtrapolated(c.Time) || row.ResumeAt != nil)
@@ -198,8 +201,9 @@ func (d *Draft) checkSkipAndRewind(g *groupDraft, x *rowDraft) {
 			}
 		}
 		x.refusal = &Refusal{
-			Code:        codes.PlanWouldRewind,
-			Reason:      fmt.Sprintf("group %s would be rewound in %s-%d from %d to %d, and consume %s there (possibly again)", g.group.TargetGroup, row.TargetTopic, row.Partition, b.Offset, to, duplicates) + beyond,
+			Code: codes.PlanWouldRewind,
+			Reason: fmt.Sprintf("the plan would rewind group %s in %s-%d from offset %d to %d. It would then "+
+				"consume %s that it may have processed already", g.group.TargetGroup, row.TargetTopic, row.Partition, b.Offset, to, duplicates) + beyond,
 			Fix:         next + x.rewindCost(),
 			isSeparable: true,
 		}

@@ -258,11 +258,11 @@ func totalsText(p *plan.Plan) string {
 	}
 	label := ". Duplicates: "
 	if s.Refused > 0 {
-		label = ". In the partitions that are not refused, duplicates: "
+		label = ". The other counts leave out the refused partitions. Duplicates: "
 	}
 	again := i.duplicates.String()
 	if now := i.formatCurrentDuplicates(); s.ToCommit > 0 && now != again {
-		again += " (now: " + now + ")"
+		again += " (without the plan: " + now + ")"
 	}
 	out += label + again + laterDuplicates(p) + ". Skipped: " + evidenceOf(p).skippedSentence(p, i.skipped) + absentRecords(p)
 	if age := oldestOffsetAge(p); p.From.Lost && age > 0 {

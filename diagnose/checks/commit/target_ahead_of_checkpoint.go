@@ -192,8 +192,9 @@ func (p offsetAhead) likelyReason() string {
 		return fmt.Sprintf("its committed offset corresponds to at most %d on %s. Use --observe to see whether the "+
 			"group is consuming from there", p.exactAtMost, f.Target)
 	}
-	return fmt.Sprintf("committed offset %[1]d on %[2]s corresponds to at most %[3]d on %[4]s. Either it follows a "+
-		"drill or a rewind on %[2]s (and records are skipped on %[4]s), or the group has failed over to %[4]s (and "+
+	return fmt.Sprintf("committed offset %[1]d on %[2]s corresponds to at most %[3]d on %[4]s. Either the offset "+
+		"is left from a drill or a rewind on %[2]s (and records are skipped on %[4]s), or the group has failed "+
+		"over to %[4]s (and "+
 		"%[5]d is correct). Use --observe to see whether the group is still consuming on %[2]s",
 		row.SourceOffset().OrZero(), f.Source, p.exactAtMost, f.Target, p.offset)
 }

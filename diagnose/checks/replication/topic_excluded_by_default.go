@@ -57,8 +57,7 @@ func (p unintendedExclusion) Fixes(m check.MergedFinding) []repair.Fix {
 
 // internalNameFix is the fix for an application's topic that the replication policy takes for an internal one.
 func internalNameFix(f *flow.Flow) []repair.Fix {
-	text := "Upgrade: from 4.0 on (KIP-1074), only MirrorMaker 2's own topics are internal, not all whose names end " +
-		"in .internal or -internal."
+	text := "Upgrade to 4.0 or later, which also replicates topics whose names end in .internal or -internal (KIP-1074)."
 	upgrade := repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), repair.UpgradeStep(mm2.NarrowInternalNames.Since))
 	return append(upgrade, repair.Fix{
 		Text: "Use a different topic name, or a replication policy of your own that overrides isInternalTopic " +

@@ -62,6 +62,7 @@ func afterFailoverCaveat(f *flow.Flow) string {
 	if !f.HasRecordedFailover() {
 		return ""
 	}
-	return fmt.Sprintf("Groups have failed over along this flow, and it would send them old records. If it was stopped "+
-		"for that reason, move what still runs on %s instead; see mm2doctor cutover status. Otherwise: ", f.Source)
+	return fmt.Sprintf("Groups have failed over along this flow, and it would send them old records. If you "+
+		"stopped it for that reason, keep it stopped: mm2doctor cutover status shows what is left on %s. "+
+		"Otherwise: ", f.Source)
 }

@@ -137,7 +137,7 @@ func writeObstacle(out *layout.FieldWriter, number int, x *cutover.Obstacle, o O
 	switch {
 	case x.IsFailoverOnly:
 		out.Field(layout.Field{Label: "or", Text: "add --accept " + x.ID +
-			": cutover sets the offsets itself, so this matters only if the source is lost before"})
+			". A planned move does not need this to work, because cutover sets the offsets itself."})
 	case x.IsAcceptable:
 		out.Field(layout.Field{Label: "or", Text: "add --accept " + x.ID + " to move despite it; the report records that"})
 	}
@@ -178,7 +178,7 @@ func writeLinkedSets(out *layout.FieldWriter, x *cutover.Readiness, o Options) {
 	}
 	if len(x.UnconsumedTopics) > 0 {
 		out.Field(layout.Field{Label: "topics", Text: "no group consumes " + o.names(x.UnconsumedTopics) +
-			"; add each with --topic to the wave of its producers"})
+			". When you move the applications that produce to such a topic, add it with --topic."})
 	}
 }
 
@@ -264,7 +264,7 @@ func describeCounts(x *cutover.Offsets) string {
 func describeLastLag(lag *cutover.LastKnownLag, source string) string {
 	text := fmt.Sprintf("how many records were lost with %q is unknown; ", source)
 	if lag == nil {
-		return text + "no replication lag was recorded (watch and follow do that with --state-out)"
+		return text + "no replication lag was recorded before. watch --state-out records it"
 	}
 	text += fmt.Sprintf("the last known replication lag was about %s, at %s", count(int(lag.Offsets), "record"), formatTime(lag.Time))
 	if lag.Partitions < lag.TotalPartitions {

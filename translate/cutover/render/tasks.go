@@ -67,8 +67,9 @@ func describeTask(t *cutover.Task, o Options) (text, back string) {
 		return fmt.Sprintf("Stop %s before %q returns, or it changes offsets on %q, and adds old records after new ones.",
 			flow, t.From, t.To), ""
 	case cutover.TaskExcludeGroups:
-		return fmt.Sprintf("%s can still change the offsets of these groups on %q whenever they are stopped: %s. That "+
-			"ends up to %s after the fix, so keep them running until then.", flow, t.To, groups, oldTaskTime), ""
+		return fmt.Sprintf("%s can still change the offsets of these groups on %q whenever they are stopped: %s. "+
+			"After the fix, keep them running for %s, until the old checkpoint task has "+
+			"ended.", flow, t.To, groups, oldTaskTime), ""
 	case cutover.TaskAwaitOldTask:
 		return fmt.Sprintf("Keep these groups running for another %s: %s. The checkpoint task of %s has just been replaced, "+
 			"and the old one may still change their offsets while they are stopped.", oldTaskTime, groups, flow), ""
