@@ -59,7 +59,7 @@ func TestSchemaMatchesTypes(t *testing.T) {
 	defs["Unknown"] = object{"type": "object", "required": []string{"$unknown"},
 		"properties": object{"$unknown": schemaOf(reflect.TypeFor[*snapshot.UnknownReason](), defs)}}
 	maps.Copy(schema, object{"$schema": "https://json-schema.org/draft/2020-12/schema", "$defs": defs,
-		"title": "The bundle of mm2doctor capture; docs/snapshot.md explains its fields", "required": []string{"schemaVersion", "taken", "clusters"}})
+		"title": "The bundle of mm2doctor capture; docs/schema/README.md explains its fields", "required": []string{"schemaVersion", "taken", "clusters"}})
 	want, err := json.MarshalIndent(schema, "", " ")
 	if want = append(want, '\n'); err == nil && *update {
 		err = os.WriteFile(file, want, 0o644)
