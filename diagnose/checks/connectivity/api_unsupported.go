@@ -47,7 +47,8 @@ func (p unsupportedReads) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("the brokers of %s (%s) are too old for %s, or have it disabled: %s",
 			p.cluster.Alias, release, flow.JoinTruncated(apis, 3), p.requests[0].Why),
-		Consequence: "Checks that depend on it are listed as not checked; the rest of the diagnosis is unaffected.",
+		Consequence: "Checks that need the unsupported request are listed as not checked. The rest of the diagnosis " +
+			"is unaffected.",
 	}
 	fd.AddEvidence("brokers", release)
 	fd.AddEvidence("not answered", strings.Join(apis, ", "))

@@ -60,7 +60,8 @@ func (p failedConnection) Fixes(m check.MergedFinding) []repair.Fix {
 	fixes = append(fixes, failoverFix(failoversFrom(m.Model, p.cluster))...)
 	for _, f := range flowsFrom(m.Model, p.cluster) {
 		if sign := signOfFailover(f); sign != "" {
-			fixes = append(fixes, repair.KafkaFix(sign+" See what is left to do.", 0, repair.CutoverStatusStep(f))...)
+			fixes = append(fixes, repair.KafkaFix(sign+" Check which failover steps remain.", 0,
+				repair.CutoverStatusStep(f))...)
 		}
 	}
 	return fixes
@@ -73,7 +74,7 @@ func failoverFix(failovers []repair.Failover) []repair.Fix {
 	var steps []repair.Step
 	for _, failover := range failovers {
 		steps = append(steps, repair.ManualStep{
-			Text:    "move the groups; it shows the plan and asks before it writes",
+			Text:    "move the groups; the command shows the plan and asks before it writes",
 			Command: failover.Command(),
 		})
 	}

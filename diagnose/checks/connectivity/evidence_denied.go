@@ -48,7 +48,7 @@ func (p deniedReads) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("%s denied %d of mm2doctor's read requests: %s",
 			c.Alias, len(reasons), strings.Join(reasons[:min(3, len(reasons))], "; ")),
-		Consequence: "Stages that need this information are not checked.",
+		Consequence: "Checks that need the denied information were skipped.",
 	}
 	fd.AddEvidence("refused", len(reasons))
 	fd.AddEvidence("first", reasons[0])
@@ -68,7 +68,7 @@ func (p deniedReads) Fixes(check.MergedFinding) []repair.Fix {
 	principal := p.cluster.Principal
 	if principal == "" {
 		principal = "User:PRINCIPAL"
-		text += " PRINCIPAL is the name that mm2doctor authenticates as."
+		text += " In the command, replace PRINCIPAL with the name that mm2doctor authenticates as."
 	}
 	var permissions []flow.ACLOperation
 	for _, r := range p.requests {

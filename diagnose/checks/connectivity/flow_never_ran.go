@@ -59,8 +59,8 @@ func (p swappedClusters) Finding() *finding.Finding {
 	f := p.flow
 	fd := &finding.Finding{
 		Slug: slugs.SourceTargetExchanged,
-		Cause: fmt.Sprintf("source and target are swapped: %s, which %s writes to its target, is on the cluster "+
-			"whose address is configured for %s", f.CheckpointsTopic, f.Name(), f.Source),
+		Cause: fmt.Sprintf("source and target are swapped. %s belongs on the target of %s, but was found at the "+
+			"address configured for %s", f.CheckpointsTopic, f.Name(), f.Source),
 		Consequence: "The flow was not diagnosed.",
 	}
 	fd.AddEvidence("found", f.CheckpointsTopic+" on the cluster given as "+f.Source)
@@ -90,12 +90,12 @@ type flowWithoutTopics struct {
 func (p flowWithoutTopics) Finding() *finding.Finding {
 	f := p.flow
 	fd := &finding.Finding{
-		Cause:       "none of the topics that MirrorMaker 2 creates on startup exist: it has never run " + f.Name(),
+		Cause:       "none of the flow's internal topics exist. Either MirrorMaker 2 has never run " + f.Name(),
 		Consequence: "Nothing is replicated and no offsets are translated.",
 	}
 	if p.mayBeStarting {
 		fd.Kind = finding.KindTransient
-		fd.Cause += " here, or it is still starting; use --observe 1m to decide"
+		fd.Cause += " here, or it is still starting. Run again with --observe 1m to find out which"
 	} else {
 		fd.Cause += " between these clusters, or it ran with other aliases"
 	}
@@ -108,13 +108,14 @@ func (p flowWithoutTopics) Finding() *finding.Finding {
 func (p flowWithoutTopics) Fixes(check.MergedFinding) []repair.Fix {
 	f, wait := p.flow, repair.RestartToFirstCommitMs(p.flow)
 	if f.Mode == mm2.ModeStrimzi {
-		text := "Make sure that the resource was applied and that the operator rolled it out, or correct its " +
-			"aliases to those it was applied with."
+		text := "Make sure that the resource was applied and that the operator rolled it out. If it was applied with " +
+			"other aliases, put those aliases in this file."
 		return repair.MM2Fix(text, wait, repair.ManualStep{
 			Text:    "check the conditions that the operator reports for the resource",
 			Command: repair.KubectlCommand(f, "get", "-o jsonpath='{.status.conditions}'"),
 		})
 	}
-	text := "Start MirrorMaker 2 with this file, or correct the aliases in `clusters` to those it was started with."
+	text := "Start MirrorMaker 2 with this file. If MirrorMaker 2 already runs with other aliases, put those aliases " +
+		"in `clusters`."
 	return repair.MM2Fix(text, wait, repair.RestartStep{flow.CheckpointConnectorClass})
 }

@@ -107,7 +107,7 @@ type otherReplicatorsFound struct {
 
 func (p otherReplicatorsFound) Finding() *finding.Finding {
 	fd := &finding.Finding{
-		Consequence: "If that is the replicator in use, there are no MirrorMaker 2 offset syncs, checkpoints or " +
+		Consequence: "If another replicator is in use, there are no MirrorMaker 2 offset syncs, checkpoints or " +
 			"commits for mm2doctor to diagnose. MirrorMaker 1, Brooklin and uReplicator create no topics that " +
 			"identify them, and do not translate offsets.",
 	}

@@ -75,8 +75,8 @@ func (p uncommittedReads) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("%s-%d has %s without a record, the kind of gap that a transaction marker leaves, and "+
 			"MirrorMaker 2 reads this partition with isolation.level=read_uncommitted", row.Topic, row.Part, finding.CountWithNoun(int(p.markers), "offset")),
-		Consequence: "If a transaction is aborted, its records are ordinary records on " + f.Target + ", even for " +
-			"read_committed consumers. mm2doctor compare counts them.",
+		Consequence: "If a transaction is aborted, consumers on " + f.Target + " still receive its records, even " +
+			"with read_committed. Run mm2doctor compare to count such records.",
 	}
 	fd.AddEvidence("offsets without a record", p.markers)
 	fd.AddEvidence(mm2.KeyIsolation, "read_uncommitted")
@@ -85,8 +85,8 @@ func (p uncommittedReads) Finding() *finding.Finding {
 }
 
 func (uncommittedReads) Fixes(m check.MergedFinding) []repair.Fix {
-	text := "Replicate only committed records. Aborted records that are already on " + m.Flow.Target + " stay " +
-		"there, and an open transaction will delay its partition."
+	text := "Replicate only committed records. Aborted records that are already on " + m.Flow.Target + " stay there. " +
+		"With read_committed, an open transaction delays the replication of its partition."
 	step := repair.SetSourceConnectorConfigStep(m.Flow, "source.consumer."+mm2.KeyIsolation, "read_committed")
 	return repair.MM2Fix(text, m.Flow.TaskStartupMs(), step)
 }

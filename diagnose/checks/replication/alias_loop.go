@@ -80,8 +80,8 @@ func (p returnedTopics) Finding() *finding.Finding {
 	f := p.flow
 	fd := &finding.Finding{
 		Slug: slugs.AliasLoop,
-		Cause: fmt.Sprintf("%s on %s was replicated back to its origin: another MirrorMaker 2 replicates into this "+
-			"cluster and also uses the alias %s for the other cluster, so neither detects the cycle",
+		Cause: fmt.Sprintf("%s on %s was replicated back to its origin by another MirrorMaker 2. Both setups use the "+
+			"alias %s for their own source cluster, so neither detects the loop",
 			p.names[0], f.Source, f.Source),
 		Consequence: "Replicated topics are replicated again endlessly: topics, traffic and storage grow on both " +
 			"clusters until they are full.",
@@ -122,12 +122,13 @@ func (p nestedPrefixes) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Slug:     slugs.AliasLoop,
 		Severity: finding.Warning,
-		Cause: fmt.Sprintf("%s has been replicated from %s again and again. Unless that was a chain of clusters, "+
-			"MirrorMaker 2 reads, or once read, what it writes: its worker is attached to the source (MM2D-211), "+
-			"both addresses lead to one cluster (MM2D-122), or another MirrorMaker 2 replicates back under the same "+
-			"alias", p.topic, f.Source),
-		Consequence: "While this lasts, topics are replicated again endlessly, and the intended target may get nothing.",
-		Kind:        "nested prefixes",
+		Cause: fmt.Sprintf("%s has been replicated from %s again and again. Unless the topic came through a chain of "+
+			"clusters, MirrorMaker 2 reads, or once read, its own output. Either its worker is attached to the "+
+			"source (MM2D-211), both addresses lead to one cluster (MM2D-122), or another MirrorMaker 2 replicates "+
+			"back under the same alias", p.topic, f.Source),
+		Consequence: "While the loop lasts, topics are replicated again endlessly, and the intended target may get " +
+			"nothing.",
+		Kind: "nested prefixes",
 	}
 	fd.AddEvidence("topic on "+p.cluster.Alias, p.topic)
 	fd.Confirm(repair.ListTopicsCommand(f.Src, "names that begin with "+f.Source), repair.ListTopicsCommand(f.Dst, "the same"))
@@ -135,9 +136,9 @@ func (p nestedPrefixes) Finding() *finding.Finding {
 }
 
 func (nestedPrefixes) Fixes(check.MergedFinding) []repair.Fix {
-	text := "If longer names still appear, stop MirrorMaker 2, attach its worker to the target (the worker's " +
-		"bootstrap.servers; on Strimzi, connectCluster), check that the two addresses lead to different clusters, " +
-		"and give each cluster one alias of its own. Then delete the nested topics on both clusters once nothing " +
-		"consumes them."
+	text := "If ever longer topic names still appear, stop MirrorMaker 2. Attach its worker to the target (the " +
+		"worker's bootstrap.servers; on Strimzi, connectCluster). Check that the two addresses lead to different " +
+		"clusters, and give each cluster one alias of its own. Then delete the nested topics on both clusters once " +
+		"nothing consumes them."
 	return repair.MM2Fix(text, 0)
 }

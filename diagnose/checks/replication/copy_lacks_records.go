@@ -43,8 +43,8 @@ func (p emptiedTarget) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	stored, _ := storedConnectorOffset(row)
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the source connector's stored offset shows that %s-%d was replicated up to offset %d, but "+
-			"%s-%d on %s is empty: the target topic was deleted and recreated",
+		Cause: fmt.Sprintf("the target topic was deleted and recreated. The source connector has replicated %s-%d up "+
+			"to offset %d, but %s-%d on %s is empty",
 			row.Topic, row.Part, stored, row.TargetTopicName, row.Part, f.Target),
 		Consequence: fmt.Sprintf("The %d earlier records are not on %s and will never be replicated: the connector "+
 			"resumes after its stored offset. A consumer that fails over finds no records.", p.lostRecords, f.Target),

@@ -91,18 +91,19 @@ func (p topicsMissingOnTarget) Finding() *finding.Finding {
 		return fd
 	}
 	fd.Severity = finding.Warning
-	fd.Cause = fmt.Sprintf("`topics` matches %s, but the list of topics on %s has no target topic",
+	fd.Cause = fmt.Sprintf("`topics` matches %s, but the list of topics on %s has no matching target topic",
 		flow.JoinTruncated(p.missing, 3), target)
 	return fd
 }
 
 func (p topicsMissingOnTarget) Fixes(check.MergedFinding) []repair.Fix {
-	text := "A new topic is discovered within " + mm2.KeyRefreshTopics + ". If it is older, check " +
-		repair.DeploymentPhrasesFor(p.flow).LogLocation + " for errors about it: most often a missing Describe or " +
-		"Create ACL, or a replication.factor above the number of brokers."
+	text := "A new topic is discovered within " + mm2.KeyRefreshTopics + ". If the topic is older than that, check " +
+		repair.DeploymentPhrasesFor(p.flow).LogLocation + " for errors about the topic. The usual causes are a " +
+		"missing Describe or Create ACL, or a replication.factor above the number of brokers."
 	if len(p.withInternalName) > 0 {
 		text = "Rename the topic, or use a replication policy that overrides isInternalTopic. Names that begin with " +
-			"__ or a dot are internal in every release; those that end in .internal or -internal are up to 3.9 (KIP-1074)."
+			"__ or a dot are internal in every version. Names that end in .internal or -internal are internal up to " +
+			"version 3.9 (KIP-1074)."
 	}
 	return repair.MM2Fix(text, p.flow.TopicDiscoveryDeadlineMs())
 }

@@ -57,11 +57,11 @@ func backlogUnknownReason(model *flow.Model, s flow.CheckSubject) *snapshot.Unkn
 		return nil
 	}
 	return snapshot.Undetermined("old records are not on the target, but they may be aborted, or dropped by the " +
-		"connector; mm2doctor compare decides")
+		"connector; run mm2doctor compare to find out")
 }
 
 func describeBacklog(row flow.GroupPartition, b flow.Backlog) string {
-	return fmt.Sprintf("%s-%d has a replication lag of %s and, by their timestamps, %s",
+	return fmt.Sprintf("%s-%d has a replication lag of %s, the oldest with a timestamp from %s ago",
 		row.Topic, row.Part, b.RecordsText(), finding.FormatAge(row.Flow.Model.SnapshotEndMs-b.OldestTime))
 }
 
@@ -74,9 +74,9 @@ type slowBacklog struct {
 func (p slowBacklog) Finding() *finding.Finding {
 	f := p.row.Flow
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("%s; at its recent throughput MirrorMaker 2 needs %s for them",
+		Cause: fmt.Sprintf("%s. At its recent throughput, MirrorMaker 2 needs %s to replicate them",
 			describeBacklog(p.row, p.backlog), finding.FormatAge(p.neededMs)),
-		Consequence: "If you fail over now, these records are missing on " + f.Target + ".",
+		Consequence: "If you fail over now, the unreplicated records are missing on " + f.Target + ".",
 	}
 	fd.AddEvidence("replication lag", p.backlog.Records)
 	fd.AddEvidence("oldest record", finding.FormatAge(f.Model.SnapshotEndMs-p.backlog.OldestTime))

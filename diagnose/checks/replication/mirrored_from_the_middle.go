@@ -135,8 +135,8 @@ func (p lateStart) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	groups, lowest := row.GroupsCommittedBelow(p.first)
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the first record of %s-%d is source offset %d, but the log on %s starts at %d: "+
-			"replication began in the middle of the log", row.TargetTopicName, row.Part, p.first, f.Source, p.logStart),
+		Cause: fmt.Sprintf("replication into %s-%d began at source offset %d, although the log on %s starts at "+
+			"offset %d", row.TargetTopicName, row.Part, p.first, f.Source, p.logStart),
 		Consequence: fmt.Sprintf("Offsets %d to %d were not replicated to %s, and no committed offset in that range "+
 			"can be translated.", p.logStart, p.first-1, f.Target),
 	}
@@ -148,11 +148,12 @@ func (p lateStart) Finding() *finding.Finding {
 	fd.Confirm(repair.GetOffsetsCommand(f.Src, row.Topic, " --time -2", "the log start offset"))
 	if len(groups) > 0 {
 		fd.AddEvidence("least position", lowest)
-		fd.Consequence += fmt.Sprintf(" Groups in that range (%d): %s, the lowest at %d; if their consumers fail "+
-			"over, they never see the records from there to %d.", len(groups), flow.JoinTruncated(groups, 5), lowest, p.first-1)
+		fd.Consequence += fmt.Sprintf(" Groups in that range (%d): %s. The group furthest behind would miss offsets "+
+			"%d to %d after a failover.", len(groups), flow.JoinTruncated(groups, 5), lowest, p.first-1)
 	}
 	if setting := p.offsetReset; p.isDueToSetting {
-		fd.Cause += fmt.Sprintf(" (auto.offset.reset of its consumer is latest, %s)", flow.ConfigOrigin(setting))
+		fd.Cause += fmt.Sprintf(". MirrorMaker 2's consumer has auto.offset.reset=latest (%s)",
+			flow.ConfigOrigin(setting))
 		fd.AddEvidence(setting.Key, setting.Value)
 		fd.Subject = row.FindingSubject()
 		fd.Subject.File, fd.Subject.Line, fd.Subject.Key = setting.File, setting.Line, setting.Key
@@ -169,12 +170,12 @@ func (p lateStart) Fixes(m check.MergedFinding) []repair.Fix {
 	replicateAgain := repair.ReplicateFromStartFix(f, m.GroupPartitions(), steps...)
 	replicateAgain.Text = fmt.Sprintf("Only if %s needs the older records: %s", f.Target, replicateAgain.Text)
 	if f.ToleratesErrors() {
-		replicateAgain.Text = "With errors.tolerance=all the target may have rejected these records, and would " +
-			"again: set it to none first (MM2D-119). " + replicateAgain.Text
+		replicateAgain.Text = "With errors.tolerance=all the target may have rejected these records, and would do so " +
+			"again. Set errors.tolerance=none first (MM2D-119). " + replicateAgain.Text
 	}
 	accept := repair.Fix{
-		Text: fmt.Sprintf("If this is intended: let each group consume past %d on %s before a failover, and accept "+
-			"the finding under ignore in .mm2doctor.yaml.", p.first, f.Source),
+		Text: fmt.Sprintf("If the gap is intended, let each group consume past offset %d on %s before a failover. "+
+			"Then list this finding under `ignore` in .mm2doctor.yaml.", p.first, f.Source),
 	}
 	return []repair.Fix{replicateAgain, accept}
 }
@@ -188,10 +189,11 @@ type startPastGroup struct {
 func (p startPastGroup) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	fd := &finding.Finding{
-		Severity:    finding.Error,
-		Kind:        "past a group",
-		Cause:       "replication began after the group's committed offset: " + row.PredictFailover().Why,
-		Consequence: "If its consumers move to " + f.Target + " now, they never see these records.",
+		Severity: finding.Error,
+		Kind:     "past a group",
+		Cause:    "replication began after the group's committed offset: " + row.PredictFailover().Why,
+		Consequence: "If the group's consumers move to " + f.Target + " now, they never receive the records that " +
+			"were not replicated.",
 	}
 	fd.AddEvidence("U", row.SourceOffset().OrZero())
 	fd.AddEvidence("first record mirrored", p.first)

@@ -58,8 +58,8 @@ func (p partitionBelowMinISR) Finding() *finding.Finding {
 		Slug: slugs.NotEnoughReplicas,
 		Cause: fmt.Sprintf("%s-%d on %s has %d of %s in sync, and min.insync.replicas is %d",
 			topic, partition.ID, f.Target, partition.ISR, finding.CountWithNoun(partition.Replicas, "replica"), p.minISR),
-		Consequence: "The target rejects every record with NOT_ENOUGH_REPLICAS. The task keeps trying and reports " +
-			"RUNNING; once its buffer is full, its other partitions stop too.",
+		Consequence: "The target rejects every record with NOT_ENOUGH_REPLICAS. The source task keeps trying and " +
+			"reports RUNNING. Once its buffer is full, its other partitions stop too.",
 	}
 	if p.isPermanent() {
 		fd.Kind = "replication factor"
@@ -83,10 +83,10 @@ func (p partitionBelowMinISR) Fixes(m check.MergedFinding) []repair.Fix {
 		topics = append(topics, row.TargetTopicName)
 	}
 	slices.Sort(topics)
-	text := "These topics were created with too few replicas. Lower min.insync.replicas to get replication going, " +
-		"then add replicas (kafka-reassign-partitions.sh), and raise replication.factor and " +
-		"checkpoints.topic.replication.factor for later topics. MirrorMaker 2 before 3.5 resets the first change " +
-		"unless sync.topic.configs.enabled is false."
+	text := "These topics were created with too few replicas. Lower min.insync.replicas to get replication going. " +
+		"Then add replicas (kafka-reassign-partitions.sh), and raise replication.factor and " +
+		"checkpoints.topic.replication.factor for later topics. Before version 3.5, MirrorMaker 2 resets " +
+		"min.insync.replicas unless sync.topic.configs.enabled is false."
 	return repair.KafkaFix(text, repair.NextCommitWaitMs(f), lowerMinISRSteps(f, slices.Compact(topics))...)
 }
 

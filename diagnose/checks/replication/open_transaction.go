@@ -61,13 +61,16 @@ func (p blockedPartition) Finding() *finding.Finding {
 		Title:    "An open transaction hides replicated records",
 		Kind:     "open transaction",
 		Severity: finding.Warning,
-		Cause: fmt.Sprintf("a transaction has been open in %s-%d on %s for at least %s: the last stable offset is %d, "+
-			"and the log end offset %d", p.topic, p.row.Part, p.cluster.Alias, finding.FormatAge(p.ageMs), stable, end),
-		Consequence: "A read_committed consumer receives none of the later records until that transaction ends.",
+		Cause: fmt.Sprintf("a transaction has been open in %s-%d on %s for at least %s. The last stable offset is "+
+			"%d, and the log end offset is %d", p.topic, p.row.Part, p.cluster.Alias, finding.FormatAge(p.ageMs),
+			stable, end),
+		Consequence: "A read_committed consumer receives no records past the start of an open transaction until that " +
+			"transaction ends.",
 	}
 	if p.cluster == p.row.Flow.Src {
 		fd.Title, fd.Kind = "An open transaction holds back replication", "open transaction on the source"
-		fd.Consequence = fmt.Sprintf("Up to %s are not replicated until that transaction ends, whoever wrote them.",
+		fd.Consequence = fmt.Sprintf("Up to %s are not replicated until an open transaction ends, even those of "+
+			"other producers.",
 			finding.CountWithNoun(int(end-stable), "record"))
 	}
 	fd.AddEvidence("last stable offset", stable)
@@ -81,5 +84,5 @@ func (p blockedPartition) Fixes(_ check.MergedFinding) []repair.Fix {
 			repair.BootstrapArgs(p.cluster), finding.ShellQuote(p.topic), p.row.Part),
 	}
 	return repair.KafkaFix("Restart the producer that left the transaction open, or wait for its "+
-		"transaction.timeout.ms. Only a transaction that outlasts that must be aborted by hand (KIP-664).", 0, find)
+		"transaction.timeout.ms. Abort the transaction manually only if it outlasts that timeout (KIP-664).", 0, find)
 }

@@ -89,15 +89,16 @@ func (p partitionCounts) Finding() *finding.Finding {
 		fd.Cause = fmt.Sprintf("the target topic lacks %s of the source topic. Partition %d has had records for "+
 			"%s, longer than the topic refresh interval (%d s)",
 			finding.CountWithNoun(missing, "partition"), p.overdue.ID, age, topicRefreshSeconds(f))
-		fd.Consequence = "Records and offsets of these partitions are not on " + f.Target + "."
+		fd.Consequence = "Records and offsets of the missing partitions are not on " + f.Target + "."
 	}
 	return fd
 }
 
 func (p partitionCounts) Fixes(m check.MergedFinding) []repair.Fix {
 	f, words := m.Flow, repair.DeploymentPhrasesFor(m.Flow)
-	text := fmt.Sprintf("Check %s for errors about this topic (missing Alter ACL on the target topic), or add the "+
-		"partitions manually, then restart %s.", words.LogLocation, words.WhatToRestartShort)
+	text := fmt.Sprintf("Check %s for errors about this topic. One possible cause is a missing Alter ACL on the "+
+		"target topic. Correct the error or add the partitions manually, then restart %s.", words.LogLocation,
+		words.WhatToRestart)
 	addPartitions := repair.AddPartitionsStep{
 		Text:    "give the target topic as many partitions as the source topic",
 		Cluster: f.Dst,

@@ -69,8 +69,8 @@ func followerError(f *flow.Flow) *snapshot.LogError {
 
 const (
 	kindFollower  = "follower"
-	followerCause = "a connector runs on a worker that is not the leader and cannot reach the leader's REST server, " +
-		"so it cannot change its tasks"
+	followerCause = "a connector cannot update its tasks, because its worker cannot reach the REST server of the " +
+		"leader worker"
 )
 
 type unassignedPartition struct {
@@ -115,7 +115,7 @@ func (p failedReconfiguration) Finding() *finding.Finding {
 		Kind:        kindFollower,
 		Log:         quoteError(p.logged),
 		Cause:       followerCause,
-		Consequence: "While this lasts, new topics, partitions and groups are assigned to no task, so they are not replicated.",
+		Consequence: "New topics, partitions and groups are not assigned to any task, so they are not replicated.",
 	}
 	if p.flow.Model.IsFromPaste() && p.logged.Count > 1 {
 		fd.Severity = finding.Error
@@ -148,12 +148,13 @@ func letWorkersReachLeaderFix(f *flow.Flow) []repair.Fix {
 		return repair.MM2Fix(text, wait, restartConnectorStep())
 	}
 	if v := f.PossibleReleases().Version; !v.IsZero() && v.Before(3, 5, 0) {
-		text := "Before 3.5 only the leader among several nodes can change tasks (KAFKA-10586). Stop all nodes and " +
-			"run only one, or upgrade and set dedicated.mode.enable.internal.rest = true."
+		text := "Before version 3.5, only the leader node can change tasks (KAFKA-10586). Stop all nodes and run " +
+			"only one, or upgrade and set dedicated.mode.enable.internal.rest = true."
 		return repair.MM2Fix(text, wait, restartConnectorStep())
 	}
-	text := "If MirrorMaker 2 runs on several nodes, turn on their internal REST server, and restart them all. " +
-		"They need it to share tasks (3.5 or newer, port 8083 by default). A single node only needs the restart."
+	text := "If MirrorMaker 2 runs on several nodes, turn on their internal REST server, and restart them all. The " +
+		"nodes share tasks through that server (version 3.5 or newer, port 8083 by default). A single node only " +
+		"needs the restart."
 	enableREST := repair.ManualStep{
 		Text:       "set it on every node",
 		File:       repair.PropertiesFilePath(f),

@@ -133,9 +133,9 @@ func (t leaderlessTopic) newFinding() *finding.Finding {
 }
 
 func (t leaderlessTopic) Fixes(check.MergedFinding) []repair.Fix {
-	text := "Start the brokers that host the partition's replicas, beginning with " +
-		"the one that was last in sync; MirrorMaker 2 resumes automatically. Only if none of them can be recovered: " +
-		"elect an out-of-sync replica, which loses the records that it lacks."
+	text := "Start the brokers that host the partition's replicas, beginning with the one that was last in sync. " +
+		"MirrorMaker 2 then resumes automatically. Elect an out-of-sync replica only if none of those brokers can be " +
+		"recovered: the records that this replica lacks are lost."
 	return repair.KafkaFix(text, 60_000, repair.ManualStep{
 		Text: "last resort: elect an out-of-sync replica",
 		Command: fmt.Sprintf("kafka-leader-election.sh --bootstrap-server %s --election-type unclean --topic %s --partition %d",

@@ -14,7 +14,7 @@ import (
 // records, so it cannot show that a quota is exhausted.
 func noteQuotas(f *flow.Flow, fd *finding.Finding) {
 	for _, q := range f.ReplicationQuotas() {
-		fd.Cause += fmt.Sprintf("; a quota on %s may be the cause: %s is %d for %s",
+		fd.Cause += fmt.Sprintf(". A quota on %s may be the cause: %s is %d for %s",
 			q.Cluster.Alias, q.Key, q.BytesPerSecond, quotaEntityText(q.Entity))
 		fd.AddEvidence(q.Key+" on "+q.Cluster.Alias, q.BytesPerSecond)
 	}

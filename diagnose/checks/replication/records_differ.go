@@ -145,23 +145,23 @@ func (p differingRecords) Finding() *finding.Finding {
 	switch p.kind {
 	case differenceMissing:
 		what, fd.Title = "are not on "+f.Target+", although later ones are", "Records are missing on the target"
-		fd.Consequence = "After a failover, consumers never receive these records."
+		fd.Consequence = "After a failover, consumers never receive the missing records."
 	case differenceChanged:
 		var names []string
 		for _, field := range p.changedFields() {
 			names = append(names, field.name)
 		}
 		what, fd.Title = "arrived with a changed "+strings.Join(names, " and "), "Records arrive changed on the target"
-		fd.Consequence = "After a failover, consumers receive other content than on " + f.Source + "."
+		fd.Consequence = "After a failover, consumers receive records that differ from those on " + f.Source + "."
 	case differenceAborted:
 		what, fd.Title = "were aborted, and are visible on "+f.Target, "Aborted records are visible on the target"
 		fd.Consequence = "After a failover, read_committed consumers receive records of aborted transactions."
 	case differenceDuplicated:
 		what, fd.Title = "were replicated again", "Records were replicated twice"
-		fd.Consequence = "Consumers on " + f.Target + " receive them as duplicates."
+		fd.Consequence = "Consumers on " + f.Target + " receive some records twice."
 		fd.Notice = "records were replicated twice"
 	}
-	fd.Cause = fmt.Sprintf("in a sample of the %d newest records of %s-%d, %d %s; check the settings %s",
+	fd.Cause = fmt.Sprintf("in a sample of the %d newest records of %s-%d, %d %s. Check these possible causes: %s",
 		row.ContentSample().Compared.Count, row.Topic, row.Part, p.records.Count, what, strings.Join(p.suspects(), ", "))
 	fd.AddEvidence("last source offset", p.records.LastOffset)
 	fd.Confirm(repair.CompareTopicCommand(f, row.Topic, "every record that differs"))
@@ -174,7 +174,7 @@ func (p differingRecords) Fixes(m check.MergedFinding) []repair.Fix {
 		Text:    "list the records that differ",
 		Command: repair.CompareTopicCommand(f, p.row.Topic, "").Command,
 	}
-	return repair.KafkaFix("Correct the setting that changes the records. The records on "+f.Target+" stay as they "+
-		"are, so let the groups consume past them on "+f.Source+". If the difference is intended, ignore this "+
-		"finding in .mm2doctor.yaml, with the reason.", 0, compare)
+	return repair.KafkaFix("Correct the setting that changes the records. The records on "+f.Target+" are not "+
+		"repaired, so let the groups consume past the affected records on "+f.Source+". If the difference is "+
+		"intended, list this finding under `ignore` in .mm2doctor.yaml, with the reason.", 0, compare)
 }

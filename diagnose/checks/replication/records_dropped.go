@@ -84,8 +84,8 @@ type droppedRecords struct {
 func (p droppedRecords) Finding() *finding.Finding {
 	row, f, gap := p.row, p.row.Flow, p.largestGap
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("between offsets %d and %d, %s-%d has %d more offsets than its target %s-%d, and "+
-			"compaction does not explain that",
+		Cause: fmt.Sprintf("between offsets %d and %d, %s-%d has %d more offsets than its target partition %s-%d. "+
+			"Compaction does not explain the gap",
 			gap.Before.Upstream, gap.After.Upstream, row.Topic, row.Part, gap.Size(), row.TargetTopicName, row.Part),
 	}
 	fd.AddEvidence("U", row.SourceOffset().OrZero())
@@ -94,19 +94,19 @@ func (p droppedRecords) Finding() *finding.Finding {
 	fd.Confirm(repair.CompareTopicCommand(f, row.Topic, "the records that are missing on the target"))
 	switch {
 	case f.HasTransforms():
-		fd.Cause += "; the source connector has transforms, which may drop records on purpose"
+		fd.Cause += ". The source connector has transforms, which may drop records on purpose"
 	case f.ToleratesErrors():
-		fd.Cause += "; with errors.tolerance=all the source connector drops the records that the target rejects"
+		fd.Cause += ". With errors.tolerance=all, the source connector drops the records that the target rejects"
 	default:
-		fd.Cause += "; the usual cause is errors.tolerance=all, now or earlier"
+		fd.Cause += ". The usual cause is that errors.tolerance=all is set, or once was"
 	}
 	if p.lost != nil {
 		fd.Consequence = fmt.Sprintf("After a failover the group never receives %s records that it has not consumed.", p.lost)
 		return fd
 	}
 	fd.Severity = finding.Warning
-	fd.Consequence = "Unconsumed records may be missing on " + f.Target + ", unless these offsets are transaction " +
-		"markers or were consumed. mm2doctor compare settles it."
+	fd.Consequence = "Unconsumed records may be missing on " + f.Target + ". The gap in the offsets may also hold " +
+		"only transaction markers or consumed records. Run mm2doctor compare to find out."
 	return fd
 }
 
@@ -119,7 +119,7 @@ func (p droppedRecords) Fixes(m check.MergedFinding) []repair.Fix {
 		steps = append(steps, repair.SetSourceConnectorConfigStep(f, mm2.KeyErrorsTolerance, "none"))
 	}
 	text := "Let the groups consume past the missing records on " + f.Source + " before a failover: MirrorMaker 2 " +
-		"does not go back for them. With errors.tolerance=none, the next rejected record fails the task and names " +
-		"the reason (MM2D-119)."
+		"does not go back for them. With errors.tolerance=none, the next rejected record fails the task with an " +
+		"error that gives the reason (MM2D-119)."
 	return repair.MM2Fix(text, 0, steps...)
 }

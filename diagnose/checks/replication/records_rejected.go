@@ -136,7 +136,7 @@ func (p rejectedRecords) Finding() *finding.Finding {
 	case p.exceedsSegment():
 		fd.Cause = "a batch of records is larger than a segment of the target topic (segment.bytes)"
 	case p.wasCompressedOnSource():
-		fd.Cause += ". It probably fitted the source's limit only because it was compressed there"
+		fd.Cause += ". The record probably fitted the source's limit only because it was compressed there"
 	}
 	if e.Exception != "" {
 		fd.AddEvidence("exception", e.Exception)
@@ -161,13 +161,13 @@ func (p rejectedRecords) exceedsSegment() bool {
 func (p rejectedRecords) consequence() string {
 	switch {
 	case p.rejection == mm2.NotEnoughReplicas || p.rejection == mm2.TopicRefused:
-		return "Nothing is replicated into this topic; MirrorMaker 2 keeps trying and reports RUNNING."
+		return "Nothing is replicated into the affected topic; MirrorMaker 2 keeps trying and reports RUNNING."
 	case p.flow.ToleratesErrors() && p.logged.Stops == "":
-		return "With errors.tolerance=all these records are dropped, and are missing on " + p.flow.Target + " for good."
+		return "With errors.tolerance=all, the rejected records are dropped and never reach " + p.flow.Target + "."
 	case p.rejection == mm2.DeliveryTimedOut:
-		return "The task fails, and replicates nothing until it is restarted."
+		return "The source task fails, and replicates nothing until it is restarted."
 	}
-	return "Replication does not get past this point. A restart alone only adds duplicates, and fails at the same record."
+	return "Replication is stuck at a rejected record. A restart alone adds duplicates and fails at the same record."
 }
 
 func (p rejectedRecords) Fixes(check.MergedFinding) []repair.Fix {

@@ -22,14 +22,14 @@ var rejectionAdvice = map[mm2.Rejection]struct {
 }{
 	mm2.TooLarge: {
 		slug: slugs.RecordTooLarge,
-		cause: "a record is too large. Two limits apply: the producer's max.request.size and the target topic's " +
-			"max.message.bytes",
+		cause: "a record is too large. Two limits apply: max.request.size of MirrorMaker 2's producer, and " +
+			"max.message.bytes of the target topic",
 		fix: raiseSizeLimitsFix,
 	},
 	mm2.TimestampRejected: {
 		slug: slugs.TimestampRejected,
-		cause: "MirrorMaker 2 keeps each record's timestamp, and the target rejects those that are too far from its " +
-			"own clock",
+		cause: "MirrorMaker 2 keeps each record's timestamp, and the target rejects timestamps that are too far from " +
+			"its own clock",
 		fix: widenTimestampWindowFix,
 	},
 	mm2.KeyMissing: {
@@ -50,8 +50,8 @@ var rejectionAdvice = map[mm2.Rejection]struct {
 	},
 	mm2.DeliveryTimedOut: {
 		slug: slugs.DeliveryTimedOut,
-		cause: "records expire in the producer: the target is unreachable, or takes them more slowly than the " +
-			"source delivers them",
+		cause: "records expire in MirrorMaker 2's producer: the target is unreachable, or takes them more slowly " +
+			"than the source delivers them",
 		fix: deliveryTimeoutFix,
 	},
 	mm2.TopicRefused: {
@@ -62,8 +62,8 @@ var rejectionAdvice = map[mm2.Rejection]struct {
 	},
 	mm2.BatchInvalid: {
 		slug: slugs.RecordsRejected,
-		cause: "the target rejected a batch because of one record: it has no key and the topic is compacted, or its " +
-			"timestamp is out of range. Only the log says which",
+		cause: "the target rejected a batch because of one invalid record. Either the record has no key and the " +
+			"topic is compacted, or its timestamp is out of range. Only MirrorMaker 2's log shows which",
 		fix: identifyInvalidRecordFix,
 	},
 }
@@ -151,11 +151,12 @@ func raiseSizeLimitsFix(r rejectedRecords) []repair.Fix {
 		finding.NamedValues{{Name: "max.message.bytes", Value: limit}},
 		finding.NamedValues{{Name: "message.max.bytes", Value: limit}})
 	if !isByProducer {
-		text := "Raise the target's limit to at least the producer's max.request.size, and both above the largest " +
-			"record; never lower one."
+		text := "Raise the target's size limit to at least the max.request.size of MirrorMaker 2's producer. Both " +
+			"limits must exceed the largest record. Do not lower either."
 		if isProducerLimitHidden {
-			text = "Raise the target's limit to the producer's max.request.size. That seems to be raised where " +
-				"mm2doctor cannot see it, so the command allows all that fits the default buffer.memory."
+			text = "Raise the target's size limit to the max.request.size of MirrorMaker 2's producer. That setting " +
+				"seems to be raised where mm2doctor cannot see it, so the command allows any record that fits the " +
+				"default buffer.memory."
 		}
 		return fixThenRestart(f, text, steps...)
 	}
@@ -163,7 +164,7 @@ func raiseSizeLimitsFix(r rejectedRecords) []repair.Fix {
 	if limit > mm2.DefaultBufferMemory {
 		producer = append(producer, snapshot.NameValue{Name: "buffer.memory", Value: fmt.Sprint(2 * limit)})
 	}
-	text := "Raise both limits before you restart, because each failed attempt adds duplicates."
+	text := "Raise both size limits before you restart MirrorMaker 2, because each failed attempt adds duplicates."
 	return fixThenRestart(f, text, append(steps, overrideProducerSteps(f, producer)...)...)
 }
 
@@ -238,8 +239,8 @@ func stopCompactionFix(r rejectedRecords) []repair.Fix {
 			Undo: "set them back",
 		})
 	}
-	text := "Let the target topic accept records without a key. It then grows without limit, until you compact it " +
-		"again once the record is replicated."
+	text := "Let the target topic accept records without a key. The topic then grows without limit, so enable " +
+		"compaction again once the record is replicated."
 	return fixThenRestart(r.flow, text, steps...)
 }
 
@@ -265,15 +266,15 @@ func upgradeMessageFormatFix(r rejectedRecords) []repair.Fix {
 
 func deliveryTimeoutFix(r rejectedRecords) []repair.Fix {
 	text := "Check that MirrorMaker 2 reaches every broker of " + r.flow.Target + " at its advertised address, and " +
-		"that no quota throttles it. If you have lowered the producer's delivery.timeout.ms, raise it. On a slow " +
-		"link, raise its batch.size and linger.ms."
-	step := "remove what slows the producer down: an unreachable broker, a quota, or its own settings"
+		"that no quota throttles it. If you have lowered delivery.timeout.ms of MirrorMaker 2's producer, raise it. " +
+		"On a slow link, raise batch.size and linger.ms."
+	step := "remove what slows MirrorMaker 2's producer: an unreachable broker, a quota, or its own settings"
 	return fixThenRestart(r.flow, text, repair.ManualStep{Text: step})
 }
 
 func changeTopicNameFix(f *flow.Flow) []repair.Fix {
 	text := "If the name collides with a topic on " + f.Target + " that was replicated under an earlier " +
-		"replication.policy.separator, restore that separator; if nobody needs that topic, delete it. Otherwise " +
-		"choose a separator and an alias that give a legal name, which renames every target topic."
+		"replication.policy.separator, restore that separator, or delete that topic if nobody needs it. Otherwise " +
+		"choose a separator and an alias that give a legal name. Changing them renames every target topic."
 	return fixThenRestart(f, text, repair.ManualStep{Text: "make the name of the target topic available and legal"})
 }

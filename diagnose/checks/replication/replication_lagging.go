@@ -118,11 +118,12 @@ func (p lastingLag) isShrinking() bool { return p.now.lag() < p.before.lag() }
 func (p lastingLag) Finding() *finding.Finding {
 	row, f, duration := p.row, p.row.Flow, finding.FormatAge(p.row.Flow.MsSincePreviousSnapshot())
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("%d offsets of %s-%d are not replicated yet, and records before offset %d have been "+
-			"pending for at least %s (lag in the previous snapshot: %d)",
+		Cause: fmt.Sprintf("%d offsets of %s-%d are not replicated yet. Records before offset %d have been waiting "+
+			"for at least %s. At the previous check, the lag was %d",
 			p.now.lag(), row.Topic, row.Part, p.before.end, duration, p.before.lag()),
-		Consequence: fmt.Sprintf("If you fail over now, they are missing on %s; a group that has consumed beyond "+
-			"source offset %d resumes within the replicated records and gets duplicates.", f.Target, p.now.next-1),
+		Consequence: fmt.Sprintf("If you fail over now, the unreplicated records are missing on %s. A group that has "+
+			"consumed beyond source offset %d resumes at an earlier record and gets duplicates.", f.Target,
+			p.now.next-1),
 	}
 	fd.AddEvidence("source offsets not mirrored", p.now.lag())
 	fd.AddEvidence("in the look before", p.before.lag())
@@ -133,7 +134,7 @@ func (p lastingLag) Finding() *finding.Finding {
 	fd.Confirm(targetOffsetsCommand(row, "the log end offset, which grows more slowly or later"))
 	fd.Confirm(repair.ConnectorStatusCommand(f, flow.SourceConnectorClass))
 	if p.isShrinking() {
-		fd.Cause += "; it is catching up"
+		fd.Cause += ". Replication is catching up"
 	}
 	noteQuotas(f, fd)
 	noteRecentStart(f, fd)
@@ -149,7 +150,8 @@ func noteRecentStart(f *flow.Flow, fd *finding.Finding) {
 	start, known := f.LastSourceTaskStartTime()
 	if age := f.Model.SnapshotEndMs - start; known && age < f.TopicDiscoveryDeadlineMs() {
 		fd.Severity = finding.Info
-		fd.Cause += fmt.Sprintf("; the source connector started %s ago and is replicating the backlog", finding.FormatAge(age))
+		fd.Cause += fmt.Sprintf(". The source connector started %s ago and is replicating the backlog",
+			finding.FormatAge(age))
 	}
 }
 
@@ -157,17 +159,17 @@ func noteRecentStart(f *flow.Flow, fd *finding.Finding) {
 // partitions, so the setting is left alone if it is unknown or gives each diagnosed partition a task.
 func raiseThroughputFix(f *flow.Flow) []repair.Fix {
 	const (
-		opening = "If a backlog is being replicated, wait for it to finish. If the lag does not shrink: "
-		others  = "run MirrorMaker 2 closer to the target, or use larger producer batches (batch.size, linger.ms, " +
-			"compression.type) and larger fetches."
+		opening = "If a backlog is being replicated, wait for it to finish. If the lag does not shrink, "
+		others  = "You can also run MirrorMaker 2 closer to the target, or give it larger fetches and producer " +
+			"batches (batch.size, linger.ms, compression.type)."
 		minTasks = 8
 	)
 	tasks, err := strconv.Atoi(strings.TrimSpace(f.Setting(flow.SourceConnectorClass, mm2.KeyTasksMax).OrZero().Value))
 	if err != nil || tasks >= max(minTasks, len(replicatedPartitions(f))) {
-		text := opening + "add tasks if there are fewer than partitions (tasks.max), " + others
+		text := opening + "raise tasks.max if there are fewer tasks than partitions. " + others
 		return repair.MM2Fix(text, stallTimeoutMs(f))
 	}
 	raised := strconv.Itoa(max(minTasks, 2*tasks))
-	text := opening + "add tasks (tasks.max, up to the number of partitions; this fix sets " + raised + "), " + others
+	text := opening + "raise tasks.max to " + raised + " (at most one task per partition is used). " + others
 	return repair.MM2Fix(text, stallTimeoutMs(f), repair.SetSourceConnectorConfigStep(f, mm2.KeyTasksMax, raised))
 }

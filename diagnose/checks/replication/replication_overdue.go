@@ -130,11 +130,12 @@ type overdueBacklog struct {
 func (p overdueBacklog) Finding() *finding.Finding {
 	row, f, idle := p.row, p.row.Flow, finding.FormatAge(p.idleMs)
 	fd := &finding.Finding{
-		Slug:        slugs.ReplicationOverdue,
-		Severity:    finding.Error,
-		Kind:        string(p.cause),
-		Cause:       describeBacklog(row, p.backlog) + "; nothing was replicated for " + idle,
-		Consequence: "These records are not on " + f.Target + ", and waiting will not bring them there.",
+		Slug:     slugs.ReplicationOverdue,
+		Severity: finding.Error,
+		Kind:     string(p.cause),
+		Cause:    describeBacklog(row, p.backlog) + "; nothing was replicated for " + idle,
+		Consequence: "The partition's pending records are not on " + f.Target + ", and waiting will not bring them " +
+			"there.",
 	}
 	if !p.isTaskStartKnown || p.cause == causeStartsAtLatest || p.cause == causeMayAwaitItsTurn {
 		fd.Severity = finding.Warning
@@ -146,20 +147,22 @@ func (p overdueBacklog) Finding() *finding.Finding {
 	switch p.cause {
 	case causeStartsAtLatest:
 		setting, _ := startsAtLatest(f)
-		fd.Cause += fmt.Sprintf(": with auto.offset.reset=latest (%s) only new records are replicated", flow.ConfigOrigin(setting))
+		fd.Cause += fmt.Sprintf(". With auto.offset.reset=latest (%s), only new records are replicated",
+			flow.ConfigOrigin(setting))
 	case causeNoResetPolicy:
 		origin := flow.ConfigOrigin(f.SourceConsumerSetting(mm2.KeyOffsetReset).OrZero())
 		fd.Severity = finding.Error
 		fd.Cause = fmt.Sprintf("with auto.offset.reset=none (%s), the source connector cannot begin to read a "+
-			"partition, and every poll of its task fails; %s", origin, describeBacklog(row, p.backlog))
+			"partition, and every poll of its task fails. %s", origin, describeBacklog(row, p.backlog))
 	case causeMayAwaitItsTurn:
 		fd.Title = "A partition is not being replicated, while others are"
-		fd.Cause += ". It has stalled, or waits while the connector works off other partitions"
-		fd.Consequence = "If you fail over now, these records are missing on " + f.Target + "."
+		fd.Cause += ". The partition has stalled, or is waiting while the connector catches up on other partitions"
+		fd.Consequence = "If you fail over now, the unreplicated records are missing on " + f.Target + "."
 	case causeProbablyUnassigned:
-		fd.Cause += ". The source tasks are older than its first record, so it is probably in none of them (MM2D-124)"
+		fd.Cause += ". The source tasks are older than the partition's first record, so probably no task is assigned " +
+			"to it (MM2D-124)"
 	case causeNotFound:
-		fd.Cause += ". Cause not found; ruled out: " + strings.Join(ruledOutCauses(row), ", ")
+		fd.Cause += ". The cause was not found. These causes were ruled out: " + strings.Join(ruledOutCauses(row), ", ")
 	}
 	return fd
 }
@@ -189,19 +192,20 @@ func (p overdueBacklog) Fixes(m check.MergedFinding) []repair.Fix {
 	case causeProbablyUnassigned:
 		return assignNewPartitionsFix(f)
 	case causeStartsAtLatest:
-		text := "If " + f.Target + " needs the existing records, start at the beginning. This affects only " +
-			"partitions of which nothing was replicated yet."
+		text := "If " + f.Target + " needs the existing records, let the source connector start at the earliest " +
+			"offset. This affects only partitions from which nothing has been replicated yet."
 		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), startAtEarliestStep(f))
 	case causeNoResetPolicy:
 		text := "Let the source connector start new partitions at the beginning."
 		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), startAtEarliestStep(f))
 	}
 	text := "The remaining causes (an unreachable broker, a quota, a corrupt batch, a worker that hangs) show only " +
-		"in " + repair.DeploymentPhrasesFor(f).LogLocation + ". Add it to the diagnosis, then restart the source connector."
+		"in " + repair.DeploymentPhrasesFor(f).LogLocation + ". Run diagnose again with that log, then restart the " +
+		"source connector."
 	steps := []repair.Step{repair.DiagnoseWithLogStep(f), restartConnectorStep()}
 	if p.cause == causeMayAwaitItsTurn {
-		text = "If a large backlog is being replicated, wait for it. Otherwise add " +
-			repair.DeploymentPhrasesFor(f).LogLocation + " to the diagnosis."
+		text = "If a large backlog is being replicated, wait for it. Otherwise run diagnose again with " +
+			repair.DeploymentPhrasesFor(f).LogLocation + "."
 		steps = steps[:1]
 	}
 	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TaskStartupMs()+stallTimeoutMs(f), steps...)

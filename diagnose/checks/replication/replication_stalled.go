@@ -135,10 +135,11 @@ func (p stalledPartition) Finding() *finding.Finding {
 	row, f, duration := p.row, p.row.Flow, finding.FormatAge(p.row.Flow.MsSincePreviousSnapshot())
 	sourceEnd, targetEnd := row.SourcePartition().OrZero().End.OrZero(), row.TargetPartition().OrZero().End.OrZero()
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("%s-%d on %s grew from %d to %d within %s, but %s-%d on %s stayed at %d: nothing after "+
+		Cause: fmt.Sprintf("%s-%d on %s grew from %d to %d within %s, but %s-%d on %s stayed at %d. Nothing after "+
 			"source offset %d was replicated", row.Topic, row.Part, f.Source, p.oldEnd, sourceEnd, duration,
 			row.TargetTopicName, row.Part, f.Target, targetEnd, p.next-1),
-		Consequence: "Later records are not on " + f.Target + "; group offsets are not synced beyond the replicated records.",
+		Consequence: "The partition's newest records are not on " + f.Target + ". Group offsets are not synced " +
+			"beyond the replicated records.",
 	}
 	fd.AddEvidence("source end before", p.oldEnd)
 	fd.AddEvidence("source end", sourceEnd)
@@ -150,8 +151,8 @@ func (p stalledPartition) Finding() *finding.Finding {
 	fd.Confirm(repair.ConnectorStatusCommand(f, flow.SourceConnectorClass))
 	if p.blockedAt >= 0 {
 		fd.Kind = "by a transaction"
-		fd.Cause += fmt.Sprintf("; the source is consumed with isolation.level=read_committed, and an open "+
-			"transaction begins at %d", p.blockedAt)
+		fd.Cause += fmt.Sprintf(". MirrorMaker 2 reads with isolation.level=read_committed, and an open transaction "+
+			"begins at offset %d", p.blockedAt)
 		fd.AddEvidence("last stable offset", p.blockedAt)
 	}
 	return fd
@@ -162,9 +163,9 @@ func (p stalledPartition) Fixes(check.MergedFinding) []repair.Fix {
 	if p.blockedAt >= 0 {
 		return p.abortTransactionFix()
 	}
-	text := "Check " + repair.DeploymentPhrasesFor(f).LogLocation + " for errors about this topic (a record larger " +
-		"than the target accepts, a rejected write, a task that is not assigned to a worker), fix the problem, then " +
-		"restart the source connector."
+	text := "Check " + repair.DeploymentPhrasesFor(f).LogLocation + " for errors about this topic. Possible causes " +
+		"are an oversized record, a rejected write, or a task without a worker. Correct the cause, then restart the " +
+		"source connector."
 	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TaskStartupMs()+stallTimeoutMs(f), restartConnectorStep())
 }
 
@@ -176,7 +177,7 @@ func (p stalledPartition) abortTransactionFix() []repair.Fix {
 	}
 	show := repair.ManualStep{Text: "show the open transactions of the partition", Command: command("describe-producers")}
 	abort := repair.ManualStep{
-		Text:        "abort it, with the start offset shown",
+		Text:        "abort the transaction, using the start offset shown",
 		Command:     fmt.Sprintf("%s --start-offset %d", command("abort"), p.blockedAt),
 		Destructive: true,
 		Undo:        "none: the records of that transaction are aborted",

@@ -90,15 +90,15 @@ func (p singleCluster) Finding() *finding.Finding {
 	fd.Confirm(repair.ListTopicsCommand(f.Dst, "the same topics on both"))
 	if p.loopingTopic != "" {
 		fd.Severity = finding.Error
-		fd.Consequence += fmt.Sprintf(" %s is replicated to %s, which is then replicated too, so the cluster fills "+
-			"up.", p.loopingTopic, f.TargetTopicName(p.loopingTopic))
+		fd.Consequence += fmt.Sprintf(" Topic %s is replicated to %s, which is replicated again in turn, so the "+
+			"cluster fills up.", p.loopingTopic, f.TargetTopicName(p.loopingTopic))
 	}
 	return fd
 }
 
 func (p singleCluster) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
-	text := fmt.Sprintf("Correct the address that leads to the wrong cluster, then restart. Check the "+
+	text := fmt.Sprintf("Correct the address that leads to the wrong cluster, then restart MirrorMaker 2. Check the "+
 		"bootstrap.servers of %s and %s, the DNS names or load balancers behind them, and the brokers' "+
 		"advertised.listeners.", f.Source, f.Target)
 	fixes := repair.MM2Fix(text, 0)
@@ -106,7 +106,7 @@ func (p singleCluster) Fixes(check.MergedFinding) []repair.Fix {
 		return fixes
 	}
 	return append(fixes, repair.Fix{
-		Text: "If you replicate within one cluster on purpose, list only the original topics in `topics`, and " +
-			"accept the finding under ignore in .mm2doctor.yaml.",
+		Text: "If you replicate within one cluster on purpose, list only the original topics in `topics`. Then list " +
+			"this finding under `ignore` in .mm2doctor.yaml.",
 	})
 }

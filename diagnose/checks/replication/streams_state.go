@@ -63,8 +63,8 @@ type missingStreamsState struct {
 func (p missingStreamsState) Finding() *finding.Finding {
 	f := p.flow
 	fd := &finding.Finding{
-		Consequence: "On " + f.Target + " it would resume at its offsets with empty state stores, so its aggregates " +
-			"and joins would be wrong.",
+		Consequence: "On " + f.Target + " the application would resume at its offsets with empty state stores, so " +
+			"its aggregates and joins would be wrong.",
 	}
 	fd.Confirm(repair.ListTopicsCommand(f.Dst, "topics named "+p.group+"-…-changelog"))
 	if len(p.excluded) == 0 {
@@ -76,7 +76,8 @@ func (p missingStreamsState) Finding() *finding.Finding {
 	}
 	first := p.excluded[0]
 	fd.AddEvidence("changelogs", flow.JoinTruncated(p.excluded, 5))
-	fd.Cause = fmt.Sprintf("the application's offsets are synced, but its changelog %s is not replicated: %s",
+	fd.Cause = fmt.Sprintf("the application's offsets are synced, but its changelog topic %s is not replicated, "+
+		"because %s",
 		first, f.SourceTopicFilterDecision(first).ExclusionReason("topic name"))
 	if !f.Model.LookupTopic(f.Dst, first).Absent() || !f.IsStreamsApplication(p.group) {
 		// The changelog may exist on the target and be filled by something else, or the group may not be a Kafka
@@ -94,15 +95,19 @@ func (p missingStreamsState) Fixes(check.MergedFinding) []repair.Fix {
 	}
 	if keepsNames := f.TargetTopicName(p.group) == p.group; keepsNames {
 		replicate = repair.Fix{
-			Text:   "Include its changelogs in the topic filter, and its repartition topics unless they are consumed to the end.",
+			Text: "Replicate the application's changelog topics. Also replicate its repartition topics, unless " +
+				"they are fully consumed.",
 			WaitMs: f.TopicDiscoveryDeadlineMs(),
 			Steps:  repair.IncludeInFilterSteps(f, p.excluded, f.SourceTopicFilterDecision),
 		}
 	}
-	replicate.Text += " State and offsets match only after a clean shutdown and once replication has caught up."
+	replicate.Text += " State and offsets match only after the application has stopped cleanly and replication has " +
+		"caught up."
 	rebuild := repair.Fix{
-		Text: "Rebuild the state on " + f.Target + " instead, if its input topics are complete there: add " + p.group +
-			" to groups.exclude, and run kafka-streams-application-reset.sh there before the application starts.",
+		Text: "Rebuild the state on " + f.Target + " instead, if the application's input topics are complete there. " +
+			"Add " + p.group +
+			" to groups.exclude, and run kafka-streams-application-reset.sh on the target before the application " +
+			"starts.",
 	}
 	return []repair.Fix{replicate, rebuild}
 }

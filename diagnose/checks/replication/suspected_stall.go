@@ -117,9 +117,10 @@ func (p pausedPartitions) describe(f *flow.Flow) string {
 	if p.hadBacklog {
 		history = "on the source remained unreplicated according to the offset syncs, some since the first snapshot"
 	}
-	advice := "check its log for errors about these topics"
+	advice := "check MirrorMaker 2's log for errors about these topics"
 	if f.MsSincePreviousSnapshot() < stallTimeoutMs(f) {
-		advice = fmt.Sprintf("use --observe %s to decide", time.Duration(stallTimeoutMs(f)+suspectedStallMs(f))*time.Millisecond)
+		advice = fmt.Sprintf("run again with --observe %s to find out which",
+			time.Duration(stallTimeoutMs(f)+suspectedStallMs(f))*time.Millisecond)
 	}
 	first := p.partitions[0]
 	return fmt.Sprintf("for %s nothing was replicated from %s (such as %s-%d), although %s %s: MirrorMaker 2 is "+
@@ -147,7 +148,7 @@ func oldStoredOffsetReason(row flow.GroupPartition) *snapshot.UnknownReason {
 	return &snapshot.UnknownReason{
 		Code: "one-look",
 		Why: "the source connector stored its offset " + finding.FormatAge(ageMs) + " ago and the source has later " +
-			"offsets; a single snapshot cannot distinguish records that just arrived from stalled replication; " +
-			"--observe takes two",
+			"offsets; run again with --observe to see whether those records have just arrived or replication has " +
+			"stalled",
 	}
 }

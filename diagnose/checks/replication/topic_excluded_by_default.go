@@ -32,7 +32,7 @@ func (p unintendedExclusion) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	decision := f.SourceTopicFilterDecision(row.Topic)
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("group %s consumes %s and `topics` includes it, but %s",
+		Cause: fmt.Sprintf("group %s consumes topic %s, but %s",
 			row.Group, row.Topic, decision.ExclusionReason("topic name")),
 		Consequence: fmt.Sprintf("Neither the records nor the group offsets of %s are on %s.", row.Topic, f.Target),
 	}
@@ -40,8 +40,8 @@ func (p unintendedExclusion) Finding() *finding.Finding {
 	fd.AddEvidence("group", row.Group)
 	fd.Confirm(repair.ListTopicsCommand(f.Dst, "that "+row.TargetTopicName+" does not exist"))
 	if f.IsNeverReplicatedTopic(row.Topic) {
-		fd.Cause += ". Changing the filter does not help: up to 3.9, MirrorMaker 2 never replicates a topic whose " +
-			"name looks internal"
+		fd.Cause += ". Changing the filter does not help: up to version 3.9, MirrorMaker 2 never replicates a topic " +
+			"whose name looks internal"
 	}
 	return fd
 }
@@ -52,15 +52,17 @@ func (p unintendedExclusion) Fixes(m check.MergedFinding) []repair.Fix {
 		return internalNameFix(f)
 	}
 	steps := repair.IncludeInFilterSteps(f, []string{p.row.Topic}, f.SourceTopicFilterDecision)
-	return repair.MM2Fix("Let this topic through.", f.TopicDiscoveryDeadlineMs(), steps...)
+	return repair.MM2Fix("Change topics.exclude so that it no longer matches this topic.", f.TopicDiscoveryDeadlineMs(),
+		steps...)
 }
 
 // internalNameFix is the fix for an application's topic that the replication policy takes for an internal one.
 func internalNameFix(f *flow.Flow) []repair.Fix {
-	text := "Upgrade to 4.0 or later, which also replicates topics whose names end in .internal or -internal (KIP-1074)."
+	text := "Upgrade MirrorMaker 2 to version 4.0 or later, which also replicates topics whose names end in " +
+		".internal or -internal (KIP-1074)."
 	upgrade := repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), repair.UpgradeStep(mm2.NarrowInternalNames.Since))
 	return append(upgrade, repair.Fix{
-		Text: "Use a different topic name, or a replication policy of your own that overrides isInternalTopic " +
-			"together with a topics.exclude that lets the topic through.",
+		Text: "Use a different topic name, or write a replication policy that overrides isInternalTopic. With such a " +
+			"policy, topics.exclude must not match the topic either.",
 	})
 }

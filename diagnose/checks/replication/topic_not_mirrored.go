@@ -128,8 +128,8 @@ func (p missingTargetTopic) Finding() *finding.Finding {
 			topicRefreshSeconds(f), f.MM2DownMessageSuffix())
 	case discoveryOverdue:
 		age := finding.FormatAge(p.ageMs)
-		fd.Cause = fmt.Sprintf("the topic passes the filters and has had records for %s, but MirrorMaker 2 has not "+
-			"created its target topic, although it looks for new topics every %d s", age, topicRefreshSeconds(f))
+		fd.Cause = fmt.Sprintf("the source topic has had records for %s, but MirrorMaker 2 has not created the "+
+			"target topic. It should look for new topics every %d s", age, topicRefreshSeconds(f))
 		fd.AddEvidence("oldest record", age)
 	}
 	return fd
@@ -154,7 +154,7 @@ func (p missingTargetTopic) Fixes(m check.MergedFinding) []repair.Fix {
 			"another name: " + again.Text
 		return []repair.Fix{again}
 	}
-	text := fmt.Sprintf("Check %s for errors about this topic (most often a missing Create or Describe ACL), then "+
-		"restart %s.", words.LogLocation, words.WhatToRestartShort)
+	text := fmt.Sprintf("Check %s for errors about this topic. The usual cause is a missing Create or Describe ACL. "+
+		"Correct the error, then restart %s.", words.LogLocation, words.WhatToRestart)
 	return repair.SearchLogFix(flow.SourceConnectorClass, text, f.TopicDiscoveryDeadlineMs(), restartConnectorStep())
 }
