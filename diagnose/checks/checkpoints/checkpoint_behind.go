@@ -72,13 +72,12 @@ func (p overdueCheckpoint) Finding() *finding.Finding {
 	interval := f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeyEmitCheckpointsInterval,
 		flow.DefaultCheckpointIntervalSeconds)
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the group is at %d on the source, which an offset sync translates to %d (written %s "+
-			"ago). Its checkpoint has "+
-			"stayed at %d for %s, although checkpoints are due every %d s",
-			p.sourceOffsetBefore, p.translated, finding.FormatAge(f.Model.SnapshotEndMs-p.sync.Time),
-			p.checkpoint.Downstream, finding.FormatAge(f.MsSincePreviousSnapshot()), interval),
-		Consequence: fmt.Sprintf("The group's offset on %s is not advancing: after a failover it would consume %d "+
-			"offsets again, and more over time.", f.Target, p.translated-p.checkpoint.Downstream),
+		Cause: fmt.Sprintf("the group's checkpoint has stayed at %d for %s, although checkpoints are due every %d s. "+
+			"Its source offset %d translates to %d, by an offset sync written %s ago",
+			p.checkpoint.Downstream, finding.FormatAge(f.MsSincePreviousSnapshot()), interval,
+			p.sourceOffsetBefore, p.translated, finding.FormatAge(f.Model.SnapshotEndMs-p.sync.Time)),
+		Consequence: fmt.Sprintf("The group's offset on %s is not advancing: after a failover, the group would "+
+			"consume %d offsets again. That number grows over time.", f.Target, p.translated-p.checkpoint.Downstream),
 	}
 	fd.AddEvidence("U", row.SourceOffset().OrZero())
 	fd.AddEvidence("U before", p.sourceOffsetBefore)
@@ -91,8 +90,8 @@ func (p overdueCheckpoint) Finding() *finding.Finding {
 	fd.Confirm(repair.DescribeGroupCommand(f.Src, row.Group))
 	if !p.taskHasSync {
 		fd.Severity = finding.Warning
-		fd.Cause += "; a task that could not read its old checkpoints on startup (`Not authorized to access " +
-			"checkpoints topic` in its log) does not have that offset sync"
+		fd.Cause += ". The task lacks that offset sync if it could not read its old checkpoints on startup. Its log " +
+			"then shows `Not authorized to access checkpoints topic`"
 	}
 	return fd
 }
@@ -103,17 +102,17 @@ func (overdueCheckpoint) Fixes(m check.MergedFinding) []repair.Fix {
 		return repair.StartMM2Fix(f)
 	}
 	words := repair.DeploymentPhrasesFor(f)
-	text := fmt.Sprintf("Search %s for `Error querying offsets for consumer group` (affects one group: a missing "+
-		"Describe ACL, or an unreachable coordinator), `Failure polling consumer state for checkpoints` or "+
-		"`Unexpected exception in Thread[KafkaBasedLog` (affect all groups of the task). Fix the reported problem, "+
-		"then restart %s.",
-		words.LogLocation, words.WhatToRestartShort)
+	text := fmt.Sprintf("Search %s for `Error querying offsets for consumer group`, `Failure polling consumer state "+
+		"for checkpoints` and `Unexpected exception in Thread[KafkaBasedLog`. The first points to a missing Describe "+
+		"ACL or an unreachable coordinator for one group. The others affect all groups of the task. Correct the "+
+		"error, then restart %s.",
+		words.LogLocation, words.WhatToRestart)
 	switch version := f.PossibleReleases().Version; {
 	case version.IsZero():
-		text += " From 3.4.1 to 3.7.0 a restart leaves lagging groups without new checkpoints until they pass the " +
-			"newest offset sync (KAFKA-15905)."
+		text += " In versions 3.4.1 to 3.7.0, a restart leaves lagging groups without new checkpoints until they " +
+			"pass the newest offset sync (KAFKA-15905)."
 	case version.Before(3, 4, 1):
-		text += " Up to 3.4.0, one group with a null committed offset blocks all groups of its task " +
+		text += " Up to version 3.4.0, one group with a null committed offset blocks all groups of its task " +
 			"(KAFKA-14545): upgrade."
 	case version.Before(3, 7, 1):
 		text += " In this version a restart leaves lagging groups without new checkpoints until they pass the newest " +

@@ -112,8 +112,8 @@ func (p disabledCheckpoints) Finding() *finding.Finding {
 
 	isSyncOn, _, _ := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)
 	if isSyncOn && f.PossibleReleases().Version.Has(mm2.OffsetSyncsSwitch) {
-		fd.Cause += "; sync.group.offsets.enabled depends on checkpoints, and since 3.9.0 the connector is rejected " +
-			"altogether (KIP-1031)"
+		fd.Cause += ". Group offset sync needs checkpoints, so since version 3.9.0 the connector's configuration is " +
+			"rejected (KIP-1031)"
 	}
 	return fd
 }
@@ -216,7 +216,8 @@ func (p connectorWithoutTasks) Finding() *finding.Finding {
 
 func (p connectorWithoutTasks) Fixes(check.MergedFinding) []repair.Fix {
 	text := "Restart " + repair.DeploymentPhrasesFor(p.flow).WhatToRestart +
-		": up to 3.8, the initial group load is never retried if it times out (KAFKA-17232)."
+		". Up to version 3.8, the connector does not try again if listing the groups times out on startup " +
+		"(KAFKA-17232)."
 	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(p.flow), restartConnectorStep())
 }
 

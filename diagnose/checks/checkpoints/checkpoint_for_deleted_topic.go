@@ -125,8 +125,8 @@ func (p staleCheckpoints) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Subject:  finding.Subject{Group: c.Group, Topic: p.exampleTopic},
 		Subjects: subjects,
-		Cause: fmt.Sprintf("%s contains %s for %s, no longer present on %s: the target topic was deleted, and "+
-			"MirrorMaker 2 never removes checkpoints",
+		Cause: fmt.Sprintf("%s contains %s for %s, but the topic was deleted on %s. MirrorMaker 2 never removes "+
+			"checkpoints",
 			f.CheckpointsTopic, finding.CountWithNoun(count, "checkpoint"), names, f.Target),
 		Bugs: []string{"KAFKA-19107"},
 	}
@@ -137,19 +137,19 @@ func (p staleCheckpoints) Finding() *finding.Finding {
 	fd.Confirm(repair.DescribeTopicCommand(f.Dst, p.topics[0].topic, "that the topic does not exist"))
 	if !p.isCommitted {
 		fd.Severity, fd.Kind = finding.Info, check.KindHarmless
-		fd.Consequence = "Tools that translate offsets from checkpoints still list these topics."
+		fd.Consequence = "Tools that translate offsets from checkpoints still list the deleted topics."
 		return fd
 	}
 	fd.Severity = finding.Warning
 	p.addOtherTargetOffset(fd)
 	if p.isInLog {
-		fd.Cause += "; its log shows that it still tries to commit them for " + c.Group
+		fd.Cause += ", and its log shows that it still tries to commit them for group " + c.Group
 	} else {
-		fd.Cause += "; it still commits the checkpoint of " + c.Group
+		fd.Cause += ", and still tries to commit them for group " + c.Group
 	}
-	fd.Consequence = "The broker rejects the commits for this topic (UNKNOWN_TOPIC_OR_PARTITION), so since 3.4.0 " +
-		"MirrorMaker 2 keeps logging `Unable to sync offsets for consumer group`. The group's other offsets are " +
-		"still committed."
+	fd.Consequence = "The broker rejects MirrorMaker 2's commits for the deleted topic (UNKNOWN_TOPIC_OR_PARTITION). " +
+		"Since version 3.4.0, MirrorMaker 2 keeps logging `Unable to sync offsets for consumer group`. The group's " +
+		"other offsets are still committed."
 	return fd
 }
 
@@ -199,15 +199,15 @@ func (p staleCheckpoints) Fixes(check.MergedFinding) []repair.Fix {
 		return []repair.Fix{repair.ReplicateFromStartFix(f, wanted)}
 	}
 	if v := f.PossibleReleases().Version; !v.IsZero() && v.Before(3, 7, 1) {
-		text := fmt.Sprintf("Restart %s: up to 3.7.0 it does not reload old checkpoints. On 3.4.1 to 3.7.0, a "+
-			"restart temporarily leaves lagging groups of other topics without new checkpoints (KAFKA-15905). Never "+
-			"write a tombstone to %s.",
+		text := fmt.Sprintf("Restart %s: up to version 3.7.0, it does not reload old checkpoints. In versions 3.4.1 "+
+			"to 3.7.0, a restart temporarily leaves lagging groups of other topics without new checkpoints "+
+			"(KAFKA-15905). Never write a tombstone to %s.",
 			repair.DeploymentPhrasesFor(f).WhatToRestart, f.CheckpointsTopic)
 		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), restartConnectorStep())
 	}
 	text := fmt.Sprintf("Remove the checkpoints for %s: stop the checkpoint connector, delete the checkpoints topic, "+
-		"and start the connector again, which rewrites the topic. Never write a tombstone to it: that breaks "+
-		"its readers.",
+		"and start the connector again. The connector then writes new checkpoints. Never write a tombstone to the "+
+		"checkpoints topic: a tombstone breaks its readers.",
 		flow.JoinTruncated(topicsOf(missing), 3))
 	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), recreateCheckpointsTopicSteps(f)...)
 }

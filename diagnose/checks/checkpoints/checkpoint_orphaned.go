@@ -93,9 +93,9 @@ func (p orphanedCheckpoints) Finding() *finding.Finding {
 		Subject:      subjects[0],
 		Subjects:     subjects,
 		SubjectCount: len(subjects),
-		Consequence: "These checkpoints are harmless. The group's offset on " + f.Target + " remains until it " +
-			"expires there; since 3.7.1 MirrorMaker 2 commits old checkpoints of groups that are still assigned " +
-			"to its tasks.",
+		Consequence: "The leftover checkpoints are harmless. The group's offset on " + f.Target + " remains until it " +
+			"expires there. Since version 3.7.1, MirrorMaker 2 commits old checkpoints of groups that are still " +
+			"assigned to its tasks.",
 	}
 	fd.AddEvidence("checkpoints", p.count)
 	var owners []string
@@ -112,7 +112,7 @@ func (p orphanedCheckpoints) Finding() *finding.Finding {
 	if len(p.deletedTopics) > 0 {
 		fd.AddEvidence("topics not on "+f.Source, flow.JoinTruncated(sortedSet(p.deletedTopics), 5))
 	}
-	fd.Cause = fmt.Sprintf("%s contains %s for %s: deletions and expirations on %s are not replicated, and "+
+	fd.Cause = fmt.Sprintf("%s contains %s for %s. Deletions and expirations on %s are not replicated, and "+
 		"MirrorMaker 2 never removes checkpoints",
 		f.CheckpointsTopic, finding.CountWithNoun(p.count, "checkpoint"), strings.Join(owners, " and for "), f.Source)
 	fd.Confirm(finding.SuggestedCommand{

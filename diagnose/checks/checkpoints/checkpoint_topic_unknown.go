@@ -152,9 +152,9 @@ func (p misnamedCheckpoints) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Subject:  connectorSubject(f),
 		Observed: slices.Clone(p.conflict.evidence),
-		Consequence: fmt.Sprintf("MirrorMaker 2 commits offsets for topics that do not exist on %s; the broker "+
-			"rejects them (UNKNOWN_TOPIC_OR_PARTITION), and up to 3.3 nothing is logged. No group gets offsets for "+
-			"its target topics.", f.Target),
+		Consequence: fmt.Sprintf("MirrorMaker 2 commits offsets for topics that do not exist on %s, so no group gets "+
+			"offsets for its target topics. The broker rejects the commits (UNKNOWN_TOPIC_OR_PARTITION). Up to "+
+			"version 3.3, nothing is logged.", f.Target),
 	}
 	fd.Confirm(repair.ConsumeCheckpointsCommand(f))
 	fd.Confirm(repair.ListTopicsCommand(f.Dst, "the names of the target topics"))
@@ -172,7 +172,7 @@ func (p misnamedCheckpoints) Finding() *finding.Finding {
 	}
 	if p.actualName != "" {
 		fd.AddEvidence("mirrored as", p.actualName)
-		fd.Cause += fmt.Sprintf("; %s is replicated to %s", p.missing[0].upstream, p.actualName)
+		fd.Cause += fmt.Sprintf(". The target topic of %s is named %s", p.missing[0].upstream, p.actualName)
 	}
 	return fd
 }
@@ -186,8 +186,7 @@ func (p misnamedCheckpoints) describePolicies(fd *finding.Finding) {
 		fd.Confirm(repair.ShowConnectorConfigCommand(f, flow.CheckpointConnectorClass, "the same settings"))
 	}
 	if p.conflict.proved && !p.conflict.targetTopicsDiffer {
-		fd.Cause += fmt.Sprintf("; the target topic names match, but the offset-syncs topic name does not: it is "+
-			"written as %s and read as %s",
+		fd.Cause += fmt.Sprintf(". The target topic names match, but offset syncs are written to %s and read from %s",
 			mm2.OffsetSyncsTopic(f.Target, p.conflict.source.InternalSeparator), f.SyncsTopic)
 		fd.Consequence = "The checkpoint connector reads an offset-syncs topic that nothing writes to; nothing is " +
 			"translated."
@@ -212,8 +211,8 @@ func (p misnamedCheckpoints) Fixes(check.MergedFinding) []repair.Fix {
 			Undo:       "restore the previous lines",
 		}
 	}
-	text := "Give both connectors the same replication.policy.class and replication.policy.separator, matching the " +
-		"names of the target topics, and remove the checkpoints that were written under the other names."
+	text := "Give both connectors the same replication.policy.class and replication.policy.separator. The values " +
+		"must match the existing target topic names. Then remove the checkpoints that have the wrong topic names."
 	steps := append([]repair.Step{setPolicy}, recreateCheckpointsTopicSteps(f)...)
 	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), steps...)
 }

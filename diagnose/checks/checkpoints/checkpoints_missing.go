@@ -55,7 +55,7 @@ type missingCheckpointsTopic struct{ flow *flow.Flow }
 func (p missingCheckpointsTopic) Finding() *finding.Finding {
 	f := p.flow
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("%s does not exist on %s: the checkpoint connector creates it when it starts",
+		Cause: fmt.Sprintf("%s does not exist on %s, although the checkpoint connector should create it on startup",
 			f.CheckpointsTopic, f.Target) + similarTopicHint(f),
 		Consequence: "No group has a translated offset.",
 	}
@@ -70,7 +70,7 @@ func (p missingCheckpointsTopic) Finding() *finding.Finding {
 func similarTopicHint(f *flow.Flow) string {
 	for _, separator := range separators {
 		if name := mm2.CheckpointsTopic(f.Source, separator); name != f.CheckpointsTopic && f.Dst.Topic(name) != nil {
-			return "; " + name + " exists, but its name differs"
+			return ". A topic with a similar name exists: " + name
 		}
 	}
 	return ""

@@ -129,9 +129,9 @@ func (p misplacedWorker) Finding() *finding.Finding {
 	f, onSource := p.flow, p.checkpointsOnSource
 	fd := &finding.Finding{
 		Subject: connectorSubject(f),
-		Consequence: fmt.Sprintf("Records and checkpoints do not reach %s, but group offsets are committed there and "+
-			"point into target topics that stay empty. If `topics` matches the topics created on the wrong cluster, "+
-			"they are replicated again.", f.Target),
+		Consequence: fmt.Sprintf("Records and checkpoints do not reach %s. Group offsets are still committed there, "+
+			"but the target topics stay empty. If `topics` matches the topics created on the wrong cluster, those "+
+			"topics are replicated again.", f.Target),
 	}
 	fd.Confirm(finding.SuggestedCommand{
 		Cluster: f.Target,
@@ -166,8 +166,8 @@ func (p misplacedWorker) Finding() *finding.Finding {
 func (p misplacedWorker) describeResource(fd *finding.Finding) {
 	f, connectCluster := p.flow, p.flow.StrimziResource().WorkerCluster
 	fd.Slug = slugs.ConnectClusterNotTarget
-	fd.Cause = fmt.Sprintf("the resource's spec.connectCluster is %s, but the mirror's target is %s: Strimzi 0.41 "+
-		"and newer rejects such a resource; up to 0.40 its worker writes replicated records to %s, and there are no "+
+	fd.Cause = fmt.Sprintf("the resource's spec.connectCluster is %s, but the mirror's target is %s. Strimzi 0.41 "+
+		"and newer rejects such a resource. Up to 0.40, the worker writes replicated records to %s. There are no "+
 		"checkpoints on %s",
 		connectCluster, f.Target, connectCluster, f.Target)
 	fd.AddEvidence("spec.connectCluster", connectCluster)
@@ -186,8 +186,8 @@ func (p misplacedWorker) describeClusterID(fd *finding.Finding) {
 		label, role = "neither source nor target", "neither "+f.Source+" nor "+f.Target
 	}
 	fd.Slug = slugs.ConnectClusterNotTarget
-	fd.Cause = fmt.Sprintf("the Connect worker uses Kafka cluster %s, which is %s; a worker writes its connectors' "+
-		"records to its own cluster, and there are no checkpoints on %s", f.WorkerCluster, role, f.Target)
+	fd.Cause = fmt.Sprintf("the Connect worker uses Kafka cluster %s, which is %s. A worker writes its connectors' "+
+		"records to its own cluster. There are no checkpoints on %s", f.WorkerCluster, role, f.Target)
 	fd.AddEvidence("worker's cluster", f.WorkerCluster+" ("+label+")")
 	fd.AddEvidence(f.Target, f.Dst.ID.OrZero())
 }
@@ -238,10 +238,10 @@ func (p misplacedWorker) fixOnMSKConnect(fix *repair.Fix) {
 func (p misplacedWorker) fixOnConnect(fix *repair.Fix) {
 	f := p.flow
 	fix.Mode = mm2.ModeConnect
-	fix.Text = fmt.Sprintf("Run the three connectors on a Connect cluster that uses %s (the worker's "+
-		"bootstrap.servers). If the worker cannot be moved: make the connectors' producers write to %s, including "+
-		"the heartbeat connector's, with the target's security settings under the same prefix; before Connect 3.0 "+
-		"this requires connector.client.config.override.policy=All on the worker (KIP-722).",
+	fix.Text = fmt.Sprintf("Run the three connectors on a Connect cluster that uses %s in its bootstrap.servers. If "+
+		"the worker cannot be moved, point all three connectors at %s with producer.override.*, including the "+
+		"security settings. Before Connect 3.0, such overrides require connector.client.config.override.policy=All "+
+		"on the worker (KIP-722).",
 		f.Target, f.Target)
 	override := snapshot.NameValue{Name: mm2.KeyProducerOverrideBootstrap, Value: strings.Join(f.Dst.Bootstrap, ",")}
 	fix.Steps = []repair.Step{

@@ -73,12 +73,12 @@ func (p remoteTopicCommits) Finding() *finding.Finding {
 		Subject:      finding.Subject{Group: p.groups[0], Topic: p.topics[0]},
 		Subjects:     check.SubjectsFromGroupIDs(p.groups),
 		SubjectCount: len(p.groups),
-		Cause: fmt.Sprintf("%s on %s consumed %s replicated from %s (%s); the flow %s->%s has the offset syncs for "+
-			"these topics, %s has none",
+		Cause: fmt.Sprintf("%s on %s consumed %s replicated from %s (%s). The offset syncs for these topics belong "+
+			"to the flow %s->%s, not to %s",
 			finding.CountWithNoun(len(p.groups), "group"), f.Source, finding.CountWithNoun(len(p.topics), "topic"),
 			f.Target, topics, f.Target, f.Source, f.Name()),
-		Consequence: fmt.Sprintf("No version translates that progress back to %s; on %s these consumers resume from "+
-			"their own offset for the original topic.", f.Target, f.Target),
+		Consequence: fmt.Sprintf("MirrorMaker 2 never translates offsets in topics from %s back to the original "+
+			"topics. On %s, the groups resume from their own offset for the original topic.", f.Target, f.Target),
 	}
 	fd.AddEvidence("groups", len(p.groups))
 	fd.AddEvidence("positions", p.count)
@@ -92,7 +92,8 @@ func (p remoteTopicCommits) Finding() *finding.Finding {
 	copied := fmt.Sprintf("%s-%d of %s: %d -> %d", c.Topic, c.Partition, c.Group, c.Upstream, c.Downstream)
 	fd.Severity = finding.Warning
 	fd.AddEvidence("copied unchanged", copied)
-	fd.Cause += "; MirrorMaker 2 up to 3.2 applies such an offset to the original topic untranslated (KAFKA-12635): " +
+	fd.Cause += ". Up to version 3.2, MirrorMaker 2 applies such an offset to the original topic untranslated " +
+		"(KAFKA-12635): " +
 		copied
 	fd.Bugs = []string{"KAFKA-12635"}
 	return fd

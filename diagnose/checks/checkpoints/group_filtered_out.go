@@ -96,8 +96,8 @@ func (p excludedGroups) Finding() *finding.Finding {
 		Severity: finding.Error,
 		Subject:  finding.Subject{Group: p.ids[0], File: d.Entry.File, Line: d.Entry.Line, Key: d.Entry.Key},
 		Cause:    d.ExclusionReason("group ID"),
-		Consequence: "MirrorMaker 2 ignores the group: it gets no checkpoints and no offsets on " + f.Target +
-			", so a failover would not resume where it stopped.",
+		Consequence: "The group gets no checkpoints and no offsets on " + f.Target +
+			", so after a failover it would not resume where it stopped.",
 	}
 	if len(p.ids) > 1 {
 		fd.Subjects = check.SubjectsFromGroupIDs(p.ids)
@@ -110,7 +110,8 @@ func (p excludedGroups) Finding() *finding.Finding {
 
 func (p excludedGroups) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
-	text := "Include the group in the filter" + repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
+	text := "Change the group filter so that the group is no longer excluded" +
+		repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
 	steps := repair.IncludeInFilterSteps(f, p.ids, f.GroupFilterDecision)
 	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), steps...)
 }
@@ -128,7 +129,7 @@ func (p almostMatchedGroups) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Severity: finding.Warning,
 		Subject:  finding.Subject{Group: p.ids[0], File: setting.File, Line: setting.Line, Key: mm2.KeyGroups},
-		Cause:    p.decision.ExclusionReason("group ID") + "; MirrorMaker 2 matches whole names and is case-sensitive",
+		Cause:    p.decision.ExclusionReason("group ID") + ". MirrorMaker 2 matches whole names and is case-sensitive",
 	}
 	fd.AddEvidence("left out", flow.JoinTruncated(p.ids, 5))
 	fd.AddEvidence(mm2.KeyGroups, setting.Value)
@@ -164,8 +165,8 @@ func (p groupsExcludedByDefault) Finding() *finding.Finding {
 }
 
 func (p groupsExcludedByDefault) Fixes(check.MergedFinding) []repair.Fix {
-	text := "If any of them must fail over, set groups.exclude to only the groups that should be excluded; the value " +
-		"replaces the default."
+	text := "If any of these groups must fail over, set groups.exclude to only the groups that should be excluded. " +
+		"Your value replaces the default."
 	step := repair.SetConfigStep(p.flow, mm2.KeyGroupsExclude, "console-consumer-.*, __.*")
 	return repair.MM2Fix(text, p.flow.GroupDiscoveryDeadlineMs(), step)
 }

@@ -51,7 +51,8 @@ func (p groupsWithoutOffsets) Finding() *finding.Finding {
 		Subjects: check.SubjectsFromGroupIDs(p.ids),
 		Cause: fmt.Sprintf("%s on %s without any committed offsets: %s",
 			finding.CountWithNoun(len(p.ids), "group"), f.Source, names),
-		Consequence: "There is nothing to translate; on " + f.Target + " they start according to auto.offset.reset.",
+		Consequence: "There are no offsets to translate. On " + f.Target + ", the consumers start according to " +
+			"auto.offset.reset.",
 	}
 	fd.AddEvidence("groups", names)
 	fd.Confirm(repair.DescribeGroupCommand(f.Src, p.ids[0]))

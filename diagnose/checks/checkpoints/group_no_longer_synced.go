@@ -52,8 +52,8 @@ func (p stoppedGroups) Finding() *finding.Finding {
 	fd := p.excluded.Finding()
 	fd.Title, fd.Kind, fd.Severity = "The offsets of a group are no longer synced", "no longer synced", finding.Warning
 	fd.Cause = "the group had checkpoints before, but now " + fd.Cause
-	fd.Consequence = "Its offsets on " + p.excluded.flow.Target + " have stopped advancing. After a failover it " +
-		"receives everything that it has consumed since then again."
+	fd.Consequence = "The group's offsets on " + p.excluded.flow.Target + " have stopped advancing. After a " +
+		"failover, everything that the group has consumed since then is delivered again."
 	return fd
 }
 

@@ -62,10 +62,10 @@ func (p undiscoveredGroup) Finding() *finding.Finding {
 	f, interval := p.flow, p.refreshSeconds()
 	assigned := f.CheckpointTaskGroups().OrZero()
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the group passes the filters but is not among the %d assigned to checkpoint tasks",
+		Cause: fmt.Sprintf("the group passes the filters but is not among the %d groups assigned to checkpoint tasks",
 			len(assigned.Groups)),
-		Consequence: "Until it is discovered, consumers of the group that fail over start according to " +
-			"auto.offset.reset.",
+		Consequence: "If the group fails over before MirrorMaker 2 discovers it, auto.offset.reset decides where its " +
+			"consumers start.",
 	}
 	fd.AddEvidence(mm2.KeyRefreshGroups, interval)
 	fd.AddEvidence("groups given to tasks", len(assigned.Groups))
@@ -75,18 +75,19 @@ func (p undiscoveredGroup) Finding() *finding.Finding {
 	within := finding.FormatAge(interval*1000 + f.CheckpointDeadlineMs() + f.GroupSyncDeadlineMs())
 	switch liveness, why := f.Liveness(); {
 	case liveness >= flow.LivenessSuspect:
-		fd.Cause += "; MirrorMaker 2 discovers it when it refreshes groups, which is not happening at present: " + why
-		fd.Consequence = "Consumers of the group that fail over start according to auto.offset.reset."
+		fd.Cause += ". MirrorMaker 2 is not looking for new groups at present: " + why
+		fd.Consequence = "If the group fails over, auto.offset.reset decides where its consumers start."
 	case p.isOverdue:
 		fd.Severity = finding.Error
-		fd.Cause += fmt.Sprintf("; it already had offsets %s ago, and MirrorMaker 2 should discover new "+
+		fd.Cause += fmt.Sprintf(". The group already had offsets %s ago, and MirrorMaker 2 should discover new "+
 			"groups every %d s", finding.FormatAge(f.MsSincePreviousSnapshot()), interval)
 	case liveness == flow.LivenessUnknown:
-		fd.Cause += fmt.Sprintf("; MirrorMaker 2 discovers new groups every %d s: if it is running, which is "+
-			"unknown%s, the group will appear on %s within %s", interval, f.LastActivityNote(), f.Target, within)
+		fd.Cause += fmt.Sprintf(". MirrorMaker 2 discovers new groups every %d s, but it is unknown whether "+
+			"MirrorMaker 2 is running%s. If it is, the group will appear on %s within %s", interval,
+			f.LastActivityNote(), f.Target, within)
 	default:
-		fd.Cause += fmt.Sprintf("; MirrorMaker 2 discovers new groups every %d s: the group will appear on "+
-			"%s within %s", interval, f.Target, within)
+		fd.Cause += fmt.Sprintf(". MirrorMaker 2 discovers new groups every %d s, so the group will appear on %s "+
+			"within %s", interval, f.Target, within)
 	}
 	return fd
 }
@@ -100,8 +101,8 @@ func (p undiscoveredGroup) Fixes(m check.MergedFinding) []repair.Fix {
 	// Test the severity of the merged finding, not p.isOverdue: a consequence of this finding, or the user's
 	// configuration, may have changed it.
 	if m.Finding.Severity == finding.Error {
-		text := "Restart " + process + ": it discovers groups on startup. If the group is still missing then, its " +
-			"principal lacks the Describe ACL on the group."
+		text := "Restart " + process + ": it discovers groups on startup. If the group is still missing then, " +
+			"MirrorMaker 2's principal lacks the Describe ACL on the group."
 		return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), restartConnectorStep())
 	}
 	text := fmt.Sprintf("Wait for one group refresh (%d s). If the group is older than that, restart %s: it "+

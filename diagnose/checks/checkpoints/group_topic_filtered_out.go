@@ -110,7 +110,7 @@ func (p filteredTopics) Finding() *finding.Finding {
 		},
 		Cause: d.ExclusionReason("topic name"),
 		Consequence: "The group's offsets for " + names + " are not translated in " + f.Name() +
-			": after a failover it cannot resume there.",
+			". After a failover, the group cannot resume where it stopped.",
 	}
 	fd.AddEvidence("topics left out", names)
 	fd.AddEvidence(d.Entry.Key, d.Entry.Value)
@@ -124,13 +124,13 @@ func (p filteredTopics) Finding() *finding.Finding {
 			"replication loop"
 	case p.isPartial:
 		fd.Severity = finding.Warning
-		fd.Cause += "; the source connector replicates the topic but the checkpoint connector excludes it, so only " +
+		fd.Cause += ". The source connector replicates the topic, but the checkpoint connector excludes it, so only " +
 			"some of the group's offsets are translated"
 	case f.SelectedByFlag.Topics || f.SelectedByFlag.Groups:
 		fd.Severity = finding.Error
 	case f.SourceTopicFilterDecision(p.topics[0]).Passes && hasNoGroupsOrTasks(f):
 		fd.Severity = finding.Error
-		fd.Cause += "; the source connector replicates the topic, but the checkpoint connector is left with no " +
+		fd.Cause += ". The source connector replicates the topic, but the checkpoint connector is left with no " +
 			"groups and no tasks"
 	case flow.AlmostMatchesFilter(d.Entry.Value, p.topics[0]):
 		fd.Severity = finding.Warning
@@ -177,10 +177,11 @@ func includeTopicsFix(f *flow.Flow, topics []string, decide func(topic string) f
 			"direction, follow the failback steps in mm2doctor explain failover."
 		return repair.KafkaFix(text, 0)
 	}
-	text := "If this topic should be replicated, include it in the filter" +
+	text := "If this topic should be replicated, change the topic filter to allow it" +
 		repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
 	if f.TargetTopicName(safe[0]) == safe[0] && !f.SourceTopicFilterDecision(safe[0]).Passes {
-		text += " It keeps its name, so first make sure that nothing replicates it from " + f.Target + " to " +
+		text += " The topic has the same name on both clusters, so first make sure that nothing replicates it from " +
+			f.Target + " to " +
 			f.Source + ": that would be a loop."
 	}
 	steps := repair.IncludeInFilterSteps(f, safe, decide)

@@ -52,7 +52,7 @@ func (p shareAndStreamsGroups) Finding() *finding.Finding {
 		Subject:     finding.Subject{Group: ids[0]},
 		Subjects:    check.SubjectsFromGroupIDs(ids),
 		Cause:       "MirrorMaker 2 only lists consumer groups and does not see share or streams groups: " + names,
-		Consequence: "No version translates their offsets.",
+		Consequence: "No version of MirrorMaker 2 translates the offsets of share or streams groups.",
 	}
 	fd.AddEvidence("groups", names)
 	fd.Confirm(finding.SuggestedCommand{

@@ -89,8 +89,8 @@ func (p missingCheckpoint) Finding() *finding.Finding {
 	sourceOffset := row.SourceOffset().OrZero()
 	translation, _, _ := row.SimulateTranslation(sourceOffset)
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the group is assigned to a checkpoint task and its committed offset %d translates "+
-			"to %d, but its checkpoint is overdue", sourceOffset, translation.TargetOffset),
+		Cause: fmt.Sprintf("the group's checkpoint is overdue, although the group is assigned to a checkpoint task. "+
+			"Its committed offset %d translates to %d", sourceOffset, translation.TargetOffset),
 		Consequence: "The group has no offset for this partition on " + f.Target + ".",
 	}
 	fd.AddEvidence("U", sourceOffset)
@@ -102,7 +102,7 @@ func (p missingCheckpoint) Finding() *finding.Finding {
 
 func (missingCheckpoint) Fixes(m check.MergedFinding) []repair.Fix {
 	words := repair.DeploymentPhrasesFor(m.Flow)
-	text := fmt.Sprintf("Search for `Error querying offsets for consumer group` in %s (most often a missing Describe "+
-		"ACL on the group), then restart %s.", words.LogLocation, words.WhatToRestartShort)
+	text := fmt.Sprintf("Search for `Error querying offsets for consumer group` in %s. The usual cause is a missing "+
+		"Describe ACL on the group. Correct the error, then restart %s.", words.LogLocation, words.WhatToRestart)
 	return repair.SearchLogFix(flow.CheckpointConnectorClass, text, repair.NextCommitWaitMs(m.Flow), restartConnectorStep())
 }

@@ -92,7 +92,8 @@ func (p untranslatableOffset) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("committed offset %d is below the oldest usable offset sync (source offset %d, "+
 			"target offset %d)", p.sourceOffset, oldest.Upstream, oldest.Downstream),
-		Consequence: fmt.Sprintf("MirrorMaker 2 writes no checkpoint until the group has passed %d: %d records to go.",
+		Consequence: fmt.Sprintf("MirrorMaker 2 writes no checkpoint until the group has passed source offset %d, "+
+			"which is %d records ahead.",
 			oldest.Upstream, remaining),
 	}
 	fd.AddEvidence("U", p.sourceOffset)
@@ -102,7 +103,7 @@ func (p untranslatableOffset) Finding() *finding.Finding {
 	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f), repair.DescribeGroupCommand(f.Src, row.Group))
 	if target := row.TargetOffset(); target.Unknown() || target.Known() && row.Checkpoint().Unknown() {
 		fd.Severity = finding.Warning
-		fd.Cause += fmt.Sprintf("; it is unknown whether the group still has a usable older offset on %s", f.Target)
+		fd.Cause += fmt.Sprintf(". It is unknown whether the group still has a usable older offset on %s", f.Target)
 	}
 	if p.hasSafeOffset {
 		frozenAt := row.Checkpoint().OrZero().Upstream
@@ -111,12 +112,12 @@ func (p untranslatableOffset) Finding() *finding.Finding {
 			fd.Severity = finding.Warning
 		}
 		fd.Notice = "the offset on " + f.Target + " is frozen until the group passes the oldest usable offset sync"
-		fd.Cause += fmt.Sprintf("; its checkpoint is frozen at source offset %d, %d behind",
+		fd.Cause += fmt.Sprintf(". The checkpoint is frozen at source offset %d, which is %d offsets behind the group",
 			frozenAt, p.sourceOffset-frozenAt)
 	}
 	if before, isConsuming := row.PreviousSourceOffset(); isConsuming {
 		fd.Severity = finding.Info // its offset will become translatable
-		fd.Cause += fmt.Sprintf("; the offset is changing (it was %d a moment ago)", before)
+		fd.Cause += fmt.Sprintf(". The committed offset is changing (it was %d a moment ago)", before)
 	}
 	if f.PossibleReleases().TranslationGenerations&^mm2.GenerationsBetween(mm2.Gen341, mm2.Gen352) == 0 {
 		fd.Bugs = []string{"KAFKA-15905"}
@@ -125,8 +126,8 @@ func (p untranslatableOffset) Finding() *finding.Finding {
 }
 
 func (untranslatableOffset) Fixes(m check.MergedFinding) []repair.Fix {
-	text := fmt.Sprintf("Set the offsets by comparing the records on both clusters, or let the group keep consuming: "+
-		"its offset is synced automatically once it has passed the oldest offset sync on %s. A restart does not "+
+	text := fmt.Sprintf("Set the group's offsets with mm2doctor translate, or let the group keep consuming. "+
+		"MirrorMaker 2 syncs the offset once the group has passed the oldest offset sync on %s. A restart does not "+
 		"restore lost offset syncs.", m.Flow.Source)
 	return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(m.Flow, m.GroupPartitions())...)
 }

@@ -52,8 +52,9 @@ func (p oldCheckpoint) Finding() *finding.Finding {
 		Kind:     check.KindMayBePending,
 		Severity: finding.Info,
 		Notice:   fmt.Sprintf("its offset on %s has not advanced for %s, although it has consumed further", f.Target, age),
-		Cause: fmt.Sprintf("the checkpoint has been %d for %s, but committed offset %d translates to %d: the group "+
-			"has just resumed, or checkpoints have stopped", p.checkpoint.Downstream, age, row.SourceOffset().OrZero(),
+		Cause: fmt.Sprintf("the checkpoint has been %d for %s, but committed offset %d translates to %d. Either the "+
+			"group has just resumed, or checkpoints have stopped", p.checkpoint.Downstream, age,
+			row.SourceOffset().OrZero(),
 			p.translated),
 		Consequence: "If checkpoints have stopped, a failover causes more duplicates over time.",
 	}

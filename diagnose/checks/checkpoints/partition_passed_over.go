@@ -74,13 +74,13 @@ func (p passedOverPartition) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("committed offset %d of %s-%d has an offset sync but no checkpoint, although the group "+
-			"has no members and its other partitions are up to date. Unless it was first committed or replicated "+
-			"within %s before the pasted output, the task is skipping it",
+			"has no members and its other partitions are up to date. The checkpoint task is skipping this partition, "+
+			"unless the offset was first committed or replicated less than %s before the pasted output",
 			p.sourceOffset, row.Topic, row.Part, finding.FormatAge(f.CheckpointDeadlineMs())),
 		Consequence: "The group has no offset for this partition on " + f.Target + ".",
 	}
 	if !p.isTranslationKnown {
-		fd.Cause += "; up to 3.7.0 the task may hold only the newest offset sync (MM2D-206)"
+		fd.Cause += ". Up to version 3.7.0, the task may hold only the newest offset sync (MM2D-206)"
 	}
 	syncs := row.SyncSummary().OrZero()
 	fd.AddEvidence("U", p.sourceOffset)
@@ -102,7 +102,6 @@ func (p passedOverPartition) Finding() *finding.Finding {
 }
 
 func (passedOverPartition) Fixes(m check.MergedFinding) []repair.Fix {
-	text := "Print the checkpoints again. If the partition still has none, set its offset by comparing the records " +
-		"on both clusters."
+	text := "Print the checkpoints again. If the partition still has none, set its offset with mm2doctor translate."
 	return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(m.Flow, m.GroupPartitions())...)
 }

@@ -54,7 +54,7 @@ func (stoppedTopic) Fixes(m check.MergedFinding) []repair.Fix {
 	for _, row := range m.GroupPartitions() {
 		topics = append(topics, row.Topic)
 	}
-	intended := "If the group does not need the topic on " + m.Flow.Target + ", ignore this finding in " +
+	intended := "If the group does not need the topic on " + m.Flow.Target + ", list this finding under `ignore` in " +
 		".mm2doctor.yaml, with the reason."
 	return append(includeTopicsFix(m.Flow, sortedSet(topics), m.Flow.SourceTopicFilterDecision),
 		repair.KafkaFix(intended, 0)...)

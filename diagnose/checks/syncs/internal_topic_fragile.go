@@ -120,10 +120,10 @@ func (t internalTopic) describeCommand() finding.SuggestedCommand {
 
 const (
 	replicaWaitMs = 120_000
-	addReplicas   = "Reassign each of these topics to three replicas (or as many as there are brokers), and set the " +
-		"replication factor for topics created later: offset-syncs.topic.replication.factor, " +
-		"checkpoints.topic.replication.factor, heartbeats.topic.replication.factor, and for the worker's topics " +
-		"offset.storage.replication.factor, config.storage.replication.factor, status.storage.replication.factor."
+	addReplicas   = "Give each affected topic three replicas, or one per broker if there are fewer. For topics " +
+		"created later, set offset-syncs.topic.replication.factor, checkpoints.topic.replication.factor and " +
+		"heartbeats.topic.replication.factor. On the worker, set offset.storage.replication.factor, " +
+		"config.storage.replication.factor and status.storage.replication.factor."
 )
 
 // topicsBelowMinISR lists the internal topics that reject writes with acks=all.
@@ -174,8 +174,8 @@ func (topics singleReplicaTopics) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Slug:  slugs.ReplicationFactorLow,
 		Cause: fmt.Sprintf("%s has replication factor 1, and the cluster has %d brokers", first, len(first.brokers())),
-		Consequence: "While the only broker that hosts it is down, offset translation stops; if its disk is lost, " +
-			"all offset mappings are lost too.",
+		Consequence: "Offset translation stops whenever the internal topic's only broker is down. If that broker's " +
+			"disk is lost, all offset mappings are lost too.",
 	}
 	for _, t := range topics[1:] {
 		fd.Cause += ", " + t.String() + " too"

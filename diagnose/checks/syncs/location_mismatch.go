@@ -96,12 +96,12 @@ func runsWithExpectedLocation(f *flow.Flow) bool {
 
 func (p locationMismatch) Finding() *finding.Finding {
 	f := p.f
-	fd := &finding.Finding{Consequence: "Nothing can be translated: the checkpoint task reads an empty topic " +
-		"(which its own lookup may have just created) and logs no error."}
+	fd := &finding.Finding{Consequence: "No offset can be translated: the checkpoint task reads an empty " +
+		"offset-syncs topic and logs no error. The task may have created that topic itself."}
 	fd.Confirm(repair.ListTopicsCommand(f.Src, "mm2-offset-syncs."+f.Target+".internal: location=source"))
 	fd.Confirm(repair.ListTopicsCommand(f.Dst, "mm2-offset-syncs."+f.Source+".internal: location=target"))
 	if t := p.written; t != nil {
-		fd.Cause = fmt.Sprintf("%s contains %d offset syncs, but %s, where they are expected, contains none",
+		fd.Cause = fmt.Sprintf("%s contains %d offset syncs, but they are expected in %s, which has none",
 			topicOnClusterText(*t), t.Records, topicOnClusterText(syncsTopicOf(f)))
 		fd.AddEvidence("written to", topicOnClusterText(*t))
 		fd.AddEvidence("read from", topicOnClusterText(syncsTopicOf(f)))
@@ -130,6 +130,6 @@ func (p locationMismatch) Fixes(check.MergedFinding) []repair.Fix {
 			repair.SetConfigStep(f, mm2.KeyOffsetSyncsLocation, written))
 	}
 	text := fmt.Sprintf("Set offset-syncs.topic.location = %s on both connectors: the topic on %s belongs to the "+
-		"opposite flow. Then set the offsets by comparing records.", free, on)
+		"opposite flow. Then set the group offsets with mm2doctor translate.", free, on)
 	return repair.MM2Fix(text, wait, thenSetExactOffsets(f, repair.SetConfigStep(f, mm2.KeyOffsetSyncsLocation, free))...)
 }

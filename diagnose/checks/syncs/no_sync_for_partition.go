@@ -122,7 +122,8 @@ func (p missingSync) Finding() *finding.Finding {
 	if back := f.ReverseFlow(); back != nil && back.PartitionSyncSummary(row.TargetTopicName, row.Part) != nil {
 		// The reverse flow replicates from this target partition. Its records may therefore have been produced on the
 		// target, and do not show that this flow ever wrote to it.
-		fd.Cause = fmt.Sprintf("%s; %s has replicated this partition, and %s may not have brought a record back yet",
+		fd.Cause = fmt.Sprintf("%s. The flow %s has replicated this partition, and %s may not have replicated any "+
+			"record back yet",
 			noSync, back.Name(), f.Name())
 	}
 	if f.IsReleaseBefore330() {
@@ -143,15 +144,15 @@ func (p missingSync) Finding() *finding.Finding {
 // which cannot advance without offset syncs.
 func (p missingSync) Fixes(m check.MergedFinding) []repair.Fix {
 	f := m.Flow
-	fixes := repair.KafkaFix("Set the offsets by comparing the records on both clusters. A restart does not restore "+
-		"lost offset syncs. MirrorMaker 2 translates a group's offset again once the group has consumed past the next "+
-		"offset sync that is written.",
+	fixes := repair.KafkaFix("Set the group offsets with mm2doctor translate. A restart does not restore lost offset "+
+		"syncs. MirrorMaker 2 translates a group's offset again once a new offset sync is written and the group has "+
+		"consumed past it.",
 		0, repair.SetExactOffsetsSteps(f, repair.AllGroupsOnPartitions(f, m.GroupPartitions()))...)
 	if !isKnownToBeBefore(f, 3, 4, 1) {
 		return fixes
 	}
-	return append(fixes, repair.MM2Fix("Upgrade: up to 3.4.0 an offset sync can be lost in a burst of records "+
-		"(KAFKA-12558), and another one may never be emitted.",
+	return append(fixes, repair.MM2Fix("Upgrade MirrorMaker 2: up to version 3.4.0, an offset sync can be lost in a "+
+		"burst of records (KAFKA-12558), and another one may never be emitted.",
 		repair.RestartToFirstCommitMs(f), repair.UpgradeStep(mm2.RecommendedRelease))...)
 }
 

@@ -58,8 +58,8 @@ func checkSyncOverdue(row flow.GroupPartition) (check.Problem, *snapshot.Unknown
 	emitsAtLagMax, known := f.EmitsSyncEveryLagMax()
 	switch {
 	case !known && behind > lagMax:
-		return nil, snapshot.Undetermined(fmt.Sprintf("%d records were replicated since the newest offset sync; "+
-			"that is normal up to 3.4.0, and the MirrorMaker 2 version is unknown; pass --mm2-version", behind))
+		return nil, snapshot.Undetermined(fmt.Sprintf("%d records were replicated since the newest offset sync; that "+
+			"is normal up to version 3.4.0, but the MirrorMaker 2 version is unknown; pass --mm2-version", behind))
 	case emitsAtLagMax && (behind > lagMax || emitsSyncAtFlush(f)):
 		return overdueSync{row, newest, behind, lagMax, behind <= lagMax}, nil
 	}
@@ -113,11 +113,11 @@ func (p overdueSync) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	interval := finding.FormatAge(f.MsSincePreviousSnapshot())
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("%d records of %s-%d were replicated after its newest offset sync (%s), but no new one "+
-			"has followed within %s. One is due every %d records (offset.lag.max %d)",
+		Cause: fmt.Sprintf("%d records of %s-%d were replicated since the last offset sync (%s), but no new offset "+
+			"sync followed within %s. An offset sync is due every %d records (offset.lag.max %d)",
 			p.behind, row.Topic, row.Part, formatSync(p.newest), interval, p.lagMax+1, p.lagMax),
-		Consequence: fmt.Sprintf("After a failover, groups consume everything after source offset %d again, "+
-			"because all later offsets are translated to %d.", p.newest.Upstream, p.newest.Downstream+1),
+		Consequence: fmt.Sprintf("After a failover, groups consume everything after source offset %d again. All "+
+			"later source offsets are translated to target offset %d.", p.newest.Upstream, p.newest.Downstream+1),
 	}
 	fd.AddEvidence("newest sync", flow.FormatOffsetSync(p.newest))
 	fd.AddEvidence("written", finding.FormatAge(f.Model.SnapshotEndMs-p.newest.Time)+" ago")
@@ -130,11 +130,11 @@ func (p overdueSync) Finding() *finding.Finding {
 	if !p.dueAtFlush {
 		return fd
 	}
-	fd.Cause += " and one for the last record at each source offset commit"
+	fd.Cause += ", and also each time the source connector stores its offsets"
 	if n := len(f.Syncs().OrZero().Partitions); n > maxSyncsInFlight {
 		fd.Severity = finding.Info
-		fd.Cause += fmt.Sprintf("; with %d partitions an offset sync may be delayed for several commits, because "+
-			"ten are sent at a time", n)
+		fd.Cause += fmt.Sprintf(". With %d partitions, an offset sync may be several offset flushes late, because "+
+			"only ten are sent at a time", n)
 	}
 	return fd
 }
@@ -143,7 +143,7 @@ func (p overdueSync) Fixes(m check.MergedFinding) []repair.Fix {
 	f := m.Flow
 	text := "Search " + repair.DeploymentPhrasesFor(f).LogLocation + " for `Failure sending offset sync.`, `Failed " +
 		"to flush` and `Timed out waiting to flush`. The usual causes are a missing Write ACL on the offset-syncs " +
-		"topic and too few in-sync replicas. Fix the problem, then restart the source connector."
+		"topic and too few in-sync replicas. Correct the cause, then restart the source connector."
 	waitMs := f.TaskStartupMs() + f.OffsetFlushDeadlineMs()
 	return repair.SearchLogFix(flow.SourceConnectorClass, text, waitMs, repair.RestartStep{flow.SourceConnectorClass})
 }

@@ -60,10 +60,10 @@ func (p disabledSyncs) Finding() *finding.Finding {
 		Subject: finding.Subject{
 			Connector: f.ConnectorName(flow.SourceConnectorClass), File: e.File, Line: e.Line, Key: e.Key,
 		},
-		Cause: fmt.Sprintf("emit.offset-syncs.enabled is %s on the source connector (%s): it writes no offset "+
-			"syncs, and without them nothing can be translated", e.Value, flow.ConfigOrigin(e)),
-		Consequence: "Checkpoints do not advance; a checkpoint connector with the same setting is rejected " +
-			"(can't run without offset syncs).",
+		Cause: fmt.Sprintf("emit.offset-syncs.enabled is %s on the source connector (%s), so it writes no offset "+
+			"syncs. Without them, no group offset can be translated", e.Value, flow.ConfigOrigin(e)),
+		Consequence: "Checkpoints do not advance. A checkpoint connector with offset syncs disabled is rejected with " +
+			"`can't run without offset syncs`.",
 		Bugs: []string{"KAFKA-16254"},
 	}
 	fd.AddEvidence(mm2.KeyEmitOffsetSyncsEnabled, e.Value)
@@ -74,8 +74,9 @@ func (p disabledSyncs) Finding() *finding.Finding {
 
 func (p disabledSyncs) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.f
-	text := "Enable offset syncs" + repair.DeploymentPhrasesFor(f).ApplyConfigHint + ". Records replicated in the " +
-		"meantime get no offset syncs: set those offsets by comparing records."
+	text := "Enable offset syncs" + repair.DeploymentPhrasesFor(f).ApplyConfigHint + ". Records that were replicated " +
+		"before the restart get no offset syncs. For groups still reading those records, set the offsets with " +
+		"mm2doctor translate."
 	enable := repair.SetConfigStep(f, mm2.KeyEmitOffsetSyncsEnabled, "true")
 	return repair.MM2Fix(text, f.OffsetFlushDeadlineMs()+repair.RestartToFirstCommitMs(f), thenSetExactOffsets(f, enable)...)
 }

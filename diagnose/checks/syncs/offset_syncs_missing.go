@@ -54,8 +54,9 @@ func (p missingTopic) Finding() *finding.Finding {
 	fd.AddEvidence("on", f.SyncsCluster)
 	fd.Confirm(repair.ListTopicsCommand(f.OffsetSyncsCluster(), "whether "+f.SyncsTopic+" exists"))
 	if !p.hasRecords {
-		fd.Cause = fmt.Sprintf("%s on %s contains checkpoints of %s, but %s: the topic was deleted, or %s is not "+
-			"the cluster that MirrorMaker 2 replicates from", f.CheckpointsTopic, f.Target, f.Name(), absent, f.Source)
+		fd.Cause = fmt.Sprintf("%s on %s contains checkpoints of %s, but %s. Either the offset-syncs topic was "+
+			"deleted, or %s is not the cluster that MirrorMaker 2 replicates from", f.CheckpointsTopic, f.Target,
+			f.Name(), absent, f.Source)
 	}
 	if t := p.elsewhere; t != nil {
 		fd.Cause += fmt.Sprintf("; %s contains %d offset syncs", topicOnClusterText(*t), t.Records)
@@ -65,10 +66,10 @@ func (p missingTopic) Finding() *finding.Finding {
 }
 
 func (p missingTopic) Fixes(check.MergedFinding) []repair.Fix {
-	text := "Restart " + repair.DeploymentPhrasesFor(p.f).WhatToRestart + ": the source connector creates the " +
-		"topic on startup. If the topic does not appear, the connector's principal lacks the Create ACL; create it " +
-		"with one partition and cleanup.policy=compact. Lost offset syncs cannot be recovered: set the offsets by " +
-		"comparing records."
+	text := "Restart " + repair.DeploymentPhrasesFor(p.f).WhatToRestart + ": the source connector creates the topic " +
+		"on startup. If the topic does not appear, the connector's principal lacks the Create ACL. Then create the " +
+		"topic yourself, with one partition and cleanup.policy=compact. Lost offset syncs cannot be recovered, so " +
+		"set the group offsets with mm2doctor translate."
 	restart := repair.RestartStep(flow.SourceAndCheckpointConnectors)
 	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(p.f), thenSetExactOffsets(p.f, restart)...)
 }

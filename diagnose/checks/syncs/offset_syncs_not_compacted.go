@@ -60,8 +60,8 @@ func (p expiringSyncs) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("%s on %s has cleanup.policy=%s (retention.ms=%s): the broker deletes offset syncs by age",
 			topic, cluster.Alias, p.policy, cmp.Or(p.retentionMs, "unknown")),
-		Consequence: "Partitions that are idle for longer than that lose their offset syncs; committed offsets that " +
-			"depend on them are no longer translated.",
+		Consequence: "A partition that is idle for longer than the offset-syncs topic's retention loses its offset " +
+			"syncs. Committed offsets that depend on them are no longer translated.",
 	}
 	fd.AddEvidence("cleanup.policy", p.policy)
 	fd.AddEvidence("retention.ms", p.retentionMs)
@@ -70,20 +70,20 @@ func (p expiringSyncs) Finding() *finding.Finding {
 	fd.Confirm(repair.DescribeTopicCommand(cluster, topic, "Configs: cleanup.policy"))
 	fd.Confirm(repair.GetOffsetsCommand(cluster, topic, " --time -2", "a log start offset above 0: records were deleted"))
 	if syncs.Start > 0 {
-		fd.Cause += fmt.Sprintf("; the %d oldest were deleted", syncs.Start)
+		fd.Cause += fmt.Sprintf(". The oldest %d are already deleted", syncs.Start)
 	}
 	if p.retentionMs == "-1" && cmp.Or(p.retentionBytes, "-1") == "-1" {
 		fd.Severity = finding.Info
-		fd.Consequence = "Retention is unlimited, so nothing is lost; the topic grows indefinitely and is read in " +
-			"full whenever a checkpoint task starts."
+		fd.Consequence = "Retention is unlimited, so nothing is lost. The offset-syncs topic grows indefinitely and " +
+			"is read in full whenever a checkpoint task starts."
 	}
 	return fd
 }
 
 func (p expiringSyncs) Fixes(check.MergedFinding) []repair.Fix {
 	text := "Set the topic's cleanup.policy to compact now: deleted offset syncs cannot be recovered. After a " +
-		"restart, the next record of each partition gets an offset sync. Groups that have not reached that record " +
-		"on " + p.f.Source + " are not translated until they have consumed past it."
+		"restart, the next record of each partition gets an offset sync. Groups that are behind that record on " +
+		p.f.Source + " get no translated offset until they have consumed past it."
 	compact := repair.TopicConfigStep{
 		Text:    "keep the newest offset sync of each partition permanently",
 		Cluster: p.f.OffsetSyncsCluster(),

@@ -56,18 +56,19 @@ func (s sharedTopic) Finding() *finding.Finding {
 		}
 	}
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("in %s, the target offsets of %s (%s) keep going backwards, %d times in %s-%d alone. So "+
-			"two MirrorMaker 2 setups with the same target alias, %s, write to that topic",
+		Cause: fmt.Sprintf("in %s, the target offsets of %s (%s) keep going backwards, %d times in %s-%d. This means "+
+			"that two MirrorMaker 2 setups use the target alias %s and share that topic",
 			topicOnClusterText(syncsTopicOf(f)), finding.CountWithNoun(len(names), "partition"), flow.JoinTruncated(names, 3),
 			worst.DownstreamRewinds, worst.Topic, worst.Partition, f.Target),
-		Consequence: "Offsets are translated using the offset syncs of whichever target wrote last; a group on " +
+		Consequence: "Offsets are translated using the offset syncs of whichever setup wrote last. A group on " +
 			f.Target + " can be moved to records it never reached, skipping those in between.",
 	}
 	fd.AddEvidence("partitions", len(names))
 	fd.AddEvidence("steps back of S.down", rewinds)
 	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f))
 	if r := worst.LastRewind; r != nil {
-		fd.Cause += fmt.Sprintf(" (most recently from %s to %s)", formatSync(r.Before), formatSync(r.After))
+		fd.Cause += fmt.Sprintf(". The latest example is offset sync %s, followed by %s", formatSync(r.Before),
+			formatSync(r.After))
 		fd.AddEvidence("last step back", flow.FormatOffsetSync(r.Before)+", then "+flow.FormatOffsetSync(r.After))
 	}
 	return fd
@@ -77,18 +78,20 @@ func (s sharedTopic) Finding() *finding.Finding {
 func (s sharedTopic) Fixes(check.MergedFinding) []repair.Fix {
 	f := s.f
 	setOffsets := repair.SetExactOffsetsSteps(f, f.GroupPartitions, "--allow-rewind")
-	location, text := "target", "Store the topic on the target (3.0.0 and later), or give each target a unique alias."
+	location, text := "target", "Store the offset-syncs topic on the target (version 3.0.0 and later), or give each "+
+		"target a unique alias."
 	switch back := f.ReverseFlow(); {
 	case back != nil && back.SyncsCluster == f.SyncsCluster:
 		location = locationSettingFor(back, back.SyncsCluster)
 		text = fmt.Sprintf("Give %s the offset-syncs.topic.location of %s, so that each direction has its own topic.",
 			f.Name(), back.Name())
 	case reverseFlowWritesSyncsOn(f, f.Target) || f.SyncsCluster == f.Target:
-		text = "Give the clusters of the other setup unique aliases, then set the offsets by comparing records."
+		text = "Give the clusters of the other setup unique aliases, then set the group offsets with mm2doctor " +
+			"translate."
 		return repair.MM2Fix(text, 0, setOffsets...)
 	}
-	text += " Offsets translated from the shared topic are not corrected automatically: delete the checkpoints, and " +
-		"set the offsets by comparing records."
+	text += " Offsets translated from the shared topic are not corrected automatically. Delete the checkpoints, and " +
+		"set the group offsets with mm2doctor translate."
 	steps := slices.Concat(
 		repair.WaitForNewSettings(repair.SetSourceConnectorConfigStep(f, mm2.KeyOffsetSyncsLocation, location)),
 		repair.WrapInStopAndStart([]string{flow.CheckpointConnectorClass}, repair.DeleteCheckpointsTopicStep()),

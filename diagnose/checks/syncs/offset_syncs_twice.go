@@ -172,11 +172,11 @@ func (a abandonedTopic) Finding() *finding.Finding {
 	f, inUse := a.f, syncsTopicOf(a.f)
 	partitions, groups := partitionsWithoutOldSyncs(f)
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("there are two offset-syncs topics of %s: %s, which is in use, and %s",
+		Cause: fmt.Sprintf("%s is configured to use %s, but there is a second offset-syncs topic: %s",
 			f.Name(), topicOnClusterText(inUse), topicSummaryText(f, a.topic)),
-		Consequence: "Offset syncs from before the change exist only in the other topic and are not read: in " +
-			finding.CountWithNoun(partitions, "partition") + ", committed offsets below the first offset sync of the " +
-			"topic in use are not translated.",
+		Consequence: "Older committed offsets in " +
+			finding.CountWithNoun(partitions, "partition") + " are not translated, because their offset syncs are in " +
+			"a topic that MirrorMaker 2 no longer reads.",
 	}
 	fd.AddEvidence("in use", topicSummaryText(f, inUse))
 	fd.AddEvidence("the other", topicSummaryText(f, a.topic))
@@ -185,28 +185,30 @@ func (a abandonedTopic) Finding() *finding.Finding {
 	fd.Confirm(consumeSyncsCommand(f, inUse, "the offset syncs in use"), consumeSyncsCommand(f, a.topic, "the earlier offset syncs"))
 	switch {
 	case isNewerThanSyncsTopic(f, a.topic):
-		fd.Cause += "; the other one is newer: MirrorMaker 2 now writes there, using a different configuration or " +
+		fd.Cause += "; the second topic is newer. MirrorMaker 2 now writes there, using a different configuration or " +
 			"version than mm2doctor was given"
-		fd.Consequence = "The results for this flow are based on a topic that is no longer written to."
+		fd.Consequence = "The results for this flow are based on an offset-syncs topic that is no longer written to."
 	case a.wasRenamed():
-		fd.Cause += fmt.Sprintf("; their separators differ (%q and %q): since 3.1.0 replication.policy.separator "+
-			"also applies to internal topic names", f.Policy.InternalSeparator, a.separator)
+		fd.Cause += fmt.Sprintf(". The two names have different separators (%q and %q). Since version 3.1.0, "+
+			"replication.policy.separator also applies to internal topic names", f.Policy.InternalSeparator,
+			a.separator)
 		fd.Bugs = []string{"KAFKA-10777"}
 	default:
-		fd.Cause += "; offset-syncs.topic.location was changed"
+		fd.Cause += ". The setting offset-syncs.topic.location was changed"
 	}
 	if a.mayBeOfUnseenReturnFlow() {
-		fd.Cause += fmt.Sprintf(", unless the other topic belongs to a flow %s->%s that is not in the input",
+		fd.Cause += fmt.Sprintf(", unless the second topic belongs to a flow %s->%s that is not in the input",
 			f.Target, f.Source)
 	}
 	if len(groups) > 0 {
-		fd.Cause += fmt.Sprintf("; groups behind the first offset sync of the topic in use (%d): %s",
+		fd.Cause += fmt.Sprintf(". Groups behind the current topic's first offset sync (%d): %s",
 			len(groups), flow.JoinTruncated(groups, 5))
 	} else if partitions == 0 && !isNewerThanSyncsTopic(f, a.topic) {
 		fd.Severity = finding.Info
-		fd.Consequence = "The topic in use covers all that the source still holds; the other one is a leftover."
+		fd.Consequence = "The current offset-syncs topic covers all records that are still on the source. The second " +
+			"topic is a leftover."
 		if !a.isProvedUnused() {
-			fd.Consequence = "The topic in use covers all that the source still holds."
+			fd.Consequence = "The current offset-syncs topic covers all records that are still on the source."
 		}
 	}
 	return fd
@@ -218,12 +220,12 @@ func (a abandonedTopic) Fixes(check.MergedFinding) []repair.Fix {
 		return repair.KafkaFix("Give mm2doctor the effective configuration (and --mm2-version), or revert "+
 			"MirrorMaker 2 to its previous topic names.", repair.NextCommitWaitMs(f))
 	}
-	text := "Before a failover, let the groups on " + f.Source + " consume past the first offset sync of the topic " +
-		"in use"
+	text := "Before a failover, let the groups on " + f.Source + " consume past the first offset sync in " +
+		f.SyncsTopic
 	if a.isProvedUnused() {
-		text += "; then delete the other topic."
+		text += ". Then delete the second topic."
 	} else {
-		text += ". Keep the other topic: it is not proved that nothing writes it."
+		text += ". Keep the second topic, because something may still write to it."
 	}
 	if a.wasRenamed() {
 		text += " To return to the old names instead (3.5.2, or 3.6.0 and later): set " +
@@ -234,7 +236,7 @@ func (a abandonedTopic) Fixes(check.MergedFinding) []repair.Fix {
 		return repair.KafkaFix(text, repair.NextCommitWaitMs(f))
 	}
 	return repair.KafkaFix(text, repair.NextCommitWaitMs(f), repair.CaptureSnapshotStep(f), repair.DeleteUnusedTopicStep{
-		Text:    "delete the abandoned topic once no group is behind the first offset sync of the topic in use",
+		Text:    "delete the second topic once every group is past the current topic's first offset sync",
 		Undo:    "none: the old offset syncs are lost",
 		Cluster: f.Model.Clusters[a.topic.Cluster],
 		Topic:   a.topic.Topic,

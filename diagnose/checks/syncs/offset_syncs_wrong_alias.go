@@ -54,8 +54,8 @@ func (p misnamedTopic) Finding() *finding.Finding {
 		alias = e.Value + " (" + flow.ConfigOrigin(e) + ")"
 	}
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("%s is on %s, but its name should contain the other cluster's alias. So the source "+
-			"connector has a wrong %s", t.Topic, t.Cluster, p.key),
+		Cause: fmt.Sprintf("%s is on %s, but its name should contain the other cluster's alias. This means that the "+
+			"source connector has the wrong %s", t.Topic, t.Cluster, p.key),
 		Consequence: "MirrorCheckpointConnector reads " + topicOnClusterText(expected) + ", where nothing new arrives: no offsets " +
 			"are translated.",
 	}
@@ -66,16 +66,17 @@ func (p misnamedTopic) Finding() *finding.Finding {
 	fd.Confirm(consumeSyncsCommand(f, t, "offset syncs for this flow's topics"))
 	if expected.Records > 0 && !isNewerThanSyncsTopic(f, t) {
 		fd.Severity = finding.Info
-		fd.Consequence = "The flow's own topic is still being written; the other one is from an earlier " +
-			"configuration, or from a setup that uses another alias for " + t.Cluster + "."
+		fd.Consequence = "The flow's own offset-syncs topic is still being written. The misnamed topic is from an " +
+			"earlier configuration, or from a setup that uses another alias for " + t.Cluster + "."
 	}
 	return fd
 }
 
 func (p misnamedTopic) Fixes(check.MergedFinding) []repair.Fix {
 	f, alias := p.f, otherAlias(p.f, p.topic.Cluster)
-	text := fmt.Sprintf("Set %s=%s on the source connector, as on the other connectors. It then writes a new "+
-		"offset-syncs topic. A group gets offsets again once it has consumed past the first new offset sync on %s.",
+	text := fmt.Sprintf("Set %s=%s on the source connector, as on the other connectors. The source connector then "+
+		"writes to a new offset-syncs topic. A group's offsets are translated again once the group has consumed past "+
+		"the first new offset sync on %s.",
 		p.key, alias, f.Source)
 	return repair.MM2Fix(text, f.OffsetFlushDeadlineMs()+repair.RestartToFirstCommitMs(f),
 		repair.SetSourceConnectorConfigStep(f, p.key, alias))
