@@ -28,7 +28,7 @@ var configCodes = []CodeInfo{
 		Slugs:    []Slug{slugs.TrailingWhitespace, slugs.QuotedValue, slugs.BackslashLost},
 		Severity: Error,
 		Stage:    StageNone,
-		Title:    "Parsing adds characters to the value, or removes some",
+		Title:    "The value is parsed with extra or missing characters",
 	},
 	{
 		Code:     codes.MalformedValue,
@@ -80,7 +80,7 @@ var configCodes = []CodeInfo{
 		Slugs:    []Slug{slugs.VersionTooOldForKey, slugs.GroupOffsetSyncUnsupported},
 		Severity: Warning,
 		Stage:    StageNone,
-		Title:    "This version no longer supports the setting, or does not yet",
+		Title:    "This version does not support the setting",
 	},
 	{
 		Code:     codes.ClustersMissing,
@@ -103,7 +103,7 @@ var configCodes = []CodeInfo{
 		Slug:     slugs.WorkerGroupCollision,
 		Severity: Error,
 		Stage:    StageNone,
-		Title:    "Two workers share a group or its topics",
+		Title:    "Two workers share a group ID or storage topics",
 	},
 	{
 		Code:     codes.BlankAlias,
@@ -111,7 +111,7 @@ var configCodes = []CodeInfo{
 		Slugs:    []Slug{slugs.AliasOverride, slugs.BlankSeparator, slugs.SeparatorInAlias},
 		Severity: Warning,
 		Stage:    StageNone,
-		Title:    "A blank or overridden alias or separator renames internal topics",
+		Title:    "An alias or the topic name separator is blank or overridden",
 	},
 	{
 		Code:     codes.CustomPolicy,
@@ -141,7 +141,7 @@ var configCodes = []CodeInfo{
 		Slugs:    []Slug{slugs.IntervalsDisagree},
 		Severity: Warning,
 		Stage:    StageNone,
-		Title:    "Discovery is disabled, or runs less often than it appears",
+		Title:    "Topic or group discovery is off, or slower than it appears",
 	},
 	{
 		Code:     codes.TwoWayFlows,
@@ -187,7 +187,7 @@ var configCodes = []CodeInfo{
 		Slugs:    []Slug{slugs.StrimziUnknownField, slugs.StrimziNotReady},
 		Severity: Error,
 		Stage:    StageNone,
-		Title:    "The resource has a wrong field, or the operator does not apply it",
+		Title:    "The Strimzi resource has a wrong field, or is not applied",
 	},
 	{
 		Code:     codes.ExactlyOnceIncomplete,
@@ -201,7 +201,7 @@ var configCodes = []CodeInfo{
 		Slug:     slugs.OffsetSyncsConflict,
 		Severity: Error,
 		Stage:    StageNone,
-		Title:    "Offset syncs are both disabled and configured, which is rejected",
+		Title:    "Offset syncs cannot be both disabled and configured",
 	},
 	{
 		Code:     codes.ErrorsTolerated,

@@ -19,7 +19,7 @@ var offsetCodes = []CodeInfo{
 		Slug:     slugs.CheckpointsEmpty,
 		Severity: Error,
 		Stage:    StageCheckpoints,
-		Title:    "No eligible group has a checkpoint",
+		Title:    "None of the groups that should have a checkpoint has one",
 	},
 	{
 		Code:     codes.GroupFilteredOut,
@@ -112,7 +112,7 @@ var offsetCodes = []CodeInfo{
 		Slug:     slugs.GroupWithoutCheckpoint,
 		Severity: Error,
 		Stage:    StageCheckpoints,
-		Title:    "An eligible group or partition lacks a checkpoint",
+		Title:    "A group or partition that should have a checkpoint has none",
 	},
 	{
 		Code:     codes.GroupNeverCommitted,
@@ -126,7 +126,7 @@ var offsetCodes = []CodeInfo{
 		Slug:     slugs.CommitOnForeignRemoteTopic,
 		Severity: Info,
 		Stage:    StageCheckpoints,
-		Title:    "This flow does not translate topics that came from the target",
+		Title:    "Offsets in topics that came from the target are not translated",
 	},
 	{
 		Code:     codes.GroupNotOnSource,
@@ -169,7 +169,7 @@ var offsetCodes = []CodeInfo{
 		Slug:     slugs.TargetAheadOfCheckpoint,
 		Severity: Error,
 		Stage:    StageCommit,
-		Title:    "The target offset is above the checkpoint and is never lowered",
+		Title:    "The group's offset on the target is ahead of its checkpoint",
 	},
 	{
 		Code:     codes.TargetBehindCheckpoint,

@@ -19,7 +19,7 @@ var translateCodes = []CodeInfo{
 		Slug:     slugs.PlanStale,
 		Severity: Error,
 		Stage:    StageNone,
-		Title:    "The plan is too old, or the state has changed since",
+		Title:    "The plan is too old, or the state changed after it was made",
 	},
 	{
 		Code:     codes.WrongCluster,
@@ -77,7 +77,7 @@ var translateCodes = []CodeInfo{
 		Slugs:    []Slug{slugs.MayNotHold},
 		Severity: Error,
 		Stage:    StageNone,
-		Title:    "MirrorMaker 2 overwrites the offset that is set",
+		Title:    "MirrorMaker 2 would overwrite the offset that mm2doctor sets",
 	},
 	{
 		Code:     codes.JournalUnwritable,
