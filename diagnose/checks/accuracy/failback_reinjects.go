@@ -80,11 +80,12 @@ type loopingTopics struct {
 func (p loopingTopics) Finding() *finding.Finding {
 	f, first, policy := p.flow, p.topics[0], mm2.ShortClass(p.flow.Policy.Class)
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("%s and %s both replicate %s under the same name: %s has no cycle detection, so each "+
-			"flow treats the other's writes as new records",
+		Cause: fmt.Sprintf("%s and %s both replicate %s under the same name. %s does not detect loops, so each flow "+
+			"treats the other's writes as new records",
 			f.Name(), f.ReverseFlow().Name(), flow.JoinTruncated(p.topics, 3), policy),
-		Consequence: "Every record is replicated back to its origin in an endless loop; a reverse flow that starts " +
-			"from the beginning first re-injects the whole backlog. Group offsets on both clusters become meaningless.",
+		Consequence: "Every record is replicated back to its origin in an endless loop. If the reverse flow starts " +
+			"from the beginning, it first sends all old records back. Group offsets on both clusters become " +
+			"meaningless.",
 	}
 	fd.AddEvidence("policy of both", policy)
 	fd.AddEvidence("topics in both", flow.JoinTruncated(p.topics, 5))
@@ -106,9 +107,9 @@ func (p loopingTopics) Fixes(check.MergedFinding) []repair.Fix {
 	if repair.DeploymentMode(reverse) == mm2.ModeDedicated {
 		steps = []repair.Step{repair.DisableFlowStep()}
 	}
-	text := "Replicate a topic in only one direction at a time. For a failback: stop the forward flow, note the log " +
-		"end offsets of the topics on " + p.flow.Target + ", set them as the offsets of the reverse flow's source " +
-		"connector while it is stopped (" + howToAlterOffsets(reverse) + "), and only then start it. To replicate " +
+	text := "Replicate a topic in only one direction at a time. For a failback, stop the forward flow and note the " +
+		"log end offsets of the topics on " + p.flow.Target + ". Store those offsets in the reverse flow's stopped " +
+		"source connector (" + howToAlterOffsets(reverse) + "). Only then start the reverse flow. To replicate " +
 		"in both directions at once, use the default replication policy, which prefixes target topic names. " +
 		"First stop the loop:"
 	return []repair.Fix{{Flow: reverse, Text: text, Steps: steps}}
@@ -126,5 +127,5 @@ func howToAlterOffsets(f *flow.Flow) string {
 		return "PATCH /connectors/" + connector + "/offsets, Connect 3.6 or newer"
 	}
 	return "by writing records to " + repair.WorkerStorageTopic(f, "offset") +
-		" with the existing keys: dedicated mode has no REST API"
+		" with the existing keys"
 }

@@ -52,8 +52,8 @@ func TargetOffsetAwaitsReplicationReason(row flow.GroupPartition) *snapshot.Unkn
 		Code:    "moving",
 		Cluster: row.Flow.Target,
 		Why: fmt.Sprintf("the offset on %s (%d) is beyond the log end offset of the target topic (%d), which is "+
-			"still growing: MirrorMaker 2 up to 3.4.0 extrapolates offsets before their records arrive; check again "+
-			"when the group or the producers are idle, or upgrade", row.Flow.Target, p.offset, p.end),
+			"still growing. Versions up to 3.4.0 extrapolate offsets before their records arrive. Check again when "+
+			"the group or the producers are idle, or upgrade", row.Flow.Target, p.offset, p.end),
 	}
 }
 
@@ -65,11 +65,11 @@ type offsetBeyondLogEnd struct {
 func (p offsetBeyondLogEnd) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the offset on %s (%d) is %d beyond the log end offset of %s-%d (%d)",
+		Cause: fmt.Sprintf("the group's offset on %s is %d, which is %d past the end of %s-%d (log end offset %d)",
 			f.Target, p.offset, p.offset-p.end, row.TargetTopicName, row.Part, p.end),
-		Consequence: "A consumer that starts there is out of range and falls back to auto.offset.reset: latest " +
-			"skips records, earliest causes duplicates. Once the target topic grows past the offset, records are " +
-			"skipped silently.",
+		Consequence: "The target offset is out of range, so consumers fall back to auto.offset.reset. They skip " +
+			"records with latest, and get duplicates with earliest. Once the target topic grows past the offset, " +
+			"records are skipped silently.",
 	}
 	addTargetOffsetAndLogEnd(fd, row)
 	fd.AddEvidence("lag", p.end-p.offset)

@@ -71,7 +71,7 @@ func mayLeaveUntranslated(f *flow.Flow) bool {
 func describeUntranslated(fd *finding.Finding, what string, row flow.GroupPartition, limit targetOffsetLimit) {
 	f := row.Flow
 	fd.Cause = fmt.Sprintf("%s equals the untranslated source offset %d, but %s", what, limit.sourceOffset, limit)
-	fd.Consequence = "The offset refers to a different record on " + f.Target + ", or to none: consumers skip " +
+	fd.Consequence = "The offset refers to a different record on " + f.Target + ", or to none. Consumers skip " +
 		"records or get duplicates."
 	addSourceOffset(fd, row)
 	addTargetOffsetAndLogEnd(fd, row)
@@ -94,8 +94,8 @@ func (p untranslatedCheckpoint) Finding() *finding.Finding {
 	describeUntranslated(fd, "the checkpoint", p.row, p.limit)
 	if mayLeaveUntranslated(p.row.Flow) {
 		fd.Bugs = []string{"KAFKA-12635"}
-		fd.Cause += "; MirrorMaker 2 up to 3.2.3 does this if it has not read an offset sync for the partition yet " +
-			"(KAFKA-12635)"
+		fd.Cause += ". Versions up to 3.2.3 leave an offset untranslated if they have not read an offset sync for " +
+			"the partition yet (KAFKA-12635)"
 	}
 	return fd
 }

@@ -134,9 +134,9 @@ func (p partitionOfRecreatedTopic) Finding() *finding.Finding {
 	switch fd.Kind {
 	case kindOldSource, kindOldTarget:
 		fd.Severity = finding.Error
-		fd.Cause += "; " + p.stale.describe(row)
-		fd.Consequence = "These offsets refer to records that no longer exist: a consumer that starts there is out " +
-			"of range, or skips the records written until the log has grown past its offset."
+		fd.Cause += ". Also, " + p.stale.describe(row)
+		fd.Consequence = "The group's offsets refer to records that no longer exist. A consumer that starts from " +
+			"them is out of range, or skips the records written until the log has grown past its offset."
 	case kindNotTranslated:
 		fd.Consequence = "The group's offset on " + f.Target + " is not known to refer to the new topic, so a " +
 			"failover may skip records or repeat them."
@@ -152,25 +152,26 @@ func (s staleOffsets) describe(row flow.GroupPartition) string {
 	var parts []string
 	add := func(format string, args ...any) { parts = append(parts, fmt.Sprintf(format, args...)) }
 	if s.sourceBeyondEnd {
-		add("committed offset %d on %s belongs to the old source topic (the log end offset is %d)",
+		add("the group's offset %d on %s belongs to the old source topic, as the new one ends at %d",
 			sourceOffset, f.Source, logEnd(row.SourcePartition()))
 	}
 	if s.targetBeyondEnd {
 		end, _ := row.TargetLogEndOffset()
-		add("offset %d on %s belongs to the old target topic (the log end offset is %d)", targetOffset, f.Target, end)
+		add("the group's offset %d on %s belongs to the old target topic, as the new "+
+			"one ends at %d", targetOffset, f.Target, end)
 	}
 	if s.targetSkips != nil {
 		add("offset %d on %s belongs to the old target topic: offset sync %s maps %d to at most %d",
 			targetOffset, f.Target, formatSync(*s.targetSkips), sourceOffset, s.targetSkips.Downstream)
 	}
 	if s.checkpointBeyondEnd {
-		add("checkpoint offset %d is beyond the log end offset of the target topic", row.Checkpoint().OrZero().Downstream)
+		add("checkpoint offset %d is past the end of the target topic", row.Checkpoint().OrZero().Downstream)
 	}
 	if s.translationBeyondEnd != 0 {
 		add("MirrorMaker 2 translates source offset %d to %d, beyond the log end offset of the target topic",
 			sourceOffset, s.translationBeyondEnd)
 	}
-	return strings.Join(parts, ", ")
+	return strings.Join(parts, "; ")
 }
 
 func (p partitionOfRecreatedTopic) Fixes(m check.MergedFinding) []repair.Fix {
@@ -182,7 +183,7 @@ func (p partitionOfRecreatedTopic) Fixes(m check.MergedFinding) []repair.Fix {
 		return []repair.Fix{repair.ReplicateFromStartFix(f, repair.RecreatedTargetPartitions(f, rows))}
 	case kindNotTranslated:
 		text := fmt.Sprintf("Do not fail over yet. Once the records of the new topic are on %s, set the group's "+
-			"offset by comparing the records on both clusters, while it is empty there.", f.Target)
+			"offset with mm2doctor translate, while the group is empty there.", f.Target)
 		return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(f, rows, "--allow-rewind")...)
 	}
 	text := fmt.Sprintf("Do not change this group. The finding clears once %s-%d has grown past the old offset "+
@@ -204,6 +205,6 @@ func resetOnSourceFix(f *flow.Flow, rows []flow.GroupPartition) []repair.Fix {
 	}
 	steps = append(steps, repair.DeleteTargetOffsetsSteps(rows)...)
 	text := fmt.Sprintf("Give the groups that are not consuming the new topic on %s an offset in it, and delete "+
-		"their old offsets on %s; MirrorMaker 2 then commits the translation of the new offsets.", f.Source, f.Target)
+		"their old offsets on %s. MirrorMaker 2 then commits the translation of the new offsets.", f.Source, f.Target)
 	return repair.KafkaFix(text, repair.NextCommitWaitMs(f), steps...)
 }

@@ -71,11 +71,11 @@ func (p excessDuplicates) Finding() *finding.Finding {
 	}
 	why, bugs := p.whyImprecise()
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the group is at %d on %s, but should be at %d or later in %s-%d. So at least %d "+
-			"offsets would be consumed again, and the limit is %d (%s); %s",
-			p.targetOffset, f.Target, p.exactAtLeast, row.TargetTopicName, row.Part,
+		Cause: fmt.Sprintf("the group's offset on %s is %d, but the exact offset in %s-%d is %d or higher. At least "+
+			"%d offsets would be consumed again, and the limit is %d (%s). %s",
+			f.Target, p.targetOffset, row.TargetTopicName, row.Part, p.exactAtLeast,
 			p.duplicates, p.limit, limitOrigin, why),
-		Consequence: "A consumer that fails over gets these records as duplicates; none are skipped.",
+		Consequence: "A consumer that fails over gets duplicates, but skips no records.",
 		Observed:    p.evidence(),
 		Bugs:        bugs,
 	}
@@ -123,16 +123,16 @@ func (p excessDuplicates) whyImprecise() (why string, bugs []string) {
 	leavesLastRecordsUnsynced := !version.IsZero() && version.AtLeast(3, 4, 1) && version.Before(3, 7, 0)
 	switch {
 	case lagMax >= flow.HugeOffsetLagMax:
-		return fmt.Sprintf("with %s = %d, a partition gets hardly any offset syncs after its first record: every "+
-			"offset is translated to that record, which skips nothing but is useless", mm2.KeyOffsetLagMax, lagMax), nil
+		return fmt.Sprintf("With %s = %d, a partition gets hardly any offset syncs after its first record. Every "+
+			"offset is translated to that record, so groups start over", mm2.KeyOffsetLagMax, lagMax), nil
 	case behind > 0 && leavesLastRecordsUnsynced:
-		return fmt.Sprintf("the newest offset sync is %d records behind the committed offset, and before 3.7.0 the "+
-			"last records of an idle partition get no offset sync (KAFKA-15906)", behind), []string{"KAFKA-15906"}
+		return fmt.Sprintf("The newest offset sync is %d records behind the committed offset. Before version 3.7.0, "+
+			"the last records of an idle partition get no offset sync (KAFKA-15906)", behind), []string{"KAFKA-15906"}
 	case generations.Has(mm2.Gen341) || generations.Has(mm2.Gen352):
-		return "up to 3.7.0, the checkpoint task discards all but the newest offset sync whenever it starts " +
-			"(KAFKA-15905); in every version, a burst of records also drops offset syncs", []string{"KAFKA-15905"}
+		return "Up to version 3.7.0, the checkpoint task discards all but the newest offset sync whenever it starts " +
+			"(KAFKA-15905). In every version, a burst of records also drops offset syncs", []string{"KAFKA-15905"}
 	}
-	return "MirrorMaker 2 translates less exactly the more a group lags, and after a burst of records", nil
+	return "Consumer lag and bursts of records make MirrorMaker 2's translation less exact", nil
 }
 
 func (excessDuplicates) Fixes(m check.MergedFinding) []repair.Fix {
@@ -140,7 +140,7 @@ func (excessDuplicates) Fixes(m check.MergedFinding) []repair.Fix {
 	wait := f.OffsetFlushDeadlineMs() + repair.NextCommitWaitMs(f)
 	if lagMax, setting := f.OffsetLagMax(); lagMax > flow.DefaultOffsetLagMax && !setting.Default {
 		text := fmt.Sprintf("Lower %s on the source connector to its default, %d. This only affects records "+
-			"replicated from then on; a group benefits once it has passed the first of them.",
+			"replicated from then on. A group benefits once it has passed the first of them.",
 			mm2.KeyOffsetLagMax, flow.DefaultOffsetLagMax)
 		lower := repair.SetSourceConnectorConfigStep(f, mm2.KeyOffsetLagMax, strconv.Itoa(flow.DefaultOffsetLagMax))
 		return repair.MM2Fix(text, wait, lower)
@@ -153,6 +153,6 @@ func (excessDuplicates) Fixes(m check.MergedFinding) []repair.Fix {
 		return repair.MM2Fix(text, wait, repair.UpgradeStep(mm2.RecommendedRelease))
 	}
 	text := "The offset on " + f.Target + " becomes more accurate as the group catches up on " + f.Source + ". If " +
-		"you cannot wait, set exact offsets by comparing the records on both clusters."
+		"you cannot wait, set the exact offsets with mm2doctor translate."
 	return repair.MM2Fix(text, 0, repair.SetExactOffsetsSteps(f, m.GroupPartitions())...)
 }

@@ -127,29 +127,29 @@ func (r recreationEvidence) describe(fd *finding.Finding, row flow.GroupPartitio
 	if r.targetID != nil {
 		causes = append(causes, r.targetID.describe(fd, row.TargetTopicName, f.Target))
 	}
-	const beyondEnd = "an offset sync refers to record %d of %s-%d (offset %d), but the log end offset on %s is %d: " +
-		"the %s topic was recreated or truncated"
+	const beyondEnd = "the %s topic was recreated or truncated. An offset sync refers to offset %d of %s-%d, but " +
+		"that partition ends at %d on %s"
 	if b := r.beyondSourceEnd; b != nil {
 		causes = append(causes,
-			fmt.Sprintf(beyondEnd, b.sync.Upstream, row.Topic, row.Part, b.sync.Offset, f.Source, b.end, "source"))
+			fmt.Sprintf(beyondEnd, "source", b.sync.Upstream, row.Topic, row.Part, b.end, f.Source))
 		fd.AddEvidence("sync", formatSyncWithOffset(b.sync))
 		fd.AddEvidence("end on "+f.Source, b.end)
 	}
 	if b := r.beyondTargetEnd; b != nil {
 		causes = append(causes, fmt.Sprintf(beyondEnd,
-			b.sync.Downstream, row.TargetTopicName, row.Part, b.sync.Offset, f.Target, b.end, "target"))
+			"target", b.sync.Downstream, row.TargetTopicName, row.Part, b.end, f.Target))
 		fd.AddEvidence("sync", formatSyncWithOffset(b.sync))
 		fd.AddEvidence("end of the copy", b.end)
 	}
 	if w := r.downstreamRewind; w != nil {
-		causes = append(causes, fmt.Sprintf("the upstream offset of the offset syncs advanced from %d to %d while "+
-			"the downstream offset dropped from %d to %d: the target topic was recreated or truncated in between",
+		causes = append(causes, fmt.Sprintf("the target topic was recreated or truncated. Between two offset syncs, "+
+			"the source offset rose from %d to %d, but the target offset dropped from %d to %d",
 			w.before.Upstream, w.after.Upstream, w.before.Downstream, w.after.Downstream))
 		fd.AddEvidence("syncs", formatSync(w.before)+", then "+formatSync(w.after))
 	}
 	if c := r.checkpointBeforeFirstTargetRecord; c != nil {
-		causes = append(causes, fmt.Sprintf("the checkpoint %d -> %d was written before the first record of %s-%d "+
-			"(offset sync %d -> 0): the target topic has been recreated since",
+		causes = append(causes, fmt.Sprintf("the target topic was recreated. The checkpoint %d -> %d is older than "+
+			"the first record of %s-%d (offset sync %d -> 0)",
 			c.Upstream, c.Downstream, row.TargetTopicName, row.Part, row.SyncSummary().OrZero().Oldest.Upstream))
 	}
 	fd.Cause = strings.Join(causes, "; ")

@@ -81,9 +81,9 @@ func (p wrongExtrapolation) Finding() *finding.Finding {
 	f, c := p.row.Flow, p.checkpoint
 	distance := c.Upstream - p.base.Upstream
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("MirrorMaker 2 translated source offset %d to %d, by extrapolating from an old offset "+
-			"sync (%s) over %d offsets, but %s. Extrapolation goes wrong after compaction or "+
-			"transactions", c.Upstream, c.Downstream, formatSync(p.base), distance, p.limit),
+		Cause: fmt.Sprintf("MirrorMaker 2 translated source offset %d to %d, but %s. It extrapolated from an offset "+
+			"sync (%s) that is %d offsets back. Compaction or transactions can make such an "+
+			"estimate too high", c.Upstream, c.Downstream, p.limit, formatSync(p.base), distance),
 		Consequence: "Consumers that fail over skip records or are out of range (negative lag).",
 		Bugs:        []string{"KAFKA-12468"},
 	}

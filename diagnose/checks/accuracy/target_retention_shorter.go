@@ -55,13 +55,14 @@ type deletedUnconsumedRecords struct {
 func (p deletedUnconsumedRecords) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("committed offset %d on %s corresponds to offset %d or lower in %s-%d, but that partition "+
-			"now starts at %d", row.SourceOffset().OrZero(), f.Source, p.exactAtMost, row.TargetTopicName, row.Part, p.logStart),
-		Consequence: fmt.Sprintf("At least %d offsets that the group has not consumed were deleted on %s: after a "+
+		Cause: fmt.Sprintf("the group's offset %d on %s corresponds to offset %d or lower in %s-%d, but that "+
+			"partition now starts at "+
+			"%d", row.SourceOffset().OrZero(), f.Source, p.exactAtMost, row.TargetTopicName, row.Part, p.logStart),
+		Consequence: fmt.Sprintf("At least %d offsets that the group has not consumed were deleted on %s. After a "+
 			"failover they are never consumed.", p.logStart-p.exactAtMost, f.Target),
 	}
 	if deleted := row.CountDeletedOnTarget(row.OffsetBounds(row.SourceOffset().OrZero())); deleted != nil {
-		fd.Consequence = fmt.Sprintf("%s records that the group has not consumed were deleted on %s: after a "+
+		fd.Consequence = fmt.Sprintf("%s records that the group has not consumed were deleted on %s. After a "+
 			"failover they are never consumed.", deleted, f.Target)
 	}
 	addSourceOffset(fd, row)
@@ -77,14 +78,16 @@ func (p deletedUnconsumedRecords) Finding() *finding.Finding {
 	switch {
 	case len(p.shorter) > 0:
 		s := p.shorter[0]
-		fd.Cause += fmt.Sprintf(": %s is %s there and %s on %s", s.Key, s.OnTarget, s.OnSource, f.Source)
+		fd.Cause += fmt.Sprintf(". The topic's %s is %s on %s, but %s on %s",
+			s.Key, s.OnTarget, f.Target, s.OnSource, f.Source)
 		fd.AddEvidence(s.Key+" on "+f.Source, s.OnSource)
 		fd.AddEvidence(s.Key+" on "+f.Target, s.OnTarget)
 	case p.isRetentionKnown:
-		fd.Cause += "; its retention is not shorter than on " + f.Source + " now, so it was shorter earlier, records " +
-			"were deleted manually, or their timestamps differ"
+		fd.Cause += ". The target topic's retention is not " +
+			"shorter than on " + f.Source + " now. Either it was shorter earlier, records were deleted manually, or " +
+			"their timestamps differ"
 	default:
-		fd.Cause += "; the retention of the two topics is unknown"
+		fd.Cause += ". The retention of the two topics is unknown"
 	}
 	return fd
 }
@@ -104,8 +107,9 @@ func (p deletedUnconsumedRecords) Fixes(m check.MergedFinding) []repair.Fix {
 	if len(p.shorter) > 0 {
 		steps = append(steps, matchSourceSettingsStep(p.row, p.shorter))
 	}
-	text := fmt.Sprintf("Before a failover, let the group consume past the deleted records on %s. Retain the target "+
-		"topic as long as the source topic, and do not delete its records manually.", f.Source)
+	text := fmt.Sprintf("Before a failover, let the group keep consuming on %s until it is past the records that the "+
+		"target has deleted. Give the target topic the source topic's retention, and do not delete its records "+
+		"manually.", f.Source)
 	replicateAgain := repair.ReplicateFromStartFix(f, repair.RecreatedTargetPartitions(f, m.GroupPartitions()), steps...)
 	replicateAgain.Text = "If that is not possible: " + replicateAgain.Text
 	return append(repair.KafkaFix(text, 0, steps...), replicateAgain)

@@ -101,7 +101,7 @@ func (p differingTopic) Finding() *finding.Finding {
 	fd := &finding.Finding{Slug: p.slug}
 	var causes []string
 	for _, d := range p.differences {
-		causes = append(causes, fmt.Sprintf("%s of %s is %s on %s, and %s on %s",
+		causes = append(causes, fmt.Sprintf("%s of %s is %s on %s, but the source topic has %s on %s",
 			d.Key, row.TargetTopicName, d.OnTarget, f.Target, d.OnSource, f.Source))
 		fd.AddEvidence(d.Key+" on "+f.Source, d.OnSource)
 		fd.AddEvidence(d.Key+" on "+f.Target, d.OnTarget)
@@ -115,10 +115,11 @@ func (p differingTopic) Finding() *finding.Finding {
 	switch p.slug {
 	case slugs.TargetKeepsLess:
 		fd.Consequence = "After a failover, a consumer that lags or starts from the beginning misses records that " +
-			f.Source + " keeps."
+			"still exist on " + f.Source + "."
 	case slugs.TargetAcceptsLess:
 		fd.Title = "The target topic rejects records that the source topic accepts"
-		fd.Consequence = "The first such record fails the source task, or is dropped with errors.tolerance=all."
+		fd.Consequence = "The first record that the target rejects fails the source task. With errors.tolerance=all, " +
+			"the record is dropped instead."
 	default:
 		fd.Severity, fd.Title = finding.Info, "The target topic replaces the records' timestamps"
 		fd.Consequence = "Consumers on " + f.Target + " see the time of replication. No record is lost."
@@ -140,12 +141,12 @@ func (differingTopic) Fixes(m check.MergedFinding) []repair.Fix {
 		}
 	}
 	if len(steps) == 0 {
-		text := "The settings do not explain it: the retention was shorter earlier, or records were deleted " +
-			"manually. If " + f.Target + " needs them, replicate the topic again (MM2D-118)."
+		text := "The settings do not explain the missing records. The retention was shorter earlier, or records were " +
+			"deleted manually. If " + f.Target + " needs them, replicate the topic again (MM2D-118)."
 		return repair.KafkaFix(text, 0)
 	}
-	text := "Unless the difference is intended, give the target topic the source topic's settings. That brings back no " +
-		"record that is already gone: mm2doctor compare lists those."
+	text := "Unless the difference is intended, give the target topic the source topic's settings. This does not " +
+		"restore deleted records. To list them, run mm2doctor compare."
 	if rest := len(steps) - maxTopicsInFix; rest > 0 {
 		steps = steps[:maxTopicsInFix]
 		text += fmt.Sprintf(" Do the same for %s, or change the defaults of the brokers of %s.",

@@ -64,9 +64,9 @@ type skippedRecord struct {
 func (p skippedRecord) newFinding() *finding.Finding {
 	f, atLeast := p.row.Flow, p.targetOffset-p.sync.Downstream
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the group is at %d on %s, but should be at %d or lower. It is at %d on %s, and an "+
-			"offset sync maps %s",
-			p.targetOffset, f.Target, p.sync.Downstream, p.sourceOffset, f.Source, formatSync(p.sync)),
+		Cause: fmt.Sprintf("the group's offset on %s is %d, but should be %d or lower. That limit follows from its "+
+			"offset on %s (%d) and the offset sync %s",
+			f.Target, p.targetOffset, p.sync.Downstream, f.Source, p.sourceOffset, formatSync(p.sync)),
 		Consequence: fmt.Sprintf("A consumer that fails over skips at least %d offsets; they exist on %s but are "+
 			"never consumed.", atLeast, f.Target),
 	}
@@ -94,8 +94,7 @@ type skippingCheckpoint struct {
 func (p skippingCheckpoint) Finding() *finding.Finding {
 	fd, c := p.newFinding(), p.checkpoint
 	fd.AddEvidence("C", finding.FormatOffsetPair(c.Upstream, c.Downstream))
-	fd.Cause += fmt.Sprintf(". The wrong offset came from MirrorMaker 2, because its checkpoint (%d -> %d) is too "+
-		"high as well",
+	fd.Cause += fmt.Sprintf(". The wrong offset came from MirrorMaker 2, whose checkpoint (%d -> %d) is also too high",
 		c.Upstream, c.Downstream)
 	if p.row.Flow.MayExtrapolate() {
 		fd.Bugs = []string{"KAFKA-12468"}
@@ -115,12 +114,12 @@ func (p skippingCommit) Finding() *finding.Finding {
 	fd.Kind = kindCommitOnly
 	if before, isConsuming := p.row.PreviousSourceOffset(); isConsuming {
 		fd.AddEvidence("U before", before)
-		fd.Cause += fmt.Sprintf("; the group is consuming on %s, so its offset there is the correct one", f.Source)
+		fd.Cause += fmt.Sprintf(". The group is consuming on %s, so its offset there is the correct one", f.Source)
 		return fd
 	}
 	fd.Severity = finding.Warning
-	fd.Cause += fmt.Sprintf("; no checkpoint explains it. Either it was set manually, by another tool or in a drill "+
-		"(and skips records), or the group has failed over to %s (and it is correct). Use --observe to see whether "+
+	fd.Cause += fmt.Sprintf(". No checkpoint explains the offset. If it was set manually, by another tool or in a "+
+		"drill, it skips records. If the group has failed over to %s, it is correct. Use --observe to see whether "+
 		"the group is still consuming on %s", f.Target, f.Source)
 	return fd
 }

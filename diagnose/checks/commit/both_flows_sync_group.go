@@ -101,16 +101,16 @@ func (p syncInBothDirections) Finding() *finding.Finding {
 	f, reverse := p.flow, p.flow.ReverseFlow()
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("%s and %s both commit offsets for the group", f.Name(), reverse.Name()),
-		Consequence: fmt.Sprintf("Whenever the group is briefly empty on the cluster where it runs, the flow into "+
-			"that cluster may overwrite its offsets with an older translation: %s commits on %s.", f.Name(), f.Target),
+		Consequence: fmt.Sprintf("If the group runs on %[2]s, the flow %[1]s may overwrite its offsets there with "+
+			"older ones whenever its consumers stop briefly. The opposite flow may do the same on the "+
+			"other cluster.", f.Name(), f.Target),
 		Bugs: []string{"KAFKA-18995", "KAFKA-19794"},
 	}
 	if p.runsOnlyOnTarget {
-		fd.Cause = fmt.Sprintf("the group runs on %s, but %s commits offsets for it there, although only %s should "+
-			"sync it", f.Target, f.Name(), reverse.Name())
+		fd.Cause = fmt.Sprintf("the group runs on %s, yet the flow %s commits offsets for it there. Only %s should "+
+			"sync this group", f.Target, f.Name(), reverse.Name())
 	}
-	fd.Cause += ". It has checkpoints from both flows, and MirrorMaker 2 does not know " +
-		"which cluster is ahead"
+	fd.Cause += ". Both flows write checkpoints for the group, and MirrorMaker 2 does not know which cluster is ahead"
 	fd.AddEvidence(f.Name(), p.offsetsText(f))
 	fd.AddEvidence(reverse.Name(), p.offsetsText(reverse))
 	addGroupStateEvidence(fd, f.Dst, p.group)
@@ -129,6 +129,6 @@ func (p syncInBothDirections) offsetsText(f *flow.Flow) string {
 
 func (syncInBothDirections) Fixes(m check.MergedFinding) []repair.Fix {
 	text := fmt.Sprintf("Sync group offsets only from the active to the standby cluster. If the group runs on %s, "+
-		"exclude it from %s until it fails back", m.Flow.Target, m.Flow.Name())
+		"add it to groups.exclude of %s until the failback", m.Flow.Target, m.Flow.Name())
 	return []repair.Fix{excludeGroupsFix(m.Flow, m.GroupPartitions(), text)}
 }

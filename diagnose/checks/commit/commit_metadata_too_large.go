@@ -76,16 +76,16 @@ type oversizedMetadata struct {
 func (p oversizedMetadata) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the group commits on %s with %d characters of metadata, which MirrorMaker 2 passes on, "+
-			"but the brokers of %s accept at most %d: they reject the commit (OFFSET_METADATA_TOO_LARGE), so the "+
-			"offset there stays at %s although %d is pending",
+		Cause: fmt.Sprintf("the group's commits on %s carry %d characters of metadata, but the brokers of %s accept "+
+			"at most %d. MirrorMaker 2 passes the metadata on, so its commit is rejected "+
+			"(OFFSET_METADATA_TOO_LARGE). The target offset stays at %s instead of %d",
 			f.Source, p.length, f.Target, p.limit, targetOffsetText(row), row.Checkpoint().OrZero().Downstream),
-		Consequence: "After a failover the group resumes too early, or according to auto.offset.reset. The group's " +
-			"other partitions are committed.",
+		Consequence: "After a failover, the group resumes from an old offset, or falls back to auto.offset.reset if " +
+			"it has none. Offsets of its other partitions are still synced.",
 	}
 	if v := f.PossibleReleases().Version; v.IsZero() || v.Before(3, 4, 0) {
 		fd.Bugs = []string{"KAFKA-14095"}
-		fd.Cause += "; up to 3.3.2 MirrorMaker 2 does not log it (KAFKA-14095)"
+		fd.Cause += ". Versions up to 3.3.2 do not log the rejection (KAFKA-14095)"
 	}
 	fd.AddEvidence("length of the metadata", p.length)
 	fd.AddEvidence(keyMetadataMax+" on "+f.Target, p.limit)
@@ -104,8 +104,8 @@ func (p oversizedMetadata) Fixes(m check.MergedFinding) []repair.Fix {
 			newLimit *= 2
 		}
 	}
-	text := fmt.Sprintf("Give the brokers of %s the same limit as those of %s, or make the application commit less "+
-		"metadata. The latter helps only once the group commits a new offset.",
+	text := fmt.Sprintf("Give the brokers of %s the same metadata limit as those of %s, or make the application "+
+		"commit less metadata. Less metadata helps only once the group commits a new offset.",
 		f.Target, f.Source)
 	return repair.KafkaFix(text, repair.NextCommitWaitMs(f), repair.SetBrokerConfigStep(f.Dst, keyMetadataMax, p.limit, newLimit))
 }

@@ -51,8 +51,8 @@ func groupsOf(rows []flow.GroupPartition) (groups []string) {
 func failBackFix(f *flow.Flow, rows []flow.GroupPartition) repair.Fix {
 	fix := repair.Fix{
 		Mode: mm2.ModeKafka,
-		Text: fmt.Sprintf("Only if the group really processed those records on %s (a failover, not a drill): advance "+
-			"its offsets on %s to match, before it runs on that cluster again.", f.Target, f.Source),
+		Text: fmt.Sprintf("Only if the group really processed the records on %s (a failover, not a drill): move its "+
+			"offsets on %s forward to match. Do so before the group runs there again.", f.Target, f.Source),
 	}
 	for _, group := range groupsOf(rows) {
 		fix.Steps = append(fix.Steps, repair.ManualStep{
@@ -67,8 +67,9 @@ func failBackFix(f *flow.Flow, rows []flow.GroupPartition) repair.Fix {
 func rewindToExactOffsetsFix(f *flow.Flow, rows []flow.GroupPartition) repair.Fix {
 	return repair.Fix{
 		Mode: mm2.ModeKafka,
-		Text: fmt.Sprintf("If this comes from a failover drill or a rewind on %s, rewind the group on %s to the "+
-			"exact offset while it has no members there. You can undo that.", f.Source, f.Target),
+		Text: fmt.Sprintf("If the high offset is left from a failover drill or from a rewind on %s, rewind the group "+
+			"on %s with mm2doctor translate. The group must have no members there. You can "+
+			"undo the rewind.", f.Source, f.Target),
 		Steps: repair.SetExactOffsetsSteps(f, rows, "--allow-rewind"),
 	}
 }

@@ -152,11 +152,12 @@ func (p consumptionOnBoth) Finding() *finding.Finding {
 	source, target := p.onSource, p.onTarget
 	f, group := source.row.Flow, source.row.Group
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the group is consuming on both clusters: between two snapshots it moved from %d to %d on "+
-			"%s, and on %s from %d to %d, which matches no checkpoint",
+		Cause: fmt.Sprintf("the group is consuming on both clusters. Between two snapshots, its offset moved from %d "+
+			"to %d on %s. On %s it moved from %d to %d, an offset that no checkpoint explains",
 			source.before, source.now, f.Source, f.Target, target.before, target.now),
-		Consequence: "Both clusters process the same records. When the group is briefly empty on " + f.Target + ", ",
-		Bugs:        []string{"KAFKA-19794"},
+		Consequence: "Both clusters process the same records. If the group briefly has " +
+			"no members on " + f.Target + ", ",
+		Bugs: []string{"KAFKA-19794"},
 	}
 	fd.AddEvidence(fmt.Sprintf("U of %s-%d", source.row.Topic, source.row.Part), source.String())
 	fd.AddEvidence(fmt.Sprintf("T of %s-%d", target.row.TargetTopicName, target.row.Part), target.String())
@@ -170,15 +171,15 @@ func (p consumptionOnBoth) Finding() *finding.Finding {
 		fd.AddEvidence("C.down", checkpoint)
 	}
 	if checkpoint > target.now {
-		fd.Consequence += fmt.Sprintf("MirrorMaker 2 moves it from %d to %d: the %d offsets in between are skipped there.",
+		fd.Consequence += fmt.Sprintf("MirrorMaker 2 moves its offset there from %d to %d, which skips %d offsets.",
 			target.now, checkpoint, checkpoint-target.now)
 	} else {
-		fd.Consequence += "MirrorMaker 2 may commit all its checkpoints unconditionally, which can rewind it " +
-			"(KAFKA-19794); once " + f.Source + " is ahead, it moves the group forward and records are skipped."
+		fd.Consequence += "MirrorMaker 2 may rewind the group to its checkpoints " +
+			"(KAFKA-19794). Once " + f.Source + " is ahead, MirrorMaker 2 moves the group forward, which skips records."
 	}
 	if !p.hasTargetMembers {
 		fd.Severity = finding.Warning
-		fd.Cause += "; the group has no members on " + f.Target + ", so the commits come from a consumer that uses " +
+		fd.Cause += ". The group has no members on " + f.Target + ", so the commits come from a consumer that uses " +
 			"assign(), or from someone setting offsets"
 	}
 	return fd
@@ -193,7 +194,7 @@ func (p consumptionOnBoth) Fixes(m check.MergedFinding) []repair.Fix {
 		consumers = memberList(flow.LookupGroup(f.Dst, group).OrZero().Members.OrZero())
 	}
 	ifBoth := fmt.Sprintf("If both should consume: give the consumers on %s their own group ID.", f.Target)
-	ifMoved := fmt.Sprintf("If it has moved to %s: stop its consumers on %s and exclude it from %s",
-		f.Target, f.Source, f.Name())
+	ifMoved := fmt.Sprintf("If the group has moved to %s: stop its consumers on %s. Add the group to groups.exclude "+
+		"of %s", f.Target, f.Source, f.Name())
 	return []repair.Fix{stopConsumersFix(f, group, consumers, ifBoth), excludeGroupsFix(f, m.GroupPartitions(), ifMoved)}
 }

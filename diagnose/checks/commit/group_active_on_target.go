@@ -87,16 +87,17 @@ func (p membersOnTarget) Finding() *finding.Finding {
 		p.describeBlockedCommit(fd)
 	case p.mayBlockCommit:
 		fd.Severity = finding.Warning
-		fd.Cause += "; the broker rejects MirrorMaker 2's commits while the group has members. Only its checkpoint " +
-			"can show whether a commit is pending"
+		fd.Cause += ". The broker rejects MirrorMaker 2's commits while the group has members. Only the group's " +
+			"checkpoint can show whether a commit is pending"
 		fd.Consequence = "The group's offsets on " + f.Target + " are not synced from " + f.Source + ". This is " +
 			"expected after a failover."
 	default:
 		fd.Severity, fd.Kind = finding.Info, check.KindHarmless
 		fd.Cause += "; no commit is pending"
 		fd.Consequence = "MirrorMaker 2 does not change the offsets of a group that has members. This is expected " +
-			"after the group has failed over to " + f.Target + "; if it is also still consuming on " + f.Source +
-			", each record is processed twice: `--observe 20s` shows whether it commits on both clusters (MM2D-308)."
+			"after the group has failed over to " + f.Target + ". If the group is also still consuming on " + f.Source +
+			", each record is processed twice. `--observe 20s` shows whether the group commits on both clusters " +
+			"(MM2D-308)."
 	}
 	return fd
 }
@@ -108,9 +109,9 @@ func (p membersOnTarget) describeBlockedCommit(fd *finding.Finding) {
 	}
 	fd.AddEvidence("waiting", fmt.Sprintf("%s = %d", origin, p.blocked.offset))
 	fd.Cause += fmt.Sprintf(". The broker rejects MirrorMaker 2's commit while the group has members "+
-		"(UNKNOWN_MEMBER_ID), so its offset stays at %s instead of %d", targetOffsetText(p.row), p.blocked.offset)
-	fd.Consequence = "The group's offsets on " + f.Target + " no longer follow those on " + f.Source + ": after a " +
-		"failover it continues from wherever its members on " + f.Target + " are."
+		"(UNKNOWN_MEMBER_ID). The group's offset stays at %s instead of %d", targetOffsetText(p.row), p.blocked.offset)
+	fd.Consequence = "The group's offsets on " + f.Target + " no longer follow those on " + f.Source + ". After a " +
+		"failover, the group continues from the offsets that its consumers on " + f.Target + " commit."
 }
 
 // Fixes returns two alternatives: stop the group's consumers on the target, or exclude the group from the flow if it
@@ -123,7 +124,7 @@ func (p membersOnTarget) Fixes(m check.MergedFinding) []repair.Fix {
 		closing += " A static member (group.instance.id) stays in the group until its session times out."
 	}
 	ifMoved := fmt.Sprintf("If %s has taken over: MirrorMaker 2 may rewind %s there when its consumers restart "+
-		"(KAFKA-19794). Exclude it from %s", f.Target, group, f.Name())
+		"(KAFKA-19794). Add the group to groups.exclude of %s", f.Target, group, f.Name())
 	return []repair.Fix{
 		stopConsumersFix(f, group, memberList(members), closing),
 		excludeGroupsFix(f, m.GroupPartitions(), ifMoved),

@@ -58,8 +58,9 @@ func (p movedGroup) Finding() *finding.Finding {
 		Kind:     kindMoved,
 		Notice:   "moved to " + f.Target,
 		Cause:    fmt.Sprintf("the group has moved: it has members on %s and none on %s", f.Target, f.Source),
-		Consequence: fmt.Sprintf("It continues from its own offsets on %s, which do not show where its consumers "+
-			"started. If this was a drill, a failover skips what the drill consumed.", f.Target),
+		Consequence: fmt.Sprintf("The group continues from the offsets that it committed on %s. These do not show "+
+			"where its consumers started. If the move was a drill, a failover skips what the "+
+			"drill consumed.", f.Target),
 	}
 	addGroupStateEvidence(fd, f.Dst, row.Group)
 	fd.AddEvidence("U", sourceOffset)
@@ -72,8 +73,8 @@ func (p movedGroup) Finding() *finding.Finding {
 		fd.Cause = fmt.Sprintf("the group has moved: its own consumers committed offset %d on %s %s, and it has been "+
 			"idle on %s since before that", targetOffset, f.Target, when, f.Source)
 	}
-	fd.Cause += fmt.Sprintf("; %s does not carry its progress back, so a failback resumes at offset %d on %s unless "+
-		"its offsets are translated first (translate --reverse)", f.Name(), sourceOffset, f.Source)
+	fd.Cause += fmt.Sprintf(". The flow %s does not sync the group's progress back. A failback resumes at offset %d "+
+		"on %s, unless you first run mm2doctor translate --reverse", f.Name(), sourceOffset, f.Source)
 	if p.isStillSynced {
 		fd.Kind, fd.Bugs = kindStillSynced, []string{"KAFKA-19794"}
 		fd.Notice += "; MirrorMaker 2 may rewind it until it is in groups.exclude"
@@ -86,7 +87,7 @@ func (p movedGroup) Fixes(m check.MergedFinding) (fixes []repair.Fix) {
 	f, rows := m.Flow, m.GroupPartitions()
 	if p.isStillSynced {
 		text := fmt.Sprintf("MirrorMaker 2 may rewind the group to its last checkpoint whenever its consumers on %s "+
-			"stop (KAFKA-19794). Add it to groups.exclude of %s", f.Target, f.Name())
+			"stop (KAFKA-19794). Add the group to groups.exclude of %s", f.Target, f.Name())
 		fixes = append(fixes, excludeGroupsFix(f, rows, text))
 	}
 	fixes = append(fixes, failBackFix(f, rows))

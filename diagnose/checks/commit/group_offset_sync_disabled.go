@@ -107,7 +107,7 @@ func (p unsyncedOffset) Finding() *finding.Finding {
 		if row.TargetOffset().Absent() {
 			fd.Severity = finding.Warning
 		}
-		fd.Cause += "; it is enabled in the opposite flow"
+		fd.Cause += ". The setting is true in the opposite flow"
 	case !p.setting.Default || !p.isAffectedNow:
 		fd.Severity = finding.Warning
 	}
@@ -132,7 +132,7 @@ func (unsyncedOffset) Fixes(m check.MergedFinding) []repair.Fix {
 			f.Source, words.ApplyConfigHint, reverse.Name())
 		return repair.MM2Fix(text, wait, enable)
 	}
-	text := "Enable group offset sync" + words.ApplyConfigHint + ". Groups that have members on " + f.Target +
-		" are not changed."
+	text := "Enable group offset sync" + words.ApplyConfigHint + ". A group is not synced while it " +
+		"has members on " + f.Target + "."
 	return repair.MM2Fix(text, wait, enable)
 }

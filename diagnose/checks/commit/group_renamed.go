@@ -172,12 +172,12 @@ type renamedGroup struct {
 func (p renamedGroup) Finding() *finding.Finding {
 	f, other := p.flow, p.onTarget.ID
 	fd := &finding.Finding{
-		Notice: "may run on " + f.Target + " under another group ID, which gets no translated offsets",
-		Cause: fmt.Sprintf("the group has no members on %s, while %s, which does not exist on %s, is active on %s "+
-			"and has offsets for the corresponding target topics: it may be the same application under another "+
-			"group ID", f.Target, other, f.Source, f.Target),
-		Consequence: fmt.Sprintf("If so, the translated offsets of %s are unused: %s started according to "+
-			"auto.offset.reset.", p.group, other),
+		Notice: "may run on " + f.Target + " under another group ID; MirrorMaker 2 syncs no offsets to that ID",
+		Cause: fmt.Sprintf("the group has no members on %[1]s, but %[2]s may be the same application under another "+
+			"group ID. %[2]s is active on %[4]s, has offsets for the corresponding target topics, and does not exist "+
+			"on %[3]s", f.Target, other, f.Source, f.Target),
+		Consequence: fmt.Sprintf("If %[1]s and %[2]s are the same application, the translated offsets are unused, "+
+			"and %[2]s started according to auto.offset.reset.", p.group, other),
 	}
 	fd.AddEvidence("group on "+f.Target, other)
 	fd.AddEvidence("topics", flow.JoinTruncated(p.topics, 5))

@@ -131,8 +131,8 @@ func (c conflictingTypes) newFinding() *finding.Finding {
 	f, group := c.flow, c.source.ID
 	fd := &finding.Finding{
 		Subject: finding.Subject{Group: group},
-		Cause: fmt.Sprintf("group %s is a %s group on %s and a %s group on %s, and these types cannot be converted",
-			group, c.onSource, f.Source, c.onTarget, f.Target),
+		Cause: fmt.Sprintf("group %s is a %s group on %s and a %s group on %s. Kafka cannot convert one type to the "+
+			"other", group, c.onSource, f.Source, c.onTarget, f.Target),
 		Consequence: fmt.Sprintf("The application cannot join the group on %s (GROUP_ID_NOT_FOUND or "+
 			"INCONSISTENT_GROUP_PROTOCOL), and its translated offsets are not used there.", f.Target),
 	}
@@ -145,10 +145,10 @@ func (c conflictingTypes) newFinding() *finding.Finding {
 
 func (c conflictingTypes) Fixes(check.MergedFinding) []repair.Fix {
 	f, group := c.flow, c.source.ID
-	text := "If the group on " + f.Target + " belongs to another application, change the group ID of one of them. " +
-		"If it is a leftover of this application, stop its members and delete it there"
+	text := "If the group on " + f.Target + " belongs to another application, give one of the two applications a new " +
+		"group ID. If the group is a leftover, stop its members and delete the group there"
 	if !c.source.IsShareOrStreams() {
-		text += "; MirrorMaker 2 then recreates the group"
+		text += ". MirrorMaker 2 then recreates the group"
 	}
 	tool := "kafka-consumer-groups.sh"
 	switch c.onTarget {
@@ -175,7 +175,7 @@ func (p consumerGroupConflict) Finding() *finding.Finding {
 	if p.flow.IsGroupOffsetSyncOn() == tristate.No {
 		fd.Severity = finding.Warning
 	} else if p.onTarget == kafka.TypeShare {
-		fd.Cause += "; the broker rejects MirrorMaker 2's commit on every group offset sync (GROUP_ID_NOT_FOUND)"
+		fd.Cause += ". The broker rejects each of MirrorMaker 2's commits (GROUP_ID_NOT_FOUND)"
 	}
 	return fd
 }
@@ -191,7 +191,7 @@ func (p shareOrStreamsConflicts) Finding() *finding.Finding {
 	fd.Severity = finding.Warning
 	if len(p.others) > 0 {
 		others := slices.Sorted(slices.Values(p.others))
-		fd.Cause += "; the same applies to " + flow.JoinTruncated(others, 5)
+		fd.Cause += ". The same applies to " + flow.JoinTruncated(others, 5)
 		fd.Subjects = check.SubjectsFromGroupIDs(slices.Sorted(slices.Values(append(others, p.source.ID))))
 	}
 	return fd

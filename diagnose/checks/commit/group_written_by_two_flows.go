@@ -78,11 +78,11 @@ type competingFlow struct {
 func (p competingFlow) Finding() *finding.Finding {
 	row, f, own := p.row, p.row.Flow, p.row.Checkpoint().OrZero()
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the flows %s and %s both commit an offset for the group on %s-%d, one %d and the other %d",
+		Cause: fmt.Sprintf("the flows %s and %s commit different offsets for the group in %s-%d: %d and %d",
 			f.Name(), p.other.Name(), row.TargetTopicName, row.Part, own.Downstream, p.checkpoint.Downstream),
-		Consequence: fmt.Sprintf("The higher offset wins: it reflects the group's progress on %s, which is unrelated "+
-			"to the group on %s, so consumers that fail over skip records or get duplicates. It stays after the fix, "+
-			"until translate sets it.", p.other.Source, f.Source),
+		Consequence: fmt.Sprintf("Consumers that fail over skip records or get duplicates, because the higher of two "+
+			"flows' offsets wins. That offset reflects progress on %s, which is unrelated to the group on %s. It "+
+			"stays after the fix, until you correct it with mm2doctor translate.", p.other.Source, f.Source),
 	}
 	fd.AddEvidence(f.Name(), finding.FormatOffsetPair(own.Upstream, own.Downstream))
 	fd.AddEvidence(p.other.Name(), finding.FormatOffsetPair(p.checkpoint.Upstream, p.checkpoint.Downstream))
@@ -96,8 +96,8 @@ func (p competingFlow) Finding() *finding.Finding {
 
 func (p competingFlow) Fixes(m check.MergedFinding) []repair.Fix {
 	f := m.Flow
-	text := fmt.Sprintf("Let only one flow commit the group's offsets on %s. If its consumers run on %s, exclude it "+
-		"from %s (otherwise from %s), or give the two applications separate group IDs",
+	text := fmt.Sprintf("Let only one flow commit the group's offsets on %[1]s. You can give the two applications "+
+		"separate group IDs. Or add the group to groups.exclude of %[3]s if it runs on %[2]s, and of %[4]s otherwise",
 		f.Target, f.Source, p.other.Name(), f.Name())
 	return []repair.Fix{excludeGroupsFix(p.other, m.GroupPartitions(), text)}
 }

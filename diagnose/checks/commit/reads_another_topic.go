@@ -50,18 +50,18 @@ func (p unprefixedSubscription) Finding() *finding.Finding {
 		fd.Severity = finding.Info
 		fd.Cause = fmt.Sprintf("consumers of %s previously consumed %s's local topic %s, not the target topic %s",
 			row.Group, f.Target, p.consumedTopic, row.TargetTopicName)
-		fd.Consequence = "If the application subscribes to the same name at the next failover, the replicated " +
-			"records will not be consumed."
+		fd.Consequence = "If the application subscribes to the source topic's name at the next failover, the " +
+			"replicated records will not be consumed."
 		return fd
 	}
-	fd.Cause = fmt.Sprintf("consumers of %s commit on %s's local topic %s, and the offset for target topic %s is "+
-		"still the one that MirrorMaker 2 committed: the application subscribes to the name that the topic has on %s",
+	fd.Cause = fmt.Sprintf("consumers of %s read %s's local topic %s, not the target topic %s. The application still "+
+		"subscribes to the name that the topic has on %s",
 		row.Group, f.Target, p.consumedTopic, row.TargetTopicName, f.Source)
-	fd.Consequence = fmt.Sprintf("The records replicated from %s to %s are not being consumed: %s.",
+	fd.Consequence = fmt.Sprintf("The records replicated from %s to %s are not being consumed. Unconsumed records: %s.",
 		f.Source, row.TargetTopicName, unconsumed)
 	if !row.IsIdleOnSource() {
 		fd.Severity = finding.Warning
-		fd.Cause += fmt.Sprintf("; the group is also active on %s, which may be intended", f.Source)
+		fd.Cause += fmt.Sprintf(". The group is also active on %s, which may be intended", f.Source)
 	}
 	return fd
 }
@@ -69,7 +69,7 @@ func (p unprefixedSubscription) Finding() *finding.Finding {
 func (p unprefixedSubscription) Fixes(check.MergedFinding) []repair.Fix {
 	row, f := p.row, p.row.Flow
 	text := fmt.Sprintf("Subscribe the application on %s to %s as well, or to a pattern that matches both names, "+
-		"such as (.*\\.)?%s. Its offset there is already committed.",
+		"such as (.*\\.)?%s. The group already has an offset for the target topic.",
 		f.Target, row.TargetTopicName, row.Topic)
 	return repair.KafkaFix(text, 0, repair.ManualStep{
 		Text:       "subscribe to " + row.TargetTopicName + ", restart the application, and verify that LAG decreases there",

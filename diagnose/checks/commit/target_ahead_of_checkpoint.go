@@ -150,10 +150,11 @@ func (p offsetAhead) Describe(fd *finding.Finding) {
 	fd.Cause = fmt.Sprintf("the group's offset on %s is %d, although its checkpoint is only "+
 		"%d", f.Target, p.offset, checkpoint.Downstream)
 	if p.predatesRewind {
-		fd.Cause = fmt.Sprintf("the group was rewound on %s from at least %d to %d; its offset on %s (%d) still "+
-			"reflects the earlier checkpoint", f.Source, checkpoint.Upstream, row.SourceOffset().OrZero(), f.Target, p.offset)
+		fd.Cause = fmt.Sprintf("the group was rewound on %s from at least %d to %d. Its offset on %s (%d) still "+
+			"reflects the "+
+			"earlier checkpoint", f.Source, checkpoint.Upstream, row.SourceOffset().OrZero(), f.Target, p.offset)
 	}
-	fd.Cause += ", and MirrorMaker 2 never lowers an offset; " + p.likelyReason() +
+	fd.Cause += ", and MirrorMaker 2 never lowers an offset. " + p.likelyReason() +
 		otherWriterHint(row)
 
 	const skips = "If the committed offset on %s is correct, a consumer that fails over skips %s %d offsets."
@@ -174,28 +175,28 @@ func (p offsetAhead) likelyReason() string {
 	isOwnCommit := row.WasConsumedOnTarget() && !p.isBeyondLogEnd()
 	switch {
 	case isOwnCommit && (p.isConsumingOnSource || f.Src.GroupHasMembers(row.Group)):
-		return fmt.Sprintf("its own consumers committed that offset and it now runs on %s, as after a failback or a "+
-			"drill; if its progress on %s was not translated back, it consumes those records again", f.Source, f.Target)
+		return fmt.Sprintf("The group's own consumers committed the higher offset. The group now runs on %s, as "+
+			"after a failback or a drill. Unless its progress on %s was translated back, it consumes those records "+
+			"again", f.Source, f.Target)
 	case isOwnCommit && row.MayHaveMoved():
-		return fmt.Sprintf("its own consumers committed that offset and it is idle on %s: either the group has moved "+
-			"to %s (and %d is correct), or that was a drill (and a failover skips what the drill consumed)",
+		return fmt.Sprintf("The group's own consumers committed the higher offset, and the group is idle on %s. If "+
+			"it has moved to %s, %d is correct. If that was a drill, a failover skips what the drill consumed",
 			f.Source, f.Target, p.offset)
 	case p.mayBeRight():
 		return p.whyItMayBeRight()
 	case p.isBeyondLogEnd():
-		return fmt.Sprintf("it is beyond the log end offset of the target topic (%d), so no consumer on %s committed "+
-			"it: it is left over from an earlier checkpoint that was too high, or from a target topic that was longer",
-			p.logEnd, f.Target)
+		return fmt.Sprintf("The offset is beyond the log end offset of the target topic (%d), so no consumer on %s "+
+			"committed it. It is left over from an earlier checkpoint that was too high, or from a target topic that "+
+			"was longer", p.logEnd, f.Target)
 	case p.isConsumingOnSource:
-		return fmt.Sprintf("the group is consuming on %s, so the lower offset is the correct one", f.Source)
+		return fmt.Sprintf("The group is consuming on %s, so the lower offset is the correct one", f.Source)
 	case p.predatesRewind:
-		return fmt.Sprintf("its committed offset corresponds to at most %d on %s. Use --observe to see whether the "+
-			"group is consuming from there", p.exactAtMost, f.Target)
+		return fmt.Sprintf("The group's source offset corresponds to at most %d on %s. Use --observe to see whether "+
+			"the group is consuming from that source offset", p.exactAtMost, f.Target)
 	}
-	return fmt.Sprintf("committed offset %[1]d on %[2]s corresponds to at most %[3]d on %[4]s. Either the offset "+
-		"is left from a drill or a rewind on %[2]s (and records are skipped on %[4]s), or the group has failed "+
-		"over to %[4]s (and "+
-		"%[5]d is correct). Use --observe to see whether the group is still consuming on %[2]s",
+	return fmt.Sprintf("Offset %[1]d on %[2]s corresponds to at most %[3]d on %[4]s. If %[5]d is left from a drill "+
+		"or from a rewind on %[2]s, a failover skips records. If the group has failed over to %[4]s, %[5]d is "+
+		"correct. Use --observe to see whether the group is still consuming on %[2]s",
 		row.SourceOffset().OrZero(), f.Source, p.exactAtMost, f.Target, p.offset)
 }
 
@@ -206,14 +207,14 @@ func (p offsetAhead) whyItMayBeRight() string {
 	switch {
 	case p.predatesRewind:
 	case canCompareRecords && row.PredictFailover().Outcome == finding.OutcomeUnknown:
-		return "the offset syncs do not show whether it is too high; translate and follow set offsets that are more " +
-			"precise than a checkpoint: use --records to confirm it"
+		return "The offset syncs do not show whether the offset is too high. It may come from mm2doctor translate or " +
+			"follow, which are more precise than a checkpoint. Use --records to find out"
 	case generations.Has(mm2.Gen341) || generations.Has(mm2.Gen352):
-		return "up to 3.7.0 this is normal after a restart, which makes checkpoints less precise; since 3.7.1 it " +
-			"indicates a rewind or a commit by another client: pass --mm2-version to decide"
+		return "Up to version 3.7.0, this is normal after a restart, which makes checkpoints less precise. Since " +
+			"3.7.1, it indicates a rewind or a commit by another client. Pass --mm2-version to find out which applies"
 	}
-	return "the offset syncs do not show whether it is too high: after a rewind, a checkpoint may be less precise " +
-		"than the previous one"
+	return "The offset syncs do not show whether the offset is too high. After a rewind, a checkpoint may be less " +
+		"precise than the previous one"
 }
 
 // otherWriterHint returns text that names the checkpoints topic of another flow into the target, which may have
@@ -227,8 +228,8 @@ func otherWriterHint(row flow.GroupPartition) string {
 		suffix := strings.TrimPrefix(f.CheckpointsTopic, f.Source)
 		for _, topic := range f.Dst.Topics().OrZero() {
 			if alias, found := strings.CutSuffix(topic.Name, suffix); found && alias != f.Source && alias != f.Target {
-				return fmt.Sprintf("; %s also has %s, so a second flow may be committing offsets for this group "+
-					"(MM2D-312)", f.Target, topic.Name)
+				return fmt.Sprintf(". Cluster %s also has %s, so a second flow may be committing offsets for this "+
+					"group (MM2D-312)", f.Target, topic.Name)
 			}
 		}
 		return ""

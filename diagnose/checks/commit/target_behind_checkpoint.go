@@ -73,10 +73,11 @@ type overdueCommit struct {
 func (p overdueCommit) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the checkpoint offset is %d and a commit has been due for %s, but the group has no "+
-			"members on %s and its committed offset there is still %s",
+		Cause: fmt.Sprintf("MirrorMaker 2 should have committed checkpoint offset %d on %[3]s %[2]s ago, but the "+
+			"group's offset there is still %[4]s. The group has no members on %[3]s that would block the commit",
 			p.checkpoint.Downstream, finding.FormatAge(f.Model.SnapshotEndMs-p.dueSince), f.Target, targetOffsetText(row)),
-		Consequence: "After a failover the group resumes too early, or according to auto.offset.reset.",
+		Consequence: "After a failover, the group resumes from an old offset, or falls back to auto.offset.reset if " +
+			"it has none.",
 	}
 	fd.AddEvidence("C", f.Model.FormatCheckpoint(p.checkpoint))
 	addTargetOffset(fd, row)
@@ -90,8 +91,9 @@ func (overdueCommit) Fixes(m check.MergedFinding) []repair.Fix {
 		return repair.StartMM2Fix(m.Flow)
 	}
 	words := repair.DeploymentPhrasesFor(m.Flow)
-	text := fmt.Sprintf("Search for `Unable to sync offsets for consumer group` in %s (missing Read ACL on the group "+
-		"or topic), fix the reported problem, then restart %s.", words.LogLocation, words.WhatToRestartShort)
+	text := fmt.Sprintf("Search for `Unable to sync offsets for consumer group` in %s. One possible cause is a "+
+		"missing Read ACL on the group or topic. Fix the logged error, "+
+		"then restart %s.", words.LogLocation, words.WhatToRestartShort)
 	restart := repair.RestartStep{flow.CheckpointConnectorClass}
 	return repair.SearchLogFix(flow.CheckpointConnectorClass, text, repair.NextCommitWaitMs(m.Flow), restart)
 }

@@ -105,14 +105,14 @@ func (p committedEpoch) Finding() *finding.Finding {
 	if p.isInFuture() {
 		fd.Cause = fmt.Sprintf("the offset was committed with leader epoch %d, and %s-%d is only at epoch %d",
 			commit.LeaderEpoch, row.TargetTopicName, row.Part, p.current)
-		fd.Consequence = "Java consumers that start there consume nothing and report no error until the partition " +
-			"reaches that epoch."
+		fd.Consequence = "Java consumers that start from the target offset consume nothing and report no error, " +
+			"until the partition reaches the committed leader epoch."
 	} else {
 		p.describeTruncation(fd)
 	}
 	if commit.LeaderEpoch > 0 && row.SourceCommit().OrZero().LeaderEpoch == commit.LeaderEpoch {
-		fd.Cause += "; the group's offset on " + f.Source + " has the same epoch, as happens when a commit is copied " +
-			"with all its fields"
+		fd.Cause += ". The group's offset on " + f.Source + " has the same epoch, which suggests that a tool copied " +
+			"the commit from there"
 	}
 	return fd
 }
@@ -123,11 +123,12 @@ func (p committedEpoch) describeTruncation(fd *finding.Finding) {
 		p.commit.Offset, p.commit.LeaderEpoch, p.end, p.row.TargetTopicName, p.row.Part)
 	if logEnd, ok := p.row.TargetLogEndOffset(); ok && p.end == logEnd {
 		fd.Consequence = fmt.Sprintf("Java consumers start at the log end offset (%d), regardless of "+
-			"auto.offset.reset: no reset takes place.", p.end)
+			"auto.offset.reset.", p.end)
 		return
 	}
-	fd.Consequence = fmt.Sprintf("Java consumers assume log truncation and start at %d, %d offsets earlier, "+
-		"regardless of auto.offset.reset (with none they fail).", p.end, p.commit.Offset-p.end)
+	fd.Consequence = fmt.Sprintf("Java consumers assume that the log was truncated, and start at offset %d, which is "+
+		"%d offsets too early. They do so with auto.offset.reset=earliest or latest, and "+
+		"fail with none.", p.end, p.commit.Offset-p.end)
 }
 
 func (committedEpoch) Fixes(m check.MergedFinding) []repair.Fix {
@@ -135,8 +136,8 @@ func (committedEpoch) Fixes(m check.MergedFinding) []repair.Fix {
 	for _, p := range check.ProblemsOfType[committedEpoch](m) {
 		steps = append(steps, repair.RecommitOffsetStep(p.row, p.commit.Offset))
 	}
-	text := "Commit the same offset again without an epoch while the group is empty on " + m.Flow.Target + "; " +
-		"Kafka's own tool does this. The tool that copied the commit must omit the epoch: it belongs to the other " +
-		"cluster's log."
+	text := "Commit the same offset again without a leader epoch while the group is empty on " + m.Flow.Target + ". " +
+		"kafka-consumer-groups.sh commits without one. A tool that copies commits must omit the epoch, which is " +
+		"valid only on the original cluster."
 	return repair.KafkaFix(text, 0, steps...)
 }

@@ -60,9 +60,9 @@ type negativeCommit struct {
 func (p negativeCommit) Finding() *finding.Finding {
 	row, offset := p.row, p.row.TargetOffset().OrZero()
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("an offset of %d is stored for the group on %s-%d: no Java client commits such an offset",
+		Cause: fmt.Sprintf("the group has offset %d in %s-%d, which no Java client would commit",
 			offset, row.TargetTopicName, row.Part),
-		Consequence: "Consumers that start there find no offset and fall back to auto.offset.reset.",
+		Consequence: "Consumers that start on the target find no offset and fall back to auto.offset.reset.",
 	}
 	fd.AddEvidence("T", offset)
 	addCheckpointEvidence(fd, row)
@@ -70,12 +70,12 @@ func (p negativeCommit) Finding() *finding.Finding {
 	switch p.abortsSync {
 	case tristate.Yes:
 		fd.Bugs = []string{"KAFKA-15607"}
-		fd.Cause += "; it aborts every group offset sync with a NullPointerException (KAFKA-15607, fixed in 3.5.2, " +
-			"3.6.1 and 3.7.0)"
-		fd.Consequence += " Groups that come after it in the same checkpoint task are not committed at all."
+		fd.Cause += ". This offset aborts every group offset sync with a NullPointerException (KAFKA-15607, fixed in " +
+			"3.5.2, 3.6.1 and 3.7.0)"
+		fd.Consequence += " Groups that the same checkpoint task handles after this one get no offsets synced."
 	case tristate.Unknown:
-		fd.Cause += "; in MirrorMaker 2 up to 3.5.1, and in 3.6.0, it aborts every group offset sync with a " +
-			"NullPointerException (KAFKA-15607), and the running version is unknown"
+		fd.Cause += ". In versions up to 3.5.1 and in 3.6.0, this offset aborts every group offset sync with a " +
+			"NullPointerException (KAFKA-15607). The running version is unknown"
 	}
 	return fd
 }
@@ -87,8 +87,8 @@ func (p negativeCommit) Fixes(m check.MergedFinding) []repair.Fix {
 	if p.abortsSync == tristate.No {
 		return repair.KafkaFix(text, repair.NextCommitWaitMs(f), steps...)
 	}
-	text += " Then restart " + repair.DeploymentPhrasesFor(f).WhatToRestart + ", because it remembers the negative " +
-		"offset. " + mm2.RecommendedRelease.String() + " or later does not have this problem."
+	text += " Then restart " + repair.DeploymentPhrasesFor(f).WhatToRestart + ", which keeps the negative offset in " +
+		"memory. Version " + mm2.RecommendedRelease.String() + " or later does not have this problem."
 	steps = append(steps, repair.RestartStep{flow.CheckpointConnectorClass})
 	return repair.KafkaFix(text, repair.RestartToFirstCommitMs(f), steps...)
 }

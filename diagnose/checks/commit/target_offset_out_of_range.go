@@ -52,11 +52,11 @@ type offsetBelowLogStart struct {
 func (p offsetBelowLogStart) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the offset on %s (%d) is %d below the log start offset of %s-%d (%d): the records in "+
-			"between were deleted from the target topic",
+		Cause: fmt.Sprintf("the group's offset on %[1]s is %[2]d, but %[4]s-%[5]d now starts at %[6]d. The %[3]d "+
+			"offsets in between were deleted from the target topic",
 			f.Target, p.offset, p.start-p.offset, row.TargetTopicName, row.Part, p.start),
-		Consequence: fmt.Sprintf("A consumer that starts there is out of range and falls back to auto.offset.reset: "+
-			"earliest starts at %d, latest starts at %d, and none throws an error.", p.start, p.end),
+		Consequence: fmt.Sprintf("The target offset is out of range, so consumers fall back to auto.offset.reset. "+
+			"They start at %d with earliest or at %d with latest, and fail with none.", p.start, p.end),
 	}
 	fd.AddEvidence("T", p.offset)
 	fd.AddEvidence("log start of the copy", p.start)
@@ -76,7 +76,7 @@ func (p offsetBelowLogStart) describeLoss(fd *finding.Finding) {
 	sourceEnd, hasEnd := source.End.Value()
 	if sourceOffset < 0 || !hasStart || !hasEnd {
 		fd.Severity = finding.Warning
-		fd.Cause += "; it is unknown what the group has yet to consume"
+		fd.Cause += ". It is unknown what the group has yet to consume"
 		return
 	}
 	fd.AddEvidence("U", sourceOffset)
@@ -84,20 +84,20 @@ func (p offsetBelowLogStart) describeLoss(fd *finding.Finding) {
 	switch unconsumed := sourceEnd - sourceOffset; {
 	case sourceOffset < sourceStart:
 		fd.Severity = finding.Info
-		fd.Cause += fmt.Sprintf("; the group is out of range on %s as well (%d, log start offset %d)",
+		fd.Cause += fmt.Sprintf(". The group is out of range on %s as well (%d, log start offset %d)",
 			f.Source, sourceOffset, sourceStart)
 	case unconsumed <= 0:
 		fd.Severity = finding.Info
-		fd.Cause += fmt.Sprintf("; the group has consumed everything on %s, so auto.offset.reset=latest skips no "+
+		fd.Cause += fmt.Sprintf(". The group has consumed everything on %s, so auto.offset.reset=latest skips no "+
 			"existing records", f.Source)
 	case p.start >= p.end:
 		fd.Severity = finding.Info
-		fd.Cause += fmt.Sprintf("; the target partition is empty, so no reset skips any record on %s, but the group "+
-			"has yet to consume %d offsets on %s", f.Target, unconsumed, f.Source)
+		fd.Cause += fmt.Sprintf(". The target partition is empty, so no reset skips any record on %s. The group has "+
+			"yet to consume %d offsets on %s", f.Target, unconsumed, f.Source)
 	default:
-		fd.Consequence = fmt.Sprintf("A consumer that starts there is out of range and falls back to "+
-			"auto.offset.reset: earliest starts at %d%s; latest starts at %d and skips what the group has not "+
-			"consumed, %d offsets on %s; none throws an error.",
+		fd.Consequence = fmt.Sprintf("The target offset is out of range, so a consumer falls back to "+
+			"auto.offset.reset. With earliest, it starts at %d%s. With latest, it starts at %d and skips the %d "+
+			"offsets that the group has not consumed on %s. With none, it fails.",
 			p.start, p.resetToEarliestCostText(sourceOffset), p.end, unconsumed, f.Source)
 	}
 }
@@ -117,9 +117,9 @@ func (p offsetBelowLogStart) resetToEarliestCostText(sourceOffset int64) string 
 
 // Fixes resets the offsets to the log start, where consumers resume regardless of auto.offset.reset.
 func (offsetBelowLogStart) Fixes(m check.MergedFinding) []repair.Fix {
-	text := fmt.Sprintf("Reset the offset on %[1]s to the log start offset while the group is empty there: this may "+
-		"cause duplicates, but skips no existing records. To prevent a recurrence, retain records on %[1]s at least "+
-		"as long as the group may lag (retention.ms of the target topic).", m.Flow.Target)
+	text := fmt.Sprintf("Reset the offset on %[1]s to the log start offset while the group is empty there. This may "+
+		"cause duplicates, but skips no existing records. To prevent a recurrence, make retention.ms of the target "+
+		"topic cover the group's longest lag.", m.Flow.Target)
 	steps := repair.ResetToEarliestSteps(m.GroupPartitions(), "reset the offset to the start of the target topic")
 	return repair.KafkaFix(text, 0, steps...)
 }

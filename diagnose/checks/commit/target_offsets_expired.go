@@ -161,15 +161,16 @@ type expiringOffset struct {
 
 func (p expiringOffset) Finding() *finding.Finding {
 	f, offset, remaining := p.row.Flow, p.row.TargetOffset().OrZero(), finding.FormatAge(p.remainingMs)
-	why := "it has no checkpoint"
+	why := "the group has no checkpoint"
 	if f.IsGroupOffsetSyncOn() != tristate.Yes {
 		why = "group offset sync is disabled"
 	}
 	fd := &finding.Finding{
 		Kind: kindExpiring,
-		Cause: fmt.Sprintf("%s will expire the group's offset %d in %s (offsets.retention.minutes = %d), and nothing "+
-			"will commit it again: %s", f.Target, offset, remaining, p.retentionMs/minuteMs, why),
-		Consequence: "After that, consumers of the group that start on " + f.Target + " fall back to auto.offset.reset.",
+		Cause: fmt.Sprintf("%s will expire the group's offset %d in %s (offsets.retention.minutes = %d). Nothing "+
+			"will commit the offset again, because %s", f.Target, offset, remaining, p.retentionMs/minuteMs, why),
+		Consequence: "Once the offset has expired, consumers of the group " +
+			"that start on " + f.Target + " fall back to auto.offset.reset.",
 	}
 	fd.AddEvidence("T", offset)
 	fd.AddEvidence("goes in", remaining)
@@ -207,10 +208,11 @@ func (p expiredOffset) Finding() *finding.Finding {
 	f, now, checkpoint := p.row.Flow, p.row.Flow.Model.SnapshotEndMs, p.row.Checkpoint().OrZero()
 	fd := &finding.Finding{
 		Kind: kindExpired,
-		Cause: fmt.Sprintf("the group's offset has expired on %s. MirrorMaker 2 does not commit an unchanged "+
-			"checkpoint again, and this one is %s old, while offsets.retention.minutes is %d",
+		Cause: fmt.Sprintf("the group's offset has expired on %s. Its checkpoint has not changed for %s, and "+
+			"offsets.retention.minutes is %d. MirrorMaker 2 does not commit an unchanged checkpoint again",
 			f.Target, finding.FormatAge(now-checkpoint.Time), p.retentionMs/minuteMs),
-		Consequence: "Until it is committed again, consumers of the group that start on " + f.Target + " fall back " +
+		Consequence: "Until the expired offset is committed again, consumers of the group " +
+			"that start on " + f.Target + " fall back " +
 			"to auto.offset.reset.",
 	}
 	fd.AddEvidence("T", nil)
@@ -220,18 +222,18 @@ func (p expiredOffset) Finding() *finding.Finding {
 		fd.AddEvidence("removed", finding.FormatAge(now-p.removed.at)+" ago")
 	}
 	if p.isRecommitOverdue {
-		fd.Cause += "; it has not been committed again for " + finding.FormatAge(now-p.removed.at)
+		fd.Cause += ". The offset has been missing for " + finding.FormatAge(now-p.removed.at)
 	} else {
 		fd.Severity, fd.Kind = finding.Info, check.KindHarmless
-		fd.Cause += "; the next group offset sync will commit it again"
+		fd.Cause += ". The next group offset sync will restore the offset"
 	}
 	return fd
 }
 
 func (expiredOffset) Fixes(m check.MergedFinding) []repair.Fix {
 	words := repair.DeploymentPhrasesFor(m.Flow)
-	text := fmt.Sprintf("Search for `Unable to sync offsets for consumer group` in %s and fix the reported problem. "+
-		"Then restart %s: since 3.7.1 it commits the checkpoints stored in its checkpoints topic.",
+	text := fmt.Sprintf("Search for `Unable to sync offsets for consumer group` in %s and fix the logged error. Then "+
+		"restart %s. Since version 3.7.1, a restart commits the stored checkpoints again.",
 		words.LogLocation, words.WhatToRestart)
 	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(m.Flow), repair.RestartStep{flow.CheckpointConnectorClass})
 }

@@ -86,7 +86,7 @@ func OverwriteRiskUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.Un
 	}
 	if s.Flow.CannotDescribeGroupType(groupType) == tristate.Unknown {
 		return snapshot.Undetermined("MirrorMaker 2 before 3.8.0 overwrites the offsets of an empty KIP-848 group on " +
-			"every sync, later versions do not, and the version is unknown: pass --mm2-version to decide")
+			"every sync, but later versions do not. The version is unknown, so pass --mm2-version")
 	}
 	if _, hasDropped := droppedToCheckpoint(s.Row); hasDropped {
 		return nil
@@ -105,14 +105,13 @@ type repeatedRewind struct {
 func (p repeatedRewind) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	groupType, to := groupTypeOnTarget(f, row.Group), row.Checkpoint().OrZero().Downstream
-	why := fmt.Sprintf("this MirrorMaker 2 version cannot read the state of a %s group on %s, so it overwrites the "+
-		"offset with its checkpoint every %d s",
-		groupType, f.Target, syncIntervalSeconds(f))
+	why := fmt.Sprintf("This version of MirrorMaker 2 cannot read the state of a %s group on %s, so it overwrites "+
+		"the offset with the checkpoint every %d s", groupType, f.Target, syncIntervalSeconds(f))
 	fd := &finding.Finding{
 		Severity: finding.Warning,
-		Cause:    fmt.Sprintf("%s: the offset on %s will be rewound from %d to %d", why, f.Target, p.from, to),
-		Consequence: fmt.Sprintf("If the group has moved to %s, it resumes %d offsets earlier whenever it has been "+
-			"stopped there for one sync interval.", f.Target, p.from-to),
+		Cause:    fmt.Sprintf("the offset on %s will be rewound from %d to %d. %s", f.Target, p.from, to, why),
+		Consequence: fmt.Sprintf("If the group has moved to %s, MirrorMaker 2 rewinds it by %d offsets whenever its "+
+			"consumers stay stopped for one sync interval.", f.Target, p.from-to),
 	}
 	fd.AddEvidence("type on "+f.Target, string(groupType))
 	fd.AddEvidence("T", row.TargetOffset().OrZero())
@@ -122,13 +121,14 @@ func (p repeatedRewind) Finding() *finding.Finding {
 	fd.Confirm(listGroupTypesCommand(f.Dst, row.Group))
 	if p.hasHappened {
 		fd.AddEvidence("T before", p.from)
-		fd.Cause = fmt.Sprintf("the offset on %s was rewound from %d to the checkpoint offset %d: %s", f.Target, p.from, to, why)
+		fd.Cause = fmt.Sprintf("the offset on %s was rewound from %d to the "+
+			"checkpoint offset %d. %s", f.Target, p.from, to, why)
 	}
 
 	switch _, isConsuming := row.PreviousSourceOffset(); {
 	case isConsuming || f.Src.GroupHasMembers(row.Group):
 		fd.Severity, fd.Consequence = finding.Info, ""
-		fd.Cause += fmt.Sprintf("; the group runs on %s, so that is the correct offset", f.Source)
+		fd.Cause += fmt.Sprintf(". The group runs on %s, so the checkpoint offset is the correct one", f.Source)
 	case p.hasHappened && !flow.LookupGroup(f.Src, row.Group).Unknown():
 		fd.Severity = finding.Error
 		fd.Cause += fmt.Sprintf(". The group is not running on %s", f.Source)
@@ -139,8 +139,9 @@ func (p repeatedRewind) Finding() *finding.Finding {
 // Fixes excludes the groups before restoring their offsets, which would otherwise be overwritten again.
 func (repeatedRewind) Fixes(m check.MergedFinding) []repair.Fix {
 	f, rows := m.Flow, m.GroupPartitions()
-	fix := excludeGroupsFix(f, rows, fmt.Sprintf("If the group has moved to %s, exclude it from %s", f.Target, f.Name()))
-	fix.Text += " Only then set its offset there: an offset that is set earlier is overwritten again."
+	fix := excludeGroupsFix(f, rows, fmt.Sprintf("If the group has moved to %s, add it to "+
+		"groups.exclude of %s", f.Target, f.Name()))
+	fix.Text += " Restore the group's offset only after that, or MirrorMaker 2 overwrites it again."
 	usesKIP848 := func(row flow.GroupPartition) bool { return groupTypeOnTarget(f, row.Group) == kafka.TypeConsumer }
 	if slices.ContainsFunc(rows, usesKIP848) {
 		fix.Text += " Since 3.8.0, MirrorMaker 2 also checks the current offset of KIP-848 groups before committing."
