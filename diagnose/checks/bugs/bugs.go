@@ -71,7 +71,7 @@ func workaroundAndUpgradeFix(f *flow.Flow, bug bugs.Bug) []repair.Fix {
 		return repair.MM2Fix(bug.Workaround, wait)
 	}
 	release := releaseWithFix(bug, f.PossibleReleases().Version)
-	text := bug.Workaround + " The permanent fix is to upgrade to " + release.String() + "."
+	text := bug.Workaround + " The permanent fix is to upgrade to version " + release.String() + "."
 	return repair.MM2Fix(text, wait, repair.UpgradeStep(release))
 }
 

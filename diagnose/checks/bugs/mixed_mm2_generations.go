@@ -198,9 +198,9 @@ func (p upgradeAcross341) Finding() *finding.Finding {
 	syncs, old := p.flow.Syncs().OrZero(), p.flow.PossibleReleases().RecordEvidence.Upgraded.Checkpoint
 	fd := &finding.Finding{
 		Kind: check.KindHarmless,
-		Cause: fmt.Sprintf("MirrorMaker 2 was upgraded across 3.4.1: among the groups' newest checkpoints, %d are "+
-			"still extrapolated from their offset sync, as in 3.4.0 and older, and %d are one past their offset "+
-			"sync, as in later releases; the newest of the latter was written after the former",
+		Cause: fmt.Sprintf("MirrorMaker 2 was upgraded to version 3.4.1 or later. Of the groups' newest checkpoints, "+
+			"%d are still extrapolated, as in 3.4.0 and older. Another %d follow the rule of later versions, and the "+
+			"newest of these was written after the extrapolated ones",
 			syncs.Extrapolated, syncs.SyncPlusOne),
 	}
 	fd.AddEvidence("checkpoints of 3.4.0 or older", syncs.Extrapolated)

@@ -73,9 +73,9 @@ func (p earlyTranslations) Finding() *finding.Finding {
 
 	fd := newBugFinding(p.bug.ID, finding.Warning)
 	fd.Subjects = check.SubjectsFromRows(p.rows)
-	fd.Cause = fmt.Sprintf("checkpoint offset %d was translated from an outdated offset sync; the newest one gives "+
-		"%d. The task started %s before the pasted output, and %s translates while it is still loading offset "+
-		"syncs (%s). An offset sync written after the checkpoint would look the same",
+	fd.Cause = fmt.Sprintf("checkpoint offset %d was translated from an outdated offset sync. The newest one gives "+
+		"%d. The task started %s before the pasted output, and version %s translates while it is still loading "+
+		"offset syncs (%s). An offset sync written after the checkpoint would look the same",
 		checkpoint.Downstream, correct.TargetOffset, finding.FormatAge(p.sinceStartMs), f.PossibleReleases().Version,
 		p.bug.ID)
 	fd.Consequence = fmt.Sprintf("Until the next checkpoint is committed, %d offsets would be consumed again after "+

@@ -42,10 +42,10 @@ type partitionWithOneSync struct {
 
 func (p partitionWithOneSync) Finding() *finding.Finding {
 	fd := newBugFinding("KAFKA-14797", finding.Info)
-	fd.Cause = fmt.Sprintf("%s-%d has a single offset sync, which is normal before 3.4.1 (KAFKA-14797): "+
-		"offset.lag.max limits the drift between source and target offsets, not the number of records, so a "+
-		"partition without gaps gets one offset sync for each start of the task", p.row.Topic, p.row.Part)
-	fd.Consequence = "Offsets are extrapolated from that offset sync, which is exact only while the source " +
+	fd.Cause = fmt.Sprintf("%s-%d has a single offset sync, which is normal before 3.4.1 (KAFKA-14797). In those "+
+		"versions, offset.lag.max limits the drift between source and target offsets, not the number of records. So "+
+		"a partition without gaps gets one offset sync for each start of the task", p.row.Topic, p.row.Part)
+	fd.Consequence = "Offsets are extrapolated from a single offset sync. The result is exact only while the source " +
 		"partition has no gaps."
 	fd.AddEvidence(mm2.KeyOffsetLagMax, p.lagMax)
 	fd.AddEvidence("first", offsetsText(p.row))

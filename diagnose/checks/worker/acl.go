@@ -231,9 +231,10 @@ func (d *aclDenial) fallBackOnLog(matches func(snapshot.LogMessage) bool) {
 func (d aclDenial) Finding() *finding.Finding {
 	f := d.flow
 	fd := &finding.Finding{
-		Slug:        d.slug,
-		Subject:     d.subject,
-		Consequence: "Operations that need the permission fail, in most versions without a clear log message.",
+		Slug:    d.slug,
+		Subject: d.subject,
+		Consequence: "MirrorMaker 2's operations that need the missing permission fail. Most versions do not log " +
+			"this clearly.",
 	}
 	var causes []string
 	if len(d.onSource) > 0 {
@@ -248,8 +249,9 @@ func (d aclDenial) Finding() *finding.Finding {
 	fd.Cause = strings.Join(causes, "; ")
 	if !d.hasSymptom && (!isFlowFailing(f) || d.isTolerated()) {
 		fd.Severity = finding.Warning
-		fd.Cause += "; what was written earlier is still in place"
-		fd.Consequence = "Operations that need the permission will fail on their next attempt, or have already failed."
+		fd.Cause += ". What MirrorMaker 2 wrote earlier is still in place"
+		fd.Consequence = "MirrorMaker 2's operations that need the missing permission will fail on their next " +
+			"attempt, or have already failed."
 	}
 	return fd
 }
@@ -305,7 +307,7 @@ func listACLsCommand(c *flow.Cluster) string {
 func hiddenExceptionsText(f *flow.Flow, c *flow.Cluster, denied []flow.ACLOperation) string {
 	var exceptions []string
 	if c.HidesSetting(flow.KeySuperUsers) {
-		exceptions = append(exceptions, "it is in "+flow.KeySuperUsers)
+		exceptions = append(exceptions, "the principal is in "+flow.KeySuperUsers)
 	}
 	authorizer, _ := f.Model.Authorizer(c)
 	if slices.ContainsFunc(denied, authorizer.MayAllowEveryone) {
@@ -314,7 +316,7 @@ func hiddenExceptionsText(f *flow.Flow, c *flow.Cluster, denied []flow.ACLOperat
 	if len(exceptions) == 0 {
 		return ""
 	}
-	return " (no fault if " + strings.Join(exceptions, " or ") + ", which the brokers do not show)"
+	return " (harmless if " + strings.Join(exceptions, " or ") + ", which the brokers do not show)"
 }
 
 // Fixes grants, per cluster, the permissions that any of the merged problems lacks.
@@ -334,8 +336,8 @@ func (d aclDenial) Fixes(m check.MergedFinding) []repair.Fix {
 	}
 	// The denial is known only from MirrorMaker 2's log, so the fix cannot name the exact ACLs to grant.
 	text := "Grant MirrorMaker 2's principal access to the resource named in the log message, then restart " +
-		repair.DeploymentPhrasesFor(f).WhatToRestartShort + ". To commit offsets, it needs Read on the group and " +
-		"on its topics."
+		repair.DeploymentPhrasesFor(f).WhatToRestartShort + ". To commit offsets, the principal needs Read on the " +
+		"group and on its topics."
 	list := repair.ManualStep{
 		Text:    "list all the ACLs that it needs, and grant the missing ones",
 		Command: "mm2doctor acls " + repair.MM2DoctorFlowArgs(f) + " --for mm2",
@@ -348,8 +350,8 @@ func grantACLsFixes(f *flow.Flow, c *flow.Cluster, denied []flow.ACLOperation) [
 	if len(denied) == 0 {
 		return nil
 	}
-	text := fmt.Sprintf("Grant MirrorMaker 2 the missing permissions on %s, using a principal that may alter ACLs; "+
-		"then restart it, because some operations are only attempted on startup.", c.Alias)
+	text := fmt.Sprintf("Grant MirrorMaker 2 the missing permissions on %s. Run the commands as a principal that may "+
+		"alter ACLs. Then restart MirrorMaker 2, which tries some operations only on startup.", c.Alias)
 	principal := cmp.Or(principalOn(f, c), unknownPrincipal)
 	if principal == unknownPrincipal {
 		text += " PRINCIPAL is the name that MirrorMaker 2 authenticates as."
@@ -368,8 +370,8 @@ func grantACLsFixes(f *flow.Flow, c *flow.Cluster, denied []flow.ACLOperation) [
 		setOffsets = repair.SetExactOffsetsSteps(f, f.GroupPartitions)
 	}
 	if len(setOffsets) > 0 {
-		text += " Rejected offset syncs are not written again: set the groups' offsets using a principal that may " +
-			"read the topics and commit on " + f.Target + "."
+		text += " MirrorMaker 2 does not write rejected offset syncs again. Set the groups' offsets using a " +
+			"principal that may read the topics and commit on " + f.Target + "."
 	}
 	restart := []repair.Step{connectorsToRestart(f, c, denied)}
 	var out []repair.Fix
@@ -416,11 +418,11 @@ func (p commitDenial) Finding() *finding.Finding {
 	checkpoint, targetOffset, hasOffset, _ := row.CompareTargetWithCheckpoint()
 	fd := p.aclDenial.Finding()
 	fd.Severity = finding.Error
-	fd.Cause += fmt.Sprintf("; checkpoint offset %d of %s is pending, and its offset on %s is %s",
-		checkpoint.Downstream, row.Group, f.Target, flow.FormatOffsetOrNone(targetOffset, hasOffset))
-	fd.Consequence = "The broker rejects every commit by MirrorMaker 2 (GROUP_ or TOPIC_AUTHORIZATION_FAILED): " +
-		"after a failover the group resumes too early, or according to auto.offset.reset. Before 3.4.0 nothing is " +
-		"logged."
+	fd.Cause += fmt.Sprintf(". The offset of %s on %s stays at %s instead of %d",
+		row.Group, f.Target, flow.FormatOffsetOrNone(targetOffset, hasOffset), checkpoint.Downstream)
+	fd.Consequence = "After a failover, the group resumes from an old offset, or falls back to auto.offset.reset if " +
+		"it has none. The broker rejects MirrorMaker 2's commits (GROUP_ or TOPIC_AUTHORIZATION_FAILED). Versions " +
+		"before 3.4.0 log no error."
 	fd.AddEvidence("C", f.Model.FormatCheckpoint(checkpoint))
 	fd.Observed = append(fd.Observed, flow.TargetOffsetEvidence(targetOffset, hasOffset))
 	fd.Confirm(repair.DescribeGroupCommand(f.Dst, row.Group))

@@ -60,16 +60,16 @@ func (p refusedApplications) Finding() *finding.Finding {
 	f, first := p.flow, p.principals[0]
 	fd := &finding.Finding{
 		Subject: finding.Subject{Cluster: f.Target},
-		Cause: fmt.Sprintf("the ACLs on %s do not grant %s %s, although it has the same permission on %s",
+		Cause: fmt.Sprintf("the ACLs on %s do not grant %s %s, although this principal has that access on %s",
 			f.Target, first, operationsText(p.refused[first], 3), f.Source),
 		Consequence: "After a failover, an application that authenticates to " + f.Target +
-			" under this name is refused",
+			" as " + first + " is denied access",
 	}
 	if others := p.principals[1:]; len(others) > 0 {
 		fd.Cause += "; likewise " + flow.JoinTruncated(others, 3)
 	}
 	if f.Dst.HidesSetting(flow.KeySuperUsers) {
-		fd.Consequence += ", unless it is in " + flow.KeySuperUsers + ", which the brokers do not show"
+		fd.Consequence += ", unless that principal is in " + flow.KeySuperUsers + ", which the brokers do not show"
 	}
 	fd.Consequence += "."
 	for _, principal := range p.listed() {
@@ -95,8 +95,8 @@ func operationsText(operations []flow.ACLOperation, limit int) string {
 
 func (p refusedApplications) Fixes(check.MergedFinding) []repair.Fix {
 	target := p.flow.Dst
-	text := "Grant them on " + target.Alias + ", now or as a step of your failover: MirrorMaker 2 syncs neither " +
-		"Write nor group ACLs."
+	text := "Grant the missing ACLs on " + target.Alias + ", now or as a step of your failover. " +
+		"MirrorMaker 2 does not sync Write ACLs or group ACLs."
 	if rest := len(p.principals) - len(p.listed()); rest > 0 {
 		text += " Then diagnose again for " + finding.CountWithNoun(rest, "more principal") + "."
 	}

@@ -122,8 +122,8 @@ func (p frequentTaskRestarts) Finding() *finding.Finding {
 			"connector itself kept running", len(p.starts), period, gap),
 	}
 	if p.isCausedByGroupChanges() {
-		fd.Cause += "; the group list changed at that time: every refresh that finds an added or removed group " +
-			"restarts all checkpoint tasks"
+		fd.Cause += ". The list of consumer groups changed at the same time. MirrorMaker 2 restarts all checkpoint " +
+			"tasks whenever it finds an added or removed group"
 	}
 	p.describeConsequence(fd)
 	fd.AddEvidence("starts", fmt.Sprintf("%d in %s", len(p.starts), period))
@@ -149,14 +149,15 @@ func (p frequentTaskRestarts) describeConsequence(fd *finding.Finding) {
 	}
 	switch firstCommitMs := f.CheckpointDeadlineMs() + f.GroupSyncDeadlineMs(); {
 	case p.medianGapMs() < firstCommitMs:
-		fd.Consequence = fmt.Sprintf("A checkpoint and its commit need up to %s after a start: groups on %s get "+
-			"their offsets late or never.", finding.FormatAge(firstCommitMs), f.Target)
+		fd.Consequence = fmt.Sprintf("A checkpoint and its commit need up to %s after a task starts, so groups on %s "+
+			"get their offsets late or never.", finding.FormatAge(firstCommitMs), f.Target)
 	case discardsSyncs:
-		fd.Consequence = "After each start, lagging groups get no checkpoints until they catch up, because " +
-			"versions 3.4.1 to 3.7.0 keep only the newest offset sync (KAFKA-15905)."
+		fd.Consequence = "After each task restart, lagging groups get no checkpoints until they catch up. Versions " +
+			"3.4.1 to 3.7.0 keep only the newest offset sync across a restart (KAFKA-15905)."
 	default:
 		fd.Severity = finding.Info
-		fd.Consequence = "Each start reads both topics again; offsets are synced slightly later."
+		fd.Consequence = "Offsets are synced slightly later, because a task reads its internal topics again whenever " +
+			"it starts."
 	}
 }
 
@@ -166,8 +167,8 @@ func (p frequentTaskRestarts) Fixes(check.MergedFinding) []repair.Fix {
 		repair.DeploymentPhrasesFor(f).LogLocation + ": either the workers are rebalancing (a node keeps joining " +
 		"and leaving), or consumer groups keep appearing and disappearing."
 	if p.isCausedByGroupChanges() {
-		text = "Exclude short-lived groups with groups.exclude (the value replaces the default, so include the " +
-			"default patterns), or refresh groups less often."
+		text = "Add short-lived groups to groups.exclude, or refresh groups less often. If you set groups.exclude, " +
+			"repeat its default patterns, because your value replaces them."
 	}
 	if v := f.PossibleReleases().Version; !v.IsZero() && v.Before(3, 4, 1) {
 		text += " Since 3.4.1, groups without an offset on a replicated topic are ignored (KAFKA-14837)."

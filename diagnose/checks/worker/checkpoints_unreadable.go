@@ -87,8 +87,8 @@ func badRecordsAreOld(c snapshot.CheckpointSummary) bool {
 // the cause.
 func unreadableCheckpointsFinding(f *flow.Flow, c snapshot.CheckpointSummary) *finding.Finding {
 	fd := &finding.Finding{
-		Consequence: "MirrorMaker 2 3.7.1 and newer skips such records on startup; a record with a null value makes " +
-			"it start without its checkpoint history.",
+		Consequence: "Since version 3.7.1, MirrorMaker 2 skips unreadable checkpoints on startup. If one has a null " +
+			"value, MirrorMaker 2 starts without its checkpoint history.",
 	}
 	if c.BadCount > 0 {
 		addBadRecordEvidence(fd, c.Topic, c.BadRecords, c.BadCount)
@@ -123,7 +123,7 @@ func (p wrongConverters) Finding() *finding.Finding {
 		fd.AddEvidence(f.ConnectorName(fault.connector)+" "+fault.key, fault.entry.Value)
 	}
 	fd.Cause = strings.Join(causes, "; ") +
-		": MirrorMaker 2 writes raw bytes, and only ByteArrayConverter leaves them unchanged"
+		". MirrorMaker 2 writes raw bytes, and only ByteArrayConverter leaves them unchanged"
 	if c := p.checkpoints; c.BadCount > 0 {
 		fd.Cause += fmt.Sprintf("; %d records of %s on %s cannot be read. Offset syncs stay readable, because the "+
 			"task writes them with its own producer", c.BadCount, c.Topic, f.Target)
@@ -151,8 +151,8 @@ func (p wrongConverters) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	wait := repair.RestartToFirstCommitMs(f)
 	if repair.DeploymentMode(f) == mm2.ModeDedicated {
-		text := "Remove the converters from the file, since MirrorMaker 2 sets ByteArrayConverter itself, or override " +
-			"them for the flow. Then restart it."
+		text := "Remove the converters from the file, since MirrorMaker 2 sets ByteArrayConverter itself, or " +
+			"override them for the flow. Then restart MirrorMaker 2."
 		return repair.MM2Fix(text, wait, byteArrayConvertersStep(flow.SourceAndCheckpointConnectors...))
 	}
 	var steps []repair.Step
@@ -204,7 +204,8 @@ func (p undecodableRecords) Fixes(check.MergedFinding) []repair.Fix {
 	if !inheritsConverter(f) {
 		return stopProducer
 	}
-	text := "Set converters on the checkpoint connector: it inherits the worker's, which may write JSON."
+	text := "Set converters on the checkpoint connector. Without them it uses the worker's converters, which may " +
+		"write JSON."
 	setConverters := repair.MM2Fix(text, wait, byteArrayConvertersStep(flow.CheckpointConnectorClass))
 	if len(p.checkpoints.Newest) > 0 {
 		// Valid checkpoints exist, so another producer is likelier than a wrong converter.

@@ -164,7 +164,7 @@ func (p driftedConfig) Finding() *finding.Finding {
 	f, first, now := p.flow, p.diffs[0], p.flow.Model.SnapshotEndMs
 	fd := &finding.Finding{
 		Subject:     finding.Subject{File: first.file.File, Line: first.file.Line, Key: first.key},
-		Consequence: "The file's values have no effect. mm2doctor uses the running configuration.",
+		Consequence: "Some settings in the file are not in effect. This report is based on the running configuration.",
 	}
 	var keys []string
 	for _, d := range p.diffs {
@@ -180,9 +180,9 @@ func (p driftedConfig) Finding() *finding.Finding {
 	}
 	fd.Cause = "MirrorMaker 2 is running with settings that differ from the file: " + flow.JoinTruncated(keys, 5)
 	if slices.ContainsFunc(keys, func(key string) bool { return slices.Contains(TopicNamingKeys, key) }) {
-		fd.Consequence = "The file's values have no effect. mm2doctor looked for the topic names that follow from " +
-			"the file, but the running configuration uses other names: topics reported as missing may well exist. " +
-			"Put the running settings in the file and diagnose again."
+		fd.Consequence = "Some settings in the file are not in effect. mm2doctor looked for the topic names that " +
+			"follow from the file, but the running configuration uses other names. Topics reported as missing may " +
+			"well exist. Put the running settings in the file and diagnose again."
 	}
 	switch repair.DeploymentMode(f) {
 	case mm2.ModeConnect, mm2.ModeMSKConnect:
@@ -207,7 +207,7 @@ func (p driftedConfig) showSettingsCommand(connector string) finding.SuggestedCo
 }
 
 func (p driftedConfig) describeOnConnect(fd *finding.Finding) {
-	fd.Cause += "; Connect runs the configuration that was last submitted, so editing the file alone has no effect"
+	fd.Cause += ". Connect runs the configuration that was last submitted, so editing the file alone has no effect"
 	fd.Confirm(p.showSettingsCommand(flow.CheckpointConnectorClass), p.showSettingsCommand(flow.SourceConnectorClass))
 }
 
@@ -233,21 +233,21 @@ func dedicatedNodes(f *flow.Flow) (group string, nodes int) {
 func (p driftedConfig) describeDedicated(fd *finding.Finding) {
 	f, version := p.flow, p.flow.PossibleReleases().Version
 	if group, nodes := dedicatedNodes(f); nodes > 1 {
-		fd.Cause += fmt.Sprintf(". Another process may have a different file: %d share this flow (group %s), and the "+
-			"leader's file counts. Or the leader has not been restarted since the file changed", nodes, group)
+		fd.Cause += fmt.Sprintf(". %d processes share this flow (group %s). Only the leader's file counts, and it "+
+			"may differ from this one. Or the leader has not been restarted since the file changed", nodes, group)
 		fd.AddEvidence("members of "+group, nodes)
 	} else {
-		fd.Cause += ". Either it has not been restarted since the file changed"
+		fd.Cause += ". Perhaps MirrorMaker 2 has not been restarted since the file changed"
 	}
 	if rollingRestartKeepsConfig(version) {
-		fd.Cause += ", or it was restarted one node at a time: up to 3.6.1 a node only submits its file if it is " +
-			"the leader when it starts; a follower logs `Using existing connector configuration` or " +
-			"`Using existing configuration` (KAFKA-15372)"
+		fd.Cause += ". Or the nodes were restarted one at a time. Up to version 3.6.1, a node applies its file only " +
+			"if it starts as the leader. A follower logs `Using existing connector configuration` or `Using existing " +
+			"configuration` (KAFKA-15372)"
 	}
 	switch {
 	case version.IsZero() || version.AtLeast(3, 6, 2):
-		fd.Cause += ", or the leader failed to submit it (`Failed to configure` in its log; since 3.9.0 " +
-			"emit.checkpoints.enabled=false is rejected)"
+		fd.Cause += ". Or the leader node could not apply the file, and logged `Failed to configure`. For example, " +
+			"versions since 3.9.0 reject emit.checkpoints.enabled=false"
 	case version.Before(3, 5, 0):
 		fd.Bugs = []string{"KAFKA-15372", "KAFKA-9981"}
 	default:
@@ -291,8 +291,8 @@ func (p driftedConfig) submitToConnectFix() []repair.Fix {
 
 func (p driftedConfig) restartDedicatedFix() []repair.Fix {
 	version := p.flow.PossibleReleases().Version
-	text := "If the file is correct: make sure that every node has it, restart MirrorMaker 2, and search the " +
-		"leader's log for `Failed to configure`."
+	text := "If the file is correct, put it on every node and restart MirrorMaker 2. Then search the leader node's " +
+		"log for `Failed to configure`."
 	steps := []repair.Step{repair.RestartStep(bothConnectors)}
 	if rollingRestartKeepsConfig(version) {
 		text = "If the file is correct: stop all MirrorMaker 2 nodes, then start them. Since 3.6.2 and 3.7.0, " +
@@ -313,8 +313,8 @@ func (p driftedConfig) restartDedicatedFix() []repair.Fix {
 		steps = slices.Insert(steps, 0, repair.Step(sameFile))
 	}
 	if version.IsZero() || version.AtLeast(3, 5, 0) {
-		text += " With several nodes also set dedicated.mode.enable.internal.rest = true and listeners " +
-			"(KIP-710, 3.5.0)."
+		text += " With several nodes, also set `listeners` and dedicated.mode.enable.internal.rest = true (since " +
+			"3.5.0, KIP-710)."
 	}
 	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(p.flow), steps...)
 }

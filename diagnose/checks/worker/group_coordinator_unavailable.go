@@ -78,15 +78,16 @@ func (p unavailableCoordinator) Finding() *finding.Finding {
 	c := p.cluster
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("the coordinator of group %s on %s is unavailable: %s", p.group, c.Alias, p.failure.Why),
-		Consequence: "The group's state and offsets are unknown; MirrorMaker 2 cannot read or commit them either " +
-			"(`Error querying offsets for consumer group`), and its consumers on that cluster are stalled.",
+		Consequence: "The group's state and offsets are unknown, and its consumers are stalled on the cluster that " +
+			"lacks the coordinator. MirrorMaker 2 cannot read or commit the offsets either, and logs `Error querying " +
+			"offsets for consumer group`.",
 	}
 	fd.AddEvidence("on", c.Alias)
 	fd.AddEvidence("asked", p.failure.API)
 	p.describePartition(fd)
 	if !p.hasLasted {
 		fd.Kind = finding.KindTransient
-		fd.Cause += ". That is normal during a broker restart; --observe 1m shows whether it lasts"
+		fd.Cause += ". A short outage is normal during a broker restart. Use --observe 1m to see whether it lasts"
 	}
 	fd.Confirm(finding.SuggestedCommand{
 		Cluster: c.Alias,
@@ -121,9 +122,9 @@ func (p unavailableCoordinator) listLeaderlessCommand() string {
 }
 
 func (p unavailableCoordinator) Fixes(check.MergedFinding) []repair.Fix {
-	text := "Bring back the broker that hosts the group's __consumer_offsets partition. If it is up and still " +
-		"loading, wait for it to finish. If the group's offsets become readable but no checkpoint follows, restart " +
-		"the checkpoint connector."
+	text := "Bring back the broker that hosts the group's __consumer_offsets partition. If that broker is up and " +
+		"still loading offsets, wait. If the group's offsets become readable but no checkpoint follows, restart the " +
+		"checkpoint connector."
 	return repair.KafkaFix(text, 60_000, repair.ManualStep{
 		Text:    "list the partitions without a leader and the brokers that host their replicas",
 		Command: p.listLeaderlessCommand(),

@@ -36,7 +36,7 @@ func (p unsupportedGroupID) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Cause: "MirrorMaker 2 passes groups to its tasks as a comma-separated list (task.assigned.groups), which " +
 			"cannot represent this group ID: " + p.why,
-		Consequence: "No version translates the group's offsets.",
+		Consequence: "No version of MirrorMaker 2 translates the group's offsets.",
 	}
 	if f.SelectedByFlag.Groups {
 		fd.Severity = finding.Error

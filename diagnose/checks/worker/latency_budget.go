@@ -93,10 +93,11 @@ func (d commitDelay) Finding() *finding.Finding {
 	}
 	fd := &finding.Finding{
 		Subject: finding.Subject{Connector: f.ConnectorName(flow.CheckpointConnectorClass)},
-		Cause: fmt.Sprintf("with these intervals, %s may be %s behind the group's committed offset on %s; %s (%s) "+
-			"contributes the most", delayed, total, f.Source, longest.key, finding.FormatAge(1000*longest.seconds)),
-		Consequence: "After a failover, a group gets the records it consumed in that time as duplicates. A new " +
-			"group is further delayed by " + mm2.KeyRefreshGroups + ".",
+		Cause: fmt.Sprintf("with these intervals, %s may be %s behind the group's committed offset on %s. The "+
+			"longest "+
+			"interval is %s (%s)", delayed, total, f.Source, longest.key, finding.FormatAge(1000*longest.seconds)),
+		Consequence: "After a failover, a group gets the records it consumed since its last synced offset as " +
+			"duplicates. A new group is further delayed by " + mm2.KeyRefreshGroups + ".",
 	}
 	if e, ok := f.Setting(longest.component, longest.key).Value(); ok {
 		fd.Subject.File, fd.Subject.Line, fd.Subject.Key = e.File, e.Line, longest.key

@@ -38,18 +38,19 @@ type unreadableSyncs struct {
 func (p unreadableSyncs) Finding() *finding.Finding {
 	f, syncs := p.flow, p.syncs
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("%s on %s contains records that are not offset syncs (%d); ",
+		Cause: fmt.Sprintf("%s on %s contains records that are not offset syncs (%d). ",
 			syncs.Topic, syncs.Cluster, syncs.BadCount),
 	}
 	if p.stopsTranslation {
 		fd.Severity = finding.Error
-		fd.Cause += "since 3.4.1, one with a null key or value keeps a starting checkpoint task from translating " +
-			"anything (NullPointerException). A running task stops reading offset syncs, or from 3.9.0 on loses some"
+		fd.Cause += "Since version 3.4.1, a record with a null key or value keeps a starting checkpoint task from " +
+			"translating anything (NullPointerException). A running task stops reading offset syncs, or from 3.9.0 " +
+			"on loses some"
 		fd.Consequence = "Offset translation stops although MirrorMaker 2 reports RUNNING."
 	} else {
 		fd.Severity = finding.Warning
-		fd.Cause += "MirrorMaker 2 logs each one (`SchemaException`), loses the offset syncs fetched along with it " +
-			"whenever it reads the topic, and continues"
+		fd.Cause += "MirrorMaker 2 logs a `SchemaException` for each one and continues. It loses the offset syncs " +
+			"that it fetched together with that record"
 		fd.Consequence = "After the checkpoint task starts, offsets may be translated further back, or not at all " +
 			"until their partition's next offset sync."
 	}
@@ -62,9 +63,9 @@ func (p unreadableSyncs) Finding() *finding.Finding {
 func (p unreadableSyncs) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	text := "Find and stop the other producer; only MirrorMaker 2 may write to the topic. Then stop " +
-		repair.DeploymentPhrasesFor(f).WhatToRestart + ", delete the topic and start it again: the topic is " +
-		"recreated, and each partition's next record triggers an offset sync. For groups that are behind that " +
-		"record, set the offsets by comparing records."
+		repair.DeploymentPhrasesFor(f).WhatToRestart + ", delete the topic, and start replication again. The topic " +
+		"is recreated, and each partition's next record triggers an offset sync. For groups that are behind that " +
+		"record, set the offsets with mm2doctor translate."
 	steps := repair.WrapInStopAndStart(flow.SourceAndCheckpointConnectors, repair.DeleteOffsetSyncsTopicStep())
 	steps = append(steps, repair.SetExactOffsetsSteps(f, f.GroupPartitions)...)
 	return repair.MM2Fix(text, f.OffsetFlushDeadlineMs()+repair.RestartToFirstCommitMs(f), steps...)

@@ -49,7 +49,7 @@ func (p failedPods) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Severity:    finding.Warning,
 		Cause:       fmt.Sprintf("pod %s: %s", p.pods[0].Name, p.pods[0].Problem),
-		Consequence: "Its tasks stand still until another worker takes them over, by default after five minutes.",
+		Consequence: "The pod's tasks stand still until another worker takes them over, by default after five minutes.",
 	}
 	if len(p.pods) == p.total {
 		fd.Severity, fd.Consequence = finding.Error, "Neither records nor offsets are replicated."
@@ -78,8 +78,8 @@ func (p failedPods) Fixes(check.MergedFinding) []repair.Fix {
 		text = "Correct what the pod's events name: its image, volumes or resources. A pod that is only being " +
 			"replaced needs nothing."
 	case "OOMKilled":
-		text = "Raise spec.resources.limits.memory in the resource, or lower -Xmx in spec.jvmOptions: the JVM needs " +
-			"memory beside its heap."
+		text = "In the KafkaMirrorMaker2 resource, raise spec.resources.limits.memory or lower -Xmx in " +
+			"spec.jvmOptions. The JVM needs memory in addition to its heap."
 	default:
 		text = "Correct the error at the end of the previous run's log; Kubernetes then restarts the pod."
 		step = repair.ManualStep{

@@ -33,8 +33,8 @@ func (p retiredFlow) Finding() *finding.Finding {
 	}
 	if !r.IsAccountedFor {
 		fd.Title, fd.Severity = "The flow is stopped, and may have left records on "+f.Source, finding.Warning
-		fd.Consequence = fmt.Sprintf("Either it was stopped on purpose after a failover, or it stopped too early and "+
-			"the groups on %s are missing records.", f.Target)
+		fd.Consequence = fmt.Sprintf("Either the flow was stopped on purpose after a failover, or it stopped too "+
+			"early and the groups on %s are missing records.", f.Target)
 	}
 	if r.MayRewindGroups {
 		fd.Notice += "; its checkpoint connector is not stopped, and may rewind the groups"
@@ -47,8 +47,8 @@ func (p retiredFlow) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	text := "Keep the flow stopped."
 	if !f.Retirement.IsAccountedFor {
-		text = fmt.Sprintf("If it was stopped after a failover, keep it stopped: old records would arrive after newer "+
-			"ones. Otherwise start it again, so that the rest reaches %s.", f.Target)
+		text = fmt.Sprintf("If the flow was stopped after a failover, keep it stopped, or old records would arrive "+
+			"after newer ones. Otherwise start the flow again, so that the remaining records reach %s.", f.Target)
 	}
 	if f.Retirement.MayRewindGroups {
 		text += " Stop its checkpoint connector, or add the groups to groups.exclude."

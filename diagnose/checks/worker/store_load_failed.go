@@ -142,8 +142,8 @@ func (t idleTask) findingWithCause(cause string) *finding.Finding {
 	fd := &finding.Finding{
 		Subject: finding.Subject{Connector: f.ConnectorName(flow.CheckpointConnectorClass)},
 		Cause:   cause,
-		Consequence: "No offsets are translated or committed for any of the task's groups until it is restarted; " +
-			"its state stays RUNNING.",
+		Consequence: "Until the checkpoint task is restarted, its groups get no translated or synced offsets. The " +
+			"task still reports RUNNING.",
 		Observed: f.TaskStateEvidence(flow.CheckpointConnectorClass),
 	}
 	fd.AddEvidence("newest checkpoint", flow.FormatTimeAgo(f.Model.SnapshotEndMs, t.lastCheckpoint))
@@ -154,8 +154,8 @@ func (t idleTask) findingWithCause(cause string) *finding.Finding {
 func (t idleTask) Fixes(check.MergedFinding) []repair.Fix {
 	f := t.flow
 	text := "Search for `caught exception in scheduled task: starting` and `Error polling` in " +
-		repair.DeploymentPhrasesFor(f).LogLocation + ". Possible causes are a record that is not an offset sync, a " +
-		"failed topic lookup, or a missing Read ACL. Fix the problem, then restart the checkpoint task."
+		repair.DeploymentPhrasesFor(f).LogLocation + ". Possible causes are an unreadable record in the offset-syncs " +
+		"topic, a failed topic lookup, or a missing Read ACL. Fix the problem, then restart the checkpoint task."
 	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), repair.RestartStep{flow.CheckpointConnectorClass})
 }
 
@@ -195,8 +195,8 @@ func (p silentTask) Finding() *finding.Finding {
 	first, groups := p.due[0], p.groups()
 	expected, _ := first.ExpectedCheckpoint(first.Checkpoint().OrZero().Upstream)
 	fd := p.findingWithCause(fmt.Sprintf("the checkpoint task has been running for %s without writing any "+
-		"checkpoint, although %s should have received one. For example, the offset of %s in %s-%d translates to %d. "+
-		"Either the task did not load its offset syncs, or its poll loop is failing",
+		"checkpoint, although %s should have received one. For example, %s should have a checkpoint for %s-%d at "+
+		"offset %d. Either the task did not load its offset syncs, or its poll loop is failing",
 		finding.FormatAge(p.flow.Model.SnapshotEndMs-p.start), finding.CountWithNoun(len(groups), "group"),
 		first.Group, first.Topic, first.Part, expected.TargetOffset))
 	fd.AddEvidence("groups that had to get one", flow.JoinTruncated(groups, 5))

@@ -118,7 +118,8 @@ func (b *Bug) observedSymptoms(f *FlowFacts) (texts []string, proved bool) {
 func (b Bug) checkVersion(r mm2.VersionRange) (tristate.Value, string) {
 	switch b.inRange(r) {
 	case tristate.Yes:
-		return tristate.Yes, fmt.Sprintf("MirrorMaker 2 (%v) has this bug, which is in %s", r, b.affectedText())
+		return tristate.Yes, fmt.Sprintf("this MirrorMaker 2 version (%v) has the bug, "+
+			"which affects %s", r, b.affectedText())
 	case tristate.No:
 		return tristate.No, fmt.Sprintf("not affected: MirrorMaker 2 (%v); affected range: %s", r, b.affectedText())
 	}
@@ -133,24 +134,24 @@ func explainApplicability(rank Applicability, version, holds tristate.Value, wor
 		parts = append(parts, "unknown: "+words)
 	}
 	if len(conditions) > 0 {
-		parts = append(parts, "its conditions are met: "+strings.Join(conditions, ", "))
+		parts = append(parts, "The bug's conditions are met: "+strings.Join(conditions, ", "))
 	}
 	if len(shown) > 0 {
-		parts = append(parts, "its symptoms are there: "+strings.Join(shown, ", "))
+		parts = append(parts, "Symptoms found: "+strings.Join(shown, ", "))
 	}
 	switch {
 	case rank == MayApply && version == tristate.Yes && len(conditions) == 0 && len(shown) == 0:
-		parts = append(parts, "only the version suggests it; no evidence was found")
+		parts = append(parts, "Only the version suggests the bug; no evidence was found")
 	case rank == MayApply && len(shown) > 0 && version == tristate.Unknown:
-		parts = append(parts, "it depends on the version")
+		parts = append(parts, "Whether the bug applies depends on the version")
 	case rank == MayApply && len(shown) > 0 && holds == tristate.Unknown:
-		parts = append(parts, "it is unknown whether all its conditions are met")
+		parts = append(parts, "It is unknown whether all the bug's conditions are met")
 	case rank == MayApply && len(shown) > 0:
-		parts = append(parts, "other causes have the same symptoms")
+		parts = append(parts, "Other causes have the same symptoms")
 	case rank == MayApply:
-		parts = append(parts, "no evidence was found")
+		parts = append(parts, "No evidence was found")
 	case rank == AppliesWithoutSymptoms && len(shown) == 0:
-		parts = append(parts, "no symptoms were observed")
+		parts = append(parts, "No symptoms were observed")
 	}
-	return strings.Join(parts, "; ")
+	return strings.Join(parts, ". ")
 }
