@@ -222,7 +222,7 @@ func assessFirstCheckpoint(row flow.GroupPartition, translation expectedTranslat
 	assigned := row.IsAssignedToCheckpointTask()
 	switch {
 	case assigned.Known() && !assigned.OrZero():
-		return blockedAt(stage, "no checkpoint task has been assigned the group yet")
+		return blockedAt(stage, "MirrorMaker 2 has not assigned the group to a checkpoint task yet")
 	case assigned.Known() && f.Settings().UnknownReason != nil:
 		// The deadline for a first checkpoint depends on the settings.
 		return unknownAt(stage, "settings", f.Settings().UnknownReason)
@@ -231,12 +231,13 @@ func assessFirstCheckpoint(row flow.GroupPartition, translation expectedTranslat
 		return pendingAt(stage, "no checkpoint yet: the task has just started")
 	case !translation.Known:
 		why := "no checkpoint; possible causes: the committed offset is older than the offset syncs that the task " +
-			"still holds (206), or the task does not write one (214): " + translation.Why
+			"still holds (MM2D-206), or the task writes no checkpoint (MM2D-214): " + translation.Why
 		return unknownAt(stage, "mm2Expected", &snapshot.UnknownReason{Code: "undetermined", Why: why})
 	case assigned.Unknown():
 		why := "no checkpoint, and it is unknown whether the group is assigned to a checkpoint task (" +
 			assigned.Reason().String() +
-			"); possible causes: not yet discovered (205), or no checkpoint although it should have one (214)"
+			"); possible causes: the group is not discovered yet (MM2D-205), or the task writes no checkpoint " +
+			"(MM2D-214)"
 		return unknownAt(stage, "checkpoint", &snapshot.UnknownReason{Code: "undetermined", Why: why})
 	}
 	if source, known := row.SourcePartition().Value(); known && source.Start.Unknown() {
@@ -244,8 +245,8 @@ func assessFirstCheckpoint(row flow.GroupPartition, translation expectedTranslat
 	}
 	if checkpoints.IsFirstCheckpointOverdue(row, false) {
 		why := "the group is assigned to a checkpoint task and its committed offset is translatable, but it has no " +
-			"checkpoint; one snapshot cannot distinguish a very recent first commit from a task that writes no " +
-			"checkpoint (214)"
+			"checkpoint. Either its first commit is very recent, or the task writes no checkpoint (MM2D-214). One " +
+			"snapshot cannot show which"
 		return unknownAt(stage, "checkpoint", &snapshot.UnknownReason{Code: "one-look", Why: why})
 	}
 	return pendingAt(stage, "the first checkpoint is pending")
@@ -324,12 +325,13 @@ func assessUncommittedCheckpoint(row flow.GroupPartition, checkpoint snapshot.Ch
 	}
 	if checkpoint.Time == 0 {
 		why := fmt.Sprintf("checkpoint offset %d is not committed, and the pasted output does not show since when: "+
-			"either the next group offset sync is pending, or the commit fails (304, 306)", checkpoint.Downstream)
+			"either the next group offset sync is pending, or the commit fails "+
+			"(MM2D-304, MM2D-306)", checkpoint.Downstream)
 		return unknownAt(stage, "committed.target", &snapshot.UnknownReason{Code: snapshot.ReasonNotPasted, Why: why})
 	}
 	if row.IsCommitOverdue(checkpoint) {
-		why := "a commit is overdue, and only --observe can tell a group that has just stopped on " + f.Target + " " +
-			"from a group offset sync that is not running (304)"
+		why := "MirrorMaker 2's commit is overdue. Either the group has just stopped on " + f.Target + ", or group " +
+			"offset sync is not running (MM2D-304). Use --observe to find out"
 		return unknownAt(stage, "committed.target", &snapshot.UnknownReason{Code: "one-look", Why: why})
 	}
 	interval := f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsInterval, 60)

@@ -227,7 +227,7 @@ func (g *errorGroup) problem(f *flow.Flow) prebuiltProblem {
 func (g *errorGroup) baseProblem(f *flow.Flow) prebuiltProblem {
 	fd := &finding.Finding{Code: codes.TroubleInLog, Slug: slugs.UnknownErrorInLog, Severity: finding.Warning,
 		Cause:       "MirrorMaker 2's log shows " + cmp.Or(g.Exception, "a warning or error") + ", for which mm2doctor knows no cause",
-		Consequence: "While this lasts, records or group offsets may not reach " + f.Target + "."}
+		Consequence: "While the logged error lasts, records or group offsets may not reach " + f.Target + "."}
 	fix := "Read the first occurrence in the log, with its stack trace and the lines before it, and correct what it names."
 	if g.cause != nil {
 		fd.Slug, fd.Cause, fix = finding.Slug(g.cause.Family), "the log shows that "+g.cause.Meaning, g.cause.Fix
@@ -283,7 +283,7 @@ func fixAndRestart(f *flow.Flow, code finding.Code, text string) []repair.Fix {
 	if code == codes.CheckpointConnectorNotWorking || code == codes.StoreLoadFailed {
 		restart = repair.RestartStep{flow.CheckpointConnectorClass}
 	}
-	return repair.MM2Fix(text+" Then restart what failed.", repair.RestartToFirstCommitMs(f), restart)
+	return repair.MM2Fix(text+" Then restart the failed connector or task.", repair.RestartToFirstCommitMs(f), restart)
 }
 
 // names lists the brokers, topics, groups and tasks that the errors name.

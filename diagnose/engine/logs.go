@@ -108,8 +108,10 @@ var logAdvice = map[string]struct{ what, fix string }{
 	mm2.LineCommitRefused: {"the target rejects its commits", "Fix the problem that the exception names; the next group offset sync commits again."},
 	mm2.LineSyncStoreLoadFailed: {"the checkpoint task did not load its offset syncs, and does nothing although it reports RUNNING",
 		"Fix the problem that the exception names, then restart the checkpoint connector."},
-	mm2.LineTaskFailed:     {"a task has failed", "Fix the problem that the exception names, then restart the task: it does not restart automatically."},
-	mm2.LineOffsetSyncLost: {"offset syncs are not written or not read", "Fix the problem that the exception names, then restart the connector that logged the line."},
+	mm2.LineTaskFailed: {"a task has failed",
+		"Fix the problem that the exception names, then restart the task: it does not restart automatically."},
+	mm2.LineOffsetSyncLost: {"writing or reading offset syncs has failed",
+		"Fix the cause of the logged exception, then restart the connector that logged it."},
 	mm2.LineGroupLoadTimedOut: {"loading the groups takes longer than admin.timeout.ms (60 s by default), so the checkpoint connector has no task (KAFKA-17232)",
 		"Raise admin.timeout.ms, or list fewer groups in `groups`, then restart the checkpoint connector."},
 	mm2.LineGroupLoadFailed:   {"the checkpoint connector could not list the groups", "Fix the problem that the exception names, then restart the checkpoint connector."},
@@ -117,8 +119,10 @@ var logAdvice = map[string]struct{ what, fix string }{
 	mm2.LineConfigRejected:    {"the worker rejected a connector's configuration", "Correct the setting that the log line names (mm2doctor check finds most), then restart."},
 	mm2.LineTopicConfigRejected: {"the target rejects a topic setting, so the target topic is not created",
 		"Create the target topic manually. Or add the setting to config.properties.exclude, but 2.8 ignores that list when it creates a topic."},
-	mm2.LineAuthenticationFailed: {"its authentication to a cluster fails", "Correct MirrorMaker 2's credentials for that cluster, then restart it."},
-	mm2.LineTooFewReplicas:       {"a topic needs more replicas than the cluster has brokers", "Lower the replication factors in its configuration, then restart it."},
+	mm2.LineAuthenticationFailed: {"its authentication to a cluster fails",
+		"Correct MirrorMaker 2's credentials for that cluster, then restart MirrorMaker 2."},
+	mm2.LineTooFewReplicas: {"a topic needs more replicas than the cluster has brokers",
+		"Lower the replication factors in MirrorMaker 2's configuration, then restart MirrorMaker 2."},
 }
 
 // logChecks are placeholder checks, without Detect, for findings that are created from log messages.
@@ -175,8 +179,8 @@ func (e *engine) addLogFinding(f *flow.Flow, message snapshot.LogMessage) {
 		Log:             quoteLogMessage(f, message),
 		Kind:            message.Kind,
 		Observed:        finding.NamedValues{{Name: "log files", Value: flow.JoinTruncated(f.Log().ValueOr(snapshot.LogSummary{}).Files, 3)}},
-		Cause:           "MirrorMaker 2's log shows that " + means.what + ", and nothing newer shows that this is resolved",
-		Consequence:     "While this lasts, group offsets on " + f.Target + " may fall behind.",
+		Cause:           "MirrorMaker 2's log shows that " + means.what + ". There is no sign of recovery since",
+		Consequence:     "While the logged failure lasts, group offsets on " + f.Target + " may fall behind.",
 		ConfirmCommands: []finding.SuggestedCommand{repair.CheckpointConnectorStatusCommand(f)},
 	}
 	if code == codes.SourceConnectorNotWorking {

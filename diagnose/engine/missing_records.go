@@ -33,7 +33,7 @@ func missingRecordsReason(row flow.GroupPartition, outcome finding.FailoverOutco
 		return ""
 	}
 	if cause.finding.Code == codes.StreamsStateMissing {
-		return "its changelogs are not replicated"
+		return "its changelog topics are not replicated"
 	}
 	if backlog, waits := row.Backlog(); outcome == finding.OutcomeNoOffset && waits && backlog.LastProgress == 0 {
 		return fmt.Sprintf("%s-%d has %s, and none has been replicated", row.Topic, row.Part, backlog.RecordsText())

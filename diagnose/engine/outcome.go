@@ -230,22 +230,23 @@ func groupText(g *finding.GroupOutcome, worst *finding.PartitionResult) string {
 		if w.Stalled {
 			return "waits for MirrorMaker 2, which shows no progress: " + w.Why
 		}
-		return "would receive " + g.Duplicates.WithNoun("duplicate") + " while it waits for MirrorMaker " +
-			"2: " + w.Why + dueText(w)
+		return "would receive " + g.Duplicates.WithNoun("duplicate") + ", and is waiting for " +
+			"MirrorMaker 2: " + w.Why + dueText(w)
 	case finding.OutcomeDuplicates:
-		return "would skip no records, but receive " + g.Duplicates.WithNoun("duplicate") + ", which is more " +
-			"than --max-duplicates allows in one partition"
+		return "would skip no records, but receive " + g.Duplicates.WithNoun("duplicate") + ". At least one " +
+			"partition exceeds --max-duplicates"
 	case finding.OutcomeSkipsRecords:
 		return fmt.Sprintf("would skip %s on %s", g.Skipped.WithNoun("record"), target)
 	case finding.OutcomeNoOffset:
 		if w.Missing != nil { // auto.offset.reset=earliest would look harmless, but cannot bring these back
-			return fmt.Sprintf("has no usable offset on %s, and would miss %s that were already deleted "+
-				"there", target, w.Missing.WithNoun("record"))
+			return fmt.Sprintf("has no usable offset on %s, and would miss %s that the target has "+
+				"already deleted", target, w.Missing.WithNoun("record"))
 		}
 		if w.SkippedIfLatest == nil {
 			return "has no usable offset on " + target + ": auto.offset.reset decides where it starts"
 		}
-		return fmt.Sprintf("has no usable offset on %s: it would skip %s with auto.offset.reset=latest, or receive %s with earliest",
+		return fmt.Sprintf("has no usable offset on %s, so it would skip %s with auto.offset.reset=latest, or "+
+			"receive %s with earliest",
 			target, w.SkippedIfLatest.WithNoun("record"), w.DuplicatesIfEarliest.WithNoun("duplicate"))
 	case finding.OutcomeRecordsMissing:
 		if w.LacksState {
@@ -359,7 +360,7 @@ func nameExclusions(r *finding.Report, topics, groups []string) {
 	if len(names) == 0 {
 		return
 	}
-	note := "not checked, because the filters exclude: " + flow.JoinTruncated(names, 3)
+	note := "excluded by MirrorMaker 2's filters and not checked: " + flow.JoinTruncated(names, 3)
 	s.Text += "; " + note
 	if s.Detail != "" {
 		note = s.Detail + "; " + note

@@ -313,7 +313,8 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 		}
 	}
 	if n := countUnknownLogEnds(rows); n > 0 {
-		out[4].Text = fmt.Sprintf("the log end offset could not be read for %s", finding.CountWithNoun(n, "offset"))
+		out[4].Text = fmt.Sprintf("%s could not be checked: the log end "+
+			"offset is unknown", finding.CountWithNoun(n, "offset"))
 	}
 	if withTargetOffset > 0 && beyond == 0 && f.Syncs().Unknown() {
 		out[4].Text = "no offset is beyond its log end offset; further checks need the offset syncs"

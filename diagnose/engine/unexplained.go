@@ -47,9 +47,12 @@ func (e *engine) reportUnexplainedOutcome(partition flow.GroupPartition, row *fi
 	sourceOffset := partition.SourceOffset().ValueOr(-1)
 	t, st := partition.TargetOffset().Get()
 	fd := &finding.Finding{
-		Severity:        severity,
-		Observed:        finding.NamedValues{{Name: "U", Value: sourceOffset}, flow.TargetOffsetEvidence(t, st == snapshot.Known), {Name: "position in the copy", Value: "between " + partition.OffsetBounds(sourceOffset).String()}},
-		Cause:           fmt.Sprintf("the group %s, and no known cause explains it. Checked: %s", outcomeText(row), ruledOutCauses(partition)),
+		Severity: severity,
+		Observed: finding.NamedValues{{Name: "U", Value: sourceOffset},
+			flow.TargetOffsetEvidence(t, st == snapshot.Known),
+			{Name: "position in the copy", Value: "between " + partition.OffsetBounds(sourceOffset).String()}},
+		Cause: fmt.Sprintf("the group %s. No known cause explains this. Checked so far: %s",
+			outcomeText(row), ruledOutCauses(partition)),
 		Consequence:     "This group would not resume correctly after a failover now.",
 		ConfirmCommands: []finding.SuggestedCommand{repair.DescribeGroupCommand(f.Src, partition.Group), repair.DescribeGroupCommand(f.Dst, partition.Group), repair.ConsumeOffsetSyncsCommand(f), repair.ConsumeCheckpointsCommand(f)},
 	}
@@ -72,8 +75,8 @@ type unexplainedOutcome struct{ finding *finding.Finding }
 func (p unexplainedOutcome) Finding() *finding.Finding { return p.finding }
 
 func (unexplainedOutcome) Fixes(m check.MergedFinding) []repair.Fix {
-	text := "Set the exact offset, found by comparing the records of both clusters, while the group is empty on " +
-		m.Flow.Target + ". Keep a snapshot: it is needed to determine the cause."
+	text := "Set the exact offset with mm2doctor translate while the group is empty on " +
+		m.Flow.Target + ". Capture a snapshot first, so that the cause can be found later."
 	review := repair.ManualStep{
 		Text:    "review the plan; nothing is written",
 		Command: repair.TranslateCommand(m.Flow, "--group", m.FirstGroupPartition().Group),

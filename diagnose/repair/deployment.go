@@ -53,7 +53,7 @@ func DeploymentMode(f *flow.Flow) mm2.DeploymentMode {
 type DeploymentPhrases struct {
 	LogLocation        string // where errors are logged
 	WhatToRestart      string // "MirrorMaker 2" or "the connector"
-	WhatToRestartShort string // for a second mention in a sentence: "it" or "the connector"
+	WhatToRestartShort string // for a second mention in a sentence: "MirrorMaker 2" or "the connector"
 	WhatToUpgrade      string
 	ApplyConfigHint    string // such as ", then restart MirrorMaker 2"; empty if changed settings apply automatically
 }
@@ -70,7 +70,7 @@ func DeploymentPhrasesFor(f *flow.Flow) DeploymentPhrases {
 	return DeploymentPhrases{
 		LogLocation:        "MirrorMaker 2's log",
 		WhatToRestart:      "MirrorMaker 2",
-		WhatToRestartShort: "it",
+		WhatToRestartShort: "MirrorMaker 2",
 		WhatToUpgrade:      "MirrorMaker 2",
 		ApplyConfigHint:    ", then restart MirrorMaker 2",
 	}

@@ -26,7 +26,7 @@ func SetExactOffsetsSteps(f *flow.Flow, rows []flow.GroupPartition, flags ...str
 		}
 		command := strings.Join(append([]string{TranslateCommand(f, groups...) + topicsOf[alike[0].Group]}, flags...), " ")
 		out = append(out, ManualStep{Text: "review the plan; nothing is written", Command: command},
-			ManualStep{Text: "apply the plan; confirm by typing the alias of the cluster being written to, or pass --yes",
+			ManualStep{Text: "apply the plan; to confirm, type the target's alias or pass --yes",
 				Command: command + " --apply", Undo: "run mm2doctor translate rollback with the journal named in the output"})
 	}
 	return out

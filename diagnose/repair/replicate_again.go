@@ -32,8 +32,8 @@ func ReplicateFromStartFix(f *flow.Flow, partitions []flow.GroupPartition, first
 		}
 	}
 	fix := Fix{WaitMs: RestartToFirstCommitMs(f) + f.OffsetFlushDeadlineMs(), Steps: WaitForNewSettings(first...),
-		Text: fmt.Sprintf("Replicate %s again from the beginning: delete the source connector's stored offsets while it is stopped.",
-			flow.JoinTruncated(slices.Compact(topics), 3))}
+		Text: fmt.Sprintf("Replicate %s again from the beginning: stop the source connector and delete its stored "+
+			"offsets.", flow.JoinTruncated(slices.Compact(topics), 3))}
 	if holdsRecords {
 		fix.Text += " Records already in the target topic will be duplicated."
 	}
@@ -43,8 +43,8 @@ func ReplicateFromStartFix(f *flow.Flow, partitions []flow.GroupPartition, first
 	}
 	stopped, steps := []string{flow.SourceConnectorClass}, []Step{deleteSourceOffsetsStep{partitions: partitions, withOffsetSyncs: mapped}}
 	if mapped {
-		fix.Text += " This also deletes the offset syncs and checkpoints. Groups keep their offsets in other " +
-			"topics, which advance again once new records arrive there."
+		fix.Text += " The steps also delete the offset syncs and checkpoints. Group offsets in other topics are " +
+			"kept, and sync again once those topics get new records."
 		fix.Steps = append([]Step{CaptureSnapshotStep(f)}, fix.Steps...)
 		stopped, steps = flow.SourceAndCheckpointConnectors, append(steps, DeleteOffsetSyncsTopicStep(), DeleteCheckpointsTopicStep())
 	}
@@ -99,11 +99,13 @@ func RebuildCheckpointsFix(f *flow.Flow, rows []flow.GroupPartition, needsUpgrad
 	if f.RunsOnConnect() {
 		who = "the checkpoint connector"
 	}
-	fix := Fix{WaitMs: RestartToFirstCommitMs(f), Text: fmt.Sprintf("Stop %s, delete its checkpoints and the wrong offsets of idle groups on %s, then start it again.", who, f.Target)}
+	fix := Fix{WaitMs: RestartToFirstCommitMs(f), Text: fmt.Sprintf("Stop %[1]s. On %[2]s, delete the checkpoints "+
+		"topic and the wrong offsets of idle groups. Then start %[1]s again.", who, f.Target)}
 	steps := append([]Step{DeleteCheckpointsTopicStep()}, DeleteTargetOffsetsSteps(rows)...)
 	if v := f.PossibleReleases().Version; needsUpgrade && (v.IsZero() || v.Before(3, 7, 1)) {
 		fix.Text = "Upgrade first, because versions before 3.4.1 would compute the wrong offset again. " + fix.Text +
-			" Use " + mm2.RecommendedRelease.String() + " or newer, which also keeps its offset sync history across restarts."
+			" Upgrade to " + mm2.RecommendedRelease.String() +
+			" or newer, which also keeps its offset sync history across restarts."
 		steps = append([]Step{UpgradeStep(mm2.RecommendedRelease)}, steps...)
 	}
 	fix.Steps = WrapInStopAndStart([]string{flow.CheckpointConnectorClass}, steps...)

@@ -305,16 +305,14 @@ func (row GroupPartition) explainUnconfirmedOffset(
 		why = fmt.Sprintf("offset %d on %s may skip records: estimated from the offset syncs, "+
 			"the correct offset is at most %d", targetOffset, f.Target, bounds.High)
 	default:
-		why = fmt.Sprintf("offset %d on %s may skip records, because the offset syncs show only that the correct "+
-			"one is between %s",
-			targetOffset, f.Target, bounds.String())
+		why = fmt.Sprintf("offset %d on %s may skip records. The offset syncs show only that the correct offset is "+
+			"between %s", targetOffset, f.Target, bounds.String())
 	}
 	if len(f.snapshotFlow.RecordComparisons) > 0 || f.Model.IsFromPaste() {
 		return why
 	}
 	if out.Obstacle == nil {
-		return why + "; diagnose finds out with --records, or if you give it the journal or state file of " +
-			"translate or follow"
+		return why + ". To find out, add --records, or pass the journal or state file of mm2doctor translate or follow"
 	}
 	return why + "; use --records to find out"
 }
