@@ -85,7 +85,8 @@ func WriteReadiness(w io.Writer, x *cutover.Readiness, o Options) error {
 	}
 	switch {
 	case x.Verdict == cutover.Ready:
-		out.Field(layout.Field{Label: "next", Text: "leave the applications running; this says when to stop them:", Command: o.Next})
+		out.Field(layout.Field{Label: "next", Text: "Leave the applications running. This command tells you when " +
+			"to stop them:", Command: o.Next})
 	case x.FlowToCreate != nil && o.RerunWith != nil:
 		out.Field(rerunWithNewFlow(x.FlowToCreate, o))
 	case o.Next == "":
@@ -100,16 +101,16 @@ func rerunWithNewFlow(f *cutover.NewFlow, o Options) layout.Field {
 	next := layout.Field{Label: "next", Text: "No offset was written. Fix the obstacles, "}
 	switch {
 	case f.Resource != "" && f.ExportCommand == "":
-		next.Text += "then run it with both resources:"
+		next.Text += "then run this command, which names both resources:"
 		next.Command = o.RerunWith("kmm2/" + f.Resource)
 	case f.Resource != "":
 		file := f.Resource + ".yaml"
-		next.Text += "bring the resource's file up to date, then run it with both resources:"
+		next.Text += "bring the resource's file up to date, then run this command, which names both resources:"
 		next.Command = f.ExportCommand + " > " + finding.ShellQuote(file) + " &&\n" + o.RerunWith(file)
 	default:
 		const file = "return-connector.json" // a connector's name may have characters that a file name cannot
-		next.Text += fmt.Sprintf("bring the connectors' files up to date, save the connector %s as %s, then run it "+
-			"with both:", f.Connector, file)
+		next.Text += fmt.Sprintf("bring the connectors' files up to date, save the connector %s as %s, then run "+
+			"this command, which names both:", f.Connector, file)
 		next.Command = o.RerunWith(file)
 	}
 	return next
@@ -137,9 +138,10 @@ func writeObstacle(out *layout.FieldWriter, number int, x *cutover.Obstacle, o O
 	switch {
 	case x.IsFailoverOnly:
 		out.Field(layout.Field{Label: "or", Text: "add --accept " + x.ID +
-			". A planned move does not need this to work, because cutover sets the offsets itself."})
+			". This obstacle does not affect a planned move, because cutover sets the offsets itself."})
 	case x.IsAcceptable:
-		out.Field(layout.Field{Label: "or", Text: "add --accept " + x.ID + " to move despite it; the report records that"})
+		out.Field(layout.Field{Label: "or", Text: "add --accept " + x.ID + " to move anyway. The cutover report " +
+			"records your choice."})
 	}
 }
 
@@ -178,7 +180,7 @@ func writeLinkedSets(out *layout.FieldWriter, x *cutover.Readiness, o Options) {
 	}
 	if len(x.UnconsumedTopics) > 0 {
 		out.Field(layout.Field{Label: "topics", Text: "no group consumes " + o.names(x.UnconsumedTopics) +
-			". When you move the applications that produce to such a topic, add it with --topic."})
+			". To move the producers of such a topic too, add the topic with --topic."})
 	}
 }
 
@@ -196,22 +198,20 @@ func writeSubscriptions(out *layout.FieldWriter, subscriptions []cutover.Subscri
 	}
 }
 
-// describeEvidence says how sure it is that offsets skip nothing, with a count for each evidence level if they differ.
+// describeEvidence says how sure it is that offsets skip nothing. Proved and bounded offsets are counted together: both
+// are safe, and the duplicates that a bounded offset may cause are already in the range of duplicates.
 func describeEvidence(x *cutover.Offsets) string {
 	var parts []string
 	for _, level := range []struct {
 		n    int
 		name string
 	}{
-		{x.Evidence.Proved, "proved"},
-		{x.Evidence.Bounded, "safe but perhaps early"},
-		{x.Evidence.Assumed, "assumed"},
+		{x.Evidence.Proved + x.Evidence.Bounded, "verified"},
+		{x.Evidence.Assumed, "assumed safe"},
 		{x.Evidence.Unverified, "not verified"},
 	} {
 		switch {
 		case level.n == 0:
-		case level.n == x.Partitions:
-			return level.name
 		case len(parts) == 0:
 			parts = append(parts, count(level.n, "offset")+" "+level.name)
 		default:
@@ -251,7 +251,7 @@ func duplicatesCell(x *cutover.Offsets) string {
 
 func describeCounts(x *cutover.Offsets) string {
 	duplicates := planrender.FormatRange(x.Duplicates, x.MaxDuplicates)
-	const unrecorded = "all that was consumed after the offsets were last recorded"
+	const unrecorded = "every record consumed since the source offsets were last recorded"
 	switch {
 	case x.IsFromLostSource && x.MaxDuplicates == 0:
 		duplicates = unrecorded
@@ -262,11 +262,12 @@ func describeCounts(x *cutover.Offsets) string {
 }
 
 func describeLastLag(lag *cutover.LastKnownLag, source string) string {
-	text := fmt.Sprintf("how many records were lost with %q is unknown; ", source)
+	text := fmt.Sprintf("it is unknown how many records on %q were never replicated. ", source)
 	if lag == nil {
-		return text + "no replication lag was recorded before. watch --state-out records it"
+		return text + "No replication lag was recorded earlier (mm2doctor watch --state-out records the lag)"
 	}
-	text += fmt.Sprintf("the last known replication lag was about %s, at %s", count(int(lag.Offsets), "record"), formatTime(lag.Time))
+	text += fmt.Sprintf("The last known replication lag was about %s, at %s",
+		count(int(lag.Offsets), "record"), formatTime(lag.Time))
 	if lag.Partitions < lag.TotalPartitions {
 		text += fmt.Sprintf(", in %d of %d partitions", lag.Partitions, lag.TotalPartitions)
 	}
