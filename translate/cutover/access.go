@@ -41,7 +41,8 @@ func (r *route) accessObstacles(ctx context.Context, x *Readiness) (obstacles []
 	deniedGroups, groupErr := r.to.client.GroupsWithoutRead(ctx, x.Groups)
 	deniedTopics, topicErr := r.to.client.TopicsWithoutRead(ctx, consumed)
 	if err := cmp.Or(groupErr, topicErr); err != nil {
-		x.Notes = append(x.Notes, fmt.Sprintf("It was not checked whether mm2doctor may commit offsets on %q: %v", target.Alias, err))
+		x.Notes = append(x.Notes, fmt.Sprintf("mm2doctor could not check whether it is allowed to commit offsets "+
+			"on %q: %v", target.Alias, err))
 	}
 	obstacles = commitDeniedObstacle(model, target, deniedGroups, deniedTopics, r.Planning.Reverse)
 	if r.from == nil {
@@ -79,9 +80,10 @@ func commitDeniedObstacle(model *flow.Model, target *flow.Cluster, groups, topic
 	principal := cmp.Or(target.Principal, "User:USER")
 	acls, reason := model.Authorizer(target)
 	o := aclObstacle(target, acls.ByResource(), principal, missing)
-	o.ID, o.Title = CommitDenied, "mm2doctor may not commit offsets on the target"
-	o.Cause = fmt.Sprintf("the brokers of %q report that %s lacks READ on them", target.Alias, cmp.Or(target.Principal, "mm2doctor's user"))
-	o.Impact = "The write would fail after the applications have been stopped."
+	o.ID, o.Title = CommitDenied, "mm2doctor is not allowed to commit offsets on the target"
+	o.Cause = fmt.Sprintf("the brokers of %q report that %s lacks READ on the listed groups or topics",
+		target.Alias, cmp.Or(target.Principal, "mm2doctor's user"))
+	o.Impact = "Setting the offsets would fail after the applications have been stopped."
 	isLong := len(missing) > maxACLCommands
 	if isLong {
 		purpose := "apply"
@@ -94,7 +96,7 @@ func commitDeniedObstacle(model *flow.Model, target *flow.Cluster, groups, topic
 		o.Fix.Text += " Replace USER by the name under which the brokers know mm2doctor."
 	}
 	if isLong || reason != nil || target.Principal == "" {
-		o.Fix.Text += " Also remove any ACL that denies it READ on them."
+		o.Fix.Text += " Also remove any ACL that denies mm2doctor READ on these groups or topics."
 	}
 	return []Obstacle{o}
 }
@@ -111,7 +113,8 @@ func aclObstacle(target *flow.Cluster, aclsOf aclLookup, principal string, missi
 		}
 	}
 	add, remove := repair.PlanACLChanges(target, aclsOf, principal, missing, false)
-	fix := repair.GrantACLsFixes(target, principal, "Change these ACLs, as a principal that may alter them.", add)[0]
+	fix := repair.GrantACLsFixes(target, principal, "Change these ACLs, as a principal that is allowed to alter "+
+		"ACLs.", add)[0]
 	fix.Steps = append(remove, fix.Steps...)
 	o.Fix = repair.RenderFixes(nil, nil, []repair.Fix{fix})[0]
 	o.Groups, o.Topics = sortedSet(o.Groups), sortedSet(o.Topics)

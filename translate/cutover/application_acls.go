@@ -58,11 +58,11 @@ func (apps applications) aclObstacles(model *flow.Model, source, target *flow.Cl
 			flow.JoinTruncated(compared.UnnamedGroups, 5), source.Alias)
 	}
 	if len(compared.UnnamedTopics) > 0 {
-		notChecked(" for the producers of %s: no ACL on %q names one",
+		notChecked(" for the producers of %s: no ACL on %q names a principal for them",
 			flow.JoinTruncated(compared.UnnamedTopics, 5), source.Alias)
 	}
 	if len(compared.HostBound) > 0 {
-		notChecked(" in full for %s: some apply only to certain hosts", flow.JoinTruncated(compared.HostBound, 5))
+		notChecked(" in full for %s: some ACLs apply only to certain hosts", flow.JoinTruncated(compared.HostBound, 5))
 	}
 	return obstacles, notes
 }
@@ -72,14 +72,15 @@ func (apps applications) obstacle(
 ) Obstacle {
 	o := aclObstacle(target, aclsOf, principal, missing)
 	o.ID, o.Title = ApplicationACLs, "An application lacks ACLs on the target"
-	o.Cause = fmt.Sprintf("%s needs them, judging by its ACLs on %q, but those on %q do not allow it", principal, source.Alias, target.Alias)
-	o.Impact = fmt.Sprintf("An application that logs in to %q under this name would be refused", target.Alias)
+	o.Cause = fmt.Sprintf("%s needs the listed groups or topics, judging by its ACLs on %q. The ACLs on %q do not "+
+		"allow that access", principal, source.Alias, target.Alias)
+	o.Impact = fmt.Sprintf("An application that logs in to %q as this principal would be refused", target.Alias)
 	if target.HidesSetting(flow.KeySuperUsers) {
-		o.Impact += ", unless it is in super.users, which the brokers do not show"
+		o.Impact += ", unless the principal is in super.users, which the brokers do not show"
 	}
 	o.Impact += "."
 	if slices.Contains(apps.tools, "") {
-		o.Impact += " If it is the principal of MirrorMaker 2 or mm2doctor, accept this."
+		o.Impact += " If the principal belongs to MirrorMaker 2 or mm2doctor, accept this obstacle."
 	}
 	var bare []string // resources without any ACL
 	isCertain := false
@@ -91,8 +92,9 @@ func (apps applications) obstacle(
 		}
 	}
 	if len(bare) > 0 {
-		o.Fix.Text = fmt.Sprintf("Look up %s on %q: it is set, but brokers do not show its value. If it is true, leave out %s: everyone may use "+
-			"a resource without ACLs, and its first ACL locks all others out. %s",
+		o.Fix.Text = fmt.Sprintf("Look up %s on %q: it is set, but brokers do not show its value. If the value is "+
+			"true, add no ACL for %s. Everyone may then use a resource that has no ACLs, and the first ACL locks "+
+			"all other principals out. %s",
 			flow.KeyAllowIfNoACL, target.Alias, strings.Join(sortedSet(bare), ", "), o.Fix.Text)
 	}
 	if !isCertain {

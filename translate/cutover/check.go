@@ -318,8 +318,9 @@ func (r *route) checkWithoutSource(ctx context.Context) (*Readiness, error) {
 	if r.IsRehearsal { // the source may be alive, so nobody must stop MirrorMaker 2 now
 		isOverwrite := func(o Obstacle) bool { return o.ID == codes.WillBeOverwritten.String() }
 		if slices.ContainsFunc(obstacles, isOverwrite) || maySyncOffsets(r.readFlows(ctx)[r.fromInfo.Alias]) {
-			x.Notes = append(x.Notes, fmt.Sprintf("The real failover may first ask you to stop %s, because its checkpoints can be "+
-				"ahead of these offsets (%s). Be ready for that, but do not stop it for a rehearsal.", r.direction(), codes.WillBeOverwritten))
+			x.Notes = append(x.Notes, fmt.Sprintf("In a real failover, you may have to stop the flow %s first, "+
+				"because MirrorMaker 2 could overwrite the planned offsets with higher checkpoints (%s). Do not "+
+				"stop the flow for this dry run.", r.direction(), codes.WillBeOverwritten))
 		}
 		obstacles = slices.DeleteFunc(obstacles, isOverwrite)
 	}
@@ -331,10 +332,11 @@ func (r *route) checkWithoutSource(ctx context.Context) (*Readiness, error) {
 // pipelineNotes names the groups that write topics of the wave, or whose output the wave takes along.
 func pipelineNotes(pipelines []pipeline, err error, wave Set) (notes []string) {
 	if errors.Is(err, errOffsetsTopicHidden) {
-		notes = append(notes, fmt.Sprintf("Pipelines were not checked, because %v. If one application produces "+
-			"what another consumes, move them together.", errOffsetsTopicHidden))
+		notes = append(notes, fmt.Sprintf("mm2doctor could not check whether one application produces what another "+
+			"consumes, because %v. Move such applications together.", errOffsetsTopicHidden))
 	} else if err != nil {
-		notes = append(notes, "It was not checked in full whether a group writes what another one consumes: "+err.Error())
+		notes = append(notes, "mm2doctor could not fully check whether one application produces what another "+
+			"consumes: "+err.Error())
 	}
 	for _, p := range pipelines {
 		verb, outputs := "writes", flow.JoinTruncated(p.Outputs, 5)
@@ -344,9 +346,10 @@ func pipelineNotes(pipelines []pipeline, err error, wave Set) (notes []string) {
 		switch {
 		case sortedContains(wave.Groups, p.Group):
 			notes = append(notes, fmt.Sprintf("%s %s %s in its transactions. Move the consumers of that output "+
-				"together with it, or before it.", p.Group, verb, outputs))
+				"together with this group, or earlier.", p.Group, verb, outputs))
 		case overlaps(p.Outputs, wave.Topics):
-			notes = append(notes, fmt.Sprintf("%s, which stays, %s %s. Stop it with the producers, and restart it where it is.",
+			notes = append(notes, fmt.Sprintf("%s is not in this move, but %s %s. Stop this group when you stop "+
+				"the producers, then restart it on the same cluster.",
 				p.Group, verb, outputs))
 		}
 	}
@@ -357,12 +360,13 @@ func pipelineNotes(pipelines []pipeline, err error, wave Set) (notes []string) {
 func externalOffsetsNotes(groups, uncommitted []string) (notes []string) {
 	sinks := slices.DeleteFunc(slices.Clone(groups), func(id string) bool { return !strings.HasPrefix(id, "connect-") })
 	if len(sinks) > 0 {
-		notes = append(notes, "A Connect sink that keeps its offsets in its own system (HDFS, S3 with exactly-once, Snowflake, "+
-			"Iceberg) ignores those that are set here. Check: "+flow.JoinTruncated(sinks, 5))
+		notes = append(notes, "A Connect sink that keeps its offsets in its own system (HDFS, S3 with "+
+			"exactly-once, Snowflake, Iceberg) ignores the offsets that cutover sets. Check whether these groups "+
+			"are such sinks: "+flow.JoinTruncated(sinks, 5))
 	}
 	if len(uncommitted) > 0 {
-		notes = append(notes, "These groups run without any committed offset, so no wave moves them; they start where they "+
-			"themselves, or auto.offset.reset, decide: "+flow.JoinTruncated(sortedSet(uncommitted), 5))
+		notes = append(notes, "Cutover does not move groups that run without committed offsets. The application or "+
+			"auto.offset.reset decides where these groups start: "+flow.JoinTruncated(sortedSet(uncommitted), 5))
 	}
 	return notes
 }

@@ -59,11 +59,11 @@ func (r *route) pausedResourceObstacles() (obstacles []Obstacle) {
 		}
 		obstacles = append(obstacles, Obstacle{
 			ID:     codes.StrimziMissingField.String(), // under which check reports a paused resource too
-			Title:  "The operator applies no change to MirrorMaker 2",
+			Title:  "The Strimzi operator applies no changes to MirrorMaker 2",
 			Cause:  fmt.Sprintf("reconciliation of the KafkaMirrorMaker2 %s is paused", f.Resource.Name),
 			Impact: fmt.Sprintf("%s may run with other settings than the resource shows.", f.Name()),
-			Fix: textFix("Find out why it was paused. Then remove the annotation strimzi.io/pause-reconciliation, " +
-				"and wait until the resource is Ready."),
+			Fix: textFix("Find out why reconciliation was paused. Then remove the annotation " +
+				"strimzi.io/pause-reconciliation, and wait until the resource is Ready."),
 			IsAcceptable: true,
 		})
 	}

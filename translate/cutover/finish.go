@@ -62,8 +62,8 @@ func (r *runner) comparableTopics(previous []TopicMove) []TopicMove {
 	}
 	topics := slices.DeleteFunc(slices.Clone(r.move.Topics), func(t TopicMove) bool { return hasUnknownStart[t.Topic] })
 	if len(topics) < len(r.move.Topics) {
-		r.move.Notes = sortedSet(append(r.move.Notes, "topics with one name on both clusters were not compared, because "+
-			"it is unknown where the failover left them"))
+		r.move.Notes = sortedSet(append(r.move.Notes, "topics with the same name on both clusters were not "+
+			"compared, because their offsets at the time of the failover are unknown"))
 	}
 	return topics
 }
@@ -136,7 +136,8 @@ func (r *runner) watchSource(ctx context.Context, p *plan.Plan, topics []string,
 	a, err := r.from.observe(ctx, r.move.groupIDs(), topics, previous)
 	if err != nil {
 		r.move.Notes = sortedSet(append(r.move.Notes,
-			"the source could not always be read after the write, so later activity there may have been missed"))
+			"the source could not always be read after the offsets were set, so later activity there may have been "+
+				"missed"))
 		return
 	}
 	groups := a.runningGroups()

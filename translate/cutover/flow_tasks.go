@@ -130,7 +130,7 @@ func (d aftermath) protectingTasks() (tasks []Task) {
 		if !isHalted(f) {
 			t := d.newTask(TaskStopFlow)
 			if t.Fix = stopFix(f); !f.RunsOnConnect() {
-				t.Fix.Text = "It counts as running until its heartbeats have been missing for a few minutes."
+				t.Fix.Text = "MirrorMaker 2 counts as running until its heartbeats have been missing for a few minutes."
 			}
 			tasks = append(tasks, t)
 		}
@@ -142,7 +142,7 @@ func (d aftermath) protectingTasks() (tasks []Task) {
 		return filter.Known && !filter.Passes
 	})
 	if maySyncOffsets(f) && len(t.Groups) > 0 {
-		t.Fix = renderFix(f, repair.ExcludeGroupsFix(f, t.Groups, "Add them to groups.exclude"))
+		t.Fix = renderFix(f, repair.ExcludeGroupsFix(f, t.Groups, "Add these groups to groups.exclude"))
 		t.ReplicatesLostRecords, t.OldTaskSeconds = d.wasFailover(), f.StoppedCheckpointTaskLifetimeMs()/1000
 		// In dedicated mode it stays urgent, because the process must run for the way back.
 		if f.RunsOnConnect() && f.PausedOrStoppedState(flow.CheckpointConnectorClass) != "" {
@@ -183,7 +183,8 @@ func (d aftermath) standbyTasks() (tasks []Task) {
 			add(TaskResumeFlow, nil, resumeFix(back))
 		}
 		if excluded := d.excludedSinceMove(back); len(excluded) > 0 {
-			add(TaskIncludeGroups, excluded, renderFix(back, repair.UndoGroupExclusionFix(back, excluded, "Take them out of groups.exclude")))
+			add(TaskIncludeGroups, excluded, renderFix(back, repair.UndoGroupExclusionFix(back, excluded, "Remove "+
+				"these groups from groups.exclude")))
 		}
 	}
 	t := Task{Kind: TaskKeepStandby, From: d.id.Target, To: d.id.Source}

@@ -157,8 +157,9 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 			}
 			o.Groups = overwrittenGroups(p)
 		case f.Code == codes.PlanWouldRewind && f.Severity == finding.Error:
-			o.Fix = textFix("If these groups have processed those records on %q, add --accept %s. If a drill or MirrorMaker 2 "+
-				"made that commit, or you are unsure, add --allow-rewind, which skips nothing.", p.To.Alias, AcceptKeepOffsets)
+			o.Fix = textFix("If these groups really consumed up to their current offsets on %q, add --accept %s. "+
+				"If a failover drill or MirrorMaker 2 committed the offsets, or you are unsure, add "+
+				"--allow-rewind. A rewind skips no records.", p.To.Alias, AcceptKeepOffsets)
 		case f.Slug == slugs.RecordsMissing && p.Summary.Missing > 0, f.Slug == slugs.ForeignRecords:
 			o.ID, o.Title, o.IsAcceptable = MissingRecords, "Consumers would not get every record", true
 		case f.Slug == slugs.ReplicationBehind: // not an obstacle: the cutover waits for replication
@@ -173,7 +174,7 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 		switch c.Kind {
 		case plan.CaveatUncommittedPartitions:
 			if c.Subjects[0].Records != nil && !startsAtEnd(p) {
-				c.Message += "; --accept " + AcceptStartAtEnd + " skips them"
+				c.Message += "; --accept " + AcceptStartAtEnd + " skips these records"
 			}
 			notes = append(notes, c.Message)
 		case plan.CaveatExcludedGroups, plan.CaveatUnknownGroups, plan.CaveatExcludedTopics:
@@ -212,13 +213,14 @@ func (r *route) withOverwriteFix(ctx context.Context, obstacles []Obstacle) []Ob
 		}
 		switch f := r.readFlows(ctx)[r.fromInfo.Alias]; {
 		case f == nil:
-			o.Fix = textFix("Stop the group offset sync of %s, then accept this.", r.direction())
+			o.Fix = textFix("Stop the group offset sync of %s, then accept this obstacle with --accept.", r.direction())
 		case r.from == nil:
 			o.Fix = stopFix(f)
 			o.Fix.Text = "Stop " + f.Name() + ", and keep it stopped. If it is stopped already, add " +
 				"--accept " + codes.WillBeOverwritten.String() + "."
 		default:
-			o.Fix = renderFix(f, repair.ExcludeGroupsFix(f, o.Groups, "Add the groups to groups.exclude, as the end of the move needs anyway"))
+			o.Fix = renderFix(f, repair.ExcludeGroupsFix(f, o.Groups, "Add the groups to groups.exclude (needed "+
+				"after the move anyway)"))
 		}
 	}
 	return obstacles
@@ -230,15 +232,17 @@ func sharedTopicsObstacle(shared Set, x *Readiness, hasMoved bool) []Obstacle {
 	if len(shared.Groups) == 0 {
 		return nil
 	}
-	from, to, remedy := x.From.Alias, x.To.Alias, "Add them to the wave with --group."
+	from, to, remedy := x.From.Alias, x.To.Alias, "Add these groups to this move with --group."
 	if hasMoved { // groups cannot be added to a wave that has already moved
-		remedy = "Move them together, with a new wave that has no --group."
+		remedy = "Move all groups together: run cutover with a new wave name and without --group."
 	}
-	return []Obstacle{{ID: SharedTopics, Title: "Groups outside the wave consume its topics", Groups: shared.Groups, Topics: shared.Topics,
+	return []Obstacle{{ID: SharedTopics, Title: "Groups outside this move consume the same topics",
+		Groups: shared.Groups, Topics: shared.Topics,
 		IsAcceptable: true,
 		Cause:        fmt.Sprintf("these groups stay on %q", from),
-		Impact:       fmt.Sprintf("They get no more records once the producers write to %q.", to),
-		Fix:          textFix("%s Or accept this, and restart the producers of these topics on %q, not on %q.", remedy, from, to)}}
+		Impact:       fmt.Sprintf("These groups get no more records once the producers write to %q.", to),
+		Fix: textFix("%s Or accept this obstacle, and restart the producers of these topics on %q, not on "+
+			"%q.", remedy, from, to)}}
 }
 
 // unreplicatedTopicsObstacle names the topics that have no target topic, unless another obstacle already does.
@@ -256,9 +260,11 @@ func unreplicatedTopicsObstacle(topics []string, p *plan.Plan, others []Obstacle
 	if len(topics) == 0 {
 		return nil
 	}
-	return []Obstacle{{ID: UnreplicatedTopics, Title: "Topics of the wave are not replicated", Topics: topics, IsAcceptable: true,
+	return []Obstacle{{ID: UnreplicatedTopics, Title: "Topics in this move are not replicated",
+		Topics: topics, IsAcceptable: true,
 		Cause: fmt.Sprintf("no target topic was found on %q", p.To.Alias),
-		Fix:   textFix("Add them to the topic filter. mm2doctor diagnose --topic %s shows why it is not replicated.", topics[0])}}
+		Fix: textFix("Add these topics to MirrorMaker 2's topic filter. mm2doctor diagnose --topic %s shows why "+
+			"that topic is not replicated.", topics[0])}}
 }
 
 // unknownEndsObstacle names the partitions with records for which the plan cannot tell whether the last ones are replicated.
@@ -319,8 +325,8 @@ func lostOffsetsObstacle(saved *statefile.State, savedPath string, p *plan.Plan)
 		Groups:       groups,
 		IsAcceptable: true,
 		Cause:        fmt.Sprintf("their offsets on %q have expired or were deleted", p.From.Alias),
-		Fix: textFix("Set the offsets that were saved at the check with mm2doctor translate --source-lost --state %s --group GROUP --apply, "+
-			"then accept this.",
+		Fix: textFix("The check saved the offsets. Set them with mm2doctor translate --source-lost --state %s "+
+			"--group GROUP --apply, then accept this obstacle.",
 			finding.ShellQuote(savedPath)),
 	}}
 }

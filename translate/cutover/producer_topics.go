@@ -59,15 +59,16 @@ func (r *route) missingTopicsObstacle(ctx context.Context, p *plan.Plan) []Obsta
 		}
 		commands = append(commands, repair.TopicsCommand(target, args))
 	}
-	fix := textFix("Create them before the offsets are set.")
+	fix := textFix("Create these topics before you run the cutover.")
 	fix.Steps = []finding.FixStep{{Text: "create the topics", Command: strings.Join(commands, " &&\n")}}
 	return []Obstacle{{
 		ID:     MissingTopics,
-		Title:  fmt.Sprintf("The producers' topics do not exist on %q", r.toInfo.Alias),
+		Title:  fmt.Sprintf("Topics that your producers will write to are missing on %q", r.toInfo.Alias),
 		Topics: topics,
-		Cause: "after the move, producers write to the topics without a prefix. MirrorMaker 2 does not " +
-			"create those, and no offset can be set in a missing topic",
-		Impact:       "A group with auto.offset.reset=latest skips what producers write there before it starts.",
+		Cause: "after the move, your producers write to these topic names, which have no cluster prefix. " +
+			"MirrorMaker 2 creates only the prefixed topics. No group offset can be set in a missing topic",
+		Impact: "A group with auto.offset.reset=latest skips the records that reach these topics before the " +
+			"group starts.",
 		Fix:          fix,
 		IsAcceptable: true,
 	}}

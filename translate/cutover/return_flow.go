@@ -40,7 +40,8 @@ func (r *route) checkReturnFlow(ctx context.Context, topics []string) (_ []Obsta
 		o.flowToCreate = describeNewFlow(created)
 	}
 	if r.previous.mayMissEarlyWrites {
-		o.Impact += fmt.Sprintf(" These start offsets are the log ends at %s. If producers wrote to %q before then, lower them.",
+		o.Impact += fmt.Sprintf(" These start offsets are the log ends at %s. If producers wrote to %q before that "+
+			"time, lower the start offsets.",
 			r.previous.confirmed.Format(time.RFC3339), q.From)
 	}
 	late, err := r.topicsGrownSinceMove(ctx)
@@ -129,6 +130,7 @@ func explainByReturnLag(obstacles []Obstacle, p *plan.Plan) []Obstacle {
 	}
 	return append(rest, Obstacle{ID: AcceptLag, Title: "Records have not been replicated yet", Topics: lag.Names,
 		Cause: fmt.Sprintf("%s on %q only", finding.CountWithNoun(int(lag.Records), "record"), p.From.Alias),
-		Fix: textFix("Make sure that MirrorMaker 2 runs, and try again: a flow needs two or three minutes to start, and the number grows "+
-			"until then. If it lasts longer, mm2doctor diagnose --flow %s:%s shows why.", p.From.Alias, p.To.Alias)})
+		Fix: textFix("Make sure that MirrorMaker 2 runs, and try again. A flow needs two or three minutes to "+
+			"start, and the lag grows until then. If the lag lasts longer, mm2doctor diagnose --flow %s:%s shows "+
+			"why.", p.From.Alias, p.To.Alias)})
 }

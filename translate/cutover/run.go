@@ -139,8 +139,8 @@ func (run Run) Execute(ctx context.Context) (*Wave, error) {
 // giveUp ends a move that has not written its offsets. It needs no cluster.
 func (run *Run) giveUp(w *Wave) (*Wave, error) {
 	if run.DryRun {
-		return nil, problem.Errorf(problem.WriteRefused, "wave %s has not set its offsets on %q; without --dry-run, this "+
-			"gives that move up", w.Name, w.LastMove().To.Alias)
+		return nil, problem.Errorf(problem.WriteRefused, "wave %s has not set its offsets on %q; without "+
+			"--dry-run, this command abandons that move", w.Name, w.LastMove().To.Alias)
 	}
 	w.SchemaVersion, w.LastMove().Times.GivenUp = WaveFormat, run.Now().UTC()
 	if err := run.Store.save(w); err != nil {
@@ -175,8 +175,8 @@ func (run *Run) findWave(waves []*Wave) (*Wave, error) {
 	i := slices.IndexFunc(waves, func(w *Wave) bool { return strings.EqualFold(w.Name, run.Name) })
 	if i < 0 {
 		if run.Planning.Reverse && !slices.ContainsFunc(waves, (*Wave).hasWritten) {
-			return refuse("--reverse takes back groups that have moved, but %s has no wave that did; name their directory with "+
-				"--dir, or use translate --reverse", run.Store.Dir)
+			return refuse("--reverse moves groups back, but %s records no earlier move; name the directory of that "+
+				"move with --dir, or use translate --reverse", run.Store.Dir)
 		}
 		return &Wave{Command: "cutover", Name: run.Name, Selection: run.Selection}, nil
 	}
@@ -191,8 +191,8 @@ func (run *Run) findWave(waves []*Wave) (*Wave, error) {
 	case isUnused:
 		w.Selection = run.Selection
 	default:
-		return refuse("wave %s was started with other groups or topics; omit them to go on with those, or choose another name, "+
-			"which can move some of them", w.Name)
+		return refuse("wave %s was started with other groups or topics; omit the group and topic flags to continue "+
+			"that wave, or use a new wave name for this selection", w.Name)
 	}
 	// --flow or the state file say which cluster is lost, whichever way the wave once moved.
 	named := normalizedFlow(run.Planning.Flow)
@@ -328,8 +328,9 @@ func (r *runner) findNextMove(ctx context.Context) (isDone bool, _ error) {
 		if incident := r.move.addIncident(ChangedOffsets, r.Now(), changed, reason); incident != nil && r.Confirm == nil && !r.DryRun {
 			r.report(Event{Kind: EventContinued})
 			r.report(Event{Kind: EventIncident, Incident: incident})
-			return false, problem.Errorf(problem.CheckFailed, "the offsets of %s on %q are no longer those that were written; do not "+
-				"start these groups there. The same command now sets them again", flow.JoinTruncated(changed, 5), r.toInfo.Alias)
+			return false, problem.Errorf(problem.CheckFailed, "the offsets of %s on %q are no longer those that "+
+				"were written; do not start these groups there. Run the same command again to set the "+
+				"offsets", flow.JoinTruncated(changed, 5), r.toInfo.Alias)
 		}
 	}
 	hasNoticed, err := r.chooseGroups(ctx, changed)

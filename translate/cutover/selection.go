@@ -89,8 +89,9 @@ func (r *route) refusePending(groups []string) error {
 		return nil
 	}
 	e := r.history.pending[taken[0]]
-	return problem.Errorf(problem.WriteRefused, "%s is being moved by wave %s; nothing was written. Leave out %s with "+
-		"--exclude-group, or go on with that wave, or give it up: %s", taken[0], e.wave.Name, flow.JoinTruncated(taken, 5),
+	return problem.Errorf(problem.WriteRefused, "%s is being moved by wave %s; nothing was written. Leave out %s "+
+		"with --exclude-group, or continue that wave. To abandon that wave instead: %s",
+		taken[0], e.wave.Name, flow.JoinTruncated(taken, 5),
 		r.commandTo(e.wave, e.From.Alias))
 }
 
@@ -162,6 +163,7 @@ func (r *runner) alreadyMovedError() error {
 			since = ", since " + m.Times.Written.Format(time.RFC3339)
 		}
 	}
-	return problem.Errorf(problem.WriteRefused, "wave %s is already on %q%s; nothing was written. "+
-		"cutover status shows what is left to do, and this moves it back: %s", r.wave.Name, to, since, r.commandTo(r.wave, r.fromInfo.Alias))
+	return problem.Errorf(problem.WriteRefused, "wave %s is already on %q%s; nothing was written. mm2doctor "+
+		"cutover status shows what is left to do. To move the wave back: %s",
+		r.wave.Name, to, since, r.commandTo(r.wave, r.fromInfo.Alias))
 }

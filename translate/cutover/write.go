@@ -135,7 +135,8 @@ func (r *runner) recordWrite(p *plan.Plan, o *observation) {
 			Cause: finding.CountWithNoun(int(lag.Records), "record") + " had not reached the target"})
 	}
 	if r.from != nil && m.MayMissEarlyWrites {
-		m.accept(Obstacle{ID: AcceptTargetWrites, Title: "The target logs need not stand still", Cause: "they were not watched",
+		m.accept(Obstacle{ID: AcceptTargetWrites, Title: "Records may still arrive on the " +
+			"target", Cause: "the target topics were not watched for new records",
 			IsAcceptable: true})
 	}
 	for i := range m.Topics {

@@ -159,7 +159,7 @@ func (r *runner) recordResumed(v *apply.Verification) {
 			}
 		}
 	}
-	r.recordIncident(ResumedBelow, below, fmt.Sprintf("by at least %d in all", distance))
+	r.recordIncident(ResumedBelow, below, fmt.Sprintf("by at least %d in total", distance))
 }
 
 func isBelowPlan(x apply.PartitionVerification) bool {

@@ -80,7 +80,8 @@ func (c *Checklist) PrintDryRunVerdict() {
 	if !c.IsVerdictOnly {
 		fmt.Fprintln(c.Out)
 	}
-	_ = c.writeVerdictLine(c.Out, "PLAN", term.StyleSuccess, "nothing was written. Without --dry-run, it goes on from here.")
+	_ = c.writeVerdictLine(c.Out, "PLAN", term.StyleSuccess, "nothing was written. To make the move, run the same "+
+		"command without --dry-run.")
 }
 
 // waitsToPrint returns those of the event's waits that are to be printed now. A wait is printed at once if the previous
@@ -176,7 +177,8 @@ func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
 		writeSubscriptions(w.FieldWriter, m.Subscriptions(), c.Options)
 		c.shown = map[cutover.WaitKind]shownWait{}
 	case cutover.EventRewritten:
-		w.ok(stepOffsets, "MirrorMaker 2 had just replaced them with lower checkpoints; written again and read back: %s", c.names(e.Groups))
+		w.ok(stepOffsets, "MirrorMaker 2 had just lowered the offsets of these groups, so they were written again "+
+			"and read back: %s", c.names(e.Groups))
 	case cutover.EventIncident:
 		status, style := "note", term.StylePlain
 		if e.Incident.IsTrouble() {
@@ -203,7 +205,7 @@ func (c *Checklist) printCheck(w stepWriter, e cutover.Event, m *cutover.Move) {
 	case e.Kind == cutover.EventContinued:
 		text = "continuing the move that was checked at " + formatTime(m.Times.Checked)
 	case !m.From.Lost && !c.IsDryRun:
-		text += "; the offsets are saved"
+		text += "; the groups' source offsets are saved"
 	}
 	w.ok(stepCheck, "%s", text)
 	if e.Readiness != nil && c.IsDryRun {
@@ -233,7 +235,8 @@ func (c *Checklist) printQuiet(w stepWriter, e cutover.Event, m *cutover.Move) {
 		w.ok(stepQuiet, "no consumer runs on %q; %q is assumed lost, and was not contacted", m.To.Alias, m.From.Alias)
 		w.line("warn", term.StyleWarning, stepQuiet, "%s", describeLastLag(m.LastLag, m.From.Alias))
 	} else {
-		w.ok(stepQuiet, "no record, open transaction, member or commit for %s", formatDuration(c.Quiet))
+		w.ok(stepQuiet, "no new records, open transactions, group members or offset commits for "+
+			"%s", formatDuration(c.Quiet))
 		status, style := "ok", term.StyleSuccess
 		if n := e.Offsets.Unreplicated; n == nil || *n > 0 {
 			status, style = "warn", term.StyleWarning
@@ -263,29 +266,34 @@ func (c *Checklist) describeWait(w cutover.Wait, m *cutover.Move) (status, text 
 			"Kafka Streams application, static member or killed "+
 			"consumer stays until its session times out, by default after 45 s.", from, names, member)
 	case cutover.WaitCommits:
-		return "YOU", fmt.Sprintf("Stop what commits on %q without joining the group, such as a consumer that uses assign(): %s", from, names)
+		return "YOU", fmt.Sprintf("Stop the clients that commit on %q without joining their group, such as "+
+			"consumers that use assign(). Groups: %s", from, names)
 	case cutover.WaitTargetConsumers:
 		return "YOU", fmt.Sprintf("Stop the consumers on %q: their offsets are not set yet. These groups have "+
 			"members: %s%s", to, names, member)
 	case cutover.WaitTargetRecords:
-		return "wait", fmt.Sprintf("Records still arrive on %q: %s. Unless MirrorMaker 2 is catching up, stop the producers there, "+
-			"or add --accept %s.", to, names, cutover.AcceptTargetWrites)
+		return "wait", fmt.Sprintf("Records still arrive on %q: %s. If MirrorMaker 2 is catching up, wait. "+
+			"Otherwise stop the producers on that cluster, or add --accept %s.", to, names, cutover.AcceptTargetWrites)
 	case cutover.WaitLag:
-		return "wait", fmt.Sprintf("MirrorMaker 2 has yet to replicate %s: %s. If this does not shrink, mm2doctor diagnose shows why; "+
-			"--accept %s goes on without them.", count(int(w.Records), "record"), names, cutover.AcceptLag)
+		return "wait", fmt.Sprintf("MirrorMaker 2 has yet to replicate %s: %s. If this lag does not shrink, "+
+			"mm2doctor diagnose shows why. To move without these records, add --accept %s.",
+			count(int(w.Records), "record"), names, cutover.AcceptLag)
 	case cutover.WaitRefusal:
-		return "wait", fmt.Sprintf("Nothing was written, because MirrorMaker 2 or another client changed these groups after they were planned: %s%s", names, member)
+		return "wait", fmt.Sprintf("Nothing was written, because MirrorMaker 2 or another client changed these "+
+			"groups after their offsets were planned: %s%s", names, member)
 	case cutover.WaitQuiet:
-		return "wait", fmt.Sprintf("Nothing is running. Waiting %s to be sure.", formatDuration(c.Quiet))
+		return "wait", fmt.Sprintf("The applications appear to be stopped. Waiting %s to confirm that they stay "+
+			"stopped.", formatDuration(c.Quiet))
 	case cutover.WaitResume:
 		return "wait", fmt.Sprintf("These groups have not joined or committed on %q yet: %s. To stop waiting for "+
-			"them, run this again with --accept %s.", to, names, cutover.AcceptResumed)
+			"them, run the same command again with --accept %s.", to, names, cutover.AcceptResumed)
 	case cutover.WaitOffsetSync:
-		return "wait", "Watching that MirrorMaker 2 leaves the offsets of the idle groups alone."
+		return "wait", "Checking that MirrorMaker 2 does not overwrite the new offsets of groups that have not " +
+			"started yet."
 	}
 	text = "Trying again: " + w.Detail
 	if w.Command != "" {
-		text += fmt.Sprintf(". If %q is lost for good, stop this and fail over:", from)
+		text += fmt.Sprintf(". If %q is lost for good, stop this command and fail over:", from)
 	}
 	return "wait", text
 }

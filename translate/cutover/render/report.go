@@ -55,7 +55,8 @@ func verdictOf(w *cutover.Wave) (word string, style term.Style, text string) {
 	verb := "moved"
 	switch {
 	case m.IsGivenUp():
-		return word, term.StyleWarning, fmt.Sprintf("wave %s is given up: %s did not move to %q", w.Name, groups, m.To.Alias)
+		return word, term.StyleWarning, fmt.Sprintf("wave %s was abandoned: %s did not move to "+
+			"%q", w.Name, groups, m.To.Alias)
 	case m.IsWritten() && m.IsRolledBack():
 		return word, term.StyleWarning, fmt.Sprintf("wave %s is rolled back: %s did not move to %q", w.Name, groups, m.To.Alias)
 	case !m.IsWritten():
@@ -76,7 +77,8 @@ func verdictOf(w *cutover.Wave) (word string, style term.Style, text string) {
 	// Report the record differences of earlier moves too, because they remain on the cluster after a later move.
 	for i, m := range w.Moves {
 		if m.Comparison != nil && !hasNoUnexplainedDifference(m.Comparison) {
-			counts += fmt.Sprintf("; the comparison of records after move %d to %q found: %s", i+1, m.To.Alias, describeIncompleteComparison(m.Comparison))
+			counts += fmt.Sprintf(". Record comparison after move %d (to %q): %s",
+				i+1, m.To.Alias, describeIncompleteComparison(m.Comparison))
 		}
 	}
 	if i := slices.IndexFunc(w.Moves, (*cutover.Move).HasTrouble); i >= 0 && w.Moves[i] != m {
@@ -122,7 +124,7 @@ func (r *Report) totalField() layout.Field {
 		text += "; not every record is known to be replicated (see RPO)"
 	}
 	if hasWarnings {
-		text += "; the warnings may add to that"
+		text += "; the warnings may raise these numbers"
 	}
 	return layout.Field{Label: "total", Text: text}
 }
@@ -224,11 +226,11 @@ func outcomeFields(m *cutover.Move, o Options) (fields []layout.Field) {
 	}
 	if downtime, isKnown := m.Downtime(); isKnown {
 		text := fmt.Sprintf("%s for the group that was stopped longest. The quiet period and setting the offsets "+
-			"took %s of that. A consumer that stops without leaving its group, as Kafka Streams does, was down for "+
-			"one session timeout more.",
+			"took %s of that time. Add one session timeout for a consumer that stops without leaving its group, as "+
+			"Kafka Streams does.",
 			formatDuration(downtime), formatDuration(m.Times.Written.Sub(m.Times.Replicated)))
 		if len(m.Runs) > 1 {
-			text += " Nothing was seen between the runs of this move, so it may have been shorter."
+			text += " Nothing was observed between the runs of this move, so the downtime may have been shorter."
 		}
 		add("downtime", text)
 	} else if m.IsFinished() {
@@ -263,7 +265,8 @@ func remarkFields(m *cutover.Move) (fields []layout.Field) {
 	}
 	if len(m.Journals) > 0 {
 		fields = append(fields, layout.Field{Label: "journal", Text: strings.Join(m.Journals, ", ") +
-			", in the wave's directory. Until consumers start, translate rollback restores the previous offsets from each, the last first."})
+			", in the wave's directory. Until consumers start, mm2doctor translate rollback can restore the " +
+			"previous offsets. Roll back the newest journal first."})
 	}
 	return fields
 }
@@ -280,7 +283,8 @@ func (r *Report) nextFields(w *cutover.Wave) []layout.Field {
 	}
 	again, back := r.RunCommand(w, same...), r.RunCommand(w, opposite...)
 	next := layout.Field{Label: "next", Text: "See what is left to do:", Command: r.StatusCommand}
-	wayBack := layout.Field{Label: "way back", Text: fmt.Sprintf("to %q, with what was produced on %q since:", m.From.Alias, m.To.Alias), Command: back}
+	wayBack := layout.Field{Label: "way back", Text: fmt.Sprintf("to %q, including the records produced on %q "+
+		"since the move:", m.From.Alias, m.To.Alias), Command: back}
 	switch {
 	case r.HasMovedOn != nil && r.HasMovedOn(w):
 		next.Text = "Another wave has moved some of these groups since. See where they are:"
@@ -291,14 +295,16 @@ func (r *Report) nextFields(w *cutover.Wave) []layout.Field {
 			text += fmt.Sprintf(" An interrupted write may have changed their offsets there; translate rollback restores "+
 				"them from %s.", strings.Join(m.Journals, ", "))
 		}
-		return []layout.Field{{Label: "next", Text: text}, {Label: "or", Text: "Move them after all:", Command: again}}
+		return []layout.Field{{Label: "next", Text: text}, {Label: "or", Text: "Move the groups after " +
+			"all:", Command: again}}
 	case !m.IsWritten():
-		next.Text, next.Command = "Go on, with the same flags as before:", again
-		wayBack.Text = fmt.Sprintf("Give the move up, and restart the applications on %q:", m.From.Alias)
+		next.Text, next.Command = "Continue the move, with the same flags as before:", again
+		wayBack.Text = fmt.Sprintf("Abandon the move, and restart the applications on %q:", m.From.Alias)
 	case !m.IsFinished() && m.HasTrouble():
-		next.Text, next.Command = "Resolve the warnings. Then this goes on:", again
+		next.Text, next.Command = "Resolve the warnings, then continue the move:", again
 	case !m.IsFinished():
-		next.Text, next.Command = fmt.Sprintf("Start the consumers on %q. This watches them resume, and completes the report:", m.To.Alias), again
+		next.Text, next.Command = fmt.Sprintf("Start the consumers on %q. This command watches them resume, and "+
+			"completes the report:", m.To.Alias), again
 	}
 	if !m.From.Lost || !m.IsWritten() {
 		return []layout.Field{next, wayBack}
@@ -309,8 +315,9 @@ func (r *Report) nextFields(w *cutover.Wave) []layout.Field {
 	}
 	export := cutover.ExportFlags(w.Name+"-lost.jsonl", m.From.Alias, m.To.Alias, topics)
 	lost := layout.Field{
-		Label:   "lost",
-		Text:    fmt.Sprintf("When %q returns, this counts and saves the records that were lost:", m.From.Alias),
+		Label: "lost",
+		Text: fmt.Sprintf("When %q returns, this command counts and saves the records that were "+
+			"lost:", m.From.Alias),
 		Command: r.CompareCommand(export...),
 	}
 	return []layout.Field{next, lost, wayBack}
@@ -318,7 +325,7 @@ func (r *Report) nextFields(w *cutover.Wave) []layout.Field {
 
 func describeUnreplicated(x *cutover.Offsets) string {
 	if x.Unreplicated == nil {
-		return "it is unknown whether all log ends were replicated"
+		return "it is unknown whether the last records of every partition were replicated"
 	}
 	return count(int(*x.Unreplicated), "unreplicated record") + " at the time of the move"
 }
@@ -326,19 +333,19 @@ func describeUnreplicated(x *cutover.Offsets) string {
 func describeIncident(x *cutover.Incident, m *cutover.Move, o Options) string {
 	switch names := o.names(x.Names); x.Kind {
 	case cutover.LateRecords:
-		return fmt.Sprintf("Records were written on %q after the pause: %s. "+
-			"Consumers on %q get them only while MirrorMaker 2 replicates these topics.", m.From.Alias, names, m.To.Alias)
+		return fmt.Sprintf("Records were written on %q after the quiet period: %s. Consumers on %q get these "+
+			"records only while MirrorMaker 2 replicates these topics.", m.From.Alias, names, m.To.Alias)
 	case cutover.LateConsumers:
 		return fmt.Sprintf("Consumers ran on %q again: %s. Stop them: what they consume is consumed again on %q.",
 			m.From.Alias, names, m.To.Alias)
 	case cutover.ResumedBelow:
-		return fmt.Sprintf("Consumers run on %q below their planned offsets (%s), and get those records again: %s.",
+		return fmt.Sprintf("Consumers run on %q below their planned offsets (%s), so they get duplicates: %s.",
 			m.To.Alias, x.Detail, names)
 	case cutover.RolledBackOffsets:
 		return fmt.Sprintf("translate rollback restored the earlier offsets on %q: %s.", m.To.Alias, names)
 	default:
-		return fmt.Sprintf("Offsets on %q have changed: %s (%s). "+
-			"Do not start these groups before another run of this wave has set them again.", m.To.Alias, names, x.Detail)
+		return fmt.Sprintf("Offsets on %q have changed: %s (%s). Do not start these groups until you have run this "+
+			"wave again to set their offsets.", m.To.Alias, names, x.Detail)
 	}
 }
 
@@ -351,7 +358,8 @@ func describeResumed(m *cutover.Move, o Options) string {
 	}
 	text := fmt.Sprintf("%d of %s resumed on %q", len(m.Groups)-len(idle), count(len(m.Groups), "group"), m.To.Alias)
 	if len(idle) > 0 {
-		text += "; these were not waited for, because they may have been stopped already: " + o.names(idle)
+		text += ". mm2doctor did not wait for these groups, which may have been stopped before the " +
+			"move: " + o.names(idle)
 	}
 	return text
 }
@@ -365,14 +373,14 @@ func describeComparison(c *cutover.Comparison) string {
 	if slices.ContainsFunc(c.Topics, func(t cutover.TopicComparison) bool { return t.IsSample }) {
 		text = "compared a sample of the records up to the cutover: "
 	}
-	text += count(int(c.Counts[compare.Same]), "record") + " the same, " + describeDifferences(c.Counts)
+	text += count(int(c.Counts[compare.Same]), "record") + " identical, " + describeDifferences(c.Counts)
 	for _, t := range c.Topics {
 		if len(t.InconclusiveReasons) > 0 {
 			return text + "; inconclusive for " + t.Topic + ": " + t.InconclusiveReasons[0]
 		}
 	}
 	if !hasNoUnexplainedDifference(c) {
-		text += "; mm2doctor compare lists the offsets"
+		text += ". Run mm2doctor compare to see the offsets of the differences"
 	}
 	return text
 }
@@ -391,7 +399,7 @@ func describeDifferences(counts compare.RecordCounts) string {
 	var parts []string
 	for _, status := range slices.Concat(compare.DifferenceStatuses, compare.InconclusiveStatuses, compare.RetentionOrCompactionStatuses) {
 		if n := counts[status]; n > 0 && status == compare.ReplicatedDespiteAbort {
-			parts = append(parts, fmt.Sprintf("%d aborted but valid on the target", n))
+			parts = append(parts, fmt.Sprintf("%d aborted on the source but readable on the target", n))
 		} else if n > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", n, comparerender.StatusPhrase(status)))
 		}

@@ -58,12 +58,13 @@ func WriteStatus(w io.Writer, s *cutover.Status, o Options) error {
 		writeTask(out, &s.Tasks[i], o)
 	}
 	if slices.ContainsFunc(s.Groups, func(g cutover.GroupStatus) bool { return g.State == cutover.OnTarget }) {
-		out.Field(layout.Field{Label: "note", Text: "Nothing is known about the offsets of a group that no wave here has moved. " +
-			"If its wave is in another directory, copy that wave's files into " + s.Dir + "."})
+		out.Field(layout.Field{Label: "note", Text: "Some groups are on the target without a recorded move (wave), " +
+			"so nothing is known about their offsets. If their move was recorded in another directory, copy its " +
+			"files into " + s.Dir + "."})
 	}
 	if !s.IsLive {
-		out.Field(layout.Field{Label: "note", Text: "This is what the waves recorded. Add the configuration to compare it " +
-			"with the clusters, and to see what is left to do."})
+		out.Field(layout.Field{Label: "note", Text: "This status comes only from the recorded moves. To check the " +
+			"clusters and see what is left to do, add the MirrorMaker 2 configuration to the command."})
 	}
 	if out.IsLong() {
 		out.Blank()

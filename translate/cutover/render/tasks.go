@@ -21,9 +21,10 @@ func writeTask(out *layout.FieldWriter, t *cutover.Task, o Options) {
 	}
 	text, back := describeTask(t, o)
 	if t.ReplicatesLostRecords {
-		text += " When it runs again, it also replicates the records that were lost, after newer ones. A group that " +
-			"had consumed them gets them twice. If a topic has one name on both clusters, the way back then copies them to " +
-			t.From + " once more. Adding it to topics.exclude too makes that less likely."
+		text += " When the flow runs again, it also replicates the records that were lost in the failover. They " +
+			"arrive after newer records. A group that had consumed them gets them twice. If a topic has the same " +
+			"name on both clusters, a failback then replicates these records to " +
+			t.From + " once more. To make that less likely, also add such a topic to topics.exclude."
 	}
 	hasSteps := len(t.Fix.Steps) > 0 || t.Fix.Text != ""
 	if hasSteps && t.Kind.IsOptional() && !o.Verbose {
@@ -50,26 +51,29 @@ func describeTask(t *cutover.Task, o Options) (text, back string) {
 		return fmt.Sprintf("These groups have moved to %q, but consume only on %q: %s. Leave them running, and move them again:",
 			t.To, t.From, groups), fmt.Sprintf("Move them back to %q:", t.From)
 	case cutover.TaskSetOffsets:
-		return fmt.Sprintf("These groups lack offsets that they need on %q: %s. Before you start them there, set those again:",
+		return fmt.Sprintf("These groups lack offsets that they need on %q: %s. Set the offsets again before you "+
+			"start the groups there:",
 			t.To, groups), fmt.Sprintf("Move them back to %q:", t.From)
 	case cutover.TaskRecordCommits:
-		return fmt.Sprintf("These groups have committed on %q since they left it: %s. Some records were consumed twice. This "+
-			"finds out where they run now, and records it:", t.From, groups), ""
+		return fmt.Sprintf("These groups have committed on %q since they left it: %s. Some records were consumed "+
+			"twice. This command finds and records where the groups run now:", t.From, groups), ""
 	case cutover.TaskFailOver:
 		return repair.Failover{Source: strconv.Quote(t.From)}.Condition(), ""
 	case cutover.TaskContinueMove:
-		return fmt.Sprintf("Wave %s has yet to set the offsets of %s on %q. Go on with it:", t.Wave, groups, t.To),
-			fmt.Sprintf("Give it up, and keep the applications on %q:", t.From)
+		return fmt.Sprintf("Wave %s has yet to set the offsets of %s on %q. Continue the move:", t.Wave, groups, t.To),
+			fmt.Sprintf("Abandon the move, and keep the applications on %q:", t.From)
 	case cutover.TaskStartConsumers:
-		return fmt.Sprintf("Start the consumers of wave %s on %q, then the producers. This watches them resume:", t.Wave, t.To),
+		return fmt.Sprintf("Start the consumers of wave %s on %q, then the producers. This command watches the "+
+				"consumers resume:", t.Wave, t.To),
 			fmt.Sprintf("Move the wave back to %q:", t.From)
 	case cutover.TaskStopFlow:
-		return fmt.Sprintf("Stop %s before %q returns, or it changes offsets on %q, and adds old records after new ones.",
+		return fmt.Sprintf("Stop %s before %q returns. Otherwise MirrorMaker 2 changes group offsets on %q, and "+
+			"appends old records after new ones.",
 			flow, t.From, t.To), ""
 	case cutover.TaskExcludeGroups:
-		return fmt.Sprintf("%s can still change the offsets of these groups on %q whenever they are stopped: %s. "+
-			"After the fix, keep them running for %s, until the old checkpoint task has "+
-			"ended.", flow, t.To, groups, oldTaskTime), ""
+		return fmt.Sprintf("MirrorMaker 2 (%s) can still overwrite the offsets of these groups on %q whenever "+
+			"their consumers are stopped: %s. After the fix below, keep the consumers running for %s, because the "+
+			"old checkpoint task can commit for that long.", flow, t.To, groups, oldTaskTime), ""
 	case cutover.TaskAwaitOldTask:
 		return fmt.Sprintf("Keep these groups running for another %s: %s. The checkpoint task of %s has just been replaced, "+
 			"and the old one may still change their offsets while they are stopped.", oldTaskTime, groups, flow), ""
@@ -77,37 +81,43 @@ func describeTask(t *cutover.Task, o Options) (text, back string) {
 		return fmt.Sprintf("If you have only just added the groups to groups.exclude, keep them running for %s. Until then, "+
 			"the old checkpoint task of %s may still change their offsets.", oldTaskTime, flow), ""
 	case cutover.TaskExcludeBeforeResume:
-		return fmt.Sprintf("Before you resume %s, exclude these groups, or it changes their offsets on %q: %s.", flow, t.To, groups), ""
+		return fmt.Sprintf("Before you resume %s, add these groups to groups.exclude, so that MirrorMaker 2 does "+
+			"not change their offsets on %q: %s.", flow, t.To, groups), ""
 	case cutover.TaskResumeFlow:
-		return fmt.Sprintf("The groups are on %q again, but %s is stopped, so %q is no standby.", t.From, flow, t.To), ""
+		return fmt.Sprintf("The groups are on %q again, but %s is stopped, so %q is not kept up to date as a "+
+			"standby.", t.From, flow, t.To), ""
 	case cutover.TaskIncludeGroups:
 		return fmt.Sprintf("These groups are on %q again, but %s syncs no offsets for them: %s.", t.From, flow, groups), ""
 	case cutover.TaskStartOthers:
 		return fmt.Sprintf("These groups have not run on %q since the failover: %s. Start those that should run.", t.To, groups), ""
 	case cutover.TaskExportLost:
-		return fmt.Sprintf("%q is back. Save the records that it never replicated, unless you have done so:", t.From), ""
+		return fmt.Sprintf("%q is back. Save its records that were never replicated, unless you have done "+
+			"so:", t.From), ""
 	case cutover.TaskRemoveReturnFlow:
 		if len(t.Topics) > 0 {
 			return fmt.Sprintf("Stop %s once nothing writes to these topics on %q any more: %s.", flow, t.From, topics), ""
 		}
-		return fmt.Sprintf("Stop %s: no group and no producer is left on %q. Keep the topics that this flow has "+
-			"written until they are consumed.", flow, t.From), ""
+		return fmt.Sprintf("Stop %s: no group and no producer is left on %q. Keep this flow's target topics until "+
+			"their records are consumed.", flow, t.From), ""
 	case cutover.TaskKeepStandby:
 		return fmt.Sprintf("Make %q a standby. So far, nothing replicates the records that are produced to %s on "+
-			"%q. Once there are some, this prints the steps:", t.To, topics, t.From), ""
+			"%q. Once such records exist, this command prints the setup steps:", t.To, topics, t.From), ""
 	case cutover.TaskSwitchOff:
 		return describeSwitchOff(t, o), ""
 	}
-	return fmt.Sprintf("Move the groups back to %q, with what was produced on %q:", t.To, t.From), ""
+	return fmt.Sprintf("Move the groups back to %q, including the records produced on %q:", t.To, t.From), ""
 }
 
 func describeSwitchOff(t *cutover.Task, o Options) string {
 	switch {
 	case len(t.Groups) > 0:
-		return fmt.Sprintf("Switch %q off only once these groups no longer run there: %s.", t.From, o.names(t.Groups))
+		return fmt.Sprintf("Shut down cluster %q, but only after these groups no longer run there: "+
+			"%s.", t.From, o.names(t.Groups))
 	case len(t.Topics) > 0:
-		return fmt.Sprintf("Switch %q off once nothing writes to these topics there, and compare finds them complete on %q: %s.",
+		return fmt.Sprintf("Shut down cluster %q once nothing writes to these topics there, and mm2doctor compare "+
+			"finds them complete on %q: %s.",
 			t.From, t.To, o.names(t.Topics))
 	}
-	return fmt.Sprintf("Switch %q off, once you need no way back: all its groups have moved, and nothing was written there since.", t.From)
+	return fmt.Sprintf("Shut down cluster %q once you no longer need to fail back. All its groups have moved, and "+
+		"nothing was written there since.", t.From)
 }
