@@ -245,7 +245,8 @@ func (w *partitionMatcher) addCaveats() {
 		w.addNote("a transaction is open on the target: it may contain the unreplicated records")
 	}
 	if hasFewerBefore := w.paired.target.first < w.source.Start; hasFewerBefore && w.source.startsAtRetention() && !w.isRepartitioned {
-		w.addNote("the source has deleted its oldest records, which may never have been replicated; this cannot be checked")
+		w.addNote("the source topic's oldest records are already deleted, so mm2doctor cannot check whether they " +
+			"were replicated")
 	}
 }
 

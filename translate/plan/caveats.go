@@ -66,13 +66,16 @@ func (p *planner) reportExcluded() {
 		remedy = "--include-streams"
 	}
 	if ids := slices.Concat(filtered, streams); len(ids) > 0 {
-		p.addCaveat(CaveatExcludedGroups, groupSubjects(ids), "%s not in this plan: %s (add %s)", finding.CountWithNoun(len(ids), "group"), abbreviatedList(ids), remedy)
+		p.addCaveat(CaveatExcludedGroups, groupSubjects(ids), "this plan excludes %s: %s. To include such groups, "+
+			"add %s", finding.CountWithNoun(len(ids), "group"), abbreviatedList(ids), remedy)
 	}
 	switch ids, state := p.exclusions[excludedWithoutStoredOffsets], p.sel.State; {
 	case len(ids) > 0:
-		p.addCaveat(CaveatUnknownGroups, groupSubjects(ids), "the state file has no offsets for %s, which a filter excluded: set them with --from-file", abbreviatedList(ids))
+		p.addCaveat(CaveatUnknownGroups, groupSubjects(ids), "the state file has no offsets for %s, which a filter "+
+			"excluded. Set their offsets with --from-file", abbreviatedList(ids))
 	case p.sel.SourceLost && p.selectsAll() && p.sel.SavedSnapshot == nil && (state == nil || state.PredatesExcluded()):
-		p.addCaveat(CaveatUnknownGroups, nil, "groups that the group filter excluded (by default connect-*) are unknown, and not in this plan")
+		p.addCaveat(CaveatUnknownGroups, nil, "this plan omits any groups that MirrorMaker 2's group filter "+
+			"excluded (by default connect-*), because their offsets are unknown")
 	}
 	if len(p.dropped) == 0 || !p.selectsAll() || p.sel.TargetCandidates != nil {
 		return
@@ -85,7 +88,8 @@ func (p *planner) reportExcluded() {
 			subjects, readers = append(subjects, CaveatSubject{Group: id, Topic: topic}), append(readers, id)
 		}
 	}
-	p.addCaveat(CaveatExcludedTopics, subjects, "offsets of %s in %s are not in this plan (-v shows why)", abbreviatedList(readers), abbreviatedList(topics))
+	p.addCaveat(CaveatExcludedTopics, subjects, "this plan omits the offsets of %s in %s (-v shows why)",
+		abbreviatedList(readers), abbreviatedList(topics))
 }
 
 func (p *planner) selectsAll() bool {
@@ -115,7 +119,8 @@ func (p *planner) reportUncommitted() {
 	}
 	if total > 0 {
 		p.addCaveat(CaveatUncommittedPartitions, subjects, "there is no committed offset to translate in %s (%s). "+
-			"auto.offset.reset applies there, unless the group has an offset on %s",
+			"In such a partition, auto.offset.reset decides where the group starts, unless it already has an "+
+			"offset on %s",
 			finding.CountWithNoun(total, "partition"), abbreviatedList(names), p.to.Alias)
 	}
 }

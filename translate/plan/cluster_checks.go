@@ -176,10 +176,11 @@ func (p *planner) checkDirection() *Refusal {
 	if x, ok := f.CheckpointsTopicOnSource().Get(); ok == snapshot.Known {
 		return &Refusal{
 			Code: codes.WrongDirection,
-			Reason: fmt.Sprintf("the checkpoints of %s belong on its target, but they are on its source %s (%s)",
+			Reason: fmt.Sprintf("the checkpoints topic of %s should be on the target cluster, but is on the source "+
+				"cluster %s (%s)",
 				f.Name(), x.Cluster, x.Topic),
-			Fix: "the clusters are probably swapped, or the worker is attached to the source: " +
-				"check with mm2doctor diagnose (MM2D-211)",
+			Fix: "Run mm2doctor diagnose. Probably source and target are swapped, or the Connect worker uses the " +
+				"source cluster (MM2D-211)",
 		}
 	}
 	if file, isKnown := f.FileConfig.Get(); isKnown == snapshot.Known && !file.Enabled && p.sel.Reverse {
@@ -198,7 +199,7 @@ func (p *planner) checkDirection() *Refusal {
 			Code: codes.WrongDirection,
 			Reason: fmt.Sprintf("found no trace of %s, but found %s: source and target are probably swapped",
 				f.Name(), strings.Join(against, " and ")),
-			Fix: "swap them, select the other flow (--flow), or use --reverse for a failback",
+			Fix: "swap source and target, select the other flow (--flow), or use --reverse for a failback",
 		}
 	}
 	if p.savedFilesProveDirection() || p.hasPrefixedRemoteTopic(src, dst) || p.hasHeartbeats() {

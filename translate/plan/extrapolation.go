@@ -97,9 +97,10 @@ func (d *Draft) fromExtrapolated(x *rowDraft, basis TranslationMethod, offset in
 func (d *Draft) maySkipRefusal(r *Row, at int64) *Refusal {
 	name := fmt.Sprintf("%s-%d", r.TargetTopic, r.Partition)
 	because := fmt.Sprintf("only MirrorMaker 2's own translated offset %d is available for %s, and it may skip records", at, name)
-	next := "--fallback earliest reads everything again, and skips nothing. --allow-skip takes the risk of skipping records"
+	next := "--fallback earliest makes the groups consume everything again, and skips nothing. To accept the risk " +
+		"of skipped records instead, add --allow-skip"
 	if d.sel.Options.RequireProof {
-		next += ", if you also omit --require-proof"
+		next += " and omit --require-proof"
 	}
 	_, must := d.extrapolates()
 	const who = "either version 3.4.0 or earlier wrote that offset, or the target topic has since been recreated"
@@ -111,8 +112,10 @@ func (d *Draft) maySkipRefusal(r *Row, at int64) *Refusal {
 	case must:
 		because += ": versions up to 3.4.0 extrapolate offsets"
 	default:
-		because = "the version of MirrorMaker 2 is unknown. Its checkpoints are all that is left, and up to 3.4.0 they can skip records"
-		next = "Add --mm2-version with the version that it runs, such as 3.9.1. If you do not know it, " + next
+		because = "the MirrorMaker 2 version is unknown, and checkpoints from version 3.4.0 or earlier can make a " +
+			"group skip records. The checkpoints are the only offsets left to use"
+		next = "Add --mm2-version with your MirrorMaker 2 version, such as 3.9.1. If you do not know the " +
+			"version, " + next
 	}
 	return &Refusal{Code: codes.PlanWouldSkip, Reason: because, Fix: next}
 }

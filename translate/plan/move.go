@@ -253,9 +253,9 @@ func (p *planner) reportUncommittedRecords() {
 	if total == 0 {
 		return
 	}
-	effect := "start at the beginning there, and get"
+	effect := "start at the beginning of these partitions, and consume"
 	if p.sel.Move.StartsAtEnd {
-		effect = "start at the end there, and skip"
+		effect = "start at the end of these partitions, and skip"
 	}
 	p.addCaveat(CaveatUncommittedPartitions, subjects, "there is no committed offset in %s (%s). The groups %s up to %s",
 		finding.CountWithNoun(len(subjects), "partition"), abbreviatedList(names), effect,
@@ -287,9 +287,9 @@ func (p *planner) reportProducerTopics() {
 		}
 	}
 	if len(subjects) > 0 {
-		p.addCaveat(CaveatProducerTopics, subjects, "this plan sets no offset in %s on %s. If producers will write "+
-			"to these topics, use cutover, or auto.offset.reset decides where groups "+
-			"start", abbreviatedList(topics), p.to.Alias)
+		p.addCaveat(CaveatProducerTopics, subjects, "this plan sets no offset in %s on %s, only in the replicated "+
+			"topics. If your producers will write to the listed topics, use mm2doctor cutover. Otherwise "+
+			"auto.offset.reset decides where groups start in them", abbreviatedList(topics), p.to.Alias)
 	}
 }
 

@@ -38,9 +38,11 @@ func refusalForUnknown(code finding.Code, what string, reason *snapshot.UnknownR
 // running consumers would not pick it up.
 func ActiveGroupRefusal(cluster, group, state string, members []snapshot.Member) *Refusal {
 	return &Refusal{
-		Code:   codes.RefusedActiveGroup,
-		Reason: fmt.Sprintf("group %s is %s on %s, not Empty: %s", group, state, cluster, describeMembers(members)),
-		Fix:    fmt.Sprintf("stop the consumers of %s on %s, wait until the group is Empty (a static or crashed member stays until its session times out), then plan again", group, cluster),
+		Code: codes.RefusedActiveGroup,
+		Reason: fmt.Sprintf("group %s is %s on %s, but must be Empty for its offsets to be set: %s",
+			group, state, cluster, describeMembers(members)),
+		Fix: fmt.Sprintf("Stop the consumers of %s on %s. When the group is Empty, plan again. A static or "+
+			"crashed member stays in the group until its session times out", group, cluster),
 	}
 }
 

@@ -140,7 +140,7 @@ func (p *planner) findRoute(topic string) route {
 		}}
 	}
 	if d := f.ExplainCheckpointTopicFilter(topic); d.Known && !d.Passes && !mapped && !slices.Contains(p.sel.Topics, topic) && !(p.sel.Options.AllGroups && p.to.LookupTopic(name).Known()) {
-		return route{exclusion: "topics that the filters exclude from replication"}
+		return route{exclusion: "topics that MirrorMaker 2's topic filters exclude"}
 	} else if !d.Known && !mapped && p.to.LookupTopic(name).Absent() {
 		return route{exclusion: excludedWithoutTarget + p.to.Alias}
 	}

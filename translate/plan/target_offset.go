@@ -183,12 +183,13 @@ func (d *Draft) checkSkipAndRewind(g *groupDraft, x *rowDraft) {
 		}
 		beyond := ""
 		if b.Offset > row.TargetLogEnd {
-			beyond = fmt.Sprintf(". Its present offset %d cannot be right, because the log ends at "+
-				"%d", b.Offset, row.TargetLogEnd)
+			beyond = fmt.Sprintf(". The current offset %d cannot be right, because the partition's log end offset "+
+				"is %d", b.Offset, row.TargetLogEnd)
 		}
-		next := fmt.Sprintf("If the group has failed over and really processed these records on %s, leave it. "+
-			"After a drill, a rewind on %s or a wrong commit by MirrorMaker 2, add --allow-rewind, or the group "+
-			"skips them. Other groups are not affected", d.to.Alias, d.from.Alias)
+		next := fmt.Sprintf("If the group has failed over and really processed these records on %s, keep its "+
+			"offset. If the offset is left from a failover drill, a rewind on %s or a wrong commit by MirrorMaker "+
+			"2, add --allow-rewind. Without the rewind, the group skips these records. Other groups are not "+
+			"affected", d.to.Alias, d.from.Alias)
 		c, st := x.checkpoint.Get()
 		isCheckpoint := st == snapshot.Known && c.Downstream == b.Offset
 		isDoubtful := isCheckpoint && (d.mayBeExtrapolated(c.Time) || row.ResumeAt != nil)
@@ -202,8 +203,9 @@ func (d *Draft) checkSkipAndRewind(g *groupDraft, x *rowDraft) {
 		}
 		x.refusal = &Refusal{
 			Code: codes.PlanWouldRewind,
-			Reason: fmt.Sprintf("the plan would rewind group %s in %s-%d from offset %d to %d. It would then "+
-				"consume %s that it may have processed already", g.group.TargetGroup, row.TargetTopic, row.Partition, b.Offset, to, duplicates) + beyond,
+			Reason: fmt.Sprintf("the plan would rewind group %s in %s-%d from offset %d to %d. The group would "+
+				"then consume %s that it may have processed already",
+				g.group.TargetGroup, row.TargetTopic, row.Partition, b.Offset, to, duplicates) + beyond,
 			Fix:         next + x.rewindCost(),
 			isSeparable: true,
 		}

@@ -22,7 +22,7 @@ func (p *planner) byContentHint() string {
 	if p.sel.TargetCandidates != nil || p.sel.SourceLost || p.sel.Reverse {
 		return ""
 	}
-	return "; if another tool replicates it, use --by-content"
+	return ". If another tool replicates the topic, use --by-content"
 }
 
 // reportMatchesOutsidePlan warns of topics and groups that match --topic or --group but are not in the plan. It reports an error instead if the plan
@@ -113,7 +113,8 @@ func (p *planner) reportUncoveredGroups(pattern string, planned map[string]bool)
 	switch {
 	case len(topics) > 0 && !isToldByCopies:
 		names := abbreviatedList(topics)
-		p.addUncoveredFinding(getsNothing, fmt.Sprintf("--group %s: offsets in %s are not translated: %s", pattern, names, p.whyNotReplicated(topics[0])), p.unreplicatedTopicHint(topics[0]))
+		p.addUncoveredFinding(getsNothing, fmt.Sprintf("the offsets of --group %s in %s are not translated: %s",
+			pattern, names, p.whyNotReplicated(topics[0])), p.unreplicatedTopicHint(topics[0]))
 	case len(topics) == 0 && getsNothing:
 		for _, reason := range slices.Sorted(maps.Keys(p.exclusions)) {
 			if slices.ContainsFunc(p.exclusions[reason], isNamed) {
@@ -145,5 +146,5 @@ func (p *planner) unreplicatedTopicHint(topic string) string {
 	if p.sel.TargetCandidates != nil {
 		return "if it has a target topic, specify it: --topic-map " + topic + "=NAME"
 	}
-	return "mm2doctor diagnose --topic " + topic + " shows why it is not replicated" + p.byContentHint()
+	return "mm2doctor diagnose --topic " + topic + " shows why the topic is not replicated" + p.byContentHint()
 }

@@ -205,5 +205,6 @@ func (d *Draft) reportLastKnownLag() {
 			known += fmt.Sprintf(", in %d of %d partitions", len(subjects), len(d.partitionEnds))
 		}
 	}
-	d.addCaveat(CaveatUnknownDataLoss, subjects, "how many records were lost with %s is unknown; %s", d.from.Alias, known)
+	d.addCaveat(CaveatUnknownDataLoss, subjects, "it is unknown how many records on %s were never replicated; "+
+		"%s", d.from.Alias, known)
 }

@@ -101,7 +101,7 @@ func (t *printer) writeRefusals(rs []refusalGroup) {
 		t.label("Refused", term.StyleError, fmt.Sprintf("%s (%s)", formatIDs(r.groups), r.code))
 		because := r.because
 		if r.more > 0 {
-			because += fmt.Sprintf(" (%d more like it: -v)", r.more)
+			because += fmt.Sprintf(" (-v shows %d more like this)", r.more)
 		}
 		t.label("  Cause", term.StylePlain, because)
 		if r.next != "" {

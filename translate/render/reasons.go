@@ -118,7 +118,8 @@ func (t *printer) writeReason(rs []reason, x *groupsByKey[reason]) {
 	what := strings.TrimSpace(rs[0].action + "  " + rs[0].code.String() + " " + slug(rs[0].code))
 	t.Line("  " + t.Screen.RenderSymbol(term.SymbolError) + " " + t.Screen.ApplyStyle(term.StyleBold, t.clean(formatIDs(ids))) + "  " + what)
 	if !t.opts.Verbose && len(rs) > 1 {
-		rs = []reason{{because: fmt.Sprintf("%s (%d more like it: -v)", rs[0].because, len(rs)-1), next: rs[0].next}}
+		rs = []reason{{because: fmt.Sprintf("%s (-v shows %d more like "+
+			"this)", rs[0].because, len(rs)-1), next: rs[0].next}}
 	}
 	for i, r := range rs {
 		if len(rs) > 1 {

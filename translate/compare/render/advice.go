@@ -75,13 +75,16 @@ func (p *printer) adviceFor(k compare.RecordStatus) string {
 		return "These are duplicates or target-only records: the matching source records would be in an offset range that was deleted or not read."
 	case compare.ReplicatedDespiteAbort:
 		if p.UsesReadCommitted {
-			return "The producer aborted these records, but on the target every consumer receives them. " +
-				"isolation.level=read_committed is already configured, so they were probably replicated before it " +
-				"took effect. If their number grows, restart MirrorMaker 2. To accept them: --accept aborted."
+			return "These records belong to transactions that were aborted on the source, but every consumer on " +
+				"the target receives them. MirrorMaker 2 already has isolation.level=read_committed, so the " +
+				"records were probably replicated before that setting took effect. If their number grows, restart " +
+				"MirrorMaker 2. To accept them: --accept aborted."
 		}
-		return "The producer aborted these records, but on the target every consumer receives them. MirrorMaker 2 replicates them by default. To stop that, set " +
-			p.Source + ".consumer.isolation.level=read_committed in mm2.properties (on Connect: source.consumer.isolation.level of the source connector; " +
-			"other replicators: isolation.level) and restart it. Records already replicated remain; to accept them: --accept aborted."
+		return "These records belong to transactions that were aborted on the source, but every consumer on the " +
+			"target receives them. MirrorMaker 2 replicates them by default. To stop that, set " +
+			p.Source + ".consumer.isolation.level=read_committed in mm2.properties (on Connect: " +
+			"source.consumer.isolation.level of the source connector; other replicators: isolation.level) and " +
+			"restart the replicator. Records already replicated remain; to accept them: --accept aborted."
 	case compare.OutOfOrder:
 		return "An older value of a key may overwrite a newer one on the target. Set enable.idempotence=true or max.in.flight.requests.per.connection=1 on the replicator's producer."
 	case compare.InOtherPartition:
