@@ -8,17 +8,18 @@ import (
 // effectOfAspect says what happens if an aspect changes. Each text continues a sentence that begins with a condition.
 var effectOfAspect = [...]string{
 	runningConnectors: "the fix starts or stops a flow or one of its connectors.",
-	sourceOffsets:     "the fix abandons the stored source offsets: every record is replicated again.",
-	clusterAddresses:  "the fix connects to other brokers: on another cluster, the stored offsets are missing or wrong.",
-	topicNaming: "the fix can rename the target topics and the internal topics: the old ones get no more records, and " +
-		"consumers have to move to the new ones.",
-	workerState: "the fix changes the worker's group or storage topics: workers with the old and the new value do not " +
-		"form one cluster, and can replicate the same records twice.",
-	offsetSyncs: "the fix abandons the existing offset syncs: groups behind the first new offset sync get no checkpoint.",
-	replicatedTopics: "the fix changes what is replicated: topics that are no longer selected stop, and newly selected " +
-		"ones start.",
-	syncedGroups: "the fix changes which group offsets are translated and synced: groups that are no longer covered " +
-		"keep stale offsets on the target, and the target offsets of newly covered ones can be overwritten.",
+	sourceOffsets:     "the fix makes it lose track of its stored source offsets, so every record is replicated again.",
+	clusterAddresses: "the fix makes it connect to other brokers. If they belong to another cluster, MirrorMaker " +
+		"2's stored offsets are missing or wrong there.",
+	topicNaming: "the fix can rename the target topics and the internal topics. The old topics then get no more " +
+		"records, and consumers have to move to the new ones.",
+	workerState: "the fix changes the worker's group or storage topics. Workers with the old and the new value do " +
+		"not form one Connect cluster, and can replicate the same records twice.",
+	offsetSyncs: "the fix makes it stop using the existing offset syncs. A group then gets no checkpoint while its " +
+		"offset is below the first new offset sync.",
+	replicatedTopics: "the fix changes which topics are replicated.",
+	syncedGroups: "the fix changes which group offsets are translated and synced. Groups that are no longer " +
+		"selected keep stale offsets on the target. Newly selected groups can have their target offsets overwritten.",
 	syncedMetadata: "the fix changes which ACLs or topic settings are synced to the target.",
 }
 
@@ -32,9 +33,11 @@ func warnOfChanges(from4, before4 []aspect) string {
 		case isFrom4 && isBefore4:
 			sentences = append(sentences, "If MirrorMaker 2 already runs with this file, "+effect)
 		case isFrom4:
-			sentences = append(sentences, "If MirrorMaker 2 4.0 or later already runs with this file, "+effect)
+			sentences = append(sentences, "If MirrorMaker 2 (version 4.0 or later) already runs with this "+
+				"file, "+effect)
 		case isBefore4:
-			sentences = append(sentences, "If MirrorMaker 2 before 4.0 already runs with this file, "+effect)
+			sentences = append(sentences, "If MirrorMaker 2 (a version before 4.0) already runs with this "+
+				"file, "+effect)
 		}
 	}
 	return strings.Join(sentences, " ")

@@ -73,7 +73,7 @@ var keyWordings = map[keyFault]keyWording{
 		severity: finding.Warning,
 		cause: "{key} is the old name of {similar}, which is also set and takes precedence, so this line has no " +
 			"effect.",
-		advice: "Add any missing values to {prefix}{similar}, and remove the line.",
+		advice: "Copy any values that you still need from this line to {prefix}{similar}, then remove this line.",
 	},
 	jmxReporterSwitch: {
 		slug:     slugs.RemovedKey,
@@ -110,27 +110,27 @@ var keyWordings = map[keyFault]keyWording{
 	transactionalProducer: {
 		slug:     slugs.MalformedValue,
 		severity: finding.Error,
-		cause: "A producer with a transactional.id rejects every record until a transaction has begun, and " +
-			"MirrorMaker 2 never begins one on this producer, so all of its writes fail. Exactly-once is " +
-			"configured on the worker (exactly.once.source.support).",
+		cause: "With a transactional.id, every write of this MirrorMaker 2 producer fails. Such a producer needs " +
+			"an open transaction, and MirrorMaker 2 never begins one on it. Exactly-once is configured on the " +
+			"worker (exactly.once.source.support).",
 		advice:      "Remove the line.",
 		consequence: "Records are not written, and without offset syncs no offsets are translated.",
 	},
 	misspeltTransactionalID: {
 		slug:     slugs.UnknownKey,
 		severity: finding.Warning,
-		cause: "The {client} has no setting {key}, and must not use transactions of its own: exactly-once is " +
+		cause: "The Kafka {client} has no setting {key}, and must not use transactions of its own. Exactly-once is " +
 			"configured on the worker (exactly.once.source.support).",
 	},
 	keyOfOtherClient: {
 		slug:     slugs.UnknownKey,
 		severity: finding.Info,
-		cause:    "The {client} has no setting {key}.",
+		cause:    "The Kafka {client} has no setting {key}.",
 	},
 	misspeltClientKey: {
 		slug:     slugs.MisspeltKey,
 		severity: finding.Warning,
-		cause:    "The {client} has no setting {key}; did you mean {similar}?",
+		cause:    "The Kafka {client} has no setting {key}; did you mean {similar}?",
 	},
 	clientKeyOfCustomClass: {
 		slug:     slugs.UnknownKey,
@@ -140,20 +140,19 @@ var keyWordings = map[keyFault]keyWording{
 	unknownClientKey: {
 		slug:     slugs.UnknownKey,
 		severity: finding.Warning,
-		cause:    "The {client} has no setting {key}. It is silently ignored.",
+		cause:    "The Kafka {client} has no setting {key}. It is silently ignored.",
 	},
 	offsetSyncProducerOnly: {
 		slug:     slugs.NoEffectKey,
 		severity: finding.Info,
-		cause: "{prefix}{key} applies only to the offset sync producer; replicated records are written by the " +
-			"worker's producer.",
+		cause: "{prefix}{key} applies only to the producer that writes offset syncs. Replicated records are " +
+			"written by the Connect worker's producer.",
 	},
 	classOfAllConnectors: {
 		slug:     slugs.CheckpointConnectorMissing,
 		severity: finding.Error,
-		cause: "connect-mirror-maker sets the class of each of its three connectors unless it is set here. With " +
-			"this line all three use the same class, so either nothing is replicated or no checkpoints are " +
-			"emitted.",
+		cause: "This line gives all three connectors of connect-mirror-maker the same class, so either nothing is " +
+			"replicated or no checkpoints are emitted. Without the line, each connector gets its correct class.",
 		advice:      "Remove the line.",
 		consequence: "Either no group offsets are replicated, or nothing is replicated at all.",
 	},

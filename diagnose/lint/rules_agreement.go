@@ -85,15 +85,16 @@ func (p disagreeingConnectors) describe() draft {
 		format = "The separator in internal topic names is set to %s for the source connector, but %s for the checkpoint connector"
 		d.consequence = "The two connectors use different offset-syncs topics."
 	case p.onlyInInternalNames:
-		format = "The source connector uses %s as the separator in internal topic names, but the checkpoint connector uses %s"
+		format = "The source connector puts %s between the parts of internal topic names, but the checkpoint " +
+			"connector puts %s there"
 		d.consequence = "The two connectors use different offset-syncs topics, so no offsets are translated."
 	default:
-		format = "The source connector puts %s between alias and topic, but the checkpoint connector uses %s"
+		format = "The source connector puts %s between alias and topic, but the checkpoint connector puts %s there"
 		d.consequence = "Checkpoints refer to topics that do not exist on the target; from 3.1 on, the two connectors " +
 			"also use different internal topics."
 	}
 	d.cause = fmt.Sprintf(format, shortName(p.sourceValue), shortName(p.checkpointValue)) +
-		"; each reads its own configuration, and nothing checks that they match."
+		". MirrorMaker 2 does not check that the two connectors agree."
 	return d
 }
 
@@ -175,9 +176,9 @@ func (p unsharedFilter) describe() draft {
 		at:             at.withKey(p.source.key),
 		otherLocations: []location{other},
 		flow:           p.source.flow.Name(),
-		cause: fmt.Sprintf("The source connector has %s = %s, but the checkpoint connector has %s. Each connector applies "+
-			"its own filter: checkpoints are emitted only for topics that the checkpoint connector includes and the source "+
-			"connector replicates.", p.source.key, printable(p.source.Value), printable(p.checkpoint.Value)),
+		cause: fmt.Sprintf("The source connector has %s = %s, but the checkpoint connector has %s. A topic gets "+
+			"checkpoints only if the filters of both connectors include it.",
+			p.source.key, printable(p.source.Value), printable(p.checkpoint.Value)),
 		fixes: p.checkpoint.addFix(p.source.Value),
 	}
 	if p.example != "" {

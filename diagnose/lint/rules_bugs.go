@@ -79,8 +79,8 @@ func (p translationBugs) describe() draft {
 		at:               p.at,
 		bugs:             ids,
 		harmsOnlyOffsets: true,
-		cause: fmt.Sprintf("MirrorMaker 2 %s has offset translation bugs that are fixed in later releases: %s.",
-			p.setup.version, strings.Join(titles, "; ")),
+		cause: fmt.Sprintf("Version %s of MirrorMaker 2 has offset translation bugs that later releases fix. %s.",
+			p.setup.version, strings.Join(titles, ". ")),
 		consequence: "Offsets on the target can be missing or wrong even though the configuration is correct.",
 		fixes:       p.setup.upgradeFix(),
 	}

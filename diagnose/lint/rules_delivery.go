@@ -183,7 +183,7 @@ type unsafeDelivery struct {
 
 func (p unsafeDelivery) describe() draft {
 	f := p.setting.flow
-	unpositioned := "each new topic or partition, or one whose stored offset is out of range"
+	unpositioned := "any partition that is new or whose stored offset is out of range"
 	if !f.setup.mayBeAtLeast(3, 6, 2) { // the source task seeks to offset 0 if none is stored (KAFKA-13988)
 		unpositioned = "a new partition whose first records are deleted, or one whose stored offset is out of range"
 	}

@@ -138,11 +138,12 @@ type allGroupsExcluded struct{ exclude setting }
 
 func (p allGroupsExcluded) describe() draft {
 	return draft{
-		slug:        slugs.GroupFilteredOut,
-		severity:    finding.Warning,
-		at:          p.exclude.location(),
-		flow:        p.exclude.flow.Name(),
-		cause:       "Group offset sync is enabled, but this list excludes every group, and exclusions take precedence.",
+		slug:     slugs.GroupFilteredOut,
+		severity: finding.Warning,
+		at:       p.exclude.location(),
+		flow:     p.exclude.flow.Name(),
+		cause: "Group offset sync is enabled, but this list excludes every group. An excluded group is not " +
+			"synced, even if the groups setting names it.",
 		consequence: "No group offsets are replicated.",
 		fixes:       p.exclude.changeFix(mm2.DefaultGroupsExclude),
 	}

@@ -110,11 +110,13 @@ func (p disabledGroupOffsetSync) fixes() []finding.Fix {
 		fix[0].Text += ". " + f.recordsOnlyAdvice()
 		return fix
 	case p.reverseSyncs || p.belongsToReverse:
-		return f.setup.textOnlyFix("Leave it disabled while the groups run on %s: only %s should sync group offsets then. "+
-			"If they run on %s, enable it for %s instead.", f.Target, p.reverse.Name(), f.Source, f.Name())
+		return f.setup.textOnlyFix("Leave group offset sync disabled while the groups run on %s: only %s should "+
+			"sync their offsets then. If the groups run on %s, enable the sync for %s "+
+			"instead.", f.Target, p.reverse.Name(), f.Source, f.Name())
 	}
 	fix := sync.addFix("true")
-	fix[0].Text += fmt.Sprintf(" This applies to groups that run on %s; leave it disabled for %s.", f.Source, p.reverse.Name())
+	fix[0].Text += fmt.Sprintf(" This fix is for groups that run on %s. Leave group offset sync disabled for "+
+		"%s.", f.Source, p.reverse.Name())
 	return fix
 }
 
@@ -133,11 +135,12 @@ type groupOffsetSyncUnsupported struct{ flow *flow }
 func (p groupOffsetSyncUnsupported) describe() draft {
 	s := p.flow.setup
 	return draft{
-		slug:        slugs.GroupOffsetSyncUnsupported,
-		severity:    finding.Error,
-		at:          cmp.Or(s.versionAt, p.flow.location()),
-		flow:        p.flow.Name(),
-		cause:       fmt.Sprintf("MirrorMaker 2 %s only emits checkpoints; group offset sync was added in 2.7 (KIP-545).", s.version),
+		slug:     slugs.GroupOffsetSyncUnsupported,
+		severity: finding.Error,
+		at:       cmp.Or(s.versionAt, p.flow.location()),
+		flow:     p.flow.Name(),
+		cause: fmt.Sprintf("Version %s emits checkpoints, but cannot commit group offsets on the target. "+
+			"Group offset sync was added in 2.7 (KIP-545).", s.version),
 		consequence: "Consumers that fail over must translate their offsets themselves.",
 		fixes:       s.upgradeFix(),
 	}

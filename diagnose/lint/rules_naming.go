@@ -91,9 +91,11 @@ func (f *flow) usesSeparatorInInternalNames(component conf.Component) bool {
 // keepNamesFix says how to keep source topic names on the target, which is the usual aim of an empty alias or separator.
 func (s *setup) keepNamesFix() []finding.Fix {
 	if s.version.Lacks(mm2.IdentityPolicy) {
-		return s.textOnlyFix("Remove the line. Kafka includes a policy that keeps topic names from 3.0 on.")
+		return s.textOnlyFix("Remove the line. To keep topic names unchanged, use IdentityReplicationPolicy, which " +
+			"needs version 3.0 or later.")
 	}
-	return s.textOnlyFix("Remove the line. To keep topic names, use replication.policy.class = %s.", mm2.IdentityPolicyClass)
+	return s.textOnlyFix("Remove the line. To keep topic names unchanged on the target, use "+
+		"replication.policy.class = %s.", mm2.IdentityPolicyClass)
 }
 
 type blankAlias struct{ alias setting }
@@ -104,8 +106,8 @@ func (p blankAlias) describe() draft {
 		severity: finding.Warning,
 		at:       p.alias.location(),
 		flow:     p.alias.flow.Name(),
-		cause: p.alias.key + " is empty. The alias is part of the names of the offset-syncs and checkpoints topics, " +
-			"so those names collide. It is also used to prevent replication loops.",
+		cause: p.alias.key + " is empty. Without the alias, the offset-syncs and checkpoints topics of different " +
+			"flows get the same names. MirrorMaker 2 also needs the alias to prevent replication loops.",
 		consequence: "Flows share internal topics, and tools that look them up by name cannot find them.",
 		fixes:       p.alias.flow.setup.keepNamesFix(),
 	}
@@ -142,17 +144,19 @@ func (p blankSeparator) describe() draft {
 		severity: finding.Warning,
 		at:       p.separator.location(),
 		flow:     f.Name(),
-		cause: "replication.policy.separator is empty: target topic names join the alias and the topic with nothing in " +
-			"between, so MirrorMaker 2 cannot tell the alias from the topic name or detect replication loops.",
+		cause: "replication.policy.separator is empty, so nothing separates the alias from the topic in target " +
+			"topic names. MirrorMaker 2 then cannot tell the two apart or detect replication loops.",
 		consequence: "The internal topic names change, and tools cannot find them.",
 		fixes:       f.setup.keepNamesFix(),
 	}
 	if p.keepsNames {
-		d.cause = "replication.policy.separator is empty. A policy that keeps topic names does not need it."
+		d.cause = "replication.policy.separator is empty. Your replication policy keeps topic names unchanged " +
+			"without this setting."
 		d.fixes = f.setup.textOnlyFix("Remove the line.")
 	}
 	if p.isInInternalNames {
-		d.cause += " From 3.1 on, internal topic names also lose their separators (mm2-offset-syncs" + f.Target + "internal)."
+		d.cause += " From version 3.1 on, the empty value also removes the separators from internal topic names " +
+			"(mm2-offset-syncs" + f.Target + "internal)."
 	}
 	return d
 }

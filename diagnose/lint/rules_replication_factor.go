@@ -239,7 +239,8 @@ type highDefaultFactor struct{ replicationFactor }
 
 func (p highDefaultFactor) describe() draft {
 	fixes := p.addFix(fmt.Sprint(max(p.highestInFlow, p.addresses)))
-	fixes[0].Text += fmt.Sprintf(" Do this only if %s has fewer than %d brokers, which the files do not show.", p.cluster, p.replicas)
+	fixes[0].Text += fmt.Sprintf(" Do this only if %s has fewer than %d brokers; the configuration does not show "+
+		"how many it has.", p.cluster, p.replicas)
 	return draft{
 		slug:     slugs.ReplicationFactorDefault,
 		severity: finding.Warning,
@@ -267,8 +268,8 @@ func (p defaultStorageFactors) describe() draft {
 		cause: fmt.Sprintf("The worker's storage topics default to 3 replicas (%s), while every other replication "+
 			"factor is 1.", keys),
 		consequence: "With fewer brokers than that, the topics cannot be created and the worker does not start.",
-		fixes: f.setup.textOnlyFix("Set %s to 1 for the worker. Do this only if %s has fewer than 3 brokers, which "+
-			"the files do not show.", keys, f.Target),
+		fixes: f.setup.textOnlyFix("Set %s to 1 for the worker. Do this only if %s has fewer than 3 brokers; the "+
+			"configuration does not show how many it has.", keys, f.Target),
 	}
 }
 
@@ -300,9 +301,11 @@ func (p lowFactor) describe() draft {
 		harmsOnlyOffsets: p.role == translationTopic,
 		at:               p.location(),
 		flow:             p.flow.Name(),
-		cause:            fmt.Sprintf("%s is 1, although %s: losing one broker loses the topic.", p.key, hint),
-		consequence:      consequenceOfLoss[p.role],
-		fixes:            p.changeFix(fmt.Sprint(max(min(p.addresses, mm2.RecommendedReplicationFactor), p.highestInFlow, 2))),
+		cause: fmt.Sprintf("%s is 1, although %s. The topic is lost if the broker with its only replica is "+
+			"lost.", p.key, hint),
+		consequence: consequenceOfLoss[p.role],
+		fixes: p.changeFix(
+			fmt.Sprint(max(min(p.addresses, mm2.RecommendedReplicationFactor), p.highestInFlow, 2))),
 	}
 }
 

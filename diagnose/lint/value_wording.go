@@ -28,7 +28,7 @@ var valueWordings = map[valueFault]valueWording{
 	quotedValue: {
 		slug:     slugs.QuotedValue,
 		severity: finding.Error,
-		cause:    "The quotes are part of the value: it is {value}, including the quotes.",
+		cause:    "The quotes are not removed, so the value is read as {value}, with the quotes.",
 	},
 	commentInSecret: {
 		slug:     slugs.CommentAfterValue,
@@ -80,14 +80,15 @@ var valueWordings = map[valueFault]valueWording{
 	notAllowed: {
 		slug:     slugs.MalformedValue,
 		severity: finding.Error,
-		cause:    `{name} must be {expected}, not "{value}"; the component that reads it does not start.`,
-		advice:   "Use {expected}.",
+		cause: `{name} must be {expected}, not "{value}". The client, connector or worker that reads this ` +
+			"setting does not start.",
+		advice: "Use {expected}.",
 	},
 	noLongerAllowed: {
 		slug:     slugs.MalformedValue,
 		severity: finding.Warning,
-		cause: `From {since} on, {name} must be {expected}, not "{value}"; the component that reads it does not ` +
-			"start.",
+		cause: `From {since} on, {name} must be {expected}, not "{value}". The client, connector or worker that ` +
+			"reads this setting does not start.",
 		advice: "Use {expected}.",
 	},
 	badReplicationFactor: {
