@@ -43,7 +43,8 @@ func (e *engine) addComparedOffsets(rows []assessedPartition) {
 func (e *engine) addAssumedDuplicates(rows []assessedPartition) {
 	for i := range rows {
 		if row := rows[i].result; row.Resume != nil && row.Resume.AssumesRepeats {
-			why := "the target has more offsets than the source: records replicated twice, or those of other producers, which a failover skips"
+			why := "the target has more offsets than the source. The extra records are either duplicates, or come " +
+				"from other producers and would be skipped in a failover"
 			if rows[i].partition.RecordComparison() == nil {
 				why += "; use --records to find out"
 			}

@@ -114,7 +114,7 @@ func TestTargetAheadFixSetsExactOffset(t *testing.T) {
 					continue
 				}
 				for _, fix := range f.Fixes {
-					if !strings.Contains(fix.Text, "to the exact offset") {
+					if !strings.Contains(fix.Text, "rewind the group on b") {
 						continue
 					}
 					for i, st := range fix.Steps {

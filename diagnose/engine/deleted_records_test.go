@@ -27,7 +27,7 @@ func TestRecordsDeletedOnTheTargetAreCounted(t *testing.T) {
 	wantLoss := func(when, inSummary, inFinding string) {
 		t.Helper()
 		r := wantVerdict(t, when, small.Snapshot, finding.VerdictBroken)
-		if !strings.Contains(r.Summary.Text, "would miss "+inSummary+" records that were already deleted there") {
+		if !strings.Contains(r.Summary.Text, "would miss "+inSummary+" records that the target has already deleted") {
 			t.Errorf("%s: summary %q, want a loss of %s", when, r.Summary.Text, inSummary)
 		}
 		if !strings.HasPrefix(r.Findings[0].Consequence, inFinding+" records that the group has not consumed") {

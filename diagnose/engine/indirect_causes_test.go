@@ -79,7 +79,7 @@ func TestQuotaThatMayExplainLag(t *testing.T) {
 		s.Flows[0].Principal.Target, s.Clusters[1].Quotas = "User:mm2", snapshot.KnownFact(onTarget)
 		r, _ := Run(s, Options{})
 		f := flows.FindingOf(r, "MM2D-114")
-		_, got, _ := strings.Cut(f.Cause, "a quota on b may be the cause: ")
+		_, got, _ := strings.Cut(f.Cause, "A quota on b may be the cause: ")
 		got, _, _ = strings.Cut(got, ";")
 		if got != want || strings.HasPrefix(f.Fixes[0].Text, "Raise the quota") != (want != "") {
 			t.Errorf("%s; %s; want %q", f.Cause, f.Fixes[0].Text, want)
@@ -100,10 +100,23 @@ func TestProcessesMayHaveDifferentFiles(t *testing.T) {
 		})
 		r, _ := Run(s, Options{})
 		f := flows.FindingOf(r, "MM2D-608")
-		namesThem := strings.Contains(f.Cause, "a different file: 2 share this flow (group a-mm2)")
+		namesThem := strings.Contains(f.Cause, "2 processes share this flow (group a-mm2)")
 		mergesFirst := strings.Contains(f.Fixes[0].Steps[0].Text, "merge them")
 		if namesThem != want || mergesFirst != want {
 			t.Errorf("%d nodes: %s; %+v", nodes, f.Cause, f.Fixes[0])
 		}
+	}
+}
+
+func TestMissingPartitionWithoutTopicRefresh(t *testing.T) {
+	s := flows.ReadSnapshot(t, "fixtures/codes/MM2D-604/bundle.json")
+	flows.EditFact(&s.Flows[0].RunningConfig, func(c *snapshot.ConnectorConfigs) {
+		flows.SetConfig(&c.Source, "refresh.topics.enabled", "false")
+	})
+	r, _ := Run(s, Options{})
+	f := flows.FindingOf(r, "MM2D-604")
+	setting := f.Fixes[0].Steps[0].Properties[0]
+	if !strings.HasSuffix(f.Cause, "because refresh.topics.enabled is false") || setting.Name != "a->b.refresh.topics.enabled" {
+		t.Errorf("%s; %+v", f.Cause, f.Fixes[0])
 	}
 }

@@ -234,9 +234,9 @@ func TestPendingStatusRequiresRunningMM2(t *testing.T) {
 		has, not, fix string
 		status        string
 	}{
-		{"it works", 1000, "the group will appear on b within", "if it is running", "Wait for one group refresh", statusPending},
-		{"silent for half a minute", 30_000, "not happening at present: MirrorMaker 2 has written no heartbeat for 30 s", "will appear", "Start MirrorMaker 2 again", statusUnknown},
-		{"nothing tells", 0, "if it is running, which is unknown (its last activity was", "", "Wait for one group refresh", statusPending},
+		{"it works", 1000, "the group will appear on b within", "unknown whether MirrorMaker 2 is running", "Wait for one group refresh", statusPending},
+		{"silent for half a minute", 30_000, "not looking for new groups at present: MirrorMaker 2 has written no heartbeat for 30 s", "will appear", "Start MirrorMaker 2 again", statusUnknown},
+		{"nothing tells", 0, "unknown whether MirrorMaker 2 is running (its last activity was", "", "Wait for one group refresh", statusPending},
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			s := workingFlow(t)

@@ -328,6 +328,9 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 		} else if waiting > 0 {
 			headline += fmt.Sprintf(" (%d waiting for MirrorMaker 2)", waiting)
 		}
+		if waiting == s.ExpectedGroups && s.GroupsAwaitingOffset == 0 { // "0 of 3 would resume" would read as a fault
+			headline = fmt.Sprintf("all %d groups are waiting for MirrorMaker 2 to catch up", waiting)
+		}
 		if unknown > 0 {
 			headline += fmt.Sprintf(" (%d unknown)", unknown)
 		}
@@ -365,7 +368,7 @@ func nameExclusions(r *finding.Report, topics, groups []string) {
 	if s.Detail != "" {
 		note = s.Detail + "; " + note
 	}
-	s.Detail = note
+	s.Detail = note + ". If a failover needs one of these, pass it with --topic or --group to see the fix"
 }
 
 func setSummaryText(s *finding.Summary, headline, separator, detail string) {

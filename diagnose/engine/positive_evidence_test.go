@@ -167,7 +167,7 @@ func TestStuckStageQuotesAnUncataloguedError(t *testing.T) {
 	})
 	r, _ := Run(s, Options{})
 	fd := r.Findings[0]
-	if !strings.Contains(fd.Log, "quarantined") || strings.Contains(fd.Fixes[0].Text, "Add it to the diagnosis") {
+	if !strings.Contains(fd.Log, "quarantined") || strings.Contains(fd.Fixes[0].Text, "Run diagnose again with that log") {
 		t.Errorf("%v quotes %q, and advises %q", fd.Code, fd.Log, fd.Fixes[0].Text)
 	}
 }
@@ -209,7 +209,7 @@ func TestExcludedConsumerIsNamedInTheVerdict(t *testing.T) {
 	other.ID = "reports"
 	s.Clusters[0].Groups = snapshot.KnownFact(append(groups, other))
 	r := wantVerdict(t, "reports is excluded", s, finding.VerdictHealthy)
-	if !strings.HasSuffix(r.Summary.Text, "not checked, because the filters exclude: group reports") {
+	if !strings.HasSuffix(r.Summary.Text, "excluded by MirrorMaker 2's filters and not checked: group reports") {
 		t.Error(r.Summary.Text)
 	}
 }

@@ -172,8 +172,8 @@ func TestStaleOffsetSync(t *testing.T) {
 		}},
 		{name: "up to 3.4.0 one sync is the rule", version: "3.3.1", before: long, change: behindSyncs(800)},
 		{name: "3.6.2 lets 100 records go", version: "3.6.2", before: long, change: behindSyncs(100)},
-		{name: "3.6.2 and 101 records", version: "3.6.2", before: long, change: behindSyncs(101), want: finding.Warning, inCause: "One is due every 101 records"},
-		{name: "3.9.1 owes one at each commit", before: long, change: behindSyncs(40), want: finding.Warning, inCause: "at each source offset commit"},
+		{name: "3.6.2 and 101 records", version: "3.6.2", before: long, change: behindSyncs(101), want: finding.Warning, inCause: "is due every 101 records"},
+		{name: "3.9.1 owes one at each commit", before: long, change: behindSyncs(40), want: finding.Warning, inCause: "each time the source connector stores its offsets"},
 		{name: "3.9.1, the looks too near", before: flows.Minute, change: behindSyncs(40)},
 		{name: "a larger offset.lag.max, 3.6.2", version: "3.6.2", before: long, change: func(s *snapshot.Snapshot) { behindSyncs(300)(s); setSourceKey(s, mm2.KeyOffsetLagMax, "500") }},
 		{name: "a copy that rests owes nothing", before: long, change: func(s *snapshot.Snapshot) { behindSyncs(300)(s); setLog(s, "b", "a.orders", 0, 1000) }},
@@ -201,7 +201,7 @@ func TestRewoundOffsetSync(t *testing.T) {
 	}
 	runCheckCases(t, 106, []checkCase{
 		{name: "forward only"},
-		{name: "read again, all groups are past it", want: finding.Info, slug: "source-read-again", inCause: "(40 offsets)", change: func(s *snapshot.Snapshot) {
+		{name: "read again, all groups are past it", want: finding.Info, slug: "source-read-again", inCause: "(40 offsets earlier)", change: func(s *snapshot.Snapshot) {
 			setSyncs(s, back(partitionSyncs(s.TakenAt, [2]int64{1099, 999}, [2]int64{900, 800}), [2]int64{940, 799}, [2]int64{900, 800}))
 		}},
 		{name: "read again, a group before it has moved on", want: finding.Warning, slug: "source-read-again", inCause: "billing", change: func(s *snapshot.Snapshot) {
@@ -235,7 +235,7 @@ func TestSecondOffsetSyncsTopic(t *testing.T) {
 		{name: "one topic"},
 		{name: "another separator", change: other("a", "mm2-offset-syncs_b_internal", beforeTheSwitch), want: finding.Warning, inCause: `"_"`},
 		{name: "another place", change: other("b", "mm2-offset-syncs.a.internal", beforeTheSwitch), want: finding.Warning, inCause: "location was changed"},
-		{name: "the other one is the newer", want: finding.Warning, inCause: "the other one is newer", change: func(s *snapshot.Snapshot) {
+		{name: "the other one is the newer", want: finding.Warning, inCause: "the second topic is newer", change: func(s *snapshot.Snapshot) {
 			other("b", "mm2-offset-syncs.a.internal", 0)(s)
 			s.Flows[0].RunningConfig = snapshot.UnknownFact[snapshot.ConnectorConfigs](snapshot.NotAsked("no config topic"))
 		}},
@@ -299,7 +299,7 @@ func TestReplicationStalled(t *testing.T) {
 		{name: "both go on", before: long, change: func(s *snapshot.Snapshot) { setLog(s, "a", "orders", 100, 1200); setLog(s, "b", "a.orders", 0, 1100) }},
 		{name: "both rest", before: long},
 		{name: "everything of the first look is mirrored; records of the last second are not", before: long, change: func(s *snapshot.Snapshot) { setLog(s, "a", "orders", 100, 1110) }},
-		{name: "stands", before: long, change: stalled, want: finding.Error, inCause: "nothing after source offset 999"},
+		{name: "stands", before: long, change: stalled, want: finding.Error, inCause: "Nothing after source offset 999"},
 		{name: "stands for a minute", before: flows.Minute, change: stalled, notChecked: true},
 		{name: "the source rests", before: long, change: func(s *snapshot.Snapshot) { stalled(s); setLog(s, "a", "orders", 100, 1100) }, notChecked: true},
 		{name: "the stored position stands too", before: long, change: func(s *snapshot.Snapshot) { stalled(s); connectorOffsetsAt(999, 999)(s) }, want: finding.Error, inCause: "999"},
@@ -326,7 +326,7 @@ func TestReplicationStalled(t *testing.T) {
 			setSourceKey(s, "source.consumer.isolation.level", "read_committed")
 			setLog(s.Previous, "a", "orders", 100, 1150)
 		}},
-		{name: "read committed, an open transaction", before: long, want: finding.Error, inCause: "an open transaction begins at 1000", change: func(s *snapshot.Snapshot) {
+		{name: "read committed, an open transaction", before: long, want: finding.Error, inCause: "an open transaction begins at offset 1000", change: func(s *snapshot.Snapshot) {
 			stalled(s)
 			setSourceKey(s, "source.consumer.isolation.level", "read_committed")
 			for _, x := range []*snapshot.Snapshot{s, s.Previous} {
@@ -384,7 +384,7 @@ func TestReplicationStartedMidTopic(t *testing.T) {
 		{name: "from the start"},
 		{name: "in the middle", change: from("delete"), want: finding.Warning, inCause: "offset 600"},
 		{name: "compaction leaves holes", change: from("compact")},
-		{name: "compaction, and the connector begins at the end", change: func(s *snapshot.Snapshot) { from("compact")(s); latest(s) }, want: finding.Warning, inCause: "is latest"},
+		{name: "compaction, and the connector begins at the end", change: func(s *snapshot.Snapshot) { from("compact")(s); latest(s) }, want: finding.Warning, inCause: "auto.offset.reset=latest"},
 		{name: "up to 3.6.1 that is ignored", version: "3.5.1", change: func(s *snapshot.Snapshot) { from("compact")(s); latest(s) }},
 		{name: "how the topic is cleaned is not known", change: from(""), notChecked: true},
 		{name: "retention has passed it", change: func(s *snapshot.Snapshot) { from("delete")(s); setLog(s, "a", "orders", 600, 1100) }},

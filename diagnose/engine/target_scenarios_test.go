@@ -25,13 +25,13 @@ func wantedDiagnosis(w *flows.World, fault *flows.Fault) targetDiagnosis {
 	case fault == &flows.GroupRenamed:
 		return targetDiagnosis{inCause: "under another group ID", severity: finding.Info}
 	case fault == &flows.TwoFlows:
-		return targetDiagnosis{inCause: "a->b and c->b both", severity: finding.Warning, mayLoseRecords: true}
+		return targetDiagnosis{inCause: "a->b and c->b commit different offsets", severity: finding.Warning, mayLoseRecords: true}
 	case fault == &flows.Failback && isOld:
 		return targetDiagnosis{inCause: "as after a failback", mayLoseRecords: true}
 	case fault == &flows.Failback:
 		return targetDiagnosis{inCause: "as after a failback", severity: finding.Warning, outcome: finding.OutcomeSkipsRecords, mayLoseRecords: true}
 	case fault == &flows.GroupMovedAndStopped && (isOld || w.OmitOptionalFacts):
-		return targetDiagnosis{inCause: "either the group has moved to b", outcome: finding.OutcomeUnknown, mayLoseRecords: true}
+		return targetDiagnosis{inCause: "If it has moved to b", outcome: finding.OutcomeUnknown, mayLoseRecords: true}
 	}
 	return targetDiagnosis{inCause: "the group has moved: ", severity: finding.Info, outcome: finding.OutcomeResumes, moved: true}
 }

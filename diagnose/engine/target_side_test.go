@@ -125,7 +125,7 @@ func TestFrozenOffsetWithinBudget(t *testing.T) {
 		}
 	}
 	runCheckCases(t, 206, []checkCase{
-		{name: "consumed since", version: "3.3.2", change: at(640), want: finding.Info, inCause: "frozen at source offset 600, 40 behind"},
+		{name: "consumed since", version: "3.3.2", change: at(640), want: finding.Info, inCause: "frozen at source offset 600, which is 40 offsets behind"},
 		{name: "idle since", version: "3.3.2", change: at(600)},
 	})
 }

@@ -57,7 +57,7 @@ func TestAdviceFitsTheRestOfTheFile(t *testing.T) {
 		{name: "consumer of the target", file: connectorJSON("MirrorSourceConnector", `"target.cluster.fetch.min.bytes": "1"`),
 			slug: "wrong-prefix", want: "1:warning", text: "Use source.consumer.fetch.min.bytes"},
 		{name: "old and new name", file: connectorJSON("MirrorSourceConnector", `"topics.blacklist": "x", "topics.exclude": "y"`),
-			slug: "removed-key", want: "1:warning", text: "Add any missing values to topics.exclude"},
+			slug: "removed-key", want: "1:warning", text: "still need from this line to topics.exclude"},
 		{name: "narrower checkpoints", slug: "filter-not-shared", want: "2:warning", text: "yard[.]one",
 			file: "[" + connectorJSON("MirrorSourceConnector", `"topics": "yard[.].*"`) + ",\n" +
 				connectorJSON("MirrorCheckpointConnector", `"topics": "yard[.]one"`) + "]"},

@@ -162,7 +162,7 @@ func (p disabledRefresh) describe() draft {
 		at:               p.refresh.location(),
 		flow:             p.refresh.flow.Name(),
 		cause:            fmt.Sprintf("%s is false: %s created after startup are not discovered until the next restart.", p.refresh.key, what),
-		consequence:      "They are missing on the target.",
+		consequence:      "Until a restart, what is created on the source does not reach the target.",
 		fixes:            p.refresh.changeFix("true"),
 		harmsOnlyOffsets: p.refresh.component == conf.CheckpointConnector,
 	}

@@ -72,7 +72,7 @@ func (b lintBlock) cause() string {
 		return b[0].Cause
 	}
 	_, statement := splitCause(b[0])
-	return "Each of " + strings.Join(settings[:last], ", ") + " and " + settings[last] + " " + statement
+	return strings.Join(settings[:last], ", ") + " and " + settings[last] + " have the same problem. Each " + statement
 }
 
 // lintBlocks groups the findings to show, in the order in which each cause first appears.

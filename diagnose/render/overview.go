@@ -1,6 +1,7 @@
 package render
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
@@ -22,7 +23,9 @@ func (p *printer) printOverview() {
 		p.field("Evidence", p.prose(p.lastActivity()))
 		p.field("Not read", p.prose(strings.Join(p.report.Summary.NotRead, ", ")))
 		p.printWorkaround()
-		if again := p.waitCommand(); again != "" {
+		if slices.ContainsFunc(p.report.Flows, mayBeDown) {
+			p.field("Fix", "Check whether MirrorMaker 2 is running, and start it if it is not. Then run this command again.")
+		} else if again := p.waitCommand(); again != "" {
 			p.field("Impact", pendingImpact)
 			p.commandField("Wait", again)
 		}
@@ -51,6 +54,9 @@ func (p *printer) printOverview() {
 	p.printWorkaround()
 	p.commandField("Verify", p.verifyCommand(f))
 }
+
+// mayBeDown reports whether MirrorMaker 2 has been silent, but not yet for longer than a restart takes.
+func mayBeDown(f finding.FlowInfo) bool { return f.Running == "unknown" }
 
 // printWorkaround prints the command that confirms the offsets by comparing records or, if none is needed, the report's
 // workaround.

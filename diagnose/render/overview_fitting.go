@@ -38,7 +38,7 @@ func fittedReport(r *finding.Report, o Options) (p *printer, err error) {
 		for omitted := omitNothing; omitted <= last; omitted++ {
 			p = &printer{Printer: term.Printer{Screen: o.Screen}, opts: o, report: r}
 			p.omitted, p.omitsSteps = omitted, last == omitEvidence
-			isShortest := o.Verbose || p.primaryFinding() == nil || p.keepsClues()
+			isShortest := o.Verbose || p.keepsClues()
 			if err = p.printReport(); err != nil || isShortest || p.rows()-p.requestedRows <= screenRows {
 				return p, err
 			}
@@ -47,10 +47,14 @@ func fittedReport(r *finding.Report, o Options) (p *printer, err error) {
 	return p, nil
 }
 
-// keepsClues reports whether nothing more may go. Pasted output often leaves several explanations open, and the user
-// must find the clue for each in the pasted text.
+// keepsClues reports whether nothing more may go. Without a finding, the checks that could not run explain the verdict.
+// Pasted output often leaves several explanations open, and the user must find the clue for each in the pasted text.
 func (p *printer) keepsClues() bool {
-	return p.report.PastedInputs.IsOffline() && len(p.report.Findings) > 1 && p.omits(omitPassingStages)
+	isPasted := p.report.PastedInputs.IsOffline()
+	if p.primaryFinding() == nil {
+		return isPasted || p.omits(omitPassingStages)
+	}
+	return isPasted && len(p.report.Findings) > 1 && p.omits(omitPassingStages)
 }
 
 // shortened returns as much of a text as the omissions allow. It never ends inside a clause.

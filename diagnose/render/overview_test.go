@@ -116,3 +116,11 @@ func TestObservedNamesAreShownInWords(t *testing.T) {
 		}
 	}
 }
+
+func TestSilentMirrorMakerGetsAFixBeforeItCountsAsDown(t *testing.T) {
+	r := healthy()
+	r.Summary.Verdict, r.Flows[0].Running = finding.VerdictUnknown, "unknown"
+	if got := string(text(t, r, Options{})); !strings.Contains(got, "\nFix      Check whether MirrorMaker 2 is running") {
+		t.Errorf("no fix in:\n%s", got)
+	}
+}

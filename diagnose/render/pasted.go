@@ -67,7 +67,7 @@ func (p *printer) pastedInputs() {
 			}
 		}
 	}
-	if p.omits(omitRemarks) { // doubts about the input stay
+	if p.omits(omitRemarks) && p.report.PastedInputs.IsOffline() { // doubts about the input stay
 		notes = nil
 	}
 	p.field("Input", finding.CountWithNoun(len(p.report.PastedInputs.Files), "file")+", "+formatLineCounts(used, idle, lost))

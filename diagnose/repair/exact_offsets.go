@@ -20,14 +20,22 @@ func SetExactOffsetsSteps(f *flow.Flow, rows []flow.GroupPartition, flags ...str
 		topicsOf[ofTopic[0].Group] += " --topic " + finding.ShellQuote(flow.QuotePattern(ofTopic[0].Topic))
 	}
 	for _, alike := range groupBy(rows, func(row flow.GroupPartition) string { return topicsOf[row.Group] }) {
-		var groups []string
+		var groups, running []string
 		for _, ofGroup := range groupBy(alike, func(row flow.GroupPartition) string { return row.Group }) {
 			groups = append(groups, "--group", flow.QuotePattern(ofGroup[0].Group))
+			if f.Src.GroupHasMembers(ofGroup[0].Group) {
+				running = append(running, ofGroup[0].Group)
+			}
+		}
+		apply := "apply the plan; to confirm, type the target's alias or pass --yes"
+		if len(running) > 0 { // a plan is refused if a group commits on the source before the write
+			apply = fmt.Sprintf("apply the plan while the consumers of %s are stopped on %s, then start them again",
+				flow.JoinTruncated(running, 3), f.Source)
 		}
 		command := strings.Join(append([]string{TranslateCommand(f, groups...) + topicsOf[alike[0].Group]}, flags...), " ")
 		out = append(out, ManualStep{Text: "review the plan; nothing is written", Command: command},
-			ManualStep{Text: "apply the plan; to confirm, type the target's alias or pass --yes",
-				Command: command + " --apply", Undo: "run mm2doctor translate rollback with the journal named in the output"})
+			ManualStep{Text: apply, Command: command + " --apply",
+				Undo: "run mm2doctor translate rollback with the journal named in the output"})
 	}
 	return out
 }

@@ -87,7 +87,7 @@ func alreadySetNote(values finding.NamedValues) string {
 	for _, v := range values {
 		settings = append(settings, fmt.Sprintf("%s=%v", v.Name, v.Value))
 	}
-	return "Already in effect: " + strings.Join(settings, ", ") + "."
+	return "The configuration that mm2doctor read already has " + strings.Join(settings, ", ") + "."
 }
 
 func canUndo(changes []settingChange) bool {

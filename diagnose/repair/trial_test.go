@@ -55,7 +55,7 @@ func wantFix(t *testing.T, got finding.Fix, text string, stepPrefixes ...string)
 func TestValueInEffectIsNotSetAgain(t *testing.T) {
 	for _, mode := range []mm2.DeploymentMode{mm2.ModeDedicated, mm2.ModeConnect, mm2.ModeMSKConnect, mm2.ModeStrimzi} {
 		f := estate(mode, nil)
-		wantFix(t, try(f, SetConfigStep(f, "topics", "orders, payments")), "Do it. Already in effect: topics=orders, payments.")
+		wantFix(t, try(f, SetConfigStep(f, "topics", "orders, payments")), "Do it. The configuration that mm2doctor read already has topics=orders, payments.")
 	}
 }
 

@@ -312,7 +312,8 @@ func (row GroupPartition) explainUnconfirmedOffset(
 		return why
 	}
 	if out.Obstacle == nil {
-		return why + ". To find out, add --records, or pass the journal or state file of mm2doctor translate or follow"
+		return why + ". To find out, run diagnose with --records, or give it the journal or state file of " +
+			"translate or follow"
 	}
 	return why + "; use --records to find out"
 }

@@ -29,9 +29,10 @@ func (d FilterDecision) IsExcluded() bool { return d.Known && !d.Passes }
 // ExclusionReason explains why the filter rejected a name. what is "group id" or "topic name".
 func (d FilterDecision) ExclusionReason(what string) string {
 	if d.Excluded {
-		s := "`" + d.Entry.Key + "` (" + ConfigOrigin(d.Entry) + ") excludes it: pattern `" + d.Pattern + "`"
+		s := "`" + d.Entry.Key + "` (" + ConfigOrigin(d.Entry) + ") excludes this " + what +
+			" with the pattern `" + d.Pattern + "`"
 		if d.Entry.Default {
-			s = "the default of `" + d.Entry.Key + "` excludes it: pattern `" + d.Pattern + "`"
+			s = "the default of `" + d.Entry.Key + "` excludes this " + what + " with the pattern `" + d.Pattern + "`"
 		}
 		return s
 	}

@@ -113,6 +113,12 @@ func (e *engine) checkSourceOffset(j *groupJob, p *partitionJob, g LiveGroup, id
 		j.refuse(codes.PlanStale, fmt.Sprintf("its committed offset of %s on %s was %d when the plan was created and no longer exists", tp, e.plan.From.Alias, p.plan.SourceCommit.Offset), adviceReplan)
 	case o.Offset != p.plan.SourceCommit.Offset:
 		j.sourceMoved = true
-		j.refuse(codes.PlanStale, fmt.Sprintf("its committed offset of %s on %s was %d when the plan was created and is now %d", tp, e.plan.From.Alias, p.plan.SourceCommit.Offset, o.Offset), "stop its consumers there, then "+adviceReplan+", or use --refresh")
+		reason := fmt.Sprintf("its committed offset of %s on %s was %d when the plan was created and is now %d",
+			tp, e.plan.From.Alias, p.plan.SourceCommit.Offset, o.Offset)
+		advice := "stop its consumers there, then " + adviceReplan
+		if e.opts.Replan == nil {
+			advice += "; if they have stopped since, --refresh does that"
+		}
+		j.refuse(codes.PlanStale, reason, advice)
 	}
 }

@@ -96,7 +96,7 @@ func TestApplicationACLs(t *testing.T) {
 		"denied one host on the source": {a("billing READ GROUP billing", "!billing READ TOPIC orders 10.0.0.1"),
 			b("billing READ GROUP billing"), "", ""},
 		"denied one host on the target":  {source, b(readsAll, "!billing READ GROUP billing 10.0.0.1"), "billing[billing][]", ""},
-		"allowed one host on the target": {source, b(readsAll, "billing READ GROUP billing 10.0.0.1"), "", "User:billing: some apply only"},
+		"allowed one host on the target": {source, b(readsAll, "billing READ GROUP billing 10.0.0.1"), "", "User:billing: some ACLs apply only"},
 		"super user":                     {source, withSetting(b(), snapshot.ConfigEntry{Key: "super.users", Value: "User:billing"}), "", ""},
 		"open by default":                {source, withSetting(b(readsAll), snapshot.ConfigEntry{Key: flow.KeyAllowIfNoACL, Value: "true"}), "", ""},
 		"hidden default":                 {source, withSetting(b(readsAll), hiddenDefault), "?billing[billing][]", ""},

@@ -130,7 +130,8 @@ func (d aftermath) protectingTasks() (tasks []Task) {
 		if !isHalted(f) {
 			t := d.newTask(TaskStopFlow)
 			if t.Fix = stopFix(f); !f.RunsOnConnect() {
-				t.Fix.Text = "MirrorMaker 2 counts as running until its heartbeats have been missing for a few minutes."
+				t.Fix.Text = "If you have stopped MirrorMaker 2 already, nothing is left to do. This reminder ends " +
+					"once its heartbeats have been missing for a few minutes."
 			}
 			tasks = append(tasks, t)
 		}

@@ -37,17 +37,17 @@ func TestPersistenceUnderGroupOffsetSync(t *testing.T) {
 		steps  string // texts expected in this order
 	}{
 		{name: "above the checkpoint", status: "raised", says: "never rewinds it"},
-		{name: "below a wrong checkpoint", change: []func(*snapshot.Snapshot){down(450)}, status: "overwritten", says: "will commit 450 again within 60 s", steps: "capture a snapshot; stop MirrorMaker 2; delete the checkpoints topic; apply the plan that was saved; start MirrorMaker 2"},
+		{name: "below a wrong checkpoint", change: []func(*snapshot.Snapshot){down(450)}, status: "overwritten", says: "with its checkpoint (450) within 60 s", steps: "capture a snapshot; stop MirrorMaker 2; delete the checkpoints topic; apply the plan that was saved; start MirrorMaker 2"},
 		{name: "below a wrong checkpoint that 3.4.0 finds again", change: []func(*snapshot.Snapshot){down(450), func(s *snapshot.Snapshot) { s.MM2Version = "3.4.0" }, lastSync(300, 350)}, status: "overwritten", says: "would compute it again", steps: "capture a snapshot; stop MirrorMaker 2; delete the checkpoints topic; apply the plan that was saved; upgrade MirrorMaker 2; start MirrorMaker 2"},
-		{name: "below a checkpoint of a later position", change: []func(*snapshot.Snapshot){down(450), up(450)}, status: "overwritten", says: "will commit 450 again", steps: "stop MirrorMaker 2; apply the plan; leave it stopped until the consumers are running on b"},
+		{name: "below a checkpoint of a later position", change: []func(*snapshot.Snapshot){down(450), up(450)}, status: "overwritten", says: "with its checkpoint (450)", steps: "stop MirrorMaker 2; apply the plan; leave it stopped until the consumers are running on b"},
 		{name: "at the checkpoint", change: []func(*snapshot.Snapshot){down(400)}, status: "raised"},
 		{name: "sync off", change: []func(*snapshot.Snapshot){down(450), setting("sync.group.offsets.enabled", "false")}, status: "holds", says: "does not sync group offsets"},
 		{name: "a release without the sync", change: []func(*snapshot.Snapshot){down(450), func(s *snapshot.Snapshot) { s.MM2Version = "2.6.0" }}, status: "holds", says: "before 2.7.0"},
 		{name: "stopped, wrong checkpoint", change: []func(*snapshot.Snapshot){down(450), stopped}, status: "overwritten", says: "applies once it is started"},
 		{name: "stopped", change: []func(*snapshot.Snapshot){stopped}, status: "holds", says: "is not running"},
-		{name: "streams group there", change: []func(*snapshot.Snapshot){kind(kafka.TypeStreams)}, status: "overwritten", says: "even if that rewinds"},
+		{name: "streams group there", change: []func(*snapshot.Snapshot){kind(kafka.TypeStreams)}, status: "overwritten", says: "That is a rewind"},
 		{name: "consumer group there, 3.9", change: []func(*snapshot.Snapshot){kind(kafka.TypeConsumer)}, status: "raised"},
-		{name: "consumer group there, 3.7", change: []func(*snapshot.Snapshot){kind(kafka.TypeConsumer), func(s *snapshot.Snapshot) { s.MM2Version = "3.7.2" }}, status: "overwritten", says: "even if that rewinds"},
+		{name: "consumer group there, 3.7", change: []func(*snapshot.Snapshot){kind(kafka.TypeConsumer), func(s *snapshot.Snapshot) { s.MM2Version = "3.7.2" }}, status: "overwritten", says: "That is a rewind"},
 		{name: "no checkpoint", change: []func(*snapshot.Snapshot){checkpoints(func(c *snapshot.CheckpointSummary) { c.Newest = c.Newest[:1] })}, status: "holds", says: "no checkpoint"},
 		{name: "checkpoints not read", change: []func(*snapshot.Snapshot){flow(func(f *snapshot.Flow) { f.CheckpointSummary = snapshot.UnknownFact[snapshot.CheckpointSummary](gap) })}, status: "unknown", says: "no answer"},
 		{name: "a negative offset, 3.5.1", change: []func(*snapshot.Snapshot){func(s *snapshot.Snapshot) { s.MM2Version = "3.5.1" }, group(1, "payments", offsets(at("a.orders", 0, -1), at("a.orders", 1, 301)))}, status: "raised", says: "until MirrorMaker 2 is restarted", steps: "apply the plan; restart MirrorMaker 2"},
@@ -114,7 +114,7 @@ func TestPersistenceOfOverride(t *testing.T) {
 		down int64
 		says string
 		step string
-	}{{301, "will commit 301 again within 60 s while the group is empty", "stop MirrorMaker 2"}, {450, "that offset is wrong", "stop MirrorMaker 2"}} {
+	}{{301, "with its checkpoint (301) within 60 s", "stop MirrorMaker 2"}, {450, "that offset is wrong", "stop MirrorMaker 2"}} {
 		s := snapshotWith(checkpoints(func(c2 *snapshot.CheckpointSummary) { c2.Newest[2].Downstream = c.down }))
 		g := groupOf(t, build(t, s, wish, nil), "payments")
 		if g.Persistence.Status != "overwritten" || !strings.Contains(g.Persistence.Reason, c.says) || !strings.HasPrefix(g.Persistence.Steps[0].Text, c.step) || c.down == 301 && strings.Contains(g.Persistence.Reason, "wrong") {

@@ -72,7 +72,7 @@ func TestRefusals(t *testing.T) {
 		{name: "checkpoints on the source", change: []func(*snapshot.Snapshot){flow(func(f *snapshot.Flow) {
 			f.Syncs, f.CheckpointSummary = snapshot.AbsentFact[snapshot.OffsetSyncSummary](), snapshot.AbsentFact[snapshot.CheckpointSummary]()
 			f.MisplacedCheckpointsTopic = snapshot.KnownFact(snapshot.TopicLocation{Cluster: "a", Topic: "a.checkpoints.internal"})
-		})}, refusal: 713, because: "are stored on a"},
+		})}, refusal: 713, because: "is on the source cluster a"},
 		{name: "one topic made anew is no exchange", change: []func(*snapshot.Snapshot){syncs(func(y *snapshot.OffsetSyncSummary) {
 			y.Partitions[0].Newest.Downstream = 950000
 			y.Partitions[1].Newest.Downstream = 700

@@ -44,8 +44,8 @@ func TestTighten(t *testing.T) {
 		{name: "of another group at an earlier position", change: other(998000, 897500), version: "3.9.1", answer: plain, to: 897500, high: 898500, basis: "range", again: 1599, skip: 0, says: "998000 -> 897500 of group aaa"},
 		{name: "of another group at a later position", change: other(998401, 898400), version: "3.9.1", answer: plain, to: 896901, high: 898500, basis: "checkpoint", again: 1599, skip: 0},
 		{name: "beyond what the syncs allow", change: other(998000, 898501), version: "3.9.1", answer: plain, to: 896000, high: 898500, basis: "range", again: 1599, skip: 901},
-		{name: "which release is not known", version: "", answer: plain, to: -1, high: 898500, advises: "Add --mm2-version with the version"},
-		{name: "a release that counts on", version: "3.3.1", answer: plain, to: -1, high: 898500, advises: "it would skip them: add --allow-rewind"},
+		{name: "which release is not known", version: "", answer: plain, to: -1, high: 898500, advises: "--mm2-version 3.9.1"},
+		{name: "a release that counts on", version: "3.3.1", answer: plain, to: -1, high: 898500, advises: "add --allow-rewind. Without the rewind"},
 		{name: "copied again", version: "3.9.1", answer: plan.TranslationResult{SyncBounds: &plan.SyncBounds{Low: 896000, High: 898500, IsReplicatedAgain: true}}, to: -1, high: 898500, advises: "--allow-rewind"},
 		{name: "records were compared in vain", version: "3.9.1", answer: plan.TranslationResult{SyncBounds: plain.SyncBounds, RecordMatch: &match.Translation{Low: 0, High: 900000}}, to: -1, high: 898500, advises: "--allow-rewind"},
 		{name: "a later position is proved", version: "3.9.1", state: later("exact"), answer: plain, to: 896901, high: 898300, basis: "checkpoint", again: 1399, skip: 0},
@@ -100,7 +100,7 @@ func TestRewindFromBeyondTheEnd(t *testing.T) {
 		})
 		g := groupOf(t, build(t, snapshotWith(there), plan.Selection{Groups: []string{"payments"}}, nil), "payments")
 		if g.RefusalCode != 704 || !strings.Contains(g.Reason, "from 900 to 400") ||
-			!strings.HasSuffix(g.Reason, "; 900 is beyond the log end offset 500, where nothing has been consumed yet") {
+			!strings.HasSuffix(g.Reason, ". The current offset 900 cannot be right, because the partition's log end offset is 500") {
 			t.Errorf("%s: %+v", state, g)
 		}
 	}

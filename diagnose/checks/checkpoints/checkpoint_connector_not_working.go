@@ -112,7 +112,8 @@ func (p disabledCheckpoints) Finding() *finding.Finding {
 
 	isSyncOn, _, _ := f.BoolSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsEnabled)
 	if isSyncOn && f.PossibleReleases().Version.Has(mm2.OffsetSyncsSwitch) {
-		fd.Cause += ". Group offset sync needs checkpoints, so since version 3.9.0 the connector's configuration is " +
+		fd.Cause += ". sync.group.offsets.enabled needs checkpoints, so since version 3.9.0 the connector's " +
+			"configuration is " +
 			"rejected (KIP-1031)"
 	}
 	return fd

@@ -62,7 +62,7 @@ func (p undiscoveredGroup) Finding() *finding.Finding {
 	f, interval := p.flow, p.refreshSeconds()
 	assigned := f.CheckpointTaskGroups().OrZero()
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the group passes the filters but is not among the %d groups assigned to checkpoint tasks",
+		Cause: fmt.Sprintf("the group passes the filters but is not among those assigned to checkpoint tasks (%d)",
 			len(assigned.Groups)),
 		Consequence: "If the group fails over before MirrorMaker 2 discovers it, auto.offset.reset decides where its " +
 			"consumers start.",

@@ -108,8 +108,8 @@ func TestCommittedLeaderEpochs(t *testing.T) {
 		{50, -1, nil, "", ""},
 		{15, 0, &snapshot.LeaderEpochEndOffset{RequestedEpoch: 0, LeaderEpoch: 0, End: 20}, "", ""},
 		{20, 0, &snapshot.LeaderEpochEndOffset{RequestedEpoch: 0, LeaderEpoch: 0, End: 20}, "", ""},
-		{50, 0, &snapshot.LeaderEpochEndOffset{RequestedEpoch: 0, LeaderEpoch: 0, End: 20}, "error", "start at 20, 30 offsets earlier"},
-		{50, 3, &snapshot.LeaderEpochEndOffset{RequestedEpoch: 3, LeaderEpoch: 2, End: 40}, "error", "start at 40, 10 offsets earlier"},
+		{50, 0, &snapshot.LeaderEpochEndOffset{RequestedEpoch: 0, LeaderEpoch: 0, End: 20}, "error", "start at offset 20, which is 30 offsets too early"},
+		{50, 3, &snapshot.LeaderEpochEndOffset{RequestedEpoch: 3, LeaderEpoch: 2, End: 40}, "error", "start at offset 40, which is 10 offsets too early"},
 		{50, 4, &snapshot.LeaderEpochEndOffset{RequestedEpoch: 4, LeaderEpoch: 4, End: 100}, "", ""},
 		{50, 5, &snapshot.LeaderEpochEndOffset{RequestedEpoch: 5, LeaderEpoch: -1, End: -1}, "error", "consume nothing"},
 		{30, 99, &snapshot.LeaderEpochEndOffset{RequestedEpoch: 99, LeaderEpoch: -1, End: -1}, "error", "consume nothing"},
@@ -177,8 +177,8 @@ func TestTargetOffsetBelowLogStart(t *testing.T) {
 // An empty target partition does not mean that the group has consumed everything on the source.
 func TestBelowLogStartOfEmptyTarget(t *testing.T) {
 	for sourceOffset, want := range map[int64]string{
-		80:  "; the target partition is empty, so no reset skips any record on b, but the group has yet to consume 20 offsets on a",
-		100: "; the group has consumed everything on a, so auto.offset.reset=latest skips no existing records",
+		80:  ". The target partition is empty, so no reset skips any record on b. The group has yet to consume 20 offsets on a",
+		100: ". The group has consumed everything on a, so auto.offset.reset=latest skips no existing records",
 	} {
 		s := flows.NewSmall(t, mm2.V(3, 9, 1))
 		s.Commit(0, func(o *snapshot.CommittedOffset) { o.Offset = sourceOffset })

@@ -91,11 +91,18 @@ func (p partitionCounts) Finding() *finding.Finding {
 			finding.CountWithNoun(missing, "partition"), p.overdue.ID, age, topicRefreshSeconds(f))
 		fd.Consequence = "Records and offsets of the missing partitions are not on " + f.Target + "."
 	}
+	if missing := p.onSource - p.onTarget; missing > 0 && isTopicRefreshOff(f) {
+		fd.Cause = fmt.Sprintf("the target topic lacks %s of the source topic. MirrorMaker 2 does not look for new "+
+			"partitions, because %s is false", finding.CountWithNoun(missing, "partition"), keyRefreshTopicsEnabled)
+	}
 	return fd
 }
 
 func (p partitionCounts) Fixes(m check.MergedFinding) []repair.Fix {
 	f, words := m.Flow, repair.DeploymentPhrasesFor(m.Flow)
+	if p.onSource > p.onTarget && isTopicRefreshOff(f) {
+		return enableTopicRefreshFix(f)
+	}
 	text := fmt.Sprintf("Check %s for errors about this topic. One possible cause is a missing Alter ACL on the "+
 		"target topic. Correct the error or add the partitions manually, then restart %s.", words.LogLocation,
 		words.WhatToRestart)

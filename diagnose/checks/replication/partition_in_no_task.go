@@ -132,12 +132,23 @@ func (p failedReconfiguration) Fixes(check.MergedFinding) []repair.Fix {
 // assignNewPartitionsFix returns the fix for a partition that is assigned to no task, for use when the log does not
 // show why.
 func assignNewPartitionsFix(f *flow.Flow) []repair.Fix {
-	const key = "refresh.topics.enabled"
-	if refreshes, _, known := f.BoolSetting(flow.SourceConnectorClass, key); known && !refreshes {
-		enable := repair.SetSourceConnectorConfigStep(f, key, "true")
-		return repair.MM2Fix("Let the source connector discover new partitions.", repair.RestartToFirstCommitMs(f), enable)
+	if isTopicRefreshOff(f) {
+		return enableTopicRefreshFix(f)
 	}
 	return letWorkersReachLeaderFix(f)
+}
+
+const keyRefreshTopicsEnabled = "refresh.topics.enabled"
+
+func isTopicRefreshOff(f *flow.Flow) bool {
+	refreshes, _, isKnown := f.BoolSetting(flow.SourceConnectorClass, keyRefreshTopicsEnabled)
+	return isKnown && !refreshes
+}
+
+func enableTopicRefreshFix(f *flow.Flow) []repair.Fix {
+	text := "Let the source connector discover new partitions" + repair.DeploymentPhrasesFor(f).ApplyConfigHint + "."
+	enable := repair.SetSourceConnectorConfigStep(f, keyRefreshTopicsEnabled, "true")
+	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), enable)
 }
 
 func letWorkersReachLeaderFix(f *flow.Flow) []repair.Fix {

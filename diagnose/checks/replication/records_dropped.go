@@ -70,7 +70,8 @@ func compactionUnknownReason(row flow.GroupPartition) *snapshot.UnknownReason {
 	if reason := isSourceCompacted(row).Reason(); reason.IsRequestFailure() && reason.Code != "denied" {
 		return reason
 	}
-	reason := snapshot.Undetermined("a partition has offset gaps, and its topic's cleanup.policy is unknown")
+	reason := snapshot.Undetermined("a partition has gaps in its offsets, and it is unknown whether compaction " +
+		"explains them")
 	reason.Cluster = row.Flow.Source
 	return reason
 }

@@ -164,7 +164,7 @@ func raiseSizeLimitsFix(r rejectedRecords) []repair.Fix {
 	if limit > mm2.DefaultBufferMemory {
 		producer = append(producer, snapshot.NameValue{Name: "buffer.memory", Value: fmt.Sprint(2 * limit)})
 	}
-	text := "Raise both size limits before you restart MirrorMaker 2, because each failed attempt adds duplicates."
+	text := "Raise both size limits before any restart, because each failed attempt adds duplicates."
 	return fixThenRestart(f, text, append(steps, overrideProducerSteps(f, producer)...)...)
 }
 

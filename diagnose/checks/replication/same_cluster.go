@@ -98,7 +98,7 @@ func (p singleCluster) Finding() *finding.Finding {
 
 func (p singleCluster) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
-	text := fmt.Sprintf("Correct the address that leads to the wrong cluster, then restart MirrorMaker 2. Check the "+
+	text := fmt.Sprintf("Correct the address that leads to the wrong cluster. The change needs a restart. Check the "+
 		"bootstrap.servers of %s and %s, the DNS names or load balancers behind them, and the brokers' "+
 		"advertised.listeners.", f.Source, f.Target)
 	fixes := repair.MM2Fix(text, 0)

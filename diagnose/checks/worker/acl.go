@@ -351,7 +351,7 @@ func grantACLsFixes(f *flow.Flow, c *flow.Cluster, denied []flow.ACLOperation) [
 		return nil
 	}
 	text := fmt.Sprintf("Grant MirrorMaker 2 the missing permissions on %s. Run the commands as a principal that may "+
-		"alter ACLs. Then restart MirrorMaker 2, which tries some operations only on startup.", c.Alias)
+		"alter ACLs. Then restart the connectors, which try some operations only on startup.", c.Alias)
 	principal := cmp.Or(principalOn(f, c), unknownPrincipal)
 	if principal == unknownPrincipal {
 		text += " PRINCIPAL is the name that MirrorMaker 2 authenticates as."

@@ -65,10 +65,10 @@ func TestACLFindingNamesHiddenExceptions(t *testing.T) {
 			t.Errorf("%v: %s; fix: %s", f.Code, f.Cause, f.Fixes[0].Text)
 		}
 	}
-	check("(no fault if it is in super.users, which the brokers do not show)", false) // an ACL denies the group
+	check("(harmless if the principal is in super.users, which the brokers do not show)", false) // an ACL denies the group
 	acls, _ := s.Clusters[1].Acls.Get()
 	s.Clusters[1].Acls = snapshot.KnownFact(slices.DeleteFunc(acls, func(a snapshot.Acl) bool { return a.Resource == "GROUP" }))
-	check("(no fault if it is in super.users or allow.everyone.if.no.acl.found is true, which the brokers do not show)", true)
+	check("(harmless if the principal is in super.users or allow.everyone.if.no.acl.found is true, which the brokers do not show)", true)
 }
 
 func setBrokerSetting(s *snapshot.Snapshot, key, value string) {

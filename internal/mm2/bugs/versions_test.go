@@ -111,7 +111,7 @@ func TestVersionAloneRanksAtMostMayApply(t *testing.T) {
 			if a.Applicability > MayApply {
 				t.Errorf("%s on %v: %v", id, v, a.Applicability)
 			}
-			if a.Applicability == MayApply && !strings.HasSuffix(a.Reason, "only the version suggests it; no evidence was found") {
+			if a.Applicability == MayApply && !strings.HasSuffix(a.Reason, "Only the version suggests the bug; no evidence was found") {
 				t.Errorf("%s on %v: %q", id, v, a.Reason)
 			}
 			if a.Applicability == MayApply {

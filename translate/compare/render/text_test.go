@@ -45,7 +45,7 @@ func TestLongOutputRepeatsTheVerdict(t *testing.T) {
 }
 
 func TestReadCommittedIsAdvisedOnlyIfNotSet(t *testing.T) {
-	for isSet, want := range map[bool]string{false: "set a.consumer.isolation.level", true: "is already configured"} {
+	for isSet, want := range map[bool]string{false: "set a.consumer.isolation.level", true: "already has isolation.level=read_committed"} {
 		p := &printer{Options: Options{UsesReadCommitted: isSet}, Report: &compare.Report{Source: "a"}}
 		got := p.adviceFor(compare.ReplicatedDespiteAbort)
 		if !strings.Contains(got, want) || strings.Contains(got, "To stop that") == isSet {

@@ -26,7 +26,7 @@ func TestReportOfAStoredWave(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, text := range []string{page.String(), markdown.String()} {
-		for _, want := range []string{"DONE", "groups moved from", "bastion", "wYeDdWK83tcrMzf79SOQiA", "9S9CtaAwxComsJE0tk0Y4Q", "57 s", "20402 records the same",
+		for _, want := range []string{"DONE", "groups moved from", "bastion", "wYeDdWK83tcrMzf79SOQiA", "9S9CtaAwxComsJE0tk0Y4Q", "57 s", "20402 records identical",
 			"7 written and read back, 80 already correct", "run w3 --reverse"} {
 			if !strings.Contains(text, want) || strings.Contains(text, "<b>|x") {
 				t.Fatalf("lacks %q, or has a group's name as markup:\n%s", want, text)
@@ -54,7 +54,7 @@ func TestVerdictKeepsWhatEarlierMovesLeftBehind(t *testing.T) {
 		{From: a, To: b, Times: done, Comparison: aborted, Incidents: []cutover.Incident{{Kind: cutover.LateConsumers}}},
 		{From: b, To: a, Times: done, IsReverse: true, UsesReturnFlow: true, Offsets: &cutover.Offsets{},
 			Topics: []cutover.TopicMove{{Topic: "orders", TargetTopic: "orders"}}}}}
-	const want = `; the comparison of records after move 1 to "b" found: 270 aborted but valid on the target; move 1 had warnings`
+	const want = `. Record comparison after move 1 (to "b"): 270 aborted on the source but readable on the target; move 1 had warnings`
 	if word, _, text := verdictOf(wave); word != "DONE" || !strings.Contains(text, "moved back") || !strings.HasSuffix(text, want) {
 		t.Errorf("%s %s", word, text)
 	}
@@ -67,10 +67,10 @@ func TestVerdictKeepsWhatEarlierMovesLeftBehind(t *testing.T) {
 
 func TestSkippedIsNoStrongerThanItsEvidence(t *testing.T) {
 	for want, x := range map[string]cutover.Offsets{
-		"0 (proved)": {Partitions: 2, Evidence: plan.EvidenceCounts{Proved: 2}},
-		"0-4 (1 offset proved, 1 safe but perhaps early)":   {Partitions: 2, MaxSkipped: 4, Evidence: plan.EvidenceCounts{Proved: 1, Bounded: 1}},
-		"0 (assumed). This assumes that the order was kept": {Partitions: 1, Assumptions: "the order was kept", Evidence: plan.EvidenceCounts{Assumed: 1}},
-		"not verified (1 offset proved, 1 not verified)":    {Partitions: 2, Evidence: plan.EvidenceCounts{Proved: 1, Unverified: 1}},
+		"0 (2 offsets verified)":   {Partitions: 2, Evidence: plan.EvidenceCounts{Proved: 2}},
+		"0-4 (2 offsets verified)": {Partitions: 2, MaxSkipped: 4, Evidence: plan.EvidenceCounts{Proved: 1, Bounded: 1}},
+		"0 (1 offset assumed safe). This assumes that the order was kept": {Partitions: 1, Assumptions: "the order was kept", Evidence: plan.EvidenceCounts{Assumed: 1}},
+		"not verified (1 offset verified, 1 not verified)":                {Partitions: 2, Evidence: plan.EvidenceCounts{Proved: 1, Unverified: 1}},
 	} {
 		if got := describeSkipped(&x); got != want {
 			t.Errorf("%q, want %q", got, want)
