@@ -274,7 +274,7 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 	s := &r.Summary
 	s.MaxDuplicates, s.ExpectedGroups = budget, len(r.Groups)
 	if len(r.Groups) == 0 {
-		setSummaryText(s, "no group was checked, so nothing is proved", "; ", exclusionsText(r))
+		setSummaryText(s, "no group was checked, so the outcome of a failover is unknown", "; ", exclusionsText(r))
 		return
 	}
 	s.Duplicates, s.Unreplicated = finding.CountBetween(0, 0), finding.CountBetween(0, 0)

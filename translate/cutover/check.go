@@ -69,6 +69,8 @@ type FailoverCost struct {
 	ResumingGroups int                 `json:"resumingGroups"`
 	Duplicates     *finding.CountRange `json:"duplicates,omitempty"`
 	Unreplicated   *finding.CountRange `json:"unreplicated,omitempty"`
+	// Headline is Text without its reasons. It is empty if all groups would resume.
+	Headline string `json:"-"`
 }
 
 // Check reports whether the selected groups could move. It writes nothing. A cluster that cannot be read makes the verdict Unknown.
@@ -249,7 +251,15 @@ func (r *route) diagnose(ctx context.Context, x *Readiness, v *inventory) ([]Obs
 	}
 	if x.Notes = notes; isFirst {
 		sum := result.Report.Summary
-		x.Failover = &FailoverCost{sum.Text, sum.ResumingGroups, sum.Duplicates, sum.Unreplicated}
+		x.Failover = &FailoverCost{
+			Text:           sum.Text,
+			ResumingGroups: sum.ResumingGroups,
+			Duplicates:     sum.Duplicates,
+			Unreplicated:   sum.Unreplicated,
+		}
+		if sum.ResumingGroups == 0 || sum.ResumingGroups < sum.ExpectedGroups {
+			x.Failover.Headline = sum.Headline
+		}
 		consumed := v.setOf(slices.Collect(maps.Keys(v.topicsOf)), x.Topics).Topics
 		for _, t := range result.Report.LagByTopic() {
 			if !sortedContains(consumed, t.Topic) && !r.isInOtherWave(t.Topic) {

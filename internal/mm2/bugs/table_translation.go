@@ -20,7 +20,7 @@ func translationBugs() []Bug {
 		},
 		{
 			ID: "KAFKA-13452", Component: ComponentTranslation, Status: Fixed, Impact: DataLoss, Affects: spans("2.4.0..3.3.0"),
-			Title:      "Checkpoints are emitted without an offset mapping",
+			Title:      "Checkpoints are emitted without an offset sync to translate from",
 			Effect:     "A second report of KAFKA-12635, closed by the same change.",
 			Workaround: "See KAFKA-12635.",
 		},

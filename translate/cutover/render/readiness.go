@@ -3,6 +3,7 @@
 package render
 
 import (
+	"cmp"
 	"fmt"
 	"io"
 	"strconv"
@@ -70,7 +71,7 @@ func WriteReadiness(w io.Writer, x *cutover.Readiness, o Options) error {
 		field("RPO", describeLastLag(x.LastLag, x.From.Alias))
 	}
 	if f := x.Failover; f != nil && o.Next != "" {
-		field("failover", fmt.Sprintf("if %q were lost now: %s", x.From.Alias, describeFailover(f)))
+		field("failover", fmt.Sprintf("If %q were lost now, %s", x.From.Alias, describeFailover(f)))
 	}
 	if o.Next != "" {
 		writeLinkedSets(out, x, o)
@@ -146,9 +147,12 @@ func writeObstacle(out *layout.FieldWriter, number int, x *cutover.Obstacle, o O
 }
 
 func describeFailover(f *cutover.FailoverCost) string {
-	text := f.Text
+	text := cmp.Or(f.Headline, f.Text) + "."
 	if f.Unreplicated != nil && !f.Unreplicated.IsZeroCount() {
-		text += "; " + f.Unreplicated.String() + " unreplicated records would be lost"
+		text += " In total, " + f.Unreplicated.String() + " unreplicated records would be lost."
+	}
+	if f.Headline != "" {
+		text += " mm2doctor diagnose has the details."
 	}
 	return text
 }
