@@ -75,7 +75,7 @@ var offsetCodes = []CodeInfo{
 		Slugs:    []Slug{slugs.PolicyMismatch, slugs.AliasMismatch, slugs.SeparatorMismatch},
 		Severity: Error,
 		Stage:    StageCheckpoints,
-		Title:    "The two connectors name target topics differently",
+		Title:    "The source and checkpoint connectors disagree on topic names",
 	},
 	{
 		Code:     codes.CheckpointsUnreadable,
@@ -141,7 +141,7 @@ var offsetCodes = []CodeInfo{
 		Slug:     slugs.CheckpointForDeletedTopic,
 		Severity: Warning,
 		Stage:    StageCheckpoints,
-		Title:    "A checkpoint's topic was deleted on the target",
+		Title:    "Checkpoints refer to a topic that was deleted on the target",
 	},
 	{
 		Code:     codes.GroupTypeNotTranslated,

@@ -91,7 +91,7 @@ var replicationCodes = []CodeInfo{
 		Slugs:    []Slug{slugs.SourceReadAgain, slugs.TargetRecreated},
 		Severity: Warning,
 		Stage:    StageOffsetSyncs,
-		Title:    "Offset syncs went backwards: source reread or topic recreated",
+		Title:    "A partition's offset syncs went backwards",
 	},
 	{
 		Code:     codes.OffsetSyncsTwice,

@@ -32,7 +32,8 @@ func (d FilterDecision) ExclusionReason(what string) string {
 		s := "`" + d.Entry.Key + "` (" + ConfigOrigin(d.Entry) + ") excludes this " + what +
 			" with the pattern `" + d.Pattern + "`"
 		if d.Entry.Default {
-			s = "the default of `" + d.Entry.Key + "` excludes this " + what + " with the pattern `" + d.Pattern + "`"
+			s = "the default value of `" + d.Entry.Key + "` excludes this " + what +
+				" with the pattern `" + d.Pattern + "`"
 		}
 		return s
 	}

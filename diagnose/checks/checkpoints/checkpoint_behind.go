@@ -73,11 +73,11 @@ func (p overdueCheckpoint) Finding() *finding.Finding {
 		flow.DefaultCheckpointIntervalSeconds)
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("the group's checkpoint has stayed at %d for %s, although checkpoints are due every %d s. "+
-			"Its source offset %d translates to %d, by an offset sync written %s ago",
+			"An offset sync written %s ago translates the group's source offset %d to target offset %d",
 			p.checkpoint.Downstream, finding.FormatAge(f.MsSincePreviousSnapshot()), interval,
-			p.sourceOffsetBefore, p.translated, finding.FormatAge(f.Model.SnapshotEndMs-p.sync.Time)),
-		Consequence: fmt.Sprintf("The group's offset on %s is not advancing: after a failover, the group would "+
-			"consume %d offsets again. That number grows over time.", f.Target, p.translated-p.checkpoint.Downstream),
+			finding.FormatAge(f.Model.SnapshotEndMs-p.sync.Time), p.sourceOffsetBefore, p.translated),
+		Consequence: fmt.Sprintf("The group's offset on %s is not advancing and is %d too low, so a failover would "+
+			"cause duplicates. The gap grows over time.", f.Target, p.translated-p.checkpoint.Downstream),
 	}
 	fd.AddEvidence("U", row.SourceOffset().OrZero())
 	fd.AddEvidence("U before", p.sourceOffsetBefore)
@@ -103,9 +103,9 @@ func (overdueCheckpoint) Fixes(m check.MergedFinding) []repair.Fix {
 	}
 	words := repair.DeploymentPhrasesFor(f)
 	text := fmt.Sprintf("Search %s for `Error querying offsets for consumer group`, `Failure polling consumer state "+
-		"for checkpoints` and `Unexpected exception in Thread[KafkaBasedLog`. The first points to a missing Describe "+
-		"ACL or an unreachable coordinator for one group. The others affect all groups of the task. Correct the "+
-		"error, then restart %s.",
+		"for checkpoints` and `Unexpected exception in Thread[KafkaBasedLog`. The first message points to a missing "+
+		"Describe ACL or an unreachable coordinator for one group. The other two mean that all groups of a "+
+		"checkpoint task are affected. Correct the error, then restart %s.",
 		words.LogLocation, words.WhatToRestart)
 	switch version := f.PossibleReleases().Version; {
 	case version.IsZero():

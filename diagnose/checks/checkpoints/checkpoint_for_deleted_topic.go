@@ -125,7 +125,7 @@ func (p staleCheckpoints) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Subject:  finding.Subject{Group: c.Group, Topic: p.exampleTopic},
 		Subjects: subjects,
-		Cause: fmt.Sprintf("%s contains %s for %s, but the topic was deleted on %s. MirrorMaker 2 never removes "+
+		Cause: fmt.Sprintf("%s contains %s for %s, a topic that was deleted on %s. MirrorMaker 2 never removes "+
 			"checkpoints",
 			f.CheckpointsTopic, finding.CountWithNoun(count, "checkpoint"), names, f.Target),
 		Bugs: []string{"KAFKA-19107"},
@@ -143,9 +143,9 @@ func (p staleCheckpoints) Finding() *finding.Finding {
 	fd.Severity = finding.Warning
 	p.addOtherTargetOffset(fd)
 	if p.isInLog {
-		fd.Cause += ", and its log shows that it still tries to commit them for group " + c.Group
+		fd.Cause += ", and its log shows that it still tries to commit their offsets for group " + c.Group
 	} else {
-		fd.Cause += ", and still tries to commit them for group " + c.Group
+		fd.Cause += ", and still tries to commit their offsets for group " + c.Group
 	}
 	fd.Consequence = "The broker rejects MirrorMaker 2's commits for the deleted topic (UNKNOWN_TOPIC_OR_PARTITION). " +
 		"Since version 3.4.0, MirrorMaker 2 keeps logging `Unable to sync offsets for consumer group`. The group's " +

@@ -164,7 +164,7 @@ func (p misnamedCheckpoints) Finding() *finding.Finding {
 	if len(p.missing) > 0 {
 		fd.AddEvidence("checkpoints name", flow.JoinTruncated(topicsOf(p.missing), 3)+", not on "+f.Target)
 		if fd.Cause != "" {
-			fd.Cause += "; "
+			fd.Cause += ". In addition, "
 		}
 		fd.Cause += fmt.Sprintf("the checkpoints refer to %s, which does not exist on %s", p.missing[0].topic, f.Target)
 	} else if shown := f.CheckpointTopicSummary().OrZero().Newest; len(shown) > 0 && f.Model.IsFromPaste() {
@@ -172,7 +172,8 @@ func (p misnamedCheckpoints) Finding() *finding.Finding {
 	}
 	if p.actualName != "" {
 		fd.AddEvidence("mirrored as", p.actualName)
-		fd.Cause += fmt.Sprintf(". The target topic of %s is named %s", p.missing[0].upstream, p.actualName)
+		fd.Cause += fmt.Sprintf(". Topic %s on %s is actually replicated to %s on %s",
+			p.missing[0].upstream, f.Source, p.actualName, f.Target)
 	}
 	return fd
 }
@@ -211,8 +212,9 @@ func (p misnamedCheckpoints) Fixes(check.MergedFinding) []repair.Fix {
 			Undo:       "restore the previous lines",
 		}
 	}
-	text := "Give both connectors the same replication.policy.class and replication.policy.separator. The values " +
-		"must match the existing target topic names. Then remove the checkpoints that have the wrong topic names."
+	text := "Give both connectors the same replication.policy.class and replication.policy.separator. Choose the " +
+		"values that produce the existing target topic names. Then remove the checkpoints that have the wrong topic " +
+		"names."
 	steps := append([]repair.Step{setPolicy}, recreateCheckpointsTopicSteps(f)...)
 	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(f), steps...)
 }

@@ -181,7 +181,7 @@ func (p misplacedWorker) describeResource(fd *finding.Finding) {
 
 func (p misplacedWorker) describeClusterID(fd *finding.Finding) {
 	f := p.flow
-	label, role := f.Source, "the source "+f.Source
+	label, role := f.Source, "the source cluster ("+f.Source+")"
 	if p.alias == "" {
 		label, role = "neither source nor target", "neither "+f.Source+" nor "+f.Target
 	}

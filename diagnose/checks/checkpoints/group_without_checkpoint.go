@@ -90,7 +90,8 @@ func (p missingCheckpoint) Finding() *finding.Finding {
 	translation, _, _ := row.SimulateTranslation(sourceOffset)
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("the group's checkpoint is overdue, although the group is assigned to a checkpoint task. "+
-			"Its committed offset %d translates to %d", sourceOffset, translation.TargetOffset),
+			"The group's offset %d on %s can be translated to %d on %s",
+			sourceOffset, f.Source, translation.TargetOffset, f.Target),
 		Consequence: "The group has no offset for this partition on " + f.Target + ".",
 	}
 	fd.AddEvidence("U", sourceOffset)

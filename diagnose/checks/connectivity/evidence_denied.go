@@ -46,7 +46,7 @@ func (p deniedReads) Finding() *finding.Finding {
 
 	c := p.cluster
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("%s denied %d of mm2doctor's read requests: %s",
+		Cause: fmt.Sprintf("%s denied %d of mm2doctor's read requests (%s)",
 			c.Alias, len(reasons), strings.Join(reasons[:min(3, len(reasons))], "; ")),
 		Consequence: "Checks that need the denied information were skipped.",
 	}

@@ -73,8 +73,9 @@ type uncommittedReads struct {
 func (p uncommittedReads) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("%s-%d has %s without a record, the kind of gap that a transaction marker leaves, and "+
-			"MirrorMaker 2 reads this partition with isolation.level=read_uncommitted", row.Topic, row.Part, finding.CountWithNoun(int(p.markers), "offset")),
+		Cause: fmt.Sprintf("MirrorMaker 2 reads %s-%d with isolation.level=read_uncommitted, and the partition may "+
+			"contain transactions. It has %s without a record, the kind of gap that a transaction marker leaves",
+			row.Topic, row.Part, finding.CountWithNoun(int(p.markers), "offset")),
 		Consequence: "If a transaction is aborted, consumers on " + f.Target + " still receive its records, even " +
 			"with read_committed. Run mm2doctor compare to count such records.",
 	}

@@ -168,7 +168,8 @@ func (p lateStart) Fixes(m check.MergedFinding) []repair.Fix {
 		steps = append(steps, startAtEarliestStep(f))
 	}
 	replicateAgain := repair.ReplicateFromStartFix(f, m.GroupPartitions(), steps...)
-	replicateAgain.Text = fmt.Sprintf("Only if %s needs the older records: %s", f.Target, replicateAgain.Text)
+	replicateAgain.Text = fmt.Sprintf("Do the following only if %s needs the older records. %s",
+		f.Target, replicateAgain.Text)
 	if f.ToleratesErrors() {
 		replicateAgain.Text = "With errors.tolerance=all the target may have rejected these records, and would do so " +
 			"again. Set errors.tolerance=none first (MM2D-119). " + replicateAgain.Text

@@ -163,9 +163,9 @@ func letWorkersReachLeaderFix(f *flow.Flow) []repair.Fix {
 			"only one, or upgrade and set dedicated.mode.enable.internal.rest = true."
 		return repair.MM2Fix(text, wait, restartConnectorStep())
 	}
-	text := "If MirrorMaker 2 runs on several nodes, turn on their internal REST server, and restart them all. The " +
-		"nodes share tasks through that server (version 3.5 or newer, port 8083 by default). A single node only " +
-		"needs the restart."
+	text := "If MirrorMaker 2 runs on several nodes, turn on their internal REST server, and restart them all. Since " +
+		"version 3.5, the nodes share tasks through that server (port 8083 by default). A single node only needs the " +
+		"restart."
 	enableREST := repair.ManualStep{
 		Text:       "set it on every node",
 		File:       repair.PropertiesFilePath(f),

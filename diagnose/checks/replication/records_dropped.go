@@ -85,9 +85,9 @@ type droppedRecords struct {
 func (p droppedRecords) Finding() *finding.Finding {
 	row, f, gap := p.row, p.row.Flow, p.largestGap
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("between offsets %d and %d, %s-%d has %d more offsets than its target partition %s-%d. "+
+		Cause: fmt.Sprintf("the target partition %s-%d lacks %d of the offsets that %s-%d has between %d and %d. "+
 			"Compaction does not explain the gap",
-			gap.Before.Upstream, gap.After.Upstream, row.Topic, row.Part, gap.Size(), row.TargetTopicName, row.Part),
+			row.TargetTopicName, row.Part, gap.Size(), row.Topic, row.Part, gap.Before.Upstream, gap.After.Upstream),
 	}
 	fd.AddEvidence("U", row.SourceOffset().OrZero())
 	fd.AddEvidence("before the gap", finding.FormatOffsetPair(gap.Before.Upstream, gap.Before.Downstream))
@@ -120,7 +120,7 @@ func (p droppedRecords) Fixes(m check.MergedFinding) []repair.Fix {
 		steps = append(steps, repair.SetSourceConnectorConfigStep(f, mm2.KeyErrorsTolerance, "none"))
 	}
 	text := "Let the groups consume past the missing records on " + f.Source + " before a failover: MirrorMaker 2 " +
-		"does not go back for them. With errors.tolerance=none, the next rejected record fails the task with an " +
-		"error that gives the reason (MM2D-119)."
+		"does not go back for them. With errors.tolerance=none, a rejected record is not dropped: the task fails, " +
+		"and its error gives the reason (MM2D-119)."
 	return repair.MM2Fix(text, 0, steps...)
 }

@@ -34,7 +34,7 @@ func partitionAgeUnknownReason(f *flow.Flow, source *snapshot.Topic, from int) (
 		if reason == nil && p.FirstRecordTime.Unknown() && mayHaveRecords {
 			reason = &snapshot.UnknownReason{
 				Code: "unknown-age",
-				Why: fmt.Sprintf("it is unknown for how long %s-%d has had records (%s)",
+				Why: fmt.Sprintf("the age of the first record in %s-%d is unknown (%s)",
 					source.Name, p.ID, p.FirstRecordTime.Reason()),
 			}
 		}

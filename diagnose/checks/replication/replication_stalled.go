@@ -135,8 +135,9 @@ func (p stalledPartition) Finding() *finding.Finding {
 	row, f, duration := p.row, p.row.Flow, finding.FormatAge(p.row.Flow.MsSincePreviousSnapshot())
 	sourceEnd, targetEnd := row.SourcePartition().OrZero().End.OrZero(), row.TargetPartition().OrZero().End.OrZero()
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("%s-%d on %s grew from %d to %d within %s, but %s-%d on %s stayed at %d. Nothing after "+
-			"source offset %d was replicated", row.Topic, row.Part, f.Source, p.oldEnd, sourceEnd, duration,
+		Cause: fmt.Sprintf("the log end offset of %s-%d on %s grew from %d to %d within %s, but that of %s-%d on %s "+
+			"stayed at %d. Nothing after source offset %d was replicated",
+			row.Topic, row.Part, f.Source, p.oldEnd, sourceEnd, duration,
 			row.TargetTopicName, row.Part, f.Target, targetEnd, p.next-1),
 		Consequence: "The partition's newest records are not on " + f.Target + ". Group offsets are not synced " +
 			"beyond the replicated records.",

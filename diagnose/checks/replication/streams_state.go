@@ -76,8 +76,8 @@ func (p missingStreamsState) Finding() *finding.Finding {
 	}
 	first := p.excluded[0]
 	fd.AddEvidence("changelogs", flow.JoinTruncated(p.excluded, 5))
-	fd.Cause = fmt.Sprintf("the application's offsets are synced, but its changelog topic %s is not replicated, "+
-		"because %s",
+	fd.Cause = fmt.Sprintf("the application's offsets are synced, but its changelog topic %s is not replicated. "+
+		"The reason is that %s",
 		first, f.SourceTopicFilterDecision(first).ExclusionReason("topic name"))
 	if !f.Model.LookupTopic(f.Dst, first).Absent() || !f.IsStreamsApplication(p.group) {
 		// The changelog may exist on the target and be filled by something else, or the group may not be a Kafka
@@ -101,8 +101,8 @@ func (p missingStreamsState) Fixes(check.MergedFinding) []repair.Fix {
 			Steps:  repair.IncludeInFilterSteps(f, p.excluded, f.SourceTopicFilterDecision),
 		}
 	}
-	replicate.Text += " State and offsets match only after the application has stopped cleanly and replication has " +
-		"caught up."
+	replicate.Text += " The state on " + f.Target + " matches the group's offsets only after the application has " +
+		"stopped cleanly and replication has caught up."
 	rebuild := repair.Fix{
 		Text: "Rebuild the state on " + f.Target + " instead, if the application's input topics are complete there. " +
 			"Add " + p.group +

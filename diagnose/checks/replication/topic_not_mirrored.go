@@ -129,7 +129,8 @@ func (p missingTargetTopic) Finding() *finding.Finding {
 	case discoveryOverdue:
 		age := finding.FormatAge(p.ageMs)
 		fd.Cause = fmt.Sprintf("the source topic has had records for %s, but MirrorMaker 2 has not created the "+
-			"target topic. It should look for new topics every %d s", age, topicRefreshSeconds(f))
+			"target topic. MirrorMaker 2 is configured to look for new topics every %d s",
+			age, topicRefreshSeconds(f))
 		fd.AddEvidence("oldest record", age)
 	}
 	return fd

@@ -122,9 +122,9 @@ func (t internalTopic) describeCommand() finding.SuggestedCommand {
 const (
 	replicaWaitMs = 120_000
 	addReplicas   = "Give each affected topic three replicas, or one per broker if there are fewer. For topics " +
-		"created later, set offset-syncs.topic.replication.factor, checkpoints.topic.replication.factor and " +
-		"heartbeats.topic.replication.factor. On the worker, set offset.storage.replication.factor, " +
-		"config.storage.replication.factor and status.storage.replication.factor."
+		"created later, set the same number in offset-syncs.topic.replication.factor, " +
+		"checkpoints.topic.replication.factor and heartbeats.topic.replication.factor. On the worker, set it in " +
+		"offset.storage.replication.factor, config.storage.replication.factor and status.storage.replication.factor."
 )
 
 // topicsBelowMinISR lists the internal topics that reject writes with acks=all.
@@ -176,7 +176,7 @@ func (topics singleReplicaTopics) Finding() *finding.Finding {
 		Slug:  slugs.ReplicationFactorLow,
 		Cause: fmt.Sprintf("%s has replication factor 1, and the cluster has %d brokers", first, len(first.brokers())),
 		Consequence: "Offset translation stops whenever the internal topic's only broker is down. If that broker's " +
-			"disk is lost, all offset mappings are lost too.",
+			"disk is lost, the topic's records are lost too.",
 	}
 	for _, t := range topics[1:] {
 		fd.Cause += ", " + t.String() + " too"

@@ -113,9 +113,9 @@ func (p overdueSync) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	interval := finding.FormatAge(f.MsSincePreviousSnapshot())
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("%d records of %s-%d were replicated since the last offset sync (%s), but no new offset "+
-			"sync followed within %s. An offset sync is due every %d records (offset.lag.max %d)",
-			p.behind, row.Topic, row.Part, formatSync(p.newest), interval, p.lagMax+1, p.lagMax),
+		Cause: fmt.Sprintf("%d records of %s-%d were replicated since the last offset sync (source %d -> target %d), "+
+			"but no new offset sync followed within %s. An offset sync is due every %d records (offset.lag.max %d)",
+			p.behind, row.Topic, row.Part, p.newest.Upstream, p.newest.Downstream, interval, p.lagMax+1, p.lagMax),
 		Consequence: fmt.Sprintf("After a failover, groups consume everything after source offset %d again. All "+
 			"later source offsets are translated to target offset %d.", p.newest.Upstream, p.newest.Downstream+1),
 	}

@@ -75,9 +75,8 @@ func (p disabledSyncs) Finding() *finding.Finding {
 func (p disabledSyncs) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.f
 	text := "Enable offset syncs" + repair.DeploymentPhrasesFor(f).ApplyConfigHint + ". Records that were " +
-		"replicated while offset syncs were off never get any. For groups still reading those records, set the " +
-		"offsets with " +
-		"mm2doctor translate."
+		"replicated while offset syncs were off never get an offset sync. For groups still reading those records, " +
+		"set the offsets with mm2doctor translate."
 	enable := repair.SetConfigStep(f, mm2.KeyEmitOffsetSyncsEnabled, "true")
 	return repair.MM2Fix(text, f.OffsetFlushDeadlineMs()+repair.RestartToFirstCommitMs(f), thenSetExactOffsets(f, enable)...)
 }

@@ -56,10 +56,11 @@ func (s sharedTopic) Finding() *finding.Finding {
 		}
 	}
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("in %s, the target offsets of %s (%s) keep going backwards, %d times in %s-%d. This means "+
-			"that two MirrorMaker 2 setups use the target alias %s and share that topic",
+		Cause: fmt.Sprintf("in %s, the target offsets of %s (%s) keep going backwards. This means that two "+
+			"MirrorMaker 2 setups use the target alias %s and share that topic. The target offset of %s-%d went "+
+			"backwards %d times",
 			topicOnClusterText(syncsTopicOf(f)), finding.CountWithNoun(len(names), "partition"), flow.JoinTruncated(names, 3),
-			worst.DownstreamRewinds, worst.Topic, worst.Partition, f.Target),
+			f.Target, worst.Topic, worst.Partition, worst.DownstreamRewinds),
 		Consequence: "Offsets are translated using the offset syncs of whichever setup wrote last. A group on " +
 			f.Target + " can be moved to records it never reached, skipping those in between.",
 	}
@@ -67,8 +68,8 @@ func (s sharedTopic) Finding() *finding.Finding {
 	fd.AddEvidence("steps back of S.down", rewinds)
 	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f))
 	if r := worst.LastRewind; r != nil {
-		fd.Cause += fmt.Sprintf(". The latest example is offset sync %s, followed by %s", formatSync(r.Before),
-			formatSync(r.After))
+		fd.Cause += fmt.Sprintf(". The latest example is source %d -> target %d, followed by %s",
+			r.Before.Upstream, r.Before.Downstream, formatSync(r.After))
 		fd.AddEvidence("last step back", flow.FormatOffsetSync(r.Before)+", then "+flow.FormatOffsetSync(r.After))
 	}
 	return fd

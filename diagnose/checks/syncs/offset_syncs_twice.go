@@ -173,10 +173,9 @@ func (a abandonedTopic) Finding() *finding.Finding {
 	partitions, groups := partitionsWithoutOldSyncs(f)
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("%s is configured to use %s, but there is a second offset-syncs topic: %s",
-			f.Name(), topicOnClusterText(inUse), topicSummaryText(f, a.topic)),
-		Consequence: "Older committed offsets in " +
-			finding.CountWithNoun(partitions, "partition") + " are not translated, because their offset syncs are in " +
-			"a topic that MirrorMaker 2 no longer reads.",
+			f.Name(), topicOnClusterText(inUse), topicOnClusterText(a.topic)),
+		Consequence: "In " + finding.CountWithNoun(partitions, "partition") + ", some committed offsets are not " +
+			"translated, because their offset syncs are in a topic that MirrorMaker 2 no longer reads.",
 	}
 	fd.AddEvidence("in use", topicSummaryText(f, inUse))
 	fd.AddEvidence("the other", topicSummaryText(f, a.topic))

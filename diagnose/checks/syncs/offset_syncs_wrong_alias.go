@@ -54,8 +54,9 @@ func (p misnamedTopic) Finding() *finding.Finding {
 		alias = e.Value + " (" + flow.ConfigOrigin(e) + ")"
 	}
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("%s is on %s, but its name should contain the other cluster's alias. This means that the "+
-			"source connector has the wrong %s", t.Topic, t.Cluster, p.key),
+		Cause: fmt.Sprintf("an offset-syncs topic on %s is named %s, but its name should contain the alias %s. "+
+			"This means that the source connector has the wrong %s",
+			t.Cluster, t.Topic, otherAlias(f, t.Cluster), p.key),
 		Consequence: "MirrorCheckpointConnector reads " + topicOnClusterText(expected) + ", where nothing new arrives: no offsets " +
 			"are translated.",
 	}
