@@ -36,7 +36,7 @@ func pendingOutcome(
 		return finding.OutcomePending, &start
 	}
 	start.Stalled, start.DueSeconds = true, 0
-	start.Why += ". MirrorMaker 2 has made no visible progress on this"
+	start.Why += ". MirrorMaker 2 has made no visible progress on this partition"
 	if lastWork > 0 {
 		start.Why += " in the last " + finding.FormatAge(idleMs)
 	}

@@ -179,7 +179,7 @@ func (e *engine) addLogFinding(f *flow.Flow, message snapshot.LogMessage) {
 		Log:             quoteLogMessage(f, message),
 		Kind:            message.Kind,
 		Observed:        finding.NamedValues{{Name: "log files", Value: flow.JoinTruncated(f.Log().ValueOr(snapshot.LogSummary{}).Files, 3)}},
-		Cause:           "MirrorMaker 2's log shows that " + means.what + ". There is no sign of recovery since",
+		Cause:           "MirrorMaker 2's log shows that " + means.what + ". There is no later sign of recovery",
 		Consequence:     "While the logged failure lasts, group offsets on " + f.Target + " may fall behind.",
 		ConfirmCommands: []finding.SuggestedCommand{repair.CheckpointConnectorStatusCommand(f)},
 	}

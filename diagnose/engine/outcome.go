@@ -234,7 +234,7 @@ func groupText(g *finding.GroupOutcome, worst *finding.PartitionResult) string {
 			"MirrorMaker 2: " + w.Why + dueText(w)
 	case finding.OutcomeDuplicates:
 		return "would skip no records, but receive " + g.Duplicates.WithNoun("duplicate") + ". At least one " +
-			"partition exceeds --max-duplicates"
+			"partition has more duplicates than --max-duplicates allows"
 	case finding.OutcomeSkipsRecords:
 		return fmt.Sprintf("would skip %s on %s", g.Skipped.WithNoun("record"), target)
 	case finding.OutcomeNoOffset:
@@ -246,7 +246,7 @@ func groupText(g *finding.GroupOutcome, worst *finding.PartitionResult) string {
 			return "has no usable offset on " + target + ": auto.offset.reset decides where it starts"
 		}
 		return fmt.Sprintf("has no usable offset on %s, so it would skip %s with auto.offset.reset=latest, or "+
-			"receive %s with earliest",
+			"receive %s with auto.offset.reset=earliest",
 			target, w.SkippedIfLatest.WithNoun("record"), w.DuplicatesIfEarliest.WithNoun("duplicate"))
 	case finding.OutcomeRecordsMissing:
 		if w.LacksState {
@@ -267,7 +267,7 @@ func groupText(g *finding.GroupOutcome, worst *finding.PartitionResult) string {
 		}
 		return text
 	}
-	return "has an unknown outcome: " + worst.Resume.Why
+	return "may or may not resume correctly: " + worst.Resume.Why
 }
 
 func summarizeOutcomes(r *finding.Report, budget int64) {
@@ -363,12 +363,13 @@ func nameExclusions(r *finding.Report, topics, groups []string) {
 	if len(names) == 0 {
 		return
 	}
-	note := "excluded by MirrorMaker 2's filters and not checked: " + flow.JoinTruncated(names, 3)
+	note := "MirrorMaker 2's filters exclude " + flow.JoinTruncated(names, 3) + " (not checked)"
 	s.Text += "; " + note
 	if s.Detail != "" {
-		note = s.Detail + "; " + note
+		note = s.Detail + ". " + note
 	}
-	s.Detail = note + ". If a failover needs one of these, pass it with --topic or --group to see the fix"
+	s.Detail = note + ". If a failover needs an excluded topic or group, name it with --topic or --group to see " +
+		"how to include it"
 }
 
 func setSummaryText(s *finding.Summary, headline, separator, detail string) {

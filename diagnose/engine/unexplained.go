@@ -51,7 +51,7 @@ func (e *engine) reportUnexplainedOutcome(partition flow.GroupPartition, row *fi
 		Observed: finding.NamedValues{{Name: "U", Value: sourceOffset},
 			flow.TargetOffsetEvidence(t, st == snapshot.Known),
 			{Name: "position in the copy", Value: "between " + partition.OffsetBounds(sourceOffset).String()}},
-		Cause: fmt.Sprintf("the group %s. No known cause explains this. Checked so far: %s",
+		Cause: fmt.Sprintf("in one partition, the group %s. No known cause explains this. Confirmed so far: %s",
 			outcomeText(row), ruledOutCauses(partition)),
 		Consequence:     "This group would not resume correctly after a failover now.",
 		ConfirmCommands: []finding.SuggestedCommand{repair.DescribeGroupCommand(f.Src, partition.Group), repair.DescribeGroupCommand(f.Dst, partition.Group), repair.ConsumeOffsetSyncsCommand(f), repair.ConsumeCheckpointsCommand(f)},

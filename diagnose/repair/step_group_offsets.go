@@ -159,7 +159,7 @@ func DeleteTargetOffsetsFix(f *flow.Flow, rows []flow.GroupPartition) Fix {
 	return Fix{
 		Mode: mm2.ModeKafka,
 		Text: fmt.Sprintf("If the committed offset on %s is correct: delete the group's offsets for the target topic "+
-			"while the group is empty on %s. MirrorMaker 2 can keep running, and then commits the checkpoint offset.",
+			"while the group is empty on %s. MirrorMaker 2 then commits the checkpoint offset without a restart.",
 			f.Source, f.Target),
 		Steps:  DeleteTargetOffsetsSteps(rows),
 		WaitMs: NextCommitWaitMs(f),

@@ -57,7 +57,7 @@ func (t *trial) warnOfStoppedTopics(before replication) {
 	}
 	replicated := before.there.passing(t.applicationTopics())
 	if stopped := without(replicated, after.passing(replicated)); len(stopped) > 0 {
-		warning := fmt.Sprintf("After this fix, %s no longer replicates %s.", t.main.Name(), flow.JoinTruncated(stopped, 3))
+		warning := fmt.Sprintf("This fix stops %s from replicating %s.", t.main.Name(), flow.JoinTruncated(stopped, 3))
 		t.warnings = slices.Insert(t.warnings, 0, warning)
 	}
 }

@@ -125,7 +125,8 @@ func undetermined(why string) *snapshot.UnknownReason {
 // failoverWithoutPartition predicts the failover for a partition that does not exist on the target.
 func (row GroupPartition) failoverWithoutPartition() FailoverPrediction {
 	out := FailoverPrediction{Outcome: finding.OutcomeRecordsMissing}
-	out.Why = fmt.Sprintf("%s has no partition %d of topic %s", row.Flow.Target, row.Part, row.TargetTopicName)
+	out.Why = fmt.Sprintf("partition %d of topic %s does not exist on %s", row.Part, row.TargetTopicName,
+		row.Flow.Target)
 	source, sourceState := row.SourcePartition().Get()
 	start, startState := source.Start.Get()
 	if end, ok := row.ReplicableEndOffset(); ok && sourceState == snapshot.Known && startState == snapshot.Known {

@@ -171,7 +171,7 @@ func (s staleOffsets) describe(row flow.GroupPartition) string {
 		add("MirrorMaker 2 translates source offset %d to %d, beyond the log end offset of the target topic",
 			sourceOffset, s.translationBeyondEnd)
 	}
-	return strings.Join(parts, "; ")
+	return strings.Join(parts, ". In addition, ")
 }
 
 func (p partitionOfRecreatedTopic) Fixes(m check.MergedFinding) []repair.Fix {

@@ -108,8 +108,8 @@ func (p deletedUnconsumedRecords) Fixes(m check.MergedFinding) []repair.Fix {
 		steps = append(steps, matchSourceSettingsStep(p.row, p.shorter))
 	}
 	text := fmt.Sprintf("Before a failover, let the group keep consuming on %s until it is past the records that the "+
-		"target has deleted. Give the target topic the source topic's retention, and do not delete its records "+
-		"manually.", f.Source)
+		"target has deleted. Give the target topic the same retention as the source topic. Do not delete records "+
+		"from the target topic manually.", f.Source)
 	replicateAgain := repair.ReplicateFromStartFix(f, repair.RecreatedTargetPartitions(f, m.GroupPartitions()), steps...)
 	replicateAgain.Text = "If that is not possible: " + replicateAgain.Text
 	return append(repair.KafkaFix(text, 0, steps...), replicateAgain)

@@ -146,7 +146,7 @@ func (differingTopic) Fixes(m check.MergedFinding) []repair.Fix {
 		return repair.KafkaFix(text, 0)
 	}
 	text := "Unless the difference is intended, give the target topic the source topic's settings. This does not " +
-		"restore deleted records. To list them, run mm2doctor compare."
+		"restore deleted records. To list the missing records, run mm2doctor compare."
 	if rest := len(steps) - maxTopicsInFix; rest > 0 {
 		steps = steps[:maxTopicsInFix]
 		text += fmt.Sprintf(" Do the same for %s, or change the defaults of the brokers of %s.",

@@ -64,9 +64,9 @@ type skippedRecord struct {
 func (p skippedRecord) newFinding() *finding.Finding {
 	f, atLeast := p.row.Flow, p.targetOffset-p.sync.Downstream
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the group's offset on %s is %d, but should be %d or lower. That limit follows from its "+
-			"offset on %s (%d) and the offset sync %s",
-			f.Target, p.targetOffset, p.sync.Downstream, f.Source, p.sourceOffset, formatSync(p.sync)),
+		Cause: fmt.Sprintf("the group's offset on %s is %d, but should be %d or lower. Its offset on %s is %d, "+
+			"and an offset sync maps source offset %d to target offset %d",
+			f.Target, p.targetOffset, p.sync.Downstream, f.Source, p.sourceOffset, p.sync.Upstream, p.sync.Downstream),
 		Consequence: fmt.Sprintf("A consumer that fails over skips at least %d offsets; they exist on %s but are "+
 			"never consumed.", atLeast, f.Target),
 	}

@@ -101,9 +101,9 @@ func (p syncInBothDirections) Finding() *finding.Finding {
 	f, reverse := p.flow, p.flow.ReverseFlow()
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("%s and %s both commit offsets for the group", f.Name(), reverse.Name()),
-		Consequence: fmt.Sprintf("If the group runs on %[2]s, the flow %[1]s may overwrite its offsets there with "+
-			"older ones whenever its consumers stop briefly. The opposite flow may do the same on the "+
-			"other cluster.", f.Name(), f.Target),
+		Consequence: fmt.Sprintf("If the group runs on %[2]s and stops briefly, the flow %[1]s may rewind the "+
+			"group's offsets on %[2]s. If the group runs on %[4]s, the flow %[3]s may do the same there.",
+			f.Name(), f.Target, reverse.Name(), f.Source),
 		Bugs: []string{"KAFKA-18995", "KAFKA-19794"},
 	}
 	if p.runsOnlyOnTarget {

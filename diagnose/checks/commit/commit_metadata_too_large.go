@@ -80,8 +80,8 @@ func (p oversizedMetadata) Finding() *finding.Finding {
 			"at most %d. MirrorMaker 2 passes the metadata on, so its commit is rejected "+
 			"(OFFSET_METADATA_TOO_LARGE). The target offset stays at %s instead of %d",
 			f.Source, p.length, f.Target, p.limit, targetOffsetText(row), row.Checkpoint().OrZero().Downstream),
-		Consequence: "After a failover, the group resumes from an old offset, or falls back to auto.offset.reset if " +
-			"it has none. Offsets of its other partitions are still synced.",
+		Consequence: "After a failover, the group resumes from an old offset, or uses auto.offset.reset if it has " +
+			"no offset. The group's offsets in other partitions are still synced.",
 	}
 	if v := f.PossibleReleases().Version; v.IsZero() || v.Before(3, 4, 0) {
 		fd.Bugs = []string{"KAFKA-14095"}

@@ -51,8 +51,9 @@ func groupsOf(rows []flow.GroupPartition) (groups []string) {
 func failBackFix(f *flow.Flow, rows []flow.GroupPartition) repair.Fix {
 	fix := repair.Fix{
 		Mode: mm2.ModeKafka,
-		Text: fmt.Sprintf("Only if the group really processed the records on %s (a failover, not a drill): move its "+
-			"offsets on %s forward to match. Do so before the group runs there again.", f.Target, f.Source),
+		Text: fmt.Sprintf("Only if the group really processed the records on %[1]s (a failover, not a drill): move "+
+			"its offsets on %[2]s past those records. Do so before the group runs on %[2]s again.",
+			f.Target, f.Source),
 	}
 	for _, group := range groupsOf(rows) {
 		fix.Steps = append(fix.Steps, repair.ManualStep{

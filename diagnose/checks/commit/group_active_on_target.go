@@ -123,8 +123,9 @@ func (p membersOnTarget) Fixes(m check.MergedFinding) []repair.Fix {
 	if slices.ContainsFunc(members, func(m snapshot.Member) bool { return m.InstanceID != "" }) {
 		closing += " A static member (group.instance.id) stays in the group until its session times out."
 	}
-	ifMoved := fmt.Sprintf("If %s has taken over: MirrorMaker 2 may rewind %s there when its consumers restart "+
-		"(KAFKA-19794). Add the group to groups.exclude of %s", f.Target, group, f.Name())
+	ifMoved := fmt.Sprintf("If %[1]s has taken over: MirrorMaker 2 may rewind %[2]s on %[1]s when the "+
+		"group's consumers restart (KAFKA-19794). Add the group to groups.exclude of %[3]s",
+		f.Target, group, f.Name())
 	return []repair.Fix{
 		stopConsumersFix(f, group, memberList(members), closing),
 		excludeGroupsFix(f, m.GroupPartitions(), ifMoved),

@@ -189,7 +189,7 @@ func (p offsetAhead) likelyReason() string {
 			"committed it. It is left over from an earlier checkpoint that was too high, or from a target topic that "+
 			"was longer", p.logEnd, f.Target)
 	case p.isConsumingOnSource:
-		return fmt.Sprintf("The group is consuming on %s, so the lower offset is the correct one", f.Source)
+		return fmt.Sprintf("The group is consuming on %s, so its offset on %s is too high", f.Source, f.Target)
 	case p.predatesRewind:
 		return fmt.Sprintf("The group's source offset corresponds to at most %d on %s. Use --observe to see whether "+
 			"the group is consuming from that source offset", p.exactAtMost, f.Target)

@@ -73,11 +73,11 @@ type overdueCommit struct {
 func (p overdueCommit) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("MirrorMaker 2 should have committed checkpoint offset %d on %[3]s %[2]s ago, but the "+
-			"group's offset there is still %[4]s. The group has no members on %[3]s that would block the commit",
+		Cause: fmt.Sprintf("the group's offset on %[3]s is still %[4]s, although MirrorMaker 2 should have committed "+
+			"checkpoint offset %[1]d there %[2]s ago. The group has no members on %[3]s that would block the commit",
 			p.checkpoint.Downstream, finding.FormatAge(f.Model.SnapshotEndMs-p.dueSince), f.Target, targetOffsetText(row)),
-		Consequence: "After a failover, the group resumes from an old offset, or falls back to auto.offset.reset if " +
-			"it has none.",
+		Consequence: "After a failover, the group resumes from an old offset, or uses auto.offset.reset if it has " +
+			"no offset.",
 	}
 	fd.AddEvidence("C", f.Model.FormatCheckpoint(p.checkpoint))
 	addTargetOffset(fd, row)

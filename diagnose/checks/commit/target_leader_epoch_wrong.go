@@ -127,8 +127,7 @@ func (p committedEpoch) describeTruncation(fd *finding.Finding) {
 		return
 	}
 	fd.Consequence = fmt.Sprintf("Java consumers assume that the log was truncated, and start at offset %d, which is "+
-		"%d offsets too early. They do so with auto.offset.reset=earliest or latest, and "+
-		"fail with none.", p.end, p.commit.Offset-p.end)
+		"%d offsets too early. With auto.offset.reset=none, they fail instead.", p.end, p.commit.Offset-p.end)
 }
 
 func (committedEpoch) Fixes(m check.MergedFinding) []repair.Fix {
@@ -137,7 +136,7 @@ func (committedEpoch) Fixes(m check.MergedFinding) []repair.Fix {
 		steps = append(steps, repair.RecommitOffsetStep(p.row, p.commit.Offset))
 	}
 	text := "Commit the same offset again without a leader epoch while the group is empty on " + m.Flow.Target + ". " +
-		"kafka-consumer-groups.sh commits without one. A tool that copies commits must omit the epoch, which is " +
+		"kafka-consumer-groups.sh commits no epoch. A tool that copies commits must omit the epoch, which is " +
 		"valid only on the original cluster."
 	return repair.KafkaFix(text, 0, steps...)
 }

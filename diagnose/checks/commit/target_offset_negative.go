@@ -87,8 +87,8 @@ func (p negativeCommit) Fixes(m check.MergedFinding) []repair.Fix {
 	if p.abortsSync == tristate.No {
 		return repair.KafkaFix(text, repair.NextCommitWaitMs(f), steps...)
 	}
-	text += " Then restart " + repair.DeploymentPhrasesFor(f).WhatToRestart + ", which keeps the negative offset in " +
-		"memory. Version " + mm2.RecommendedRelease.String() + " or later does not have this problem."
+	text += " Then restart " + repair.DeploymentPhrasesFor(f).WhatToRestart + " to clear the negative offset from " +
+		"its memory. Version " + mm2.RecommendedRelease.String() + " or later does not have this problem."
 	steps = append(steps, repair.RestartStep{flow.CheckpointConnectorClass})
 	return repair.KafkaFix(text, repair.RestartToFirstCommitMs(f), steps...)
 }

@@ -56,7 +56,8 @@ func (p offsetBelowLogStart) Finding() *finding.Finding {
 			"offsets in between were deleted from the target topic",
 			f.Target, p.offset, p.start-p.offset, row.TargetTopicName, row.Part, p.start),
 		Consequence: fmt.Sprintf("The target offset is out of range, so consumers fall back to auto.offset.reset. "+
-			"They start at %d with earliest or at %d with latest, and fail with none.", p.start, p.end),
+			"They start at %d if it is earliest, or at %d if it is latest. With auto.offset.reset=none, they fail.",
+			p.start, p.end),
 	}
 	fd.AddEvidence("T", p.offset)
 	fd.AddEvidence("log start of the copy", p.start)
@@ -118,8 +119,8 @@ func (p offsetBelowLogStart) resetToEarliestCostText(sourceOffset int64) string 
 // Fixes resets the offsets to the log start, where consumers resume regardless of auto.offset.reset.
 func (offsetBelowLogStart) Fixes(m check.MergedFinding) []repair.Fix {
 	text := fmt.Sprintf("Reset the offset on %[1]s to the log start offset while the group is empty there. This may "+
-		"cause duplicates, but skips no existing records. To prevent a recurrence, make retention.ms of the target "+
-		"topic cover the group's longest lag.", m.Flow.Target)
+		"cause duplicates, but skips no existing records. To prevent a recurrence, set retention.ms of the target "+
+		"topic to more than the longest time that the group lags behind.", m.Flow.Target)
 	steps := repair.ResetToEarliestSteps(m.GroupPartitions(), "reset the offset to the start of the target topic")
 	return repair.KafkaFix(text, 0, steps...)
 }

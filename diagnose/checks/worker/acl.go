@@ -280,7 +280,7 @@ func (d aclDenial) describeACLs(fd *finding.Finding, c *flow.Cluster, denied []f
 		return fmt.Sprintf("the brokers of %s deny %s to the credentials in MirrorMaker 2's configuration",
 			c.Alias, missing)
 	}
-	return fmt.Sprintf("the ACLs on %s do not grant %s %s", c.Alias, principal, missing) +
+	return fmt.Sprintf("the ACLs on %s do not grant %s this access: %s", c.Alias, principal, missing) +
 		hiddenExceptionsText(d.flow, c, denied)
 }
 
@@ -351,7 +351,7 @@ func grantACLsFixes(f *flow.Flow, c *flow.Cluster, denied []flow.ACLOperation) [
 		return nil
 	}
 	text := fmt.Sprintf("Grant MirrorMaker 2 the missing permissions on %s. Run the commands as a principal that may "+
-		"alter ACLs. Then restart the connectors, which try some operations only on startup.", c.Alias)
+		"alter ACLs. Then restart the connectors, because they do not retry every denied request.", c.Alias)
 	principal := cmp.Or(principalOn(f, c), unknownPrincipal)
 	if principal == unknownPrincipal {
 		text += " PRINCIPAL is the name that MirrorMaker 2 authenticates as."
@@ -420,9 +420,9 @@ func (p commitDenial) Finding() *finding.Finding {
 	fd.Severity = finding.Error
 	fd.Cause += fmt.Sprintf(". The offset of %s on %s stays at %s instead of %d",
 		row.Group, f.Target, flow.FormatOffsetOrNone(targetOffset, hasOffset), checkpoint.Downstream)
-	fd.Consequence = "After a failover, the group resumes from an old offset, or falls back to auto.offset.reset if " +
-		"it has none. The broker rejects MirrorMaker 2's commits (GROUP_ or TOPIC_AUTHORIZATION_FAILED). Versions " +
-		"before 3.4.0 log no error."
+	fd.Consequence = "After a failover, the group resumes from an old offset, or uses auto.offset.reset if it has " +
+		"no offset. The broker rejects MirrorMaker 2's commits (GROUP_AUTHORIZATION_FAILED or " +
+		"TOPIC_AUTHORIZATION_FAILED). Versions before 3.4.0 log no error."
 	fd.AddEvidence("C", f.Model.FormatCheckpoint(checkpoint))
 	fd.Observed = append(fd.Observed, flow.TargetOffsetEvidence(targetOffset, hasOffset))
 	fd.Confirm(repair.DescribeGroupCommand(f.Dst, row.Group))

@@ -152,8 +152,8 @@ func (p frequentTaskRestarts) describeConsequence(fd *finding.Finding) {
 		fd.Consequence = fmt.Sprintf("A checkpoint and its commit need up to %s after a task starts, so groups on %s "+
 			"get their offsets late or never.", finding.FormatAge(firstCommitMs), f.Target)
 	case discardsSyncs:
-		fd.Consequence = "After each task restart, lagging groups get no checkpoints until they catch up. Versions " +
-			"3.4.1 to 3.7.0 keep only the newest offset sync across a restart (KAFKA-15905)."
+		fd.Consequence = "After each task restart, a lagging group gets no checkpoints until it has caught up on the " +
+			"source. Versions 3.4.1 to 3.7.0 keep only the newest offset sync across a restart (KAFKA-15905)."
 	default:
 		fd.Severity = finding.Info
 		fd.Consequence = "Offsets are synced slightly later, because a task reads its internal topics again whenever " +

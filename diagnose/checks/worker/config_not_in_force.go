@@ -178,7 +178,7 @@ func (p driftedConfig) Finding() *finding.Finding {
 	if start, isRunning := f.ConnectorStartTime(flow.CheckpointConnectorClass); isRunning {
 		fd.AddEvidence("connector started", finding.FormatAge(now-start)+" ago")
 	}
-	fd.Cause = "MirrorMaker 2 is running with settings that differ from the file: " + flow.JoinTruncated(keys, 5)
+	fd.Cause = "the running MirrorMaker 2 and the file differ in these settings: " + flow.JoinTruncated(keys, 5)
 	if slices.ContainsFunc(keys, func(key string) bool { return slices.Contains(TopicNamingKeys, key) }) {
 		fd.Consequence = "Some settings in the file are not in effect. mm2doctor looked for the topic names that " +
 			"follow from the file, but the running configuration uses other names. Topics reported as missing may " +

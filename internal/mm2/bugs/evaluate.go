@@ -118,8 +118,8 @@ func (b *Bug) observedSymptoms(f *FlowFacts) (texts []string, proved bool) {
 func (b Bug) checkVersion(r mm2.VersionRange) (tristate.Value, string) {
 	switch b.inRange(r) {
 	case tristate.Yes:
-		return tristate.Yes, fmt.Sprintf("this MirrorMaker 2 version (%v) has the bug, "+
-			"which affects %s", r, b.affectedText())
+		return tristate.Yes, fmt.Sprintf("this MirrorMaker 2 version (%v) has bug %s, "+
+			"which affects %s", r, b.ID, b.affectedText())
 	case tristate.No:
 		return tristate.No, fmt.Sprintf("not affected: MirrorMaker 2 (%v); affected range: %s", r, b.affectedText())
 	}
