@@ -7,20 +7,22 @@ import (
 
 // effectOfAspect says what happens if an aspect changes. Each text continues a sentence that begins with a condition.
 var effectOfAspect = [...]string{
-	runningConnectors: "the fix starts or stops a flow or one of its connectors.",
-	sourceOffsets:     "the fix makes it lose track of its stored source offsets, so every record is replicated again.",
-	clusterAddresses: "the fix makes it connect to other brokers. If they belong to another cluster, MirrorMaker " +
-		"2's stored offsets are missing or wrong there.",
-	topicNaming: "the fix can rename the target topics and the internal topics. The old topics then get no more " +
-		"records, and consumers have to move to the new ones.",
-	workerState: "the fix changes the worker's group or storage topics. Workers with the old and the new value do " +
-		"not form one Connect cluster, and can replicate the same records twice.",
-	offsetSyncs: "the fix makes it stop using the existing offset syncs. A group then gets no checkpoint while its " +
-		"offset is below the first new offset sync.",
-	replicatedTopics: "the fix changes which topics are replicated.",
-	syncedGroups: "the fix changes which group offsets are translated and synced. Groups that are no longer " +
-		"selected keep stale offsets on the target. Newly selected groups can have their target offsets overwritten.",
-	syncedMetadata: "the fix changes which ACLs or topic settings are synced to the target.",
+	runningConnectors: "the following fix starts or stops a flow or one of its connectors.",
+	sourceOffsets: "the following fix makes it lose track of its stored source offsets, so every record is " +
+		"replicated again.",
+	clusterAddresses: "the following fix makes it connect to other brokers. If those brokers belong to another " +
+		"cluster, MirrorMaker 2's stored offsets are missing or wrong on that cluster.",
+	topicNaming: "the following fix can rename the target topics and the internal topics. The old topics then get " +
+		"no more records, and consumers have to move to the new ones.",
+	workerState: "the following fix changes the worker's group or storage topics. Workers with and without the fix " +
+		"do not form one Connect cluster, and can replicate the same records twice.",
+	offsetSyncs: "the following fix makes it stop using the existing offset syncs. A group then gets no checkpoint " +
+		"while its offset is below the first new offset sync.",
+	replicatedTopics: "the following fix changes which topics are replicated.",
+	syncedGroups: "the following fix changes which group offsets are translated and synced. Groups that are no " +
+		"longer selected keep stale offsets on the target. Newly selected groups can have their target offsets " +
+		"overwritten.",
+	syncedMetadata: "the following fix changes which ACLs or topic settings are synced to the target.",
 }
 
 // warnOfChanges returns the warning that precedes the advice of a fix, given the aspects that it changes from release

@@ -97,7 +97,8 @@ func (p ineffectiveKey) replacementFix() []finding.Fix {
 	written, meant := printable(p.at.key), p.replacementKey()
 	fix := p.setup.textOnlyFix("Use %s instead of %s.", meant, written)
 	if p.newValue != "" {
-		fix = p.setup.textOnlyFix("Use %s = %s instead of %s: the new setting has a different unit.", meant, p.newValue, written)
+		fix = p.setup.textOnlyFix("Use %s = %s instead of %s. The two settings have different units.",
+			meant, p.newValue, written)
 	}
 	if isRenaming := p.slug() == slugs.MisspeltKey || p.slug() == slugs.RemovedKey; isRenaming || p.canRename {
 		step := finding.FixStep{Text: fmt.Sprintf("in %s rename the key %s to %s", p.at, written, meant), File: p.at.file}

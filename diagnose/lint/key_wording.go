@@ -18,8 +18,8 @@ var keyWordings = map[keyFault]keyWording{
 	misspeltKey: {
 		slug:     slugs.MisspeltKey,
 		severity: finding.Warning,
-		cause: "Unknown setting {key}; did you mean {similar}? MirrorMaker 2 silently ignores unknown settings, " +
-			"so the default applies.",
+		cause: `Unknown setting "{key}"; did you mean "{similar}"? MirrorMaker 2 silently ignores unknown ` +
+			"settings, so the default applies.",
 	},
 	misspeltOldName: {
 		slug:     slugs.MisspeltKey,
@@ -111,7 +111,7 @@ var keyWordings = map[keyFault]keyWording{
 		slug:     slugs.MalformedValue,
 		severity: finding.Error,
 		cause: "With a transactional.id, every write of this MirrorMaker 2 producer fails. Such a producer needs " +
-			"an open transaction, and MirrorMaker 2 never begins one on it. Exactly-once is configured on the " +
+			"an open transaction, and MirrorMaker 2 never opens one. Exactly-once is configured on the " +
 			"worker (exactly.once.source.support).",
 		advice:      "Remove the line.",
 		consequence: "Records are not written, and without offset syncs no offsets are translated.",
@@ -119,8 +119,8 @@ var keyWordings = map[keyFault]keyWording{
 	misspeltTransactionalID: {
 		slug:     slugs.UnknownKey,
 		severity: finding.Warning,
-		cause: "The Kafka {client} has no setting {key}, and must not use transactions of its own. Exactly-once is " +
-			"configured on the worker (exactly.once.source.support).",
+		cause: "The Kafka {client} has no setting {key}. This {client} must not use its own transactions. " +
+			"Exactly-once is configured on the worker (exactly.once.source.support).",
 	},
 	keyOfOtherClient: {
 		slug:     slugs.UnknownKey,
@@ -151,8 +151,9 @@ var keyWordings = map[keyFault]keyWording{
 	classOfAllConnectors: {
 		slug:     slugs.CheckpointConnectorMissing,
 		severity: finding.Error,
-		cause: "This line gives all three connectors of connect-mirror-maker the same class, so either nothing is " +
-			"replicated or no checkpoints are emitted. Without the line, each connector gets its correct class.",
+		cause: "This line sets the same class for the source, checkpoint and heartbeat connectors. As a result, " +
+			"either nothing is replicated or no checkpoints are emitted. Without the line, each connector gets its " +
+			"correct class.",
 		advice:      "Remove the line.",
 		consequence: "Either no group offsets are replicated, or nothing is replicated at all.",
 	},
@@ -227,7 +228,7 @@ var keyWordings = map[keyFault]keyWording{
 	clientKeyUnderSide: {
 		slug:     slugs.WrongPrefix,
 		severity: finding.Warning,
-		cause:    "Only address and security settings are read under the prefix {prefix}, so {key} has no effect.",
+		cause:    `The prefix "{prefix}" works only for address and security settings, so {key} has no effect.`,
 	},
 	connectorKeyUnderSide: {
 		slug:     slugs.WrongPrefix,

@@ -85,8 +85,8 @@ func (p disagreeingConnectors) describe() draft {
 		format = "The separator in internal topic names is set to %s for the source connector, but %s for the checkpoint connector"
 		d.consequence = "The two connectors use different offset-syncs topics."
 	case p.onlyInInternalNames:
-		format = "The source connector puts %s between the parts of internal topic names, but the checkpoint " +
-			"connector puts %s there"
+		format = "The source connector's separator (%s) differs from the checkpoint connector's (%s), so their " +
+			"internal topic names differ"
 		d.consequence = "The two connectors use different offset-syncs topics, so no offsets are translated."
 	default:
 		format = "The source connector puts %s between alias and topic, but the checkpoint connector puts %s there"
@@ -176,9 +176,9 @@ func (p unsharedFilter) describe() draft {
 		at:             at.withKey(p.source.key),
 		otherLocations: []location{other},
 		flow:           p.source.flow.Name(),
-		cause: fmt.Sprintf("The source connector has %s = %s, but the checkpoint connector has %s. A topic gets "+
-			"checkpoints only if the filters of both connectors include it.",
-			p.source.key, printable(p.source.Value), printable(p.checkpoint.Value)),
+		cause: fmt.Sprintf("The source connector has %s = %s, but the checkpoint connector has %s = %s. A topic "+
+			"gets checkpoints only if the filters of both connectors include it.",
+			p.source.key, printable(p.source.Value), p.source.key, printable(p.checkpoint.Value)),
 		fixes: p.checkpoint.addFix(p.source.Value),
 	}
 	if p.example != "" {

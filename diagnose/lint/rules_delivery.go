@@ -196,7 +196,7 @@ func (p unsafeDelivery) describe() draft {
 		severity: finding.Warning,
 		at:       p.setting.location(),
 		flow:     f.Name(),
-		cause: fmt.Sprintf("%s is %s, so %s.", p.rule.key, printable(strings.TrimSpace(p.setting.Value)),
+		cause: fmt.Sprintf("%s is set to %s, so %s.", p.rule.key, printable(strings.TrimSpace(p.setting.Value)),
 			strings.ReplaceAll(p.rule.cause, "{unpositioned}", unpositioned)),
 		consequence: p.rule.harm,
 		fixes:       fixes,

@@ -115,8 +115,8 @@ func (p disabledGroupOffsetSync) fixes() []finding.Fix {
 			"instead.", f.Target, p.reverse.Name(), f.Source, f.Name())
 	}
 	fix := sync.addFix("true")
-	fix[0].Text += fmt.Sprintf(" This fix is for groups that run on %s. Leave group offset sync disabled for "+
-		"%s.", f.Source, p.reverse.Name())
+	fix[0].Text += fmt.Sprintf(" This fix assumes that your consumer groups run on %s. Leave group offset sync "+
+		"disabled for %s.", f.Source, p.reverse.Name())
 	return fix
 }
 

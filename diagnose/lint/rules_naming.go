@@ -145,18 +145,18 @@ func (p blankSeparator) describe() draft {
 		at:       p.separator.location(),
 		flow:     f.Name(),
 		cause: "replication.policy.separator is empty, so nothing separates the alias from the topic in target " +
-			"topic names. MirrorMaker 2 then cannot tell the two apart or detect replication loops.",
+			"topic names. MirrorMaker 2 then cannot tell the alias from the topic, or detect replication loops.",
 		consequence: "The internal topic names change, and tools cannot find them.",
 		fixes:       f.setup.keepNamesFix(),
 	}
 	if p.keepsNames {
-		d.cause = "replication.policy.separator is empty. Your replication policy keeps topic names unchanged " +
-			"without this setting."
+		d.cause = "replication.policy.separator is empty. Your replication policy does not need an empty " +
+			"separator to keep topic names unchanged."
 		d.fixes = f.setup.textOnlyFix("Remove the line.")
 	}
 	if p.isInInternalNames {
-		d.cause += " From version 3.1 on, the empty value also removes the separators from internal topic names " +
-			"(mm2-offset-syncs" + f.Target + "internal)."
+		d.cause += " From version 3.1 on, the empty value also removes the separators from internal topic names, " +
+			"which gives names such as mm2-offset-syncs" + f.Target + "internal."
 	}
 	return d
 }

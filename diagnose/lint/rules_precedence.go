@@ -139,7 +139,7 @@ func (p missingOnWorker) describe() draft {
 		at:       f.setup.entryLocation(p.entry),
 		flow:     f.Name(),
 		observed: property("meant", meant),
-		cause: fmt.Sprintf("This line does not reach the worker that writes records and checkpoints to %s. The "+
+		cause: fmt.Sprintf("The worker that writes records and checkpoints to %s ignores this line. The "+
 			"worker reads only %s.", f.Target, meant),
 		consequence: "Nothing is written to " + f.Target + ".",
 		fixes:       f.setup.textOnlyFix("Use %s instead of %s.", meant, printable(p.entry.Key)),

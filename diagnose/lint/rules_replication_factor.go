@@ -268,8 +268,8 @@ func (p defaultStorageFactors) describe() draft {
 		cause: fmt.Sprintf("The worker's storage topics default to 3 replicas (%s), while every other replication "+
 			"factor is 1.", keys),
 		consequence: "With fewer brokers than that, the topics cannot be created and the worker does not start.",
-		fixes: f.setup.textOnlyFix("Set %s to 1 for the worker. Do this only if %s has fewer than 3 brokers; the "+
-			"configuration does not show how many it has.", keys, f.Target),
+		fixes: f.setup.textOnlyFix("For the worker, set each of these to 1: %s. Do this only if %s has fewer than "+
+			"3 brokers; the configuration does not show how many it has.", keys, f.Target),
 	}
 }
 
@@ -301,7 +301,7 @@ func (p lowFactor) describe() draft {
 		harmsOnlyOffsets: p.role == translationTopic,
 		at:               p.location(),
 		flow:             p.flow.Name(),
-		cause: fmt.Sprintf("%s is 1, although %s. The topic is lost if the broker with its only replica is "+
+		cause: fmt.Sprintf("%s is 1, although %s. A topic with one replica is lost if its broker is "+
 			"lost.", p.key, hint),
 		consequence: consequenceOfLoss[p.role],
 		fixes: p.changeFix(

@@ -80,15 +80,15 @@ var valueWordings = map[valueFault]valueWording{
 	notAllowed: {
 		slug:     slugs.MalformedValue,
 		severity: finding.Error,
-		cause: `{name} must be {expected}, not "{value}". The client, connector or worker that reads this ` +
-			"setting does not start.",
+		cause: `{name} cannot be "{value}": it must be {expected}. The client, connector or worker that reads ` +
+			"this setting does not start.",
 		advice: "Use {expected}.",
 	},
 	noLongerAllowed: {
 		slug:     slugs.MalformedValue,
 		severity: finding.Warning,
-		cause: `From {since} on, {name} must be {expected}, not "{value}". The client, connector or worker that ` +
-			"reads this setting does not start.",
+		cause: `From {since} on, {name} cannot be "{value}": it must be {expected}. The client, connector or ` +
+			"worker that reads this setting does not start.",
 		advice: "Use {expected}.",
 	},
 	badReplicationFactor: {

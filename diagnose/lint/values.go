@@ -175,7 +175,7 @@ func (v value) checkEnum() problems {
 		return nil
 	}
 	allowed := all[len(all)-1].AllowedValues
-	facts := valueFacts{expected: "one of " + strings.Join(allowed, ", ")}
+	facts := valueFacts{expected: `one of "` + strings.Join(allowed, `", "`) + `"`}
 	if i := slices.IndexFunc(allowed, func(a string) bool { return strings.EqualFold(a, v.text) }); i >= 0 {
 		facts.correction = &allowed[i]
 	}

@@ -72,7 +72,8 @@ func (b lintBlock) cause() string {
 		return b[0].Cause
 	}
 	_, statement := splitCause(b[0])
-	return strings.Join(settings[:last], ", ") + " and " + settings[last] + " have the same problem. Each " + statement
+	return strings.Join(settings[:last], ", ") + " and " + settings[last] + " share one problem. Each setting " +
+		statement
 }
 
 // lintBlocks groups the findings to show, in the order in which each cause first appears.

@@ -88,7 +88,7 @@ func (p *planner) reportExcluded() {
 			subjects, readers = append(subjects, CaveatSubject{Group: id, Topic: topic}), append(readers, id)
 		}
 	}
-	p.addCaveat(CaveatExcludedTopics, subjects, "this plan omits the offsets of %s in %s (-v shows why)",
+	p.addCaveat(CaveatExcludedTopics, subjects, "this plan omits the offsets that %s committed in %s (-v shows why)",
 		abbreviatedList(readers), abbreviatedList(topics))
 }
 
@@ -112,15 +112,15 @@ func (p *planner) reportUncommitted() {
 			}
 			if absent := p.uncommittedPartitions(rows[:n]); len(absent) > 0 {
 				subjects, total = append(subjects, CaveatSubject{Group: g.group.Group, Topic: first.row.Topic, Partitions: absent}), total+len(absent)
-				names = append(names, g.group.Group+" in "+first.row.Topic)
+				names = append(names, "group "+g.group.Group+" in topic "+first.row.Topic)
 			}
 			rows = rows[n:]
 		}
 	}
 	if total > 0 {
 		p.addCaveat(CaveatUncommittedPartitions, subjects, "there is no committed offset to translate in %s (%s). "+
-			"In such a partition, auto.offset.reset decides where the group starts, unless it already has an "+
-			"offset on %s",
+			"In such a partition, auto.offset.reset decides where the group starts, unless the group already has "+
+			"an offset on %s",
 			finding.CountWithNoun(total, "partition"), abbreviatedList(names), p.to.Alias)
 	}
 }

@@ -247,7 +247,7 @@ func (p *planner) reportUncommittedRecords() {
 				Records:    &x.uncommittedRecords,
 				Estimated:  true,
 			})
-			names, total = append(names, g.group.Group+" in "+x.row.Topic), total+x.uncommittedRecords
+			names, total = append(names, "group "+g.group.Group+" in topic "+x.row.Topic), total+x.uncommittedRecords
 		}
 	}
 	if total == 0 {
@@ -287,9 +287,9 @@ func (p *planner) reportProducerTopics() {
 		}
 	}
 	if len(subjects) > 0 {
-		p.addCaveat(CaveatProducerTopics, subjects, "this plan sets no offset in %s on %s, only in the replicated "+
-			"topics. If your producers will write to the listed topics, use mm2doctor cutover. Otherwise "+
-			"auto.offset.reset decides where groups start in them", abbreviatedList(topics), p.to.Alias)
+		p.addCaveat(CaveatProducerTopics, subjects, "this plan covers only the replicated topics. It sets no "+
+			"offset in %s on %s, so auto.offset.reset decides where groups start there. If your producers will "+
+			"write there, use mm2doctor cutover", abbreviatedList(topics), p.to.Alias)
 	}
 }
 

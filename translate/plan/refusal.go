@@ -39,16 +39,16 @@ func refusalForUnknown(code finding.Code, what string, reason *snapshot.UnknownR
 func ActiveGroupRefusal(cluster, group, state string, members []snapshot.Member) *Refusal {
 	return &Refusal{
 		Code: codes.RefusedActiveGroup,
-		Reason: fmt.Sprintf("group %s is %s on %s, but must be Empty for its offsets to be set: %s",
+		Reason: fmt.Sprintf("group %s is %s on %s, but must be Empty for its offsets to be set. %s",
 			group, state, cluster, describeMembers(members)),
-		Fix: fmt.Sprintf("Stop the consumers of %s on %s. When the group is Empty, plan again. A static or "+
-			"crashed member stays in the group until its session times out", group, cluster),
+		Fix: fmt.Sprintf("Stop the consumers of %s on %s. When the group is Empty, create the plan again. A "+
+			"static or crashed member stays in the group until its session times out", group, cluster),
 	}
 }
 
 func describeMembers(members []snapshot.Member) string {
 	if len(members) == 0 {
-		return "its members are unknown"
+		return "Its members are unknown"
 	}
 	var out []string
 	for i, m := range members {
@@ -65,7 +65,7 @@ func describeMembers(members []snapshot.Member) string {
 		}
 		out = append(out, s)
 	}
-	return "in use by " + strings.Join(out, ", ")
+	return "It is in use by " + strings.Join(out, ", ")
 }
 
 // CheckAge returns a refusal if the plan is older than limit, or dated that far in the future, and nil otherwise. A limit of 0 means MaxAge.

@@ -318,9 +318,10 @@ func (p *planner) addRoutedRow(r route, g *groupDraft, topic string, part int32,
 		return w
 	case snapshot.Absent:
 		w.refusal = &Refusal{
-			Code:   codes.Untranslatable,
-			Reason: fmt.Sprintf("%s-%d has no target partition on %s: %s", topic, part, p.to.Alias, p.whyNoTargetPartition(r.target)),
-			Fix:    p.unreplicatedTopicHint(topic) + "; or " + p.excludeTopicHint(),
+			Code: codes.Untranslatable,
+			Reason: fmt.Sprintf("%s-%d has no target partition on %s, because %s",
+				topic, part, p.to.Alias, p.whyNoTargetPartition(r.target)),
+			Fix: p.unreplicatedTopicHint(topic) + ". To continue without this topic, " + p.excludeTopicHint(),
 		}
 		if p.sel.TargetCandidates != nil {
 			w.refusal.Fix = "add the partition to the target topic and let the replicator fill it; or " + p.excludeTopicHint()

@@ -186,10 +186,10 @@ func (d *Draft) checkSkipAndRewind(g *groupDraft, x *rowDraft) {
 			beyond = fmt.Sprintf(". The current offset %d cannot be right, because the partition's log end offset "+
 				"is %d", b.Offset, row.TargetLogEnd)
 		}
-		next := fmt.Sprintf("If the group has failed over and really processed these records on %s, keep its "+
-			"offset. If the offset is left from a failover drill, a rewind on %s or a wrong commit by MirrorMaker "+
-			"2, add --allow-rewind. Without the rewind, the group skips these records. Other groups are not "+
-			"affected", d.to.Alias, d.from.Alias)
+		next := fmt.Sprintf("If the group has failed over and really processed these records on %s, do not "+
+			"rewind it. Add --allow-rewind if a failover drill or MirrorMaker 2 committed a wrong offset, or if "+
+			"the group was rewound on %s. In those cases, the group would otherwise skip %s. Other groups are "+
+			"not affected", d.to.Alias, d.from.Alias, duplicates)
 		c, st := x.checkpoint.Get()
 		isCheckpoint := st == snapshot.Known && c.Downstream == b.Offset
 		isDoubtful := isCheckpoint && (d.mayBeExtrapolated(c.Time) || row.ResumeAt != nil)

@@ -113,7 +113,7 @@ func (p *planner) reportUncoveredGroups(pattern string, planned map[string]bool)
 	switch {
 	case len(topics) > 0 && !isToldByCopies:
 		names := abbreviatedList(topics)
-		p.addUncoveredFinding(getsNothing, fmt.Sprintf("the offsets of --group %s in %s are not translated: %s",
+		p.addUncoveredFinding(getsNothing, fmt.Sprintf("the offsets of group %s in %s are not translated, because %s",
 			pattern, names, p.whyNotReplicated(topics[0])), p.unreplicatedTopicHint(topics[0]))
 	case len(topics) == 0 && getsNothing:
 		for _, reason := range slices.Sorted(maps.Keys(p.exclusions)) {

@@ -198,13 +198,14 @@ func (d *Draft) reportLastKnownLag() {
 			total, oldest = total+n, min(oldest, last.MeasuredAt)
 		}
 	}
-	known := "no replication lag was recorded"
+	known := "No earlier measurement of the replication lag is available"
 	if len(subjects) > 0 {
-		known = fmt.Sprintf("the last known replication lag was about %s at %s (%s ago)", finding.CountWithNoun(int(total), "record"), formatTime(oldest), finding.FormatAge(d.now-oldest))
+		known = fmt.Sprintf("The last known replication lag was about %s at %s (%s ago)",
+			finding.CountWithNoun(int(total), "record"), formatTime(oldest), finding.FormatAge(d.now-oldest))
 		if len(subjects) < len(d.partitionEnds) {
 			known += fmt.Sprintf(", in %d of %d partitions", len(subjects), len(d.partitionEnds))
 		}
 	}
-	d.addCaveat(CaveatUnknownDataLoss, subjects, "it is unknown how many records on %s were never replicated; "+
+	d.addCaveat(CaveatUnknownDataLoss, subjects, "it is unknown how many records on %s were never replicated. "+
 		"%s", d.from.Alias, known)
 }

@@ -8,6 +8,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/apply"
@@ -121,7 +122,7 @@ func OutcomeSummaryLine(out *apply.Outcome) string {
 	case out.Caveat != "":
 		where += ", but " + out.Caveat
 	}
-	return groupsAre(len(out.Groups)) + " as planned " + where
+	return "the offsets of " + finding.CountWithNoun(len(out.Groups), "group") + " are as planned " + where
 }
 
 func countChangedSinceWrite(out *apply.Outcome) (partitions int) {

@@ -264,8 +264,9 @@ func (r *resourceResolver) resolveV1beta2() {
 // the suggested fix is to move spec.mirrors[index] to a resource of its own.
 func (r *resourceResolver) connectClusterWarning(index int, target string) Warning {
 	n := Warning{Kind: ConnectClusterNotTarget, File: r.file, Key: "spec.connectCluster", Fix: "set connectCluster: " + target,
-		Text: fmt.Sprintf("connectCluster is %q, but the mirror writes to %s: Strimzi 0.41 and later rejects the resource, "+
-			"and older versions let the worker write to the wrong cluster", r.baseMirror.ConnectClusterAlias, target)}
+		Text: fmt.Sprintf("connectCluster is %q, but the mirror writes to %q. Strimzi 0.41 and later rejects such a "+
+			"resource. Older versions let the worker write to the wrong cluster",
+			r.baseMirror.ConnectClusterAlias, target)}
 	at := r.spec
 	if connect := r.spec.AtPath("connectCluster"); connect != nil {
 		at = connect

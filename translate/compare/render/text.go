@@ -93,9 +93,9 @@ func (p *printer) summary() string {
 	case p.Verdict == compare.VerdictSampleMatches:
 		sentences = append(sentences, "a sample of "+same+" matches on both sides; other records were not compared")
 	case slices.ContainsFunc(p.Topics, isSampled):
-		sentences = append(sentences, same+" found on both sides; counts are for the sample only")
+		sentences = append(sentences, same+" found on both clusters; counts are for the sample only")
 	case p.Counts[compare.Same] > 0:
-		sentences = append(sentences, same+" found on both sides")
+		sentences = append(sentences, same+" found on both clusters")
 	}
 	if i := slices.IndexFunc(p.Topics, isComparedOnSomeFields); i >= 0 {
 		only := "compared by " + p.Topics[i].ComparedFields + " only"
@@ -259,14 +259,14 @@ func formatRange(s compare.RecordRange) string {
 		case r == nil && s.AfterOffset == nil:
 			return ""
 		case r == nil:
-			return fmt.Sprintf(", after %s %d", name, *s.AfterOffset)
+			return fmt.Sprintf(", after %s offset %d", name, *s.AfterOffset)
 		case r.Partition != partition:
 			name += fmt.Sprintf(" partition %d at", r.Partition)
 		}
 		if r.First == r.Last {
-			return fmt.Sprintf(", %s %d", name, r.First)
+			return fmt.Sprintf(", %s offset %d", name, r.First)
 		}
-		return fmt.Sprintf(", %s %d-%d", name, r.First, r.Last)
+		return fmt.Sprintf(", %s offsets %d-%d", name, r.First, r.Last)
 	}
 	own, other := side("source", s.Source), side("target", s.Target)
 	if s.Source == nil {

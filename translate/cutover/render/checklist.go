@@ -199,13 +199,13 @@ func (c *Checklist) printStep(w stepWriter, e cutover.Event) {
 func (c *Checklist) printCheck(w stepWriter, e cutover.Event, m *cutover.Move) {
 	text := "no obstacle"
 	if len(m.Accepted) > 0 {
-		text = "accepted: " + acceptedIDs(m)
+		text = "you accepted " + acceptedIDs(m)
 	}
 	switch {
 	case e.Kind == cutover.EventContinued:
 		text = "continuing the move that was checked at " + formatTime(m.Times.Checked)
 	case !m.From.Lost && !c.IsDryRun:
-		text += "; the groups' source offsets are saved"
+		text += ". The groups' source offsets are saved"
 	}
 	w.ok(stepCheck, "%s", text)
 	if e.Readiness != nil && c.IsDryRun {

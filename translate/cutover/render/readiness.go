@@ -184,7 +184,7 @@ func writeLinkedSets(out *layout.FieldWriter, x *cutover.Readiness, o Options) {
 	}
 	if len(x.UnconsumedTopics) > 0 {
 		out.Field(layout.Field{Label: "topics", Text: "no group consumes " + o.names(x.UnconsumedTopics) +
-			". To move the producers of such a topic too, add the topic with --topic."})
+			". To move a topic's producers anyway, name the topic with --topic."})
 	}
 }
 
@@ -268,7 +268,8 @@ func describeCounts(x *cutover.Offsets) string {
 func describeLastLag(lag *cutover.LastKnownLag, source string) string {
 	text := fmt.Sprintf("it is unknown how many records on %q were never replicated. ", source)
 	if lag == nil {
-		return text + "No replication lag was recorded earlier (mm2doctor watch --state-out records the lag)"
+		return text + "No earlier measurement of the replication lag is available " +
+			"(mm2doctor watch --state-out saves one)"
 	}
 	text += fmt.Sprintf("The last known replication lag was about %s, at %s",
 		count(int(lag.Offsets), "record"), formatTime(lag.Time))

@@ -358,8 +358,8 @@ func describeResumed(m *cutover.Move, o Options) string {
 	}
 	text := fmt.Sprintf("%d of %s resumed on %q", len(m.Groups)-len(idle), count(len(m.Groups), "group"), m.To.Alias)
 	if len(idle) > 0 {
-		text += ". mm2doctor did not wait for these groups, which may have been stopped before the " +
-			"move: " + o.names(idle)
+		text += ". The following groups may have been stopped before the move, so mm2doctor did not wait " +
+			"for them: " + o.names(idle)
 	}
 	return text
 }
@@ -399,7 +399,8 @@ func describeDifferences(counts compare.RecordCounts) string {
 	var parts []string
 	for _, status := range slices.Concat(compare.DifferenceStatuses, compare.InconclusiveStatuses, compare.RetentionOrCompactionStatuses) {
 		if n := counts[status]; n > 0 && status == compare.ReplicatedDespiteAbort {
-			parts = append(parts, fmt.Sprintf("%d aborted on the source but readable on the target", n))
+			parts = append(parts, fmt.Sprintf("%s aborted on the source but readable on the target",
+				count(int(n), "record")))
 		} else if n > 0 {
 			parts = append(parts, fmt.Sprintf("%d %s", n, comparerender.StatusPhrase(status)))
 		}

@@ -72,8 +72,8 @@ func describeTask(t *cutover.Task, o Options) (text, back string) {
 			flow, t.From, t.To), ""
 	case cutover.TaskExcludeGroups:
 		return fmt.Sprintf("MirrorMaker 2 (%s) can still overwrite the offsets of these groups on %q whenever "+
-			"their consumers are stopped: %s. After the fix below, keep the consumers running for %s, because the "+
-			"old checkpoint task can commit for that long.", flow, t.To, groups, oldTaskTime), ""
+			"their consumers are stopped: %s. After the fix below, keep the consumers running for %s. The "+
+			"previous checkpoint task can still commit offsets for that long.", flow, t.To, groups, oldTaskTime), ""
 	case cutover.TaskAwaitOldTask:
 		return fmt.Sprintf("Keep these groups running for another %s: %s. The checkpoint task of %s has just been replaced, "+
 			"and the old one may still change their offsets while they are stopped.", oldTaskTime, groups, flow), ""
@@ -101,7 +101,7 @@ func describeTask(t *cutover.Task, o Options) (text, back string) {
 			"their records are consumed.", flow, t.From), ""
 	case cutover.TaskKeepStandby:
 		return fmt.Sprintf("Make %q a standby. So far, nothing replicates the records that are produced to %s on "+
-			"%q. Once such records exist, this command prints the setup steps:", t.To, topics, t.From), ""
+			"%q. Once such records exist, this command shows how to replicate them:", t.To, topics, t.From), ""
 	case cutover.TaskSwitchOff:
 		return describeSwitchOff(t, o), ""
 	}
