@@ -110,9 +110,9 @@ func TestProcessesMayHaveDifferentFiles(t *testing.T) {
 
 func TestMissingPartitionWithoutTopicRefresh(t *testing.T) {
 	s := flows.ReadSnapshot(t, "fixtures/codes/MM2D-604/bundle.json")
-	flows.EditFact(&s.Flows[0].RunningConfig, func(c *snapshot.ConnectorConfigs) {
-		flows.SetConfig(&c.Source, "refresh.topics.enabled", "false")
-	})
+	turnOff := func(c *snapshot.ConnectorConfigs) { flows.SetConfig(&c.Source, "refresh.topics.enabled", "false") }
+	flows.EditFact(&s.Flows[0].FileConfig, turnOff)
+	flows.EditFact(&s.Flows[0].RunningConfig, turnOff)
 	r, _ := Run(s, Options{})
 	f := flows.FindingOf(r, "MM2D-604")
 	setting := f.Fixes[0].Steps[0].Properties[0]

@@ -323,8 +323,7 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 	default:
 		headline := fmt.Sprintf("%d of %d groups %s", s.ResumingGroups, s.ExpectedGroups, resume)
 		if waiting > 0 && s.GroupsAwaitingOffset > 0 {
-			headline += fmt.Sprintf(" (%d waiting for MirrorMaker 2, %d without an "+
-				"offset)", waiting, s.GroupsAwaitingOffset)
+			headline += fmt.Sprintf(" (%d still without an offset there)", s.GroupsAwaitingOffset)
 		} else if waiting > 0 {
 			headline += fmt.Sprintf(" (%d waiting for MirrorMaker 2)", waiting)
 		}

@@ -209,7 +209,7 @@ func TestExcludedConsumerIsNamedInTheVerdict(t *testing.T) {
 	other.ID = "reports"
 	s.Clusters[0].Groups = snapshot.KnownFact(append(groups, other))
 	r := wantVerdict(t, "reports is excluded", s, finding.VerdictHealthy)
-	if !strings.HasSuffix(r.Summary.Text, "excluded by MirrorMaker 2's filters and not checked: group reports") {
+	if !strings.HasSuffix(r.Summary.Text, "MirrorMaker 2's filters exclude group reports (not checked)") {
 		t.Error(r.Summary.Text)
 	}
 }

@@ -83,9 +83,10 @@ func (e *engine) checkGroupExists(f *flow.Flow, m flow.NamePattern) {
 		return
 	}
 	fd := &finding.Finding{
-		Subject:     finding.Subject{Group: m.Text},
-		Cause:       fmt.Sprintf("no group on %s matches `%s`", f.Source, m.Text),
-		Consequence: "Without a group on the source there is nothing to translate; on " + f.Target + ", auto.offset.reset decides where its consumers start.",
+		Subject: finding.Subject{Group: m.Text},
+		Cause:   fmt.Sprintf("no group on %s matches `%s`", f.Source, m.Text),
+		Consequence: "The group does not exist on the source, so it has no offsets to translate. On " + f.Target +
+			", auto.offset.reset decides where its consumers start.",
 		ConfirmCommands: []finding.SuggestedCommand{{
 			Cluster: f.Source,
 			Command: repair.ConsumerGroupsCommand(f.Src, "--list"),

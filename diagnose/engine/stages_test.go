@@ -551,7 +551,7 @@ func TestSummaryText(t *testing.T) {
 		headline, detail string
 		text             string
 	}{
-		{nil, "no group was checked, so nothing is proved", "", "no group was checked, so nothing is proved"},
+		{nil, "no group was checked, so the outcome of a failover is unknown", "", "no group was checked, so the outcome of a failover is unknown"},
 		{groups{resumes}, "group billing would resume correctly on b", "0 skipped, 10-12 duplicates",
 			"group billing would resume correctly on b: 0 skipped, 10-12 duplicates"},
 		{groups{resumes, resumes}, "all 2 groups would resume correctly on b", "0 skipped, 20-24 duplicates",

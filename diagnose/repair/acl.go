@@ -88,7 +88,7 @@ func GrantACLsFixes(c *flow.Cluster, principal, text string, rs []flow.ACLOperat
 		})
 		cmd := aclCommand(c, principal, g.Operations, g.Kind, g.Name)
 		steps = append(steps, aclStep{
-			text:    "on " + c.Alias,
+			text:    "add the ACLs on " + c.Alias,
 			command: cmd,
 			undo:    strings.Replace(cmd, " --add ", " --remove --force ", 1),
 		})

@@ -44,7 +44,7 @@ func ReplicateFromStartFix(f *flow.Flow, partitions []flow.GroupPartition, first
 	stopped, steps := []string{flow.SourceConnectorClass}, []Step{deleteSourceOffsetsStep{partitions: partitions, withOffsetSyncs: mapped}}
 	if mapped {
 		fix.Text += " The steps also delete the offset syncs and checkpoints. Group offsets in other topics are " +
-			"kept, and sync again once those topics get new records."
+			"kept. MirrorMaker 2 syncs them again once those topics get new records."
 		fix.Steps = append([]Step{CaptureSnapshotStep(f)}, fix.Steps...)
 		stopped, steps = flow.SourceAndCheckpointConnectors, append(steps, DeleteOffsetSyncsTopicStep(), DeleteCheckpointsTopicStep())
 	}
@@ -104,7 +104,7 @@ func RebuildCheckpointsFix(f *flow.Flow, rows []flow.GroupPartition, needsUpgrad
 	steps := append([]Step{DeleteCheckpointsTopicStep()}, DeleteTargetOffsetsSteps(rows)...)
 	if v := f.PossibleReleases().Version; needsUpgrade && (v.IsZero() || v.Before(3, 7, 1)) {
 		fix.Text = "Upgrade first, because versions before 3.4.1 would compute the wrong offset again. " + fix.Text +
-			" Upgrade to " + mm2.RecommendedRelease.String() +
+			" Choose version " + mm2.RecommendedRelease.String() +
 			" or newer, which also keeps its offset sync history across restarts."
 		steps = append([]Step{UpgradeStep(mm2.RecommendedRelease)}, steps...)
 	}

@@ -65,7 +65,7 @@ func TestValueOnlyInTheFileNeedsOnlyARestart(t *testing.T) {
 }
 
 func TestStoppedTopicIsNamedFirst(t *testing.T) {
-	const text = "After this fix, a->b no longer replicates payments. Do it."
+	const text = "This fix stops a->b from replicating payments. Do it."
 	f := estate(mm2.ModeDedicated, nil)
 	wantFix(t, try(f, SetConfigStep(f, "topics", "orders")), text, "set it for the flow", "restart")
 

@@ -144,8 +144,8 @@ func ParseProperties(name string, b []byte) (*Properties, []PropertiesDiagnostic
 		e.ValueLine, e.ValueColumn = ix.position(r.startOf(r.valueStart))
 		if i := strings.IndexAny(e.Raw, invisibleCharacters); i >= 0 {
 			r, _ := utf8.DecodeRuneInString(e.Raw[i:])
-			report(e.Start+i, false, "the line has a no-break or zero-width space (%U), as in text copied from a web page: Java does not "+
-				"treat it as a space, so it becomes part of the key or value", r)
+			report(e.Start+i, false, "the line has a no-break or zero-width space (%U), as in text copied from a "+
+				"web page. Java reads it as part of the key or value", r)
 		} else if !isASCII(b[e.Start:e.End]) && utf8.Valid(b[e.Start:e.End]) {
 			what := "the value of"
 			if !isASCII([]byte(e.Key)) {

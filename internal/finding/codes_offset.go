@@ -19,7 +19,7 @@ var offsetCodes = []CodeInfo{
 		Slug:     slugs.CheckpointsEmpty,
 		Severity: Error,
 		Stage:    StageCheckpoints,
-		Title:    "None of the groups that should have a checkpoint has one",
+		Title:    "Checkpoints are missing for every group that should have them",
 	},
 	{
 		Code:     codes.GroupFilteredOut,
@@ -176,7 +176,7 @@ var offsetCodes = []CodeInfo{
 		Slug:     slugs.TargetBehindCheckpoint,
 		Severity: Error,
 		Stage:    StageCommit,
-		Title:    "The idle group's checkpoint is not committed on the target",
+		Title:    "MirrorMaker 2 has not committed the checkpoint on the target",
 	},
 	{
 		Code:     codes.GroupTypeConflict,
@@ -197,7 +197,7 @@ var offsetCodes = []CodeInfo{
 		Slug:     slugs.TargetOffsetsExpired,
 		Severity: Warning,
 		Stage:    StageCommit,
-		Title:    "The target offset expired, or soon will, and is not rewritten",
+		Title:    "The group's offset on the target has expired, or soon will",
 	},
 	{
 		Code:     codes.GroupActiveOnBoth,
@@ -254,14 +254,14 @@ var offsetCodes = []CodeInfo{
 		Slug:     slugs.CommitMetadataTooLarge,
 		Severity: Error,
 		Stage:    StageCommit,
-		Title:    "The target rejects the commit: its metadata is too large",
+		Title:    "The metadata of the group's offset is too large for the target",
 	},
 	{
 		Code:     codes.TargetRewoundEveryPass,
 		Slug:     slugs.TargetRewoundEveryPass,
 		Severity: Error,
 		Stage:    StageCommit,
-		Title:    "Every sync overwrites the target offset, even backwards",
+		Title:    "Each group offset sync can rewind the group on the target",
 	},
 	{
 		Code:     codes.ReadsAnotherTopic,

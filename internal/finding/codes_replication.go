@@ -112,7 +112,7 @@ var replicationCodes = []CodeInfo{
 		Slug:     slugs.TopicNotReplicated,
 		Severity: Error,
 		Stage:    StageReplication,
-		Title:    "The filters include the topic, but it is not on the target",
+		Title:    "The topic passes the filters, but is missing on the target",
 	},
 	{
 		Code:     codes.ReplicationStalled,

@@ -13,7 +13,7 @@ var runtimeCodes = []CodeInfo{
 		Slugs:    []Slug{slugs.VersionKnownBugs},
 		Severity: Warning,
 		Stage:    StageNone,
-		Title:    "The data shows a known bug in this MirrorMaker 2 version",
+		Title:    "The flow shows symptoms of a known MirrorMaker 2 bug",
 	},
 	{
 		Code:     codes.ACLMissing,

@@ -12,7 +12,7 @@ var translateCodes = []CodeInfo{
 		Slug:     slugs.RefusedActiveGroup,
 		Severity: Error,
 		Stage:    StageNone,
-		Title:    "The group has members on the cluster to be written to",
+		Title:    "The group has members where its offsets would be set",
 	},
 	{
 		Code:     codes.PlanStale,
@@ -33,7 +33,7 @@ var translateCodes = []CodeInfo{
 		Slug:     slugs.WouldRewind,
 		Severity: Error,
 		Stage:    StageNone,
-		Title:    "The group would be rewound on the cluster to be written to",
+		Title:    "The plan would rewind the group",
 	},
 	{
 		Code:     codes.PlanWouldSkip,

@@ -186,7 +186,8 @@ var failureCauses = []FailureCause{
 		ID:      CauseAclDenied,
 		phrases: []string{"AuthorizationException", "AUTHORIZATION_FAILED", "Not authorized to ", "Topic authorization failed"},
 		Meaning: "MirrorMaker 2's principal lacks an ACL",
-		Fix:     "Grant MirrorMaker 2's principal access to the denied resources; mm2doctor acls, with its configuration and --for mm2, prints all the ACLs that it needs.",
+		Fix: "Grant MirrorMaker 2's principal access to the denied resources. To list all the ACLs that " +
+			"MirrorMaker 2 needs, run mm2doctor acls CONFIG --for mm2.",
 	},
 	{
 		ID:       "replication-factor",
@@ -256,7 +257,7 @@ var failureCauses = []FailureCause{
 		Blocks:  true,
 		phrases: []string{"Missing required configuration", " for configuration ", "Invalid url in bootstrap.servers", "PatternSyntaxException"},
 		Meaning: "a setting is missing or has an invalid value",
-		Fix:     "Correct the setting that the message names; mm2doctor check finds most such mistakes.",
+		Fix:     "Correct the setting that caused this error. mm2doctor check finds most such mistakes.",
 	},
 	{
 		ID:      "broker-version",

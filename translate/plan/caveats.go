@@ -118,7 +118,8 @@ func (p *planner) reportUncommitted() {
 		}
 	}
 	if total > 0 {
-		p.addCaveat(CaveatUncommittedPartitions, subjects, "there is no committed offset to translate in %s (%s). "+
+		p.addCaveat(CaveatUncommittedPartitions, subjects, "this plan leaves out %s without a committed offset on "+
+			"the source (%s). "+
 			"In such a partition, auto.offset.reset decides where the group starts, unless the group already has "+
 			"an offset on %s",
 			finding.CountWithNoun(total, "partition"), abbreviatedList(names), p.to.Alias)

@@ -45,7 +45,7 @@ func TestTighten(t *testing.T) {
 		{name: "of another group at a later position", change: other(998401, 898400), version: "3.9.1", answer: plain, to: 896901, high: 898500, basis: "checkpoint", again: 1599, skip: 0},
 		{name: "beyond what the syncs allow", change: other(998000, 898501), version: "3.9.1", answer: plain, to: 896000, high: 898500, basis: "range", again: 1599, skip: 901},
 		{name: "which release is not known", version: "", answer: plain, to: -1, high: 898500, advises: "--mm2-version 3.9.1"},
-		{name: "a release that counts on", version: "3.3.1", answer: plain, to: -1, high: 898500, advises: "add --allow-rewind. Without the rewind"},
+		{name: "a release that counts on", version: "3.3.1", answer: plain, to: -1, high: 898500, advises: "Add --allow-rewind if a failover drill"},
 		{name: "copied again", version: "3.9.1", answer: plan.TranslationResult{SyncBounds: &plan.SyncBounds{Low: 896000, High: 898500, IsReplicatedAgain: true}}, to: -1, high: 898500, advises: "--allow-rewind"},
 		{name: "records were compared in vain", version: "3.9.1", answer: plan.TranslationResult{SyncBounds: plain.SyncBounds, RecordMatch: &match.Translation{Low: 0, High: 900000}}, to: -1, high: 898500, advises: "--allow-rewind"},
 		{name: "a later position is proved", version: "3.9.1", state: later("exact"), answer: plain, to: 896901, high: 898300, basis: "checkpoint", again: 1399, skip: 0},

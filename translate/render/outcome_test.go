@@ -92,7 +92,7 @@ func TestOutcomeSummaryLine(t *testing.T) {
 		o    apply.Outcome
 		want string
 	}{
-		{apply.Outcome{Result: apply.ResultDone, Wrote: true, Groups: make([]apply.GroupOutcome, 2), Summary: apply.Summary{Partitions: apply.StateCounts{Written: 5, AlreadyCorrect: 1}}}, "2 groups are as planned on b; partitions: 5 written, 1 already correct"},
+		{apply.Outcome{Result: apply.ResultDone, Wrote: true, Groups: make([]apply.GroupOutcome, 2), Summary: apply.Summary{Partitions: apply.StateCounts{Written: 5, AlreadyCorrect: 1}}}, "the offsets of 2 groups are as planned on b; partitions: 5 written, 1 already correct"},
 		{apply.Outcome{Result: apply.ResultDone, Summary: apply.Summary{Partitions: apply.StateCounts{AlreadyCorrect: 1}}}, "nothing to write on b; partitions: 1 already correct"},
 		{apply.Outcome{Command: "rollback", Result: apply.ResultDone, Wrote: true, Groups: make([]apply.GroupOutcome, 2), Summary: apply.Summary{Partitions: apply.StateCounts{Written: 1, Removed: 3}}}, "2 groups are rolled back on b; partitions: 1 written, 3 deleted"},
 		{apply.Outcome{Result: apply.ResultRefused, Summary: apply.Summary{Partitions: apply.StateCounts{Refused: 3}}}, "nothing was written on b; partitions: 3 refused"},

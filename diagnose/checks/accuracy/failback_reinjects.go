@@ -108,8 +108,8 @@ func (p loopingTopics) Fixes(check.MergedFinding) []repair.Fix {
 		steps = []repair.Step{repair.DisableFlowStep()}
 	}
 	text := "Replicate a topic in only one direction at a time. For a failback, stop the forward flow and note the " +
-		"log end offsets of the topics on " + p.flow.Target + ". While the reverse flow is stopped, " +
-		"set its source connector to those offsets (" + howToAlterOffsets(reverse) + "). Only then start the " +
+		"log end offsets of the topics on " + p.flow.Target + ". While the reverse flow is stopped, make its " +
+		"source connector start from those offsets (" + howToAlterOffsets(reverse) + "). Only then start the " +
 		"reverse flow. To replicate in both directions at once, use the default replication policy, which prefixes " +
 		"target topic names. First stop the loop:"
 	return []repair.Fix{{Flow: reverse, Text: text, Steps: steps}}
@@ -126,5 +126,5 @@ func howToAlterOffsets(f *flow.Flow) string {
 		connector := url.PathEscape(f.ConnectorName(flow.SourceConnectorClass))
 		return "PATCH /connectors/" + connector + "/offsets, Connect 3.6 or newer"
 	}
-	return "by writing new values for the connector's keys in " + repair.WorkerStorageTopic(f, "offset")
+	return "by writing one record for each partition to " + repair.WorkerStorageTopic(f, "offset")
 }

@@ -71,7 +71,8 @@ func mayLeaveUntranslated(f *flow.Flow) bool {
 func describeUntranslated(fd *finding.Finding, what string, row flow.GroupPartition, limit targetOffsetLimit) {
 	f := row.Flow
 	fd.Cause = fmt.Sprintf("%s equals the untranslated source offset %d, but %s", what, limit.sourceOffset, limit)
-	fd.Consequence = "The offset refers to a different record on " + f.Target + ", or to none. Consumers skip " +
+	fd.Consequence = "On " + f.Target + ", the group's offset points to the wrong record, or to no record. " +
+		"Consumers skip " +
 		"records or get duplicates."
 	addSourceOffset(fd, row)
 	addTargetOffsetAndLogEnd(fd, row)

@@ -152,13 +152,13 @@ func (s staleOffsets) describe(row flow.GroupPartition) string {
 	var parts []string
 	add := func(format string, args ...any) { parts = append(parts, fmt.Sprintf(format, args...)) }
 	if s.sourceBeyondEnd {
-		add("the group's offset %d on %s belongs to the old source topic, as the new one ends at %d",
+		add("a group's offset %d on %s belongs to the old source topic, because the partition now ends at %d",
 			sourceOffset, f.Source, logEnd(row.SourcePartition()))
 	}
 	if s.targetBeyondEnd {
 		end, _ := row.TargetLogEndOffset()
-		add("the group's offset %d on %s belongs to the old target topic, as the new "+
-			"one ends at %d", targetOffset, f.Target, end)
+		add("a group's offset %d on %s belongs to the old target topic, because the partition now ends at "+
+			"%d", targetOffset, f.Target, end)
 	}
 	if s.targetSkips != nil {
 		add("offset %d on %s belongs to the old target topic: offset sync %s maps %d to at most %d",

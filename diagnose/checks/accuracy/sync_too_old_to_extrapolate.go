@@ -81,11 +81,13 @@ func (p wrongExtrapolation) Finding() *finding.Finding {
 	f, c := p.row.Flow, p.checkpoint
 	distance := c.Upstream - p.base.Upstream
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("MirrorMaker 2 translated source offset %d to %d, but %s. It extrapolated from an offset "+
-			"sync (%s) that is %d offsets back. Compaction or transactions can make such an "+
-			"estimate too high", c.Upstream, c.Downstream, p.limit, formatSync(p.base), distance),
-		Consequence: "Consumers that fail over skip records or are out of range (negative lag).",
-		Bugs:        []string{"KAFKA-12468"},
+		Cause: fmt.Sprintf("MirrorMaker 2 translated source offset %d to %d, but %s. It extrapolated over %d "+
+			"offsets, from an offset sync at source offset %d. Compaction or transactions can make such an "+
+			"estimate too high",
+			c.Upstream, c.Downstream, p.limit, distance, p.base.Upstream),
+		Consequence: "After a failover, the group skips records, or its offset is past the end of the partition " +
+			"(negative lag).",
+		Bugs: []string{"KAFKA-12468"},
 	}
 	fd.AddEvidence("C", finding.FormatOffsetPair(c.Upstream, c.Downstream))
 	fd.AddEvidence("counted on from", formatSyncWithOffset(p.base))

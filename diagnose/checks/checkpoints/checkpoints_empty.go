@@ -52,7 +52,7 @@ func (p emptyCheckpointsTopic) Finding() *finding.Finding {
 }
 
 func (p emptyCheckpointsTopic) Fixes(check.MergedFinding) []repair.Fix {
-	text := "The checkpoint task is RUNNING but writes no checkpoints. Search its log for `caught exception in " +
-		"scheduled task`, then restart " + repair.DeploymentPhrasesFor(p.flow).WhatToRestart + "."
+	text := "The checkpoint task is RUNNING but writes no checkpoints. Search MirrorMaker 2's log for `caught " +
+		"exception in scheduled task`, then restart " + repair.DeploymentPhrasesFor(p.flow).WhatToRestart + "."
 	return repair.MM2Fix(text, repair.NextCommitWaitMs(p.flow), restartConnectorStep())
 }

@@ -86,8 +86,8 @@ func (p partitionCounts) Finding() *finding.Finding {
 	default:
 		age := finding.FormatAge(f.Model.SnapshotEndMs - p.overdue.FirstRecordTime.OrZero())
 		fd.Severity, fd.Kind = finding.Error, ""
-		fd.Cause = fmt.Sprintf("the target topic lacks %s of the source topic. Partition %d has had records for "+
-			"%s, longer than the topic refresh interval (%d s)",
+		fd.Cause = fmt.Sprintf("the target topic lacks %s of the source topic. Source partition %d has had records "+
+			"for %s, although MirrorMaker 2 looks for new partitions every %d s",
 			finding.CountWithNoun(missing, "partition"), p.overdue.ID, age, topicRefreshSeconds(f))
 		fd.Consequence = "Records and offsets of the missing partitions are not on " + f.Target + "."
 	}

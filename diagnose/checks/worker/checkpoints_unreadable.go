@@ -184,8 +184,9 @@ func (p undecodableRecords) Finding() *finding.Finding {
 		fd.Consequence = "MirrorMaker 2 and Kafka's MirrorClient skip them."
 		return fd
 	}
-	fd.Cause = fmt.Sprintf("%s on %s contains records that are not checkpoints (%d): they come from another "+
-		"producer, or from a converter other than ByteArrayConverter", c.Topic, f.Target, c.BadCount)
+	fd.Cause = fmt.Sprintf("%s on %s contains %s that cannot be read as a checkpoint. Such records come from "+
+		"another producer, or from a converter other than ByteArrayConverter",
+		c.Topic, f.Target, finding.CountWithNoun(int(c.BadCount), "record"))
 	return fd
 }
 
@@ -199,7 +200,8 @@ func (p undecodableRecords) Fixes(check.MergedFinding) []repair.Fix {
 	}}
 	deleteTopic := repair.DeleteCheckpointsTopicStep()
 	steps = append(steps, repair.WrapInStopAndStart([]string{flow.CheckpointConnectorClass}, deleteTopic)...)
-	stopProducer := repair.MM2Fix("Stop any other producer that writes to the topic, and rebuild its checkpoints.",
+	stopProducer := repair.MM2Fix("Stop any other producer that writes to the topic. Then delete the topic, so "+
+		"that MirrorMaker 2 writes new checkpoints.",
 		wait, steps...)
 	if !inheritsConverter(f) {
 		return stopProducer

@@ -313,8 +313,8 @@ func (p driftedConfig) restartDedicatedFix() []repair.Fix {
 		steps = slices.Insert(steps, 0, repair.Step(sameFile))
 	}
 	if version.IsZero() || version.AtLeast(3, 5, 0) {
-		text += " With several nodes, also set `listeners` and dedicated.mode.enable.internal.rest = true (since " +
-			"3.5.0, KIP-710)."
+		text += " With several nodes, also set dedicated.mode.enable.internal.rest = true (since 3.5.0, KIP-710), " +
+			"and set `listeners` to a REST address that the other nodes can reach."
 	}
 	return repair.MM2Fix(text, repair.RestartToFirstCommitMs(p.flow), steps...)
 }

@@ -38,14 +38,14 @@ type unreadableSyncs struct {
 func (p unreadableSyncs) Finding() *finding.Finding {
 	f, syncs := p.flow, p.syncs
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("%s on %s contains records that are not offset syncs (%d). ",
-			syncs.Topic, syncs.Cluster, syncs.BadCount),
+		Cause: fmt.Sprintf("%s on %s contains %s that cannot be read as an offset sync. ",
+			syncs.Topic, syncs.Cluster, finding.CountWithNoun(int(syncs.BadCount), "record")),
 	}
 	if p.stopsTranslation {
 		fd.Severity = finding.Error
-		fd.Cause += "Since version 3.4.1, a record with a null key or value keeps a starting checkpoint task from " +
-			"translating anything (NullPointerException). A running task stops reading offset syncs, or from 3.9.0 " +
-			"on loses some"
+		fd.Cause += "Since version 3.4.1, a checkpoint task translates nothing if it reads a null key or value at " +
+			"startup (NullPointerException). A task that is already running stops reading offset syncs, or since " +
+			"version 3.9.0 loses some of them"
 		fd.Consequence = "Offset translation stops although MirrorMaker 2 reports RUNNING."
 	} else {
 		fd.Severity = finding.Warning

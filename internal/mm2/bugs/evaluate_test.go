@@ -62,7 +62,7 @@ func unassignedTask(f *FlowFacts) {
 }
 
 var evidences = []evidence{
-	{id: "KAFKA-12635", yes: partitionWithoutSync, no: func(f *FlowFacts) { f.Committed, f.NewestSync = Known[int64](10), p(0, 0) }, show: func(f *FlowFacts) { f.Checkpoint = p(10, 10) }, bare: AppliesWithoutSymptoms, withSign: DoesDamageNow, noteCause: "this MirrorMaker 2 version (2.4.0) has the bug, which affects 2.4.0 up to but not including 3.3.0. The bug's conditions are met: the partition has a committed offset but no offset sync. Symptoms found: the checkpoint's upstream and downstream offsets are equal"},
+	{id: "KAFKA-12635", yes: partitionWithoutSync, no: func(f *FlowFacts) { f.Committed, f.NewestSync = Known[int64](10), p(0, 0) }, show: func(f *FlowFacts) { f.Checkpoint = p(10, 10) }, bare: AppliesWithoutSymptoms, withSign: DoesDamageNow, noteCause: "this MirrorMaker 2 version (2.4.0) has bug KAFKA-12635, which affects 2.4.0 up to but not including 3.3.0. The bug's conditions are met: the partition has a committed offset but no offset sync. Symptoms found: the checkpoint's upstream and downstream offsets are equal"},
 	{id: "KAFKA-12468", yes: func(f *FlowFacts) {
 		f.Committed, f.NewestSync, f.Compacted = Known[int64](900), p(500, 400), tristate.Yes
 	}, no: belowNewestSync, show: func(f *FlowFacts) { f.Checkpoint, f.TargetEnd = p(900, 800), Known[int64](700) }, bare: AppliesWithoutSymptoms, withSign: DoesDamageNow},

@@ -17,16 +17,16 @@ func TestAssessmentReasonText(t *testing.T) {
 		because string
 	}{
 		{"KAFKA-15905", "3.6.2", []factSetter{belowNewestSync}, DamageOnRestart,
-			"this MirrorMaker 2 version (3.6.2) has the bug, which affects 3.4.1 up to but not including 3.7.1. The bug's conditions are met: the group is behind the newest offset sync"},
+			"this MirrorMaker 2 version (3.6.2) has bug KAFKA-15905, which affects 3.4.1 up to but not including 3.7.1. The bug's conditions are met: the group is behind the newest offset sync"},
 		{"KAFKA-15905", "3.7.1", []factSetter{belowNewestSync}, DoesNotApply,
 			"not affected: MirrorMaker 2 (3.7.1); affected range: 3.4.1 up to but not including 3.7.1"},
 		{"KAFKA-15905", "3.6.2", []factSetter{atNewestSync}, DoesNotApply, "condition not met: the group is behind the newest offset sync"},
 		{"KAFKA-14666", "", []factSetter{belowNewestSync, checkpointMissing}, MayApply,
 			"unknown: the version of MirrorMaker 2 (any version); affected range: 2.4.0 up to but not including 3.4.1. The bug's conditions are met: the group is behind the newest offset sync. Symptoms found: the group has no checkpoint, or its checkpoint no longer advances. Whether the bug applies depends on the version"},
 		{"KAFKA-15607", "3.5.1", []factSetter{logged(npeLog)}, MayApply,
-			`this MirrorMaker 2 version (3.5.1) has the bug, which affects 2.7.0 up to but not including 3.5.2, and 3.6.0 up to but not including 3.6.1. Symptoms found: the log contains "caught exception in scheduled task: sync idle consumer group offset from source to target". It is unknown whether all the bug's conditions are met`},
+			`this MirrorMaker 2 version (3.5.1) has bug KAFKA-15607, which affects 2.7.0 up to but not including 3.5.2, and 3.6.0 up to but not including 3.6.1. Symptoms found: the log contains "caught exception in scheduled task: sync idle consumer group offset from source to target". It is unknown whether all the bug's conditions are met`},
 		{"KAFKA-14401", "3.8.0", []factSetter{logged("ERROR Unexpected exception in Thread[KafkaBasedLog Work Thread - mm2-offset-syncs.b.internal,5,main] (x.K:1)")}, DoesDamageNow,
-			`this MirrorMaker 2 version (3.8.0) has the bug, which affects 3.4.1 up to but not including 3.9.0. Symptoms found: the log contains "Unexpected exception in Thread[KafkaBasedLog Work Thread - mm2-offset-syncs…"`},
+			`this MirrorMaker 2 version (3.8.0) has bug KAFKA-14401, which affects 3.4.1 up to but not including 3.9.0. Symptoms found: the log contains "Unexpected exception in Thread[KafkaBasedLog Work Thread - mm2-offset-syncs…"`},
 	} {
 		f := FlowFacts{}
 		if tc.mm2 != "" {

@@ -10,7 +10,7 @@ func translationBugs() []Bug {
 			Status:     Fixed,
 			Impact:     DataLoss,
 			Affects:    spans("2.4.0..3.3.0"),
-			Title:      "A partition without offset syncs gets the untranslated source offset",
+			Title:      "A partition without offset syncs gets its source offset, untranslated",
 			Effect:     "If nothing has been replicated yet, the committed source offset is written to the target unchanged. If the target topic is shorter, the lag turns negative, and consumers skip records or fall back to auto.offset.reset.",
 			Conditions: []Condition{noSync},
 			Symptoms: []Symptom{

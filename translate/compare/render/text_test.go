@@ -21,7 +21,7 @@ func TestHeadlineIsOneLineInPlainWords(t *testing.T) {
 	counts := compare.RecordCounts{compare.Same: 20, compare.Duplicated: 2, compare.TargetOnly: 3, compare.NotYetReplicated: 4}
 	lines := textLines(t, &compare.Report{Source: "a", Target: "b", Verdict: compare.VerdictDifferent, Counts: counts,
 		Topics: []compare.TopicResult{{Topic: "orders", Verdict: compare.VerdictDifferent, Counts: counts}}})
-	if want := "BROKEN  a->b: 2 duplicates, 3 target-only, 4 not replicated yet; 20 records found on both sides"; lines[0] != want || lines[1] != "" {
+	if want := "BROKEN  a->b: 2 duplicates, 3 target-only, 4 not replicated yet; 20 records found on both clusters"; lines[0] != want || lines[1] != "" {
 		t.Errorf("the headline is %q, want %q", lines[:2], want)
 	}
 	text := strings.Join(lines, "\n")

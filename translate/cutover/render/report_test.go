@@ -54,7 +54,7 @@ func TestVerdictKeepsWhatEarlierMovesLeftBehind(t *testing.T) {
 		{From: a, To: b, Times: done, Comparison: aborted, Incidents: []cutover.Incident{{Kind: cutover.LateConsumers}}},
 		{From: b, To: a, Times: done, IsReverse: true, UsesReturnFlow: true, Offsets: &cutover.Offsets{},
 			Topics: []cutover.TopicMove{{Topic: "orders", TargetTopic: "orders"}}}}}
-	const want = `. Record comparison after move 1 (to "b"): 270 aborted on the source but readable on the target; move 1 had warnings`
+	const want = `. Record comparison after move 1 (to "b"): 270 records aborted on the source but readable on the target; move 1 had warnings`
 	if word, _, text := verdictOf(wave); word != "DONE" || !strings.Contains(text, "moved back") || !strings.HasSuffix(text, want) {
 		t.Errorf("%s %s", word, text)
 	}
