@@ -40,6 +40,17 @@ func (s Store) AddMoves(snap *snapshot.Snapshot) (isUsed bool, _ error) {
 	return isUsed, nil
 }
 
+// LastJournals returns the paths of the journals of each wave's last move. They prove the offsets that it has written.
+func (s Store) LastJournals() (paths []string) {
+	waves, _ := s.Waves() // AddMoves reports a wave that cannot be read
+	for _, w := range waves {
+		for _, name := range w.LastMove().Journals {
+			paths = append(paths, filepath.Join(s.Dir, name))
+		}
+	}
+	return paths
+}
+
 // isAboutClustersOf reports whether the aliases in the history lead to the flow's clusters, as far as their IDs are known.
 func (h *history) isAboutClustersOf(f *flow.Flow) bool {
 	ids := map[string]string{f.Source: f.Src.ID.OrZero(), f.Target: f.Dst.ID.OrZero()}

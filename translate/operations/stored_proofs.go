@@ -28,6 +28,8 @@ var (
 // ProofFile is a plan, a journal of translate or a state file that a diagnosis takes as evidence.
 type ProofFile struct {
 	Path string
+	// IsOptional is set if the user has not named the file. It then proves nothing if it cannot be read.
+	IsOptional bool
 
 	// ReportUnused, if not nil, is called when none of the file's proofs holds, and again only after one has.
 	ReportUnused func(proofs int)
@@ -63,7 +65,9 @@ func IsProofFile(path string) bool {
 // AddStoredProofs sets the StoredProofs of each flow of snap to those in the files that still hold.
 func AddStoredProofs(snap *snapshot.Snapshot, files []*ProofFile) error {
 	for _, file := range files {
-		if err := file.refresh(); err != nil {
+		if err := file.refresh(); err != nil && file.IsOptional {
+			file.translations, file.read = nil, nil
+		} else if err != nil {
 			return problem.Usagef("%s: %v; specify a readable plan, journal or state file, or leave it out", file.Path, err)
 		}
 	}

@@ -1,8 +1,10 @@
 package diagnosing
 
 import (
+	"cmp"
 	"fmt"
 	"io"
+	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/cutover"
@@ -12,8 +14,9 @@ import (
 // waveDirectory is the directory of cutover, whose history a diagnosis uses.
 type waveDirectory struct {
 	store       cutover.Store
-	isDefault   bool // it was found in the working directory, and is not among the arguments
-	wasReported bool // that it cannot be used
+	isDefault   bool                             // it was found in the working directory, and is not among the arguments
+	wasReported bool                             // that it cannot be used
+	journals    map[string]*operations.ProofFile // by path; each is read again only when it has changed
 }
 
 // defaultWaveDirectory returns the directory that cutover uses without --dir, or nil if it has no wave. Without its
@@ -46,19 +49,33 @@ func (w *waveDirectory) addMoves(snap *snapshot.Snapshot, notes io.Writer) error
 	return nil
 }
 
+// proofFiles returns the journals of the waves. Without them, the exact offsets of a moved group that has not started
+// yet would be unknown. A journal that is gone or damaged only leaves them so.
+func (w *waveDirectory) proofFiles() (files []*operations.ProofFile) {
+	journals := map[string]*operations.ProofFile{}
+	for _, path := range w.store.LastJournals() {
+		journals[path] = cmp.Or(w.journals[path], &operations.ProofFile{Path: path, IsOptional: true})
+		files = append(files, journals[path])
+	}
+	w.journals = journals
+	return files
+}
+
 // addStoredFacts adds to a snapshot what the files among the arguments know: earlier moves, and proofs of offsets. It
 // reads them again for each snapshot, because watch outlasts them.
 func (o *Options) addStoredFacts(snap *snapshot.Snapshot) error {
 	if o.waves == nil && !o.fromFile { // today's history says nothing about a stored snapshot
 		o.waves = defaultWaveDirectory()
 	}
+	files := o.proofFiles
 	if o.waves != nil {
 		if err := o.waves.addMoves(snap, o.Streams.Err); err != nil {
 			return err
 		}
+		files = slices.Concat(files, o.waves.proofFiles())
 	}
-	if len(o.proofFiles) == 0 {
+	if len(files) == 0 {
 		return nil
 	}
-	return operations.AddStoredProofs(snap, o.proofFiles)
+	return operations.AddStoredProofs(snap, files)
 }
