@@ -191,12 +191,13 @@ func (p offsetAhead) likelyReason() string {
 	case p.isConsumingOnSource:
 		return fmt.Sprintf("The group is consuming on %s, so its offset on %s is too high", f.Source, f.Target)
 	case p.predatesRewind:
-		return fmt.Sprintf("The group's source offset corresponds to at most %d on %s. Use --observe to see whether "+
+		return fmt.Sprintf("The group's source offset corresponds to at most %d on %s. Run diagnose with --observe "+
+			"to see whether "+
 			"the group is consuming from that source offset", p.exactAtMost, f.Target)
 	}
 	return fmt.Sprintf("Offset %[1]d on %[2]s corresponds to at most %[3]d on %[4]s. If %[5]d is left from a drill "+
 		"or from a rewind on %[2]s, a failover skips records. If the group has failed over to %[4]s, %[5]d is "+
-		"correct. Use --observe to see whether the group is still consuming on %[2]s",
+		"correct. Run diagnose with --observe to see whether the group is still consuming on %[2]s",
 		row.SourceOffset().OrZero(), f.Source, p.exactAtMost, f.Target, p.offset)
 }
 
@@ -240,9 +241,6 @@ func otherWriterHint(row flow.GroupPartition) string {
 // because MirrorMaker 2 would raise the offset to that checkpoint again.
 func (offsetAhead) Fixes(m check.MergedFinding) (fixes []repair.Fix) {
 	problems := check.ProblemsOfType[offsetAhead](m)
-	if slices.ContainsFunc(problems, offsetAhead.mayHaveFailedOver) {
-		fixes = append(fixes, failBackFix(m.Flow, m.GroupPartitions()))
-	}
 	var aboveCheckpoint []flow.GroupPartition
 	for _, p := range problems {
 		if !p.predatesRewind {
@@ -251,6 +249,10 @@ func (offsetAhead) Fixes(m check.MergedFinding) (fixes []repair.Fix) {
 	}
 	if len(aboveCheckpoint) > 0 {
 		fixes = append(fixes, rewindToExactOffsetsFix(m.Flow, aboveCheckpoint))
+	}
+	// The rewind comes first: chosen wrongly, it causes duplicates, whereas this one skips records.
+	if slices.ContainsFunc(problems, offsetAhead.mayHaveFailedOver) {
+		fixes = append(fixes, failBackFix(m.Flow, m.GroupPartitions()))
 	}
 	return append(fixes, repair.DeleteTargetOffsetsFix(m.Flow, m.GroupPartitions()))
 }

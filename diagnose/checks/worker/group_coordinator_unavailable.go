@@ -87,7 +87,8 @@ func (p unavailableCoordinator) Finding() *finding.Finding {
 	p.describePartition(fd)
 	if !p.hasLasted {
 		fd.Kind = finding.KindTransient
-		fd.Cause += ". A short outage is normal during a broker restart. Use --observe 1m to see whether the " +
+		fd.Cause += ". A short outage is normal during a broker restart. Run diagnose with --observe 1m to see " +
+			"whether the " +
 			"outage ends"
 	}
 	fd.Confirm(finding.SuggestedCommand{
