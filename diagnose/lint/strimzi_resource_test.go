@@ -171,7 +171,7 @@ func TestStrimziResourceMistakes(t *testing.T) {
 func TestMessagesKeepFieldNames(t *testing.T) {
 	for _, c := range []struct{ name, text, want string }{
 		{"an unknown cluster", strings.Replace(resourceV1beta2, "sourceCluster: prod", "sourceCluster: x", 1), `spec.mirrors[0].sourceCluster is "x", but spec.clusters has prod, dr.`},
-		{"the worker elsewhere", strings.Replace(resourceV1beta2, "connectCluster: dr", "connectCluster: prod", 1), `connectCluster is "prod", but the mirror writes to dr: Strimzi 0.41 and later rejects the resource, and older versions let the worker write to the wrong cluster.`},
+		{"the worker elsewhere", strings.Replace(resourceV1beta2, "connectCluster: dr", "connectCluster: prod", 1), `connectCluster is "prod", but the mirror writes to "dr". Strimzi 0.41 and later rejects such a resource. Older versions let the worker write to the wrong cluster.`},
 		{"a key of two connectors", `{"connector.class":"MirrorHeartbeatConnector","source.cluster.alias":"a","target.cluster.alias":"b","target.cluster.bootstrap.servers":"b:1","tasks.max":"2","topics":"x"}`, "topics is read by the MirrorSourceConnector and the MirrorCheckpointConnector; the MirrorHeartbeatConnector ignores it."},
 	} {
 		t.Run(c.name, func(t *testing.T) {

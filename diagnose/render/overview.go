@@ -23,10 +23,14 @@ func (p *printer) printOverview() {
 		p.field("Evidence", p.prose(p.lastActivity()))
 		p.field("Not read", p.prose(strings.Join(p.report.Summary.NotRead, ", ")))
 		p.printWorkaround()
-		if slices.ContainsFunc(p.report.Flows, mayBeDown) {
-			p.field("Fix", "Check whether MirrorMaker 2 is running, and start it if it is not. Then run this command again.")
-		} else if again := p.waitCommand(); again != "" {
+		again := p.waitCommand()
+		if again != "" {
 			p.field("Impact", pendingImpact)
+		}
+		if i := slices.IndexFunc(p.report.Flows, mayBeDown); i >= 0 {
+			p.field("Fix", "Check whether MirrorMaker 2 is running for "+p.clean(p.report.Flows[i].Name)+
+				", and start it if it is not. Then run this command again.")
+		} else {
 			p.commandField("Wait", again)
 		}
 		return

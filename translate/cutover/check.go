@@ -69,7 +69,7 @@ type FailoverCost struct {
 	ResumingGroups int                 `json:"resumingGroups"`
 	Duplicates     *finding.CountRange `json:"duplicates,omitempty"`
 	Unreplicated   *finding.CountRange `json:"unreplicated,omitempty"`
-	// Headline is Text without its reasons. It is empty if all groups would resume.
+	// Headline is Text without its reasons. It is empty if all groups would resume, or Text names a loss.
 	Headline string `json:"-"`
 }
 
@@ -257,7 +257,8 @@ func (r *route) diagnose(ctx context.Context, x *Readiness, v *inventory) ([]Obs
 			Duplicates:     sum.Duplicates,
 			Unreplicated:   sum.Unreplicated,
 		}
-		if sum.ResumingGroups == 0 || sum.ResumingGroups < sum.ExpectedGroups {
+		namesLoss := sum.Outcome == finding.OutcomeSkipsRecords || sum.Outcome == finding.OutcomeRecordsMissing
+		if !namesLoss && (sum.ResumingGroups == 0 || sum.ResumingGroups < sum.ExpectedGroups) {
 			x.Failover.Headline = sum.Headline
 		}
 		consumed := v.setOf(slices.Collect(maps.Keys(v.topicsOf)), x.Topics).Topics

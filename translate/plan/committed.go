@@ -166,7 +166,8 @@ func (p *planner) addGroup(g *snapshot.Group) {
 	case len(w.rows) > 0, p.sel.Move != nil && len(p.sel.Move.Subscriptions[g.ID])+len(p.sel.Move.Stays[g.ID].Topics) > 0:
 		if w.group.IsActiveOnSource = g.State.ValueOr("").Active(); w.group.IsActiveOnSource {
 			w.group.Remarks = append(w.group.Remarks, fmt.Sprintf("it is still consuming on %s, so these offsets fall behind: before a failover, stop its consumers "+
-				"and translate again. Keep this plan as a backup: Kafka can expire a group's old offsets once the group is empty", p.from.Alias))
+				"and translate again. A plan saved with --plan-out is a backup, because Kafka can expire a group's "+
+				"old offsets once the group is empty", p.from.Alias))
 		}
 		p.groups = append(p.groups, w)
 	case len(w.refusals) > ofTarget:

@@ -99,7 +99,7 @@ func TestRewindFromBeyondTheEnd(t *testing.T) {
 			g.State, g.Offsets = snapshot.KnownFact(state), snapshot.KnownFact([]snapshot.CommittedOffset{at("a.orders", 1, 900)})
 		})
 		g := groupOf(t, build(t, snapshotWith(there), plan.Selection{Groups: []string{"payments"}}, nil), "payments")
-		if g.RefusalCode != 704 || !strings.Contains(g.Reason, "from 900 to 400") ||
+		if g.RefusalCode != 704 || !strings.Contains(g.Reason, "from offset 900 to 400") ||
 			!strings.HasSuffix(g.Reason, ". The current offset 900 cannot be right, because the partition's log end offset is 500") {
 			t.Errorf("%s: %+v", state, g)
 		}

@@ -204,8 +204,26 @@ func willBeOverwritten(p *plan.Plan) bool {
 	})
 }
 
-// PlanVerdictLine returns the plan's status word and its totals, on one line.
+// PlanVerdictLine returns the plan's status word and its totals, on one line. The totals cover only the offsets that
+// the plan accepts, so the line adds whatever else would make their zeros misleading.
 func PlanVerdictLine(p *plan.Plan) string {
 	d := summarize(p, nil)
-	return fmt.Sprintf("%s %s: %s", d.status, d.flow, PlanSummaryLine(p))
+	parts := []string{fmt.Sprintf("%s %s: %s", d.status, d.flow, PlanSummaryLine(p))}
+	if skipped := skippedByRefused(p); skipped > 0 {
+		parts = append(parts, "the refused partitions would skip at least "+finding.CountWithNoun(int(skipped), "record"))
+	} else if p.Summary.Refused > 0 {
+		parts = append(parts, "duplicates and skipped records are unknown for the refused partitions")
+	}
+	if d.active != "" {
+		parts = append(parts, "still active on "+p.From.Alias+": "+d.active)
+	}
+	if willBeOverwritten(p) {
+		parts = append(parts, "MirrorMaker 2 would overwrite these offsets")
+	}
+	for i := range p.Findings {
+		if f := &p.Findings[i]; f.Severity == finding.Error && isPlanFinding(p, f) {
+			return strings.Join(append(parts, f.Cause), "; ")
+		}
+	}
+	return strings.Join(parts, "; ")
 }

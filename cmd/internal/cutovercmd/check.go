@@ -45,6 +45,7 @@ Exit code 0 means READY, 1 NOT READY, and 3 UNKNOWN.`,
 		},
 	}
 	o.addWaveFlags(c)
+	o.addQuietFlag(c)
 	output.AddFlag(c, &o.Output, "text", "json")
 	cmdline.SetShortHelp(c, "group", "exclude-group", "topic", "accept", "output", "verbose")
 	return c

@@ -78,9 +78,9 @@ func (o *cutoverOptions) addWaveFlags(c *cobra.Command) {
 	f.Lookup("require-proof").Usage = "refuse offsets that are assumed or unverified"
 	f.Lookup("read-budget").Usage = "as for translate: how much each plan may read"
 	f.BoolVarP(&o.Verbose, "verbose", "v", false, "list all groups and topics")
-	o.addQuietFlag(c)
 }
 
+// addQuietFlag is not for run, whose lines tell the operator what to stop and start.
 func (o *cutoverOptions) addQuietFlag(c *cobra.Command) {
 	c.Flags().BoolVarP(&o.Quiet, "quiet", "q", false, "print only the verdict line, without progress")
 }

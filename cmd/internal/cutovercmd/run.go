@@ -90,8 +90,6 @@ func (o *cutoverRunOptions) checkFlags(name string) error {
 	switch {
 	case len(o.Output) > 1 || len(o.Output) == 1 && o.Output[0] != "text" && o.Output[0] != "json":
 		return problem.Usagef("-o: must be text or json, without a file; cutover report writes files")
-	case o.Quiet && !o.Yes && !o.DryRun:
-		return problem.Usagef("-q hides the plan that you would confirm: add --yes, or omit -q")
 	case o.QuietPeriod <= 0:
 		return problem.Usagef("--quiet-period %s: must be greater than zero", o.QuietPeriod)
 	case o.StateIn != "" && !o.SourceLost:
@@ -169,10 +167,8 @@ func (o *cutoverRunOptions) rerunCommandLine(name, arg string, q cutover.Request
 // warning, because the exit code must tell what happened to the offsets.
 func (o *cutoverRunOptions) summarize(wave *cutover.Wave, store cutover.Store, list *render.Checklist) {
 	report := o.newReport(wave)
-	if !list.IsJSON && !o.Quiet {
-		fmt.Fprintln(list.Out)
-	}
 	if !list.IsJSON {
+		fmt.Fprintln(list.Out)
 		_ = report.WriteSummary(list.Out, list.Options) // Main reports a failed write
 	}
 	if !wave.LastMove().IsWritten() {
@@ -181,7 +177,7 @@ func (o *cutoverRunOptions) summarize(wave *cutover.Wave, store cutover.Store, l
 	path := store.ReportPath(wave.Name)
 	if err := disk.WriteAtomic(path, func(w io.Writer) error { return layout.WriteDocumentPage(w, report.Document()) }); err != nil {
 		fmt.Fprintf(o.Streams.Err, "warning: the report was not saved: %v; write it with mm2doctor cutover report\n", err)
-	} else if !list.IsJSON && !o.Quiet {
+	} else if !list.IsJSON {
 		out := layout.NewFieldWriter(list.Screen)
 		out.Field(layout.Field{Label: "report", Text: path})
 		_ = out.Flush(list.Out)

@@ -73,7 +73,7 @@ Topics replicated by a tool other than MirrorMaker 2 need only --source and --ta
 	f := c.Flags()
 	output.AddFlag(c, &o.Output, PlanFormats...)
 	f.BoolVarP(&o.Verbose, "verbose", "v", false, "show the evidence for each row, every reason, and read statistics")
-	f.BoolVarP(&o.Quiet, "quiet", "q", false, "print only the verdict line, without progress")
+	f.BoolVarP(&o.Quiet, "quiet", "q", false, "print only the verdict line or, with --apply, the result; no progress")
 	f.StringVar(&o.PlanOut, "plan-out", "", "write the plan to this file, for translate apply")
 	f.StringVar(&o.StateOut, "state-out", "", "save the offsets to this state file, for use if the source is lost")
 	f.BoolVar(&o.Apply, "apply", false, "apply the plan")

@@ -9,10 +9,13 @@ import (
 	"github.com/mm2doctor/mm2doctor/translate/compare"
 )
 
-// statusWordOf returns the word that diagnose uses for the same exit code. The sentence behind it has the detail.
-func statusWordOf(v compare.Verdict) (string, term.Style) {
-	switch v {
+// statusWordOf returns the word that diagnose would use. The sentence behind it has the detail.
+func statusWordOf(r *compare.Report) (string, term.Style) {
+	switch r.Verdict {
 	case compare.VerdictDifferent:
+		if r.IsNothingMissing() && r.Counts[compare.Modified] == 0 {
+			return "DEGRADED", term.StyleWarning
+		}
 		return "BROKEN", term.StyleError
 	case compare.VerdictUnknown:
 		return "UNKNOWN", term.StyleUnknown

@@ -65,7 +65,7 @@ func (p *printer) writeVerdict() {
 	if p.Shard != nil {
 		scope += ", shard " + p.Shard.String() + " only"
 	}
-	word, style := statusWordOf(p.Verdict)
+	word, style := statusWordOf(p.Report)
 	head, text := word+"  ", scope+": "+p.summary()
 	fmt.Fprintln(&p.out, p.Screen.ApplyStyle(style, head)+p.Screen.Sanitize(text))
 }
@@ -133,7 +133,7 @@ func (p *printer) formatCounts(c compare.RecordCounts) (parts []string) {
 			part = plural(c[kind], "duplicate")
 		}
 		if slices.Contains(p.Allowed, kind) {
-			part += " (allowed)"
+			part += " (accepted)"
 		}
 		parts = append(parts, part)
 	}

@@ -56,9 +56,6 @@ func (c *Checklist) Print(e cutover.Event) {
 		}{e, e.Wave.Name})
 		return
 	}
-	if c.IsVerdictOnly && e.Kind != cutover.EventBlocked {
-		return
-	}
 	out := layout.NewFieldWriter(c.Screen)
 	switch e.Kind {
 	case cutover.EventBlocked:
@@ -77,11 +74,10 @@ func (c *Checklist) Print(e cutover.Event) {
 
 // PrintDryRunVerdict ends a dry run that has met no obstacle.
 func (c *Checklist) PrintDryRunVerdict() {
-	if !c.IsVerdictOnly {
-		fmt.Fprintln(c.Out)
-	}
-	_ = c.writeVerdictLine(c.Out, "PLAN", term.StyleSuccess, "nothing was written. To make the move, run the same "+
-		"command without --dry-run.")
+	fmt.Fprintln(c.Out)
+	out := layout.NewFieldWriter(c.Screen)
+	out.Headline("PLAN", term.StyleSuccess, "nothing was written. To make the move, run the same command without --dry-run.")
+	_ = out.Flush(c.Out) // see Print
 }
 
 // waitsToPrint returns those of the event's waits that are to be printed now. A wait is printed at once if the previous

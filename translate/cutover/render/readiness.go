@@ -149,7 +149,7 @@ func writeObstacle(out *layout.FieldWriter, number int, x *cutover.Obstacle, o O
 func describeFailover(f *cutover.FailoverCost) string {
 	text := cmp.Or(f.Headline, f.Text) + "."
 	if f.Unreplicated != nil && !f.Unreplicated.IsZeroCount() {
-		text += " In total, " + f.Unreplicated.String() + " unreplicated records would be lost."
+		text += " Separately, " + f.Unreplicated.String() + " unreplicated records would be lost."
 	}
 	if f.Headline != "" {
 		text += " mm2doctor diagnose has the details."

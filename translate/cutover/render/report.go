@@ -89,10 +89,6 @@ func verdictOf(w *cutover.Wave) (word string, style term.Style, text string) {
 
 // WriteSummary writes the verdict of each wave and what to know about its last move.
 func (r *Report) WriteSummary(w io.Writer, o Options) error {
-	if o.IsVerdictOnly && len(r.Waves) == 1 {
-		word, style, text := verdictOf(r.Waves[0])
-		return o.writeVerdictLine(w, word, style, text)
-	}
 	out := layout.NewFieldWriter(o.Screen)
 	for _, wave := range r.Waves {
 		out.Blank()
@@ -369,9 +365,9 @@ func hasNoUnexplainedDifference(c *cutover.Comparison) bool {
 }
 
 func describeComparison(c *cutover.Comparison) string {
-	text := "compared all records up to the cutover: "
+	text := "compared the records of this move in full: "
 	if slices.ContainsFunc(c.Topics, func(t cutover.TopicComparison) bool { return t.IsSample }) {
-		text = "compared a sample of the records up to the cutover: "
+		text = "compared a sample of the records of this move: "
 	}
 	text += count(int(c.Counts[compare.Same]), "record") + " identical, " + describeDifferences(c.Counts)
 	for _, t := range c.Topics {

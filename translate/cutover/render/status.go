@@ -57,7 +57,7 @@ func WriteStatus(w io.Writer, s *cutover.Status, o Options) error {
 	for i := range s.Tasks {
 		writeTask(out, &s.Tasks[i], o)
 	}
-	if slices.ContainsFunc(s.Groups, func(g cutover.GroupStatus) bool { return g.State == cutover.OnTarget }) {
+	if slices.ContainsFunc(s.Groups, hasMovedWithoutWave) {
 		out.Field(layout.Field{Label: "note", Text: "Some groups are on the target without a recorded move (wave), " +
 			"so nothing is known about their offsets. If their move was recorded in another directory, copy its " +
 			"files into " + s.Dir + "."})
@@ -72,6 +72,8 @@ func WriteStatus(w io.Writer, s *cutover.Status, o Options) error {
 	}
 	return out.Flush(w)
 }
+
+func hasMovedWithoutWave(g cutover.GroupStatus) bool { return g.State == cutover.OnTarget }
 
 func statusTable(s *cutover.Status, screen term.Screen) *term.Table {
 	table := &term.Table{Columns: []term.Column{
@@ -134,6 +136,8 @@ func statusVerdict(s *cutover.Status) (word string, style term.Style, text strin
 		return "UNKNOWN", term.StyleUnknown, text + "; the clusters were not read"
 	case left > 0:
 		return "PARTIAL", term.StyleWarning, text
+	case s.Waves == 0, slices.ContainsFunc(s.Groups, hasMovedWithoutWave): // there is no history to compare with
+		return "UNKNOWN", term.StyleUnknown, text
 	}
 	return "HEALTHY", term.StyleSuccess, text
 }
