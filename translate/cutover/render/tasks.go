@@ -72,7 +72,8 @@ func describeTask(t *cutover.Task, o Options) (text, back string) {
 			flow, t.From, t.To), ""
 	case cutover.TaskExcludeGroups:
 		return fmt.Sprintf("MirrorMaker 2 (%s) can still overwrite the offsets of these groups on %q whenever "+
-			"their consumers are stopped: %s. After the fix below, keep the consumers running for %s. The "+
+			"their consumers are stopped: %s. Once the fix below has taken effect, keep the consumers running for "+
+			"%s. The "+
 			"previous checkpoint task can still commit offsets for that long.", flow, t.To, groups, oldTaskTime), ""
 	case cutover.TaskAwaitOldTask:
 		return fmt.Sprintf("Keep these groups running for another %s: %s. The checkpoint task of %s has just been replaced, "+
