@@ -59,7 +59,7 @@ var configCodes = []CodeInfo{
 		Slugs:    []Slug{slugs.MisspeltKey},
 		Severity: Warning,
 		Stage:    StageNone,
-		Title:    "There is no setting with this name",
+		Title:    "A setting's name is not recognized",
 	},
 	{
 		Code: codes.NoEffectKey,
@@ -80,7 +80,7 @@ var configCodes = []CodeInfo{
 		Slugs:    []Slug{slugs.VersionTooOldForKey, slugs.GroupOffsetSyncUnsupported},
 		Severity: Warning,
 		Stage:    StageNone,
-		Title:    "This version does not support the setting",
+		Title:    "A setting is not supported by your MirrorMaker 2 version",
 	},
 	{
 		Code:     codes.ClustersMissing,
@@ -126,7 +126,7 @@ var configCodes = []CodeInfo{
 		Slug:     slugs.IdentityFanIn,
 		Severity: Warning,
 		Stage:    StageNone,
-		Title:    "Several flows keep topic names and write to the same topics",
+		Title:    "Several flows write to the same target topics, with no prefix",
 	},
 	{
 		Code:     codes.StateMismatch,

@@ -54,7 +54,7 @@ var offsetCodes = []CodeInfo{
 		Slug:     slugs.CheckpointBehind,
 		Severity: Error,
 		Stage:    StageCheckpoints,
-		Title:    "The checkpoint is behind, and its update is overdue",
+		Title:    "A group's checkpoint is behind, and its update is overdue",
 	},
 	{
 		Code: codes.CheckpointConnectorNotWorking,
@@ -91,14 +91,14 @@ var offsetCodes = []CodeInfo{
 		Slugs:    []Slug{slugs.ConnectClusterNotTarget},
 		Severity: Error,
 		Stage:    StageCheckpoints,
-		Title:    "The Connect worker is not attached to the target cluster",
+		Title:    "The Connect worker's Kafka cluster is not the target cluster",
 	},
 	{
 		Code:     codes.GroupIDNotAssignable,
 		Slug:     slugs.GroupIDNotAssignable,
 		Severity: Warning,
 		Stage:    StageCheckpoints,
-		Title:    "MirrorMaker 2 cannot assign this group ID to its tasks",
+		Title:    "A group has an ID that MirrorMaker 2 cannot handle",
 	},
 	{
 		Code:     codes.CheckpointOrphaned,
@@ -134,7 +134,7 @@ var offsetCodes = []CodeInfo{
 		Slugs:    []Slug{slugs.TopicNotOnSource},
 		Severity: Error,
 		Stage:    StageCheckpoints,
-		Title:    "A requested group or topic matches nothing on the source",
+		Title:    "A group or topic that you named is not found on the source",
 	},
 	{
 		Code:     codes.CheckpointForDeletedTopic,
@@ -148,7 +148,7 @@ var offsetCodes = []CodeInfo{
 		Slug:     slugs.GroupTypeNotTranslated,
 		Severity: Info,
 		Stage:    StageCheckpoints,
-		Title:    "MirrorMaker 2 does not see groups of this type",
+		Title:    "MirrorMaker 2 ignores share groups and streams groups",
 	},
 	{
 		Code:     codes.GroupOffsetSyncDisabled,
@@ -176,7 +176,7 @@ var offsetCodes = []CodeInfo{
 		Slug:     slugs.TargetBehindCheckpoint,
 		Severity: Error,
 		Stage:    StageCommit,
-		Title:    "MirrorMaker 2 has not committed the checkpoint on the target",
+		Title:    "A checkpoint's offset has not been committed on the target",
 	},
 	{
 		Code:     codes.GroupTypeConflict,
@@ -261,7 +261,7 @@ var offsetCodes = []CodeInfo{
 		Slug:     slugs.TargetRewoundEveryPass,
 		Severity: Error,
 		Stage:    StageCommit,
-		Title:    "Each group offset sync can rewind the group on the target",
+		Title:    "MirrorMaker 2 can rewind a group on the target at every sync",
 	},
 	{
 		Code:     codes.ReadsAnotherTopic,
@@ -289,7 +289,7 @@ var offsetCodes = []CodeInfo{
 		Slug:     slugs.OffsetCopiedUntranslated,
 		Severity: Error,
 		Stage:    StageAccuracy,
-		Title:    "The source offset was used on the target untranslated",
+		Title:    "A source offset was used on the target without translation",
 	},
 	{
 		Code:     codes.WouldSkipRecords,
@@ -310,7 +310,7 @@ var offsetCodes = []CodeInfo{
 		Slug:     slugs.OffsetFromEarlierTopic,
 		Severity: Error,
 		Stage:    StageAccuracy,
-		Title:    "The offsets belong to a topic that has since been recreated",
+		Title:    "Old offsets refer to a topic that has since been recreated",
 	},
 	{
 		Code:     codes.FailbackReinjects,

@@ -78,7 +78,7 @@ var runtimeCodes = []CodeInfo{
 		Slug:     slugs.LatencyBudget,
 		Severity: Info,
 		Stage:    StageCommit,
-		Title:    "The intervals add up to a long delay for group offsets",
+		Title:    "The configured intervals add up, and delay group offsets",
 	},
 	{
 		Code:     codes.PartitionLeaderless,

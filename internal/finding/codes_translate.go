@@ -12,7 +12,7 @@ var translateCodes = []CodeInfo{
 		Slug:     slugs.RefusedActiveGroup,
 		Severity: Error,
 		Stage:    StageNone,
-		Title:    "The group has members where its offsets would be set",
+		Title:    "A group is active on the cluster where offsets would be set",
 	},
 	{
 		Code:     codes.PlanStale,
@@ -47,7 +47,7 @@ var translateCodes = []CodeInfo{
 		Slug:     slugs.VerifyMismatch,
 		Severity: Error,
 		Stage:    StageNone,
-		Title:    "The offsets read back differ from those written",
+		Title:    "A group's offsets differ from those that mm2doctor wrote",
 	},
 	{
 		Code:     codes.RefusedGroupType,
@@ -91,7 +91,7 @@ var translateCodes = []CodeInfo{
 		Slug:     slugs.Partial,
 		Severity: Error,
 		Stage:    StageNone,
-		Title:    "Some groups were written, others were not",
+		Title:    "Offsets were written for some groups, but not for others",
 	},
 	{
 		Code:     codes.WrongDirection,

@@ -313,8 +313,8 @@ func (row GroupPartition) explainUnconfirmedOffset(
 		return why
 	}
 	if out.Obstacle == nil {
-		return why + ". To find out, run diagnose with --records, or give it the journal or state file of " +
-			"translate or follow"
+		return why + ". To check the offset, add --records, or pass the journal or state file from " +
+			"`translate` or `follow`"
 	}
 	return why + "; use --records to find out"
 }

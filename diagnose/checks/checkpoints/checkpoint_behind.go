@@ -76,7 +76,7 @@ func (p overdueCheckpoint) Finding() *finding.Finding {
 			"An offset sync written %s ago translates the group's source offset %d to target offset %d",
 			p.checkpoint.Downstream, finding.FormatAge(f.MsSincePreviousSnapshot()), interval,
 			finding.FormatAge(f.Model.SnapshotEndMs-p.sync.Time), p.sourceOffsetBefore, p.translated),
-		Consequence: fmt.Sprintf("The group's offset on %s is not advancing and is %d too low, so a failover would "+
+		Consequence: fmt.Sprintf("The group's offset on %s is stuck %d offsets behind, so a failover would "+
 			"cause duplicates. The gap grows over time.", f.Target, p.translated-p.checkpoint.Downstream),
 	}
 	fd.AddEvidence("U", row.SourceOffset().OrZero())

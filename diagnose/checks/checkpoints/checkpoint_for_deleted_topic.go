@@ -143,9 +143,9 @@ func (p staleCheckpoints) Finding() *finding.Finding {
 	fd.Severity = finding.Warning
 	p.addOtherTargetOffset(fd)
 	if p.isInLog {
-		fd.Cause += ", and its log shows that it still tries to commit their offsets for group " + c.Group
+		fd.Cause += ", and its log shows that it still tries to commit offsets in that topic for group " + c.Group
 	} else {
-		fd.Cause += ", and still tries to commit their offsets for group " + c.Group
+		fd.Cause += ", so it still tries to commit offsets in that topic for group " + c.Group
 	}
 	fd.Consequence = "The broker rejects MirrorMaker 2's commits for the deleted topic (UNKNOWN_TOPIC_OR_PARTITION). " +
 		"Since version 3.4.0, MirrorMaker 2 keeps logging `Unable to sync offsets for consumer group`. The group's " +

@@ -186,8 +186,8 @@ func (p misplacedWorker) describeClusterID(fd *finding.Finding) {
 		label, role = "neither source nor target", "neither "+f.Source+" nor "+f.Target
 	}
 	fd.Slug = slugs.ConnectClusterNotTarget
-	fd.Cause = fmt.Sprintf("the Connect worker uses Kafka cluster %s, which is %s. A worker writes its connectors' "+
-		"records to its own cluster. There are no checkpoints on %s", f.WorkerCluster, role, f.Target)
+	fd.Cause = fmt.Sprintf("the Connect worker uses Kafka cluster %s, which is %s. Connectors write to the "+
+		"cluster that their worker uses. There are no checkpoints on %s", f.WorkerCluster, role, f.Target)
 	fd.AddEvidence("worker's cluster", f.WorkerCluster+" ("+label+")")
 	fd.AddEvidence(f.Target, f.Dst.ID.OrZero())
 }

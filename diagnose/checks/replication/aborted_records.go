@@ -74,7 +74,7 @@ func (p uncommittedReads) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("MirrorMaker 2 reads %s-%d with isolation.level=read_uncommitted, and the partition may "+
-			"contain transactions. It has %s without a record, the kind of gap that a transaction marker leaves",
+			"contain transactions. Its log skips %s, which is typical of transaction markers",
 			row.Topic, row.Part, finding.CountWithNoun(int(p.markers), "offset")),
 		Consequence: "If a transaction is aborted, consumers on " + f.Target + " still receive its records, even " +
 			"with read_committed. Run mm2doctor compare to count such records.",

@@ -164,8 +164,8 @@ func letWorkersReachLeaderFix(f *flow.Flow) []repair.Fix {
 		return repair.MM2Fix(text, wait, restartConnectorStep())
 	}
 	text := "If MirrorMaker 2 runs on several nodes, turn on their internal REST server, and restart them all. Since " +
-		"version 3.5, the nodes share tasks through that server (port 8083 by default). A single node only needs the " +
-		"restart."
+		"version 3.5, the nodes share tasks through that server (port 8083 by default). If there is only one node, " +
+		"just restart it."
 	enableREST := repair.ManualStep{
 		Text:       "set it on every node",
 		File:       repair.PropertiesFilePath(f),

@@ -151,7 +151,8 @@ func (p differingRecords) Finding() *finding.Finding {
 		for _, field := range p.changedFields() {
 			names = append(names, field.name)
 		}
-		what, fd.Title = "arrived with a changed "+strings.Join(names, " and "), "Records arrive changed on the target"
+		what, fd.Title = "arrived with a changed "+strings.Join(names, " and "),
+			"Records are changed on their way to the target"
 		fd.Consequence = "After a failover, consumers receive records that differ from those on " + f.Source + "."
 	case differenceAborted:
 		what, fd.Title = "were aborted, and are visible on "+f.Target, "Aborted records are visible on the target"

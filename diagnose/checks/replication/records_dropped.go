@@ -85,9 +85,10 @@ type droppedRecords struct {
 func (p droppedRecords) Finding() *finding.Finding {
 	row, f, gap := p.row, p.row.Flow, p.largestGap
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the target partition %s-%d lacks %d of the offsets that %s-%d has between %d and %d. "+
-			"Compaction does not explain the gap",
-			row.TargetTopicName, row.Part, gap.Size(), row.Topic, row.Part, gap.Before.Upstream, gap.After.Upstream),
+		Cause: fmt.Sprintf("the target partition %s-%d has no records for %s of %s-%d, between source offsets %d "+
+			"and %d. Compaction does not explain the gap",
+			row.TargetTopicName, row.Part, finding.CountWithNoun(int(gap.Size()), "offset"), row.Topic, row.Part,
+			gap.Before.Upstream, gap.After.Upstream),
 	}
 	fd.AddEvidence("U", row.SourceOffset().OrZero())
 	fd.AddEvidence("before the gap", finding.FormatOffsetPair(gap.Before.Upstream, gap.Before.Downstream))
@@ -120,7 +121,7 @@ func (p droppedRecords) Fixes(m check.MergedFinding) []repair.Fix {
 		steps = append(steps, repair.SetSourceConnectorConfigStep(f, mm2.KeyErrorsTolerance, "none"))
 	}
 	text := "Let the groups consume past the missing records on " + f.Source + " before a failover: MirrorMaker 2 " +
-		"does not go back for them. With errors.tolerance=none, a rejected record is not dropped: the task fails, " +
-		"and its error gives the reason (MM2D-119)."
+		"does not go back for them. Use errors.tolerance=none, so that a rejected record fails the task instead " +
+		"of being dropped. The task's error then gives the reason (MM2D-119)."
 	return repair.MM2Fix(text, 0, steps...)
 }

@@ -119,8 +119,8 @@ func (p lastingLag) Finding() *finding.Finding {
 	row, f, duration := p.row, p.row.Flow, finding.FormatAge(p.row.Flow.MsSincePreviousSnapshot())
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("%d offsets of %s-%d are not replicated yet. Records before offset %d have been waiting "+
-			"for at least %s. The lag %s ago was %d",
-			p.now.lag(), row.Topic, row.Part, p.before.end, duration, duration, p.before.lag()),
+			"for at least %s. The lag was %d offsets %s ago",
+			p.now.lag(), row.Topic, row.Part, p.before.end, duration, p.before.lag(), duration),
 		Consequence: fmt.Sprintf("If you fail over now, the unreplicated records are missing on %s. A group that has "+
 			"consumed beyond source offset %d resumes at an earlier record and gets duplicates.", f.Target,
 			p.now.next-1),

@@ -90,8 +90,8 @@ func (p singleCluster) Finding() *finding.Finding {
 	fd.Confirm(repair.ListTopicsCommand(f.Dst, "the same topics on both"))
 	if p.loopingTopic != "" {
 		fd.Severity = finding.Error
-		fd.Consequence += fmt.Sprintf(" Topic %s is replicated to %s, which is replicated again in turn, so the "+
-			"cluster fills up.", p.loopingTopic, f.TargetTopicName(p.loopingTopic))
+		fd.Consequence += fmt.Sprintf(" Topic %s is replicated to %s, which is then itself replicated, and so on. "+
+			"The cluster fills up.", p.loopingTopic, f.TargetTopicName(p.loopingTopic))
 	}
 	return fd
 }

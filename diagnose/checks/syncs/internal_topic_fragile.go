@@ -123,8 +123,9 @@ const (
 	replicaWaitMs = 120_000
 	addReplicas   = "Give each affected topic three replicas, or one per broker if there are fewer. For topics " +
 		"created later, set the same number in offset-syncs.topic.replication.factor, " +
-		"checkpoints.topic.replication.factor and heartbeats.topic.replication.factor. On the worker, set it in " +
-		"offset.storage.replication.factor, config.storage.replication.factor and status.storage.replication.factor."
+		"checkpoints.topic.replication.factor and heartbeats.topic.replication.factor. On the worker, do the same " +
+		"for offset.storage.replication.factor, config.storage.replication.factor and " +
+		"status.storage.replication.factor."
 )
 
 // topicsBelowMinISR lists the internal topics that reject writes with acks=all.

@@ -116,8 +116,9 @@ func (p overdueSync) Finding() *finding.Finding {
 		Cause: fmt.Sprintf("%d records of %s-%d were replicated since the last offset sync (source %d -> target %d), "+
 			"but no new offset sync followed within %s. An offset sync is due every %d records (offset.lag.max %d)",
 			p.behind, row.Topic, row.Part, p.newest.Upstream, p.newest.Downstream, interval, p.lagMax+1, p.lagMax),
-		Consequence: fmt.Sprintf("After a failover, groups consume everything after source offset %d again. All "+
-			"later source offsets are translated to target offset %d.", p.newest.Upstream, p.newest.Downstream+1),
+		Consequence: fmt.Sprintf("After a failover, groups reprocess all records after source offset %d. Every source "+
+			"offset above %d is translated to target offset %d.",
+			p.newest.Upstream, p.newest.Upstream, p.newest.Downstream+1),
 	}
 	fd.AddEvidence("newest sync", flow.FormatOffsetSync(p.newest))
 	fd.AddEvidence("written", finding.FormatAge(f.Model.SnapshotEndMs-p.newest.Time)+" ago")

@@ -83,7 +83,7 @@ func (p expiringSyncs) Finding() *finding.Finding {
 func (p expiringSyncs) Fixes(check.MergedFinding) []repair.Fix {
 	text := "Set the topic's cleanup.policy to compact now: deleted offset syncs cannot be recovered. Once the " +
 		"source connector has restarted, the next record of each partition gets an offset sync. A lagging group " +
-		"gets no translated offset until it has consumed past that record on " + p.f.Source + "."
+		"gets no translated offset until it has consumed past that offset sync on " + p.f.Source + "."
 	compact := repair.TopicConfigStep{
 		Text:    "keep the newest offset sync of each partition permanently",
 		Cluster: p.f.OffsetSyncsCluster(),

@@ -68,8 +68,8 @@ func (s sharedTopic) Finding() *finding.Finding {
 	fd.AddEvidence("steps back of S.down", rewinds)
 	fd.Confirm(repair.ConsumeOffsetSyncsCommand(f))
 	if r := worst.LastRewind; r != nil {
-		fd.Cause += fmt.Sprintf(". The latest example is source %d -> target %d, followed by %s",
-			r.Before.Upstream, r.Before.Downstream, formatSync(r.After))
+		fd.Cause += fmt.Sprintf(". Most recently, it fell from %d (source offset %d) to %d (source offset %d)",
+			r.Before.Downstream, r.Before.Upstream, r.After.Downstream, r.After.Upstream)
 		fd.AddEvidence("last step back", flow.FormatOffsetSync(r.Before)+", then "+flow.FormatOffsetSync(r.After))
 	}
 	return fd
