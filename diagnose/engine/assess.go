@@ -330,8 +330,8 @@ func assessUncommittedCheckpoint(row flow.GroupPartition, checkpoint snapshot.Ch
 		return unknownAt(stage, "committed.target", &snapshot.UnknownReason{Code: snapshot.ReasonNotPasted, Why: why})
 	}
 	if row.IsCommitOverdue(checkpoint) {
-		why := "MirrorMaker 2's commit is overdue. Either the group has just stopped on " + f.Target + ", or group " +
-			"offset sync is not running (MM2D-304). Use --observe to find out which"
+		why := "MirrorMaker 2's commit is overdue; --observe shows whether the group has just stopped on " +
+			f.Target + " or group offset sync is not running, as in MM2D-304"
 		return unknownAt(stage, "committed.target", &snapshot.UnknownReason{Code: "one-look", Why: why})
 	}
 	interval := f.SecondsSetting(flow.CheckpointConnectorClass, mm2.KeySyncGroupOffsetsInterval, 60)

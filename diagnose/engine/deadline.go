@@ -36,7 +36,7 @@ func pendingOutcome(
 		return finding.OutcomePending, &start
 	}
 	start.Stalled, start.DueSeconds = true, 0
-	start.Why += ". MirrorMaker 2 has made no visible progress on this partition"
+	start.Why += fmt.Sprintf(". MirrorMaker 2 has made no visible progress on %s-%d", row.Topic, row.Part)
 	if lastWork > 0 {
 		start.Why += " in the last " + finding.FormatAge(idleMs)
 	}

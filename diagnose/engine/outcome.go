@@ -233,8 +233,8 @@ func groupText(g *finding.GroupOutcome, worst *finding.PartitionResult) string {
 		return "would receive " + g.Duplicates.WithNoun("duplicate") + ", and is waiting for " +
 			"MirrorMaker 2: " + w.Why + dueText(w)
 	case finding.OutcomeDuplicates:
-		return "would skip no records, but receive " + g.Duplicates.WithNoun("duplicate") + ". At least one " +
-			"partition has more duplicates than --max-duplicates allows"
+		return "would skip no records, but receive " + g.Duplicates.WithNoun("duplicate") + ". The " +
+			"--max-duplicates limit is exceeded in at least one partition"
 	case finding.OutcomeSkipsRecords:
 		return fmt.Sprintf("would skip %s on %s", g.Skipped.WithNoun("record"), target)
 	case finding.OutcomeNoOffset:
@@ -250,7 +250,7 @@ func groupText(g *finding.GroupOutcome, worst *finding.PartitionResult) string {
 			target, w.SkippedIfLatest.WithNoun("record"), w.DuplicatesIfEarliest.WithNoun("duplicate"))
 	case finding.OutcomeRecordsMissing:
 		if w.LacksState {
-			return fmt.Sprintf("would resume on %s with empty state stores: %s", target, w.Why)
+			return fmt.Sprintf("would resume on %s with empty state stores, because %s", target, w.Why)
 		}
 		if w.Missing == nil && w.Unreplicated != nil && w.Unreplicated.Min > 0 && worst.Committed.Target.Known() {
 			return fmt.Sprintf("would find no new records on %s: %s", target, w.Why)
@@ -261,7 +261,8 @@ func groupText(g *finding.GroupOutcome, worst *finding.PartitionResult) string {
 		return fmt.Sprintf("would miss %s, because they are not on %s and will not be "+
 			"replicated", g.Missing.WithNoun("record"), target)
 	case finding.OutcomeWrongTopic:
-		text := fmt.Sprintf("consumes %s on %s instead of the target topic %s", w.ConsumedTopic, target, worst.TargetTopic)
+		text := fmt.Sprintf("would consume %s on %s instead of the target topic %s",
+			w.ConsumedTopic, target, worst.TargetTopic)
 		if w.Skipped != nil {
 			text += ", which has " + w.Skipped.WithNoun("unconsumed record")
 		}
@@ -362,7 +363,7 @@ func nameExclusions(r *finding.Report, topics, groups []string) {
 	if len(names) == 0 {
 		return
 	}
-	note := "MirrorMaker 2's filters exclude " + flow.JoinTruncated(names, 3) + " (not checked)"
+	note := "MirrorMaker 2's filters exclude " + flow.JoinTruncated(names, 3) + ", which mm2doctor did not check"
 	s.Text += "; " + note
 	if s.Detail != "" {
 		note = s.Detail + ". " + note

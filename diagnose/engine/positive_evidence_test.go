@@ -209,7 +209,8 @@ func TestExcludedConsumerIsNamedInTheVerdict(t *testing.T) {
 	other.ID = "reports"
 	s.Clusters[0].Groups = snapshot.KnownFact(append(groups, other))
 	r := wantVerdict(t, "reports is excluded", s, finding.VerdictHealthy)
-	if !strings.HasSuffix(r.Summary.Text, "MirrorMaker 2's filters exclude group reports (not checked)") {
+	const exclusionNote = "MirrorMaker 2's filters exclude group reports, which mm2doctor did not check"
+	if !strings.HasSuffix(r.Summary.Text, exclusionNote) {
 		t.Error(r.Summary.Text)
 	}
 }

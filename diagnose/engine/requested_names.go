@@ -97,7 +97,7 @@ func (e *engine) checkGroupExists(f *flow.Flow, m flow.NamePattern) {
 	fd.Observed = finding.NamedValues{{Name: "groups on " + f.Source, Value: len(ids)}}
 	if len(near) > 0 {
 		fd.Observed = append(fd.Observed, snapshot.NameValue{Name: "nearest", Value: strings.Join(near, ", ")})
-		fd.Cause += "; closest names: " + strings.Join(near, ", ")
+		fd.Cause += " (similar names: " + strings.Join(near, ", ") + ")"
 	}
 	for _, g := range f.Dst.Groups().ValueOr(nil) {
 		if m.Matches(g.ID) && flow.LookupGroup(f.Dst, g.ID).Known() {
@@ -137,7 +137,7 @@ func (e *engine) checkTopicExists(f *flow.Flow, m flow.NamePattern) {
 	if up, ok := f.SourceTopicOf(m.Text); ok && slices.Contains(names, up) {
 		fd.Cause += "; that is the target topic's name, use the source topic's: " + up
 	} else if near := finding.SimilarNames(names, m.Text); len(near) > 0 {
-		fd.Cause += "; closest names: " + strings.Join(near, ", ")
+		fd.Cause += " (similar names: " + strings.Join(near, ", ") + ")"
 	}
 	if reason := f.Src.TopicsComplete.Reason(); reason != nil {
 		fd.Cause += "; the listing may be incomplete: " + reason.String()

@@ -41,7 +41,7 @@ func stageStatuses(f *flow.Flow, r *finding.Report, rows []assessedPartition) []
 	describeUnusedStages(f, out)
 	for i := range out {
 		if f.NotFound {
-			out[i].SetText("", "see MM2D-005")
+			out[i].SetText("", "not checked, see MM2D-005")
 		} else if out[i].Status == "broken" && len(out[i].Codes) > 0 && out[i].Stage == finding.StageCheckpoints && !slices.ContainsFunc(rows, isChecked) {
 			out[i].SetText("", "see "+out[i].Codes[0])
 		}

@@ -47,7 +47,7 @@ func translateWorkaround(rows []assessedPartition) *finding.FixStep {
 	}
 	review := "Review the plan first:"
 	if lowers {
-		review = "This command shows a plan, and whether to stop MirrorMaker 2 first:"
+		review = "Review the plan, which says whether to stop MirrorMaker 2 first:"
 	}
 	return &finding.FixStep{Text: fmt.Sprintf("Set the exact offsets of %s on %s. %s", who, f.Target, review),
 		Command: repair.TranslateCommand(f, args...)}

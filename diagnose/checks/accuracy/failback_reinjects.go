@@ -83,9 +83,9 @@ func (p loopingTopics) Finding() *finding.Finding {
 		Cause: fmt.Sprintf("%s and %s both replicate %s under the same name. %s does not detect loops, so each flow "+
 			"treats the other's writes as new records",
 			f.Name(), f.ReverseFlow().Name(), flow.JoinTruncated(p.topics, 3), policy),
-		Consequence: "Every record is replicated back to its origin in an endless loop. If the reverse flow starts " +
-			"from the beginning, it first sends all old records back. Group offsets on both clusters become " +
-			"meaningless.",
+		Consequence: "Every record is replicated back to its origin in an endless loop. If the flow " +
+			f.ReverseFlow().Name() + " starts from the beginning, it first sends all old records back. Group offsets " +
+			"on both clusters become meaningless.",
 	}
 	fd.AddEvidence("policy of both", policy)
 	fd.AddEvidence("topics in both", flow.JoinTruncated(p.topics, 5))
@@ -107,11 +107,11 @@ func (p loopingTopics) Fixes(check.MergedFinding) []repair.Fix {
 	if repair.DeploymentMode(reverse) == mm2.ModeDedicated {
 		steps = []repair.Step{repair.DisableFlowStep()}
 	}
-	text := "Replicate a topic in only one direction at a time. For a failback, stop the forward flow and note the " +
-		"log end offsets of the topics on " + p.flow.Target + ". While the reverse flow is stopped, make its " +
-		"source connector start from those offsets (" + howToAlterOffsets(reverse) + "). Only then start the " +
-		"reverse flow. To replicate in both directions at once, use the default replication policy, which prefixes " +
-		"target topic names. First stop the loop:"
+	text := "Replicate a topic in only one direction at a time. For a failback, stop " + p.flow.Name() +
+		" and note the log end offsets of the topics on " + p.flow.Target + ". While " + reverse.Name() +
+		" is stopped, make its source connector start from those offsets (" + howToAlterOffsets(reverse) +
+		"). Only then start " + reverse.Name() + ". To replicate in both directions at once, use the default " +
+		"replication policy, which prefixes target topic names. First stop the loop:"
 	return []repair.Fix{{Flow: reverse, Text: text, Steps: steps}}
 }
 

@@ -152,12 +152,12 @@ func (s staleOffsets) describe(row flow.GroupPartition) string {
 	var parts []string
 	add := func(format string, args ...any) { parts = append(parts, fmt.Sprintf(format, args...)) }
 	if s.sourceBeyondEnd {
-		add("a group's offset %d on %s belongs to the old source topic, because the partition now ends at %d",
+		add("a group still has offset %d on %s from the old source topic, but the partition now ends at %d",
 			sourceOffset, f.Source, logEnd(row.SourcePartition()))
 	}
 	if s.targetBeyondEnd {
 		end, _ := row.TargetLogEndOffset()
-		add("a group's offset %d on %s belongs to the old target topic, because the partition now ends at "+
+		add("a group still has offset %d on %s from the old target topic, but the partition now ends at "+
 			"%d", targetOffset, f.Target, end)
 	}
 	if s.targetSkips != nil {

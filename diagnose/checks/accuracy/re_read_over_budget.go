@@ -72,7 +72,7 @@ func (p excessDuplicates) Finding() *finding.Finding {
 	why, bugs := p.whyImprecise()
 	fd := &finding.Finding{
 		Cause: fmt.Sprintf("the group's offset on %s is %d, but its first unconsumed record in %s-%d is at offset "+
-			"%d or higher. At least %d offsets would be consumed again, and the limit is %d (%s). %s",
+			"%d or higher. The group would resume at least %d offsets too early, and the limit is %d (%s). %s",
 			f.Target, p.targetOffset, row.TargetTopicName, row.Part, p.exactAtLeast,
 			p.duplicates, p.limit, limitOrigin, why),
 		Consequence: "A consumer that fails over gets duplicates, but skips no records.",

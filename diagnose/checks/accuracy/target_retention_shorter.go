@@ -55,9 +55,9 @@ type deletedUnconsumedRecords struct {
 func (p deletedUnconsumedRecords) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the group's offset %d on %s corresponds to offset %d or lower in %s-%d, but that "+
-			"partition now starts at "+
-			"%d", row.SourceOffset().OrZero(), f.Source, p.exactAtMost, row.TargetTopicName, row.Part, p.logStart),
+		Cause: fmt.Sprintf("the group is at offset %d on %s, which maps to offset %d or lower in %s-%d, but that "+
+			"partition now starts at %d",
+			row.SourceOffset().OrZero(), f.Source, p.exactAtMost, row.TargetTopicName, row.Part, p.logStart),
 		Consequence: fmt.Sprintf("At least %d offsets that the group has not consumed were deleted on %s. After a "+
 			"failover they are never consumed.", p.logStart-p.exactAtMost, f.Target),
 	}

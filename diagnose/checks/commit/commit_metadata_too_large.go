@@ -105,7 +105,7 @@ func (p oversizedMetadata) Fixes(m check.MergedFinding) []repair.Fix {
 		}
 	}
 	text := fmt.Sprintf("Give the brokers of %s the same metadata limit as those of %s, or make the application "+
-		"commit less metadata. Less metadata helps only once the group commits a new offset.",
+		"commit less metadata. A change to the application helps only once the group commits a new offset.",
 		f.Target, f.Source)
 	return repair.KafkaFix(text, repair.NextCommitWaitMs(f), repair.SetBrokerConfigStep(f.Dst, keyMetadataMax, p.limit, newLimit))
 }

@@ -68,8 +68,8 @@ func failBackFix(f *flow.Flow, rows []flow.GroupPartition) repair.Fix {
 func rewindToExactOffsetsFix(f *flow.Flow, rows []flow.GroupPartition) repair.Fix {
 	return repair.Fix{
 		Mode: mm2.ModeKafka,
-		Text: fmt.Sprintf("If the high offset is left from a failover drill or from a rewind on %s, rewind the group "+
-			"on %s with mm2doctor translate. The group must have no members there. You can "+
+		Text: fmt.Sprintf("If the offset on %[2]s is left over from a drill, or the group was rewound on %[1]s, "+
+			"rewind the group on %[2]s with mm2doctor translate. The group must have no members there. You can "+
 			"undo the rewind.", f.Source, f.Target),
 		Steps: repair.SetExactOffsetsSteps(f, rows, "--allow-rewind"),
 	}

@@ -152,8 +152,8 @@ func (p consumptionOnBoth) Finding() *finding.Finding {
 	source, target := p.onSource, p.onTarget
 	f, group := source.row.Flow, source.row.Group
 	fd := &finding.Finding{
-		Cause: fmt.Sprintf("the group is consuming on both clusters. Between two snapshots, its offset moved from %d "+
-			"to %d on %s. On %s it moved from %d to %d, which matches no known checkpoint",
+		Cause: fmt.Sprintf("the group is consuming on both clusters. While mm2doctor watched, the group's offset "+
+			"moved from %d to %d on %s. Its offset on %s moved from %d to %d, which matches no known checkpoint",
 			source.before, source.now, f.Source, f.Target, target.before, target.now),
 		Consequence: "Both clusters process the same records. If the group briefly has " +
 			"no members on " + f.Target + ", ",
@@ -171,7 +171,7 @@ func (p consumptionOnBoth) Finding() *finding.Finding {
 		fd.AddEvidence("C.down", checkpoint)
 	}
 	if checkpoint > target.now {
-		fd.Consequence += fmt.Sprintf("MirrorMaker 2 moves the group from offset %d to %d, which skips %d offsets.",
+		fd.Consequence += fmt.Sprintf("MirrorMaker 2 raises its offset from %d to %d, so the group skips %d offsets.",
 			target.now, checkpoint, checkpoint-target.now)
 	} else {
 		fd.Consequence += "MirrorMaker 2 may rewind the group to its checkpoints " +

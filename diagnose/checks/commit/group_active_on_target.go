@@ -72,7 +72,7 @@ func (p membersOnTarget) Finding() *finding.Finding {
 	if len(members) > 0 {
 		count = finding.CountWithNoun(len(members), "member")
 	}
-	fd := &finding.Finding{Cause: fmt.Sprintf("group %s is %s on %s with %s", row.Group, state, f.Target, count)}
+	fd := &finding.Finding{Cause: fmt.Sprintf("group %s has %s on %s (state %s)", row.Group, count, f.Target, state)}
 	fd.AddEvidence("state on "+f.Target, string(state))
 	fd.AddEvidence("members", len(members))
 	if offset, ok := row.SourceOffset().Value(); ok {
@@ -123,8 +123,8 @@ func (p membersOnTarget) Fixes(m check.MergedFinding) []repair.Fix {
 	if slices.ContainsFunc(members, func(m snapshot.Member) bool { return m.InstanceID != "" }) {
 		closing += " A static member (group.instance.id) stays in the group until its session times out."
 	}
-	ifMoved := fmt.Sprintf("If %[1]s has taken over: MirrorMaker 2 may rewind %[2]s on %[1]s when the "+
-		"group's consumers restart (KAFKA-19794). Add the group to groups.exclude of %[3]s",
+	ifMoved := fmt.Sprintf("If %[2]s has moved to %[1]s, MirrorMaker 2 may rewind it there when its "+
+		"consumers restart (KAFKA-19794). Add the group to groups.exclude of %[3]s",
 		f.Target, group, f.Name())
 	return []repair.Fix{
 		stopConsumersFix(f, group, memberList(members), closing),

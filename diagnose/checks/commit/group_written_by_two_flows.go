@@ -97,8 +97,8 @@ func (p competingFlow) Finding() *finding.Finding {
 func (p competingFlow) Fixes(m check.MergedFinding) []repair.Fix {
 	f := m.Flow
 	text := fmt.Sprintf("Let only one flow commit the group's offsets on %[1]s. If two applications share the "+
-		"group ID, rename one group. Or add the group to groups.exclude of %[3]s (if the group runs on "+
-		"%[2]s) or of %[4]s (if it does not)",
+		"group ID, rename one group. Or add the group to groups.exclude of %[3]s if the group runs on "+
+		"%[2]s, or of %[4]s if it runs elsewhere",
 		f.Target, f.Source, p.other.Name(), f.Name())
 	return []repair.Fix{excludeGroupsFix(p.other, m.GroupPartitions(), text)}
 }

@@ -69,8 +69,8 @@ func (p unprefixedSubscription) Finding() *finding.Finding {
 func (p unprefixedSubscription) Fixes(check.MergedFinding) []repair.Fix {
 	row, f := p.row, p.row.Flow
 	text := fmt.Sprintf("Subscribe the application on %s to %s as well, or to a pattern that matches both names, "+
-		"such as (.*\\.)?%s. The group already has an offset for the target topic.",
-		f.Target, row.TargetTopicName, row.Topic)
+		"such as (.*\\.)?%s. The group already has an offset in %s to resume from.",
+		f.Target, row.TargetTopicName, row.Topic, row.TargetTopicName)
 	return repair.KafkaFix(text, 0, repair.ManualStep{
 		Text:       "subscribe to " + row.TargetTopicName + ", restart the application, and verify that LAG decreases there",
 		Command:    repair.DescribeGroupCommand(f.Dst, row.Group).Command,

@@ -189,7 +189,8 @@ func (p offsetAhead) likelyReason() string {
 			"committed it. It is left over from an earlier checkpoint that was too high, or from a target topic that "+
 			"was longer", p.logEnd, f.Target)
 	case p.isConsumingOnSource:
-		return fmt.Sprintf("The group is consuming on %s, so its offset on %s is too high", f.Source, f.Target)
+		return fmt.Sprintf("The group is consuming on %s, so a failover does not explain its offset on %s. That "+
+			"offset is too high", f.Source, f.Target)
 	case p.predatesRewind:
 		return fmt.Sprintf("The group's source offset corresponds to at most %d on %s. Run diagnose with --observe "+
 			"to see whether "+

@@ -136,7 +136,7 @@ func (committedEpoch) Fixes(m check.MergedFinding) []repair.Fix {
 		steps = append(steps, repair.RecommitOffsetStep(p.row, p.commit.Offset))
 	}
 	text := "Commit the same offset again without a leader epoch while the group is empty on " + m.Flow.Target + ". " +
-		"kafka-consumer-groups.sh commits no epoch. A tool that copies commits must omit the epoch, which is " +
-		"valid only on the original cluster."
+		"Use kafka-consumer-groups.sh, which commits no epoch. A tool that copies commits must omit the epoch, " +
+		"which is valid only on the original cluster."
 	return repair.KafkaFix(text, 0, steps...)
 }

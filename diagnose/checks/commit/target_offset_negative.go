@@ -70,8 +70,8 @@ func (p negativeCommit) Finding() *finding.Finding {
 	switch p.abortsSync {
 	case tristate.Yes:
 		fd.Bugs = []string{"KAFKA-15607"}
-		fd.Cause += ". This offset aborts every group offset sync with a NullPointerException (KAFKA-15607, fixed in " +
-			"3.5.2, 3.6.1 and 3.7.0)"
+		fd.Cause += ". Because of this offset, MirrorMaker 2 hits a NullPointerException whenever it syncs group " +
+			"offsets (KAFKA-15607, fixed in 3.5.2, 3.6.1 and 3.7.0)"
 		fd.Consequence += " Groups that the same checkpoint task handles after this one get no offsets synced."
 	case tristate.Unknown:
 		fd.Cause += ". In versions up to 3.5.1 and in 3.6.0, this offset aborts every group offset sync with a " +
@@ -88,7 +88,7 @@ func (p negativeCommit) Fixes(m check.MergedFinding) []repair.Fix {
 		return repair.KafkaFix(text, repair.NextCommitWaitMs(f), steps...)
 	}
 	text += " Then restart " + repair.DeploymentPhrasesFor(f).WhatToRestart + " to clear the negative offset from " +
-		"its memory. Version " + mm2.RecommendedRelease.String() + " or later does not have this problem."
+		"its memory. Version " + mm2.RecommendedRelease.String() + " or later needs no such restart."
 	steps = append(steps, repair.RestartStep{flow.CheckpointConnectorClass})
 	return repair.KafkaFix(text, repair.RestartToFirstCommitMs(f), steps...)
 }

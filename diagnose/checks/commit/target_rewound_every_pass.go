@@ -105,13 +105,13 @@ type repeatedRewind struct {
 func (p repeatedRewind) Finding() *finding.Finding {
 	row, f := p.row, p.row.Flow
 	groupType, to := groupTypeOnTarget(f, row.Group), row.Checkpoint().OrZero().Downstream
-	why := fmt.Sprintf("This version of MirrorMaker 2 cannot read the state of a %s group on %s, so it overwrites "+
-		"the offset with the checkpoint every %d s", groupType, f.Target, syncIntervalSeconds(f))
+	why := fmt.Sprintf("This version of MirrorMaker 2 cannot read the state of groups of type `%s` on %s, so it "+
+		"overwrites the offset with the checkpoint every %d s", groupType, f.Target, syncIntervalSeconds(f))
 	fd := &finding.Finding{
 		Severity: finding.Warning,
 		Cause:    fmt.Sprintf("the offset on %s will be rewound from %d to %d. %s", f.Target, p.from, to, why),
 		Consequence: fmt.Sprintf("If the group has moved to %s, MirrorMaker 2 rewinds the group by %d offsets "+
-			"whenever the consumers stay stopped for one sync interval.", f.Target, p.from-to),
+			"whenever the consumers stay stopped for sync.group.offsets.interval.seconds.", f.Target, p.from-to),
 	}
 	fd.AddEvidence("type on "+f.Target, string(groupType))
 	fd.AddEvidence("T", row.TargetOffset().OrZero())

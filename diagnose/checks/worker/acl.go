@@ -280,7 +280,7 @@ func (d aclDenial) describeACLs(fd *finding.Finding, c *flow.Cluster, denied []f
 		return fmt.Sprintf("the brokers of %s deny %s to the credentials in MirrorMaker 2's configuration",
 			c.Alias, missing)
 	}
-	return fmt.Sprintf("the ACLs on %s do not grant %s this access: %s", c.Alias, principal, missing) +
+	return fmt.Sprintf("the ACLs on %s do not grant %s to %s", c.Alias, missing, principal) +
 		hiddenExceptionsText(d.flow, c, denied)
 }
 
@@ -422,7 +422,7 @@ func (p commitDenial) Finding() *finding.Finding {
 		row.Group, f.Target, flow.FormatOffsetOrNone(targetOffset, hasOffset), checkpoint.Downstream)
 	fd.Consequence = "After a failover, the group resumes from an old offset, or uses auto.offset.reset if it has " +
 		"no offset. The broker rejects MirrorMaker 2's commits (GROUP_AUTHORIZATION_FAILED or " +
-		"TOPIC_AUTHORIZATION_FAILED). Versions before 3.4.0 log no error."
+		"TOPIC_AUTHORIZATION_FAILED). Before 3.4.0, MirrorMaker 2 does not log these errors."
 	fd.AddEvidence("C", f.Model.FormatCheckpoint(checkpoint))
 	fd.Observed = append(fd.Observed, flow.TargetOffsetEvidence(targetOffset, hasOffset))
 	fd.Confirm(repair.DescribeGroupCommand(f.Dst, row.Group))

@@ -122,7 +122,7 @@ func (p frequentTaskRestarts) Finding() *finding.Finding {
 			"connector itself kept running", len(p.starts), period, gap),
 	}
 	if p.isCausedByGroupChanges() {
-		fd.Cause += ". The list of consumer groups changed at the same time. MirrorMaker 2 restarts all checkpoint " +
+		fd.Cause += ". The list of consumer groups also changed. MirrorMaker 2 restarts all checkpoint " +
 			"tasks whenever it finds an added or removed group"
 	}
 	p.describeConsequence(fd)

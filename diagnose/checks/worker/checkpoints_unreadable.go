@@ -87,8 +87,8 @@ func badRecordsAreOld(c snapshot.CheckpointSummary) bool {
 // the cause.
 func unreadableCheckpointsFinding(f *flow.Flow, c snapshot.CheckpointSummary) *finding.Finding {
 	fd := &finding.Finding{
-		Consequence: "Since version 3.7.1, MirrorMaker 2 skips unreadable checkpoints on startup. If one has a null " +
-			"value, MirrorMaker 2 starts without its checkpoint history.",
+		Consequence: "Since version 3.7.1, MirrorMaker 2 skips unreadable checkpoints on startup. If such a record " +
+			"has a null value, MirrorMaker 2 fails to load its earlier checkpoints, and starts without them.",
 	}
 	if c.BadCount > 0 {
 		addBadRecordEvidence(fd, c.Topic, c.BadRecords, c.BadCount)

@@ -178,7 +178,8 @@ func (p driftedConfig) Finding() *finding.Finding {
 	if start, isRunning := f.ConnectorStartTime(flow.CheckpointConnectorClass); isRunning {
 		fd.AddEvidence("connector started", finding.FormatAge(now-start)+" ago")
 	}
-	fd.Cause = "the running MirrorMaker 2 and the file differ in these settings: " + flow.JoinTruncated(keys, 5)
+	fd.Cause = "these settings differ between the configuration file and the running MirrorMaker 2: " +
+		flow.JoinTruncated(keys, 5)
 	if slices.ContainsFunc(keys, func(key string) bool { return slices.Contains(TopicNamingKeys, key) }) {
 		fd.Consequence = "Some settings in the file are not in effect. mm2doctor looked for the topic names that " +
 			"follow from the file, but the running configuration uses other names. Topics reported as missing may " +
@@ -246,8 +247,8 @@ func (p driftedConfig) describeDedicated(fd *finding.Finding) {
 	}
 	switch {
 	case version.IsZero() || version.AtLeast(3, 6, 2):
-		fd.Cause += ". Or the leader node could not apply the file, and logged `Failed to configure`. For example, " +
-			"versions since 3.9.0 reject emit.checkpoints.enabled=false"
+		fd.Cause += ". Or the leader node could not apply the file, and logged `Failed to configure`. Since 3.9.0, " +
+			"one cause of that error is emit.checkpoints.enabled=false"
 	case version.Before(3, 5, 0):
 		fd.Bugs = []string{"KAFKA-15372", "KAFKA-9981"}
 	default:

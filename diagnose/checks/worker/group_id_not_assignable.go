@@ -34,8 +34,8 @@ type unsupportedGroupID struct {
 func (p unsupportedGroupID) Finding() *finding.Finding {
 	f := p.flow
 	fd := &finding.Finding{
-		Cause: "MirrorMaker 2 cannot pass this group ID to its tasks, because " + p.why +
-			". The tasks get their groups as a comma-separated list (task.assigned.groups)",
+		Cause: "the group ID cannot be passed to a checkpoint task, because " + p.why +
+			". Checkpoint tasks get their groups as a comma-separated list (task.assigned.groups)",
 		Consequence: "No version of MirrorMaker 2 translates the group's offsets.",
 	}
 	if f.SelectedByFlag.Groups {

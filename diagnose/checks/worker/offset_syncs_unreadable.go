@@ -44,8 +44,8 @@ func (p unreadableSyncs) Finding() *finding.Finding {
 	if p.stopsTranslation {
 		fd.Severity = finding.Error
 		fd.Cause += "Since version 3.4.1, a checkpoint task translates nothing if it reads a null key or value at " +
-			"startup (NullPointerException). A task that is already running stops reading offset syncs, or since " +
-			"version 3.9.0 loses some of them"
+			"startup (NullPointerException). From 3.4.1 to 3.8, a running task stops reading offset syncs at " +
+			"such a record. Since 3.9.0, it only loses some of them"
 		fd.Consequence = "Offset translation stops although MirrorMaker 2 reports RUNNING."
 	} else {
 		fd.Severity = finding.Warning
@@ -64,8 +64,8 @@ func (p unreadableSyncs) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
 	text := "Find and stop the other producer; only MirrorMaker 2 may write to the topic. Then stop " +
 		repair.DeploymentPhrasesFor(f).WhatToRestart + ", delete the topic, and start replication again. The topic " +
-		"is recreated, and each partition's next record triggers an offset sync. For groups that are behind that " +
-		"record, set the offsets with mm2doctor translate."
+		"is recreated, and each partition's next record triggers an offset sync. If a group has not reached " +
+		"that record yet, set its offsets with mm2doctor translate."
 	steps := repair.WrapInStopAndStart(flow.SourceAndCheckpointConnectors, repair.DeleteOffsetSyncsTopicStep())
 	steps = append(steps, repair.SetExactOffsetsSteps(f, f.GroupPartitions)...)
 	return repair.MM2Fix(text, f.OffsetFlushDeadlineMs()+repair.RestartToFirstCommitMs(f), steps...)

@@ -104,7 +104,7 @@ func (p stoppedProcess) Finding() *finding.Finding {
 	fd := &finding.Finding{
 		Title:       "MirrorMaker 2 is not running",
 		Slug:        slugs.MM2NotRunning,
-		Cause:       p.why + ": it is not running",
+		Cause:       p.why + ". This shows that MirrorMaker 2 is not running",
 		Consequence: "Neither records nor offsets are being replicated; the data on " + f.Target + " is stale.",
 	}
 	if ageMs, intervalMs, ok := f.HeartbeatAgeAndIntervalMs(); ok {

@@ -195,8 +195,8 @@ func (p silentTask) Finding() *finding.Finding {
 	first, groups := p.due[0], p.groups()
 	expected, _ := first.ExpectedCheckpoint(first.Checkpoint().OrZero().Upstream)
 	fd := p.findingWithCause(fmt.Sprintf("the checkpoint task has been running for %s without writing any "+
-		"checkpoint, although %s should have received one. For example, %s should have a checkpoint for %s-%d at "+
-		"offset %d. Either the task did not load its offset syncs, or its poll loop is failing",
+		"checkpoint, although %s should have received one. For example, %s should have a checkpoint for %s-%d with "+
+		"target offset %d. Either the task did not load its offset syncs, or its poll loop is failing",
 		finding.FormatAge(p.flow.Model.SnapshotEndMs-p.start), finding.CountWithNoun(len(groups), "group"),
 		first.Group, first.Topic, first.Part, expected.TargetOffset))
 	fd.AddEvidence("groups that had to get one", flow.JoinTruncated(groups, 5))
