@@ -8,14 +8,15 @@ import (
 // effectOfAspect says what happens if an aspect changes. Each text continues a sentence that begins with a condition.
 var effectOfAspect = [...]string{
 	runningConnectors: "the following fix starts or stops a flow or one of its connectors.",
-	sourceOffsets: "the following fix makes it lose track of its stored source offsets, so every record is " +
-		"replicated again.",
+	sourceOffsets: "the following fix makes MirrorMaker 2 lose track of its stored source offsets, so every " +
+		"record is replicated again.",
 	clusterAddresses: "the following fix makes it connect to other brokers. If those brokers belong to another " +
-		"cluster, MirrorMaker 2's stored offsets are missing or wrong on that cluster.",
+		"cluster, MirrorMaker 2 then finds no stored offsets, or offsets that are wrong for that cluster.",
 	topicNaming: "the following fix can rename the target topics and the internal topics. The old topics then get " +
 		"no more records, and consumers have to move to the new ones.",
-	workerState: "the following fix changes the worker's group or storage topics. Workers with and without the fix " +
-		"do not form one Connect cluster, and can replicate the same records twice.",
+	workerState: "the following fix changes the worker's group or storage topics. Workers that have the fix do " +
+		"not join the Connect cluster of workers that lack it. The two sets of workers can then replicate " +
+		"the same records twice.",
 	offsetSyncs: "the following fix makes it stop using the existing offset syncs. A group then gets no checkpoint " +
 		"while its offset is below the first new offset sync.",
 	replicatedTopics: "the following fix changes which topics are replicated.",

@@ -156,7 +156,7 @@ func TestMessagesFitTheFile(t *testing.T) {
 		{"an old name for all flows has none", head + "topics.blacklist = x\n", "removed-key", "", "Use topics.exclude instead of topics.blacklist.", ""},
 		{"a misspelt name for all flows has none", head + "offset.syncs.topic.location = target\n", "misspelt-key", "", "Use offset-syncs.topic.location instead of offset.syncs.topic.location.", ""},
 		{"a class of one's own may read the key", head + "topic.filter.class = com.example.F\ntopic.filter.allow = x\n", "unknown-key", "", "Keep the line", "no effect"},
-		{"no separator, and names kept", head + identityLine + "replication.policy.separator =\n", "blank-separator", "does not need an empty separator", "Remove the line.", "nothing separates the alias"},
+		{"no separator, and names kept", head + identityLine + "replication.policy.separator =\n", "blank-separator", "already keeps topic names unchanged", "Remove the line.", "nothing separates the alias"},
 		{"a setting of the worker behind a flow", head + "east->west.offset.flush.interval.ms = 1000\n", "no-effect-key", "", "Use west.offset.flush.interval.ms", ""},
 		{"names kept both ways, lists apart", pair + "enabled = true\na->b.sync.group.offsets.enabled = true\na->b.topics = x.*\nb->a.topics = y.*\n" + identityLine, "two-way-flows", "Only their topic filters", "", "DefaultReplicationPolicy"},
 		{"a class of one's own both ways", pair + "enabled = true\na->b.sync.group.offsets.enabled = true\nreplication.policy.class = com.example.P\n", "two-way-flows", "how the replication policy names topics", "", "DefaultReplicationPolicy"},

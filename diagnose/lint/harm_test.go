@@ -79,7 +79,7 @@ func TestHarmDependsOnReleaseAndFlow(t *testing.T) {
 	for _, c := range []slugCase{
 		{"always earliest", latest, middle, mm2.V(2, 7, 2), "", ""},
 		{"seeks to 0", latest, middle, mm2.V(3, 6, 1), "5:warning", "whose first records are deleted"},
-		{"does not seek", latest, middle, mm2.V(3, 6, 2), "5:warning", "any partition that is new"},
+		{"does not seek", latest, middle, mm2.V(3, 6, 2), "5:warning", "in a new partition, or a partition whose"},
 		{name: "no advice to apply a harmful value", file: oneFlow + "a->b.producer.acks = 1", slug: "no-effect-key",
 			want: "5:info", text: "Remove the line. Where this value takes effect"},
 		{name: "one replica", file: threeBrokers + "replication.factor = 1", slug: low, want: "5:warning"},

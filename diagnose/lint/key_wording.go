@@ -119,8 +119,9 @@ var keyWordings = map[keyFault]keyWording{
 	misspeltTransactionalID: {
 		slug:     slugs.UnknownKey,
 		severity: finding.Warning,
-		cause: "The Kafka {client} has no setting {key}. This {client} must not use its own transactions. " +
-			"Exactly-once is configured on the worker (exactly.once.source.support).",
+		cause: "The Kafka {client} has no setting {key}. Do not set transactional.id either, because this " +
+			"{client} must not use its own transactions. Exactly-once is configured on the worker " +
+			"(exactly.once.source.support).",
 	},
 	keyOfOtherClient: {
 		slug:     slugs.UnknownKey,

@@ -85,8 +85,8 @@ func (p disagreeingConnectors) describe() draft {
 		format = "The separator in internal topic names is set to %s for the source connector, but %s for the checkpoint connector"
 		d.consequence = "The two connectors use different offset-syncs topics."
 	case p.onlyInInternalNames:
-		format = "The source connector's separator (%s) differs from the checkpoint connector's (%s), so their " +
-			"internal topic names differ"
+		format = "The source connector puts %s between the parts of internal topic names, but the checkpoint " +
+			"connector puts %s there"
 		d.consequence = "The two connectors use different offset-syncs topics, so no offsets are translated."
 	default:
 		format = "The source connector puts %s between alias and topic, but the checkpoint connector puts %s there"

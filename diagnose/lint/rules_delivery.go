@@ -183,7 +183,7 @@ type unsafeDelivery struct {
 
 func (p unsafeDelivery) describe() draft {
 	f := p.setting.flow
-	unpositioned := "any partition that is new or whose stored offset is out of range"
+	unpositioned := "a new partition, or a partition whose stored offset is out of range"
 	if !f.setup.mayBeAtLeast(3, 6, 2) { // the source task seeks to offset 0 if none is stored (KAFKA-13988)
 		unpositioned = "a new partition whose first records are deleted, or one whose stored offset is out of range"
 	}
@@ -196,7 +196,7 @@ func (p unsafeDelivery) describe() draft {
 		severity: finding.Warning,
 		at:       p.setting.location(),
 		flow:     f.Name(),
-		cause: fmt.Sprintf("%s is set to %s, so %s.", p.rule.key, printable(strings.TrimSpace(p.setting.Value)),
+		cause: fmt.Sprintf("%s is set to %q, so %s.", p.rule.key, printable(strings.TrimSpace(p.setting.Value)),
 			strings.ReplaceAll(p.rule.cause, "{unpositioned}", unpositioned)),
 		consequence: p.rule.harm,
 		fixes:       fixes,

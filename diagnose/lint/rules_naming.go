@@ -150,8 +150,8 @@ func (p blankSeparator) describe() draft {
 		fixes:       f.setup.keepNamesFix(),
 	}
 	if p.keepsNames {
-		d.cause = "replication.policy.separator is empty. Your replication policy does not need an empty " +
-			"separator to keep topic names unchanged."
+		d.cause = "replication.policy.separator is empty. That is unnecessary, because your replication " +
+			"policy already keeps topic names unchanged."
 		d.fixes = f.setup.textOnlyFix("Remove the line.")
 	}
 	if p.isInInternalNames {

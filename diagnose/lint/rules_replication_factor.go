@@ -227,7 +227,8 @@ func (r replicationFactor) exceedsOthers() bool {
 }
 
 func (r replicationFactor) describeBrokerCount() string {
-	return fmt.Sprintf("the bootstrap servers of %s list %s", r.cluster, finding.CountWithNoun(int(r.addresses), "broker"))
+	return fmt.Sprintf("the bootstrap server list of %s has %s", r.cluster,
+		finding.CountWithNoun(int(r.addresses), "broker"))
 }
 
 // topicNotCreated is the consequence of too high a factor. MirrorMaker 2 creates its topics in a startup job, and keeps

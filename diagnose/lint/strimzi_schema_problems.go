@@ -104,7 +104,8 @@ func (p unknownField) describe() draft {
 	if similar := suggestName(p.field.Key, p.known); similar != "" && len(fixes[0].Steps) == 0 {
 		observed = property("meantKey", p.path+similar)
 	}
-	cause := fmt.Sprintf("%s of KafkaMirrorMaker2 has no field %s%s. %s", p.setup.schema().api, p.path, p.field.Key, hint)
+	cause := fmt.Sprintf("KafkaMirrorMaker2 (API version %s) has no field %s%s. %s",
+		p.setup.schema().api, p.path, p.field.Key, hint)
 	return draft{
 		slug:        slugs.StrimziUnknownField,
 		severity:    finding.Error,

@@ -174,7 +174,7 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 		switch c.Kind {
 		case plan.CaveatUncommittedPartitions:
 			if c.Subjects[0].Records != nil && !startsAtEnd(p) {
-				c.Message += "; --accept " + AcceptStartAtEnd + " skips these records"
+				c.Message += ". To skip these records, add --accept " + AcceptStartAtEnd
 			}
 			notes = append(notes, c.Message)
 		case plan.CaveatExcludedGroups, plan.CaveatUnknownGroups, plan.CaveatExcludedTopics:

@@ -65,8 +65,9 @@ func (r *route) missingTopicsObstacle(ctx context.Context, p *plan.Plan) []Obsta
 		ID:     MissingTopics,
 		Title:  fmt.Sprintf("Topics that your producers will write to are missing on %q", r.toInfo.Alias),
 		Topics: topics,
-		Cause: "after the move, your producers write to these topics, but MirrorMaker 2 creates only topics " +
-			"with a cluster alias as prefix. No group offset can be set in a missing topic",
+		Cause: "after the move, your producers write to these topics, but MirrorMaker 2 does not create them. " +
+			"It creates only topics whose names begin with a cluster alias. No group offset can be set in a missing " +
+			"topic",
 		Impact: "A group with auto.offset.reset=latest skips the records that reach these topics before the " +
 			"group starts.",
 		Fix:          fix,

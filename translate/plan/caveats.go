@@ -66,8 +66,8 @@ func (p *planner) reportExcluded() {
 		remedy = "--include-streams"
 	}
 	if ids := slices.Concat(filtered, streams); len(ids) > 0 {
-		p.addCaveat(CaveatExcludedGroups, groupSubjects(ids), "this plan excludes %s: %s. To include such groups, "+
-			"add %s", finding.CountWithNoun(len(ids), "group"), abbreviatedList(ids), remedy)
+		p.addCaveat(CaveatExcludedGroups, groupSubjects(ids), "this plan excludes %s: %s. To include excluded "+
+			"groups, add %s", finding.CountWithNoun(len(ids), "group"), abbreviatedList(ids), remedy)
 	}
 	switch ids, state := p.exclusions[excludedWithoutStoredOffsets], p.sel.State; {
 	case len(ids) > 0:
@@ -88,8 +88,8 @@ func (p *planner) reportExcluded() {
 			subjects, readers = append(subjects, CaveatSubject{Group: id, Topic: topic}), append(readers, id)
 		}
 	}
-	p.addCaveat(CaveatExcludedTopics, subjects, "this plan omits the offsets that %s committed in %s (-v shows why)",
-		abbreviatedList(readers), abbreviatedList(topics))
+	p.addCaveat(CaveatExcludedTopics, subjects, "this plan omits the committed offsets in %s (-v shows why). "+
+		"Affected groups: %s", abbreviatedList(topics), abbreviatedList(readers))
 }
 
 func (p *planner) selectsAll() bool {
@@ -112,14 +112,14 @@ func (p *planner) reportUncommitted() {
 			}
 			if absent := p.uncommittedPartitions(rows[:n]); len(absent) > 0 {
 				subjects, total = append(subjects, CaveatSubject{Group: g.group.Group, Topic: first.row.Topic, Partitions: absent}), total+len(absent)
-				names = append(names, "group "+g.group.Group+" in topic "+first.row.Topic)
+				names = append(names, first.row.Topic+" for group "+g.group.Group)
 			}
 			rows = rows[n:]
 		}
 	}
 	if total > 0 {
 		p.addCaveat(CaveatUncommittedPartitions, subjects, "this plan leaves out %s without a committed offset on "+
-			"the source (%s). "+
+			"the source (in %s). "+
 			"In such a partition, auto.offset.reset decides where the group starts, unless the group already has "+
 			"an offset on %s",
 			finding.CountWithNoun(total, "partition"), abbreviatedList(names), p.to.Alias)

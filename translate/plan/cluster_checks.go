@@ -179,8 +179,8 @@ func (p *planner) checkDirection() *Refusal {
 			Reason: fmt.Sprintf("the checkpoints topic of %s should be on the target cluster, but is on the source "+
 				"cluster %s (%s)",
 				f.Name(), x.Cluster, x.Topic),
-			Fix: "Run mm2doctor diagnose. Probably source and target are swapped, or the Connect worker uses the " +
-				"source cluster (MM2D-211)",
+			Fix: "Run mm2doctor diagnose. Probably source and target are swapped, or the Connect worker writes to " +
+				"the source cluster (MM2D-211)",
 		}
 	}
 	if file, isKnown := f.FileConfig.Get(); isKnown == snapshot.Known && !file.Enabled && p.sel.Reverse {

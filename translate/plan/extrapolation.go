@@ -113,7 +113,7 @@ func (d *Draft) maySkipRefusal(r *Row, at int64) *Refusal {
 		because += ": versions up to 3.4.0 extrapolate offsets"
 	default:
 		because = "the MirrorMaker 2 version is unknown, and checkpoints from version 3.4.0 or earlier can make a " +
-			"group skip records. The plan can take its offsets only from the checkpoints"
+			"group skip records. The plan has no other way to translate the offsets"
 		next = "Add --mm2-version with your MirrorMaker 2 version, such as 3.9.1. If you do not know the " +
 			"version, " + next
 	}

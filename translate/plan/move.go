@@ -247,7 +247,7 @@ func (p *planner) reportUncommittedRecords() {
 				Records:    &x.uncommittedRecords,
 				Estimated:  true,
 			})
-			names, total = append(names, "group "+g.group.Group+" in topic "+x.row.Topic), total+x.uncommittedRecords
+			names, total = append(names, x.row.Topic+" for group "+g.group.Group), total+x.uncommittedRecords
 		}
 	}
 	if total == 0 {
@@ -257,7 +257,8 @@ func (p *planner) reportUncommittedRecords() {
 	if p.sel.Move.StartsAtEnd {
 		effect = "start at the end of these partitions, and skip"
 	}
-	p.addCaveat(CaveatUncommittedPartitions, subjects, "there is no committed offset in %s (%s). The groups %s up to %s",
+	p.addCaveat(CaveatUncommittedPartitions, subjects, "there is no committed offset in %s (of %s). After the move, "+
+		"the groups %s up to %s",
 		finding.CountWithNoun(len(subjects), "partition"), abbreviatedList(names), effect,
 		finding.CountWithNoun(int(total), "record"))
 }
@@ -288,8 +289,8 @@ func (p *planner) reportProducerTopics() {
 	}
 	if len(subjects) > 0 {
 		p.addCaveat(CaveatProducerTopics, subjects, "this plan covers only the replicated topics. It sets no "+
-			"offset in %s on %s, so auto.offset.reset decides where groups start there. If your producers will "+
-			"write there, use mm2doctor cutover", abbreviatedList(topics), p.to.Alias)
+			"offset in %s on %s, so groups start in those topics according to auto.offset.reset. If your producers "+
+			"will write to those topics, use mm2doctor cutover", abbreviatedList(topics), p.to.Alias)
 	}
 }
 

@@ -188,8 +188,8 @@ func (d *Draft) checkSkipAndRewind(g *groupDraft, x *rowDraft) {
 		}
 		next := fmt.Sprintf("If the group has failed over and really processed these records on %s, do not "+
 			"rewind it. Add --allow-rewind if a failover drill or MirrorMaker 2 committed a wrong offset, or if "+
-			"the group was rewound on %s. In those cases, the group would otherwise skip %s. Other groups are "+
-			"not affected", d.to.Alias, d.from.Alias, duplicates)
+			"the group was rewound on %s. In those cases, keeping the current offset would skip %s. Other "+
+			"groups are not affected", d.to.Alias, d.from.Alias, duplicates)
 		c, st := x.checkpoint.Get()
 		isCheckpoint := st == snapshot.Known && c.Downstream == b.Offset
 		isDoubtful := isCheckpoint && (d.mayBeExtrapolated(c.Time) || row.ResumeAt != nil)

@@ -184,7 +184,7 @@ func writeLinkedSets(out *layout.FieldWriter, x *cutover.Readiness, o Options) {
 	}
 	if len(x.UnconsumedTopics) > 0 {
 		out.Field(layout.Field{Label: "topics", Text: "no group consumes " + o.names(x.UnconsumedTopics) +
-			". To move a topic's producers anyway, name the topic with --topic."})
+			". To include such a topic and its producers in the move, name it with --topic."})
 	}
 }
 

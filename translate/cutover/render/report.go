@@ -365,9 +365,9 @@ func hasNoUnexplainedDifference(c *cutover.Comparison) bool {
 }
 
 func describeComparison(c *cutover.Comparison) string {
-	text := "compared the records of this move in full: "
+	text := "mm2doctor compared all records of this move on both clusters: "
 	if slices.ContainsFunc(c.Topics, func(t cutover.TopicComparison) bool { return t.IsSample }) {
-		text = "compared a sample of the records of this move: "
+		text = "mm2doctor compared a sample of this move's records on both clusters: "
 	}
 	text += count(int(c.Counts[compare.Same]), "record") + " identical, " + describeDifferences(c.Counts)
 	for _, t := range c.Topics {

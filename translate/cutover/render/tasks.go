@@ -73,8 +73,8 @@ func describeTask(t *cutover.Task, o Options) (text, back string) {
 	case cutover.TaskExcludeGroups:
 		return fmt.Sprintf("MirrorMaker 2 (%s) can still overwrite the offsets of these groups on %q whenever "+
 			"their consumers are stopped: %s. Once the fix below has taken effect, keep the consumers running for "+
-			"%s. The "+
-			"previous checkpoint task can still commit offsets for that long.", flow, t.To, groups, oldTaskTime), ""
+			"%s. The checkpoint task from before the fix can still commit offsets for that long.",
+			flow, t.To, groups, oldTaskTime), ""
 	case cutover.TaskAwaitOldTask:
 		return fmt.Sprintf("Keep these groups running for another %s: %s. The checkpoint task of %s has just been replaced, "+
 			"and the old one may still change their offsets while they are stopped.", oldTaskTime, groups, flow), ""
