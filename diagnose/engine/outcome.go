@@ -334,11 +334,11 @@ func summarizeOutcomes(r *finding.Report, budget int64) {
 		if unknown > 0 {
 			headline += fmt.Sprintf(" (%d unknown)", unknown)
 		}
-		example := worst.Group + " " + worst.Text
+		example := "Group " + worst.Group + " " + worst.Text
 		if s.ExpectedGroups-s.ResumingGroups-waiting > 1 {
-			example = "for example, " + example
+			example = "For example, " + worst.Group + " " + worst.Text
 		}
-		setSummaryText(s, headline, "; ", example)
+		setSummaryText(s, headline, ". ", example)
 	}
 }
 

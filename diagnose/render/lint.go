@@ -72,8 +72,8 @@ func (b lintBlock) cause() string {
 		return b[0].Cause
 	}
 	_, statement := splitCause(b[0])
-	return strings.Join(settings[:last], ", ") + " and " + settings[last] + " share one problem. Each setting " +
-		statement
+	names := strings.Join(settings[:last], ", ") + " and " + settings[last]
+	return "This applies to " + names + ": the setting " + statement
 }
 
 // lintBlocks groups the findings to show, in the order in which each cause first appears.

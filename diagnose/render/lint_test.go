@@ -103,7 +103,7 @@ func TestSameStatementAboutSeveralSettingsIsOneCause(t *testing.T) {
 	for _, block := range r.lintBlocks(false) {
 		causes = append(causes, block.cause())
 	}
-	if want := []string{"x.y and z share one problem. Each setting has no effect.", "w has no effect."}; !slices.Equal(causes, want) {
+	if want := []string{"This applies to x.y and z: the setting has no effect.", "w has no effect."}; !slices.Equal(causes, want) {
 		t.Errorf("got %q, want %q", causes, want)
 	}
 }

@@ -38,7 +38,7 @@ func (p *printer) printOverview() {
 	if !p.omits(omitSubjects) {
 		p.field("Where", p.subjectsOf(f))
 	}
-	p.field("Impact", p.shortened(p.prose(p.impact(f))))
+	p.field("Impact", p.shortenedImpact(f))
 	isConnection := finding.IsConnectionCode(f.Code) // the text of its error is the only evidence
 	if isConnection {
 		p.field("Cause", p.prose(f.Cause))
@@ -100,9 +100,21 @@ func (p *printer) impact(f *finding.Finding) string {
 		return f.Consequence + " Separately: " + s.Headline + "."
 	}
 	if text := p.failoverSummary(); text != "" && !p.allGroupsResume() {
-		return "If you fail over now: " + text
+		return failoverLead + text
 	}
 	return f.Consequence
+}
+
+const failoverLead = "If you fail over now, "
+
+// shortenedImpact keeps the sentence after a count of groups, because it says what the worst of them would lose.
+func (p *printer) shortenedImpact(f *finding.Finding) string {
+	text := p.prose(p.impact(f))
+	count := failoverLead + p.prose(p.report.Summary.Headline) + ". "
+	if worst, hasCount := strings.CutPrefix(text, count); hasCount {
+		return count + p.shortened(worst)
+	}
+	return p.shortened(text)
 }
 
 func (p *printer) failoverSummary() string { return p.report.Summary.Text }

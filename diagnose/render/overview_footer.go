@@ -84,7 +84,7 @@ func (p *printer) firstNotChecked() {
 	n := &p.report.NotChecked[0]
 	text := strings.TrimRight(p.prose(n.Why), ".")
 	if more := len(p.report.NotChecked) - 1; more > 0 {
-		text += fmt.Sprintf(". -v lists %d more checks that could not run", more)
+		text += ". -v lists " + finding.CountWithNoun(more, "more check") + " that could not run"
 	}
 	p.field("unknown", text)
 }

@@ -54,6 +54,9 @@ func (p *printer) stageLines(flow string) (lines []stageLine) {
 		if stage.ShortText != "" && term.DisplayWidth(text) > p.Screen.TextWidth()-overviewLabelWidth-stageNameWidth {
 			text = p.prose(stage.ShortText) // -v shows the full text
 		}
+		if status == "unknown" && len(stage.Facts) > 0 && len(stage.Codes) == 0 { // its counts alone would look like good news
+			text = "could not be confirmed (" + text + ")"
+		}
 		switch {
 		case !hasFinding:
 			lines = append(lines, stageLine{status, text, []string{name}})

@@ -66,7 +66,7 @@ func TestPageOrder(t *testing.T) {
 	r.NotChecked = []finding.NotChecked{{Check: "MM2D-402", Why: "records were not compared"}}
 	samples := map[string][]finding.LagSample{"a->b": minuteSamples(0, 70)}
 	page := pageOf(t, r, PageOptions{Samples: samples, RerunCommand: "mm2doctor diagnose x"})
-	wantPageTexts(t, page, "BROKEN a->b: Offsets cannot be synced", "If you fail over now: audit would skip 12 records",
+	wantPageTexts(t, page, "BROKEN a->b: Offsets cannot be synced", "If you fail over now, audit would skip 12 records",
 		"2026-03-02 14:02:19 UTC",
 		"replication lag at least 70 records, at least 45 s", "checkpoints ok", "group offsets broken Offsets cannot be synced",
 		"accuracy unknown",

@@ -43,8 +43,8 @@ func ReplicateFromStartFix(f *flow.Flow, partitions []flow.GroupPartition, first
 	}
 	stopped, steps := []string{flow.SourceConnectorClass}, []Step{deleteSourceOffsetsStep{partitions: partitions, withOffsetSyncs: mapped}}
 	if mapped {
-		fix.Text += " The steps also delete the offset syncs and checkpoints. Group offsets in other topics are " +
-			"kept. MirrorMaker 2 syncs them again once those topics get new records."
+		fix.Text += " This fix also deletes the offset syncs and checkpoints. Group offsets in all other " +
+			"replicated topics are kept. MirrorMaker 2 syncs them again once those topics get new records."
 		fix.Steps = append([]Step{CaptureSnapshotStep(f)}, fix.Steps...)
 		stopped, steps = flow.SourceAndCheckpointConnectors, append(steps, DeleteOffsetSyncsTopicStep(), DeleteCheckpointsTopicStep())
 	}

@@ -99,7 +99,7 @@ func (l *Log) verdictChanges(r *finding.Report) []Event {
 	if len(r.Findings) > 0 && (message == "" || r.Summary.Verdict == finding.VerdictBroken) {
 		title := finding.LookupCode(r.Findings[0].Code).Title
 		if message != "" {
-			title += ". If you fail over now: "
+			title += ". If you fail over now, "
 		}
 		message = title + message
 	}

@@ -26,7 +26,7 @@ var offsetCodes = []CodeInfo{
 		Slug:     slugs.GroupFilteredOut,
 		Severity: Warning,
 		Stage:    StageCheckpoints,
-		Title:    "The group is excluded by groups or groups.exclude",
+		Title:    "A group is excluded by the groups or groups.exclude setting",
 	},
 	{
 		Code:     codes.GroupTopicFilteredOut,
@@ -303,7 +303,7 @@ var offsetCodes = []CodeInfo{
 		Slug:     slugs.SyncTooOldToExtrapolate,
 		Severity: Error,
 		Stage:    StageAccuracy,
-		Title:    "An old MirrorMaker 2 extrapolated from a stale offset sync",
+		Title:    "An old MirrorMaker 2 version estimated an offset too high",
 	},
 	{
 		Code:     codes.OffsetFromEarlierTopic,

@@ -127,7 +127,8 @@ func (p untranslatableOffset) Finding() *finding.Finding {
 
 func (untranslatableOffset) Fixes(m check.MergedFinding) []repair.Fix {
 	text := fmt.Sprintf("Set the group's offsets with mm2doctor translate, or let the group keep consuming. "+
-		"MirrorMaker 2 syncs the offset once the group has passed the oldest offset sync on %s. A restart does not "+
+		"MirrorMaker 2 translates the offset once the group has consumed past the oldest offset sync on %s. A "+
+		"restart does not "+
 		"restore lost offset syncs.", m.Flow.Source)
 	return repair.KafkaFix(text, 0, repair.SetExactOffsetsSteps(m.Flow, m.GroupPartitions())...)
 }

@@ -109,7 +109,8 @@ func (p membersOnTarget) describeBlockedCommit(fd *finding.Finding) {
 	}
 	fd.AddEvidence("waiting", fmt.Sprintf("%s = %d", origin, p.blocked.offset))
 	fd.Cause += fmt.Sprintf(". The broker rejects MirrorMaker 2's commit while the group has members "+
-		"(UNKNOWN_MEMBER_ID). The group's offset stays at %s instead of %d", targetOffsetText(p.row), p.blocked.offset)
+		"(UNKNOWN_MEMBER_ID). The group's offset there stays at %s, although it should advance to "+
+		"%d", targetOffsetText(p.row), p.blocked.offset)
 	fd.Consequence = "The group's offsets on " + f.Target + " no longer follow those on " + f.Source + ". After a " +
 		"failover, the group continues from the offsets that its consumers on " + f.Target + " commit."
 }

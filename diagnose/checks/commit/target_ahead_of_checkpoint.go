@@ -196,8 +196,9 @@ func (p offsetAhead) likelyReason() string {
 			"to see whether "+
 			"the group is consuming from that source offset", p.exactAtMost, f.Target)
 	}
-	return fmt.Sprintf("Offset %[1]d on %[2]s corresponds to at most %[3]d on %[4]s. If %[5]d is left from a drill "+
-		"or from a rewind on %[2]s, a failover skips records. If the group has failed over to %[4]s, %[5]d is "+
+	return fmt.Sprintf("The group's offset on %[2]s (%[1]d) corresponds to at most offset %[3]d on %[4]s. If "+
+		"offset %[5]d was committed in a drill, or before the group was rewound on %[2]s, a failover skips "+
+		"records. If the group has failed over to %[4]s, %[5]d is "+
 		"correct. Run diagnose with --observe to see whether the group is still consuming on %[2]s",
 		row.SourceOffset().OrZero(), f.Source, p.exactAtMost, f.Target, p.offset)
 }

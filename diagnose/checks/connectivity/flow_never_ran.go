@@ -115,7 +115,8 @@ func (p flowWithoutTopics) Fixes(check.MergedFinding) []repair.Fix {
 			Command: repair.KubectlCommand(f, "get", "-o jsonpath='{.status.conditions}'"),
 		})
 	}
-	text := "Start MirrorMaker 2 with this file. If MirrorMaker 2 already runs with other aliases, put those aliases " +
+	text := "Start MirrorMaker 2 with this configuration. If MirrorMaker 2 already runs with other aliases, put " +
+		"those aliases " +
 		"in `clusters`."
 	return repair.MM2Fix(text, wait, repair.RestartStep{flow.CheckpointConnectorClass})
 }

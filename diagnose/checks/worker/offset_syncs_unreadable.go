@@ -62,7 +62,7 @@ func (p unreadableSyncs) Finding() *finding.Finding {
 
 func (p unreadableSyncs) Fixes(check.MergedFinding) []repair.Fix {
 	f := p.flow
-	text := "Find and stop the other producer; only MirrorMaker 2 may write to the topic. Then stop " +
+	text := "Find and stop the producer that wrote these records. Only MirrorMaker 2 may write to the topic. Then stop " +
 		repair.DeploymentPhrasesFor(f).WhatToRestart + ", delete the topic, and start replication again. The topic " +
 		"is recreated, and each partition's next record triggers an offset sync. If a group has not reached " +
 		"that record yet, set its offsets with mm2doctor translate."

@@ -13,12 +13,12 @@ func checkpointTaskBugs() []Bug {
 			UnreleasedFixBranches: []string{"3.3"},
 			Title:                 "One null committed offset stops checkpoints for all groups of a task",
 			Effect:                "A group with a null offset on one partition makes every poll of its task fail. None of the task's groups get checkpoints, and the task reports RUNNING.",
-			Conditions: []Condition{when("one of the checkpoint task's groups has a negative (null) committed "+
-				"offset on the source", func(f *FlowFacts) tristate.Value { return f.SourceNullOffset })},
+			Conditions: []Condition{when("a group of the checkpoint task has a negative committed offset on the "+
+				"source", func(f *FlowFacts) tristate.Value { return f.SourceNullOffset })},
 			Symptoms: []Symptom{signSilentTask},
 			Logs:     []LogPattern{logPattern("WARN", `Failure polling consumer state for checkpoints\.`, npe).proves()},
-			Workaround: "Exclude the group with the null offset from the flow, or commit a valid offset " +
-				"for that partition on the source.",
+			Workaround: "Exclude the group that has the negative offset from the flow, or replace that offset with " +
+				"a valid one on the source.",
 		},
 		{
 			ID: "KAFKA-14072", Component: ComponentCheckpointTask, Status: Fixed, Impact: MissingOffset, Affects: spans("2.4.0..3.4.1"),

@@ -128,7 +128,7 @@ func translationBugs() []Bug {
 			Status:     Fixed,
 			Impact:     MissingOffset,
 			Affects:    spans("3.4.1..3.7.1"),
-			Title:      "A group gets no first checkpoint until it reaches the newest offset sync",
+			Title:      "A lagging group gets no first checkpoint until it has caught up",
 			Effect:     "A group that is new to the task gets no checkpoint until it has reached the newest offset sync once. Same cause and fix as KAFKA-15905.",
 			Workaround: "See KAFKA-15905.",
 		},
