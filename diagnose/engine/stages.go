@@ -221,11 +221,11 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 		}
 	}
 	out[0].Facts = finding.NamedValues{{Name: "topics", Value: len(topics)}, {Name: "copies", Value: len(copies)}}
-	out[0].Text = fmt.Sprintf("%s has %d of %s", f.Target, len(copies), finding.CountWithNoun(len(topics), "consumed topic"))
+	out[0].SetCounts("", fmt.Sprintf("%s has %d of %s", f.Target, len(copies), finding.CountWithNoun(len(topics), "consumed topic")))
 	switch s, st := f.Syncs().Get(); st {
 	case snapshot.Known:
 		out[1].Facts = finding.NamedValues{{Name: "topic", Value: s.Topic}, {Name: "cluster", Value: s.Cluster}, {Name: "records", Value: s.Records}, {Name: "partitions", Value: len(s.Partitions)}, {Name: "newest", Value: s.LastRecordTime}}
-		out[1].SetText(s.Topic+" on "+s.Cluster, fmt.Sprintf("%s for %s%s", finding.CountWithNoun(int(s.Records), "sync"), finding.CountWithNoun(len(s.Partitions), "partition"), newestAgeText(s.LastRecordTime, now)))
+		out[1].SetCounts(s.Topic+" on "+s.Cluster, fmt.Sprintf("%s for %s%s", finding.CountWithNoun(int(s.Records), "sync"), finding.CountWithNoun(len(s.Partitions), "partition"), newestAgeText(s.LastRecordTime, now)))
 	case snapshot.Absent:
 		out[1].Text = fmt.Sprintf("%s does not exist on %s", f.SyncsTopic, f.SyncsCluster)
 	default:
@@ -238,7 +238,7 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 			gs[c.Newest[i].Group] = true
 		}
 		out[2].Facts = finding.NamedValues{{Name: "topic", Value: c.Topic}, {Name: "groups", Value: len(gs)}, {Name: "rows", Value: judgedRows}, {Name: "checkpointed", Value: withCheckpoint}, {Name: "newest", Value: c.LastRecordTime}}
-		out[2].SetText(c.Topic, fmt.Sprintf("%d of %d partitions have one%s", withCheckpoint, judgedRows, newestAgeText(c.LastRecordTime, now)))
+		out[2].SetCounts(c.Topic, fmt.Sprintf("%d of %d partitions have one%s", withCheckpoint, judgedRows, newestAgeText(c.LastRecordTime, now)))
 		if judgedRows == 0 {
 			out[2].SetText(c.Topic, fmt.Sprintf("no partition to check; the checkpoints topic has "+
 				"%s%s", finding.CountWithNoun(len(gs), "group"), newestAgeText(c.LastRecordTime, now)))
@@ -249,7 +249,7 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 		setNotChecked(&out[2], f.Target, f.CheckpointTopicSummary().Reason())
 	}
 	out[3].Facts = finding.NamedValues{{Name: "rows", Value: judgedRows}, {Name: "committed", Value: withTargetOffset}}
-	out[3].Text = fmt.Sprintf("%d of %d partitions have an offset on %s", withTargetOffset, judgedRows, f.Target)
+	out[3].SetCounts("", fmt.Sprintf("%d of %d partitions have an offset on %s", withTargetOffset, judgedRows, f.Target))
 	if frozen > 0 && out[3].Status != "ok" {
 		out[3].Text += fmt.Sprintf(", %d of them not advancing", frozen)
 	}

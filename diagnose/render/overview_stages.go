@@ -54,7 +54,7 @@ func (p *printer) stageLines(flow string) (lines []stageLine) {
 		if stage.ShortText != "" && term.DisplayWidth(text) > p.Screen.TextWidth()-overviewLabelWidth-stageNameWidth {
 			text = p.prose(stage.ShortText) // -v shows the full text
 		}
-		if status == "unknown" && len(stage.Facts) > 0 && len(stage.Codes) == 0 { // its counts alone would look like good news
+		if status == "unknown" && stage.HasOnlyCounts { // its counts alone would look like good news
 			text = "could not be confirmed (" + text + ")"
 		}
 		switch {

@@ -159,14 +159,23 @@ type StageStatus struct {
 	ShortText string `json:"-"`
 	// Label, if set, is printed in place of "ok" for a stage that has no fault but is unfinished or had nothing to check.
 	Label string `json:"-"`
+	// HasOnlyCounts is set if Text counts what the stage has, and so does not explain a status other than ok.
+	HasOnlyCounts bool `json:"-"`
 }
 
 // LabelNothingChecked is the Label of a stage that had nothing to check.
 const LabelNothingChecked = "-"
 
+// SetCounts is SetText for a text that only counts what the stage has.
+func (s *StageStatus) SetCounts(prefix, text string) {
+	s.SetText(prefix, text)
+	s.HasOnlyCounts = true
+}
+
 // SetText sets Text to "prefix: text" and ShortText to text. If prefix is empty, it sets Text to text and clears
 // ShortText.
 func (s *StageStatus) SetText(prefix, text string) {
+	s.HasOnlyCounts = false
 	s.Text, s.ShortText = text, ""
 	if prefix != "" {
 		s.Text, s.ShortText = prefix+": "+text, text
