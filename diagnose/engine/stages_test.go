@@ -528,7 +528,7 @@ func TestRecordsDecideWhetherAnOffsetIsTooHigh(t *testing.T) {
 	}
 	runCheckCases(t, 303, []checkCase{
 		{name: "by the syncs", change: betweenSyncs, want: finding.Info, inCause: "do not show"},
-		{name: "by the records", want: finding.Warning, inCause: "corresponds to at most 580 on b", change: func(s *snapshot.Snapshot) {
+		{name: "by the records", want: finding.Warning, inCause: "corresponds to at most offset 580 on b", change: func(s *snapshot.Snapshot) {
 			betweenSyncs(s)
 			s.Flows[0].RecordComparisons = []snapshot.RecordComparison{{Group: "billing", Topic: "orders", SourceOffset: 700, TargetOffset: new(int64(580)), Exact: true,
 				Impacts: []snapshot.ResumeImpact{{TargetOffset: 600, Skipped: 20}}}}
@@ -562,8 +562,8 @@ func TestSummaryText(t *testing.T) {
 			"group ledger would skip 127 records on b"},
 		{groups{pending}, "group fraud is waiting for MirrorMaker 2", "fraud has no offset on b yet",
 			"group fraud has no offset on b yet"},
-		{groups{skips, pending, pending, resumes}, "1 of 4 groups would resume correctly on b (2 waiting for MirrorMaker 2)", "ledger would skip 127 records on b",
-			"1 of 4 groups would resume correctly on b (2 waiting for MirrorMaker 2); ledger would skip 127 records on b"},
+		{groups{skips, pending, pending, resumes}, "1 of 4 groups would resume correctly on b (2 waiting for MirrorMaker 2)", "Group ledger would skip 127 records on b",
+			"1 of 4 groups would resume correctly on b (2 waiting for MirrorMaker 2). Group ledger would skip 127 records on b"},
 	} {
 		r := &finding.Report{Groups: tc.groups}
 		summarizeOutcomes(r, flow.DefaultMaxDuplicates)
