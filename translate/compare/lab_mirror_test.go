@@ -67,13 +67,13 @@ func TestLabRepeats(t *testing.T) {
 	l.run(script, "kill", "mm2")
 	l.dedicated("orders, payments")
 	l.awaitCopy("a.orders", 22)
-	l.expect(1, "doubled:2 same:20", "source 18-19, target 20-21", file, "--topic", "orders")
+	l.expect(1, "doubled:2 same:20", "source offsets 18-19, target offsets 20-21", file, "--topic", "orders")
 
 	l.run(script, "kill", "mm2")
 	url := l.connect("payments")
 	l.produce(l.a.Client, "payments", 50000, 60000)
 	l.awaitCopy("a.payments", 110000)
-	l.expect(1, "doubled:50000 same:60000", "source 0-49999, target 50000-99999", "--connect-url", url)
+	l.expect(1, "doubled:50000 same:60000", "source offsets 0-49999, target offsets 50000-99999", "--connect-url", url)
 	l.expect(1, "doubled:50000 same:60000", "a->b", l.addresses("--topic", "payments")...)
 }
 
@@ -106,7 +106,7 @@ func TestLabMirror(t *testing.T) {
 	l.awaitCopy("a.transactions", 13)
 	l.expect(3, "same:10", "a transaction is open", file, "--topic", "transactions", "--wait", "0")
 	l.must(writer.EndTransaction(t.Context(), kgo.TryAbort))
-	l.expect(1, "aborted:3 same:10", "source 11-13, target 10-12", file, "--topic", "transactions", "--wait", "2m")
+	l.expect(1, "aborted:3 same:10", "source offsets 11-13, target offsets 10-12", file, "--topic", "transactions", "--wait", "2m")
 
 	written := 0
 	l.await("the cleaner", func() bool {
