@@ -22,7 +22,7 @@ func (p *planner) byContentHint() string {
 	if p.sel.TargetCandidates != nil || p.sel.SourceLost || p.sel.Reverse {
 		return ""
 	}
-	return ". If another tool replicates the topic, add --by-content to find the target topic by its records"
+	return ". If another tool replicates the topic, translate --by-content finds the target topic by its records"
 }
 
 // reportMatchesOutsidePlan warns of topics and groups that match --topic or --group but are not in the plan. It reports an error instead if the plan
