@@ -23,11 +23,7 @@ func StoreAt(path string) (_ Store, isStore bool) {
 
 // AddMoves tells each flow of a snapshot which groups the waves have moved along it. It reports whether any wave was
 // about the snapshot's clusters.
-func (s Store) AddMoves(snap *snapshot.Snapshot) (isUsed bool, _ error) {
-	waves, err := s.Waves()
-	if err != nil {
-		return false, err
-	}
+func (s Store) AddMoves(snap *snapshot.Snapshot, waves []*Wave) (isUsed bool) {
 	for i, f := range flow.NewModel(snap).Flows {
 		id := mm2.FlowID{Source: f.Source, Target: f.Target}
 		if h := newHistory(s, waves, id); len(h.written) > 0 && h.isAboutClustersOf(f) {
@@ -37,12 +33,11 @@ func (s Store) AddMoves(snap *snapshot.Snapshot) (isUsed bool, _ error) {
 			}
 		}
 	}
-	return isUsed, nil
+	return isUsed
 }
 
 // LastJournals returns the paths of the journals of each wave's last move. They prove the offsets that it has written.
-func (s Store) LastJournals() (paths []string) {
-	waves, _ := s.Waves() // AddMoves reports a wave that cannot be read
+func (s Store) LastJournals(waves []*Wave) (paths []string) {
 	for _, w := range waves {
 		for _, name := range w.LastMove().Journals {
 			paths = append(paths, filepath.Join(s.Dir, name))

@@ -16,7 +16,7 @@ type waveDirectory struct {
 	store       cutover.Store
 	isDefault   bool                             // it was found in the working directory, and is not among the arguments
 	wasReported bool                             // that it cannot be used
-	journals    map[string]*operations.ProofFile // by path; each is read again only when it has changed
+	journals    map[string]*operations.ProofFile // by path, so that an unchanged journal is parsed only once
 }
 
 // defaultWaveDirectory returns the directory that cutover uses without --dir, or nil if it has no wave. Without its
@@ -29,14 +29,15 @@ func defaultWaveDirectory() *waveDirectory {
 	return &waveDirectory{store: store, isDefault: true}
 }
 
-// addMoves adds the history to a snapshot. Nobody has asked for a default directory, so it may be about other
-// clusters without a note, and it does not end the diagnosis if it cannot be read.
-func (w *waveDirectory) addMoves(snap *snapshot.Snapshot, notes io.Writer) error {
-	isUsed, err := w.store.AddMoves(snap)
+// addMoves adds the history to a snapshot, and returns its waves. Nobody has asked for a default directory, so it may
+// be about other clusters without a note, and it does not end the diagnosis if it cannot be read.
+func (w *waveDirectory) addMoves(snap *snapshot.Snapshot, notes io.Writer) ([]*cutover.Wave, error) {
+	waves, err := w.store.Waves()
+	isUsed := err == nil && w.store.AddMoves(snap, waves)
 	note := ""
 	switch {
 	case err != nil && !w.isDefault:
-		return err
+		return nil, err
 	case err != nil:
 		note = fmt.Sprintf("the history in %q is not used: %v", w.store.Dir, err)
 	case !isUsed && !w.isDefault:
@@ -46,14 +47,14 @@ func (w *waveDirectory) addMoves(snap *snapshot.Snapshot, notes io.Writer) error
 		fmt.Fprintln(notes, "note: "+note)
 	}
 	w.wasReported = note != ""
-	return nil
+	return waves, nil
 }
 
 // proofFiles returns the journals of the waves. Without them, the exact offsets of a moved group that has not started
 // yet would be unknown. A journal that is gone or damaged only leaves them so.
-func (w *waveDirectory) proofFiles() (files []*operations.ProofFile) {
+func (w *waveDirectory) proofFiles(waves []*cutover.Wave) (files []*operations.ProofFile) {
 	journals := map[string]*operations.ProofFile{}
-	for _, path := range w.store.LastJournals() {
+	for _, path := range w.store.LastJournals(waves) {
 		journals[path] = cmp.Or(w.journals[path], &operations.ProofFile{Path: path, IsOptional: true})
 		files = append(files, journals[path])
 	}
@@ -69,10 +70,11 @@ func (o *Options) addStoredFacts(snap *snapshot.Snapshot) error {
 	}
 	files := o.proofFiles
 	if o.waves != nil {
-		if err := o.waves.addMoves(snap, o.Streams.Err); err != nil {
+		waves, err := o.waves.addMoves(snap, o.Streams.Err)
+		if err != nil {
 			return err
 		}
-		files = slices.Concat(files, o.waves.proofFiles())
+		files = slices.Concat(files, o.waves.proofFiles(waves))
 	}
 	if len(files) == 0 {
 		return nil
