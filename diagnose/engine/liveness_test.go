@@ -108,7 +108,7 @@ func TestLiveness(t *testing.T) {
 			verdict: finding.VerdictBroken, running: "no", ask: 15_000,
 		},
 		{
-			name:  "the same, and the second look came before one was due",
+			name:  "the same, and the second snapshot came before one was due",
 			first: func(s *snapshot.Snapshot) { beat(600_000)(s); every(s, "5") },
 			apart: 1500, now: func(s *snapshot.Snapshot) { beat(601_500)(s); every(s, "5") },
 			verdict: finding.VerdictBroken, running: "no", ask: 15_000,

@@ -225,7 +225,9 @@ func summarizeStages(f *flow.Flow, out []finding.StageStatus, rows []assessedPar
 	switch s, st := f.Syncs().Get(); st {
 	case snapshot.Known:
 		out[1].Facts = finding.NamedValues{{Name: "topic", Value: s.Topic}, {Name: "cluster", Value: s.Cluster}, {Name: "records", Value: s.Records}, {Name: "partitions", Value: len(s.Partitions)}, {Name: "newest", Value: s.LastRecordTime}}
-		out[1].SetCounts(s.Topic+" on "+s.Cluster, fmt.Sprintf("%s for %s%s", finding.CountWithNoun(int(s.Records), "sync"), finding.CountWithNoun(len(s.Partitions), "partition"), newestAgeText(s.LastRecordTime, now)))
+		syncs := finding.CountWithNoun(int(s.Records), "sync")
+		partitions := finding.CountWithNoun(len(s.Partitions), "partition")
+		out[1].SetCounts(s.Topic+" on "+s.Cluster, syncs+" for "+partitions+newestAgeText(s.LastRecordTime, now))
 	case snapshot.Absent:
 		out[1].Text = fmt.Sprintf("%s does not exist on %s", f.SyncsTopic, f.SyncsCluster)
 	default:

@@ -184,8 +184,8 @@ func (d aftermath) standbyTasks() (tasks []Task) {
 			add(TaskResumeFlow, nil, resumeFix(back))
 		}
 		if excluded := d.excludedSinceMove(back); len(excluded) > 0 {
-			add(TaskIncludeGroups, excluded, renderFix(back, repair.UndoGroupExclusionFix(back, excluded, "Remove "+
-				"these groups from groups.exclude")))
+			fix := repair.UndoGroupExclusionFix(back, excluded, "Remove these groups from groups.exclude")
+			add(TaskIncludeGroups, excluded, renderFix(back, fix))
 		}
 	}
 	t := Task{Kind: TaskKeepStandby, From: d.id.Target, To: d.id.Source}

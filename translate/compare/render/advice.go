@@ -71,9 +71,12 @@ func (p *printer) adviceFor(k compare.RecordStatus) string {
 	case compare.Modified:
 		return "If the replicator is meant to modify records, specify the fields that it preserves: --match " + cmp.Or(p.UnchangedFields().String(), "FIELDS") + "."
 	case compare.Duplicated:
-		return "Consumers on the target receive these records more than once. A replicator repeats its last records after a crash, and whole topics when it starts without its stored offsets. If consumers tolerate duplicates: --accept duplicates."
+		return "Consumers on the target receive these records more than once. A replicator repeats its last records " +
+			"after a crash, and whole topics when it starts without its stored offsets. " +
+			"If consumers tolerate duplicates: --accept duplicates."
 	case compare.TargetOnly:
-		return "The source does not have these records. Check the direction, and find out who else writes to the target topic. If that is intended: --accept target-only."
+		return "The source does not have these records. Check the direction, and find out who else writes to the " +
+			"target topic. If that is intended: --accept target-only."
 	case compare.TargetOnlyOrDuplicate:
 		return "These are duplicates or target-only records: the matching source records would be in an offset range that was deleted or not read."
 	case compare.ReplicatedDespiteAbort:
