@@ -5,7 +5,6 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/diagnose/checks/accuracy"
 	"github.com/mm2doctor/mm2doctor/diagnose/checks/bugs"
-	"github.com/mm2doctor/mm2doctor/diagnose/checks/commit"
 	"github.com/mm2doctor/mm2doctor/diagnose/checks/replication"
 	"github.com/mm2doctor/mm2doctor/diagnose/checks/syncs"
 	"github.com/mm2doctor/mm2doctor/diagnose/checks/worker"
@@ -166,7 +165,7 @@ func isDisabledByRunningConfig(cause, effect *candidate) bool {
 }
 
 func committedByOtherFlow(row flow.GroupPartition) bool {
-	_, c := commit.OtherFlowCommittingSamePartition(row)
+	_, c := row.CompetingFlow()
 	t, st := row.TargetOffset().Get()
 	return c != nil && st == snapshot.Known && t == c.Downstream
 }

@@ -32,6 +32,12 @@ func (c *Cluster) GroupHasMembers(group string) bool {
 	return st == snapshot.Known && g.State.ValueOr("").Active()
 }
 
+// GroupHasRun reports whether the group has had members on the cluster. A group that only tools commit to has no
+// protocol type.
+func (c *Cluster) GroupHasRun(group string) bool {
+	return LookupGroup(c, group).OrZero().ProtocolType != ""
+}
+
 func (row GroupPartition) ActiveOnTarget() bool {
 	row.Flow.markRead(finding.TargetGroup)
 	return row.group.activeOnTarget

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 // Residence says on which of a flow's clusters a group lives, whether or not it is running at the moment.
@@ -78,15 +79,35 @@ func isLeftBehindOnTarget(row GroupPartition) bool {
 }
 
 // HasReturnedToSource reports whether the group has come to the source from the target: the history says so, or it has
-// an offset on the source in a topic that is replicated from the target. A return flow is exempt from the latter,
-// because the opposite flow's group offset sync commits such offsets for every group.
+// an offset on the source in a topic that is replicated from the target. Such an offset shows nothing if the opposite
+// flow's group offset sync may have committed it. In a return flow, that holds for every group.
 func (f *Flow) HasReturnedToSource(group string) bool {
 	if f.Moves.HasReturned(group) || f.ReverseFlow().isRecordedOnTarget(group) {
 		return true
 	}
-	isInReturnedTopic := func(o snapshot.CommittedOffset) bool { return f.IsReplicatedFromTarget(o.Topic) }
-	offsets := LookupGroup(f.Src, group).OrZero().Offsets.OrZero()
-	return !f.IsReturnFlow() && !f.isRecordedOnTarget(group) && slices.ContainsFunc(offsets, isInReturnedTopic)
+	if f.IsReturnFlow() || f.isRecordedOnTarget(group) {
+		return false
+	}
+	hasConsumedOnSource := slices.ContainsFunc(f.sourceRowsOf(group), func(row GroupPartition) bool {
+		checkpoint, hasCheckpoint := row.Checkpoint().Value()
+		return hasCheckpoint && row.SourceOffset().ValueOr(-1) > checkpoint.Upstream
+	})
+	showsReturn := func(o snapshot.CommittedOffset) bool {
+		return f.IsReplicatedFromTarget(o.Topic) && (hasConsumedOnSource || !f.ReverseFlow().mayHaveSynced(group, o))
+	}
+	return slices.ContainsFunc(LookupGroup(f.Src, group).OrZero().Offsets.OrZero(), showsReturn)
+}
+
+// mayHaveSynced reports whether a group's offset on the target may come from one of the flow's checkpoints.
+func (f *Flow) mayHaveSynced(group string, onTarget snapshot.CommittedOffset) bool {
+	if f == nil || f.IsGroupOffsetSyncOn() == tristate.No {
+		return false
+	}
+	return slices.ContainsFunc(f.PartitionsOfGroup(group), func(row GroupPartition) bool {
+		checkpoint, hasCheckpoint := row.Checkpoint().Value()
+		isSamePartition := row.TargetTopicName == onTarget.Topic && row.Part == onTarget.Partition
+		return isSamePartition && hasCheckpoint && onTarget.Offset <= checkpoint.Downstream
+	})
 }
 
 // isOnlySyncedToSource reports whether the group has never left the target of a return flow, and exists on the source
@@ -96,8 +117,7 @@ func (f *Flow) isOnlySyncedToSource(group string) bool {
 	if !f.IsReturnFlow() || opposite == nil || !opposite.GroupFilterDecision(group).IsIncluded() {
 		return false
 	}
-	hasRunOn := func(c *Cluster) bool { return LookupGroup(c, group).OrZero().ProtocolType != "" }
-	return hasRunOn(f.Dst) && !hasRunOn(f.Src)
+	return f.Dst.GroupHasRun(group) && !f.Src.GroupHasRun(group)
 }
 
 // hasTracesOfMove reports whether the offsets of a group that is stopped on both clusters show a move to the target.

@@ -19,7 +19,7 @@ var noLongerSynced = check.Check{
 
 // findGroupsStoppedByFilter reports groups that had checkpoints until the group filter changed, and that live on the
 // source or have since consumed further there. Their offsets on the target look valid, and get older every day. A group
-// is left out if it has moved, or if something else, such as mm2doctor follow, advances its offsets.
+// is left out if it has moved, or if something else, such as mm2doctor follow or another flow, advances its offsets.
 func findGroupsStoppedByFilter(f *flow.Flow) check.Problem {
 	if f.SelectedByFlag.Groups || f.SelectedByFlag.Topics {
 		return nil
@@ -35,8 +35,8 @@ func findGroupsStoppedByFilter(f *flow.Flow) check.Problem {
 		if !f.GroupFilterDecision(g.ID).IsExcluded() {
 			continue
 		}
-		isStopped := slices.ContainsFunc(g.Offsets.OrZero(), isLeftBehind) || f.LivesOnSourceUnsynced(g.ID)
-		if isStopped && !f.HasFinishedMove(g.ID) {
+		hasOldOffsets := slices.ContainsFunc(g.Offsets.OrZero(), isLeftBehind) && !f.IsSyncedByCompetingFlow(g.ID)
+		if (hasOldOffsets || f.LivesOnSourceUnsynced(g.ID)) && !f.HasFinishedMove(g.ID) {
 			ids = append(ids, g.ID)
 		}
 	}

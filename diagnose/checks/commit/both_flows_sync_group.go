@@ -20,16 +20,19 @@ var bothFlows = check.Check{
 }.OnGroup(findSyncInBothDirections)
 
 // findSyncInBothDirections reports a group whose offsets are synced in both directions (KAFKA-18995). Only one of the
-// two flows gets the finding: preferably the one that commits on the cluster where the group has members.
+// two flows gets the finding: preferably the one that commits on the cluster where the group has members, or has had
+// some. The fix excludes the group from that flow.
 func findSyncInBothDirections(f *flow.Flow, group string) check.Problem {
 	reverse := f.ReverseFlow()
 	if syncsGroup(f, group) != tristate.Yes || syncsGroup(reverse, group) != tristate.Yes {
 		return nil
 	}
 	runsOnTarget, runsOnSource := f.Dst.GroupHasMembers(group), reverse.Dst.GroupHasMembers(group)
-	isReportedHere := runsOnTarget
-	if runsOnTarget == runsOnSource {
-		isReportedHere = f.Name() <= reverse.Name()
+	isReportedHere := f.Name() <= reverse.Name()
+	if runsOnTarget != runsOnSource {
+		isReportedHere = runsOnTarget
+	} else if hasRunOnTarget := f.Dst.GroupHasRun(group); hasRunOnTarget != reverse.Dst.GroupHasRun(group) {
+		isReportedHere = hasRunOnTarget
 	}
 	if !isReportedHere {
 		return nil

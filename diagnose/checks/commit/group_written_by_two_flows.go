@@ -10,7 +10,6 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/flow"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/internal/tristate"
 )
 
 var twoFlows = check.Check{
@@ -29,43 +28,23 @@ func findCompetingFlow(row flow.GroupPartition) check.Problem {
 	if !ok {
 		return nil
 	}
-	other, theirs := OtherFlowCommittingSamePartition(row)
+	other, theirs := row.CompetingFlow()
 	order := cmp.Or(cmp.Compare(own.Downstream, theirs.Downstream), cmp.Compare(row.Flow.Name(), other.Name()))
-	if order > 0 || !stillCommits(row.Flow, row.Group) || !stillCommits(other, row.Group) {
+	if order > 0 || !row.Flow.StillCommits(row.Group) || !other.StillCommits(row.Group) {
 		return nil
 	}
 	return competingFlow{row: row, other: other, checkpoint: *theirs}
 }
 
-// stillCommits reports whether the flow currently commits the group's offsets. A flow that now excludes the group does
-// not, even if it still has an old checkpoint for it.
-func stillCommits(f *flow.Flow, group string) bool {
-	return f.IsGroupOffsetSyncOn() == tristate.Yes && !f.GroupFilterDecision(group).IsExcluded()
-}
-
-// OtherFlowCommittingSamePartition returns another flow into the same target that has a checkpoint for the same group
-// and target partition, and that checkpoint.
-func OtherFlowCommittingSamePartition(row flow.GroupPartition) (*flow.Flow, *snapshot.Checkpoint) {
-	for _, other := range row.Flow.OtherFlows() {
-		if other.Target != row.Flow.Target || other.Source == row.Flow.Source {
-			continue
-		}
-		if c := other.CheckpointFor(row.Group, row.TargetTopicName, row.Part); c != nil {
-			return other, c
-		}
-	}
-	return nil, nil
-}
-
 // isTranslatedTwice reports whether a group partition may pass this flow's filters while another flow has a checkpoint
 // for the same group and target partition.
 func isTranslatedTwice(model *flow.Model, s flow.CheckSubject) bool {
-	other, _ := OtherFlowCommittingSamePartition(s.Row)
+	other, _ := s.Row.CompetingFlow()
 	return other != nil && flow.MayPassCheckpointFilters(model, s)
 }
 
 func competingFlowUnknownReason(_ *flow.Model, s flow.CheckSubject) *snapshot.UnknownReason {
-	other, _ := OtherFlowCommittingSamePartition(s.Row)
+	other, _ := s.Row.CompetingFlow()
 	return other.Settings().UnknownReason
 }
 
