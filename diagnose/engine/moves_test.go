@@ -51,6 +51,16 @@ func isExcluded(s *snapshot.Snapshot) {
 	})
 }
 
+// readsOtherTopic lets billing consume only a topic that the flow does not replicate.
+func readsOtherTopic(s *snapshot.Snapshot) {
+	addsTopicOnA("ledger")(s)
+	hasOffsets(clusterA, offsetIn("ledger", 5, 0))(s)
+	editConfigs(&s.Flows[0], func(c *snapshot.ConnectorConfigs) {
+		flows.SetConfig(&c.Source, mm2.KeyTopics, "orders")
+		flows.SetConfig(&c.Checkpoint, mm2.KeyTopics, "orders")
+	})
+}
+
 func isNamed(s *snapshot.Snapshot) { s.Scope.Groups = []string{"billing"} }
 
 func isRecorded(moves snapshot.RecordedMoves) moveStep {
@@ -155,6 +165,7 @@ func TestStatesAfterAMove(t *testing.T) {
 			degraded, "MM2D-203", 0},
 		{"excluded and named, runs on a", steps{isExcluded, isNamed, readsBoth, moved}, broken, "MM2D-203", 0},
 		{"excluded and named, only synced", steps{isExcluded, isNamed, stopsOnA, neverRanOnB}, broken, "MM2D-203", 0},
+		{"excluded, runs on b without a replicated topic", steps{isExcluded, onB, readsOtherTopic}, unknown, "", 0},
 		{"excluded, ignores the remote topic", steps{isExcluded, onB, readsOwn}, unknown, "", 0},
 		{"excluded, back on a", steps{isExcluded, readsBoth}, degraded, "MM2D-203", 0},
 		{"excluded, back on a and stopped", steps{isExcluded, readsBoth, stopsOnA, isBackOnA, noneMoved},

@@ -166,9 +166,17 @@ func (f *Flow) DepartedGroups() (ids []string) {
 		return f.Retirement.MovedGroups
 	}
 	for _, g := range f.Src.Groups().OrZero() {
-		if f.IsGroupSelected(g.ID) && f.HasFinishedMove(g.ID) && len(f.sourceRowsOf(g.ID)) > 0 {
+		if f.IsGroupSelected(g.ID) && f.HasFinishedMove(g.ID) && f.hasReplicatedFor(g.ID) {
 			ids = append(ids, g.ID)
 		}
 	}
 	return ids
+}
+
+// hasReplicatedFor reports whether the flow replicates one of the group's topics, or has done so. A group that runs on
+// the target without any of them belongs to another flow, and this one says nothing about its records.
+func (f *Flow) hasReplicatedFor(group string) bool {
+	return slices.ContainsFunc(f.sourceRowsOf(group), func(row GroupPartition) bool {
+		return f.SourceTopicFilterDecision(row.Topic).IsIncluded() || row.TargetTopic().Known()
+	})
 }
