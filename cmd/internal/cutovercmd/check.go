@@ -62,11 +62,8 @@ func (o *cutoverOptions) check(ctx context.Context) error {
 	}
 	defer q.Session.Close()
 	x, err := cutover.Check(ctx, q)
-	if err != nil && exit.CodeOf(err) == exit.Usage && !o.SourceLost {
-		return cmp.Or(diagnosing.UnknownGroupError(ctx, q.Session, o.Groups, o.Reverse), err)
-	}
 	if err != nil {
-		return err
+		return o.explainUnknownGroup(ctx, q, err)
 	}
 	if err := output.Write(outs, o.Streams, func(w io.Writer, screen term.Screen, format string) error {
 		if format == "json" {
@@ -79,4 +76,13 @@ func (o *cutoverOptions) check(ctx context.Context) error {
 		return err
 	}
 	return exit.With(map[cutover.Verdict]int{cutover.NotReady: exit.Finding, cutover.Unknown: exit.Incomplete}[x.Verdict])
+}
+
+// explainUnknownGroup replaces a usage error with the message that all commands have for a --group that does not exist,
+// if there is such a group.
+func (o *cutoverOptions) explainUnknownGroup(ctx context.Context, q cutover.Request, err error) error {
+	if err == nil || exit.CodeOf(err) != exit.Usage || o.SourceLost {
+		return err
+	}
+	return cmp.Or(diagnosing.UnknownGroupError(ctx, q.Session, o.Groups, o.Reverse), err)
 }

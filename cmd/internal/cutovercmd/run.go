@@ -126,6 +126,7 @@ func (o *cutoverRunOptions) run(ctx context.Context, name string) error {
 		}
 	}
 	wave, err := run.Execute(ctx)
+	err = o.explainUnknownGroup(ctx, q, err)
 	if wave != nil {
 		o.summarize(wave, q.Store, list)
 	} else if o.DryRun && err == nil && !list.IsJSON {
