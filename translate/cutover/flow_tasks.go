@@ -243,10 +243,7 @@ func (d aftermath) closingTasks(ctx context.Context, existing []string) (tasks [
 		return nil
 	}
 	if d.wasFailover() {
-		t := d.newTask(TaskExportLost)
-		t.Topics = d.producerTopics(slices.Concat(d.groups, d.staying)) // a group in doubt has lost records too
-		t.Command = d.CompareCommand(ExportFlags("lost.jsonl", d.id.Source, d.id.Target, t.Topics)...)
-		tasks = append(tasks, t)
+		tasks = append(tasks, d.exportTask())
 	}
 	f := d.flows[d.id.Source]
 	if d.id == d.history.home {
@@ -269,6 +266,15 @@ func (d aftermath) closingTasks(ctx context.Context, existing []string) (tasks [
 		tasks = append(tasks, back)
 	}
 	return tasks
+}
+
+// exportTask saves the records that a failover has left behind. It includes the topics of groups whose place is in
+// doubt, as it is for all that were running: a cluster that has just returned still lists their members.
+func (d aftermath) exportTask() Task {
+	t := d.newTask(TaskExportLost)
+	t.Topics = d.producerTopics(slices.Concat(d.groups, d.staying))
+	t.Command = d.CompareCommand(ExportFlags("lost.jsonl", d.id.Source, d.id.Target, t.Topics)...)
+	return t
 }
 
 // topicsInUse returns the topics on the cluster that the groups have left whose producers are not known to have left

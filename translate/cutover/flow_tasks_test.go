@@ -1,6 +1,8 @@
 package cutover
 
 import (
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/fixtures/flows"
@@ -34,5 +36,24 @@ func TestOldCheckpointTaskOutlivesTheExclusion(t *testing.T) {
 		if got.Kind != c.kind || got.OldTaskSeconds != c.seconds {
 			t.Errorf("%s: %q for %d s, want %q for %d s", name, got.Kind, got.OldTaskSeconds, c.kind, c.seconds)
 		}
+	}
+}
+
+func TestExportCoversGroupsWhosePlaceIsInDoubt(t *testing.T) {
+	store := Store{Dir: "../../fixtures/formats/2"}
+	waves, err := store.Waves()
+	if err != nil {
+		t.Fatal(err)
+	}
+	id := mm2.ParseFlowID(waves[0].Flow)
+	r := &route{Request: &Request{}, history: newHistory(store, waves, id)}
+	r.CompareCommand = func(flags ...string) string { return strings.Join(flags, " ") }
+	d := aftermath{route: r, id: id, groups: []string{"nightly"}}
+	if got := d.exportTask().Topics; !slices.Equal(got, []string{"invoices"}) {
+		t.Errorf("the topics of nightly are %v", got)
+	}
+	d.staying = slices.DeleteFunc(waves[0].groupIDs(), func(group string) bool { return group == "nightly" })
+	if got := d.exportTask(); strings.Count(got.Command, "--topic ") != 12 {
+		t.Errorf("the export of all 12 topics is %s", got.Command)
 	}
 }
