@@ -75,6 +75,8 @@ func WriteStatus(w io.Writer, s *cutover.Status, o Options) error {
 
 func hasMovedWithoutWave(g cutover.GroupStatus) bool { return g.State == cutover.OnTarget }
 
+func isAboutUnknownOldTask(t cutover.Task) bool { return t.Kind == cutover.TaskMindOldTask }
+
 func statusTable(s *cutover.Status, screen term.Screen) *term.Table {
 	table := &term.Table{Columns: []term.Column{
 		{Title: "wave"},
@@ -123,6 +125,10 @@ func statusVerdict(s *cutover.Status) (word string, style term.Style, text strin
 	left := len(slices.DeleteFunc(slices.Clone(s.Tasks), isOptional))
 	if left > 0 {
 		text += "; " + count(left, "step") + " left"
+	}
+	// The verdict line stands alone with -q, and must not promise more than is known.
+	if i := slices.IndexFunc(s.Tasks, isAboutUnknownOldTask); i >= 0 {
+		text += fmt.Sprintf("; a change of groups.exclude takes effect only after %d s", s.Tasks[i].OldTaskSeconds)
 	}
 	if s.Waves == 0 {
 		text += "; no wave was found in " + s.Dir
