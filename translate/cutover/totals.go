@@ -11,9 +11,10 @@ import (
 // sumOffsets totals the planned offsets of the given groups, over all their partitions: how many are to be committed,
 // the duplicates and skipped records that they cause, and their evidence levels and assumptions. A partition without an
 // accepted target offset counts only as Unchanged.
-func sumOffsets(groups ...plan.Group) *Offsets {
-	sum := &Offsets{}
+func sumOffsets(from plan.Cluster, groups ...plan.Group) *Offsets {
+	sum := &Offsets{IsFromLostSource: from.Lost}
 	var assumptions proof.Assumptions
+	var unrecorded int64
 	for _, g := range groups {
 		for i := range g.Rows {
 			r := &g.Rows[i]
@@ -25,20 +26,23 @@ func sumOffsets(groups ...plan.Group) *Offsets {
 				sum.Written++
 			}
 			low, high := r.SkippedRange()
-			sum.Duplicates, sum.MaxDuplicates = sum.Duplicates+r.Duplicates, sum.MaxDuplicates+max(r.Duplicates, r.MaxDuplicates)
+			maxDuplicates := max(r.Duplicates, r.MaxDuplicates)
+			sum.Duplicates, sum.MaxDuplicates = sum.Duplicates+r.Duplicates, sum.MaxDuplicates+maxDuplicates
+			unrecorded += max(0, r.TargetLogEnd-*r.TargetOffset-maxDuplicates)
 			sum.Skipped, sum.MaxSkipped = sum.Skipped+low, sum.MaxSkipped+high+r.DeletedOnTarget
 			sum.Evidence.Add(r.Level)
 			assumptions |= r.Assumptions
-			sum.IsFromLostSource = sum.IsFromLostSource || r.SourceOrigin.IsLastKnown()
 		}
 	}
 	sum.Assumptions = plan.FormatAssumptions(assumptions)
+	if from.Lost && sum.Unchanged == 0 {
+		sum.MaxUnrecordedDuplicates = &unrecorded
+	}
 	return sum
 }
 
 func totalOffsets(p *plan.Plan) *Offsets {
-	sum := sumOffsets(p.Groups...)
-	sum.IsFromLostSource = p.From.Lost
+	sum := sumOffsets(p.From, p.Groups...)
 	sum.Unreplicated = new(replicationLagWait(p).Records)
 	for _, e := range p.LogEnds {
 		if p.From.Lost || !e.IsKnown {
@@ -80,7 +84,15 @@ func (x *Offsets) add(other *Offsets) {
 	x.Skipped += other.Skipped
 	x.MaxSkipped += other.MaxSkipped
 	x.Evidence.AddAll(other.Evidence)
-	x.IsFromLostSource = x.IsFromLostSource || other.IsFromLostSource
+	switch {
+	case !other.IsFromLostSource:
+	case !x.IsFromLostSource:
+		x.IsFromLostSource, x.MaxUnrecordedDuplicates = true, other.MaxUnrecordedDuplicates
+	case x.MaxUnrecordedDuplicates != nil && other.MaxUnrecordedDuplicates != nil:
+		x.MaxUnrecordedDuplicates = new(*x.MaxUnrecordedDuplicates + *other.MaxUnrecordedDuplicates)
+	default:
+		x.MaxUnrecordedDuplicates = nil // one failover without a limit leaves the total without one
+	}
 }
 
 // replicationLagWait returns the topics whose last records the target lacks. The result has no names if there are none.

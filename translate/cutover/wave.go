@@ -271,6 +271,10 @@ type Offsets struct {
 	Assumptions   string              `json:"assumptions,omitempty"`
 	// IsFromLostSource means that the group may have consumed further after its offsets were last recorded. Those are duplicates too.
 	IsFromLostSource bool `json:"sourceLost,omitempty"`
+	// MaxUnrecordedDuplicates is the most that those add to MaxDuplicates: a group cannot get more records twice than
+	// the target holds above its offsets. It is nil unless the source was lost and all partitions were translated, and
+	// in waves of earlier releases.
+	MaxUnrecordedDuplicates *int64 `json:"maxUnrecordedDuplicates,omitempty"`
 	// Unreplicated counts the records at the ends of the source logs that the target lacked; nil if that is unknown, and for a group.
 	Unreplicated *int64 `json:"unreplicated,omitempty"`
 }

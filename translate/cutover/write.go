@@ -150,8 +150,7 @@ func (r *runner) recordWrite(p *plan.Plan, o *observation) {
 			continue
 		}
 		moved := &m.Groups[i]
-		moved.Offsets, moved.Topics, moved.MissingTopics = sumOffsets(g), topics[g.Group], missing[g.Group]
-		moved.Offsets.IsFromLostSource = p.From.Lost
+		moved.Offsets, moved.Topics, moved.MissingTopics = sumOffsets(p.From, g), topics[g.Group], missing[g.Group]
 		moved.Offsets.Written += earlier[g.Group]
 		m.Offsets.Written += earlier[g.Group]
 	}

@@ -61,8 +61,3 @@ const (
 	FromNowhere  SourceOffsetOrigin = "none"
 	FromJournal  SourceOffsetOrigin = "journal" // used only by a rollback
 )
-
-// IsLastKnown reports whether the offset is the last that is known of a lost source.
-func (o SourceOffsetOrigin) IsLastKnown() bool {
-	return o == FromState || o == FromSnapshot || o == FromCheckpoint
-}

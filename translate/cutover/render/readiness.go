@@ -247,20 +247,22 @@ func describeSkipped(x *cutover.Offsets) string {
 }
 
 func duplicatesCell(x *cutover.Offsets) string {
-	if x.IsFromLostSource {
+	switch {
+	case x.MaxUnrecordedDuplicates != nil:
+		return planrender.FormatRange(x.Duplicates, x.MaxDuplicates+*x.MaxUnrecordedDuplicates)
+	case x.IsFromLostSource:
 		return planrender.FormatRange(x.Duplicates, x.MaxDuplicates) + " or more"
 	}
 	return planrender.FormatRange(x.Duplicates, x.MaxDuplicates)
 }
 
 func describeCounts(x *cutover.Offsets) string {
-	duplicates := planrender.FormatRange(x.Duplicates, x.MaxDuplicates)
-	const unrecorded = "every record consumed since the source offsets were last recorded"
-	switch {
-	case x.IsFromLostSource && x.MaxDuplicates == 0:
-		duplicates = unrecorded
-	case x.IsFromLostSource:
-		duplicates = unrecorded + ", and " + duplicates + " more"
+	duplicates := duplicatesCell(x)
+	if x.MaxUnrecordedDuplicates != nil {
+		duplicates += " of the records replicated so far"
+	}
+	if x.IsFromLostSource {
+		duplicates += ", depending on how much was consumed after the source offsets were last recorded"
 	}
 	return fmt.Sprintf("duplicates: %s; skipped: %s", duplicates, describeSkipped(x))
 }

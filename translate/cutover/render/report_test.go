@@ -77,3 +77,27 @@ func TestSkippedIsNoStrongerThanItsEvidence(t *testing.T) {
 		}
 	}
 }
+
+func TestDuplicatesOfAFailoverHaveALimit(t *testing.T) {
+	planned := cutover.Offsets{Duplicates: 1, MaxDuplicates: 2}
+	ofEarlierRelease := cutover.Offsets{Duplicates: 3, MaxDuplicates: 5, IsFromLostSource: true}
+	failover := ofEarlierRelease
+	failover.MaxUnrecordedDuplicates = new(int64(100))
+	for want, moves := range map[string][]cutover.Offsets{
+		"1-2":          {planned},
+		"3-105":        {failover},
+		"8-214":        {planned, failover, failover, planned},
+		"6-10 or more": {failover, ofEarlierRelease},
+		"7-12 or more": {ofEarlierRelease, planned, failover},
+	} {
+		wave := &cutover.Wave{}
+		for i := range moves {
+			move := &cutover.Move{Offsets: &moves[i]}
+			move.Times.Written = time.Unix(1, 0)
+			wave.Moves = append(wave.Moves, move)
+		}
+		if sum, _ := cutover.Total([]*cutover.Wave{wave}); duplicatesCell(sum) != want {
+			t.Errorf("%q, want %q", duplicatesCell(sum), want)
+		}
+	}
+}
