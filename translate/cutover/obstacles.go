@@ -144,6 +144,17 @@ func obstacleOf(f *finding.Finding, mode mm2.DeploymentMode) Obstacle {
 	return o
 }
 
+// passesOverNewerCheckpoint reports whether a failover would rewind a group to the state file's offset, although its
+// checkpoint is newer. The planner does so if a release up to 3.4.0, whose checkpoints can skip, may have written it.
+func passesOverNewerCheckpoint(p *plan.Plan) bool {
+	for _, r := range p.Rows() {
+		if r.RefusalCode == codes.PlanWouldRewind && r.SourceOrigin == plan.FromCheckpoint && r.Basis == plan.ByState {
+			return true
+		}
+	}
+	return false
+}
+
 // planObstacles converts a plan's refusals and warnings into obstacles and notes. --accept cannot override a refusal,
 // because only the flags that the refusal names change the plan.
 func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
@@ -160,6 +171,10 @@ func planObstacles(p *plan.Plan) (obstacles []Obstacle, notes []string) {
 			o.Fix = textFix("If these groups really consumed up to their current offsets on %q, add --accept %s. "+
 				"If a failover drill or MirrorMaker 2 committed the offsets, or you are unsure, add "+
 				"--allow-rewind. A rewind skips no records.", p.To.Alias, AcceptKeepOffsets)
+			if passesOverNewerCheckpoint(p) {
+				o.Fix.Text = "MirrorMaker 2's checkpoints are newer than the state file. They are used if you add " +
+					"--mm2-version with your version, and that is 3.4.1 or newer. " + o.Fix.Text
+			}
 		case f.Slug == slugs.RecordsMissing && p.Summary.Missing > 0, f.Slug == slugs.ForeignRecords:
 			o.ID, o.Title, o.IsAcceptable = MissingRecords, "Consumers would not get every record", true
 		case f.Slug == slugs.ReplicationBehind: // not an obstacle: the cutover waits for replication
