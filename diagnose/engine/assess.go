@@ -330,7 +330,7 @@ func assessUncommittedCheckpoint(row flow.GroupPartition, checkpoint snapshot.Ch
 		return unknownAt(stage, "committed.target", &snapshot.UnknownReason{Code: snapshot.ReasonNotPasted, Why: why})
 	}
 	if row.IsCommitOverdue(checkpoint) {
-		why := "MirrorMaker 2's commit is overdue; --observe shows whether the group has just stopped on " +
+		why := "MirrorMaker 2's commit is overdue; --observe 1m shows whether the group has just stopped on " +
 			f.Target + " or group offset sync is not running, as in MM2D-304"
 		return unknownAt(stage, "committed.target", &snapshot.UnknownReason{Code: "one-look", Why: why})
 	}

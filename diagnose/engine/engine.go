@@ -194,7 +194,7 @@ func factState(s *flow.CheckSubject, k finding.FactKindSet) (snapshot.FactState,
 		}
 	case finding.PreviousSnapshot:
 		if f.InPreviousSnapshot() == nil {
-			return snapshot.Unknown, &snapshot.UnknownReason{Code: "not-asked", Why: "one snapshot is not enough; --observe takes two"}
+			return snapshot.Unknown, &snapshot.UnknownReason{Code: "not-asked", Why: "one snapshot is not enough; --observe 1m takes two"}
 		}
 	}
 	return snapshot.Known, nil

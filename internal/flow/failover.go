@@ -414,7 +414,8 @@ func (row GroupPartition) failoverOfActiveGroup() FailoverPrediction {
 			if ahead := bounds.skippedIfResumedAt(stored.Offset); ahead.Min > 0 && row.isRunningOnSource() {
 				out.Skipped = finding.CountBetween(0, *ahead.Max)
 				out.setUndetermined("committed.target", fmt.Sprintf("it runs on both clusters, and is further ahead on "+
-					"%s: the records in between are skipped unless its consumers there have processed them", row.Flow.Target))
+					"%s: the records in between are skipped unless its consumers there have processed them. Stop "+
+					"its consumers on one cluster, then run this command again", row.Flow.Target))
 			}
 		}
 		if out.Moved && row.RecordComparison() != nil {

@@ -119,7 +119,7 @@ func (p skippingCommit) Finding() *finding.Finding {
 	}
 	fd.Severity = finding.Warning
 	fd.Cause += fmt.Sprintf(". No checkpoint explains the offset. If it was set manually, by another tool or in a "+
-		"drill, it skips records. If the group has failed over to %s, it is correct. Run diagnose with --observe "+
+		"drill, it skips records. If the group has failed over to %s, it is correct. Run diagnose with --observe 1m "+
 		"to see whether "+
 		"the group is still consuming on %s", f.Target, f.Source)
 	return fd

@@ -192,14 +192,14 @@ func (p offsetAhead) likelyReason() string {
 		return fmt.Sprintf("The group is consuming on %s, so a failover does not explain its offset on %s. That "+
 			"offset is too high", f.Source, f.Target)
 	case p.predatesRewind:
-		return fmt.Sprintf("The group's source offset corresponds to at most %d on %s. Run diagnose with --observe "+
+		return fmt.Sprintf("The group's source offset corresponds to at most %d on %s. Run diagnose with --observe 1m "+
 			"to see whether "+
 			"the group is consuming from that source offset", p.exactAtMost, f.Target)
 	}
 	return fmt.Sprintf("The group's offset on %[2]s (%[1]d) corresponds to at most offset %[3]d on %[4]s. If "+
 		"offset %[5]d was committed in a drill, or before the group was rewound on %[2]s, a failover skips "+
 		"records. If the group has failed over to %[4]s, %[5]d is "+
-		"correct. Run diagnose with --observe to see whether the group is still consuming on %[2]s",
+		"correct. Run diagnose with --observe 1m to see whether the group is still consuming on %[2]s",
 		row.SourceOffset().OrZero(), f.Source, p.exactAtMost, f.Target, p.offset)
 }
 

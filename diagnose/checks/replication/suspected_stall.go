@@ -148,7 +148,7 @@ func oldStoredOffsetReason(row flow.GroupPartition) *snapshot.UnknownReason {
 	return &snapshot.UnknownReason{
 		Code: "one-look",
 		Why: "the source connector stored its offset " + finding.FormatAge(ageMs) + " ago and the source has later " +
-			"offsets; run again with --observe to see whether those records have just arrived or replication has " +
-			"stalled",
+			"offsets; run again with --observe " + (time.Duration(stallTimeoutMs(f)) * time.Millisecond).String() +
+			" to see whether those records have just arrived or replication has stalled",
 	}
 }
