@@ -243,7 +243,12 @@ func (row GroupPartition) decideOutcome(
 		return out
 	}
 	row.addAssessment(&out, row.assessTargetOffset(bounds, targetOffset, due))
+	neverReplicated, whyRecreated := row.MissingAfterRecreation()
 	switch {
+	case neverReplicated != nil: // the offset syncs are those of the old topic, so this comes before what they show
+		out.Outcome, out.Missing, out.Why = finding.OutcomeRecordsMissing, neverReplicated, whyRecreated
+	case whyRecreated != "":
+		out.setUndetermined("exact", whyRecreated)
 	case !out.Skipped.IsZeroCount() && row.MayHaveMoved():
 		out.setUndetermined("committed.target", row.explainPossibleMove(targetOffset))
 	case out.Skipped.Min > 0 && row.syncsPredateSourceTopic():

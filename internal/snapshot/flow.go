@@ -71,6 +71,9 @@ type Flow struct {
 	// FirstUnreplicated holds the offset and timestamp of the oldest source record that is not yet on the target, for
 	// each lagging partition in which ListOffsets found one. It is sorted by topic and partition.
 	FirstUnreplicated []RecordTime `json:"firstUnreplicated,omitempty"`
+	// LateFirstRecords lists the source partitions whose record at offset 0 is newer than their oldest offset sync. It
+	// is sorted by topic and partition.
+	LateFirstRecords []FirstRecordTimes `json:"lateFirstRecords,omitempty"`
 	// Principal holds MirrorMaker 2's Kafka principals, such as "User:mm2", as derived from its configuration.
 	Principal Principals `json:"principal,omitzero"`
 	// Log summarises MirrorMaker 2's log files, if any were given.
@@ -88,6 +91,14 @@ type RecordTime struct {
 	Partition int32  `json:"partition"`
 	Offset    int64  `json:"offset"`
 	Time      int64  `json:"time"`
+}
+
+// FirstRecordTimes holds the timestamps (Unix ms) of the first record in a source partition and in its target partition.
+type FirstRecordTimes struct {
+	Topic     string `json:"topic"`
+	Partition int32  `json:"partition"`
+	OnSource  int64  `json:"onSource"`
+	OnTarget  int64  `json:"onTarget"`
 }
 
 // StrimziResource identifies a Strimzi KafkaMirrorMaker2 resource and the spec.mirrors entry that defines a flow.

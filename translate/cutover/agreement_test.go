@@ -61,6 +61,25 @@ func TestNoCommandIsSilentAboutALoss(t *testing.T) {
 	if losses < 30 {
 		t.Errorf("only %d snapshots had a loss", losses)
 	}
+	losses = 0
+	s := flows.ReadSnapshot(t, "fixtures/codes/MM2D-402/near.json")
+	recreateSourceTopics(s)
+	if check("recreated source topics", s); losses == 0 {
+		t.Error("the recreated source topics caused no loss")
+	}
+}
+
+// recreateSourceTopics makes the first record of each source partition newer than all offset syncs.
+func recreateSourceTopics(s *snapshot.Snapshot) {
+	f := &s.Flows[0]
+	for _, p := range f.Syncs.OrZero().Partitions {
+		times := snapshot.FirstRecordTimes{Topic: p.Topic, Partition: p.Partition, OnSource: s.TakenAt, OnTarget: 1}
+		f.LateFirstRecords = append(f.LateFirstRecords, times)
+	}
+	onTarget := s.Clusters[1].Topics.OrZero()
+	for i := range onTarget {
+		onTarget[i].Config = snapshot.KnownFact([]snapshot.ConfigEntry{{Key: "message.timestamp.type", Value: "CreateTime"}})
+	}
 }
 
 // setsOffsetOf reports whether the plan replaces an offset that skips records, and so removes the loss.

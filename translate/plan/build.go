@@ -60,6 +60,7 @@ func Build(draft *Draft, answers []TranslationResult, tool finding.ToolInfo) *Pl
 		draft.allOrNothing()
 	}
 	draft.reportLosses(answers)
+	draft.reportRecreatedSources()
 	draft.reportObstacles()
 	draft.reportTruncated()
 	draft.reportRewoundConsumers()

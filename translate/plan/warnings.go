@@ -132,6 +132,33 @@ func (d *Draft) reportRewoundConsumers() {
 	}
 }
 
+// reportRecreatedSources warns of unconsumed records that MirrorMaker 2 passed over in a recreated source topic. No
+// offset on the target leads to them.
+func (d *Draft) reportRecreatedSources() {
+	if d.sel.Reverse || !d.flow.MayHaveRecreatedSources() {
+		return
+	}
+	var topics []string
+	for _, g := range d.groups {
+		for _, x := range g.rows {
+			row := d.flow.ResolveGroupPartition(g.group.Group, x.row.Topic, x.row.Partition)
+			if _, why := row.MissingAfterRecreation(); why != "" {
+				topics = append(topics, x.row.Topic)
+			}
+		}
+	}
+	if topics = slices.Compact(slices.Sorted(slices.Values(topics))); len(topics) > 0 {
+		d.warn(&Refusal{
+			Code:   codes.Untranslatable,
+			Slug:   slugs.RecordsMissing,
+			topics: topics,
+			Reason: fmt.Sprintf("%s may lack unconsumed records of %s, and have old ones in their place: the topic "+
+				"seems to have been recreated on %s", d.to.Alias, abbreviatedList(topics), d.from.Alias),
+			Fix: "run mm2doctor diagnose, which counts these records and shows how to replicate them",
+		})
+	}
+}
+
 // reportLosses warns of problems that exact offsets do not solve: replication lagging behind a committed offset, unconsumed records that
 // are missing or in another partition, and target-only records below the translated offset.
 func (d *Draft) reportLosses(answers []TranslationResult) {

@@ -134,15 +134,24 @@ func TakeSnapshot(ctx context.Context, r Request) *snapshot.Snapshot {
 	background.Go(func() {
 		c.eachCluster(func(cl *cluster) { cl.readCommitTimes(ctx, c.Cache, c.replicatedGroups(cl, flows)) })
 	})
+	var storage sync.WaitGroup
+	isLocal := make([]map[string]bool, len(flows))
+	for i := range flows {
+		src, names := c.byAlias[flows[i].Source], c.syncedTopics(&flows[i])
+		storage.Go(func() { isLocal[i] = src.localTopics(ctx, names) })
+	}
 	c.readLogOffsets(ctx)
+	storage.Wait()
 	backlogs := make([][]snapshot.RecordTime, len(flows))
+	lateRecords := make([][]snapshot.FirstRecordTimes, len(flows))
 	for i, f := range flows {
 		background.Go(func() { backlogs[i] = c.readFirstUnreplicated(ctx, &f, s.StartedAt) })
+		background.Go(func() { lateRecords[i] = c.readLateFirstRecords(ctx, &f, isLocal[i]) })
 	}
 	c.readDetails(ctx, flows)
 	background.Wait()
 	for i := range flows {
-		flows[i].FirstUnreplicated = backlogs[i]
+		flows[i].FirstUnreplicated, flows[i].LateFirstRecords = backlogs[i], lateRecords[i]
 	}
 	c.readQuotas(ctx, flows, s.StartedAt)
 	for _, cl := range c.clusters {

@@ -1,0 +1,86 @@
+package flow
+
+import (
+	"fmt"
+
+	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/snapshot"
+)
+
+// MirrorMaker 2 stores its progress by topic name. If a source topic is recreated while it is stopped, and grows past
+// the stored offset, it resumes at that offset. The offset syncs then continue without a trace of the change, but the
+// target has the old topic's records in the place of the new topic's first ones. Only the timestamps show that.
+
+// SourceRecreation describes a source partition whose replication continued at an offset of an earlier topic.
+type SourceRecreation struct {
+	snapshot.FirstRecordTimes
+	// Replication of the new topic began at a source offset from MinStart to MaxStart. MinStart is 0 if the timestamps
+	// have another explanation.
+	MinStart, MaxStart int64
+}
+
+// MayHaveRecreatedSources is false if SourceRecreation is false for every partition of the flow.
+func (f *Flow) MayHaveRecreatedSources() bool {
+	return f != nil && len(f.snapshotFlow.LateFirstRecords) > 0
+}
+
+// SourceRecreation reports whether the source's first record is newer than both its supposed replica and the oldest
+// offset sync. One of the two would not do: a target may keep older records, and a producer's clock may be ahead.
+func (row GroupPartition) SourceRecreation() (r SourceRecreation, isRecreated bool) {
+	f := row.Flow
+	first := findPartition(f.snapshotFlow.LateFirstRecords, row.Topic, row.Part,
+		func(t *snapshot.FirstRecordTimes) (string, int32) { return t.Topic, t.Partition })
+	if first == nil || first.OnTarget >= first.OnSource || !row.keepsTimestamps() {
+		return r, false
+	}
+	syncs := row.SyncSummary().OrZero()
+	targetStart, isStartKnown := row.TargetPartition().OrZero().Start.Value()
+	if syncs == nil || !isStartKnown || syncs.Oldest.Downstream > max(syncs.Oldest.Upstream, targetStart) {
+		return r, false // the target's first record may be from another producer
+	}
+	r = SourceRecreation{FirstRecordTimes: *first, MaxStart: row.SourcePartition().OrZero().End.OrZero()}
+	for _, sync := range syncsSinceLastRewind(syncs) {
+		if sync.Time < first.OnSource {
+			r.MinStart = max(r.MinStart, sync.Upstream+1)
+		} else if sync.Time > first.OnSource+f.OffsetFlushDeadlineMs() { // an earlier one may have been queued
+			r.MaxStart = min(r.MaxStart, sync.Upstream)
+		}
+	}
+	if rewind := syncs.LastRewind; rewind != nil && rewind.After.Time >= first.OnSource {
+		if rewind.After.Upstream == 0 || syncs.Rewinds > 1 {
+			return r, false // the new topic was replicated from its start, or may have been
+		}
+		r.MaxStart = min(r.MaxStart, rewind.After.Upstream)
+	}
+	if targetStart > 0 {
+		r.MinStart = 0 // a first record with a timestamp in the future looks the same
+	}
+	r.MinStart = min(r.MinStart, r.MaxStart)
+	return r, true
+}
+
+// keepsTimestamps reports whether the replicas in the partition are known to have the timestamps of their originals.
+func (row GroupPartition) keepsTimestamps() bool {
+	f := row.Flow
+	timestampType := f.TopicSetting(f.Dst, row.TargetTopicName, "message.timestamp.type").OrZero().Value
+	return timestampType == "CreateTime" && !f.HasTransforms()
+}
+
+// MissingAfterRecreation counts the records of a recreated source topic that the group has yet to consume, and that
+// were never replicated. If there is only a reason and no count, the target may lack some.
+func (row GroupPartition) MissingAfterRecreation() (missing *finding.CountRange, why string) {
+	r, isRecreated := row.SourceRecreation()
+	if !isRecreated {
+		return nil, ""
+	}
+	from := row.SourceOffset().ValueOr(-1)
+	if from < 0 || from >= r.MaxStart {
+		return nil, ""
+	}
+	if from >= r.MinStart {
+		return nil, fmt.Sprintf("%s seems to have been recreated on %s, so %s may lack records that the group has yet "+
+			"to consume", row.Topic, row.Flow.Source, row.Flow.Target)
+	}
+	why = fmt.Sprintf("%s was recreated on %s, and its first records were not replicated", row.Topic, row.Flow.Source)
+	return finding.CountBetween(r.MinStart-from, r.MaxStart-from), why
+}
