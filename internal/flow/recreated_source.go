@@ -62,7 +62,7 @@ func (row GroupPartition) SourceRecreation() (r SourceRecreation, isRecreated bo
 // keepsTimestamps reports whether the replicas in the partition are known to have the timestamps of their originals.
 func (row GroupPartition) keepsTimestamps() bool {
 	f := row.Flow
-	timestampType := f.TopicSetting(f.Dst, row.TargetTopicName, "message.timestamp.type").OrZero().Value
+	timestampType := f.TopicSetting(f.Dst, row.TargetTopicName, keyTimestampType).OrZero().Value
 	return timestampType == "CreateTime" && !f.HasTransforms()
 }
 

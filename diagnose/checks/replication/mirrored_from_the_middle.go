@@ -204,6 +204,10 @@ func (p startPastGroup) Finding() *finding.Finding {
 
 // Fixes does not lower the connector's offsets, which would replicate the later records a second time.
 func (startPastGroup) Fixes(m check.MergedFinding) []repair.Fix {
-	text := fmt.Sprintf("Let the group consume these records on %s before it moves to %s.", m.Flow.Source, m.Flow.Target)
+	return consumeBeforeMovingFix(m.Flow)
+}
+
+func consumeBeforeMovingFix(f *flow.Flow) []repair.Fix {
+	text := fmt.Sprintf("Let the group consume these records on %s before it moves to %s.", f.Source, f.Target)
 	return repair.KafkaFix(text, 0)
 }

@@ -55,8 +55,6 @@ func (p recreatedSource) Finding() *finding.Finding {
 }
 
 func (recreatedSource) Fixes(m check.MergedFinding) []repair.Fix {
-	f := m.Flow
-	text := fmt.Sprintf("Let the group consume these records on %s before it moves to %s.", f.Source, f.Target)
-	replicateAgain := repair.ReplicateFromStartFix(f, m.GroupPartitions())
-	return append([]repair.Fix{replicateAgain}, repair.KafkaFix(text, 0)...)
+	replicateAgain := repair.ReplicateFromStartFix(m.Flow, m.GroupPartitions())
+	return append([]repair.Fix{replicateAgain}, consumeBeforeMovingFix(m.Flow)...)
 }
