@@ -85,17 +85,19 @@ func (f *Flow) HasReturnedToSource(group string) bool {
 	if f.Moves.HasReturned(group) || f.ReverseFlow().isRecordedOnTarget(group) {
 		return true
 	}
-	if f.IsReturnFlow() || f.isRecordedOnTarget(group) {
+	isInReturnedTopic := func(o snapshot.CommittedOffset) bool { return f.IsReplicatedFromTarget(o.Topic) }
+	offsets := LookupGroup(f.Src, group).OrZero().Offsets.OrZero()
+	if f.IsReturnFlow() || f.isRecordedOnTarget(group) || !slices.ContainsFunc(offsets, isInReturnedTopic) {
 		return false
 	}
-	hasConsumedOnSource := slices.ContainsFunc(f.sourceRowsOf(group), func(row GroupPartition) bool {
+	isNotFromSync := func(o snapshot.CommittedOffset) bool {
+		return isInReturnedTopic(o) && !f.ReverseFlow().mayHaveSynced(group, o)
+	}
+	isPastCheckpoint := func(row GroupPartition) bool {
 		checkpoint, hasCheckpoint := row.Checkpoint().Value()
 		return hasCheckpoint && row.SourceOffset().ValueOr(-1) > checkpoint.Upstream
-	})
-	showsReturn := func(o snapshot.CommittedOffset) bool {
-		return f.IsReplicatedFromTarget(o.Topic) && (hasConsumedOnSource || !f.ReverseFlow().mayHaveSynced(group, o))
 	}
-	return slices.ContainsFunc(LookupGroup(f.Src, group).OrZero().Offsets.OrZero(), showsReturn)
+	return slices.ContainsFunc(offsets, isNotFromSync) || slices.ContainsFunc(f.sourceRowsOf(group), isPastCheckpoint)
 }
 
 // mayHaveSynced reports whether a group's offset on the target may come from one of the flow's checkpoints.
