@@ -1,10 +1,10 @@
 package flow
 
 import (
-	"github.com/mm2doctor/mm2doctor/internal/mm2/ranges"
+	"github.com/mm2doctor/mm2doctor/internal/offset/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/account"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // translate and follow commit exact offsets, which lie above what MirrorMaker 2 would commit. This file confirms such an

@@ -3,7 +3,7 @@ package align
 import (
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
 // Comparison matches the records in an offset range of a source partition with those in a range of its target partition. It can then

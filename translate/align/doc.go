@@ -9,7 +9,7 @@
 // broker's replica of a partition. A "doubt" is an assumption that records outside the windows could refute.
 //
 // The Confidence of a Result only tells the search in translate/match whether to read more. It is never shown or
-// stored: the evidence level of an offset comes from translate/proof, which checks the whole target log below that
+// stored: the evidence level of an offset comes from internal/offset/proof, which checks the whole target log below that
 // offset.
 //
 // The package does no I/O and does not read the clock.

@@ -3,7 +3,7 @@ package align
 import (
 	"sort"
 
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
 // LogBounds holds a partition's log start and end offsets. Read the target's before the source's, so that every replicated record comes from

@@ -3,7 +3,7 @@ package align
 import (
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
 // Extend grows a verified range, that is, a range of source offsets whose exact translations are known. source and

@@ -1,6 +1,6 @@
 package align
 
-import "github.com/mm2doctor/mm2doctor/translate/proof"
+import "github.com/mm2doctor/mm2doctor/internal/offset/proof"
 
 // MissingOnTarget returns the compared source records, from the committed offset on, that the replicator dropped. Such a record is not on the
 // target although its neighbours are, and compaction does not explain that.

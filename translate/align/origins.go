@@ -4,7 +4,7 @@ import (
 	"math"
 	"sort"
 
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
 // sourceOffsetBounds is the range of source offsets, both inclusive, that one target record may have been replicated

@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
 // checkEarlierRecords looks for unconsumed records that a consumer starting at target record j would skip, in the part

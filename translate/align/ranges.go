@@ -4,7 +4,7 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
 // Limits on what Ranges keeps for one partition. Forgetting a range costs only another search.

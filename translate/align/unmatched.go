@@ -3,7 +3,7 @@ package align
 import (
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
 // boundUnmatched handles target records that equal no source record, and infers their possible source offsets from their neighbours. Such a

@@ -3,7 +3,7 @@ package align
 import (
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
 // TranslateOffset translates a committed source offset. If the compared records prove nothing, it returns the target's log start offset.

@@ -3,8 +3,8 @@ package align_test
 import (
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/align"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // window holds one record for each letter; equal letters are equal records.

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // Rollback undoes the writes in a journal. It restores offset, leader epoch and metadata, and deletes offsets and groups that did not exist

@@ -3,7 +3,7 @@ package fetch
 import (
 	"errors"
 
-	"github.com/mm2doctor/mm2doctor/translate/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/account"
 	"github.com/mm2doctor/mm2doctor/translate/match"
 )
 

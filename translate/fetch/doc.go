@@ -2,6 +2,6 @@
 // and supplies pages of records to translate/match within a read budget.
 //
 // It only reads (through internal/wire), caches and schedules; it never writes. Record matching is in translate/match, and the bounds
-// implied by offset syncs are in internal/mm2/ranges. A failed read yields an answer with the reason and no record comparison, never a
+// implied by offset syncs are in internal/offset/ranges. A failed read yields an answer with the reason and no record comparison, never a
 // result based on partial data.
 package fetch

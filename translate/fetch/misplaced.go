@@ -7,9 +7,9 @@ import (
 	"maps"
 	"slices"
 
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // checkMisplaced looks for unconsumed records that the replicator wrote to a different partition of the target topic. A consumer could skip

@@ -1,6 +1,6 @@
 package follow
 
-import "github.com/mm2doctor/mm2doctor/translate/proof"
+import "github.com/mm2doctor/mm2doctor/internal/offset/proof"
 
 // health is the status word of a line in the text log. The words are those of diagnose, from best to worst.
 type health int

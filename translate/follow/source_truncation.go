@@ -1,9 +1,9 @@
 package follow
 
 import (
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // keepEarlierTranslation replaces the new translation in a with the group's previous one, if the source may have lost records through

@@ -4,7 +4,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
 func TestNewLeaderEpochDoesNotVouchForUnselectedGroups(t *testing.T) {

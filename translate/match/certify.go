@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
-	"github.com/mm2doctor/mm2doctor/translate/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/align"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // TopicFacts is what the configuration and the operator say about a source topic and its target topic.
@@ -121,7 +121,7 @@ func (l *Locator) accountProposal(p *Proposal) account.Proposal {
 	return asked
 }
 
-// settle replaces the proposed offset by the highest one that translate/proof accepts as safe, and updates the verdict
+// settle replaces the proposed offset by the highest one that internal/offset/proof accepts as safe, and updates the verdict
 // and the counts to match.
 func (p *Proposal) settle(found *account.Account, asked account.Proposal) {
 	settled := found.Settle(asked)

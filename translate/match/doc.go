@@ -1,4 +1,4 @@
-// Package match searches the target for the records around a committed offset. It only proposes an offset, which translate/proof
+// Package match searches the target for the records around a committed offset. It only proposes an offset, which internal/offset/proof
 // then checks (certify.go), so a wrong guess causes extra reads or duplicates but never a skipped record.
 //
 // A Locator passes wider and wider offset ranges of both partitions to package align, until the offset is exact or the read budget

@@ -6,9 +6,9 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
-	"github.com/mm2doctor/mm2doctor/translate/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/align"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // Options configures a Locator. Its callbacks may be nil.

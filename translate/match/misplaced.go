@@ -5,7 +5,7 @@ import (
 	"errors"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
 // OtherPartitionSearchResult says whether records that are missing from their target partition were found in other partitions of the target topic.

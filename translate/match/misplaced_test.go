@@ -5,7 +5,7 @@ import (
 	"slices"
 	"testing"
 
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
 func TestBurstIsSparse(t *testing.T) {

@@ -3,7 +3,7 @@ package match
 import (
 	"errors"
 
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
 // Record holds the parts of a Kafka record that are compared. Key, Value and Headers are fingerprints.

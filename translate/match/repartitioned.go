@@ -5,8 +5,8 @@ import (
 	"math"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/translate/account"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
 const (

@@ -6,8 +6,8 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/align"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // restartedLog is a target log in which replication went back several times. Its time index behaves as Kafka's: it finds the

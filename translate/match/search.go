@@ -3,8 +3,8 @@ package match
 import (
 	"errors"
 
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/align"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // candidate is a possible translation of the committed offset, obtained by comparing one offset range of each partition.

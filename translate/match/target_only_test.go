@@ -6,7 +6,7 @@ import (
 	"testing"
 
 	"github.com/mm2doctor/mm2doctor/internal/mm2/syncstore"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
 // Producers often move first, and write to the target while the consumers drain the source. However many records they have written after

@@ -5,7 +5,7 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
 // truth checks translated offsets against the source offsets that a simulation recorded while replicating. It ignores offset

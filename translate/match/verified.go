@@ -1,8 +1,8 @@
 package match
 
 import (
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/align"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 const (

@@ -6,8 +6,8 @@ import (
 	"io"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/align"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // copyInOrder returns a source of n distinct records and a target with the given [from, to) ranges in that order.

@@ -3,9 +3,9 @@ package plan
 import (
 	"fmt"
 
-	"github.com/mm2doctor/mm2doctor/translate/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/precision"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // choice is a candidate for a group's target offset in one partition, with its evidence and its record counts. Each way

@@ -6,7 +6,7 @@ import (
 
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
 // EvidenceCounts counts offsets by evidence level, that is, by how certain it is that they skip no record.

@@ -5,8 +5,8 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // fromOverride returns the target offset given with --from-file, with the duplicates and skipped records that it would cause.

@@ -5,10 +5,10 @@ import (
 	"iter"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/offset/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/account"
 	"github.com/mm2doctor/mm2doctor/translate/precision"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // SchemaVersion is the format version of plan files. Fields may only be added.
@@ -30,7 +30,7 @@ type Plan struct {
 	Findings      []finding.Finding `json:"findings"` // about the plan and its groups; mostly codes 7xx
 	Caveats       []Caveat          `json:"caveats,omitempty"`
 	TopicPairs    []TopicPair       `json:"copies,omitempty"` // set if topics were paired by content
-	// IsCertified is set if the evidence levels come from translate/proof, which checks all records below an offset.
+	// IsCertified is set if the evidence levels come from internal/offset/proof, which checks all records below an offset.
 	// Earlier releases did not check them all, and their plans lack this field.
 	IsCertified bool    `json:"certified,omitempty"`
 	Groups      []Group `json:"groups"` // sorted by id; must directly precede Digest (see Plan.digest)

@@ -1,9 +1,9 @@
 package plan
 
 import (
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/match"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // ToRecordComparisons converts the results of comparing records into the form stored in a snapshot. Unverified results keep only their reason.

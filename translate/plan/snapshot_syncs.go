@@ -5,9 +5,9 @@ import (
 	"fmt"
 
 	"github.com/mm2doctor/mm2doctor/internal/flow"
-	"github.com/mm2doctor/mm2doctor/internal/mm2/ranges"
+	"github.com/mm2doctor/mm2doctor/internal/offset/account"
+	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/account"
 )
 
 // SnapshotSyncs bounds offsets by the offset syncs of a saved snapshot, when the live ones can no longer be read. Logs only grow, so the lower

@@ -5,8 +5,8 @@ import (
 	"slices"
 	"sort"
 
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
 	"github.com/mm2doctor/mm2doctor/translate/statefile"
 )
 

@@ -4,9 +4,9 @@ import (
 	"sort"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/precision"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // tighten narrows the bounds of a translation that is not based on compared records. Checkpoints of MirrorMaker 2 3.4.1 or later raise the

@@ -7,10 +7,10 @@ import (
 	"github.com/mm2doctor/mm2doctor/internal/finding"
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/snapshot"
 	"github.com/mm2doctor/mm2doctor/translate/match"
 	"github.com/mm2doctor/mm2doctor/translate/precision"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // bestTranslation picks the target offset from the strongest evidence available: compared records, the state file, offset syncs, and

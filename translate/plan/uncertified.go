@@ -3,7 +3,7 @@ package plan
 import (
 	"github.com/mm2doctor/mm2doctor/internal/finding/codes"
 	"github.com/mm2doctor/mm2doctor/internal/finding/slugs"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
 // LowerUncertifiedLevels corrects a plan without IsCertified. The release that wrote it called offsets proved or

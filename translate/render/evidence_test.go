@@ -4,8 +4,8 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 func TestSummaryClaimsNoMoreThanWeakestRow(t *testing.T) {

@@ -9,10 +9,10 @@ import (
 	"strconv"
 
 	"github.com/mm2doctor/mm2doctor/internal/finding"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/internal/term"
 	"github.com/mm2doctor/mm2doctor/translate/plan"
 	"github.com/mm2doctor/mm2doctor/translate/precision"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // grouplessTranslation is the translation of an offset that belongs to no consumer group. The JSON field names are stable.

@@ -5,9 +5,9 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/kafka"
-	"github.com/mm2doctor/mm2doctor/internal/mm2/ranges"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/ranges"
 	"github.com/mm2doctor/mm2doctor/translate/precision"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // PackedGroupOffsets holds one group's state file entries for one topic as parallel arrays. That is about 15 times
@@ -38,7 +38,7 @@ type PackedGroupOffsets struct {
 	proof.Grade
 	// Grades has the evidence level of each partition in which it differs from Grade.
 	Grades map[int32]proof.Grade `json:"grades,omitempty"`
-	// IsCertified is set if the evidence levels come from translate/proof, which checks all target records below each
+	// IsCertified is set if the evidence levels come from internal/offset/proof, which checks all target records below each
 	// translated offset. Older releases did not check them all.
 	IsCertified bool `json:"certified,omitempty"`
 	// Obstacles says, by partition, why the target offset was lowered so that no record is skipped.

@@ -9,9 +9,9 @@ import (
 	"slices"
 
 	"github.com/mm2doctor/mm2doctor/internal/limit"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 	"github.com/mm2doctor/mm2doctor/translate/jsonfile"
 	"github.com/mm2doctor/mm2doctor/translate/precision"
-	"github.com/mm2doctor/mm2doctor/translate/proof"
 )
 
 // Schema versions of state files. Version 2 adds PackedGroups, which a version 1 reader would miss. Version 3 adds FailedOver; an older
@@ -85,7 +85,7 @@ type Entry struct {
 	// in files written by older releases, and then counts as unverified. It holds for the same commit. For a later
 	// commit the entry is bounded at best, and for another group it assumes that the source was not truncated since.
 	proof.Grade
-	// IsCertified is set if Grade comes from translate/proof, which checks all records below Target. Older releases did
+	// IsCertified is set if Grade comes from internal/offset/proof, which checks all records below Target. Older releases did
 	// not check them all, so without it the levels proved and bounded count as assumed.
 	IsCertified bool `json:"certified,omitempty"`
 	// Obstacle is set if Target was lowered so that no record is skipped, and says why. Without the source, no group

@@ -4,7 +4,7 @@ import (
 	"cmp"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
 // verifyPairs returns a checker for the records read so far, and the list (ledger) of the target ranges that the
@@ -52,7 +52,7 @@ func lacksSourceRecords(paired *proof.Ledger) bool {
 	return false
 }
 
-// pairingClaims returns, for translate/proof to verify, every source and target offset from which the two logs may hold
+// pairingClaims returns, for internal/offset/proof to verify, every source and target offset from which the two logs may hold
 // the same sequence of records. They come from the offset syncs, the log starts, the ends of ranges matched earlier,
 // and records with equal content. The checker ignores those that begin within a range that it has already accepted.
 func (s *Survey) pairingClaims(checker *proof.Checker) []proof.Claim {

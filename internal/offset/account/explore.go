@@ -4,7 +4,7 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
 // Sizes of reads, in offsets.

@@ -1,5 +1,5 @@
 // Package account explains where each range of the target log below a proposed offset was replicated from, and has
-// translate/proof (the "checker") verify that. Each such explanation is a "claim", such as "target offsets 500-599 hold
+// internal/offset/proof (the "checker") verify that. Each such explanation is a "claim", such as "target offsets 500-599 hold
 // source offsets 100-199", and the list of accepted claims is the "ledger". The package may use any heuristic, since
 // the checker rejects a wrong claim.
 //

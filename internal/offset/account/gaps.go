@@ -4,7 +4,7 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
 // gap is a range of the target log whose records are not paired, that is, not matched one to one with source records.
@@ -31,10 +31,10 @@ type gap struct {
 	// records and offsets that compaction has emptied.
 	withEdges proof.Range
 
-	// isRefused is set if translate/proof accepted no explanation for the whole gap, so it may hold records that only
+	// isRefused is set if internal/offset/proof accepted no explanation for the whole gap, so it may hold records that only
 	// the target has.
 	isRefused bool
-	// reason is the explanation of the gap that translate/proof has accepted, such as proof.InOrder.
+	// reason is the explanation of the gap that internal/offset/proof has accepted, such as proof.InOrder.
 	reason proof.Reason
 	// isTransformed is set if the gap was accepted as source records that a transform has changed.
 	isTransformed bool
@@ -136,7 +136,7 @@ func (s *Survey) withoutEmptyEdges(r proof.Range) proof.Range {
 }
 
 // claimsFor returns the possible explanations (claims) of where the unmatched target range g comes from, for
-// translate/proof to verify. They are in the order of the target log. Of several claims about the same range, the
+// internal/offset/proof to verify. They are in the order of the target log. Of several claims about the same range, the
 // strongest comes first, since the first that holds is accepted.
 func (s *Survey) claimsFor(g gap, checker *proof.Checker) []proof.Claim {
 	claims := []proof.Claim{{Reason: proof.Empty, Target: proof.Range{Start: g.withEdges.Start, End: g.Start}}}
@@ -161,13 +161,13 @@ func (s *Survey) claimsFor(g gap, checker *proof.Checker) []proof.Claim {
 	return append(claims, proof.Claim{Reason: proof.Empty, Target: proof.Range{Start: g.End, End: g.withEdges.End}})
 }
 
-// claim returns, for translate/proof to verify, the statement that the gap's whole target range comes from the given
+// claim returns, for internal/offset/proof to verify, the statement that the gap's whole target range comes from the given
 // source range, in the way that reason says and on the assumptions a.
 func (g gap) claim(reason proof.Reason, source proof.Range, a proof.Assumptions) proof.Claim {
 	return proof.Claim{Target: g.Range, Source: source, Reason: reason, Assumptions: a}
 }
 
-// replicaClaims returns the explanations, for translate/proof to verify, by which the unmatched target range g holds
+// replicaClaims returns the explanations, for internal/offset/proof to verify, by which the unmatched target range g holds
 // only copies of source records: first that the replicator went straight through it, and then that the replicator
 // restarted in it. It leaves out one that the evidence rules out.
 func (s *Survey) replicaClaims(g gap, checker *proof.Checker) (claims []proof.Claim) {
@@ -187,7 +187,7 @@ func (s *Survey) replicaClaims(g gap, checker *proof.Checker) (claims []proof.Cl
 
 // claimBeforeFirstUnmatched returns an explanation for only the first part of the target range g, up to the first
 // record that equals no source record: that this part holds copies of source records. Each of its records equals some
-// source record, even if it is unknown which one it was copied from. This matters only if translate/proof refuses all
+// source record, even if it is unknown which one it was copied from. This matters only if internal/offset/proof refuses all
 // explanations of the whole range.
 func (s *Survey) claimBeforeFirstUnmatched(g gap, checker *proof.Checker) (_ proof.Claim, isPossible bool) {
 	first := s.unmatched(g.Range, checker, 1)
@@ -389,7 +389,7 @@ func (s *Survey) timestamps(log *readLog, r proof.Range) (times []int64) {
 	return times
 }
 
-// describe fills in the fields of the unmatched target range g that depend on how translate/proof has judged it. ledger
+// describe fills in the fields of the unmatched target range g that depend on how internal/offset/proof has judged it. ledger
 // lists the explanations that were accepted.
 func (s *Survey) describe(g *gap, ledger *proof.Ledger, checker *proof.Checker) {
 	entries := ledger.Entries()

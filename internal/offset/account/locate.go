@@ -3,7 +3,7 @@ package account
 import (
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
 // locateEdges looks on the source for the first and the last records of the target range g that were read and equal no

@@ -5,7 +5,7 @@ import (
 	"math"
 	"slices"
 
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
 // Reader reads the fingerprints of a partition's records.
@@ -202,7 +202,7 @@ func (s *Survey) coverRange(needed proof.Range) {
 	s.account = s.assess()
 }
 
-// assess builds the Account from the records read so far. translate/proof first verifies which target records are
+// assess builds the Account from the records read so far. internal/offset/proof first verifies which target records are
 // one-to-one copies of source records, and then the possible explanations of the target ranges between them.
 func (s *Survey) assess() *Account {
 	s.targetHasMarkers, s.targetIsCompacted = s.HasMarkers || s.target.hasMarkers(), s.IsCompacted || s.target.isCompacted()

@@ -4,13 +4,13 @@ import (
 	"slices"
 	"sort"
 
-	"github.com/mm2doctor/mm2doctor/translate/proof"
+	"github.com/mm2doctor/mm2doctor/internal/offset/proof"
 )
 
 // Account says where the ranges of a target log were replicated from, as far as a Survey has established that. It holds
 // no records, and does not change.
 type Account struct {
-	// ledger lists the ranges of the target log whose explanation translate/proof has accepted, each with the source
+	// ledger lists the ranges of the target log whose explanation internal/offset/proof has accepted, each with the source
 	// offsets that it comes from.
 	ledger *proof.Ledger
 	// gaps are the target ranges whose records could not be matched one to one with source records, in ascending order.
@@ -225,7 +225,7 @@ func (a *Account) describe(p Proposal, safe int64, kind proof.ObstacleKind) *Obs
 }
 
 // IsKnownToSkipRecords reports whether a group that starts at the proposed offset would certainly miss a record. That
-// is stricter than a refusal by translate/proof, which already refuses an offset that might skip one.
+// is stricter than a refusal by internal/offset/proof, which already refuses an offset that might skip one.
 func (a *Account) IsKnownToSkipRecords(p Proposal) bool {
 	commit, offset := p.Commit, min(p.Offset, a.target.End)
 	_, obstacle := a.ledger.Certify(proof.Certificate{Commit: commit, Offset: offset, IsLocated: true, Before: p.Before})
